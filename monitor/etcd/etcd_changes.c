@@ -7,9 +7,12 @@
  * those; and 1.5 MiB, also where it is itself a value, in base64. */
 enum { GROUP_ROWS = 60, PIECE_ROWS = 60 * GROUP_ROWS, PIECE_BYTES = 1100000 };
 
+/* The JSON around a row counts as so many of its bytes. */
+enum { AROUND_BYTES = 48 };
+
 static size_t size_of(const struct dmonitor_kept_row *change, const struct etcd_leader *leader)
 {
-	return strlen(leader->name) + strlen(change->key) + change->value_bytes;
+	return strlen(leader->name) + strlen(change->key) + change->value_bytes + AROUND_BYTES;
 }
 
 void etcd_changes_cut(const struct etcd_leader *leader, const struct dmonitor_kept_row **at,

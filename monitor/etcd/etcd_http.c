@@ -101,6 +101,27 @@ static int send_once(void *context, char *to, char *from, int to_port, int from_
 	return CURL_PREREQFUNC_OK;
 }
 
+/* Let requests have ${token} from now on, or none with NULL: 0, ENOMEM. */
+static int set_token(struct etcd_http *http, const char *token)
+{
+	char *header;
+
+	curl_slist_free_all(http->headers);
+	/* Without it, large requests wait for a 100 Continue. */
+	http->headers = curl_slist_append(NULL, "Expect:");
+	http->signed_in = false;
+	curl_easy_setopt(http->curl, CURLOPT_HTTPHEADER, http->headers);
+	if (http->headers == NULL)
+		return ENOMEM;
+	if (token == NULL)
+		return 0;
+	if (asprintf(&header, "Authorization: %s", token) < 0)
+		return ENOMEM;
+	http->signed_in = curl_slist_append(http->headers, header) != NULL;
+	free(header);
+	return http->signed_in ? 0 : ENOMEM;
+}
+
 int etcd_http_open(const char *endpoint, int64_t answer_ms, struct etcd_http **http)
 {
 	struct etcd_http *opened = calloc(1, sizeof(*opened));
@@ -108,9 +129,7 @@ int etcd_http_open(const char *endpoint, int64_t answer_ms, struct etcd_http **h
 	if (opened == NULL)
 		return ENOMEM;
 	opened->curl = curl_easy_init();
-	/* Without it, large requests wait for a 100 Continue. */
-	opened->headers = curl_slist_append(NULL, "Expect:");
-	if (opened->curl == NULL || opened->headers == NULL) {
+	if (opened->curl == NULL || set_token(opened, NULL) != 0) {
 		etcd_http_close(opened);
 		return ENOMEM;
 	}
@@ -126,7 +145,6 @@ int etcd_http_open(const char *endpoint, int64_t answer_ms, struct etcd_http **h
 	curl_easy_setopt(opened->curl, CURLOPT_TCP_NODELAY, 1L);
 	curl_easy_setopt(opened->curl, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_MS);
 	curl_easy_setopt(opened->curl, CURLOPT_TIMEOUT_MS, (long)answer_ms);
-	curl_easy_setopt(opened->curl, CURLOPT_HTTPHEADER, opened->headers);
 	curl_easy_setopt(opened->curl, CURLOPT_WRITEFUNCTION, take);
 	curl_easy_setopt(opened->curl, CURLOPT_WRITEDATA, opened);
 	curl_easy_setopt(opened->curl, CURLOPT_PREREQFUNCTION, send_once);
@@ -208,11 +226,24 @@ int etcd_refusal(int code)
 	}
 }
 
+/* A stream, as the renewals of a lease are one, has its refusal inside "error". */
+static int read_refusal(struct etcd_http *http, const cJSON *answer)
+{
+	const cJSON *inner = cJSON_GetObjectItem(answer, "error");
+	const cJSON *refusal = cJSON_IsObject(inner) ? inner : answer;
+	const cJSON *code = cJSON_GetObjectItem(
+	    refusal, cJSON_HasObjectItem(refusal, "code") ? "code" : "grpc_code");
+	const char *message = cJSON_GetStringValue(cJSON_GetObjectItem(refusal, "message"));
+
+	snprintf(http->fault, sizeof(http->fault), "%s: %s", http->place,
+	         message == NULL ? "it is no etcd" : message);
+	return code == NULL || code->valueint == 0 ? EPROTO : etcd_refusal(code->valueint);
+}
+
 static int ask(struct etcd_http *http, const char *path, const char *request, cJSON **answer)
 {
 	char versioned[64];
 	cJSON *parsed;
-	const char *message;
 	int result;
 
 	snprintf(versioned, sizeof(versioned), "v3/%s", path);
@@ -228,19 +259,16 @@ static int ask(struct etcd_http *http, const char *path, const char *request, cJ
 		*answer = parsed;
 		return 0;
 	}
-	message = cJSON_GetStringValue(cJSON_GetObjectItem(parsed, "message"));
-	snprintf(http->fault, sizeof(http->fault), "%s: %s", http->place,
-	         message == NULL ? "it is no etcd" : message);
-	result = etcd_refusal((int)cJSON_GetNumberValue(cJSON_GetObjectItem(parsed, "code")));
+	result = read_refusal(http, parsed);
 	cJSON_Delete(parsed);
-	return result != 0 ? result : EPROTO;
+	return result;
 }
 
 /* Say who we are, from now on with each request. */
 static int sign_in(struct etcd_http *http)
 {
 	const size_t length = strcspn(http->user, ":");
-	char name[PLACE_BYTES], header[2 * PLACE_BYTES];
+	char name[PLACE_BYTES];
 	cJSON *who = cJSON_CreateObject(), *answer;
 	char *request;
 	int result = ENOMEM;
@@ -250,19 +278,15 @@ static int sign_in(struct etcd_http *http)
 	cJSON_AddStringToObject(who, "password", http->user + length + (http->user[length] == ':'));
 	request = cJSON_PrintUnformatted(who);
 	cJSON_Delete(who);
-	if (request != NULL)
+	/* etcd refuses even the right password beside a token that it has forgotten. */
+	if (request != NULL && set_token(http, NULL) == 0)
 		result = ask(http, "auth/authenticate", request, &answer);
 	free(request);
 	if (result != 0)
 		return result;
-	snprintf(header, sizeof(header), "Authorization: %s",
-	         cJSON_GetStringValue(cJSON_GetObjectItem(answer, "token")));
+	result = set_token(http, cJSON_GetStringValue(cJSON_GetObjectItem(answer, "token")));
 	cJSON_Delete(answer);
-	curl_slist_free_all(http->headers);
-	http->headers = curl_slist_append(curl_slist_append(NULL, "Expect:"), header);
-	curl_easy_setopt(http->curl, CURLOPT_HTTPHEADER, http->headers);
-	http->signed_in = http->headers != NULL;
-	return http->signed_in ? 0 : ENOMEM;
+	return result;
 }
 
 int etcd_http_ask(struct etcd_http *http, const char *path, const char *request, cJSON **answer)
@@ -275,7 +299,6 @@ int etcd_http_ask(struct etcd_http *http, const char *path, const char *request,
 		result = ask(http, path, request, answer);
 	/* After some minutes it wants to be told again. */
 	if (result == EACCES && http->signed_in) {
-		http->signed_in = false;
 		result = sign_in(http);
 		if (result == 0)
 			result = ask(http, path, request, answer);

@@ -3,15 +3,16 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/random.h>
+#include <unistd.h>
 
 #include "../clock.h"
 
 /* A lease's least, and how often a server that does not lead asks whether it may. */
-enum { LEASE_S = 2, CLAIM_BYTES = 17 };
+enum { LEASE_S = 2 };
 #define LOOK_NS (250 * DMONITOR_NS_PER_MS)
 
 /* ----- Texts ----- */
@@ -127,14 +128,12 @@ static int ask(struct etcd_leader *leader, const char *path, struct dmonitor_tex
 
 /* ----- Leading ----- */
 
-/* Who leads: 0, and the revision of its claim; or 0 if nobody does; or what is wrong. */
-static int look(struct etcd_leader *leader, const char *claim, int64_t *created, bool *is_ours)
+/* Note the revision of the claim that stands, which is 0 if nobody leads. It is ours only under our
+ * present lease: an earlier one that came late would end unnoticed. */
+static int look(struct etcd_leader *leader, bool *is_ours)
 {
 	struct dmonitor_text text = { .length = 0 };
-	char value[CLAIM_BYTES] = "";
-	size_t size_bytes;
 	cJSON *answer;
-	const char *claimed;
 	const cJSON *key;
 	int result;
 
@@ -145,11 +144,8 @@ static int look(struct etcd_leader *leader, const char *claim, int64_t *created,
 	if (result != 0)
 		return result;
 	key = first_of(answer);
-	*created = etcd_number(key, "create_revision");
-	claimed = cJSON_GetStringValue(cJSON_GetObjectItem(key, "value"));
-	*is_ours = claimed != NULL &&
-	           etcd_decode(claimed, value, sizeof(value) - 1, &size_bytes) == 0 &&
-	           strcmp(value, claim) == 0;
+	leader->created = etcd_number(key, "create_revision");
+	*is_ours = leader->lease != 0 && etcd_number(key, "lease") == leader->lease;
 	cJSON_Delete(answer);
 	return 0;
 }
@@ -172,9 +168,10 @@ static int grant_lease(struct etcd_leader *leader)
 }
 
 /* Put our claim where there is none. Whether it stands there, the next look tells. */
-static int put_claim(struct etcd_leader *leader, const char *claim)
+static int put_claim(struct etcd_leader *leader)
 {
 	struct dmonitor_text text = { .length = 0 };
+	char host[HOST_NAME_MAX + 1] = ""; /* for operators */
 	cJSON *answer;
 	int result = grant_lease(leader);
 
@@ -188,7 +185,8 @@ static int put_claim(struct etcd_leader *leader, const char *claim)
 	    "}],\"success\":[{\"request_put\":{\"lease\":\"%" PRId64 "\",\"key\":", leader->lease);
 	add_key(&text, leader, "leader", "", false);
 	dmonitor_text_print(&text, ",\"value\":");
-	add_value(&text, claim, strlen(claim));
+	gethostname(host, sizeof(host));
+	add_value(&text, host, strlen(host));
 	dmonitor_text_print(&text, "}}]}");
 	result = ask(leader, "kv/txn", &text, &answer);
 	if (result == 0)
@@ -211,19 +209,15 @@ static int count_turns(struct etcd_leader *leader)
 
 int etcd_lead(struct etcd_leader *leader)
 {
-	char claim[CLAIM_BYTES];
-	uint64_t random = 0;
 	bool is_ours = false, troubled = false;
 
-	getrandom(&random, sizeof(random), 0);
-	snprintf(claim, sizeof(claim), "%016" PRIx64, random);
 	for (;;) {
-		int result = look(leader, claim, &leader->created, &is_ours);
+		int result = look(leader, &is_ours);
 
 		if (result == 0 && is_ours)
 			result = count_turns(leader);
 		else if (result == 0 && leader->created == 0)
-			result = put_claim(leader, claim);
+			result = put_claim(leader);
 		if (result == 0 && is_ours)
 			return 0;
 		if (result == EPROTO || result == EINVAL || result == EACCES || result == ENOMEM)

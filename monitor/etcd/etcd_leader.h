@@ -13,12 +13,11 @@ struct etcd_leader {
 	struct etcd_members *members;
 	const char *name;
 	int64_t lease;
-	int64_t created;  /* revision of the leader's key, */
-	int64_t turns;    /* and version of the turn's */
-	int64_t revision; /* the latest known */
-	int64_t
-	    renewed_ns; /* when the lease was renewed, by our clock; it began later, by etcd's */
-	int64_t page;   /* how much to read at a time */
+	int64_t created;    /* revision of the leader's key, */
+	int64_t turns;      /* and version of the turn's */
+	int64_t revision;   /* the latest known */
+	int64_t renewed_ns; /* by our clock; the lease began later, by etcd's */
+	int64_t page;       /* how much to read at a time */
 };
 
 /* After so long the lease is to be renewed, and after so long it may be over. */
@@ -40,8 +39,7 @@ int etcd_renew(struct etcd_leader *leader);
 int etcd_take_turn(struct etcd_leader *leader, const char *value, const char *operations);
 
 /* Read as the leader does: the "kvs" in *${rows}, to be deleted, of the keys of NAME/ that begin
- * with
- * ${prefix} and come behind ${after}, which may be NULL. As above. */
+ * with ${prefix} and come behind ${after}, which may be NULL. As above. */
 int etcd_read(struct etcd_leader *leader, const char *prefix, const char *after, cJSON **rows);
 
 /* Add an operation to a list of them: that the key NAME/${prefix}${rest} has ${bytes}; or, with

@@ -65,6 +65,25 @@ int etcd_members_ask(struct etcd_members *members, const char *path, const char 
 	return result;
 }
 
+static double gauge(const char *metrics, const char *beginning)
+{
+	const char *line = strstr(metrics, beginning);
+
+	return line == NULL ? 0 : strtod(line + strlen(beginning), NULL);
+}
+
+int etcd_members_percent_full(struct etcd_members *members)
+{
+	const char *metrics;
+	double quota_bytes, size_bytes;
+
+	if (etcd_http_get(members->members[members->present], "metrics", &metrics) != 0)
+		return 0;
+	quota_bytes = gauge(metrics, "\netcd_server_quota_backend_bytes ");
+	size_bytes = gauge(metrics, "\netcd_mvcc_db_total_size_in_bytes ");
+	return quota_bytes > 0 ? (int)(100 * size_bytes / quota_bytes) : 0;
+}
+
 const char *etcd_members_fault(const struct etcd_members *members)
 {
 	return members->fault;

@@ -18,6 +18,9 @@ void etcd_members_close(struct etcd_members *members); /* may be NULL */
 int etcd_members_ask(struct etcd_members *members, const char *path, const char *request,
                      cJSON **answer);
 
+/* How much of its quota the present member has taken, in percent; 0 where it does not tell. */
+int etcd_members_percent_full(struct etcd_members *members);
+
 /* Why the last request failed, in words. */
 const char *etcd_members_fault(const struct etcd_members *members);
 

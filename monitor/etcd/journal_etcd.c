@@ -18,6 +18,8 @@
 /* Of the keys: an older one is read, a newer one refused. */
 enum { FORMAT = 1 };
 
+enum { NEARLY_FULL_PERCENT = 75 };
+
 /* Found by the server when it loads this. */
 extern const struct journal_way journal_etcd_way __attribute__((visibility("default")));
 
@@ -30,7 +32,7 @@ struct store {
 	char *place, *name;
 	char number[17]; /* random, of the server */
 	int64_t compacted_ns;
-	bool troubled;
+	bool troubled, nearly_full;
 };
 
 /* ----- Trouble ----- */
@@ -49,7 +51,12 @@ static void endure(struct store *store, int result)
 		fprintf(stderr, "monitor_server: etcd refuses what is to be written: %s\n", fault);
 		_exit(1);
 	}
-	if (!store->troubled)
+	if (!store->troubled && result == EDQUOT)
+		fprintf(stderr,
+		        "monitor_server: etcd is full, and nobody is answered until it has room "
+		        "(etcdctl compact, defrag, alarm disarm): %s\n",
+		        fault);
+	else if (!store->troubled)
 		fprintf(stderr,
 		        "monitor_server: etcd does not answer, and nobody is answered until "
 		        "it does: %s\n",
@@ -79,8 +86,6 @@ static void keep_leading(struct store *store)
 		endure(store, result == 0 ? ETIMEDOUT : result);
 		result = etcd_renew(leader);
 	}
-	if (result == 0)
-		recover(store);
 	store->journal.due_ns =
 	    result == 0 ? leader->renewed_ns + ETCD_RENEW_NS : now_ns + AGAIN_NS;
 }
@@ -92,9 +97,24 @@ static void take_turn(struct store *store, const char *value,
 
 	keep_leading(store); /* many turns take longer than the lease */
 	while ((result = etcd_take_turn(&store->leader, value,
-	                                operations == NULL ? "" : operations->bytes)) != 0)
+	                                operations == NULL ? "" : operations->bytes)) != 0) {
 		endure(store, result);
-	recover(store);
+		/* A full etcd lets no other server lead. In other trouble one may do better. */
+		if (result == EDQUOT)
+			keep_leading(store);
+	}
+}
+
+static void look_at_quota(struct store *store)
+{
+	const int percent = etcd_members_percent_full(store->leader.members);
+
+	if (percent >= NEARLY_FULL_PERCENT && !store->nearly_full)
+		fprintf(stderr,
+		        "monitor_server: etcd has taken %d %% of its quota: run etcdctl defrag, or "
+		        "raise its --quota-backend-bytes\n",
+		        percent);
+	store->nearly_full = percent >= NEARLY_FULL_PERCENT;
 }
 
 /* etcd keeps all changes until it is told to forget them; a few seconds' are of use to nobody. */
@@ -109,8 +129,10 @@ static void compact(struct store *store)
 	store->compacted_ns = now_ns;
 	snprintf(request, sizeof(request), "{\"revision\":\"%" PRId64 "\"}",
 	         store->leader.revision);
-	if (etcd_members_ask(store->leader.members, "kv/compaction", request, &answer) == 0)
-		cJSON_Delete(answer);
+	if (etcd_members_ask(store->leader.members, "kv/compaction", request, &answer) != 0)
+		return; /* also where nothing has been written since */
+	cJSON_Delete(answer);
+	look_at_quota(store);
 }
 
 /* ----- Pieces ----- */
@@ -191,8 +213,10 @@ static int read_all(struct store *store, const char *prefix, row_function *take,
 		cJSON *rows;
 
 		keep_leading(store);
-		while ((result = etcd_read(&store->leader, prefix, last, &rows)) != 0)
+		while ((result = etcd_read(&store->leader, prefix, last, &rows)) != 0) {
 			endure(store, result);
+			keep_leading(store); /* while pages become small enough */
+		}
 		more = cJSON_GetArraySize(rows) > 0;
 		cJSON_ArrayForEach (row, rows)
 			result = result != 0 ? result
@@ -285,6 +309,7 @@ static void write_changes(struct journal *journal, struct dmonitor_core *core, i
 	}
 	compact(store);
 	keep_leading(store);
+	recover(store);
 }
 
 struct reading {

@@ -15,6 +15,7 @@ import subprocess
 import sys
 import tempfile
 import threading
+import time
 import urllib.request
 from contextlib import ExitStack
 
@@ -42,7 +43,7 @@ def line_of(place, monitor):
 class Etcd:
     """An etcd of so many members, and servers that have their journal there, each with a socket of its own."""
 
-    def __init__(self, members=1, servers=2, encrypted=False):
+    def __init__(self, members=1, servers=2, encrypted=False, options=()):
         self.folder = tempfile.mkdtemp(prefix="monitor-etcd-")
         self.ports = free_ports(members)
         self.members = [None] * members
@@ -53,7 +54,7 @@ class Etcd:
             subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=localhost", "-addext",
                             "subjectAltName=DNS:localhost", "-keyout", key, "-out", certificate], check=True, capture_output=True)
             also, secrets = f",https://127.0.0.1:{self.encrypted}", ["--cert-file", certificate, "--key-file", key]
-        self.commands = commands(self.folder, self.ports, *secrets, also=also)
+        self.commands = commands(self.folder, self.ports, *options, *secrets, also=also)
         for number in range(members):
             self.start_member(number)
         self.journal = f"etcd://{','.join(f'127.0.0.1:{port}' for port in self.ports)}/test"
@@ -69,10 +70,10 @@ class Etcd:
         """What etcd answers; keys and values are given as texts. None: it does not."""
         return self.post(path, {name: encode(value if name == "value" else f"test/{value}") for name, value in fields.items()})
 
-    def post(self, path, fields):
-        request = urllib.request.Request(f"http://127.0.0.1:{self.ports[0]}/v3/{path}", json.dumps(fields).encode())
+    def post(self, path, fields, **headers):
+        request = urllib.request.Request(f"http://127.0.0.1:{self.ports[0]}/v3/{path}", json.dumps(fields).encode(), headers)
         try:
-            with urllib.request.urlopen(request, timeout=2) as answer:
+            with urllib.request.urlopen(request, timeout=10) as answer:
                 return json.load(answer)
         except OSError:
             return None
@@ -188,6 +189,59 @@ def test_a_turn_may_be_larger_than_a_transaction(_):
         same(etcd.ask("kv/range", key="pieces/00000000").get("kvs"), None)
 
 
+def test_a_piece_of_many_rows_fits_a_transaction(_):
+    """What stands around each row counts too."""
+    with Etcd(servers=1) as etcd:
+        etcd.start(0)
+        etcd.serves(0)
+        small, large = [str(number) for number in range(3500)], {f"v{number}": b"x" * 20800 for number in range(50)}
+        with Polling(etcd.sockets[0], "bob") as bob:
+            for change in *(writing(dict.fromkeys(small[i::3], b"1")) for i in range(3)), writing(large, unset=small):
+                bob.enter("door")
+                bob.exit("door", **change)
+        same(etcd.end(0, signal.SIGTERM), (0, ""))
+        etcd.start(0)
+        etcd.serves(0)
+        with Polling(etcd.sockets[0], "ann") as ann:
+            copy = Copy()
+            copy.learn(ann.enter("door", **copy.since()))
+            same(copy.values, large)
+
+
+def test_a_full_etcd_costs_a_pause(_):
+    """The server warns before. It leads on for longer than its lease, and writes once there is room."""
+    with Etcd(servers=1, options=["--quota-backend-bytes", "8000000", "--backend-batch-limit", "1"]) as etcd:
+        def fill(size_bytes):
+            return etcd.ask("kv/put", key=f"ballast/{time.monotonic_ns()}", value="x" * size_bytes)
+
+        until(lambda: fill(100000) and int(etcd.post("maintenance/status", {})["dbSize"]) > 6000000, "it is nearly full")
+        etcd.start(0)
+        etcd.serves(0)
+        same("of its quota" in etcd.servers[0].stderr.readline(), True)
+        door = dmonitor.DistributedMonitor("door", etcd.sockets[0])
+        door.enter()
+        lease = {"ID": etcd.post("lease/grant", {"TTL": 4})["ID"]}
+        until(lambda: not fill(500000), "it is full")
+
+        def make_room():
+            said.append(etcd.servers[0].stderr.readline())
+            until(lambda: etcd.post("lease/timetolive", lease).get("TTL") == "-1", "a longer lease than the server's is over")
+            emptied = etcd.ask("kv/deleterange", key="ballast/", range_end="ballast0")
+            etcd.post("kv/compaction", {"revision": emptied["header"]["revision"], "physical": True})
+            etcd.post("maintenance/defragment", {})
+            for alarm in etcd.post("maintenance/alarm", {})["alarms"]:
+                etcd.post("maintenance/alarm", {**alarm, "action": "DEACTIVATE"})
+
+        said = []
+        threading.Thread(target=make_room).start()
+        door.variables["seen"] = 1
+        door.exit()
+        with dmonitor.DistributedMonitor("door", etcd.sockets[0]) as other:
+            same((other.variables["seen"], other.abandoned), (1, False))
+        same("etcd is full" in said[0], True, said)
+        same(etcd.end(0, signal.SIGTERM), (0, "monitor_server: etcd answers again\n"))
+
+
 def test_without_etcd_nobody_is_answered(_):
     """The server says why, and goes on once it is there again."""
     with Etcd(servers=1) as etcd:
@@ -221,7 +275,8 @@ def test_only_the_leader_writes(_):
 
 def test_etcd_may_be_encrypted_and_want_a_password(_):
     with Etcd(servers=1, encrypted=True) as etcd:
-        etcd.post("auth/user/add", {"name": "root", "password": "secret:er"})
+        root = {"name": "root", "password": "secret:er"}
+        etcd.post("auth/user/add", root)
         etcd.post("auth/user/grant", {"user": "root", "role": "root"})
         same(etcd.post("auth/enable", {}) is not None, True)
         etcd.journal = f"etcds://localhost:{etcd.encrypted}/test"
@@ -235,9 +290,11 @@ def test_etcd_may_be_encrypted_and_want_a_password(_):
         etcd.end(0)
         etcd.start(0, environment={**known, **user})
         etcd.serves(0)
-        etcd.members[0].kill()
-        etcd.members[0].wait()
-        etcd.start_member(0)  # which has forgotten that it has let us in
+        # Now it forgets whom it has let in, as it does after some idle minutes, and may at a restart.
+        token = etcd.post("auth/authenticate", root)["token"]
+        etcd.post("auth/disable", {}, Authorization=token)
+        etcd.post("auth/enable", {})
+        same(etcd.post("auth/user/list", {}, Authorization=token), None)
         with dmonitor.Lock("door", etcd.sockets[0]):
             pass
         same(etcd.end(0, signal.SIGTERM)[0], 0)
@@ -272,6 +329,82 @@ def test_what_cannot_be_a_journal_is_refused(_):
         with socketserver.TCPServer(("127.0.0.1", 0), Silent) as other:
             threading.Thread(target=other.handle_request).start()
             refused(1, "it is no etcd", "--journal", f"etcd://127.0.0.1:{other.server_address[1]}/test")
+
+
+def through(answer):
+    """The options of a server whose requests go to `answer(path, fields)`. Where that gives None, the connection ends."""
+    class Gateway(Silent):
+        def do_POST(self):
+            fields = answer(self.path.removeprefix("/v3/"), json.loads(self.rfile.read(int(self.headers["Content-Length"]))))
+            if fields is not None:
+                self.wfile.write(b"HTTP/1.0 200 OK\r\n\r\n" + json.dumps(fields).encode())
+
+    gateway = socketserver.ThreadingTCPServer(("127.0.0.1", 0), Gateway)
+    threading.Thread(target=gateway.serve_forever, daemon=True).start()
+    return "--journal", f"etcd://127.0.0.1:{gateway.server_address[1]}/test"
+
+
+def test_a_claim_that_comes_late_does_not_count(_):
+    """It stands under a lease that nobody renews: another server would lead while this one trusts its own."""
+    with Etcd(servers=1) as etcd:
+        claims, renewed = [], []
+
+        def answer(path, fields):
+            if path == "lease/keepalive":
+                renewed.append(fields["ID"])
+            if path == "kv/txn" and len(claims) < 2:
+                claims.append(fields)
+                if len(claims) == 1:
+                    return None
+                etcd.post(path, claims[0])
+            return etcd.post(path, fields)
+
+        etcd.start(0, *through(answer))
+        etcd.serves(0)
+        same(etcd.ask("kv/range", key="leader")["kvs"][0]["lease"], until(lambda: renewed, "it renews a lease")[-1])
+
+
+def test_a_turn_is_taken_once(_):
+    """Though its answer is lost, and though it comes again behind later ones."""
+    with Etcd(servers=1) as etcd:
+        seen = []
+
+        def answer(path, fields):
+            told = etcd.post(path, fields)
+            if path != "kv/txn" or fields in seen:
+                return told
+            seen.append(fields)
+            return None
+
+        etcd.start(0, *through(answer))
+        etcd.serves(0)
+        with Polling(etcd.sockets[0], "ann") as ann:
+            for value in b"1", b"2":
+                ann.enter("door")
+                ann.exit("door", **writing({"a": value}))
+        turns = [fields for fields in seen if "failure" in fields]
+        same([turn for turn in turns if etcd.post("kv/txn", turn).get("succeeded")], [])
+        same(base64.b64decode(etcd.ask("kv/range", key="rows/variable\tdoor\ta")["kvs"][0]["value"])[-2:], b"\n2")
+
+
+def test_a_server_leads_while_it_reads_slowly(_):
+    """Pages that take too long are halved, for longer than a lease."""
+    with Etcd(servers=1) as etcd:
+        def answer(path, fields):
+            page = fields.get("success", [{}])[0].get("request_range", {})
+            if page.get("key") == encode("test/rows/") and int(page["limit"]) > 125:
+                threading.Event().wait()
+            return etcd.post(path, fields)
+
+        etcd.start(0, *through(answer))
+        etcd.serves(0)
+
+
+def test_a_refused_renewal_is_told_in_etcds_words(_):
+    with Etcd(servers=1) as etcd:
+        refusal = {"error": {"grpc_code": 14, "http_code": 503, "message": "etcdserver: no leader"}}
+        etcd.start(0, *through(lambda path, fields: refusal if path == "lease/keepalive" else etcd.post(path, fields)))
+        same(etcd.servers[0].stderr.readline().endswith("etcdserver: no leader\n"), True)
 
 
 class Cut:
