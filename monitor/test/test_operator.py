@@ -294,17 +294,14 @@ def test_counters_are_as_prometheus_reads_them(server):
 
 
 def test_who_holds_and_waits_longest_is_shown_live(server):
-    with python(server, "with Lock('door'):\n    print(flush=True)\n    Event().wait()") as holder, \
-            python(server, "with Lock('door'):\n    pass") as waiter:
-        in_line(server, "door")
+    with Polling(server.tcp, "ann") as ann, Polling(server.tcp, "bob") as bob:
+        same([client.ask("ENTER", "door")["status"] for client in (ann, bob)], ["granted", "queued"])
         with subprocess.Popen([os.path.join(BUILD, "dmonitor"), "--server", server.tcp, "top"], stdout=subprocess.PIPE,
                               text=True) as top:
             for _ in range(2):
                 shown = [top.stdout.readline().split() for _ in range(7)]
-                same((shown[3][-2], shown[6][-2], shown[3][-1] != shown[6][-1]), ("door", "door", True), shown)
+                same((shown[3][-2:], shown[6][-2:]), (["door", "ann"], ["door", "bob"]), shown)
             top.terminate()
-        holder.kill()
-        waiter.wait()
 
 
 def test_counters_are_kept_in_a_file(server):
@@ -335,24 +332,29 @@ def test_what_a_server_says_tells_a_terminal_nothing(server):
     same([byte for byte in shown if byte < 32 and byte != 10 or byte == 0x9b], [], shown)
 
 
-@options("--max-hold-ms", "300", "--log")
-def test_the_log_names_who_did_not_leave(server):
-    def logged(sentence):
-        def found():
-            with open(server.errors.name, encoding="utf-8") as log:
-                return [line for line in log if sentence in line]
-        return until(found, sentence)[0]
+def logged(server, sentence):
+    def found():
+        with open(server.errors.name, encoding="utf-8") as log:
+            return [line for line in log if sentence in line]
+    return until(found, sentence)[0]
 
+
+@options("--log")
+def test_the_log_names_who_has_died(server):
     killed = python(server, "Lock('a').acquire()\nRLock('b').acquire()\nprint(flush=True)\nEvent().wait()")
     killed.stdout.readline()
     killed.kill()
     killed.communicate()
-    line = logged("has died; it held ")
+    line = logged(server, "has died; it held ")
     same(line.startswith("monitor_server: ") and ", -c has died" in line, True, line)
+
+
+@options("--max-hold-ms", "300", "--log")
+def test_the_log_names_who_did_not_leave(server):
     hung = dmonitor.Lock("c", server.ipc)
     hung.acquire()
     with dmonitor.Lock("c", server.tcp):
-        same("it held c" in logged("was inside for longer than --max-hold-ms"), True)
+        same("it held c" in logged(server, "was inside for longer than --max-hold-ms"), True)
     try:
         hung.release()
     except dmonitor.SessionLost:

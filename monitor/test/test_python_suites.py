@@ -1,10 +1,11 @@
 #!/usr/bin/python3
 """test_python_suites.py SERVER: the tests that CPython has for the locks, conditions, semaphores, events, barriers and
 queues of threads and of processes, with those of the package dmonitor in their place. Where Debian has split them off,
-they are in libpython3-testsuite."""
+they are in libpython3.N-testsuite."""
 
 import multiprocessing
 import os
+import signal
 import sys
 import threading
 import types
@@ -18,7 +19,8 @@ try:
     from test import _test_multiprocessing as processes
     from test import lock_tests, test_queue
 except ImportError:
-    print("skipped: the tests that CPython has of its own (package libpython3-testsuite)\n0 passed, 0 failed, 1 skipped")
+    print(f"skipped: the tests that CPython has of its own (package libpython3.{sys.version_info.minor}-testsuite)")
+    print("0 passed, 0 failed, 1 skipped")
     sys.exit(0)
 
 # Processes that are spawned import this file again, and have the path from their parent.
@@ -132,6 +134,7 @@ def run(method, word):
 
 
 if __name__ == "__main__":
+    signal.signal(signal.SIGINT, signal.default_int_handler)  # who started us may have it ignored
     results = [run(method, "".join(sys.argv[2:])) for method in ("fork", "spawn")]
     server.end()
     bad = sum(len(result.failures) + len(result.errors) for result in results)

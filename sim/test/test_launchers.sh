@@ -22,17 +22,21 @@ check "the page's program compiles without a warning" cc -Wall -Wextra -Werror -
 
 # No setting of this user's is read, and nothing is written where they are.
 for key in host user; do ssh-keygen -q -t ed25519 -N '' -f "$folder/$key"; done
-cat >"$folder/sshd_config" <<-END
-	HostKey $folder/host
-	AuthorizedKeysFile $folder/user.pub
-	PidFile none
-	StrictModes no
-	UsePAM no
-	PermitUserRC no
-	SetEnv HOME=$folder PATH=$folder/bin:$build:$PATH
-END
+# Each host has a TMPDIR of its own: Open MPI's daemons fail if two make the same folder at once.
+for host in b c; do
+	mkdir "$folder/$host"
+	cat >"$folder/$host/sshd_config" <<-END
+		HostKey $folder/host
+		AuthorizedKeysFile $folder/user.pub
+		PidFile none
+		StrictModes no
+		UsePAM no
+		PermitUserRC no
+		SetEnv HOME=$folder TMPDIR=$folder/$host PATH=$folder/bin:$build:$PATH
+	END
+done
 cat >"$folder/ssh_config" <<-END
-	ProxyCommand $(PATH=$PATH:/usr/sbin command -v sshd) -i -f $folder/sshd_config -E $folder/sshd.log
+	ProxyCommand $(PATH=$PATH:/usr/sbin command -v sshd) -i -f $folder/%h/sshd_config -E $folder/sshd.log
 	IdentityFile $folder/user
 	IdentityAgent none
 	BatchMode yes
