@@ -186,6 +186,7 @@ packages-test: ## and those that tests need; the tests' targets do so themselves
 
 packages-ci:
 	@.ci/install-packages $(PACKAGES_CI)
+	@.ci/install-packages lib$$(py3versions -d)-testsuite
 
 # The main job, from a fresh clone.
 bench: packages ## run CONFIG (default: the original's scenarios), leave CSV and charts
