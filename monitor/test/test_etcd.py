@@ -54,7 +54,8 @@ class Etcd:
             subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=localhost", "-addext",
                             "subjectAltName=DNS:localhost", "-keyout", key, "-out", certificate], check=True, capture_output=True)
             also, secrets = f",https://127.0.0.1:{self.encrypted}", ["--cert-file", certificate, "--key-file", key]
-        self.commands = commands(self.folder, self.ports, *options, *secrets, also=also)
+        # A busy disk would cost leases; and no machine ends here.
+        self.commands = commands(self.folder, self.ports, "--unsafe-no-fsync", *options, *secrets, also=also)
         for number in range(members):
             self.start_member(number)
         self.journal = f"etcd://{','.join(f'127.0.0.1:{port}' for port in self.ports)}/test"
