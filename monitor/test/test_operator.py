@@ -72,10 +72,10 @@ def test_who_has_permits_and_who_is_missing_is_told(server):
         return python(server, SHARED + code + "\nprint(flush=True)\nEvent().wait()")
 
     def shows(name, *wanted):
-        """As soon as it shows all of that; gives who is shown by the first."""
+        """As soon as it shows all of that, and everybody by name; gives who is shown by the first."""
         def shown():
             text = command(server, "show", name).stdout
-            return text if all(words in text for words in wanted) else None
+            return text if all(words in text for words in wanted) and "just come" not in text else None
         text = until(shown, wanted)
         return text.partition(wanted[0])[2].split()[0]
 
