@@ -8,132 +8,15 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
-#include <unistd.h>
 
-#include "../clock.h"
-#include "../server/journal_way.h"
 #include "etcd_changes.h"
-#include "etcd_leader.h"
+#include "etcd_store.h"
 
 /* Of the keys: an older one is read, a newer one refused. */
 enum { FORMAT = 1 };
 
-enum { NEARLY_FULL_PERCENT = 75 };
-
 /* Found by the server when it loads this. */
 extern const struct journal_way journal_etcd_way __attribute__((visibility("default")));
-
-#define AGAIN_NS   (50 * DMONITOR_NS_PER_MS)
-#define COMPACT_NS (10 * DMONITOR_NS_PER_S)
-
-struct store {
-	struct journal journal;
-	struct etcd_leader leader;
-	char *place, *name;
-	char number[17]; /* random, of the server */
-	int64_t compacted_ns;
-	bool troubled, nearly_full;
-};
-
-/* ----- Trouble ----- */
-
-/* After ${result}, which is no success: the same is to be tried again, or the process ends. */
-static void endure(struct store *store, int result)
-{
-	const char *fault = etcd_members_fault(store->leader.members);
-
-	if (result == ESTALE) {
-		fprintf(stderr, "monitor_server: another server leads, or may lead, in etcd: this "
-		                "one ends\n");
-		_exit(1);
-	}
-	if (result == EINVAL) {
-		fprintf(stderr, "monitor_server: etcd refuses what is to be written: %s\n", fault);
-		_exit(1);
-	}
-	if (!store->troubled && result == EDQUOT)
-		fprintf(stderr,
-		        "monitor_server: etcd is full, and nobody is answered until it has room "
-		        "(etcdctl compact, defrag, alarm disarm): %s\n",
-		        fault);
-	else if (!store->troubled)
-		fprintf(stderr,
-		        "monitor_server: etcd does not answer, and nobody is answered until "
-		        "it does: %s\n",
-		        result == ENOMEM ? strerror(result) : fault);
-	store->troubled = true;
-	if (journal_is_to_end())
-		_exit(1);
-	dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + AGAIN_NS);
-}
-
-static void recover(struct store *store)
-{
-	if (store->troubled)
-		fprintf(stderr, "monitor_server: etcd answers again\n");
-	store->troubled = false;
-}
-
-/* See that we lead, and will for as long as it takes to say something. */
-static void keep_leading(struct store *store)
-{
-	struct etcd_leader *leader = &store->leader;
-	int64_t now_ns = dmonitor_clock_now_ns();
-	int result = now_ns - leader->renewed_ns > ETCD_RENEW_NS ? etcd_renew(leader) : 0;
-
-	while (result == ESTALE ||
-	       (now_ns = dmonitor_clock_now_ns()) - leader->renewed_ns > ETCD_TRUSTED_NS) {
-		endure(store, result == 0 ? ETIMEDOUT : result);
-		result = etcd_renew(leader);
-	}
-	store->journal.due_ns =
-	    result == 0 ? leader->renewed_ns + ETCD_RENEW_NS : now_ns + AGAIN_NS;
-}
-
-static void take_turn(struct store *store, const char *value,
-                      const struct dmonitor_text *operations)
-{
-	int result;
-
-	keep_leading(store); /* many turns take longer than the lease */
-	while ((result = etcd_take_turn(&store->leader, value,
-	                                operations == NULL ? "" : operations->bytes)) != 0) {
-		endure(store, result);
-		/* A full etcd lets no other server lead. In other trouble one may do better. */
-		if (result == EDQUOT)
-			keep_leading(store);
-	}
-}
-
-static void look_at_quota(struct store *store)
-{
-	const int percent = etcd_members_percent_full(store->leader.members);
-
-	if (percent >= NEARLY_FULL_PERCENT && !store->nearly_full)
-		fprintf(stderr,
-		        "monitor_server: etcd has taken %d %% of its quota: run etcdctl defrag, or "
-		        "raise its --quota-backend-bytes\n",
-		        percent);
-	store->nearly_full = percent >= NEARLY_FULL_PERCENT;
-}
-
-/* etcd keeps all changes until it is told to forget them; a few seconds' are of use to nobody. */
-static void compact(struct store *store)
-{
-	const int64_t now_ns = dmonitor_clock_now_ns();
-	char request[64];
-	cJSON *answer;
-
-	if (now_ns - store->compacted_ns < COMPACT_NS)
-		return;
-	store->compacted_ns = now_ns;
-	snprintf(request, sizeof(request), "{\"revision\":\"%" PRId64 "\"}",
-	         store->leader.revision);
-	if (etcd_members_ask(store->leader.members, "kv/compaction", request, &answer) != 0)
-		return; /* also where nothing has been written since */
-	cJSON_Delete(answer);
-	look_at_quota(store);
-}
 
 /* ----- Pieces ----- */
 
@@ -148,7 +31,7 @@ static int put_piece(struct store *store, size_t number, const struct dmonitor_t
 	etcd_add_put(&put, &store->leader, "pieces/", name, piece->bytes, piece->length);
 	failed = put.failed;
 	if (!failed)
-		take_turn(store, "", &put);
+		store_take_turn(store, "", &put);
 	dmonitor_text_fini(&put);
 	return failed ? ENOMEM : 0;
 }
@@ -212,10 +95,10 @@ static int read_all(struct store *store, const char *prefix, row_function *take,
 		const cJSON *row;
 		cJSON *rows;
 
-		keep_leading(store);
+		store_keep_leading(store);
 		while ((result = etcd_read(&store->leader, prefix, last, &rows)) != 0) {
-			endure(store, result);
-			keep_leading(store); /* while pages become small enough */
+			store_endure(store, result);
+			store_keep_leading(store); /* while pages become small enough */
 		}
 		more = cJSON_GetArraySize(rows) > 0;
 		cJSON_ArrayForEach (row, rows)
@@ -235,7 +118,7 @@ static int apply_piece(struct store *store, void *context, const char *key, cons
 		                             .length = value_bytes };
 
 	if (strtoull(key, NULL, 10) < strtoull(context, NULL, 10))
-		take_turn(store, context, &piece);
+		store_take_turn(store, context, &piece);
 	return 0;
 }
 
@@ -249,7 +132,7 @@ static int apply_pieces(struct store *store, char *count)
 	if (result == 0 && clear.failed)
 		result = ENOMEM;
 	if (result == 0)
-		take_turn(store, "", &clear);
+		store_take_turn(store, "", &clear);
 	dmonitor_text_fini(&clear);
 	return result;
 }
@@ -271,7 +154,7 @@ static int write_in_pieces(struct store *store, const struct dmonitor_kept_row *
 	if (result != 0)
 		return result;
 	snprintf(count, sizeof(count), "%zu", pieces);
-	take_turn(store, count, NULL);
+	store_take_turn(store, count, NULL);
 	return apply_pieces(store, count);
 }
 
@@ -288,7 +171,7 @@ static int try_to_write(struct store *store, const struct dmonitor_core *core)
 	if (piece.failed)
 		result = ENOMEM;
 	if (result == 0 && rest == NULL)
-		take_turn(store, "", &piece);
+		store_take_turn(store, "", &piece);
 	else if (result == 0)
 		result = write_in_pieces(store, changes);
 	dmonitor_text_fini(&piece);
@@ -304,12 +187,12 @@ static void write_changes(struct journal *journal, struct dmonitor_core *core, i
 	(void)record_bytes;
 	if (dmonitor_core_changed(core)) {
 		while ((result = try_to_write(store, core)) != 0)
-			endure(store, result);
+			store_endure(store, result);
 		dmonitor_core_written(core);
 	}
-	compact(store);
-	keep_leading(store);
-	recover(store);
+	store_compact(store);
+	store_keep_leading(store);
+	store_recover(store);
 }
 
 struct reading {
@@ -390,7 +273,7 @@ static int look_at_format(struct store *store, char *sentence)
 	etcd_add_put(&put, &store->leader, "server", "", server, strlen(server));
 	if (put.failed)
 		return server_say(sentence, ENOMEM, "out of memory");
-	take_turn(store, "", &put);
+	store_take_turn(store, "", &put);
 	dmonitor_text_fini(&put);
 	return 0;
 }
