@@ -4,6 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "../record/record_legacy.h"
+
 static const char no_memory[] = "there is no memory for the replay";
 
 static const char *unusable(struct replay *replay, const char *fault)
@@ -62,6 +64,7 @@ static const char *ask_core(struct replay *replay, struct record_line *line)
 	dmonitor_text_print(&replay->text, "\n");
 	if (replay->text.failed)
 		return unusable(replay, no_memory);
+	record_legacy_replies(line->version, &replay->text);
 	length = line->length - line->said_at;
 	if (length != replay->text.length ||
 	    memcmp(replay->text.bytes, line->text + line->said_at, length) != 0)

@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 
 #include "record_fields.h"
+#include "record_legacy.h"
 
 struct record_reader {
 	FILE *file;
@@ -23,7 +24,6 @@ struct record_reader {
 	struct record_line line;
 	uint64_t read_bytes;
 	uint64_t all_bytes;
-	int64_t version; /* of its format */
 };
 
 /* Of the records that the first release wrote. */
@@ -80,8 +80,8 @@ int record_reader_open(const char *path, struct record_reader **reader, const ch
 	else if (S_ISREG(status.st_mode))
 		made->all_bytes = (uint64_t)status.st_size;
 	if (result == 0) {
-		*fault =
-		    next_text(made) ? header_fault(&made->line, &made->version) : "it is empty";
+		*fault = next_text(made) ? header_fault(&made->line, &made->line.version)
+		                         : "it is empty";
 		result = *fault == NULL ? 0 : EPROTO;
 	}
 	if (result != 0) {
@@ -129,7 +129,7 @@ static const char *read_start(struct record_reader *reader, struct record_value 
 	line->options.allow_stop = record_bool(record_field(object, "allow_stop"));
 	for (const struct dmonitor_record_option *option = dmonitor_record_options;
 	     option->key != NULL; option++)
-		if (option->version <= reader->version &&
+		if (option->version <= line->version &&
 		    !record_integer(record_field(object, option->key),
 		                    (int64_t *)(void *)((char *)&line->options + option->offset)))
 			return "START lacks one of the server's options";
@@ -140,7 +140,7 @@ static const char *read_start(struct record_reader *reader, struct record_value 
 		return "START has no token";
 	line->event.server = reader->server;
 	line->event.old = record_bool(record_field(object, "old"));
-	if (reader->version >= 5 &&
+	if (line->version >= 5 &&
 	    !record_integer(record_field(object, "grace_ms"), &line->event.grace_ms))
 		return "START does not tell how long clients may take to come back";
 	return NULL;
@@ -234,6 +234,8 @@ static const char *read_request(struct record_reader *reader, struct record_valu
 	                                      : read_envelope(reader, object);
 	if (size < 0)
 		return "MESSAGE has no envelope that can be read";
+	if (size > 0 && bytes <= DMONITOR_LIGHT_BYTES)
+		record_legacy_request(reader->line.version, reader->envelope, (size_t)size);
 	values = read_values(reader, object);
 	envelope.bytes = reader->envelope;
 	envelope.size_bytes = (size_t)size;

@@ -20,6 +20,7 @@ enum record_kind {
 /* One line; valid until the next is read. */
 struct record_line {
 	uint64_t number; /* from 1, the header */
+	int64_t version; /* of the record's format */
 	const char *text;
 	size_t length; /* with the newline */
 	struct dmonitor_event event;

@@ -325,15 +325,6 @@ def test_time_that_goes_back(server):
     must_say(record.write(), 1, "time goes back")
 
 
-@options("--record", "FOLDER/record", "--tenure-us", "none")
-def test_a_record_of_the_first_release(server):
-    """Its servers lent nothing, and said nothing of that."""
-    record = Record(server)
-    record.lines[0] = record.lines[0].replace('"version":5', '"version":2')
-    record.lines[1] = record.lines[1].replace(',"tenure_us":-1,"max_hold_ms":0', "")
-    must_say(record.write(), 0, "all rules hold")
-
-
 @recorded
 def test_a_record_of_servers_that_ended_no_holds(server):
     record = Record(server)

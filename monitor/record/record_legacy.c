@@ -1,0 +1,62 @@
+/* record_legacy.c: see record_legacy.h. */
+#include "record_legacy.h"
+
+#include <string.h>
+
+#include "record.h"
+#include "record_fields.h"
+
+struct addition {
+	const char *text; /* NULL ends a table */
+	int version;      /* of the first records that have it */
+};
+
+static const struct addition actions[] = {
+	{ "WRITE", 3 }, { "USING", 3 }, { "LIST", 3 }, { "EVICT", 3 }, { NULL, 0 },
+};
+
+static const struct addition fields[] = {
+	{ "lend", 3 }, { "in_turn", 3 }, { "names", 3 }, { "from", 3 }, { "most", 3 }, { NULL, 0 },
+};
+
+/* These cannot match inside a JSON string, where quotes are escaped. */
+static const struct addition counters[] = { { ",\"loans\":0,\"recalls\":0", 3 }, { NULL, 0 } };
+
+/* Overwrite the last character of the last string that ends before ${end}. */
+static void rename_before(char *request, const char *end)
+{
+	char *quote = memrchr(request, '"', (size_t)(end - request));
+
+	quote[-1] = '?';
+}
+
+void record_legacy_request(int64_t version, char *request, size_t size_bytes)
+{
+	struct record_value object, value;
+	const char *fault;
+
+	if (version == DMONITOR_RECORD_VERSION)
+		return;
+	object = record_object(request, size_bytes, &fault);
+	value = record_field(object, "action");
+	for (const struct addition *action = actions; action->text != NULL; action++)
+		if (action->version > version && record_is(value, action->text))
+			rename_before(request, value.text + value.length);
+	for (const struct addition *field = fields; field->text != NULL; field++)
+		while (field->version > version &&
+		       (value = record_field(object, field->text)).text != NULL)
+			rename_before(request, value.text);
+}
+
+void record_legacy_replies(int64_t version, struct dmonitor_text *replies)
+{
+	for (const struct addition *counter = counters; counter->text != NULL; counter++) {
+		const size_t length = strlen(counter->text);
+		char *at = replies->bytes;
+
+		while (counter->version > version && (at = strstr(at, counter->text)) != NULL) {
+			memmove(at, at + length, strlen(at + length) + 1);
+			replies->length -= length;
+		}
+	}
+}
