@@ -99,7 +99,9 @@ static void context_give_back(void)
 {
 	pthread_mutex_lock(&shared.lock);
 	if (--shared.links == 0) {
-		zmq_ctx_term(shared.context);
+		/* An interrupted call leaves libzmq's threads and descriptors behind. */
+		while (zmq_ctx_term(shared.context) != 0 && errno == EINTR)
+			continue;
 		shared.context = NULL;
 	}
 	pthread_mutex_unlock(&shared.lock);

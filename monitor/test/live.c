@@ -102,8 +102,13 @@ static cJSON *ask_status(const char *endpoint, const char *monitor)
 	char request[256];
 	zmq_msg_t answer;
 	cJSON *decoded;
-	int received;
+	sigset_t alarm, before;
 
+	/* A test's timer would make any of these calls fail with EINTR, and an interrupted
+	 * zmq_ctx_term() leaves libzmq's threads running. */
+	sigemptyset(&alarm);
+	sigaddset(&alarm, SIGALRM);
+	pthread_sigmask(SIG_BLOCK, &alarm, &before);
 	snprintf(request, sizeof(request), "{\"action\":\"STATUS\"%s%s%s}",
 	         monitor == NULL ? "" : ",\"monitor_name\":\"", monitor == NULL ? "" : monitor,
 	         monitor == NULL ? "" : "\"");
@@ -112,15 +117,12 @@ static cJSON *ask_status(const char *endpoint, const char *monitor)
 	assert_int_equal(zmq_connect(socket, endpoint), 0);
 	assert_true(zmq_send(socket, request, strlen(request), 0) > 0);
 	zmq_msg_init(&answer);
-	/* A test may have signals come all the time. */
-	do
-		received = zmq_msg_recv(&answer, socket, 0);
-	while (received < 0 && zmq_errno() == EINTR);
-	assert_true(received > 0);
+	assert_true(zmq_msg_recv(&answer, socket, 0) > 0);
 	decoded = cJSON_ParseWithLength(zmq_msg_data(&answer), zmq_msg_size(&answer));
 	zmq_msg_close(&answer);
 	zmq_close(socket);
 	zmq_ctx_term(context);
+	pthread_sigmask(SIG_SETMASK, &before, NULL);
 	assert_non_null(decoded);
 	return decoded;
 }

@@ -473,6 +473,30 @@ static void a_signal_handler_ends_only_what_is_interruptible(void **state)
 	assert_int_equal(dmonitor_disconnect(&b), 0);
 }
 
+static int do_nothing(const char *endpoint, void *argument)
+{
+	(void)endpoint;
+	(void)argument;
+	return 0;
+}
+
+/* live_fork() fails if a status query or a closed session has left a thread behind. */
+static void interrupted_calls_leave_no_thread(void **state)
+{
+	const struct itimerval often = { { .tv_usec = 200 }, { .tv_usec = 200 } };
+
+	for (int i = 0; i < 50; i++) {
+		dmonitor_session *session = connect_as(*state, 0);
+
+		keep_ringing(true);
+		setitimer(ITIMER_REAL, &often, NULL);
+		assert_int_equal(live_length(*state, "m", "line_length"), 0);
+		assert_int_equal(dmonitor_disconnect(&session), 0);
+		keep_ringing(false);
+	}
+	live_join(live_fork(*state, do_nothing, NULL));
+}
+
 #define TCP(test) cmocka_unit_test_setup_teardown(test, live_start_tcp, live_stop)
 #define IPC(test) cmocka_unit_test_setup_teardown(test, live_start_ipc, live_stop)
 #define ALL(way)                                                                                   \
@@ -492,7 +516,7 @@ static void a_signal_handler_ends_only_what_is_interruptible(void **state)
 int main(void)
 {
 	const struct CMUnitTest tcp[] = { ALL(TCP) };
-	const struct CMUnitTest ipc[] = { ALL(IPC) };
+	const struct CMUnitTest ipc[] = { ALL(IPC), IPC(interrupted_calls_leave_no_thread) };
 	int failed = cmocka_run_group_tests_name("live, push, tcp", tcp, NULL, NULL) +
 	             cmocka_run_group_tests_name("live, push, ipc", ipc, NULL, NULL);
 
