@@ -1,13 +1,13 @@
 """An etcd of several members on this machine: its ports, and the commands that start them."""
-import socket
+import os
+import runpy
+
+# Not imported through sys.path, where redis.py and its neighbours would hide packages of those names.
+free_port = runpy.run_path(os.path.dirname(os.path.abspath(__file__)) + "/../../perf/engines/servers/serve.py")["free_port"]
 
 
 def free_ports(count):
-    probes = [socket.create_server(("127.0.0.1", 0)) for _ in range(count)]
-    ports = [probe.getsockname()[1] for probe in probes]
-    for probe in probes:
-        probe.close()
-    return ports
+    return [free_port() for _ in range(count)]
 
 
 def commands(folder, ports, *options, also=""):

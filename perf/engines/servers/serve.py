@@ -47,9 +47,14 @@ class Place:
 
 
 def free_port():
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
+    """Reserve a port until this process exits. The socket stays bound but does not listen, so the kernel assigns the
+    port to no other program, while a server that sets SO_REUSEADDR can still bind it."""
+    reservation = socket.socket()
+    reservation.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    reservation.bind(("127.0.0.1", 0))
+    port = reservation.getsockname()[1]
+    reservation.detach()
+    return port
 
 
 def answers(port, request=b"", expected=b""):
@@ -112,7 +117,7 @@ def run(launch, needs, package, stop_signal=signal.SIGKILL):
     options.add_argument("--durability", choices=["default", "relaxed"], default="default")
     options.add_argument("--clients", type=int, default=1, help="how many come at once")
     chosen = options.parse_args()
-    if shutil.which(needs) is None and not os.path.exists(needs):
+    if shutil.which(needs) is None and not (os.path.isabs(needs) and os.path.isfile(needs)):
         print(f"absent {os.path.basename(needs)} is not installed (package {package})", flush=True)
         sys.exit(0)
     wanted = ENDINGS | {signal.SIGCHLD}
