@@ -43,7 +43,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define DMONITOR_VERSION "0.1.0"
+#define DMONITOR_VERSION "0.3.0"
 
 #if defined(__GNUC__)
 #define DMONITOR_API __attribute__((visibility("default")))
