@@ -11,18 +11,26 @@ SANITIZE ?=
 CONFIG   ?= configs/original.ini configs/waiting.ini
 SECONDS  ?= 30
 
-$(if $(word 2,$(B)),$(error make takes no space in the name of the build folder: B=$(B)))
+$(if $(word 2,$(B)),$(error the name of the build directory must not contain a space: B=$(B)))
+
+# The build prints progress instead of commands. V=1 prints the commands, and make -s prints nothing.
+ifneq ($(V),1)
+.SILENT:
+endif
+PROGRESS := $(if $(findstring s,$(firstword -$(MAKEFLAGS))),:,echo)
+# Options of a nested make: one job per CPU, unless the user has specified -j.
+PARALLEL = --no-print-directory $(if $(filter -j%,$(MAKEFLAGS)),,-j$(shell nproc))
 
 VERSION := $(shell sed -n 's/^\#define DMONITOR_VERSION "\(.*\)"/\1/p' monitor/dmonitor.h)
 
 # Names that both Debian 12 and 13 have.
 PACKAGES_LIB   := gcc libc6-dev make pkg-config libzmq3-dev libcjson-dev uthash-dev
-PACKAGES_BUILD := $(PACKAGES_LIB) libcsv-dev libbsd-dev libgsl-dev libsqlite3-dev gnuplot-nox
-PACKAGES_TEST  := $(PACKAGES_BUILD) g++ git libcmocka-dev python3 python3-zmq locales iproute2 util-linux
-# The systems that the harness's engines are about: their servers, and what workers talk to them with.
-PACKAGES_WORKERS := libhiredis-dev libpq-dev libzookeeper-mt-dev libcurl4-openssl-dev libnghttp2-dev python3-dev
-PACKAGES_ENGINES := redis-server postgresql zookeeper etcd-server nats-server $(PACKAGES_WORKERS)
-PACKAGES_DEB   := $(PACKAGES_BUILD) $(PACKAGES_WORKERS) build-essential debhelper dh-python lintian
+# Client libraries for the etcd journal and for the engines that measure other systems.
+PACKAGES_CLIENTS := libcurl4-openssl-dev libnghttp2-dev libhiredis-dev libpq-dev libzookeeper-mt-dev python3-dev
+PACKAGES_BUILD := $(PACKAGES_LIB) $(PACKAGES_CLIENTS) libcsv-dev libbsd-dev libgsl-dev libsqlite3-dev sqlite3 gnuplot-nox
+PACKAGES_TEST  := $(PACKAGES_BUILD) g++ git libcmocka-dev python3 python3-zmq locales iproute2 util-linux mount
+PACKAGES_ENGINES := redis-server postgresql zookeeper etcd-server nats-server
+PACKAGES_DEB   := $(PACKAGES_BUILD) build-essential debhelper dh-python lintian
 PACKAGES_CI    := $(PACKAGES_TEST) $(PACKAGES_ENGINES) clang clang-format libclang-rt-dev llvm spin valgrind binutils \
                   abigail-tools chromium poppler-utils clang-tidy shellcheck flake8 mypy cmake meson ninja-build mandoc \
                   openmpi-bin openssh-client openssh-server parallel
@@ -48,7 +56,7 @@ ENGINES    := $(foreach engine,$(OTHERS),$(if $(shell pkg-config --exists $(pack
 ENGINE_SRC := $(foreach engine,$(OTHERS) zookeeper,$(wildcard perf/engines/$(engine)*.c)) $(wildcard monitor/etcd/*.c)
 
 # The server's journal in etcd, the same.
-JOURNALS   := $(if $(filter etcd,$(ENGINES)),journal_etcd)
+JOURNALS   := $(shell pkg-config --exists libcurl 2>/dev/null && echo journal_etcd)
 
 # What each archive is made of. The server and the programs are linked from them.
 LIB_SRC    := $(wildcard monitor/client/*.c monitor/wire/*.c) monitor/clock.c
@@ -72,7 +80,8 @@ PROGRAMS := $(B)/monitor_server $(B)/monitor_check $(B)/dmonitor $(B)/producer_c
 CLASSICS := $(patsubst sim/%.c,$(B)/%,$(CLASSIC_SRC))
 TESTS    := $(patsubst %.c,$(B)/%,$(TEST_SRC))
 REPLAYS  := $(patsubst %.c,$(B)/%,$(FUZZ_SRC))
-SCRIPTS  := $(wildcard */test/test_*.py */test/test_*.sh)
+# $(call tagged,TAG,DIRECTORY): the test programs that have this tag in .ci/tests.txt.
+tagged    = $(addprefix $(2)/,$(filter $(TEST_SRC:.c=),$(shell .ci/tagged $(1))))
 
 all: $(PROGRAMS) $(CLASSICS) $(B)/libdmonitor.so $(B)/python $(patsubst %,$(B)/engines/%.so,$(ENGINES) $(JOURNALS)) ## build the programs and libraries into build/
 
@@ -94,6 +103,7 @@ $(B)/perf.a: $(call object,$(PERF_SRC))
 $(B)/%.a:
 	@rm -f $@
 	$(AR) rcs $@ $^
+	@$(PROGRESS) "Built $@"
 
 # The buffer and the semaphore with its like in the static library: their inner functions have short names, which are
 # to be free for programs. Names can be hidden in machine code alone.
@@ -175,91 +185,77 @@ $(B)/monitor/test/test_simulation $(B)/monitor/test/test_promptness: $(call obje
 
 tests: all $(TESTS) $(REPLAYS)
 
-packages: ## install the Debian packages that building and measuring need
+packages: ## install the Debian packages that the build needs
 	@.ci/install-packages $(PACKAGES_BUILD)
 
-packages-lib: ## those that the library alone needs
+packages-lib: ## install only those that the C library needs
 	@.ci/install-packages $(PACKAGES_LIB)
 
-packages-test: ## and those that tests need; the tests' targets do so themselves
+packages-test: ## install those that the tests need
 	@.ci/install-packages $(PACKAGES_TEST)
 
 packages-ci:
 	@.ci/install-packages $(PACKAGES_CI)
 	@.ci/install-packages lib$$(py3versions -d)-testsuite
 
+# The Makefile detects the installed libraries when it starts, so the build needs a new make.
+build-all: packages
+	@$(PROGRESS) "Building the programs (V=1 shows the commands)"
+	@$(MAKE) $(PARALLEL) all
+
 # The main job, from a fresh clone.
-bench: packages ## run CONFIG (default: the original's scenarios), leave CSV and charts
-	@$(MAKE) --no-print-directory all
+bench: build-all ## run the scenarios in CONFIG; write CSV, charts and a report
 	$(B)/performance_test run $(CONFIG)
 
-engines: packages ## the same work on Redis, PostgreSQL, ZooKeeper, etcd and others, side by side
+engines: build-all ## benchmark against Redis, PostgreSQL, ZooKeeper, etcd and more
 	@.ci/install-packages $(PACKAGES_ENGINES) $(shell apt-cache pkgnames valkey-server 2>/dev/null | grep -x valkey-server)
-	@$(MAKE) --no-print-directory all
 	$(B)/performance_test run configs/engines.ini
 
-# Tests that start no process, less those that are slow all the same; a short storm; and on a real server the
-# library's variables and the demo in each of its ways.
-PROCESSES := (live|variables|program|workers|server_process|one_run|gnuplot)\.h"| fork|support_run|support_start
-QUICK := $(filter-out %/test_storm %/test_comparison %/test_chart_open, \
-         $(patsubst %.c,$(B)/%,$(shell grep -LE '$(PROCESSES)' */test/test_*.c)))
-quick: packages-test ## after a small change: what fails most often, in seconds
-	@$(MAKE) -s -j2 $(QUICK) $(addprefix $(B)/,monitor_server producer_consumer \
-		monitor/test/test_storm monitor/test/test_variables sim/test/test_live)
-	@.ci/run-tests $(B) $(B)/monitor/test/test_variables "$(B)/sim/test/test_live demo_*" \
-		"$(B)/monitor/test/test_storm 1 500" $(QUICK)
+# .ci/tests.txt lists the tests that each of these targets runs.
+quick: packages-test ## run the fastest tests (seconds)
+	@$(MAKE) -s $(PARALLEL) $(call tagged,quick,$(B)) $(B)/monitor_server $(B)/producer_consumer
+	@.ci/run-tests $(B) @quick
 
-# Scripts come first: among them are the longest tests, of which none is to run alone at the end.
-check: packages-test ## run all tests, in minutes
-	@$(MAKE) --no-print-directory -j2 tests
-	@B=$(B) .ci/check $(SCRIPTS) $(TESTS)
+build-tests: packages-test
+	@$(PROGRESS) "Building the programs and the tests (V=1 shows the commands)"
+	@$(MAKE) $(PARALLEL) tests
 
-# In a locale that writes a comma for the decimal point. What is slow, and neither reads nor prints a fraction, has
-# nothing new to say there; nor has what speaks Polish by itself.
-AGAIN = $(filter-out $(addprefix %/test_,builds.sh classics classics_edited.py classics_killed.py classics_parts classics_patient.py \
-        engines.py etcd.py faults hostile.py hosts.py join.py joined.py joined_hosts.py kill_storm killed kills launchers.sh locale.py memory pip.sh python_suites.py \
-        simulation storm window),$(SCRIPTS) $(TESTS))
-check-long: packages-test ## what takes minutes more: long storms, and most tests again in a Polish locale
-	@$(MAKE) --no-print-directory -j2 tests
-	@.ci/make-locale $(B)/locale || { echo "pl_PL.UTF-8 cannot be made here (package locales)"; exit 1; }
-	@LOCPATH=$(abspath $(B)/locale) LC_ALL=pl_PL.UTF-8 .ci/run-tests $(B) \
-		"$(B)/monitor/test/test_simulation 1 1000" "$(B)/monitor/test/test_simulation 1001 1000" \
-		"$(B)/monitor/test/test_storm 1 10000" $(AGAIN)
+check: build-tests ## run all tests (minutes)
+	@B=$(B) .ci/check @check
 
-check-zeromq: packages-test ## the live tests of server and library over their second way, libzmq
-	@$(MAKE) --no-print-directory -j2 tests
-	@WAY=zeromq+ .ci/run-tests $(B) $(addprefix $(B)/monitor/test/test_,live loans kills variables resume faults threads restart \
-		silence) $(addprefix monitor/test/test_,clients.py variables.py hostile.py)
+check-extras: packages-ci ## install the optional packages and run the tests that use them
+	@$(MAKE) $(PARALLEL) tests
+	@.ci/run-tests $(B) @extras
 
-# Those with the package for Python: a sanitizer has to be there before the library is.
-OF_PYTHON := %/test_python.py %/test_python_suites.py %/test_pip.sh %/test_operator.py %/test_keys.py %/test_journal.py %/test_etcd.py
-check-asan: packages-test ## all tests, built with the address and undefined-behaviour sanitizers
-	@$(MAKE) --no-print-directory -j2 B=build-asan SANITIZE=address,undefined tests
-	@B=build-asan JOBS=2 .ci/check $(filter-out %/test_install.sh %/test_builds.sh %/test_launchers.sh %/test_engines.py $(OF_PYTHON) \
-		$(addprefix %/test_classics_,edited.py killed.py patient.py),$(SCRIPTS)) $(patsubst $(B)/%,build-asan/%,$(TESTS))
+check-long: build-tests ## run long randomised tests, and tests in a Polish locale
+	@.ci/make-locale $(B)/locale || { echo "cannot generate the locale pl_PL.UTF-8; install the package locales"; exit 1; }
+	@LOCPATH=$(abspath $(B)/locale) LC_ALL=pl_PL.UTF-8 .ci/run-tests $(B) @long @locale
 
-THREADED := test_connecting test_faults test_kills test_live test_loans test_restart test_resume test_silence test_threads
-check-tsan: packages-test ## the threads of library and server, built with the thread sanitizer
-	@$(MAKE) --no-print-directory -j2 B=build-tsan SANITIZE=thread \
-		build-tsan/monitor_server $(addprefix build-tsan/monitor/test/,$(THREADED))
-	@TSAN_OPTIONS="suppressions=$(CURDIR)/.ci/tsan.supp halt_on_error=1 die_after_fork=0" .ci/run-tests build-tsan \
-		$(addprefix build-tsan/monitor/test/,$(THREADED))
+check-zeromq: build-tests ## test the server and the library over the libzmq transport
+	@WAY=zeromq+ .ci/run-tests $(B) @zeromq
 
-check-valgrind: packages-test ## the tests of the library and the buffer under valgrind
+# The scenario covers the timed workloads, whose statistical tests do not run here.
+check-asan: packages-test ## test with the address and undefined-behaviour sanitizers
+	@$(MAKE) $(PARALLEL) B=build-asan SANITIZE=address,undefined tests
+	build-asan/performance_test run --no-plots -o build-asan/results configs/smoke-windows.ini
+	@B=build-asan JOBS=2 .ci/check @asan
+
+check-tsan: packages-test ## test the library and the server with the thread sanitizer
+	@$(MAKE) $(PARALLEL) B=build-tsan SANITIZE=thread build-tsan/monitor_server $(call tagged,tsan,build-tsan)
+	@TSAN_OPTIONS="suppressions=$(CURDIR)/.ci/tsan.supp halt_on_error=1 die_after_fork=0" .ci/run-tests build-tsan @tsan
+
+check-valgrind: build-tests ## test the library and the buffer under valgrind
 	@.ci/install-packages valgrind
-	@$(MAKE) --no-print-directory -j2 tests
 	@WRAPPER="valgrind -q --error-exitcode=99 --leak-check=full --errors-for-leak-kinds=definite \
-		--child-silent-after-fork=yes --suppressions=.ci/valgrind.supp" \
-		.ci/run-tests $(B) $(addprefix $(B)/monitor/test/,test_stories test_wire test_counts test_threads) \
-		$(B)/buffer/test/test_live
+		--child-silent-after-fork=yes --suppressions=.ci/valgrind.supp" .ci/run-tests $(B) @valgrind
 
-mutants: packages-test ## show that the suite notices each fault of monitor/test/mutants.txt
+mutants: packages-test ## check that the tests detect each deliberately injected bug
 	@.ci/mutants
 
 # Fuzzers are built by clang, and all of the code with them, because it must be instrumented.
 FUZZERS := $(patsubst %.c,build-fuzz/%,$(FUZZ_SRC))
-fuzz: packages-ci ## fuzz wire, core and the scenario reader for SECONDS each
-	@$(MAKE) --no-print-directory -j2 B=build-fuzz CC=clang CFLAGS="-g -O1 -DDMONITOR_LIBFUZZER" \
+fuzz: packages-ci ## run each fuzzer for SECONDS
+	@$(MAKE) $(PARALLEL) B=build-fuzz CC=clang CFLAGS="-g -O1 -DDMONITOR_LIBFUZZER" \
 		SANITIZE=fuzzer-no-link,address,undefined LDFLAGS=-fsanitize=fuzzer $(FUZZERS)
 	@for target in $(FUZZ_SRC); do \
 		name=$${target##*/fuzz_}; name=$${name%.c}; corpus=$${target%/*}/corpus/$$name; \
@@ -274,7 +270,7 @@ fuzz: packages-ci ## fuzz wire, core and the scenario reader for SECONDS each
 # NDEBUG: utlist.h's assertions would leave the lines behind them uncounted.
 # Neither endpoint.c, nor keys.c, nor bytes.c reads what a peer sends.
 COVERED := $(filter-out %/endpoint.c %/keys.c %/bytes.c,$(wildcard monitor/wire/*.c monitor/core/*.c))
-fuzz-coverage: packages-ci ## which lines of wire and core the fuzzers reach; fails below 95 %
+fuzz-coverage: packages-ci ## report the fuzzers' line coverage; fails below 95 %
 	@mkdir -p $(B)/coverage
 	@for target in $(wildcard monitor/test/fuzz_*.c); do \
 		name=$${target##*/fuzz_}; name=$${name%.c}; \
@@ -288,46 +284,42 @@ fuzz-coverage: packages-ci ## which lines of wire and core the fuzzers reach; fa
 	done
 	@.ci/coverage-table $(B)/coverage 95 $(COVERED)
 
-model: packages-ci ## let Spin look at every state of a model of monitor, clients and a failing network
+model: packages-ci ## model-check the protocol with Spin
 	@monitor/proof/check.sh $(B)/model
 
-demo: packages ## run the demo: producers, consumers and a buffer that fills and empties
-	@$(MAKE) --no-print-directory all
+demo: build-all ## watch producers and consumers share a bounded buffer
 	$(B)/producer_consumer
 
-microbench: packages-test ## what an enter, a signal, a put costs: in ZeroMQ round trips, over libzmq, on Redis
-	@.ci/install-packages redis-server libhiredis-dev
-	@$(MAKE) --no-print-directory all $(patsubst %.c,$(B)/%,$(BENCH_SRC))
+microbench: packages-test ## measure the cost of a single enter, signal and put
+	@.ci/install-packages redis-server
+	@$(MAKE) $(PARALLEL) all $(patsubst %.c,$(B)/%,$(BENCH_SRC))
 	$(B)/microbenchmark
 	$(B)/performance_test run configs/links.ini
 	$(B)/monitor/test/benchmark_core
 	$(B)/perf/test/benchmark_instrument
 
-recovery: packages ## how long until the others go on after somebody was killed, next to pthreads
-	@$(MAKE) --no-print-directory all
+recovery: build-all ## measure the recovery time after a client crash
 	$(B)/recovery
 
-failover: packages ## how long nobody goes on after a server was killed, next to etcd and ZooKeeper
-	@.ci/install-packages etcd-server etcd-client zookeeper python3-kazoo libcurl4-openssl-dev libnghttp2-dev
-	@$(MAKE) --no-print-directory all
+failover: build-all ## measure the recovery time after a server crash
+	@.ci/install-packages etcd-server etcd-client zookeeper python3-kazoo
 	/usr/bin/python3 perf/test/benchmarks/failover.py $(B)
 
-hostile: packages-test ## what honest clients keep of their throughput while others attack the server
-	@$(MAKE) --no-print-directory all $(B)/monitor/test/benchmark_hostile
+hostile: packages-test ## measure throughput while other clients attack the server
+	@$(MAKE) $(PARALLEL) all $(B)/monitor/test/benchmark_hostile
 	$(B)/monitor/test/benchmark_hostile
 
-plots: packages ## redraw the gallery, and the table in docs/systems.md, from results/reference
-	@$(MAKE) --no-print-directory all
+plots: build-all ## redraw the chart gallery from results/reference
 	@for suite in results/reference/*/; do \
 		$(B)/performance_test plot "$$suite" -o plots/$$(basename $$suite) || exit 1; \
 	done
 	@$(B)/performance_test show --systems --format md results/reference/engines | .ci/insert-block docs/systems.md systems
 
-lint: ## check who includes what, what pure objects call, and the layout
-	@$(MAKE) --no-print-directory all
+lint: ## check dependencies, exported symbols, man pages and format
+	@$(MAKE) $(PARALLEL) all
 	@.ci/lint $(B)
 
-format: ## lay all C files out by .clang-format
+format: ## format all C files with clang-format
 	clang-format -i $(shell git ls-files '*.c' '*.h')
 
 INSTALLED := $(DESTDIR)$(PREFIX)
@@ -336,12 +328,12 @@ CMAKE_FILES = $(INSTALLED)/$(LIBDIR)/cmake/dmonitor
 
 # For programs that are built together with the library. CMake and meson ask for the headers first, when they look at
 # what is installed.
-library: headers $(B)/libdmonitor.a ## build the library alone; its headers are in build/include
+library: headers $(B)/libdmonitor.a ## build only the C library; headers go to build/include
 
 headers: $(addprefix $(B)/include/,$(notdir $(HEADERS)))
 	@missing=$$(for need in zmq.h=libzmq3-dev cjson/cJSON.h=libcjson-dev uthash.h=uthash-dev; do \
 		echo "#include <$${need%=*}>" | $(CC) $(CFLAGS) -E -xc - >/dev/null 2>&1 || echo "$${need#*=}"; done); \
-	[ -z "$$missing" ] || { echo "The library of dmonitor needs what is not here. On Debian:" \
+	[ -z "$$missing" ] || { echo "Cannot build libdmonitor: required headers are missing. On Debian:" \
 		"sudo apt install" $$missing >&2; exit 1; }
 
 $(B)/include/%: Makefile
@@ -367,10 +359,10 @@ $(LIBRARY_PAGES): $(B)/man/%.3: $$(call header_of,$$*) docs/man/mdoc.awk docs/ma
 		-f docs/man/mdoc.awk -f docs/man/header.awk $< README.md docs/using.md >$@
 
 # Where one may not write, install(1) names a cause that is none.
-OR_SAY_HOW = || { echo 'Nothing can be installed below $(INSTALLED). As root: sudo make $@; in a place of your own:' \
+OR_SAY_HOW = || { echo 'Cannot write to $(INSTALLED). To install as root: sudo make $@; to install for one user:' \
 	"make $@ PREFIX=$$HOME/.local" >&2; exit 1; }
 
-install: all ## install below PREFIX (default /usr/local), inside DESTDIR
+install: all ## install programs, library and manual under PREFIX
 	install -d '$(INSTALLED)/bin' $(patsubst %,'$(INSTALLED)/%',share/dmonitor/plots share/dmonitor/configs $(ENGINEDIR)) \
 		$(OR_SAY_HOW)
 	install -m 755 $(B)/monitor_server $(B)/monitor_check $(B)/dmonitor $(B)/producer_consumer $(B)/performance_test \
@@ -385,7 +377,7 @@ install: all ## install below PREFIX (default /usr/local), inside DESTDIR
 
 # The loader finds the library once ldconfig has seen it; where ldconfig does not look, programs need to be told.
 # dmonitor.pc names no other .pc file: libzmq's asks for more, with --static, than Debian installs with it.
-install-lib: $(B)/libdmonitor.a $(B)/libdmonitor.so $(LIBRARY_PAGES) ## install the library and its headers alone
+install-lib: $(B)/libdmonitor.a $(B)/libdmonitor.so $(LIBRARY_PAGES) ## install only the C library and its headers
 	install -d '$(INSTALLED)/include' '$(INSTALLED)/$(LIBDIR)/pkgconfig' $(OR_SAY_HOW)
 	install -m 644 $(HEADERS) '$(INSTALLED)/include'
 	sed -i 's|"../monitor/dmonitor.h"|"dmonitor.h"|' '$(INSTALLED)/include/bounded_buffer.h'
@@ -412,11 +404,11 @@ install-lib: $(B)/libdmonitor.a $(B)/libdmonitor.so $(LIBRARY_PAGES) ## install 
 
 # Debian's Python looks in /usr/lib/python3/dist-packages, and others in site-packages of their own.
 PYTHONDIR ?= $(shell /usr/bin/python3 -c 'import sysconfig; print(sysconfig.get_path("purelib"))')
-install-python: ## install the package for Python in PYTHONDIR, where the system's Python looks
+install-python: ## install the Python package into PYTHONDIR
 	install -d '$(DESTDIR)$(PYTHONDIR)/dmonitor'
 	install -m 644 $(PYTHON_SRC) '$(DESTDIR)$(PYTHONDIR)/dmonitor'
 
-uninstall: ## remove what install put there
+uninstall: ## remove the files that make install installed
 	rm -f $(patsubst %,'$(INSTALLED)'/%,bin/monitor_server bin/monitor_check bin/dmonitor bin/producer_consumer bin/performance_test \
 		$(addprefix $(ENGINEDIR)/,echo_server $(notdir $(wildcard perf/engines/servers/*.py)) $(OTHERS:=.so) zookeeper.so journal_etcd.so) \
 		$(addprefix include/,$(notdir $(HEADERS))) $(LIBDIR)/libdmonitor.* $(LIBDIR)/pkgconfig/dmonitor.pc \
@@ -425,7 +417,7 @@ uninstall: ## remove what install put there
 	rm -f '$(INSTALLED)/share/bash-completion/completions/dmonitor'
 	rm -rf '$(INSTALLED)/share/dmonitor' '$(CMAKE_FILES)'
 
-clean: ## remove what was built
+clean: ## remove the build directories
 	rm -rf build build-asan build-clang build-fuzz build-tsan
 
 deb: ## build Debian packages into build/deb/
@@ -434,22 +426,28 @@ deb: ## build Debian packages into build/deb/
 	@printf '%s\n' '' 'To install them:' '	sudo apt install $(abspath $(B)/deb)/*.deb'
 
 SUITE ?=
-check-deb: $(if $(SUITE),,deb) ## use them on a bare Debian, the same or another (SUITE=trixie)
+check-deb: $(if $(SUITE),,deb) ## test the Debian packages on a bare system
 	@.ci/install-packages mmdebstrap iproute2
 	@.ci/try-packages $(B)/deb $(SUITE)
-.PHONY: deb check-deb
+
+check-fresh: ## run make bench and make check on a bare system
+	@.ci/try-fresh $(SUITE)
+.PHONY: deb check-deb check-fresh
 
 help: ## print this list
 	@sed -n 's/^\([a-z-]*\):.*## \(.*\)/\1\t\2/p' $(firstword $(MAKEFILE_LIST)) | expand -t 18
 	@echo
-	@echo "Tests run as any user, who installs packages by sudo. Root, where it may make network and mount namespaces,"
-	@echo "has them all (in a container: --privileged); what cannot be run is skipped by name."
+	@echo "Targets install missing packages, through sudo unless you are root. Tests that"
+	@echo "create namespaces need root (in a container: --privileged); without it they are"
+	@echo "listed as skipped."
 	@echo
-	@echo "Variables: CC, CFLAGS, CONFIG (scenario files), PREFIX, DESTDIR, SECONDS, SANITIZE, B (build folder)"
+	@echo "Variables: V=1 (show commands), CONFIG (scenario files), B (build directory),"
+	@echo "PREFIX (default /usr/local), DESTDIR, SUITE (Debian release, such as trixie),"
+	@echo "CC, CFLAGS, SANITIZE, SECONDS"
 
 .PHONY: all tests packages packages-lib packages-test packages-ci bench engines quick check check-long check-zeromq check-asan check-tsan check-valgrind \
 	mutants fuzz fuzz-coverage model demo microbench recovery failover hostile plots lint format install install-lib install-python \
-	uninstall library headers clean help
+	build-all build-tests check-extras uninstall library headers clean help
 .DELETE_ON_ERROR:
 .SECONDARY:
 

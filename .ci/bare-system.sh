@@ -1,0 +1,29 @@
+# shellcheck shell=sh disable=SC2154 # the caller sets $folder and $suite
+# bare-system.sh: functions that create a minimal Debian $suite under $folder and run commands in it.
+
+has_namespaces()
+{
+	unshare --mount --pid --net --fork true 2>/dev/null
+}
+
+# system NAME PACKAGE,...: create a system that has only apt and these packages. It leaves nothing mounted.
+system()
+{
+	unshare --mount mmdebstrap --quiet --variant=apt --skip=cleanup/apt/lists --include="$2" --dpkgopt=force-unsafe-io \
+		"$suite" "$folder/$1" &&
+		echo force-unsafe-io >"$folder/$1/etc/dpkg/dpkg.cfg.d/unsafe" &&
+		echo "127.0.0.1 localhost $(uname -n)" >"$folder/$1/etc/hosts"
+}
+
+# inside NAME COMMAND [--net]: run the command in that system; --net leaves it only a private loopback interface. Its
+# mounts and processes end with it. The root is a mount point, as tests that create namespaces require.
+inside()
+{
+	# shellcheck disable=SC2016 # the inner shell expands them
+	unshare --mount --pid --fork --kill-child ${3:+"$3"} sh -c 'mount --bind "$1" "$1" && cd "$1" &&
+		mount -t proc proc proc && mount -o bind,ro /sys sys && mkdir -p dev/shm dev/pts &&
+		mount -t tmpfs tmpfs dev/shm && mount -t devpts -o newinstance,ptmxmode=666 devpts dev/pts &&
+		{ [ -z "$3" ] || ip link set lo up; } &&
+		exec chroot . env -i PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/root \
+			DEBIAN_FRONTEND=noninteractive sh -c "$2"' _ "$folder/$1" "$2" "${3:-}"
+}
