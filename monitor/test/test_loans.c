@@ -67,6 +67,18 @@ static void *use_once(void *monitor)
 	return NULL;
 }
 
+/* Take the session's lock at a moment when ${monitor} is lent and not in use. */
+static void lock_with_loan(dmonitor_session *session, dmonitor *monitor)
+{
+	for (;;) {
+		use(monitor);
+		pthread_mutex_lock(&session->lock);
+		if ((monitor->loan.word & DMONITOR_LOAN_STATE) == DMONITOR_LOAN_KEPT)
+			return;
+		pthread_mutex_unlock(&session->lock);
+	}
+}
+
 /* A thread uses it while another one has the lock that all other calls take. */
 static void what_is_kept_takes_no_lock(void **state)
 {
@@ -76,13 +88,7 @@ static void what_is_kept_takes_no_lock(void **state)
 	pthread_t user;
 	int result;
 
-	use(monitor);
-	pthread_mutex_lock(&session->lock);
-	while ((monitor->loan.word & DMONITOR_LOAN_STATE) != DMONITOR_LOAN_KEPT) {
-		pthread_mutex_unlock(&session->lock);
-		use(monitor);
-		pthread_mutex_lock(&session->lock);
-	}
+	lock_with_loan(session, monitor);
 	/* Nor has it to look now whether the server says something. */
 	session->sound_ns = INT64_MAX;
 	assert_int_equal(pthread_create(&user, NULL, use_once, monitor), 0);
@@ -92,6 +98,21 @@ static void what_is_kept_takes_no_lock(void **state)
 	session->sound_ns = 0;
 	pthread_mutex_unlock(&session->lock);
 	assert_int_equal(result, 0);
+	assert_int_equal(dmonitor_disconnect(&session), 0);
+}
+
+/* Holding the session's lock keeps the background thread from returning the loan meanwhile. */
+static void a_cached_lock_is_not_used_once_the_session_check_is_stale(void **state)
+{
+	dmonitor_session *session = live_connect(*state, NULL);
+	dmonitor *monitor = live_open(session, "m", DMONITOR_LEND);
+	bool entered;
+
+	lock_with_loan(session, monitor);
+	session->sound_ns = 0;
+	entered = dmonitor_kept_enter(monitor);
+	pthread_mutex_unlock(&session->lock);
+	assert_false(entered);
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
@@ -569,6 +590,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		LIVE(what_is_kept_costs_no_messages),
 		LIVE(what_is_kept_takes_no_lock),
+		LIVE(a_cached_lock_is_not_used_once_the_session_check_is_stale),
 		LIVE(each_use_has_a_token_and_all_have_that_of_the_loan),
 		LIVE(without_the_flag_nothing_is_kept),
 		LIVE(another_gets_what_is_kept),
