@@ -205,7 +205,7 @@ build-all: packages
 
 # The main job, from a fresh clone.
 bench: build-all ## run the scenarios in CONFIG; write CSV, charts and a report
-	$(B)/performance_test run $(CONFIG)
+	$(B)/performance_test run --brief $(CONFIG)
 
 engines: build-all ## benchmark against Redis, PostgreSQL, ZooKeeper, etcd and more
 	@.ci/install-packages $(PACKAGES_ENGINES) $(shell apt-cache pkgnames valkey-server 2>/dev/null | grep -x valkey-server)

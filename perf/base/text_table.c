@@ -6,9 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "paragraph.h"
 #include "utf8.h"
-
-enum { LINE_WIDTH = 100 };
 
 const char *const text_table_formats[] = { "text", "csv", "json", "md", NULL };
 
@@ -72,13 +71,41 @@ static const char *shown(const struct text_table *table, size_t row, size_t colu
 	return *text ? text : "-";
 }
 
-static void print_columns(const struct text_table *table, size_t rows, const size_t *widths,
-                          const char *gap, FILE *out)
+static size_t least_gap(const struct text_table *table)
 {
+	return table->roomy ? 2 : 1;
+}
+
+/* The width of the columns from ${first} to before ${end}, each followed by ${gap} spaces. */
+static size_t span(const size_t *widths, size_t first, size_t end, size_t gap)
+{
+	size_t total = 0;
+
+	for (size_t column = first; column < end; column++)
+		total += widths[column] + gap;
+	return total;
+}
+
+/* Whether the keys and the columns from ${first} to before ${end} fit a line. */
+static bool fits(const struct text_table *table, const size_t *widths, size_t first, size_t end,
+                 size_t gap)
+{
+	return span(widths, 0, table->keys, gap) + span(widths, first, end, gap) <=
+	       PARAGRAPH_WIDTH + gap;
+}
+
+/* Print the keys, and the columns from ${first} to before ${end}. */
+static void print_part(const struct text_table *table, size_t rows, const size_t *widths,
+                       size_t first, size_t end, FILE *out)
+{
+	const char *gap = table->roomy || fits(table, widths, first, end, 2) ? "  " : " ";
+
 	for (size_t row = 0; row < rows; row++) {
-		for (size_t column = 0; column < table->columns; column++) {
+		for (size_t column = 0; column < end; column++) {
+			if (column >= table->keys && column < first)
+				continue;
 			const char *text = shown(table, row, column);
-			bool last = column + 1 == table->columns, left = table->left[column];
+			bool last = column + 1 == end, left = table->left[column];
 			int padding = (int)(widths[column] - utf8_width(text));
 
 			fprintf(out, "%*s%s%*s%s", left ? 0 : padding, "", text,
@@ -87,24 +114,68 @@ static void print_columns(const struct text_table *table, size_t rows, const siz
 	}
 }
 
+/* Whether each column fits a line next to the keys. If one does not, splitting cannot help. */
+static bool can_split(const struct text_table *table, const size_t *widths)
+{
+	for (size_t column = table->keys; column < table->columns; column++) {
+		if (!fits(table, widths, column, column + 1, least_gap(table)))
+			return false;
+	}
+	return table->keys > 0;
+}
+
+/* The end of the part that starts at column ${first}. */
+static size_t end_of_part(const struct text_table *table, const size_t *widths, size_t first)
+{
+	size_t end = first + 1;
+
+	if (!can_split(table, widths) ||
+	    fits(table, widths, first, table->columns, least_gap(table)))
+		return table->columns;
+	while (end != table->split && fits(table, widths, first, end + 1, least_gap(table)))
+		end++;
+	return end;
+}
+
+/* The width of each column, for the caller to free; NULL without memory. */
+static size_t *measure(const struct text_table *table)
+{
+	size_t *widths = calloc(table->columns, sizeof(*widths));
+
+	for (size_t i = 0; i < table->count && widths; i++) {
+		const size_t column = i % table->columns;
+		const size_t width = utf8_width(shown(table, i / table->columns, column));
+
+		widths[column] = width > widths[column] ? width : widths[column];
+	}
+	return widths;
+}
+
+size_t text_table_keys_width(const struct text_table *table)
+{
+	size_t *widths = table->failed ? NULL : measure(table);
+	const size_t width = widths ? span(widths, 0, table->keys, least_gap(table)) : 0;
+
+	free(widths);
+	return width;
+}
+
 static void print_text(const struct text_table *table, size_t rows, FILE *out)
 {
-	size_t *widths = calloc(table->columns, sizeof(*widths)), total = 0;
+	size_t *widths = measure(table);
+	size_t first = table->keys;
 
 	if (!widths) {
-		fputs("not enough memory\n", out);
+		fputs("out of memory\n", out);
 		return;
 	}
-	for (size_t column = 0; column < table->columns; column++) {
-		for (size_t row = 0; row < rows; row++) {
-			size_t width = utf8_width(shown(table, row, column));
+	do {
+		const size_t end = end_of_part(table, widths, first);
 
-			widths[column] = width > widths[column] ? width : widths[column];
-		}
-		total += widths[column] + 2;
-	}
-	print_columns(table, rows, widths, total - 2 > LINE_WIDTH && !table->roomy ? " " : "  ",
-	              out);
+		fputs(first > table->keys ? "\n" : "", out);
+		print_part(table, rows, widths, first, end, out);
+		first = end;
+	} while (first < table->columns);
 	free(widths);
 }
 

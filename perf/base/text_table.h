@@ -28,6 +28,10 @@ struct text_table {
 	bool *left;   /* for each column: flush left, as words are */
 	bool failed;  /* out of memory */
 	bool roomy;   /* as text it has two spaces between columns, however wide it is */
+	/* If there are keys, text wider than 80 columns is printed in parts, one below the other.
+	 */
+	size_t keys;  /* number of leading columns that identify a row; every part repeats them */
+	size_t split; /* a column that then starts a part; 0: none */
 };
 
 /* Add a column, before the first row. ${left}: flush left, as words are. */
@@ -38,9 +42,12 @@ void text_table_cell(struct text_table *table, const char *text);
 void text_table_format_cell(struct text_table *table, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
-/* Print it; for text with one space between the columns where two would make it wider than 100, and
+/* Print it; for text with one space between the columns where two would make it wider than 80, and
  * with "-" in empty cells. Errors: ENOMEM, from any call before; nothing is printed then. */
 int text_table_print(const struct text_table *table, enum text_table_format format, FILE *out);
+
+/* How many characters of each line of text the keys take. */
+size_t text_table_keys_width(const struct text_table *table);
 
 /* Take out the columns, but the first one, whose cells are all the same, and name those that say
  * something in ${text}: "runs 6/6, audit ok". A table of one row stays as it is. */

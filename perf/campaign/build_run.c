@@ -235,9 +235,8 @@ static int read_row(const char *results, struct run_result *result)
 	if (failure != 0)
 		return failure;
 	if (table.rows != 1) {
-		failure =
-		    sentence(result->reason, sizeof(result->reason),
-		             "%s: %zu rows where there should be one", table.path, table.rows);
+		failure = sentence(result->reason, sizeof(result->reason),
+		                   "%s: expected one row, found %zu", table.path, table.rows);
 		csv_read_free(&table);
 		return failure;
 	}
@@ -268,11 +267,11 @@ static void read_end(const struct build_run_request *request, int wait_status, c
 		return;
 	}
 	free(latest);
-	char last[KEYS_SENTENCE_BYTES] = "it said nothing";
+	char last[KEYS_SENTENCE_BYTES] = "no output";
 	read_last_line(output, last);
 	result->status = RUN_FAILED;
-	sentence(result->reason, sizeof(result->reason), "%s ended with %d: %s", request->program,
-	         code, last);
+	sentence(result->reason, sizeof(result->reason), "%s exited with status %d: %s",
+	         request->program, code, last);
 }
 
 void build_run_once(const struct build_run_request *request, struct run_result *result,
@@ -292,7 +291,7 @@ void build_run_once(const struct build_run_request *request, struct run_result *
 		read_end(request, await(request, child), output, result, results);
 	} else {
 		result->status = RUN_FAILED;
-		sentence(result->reason, sizeof(result->reason), "%s cannot be run: %s",
+		sentence(result->reason, sizeof(result->reason), "cannot run %s: %s",
 		         request->program, strerror(failure));
 	}
 	free(scenario);

@@ -79,8 +79,7 @@ static int prepare(struct campaign *campaign, char error[ERROR_BYTES])
 	                                        campaign->builds[SCHEDULE_BASELINE].build_id) == 0)
 		return sentence(
 		    error, ERROR_BYTES,
-		    "%s: the build to compare with is the one that is measured, so that "
-		    "nothing tells their rows apart",
+		    "%s: the baseline is the same build as this program; choose another build",
 		    options->baseline);
 	sentence(error, ERROR_BYTES, "out of memory");
 	campaign->scenario_text = resolve(campaign->suite);
@@ -135,7 +134,7 @@ static int open_folder(struct campaign *campaign, char error[ERROR_BYTES])
 	if (failure == 0) {
 		failure = manifest_go_on(campaign->manifest, campaign->folder);
 		sentence(error, ERROR_BYTES, "%s/" MANIFEST_NAME ": %s", campaign->folder,
-		         failure == EPROTO ? "it is no manifest" : strerror(failure));
+		         failure == EPROTO ? "not a valid manifest" : strerror(failure));
 	}
 	if (failure == 0)
 		failure = manifest_write(campaign->manifest, campaign->folder, error);
@@ -154,6 +153,8 @@ static int begin(struct campaign *campaign)
 		sentence(error, sizeof(error), "out of memory");
 		failure = progress_init(&campaign->progress, campaign->schedule,
 		                        campaign->options->progress, stderr);
+		if (campaign->options->closing != NULL)
+			campaign->progress.brief = campaign->suite->settings.name;
 	}
 	if (failure != 0)
 		campaign_complain(error);
@@ -170,8 +171,8 @@ static bool is_over(const struct campaign *campaign)
 		return false;
 	plan_print_time(limit_ns, text);
 	fprintf(stderr,
-	        "performance_test: max_total, %s, is over: no run begins any more (--yes: no "
-	        "limit)\n",
+	        "performance_test: stopping because max_total (%s) has elapsed; --yes removes the "
+	        "limit\n",
 	        text);
 	return true;
 }
@@ -181,7 +182,7 @@ static bool has_failed(const struct campaign *campaign)
 {
 	if (!campaign->options->fail_fast || campaign->ended[RUN_FAILED] == 0)
 		return false;
-	campaign_complain("a run failed, and was the last one by --fail-fast");
+	campaign_complain("stopping after a failed run because of --fail-fast");
 	return true;
 }
 

@@ -23,7 +23,7 @@ static int check_baseline(const struct suite *suite, const struct matrix *matrix
 		joined |= matrix->points[i].factors.workers == WORKERS_JOINED;
 	if (options->baseline == NULL || (!joined && options->invitation.bind == NULL))
 		return 0;
-	return sentence(error, SUITE_ERROR_BYTES, "%s: --baseline-build goes not with %s",
+	return sentence(error, SUITE_ERROR_BYTES, "%s: --baseline-build cannot be used with %s",
 	                suite->file, joined ? "workers = joined" : "--bind");
 }
 
@@ -36,8 +36,8 @@ static int check_targets(const struct suite *suite, const struct matrix *matrix,
 		if (point->factors.ci_target_ppm > 0 &&
 		    matrix_most_repetitions(&point->factors) < SCHEDULE_RUNS_MIN)
 			return sentence(error, SUITE_ERROR_BYTES,
-			                "%s: scenario %s: a ci_target wants max_repetitions of at "
-			                "least %d: fewer runs have no 95 %% interval",
+			                "%s: scenario %s: ci_target needs max_repetitions of at "
+			                "least %d; fewer runs give no 95 %% confidence interval",
 			                suite->file, point->scenario->name, SCHEDULE_RUNS_MIN);
 	}
 	return 0;
@@ -60,8 +60,7 @@ static int check_total(const struct suite *suite, const struct matrix *matrix,
 	plan_print_time(limit_ns, limit);
 	return sentence(
 	    error, SUITE_ERROR_BYTES,
-	    "%s: the runs take about %s, and max_total is %s; with --yes they are run all "
-	    "the same",
+	    "%s: the runs would take about %s, but max_total is %s; use --yes to run them anyway",
 	    suite->file, wanted, limit);
 }
 

@@ -12,6 +12,7 @@
 #include "go_on.h"
 #include "../show/expect_table.h"
 #include "../base/sentence.h"
+#include "../show/html_report.h"
 #include "../show/show.h"
 #include "../compare/summary.h"
 
@@ -44,15 +45,16 @@ static void tell_missed(const struct campaign *campaign, size_t index)
 	char title[MATRIX_TITLE_BYTES];
 	keys_print(key, &target, text);
 	matrix_title(point, title);
-	fprintf(stderr, "performance_test: ci_target missed: %s: after %zu good runs ", title,
-	        precision.runs);
+	fprintf(stderr, "performance_test: ci_target missed: %s: after %zu successful runs, ",
+	        title, precision.runs);
 	if (isnan(precision.reach_ratio))
-		fputs("the median throughput has no 95 % interval", stderr);
+		fputs("the median throughput has no 95 % confidence interval", stderr);
 	else
 		fprintf(stderr,
-		        "the 95 %% interval of the median throughput reaches %.2g %% from it",
+		        "the 95 %% confidence interval of the throughput extends %.2g %% from the "
+		        "median",
 		        precision.reach_ratio * 100);
-	fprintf(stderr, "; %s was wanted\n", text);
+	fprintf(stderr, "; the target is %s\n", text);
 }
 
 static void tell_left(const struct campaign *campaign)
@@ -66,20 +68,19 @@ static void tell_left(const struct campaign *campaign)
 		fprintf(stderr, "%zu run%s %s left", left, sentence_s(left),
 		        left == 1 ? "is" : "are");
 	if (bad > 0)
-		fprintf(stderr, "%s%zu run%s %s no good", left > 0 ? ", " : "", bad,
-		        sentence_s(bad), bad == 1 ? "was" : "were");
-	fputs("; to do them: ", stderr);
+		fprintf(stderr, "%s%zu run%s failed", left > 0 ? ", " : "", bad, sentence_s(bad));
+	fputs("; to resume: ", stderr);
 	go_on_print(campaign->options, campaign->folder, stderr);
 }
 
 /* What the scenarios expect, as PASS or FAIL. */
-static void judge(struct campaign *campaign)
+static void judge(struct campaign *campaign, FILE *out)
 {
 	char error[EXPECT_TABLE_ERROR_BYTES];
 	struct expect_table *table = NULL;
 	if (expect_table_read(campaign->folder, &table, error) == 0) {
-		fputs(table->count > 0 ? "\n" : "", stdout);
-		expect_table_print(table, stdout);
+		fputs(table->count > 0 ? "\n" : "", out);
+		expect_table_print(table, out);
 		campaign->unmet = table->failed > 0;
 	} else {
 		campaign_complain(error);
@@ -112,31 +113,48 @@ static void compare_builds(struct campaign *campaign)
 		campaign->unmet = true;
 }
 
-/* Only the verdicts change the exit code. */
-void campaign_present(struct campaign *campaign)
+/* Draw the charts and write the report; then list the files on ${out}. */
+static void write_files(const struct campaign *campaign, FILE *out)
 {
 	const struct campaign_options *options = campaign->options;
 	char charts[CAMPAIGN_PATH_BYTES];
-	bool drawn = false;
+	char report[CAMPAIGN_PATH_BYTES];
 	sentence(charts, sizeof(charts), "%s/" CHART_FOLDER_NAME, campaign->folder);
+	sentence(report, sizeof(report), "%s/report.html", campaign->folder);
+	const bool drawn = options->plots && schedule_count(campaign->schedule, TRIAL_GOOD) > 0 &&
+	                   interrupt_pending() == 0 &&
+	                   chart_draw(campaign->folder, charts,
+	                              &(struct chart_choice){ .terse = true }, stderr) == 0;
+	const bool reported =
+	    drawn && interrupt_pending() == 0 && html_report(campaign->folder, report, stderr) == 0;
+	fprintf(out, "\nresults  %s/" REPORT_RESULTS_NAME "\n", campaign->folder);
+	if (options->csv != NULL)
+		fprintf(out, "also in  %s\n", options->csv);
+	if (drawn)
+		fprintf(out, "charts   %s\n", charts);
+	if (reported)
+		fprintf(out, "report   %s\n", report);
+}
+
+/* Only the verdicts change the exit code. */
+void campaign_present(struct campaign *campaign)
+{
+	struct closing *closing = campaign->options->closing;
 	summarise(campaign);
-	show_table(campaign->folder, stdout, stderr);
-	judge(campaign);
+	if (closing == NULL)
+		show_table(campaign->folder, stdout, stderr);
+	judge(campaign, closing != NULL ? closing->verdicts.stream : stdout);
 	compare_builds(campaign); /* before its chart is drawn */
 	fflush(stdout);
-	if (options->plots && schedule_count(campaign->schedule, TRIAL_GOOD) > 0 &&
-	    interrupt_pending() == 0)
-		drawn = chart_draw(campaign->folder, charts,
-		                   &(struct chart_choice){ .terse = true }, stderr) == 0;
-	printf("\nresults  %s/" REPORT_RESULTS_NAME "\n", campaign->folder);
-	if (options->csv != NULL)
-		printf("also in  %s\n", options->csv);
-	if (drawn)
-		printf("charts   %s\n", charts);
+	write_files(campaign, closing != NULL ? closing->paths.stream : stdout);
 	fflush(stdout);
 	for (size_t i = 0; i < campaign->matrix->point_count; i++) {
 		if (schedule_missed(campaign->schedule, i))
 			tell_missed(campaign, i);
 	}
 	tell_left(campaign);
+	if (closing != NULL) {
+		closing->folders[closing->count++] = campaign->folder;
+		campaign->folder = NULL;
+	}
 }

@@ -194,7 +194,7 @@ static void judge(const struct campaign *campaign, struct run_result *result)
 		sentence(result->reason, sizeof(result->reason), "no operation was completed");
 	}
 	if (campaign->suite->settings.quick)
-		quality_suspect(&result->quality, "quick: shortened to see that it runs");
+		quality_suspect(&result->quality, "quick: the run was shortened by --quick");
 }
 
 /* What comes next depends on the run, and what can be said of it on what comes next. */

@@ -31,6 +31,7 @@ static void print_flags(const struct campaign_options *options, FILE *out)
 	} flags[] = { { "--no-plots", !options->plots },
 		      { "--progress always", options->progress == PROGRESS_ALWAYS },
 		      { "--progress never", options->progress == PROGRESS_NEVER },
+		      { "--brief", options->closing != NULL },
 		      { "--yes", options->yes },
 		      { "--fail-fast", options->fail_fast } };
 	for (size_t i = 0; i < sizeof(flags) / sizeof(flags[0]); i++) {
@@ -61,7 +62,7 @@ void go_on_print_files(const struct campaign_options *options, char *const *file
 {
 	const char *const *command = options->command;
 	const size_t left = count - begun;
-	fprintf(out, "performance_test: %zu scenario file%s %s not begun; to run %s: ", left,
+	fprintf(out, "performance_test: %zu scenario file%s %s not started; to run %s: ", left,
 	        sentence_s(left), left == 1 ? "was" : "were", left == 1 ? "it" : "them");
 	for (size_t i = 0; command[i] != NULL; i++) {
 		if (is_among(command[i], files, begun))

@@ -160,8 +160,9 @@ static int put_together(struct merge *merge, const char *parent)
 {
 	const char *suite = suite_of(merge);
 	if (suite == NULL)
-		return sentence(merge->error, MERGE_ERROR_BYTES, "there is no run in %s%s",
-		                merge->folders[0], merge->count > 1 ? " and the others" : "");
+		return sentence(merge->error, MERGE_ERROR_BYTES, "no runs found in %s%s",
+		                merge->folders[0],
+		                merge->count > 1 ? " or the other directories" : "");
 	int failure =
 	    run_folder_make(parent, suite, dmonitor_clock_wall_ns(), &merge->folder, merge->error);
 	if (failure == 0)

@@ -32,7 +32,7 @@ static int check_columns(const struct csv_table *first, const struct csv_table *
 		same = strcmp(name_of(first, i), name_of(other, i)) == 0;
 	if (same)
 		return 0;
-	return sentence(error, MERGE_ERROR_BYTES, "%s has other columns than %s", other->path,
+	return sentence(error, MERGE_ERROR_BYTES, "%s and %s have different columns", other->path,
 	                first->path);
 }
 
@@ -45,7 +45,7 @@ static int check_common(const struct csv_table *first, const struct csv_table *o
 		const char *theirs = text(other, row, column);
 		if (strcmp(ours, theirs) != 0)
 			return sentence(error, MERGE_ERROR_BYTES,
-			                "%s is of another %s than %s: %s is %s there and %s here",
+			                "%s has a different %s than %s: its %s is %s, not %s",
 			                other->path, noun, first->path, column, theirs, ours);
 	}
 	return 0;
@@ -68,7 +68,7 @@ static int check_builds(const struct csv_table *one, const struct csv_table *oth
 		const char *build_id = text(one, row, "build_id");
 		if (!has_build(other, build_id))
 			return sentence(error, MERGE_ERROR_BYTES,
-			                "%s has runs of the build %s, and %s has none", one->path,
+			                "%s has runs of build %s, but %s has none", one->path,
 			                build_id, other->path);
 	}
 	return 0;
@@ -104,7 +104,7 @@ static int check_runs(const struct csv_table *results, size_t count, char error[
 	for (size_t i = 1; i < used && failure == 0; i++) {
 		if (strcmp(runs[i].id, runs[i - 1].id) == 0)
 			failure =
-			    sentence(error, MERGE_ERROR_BYTES, "the run %s is in %s and in %s",
+			    sentence(error, MERGE_ERROR_BYTES, "run %s appears in both %s and %s",
 			             runs[i].id, runs[i - 1].path, runs[i].path);
 	}
 	free(runs);

@@ -81,10 +81,11 @@ static int start_other(struct run *run, const char *system, const char *name, co
 		                                  .timeout_ns = OTHER_SERVER_NS };
 	int failure = own_file_of_engine(name, program, sizeof(program));
 	if (failure != 0)
-		return sentence(error, KEYS_SENTENCE_BYTES,
-		                "%s, which starts the server of %s, is neither beside this program "
-		                "nor where it is installed",
-		                name, system);
+		return sentence(
+		    error, KEYS_SENTENCE_BYTES,
+		    "%s, which starts the server of %s, was not found next to this program "
+		    "or in the installation directory",
+		    name, system);
 	return server_process_start(&options, server, error, KEYS_SENTENCE_BYTES);
 }
 
@@ -114,11 +115,12 @@ static int start_server(struct run *run)
 	else
 		failure = server_process_endpoint_for(transport, bind, sizeof(bind));
 	if (failure != 0)
-		return run_fail(run, "no endpoint for %s: %s", transport, strerror(failure));
+		return run_fail(run, "cannot create an endpoint for %s: %s", transport,
+		                strerror(failure));
 	const bool over_zeromq = run->engine->server == NULL && factors->link == LINK_ZEROMQ;
 	const bool encrypted = run->engine->server == NULL && factors->link == LINK_CURVE;
 	if (encrypted && (failure = monitor_keys_make()) != 0)
-		return run_fail(run, "no keys can be made: %s", strerror(failure));
+		return run_fail(run, "cannot create keys: %s", strerror(failure));
 	sentence(way, sizeof(way), "%s%s",
 	         over_zeromq ? "zeromq+"
 	         : encrypted ? "curve+"
@@ -160,7 +162,8 @@ static void run_joined(struct run *run)
 	struct gathering_plan plan;
 	int failure = joined_plan(run, &plan);
 	if (failure != 0) {
-		run_fail(run, "workers cannot be gathered: %s", strerror(failure));
+		run_fail(run, "cannot prepare the rendezvous with the workers: %s",
+		         strerror(failure));
 		return;
 	}
 	run->gathering = &plan;
@@ -170,7 +173,8 @@ static void run_joined(struct run *run)
 	bool swept = run->server == NULL ||
 	             (run->result->status != RUN_OK && !server_process_ended(run->server));
 	if (swept && (failure = gathering_sweep(&plan)) != 0)
-		run_fail(run, "the server keeps the gathering: %s", strerror(failure));
+		run_fail(run, "cannot remove the rendezvous from the server: %s",
+		         strerror(failure));
 	free(plan.task);
 }
 
@@ -179,7 +183,9 @@ static int begin_recording(struct run *run)
 	if (run->request->factors->record == RECORD_NO)
 		return 0;
 	int failure = recording_new(&run->recording);
-	return failure == 0 ? 0 : run_fail(run, "nothing can be recorded: %s", strerror(failure));
+	return failure == 0
+	           ? 0
+	           : run_fail(run, "cannot create the record files: %s", strerror(failure));
 }
 
 static int begin_journal(struct run *run)
@@ -197,7 +203,9 @@ static int begin_journal(struct run *run)
 	/* On a disk, as for who has one. */
 	int failure =
 	    own_folder_make("/var/tmp", "dmonitor-journal", run->journal, sizeof(run->journal));
-	return failure == 0 ? 0 : run_fail(run, "no folder for a journal: %s", strerror(failure));
+	return failure == 0 ? 0
+	                    : run_fail(run, "cannot create a directory for the journal: %s",
+	                               strerror(failure));
 }
 
 /* The record is looked at whatever the audit says; it stays if a rule is broken. */

@@ -23,7 +23,10 @@
 /* What was done in less time makes no rate. */
 #define RATE_NS (DMONITOR_NS_PER_S / 2)
 
-enum { LINE_BYTES = 1024 };
+/* Brief progress has a line after the first run, at each step, and when a minute has passed. */
+#define BRIEF_NS (60 * DMONITOR_NS_PER_S)
+
+enum { LINE_BYTES = 1024, BRIEF_STEPS = 3 };
 
 /* A line in the making, cut to fit. */
 struct line {
@@ -211,6 +214,26 @@ static void print_end(const struct progress *progress, const struct run_result *
 	fprintf(progress->out, "%s\n", line.text);
 }
 
+/* "original: 30 of 120 runs, 12 s left" */
+static void print_step(struct progress *progress, int64_t now_ns)
+{
+	const size_t total =
+	    progress->schedule->trial_count - schedule_count(progress->schedule, TRIAL_SPARED);
+	const size_t step = progress->number * BRIEF_STEPS / total;
+	char left[32];
+	if (progress->step_ns != 0 && step == progress->step &&
+	    now_ns - progress->step_ns < BRIEF_NS)
+		return;
+	progress->step = step;
+	progress->step_ns = now_ns;
+	plan_print_time(progress_left_ns(progress, now_ns), left);
+	fprintf(progress->out, "%s: %zu of %zu run%s", progress->brief, progress->number, total,
+	        sentence_s(total));
+	if (progress->number < total)
+		fprintf(progress->out, ", %s left", left);
+	fputc('\n', progress->out);
+}
+
 void progress_end(struct progress *progress, const struct run_result *result)
 {
 	size_t point = run_of(progress, progress->trial)->point;
@@ -219,8 +242,12 @@ void progress_end(struct progress *progress, const struct run_result *result)
 	if (progress->redraws)
 		fputs("\r\033[K", progress->out);
 	/* On a terminal only what went wrong is worth a line that stays. */
-	if (progress->mode != PROGRESS_NEVER && (!progress->redraws || result->status != RUN_OK))
+	const bool shown = progress->mode != PROGRESS_NEVER;
+	const bool piped = shown && !progress->redraws;
+	if ((shown && result->status != RUN_OK) || (piped && progress->brief == NULL))
 		print_end(progress, result);
-	fflush(progress->out);
 	progress->trial = NULL;
+	if (piped && progress->brief != NULL && result->status != RUN_INTERRUPTED)
+		print_step(progress, dmonitor_clock_now_ns());
+	fflush(progress->out);
 }

@@ -72,7 +72,7 @@ static bool is_part(const struct ini *ours, const struct ini *theirs, const char
 		const struct ini_section *other = find_section(theirs, section);
 		const char *blank = section->name[0] != '\0' ? " " : "";
 		if (other == NULL) {
-			sentence(text, INI_SENTENCE_BYTES, "[%s%s%s] is only %s", section->kind,
+			sentence(text, INI_SENTENCE_BYTES, "[%s%s%s] exists only %s", section->kind,
 			         blank, section->name, here);
 			return false;
 		}
@@ -83,7 +83,7 @@ static bool is_part(const struct ini *ours, const struct ini *theirs, const char
 				continue;
 			sentence(text, INI_SENTENCE_BYTES, "[%s%s%s] %s is %s %s and %s %s",
 			         section->kind, blank, section->name, key->name, key->value, here,
-			         value != NULL ? value : "nothing", there);
+			         value != NULL ? value : "not set", there);
 			return false;
 		}
 	}
@@ -103,11 +103,12 @@ static int check_scenario(const struct resume *resume, char error[RESUME_ERROR_B
 		if (failure != 0)
 			sentence(error, RESUME_ERROR_BYTES, "%s", wrong.text);
 	}
-	if (failure == 0 && (!is_part(ours, theirs, "here", "there", what) ||
-	                     !is_part(theirs, ours, "there", "here", what)))
-		failure =
-		    sentence(error, RESUME_ERROR_BYTES,
-		             "%s: it was begun with another scenario: %s", resume->folder, what);
+	if (failure == 0 &&
+	    (!is_part(ours, theirs, "in the given scenario", "in the saved scenario", what) ||
+	     !is_part(theirs, ours, "in the saved scenario", "in the given scenario", what)))
+		failure = sentence(error, RESUME_ERROR_BYTES,
+		                   "%s: cannot resume with a different scenario: %s",
+		                   resume->folder, what);
 	ini_free(&ours);
 	ini_free(&theirs);
 	return failure;
@@ -127,10 +128,9 @@ static int read_results(const char *folder, struct csv_table *table, char error[
 	int failure = csv_read_recovered(path, table, &cut, error, RESUME_ERROR_BYTES);
 	if (failure == 0 && table->columns > 0 && !report_has_our_columns(table)) {
 		csv_read_free(table);
-		failure = sentence(error, RESUME_ERROR_BYTES,
-		                   "%s:1: other columns than this version's, so it cannot be gone "
-		                   "on with",
-		                   path);
+		failure = sentence(
+		    error, RESUME_ERROR_BYTES,
+		    "%s:1: cannot resume: the file's columns differ from this version's", path);
 	}
 	free(path);
 	return failure;
@@ -143,8 +143,8 @@ static int tell_other(const struct resume *resume, const char *what, const char 
 	char fact[RESUME_ERROR_BYTES / 2];
 	manifest_difference(resume->manifest, resume->folder, what, facts, fact, sizeof(fact));
 	return sentence(error, RESUME_ERROR_BYTES,
-	                "%s: it was measured %s another %s: %s%s%s_id is %s there and %s here",
-	                resume->folder, strcmp(what, "machine") == 0 ? "on" : "by", what, fact,
+	                "%s: cannot resume %s a different %s: %s%s%s_id was %s and is now %s",
+	                resume->folder, strcmp(what, "machine") == 0 ? "on" : "with", what, fact,
 	                fact[0] != '\0' ? "; " : "", what, theirs, ours);
 }
 
@@ -183,7 +183,7 @@ static int take_row(const struct resume *resume, const struct csv_table *table, 
 	if (trial == NULL)
 		return sentence(error, RESUME_ERROR_BYTES,
 		                "%s:%zu: repetition %" PRId64
-		                " of the point %s is none of this campaign",
+		                " of point %s does not belong to this suite",
 		                table->path, table->lines[row + 1], repetition, point_id);
 	int64_t order = strtoll(text(table, row, "order_index"), NULL, 10);
 	if (order > *last_order)

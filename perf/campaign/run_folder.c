@@ -78,14 +78,14 @@ int run_folder_make(const char *parent, const char *suite, int64_t wall_ns, char
 	if (failure == 0)
 		failure = make_new(parent, name, &made);
 	if (failure != 0) {
-		sentence(error, RUN_FOLDER_ERROR_BYTES, "cannot make the folder %s/%s: %s", parent,
-		         name, strerror(failure));
+		sentence(error, RUN_FOLDER_ERROR_BYTES, "cannot create the directory %s/%s: %s",
+		         parent, name, strerror(failure));
 		return failure;
 	}
 	failure = point_latest(parent, run_folder_name(made));
 	if (failure != 0) {
-		sentence(error, RUN_FOLDER_ERROR_BYTES, "cannot let %s/latest point to %s: %s",
-		         parent, run_folder_name(made), strerror(failure));
+		sentence(error, RUN_FOLDER_ERROR_BYTES, "cannot link %s/latest to %s: %s", parent,
+		         run_folder_name(made), strerror(failure));
 		free(made);
 		return failure;
 	}
@@ -103,8 +103,8 @@ int run_folder_go_on(const char *folder, char error[RUN_FOLDER_ERROR_BYTES])
 		failure = point_latest(whole[0] != '\0' ? whole : "/", slash + 1);
 	}
 	if (failure != 0)
-		sentence(error, RUN_FOLDER_ERROR_BYTES, "%s: it cannot be the latest: %s", folder,
-		         strerror(failure));
+		sentence(error, RUN_FOLDER_ERROR_BYTES, "%s: cannot update the link \"latest\": %s",
+		         folder, strerror(failure));
 	free(whole);
 	return failure;
 }

@@ -57,7 +57,7 @@ static void work(struct run *run)
 	warm.deadline_ns = run->deadline_ns += factors.duration_ns;
 	window_run(&warm);
 	if (result.status != RUN_OK)
-		run_fail(run, "while the server was warmed up: %s", result.reason);
+		run_fail(run, "server warm-up failed: %s", result.reason);
 	run_result_fini(&result);
 }
 

@@ -228,7 +228,7 @@ void expect_table_print(const struct expect_table *table, FILE *out)
 	if (groups > 0)
 		fprintf(out, "expectations: %zu passed, %zu failed\n", passed, groups - passed);
 	if (lacks_values(table))
-		fputs("no value: not measured; a p99 takes 1,000 operations of a run, a p99_9 "
+		fputs("no value: not measured; p99 needs 1,000 operations per run, p99_9 needs "
 		      "10,000\n",
 		      out);
 }

@@ -90,11 +90,12 @@ int show_metrics_by(const struct run_set *results, enum factor factor, const cha
 	int failure = 0;
 
 	if (!columns) {
-		sentence(error, RUN_SET_ERROR_BYTES, "not enough memory");
+		sentence(error, RUN_SET_ERROR_BYTES, "out of memory");
 		return ENOMEM;
 	}
 	count = run_set_axis(results, &results->all, factor, columns, results->count);
 	text_table_heading(table, "point", true);
+	table->keys = 1;
 	for (size_t i = 0; i < count; i++) {
 		point_name_factors(columns[i], 1u << factor, name);
 		text_table_heading(table, *name ? name : "none", false);

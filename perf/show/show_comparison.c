@@ -71,7 +71,7 @@ int show_comparison(const struct run_set *results, struct text_table *cells,
 		const char *text;
 		bool left;
 	} headings[] = { { "point", true },   { "metric", true },  { "base", false },
-		         { "new", false },    { "change", false }, { "95 % interval", false },
+		         { "new", false },    { "change", false }, { "95 % CI", false },
 		         { "verdict", true }, { "reason", true } };
 	char path[PATH_MAX];
 	struct csv_table table;
@@ -79,7 +79,7 @@ int show_comparison(const struct run_set *results, struct text_table *cells,
 
 	sentence(path, sizeof(path), "%s/" COMPARISON_NAME, results->folder);
 	if (access(path, F_OK) != 0) {
-		sentence(error, RUN_SET_ERROR_BYTES, "there is no %s", path);
+		sentence(error, RUN_SET_ERROR_BYTES, "%s does not exist", path);
 		return ENOENT;
 	}
 	failure = csv_read(path, &table, error, RUN_SET_ERROR_BYTES);

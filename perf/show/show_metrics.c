@@ -55,7 +55,7 @@ int show_metrics_spread(const struct run_set *results, size_t index, const char 
 	    run_set_spread(results, &results->points[index],
 	                   known ? known : &(struct metric){ .column = metric }, spread, error);
 	if (failure == ENOMEM)
-		sentence(error, RUN_SET_ERROR_BYTES, "not enough memory");
+		sentence(error, RUN_SET_ERROR_BYTES, "out of memory");
 	return failure;
 }
 

@@ -196,7 +196,7 @@ static const struct column_shown measures[] = {
 	{ "runs", .print = print_runs },
 	{ "suspect", .print = print_runs, .need = SUSPECTS },
 	{ "ops/s", .print = print_rate },
-	{ "95 % interval", .print = print_range, .need = INTERVALS },
+	{ "95 % CI", .print = print_range, .need = INTERVALS },
 	{ "min..max", .print = print_range },
 	{ "put50", .print = print_latency, ITEMS, 0.5, "put" },
 	{ "put99", .print = print_latency, ITEMS, 0.99, "put" },
@@ -206,36 +206,45 @@ static const struct column_shown measures[] = {
 	{ "p50", .print = print_other, OTHERS, 0.5 },
 	{ "p99", .print = print_other, OTHERS, 0.99 },
 	{ "msg/op", .print = print_messages },
-	{ "goes on", .print = print_gone_on, .need = FAULTS },
+	{ "recovery", .print = print_gone_on, .need = FAULTS },
 	{ "audit", true, .print = print_audit },
 };
 
 enum { MEASURES = sizeof(measures) / sizeof(*measures) };
 
-static void find_needs(const struct run_set *results, bool intervals, bool needs[NEEDS])
+static const struct run_set_point *member(const struct run_set *results,
+                                          const struct run_set_scope *scope, size_t index)
+{
+	return &results->points[results->members[scope->first + index]];
+}
+
+static void find_needs(const struct run_set *results, const struct run_set_scope *scope,
+                       bool intervals, bool needs[NEEDS])
 {
 	bool items = false;
+	bool producers = false;
 
 	needs[ALWAYS] = true;
 	needs[SUSPECTS] = results->runs_suspect > 0;
 	needs[INTERVALS] = intervals;
-	for (size_t i = 0; i < results->count; i++) {
-		const struct run_set_point *point = &results->points[i];
+	for (size_t i = 0; i < scope->count; i++) {
+		const struct run_set_point *point = member(results, scope, i);
 
 		for (size_t k = 0; k < point->pooled.count; k++)
 			*(is_other(point->pooled.operations[k]) ? &needs[OTHERS] : &items) = true;
+		producers |= point->producers > 0;
 		needs[FAULTS] |= point->gone_on_ns.count + point->stuck.count > 0;
 	}
-	needs[ITEMS] = items || !needs[OTHERS];
+	needs[ITEMS] = items || (producers && !needs[OTHERS]);
 }
 
-static size_t choose_measures(const struct run_set *results, bool intervals,
-                              struct column_shown columns[MEASURES])
+static size_t choose_measures(const struct run_set *results, const struct run_set_scope *scope,
+                              bool intervals, struct column_shown columns[MEASURES])
 {
 	bool needs[NEEDS] = { false };
 	size_t count = 0;
 
-	find_needs(results, intervals, needs);
+	find_needs(results, scope, intervals, needs);
 	for (size_t i = 0; i < MEASURES; i++) {
 		if (needs[measures[i].need])
 			columns[count++] = measures[i];
@@ -244,10 +253,10 @@ static size_t choose_measures(const struct run_set *results, bool intervals,
 }
 
 /* Workers are producers and consumers only where all points have some. */
-static const char *name_workers(const struct run_set *results)
+static const char *name_workers(const struct run_set *results, const struct run_set_scope *scope)
 {
-	for (size_t i = 0; i < results->count; i++) {
-		if (results->points[i].producers < 0)
+	for (size_t i = 0; i < scope->count; i++) {
+		if (member(results, scope, i)->producers < 0)
 			return "workers";
 	}
 	return point_name_heading(FACTOR_WORKERS);
@@ -255,11 +264,10 @@ static const char *name_workers(const struct run_set *results)
 
 /* A factor has no column if all points agree in it, and of the lesser ones only those have one that
  * are needed to tell points apart. Returns how many columns there are. */
-static size_t choose_columns(const struct run_set *results, bool intervals,
-                             struct column_shown columns[1 + FACTORS + MEASURES])
+static size_t choose_columns(const struct run_set *results, const struct run_set_scope *scope,
+                             bool intervals, struct column_shown columns[1 + FACTORS + MEASURES])
 {
-	const factor_set shown =
-	    results->all.telling | (results->all.varying & (factor_set)POINT_NAME_SIZE);
+	const factor_set shown = scope->telling | (scope->varying & (factor_set)POINT_NAME_SIZE);
 	size_t count = 0;
 
 	columns[count++] = (struct column_shown){ "scenario", true, .print = print_scenario };
@@ -269,23 +277,23 @@ static size_t choose_columns(const struct run_set *results, bool intervals,
 
 		if ((i != FACTOR_BUILD) && shown & 1u << factor)
 			columns[count++] = (struct column_shown){
-				.heading = factor == FACTOR_WORKERS ? name_workers(results)
+				.heading = factor == FACTOR_WORKERS ? name_workers(results, scope)
 				                                    : point_name_heading(factor),
 				.left = factor == FACTOR_POLL || !point_name_is_number(factor),
 				.print = print_factor,
 				.factor = factor
 			};
 	}
-	return count + choose_measures(results, intervals, columns + count);
+	return count + choose_measures(results, scope, intervals, columns + count);
 }
 
-static void fill(const struct run_set *results, const struct column_shown *columns, size_t count,
-                 struct text_table *table)
+static void fill(const struct run_set *results, const struct run_set_scope *scope,
+                 const struct column_shown *columns, size_t count, struct text_table *table)
 {
 	for (size_t i = 0; i < count; i++)
 		text_table_heading(table, columns[i].heading, columns[i].left);
-	for (size_t i = 0; i < results->count; i++) {
-		const struct run_set_point *point = &results->points[i];
+	for (size_t i = 0; i < scope->count; i++) {
+		const struct run_set_point *point = member(results, scope, i);
 
 		for (size_t k = 0; k < count && (point->runs > 0 || point->lacking == 0); k++) {
 			char cell[POINT_NAME_BYTES] = "";
@@ -296,11 +304,20 @@ static void fill(const struct run_set *results, const struct column_shown *colum
 	}
 }
 
-void show_points(const struct run_set *results, bool intervals, struct text_table *table)
+void show_points(const struct run_set *results, const struct run_set_scope *scope, bool intervals,
+                 struct text_table *table)
 {
 	struct column_shown columns[1 + FACTORS + MEASURES];
+	const size_t count = choose_columns(results, scope, intervals, columns);
 
-	fill(results, columns, choose_columns(results, intervals, columns), table);
+	/* As text, a table that is too wide becomes one of throughput and one of latency. */
+	for (size_t i = 0; i < count; i++) {
+		if (columns[i].print == print_factor || columns[i].print == print_scenario)
+			table->keys = i + 1;
+		else if (columns[i].print == print_range)
+			table->split = i + 1;
+	}
+	fill(results, scope, columns, count, table);
 }
 
 /* Of interval and range it has the one that says more. */
@@ -311,11 +328,11 @@ void show_points_named(const struct run_set *results, struct text_table *table)
 
 	for (size_t i = 0; i < results->count; i++)
 		intervals |= results->points[i].throughput.interval;
-	const size_t all = 1 + choose_measures(results, true, columns + 1);
+	const size_t all = 1 + choose_measures(results, &results->all, true, columns + 1);
 	size_t count = 1;
 	for (size_t i = 1; i < all; i++) {
 		if (columns[i].print != print_range || (columns[i].need == INTERVALS) == intervals)
 			columns[count++] = columns[i];
 	}
-	fill(results, columns, count, table);
+	fill(results, &results->all, columns, count, table);
 }

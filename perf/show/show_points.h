@@ -15,8 +15,10 @@ void show_time(double duration_ns, char *text, size_t room);
  * none was. */
 void show_gone_on(const struct run_set_point *point, char cell[POINT_NAME_BYTES]);
 
-/* Fill ${table} with all points. ${intervals}: with the 95 % intervals of the medians too. */
-void show_points(const struct run_set *results, bool intervals, struct text_table *table);
+/* Fill ${table} with the points of ${scope}. ${intervals}: with the 95 % intervals of the medians
+ * too. */
+void show_points(const struct run_set *results, const struct run_set_scope *scope, bool intervals,
+                 struct text_table *table);
 
 /* The same for a page, which is narrower: what tells a point from the others is its name. */
 void show_points_named(const struct run_set *results, struct text_table *table);

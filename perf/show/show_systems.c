@@ -28,9 +28,16 @@ static bool is_compared(const char *name)
 }
 
 /* What an engine promises, by its own word. */
-static const char *const promises[] = { "condition variables", "fencing tokens",
-	                                "the next owner is told of a death",
-	                                "who has waited longest is next", "from any machine" };
+static const struct {
+	const char *key; /* in CSV and JSON; scripts depend on it */
+	const char *heading;
+} promises[] = {
+	{ "condition variables", "condition variables" },
+	{ "fencing tokens", "fencing tokens" },
+	{ "the next owner is told of a death", "reports an owner crash" },
+	{ "who has waited longest is next", "FIFO order" },
+	{ "from any machine", "works across machines" },
+};
 enum { PROMISES = sizeof(promises) / sizeof(*promises) };
 
 static void name_promise(const struct engine *engine, size_t promise, char cell[POINT_NAME_BYTES])
@@ -55,7 +62,7 @@ static void add_promises(const struct chart_systems *systems, struct text_table 
 	char cell[POINT_NAME_BYTES];
 
 	for (size_t promise = 0; promise < PROMISES; promise++) {
-		text_table_cell(table, promises[promise]);
+		text_table_cell(table, promises[promise].key);
 		for (size_t i = 0; i < systems->count; i++) {
 			if (!is_compared(systems->engines[i]))
 				continue;
@@ -230,7 +237,7 @@ static void fill_promises(const struct chart_systems *systems, struct text_table
 
 	text_table_heading(table, "system", true);
 	for (size_t promise = 0; promise < PROMISES; promise++)
-		text_table_heading(table, promises[promise], true);
+		text_table_heading(table, promises[promise].heading, true);
 	for (size_t i = 0; i < systems->count; i++) {
 		if (!is_compared(systems->engines[i]))
 			continue;
@@ -254,7 +261,7 @@ int show_systems_apart(const struct run_set *results, enum text_table_format for
 {
 	struct feature features[CHART_SYSTEMS_ROWS_MAX + CHART_SERIES_MAX];
 	struct chart_systems systems;
-	struct text_table table = { .roomy = true };
+	struct text_table table = { .roomy = true, .keys = 1 };
 	int failure;
 
 	chart_systems_find(results, &systems);
@@ -265,7 +272,7 @@ int show_systems_apart(const struct run_set *results, enum text_table_format for
 
 		if (count == 0)
 			continue;
-		table = (struct text_table){ .roomy = true };
+		table = (struct text_table){ .roomy = true, .keys = 1 };
 		text_table_heading(&table,
 		                   kind_of(&systems.rows[row]) == OF_SERIES
 		                       ? systems.rows[row].scenario

@@ -34,10 +34,15 @@ static int compare(const void *left, const void *right)
 
 size_t suspects_count(const struct run_set *results, struct suspect suspects[SUSPECTS_MAX])
 {
+	return suspects_add(results, suspects, 0);
+}
+
+size_t suspects_add(const struct run_set *results, struct suspect suspects[SUSPECTS_MAX],
+                    size_t count)
+{
 	const struct csv_table *table = &results->table;
 	int quality = csv_read_column(table, "quality");
 	int reasons = csv_read_column(table, "quality_reasons");
-	size_t count = 0;
 
 	for (size_t row = 0; row < table->rows; row++) {
 		const char *reason = csv_read_text(table, row, reasons);

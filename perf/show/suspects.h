@@ -15,4 +15,8 @@ struct suspect {
 /* The reasons of all good runs that are suspect, the most frequent first. Returns how many. */
 size_t suspects_count(const struct run_set *results, struct suspect suspects[SUSPECTS_MAX]);
 
+/* The same, added to the ${count} reasons that ${suspects} already holds. */
+size_t suspects_add(const struct run_set *results, struct suspect suspects[SUSPECTS_MAX],
+                    size_t count);
+
 #endif

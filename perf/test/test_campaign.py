@@ -154,7 +154,7 @@ def test_what_was_interrupted_goes_on_to_one_complete_report():
         until(lambda: len(rows_so_far(place)) >= 4, "four runs")
         until(program.children, "the workers of another one")
         program.signal(signal.SIGINT)
-        program.ends(130, "runs are left; to do them: performance_test run --resume " + place.latest())
+        program.ends(130, "runs are left; to resume: performance_test run --resume " + place.latest())
         first = [row for row in place.rows() if row["status"] == "ok"]
         assert 4 <= len(first) < 9
         assert place.manifest()["runs_interrupted"] == 1 and "resumed" not in place.manifest()
@@ -234,7 +234,7 @@ def test_what_failed_is_done_again():
             out.write(f'#!/bin/sh\n[ -e {ill} ] && exit 1\nexec {build}/monitor_server "$@"\n')
         os.chmod(server, 0o755)
         os.mkdir(ill)
-        place.run(1, "2 runs were no good; to do them: performance_test run --resume", options=("--server-program", server))
+        place.run(1, "2 runs failed; to resume: performance_test run --resume", options=("--server-program", server))
         os.rmdir(ill)
         place.run(0, options=("--resume", place.latest(), "--server-program", server))
         assert [row["status"] for row in place.rows()] == ["failed", "failed", "ok", "ok"]
@@ -252,13 +252,13 @@ def test_another_campaign_is_refused_and_its_difference_named():
             place.run(2, *texts, options=("--resume", folder, *options), file=file)
             assert contents(folder) == before
 
-        refused("it was begun with another scenario: [scenario a] items is 11 here and 10 there",
+        refused("cannot resume with a different scenario: [scenario a] items is 11 in the given scenario and 10 in the saved",
                 options=("--set", "items=11"))
-        refused("[scenario a] producers is 2 here and 1 there", options=("--set", "producers=2"), file=False)
-        refused("[suite] name is a-quick here and a there", options=("--quick",))
+        refused("[scenario a] producers is 2 in the given scenario and 1 in the saved", options=("--set", "producers=2"), file=False)
+        refused("[suite] name is a-quick in the given scenario and a in the saved", options=("--quick",))
         with environment(PERFORMANCE_TEST_MACHINE="another"):
-            refused("it was measured on another machine: ", "there and \"another\" here; machine_id is ")
-        refused("it was measured by another build: ", "build_id is ",
+            refused("cannot resume on a different machine: ", "there and \"another\" here; machine_id was ")
+        refused("cannot resume with a different build: ", "build_id was ",
                 options=("--server-program", os.path.join(other, "monitor_server")))
         point = place.rows()[0]["point_id"]
         with open(os.path.join(folder, RESULTS)) as file:
@@ -266,13 +266,13 @@ def test_another_campaign_is_refused_and_its_difference_named():
         with open(os.path.join(folder, RESULTS), "w") as file:
             file.write(text.replace('"seed"', '"sead"', 1))
         before = contents(folder)
-        refused("other columns than this version's")
+        refused("columns differ from this version's")
         with open(os.path.join(folder, RESULTS), "w") as file:
             file.write(text.replace(point, "0123456789abcdef"))
         before = contents(folder)
-        refused("repetition 1 of the point 0123456789abcdef is none of this campaign")
+        refused("repetition 1 of point 0123456789abcdef does not belong to this suite")
         place.run(2, "/nowhere/resolved.ini: No such file", options=("--resume", "/nowhere"), file=False)
-        place.run(2, "--resume goes on with one scenario file", options=("--resume", folder, place.file))
+        place.run(2, "--resume accepts at most one scenario file", options=("--resume", folder, place.file))
 
 
 def test_a_point_stops_when_it_is_known_well_enough():
@@ -284,18 +284,18 @@ def test_a_point_stops_when_it_is_known_well_enough():
 
 def test_a_missed_target_is_said_whatever_is_silenced():
     with Place("[suite]\nrepetitions = 6\nmax_repetitions = 7\nci_target = 0.0001 %\n" + QUICK + "[scenario a]\n") as place:
-        place.run(0, "performance_test: ci_target missed: a p=1 c=1 ", "after 7 good runs the 95 % interval of the median "
-                  "throughput reaches ", "; 0.0001 % was wanted", options=("--progress", "never"))
+        place.run(0, "performance_test: ci_target missed: a p=1 c=1 ", "after 7 successful runs, the 95 % confidence "
+                  "interval of the throughput extends ", "; the target is 0.0001 %", options=("--progress", "never"))
         rows = place.rows()
         assert len(rows) == 7
         assert "ci_target missed" in rows[-1]["quality_reasons"] and rows[-1]["quality"] == "suspect"
-        place.run(2, "scenario a: a ci_target wants max_repetitions of at least 6",
+        place.run(2, "scenario a: ci_target needs max_repetitions of at least 6",
                   options=("--set", "max_repetitions=5", "--set", "repetitions=5"))
 
 
 def test_a_suite_that_takes_too_long_is_not_begun():
     with Place("[suite]\nrepetitions = 10\nmax_total = 30 s\ncooldown = 1 s\n[defaults]\nduration = 10 s\nwarmup_time = 0\n[scenario a]\n") as place:
-        place.run(2, "a.ini: the runs take about 1 min 50 s", "max_total is 30 s; with --yes they are run all the same")
+        place.run(2, "a.ini: the runs would take about 1 min 50 s", "max_total is 30 s; use --yes to run them anyway")
         assert not os.path.exists(place.results)
         place.run(0, "10 runs to do", options=("--yes", "--dry-run"))
         place.run(0, "2 runs to do", options=("--repetitions", "2", "--dry-run"))
@@ -309,7 +309,7 @@ def test_no_run_begins_when_the_time_is_over():
         with open(server, "w") as out:
             out.write(f'#!/bin/sh\nsleep 0.4\nexec {build}/monitor_server "$@"\n')
         os.chmod(server, 0o755)
-        place.run(1, "max_total, 2.0 s, is over", " runs are left; to do them: performance_test run --resume ",
+        place.run(1, "max_total (2.0 s) has elapsed", " runs are left; to resume: performance_test run --resume ",
                   options=("--server-program", server))
         assert 0 < len(place.rows()) < 12
         assert all(row["status"] == "ok" for row in place.rows())
@@ -351,7 +351,7 @@ def test_a_dry_run_does_nothing():
 def test_the_first_bad_run_is_the_last_one_if_that_is_wanted():
     text = "[suite]\nrepetitions = 1\n" + QUICK + "[scenario good]\n[scenario bad]\nworker_cpus = 1023\n[scenario fine]\n"
     with Place(text) as place:
-        place.run(1, "--fail-fast", "1 run is left, 1 run was no good", options=("--fail-fast",))
+        place.run(1, "--fail-fast", "1 run is left, 1 run failed", options=("--fail-fast",))
         assert [row["status"] for row in place.rows()] == ["ok", "failed"]
         place.run(1)
         assert [row["status"] for row in place.rows()] == ["ok", "failed", "ok"]
@@ -359,7 +359,7 @@ def test_the_first_bad_run_is_the_last_one_if_that_is_wanted():
 
 def test_a_dead_server_is_no_good():
     with Place("[suite]\nrepetitions = 2\n[scenario a]\nserver = tcp://127.0.0.1:1\ntimeout = 2 s\n") as place:
-        place.run(1, "2 runs were no good")
+        place.run(1, "2 runs failed")
         assert [row["status"] for row in place.rows()] == ["failed", "failed"]
         assert all(row["ops_per_second"] == "" for row in place.rows())
 
@@ -420,8 +420,8 @@ def test_two_builds_are_compared_in_one_session():
             assert json.load(file)["build"]["build_id"] == base
         assert not [name for name in os.listdir(place.latest()) if name.startswith("run-")]
         # Rows alone do not tell which of two same builds they are of.
-        place.run(2, "the build to compare with is the one that is measured", options=("--baseline-build", build))
-        place.run(2, "there is no performance_test to compare with, /nowhere", options=("--baseline-build", "/nowhere"))
+        place.run(2, "the baseline is the same build as this program", options=("--baseline-build", build))
+        place.run(2, "cannot find a baseline performance_test at /nowhere", options=("--baseline-build", "/nowhere"))
 
 
 FASTER = """#!/usr/bin/python3
@@ -501,7 +501,7 @@ def test_a_comparison_goes_on_too():
         until(lambda: len(rows_so_far(place)) >= 3, "three runs")
         program.signal(signal.SIGINT)
         program.ends(130, "--baseline-build " + os.path.join(other, "performance_test"))
-        place.run(2, "it was measured by another build", options=("--resume", place.latest()))
+        place.run(2, "cannot resume with a different build", options=("--resume", place.latest()))
         place.run(0, options=("--resume", place.latest(), "--baseline-build", other))
         good = [row for row in place.rows() if row["status"] == "ok"]
         assert len(good) == len({(row["build_id"], row["repetition"]) for row in good}) == 8
@@ -513,7 +513,7 @@ def test_a_baseline_that_cannot_run_is_a_bad_run():
         with open(program, "w") as out:
             out.write("#!/bin/sh\necho what is a scenario? >&2\nexit 2\n")
         os.chmod(program, 0o755)
-        place.run(1, "ended with 2: what is a scenario?", options=("--baseline-build", program))
+        place.run(1, "exited with status 2: what is a scenario?", options=("--baseline-build", program))
         assert [row["status"] for row in place.rows()] == ["failed", "ok"]
 
 
@@ -539,8 +539,8 @@ def test_folders_are_put_together():
         merge(one, 0, "1 point, 4 of 4 runs ok", folders=[folders[1], one.latest()])
         assert "resolved.ini" in os.listdir(one.latest())
         # A run that is there twice would count twice.
-        merge(one, 2, f"the run {rows[0]['run_id']} is in ", folders=[folders[0], folders[0]])
-        merge(one, 2, "the run ", folders=[merged, folders[0]])
+        merge(one, 2, f"run {rows[0]['run_id']} appears in both ", folders=[folders[0], folders[0]])
+        merge(one, 2, " appears in both ", folders=[merged, folders[0]])
         merge(one, 2, "which run folders?", folders=[])
         merge(one, 1, "/nowhere", folders=[merged, "/nowhere"])
 
@@ -556,15 +556,15 @@ def test_folders_that_do_not_belong_together_stay_apart():
             merge(one, 2, *texts, folders=[one.latest(), two.latest()])
             assert sorted(os.listdir(one.results)) == before
 
-        refused(" is of another suite than ", "suite is two there and one here")
+        refused(" has a different suite than ", "its suite is two, not one")
         two.run(0, options=("--set", "items=11"))
         with open(two.file, "w") as file:
             file.write(text.format("one"))
         with environment(PERFORMANCE_TEST_MACHINE="another"):
             two.run(0)
-        refused(" is of another machine than ", "machine_id is ")
+        refused(" has a different machine than ", "machine_id is ")
         two.run(0, options=("--server-program", os.path.join(other, "monitor_server")))
-        refused(" has runs of the build ", " has none")
+        refused(" has runs of build ", " has none")
 
 
 if __name__ == "__main__":

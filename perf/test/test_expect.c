@@ -241,7 +241,7 @@ static void every_run_of_a_point_must_meet_it(void **state)
 	              "expectations: 0 passed, 1 failed\n");
 	assert_failed(ROWS("1,1,ok,600,b", "2,1,ok,700,b", "1,2,ok,501,b", "2,2,ok,,b"), 1,
 	              "1/2 runs, worst no value  a p=2 c=1 items=100 cap=10 monitor\n"
-	              "expectations: 0 passed, 1 failed\nno value: not measured; a p99 takes");
+	              "expectations: 0 passed, 1 failed\nno value: not measured; p99 needs");
 }
 
 static void a_failed_run_meets_nothing(void **state)

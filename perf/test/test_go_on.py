@@ -40,7 +40,7 @@ def interrupted(place, *options, rows=2):
     program = place.start(*options)
     until(lambda: len(rows_so_far(place)) >= rows or program.process.poll() is not None, "some runs")
     program.signal(signal.SIGINT)
-    program.ends(130, "to do them: performance_test run --resume ")
+    program.ends(130, "to resume: performance_test run --resume ")
     return program
 
 
@@ -82,7 +82,7 @@ def test_files_that_were_not_begun_are_told():
             with open(other, "w") as file:
                 file.write("[suite]\nname = other\n" + SLOW + "[scenario b]\n")
         program = interrupted(place, *others, "--set", "produce_time=11 ms")
-        assert "2 scenario files were not begun; to run them: " in program.said, program.said
+        assert "2 scenario files were not started; to run them: " in program.said, program.said
         paste(printed(program, "performance_test run --no-plots -o ")).ends(0, "[  1/3]")
         folders = sorted(os.listdir(place.results))
         assert len([name for name in folders if name.startswith("other-")]) == 2, folders

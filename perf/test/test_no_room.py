@@ -52,7 +52,7 @@ def test_a_small_shared_memory_is_no_full_disk():
     ip("link", "set", "lo", "up")  # for the servers
     with tempfile.TemporaryDirectory() as folder, small("64k", "/dev/shm"):
         program = Program("performance_test", "run", "--no-plots", "-o", folder + "/results", write(folder, text))
-        program.ends(1, "4 runs were no good")
+        program.ends(1, "4 runs failed")
         told = re.findall(r"rep 1/1  failed: .*: /dev/shm is too small: (6\.\d+ MiB) are needed, and \d+ KiB of its 64 KiB "
                           r"are free; make it larger, in a container by docker run --shm-size=64m, ", program.said)
         assert len(told) == 4 and FULL not in program.said, program.said
@@ -86,7 +86,7 @@ def test_a_full_disk_is_told_with_the_path_and_takes_no_run_that_was_kept():
                 assert complaint.search(program.said), (left_kib, program.said)
                 assert not re.search("out of memory|Input/output|cut off", program.said), (left_kib, program.said)
                 ends.add(os.path.basename(complaint.search(program.said).group(1)))
-                if "to do them: " not in program.said:
+                if "to resume: " not in program.said:
                     continue
                 # What was kept is whole; and with more room the rest follows.
                 kept = good_rows(disk + "/results/latest/" + RESULTS)

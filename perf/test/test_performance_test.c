@@ -108,7 +108,7 @@ static void the_command_line_is_checked(void **state)
 		{ { "help", "columns", "nothing", NULL }, 2, "", "nothing is none of these:" },
 		{ { "rnu", NULL }, 2, "", "there is no verb rnu; did you mean run?" },
 		{ { "frobnicate", NULL }, 2, "", "there is no verb frobnicate; see" },
-		{ { "run", NULL }, 2, "", "which scenario file?" },
+		{ { "run", NULL }, 2, "", "no scenario file given" },
 		{ { "run", "--fast", NULL }, 2, "", "performance_test run: unrecognized option" },
 		{ { "run", "--help", NULL }, 0, "130 or 143", "" },
 		{ { "run", "/nonexistent.ini", NULL }, 2, "", "/nonexistent.ini: No such file" },
@@ -137,7 +137,7 @@ static void the_command_line_is_checked(void **state)
 		{ { "plan", "configs/smoke.ini", "--format", "tabs", NULL },
 		  2,
 		  "",
-		  "--format is text or csv, not tabs" },
+		  "--format must be text or csv, not tabs" },
 		{ { "help", NULL }, 0, "Usage: performance_test VERB", "" },
 		{ { "help", "run", NULL }, 0, "Usage: performance_test run", "" },
 		{ { "help", "keys", NULL }, 0, "poll_interval", "" },
@@ -355,7 +355,7 @@ static void an_empty_matrix_is_a_failure(void **state)
 	set_up(&fixture, "[scenario a]\nengine = null\nproducers = 1, 2\n"
 	                 "skip = producers=1, producers=2\n");
 	assert_int_equal(run_scenario(&fixture, NULL, NULL), 1);
-	assert_contains(fixture.process.err, "nothing is left to measure");
+	assert_contains(fixture.process.err, "nothing to measure: the skip rules");
 	assert_false(exists(fixture.folder, "results"));
 	support_free(&fixture.process);
 	const char *words[] = { "plan", fixture.scenario, NULL };

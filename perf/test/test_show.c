@@ -19,7 +19,7 @@
 
 #define CORPUS "perf/test/corpus/csv/"
 
-enum { TEXT_BYTES = 1 << 16, LINE_WIDTH = 100 };
+enum { TEXT_BYTES = 1 << 16, LINE_WIDTH = 80 };
 
 typedef int shower(const char *results, FILE *out, FILE *errors);
 
@@ -96,8 +96,11 @@ static void suspect_runs_are_counted_by_reason(void **state)
 	(void)state;
 	support_write_file(support_path(folder, "performance_results_distributed.csv"), rows);
 	assert_int_equal(run(show_table, folder, text), 0);
-	assert_non_null(strstr(text, "\n3 of 4 good runs are suspect: load 3, ci_target missed 1, "
-	                             "drift 1 (column quality_reasons)\n"));
+	assert_non_null(
+	    strstr(text, "\n3 of 4 successful runs are suspect. Runs per reason, with an example:\n"
+	                 "    3  load: by 30 %\n"
+	                 "    1  ci_target missed\n"
+	                 "    1  drift: by 3 %\n"));
 	support_remove_folder(folder);
 }
 
@@ -120,9 +123,10 @@ static void what_matters_is_named_and_noise_is_called_so(void **state)
 	}
 	support_write_file(support_path(folder, "performance_results_distributed.csv"), rows);
 	assert_int_equal(run(show_table, folder, text), 0);
-	assert_non_null(strstr(text, "\nWhat matters most is engine: "));
-	assert_non_null(strstr(text, " (--by engine).\nNo difference can be told by capacity: the "
-	                             "intervals overlap.\n"));
+	assert_non_null(strstr(text, "\nLargest effect: engine. "));
+	assert_non_null(strstr(
+	    text,
+	    "--by engine).\nNo detectable effect (the confidence intervals overlap): capacity.\n"));
 	support_remove_folder(folder);
 }
 
@@ -170,7 +174,8 @@ static void any_column_has_a_median_and_an_interval(void **state)
 	assert_int_equal(run(show_wish, csv, shown), 0);
 	assert_non_null(strstr(shown, "point                tcp    ipc\n"
 	                              "a      35ns [10ns, 60ns]  1.5us\n"));
-	assert_non_null(strstr(shown, "1 of 8 runs is not ok and in no number above"));
+	assert_non_null(
+	    strstr(shown, "1 of 8 runs did not succeed and is excluded from the figures"));
 	wish.format = TEXT_TABLE_JSON;
 	assert_int_equal(run(show_wish, csv, shown), 0);
 	assert_string_equal(shown, "[\n {\"point\": \"a\", \"tcp\": 35, \"ipc\": 1500}\n]\n");
@@ -401,6 +406,22 @@ static void what_cannot_be_read_is_told(void **state)
 	assert_string_equal(shown, "/nonexistent: cannot be read: No such file or directory\n");
 }
 
+/* These suites sweep too many parameters for a single table. */
+static void tables_of_many_parameters_fit_a_terminal(void **state)
+{
+	static char shown[TEXT_BYTES];
+	static const char *const suites[] = { "results/reference/engines",
+		                              "results/reference/lending" };
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(suites) / sizeof(*suites); i++) {
+		assert_int_equal(run(show_table, suites[i], shown), 0);
+		assert_non_null(strstr(shown, "\nbuffer: producer_consumer, "));
+		for (char *line = strtok(shown, "\n"); line; line = strtok(NULL, "\n"))
+			assert_in_range(strlen(line), 1, LINE_WIDTH);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -420,6 +441,7 @@ int main(void)
 		cmocka_unit_test(what_passes_no_items_shows_the_operation_that_it_waits_for),
 		cmocka_unit_test(a_comparison_is_shown_as_its_verdicts),
 		cmocka_unit_test(what_cannot_be_read_is_told),
+		cmocka_unit_test(tables_of_many_parameters_fit_a_terminal),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -119,7 +119,7 @@ def noise_runs_the_scenarios_and_stores_the_floor():
     words = ("noise", "--pairs", "6", "--scenario", "three", "--set", "items=1500", "--set", "max_repetitions=30",
              "--set", "ci_target=100 %", "--set", "max_total=1 ms")
     done = execute(*words, "made.ini")
-    same((done.returncode, "with --yes they are run all the same" in done.stderr), (2, True), done.stderr)
+    same((done.returncode, "use --yes to run them anyway" in done.stderr), (2, True), done.stderr)
     done = execute(*words, "--yes", "made.ini")
     same(done.returncode, 0, done.stderr)
     same(os.readlink(f"{folder}/results/latest"), latest, "latest")

@@ -125,6 +125,43 @@ static void what_all_rows_agree_in_is_said_once(void **state)
 	check_fold((const char *const[]){ "name", NULL }, 1, 1, "");
 }
 
+/* Print one row below headings of these ${widths}; compare the first letter of each word. */
+static void check_parts(const int widths[4], size_t split, const char *expected)
+{
+	struct text_table table = { .keys = 1, .split = split };
+	char initials[64] = "";
+	size_t length, used = 0;
+	char *text;
+	FILE *out = open_memstream(&text, &length);
+
+	for (int i = 0; i < 4; i++) {
+		char heading[100];
+
+		snprintf(heading, sizeof(heading), "%c%0*d", 'A' + i, widths[i] - 1, 0);
+		text_table_heading(&table, heading, true);
+	}
+	for (int i = 0; i < 4; i++)
+		text_table_format_cell(&table, "%c", 'a' + i);
+	assert_int_equal(text_table_print(&table, TEXT_TABLE_TEXT, out), 0);
+	text_table_free(&table);
+	fclose(out);
+	for (size_t i = 0; i < length; i++) {
+		if (text[i] != ' ' && text[i] != '0')
+			initials[used++] = text[i];
+	}
+	assert_string_equal(initials, expected);
+	free(text);
+}
+
+static void a_wide_table_is_split_and_repeats_its_keys(void **state)
+{
+	(void)state;
+	check_parts((const int[]){ 20, 19, 19, 19 }, 2, "ABCD\nabcd\n"); /* exactly 80 */
+	check_parts((const int[]){ 21, 19, 19, 19 }, 0, "ABC\nabc\n\nAD\nad\n");
+	check_parts((const int[]){ 21, 19, 19, 19 }, 2, "AB\nab\n\nACD\nacd\n");
+	check_parts((const int[]){ 70, 5, 10, 5 }, 2, "ABCD\nabcd\n"); /* C fits no part */
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -135,6 +172,7 @@ int main(void)
 		cmocka_unit_test(html_shows_what_stands_there),
 		cmocka_unit_test(a_table_of_nothing_is_an_empty_list),
 		cmocka_unit_test(what_all_rows_agree_in_is_said_once),
+		cmocka_unit_test(a_wide_table_is_split_and_repeats_its_keys),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

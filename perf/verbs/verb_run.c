@@ -23,56 +23,56 @@
 #include "../results/suite_file.h"
 
 #define CHOICE_HELP                                                                                \
-	"  -s, --scenario NAME   only this scenario\n"                                             \
-	"      --set KEY=VALUE   instead of what the scenarios say; can be repeated\n"             \
+	"  -s, --scenario NAME   select only this scenario\n"                                      \
+	"      --set KEY=VALUE   override a key in every scenario; can be repeated\n"              \
 	"      --repetitions N   the same as --set repetitions=N\n"
 
 const char verb_run_usage[] =
     "Usage: performance_test run [OPTION]... FILE...\n"
-    "Run the scenarios of each FILE (configs/*.ini); leave the numbers, a manifest and charts in "
-    "a\n"
-    "new folder for each.\n\n" CHOICE_HELP
-    "  -o, --output DIR      make the new folders in DIR (default: results)\n"
-    "      --csv FILE        append all rows to FILE too, if its columns are ours\n"
-    "      --no-plots        draw no charts\n"
-    "      --progress WHEN   the line that is drawn anew: auto (on a terminal), always, never (not "
-    "even\n"
-    "                        a line for a run)\n\n"
-    "      --quick           each point once, and short; suite, rows and folder say so\n"
-    "      --dry-run         look at everything, print the runs in their order, do none\n"
-    "      --yes             whatever max_total says\n"
-    "      --fail-fast       the first run that is not good is the last one\n"
-    "      --resume DIR      go on in the run folder DIR: do the runs that are missing, and again\n"
-    "                        those that were no good. FILE need not be given. If scenario, "
-    "programs\n"
-    "                        or machine are others, the difference is named and nothing is run\n"
-    "      --baseline-build PATH  compare with the performance_test of PATH, or in it: each run is "
-    "done\n"
-    "                        by either build, in turn the one and the other first; at the end the "
-    "two\n"
-    "                        are compared (`performance_test compare --help`)\n\n"
-    "      --server-program FILE  the monitor_server to start\n"
-    "      --bind ENDPOINT   where spawned servers listen: one that other machines reach, for "
-    "workers\n"
-    "                        that join (workers = joined); where they join, the port of the "
-    "first\n"
-    "                        run, given or not (tcp://ADDRESS:*), is that of all\n"
-    "      --gathering NAME  where they join, if several harnesses use one server\n\n"
-    "Exit status: 0 all runs were good and met what is expected of them; 1 a run failed, or "
-    "nothing\n"
-    "was measured; 2 the command line or a scenario is wrong, and nothing was run; 3 an "
-    "expectation\n"
-    "was not met, or something regressed from the baseline; 130 or 143 interrupted by SIGINT or\n"
-    "SIGTERM, with what was measured kept; interrupted twice, it ends at once.\n";
+    "Run the scenarios in each FILE (see configs/*.ini). Each FILE gets a new run\n"
+    "directory with CSV results, a manifest, charts and an HTML report.\n\n" CHOICE_HELP
+    "  -o, --output DIR      create the run directories in DIR (default: results)\n"
+    "      --csv FILE        also append all rows to FILE; its columns must match\n"
+    "      --no-plots        write no charts and no report\n"
+    "      --brief           print a few progress lines instead of one per run, and\n"
+    "                        all tables and paths together at the end\n"
+    "      --progress WHEN   update a progress line in place: auto (on a terminal),\n"
+    "                        always, or never (print no progress at all)\n\n"
+    "      --quick           run each point once, shortened; the suite, its rows and\n"
+    "                        its directory are marked as quick\n"
+    "      --dry-run         check everything and list the runs, but start none\n"
+    "      --yes             ignore the max_total time limit\n"
+    "      --fail-fast       stop after the first failed run\n"
+    "      --resume DIR      do the missing runs of run directory DIR and repeat the\n"
+    "                        failed ones. FILE is optional. The scenario, the\n"
+    "                        programs and the machine must be unchanged\n"
+    "      --baseline-build PATH\n"
+    "                        compare with another performance_test (the program or\n"
+    "                        its directory). Both builds do every run, alternating\n"
+    "                        which goes first; see performance_test compare --help\n\n"
+    "      --server-program FILE\n"
+    "                        the monitor_server to start\n"
+    "      --bind ENDPOINT   where the spawned servers listen. Remote workers\n"
+    "                        (workers = joined) must be able to reach it; for them,\n"
+    "                        all runs reuse the first run's port, even if it was\n"
+    "                        chosen automatically (tcp://ADDRESS:*)\n"
+    "      --gathering NAME  name of the rendezvous that remote workers join; needed\n"
+    "                        when several harnesses share one server\n\n"
+    "Exit status: 0 all runs succeeded and met their expectations; 1 a run failed, or\n"
+    "nothing was measured; 2 invalid command line or scenario, and nothing was run;\n"
+    "3 an expectation was not met, or a result regressed from the baseline;\n"
+    "130 or 143 interrupted by SIGINT or SIGTERM. The first signal keeps the results\n"
+    "so far; a second one exits immediately.\n";
 
 const char verb_plan_usage[] =
     "Usage: performance_test plan [OPTION]... FILE...\n"
-    "Check each FILE and print its points, the order of its runs, and how long they "
-    "take.\n\n" CHOICE_HELP
-    "      --format FORMAT   text (default) or csv: a row a run, with the value of every key\n\n"
-    "Times of runs that go by items are guesses, by their work times and what an operation costs "
-    "in\nthe mean. Exit status: 0 good; 1 nothing would be measured; 2 the command line or a "
-    "scenario is\nwrong.\n";
+    "Check each FILE and print its points, the order of its runs and their estimated\n"
+    "duration.\n\n" CHOICE_HELP
+    "      --format FORMAT   text (default), or csv: one row per run, with every key\n\n"
+    "For runs with a fixed number of items, the estimate uses the work times and an\n"
+    "average cost per operation.\n\n"
+    "Exit status: 0 success; 1 nothing would be measured; 2 invalid command line or\n"
+    "scenario.\n";
 
 enum { OVERRIDES_MAX = 64 };
 
@@ -83,6 +83,7 @@ struct arguments {
 	bool csv; /* of a plan */
 	struct campaign_options campaign;
 	bool quick;
+	bool brief;
 	char *baseline; /* of campaign */
 	char *resumed;  /* the scenario file in campaign's folder */
 	char **files;
@@ -96,8 +97,11 @@ struct job {
 
 static int add_override(struct arguments *arguments, const char *key, const char *value)
 {
-	if (arguments->override_count == OVERRIDES_MAX)
+	if (arguments->override_count == OVERRIDES_MAX) {
+		fprintf(stderr, "performance_test: --set can be given at most %d times\n",
+		        OVERRIDES_MAX);
 		return -1;
+	}
 	char **place = &arguments->overrides[arguments->override_count];
 	if (asprintf(place, "%s%s%s", key, key[0] != '\0' ? "=" : "", value) < 0) {
 		*place = NULL;
@@ -119,7 +123,7 @@ static int read_progress(void *context, char *word)
 			return -1;
 		}
 	}
-	fprintf(stderr, "performance_test run: --progress is auto, always or never, not %s\n",
+	fprintf(stderr, "performance_test run: --progress must be auto, always or never, not %s\n",
 	        word);
 	return EXIT_CODE_USAGE;
 }
@@ -133,8 +137,7 @@ static int find_baseline(void *context, char *path)
 	arguments->campaign.baseline = arguments->baseline;
 	if (failure == 0)
 		return -1;
-	fprintf(stderr,
-	        "performance_test run: there is no performance_test to compare with, %s: %s\n",
+	fprintf(stderr, "performance_test run: cannot find a baseline performance_test at %s: %s\n",
 	        path, strerror(failure));
 	return EXIT_CODE_USAGE;
 }
@@ -145,7 +148,7 @@ static int read_format(void *context, char *format)
 	arguments->csv = strcmp(format, "csv") == 0;
 	if (arguments->csv || strcmp(format, "text") == 0)
 		return -1;
-	fprintf(stderr, "performance_test plan: --format is text or csv, not %s\n", format);
+	fprintf(stderr, "performance_test plan: --format must be text or csv, not %s\n", format);
 	return EXIT_CODE_USAGE;
 }
 
@@ -163,7 +166,7 @@ static int set_repetitions(void *arguments, char *text)
 static int read_resumed(const char *program, struct arguments *arguments)
 {
 	if (arguments->file_count > 1) {
-		fprintf(stderr, "%s: --resume goes on with one scenario file\n", program);
+		fprintf(stderr, "%s: --resume accepts at most one scenario file\n", program);
 		return EXIT_CODE_USAGE;
 	}
 	if (arguments->file_count == 1)
@@ -191,7 +194,7 @@ static int read_arguments(int argc, char **argv, const struct verb_option *optio
 		return read_resumed(argv[0], arguments);
 	if (arguments->file_count > 0)
 		return -1;
-	fprintf(stderr, "%s: which scenario file? configs/demo.ini is one\n", argv[0]);
+	fprintf(stderr, "%s: no scenario file given; try configs/demo.ini\n", argv[0]);
 	return EXIT_CODE_USAGE;
 }
 
@@ -231,7 +234,8 @@ static int load_all(const struct arguments *arguments, struct job *jobs)
 
 static void complain_of_nothing(const struct job *job)
 {
-	fprintf(stderr, "%s: nothing is left to measure: skip leaves no point\n", job->suite->file);
+	fprintf(stderr, "%s: nothing to measure: the skip rules exclude every point\n",
+	        job->suite->file);
 }
 
 static int run_all(const struct arguments *arguments, const struct job *jobs)
@@ -248,6 +252,13 @@ static int run_all(const struct arguments *arguments, const struct job *jobs)
 		        strerror(failure));
 		return EXIT_CODE_FAILED;
 	}
+	struct closing closing;
+	if (arguments->brief && closing_init(&closing, arguments->file_count) != 0) {
+		fputs("performance_test: out of memory\n", stderr);
+		close(options.stop_fd);
+		return EXIT_CODE_FAILED;
+	}
+	options.closing = arguments->brief ? &closing : NULL;
 	int worst = EXIT_CODE_GOOD;
 	size_t begun = 0;
 	while (begun < arguments->file_count && worst < EXIT_CODE_SIGNALLED) {
@@ -262,6 +273,9 @@ static int run_all(const struct arguments *arguments, const struct job *jobs)
 		if (options.fail_fast && code != EXIT_CODE_GOOD)
 			break;
 	}
+	if (arguments->brief)
+		closing_print(&closing, stdout, stderr);
+	fflush(stdout);
 	if (begun < arguments->file_count && !options.dry_run)
 		go_on_print_files(&options, arguments->files, arguments->file_count, begun, stderr);
 	close(options.stop_fd);
@@ -328,6 +342,7 @@ int verb_run(int argc, char **argv)
 		{ "bind", .text = &campaign->invitation.bind },
 		{ "gathering", .text = &campaign->invitation.gathering },
 		{ "progress", .read = read_progress },
+		{ "brief", .on = &arguments.brief },
 		{ "quick", .on = &arguments.quick },
 		{ "dry-run", .on = &campaign->dry_run },
 		{ "yes", .on = &campaign->yes },

@@ -1,0 +1,38 @@
+/* paragraph.c: see paragraph.h. */
+#include "paragraph.h"
+
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "utf8.h"
+
+void paragraph_print(FILE *out, const char *label, int indent, const char *format, ...)
+{
+	char *text = NULL;
+	char *rest = NULL;
+	va_list arguments;
+
+	va_start(arguments, format);
+	const int length = vasprintf(&text, format, arguments);
+	va_end(arguments);
+	if (length < 0) {
+		fputs("out of memory\n", out);
+		return;
+	}
+	size_t column = (size_t)indent;
+	const char *gap = "";
+	fprintf(out, "%-*s", indent, label);
+	for (char *word = strtok_r(text, " ", &rest); word; word = strtok_r(NULL, " ", &rest)) {
+		if (*gap && column + 1 + utf8_width(word) > PARAGRAPH_WIDTH) {
+			fprintf(out, "\n%*s", indent, "");
+			column = (size_t)indent;
+			gap = "";
+		}
+		fprintf(out, "%s%s", gap, word);
+		column += strlen(gap) + utf8_width(word);
+		gap = " ";
+	}
+	fputc('\n', out);
+	free(text);
+}

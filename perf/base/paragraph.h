@@ -1,0 +1,14 @@
+/* paragraph.h: text that is wrapped to fit a terminal. */
+#ifndef PERF_PARAGRAPH_H
+#define PERF_PARAGRAPH_H
+
+#include <stdio.h>
+
+enum { PARAGRAPH_WIDTH = 80 };
+
+/* Print ${label} padded to ${indent} columns, then the formatted text, wrapped at spaces. Further
+ * lines are indented to match. A word that is longer than a line is not broken. */
+void paragraph_print(FILE *out, const char *label, int indent, const char *format, ...)
+    __attribute__((format(printf, 4, 5)));
+
+#endif

@@ -1,0 +1,190 @@
+/* show_notes.c: see show_notes.h. */
+#include "show_notes.h"
+
+#include <stdbool.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "../base/paragraph.h"
+#include "../base/sentence.h"
+#include "../results/influence.h"
+#include "../results/point_name.h"
+#include "suspects.h"
+
+enum { LEGEND_INDENT = 14, SUSPECT_INDENT = 7 };
+
+/* An entry is printed if a table has its heading. Other parameters are headed by their keys. */
+static const struct {
+	const char *heading, *label, *meaning;
+} legend[] = {
+	{ "PxC", "PxC", "number of producers x number of consumers" },
+	{ "items", "items", "items that each producer puts" },
+	{ "cap", "cap", "capacity of the buffer, in items" },
+	{ "bytes", "bytes", "size of an item" },
+	{ "poll", "poll", "polling interval" },
+	{ "runs", "runs", "successful runs / all runs of this point (parameter combination)" },
+	{ "suspect", "suspect", "successful runs whose timing may be distorted; see below" },
+	{ "ops/s", "ops/s", "operations per second of all workers: median of the runs" },
+	{ "min..max", "min..max", "operations per second of the slowest and the fastest run" },
+	{ "put50", "put50, put99", "median and 99th percentile of put latency; likewise for get" },
+	{ "p50", "p50, p99", "median and 99th percentile of the named operation's latency" },
+	{ "msg/op", "msg/op", "messages between client and server per operation" },
+	{ "recovery", "recovery", "time from a fault until another worker makes progress" },
+	{ "audit", "audit", "result of the correctness check, such as no item lost or repeated" },
+	{ "runs", "-", "not measured, or fewer than 10 samples above the percentile" },
+};
+
+enum { LEGEND_ENTRIES = sizeof(legend) / sizeof(*legend) };
+
+void show_notes_heading(const struct run_set *results, FILE *out)
+{
+	char common[POINT_NAME_BYTES];
+
+	point_name_factors(&results->points[0], ~(results->all.varying | 1U << FACTOR_BUILD),
+	                   common);
+	fprintf(out, "%s%s: %zu point%s, %zu of %zu run%s ok\n",
+	        *results->suite ? "suite " : "results", results->suite, results->count,
+	        sentence_s(results->count), results->runs_ok, results->runs,
+	        sentence_s(results->runs));
+	if (*common)
+		paragraph_print(out, "", 0, "%s", common);
+	fputc('\n', out);
+}
+
+void show_notes_bad_runs(const struct run_set *results, FILE *out)
+{
+	const struct csv_table *table = &results->table;
+	int status = csv_read_column(table, "status"), run = csv_read_column(table, "run_id");
+	int reason = csv_read_column(table, "status_reason");
+
+	if (results->legacy)
+		fputs("The file has no \"status\" column, so every run counts as successful.\n",
+		      out);
+	if (results->runs_ok == results->runs)
+		return;
+	size_t bad = results->runs - results->runs_ok;
+	fprintf(out, "\n%zu of %zu run%s did not succeed and %s excluded from the figures:\n", bad,
+	        results->runs, sentence_s(results->runs), bad == 1 ? "is" : "are");
+	for (size_t row = 0; row < table->rows; row++) {
+		const struct run_set_point *point = &results->points[results->run[row].point];
+		const char *why = csv_read_text(table, row, reason);
+
+		if (!results->run[row].good && !results->run[row].superseded &&
+		    !results->run[row].lacking)
+			fprintf(out, "  %s %s: %s%s%s\n", point->scenario,
+			        csv_read_text(table, row, run), csv_read_text(table, row, status),
+			        *why ? ": " : "", *why ? why : "");
+	}
+}
+
+/* What engines do not have, each reason once. */
+static void print_lacks(const struct run_set *results, FILE *out)
+{
+	const struct csv_table *table = &results->table;
+	const int reason = csv_read_column(table, "status_reason");
+	const char **told = calloc(results->runs_lacking + 1, sizeof(*told));
+	size_t count = 0;
+
+	if (results->runs_lacking > 0)
+		fputs("\nNot supported:\n", out);
+	for (size_t row = 0; row < table->rows && told; row++) {
+		const char *why = csv_read_text(table, row, reason);
+		size_t i = 0;
+
+		if (!results->run[row].lacking)
+			continue;
+		while (i < count && strcmp(told[i], why) != 0)
+			i++;
+		if (i == count) {
+			told[count++] = why;
+			fprintf(out, "  %s\n", why);
+		}
+	}
+	free(told);
+}
+
+/* One line for each reason, with the details of one affected run. */
+static void print_suspects(const struct run_set *suites, size_t count, FILE *out)
+{
+	struct suspect suspects[SUSPECTS_MAX];
+	size_t reasons = 0;
+	size_t suspect = 0;
+	size_t good = 0;
+
+	for (size_t i = 0; i < count; i++) {
+		reasons = suspects_add(&suites[i], suspects, reasons);
+		suspect += suites[i].runs_suspect;
+		good += suites[i].runs_ok;
+	}
+	if (suspect == 0)
+		return;
+	fprintf(out,
+	        "\n%zu of %zu successful run%s %s suspect. Runs per reason, with an example:\n",
+	        suspect, good, sentence_s(good), suspect == 1 ? "is" : "are");
+	for (size_t i = 0; i < reasons; i++) {
+		char runs[32];
+
+		sentence(runs, sizeof(runs), "%*zu  ", SUSPECT_INDENT - 2, suspects[i].runs);
+		paragraph_print(out, runs, SUSPECT_INDENT, "%.*s",
+		                (int)strcspn(suspects[i].example, ";"), suspects[i].example);
+	}
+}
+
+void show_notes_influence(const struct run_set *results, FILE *out)
+{
+	struct influence found[FACTORS];
+	const bool leads = influence_find(results, found) > 1 && found[0].told;
+	char untold[INFLUENCE_BYTES];
+
+	influence_name_untold(results, untold);
+	if (leads || *untold)
+		fputc('\n', out);
+	if (leads)
+		paragraph_print(
+		    out, "", 0,
+		    "Largest effect: %s. Its best value gives %.3g times the throughput "
+		    "of its worst (see show --by %s).",
+		    point_name_axis(found[0].factor), found[0].times,
+		    point_name_axis(found[0].factor));
+	if (*untold)
+		paragraph_print(out, "", 0,
+		                "No detectable effect (the confidence intervals overlap): %s.",
+		                untold);
+}
+
+uint32_t show_notes_entries(const struct text_table *table)
+{
+	uint32_t entries = 0;
+
+	for (size_t column = 0; column < table->columns && !table->failed; column++) {
+		for (size_t i = 0; i < LEGEND_ENTRIES; i++) {
+			if (strcmp(table->cells[column], legend[i].heading) == 0)
+				entries |= 1U << i;
+		}
+	}
+	return entries;
+}
+
+void show_notes_footer(const struct run_set *suites, size_t count, uint32_t entries, FILE *out)
+{
+	bool pooled = true;
+
+	fputc('\n', out);
+	for (size_t i = 0; i < LEGEND_ENTRIES; i++) {
+		if (entries & 1U << i)
+			paragraph_print(out, legend[i].label, LEGEND_INDENT, "%s",
+			                legend[i].meaning);
+	}
+	for (size_t i = 0; i < count; i++)
+		pooled &= suites[i].histograms;
+	fputs(
+	    pooled
+	        ? "Percentiles cover the operations of all runs of a point.\n"
+	        : "Without histograms.csv, a percentile is the median of the runs' percentiles.\n",
+	    out);
+	print_suspects(suites, count, out);
+	for (size_t i = 0; i < count; i++) {
+		print_lacks(&suites[i], out);
+		show_notes_bad_runs(&suites[i], out);
+	}
+}
