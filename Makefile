@@ -363,17 +363,23 @@ OR_SAY_HOW = || { echo 'Cannot write to $(INSTALLED). To install as root: sudo m
 	"make $@ PREFIX=$$HOME/.local" >&2; exit 1; }
 
 install: all ## install programs, library and manual under PREFIX
-	install -d '$(INSTALLED)/bin' $(patsubst %,'$(INSTALLED)/%',share/dmonitor/plots share/dmonitor/configs $(ENGINEDIR)) \
-		$(OR_SAY_HOW)
+	install -d '$(INSTALLED)/bin' $(patsubst %,'$(INSTALLED)/%',share/dmonitor/plots $(ENGINEDIR)) $(OR_SAY_HOW)
 	install -m 755 $(B)/monitor_server $(B)/monitor_check $(B)/dmonitor $(B)/producer_consumer $(B)/performance_test \
 		'$(INSTALLED)/bin'
 	install -m 755 $(B)/echo_server perf/engines/servers/*.py $(wildcard $(B)/engines/*.so) \
 		'$(INSTALLED)/$(ENGINEDIR)'
 	install -m 644 plots/*.gp plots/*.css '$(INSTALLED)/share/dmonitor/plots'
-	install -m 644 configs/*.ini '$(INSTALLED)/share/dmonitor/configs'
 	install -D -m 644 monitor/operator/dmonitor.completion '$(INSTALLED)/share/bash-completion/completions/dmonitor'
 	for page in $(MAN_PAGES); do install -D -m 644 $$page "$(INSTALLED)/share/man/man$${page##*.}/$${page##*/}" || exit 1; done
-	@$(MAKE) --no-print-directory install-lib
+	@$(MAKE) --no-print-directory install-lib install-docs
+
+# The pages keep their relative paths and come with the charts that they show, so that their links work.
+PAGES := $(wildcard *.md docs/*.md */DESIGN.md monitor/proof/*.md)
+install-docs:
+	for file in $(PAGES) $$(grep -ohE 'plots/[a-z]+/[a-z]+\.(png|svg)' $(PAGES) | sort -u); do \
+		install -D -m 644 $$file "$(INSTALLED)/share/doc/dmonitor/$$file" || exit 1; done
+	install -D -m 644 -t '$(INSTALLED)/share/dmonitor/configs' configs/*.ini
+	ln -sfn ../../dmonitor/configs '$(INSTALLED)/share/doc/dmonitor/configs'
 
 # The loader finds the library once ldconfig has seen it; where ldconfig does not look, programs need to be told.
 # dmonitor.pc names no other .pc file: libzmq's asks for more, with --static, than Debian installs with it.
@@ -415,7 +421,7 @@ uninstall: ## remove the files that make install installed
 		$(foreach page,$(MAN_PAGES),share/man/man$(patsubst .%,%,$(suffix $(page)))/$(notdir $(page))) \
 		$(addprefix share/man/man3/,$(notdir $(LIBRARY_PAGES)) dmonitor_* DMONITOR_* bounded_buffer_*))
 	rm -f '$(INSTALLED)/share/bash-completion/completions/dmonitor'
-	rm -rf '$(INSTALLED)/share/dmonitor' '$(CMAKE_FILES)'
+	rm -rf '$(INSTALLED)/share/dmonitor' '$(INSTALLED)/share/doc/dmonitor' '$(CMAKE_FILES)'
 
 clean: ## remove the build directories
 	rm -rf build build-asan build-clang build-fuzz build-tsan
@@ -447,7 +453,7 @@ help: ## print this list
 
 .PHONY: all tests packages packages-lib packages-test packages-ci bench engines quick check check-long check-zeromq check-asan check-tsan check-valgrind \
 	mutants fuzz fuzz-coverage model demo microbench recovery failover hostile plots lint format install install-lib install-python \
-	build-all build-tests check-extras uninstall library headers clean help
+	docs install-docs build-all build-tests check-extras uninstall library headers clean help
 .DELETE_ON_ERROR:
 .SECONDARY:
 

@@ -1,0 +1,72 @@
+"""Tests of the manual's links, in the source tree and as installed.
+
+    /usr/bin/python3 test_pages.py SERVER_PROGRAM [TEST]...
+"""
+import glob
+import os
+import re
+import subprocess
+import sys
+import tempfile
+
+sys.dont_write_bytecode = True
+ROOT = os.path.normpath(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", ".."))
+sys.path.insert(0, os.path.join(ROOT, "sim", "test"))
+
+from joining import run
+
+
+def pages(root):
+    found = glob.glob("**/*.md", root_dir=root, recursive=True)
+    return [os.path.join(root, page) for page in found if not page.startswith("build")]
+
+
+def prose(page):
+    with open(page, encoding="utf-8") as file:
+        return re.sub(r"^```.*?^```", "", file.read(), flags=re.MULTILINE | re.DOTALL)
+
+
+def links(page):
+    """The file and the anchor of each relative link."""
+    for target in re.findall(r"\]\(([^)\s]+)\)", re.sub(r"`[^`]*`", "", prose(page))):
+        path, _, anchor = target.partition("#")
+        if "://" not in path:
+            yield os.path.normpath(os.path.join(os.path.dirname(page), path)) if path else page, anchor
+
+
+def anchors(page):
+    headings = re.findall(r"^#+ (.*)", prose(page), re.MULTILINE)
+    return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings}
+
+
+def broken(root, suffixes=("",)):
+    return [(page, path, anchor) for page in pages(root) for path, anchor in links(page)
+            if path.endswith(suffixes) and (not os.path.exists(path) or (anchor and anchor not in anchors(path)))]
+
+
+def test_every_link_has_a_target():
+    assert len(pages(ROOT)) > 20 and not broken(ROOT), broken(ROOT)
+
+
+def test_the_readme_links_to_every_page():
+    linked = {path for path, _ in links(os.path.join(ROOT, "README.md"))}
+    missing = set(glob.glob(os.path.join(ROOT, "docs", "*.md"))) - linked
+    assert not missing, missing
+
+
+def test_the_installed_manual_has_its_pages_charts_and_scenarios():
+    with tempfile.TemporaryDirectory() as prefix:
+        def make(target):
+            subprocess.run(["make", "-s", target, f"PREFIX={prefix}"], cwd=ROOT, env={**os.environ, "MAKEFLAGS": ""}, check=True)
+
+        make("install-docs")
+        manual = os.path.join(prefix, "share", "doc", "dmonitor")
+        assert sorted(os.listdir(f"{manual}/docs")) == sorted(glob.glob("*.md", root_dir=f"{ROOT}/docs"))
+        missing = broken(manual, (".md", ".png", ".svg", ".ini", "/configs"))
+        assert not missing, missing
+        make("uninstall")
+        assert not os.path.exists(manual)
+
+
+if __name__ == "__main__":
+    run(sys.modules[__name__])
