@@ -43,8 +43,10 @@ static int check_elsewhere(const struct storage *storage, const struct storage_p
 
 		if (error == 0)
 			return dmonitor_explain(
-			    place->session, EEXIST, "The buffer %s exists, with its items in %s",
-			    place->name, i == BOUNDED_BUFFER_VARIABLES ? "variables" : "memory");
+			    place->session, EEXIST,
+			    "buffer %s already exists with a different storage type (%s)",
+			    place->name,
+			    i == BOUNDED_BUFFER_VARIABLES ? "variables" : "shared memory");
 		if (error != ENOENT)
 			return explain_open(storages[i], place, error);
 	}
@@ -53,9 +55,9 @@ static int check_elsewhere(const struct storage *storage, const struct storage_p
 
 int handle_incomplete(const struct bounded_buffer *buffer)
 {
-	return buffer == NULL ? dmonitor_explain(NULL, EINVAL, "No buffer is given")
+	return buffer == NULL ? dmonitor_explain(NULL, EINVAL, "the buffer argument is NULL")
 	                      : dmonitor_explain(buffer->session, EINVAL,
-	                                         "A call of %s has an item or a place that is NULL",
+	                                         "buffer %s: the item or an output pointer is NULL",
 	                                         buffer->name);
 }
 
@@ -119,17 +121,20 @@ int bounded_buffer_open(dmonitor_session *session, const char *name, size_t capa
 	int error, cancelling;
 
 	if (session == NULL || name == NULL || result == NULL)
-		return dmonitor_explain(session, EINVAL, "A buffer needs %s",
-		                        session == NULL ? "a session"
-		                        : name == NULL  ? "a name"
-		                                        : "a place for its handle");
+		return dmonitor_explain(session, EINVAL, "bounded_buffer_open: the %s is NULL",
+		                        session == NULL ? "session"
+		                        : name == NULL  ? "name"
+		                                        : "output pointer");
 	if (capacity == 0 || capacity > BOUNDED_BUFFER_CAPACITY_MAX || item_max_bytes == 0 ||
 	    item_max_bytes > BOUNDED_BUFFER_ITEM_BYTES_MAX)
 		return dmonitor_explain(session, EINVAL,
-		                        "A buffer holds 1 to %d items of 1 to %d bytes",
-		                        BOUNDED_BUFFER_CAPACITY_MAX, BOUNDED_BUFFER_ITEM_BYTES_MAX);
+		                        "invalid buffer capacity %zu or item size %zu: expected 1 "
+		                        "to %d items of 1 to %d bytes",
+		                        capacity, item_max_bytes, BOUNDED_BUFFER_CAPACITY_MAX,
+		                        BOUNDED_BUFFER_ITEM_BYTES_MAX);
 	if (find_storage(storage) == NULL)
-		return dmonitor_explain(session, ENOTSUP, "There is no storage %d", (int)storage);
+		return dmonitor_explain(session, ENOTSUP, "unknown buffer storage type %d",
+		                        (int)storage);
 	pthread_setcancelstate(PTHREAD_CANCEL_DISABLE, &cancelling);
 	error = open_checked(&place, find_storage(storage), result);
 	pthread_setcancelstate(cancelling, NULL);

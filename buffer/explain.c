@@ -16,13 +16,14 @@ int explain_open(const struct storage *storage, const struct storage_place *plac
 	if (result == EEXIST)
 		return dmonitor_explain(
 		    place->session, result,
-		    "The buffer %s exists with another capacity or item size: open "
-		    "it with those, or remove it first",
+		    "buffer %s already exists with a different capacity or item size: open it with "
+		    "the same values, or discard it first",
 		    place->name);
 	if (place->capacity > capacity_max)
 		return dmonitor_explain(place->session, result,
-		                        "The server keeps at most %zu items of %zu bytes",
-		                        capacity_max, place->item_max_bytes);
+		                        "buffer capacity %zu is too large: the server can store at "
+		                        "most %zu items of %zu bytes",
+		                        place->capacity, capacity_max, place->item_max_bytes);
 	if (result == EPROTO)
 		return explain_use(place->session, place->name, result);
 	if (storage->with_exit && result != ENOMEM)
@@ -34,36 +35,38 @@ int explain_open(const struct storage *storage, const struct storage_place *plac
 	if (result == ENOENT)
 		return dmonitor_explain(
 		    place->session, result,
-		    "This system has no /dev/shm for the buffer %s: mount it, or "
-		    "have all open the buffer in variables",
+		    "cannot create buffer %s because this system has no /dev/shm: mount it, or use "
+		    "the variables storage in every process",
 		    place->name);
 	if (result == EACCES && storage->find(place) == 0)
-		return dmonitor_explain(place->session, result,
-		                        "The buffer %s is in another user's shared memory: run all "
-		                        "who use it as one user, or have all open it in variables",
-		                        place->name);
-	return dmonitor_explain(place->session, result,
-	                        "The memory for the buffer %s cannot be had: %s", place->name,
-	                        strerror(result));
+		return dmonitor_explain(
+		    place->session, result,
+		    "buffer %s is in another user's shared memory: run all of its processes as the "
+		    "same user, or use the variables storage in every process",
+		    place->name);
+	return dmonitor_explain(place->session, result, "cannot open the storage of buffer %s: %s",
+	                        place->name, strerror(result));
 }
 
 int explain_use(dmonitor_session *session, const char *name, int result)
 {
 	switch (result) {
 	case ENOENT:
-		return dmonitor_explain(session, result, "The buffer %s was discarded", name);
+		return dmonitor_explain(session, result, "buffer %s was discarded", name);
 	case ESTALE:
-		return dmonitor_explain(session, result, "The session has lost %s", name);
+		return dmonitor_explain(
+		    session, result, "the session no longer holds the monitor of buffer %s", name);
 	case EMSGSIZE:
-		return dmonitor_explain(session, result,
-		                        "The next item of %s is larger than the room for it", name);
+		return dmonitor_explain(
+		    session, result,
+		    "the next item in buffer %s is larger than the destination (room_bytes)", name);
 	case EACCES:
-		return dmonitor_explain(session, result,
-		                        "The buffer %s is another user's, who alone can remove it",
-		                        name);
+		return dmonitor_explain(
+		    session, result,
+		    "buffer %s belongs to another user; only that user can remove it", name);
 	case EPROTO:
-		return dmonitor_explain(session, result, "What is stored for %s is no buffer",
-		                        name);
+		return dmonitor_explain(session, result,
+		                        "the data stored for %s is not a valid buffer", name);
 	default:
 		return result;
 	}

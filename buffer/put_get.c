@@ -106,8 +106,9 @@ static int await_turn(struct bounded_buffer *buffer, struct operation *operation
 		if (operation->put ? operation->length < enough : operation->length > 0)
 			return 0;
 		if (waited != 0)
-			return dmonitor_explain(buffer->session, waited, "The buffer %s stayed %s",
-			                        buffer->name, operation->put ? "full" : "empty");
+			return dmonitor_explain(buffer->session, waited,
+			                        "timed out: buffer %s is still %s", buffer->name,
+			                        operation->put ? "full" : "empty");
 		if (woken)
 			tell(&watch->futile, watch->futile + 1);
 		if ((error = awaken_others(buffer, operation->length, NULL)) != 0)
@@ -209,7 +210,7 @@ static int outcome(struct bounded_buffer *buffer, struct operation *operation, i
 	if (left == 0)
 		return 0;
 	return dmonitor_explain(buffer->session, ECONNABORTED,
-	                        "%.400s; whether the item has moved is not known",
+	                        "%.400s; the item may or may not have been transferred",
 	                        dmonitor_error(buffer->session));
 }
 
@@ -251,9 +252,10 @@ int bounded_buffer_put_for(bounded_buffer *buffer, const void *item, size_t size
 	if (buffer == NULL || (item == NULL && size_bytes > 0))
 		return handle_incomplete(buffer);
 	if (size_bytes > buffer->item_max_bytes)
-		return dmonitor_explain(buffer->session, EMSGSIZE,
-		                        "An item of %zu bytes is larger than the %zu that %s takes",
-		                        size_bytes, buffer->item_max_bytes, buffer->name);
+		return dmonitor_explain(
+		    buffer->session, EMSGSIZE,
+		    "an item of %zu bytes exceeds the maximum of %zu bytes for buffer %s",
+		    size_bytes, buffer->item_max_bytes, buffer->name);
 	return perform(buffer, &operation, timeout_ms);
 }
 

@@ -34,7 +34,7 @@ void room_describe(size_t needed_bytes, char text[ROOM_TEXT_BYTES])
 	print_size(all_bytes, all);
 	print_size(all_bytes - used_bytes, left);
 	snprintf(text, ROOM_TEXT_BYTES,
-	         FOLDER " is too small: %s are needed, and %s of its %s are free; make it larger, "
-	                "in a container by docker run --shm-size=%llum, or the buffer smaller",
+	         FOLDER " is too small: %s needed, %s of %s free; enlarge it (in a container: "
+	                "docker run --shm-size=%llum) or use a smaller buffer",
 	         needed, left, all, wanted_mib);
 }

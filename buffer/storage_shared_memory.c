@@ -293,13 +293,15 @@ int bounded_buffer_remove(const char *server_id, const char *buffer_name)
 	int error, cancelling;
 
 	if (server_id == NULL || buffer_name == NULL)
-		return dmonitor_explain(NULL, EINVAL,
-		                        "A server's id and a buffer's name are needed");
+		return dmonitor_explain(
+		    NULL, EINVAL,
+		    "bounded_buffer_remove: the server ID or the buffer name is NULL");
 	pthread_setcancelstate(PTHREAD_CANCEL_DISABLE, &cancelling);
 	error = remove_segment(server_id, buffer_name);
 	pthread_setcancelstate(cancelling, NULL);
-	return error == 0 ? 0
-	                  : dmonitor_explain(NULL, error, "The items of %s cannot be removed: %s",
-	                                     buffer_name,
-	                                     error == ENOENT ? "there are none" : strerror(error));
+	return error == 0
+	           ? 0
+	           : dmonitor_explain(
+	                 NULL, error, "cannot remove the shared memory of buffer %s: %s",
+	                 buffer_name, error == ENOENT ? "it does not exist" : strerror(error));
 }

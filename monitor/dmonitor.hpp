@@ -96,7 +96,8 @@ struct dmonitor {
 			const void *const value = find(variable, size);
 
 			if (value != nullptr && size != sizeof(T))
-				throw error(EPROTO, variable + " has " + std::to_string(size) + " bytes");
+				throw error(EPROTO, "variable " + variable + " has " + std::to_string(size) +
+				                        " bytes, but the requested type has " + std::to_string(sizeof(T)));
 			if (value != nullptr)
 				std::memcpy(&otherwise, value, size);
 			return otherwise;

@@ -40,12 +40,12 @@ static void refused_opens_are_explained(void **state)
 	explained(session, bounded_buffer_open(session, "my queue", 2, 8, here, &other), EINVAL,
 	          "my queue");
 	explained(session, bounded_buffer_open(session, "queue", 0, 8, here, &other), EINVAL,
-	          "holds 1 to");
+	          "capacity 0 or item size 8: expected 1 to");
 	explained(session, bounded_buffer_open(session, "queue", 2, 8, 7, &other), ENOTSUP, "7");
 	explained(session, bounded_buffer_open(session, "queue", 3, 8, here, &other), EEXIST,
-	          "another capacity");
+	          "different capacity");
 	explained(session, bounded_buffer_open(session, "queue", 2, 8, elsewhere, &other), EEXIST,
-	          "with its items in");
+	          "different storage type");
 	explained(session,
 	          bounded_buffer_open(session, "large", BOUNDED_BUFFER_CAPACITY_MAX, 8,
 	                              BOUNDED_BUFFER_VARIABLES, &other),
@@ -73,7 +73,7 @@ static void missing_descriptors_are_explained(void **state)
 	assert_int_equal(setrlimit(RLIMIT_NOFILE, &none), 0);
 	result = bounded_buffer_open(session, "queue", 2, 8, live_storage(), &queue);
 	assert_int_equal(setrlimit(RLIMIT_NOFILE, &limit), 0);
-	explained(session, result, EMFILE, "queue cannot be had: Too many open files");
+	explained(session, result, EMFILE, "storage of buffer queue: Too many open files");
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
@@ -110,7 +110,7 @@ static void what_is_no_buffer_is_explained(void **state)
 	assert_int_equal(dmonitor_set(monitor, "buffer", "mine", 4), 0);
 	assert_int_equal(dmonitor_exit(monitor), 0);
 	explained(session, bounded_buffer_open(session, "queue", 2, 8, live_storage(), &queue),
-	          EPROTO, "queue is no buffer");
+	          EPROTO, "queue is not a valid buffer");
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
@@ -122,14 +122,14 @@ static void refused_items_are_explained(void **state)
 	size_t size_bytes;
 
 	(void)state;
-	explained(NULL, bounded_buffer_put(NULL, "item", 4), EINVAL, "No buffer");
+	explained(NULL, bounded_buffer_put(NULL, "item", 4), EINVAL, "buffer argument is NULL");
 	explained(session, bounded_buffer_put(queue, NULL, 4), EINVAL, "NULL");
 	explained(session, bounded_buffer_put(queue, "long item", 9), EMSGSIZE, "9 bytes");
 	explained(session, bounded_buffer_get_for(queue, item, 8, &size_bytes, 0), ETIMEDOUT,
-	          "queue stayed empty");
+	          "timed out: buffer queue is still empty");
 	assert_int_equal(bounded_buffer_put(queue, "item", 4), 0);
 	explained(session, bounded_buffer_put_for(queue, "item", 4, 1), ETIMEDOUT,
-	          "queue stayed full");
+	          "timed out: buffer queue is still full");
 	explained(session, bounded_buffer_get(queue, item, 3, &size_bytes), EMSGSIZE, "room");
 	assert_int_equal(bounded_buffer_discard(queue), 0);
 	if (live_storage() == BOUNDED_BUFFER_VARIABLES)

@@ -34,14 +34,14 @@ static int read_keys(struct dmonitor_address *address, const char *list,
 		return 0;
 	if (path == NULL) {
 		snprintf(fault, KEY_FAULT_BYTES,
-		         "%s needs keys: ?keys=FILE, or DMONITOR_KEYS in the environment",
+		         "%s requires a key file: append ?keys=FILE or set DMONITOR_KEYS",
 		         address->text);
 		return EACCES;
 	}
 	result = dmonitor_keys_read(path, &address->keys, fault);
 	if (result == 0 && address->keys.server[0] == '\0') {
-		snprintf(fault, KEY_FAULT_BYTES, "%s has no line with the server's public key",
-		         path);
+		snprintf(fault, KEY_FAULT_BYTES,
+		         "key file %s does not contain the server's public key", path);
 		result = EACCES;
 	}
 	return result == 0 || result == ENOMEM ? result : EACCES;

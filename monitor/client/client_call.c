@@ -23,9 +23,9 @@ int dmonitor_name_fault(dmonitor_session *session, const char *kind, const char 
 	    name == NULL || strnlen(name, DMONITOR_NAME_BYTES + 1) <= DMONITOR_NAME_BYTES
 	        ? EINVAL
 	        : ENAMETOOLONG,
-	    "%s%s%s is no name for a %s, which has 1 to %d bytes of "
-	    "A-Z a-z 0-9 . _ : / @ -",
-	    quote, shown ? name : "What was given", quote, kind, DMONITOR_NAME_BYTES);
+	    "invalid %s name %s%s%s: expected 1 to %d characters from A-Z a-z 0-9 . _ : / @ -",
+	    kind, quote, shown ? name : "(NULL, empty, too long or unprintable)", quote,
+	    DMONITOR_NAME_BYTES);
 }
 
 int dmonitor_session_begin(dmonitor_session *session)
@@ -33,10 +33,11 @@ int dmonitor_session_begin(dmonitor_session *session)
 	int cancelling;
 
 	if (session == NULL)
-		return dmonitor_fail(NULL, EINVAL, "No session is given");
+		return dmonitor_fail(NULL, EINVAL, "the session argument is NULL");
 	if (session->process != dmonitor_process())
-		return dmonitor_fail(session, EINVAL,
-		                     "The session is that of the parent process: connect anew");
+		return dmonitor_fail(
+		    session, EINVAL,
+		    "the session belongs to the parent process: open a new session after fork()");
 	pthread_setcancelstate(PTHREAD_CANCEL_DISABLE, &cancelling);
 	pthread_mutex_lock(&session->lock);
 	session->cancelling = cancelling;
@@ -92,7 +93,7 @@ void dmonitor_signals_hold(dmonitor_session *session)
 
 int dmonitor_monitor_begin(dmonitor *monitor)
 {
-	return monitor == NULL ? dmonitor_fail(NULL, EINVAL, "No monitor is given")
+	return monitor == NULL ? dmonitor_fail(NULL, EINVAL, "the monitor argument is NULL")
 	                       : dmonitor_session_begin(monitor->session);
 }
 
@@ -100,11 +101,11 @@ int dmonitor_monitor_begin(dmonitor *monitor)
 static const char *end_of(const dmonitor_session *session)
 {
 	if (dmonitor_address_refuses(session->where))
-		return "the server has taken our key off its list";
+		return "the server no longer authorises this client's key";
 	return session->conversation.ended
-	           ? "this client was evicted, inside for too long (--max-hold-ms) or out of "
-	             "reach, or the server was restarted"
-	           : "the server ended it, or did not answer for a whole lease";
+	           ? "this client was evicted, exceeded --max-hold-ms or was unreachable for too "
+	             "long, or the server was restarted"
+	           : "the server closed the session or did not reply before the lease expired";
 }
 
 /* A call gives ESTALE: nothing is ours any more. */
@@ -113,14 +114,15 @@ static void lose(dmonitor *monitor)
 	monitor->levels = 0;
 	dmonitor_loan_end(monitor);
 	dmonitor_values_forget(&monitor->values);
-	dmonitor_fail(monitor->session, ESTALE, "The session is lost, and %s with it: %s",
+	dmonitor_fail(monitor->session, ESTALE, "session lost while using monitor %s: %s",
 	              monitor->name, end_of(monitor->session));
 }
 
 int dmonitor_explained(dmonitor *monitor, int result)
 {
 	if (result == ENOMEM)
-		dmonitor_fail(monitor->session, ENOMEM, "Out of memory at %s", monitor->name);
+		dmonitor_fail(monitor->session, ENOMEM, "out of memory while using monitor %s",
+		              monitor->name);
 	if (result == ESTALE)
 		lose(monitor);
 	return result;
@@ -133,6 +135,7 @@ int dmonitor_not_inside(dmonitor *monitor)
 	if (session->discipline->lost(session))
 		return ESTALE;
 	if (monitor->levels == 0)
-		return dmonitor_fail(session, EPERM, "%s has not been entered", monitor->name);
+		return dmonitor_fail(session, EPERM, "the caller does not hold monitor %s",
+		                     monitor->name);
 	return 0;
 }

@@ -169,8 +169,9 @@ int dmonitor_exchange(dmonitor_session *session, struct dmonitor_request *reques
 	if (result != ENOTCONN)
 		reconnect(session);
 	if (result == EAGAIN || result == ENOTCONN)
-		return dmonitor_fail(session, ECONNABORTED, "The server did not answer %s",
+		return dmonitor_fail(session, ECONNABORTED,
+		                     "the server did not reply to the %s request",
 		                     dmonitor_action_word(request->action));
-	return dmonitor_fail(session, result, "The answer to %s cannot be understood",
+	return dmonitor_fail(session, result, "cannot parse the server's reply to the %s request",
 	                     dmonitor_action_word(request->action));
 }

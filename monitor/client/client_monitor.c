@@ -74,9 +74,11 @@ int dmonitor_open(dmonitor_session *session, const char *name, unsigned flags, d
 		return result;
 	result = dmonitor_name_fault(session, "monitor", name);
 	if (monitor == NULL)
-		result = dmonitor_fail(session, EINVAL, "No place is given for the monitor");
+		result =
+		    dmonitor_fail(session, EINVAL, "dmonitor_open: the output pointer is NULL");
 	else if ((flags & ~DMONITOR_ALL_FLAGS) != 0)
-		result = dmonitor_fail(session, EINVAL, "There is a flag that does not exist");
+		result = dmonitor_fail(session, EINVAL, "dmonitor_open: unknown flags %#x",
+		                       flags & ~DMONITOR_ALL_FLAGS);
 	if (result != 0)
 		goto end;
 	flags |= session->flags;
@@ -84,11 +86,13 @@ int dmonitor_open(dmonitor_session *session, const char *name, unsigned flags, d
 	if (found == NULL)
 		found = make_monitor(session, name, flags);
 	if (found == NULL) {
-		result = dmonitor_fail(session, ENOMEM, "Out of memory for a monitor");
+		result = dmonitor_fail(session, ENOMEM, "out of memory while opening a monitor");
 		goto end;
 	}
 	if (found->flags != flags) {
-		result = dmonitor_fail(session, EINVAL, "%s is open with other flags", name);
+		result = dmonitor_fail(
+		    session, EINVAL,
+		    "monitor %s is already open in this session with different flags", name);
 		goto end;
 	}
 	found->references++;
@@ -105,7 +109,7 @@ int dmonitor_close(dmonitor **monitor)
 	int result = 0, given_back;
 
 	if (monitor == NULL)
-		return dmonitor_fail(NULL, EINVAL, "No monitor is given to be closed");
+		return dmonitor_fail(NULL, EINVAL, "dmonitor_close: the monitor argument is NULL");
 	closed = *monitor;
 	*monitor = NULL;
 	if (closed == NULL || begin(closed, "close", NULL, -1) != 0)
@@ -146,7 +150,8 @@ int dmonitor_enter_for(dmonitor *monitor, int64_t timeout_ms)
 		return end(monitor, dmonitor_not_inside(monitor));
 	if (monitor->levels > 0 && !(monitor->flags & DMONITOR_RECURSIVE))
 		return end(monitor,
-		           dmonitor_fail(session, EDEADLK, "%s is entered already", monitor->name));
+		           dmonitor_fail(session, EDEADLK, "the caller already holds monitor %s",
+		                         monitor->name));
 	if (monitor->levels == 0)
 		result = session->discipline->enter(monitor, time_limit(timeout_ms));
 	if (result == 0)

@@ -158,7 +158,8 @@ static int unexpected(dmonitor *monitor, struct dmonitor_reply *reply)
 	dmonitor_reply_fini(reply);
 	if (reply->status == DMONITOR_STATUS_ERROR)
 		return dmonitor_refused(monitor->session, reply);
-	return dmonitor_fail(monitor->session, EPROTO, "The server answered \"%s\" about %s",
+	return dmonitor_fail(monitor->session, EPROTO,
+	                     "unexpected reply \"%s\" from the server for monitor %s",
 	                     dmonitor_status_word(reply->status), monitor->name);
 }
 
@@ -190,10 +191,14 @@ static int enter(dmonitor *monitor, int64_t timeout_ms)
 	case DMONITOR_STATUS_GRANTED:
 		return granted(monitor, &check, &reply);
 	case DMONITOR_STATUS_TIMEOUT:
-		return dmonitor_fail(monitor->session, timeout_ms == 0 ? EBUSY : ETIMEDOUT,
-		                     "%s was not free in time", monitor->name);
+		if (timeout_ms == 0)
+			return dmonitor_fail(monitor->session, EBUSY,
+			                     "monitor %s is held by another client", monitor->name);
+		return dmonitor_fail(monitor->session, ETIMEDOUT,
+		                     "timed out waiting to enter monitor %s", monitor->name);
 	case DMONITOR_STATUS_CANCELLED:
-		return dmonitor_fail(monitor->session, EINTR, "Interrupted on the way into %s",
+		return dmonitor_fail(monitor->session, EINTR,
+		                     "interrupted by a signal handler while entering monitor %s",
 		                     monitor->name);
 	default:
 		return unexpected(monitor, &reply);
@@ -216,8 +221,10 @@ static int exit_monitor(dmonitor *monitor, bool confirmed)
 		return result;
 	/* Left by an EXIT whose reply was lost; or ended before that, and nothing tells. */
 	if (result == ENOBUFS || (cut && reply.code == DMONITOR_CODE_NOT_OWNER))
-		return dmonitor_fail(monitor->session, ECONNABORTED,
-		                     "Whether EXIT of %s arrived is not known", monitor->name);
+		return dmonitor_fail(
+		    monitor->session, ECONNABORTED,
+		    "the server did not confirm the exit from monitor %s; the outcome is unknown",
+		    monitor->name);
 	if (reply.code == DMONITOR_CODE_NOT_OWNER)
 		return not_ours(monitor);
 	if (reply.status != DMONITOR_STATUS_SUCCESS)
@@ -261,11 +268,14 @@ static int wait_on(dmonitor *monitor, const char *condition, int64_t timeout_ms)
 	dmonitor_values_commit(&monitor->values);
 	granted(monitor, &check, &reply);
 	if (reply.timed_out)
-		return dmonitor_fail(monitor->session, ETIMEDOUT, "No signal on %s of %s in time",
-		                     condition, monitor->name);
+		return dmonitor_fail(monitor->session, ETIMEDOUT,
+		                     "timed out waiting on condition %s of monitor %s", condition,
+		                     monitor->name);
 	if (reply.cancelled)
-		return dmonitor_fail(monitor->session, EINTR, "Interrupted waiting on %s of %s",
-		                     condition, monitor->name);
+		return dmonitor_fail(
+		    monitor->session, EINTR,
+		    "interrupted by a signal handler while waiting on condition %s of monitor %s",
+		    condition, monitor->name);
 	return 0;
 }
 

@@ -124,7 +124,8 @@ static int result_of(dmonitor *monitor, enum dmonitor_status good)
 		return 0;
 	if (answer->status == DMONITOR_STATUS_ERROR)
 		return dmonitor_refused(monitor->session, answer);
-	return dmonitor_fail(monitor->session, EPROTO, "The server answered \"%s\" to %s",
+	return dmonitor_fail(monitor->session, EPROTO,
+	                     "unexpected reply \"%s\" from the server for monitor %s",
 	                     dmonitor_status_word(answer->status), monitor->name);
 }
 
@@ -215,12 +216,15 @@ static int disconnect(dmonitor_session *session, int64_t due_ns)
 static int not_in_time(const dmonitor *monitor, int result)
 {
 	if (result == ETIMEDOUT)
-		return dmonitor_fail(monitor->session, ECONNABORTED,
-		                     "The server did not say in time whether %s was entered",
-		                     monitor->name);
-	return result != EINTR ? result
-	                       : dmonitor_fail(monitor->session, EINTR,
-	                                       "Interrupted on the way into %s", monitor->name);
+		return dmonitor_fail(
+		    monitor->session, ECONNABORTED,
+		    "the server did not reply in time to the request to enter monitor %s",
+		    monitor->name);
+	return result != EINTR
+	           ? result
+	           : dmonitor_fail(monitor->session, EINTR,
+	                           "interrupted by a signal handler while entering monitor %s",
+	                           monitor->name);
 }
 
 static int enter(dmonitor *monitor, int64_t timeout_ms)
@@ -263,9 +267,10 @@ static int enter(dmonitor *monitor, int64_t timeout_ms)
 	}
 	if (session->conversation.answer.status == DMONITOR_STATUS_TIMEOUT)
 		return timeout_ms == 0
-		           ? dmonitor_fail(session, EBUSY, "%s has an owner", monitor->name)
-		           : dmonitor_fail(session, ETIMEDOUT, "%s was not free in time",
-		                           monitor->name);
+		           ? dmonitor_fail(session, EBUSY, "monitor %s is held by another client",
+		                           monitor->name)
+		           : dmonitor_fail(session, ETIMEDOUT,
+		                           "timed out waiting to enter monitor %s", monitor->name);
 	if (session->conversation.answer.status == DMONITOR_STATUS_CANCELLED)
 		return not_in_time(monitor, EINTR);
 	result = result_of(monitor, DMONITOR_STATUS_GRANTED);
@@ -368,11 +373,14 @@ static int wait_on(dmonitor *monitor, const char *condition, int64_t timeout_ms)
 	dmonitor_loan_end(monitor);
 	granted(monitor);
 	if (session->conversation.answer.timed_out)
-		return dmonitor_fail(session, ETIMEDOUT, "No signal on %s of %s in time", condition,
+		return dmonitor_fail(session, ETIMEDOUT,
+		                     "timed out waiting on condition %s of monitor %s", condition,
 		                     monitor->name);
 	if (session->conversation.answer.cancelled)
-		return dmonitor_fail(session, EINTR, "Interrupted waiting on %s of %s", condition,
-		                     monitor->name);
+		return dmonitor_fail(
+		    session, EINTR,
+		    "interrupted by a signal handler while waiting on condition %s of monitor %s",
+		    condition, monitor->name);
 	return 0;
 }
 

@@ -62,8 +62,8 @@ int dmonitor_refused(dmonitor_session *session, const struct dmonitor_reply *rep
 	default:
 		break;
 	}
-	return dmonitor_fail(session, result, "The server refused: %s (%s)", reply->message,
-	                     dmonitor_code_word(reply->code));
+	return dmonitor_fail(session, result, "the server rejected the request: %s (%s)",
+	                     reply->message, dmonitor_code_word(reply->code));
 }
 
 int dmonitor_tell_exit(dmonitor *monitor)
@@ -73,7 +73,8 @@ int dmonitor_tell_exit(dmonitor *monitor)
 	monitor->exit_result = 0;
 	return result == 0 ? 0
 	                   : dmonitor_fail(monitor->session, result,
-	                                   "The exit from %s before was refused", monitor->name);
+	                                   "the server rejected the previous exit from monitor %s",
+	                                   monitor->name);
 }
 
 int dmonitor_no_server(dmonitor_session *session, int result)
@@ -81,27 +82,28 @@ int dmonitor_no_server(dmonitor_session *session, int result)
 	const char *trouble = dmonitor_address_trouble(session->where);
 
 	if (result == ENOMEM)
-		return dmonitor_fail(session, ENOMEM, "Out of memory for a session");
+		return dmonitor_fail(session, ENOMEM, "out of memory while opening a session");
 	if (result == EINTR)
-		return dmonitor_fail(session, EINTR, "Interrupted before a server answered at %s",
+		return dmonitor_fail(session, EINTR,
+		                     "interrupted by a signal handler while connecting to %s",
 		                     session->endpoint);
 	if (dmonitor_address_wants_key(session->where))
-		return dmonitor_fail(
-		    session, EACCES,
-		    "%s needs a key that is on its server's list, and the server's public key",
-		    session->endpoint);
+		return dmonitor_fail(session, EACCES,
+		                     "authentication failed at %s: the server requires a key file "
+		                     "with an authorised client key and the server's public key",
+		                     session->endpoint);
 	if (result == EAGAIN || result == ENOTCONN)
-		return dmonitor_fail(session, EHOSTUNREACH, "No server answers at %s%s%s",
+		return dmonitor_fail(session, EHOSTUNREACH, "cannot reach a server at %s%s%s",
 		                     session->endpoint, trouble == NULL ? "" : ": ",
 		                     trouble == NULL ? "" : trouble);
-	return dmonitor_fail(session, result, "What answers at %s is no monitor server",
+	return dmonitor_fail(session, result, "the peer at %s is not a dmonitor server",
 	                     session->endpoint);
 }
 
 static int check_options(const char *endpoint, const struct dmonitor_options *options)
 {
 	if (endpoint == NULL)
-		return dmonitor_fail(NULL, EINVAL, "No endpoint is given");
+		return dmonitor_fail(NULL, EINVAL, "dmonitor_connect: the endpoint is NULL");
 	if (options->process_id != NULL && !dmonitor_id_valid(options->process_id))
 		return dmonitor_fail(NULL, EINVAL,
 		                     "process_id must be 1 to 255 bytes of printable UTF-8");
@@ -109,11 +111,14 @@ static int check_options(const char *endpoint, const struct dmonitor_options *op
 		return dmonitor_fail(NULL, EINVAL,
 		                     "label must be 1 to 255 bytes of printable UTF-8");
 	if (options->connect_timeout_ms < 0 || options->poll_interval_ms < 0)
-		return dmonitor_fail(NULL, EINVAL, "Times in the options cannot be negative");
+		return dmonitor_fail(
+		    NULL, EINVAL, "connect_timeout_ms and poll_interval_ms must not be negative");
 	if (options->lease_ms != 0 && (options->lease_ms < 200 || options->lease_ms > 3600000))
-		return dmonitor_fail(NULL, EINVAL, "lease_ms must be from 200 to 3600000");
+		return dmonitor_fail(NULL, EINVAL, "invalid lease_ms %lld: expected 200 to 3600000",
+		                     (long long)options->lease_ms);
 	if ((options->flags & ~DMONITOR_ALL_FLAGS) != 0)
-		return dmonitor_fail(NULL, EINVAL, "There is a flag that does not exist");
+		return dmonitor_fail(NULL, EINVAL, "unknown flags %#x in the session options",
+		                     options->flags & ~DMONITOR_ALL_FLAGS);
 	return 0;
 }
 
@@ -179,9 +184,10 @@ static int take_options(const struct dmonitor_options *options, size_t options_b
 		return 0;
 	for (size_t i = sizeof(*wanted); i < options_bytes; i++)
 		if (bytes[i] != 0)
-			return dmonitor_fail(NULL, EINVAL,
-			                     "There is an option that libdmonitor " DMONITOR_VERSION
-			                     " does not know; the program needs a newer one");
+			return dmonitor_fail(
+			    NULL, EINVAL,
+			    "the program sets an option that libdmonitor " DMONITOR_VERSION
+			    " does not support: upgrade the library");
 	memcpy(wanted, options, options_bytes < sizeof(*wanted) ? options_bytes : sizeof(*wanted));
 	return 0;
 }
@@ -190,15 +196,15 @@ static int take_options(const struct dmonitor_options *options, size_t options_b
 static int no_session(dmonitor_session *session, int result)
 {
 	if (result == EINVAL)
-		return dmonitor_fail(session, result,
-		                     "\"%s\" is no address of a server, such as tcp://HOST:5555",
-		                     session->endpoint);
-	if (result == EMFILE)
 		return dmonitor_fail(
 		    session, result,
-		    "This process has too few file descriptors left for a session: "
-		    "close some, or raise their limit (ulimit -n, LimitNOFILE=)");
-	return dmonitor_fail(session, result, "No session can be made to %s: %s", session->endpoint,
+		    "invalid endpoint \"%s\": expected, for example, tcp://HOST:5555",
+		    session->endpoint);
+	if (result == EMFILE)
+		return dmonitor_fail(session, result,
+		                     "not enough file descriptors to open a session: close some, "
+		                     "or raise the limit (ulimit -n, LimitNOFILE=)");
+	return dmonitor_fail(session, result, "cannot open a session to %s: %s", session->endpoint,
 	                     strerror(result));
 }
 
@@ -236,11 +242,11 @@ static int connect_as(const char *endpoint, struct dmonitor_options *wanted,
 		wanted->connect_timeout_ms = CONNECT_TIMEOUT_MS;
 	made = session_new(endpoint, wanted);
 	if (made == NULL)
-		return dmonitor_fail(NULL, ENOMEM, "Out of memory for a session");
+		return dmonitor_fail(NULL, ENOMEM, "out of memory while opening a session");
 	if (wanted->history_path != NULL)
 		result = dmonitor_history_open(wanted->history_path, &made->history);
 	if (result != 0) {
-		dmonitor_fail(NULL, result, "Calls cannot be recorded in %s: %s",
+		dmonitor_fail(NULL, result, "cannot open the history file %s: %s",
 		              wanted->history_path, strerror(result));
 		goto err0;
 	}
@@ -291,7 +297,8 @@ int dmonitor_connect(const char *endpoint, const struct dmonitor_options *option
 	int result = take_options(options, size_of(options), &wanted);
 
 	if (session == NULL)
-		result = dmonitor_fail(NULL, EINVAL, "No place is given for the session");
+		result =
+		    dmonitor_fail(NULL, EINVAL, "dmonitor_connect: the output pointer is NULL");
 	if (result == 0)
 		result = check_options(endpoint, &wanted);
 	if (result != 0)
@@ -339,22 +346,22 @@ static int explain_end(int result)
 	case 0:
 		return 0;
 	case ESTALE:
-		return dmonitor_fail(NULL, result, "The session had been lost before it was ended");
+		return dmonitor_fail(NULL, result,
+		                     "the session was already lost before dmonitor_disconnect");
 	case ETIMEDOUT:
 		return dmonitor_fail(NULL, result,
-		                     "The server did not confirm the session's end in time");
+		                     "timed out waiting for the server to confirm the disconnect");
 	case ECONNABORTED:
-		return dmonitor_fail(
-		    NULL, result,
-		    "The connection was lost while the session ended: whether the last "
-		    "exits arrived is not known");
+		return dmonitor_fail(NULL, result,
+		                     "the connection was lost during the disconnect; the server "
+		                     "may not have received the last exits");
 	case ENOSPC:
-		return dmonitor_fail(
-		    NULL, result,
-		    "An exit was refused, as the server has no room for what had been set");
+		return dmonitor_fail(NULL, result,
+		                     "the server rejected an exit because its variables would "
+		                     "exceed a server limit; they were not written");
 	default:
 		return dmonitor_fail(NULL, result,
-		                     "An exit of the session that has ended failed: %s",
+		                     "the session is closed, but one of its exits failed: %s",
 		                     strerror(result));
 	}
 }
@@ -391,7 +398,7 @@ int dmonitor_disconnect(dmonitor_session **session)
 	int result, cancelling;
 
 	if (session == NULL)
-		return dmonitor_fail(NULL, EINVAL, "No session is given");
+		return dmonitor_fail(NULL, EINVAL, "the session argument is NULL");
 	ended = *session;
 	*session = NULL;
 	/* What a child inherited is its parent's; it cannot even be freed, as a thread of the

@@ -17,8 +17,8 @@ static int variable_fault(dmonitor *monitor, const char *variable)
 		result = dmonitor_not_inside(monitor);
 	if (result == 0 && monitor->values.fault != 0)
 		result = dmonitor_fail(monitor->session, monitor->values.fault,
-		                       "There was no memory for the variables of %s; its next "
-		                       "grant brings them again",
+		                       "out of memory while receiving the variables of monitor %s: "
+		                       "exit and enter again to reload them",
 		                       monitor->name);
 	return result;
 }
@@ -49,16 +49,19 @@ static int write_variable(dmonitor *monitor, const char *variable, const void *v
 		                               value, size_bytes);
 	}
 	if (result == ENOMEM)
-		return dmonitor_fail(monitor->session, ENOMEM, "Out of memory for %s of %s",
+		return dmonitor_fail(monitor->session, ENOMEM,
+		                     "out of memory while writing variable %s of monitor %s",
 		                     variable, monitor->name);
 	if (result == EMSGSIZE)
-		return dmonitor_fail(monitor->session, EMSGSIZE,
-		                     "%s of %s, of %zu bytes, does not fit, or not into the same "
-		                     "message with the others",
-		                     variable, monitor->name, size_bytes);
+		return dmonitor_fail(
+		    monitor->session, EMSGSIZE,
+		    "cannot write variable %s of monitor %s (%zu bytes): the value is too large, "
+		    "or too many variables were changed for one exit or wait",
+		    variable, monitor->name, size_bytes);
 	if (result == ENOSPC)
 		return dmonitor_fail(monitor->session, ENOSPC,
-		                     "A monitor may have %lld variables, of %lld bytes together",
+		                     "variable limit exceeded: a monitor can store at most %lld "
+		                     "variables and %lld bytes of names and values",
 		                     (long long)limits->variables,
 		                     (long long)limits->variable_bytes);
 	return result;
@@ -72,7 +75,8 @@ int dmonitor_set(dmonitor *monitor, const char *variable, const void *value, siz
 		return result;
 	result = variable_fault(monitor, variable);
 	if (value == NULL && size_bytes > 0)
-		result = dmonitor_fail(monitor->session, EINVAL, "No value is given, but a size");
+		result = dmonitor_fail(monitor->session, EINVAL,
+		                       "dmonitor_set: the value is NULL but its size is not 0");
 	if (result == 0)
 		result = write_variable(monitor, variable, value == NULL ? "" : value, size_bytes);
 	return end_variable(monitor, result);
@@ -101,7 +105,8 @@ int dmonitor_get(dmonitor *monitor, const char *variable, const void **value, si
 		return result;
 	result = variable_fault(monitor, variable);
 	if (value == NULL || size_bytes == NULL)
-		result = dmonitor_fail(monitor->session, EINVAL, "No place is given for the value");
+		result = dmonitor_fail(monitor->session, EINVAL,
+		                       "dmonitor_get: an output pointer is NULL");
 	if (result != 0)
 		return end_variable(monitor, result);
 	found = dmonitor_value_now(dmonitor_values_find(&monitor->values, variable), &found_bytes);
@@ -121,7 +126,8 @@ int dmonitor_next(dmonitor *monitor, const char *variable, const char **next)
 		return result;
 	result = variable_fault(monitor, variable == NULL ? "any" : variable);
 	if (next == NULL)
-		result = dmonitor_fail(monitor->session, EINVAL, "No place is given for the name");
+		result = dmonitor_fail(monitor->session, EINVAL,
+		                       "dmonitor_next: the output pointer is NULL");
 	if (result != 0)
 		return end_variable(monitor, result);
 	if (variable != NULL) {

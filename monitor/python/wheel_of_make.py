@@ -33,7 +33,7 @@ def _build() -> Path:
     built = Path("build/python")
     for goal in "headers", str(built):  # the first names packages that are missing
         if subprocess.run(["make", "-s", "-j2", "CFLAGS=-O2", goal]).returncode != 0:
-            raise SystemExit("The library of dmonitor could not be built: see above")
+            raise SystemExit("cannot build libdmonitor: see the errors above")
     return built
 
 
@@ -59,4 +59,4 @@ def build_wheel(wheel_directory: str, config_settings: object = None, metadata_d
 
 
 def build_sdist(sdist_directory: str, config_settings: object = None) -> str:
-    raise SystemExit("dmonitor is installed from its repository: pip install git+URL")
+    raise SystemExit("dmonitor has no source distribution: install it from its repository with pip install git+URL")

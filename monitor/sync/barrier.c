@@ -172,8 +172,8 @@ static int sit_down(dmonitor_barrier *barrier)
 		return error;
 	if (taken == barrier->parties)
 		return dmonitor_explain(seats->shared.session, EBUSY,
-		                        "All %" PRIu64 " parties of %s are there already", taken,
-		                        seats->shared.name);
+		                        "%s already has all of its %" PRIu64 " parties",
+		                        seats->shared.name, taken);
 	if (taken == 0)
 		error = shared_set(&seats->shared, "round", first_round, ROUND_LENGTH);
 	return error != 0 ? error : seats_take(seats, number);
@@ -197,14 +197,16 @@ int dmonitor_barrier_open(dmonitor_session *session, const char *name, unsigned 
 	dmonitor_barrier *barrier;
 	int error;
 
-	if (parties == 0 || parties > PARTIES_MAX || result == NULL)
+	if (result == NULL)
 		return dmonitor_explain(session, EINVAL,
-		                        result == NULL ? "A barrier needs a place for its handle"
-		                                       : "At a barrier 1 to %d parties meet",
-		                        PARTIES_MAX);
+		                        "dmonitor_barrier_open: the output pointer is NULL");
+	if (parties == 0 || parties > PARTIES_MAX)
+		return dmonitor_explain(session, EINVAL,
+		                        "invalid number of barrier parties %u: expected 1 to %d",
+		                        parties, PARTIES_MAX);
 	barrier = calloc(1, sizeof(*barrier));
 	if (barrier == NULL)
-		return dmonitor_explain(session, ENOMEM, "Out of memory for a barrier");
+		return dmonitor_explain(session, ENOMEM, "out of memory while opening a barrier");
 	barrier->parties = parties;
 	barrier->seats.length = LENGTH;
 	error = shared_open(&barrier->seats.shared, session, "barrier", name);
@@ -233,11 +235,12 @@ static int explain_late(const dmonitor_barrier *barrier, int64_t timeout_ms, uin
 		return shared_late(shared, timeout_ms);
 	if (timeout_ms == 0)
 		return dmonitor_explain(shared->session, EBUSY,
-		                        "Only %" PRIu64 " of %" PRIu64 " parties are at %s now",
+		                        "only %" PRIu64 " of %" PRIu64
+		                        " parties have arrived at %s",
 		                        present, barrier->parties, shared->name);
 	return dmonitor_explain(shared->session, ETIMEDOUT,
-	                        "Only %" PRIu64 " of %" PRIu64
-	                        " parties have come to %s within %lld ms",
+	                        "only %" PRIu64 " of %" PRIu64
+	                        " parties arrived at %s within %lld ms",
 	                        present, barrier->parties, shared->name, (long long)timeout_ms);
 }
 
@@ -249,11 +252,12 @@ static int explain(const dmonitor_barrier *barrier, int error, int64_t timeout_m
 	switch (error) {
 	case EOWNERDEAD:
 		return dmonitor_explain(shared->session, error,
-		                        "A party of %s has died: reset it when another one has "
-		                        "taken its place, or end",
+		                        "%s is broken because a party failed: replace that party "
+		                        "and reset the barrier, or stop using it",
 		                        shared->name);
 	case ECANCELED:
-		return dmonitor_explain(shared->session, error, "%s was reset", shared->name);
+		return dmonitor_explain(shared->session, error, "%s was reset during the wait",
+		                        shared->name);
 	case ETIMEDOUT:
 		return explain_late(barrier, timeout_ms, present);
 	default:
@@ -268,7 +272,7 @@ int dmonitor_barrier_wait_for(dmonitor_barrier *barrier, int64_t timeout_ms)
 	int error;
 
 	if (barrier == NULL)
-		return dmonitor_explain(NULL, EINVAL, "No barrier is given");
+		return dmonitor_explain(NULL, EINVAL, "the barrier argument is NULL");
 	error = shared_enter(&barrier->seats.shared, deadline_ns);
 	if (error == 0)
 		error = shared_exit(&barrier->seats.shared, meet(barrier, deadline_ns, &present));
@@ -286,7 +290,7 @@ int dmonitor_barrier_reset(dmonitor_barrier *barrier)
 	int error;
 
 	if (barrier == NULL)
-		return dmonitor_explain(NULL, EINVAL, "No barrier is given");
+		return dmonitor_explain(NULL, EINVAL, "the barrier argument is NULL");
 	if ((error = shared_return(&barrier->seats.shared)) != 0)
 		return error;
 	/* Whoever died by now is forgotten with it. */
@@ -304,7 +308,7 @@ int dmonitor_barrier_close(dmonitor_barrier **address)
 	int error;
 
 	if (address == NULL)
-		return dmonitor_explain(NULL, EINVAL, "No barrier is given");
+		return dmonitor_explain(NULL, EINVAL, "the barrier argument is NULL");
 	barrier = *address;
 	*address = NULL;
 	if (barrier == NULL)

@@ -79,7 +79,7 @@ static int check_outside(const dmonitor_rwlock *lock, dmonitor *monitor)
 
 	if (error == 0)
 		return dmonitor_explain(lock->shared.session, EDEADLK,
-		                        "This session reads or writes %s already",
+		                        "this session already holds %s for reading or writing",
 		                        lock->shared.name);
 	return error == EPERM ? 0 : error;
 }
@@ -135,7 +135,7 @@ static int use_for(dmonitor_rwlock *lock, enum use use, int64_t timeout_ms)
 	int error;
 
 	if (lock == NULL)
-		return dmonitor_explain(NULL, EINVAL, "No read-write lock is given");
+		return dmonitor_explain(NULL, EINVAL, "the read-write lock argument is NULL");
 	error = check_outside(lock, lock->use == READING ? lock->reader : lock->shared.monitor);
 	if (error != 0)
 		return error;
@@ -161,10 +161,11 @@ int dmonitor_rwlock_open(dmonitor_session *session, const char *name, dmonitor_r
 
 	if (result == NULL)
 		return dmonitor_explain(session, EINVAL,
-		                        "A read-write lock needs a place for its handle");
+		                        "dmonitor_rwlock_open: the output pointer is NULL");
 	lock = calloc(1, sizeof(*lock));
 	if (lock == NULL)
-		return dmonitor_explain(session, ENOMEM, "Out of memory for a read-write lock");
+		return dmonitor_explain(session, ENOMEM,
+		                        "out of memory while opening a read-write lock");
 	error = shared_open(&lock->shared, session, "rwlock", name);
 	if (error != 0)
 		free(lock);
@@ -203,12 +204,12 @@ int dmonitor_rwlock_unlock(dmonitor_rwlock *lock)
 	enum use use;
 
 	if (lock == NULL)
-		return dmonitor_explain(NULL, EINVAL, "No read-write lock is given");
+		return dmonitor_explain(NULL, EINVAL, "the read-write lock argument is NULL");
 	use = lock->use;
 	lock->use = NONE;
 	if (use == NONE)
 		return dmonitor_explain(lock->shared.session, EPERM,
-		                        "This handle neither reads nor writes %s",
+		                        "cannot unlock %s: this handle does not hold it",
 		                        lock->shared.name);
 	return shared_leave(use == READING ? lock->reader : lock->shared.monitor);
 }
@@ -219,7 +220,7 @@ int dmonitor_rwlock_close(dmonitor_rwlock **address)
 	int error;
 
 	if (address == NULL)
-		return dmonitor_explain(NULL, EINVAL, "No read-write lock is given");
+		return dmonitor_explain(NULL, EINVAL, "the read-write lock argument is NULL");
 	lock = *address;
 	*address = NULL;
 	if (lock == NULL)

@@ -87,7 +87,8 @@ int seats_agree(const struct seats *seats, const char *name, uint64_t number)
 		return error;
 	if (error == 0 && (error = seats_count_taken(seats, &taken)) == 0 && taken > 0)
 		return dmonitor_explain(shared->session, EEXIST,
-		                        "%s is open with %" PRIu64 " %s, and not %" PRIu64,
+		                        "%s is already open with %" PRIu64
+		                        " %s; this call specified %" PRIu64,
 		                        shared->name, theirs, name, number);
 	return error != 0 && error != ENOENT ? error : shared_set(shared, name, &number, 1);
 }

@@ -205,11 +205,12 @@ int dmonitor_semaphore_open(dmonitor_session *session, const char *name, unsigne
 	int error;
 
 	if (permits == 0 || result == NULL)
-		return dmonitor_explain(session, EINVAL, "A semaphore needs %s",
-		                        permits == 0 ? "permits" : "a place for its handle");
+		return dmonitor_explain(session, EINVAL, "dmonitor_semaphore_open: %s",
+		                        permits == 0 ? "the number of permits must be at least 1"
+		                                     : "the output pointer is NULL");
 	semaphore = calloc(1, sizeof(*semaphore));
 	if (semaphore == NULL)
-		return dmonitor_explain(session, ENOMEM, "Out of memory for a semaphore");
+		return dmonitor_explain(session, ENOMEM, "out of memory while opening a semaphore");
 	semaphore->permits = permits;
 	semaphore->seats.length = LENGTH;
 	error = shared_open(&semaphore->seats.shared, session, "semaphore", name);
@@ -237,17 +238,17 @@ int dmonitor_semaphore_acquire_for(dmonitor_semaphore *semaphore, unsigned permi
 	int error;
 
 	if (semaphore == NULL)
-		return dmonitor_explain(NULL, EINVAL, "No semaphore is given");
+		return dmonitor_explain(NULL, EINVAL, "the semaphore argument is NULL");
 	shared = &semaphore->seats.shared;
 	if (permits == 0 || permits > semaphore->permits)
 		return dmonitor_explain(shared->session, EINVAL,
-		                        "%s gives 1 to %" PRIu64 " permits, not %u", shared->name,
-		                        semaphore->permits, permits);
+		                        "cannot acquire %u permits of %s: expected 1 to %" PRIu64,
+		                        permits, shared->name, semaphore->permits);
 	if (permits > semaphore->permits - semaphore->held)
 		return dmonitor_explain(shared->session, EDEADLK,
-		                        "%s has %" PRIu64 " permits, of which this handle has "
-		                        "%" PRIu64 " and waits for %u more",
-		                        shared->name, semaphore->permits, semaphore->held, permits);
+		                        "acquiring %u more permits of %s would deadlock: this "
+		                        "handle already holds %" PRIu64 " of %" PRIu64,
+		                        permits, shared->name, semaphore->held, semaphore->permits);
 	error = shared_enter(shared, deadline_ns);
 	if (error == 0) {
 		error = be(semaphore, semaphore->held, permits);
@@ -273,12 +274,13 @@ int dmonitor_semaphore_release(dmonitor_semaphore *semaphore, unsigned permits)
 	int error;
 
 	if (semaphore == NULL)
-		return dmonitor_explain(NULL, EINVAL, "No semaphore is given");
+		return dmonitor_explain(NULL, EINVAL, "the semaphore argument is NULL");
 	shared = &semaphore->seats.shared;
 	if (permits > semaphore->held)
-		return dmonitor_explain(shared->session, EPERM,
-		                        "This handle has %" PRIu64 " permits of %s, not %u",
-		                        semaphore->held, shared->name, permits);
+		return dmonitor_explain(
+		    shared->session, EPERM,
+		    "cannot release %u permits of %s: this handle holds %" PRIu64, permits,
+		    shared->name, semaphore->held);
 	if ((error = shared_return(shared)) != 0)
 		return error;
 	if ((error = be(semaphore, semaphore->held - permits, 0)) == 0)
@@ -292,7 +294,7 @@ int dmonitor_semaphore_close(dmonitor_semaphore **address)
 	int error;
 
 	if (address == NULL)
-		return dmonitor_explain(NULL, EINVAL, "No semaphore is given");
+		return dmonitor_explain(NULL, EINVAL, "the semaphore argument is NULL");
 	semaphore = *address;
 	*address = NULL;
 	if (semaphore == NULL)

@@ -14,11 +14,12 @@ int shared_open(struct shared *shared, dmonitor_session *session, const char *ki
                 const char *name)
 {
 	if (session == NULL || name == NULL || name[0] == '\0')
-		return dmonitor_explain(session, EINVAL, "A %s needs %s", kind,
-		                        session == NULL ? "a session" : "a name");
+		return dmonitor_explain(session, EINVAL, "dmonitor_%s_open: %s", kind,
+		                        session == NULL ? "the session argument is NULL"
+		                                        : "the name is NULL or empty");
 	if (strnlen(name, SHARED_OWN_BYTES + 1) > SHARED_OWN_BYTES)
 		return dmonitor_explain(session, ENAMETOOLONG,
-		                        "The name of a %s has at most %d bytes", kind,
+		                        "the %s name is too long: the maximum is %d bytes", kind,
 		                        SHARED_OWN_BYTES);
 	shared->session = session;
 	snprintf(shared->name, sizeof(shared->name), "%s:%s", kind, name);
@@ -90,8 +91,9 @@ int shared_get(const struct shared *shared, const char *name, uint64_t *numbers,
 		return error;
 	if (size_bytes != count * NUMBER_BYTES)
 		return dmonitor_explain(shared->session, EPROTO,
-		                        "%s of %s is something else: who writes it?", name,
-		                        shared->name);
+		                        "variable %s of %s has an unexpected size: another program "
+		                        "may be writing to that monitor",
+		                        name, shared->name);
 	for (size_t i = 0; i < count; i++) {
 		numbers[i] = 0;
 		for (size_t j = NUMBER_BYTES; j-- > 0;)
@@ -122,7 +124,9 @@ int shared_write(const struct shared *shared)
 int shared_late(const struct shared *shared, int64_t timeout_ms)
 {
 	return timeout_ms == 0
-	           ? dmonitor_explain(shared->session, EBUSY, "%s is not free now", shared->name)
-	           : dmonitor_explain(shared->session, ETIMEDOUT, "%s was not free within %lld ms",
-	                              shared->name, (long long)timeout_ms);
+	           ? dmonitor_explain(shared->session, EBUSY, "%s is not available without waiting",
+	                              shared->name)
+	           : dmonitor_explain(shared->session, ETIMEDOUT,
+	                              "%s did not become available within %lld ms", shared->name,
+	                              (long long)timeout_ms);
 }

@@ -68,7 +68,7 @@ static void errors(const char *endpoint)
 		door.set("x", 1);
 		CHECK(false);
 	} catch (const std::system_error &error) {
-		CHECK(error.what() == std::string("door has not been entered"));
+		CHECK(error.what() == std::string("the caller does not hold monitor door"));
 	}
 	door.unlock();
 	CHECK(door.last_result() == EPERM);

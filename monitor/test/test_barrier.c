@@ -200,11 +200,11 @@ static void times_and_tries(void **state)
 		assert_int_equal(dmonitor_barrier_wait_for(barriers[i], 0), EBUSY);
 		assert_int_equal(dmonitor_barrier_wait_for(barriers[i], 0), EBUSY);
 		assert_string_equal(dmonitor_error(sessions[i]),
-		                    "Only 1 of 2 parties are at " MONITOR " now");
+		                    "only 1 of 2 parties have arrived at " MONITOR);
 		assert_int_equal(dmonitor_barrier_wait_for(barriers[i], 1), ETIMEDOUT);
 		assert_int_equal(dmonitor_barrier_wait_for(barriers[i], 150), ETIMEDOUT);
 		assert_string_equal(dmonitor_error(sessions[i]),
-		                    "Only 1 of 2 parties have come to " MONITOR " within 150 ms");
+		                    "only 1 of 2 parties arrived at " MONITOR " within 150 ms");
 	}
 	for (int i = 0; i < 2; i++) {
 		assert_int_equal(dmonitor_barrier_close(&barriers[i]), 0);
@@ -218,9 +218,10 @@ static void wrong_uses_are_explained(void **state)
 	dmonitor_barrier *barrier = open_b(session, 1), *other = NULL;
 
 	assert_int_equal(dmonitor_barrier_open(session, "b", 2, &other), EEXIST);
-	assert_non_null(strstr(dmonitor_error(session), "open with 1 parties, and not 2"));
+	assert_non_null(
+	    strstr(dmonitor_error(session), "open with 1 parties; this call specified 2"));
 	assert_int_equal(dmonitor_barrier_open(session, "b", 1, &other), EBUSY);
-	assert_non_null(strstr(dmonitor_error(session), "All 1 parties"));
+	assert_non_null(strstr(dmonitor_error(session), "all of its 1 parties"));
 	assert_int_equal(dmonitor_barrier_open(session, "b", 0, &other), EINVAL);
 	assert_int_equal(dmonitor_barrier_open(session, "b", 1001, &other), EINVAL);
 	assert_int_equal(dmonitor_barrier_open(session, "a b", 1, &other), EINVAL);

@@ -37,25 +37,27 @@ static void refused_names_are_explained(dmonitor_session *session)
 	size_t size_bytes;
 
 	explained(session, dmonitor_open(session, "my door", 0, &other), EINVAL,
-	          "\"my door\" is no name for a monitor");
-	explained(session, dmonitor_open(session, "", 0, &other), EINVAL, "What was given");
-	explained(session, dmonitor_open(session, "\033[2J", 0, &other), EINVAL, "What was given");
+	          "invalid monitor name \"my door\"");
+	explained(session, dmonitor_open(session, "", 0, &other), EINVAL,
+	          "name (NULL, empty, too long or unprintable):");
+	explained(session, dmonitor_open(session, "\033[2J", 0, &other), EINVAL,
+	          "name (NULL, empty, too long or unprintable):");
 	explained(session, dmonitor_open(session, too_long, 0, &other), ENAMETOOLONG, too_long);
-	explained(session, dmonitor_open(session, NULL, 0, &other), EINVAL, "name for a monitor");
+	explained(session, dmonitor_open(session, NULL, 0, &other), EINVAL, "invalid monitor name");
 	explained(session, dmonitor_open(session, "new", 1u << 30, &other), EINVAL, "flag");
-	explained(session, dmonitor_open(session, "new", 0, NULL), EINVAL, "place");
+	explained(session, dmonitor_open(session, "new", 0, NULL), EINVAL, "output pointer");
 	explained(session, dmonitor_open(session, "door", DMONITOR_RECURSIVE, &other), EINVAL,
-	          "other flags");
+	          "different flags");
 	assert_int_equal(dmonitor_enter(door), 0);
 	explained(session, dmonitor_wait_for(door, "not full", 0), EINVAL,
-	          "\"not full\" is no name for a condition");
+	          "invalid condition name \"not full\"");
 	explained(session, dmonitor_signal(door, "a,b"), EINVAL, "\"a,b\"");
-	explained(session, dmonitor_broadcast(door, NULL), EINVAL, "name for a condition");
+	explained(session, dmonitor_broadcast(door, NULL), EINVAL, "invalid condition name");
 	explained(session, dmonitor_get(door, "x", &value, &size_bytes), ENOENT, "no variable x");
 	explained(session, dmonitor_get(door, "my value", &value, &size_bytes), EINVAL,
-	          "\"my value\" is no name for a variable");
-	explained(session, dmonitor_get(door, "x", NULL, &size_bytes), EINVAL, "place");
-	explained(session, dmonitor_set(door, "x", NULL, 1), EINVAL, "No value");
+	          "invalid variable name \"my value\"");
+	explained(session, dmonitor_get(door, "x", NULL, &size_bytes), EINVAL, "output pointer");
+	explained(session, dmonitor_set(door, "x", NULL, 1), EINVAL, "value is NULL");
 	explained(session, dmonitor_unset(door, "x y"), EINVAL, "\"x y\"");
 	assert_int_equal(dmonitor_exit(door), 0);
 }
@@ -65,12 +67,13 @@ static void misuse_is_explained(dmonitor_session *session)
 	dmonitor *door = live_open(session, "door", 0);
 	dmonitor *other = live_open(session, "other", 0);
 
-	explained(session, dmonitor_exit(door), EPERM, "door has not been entered");
-	explained(session, dmonitor_signal(other, "c"), EPERM, "other has not been entered");
-	explained(session, dmonitor_set(door, "v", "", 0), EPERM, "door has not been entered");
+	explained(session, dmonitor_exit(door), EPERM, "does not hold monitor door");
+	explained(session, dmonitor_signal(other, "c"), EPERM, "does not hold monitor other");
+	explained(session, dmonitor_set(door, "v", "", 0), EPERM, "does not hold monitor door");
 	assert_int_equal(dmonitor_enter(door), 0);
-	explained(session, dmonitor_enter(door), EDEADLK, "door is entered already");
-	explained(session, dmonitor_wait_for(door, "c", 1), ETIMEDOUT, "No signal on c of door");
+	explained(session, dmonitor_enter(door), EDEADLK, "already holds monitor door");
+	explained(session, dmonitor_wait_for(door, "c", 1), ETIMEDOUT,
+	          "timed out waiting on condition c of monitor door");
 	assert_int_equal(dmonitor_exit(door), 0);
 }
 
@@ -80,8 +83,9 @@ static void who_is_late_is_told_so(const char *endpoint, dmonitor_session *sessi
 	dmonitor *taken = live_open(owner, "door", 0), *door = live_open(session, "door", 0);
 
 	assert_int_equal(dmonitor_enter(taken), 0);
-	explained(session, dmonitor_enter_for(door, 0), EBUSY, "door");
-	explained(session, dmonitor_enter_for(door, 1), ETIMEDOUT, "door was not free in time");
+	explained(session, dmonitor_enter_for(door, 0), EBUSY, "door is held by another client");
+	explained(session, dmonitor_enter_for(door, 1), ETIMEDOUT,
+	          "timed out waiting to enter monitor door");
 	assert_int_equal(dmonitor_disconnect(&owner), 0);
 }
 
@@ -104,15 +108,15 @@ static void calls_without_a_session_are_explained(void **state)
 	dmonitor *door;
 
 	explained(NULL, dmonitor_connect(NULL, NULL, &session), EINVAL, "endpoint");
-	explained(NULL, dmonitor_connect(*state, NULL, NULL), EINVAL, "place");
+	explained(NULL, dmonitor_connect(*state, NULL, NULL), EINVAL, "output pointer");
 	explained(NULL, dmonitor_connect(*state, &short_lease, &session), EINVAL, "lease_ms");
 	explained(NULL, dmonitor_connect("door", NULL, &session), EINVAL,
-	          "\"door\" is no address of a server, such as tcp://HOST:5555");
-	explained(NULL, dmonitor_open(NULL, "door", 0, &door), EINVAL, "No session");
-	explained(NULL, dmonitor_enter(NULL), EINVAL, "No monitor");
-	explained(NULL, dmonitor_set(NULL, "v", "", 0), EINVAL, "No monitor");
-	explained(NULL, dmonitor_disconnect(NULL), EINVAL, "No session");
-	explained(NULL, dmonitor_close(NULL), EINVAL, "No monitor");
+	          "invalid endpoint \"door\": expected, for example, tcp://HOST:5555");
+	explained(NULL, dmonitor_open(NULL, "door", 0, &door), EINVAL, "session argument is NULL");
+	explained(NULL, dmonitor_enter(NULL), EINVAL, "monitor argument is NULL");
+	explained(NULL, dmonitor_set(NULL, "v", "", 0), EINVAL, "monitor argument is NULL");
+	explained(NULL, dmonitor_disconnect(NULL), EINVAL, "session argument is NULL");
+	explained(NULL, dmonitor_close(NULL), EINVAL, "monitor argument is NULL");
 }
 
 /* However few are left: the program goes on, and is told what it lacks. */
@@ -164,10 +168,10 @@ static void the_loss_of_a_session_is_explained(void **state)
 
 	assert_int_equal(dmonitor_enter(door), 0);
 	assert_int_equal(dmonitor_enter(closed), 0);
-	explained(session, dmonitor_enter(door), EDEADLK, "entered already");
+	explained(session, dmonitor_enter(door), EDEADLK, "already holds");
 	kill(live_server(), SIGKILL);
-	explained(session, dmonitor_close(&closed), ESTALE, "closed with it");
-	explained(session, dmonitor_exit(door), ESTALE, "door with it");
+	explained(session, dmonitor_close(&closed), ESTALE, "lost while using monitor closed");
+	explained(session, dmonitor_exit(door), ESTALE, "lost while using monitor door");
 	explained(NULL, dmonitor_disconnect(&session), ESTALE, "lost");
 }
 

@@ -100,7 +100,7 @@ def test_variables_are_a_mapping(server):
         same(dict(ann.raw), {"a": b'[1,"zwei",null]', "b": '"ü"'.encode(), "bytes": b"\0\xff"})
     with bob:
         same((bob.variables["a"], bob.variables["b"], len(bob.variables), "c" in bob.variables), ([1, "zwei", None], "ü", 3, False))
-        if "read it from .raw" not in raises(ValueError, lambda: bob.variables["bytes"]):
+        if "read it through .raw" not in raises(ValueError, lambda: bob.variables["bytes"]):
             raise AssertionError("not told how to read it")
         raises(KeyError, lambda: bob.variables["c"])
         bob.variables.clear()
@@ -110,7 +110,7 @@ def test_variables_are_a_mapping(server):
 
 def test_faults_say_what_happened(server):
     door = DistributedMonitor("door", server.tcp)
-    same(raises(RuntimeError, door.exit), "[Errno 1] door has not been entered by this thread")
+    same(raises(RuntimeError, door.exit), "[Errno 1] this thread does not hold monitor door")
     with door:
         raises(dmonitor.AlreadyInside, door.enter)
         raises(ValueError, door.wait, "no such name")
@@ -170,7 +170,7 @@ def test_permits_of_the_dead_come_back(server):
         same([permits.acquire(timeout=20), permits.acquire(timeout=20)], [True, True])
     same(permits.acquire(blocking=False), False)
     permits.release(3)
-    if "released more often" not in raises(ValueError, permits.release):
+    if "released more times" not in raises(ValueError, permits.release):
         raise AssertionError("released too often")
 
 
@@ -363,7 +363,7 @@ def test_without_the_library_the_import_says_what_to_install(server):
                           env={"PYTHONPATH": alone, "LD_LIBRARY_PATH": server.folder})
     if done.returncode == 0:
         return  # it is installed here
-    same("ImportError: dmonitor needs the library libdmonitor: install the package libdmonitor0" in done.stderr, True, done.stderr)
+    same("ImportError: cannot load libdmonitor: install the package libdmonitor0" in done.stderr, True, done.stderr)
 
 
 if __name__ == "__main__":

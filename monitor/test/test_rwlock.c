@@ -174,7 +174,7 @@ static void times_and_tries(void **state)
 	assert_int_equal(dmonitor_rwlock_read_for(second, 0), 0);
 	assert_int_equal(dmonitor_rwlock_unlock(second), 0);
 	assert_int_equal(dmonitor_rwlock_write_for(second, 0), EBUSY);
-	assert_non_null(strstr(dmonitor_error(sessions[1]), "l is not free"));
+	assert_non_null(strstr(dmonitor_error(sessions[1]), "l is not available"));
 	assert_int_equal(dmonitor_rwlock_write_for(second, 1), ETIMEDOUT);
 	assert_int_equal(dmonitor_rwlock_unlock(first), 0);
 	assert_int_equal(dmonitor_rwlock_write_for(second, 0), 0);

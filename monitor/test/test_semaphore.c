@@ -209,7 +209,7 @@ static void times_and_tries(void **state)
 
 	assert_int_equal(dmonitor_semaphore_acquire_for(first, 2, 0), 0);
 	assert_int_equal(dmonitor_semaphore_acquire_for(second, 2, 0), EBUSY);
-	assert_non_null(strstr(dmonitor_error(sessions[1]), "s is not free"));
+	assert_non_null(strstr(dmonitor_error(sessions[1]), "s is not available"));
 	assert_int_equal(dmonitor_semaphore_acquire_for(second, 2, 1), ETIMEDOUT);
 	assert_int_equal(dmonitor_semaphore_acquire_for(second, 2, 150), ETIMEDOUT);
 	/* Who gave up is in no line, and has nothing. */
@@ -230,7 +230,8 @@ static void wrong_uses_are_explained(void **state)
 	dmonitor_semaphore *semaphore = open_s(session, PERMITS), *other = NULL;
 
 	assert_int_equal(dmonitor_semaphore_open(session, "s", 4, &other), EEXIST);
-	assert_non_null(strstr(dmonitor_error(session), "open with 3 permits, and not 4"));
+	assert_non_null(
+	    strstr(dmonitor_error(session), "open with 3 permits; this call specified 4"));
 	assert_int_equal(dmonitor_semaphore_open(session, "s", 0, &other), EINVAL);
 	assert_int_equal(dmonitor_semaphore_open(session, "a b", 1, &other), EINVAL);
 	assert_int_equal(dmonitor_semaphore_open(session, "", 1, &other), EINVAL);
@@ -241,7 +242,7 @@ static void wrong_uses_are_explained(void **state)
 	assert_int_equal(dmonitor_semaphore_acquire(semaphore, 2), 0);
 	assert_int_equal(dmonitor_semaphore_acquire(semaphore, 2), EDEADLK);
 	assert_int_equal(dmonitor_semaphore_release(semaphore, 3), EPERM);
-	assert_non_null(strstr(dmonitor_error(session), "has 2 permits"));
+	assert_non_null(strstr(dmonitor_error(session), "this handle holds 2"));
 	assert_int_equal(dmonitor_semaphore_acquire(NULL, 1), EINVAL);
 	assert_int_equal(dmonitor_semaphore_release(NULL, 1), EINVAL);
 	assert_int_equal(dmonitor_semaphore_close(NULL), EINVAL);
@@ -459,9 +460,9 @@ static void a_lost_session_is_told(void **state)
 	assert_int_equal(dmonitor_semaphore_acquire(semaphore, 1), 0);
 	assert_int_equal(kill(live_server(), SIGKILL), 0);
 	assert_int_equal(dmonitor_semaphore_acquire(semaphore, 1), ESTALE);
-	assert_non_null(strstr(dmonitor_error(session), "session is lost"));
+	assert_non_null(strstr(dmonitor_error(session), "session lost"));
 	assert_int_equal(dmonitor_semaphore_release(semaphore, 1), ESTALE);
-	assert_non_null(strstr(dmonitor_error(session), "session is lost"));
+	assert_non_null(strstr(dmonitor_error(session), "session lost"));
 	assert_int_equal(dmonitor_semaphore_close(&semaphore), ESTALE);
 	assert_int_equal(dmonitor_disconnect(&session), ESTALE);
 }

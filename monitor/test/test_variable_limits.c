@@ -28,7 +28,7 @@ static void the_library_keeps_to_the_limits_of_its_server(void **state)
 	assert_int_equal(dmonitor_set(monitor, "a", bytes, 40), EMSGSIZE);
 	assert_int_equal(dmonitor_set(monitor, "a", bytes, 39), 0);
 	assert_int_equal(dmonitor_set(monitor, "b", "", 0), ENOSPC);
-	assert_non_null(strstr(dmonitor_error(session), "3 variables, of 40 bytes"));
+	assert_non_null(strstr(dmonitor_error(session), "3 variables and 40 bytes"));
 	exits(monitor);
 	enters(monitor);
 	sets(monitor, "a", "");

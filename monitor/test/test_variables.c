@@ -669,7 +669,7 @@ static void with_the_session_what_was_set_is_lost(void **state)
 	while (dmonitor_get(monitor, "a", &value, &size) == 0)
 		continue;
 	assert_int_equal(dmonitor_last_result(monitor), ESTALE);
-	assert_non_null(strstr(dmonitor_error(session), "session is lost"));
+	assert_non_null(strstr(dmonitor_error(session), "session lost"));
 	assert_int_equal(dmonitor_set(monitor, "a", "2", 1), ESTALE);
 	assert_int_equal(dmonitor_exit(monitor), ESTALE);
 	assert_int_equal(dmonitor_disconnect(&session), ESTALE);

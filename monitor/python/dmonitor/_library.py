@@ -63,8 +63,8 @@ def _load() -> ctypes.CDLL:
         return ctypes.CDLL(str(beside) if beside.exists() else beside.name)
     except OSError as error:
         raise ImportError(
-            f"dmonitor needs the library libdmonitor: install the package libdmonitor0, or run"
-            f" 'sudo make install-lib' in dmonitor's source ({error})"
+            f"cannot load libdmonitor: install the package libdmonitor0, or run"
+            f" 'sudo make install-lib' in the dmonitor source tree ({error})"
         ) from None
 
 

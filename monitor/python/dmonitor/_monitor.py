@@ -87,7 +87,7 @@ class Monitor:
         """The caller's stay in the monitor."""
         visit = self._visit
         if visit is None or not self.inside():
-            raise NotInside(errno.EPERM, f"{self.name} has not been entered{'' if self._any_thread else ' by this thread'}")
+            raise NotInside(errno.EPERM, f"this {'object' if self._any_thread else 'thread'} does not hold monitor {self.name}")
         return visit
 
     # A signal's handler may throw an exception between any two steps of Python's. Whatever it interrupts below, the

@@ -88,7 +88,7 @@ class Condition:
             lock = RLock(name=name, server=server)
             name = None
         elif not isinstance(lock, Lock):
-            raise TypeError(f"a Condition takes dmonitor's Lock or RLock, not {lock!r}")
+            raise TypeError(f"a Condition requires a dmonitor.Lock or dmonitor.RLock, not {lock!r}")
         self._lock = lock
         lock._conditions += 1
         self._name = name or f"condition/{lock._conditions}"

@@ -50,7 +50,7 @@ def _from_json(value: bytes) -> Any:
     try:
         return json.loads(value)
     except ValueError:
-        raise ValueError(f"this variable holds no JSON, but {value[:40]!r}: read it from .raw") from None
+        raise ValueError(f"the variable is not valid JSON (it starts with {value[:40]!r}): read it through .raw") from None
 
 
 class DistributedMonitor:
