@@ -1,28 +1,31 @@
 /*
- * bounded_buffer.h: a queue of at most `capacity` items between processes, guarded by a monitor.
+ * bounded_buffer.h: a fixed-capacity queue between processes, protected by a monitor.
  *
- * put waits on the condition not_full, get on not_empty. Items are any bytes from 0 up to
- * item_max_bytes and come out in the order in which they went in. All who open a buffer name the
- * same capacity and item size.
+ * A put waits on the condition not_full, and a get waits on not_empty. An item is a sequence of 0
+ * to item_max_bytes bytes. Items are delivered in FIFO order. All processes that open a buffer must
+ * specify the same capacity and item size.
  *
- * Result, Thread, Time and the common Errors are those of dmonitor.h, and dmonitor_error() explains
- * these calls too. A handle belongs to the thread that has its session, and after fork() its calls
- * give EINVAL in the child. A call whose
- * outcome is unknown says ECONNABORTED: the item may be in the buffer (put) or out of it (get,
- * which then has filled its outputs), never half. So it is also when the session is lost just while
- * the call leaves the monitor; the next call then says ESTALE.
+ * The rules in dmonitor.h on results, threads, timeouts and common errors apply, and
+ * dmonitor_error() also describes failures of these calls. A handle belongs to the thread that uses
+ * its session. After fork(), calls on an inherited handle return EINVAL in the child.
  *
- * With DMONITOR_ASYNC_EXIT a call does not wait for the server to confirm that it has left. If it
- * had lost the monitor by then, the next call says so, and the outcome of the one before is unknown
- * although it returned 0. Who wants to know of its last put asks bounded_buffer_length()
- * afterwards.
+ * A call whose outcome is unknown returns ECONNABORTED: the item was transferred either completely
+ * or not at all. A get that may have removed an item has filled its outputs. A call also returns
+ * ECONNABORTED if the session is lost while the call exits the monitor; the next call then returns
+ * ESTALE.
  *
- * In variables any call may say ECANCELED, and has done nothing then: the server has refused it for
- * a limit of its own before it had begun; or, with DMONITOR_ASYNC_EXIT, it has had no room for what
- * the call before had written, which is then not there although that had returned 0: the item of a
- * put, or the buffer that an open had made.
+ * With DMONITOR_ASYNC_EXIT a call does not wait for the server to confirm its exit. If the caller
+ * had already lost the monitor, the next call reports the error, and the outcome of the earlier
+ * call is unknown although it returned 0. To confirm the last put, call bounded_buffer_length()
+ * after it.
  *
- * With DMONITOR_INTERRUPTIBLE put and get may end with EINTR; nothing was put or got then.
+ * With the variables storage, any call may return ECANCELED, which means that the call had no
+ * effect. There are two causes. Either the server rejected the call at the start because of a
+ * limit, or, with DMONITOR_ASYNC_EXIT, the server had no space for the data written by the previous
+ * call. In the second case that data (the item of a put, or the buffer created by an open) is lost
+ * although the previous call returned 0.
+ *
+ * With DMONITOR_INTERRUPTIBLE, put and get may return EINTR; no item was transferred in that case.
  */
 #ifndef BOUNDED_BUFFER_H
 #define BOUNDED_BUFFER_H
@@ -36,52 +39,55 @@
 extern "C" {
 #endif
 
-typedef struct bounded_buffer bounded_buffer; /* one buffer, seen through a session */
+typedef struct bounded_buffer bounded_buffer; /* a handle to a buffer in a session */
 
 enum {
-	BOUNDED_BUFFER_CAPACITY_MAX = 1 << 20,  /* the greatest capacity */
-	BOUNDED_BUFFER_ITEM_BYTES_MAX = 1 << 20 /* the greatest size of items */
+	BOUNDED_BUFFER_CAPACITY_MAX = 1 << 20,  /* the maximum capacity */
+	BOUNDED_BUFFER_ITEM_BYTES_MAX = 1 << 20 /* the maximum item size */
 };
 
-/* Where the items lie. */
+/* Where the items are stored. */
 enum bounded_buffer_storage {
-	/* in memory that the processes of one machine share. The last close removes them */
+	/* in shared memory, for the processes of one machine. The last close removes the items */
 	BOUNDED_BUFFER_SHARED_MEMORY,
-	/* in the monitor's own variables: for all processes of all machines that reach the server.
-	 * They come with the grant and go back with the exit, so they cost no message more, and an
-	 * operation is written whole, for the owner alone, or not at all. The items stay, whoever
-	 * closes or dies, until they are got, the buffer is discarded, or the server ends. All of
-	 * them must fit into what a server keeps of one monitor: at most 16,383 of them, and 1 MiB
-	 * less 30 bytes, of which each takes 20 besides its own */
+	/* in the monitor's variables, for processes on any machine that can reach the server. Items
+	 * travel with the grant and the exit, so they need no extra messages. The server applies
+	 * each operation atomically, and only for the current owner. Items remain after clients
+	 * close the buffer or crash, until a get removes them, the buffer is discarded, or a server
+	 * without a journal stops. The items must fit into the variable limits of one monitor: at
+	 * most 16,383 items and 1 MiB minus 30 bytes, with an overhead of 20 bytes per item */
 	BOUNDED_BUFFER_VARIABLES
 };
 
-/* The greatest capacity with which a buffer of such items can be opened; 0: there is none. */
+/* Return the maximum capacity for items of this size in this storage, or 0 if no such buffer can be
+ * opened. */
 DMONITOR_API size_t bounded_buffer_capacity_max(size_t item_max_bytes,
                                                 enum bounded_buffer_storage storage);
 
 /**
  * bounded_buffer_open(session, name, capacity, item_max_bytes, storage, buffer):
- * Open the buffer ${name} on ${session}'s server, making it if it is not there. ${name} is also
- * the monitor's. The monitor is opened with the session's flags. Where the items lie in shared
- * memory, what servers and clients that were killed have left in that of this machine is removed,
- * as far as it is certain that nobody can need it. Where they lie in variables, a discard that was
- * cut short is ended.
+ * Open the buffer ${name} on the server of ${session}, and create the buffer if it does not exist.
+ * The buffer uses the monitor of the same name, opened with the session's flags. With shared
+ * memory, the call also removes segments that killed servers and clients left on this machine, if
+ * it is certain that no process can need them. With variables, the call completes an interrupted
+ * discard.
  *
- * There is one buffer of a name, in one storage. Shared memory is seen by its own machine and user
- * alone: who opens a buffer elsewhere cannot be told of one here, and may not wait for its items.
+ * A name identifies one buffer, in one storage. Shared memory is visible only to one user on one
+ * machine: a process on another machine cannot detect such a buffer and must not wait for its
+ * items.
  *
- * Owns     on 0 the caller owns *${buffer} until bounded_buffer_close(), which must come before
- *          the session's end.
- * Blocks   until the monitor has been entered once; to end a discard, as bounded_buffer_discard().
- * Errors   EEXIST   the buffer exists with another capacity or item size, or, as far as this
- *                   machine can see, in the other storage; or, by a chance of one in 2^64,
- *                   another buffer's memory has the name that this one's would have
- *          EINVAL   ${capacity} or ${item_max_bytes} is 0 or above the greatest
- *          ENOTSUP  no such storage
- *          ENOSPC   (variables) so many items of that size are more than a server keeps of one
- *                   monitor; (shared memory) this machine has none left
- *          others   those of dmonitor_open(), dmonitor_enter(), shm_open(3) and mmap(2)
+ * Owns     on success the caller owns *${buffer} until bounded_buffer_close(), which must be called
+ *          before the session is disconnected.
+ * Blocks   until the call has entered the monitor once; like bounded_buffer_discard() if it
+ *          completes a discard.
+ * Errors   EEXIST   the buffer exists with a different capacity or item size, or this machine can
+ *                   see it in the other storage; or, with a probability of 1 in 2^64, the name of
+ *                   its shared memory segment collides with that of another buffer
+ *          EINVAL   ${capacity} or ${item_max_bytes} is 0 or above the maximum
+ *          ENOTSUP  ${storage} is not a known storage type
+ *          ENOSPC   (variables) the buffer would exceed the variable limits of one monitor; (shared
+ *                   memory) /dev/shm is full
+ *          others   the errors of dmonitor_open(), dmonitor_enter(), shm_open(3) and mmap(2)
  */
 DMONITOR_API int bounded_buffer_open(dmonitor_session *session, const char *name, size_t capacity,
                                      size_t item_max_bytes, enum bounded_buffer_storage storage,
@@ -89,93 +95,109 @@ DMONITOR_API int bounded_buffer_open(dmonitor_session *session, const char *name
 
 /**
  * bounded_buffer_close(buffer):
- * Free *${buffer} and null it; it may be NULL. In shared memory the last close of all processes
- * removes the items; the killed do not count. If all who had the buffer were killed, the items stay
- * until the last close of those who open it later, or until any buffer is opened where it is known
- * that the server has ended.
+ * Free the handle and set *${buffer} to NULL. *${buffer} may already be NULL. With shared memory,
+ * the last live process to close the buffer removes the items. If all processes that had the buffer
+ * open were killed, the items remain until later users have all closed it, or until any buffer is
+ * opened by a process that can tell that the server has exited.
  *
- * Blocks   as dmonitor_close(), so hardly ever; where a wake-up is owed (see ENOSPC from
- *          bounded_buffer_put()), until the monitor has been entered.
- * Errors   those of dmonitor_close(); the handle is freed all the same
+ * Blocks   like dmonitor_close(), so rarely. If the handle still has to pass on a wakeup (see
+ *          ENOSPC under bounded_buffer_put()), the call blocks until it has entered the monitor.
+ * Errors   the errors of dmonitor_close(); the handle is freed in any case
  */
 DMONITOR_API int bounded_buffer_close(bounded_buffer **buffer);
 
 /**
  * bounded_buffer_discard(buffer):
- * Remove the buffer with all its items, for all; ${buffer} is still to be closed. From then on who
- * has it open gets ENOENT from each call, who waits included; or, in shared memory, goes on, but
- * shares it with nobody who opens it later. ENOENT too if somebody else has discarded it.
+ * Remove the buffer and all its items for every client. The caller must still close ${buffer}. With
+ * variables, all later calls on existing handles, and calls that are waiting, return ENOENT. With
+ * shared memory, existing handles keep working but are not connected to a buffer that is opened
+ * later under the same name. The call returns ENOENT if another client has already discarded the
+ * buffer.
  *
- * In variables the first message does all of this, and the rest is clearing up: the items of a
- * large buffer go in several. Should that be cut short, by a signal or a death, the next discard or
- * open of that name goes on with it.
+ * With variables, the first message makes the discard effective. For a large buffer, further
+ * messages delete the remaining items. If a signal or a crash interrupts this cleanup, the next
+ * discard or open of the same name completes it.
  *
- * Blocks   until the monitor has been entered; once more for each 4,000 items.
- * Errors   those of dmonitor_enter() and dmonitor_exit()
+ * Blocks   until the call has entered the monitor once, plus once for every 4,000 items.
+ * Errors   the errors of dmonitor_enter() and dmonitor_exit()
  */
 DMONITOR_API int bounded_buffer_discard(bounded_buffer *buffer);
 
 /**
  * bounded_buffer_remove(server_id, name):
- * Remove the items of the buffer ${name} of the server ${server_id} (dmonitor_server_id()) from
- * this machine's shared memory, without a session: for who has killed all that used it. Whoever has
- * it open still goes on, but shares it with nobody who opens it later.
+ * Remove this machine's shared memory segment for the buffer ${name} on the server ${server_id}
+ * (see dmonitor_server_id()). The call needs no session; use it to clean up after killing all users
+ * of a buffer. Handles that are still open keep working but are not connected to a buffer that is
+ * opened later under the same name.
  *
- * Blocks   no.
- * Errors   ENOENT  there are none
- *          others  those of shm_open(3) and shm_unlink(3)
+ * Blocks   never.
+ * Errors   ENOENT  the segment does not exist
+ *          others  the errors of shm_open(3) and shm_unlink(3)
  */
 DMONITOR_API int bounded_buffer_remove(const char *server_id, const char *name);
 
-/* How many items it holds just now. Enters the monitor; errors as bounded_buffer_put(). */
+/* Store the current number of items in *${length}. The call enters the monitor, and its errors are
+ * those of bounded_buffer_put(). */
 DMONITOR_API int bounded_buffer_length(bounded_buffer *buffer, size_t *length);
 
-/* How many items it can hold. */
+/* Return the maximum number of items that the buffer can hold. */
 DMONITOR_API size_t bounded_buffer_capacity(const bounded_buffer *buffer);
 
-/* The fencing token (dmonitor_token()) of the ownership in which this handle's last put or get was
- * done; one that ended with ECONNABORTED counts if it got so far. 0 before the first. */
+/* Return the fencing token (see dmonitor_token()) of the critical section in which this handle
+ * performed its last put or get, or 0 before the first one. A call that returned ECONNABORTED
+ * counts if it reached the transfer of the item. */
 DMONITOR_API uint64_t bounded_buffer_token(const bounded_buffer *buffer);
 
 enum bounded_buffer_phase {
-	BOUNDED_BUFFER_OUTSIDE,  /* in no call */
-	BOUNDED_BUFFER_ENTERING, /* in line for the monitor, or about to be */
+	BOUNDED_BUFFER_OUTSIDE,  /* not in a buffer call */
+	BOUNDED_BUFFER_ENTERING, /* in the entry queue, or about to join it */
 	BOUNDED_BUFFER_INSIDE,   /* holding the monitor */
-	BOUNDED_BUFFER_WAITING   /* on a condition, or awakened and in line */
+	BOUNDED_BUFFER_WAITING   /* waiting on a condition, or woken and queued */
 };
 
-/* What this process does with a buffer. Each field is kept up to date by single stores, so that in
- * shared memory it tells others how far a process had come that was killed. */
+/* The progress of this process's operations on a buffer. Each field is updated with a single store.
+ * If the structure is in shared memory, other processes can therefore see how far a killed process
+ * got. */
 struct bounded_buffer_watch {
-	uint64_t phase;   /* enum bounded_buffer_phase */
-	uint64_t owned;   /* token of the latest ownership that was begun in a put or get */
-	uint64_t token;   /* of the one in which an item was last begun to be moved */
-	uint64_t begun;   /* items that were begun to be moved, in or out */
-	uint64_t moved;   /* items that have moved; in variables: whose exit has returned 0 */
-	uint64_t unknown; /* (variables) items whose exit has ended with ECONNABORTED. While both
-	                   * together are one less than begun, that one is open */
-	uint64_t waits;  /* returns from waiting on a condition, after a signal or an abandonment */
-	uint64_t futile; /* those after which there was still no room, or no item */
+	/* a value of enum bounded_buffer_phase */
+	uint64_t phase;
+	/* the fencing token of the latest critical section of a put or get */
+	uint64_t owned;
+	/* the fencing token under which the latest item transfer started */
+	uint64_t token;
+	/* the number of item transfers started, by put or get */
+	uint64_t begun;
+	/* the number of transfers completed; with variables, those whose exit returned 0 */
+	uint64_t moved;
+	/* (variables) the number of transfers whose exit returned ECONNABORTED. While moved +
+	 * unknown is one less than begun, a transfer is in progress */
+	uint64_t unknown;
+	/* the number of wakeups from a condition, caused by a signal or by a failed owner */
+	uint64_t waits;
+	/* the number of wakeups after which the buffer was still full (put) or empty (get) */
+	uint64_t futile;
 };
 
-/* Keep ${watch} up to date from now on, its counters going on from what they are. It must stay
- * until bounded_buffer_close(). */
+/* Update ${watch} from now on. Its counters continue from their current values. The structure must
+ * remain valid until bounded_buffer_close(). */
 DMONITOR_API void bounded_buffer_watch(bounded_buffer *buffer, struct bounded_buffer_watch *watch);
 
 /**
  * bounded_buffer_put(buffer, item, size_bytes), bounded_buffer_put_for(..., timeout_ms):
- * Append a copy of ${item}, waiting while the buffer is full, at most ${timeout_ms} in all
- * (0: try; negative: no limit). While others are inside, a shorter call waits for the monitor up to
- * 100 ms all the same, but no longer for room.
+ * Append a copy of ${item}, waiting while the buffer is full. ${timeout_ms} limits the whole call
+ * (0: do not wait for space; negative: no limit). Even with a timeout below 100 ms, the call waits
+ * up to 100 ms to enter the monitor, but it does not use that extra time to wait for space.
  *
- * Errors   EMSGSIZE      ${size_bytes} is above item_max_bytes
- *          ETIMEDOUT     the buffer or its monitor was not free in time, or the server did not
- *                        say so; nothing was put
- *          EBUSY         ${timeout_ms} was 0 and the monitor not free for 100 ms; nothing was put
+ * Errors   EMSGSIZE      ${size_bytes} exceeds item_max_bytes
+ *          ETIMEDOUT     the buffer stayed full, the monitor stayed busy, or the server did not
+ *                        reply in time; the item was not added
+ *          EBUSY         ${timeout_ms} was 0 and the monitor stayed busy for 100 ms; the item was
+ *                        not added
  *          ENOENT        the buffer was discarded
- *          ENOSPC        (variables) the server keeps no more; nothing was put. A wake-up that
- *                        was used for it is given to another one; where that takes longer than
- *                        the monitor is waited for, by the next call on ${buffer}
+ *          ENOSPC        (variables) the item would exceed a server limit and was not added. If the
+ *                        call had consumed a wakeup, it passes the wakeup on to other waiters. If
+ *                        it cannot enter the monitor in time to do so, the next call on ${buffer}
+ *                        does
  *          ECONNABORTED  the outcome is unknown
  */
 DMONITOR_API int bounded_buffer_put(bounded_buffer *buffer, const void *item, size_t size_bytes);
@@ -183,17 +205,19 @@ DMONITOR_API int bounded_buffer_put_for(bounded_buffer *buffer, const void *item
                                         int64_t timeout_ms);
 
 /**
- * bounded_buffer_get(buffer, item, room_bytes, size_bytes), bounded_buffer_get_for(...,
- * timeout_ms): Take the oldest item into ${item} and its size into *${size_bytes}, waiting while
- * the buffer is empty, at most ${timeout_ms} in all (0: try; negative: no limit). For
- * the monitor it waits as bounded_buffer_put_for() does.
+ * bounded_buffer_get(buffer, item, room_bytes, size_bytes),
+ * bounded_buffer_get_for(..., timeout_ms):
+ * Remove the oldest item, copy it to ${item}, and store its size in *${size_bytes}, waiting while
+ * the buffer is empty. ${timeout_ms} limits the whole call (0: do not wait for an item; negative:
+ * no limit). The call waits for the monitor in the same way as bounded_buffer_put_for().
  *
  * Errors   EMSGSIZE      the item is larger than ${room_bytes}; it stays in the buffer
- *          ETIMEDOUT     nothing came, or the monitor was not free, in time, or the server did not
- *                        say so; nothing was got
- *          EBUSY         ${timeout_ms} was 0 and the monitor not free for 100 ms
+ *          ETIMEDOUT     the buffer stayed empty, the monitor stayed busy, or the server did not
+ *                        reply in time; no item was removed
+ *          EBUSY         ${timeout_ms} was 0 and the monitor stayed busy for 100 ms
  *          ENOENT        the buffer was discarded
- *          ECONNABORTED  the confirmation was lost; the outputs are filled if the item was taken
+ *          ECONNABORTED  the server's confirmation was lost; the outputs are filled if the item was
+ *                        removed
  */
 DMONITOR_API int bounded_buffer_get(bounded_buffer *buffer, void *item, size_t room_bytes,
                                     size_t *size_bytes);

@@ -1,40 +1,45 @@
 /*
  * dmonitor.h: monitors for processes that share no memory.
  *
- * A monitor_server owns named monitors, each a lock with any number of named condition variables.
- * A process opens a session to the server, opens monitors through it, and uses them as it would
- * use a pthread mutex with its condition variables.
+ * A monitor_server manages named monitors. Each monitor is a lock with any number of named
+ * condition variables. A process opens a session to the server, opens monitors through the session,
+ * and uses them like a pthread mutex and its condition variables.
  *
- * For every function here, unless its own comment says otherwise:
+ * The following rules apply to every function unless its description states otherwise:
  *
- * Result   0, or a positive errno value. On failure the outputs are untouched.
- * Thread   handles of one session belong to one thread at a time; different sessions are
- *          independent. After fork() the child's calls on inherited handles give EINVAL, except
- *          that closing and disconnecting just null the caller's pointer. No call is a
- *          cancellation point: a thread that is cancelled in one ends after it.
- * Errors   EINVAL     an argument is NULL or out of range, or the handle was inherited by fork()
+ * Result   0, or a positive errno value. On failure the output arguments are unchanged.
+ * Thread   only one thread at a time may use a session and its handles; different sessions are
+ *          independent. After fork(), calls on inherited handles return EINVAL in the child, except
+ *          that close and disconnect just set the caller's pointer to NULL. No call is a
+ *          cancellation point: a cancellation takes effect after the call returns.
+ * Errors   EINVAL     an argument is NULL or out of range, or the handle was inherited across
+ *                     fork()
  *          ENOMEM     out of memory
- *          ESTALE     the session is lost, and with it all that it owned; only
- *                     dmonitor_disconnect() is of use now. Any call ends so when the server has
- *                     not answered a beat for a whole lease
- *          EPROTO     the server's answer makes no sense to this library
- *          ENOSPC     the server refused for a limit of its own
- * Names    of monitors, conditions and variables: 1 to 128 bytes of A-Z a-z 0-9 . _ : / @ -
- *          (else EINVAL; longer ones ENAMETOOLONG).
- * Time     time-outs are in milliseconds; a negative one means no limit.
+ *          ESTALE     the session is lost, and it no longer holds any monitor; the only useful call
+ *                     is dmonitor_disconnect(). Every call fails with ESTALE once the server has
+ *                     not acknowledged a heartbeat for a whole lease. If the server has a journal,
+ *                     the library waits for the lease or for the server's --outage-ms (30 s),
+ *                     whichever is longer
+ *          EPROTO     the library cannot interpret the server's reply
+ *          ENOSPC     the request would exceed one of the server's limits
+ * Names    monitor, condition and variable names consist of 1 to 128 characters from A-Z a-z 0-9 .
+ *          _ : / @ - (a longer name causes ENAMETOOLONG, any other invalid name EINVAL).
+ * Time     timeouts are in milliseconds; a negative timeout means no limit.
  *
- * The library never prints, exits or aborts on what the network sends. A session is one socket.
- * While a process has sessions there is one thread of the library's, with all signals blocked: it
- * keeps their leases alive while the program is away in its own code, and makes lost connections
- * anew. What was under way then is said again, and done once; until the server has confirmed that
- * the session lives, nothing is claimed to be owned. A name that has to be looked up takes another
- * thread meanwhile. The library reads and writes messages by cJSON, in that thread too: what the
- * program gives cJSON_InitHooks() must stand being called by several threads.
+ * Data from the network never makes the library print, exit or abort. Each session uses one socket.
+ * While a process has sessions, the library runs one background thread with all signals blocked.
+ * This thread sends the heartbeats that renew the leases while the program runs its own code, and
+ * it reconnects after a lost connection. The library then resends any request that was in flight,
+ * and the server executes that request exactly once. Until the server confirms that the session
+ * still exists, the library reports no monitor as held. A host name lookup uses an additional,
+ * temporary thread. The library parses and formats messages with cJSON, also in the background
+ * thread, so allocation functions passed to cJSON_InitHooks() must be thread-safe.
  *
- * A session with poll_interval_ms has no such thread and no lease: it lives while its connection
- * does. Where that is lost, it goes on if its next question reaches the server within the
- * probation; else the next call on what it owned, or waits for, gives ESTALE. A call gives up a
- * server that is silent for five seconds.
+ * A polling session (one that sets poll_interval_ms) has no background thread and no lease: it
+ * lasts as long as its connection. After a lost connection, the session resumes if its next request
+ * reaches the server within the reconnect grace period (monitor_server --resume-ms). Otherwise the
+ * next call on a monitor that the session held or was waiting for returns ESTALE. A call fails if
+ * the server does not reply for five seconds.
  */
 #ifndef DMONITOR_H
 #define DMONITOR_H
@@ -55,59 +60,72 @@
 extern "C" {
 #endif
 
-typedef struct dmonitor_session dmonitor_session; /* one connection to a server */
-typedef struct dmonitor dmonitor;                 /* one named monitor, seen through a session */
+typedef struct dmonitor_session dmonitor_session; /* a client's session with a server */
+typedef struct dmonitor dmonitor;                 /* a handle to a named monitor in a session */
 
-/* Flags: in dmonitor_options.flags for all monitors of a session, in dmonitor_open() for one. */
+/* Set flags in dmonitor_options.flags for all monitors of a session, or pass them to
+ * dmonitor_open() for one monitor. */
 enum dmonitor_flags {
-	/* enter counts; wait gives up all levels and restores them */
+	/* the owner may enter again; a wait releases all recursion levels and restores them */
 	DMONITOR_RECURSIVE = 1 << 0,
-	/* exit does not wait for the server's confirmation; a failure shows at the next enter or
-	 * the last close of that monitor, or else when the session is disconnected */
+	/* exit does not wait for the server's confirmation. A failure is reported by the next enter
+	 * or the last close of that monitor, or otherwise by dmonitor_disconnect() */
 	DMONITOR_ASYNC_EXIT = 1 << 1,
-	/* a signal handler that runs ends enter and wait with EINTR (from wait: the lock is held),
-	 * and connect if it is one of the session's */
+	/* a signal handler interrupts enter and wait with EINTR (after an interrupted wait the
+	 * caller holds the monitor). As a session flag it also makes connect interruptible */
 	DMONITOR_INTERRUPTIBLE = 1 << 2,
-	/* the monitor may stay with this session after exit, and be entered again without a
-	 * message, until somebody else wants it. An exit then confirms nothing unless it has
-	 * something to tell. With DMONITOR_ASYNC_EXIT that waits, too: what several exits wrote is
-	 * written at once, or lost with the process. Who dies within 10 ms of its last exit counts
-	 * as one that died inside; who is stopped then keeps others out for its lease.
-	 * dmonitor_check() confirms all uses before the present one, and what they wrote. Of no
-	 * effect with poll_interval_ms */
+	/* enable lending (client-side lock caching): the session may keep the monitor after an exit
+	 * and enter it again without a message, until another client requests it. The server then
+	 * confirms an exit only if the exit carries variables or signals. With DMONITOR_ASYNC_EXIT
+	 * these are deferred too: the writes of several exits are sent together, or are lost
+	 * together if the process crashes. A process that crashes within 10 ms of its last exit is
+	 * treated as having crashed while holding the monitor; a process that is stopped in that
+	 * time blocks other clients until its lease expires. dmonitor_check() confirms all earlier
+	 * critical sections and their writes. The flag has no effect with poll_interval_ms */
 	DMONITOR_LEND = 1 << 3
 };
 
-/* What dmonitor_connect() may be told. Zero means the default, for every field. Later versions may
- * have more fields, at the end: initialise all of it. */
+/* Options for dmonitor_connect(). Zero selects the default in every field. Later versions may
+ * append fields, so initialise the whole structure. */
 struct dmonitor_options {
-	const char *process_id; /* unique on the server, 1 to 255 bytes; default host-pid-random */
-	const char *label;      /* what operators see; default the program's name */
-	int64_t connect_timeout_ms; /* default 5000 */
-	int64_t lease_ms;           /* 200 to 3,600,000; default: the server's (5000) */
-	int64_t poll_interval_ms; /* > 0: ask every so often instead of being told; no lease then */
-	unsigned flags;           /* of enum dmonitor_flags */
-	const char *history_path; /* a file that each call is appended to, for monitor_check */
+	/* client ID, 1 to 255 bytes, unique on the server; default host-pid-random */
+	const char *process_id;
+	/* a description that operators see; default the program's name */
+	const char *label;
+	/* how long dmonitor_connect() waits for a server; default 5000 */
+	int64_t connect_timeout_ms;
+	/* how long the server keeps the session without hearing from the client, 200 to 3,600,000;
+	 * default the server's --lease-ms (5000) */
+	int64_t lease_ms;
+	/* if above 0, poll the server at this interval instead of waiting for pushed replies; the
+	 * session then has no lease */
+	int64_t poll_interval_ms;
+	/* a bitwise OR of enum dmonitor_flags */
+	unsigned flags;
+	/* a file to which the library appends every call, for monitor_check */
+	const char *history_path;
 };
 
 /**
  * dmonitor_connect(endpoint, options, session):
  * Open a session to the server at ${endpoint} ("tcp://host:port", "ipc://path" or "ipc://@name").
- * ${options} may be NULL and is not kept. With "zeromq+" before it the session goes over libzmq,
- * which has threads of its own, survives no fork(), and may end a process that lacks descriptors.
- * "curve+tcp://host:port?keys=FILE" does so encrypted, with the keys that `dmonitor keygen` has
- * made; without "?keys=" FILE is what the environment has as DMONITOR_KEYS. Several endpoints may
- * stand between commas, where one server takes over from another: they are tried in turn.
+ * ${options} may be NULL; the library does not keep the pointer. With the prefix "zeromq+" the
+ * session uses libzmq, which starts its own threads, does not survive fork(), and may abort a
+ * process that runs out of file descriptors. "curve+tcp://host:port?keys=FILE" also uses libzmq,
+ * and adds encryption and authentication with a key file created by `dmonitor keygen`. Without
+ * "?keys=", the environment variable DMONITOR_KEYS names the file. For failover, list several
+ * endpoints separated by commas; the library tries them in turn.
  *
- * Owns     on 0 the caller owns *${session} until dmonitor_disconnect().
- * Blocks   until the server has answered, at most connect_timeout_ms.
- * Errors   EHOSTUNREACH  no server answered in time
- *          EADDRINUSE    another living client uses this process_id
- *          EPROTO        what answered speaks another protocol
+ * Owns     on success the caller owns *${session} until dmonitor_disconnect().
+ * Blocks   until the server replies, for at most connect_timeout_ms.
+ * Errors   EHOSTUNREACH  no server replied in time
+ *          EADDRINUSE    another live client uses this process_id
+ *          EPROTO        the peer uses a different protocol
  *          EINTR         only with DMONITOR_INTERRUPTIBLE
- *          EMFILE, ENFILE, EAGAIN  too few file descriptors or threads are left for a session
- *          EACCES        one may not connect to the server's socket, or has not the key for it
- *          any of open(2), for history_path
+ *          EMFILE, ENFILE, EAGAIN  not enough file descriptors or threads for a session
+ *          EACCES        the caller has no permission to connect to the server's socket, or has no
+ *                        authorised key
+ *          others        the errors of open(2), for history_path
  */
 DMONITOR_API int dmonitor_connect(const char *endpoint, const struct dmonitor_options *options,
                                   dmonitor_session **session);
@@ -134,97 +152,107 @@ extern __inline __attribute__((__gnu_inline__, __always_inline__)) int dmonitor_
 
 /**
  * dmonitor_disconnect(session):
- * Exit and close all monitors of *${session}, say goodbye, free it and null *${session}, which
- * may be NULL. All its monitors' handles are invalid afterwards. An exit that the server refused,
- * one of these or an unconfirmed one before, and that no call has told of, is told here: the first.
+ * Exit and close all monitors of *${session}, close the session on the server, free it and set
+ * *${session} to NULL. *${session} may already be NULL. All monitor handles of the session become
+ * invalid. If the server rejected one of these exits, or an earlier asynchronous exit that no call
+ * has reported yet, this call returns the first such error. The session is freed even if the call
+ * fails.
  *
- * Blocks   at most one second, so that exits which were sent are also received.
- * Errors   ESTALE  the session had been lost before; it is freed all the same
- *          ETIMEDOUT  the server did not confirm in time; it is freed all the same
- *          ECONNABORTED  the connection was lost meanwhile, and whether exits that were sent
- *                     unconfirmed had been received is not known; it is freed all the same
- *          ENOSPC     an exit was refused for what had been set: nothing of that was written; the
- *                     session has ended properly
+ * Blocks   for at most one second, so that the server receives the exits that were sent.
+ * Errors   ESTALE     the session was already lost
+ *          ETIMEDOUT  the server did not confirm the disconnect in time
+ *          ECONNABORTED  the connection was lost during the call; the server may not have received
+ *                        the unconfirmed exits
+ *          ENOSPC     the server rejected an exit because its variables would exceed a limit, and
+ *                     wrote none of them; the session was closed normally
  */
 DMONITOR_API int dmonitor_disconnect(dmonitor_session **session);
 
 /**
  * dmonitor_open(session, name, flags, monitor):
- * Get a handle on the monitor ${name}. Nothing is sent: a monitor comes into being at first use.
- * Opening a name again gives the same handle, which then wants closing twice.
+ * Get a handle to the monitor ${name}. The call sends no message: the server creates a monitor on
+ * first use. Opening the same name again returns the same handle, which must then be closed twice.
  *
- * Owns     on 0 the caller owns *${monitor} until dmonitor_close() or dmonitor_disconnect().
- * Blocks   no.
- * Errors   EINVAL  also: ${name} is open in this session with other flags
+ * Owns     on success the caller owns *${monitor} until dmonitor_close() or dmonitor_disconnect().
+ * Blocks   never.
+ * Errors   EINVAL  in addition to the common causes: ${name} is already open in this session with
+ *                  different flags
  */
 DMONITOR_API int dmonitor_open(dmonitor_session *session, const char *name, unsigned flags,
                                dmonitor **monitor);
 
 /**
  * dmonitor_close(monitor):
- * Give the handle back and null *${monitor}, which may be NULL. The last close of a monitor that
- * is entered exits first, on all levels.
+ * Release the handle and set *${monitor} to NULL. *${monitor} may already be NULL. If the caller
+ * still holds the monitor, the last close first exits all recursion levels.
  *
- * Blocks   as dmonitor_exit().
- * Errors   those of dmonitor_exit(), or of an unconfirmed exit before; the handle is freed all the
- *          same
+ * Blocks   like dmonitor_exit().
+ * Errors   the errors of dmonitor_exit(), or the error of an earlier asynchronous exit; the handle
+ *          is freed in any case
  */
 DMONITOR_API int dmonitor_close(dmonitor **monitor);
 
 /**
  * dmonitor_enter(monitor), dmonitor_enter_for(monitor, timeout_ms):
- * Become the owner of ${monitor}, after those who have waited longer. Wait at most ${timeout_ms};
- * 0 means try.
+ * Become the owner of ${monitor}. The server grants the monitor to waiting clients in FIFO order.
+ * dmonitor_enter_for() waits for at most ${timeout_ms}; a timeout of 0 succeeds only if the monitor
+ * is free.
  *
- * Owns     on 0 the caller owns the monitor until dmonitor_exit() or dmonitor_wait().
- * Blocks   until the monitor is ours or the time is over.
- * Errors   EDEADLK       the caller is inside already (not with DMONITOR_RECURSIVE)
- *          EBUSY         ${timeout_ms} was 0 and the monitor has an owner
- *          ETIMEDOUT     not granted in time; the caller is not in line any more
- *          EINTR         only with DMONITOR_INTERRUPTIBLE; the caller is not in line any more
- *          ECONNABORTED  the server did not say in time how it went; if the monitor was granted
- *                        after all, the library gives it back by itself. With poll_interval_ms
- *                        the caller enters again, and has kept its place, or disconnects
+ * Owns     on success the caller holds the monitor until dmonitor_exit() or dmonitor_wait().
+ * Blocks   until the monitor is granted or the timeout expires.
+ * Errors   EDEADLK       the caller already holds the monitor, and DMONITOR_RECURSIVE is not set
+ *          EBUSY         ${timeout_ms} was 0 and another client holds the monitor
+ *          ETIMEDOUT     the monitor was not granted in time; the caller has left the entry queue
+ *          EINTR         only with DMONITOR_INTERRUPTIBLE; the caller has left the entry queue
+ *          EACCES        the client does not have permission to use this monitor
+ *          ECONNABORTED  the server did not reply in time. If it grants the monitor later, the
+ *                        library releases it automatically. A polling session keeps its queue
+ *                        position and must either enter again or disconnect
  */
 DMONITOR_API int dmonitor_enter(dmonitor *monitor);
 DMONITOR_API int dmonitor_enter_for(dmonitor *monitor, int64_t timeout_ms);
 
 /**
  * dmonitor_exit(monitor):
- * Give up the monitor; who waits longest is its next owner. Signals held back go with it.
+ * Release the monitor. The first client in the entry queue becomes the next owner. The exit message
+ * also carries the caller's deferred signals and changed variables.
  *
- * Blocks   until the server has confirmed; not at all with DMONITOR_ASYNC_EXIT.
+ * Blocks   until the server confirms the exit; never with DMONITOR_ASYNC_EXIT.
  * Errors   EPERM         the caller is not the owner
- *          ECONNABORTED  the server did not confirm; the monitor is given up all the same
+ *          ENOSPC        the changed variables would exceed a server limit; the monitor is
+ *                        released, but no variable is written and no signal is delivered
+ *          ECONNABORTED  the server did not confirm the exit; the monitor is released anyway
  */
 DMONITOR_API int dmonitor_exit(dmonitor *monitor);
 
 /**
  * dmonitor_wait(monitor, condition), dmonitor_wait_for(monitor, condition, timeout_ms):
- * Give up the monitor and begin to wait on ${condition}, in one step; return owning the monitor
- * again after a signal or broadcast, or after ${timeout_ms}. Others may have run in between
- * (signal-and-continue): test the predicate again, in a loop.
+ * Atomically release the monitor and start waiting on ${condition}. After a signal, a broadcast or
+ * ${timeout_ms}, reacquire the monitor and return. Other clients may have held the monitor in
+ * between (Mesa semantics), so test the predicate in a loop.
  *
- * Owns     on 0, ETIMEDOUT and EINTR the caller owns the monitor, with a new token.
- * Blocks   until signalled, and then until the monitor is ours: perhaps longer than ${timeout_ms}.
+ * Owns     on success, ETIMEDOUT and EINTR the caller holds the monitor, with a new fencing token.
+ * Blocks   until the caller is woken and has reacquired the monitor, which may take longer than
+ *          ${timeout_ms}.
  * Errors   EPERM      the caller is not the owner
- *          ETIMEDOUT  no signal took effect in time; the monitor is held. A signal takes effect
- *                     when its sender leaves the monitor: one given just before the deadline may
- *                     come too late for this caller, and goes to the next who waits
- *          EINTR      only with DMONITOR_INTERRUPTIBLE; the monitor is held
+ *          ETIMEDOUT  no signal took effect in time; the caller holds the monitor. A signal takes
+ *                     effect when its sender releases the monitor, so a signal sent just before the
+ *                     deadline may be too late for this caller. It then wakes the next waiter
+ *          EINTR      only with DMONITOR_INTERRUPTIBLE; the caller holds the monitor
  */
 DMONITOR_API int dmonitor_wait(dmonitor *monitor, const char *condition);
 DMONITOR_API int dmonitor_wait_for(dmonitor *monitor, const char *condition, int64_t timeout_ms);
 
 /**
  * dmonitor_signal(monitor, condition), dmonitor_broadcast(monitor, condition):
- * Awaken who has waited longest on ${condition}, or all who wait there now. Without a waiter
- * nothing happens. As nobody can run before the caller leaves, the signal may be held back until
- * its next exit or wait, and costs no message of its own then.
+ * Wake the client that has waited longest on ${condition} (signal), or all its current waiters
+ * (broadcast). Without a waiter the call has no effect. No waiter can run before the caller
+ * releases the monitor, so the library may defer the signal until the caller's next exit or wait.
+ * The signal then needs no separate message.
  *
- * Blocks   hardly ever; with poll_interval_ms for one round trip.
- * Errors   EPERM  the caller is not the owner
- *          ECONNABORTED  only with poll_interval_ms: whether it was given is not known
+ * Blocks   rarely; in a polling session, for one round trip.
+ * Errors   EPERM         the caller is not the owner
+ *          ECONNABORTED  only in a polling session: the signal may or may not have been delivered
  */
 DMONITOR_API int dmonitor_signal(dmonitor *monitor, const char *condition);
 DMONITOR_API int dmonitor_broadcast(dmonitor *monitor, const char *condition);
@@ -233,29 +261,32 @@ DMONITOR_API int dmonitor_broadcast(dmonitor *monitor, const char *condition);
  * dmonitor_set(monitor, variable, value, size_bytes):
  * dmonitor_get(monitor, variable, value, size_bytes):
  * dmonitor_unset(monitor, variable):
- * Write, read and remove a variable of ${monitor}: a name and any bytes, none included, which live
- * on the server from one owner to the next. A grant brings what has changed since this handle last
- * looked; what is written goes back with the next exit or wait, all of it or nothing, and costs no
- * message of its own. So what happens between an enter or wait and the next wait or exit is a
- * transaction: who dies inside leaves the variables as they were when it was granted the monitor.
- * What was written can be read at once. A variable lives until it is unset, or the server ends.
- * To unset one that is not there is no error.
+ * Write, read and remove a variable of ${monitor}. A variable has a name and a value of zero or
+ * more bytes, and the server stores it from one owner to the next. When the server grants the
+ * monitor, it sends the changes since this handle last held it. The caller's changes are sent
+ * atomically with the next exit or wait and need no separate message. Each critical section is
+ * therefore a transaction: if the owner crashes, the variables keep the values that they had when
+ * it was granted the monitor. The owner can read its own writes immediately. A variable exists
+ * until it is unset, or until a server without a journal stops. Unsetting a variable that does not
+ * exist is not an error.
  *
- * Owns     ${value} of set is copied. *${value} of get is the library's, never NULL, and aligned as
- *          malloc() does; valid until that variable is set or unset, the monitor is left by exit,
- *          wait or close, or a call on it gives ESTALE.
- * Blocks   no.
+ * Owns     set copies ${value}. The pointer *${value} that get returns belongs to the library, is
+ *          never NULL, and is aligned like a result of malloc(). It is valid until the variable is
+ *          set or unset, the monitor is released by exit, wait or close, or a call on the monitor
+ *          returns ESTALE.
+ * Blocks   never.
  * Errors   EPERM     the caller is not the owner
- *          ENOENT    (get) there is no such variable
- *          EMSGSIZE  (set, unset) it is longer than a monitor's variables may be together, or
- *                    all that was written since the grant is too much to be named in one message
- *                    (some 1,000 variables)
- *          ENOSPC    (set) the monitor would have too many variables (16,384), or too many bytes
- *                    of names and values (1 MiB), or what less the server allows
- *          ENOMEM    also: there was none for what the last grant brought; the next one brings it
- * What a set would exceed only together with other monitors (a limit of the whole server) shows
- * when it is to be written: wait gives ENOSPC, and the caller is still the owner; exit gives
- * ENOSPC, and the monitor is given up without anything written or signalled.
+ *          ENOENT    (get) the variable does not exist
+ *          EMSGSIZE  (set, unset) the value is larger than the limit for all variables of a
+ *                    monitor, or the names of the variables changed in this critical section do not
+ *                    fit into one message (about 1,000 variables)
+ *          ENOSPC    (set) the monitor would exceed 16,384 variables, 1 MiB of names and values, or
+ *                    a lower limit configured on the server
+ *          ENOMEM    in addition to the common cause: the library could not store the variables
+ *                    that arrived with the last grant; the next grant sends them again
+ * The server-wide limit on the variables of all monitors is checked only when the changes are sent.
+ * A wait then returns ENOSPC, and the caller still holds the monitor. An exit returns ENOSPC and
+ * releases the monitor without writing variables or delivering signals.
  */
 DMONITOR_API int dmonitor_set(dmonitor *monitor, const char *variable, const void *value,
                               size_t size_bytes);
@@ -265,67 +296,72 @@ DMONITOR_API int dmonitor_unset(dmonitor *monitor, const char *variable);
 
 /**
  * dmonitor_next(monitor, variable, next):
- * Go through the variables of ${monitor}: *${next} is the name of the one after ${variable}, or of
- * the first if that is NULL, in no order that means anything. Those that one has come to may be
- * set and unset on the way.
+ * Iterate over the variables of ${monitor}, in unspecified order. The call sets *${next} to the
+ * name of the variable after ${variable}, or to the first name if ${variable} is NULL. The caller
+ * may set and unset variables that the iteration has already reached.
  *
- * Owns     *${next} is the library's, valid until the monitor is left by exit, wait or close, or a
- *          call on it gives ESTALE.
- * Blocks   no.
+ * Owns     *${next} belongs to the library. It is valid until the monitor is released by exit, wait
+ *          or close, or a call on the monitor returns ESTALE.
+ * Blocks   never.
  * Errors   EPERM   the caller is not the owner
- *          ENOENT  there are no more, or ${variable} has never been one
+ *          ENOENT  there are no more variables, or ${variable} has never existed
  */
 DMONITOR_API int dmonitor_next(dmonitor *monitor, const char *variable, const char **next);
 
 /**
  * dmonitor_check(monitor):
- * Ask the server whether the caller owns the monitor, now and by its present token. Good before
- * an effect that cannot be fenced by the token.
+ * Ask the server whether the caller still holds the monitor under its current fencing token. Use
+ * this call before a side effect that a fencing token cannot protect.
  *
  * Blocks   for one round trip.
- * Errors   EPERM  the server does not agree
- *          ECONNABORTED  the server did not answer in time
+ * Errors   EPERM         the caller is not the owner
+ *          ECONNABORTED  the server did not reply in time
  */
 DMONITOR_API int dmonitor_check(dmonitor *monitor);
 
-/* What the last call on this handle returned, DMONITOR_WITH's exit included. Needs no lock. */
+/* Return the result of the last call on this handle, including the exit performed by DMONITOR_WITH.
+ * The caller does not have to hold the monitor. */
 DMONITOR_API int dmonitor_last_result(const dmonitor *monitor);
 
-/* Whether the caller is inside: as far as this library can claim, without asking the server. */
+/* Return whether the caller holds the monitor, according to the library's local state. The call
+ * does not contact the server. */
 DMONITOR_API bool dmonitor_entered(const dmonitor *monitor);
 
-/* Whether the owner before us died inside, so that what the monitor guards may be half done. */
+/* Return whether the previous owner failed while holding the monitor. If so, the resources that the
+ * monitor protects may be partly updated. */
 DMONITOR_API bool dmonitor_abandoned(const dmonitor *monitor);
 
-/* The fencing token of this ownership: it rises at every change of owner, over all monitors of the
- * server. 0 when not inside. */
+/* Return the fencing token of the current critical section, or 0 if the caller does not hold the
+ * monitor. Tokens increase with every change of owner, across all monitors of the server. */
 DMONITOR_API uint64_t dmonitor_token(const dmonitor *monitor);
 
-/* With DMONITOR_LEND: the token of the first use of this monitor since it was lent. What was
- * written since then with DMONITOR_ASYNC_EXIT is there whole, or not at all. Else dmonitor_token().
- */
+/* With DMONITOR_LEND, return the fencing token of the first critical section since the monitor was
+ * lent. Everything written with DMONITOR_ASYNC_EXIT since then is stored either completely or not
+ * at all. Without lending, return dmonitor_token(). */
 DMONITOR_API uint64_t dmonitor_loan(const dmonitor *monitor);
 
 /**
  * dmonitor_error(session):
- * A sentence about the session's last failed call, or, with NULL, about this thread's last failed
- * call that had no session or left none, such as dmonitor_connect(). Never NULL; valid until the
- * next call on the session.
+ * Return the error message of the session's last failed call. With NULL, return the message of this
+ * thread's last failed call that had no session or freed it, such as dmonitor_connect(). The result
+ * is never NULL, and is valid until the next call on the session.
  */
 DMONITOR_API const char *dmonitor_error(const dmonitor_session *session);
 
-/* The server's identity, HOST/BOOTID/PID/STARTTIME/RANDOM, new at each of its starts, or, where it
- * has a journal, kept/BOOTID/NUMBER, new at each of the machine's, or kept/etcd/NUMBER, never new:
- * for what several clients of one server share elsewhere. Never NULL; valid as long as the session.
- */
+/* Return the server's ID, which clients of the same server can use to name resources that they
+ * share elsewhere. Without a journal the ID is HOST/BOOTID/PID/STARTTIME/RANDOM and changes
+ * whenever the server starts. With a journal file it is kept/BOOTID/NUMBER and changes when the
+ * machine reboots. With a journal in etcd it is kept/etcd/NUMBER and never changes. The result is
+ * never NULL, and is valid as long as the session. */
 DMONITOR_API const char *dmonitor_server_id(const dmonitor_session *session);
 
 /*
  * DMONITOR_WITH(monitor) { ... }
- * enters, runs the block, and exits however the block is left: at its end, by break, continue,
- * return or goto. break and continue leave only the block. Where entering fails the block is
- * skipped; dmonitor_last_result(monitor) tells how entering or exiting went. longjmp and
- * pthread_exit do not exit. For gcc and clang, in C and C++.
+ * enters the monitor, runs the block, and exits the monitor when control leaves the block: at its
+ * end, or by break, continue, return or goto. The statements break and continue leave only this
+ * block. If entering fails, the block is skipped; dmonitor_last_result(monitor) returns the result
+ * of the enter or the exit. Leaving the block by longjmp() or pthread_exit() does not exit the
+ * monitor. The macro requires gcc or clang, and works in C and C++.
  */
 #if defined(__GNUC__)
 #define DMONITOR_WITH(monitor)                                                                     \

@@ -1,27 +1,28 @@
 /*
- * dmonitor_sync.h: a semaphore, a barrier and a read-write lock for processes on any machine, that
- * go on when some of them die.
+ * dmonitor_sync.h: a distributed semaphore, barrier and read-write lock that tolerate crashes.
  *
- * Whoever opens the same name on the same server has the same one. Names have 1 to 96 bytes, of
- * those that names of monitors have; a semaphore, a barrier, a lock and a monitor of one name have
- * nothing to do with each other.
+ * Processes on any machine that open the same name on the same server share the same object. A name
+ * consists of 1 to 96 of the characters allowed in monitor names. Semaphores, barriers, read-write
+ * locks and monitors have separate namespaces.
  *
- * Result, Thread, Time and the common Errors are those of dmonitor.h, and dmonitor_error() explains
- * these calls too. A handle belongs to the thread that has its session, and is to be closed before
- * the session's end. After fork() its calls give EINVAL in the child, and closing it there just
- * frees it. Two handles of one session are two that take part.
+ * The rules in dmonitor.h on results, threads, timeouts and common errors apply, and
+ * dmonitor_error() also describes failures of these calls. A handle belongs to the thread that uses
+ * its session, and must be closed before the session is disconnected. After fork(), calls on an
+ * inherited handle return EINVAL in the child, and closing the handle there only frees it. Two
+ * handles in one session count as two participants.
  *
- * Who is killed, is cut off for too long or ends without closing is dead. The server knows it 50 ms
- * after a process was killed (monitor_server --resume-ms), and when its lease ends if it was
- * stopped or its machine has vanished.
+ * A participant has failed if it is killed, is disconnected for too long, or exits without closing
+ * its handle. The server detects a killed process after the reconnect grace period (monitor_server
+ * --resume-ms, 50 ms), and a stopped process or an unreachable machine when its lease expires.
  *
- * A time-out of 0 tries. While others are inside for a moment such a call, as every short one,
- * waits for them up to 100 ms, so it fails only where there is something to wait for.
+ * A timeout of 0 requests a non-blocking attempt. Each object is built on a monitor, which other
+ * clients hold briefly during their calls. Even with a timeout below 100 ms, a call waits up to 100
+ * ms for that monitor, so it fails only if the object itself is unavailable.
  *
- * Any call that waits may also end so, and has done nothing then:
+ * Any call that waits may also fail with these errors, and then has no effect:
  *          EINTR         only with DMONITOR_INTERRUPTIBLE
- *          ECONNABORTED  the server did not answer in time. If it did what was asked, that is
- *                        undone by the next call on the handle, or its close
+ *          ECONNABORTED  the server did not reply in time. If it executed the request, the next
+ *                        call on the handle, or closing the handle, rolls the request back
  */
 #ifndef DMONITOR_SYNC_H
 #define DMONITOR_SYNC_H
@@ -35,44 +36,45 @@
 extern "C" {
 #endif
 
-typedef struct dmonitor_semaphore dmonitor_semaphore; /* a semaphore, and the permits taken by it */
-typedef struct dmonitor_barrier dmonitor_barrier;     /* a party's place at a barrier */
-typedef struct dmonitor_rwlock dmonitor_rwlock;       /* a lock, by which one reads or writes */
+typedef struct dmonitor_semaphore dmonitor_semaphore; /* a semaphore handle and its permits */
+typedef struct dmonitor_barrier dmonitor_barrier;     /* one party of a barrier */
+typedef struct dmonitor_rwlock dmonitor_rwlock;       /* one reader or writer of a lock */
 
 /*
- * The semaphore: so many permits, which belong to who has taken them. They come back when it gives
- * them back, closes its handle, or dies. They are given in the order of asking: who asks for many
- * is not kept waiting by those who ask for few.
+ * The semaphore: a fixed number of permits, each of which belongs to the handle that acquired it. A
+ * permit becomes available again when the holder releases it, closes its handle, or fails. Permits
+ * are granted in FIFO order, so small requests cannot starve a large one.
  *
- * To acquire and to release cost an enter and an exit of a monitor each, so 3 messages, or 4 with a
- * confirmed exit, and 2 more where one has to wait. Who is first in line looks every 100 ms whether
- * those who have permits live, which costs 2 messages for each of them; the others look less often.
- * Each call goes through all who have the semaphore open: it is made for hundreds, not for many
- * thousands.
+ * Acquire and release each enter and exit a monitor once. That costs 3 messages with an
+ * asynchronous exit or 4 with a confirmed exit, plus 2 if the caller has to wait. The first waiter
+ * checks every 100 ms whether the permit holders are alive, at a cost of 2 messages per holder; the
+ * other waiters check less often. Each call scans all open handles of the semaphore, so it suits
+ * hundreds of handles, not many thousands.
  */
 
 /**
  * dmonitor_semaphore_open(session, name, permits, semaphore):
- * Open the semaphore ${name}, which has ${permits}. It is made if nobody has it open.
+ * Open the semaphore ${name}, whose total number of permits is ${permits}. The call creates the
+ * semaphore if no client has it open.
  *
- * Owns     on 0 the caller owns *${semaphore} until dmonitor_semaphore_close().
- * Blocks   until its monitor has been entered twice.
- * Errors   EEXIST  others have it open with another number of permits
+ * Owns     on success the caller owns *${semaphore} until dmonitor_semaphore_close().
+ * Blocks   until the call has entered the semaphore's monitor twice.
+ * Errors   EEXIST  the semaphore is already open with a different number of permits
  *          EINVAL  ${permits} is 0
- *          others  those of dmonitor_open() and dmonitor_enter()
+ *          others  the errors of dmonitor_open() and dmonitor_enter()
  */
 DMONITOR_API int dmonitor_semaphore_open(dmonitor_session *session, const char *name,
                                          unsigned permits, dmonitor_semaphore **semaphore);
 
 /**
  * dmonitor_semaphore_acquire(semaphore, permits), dmonitor_semaphore_acquire_for(..., timeout_ms):
- * Take so many permits, all at once, after those who have asked earlier. A handle may take more
- * while it has some.
+ * Atomically acquire the given number of ${permits}, after all earlier requests. A handle that
+ * already holds permits may acquire more.
  *
- * Errors   EBUSY      ${timeout_ms} was 0 and they are not free
- *          ETIMEDOUT  they were not given in time
- *          EDEADLK    with those that the handle has they are more than there are
- *          EINVAL     ${permits} is 0, or more than there are
+ * Errors   EBUSY      ${timeout_ms} was 0 and the permits are not available
+ *          ETIMEDOUT  the permits were not granted in time
+ *          EDEADLK    the request plus the permits that the handle holds exceeds the total
+ *          EINVAL     ${permits} is 0 or exceeds the total
  */
 DMONITOR_API int dmonitor_semaphore_acquire(dmonitor_semaphore *semaphore, unsigned permits);
 DMONITOR_API int dmonitor_semaphore_acquire_for(dmonitor_semaphore *semaphore, unsigned permits,
@@ -80,98 +82,103 @@ DMONITOR_API int dmonitor_semaphore_acquire_for(dmonitor_semaphore *semaphore, u
 
 /**
  * dmonitor_semaphore_release(semaphore, permits):
- * Give back so many of the permits that this handle has taken.
+ * Release the given number of ${permits} held by this handle.
  *
- * Blocks   until its monitor has been entered and left; no signal handler ends it.
- * Errors   EPERM         the handle has not so many
- *          ECONNABORTED  the server did not confirm; they are given back all the same
+ * Blocks   until the call has entered and exited the semaphore's monitor; a signal handler does not
+ *          interrupt it.
+ * Errors   EPERM         the handle holds fewer permits
+ *          ECONNABORTED  the server did not confirm; the permits are released anyway
  */
 DMONITOR_API int dmonitor_semaphore_release(dmonitor_semaphore *semaphore, unsigned permits);
 
 /**
  * dmonitor_semaphore_close(semaphore):
- * Give back all permits of this handle, free it and null *${semaphore}, which may be NULL.
+ * Release all permits of this handle, free the handle and set *${semaphore} to NULL. *${semaphore}
+ * may already be NULL.
  *
- * Blocks   until its monitor has been entered.
- * Errors   those of dmonitor_enter() and dmonitor_exit(); the handle is freed all the same
+ * Blocks   until the call has entered the semaphore's monitor.
+ * Errors   the errors of dmonitor_enter() and dmonitor_exit(); the handle is freed in any case
  */
 DMONITOR_API int dmonitor_semaphore_close(dmonitor_semaphore **semaphore);
 
 /*
- * The barrier: so many parties meet, again and again. Nobody passes before all have come.
+ * The barrier: a reusable meeting point for a fixed number of parties. No party passes until all
+ * have arrived.
  *
- * A party takes part from its open to its close. If one dies, the barrier is broken: all who wait
- * there, and all who come, are told so, until somebody resets it. Another process can take the
- * place of the dead. Who closes its handle leaves its place, too, but breaks nothing.
+ * A handle is a party from open to close. If a party fails, the barrier is broken: all current and
+ * future waits return EOWNERDEAD until a client resets the barrier. Another process can replace the
+ * failed party. Closing a handle also frees its slot, but does not break the barrier.
  *
- * A party costs an enter, a wait and an exit each time. The first who waits looks every 100 ms
- * whether the others live, which costs 2 messages for each; those who come later look less often.
+ * Each round costs each party one enter, one wait and one exit. The first waiter checks every 100
+ * ms whether the other parties are alive, at a cost of 2 messages per party; later waiters check
+ * less often.
  */
 
 /**
  * dmonitor_barrier_open(session, name, parties, barrier):
- * Take part in the barrier ${name}, at which so many ${parties} meet, 1 to 1000. It is made if
- * nobody takes part.
+ * Join the barrier ${name}, whose number of parties is ${parties} (1 to 1000). The call creates the
+ * barrier if no client has it open.
  *
- * Owns     on 0 the caller owns *${barrier} until dmonitor_barrier_close().
- * Blocks   until its monitor has been entered twice.
- * Errors   EEXIST  others take part in it with another number of parties
- *          EBUSY   all parties are there already, and live
+ * Owns     on success the caller owns *${barrier} until dmonitor_barrier_close().
+ * Blocks   until the call has entered the barrier's monitor twice.
+ * Errors   EEXIST  the barrier is already open with a different number of parties
+ *          EBUSY   the barrier already has all its parties, and they are alive
  *          EINVAL  ${parties} is out of range
- *          others  those of dmonitor_open() and dmonitor_enter()
+ *          others  the errors of dmonitor_open() and dmonitor_enter()
  */
 DMONITOR_API int dmonitor_barrier_open(dmonitor_session *session, const char *name,
                                        unsigned parties, dmonitor_barrier **barrier);
 
 /**
  * dmonitor_barrier_wait(barrier), dmonitor_barrier_wait_for(barrier, timeout_ms):
- * Come to the barrier, and wait until all parties have. Who gives up has not come, and may come
- * again; the others go on waiting.
+ * Arrive at the barrier and wait until all parties have arrived. A party that times out no longer
+ * counts as arrived and may call again; the other parties keep waiting.
  *
- * Errors   EOWNERDEAD    a party has died: the barrier is broken until it is reset
- *          ECANCELED     somebody has reset the barrier meanwhile
- *          EBUSY         ${timeout_ms} was 0 and others are still to come
- *          ETIMEDOUT     not all have come in time
- *          ECONNABORTED  the server did not answer in time: whether this party counts as come is
- *                        not known
+ * Errors   EOWNERDEAD    a party has failed: the barrier is broken until it is reset
+ *          ECANCELED     another client reset the barrier during the wait
+ *          EBUSY         ${timeout_ms} was 0 and some parties have not arrived
+ *          ETIMEDOUT     some parties did not arrive in time
+ *          ECONNABORTED  the server did not reply in time: this party may or may not count as
+ *                        arrived
  */
 DMONITOR_API int dmonitor_barrier_wait(dmonitor_barrier *barrier);
 DMONITOR_API int dmonitor_barrier_wait_for(dmonitor_barrier *barrier, int64_t timeout_ms);
 
 /**
  * dmonitor_barrier_reset(barrier):
- * Begin anew with nobody at the barrier, which is no longer broken. Who waits there gets ECANCELED.
+ * Start a new round in which no party has arrived, and clear the broken state. Current waiters get
+ * ECANCELED.
  *
- * Errors   those of dmonitor_enter() and dmonitor_exit()
+ * Errors   the errors of dmonitor_enter() and dmonitor_exit()
  */
 DMONITOR_API int dmonitor_barrier_reset(dmonitor_barrier *barrier);
 
 /**
  * dmonitor_barrier_close(barrier):
- * Take part no longer, free the handle and null *${barrier}, which may be NULL.
+ * Leave the barrier, free the handle and set *${barrier} to NULL. *${barrier} may already be NULL.
  *
- * Blocks   until its monitor has been entered.
- * Errors   those of dmonitor_enter() and dmonitor_exit(); the handle is freed all the same
+ * Blocks   until the call has entered the barrier's monitor.
+ * Errors   the errors of dmonitor_enter() and dmonitor_exit(); the handle is freed in any case
  */
 DMONITOR_API int dmonitor_barrier_close(dmonitor_barrier **barrier);
 
 /*
- * The read-write lock: any number may read at once, but who writes is alone.
+ * The read-write lock: any number of readers, or one writer, can hold the lock at a time.
  *
- * Everybody goes in the order of asking, and those who ask to read one after the other read
- * together. So neither readers nor writers wait for ever while others come.
+ * The lock is granted in FIFO order, and consecutive readers hold it together. Neither readers nor
+ * writers can starve.
  *
- * Who dies reading or writing is over with it. Nobody looks for the dead here: who waits is told by
- * the server. To write costs an enter and an exit of a monitor, and one more for each who has read
- * since the last writer; to read costs two of each.
+ * When a reader or writer fails, its lock is released. Waiters do not poll for failures, because
+ * the server notifies them. A write lock costs one enter and exit of a monitor, plus one for each
+ * client that has read since the last writer. A read lock costs two enters and two exits.
  */
 
 /**
  * dmonitor_rwlock_open(session, name, lock):
- * Open the lock ${name}. Nothing is sent.
+ * Open the read-write lock ${name}. The call sends no message.
  *
- * Owns     on 0 the caller owns *${lock} until dmonitor_rwlock_close().
- * Errors   those of dmonitor_open()
+ * Owns     on success the caller owns *${lock} until dmonitor_rwlock_close().
+ * Errors   the errors of dmonitor_open()
  */
 DMONITOR_API int dmonitor_rwlock_open(dmonitor_session *session, const char *name,
                                       dmonitor_rwlock **lock);
@@ -179,34 +186,36 @@ DMONITOR_API int dmonitor_rwlock_open(dmonitor_session *session, const char *nam
 /**
  * dmonitor_rwlock_read(lock), dmonitor_rwlock_read_for(lock, timeout_ms):
  * dmonitor_rwlock_write(lock), dmonitor_rwlock_write_for(lock, timeout_ms):
- * Begin to read, or to write, until dmonitor_rwlock_unlock().
+ * Acquire the lock for reading or for writing, and hold it until dmonitor_rwlock_unlock().
  *
- * Errors   EBUSY      ${timeout_ms} was 0, and somebody else writes, waits, or is in the way
- *          ETIMEDOUT  the lock was not free in time
- *          EDEADLK    this handle reads or writes already, or another one of this session does that
- *                     is in the way
+ * Errors   EBUSY      ${timeout_ms} was 0, and another client holds a conflicting lock or is
+ *                     waiting for the lock
+ *          ETIMEDOUT  the lock was not granted in time
+ *          EDEADLK    this handle already holds the lock, or another handle in this session holds a
+ *                     conflicting lock
  */
 DMONITOR_API int dmonitor_rwlock_read(dmonitor_rwlock *lock);
 DMONITOR_API int dmonitor_rwlock_read_for(dmonitor_rwlock *lock, int64_t timeout_ms);
 DMONITOR_API int dmonitor_rwlock_write(dmonitor_rwlock *lock);
 DMONITOR_API int dmonitor_rwlock_write_for(dmonitor_rwlock *lock, int64_t timeout_ms);
 
-/* Whether a writer died before us, so that what the lock guards may be half written. Told once: to
- * the next who reads or writes. As dmonitor_abandoned() it may be told, too, of who died waiting
- * first in line. */
+/* Return whether a writer failed while holding the lock. If so, the resources that the lock
+ * protects may be partly updated. Only the next reader or writer gets true. Like
+ * dmonitor_abandoned(), the call may also return true after a client failed at the head of the
+ * queue. */
 DMONITOR_API bool dmonitor_rwlock_abandoned(const dmonitor_rwlock *lock);
 
 /**
  * dmonitor_rwlock_unlock(lock):
- * End reading or writing.
+ * Release the read lock or the write lock.
  *
- * Errors   EPERM   the handle does neither
- *          others  those of dmonitor_exit(); the lock is given up all the same
+ * Errors   EPERM   the handle does not hold the lock
+ *          others  the errors of dmonitor_exit(); the lock is released anyway
  */
 DMONITOR_API int dmonitor_rwlock_unlock(dmonitor_rwlock *lock);
 
-/* Unlock, free the handle and null *${lock}, which may be NULL. Errors as dmonitor_close(); the
- * handle is freed all the same. */
+/* Release the lock if it is held, free the handle and set *${lock} to NULL. *${lock} may already be
+ * NULL. The errors are those of dmonitor_close(); the handle is freed in any case. */
 DMONITOR_API int dmonitor_rwlock_close(dmonitor_rwlock **lock);
 
 #ifdef __cplusplus
