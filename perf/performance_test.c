@@ -46,7 +46,7 @@ static int run_verb(const struct verb *verb, int argc, char **argv)
 static int unknown_verb(const char *name)
 {
 	const char *meant = verbs_suggest(name);
-	fprintf(stderr, "performance_test: there is no verb %s", name);
+	fprintf(stderr, "performance_test: unknown subcommand \"%s\"", name);
 	if (meant != NULL)
 		fprintf(stderr, "; did you mean %s?\n", meant);
 	else
@@ -61,10 +61,9 @@ static void print_version(void)
 	bool dirty;
 	build_info_commit(NULL, commit, &dirty);
 	build_info_libzmq(libzmq);
-	printf("performance_test %s, columns of schema %d\n", DMONITOR_VERSION,
-	       COLUMNS_SCHEMA_VERSION);
+	printf("performance_test %s, CSV schema %d\n", DMONITOR_VERSION, COLUMNS_SCHEMA_VERSION);
 	if (commit[0] != '\0')
-		printf("commit %s%s\n", commit, dirty ? ", changed since" : "");
+		printf("commit %s%s\n", commit, dirty ? ", with uncommitted changes" : "");
 	printf("libzmq %s\n%s, %s\n", libzmq, build_info_compiler(), build_info_type());
 }
 

@@ -17,14 +17,15 @@ static int read_tie(const struct key *key, const char *name, struct axis *axis,
 	const struct key *other = keys_find(KEY_OF_SCENARIO, name);
 	if (other == NULL) {
 		const char *meant = keys_suggest(KEY_OF_SCENARIO, name);
-		return sentence(wrong, KEYS_SENTENCE_BYTES,
-		                "%s goes with @%s, which is no key%s%s%s", key->name, name,
-		                meant != NULL ? "; did you mean @" : "", meant != NULL ? meant : "",
-		                meant != NULL ? "?" : "");
+		return sentence(wrong, KEYS_SENTENCE_BYTES, "%s refers to unknown key @%s%s%s%s",
+		                key->name, name, meant != NULL ? "; did you mean @" : "",
+		                meant != NULL ? meant : "", meant != NULL ? "?" : "");
 	}
 	if (!other->sweepable || other->type != key->type || other->words != key->words) {
-		return sentence(wrong, KEYS_SENTENCE_BYTES,
-		                "%s cannot go with @%s: they take other values", key->name, name);
+		return sentence(
+		    wrong, KEYS_SENTENCE_BYTES,
+		    "%s cannot refer to @%s: the two keys accept different kinds of value",
+		    key->name, name);
 	}
 	axis->tied_to = other;
 	return 0;
@@ -37,7 +38,7 @@ static int add_value(const struct key *key, const struct key_value *value, struc
 		if (keys_equal(key, &axis->values[i], value)) {
 			char text[KEYS_TEXT_BYTES];
 			keys_print(key, value, text);
-			return sentence(wrong, KEYS_SENTENCE_BYTES, "%s has the value %s twice",
+			return sentence(wrong, KEYS_SENTENCE_BYTES, "%s lists the value %s twice",
 			                key->name, text);
 		}
 	}

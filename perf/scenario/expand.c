@@ -37,17 +37,21 @@ static int look_up(char *inside, expand_environment *environment, const char **v
 		fallback += 2;
 	}
 	if (!is_variable_name(inside))
-		return sentence(wrong, KEYS_SENTENCE_BYTES, "\"%s\" is not the name of a variable",
-		                inside);
+		return sentence(wrong, KEYS_SENTENCE_BYTES,
+		                "\"%s\" is not a valid environment variable name", inside);
 	*value = environment(inside);
 	if (*value == NULL || **value == '\0')
 		*value = fallback;
 	if (*value == NULL)
-		return sentence(wrong, KEYS_SENTENCE_BYTES, "${%s} is not set and has no default",
-		                inside);
+		return sentence(
+		    wrong, KEYS_SENTENCE_BYTES,
+		    "environment variable ${%s} is unset or empty, and no default is given",
+		    inside);
 	if (!reads_back(*value))
 		return sentence(wrong, KEYS_SENTENCE_BYTES,
-		                "${%s} holds what cannot stand in a scenario file", inside);
+		                "the value of ${%s} contains a control character, a comment, "
+		                "\"${\" or invalid UTF-8",
+		                inside);
 	return 0;
 }
 
@@ -69,7 +73,7 @@ static int append_variable(char expanded[EXPAND_BYTES], size_t *used, const char
 	char inside[EXPAND_BYTES];
 	const char *end = strchr(*text, '}');
 	if (end == NULL)
-		return sentence(wrong, KEYS_SENTENCE_BYTES, "missing } behind %.40s", *text);
+		return sentence(wrong, KEYS_SENTENCE_BYTES, "missing } after %.40s", *text);
 	size_t length = (size_t)(end - *text) - 2;
 	if (length >= sizeof(inside))
 		return sentence(wrong, KEYS_SENTENCE_BYTES, "the value is too long");
@@ -97,6 +101,7 @@ int expand(const char *text, expand_environment *environment, char expanded[EXPA
 			failure = append_variable(expanded, &used, &text, environment, wrong);
 	}
 	if (failure == 0 && expanded[strspn(expanded, " \t")] == '\0')
-		return sentence(wrong, KEYS_SENTENCE_BYTES, "nothing is left of the value");
+		return sentence(wrong, KEYS_SENTENCE_BYTES,
+		                "the value is empty after substituting environment variables");
 	return failure;
 }

@@ -48,7 +48,7 @@ static int unknown_column(const struct column_table *table, const char *name,
 	for (size_t i = 0; i < table->count; i++)
 		names[i] = table->columns[i].name;
 	const char *meant = suggest(name, names);
-	sentence(wrong, KEYS_SENTENCE_BYTES, "expect: there is no column %s; %s%s%s", name,
+	sentence(wrong, KEYS_SENTENCE_BYTES, "expect: unknown column %s; %s%s%s", name,
 	         meant != NULL ? "did you mean " : "see `performance_test help columns`",
 	         meant != NULL ? meant : "", meant != NULL ? "?" : "");
 	free(names);
@@ -124,7 +124,7 @@ static const char *describe_bound(const struct column *column)
 	if (unit_bytes(column) > 0)
 		return "a size, such as 64 KiB";
 	if (strcmp(column->unit, "1/s") == 0)
-		return "a number a second, such as 500/s or 500";
+		return "a rate per second, such as 500/s or 500";
 	return column->type == COLUMN_REAL ? "a number, such as 0.5 or 50 %" : "a whole number";
 }
 
@@ -142,7 +142,7 @@ static int read_bound(struct expectation *expectation, char wrong[KEYS_SENTENCE_
 	bool equality = expectation->relation == EXPECT_EQ || expectation->relation == EXPECT_NE;
 	if (column->type == COLUMN_TIME)
 		return sentence(wrong, KEYS_SENTENCE_BYTES,
-		                "expect: %s is a time of day, of which nothing can be expected",
+		                "expect: %s is a timestamp, which cannot be used in an expectation",
 		                column->name);
 	if (column->type != COLUMN_TEXT) {
 		if (read_number(column, expectation->text, &expectation->bound) == 0)
@@ -152,12 +152,15 @@ static int read_bound(struct expectation *expectation, char wrong[KEYS_SENTENCE_
 		                expectation->text, describe_bound(column));
 	}
 	if (!equality)
-		return sentence(wrong, KEYS_SENTENCE_BYTES,
-		                "expect: %s is text, which can be = or != only", column->name);
+		return sentence(
+		    wrong, KEYS_SENTENCE_BYTES,
+		    "expect: %s is a text column, which can only be compared with = or !=",
+		    column->name);
 	if (!is_word(expectation->text))
-		return sentence(wrong, KEYS_SENTENCE_BYTES,
-		                "expect: %s is compared with \"%s\"; it must be one word",
-		                column->name, expectation->text);
+		return sentence(
+		    wrong, KEYS_SENTENCE_BYTES,
+		    "expect: %s is compared with \"%s\"; the value must be a single word",
+		    column->name, expectation->text);
 	return 0;
 }
 
@@ -170,7 +173,7 @@ static int read_one(const char *text, const struct column_table *columns,
 	const char *rest = text + name_bytes;
 	if (name_bytes == 0 || name_bytes >= sizeof(name))
 		return sentence(wrong, KEYS_SENTENCE_BYTES,
-		                "expect: \"%.80s\" does not begin with a column", text);
+		                "expect: \"%.80s\" does not start with a column name", text);
 	snprintf(name, sizeof(name), "%.*s", (int)name_bytes, text);
 	*expectation = (struct expectation){ .column = find_column(columns, name), .text = "ok" };
 	if (expectation->column == NULL)
@@ -178,7 +181,7 @@ static int read_one(const char *text, const struct column_table *columns,
 	rest += strspn(rest, " \t");
 	if (*rest == '\0' && expectation->column->type != COLUMN_TEXT)
 		return sentence(wrong, KEYS_SENTENCE_BYTES,
-		                "expect: %s lacks its bound; write %s >= NUMBER or %s <= NUMBER",
+		                "expect: %s needs a bound; write %s >= NUMBER or %s <= NUMBER",
 		                name, name, name);
 	if (*rest == '\0')
 		return 0;
@@ -186,9 +189,10 @@ static int read_one(const char *text, const struct column_table *columns,
 	while (sign < SIGNS && strncmp(signs[sign].sign, rest, strlen(signs[sign].sign)) != 0)
 		sign++;
 	if (sign == SIGNS)
-		return sentence(wrong, KEYS_SENTENCE_BYTES,
-		                "expect: =, !=, <, <=, > or >= must follow %s, not \"%.40s\"", name,
-		                rest);
+		return sentence(
+		    wrong, KEYS_SENTENCE_BYTES,
+		    "expect: %s must be followed by =, !=, <, <=, > or >=, not by \"%.40s\"", name,
+		    rest);
 	expectation->relation = signs[sign].relation;
 	rest += strlen(signs[sign].sign);
 	rest += strspn(rest, " \t");
@@ -204,7 +208,8 @@ static int add(const char *text, const struct column_table *columns,
 {
 	struct expectation one;
 	if (text[0] == '\0')
-		return sentence(wrong, KEYS_SENTENCE_BYTES, "expect has an empty element");
+		return sentence(wrong, KEYS_SENTENCE_BYTES,
+		                "expect has an empty element in its list");
 	int failure = read_one(text, columns, &one, wrong);
 	if (failure != 0)
 		return failure;

@@ -52,7 +52,8 @@ size_t heed_warn(const struct suite *suite, const struct matrix *matrix, FILE *o
 			    is_heeded(scenario, &keys[k], matrix))
 				continue;
 			fprintf(out,
-			        "%s:%zu: warning: %s is ignored: no run of scenario %s heeds it\n",
+			        "%s:%zu: warning: %s is ignored: it does not apply to any run of "
+			        "scenario %s\n",
 			        place->file != NULL ? place->file : suite->file, place->line,
 			        keys[k].name, scenario->name);
 			lines++;

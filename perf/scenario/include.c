@@ -48,13 +48,12 @@ static int merge_key(const struct merger *merger, struct ini_section *section, s
 	*merger->place = key->place;
 	if (strcmp(key->name, INCLUDE_KEY) == 0)
 		return sentence(merger->wrong, KEYS_SENTENCE_BYTES,
-		                "an included file cannot include another");
+		                "an included file cannot include another file");
 	if (given != NULL && given->place.file == NULL)
 		return 0;
 	if (given != NULL)
-		return sentence(merger->wrong, KEYS_SENTENCE_BYTES,
-		                "%s was already given in %s:%zu", key->name, given->place.file,
-		                given->place.line);
+		return sentence(merger->wrong, KEYS_SENTENCE_BYTES, "%s is already set at %s:%zu",
+		                key->name, given->place.file, given->place.line);
 	struct ini_key *keys = reallocarray(section->keys, section->key_count + 1, sizeof(*keys));
 	if (keys == NULL)
 		return ENOMEM;

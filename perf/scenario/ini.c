@@ -32,7 +32,7 @@ static void *grown(void *array, size_t count, size_t size)
 static int check_bytes(struct span line, size_t number, struct ini_error *error)
 {
 	if (line.length > INI_LINE_BYTES_MAX)
-		return ini_complain(error, number, "the line has more than %d bytes",
+		return ini_complain(error, number, "the line is longer than %d bytes",
 		                    INI_LINE_BYTES_MAX);
 	for (size_t i = 0; i < line.length; i++) {
 		unsigned char c = (unsigned char)line.at[i];
@@ -45,9 +45,8 @@ static int check_bytes(struct span line, size_t number, struct ini_error *error)
 	size_t good = utf8_valid_bytes(said.at, said.length);
 	if (good < said.length)
 		return ini_complain(error, number,
-		                    "column %zu is not UTF-8 but, as it seems, of an older "
-		                    "encoding such as Windows-1252 or "
-		                    "KOI8-R; save the file as UTF-8",
+		                    "invalid UTF-8 in column %zu, probably from an encoding such "
+		                    "as Windows-1252 or KOI8-R; save the file as UTF-8",
 		                    (size_t)(said.at - line.at) + good + 1);
 	return 0;
 }
@@ -71,7 +70,7 @@ static int add_section(struct ini *ini, struct span kind, struct span name, size
 		const struct ini_section *other = &ini->sections[i];
 		if (span_equals(kind, other->kind) && span_equals(name, other->name))
 			return ini_complain(
-			    error, number, "section [%s%s%s] was already opened in line %zu",
+			    error, number, "section [%s%s%s] is already defined on line %zu",
 			    other->kind, name.length > 0 ? " " : "", other->name, other->line);
 	}
 	struct ini_section *sections = grown(ini->sections, ini->section_count, sizeof(*sections));
@@ -90,17 +89,17 @@ static int parse_section(struct ini *ini, struct span line, size_t number, struc
 {
 	const char *end = memchr(line.at, ']', line.length);
 	if (end == NULL)
-		return ini_complain(error, number, "missing ] at the end of the section's name");
+		return ini_complain(error, number, "missing ] after the section name");
 	size_t inside_bytes = (size_t)(end - line.at) - 1;
 	struct span behind = { end + 1, line.length - inside_bytes - 2 };
 	bool blank_first = behind.length == 0 || span_is_blank(behind.at[0]);
 	struct span junk = blank_first ? span_without_comment(behind, NULL) : behind;
 	if (junk.length > 0)
-		return ini_complain(error, number, "junk behind ]: \"%.*s\"", span_shown(junk),
-		                    junk.at);
+		return ini_complain(error, number, "unexpected text after ]: \"%.*s\"",
+		                    span_shown(junk), junk.at);
 	struct span kind = span_trim((struct span){ line.at + 1, inside_bytes });
 	if (kind.length == 0)
-		return ini_complain(error, number, "a section without a name");
+		return ini_complain(error, number, "the section name is empty");
 	struct span name = { kind.at + kind.length, 0 };
 	for (size_t i = 0; i < kind.length; i++) {
 		if (span_is_blank(kind.at[i])) {
@@ -117,7 +116,7 @@ static int add_key(struct ini_section *section, struct span name, struct span va
 {
 	for (size_t i = 0; i < section->key_count; i++) {
 		if (span_equals(name, section->keys[i].name))
-			return ini_complain(error, number, "%s was already given in line %zu",
+			return ini_complain(error, number, "%s is already set on line %zu",
 			                    section->keys[i].name, section->keys[i].place.line);
 	}
 	struct ini_key *keys = grown(section->keys, section->key_count, sizeof(*keys));
@@ -138,25 +137,26 @@ static int parse_key(struct ini *ini, struct span line, size_t number, struct in
 {
 	const char *sign = memchr(line.at, '=', line.length);
 	if (sign == NULL && ini->section_count == 0)
-		return ini_complain(error, number,
-		                    "this is no scenario file: \"%.*s\" stands before the first "
-		                    "[section]",
-		                    span_shown(line), line.at);
+		return ini_complain(
+		    error, number,
+		    "not a scenario file: \"%.*s\" appears before the first [section]",
+		    span_shown(line), line.at);
 	const char *colon = memchr(line.at, ':', line.length);
 	struct span before = { line.at, colon != NULL ? (size_t)(colon - line.at) : 0 };
 	before = span_trim(before);
 	if (is_key_name(before))
-		return ini_complain(error, number, "a colon stands behind %.*s; write %.*s = VALUE",
+		return ini_complain(error, number,
+		                    "%.*s is followed by a colon; write %.*s = VALUE",
 		                    span_shown(before), before.at, span_shown(before), before.at);
 	if (sign == NULL)
 		return ini_complain(error, number,
-		                    "missing = behind \"%.*s\" (no line continues another)",
+		                    "missing = after \"%.*s\" (a value cannot span several lines)",
 		                    span_shown(line), line.at);
 	struct span name = span_trim((struct span){ line.at, (size_t)(sign - line.at) });
 	if (!is_key_name(name))
 		return ini_complain(
 		    error, number,
-		    "\"%.*s\" is not a key: a key has a-z, 0-9 and _, a letter first",
+		    "\"%.*s\" is not a valid key name; use a-z, 0-9 and _, starting with a letter",
 		    span_shown(name), name.at);
 	struct span value = { sign + 1, line.length - (size_t)(sign + 1 - line.at) };
 	struct span comment = { 0 };
@@ -164,7 +164,7 @@ static int parse_key(struct ini *ini, struct span line, size_t number, struct in
 	if (value.length == 0)
 		return ini_complain(error, number, "%.*s has no value", span_shown(name), name.at);
 	if (ini->section_count == 0)
-		return ini_complain(error, number, "%.*s stands before the first [section]",
+		return ini_complain(error, number, "%.*s appears before the first [section]",
 		                    span_shown(name), name.at);
 	return add_key(&ini->sections[ini->section_count - 1], name, value, comment, number, error);
 }
@@ -245,8 +245,8 @@ static int parse_lines(const char *text, size_t length, bool keys_only, struct i
 	for (size_t number = 1; rest.length > 0 && failure == 0; number++) {
 		failure = parse_typed_line(result, next_line(&rest), number, error);
 		if (failure == 0 && keys_only && result->section_count > 1)
-			failure = ini_complain(error, number,
-			                       "an included file holds keys only, no sections");
+			failure = ini_complain(
+			    error, number, "an included file may contain only keys, not sections");
 	}
 	if (failure != 0)
 		ini_free(&result);
@@ -262,14 +262,14 @@ static int parse(const char *bytes, size_t length, bool keys_only, struct ini **
 	int failure = encoding_to_utf8(bytes, length, &text, &length);
 	if (failure == EILSEQ)
 		return ini_complain(error, 1,
-		                    "the file is broken or unknown UTF-16; save it as UTF-8");
+		                    "cannot decode the file as UTF-16 or UTF-32; save it as UTF-8");
 	const char *zero = failure == 0 ? memchr(text, '\0', length) : NULL;
 	if (zero != NULL) {
 		size_t number = 1;
 		for (const char *at = text; at < zero; at++)
 			number += *at == '\n';
 		failure =
-		    ini_complain(error, number, "a zero byte stands here: this is no text file");
+		    ini_complain(error, number, "not a text file: this line contains a NUL byte");
 	}
 	if (failure == 0)
 		failure = parse_lines(text, length, keys_only, ini, error);

@@ -44,10 +44,10 @@ static void describe_bounds(const struct key *key, char text[KEYS_SENTENCE_BYTES
 		unit = ", such as 500/s";
 	} else if (key->type == KEY_PERCENT) {
 		what = "a percentage";
-		unit = ", with the sign %";
+		unit = ", with a % sign";
 	}
 	if (key->maximum == INT64_MAX)
-		sentence(text, KEYS_SENTENCE_BYTES, "%s from %s on%s", what, low, unit);
+		sentence(text, KEYS_SENTENCE_BYTES, "%s of at least %s%s", what, low, unit);
 	else
 		sentence(text, KEYS_SENTENCE_BYTES, "%s from %s to %s%s%s%s", what, low, high,
 		         key->multiple > 0 ? ", a multiple of " : "", step, unit);
@@ -139,7 +139,7 @@ static int read_text(const struct key *key, const char *text, struct key_value *
                      char wrong[KEYS_SENTENCE_BYTES])
 {
 	if (strlen(text) >= KEYS_TEXT_BYTES)
-		return sentence(wrong, KEYS_SENTENCE_BYTES, "%s has more than %d bytes", key->name,
+		return sentence(wrong, KEYS_SENTENCE_BYTES, "%s is longer than %d bytes", key->name,
 		                KEYS_TEXT_BYTES - 1);
 	if (key->type == KEY_NAME && !suite_name_is_good(text))
 		return sentence(wrong, KEYS_SENTENCE_BYTES,
@@ -150,14 +150,14 @@ static int read_text(const struct key *key, const char *text, struct key_value *
 		                key->name, text);
 	if (key->type == KEY_CPUS && !are_cpus(text))
 		return sentence(wrong, KEYS_SENTENCE_BYTES,
-		                "%s is \"%s\"; it must be any, or CPUs such as 0 or 0,2-3",
+		                "%s is \"%s\"; it must be \"any\" or a CPU list such as 0 or 0,2-3",
 		                key->name, text);
 	fault_set faults;
 	char reason[KEYS_TEXT_BYTES];
 	if (key->type == KEY_FAULTS && fault_parse(text, &faults, reason, sizeof(reason)) != 0)
 		return sentence(wrong, KEYS_SENTENCE_BYTES,
-		                "%s is \"%s\": %s; `performance_test help faults` lists them",
-		                key->name, text, reason);
+		                "%s is \"%s\": %s; see `performance_test help faults`", key->name,
+		                text, reason);
 	strcpy(value->text, text);
 	return 0;
 }
@@ -224,8 +224,9 @@ void keys_describe(const struct key *key, char text[KEYS_SENTENCE_BYTES])
 		sentence(text, KEYS_SENTENCE_BYTES, "one of: %s", words);
 		break;
 	case KEY_DISTRIBUTION:
-		sentence(text, KEYS_SENTENCE_BYTES,
-		         "a time, or uniform(SHORTEST, LONGEST) or exp(MEAN) of times");
+		sentence(
+		    text, KEYS_SENTENCE_BYTES,
+		    "a time, uniform(MIN, MAX) or exp(MEAN), where MIN, MAX and MEAN are times");
 		break;
 	case KEY_NAME:
 		sentence(text, KEYS_SENTENCE_BYTES, SUITE_NAME_RULE);
@@ -234,27 +235,28 @@ void keys_describe(const struct key *key, char text[KEYS_SENTENCE_BYTES])
 		sentence(text, KEYS_SENTENCE_BYTES, "spawn, tcp://HOST:PORT or ipc://PATH");
 		break;
 	case KEY_CPUS:
-		sentence(text, KEYS_SENTENCE_BYTES, "any, or CPUs such as 0 or 0,2-3");
+		sentence(text, KEYS_SENTENCE_BYTES, "\"any\" or a CPU list such as 0 or 0,2-3");
 		break;
 	case KEY_FAULTS:
 		sentence(text, KEYS_SENTENCE_BYTES,
-		         "none, all, or kinds of faults with + between: kill+cut");
+		         "none, all, or fault kinds joined by +, such as kill+cut");
 		break;
 	case KEY_TEXT:
 		sentence(text, KEYS_SENTENCE_BYTES, "any text");
 		break;
 	case KEY_SCENARIO:
-		sentence(text, KEYS_SENTENCE_BYTES, "the name of a scenario above");
+		sentence(text, KEYS_SENTENCE_BYTES, "the name of an earlier scenario in the file");
 		break;
 	case KEY_FILES:
-		sentence(text, KEYS_SENTENCE_BYTES, "FILE, or FILE, FILE");
+		sentence(text, KEYS_SENTENCE_BYTES, "one or more file names, separated by commas");
 		break;
 	case KEY_SKIPS:
-		sentence(text, KEYS_SENTENCE_BYTES, "KEY=VALUE KEY=VALUE, KEY=VALUE, or none");
+		sentence(text, KEYS_SENTENCE_BYTES, "groups of KEY=VALUE pairs, or none");
 		break;
 	case KEY_EXPECTATIONS:
 		sentence(text, KEYS_SENTENCE_BYTES,
-		         "COLUMN, or COLUMN and =, !=, <, <=, > or >= and VALUE, or none");
+		         "conditions of the form COLUMN or COLUMN OP VALUE (OP is =, !=, <, <=, > "
+		         "or >=), or none");
 		break;
 	}
 }

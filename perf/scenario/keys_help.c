@@ -4,67 +4,69 @@
 
 #include <string.h>
 
-enum { LINE_WIDTH = 92, HELP_INDENT = 6 };
+#include "range.h"
+
+enum { LINE_WIDTH = 80, HELP_INDENT = 6 };
 
 const char keys_example[] =
-    "; What does a larger buffer buy, told and polled?\n"
-    "\n"
+    "; Does a larger buffer help, with pushed replies and with polling?\n\n"
     "[suite]\n"
-    "repetitions = 6                 ; fewer give no 95 % interval of the median\n"
-    "\n"
+    "repetitions = 6                 ; a confidence interval needs 6 runs\n\n"
     "[defaults]\n"
-    "items = 1500                    ; of each producer; a p99 takes 1000 operations\n"
-    "warmup = 50\n"
-    "\n"
-    "[scenario told]\n"
+    "items = 1500                    ; per producer; a p99 needs 1000 operations\n"
+    "warmup = 50\n\n"
+    "[scenario push]\n"
     "producers = 1 .. 4 * 2          ; 1, 2, 4: three points\n"
-    "consumers = @producers          ; as many as producers: no further points\n"
-    "capacity = 1, 10, 100           ; times three: nine points\n"
-    "skip = producers=4 capacity=1   ; less one\n"
-    "expect = audit, ops_per_second >= 500, put_p99_ns <= 100 ms\n"
-    "\n"
-    "[scenario polled]\n"
-    "extends = told                  ; the same points, skip and all\n"
+    "consumers = @producers          ; equal to producers: still three points\n"
+    "capacity = 1, 10, 100           ; three values each: nine points\n"
+    "skip = producers=4 capacity=1   ; omits one: eight points\n"
+    "expect = audit, ops_per_second >= 500, put_p99_ns <= 100 ms\n\n"
+    "[scenario poll]\n"
+    "extends = push                  ; the same eight points\n"
     "engine = monitor-poll\n"
     "poll_interval = 1 ms\n"
     "items = 50\n"
-    "expect = audit                  ; too few operations to say more\n";
+    "expect = audit                  ; too few operations for a p99\n";
 
 static const char introduction[] =
-    "A scenario file says what is to be measured. An example, complete:\n\n";
+    "A scenario file tells the harness (performance_test run) what to measure.\n"
+    "This is a complete example:\n\n";
 
 static const char language[] =
     "\n"
-    "Save it as mine.ini, then:\n"
-    "\n"
-    "  performance_test plan mine.ini   what would be run, in which order, how long it takes\n"
-    "  performance_test run mine.ini    run it: a table, PASS or FAIL, and in results/latest/\n"
-    "                                   all numbers as CSV, charts/, and resolved.ini, the same\n"
-    "                                   scenarios with every default filled in\n"
-    "  performance_test run mine.ini -s told --set items=20 --repetitions 1\n"
-    "                                   one scenario of it, with another value\n"
-    "  performance_test show, plot      look at results again\n"
-    "\n"
-    "Every key has a default. Most scenarios give no more than engine, producers, consumers,\n"
-    "items and capacity. A key that is unknown, given twice or wrong is refused, with its line.\n"
-    "\n"
-    "  [suite]             once in a file, about all of it\n"
-    "  [defaults]          once in a file: what holds for each scenario that says nothing else\n"
-    "  [scenario NAME]     one or more; the keys of a scenario and of [defaults] are the same\n"
-    "  KEY = VALUE         one line; nothing continues it, nothing is quoted\n"
-    "  ; TEXT, # TEXT      a comment, at the start of a line or behind a blank\n"
-    "  500 us, 64 B, 10/s  times, sizes and rates have a unit: ns us ms s min h; B kB MB (1000),\n"
-    "                      KiB MiB (1024); /s. 0 needs none\n"
-    "  1, 2, 4             a list is an axis: a scenario has a point for each combination of the\n"
-    "                      values of its axes, and runs each point repetitions times\n"
-    "  1 .. 64 * 2         a range, as a list or in one: 1, 2, 4 and so on, up to 64\n"
-    "  0 .. 900 + 200      the same in steps; of whole numbers 1 .. 4 is 1, 2, 3, 4. The end is\n"
-    "                      a value if it is hit\n"
-    "  ncpus, 2*ncpus      where whole numbers make an axis: the CPUs that the program may use\n"
-    "  @KEY                the value that KEY has at each point\n"
-    "  ${NAME}             the environment's NAME; an error where that is unset or empty\n"
-    "  ${NAME:-VALUE}      the same with VALUE for the unset\n"
-    "\n";
+    "Save the example as mine.ini, then use these commands:\n\n"
+    "  performance_test plan mine.ini\n"
+    "      Print the points, the order of the runs and their estimated duration.\n"
+    "  performance_test run mine.ini\n"
+    "      Run the scenarios and print the results, with PASS or FAIL for each\n"
+    "      expectation. results/latest/ then contains the CSV files, charts/ and\n"
+    "      resolved.ini (the scenarios with every default filled in).\n"
+    "  performance_test run mine.ini -s push --set items=20 --repetitions 1\n"
+    "      Run one scenario, overriding two of its keys.\n"
+    "  performance_test show\n"
+    "  performance_test plot\n"
+    "      Print the latest results again, or redraw their charts.\n\n"
+    "Every key has a default. Most scenarios set only engine, producers, consumers,\n"
+    "items and capacity. An unknown key, a duplicate key or an invalid value is an\n"
+    "error, which is reported with its line number.\n\n"
+    "  [suite]             settings for the whole file; at most once\n"
+    "  [defaults]          default values for all scenarios; at most once\n"
+    "  [scenario NAME]     one scenario; accepts the same keys as [defaults]\n"
+    "  KEY = VALUE         one setting per line; no continuation lines, no quoting\n"
+    "  ; TEXT, # TEXT      a comment, at the start of a line or after a space\n"
+    "  500 us, 64 B, 10/s  times, sizes and rates need a unit, except for 0:\n"
+    "                      ns us ms s min h; B kB MB (1000) KiB MiB (1024); /s\n"
+    "  1, 2, 4             a list, which makes the key an axis. A scenario has one\n"
+    "                      point for each combination of the values of its axes,\n"
+    "                      and runs each point `repetitions` times\n"
+    "  1 .. 64 * 2         a range with a factor: 1, 2, 4 and so on up to 64. A\n"
+    "                      range can also be an element of a list\n"
+    "  0 .. 900 + 200      a range with a step. The end is included only if a step\n"
+    "                      lands on it. For whole numbers the default step is 1\n"
+    "  ncpus, 2*ncpus      the number of usable CPUs, in an axis of whole numbers\n"
+    "  @KEY                the value that KEY has at the same point\n"
+    "  ${NAME}             the environment variable NAME; an error if unset or empty\n"
+    "  ${NAME:-VALUE}      the variable NAME, or VALUE if NAME is unset or empty\n";
 
 /* The keys of scenarios by what they are about. What no group names comes last. */
 enum { GROUP_KEYS_MAX = 16 };
@@ -73,18 +75,19 @@ static const struct group {
 	const char
 	    *names[GROUP_KEYS_MAX + 1]; /* NULL ends them; one that is no key is passed over */
 } groups[] = {
-	{ "what is run",
+	{ "Workload and engine",
 	  { "workload", "engine", "producers", "consumers", "processes", "monitors", "capacity",
 	    "payload", "storage", "exit", "transport", "link", "lend", "tenure", "durability",
 	    "journal" } },
-	{ "how much of it, and how long",
+	{ "Length of a run",
 	  { "items", "warmup", "prefill", "duration", "warmup_time", "drain", "interval" } },
-	{ "how hard",
+	{ "Load",
 	  { "poll_interval", "produce_time", "consume_time", "hold", "think", "mode", "arrival",
 	    "rate", "max_lag" } },
-	{ "how often", { "repetitions", "max_repetitions", "ci_target", "cooldown", "timeout" } },
-	{ "where", { "server", "server_cpu", "worker_cpus", "workers" } },
-	{ "what goes wrong on purpose",
+	{ "Repetitions and timeout",
+	  { "repetitions", "max_repetitions", "ci_target", "cooldown", "timeout" } },
+	{ "Placement of processes", { "server", "server_cpu", "worker_cpus", "workers" } },
+	{ "Fault injection",
 	  { "kills", "faults", "fault_interval", "overlap", "holders", "hold_time", "lease",
 	    "resume", "record" } },
 };
@@ -108,32 +111,109 @@ static void print_wrapped(const char *text, int indent, FILE *out)
 	fputc('\n', out);
 }
 
+/* Whether the default of ${key} is the value of the [suite] key with the same name. */
+static bool defaults_to_suite(const struct key *key)
+{
+	return key->section == KEY_OF_SCENARIO && keys_find(KEY_OF_SUITE, key->name) != NULL;
+}
+
 static void help_key(const struct key *key, FILE *out)
 {
 	char takes[KEYS_SENTENCE_BYTES];
 	char line[KEYS_SENTENCE_BYTES + KEYS_TEXT_BYTES];
 	keys_describe(key, takes);
-	snprintf(line, sizeof(line), "%s%s%s%s", takes, key->sweepable ? "; a list is an axis" : "",
-	         key->fallback[0] != '\0' ? "; default " : "", key->fallback);
+	snprintf(line, sizeof(line), "%s%s%s%s", takes, key->sweepable ? "; can be an axis" : "",
+	         key->fallback[0] != '\0' ? "; default: " : "",
+	         defaults_to_suite(key) ? "the value in [suite]" : key->fallback);
 	fprintf(out, "  %s\n", key->name);
 	print_wrapped(line, HELP_INDENT, out);
 	print_wrapped(key->help, HELP_INDENT, out);
 }
 
-static void help_section(enum key_section section, FILE *out)
+/* The type and range of ${key}, as a cell of a Markdown table. */
+static void markdown_values(const struct key *key, FILE *out)
+{
+	static const char *const types[] = {
+		[KEY_COUNT] = "whole number", [KEY_TIME] = "time",
+		[KEY_SIZE] = "size",          [KEY_RATE] = "rate",
+		[KEY_PERCENT] = "percentage", [KEY_DISTRIBUTION] = "time or distribution"
+	};
+	const struct key numbers = range_key(key);
+	char text[KEYS_SENTENCE_BYTES];
+	if (key->type == KEY_WORD) {
+		for (size_t i = 0; key->words[i] != NULL; i++)
+			fprintf(out, "%s`%s`", i > 0 ? ", " : "", key->words[i]);
+		return;
+	}
+	if (!keys_is_quantity(&numbers)) {
+		keys_describe(key, text);
+		fputs(text, out);
+		return;
+	}
+	keys_print(&numbers, &(struct key_value){ .number = numbers.minimum }, text);
+	fprintf(out, "%s, %s", types[key->type], text);
+	keys_print(&numbers, &(struct key_value){ .number = numbers.maximum }, text);
+	if (numbers.maximum == INT64_MAX)
+		fputs(" or more", out);
+	else if (numbers.maximum > numbers.minimum)
+		fprintf(out, " to %s", text);
+	if (numbers.multiple > 0) {
+		keys_print(&numbers, &(struct key_value){ .number = numbers.multiple }, text);
+		fprintf(out, ", a multiple of %s", text);
+	}
+}
+
+static void markdown_key(const struct key *key, FILE *out)
+{
+	fprintf(out, "| `%s` | ", key->name);
+	markdown_values(key, out);
+	if (defaults_to_suite(key))
+		fputs(" | the value in `[suite]`", out);
+	else if (key->fallback[0] == '\0')
+		fputs(" | not set", out);
+	else
+		fprintf(out, " | `%s`", key->fallback);
+	fprintf(out, " | %s | %s |\n", key->sweepable ? "yes" : "no", key->help);
+}
+
+/* How the list of keys is printed: for a terminal or as Markdown. */
+struct format {
+	void (*heading)(const char *title, enum key_section section, FILE *out);
+	void (*key)(const struct key *key, FILE *out);
+};
+
+static void help_heading(const char *title, enum key_section section, FILE *out)
+{
+	fprintf(out, "\n%s (keys of %s):\n\n", title,
+	        section == KEY_OF_SUITE ? "[suite]" : "[defaults] and [scenario NAME]");
+}
+
+static void markdown_heading(const char *title, enum key_section section, FILE *out)
+{
+	(void)section;
+	fprintf(out, "\n### %s\n\n", title);
+	fputs("| Key | Type and range | Default | Axis | Meaning |\n| --- | --- | --- | --- | --- "
+	      "|\n",
+	      out);
+}
+
+static void help_section(const struct format *format, const char *title, enum key_section section,
+                         FILE *out)
 {
 	size_t count;
 	const struct key *keys = keys_of(section, &count);
+	format->heading(title, section, out);
 	for (size_t i = 0; i < count; i++)
-		help_key(&keys[i], out);
+		format->key(&keys[i], out);
 }
 
-static void help_group(const struct group *group, FILE *out)
+static void help_group(const struct format *format, const struct group *group, FILE *out)
 {
+	format->heading(group->title, KEY_OF_SCENARIO, out);
 	for (size_t i = 0; group->names[i] != NULL; i++) {
 		const struct key *key = keys_find(KEY_OF_SCENARIO, group->names[i]);
 		if (key != NULL)
-			help_key(key, out);
+			format->key(key, out);
 	}
 }
 
@@ -149,7 +229,7 @@ static bool is_grouped(const struct key *key)
 }
 
 /* The keys of scenarios that no group names. */
-static void help_others(FILE *out)
+static void help_others(const struct format *format, FILE *out)
 {
 	size_t count;
 	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
@@ -157,8 +237,9 @@ static void help_others(FILE *out)
 	for (size_t i = 0; i < count; i++) {
 		if (is_grouped(&keys[i]))
 			continue;
-		fputs(any ? "" : "\nFurther keys of them:\n\n", out);
-		help_key(&keys[i], out);
+		if (!any)
+			format->heading("Further keys", KEY_OF_SCENARIO, out);
+		format->key(&keys[i], out);
 		any = true;
 	}
 }
@@ -189,19 +270,24 @@ static void print_example(FILE *out)
 	}
 }
 
+static void print_keys(const struct format *format, FILE *out)
+{
+	help_section(format, "Suite settings", KEY_OF_SUITE, out);
+	help_section(format, "Rules and expectations", KEY_OF_RULES, out);
+	for (size_t i = 0; i < GROUPS; i++)
+		help_group(format, &groups[i], out);
+	help_others(format, out);
+}
+
 void keys_help(FILE *out)
 {
 	fputs(introduction, out);
 	print_example(out);
 	fputs(language, out);
-	fputs("Keys of [suite]:\n\n", out);
-	help_section(KEY_OF_SUITE, out);
-	fputs("\nKeys of [defaults] and [scenario NAME]: points, and what is expected of them:\n\n",
-	      out);
-	help_section(KEY_OF_RULES, out);
-	for (size_t i = 0; i < GROUPS; i++) {
-		fprintf(out, "\nKeys of [defaults] and [scenario NAME]: %s:\n\n", groups[i].title);
-		help_group(&groups[i], out);
-	}
-	help_others(out);
+	print_keys(&(const struct format){ help_heading, help_key }, out);
+}
+
+void keys_markdown(FILE *out)
+{
+	print_keys(&(const struct format){ markdown_heading, markdown_key }, out);
 }

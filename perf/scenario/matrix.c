@@ -136,12 +136,12 @@ static int check_storage(const struct point *point, char wrong[KEYS_SENTENCE_BYT
 	struct key_value payload = { .number = factors->payload_bytes };
 	char size[KEYS_TEXT_BYTES];
 	keys_print(keys_find(KEY_OF_SCENARIO, "payload"), &payload, size);
-	return sentence(
-	    wrong, KEYS_SENTENCE_BYTES,
-	    "storage = variables holds no %" PRId64 " items of %s, but %zu: 16,383, or "
-	    "1 MiB less 30 bytes, of which each takes 20 besides its own; lower capacity "
-	    "or payload, or let them lie in shared_memory",
-	    factors->capacity, size, most);
+	return sentence(wrong, KEYS_SENTENCE_BYTES,
+	                "storage = variables cannot hold %" PRId64
+	                " items of %s; the maximum is %zu (the limits are 16,383 items and 1 MiB "
+	                "minus 30 bytes, with 20 bytes of overhead per item); reduce capacity or "
+	                "payload, or use storage = shared_memory",
+	                factors->capacity, size, most);
 }
 
 /* Whether workers can join for ${point}, if they are to: 0, or EINVAL with why they cannot. */
@@ -152,13 +152,13 @@ static int check_workers(const struct point *point, char wrong[KEYS_SENTENCE_BYT
 	if (factors->workers != WORKERS_JOINED)
 		return 0;
 	if (factors->duration_ns > 0)
-		reason = "a run by time has its workers on this machine";
+		reason = "a run with a duration cannot use remote workers";
 	else if (!engine_of(factors->engine)->needs_server)
-		reason = "an engine without a server joins nobody";
+		reason = "this engine has no server for remote workers to connect to";
 	else if (!engine_of(factors->engine)->stores)
-		reason = "another system's workers are on this machine";
+		reason = "only the engines monitor and monitor-poll support remote workers";
 	else if (factors->storage != BOUNDED_BUFFER_VARIABLES)
-		reason = "machines share no memory; it wants storage = variables";
+		reason = "remote workers cannot use shared memory; set storage = variables";
 	if (reason == NULL)
 		return 0;
 	return sentence(wrong, KEYS_SENTENCE_BYTES, "workers = joined: %s", reason);
@@ -172,9 +172,9 @@ static int check_lend(const struct point *point, char wrong[KEYS_SENTENCE_BYTES]
 	    factors->storage != BOUNDED_BUFFER_VARIABLES || factors->exit_mode != EXIT_ASYNC)
 		return 0;
 	return sentence(wrong, KEYS_SENTENCE_BYTES,
-	                "lend = yes: with storage = variables and exit = async several items go "
-	                "with a worker that is killed, and the audit knows of the last alone; "
-	                "take exit = confirmed");
+	                "lend = yes cannot be combined with faults, storage = variables and exit = "
+	                "async: a killed worker may lose several operations, but the audit allows "
+	                "for only the last one; set exit = confirmed");
 }
 
 /* Whether a point that misses its ci_target can get as many runs as one that meets it. */
@@ -185,8 +185,7 @@ static int check_repetitions(const struct point *point, char wrong[KEYS_SENTENCE
 	    factors->max_repetitions >= factors->repetitions)
 		return 0;
 	return sentence(wrong, KEYS_SENTENCE_BYTES,
-	                "max_repetitions = %" PRId64 ", but there are repetitions = %" PRId64
-	                " already",
+	                "max_repetitions = %" PRId64 " is less than repetitions = %" PRId64,
 	                factors->max_repetitions, factors->repetitions);
 }
 
@@ -242,8 +241,8 @@ static int add_points(const struct suite *suite, const struct scenario *scenario
 		if (has_point(matrix, &point))
 			continue;
 		if (matrix->point_count == MATRIX_POINTS_MAX) {
-			snprintf(error, SUITE_ERROR_BYTES, "%s: more than %d points", suite->file,
-			         MATRIX_POINTS_MAX);
+			snprintf(error, SUITE_ERROR_BYTES, "%s: the suite has more than %d points",
+			         suite->file, MATRIX_POINTS_MAX);
 			return EINVAL;
 		}
 		if (!make_room(matrix))

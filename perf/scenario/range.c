@@ -100,12 +100,12 @@ static int read_step(const struct key *key, const char *text, int64_t ncpus, str
 		return 0;
 	if (*text == '\0')
 		return sentence(wrong, KEYS_SENTENCE_BYTES,
-		                "%s: the range lacks its step; write FIRST .. LAST * FACTOR or "
-		                "FIRST .. LAST + STEP",
+		                "%s: the range needs a factor or a step; write FIRST .. LAST * "
+		                "FACTOR or FIRST .. LAST + STEP",
 		                key->name);
 	if (*text != '*' && *text != '+')
 		return sentence(wrong, KEYS_SENTENCE_BYTES,
-		                "%s: \"%s\" stands behind the range; write * FACTOR or + STEP",
+		                "%s: unexpected \"%s\" after the range; write * FACTOR or + STEP",
 		                key->name, text);
 	snprintf(name, sizeof(name), "%s of %s", *text == '*' ? "the factor" : "the step",
 	         key->name);
@@ -138,10 +138,11 @@ int range_read(const struct key *key, const char *text, int64_t ncpus, struct ra
 		return failure;
 	if (range->next > range->last)
 		return sentence(wrong, KEYS_SENTENCE_BYTES,
-		                "%s: the range \"%s\" begins above its end", key->name, text);
+		                "%s: the start of the range \"%s\" is greater than its end",
+		                key->name, text);
 	if (range->factor > 1 && range->next == 0)
 		return sentence(wrong, KEYS_SENTENCE_BYTES,
-		                "%s: a range with a factor cannot begin at 0", key->name);
+		                "%s: a range with a factor cannot start at 0", key->name);
 	return 0;
 }
 

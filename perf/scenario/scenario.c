@@ -94,7 +94,8 @@ int scenario_check_ties(const struct scenario *scenario, struct place *place,
 		*place = axis->place;
 		const struct axis *values = scenario_values(scenario, &keys[i]);
 		if (values == NULL) {
-			return sentence(wrong, KEYS_SENTENCE_BYTES, "%s goes with @%s in a circle",
+			return sentence(wrong, KEYS_SENTENCE_BYTES,
+			                "%s refers to @%s, which creates a circular reference",
 			                keys[i].name, axis->tied_to->name);
 		}
 		for (size_t j = 0; j < values->value_count; j++) {

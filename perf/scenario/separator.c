@@ -77,15 +77,15 @@ bool separator_doubt(const struct key *key, const char *text, const char *commen
 	bool rule = key->type == KEY_EXPECTATIONS;
 	if (goes_on(key, comment)) {
 		sentence(doubt, KEYS_SENTENCE_BYTES,
-		         "%s: \"%s\" is read as a comment; a list has commas between its values",
+		         "%s: \"%s\" is read as a comment; separate list values with commas",
 		         key->name, comment);
 		return true;
 	}
 	if ((measure || rule) && find(POINT_OF_THOUSANDS, text, number)) {
 		respell(number, ".", "", plain);
 		sentence(doubt, KEYS_SENTENCE_BYTES,
-		         "%s: the point in %s is read as a decimal point; if it is one of "
-		         "thousands, write %s, if not, leave out the 0 at the end",
+		         "%s: the dot in %s is read as a decimal point; if it is a thousands "
+		         "separator, write %s; otherwise omit the trailing 0",
 		         key->name, number, plain);
 		return true;
 	}
@@ -96,11 +96,10 @@ bool separator_doubt(const struct key *key, const char *text, const char *commen
 	else
 		return false;
 	respell(number, ",", ", ", list);
-	sentence(
-	    doubt, KEYS_SENTENCE_BYTES,
-	    "%s: %s is read as the list %s; if it is one number, write %s, if not, put a blank "
-	    "behind the comma",
-	    key->name, number, list, plain);
+	sentence(doubt, KEYS_SENTENCE_BYTES,
+	         "%s: %s is read as the list %s; if you mean one number, write %s; otherwise put a "
+	         "space after the comma",
+	         key->name, number, list, plain);
 	return true;
 }
 
@@ -121,7 +120,7 @@ bool separator_advise(const struct key *key, const char *text, char advice[KEYS_
 	}
 	bool is_decimal = !count && find(BEGIN "([0-9]+,[0-9]+)" UNIT, text, number);
 	if (!is_whole && !is_decimal) {
-		sentence(advice, KEYS_SENTENCE_BYTES, "a list has commas between its values");
+		sentence(advice, KEYS_SENTENCE_BYTES, "separate list values with commas");
 		return key->sweepable &&
 		       find("(^|[^.])([0-9][^,;]*; *[0-9]|[0-9] +[0-9])", text, number);
 	}

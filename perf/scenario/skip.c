@@ -42,11 +42,12 @@ static int find_key(const char *name, const struct key **key, char wrong[KEYS_SE
 	*key = keys_find(KEY_OF_SCENARIO, name);
 	const char *meant = keys_suggest(KEY_OF_SCENARIO, name);
 	if (*key == NULL)
-		return sentence(wrong, KEYS_SENTENCE_BYTES, "skip: %s is no key%s%s%s", name,
+		return sentence(wrong, KEYS_SENTENCE_BYTES, "skip: unknown key %s%s%s%s", name,
 		                meant != NULL ? "; did you mean " : "", meant != NULL ? meant : "",
 		                meant != NULL ? "?" : "");
 	if (!(*key)->sweepable)
-		return sentence(wrong, KEYS_SENTENCE_BYTES, "skip: %s can be no axis", name);
+		return sentence(wrong, KEYS_SENTENCE_BYTES,
+		                "skip: %s cannot be an axis, so it cannot select points", name);
 	return 0;
 }
 
@@ -59,14 +60,15 @@ static int read_condition(const char **text, int64_t ncpus, struct skip *skip,
 	const char *sign = strchr(*text, '=');
 	if (sign == NULL)
 		return sentence(wrong, KEYS_SENTENCE_BYTES,
-		                "skip: \"%s\" is no KEY=VALUE; write one value for each key",
+		                "skip: \"%s\" is not of the form KEY=VALUE; give one value per key",
 		                *text);
 	const char *end = value_end(sign + 1);
 	cut(*text, sign, name);
 	cut(sign + 1, end, value);
 	*text = end;
 	if (skip->count == SKIP_CONDITIONS_MAX)
-		return sentence(wrong, KEYS_SENTENCE_BYTES, "skip: more than %d values in a group",
+		return sentence(wrong, KEYS_SENTENCE_BYTES,
+		                "skip: a group has more than %d KEY=VALUE pairs",
 		                SKIP_CONDITIONS_MAX);
 	struct skip_condition *condition = &skip->conditions[skip->count];
 	int failure = find_key(name, &condition->key, wrong);
@@ -74,7 +76,8 @@ static int read_condition(const char **text, int64_t ncpus, struct skip *skip,
 		if (skip->conditions[i].key == condition->key)
 			failure = sentence(
 			    wrong, KEYS_SENTENCE_BYTES,
-			    "skip: %s twice in a group; no point has two values of it", name);
+			    "skip: %s appears twice in one group; separate groups with commas",
+			    name);
 	}
 	if (failure == 0)
 		failure = range_value(condition->key, value, ncpus, &condition->value, wrong);

@@ -63,7 +63,7 @@ int suite_override(struct suite *suite, const char *assignment, char error[SUITE
 		failure =
 		    sentence(wrong, sizeof(wrong), "unknown key; see `performance_test help keys`");
 	else if (assignment[name_bytes] == '\0')
-		failure = sentence(wrong, sizeof(wrong), "write KEY=VALUE");
+		failure = sentence(wrong, sizeof(wrong), "expected KEY=VALUE");
 	else
 		failure = override(suite, key, assignment + name_bytes + 1, wrong);
 	if (failure != 0)
@@ -87,7 +87,7 @@ int suite_select(struct suite *suite, const char *name, char error[SUITE_ERROR_B
 	bool missing = found == suite->scenario_count;
 	if (missing) {
 		const char *meant = suggest(name, names);
-		snprintf(error, SUITE_ERROR_BYTES, "%s: there is no scenario %s%s%s%s", suite->file,
+		snprintf(error, SUITE_ERROR_BYTES, "%s: unknown scenario %s%s%s%s", suite->file,
 		         name, meant != NULL ? "; did you mean " : "", meant != NULL ? meant : "",
 		         meant != NULL ? "?" : "");
 	} else {

@@ -13,7 +13,7 @@ enum { SUITE_NAME_CHARACTERS = 63, SUITE_NAME_BYTES = 96 };
 
 /* For sentences: what suite_name_is_good() wants. */
 #define SUITE_NAME_RULE                                                                            \
-	"1 to 63 letters, digits or . _ -, a letter or digit first, and at most 96 bytes"
+	"1 to 63 letters, digits or . _ - (at most 96 bytes), starting with a letter or digit"
 
 bool suite_name_is_good(const char *name);
 

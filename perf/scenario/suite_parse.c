@@ -82,9 +82,10 @@ static int read_key(const struct suite_reader *reader, const char *kind,
 	if (failure == 0)
 		failure = suite_remark(reader->suite, given->place, key, text, given->comment);
 	if (failure == 0 && comment_means_more(key, given, &reader->sources->terms))
-		return suite_complain(reader, given->place,
-		                      "%s: \"%s\" is a comment; separate by commas", key->name,
-		                      given->comment);
+		return suite_complain(
+		    reader, given->place,
+		    "%s: \"%s\" is read as a comment; separate the elements with commas", key->name,
+		    given->comment);
 	return failure == 0 ? 0 : suite_out_of_memory(reader);
 }
 
@@ -120,12 +121,14 @@ static int no_base(const struct suite_reader *reader, const struct ini *ini,
 		suite_complain(reader, given->place, "extends: a scenario cannot extend itself");
 	else if (below)
 		suite_complain(reader, given->place,
-		               "extends: scenario %s stands below; it must stand above", name);
+		               "extends: scenario %s is defined later in the file; move it before "
+		               "this scenario",
+		               name);
 	else
 		suite_complain(reader, given->place,
-		               "extends: there is no scenario %s above this one%s%s%s", name,
-		               meant != NULL ? "; did you mean " : "", meant != NULL ? meant : "",
-		               meant != NULL ? "?" : "");
+		               "extends: no scenario %s is defined before this scenario%s%s%s",
+		               name, meant != NULL ? "; did you mean " : "",
+		               meant != NULL ? meant : "", meant != NULL ? "?" : "");
 	free(names);
 	return EINVAL;
 }
@@ -218,20 +221,19 @@ static int check_section(const struct suite_reader *reader, const struct ini_sec
 		return suite_complain(
 		    reader, place, "unknown section [%s]%s%s%s", section->kind,
 		    meant != NULL ? "; did you mean [" : "",
-		    meant != NULL ? meant : "; there are [suite], [defaults], [scenario NAME]",
+		    meant != NULL ? meant : "; expected [suite], [defaults] or [scenario NAME]",
 		    meant != NULL ? "]?" : "");
 	}
 	if (kind != 2 && section->name[0] != '\0')
-		return suite_complain(reader, place, "[%s] takes no name", section->kind);
+		return suite_complain(reader, place, "[%s] does not take a name", section->kind);
 	if (kind == 2 && section->name[0] == '\0')
 		return suite_complain(reader, place,
-		                      "[scenario] without a name; write [scenario NAME]");
+		                      "[scenario] needs a name; write [scenario NAME]");
 	if (kind == 2 && !keys_is_name(section->name))
-		return suite_complain(
-		    reader, place,
-		    "\"%s\" cannot name a scenario; use 1 to %d of A-Z a-z 0-9 . _ -, a "
-		    "letter or digit first",
-		    section->name, KEYS_NAME_BYTES - 1);
+		return suite_complain(reader, place,
+		                      "\"%s\" is not a valid scenario name; use 1 to %d characters "
+		                      "from A-Z a-z 0-9 . _ -, starting with a letter or digit",
+		                      section->name, KEYS_NAME_BYTES - 1);
 	return 0;
 }
 
@@ -257,7 +259,7 @@ static int read_scenarios(const struct suite_reader *reader, const struct ini *i
 	}
 	if (failure == 0 && suite->scenario_count == 0)
 		return suite_complain(reader, (struct place){ .line = 1 },
-		                      "there is no [scenario NAME] in the file");
+		                      "the file has no [scenario NAME] section");
 	return failure;
 }
 

@@ -60,12 +60,12 @@ int suite_unknown_key(const struct suite_reader *reader, const char *kind,
 	if (meant == NULL)
 		meant = keys_suggest(KEY_OF_RULES, given->name);
 	if (rule != NULL && rule->type == KEY_SCENARIO)
-		return suite_complain(reader, given->place, "%s belongs in a [scenario]",
+		return suite_complain(reader, given->place, "%s is allowed only in [scenario NAME]",
 		                      given->name);
 	if (rule != NULL ||
 	    keys_find(of_suite ? KEY_OF_SCENARIO : KEY_OF_SUITE, given->name) != NULL)
-		return suite_complain(reader, given->place, "%s belongs in %s", given->name,
-		                      of_suite ? "[defaults] or a [scenario]" : "[suite]");
+		return suite_complain(reader, given->place, "%s is allowed only in %s", given->name,
+		                      of_suite ? "[defaults] or [scenario NAME]" : "[suite]");
 	if (meant != NULL)
 		return suite_complain(reader, given->place, "unknown key %s; did you mean %s?",
 		                      given->name, meant);

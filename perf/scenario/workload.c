@@ -125,15 +125,16 @@ static int check_monitors(const struct factors *factors, char wrong[KEYS_SENTENC
 	} limits[] = {
 		{ WORKLOAD_PRODUCER_CONSUMER, factors->producers, "a producer" },
 		{ WORKLOAD_PRODUCER_CONSUMER, factors->consumers, "a consumer" },
-		{ WORKLOAD_PING_PONG, factors->processes / 2, "a pair" },
-		{ WORKLOAD_BROADCAST, factors->processes, "a process that listens" },
+		{ WORKLOAD_PING_PONG, factors->processes / 2, "a pair of processes" },
+		{ WORKLOAD_BROADCAST, factors->processes, "a waiting process" },
 	};
 	for (size_t i = 0; i < sizeof(limits) / sizeof(limits[0]); i++) {
 		if (factors->workload == limits[i].kind && factors->monitors > limits[i].most)
-			return sentence(wrong, KEYS_SENTENCE_BYTES,
-			                "monitors = %" PRId64 ", but each needs %s, and there are "
-			                "%" PRId64,
-			                factors->monitors, limits[i].what, limits[i].most);
+			return sentence(
+			    wrong, KEYS_SENTENCE_BYTES,
+			    "monitors = %" PRId64
+			    ", but each monitor needs %s and the scenario has only %" PRId64,
+			    factors->monitors, limits[i].what, limits[i].most);
 	}
 	return 0;
 }
@@ -147,8 +148,9 @@ static int check_intervals(const struct factors *factors, char wrong[KEYS_SENTEN
 	if (intervals <= SERIES_INTERVALS_MAX && intervals * workers <= SERIES_WORKERS_MAX)
 		return 0;
 	return sentence(wrong, KEYS_SENTENCE_BYTES,
-	                "interval is so short that the run has %" PRId64
-	                " of them for each of %" PRId64 " workers; at most %d, and %d for all",
+	                "interval is too short: the run would have %" PRId64
+	                " intervals for each of %" PRId64
+	                " workers; the limits are %d per worker and %d in total",
 	                intervals, workers, SERIES_INTERVALS_MAX, SERIES_WORKERS_MAX);
 }
 
@@ -158,13 +160,14 @@ static int check_window(const struct factors *factors, const char **key,
 	*key = "processes";
 	if (factors->workload == WORKLOAD_PING_PONG && factors->processes % 2 != 0)
 		return sentence(wrong, KEYS_SENTENCE_BYTES,
-		                "processes = %" PRId64 ", but workload = ping_pong takes pairs",
+		                "processes = %" PRId64
+		                ", but workload = ping_pong requires an even number",
 		                factors->processes);
 	*key = "mode";
 	if (factors->workload == WORKLOAD_PING_PONG && factors->mode == MODE_OPEN)
 		return sentence(wrong, KEYS_SENTENCE_BYTES,
-		                "mode = open, but in workload = ping_pong nothing arrives: who is "
-		                "awakened goes on");
+		                "mode = open cannot be used with workload = ping_pong, in which "
+		                "each operation is triggered by the previous one");
 	*key = "interval";
 	if (check_intervals(factors, wrong) != 0)
 		return EINVAL;
@@ -192,7 +195,7 @@ bool workload_lacks(const struct factors *factors, char why[KEYS_SENTENCE_BYTES]
 		sentence(why, KEYS_SENTENCE_BYTES, "%s has no lock", engine->name);
 	else if (factors->journal == JOURNAL_ETCD && factors->record == RECORD_YES)
 		sentence(why, KEYS_SENTENCE_BYTES,
-		         "a server with its journal in etcd writes no record");
+		         "record = yes cannot be used with journal = etcd");
 	else
 		return false;
 	return true;
@@ -205,7 +208,9 @@ int workload_check(const struct factors *factors, const char **key, char wrong[K
 		return check_window(factors, key, wrong);
 	if (kind == RUN_OF_KILLS)
 		return 0;
-	const char *why = kind == RUN_OF_ITEMS ? "wants a duration" : "knows no faults";
+	const char *why = kind == RUN_OF_ITEMS
+	                      ? "requires a duration"
+	                      : "cannot be combined with faults, holders or record";
 	*key = "workload";
 	if (factors->workload != WORKLOAD_PRODUCER_CONSUMER)
 		return sentence(wrong, KEYS_SENTENCE_BYTES, "workload = %s %s",

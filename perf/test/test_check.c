@@ -29,7 +29,7 @@ static struct check_facts good_facts(void)
 		.steal_ratio = 0,
 		.others_ratio = 0.01,
 		.round_trip = { .p50_ns = 100000, .p99_ns = 300000 },
-		.load = { .name = "load of 1 x 1", .ops_per_second = 9000, .spread = 0.1 },
+		.load = { .name = "test runs, 1 x 1", .ops_per_second = 9000, .spread = 0.1 },
 	};
 	return facts;
 }
@@ -92,19 +92,19 @@ static void each_number_has_its_limits(void **state)
 		double warn;
 		double fail;
 	} cases[] = {
-		{ "two clock readings", FACT(timer.pair_p50_ns), true, 100, 101, 1001 },
+		{ "cost of two clock reads", FACT(timer.pair_p50_ns), true, 100, 101, 1001 },
 		{ "clock resolution", FACT(timer.resolution_ns), true, 100, 101, 1001 },
-		{ "sleeper late, median", FACT(sleeper.p50_ns), true, 99e3, 101e3, 1001e3 },
-		{ "sleeper late, p99", FACT(sleeper.p99_ns), true, 999e3, 1001e3, 10001e3 },
-		{ "steal", FACT(steal_ratio), false, 0.019, 0.021, 0.11 },
-		{ "load by others", FACT(others_ratio), false, 0.12, 0.13, 0.51 },
+		{ "wake-up delay, median", FACT(sleeper.p50_ns), true, 99e3, 101e3, 1001e3 },
+		{ "wake-up delay, p99", FACT(sleeper.p99_ns), true, 999e3, 1001e3, 10001e3 },
+		{ "steal time", FACT(steal_ratio), false, 0.019, 0.021, 0.11 },
+		{ "load from other processes", FACT(others_ratio), false, 0.12, 0.13, 0.51 },
 		{ "load average", FACT(machine.load_average_1min), false, 1.9, 2.1, 8.1 },
 		{ "CPUs", FACT(machine.allowed_cpus), true, 2, 1, 1 },
-		{ "held back by quota", FACT(throttled_ns), true, 0, 1, 1000001 },
+		{ "CPU throttling", FACT(throttled_ns), true, 0, 1, 1000001 },
 		{ "open files", FACT(machine.open_files_max), true, 256, 255, 63 },
 		{ "round trips, median", FACT(round_trip.p50_ns), true, 999e3, 1001e3, 10001e3 },
 		{ "round trips, p99", FACT(round_trip.p99_ns), true, 490e3, 510e3, 5010e3 },
-		{ "load of 1 x 1", FACT(load.spread), false, 0.24, 0.26, 1.1 },
+		{ "test runs, 1 x 1", FACT(load.spread), false, 0.24, 0.26, 1.1 },
 	};
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		const double values[] = { cases[i].good, cases[i].warn, cases[i].fail };
@@ -146,7 +146,7 @@ static void words_are_judged(void **state)
 	assert_one(&facts, "build", CHECK_FAIL, "built without optimisation");
 	facts = good_facts();
 	strcpy(facts.load.reasons, "drift");
-	assert_one(&facts, "its runs' quality", CHECK_WARN, "drift");
+	assert_one(&facts, "quality of the test runs", CHECK_WARN, "drift");
 }
 
 static void what_is_not_known_is_a_reservation(void **state)
@@ -154,7 +154,7 @@ static void what_is_not_known_is_a_reservation(void **state)
 	(void)state;
 	struct check_facts facts = good_facts();
 	facts.steal_ratio = NAN;
-	assert_one(&facts, "steal", CHECK_WARN, "unknown");
+	assert_one(&facts, "steal time", CHECK_WARN, "unknown");
 	facts = good_facts();
 	facts.machine.load_average_1min = NAN;
 	assert_one(&facts, "load average", CHECK_WARN, "unknown");
@@ -166,7 +166,7 @@ static void what_could_not_be_measured_fails(void **state)
 	struct check_facts facts = good_facts();
 	struct check_result results[CHECK_RESULTS_MAX];
 	strcpy(facts.load.failure, "no server");
-	assert_one(&facts, "load of 1 x 1", CHECK_FAIL, "no server");
+	assert_one(&facts, "test runs, 1 x 1", CHECK_FAIL, "no server");
 	facts = good_facts();
 	strcpy(facts.round_trip.failure, "no server");
 	facts.round_trip.p50_ns = facts.round_trip.p99_ns = -1;
@@ -186,11 +186,12 @@ static void the_table_tells_verdict_limit_and_advice(void **state)
 	facts.steal_ratio = 0.05;
 	check_print(results, check_judge(&facts, results), out);
 	fclose(out);
-	assert_non_null(strstr(text, "WARN  steal "));
+	assert_non_null(strstr(text, "WARN  steal time "));
 	assert_non_null(strstr(text, "5 % of CPU time"));
 	assert_non_null(strstr(text, "WARN above 2 % of CPU time, FAIL above 10 % of CPU time"));
-	assert_non_null(strstr(text, "-> the host of this virtual machine"));
-	assert_non_null(strstr(text, "1 WARN, 0 FAIL: fit to measure, but mind"));
+	assert_non_null(strstr(text, "-> the hypervisor is giving"));
+	assert_non_null(
+	    strstr(text, "1 WARN, 0 FAIL: this machine is usable for benchmarking, but see"));
 	free(text);
 }
 
@@ -199,12 +200,12 @@ static void check_looks_at_this_machine(void **state)
 {
 	(void)state;
 	static const char *const names[] = { "build",
-		                             "two clock readings",
-		                             "sleeper late, p99",
-		                             "load by others",
+		                             "cost of two clock reads",
+		                             "wake-up delay, p99",
+		                             "load from other processes",
 		                             "round trips, median",
-		                             "load of 4 x 4",
-		                             "its runs' quality" };
+		                             "test runs, 4 x 4",
+		                             "quality of the test runs" };
 	const char *arguments[] = { support_program("performance_test"), "check", "--load", "m",
 		                    NULL };
 	struct support_process process;
@@ -233,7 +234,7 @@ static void a_server_that_does_not_start_is_a_fail(void **state)
 	struct support_process process;
 	assert_int_equal(support_run(arguments, &process), 3);
 	assert_non_null(strstr(process.out, "/bin/false ended before it was listening"));
-	assert_non_null(strstr(process.out, "FAIL: not fit to measure"));
+	assert_non_null(strstr(process.out, "FAIL: this machine is not suitable for benchmarking"));
 	support_free(&process);
 }
 
@@ -245,10 +246,10 @@ static void its_command_line_is_checked(void **state)
 		int code;
 		const char *says;
 	} cases[] = {
-		{ { "--load", "xl", NULL }, 2, "--load is s, m or l" },
+		{ { "--load", "xl", NULL }, 2, "--load takes s, m or l, not \"xl\"" },
 		{ { "--fast", NULL }, 2, "unrecognized option" },
-		{ { "configs/smoke.ini", NULL }, 2, "it takes options only" },
-		{ { "--help", NULL }, 0, "fit to measure" },
+		{ { "configs/smoke.ini", NULL }, 2, "this subcommand takes only options" },
+		{ { "--help", NULL }, 0, "suitable for benchmarking" },
 	};
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		const char *arguments[] = { support_program("performance_test"), "check",

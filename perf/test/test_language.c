@@ -302,7 +302,7 @@ static void a_place_may_be_in_another_file(void **state)
 	suite = parse("[scenario a]\ninclude = stored.ini\ncapacity = 20000\n");
 	struct matrix *matrix = NULL;
 	assert_int_equal(matrix_expand(suite, &matrix, error), EINVAL);
-	static const char start[] = "dir/stored.ini:2: scenario a: storage = variables holds no "
+	static const char start[] = "dir/stored.ini:2: scenario a: storage = variables cannot hold "
 	                            "20000 items";
 	assert_memory_equal(error, start, strlen(start));
 	suite_free(&suite);
@@ -480,7 +480,7 @@ static void the_example_of_the_help_works(void **state)
 		assert_non_null(strstr(help, wanted));
 	}
 	for (const char *line = help; *line != '\0'; line += strcspn(line, "\n") + 1)
-		assert_true(strcspn(line, "\n") <= 92);
+		assert_true(strcspn(line, "\n") <= 80);
 	free(help);
 	matrix_free(&matrix);
 	suite_free(&suite);

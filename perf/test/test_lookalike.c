@@ -120,10 +120,10 @@ static void the_command_line_is_read_and_doubted_alike(void **state)
 	assert_int_equal(suite_override(suite, "items=２０", error), 0);
 	assert_null(suite->remarks);
 	assert_int_equal(suite_override(suite, "warmup=1,000", error), 0);
-	assert_string_equal(suite->remarks,
-	                    "--set warmup=1,000: warning: warmup: 1,000 is read as the list 1, "
-	                    "000; if it is one number, write 1000, if not, put a blank behind the "
-	                    "comma\n");
+	assert_string_equal(
+	    suite->remarks,
+	    "--set warmup=1,000: warning: warmup: 1,000 is read as the list 1, 000; if you mean "
+	    "one number, write 1000; otherwise put a space after the comma\n");
 	char *text = print(suite);
 	assert_non_null(strstr(text, "items = 20\n"));
 	free(text);
@@ -137,8 +137,8 @@ static void the_bound_of_an_expectation_is_doubted_too(void **state)
 	                            "expect = ops_per_second >= 1.000, jain_index >= 0.950\n");
 	assert_string_equal(
 	    suite->remarks,
-	    "f:2: warning: expect: the point in 1.000 is read as a decimal point; if "
-	    "it is one of thousands, write 1000, if not, leave out the 0 at the end\n");
+	    "f:2: warning: expect: the dot in 1.000 is read as a decimal point; if it is a "
+	    "thousands separator, write 1000; otherwise omit the trailing 0\n");
 	suite_free(&suite);
 	suite = parse("[scenario a]\nexpect = ops_per_second >= 1000, jain_index >= 0.950\n");
 	assert_null(suite->remarks);

@@ -283,7 +283,7 @@ static void too_many_points_are_refused(void **state)
 	struct matrix *matrix = NULL;
 	char error[SUITE_ERROR_BYTES];
 	assert_int_equal(matrix_expand(suite, &matrix, error), EINVAL);
-	assert_string_equal(error, "dir/my suite.ini: more than 10000 points");
+	assert_string_equal(error, "dir/my suite.ini: the suite has more than 10000 points");
 	suite_free(&suite);
 }
 
@@ -310,25 +310,27 @@ static void a_workload_that_cannot_be_is_refused_where_it_stands(void **state)
 		const char *text;
 		const char *sentence;
 	} rows[] = {
-		{ "workload = lock\n", "2: scenario a: workload = lock wants a duration" },
+		{ "workload = lock\n", "2: scenario a: workload = lock requires a duration" },
 		{ "duration = 1 s\nfaults = kill\nworkload = lock\n",
-		  "4: scenario a: workload = lock knows no faults" },
-		{ "mode = open\n", "2: scenario a: mode = open wants a duration" },
-		{ "monitors = 2\n", "2: scenario a: monitors = 2 wants a duration" },
+		  "4: scenario a: workload = lock cannot be combined with faults, holders or "
+		  "record" },
+		{ "mode = open\n", "2: scenario a: mode = open requires a duration" },
+		{ "monitors = 2\n", "2: scenario a: monitors = 2 requires a duration" },
 		{ "duration = 1 s\nworkload = ping_pong\nprocesses = 2, 3\n",
-		  "4: scenario a: processes = 3, but workload = ping_pong takes pairs" },
+		  "4: scenario a: processes = 3, but workload = ping_pong requires an even "
+		  "number" },
 		{ "duration = 1 s\nworkload = ping_pong\nmode = open\n",
-		  "4: scenario a: mode = open, but in workload = ping_pong nothing arrives: who is "
-		  "awakened goes on" },
+		  "4: scenario a: mode = open cannot be used with workload = ping_pong, in which "
+		  "each operation is triggered by the previous one" },
 		{ "duration = 1 s\nproducers = 4\nconsumers = 2\nmonitors = 3\n",
-		  "5: scenario a: monitors = 3, but each needs a consumer, and there are 2" },
+		  "5: scenario a: monitors = 3, but each monitor needs a consumer and the scenario "
+		  "has only 2" },
 		{ "duration = 1 h\ninterval = 10 ms\n",
-		  "3: scenario a: interval is so short that the run has 360300 of them for each of "
-		  "2 workers; at most 4096, and 262144 for all" },
+		  "3: scenario a: interval is too short: the run would have 360300 intervals for "
+		  "each of 2 workers; the limits are 4096 per worker and 262144 in total" },
 		{ "duration = 27 s\nworkload = lock\nprocesses = 1, 900\ninterval = 100 ms\n",
-		  "5: scenario a: interval is so short that the run has 300 of them for each of "
-		  "900 "
-		  "workers; at most 4096, and 262144 for all" },
+		  "5: scenario a: interval is too short: the run would have 300 intervals for each "
+		  "of 900 workers; the limits are 4096 per worker and 262144 in total" },
 	};
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
 		char text[256], sentence[512];
@@ -381,30 +383,30 @@ static void storage_that_cannot_be_is_refused_where_it_stands(void **state)
 		{ "[scenario a]\ncapacity = 1, 64\nstorage = shared_memory, variables\n"
 		  "payload = 8 B, 16 KiB\n",
 		  NULL,
-		  "dir/my suite.ini:3: scenario a: storage = variables holds no 64 items of 16 "
-		  "KiB, "
-		  "but 63: 16,383, or 1 MiB less 30 bytes, of which each takes 20 besides its own; "
-		  "lower capacity or payload, or let them lie in shared_memory" },
+		  "dir/my suite.ini:3: scenario a: storage = variables cannot hold 64 items of 16 "
+		  "KiB; the maximum is 63 (the limits are 16,383 items and 1 MiB minus 30 bytes, "
+		  "with 20 bytes of overhead per item); reduce capacity or payload, or use storage "
+		  "= shared_memory" },
 		{ "[defaults]\nstorage = variables\n[scenario a]\ncapacity = 16383\n"
 		  "payload = 44 B\n[scenario b]\ncapacity = 16384\npayload = 8 B\n",
 		  NULL,
-		  "dir/my suite.ini:2: scenario b: storage = variables holds no 16384 items of 8 "
-		  "B, "
-		  "but 16383: 16,383, or 1 MiB less 30 bytes, of which each takes 20 besides its "
-		  "own; lower capacity or payload, or let them lie in shared_memory" },
+		  "dir/my suite.ini:2: scenario b: storage = variables cannot hold 16384 items of "
+		  "8 B; the maximum is 16383 (the limits are 16,383 items and 1 MiB minus 30 "
+		  "bytes, with 20 bytes of overhead per item); reduce capacity or payload, or use "
+		  "storage = shared_memory" },
 		{ "[scenario a]\nlend = yes\nstorage = variables\nfaults = kill\nduration = 1 s\n",
 		  NULL,
-		  "dir/my suite.ini:2: scenario a: lend = yes: with storage = variables and exit = "
-		  "async several items go with a worker that is killed, and the audit knows of the "
-		  "last alone; take exit = confirmed" },
+		  "dir/my suite.ini:2: scenario a: lend = yes cannot be combined with faults, "
+		  "storage = variables and exit = async: a killed worker may lose several "
+		  "operations, but the audit allows for only the last one; set exit = confirmed" },
 		{ "[scenario a]\ncapacity = 20000\n", "storage=variables",
-		  "dir/my suite.ini: scenario a: storage = variables holds no 20000 items of 64 B, "
-		  "but 12482: 16,383, or 1 MiB less 30 bytes, of which each takes 20 besides its "
-		  "own; lower capacity or payload, or let them lie in shared_memory" },
+		  "dir/my suite.ini: scenario a: storage = variables cannot hold 20000 items of 64 "
+		  "B; the maximum is 12482 (the limits are 16,383 items and 1 MiB minus 30 bytes, "
+		  "with 20 bytes of overhead per item); reduce capacity or payload, or use storage "
+		  "= shared_memory" },
 		{ "[scenario a]\nengine = redis\nstorage = variables\nworkers = joined\n", NULL,
-		  "dir/my suite.ini:4: scenario a: workers = joined: another system's workers are "
-		  "on "
-		  "this machine" },
+		  "dir/my suite.ini:4: scenario a: workers = joined: only the engines monitor and "
+		  "monitor-poll support remote workers" },
 	};
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
 		struct suite *suite = parse(rows[i].text);
@@ -431,9 +433,10 @@ static void variables_are_replaced(void **state)
 	matrix_free(&matrix);
 	suite_free(&suite);
 	refuse("[scenario a]\nproducers = ${EMPTY}\n",
-	       "f:2: ${EMPTY} is not set and has no default");
+	       "f:2: environment variable ${EMPTY} is unset or empty, and no default is given");
 	refuse("[suite]\ndescription = ${COMMENT}\n[scenario a]\n",
-	       "f:2: ${COMMENT} holds what cannot stand in a scenario file");
+	       "f:2: the value of ${COMMENT} contains a control character, a comment, \"${\" or "
+	       "invalid UTF-8");
 }
 
 static char *print(const struct suite *suite)
@@ -500,10 +503,10 @@ static void the_command_line_overrides_all_scenarios(void **state)
 	assert_int_equal(suite_override(suite, "producer=1", error), EINVAL);
 	assert_string_equal(error, "--set producer=1: unknown key; did you mean producers?");
 	assert_int_equal(suite_override(suite, "producers", error), EINVAL);
-	assert_string_equal(error, "--set producers: write KEY=VALUE");
+	assert_string_equal(error, "--set producers: expected KEY=VALUE");
 	assert_int_equal(suite_override(suite, "producers=@consumers", error), EINVAL);
-	assert_string_equal(
-	    error, "--set producers=@consumers: producers goes with @consumers in a circle");
+	assert_string_equal(error, "--set producers=@consumers: producers refers to @consumers, "
+	                           "which creates a circular reference");
 	suite_free(&suite);
 }
 
@@ -514,8 +517,7 @@ static void one_scenario_can_be_chosen(void **state)
 	struct suite *suite =
 	    parse("[scenario one]\n[scenario two]\nproducers = 2\n[scenario six]\n");
 	assert_int_equal(suite_select(suite, "twoo", error), EINVAL);
-	assert_string_equal(error,
-	                    "dir/my suite.ini: there is no scenario twoo; did you mean two?");
+	assert_string_equal(error, "dir/my suite.ini: unknown scenario twoo; did you mean two?");
 	assert_int_equal(suite->scenario_count, 3);
 	assert_int_equal(suite_select(suite, "two", error), 0);
 	struct matrix *matrix = expand_suite(suite);
@@ -558,7 +560,7 @@ static void help_tells_every_key(void **state)
 	fclose(out);
 	size_t count;
 	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
-	const char *scenarios = strstr(text, "\nKeys of [defaults]");
+	const char *scenarios = strstr(text, "(keys of [defaults]");
 	assert_non_null(scenarios);
 	for (size_t i = 0; i < count; i++) {
 		char heading[KEYS_NAME_BYTES];

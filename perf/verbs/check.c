@@ -53,29 +53,32 @@ static size_t judge_numbers(const struct check_facts *facts, struct check_result
 {
 	const struct machine *machine = &facts->machine;
 	const struct limit limits[] = {
-		{ "two clock readings", KNOWN(facts->timer.pair_p50_ns), "ns",
+		{ "cost of two clock reads", KNOWN(facts->timer.pair_p50_ns), "ns",
 		  (double)QUALITY_TIMER_MAX_NS, 1000, false,
-		  "each latency contains it; see which clock sources the machine has: "
+		  "every measured latency includes this cost; look for a faster clock source in "
 		  "/sys/devices/system/clocksource" },
 		{ "clock resolution", KNOWN(facts->timer.resolution_ns), "ns", 100, 1000, false,
-		  "shorter times are not told apart" },
-		{ "sleeper late, median", KNOWN(facts->sleeper.p50_ns) / 1e3, "us", 100, 1000,
-		  false, "load that is offered by the clock comes in lumps" },
-		{ "sleeper late, p99", KNOWN(facts->sleeper.p99_ns) / 1e3, "us", 1000, 10000, false,
-		  "something keeps the CPUs busy now and then" },
-		{ "steal", 100 * facts->steal_ratio, "% of CPU time", 100 * QUALITY_STEAL_MAX, 10,
-		  false, "the host of this virtual machine gives its CPUs to others" },
-		{ "load by others", 100 * facts->others_ratio, "% of CPU time",
+		  "the clock cannot resolve shorter times" },
+		{ "wake-up delay, median", KNOWN(facts->sleeper.p50_ns) / 1e3, "us", 100, 1000,
+		  false, "timers fire late, so open-loop arrivals will come in bursts" },
+		{ "wake-up delay, p99", KNOWN(facts->sleeper.p99_ns) / 1e3, "us", 1000, 10000,
+		  false, "other activity occupies the CPUs intermittently" },
+		{ "steal time", 100 * facts->steal_ratio, "% of CPU time", 100 * QUALITY_STEAL_MAX,
+		  10, false,
+		  "the hypervisor is giving this virtual machine's CPU time to other guests" },
+		{ "load from other processes", 100 * facts->others_ratio, "% of CPU time",
 		  100 * QUALITY_OTHERS_CPUS_MAX / (double)machine->logical_cpus, 50, false,
-		  "end what else runs; see top" },
+		  "stop other busy processes; top lists them" },
 		{ "load average", machine->load_average_1min / (double)machine->logical_cpus,
-		  "a CPU", 0.5, 2, false, "wait until what ran before is forgotten" },
+		  "per CPU", 0.5, 2, false,
+		  "wait until the load average from earlier work has dropped" },
 		{ "CPUs", machine_cpus(machine), "usable", 2, 1, true,
-		  "server and workers take turns, so waiting for the CPU is in every latency" },
-		{ "held back by quota", KNOWN(facts->throttled_ns) / 1e6, "ms", 0, 1, false,
-		  "the cgroup's CPU quota was used up; raise it" },
+		  "the server and the workers share a CPU, so every latency includes scheduling "
+		  "delay" },
+		{ "CPU throttling", KNOWN(facts->throttled_ns) / 1e6, "ms", 0, 1, false,
+		  "the cgroup's CPU quota was exhausted; raise the quota" },
 		{ "open files", KNOWN(machine->open_files_max), "allowed", 256, 64, true,
-		  "ulimit -n" },
+		  "raise the limit with ulimit -n" },
 	};
 	size_t count = sizeof(limits) / sizeof(limits[0]);
 	for (size_t i = 0; i < count; i++)
@@ -90,7 +93,7 @@ static void judge_word(struct check_result *result, const char *name, const char
 	*result = (struct check_result){ .name = name,
 		                         .advice = advice,
 		                         .verdict = good ? CHECK_PASS : CHECK_WARN };
-	sentence(result->found, CHECK_TEXT_BYTES, "%s", found[0] != '\0' ? found : "not told");
+	sentence(result->found, CHECK_TEXT_BYTES, "%s", found[0] != '\0' ? found : "not reported");
 	sentence(result->limits, CHECK_TEXT_BYTES, "%s", wanted);
 }
 
@@ -107,16 +110,17 @@ static size_t judge_words(const struct check_facts *facts, struct check_result *
 	           facts->build_warning != NULL ? facts->build_warning
 	           : facts->sanitized           ? "the server was built with a sanitizer"
 	                                        : "optimised, no sanitizer",
-	           "FAIL if not optimised, or with a sanitizer", good_build, "make clean all");
+	           "FAIL if unoptimised or built with a sanitizer", good_build,
+	           "rebuild with: make clean all");
 	results[0].verdict = good_build ? CHECK_PASS : CHECK_FAIL;
-	judge_word(&results[1], "CPU quota", quota, "WARN if less than the CPUs", !limited,
-	           "runs that use it up stand still for up to 100 ms at a time");
-	judge_word(&results[2], "frequency governor", governor, "WARN unless performance",
+	judge_word(&results[1], "CPU quota", quota, "WARN if below the number of CPUs", !limited,
+	           "a run that exhausts the quota is suspended for up to 100 ms at a time");
+	judge_word(&results[2], "frequency governor", governor, "WARN unless \"performance\"",
 	           governor[0] == '\0' || strcmp(governor, "performance") == 0,
-	           "cpupower frequency-set -g performance");
+	           "set the governor with: cpupower frequency-set -g performance");
 	judge_word(&results[3], "turbo", machine->turbo, "WARN if on",
 	           strcmp(machine->turbo, "on") != 0,
-	           "speed depends on heat; it can be switched off below /sys/devices/system/cpu");
+	           "CPU speed depends on temperature; disable turbo under /sys/devices/system/cpu");
 	return 4;
 }
 
@@ -125,12 +129,14 @@ static size_t judge_monitor(const struct check_facts *facts, struct check_result
 {
 	const struct limit limits[] = {
 		{ "round trips, median", KNOWN(facts->round_trip.p50_ns) / 1e3, "us", 1000, 10000,
-		  false, "enter and exit of one client; see sleeper and load" },
+		  false,
+		  "one client's enter and exit are slow; check the wake-up delay and the load "
+		  "above" },
 		{ "round trips, p99",
 		  (double)facts->round_trip.p99_ns / (double)facts->round_trip.p50_ns,
-		  "x the median", 5, 50, false, "something disturbs now and then" },
+		  "x the median", 5, 50, false, "other activity delays some round trips" },
 		{ facts->load.name, 100 * facts->load.spread, "% between runs", 25, 100, false,
-		  "differences below that are not told from chance without many repetitions" },
+		  "detecting a difference smaller than this variation needs many repetitions" },
 	};
 	judge_number(&limits[0], &results[0]);
 	judge_number(&limits[1], &results[1]);
@@ -144,11 +150,11 @@ static size_t judge_monitor(const struct check_facts *facts, struct check_result
 		results[2].verdict = CHECK_FAIL;
 		return 3;
 	}
-	sentence(results[2].found, CHECK_TEXT_BYTES, "%.0f op/s, %.0f %% between runs",
+	sentence(results[2].found, CHECK_TEXT_BYTES, "%.0f ops/s, %.0f %% between runs",
 	         facts->load.ops_per_second, 100 * facts->load.spread);
-	judge_word(&results[3], "its runs' quality",
+	judge_word(&results[3], "quality of the test runs",
 	           facts->load.reasons[0] != '\0' ? facts->load.reasons : "ok",
-	           "WARN if one is suspect", facts->load.reasons[0] == '\0', NULL);
+	           "WARN if any run is suspect", facts->load.reasons[0] == '\0', NULL);
 	return 4;
 }
 
@@ -171,15 +177,16 @@ void check_print(const struct check_result *results, size_t count, FILE *out)
 {
 	static const char *const words[] = { "PASS", "WARN", "FAIL" };
 	static const char *const meanings[] = {
-		[CHECK_PASS] = "fit to measure",
-		[CHECK_WARN] = "fit to measure, but mind what is warned of",
-		[CHECK_FAIL] = "not fit to measure",
+		[CHECK_PASS] = "this machine is suitable for benchmarking",
+		[CHECK_WARN] = "this machine is usable for benchmarking, but see the warnings",
+		[CHECK_FAIL] = "this machine is not suitable for benchmarking",
 	};
 	size_t seen[CHECK_FAIL + 1] = { 0 };
+	fprintf(out, "%4s  %-26s %-30s %s\n", "", "check", "result", "limits");
 	for (size_t i = 0; i < count; i++) {
 		const struct check_result *result = &results[i];
 		seen[result->verdict]++;
-		fprintf(out, "%s  %-26s %-28s %s\n", words[result->verdict], result->name,
+		fprintf(out, "%s  %-26s %-30s %s\n", words[result->verdict], result->name,
 		        result->found, result->limits);
 		if (result->verdict != CHECK_PASS && result->advice != NULL)
 			fprintf(out, "      -> %s\n", result->advice);

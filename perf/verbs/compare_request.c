@@ -15,43 +15,45 @@
 const char verb_compare_usage[] =
     "Usage: performance_test compare [OPTION]... BASE NEW\n"
     "       performance_test compare [OPTION]... RESULTS\n"
-    "Say of each point and metric whether NEW is worse than BASE; both are run folders or CSV\n"
-    "files. RESULTS holds two builds (run --baseline-build): its manifest, or --base-build, tells\n"
-    "which is the base.\n\n"
-    "  regressed       the whole interval of the change is beyond the threshold, to the worse; "
-    "the\n"
-    "                  rank test, corrected for the number of tests, is below alpha; and the "
-    "change\n"
-    "                  is greater than the noise floor\n"
-    "  improved        the same to the better\n"
-    "  equivalent      the whole interval is within the threshold\n"
-    "  inconclusive    anything else\n"
-    "  not comparable  a factor, the machine or the columns differ, or there are fewer than 6 "
-    "valid\n"
-    "                  runs a side\n"
-    "  missing         on one side only\n\n"
-    "      --threshold 5%        changes that matter\n"
-    "      --alpha 0.05          how probable one false alarm among all may be\n"
-    "      --metric LIST         names with commas between, or all (default: the usual ones of\n"
-    "                            `performance_test help metrics`)\n"
-    "      --noise FILE          the noise floor, or none (default: " COMPARE_NOISE_FILE
-    ", if it is there\n"
-    "                            and of the same machine)\n"
-    "      --exclude-suspect     leave out runs whose quality is suspect\n"
-    "      --cross-machine       compare different machines all the same; every verdict says so\n"
-    "      --base-build ID       of several builds in BASE this one; the beginning of it will do\n"
-    "      --new-build ID        the same in NEW\n"
-    "      --seed N              of the bootstrap (default: 1)\n"
-    "      --strict              exit with 4 where anything is inconclusive, not comparable or\n"
-    "                            missing\n"
-    "      --format text|csv     (default: text)\n"
-    "  -o, --output FILE         write the CSV to FILE, and draw nothing (default: " COMPARISON_NAME
-    " in\n"
-    "                            NEW, if that is a folder, and a chart of it in "
-    "NEW/" CHART_FOLDER_NAME ")\n"
-    "      --no-plots            draw no chart\n\n"
-    "Exit status: 0 nothing regressed; 1 something cannot be read, or nothing could be compared;\n"
-    "2 the command line is wrong; 3 something regressed; 4 with --strict, see there.\n";
+    "Report, for each point and metric, whether NEW is better or worse than BASE.\n"
+    "BASE and NEW are run directories or CSV files. RESULTS contains runs of two\n"
+    "builds (see run --baseline-build); its manifest or --base-build identifies the\n"
+    "baseline.\n\n"
+    "Verdicts:\n"
+    "  regressed       the whole confidence interval of the change is worse than the\n"
+    "                  threshold, the rank test's p-value (corrected for multiple\n"
+    "                  tests) is below alpha, and the change exceeds the noise floor\n"
+    "  improved        the same conditions hold for a change for the better\n"
+    "  equivalent      the whole confidence interval is within the threshold\n"
+    "  inconclusive    none of the above applies\n"
+    "  not comparable  a parameter, the machine or the columns differ, or a side has\n"
+    "                  fewer than 6 valid runs\n"
+    "  missing         only one side has results\n\n"
+    "Options:\n"
+    "      --threshold PERCENT  smallest change that matters (default: 5%)\n"
+    "      --alpha P            significance level: the accepted probability of any\n"
+    "                           false alarm in the comparison (default: 0.05)\n"
+    "      --metric LIST        comma-separated metrics, or \"all\" (default: those\n"
+    "                           marked * in `performance_test help metrics`)\n"
+    "      --noise FILE         read the noise floor from FILE; \"none\" disables it\n"
+    "                           (default: " COMPARE_NOISE_FILE ", if that file exists and\n"
+    "                           was measured on the same machine)\n"
+    "      --exclude-suspect    ignore suspect runs\n"
+    "      --cross-machine      allow results from different machines; every verdict\n"
+    "                           is then marked accordingly\n"
+    "      --base-build ID      if BASE contains several builds, use the build whose\n"
+    "                           ID starts with ID\n"
+    "      --new-build ID       likewise for NEW\n"
+    "      --seed N             seed for the bootstrap resampling (default: 1)\n"
+    "      --strict             exit with status 4 if any verdict is inconclusive,\n"
+    "                           not comparable or missing\n"
+    "      --format FORMAT      text or csv (default: text)\n"
+    "  -o, --output FILE        write the CSV to FILE and draw no chart (default: if\n"
+    "                           NEW is a directory, write NEW/" COMPARISON_NAME " and a\n"
+    "                           chart in NEW/" CHART_FOLDER_NAME ")\n"
+    "      --no-plots           do not draw the chart\n\n"
+    "Exit status: 0 no regression; 1 an input could not be read, or nothing could be\n"
+    "compared; 2 invalid command line; 3 regression; 4 see --strict.\n";
 
 static int refuse(const struct compare_request *request, const char *what, const char *text)
 {
@@ -90,12 +92,14 @@ static int read_metrics(void *context, char *list)
 		const struct metric *metric = metrics_find(name);
 		const char *meant = metrics_suggest(name);
 		if (metric == NULL && meant != NULL) {
-			fprintf(stderr, "%s: there is no metric \"%s\"; did you mean %s?\n",
+			fprintf(stderr, "%s: unknown metric \"%s\"; did you mean %s?\n",
 			        request->program, name, meant);
 			return EXIT_CODE_USAGE;
 		}
 		if (metric == NULL || count == COMPARE_METRICS_MAX)
-			return refuse(request, "see `performance_test help metrics`: not", name);
+			return refuse(
+			    request,
+			    "--metric takes names from `performance_test help metrics`, not", name);
 		request->metrics[count++] = metric;
 	}
 	return -1;
@@ -162,7 +166,10 @@ int compare_request_read(int argc, char **argv, struct compare_request *request)
 		return code;
 	const int count = argc - optind;
 	if (count != 1 && count != 2) {
-		fprintf(stderr, "%s: two sets of results, BASE and NEW, are compared\n", argv[0]);
+		fprintf(
+		    stderr,
+		    "%s: expected BASE and NEW, or one set of results that contains two builds\n",
+		    argv[0]);
 		return EXIT_CODE_USAGE;
 	}
 	request->paths[0] = argv[optind];

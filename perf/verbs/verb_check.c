@@ -14,17 +14,16 @@
 
 const char verb_check_usage[] =
     "Usage: performance_test check [OPTION]...\n"
-    "Look whether this machine is fit to measure: its clock, how late sleepers are woken, who "
-    "else\n"
-    "uses the CPUs, how they are limited, how build, server and one client do, and some load. "
-    "Each\n"
-    "has a verdict, PASS, WARN or FAIL, by limits that are printed with it. Takes some seconds.\n\n"
-    "      --load s|m|l           1, 4 or 16 producers and as many consumers (default: s)\n"
-    "      --server-program FILE  the monitor_server to start\n"
-    "      --strict               a WARN has an exit status, too\n\n"
-    "Exit status: 0 fit; 3 a FAIL; 4 a WARN, with --strict; 2 the command line is wrong; 130 or "
-    "143\n"
-    "interrupted.\n";
+    "Check whether this machine is suitable for benchmarking. The checks cover the\n"
+    "build, the clock, wake-up delays, load from other processes, CPU limits, one\n"
+    "client's round trips to a server, and a few short test runs. Each check prints\n"
+    "PASS, WARN or FAIL and the limits that it applied. This takes a few seconds.\n\n"
+    "      --load s|m|l           size of the test runs: 1, 4 or 16 producers and as\n"
+    "                             many consumers (default: s)\n"
+    "      --server-program FILE  the monitor_server executable to start\n"
+    "      --strict               exit with status 4 if any check prints WARN\n\n"
+    "Exit status: 0 suitable; 2 invalid command line; 3 a check failed; 4 a check\n"
+    "warned (only with --strict); 130 or 143 interrupted by SIGINT or SIGTERM.\n";
 
 struct load {
 	const char *word;
@@ -33,9 +32,9 @@ struct load {
 };
 
 static const struct load loads[] = {
-	{ "s", "load of 1 x 1", 1 },
-	{ "m", "load of 4 x 4", 4 },
-	{ "l", "load of 16 x 16", 16 },
+	{ "s", "test runs, 1 x 1", 1 },
+	{ "m", "test runs, 4 x 4", 4 },
+	{ "l", "test runs, 16 x 16", 16 },
 };
 
 static const struct load *find_load(const char *word)
@@ -53,7 +52,7 @@ static int check(struct check_plan *plan, const struct load *load, bool strict)
 	struct check_result results[CHECK_RESULTS_MAX];
 	int failure = interrupt_open(&plan->stop_fd);
 	if (failure != 0) {
-		fprintf(stderr, "performance_test: cannot watch for signals: %s\n",
+		fprintf(stderr, "performance_test: cannot set up signal handling: %s\n",
 		        strerror(failure));
 		return EXIT_CODE_FAILED;
 	}
@@ -75,7 +74,7 @@ static int read_load(void *load, char *word)
 	*(const struct load **)load = find_load(word);
 	if (find_load(word) != NULL)
 		return -1;
-	fputs("performance_test check: --load is s, m or l\n", stderr);
+	fprintf(stderr, "performance_test check: --load takes s, m or l, not \"%s\"\n", word);
 	return EXIT_CODE_USAGE;
 }
 
@@ -92,8 +91,9 @@ int verb_check(int argc, char **argv)
 	if (code >= 0)
 		return code;
 	if (optind < argc) {
-		fprintf(stderr, "%s: %s is not understood: it takes options only\n", argv[0],
-		        argv[optind]);
+		fprintf(stderr,
+		        "%s: unexpected argument \"%s\": this subcommand takes only options\n",
+		        argv[0], argv[optind]);
 		return EXIT_CODE_USAGE;
 	}
 	return check(&plan, load, strict);

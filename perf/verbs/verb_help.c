@@ -13,13 +13,18 @@
 
 const char verb_help_usage[] =
     "Usage: performance_test help [TOPIC]\n"
-    "Topics: keys      how to write a scenario file, and all that it may hold\n"
-    "        columns   of performance_results_distributed.csv, or of the file that follows\n"
-    "                  (columns histograms.csv; --markdown: as a table)\n"
-    "        metrics   what summaries and comparisons judge by; * is usual\n"
-    "        engines   what can be measured\n"
-    "        faults    what can happen to workers\n"
-    "        and each verb, and each key by its name.\n";
+    "Print the help on TOPIC, which is one of:\n\n"
+    "  keys [--markdown]            the scenario file syntax and every key\n"
+    "  columns [FILE] [--markdown]  the columns of a result file, such as\n"
+    "                               histograms.csv (default:\n"
+    "                               performance_results_distributed.csv)\n"
+    "  metrics                      the metrics used in summaries and comparisons;\n"
+    "                               * marks those that are compared by default\n"
+    "  engines                      the implementations that can be measured\n"
+    "  faults                       the faults that can be injected\n"
+    "  SUBCOMMAND                   the options of a subcommand, such as run\n"
+    "  KEY                          one scenario key, such as capacity\n\n"
+    "--markdown prints only the reference tables, formatted as Markdown.\n";
 
 static void help_faults(void)
 {
@@ -34,7 +39,8 @@ static int help_columns(int argc, char **argv)
 	const char *name = argc - markdown > 2 ? argv[2] : REPORT_RESULTS_NAME;
 	const struct column_file file = columns_file_find(name);
 	if (file.name == NULL || argc - markdown > 3) {
-		fprintf(stderr, "%s: %s is none of these:", argv[0], argv[argc - markdown - 1]);
+		fprintf(stderr, "%s: unknown result file \"%s\"; expected one of:", argv[0],
+		        argv[argc - markdown - 1]);
 		for (size_t i = 0; columns_file(i).name != NULL; i++)
 			fprintf(stderr, " %s", columns_file(i).name);
 		fputc('\n', stderr);
@@ -49,8 +55,12 @@ int verb_help(int argc, char **argv)
 	const char *topic = argc > 1 ? argv[1] : "";
 	if (strcmp(topic, "columns") == 0)
 		return help_columns(argc, argv);
+	if (argc == 3 && strcmp(topic, "keys") == 0 && strcmp(argv[2], "--markdown") == 0) {
+		keys_markdown(stdout);
+		return EXIT_CODE_GOOD;
+	}
 	if (argc > 2) {
-		fprintf(stderr, "%s: one topic at a time\n", argv[0]);
+		fprintf(stderr, "%s: too many arguments: expected one topic\n", argv[0]);
 		return EXIT_CODE_USAGE;
 	}
 	const struct verb *verb = verbs_find(topic);
@@ -71,8 +81,10 @@ int verb_help(int argc, char **argv)
 	else if (strcmp(topic, "--help") == 0 || strcmp(topic, "-h") == 0)
 		fputs(verb_help_usage, stdout);
 	else {
-		fprintf(stderr, "%s: nothing is known about %s\n%s", argv[0], topic,
-		        verb_help_usage);
+		fprintf(stderr,
+		        "%s: unknown topic \"%s\"\n"
+		        "%s",
+		        argv[0], topic, verb_help_usage);
 		return EXIT_CODE_USAGE;
 	}
 	return EXIT_CODE_GOOD;

@@ -18,22 +18,25 @@
 
 const char verb_join_usage[] =
     "Usage: performance_test join ENDPOINT --role producer|consumer [OPTION]...\n"
-    "Be one worker of a harness that runs `workers = joined` with the server at ENDPOINT, from "
-    "its\n"
-    "next run to its last. It says itself how many it wants.\n\n"
+    "Act as one remote worker for a `performance_test run` command whose scenario\n"
+    "sets `workers = joined` and whose server listens at ENDPOINT. The worker takes\n"
+    "part from the next run until the last. The run command prints how many workers\n"
+    "it needs.\n\n"
     "      --role ROLE       producer or consumer\n"
-    "      --gathering NAME  where to join, if several harnesses use that server\n"
-    "      --patience TIME   how long to wait for the next run after one (" PATIENCE ")\n\n"
-    "Exit status: 0 all was done; 1 it was not, or a run failed; 2 the command line is wrong; "
-    "130 or\n"
-    "143 interrupted by SIGINT or SIGTERM.\n";
+    "      --gathering NAME  name of the rendezvous to join, if several run commands\n"
+    "                        share the server\n"
+    "      --patience TIME   how long to wait for the next run after a run finishes\n"
+    "                        (default: " PATIENCE ")\n\n"
+    "Exit status: 0 all runs completed; 1 a run failed, or the worker could not take\n"
+    "part in the remaining runs; 2 invalid command line; 130 or 143 interrupted by\n"
+    "SIGINT or SIGTERM.\n";
 
 /* How soon a server that is not there yet is looked for again. */
 #define AGAIN_MS 100
 
 static void say_that_we_wait(void)
 {
-	fputs("performance_test join: waiting until somebody gathers workers\n", stderr);
+	fputs("performance_test join: waiting for a coordinator to start a run\n", stderr);
 }
 
 static int read_role(const char *text, struct joiner_plan *plan)
@@ -70,7 +73,8 @@ static int read_arguments(int argc, char **argv, struct joiner_plan *plan, int64
 	if (code >= 0)
 		return code;
 	if (argc - optind != 1 || read_role(role, plan) != 0) {
-		fprintf(stderr, "%s: it wants ENDPOINT and --role producer or --role consumer\n",
+		fprintf(stderr,
+		        "%s: expected ENDPOINT and either --role producer or --role consumer\n",
 		        argv[0]);
 		return EXIT_CODE_USAGE;
 	}
@@ -127,7 +131,9 @@ static int join_all(struct joiner_plan *plan, int64_t patience_ns)
 		             (met || dmonitor_clock_now_ns() < deadline_ns);
 		if (error != 0 && (result.joined || !again)) {
 			fprintf(stderr, "performance_test join: %s\n",
-			        error == ETIMEDOUT ? "no further run has come" : result.error);
+			        error == ETIMEDOUT
+			            ? "timed out waiting for the next run (see --patience)"
+			            : result.error);
 			code = EXIT_CODE_FAILED;
 		}
 		if (!again)
@@ -151,7 +157,8 @@ int verb_join(int argc, char **argv)
 		return code;
 	int failure = interrupt_open(&plan.stop_fd);
 	if (failure != 0) {
-		fprintf(stderr, "%s: cannot watch for signals: %s\n", argv[0], strerror(failure));
+		fprintf(stderr, "%s: cannot set up signal handling: %s\n", argv[0],
+		        strerror(failure));
 		return EXIT_CODE_FAILED;
 	}
 	code = join_all(&plan, patience_ns);

@@ -16,14 +16,13 @@
 
 const char verb_merge_usage[] =
     "Usage: performance_test merge [OPTION]... DIR...\n"
-    "Put the runs of several run folders into a new one: of one suite, on one machine, by the "
-    "same\n"
-    "programs, with the same columns. A difference is named, and nothing is made.\n\n"
-    "  -o, --output DIR      make the new folder in DIR (default: results)\n"
-    "      --no-plots        draw no charts\n\n"
-    "Exit status: 0 merged; 1 something cannot be read or written; 2 the command line is wrong, or "
-    "the\n"
-    "folders do not belong together.\n";
+    "Combine the runs of several run directories into a new run directory. All DIRs\n"
+    "must have the same suite, machine, programs and columns. If they do not, merge\n"
+    "reports the difference and creates nothing.\n\n"
+    "  -o, --output DIR      create the new directory in DIR (default: results)\n"
+    "      --no-plots        do not draw charts\n\n"
+    "Exit status: 0 merged; 1 a file could not be read or written; 2 invalid command\n"
+    "line, or the directories are incompatible.\n";
 
 static void present(const char *folder, bool plots)
 {
@@ -64,7 +63,7 @@ int verb_merge(int argc, char **argv)
 	if (code >= 0)
 		return code;
 	if (optind == argc) {
-		fprintf(stderr, "%s: which run folders?\n", argv[0]);
+		fprintf(stderr, "%s: expected the run directories to merge\n", argv[0]);
 		return EXIT_CODE_USAGE;
 	}
 	return merge((const char *const *)argv + optind, (size_t)(argc - optind), parent, plots);

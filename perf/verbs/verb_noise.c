@@ -22,23 +22,20 @@
 const char verb_noise_usage[] =
     "Usage: performance_test noise [OPTION]... FILE\n"
     "       performance_test noise [OPTION]... RESULTS\n"
-    "Measure how much the medians of two sets of runs differ where nothing does: run the "
-    "scenarios\n"
-    "of FILE, or take the runs that are in RESULTS; deal those of each point to two sides at "
-    "random\n"
-    "2,000 times; the noise floor of a metric is the change that 95 % of the deals stay below. "
-    "Kept\n"
-    "in DIR/" NOISE_NAME " for `performance_test compare`, which lets no smaller change count.\n\n"
-    "      --pairs N             runs a side: each point is run 2 N times (default: 10, at least "
-    "6)\n"
-    "                            whatever ci_target says\n"
-    "  -o, --output DIR          where " NOISE_NAME " goes (default: " PARENT
-    "), and the new run folder, in\n"
-    "                            DIR/" NOISE_FOLDER ": DIR/latest stays what it is\n"
-    "  -s, --scenario NAME, --set KEY=VALUE, --server-program FILE, --yes: as for\n"
-    "                            `performance_test run`\n\n"
-    "Exit status: 0 measured; 1 a run failed, or there are too few runs; 2 the command line or a\n"
-    "scenario is wrong; 130 or 143 interrupted.\n";
+    "Measure the noise floor: how much the medians of two sets of runs differ when\n"
+    "nothing has changed. The command runs the scenarios in FILE, or reads existing\n"
+    "runs from RESULTS. It then splits each point's runs at random into two halves,\n"
+    "2,000 times. A metric's noise floor is the 95th percentile of the change between\n"
+    "the halves. The floors are saved in DIR/" NOISE_NAME "; `performance_test compare`\n"
+    "does not report a smaller change as a regression or an improvement.\n\n"
+    "      --pairs N         runs per half (default: 10, minimum: 6); each point runs\n"
+    "                        2*N times, regardless of ci_target\n"
+    "  -o, --output DIR      write " NOISE_NAME " to DIR (default: " PARENT ") and create the\n"
+    "                        run directory in DIR/" NOISE_FOLDER "; DIR/latest is not changed\n"
+    "  -s, --scenario NAME, --set KEY=VALUE, --server-program FILE, --yes\n"
+    "                        as for `performance_test run`\n\n"
+    "Exit status: 0 measured; 1 a run failed, or there are too few runs; 2 invalid\n"
+    "command line or scenario; 130 or 143 interrupted by SIGINT or SIGTERM.\n";
 
 enum { FORWARDED_MAX = 128, PAIRS_MIN = NOISE_RUNS_MIN / 2, PAIRS_MAX = 500 };
 
@@ -136,21 +133,23 @@ static int measure(const struct request *request, const char *results)
 		failure = noise_read(path, &noise, error);
 	if (failure == 0 && rows > 0) {
 		print_floors(&set, &noise);
-		printf("\nnoise    %s: %zu floors of %zu runs\n", path, rows, set.runs);
+		printf("\nnoise    %s: %zu floors from %zu runs\n", path, rows, set.runs);
 		noise_free(&noise);
 	}
 	run_set_free(&set);
 	if (failure != 0)
 		return complain(request, error);
 	return rows > 0 ? EXIT_CODE_GOOD
-	                : complain(request, "no point has 12 good runs, so nothing is known and "
-	                                    "nothing was written");
+	                : complain(request, "cannot compute a noise floor: no point has 12 "
+	                                    "successful runs; nothing was written");
 }
 
 /* Who goes on with the runs has still to take their noise. */
 static void tell_what_follows(const struct request *request, const char *folder)
 {
-	fprintf(stderr, "%s: when all runs are done: performance_test noise --output ",
+	fprintf(stderr,
+	        "%s: after completing the runs, compute the noise floor with: performance_test "
+	        "noise --output ",
 	        request->program);
 	shell_word_print(stderr, request->parent);
 	fputs(" -- ", stderr);
@@ -191,7 +190,7 @@ static int run_and_measure(struct request *request)
 		return code;
 	}
 	if (!there)
-		return complain(request, "the new run folder is gone");
+		return complain(request, "cannot find the new run directory");
 	return exit_code_worse(code, measure(request, folder));
 }
 
@@ -219,7 +218,7 @@ int verb_noise(int argc, char **argv)
 	if (code >= 0)
 		return code;
 	if (argc - optind != 1) {
-		fprintf(stderr, "%s: one scenario file, or one set of results\n", argv[0]);
+		fprintf(stderr, "%s: expected one scenario file or one set of results\n", argv[0]);
 		return EXIT_CODE_USAGE;
 	}
 	request.operand = argv[optind];

@@ -13,21 +13,24 @@ enum { SENTENCE_BYTES = 512 };
 
 const char verb_plot_usage[] =
     "Usage: performance_test plot [OPTION]... [RESULTS]\n"
-    "Draw charts of RESULTS, a run folder or a CSV file (default: " RUN_FOLDER_LATEST ").\n\n"
-    "  -o, --output DIR      into DIR (default: charts/ beside the CSV file)\n"
-    "      --chart LIST      only these, with commas between: comparison, throughput, load,\n"
-    "                        percentiles, histogram, heatmap, polling, storage, faults,\n"
-    "                        timeline, fairness, breakdown, repetitions\n"
-    "      --format LIST     svg, png (default: both)\n"
-    "      --style STYLE     screen, in colours, or print, in greys (default: screen)\n\n"
-    "Exit status: 0 drawn; 1 nothing could be drawn; 2 the command line is wrong.\n";
+    "Draw charts from RESULTS, a run directory or a CSV file (default:\n" RUN_FOLDER_LATEST ").\n\n"
+    "  -o, --output DIR      write the charts to DIR (default: charts/ in the\n"
+    "                        directory of the CSV file)\n"
+    "      --chart LIST      draw only these charts (comma-separated): comparison,\n"
+    "                        engines, throughput, load, percentiles, histogram,\n"
+    "                        heatmap, polling, loans, storage, faults, timeline,\n"
+    "                        fairness, breakdown, repetitions\n"
+    "      --format LIST     svg, png or svg,png (default: both)\n"
+    "      --style STYLE     screen (colour) or print (greyscale) (default: screen)\n\n"
+    "Exit status: 0 charts drawn; 1 no chart could be drawn; 2 invalid command line.\n";
 
 static int read_style(void *choice, char *style)
 {
 	((struct chart_choice *)choice)->print = strcmp(style, "print") == 0;
 	if (strcmp(style, "print") == 0 || strcmp(style, "screen") == 0)
 		return -1;
-	fprintf(stderr, "performance_test plot: --style %s: screen or print\n", style);
+	fprintf(stderr, "performance_test plot: --style takes screen or print, not \"%s\"\n",
+	        style);
 	return EXIT_CODE_USAGE;
 }
 

@@ -10,12 +10,13 @@
 
 const char verb_report_usage[] =
     "Usage: performance_test report [OPTION]... [RESULTS]\n"
-    "Write one HTML page with tables, verdicts, charts and manifest of RESULTS, a run folder\n"
-    "or a CSV file (default: " RUN_FOLDER_LATEST
-    "). The page needs no other file and no network.\n\n"
-    "  -o, --output FILE     to FILE (default: report.html beside the CSV file)\n\n"
-    "Exit status: 0 written; 1 it could not be, or it is without charts; 2 the command line is\n"
-    "wrong.\n";
+    "Write an HTML report with the tables, verdicts, charts and manifest of RESULTS,\n"
+    "a run directory or a CSV file (default: " RUN_FOLDER_LATEST "). The report is a single\n"
+    "self-contained file that needs no network access.\n\n"
+    "  -o, --output FILE     write the report to FILE (default: report.html in the\n"
+    "                        directory of the CSV file)\n\n"
+    "Exit status: 0 report written; 1 the report could not be written, or was written\n"
+    "without charts; 2 invalid command line.\n";
 
 int verb_report(int argc, char **argv)
 {

@@ -17,18 +17,24 @@ enum { COLUMNS_LEAST = 60, COLUMNS_MOST = 160, COLUMNS_DEFAULT = 100 };
 
 const char verb_show_usage[] =
     "Usage: performance_test show [OPTION]... [RESULTS]...\n"
-    "Print the table of RESULTS, run folders or CSV files (default: " RUN_FOLDER_LATEST ").\n\n"
-    "      --metric LIST     columns of the CSV file, or metrics (`performance_test help\n"
-    "                        metrics`), with commas between: median, 95 % interval, lowest and\n"
-    "                        highest of each point (default with csv and json: throughput,\n"
-    "                        messages, and what is timed in its runs)\n"
-    "      --by AXIS         a column for each value of AXIS (workers, capacity, transport,\n"
-    "                        engine, poll_interval, payload, rate ...), of one metric\n"
-    "      --systems         what systems promise and what each has made of the same work;\n"
-    "                        with csv and json features down, engines across\n"
+    "Print RESULTS as tables. Each RESULTS is a run directory or a CSV file "
+    "(default:\n" RUN_FOLDER_LATEST ").\n\n"
+    "      --metric LIST     print each point's median, 95 % confidence interval,\n"
+    "                        minimum and maximum for these comma-separated CSV\n"
+    "                        columns or metrics (see `performance_test help\n"
+    "                        metrics`); the default for csv and json is throughput,\n"
+    "                        messages and the latencies that the runs measured\n"
+    "      --by AXIS         print one metric, with a column for each value of AXIS\n"
+    "                        (for example workers, capacity, transport, engine,\n"
+    "                        poll_interval, payload or rate)\n"
+    "      --systems         compare the engines' guarantees and their results on\n"
+    "                        the same workloads; csv and json have a row for each\n"
+    "                        feature and a column for each engine\n"
     "      --format FORMAT   text, csv, json or md (default: text)\n"
-    "      --chart LIST      charts as text, by the names of `plot`, with commas between\n\n"
-    "Exit status: 0 shown; 1 something could not be; 2 the command line is wrong.\n";
+    "      --chart LIST      draw these charts as text (comma-separated; see\n"
+    "                        `performance_test help plot` for the names)\n\n"
+    "Exit status: 0 success; 1 some results could not be shown; 2 invalid command\n"
+    "line.\n";
 
 /* What the command line asks for. */
 struct wish {
@@ -49,13 +55,14 @@ static int check(const char *program, struct wish *wish)
 		format++;
 	wish->table.format = (enum text_table_format)format;
 	if (!text_table_formats[format])
-		snprintf(error, sizeof(error), "--format %s: text, csv, json or md", wish->format);
+		snprintf(error, sizeof(error), "--format takes text, csv, json or md, not \"%s\"",
+		         wish->format);
 	else if (wish->charts && (wish->format || wish->table.by || wish->table.metrics))
-		snprintf(error, sizeof(error), "--chart goes with no other option");
+		snprintf(error, sizeof(error), "--chart cannot be combined with other options");
 	else if (wish->table.systems && (wish->charts || wish->table.by || wish->table.metrics))
-		snprintf(error, sizeof(error), "--systems goes with --format only");
+		snprintf(error, sizeof(error), "--systems can be combined only with --format");
 	else if (wish->table.by && wish->table.metrics && strchr(wish->table.metrics, ','))
-		snprintf(error, sizeof(error), "--by shows one metric at a time");
+		snprintf(error, sizeof(error), "--by accepts only one metric in --metric");
 	else if (!wish->charts || chart_check(&charts, error, sizeof(error)) == 0)
 		show_check(&wish->table, error);
 	if (*error == '\0')

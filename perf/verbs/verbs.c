@@ -10,21 +10,23 @@
 
 const struct verb verbs[] = {
 	{ "run", "run scenario files", verb_run_usage, verb_run, true },
-	{ "join", "be a worker of runs on another machine", verb_join_usage, verb_join, true },
-	{ "plan", "check scenario files and print what would be run", verb_plan_usage, verb_plan,
+	{ "join", "act as a remote worker for a run on another machine", verb_join_usage, verb_join,
+	  true },
+	{ "plan", "validate scenario files and print the planned runs", verb_plan_usage, verb_plan,
 	  false },
 	{ "show", "print results as a table", verb_show_usage, verb_show, false },
 	{ "plot", "draw results as charts", verb_plot_usage, verb_plot, true },
-	{ "merge", "put run folders of one suite together", verb_merge_usage, verb_merge, true },
-	{ "compare", "say what is worse or better than before", verb_compare_usage, verb_compare,
+	{ "merge", "combine run directories of the same suite", verb_merge_usage, verb_merge,
 	  true },
-	{ "noise", "measure how much numbers differ where nothing does", verb_noise_usage,
+	{ "compare", "report regressions and improvements against a baseline", verb_compare_usage,
+	  verb_compare, true },
+	{ "noise", "measure the noise floor (variation between identical runs)", verb_noise_usage,
 	  verb_noise, true },
-	{ "report", "write one page on results", verb_report_usage, verb_report, true },
-	{ "check", "tell whether this machine is fit to measure", verb_check_usage, verb_check,
-	  false },
-	{ "help", "explain a verb, or keys, columns, metrics, engines", verb_help_usage, verb_help,
-	  false },
+	{ "report", "write an HTML report of results", verb_report_usage, verb_report, true },
+	{ "check", "check whether this machine is suitable for benchmarking", verb_check_usage,
+	  verb_check, false },
+	{ "help", "describe a subcommand, keys, columns, metrics, engines or faults",
+	  verb_help_usage, verb_help, false },
 	{ NULL, NULL, NULL, NULL, false },
 };
 
@@ -49,17 +51,19 @@ const char *verbs_suggest(const char *name)
 
 void verbs_usage(FILE *out)
 {
-	fputs("Usage: performance_test VERB [OPTION]... [OPERAND]...\n"
-	      "Measure the distributed monitor by scenarios of producers and consumers.\n\n",
+	fputs("Usage: performance_test SUBCOMMAND [OPTION]... [OPERAND]...\n"
+	      "Benchmark the distributed monitor and other systems with scenario files.\n\n",
 	      out);
 	for (size_t i = 0; i < VERBS; i++)
 		fprintf(out, "  %-8s %s\n", verbs[i].name, verbs[i].summary);
-	fputs("\n  --help, --version\n\n"
-	      "`performance_test help VERB` tells more. Exit status: 0 good; 1 a run failed, "
-	      "nothing was\nmeasured, or something could not be read or written; 2 the command "
-	      "line or a scenario is\nwrong; 3 an expectation was not met (run), something "
-	      "regressed (compare), or the machine is\nnot fit (check); 4 with --strict: compare "
-	      "could not decide, or check warns; 130 or 143\ninterrupted.\n",
+	fputs("\n"
+	      "  --help, --version\n\n"
+	      "`performance_test help SUBCOMMAND` describes the options of a subcommand.\n\n"
+	      "Exit status: 0 success; 1 a run failed, nothing was measured, or a file could\n"
+	      "not be read or written; 2 invalid command line or scenario; 3 an expectation\n"
+	      "was not met (run), a metric regressed (compare), or the machine is unsuitable\n"
+	      "(check); 4 with --strict: a comparison was undecided, or a check warned;\n"
+	      "130 or 143 interrupted by SIGINT or SIGTERM.\n",
 	      out);
 }
 
@@ -67,7 +71,8 @@ const char *verbs_results(int argc, char **argv)
 {
 	if (argc - optind <= 1)
 		return optind < argc ? argv[optind] : RUN_FOLDER_LATEST;
-	fprintf(stderr, "%s: one run folder or CSV file at a time\n", argv[0]);
+	fprintf(stderr, "%s: too many arguments: expected one run directory or CSV file\n",
+	        argv[0]);
 	return NULL;
 }
 
