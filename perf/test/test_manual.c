@@ -11,10 +11,12 @@
 #include <cmocka.h>
 
 #include "../base/command.h"
+#include "../scenario/keys.h"
 #include "../verbs/verbs.h"
 #include "support.h"
 
-#define PAGE "perf/performance_test.1"
+#define PAGE      "perf/performance_test.1"
+#define REFERENCE "docs/scenarios.md"
 
 /* Whether a line of the page begins with ${item}, and that is all of the word. */
 static bool has_item(const char *page, const char *item)
@@ -90,12 +92,55 @@ static void the_page_can_be_set(void **state)
 	assert_string_equal(line, ".");
 }
 
+static void scenario_reference_matches_the_key_table(void **state)
+{
+	char *page = support_read_file(REFERENCE, NULL);
+	char *block = NULL;
+	const char *arguments[] = { support_program("performance_test"), "help", "keys",
+		                    "--markdown", NULL };
+	struct support_process process;
+	(void)state;
+	assert_int_equal(support_run(arguments, &process), 0);
+	const char *tables = process.out + strspn(process.out, "\n");
+	assert_true(asprintf(&block, "<!-- keys -->\n%s<!-- end of keys -->", tables) > 0);
+	if (strstr(page, block) == NULL)
+		fail_msg(REFERENCE
+		         " differs from the key table; regenerate it with:\n"
+		         "build/performance_test help keys --markdown | .ci/insert-block " REFERENCE
+		         " keys");
+	for (enum key_section section = KEY_OF_SUITE; section <= KEY_OF_RULES; section++) {
+		size_t count;
+		const struct key *keys = keys_of(section, &count);
+		for (size_t i = 0; i < count; i++) {
+			/* A vertical bar would end the table cell. */
+			assert_null(strchr(keys[i].help, '|'));
+			if (strstr(tables, keys[i].help) == NULL)
+				fail_msg("the tables omit the key %s", keys[i].name);
+		}
+	}
+	support_free(&process);
+	free(block);
+	free(page);
+}
+
+/* test_language.c checks that this example is valid. */
+static void scenario_reference_shows_the_example_from_the_help(void **state)
+{
+	char *page = support_read_file(REFERENCE, NULL);
+	(void)state;
+	if (strstr(page, keys_example) == NULL)
+		fail_msg("the example in " REFERENCE " should be:\n%s", keys_example);
+	free(page);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(every_verb_is_explained),
 		cmocka_unit_test(every_exit_code_is_explained),
 		cmocka_unit_test(the_page_can_be_set),
+		cmocka_unit_test(scenario_reference_matches_the_key_table),
+		cmocka_unit_test(scenario_reference_shows_the_example_from_the_help),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
