@@ -77,11 +77,11 @@ def test_who_has_a_key_gets_in(_):
 def test_who_has_none_is_told_so(_):
     with Guarded("ann") as server:
         plain = server.at.removeprefix("curve+")
-        refused(dmonitor.Lock("m", plain).acquire, "needs a key")
-        refused(dmonitor.Lock("m", "zeromq+" + plain).acquire, "needs a key")
-        refused(dmonitor.Lock("m", server.at).acquire, "?keys=FILE, or DMONITOR_KEYS")
+        refused(dmonitor.Lock("m", plain).acquire, "authentication failed")
+        refused(dmonitor.Lock("m", "zeromq+" + plain).acquire, "authentication failed")
+        refused(dmonitor.Lock("m", server.at).acquire, "append ?keys=FILE or set DMONITOR_KEYS")
         with Guarded("bob") as other:
-            refused(dmonitor.Lock("m", f"{server.at}?keys={other.keys('bob')}").acquire, "needs a key")
+            refused(dmonitor.Lock("m", f"{server.at}?keys={other.keys('bob')}").acquire, "authentication failed")
         os.chmod(server.keys("ann"), 0o644)
         refused(dmonitor.Lock("m", server.of("ann")).acquire, "chmod 600")
 
@@ -101,8 +101,8 @@ def test_who_is_taken_off_the_list_is_cut_off(_):
             held.exit()
             raise AssertionError("it is still inside")
         except dmonitor.SessionLost as error:
-            same("has taken our key off its list" in str(error), True, str(error))
-        refused(held.enter, "needs a key")
+            same("no longer authorises this client's key" in str(error), True, str(error))
+        refused(held.enter, "authentication failed")
         server.keygen("cid")
         server.process.send_signal(signal.SIGHUP)
         until(lambda: server.command("cid", "ping").returncode == 0, "a new client is let in")

@@ -389,7 +389,7 @@ def test_mistakes_are_named(server):
         (["lst"], "there is no command lst"),
         (["show"], "usage: dmonitor show MONITOR\n"),
         (["ping", "it"], "usage: dmonitor ping\n"),
-        (["run", "no name", "true"], "is no name for a monitor"),
+        (["run", "no name", "true"], "invalid monitor name"),
         (["show", "no name"], "Names are 1 to 128 bytes"),
         (["--server", "tcp://127.0.0.1:1?keys=a", "ping"], "?keys= is for encrypted endpoints: curve+tcp://127.0.0.1:1?keys=a"),
         (["list", "--sort", "age"], "--sort is by name, held, line or waiting"),
@@ -399,7 +399,7 @@ def test_mistakes_are_named(server):
         same((done.returncode, wanted in done.stderr), (2, True), done.stderr)
     done = subprocess.run([os.path.join(BUILD, "dmonitor"), "--server", "ipc://@nobody-is-here", "ping"], capture_output=True,
                           text=True, timeout=30)
-    same((done.returncode, done.stderr), (3, "dmonitor: No server answers at ipc://@nobody-is-here: Connection refused\n"))
+    same((done.returncode, done.stderr), (3, "dmonitor: cannot reach a server at ipc://@nobody-is-here: Connection refused\n"))
 
 
 if __name__ == "__main__":

@@ -257,7 +257,7 @@ record = yes, no
     for row in rows:
         lacks = row["journal"] == "etcd" and ("record" in row["status_reason"] or "not installed" in row["status_reason"])
         same(row["status"], "not supported" if lacks else "ok", row["status_reason"])
-    same([row["journal"] for row in rows if "writes no record" in row["status_reason"]], ["etcd"])
+    same([row["journal"] for row in rows if "record = yes cannot be used with journal = etcd" in row["status_reason"]], ["etcd"])
 
 
 def what_an_engine_lacks_is_no_failure():

@@ -95,9 +95,9 @@ def test_noise_that_was_interrupted_can_still_be_measured():
         program = Program("performance_test", "noise", "--pairs", "6", "-o", place.results, place.file)
         until(lambda: os.path.exists(latest) and len(good_rows(latest)) > 1, "some runs")
         program.signal(signal.SIGINT)
-        program.ends(130, "when all runs are done: performance_test noise ")
+        program.ends(130, "compute the noise floor with: performance_test noise ")
         paste(printed(program, "performance_test run --resume ")).ends(0)
-        paste(printed(program, "performance_test noise --output ")).ends(0, " floors of ")
+        paste(printed(program, "performance_test noise --output ")).ends(0, " floors from ")
         assert len(good_rows(latest)) == 12  # beside which the interrupted one may have a row
 
 

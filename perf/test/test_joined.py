@@ -183,9 +183,9 @@ def test_an_interrupted_harness_ends_its_workers():
 
 
 def test_what_cannot_be():
-    for keys, text in (("storage = shared_memory\n", "it wants storage = variables"),
-                       ("engine = null\n", "workers = joined: an engine without a server joins nobody"),
-                       ("duration = 1 s\n", "a run by time has its workers on this machine")):
+    for keys, text in (("storage = shared_memory\n", "set storage = variables"),
+                       ("engine = null\n", "workers = joined: this engine has no server for remote workers"),
+                       ("duration = 1 s\n", "a run with a duration cannot use remote workers")):
         with tempfile.TemporaryDirectory() as folder:
             file = os.path.join(folder, "a.ini")
             with open(file, "w") as out:

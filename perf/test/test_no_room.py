@@ -53,11 +53,11 @@ def test_a_small_shared_memory_is_no_full_disk():
     with tempfile.TemporaryDirectory() as folder, small("64k", "/dev/shm"):
         program = Program("performance_test", "run", "--no-plots", "-o", folder + "/results", write(folder, text))
         program.ends(1, "4 runs failed")
-        told = re.findall(r"rep 1/1  failed: .*: /dev/shm is too small: (6\.\d+ MiB) are needed, and \d+ KiB of its 64 KiB "
-                          r"are free; make it larger, in a container by docker run --shm-size=64m, ", program.said)
+        told = re.findall(r"rep 1/1  failed: .*: /dev/shm is too small: (6\.\d+ MiB) needed, \d+ KiB of 64 KiB "
+                          r"free; enlarge it \(in a container: docker run --shm-size=64m\) ", program.said)
         assert len(told) == 4 and FULL not in program.said, program.said
         program = Program("producer_consumer", "--capacity", "9", "--item-bytes", "100000")
-        program.ends(1, "opening the buffer: /dev/shm is too small: 879 KiB are needed, ")
+        program.ends(1, "opening the buffer: /dev/shm is too small: 879 KiB needed, ")
         assert FULL not in program.said, program.said
         # Who was killed while it made a buffer has left an empty one, until somebody opens another.
         Program("producer_consumer", "--capacity", "9").ends(0)

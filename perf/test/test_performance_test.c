@@ -100,14 +100,17 @@ static void the_command_line_is_checked(void **state)
 		const char *err;
 	} cases[] = {
 		{ { NULL }, 2, "", "Usage: performance_test" },
-		{ { "--help", NULL }, 0, "Usage: performance_test VERB", "" },
+		{ { "--help", NULL }, 0, "Usage: performance_test SUBCOMMAND", "" },
 		{ { "--help", NULL }, 0, "4 with --strict", "" },
 		{ { "--version", NULL }, 0, "performance_test 0.", "" },
 		{ { "--version", NULL }, 0, "\nlibzmq 4.", "" },
 		{ { "help", "columns", "workers", NULL }, 0, "lateness_ns", "" },
-		{ { "help", "columns", "nothing", NULL }, 2, "", "nothing is none of these:" },
-		{ { "rnu", NULL }, 2, "", "there is no verb rnu; did you mean run?" },
-		{ { "frobnicate", NULL }, 2, "", "there is no verb frobnicate; see" },
+		{ { "help", "columns", "nothing", NULL },
+		  2,
+		  "",
+		  "unknown result file \"nothing\"; expected one of:" },
+		{ { "rnu", NULL }, 2, "", "unknown subcommand \"rnu\"; did you mean run?" },
+		{ { "frobnicate", NULL }, 2, "", "unknown subcommand \"frobnicate\"; see" },
 		{ { "run", NULL }, 2, "", "no scenario file given" },
 		{ { "run", "--fast", NULL }, 2, "", "performance_test run: unrecognized option" },
 		{ { "run", "--help", NULL }, 0, "130 or 143", "" },
@@ -138,17 +141,17 @@ static void the_command_line_is_checked(void **state)
 		  2,
 		  "",
 		  "--format must be text or csv, not tabs" },
-		{ { "help", NULL }, 0, "Usage: performance_test VERB", "" },
+		{ { "help", NULL }, 0, "Usage: performance_test SUBCOMMAND", "" },
 		{ { "help", "run", NULL }, 0, "Usage: performance_test run", "" },
 		{ { "help", "keys", NULL }, 0, "poll_interval", "" },
 		{ { "help", "engines", NULL }, 0, "monitor-poll", "" },
 		{ { "help", "columns", NULL }, 0, "put_p99_9_ns", "" },
 		{ { "help", "columns", "--markdown", NULL }, 0, "| `put_p99_9_ns` |", "" },
-		{ { "help", "poll_interval", NULL }, 0, "how often an engine that polls asks", "" },
+		{ { "help", "poll_interval", NULL }, 0, "Time between two requests", "" },
 		{ { "help", "repetitions", NULL }, 0, "In [suite]:", "" },
-		{ { "help", "me", NULL }, 2, "", "nothing is known about me" },
+		{ { "help", "me", NULL }, 2, "", "unknown topic \"me\"" },
 		{ { "show", "/nonexistent", NULL }, 1, "", "" },
-		{ { "plot", "a", "b", NULL }, 2, "", "one run folder or CSV file at a time" },
+		{ { "plot", "a", "b", NULL }, 2, "", "expected one run directory or CSV file" },
 	};
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct fixture fixture;
@@ -186,7 +189,7 @@ static void one_bad_file_of_two_runs_nothing(void **state)
 	char bad[512];
 	snprintf(bad, sizeof(bad), "%s/bad.ini", fixture.folder);
 	assert_int_equal(run_scenario(&fixture, bad, NULL), 2);
-	assert_contains(fixture.process.err, "bad.ini:1: there is no [scenario NAME]");
+	assert_contains(fixture.process.err, "bad.ini:1: the file has no [scenario NAME] section");
 	assert_false(exists(fixture.folder, "results"));
 	tear_down(&fixture);
 }

@@ -328,7 +328,7 @@ static void killed_server_is_exit_1(void **state)
 	assert_int_equal(children_of_demo(children, 16), 8);
 	assert_int_equal(kill(children[0], SIGKILL), 0);
 	assert_exit(1);
-	assert_int_equal(count("ing an item: The session is lost"), 1); /* by who notices first */
+	assert_int_equal(count("ing an item: session lost"), 1); /* by who notices first */
 }
 
 /* With a journal it goes on each time. */
