@@ -2,13 +2,18 @@
 #include "crew.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <unistd.h>
 
+#include "../monitor/clock.h"
 #include "crew_internal.h"
 #include "discard.h"
+#include "observer.h"
+#include "slow_storage.h"
 
 uint64_t crew_items_of(const struct crew_plan *plan, size_t index)
 {
@@ -118,8 +123,10 @@ static void explain(char *why, const char *what, const dmonitor_session *session
 int crew_use_buffer(const struct crew_plan *plan, size_t index, struct board *board,
                     int (*act)(void *context, bounded_buffer *buffer), void *context, char *why)
 {
-	char label[32];
+	char label[32], id[96];
 	const struct dmonitor_options options = { .label = label,
+		                                  .process_id =
+		                                      plan->poll_interval_ms > 0 ? id : NULL,
 		                                  .poll_interval_ms = plan->poll_interval_ms,
 		                                  .flags = plan->lend ? DMONITOR_LEND : 0 };
 	dmonitor_session *session;
@@ -128,6 +135,8 @@ int crew_use_buffer(const struct crew_plan *plan, size_t index, struct board *bo
 
 	why[0] = '\0';
 	gathering_worker_name(plan->producers, index, label, sizeof(label));
+	snprintf(id, sizeof(id), "%s" OBSERVER_NAME_END "%ld.%" PRId64, label, (long)getpid(),
+	         dmonitor_clock_now_ns());
 	if ((error = dmonitor_connect(plan->endpoint, &options, &session)) != 0) {
 		explain(why, "connecting", NULL);
 		return error;
@@ -139,6 +148,8 @@ int crew_use_buffer(const struct crew_plan *plan, size_t index, struct board *bo
 		explain(why, "opening the buffer", session);
 		goto err0;
 	}
+	if (plan->hold_ms > 0)
+		slow_storage_install(buffer, plan->hold_ms);
 	if ((error = act(context, buffer)) != 0)
 		explain(why, index < plan->producers ? "putting an item" : "getting an item",
 		        session);

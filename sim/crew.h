@@ -32,6 +32,7 @@ struct crew_plan {
 	struct distribution consume;
 	uint64_t seed;
 	int64_t poll_interval_ms; /* 0: none */
+	int64_t hold_ms;          /* added to the critical section of each put and get */
 	bool lend;                /* the monitor, to each of them */
 	bool server_dies;         /* now and then, and goes on */
 	/* They join from elsewhere; NULL: they are processes of this machine. Its buffer is this

@@ -18,25 +18,29 @@
 
 /* And ends with; older workers overlook it. */
 #define LEND "lend\n"
+#define HOLD "hold "
 
 /* How long a worker may keep what it has done to itself. */
 static const int64_t tell_ns = 40 * DMONITOR_NS_PER_MS;
 
 char *crew_task(const struct crew_plan *plan)
 {
-	char produce[64], consume[64], *text;
+	char produce[64], consume[64], hold[32] = "", *text;
 
 	distribution_describe(&plan->produce, produce, sizeof(produce));
 	distribution_describe(&plan->consume, consume, sizeof(consume));
-	if (asprintf(&text, TASK "\n%" PRIu64 " %" PRIu64 " %" PRId64 "\n%s\n%s\n%s", plan->items,
-	             plan->seed, plan->poll_interval_ms, produce, consume,
-	             plan->lend ? LEND : "") < 0)
+	if (plan->hold_ms > 0)
+		snprintf(hold, sizeof(hold), HOLD "%" PRId64 "\n", plan->hold_ms);
+	if (asprintf(&text, TASK "\n%" PRIu64 " %" PRIu64 " %" PRId64 "\n%s\n%s\n%s%s", plan->items,
+	             plan->seed, plan->poll_interval_ms, produce, consume, plan->lend ? LEND : "",
+	             hold) < 0)
 		return NULL;
 	return text;
 }
 
 static int read_task(const struct gathering_plan *gathering, struct crew_plan *plan, char *error)
 {
+	const char *hold = strstr(gathering->task, "\n" HOLD);
 	char produce[64], consume[64], ignored[128];
 
 	*plan = (struct crew_plan){ .endpoint = gathering->endpoint,
@@ -47,6 +51,8 @@ static int read_task(const struct gathering_plan *gathering, struct crew_plan *p
 		                    .item_bytes = gathering->item_bytes,
 		                    .storage = BOUNDED_BUFFER_VARIABLES,
 		                    .lend = strstr(gathering->task, "\n" LEND) != NULL };
+	if (hold != NULL)
+		plan->hold_ms = strtoll(hold + strlen("\n" HOLD), NULL, 10);
 	if (strncmp(gathering->task, TASK "\n", sizeof(TASK)) == 0 &&
 	    sscanf(gathering->task + sizeof(TASK),
 	           "%" SCNu64 " %" SCNu64 " %" SCNd64 "\n%63[^\n]\n%63[^\n]\n", &plan->items,

@@ -38,6 +38,7 @@ static const struct row {
 	{ "storage", STORAGE, FIELD(storage), 0, 0 },
 	{ "produce-time", DISTRIBUTION, FIELD(produce), 0, 0 },
 	{ "consume-time", DISTRIBUTION, FIELD(consume), 0, 0 },
+	{ "hold-time", INTERVAL, FIELD(hold_ms), 0, 0 },
 	{ "seed", NUMBER, FIELD(seed), 0, UINT64_MAX },
 	{ "server", STRING, FIELD(server), 0, 0 },
 	{ "server-program", STRING, FIELD(server_program), 0, 0 },
@@ -50,6 +51,7 @@ static const struct row {
 	{ "poll-interval", INTERVAL, FIELD(poll_interval_ms), 0, 0 },
 	{ "lend", SWITCH, FIELD(lend), 0, 0 },
 	{ "kill-server", INTERVAL, FIELD(kill_server_ms), 0, 0 },
+	{ "show-monitor", SWITCH, FIELD(show_monitor), 0, 0 },
 	{ "plain", SWITCH, FIELD(plain), 0, 0 },
 	{ "help", SWITCH, FIELD(help), 0, 0 },
 	{ "version", SWITCH, FIELD(version), 0, 0 },
@@ -61,49 +63,53 @@ enum { ROWS = sizeof(rows) / sizeof(rows[0]) };
 const char *options_help(void)
 {
 	return "usage: producer_consumer [OPTION]...\n"
-	       "Let producers and consumers in processes of their own share a bounded buffer that "
-	       "a\n"
-	       "monitor guards, show how it fills and empties, and check that no item is lost, "
-	       "doubled\n"
-	       "or out of order.\n"
+	       "Run producer and consumer processes that share a bounded buffer guarded by a\n"
+	       "monitor. Show the buffer as it fills and empties, then check that no item was\n"
+	       "lost, duplicated or reordered. Defaults are in parentheses.\n"
 	       "\n"
-	       "  --producers N         how many producers (2)\n"
-	       "  --consumers N         how many consumers, who share all items (5)\n"
-	       "  --items N             items of each producer (20)\n"
-	       "  --capacity N          items that the buffer holds (5)\n"
-	       "  --item-bytes N        size of an item (8)\n"
+	       "  --producers N         number of producers (2)\n"
+	       "  --consumers N         number of consumers, which split the items evenly (5)\n"
+	       "  --items N             number of items per producer (20)\n"
+	       "  --capacity N          buffer capacity in items (5)\n"
+	       "  --item-bytes N        item size in bytes (8)\n"
 	       "  --storage shared_memory|variables\n"
-	       "                        where the items lie: in this machine's memory "
-	       "(shared_memory),\n"
-	       "                        or in variables that the server keeps\n"
-	       "  --produce-time TIME   before each put (" DEFAULT_PRODUCE ")\n"
-	       "  --consume-time TIME   after each get (" DEFAULT_CONSUME ");\n"
-	       "                        TIME is 0, \"5 ms\", \"uniform(1 ms, 3 ms)\" or \"exp(200 "
-	       "us)\"\n"
-	       "  --seed N              of the times (a new one each run, which is shown)\n"
-	       "  --server ENDPOINT     use this server (one is started, and stopped at the end)\n"
-	       "  --server-program PATH the monitor_server to start (the one beside this program)\n"
-	       "  --transport tcp|ipc   how to reach the started server (tcp)\n"
-	       "  --bind ENDPOINT       where the started server listens (tcp://127.0.0.1:*)\n"
-	       "  --gather              start no workers: wait until as many have joined, from "
-	       "any\n"
-	       "                        machine; the items then lie in the monitor's variables\n"
-	       "  --join ENDPOINT       be one of these workers; the server is there\n"
-	       "  --role ROLE           of who joins: producer or consumer\n"
-	       "  --gathering NAME      which demo to join, where a server has several "
-	       "(" OPTIONS_GATHERING ")\n"
-	       "  --poll-interval TIME  ask the server so often instead of being told by it\n"
-	       "  --lend                who leaves the monitor keeps it until another one wants "
-	       "it\n"
-	       "  --kill-server TIME    kill the started server so often, and start it again: it "
-	       "goes\n"
-	       "                        on by its journal\n"
-	       "  --plain               a line for each operation (so too if stdout is no "
-	       "terminal)\n"
-	       "  --help, --version     show this, or the version, and end\n"
+	       "                        store the items in shared memory on this machine, or in\n"
+	       "                        the monitor's variables on the server (shared_memory)\n"
+	       "  --produce-time TIME   delay before each put (" DEFAULT_PRODUCE ")\n"
+	       "  --consume-time TIME   delay after each get (" DEFAULT_CONSUME ");\n"
+	       "                        both delays take a duration, such as 0 or \"5 ms\", or a\n"
+	       "                        distribution: \"uniform(1 ms, 3 ms)\" or \"exp(200 us)\"\n"
+	       "  --hold-time TIME      hold the monitor for this extra time in each put and\n"
+	       "                        get, in whole milliseconds, such as \"300 ms\" (none)\n"
+	       "  --seed N              seed for the random delays (random; it is printed)\n"
+	       "  --server ENDPOINT     use this running server (start a private server, and\n"
+	       "                        stop it at the end)\n"
+	       "  --server-program PATH monitor_server executable for the private server (the\n"
+	       "                        one in this program's directory)\n"
+	       "  --transport tcp|ipc   transport to the private server (tcp)\n"
+	       "  --bind ENDPOINT       listen address of the private server (tcp://127.0.0.1:*)\n"
+	       "  --gather              act as the coordinator: start no local workers, and wait\n"
+	       "                        for all workers to join from any machine; implies\n"
+	       "                        --storage variables\n"
+	       "  --join ENDPOINT       run as one worker for the coordinator that uses the\n"
+	       "                        server at ENDPOINT\n"
+	       "  --role ROLE           role of the joining worker: producer or consumer\n"
+	       "  --gathering NAME      rendezvous name, which keeps several runs on one server\n"
+	       "                        apart (" OPTIONS_GATHERING ")\n"
+	       "  --poll-interval TIME  poll the server at this interval instead of waiting for\n"
+	       "                        a pushed reply\n"
+	       "  --lend                enable lending (client-side lock caching): a worker\n"
+	       "                        keeps the monitor until another worker requests it\n"
+	       "  --kill-server TIME    kill the private server at this interval and restart it\n"
+	       "                        from its journal\n"
+	       "  --show-monitor        also show the monitor's owner, its entry queue and the\n"
+	       "                        waiters on each condition, as reported by the server\n"
+	       "  --plain               print one line per operation instead of the animation\n"
+	       "                        (the default if stdout is not a terminal)\n"
+	       "  --help, --version     print this help or the version, and exit\n"
 	       "\n"
-	       "Exit status: 0 all is right, 1 it is not, 2 wrong usage, 129, 130 or 143 "
-	       "interrupted,\n141 nobody reads what it prints.\n";
+	       "Exit status: 0 the audit passed, 1 the audit or the run failed, 2 usage error,\n"
+	       "129, 130 or 143 interrupted by a signal, 141 broken pipe on stdout.\n";
 }
 
 static int read_number(const struct row *row, const char *text, uint64_t *number, char *error,

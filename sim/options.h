@@ -36,6 +36,8 @@ struct options {
 	bool gather;           /* the workers join from elsewhere */
 	int64_t poll_interval_ms; /* 0: be told */
 	bool lend;
+	int64_t hold_ms; /* added to the critical section of each put and get */
+	bool show_monitor;
 	int64_t kill_server_ms; /* how often; 0: never */
 	bool plain;
 	bool help;

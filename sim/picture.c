@@ -9,8 +9,12 @@
 enum {
 	NAME_COLUMNS = 14,
 	BAR_COLUMNS = 40, /* of a bar, or of the buffer's cells */
-	CELL_MIN_COLUMNS = 8
+	CELL_MIN_COLUMNS = 8,
+	QUEUE_COLUMNS = 54, /* of a list of names */
+	MONITOR_LINES = 3 + SNAPSHOT_CONDITIONS
 };
+
+#define NO_STATUS "unknown (no status from the server)"
 
 /* Text being put together, cut to its room. */
 struct page {
@@ -110,6 +114,66 @@ static void add_buffer(struct page *page, const struct picture *picture)
 	end_line(page);
 }
 
+static void add_owner(struct page *page, const struct snapshot *monitor)
+{
+	add(page, "%s%s", monitor->owner[0] != '\0' ? monitor->owner : "none",
+	    monitor->lent ? " (lent: in use or only cached)" : "");
+}
+
+/* The first ${shown} names in ${queue}, and the number of remaining clients. */
+static void add_names(struct page *page, const struct snapshot_queue *queue, size_t shown)
+{
+	for (size_t i = 0; i < shown; i++)
+		add(page, "%s%s", i == 0 ? "" : ", ", queue->names[i]);
+	if (shown < queue->length)
+		add(page, " and %s%zu more", queue->incomplete ? "at least " : "",
+		    queue->length - shown);
+	else if (queue->incomplete)
+		add(page, " and possibly more");
+}
+
+/* As many names as fit into QUEUE_COLUMNS; ${if_empty} if the queue is known to be empty. */
+static void add_queue(struct page *page, const struct snapshot_queue *queue, const char *if_empty)
+{
+	size_t shown = queue->length < SNAPSHOT_NAMES ? queue->length : SNAPSHOT_NAMES;
+	char text[2 * QUEUE_COLUMNS];
+	struct page names;
+
+	if (shown == 0) {
+		add(page, "%s",
+		    queue->incomplete ? "unknown (too many waiters to list)" : if_empty);
+		return;
+	}
+	do {
+		names = (struct page){ .text = text, .room_bytes = sizeof(text) };
+		add_names(&names, queue, shown);
+	} while (names.length > QUEUE_COLUMNS && --shown > 0);
+	add(page, "%s", text);
+}
+
+/* Always MONITOR_LINES lines, so that each frame overwrites the whole previous frame. */
+static void add_monitor(struct page *page, const struct snapshot *monitor)
+{
+	const char *unknown = monitor->known ? NULL : "unknown";
+
+	end_line(page);
+	add(page, "%*s  ", NAME_COLUMNS, "monitor owner");
+	if (monitor->known)
+		add_owner(page, monitor);
+	else
+		add(page, NO_STATUS);
+	end_line(page);
+	add(page, "%*s  ", NAME_COLUMNS, "entry queue");
+	add_queue(page, &monitor->entry_queue, unknown != NULL ? unknown : "empty");
+	end_line(page);
+	for (size_t i = 0; i < SNAPSHOT_CONDITIONS; i++) {
+		add(page, "%*s  %s", NAME_COLUMNS, snapshot_condition_name(i),
+		    monitor->waiters[i].length > 0 ? "waiting: " : "");
+		add_queue(page, &monitor->waiters[i], unknown != NULL ? unknown : "no waiters");
+		end_line(page);
+	}
+}
+
 void picture_apply(struct picture *picture, const struct history_event *event)
 {
 	if (event->put) {
@@ -129,7 +193,9 @@ size_t picture_render(const struct picture *picture, size_t max_lines, char *tex
                       size_t room_bytes)
 {
 	struct page page = { .text = text, .room_bytes = room_bytes };
-	const size_t left = max_lines < 7 ? 4 : max_lines - 3; /* the buffer's part takes three */
+	/* The buffer's part takes three lines. */
+	const size_t fixed = 3 + (picture->monitor != NULL ? MONITOR_LINES : 0);
+	const size_t left = max_lines < fixed + 4 ? 4 : max_lines - fixed;
 	size_t producers = left / 2, consumers = left - producers;
 
 	/* Who needs less than half leaves the rest to the others. */
@@ -141,6 +207,8 @@ size_t picture_render(const struct picture *picture, size_t max_lines, char *tex
 	add_workers(&page, "producer", picture->producer, picture->producers, producers);
 	add_buffer(&page, picture);
 	add_workers(&page, "consumer", picture->consumer, picture->consumers, consumers);
+	if (picture->monitor != NULL)
+		add_monitor(&page, picture->monitor);
 	return page.lines;
 }
 
@@ -152,4 +220,22 @@ void picture_describe(const struct history_event *event, size_t capacity, char *
 	         event->put ? "producer" : "consumer", event->worker + 1,
 	         event->put ? "put" : "got", event->producer + 1, event->number + 1, event->items,
 	         capacity);
+}
+
+void picture_describe_monitor(const struct snapshot *monitor, char *text, size_t room_bytes)
+{
+	struct page page = { .text = text, .room_bytes = room_bytes };
+
+	if (!monitor->known) {
+		add(&page, "monitor: " NO_STATUS);
+		return;
+	}
+	add(&page, "monitor: owner: ");
+	add_owner(&page, monitor);
+	add(&page, "; entry queue: ");
+	add_queue(&page, &monitor->entry_queue, "empty");
+	for (size_t i = 0; i < SNAPSHOT_CONDITIONS; i++) {
+		add(&page, "; %s: ", snapshot_condition_name(i));
+		add_queue(&page, &monitor->waiters[i], "no waiters");
+	}
 }

@@ -8,6 +8,11 @@
  *         buffer  [ 1.12 | 2.9  | 2.10 |      |      ]  3 of 5
  *
  *     consumer 1  [########............]   3 of 8
+ *
+ *  monitor owner  producer 1
+ *    entry queue  producer 2
+ *       not_full  no waiters
+ *      not_empty  no waiters
  */
 #ifndef SIM_PICTURE_H
 #define SIM_PICTURE_H
@@ -17,6 +22,10 @@
 #include <stdint.h>
 
 #include "history.h"
+#include "snapshot.h"
+
+/* The smallest ${max_lines} that a picture with a monitor fits into. */
+enum { PICTURE_MONITOR_MIN_LINES = 12 };
 
 /* An item as the picture names it: producer and number, from 0. */
 struct picture_item {
@@ -38,6 +47,7 @@ struct picture {
 	struct picture_worker *producer;
 	size_t consumers;
 	struct picture_worker *consumer;
+	const struct snapshot *monitor; /* borrowed; NULL: the monitor is not shown */
 };
 
 /* Bring the picture up to date with an operation. */
@@ -55,5 +65,9 @@ size_t picture_render(const struct picture *picture, size_t max_lines, char *tex
  * buffer". People count from 1. */
 void picture_describe(const struct history_event *event, size_t capacity, char *text,
                       size_t room_bytes);
+
+/* Write a snapshot as one line, without a newline: "monitor: owner: producer 1; entry queue: empty;
+ * not_full: no waiters; not_empty: consumer 1, consumer 2". */
+void picture_describe_monitor(const struct snapshot *monitor, char *text, size_t room_bytes);
 
 #endif

@@ -21,6 +21,7 @@
 #include "crew.h"
 #include "interrupt.h"
 #include "joiner.h"
+#include "observer.h"
 #include "options.h"
 #include "own_folder.h"
 #include "screen.h"
@@ -88,27 +89,33 @@ static int kill_if_due(struct killer *killer)
 	           : EHOSTDOWN;
 }
 
-/* Start the workers at once, and show what they do until all have ended. */
-static int watch(struct workers *workers, struct crew *crew, bool plain, struct killer *killer)
+/* Start the workers at once, and show what they do until all have ended. ${observer} may be NULL.
+ */
+static int watch(struct workers *workers, struct crew *crew, struct observer *observer, bool plain,
+                 struct killer *killer)
 {
+	struct snapshot snapshot;
 	struct history history;
 	struct picture picture;
 	struct screen screen;
+	bool ended = false;
 	int error;
 
 	crew_follow(crew, &history, &picture);
+	picture.monitor = observer != NULL ? &snapshot : NULL;
 	if ((error = screen_init(&screen, plain, &picture)) != 0)
 		return error;
 	workers_go(workers, dmonitor_clock_now_ns());
 	killer->next_ns = dmonitor_clock_now_ns() + killer->each_ns;
 	do {
-		if ((error = screen_show(&screen, &history)) != 0 ||
+		if (observer != NULL)
+			observer_fetch(observer, &snapshot);
+		if ((error = screen_show(&screen, &history)) != 0 || ended ||
 		    (error = kill_if_due(killer)) != 0)
 			break;
 		error = workers_await_end(workers, redraw_ns);
-	} while (error == ETIMEDOUT);
-	if (error == 0)
-		error = screen_show(&screen, &history);
+		ended = error == 0;
+	} while (ended || error == ETIMEDOUT);
 	screen_fini(&screen);
 	return error;
 }
@@ -190,17 +197,23 @@ static int await_ready(struct workers *workers, const struct crew *crew,
 }
 
 static int run_workers(struct workers *workers, struct crew *crew, const struct options *options,
-                       const char *endpoint, struct killer *killer)
+                       const struct crew_plan *plan, struct killer *killer)
 {
+	struct observer *observer = NULL;
 	int64_t begin_ns;
 	int error;
 
-	if ((error = await_ready(workers, crew, options, endpoint)) == 0) {
+	if ((error = await_ready(workers, crew, options, plan->endpoint)) == 0) {
 		/* All have the buffer open. Without a name it goes with the last of them, however
 		 * they and this process end. */
 		crew_remove_buffer(crew);
+		if (options->show_monitor &&
+		    (error = observer_start(plan->endpoint, plan->buffer_name, &observer)) != 0)
+			return complain_errno("cannot start the process for --show-monitor", error);
 		begin_ns = dmonitor_clock_now_ns();
-		if ((error = watch(workers, crew, options->plain, killer)) == 0) {
+		error = watch(workers, crew, observer, options->plain, killer);
+		observer_stop(&observer);
+		if (error == 0) {
 			if (killer->kills > 0)
 				printf("the server was killed %" PRIu64 " times\n", killer->kills);
 			return report(crew, dmonitor_clock_now_ns() - begin_ns);
@@ -273,6 +286,7 @@ static int run_crew(const struct options *options, const char *endpoint,
 		                  .consume = options->consume,
 		                  .seed = options->seed,
 		                  .poll_interval_ms = options->poll_interval_ms,
+		                  .hold_ms = options->hold_ms,
 		                  .lend = options->lend,
 		                  .server_dies = options->kill_server_ms > 0 };
 	struct workers_plan workers_plan = { .count = plan.producers + plan.consumers,
@@ -298,7 +312,7 @@ static int run_crew(const struct options *options, const char *endpoint,
 	} else {
 		/* From here on a stdout that is gone is an error like others, to clean up after. */
 		signal(SIGPIPE, SIG_IGN);
-		status = run_workers(workers, crew, options, endpoint, &killer);
+		status = run_workers(workers, crew, options, &plan, &killer);
 		workers_free(&workers);
 		crew_remove_buffer(crew);
 	}
@@ -317,9 +331,12 @@ static void print_plan(const struct options *options)
 	distribution_describe(&options->consume, consume, sizeof(consume));
 	printf("%" PRIu64 " producers of %" PRIu64 " items, %" PRIu64
 	       " consumers, a buffer of %" PRIu64 "; seed %" PRIu64 "\n"
-	       "making an item takes %s, using it %s\n\n",
+	       "making an item takes %s, using it %s\n",
 	       options->producers, options->items, options->consumers, options->capacity,
 	       options->seed, produce, consume);
+	if (options->hold_ms > 0)
+		printf("each put and get holds the monitor for %" PRId64 " ms\n", options->hold_ms);
+	printf("\n");
 }
 
 /* With a server of its own, or the one that was named. */
@@ -328,10 +345,11 @@ static int run(const struct options *options, int stop_fd)
 	char bind[128], sentence[512];
 	const char *arguments[] = { "--journal", NULL, "--sync", "process", NULL };
 	char folder[PATH_MAX] = "", journal[PATH_MAX + 16];
-	struct server_process_options server_options = { .program = options->server_program,
-		                                         .bind = bind,
-		                                         .clients = options->producers +
-		                                                    options->consumers };
+	struct server_process_options server_options = {
+		.program = options->server_program,
+		.bind = bind,
+		.clients = options->producers + options->consumers + options->show_monitor
+	};
 	struct server_process *server = NULL;
 	const char *endpoint = options->server;
 	int error, status;

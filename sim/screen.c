@@ -34,8 +34,9 @@ static size_t terminal_lines(void)
 int screen_init(struct screen *screen, bool plain, const struct picture *picture)
 {
 	const size_t lines = terminal_lines();
+	const size_t too_few = picture->monitor != NULL ? PICTURE_MONITOR_MIN_LINES : 0;
 
-	*screen = (struct screen){ .plain = plain || lines == 0, .picture = *picture };
+	*screen = (struct screen){ .plain = plain || lines <= too_few, .picture = *picture };
 	if (screen->plain)
 		return 0;
 	screen->max_lines = lines - 1;
@@ -63,6 +64,20 @@ static void draw(struct screen *screen)
 	}
 }
 
+/* Returns whether the snapshot differs from the one last shown. */
+static bool update_monitor(struct screen *screen)
+{
+	char line[sizeof(screen->monitor)];
+
+	if (screen->picture.monitor == NULL)
+		return false;
+	picture_describe_monitor(screen->picture.monitor, line, sizeof(line));
+	if (strcmp(line, screen->monitor) == 0)
+		return false;
+	strcpy(screen->monitor, line);
+	return true;
+}
+
 int screen_show(struct screen *screen, struct history *history)
 {
 	struct history_event event;
@@ -76,6 +91,11 @@ int screen_show(struct screen *screen, struct history *history)
 			picture_describe(&event, history->capacity, line, sizeof(line));
 			puts(line);
 		}
+	}
+	if (update_monitor(screen)) {
+		changed = true;
+		if (screen->plain)
+			puts(screen->monitor);
 	}
 	if (changed && !screen->plain)
 		draw(screen);

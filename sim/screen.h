@@ -10,6 +10,8 @@
 #include "history.h"
 #include "picture.h"
 
+enum { SCREEN_MONITOR_BYTES = 320 };
+
 struct screen {
 	bool plain;
 	size_t max_lines; /* that the picture may take */
@@ -17,13 +19,15 @@ struct screen {
 	struct picture picture;
 	char *text; /* scratch for it */
 	size_t text_bytes;
+	char monitor[SCREEN_MONITOR_BYTES]; /* the snapshot last shown, as one line */
 };
 
 /* Get ready to show ${picture}, whose arrays stay borrowed. Lines are plain also where stdout is no
- * terminal, or one that is too narrow or cannot move its cursor. Errors: ENOMEM. */
+ * terminal, or one that is too small or cannot move its cursor. Errors: ENOMEM. */
 int screen_init(struct screen *screen, bool plain, const struct picture *picture);
 
-/* Show what ${history} has to tell that was not shown yet. Errors: EIO if stdout is gone. */
+/* Show what ${history} has to tell that was not shown yet, and the picture's snapshot if it has
+ * changed. Errors: EIO if stdout is gone. */
 int screen_show(struct screen *screen, struct history *history);
 
 /* Leave the terminal as it was, the last picture included. */
