@@ -8,6 +8,7 @@
 
 #include <cmocka.h>
 
+#include "../observer.h"
 #include "../picture.h"
 
 enum { CAPACITY = 5, WORKERS_MOST = 100 };
@@ -151,6 +152,95 @@ static void operations_have_a_line_each(void **state)
 	assert_string_equal(text, "consumer 5 got item 2.7, 2 of 5 in the buffer");
 }
 
+static void parse(const char *reply, struct snapshot *snapshot)
+{
+	observer_parse(reply, strlen(reply), snapshot);
+}
+
+static void picture_shows_the_status_reply(void **state)
+{
+	static struct scene scene;
+	struct snapshot snapshot;
+
+	(void)state;
+	set(&scene, 1, 1);
+	scene.picture.monitor = &snapshot;
+	parse("{\"status\":\"ok\",\"owner\":{\"label\":\"producer "
+	      "1\",\"lent\":true},\"line_length\":2,"
+	      "\"line\":[{\"label\":\"\",\"id\":\"consumer 2@7.8\"},{\"label\":\"caf\xC3\xA9\"}],"
+	      "\"waiters\":[{\"label\":\"producer 3\",\"condition_name\":\"not_full\"}],"
+	      "\"waiters_length\":1}",
+	      &snapshot);
+	assert_int_equal(picture_render(&scene.picture, 24, scene.text, sizeof(scene.text)), 10);
+	assert_string_equal(strstr(scene.text, "\n\n monitor"),
+	                    "\n\n"
+	                    " monitor owner  producer 1 (lent: in use or only cached)\n"
+	                    "   entry queue  consumer 2, caf??\n"
+	                    "      not_full  waiting: producer 3\n"
+	                    "     not_empty  no waiters\n");
+}
+
+static void unusable_reply_is_shown_as_unknown(void **state)
+{
+	static const char *const replies[] = { "", "[1]", "{\"status\":\"ok\"}",
+		                               "{\"status\":\"error\",\"code\":\"limit\"}" };
+	static struct scene scene;
+	struct snapshot snapshot;
+
+	(void)state;
+	set(&scene, 1, 1);
+	scene.picture.monitor = &snapshot;
+	for (size_t i = 0; i < sizeof(replies) / sizeof(replies[0]); i++) {
+		parse(replies[i], &snapshot);
+		assert_int_equal(picture_render(&scene.picture, 24, scene.text, sizeof(scene.text)),
+		                 10);
+		assert_string_equal(strstr(scene.text, " monitor"),
+		                    " monitor owner  unknown (no status from the server)\n"
+		                    "   entry queue  unknown\n"
+		                    "      not_full  unknown\n"
+		                    "     not_empty  unknown\n");
+	}
+}
+
+static void truncated_lists_are_not_shown_as_complete(void **state)
+{
+	struct snapshot snapshot;
+	char text[320];
+
+	(void)state;
+	parse("{\"status\":\"ok\",\"owner\":null,\"line_length\":0,\"line\":[],"
+	      "\"waiters\":[{\"label\":\"producer 3\",\"condition_name\":\"not_full\"}],"
+	      "\"waiters_length\":1500}",
+	      &snapshot);
+	picture_describe_monitor(&snapshot, text, sizeof(text));
+	assert_string_equal(text,
+	                    "monitor: owner: none; entry queue: empty; not_full: producer 3 and "
+	                    "possibly more; not_empty: unknown (too many waiters to list)");
+}
+
+static void picture_with_monitor_fits_the_terminal(void **state)
+{
+	static struct scene scene;
+	struct snapshot snapshot = { .known = true,
+		                     .lent = true,
+		                     .owner = "the longest name it has" };
+	struct snapshot_queue crowd = { .length = 1000, .incomplete = true };
+
+	(void)state;
+	for (size_t i = 0; i < SNAPSHOT_NAMES; i++)
+		strcpy(crowd.names[i], snapshot.owner);
+	snapshot.entry_queue = snapshot.waiters[0] = snapshot.waiters[1] = crowd;
+	set(&scene, 100, 100);
+	scene.picture.monitor = &snapshot;
+	for (size_t lines = PICTURE_MONITOR_MIN_LINES; lines < 30; lines++) {
+		assert_int_equal(
+		    picture_render(&scene.picture, lines, scene.text, sizeof(scene.text)), lines);
+		assert_true(widest(scene.text) < 80);
+	}
+	assert_non_null(
+	    strstr(scene.text, "waiting: the longest name it has and at least 999 more\n"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -160,6 +250,10 @@ int main(void)
 		cmocka_unit_test(picture_keeps_to_its_lines_and_columns),
 		cmocka_unit_test(picture_is_cut_to_its_room),
 		cmocka_unit_test(operations_have_a_line_each),
+		cmocka_unit_test(picture_shows_the_status_reply),
+		cmocka_unit_test(unusable_reply_is_shown_as_unknown),
+		cmocka_unit_test(truncated_lists_are_not_shown_as_complete),
+		cmocka_unit_test(picture_with_monitor_fits_the_terminal),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
