@@ -288,7 +288,8 @@ model: packages-ci ## model-check the protocol with Spin
 	@monitor/proof/check.sh $(B)/model
 
 demo: build-all ## watch producers and consumers share a bounded buffer
-	$(B)/producer_consumer
+	$(B)/producer_consumer --show-monitor --hold-time 400ms --producers 3 --consumers 3 --items 6 --capacity 4 \
+		--produce-time 'uniform(1.5s, 2s)' --consume-time 'uniform(3s, 3.5s)'
 
 microbench: packages-test ## measure the cost of a single enter, signal and put
 	@.ci/install-packages redis-server

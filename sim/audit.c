@@ -245,7 +245,7 @@ void audit_add(struct audit_result *sum, const struct audit_result *more)
 	sum->history_checked |= more->history_checked;
 }
 
-/* Write what is wrong as "2 lost, 1 got twice". */
+/* Write what is wrong as "2 lost, 1 duplicated". */
 static void list_faults(const struct audit_result *result, char *text, size_t room_bytes)
 {
 	const struct {
@@ -253,11 +253,11 @@ static void list_faults(const struct audit_result *result, char *text, size_t ro
 		const char *words;
 	} faults[] = {
 		{ result->lost, "lost" },
-		{ result->doubled, "got twice" },
-		{ result->invented, "never put" },
+		{ result->doubled, "duplicated" },
+		{ result->invented, "never produced" },
 		{ result->out_of_order, "out of order" },
-		{ result->out_of_bounds, "steps outside the buffer's bounds" },
-		{ result->two_owners, "operations under two owners" },
+		{ result->out_of_bounds, "buffer overflows or underflows" },
+		{ result->two_owners, "mutual exclusion violations" },
 	};
 	size_t length = 0;
 
@@ -275,7 +275,7 @@ void audit_describe(const struct audit_result *result, char *text, size_t room_b
 	list_faults(result, faults, sizeof(faults));
 	if (!audit_ok(result))
 		snprintf(text, room_bytes,
-		         "violated: of %" PRIu64 " items put and %" PRIu64 " got, %s",
+		         "violated: %" PRIu64 " items produced, %" PRIu64 " consumed; %s",
 		         result->produced, result->consumed, faults);
 	else
 		snprintf(text, room_bytes,
@@ -283,5 +283,5 @@ void audit_describe(const struct audit_result *result, char *text, size_t room_b
 		         result->produced,
 		         result->history_checked
 		             ? ", the buffer never outside its bounds, one owner at a time"
-		             : " (no tokens: bounds and owners not checked)");
+		             : " (no fencing tokens: bounds and mutual exclusion not checked)");
 }

@@ -138,24 +138,24 @@ int crew_use_buffer(const struct crew_plan *plan, size_t index, struct board *bo
 	snprintf(id, sizeof(id), "%s" OBSERVER_NAME_END "%ld.%" PRId64, label, (long)getpid(),
 	         dmonitor_clock_now_ns());
 	if ((error = dmonitor_connect(plan->endpoint, &options, &session)) != 0) {
-		explain(why, "connecting", NULL);
+		explain(why, "cannot connect", NULL);
 		return error;
 	}
 	snprintf(board->server_id, sizeof(board->server_id), "%s", dmonitor_server_id(session));
 	error = bounded_buffer_open(session, plan->buffer_name, plan->capacity, plan->item_bytes,
 	                            plan->storage, &buffer);
 	if (error != 0) {
-		explain(why, "opening the buffer", session);
+		explain(why, "cannot open the buffer", session);
 		goto err0;
 	}
 	if (plan->hold_ms > 0)
 		slow_storage_install(buffer, plan->hold_ms);
 	if ((error = act(context, buffer)) != 0)
-		explain(why, index < plan->producers ? "putting an item" : "getting an item",
+		explain(why, index < plan->producers ? "cannot put an item" : "cannot get an item",
 		        session);
 	closed = bounded_buffer_close(&buffer);
 	if (error == 0 && (error = closed) != 0)
-		explain(why, "closing the buffer", session);
+		explain(why, "cannot close the buffer", session);
 
 err0:
 	closed = dmonitor_disconnect(&session);
@@ -163,7 +163,7 @@ err0:
 	if (closed == ETIMEDOUT && plan->server_dies)
 		closed = 0;
 	if (error == 0 && (error = closed) != 0)
-		explain(why, "disconnecting", NULL);
+		explain(why, "cannot disconnect", NULL);
 	return error;
 }
 

@@ -61,8 +61,7 @@ static int read_task(const struct gathering_plan *gathering, struct crew_plan *p
 	    distribution_parse(consume, &plan->consume, ignored, sizeof(ignored)) == 0)
 		return 0;
 	snprintf(error, GATHERING_ERROR_BYTES,
-	         "what gathers workers there is another program, or "
-	         "another version of this one");
+	         "the coordinator is a different program or an incompatible version");
 	return EPROTO;
 }
 
@@ -83,7 +82,8 @@ int crew_stand_in(struct crew *crew, size_t index, struct worker *self, char *wh
 	       strcmp(heard.word, "done") != 0) {
 		error = logbook_read(heard.bytes, heard.size_bytes, &crew->logs[index]);
 		if (error != 0)
-			snprintf(why, GATHERING_ERROR_BYTES, "its log makes no sense");
+			snprintf(why, GATHERING_ERROR_BYTES,
+			         "the worker sent an invalid operation log");
 		word = "more";
 	}
 	return error != 0 ? error : gathering_release(&place, why);

@@ -176,7 +176,8 @@ static int read_duration(const char **text, int64_t *duration_ns, char *error, s
 	wide number;
 
 	if ((end = read_decimal(begin, &number)) == NULL) {
-		snprintf(error, room_bytes, "'%s' is no duration, such as 5 ms", begin);
+		snprintf(error, room_bytes,
+		         "'%s' is not a valid duration; expected, for example, 5 ms", begin);
 		return EINVAL;
 	}
 	end = skip_blanks(end);
@@ -185,14 +186,14 @@ static int read_duration(const char **text, int64_t *duration_ns, char *error, s
 		bool missing = length == 0 && (*end == '\0' || *end == ',' || *end == ')');
 
 		snprintf(error, room_bytes,
-		         missing ? "'%s' lacks a unit: ns, us, ms, s, min or h"
-		                 : "'%s' has an unknown unit; there are ns, us, ms, s, min and h",
+		         missing ? "'%s' has no unit; use ns, us, ms, s, min or h"
+		                 : "'%s' has an unknown unit; use ns, us, ms, s, min or h",
 		         begin);
 		return EINVAL;
 	}
 	number = number * (uint64_t)(unit != NULL ? unit->ns : 0) / 1000000000;
 	if (number > DISTRIBUTION_MAX_NS) {
-		snprintf(error, room_bytes, "'%s' is more than 24 h", begin);
+		snprintf(error, room_bytes, "'%s' exceeds the maximum of 24 h", begin);
 		return EINVAL;
 	}
 	*duration_ns = (int64_t)number;
@@ -204,7 +205,7 @@ static int nothing_follows(const char *text, char *error, size_t room_bytes)
 {
 	if (*text == '\0')
 		return 0;
-	snprintf(error, room_bytes, "'%s' stands behind the end", text);
+	snprintf(error, room_bytes, "unexpected trailing text '%s'", text);
 	return EINVAL;
 }
 
@@ -238,7 +239,7 @@ static bool read_call(const char **text, const char *name)
 static int read_character(const char **text, char expected, char *error, size_t room_bytes)
 {
 	if (**text != expected) {
-		snprintf(error, room_bytes, "'%c' is missing before '%s'", expected, *text);
+		snprintf(error, room_bytes, "expected '%c' before '%s'", expected, *text);
 		return EINVAL;
 	}
 	*text = skip_blanks(*text + 1);
@@ -267,7 +268,8 @@ int distribution_parse(const char *text, struct distribution *distribution, char
 	if ((result = nothing_follows(text, error, room_bytes)) != 0)
 		return result;
 	if (read.kind == DISTRIBUTION_UNIFORM && read.high_ns < read.low_ns) {
-		snprintf(error, room_bytes, "the longest duration is below the shortest");
+		snprintf(error, room_bytes,
+		         "the maximum of uniform(MIN, MAX) is less than its minimum");
 		return EINVAL;
 	}
 	*distribution = read;

@@ -13,23 +13,27 @@ static const struct kind {
 	const char *help;
 } kinds[FAULT_KINDS] = {
 	[FAULT_CONTROL] = { "control", false, 0, 0,
-	                    "nothing is done; what is measured is the load by itself" },
-	[FAULT_KILL] = { "kill", false, 0, 0, "SIGKILL; another one takes the worker's place" },
-	[FAULT_PAUSE] = { "pause", false, 5, 50, "stopped, for less than the lease" },
-	[FAULT_FREEZE] = { "freeze", false, 125, 200, "stopped, for longer than the lease" },
-	[FAULT_CUT] = { "cut", true, 0, 0, "its connection is closed" },
+	                    "no fault; measures the workload alone as a baseline" },
+	[FAULT_KILL] = { "kill", false, 0, 0, "the worker is killed (SIGKILL) and replaced" },
+	[FAULT_PAUSE] = { "pause", false, 5, 50,
+	                  "the worker is suspended for less than the lease" },
+	[FAULT_FREEZE] = { "freeze", false, 125, 200,
+	                   "the worker is suspended for longer than the lease" },
+	[FAULT_CUT] = { "cut", true, 0, 0, "the worker's connection is closed" },
 	[FAULT_REFUSE] = { "refuse", true, 1, 50,
-	                   "the same, and no new one is let in for less than the lease" },
+	                   "like cut, and reconnects are refused for less than the lease" },
 	[FAULT_SILENCE] = { "silence", true, 5, 50,
-	                    "nothing passes on its connection for less than the lease" },
-	[FAULT_BLACKOUT] = { "blackout", true, 125, 200, "the same for longer than the lease" },
-	[FAULT_DROP] = { "drop", true, 5, 20, "for a while a quarter of its messages is lost" },
+	                    "the worker's traffic is blocked for less than the lease" },
+	[FAULT_BLACKOUT] = { "blackout", true, 125, 200,
+	                     "the worker's traffic is blocked for longer than the lease" },
+	[FAULT_DROP] = { "drop", true, 5, 20,
+	                 "25% of the worker's messages are dropped for a while" },
 	[FAULT_DUPLICATE] = { "duplicate", true, 5, 50,
-	                      "for a while half of its messages come twice" },
-	[FAULT_DELAY] = { "delay", true, 5, 50, "for a while its messages come late" },
-	[FAULT_STALL] = { "stall", false, 5, 150, "the server itself is stopped for a while" },
+	                      "50% of the worker's messages are duplicated for a while" },
+	[FAULT_DELAY] = { "delay", true, 5, 50, "the worker's messages are delayed for a while" },
+	[FAULT_STALL] = { "stall", false, 5, 150, "the server is suspended for a while" },
 	[FAULT_SERVER] = { "server", false, 0, 0,
-	                   "the server is killed, and goes on by its journal; not among all" },
+	                   "the server is killed and restarts from its journal; not in \"all\"" },
 };
 
 static const char *const places[FAULT_PLACES] = {
@@ -123,12 +127,12 @@ int fault_parse(const char *text, fault_set *set, char *wrong, size_t room_bytes
 		const enum fault_kind kind = find(text, length);
 
 		if (kind == FAULT_KINDS) {
-			snprintf(wrong, room_bytes, "there is no fault \"%.*s\"",
+			snprintf(wrong, room_bytes, "unknown fault \"%.*s\"",
 			         length > 40 ? 40 : (int)length, text);
 			return EINVAL;
 		}
 		if ((found >> kind & 1) != 0) {
-			snprintf(wrong, room_bytes, "%s is there twice", kinds[kind].name);
+			snprintf(wrong, room_bytes, "fault %s is listed twice", kinds[kind].name);
 			return EINVAL;
 		}
 		found |= UINT32_C(1) << kind;

@@ -46,7 +46,8 @@ struct gathering_plan {
 /* Whether ${name} can be a gathering's: that of a monitor, and not too long; and, for people, that
  * it cannot. */
 bool gathering_is_name(const char *name);
-#define GATHERING_NO_NAME "--gathering: it is 1 to 64 of A-Z a-z 0-9 . _ : / @ -"
+#define GATHERING_NO_NAME                                                                          \
+	"--gathering: the name must be 1 to 64 characters from A-Z a-z 0-9 . _ : / @ -"
 
 /* Make up a name for the gathering of ${plan}. Errors: EIO, ENAMETOOLONG. */
 int gathering_name(struct gathering_plan *plan);

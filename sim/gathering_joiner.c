@@ -82,7 +82,7 @@ static int take(struct gathering_place *place, const struct gathering_plan *plan
 	int error;
 
 	gethostname(host, sizeof(host) - 1);
-	snprintf(place->who, sizeof(place->who), "pid %ld of %s", (long)getpid(), host);
+	snprintf(place->who, sizeof(place->who), "pid %ld on %s", (long)getpid(), host);
 	snprintf(place->instance, sizeof(place->instance), "%s", plan->instance);
 	gathering_place_variable(place->index, variable);
 	gathering_joined_condition(place->index, condition);
@@ -145,10 +145,10 @@ int gathering_join(const char *endpoint, const char *name, enum actor_role role,
 	if (failure == 0)
 		return 0;
 	if (failure == EUSERS)
-		snprintf(error, GATHERING_ERROR_BYTES, "no %s is wanted: all places are taken",
-		         wanted);
+		snprintf(error, GATHERING_ERROR_BYTES,
+		         "cannot join: the coordinator has no free %s slot", wanted);
 	else
-		gathering_explain(error, failure, "joining", place->session);
+		gathering_explain(error, failure, "cannot join", place->session);
 	dmonitor_disconnect(&place->session);
 	return failure;
 }
@@ -157,9 +157,11 @@ int gathering_join(const char *endpoint, const char *name, enum actor_role role,
 static int judge(const struct gathering_place *place, int failure, char *error)
 {
 	if (failure == EOWNERDEAD)
-		snprintf(error, GATHERING_ERROR_BYTES, "the organiser has gone");
+		snprintf(error, GATHERING_ERROR_BYTES,
+		         "the coordinator has exited or is unreachable");
 	else if (failure != 0)
-		gathering_explain(error, failure, "talking to the organiser", place->session);
+		gathering_explain(error, failure, "cannot communicate with the coordinator",
+		                  place->session);
 	return failure;
 }
 
@@ -231,9 +233,11 @@ int gathering_watch(const char *endpoint, const char *instance, size_t index, ch
 	    (failure = dmonitor_enter(organiser)) == 0)
 		failure = EOWNERDEAD;
 	if (failure == EOWNERDEAD)
-		snprintf(error, GATHERING_ERROR_BYTES, "the organiser has gone");
+		snprintf(error, GATHERING_ERROR_BYTES,
+		         "the coordinator has exited or is unreachable");
 	else if (failure != 0)
-		gathering_explain(error, failure, "watching the organiser", session);
+		gathering_explain(error, failure, "cannot check that the coordinator is running",
+		                  session);
 	dmonitor_disconnect(&session);
 	return failure;
 }

@@ -22,9 +22,10 @@ static int await_release(dmonitor *monitor, const struct gathering_plan *plan, i
 	if (error != EBUSY)
 		return error;
 	if (*due_ns == 0) {
-		snprintf(sentence, sizeof(sentence),
-		         "waiting to see whether who gathers workers as %s there still lives",
-		         plan->name);
+		snprintf(
+		    sentence, sizeof(sentence),
+		    "another coordinator is using the rendezvous name %s; waiting for it to exit",
+		    plan->name);
 		if (plan->tell != NULL)
 			plan->tell(sentence);
 		*due_ns = dmonitor_clock_now_ns() + GATHERING_LEAVE_MS * DMONITOR_NS_PER_MS;
@@ -149,9 +150,11 @@ int gathering_offer(const struct gathering_plan *plan, size_t index, struct gath
 		return 0;
 	if (failure == EBUSY)
 		snprintf(error, GATHERING_ERROR_BYTES,
-		         "somebody else gathers workers as %s on this server already", plan->name);
+		         "the rendezvous name %s is already in use on this server; choose another "
+		         "with --gathering",
+		         plan->name);
 	else
-		gathering_explain(error, failure, "offering places", place->session);
+		gathering_explain(error, failure, "cannot offer worker slots", place->session);
 	dmonitor_disconnect(&place->session);
 	return failure;
 }
@@ -204,9 +207,11 @@ static int judge(const struct gathering_place *place, int failure, const struct 
 		return ECANCELED;
 	}
 	if (failure == EOWNERDEAD)
-		snprintf(error, GATHERING_ERROR_BYTES, "it has gone (%s)", place->who);
+		snprintf(error, GATHERING_ERROR_BYTES,
+		         "the worker has exited or is unreachable (%s)", place->who);
 	else if (failure != 0)
-		gathering_explain(error, failure, "talking to it", place->session);
+		gathering_explain(error, failure, "cannot communicate with the worker",
+		                  place->session);
 	return failure;
 }
 
@@ -227,8 +232,9 @@ static void tell_failed(const struct gathering_place *place, const struct turn *
 {
 	char sentence[GATHERING_ERROR_BYTES];
 
-	snprintf(sentence, sizeof(sentence), "%s cannot work: %.*s; its place is free again",
-	         place->who, (int)heard->size_bytes, (const char *)heard->bytes);
+	snprintf(sentence, sizeof(sentence),
+	         "worker (%s) failed to start: %.*s; its slot is free again", place->who,
+	         (int)heard->size_bytes, (const char *)heard->bytes);
 	if (place->tell != NULL)
 		place->tell(sentence);
 }
@@ -240,7 +246,9 @@ int gathering_start(struct gathering_place *place, struct worker *self, bool *re
 		int failure = await_joiner(place);
 
 		if (failure != 0)
-			return gathering_explain(error, failure, "waiting for it", place->session);
+			return gathering_explain(error, failure,
+			                         "error while waiting for a worker to join",
+			                         place->session);
 		failure = turns_listen(&place->turns, &heard);
 		if (failure == 0 && !has_failed(&heard)) {
 			__atomic_store_n(ready, true, __ATOMIC_RELAXED);
@@ -279,5 +287,7 @@ int gathering_release(struct gathering_place *place, char *error)
 		failure = dmonitor_exit(place->organiser);
 	if (failure == 0)
 		failure = dmonitor_disconnect(&place->session);
-	return failure == 0 ? 0 : gathering_explain(error, failure, "at the end", place->session);
+	return failure == 0
+	           ? 0
+	           : gathering_explain(error, failure, "cannot release the worker", place->session);
 }

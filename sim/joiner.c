@@ -90,7 +90,8 @@ static int run_process(void *context, size_t index, struct worker *self)
 static void name_process(void *context, size_t index, char *text, size_t room_bytes)
 {
 	(void)context;
-	snprintf(text, room_bytes, "%s", index == WORKER ? "the worker" : "the watcher");
+	snprintf(text, room_bytes, "%s",
+	         index == WORKER ? "the worker" : "the process that watches the coordinator");
 }
 
 /* Which sentence tells why: that the organiser is gone says more than what came of it. */

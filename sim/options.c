@@ -125,13 +125,13 @@ static int read_number(const struct row *row, const char *text, uint64_t *number
 		return EINVAL;
 	}
 	if (value < row->lowest) {
-		snprintf(error, room_bytes, "--%s: %s is below %" PRIu64, row->name, text,
-		         row->lowest);
+		snprintf(error, room_bytes, "--%s: %s is below the minimum of %" PRIu64, row->name,
+		         text, row->lowest);
 		return EINVAL;
 	}
 	if (errno == ERANGE || value > row->highest) {
-		snprintf(error, room_bytes, "--%s: %s is above %" PRIu64, row->name, text,
-		         row->highest);
+		snprintf(error, room_bytes, "--%s: %s is above the maximum of %" PRIu64, row->name,
+		         text, row->highest);
 		return EINVAL;
 	}
 	*number = value;
@@ -150,7 +150,7 @@ static int read_interval(const struct row *row, const char *text, int64_t *inter
 	}
 	if (interval_ns == 0 || interval_ns % DMONITOR_NS_PER_MS != 0) {
 		snprintf(error, room_bytes,
-		         "--%s: '%s' is not a whole number of milliseconds above 0", row->name,
+		         "--%s: '%s' is not a positive whole number of milliseconds", row->name,
 		         text);
 		return EINVAL;
 	}
@@ -177,7 +177,9 @@ static int read_storage(const struct row *row, const char *text,
 	else if (strcmp(text, "shared_memory") == 0)
 		*storage = BOUNDED_BUFFER_SHARED_MEMORY;
 	else {
-		snprintf(error, room_bytes, "--%s: it is shared_memory or variables", row->name);
+		snprintf(error, room_bytes,
+		         "--%s: '%s' is not valid; expected shared_memory or variables", row->name,
+		         text);
 		return EINVAL;
 	}
 	return 0;
@@ -212,13 +214,13 @@ static int store(const struct row *row, const char *text, struct options *option
 static const char *check_join(const struct options *options, bool others)
 {
 	if (options->join == NULL)
-		return options->role != NULL ? "--role is for who joins: --join is missing" : NULL;
+		return options->role != NULL ? "--role requires --join" : NULL;
 	if (others)
-		return "--join: the organiser says what is to be done; only --role and "
-		       "--gathering go with it";
+		return "--join can only be combined with --role and --gathering; pass other "
+		       "options to the coordinator (--gather)";
 	if (options->role == NULL ||
 	    (strcmp(options->role, "producer") != 0 && strcmp(options->role, "consumer") != 0))
-		return "--join wants --role producer or --role consumer";
+		return "--join requires --role producer or --role consumer";
 	return NULL;
 }
 
@@ -228,12 +230,12 @@ static const char *check_gather(struct options *options)
 	const bool join = options->gather || options->join != NULL;
 
 	if (options->gathering != NULL && !join)
-		return "--gathering is for workers that join: --gather or --join is missing";
+		return "--gathering requires --gather or --join";
 	if (options->gathering != NULL && !gathering_is_name(options->gathering))
 		return GATHERING_NO_NAME;
 	if (options->gather && options->stored && options->storage != BOUNDED_BUFFER_VARIABLES)
-		return "--gather: machines share no memory; the items lie in the monitor's "
-		       "variables";
+		return "--gather cannot be used with --storage shared_memory: remote workers share "
+		       "no memory";
 	if (options->gather)
 		options->storage = BOUNDED_BUFFER_VARIABLES;
 	if (join && options->gathering == NULL)
@@ -250,7 +252,7 @@ static int check_capacity(const struct options *options, char *error, size_t roo
 	if (options->capacity <= most)
 		return 0;
 	snprintf(error, room_bytes,
-	         "%s %zu items of %" PRIu64 " bytes, no more; lower --capacity or --item-bytes",
+	         "%s at most %zu items of %" PRIu64 " bytes; lower --capacity or --item-bytes",
 	         options->gather ? "--gather: the monitor's variables hold"
 	         : options->storage == BOUNDED_BUFFER_VARIABLES ? "--storage variables holds"
 	                                                        : "--storage shared_memory holds",
@@ -270,15 +272,16 @@ static int check_together(struct options *options, bool others, char *error, siz
 	else if (options->server != NULL &&
 	         (options->server_program != NULL || options->transport != NULL ||
 	          options->bind != NULL || options->kill_server_ms > 0))
-		wrong = "--server-program, --transport, --bind and --kill-server are for a server "
-		        "that is started, not for --server";
+		wrong = "--server-program, --transport, --bind and --kill-server apply to the "
+		        "private server and cannot be used with --server";
 	else if (options->lend && options->poll_interval_ms > 0)
-		wrong = "--lend: who polls has no loans; leave out --poll-interval";
+		wrong = "--lend cannot be used with --poll-interval";
 	else if (options->bind != NULL && options->transport != NULL)
-		wrong = "--bind says already what --transport would";
+		wrong = "--transport cannot be used with --bind, whose endpoint already selects "
+		        "the transport";
 	else if (options->transport != NULL && strcmp(options->transport, "tcp") != 0 &&
 	         strcmp(options->transport, "ipc") != 0)
-		wrong = "--transport: it is tcp or ipc";
+		wrong = "--transport must be tcp or ipc";
 	if (wrong != NULL) {
 		snprintf(error, room_bytes, "%s", wrong);
 		return EINVAL;
@@ -305,12 +308,12 @@ static void set_defaults(struct options *options)
 static void explain(int verdict, const char *word, char *error, size_t room_bytes)
 {
 	if (verdict == ':')
-		snprintf(error, room_bytes, "%s: its value is missing", word);
+		snprintf(error, room_bytes, "%s: this option requires a value", word);
 	else if (optopt > ROWS)
-		snprintf(error, room_bytes, "-%c: there is no such option", optopt);
+		snprintf(error, room_bytes, "-%c: unknown option", optopt);
 	else
 		snprintf(error, room_bytes, "%s: %s", word,
-		         optopt > 0 ? "it takes no value" : "there is no such option");
+		         optopt > 0 ? "this option takes no value" : "unknown option");
 }
 
 static bool goes_with_join(const struct row *row)
@@ -353,7 +356,8 @@ int options_parse(int argc, char *argv[], struct options *result, char *error, s
 			others = true;
 	}
 	if (optind < argc) {
-		snprintf(error, room_bytes, "%s: options begin with --", argv[optind]);
+		snprintf(error, room_bytes, "%s: unexpected argument; options begin with --",
+		         argv[optind]);
 		return EINVAL;
 	}
 	if (check_together(&options, others, error, room_bytes) != 0)

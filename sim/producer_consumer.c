@@ -63,7 +63,8 @@ static int complain_of_output(void)
 {
 	const int error = standard_output_flush();
 
-	return error == EPIPE ? EXIT_SIGNAL + SIGPIPE : complain_errno("stdout", error);
+	return error == EPIPE ? EXIT_SIGNAL + SIGPIPE
+	                      : complain_errno("cannot write to stdout", error);
 }
 
 /* Who kills the server again and again, to show that nothing is lost with it. */
@@ -128,7 +129,7 @@ static int report(const struct crew *crew, int64_t duration_ns)
 	int error;
 
 	if ((error = crew_audit(crew, &result)) != 0)
-		return complain_errno("audit", error);
+		return complain_errno("cannot run the audit", error);
 	audit_describe(&result, sentence, sizeof(sentence));
 	printf("%" PRIu64 " items put and %" PRIu64 " got in %.3f s\naudit: %s\n", result.produced,
 	       result.consumed, (double)duration_ns / (double)DMONITOR_NS_PER_S, sentence);
@@ -151,7 +152,7 @@ static void print_invitation(const struct options *options, const char *endpoint
 		snprintf(reached, sizeof(reached), "tcp://%s:%s", host,
 		         endpoint + strlen(everywhere));
 	}
-	printf("waiting for workers; start them anywhere:\n");
+	printf("waiting for workers; start them on any machine that can reach the server:\n");
 	for (int i = 0; i < 2; i++) {
 		printf("%6" PRIu64 " times  producer_consumer --join ",
 		       i == 0 ? options->producers : options->consumers);
@@ -224,7 +225,7 @@ static int run_workers(struct workers *workers, struct crew *crew, const struct 
 	if (error == EIO)
 		return complain_of_output();
 	if (error == ENOMEM)
-		return complain_errno("showing what they do", error);
+		return complain_errno("cannot display the simulation", error);
 	return complain(crew_trouble(crew) != NULL ? crew_trouble(crew) : workers_error(workers));
 }
 
@@ -304,11 +305,11 @@ static int run_crew(const struct options *options, const char *endpoint,
 	if ((error = options->gather ? make_gathering(options, &plan, &gathering) : 0) != 0 ||
 	    (error = crew_new(&plan, &crew)) != 0) {
 		free(gathering.task);
-		return complain_errno("memory for the workers' logs", error);
+		return complain_errno("cannot allocate the workers' logs", error);
 	}
 	workers_plan.context = crew;
 	if ((error = workers_start(&workers_plan, &workers)) != 0) {
-		status = complain_errno("starting the workers", error);
+		status = complain_errno("cannot start the workers", error);
 	} else {
 		/* From here on a stdout that is gone is an error like others, to clean up after. */
 		signal(SIGPIPE, SIG_IGN);
@@ -317,7 +318,7 @@ static int run_crew(const struct options *options, const char *endpoint,
 		crew_remove_buffer(crew);
 	}
 	if ((error = clear(options, crew, &gathering, server, status)) != 0 && status == 0)
-		status = complain_errno("the server keeps the buffer", error);
+		status = complain_errno("cannot remove the buffer from the server", error);
 	crew_free(&crew);
 	free(gathering.task);
 	return status;
@@ -331,7 +332,7 @@ static void print_plan(const struct options *options)
 	distribution_describe(&options->consume, consume, sizeof(consume));
 	printf("%" PRIu64 " producers of %" PRIu64 " items, %" PRIu64
 	       " consumers, a buffer of %" PRIu64 "; seed %" PRIu64 "\n"
-	       "making an item takes %s, using it %s\n",
+	       "produce time: %s; consume time: %s\n",
 	       options->producers, options->items, options->consumers, options->capacity,
 	       options->seed, produce, consume);
 	if (options->hold_ms > 0)
@@ -361,12 +362,13 @@ static int run(const struct options *options, int stop_fd)
 		else
 			error = server_process_endpoint_for(options->transport, bind, sizeof(bind));
 		if (error != 0)
-			return complain_errno("an endpoint for the server", error);
+			return complain_errno("cannot choose an endpoint for the server", error);
 		if (options->kill_server_ms > 0) {
 			error =
 			    own_folder_make("/var/tmp", "dmonitor-journal", folder, sizeof(folder));
 			if (error != 0)
-				return complain_errno("a folder for the journal", error);
+				return complain_errno("cannot create a directory for the journal",
+				                      error);
 			snprintf(journal, sizeof(journal), "%s/journal", folder);
 			arguments[1] = journal;
 			server_options.arguments = arguments;
@@ -388,7 +390,7 @@ static int run(const struct options *options, int stop_fd)
 
 static void say_that_we_wait(void)
 {
-	fprintf(stderr, "producer_consumer: waiting until somebody gathers workers\n");
+	fprintf(stderr, "producer_consumer: waiting for a coordinator (--gather) to start\n");
 }
 
 /* Be one worker of a demo that somebody else watches. */
@@ -428,8 +430,8 @@ int main(int argc, char *argv[])
 	}
 	if (options.join == NULL && !options.seeded &&
 	    getrandom(&options.seed, sizeof(options.seed), 0) != sizeof(options.seed))
-		return complain_errno("a seed", errno);
+		return complain_errno("cannot generate a random seed", errno);
 	if ((error = interrupt_open(&stop_fd)) != 0)
-		return complain_errno("signals", error);
+		return complain_errno("cannot set up signal handling", error);
 	return options.join != NULL ? join(&options, stop_fd) : run(&options, stop_fd);
 }

@@ -142,7 +142,8 @@ int proxy_start(const char *server, size_t links, uint64_t seed, struct proxy **
 	int error;
 
 	if ((error = read_server(server, &plan)) != 0) {
-		snprintf(text, room_bytes, "no proxy can stand before %s", server);
+		snprintf(text, room_bytes, "the fault injection proxy cannot forward to %s",
+		         server);
 		return error;
 	}
 	if ((proxy = calloc(1, sizeof(*proxy))) == NULL) {
@@ -173,7 +174,7 @@ int proxy_start(const char *server, size_t links, uint64_t seed, struct proxy **
 	return 0;
 
 err0:
-	snprintf(text, room_bytes, "the proxy cannot be started: %s", strerror(error));
+	snprintf(text, room_bytes, "cannot start the fault injection proxy: %s", strerror(error));
 	proxy_stop(&proxy);
 	return error;
 }

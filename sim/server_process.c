@@ -126,11 +126,11 @@ static int count_connections(const struct server_process_options *options, char 
 
 	if (clients > most) {
 		snprintf(text, room_bytes,
-		         "a server for %" PRId64 " workers takes %" PRId64
-		         " file descriptors, and a process may have %" PRId64
-		         " here; raise that limit (ulimit -n)%s",
+		         "a server for %" PRId64 " workers needs %" PRId64
+		         " file descriptors, but the per-process limit is %" PRId64
+		         "; raise the limit (ulimit -n)%s",
 		         clients, descriptors_needed(clients), limit,
-		         most > 0 ? ", or take fewer workers" : "");
+		         most > 0 ? " or use fewer workers" : "");
 		return EMFILE;
 	}
 	snprintf(number, number_bytes, "%" PRId64, most < PLENTY ? most : PLENTY);
@@ -314,17 +314,17 @@ static void explain_start(int error, const char *path, const char *excuse, char 
 		snprintf(text, room_bytes, "%s", excuse);
 		break;
 	case EPIPE:
-		snprintf(text, room_bytes, "%s ended before it was listening", path);
+		snprintf(text, room_bytes, "%s exited before it started listening", path);
 		break;
 	case ETIMEDOUT:
-		snprintf(text, room_bytes, "%s did not say in time that it is listening", path);
+		snprintf(text, room_bytes, "timed out waiting for %s to start listening", path);
 		break;
 	case EPROTO:
 		snprintf(text, room_bytes,
-		         "%s is no monitor_server: it does not say where it listens", path);
+		         "%s is not a monitor_server: it did not print its listen address", path);
 		break;
 	default:
-		snprintf(text, room_bytes, "%s cannot be started: %s", path, strerror(error));
+		snprintf(text, room_bytes, "cannot start %s: %s", path, strerror(error));
 	}
 }
 
@@ -340,10 +340,10 @@ int server_process_start(const struct server_process_options *options,
 	int error;
 
 	if ((error = server_process_find(use->program, path, sizeof(path))) != 0) {
-		snprintf(text, room_bytes, "there is no program %s",
+		snprintf(text, room_bytes, "cannot find the program %s",
 		         use->program != NULL ? use->program
-		                              : SERVER_NAME " beside this one or in " PREFIX
-		                                            "/bin");
+		                              : SERVER_NAME
+		             " in this program's directory or in " PREFIX "/bin");
 		return error;
 	}
 	if ((error = count_connections(use, connections, sizeof(connections), text, room_bytes)) !=
@@ -435,13 +435,13 @@ int server_process_stop(struct server_process **address, char *text, size_t room
 	free_arguments(server->arguments);
 	free(server);
 	if (killed)
-		snprintf(text, room_bytes, "the server did not stop and was killed");
+		snprintf(text, room_bytes, "the server did not shut down in time and was killed");
 	else if (WIFSIGNALED(status))
 		snprintf(text, room_bytes, "the server was killed by signal %d (%s)",
 		         WTERMSIG(status), strsignal(WTERMSIG(status)));
 	else if (ended || WEXITSTATUS(status) != 0)
-		snprintf(text, room_bytes, "the server ended %s, with status %d",
-		         ended ? "by itself" : "badly", WEXITSTATUS(status));
+		snprintf(text, room_bytes, "the server exited %s with status %d",
+		         ended ? "unexpectedly" : "during shutdown", WEXITSTATUS(status));
 	else
 		return 0;
 	return EIO;

@@ -84,7 +84,7 @@ static void explain_end(struct workers *workers, size_t index)
 		         strerror(WEXITSTATUS(status)));
 	else
 		snprintf(workers->error, sizeof(workers->error),
-		         "%s ended before the others were ready", name);
+		         "%s exited before the other workers were ready", name);
 }
 
 /* The worker's side. Everything that this process still has of its siblings is closed; the
@@ -328,13 +328,13 @@ static int await(struct workers *workers, int64_t timeout_ns, enum goal goal)
 	case ETIMEDOUT:
 		name_of(workers, who, name, sizeof(name));
 		snprintf(workers->error, sizeof(workers->error), "%s %s in time", name,
-		         goal == ALL_READY ? "was not ready" : "did not end");
+		         goal == ALL_READY ? "was not ready" : "did not finish");
 		break;
 	case EINTR:
 		snprintf(workers->error, sizeof(workers->error), "interrupted");
 		break;
 	default:
-		snprintf(workers->error, sizeof(workers->error), "waiting for workers: %s",
+		snprintf(workers->error, sizeof(workers->error), "cannot wait for workers: %s",
 		         strerror(error));
 	}
 	return error;

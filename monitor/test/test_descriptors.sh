@@ -87,7 +87,7 @@ too_many()
 	timeout 60 "$build/producer_consumer" --producers 30 --consumers 30 >"$folder/said" 2>&1
 	status=$?
 	cat "$folder/said"
-	[ $status -eq 1 ] && grep -q "raise that limit (ulimit -n), or take fewer workers" "$folder/said"
+	[ $status -eq 1 ] && grep -q "raise the limit (ulimit -n) or use fewer workers" "$folder/said"
 }
 check "too many workers are refused" within 64 64 too_many
 

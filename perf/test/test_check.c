@@ -233,7 +233,7 @@ static void a_server_that_does_not_start_is_a_fail(void **state)
 		                    "--server-program", "/bin/false", NULL };
 	struct support_process process;
 	assert_int_equal(support_run(arguments, &process), 3);
-	assert_non_null(strstr(process.out, "/bin/false ended before it was listening"));
+	assert_non_null(strstr(process.out, "/bin/false exited before it started listening"));
 	assert_non_null(strstr(process.out, "FAIL: this machine is not suitable for benchmarking"));
 	support_free(&process);
 }

@@ -165,7 +165,7 @@ def test_a_killed_worker_fails_the_run_and_is_named():
         workers = join_all(endpoint, 1)
         at_work(endpoint)
         workers[0].signal(signal.SIGKILL)
-        harness.program.ends(1, "failed: producer 1: it has gone (pid ")
+        harness.program.ends(1, "failed: producer 1: the worker has exited or is unreachable (pid ")
         workers[1].ends(1)
         row, = harness.rows()
         assert row["status"] == "failed" and row["ops_per_second"] == "", row
@@ -179,7 +179,7 @@ def test_an_interrupted_harness_ends_its_workers():
         harness.program.signal(signal.SIGINT)
         harness.program.ends(130)
         for worker in workers:
-            worker.ends(1, "the organiser has gone")
+            worker.ends(1, "the coordinator has exited or is unreachable")
 
 
 def test_what_cannot_be():
@@ -195,7 +195,7 @@ def test_what_cannot_be():
     for words in (("join",), ("join", "tcp://127.0.0.1:1"), ("join", "tcp://127.0.0.1:1", "--role", "cook"),
                   ("join", "--role", "producer"), ("join", "x", "--role", "producer", "--patience", "soon")):
         Program("performance_test", *words).ends(2)
-    join("x", "producer", "--gathering", "a b").ends(2, "--gathering: it is 1 to 64 of")
+    join("x", "producer", "--gathering", "a b").ends(2, "--gathering: the name must be 1 to 64 characters from")
     join("tcp://127.0.0.1:1", "producer").ends(1, "cannot connect to tcp://127.0.0.1:1: ")
 
 
@@ -207,7 +207,7 @@ def test_what_is_said_is_not_ignored():
                           (("--bind", "tcp://127.0.0.1:*", "--set", "server=tcp://127.0.0.1:1"),
                            "--bind is for servers that are started, but scenario a has server = tcp://127.0.0.1:1"),
                           (("--bind", "tcp://127.0.0.1:*", "--set", "engine=null", "--set", "storage=shared_memory", *forked), "and none is"),
-                          (("--gathering", "a b"), "--gathering: it is 1 to 64 of"),
+                          (("--gathering", "a b"), "--gathering: the name must be 1 to 64 characters from"),
                           (("--gathering", "there", *forked), "--gathering is for workers that join, and none does"),
                           (("--set", "transport=tcp, ipc"), "so all of them want one server and one transport")):
         with Harness("items = 5\n", *options) as harness:
@@ -218,8 +218,8 @@ def test_a_worker_of_another_program_is_told_so():
     server = Server()
     with Harness(f"items = 20\nserver = {server.tcp}\n", "--gathering", "demo", "--no-plots") as harness:
         stranger = Program("producer_consumer", "--join", server.tcp, "--role", "producer", "--gathering", "demo")
-        stranger.ends(1, "what gathers workers there is another program")
-        harness.program.until(" cannot work: what gathers workers there is another program")
+        stranger.ends(1, "the coordinator is a different program")
+        harness.program.until(") failed to start: the coordinator is a different program")
         workers = join_all(server.tcp, 1, "--gathering", "demo")
         harness.program.ends(0)
         for worker in workers:

@@ -63,7 +63,7 @@ def test_a_host_that_vanishes_fails_its_run_and_the_next_one_goes_on():
             fresh = spare.start("performance_test", "join", endpoint, "--role", "producer")
             harness.program.ends(1)
             first, second = harness.rows()
-            assert first["status"] == "failed" and " has gone (pid " in first["status_reason"], first
+            assert first["status"] == "failed" and " has exited or is unreachable (pid " in first["status_reason"], first
             joined.good(second, 300, 2)
             fresh.ends(0)
             other.ends(1, "performance_test join: ")

@@ -57,7 +57,7 @@ def test_a_small_shared_memory_is_no_full_disk():
                           r"free; enlarge it \(in a container: docker run --shm-size=64m\) ", program.said)
         assert len(told) == 4 and FULL not in program.said, program.said
         program = Program("producer_consumer", "--capacity", "9", "--item-bytes", "100000")
-        program.ends(1, "opening the buffer: /dev/shm is too small: 879 KiB needed, ")
+        program.ends(1, "cannot open the buffer: /dev/shm is too small: 879 KiB needed, ")
         assert FULL not in program.said, program.said
         # Who was killed while it made a buffer has left an empty one, until somebody opens another.
         Program("producer_consumer", "--capacity", "9").ends(0)

@@ -43,7 +43,7 @@ static int complain_of_output(const struct classic *classic)
 	const int error = standard_output_flush();
 
 	return error == EPIPE ? EXIT_SIGNAL + SIGPIPE
-	                      : complain(classic, "stdout: ", strerror(error));
+	                      : complain(classic, "cannot write to stdout: ", strerror(error));
 }
 
 static size_t participants(const struct classic *classic)
@@ -89,8 +89,8 @@ static int testify(const struct classic *classic, struct participant *self)
 	for (size_t role = 0; role < CLASSIC_ROLES_MAX; role++)
 		for (size_t i = 0; i < CLASSIC_ROLE_MAX; i++)
 			if (participant_died(self, role, i))
-				printf("%s %zu has died\n", classic->roles[role].name, i + 1);
-	printf("the invariant held each of the %" PRIu64 " times that the monitor was given up\n",
+				printf("%s %zu died\n", classic->roles[role].name, i + 1);
+	printf("the invariant held at all %" PRIu64 " releases of the monitor\n",
 	       participants_checks(self));
 	participant_exit_last(self);
 	if (unfinished == NULL)
@@ -141,7 +141,10 @@ static int play_part(const struct participant_run *run, const char *part)
 		if (strcmp(name, part) == 0)
 			return play(run, index, NULL);
 	}
-	fprintf(stderr, "%s: --part: there is no %s\n", classic->name, part);
+	fprintf(
+	    stderr,
+	    "%s: --part: '%s' is not a participant of this run; expected ROLE/NUMBER or witness\n",
+	    classic->name, part);
 	return EXIT_USAGE;
 }
 
@@ -219,7 +222,7 @@ static int run_participants(const struct classic *classic, struct participant_ru
 	int error, status;
 
 	if ((error = workers_start(&plan, &workers)) != 0)
-		return complain(classic, "starting the processes: ", strerror(error));
+		return complain(classic, "cannot start the processes: ", strerror(error));
 	/* A stdout that is gone is an error like others, to clean up after. */
 	signal(SIGPIPE, SIG_IGN);
 	status = watch(workers, run);
@@ -249,7 +252,7 @@ static int run(const struct classic *classic, const struct classic_options *opti
 	if (options->part != NULL)
 		return play_part(&run, options->part);
 	if ((error = interrupt_open(&stop_fd)) != 0)
-		return complain(classic, "signals: ", strerror(error));
+		return complain(classic, "cannot set up signal handling: ", strerror(error));
 	if (options->server == NULL) {
 		if (server_process_start(&server_options, &server, sentence, sizeof(sentence)) != 0)
 			return complain(classic, sentence, "");

@@ -40,7 +40,8 @@ const char *classic_option_text(const struct classic_option *option, uint64_t va
 
 void classic_options_help(const struct classic *classic, FILE *out)
 {
-	fprintf(out, "usage: %s [OPTION]...\n%s\n\n", classic->name, classic->purpose);
+	fprintf(out, "usage: %s [OPTION]...\n%s\nDefaults are in parentheses.\n\n", classic->name,
+	        classic->purpose);
 	for (const struct classic_option *own = classic->options; own->name != NULL; own++) {
 		char name[64], value[CLASSIC_OPTION_ROOM];
 
@@ -50,16 +51,18 @@ void classic_options_help(const struct classic *classic, FILE *out)
 		        classic_option_text(own, *own->value, value));
 	}
 	fprintf(out,
-	        "  %-*s  what is done outside the monitor takes at most so long (1 ms)\n"
-	        "  %-*s  use this server (one is started, and stopped at the end)\n"
-	        "  %-*s  be one participant only, such as %s/1, or witness, who tells the end;\n"
-	        "  %-*s  all of one run are told its NAME, the server, and the same numbers\n"
-	        "  %-*s  show this, or the version, and end\n\n"
-	        "Exit status: 0 all is right, 1 it is not, 2 wrong usage, 129, 130 or 143 "
-	        "interrupted,\n141 nobody reads what it prints.\n",
+	        "  %-*s  maximum duration of each step outside the monitor (1 ms)\n"
+	        "  %-*s  use this running server (start a private server)\n"
+	        "  %-*s  run only one participant, such as %s/1, or\n  %-*s  \"witness\", the "
+	        "process that prints the final report\n"
+	        "  %-*s  name of the run; give all its participants the same\n  %-*s  --run, "
+	        "--server and problem parameters\n"
+	        "  %-*s  print this help or the version, and exit\n\n"
+	        "Exit status: 0 success, 1 invariant violated or run failed, 2 usage error,\n129, "
+	        "130 or 143 interrupted by a signal, 141 broken pipe on stdout.\n",
 	        HELP_COLUMN, "--pace TIME", HELP_COLUMN, "--server ENDPOINT", HELP_COLUMN,
-	        "--part WHO", classic->roles[0].name, HELP_COLUMN, "--run NAME", HELP_COLUMN,
-	        "--help, --version");
+	        "--part PARTICIPANT", classic->roles[0].name, HELP_COLUMN, "", HELP_COLUMN,
+	        "--run NAME", HELP_COLUMN, "", HELP_COLUMN, "--help, --version");
 }
 
 static int read_word(const struct classic_option *own, const char *text, char *error,
@@ -70,8 +73,8 @@ static int read_word(const struct classic_option *own, const char *text, char *e
 			*own->value = i;
 			return 0;
 		}
-	snprintf(error, room_bytes, "--%s: it is %s or %s", own->name, own->words[0],
-	         own->words[1]);
+	snprintf(error, room_bytes, "--%s: '%s' is not valid; expected %s or %s", own->name, text,
+	         own->words[0], own->words[1]);
 	return EINVAL;
 }
 
@@ -88,7 +91,7 @@ static int read_own(const struct classic_option *own, const char *text, char *er
 	if (text[0] < '0' || text[0] > '9' || *end != '\0')
 		snprintf(error, room_bytes, "--%s: '%s' is not a whole number", own->name, text);
 	else if (errno == ERANGE || value < own->lowest || value > own->highest)
-		snprintf(error, room_bytes, "--%s: %s is not from %" PRIu64 " to %" PRIu64,
+		snprintf(error, room_bytes, "--%s: %s is outside the range %" PRIu64 " to %" PRIu64,
 		         own->name, text, own->lowest, own->highest);
 	else {
 		*own->value = value;
@@ -107,8 +110,8 @@ static int read_run(const char *text, const char **run, char *error, size_t room
 		*run = text;
 		return 0;
 	}
-	snprintf(error, room_bytes, "--run: a name has 1 to %d characters of A-Z a-z 0-9 . _ : @ -",
-	         RUN_MAX);
+	snprintf(error, room_bytes,
+	         "--run: the name must be 1 to %d characters from A-Z a-z 0-9 . _ : @ -", RUN_MAX);
 	return EINVAL;
 }
 
@@ -159,10 +162,10 @@ int classic_options_parse(const struct classic *classic, int argc, char *argv[],
 		int wrong = EINVAL;
 
 		if (which == ':')
-			snprintf(error, room_bytes, "%s: its value is missing", argv[optind - 1]);
-		else if (which == '?')
-			snprintf(error, room_bytes, "%s: there is no such option",
+			snprintf(error, room_bytes, "%s: this option requires a value",
 			         argv[optind - 1]);
+		else if (which == '?')
+			snprintf(error, room_bytes, "%s: unknown option", argv[optind - 1]);
 		else if (which < CLASSIC_OPTIONS_MAX)
 			wrong = read_own(&classic->options[which], optarg, error, room_bytes);
 		else
@@ -171,11 +174,12 @@ int classic_options_parse(const struct classic *classic, int argc, char *argv[],
 			return wrong;
 	}
 	if (optind < argc) {
-		snprintf(error, room_bytes, "%s: options begin with --", argv[optind]);
+		snprintf(error, room_bytes, "%s: unexpected argument; options begin with --",
+		         argv[optind]);
 		return EINVAL;
 	}
 	if (options->part != NULL && (options->server == NULL || options->run == NULL)) {
-		snprintf(error, room_bytes, "--part: it wants --server and --run too");
+		snprintf(error, room_bytes, "--part requires --server and --run");
 		return EINVAL;
 	}
 	return 0;

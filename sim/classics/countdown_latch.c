@@ -120,27 +120,29 @@ static const char *broken(void)
 	for (size_t i = 0; i < workers; i++)
 		left += to_do[i];
 	if (count != left)
-		return "the count is not that of the tasks to be done";
+		return "the count differs from the number of remaining tasks";
 	if (count + counted != workers * tasks)
-		return "the count has risen, or was not counted down";
+		return "the count increased or was not decremented";
 	if (count > 0 && passed > 0)
-		return "somebody has passed before all was done";
+		return "a waiter passed the latch before all tasks were done";
 	return NULL;
 }
 
 static const char *tell(void)
 {
 	for (size_t i = 0; i < workers; i++)
-		printf("worker %zu has done %" PRIu64 " tasks\n", i + 1, done[i]);
-	printf("passed %" PRIu64 " times, %" PRIu64 " of them without waiting\n", passed,
-	       passed_late);
-	return given_up ? "the latch stays shut: no worker is left" : NULL;
+		printf("worker %zu completed %" PRIu64 " tasks\n", i + 1, done[i]);
+	printf("waiters passed the latch %" PRIu64 " times, %" PRIu64 " of them without waiting\n",
+	       passed, passed_late);
+	return given_up ? "the latch cannot open: no worker is alive" : NULL;
 }
 
 static const struct classic_option options[] = {
-	{ "workers", "how many do the tasks", &workers, 1, CLASSIC_ROLE_MAX, NULL },
-	{ "waiters", "how many wait until all are done", &waiters, 1, CLASSIC_ROLE_MAX, NULL },
-	{ "tasks", "how many tasks each worker has", &tasks, 1, 1000000, NULL },
+	{ "workers", "number of processes that perform tasks", &workers, 1, CLASSIC_ROLE_MAX,
+	  NULL },
+	{ "waiters", "number of processes that wait at the latch", &waiters, 1, CLASSIC_ROLE_MAX,
+	  NULL },
+	{ "tasks", "number of tasks per worker", &tasks, 1, 1000000, NULL },
 	{ .name = NULL },
 };
 
@@ -148,7 +150,8 @@ int main(int argc, char *argv[])
 {
 	static const struct classic countdown_latch = {
 		.name = "countdown_latch",
-		.purpose = "Let some wait at a latch until others have done all tasks.",
+		.purpose =
+		    "Run waiters that block on a latch until the workers have completed all tasks.",
 		.options = options,
 		.roles = { { "worker", &workers, work, worker_gone },
 		           { "waiter", &waiters, wait_twice, waiter_gone } },

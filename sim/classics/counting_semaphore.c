@@ -121,29 +121,30 @@ static const char *broken(void)
 	for (size_t i = 0; i < takers; i++)
 		together += held[i];
 	if (together > permits)
-		return "more permits are held than there are";
+		return "more permits are held than exist";
 	if (available + together != permits)
-		return "permits are lost or made";
+		return "free and held permits do not add up to the total";
 	if (first != NOBODY && asked[first] <= available)
-		return "somebody waits for permits that are free";
+		return "a taker is waiting although enough permits are free";
 	if (out_of_turn)
-		return "permits are given out of turn";
+		return "permits were granted out of FIFO order";
 	return NULL;
 }
 
 static const char *tell(void)
 {
-	printf("permits were given %" PRIu64 " times; at most %" PRIu64 " of %" PRIu64
+	printf("permits were granted %" PRIu64 " times; at most %" PRIu64 " of %" PRIu64
 	       " were held at once\n",
 	       given, most_held, permits);
 	return NULL;
 }
 
 static const struct classic_option options[] = {
-	{ "takers", "how many processes take permits", &takers, 1, CLASSIC_ROLE_MAX, NULL },
-	{ "permits", "how many permits there are", &permits, 1, 1000000, NULL },
-	{ "most", "each time a process asks for 1 to so many", &most, 1, 1000000, NULL },
-	{ "rounds", "how often each asks", &rounds, 1, 1000000, NULL },
+	{ "takers", "number of processes that acquire permits", &takers, 1, CLASSIC_ROLE_MAX,
+	  NULL },
+	{ "permits", "total number of permits", &permits, 1, 1000000, NULL },
+	{ "most", "maximum number of permits per request", &most, 1, 1000000, NULL },
+	{ "rounds", "number of requests per process", &rounds, 1, 1000000, NULL },
 	{ .name = NULL },
 };
 
@@ -151,7 +152,8 @@ int main(int argc, char *argv[])
 {
 	static const struct classic counting_semaphore = {
 		.name = "counting_semaphore",
-		.purpose = "Let processes take permits and give them back.",
+		.purpose = "Run processes that acquire and release the permits of a FIFO counting "
+		           "semaphore.",
 		.options = options,
 		.roles = { { "taker", &takers, live, gone } },
 		.variables = variables,

@@ -82,22 +82,23 @@ static const char *broken(void)
 	for (size_t i = 0; i < parties; i++)
 		for (size_t j = 0; j < parties; j++)
 			if (passed[i] > done[j])
-				return "a party passes before another one has done its part";
+				return "a party passed the barrier before another party finished "
+				       "the round";
 	if (arrived >= parties)
-		return "all have arrived, but the barrier is not open";
+		return "all parties have arrived, but the barrier is not open";
 	return NULL;
 }
 
 static const char *tell(void)
 {
-	printf("the barrier has opened %" PRIu64 " times for %" PRIu64 " parties\n", opened,
-	       parties);
-	return opened < rounds ? "the barrier is broken: not all parties live" : NULL;
+	printf("the barrier opened %" PRIu64 " times for %" PRIu64 " parties\n", opened, parties);
+	return opened < rounds ? "the barrier is broken: a party died before finishing" : NULL;
 }
 
 static const struct classic_option options[] = {
-	{ "parties", "how many meet at the barrier", &parties, 1, CLASSIC_ROLE_MAX, NULL },
-	{ "rounds", "how often", &rounds, 1, 1000000, NULL },
+	{ "parties", "number of processes that meet at the barrier", &parties, 1, CLASSIC_ROLE_MAX,
+	  NULL },
+	{ "rounds", "number of rounds", &rounds, 1, 1000000, NULL },
 	{ .name = NULL },
 };
 
@@ -105,7 +106,8 @@ int main(int argc, char *argv[])
 {
 	static const struct classic cyclic_barrier = {
 		.name = "cyclic_barrier",
-		.purpose = "Let all parties meet at a barrier after each round.",
+		.purpose = "Run processes (parties) that wait for each other at a barrier after "
+		           "each round.",
 		.options = options,
 		.roles = { { "party", &parties, live, gone } },
 		.variables = variables,

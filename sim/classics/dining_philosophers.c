@@ -124,28 +124,28 @@ static const char *broken(void)
 		const struct seat *seat = &seats[i];
 
 		if (seat->state == EATING && seats[right(i)].state == EATING)
-			return "two neighbours eat at once";
+			return "two neighbours are eating at the same time";
 		if (seat->state == HUNGRY &&
 		    (seat->overtaken[LEFT] > 1 || seat->overtaken[RIGHT] > 1))
-			return "a neighbour eats twice while another one is hungry";
+			return "a philosopher ate twice while a neighbour stayed hungry";
 	}
 	if (count(HUNGRY) > 0 && count(EATING) == 0)
-		return "somebody is hungry and nobody eats";
+		return "a philosopher is hungry although no philosopher is eating";
 	return NULL;
 }
 
 static const char *tell(void)
 {
 	for (size_t i = 0; i < philosophers; i++)
-		printf("philosopher %zu has eaten %" PRIu64 " times\n", i + 1, seats[i].meals);
-	printf("at most %zu ate at once; no neighbours did\n", most_eating);
+		printf("philosopher %zu ate %" PRIu64 " times\n", i + 1, seats[i].meals);
+	printf("at most %zu philosophers ate at once, and never two neighbours\n", most_eating);
 	return NULL;
 }
 
 static const struct classic_option options[] = {
-	{ "philosophers", "how many philosophers, and forks", &philosophers, 2, CLASSIC_ROLE_MAX,
+	{ "philosophers", "number of philosophers and of forks", &philosophers, 2, CLASSIC_ROLE_MAX,
 	  NULL },
-	{ "meals", "how often each of them eats", &meals, 1, 1000000, NULL },
+	{ "meals", "number of meals per philosopher", &meals, 1, 1000000, NULL },
 	{ .name = NULL },
 };
 
@@ -153,8 +153,8 @@ int main(int argc, char *argv[])
 {
 	static const struct classic dining_philosophers = {
 		.name = "dining_philosophers",
-		.purpose = "Let philosophers share forks with their neighbours: no two neighbours "
-		           "eat at once,\nnobody waits for ever.",
+		.purpose = "Run philosophers that share forks with their neighbours. Two "
+		           "neighbours never\neat at the same time, and no philosopher starves.",
 		.options = options,
 		.roles = { { "philosopher", &philosophers, live, gone } },
 		.variables = variables,

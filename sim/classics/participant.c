@@ -83,7 +83,7 @@ static bool went_well(const struct participant *self, int error, int expected)
 void participant_insist(struct participant *self, bool holds, const char *sentence)
 {
 	if (!holds)
-		fail(self, "the invariant is broken: ", sentence);
+		fail(self, "invariant violated: ", sentence);
 }
 
 bool participant_here(const struct participant *self, size_t role, size_t number)
@@ -158,7 +158,7 @@ static void with_variables(struct participant *self, guarded_function *act)
 	if (error == 0)
 		error = act(self->roll, self->monitor);
 	if (error != 0)
-		fail(self, "the monitor's variables: ", strerror(error));
+		fail(self, "cannot access the monitor's variables: ", strerror(error));
 }
 
 static void check_and_write(struct participant *self)
@@ -311,7 +311,8 @@ static void compare_numbers(struct participant *self)
 
 		if (self->numbers[i] == *option->value)
 			continue;
-		snprintf(why, sizeof(why), "--%s: it is %s here, but %s for others of this run",
+		snprintf(why, sizeof(why),
+		         "--%s is %s here, but %s for the other participants of this run",
 		         option->name, classic_option_text(option, *option->value, here),
 		         classic_option_text(option, self->numbers[i], there));
 		turn_back(self, EXIT_USAGE, why);
@@ -324,9 +325,12 @@ static void be_present(struct participant *self)
 	dmonitor *presence = self->presences[self->role][self->number];
 
 	if (!went_well(self, dmonitor_enter_for(presence, 0), EBUSY))
-		turn_back(self, EXIT_WRONG, "somebody else is it already");
+		turn_back(self, EXIT_WRONG,
+		          "another process is already running as this participant");
 	if (*mine != AWAITED)
-		turn_back(self, EXIT_WRONG, "somebody else has been it in this run");
+		turn_back(
+		    self, EXIT_WRONG,
+		    "another process has already run as this participant; use a new --run name");
 	*mine = HERE;
 }
 
@@ -396,6 +400,6 @@ void participant_close(struct participant **address)
 		participant_exit(self);
 	}
 	if ((error = dmonitor_disconnect(&self->session)) != 0)
-		fail(self, "taking leave of the server: ", strerror(error));
+		fail(self, "cannot disconnect from the server: ", strerror(error));
 	free(self);
 }

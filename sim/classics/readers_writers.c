@@ -122,9 +122,8 @@ static void read_rounds(struct participant *self, size_t number)
 		participant_exit(self);
 		participant_pause(self); /* reads */
 		participant_enter(self);
-		participant_insist(self, found % 2 == 0, "a reader finds it half written");
-		participant_insist(self, version == found,
-		                   "the version changes while somebody reads");
+		participant_insist(self, found % 2 == 0, "a reader saw a partial write");
+		participant_insist(self, version == found, "the version changed during a read");
 		*mine = AWAY;
 		admit(self);
 		participant_exit(self);
@@ -172,19 +171,19 @@ static const char *broken(void)
 	const size_t writing = count(WRITER, INSIDE);
 
 	if (writing > 1 || (writing == 1 && reading > 0))
-		return "who writes is not alone";
+		return "a writer does not have exclusive access";
 	if (prefer == READERS_FIRST && count(READER, WAITING) > 0 && writing == 0)
-		return "a reader waits though nobody writes";
+		return "a reader is waiting although no writer is active";
 	if (reading + writing == 0 && count(READER, WAITING) + count(WRITER, WAITING) > 0)
-		return "somebody waits though nobody reads or writes";
+		return "a process is waiting although no reader or writer is active";
 	if (reader_overtook)
-		return "a reader has begun while a writer waited";
+		return "a reader started while a writer was waiting";
 	return NULL;
 }
 
 static const char *tell(void)
 {
-	printf("%" PRIu64 " readings, at most %zu at once; %" PRIu64 " writings, each alone\n",
+	printf("%" PRIu64 " reads, at most %zu at once; %" PRIu64 " writes, each exclusive\n",
 	       readings, most_readers, writings);
 	return NULL;
 }
@@ -192,10 +191,10 @@ static const char *tell(void)
 static const char *const preferences[] = { "readers", "writers", NULL };
 
 static const struct classic_option options[] = {
-	{ "readers", "how many readers", &readers, 1, CLASSIC_ROLE_MAX, NULL },
-	{ "writers", "how many writers", &writers, 1, CLASSIC_ROLE_MAX, NULL },
-	{ "rounds", "how often each reads or writes", &rounds, 1, 1000000, NULL },
-	{ "prefer", "who goes first, readers or writers", &prefer, 0, 0, preferences },
+	{ "readers", "number of readers", &readers, 1, CLASSIC_ROLE_MAX, NULL },
+	{ "writers", "number of writers", &writers, 1, CLASSIC_ROLE_MAX, NULL },
+	{ "rounds", "number of reads or writes per process", &rounds, 1, 1000000, NULL },
+	{ "prefer", "role that has priority: readers or writers", &prefer, 0, 0, preferences },
 	{ .name = NULL },
 };
 
@@ -203,7 +202,7 @@ int main(int argc, char *argv[])
 {
 	static const struct classic readers_writers = {
 		.name = "readers_writers",
-		.purpose = "Let many read at once, but each writer write alone.",
+		.purpose = "Run readers that share access and writers that need exclusive access.",
 		.options = options,
 		.roles = { { "reader", &readers, read_rounds, reader_gone },
 		           { "writer", &writers, write_rounds, writer_gone } },

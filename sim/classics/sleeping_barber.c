@@ -236,34 +236,35 @@ static const char *broken(void)
 			continue;
 		cutting++;
 		if (visitors[customer].state != IN_CUT || visitors[customer].barber != i)
-			return "a barber cuts a customer who is not there";
+			return "a barber is serving a customer who is not in that barber's chair";
 	}
 	if (cutting != count(IN_CUT))
-		return "a customer is being cut by nobody";
+		return "a customer is being served without a barber";
 	if (count(WAITING) > room())
-		return "more customers wait than there are chairs";
+		return "more customers are waiting than there are chairs";
 	if (count(WAITING) > 0 && asleep() > 0)
-		return "a barber sleeps while a customer waits";
+		return "a barber is asleep while a customer is waiting";
 	if (out_of_turn)
-		return "a customer is cut before one who came earlier";
+		return "a customer was served out of FIFO order";
 	if (accounted != tickets)
-		return "what became of a visit is not known";
+		return "a visit has no recorded outcome";
 	return NULL;
 }
 
 static const char *tell(void)
 {
 	for (size_t i = 0; i < barbers; i++)
-		printf("barber %zu has cut %" PRIu64 " customers\n", i + 1, cuts[i]);
-	printf("%" PRIu64 " visits; %" PRIu64 " found no chair free\n", tickets, turned_away);
-	return uncut > 0 ? "customers went home uncut: no barber is left" : NULL;
+		printf("barber %zu served %" PRIu64 " customers\n", i + 1, cuts[i]);
+	printf("%" PRIu64 " visits; %" PRIu64 " found the waiting room full\n", tickets,
+	       turned_away);
+	return uncut > 0 ? "some customers were not served: no barber is alive" : NULL;
 }
 
 static const struct classic_option options[] = {
-	{ "barbers", "how many barbers", &barbers, 1, CLASSIC_ROLE_MAX, NULL },
-	{ "customers", "how many customers", &customers, 1, CLASSIC_ROLE_MAX, NULL },
-	{ "chairs", "how many customers can wait", &chairs, 0, CLASSIC_ROLE_MAX, NULL },
-	{ "visits", "how often each customer comes", &visits, 1, 1000000, NULL },
+	{ "barbers", "number of barbers", &barbers, 1, CLASSIC_ROLE_MAX, NULL },
+	{ "customers", "number of customers", &customers, 1, CLASSIC_ROLE_MAX, NULL },
+	{ "chairs", "number of chairs in the waiting room", &chairs, 0, CLASSIC_ROLE_MAX, NULL },
+	{ "visits", "number of visits per customer", &visits, 1, 1000000, NULL },
 	{ .name = NULL },
 };
 
@@ -271,8 +272,8 @@ int main(int argc, char *argv[])
 {
 	static const struct classic sleeping_barber = {
 		.name = "sleeping_barber",
-		.purpose = "Let barbers sleep while nobody waits, and customers wait while there "
-		           "are chairs.",
+		.purpose = "Run barbers that sleep until a customer arrives, and customers that "
+		           "wait for a\nbarber if the waiting room has a free chair.",
 		.options = options,
 		.roles = { { "barber", &barbers, cut, barber_gone },
 		           { "customer", &customers, come_often, customer_gone } },

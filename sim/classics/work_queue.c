@@ -173,7 +173,7 @@ static void collect(struct participant *self, size_t slot, size_t client)
 	const struct slot *finished = &slots[slot];
 
 	participant_insist(self, finished->result == steps_to_one(finished->job),
-	                   "a result is wrong");
+	                   "a job has the wrong result");
 	collected[client]++;
 	slots[slot] = (struct slot){ .state = FREE };
 	hand_on(self);
@@ -286,34 +286,33 @@ static const char *broken(void)
 	}
 	for (size_t i = 0; i < clients; i++)
 		if (collected[i] + dropped[i] + under_way[i] != submitted[i])
-			return "a job is lost or doubled";
+			return "a job was lost or duplicated";
 	if (idle() > 0 && earliest(QUEUED, clients) != NOTHING)
 		return "a worker is idle while a job is queued";
 	if (first_asking() != NOTHING && earliest(FREE, clients) != NOTHING)
-		return "a client waits for a slot while one is free";
+		return "a client is waiting although a queue slot is free";
 	if (out_of_turn)
-		return "a job is taken before an earlier one";
+		return "a job was started out of FIFO order";
 	return NULL;
 }
 
 static const char *tell(void)
 {
 	for (size_t i = 0; i < clients; i++)
-		printf("client %zu has submitted %" PRIu64 " jobs and collected %" PRIu64
-		       " results\n",
+		printf("client %zu submitted %" PRIu64 " jobs and collected %" PRIu64 " results\n",
 		       i + 1, submitted[i], collected[i]);
 	for (size_t i = 0; i < workers; i++)
-		printf("worker %zu has done %" PRIu64 " jobs\n", i + 1, done[i]);
+		printf("worker %zu completed %" PRIu64 " jobs\n", i + 1, done[i]);
 	if (again > 0)
-		printf("jobs begun again: %" PRIu64 "\n", again);
-	return given_up ? "jobs were given up: no worker is left" : NULL;
+		printf("jobs restarted: %" PRIu64 "\n", again);
+	return given_up ? "some jobs were not completed: no worker is alive" : NULL;
 }
 
 static const struct classic_option options[] = {
-	{ "clients", "how many submit jobs", &clients, 1, CLASSIC_ROLE_MAX, NULL },
-	{ "workers", "how many do them", &workers, 1, CLASSIC_ROLE_MAX, NULL },
-	{ "jobs", "how many jobs each client has", &jobs, 1, 1000000, NULL },
-	{ "length", "how many jobs the queue holds", &length, 1, QUEUE_MAX, NULL },
+	{ "clients", "number of processes that submit jobs", &clients, 1, CLASSIC_ROLE_MAX, NULL },
+	{ "workers", "number of processes that run jobs", &workers, 1, CLASSIC_ROLE_MAX, NULL },
+	{ "jobs", "number of jobs per client", &jobs, 1, 1000000, NULL },
+	{ "length", "queue capacity in jobs", &length, 1, QUEUE_MAX, NULL },
 	{ .name = NULL },
 };
 
@@ -321,7 +320,8 @@ int main(int argc, char *argv[])
 {
 	static const struct classic work_queue = {
 		.name = "work_queue",
-		.purpose = "Let workers do the jobs of clients, who collect the results.",
+		.purpose = "Run clients that submit jobs to a bounded queue and collect the "
+		           "results, and\nworkers that run the jobs.",
 		.options = options,
 		.roles = { { "client", &clients, submit_and_collect, client_gone },
 		           { "worker", &workers, work, worker_gone } },

@@ -146,7 +146,7 @@ static void without_tokens_bounds_are_not_checked_and_it_says_so(void **state)
 	assert_true(audit_ok(result));
 	assert_false(result->history_checked);
 	audit_describe(result, text, sizeof(text));
-	assert_non_null(strstr(text, "bounds and owners not checked"));
+	assert_non_null(strstr(text, "bounds and mutual exclusion not checked"));
 }
 
 static void lost_item_is_found(void **state)
@@ -165,7 +165,7 @@ static void lost_item_is_found(void **state)
 	                     result->out_of_bounds + result->two_owners,
 	                 0);
 	audit_describe(result, text, sizeof(text));
-	assert_string_equal(text, "violated: of 5 items put and 4 got, 1 lost");
+	assert_string_equal(text, "violated: 5 items produced, 4 consumed; 1 lost");
 }
 
 static void doubled_item_is_found(void **state)
@@ -759,7 +759,7 @@ static void sentence_is_cut_to_its_room(void **state)
 	memset(&result, 0xff, sizeof(result) - sizeof(uint64_t)); /* but history_checked */
 	result.history_checked = true;
 	audit_describe(&result, text, sizeof(text));
-	assert_non_null(strstr(text, "operations under two owners"));
+	assert_non_null(strstr(text, "mutual exclusion violations"));
 	audit_describe(&result, little, sizeof(little));
 	assert_string_equal(little, "violated:");
 }

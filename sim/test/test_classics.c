@@ -24,7 +24,7 @@
 
 enum { KILLED_MAX = 4, PROCESSES_MAX = 16 };
 
-#define HELD "the invariant held each of the "
+#define HELD "the invariant held at all "
 
 static struct program program;
 
@@ -60,23 +60,23 @@ static void every_philosopher_eats(void **state)
 	for (int i = 1; i <= 5; i++) {
 		char sentence[64];
 
-		snprintf(sentence, sizeof(sentence), "philosopher %d has eaten 30 times\n", i);
+		snprintf(sentence, sizeof(sentence), "philosopher %d ate 30 times\n", i);
 		tells(sentence);
 	}
 	RUNS("dining_philosophers", "--philosophers", "2");
-	tells("at most 1 ate at once; no neighbours did\n");
+	tells("at most 1 philosophers ate at once, and never two neighbours\n");
 }
 
 static void readers_and_writers_all_come_to_their_end(void **state)
 {
 	(void)state;
 	RUNS("readers_writers", "--readers", "4", "--writers", "3", "--pace", "0");
-	tells("80 readings, at most ");
-	tells(" at once; 60 writings, each alone\n");
+	tells("80 reads, at most ");
+	tells(" at once; 60 writes, each exclusive\n");
 	RUNS("readers_writers", "--prefer", "writers");
-	tells("100 readings, at most ");
+	tells("100 reads, at most ");
 	RUNS("readers_writers", "--readers", "1", "--writers", "1", "--prefer", "writers");
-	tells("20 readings, at most 1 at once; 20 writings, each alone\n");
+	tells("20 reads, at most 1 at once; 20 writes, each exclusive\n");
 }
 
 static void every_visit_to_the_barber_has_an_end(void **state)
@@ -86,45 +86,45 @@ static void every_visit_to_the_barber_has_an_end(void **state)
 	tells("120 visits; ");
 	RUNS("sleeping_barber", "--barbers", "1", "--chairs", "0", "--customers", "8");
 	tells("160 visits; ");
-	assert_int_equal(program_count(&program, " 0 found no chair free"), 0);
+	assert_int_equal(program_count(&program, " 0 found the waiting room full"), 0);
 	RUNS("sleeping_barber", "--barbers", "3", "--customers", "3", "--chairs", "0");
-	tells("60 visits; 0 found no chair free\n");
+	tells("60 visits; 0 found the waiting room full\n");
 }
 
 static void barrier_opens_once_a_round(void **state)
 {
 	(void)state;
 	RUNS("cyclic_barrier", "--rounds", "50", "--pace", "0");
-	tells("the barrier has opened 50 times for 5 parties\n");
+	tells("the barrier opened 50 times for 5 parties\n");
 	RUNS("cyclic_barrier", "--parties", "1");
-	tells("the barrier has opened 20 times for 1 parties\n");
+	tells("the barrier opened 20 times for 1 parties\n");
 }
 
 static void latch_opens_when_all_is_done(void **state)
 {
 	(void)state;
 	RUNS("countdown_latch", "--workers", "3", "--waiters", "5", "--tasks", "10");
-	tells("worker 3 has done 10 tasks\n");
-	tells("passed 10 times, ");
+	tells("worker 3 completed 10 tasks\n");
+	tells("waiters passed the latch 10 times, ");
 }
 
 static void permits_are_all_given_back(void **state)
 {
 	(void)state;
 	RUNS("counting_semaphore", "--rounds", "30", "--pace", "0");
-	tells("permits were given 180 times; at most ");
+	tells("permits were granted 180 times; at most ");
 	RUNS("counting_semaphore", "--permits", "1", "--rounds", "10");
-	tells("permits were given 60 times; at most 1 of 1 were held at once\n");
+	tells("permits were granted 60 times; at most 1 of 1 were held at once\n");
 }
 
 static void every_client_collects_all_results(void **state)
 {
 	(void)state;
 	RUNS("work_queue", "--clients", "2", "--jobs", "50", "--pace", "0");
-	tells("client 1 has submitted 50 jobs and collected 50 results\n");
-	tells("client 2 has submitted 50 jobs and collected 50 results\n");
+	tells("client 1 submitted 50 jobs and collected 50 results\n");
+	tells("client 2 submitted 50 jobs and collected 50 results\n");
 	RUNS("work_queue", "--length", "1", "--workers", "1");
-	tells("worker 1 has done 60 jobs\n");
+	tells("worker 1 completed 60 jobs\n");
 }
 
 /* The processes that it has named, in order; how many. */
@@ -168,39 +168,39 @@ static const struct death {
 	  1,
 	  { 1, 2, 4, 5 },
 	  0,
-	  "philosopher 3 has eaten 100 times\n" },
-	{ "readers_writers", { LONG("rounds") }, 2, { 1, 2, 3, 6 }, 0, "writer 1 has died\n" },
-	{ "counting_semaphore", { LONG("rounds") }, 1, { 1, 2, 3, 4 }, 0, "taker 4 has died\n" },
+	  "philosopher 3 ate 100 times\n" },
+	{ "readers_writers", { LONG("rounds") }, 2, { 1, 2, 3, 6 }, 0, "writer 1 died\n" },
+	{ "counting_semaphore", { LONG("rounds") }, 1, { 1, 2, 3, 4 }, 0, "taker 4 died\n" },
 	{ "work_queue",
 	  { LONG("jobs") },
 	  2,
 	  { 1, 4 },
 	  0,
-	  "client 2 has submitted 100 jobs and collected 100 results\n" },
+	  "client 2 submitted 100 jobs and collected 100 results\n" },
 	{ "sleeping_barber",
 	  { LONG("visits") },
 	  2,
 	  { 1, 2 },
 	  1,
-	  "customers went home uncut: no barber is left\n" },
+	  "some customers were not served: no barber is alive\n" },
 	{ "cyclic_barrier",
 	  { ENDLESS("rounds") },
 	  1,
 	  { 5 },
 	  1,
-	  "the barrier is broken: not all parties live\n" },
+	  "the barrier is broken: a party died before finishing\n" },
 	{ "countdown_latch",
 	  { ENDLESS("tasks") },
 	  2,
 	  { 1, 2, 3, 4 },
 	  1,
-	  "the latch stays shut: no worker is left\n" },
+	  "the latch cannot open: no worker is alive\n" },
 	{ "work_queue",
 	  { ENDLESS("jobs") },
 	  2,
 	  { 4, 5, 6, 7 },
 	  1,
-	  "jobs were given up: no worker is left\n" },
+	  "some jobs were not completed: no worker is alive\n" },
 };
 
 static void living_go_on_or_are_told_when_others_are_killed(void **state)
@@ -223,7 +223,7 @@ static void living_go_on_or_are_told_when_others_are_killed(void **state)
 		program_assert_exit(&program, death->status);
 		tells(death->sentence);
 		tells(HELD);
-		assert_int_equal(program_count(&program, " has died\n"), killed);
+		assert_int_equal(program_count(&program, " died\n"), killed);
 	}
 }
 
@@ -330,7 +330,7 @@ static void run_may_have_a_name_of_64_bytes(void **state)
 	(void)state;
 	RUNS("dining_philosophers", "--philosophers", "32", "--meals", "1", "--run",
 	     TEN TEN TEN TEN TEN TEN "1234");
-	tells("philosopher 32 has eaten 1 times\n");
+	tells("philosopher 32 ate 1 times\n");
 }
 
 static void lost_server_is_exit_1(void **state)
@@ -371,11 +371,11 @@ static void help_names_every_option_and_its_default(void **state)
 	}
 	program_start(&program, "classics/readers_writers", help, false);
 	program_assert_exit(&program, 0);
-	tells("  --readers N           how many readers (5)\n");
-	tells("  --prefer WORD         who goes first, readers or writers (readers)\n");
+	tells("  --readers N           number of readers (5)\n");
+	tells("  --prefer WORD         role that has priority: readers or writers (readers)\n");
 }
 
-#define RUN_NAMES "--run: a name has 1 to 64 characters of A-Z a-z 0-9 . _ : @ -\n"
+#define RUN_NAMES "--run: the name must be 1 to 64 characters from A-Z a-z 0-9 . _ : @ -\n"
 
 static void wrong_usage_is_exit_2_with_a_sentence(void **state)
 {
@@ -387,15 +387,16 @@ static void wrong_usage_is_exit_2_with_a_sentence(void **state)
 		{ { "--run", "first try" }, RUN_NAMES },
 		{ { "--run", "a/b" }, RUN_NAMES },
 		{ { "--run", TEN TEN TEN TEN TEN TEN "12345" }, RUN_NAMES },
-		{ { "--readers", "0" }, "--readers: 0 is not from 1 to 32\n" },
-		{ { "--readers", "33" }, "--readers: 33 is not from 1 to 32\n" },
+		{ { "--readers", "0" }, "--readers: 0 is outside the range 1 to 32\n" },
+		{ { "--readers", "33" }, "--readers: 33 is outside the range 1 to 32\n" },
 		{ { "--rounds", "many" }, "--rounds: 'many' is not a whole number\n" },
-		{ { "--prefer", "both" }, "--prefer: it is readers or writers\n" },
+		{ { "--prefer", "both" },
+		  "--prefer: 'both' is not valid; expected readers or writers\n" },
 		{ { "--pace", "3" }, "--pace: " },
-		{ { "--rounds" }, "--rounds: its value is missing\n" },
-		{ { "--forks", "3" }, "--forks: there is no such option\n" },
-		{ { "forks" }, "forks: options begin with --\n" },
-		{ { "--part", "reader/1" }, "--part: it wants --server and --run too\n" },
+		{ { "--rounds" }, "--rounds: this option requires a value\n" },
+		{ { "--forks", "3" }, "--forks: unknown option\n" },
+		{ { "forks" }, "forks: unexpected argument; options begin with --\n" },
+		{ { "--part", "reader/1" }, "--part requires --server and --run\n" },
 	};
 
 	(void)state;

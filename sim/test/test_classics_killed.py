@@ -42,12 +42,12 @@ def between(lowest, value, highest, said):
 # What must be true at the end, by how many there were at first, and who of each role lives.
 
 def philosophers_have_eaten(said, philosophers):
-    numbers(philosophers, r"philosopher {} has eaten (\d+) times", 20, said)
+    numbers(philosophers, r"philosopher {} ate (\d+) times", 20, said)
 
 
 def readings_and_writings_are_done(said, readers, writers):
-    between(20 * len(readers), number(r"(\d+) readings", said), 20 * 5, said)
-    between(20 * len(writers), number(r"(\d+) writings", said), 20 * 2, said)
+    between(20 * len(readers), number(r"(\d+) reads", said), 20 * 5, said)
+    between(20 * len(writers), number(r"(\d+) writes", said), 20 * 2, said)
 
 
 def visits_have_ended(said, _barbers, customers):
@@ -55,17 +55,17 @@ def visits_have_ended(said, _barbers, customers):
 
 
 def latch_was_passed(said, workers, waiters):
-    between(2 * len(waiters), number(r"passed (\d+) times", said), 2 * 3, said)
-    if len(workers) < 4 and sum(map(int, re.findall(r"has done (\d+) tasks", said))) != 4 * 20:
+    between(2 * len(waiters), number(r"waiters passed the latch (\d+) times", said), 2 * 3, said)
+    if len(workers) < 4 and sum(map(int, re.findall(r"completed (\d+) tasks", said))) != 4 * 20:
         raise tries.Failed("not all tasks were done: " + said)
 
 
 def permits_were_given(said, takers):
-    between(20 * len(takers), number(r"given (\d+) times", said), 20 * 6, said)
+    between(20 * len(takers), number(r"granted (\d+) times", said), 20 * 6, said)
 
 
 def results_are_collected(said, clients, _workers):
-    numbers(clients, r"client {} has submitted 20 jobs and collected (\d+) results", 20, said)
+    numbers(clients, r"client {} submitted 20 jobs and collected (\d+) results", 20, said)
 
 
 # Program, options, how many of each role there are, and the rule.
@@ -83,11 +83,11 @@ PROGRAMS = [
 async def try_seed(path, options, roles, rule, seed):
     global deaths
     status, said = await tries.run([path, *options.split()], KILLER_SEED=seed)
-    living = [[who for who in range(1, count + 1) if f"{role} {who} has died\n" not in said]
+    living = [[who for who in range(1, count + 1) if f"{role} {who} died\n" not in said]
               for role, count in roles.items()]
-    if status != 0 or "the invariant held each of the " not in said:
+    if status != 0 or "the invariant held at all " not in said:
         raise tries.Failed(f"exit status {status}: {said}")
-    deaths += said.count(" has died\n")
+    deaths += said.count(" died\n")
     rule(said, *living)
 
 

@@ -147,8 +147,8 @@ static void parts_make_a_run_and_leave_nothing(void **state)
 	assert_nobody_begins();
 	for (size_t i = 1; i < WITNESS; i++)
 		start_part(&parts[i], names[i], QUICK);
-	program_read_until(&parts[WITNESS], "the invariant held each of the ");
-	assert_int_equal(program_count(&parts[WITNESS], "given 80 times"), 1);
+	program_read_until(&parts[WITNESS], "the invariant held at all ");
+	assert_int_equal(program_count(&parts[WITNESS], "granted 80 times"), 1);
 	for (size_t i = 0; i < PARTS; i++)
 		end_part(&parts[i], 0);
 	assert_forgotten();
@@ -162,9 +162,9 @@ static void one_that_is_killed_is_missed(void **state)
 		start_part(&parts[i], names[i], i == 1 ? SLOW : QUICK);
 	await_all();
 	kill_part(&parts[1]);
-	program_read_until(&parts[WITNESS], "the invariant held each of the ");
-	assert_int_equal(program_count(&parts[WITNESS], " has died\n"), 1);
-	assert_int_equal(program_count(&parts[WITNESS], "taker 2 has died\n"), 1);
+	program_read_until(&parts[WITNESS], "the invariant held at all ");
+	assert_int_equal(program_count(&parts[WITNESS], " died\n"), 1);
+	assert_int_equal(program_count(&parts[WITNESS], "taker 2 died\n"), 1);
 	for (size_t i = 0; i < PARTS; i++)
 		if (i != 1)
 			end_part(&parts[i], 0);
@@ -180,12 +180,15 @@ static void nobody_is_there_twice(void **state)
 		start_part(&parts[i], names[i], i == 0 ? QUICK : SLOW);
 	await_all();
 	start_part(&second, "taker/2", QUICK);
-	program_read_until(&second, "taker 2: somebody else is it already\n");
+	program_read_until(&second,
+	                   "taker 2: another process is already running as this participant\n");
 	end_part(&second, 1);
 	/* Nor after it has come to its end. */
 	end_part(&parts[0], 0);
 	start_part(&second, "taker/1", QUICK);
-	program_read_until(&second, "taker 1: somebody else has been it in this run\n");
+	program_read_until(
+	    &second,
+	    "taker 1: another process has already run as this participant; use a new --run name\n");
 	end_part(&second, 1);
 	for (size_t i = 1; i < WITNESS; i++)
 		kill_part(&parts[i]);
@@ -197,7 +200,8 @@ static void there_are_no_others(void **state)
 
 	(void)state;
 	start_part(&stranger, "taker/5", QUICK);
-	program_read_until(&stranger, "--part: there is no taker/5\n");
+	program_read_until(&stranger, "--part: 'taker/5' is not a participant of this run; "
+	                              "expected ROLE/NUMBER or witness\n");
 	end_part(&stranger, 2);
 }
 
@@ -220,19 +224,21 @@ static void others_with_other_numbers_are_told(void **state)
 	start_part(&parts[0], names[0], QUICK);
 	await("taker/0");
 	program_start(&stranger, "classics/counting_semaphore", fewer, false);
-	program_read_until(&stranger,
-	                   "taker 2: --takers: it is 2 here, but 4 for others of this run\n");
+	program_read_until(
+	    &stranger,
+	    "taker 2: --takers is 2 here, but 4 for the other participants of this run\n");
 	end_part(&stranger, 2);
 	/* Also if there is a parent. It adds nothing. */
 	program_start(&stranger, "classics/counting_semaphore", longer, false);
-	program_read_until(&stranger, "--rounds: it is 30 here, but 20 for others of this run\n");
+	program_read_until(&stranger,
+	                   "--rounds is 30 here, but 20 for the other participants of this run\n");
 	end_part(&stranger, 2);
 	assert_int_equal(program_count(&stranger, "failed"), 0);
 	/* Those who go on have not noticed. */
 	for (size_t i = 1; i < PARTS; i++)
 		start_part(&parts[i], names[i], QUICK);
-	program_read_until(&parts[WITNESS], "the invariant held each of the ");
-	assert_int_equal(program_count(&parts[WITNESS], " has died\n"), 0);
+	program_read_until(&parts[WITNESS], "the invariant held at all ");
+	assert_int_equal(program_count(&parts[WITNESS], " died\n"), 0);
 	for (size_t i = 0; i < PARTS; i++)
 		end_part(&parts[i], 0);
 	assert_forgotten();

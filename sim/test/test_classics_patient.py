@@ -81,36 +81,36 @@ DEATHS = [
     ("countdown_latch", "--workers 2 --waiters 2", 4, 1,
      "participant_pause(self); /* does a task */", "number == 1", "to_do[0] == 0",
      "participant_enter(self);\n\t\tif (count == 0)", "number == 0", "WORKER, 1",
-     0, ["passed 4 times, ", "worker 2 has died"]),
+     0, ["waiters passed the latch 4 times, ", "worker 2 died"]),
     # There is no heir, and others wait for it to open.
     ("countdown_latch", "--workers 1 --waiters 2", 3, 1,
      "participant_pause(self); /* does a task */", "done[0] == 3", "true",
      "participant_enter(self);\n\t\tif (count == 0)", "number == 0", "WORKER, 0",
-     1, ["passed 0 times, ", "the latch stays shut: no worker is left"]),
+     1, ["waiters passed the latch 0 times, ", "the latch cannot open: no worker is alive"]),
     # Some wait at the barrier.
     ("cyclic_barrier", "--parties 3", 3, 1,
      "participant_pause(self); /* does its part */", "number == 1 && round == 3", "arrived == 1",
      "participant_enter(self);\n\t\tdone", "number == 0 && round == 3", "0, 1",
-     1, ["the barrier has opened 3 times", "the barrier is broken: not all parties live"]),
+     1, ["the barrier opened 3 times", "the barrier is broken: a party died before finishing"]),
     # Some wait on chairs for the only barber.
     ("sleeping_barber", "--barbers 1 --customers 3", 4, 1,
      "participant_pause(self); /* cuts */", "true", "count(WAITING) == 1",
      "participant_enter(self);\n\t\tvisit", "number == 0", "BARBER, 0",
-     1, ["barber 1 has died", "customers went home uncut: no barber is left"]),
+     1, ["barber 1 died", "some customers were not served: no barber is alive"]),
     # A client waits for the only worker.
     ("work_queue", "--clients 2 --workers 1 --length 1", 3, 4,
      "participant_pause(self); /* does it */", "true", "asked[1] > 0",
      "participant_enter(self);\n\twhile (collected", "number == 0", "WORKER, 0",
-     1, ["worker 1 has died", "jobs were given up: no worker is left"]),
+     1, ["worker 1 died", "some jobs were not completed: no worker is alive"]),
 ]
 
 # Killed inside: all who wait are awakened by that, and one is told that the monitor was abandoned. First the one
 # who waits, then the one who enters.
 ABANDONED = [
     ("cyclic_barrier", "--parties 2", 2, "done[number]++;", "number == 1 && arrived == 1",
-     1, ["the barrier is broken: not all parties live"]),
+     1, ["the barrier is broken: a party died before finishing"]),
     ("cyclic_barrier", "--parties 2", 2, "done[number]++;", "number == 1 && arrived == 0",
-     1, ["the barrier is broken: not all parties live"]),
+     1, ["the barrier is broken: a party died before finishing"]),
 ]
 
 
@@ -181,7 +181,7 @@ def without(name, place):
 
 
 async def try_run(folder, archives, row):
-    must(0, ["the invariant held each of the "],
+    must(0, ["the invariant held at all "],
          await run(folder, archives, row, participant=PATIENT + LOOK_NEVER))
 
 

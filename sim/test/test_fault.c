@@ -125,13 +125,13 @@ static void every_name_is_read_back(void **state)
 static void what_is_no_set_of_kinds_is_refused(void **state)
 {
 	static const char *const bad[][2] = {
-		{ "", "there is no fault \"\"" },
-		{ "kil", "there is no fault \"kil\"" },
-		{ "kill+", "there is no fault \"\"" },
-		{ "+kill", "there is no fault \"\"" },
-		{ "kill + cut", "there is no fault \"kill \"" },
-		{ "kill+none", "there is no fault \"none\"" },
-		{ "kill+cut+kill", "kill is there twice" },
+		{ "", "unknown fault \"\"" },
+		{ "kil", "unknown fault \"kil\"" },
+		{ "kill+", "unknown fault \"\"" },
+		{ "+kill", "unknown fault \"\"" },
+		{ "kill + cut", "unknown fault \"kill \"" },
+		{ "kill+none", "unknown fault \"none\"" },
+		{ "kill+cut+kill", "fault kill is listed twice" },
 	};
 
 	(void)state;

@@ -92,7 +92,7 @@ def test_the_organisers_host_that_vanishes_ends_its_workers_and_the_next_one_can
         lost.until(" got item ", 20)
         other.link("down")
         for worker in workers:
-            worker.ends(1, "producer_consumer: the organiser has gone")
+            worker.ends(1, "producer_consumer: the coordinator has exited or is unreachable")
         lost.signal(signal.SIGKILL)
         organiser, workers = organise(host, "--items", "20", *QUICKLY)
         organiser.ends(0, RIGHT + "20 items put")
@@ -110,7 +110,7 @@ def test_a_host_that_vanishes_ends_all_with_a_sentence():
                        "consumers": join(consumers, organiser, "consumer")}
             organiser.until(" got item ", 20)
             next(host for host in hosts if host.name == lost).link("down")
-            organiser.ends(1, f"producer_consumer: {role} ", f": it has gone (pid ", f" of {lost})")
+            organiser.ends(1, f"producer_consumer: {role} ", f": the worker has exited or is unreachable (pid ", f" on {lost})")
             for name, there in workers.items():
                 for worker in there:
                     worker.ends(1, "producer_consumer: ")

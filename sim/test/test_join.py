@@ -13,7 +13,7 @@ from joining import Program, Server, run, until
 QUICKLY = ("--produce-time", "0", "--consume-time", "0")
 SLOWLY = ("--produce-time", "20 ms", "--items", "100000")
 RIGHT = "audit: all is right: "
-GONE = "the organiser has gone"
+GONE = "the coordinator has exited or is unreachable"
 
 
 def organise(*options):
@@ -74,7 +74,7 @@ def test_what_is_done_is_seen_before_the_end():
 def test_who_is_missing_is_said_and_who_comes_first_waits():
     server = Server()
     first = join(server.tcp, "consumer")
-    first.until("waiting until somebody gathers workers")
+    first.until("waiting for a coordinator (--gather) to start")
     organiser = organise("--server", server.tcp, "--items", "5", *QUICKLY)
     organiser.until("0 of 2 producers and 1 of 2 consumers have joined\n")
     others = [join(server.tcp, role) for role in ("producer", "producer", "consumer")]
@@ -104,8 +104,8 @@ def test_who_cannot_work_says_why_and_its_place_is_another_ones():
     organiser = organise("--items", "5", *QUICKLY, "--gathering", "demo")
     stranger = Program("performance_test", "join", organiser.endpoint(), "--role", "consumer", "--gathering", "demo")
     stranger.ends(1, "what gathers workers there is another program")
-    organiser.until(" cannot work: what gathers workers there is another program, or another version of this one; its "
-                    "place is free again\n")
+    organiser.until(") failed to start: what gathers workers there is another program, or another version of this one; its "
+                    "slot is free again\n")
     workers = join_all(organiser.endpoint(), "--gathering", "demo")
     organiser.ends(0, RIGHT)
     for worker in workers:
@@ -117,7 +117,7 @@ def test_a_killed_worker_is_named_and_ends_all():
         organiser, workers = working()
         victim = workers[0]
         os.kill(victim.process.pid if kill_parent else victim.children()[0], signal.SIGKILL)
-        organiser.ends(1, "producer ", ": it has gone (pid ")
+        organiser.ends(1, "producer ", ": the worker has exited or is unreachable (pid ")
         if not kill_parent:
             victim.ends(1, "the worker was killed by signal 9")
         for worker in workers[1:]:
@@ -128,7 +128,7 @@ def test_an_interrupted_worker_says_by_what_and_ends_all():
     organiser, workers = working()
     workers[1].signal(signal.SIGINT)
     workers[1].ends(130)
-    organiser.ends(1, "consumer ", ": it has gone (pid ")
+    organiser.ends(1, "consumer ", ": the worker has exited or is unreachable (pid ")
     for worker in workers:
         until(lambda: worker.process.poll() is not None, "the end of a worker")
 
@@ -167,7 +167,7 @@ def test_who_looks_at_a_dead_organisers_monitor_is_not_taken_for_it():
         until(lambda: looker.ask("STATUS", first_consumer)["line_length"] > 0 or late.process.poll() is not None,
               "a look at the organiser")
         looker.ask("EXIT", first_consumer)
-        late.until("waiting until somebody gathers workers")
+        late.until("waiting for a coordinator (--gather) to start")
         late.signal(signal.SIGTERM)
 
 
@@ -216,7 +216,7 @@ def test_a_killed_server_ends_all():
 def test_too_many_are_told_so():
     organiser, workers = working()
     for role in ("producer", "consumer"):
-        join(organiser.endpoint(), role).ends(1, f"no {role} is wanted: all places are taken")
+        join(organiser.endpoint(), role).ends(1, f"cannot join: the coordinator has no free {role} slot")
     organiser.signal(signal.SIGINT)
     organiser.ends(130)
     for worker in workers:
@@ -229,8 +229,8 @@ def test_one_organiser_of_a_name_at_a_time():
     first.until("have joined")
     until(lambda: server.monitors() >= 5, "the first one's places")
     second = organise("--server", server.tcp)
-    second.until("waiting to see whether who gathers workers as producer_consumer there still lives\n")
-    second.ends(1, "somebody else gathers workers as producer_consumer on this server already")
+    second.until("another coordinator is using the rendezvous name producer_consumer; waiting for it to exit\n")
+    second.ends(1, "the rendezvous name producer_consumer is already in use on this server")
     other = organise("--items", "6", *QUICKLY, "--server", server.tcp, "--gathering", "another")
     workers = join_all(server.tcp) + join_all(server.tcp, "--gathering", "another")
     first.ends(0, RIGHT + "10 items")
@@ -246,7 +246,7 @@ def test_who_organises_while_another_one_ends_is_the_next():
     first.until("have joined")
     until(lambda: server.monitors() >= 5, "the first one's places")
     second = organise("--items", "6", *QUICKLY, "--server", server.tcp)
-    second.until("waiting to see whether ")
+    second.until("another coordinator is using ")
     for organiser, items in ((first, 10), (second, 12)):
         workers = join_all(server.tcp)
         organiser.ends(0, RIGHT + f"{items} items")
@@ -281,19 +281,19 @@ def test_nobody_at_the_endpoint():
 
 
 def test_wrong_usage():
-    for options, text in ((("--join", "tcp://127.0.0.1:1"), "--join wants --role producer or --role consumer"),
-                          (("--join", "tcp://127.0.0.1:1", "--role", "cook"), "--join wants --role"),
-                          (("--role", "producer"), "--join is missing"),
-                          (("--join", "x", "--role", "producer", "--items", "5"), "the organiser says what"),
-                          (("--gather", "--gathering", "no blanks"), "--gathering: it is 1 to 64 of"),
-                          (("--gathering", "there"), "--gather or --join is missing"),
-                          (("--gather", "--storage", "shared_memory"), "machines share no memory"),
-                          (("--server", "x", "--bind", "y"), "not for --server")):
+    for options, text in ((("--join", "tcp://127.0.0.1:1"), "--join requires --role producer or --role consumer"),
+                          (("--join", "tcp://127.0.0.1:1", "--role", "cook"), "--join requires --role"),
+                          (("--role", "producer"), "--role requires --join"),
+                          (("--join", "x", "--role", "producer", "--items", "5"), "--join can only be combined with"),
+                          (("--gather", "--gathering", "no blanks"), "--gathering: the name must be 1 to 64 characters from"),
+                          (("--gathering", "there"), "--gathering requires --gather or --join"),
+                          (("--gather", "--storage", "shared_memory"), "remote workers share no memory"),
+                          (("--server", "x", "--bind", "y"), "cannot be used with --server")):
         Program("producer_consumer", *options).ends(2, text)
 
 
 def test_more_items_than_a_monitor_keeps():
-    organise("--item-bytes", "100000", "--capacity", "100").ends(2, "--gather: the monitor's variables hold 10 items of 100000")
+    organise("--item-bytes", "100000", "--capacity", "100").ends(2, "--gather: the monitor's variables hold at most 10 items of 100000")
 
 
 if __name__ == "__main__":

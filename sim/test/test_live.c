@@ -236,8 +236,9 @@ static void wrong_usage_is_exit_2_with_a_sentence(void **state)
 	(void)state;
 	start(wrong);
 	assert_exit(2);
-	assert_string_equal(demo.output, "producer_consumer: --capacity: 0 is below 1\n"
-	                                 "Try producer_consumer --help\n");
+	assert_string_equal(demo.output,
+	                    "producer_consumer: --capacity: 0 is below the minimum of 1\n"
+	                    "Try producer_consumer --help\n");
 }
 
 static void help_and_version_are_exit_0(void **state)
@@ -262,7 +263,7 @@ static void server_that_cannot_be_started_is_exit_1_with_a_sentence(void **state
 	(void)state;
 	start(nowhere);
 	assert_exit(1);
-	assert_string_equal(demo.output, "producer_consumer: there is no program /nowhere\n");
+	assert_string_equal(demo.output, "producer_consumer: cannot find the program /nowhere\n");
 }
 
 static void interrupted_demo_says_by_what_and_leaves_nothing(void **state)
@@ -328,7 +329,7 @@ static void killed_server_is_exit_1(void **state)
 	assert_int_equal(children_of_demo(children, 16), 8);
 	assert_int_equal(kill(children[0], SIGKILL), 0);
 	assert_exit(1);
-	assert_int_equal(count("ing an item: session lost"), 1); /* by who notices first */
+	assert_int_equal(count(" an item: session lost"), 1); /* by who notices first */
 }
 
 /* With a journal it goes on each time. */
@@ -383,6 +384,21 @@ static void terminal_gets_a_picture_and_its_cursor_back(void **state)
 	assert_int_equal(count(" put item "), 40);
 }
 
+/* No item ever moves here, so only a changed snapshot can cause the redraw. */
+static void terminal_shows_the_monitor(void **state)
+{
+	const char *const stuck[ARGUMENTS_MAX] = { "--show-monitor", "--hold-time=1h",
+		                                   "--producers=1", "--consumers=1",
+		                                   "--produce-time=500ms" };
+
+	(void)state;
+	start_on_terminal(stuck);
+	read_until(" monitor owner  producer 1\033[K");
+	assert_int_equal(write(demo.output_fd, "\003", 1), 1);
+	assert_exit(130);
+	assert_int_equal(count("monitor: "), 0);
+}
+
 /* Ctrl-C as a terminal sends it: to the whole foreground process group. */
 static void ctrl_c_gives_the_terminal_back(void **state)
 {
@@ -413,6 +429,7 @@ int main(int argc, char **argv)
 		cmocka_unit_test(server_killed_again_and_again_loses_nothing),
 		cmocka_unit_test(reader_that_goes_away_ends_it),
 		cmocka_unit_test(terminal_gets_a_picture_and_its_cursor_back),
+		cmocka_unit_test(terminal_shows_the_monitor),
 		cmocka_unit_test(ctrl_c_gives_the_terminal_back),
 	};
 

@@ -86,56 +86,58 @@ static void what_makes_no_sense_is_refused_with_a_sentence(void **state)
 		const char *words[WORDS];
 		const char *sentence;
 	} rows[] = {
-		{ { "--capacity", "0" }, "--capacity: 0 is below 1" },
-		{ { "--capacity", "1048577" }, "--capacity: 1048577 is above 1048576" },
+		{ { "--capacity", "0" }, "--capacity: 0 is below the minimum of 1" },
+		{ { "--capacity", "1048577" },
+		  "--capacity: 1048577 is above the maximum of 1048576" },
 		{ { "--items", "99999999999999999999999" },
-		  "--items: 99999999999999999999999 is above 10000000" },
+		  "--items: 99999999999999999999999 is above the maximum of 10000000" },
 		{ { "--producers", "-1" }, "--producers: '-1' is not a whole number" },
 		{ { "--producers", "two" }, "--producers: 'two' is not a whole number" },
 		{ { "--producers", "2x" }, "--producers: '2x' is not a whole number" },
 		{ { "--producers", "" }, "--producers: '' is not a whole number" },
 		{ { "--producers", " 2" }, "--producers: ' 2' is not a whole number" },
-		{ { "--item-bytes", "7" }, "--item-bytes: 7 is below 8" },
+		{ { "--item-bytes", "7" }, "--item-bytes: 7 is below the minimum of 8" },
 		{ { "--seed", "18446744073709551616" },
-		  "--seed: 18446744073709551616 is above 18446744073709551615" },
+		  "--seed: 18446744073709551616 is above the maximum of 18446744073709551615" },
 		{ { "--produce-time", "5" },
-		  "--produce-time: '5' lacks a unit: ns, us, ms, s, min or h" },
+		  "--produce-time: '5' has no unit; use ns, us, ms, s, min or h" },
 		{ { "--poll-interval", "0" },
-		  "--poll-interval: '0' is not a whole number of milliseconds above 0" },
+		  "--poll-interval: '0' is not a positive whole number of milliseconds" },
 		{ { "--poll-interval", "1.5 ms" },
-		  "--poll-interval: '1.5 ms' is not a whole number of milliseconds above 0" },
-		{ { "--storage", "disk" }, "--storage: it is shared_memory or variables" },
+		  "--poll-interval: '1.5 ms' is not a positive whole number of milliseconds" },
+		{ { "--storage", "disk" },
+		  "--storage: 'disk' is not valid; expected shared_memory or variables" },
 		{ { "--storage", "variables", "--capacity", "16384" },
-		  "--storage variables holds 16383 items of 8 bytes, no more; lower --capacity or "
+		  "--storage variables holds at most 16383 items of 8 bytes; lower --capacity or "
 		  "--item-bytes" },
-		{ { "--transport", "udp" }, "--transport: it is tcp or ipc" },
+		{ { "--transport", "udp" }, "--transport must be tcp or ipc" },
 		{ { "--transport", "ipc", "--server", "x" },
-		  "--server-program, --transport, --bind and --kill-server are for a server that "
-		  "is started, not "
-		  "for --server" },
+		  "--server-program, --transport, --bind and --kill-server apply to the private "
+		  "server and cannot be used with --server" },
 		{ { "--bind", "x", "--transport", "tcp" },
-		  "--bind says already what --transport would" },
-		{ { "--role", "producer" }, "--role is for who joins: --join is missing" },
-		{ { "--join", "x" }, "--join wants --role producer or --role consumer" },
+		  "--transport cannot be used with --bind, whose endpoint already selects the "
+		  "transport" },
+		{ { "--role", "producer" }, "--role requires --join" },
+		{ { "--join", "x" }, "--join requires --role producer or --role consumer" },
 		{ { "--join", "x", "--role", "consumer", "--plain" },
-		  "--join: the organiser says what is to be done; only --role and --gathering go "
-		  "with it" },
+		  "--join can only be combined with --role and --gathering; pass other options to "
+		  "the coordinator (--gather)" },
 		{ { "--gather", "--gathering", "" },
-		  "--gathering: it is 1 to 64 of A-Z a-z 0-9 . _ : / @ -" },
+		  "--gathering: the name must be 1 to 64 characters from A-Z a-z 0-9 . _ : / @ -" },
 		{ { "--gather", "--capacity", "16384" },
-		  "--gather: the monitor's variables hold 16383 items of 8 bytes, no more; lower "
+		  "--gather: the monitor's variables hold at most 16383 items of 8 bytes; lower "
 		  "--capacity or "
 		  "--item-bytes" },
 		{ { "--gather", "--storage", "shared_memory" },
-		  "--gather: machines share no memory; the items lie in the monitor's variables" },
-		{ { "--gathering", "there" },
-		  "--gathering is for workers that join: --gather or --join is missing" },
-		{ { "--nonsense" }, "--nonsense: there is no such option" },
-		{ { "-x" }, "-x: there is no such option" },
-		{ { "-xy" }, "-x: there is no such option" },
-		{ { "--plain=1" }, "--plain=1: it takes no value" },
-		{ { "--items" }, "--items: its value is missing" },
-		{ { "more" }, "more: options begin with --" },
+		  "--gather cannot be used with --storage shared_memory: remote workers share no "
+		  "memory" },
+		{ { "--gathering", "there" }, "--gathering requires --gather or --join" },
+		{ { "--nonsense" }, "--nonsense: unknown option" },
+		{ { "-x" }, "-x: unknown option" },
+		{ { "-xy" }, "-x: unknown option" },
+		{ { "--plain=1" }, "--plain=1: this option takes no value" },
+		{ { "--items" }, "--items: this option requires a value" },
+		{ { "more" }, "more: unexpected argument; options begin with --" },
 	};
 
 	(void)state;
@@ -150,14 +152,14 @@ static void what_makes_no_sense_is_refused_with_a_sentence(void **state)
 
 static void help_names_the_options(void **state)
 {
-	static const char *const names[] = { "--producers",     "--consumers",      "--items",
-		                             "--capacity",      "--item-bytes",     "--storage",
-		                             "--produce-time",  "--consume-time",   "--seed",
-		                             "--server ",       "--server-program", "--transport",
-		                             "--poll-interval", "--plain",          "--help",
-		                             "--bind",          "--gather ",        "--join",
-		                             "--role",          "--gathering",      "--version",
-		                             "--lend " };
+	static const char *const names[] = {
+		"--producers",     "--consumers", "--items",          "--capacity",
+		"--item-bytes",    "--storage",   "--produce-time",   "--consume-time",
+		"--seed",          "--server ",   "--server-program", "--transport",
+		"--poll-interval", "--plain",     "--help",           "--bind",
+		"--gather ",       "--join",      "--role",           "--gathering",
+		"--version",       "--lend ",     "--hold-time",      "--show-monitor"
+	};
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)

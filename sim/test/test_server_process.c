@@ -99,7 +99,7 @@ static void program_that_is_not_there_is_named(void **state)
 	(void)state;
 	assert_int_equal(server_process_start(&options, &server, sentence, sizeof(sentence)),
 	                 ENOENT);
-	assert_string_equal(sentence, "there is no program /nowhere/monitor_server");
+	assert_string_equal(sentence, "cannot find the program /nowhere/monitor_server");
 	assert_int_equal(server_process_find("/bin/sh", path, sizeof(path)), 0);
 	assert_string_equal(path, "/bin/sh");
 	assert_int_equal(server_process_find("/bin/sh", path, 7), ENAMETOOLONG);
@@ -113,7 +113,8 @@ static void what_cannot_be_executed_is_told(void **state)
 	write_script("");
 	assert_int_equal(truncate(script, 0), 0);
 	assert_int_equal(start(&server, 0), ENOEXEC);
-	assert_non_null(strstr(sentence, "cannot be started: Exec format error"));
+	assert_non_null(strstr(sentence, "cannot start "));
+	assert_non_null(strstr(sentence, ": Exec format error"));
 }
 
 static void server_that_ends_at_once_is_told(void **state)
@@ -123,7 +124,7 @@ static void server_that_ends_at_once_is_told(void **state)
 	(void)state;
 	write_script("exit 3");
 	assert_int_equal(start(&server, 0), EPIPE);
-	assert_non_null(strstr(sentence, "ended before it was listening"));
+	assert_non_null(strstr(sentence, "exited before it started listening"));
 }
 
 static void program_that_says_something_else_is_no_server(void **state)
@@ -133,7 +134,7 @@ static void program_that_says_something_else_is_no_server(void **state)
 	(void)state;
 	write_script("echo hello; exec sleep 1000");
 	assert_int_equal(start(&server, 0), EPROTO);
-	assert_non_null(strstr(sentence, "is no monitor_server"));
+	assert_non_null(strstr(sentence, "is not a monitor_server"));
 	write_script("exec head -c 100000 /dev/zero");
 	assert_int_equal(start(&server, 0), EPROTO);
 }
@@ -145,7 +146,7 @@ static void silent_program_is_not_waited_for_longer_than_asked(void **state)
 	(void)state;
 	write_script("exec sleep 1000");
 	assert_int_equal(start(&server, 30 * DMONITOR_NS_PER_MS), ETIMEDOUT);
-	assert_non_null(strstr(sentence, "did not say in time"));
+	assert_non_null(strstr(sentence, "timed out waiting for"));
 }
 
 static void line_may_come_in_pieces_and_arguments_arrive(void **state)
@@ -172,7 +173,7 @@ static void server_that_will_not_stop_is_killed(void **state)
 	write_script("trap '' TERM; echo listening x; exec sleep 1000");
 	assert_int_equal(start(&server, 0), 0);
 	assert_int_equal(server_process_stop(&server, sentence, sizeof(sentence)), EIO);
-	assert_string_equal(sentence, "the server did not stop and was killed");
+	assert_string_equal(sentence, "the server did not shut down in time and was killed");
 }
 
 static void server_that_ended_by_itself_is_told(void **state)
@@ -187,7 +188,7 @@ static void server_that_ended_by_itself_is_told(void **state)
 	assert_int_equal(waitid(P_PID, (id_t)server_process_pid(server), &info, WEXITED | WNOWAIT),
 	                 0);
 	assert_int_equal(server_process_stop(&server, sentence, sizeof(sentence)), EIO);
-	assert_string_equal(sentence, "the server ended by itself, with status 0");
+	assert_string_equal(sentence, "the server exited unexpectedly with status 0");
 }
 
 static void server_dies_with_its_parent(void **state)

@@ -254,7 +254,7 @@ static void killed_one_is_a_failure_unless_it_was_wanted(void **state)
 	assert_int_equal(workers_await_ready(workers, long_ns), 0);
 	workers_go(workers, 0);
 	assert_int_equal(workers_await_end(workers, moment_ns), ETIMEDOUT);
-	assert_string_equal(workers_error(workers), "worker 0 did not end in time");
+	assert_string_equal(workers_error(workers), "worker 0 did not finish in time");
 	assert_int_equal(workers_kill(workers, 1, SIGKILL), 0);
 	while (!workers_ended(workers, 1, &wait_status))
 		assert_int_equal(workers_await_end(workers, moment_ns), ETIMEDOUT);
