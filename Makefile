@@ -316,6 +316,9 @@ plots: build-all ## redraw the chart gallery from results/reference
 	done
 	@$(B)/performance_test show --systems --format md results/reference/engines | .ci/insert-block docs/systems.md systems
 
+docs: build-all ## regenerate the key reference in docs/scenarios.md
+	@$(B)/performance_test help keys --markdown | .ci/insert-block docs/scenarios.md keys
+
 lint: ## check dependencies, exported symbols, man pages and format
 	@$(MAKE) $(PARALLEL) all
 	@.ci/lint $(B)

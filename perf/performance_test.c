@@ -61,7 +61,8 @@ static void print_version(void)
 	bool dirty;
 	build_info_commit(NULL, commit, &dirty);
 	build_info_libzmq(libzmq);
-	printf("performance_test %s, CSV schema %d\n", DMONITOR_VERSION, COLUMNS_SCHEMA_VERSION);
+	printf("performance_test %s, columns of schema %d\n", DMONITOR_VERSION,
+	       COLUMNS_SCHEMA_VERSION);
 	if (commit[0] != '\0')
 		printf("commit %s%s\n", commit, dirty ? ", with uncommitted changes" : "");
 	printf("libzmq %s\n%s, %s\n", libzmq, build_info_compiler(), build_info_type());

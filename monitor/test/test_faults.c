@@ -363,9 +363,9 @@ static void an_impostor_is_no_server(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		LIVE(a_session_claims_nothing_once_its_lease_may_be_over),
 		LIVE(nobody_hangs_when_the_server_dies),
 		LIVE(a_lease_may_end_at_any_moment),
-		LIVE(a_session_claims_nothing_once_its_lease_may_be_over),
 		LIVE(the_keeper_holds_the_lease_while_the_program_is_away),
 		LIVE(a_call_that_blocks_holds_the_lease_too),
 		LIVE(a_stopped_holder_loses_its_lease_and_learns_it),
