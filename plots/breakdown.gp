@@ -1,17 +1,17 @@
-# Of what parts the mean of an operation is made.
+# The components of the mean time per operation.
 
 load "style.gp"
 
-title = "Parts of the mean: ".suite
-question = "Where does the time go?"
-bars = "Means over all operations of a point: means add up, percentiles do not"
+title = "Latency breakdown: ".suite
+question = "Components of the mean time per operation"
+bars = "Each bar shows means over all operations of one point. Start delay: time from the scheduled start to the actual start."
 row_height = 36
 panel_height = 150 + row_height * rows
 height = head + foot + panel_height
 
 set xrange [0:x_high]
 set yrange [rows + 0.5:0.5]
-set xlabel "mean [".x_unit."]"
+set xlabel "mean time [".x_unit."]"
 set border 1
 set style fill solid 1.0 noborder
 
@@ -24,7 +24,7 @@ do for [format in formats] {
 	set bmargin at screen below(head + 20 + row_height * rows)
 	set ytics () scale 0 font letters
 	set for [i = 1:rows] ytics add (row_name[i] i)
-	set key at screen along(530), screen below(head + panel_height - 42) left top Left reverse horizontal maxrows 1 samplen 1
+	set key at screen along(530), screen below(head + panel_height - 34) left top Left reverse horizontal maxrows 1 samplen 1
 	plot for [i = 1:parts] "breakdown.dat" index i - 1 \
 		using (column("from")):(column("row")):(column("from")):(column("to")):(column("row") - 0.35):(column("row") + 0.35) \
 		with boxxyerror lt i + 1 title part_name[i]

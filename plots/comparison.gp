@@ -1,10 +1,13 @@
-# Changes with their intervals, the greatest first: a forest plot.
+# Changes between two sets of results with their confidence intervals, largest first: a forest plot.
 
 load "style.gp"
 
 title = "Comparison: ".suite
-question = "What has changed?"
-bars = "Mark: change of the median; bar: its 95 % interval".(beyond ? sprintf("; arrow: on beyond %g %%", beyond) : "").(threshold > 0 ? "; grey band: threshold" : "").sprintf("; %s", both).(without ? sprintf("; %d not compared", without) : "")
+question = "Change of each metric from the baseline to the new results, largest first"
+bars = "Marker: change of the median. Error bar: its 95 % confidence interval." \
+	.(beyond ? sprintf(" Arrow: the interval extends beyond %g %%.", beyond) : "") \
+	.(threshold > 0 ? " Grey band: changes below the threshold." : "")." ".both \
+	.(without ? sprintf(" Rows that could not be compared: %d.", without) : "")
 row_height = 34
 panel_height = 150 + row_height * rows
 height = head + foot + panel_height
@@ -12,7 +15,7 @@ if (as_text) { height = 2.1 * width / columns * (rows + 10.5) } # a line for eac
 
 set xrange [-x_high:x_high]
 set yrange [rows + (as_text ? 1 : 0.5):(as_text ? 0 : 0.5)]
-set xlabel "change from base to new [%]"
+set xlabel "change from the baseline [%]"
 set xtics x_step format "%+g"
 set xtics add ("0" 0)
 set border 1
@@ -41,6 +44,8 @@ do for [format in formats] {
 	plot for [i = 1:4] "comparison.dat" index i - 1 using (column("low")):(column("row")):(column("high") - column("low")):(0) \
 			with vectors nohead lt colour[i] lc rgb (i == 4 ? quiet : word(colours, colour[i])) notitle, \
 		"" index 4 using (column("from")):(column("row")):(column("length")):(0) with vectors size screen 0.008, 25 filled lw 2 lc rgb quiet notitle, \
+		for [k = 2:3] "" index 3 using (k <= rings(format) ? column("change") : NaN):(column("row")) \
+			with points lc rgb quiet pt mark[4] ps marker(ring(1.5, k)) notitle, \
 		for [i = 1:4] "" index i - 1 using (column("change")):(column("row")) \
 			with points lt colour[i] lc rgb (i == 4 ? quiet : word(colours, colour[i])) pt mark[i] title verdict[i]
 	@framed

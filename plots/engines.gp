@@ -1,10 +1,11 @@
-# The same work on several systems: a row of panels for each scenario, a line for each system.
+# The same workload on several systems: a row of panels per scenario, and a line per system.
 
 load "style.gp"
 
-title = "Side by side: ".suite
-question = "Which system does the same work how fast, and what does it cost?"
-bars = "Point: median; ".bar.". Best first; where bars overlap, no difference can be told"
+title = "Systems compared: ".suite
+question = "Performance of each system on the same workload, best system first"
+bars = "Marker: median of the runs. ".bar." Overlapping error bars do not establish a difference." \
+	." Each panel has a separate scale, which is logarithmic except for percentages."
 text_line = as_text ? 2.1 * width / columns : 0 # in pixels
 line_height = as_text ? 2 * text_line : 25
 # A legend stands beside its row's name, or where its own names are long, below that in columns.
@@ -45,7 +46,7 @@ do for [format in formats] {
 			if (row_series[row] > 1) {
 				set for [i = 1:row_series[row]] label 20 + i series_name[series_max * (row - 1) + i] \
 					at screen along(legend_left(row, i)), screen below(top + legend_top(i)) \
-					left font fitting(15, longest, legend_below ? 42 : 14) point lt i ps 1 offset 1, 0
+					left font fitting(15, longest, legend_below ? 42 : 14) point lt i ps marker(1) offset 1, 0
 			}
 		} else {
 			set for [i = 1:row_lines[row]] ytics add ("" i)
@@ -62,7 +63,7 @@ do for [format in formats] {
 		set xrange [x_low[panel]:x_high[panel]]
 		plot for [i = 1:row_series[row]] "engines.dat" index block + i - 1 \
 			using (column("median")):(column("y")):(column("low")):(column("high")) \
-			with xerrorbars lt i ps 1 lw 1.8 notitle
+			with xerrorbars lt i ps marker(1) lw 1.8 notitle
 		block = block + row_series[row]
 		@framed
 		unset label 5

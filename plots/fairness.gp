@@ -1,10 +1,12 @@
-# What each worker has done, and the longest that each has waited: two points side by side.
+# The operation count and the longest wait of each worker. Two points are drawn side by side.
 
 load "style.gp"
 
 title = "Fairness: ".suite
-question = "Is anyone starved?"
-bars = "For each worker a bar and a mark, most operations first, by role; of each point the run with the longest wait"
+question = "Operations completed and longest wait per worker (equal bars mean that no worker starved)"
+bars = "For each point, the chart shows the run with the longest wait. Workers are sorted by role, then by operations." \
+	." Jain's index is 1 if all workers of a role completed equally many." \
+	.(operations_shared ? "" : " The operation counts use different scales.")
 panel_height = 445
 panel_rows = (panels + 1) / 2
 height = head + foot + panel_rows * panel_height
@@ -27,7 +29,7 @@ do for [format in formats] {
 		set bmargin at screen below(top + 225)
 		set label 5 panel_name[panel] at screen along(left_edge[side] - 60), screen below(top + 18) left font fitting(20, strlen(panel_name[panel]), 50)
 		set label 6 "operations" at screen along(left_edge[side] - 60), screen below(top + 50) left font relative(16)
-		set label 7 note[panel] at screen along(left_edge[side] + 480), screen below(top + 50) right font relative(16)
+		set label 7 note[panel] at screen along(left_edge[side] + 480), screen below(top + 50) right font relative(15)
 		unset logscale y
 		set yrange [0:operations_high[panel]]
 		set ytics 0, operations_step[panel]
@@ -41,12 +43,12 @@ do for [format in formats] {
 		set bmargin at screen below(top + 395)
 		unset label 5
 		unset label 7
-		set label 6 "longest wait [ms]" at screen along(left_edge[side] - 60), screen below(top + 250) left font relative(16)
+		set label 6 "longest wait [ms, log scale]" at screen along(left_edge[side] - 60), screen below(top + 250) left font relative(16)
 		set logscale y
 		set yrange [wait_low:wait_high]
 		set ytics ()
 		set for [i = 1:wait_ticks] ytics add (tick(wait_tick[i]) wait_tick[i])
-		set xlabel panel_roles[panel] offset 0, 0.6
+		set xlabel panel_roles[panel] offset 0, 0.2
 		plot for [role = 1:roles] "fairness.dat" index roles * (panel - 1) + role - 1 \
 			using (column("place")):(column("wait")) with points lt role == 1 ? 5 : role == 2 ? 2 : role pt 7 notitle
 	}

@@ -1,21 +1,28 @@
-# Latency histograms: put at the left, get at the right, say, a row for each point.
+# Latency histograms: one row per point, with a panel for each operation, such as put and get.
 
 load "style.gp"
 
-title = "Latency histogram: ".suite
-question = "Is there a comb, a second mode, a cliff?"
-bars = "Operations in bins of equal width, of all runs of a point pooled".(combed ? "; orange lines: multiples of the poll interval" : "")
-panel_height = 330
+title = "Latency histograms: ".suite
+question = "Number of operations by latency; all panels use the same logarithmic scales"
+bars = "Each panel pools the operations of all runs of one point; n is their number.".workers_note \
+	.(polled ? " Dashed lines: the first multiples of the poll interval." : "")
+panel_height = 300
 height = head + foot + rows * panel_height
 
-set logscale y
-set yrange [0.7:*]
+set logscale xy
+set xrange [x_low:x_high]
+set yrange [0.7:y_high]
+set xlabel "latency [".x_unit.", log scale]" offset 0, 0.4
 set style fill solid 1.0 noborder
 unset key
 array left_edge[2] = [115, 685]
 
 do for [format in formats] {
 	@start
+	small = relative(15)
+	set xtics () font small
+	set for [i = 1:x_ticks] xtics add (tick(x_tick[i]) x_tick[i])
+	set ytics 1, (y_high > 1e5 ? 100 : 10) font small format "%.0s%c"
 	do for [row = 1:rows] {
 		top = head + (row - 1) * panel_height
 		do for [side = 1:(note[2 * row] eq "" ? 1 : 2)] {
@@ -24,16 +31,18 @@ do for [format in formats] {
 			set tmargin at screen below(top + 62)
 			set bmargin at screen below(top + panel_height - 90)
 			panel = 2 * row - 2 + side
-			set xrange [0:end[panel]]
-			set xlabel "latency [".unit[panel]."]" offset 0, 0.4
 			set label 5 side == 1 ? row_name[row] : "" at screen along(24), screen below(top + 16) left font relative(20)
+			set label 7 "operations" at screen along(left_edge[side] - 20), screen below(top + 46) left font relative(16)
 			set label 6 note[panel] at graph 1.0, screen below(top + 46) right font relative(16)
 			unset arrow
-			do for [tooth = 1:teeth[panel]] {
-				set arrow tooth from tooth * poll[panel], graph 0 to tooth * poll[panel], graph 1 nohead back lw 1.5 lc rgb "#e69f00"
+			do for [i = 1:poll_lines[panel]] {
+				if (i * poll[panel] > x_low) {
+					set arrow i from i * poll[panel], graph 0 to i * poll[panel], graph 1 nohead back lw 1 dt (6, 4) lc rgb quiet
+				}
 			}
 			plot "histogram.dat" index panel - 1 \
-				using (column("latency")):(column("count")):(column("width")) with boxes lc rgb "#0072b2"
+				using (column("low")):(column("count")):(column("low")):(column("high")):(0.7):(column("count")) \
+				with boxxyerror lc rgb word(colours, row_colour[row])
 			@framed
 		}
 	}

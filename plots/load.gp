@@ -1,10 +1,11 @@
-# Response time against the rate that was offered, in open loop: two families of points side by side.
+# Response time against the offered rate in open-loop runs. Two panels are drawn side by side.
 
 load "style.gp"
 
-title = "Under load: ".suite
-question = "How much load before response times explode?"
-bars = "All operations of a point pooled, timed from when they were to begin; hollow: a run of it reached less than 95 % of its rate"
+title = "Response time under load: ".suite
+question = "Response time by offered rate (a steep rise means that the system is saturated)"
+bars = "Response time is measured from the scheduled start of an operation; all runs of a point are pooled." \
+	." Hollow marker: at least one run achieved less than 95 % of the offered rate."
 panel_height = 440
 panel_rows = (panels + 1) / 2
 panel_width = panels > 1 ? 480 : 1050
@@ -15,7 +16,7 @@ array quantile[3] = ["p50", "p99", "p99.9"]
 set logscale xy
 set xrange [rate_low:rate_high]
 set yrange [y_low:y_high]
-set xlabel "offered rate [operations / s, log scale]"
+set xlabel "offered rate [operations/s, log scale]"
 set xtics ()
 set for [i = 1:rate_ticks] xtics add (tick(rate_tick[i]) rate_tick[i])
 set ytics ()
@@ -37,8 +38,8 @@ do for [format in formats] {
 				with lines lt 2 * i - 1 notitle, \
 			for [i = 1:quantiles] "load.dat" index 9 * (panel - 1) + 3 * (i - 1) + 1 using (column("rate")):(column("latency")) \
 				with points lt 2 * i - 1 pt 7 notitle, \
-			for [i = 1:quantiles] "load.dat" index 9 * (panel - 1) + 3 * (i - 1) + 2 using (column("rate")):(column("latency")) \
-				with points lt 2 * i - 1 pt 6 lw 2 notitle, \
+			for [i = 1:quantiles] for [k = 1:rings(format)] "load.dat" index 9 * (panel - 1) + 3 * (i - 1) + 2 using (column("rate")):(column("latency")) \
+				with points lt 2 * i - 1 pt 6 ps marker(ring(1.6, k)) lw 2 notitle, \
 			for [i = 1:quantiles] NaN with linespoints lt 2 * i - 1 pt 7 title quantile[i]
 		@framed
 	}

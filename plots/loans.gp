@@ -1,12 +1,13 @@
-# The longest wait, against the number of workers, with and without loans.
+# The longest wait against the number of workers, with and without lending.
 
 load "style.gp"
 
-title = "What loans cost others: ".suite
-question = "How long may a worker wait for its turn, as others keep what they have?"
-bars = "Point: longest wait, the median of the runs; ".bar
+title = "Waiting time with lending: ".suite
+question = "Longest wait for the monitor by number of workers and tenure (lower is better)"
+bars = "Marker: median of the longest wait of each run. ".bar \
+	." Lending is client-side lock caching; the tenure is its time slice under contention."
 panel_height = 520
-legend = 80 + 10.6 * (longest < 16 ? 16 : longest > 46 ? 46 : longest)
+legend = legend_width
 height = head + foot + panels * panel_height
 
 set logscale xy
@@ -26,6 +27,7 @@ do for [format in formats] {
 		first = (panel - 1) * per_panel + 1
 		last = panel * per_panel < series ? panel * per_panel : series
 		top = head + (panel - 1) * panel_height
+		eval series_styles
 		set lmargin at screen along(110)
 		set rmargin at screen along(width - legend)
 		set tmargin at screen below(top + 40)

@@ -3,14 +3,16 @@
 load "style.gp"
 
 title = "Latency percentiles: ".suite
-question = "How long do most operations take, and the unluckiest ones?"
-bars = "All operations of a point pooled; a curve ends where fewer than 10 operations lie beyond it"
-panel_height = 620
+question = "Typical latency on the left of each panel, tail latency on the right (lower is better)"
+bars = "Each curve pools the operations of all runs of one point. It ends at the highest percentile that 10 or more operations exceed." \
+	.workers_note
+panel_height = 645
 height = head + foot + panels * panel_height
 
 set logscale xy
 set xrange [1:maximum_at * 2.5]
 set yrange [y_low:y_high]
+legend_column = longest > 45 ? 580 : 100 + 10.6 * longest
 array left_edge[2] = [105, 685]
 
 do for [format in formats] {
@@ -21,22 +23,23 @@ do for [format in formats] {
 		last = panel_last[panel]
 		half = (first + last) / 2
 		top = head + (panel - 1) * panel_height
+		eval series_styles
 		sides = side_name[2 * panel] eq "" ? 1 : 2
 		do for [side = 1:sides] {
 			set lmargin at screen along(left_edge[side])
 			set rmargin at screen along(left_edge[side] + 490)
 			set tmargin at screen below(top + 46)
-			set bmargin at screen below(top + panel_height - 180)
+			set bmargin at screen below(top + panel_height - 205)
 			side_title = side_name[2 * panel - 2 + side].(strstrt(side_name[2 * panel - 2 + side], "time") ? "" : " latency")
-			set label 5 side_title." [".y_unit."]" at screen along(left_edge[side] - 60), screen below(top + 18) left font relative(20)
+			set label 5 side_title." [".y_unit.", log scale]" at screen along(left_edge[side] - 60), screen below(top + 18) left font relative(20)
 			set xtics ()
 			set for [i = 1:ticks] xtics add (tick_name[i] tick_at[i])
 			set xtics add ("max" maximum_at)
 			set ytics ()
 			set for [i = 1:y_ticks] ytics add (tick(y_tick[i]) y_tick[i])
-			set xlabel "percentile [%]"
-			# The legend serves both panels: one half of it stands below each.
-			set key at screen along(left_edge[side] - 60), screen below(top + panel_height - 100) \
+			set xlabel "percentile"
+			# One legend applies to both panels. Each panel draws one of its two columns.
+			set key at screen along(45 + (side - 1) * legend_column), screen below(top + panel_height - 107) \
 				left top Left reverse samplen 1.8 font letters
 			unset arrow
 			unset for [i = 1:bounds] label 100 + i

@@ -1,11 +1,12 @@
-# Polling against push: latency and messages for each operation, against the poll interval.
+# Polling compared with push: latency and messages per operation against the poll interval.
 
 load "style.gp"
 
-title = "Polling against push: ".suite
-question = "What does polling cost, and what does a longer interval buy?"
-bars = "Filled: p50, the median of the runs; ".bar."; hollow: p99 of all runs together; dashed: push, its p99 thin"
-panel_height = 440 + 26 * series
+title = "Polling compared with push: ".suite
+question = "Latency and messages per operation by poll interval (lower is better)"
+bars = "Filled marker: median of the runs (left: of their p50 latency). ".bar \
+	." Hollow marker: p99 latency, if there are enough operations. Dashed line: push mode (thin: its p99)."
+panel_height = 460 + 26 * series
 height = head + foot + panel_height
 
 set logscale x
@@ -23,10 +24,10 @@ do for [format in formats] {
 	do for [side = 1:2] {
 		set lmargin at screen along(left_edge[side])
 		set rmargin at screen along(left_edge[side] + 490)
-		set key at screen along(left_edge[side] - 60), screen below(head + 425) \
+		set key at screen along(left_edge[side] - 60), screen below(head + 445) \
 			left top Left reverse samplen 2 font letters
 		if (side == 1) {
-			set label 5 "latency of ".operation." [".y_unit.", log scale]" at screen along(left_edge[side] - 60), screen below(head + 18) left font relative(20)
+			set label 5 operation." latency [".y_unit.", log scale]" at screen along(left_edge[side] - 60), screen below(head + 18) left font relative(20)
 			set logscale y
 			set ytics ()
 			set for [i = 1:y_ticks] ytics add (tick(y_tick[i]) y_tick[i])
@@ -35,12 +36,12 @@ do for [format in formats] {
 					using (column("interval")):(column("median")):(column("low")):(column("high")) \
 					with yerrorlines lt i title barred("polling, ".series_name[i]), \
 				for [i = 1:series] NaN with points lt i title unbarred("polling, ".series_name[i]), \
-				for [i = 1:series] "polling.dat" index 3 * (i - 1) + 1 using (column("interval")):(column("p99")) \
-					with linespoints lt i lw 1 pt int(word(marks, i)) - 1 notitle, \
+				for [i = 1:series] for [k = 1:rings(format)] "polling.dat" index 3 * (i - 1) + 1 using (column("interval")):(column("p99")) \
+					with linespoints lt i lw 1 pt int(word(marks, i)) - 1 ps marker(ring(1.5, k)) notitle, \
 				for [i = 1:series] p50_push[i] with lines lt i dt (12, 7) notitle, \
 				for [i = 1:series] p99_push[i] with lines lt i lw 1 dt (12, 7) notitle
 		} else {
-			set label 5 "messages / operation" at screen along(left_edge[side] - 60), screen below(head + 18) left font relative(20)
+			set label 5 "messages per operation" at screen along(left_edge[side] - 60), screen below(head + 18) left font relative(20)
 			unset logscale y
 			set ytics autofreq
 			set yrange [0:*]

@@ -1,11 +1,11 @@
-# What an operation costs where items lie in shared memory and in variables, against capacity and
-# payload; and below the ratio of both.
+# CPU time per operation with items in shared memory and in monitor variables, against capacity and
+# payload size. The lower panels show the ratio of the two.
 
 load "style.gp"
 
-title = "Shared memory against variables: ".suite
-question = "Where do items lie cheaper, and what do room and size cost?"
-bars = "Processor time of server and workers; point: median; ".bar
+title = "Shared memory compared with monitor variables: ".suite
+question = "CPU time per operation by buffer capacity and payload size (lower is better)"
+bars = "CPU time is that of the server and all workers. Marker: median of the runs. ".bar
 height = head + foot + 715
 cost_top = head + 60
 cost_bottom = head + 350
@@ -35,7 +35,7 @@ do for [format in formats] {
 		set bmargin at screen below(cost_bottom)
 		set yrange [0:cost_high]
 		set ytics autofreq
-		set label 5 cost_unit." / operation, ".fixed[panel] at screen along(left - 60), screen below(cost_top - 22) left font relative(20)
+		set label 5 "CPU time [".cost_unit."/operation], ".fixed[panel] at screen along(left - 60), screen below(cost_top - 22) left font relative(20)
 		set key at screen along(left + 10), screen below(cost_top + 8) left top Left reverse samplen 2
 		plot "storage.dat" index 3 * (panel - 1) \
 				using (column("x")):(column("median")):(column("low")):(column("high")) \
@@ -50,8 +50,8 @@ do for [format in formats] {
 		set tmargin at screen below(ratio_top)
 		set bmargin at screen below(ratio_bottom)
 		set yrange [ratio_low:ratio_high]
-		set label 5 "variables / shared memory" at screen along(left - 60), screen below(ratio_top - 22) left font relative(20)
-		set label 7 "above 1: shared memory is cheaper" at screen along(left + panel_width), screen below(ratio_top - 22) right font relative(15) tc rgb quiet
+		set label 5 "ratio: variables / shared memory" at screen along(left - 60), screen below(ratio_top - 22) left font relative(20)
+		set label 7 "above 1: shared memory is cheaper" at screen along(left + panel_width), screen below(ratio_bottom - 16) right font relative(15) tc rgb quiet
 		set xlabel x_label[panel]
 		plot 1 with lines lw 2 dt (12, 7) lc rgb quiet notitle, \
 			"storage.dat" index 3 * (panel - 1) + 2 using (column("x")):(column("ratio")) with linespoints lt 2 notitle, \

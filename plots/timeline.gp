@@ -1,11 +1,12 @@
-# Throughput and latency, interval by interval, of one run of each point: two points side by side.
+# Throughput and latency per sampling interval, for one run of each point. Two points are drawn side by side.
 
 load "style.gp"
 
-title = "Over time: ".suite
-question = "Is the measured part steady? Are there stalls?"
-bars = "Of each point the run with the longest operation; grey: warm-up and drain, which are not measured"
-panel_height = 500
+title = "Timeline: ".suite
+question = "Throughput and latency during a run (a gap in the throughput is a stall)"
+bars = "For each point, the chart shows the run with the slowest operation. Grey: warm-up and drain, which are not measured." \
+	.(rate_shared ? "" : " The throughput panels use different scales.")
+panel_height = 525
 panel_rows = (panels + 1) / 2
 height = head + foot + panel_rows * panel_height
 array left_edge[2] = [110, 690]
@@ -31,7 +32,7 @@ do for [format in formats] {
 		set tmargin at screen below(top + 75)
 		set bmargin at screen below(top + 220)
 		set label 5 panel_name[panel] at screen along(left_edge[side] - 60), screen below(top + 18) left font fitting(20, strlen(panel_name[panel]), 50)
-		set label 6 "operations / s" at screen along(left_edge[side] - 60), screen below(top + 50) left font relative(16)
+		set label 6 "throughput [operations/s]" at screen along(left_edge[side] - 60), screen below(top + 50) left font relative(16)
 		unset logscale y
 		set yrange [0:rate_high[panel]]
 		set ytics 0, rate_step[panel]
@@ -52,7 +53,7 @@ do for [format in formats] {
 		set ytics ()
 		set for [i = 1:latency_ticks] ytics add (tick(latency_tick[i]) latency_tick[i])
 		set format x "%g"
-		set xlabel "time from the common start [s]" offset 0, 0.3
+		set xlabel "time since the measurement began [s]" offset 0, 0.3
 		set key at screen along(left_edge[side] + 480), screen below(top + 245) right center horizontal maxrows 1 samplen 1.2
 		plot "timeline.dat" index panel - 1 using (column("start")):(column("max")) with steps lt 6 title "max", \
 			"" index panel - 1 using (column("start")):(column("p99")) with steps lt 2 title "p99", \

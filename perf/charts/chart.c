@@ -16,6 +16,7 @@
 #include "chart_files.h"
 #include "chart_gnuplot.h"
 #include "chart_page.h"
+#include "chart_series.h"
 #include "../../sim/own_folder.h"
 #include "../results/run_set.h"
 #include "../base/files.h"
@@ -53,6 +54,7 @@ enum { CHARTS = sizeof(charts) / sizeof(*charts) };
 /* One call of chart_draw() or chart_draw_bare(). */
 struct drawing {
 	struct run_set results;
+	size_t *series; /* the series number of each point */
 	const struct chart_choice *choice;
 	const char *folder;
 	char scripts[PATH_MAX];
@@ -94,7 +96,7 @@ static int check_list(const char *list, const char *what, const char *const *nam
 		if (names[i])
 			continue;
 		meant = suggest(name, names);
-		return sentence(error, room, "there is no %s \"%s\"%s%s%s", what, name,
+		return sentence(error, room, "unknown %s \"%s\"%s%s%s", what, name,
 		                meant ? "; did you mean " : "", meant ? meant : "",
 		                meant ? "?" : "");
 	}
@@ -140,14 +142,23 @@ static void set_characters(struct chart_page *page, const char *text)
 	chart_page_text(page, "suite_characters", numbers);
 }
 
+static bool has_producers(const struct run_set *results)
+{
+	for (size_t i = 0; i < results->count; i++) {
+		if (results->points[i].producers > 0)
+			return true;
+	}
+	return false;
+}
+
 static void set_common(const struct drawing *drawing, struct chart_page *page)
 {
 	const struct run_set *results = &drawing->results;
 	char caption[CHART_CAPTION_BYTES];
 
 	fprintf(page->variables,
-	        "# Redraws %s from %s.dat: gnuplot %s.gp\n"
-	        "# First what the results say, then the script.\n",
+	        "# To redraw the %s chart from %s.dat, run: gnuplot %s.gp\n"
+	        "# The values taken from the results come first, followed by the script.\n",
 	        page->name, page->name, page->name);
 	chart_page_text(page, "name", page->name);
 	chart_page_text(page, "formats", formats_of(drawing));
@@ -156,6 +167,7 @@ static void set_common(const struct drawing *drawing, struct chart_page *page)
 	chart_page_number(page, "columns", (double)drawing->columns);
 	chart_page_text(page, "suite", *results->suite ? results->suite : "results");
 	set_characters(page, results->suite);
+	chart_page_number(page, "has_producers", has_producers(results));
 	chart_caption_runs(results, caption);
 	chart_page_text(page, "runs", caption);
 	chart_caption_bars(results, caption);
@@ -281,7 +293,7 @@ static void report_failure(struct drawing *drawing, const char *name, const char
 /* What an earlier call has left goes first: a picture of other results would be a lie. */
 static void draw_chart(struct drawing *drawing, const struct chart *chart)
 {
-	struct chart_page page = { .name = chart->name };
+	struct chart_page page = { .name = chart->name, .series = drawing->series };
 	char script[NAME_MAX], said[SENTENCE_BYTES];
 	int made;
 
@@ -291,13 +303,13 @@ static void draw_chart(struct drawing *drawing, const struct chart *chart)
 	if (made == 0) {
 		leave_out(drawing, &page);
 	} else if (made < 0) {
-		sentence(said, sizeof(said), "%s/%s cannot be made from %s/%s: %s", drawing->folder,
-		         script, drawing->scripts, script, strerror(errno));
+		sentence(said, sizeof(said), "cannot generate %s/%s from %s/%s: %s",
+		         drawing->folder, script, drawing->scripts, script, strerror(errno));
 		report_failure(drawing, chart->name, said);
 	} else if (chart_gnuplot_run(drawing->folder, script, said, sizeof(said)) != 0) {
 		report_failure(drawing, chart->name, said);
 	} else if (!is_whole(drawing, chart->name)) {
-		report_failure(drawing, chart->name, "gnuplot drew nothing");
+		report_failure(drawing, chart->name, "gnuplot produced no output");
 	} else {
 		drawing->drawn++;
 		if (drawing->visit)
@@ -318,21 +330,28 @@ static int prepare(struct drawing *drawing, char *error, size_t room)
 	if (chart_gnuplot_scripts(drawing->scripts, sizeof(drawing->scripts), error, room) ||
 	    chart_gnuplot_run("/", "/dev/null", error, room))
 		return -1;
+	drawing->series = chart_series_number(&drawing->results);
+	if (!drawing->series) {
+		snprintf(error, room, "cannot draw the charts: out of memory");
+		return -1;
+	}
 	failure = files_make_folder(drawing->folder);
 	if (failure) {
-		snprintf(error, room, "%s: cannot be made: %s", drawing->folder, strerror(failure));
+		snprintf(error, room, "cannot create directory %s: %s", drawing->folder,
+		         strerror(failure));
 		return -1;
 	}
 	if (realpath(drawing->scripts, here) && realpath(drawing->folder, there) &&
 	    strcmp(here, there) == 0) {
-		snprintf(error, room, "%s: the scripts are here; pictures need another folder",
+		snprintf(error, room,
+		         "%s holds the gnuplot templates; choose another output directory",
 		         drawing->folder);
 		return -1;
 	}
 	style = chart_files_open(drawing->folder, "style", ".gp", "we");
 	copied = style && chart_files_copy_script(drawing->scripts, "style", style);
 	if ((style && fclose(style) != 0) || !copied) {
-		snprintf(error, room, "%s/style.gp: cannot be written%s%s", drawing->folder,
+		snprintf(error, room, "cannot write %s/style.gp%s%s", drawing->folder,
 		         chart_files_is_full(drawing->folder) ? ": " : "",
 		         chart_files_is_full(drawing->folder) ? strerror(ENOSPC) : "");
 		return -1;
@@ -358,6 +377,7 @@ static int draw_all(struct drawing *drawing, const char *results)
 		}
 		end_list(drawing);
 	}
+	free(drawing->series);
 	run_set_free(&drawing->results);
 	return drawing->drawn > 0 && drawing->failed == 0 ? 0 : 1;
 }
@@ -400,7 +420,7 @@ int chart_draw_bare(const char *results, const struct chart_choice *choice, size
 
 	result = own_folder_make("/tmp", "charts", folder, sizeof(folder));
 	if (result != 0) {
-		fprintf(report, "%s: cannot be made: %s\n", folder, strerror(result));
+		fprintf(report, "cannot create directory %s: %s\n", folder, strerror(result));
 		return 1;
 	}
 	result = draw_in_c_locale(&drawing, results);

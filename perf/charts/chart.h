@@ -46,8 +46,9 @@ struct chart_bare {
 	                      * was left out, and of the words there is only left_out */
 	const char *title, *question, *bars, *runs, *machine;
 	const char *left_out; /* why it was, or what of it; "" */
-	const char
-	    *legend; /* a line for each series: the number of its mark, from 1, and its name */
+	/* A line per series: one digit each for its colour and its marker, a space, and its name.
+	 */
+	const char *legend;
 };
 
 typedef void chart_visitor(const struct chart_bare *chart, void *context);

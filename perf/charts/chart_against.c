@@ -3,6 +3,8 @@
 
 #include <stdlib.h>
 
+#include "chart_series.h"
+
 /* Along the axis; workers by their producers, too, and all else as the results have it. */
 static int by_place(const void *left, const void *right)
 {
@@ -35,6 +37,22 @@ static void number_lines(struct chart_against *chart)
 	}
 }
 
+static void number_series(struct chart_against *chart)
+{
+	for (size_t series = 0; series < chart->results->count; series++) {
+		bool shown = false;
+
+		for (size_t i = 0; i < chart->count; i++) {
+			if (chart_series_of(chart->results, chart->page, chart->marks[i].point) !=
+			    series)
+				continue;
+			chart->marks[i].line = chart->lines;
+			shown = true;
+		}
+		chart->lines += shown;
+	}
+}
+
 bool chart_against_find(struct chart_against *chart)
 {
 	const struct run_set *results = chart->results;
@@ -42,7 +60,7 @@ bool chart_against_find(struct chart_against *chart)
 
 	chart->marks = calloc(results->count + 1, sizeof(*chart->marks));
 	if (!chart->marks)
-		return chart_page_skip(chart->page, "not enough memory");
+		return chart_page_skip(chart->page, "out of memory");
 	for (size_t i = 0; i < results->count; i++) {
 		const struct run_set_point *point = &results->points[i];
 
@@ -50,12 +68,12 @@ bool chart_against_find(struct chart_against *chart)
 			chart->marks[chart->count++] =
 			    (struct chart_mark){ point, .x = point->factors[kind->axis].number };
 	}
-	if (kind->prepare)
-		kind->prepare(chart);
 	if (kind->by_file)
 		number_lines(chart);
 	qsort(chart->marks, chart->count, sizeof(*chart->marks), by_place);
-	if (!kind->by_file)
+	if (kind->by_series)
+		number_series(chart);
+	else if (!kind->by_file)
 		number_lines(chart);
 	return true;
 }
@@ -84,6 +102,29 @@ void chart_against_ticks(const struct chart_against *chart, double unit, double 
 		if (i == 0 || marks[i].x > marks[i - 1].x)
 			chart_page_element(chart->page, "x_tick", ++ticks, marks[i].x / unit);
 	chart_page_number(chart->page, "x_ticks", (double)ticks);
+}
+
+size_t chart_against_legends(const struct chart_against *chart, bool with_scenario)
+{
+	const size_t per_panel = chart_page_panels(chart->page, chart->lines);
+	struct chart_series_entry entries[CHART_SERIES_MAX];
+
+	for (size_t first = 0; first < chart->lines; first += per_panel) {
+		size_t count = 0;
+
+		for (; count < per_panel && first + count < chart->lines; count++) {
+			const struct run_set_point *point =
+			    chart_against_first(chart, first + count)->point;
+
+			entries[count].series = chart_series_of(chart->results, chart->page, point);
+			if (with_scenario)
+				chart_series_name(chart->results, point, entries[count].name);
+			else
+				chart_series_factors(chart->results, point, entries[count].name);
+		}
+		chart_series_panel(chart->page, first + 1, entries, count);
+	}
+	return per_panel;
 }
 
 const struct chart_mark *chart_against_first(const struct chart_against *chart, size_t line)

@@ -21,14 +21,14 @@ struct chart_against {
 	const struct chart_kind *kind;
 	struct chart_mark *marks; /* along the axis */
 	size_t count, lines;
-	bool by_scenario; /* points that differ in nothing else do in their scenario */
 };
 
 struct chart_kind {
 	enum factor axis;
-	bool by_file; /* lines are numbered as the results have them, not along the axis */
+	bool by_file;   /* lines are numbered as the results have them, not along the axis */
+	bool by_series; /* each line is a series (see chart_series.h), in the order of their numbers
+	                 */
 	bool (*shown)(const struct run_set *results, const struct run_set_point *point);
-	void (*prepare)(struct chart_against *chart); /* for joined; or NULL */
 	/* Whether a line joins two points. NULL: it does if they are of one scenario, and differ in
 	 * nothing but the axis. */
 	bool (*joined)(const struct chart_against *chart, const struct run_set_point *a,
@@ -50,6 +50,10 @@ bool chart_against_find(struct chart_against *chart);
 /* Lay out the x axis for ${unit} of the factor to one on it, with ticks at the numbers that were
  * run and nowhere else: from the lowest, divided by ${margin}, to the highest times that. */
 void chart_against_ticks(const struct chart_against *chart, double unit, double margin);
+
+/* Distribute the lines, each of which is a series, over panels and write their legends. The names
+ * omit the scenario unless ${with_scenario}. Returns the number of lines per panel. */
+size_t chart_against_legends(const struct chart_against *chart, bool with_scenario);
 
 /* The first mark of ${line}. */
 const struct chart_mark *chart_against_first(const struct chart_against *chart, size_t line);

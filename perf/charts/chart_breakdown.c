@@ -17,8 +17,8 @@ enum { BARS_MAX = 30, ROW_NAME_MAX = 56 };
 
 enum part { LAG, SERVICE, WAIT, HOLD, EXIT, PARTS };
 
-static const char *const part_names[PARTS] = { "lag", "the operation itself", "wait to enter",
-	                                       "hold", "exit" };
+static const char *const part_names[PARTS] = { "start delay", "service time", "enter", "hold",
+	                                       "exit" };
 
 struct bar {
 	const struct run_set_point *point;
@@ -104,7 +104,7 @@ static void add_scheduled(struct breakdown *chart, size_t point, enum operation 
 static bool add_turn(struct breakdown *chart, size_t point)
 {
 	const struct run_set_point *shown = &chart->results->points[point];
-	struct bar bar = { .point = shown, .operation = "a turn with the lock" };
+	struct bar bar = { .point = shown, .operation = "lock cycle" };
 	double enter_ns = mean_ns(chart, point, OPERATION_ENTER, OPERATION_SERVICE);
 	double exit_ns = mean_ns(chart, point, OPERATION_EXIT, OPERATION_SERVICE);
 
@@ -192,5 +192,5 @@ bool chart_breakdown(const struct run_set *results, struct chart_page *page)
 	free(chart.sums);
 	chart_rows_free(&chart.rows);
 	return chart.count > 0 ||
-	       chart_page_skip(page, "no operation has parts: neither a schedule nor a lock");
+	       chart_page_skip(page, "needs a lock workload or an open-loop run (mode = open)");
 }

@@ -32,23 +32,25 @@ static void count_runs(const struct run_set *results, size_t *least, size_t *mos
 void chart_caption_runs(const struct run_set *results, char text[CHART_CAPTION_BYTES])
 {
 	size_t least, most, failed = results->runs - results->runs_ok;
-	char per_point[64], bad[64] = "", suspect[64] = "";
+	char per_point[64], bad[80] = "", suspect[80] = "";
 
 	*text = '\0';
 	if (results->count == 0)
 		return;
 	count_runs(results, &least, &most);
 	if (least < most)
-		sentence(per_point, sizeof(per_point), "%zu to %zu runs a point", least, most);
+		sentence(per_point, sizeof(per_point), "%zu to %zu runs", least, most);
 	else
-		sentence(per_point, sizeof(per_point), "%zu run%s a point", most, plural(most));
+		sentence(per_point, sizeof(per_point), "%zu run%s", most, plural(most));
 	if (failed > 0)
-		sentence(bad, sizeof(bad), "; %zu of %zu runs failed: not shown", failed,
-		         results->runs);
+		sentence(bad, sizeof(bad), " %zu of %zu runs failed and %s excluded.", failed,
+		         results->runs, failed == 1 ? "is" : "are");
 	if (results->runs_suspect > 0)
-		sentence(suspect, sizeof(suspect), "; %zu suspect run%s among them",
-		         results->runs_suspect, plural(results->runs_suspect));
-	snprintf(text, CHART_CAPTION_BYTES, "%s%s%s", per_point, bad, suspect);
+		sentence(suspect, sizeof(suspect),
+		         " Includes %zu suspect (possibly distorted) run%s.", results->runs_suspect,
+		         plural(results->runs_suspect));
+	snprintf(text, CHART_CAPTION_BYTES, "%s per point (parameter combination).%s%s", per_point,
+	         bad, suspect);
 }
 
 void chart_caption_bars(const struct run_set *results, char text[CHART_CAPTION_BYTES])
@@ -57,12 +59,14 @@ void chart_caption_bars(const struct run_set *results, char text[CHART_CAPTION_B
 
 	count_runs(results, &least, &most);
 	if (most < STATISTICS_RUNS_MIN)
-		snprintf(text, CHART_CAPTION_BYTES, "bar: lowest and highest run");
+		snprintf(text, CHART_CAPTION_BYTES, "Error bar: minimum to maximum.");
 	else if (least >= STATISTICS_RUNS_MIN)
-		snprintf(text, CHART_CAPTION_BYTES, "bar: 95 %% interval of the median");
+		snprintf(text, CHART_CAPTION_BYTES,
+		         "Error bar: 95 %% confidence interval of the median.");
 	else
 		snprintf(text, CHART_CAPTION_BYTES,
-		         "bar: 95 %% interval of the median (below %d runs: lowest and highest)",
+		         "Error bar: 95 %% confidence interval (minimum to maximum with fewer than "
+		         "%d runs).",
 		         STATISTICS_RUNS_MIN);
 }
 

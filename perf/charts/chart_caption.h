@@ -10,7 +10,7 @@
 
 enum { CHART_CAPTION_BYTES = 256 };
 
-/* "20 runs a point; 2 of 38 runs failed: not shown; 3 suspect runs among them". */
+/* The number of runs per point, and how many runs failed or are suspect. */
 void chart_caption_runs(const struct run_set *results, char text[CHART_CAPTION_BYTES]);
 
 /* What a bar through a median reaches over: its 95 % interval, where there are runs enough. */

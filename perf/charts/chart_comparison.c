@@ -150,7 +150,7 @@ static void write_rows(struct comparison *chart)
 	char runs[POINT_NAME_BYTES];
 
 	lay_out(chart, rows);
-	snprintf(runs, sizeof(runs), "%s against %s runs",
+	snprintf(runs, sizeof(runs), "Runs: %s new, %s baseline.",
 	         csv_read_cell(&chart->table, chart->changes[0].row, "new_n"),
 	         csv_read_cell(&chart->table, chart->changes[0].row, "base_n"));
 	chart_page_text(chart->page, "both", runs);
@@ -171,7 +171,7 @@ bool chart_comparison(const struct run_set *results, struct chart_page *page)
 
 	sentence(path, sizeof(path), "%s/" COMPARISON_NAME, results->folder);
 	if (access(path, F_OK) != 0)
-		return chart_page_skip(page, "there is no " COMPARISON_NAME);
+		return chart_page_skip(page, "the results have no " COMPARISON_NAME);
 	if (csv_read(path, &chart.table, page->reason, sizeof(page->reason)))
 		return false;
 	chart.changes = calloc(chart.table.rows + 1, sizeof(*chart.changes));
@@ -181,5 +181,6 @@ bool chart_comparison(const struct run_set *results, struct chart_page *page)
 		write_rows(&chart);
 	free(chart.changes);
 	csv_read_free(&chart.table);
-	return chart.count > 0 || chart_page_skip(page, "nothing in comparison.csv was compared");
+	return chart.count > 0 ||
+	       chart_page_skip(page, "no row of comparison.csv could be compared");
 }

@@ -20,12 +20,12 @@ static const struct title {
 	const char *ticks; /* as gnuplot formats them */
 	bool linear;       /* a share, from 0 to 100 % */
 } titles[MEASURES] = {
-	[RATE] = { "operations / s", 1, "%.0s%c", false },
-	[P99] = { "99 % take no longer", 1e9, "%.0s%cs", false },
-	[CPU] = { "CPU time / operation", 1e9, "%.0s%cs", false },
-	[MESSAGES] = { "messages / operation", 1, "%g", false },
-	[GONE_ON] = { "others go on after", 1e9, "%.0s%cs", false },
-	[STUCK] = { "nobody goes on [% of kills]", 0.01, "%g", true },
+	[RATE] = { "throughput [operations/s]", 1, "%.0s%c", false },
+	[P99] = { "p99 latency", 1e9, "%.0s%cs", false },
+	[CPU] = { "CPU time per operation", 1e9, "%.0s%cs", false },
+	[MESSAGES] = { "messages per operation", 1, "%g", false },
+	[GONE_ON] = { "recovery time", 1e9, "%.0s%cs", false },
+	[STUCK] = { "no recovery [% of faults]", 0.01, "%g", true },
 	[LOST] = { "signals lost [%]", 0.01, "%g", true },
 };
 
@@ -152,7 +152,7 @@ static bool write_panel(struct engines *chart, size_t row, size_t place, enum me
 	chart_page_element(chart->page, "panel_place", chart->panels, (double)place);
 	chart_page_entry(chart->page, "panel_title", chart->panels,
 	                 measure == P99 && is_of_locks(&chart->systems.rows[row])
-	                     ? "99 % enter within"
+	                     ? "p99 latency of enter"
 	                     : title->text);
 	chart_page_entry(chart->page, "panel_ticks", chart->panels, title->ticks);
 	chart_page_element(chart->page, "linear", chart->panels, title->linear);
@@ -232,7 +232,8 @@ static size_t write_row(struct engines *chart, size_t index, size_t before)
 		char name[POINT_NAME_BYTES];
 
 		chart_systems_name(row, i, name);
-		chart_page_name(chart->page, "series_name", index * CHART_SERIES_MAX + i + 1, name);
+		chart_page_series(chart->page, index * CHART_SERIES_MAX + i + 1, name, i + 1,
+		                  i + 1);
 	}
 	for (enum measure measure = first; measure <= last; measure++)
 		place += write_panel(chart, index, place, measure);
@@ -256,11 +257,11 @@ bool chart_engines(const struct run_set *results, struct chart_page *page)
 	size_t lines = 0, most = 0;
 
 	if (!(results->all.varying & 1u << FACTOR_ENGINE))
-		return chart_page_skip(page, "there is only one engine");
+		return chart_page_skip(page, "the results have only one engine");
 	chart_systems_find(results, &chart.systems);
 	if (chart.systems.row_count == 0) {
 		chart_systems_free(&chart.systems);
-		return chart_page_skip(page, "no scenario was played by several engines");
+		return chart_page_skip(page, "no scenario was run on more than one engine");
 	}
 	chart_page_crop(page, chart.systems.count, chart.systems.all, "systems");
 	chart_page_number(page, "name_width", (double)longest_name(&chart.systems));

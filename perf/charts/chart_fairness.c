@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "../base/sentence.h"
 #include "chart_fit.h"
 #include "chart_rows.h"
 
@@ -26,6 +27,7 @@ struct fairness {
 	const char *roles[ROLES_MAX]; /* in the order in which they come */
 	size_t role_count;
 	double wait_low_ns, wait_high_ns;
+	double operations_high[CHART_ROWS_PANELS_MAX];
 };
 
 static size_t role_called(struct fairness *chart, const char *role)
@@ -78,28 +80,29 @@ static double jain(const struct worker *workers, size_t rest, size_t *count)
 	return squares > 0 ? sum * sum / ((double)*count * squares) : NAN;
 }
 
-/* "workers: producer x 2, consumer x 3", as they stand along the axis. */
+/* The axis label, such as "2 producers, 3 consumers". */
 static void write_roles(struct fairness *chart, const struct worker *workers, size_t count,
                         size_t panel)
 {
-	char text[POINT_NAME_BYTES] = "workers:";
+	char text[POINT_NAME_BYTES] = "";
 	size_t group;
 
 	for (size_t first = 0; first < count; first += group) {
 		size_t length = strlen(text);
 
 		jain(&workers[first], count - first, &group);
-		snprintf(text + length, sizeof(text) - length, "%s %s x %zu", first ? "," : "",
-		         workers[first].role, group);
+		snprintf(text + length, sizeof(text) - length, "%s%zu %s%s", first ? ", " : "",
+		         group, workers[first].role, sentence_s(group));
 	}
 	chart_page_entry(chart->page, "panel_roles", panel, text);
 }
 
-/* "Jain index: producers 0.999, consumers 0.71" */
+/* "Jain's index: producer 0.999, consumer 0.710" */
 static void write_note(struct fairness *chart, const struct worker *workers, size_t count,
                        size_t panel)
 {
-	char note[POINT_NAME_BYTES] = "Jain index:";
+	char note[POINT_NAME_BYTES] = "Jain's index:";
+	const size_t empty = strlen(note);
 	size_t group;
 
 	for (size_t first = 0; first < count; first += group) {
@@ -108,9 +111,9 @@ static void write_note(struct fairness *chart, const struct worker *workers, siz
 
 		if (group > 1 && !isnan(index))
 			snprintf(note + length, sizeof(note) - length, "%s %s %.3f",
-			         length > 11 ? "," : "", workers[first].role, index);
+			         length > empty ? "," : "", workers[first].role, index);
 	}
-	chart_page_entry(chart->page, "note", panel, strlen(note) > 11 ? note : "");
+	chart_page_entry(chart->page, "note", panel, strlen(note) > empty ? note : "");
 }
 
 /* A block for each role: its workers, and the share that each would have if all had the same. */
@@ -145,8 +148,7 @@ static void write_panel(void *context, size_t run, const char *name, size_t pane
 	(void)name;
 	for (size_t i = 0; i < count; i++)
 		most = fmax(most, workers[i].operations);
-	chart_page_element(chart->page, "operations_high", panel, most > 0 ? 1.05 * most : 1);
-	chart_page_element(chart->page, "operations_step", panel, chart_page_step(most));
+	chart->operations_high[panel - 1] = most;
 	chart_page_element(chart->page, "workers", panel, (double)count);
 	write_note(chart, workers, count, panel);
 	write_roles(chart, workers, count, panel);
@@ -168,12 +170,15 @@ bool chart_fairness(const struct run_set *results, struct chart_page *page)
 {
 	static const char *const columns[] = { "role", "operations", "longest_wait_ns", NULL };
 	struct fairness chart = { .results = results, .page = page, .wait_low_ns = INFINITY };
+	size_t panels;
 
 	if (chart_rows_load(results, "workers.csv", columns, &chart.rows, page->reason,
 	                    sizeof(page->reason)))
 		return false;
 	find_roles(&chart);
-	chart_rows_worst(results, &chart.rows, "longest_wait_ns", true, page, write_panel, &chart);
+	panels = chart_rows_worst(results, &chart.rows, "longest_wait_ns", true, page, write_panel,
+	                          &chart);
+	chart_page_linear_axes(page, "operations", chart.operations_high, panels);
 	chart_page_low_log_axis(page, "wait", chart.wait_low_ns / 1e6, chart.wait_high_ns / 1e6);
 	chart_rows_free(&chart.rows);
 	return true;

@@ -169,10 +169,10 @@ static void write_places(struct faults *faults)
 	static const enum fault_place downwards[] = { FAULT_HOLDING, FAULT_WAITING, FAULT_QUEUED,
 		                                      FAULT_OUTSIDE };
 	static const char *const names[FAULT_PLACES] = {
-		[FAULT_HOLDING] = "victim held the monitor",
-		[FAULT_WAITING] = "waited on a condition",
-		[FAULT_QUEUED] = "was in line",
-		[FAULT_OUTSIDE] = "was outside",
+		[FAULT_HOLDING] = "holding the monitor",
+		[FAULT_WAITING] = "waiting on a condition",
+		[FAULT_QUEUED] = "in the entry queue",
+		[FAULT_OUTSIDE] = "not using the monitor",
 	};
 	size_t places = 0;
 
@@ -280,7 +280,8 @@ static bool draw(struct faults *faults)
 		if (take_line(faults, line) != 0)
 			goto end;
 	if (faults->count == 0) {
-		chart_page_skip(faults->page, "no fault of a good run");
+		chart_page_skip(faults->page,
+		                "faults.csv has no recovery time from a successful run");
 		goto end;
 	}
 	write_page(faults, values);
@@ -300,7 +301,7 @@ bool chart_faults(const struct run_set *results, struct chart_page *page)
 
 	if (csv_read(run_set_beside(results, REPORT_FAULTS_NAME, path), &faults.table, error,
 	             sizeof(error)))
-		return chart_page_skip(page, "no run with faults");
+		return chart_page_skip(page, "faults.csv is missing or unreadable");
 	drawn = draw(&faults);
 	csv_read_free(&faults.table);
 	return drawn;

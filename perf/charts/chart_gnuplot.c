@@ -32,7 +32,7 @@ int chart_gnuplot_scripts(char *folder, size_t room, char *error, size_t error_r
 		snprintf(folder, room, "%s", named);
 		if (has_scripts(folder))
 			return 0;
-		snprintf(error, error_room, "no style.gp in %s, which DMONITOR_PLOTS names", named);
+		snprintf(error, error_room, "cannot read %s/style.gp; check DMONITOR_PLOTS", named);
 		return ENOENT;
 	}
 	length = readlink("/proc/self/exe", program, sizeof(program) - 1);
@@ -46,8 +46,8 @@ int chart_gnuplot_scripts(char *folder, size_t room, char *error, size_t error_r
 			return 0;
 	}
 	snprintf(error, error_room,
-	         "the gnuplot scripts are neither in %s/%s nor in %s/%s; DMONITOR_PLOTS can name "
-	         "their folder",
+	         "cannot find the gnuplot scripts in %s/%s or %s/%s; set DMONITOR_PLOTS to their "
+	         "directory",
 	         program, places[0], program, places[1]);
 	return ENOENT;
 }
@@ -108,7 +108,7 @@ int chart_gnuplot_run(const char *folder, const char *argument, char *said, size
 	pid_t child;
 
 	if (pipe2(ends, O_CLOEXEC) != 0) {
-		snprintf(said, room, "no pipe to gnuplot: %s", strerror(errno));
+		snprintf(said, room, "cannot create a pipe to gnuplot: %s", strerror(errno));
 		return errno;
 	}
 	child = fork();
@@ -120,12 +120,12 @@ int chart_gnuplot_run(const char *folder, const char *argument, char *said, size
 	status = child < 0 ? NOT_FOUND : wait_for(child);
 	if (status == NOT_FOUND) {
 		snprintf(said, room,
-		         "gnuplot cannot be started; on Debian it is in the package gnuplot-nox");
+		         "gnuplot cannot be started; install it (Debian package: gnuplot-nox)");
 		return ENOENT;
 	}
 	if (status != 0)
-		snprintf(said, room, "gnuplot ended with %d and said: %s", status, text);
+		snprintf(said, room, "gnuplot failed with exit status %d: %s", status, text);
 	else
-		snprintf(said, room, "%s%s", *text ? "gnuplot warns: " : "", text);
+		snprintf(said, room, "%s%s", *text ? "gnuplot warning: " : "", text);
 	return status == 0 ? 0 : EINVAL;
 }

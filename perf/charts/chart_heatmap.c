@@ -261,7 +261,7 @@ bool chart_heatmap(const struct run_set *results, struct chart_page *page)
 
 	find_grids(&chart);
 	if (chart.count == 0)
-		return chart_page_skip(page, "no scenario fills a grid of two axes");
+		return chart_page_skip(page, "no scenario varies two parameters independently");
 	chart_page_crop(page, chart.count, chart.all, "grids");
 	chart_page_number(page, "grids", (double)chart.count);
 	chart_page_number(page, "side_max", SIDE_MAX);

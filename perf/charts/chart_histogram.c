@@ -1,179 +1,177 @@
 /*
- * chart_histogram.c: the data of plots/histogram.gp: a row of two panels for each point, put
- * and get say.
- * Bins are equally wide and each is made of whole buckets of the histogram, so that no count is
- * split: split or shared buckets would show a comb where none is.
+ * chart_histogram.c: the data of plots/histogram.gp: a row of two panels, such as put and get, for
+ * each point. All panels have the same bins and the same axes. The latency axis is logarithmic,
+ * because the latencies of one suite can differ by a factor of 10,000. Each bin consists of whole
+ * histogram buckets: splitting a bucket would show periodic peaks that the data does not have.
  */
 #include "chart_page.h"
 
 #include <math.h>
+#include <string.h>
 
 #include "chart_fit.h"
 #include "chart_pairs.h"
+#include "chart_series.h"
 #include "../base/units.h"
 
 enum {
-	TEETH_MAX = 60,   /* more marks than that would be an area */
-	ROW_NAME_MAX = 60 /* characters */
+	BINS_PER_OCTAVE = 8,
+	POLL_LINES_MAX = 8, /* further multiples of the poll interval are less than a bin apart */
+	ROW_NAME_MAX = 60   /* characters */
 };
 
-/* The end of the axis: the greatest value, unless a few would press all others to the left. The
- * teeth of a comb of polls are few, and shown to the last. */
-static double axis_end(const struct run_set_point *point, const struct histogram *histogram)
-{
-	double maximum = pooled_ns(histogram, 1);
-	double most = histogram ? (double)histogram_quantile(histogram, 0.99) : 0;
-
-	return fmax(1, point->factors[FACTOR_POLL].number > 0 ? maximum : fmin(maximum, 3 * most));
-}
-
-/* Wide enough for the widest bucket before ${end}. Bucket widths are powers of two and the narrower
- * divide the wider, so such a bin holds whole buckets everywhere. */
-static double bin_width(double end)
-{
-	size_t widest = histogram_bucket((int64_t)fmin(end, 0x1p42 - 1));
-	double width = (double)(histogram_high_ns(widest) - histogram_low_ns(widest));
-
-	while (end / width > 200)
-		width *= 2;
-	return width;
-}
-
-/* The latency axis of a panel: an exit may take a hundredth of an enter. */
-struct latency_axis {
-	double end_ns, bin_ns;
-	const char *unit;
-	double unit_ns;
+struct row {
+	const struct run_set_point *point;
+	const struct chart_pair *pair;
+	const struct histogram *sides[CHART_SIDES];
 };
 
-static struct latency_axis lay_out_axis(const struct run_set_point *point,
-                                        const struct histogram *histogram)
-{
-	static const char *const units[] = { "ns", "µs", "ms", "s" };
-	struct latency_axis axis = { .end_ns = axis_end(point, histogram), .unit_ns = 1 };
-	size_t unit = 0;
+struct histograms {
+	const struct run_set *results;
+	struct chart_page *page;
+	struct row rows[CHART_POINTS_MAX];
+	size_t count, all;
+	double unit_ns, high_ns;
+	double fullest; /* the largest count of any bin */
+};
 
-	axis.bin_ns = bin_width(axis.end_ns);
-	axis.end_ns = (floor(axis.end_ns / axis.bin_ns) + 1) * axis.bin_ns; /* whole bins */
-	for (; unit < 3 && axis.end_ns >= 2000 * axis.unit_ns; unit++)
-		axis.unit_ns *= 1000;
-	axis.unit = units[unit];
-	return axis;
+/* Return the bucket at which ${bin} begins. Bin 0 also holds durations of 0 ns. Below about 10 ns
+ * some bins are empty, because a bucket is 1 ns wide. */
+static size_t first_bucket(size_t bin)
+{
+	const double edge_ns = exp2((double)bin / BINS_PER_OCTAVE);
+	size_t bucket;
+
+	if (bin == 0)
+		return 0;
+	if (bin >= HISTOGRAM_BITS * BINS_PER_OCTAVE)
+		return HISTOGRAM_BUCKETS;
+	bucket = histogram_bucket((int64_t)edge_ns);
+	return bucket +
+	       (2 * edge_ns > (double)(histogram_low_ns(bucket) + histogram_high_ns(bucket)));
 }
 
-/* Write the bins of one panel. Returns how many operations lie beyond the axis. */
-static double write_bins(struct chart_page *page, const struct histogram *histogram,
-                         const struct latency_axis *axis)
+static void write_bins(struct histograms *chart, const struct histogram *histogram)
 {
-	double beyond = (double)histogram->count, low = 0;
-	size_t bucket = 0;
-
-	for (; low < axis->end_ns - axis->bin_ns / 2; low += axis->bin_ns) {
+	for (size_t bin = 0; bin < HISTOGRAM_BITS * BINS_PER_OCTAVE; bin++) {
+		const size_t first = first_bucket(bin), end = first_bucket(bin + 1);
 		double count = 0;
 
-		for (; bucket < HISTOGRAM_BUCKETS &&
-		       (double)histogram_low_ns(bucket) < low + axis->bin_ns;
-		     bucket++)
+		for (size_t bucket = first; bucket < end; bucket++)
 			count += (double)histogram->buckets[bucket];
-		beyond -= count;
-		if (count > 0)
-			fprintf(page->data, "%.12g,%.12g,%.0f\n",
-			        (low + axis->bin_ns / 2) / axis->unit_ns,
-			        axis->bin_ns / axis->unit_ns, count);
+		if (count == 0)
+			continue;
+		/* A logarithmic axis has no 0. */
+		fprintf(chart->page->data, "%.13g,%.13g,%.0f\n",
+		        fmax((double)histogram_low_ns(first), 0.5) / chart->unit_ns,
+		        (double)histogram_low_ns(end) / chart->unit_ns, count);
+		chart->fullest = fmax(chart->fullest, count);
 	}
-	return beyond;
 }
 
-static void write_panel(struct chart_page *page, const struct run_set_point *point,
-                        const struct histogram *histogram, const char *name, size_t panel)
+static void write_panel(struct histograms *chart, const struct row *row, size_t side, size_t panel)
 {
-	struct latency_axis axis = lay_out_axis(point, histogram);
-	double poll_ns = (double)point->factors[FACTOR_POLL].number;
-	bool marked = poll_ns > 0 && axis.end_ns / poll_ns <= TEETH_MAX;
-	char longest[UNITS_TEXT_BYTES], rest[64] = "", note[POINT_NAME_BYTES] = "";
-	double beyond;
+	const struct histogram *histogram = row->sides[side];
+	const double poll_ns = row->point->factors[FACTOR_POLL].number;
+	const double lines =
+	    poll_ns > 0 ? fmin(floor(chart->high_ns / poll_ns), POLL_LINES_MAX) : 0;
+	char name[POINT_NAME_BYTES], longest[UNITS_TEXT_BYTES], note[POINT_NAME_BYTES] = "";
 
-	chart_page_block(page, name, "latency,width,count");
+	chart_pairs_name(row->pair, side, name, sizeof(name));
+	chart_page_block(chart->page, name, "low,high,count");
 	if (histogram) {
-		beyond = write_bins(page, histogram, &axis);
+		write_bins(chart, histogram);
 		units_print_time((double)histogram->maximum, longest);
-		if (beyond > 0)
-			snprintf(rest, sizeof(rest), ", %.0f beyond", beyond);
-		snprintf(note, sizeof(note), "%.60s, n = %.0f%s, longest %s", name,
-		         (double)histogram->count, rest, longest);
+		snprintf(note, sizeof(note), "%.60s: n = %.0f, max %s", name,
+		         (double)histogram->count, longest);
 	}
-	chart_page_entry(page, "note", panel, note);
-	chart_page_entry(page, "unit", panel, axis.unit);
-	chart_page_element(page, "end", panel, axis.end_ns / axis.unit_ns);
-	chart_page_element(page, "poll", panel, poll_ns / axis.unit_ns);
-	chart_page_element(page, "teeth", panel, marked ? floor(axis.end_ns / poll_ns) : 0);
-	if (marked)
-		chart_page_number(page, "combed", 1);
+	chart_page_entry(chart->page, "note", panel, note);
+	chart_page_element(chart->page, "poll", panel, poll_ns / chart->unit_ns);
+	chart_page_element(chart->page, "poll_lines", panel, lines);
+	if (lines > 0)
+		chart_page_number(chart->page, "polled", 1);
 }
 
 /* The point's name and, as scenarios may be called anything, its size. */
 static void name_row(const struct run_set *results, const struct run_set_point *point,
                      struct chart_page *page, size_t row)
 {
-	const factor_set size = 1u << FACTOR_WORKERS | 1u << FACTOR_ITEMS | 1u << FACTOR_CAPACITY;
+	factor_set size = POINT_NAME_SIZE;
 	char own[POINT_NAME_BYTES], name[POINT_NAME_BYTES], row_name[2 * POINT_NAME_BYTES + 2];
 
 	point_name(point, own);
 	chart_fit(results, point->scenario, own, ROW_NAME_MAX, name);
+	point_name_factors(point, 1u << FACTOR_WORKERS, own);
+	if (strcmp(own, point->scenario) == 0) /* avoid "2x2: 2x2" */
+		size &= ~(1u << FACTOR_WORKERS);
 	point_name_factors(point, size & ~point->scope->telling, own);
 	snprintf(row_name, sizeof(row_name), "%s%s%s", name, *point->scenario && *own ? ": " : "",
 	         *point->scenario ? own : "");
 	chart_page_entry(page, "row_name", row, row_name);
 }
 
-static void write_row(const struct run_set *results, struct chart_page *page,
-                      const struct run_set_point *point, const struct chart_pair *pair,
-                      const struct histogram *const sides[CHART_SIDES], size_t row)
+static void write_row(struct histograms *chart, size_t index)
 {
-	name_row(results, point, page, row);
-	for (size_t side = 0; side < CHART_SIDES; side++) {
-		char name[POINT_NAME_BYTES];
+	const struct row *row = &chart->rows[index];
+	const size_t series = chart_series_of(chart->results, chart->page, row->point);
 
-		chart_pairs_name(pair, side, name, sizeof(name));
-		write_panel(page, point, sides[side], name, 2 * row - 1 + side);
+	name_row(chart->results, row->point, chart->page, index + 1);
+	chart_page_element(chart->page, "row_colour", index + 1,
+	                   (double)(series % CHART_SERIES_MAX + 1));
+	for (size_t side = 0; side < CHART_SIDES; side++)
+		write_panel(chart, row, side, CHART_SIDES * index + side + 1);
+}
+
+static void find_rows(struct histograms *chart, const struct chart_pair *pairs, size_t count)
+{
+	for (size_t i = 0; i < chart->results->count; i++) {
+		for (size_t pair = 0; pair < count; pair++) {
+			struct row row = { .point = &chart->results->points[i],
+				           .pair = &pairs[pair] };
+
+			if (!chart_pairs_of(row.pair, row.point, row.sides))
+				continue;
+			if (chart->count < CHART_POINTS_MAX)
+				chart->rows[chart->count++] = row;
+			chart->all++;
+		}
 	}
 }
 
-/* How many rows there would be. */
-static size_t count_rows(const struct run_set *results, const struct chart_pair *pairs,
-                         size_t count)
+/* One latency axis covers the operations of all panels, with room for the outermost bins. */
+static void lay_out_latency(struct histograms *chart)
 {
-	const struct histogram *sides[CHART_SIDES];
-	size_t rows = 0;
+	const double bin_ratio = exp2(1.0 / BINS_PER_OCTAVE);
+	double low_ns = INFINITY;
 
-	for (size_t pair = 0; pair < count; pair++) {
-		for (size_t i = 0; i < results->count; i++)
-			rows += chart_pairs_of(&pairs[pair], &results->points[i], sides);
+	chart->high_ns = 1;
+	for (size_t i = 0; i < CHART_SIDES * chart->count; i++) {
+		const struct histogram *histogram =
+		    chart->rows[i / CHART_SIDES].sides[i % CHART_SIDES];
+
+		if (histogram) {
+			low_ns = fmin(low_ns, fmax((double)histogram->minimum, 1));
+			chart->high_ns = fmax(chart->high_ns, (double)histogram->maximum);
+		}
 	}
-	return rows;
+	chart->unit_ns =
+	    chart_page_time_axis(chart->page, "x", low_ns / bin_ratio, chart->high_ns * bin_ratio);
 }
 
 bool chart_histogram(const struct run_set *results, struct chart_page *page)
 {
+	struct histograms chart = { .results = results, .page = page };
 	struct chart_pair pairs[CHART_PAIRS_MAX];
-	size_t count = chart_pairs_find(results, pairs);
-	size_t rows = count_rows(results, pairs, count), drawn = 0;
 
-	if (rows == 0)
-		return chart_page_skip(page, "no histogram of a good run");
-	chart_page_crop(page, CHART_POINTS_MAX, rows, "points");
-	if (rows > CHART_POINTS_MAX)
-		rows = CHART_POINTS_MAX;
-	chart_page_number(page, "rows", (double)rows);
-	chart_page_number(page, "combed", 0);
-	for (size_t i = 0; i < results->count; i++) {
-		const struct histogram *sides[CHART_SIDES];
-
-		for (size_t pair = 0; pair < count && drawn < rows; pair++) {
-			if (chart_pairs_of(&pairs[pair], &results->points[i], sides))
-				write_row(results, page, &results->points[i], &pairs[pair], sides,
-				          ++drawn);
-		}
-	}
+	find_rows(&chart, pairs, chart_pairs_find(results, pairs));
+	if (chart.count == 0)
+		return chart_page_skip(page, "histograms.csv is missing or has no successful run");
+	chart_page_crop(page, chart.count, chart.all, "rows");
+	chart_page_number(page, "rows", (double)chart.count);
+	chart_page_number(page, "polled", 0);
+	lay_out_latency(&chart);
+	for (size_t i = 0; i < chart.count; i++)
+		write_row(&chart, i);
+	chart_page_number(page, "y_high", fmax(10, 1.5 * chart.fullest));
 	return true;
 }

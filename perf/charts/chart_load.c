@@ -94,7 +94,7 @@ static void write_chart(struct chart_against *chart)
 	const double unit_ns = lay_out(chart);
 	const size_t panels = chart->lines < PANELS_MAX ? chart->lines : PANELS_MAX;
 
-	chart_page_crop(chart->page, panels, chart->lines, "families of points");
+	chart_page_crop(chart->page, panels, chart->lines, "panels");
 	chart_page_number(chart->page, "panels", (double)panels);
 	for (size_t family = 0; family < panels; family++) {
 		const struct run_set_point *first = chart_against_first(chart, family)->point;
@@ -116,5 +116,5 @@ const struct chart_kind chart_load = {
 	.by_file = true,
 	.shown = is_shown,
 	.write = write_chart,
-	.nothing = "no good run was timed from a schedule (mode = open)",
+	.nothing = "needs a successful open-loop run (mode = open)",
 };

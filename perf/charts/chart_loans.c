@@ -6,6 +6,8 @@
 
 #include <math.h>
 
+#include "chart_series.h"
+
 static struct spread wait_of(const struct run_set *results, const struct run_set_point *point)
 {
 	return run_set_column(results, point, "longest_wait_ns");
@@ -60,13 +62,10 @@ static bool is_alone(const struct chart_against *chart)
 static void write_line(const struct chart_against *chart, size_t line, double unit_ns)
 {
 	const struct run_set_point *first = chart_against_first(chart, line)->point;
-	const factor_set named =
-	    run_set_telling(chart->results, first->scope, 1u << FACTOR_WORKERS);
 	char factors[POINT_NAME_BYTES], name[POINT_NAME_BYTES];
 
-	point_name_apart(first, named, factors);
+	chart_series_factors(chart->results, first, factors);
 	point_name_join(is_alone(chart) ? "" : first->scenario, factors, name);
-	chart_page_name(chart->page, "series_name", line + 1, name);
 	chart_page_block(chart->page, name, "workers,median,low,high,runs");
 	for (size_t i = 0; i < chart->count; i++) {
 		const struct chart_mark *mark = &chart->marks[i];
@@ -82,14 +81,15 @@ static void write_chart(struct chart_against *chart)
 	const double unit_ns = lay_out_waits(chart);
 
 	chart_against_ticks(chart, 1, 1.2);
-	chart_page_panels(chart->page, chart->lines);
+	chart_against_legends(chart, !is_alone(chart));
 	for (size_t line = 0; line < chart->lines; line++)
 		write_line(chart, line, unit_ns);
 }
 
 const struct chart_kind chart_loans = {
 	.axis = FACTOR_WORKERS,
+	.by_series = true,
 	.shown = is_shown,
 	.write = write_chart,
-	.nothing = "no scenario compares tenures",
+	.nothing = "no scenario varies the lending tenure",
 };

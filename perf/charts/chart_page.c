@@ -10,14 +10,17 @@
 #include "../results/point_name.h"
 #include "../base/utf8.h"
 
-/* In single quotes, where gnuplot takes everything literally but the quote itself. */
+/* In single quotes, where gnuplot takes everything literally but the quote itself. A quote is
+ * concatenated rather than doubled, because gnuplot misreads a doubled quote at the start of a
+ * string. */
 static void print_quoted(FILE *file, const char *text)
 {
 	fputc('\'', file);
 	for (; *text; text++) {
 		if (*text == '\'')
-			fputc('\'', file);
-		fputc(*text == '\n' || *text == '\r' ? ' ' : *text, file);
+			fputs("'.\"'\".'", file);
+		else
+			fputc(*text == '\n' || *text == '\r' ? ' ' : *text, file);
 	}
 	fputs("'\n", file);
 }
@@ -59,25 +62,24 @@ void chart_page_entry(struct chart_page *page, const char *name, size_t index, c
 	print_quoted(element_of(page, name, index), text);
 }
 
-/* Panels that have the same series need only one legend. */
-static void add_to_legend(struct chart_page *page, size_t index, const char *name)
-{
-	const size_t per_panel = page->per_panel ? page->per_panel : CHART_SERIES_MAX;
-	char line[POINT_NAME_BYTES + 8];
-	size_t used = strlen(page->legend);
-
-	snprintf(line, sizeof(line), "%zu %s\n", (index - 1) % per_panel + 1, name);
-	if (!strstr(page->legend, line) && used + strlen(line) < sizeof(page->legend))
-		strcpy(page->legend + used, line);
-}
-
 void chart_page_name(struct chart_page *page, const char *array, size_t index, const char *name)
 {
 	if (utf8_width(name) > page->longest)
 		page->longest = utf8_width(name);
-	if (strcmp(array, "series_name") == 0)
-		add_to_legend(page, index, name);
 	chart_page_entry(page, array, index, name);
+}
+
+void chart_page_series(struct chart_page *page, size_t index, const char *name, size_t colour,
+                       size_t mark)
+{
+	char line[POINT_NAME_BYTES + 8];
+	size_t used = strlen(page->legend);
+
+	chart_page_name(page, "series_name", index, name);
+	snprintf(line, sizeof(line), "%zu%zu %s\n", colour, mark, name);
+	/* Panels that have the same series need only one legend. */
+	if (!strstr(page->legend, line) && used + strlen(line) < sizeof(page->legend))
+		strcpy(page->legend + used, line);
 }
 
 bool chart_page_skip(struct chart_page *page, const char *reason)
@@ -155,7 +157,6 @@ size_t chart_page_panels(struct chart_page *page, size_t series)
 	size_t panels = (series + CHART_SERIES_MAX - 1) / CHART_SERIES_MAX;
 	size_t per_panel = (series + panels - 1) / panels;
 
-	page->per_panel = per_panel;
 	chart_page_number(page, "series", (double)series);
 	chart_page_number(page, "panels", (double)panels);
 	chart_page_number(page, "per_panel", (double)per_panel);
@@ -240,4 +241,29 @@ void chart_page_spread(struct chart_page *page, double x, const struct spread *s
 double chart_page_step(double high)
 {
 	return high > 0 ? round_step(high / 4, true) : 1;
+}
+
+void chart_page_linear_axes(struct chart_page *page, const char *name, const double *highs,
+                            size_t count)
+{
+	double least = INFINITY, most = 0;
+	char variable[32];
+	bool shared;
+
+	for (size_t i = 0; i < count; i++) {
+		most = fmax(most, highs[i]);
+		if (highs[i] > 0)
+			least = fmin(least, highs[i]);
+	}
+	shared = most <= 10 * least;
+	snprintf(variable, sizeof(variable), "%s_shared", name);
+	chart_page_number(page, variable, shared);
+	for (size_t i = 0; i < count; i++) {
+		const double high = shared ? most : highs[i];
+
+		snprintf(variable, sizeof(variable), "%s_high", name);
+		chart_page_element(page, variable, i + 1, high > 0 ? 1.05 * high : 1);
+		snprintf(variable, sizeof(variable), "%s_step", name);
+		chart_page_element(page, variable, i + 1, chart_page_step(high));
+	}
 }

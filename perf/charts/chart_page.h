@@ -37,8 +37,8 @@ struct chart_page {
 	size_t longest; /* characters of the longest name of a series or a row */
 	char
 	    reason[CHART_REASON_BYTES]; /* why the chart was left out, or what was left out of it */
-	size_t per_panel;               /* series; 0: not said */
-	char legend[CHART_LEGEND_BYTES]; /* a line for each series: its mark, from 1, and name */
+	const size_t *series;           /* the series number of each point; see chart_series.h */
+	char legend[CHART_LEGEND_BYTES]; /* as in struct chart_bare */
 };
 
 /* Make one chart's data and variables. Returns whether the chart applies to these results; if not,
@@ -70,6 +70,11 @@ void chart_page_entry(struct chart_page *page, const char *name, size_t index, c
 /* The same of the name of a series or a row, which makes the letters smaller if it is long. */
 void chart_page_name(struct chart_page *page, const char *array, size_t index, const char *name);
 
+/* Set element ${index} of series_name, and add it to the legend. ${colour} and ${mark} count
+ * from 1. */
+void chart_page_series(struct chart_page *page, size_t index, const char *name, size_t colour,
+                       size_t mark);
+
 /* Say that the chart does not apply. Returns false, so that a writer can return it. */
 bool chart_page_skip(struct chart_page *page, const char *reason);
 
@@ -90,6 +95,12 @@ double chart_page_unit(struct chart_page *page, const char *name, double typical
 
 /* How far apart the ticks of an axis from 0 to ${high} are in a low panel: two to five of them. */
 double chart_page_step(double high);
+
+/* Lay out a linear axis from 0 for each of ${count} panels, whose largest values are ${highs}. The
+ * panels share one scale, unless that would reduce a panel to less than a tenth of its height. Sets
+ * NAME_shared and the arrays NAME_high and NAME_step. */
+void chart_page_linear_axes(struct chart_page *page, const char *name, const double *highs,
+                            size_t count);
 
 /* Range and ticks of a logarithmic axis that shows ${low} to ${high}, from a 1, 2 or 5 to another:
  * sets NAME_low, NAME_high, NAME_ticks and the array NAME_tick. */

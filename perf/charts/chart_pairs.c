@@ -89,5 +89,5 @@ void chart_pairs_name(const struct chart_pair *pair, size_t side, char *text, si
 	const char *operation = pair->operations[side];
 
 	snprintf(text, room, "%s%s", operation,
-	         *operation && pair->clock == OPERATION_RESPONSE ? ", response time" : "");
+	         *operation && pair->clock == OPERATION_RESPONSE ? " response time" : "");
 }

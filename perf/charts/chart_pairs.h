@@ -22,7 +22,7 @@ size_t chart_pairs_find(const struct run_set *results, struct chart_pair pairs[C
 bool chart_pairs_of(const struct chart_pair *pair, const struct run_set_point *point,
                     const struct histogram *sides[CHART_SIDES]);
 
-/* What one side shows: "put", "put, response time"; "" of nothing. */
+/* What one side shows: "put", "put response time"; "" of nothing. */
 void chart_pairs_name(const struct chart_pair *pair, size_t side, char *text, size_t room);
 
 #endif

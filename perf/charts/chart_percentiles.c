@@ -13,6 +13,7 @@
 #include "chart_bounds.h"
 #include "chart_fit.h"
 #include "chart_pairs.h"
+#include "chart_series.h"
 
 static const double ticks[] = { 0, 0.5, 0.9, 0.99, 0.999, 0.9999, 0.99999, 0.999999 };
 
@@ -117,6 +118,8 @@ struct percentiles {
 	double unit_ns, maximum_at;
 	struct chart_bound bounds[CHART_BOUNDS_MAX];
 	size_t bound_count, bounds_drawn;
+	struct chart_series_entry legend[CHART_SERIES_MAX]; /* of the current panel */
+	size_t in_panel;
 };
 
 static size_t count_points(const struct run_set *results, const struct chart_pair *pair)
@@ -133,10 +136,12 @@ static size_t count_points(const struct run_set *results, const struct chart_pai
 static void write_point(struct percentiles *chart, const struct run_set_point *point,
                         const struct histogram *const sides[CHART_SIDES], double aside)
 {
+	struct chart_series_entry *entry = &chart->legend[chart->in_panel++];
 	char name[POINT_NAME_BYTES];
 
-	chart_fit_point(chart->results, point, name);
-	chart_page_name(chart->page, "series_name", ++chart->drawn, name);
+	entry->series = chart_series_of(chart->results, chart->page, point);
+	chart_fit_point(chart->results, point, entry->name);
+	chart->drawn++;
 	point_name_whole(point, name);
 	for (size_t side = 0; side < CHART_SIDES; side++)
 		write_curve(chart->page, sides[side], name, chart->maximum_at * aside,
@@ -179,6 +184,14 @@ static void begin_panel(struct percentiles *chart, const struct chart_pair *pair
 	}
 }
 
+static void end_panel(struct percentiles *chart)
+{
+	chart_page_element(chart->page, "panel_last", chart->panels, (double)chart->drawn);
+	chart_series_panel(chart->page, chart->drawn - chart->in_panel + 1, chart->legend,
+	                   chart->in_panel);
+	chart->in_panel = 0;
+}
+
 /* The panels of one pair: as few as can be, with equally many points in each. */
 static void write_pair(struct percentiles *chart, const struct chart_pair *pair)
 {
@@ -196,7 +209,8 @@ static void write_pair(struct percentiles *chart, const struct chart_pair *pair)
 			begin_panel(chart, pair);
 		/* Maxima are often alike: a little apart they stay visible. */
 		write_point(chart, &chart->results->points[i], sides, pow(1.13, away));
-		chart_page_element(chart->page, "panel_last", chart->panels, (double)chart->drawn);
+		if (done % per_panel == 0 || done == points || chart->drawn == chart->room)
+			end_panel(chart);
 	}
 }
 
@@ -210,11 +224,9 @@ bool chart_percentiles(const struct run_set *results, struct chart_page *page)
 	chart.bound_count = chart_bounds_read(results, chart.bounds);
 	extent = measure(results, pairs, count, chart.bounds, chart.bound_count);
 	if (extent.curves == 0)
-		return chart_page_skip(
-		    page, "no histogram of a good run, and percentiles of several runs "
-		          "cannot be had without");
+		return chart_page_skip(page, "histograms.csv is missing or has no successful run");
 	chart.room = extent.curves < CHART_POINTS_MAX ? extent.curves : CHART_POINTS_MAX;
-	chart_page_crop(page, chart.room, extent.curves, "points");
+	chart_page_crop(page, chart.room, extent.curves, "curves");
 	chart.unit_ns = chart_page_unit(page, "y", extent.typical);
 	chart_page_log_axis(page, "y", extent.low / chart.unit_ns, extent.high / chart.unit_ns);
 	chart.maximum_at = lay_out_axis(page, extent.longest);

@@ -97,7 +97,7 @@ static double lay_out_latency(const struct chart_against *chart, size_t families
 		if (!operation)
 			operation = latency.operation;
 		else if (strcmp(operation, latency.operation) != 0)
-			operation = "the operation";
+			operation = "operation";
 	}
 	unit_ns = chart_page_time_axis(chart->page, "y", low_ns, high_ns);
 	chart_page_text(chart->page, "operation", operation);
@@ -184,7 +184,7 @@ static void write_chart(struct chart_against *chart)
 		char name[POINT_NAME_BYTES];
 
 		point_name_factors(chart_against_first(chart, i)->point, named, name);
-		chart_page_name(chart->page, "series_name", i + 1, name);
+		chart_page_series(chart->page, i + 1, name, i + 1, i + 1);
 		write_push(chart, i, unit_ns);
 		write_family(chart, i, name, interval_unit_ns, unit_ns);
 	}
@@ -195,5 +195,5 @@ const struct chart_kind chart_polling = {
 	.shown = is_shown,
 	.joined = is_same_family,
 	.write = write_chart,
-	.nothing = "no good run polled and has a latency",
+	.nothing = "needs the latency of a successful run that uses polling",
 };

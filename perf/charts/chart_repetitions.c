@@ -3,8 +3,7 @@
  * were done, as a share of its own point's median, so that fast and slow points lie on one level
  * and a drift of the machine shows in all of them. Steps show the median of each tenth of the runs.
  */
-#include "chart_fit.h"
-#include "chart_page.h"
+#include "chart_series.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -24,9 +23,9 @@ struct repetitions {
 	struct chart_page *page;
 	struct dot *dots; /* in their order */
 	size_t count;
-	const char *scenarios[CHART_SERIES_MAX]; /* by their first runs */
-	size_t scenario_count;
-	bool others; /* the last entry stands for all further scenarios */
+	size_t series_count; /* 1 if the runs are not coloured by series */
+	bool coloured;
+	struct chart_series_entry series[CHART_SERIES_MAX];
 };
 
 static bool is_suspect(const struct repetitions *chart, size_t row)
@@ -62,54 +61,53 @@ static void gather(struct repetitions *chart)
 	qsort(chart->dots, chart->count, sizeof(*chart->dots), by_order);
 }
 
-static const char *scenario_of(const struct repetitions *chart, size_t dot)
+static const struct run_set_point *point_of(const struct repetitions *chart, size_t dot)
 {
-	return chart->results->points[chart->results->run[chart->dots[dot].row].point].scenario;
+	return &chart->results->points[chart->results->run[chart->dots[dot].row].point];
 }
 
-/* The series of a dot: its scenario's, or the last one, of all others. */
 static size_t series_of(const struct repetitions *chart, size_t dot)
 {
-	const char *scenario = scenario_of(chart, dot);
-	size_t series = 0;
-
-	while (series < chart->scenario_count && strcmp(chart->scenarios[series], scenario) != 0)
-		series++;
-	return series < chart->scenario_count ? series : chart->scenario_count - 1;
+	return chart->coloured ? chart_series_of(chart->results, chart->page, point_of(chart, dot))
+	                       : 0;
 }
 
+/* Colour the runs by series, unless the suite has more series than there are colours. */
 static void name_series(struct repetitions *chart)
 {
-	for (size_t i = 0; i < chart->count; i++) {
-		size_t series = 0;
+	const struct run_set_point *examples[CHART_SERIES_MAX] = { NULL };
 
-		while (series < chart->scenario_count &&
-		       strcmp(chart->scenarios[series], scenario_of(chart, i)) != 0)
-			series++;
-		if (series == CHART_SERIES_MAX)
-			chart->others = true;
-		else if (series == chart->scenario_count)
-			chart->scenarios[chart->scenario_count++] = scenario_of(chart, i);
+	chart->coloured = true;
+	for (size_t i = 0; i < chart->count && chart->coloured; i++) {
+		if (series_of(chart, i) < CHART_SERIES_MAX)
+			examples[series_of(chart, i)] = point_of(chart, i);
+		else
+			chart->coloured = false;
 	}
-	chart_page_number(chart->page, "series", (double)chart->scenario_count);
-	for (size_t i = 0; i < chart->scenario_count; i++) {
-		bool rest = chart->others && i + 1 == chart->scenario_count;
+	for (size_t i = 0; i < CHART_SERIES_MAX && chart->coloured; i++) {
+		struct chart_series_entry *entry = &chart->series[chart->series_count];
 
-		char name[POINT_NAME_BYTES];
-
-		chart_fit(chart->results, rest ? "other scenarios" : chart->scenarios[i], "",
-		          CHART_NAME_MAX, name);
-		chart_page_name(chart->page, "series_name", i + 1, name);
+		if (!examples[i])
+			continue;
+		entry->series = i;
+		chart_series_name(chart->results, examples[i], entry->name);
+		chart_page_series(chart->page, ++chart->series_count, entry->name, i + 1, 1);
+		chart_page_element(chart->page, "series_colour", chart->series_count,
+		                   (double)i + 1);
 	}
+	if (!chart->coloured)
+		chart->series[chart->series_count++] = (struct chart_series_entry){ 0, "all runs" };
+	chart_page_number(chart->page, "coloured", chart->coloured);
+	chart_page_number(chart->page, "series", (double)chart->series_count);
 }
 
 /* The dots of one series, the suspect ones or the others. gnuplot needs one at least. */
 static void write_dots(struct repetitions *chart, size_t series, bool suspect)
 {
-	chart_page_block(chart->page, suspect ? "suspect" : chart->scenarios[series],
+	chart_page_block(chart->page, suspect ? "suspect" : chart->series[series].name,
 	                 "order,percent");
 	for (size_t i = 0; i < chart->count; i++) {
-		if (series_of(chart, i) != series ||
+		if (series_of(chart, i) != chart->series[series].series ||
 		    is_suspect(chart, chart->dots[i].row) != suspect)
 			continue;
 		fprintf(chart->page->data, "%.0f,%.6g\n", chart->dots[i].order,
@@ -168,12 +166,12 @@ bool chart_repetitions(const struct run_set *results, struct chart_page *page)
 
 	chart.dots = calloc(results->table.rows ? results->table.rows : 1, sizeof(*chart.dots));
 	if (!chart.dots)
-		return chart_page_skip(page, "not enough memory");
+		return chart_page_skip(page, "out of memory");
 	gather(&chart);
 	if (chart.count > 0) {
 		name_series(&chart);
 		lay_out(&chart);
-		for (size_t i = 0; i < chart.scenario_count; i++) {
+		for (size_t i = 0; i < chart.series_count; i++) {
 			write_dots(&chart, i, false);
 			write_dots(&chart, i, true);
 		}
@@ -181,5 +179,5 @@ bool chart_repetitions(const struct run_set *results, struct chart_page *page)
 	}
 	free(chart.dots);
 	return chart.count > 0 ||
-	       chart_page_skip(page, "no point has 3 good runs: a drift does not show");
+	       chart_page_skip(page, "needs a point with at least 3 successful runs");
 }

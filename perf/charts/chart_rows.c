@@ -13,16 +13,14 @@
 #include "../base/sentence.h"
 #include "chart_fit.h"
 
-enum { PANELS_MAX = 12 };
-
 static int check_columns(const struct csv_table *table, const char *const *columns, char *error,
                          size_t room)
 {
 	if (csv_read_column(table, "run_id") < 0)
-		return sentence(error, room, "%s: there is no column \"run_id\"", table->path);
+		return sentence(error, room, "%s: missing column \"run_id\"", table->path);
 	for (; *columns; columns++) {
 		if (csv_read_column(table, *columns) < 0)
-			return sentence(error, room, "%s: there is no column \"%s\"", table->path,
+			return sentence(error, room, "%s: missing column \"%s\"", table->path,
 			                *columns);
 	}
 	return 0;
@@ -35,7 +33,7 @@ static int join(const struct run_set *results, struct chart_rows *rows, char *er
 
 	rows->run = calloc(rows->table.rows ? rows->table.rows : 1, sizeof(*rows->run));
 	if (!rows->run) {
-		sentence(error, room, "not enough memory");
+		sentence(error, room, "out of memory");
 		return ENOMEM;
 	}
 	for (size_t row = 0; row < rows->table.rows; row++) {
@@ -44,7 +42,7 @@ static int join(const struct run_set *results, struct chart_rows *rows, char *er
 	}
 	if (joined > 0)
 		return 0;
-	sentence(error, room, "no good run has a row in %s", rows->table.path);
+	sentence(error, room, "%s has no row from a successful run", rows->table.path);
 	return ENOENT;
 }
 
@@ -56,9 +54,9 @@ int chart_rows_load(const struct run_set *results, const char *name, const char 
 	int failure;
 
 	if (snprintf(path, sizeof(path), "%s/%s", results->folder, name) >= (int)sizeof(path))
-		return sentence(error, room, "%s: too long a path", results->folder);
+		return sentence(error, room, "%s: path is too long", results->folder);
 	if (access(path, F_OK) != 0) {
-		sentence(error, room, "there is no %s", name);
+		sentence(error, room, "the results have no %s", name);
 		return ENOENT;
 	}
 	failure = csv_read(path, &loaded.table, error, room);
@@ -114,15 +112,15 @@ size_t chart_rows_worst(const struct run_set *results, const struct chart_rows *
 	for (size_t i = 0; i < results->count; i++) {
 		char name[POINT_NAME_BYTES];
 
-		if (worst[i].run == 0 || ++panels > PANELS_MAX)
+		if (worst[i].run == 0 || ++panels > CHART_ROWS_PANELS_MAX)
 			continue;
 		chart_fit_point(results, &results->points[i], name);
 		chart_page_entry(page, "panel_name", panels, name);
 		write(chart, worst[i].run - 1, name, panels);
 	}
 	free(worst);
-	chart_page_crop(page, PANELS_MAX, panels, "points");
-	panels = panels < PANELS_MAX ? panels : PANELS_MAX;
+	chart_page_crop(page, CHART_ROWS_PANELS_MAX, panels, "points");
+	panels = panels < CHART_ROWS_PANELS_MAX ? panels : CHART_ROWS_PANELS_MAX;
 	chart_page_number(page, "panels", (double)panels);
 	return panels;
 }

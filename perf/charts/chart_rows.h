@@ -11,6 +11,8 @@
 #include "../results/run_set.h"
 #include "chart_page.h"
 
+enum { CHART_ROWS_PANELS_MAX = 12 };
+
 struct chart_rows {
 	struct csv_table table;
 	size_t *run; /* to which row of the results each row belongs; SIZE_MAX where that

@@ -54,10 +54,10 @@ static const struct panel {
 	    fixed; /* what all pairs of a panel share, of the two factors that panels are about */
 } panels[PANELS] = {
 	{ { .axis = FACTOR_CAPACITY, .by_file = true, .shown = is_pair, .joined = is_same_row },
-	  "capacity [items]",
+	  "buffer capacity [items, log scale]",
 	  1u << FACTOR_PAYLOAD },
 	{ { .axis = FACTOR_PAYLOAD, .by_file = true, .shown = is_pair, .joined = is_same_row },
-	  "payload [B]",
+	  "payload size [bytes, log scale]",
 	  1u << FACTOR_CAPACITY },
 };
 
@@ -198,6 +198,6 @@ bool chart_storage(const struct run_set *results, struct chart_page *page)
 	for (size_t i = 0; i < count; i++)
 		free(charts[i].marks);
 	return good &&
-	       (count > 0 ||
-	        chart_page_skip(page, "no good runs in either storage along capacity or payload"));
+	       (count > 0 || chart_page_skip(page, "needs runs with both kinds of storage at two "
+	                                           "or more capacities or payload sizes"));
 }

@@ -116,6 +116,15 @@ void chart_systems_free(struct chart_systems *systems)
 	csv_read_free(&systems->summary);
 }
 
+static bool has_row(const struct chart_systems *systems, const char *scenario)
+{
+	for (size_t i = 0; i < systems->row_count; i++) {
+		if (strcmp(systems->rows[i].scenario, scenario) == 0)
+			return true;
+	}
+	return false;
+}
+
 void chart_systems_find(const struct run_set *results, struct chart_systems *systems)
 {
 	*systems = (struct chart_systems){ .count = 0 };
@@ -132,8 +141,7 @@ void chart_systems_find(const struct run_set *results, struct chart_systems *sys
 				systems->engines[systems->count++] =
 				    point->factors[FACTOR_ENGINE].text;
 		}
-		if ((i > 0 && strcmp(point[-1].scenario, point->scenario) == 0) ||
-		    !(varying & 1u << FACTOR_ENGINE) ||
+		if (has_row(systems, point->scenario) || !(varying & 1u << FACTOR_ENGINE) ||
 		    systems->row_count == CHART_SYSTEMS_ROWS_MAX)
 			continue;
 		row.varying = run_set_telling(results, point->scope, not_telling(results, point));

@@ -1,8 +1,7 @@
 /*
- * chart_throughput.c: the data of plots/throughput.gp. Points that differ in nothing but their
- * numbers of producers and consumers are one series. They are joined by lines only where the axis
- * has an order: as many consumers as producers everywhere. Else each combination has a place of
- * its own on the axis, by the number of workers.
+ * chart_throughput.c: the data of plots/throughput.gp. The points of a series (see chart_series.h)
+ * are joined by lines only where the axis has an order: as many consumers as producers everywhere.
+ * Otherwise each combination has its own position on the axis, sorted by the number of workers.
  */
 #include "chart_against.h"
 
@@ -10,7 +9,7 @@
 #include <string.h>
 
 #include "../results/influence.h"
-#include "chart_fit.h"
+#include "chart_series.h"
 
 /* Where the fastest is so many times as fast as the slowest, a linear axis would hide the slow
  * ones. */
@@ -29,41 +28,6 @@ static bool is_shown(const struct run_set *results, const struct run_set_point *
 {
 	(void)results;
 	return point->throughput.count > 0;
-}
-
-/* Whether the point's scenario has more than one number of workers: then it is a family by itself.
- */
-static bool spans_workers(const struct run_set_point *point)
-{
-	return (point->scope->varying & 1u << FACTOR_WORKERS) != 0;
-}
-
-/* Besides the workers series do not differ in the number of items, which is merely fitted to them,
- * unless points differ in it alone. */
-static factor_set not_telling(const struct chart_against *chart)
-{
-	return 1u << FACTOR_WORKERS | (~chart->results->all.telling & 1u << FACTOR_ITEMS);
-}
-
-/* Two points alike at one place on the axis: something that no column tells sets their scenarios
- * apart. */
-static void look_for_unseen(struct chart_against *chart)
-{
-	const factor_set except = not_telling(chart) & ~(1u << FACTOR_WORKERS);
-
-	for (size_t i = 0; i < chart->count && !chart->by_scenario; i++) {
-		for (size_t k = 0; k < i && !chart->by_scenario; k++)
-			chart->by_scenario =
-			    run_set_alike(chart->marks[i].point, chart->marks[k].point, except);
-	}
-}
-
-static bool is_same_series(const struct chart_against *chart, const struct run_set_point *a,
-                           const struct run_set_point *b)
-{
-	const bool family = chart->by_scenario || spans_workers(a) || spans_workers(b);
-
-	return (!family || a->scope == b->scope) && run_set_alike(a, b, not_telling(chart));
 }
 
 static struct layout lay_out(const struct chart_against *chart)
@@ -143,22 +107,14 @@ static double aside(const struct chart_against *chart, const struct layout *layo
 	                     fmin(0.07, 0.25 / (double)(all - 1));
 }
 
-/* Named by its scenario, if that is what sets it apart, and by factors. */
 static void write_series(const struct chart_against *chart, const struct layout *layout,
                          size_t series)
 {
-	const struct run_set *results = chart->results;
 	const struct run_set_point *first = chart_against_first(chart, series)->point;
-	const bool family = *first->scenario && (chart->by_scenario || spans_workers(first));
 	char factors[POINT_NAME_BYTES], name[POINT_NAME_BYTES];
 
-	point_name_factors(
-	    first,
-	    run_set_telling(results, family ? first->scope : &results->all, not_telling(chart)),
-	    factors);
-	chart_fit(results, family ? first->scenario : "", factors, CHART_NAME_MAX, name);
-	chart_page_name(chart->page, "series_name", series + 1, name);
-	point_name_join(family ? first->scenario : "", factors, name);
+	chart_series_factors(chart->results, first, factors);
+	point_name_join(first->scenario, factors, name);
 	chart_page_block(chart->page, name, "x,median,low,high,runs,producers,consumers");
 	for (size_t i = 0; i < chart->count; i++) {
 		const struct chart_mark *mark = &chart->marks[i];
@@ -178,22 +134,21 @@ static void write_chart(struct chart_against *chart)
 	char untold[INFLUENCE_BYTES];
 
 	lay_out_axis(chart, &layout);
-	layout.per_panel = chart_page_panels(chart->page, chart->lines);
+	layout.per_panel = chart_against_legends(chart, true);
 	chart_page_number(chart->page, "joined",
 	                  layout.ordered && chart->marks[chart->count - 1].x > chart->marks[0].x);
 	influence_name_untold(chart->results, untold);
 	chart_page_text(chart->page, "untold", untold);
 	chart_page_text(chart->page, "y_unit",
-	                layout.unit > 1 ? "1000 operations / s" : "operations / s");
+	                layout.unit > 1 ? "thousand operations/s" : "operations/s");
 	for (size_t series = 0; series < chart->lines; series++)
 		write_series(chart, &layout, series);
 }
 
 const struct chart_kind chart_throughput = {
 	.axis = FACTOR_WORKERS,
+	.by_series = true,
 	.shown = is_shown,
-	.prepare = look_for_unseen,
-	.joined = is_same_series,
 	.write = write_chart,
-	.nothing = "no good run has a throughput",
+	.nothing = "no successful run has a throughput value",
 };

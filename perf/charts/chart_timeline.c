@@ -21,6 +21,7 @@ struct timeline {
 	size_t count;
 	double latency_low_ns, latency_high_ns, start_ns, end_ns;
 	double rate_high; /* of the run */
+	double rate_highs[CHART_ROWS_PANELS_MAX];
 };
 
 /* One interval of a run. */
@@ -190,8 +191,8 @@ static void write_panel(void *context, size_t run, const char *name, size_t pane
 	choose_run(chart, run);
 	operation = main_operation(chart);
 	intervals = calloc(chart->count, sizeof(*intervals));
-	snprintf(note, sizeof(note), "%s%s latency [ms]", operation,
-	         has_response(chart, operation) ? " response" : "");
+	snprintf(note, sizeof(note), "%s %s [ms]", operation,
+	         has_response(chart, operation) ? "response time" : "latency");
 	chart_page_entry(chart->page, "latency_name", panel, note);
 	chart_page_element(chart->page, "measured_end", panel, measured_end_s(chart));
 	chart_page_block(chart->page, name, "start,end,rate,p50,p99,max");
@@ -199,9 +200,7 @@ static void write_panel(void *context, size_t run, const char *name, size_t pane
 	if (intervals)
 		write_intervals(chart, intervals, gather(chart, operation, intervals));
 	free(intervals);
-	chart_page_element(chart->page, "rate_high", panel,
-	                   chart->rate_high > 0 ? 1.05 * chart->rate_high : 1);
-	chart_page_element(chart->page, "rate_step", panel, chart_page_step(chart->rate_high));
+	chart->rate_highs[panel - 1] = chart->rate_high;
 }
 
 bool chart_timeline(const struct run_set *results, struct chart_page *page)
@@ -220,10 +219,12 @@ bool chart_timeline(const struct run_set *results, struct chart_page *page)
 	                                        write_panel, &chart)
 	                     : 0;
 	free(chart.of_run);
+	chart_page_linear_axes(page, "rate", chart.rate_highs, drawn);
 	chart_page_number(page, "x_low", chart.start_ns / 1e9);
 	chart_page_number(page, "x_high", chart.end_ns / 1e9);
 	chart_page_low_log_axis(page, "latency", chart.latency_low_ns / 1e6,
 	                        chart.latency_high_ns / 1e6);
 	chart_rows_free(&chart.rows);
-	return drawn > 0 || chart_page_skip(page, "no good run has an operation in timeseries.csv");
+	return drawn > 0 ||
+	       chart_page_skip(page, "timeseries.csv has no operation from a successful run");
 }

@@ -66,8 +66,8 @@ static void print_legend(FILE *page, const char *legend)
 	for (const char *at = legend; *at; at = strchr(at, '\n') + 1) {
 		char name[POINT_NAME_BYTES];
 
-		snprintf(name, sizeof(name), "%.*s", (int)strcspn(at + 2, "\n"), at + 2);
-		fprintf(page, "<li class=\"mark%c\">", *at);
+		snprintf(name, sizeof(name), "%.*s", (int)strcspn(at + 3, "\n"), at + 3);
+		fprintf(page, "<li class=\"colour%c mark%c\">", at[0], at[1]);
 		text_table_escape(page, name);
 		fputs("</li>", page);
 	}
@@ -78,9 +78,13 @@ static void print_figure(struct gallery *gallery, const struct chart_bare *chart
 {
 	char *svg = files_read(chart->picture);
 	FILE *page = gallery->page;
+	char title[POINT_NAME_BYTES];
 
 	fprintf(page, "<figure id=\"%s\">\n", chart->name);
-	print_paragraph(page, "h3", chart->question);
+	/* The title ends with the suite's name, which the page already shows. */
+	snprintf(title, sizeof(title), "%.*s", (int)strcspn(chart->title, ":"), chart->title);
+	print_paragraph(page, "h3", title);
+	print_paragraph(page, "p", chart->question);
 	print_legend(page, chart->legend);
 	fputs("<div class=\"picture\">", page);
 	if (svg)
@@ -119,7 +123,8 @@ int html_charts(const char *results, FILE *page, FILE *errors)
 		fputs("<p class=\"bad\">Some charts could not be drawn.</p>\n", page);
 	if (gallery.reasons && fclose(gallery.reasons) == 0 && gallery.length > 0)
 		fprintf(page,
-		        "<details><summary>Charts that do not apply</summary>\n<ul>\n%s</ul>\n"
+		        "<details><summary>Charts that do not apply to these "
+		        "results</summary>\n<ul>\n%s</ul>\n"
 		        "</details>\n",
 		        gallery.left_out);
 	free(gallery.left_out);

@@ -21,7 +21,7 @@ static void write_group(const struct expect_group *group, FILE *page)
 	text_table_escape(page, group->verdicts->point->scenario->name);
 	fputs(": ", page);
 	text_table_escape(page, name);
-	fprintf(page, " at %zu of %zu point%s, worst ", group->passed, group->count,
+	fprintf(page, " holds at %zu of %zu point%s; worst value: ", group->passed, group->count,
 	        sentence_s(group->count));
 	text_table_escape(page, worst);
 	fputs("</li>\n", page);
@@ -39,7 +39,7 @@ size_t html_expectations(const struct run_set *results, FILE *page)
 		return 0;
 	if (expect_table_read(results->folder, &table, error) != 0) {
 		html_begin_line(page, "odd", "warning");
-		fputs("What was expected is not known: ", page);
+		fputs("Cannot evaluate the expectations of the scenarios: ", page);
 		text_table_escape(page, error);
 		fputs("</li>\n", page);
 		return 0;

@@ -4,6 +4,7 @@
 
 #include <stdio.h>
 
+#include "../base/text_table.h"
 #include "../results/run_set.h"
 
 /* How it went: runs that failed, suspect ones with their reasons, warnings of the manifest. */
@@ -16,6 +17,11 @@ size_t html_expectations(const struct run_set *results, FILE *page);
 /* Begin a line of it with a word that carries its meaning; ${kind} (good, odd, bad) only colours
  * it. */
 void html_begin_line(FILE *page, const char *kind, const char *word);
+
+/* Print a table. html_folded_table() replaces the columns that have one value in all rows with a
+ * note below the table, and frees the table. */
+void html_table(FILE *page, const struct text_table *table);
+void html_folded_table(FILE *page, struct text_table *table);
 
 /* The tables of points and of every run, and the verdicts of a comparison. */
 void html_points(const struct run_set *results, FILE *page);

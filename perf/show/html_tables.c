@@ -3,13 +3,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../charts/chart_caption.h"
 #include "../results/point_name.h"
 #include "html_internal.h"
 #include "../results/manifest.h"
 #include "show_comparison.h"
-#include "show_points.h"
 #include "suspects.h"
+#include "../base/sentence.h"
 #include "../base/text_table.h"
 
 enum { SENTENCE_BYTES = 1024 };
@@ -59,15 +58,17 @@ static void write_suspects(const struct run_set *results, FILE *page)
 	if (results->runs_suspect == 0)
 		return;
 	html_begin_line(page, "odd", "suspect");
-	fprintf(page, "%zu of them, which are among the others below</li>\n",
-	        results->runs_suspect);
+	fprintf(page,
+	        "%zu run%s may have been distorted, for the reasons below. Suspect runs are "
+	        "included in all tables and charts.</li>\n",
+	        results->runs_suspect, sentence_s(results->runs_suspect));
 	for (size_t i = 0; i < count; i++) {
 		char example[SENTENCE_BYTES];
 
 		snprintf(example, sizeof(example), "%.*s", (int)strcspn(suspects[i].example, ";"),
 		         suspects[i].example);
 		html_begin_line(page, "odd", "suspect");
-		fprintf(page, "%zu run%s, for instance: ", suspects[i].runs,
+		fprintf(page, "%zu run%s, for example: ", suspects[i].runs,
 		        suspects[i].runs == 1 ? "" : "s");
 		text_table_escape(page, example);
 		fputs("</li>\n", page);
@@ -86,15 +87,15 @@ void html_verdict(const struct run_set *results, FILE *page)
 	unmet = html_expectations(results, lines);
 	if (fclose(lines) != 0 || !expected)
 		return;
-	fputs("<section id=\"verdict\">\n<h2>How it went</h2>\n<ul class=\"verdicts\">\n", page);
+	fputs("<section id=\"verdict\">\n<h2>Summary</h2>\n<ul class=\"verdicts\">\n", page);
 	if (!all || unmet > 0)
 		html_begin_line(page, "bad", "failed");
 	else if (results->runs_suspect > 0)
-		html_begin_line(page, "odd", "ok, with doubts");
+		html_begin_line(page, "odd", "ok, with warnings");
 	else
 		html_begin_line(page, "good", "ok");
 	fprintf(page, "%zu of %zu runs are ok%s", results->runs_ok, results->runs,
-	        all ? "" : "; what failed is in no number and no chart below");
+	        all ? "" : "; failed runs are excluded from the results and charts below");
 	if (unmet > 0)
 		fprintf(page, "; %zu expectation%s not met", unmet, unmet == 1 ? " is" : "s are");
 	fputs("</li>\n", page);
@@ -102,62 +103,32 @@ void html_verdict(const struct run_set *results, FILE *page)
 	fputs(expected, page);
 	free(expected);
 	if (results->legacy)
-		fputs("<li>There is no column \"status\": every run is taken for a good one</li>\n",
+		fputs("<li>The results have no \"status\" column, so every run is treated as "
+		      "successful.</li>\n",
 		      page);
 	manifest_visit(run_set_beside(results, MANIFEST_NAME, path), warn, page);
 	write_bad_runs(results, page);
 	fputs("</ul>\n</section>\n", page);
 }
 
-/* Print a table, or the sentence why there is none. */
-static void print_table(FILE *page, const struct text_table *table)
+void html_table(FILE *page, const struct text_table *table)
 {
 	if (text_table_print(table, TEXT_TABLE_HTML, page) != 0)
-		fputs("<p>There was not enough memory for this table.</p>\n", page);
+		fputs("<p>Cannot show this table: out of memory.</p>\n", page);
 }
 
-/* What all rows agree in is said once, below. */
-static void print_folded(FILE *page, struct text_table *table)
+void html_folded_table(FILE *page, struct text_table *table)
 {
 	char common[SENTENCE_BYTES];
 
 	text_table_fold(table, common, sizeof(common));
-	print_table(page, table);
+	html_table(page, table);
 	text_table_free(table);
 	if (*common) {
-		fputs("<p class=\"note\">In every row: ", page);
+		fputs("<p class=\"note\">The same in every row: ", page);
 		text_table_escape(page, common);
 		fputs(".</p>\n", page);
 	}
-}
-
-void html_points(const struct run_set *results, FILE *page)
-{
-	struct text_table table = { 0 };
-	char common[POINT_NAME_BYTES], bars[CHART_CAPTION_BYTES];
-
-	if (results->count == 0)
-		return;
-	point_name_factors(&results->points[0], ~(results->all.varying | 1u << FACTOR_BUILD),
-	                   common);
-	fputs("<section id=\"points\">\n<h2>Results</h2>\n", page);
-	if (*common) {
-		fputs("<p>All of it: ", page);
-		text_table_escape(page, common);
-		fputs("</p>\n", page);
-	}
-	show_points_named(results, &table);
-	print_folded(page, &table);
-	fputs("<p class=\"note\">ops/s: median of the runs, with its 95 % interval from 6 runs on. "
-	      "Percentiles: ",
-	      page);
-	fputs(results->histograms ? "of all operations of a point's runs together"
-	                          : "median of what each run has",
-	      page);
-	fputs("; - where it was not measured, or fewer than 10 operations lie beyond. ", page);
-	chart_caption_runs(results, bars);
-	text_table_escape(page, bars);
-	fputs(".</p>\n</section>\n", page);
 }
 
 void html_comparison(const struct run_set *results, FILE *page)
@@ -167,7 +138,7 @@ void html_comparison(const struct run_set *results, FILE *page)
 
 	if (show_comparison(results, &table, error) == 0) {
 		fputs("<section id=\"compared\">\n<h2>Comparison</h2>\n", page);
-		print_table(page, &table);
+		html_table(page, &table);
 		fputs("</section>\n", page);
 	}
 	text_table_free(&table);
@@ -179,13 +150,16 @@ void html_runs(const struct run_set *results, FILE *page)
 	static const struct heading {
 		const char *text, *column;
 		bool left;
-	} headings[] = {
-		{ "run", "order_index", false },       { "point", NULL, true },
-		{ "repetition", "repetition", false }, { "started", "started_at_utc", true },
-		{ "status", "status", true },          { "audit", "audit", true },
-		{ "ops/s", "ops_per_second", false },  { "seconds", "total_duration_s", false },
-		{ "quality", "quality", true },        { "reasons", "quality_reasons", true }
-	};
+	} headings[] = { { "run", "order_index", false },
+		         { "point", NULL, true },
+		         { "repetition", "repetition", false },
+		         { "start time (UTC)", "started_at_utc", true },
+		         { "status", "status", true },
+		         { "audit", "audit", true },
+		         { "operations/s", "ops_per_second", false },
+		         { "duration [s]", "total_duration_s", false },
+		         { "quality", "quality", true },
+		         { "why suspect", "quality_reasons", true } };
 	enum { HEADINGS = sizeof(headings) / sizeof(*headings) };
 	struct text_table table = { 0 };
 
@@ -207,7 +181,7 @@ void html_runs(const struct run_set *results, FILE *page)
 	        "<section id=\"runs\">\n<h2>Runs</h2>\n<details><summary>All %zu runs"
 	        "</summary>\n",
 	        results->table.rows);
-	print_folded(page, &table);
+	html_folded_table(page, &table);
 	fputs("</details>\n</section>\n", page);
 }
 
@@ -231,7 +205,8 @@ static void write_scenarios(const struct run_set *results, FILE *page)
 	file = fopen(path, "re");
 	if (!file)
 		return;
-	fputs("<details><summary>Scenarios, with every default filled in</summary>\n<pre>", page);
+	fputs("<details><summary>Scenario definitions, including default values</summary>\n<pre>",
+	      page);
 	while ((c = fgetc(file)) != EOF)
 		text_table_escape(page, (char[2]){ (char)c, '\0' });
 	fputs("</pre></details>\n", page);
@@ -243,13 +218,14 @@ void html_manifest(const struct run_set *results, FILE *page)
 	struct text_table table = { 0 };
 	char path[PATH_MAX];
 
-	text_table_heading(&table, "fact", true);
+	text_table_heading(&table, "property", true);
 	text_table_heading(&table, "value", true);
-	fputs("<section id=\"manifest\">\n<h2>Where and how it was measured</h2>\n", page);
+	fputs("<section id=\"manifest\">\n<h2>Machine, build and settings</h2>\n", page);
 	if (manifest_visit(run_set_beside(results, MANIFEST_NAME, path), add_fact, &table) == 0)
-		print_table(page, &table);
+		html_table(page, &table);
 	else
-		fputs("<p>There is no manifest: machine, commit and flags are unknown.</p>\n",
+		fputs("<p>manifest.json is missing or unreadable, so the machine, commit and "
+		      "compiler flags are unknown.</p>\n",
 		      page);
 	write_scenarios(results, page);
 	fputs("</section>\n", page);

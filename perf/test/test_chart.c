@@ -115,19 +115,20 @@ static void a_suite_that_polls_gets_the_charts_that_it_has_data_for(void **state
 
 	(void)state;
 	snprintf(expected, sizeof(expected),
-	         "comparison: left out: there is no comparison.csv\n"
-	         "engines: left out: no scenario was played by several engines\n"
+	         "comparison: left out: the results have no comparison.csv\n"
+	         "engines: left out: no scenario was run on more than one engine\n"
 	         "throughput: %s/throughput.svg and .png\n"
-	         "load: left out: no good run was timed from a schedule (mode = open)\n"
+	         "load: left out: needs a successful open-loop run (mode = open)\n"
 	         "percentiles: %s/percentiles.svg and .png\nhistogram: %s/histogram.svg and .png\n"
-	         "heatmap: left out: no scenario fills a grid of two axes\n"
+	         "heatmap: left out: no scenario varies two parameters independently\n"
 	         "polling: %s/polling.svg and .png\n"
-	         "loans: left out: no scenario compares tenures\n"
-	         "storage: left out: no good runs in either storage along capacity or payload\n"
-	         "faults: left out: no run with faults\n"
-	         "timeline: left out: there is no timeseries.csv\n"
-	         "fairness: left out: there is no workers.csv\n"
-	         "breakdown: left out: there is no operations.csv\n"
+	         "loans: left out: no scenario varies the lending tenure\n"
+	         "storage: left out: needs runs with both kinds of storage at two or more "
+	         "capacities or payload sizes\n"
+	         "faults: left out: faults.csv is missing or unreadable\n"
+	         "timeline: left out: the results have no timeseries.csv\n"
+	         "fairness: left out: the results have no workers.csv\n"
+	         "breakdown: left out: the results have no operations.csv\n"
 	         "repetitions: %s/repetitions.svg and .png\n",
 	         folder, folder, folder, folder, folder);
 	assert_int_equal(draw(CORPUS "polling", folder), 0);
@@ -162,7 +163,8 @@ static void a_chart_without_data_is_left_out_and_its_old_picture_goes(void **sta
 	assert_int_equal(draw(CORPUS "polling", folder), 0);
 	assert_true(exists("polling.png"));
 	assert_int_equal(draw(CORPUS "original", folder), 0);
-	assert_non_null(strstr(text, "polling: left out: no good run polled"));
+	assert_non_null(strstr(
+	    text, "polling: left out: needs the latency of a successful run that uses polling"));
 	assert_false(exists("polling.png"));
 	assert_false(exists("polling.dat"));
 }
@@ -176,21 +178,23 @@ static void a_failed_run_is_counted_and_never_drawn(void **state)
 	assert_non_null(strstr(text, ",6,4,4\n")); /* six runs of 4x4, not seven */
 	assert_null(strstr(text, ",40,"));
 	load("throughput.svg");
-	assert_non_null(strstr(text, "2 of 38 runs failed: not shown"));
+	assert_non_null(strstr(text, "2 of 38 runs failed and are excluded."));
 }
 
-/* One line of histogram.dat, in ms: the bin is no narrower than the buckets in it, and begins where
- * one does. Returns its count. */
+/* One line of histogram.dat, in ms: the bin begins and ends at bucket boundaries, and is about an
+ * eighth of an octave wide. Returns its count. */
 static unsigned long long check_bin(const char *line)
 {
-	double middle, width;
+	double edges[2];
 	unsigned long long count;
-	int64_t low;
 
-	assert_int_equal(sscanf(line, "%lf,%lf,%llu", &middle, &width, &count), 3);
-	low = (int64_t)((middle - width / 2) * 1e6 + 0.5);
-	assert_int_equal(histogram_low_ns(histogram_bucket(low)), low);
-	assert_true((double)(histogram_high_ns(histogram_bucket(low)) - low) <= width * 1e6 + 1);
+	assert_int_equal(sscanf(line, "%lf,%lf,%llu", &edges[0], &edges[1], &count), 3);
+	for (size_t i = 0; i < 2; i++) {
+		const int64_t edge_ns = (int64_t)(edges[i] * 1e6 + 0.5);
+
+		assert_int_equal(histogram_low_ns(histogram_bucket(edge_ns)), edge_ns);
+	}
+	assert_true(edges[1] / edges[0] > 1.08 && edges[1] / edges[0] < 1.1);
 	return count;
 }
 
@@ -204,7 +208,7 @@ static void check_blocks(const struct run_set *results)
 			unsigned long long count = 0;
 
 			assert_int_equal(*line, '#');
-			assert_string_equal(strtok(NULL, "\n"), "latency,width,count");
+			assert_string_equal(strtok(NULL, "\n"), "low,high,count");
 			while ((line = strtok(NULL, "\n")) != NULL && *line != '#')
 				count += check_bin(line);
 			assert_int_equal(count,
@@ -219,16 +223,12 @@ static void bins_hold_whole_buckets_and_every_operation(void **state)
 {
 	struct run_set results;
 	char error[RUN_SET_ERROR_BYTES];
-	size_t count;
 
 	(void)state;
 	assert_int_equal(draw(CORPUS "polling", folder), 0);
 	assert_int_equal(run_set_load_measured(CORPUS "polling", &results, error), 0);
-	count = results.count;
-	results.count = 3; /* the first three points poll */
 	load("histogram.dat");
 	check_blocks(&results);
-	results.count = count;
 	run_set_free(&results);
 }
 
@@ -237,8 +237,8 @@ static void without_histograms_no_percentile_is_made_up(void **state)
 	(void)state;
 	assert_int_equal(draw(CORPUS "scaling", folder), 0);
 	assert_non_null(strstr(text, "throughput: "));
-	assert_non_null(strstr(text, "percentiles: left out: no histogram"));
-	assert_non_null(strstr(text, "histogram: left out: no histogram"));
+	assert_non_null(strstr(text, "percentiles: left out: histograms.csv is missing"));
+	assert_non_null(strstr(text, "histogram: left out: histograms.csv is missing"));
 }
 
 static void seven_columns_give_a_throughput_chart(void **state)
@@ -347,7 +347,7 @@ static void names_may_hold_any_character(void **state)
 	      file);
 	fclose(file);
 	assert_int_equal(draw(csv, folder), 0);
-	assert_null(strstr(text, "warns"));
+	assert_null(strstr(text, "gnuplot warning"));
 	load("throughput.svg");
 	assert_non_null(strstr(text, "it's \"`date`\" $(x) %d"));
 }
@@ -384,7 +384,7 @@ static void without_gnuplot_there_is_a_sentence_and_old_pictures_stay(void **sta
 	free(path);
 	assert_int_equal(result, 1);
 	assert_string_equal(
-	    text, "gnuplot cannot be started; on Debian it is in the package gnuplot-nox\n");
+	    text, "gnuplot cannot be started; install it (Debian package: gnuplot-nox)\n");
 	assert_true(exists("polling.png"));
 }
 
@@ -399,7 +399,7 @@ static void a_failing_gnuplot_is_quoted(void **state)
 	fputs("plot 'there-is-no-such.dat'\n", file);
 	fclose(file);
 	assert_int_not_equal(chart_gnuplot_run(folder, "style.gp", said, sizeof(said)), 0);
-	assert_non_null(strstr(said, "gnuplot ended with 1 and said: "));
+	assert_non_null(strstr(said, "gnuplot failed with exit status 1: "));
 	assert_non_null(strstr(said, "there-is-no-such.dat"));
 }
 
@@ -431,10 +431,10 @@ static void what_gnuplot_did_not_draw_is_not_there(void **state)
 	assert_int_equal(draw(CORPUS "polling", folder), 0);
 	assert_true(exists("polling.png"));
 	assert_int_equal(draw_with_fake("{ echo no ink >&2; exit 3; }"), 1);
-	assert_non_null(strstr(text, "polling: gnuplot ended with 3 and said: no ink\n"));
+	assert_non_null(strstr(text, "polling: gnuplot failed with exit status 3: no ink\n"));
 	assert_false(exists("polling.png"));
 	assert_int_equal(draw_with_fake("touch polling.png polling.svg"), 1);
-	assert_non_null(strstr(text, "polling: gnuplot drew nothing\n"));
+	assert_non_null(strstr(text, "polling: gnuplot produced no output\n"));
 }
 
 static void scripts_that_are_not_there_are_named(void **state)
@@ -447,7 +447,7 @@ static void scripts_that_are_not_there_are_named(void **state)
 	result = draw(CORPUS "polling", folder);
 	setenv("DMONITOR_PLOTS", plots, 1);
 	assert_int_equal(result, 1);
-	assert_string_equal(text, "no style.gp in /nowhere, which DMONITOR_PLOTS names\n");
+	assert_string_equal(text, "cannot read /nowhere/style.gp; check DMONITOR_PLOTS\n");
 	free(plots);
 }
 
@@ -455,7 +455,8 @@ static void scripts_are_never_overwritten(void **state)
 {
 	(void)state;
 	assert_int_equal(draw(CORPUS "polling", getenv("DMONITOR_PLOTS")), 1);
-	assert_non_null(strstr(text, "the scripts are here; pictures need another folder"));
+	assert_non_null(
+	    strstr(text, "holds the gnuplot templates; choose another output directory"));
 }
 
 static void results_that_cannot_be_read_are_told(void **state)

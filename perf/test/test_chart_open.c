@@ -133,10 +133,10 @@ static void a_chart_that_there_is_not_is_refused_with_what_was_meant(void **stat
 
 	(void)state;
 	assert_int_not_equal(chart_check(&choice, error, sizeof(error)), 0);
-	assert_string_equal(error, "there is no chart \"throughputt\"; did you mean throughput?");
+	assert_string_equal(error, "unknown chart \"throughputt\"; did you mean throughput?");
 	choice = (struct chart_choice){ .charts = "load", .formats = "png,gif" };
 	assert_int_not_equal(chart_check(&choice, error, sizeof(error)), 0);
-	assert_string_equal(error, "there is no format \"gif\"");
+	assert_string_equal(error, "unknown format \"gif\"");
 	choice = (struct chart_choice){ .charts = "load,timeline", .formats = "png" };
 	assert_int_equal(chart_check(&choice, error, sizeof(error)), 0);
 }
@@ -215,7 +215,7 @@ static void polling_shows_latency_and_messages_against_the_interval(void **state
 	check_block("polling.dat", 4, "# lock, 1x1, capacity 1\ninterval,p99\n1,7\n");
 	assert_true(has("polling.gp", "p50_push[1] = 1\np99_push[1] = 3\nmessages_push[1] = 3\n"));
 	assert_true(has("polling.gp", "p50_push[2] = -1\np99_push[2] = -1\n"));
-	assert_true(has("polling.gp", "operation = 'the operation'\n"));
+	assert_true(has("polling.gp", "operation = 'operation'\n"));
 }
 
 static void the_longest_wait_is_shown_for_each_tenure(void **state)
@@ -243,14 +243,27 @@ static void the_longest_wait_is_shown_for_each_tenure(void **state)
 	assert_true(has("loans.gp", "series = 3\n"));
 }
 
+/* Without resolved.ini the points keep the order of the runs, in which scenarios alternate. */
+static void a_scenario_has_one_row_of_engines(void **state)
+{
+	(void)state;
+	support_write_file(
+	    support_path(input, "performance_results_distributed.csv"),
+	    "scenario,ops_per_second,point_id,run_id,status,workload,engine,processes\n"
+	    "s,9,p1,r1,ok,lock,monitor,2\nt,9,p2,r2,ok,lock,monitor,2\n"
+	    "s,9,p3,r3,ok,lock,local,2\nt,9,p4,r4,ok,lock,local,2\n");
+	assert_int_equal(draw(input, "engines", "svg"), 0);
+	assert_true(has("engines.gp", "\nrows = 2\n"));
+}
+
 static void service_and_response_time_are_apart(void **state)
 {
 	(void)state;
 	assert_int_equal(draw(OPEN, "percentiles,histogram", "svg"), 0);
 	assert_true(has("percentiles.gp", "side_name[1] = 'enter'\nside_name[2] = 'exit'\n"));
 	assert_true(
-	    has("percentiles.gp", "side_name[3] = 'enter, response time'\nside_name[4] = ''\n"));
-	assert_true(has("histogram.gp", "'enter, response time, n = "));
+	    has("percentiles.gp", "side_name[3] = 'enter response time'\nside_name[4] = ''\n"));
+	assert_true(has("histogram.gp", "'enter response time: n = "));
 }
 
 /* Let ${input} hold the runs of OPEN with ${scenarios} as its resolved.ini. */
@@ -344,7 +357,7 @@ static void many_series_stay_by_their_tick_and_linear_begins_at_a_point(void **s
 	assert_true(has("throughput.dat", "\n0.125,15,15,15,1,1,1\n1.125,21,"));
 }
 
-static void each_operation_of_a_histogram_has_an_axis_of_its_own(void **state)
+static void the_histogram_axis_covers_all_operations(void **state)
 {
 	(void)state;
 	write_one_run();
@@ -352,9 +365,23 @@ static void each_operation_of_a_histogram_has_an_axis_of_its_own(void **state)
 	                   "run_id,scenario,operation,low_ns,high_ns,count\n"
 	                   "r1,,enter,7995392,8060928,20\nr1,,exit,2000,2016,20\n");
 	assert_int_equal(draw(input, "histogram", "svg"), 0);
-	assert_true(has("histogram.gp", "unit[1] = 'ms'\n"));
-	assert_true(has("histogram.gp", "unit[2] = 'µs'\n"));
-	assert_true(has("histogram.gp", "end[2] = 2.0"));
+	assert_true(has("histogram.gp", "x_unit = 'µs'\nx_low = 0.98"));
+	assert_true(has("histogram.gp", "x_high = 10200\n"));
+}
+
+/* A logarithmic axis has no 0, and the last bucket has no successor. */
+static void the_first_and_the_last_bucket_are_in_the_histogram(void **state)
+{
+	(void)state;
+	write_one_run();
+	support_write_file(support_path(input, "histograms.csv"),
+	                   "run_id,scenario,operation,low_ns,high_ns,count\n"
+	                   "r1,,enter,0,1,3\nr1,,enter,1,2,4\n"
+	                   "r1,,enter,4363686772736,4398046511104,5\n");
+	assert_int_equal(draw(input, "histogram", "svg"), 0);
+	assert_true(has("histogram.dat", ",3\n") && has("histogram.dat", ",4\n") &&
+	            has("histogram.dat", ",5\n"));
+	assert_false(has("histogram.dat", "\n0,"));
 }
 
 /* Both halves of the legend, of which one is empty. */
@@ -427,8 +454,8 @@ static void the_starved_worker_is_last_and_the_index_tells(void **state)
 	check_block("fairness.dat", 0,
 	            "# consumer\nplace,operations,wait\n2,30,1\n3,30,1\n4,30,1\n5,10,90\n");
 	check_block("fairness.dat", 1, "# producer\nplace,operations,wait\n1,100,2\n");
-	assert_true(has("fairness.gp", "panel_roles[1] = 'workers: producer x 1, consumer x 4'\n"));
-	assert_true(has("fairness.gp", "note[1] = 'Jain index: consumer 0.893'\n"));
+	assert_true(has("fairness.gp", "panel_roles[1] = '1 producer, 4 consumers'\n"));
+	assert_true(has("fairness.gp", "note[1] = 'Jain'.\"'\".'s index: consumer 0.893'\n"));
 }
 
 /* Means: of 10 that took 1 ms and 30 that took 3 ms it is 2.5 ms. */
@@ -446,9 +473,9 @@ static void parts_of_a_turn_with_a_lock_are_means(void **state)
 	                   "r3,put,service,10,1000000\nr3,put,response,10,4000000\n"
 	                   "r3,get,service,10,1000000\n");
 	assert_int_equal(draw(input, "breakdown", "svg"), 0);
-	check_block("breakdown.dat", 0, "# lag\nrow,from,to\n1,0,1\n2,0,3\n");
-	check_block("breakdown.dat", 1, "# the operation itself\nrow,from,to\n1,1,1\n2,3,4\n");
-	check_block("breakdown.dat", 2, "# wait to enter\nrow,from,to\n1,1,3.5\n2,4,4\n");
+	check_block("breakdown.dat", 0, "# start delay\nrow,from,to\n1,0,1\n2,0,3\n");
+	check_block("breakdown.dat", 1, "# service time\nrow,from,to\n1,1,1\n2,3,4\n");
+	check_block("breakdown.dat", 2, "# enter\nrow,from,to\n1,1,3.5\n2,4,4\n");
 	check_block("breakdown.dat", 3, "# hold\nrow,from,to\n1,3.5,5.5\n2,4,4\n");
 	check_block("breakdown.dat", 4, "# exit\nrow,from,to\n1,5.5,6\n2,4,4\n");
 }
@@ -468,7 +495,8 @@ static void the_worst_corner_is_the_darkest(void **state)
 	assert_true(has("heatmap.gp", "x_name[1] = '1x1'\nx_name[2] = '2x2'\nx_name[3] = '4x4'\n"));
 	assert_true(has("heatmap.gp", "y_name[1] = 'ipc'\ny_name[2] = 'tcp'\n"));
 	assert_true(has("heatmap.gp", "best[1] = '10k'\nworst[1] = '100'\n"));
-	assert_true(has("heatmap.svg", ">Cell: median throughput; shades by logarithm<"));
+	assert_true(
+	    has("heatmap.svg", ">Throughput: median of the runs. Each panel has a separate "));
 }
 
 /* Each run as a share of its own point's median: a fast and a slow point lie on one level. */
@@ -484,8 +512,8 @@ static void runs_stand_in_the_order_in_which_they_were_done(void **state)
 	    "r7,p2,two,mini,4,7,failed,1,1,9,1,ipc,,1,\n"
 	    "r8,p3,few,mini,1,8,ok,1,1,9,2,ipc,,1,\n");
 	assert_int_equal(draw(input, "repetitions", "svg"), 0);
-	check_block("repetitions.dat", 0, "# two\norder,percent\n1,100\n3,120\n5,80\n");
-	check_block("repetitions.dat", 2, "# one\norder,percent\n2,100\n4,90\n6,110\n");
+	check_block("repetitions.dat", 2, "# two\norder,percent\n1,100\n3,120\n5,80\n");
+	check_block("repetitions.dat", 0, "# one\norder,percent\n2,100\n4,90\n6,110\n");
 	/* six runs make one step: 80 90 100 100 110 120 */
 	check_block("repetitions.dat", 4, "# medians\norder,percent\n0.5,100\n6.5,100\n");
 }
@@ -501,8 +529,8 @@ static void a_bar_is_the_interval_of_the_median(void **state)
 	write_results(rows);
 	assert_int_equal(draw(input, "throughput", "svg"), 0);
 	assert_true(has("throughput.dat", "\n0,50,20,80,9,1,1\n"));
-	assert_true(has("throughput.svg", "bar: 95 % interval of the median"));
-	assert_true(has("throughput.svg", "9 runs a point"));
+	assert_true(has("throughput.svg", "Error bar: 95 % confidence interval of the median."));
+	assert_true(has("throughput.svg", "9 runs per point"));
 }
 
 static void few_runs_have_no_interval_and_say_so(void **state)
@@ -512,7 +540,7 @@ static void few_runs_have_no_interval_and_say_so(void **state)
 	    "r1,p1,one,mini,1,1,ok,1,1,9,1,ipc,,10,\nr2,p1,one,mini,2,2,ok,1,1,9,1,ipc,,30,\n");
 	assert_int_equal(draw(input, "throughput", "svg"), 0);
 	assert_true(has("throughput.dat", "\n0,20,10,30,2,1,1\n"));
-	assert_true(has("throughput.svg", "bar: lowest and highest run"));
+	assert_true(has("throughput.svg", "Error bar: minimum to maximum."));
 }
 
 /* What passes no items has 0 producers and consumers: its processes are what is added. */
@@ -560,7 +588,7 @@ static void a_wild_interval_is_cut_with_an_arrow_and_scenarios_tell_rows_apart(v
 	assert_true(has("comparison.gp", "row_name[2] = 'b, 4x4, put p99'\n"));
 	assert_true(has("comparison.gp", "row_name[3] = 'a, 4x4, put p99'\n"));
 	assert_true(has("comparison.gp", "row_note[1] = '+400.0 %  regressed'\n"));
-	assert_true(has("comparison.svg", "arrow: on beyond 100 %"));
+	assert_true(has("comparison.svg", "Arrow: the interval extends beyond 100 %"));
 }
 
 static void a_file_or_a_column_that_is_not_there_is_the_reason(void **state)
@@ -571,13 +599,15 @@ static void a_file_or_a_column_that_is_not_there_is_the_reason(void **state)
 	support_write_file(support_path(input, "operations.csv"),
 	                   "run_id,operation,clock,count,mean_ns\nr2,enter,service,10,1000000\n");
 	assert_int_equal(draw(input, NULL, "svg"), 0);
-	assert_non_null(strstr(said, "timeline: left out: there is no timeseries.csv\n"));
-	assert_non_null(strstr(said, "workers.csv: there is no column \"longest_wait_ns\"\n"));
-	assert_non_null(strstr(said, "breakdown: left out: no good run has a row in "));
-	assert_non_null(strstr(said, "comparison: left out: there is no comparison.csv\n"));
-	assert_non_null(strstr(said, "load: left out: no good run was timed from a schedule"));
-	assert_non_null(strstr(said, "heatmap: left out: no scenario fills a grid of two axes\n"));
-	assert_non_null(strstr(said, "repetitions: left out: no point has 3 good runs"));
+	assert_non_null(strstr(said, "timeline: left out: the results have no timeseries.csv\n"));
+	assert_non_null(strstr(said, "workers.csv: missing column \"longest_wait_ns\"\n"));
+	assert_non_null(strstr(said, "operations.csv has no row from a successful run\n"));
+	assert_non_null(strstr(said, "comparison: left out: the results have no comparison.csv\n"));
+	assert_non_null(strstr(said, "load: left out: needs a successful open-loop run"));
+	assert_non_null(
+	    strstr(said, "heatmap: left out: no scenario varies two parameters independently\n"));
+	assert_non_null(
+	    strstr(said, "repetitions: left out: needs a point with at least 3 successful runs"));
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
@@ -592,9 +622,11 @@ int main(void)
 		TEST(one_run_that_missed_its_rate_makes_the_mark_hollow),
 		TEST(polling_shows_latency_and_messages_against_the_interval),
 		TEST(many_series_stay_by_their_tick_and_linear_begins_at_a_point),
-		TEST(each_operation_of_a_histogram_has_an_axis_of_its_own),
+		TEST(the_histogram_axis_covers_all_operations),
+		TEST(the_first_and_the_last_bucket_are_in_the_histogram),
 		TEST(a_single_point_has_percentiles),
 		TEST(the_longest_wait_is_shown_for_each_tenure),
+		TEST(a_scenario_has_one_row_of_engines),
 		TEST(service_and_response_time_are_apart),
 		TEST(what_is_expected_of_a_percentile_is_a_line_in_its_panel),
 		TEST(a_terse_report_is_a_list_of_what_was_drawn),

@@ -94,8 +94,8 @@ def test_every_chart_is_there_with_its_question_and_caption(folder):
                   "breakdown", "repetitions"):
         assert chart in page.ids, chart
     assert page.tags.count("figure") == page.tags.count("svg") == 9
-    assert page.says("Is anyone starved?") and page.says("6 runs a point")
-    assert page.says("polling : no good run polled") or page.says("polling: no good run polled")
+    assert page.says("Operations completed and longest wait per worker") and page.says("6 runs per point")
+    assert page.says("polling: needs the latency of a successful run that uses polling")
 
 
 def test_failed_and_suspect_runs_are_named_with_their_reasons(folder):
@@ -103,8 +103,8 @@ def test_failed_and_suspect_runs_are_named_with_their_reasons(folder):
     assert page.says("36 of 38 runs are ok")
     assert page.says("audit: 1 item lost") and page.says("not done after 60 s")
     page = report(os.path.join(CORPUS, "open"), folder)
-    assert page.says("36 of 36 runs are ok") and page.says("suspect 7 of them, which are among")
-    assert page.says("suspect 7 runs, for instance: rate not reached")
+    assert page.says("36 of 36 runs are ok") and page.says("suspect 7 runs may have been distorted")
+    assert page.says("suspect 7 runs, for example: rate not reached")
 
 
 def test_verdicts_of_a_comparison_are_words(folder):
@@ -121,13 +121,13 @@ def test_expectations_are_told_as_pass_and_fail(folder):
     with open(os.path.join(results, "resolved.ini"), "w", encoding="utf-8") as file:
         file.write("[scenario 1x1]\nexpect = audit = ok, ops_per_second >= 1\n")
     page = report(results, folder)
-    assert page.says("fail 1x1: audit = ok at 0 of 1 point, worst no run")
-    assert page.says("How it went failed 36 of 38 runs are ok") and page.says("; 2 expectations are not met")
+    assert page.says("fail 1x1: audit = ok holds at 0 of 1 point; worst value: no run")
+    assert page.says("Summary failed 36 of 38 runs are ok") and page.says("; 2 expectations are not met")
     os.remove(os.path.join(results, "resolved.ini"))
     assert not report(results, folder).says("1x1: audit")
     with open(os.path.join(results, "resolved.ini"), "w", encoding="utf-8") as file:
         file.write("[scenario 1x1]\nexpect = nonsense\n")
-    assert report(results, folder).says("warning What was expected is not known")
+    assert report(results, folder).says("warning Cannot evaluate the expectations")
 
 
 def test_manifest_and_scenarios_are_there(folder):
@@ -146,6 +146,25 @@ def test_every_run_and_every_point_has_a_row(folder):
         rows = list(csv.DictReader(file))
     assert all(page.says(row["started_at_utc"]) for row in rows)
     assert all(page.says(row["scenario"]) for row in rows)
+
+
+def points_table(page):
+    """The rows of the results table, each as a dictionary from heading to cell."""
+    table = page.text[page.text.index('<section id="points">'):].partition("</table>")[0]
+    headings, *rows = (re.findall(r"<t[hd][^>]*>([^<]*)</t[hd]>", row) for row in table.split("<tr>")[1:])
+    return [dict(zip(headings, row)) for row in rows]
+
+
+def test_the_table_gives_workers_items_and_capacity(folder):
+    rows = points_table(report(os.path.join(ROOT, "results/reference/original"), folder))
+    assert [[row.get(name) for name in ("point", "producers x consumers", "items per producer", "capacity")]
+            for row in rows] == [["1x1", "1x1", "100", "10"], ["2x2", "2x2", "100", "10"], ["4x4", "4x4", "100", "10"],
+                                 ["more-items", "2x2", "500", "10"], ["small-buffer", "2x2", "100", "5"],
+                                 ["8x8", "8x8", "50", "20"]], rows
+    assert "put p50" in rows[0] and "operations/s" in rows[0], rows[0]
+    page = report(os.path.join(ROOT, "results/reference/scaling"), folder)
+    assert "capacity" not in points_table(page)[0]  # it does not vary, so the page states it once
+    assert re.search("<p>Parameters common to all points: [^<]*500 items, capacity 10", page.text)
 
 
 def test_names_are_no_markup(folder):
