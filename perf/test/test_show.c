@@ -360,18 +360,18 @@ static void a_chart_is_text_as_wide_as_the_terminal(void **state)
 	assert_int_equal(show_charts(CORPUS "polling", "throughput,faults", 80, out, errors), 0);
 	rewind(out);
 	shown[fread(shown, 1, sizeof(shown) - 1, out)] = '\0';
-	assert_non_null(strstr(shown, "Throughput: polling\nHow many operations a second, "));
-	assert_non_null(strstr(shown, "95 % interval of the median"));
+	assert_non_null(strstr(shown, "Throughput: polling\nOperations per second by "));
+	assert_non_null(strstr(shown, "95 % confidence interval of the median"));
 	assert_non_null(strstr(shown, "1x1"));
 	assert_null(strchr(shown, '\f'));
 	assert_null(strstr(shown, "*G#")); /* a legend's bars over the next one's mark */
-	for (char *line = strtok(strstr(shown, "added?\n"), "\n"); line && *line != 'P';
+	for (char *line = strtok(strstr(shown, "better)\n"), "\n"); line && *line != 'M';
 	     line = strtok(NULL, "\n"))
 		widest = strlen(line) > widest ? strlen(line) : widest;
 	assert_int_equal(widest, 80);
 	rewind(errors);
 	shown[fread(shown, 1, sizeof(shown) - 1, errors)] = '\0';
-	assert_string_equal(shown, "faults: left out: no run with faults\n");
+	assert_string_equal(shown, "faults: left out: faults.csv is missing or unreadable\n");
 	fclose(out);
 	fclose(errors);
 }

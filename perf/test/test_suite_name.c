@@ -108,7 +108,7 @@ static void check_title(const char *suite, const char *png)
 static void a_png_goes_without_a_name_that_no_font_has(void **state)
 {
 	(void)state;
-	check_title("a\U0010FFFD", "(no font here has the name)");
+	check_title("a\U0010FFFD", "(no font can display the suite name)");
 	check_title("größe-тест", "größe-тест");
 }
 
