@@ -20,7 +20,7 @@ const char *check_fault(struct check_history *history, const char *format, ...)
 const char *check_no_memory(struct check_history *history)
 {
 	history->out_of_memory = true;
-	return check_fault(history, "there is no memory for the histories");
+	return check_fault(history, "out of memory while checking the histories");
 }
 
 struct client *check_client(struct check_history *history, const char *id)
@@ -187,11 +187,11 @@ static const char *claim(struct check_history *history, struct client *client,
 	if (hold == NULL)
 		return check_no_memory(history);
 	if (strcmp(hold->client, client->id) != 0 || strcmp(hold->monitor, line->monitor) != 0)
-		return check_fault(history,
-		                   "client %s says that it owns %s by token %" PRIu64
-		                   ", which was given to %s for %s (I4: a token is given once)",
-		                   client->id, line->monitor, line->token, hold->client,
-		                   hold->monitor);
+		return check_fault(
+		    history,
+		    "client %s reports holding %s with token %" PRIu64
+		    ", but that token was issued to %s for %s (I4: each token is issued once)",
+		    client->id, line->monitor, line->token, hold->client, hold->monitor);
 	/* An exit that was lost on the way: asked to enter again, it finds itself inside. */
 	if (hold->claimed && hold->gave_up && !hold->sure &&
 	    hold->released == DMONITOR_EFFECT_GRANTED) {
@@ -200,8 +200,8 @@ static const char *claim(struct check_history *history, struct client *client,
 	}
 	if (hold->claimed)
 		return check_fault(history,
-		                   "client %s says twice that it came to own %s by token %" PRIu64
-		                   " (I12: a request is done once)",
+		                   "client %s reports twice that it acquired %s with token %" PRIu64
+		                   " (I12: each request is executed once)",
 		                   client->id, line->monitor, line->token);
 	hold->claimed = true;
 	hold->any_clock = client->any_clock;
@@ -279,8 +279,9 @@ static const char *checked(struct check_history *history, const struct client *c
 	    hold->released == DMONITOR_EFFECT_GRANTED || hold->released_ns >= client->call.t_ns)
 		return NULL;
 	return check_fault(history,
-	                   "client %s was told that it owns %s by token %" PRIu64
-	                   ", which ended at line %" PRIu64 " (I10: only the owner is told so)",
+	                   "client %s was notified that it holds %s with token %" PRIu64
+	                   ", but that ownership ended at record line %" PRIu64
+	                   " (I10: an ownership check succeeds only for the owner)",
 	                   client->id, hold->monitor, hold->token, hold->released_line);
 }
 
@@ -364,7 +365,7 @@ const char *check_said(struct check_history *history, struct client *client,
 		return fault;
 	}
 	if (!client->calling || client->call.op != line->op) {
-		history->misuse = "a call returns that had not begun";
+		history->misuse = "the history contains a return without a matching call";
 		return history->misuse;
 	}
 	client->calling = false;

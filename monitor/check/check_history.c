@@ -134,7 +134,8 @@ const char *check_history_begin(struct check_history *history, const char *serve
 			return fault;
 		history_reader_close(&source->reader);
 		if (history_reader_open(&source->reader, path) != 0)
-			return unreadable(history, source, "it cannot be read twice");
+			return unreadable(history, source,
+			                  "cannot reopen the file; a history is read twice");
 		fault = next_line(history, source);
 		if (fault != NULL)
 			return fault;
@@ -210,13 +211,12 @@ static const char *grant(struct check_history *history, uint64_t number,
 		return check_no_memory(history);
 	if (strcmp(hold->client, effect->client) != 0 ||
 	    strcmp(hold->monitor, effect->monitor) != 0)
-		return check_fault(history,
-		                   "client %s says that it owns %s by token %" PRIu64
-		                   ", which line %" PRIu64
-		                   " gives to %s for %s (I4: a token is given "
-		                   "once)",
-		                   hold->client, hold->monitor, effect->token, number,
-		                   effect->client, effect->monitor);
+		return check_fault(
+		    history,
+		    "client %s reports holding %s with token %" PRIu64 ", but record line %" PRIu64
+		    " issues that token to %s for %s (I4: each token is issued once)",
+		    hold->client, hold->monitor, effect->token, number, effect->client,
+		    effect->monitor);
 	hold->granted_line = number;
 	hold->granted_ns = history->now_ns;
 	if (effect->tokens > 0)
@@ -282,16 +282,17 @@ static const char *look_at_rest(struct check_history *history, const struct hold
 	if (hold->granted_line == 0)
 		return check_fault(
 		    history,
-		    "client %s was told that it owns %s by token %" PRIu64
-		    ", and the record has no such grant (I2: only the server grants)",
+		    "client %s was notified that it holds %s with token %" PRIu64
+		    ", but the record has no such grant (I2: only the server grants ownership)",
 		    hold->client, hold->monitor, hold->token);
 	if (hold->gave_up && hold->sure && hold->released == DMONITOR_EFFECT_GRANTED) {
 		if (clean || hold->giving_up.to_ns <= history->now_ns)
-			return check_fault(history,
-			                   "client %s was told that it left %s, token %" PRIu64
-			                   ", and the record has it inside still (I10: who is told "
-			                   "success had it)",
-			                   hold->client, hold->monitor, hold->token);
+			return check_fault(
+			    history,
+			    "client %s was notified that it released %s (token %" PRIu64
+			    "), but the record shows that it still holds the monitor (I10: a call "
+			    "that reports success took effect)",
+			    hold->client, hold->monitor, hold->token);
 		history->counts.uncovered++;
 	}
 	if (hold->claimed || client == NULL)
@@ -303,8 +304,10 @@ static const char *look_at_rest(struct check_history *history, const struct hold
 	/* Behind the last thing that its history tells, anything may have happened. */
 	if (!client->any_clock && (!client->is_told || hold->granted_ns <= client->last_ns))
 		return check_fault(history,
-		                   "client %s was granted %s by token %" PRIu64 " at line %" PRIu64
-		                   ", and none of its calls asked for it (I14: no ghosts)",
+		                   "client %s was granted %s with token %" PRIu64
+		                   " at record line %" PRIu64
+		                   ", but none of its calls requested the monitor (I14: only "
+		                   "queued clients are granted a monitor)",
 		                   hold->client, hold->monitor, hold->token, hold->granted_line);
 	return NULL;
 }

@@ -27,10 +27,11 @@ const char *hold_claim_fault(const struct hold *hold, bool explained, char *sent
 	if (is_within(hold, hold->granted_ns, hold->claim) || (early && explained))
 		return NULL;
 	snprintf(sentence, room_bytes,
-	         "client %s was granted %s by token %" PRIu64 " at line %" PRIu64
-	         ", %s of the call that says so (I12: what a call does happens while it lasts)",
+	         "client %s was granted %s with token %" PRIu64 " at record line %" PRIu64
+	         ", %s (I12: a call takes effect between its start and its return)",
 	         hold->client, hold->monitor, hold->token, hold->granted_line,
-	         early ? "before the beginning" : "after the return");
+	         early ? "before the corresponding call started"
+	               : "after the corresponding call returned");
 	return sentence;
 }
 
@@ -51,28 +52,30 @@ static const char *signals_fault(const struct hold *hold, char *sentence, size_t
 	        : done == least && hold->executed.sum == hold->signalled.sum)
 		return NULL;
 	snprintf(sentence, room_bytes,
-	         "client %s signalled %" PRIu64 " times while it owned %s by token %" PRIu64
-	         ", and %" PRIu64 " were executed by line %" PRIu64 "%s (%s)",
+	         "client %s signalled %" PRIu64 " times while it held %s with token %" PRIu64
+	         ", but the server had executed %" PRIu64 " signals by record line %" PRIu64
+	         "%s (%s)",
 	         hold->client, least, hold->monitor, hold->token, done, hold->released_line,
-	         done == least ? ", for other conditions" : "",
-	         done < least ? "I7: no wake-up is lost" : "I8: no wake-up is invented");
+	         done == least ? ", on different conditions" : "",
+	         done < least ? "I7: no wakeup is lost" : "I8: every wakeup has a cause");
 	return sentence;
 }
 
 const char *hold_release_fault(const struct hold *hold, char *sentence, size_t room_bytes)
 {
-	static const char *const words[] = { [DMONITOR_EFFECT_GRANTED] = "still owns it",
+	static const char *const words[] = { [DMONITOR_EFFECT_GRANTED] = "still holds the monitor",
 		                             [DMONITOR_EFFECT_EXITED] = "exited",
 		                             [DMONITOR_EFFECT_LEFT] =
-		                                 "left without what it had set",
-		                             [DMONITOR_EFFECT_WAITS] = "began to wait",
-		                             [DMONITOR_EFFECT_ENDED] = "had ended" };
+		                                 "exited without its variable changes",
+		                             [DMONITOR_EFFECT_WAITS] = "started waiting",
+		                             [DMONITOR_EFFECT_ENDED] = "lost its session" };
 	const struct span no_sooner = { hold->giving_up.from_ns, INT64_MAX };
 
 	if (hold->sure && hold->released != hold->how) {
 		snprintf(sentence, room_bytes,
-		         "client %s was told that it %s at %s, which it owned by token %" PRIu64
-		         "; by line %" PRIu64 " it %s (I10: who is told success had it)",
+		         "client %s was notified that it %s (monitor %s, held with token %" PRIu64
+		         "), but record line %" PRIu64
+		         " shows that it %s (I10: a call that reports success took effect)",
 		         hold->client, words[hold->how], hold->monitor, hold->token,
 		         hold->released_line, words[hold->released]);
 		return sentence;
@@ -80,9 +83,9 @@ const char *hold_release_fault(const struct hold *hold, char *sentence, size_t r
 	if (hold->released != DMONITOR_EFFECT_ENDED &&
 	    !is_within(hold, hold->released_ns, hold->sure ? hold->giving_up : no_sooner)) {
 		snprintf(sentence, room_bytes,
-		         "client %s gave up %s, token %" PRIu64 ", at line %" PRIu64
-		         ", outside of the call that says so (I12: what a call does happens while "
-		         "it lasts)",
+		         "client %s released %s (token %" PRIu64 ") at record line %" PRIu64
+		         ", outside the corresponding call (I12: a call takes effect between its "
+		         "start and its return)",
 		         hold->client, hold->monitor, hold->token, hold->released_line);
 		return sentence;
 	}

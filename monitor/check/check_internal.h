@@ -49,8 +49,8 @@ struct check_history {
 	bool unreadable;
 	const char *misuse; /* of the last line, where it makes no sense */
 	bool out_of_memory;
-	char detail[512];
-	char sentence[800];
+	char detail[768];
+	char sentence[1280];
 };
 
 __attribute__((format(printf, 2, 3))) const char *check_fault(struct check_history *history,

@@ -6,7 +6,7 @@
 
 #include "../record/record_legacy.h"
 
-static const char no_memory[] = "there is no memory for the replay";
+static const char no_memory[] = "out of memory during the replay";
 
 static const char *unusable(struct replay *replay, const char *fault)
 {
@@ -33,7 +33,7 @@ static const char *begin(struct replay *replay, const struct record_line *line)
 	if (replay->core != NULL)
 		return line->event.kind == DMONITOR_EVENT_START ? restart(replay, line) : NULL;
 	if (line->event.kind != DMONITOR_EVENT_START)
-		return unusable(replay, "the record does not begin with START");
+		return unusable(replay, "the record does not begin with a START event");
 	replay->core = dmonitor_core_new(&line->options);
 	replay->reference = dmonitor_reference_new(&line->options);
 	if (replay->core != NULL)
@@ -57,7 +57,7 @@ static const char *ask_core(struct replay *replay, struct record_line *line)
 	fault = dmonitor_core_check(replay->core);
 	if (fault != NULL) {
 		snprintf(replay->sentence, sizeof(replay->sentence),
-		         "the core's own invariants do not hold: %s", fault);
+		         "an invariant of the server's state machine is violated: %s", fault);
 		return replay->sentence;
 	}
 	dmonitor_record_said(&replay->text, &replay->said);
@@ -68,9 +68,8 @@ static const char *ask_core(struct replay *replay, struct record_line *line)
 	length = line->length - line->said_at;
 	if (length != replay->text.length ||
 	    memcmp(replay->text.bytes, line->text + line->said_at, length) != 0)
-		return "the core, asked again, does not say the same (I19: the same events lead to "
-		       "the "
-		       "same answers)";
+		return "the replayed replies differ from the recorded replies (I19: the same "
+		       "events produce the same replies)";
 	return NULL;
 }
 
@@ -81,7 +80,8 @@ const char *replay_step(struct replay *replay, struct record_line *line)
 	if (fault != NULL)
 		return fault;
 	if (replay->events > 0 && line->event.now_ns < replay->last_ns)
-		return "time goes back (I19: events stand in their order)";
+		return "the timestamp is earlier than that of the previous event (I19: events are "
+		       "recorded in order)";
 	replay->events++;
 	replay->last_ns = line->event.now_ns;
 	replay->text.length = 0;

@@ -51,14 +51,14 @@ static const char *read_line(struct record_value object, struct history_line *li
 	    (struct history_line){ .phase = (enum history_phase)phase, .op = (enum history_op)op };
 	if (phase < 0 || op < 0 || !record_integer(record_field(object, "t_ns"), &line->t_ns) ||
 	    record_string(record_field(object, "client"), line->client, sizeof(line->client)) < 0)
-		return "it is no line of a history: it needs t_ns, client, phase and op";
+		return "invalid history line: t_ns, client, phase and op are required";
 	record_integer(record_field(object, "call"), &line->call);
 	record_integer(record_field(object, "levels"), &line->levels);
 	record_token(record_field(object, "token"), &line->token);
 	if (record_string(record_field(object, "monitor"), line->monitor, sizeof(line->monitor)) <
 	        0 &&
 	    op >= HISTORY_ENTER)
-		return "it names no monitor";
+		return "the history line has no valid \"monitor\" field";
 	record_string(record_field(object, "condition"), line->condition, sizeof(line->condition));
 	record_string(record_field(object, "boot"), line->boot, sizeof(line->boot));
 	record_string(record_field(object, "server"), line->server, sizeof(line->server));

@@ -21,21 +21,24 @@
 static const char help_text[] =
     "usage: monitor_check RECORD [--history FILE]...\n"
     "\n"
-    "Tells whether a run of monitor_server was right. RECORD is what 'monitor_server --record "
-    "FILE'\n"
-    "has written. Each event is replayed through the server's state machine, which must say the\n"
-    "same again, and through a second, simple core of the monitor, which must expect it.\n"
+    "Verifies that a run of monitor_server was correct. RECORD is a file written by\n"
+    "'monitor_server --record FILE'. Each event is replayed through the server's\n"
+    "state machine and through an independent reference model; both must produce the\n"
+    "recorded replies.\n"
     "\n"
-    "  --history FILE  compare with what clients wrote (history_path in struct dmonitor_options):\n"
-    "                  each call that returned must have been executed once, while it lasted\n"
-    "  --help          print this\n"
+    "  --history FILE  also check a history of client calls (see history_path in\n"
+    "                  struct dmonitor_options): each call that returned must have\n"
+    "                  taken effect exactly once, between its start and its return;\n"
+    "                  may be repeated\n"
+    "  --help          print this help\n"
     "  --version       print the version\n"
     "\n"
-    "Says what happened in the run, and 'all rules hold', or which rule broke, at which event, "
-    "and\n"
-    "what was expected. Rules are numbered as in monitor/DESIGN.md of the sources.\n"
+    "On success, prints a summary of the run and 'all rules hold'. Otherwise prints\n"
+    "the violated rule, the event and the expected replies. The rules (I2, I4 and so\n"
+    "on) are listed in monitor/DESIGN.md in the source tree.\n"
     "\n"
-    "Exit status: 0 all rules hold, 1 one is broken, 2 usage, or a file that cannot be read.\n";
+    "Exit status: 0 all rules hold, 1 a rule is violated, 2 usage error or\n"
+    "unreadable file.\n";
 
 enum { HOLDS = 0, BROKEN = 1, UNREADABLE = 2 };
 
@@ -141,15 +144,15 @@ static void print_signals(const struct dmonitor_reference_counts *counts)
 {
 	const uint64_t pending = counts->signals - counts->signals_used - counts->signals_dropped;
 
-	printf("signals       %" PRIu64 " that awakened somebody: %" PRIu64 " used, %" PRIu64
-	       " dropped as nobody was left to use them",
+	printf("signals       %" PRIu64 " woke a waiter: %" PRIu64 " led to a grant, %" PRIu64
+	       " dropped because no waiter remained",
 	       counts->signals, counts->signals_used, counts->signals_dropped);
 	if (pending > 0)
-		printf(", %" PRIu64 " not used yet", pending);
-	printf("; handed on to the next waiter %" PRIu64 " time%s; %" PRIu64 " found nobody\n",
+		printf(", %" PRIu64 " still pending", pending);
+	printf("; passed on to the next waiter %" PRIu64 " time%s; %" PRIu64 " found no waiter\n",
 	       counts->signals_passed, nothing_if(counts->signals_passed, "s"),
 	       counts->signals_empty);
-	printf("broadcasts    %" PRIu64 ", which awakened %" PRIu64 "\n", counts->broadcasts,
+	printf("broadcasts    %" PRIu64 "; waiters woken %" PRIu64 "\n", counts->broadcasts,
 	       counts->broadcast_woken);
 }
 
@@ -162,47 +165,49 @@ static void print_counts(const struct check *check)
 	                       counts->ended_probation + counts->ended_evicted + counts->ended_hold;
 
 	printf("events        %" PRIu64 " in %.3f s\n", counts->events, (double)span_ns / 1e9);
-	printf("clients       %" PRIu64 "; of them %" PRIu64 " ended: %" PRIu64
-	       " said goodbye, %" PRIu64 " did not come back, the lease of %" PRIu64 " was over\n",
+	printf("clients       %" PRIu64 "; %" PRIu64 " ended: %" PRIu64
+	       " disconnected cleanly, %" PRIu64 " did not reconnect, %" PRIu64
+	       " let the lease expire\n",
 	       counts->clients, ended, counts->ended_goodbye, counts->ended_probation,
 	       counts->ended_lease);
 	if (counts->ended_evicted > 0)
-		printf("              %" PRIu64 " were evicted\n", counts->ended_evicted);
+		printf("              %" PRIu64 " evicted\n", counts->ended_evicted);
 	if (counts->ended_hold > 0)
-		printf("              %" PRIu64 " were inside for too long\n", counts->ended_hold);
+		printf("              %" PRIu64 " exceeded --max-hold-ms\n", counts->ended_hold);
 	if (counts->ended_lease + counts->ended_probation > 0)
-		printf("              the latest end was served %.3f ms after it was due\n",
+		printf("              expired sessions were closed at most %.3f ms late\n",
 		       (double)counts->late_ns / 1e6);
-	printf("monitors      %" PRIu64 " at most at a time; %" PRIu64 " abandonment%s\n",
+	printf("monitors      at most %" PRIu64 " at a time; %" PRIu64 " abandonment%s\n",
 	       counts->monitors_most, counts->abandonments, nothing_if(counts->abandonments, "s"));
-	printf("grants        %" PRIu64 "; waits %" PRIu64 "; time-outs %" PRIu64 "\n",
+	printf("grants        %" PRIu64 "; waits %" PRIu64 "; timeouts %" PRIu64 "\n",
 	       counts->grants, counts->waits, counts->time_outs);
 	print_signals(counts);
-	printf("errors told   %" PRIu64 "\n", counts->errors);
+	printf("error replies %" PRIu64 "\n", counts->errors);
 }
 
 static void print_history_counts(const struct check_history_counts *counts)
 {
 	printf("histories     %" PRIu64 " client%s, %" PRIu64 " calls; %" PRIu64
-	       " ownerships told alike by both sides\n",
+	       " acquisitions match the record\n",
 	       counts->clients, nothing_if(counts->clients, "s"), counts->calls, counts->matched);
 	if (counts->unsure > 0)
-		printf("              %" PRIu64 " calls whose outcome the client did not await or "
-		       "learn; %" PRIu64 " took effect\n",
+		printf("              %" PRIu64
+		       " calls with an outcome unknown to the client; %" PRIu64 " took effect\n",
 		       counts->unsure, counts->unsure_took_effect);
 	if (counts->uncovered > 0)
-		printf("              %" PRIu64 " calls came after the end of the record\n",
+		printf("              %" PRIu64 " calls were made after the end of the record\n",
 		       counts->uncovered);
 	if (counts->other_clock > 0)
-		printf("              %" PRIu64 " clients on other machines: their times were not "
-		       "compared\n",
+		printf("              %" PRIu64
+		       " clients on other machines: their timestamps were not compared\n",
 		       counts->other_clock);
 	if (counts->overlaps > 0)
-		printf("overlaps      %" PRIu64 " time%s a client believed to own what had passed "
-		       "to another after its session's end, for %.3f ms at most; tokens tell them "
-		       "apart\n",
-		       counts->overlaps, nothing_if(counts->overlaps, "s"),
-		       (double)counts->overlap_most_ns / 1e6);
+		printf(
+		    "overlaps      %" PRIu64
+		    " time%s a client whose session had ended still assumed that it held a monitor "
+		    "with a new owner, for at most %.3f ms; fencing tokens distinguish the two\n",
+		    counts->overlaps, nothing_if(counts->overlaps, "s"),
+		    (double)counts->overlap_most_ns / 1e6);
 }
 
 static int conclude(struct check *check, enum record_kind end)
@@ -210,7 +215,7 @@ static int conclude(struct check *check, enum record_kind end)
 	const bool clean = end == RECORD_END;
 
 	if (check->replay.events == 0)
-		return print_unreadable(check, 1, "there is no event in it");
+		return print_unreadable(check, 1, "the record contains no events");
 	if (check->history != NULL) {
 		const char *fault = check_history_end(check->history, clean);
 
@@ -221,12 +226,12 @@ static int conclude(struct check *check, enum record_kind end)
 	if (check->history != NULL)
 		print_history_counts(check_history_counts(check->history));
 	if (end == RECORD_TORN)
-		printf("end           torn: the server was killed as it wrote the last line, which "
-		       "is left out\n");
+		printf("end           torn: the server was killed while writing the last line, "
+		       "which is ignored\n");
 	else
-		printf("end           %s\n", clean ? "clean: the server stopped as it was asked to"
-		                                   : "open: the server was killed or is still "
-		                                     "running, or could not write on");
+		printf("end           %s\n", clean ? "clean: the server shut down on request"
+		                                   : "open: the server was killed, is still "
+		                                     "running, or could not write the record");
 	printf("all rules hold\n");
 	return HOLDS;
 }
@@ -249,7 +254,8 @@ static int run(struct check *check)
 	if (kind == RECORD_BROKEN)
 		return print_unreadable(check, line->number, line->fault);
 	if (kind == RECORD_END && record_reader_next(check->reader, &line) != RECORD_OVER)
-		return print_unreadable(check, line->number, "there is more behind the end");
+		return print_unreadable(check, line->number,
+		                        "unexpected data after the end marker");
 	return conclude(check, kind);
 }
 
@@ -278,7 +284,7 @@ static int usage(const char *sentence, const char *word)
 {
 	if (sentence != NULL)
 		fprintf(stderr, "monitor_check: %s%s\n", sentence, word);
-	fprintf(stderr, "monitor_check --help tells how it is used\n");
+	fprintf(stderr, "Try 'monitor_check --help' for more information.\n");
 	return UNREADABLE;
 }
 
@@ -311,9 +317,10 @@ static int read_options(int argc, char **argv, struct check *check)
 		}
 	}
 	if (optind == argc)
-		return usage("which record is to be checked?", "");
+		return usage("missing RECORD argument", "");
 	if (optind + 1 < argc)
-		return usage("one record at a time, and not also ", argv[optind + 1]);
+		return usage("only one record can be checked; unexpected argument ",
+		             argv[optind + 1]);
 	check->record_path = argv[optind];
 	return -1;
 }
@@ -337,7 +344,8 @@ int main(int argc, char **argv)
 		status = run(&check);
 end:
 	if (standard_output_flush() != 0) { /* a verdict that nobody can read is none */
-		fprintf(stderr, "monitor_check: stdout: %s\n", strerror(standard_output_flush()));
+		fprintf(stderr, "monitor_check: cannot write to stdout: %s\n",
+		        strerror(standard_output_flush()));
 		status = status == HOLDS ? UNREADABLE : status;
 	}
 	record_reader_close(&check.reader);

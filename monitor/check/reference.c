@@ -243,7 +243,7 @@ const char *dmonitor_reference_step(struct dmonitor_reference *reference,
                                     const struct dmonitor_outbox *said)
 {
 	if (dmonitor_reference_expect(reference, event) != 0)
-		return "there is no memory for the reference";
+		return "out of memory in the reference model";
 	return dmonitor_reference_compare(reference, said);
 }
 

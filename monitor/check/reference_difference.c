@@ -19,8 +19,8 @@
 static struct difference report_difference(const struct dmonitor_status_report *said,
                                            const struct dmonitor_status_report *due)
 {
-	static const char *const rule = "I22: STATUS counts what there is";
-	static const char *const lent = "I24: who has a loan asked for it";
+	static const char *const rule = "I22: STATUS reports accurate counts";
+	static const char *const lent = "I24: a monitor is lent only on request";
 
 	if (said == NULL || due == NULL)
 		return (struct difference){ NULL, NULL };
@@ -43,12 +43,13 @@ static struct difference report_difference(const struct dmonitor_status_report *
 		return (struct difference){ "sent", rule };
 	if (memcmp(said->errors, due->errors, sizeof(due->errors)) != 0)
 		return (struct difference){ "errors", rule };
-	READS_OTHERWISE(owner.id, "I14: nobody is told who is not there");
+	READS_OTHERWISE(owner.id, "I14: STATUS reports only the current owner");
 	DIFFERS(owner.lent, lent);
 	for (size_t i = 0; i < due->client_count; i++) {
-		READS_OTHERWISE(clients[i].id, "I5: the line has its order");
-		READS_OTHERWISE(clients[i].label, "I5: the line has its order");
-		READS_OTHERWISE(clients[i].condition_name, "I14: waiters stand at their condition");
+		READS_OTHERWISE(clients[i].id, "I5: the entry queue is FIFO");
+		READS_OTHERWISE(clients[i].label, "I5: the entry queue is FIFO");
+		READS_OTHERWISE(clients[i].condition_name,
+		                "I14: each waiter is listed under its condition");
 	}
 	return (struct difference){ NULL, NULL };
 }
@@ -88,15 +89,16 @@ static bool same_variables(const struct dmonitor_reply *a, const struct dmonitor
 struct difference reference_difference(const struct dmonitor_reply *said,
                                        const struct dmonitor_reply *due)
 {
-	static const char *const once = "I12: a request is done once and answered in its sequence";
+	static const char *const once =
+	    "I12: each request is executed once, and replies are in sequence";
 	static const char *const handed_on =
-	    "I23: who comes to own has what the last owner left, all of it";
-	static const char *const loan =
-	    "I24: who has a loan asked for it, and knows when others want the monitor";
-	static const char *const apart = "I20: what concerns one monitor concerns no other";
+	    "I23: a new owner receives all variables as the previous owner left them";
+	static const char *const loan = "I24: a monitor is lent only on request, and its holder is "
+	                                "notified when other clients want it";
+	static const char *const apart = "I20: monitors are independent of each other";
 
-	DIFFERS(status, "the state table");
-	DIFFERS(code, "the state table");
+	DIFFERS(status, "see the state table in docs/protocol.md");
+	DIFFERS(code, "see the state table in docs/protocol.md");
 	READS_OTHERWISE(monitor_name, apart);
 	READS_OTHERWISE(condition_name, apart);
 	DIFFERS(seq, once);
@@ -109,23 +111,25 @@ struct difference reference_difference(const struct dmonitor_reply *said,
 	DIFFERS(lends, loan);
 	DIFFERS(tenure_us, loan);
 	DIFFERS(outage_ms, once);
-	DIFFERS(abandoned, "I16: the next owner is told that the one before died inside, and only "
-	                   "the next");
-	DIFFERS(timed_out, "I8: each return from WAIT has the cause that it tells");
-	DIFFERS(cancelled, "I8: each return from WAIT has the cause that it tells");
-	DIFFERS(tells_woken, "I7: who signals is told how many it awakened");
-	DIFFERS(tells_next, "I5: who leaves is told who is next");
-	READS_OTHERWISE(next_granted_to, "I5: who has waited longest is next");
+	DIFFERS(
+	    abandoned,
+	    "I16: the next owner, and no later one, is notified that the monitor was abandoned");
+	DIFFERS(timed_out, "I8: each return from WAIT reports its actual cause");
+	DIFFERS(cancelled, "I8: each return from WAIT reports its actual cause");
+	DIFFERS(tells_woken, "I7: the reply to a signal reports how many waiters it woke");
+	DIFFERS(tells_next, "I5: the reply to a release names the next owner");
+	READS_OTHERWISE(next_granted_to,
+	                "I5: the client that has waited longest is the next owner");
 	DIFFERS(failed_seq, once);
 	DIFFERS(failed_code, once);
-	DIFFERS(protocol, "the protocol's number");
-	DIFFERS(lease_ms, "I15: the lease is what was told");
+	DIFFERS(protocol, "the protocol version is fixed");
+	DIFFERS(lease_ms, "I15: the reply reports the session's actual lease");
 	DIFFERS(last_seq, once);
 	DIFFERS(resumed, once);
 	DIFFERS(pending, once);
-	READS_OTHERWISE(session, "I10: a session is known by its secret");
-	READS_OTHERWISE(server, "a server has one identity");
-	READS_OTHERWISE(message, "the sentence of an error");
+	READS_OTHERWISE(session, "I10: a session is identified by its secret");
+	READS_OTHERWISE(server, "the server ID does not change");
+	READS_OTHERWISE(message, "an error has a fixed message text");
 	DIFFERS(carried, handed_on);
 	if (!same_variables(said, due))
 		return (struct difference){ "set or unset", handed_on };

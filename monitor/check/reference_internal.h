@@ -146,7 +146,7 @@ struct dmonitor_reference {
 	enum dmonitor_action action;
 	dmonitor_peer asker;
 	char ended[DMONITOR_ID_BYTES + 1]; /* a client that ended in it */
-	char sentence[640];
+	char sentence[1024];
 };
 
 /* reference.c: storage. */

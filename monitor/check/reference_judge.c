@@ -85,34 +85,39 @@ static const char *granted_wrongly(struct dmonitor_reference *reference,
 	name_of(reference, said->to, who, sizeof(who));
 	if (place != NULL && place == owner && place->token <= reference->token_before)
 		return sentence(reference,
-		                "%s was told of its ownership of %s unasked (I12: a request "
-		                "is done once and answered once)",
+		                "%s received another grant for %s, which it already holds, without "
+		                "a request (I12: each request is executed once and gets one reply)",
 		                who, name);
 	if (place != NULL && place == owner)
-		return sentence(reference, "%s was granted %s twice (I2: one owner, one grant)",
-		                who, name);
+		return sentence(reference,
+		                "%s was granted %s twice (I2: each ownership is granted once)", who,
+		                name);
 	if (owner != NULL && owner->token > reference->token_before &&
 	    (place == NULL || place->state != REFERENCE_WAITING))
 		return sentence(reference,
-		                "%s was granted %s though %s stood before it in line (I5)", who,
-		                name, id_of(reference, owner));
+		                "%s was granted %s although %s was ahead of it in the entry queue "
+		                "(I5: the entry queue is FIFO)",
+		                who, name, id_of(reference, owner));
 	if (place != NULL && place->state == REFERENCE_WAITING)
 		return sentence(reference,
-		                "%s was granted %s while it waits on %s, and nothing awakened it "
-		                "(I8: no wake-up is invented)",
+		                "%s was granted %s while waiting on condition %s, although nothing "
+		                "woke it (I8: every wakeup has a cause)",
 		                who, name, place->condition);
 	if (owner != NULL && (said->reply.abandoned || time_passed))
-		return sentence(reference,
-		                "%s was granted %s though its owner %s has not ended yet: neither "
-		                "its lease nor its probation is over (I15: nobody ends too early)",
-		                who, name, id_of(reference, owner));
+		return sentence(
+		    reference,
+		    "%s was granted %s although neither the lease nor the reconnect grace period "
+		    "of its owner %s has expired (I15: no session expires early)",
+		    who, name, id_of(reference, owner));
 	if (owner != NULL)
-		return sentence(reference,
-		                "%s was granted %s while %s owns it (I2: one owner at most)", who,
-		                name, id_of(reference, owner));
+		return sentence(
+		    reference,
+		    "%s was granted %s while %s holds it (I2: a monitor has at most one owner)",
+		    who, name, id_of(reference, owner));
 	return sentence(reference,
-	                "%s was granted %s without standing in line for it: it had left, or had "
-	                "ended, or never asked (I14: no ghosts)",
+	                "%s was granted %s without being in its entry queue: the client had left "
+	                "the queue, lost its session or never requested the monitor (I14: only "
+	                "queued clients are granted a monitor)",
 	                who, name);
 }
 
@@ -125,20 +130,21 @@ static const char *not_granted(struct dmonitor_reference *reference,
 
 	name_of(reference, due->to, who, sizeof(who));
 	if (reference->ended[0] != '\0' && reference->action != DMONITOR_ACTION_BYE)
-		return sentence(reference,
-		                "client %s has ended, and %s, first in line of %s, was not granted "
-		                "it (I15: what the dead held goes on, no later than the tick after "
-		                "its lease or probation)",
-		                reference->ended, who, name);
+		return sentence(
+		    reference,
+		    "the session of client %s has ended, but %s, first in the entry queue of %s, "
+		    "was not granted the monitor (I15: a failed client's monitors are released by "
+		    "the first tick after its lease or reconnect grace period expires)",
+		    reference->ended, who, name);
 	if (due->reply.status == DMONITOR_STATUS_GRANTED_AFTER_WAIT && !due->reply.timed_out &&
 	    !due->reply.cancelled)
 		return sentence(reference,
-		                "%s was awakened from %s and is first in line of %s, and was not "
-		                "granted it (I7: no wake-up is lost)",
+		                "%s was woken from condition %s and is first in the entry queue of "
+		                "%s, but was not granted the monitor (I7: no wakeup is lost)",
 		                who, due->reply.condition_name, name);
 	return sentence(reference,
-	                "%s is first in line of %s, which is free, and was not granted it (I5: the "
-	                "monitor is handed over at once)",
+	                "%s is first in the entry queue of %s, which is free, but was not granted "
+	                "the monitor (I5: a free monitor is handed over immediately)",
 	                who, name);
 }
 
@@ -154,23 +160,24 @@ static const char *wrong_token(struct dmonitor_reference *reference,
 	name_of(reference, said->to, who, sizeof(who));
 	if (!is_new)
 		return sentence(reference,
-		                "%s was told token %llu for %s, which it owns by token %llu (I13: "
-		                "asking again changes nothing)",
+		                "%s was sent token %llu for %s, which it holds with token %llu "
+		                "(I13: a repeated query changes nothing)",
 		                who, told, name, right);
 	if (told <= reference->token_before &&
 	    said->reply.status == DMONITOR_STATUS_GRANTED_AFTER_WAIT)
 		return sentence(reference,
-		                "%s came back from WAIT into %s with token %llu, and %llu had been "
-		                "given before (I11: with a new token; I4: tokens rise)",
+		                "%s returned from WAIT on %s with token %llu, but token %llu had "
+		                "already been issued (I11: WAIT returns with a new token; I4: "
+		                "tokens increase monotonically)",
 		                who, name, told, (unsigned long long)reference->token_before);
 	if (told <= reference->token_before)
 		return sentence(reference,
-		                "%s was granted %s with token %llu, and %llu had been given before "
-		                "(I4: tokens rise)",
+		                "%s was granted %s with token %llu, but token %llu had already "
+		                "been issued (I4: tokens increase monotonically)",
 		                who, name, told, (unsigned long long)reference->token_before);
 	return sentence(reference,
-	                "%s was granted %s with token %llu, and the next is %llu (I4: tokens count "
-	                "the changes of ownership)",
+	                "%s was granted %s with token %llu, but the next token is %llu (I4: tokens "
+	                "count the changes of ownership)",
 	                who, name, told, right);
 }
 
@@ -182,10 +189,11 @@ static const char *wrong_woken(struct dmonitor_reference *reference,
 	char who[300];
 
 	return sentence(
-	    reference, "%s was told that it awakened %lld at %s, and %lld were to be (%s)",
+	    reference,
+	    "%s was notified that it woke %lld waiters of %s, but the expected number is %lld (%s)",
 	    name_of(reference, said->to, who, sizeof(who)), (long long)said->reply.woken_processes,
 	    said->reply.monitor_name, (long long)due->reply.woken_processes,
-	    more ? "I8: no wake-up is invented" : "I7: no wake-up is lost");
+	    more ? "I8: every wakeup has a cause" : "I7: no wakeup is lost");
 }
 
 /* The rule behind two answers of different status to the same request. */
@@ -195,38 +203,38 @@ static const char *rule_of_answer(const struct dmonitor_reference *reference,
 {
 	switch (said->code) {
 	case DMONITOR_CODE_SESSION_LOST:
-		return "I15: nobody ends too early";
+		return "I15: no session expires early";
 	case DMONITOR_CODE_LIMIT:
-		return "I22: only a limit that is reached refuses";
+		return "I22: a limit rejects a request only when it is reached";
 	default:
 		break;
 	}
 	switch (due->code) {
 	case DMONITOR_CODE_SESSION_LOST:
-		return "I14: who has ended is not served";
+		return "I14: a session that has ended is not served";
 	case DMONITOR_CODE_LIMIT:
 		return "I22: no limit is exceeded";
 	case DMONITOR_CODE_SEQ_GAP:
 	case DMONITOR_CODE_SEQ_REUSED:
 	case DMONITOR_CODE_BUSY:
-		return "I12: a request is done once and in its sequence";
+		return "I12: each request is executed once, in sequence";
 	default:
 		break;
 	}
 	switch (reference->action) {
 	case DMONITOR_ACTION_CHECK_GRANT:
 	case DMONITOR_ACTION_CHECK_AWAKENED:
-		return "I13: checks tell what is, and change nothing";
+		return "I13: checks report the current state and change nothing";
 	case DMONITOR_ACTION_EXIT:
 	case DMONITOR_ACTION_WAIT:
 	case DMONITOR_ACTION_SIGNAL:
 	case DMONITOR_ACTION_BROADCAST:
 	case DMONITOR_ACTION_CHECK:
-		return "I10: only the owner may, and the owner may";
+		return "I10: this request succeeds if and only if the client is the owner";
 	case DMONITOR_ACTION_ENTER:
-		return "I2: one owner at most, and who comes stands in line";
+		return "I2: a monitor has at most one owner, and other clients queue";
 	default:
-		return "docs/protocol.md, the tables of replies";
+		return "see the reply tables in docs/protocol.md";
 	}
 }
 
@@ -242,7 +250,7 @@ static const char *differing(struct dmonitor_reference *reference,
 	if (said->reply.status != due->reply.status || said->reply.code != due->reply.code) {
 		if (is_grant(&said->reply) && said->reply.token > reference->token_before)
 			return granted_wrongly(reference, said);
-		return sentence(reference, "%s was answered %s where %s is due (%s)", who,
+		return sentence(reference, "%s received the reply %s instead of %s (%s)", who,
 		                words_of(&said->reply, got, sizeof(got)),
 		                words_of(&due->reply, wanted, sizeof(wanted)),
 		                rule_of_answer(reference, &said->reply, &due->reply));
@@ -251,7 +259,7 @@ static const char *differing(struct dmonitor_reference *reference,
 		return wrong_token(reference, said, due);
 	if (difference_found.field == NULL)
 		return wrong_woken(reference, said, due);
-	return sentence(reference, "%s was answered %s with a wrong %s (%s)", who,
+	return sentence(reference, "%s received the reply %s with a wrong value in %s (%s)", who,
 	                words_of(&said->reply, got, sizeof(got)), difference_found.field,
 	                difference_found.rule);
 }
@@ -263,7 +271,9 @@ static const char *missing(struct dmonitor_reference *reference,
 
 	if (is_grant(&due->reply) && due->reply.token > reference->token_before)
 		return not_granted(reference, due);
-	return sentence(reference, "%s was not told %s (I12: what has an outcome is answered once)",
+	return sentence(reference,
+	                "%s did not receive the expected reply %s (I12: each completed request "
+	                "gets exactly one reply)",
 	                name_of(reference, due->to, who, sizeof(who)),
 	                words_of(&due->reply, wanted, sizeof(wanted)));
 }
@@ -276,8 +286,8 @@ static const char *surplus(struct dmonitor_reference *reference,
 	if (is_grant(&said->reply))
 		return granted_wrongly(reference, said);
 	return sentence(reference,
-	                "%s was told %s, to nothing that it asked (I12: what has an outcome is "
-	                "answered once)",
+	                "%s received the reply %s without a matching request (I12: each completed "
+	                "request gets exactly one reply)",
 	                name_of(reference, said->to, who, sizeof(who)),
 	                words_of(&said->reply, got, sizeof(got)));
 }
@@ -313,8 +323,9 @@ const char *reference_judge(struct dmonitor_reference *reference,
 		return said->stop == due->stop
 		           ? NULL
 		           : sentence(reference,
-		                      "the server %s (STOP_SERVER, docs/protocol.md section 5)",
-		                      said->stop ? "stops unasked" : "does not stop when asked");
+		                      "the server %s (see STOP_SERVER in docs/protocol.md)",
+		                      said->stop ? "stopped without a request to stop"
+		                                 : "did not stop when requested");
 	if (at == said->count)
 		return missing(reference, &due->deliveries[at]);
 	if (at == due->count)
@@ -327,7 +338,6 @@ const char *reference_judge(struct dmonitor_reference *reference,
 		return missing(reference, &due->deliveries[at]);
 	if (!is_among(&said->deliveries[at], due, at))
 		return surplus(reference, &said->deliveries[at]);
-	return sentence(reference,
-	                "what one event leads to was said in another order (I5: in the order "
-	                "in which it happened)");
+	return sentence(reference, "the replies to one event were sent in the wrong order (I5: "
+	                           "replies are sent in the order of the state changes)");
 }

@@ -58,7 +58,7 @@ struct record_value record_object(const char *text, size_t length, const char **
 
 	*fault = dmonitor_json_fault(text, length, &at);
 	if (*fault == NULL && *skip_space(text) != '{')
-		*fault = "it is no JSON object";
+		*fault = "the line is not a JSON object";
 	if (*fault != NULL)
 		return (struct record_value){ NULL, 0 };
 	return value_at(skip_space(text));

@@ -56,11 +56,11 @@ static const char *header_fault(const struct record_line *line, int64_t *version
 	if (is_whole(line))
 		header = record_object(line->text, line->length, &fault);
 	if (!record_is(record_field(header, "record"), "monitor_server"))
-		return "its first line is not that of a record";
+		return "the first line is not a monitor_server record header";
 	record_integer(record_field(header, "version"), version);
 	return *version >= OLDEST_VERSION && *version <= DMONITOR_RECORD_VERSION
 	           ? NULL
-	           : "it is of another version of the format";
+	           : "unsupported record format version";
 }
 
 int record_reader_open(const char *path, struct record_reader **reader, const char **fault)
@@ -81,7 +81,7 @@ int record_reader_open(const char *path, struct record_reader **reader, const ch
 		made->all_bytes = (uint64_t)status.st_size;
 	if (result == 0) {
 		*fault = next_text(made) ? header_fault(&made->line, &made->line.version)
-		                         : "it is empty";
+		                         : "the file is empty";
 		result = *fault == NULL ? 0 : EPROTO;
 	}
 	if (result != 0) {
@@ -132,17 +132,17 @@ static const char *read_start(struct record_reader *reader, struct record_value 
 		if (option->version <= line->version &&
 		    !record_integer(record_field(object, option->key),
 		                    (int64_t *)(void *)((char *)&line->options + option->offset)))
-			return "START lacks one of the server's options";
+			return "the START event lacks one of the server's options";
 	if (record_string(record_field(object, "server"), reader->server, sizeof(reader->server)) <
 	    0)
-		return "START has no server";
+		return "the START event has no valid \"server\" field";
 	if (!record_token(record_field(object, "token"), &line->event.token))
-		return "START has no token";
+		return "the START event has no valid \"token\" field";
 	line->event.server = reader->server;
 	line->event.old = record_bool(record_field(object, "old"));
 	if (line->version >= 5 &&
 	    !record_integer(record_field(object, "grace_ms"), &line->event.grace_ms))
-		return "START does not tell how long clients may take to come back";
+		return "the START event has no valid \"grace_ms\" field";
 	return NULL;
 }
 
@@ -227,13 +227,13 @@ static const char *read_request(struct record_reader *reader, struct record_valu
 	int result;
 
 	if (over_budget.text != NULL && (!record_integer(over_budget, &bytes) || bytes < 0))
-		return "MESSAGE is over_budget by a number of bytes that cannot be read";
+		return "the MESSAGE event has an invalid \"over_budget\" field";
 	/* A long one stands there by its size alone. */
 	size = frames == 0                    ? 0
 	       : bytes > DMONITOR_LIGHT_BYTES ? (long)bytes
 	                                      : read_envelope(reader, object);
 	if (size < 0)
-		return "MESSAGE has no envelope that can be read";
+		return "the MESSAGE event has no valid \"envelope\" field";
 	if (size > 0 && bytes <= DMONITOR_LIGHT_BYTES)
 		record_legacy_request(reader->line.version, reader->envelope, (size_t)size);
 	values = read_values(reader, object);
@@ -242,7 +242,7 @@ static const char *read_request(struct record_reader *reader, struct record_valu
 	envelope.values = reader->frames;
 	if (values < 0 ||
 	    (bytes <= DMONITOR_LIGHT_BYTES && (size_t)values != dmonitor_record_values(&envelope)))
-		return "MESSAGE has values that cannot be read";
+		return "the MESSAGE event has an invalid \"values\" field";
 	if (bytes > 0)
 		result = dmonitor_envelope_refuse(&envelope, request);
 	else
@@ -254,7 +254,7 @@ static const char *read_request(struct record_reader *reader, struct record_valu
 	/* What was said in turn is read into the same room. */
 	if (result == 0)
 		result = dmonitor_request_keep_values(request);
-	return result == 0 ? NULL : "there is no memory for its message";
+	return result == 0 ? NULL : "out of memory while reading the event's message";
 }
 
 static const char *read_message(struct record_reader *reader, struct record_value object)
@@ -265,11 +265,11 @@ static const char *read_message(struct record_reader *reader, struct record_valu
 
 	line->event.local = record_bool(record_field(object, "local"));
 	if (!record_integer(record_field(object, "frames"), &frames) || frames < 0)
-		return "MESSAGE has no number of frames";
+		return "the MESSAGE event has no valid \"frames\" field";
 	if (random.text != NULL &&
 	    record_hex(random, line->event.random, sizeof(line->event.random)) !=
 	        sizeof(line->event.random))
-		return "MESSAGE has random bytes that cannot be read";
+		return "the MESSAGE event has an invalid \"random\" field";
 	line->event.request = &line->request;
 	return read_request(reader, object, frames);
 }
@@ -280,7 +280,7 @@ static const char *read_said(struct record_reader *reader, struct record_value s
 	struct record_value entry = { NULL, 0 };
 
 	if (said.text == NULL || said.text[0] != '[')
-		return "it has no list of what was said";
+		return "the event has no \"said\" array of replies";
 	while ((entry = record_element(said, entry)).text != NULL) {
 		struct dmonitor_outbox *outbox = &line->said;
 		const struct record_value reply = record_field(entry, "reply");
@@ -293,7 +293,7 @@ static const char *read_said(struct record_reader *reader, struct record_value s
 			    realloc(outbox->deliveries, room * sizeof(*grown));
 
 			if (grown == NULL)
-				return "there is no memory for what was said";
+				return "out of memory while reading the event's replies";
 			outbox->deliveries = grown;
 			outbox->room = room;
 		}
@@ -301,7 +301,7 @@ static const char *read_said(struct record_reader *reader, struct record_value s
 		    values < 0 ||
 		    dmonitor_reply_decode(reply.text, reply.length, reader->frames, (size_t)values,
 		                          &outbox->deliveries[outbox->count].reply) != 0)
-			return "something that was said is no reply";
+			return "an element of the \"said\" array is not a valid reply";
 		outbox->deliveries[outbox->count++].to = (dmonitor_peer)to;
 	}
 	return NULL;
@@ -320,10 +320,10 @@ static const char *read_event(struct record_reader *reader, struct record_value 
 	while (kind < sizeof(words) / sizeof(words[0]) && !record_is(word, words[kind]))
 		kind++;
 	if (kind == sizeof(words) / sizeof(words[0]))
-		return "it is no event, nor the end";
+		return "the line is neither a known event nor the end marker";
 	line->event = (struct dmonitor_event){ .kind = (enum dmonitor_event_kind)kind };
 	if (!record_integer(record_field(object, "now_ns"), &line->event.now_ns))
-		return "it has no time";
+		return "the event has no valid \"now_ns\" field";
 	record_integer(record_field(object, "peer"), &peer);
 	record_integer(record_field(object, "limit"), &limit);
 	line->event.peer = (dmonitor_peer)peer;

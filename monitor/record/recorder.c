@@ -52,7 +52,7 @@ static int write_line(struct recorder *recorder)
 static void end_early(struct recorder *recorder, int error)
 {
 	fprintf(stderr,
-	        "monitor_server: cannot write %s: %s; recording ends here, after %llu events\n",
+	        "monitor_server: cannot write %s: %s; recording stopped after %llu events\n",
 	        recorder->path, strerror(error), (unsigned long long)recorder->events);
 	close(recorder->file);
 	recorder->file = -1;

@@ -144,16 +144,16 @@ def said(line, to_status):
 @recorded
 def test_a_good_record_is_told_in_words(server):
     record = Record(server)
-    must_say(record.write(), 0, "all rules hold", "clients       4; of them", "1 said goodbye",
-             "monitors      2 at most at a time; 1 abandonment\n", "grants        8; waits 1;",
-             "signals       1 that awakened somebody: 1 used, 0 dropped", "2 found nobody", "open: the server")
+    must_say(record.write(), 0, "all rules hold", "clients       4; 2 ended", "1 disconnected cleanly",
+             "monitors      at most 2 at a time; 1 abandonment\n", "grants        8; waits 1;",
+             "signals       1 woke a waiter: 1 led to a grant, 0 dropped", "2 found no waiter", "open: the server")
 
 
 @recorded
 def test_a_record_that_ended_well(server):
     os.kill(server.pid, signal.SIGTERM)
     until(lambda: not server.alive(), "the server has stopped")
-    must_say(os.path.join(server.folder, "record"), 0, "clean: the server stopped")
+    must_say(os.path.join(server.folder, "record"), 0, "clean: the server shut down")
 
 
 test_a_record_that_ended_well.ends_the_server = True
@@ -178,20 +178,20 @@ def test_a_record_of_messages_refused_for_their_cost(server):
 @change('"action":"EXIT"', '"status":"granted"')
 def test_a_dropped_grant(record, index, line):
     del line["said"][0]
-    return ["client b is first in line of m", "(I5"]
+    return ["client b is first in the entry queue of m", "(I5"]
 
 
 @change('"action":"EXIT"', '"status":"granted"')
 def test_a_grant_out_of_turn(record, index, line):
     line["said"][0]["to"] = record.find('"process_id":"c"')[1]["peer"]
-    return ["client c was granted m though b stood before it in line (I5)"]
+    return ["client c was granted m although b was ahead of it in the entry queue (I5"]
 
 
 @change('"action":"ENTER"', event="MESSAGE", nth=1)
 def test_two_owners(record, index, line):
     first = record.find('"action":"ENTER"', event="MESSAGE")[1]["said"][0]["reply"]
     line["said"].append({"to": line["peer"], "reply": dict(first, token=str(int(first["token"]) + 1))})
-    return ["client b was granted m while a owns it (I2"]
+    return ["client b was granted m while a holds it (I2"]
 
 
 @change('"action":"EXIT"', '"status":"granted"')
@@ -209,7 +209,7 @@ def test_a_lost_signal(record, index, line):
 @change('"status":"granted_after_wait"')
 def test_a_lost_wake_up(record, index, line):
     del line["said"][0]
-    return ["client b was awakened from full", "(I7"]
+    return ["client b was woken from condition full", "(I7"]
 
 
 @change('"action":"SIGNAL"', '"woken_processes":0')
@@ -229,7 +229,7 @@ def test_a_wait_that_ends_before_the_signaller_leaves(record, index, line):
 def test_an_exit_of_a_stranger(record, index, line):
     reply = line["said"][0]["reply"]
     line["said"][0]["reply"] = {"status": "success", "monitor_name": "m", "seq": reply["seq"], "next_granted_to": None}
-    return ["client a was answered success where error not_owner is due (I10"]
+    return ["client a received the reply success instead of error not_owner (I10"]
 
 
 @change('"status":"granted_after_wait"')
@@ -259,7 +259,7 @@ def test_a_ghost(record, index, line):
 @change('"abandoned":true')
 def test_an_end_too_late(record, index, line):
     line["said"] = []
-    return ["client a has ended, and client c, first in line of m, was not granted it (I15"]
+    return ["client a has ended, but client c, first in the entry queue of m, was not granted the monitor (I15"]
 
 
 @recorded
@@ -269,7 +269,7 @@ def test_an_end_too_early(server):
     index, line = record.find('"event":"CLOSED"', f'"peer":{peer},')
     line["said"] = record.find('"abandoned":true')[1]["said"]
     record.put(index, line)
-    record.breaks("its owner a has not ended yet", "(I15")
+    record.breaks("neither the lease nor the reconnect grace period of its owner a has expired", "(I15")
 
 
 @change('"abandoned":true')
@@ -322,7 +322,7 @@ def test_time_that_goes_back(server):
     index, line = record.find('"action":"CHECK_GRANT"')
     line["now_ns"] = 1
     record.put(index, line)
-    must_say(record.write(), 1, "time goes back")
+    must_say(record.write(), 1, "timestamp is earlier than")
 
 
 @recorded
@@ -347,7 +347,7 @@ def test_a_recall_that_was_not_said(server):
     index, line = record.find('"status":"recall"')
     line["said"] = []
     record.put(index, line)
-    record.breaks("client one was not told recall")
+    record.breaks("client one did not receive the expected reply recall")
 
 
 @recorded
@@ -364,11 +364,11 @@ def test_what_cannot_be_read(server):
         record.lines = whole[:3] + [bad] + whole[3:]
         must_say(record.write(), 2, ":4: ")
     record.lines = [whole[0]] + whole[2:]
-    must_say(record.write(), 2, "does not begin with START")
+    must_say(record.write(), 2, "does not begin with a START event")
     record.lines = whole[:1]
     must_say(record.write(), 2, "no event")
     record.lines = whole + ['{"end":"clean","now_ns":1,"events":1}'] + whole[-1:]
-    must_say(record.write(), 2, "more behind the end")
+    must_say(record.write(), 2, "unexpected data after the end marker")
     with open(path, "wb") as file:
         file.write(os.urandom(5000))
     must_say(path, 2, "cannot read")
@@ -408,7 +408,7 @@ def test_a_record_is_not_overwritten(server):
     path = os.path.join(server.folder, "record")
     before = os.stat(path)
     same(before.st_mode & 0o777, 0o600)
-    for target, sentence in ((path, "exists already"), ("/nowhere/record", "No such file")):
+    for target, sentence in ((path, "already exists"), ("/nowhere/record", "No such file")):
         done = subprocess.run([sys.argv[1], "--bind", "tcp://127.0.0.1:*", "--record", target], capture_output=True,
                               timeout=20)
         same((done.returncode, done.stdout, sentence in done.stderr.decode()), (1, b"", True), done.stderr)
@@ -533,7 +533,7 @@ class History:
 def test_a_good_history(server):
     history = History(server)
     has(history.find("ann", "wait", "ok"), result="ETIMEDOUT", levels=1)
-    history.says(0, "histories     2 clients, 16 calls; 4 ownerships told alike", "all rules hold")
+    history.says(0, "histories     2 clients, 16 calls; 4 acquisitions match the record", "all rules hold")
 
 
 @recorded
@@ -544,12 +544,12 @@ def test_one_history_in_two_files(server):
         paths.append(os.path.join(server.folder, name))
         with open(paths[-1], "w") as file:
             file.writelines(json.dumps(line) + "\n" for line in history.lines if line["client"] == name)
-    must_say(history.record, 0, "2 clients, 16 calls; 4 owner", histories=paths)
+    must_say(history.record, 0, "2 clients, 16 calls; 4 acquisitions", histories=paths)
 
 
 @options("--record", "FOLDER/record", "--max-all-variable-bytes", "600")
 def test_a_history_of_refused_exits(server):
-    History(server, SET_TOO_MUCH).says(0, "6 ownerships told alike", "all rules hold")
+    History(server, SET_TOO_MUCH).says(0, "6 acquisitions match the record", "all rules hold")
 
 
 @options("--record", "FOLDER/record", "--max-all-variable-bytes", "600")
@@ -558,12 +558,12 @@ def test_a_refused_exit_that_was_told_as_done(server):
     line = history.find("ann", "exit", "info")
     line["phase"] = "ok"
     del line["result"]
-    history.says(1, "left without what it had set", "(I10: who is told success had it)")
+    history.says(1, "exited without its variable changes", "(I10: a call that reports success took effect)")
 
 
 @recorded
 def test_a_history_of_loans(server):
-    History(server, BORROW).says(0, "5 ownerships told alike", "all rules hold")
+    History(server, BORROW).says(0, "5 acquisitions match the record", "all rules hold")
 
 
 @recorded
@@ -575,7 +575,7 @@ def test_a_use_of_a_loan_that_had_ended(server):
     for line in again:
         if "token" in line:
             line["token"] = str(int(first) + 3)
-    history.says(1, "and the record has no such grant (I2")
+    history.says(1, "but the record has no such grant (I2")
 
 
 def history_test(*texts, code=1):
@@ -591,7 +591,7 @@ def history_test(*texts, code=1):
     return mark
 
 
-@history_test("and the record has no such grant (I2")
+@history_test("but the record has no such grant (I2")
 def test_a_grant_that_never_was(history):
     history.find("ann", "wait", "ok")["token"] = "77"
     for op in ("check", "exit"):
@@ -599,24 +599,24 @@ def test_a_grant_that_never_was(history):
     history.drop("ann", "disconnect")
 
 
-@history_test("client bob was told that it owns m by token", "and the record has no such grant (I2")
+@history_test("client bob was notified that it holds m with token", "but the record has no such grant (I2")
 def test_a_grant_of_anothers_token(history):
     history.find("bob", "enter", "ok")["token"] = history.find("ann", "enter", "ok")["token"]
 
 
-@history_test("(I12: what a call does happens while it lasts)")
+@history_test("(I12: a call takes effect between its start and its return)")
 def test_a_grant_before_its_call(history):
     line = history.find("bob", "enter", "invoke")
     line["t_ns"] = history.find("bob", "enter", "ok")["t_ns"]
 
 
-@history_test("outside of the call that says so (I12")
+@history_test("outside the corresponding call (I12")
 def test_an_exit_before_its_call(history):
     line = history.find("ann", "exit", "invoke")
     line["t_ns"] = history.find("ann", "exit", "ok")["t_ns"]
 
 
-@history_test("(I10: who is told success had it)")
+@history_test("(I10: a call that reports success took effect)")
 def test_an_exit_that_was_a_wait(history):
     line = history.find("ann", "exit", "invoke")
     line["token"] = history.find("ann", "wait", "invoke")["token"]
@@ -625,29 +625,29 @@ def test_an_exit_that_was_a_wait(history):
     history.drop("ann", "check")
 
 
-@history_test("and none of its calls asked for it (I14")
+@history_test("but none of its calls requested the monitor (I14")
 def test_a_grant_that_nobody_asked_for(history):
     history.drop("ann", "enter")
 
 
-@history_test("(I8: no wake-up is invented)")
+@history_test("(I8: every wakeup has a cause)")
 def test_a_signal_that_was_not_given(history):
     history.drop("bob", "signal")
 
 
-@history_test("(I7: no wake-up is lost)")
+@history_test("(I7: no wakeup is lost)")
 def test_a_signal_that_was_not_executed(history):
     invoke, returned = (history.find("ann", "signal", phase) for phase in ("invoke", "ok"))
     at = history.lines.index(returned) + 1
     history.lines[at:at] = [invoke, returned]
 
 
-@history_test("for other conditions")
+@history_test("on different conditions")
 def test_a_signal_for_another_condition(history):
     history.find("bob", "signal", "invoke")["condition"] = "other"
 
 
-@history_test("says twice that it came to own")
+@history_test("reports twice that it acquired")
 def test_an_enter_done_twice(history):
     invoke, returned = (history.find("ann", "enter", phase) for phase in ("invoke", "ok"))
     at = history.lines.index(returned) + 1
@@ -665,7 +665,7 @@ def test_a_call_that_never_returned(history):
     history.lines = [line for at, line in enumerate(history.lines) if line["client"] == "ann" or at < end]
 
 
-@history_test("a call returns that had not begun", code=2)
+@history_test("a return without a matching call", code=2)
 def test_a_return_without_a_call(history):
     history.lines.remove(history.find("ann", "exit", "invoke"))
 

@@ -330,7 +330,7 @@ static void two_who_believe_to_own_are_told_of(void **state)
 	live_join(process);
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 	stop_server(run);
-	must_hold(run, true, "overlaps      1 time a client believed");
+	must_hold(run, true, "overlaps      1 time a client whose session had ended");
 }
 
 /* No more than so many bytes for the server's files. */
@@ -352,11 +352,11 @@ static void a_full_disk_ends_the_record_and_not_the_server(void **state)
 	}
 	stop_server(run);
 	errors = contents(run->errors);
-	assert_non_null(strstr(errors, "File too large; recording ends here, after "));
+	assert_non_null(strstr(errors, "File too large; recording stopped after "));
 	assert_ptr_equal(strchr(errors, '\n'), errors + strlen(errors) - 1);
 	free(errors);
 	must_hold(run, true, "end           open");
-	must_hold(run, true, "calls came after the end of the record");
+	must_hold(run, true, "calls were made after the end of the record");
 }
 
 static void a_history_that_cannot_be_written_fails_the_connect(void **state)

@@ -242,7 +242,7 @@ static void an_overtaken_client_is_named(void **state)
 
 	ask(pair, 1, DMONITOR_ACTION_EXIT, NULL);
 	pair->said.deliveries[0].to = 3;
-	must_name(pair, "client c was granted m though b stood before it in line (I5)");
+	must_name(pair, "client c was granted m although b was ahead of it in the entry queue (I5");
 }
 
 static void a_hand_over_that_fails_is_named(void **state)
@@ -251,7 +251,7 @@ static void a_hand_over_that_fails_is_named(void **state)
 
 	ask(pair, 1, DMONITOR_ACTION_EXIT, NULL);
 	unsay(pair, 0);
-	must_name(pair, "(I5: the monitor is handed over at once)");
+	must_name(pair, "(I5: a free monitor is handed over immediately)");
 }
 
 static void a_wrong_next_owner_told_is_named(void **state)
@@ -272,7 +272,7 @@ static void two_owners_are_named(void **state)
 	say_too(
 	    pair, 2,
 	    (struct dmonitor_reply){ .status = DMONITOR_STATUS_GRANTED, .seq = 1, .token = 1002 });
-	must_name(pair, "client b was granted m while a owns it (I2");
+	must_name(pair, "client b was granted m while a holds it (I2");
 }
 
 static void a_token_used_before_is_named(void **state)
@@ -281,7 +281,7 @@ static void a_token_used_before_is_named(void **state)
 
 	ask(pair, 1, DMONITOR_ACTION_EXIT, NULL);
 	reply_at(pair, 0)->token = 1001;
-	must_name(pair, "and 1001 had been given before (I4");
+	must_name(pair, "but token 1001 had already been issued (I4");
 }
 
 static void a_wait_that_keeps_its_token_is_named(void **state)
@@ -300,7 +300,7 @@ static void a_lost_signal_is_named(void **state)
 
 	ask(pair, 3, DMONITOR_ACTION_SIGNAL, "full");
 	reply_at(pair, 0)->woken_processes = 0;
-	must_name(pair, "(I7: no wake-up is lost)");
+	must_name(pair, "(I7: no wakeup is lost)");
 }
 
 static void a_lost_wake_up_is_named(void **state)
@@ -310,9 +310,9 @@ static void a_lost_wake_up_is_named(void **state)
 	ask(pair, 3, DMONITOR_ACTION_SIGNAL, "full");
 	ask(pair, 3, DMONITOR_ACTION_EXIT, NULL);
 	unsay(pair, 0);
-	must_name(pair,
-	          "client a was awakened from full and is first in line of m, and was not granted "
-	          "it (I7");
+	must_name(pair, "client a was woken from condition full and is first in the entry queue of "
+	                "m, but was not granted "
+	                "the monitor (I7");
 }
 
 static void a_signal_stored_is_named(void **state)
@@ -321,7 +321,7 @@ static void a_signal_stored_is_named(void **state)
 
 	ask(pair, 3, DMONITOR_ACTION_SIGNAL, "empty");
 	reply_at(pair, 0)->woken_processes = 1;
-	must_name(pair, "(I8: no wake-up is invented)");
+	must_name(pair, "(I8: every wakeup has a cause)");
 }
 
 static void an_invented_wake_up_is_named(void **state)
@@ -334,7 +334,7 @@ static void an_invented_wake_up_is_named(void **state)
 	                                 .seq = 2,
 	                                 .condition_name = "full",
 	                                 .token = 1004 });
-	must_name(pair, "while it waits on full, and nothing awakened it (I8");
+	must_name(pair, "while waiting on condition full, although nothing woke it (I8");
 }
 
 static void a_wrong_cause_is_named(void **state)
@@ -356,7 +356,7 @@ static void an_exit_by_another_is_named(void **state)
 	*reply_at(pair, 0) = (struct dmonitor_reply){
 		.status = DMONITOR_STATUS_SUCCESS, .seq = 3, .monitor_name = "m", .tells_next = true
 	};
-	must_name(pair, "client a was answered success where error not_owner is due (I10");
+	must_name(pair, "client a received the reply success instead of error not_owner (I10");
 }
 
 static void a_repetition_done_again_is_named(void **state)
@@ -376,7 +376,7 @@ static void an_answer_left_out_is_named(void **state)
 
 	ask(pair, 1, DMONITOR_ACTION_EXIT, NULL);
 	unsay(pair, 1);
-	must_name(pair, "client a was not told success (I12");
+	must_name(pair, "client a did not receive the expected reply success (I12");
 }
 
 static void a_check_that_changes_its_mind_is_named(void **state)
@@ -412,7 +412,7 @@ static void a_grant_to_a_ghost_is_named(void **state)
 	say_too(
 	    pair, 2,
 	    (struct dmonitor_reply){ .status = DMONITOR_STATUS_GRANTED, .seq = 1, .token = 1002 });
-	must_name(pair, "(I14: no ghosts)");
+	must_name(pair, "(I14: only queued clients are granted a monitor)");
 }
 
 static void a_ghost_that_is_served_is_named(void **state)
@@ -423,7 +423,7 @@ static void a_ghost_that_is_served_is_named(void **state)
 	tick(pair, 100, 0);
 	ask(pair, 1, DMONITOR_ACTION_EXIT, NULL);
 	reply_at(pair, 0)->code = DMONITOR_CODE_NOT_OWNER;
-	must_name(pair, "(I14: who has ended is not served)");
+	must_name(pair, "(I14: a session that has ended is not served)");
 }
 
 static void an_end_too_early_is_named(void **state)
@@ -436,7 +436,8 @@ static void an_end_too_early_is_named(void **state)
 	    pair, 2,
 	    (struct dmonitor_reply){
 	        .status = DMONITOR_STATUS_GRANTED, .seq = 1, .token = 1002, .abandoned = true });
-	must_name(pair, "though its owner a has not ended yet");
+	must_name(pair,
+	          "neither the lease nor the reconnect grace period of its owner a has expired");
 }
 
 static void an_end_too_late_is_named(void **state)
@@ -446,8 +447,8 @@ static void an_end_too_late_is_named(void **state)
 	closed(pair, 1);
 	tick(pair, 100, 0);
 	unsay(pair, 0);
-	must_name(pair,
-	          "client a has ended, and client b, first in line of m, was not granted it (I15");
+	must_name(pair, "client a has ended, but client b, first in the entry queue of m, was not "
+	                "granted the monitor (I15");
 }
 
 static void an_owners_death_not_told_is_named(void **state)
@@ -510,7 +511,8 @@ static struct pair *writer(void **state)
 
 static void what_an_owner_does_not_find_is_named(void **state)
 {
-	static const char rule[] = "I23: who comes to own has what the last owner left";
+	static const char rule[] =
+	    "I23: a new owner receives all variables as the previous owner left them";
 	struct dmonitor_variable y = { .name = "y", .bytes = "2", .size_bytes = 1 };
 	struct pair *pair = writer(state);
 	struct dmonitor_reply *reply = reply_at(pair, 0);
@@ -558,7 +560,7 @@ static void a_limit_not_reached_is_named(void **state)
 		                                      .code = DMONITOR_CODE_LIMIT,
 		                                      .seq = 1,
 		                                      .monitor_name = "m" };
-	must_name(pair, "(I22: only a limit that is reached refuses)");
+	must_name(pair, "(I22: a limit rejects a request only when it is reached)");
 }
 
 static void wrong_counters_are_named(void **state)
