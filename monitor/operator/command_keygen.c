@@ -28,10 +28,10 @@ static FILE *open_list(const char *path)
 	if (list == NULL || fstat(descriptor, &status) != 0)
 		return NULL;
 	if (status.st_size == 0 && zmq_curve_keypair(public_key, secret) == 0)
-		fprintf(
-		    list,
-		    "# The server's keys, and who may connect. Its public key is %s\nsecret %s\n",
-		    public_key, secret);
+		fprintf(list,
+		        "# Server key file: the secret key and the authorised clients. Public key: "
+		        "%s\nsecret %s\n",
+		        public_key, secret);
 	return fflush(list) == 0 ? list : NULL;
 }
 
@@ -61,13 +61,13 @@ static int write_own(FILE *file, const char *path, const char *name, const char 
                      const char *secret)
 {
 	fprintf(file,
-	        "# For curve+tcp://HOST:PORT?keys=FILE. Nobody else is to read it.\nserver "
+	        "# Client key file for curve+tcp://HOST:PORT?keys=FILE. Keep it private.\nserver "
 	        "%s\nsecret %s\n",
 	        server, secret);
 	if (fclose(file) != 0)
 		return fail(path);
-	printf("%s is on the list, and has its own keys in %s. A server that runs reads the list "
-	       "after SIGHUP.\n",
+	printf("Authorised client %s and saved its keys in %s. Send SIGHUP to a running server to "
+	       "reload its key file.\n",
 	       name, path);
 	return 0;
 }
@@ -83,8 +83,10 @@ static int add_client(FILE *list, const struct command_line *line)
 	int status;
 
 	if (strchr(line->words[1], '/') != NULL || strlen(line->words[1]) >= KEY_NAME_BYTES) {
-		fprintf(stderr, "dmonitor: a client's name has no / and at most %d characters\n",
-		        KEY_NAME_BYTES - 1);
+		fprintf(
+		    stderr,
+		    "dmonitor: a client name must not contain / or be longer than %d characters\n",
+		    KEY_NAME_BYTES - 1);
 		return EXIT_BAD_USAGE;
 	}
 	zmq_curve_keypair(public_key, secret);
@@ -93,7 +95,8 @@ static int add_client(FILE *list, const struct command_line *line)
 		length +=
 		    (size_t)snprintf(text + length, sizeof(text) - length, " %s", line->words[i]);
 	if (length + 1 >= sizeof(text)) {
-		fprintf(stderr, "dmonitor: these rights are too long for a line\n");
+		fprintf(stderr,
+		        "dmonitor: the permissions are too long for one line of the key file\n");
 		return EXIT_BAD_USAGE;
 	}
 	strcpy(text + length, "\n");

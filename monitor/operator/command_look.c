@@ -43,7 +43,7 @@ int command_ping(const struct command_line *line)
 	if (line->json)
 		print_json(answer);
 	else
-		printf("%s answers in %.0f us: %s\n", line->server, (double)begin_ns / 1000,
+		printf("%s replied in %.0f us: %s\n", line->server, (double)begin_ns / 1000,
 		       show_text(answer_text(answer, "server"), text, sizeof(text)));
 	cJSON_Delete(answer);
 	return 0;
@@ -98,7 +98,7 @@ static bool sort(const struct scene *scene, const char *by)
 			qsort(scene->monitors, scene->count, sizeof(*scene->monitors), by_value);
 			return true;
 		}
-	fprintf(stderr, "dmonitor: --sort is by name, held, line or waiting, not \"%s\"\n", by);
+	fprintf(stderr, "dmonitor: --sort must be name, held, line or waiting, not \"%s\"\n", by);
 	return false;
 }
 
@@ -173,7 +173,7 @@ int command_list(const struct command_line *line)
 
 static void tell_circle(const cJSON *const *circle, size_t count)
 {
-	puts("These wait for each other, and will for ever:");
+	puts("Deadlock: these clients are waiting for each other:");
 	for (size_t i = 0; i < count; i++) {
 		const cJSON *owner = owner_of(circle[i]);
 		char name[129], next[129], label[64], id[256];
@@ -184,7 +184,7 @@ static void tell_circle(const cJSON *const *circle, size_t count)
 		       show_text(answer_text(circle[i], "name"), name, sizeof(name)),
 		       show_text(answer_text(circle[(i + 1) % count], "name"), next, sizeof(next)));
 	}
-	puts("To let the others go on, end one of them: dmonitor evict ID");
+	puts("To break the deadlock, evict one of them: dmonitor evict ID");
 }
 
 static int find_circles(const struct command_line *line, const struct scene *scene)
@@ -212,7 +212,7 @@ static int find_circles(const struct command_line *line, const struct scene *sce
 	if (line->json)
 		print_json(all);
 	else if (found == 0)
-		puts("No clients wait for each other.");
+		puts("No deadlocks found.");
 	scene_search_end(&search);
 	free(circle);
 	cJSON_Delete(all);
@@ -246,7 +246,7 @@ int command_evict(const struct command_line *line)
 		if (answer == NULL)
 			status = EXIT_NO;
 		else
-			printf("%s has lost all that it held\n", line->words[i]);
+			printf("Evicted %s and released its monitors\n", line->words[i]);
 		cJSON_Delete(answer);
 	}
 	last = question_close(&question);

@@ -128,9 +128,9 @@ static int attend(pid_t command, pid_t guard, dmonitor *monitor, const char *nam
 
 		if (lost)
 			fprintf(stderr,
-			        "dmonitor: %s is lost, and the command is ended: somebody has "
-			        "evicted us, or it was held for longer than the server allows, or "
-			        "the server was away\n",
+			        "dmonitor: lost monitor %s; terminating the command (this client "
+			        "was evicted or exceeded --max-hold-ms, or the server was "
+			        "unreachable or restarted)\n",
 			        name);
 		if (lost || getppid() != guard) {
 			descendants_end();
@@ -164,7 +164,7 @@ static int run(dmonitor *monitor, const dmonitor_session *session, const struct 
 		free(held);
 	}
 	if (command < 0)
-		fprintf(stderr, "dmonitor: no process can be made: %s\n", strerror(errno));
+		fprintf(stderr, "dmonitor: cannot create a process: %s\n", strerror(errno));
 	else
 		status = attend(command, guard, monitor, name, &awaited);
 	return status;
@@ -186,8 +186,8 @@ static int hold(const struct command_line *line, pid_t guard)
 	    (error = dmonitor_open(session, name, 0, &monitor)) == 0) {
 		if (timeout_ms < 0 && is_held_for_us(session, name)) {
 			fprintf(stderr,
-			        "dmonitor: this runs under a command for which %s is held: to wait "
-			        "for it would last for ever\n",
+			        "dmonitor: an enclosing 'dmonitor run' already holds %s; waiting "
+			        "for it would deadlock\n",
 			        name);
 			dmonitor_disconnect(&session);
 			return EXIT_NO;

@@ -37,21 +37,22 @@ static void explain(const struct scene *scene, const cJSON *owner)
 
 		printf("           ");
 		if (monitor == NULL) {
-			puts("which waits for nothing here: it is at work, or hangs");
+			puts("which is not waiting for any monitor: it is busy or hung");
 			return;
 		}
 		show_text(answer_text(monitor, "name"), name, sizeof(name));
 		if (condition != NULL) {
-			printf("which waits for a signal on %s of %s\n",
+			printf("which is waiting on condition %s of %s\n",
 			       show_text(condition, of, sizeof(of)), name);
 			return;
 		}
 		owner = cJSON_GetObjectItemCaseSensitive(monitor, "owner");
-		printf("which waits for %s, held by %s\n", name,
+		printf("which is waiting for %s, held by %s\n", name,
 		       show_text(answer_text(owner, "id"), id, sizeof(id)));
 		for (size_t k = 0; k <= i; k++)
 			if (strcmp(met[k], answer_text(owner, "id")) == 0) {
-				puts("           so they wait for each other, and will for ever");
+				puts("           deadlock: these clients are waiting for each "
+				     "other");
 				return;
 			}
 		if (i + 1 < CHAIN)
@@ -70,7 +71,7 @@ static void print_clients(const char *title, const cJSON *clients, int64_t lengt
 
 		print_client(told++ == 0 ? title : "           ", client);
 		if (condition[0] != '\0')
-			printf("           until somebody signals %s\n",
+			printf("           on condition %s\n",
 			       show_text(condition, name, sizeof(name)));
 	}
 	if (told < length)
@@ -100,11 +101,12 @@ static void print_monitor(const struct scene *scene, const cJSON *status)
 	if (cJSON_IsObject(owner)) {
 		print_client("held by    ", owner);
 		if (lent)
-			puts("           which keeps it until somebody else wants it");
+			puts("           lent: the client caches the lock until another client "
+			     "requests it");
 		else
 			explain(scene, owner);
 	} else {
-		puts("held by    nobody");
+		puts("held by    no client");
 	}
 	print_clients("in line    ", cJSON_GetObjectItemCaseSensitive(status, "line"),
 	              answer_number(status, "line_length"));
@@ -114,7 +116,7 @@ static void print_monitor(const struct scene *scene, const cJSON *status)
 	if (cJSON_IsObject(owner) && !lent) {
 		char id[256];
 
-		printf("To free it: dmonitor evict %s\n",
+		printf("To release the monitor: dmonitor evict %s\n",
 		       show_text(answer_text(owner, "id"), id, sizeof(id)));
 	}
 }
@@ -145,7 +147,7 @@ static void tell_unused(const struct scene *scene, const char *name)
 {
 	int told = 0;
 
-	printf("Nobody uses a monitor %s.\n", name);
+	printf("Monitor %s is not in use.\n", name);
 	for (size_t i = 0; i < scene->count && told < SIMILAR; i++) {
 		const char *other = answer_text(scene->monitors[i], "name");
 		char text[NAME_BYTES + 1];

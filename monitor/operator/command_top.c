@@ -67,7 +67,7 @@ static void print_all(const struct command_line *line, const cJSON *status, int6
 	/* Home, and clear: as a picture that is drawn anew. */
 	if (isatty(STDOUT_FILENO))
 		fputs("\033[H\033[2J", stdout);
-	printf("%s: %lld monitors, %lld clients; %lld new owners a second\n", line->server,
+	printf("%s: %lld monitors, %lld clients; %lld grants per second\n", line->server,
 	       (long long)answer_number(status, "monitors"),
 	       (long long)answer_number(status, "sessions"), (long long)grants);
 	print_longest(scene, "  HELD FOR  MONITOR, AND BY WHOM", by_hold, owner_of);

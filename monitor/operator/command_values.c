@@ -99,7 +99,7 @@ int command_set(const struct command_line *line)
 	} else {
 		value.bytes = input = read_input(&value.size);
 		if (input == NULL) {
-			fprintf(stderr, "dmonitor: stdin: %s\n", strerror(errno));
+			fprintf(stderr, "dmonitor: cannot read stdin: %s\n", strerror(errno));
 			return EXIT_NO;
 		}
 	}

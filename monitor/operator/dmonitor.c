@@ -17,60 +17,66 @@ static const struct command {
 	int least, most; /* words behind it; -1: any number */
 	const char *words, *help;
 } commands[] = {
-	{ "ping", command_ping, 0, 0, "", "whether the server answers, and how fast" },
-	{ "list", command_list, 0, -1, "[PATTERN...]", "the monitors, and who has them" },
+	{ "ping", command_ping, 0, 0, "", "check that the server responds, and how fast" },
+	{ "list", command_list, 0, -1, "[PATTERN...]", "list monitors and their owners" },
 	{ "show", command_show, 1, 1, "MONITOR",
-	  "who has it, who waits, and why; status 1 if nobody uses it" },
-	{ "top", command_top, 0, 0, "", "the longest holds and waits, live" },
+	  "show the owner, waiters and variables;\nexit status 1 if the monitor is not in use" },
+	{ "top", command_top, 0, 0, "", "show the longest holds and waits, every second" },
 	{ "deadlocks", command_deadlocks, 0, 0, "",
-	  "clients that wait for each other; status 1 if any do" },
-	{ "evict", command_evict, 1, -1, "ID...", "end a client as if it had died" },
+	  "list deadlocked clients;\nexit status 1 if there are any" },
+	{ "evict", command_evict, 1, -1, "ID...",
+	  "terminate client sessions and release their\nmonitors, as after a client crash" },
 	{ "run", command_run, 2, -1, "MONITOR -- COMMAND...",
-	  "run a command while the monitor is held" },
-	{ "get", command_get, 1, 2, "MONITOR [VARIABLE]", "a variable's value, or their names" },
+	  "run COMMAND while holding the monitor" },
+	{ "get", command_get, 1, 2, "MONITOR [VARIABLE]",
+	  "print a variable's value, or list all names" },
 	{ "set", command_set, 2, 3, "MONITOR VARIABLE [VALUE]",
-	  "write it; without a VALUE, what stdin has" },
-	{ "unset", command_unset, 2, -1, "MONITOR VARIABLE...", "remove them" },
-	{ "metrics", command_metrics, 0, 0, "", "the server's counters, for Prometheus" },
-	{ "keygen", command_keygen, 1, -1, "FILE [NAME [RIGHT...]]",
-	  "a server's keys, and NAME's, who is let in" },
+	  "set a variable to VALUE (default: read stdin)" },
+	{ "unset", command_unset, 2, -1, "MONITOR VARIABLE...", "delete variables" },
+	{ "metrics", command_metrics, 0, 0, "", "print the server's counters for Prometheus" },
+	{ "keygen", command_keygen, 1, -1, "FILE [NAME [PERM...]]",
+	  "create the server's key file; with NAME, create\nand authorise a client key, saved in "
+	  "NAME.keys" },
 };
 
 enum { COMMANDS = sizeof(commands) / sizeof(*commands) };
 
 static const char purpose_text[] =
-    "usage: dmonitor COMMAND [WORD]...\n\n"
-    "Shows operators who holds which monitor and who waits, frees what somebody holds too long, "
-    "and\n"
-    "is a lock for shell scripts. Options may stand anywhere before \"--\"\n"
-    "and the command of run.\n\n";
+    "usage: dmonitor SUBCOMMAND [ARGUMENT]...\n"
+    "\n"
+    "Inspects a running monitor_server, evicts clients that hold a monitor for too\n"
+    "long, and provides a distributed lock for shell scripts. Options may appear\n"
+    "anywhere before \"--\" or the COMMAND of 'run'.\n"
+    "\n";
 
 static const char options_text[] =
     "\n"
-    "  --server ENDPOINT              where the server is; else what the environment has as\n"
-    "                                 DMONITOR_SERVER, or tcp://127.0.0.1:5555\n"
-    "  --json                         list, show, deadlocks, ping: answers for programs\n"
-    "  --sort KEY                     list: by name, held, line or waiting\n"
-    "  --held                         list: only monitors that somebody holds\n"
-    "  --try                          run: do not wait for the monitor\n"
-    "  --timeout SECONDS              run: wait so long for it\n"
-    "  --busy-status N                run: the exit status if it was not free in time (default 1)\n"
-    "  --help                         print this\n"
+    "  --server ENDPOINT              server address (default: $DMONITOR_SERVER if\n"
+    "                                 set, otherwise tcp://127.0.0.1:5555)\n"
+    "  --json                         list, show, deadlocks, ping: print JSON\n"
+    "  --sort KEY                     list: sort by name, held (hold time), line\n"
+    "                                 (entry queue length) or waiting (number of\n"
+    "                                 condition waiters)\n"
+    "  --held                         list: show only monitors that have an owner\n"
+    "  --try                          run: fail immediately if the monitor is held\n"
+    "  --timeout SECONDS              run: maximum time to wait for the monitor\n"
+    "  --busy-status N                run: exit status if --try or --timeout fails\n"
+    "                                 to acquire the monitor (default 1)\n"
+    "  --help                         print this help\n"
     "  --version                      print the version\n"
     "\n"
-    "The command of run finds the fencing token in the environment, as DMONITOR_TOKEN. It is "
-    "ended,\n"
-    "with all that it has started, if the monitor is lost or dmonitor is killed. Else run exits "
-    "as\n"
-    "it does.\n\n"
-    "Each RIGHT of keygen is use=PATTERN, to enter such monitors, see=PATTERN, to ask about them,\n"
-    "evict=PATTERN, to end clients that hold nothing else, or stop, to stop the server. Patterns "
-    "are\n"
-    "as a shell has them, several separated by commas: use=stock/*,door. Who is given no right may "
-    "use\n"
-    "and see all monitors.\n\n"
-    "Exit status: 0 done, 1 it was refused, or the answer is no, 2 wrong usage, 3 no server "
-    "answers.\n";
+    "'run' passes the fencing token to COMMAND in the environment variable\n"
+    "DMONITOR_TOKEN, and exits with the status of COMMAND. If the monitor is lost or\n"
+    "dmonitor is killed, COMMAND and all its descendants are terminated.\n"
+    "\n"
+    "Each PERM of 'keygen' is a permission: use=PATTERN (enter matching monitors),\n"
+    "see=PATTERN (inspect them), evict=PATTERN (evict clients that hold only\n"
+    "matching monitors) or stop (stop the server). PATTERN is a comma-separated list\n"
+    "of shell wildcard patterns, as in use=stock/*,door. A client without any PERM\n"
+    "gets use=* and see=*.\n"
+    "\n"
+    "Exit status: 0 success, 1 request refused or negative result, 2 usage error, 3\n"
+    "server unreachable.\n";
 
 static int help(void)
 {
@@ -79,7 +85,13 @@ static int help(void)
 		char usage[64];
 
 		snprintf(usage, sizeof(usage), "%s %s", commands[i].name, commands[i].words);
-		printf("  %-30s %s\n", usage, commands[i].help);
+		printf("  %-30s ", usage);
+		for (const char *at = commands[i].help; *at != '\0'; at++)
+			if (*at == '\n')
+				printf("\n%33s", "");
+			else
+				putchar(*at);
+		putchar('\n');
 	}
 	fputs(options_text, stdout);
 	return 0;
@@ -87,7 +99,8 @@ static int help(void)
 
 static int usage(const char *what, const char *word)
 {
-	fprintf(stderr, "dmonitor: %s%s\ndmonitor --help tells how it is used\n", what, word);
+	fprintf(stderr, "dmonitor: %s%s\nTry 'dmonitor --help' for more information.\n", what,
+	        word);
 	return EXIT_BAD_USAGE;
 }
 
@@ -155,10 +168,10 @@ static int read_option(int value, struct command_line *line)
 	case TIMEOUT:
 		return read_number(optarg, 1e9, &line->timeout_s)
 		           ? -1
-		           : usage("--timeout wants seconds, not ", optarg);
+		           : usage("--timeout must be a number of seconds, not ", optarg);
 	case BUSY:
 		if (!read_number(optarg, 255, &number))
-			return usage("--busy-status is a number up to 255, not ", optarg);
+			return usage("--busy-status must be a number from 0 to 255, not ", optarg);
 		line->busy_status = (int)number;
 		return -1;
 	case HELP:
@@ -167,7 +180,7 @@ static int read_option(int value, struct command_line *line)
 		printf("dmonitor %s\n", DMONITOR_VERSION);
 		return 0;
 	default: /* getopt_long() has said what is wrong */
-		fputs("dmonitor --help tells how it is used\n", stderr);
+		fputs("Try 'dmonitor --help' for more information.\n", stderr);
 		return EXIT_BAD_USAGE;
 	}
 }
@@ -225,7 +238,7 @@ static int run_words(int argc, char **argv)
 	for (int i = 0; i < COMMANDS; i++)
 		if (strcmp(name, commands[i].name) == 0)
 			return run(&commands[i], &line);
-	return usage("there is no command ", name);
+	return usage("unknown subcommand ", name);
 }
 
 int main(int argc, char **argv)
@@ -236,6 +249,6 @@ int main(int argc, char **argv)
 	status = run_words(argc, argv);
 	fault = standard_output_flush();
 	if (fault != 0 && fault != EPIPE)
-		fprintf(stderr, "dmonitor: stdout: %s\n", strerror(fault));
+		fprintf(stderr, "dmonitor: cannot write to stdout: %s\n", strerror(fault));
 	return fault != 0 && status == 0 ? EXIT_NO : status;
 }

@@ -70,7 +70,8 @@ static bool set_keys(struct question *question, char *address)
 	if (!endpoint_is_encrypted(address))
 		return true;
 	if (path == NULL) {
-		fprintf(stderr, "dmonitor: %s needs keys: ?keys=FILE, or DMONITOR_KEYS\n",
+		fprintf(stderr,
+		        "dmonitor: %s needs a key file; append ?keys=FILE or set DMONITOR_KEYS\n",
 		        question->server);
 		return false;
 	}
@@ -98,11 +99,12 @@ static bool connect_to(struct question *question, char *address)
 		return true;
 	question->status = EXIT_BAD_USAGE;
 	if (strncmp(address, "tcp://", 6) == 0 && strstr(address, "?keys="))
-		fprintf(stderr, "dmonitor: ?keys= is for encrypted endpoints: curve+%s\n", address);
+		fprintf(stderr, "dmonitor: ?keys= requires an encrypted endpoint; use curve+%s\n",
+		        address);
 	else
 		fprintf(stderr,
-		        "dmonitor: \"%s\" is no address of a server, such as tcp://HOST:5555: "
-		        "%s\n",
+		        "dmonitor: invalid endpoint \"%s\": %s; expected, for example, "
+		        "tcp://HOST:5555\n",
 		        address, zmq_strerror(errno));
 	return false;
 }
@@ -135,7 +137,7 @@ static void explain(struct question *question)
 		return;
 	}
 	dmonitor_disconnect(&session);
-	fprintf(stderr, "dmonitor: %s did not answer within %d s\n", question->server,
+	fprintf(stderr, "dmonitor: %s did not reply within %d s\n", question->server,
 	        ANSWER_MS / 1000);
 }
 
@@ -151,7 +153,9 @@ static cJSON *receive(struct question *question)
 	} else {
 		answer = cJSON_ParseWithLength(zmq_msg_data(&message), zmq_msg_size(&message));
 		if (answer == NULL)
-			fprintf(stderr, "dmonitor: what answers at %s is no monitor_server\n",
+			fprintf(stderr,
+			        "dmonitor: invalid reply from %s; the endpoint is not a "
+			        "monitor_server\n",
 			        question->server);
 	}
 	zmq_msg_close(&message);
@@ -174,9 +178,10 @@ static void tell_refusal(struct question *question, const cJSON *answer, const c
 
 	question->status = strcmp(code, "bad_name") == 0 ? EXIT_BAD_USAGE : EXIT_NO;
 	if (strcmp(code, "unknown_client") == 0)
-		fprintf(stderr,
-		        "dmonitor: there is no client %s: dmonitor list --held shows the IDs\n",
-		        show_text(answer_text(asked, "process_id"), text, sizeof(text)));
+		fprintf(
+		    stderr,
+		    "dmonitor: unknown client %s; 'dmonitor list --held' shows the owners' IDs\n",
+		    show_text(answer_text(asked, "process_id"), text, sizeof(text)));
 	else
 		fprintf(stderr, "dmonitor: %s\n",
 		        show_text(answer_text(answer, "message"), text, sizeof(text)));

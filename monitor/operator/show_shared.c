@@ -49,12 +49,12 @@ static void print_client(FILE *out, const struct scene *scene, const char *name,
 	snprintf(seat, sizeof(seat), "%s/%" PRIu64, name, number);
 	client = cJSON_GetObjectItemCaseSensitive(scene_find(scene, seat), "owner");
 	if (cJSON_IsObject(client))
-		fprintf(out, "%s  %s, here for %s\n",
+		fprintf(out, "%s  %s, open for %s\n",
 		        show_text(answer_text(client, "id"), id, sizeof(id)),
 		        show_text(answer_text(client, "label"), label, sizeof(label)),
 		        show_span(answer_number(client, "since_ms"), span));
 	else
-		fputs("somebody who has died, or just come\n", out);
+		fputs("unknown client (crashed, or still joining)\n", out);
 }
 
 static void show_semaphore(FILE *out, dmonitor *monitor, const struct scene *scene,
@@ -95,10 +95,12 @@ static void show_barrier(FILE *out, dmonitor *monitor, const struct scene *scene
 			continue;
 		taken++;
 		come += seat[CAME] == round;
-		fputs(seat[CAME] == round ? "has come    " : "is missing  ", out);
+		fputs(seat[CAME] == round ? "arrived     " : "not arrived ", out);
 		print_client(out, scene, name, i);
 	}
-	fprintf(out, "%" PRIu64 " of %" PRIu64 " parties have come; %" PRIu64 " have opened it\n",
+	fprintf(out,
+	        "%" PRIu64 " of %" PRIu64 " parties have arrived; %" PRIu64
+	        " have opened the barrier\n",
 	        come, parties, taken);
 }
 
@@ -132,7 +134,7 @@ bool show_shared(const char *server, const struct scene *scene, const cJSON *sta
 	    (error = dmonitor_enter_for(monitor, PATIENCE_MS)) == 0)
 		(is_semaphore ? show_semaphore : show_barrier)(out, monitor, scene, name);
 	else
-		fprintf(stderr, "dmonitor: who takes part cannot be read: %s\n",
+		fprintf(stderr, "dmonitor: cannot read the list of participants: %s\n",
 		        dmonitor_error(session));
 	dmonitor_disconnect(&session);
 	fclose(out);

@@ -50,8 +50,8 @@ def test_who_hangs_is_found_explained_and_freed(server):
     listed = said(server, "list", "--held").splitlines()
     same((len(listed), listed[1].split()[0]), (2, "stock"), listed)
     shown = said(server, "show", "stock")
-    same("it is at work, or hangs" in shown, True, shown)
-    freeing = shown.splitlines()[-1].removeprefix("To free it: dmonitor ").split()
+    same("it is busy or hung" in shown, True, shown)
+    freeing = shown.splitlines()[-1].removeprefix("To release the monitor: dmonitor ").split()
     said(server, *freeing)
     same(waiting.stdout.readline(), "free\n")
     for process in hung, waiting:
@@ -75,7 +75,7 @@ def test_who_has_permits_and_who_is_missing_is_told(server):
         """As soon as it shows all of that, and everybody by name; gives who is shown by the first."""
         def shown():
             text = command(server, "show", name).stdout
-            return text if all(words in text for words in wanted) and "just come" not in text else None
+            return text if all(words in text for words in wanted) and "unknown client" not in text else None
         text = until(shown, wanted)
         return text.partition(wanted[0])[2].split()[0]
 
@@ -87,7 +87,7 @@ assert library.dmonitor_semaphore_acquire(shared, 2) == 0"""
     programs[0].stdout.readline()
     programs += [start(semaphore), start(barrier + "library.dmonitor_barrier_wait(shared)"), start(barrier)]
     holder = shows("semaphore:jobs/a", "holds 2, waits for 0  ", "holds 0, waits for 2  ", "1 of 3 permits are free")
-    missing = shows("barrier:start", "is missing  ", "has come    ", "1 of 3 parties have come; 2 have opened it")
+    missing = shows("barrier:start", "not arrived ", "arrived     ", "1 of 3 parties have arrived; 2 have opened the barrier")
     same([int(each.split("-")[-2]) for each in (holder, missing)], [programs[0].pid, programs[3].pid])
     for program in programs:
         program.kill()
@@ -96,9 +96,9 @@ assert library.dmonitor_semaphore_acquire(shared, 2) == 0"""
 
 def test_an_unused_monitor_is_told_from_a_free_one(server):
     with dmonitor.Lock("stock", server.ipc):
-        same(said(server, "show", "stcok", exit_status=1), "Nobody uses a monitor stcok.\nSimilar names: stock\n")
-        same("To free it: dmonitor evict " in said(server, "show", "stock"), True)
-    same(said(server, "show", "stock", exit_status=1), "Nobody uses a monitor stock.\n")
+        same(said(server, "show", "stcok", exit_status=1), "Monitor stcok is not in use.\nSimilar names: stock\n")
+        same("To release the monitor: dmonitor evict " in said(server, "show", "stock"), True)
+    same(said(server, "show", "stock", exit_status=1), "Monitor stock is not in use.\n")
     same(json.loads(said(server, "--json", "show", "stock", exit_status=1))["owner"], None)
 
 
@@ -107,7 +107,7 @@ def test_who_cannot_be_evicted_is_named(server):
         same(a.ask("ENTER", "m")["status"], "granted")
         done = command(server, "evict", "a", "m")
     same((done.returncode, done.stdout, done.stderr),
-         (1, "a has lost all that it held\n", "dmonitor: there is no client m: dmonitor list --held shows the IDs\n"))
+         (1, "Evicted a and released its monitors\n", "dmonitor: unknown client m; 'dmonitor list --held' shows the owners' IDs\n"))
 
 
 def test_philosophers_in_a_deadlock_are_named(server):
@@ -119,7 +119,7 @@ with mine:
     sys.stdin.readline()
     with next: pass
 """
-    same(said(server, "deadlocks"), "No clients wait for each other.\n")
+    same(said(server, "deadlocks"), "No deadlocks found.\n")
     philosophers = []
     for number in range(3):
         environment = {**os.environ, "PYTHONPATH": os.path.join(BUILD, "python"), "DMONITOR_SERVER": server.ipc}
@@ -135,7 +135,7 @@ with mine:
     ids = [status(server, f"fork{number}")["owner"]["id"] for number in range(3)]
     for number, name in enumerate(ids):
         same(f"{name} (-c) holds fork{number} and waits for fork{(number + 1) % 3}" in named, True, named)
-    same("so they wait for each other" in said(server, "show", "fork1"), True)
+    same("deadlock: these clients are waiting for each other" in said(server, "show", "fork1"), True)
     circles = json.loads(said(server, "--json", "deadlocks", exit_status=1))
     same([[monitor["owner"]["id"] for monitor in circle] for circle in circles], [ids])
     said(server, "evict", ids[0])
@@ -143,7 +143,7 @@ with mine:
         philosopher.communicate()
         same(philosopher.returncode, 0)
     philosophers[0].communicate()
-    same(said(server, "deadlocks"), "No clients wait for each other.\n")
+    same(said(server, "deadlocks"), "No deadlocks found.\n")
 
 
 def test_who_stands_in_several_lines_is_followed_in_all(server):
@@ -177,7 +177,7 @@ def test_a_command_that_has_lost_its_monitor_is_ended(server):
     owner = until(lambda: status(server, "m")["owner"], "it runs")
     said(server, "evict", owner["id"])
     said_last = process.communicate(timeout=20)[1]
-    same((said_last.startswith("dmonitor: m is lost, and the command is ended: somebody has evicted us"), process.returncode),
+    same((said_last.startswith("dmonitor: lost monitor m; terminating the command (this client was evicted"), process.returncode),
          (True, 1), said_last)
 
 
@@ -249,7 +249,7 @@ def test_who_stands_in_line_can_be_interrupted(server):
 def test_run_does_not_wait_for_itself(server):
     program = [os.path.join(BUILD, "dmonitor"), "--server", server.tcp, "run"]
     done = command(server, "run", "a", "--", *program, "b", "--", *program, "a", "--", "echo", "no")
-    same((done.returncode, done.stdout, "to wait for it would last for ever" in done.stderr), (1, "", True), done.stderr)
+    same((done.returncode, done.stdout, "waiting for it would deadlock" in done.stderr), (1, "", True), done.stderr)
     same(said(server, "run", "a", "--", *program, "aa", "--", "echo", "yes"), "yes\n")
 
 
@@ -345,8 +345,8 @@ def test_the_log_names_who_has_died(server):
     killed.stdout.readline()
     killed.kill()
     killed.communicate()
-    line = logged(server, "has died; it held ")
-    same(line.startswith("monitor_server: ") and ", -c has died" in line, True, line)
+    line = logged(server, "did not reconnect in time; it held ")
+    same(line.startswith("monitor_server: ") and ", -c disconnected" in line, True, line)
 
 
 @options("--max-hold-ms", "300", "--log")
@@ -354,7 +354,7 @@ def test_the_log_names_who_did_not_leave(server):
     hung = dmonitor.Lock("c", server.ipc)
     hung.acquire()
     with dmonitor.Lock("c", server.tcp):
-        same("it held c" in logged(server, "was inside for longer than --max-hold-ms"), True)
+        same("it held c" in logged(server, "exceeded --max-hold-ms"), True)
     try:
         hung.release()
     except dmonitor.SessionLost:
@@ -366,7 +366,7 @@ def test_the_log_names_who_did_not_leave(server):
 def test_a_hangup_does_not_end_the_server(server):
     with dmonitor.Lock("m", server.ipc):
         os.kill(server.pid, signal.SIGHUP)
-        same("answers in" in said(server, "ping"), True)
+        same("replied in" in said(server, "ping"), True)
 
 
 def test_bash_completes_its_words(server):
@@ -386,14 +386,15 @@ complete_last dmonitor list --sort ""
 
 def test_mistakes_are_named(server):
     for words, wanted in (
-        (["lst"], "there is no command lst"),
+        (["lst"], "unknown subcommand lst"),
         (["show"], "usage: dmonitor show MONITOR\n"),
         (["ping", "it"], "usage: dmonitor ping\n"),
         (["run", "no name", "true"], "invalid monitor name"),
         (["show", "no name"], "Names are 1 to 128 bytes"),
-        (["--server", "tcp://127.0.0.1:1?keys=a", "ping"], "?keys= is for encrypted endpoints: curve+tcp://127.0.0.1:1?keys=a"),
-        (["list", "--sort", "age"], "--sort is by name, held, line or waiting"),
-        (["run", "--timeout", "soon", "m", "--", "true"], "--timeout wants seconds, not soon"),
+        (["--server", "tcp://127.0.0.1:1?keys=a", "ping"],
+         "?keys= requires an encrypted endpoint; use curve+tcp://127.0.0.1:1?keys=a"),
+        (["list", "--sort", "age"], "--sort must be name, held, line or waiting"),
+        (["run", "--timeout", "soon", "m", "--", "true"], "--timeout must be a number of seconds, not soon"),
     ):
         done = command(server, *words)
         same((done.returncode, wanted in done.stderr), (2, True), done.stderr)
