@@ -19,15 +19,16 @@ static const char *check_line(struct monitor *monitor)
 	size_t length = 0;
 
 	RB_FOREACH (place, line, &monitor->line) {
-		MUST(place->monitor == monitor, "a place stands in another monitor's line");
+		MUST(place->monitor == monitor,
+		     "an entry queue contains an entry of another monitor");
 		MUST(place->state == PLACE_IN_LINE || place->state == PLACE_AWAKENED,
-		     "who stands in line is neither queued nor awakened");
-		MUST(place->ticket > ticket, "the line is not in the order of arrival");
+		     "a client in an entry queue is neither queued nor woken");
+		MUST(place->ticket > ticket, "an entry queue is not in FIFO order");
 		ticket = place->ticket;
 		length++;
 	}
-	MUST(length == monitor->line_length, "the length of a line is wrong");
-	MUST(monitor->owner != NULL || length == 0, "somebody queues at a free monitor");
+	MUST(length == monitor->line_length, "the stored length of an entry queue is wrong");
+	MUST(monitor->owner != NULL || length == 0, "a free monitor has a non-empty entry queue");
 	return NULL;
 }
 
@@ -41,22 +42,24 @@ static const char *check_conditions(const struct monitor *monitor)
 		uint64_t ticket = 0;
 		size_t users = 0;
 
-		MUST(condition->waiters != NULL, "a condition exists without a waiter");
+		MUST(condition->waiters != NULL, "a condition exists that has no waiters");
 		DL_FOREACH (condition->waiters, place) {
 			MUST(place->monitor == monitor && place->condition == condition,
-			     "a waiter stands at another condition");
-			MUST(place->state == PLACE_WAITING, "a waiter is not waiting");
-			MUST(place->ticket > ticket, "waiters are not in the order of arrival");
+			     "a condition lists a waiter of another condition");
+			MUST(place->state == PLACE_WAITING,
+			     "a condition lists a client that is not in the waiting state");
+			MUST(place->ticket > ticket,
+			     "the waiters of a condition are not in FIFO order");
 			ticket = place->ticket;
 			users++;
 		}
-		MUST(users == condition->users, "the count of a condition's waiters is wrong");
+		MUST(users == condition->users, "the stored waiter count of a condition is wrong");
 		MUST(condition->waiters->ticket > condition->turns_to ||
 		         (monitor->has_turns && monitor->owner != NULL),
-		     "a waiter has a turn that never comes");
+		     "a waiter is due a deferred wakeup that no owner will deliver");
 		length += users;
 	}
-	MUST(length == monitor->waiters_length, "the count of a monitor's waiters is wrong");
+	MUST(length == monitor->waiters_length, "the stored waiter count of a monitor is wrong");
 	return NULL;
 }
 
@@ -80,35 +83,38 @@ static const char *check_variables(const struct dmonitor_core *core, const struc
 		const int64_t bytes = (int64_t)(strlen(change->name) + change->size_bytes);
 
 		HASH_FIND_STR(monitor->variables, change->name, found);
-		MUST(found == variable, "a variable is not found by its name");
-		MUST(variable->version >= version, "variables are not in the order of versions");
-		MUST(variable->version <= core->token, "a variable was written by nobody yet");
+		MUST(found == variable, "a variable cannot be looked up by its name");
+		MUST(variable->version >= version,
+		     "the variables of a monitor are not sorted by version");
+		MUST(variable->version <= core->token,
+		     "a variable's version is a fencing token that has not been issued");
 		MUST(change->unset == (variable->bytes == NULL) && change->bytes == variable->bytes,
-		     "a variable has a value and has none");
+		     "a variable's unset flag does not match its value");
 		MUST(!change->unset || unset == variable,
-		     "the list of unset variables is another one");
+		     "a monitor's list of unset variables does not match its variables");
 		unset = change->unset ? unset->next : unset;
 		version = variable->version;
 		*(change->unset ? &sums.unset_count : &sums.count) += 1;
 		*(change->unset ? &sums.unset_bytes : &sums.bytes) += bytes;
-		MUST(variable->monitor == monitor, "a variable is another monitor's");
+		MUST(variable->monitor == monitor, "a monitor lists a variable of another monitor");
 	}
 	all->count += sums.count;
 	all->bytes += sums.bytes + sums.count * DMONITOR_VARIABLE_COST;
 	all->unset_count += sums.unset_count;
 	all->unset_bytes += sums.unset_bytes + sums.unset_count * DMONITOR_VARIABLE_COST;
-	MUST(unset == NULL, "more is unset than there is");
+	MUST(unset == NULL, "a monitor's list of unset variables has extra entries");
 	MUST(sums.count + sums.unset_count == HASH_COUNT(monitor->variables),
-	     "a variable is in no list");
+	     "a variable is missing from its monitor's variable list");
 	MUST(sums.count == monitor->variable_count && sums.bytes == monitor->variable_bytes &&
 	         sums.unset_count == monitor->unset_count &&
 	         sums.unset_bytes == monitor->unset_bytes,
-	     "the count of a monitor's variables is wrong");
+	     "the stored count or size of a monitor's variables is wrong");
 	MUST(sums.count <= limits->variables && sums.bytes <= limits->variable_bytes,
-	     "a monitor has too many variables");
+	     "a monitor exceeds --max-variables or --max-variable-bytes");
 	MUST(sums.unset_count == 0 || (sums.count + sums.unset_count <= limits->variables &&
 	                               sums.bytes + sums.unset_bytes <= limits->variable_bytes),
-	     "what was unset is remembered beyond the limits");
+	     "a monitor's set and unset variables together exceed --max-variables or "
+	     "--max-variable-bytes");
 	return NULL;
 }
 
@@ -120,10 +126,11 @@ static const char *check_all_variables(const struct dmonitor_core *core, const s
 
 	MUST(sums->bytes + sums->unset_bytes == core->variable_bytes &&
 	         sums->unset_bytes == core->unset_bytes,
-	     "the bytes of all variables are counted wrongly");
+	     "the stored total size of all variables is wrong");
 	DL_FOREACH2 (core->unset, unset, all_next)
 		unset_count += unset->bytes == NULL;
-	MUST(unset_count == sums->unset_count, "the list of all unset variables is another one");
+	MUST(unset_count == sums->unset_count,
+	     "the global list of unset variables does not match the monitors' lists");
 	return NULL;
 }
 
@@ -143,17 +150,17 @@ static const char *check_monitors(const struct dmonitor_core *core)
 			return fault;
 		MUST(monitor->owner == NULL || (monitor->owner->state == PLACE_INSIDE &&
 		                                monitor->owner->monitor == monitor),
-		     "an owner is not inside");
+		     "a monitor's owner is not marked as holding it");
 		MUST(monitor->owner == NULL || monitor->owner->token + monitor->owner->tokens <=
 		                                   core->token + (monitor->owner->tokens > 0),
-		     "a token is above the counter");
+		     "an owner's fencing token is greater than the last token issued");
 		MUST(monitor->owner == NULL || monitor->owner->tokens == 0 ||
 		         monitor->owner->recalled || monitor->line_length == 0,
-		     "who has a loan is not told that others want it");
+		     "a lent monitor has queued clients but has not been recalled");
 		MUST(monitor->owner != NULL || monitor->line_length > 0 ||
 		         monitor->waiters_length > 0 || monitor->abandoned ||
 		         monitor->variable_count > 0,
-		     "a monitor that nobody uses exists");
+		     "an unused monitor has not been deleted");
 	}
 	return check_all_variables(core, &sums);
 }
@@ -165,23 +172,24 @@ static const char *check_place(const struct dmonitor_core *core, const struct pl
 
 	HASH_FIND_STR(core->monitors, place->name, monitor);
 	MUST(place->state == PLACE_OUT || (monitor != NULL && place->monitor == monitor),
-	     "a place is at a monitor that is gone");
+	     "a client refers to a monitor that no longer exists");
 	MUST(place->state != PLACE_OUT || (place->monitor == NULL && place->outcome != 0),
-	     "a place that is out has no outcome");
-	MUST(place->state != PLACE_INSIDE || monitor->owner == place, "two are inside");
+	     "a client's finished request has no result");
+	MUST(place->state != PLACE_INSIDE || monitor->owner == place,
+	     "two clients hold the same monitor");
 	MUST((place->state == PLACE_WAITING) == (place->condition != NULL),
-	     "a place waits on no condition");
+	     "a client's waiting state does not match its condition");
 	MUST(!timed || place->state == PLACE_IN_LINE || place->state == PLACE_WAITING ||
 	         (place->state == PLACE_INSIDE && core->options.max_hold_ms > 0),
-	     "a deadline has outlived its wait");
+	     "a timeout is still set for a wait that has finished");
 	MUST(place->state != PLACE_INSIDE || core->options.max_hold_ms == 0 || timed ||
 	         (place->tokens > 0 && monitor->line_length == 0),
-	     "somebody may be inside for ever");
+	     "an owner has no deadline although --max-hold-ms is set");
 	MUST(place->tokens == 0 ||
 	         (place->state == PLACE_INSIDE && place->session->secret[0] != '\0'),
-	     "somebody has a loan who cannot have one");
+	     "a monitor is lent to a client that does not hold it or has no session");
 	MUST(!place->tries || (place->state == PLACE_IN_LINE && timed && monitor->trying == place),
-	     "a try waits for nothing");
+	     "a pending try-enter is not queued at its monitor with a deadline");
 	return NULL;
 }
 
@@ -192,11 +200,11 @@ static const char *check_session(const struct dmonitor_core *core, const struct 
 	bool pending_found = session->pending == NULL;
 
 	HASH_FIND(hh, core->connections, &session->peer, sizeof(session->peer), connection);
-	MUST(session->peer == 0 || connection != NULL, "a session is on an unknown connection");
+	MUST(session->peer == 0 || connection != NULL, "a session refers to an unknown connection");
 	MUST(session->life.due_ns != 0 || (session->peer != 0 && session->secret[0] == '\0'),
-	     "a session would never end");
+	     "a session has no expiry time");
 	MUST(session->pending == NULL || session->secret[0] != '\0',
-	     "a polling client is owed an answer");
+	     "a polling client has a pending request");
 	for (place = session->places; place != NULL; place = place->hh.next) {
 		const char *fault = check_place(core, place);
 
@@ -205,11 +213,11 @@ static const char *check_session(const struct dmonitor_core *core, const struct 
 		pending_found = pending_found || place == session->pending;
 		MUST(session->secret[0] == '\0' || place->state == PLACE_INSIDE ||
 		         place == session->pending,
-		     "a session waits without a pending request");
+		     "a session is waiting but has no pending request");
 	}
-	MUST(pending_found, "a pending request is nowhere");
+	MUST(pending_found, "a pending request refers to none of its session's monitors");
 	MUST(session->pending == NULL || session->pending->state != PLACE_INSIDE,
-	     "a granted request was not answered");
+	     "a request was granted but is still pending");
 	return NULL;
 }
 
@@ -220,11 +228,11 @@ static const char *check_deadline(const struct dmonitor_core *core)
 	for (const struct session *session = core->sessions; session != NULL;
 	     session = session->hh.next) {
 		MUST(session->life.due_ns == 0 || told <= session->life.due_ns,
-		     "the deadline told is later than a session's");
+		     "the next timer is later than a session's expiry time");
 		for (const struct place *place = session->places; place != NULL;
 		     place = place->hh.next)
 			MUST(place->deadline.due_ns == 0 || told <= place->deadline.due_ns,
-			     "the deadline told is later than a time-out");
+			     "the next timer is later than a request's timeout");
 	}
 	return NULL;
 }
@@ -238,10 +246,11 @@ static const char *check_connections(const struct dmonitor_core *core)
 
 		DL_FOREACH (connection->sessions, session)
 			count++;
-		MUST(count > 0 || connection->held != NULL, "a connection is kept for nothing");
+		MUST(count > 0 || connection->held != NULL,
+		     "a connection has neither clients nor a deferred request");
 		MUST(count == connection->session_count,
-		     "the count of a connection's clients is wrong");
-		MUST(count <= core->options.limits.ids, "a connection has too many clients");
+		     "the stored client count of a connection is wrong");
+		MUST(count <= core->options.limits.ids, "a connection exceeds --max-ids");
 	}
 	return NULL;
 }

@@ -236,7 +236,7 @@ static int read_refusal(struct etcd_http *http, const cJSON *answer)
 	const char *message = cJSON_GetStringValue(cJSON_GetObjectItem(refusal, "message"));
 
 	snprintf(http->fault, sizeof(http->fault), "%s: %s", http->place,
-	         message == NULL ? "it is no etcd" : message);
+	         message == NULL ? "the response is not a valid etcd response" : message);
 	return code == NULL || code->valueint == 0 ? EPROTO : etcd_refusal(code->valueint);
 }
 

@@ -223,8 +223,7 @@ int etcd_lead(struct etcd_leader *leader)
 		if (result == EPROTO || result == EINVAL || result == EACCES || result == ENOMEM)
 			return result;
 		if (result != 0 && result != ESTALE && !troubled)
-			fprintf(stderr,
-			        "monitor_server: no etcd answers, and it is waited for: %s\n",
+			fprintf(stderr, "monitor_server: cannot reach etcd; retrying: %s\n",
 			        etcd_members_fault(leader->members));
 		troubled = troubled || (result != 0 && result != ESTALE);
 		if (result != 0 || leader->created != 0)

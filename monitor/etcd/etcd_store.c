@@ -19,23 +19,24 @@ void store_endure(struct store *store, int result)
 	const char *fault = etcd_members_fault(store->leader.members);
 
 	if (result == ESTALE) {
-		fprintf(stderr, "monitor_server: another server leads, or may lead, in etcd: this "
-		                "one ends\n");
+		fprintf(stderr, "monitor_server: lost leadership in etcd, so another server may "
+		                "have taken over; exiting\n");
 		_exit(1);
 	}
 	if (result == EINVAL) {
-		fprintf(stderr, "monitor_server: etcd refuses what is to be written: %s\n", fault);
+		fprintf(stderr, "monitor_server: etcd rejected a journal write; exiting: %s\n",
+		        fault);
 		_exit(1);
 	}
 	if (!store->troubled && result == EDQUOT)
 		fprintf(stderr,
-		        "monitor_server: etcd is full, and nobody is answered until it has room "
+		        "monitor_server: etcd is full; clients get no replies until space is freed "
 		        "(etcdctl compact, defrag, alarm disarm): %s\n",
 		        fault);
 	else if (!store->troubled)
 		fprintf(stderr,
-		        "monitor_server: etcd does not answer, and nobody is answered until "
-		        "it does: %s\n",
+		        "monitor_server: etcd is not responding; clients get no replies until it "
+		        "recovers: %s\n",
 		        result == ENOMEM ? strerror(result) : fault);
 	store->troubled = true;
 	if (journal_is_to_end())
@@ -46,7 +47,7 @@ void store_endure(struct store *store, int result)
 void store_recover(struct store *store)
 {
 	if (store->troubled)
-		fprintf(stderr, "monitor_server: etcd answers again\n");
+		fprintf(stderr, "monitor_server: etcd is available again\n");
 	store->troubled = false;
 }
 
@@ -85,8 +86,8 @@ static void look_at_quota(struct store *store)
 
 	if (percent >= NEARLY_FULL_PERCENT && !store->nearly_full)
 		fprintf(stderr,
-		        "monitor_server: etcd has taken %d %% of its quota: run etcdctl defrag, or "
-		        "raise its --quota-backend-bytes\n",
+		        "monitor_server: etcd has used %d %% of its storage quota; run etcdctl "
+		        "defrag or raise etcd's --quota-backend-bytes\n",
 		        percent);
 	store->nearly_full = percent >= NEARLY_FULL_PERCENT;
 }

@@ -209,11 +209,11 @@ static int read_row(struct store *store, void *context, const char *key, const c
 
 	if (result == EINVAL)
 		server_say(reading->sentence, result,
-		           "what %s has is damaged, at the row \"%s\": restore it, or name another "
-		           "as --journal",
+		           "journal %s is corrupt at row \"%s\"; restore it from a backup or "
+		           "choose a different --journal",
 		           store->place, key);
 	else if (result != 0)
-		server_say(reading->sentence, result, "out of memory for what %s holds",
+		server_say(reading->sentence, result, "out of memory while loading journal %s",
 		           store->place);
 	return result;
 }
@@ -237,8 +237,8 @@ static int read_rows(struct journal *journal, struct dmonitor_core *core, char *
 	int result = read_all(store, "turn", finish_turn, NULL);
 
 	if (result != 0)
-		return server_say(sentence, result, "cannot go on by %s: %s", store->place,
-		                  strerror(result));
+		return server_say(sentence, result, "cannot recover from journal %s: %s",
+		                  store->place, strerror(result));
 	return read_all(store, "rows/", read_row, &reading);
 }
 
@@ -262,8 +262,8 @@ static int look_at_format(struct store *store, char *sentence)
 
 	if (result != 0 || format > FORMAT)
 		return server_say(sentence, result == 0 ? EINVAL : result,
-		                  "%s has format %d, and this monitor_server knows formats up to "
-		                  "%d: use a later release",
+		                  "journal %s has format version %d, but this monitor_server "
+		                  "supports only versions up to %d; use a newer release",
 		                  store->place, format, FORMAT);
 	if (format > 0)
 		return 0;
@@ -306,8 +306,7 @@ static int read_place(struct store *store, const char *place, char *sentence)
 	else if (list[0] == '\0' || store->name[0] == '\0')
 		result = server_say(
 		    sentence, EINVAL,
-		    "%s names no journal; etcd://HOST:PORT/NAME does, with one HOST:PORT "
-		    "or more, between commas",
+		    "invalid journal address %s: expected etcd://HOST:PORT[,HOST:PORT...]/NAME",
 		    place);
 	else if (etcd_members_open(list, strncmp(place, "etcds", 5) == 0, &store->leader.members) !=
 	         0)
@@ -331,7 +330,7 @@ static int open_store(const char *place, const struct journal_wishes *wishes,
 	result = read_place(made, place, sentence);
 	made->leader.name = made->name;
 	if (result == 0 && etcd_lead(&made->leader) != 0)
-		result = server_say(sentence, EPROTO, "no etcd can be used for %s: %s", place,
+		result = server_say(sentence, EPROTO, "cannot use etcd for journal %s: %s", place,
 		                    etcd_members_fault(made->leader.members));
 	if (result == 0)
 		result = look_at_format(made, sentence);

@@ -48,16 +48,18 @@ const char *access_fault(const struct keys *keys, const char *key,
 		return NULL;
 	client = dmonitor_keys_find(keys, key);
 	if (client == NULL && strchr(key, ' ') == NULL)
-		return "Your key has been taken off the server's list";
+		return "The client's key has been removed from the server's key file";
 	if (client == NULL) {
-		snprintf(fault, ACCESS_FAULT_BYTES, "The server's list has neither %.*s nor %s",
-		         (int)strcspn(key, " "), key, strchr(key, ' ') + 1);
+		snprintf(fault, ACCESS_FAULT_BYTES,
+		         "The server's key file lists neither %.*s nor %s", (int)strcspn(key, " "),
+		         key, strchr(key, ' ') + 1);
 		return fault;
 	}
 	if (may(client, request, core))
 		return NULL;
-	snprintf(fault, ACCESS_FAULT_BYTES, "The server's list does not let %s do that%s%.64s",
-	         client->name, request->monitor_name == NULL ? "" : " with ",
+	snprintf(fault, ACCESS_FAULT_BYTES, "Client %s has no permission for %s%s%.64s",
+	         client->name, dmonitor_action_word(request->action),
+	         request->monitor_name == NULL ? "" : " on ",
 	         request->monitor_name == NULL ? "" : request->monitor_name);
 	return fault;
 }

@@ -26,13 +26,13 @@ void server_keys_read_again(struct server_keys *keys, struct dmonitor_transport 
 	if (keys->path == NULL)
 		return;
 	if (read_keys(keys->path, before.secret[0] != '\0', &read, fault) != 0) {
-		fprintf(stderr, "monitor_server: %s; the keys are as they were\n", fault);
+		fprintf(stderr, "monitor_server: %s; keeping the previous keys\n", fault);
 		return;
 	}
 	keys->list = read;
 	dmonitor_transport_set_keys(transport, &keys->list);
 	dmonitor_keys_fini(&before);
-	server_log(LOG_NOTES, "the keys of %s are read again", keys->path);
+	server_log(LOG_NOTES, "reloaded key file %s", keys->path);
 }
 
 /* Tell where we listen. Clients may know it anyhow: that nobody can read it is no reason to leave
@@ -41,8 +41,8 @@ static void announce(const char *lines)
 {
 	if (fputs(lines, stdout) >= 0 && fflush(stdout) == 0)
 		return;
-	fprintf(stderr, "monitor_server: stdout: %s; it serves all the same\n%s", strerror(errno),
-	        lines);
+	fprintf(stderr, "monitor_server: cannot write to stdout: %s; continuing to serve\n%s",
+	        strerror(errno), lines);
 }
 
 /* Read the keys that the encrypted endpoint ${text} names, if it is one: 0, or what is wrong, which
@@ -57,8 +57,8 @@ static int open_keys(struct dmonitor_transport *transport, struct server_keys *k
 		return 0;
 	if (path == NULL || (keys->path != NULL && strcmp(path, keys->path) != 0)) {
 		fprintf(stderr,
-		        "monitor_server: %s needs a file of keys, the same for all: ?keys=FILE, or "
-		        "DMONITOR_KEYS in the environment\n",
+		        "monitor_server: %s needs a key file, and all endpoints must use the same "
+		        "one; append ?keys=FILE or set DMONITOR_KEYS\n",
 		        text);
 		return EINVAL;
 	}
@@ -83,11 +83,10 @@ static bool is_left_open(const struct server_keys *keys, const struct server_opt
 	    strstr(bound, "tcp://") == NULL || strstr(bound, "://127.") != NULL ||
 	    strstr(bound, "://[::1]") != NULL)
 		return false;
-	fprintf(
-	    stderr,
-	    "monitor_server: whoever reaches %s would need no key: bind it to 127.0.0.1, or say "
-	    "--allow-plain\n",
-	    bound);
+	fprintf(stderr,
+	        "monitor_server: %s would accept remote clients without authentication; bind it to "
+	        "127.0.0.1 or pass --allow-plain\n",
+	        bound);
 	return true;
 }
 
@@ -119,7 +118,7 @@ int endpoints_listen(const struct server_options *options, struct dmonitor_trans
 		result =
 		    bind_endpoint(options, transport, options->endpoints[i], bound, sizeof(bound));
 		if (result != 0)
-			fprintf(stderr, "monitor_server: cannot listen at %s: %s\n",
+			fprintf(stderr, "monitor_server: cannot listen on %s: %s\n",
 			        options->endpoints[i],
 			        listener_error(options->endpoints[i], result));
 		else if (is_left_open(keys, options, bound))

@@ -31,16 +31,16 @@ static const struct journal_way *load_etcd(char *sentence)
 
 	if (own_file_of_engine("journal_etcd.so", path, sizeof(path)) != 0) {
 		server_say(sentence, ENOENT,
-		           "this build cannot keep a journal in etcd, as libcurl was not "
-		           "installed when it was made");
+		           "this build does not support etcd journals; install the libcurl "
+		           "development files and rebuild");
 		return NULL;
 	}
 	library = dlopen(path, RTLD_NOW | RTLD_LOCAL);
 	if (library != NULL)
 		way = dlsym(library, "journal_etcd_way");
 	if (way == NULL)
-		server_say(sentence, ENOENT, "no journal can be kept in etcd: %s; install libcurl4",
-		           dlerror());
+		server_say(sentence, ENOENT,
+		           "cannot load the etcd journal module: %s; install libcurl4", dlerror());
 	return way;
 }
 

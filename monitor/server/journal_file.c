@@ -60,21 +60,20 @@ static int take_file(struct file *file, const char *path, bool standby, char *se
 		return server_say(sentence, ENOMEM, "out of memory");
 	file->lock = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
 	if (file->lock < 0)
-		return server_say(
-		    sentence, errno,
-		    "cannot write the journal %s: %s; let this user write it and its folder", path,
-		    strerror(errno));
+		return server_say(sentence, errno,
+		                  "cannot write journal %s: %s; give this user write access to the "
+		                  "file and its directory",
+		                  path, strerror(errno));
 	if (is_remote(file->lock))
-		return server_say(
-		    sentence, EINVAL,
-		    "the journal %s is on a network's file system, where two servers could "
-		    "write it: name one on this machine",
-		    path);
+		return server_say(sentence, EINVAL,
+		                  "journal %s is on a network file system, where two servers could "
+		                  "write to it at once; use a local file",
+		                  path);
 	if (flock(file->lock, standby ? LOCK_EX : LOCK_EX | LOCK_NB) != 0)
 		return server_say(
 		    sentence, errno,
-		    "the journal %s is in use by another server; name another as --journal, "
-		    "stop that one, or let this one wait for its end by --standby",
+		    "journal %s is in use by another server; choose a different --journal, stop "
+		    "that server, or pass --standby to wait until it exits",
 		    path);
 	return 0;
 }
@@ -136,12 +135,11 @@ static int explain(const struct file *file, char *sentence)
 
 	/* OK: a question had no answer. */
 	if (error == SQLITE_OK || error == SQLITE_CORRUPT || error == SQLITE_NOTADB)
-		return server_say(
-		    sentence, EINVAL,
-		    "%s is damaged, or no journal of monitor_server: restore it, or name "
-		    "another as --journal",
-		    file->path);
-	return server_say(sentence, EIO, "cannot use the journal %s: %s", file->path,
+		return server_say(sentence, EINVAL,
+		                  "%s is corrupt or is not a monitor_server journal; restore it "
+		                  "from a backup or choose a different --journal",
+		                  file->path);
+	return server_say(sentence, EIO, "cannot use journal %s: %s", file->path,
 	                  sqlite3_errmsg(file->database));
 }
 
@@ -158,14 +156,14 @@ static int look_at_format(struct file *file, char *sentence)
 	file->is_new = pages == 0;
 	if (!file->is_new && application != APPLICATION)
 		return server_say(sentence, EINVAL,
-		                  "%s is another program's database: name another as --journal",
+		                  "%s is another program's database; choose a different --journal",
 		                  file->path);
 	if (format > FORMAT)
-		return server_say(
-		    sentence, EINVAL,
-		    "the journal %s has format %" PRId64
-		    ", and this monitor_server knows formats up to %d: use a later release",
-		    file->path, format, FORMAT);
+		return server_say(sentence, EINVAL,
+		                  "journal %s has format version %" PRId64
+		                  ", but this monitor_server supports only versions up to %d; use "
+		                  "a newer release",
+		                  file->path, format, FORMAT);
 	snprintf(statement, sizeof(statement),
 	         "PRAGMA application_id = %d; PRAGMA user_version = %d;"
 	         "CREATE TABLE IF NOT EXISTS server (name TEXT PRIMARY KEY, value) WITHOUT ROWID;"
@@ -316,13 +314,13 @@ static int read_row(const struct file *file, sqlite3_stmt *statement, struct dmo
 	    sum_of(row.key, row.value, row.value_bytes) == sqlite3_column_int64(statement, 2))
 		result = dmonitor_core_read(core, &row);
 	if (result == ENOMEM)
-		return server_say(sentence, result, "out of memory for what %s holds", file->path);
-	return result == 0
-	           ? 0
-	           : server_say(sentence, result,
-	                        "the journal %s is damaged, at the row \"%s\": restore it, or name "
-	                        "another as --journal",
-	                        file->path, row.key == NULL ? "" : row.key);
+		return server_say(sentence, result, "out of memory while loading journal %s",
+		                  file->path);
+	return result == 0 ? 0
+	                   : server_say(sentence, result,
+	                                "journal %s is corrupt at row \"%s\"; restore it from a "
+	                                "backup or choose a different --journal",
+	                                file->path, row.key == NULL ? "" : row.key);
 }
 
 static int read_rows(struct journal *journal, struct dmonitor_core *core, char *sentence)
@@ -405,8 +403,9 @@ static void write_changes(struct journal *journal, struct dmonitor_core *core, i
 			fprintf(stderr, "monitor_server: cannot write %s: %s; %s\n", file->path,
 			        result == ENOMEM ? strerror(result)
 			                         : sqlite3_errmsg(file->database),
-			        passes ? "nobody is answered until that is possible"
-			               : "the server ends, and what was not written was not said");
+			        passes ? "retrying; clients get no replies until the write succeeds"
+			               : "exiting; the unwritten changes were not acknowledged to "
+			                 "any client");
 		file->troubled = true;
 		run(file, "ROLLBACK");
 		if (!passes || journal_is_to_end())

@@ -179,7 +179,7 @@ const char *listener_error(const char *text, int error)
 	case EADDRNOTAVAIL:
 		return "this machine has no such address";
 	case EEXIST:
-		return "there is a file that is no socket";
+		return "the path exists and is not a socket";
 	default:
 		return strerror(error);
 	}

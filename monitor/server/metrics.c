@@ -15,20 +15,25 @@
 static const struct metric {
 	const char *field, *name, *type, *help;
 } metrics[] = {
-	{ "sessions", "sessions", "gauge", "Clients" },
-	{ "monitors", "monitors", "gauge", "Monitors in use" },
-	{ "grants", "grants_total", "counter", "Times that a monitor had a new owner" },
-	{ "abandonments", "abandonments_total", "counter", "Owners that ended inside" },
-	{ "resumed", "resumed_total", "counter", "Sessions that came back on another connection" },
-	{ "loans", "loans_total", "counter", "Monitors that were lent" },
-	{ "recalls", "recalls_total", "counter", "Times that a loan was asked for" },
+	{ "sessions", "sessions", "gauge", "Number of client sessions" },
+	{ "monitors", "monitors", "gauge", "Number of monitors in use" },
+	{ "grants", "grants_total", "counter",
+	  "Number of times a monitor was granted to a new owner" },
+	{ "abandonments", "abandonments_total", "counter",
+	  "Number of monitors abandoned because the owner's session ended while it held them" },
+	{ "resumed", "resumed_total", "counter",
+	  "Number of times a client reconnected and resumed its session" },
+	{ "loans", "loans_total", "counter",
+	  "Number of times a monitor was lent to a client (client-side lock caching)" },
+	{ "recalls", "recalls_total", "counter", "Number of times a lent monitor was recalled" },
 };
 
 /* Of these, the type is the name of their label. */
 static const struct metric groups[] = {
-	{ "received", "received_total", "action", "Messages from clients" },
-	{ "sent", "sent_total", "status", "Answers" },
-	{ "errors", "errors_total", "code", "Requests that were refused" },
+	{ "received", "received_total", "action",
+	  "Number of messages received from clients, by action" },
+	{ "sent", "sent_total", "status", "Number of replies sent, by status" },
+	{ "errors", "errors_total", "code", "Number of requests rejected, by error code" },
 };
 
 static double number_of(const cJSON *status, const char *field)
@@ -47,8 +52,8 @@ static void print_head(FILE *file, const struct metric *metric, const char *type
 void metrics_print(FILE *file, const cJSON *status)
 {
 	fprintf(file,
-	        "# HELP dmonitor_uptime_seconds Since the server began.\n"
-	        "# TYPE dmonitor_uptime_seconds gauge\ndmonitor_uptime_seconds %.3f\n",
+	        "# HELP dmonitor_uptime_seconds Time in seconds since the server started.\n# TYPE "
+	        "dmonitor_uptime_seconds gauge\ndmonitor_uptime_seconds %.3f\n",
 	        number_of(status, "uptime_ms") / 1000);
 	for (size_t i = 0; i < sizeof(metrics) / sizeof(*metrics); i++) {
 		print_head(file, &metrics[i], metrics[i].type);
@@ -115,8 +120,8 @@ void metrics_file_keep(struct metrics_file *file, const struct dmonitor_core *co
 	result = write_to(file->path, status);
 	cJSON_Delete(status);
 	if (result != 0 && !file->faulty)
-		fprintf(stderr, "monitor_server: cannot write %s: %s; it is tried again\n",
-		        file->path, strerror(result));
+		fprintf(stderr, "monitor_server: cannot write %s: %s; will retry\n", file->path,
+		        strerror(result));
 	file->faulty = result != 0;
 	file->due_ns = now_ns + EACH_NS;
 }

@@ -133,8 +133,8 @@ static int read_journal(struct server *server)
 		fprintf(stderr, "monitor_server: %s\n", sentence);
 	} else if (server->recorder != NULL && journal_record_bytes(server->journal) == 0 &&
 	           dmonitor_core_changed(server->core)) {
-		fprintf(stderr, "monitor_server: a record begins with the first client: name a new "
-		                "journal with --record\n");
+		fprintf(stderr, "monitor_server: cannot start a record from a journal that already "
+		                "contains state; use --record with a new journal\n");
 		result = EINVAL;
 	}
 	return result;
@@ -168,11 +168,11 @@ static int start(struct server *server, const struct server_options *options)
 	result = step(server, &event);
 	fault = result == 0 ? dmonitor_core_check(server->core) : NULL;
 	if (fault != NULL) {
-		fprintf(
-		    stderr,
-		    "monitor_server: what the journal %s has cannot be: %s. Restore it, or start "
-		    "with the limits that it was written with\n",
-		    options->journal_path, fault);
+		fprintf(stderr,
+		        "monitor_server: journal %s is inconsistent or exceeds the configured "
+		        "limits: %s; restore it from a backup, or start with the limits that it "
+		        "was written with\n",
+		        options->journal_path, fault);
 		return EINVAL;
 	}
 	if (result == 0)
@@ -194,7 +194,7 @@ static void serve_message(struct server *server, struct dmonitor_arrival *arriva
 		dmonitor_request_refuse(&arrival->request, DMONITOR_CODE_FORBIDDEN, "%s",
 		                        forbidden);
 		arrival->envelope.forbidden = forbidden;
-		server_log(LOG_WARNS, "refused: %s", forbidden);
+		server_log(LOG_WARNS, "request refused: %s", forbidden);
 	}
 	server->asker = arrival->key;
 	if (arrival->request.action == DMONITOR_ACTION_HELLO)
@@ -337,11 +337,11 @@ static int open_record(struct server *server, const struct server_options *optio
 		result = recorder_open(options->record, &options->core, &server->recorder);
 	if (result == EEXIST)
 		fprintf(stderr,
-		        "monitor_server: %s exists already, and is not overwritten: record "
-		        "elsewhere, or remove it\n",
+		        "monitor_server: record file %s already exists; remove it or choose a "
+		        "different --record\n",
 		        options->record);
 	else if (result != 0)
-		fprintf(stderr, "monitor_server: cannot record into %s: %s\n", options->record,
+		fprintf(stderr, "monitor_server: cannot open record file %s: %s\n", options->record,
 		        strerror(result));
 	return result;
 }
@@ -408,7 +408,8 @@ int main(int argc, char **argv)
 	if (status < 0) {
 		status = run(&options);
 	} else if (status == 0 && standard_output_flush() != 0) {
-		fprintf(stderr, "monitor_server: stdout: %s\n", strerror(standard_output_flush()));
+		fprintf(stderr, "monitor_server: cannot write to stdout: %s\n",
+		        strerror(standard_output_flush()));
 		status = 1;
 	}
 	server_options_fini(&options);

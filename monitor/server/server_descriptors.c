@@ -18,9 +18,9 @@ static int64_t connections_for(int64_t sessions)
 static int refuse(const char *option, int64_t asked, int64_t most, int64_t limit)
 {
 	fprintf(stderr,
-	        "monitor_server: %" PRId64 " connections take %" PRId64
-	        " file descriptors, and this process may have %" PRId64
-	        "; raise that limit (" HOW_TO_RAISE "), or lower %s to %" PRId64 "\n",
+	        "monitor_server: %" PRId64 " connections need %" PRId64
+	        " file descriptors, but the process limit is %" PRId64
+	        "; raise the limit (" HOW_TO_RAISE "), or lower %s to %" PRId64 "\n",
 	        asked, descriptors_needed(asked), limit, option, most);
 	return EMFILE;
 }
@@ -39,8 +39,9 @@ static void choose(struct server_options *options, int64_t most, int64_t limit)
 		if (*sessions == 0 && most < usual) {
 			*sessions = most;
 			fprintf(stderr,
-			        "monitor_server: serves %" PRId64 " clients at a time, not %" PRId64
-			        ": this process may have %" PRId64
+			        "monitor_server: serving at most %" PRId64
+			        " clients instead of %" PRId64
+			        " because the process is limited to %" PRId64
 			        " file descriptors (" HOW_TO_RAISE ")\n",
 			        most, usual, limit);
 		}
@@ -55,9 +56,9 @@ int server_descriptors_share(struct server_options *options)
 
 	if (most == 0) {
 		fprintf(stderr,
-		        "monitor_server: this process may have %" PRId64
-		        " file descriptors, too few for one client; raise that limit (" HOW_TO_RAISE
-		        ")\n",
+		        "monitor_server: the process limit of %" PRId64
+		        " file descriptors is too low for even one client; raise the limit "
+		        "(" HOW_TO_RAISE ")\n",
 		        limit);
 		return EMFILE;
 	}

@@ -45,7 +45,7 @@ void server_log(enum log_level level, const char *format, ...)
 		second_ns = now_ns;
 		lines = left_out = 0;
 		if (untold > 0)
-			server_log(level, "%d more such lines were left out", untold);
+			server_log(level, "%d more log messages were suppressed", untold);
 	}
 	if (lines++ >= LINES_A_SECOND) {
 		left_out++;
@@ -63,10 +63,10 @@ void server_log(enum log_level level, const char *format, ...)
 void server_log_ends(const struct dmonitor_outbox *outbox)
 {
 	static const char *const how[] = {
-		[DMONITOR_END_GONE] = "has died",
-		[DMONITOR_END_SILENT] = "was silent for its whole lease",
+		[DMONITOR_END_GONE] = "disconnected and did not reconnect in time",
+		[DMONITOR_END_SILENT] = "sent no heartbeat before its lease expired",
 		[DMONITOR_END_EVICTED] = "was evicted",
-		[DMONITOR_END_HELD] = "was inside for longer than --max-hold-ms",
+		[DMONITOR_END_HELD] = "exceeded --max-hold-ms",
 	};
 
 	for (size_t i = 0; i < outbox->end_count; i++) {

@@ -15,100 +15,120 @@
 static const char help_text[] =
     "usage: monitor_server [--bind ENDPOINT]... [options]\n"
     "\n"
-    "Owns named monitors for the clients that connect to it, until SIGTERM or SIGINT.\n"
-    "Prints 'listening ENDPOINT' for each endpoint once clients may connect.\n"
+    "Serves named monitors (locks with condition variables and shared data) to\n"
+    "clients until it receives SIGTERM or SIGINT. Prints 'listening ENDPOINT' for\n"
+    "each endpoint when it is ready to accept connections.\n"
     "\n"
-    "  --bind ENDPOINT    listen here; may be given more than once. tcp://127.0.0.1:5555 is the\n"
-    "                     default; tcp://127.0.0.1:* lets the system choose a port;\n"
-    "                     ipc:///path/to/socket serves this machine alone. zeromq+tcp:// and\n"
-    "                     zeromq+ipc:// have libzmq's sockets: slower, and for trusted networks.\n"
-    "                     Anyone who can reach an endpoint can use every monitor, but for\n"
-    "                     curve+tcp://HOST:PORT?keys=FILE, which is encrypted: FILE says who may "
-    "do\n"
-    "                     what, and is read again after SIGHUP; ipc://PATH?keys=FILE goes by the\n"
-    "                     client's user and group\n"
-    "  --allow-plain      beside encrypted endpoints, serve other machines without keys too\n"
-    "  --lease-ms N       a session that is not heard of for so long is lost, unless it asked\n"
-    "                     for a time of its own (200 to 3600000; default 5000)\n"
-    "  --resume-ms N      so long after its connection is gone a client may come back\n"
-    "                     (1 to 60000; default 50)\n"
-    "  --tenure-us N      a client that has a monitor as a loan may go on for so long though "
-    "others\n"
-    "                     wait (0 to 1000000; default 100); none: nothing is lent\n"
-    "  --max-hold-ms N    end a client that has a monitor for longer, as if it had died (1 to\n"
-    "                     3600000; default: none is ended). A loan that nobody wants may stay\n"
-    "  --record FILE      write all that happens into FILE, which must be new: monitor_check "
-    "tells\n"
-    "                     from it whether the run was right. It holds the sessions' secrets\n"
-    "  --metrics FILE     write the server's counters there every 15 s, as Prometheus's node "
-    "exporter\n"
-    "                     reads them\n"
-    "  --log              tell on stderr which clients ended while they held something, and why;\n"
-    "                     under journald it does so by itself\n"
-    "  --allow-stop       obey STOP_SERVER from other machines too\n"
-    "  --help             print this\n"
-    "  --version          print the version\n"
+    "  --bind ENDPOINT       listen on ENDPOINT; may be repeated (default\n"
+    "                        tcp://127.0.0.1:5555). See the endpoint types below\n"
+    "  --allow-plain         allow unauthenticated remote endpoints in addition to\n"
+    "                        encrypted ones\n"
+    "  --lease-ms N          time in ms without a message or heartbeat after which a\n"
+    "                        session expires; a client may request a different lease\n"
+    "                        (200 to 3600000; default 5000)\n"
+    "  --resume-ms N         reconnect grace period: time in ms that a disconnected\n"
+    "                        client has to reconnect (1 to 60000; default 50)\n"
+    "  --tenure-us N         time in microseconds that a client may keep using a\n"
+    "                        lent (locally cached) monitor while other clients wait\n"
+    "                        (0 to 1000000; default 100); 'none' disables lending\n"
+    "  --max-hold-ms N       terminate the session of a client that holds a monitor\n"
+    "                        for more than N ms, as if it had crashed; a lent\n"
+    "                        monitor that no other client wants is exempt (1 to\n"
+    "                        3600000; default: no limit)\n"
+    "  --record FILE         record every event in FILE, for verification with\n"
+    "                        monitor_check. FILE must not exist, unless the server\n"
+    "                        is recovering from a journal. It contains session\n"
+    "                        secrets\n"
+    "  --metrics FILE        write the server's counters to FILE every 15 s, for the\n"
+    "                        Prometheus node exporter\n"
+    "  --log                 log evictions, refused clients and sessions that end\n"
+    "                        while holding a monitor to stderr (always on under\n"
+    "                        journald)\n"
+    "  --allow-stop          accept STOP_SERVER requests from other machines\n"
+    "  --help                print this help\n"
+    "  --version             print the version\n"
     "\n"
-    "Restarts:\n"
-    "  --journal FILE     keep the state in FILE: started again, however it ended, the server "
-    "goes\n"
-    "                     on where it was, and clients see a pause. Made at the first start. It\n"
-    "                     holds the sessions' secrets. Tokens are reserved in FILE.tokens, unless\n"
-    "                     --state names another file\n"
+    "Endpoints: tcp://HOST:PORT listens on TCP; with * as PORT the system chooses a\n"
+    "port. ipc:///path/to/socket serves only this machine. zeromq+tcp:// and\n"
+    "zeromq+ipc:// use libzmq sockets, which are slower and safe only on trusted\n"
+    "networks.\n"
+    "\n"
+    "Authentication: by default, any client that can reach an endpoint can use every\n"
+    "monitor. curve+tcp://HOST:PORT?keys=FILE encrypts connections and authenticates\n"
+    "clients by key; ipc://PATH?keys=FILE authenticates them by user and group. FILE\n"
+    "lists the clients and their permissions, and is reloaded on SIGHUP.\n"
+    "\n"
+    "Persistence and failover:\n"
+    "  --journal FILE        persist the state in FILE, which is created on first\n"
+    "                        start and contains session secrets. After a crash or\n"
+    "                        shutdown the restarted server recovers the state, and\n"
+    "                        clients see only a pause. Fencing tokens are reserved\n"
+    "                        in FILE.tokens unless --state is given\n"
     "  --journal etcd://HOST:PORT,HOST:PORT,HOST:PORT/NAME\n"
-    "                     keep it in etcd, for servers on several machines: one serves, and the\n"
-    "                     others wait for its end. etcds:// speaks TLS; keys and the user are "
-    "those of\n"
-    "                     etcdctl: ETCDCTL_CACERT, _CERT, _KEY, _USER in the environment\n"
-    "  --standby          if another server has the journal, wait for its end, and go on in its "
-    "place\n"
-    "  --sync full        what clients were told survives the machine's end too (default)\n"
-    "  --sync process     only the server's, which is faster. After the machine's end sessions "
-    "are\n"
-    "                     lost, and the last seconds' variables may be\n"
-    "  --restart-grace-ms N\n"
-    "                     so long after a start clients may take to come back (100 to 3600000;\n"
-    "                     default 3000)\n"
-    "  --outage-ms N      for so long clients wait for a server that is away (0 to 3600000;\n"
-    "                     default 30000), though their lease is over\n"
+    "                        persist the state in etcd, for failover between\n"
+    "                        machines: one server is active and the others are\n"
+    "                        standbys. etcds:// uses TLS. Credentials are read from\n"
+    "                        ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY and\n"
+    "                        ETCDCTL_USER, as in etcdctl\n"
+    "  --standby             if another server is using the journal, wait until it\n"
+    "                        exits and then take over\n"
+    "  --sync full           acknowledged changes survive a power failure (default)\n"
+    "  --sync process        faster, but acknowledged changes survive only a crash\n"
+    "                        of the server process. A power failure loses all\n"
+    "                        sessions and possibly the last seconds of variable\n"
+    "                        changes\n"
+    "  --restart-grace-ms N  time in ms that clients have to reconnect after a\n"
+    "                        restart (100 to 3600000; default 3000)\n"
+    "  --outage-ms N         with a journal, time in ms that clients wait for an\n"
+    "                        unreachable server, even if their lease has expired (0\n"
+    "                        to 3600000; default 30000)\n"
     "\n"
-    "Tokens:\n"
-    "  --state FILE       reserve tokens in FILE before they are given out, so that they rise "
-    "over\n"
-    "                     every restart, whatever the wall clock does; made at the first start\n"
-    "  --state-block N    tokens to reserve at a time (1000 to 1000000000000; default 1000000000)\n"
-    "Without --state fencing tokens begin at the wall clock's nanoseconds: they rise over "
-    "restarts\n"
-    "as long as that clock is not set back between two starts.\n"
+    "Fencing tokens:\n"
+    "  --state FILE          reserve tokens in FILE before issuing them, so that\n"
+    "                        they increase across restarts regardless of the wall\n"
+    "                        clock. FILE is created on first start\n"
+    "  --state-block N       number of tokens to reserve at a time (1000 to\n"
+    "                        1000000000000; default 1000000000)\n"
+    "Without --state or --journal, tokens start at the wall-clock time in\n"
+    "nanoseconds, so they increase across restarts unless the clock is set back.\n"
     "\n"
-    "Beyond one of these limits a request is refused with `limit`:\n"
-    "  --max-sessions N   clients at a time (default 10000, or as many as there are file\n"
-    "                     descriptors for; it is said when these are fewer)\n"
-    "  --max-monitors N   monitors at a time (default 200000)\n"
-    "  --max-conditions N conditions of one monitor that have waiters (default 10000)\n"
-    "  --max-clients N    clients of one monitor: inside, in line and waiting (default 10000)\n"
-    "  --max-places N     monitors that one client may be at (default 10000)\n"
-    "  --max-ids N        clients of one connection (default 64)\n"
-    "  --max-variables N  variables of one monitor (1 to 16384, the default)\n"
+    "A request that would exceed one of these limits fails with the error 'limit':\n"
+    "  --max-sessions N      maximum concurrent clients (default 10000; lowered,\n"
+    "                        with a warning, if file descriptors are too few)\n"
+    "  --max-monitors N      maximum monitors in use (default 200000)\n"
+    "  --max-conditions N    maximum conditions with waiters per monitor (default\n"
+    "                        10000)\n"
+    "  --max-clients N       maximum clients per monitor, counting the owner, queued\n"
+    "                        clients and waiters (default 10000)\n"
+    "  --max-places N        maximum monitors that one client holds or waits for\n"
+    "                        (default 10000)\n"
+    "  --max-ids N           maximum clients per connection (default 64)\n"
+    "  --max-variables N     maximum variables per monitor (1 to 16384; default\n"
+    "                        16384)\n"
     "  --max-variable-bytes N\n"
-    "                     of one monitor, names and values together (1 to 1048576, the default)\n"
+    "                        maximum bytes of variable names and values per monitor\n"
+    "                        (1 to 1048576; default 1048576)\n"
     "  --max-all-variable-bytes N\n"
-    "                     of all monitors, and 256 more for each variable (default 1073741824)\n"
+    "                        maximum bytes of variables in all monitors, counting\n"
+    "                        256 extra bytes per variable (default 1073741824, or\n"
+    "                        67108864 with an etcd journal)\n"
     "\n"
-    "Beyond one of these limits a connection is ended:\n"
-    "  --max-connections N\n"
-    "                     connections at a time; beyond, the one that has been silent longest "
-    "goes,\n"
-    "                     or else the new one (default 5/4 of --max-sessions, and 64, as far as\n"
-    "                     there are file descriptors). Each takes one; where there are too few "
-    "for\n"
-    "                     what was asked with this option or --max-sessions, the server does not\n"
-    "                     start, and says how many it could have\n"
-    "  --silent-ms N      that a connection may take to say something valid (default 30000)\n"
-    "  --max-refused N    messages in a row that had to be refused (default 1000)\n"
-    "  --max-unread-kib N of a connection, received and no whole message yet (default 4096)\n"
+    "The server closes a connection that exceeds one of these limits:\n"
+    "  --max-connections N   maximum concurrent connections (default 5/4 of\n"
+    "                        --max-sessions plus 64, as file descriptors allow). At\n"
+    "                        the limit, the server closes the oldest connection that\n"
+    "                        has sent no valid message, or else the new one. Each\n"
+    "                        connection needs a file descriptor. If there are too\n"
+    "                        few for an explicit --max-connections or\n"
+    "                        --max-sessions, the server reports the highest possible\n"
+    "                        value and exits\n"
+    "  --silent-ms N         time in ms within which a new connection must send a\n"
+    "                        valid message (default 30000)\n"
+    "  --max-refused N       maximum consecutive rejected messages (default 1000)\n"
+    "  --max-unread-kib N    maximum KiB of incomplete messages buffered per\n"
+    "                        connection (default 4096)\n"
     "\n"
-    "Exit status: 0 stopped as asked, 1 could not serve, 2 usage.\n";
+    "Exit status: 0 normal shutdown, 1 startup or runtime failure, 2 usage error.\n";
 
 enum option_value {
 	BIND = 1,
@@ -207,7 +227,7 @@ static bool read_number(const struct number_option *option, const char *text,
 	}
 	fprintf(stderr, "monitor_server: --%s: \"%s\" is not a number from %lld to %lld%s\n",
 	        option->name, text, (long long)option->low, (long long)option->high,
-	        may_be_none ? ", nor none" : "");
+	        may_be_none ? " or \"none\"" : "");
 	return false;
 }
 
@@ -216,7 +236,7 @@ static bool read_number(const struct number_option *option, const char *text,
 
 static int usage(void)
 {
-	fprintf(stderr, "monitor_server --help tells how it is used\n");
+	fprintf(stderr, "Try 'monitor_server --help' for more information.\n");
 	return 2;
 }
 
@@ -239,7 +259,8 @@ static int read_option(int value, struct server_options *options)
 		options->unsynced = strcmp(optarg, "process") == 0;
 		if (options->unsynced || strcmp(optarg, "full") == 0)
 			return -1;
-		fprintf(stderr, "monitor_server: --sync is full or process, not \"%s\"\n", optarg);
+		fprintf(stderr, "monitor_server: --sync must be full or process, not \"%s\"\n",
+		        optarg);
 		return usage();
 	case RECORD:
 		options->record = optarg;
@@ -286,8 +307,7 @@ static int share_journal(struct server_options *options)
 		*bytes = SHARED_VARIABLE_BYTES;
 	if (options->record == NULL)
 		return -1;
-	fprintf(stderr,
-	        "monitor_server: --record is of one machine, and a journal in etcd of several\n");
+	fprintf(stderr, "monitor_server: --record cannot be used with an etcd journal\n");
 	return usage();
 }
 
@@ -311,7 +331,7 @@ int server_options_read(int argc, char **argv, struct server_options *options)
 	while (status < 0 && (value = getopt_long(argc, argv, "", all, NULL)) != -1)
 		status = read_option(value, options);
 	if (status < 0 && optind < argc) {
-		fprintf(stderr, "monitor_server: what is \"%s\"?\n", argv[optind]);
+		fprintf(stderr, "monitor_server: unexpected argument \"%s\"\n", argv[optind]);
 		status = usage();
 	}
 	if (status < 0 && options->journal_path != NULL &&

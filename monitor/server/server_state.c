@@ -112,31 +112,31 @@ static int read_reserved(const char *path, uint64_t *reserved, char *sentence)
 		return ENOENT;
 	if (file < 0)
 		return server_say(sentence, errno,
-		                  "cannot read the state file %s: %s; let this user read it", path,
+		                  "cannot read state file %s: %s; give this user read access", path,
 		                  strerror(errno));
 	if (fstat(file, &status) != 0 || !S_ISREG(status.st_mode)) {
 		close(file);
 		return server_say(sentence, EINVAL,
-		                  "%s is no regular file; name another as --state", path);
+		                  "%s is not a regular file; choose a different --state", path);
 	}
 	size = read(file, line, LINE_BYTES + 1);
 	close(file);
 	if (size < 0)
-		return server_say(sentence, EIO, "cannot read the state file %s: its disk fails",
-		                  path);
+		return server_say(sentence, EIO, "cannot read state file %s: I/O error", path);
 	*reserved = size == LINE_BYTES ? strtoull(line + strlen(line_begin), NULL, 10) : 0;
 	write_line(*reserved, expected);
 	if (size == LINE_BYTES && strcmp(line, expected) == 0)
 		return 0;
 	if (size > 0 && strncmp(line, line_begin, strlen("monitor_server state 1:")) != 0)
-		return server_say(
-		    sentence, EINVAL,
-		    "%s is not a state file of this monitor_server; name another as --state", path);
-	return server_say(
-	    sentence, EINVAL,
-	    "the state file %s is damaged: restore it; or remove it, if the wall clock's "
-	    "nanoseconds, where tokens then begin, are above all that were given out",
-	    path);
+		return server_say(sentence, EINVAL,
+		                  "%s is not a state file that this monitor_server can read; "
+		                  "choose a different --state",
+		                  path);
+	return server_say(sentence, EINVAL,
+	                  "state file %s is corrupt; restore it from a backup, or remove it to "
+	                  "restart fencing tokens from the wall clock (safe only if the time in "
+	                  "nanoseconds exceeds every token issued so far)",
+	                  path);
 }
 
 /* The lock is a file of its own, since the state file is replaced by each reservation. */
@@ -147,17 +147,15 @@ static int take_lock(struct server_state *state, char *sentence)
 	snprintf(name, sizeof(name), "%s.lock", state->path);
 	state->lock = open(name, O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0644);
 	if (state->lock < 0)
-		return server_say(
-		    sentence, errno,
-		    "cannot write %s beside the state file: %s; name a --state whose folder "
-		    "this user may write",
-		    name, strerror(errno));
+		return server_say(sentence, errno,
+		                  "cannot create lock file %s: %s; choose a --state file in a "
+		                  "directory that this user can write to",
+		                  name, strerror(errno));
 	if (flock(state->lock, LOCK_EX | LOCK_NB) != 0)
-		return server_say(
-		    sentence, errno,
-		    "the state file %s is in use by another server; name another as --state, or "
-		    "stop that one",
-		    state->path);
+		return server_say(sentence, errno,
+		                  "state file %s is in use by another server; choose a different "
+		                  "--state or stop that server",
+		                  state->path);
 	return 0;
 }
 
@@ -170,10 +168,10 @@ static int name_files(struct server_state *state, const char *path, char *senten
 	if (state->path == NULL && errno == ENOENT)
 		state->path = strdup(path);
 	if (state->path == NULL)
-		return server_say(sentence, errno, "cannot use the state file %s: %s", path,
+		return server_say(sentence, errno, "cannot use state file %s: %s", path,
 		                  strerror(errno));
 	if (strlen(state->path) + strlen(".lock") >= PATH_MAX)
-		return server_say(sentence, ENAMETOOLONG, "the name of the state file is too long");
+		return server_say(sentence, ENAMETOOLONG, "the path of the state file is too long");
 	copy = strdup(state->path);
 	state->folder = copy == NULL ? NULL : strdup(dirname(copy));
 	free(copy);
@@ -203,15 +201,14 @@ static int begin(struct server_state *state, const char *path, uint64_t fresh, c
 	else if (result != 0)
 		return result;
 	if (state->first > UINT64_MAX - state->block)
-		return server_say(sentence, ERANGE, "all tokens of the state file %s are used up",
+		return server_say(sentence, ERANGE, "state file %s has run out of fencing tokens",
 		                  state->path);
 	result = reserve(state, state->first + state->block);
 	if (result != 0)
-		return server_say(
-		    sentence, result,
-		    "cannot write the state file %s: %s; make room for it, or name another as "
-		    "--state",
-		    state->path, strerror(result));
+		return server_say(sentence, result,
+		                  "cannot write state file %s: %s; free some disk space or choose "
+		                  "a different --state",
+		                  state->path, strerror(result));
 	plan_next_try(state);
 	return 0;
 }
@@ -263,7 +260,7 @@ int server_state_cover(struct server_state *state, uint64_t token, char *sentenc
 	if (token < state->next_try)
 		return 0;
 	if (token > UINT64_MAX - state->block)
-		return server_say(sentence, ERANGE, "all tokens of the state file %s are used up",
+		return server_say(sentence, ERANGE, "state file %s has run out of fencing tokens",
 		                  state->path);
 	reserved = (token > state->reserved ? token : state->reserved) + state->block;
 	result = reserve(state, reserved);
@@ -276,9 +273,8 @@ int server_state_cover(struct server_state *state, uint64_t token, char *sentenc
 		state->next_try = state->reserved + 1;
 	if (token <= state->reserved)
 		return 0;
-	return server_say(
-	    sentence, result,
-	    "cannot reserve tokens in %s: %s; serving ends, since a restart could give the "
-	    "same tokens out again",
-	    state->path, strerror(result));
+	return server_say(sentence, result,
+	                  "cannot reserve fencing tokens in %s: %s; exiting, because a restart "
+	                  "could otherwise issue the same tokens again",
+	                  state->path, strerror(result));
 }

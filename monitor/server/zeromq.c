@@ -176,8 +176,10 @@ static void open_door(struct dmonitor_transport *transport)
 			if (transport->keys == NULL ||
 			    dmonitor_keys_find(transport->keys, key) == NULL) {
 				answer[0] = "400";
-				server_log(LOG_WARNS, "refused: the key %s is not on the list",
-				           key);
+				server_log(
+				    LOG_WARNS,
+				    "connection refused: client key %s is not in the key file",
+				    key);
 			}
 		}
 		take_events(transport);

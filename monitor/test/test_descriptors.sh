@@ -48,14 +48,14 @@ if [ "$(ulimit -Hn)" != unlimited ] && [ "$(ulimit -Hn)" -lt 4096 ]; then
 fi
 
 check "fewer clients, and it says so" within 1024 4096 serves \
-	"serves 3072 clients at a time, not 10000: this process may have 4096 file descriptors (ulimit -n, LimitNOFILE=)"
+	"serving at most 3072 clients instead of 10000 because the process is limited to 4096 file descriptors (ulimit -n, LimitNOFILE=)"
 for limit in 1024 256 64; do
-	check "it serves with $limit descriptors" within $limit $limit serves "this process may have $limit file"
+	check "it serves with $limit descriptors" within $limit $limit serves "the process is limited to $limit file"
 done
-check "with so few it does not start" within 32 32 refuses "too few for one client; raise that limit (ulimit -n"
+check "with so few it does not start" within 32 32 refuses "too low for even one client; raise the limit (ulimit -n"
 check "a number that was asked for is kept" within 64 64 serves listening --max-sessions 21
 check "or refused, with one that can be had" within 64 64 refuses \
-	"22 connections take 65 file descriptors, and this process may have 64; raise that limit (ulimit -n, LimitNOFILE=), or lower --max-sessions to 21" \
+	"22 connections need 65 file descriptors, but the process limit is 64; raise the limit (ulimit -n, LimitNOFILE=), or lower --max-sessions to 21" \
 	--max-sessions 22
 check "so are connections" within 1000 1000 refuses "or lower --max-connections to 744" --max-connections 745
 check "the greatest that is named can be had" within 1000 1000 serves listening --max-connections 744
@@ -121,7 +121,7 @@ unheard()
 	client "$endpoint"
 	served=$?
 	kill $server && wait $server && [ $served -eq 0 ] &&
-		grep -q "stdout: .*; it serves all the same" "$folder/said"
+		grep -q "stdout: .*; continuing to serve" "$folder/said"
 }
 check "standard output closed" unheard closed
 check "standard output full" unheard full

@@ -143,7 +143,7 @@ def test_another_server_takes_over(_):
             same(etcd.ask("kv/range", key="rows/place", range_end="rows/placf")["kvs"], places, "nothing is written anew")
         # The one that was stopped hears that it leads no more, and says nothing else.
         status, said = etcd.end(1 - leader, signal.SIGCONT)
-        same((status, "another server leads" in said), (1, True), said)
+        same((status, "lost leadership in etcd" in said), (1, True), said)
         door.variables["seen"] = 1
         door.exit()
         line.join(20)
@@ -218,7 +218,7 @@ def test_a_full_etcd_costs_a_pause(_):
         until(lambda: fill(100000) and int(etcd.post("maintenance/status", {})["dbSize"]) > 6000000, "it is nearly full")
         etcd.start(0)
         etcd.serves(0)
-        same("of its quota" in etcd.servers[0].stderr.readline(), True)
+        same("of its storage quota" in etcd.servers[0].stderr.readline(), True)
         door = dmonitor.DistributedMonitor("door", etcd.sockets[0])
         door.enter()
         lease = {"ID": etcd.post("lease/grant", {"TTL": 4})["ID"]}
@@ -240,7 +240,7 @@ def test_a_full_etcd_costs_a_pause(_):
         with dmonitor.DistributedMonitor("door", etcd.sockets[0]) as other:
             same((other.variables["seen"], other.abandoned), (1, False))
         same("etcd is full" in said[0], True, said)
-        same(etcd.end(0, signal.SIGTERM), (0, "monitor_server: etcd answers again\n"))
+        same(etcd.end(0, signal.SIGTERM), (0, "monitor_server: etcd is available again\n"))
 
 
 def test_without_etcd_nobody_is_answered(_):
@@ -252,12 +252,12 @@ def test_without_etcd_nobody_is_answered(_):
         etcd.members[0].wait()
         thread = threading.Thread(target=lambda: dmonitor.Lock("door", etcd.sockets[0]).acquire())
         thread.start()
-        same("nobody is answered until it does" in etcd.servers[0].stderr.readline(), True)
+        same("clients get no replies until it recovers" in etcd.servers[0].stderr.readline(), True)
         same(thread.is_alive(), True)
         etcd.start_member(0)
         thread.join(30)
         same(thread.is_alive(), False)
-        same(etcd.end(0, signal.SIGTERM), (0, "monitor_server: etcd answers again\n"))
+        same(etcd.end(0, signal.SIGTERM), (0, "monitor_server: etcd is available again\n"))
 
 
 def test_only_the_leader_writes(_):
@@ -270,7 +270,7 @@ def test_only_the_leader_writes(_):
         before = etcd.ask("kv/range", key="turn")["kvs"]
         threading.Thread(target=lambda: dmonitor.Lock("door", etcd.sockets[0]).acquire(), daemon=True).start()
         same(etcd.servers[0].wait(20), 1)
-        same("another server leads" in etcd.servers[0].communicate()[1], True)
+        same("lost leadership in etcd" in etcd.servers[0].communicate()[1], True)
         same(etcd.ask("kv/range", key="turn")["kvs"], before)
 
 
@@ -316,20 +316,20 @@ def test_what_cannot_be_a_journal_is_refused(_):
             said = etcd.servers[0].communicate()[1]
             same((said.count("\n") <= 2, needle in said), (True, True), said)
 
-        refused(2, "--record is of one machine", "--record", etcd.folder + "/record")
-        refused(1, "names no journal", "--journal", "etcd://127.0.0.1:1")
+        refused(2, "--record cannot be used with an etcd journal", "--record", etcd.folder + "/record")
+        refused(1, "invalid journal address", "--journal", "etcd://127.0.0.1:1")
         etcd.start(0)
         etcd.serves(0)
         with dmonitor.DistributedMonitor("door", etcd.sockets[0]) as door:
             door.variables["a"] = 1
         etcd.end(0, signal.SIGTERM)
         etcd.ask("kv/put", key="rows/variable\tdoor\ta", value="what?")
-        refused(1, 'damaged, at the row "variable\tdoor\ta"')
+        refused(1, 'corrupt at row "variable\tdoor\ta"')
         etcd.ask("kv/put", key="server", value="2 later")
-        refused(1, "has format 2, and this monitor_server knows formats up to 1: use a later release")
+        refused(1, "has format version 2, but this monitor_server supports only versions up to 1; use a newer release")
         with socketserver.TCPServer(("127.0.0.1", 0), Silent) as other:
             threading.Thread(target=other.handle_request).start()
-            refused(1, "it is no etcd", "--journal", f"etcd://127.0.0.1:{other.server_address[1]}/test")
+            refused(1, "not a valid etcd response", "--journal", f"etcd://127.0.0.1:{other.server_address[1]}/test")
 
 
 def through(answer):
@@ -469,7 +469,7 @@ def test_nothing_is_lost_by_what_can_happen(_):
 
         goes_on()
         cut.open = False
-        same("nobody is answered" in etcd.servers[0].stderr.readline(), True)
+        same("clients get no replies" in etcd.servers[0].stderr.readline(), True)
         goes_on()
         cut.open = True
         same(etcd.servers[0].wait(20), 1, "who was cut off leads no more")

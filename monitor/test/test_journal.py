@@ -275,20 +275,21 @@ def test_files_that_are_no_journal_are_left_alone(_):
         server.refused("is in use by another server", options=("--state", server.folder + "/other"))
         server.kill(signal.SIGTERM)
         shutil.copy(server.journal, server.journal + ".whole")
-        server.refused("a record begins with the first client", options=("--record", server.folder + "/record"))
+        server.refused("cannot start a record from a journal that already contains state",
+                       options=("--record", server.folder + "/record"))
         server.change("UPDATE rows SET value = value || 'y' WHERE key LIKE 'variable%'")
-        server.refused("is damaged, at the row \"variable\tstock\titems\"")
+        server.refused("is corrupt at row \"variable\tstock\titems\"")
         shutil.copy(server.journal + ".whole", server.journal)
         server.change("DELETE FROM rows WHERE key LIKE 'monitor%'")
-        server.refused("is damaged, at the row \"variable\tstock\titems\"")
+        server.refused("is corrupt at row \"variable\tstock\titems\"")
         shutil.copy(server.journal + ".whole", server.journal)
         with open(server.journal, "r+b") as file:
             file.seek(100)
             file.write(b"\xff" * 3000)
-        server.refused("is damaged, or no journal")
+        server.refused("is corrupt or is not a monitor_server journal")
         with open(server.journal, "w", encoding="utf-8") as file:
             file.write("Dear diary, " * 100)
-        server.refused("is damaged, or no journal")
+        server.refused("is corrupt or is not a monitor_server journal")
         os.remove(server.journal)
         sqlite3.connect(server.journal).execute("CREATE TABLE mine (a)").connection.close()
         server.refused("is another program's database")
@@ -296,10 +297,11 @@ def test_files_that_are_no_journal_are_left_alone(_):
         with sqlite3.connect(server.journal) as database:
             database.execute("PRAGMA user_version = 9")
         database.close()
-        server.refused("has format 9", "use a later release")
+        server.refused("has format version 9", "use a newer release")
         shutil.copy(server.journal + ".whole", server.journal)
-        server.refused("cannot be: a monitor has too many variables", "limits", options=("--max-variable-bytes", "50"))
-        server.refused("cannot write the journal /none/x: No such file", options=("--journal", "/none/x"))
+        server.refused("configured limits: a monitor exceeds --max-variables or --max-variable-bytes",
+                       options=("--max-variable-bytes", "50"))
+        server.refused("cannot write journal /none/x: No such file", options=("--journal", "/none/x"))
 
 
 def test_a_journal_of_the_first_format_goes_on(_):
@@ -384,7 +386,7 @@ def test_a_full_disk_is_waited_for(_):
 
         thread = threading.Thread(target=write)
         thread.start()
-        same("nobody is answered until that is possible" in server.process.stderr.readline(), True)
+        same("clients get no replies until the write succeeds" in server.process.stderr.readline(), True)
         same(written.is_set(), False)
         os.remove(ballast)
         thread.join(20)
@@ -410,7 +412,7 @@ def test_a_record_goes_on_too(_):
                               check=False)
         same((done.returncode, "all rules hold" in done.stdout), (0, True), done.stdout + done.stderr)
         os.truncate(record, 100)
-        server.refused("cannot record into")
+        server.refused("cannot open record file")
 
 
 def test_a_server_that_is_killed_again_and_again_loses_nothing(_):

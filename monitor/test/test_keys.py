@@ -114,7 +114,8 @@ def test_a_list_that_is_wrong_changes_nothing(_):
             file.write("clent nonsense\n")
         server.process.send_signal(signal.SIGHUP)
         line = server.process.stderr.readline()
-        same("line 4: a line begins with secret, server, client, user, group or #; the keys are as they were" in line, True, line)
+        same("line 4: the line must begin with secret, server, client, user, group or #; keeping the previous keys" in line,
+             True, line)
         same(server.command("ann", "ping").returncode, 0)
 
 
@@ -122,13 +123,13 @@ def test_rights_are_by_pattern(_):
     with Guarded("ann evict=stock/*", "bob use=stock/* see=stock/*,door", "cid stop") as server:
         held = dmonitor.Lock("stock/1", server.of("bob"))
         held.acquire()
-        refused(dmonitor.Lock("door", server.of("bob")).acquire, "does not let bob do that with door")
+        refused(dmonitor.Lock("door", server.of("bob")).acquire, "bob has no permission for ENTER on door")
         same(server.command("bob", "set", "door", "a", "1").returncode, 1)
         owner = server.command("bob", "list").stdout.split()[-1]
         same(server.command("bob", "evict", owner).returncode, 1)
         same(server.command("ann", "show", "stock/1").returncode, 1)
         same(server.command("ann", "evict", owner).returncode, 0)
-        refused(dmonitor.Lock("stock/2", server.of("ann")).acquire, "does not let ann do that")
+        refused(dmonitor.Lock("stock/2", server.of("ann")).acquire, "ann has no permission for ENTER")
 
 
 def test_whether_there_is_a_server_may_be_asked_by_all(_):
@@ -151,7 +152,7 @@ def test_over_ipc_the_user_and_the_group_count(_):
             with open(server.list, "w", encoding="utf-8") as file:
                 file.writelines(kept + [line + "\n" for line in lines])
             server.process.send_signal(signal.SIGHUP)
-            same(any("are read again" in line for line in server.process.stderr), True)
+            same(any("reloaded key file" in line for line in server.process.stderr), True)
 
         for way in "", "zeromq+":
             path = f"{way}ipc://{server.folder.name}/socket?keys={server.list}"
@@ -168,7 +169,7 @@ def test_over_ipc_the_user_and_the_group_count(_):
             listed(f"user {other}", f"group {group} use=door")
             with dmonitor.Lock("door", path):
                 pass
-            refused(dmonitor.Lock("stock", at).acquire, f"does not let {group} do that with stock")
+            refused(dmonitor.Lock("stock", at).acquire, f"{group} has no permission for ENTER on stock")
             listed(f"user {user}", f"group {group} use=door")
             with dmonitor.Lock("stock", at):
                 pass
@@ -184,13 +185,13 @@ def test_a_list_of_users_needs_no_keys(_):
         server.start(f"ipc://{server.folder.name}/socket?keys={server.list}")
         with dmonitor.Lock("door", server.at):
             pass
-        refused(dmonitor.Lock("stock", server.at).acquire, "does not let")
+        refused(dmonitor.Lock("stock", server.at).acquire, "has no permission for")
         server.process.send_signal(signal.SIGHUP)
-        same(any("are read again" in line for line in server.process.stderr), True)
+        same(any("reloaded key file" in line for line in server.process.stderr), True)
         for way in (), ("--bind", f"ipc://{server.folder.name}/other?keys={server.list}"):
             done = subprocess.run([os.path.join(BUILD, "monitor_server"), *way, "--bind",
                                    f"curve+tcp://127.0.0.1:*?keys={server.list}"], capture_output=True, text=True, timeout=20)
-            same((done.returncode, "has no line with a secret key" in done.stderr), (1, True), done.stderr)
+            same((done.returncode, "has no secret key" in done.stderr), (1, True), done.stderr)
 
 
 def test_who_gets_no_keys_is_not_put_on_the_list(_):
@@ -215,14 +216,14 @@ def test_who_is_inside_gets_out_whatever_the_list_says(_):
                 file.write(text.replace("use=a,b", "use=b"))
             server.process.send_signal(signal.SIGHUP)
             server.process.stderr.readline()
-        refused(dmonitor.Lock("a", server.of("ann")).acquire, "does not let ann do that with a")
+        refused(dmonitor.Lock("a", server.of("ann")).acquire, "ann has no permission for ENTER on a")
 
 
 def test_a_record_tells_of_refusals(_):
     with tempfile.TemporaryDirectory() as folder:
         record = os.path.join(folder, "record")
         with Guarded("ann use=a see=a", options=("--record", record)) as server:
-            refused(dmonitor.Lock("b", server.of("ann")).acquire, "does not let ann do that")
+            refused(dmonitor.Lock("b", server.of("ann")).acquire, "ann has no permission for ENTER")
             same(server.command("ann", "list").returncode, 0)
             with dmonitor.Lock("a", server.of("ann")):
                 pass
@@ -235,7 +236,7 @@ def test_no_other_endpoint_is_left_open(_):
         words = [os.path.join(BUILD, "monitor_server"), "--bind", f"curve+tcp://127.0.0.1:*?keys={server.list}", "--bind",
                  "tcp://0.0.0.0:*"]
         done = subprocess.run(words, capture_output=True, text=True, timeout=20)
-        same((done.returncode, "would need no key" in done.stderr), (1, True), done.stderr)
+        same((done.returncode, "without authentication" in done.stderr), (1, True), done.stderr)
         done = subprocess.run(words[:2] + ["curve+tcp://127.0.0.1:*?keys=/none"], capture_output=True, text=True, timeout=20)
         same((done.returncode, done.stderr), (1, "monitor_server: /none: No such file or directory\n"))
 

@@ -38,13 +38,13 @@ check "--version" says 0 "protocol 2" --version
 check "an unknown option" says 2 "--help" --nonsense
 check "an option without its value" says 2 "--help" --bind
 check "a number that is none" says 2 "--lease-ms: \"5s\" is not a number from 200 to 3600000" --lease-ms 5s
-check "a tenure that is none, but not none" says 2 "is not a number from 0 to 1000000, nor none" --tenure-us never
+check "a tenure that is none, but not none" says 2 "is not a number from 0 to 1000000 or \"none\"" --tenure-us never
 check "a number out of range" says 2 "not a number from 200" --lease-ms 199
-check "an operand" says 2 "what is \"x\"?" x
-check "an endpoint that is none" says 1 "cannot listen at nonsense: it is no endpoint" --bind nonsense
-check "a port that is none" says 1 "its port must be a number up to 65535" --bind tcp://localhost:99999
+check "an operand" says 2 "unexpected argument \"x\"" x
+check "an endpoint that is none" says 1 "cannot listen on nonsense: invalid endpoint" --bind nonsense
+check "a port that is none" says 1 "the port must be a number from 0 to 65535" --bind tcp://localhost:99999
 echo precious >"$folder/file"
-check "a file in the place of a socket" says 1 "a file that is no socket" --bind "ipc://$folder/file"
+check "a file in the place of a socket" says 1 "exists and is not a socket" --bind "ipc://$folder/file"
 check "is kept" grep -q precious "$folder/file"
 
 # raises: with a low soft limit the server raises it to what it needs.

@@ -163,7 +163,7 @@ def test_two_servers_at_one_file(server):
     os.symlink(place.path, link)
     before = place.reserved()
     try:
-        place.refused("in use by another server", "name another")
+        place.refused("in use by another server", "choose a different")
         place.refused("in use by another server", path=link)
         place.refused("in use by another server", path=os.path.join(place.folder, ".", "tokens"))
         same(place.reserved(), before, "the reservation")
@@ -187,19 +187,19 @@ def test_damaged_and_foreign_files(server):
     for bytes_ in damaged:
         with open(place.path, "wb") as file:
             file.write(bytes_)
-        place.refused("is damaged", "restore it")
+        place.refused("is corrupt", "restore it")
         with open(place.path, "rb") as file:
             same(file.read(), bytes_, "the file afterwards")
     for foreign in (b"precious\n", good.replace(b"state 1", b"state 2"), b"\0" * 4096, b"m"):
         with open(place.path, "wb") as file:
             file.write(foreign)
-        place.refused("is not a state file", "name another")
+        place.refused("is not a state file", "choose a different")
         with open(place.path, "rb") as file:
             same(file.read(), foreign, "the file afterwards")
     os.unlink(place.path)
     for make in (os.mkdir, os.mkfifo):
         make(place.path)
-        place.refused("no regular file")
+        place.refused("not a regular file")
         (os.rmdir if make is os.mkdir else os.unlink)(place.path)
 
 
@@ -218,7 +218,7 @@ def test_tokens_used_up(server):
     same(line(place.reserved()), open(place.path).read(), "the file, as this test writes it")
     with open(place.path, "w") as file:
         file.write(line(end))
-    place.refused("used up")
+    place.refused("has run out of fencing tokens")
 
 
 def test_places_that_cannot_be_written(server):
@@ -227,7 +227,7 @@ def test_places_that_cannot_be_written(server):
     place.refused("state", path="/proc/self/tokens")
     readonly = mounted(f"mount -t tmpfs -o ro tmpfs {place.folder}")
     if readonly is not None:
-        place.refused("Read-only file system", "may write", wrapper=readonly)
+        place.refused("Read-only file system", "can write to", wrapper=readonly)
     # Read-only only after a first server was there.
     place.token()
     again = mounted(f"mount --bind {place.folder} {place.folder}\nmount -o remount,bind,ro {place.folder}")
@@ -235,7 +235,7 @@ def test_places_that_cannot_be_written(server):
         place.refused("Read-only file system", wrapper=again)
     full = mounted(f"mount -t tmpfs -o size=4k tmpfs {place.folder}\nhead -c 4096 /dev/zero >{place.folder}/ballast")
     if full is not None:
-        place.refused("No space left on device", "make room", wrapper=full)
+        place.refused("No space left on device", "free some disk space", wrapper=full)
 
 
 def test_a_disk_that_is_full_ends_the_service_before_a_token_is_given_out(server):
@@ -280,7 +280,7 @@ def test_a_disk_that_is_full_ends_the_service_before_a_token_is_given_out(server
         same(running.process.returncode, 1, "its exit status")
     finally:
         said = running.end()
-    if len(said) != 2 or "cannot reserve tokens" not in said[1] or "No space left" not in said[1]:
+    if len(said) != 2 or "cannot reserve fencing tokens" not in said[1] or "No space left" not in said[1]:
         raise AssertionError(f"how it ended: {said!r}")
 
 

@@ -31,12 +31,12 @@ static const char *read_tcp(const char *text, bool listens, struct endpoint *end
 		length -= 2;
 	}
 	if (length == 0 || length >= sizeof(endpoint->host))
-		return "after tcp:// it needs HOST:PORT";
+		return "expected HOST:PORT after tcp://";
 	memcpy(endpoint->host, text, length);
 	endpoint->host[length] = '\0';
 	if (!read_port(colon + 1, listens, &endpoint->port))
-		return listens ? "its port must be a number up to 65535, or *"
-		               : "its port must be a number from 1 to 65535";
+		return listens ? "the port must be a number from 0 to 65535, or *"
+		               : "the port must be a number from 1 to 65535";
 	return NULL;
 }
 
@@ -47,9 +47,9 @@ static const char *read_ipc(const char *text, struct endpoint *endpoint)
 	const bool is_abstract = text[0] == '@';
 
 	if (length <= (is_abstract ? 1 : 0))
-		return "after ipc:// it needs a path, or @ and a name";
+		return "expected a path or @NAME after ipc://";
 	if (length >= sizeof(endpoint->path.sun_path))
-		return "its path is longer than a socket's may be, 107 bytes";
+		return "the socket path is longer than the maximum of 107 bytes";
 	endpoint->path.sun_family = AF_UNIX;
 	memcpy(endpoint->path.sun_path, text, length + 1);
 	endpoint->path_bytes = (socklen_t)(offsetof(struct sockaddr_un, sun_path) + length);
@@ -136,5 +136,5 @@ const char *endpoint_read(const char *text, bool listens, struct endpoint *endpo
 		return read_tcp(text + 6, listens, endpoint);
 	if (strncmp(text, "ipc://", 6) == 0 && !endpoint->encrypted)
 		return read_ipc(text + 6, endpoint);
-	return "it is no endpoint, as tcp://HOST:PORT and ipc://PATH are";
+	return "invalid endpoint; expected tcp://HOST:PORT or ipc://PATH";
 }

@@ -61,15 +61,15 @@ static const char *read_who(struct key_client *client, const char *kind, char **
 	int64_t number;
 
 	if (has_key && !copy_key(client->key, key))
-		return "a client's key has 40 characters";
+		return "the client key must be 40 characters long";
 	if (name == NULL || strlen(name) >= sizeof(client->name))
-		return "a name of at most 63 characters is missing";
+		return "the name is missing or longer than 63 characters";
 	strcpy(client->name, name);
 	if (has_key)
 		return NULL;
 	number = number_of(kind[0] == 'g', name);
 	snprintf(client->key, sizeof(client->key), "%s:%" PRId64, kind, number);
-	return number < 0 ? "this machine has nobody of that name" : NULL;
+	return number < 0 ? "no such user or group on this machine" : NULL;
 }
 
 /* A line that begins with ${kind}: NULL, or what is wrong with it. */
@@ -89,7 +89,8 @@ static const char *read_client(struct keys *keys, const char *kind, char **rest)
 	keys->names_users = keys->names_users || strcmp(kind, "client") != 0;
 	for (; (word = strtok_r(NULL, blanks, rest)) != NULL; limited = true)
 		if (!take_right(client, word))
-			return "rights are use=PATTERN, see=PATTERN, evict=PATTERN and stop";
+			return "invalid permission; expected use=PATTERN, see=PATTERN, "
+			       "evict=PATTERN or stop";
 	if (!limited && !(take_right(client, "use=*") && take_right(client, "see=*")))
 		return strerror(ENOMEM);
 	return NULL;
@@ -108,8 +109,8 @@ static const char *read_line(struct keys *keys, char *line)
 		return copy_key(word[2] == 'c' ? keys->secret : keys->server,
 		                strtok_r(NULL, blanks, &rest))
 		           ? NULL
-		           : "a key has 40 characters";
-	return "a line begins with secret, server, client, user, group or #";
+		           : "the key must be 40 characters long";
+	return "the line must begin with secret, server, client, user, group or #";
 }
 
 const char *dmonitor_keys_of(char *endpoint, const char *list)
@@ -138,8 +139,8 @@ int dmonitor_keys_read_list(const char *path, struct keys *keys, char fault[KEY_
 		return error;
 	}
 	if (fstat(fileno(file), &status) == 0 && (status.st_mode & 07) != 0) {
-		snprintf(fault, KEY_FAULT_BYTES, "%s can be read by everybody: chmod 600 %s", path,
-		         path);
+		snprintf(fault, KEY_FAULT_BYTES,
+		         "key file %s is accessible to all users; run chmod 600 %s", path, path);
 		fclose(file);
 		return EACCES;
 	}
@@ -162,7 +163,8 @@ int dmonitor_keys_read(const char *path, struct keys *keys, char fault[KEY_FAULT
 
 	if (result != 0 || keys->secret[0] != '\0')
 		return result;
-	snprintf(fault, KEY_FAULT_BYTES, "%s has no line with a secret key", path);
+	snprintf(fault, KEY_FAULT_BYTES,
+	         "key file %s has no secret key (a line that begins with \"secret\")", path);
 	dmonitor_keys_fini(keys);
 	return EINVAL;
 }
