@@ -4,15 +4,13 @@
 #include "html_internal.h"
 #include "show_points.h"
 
-/* The parameters that get a column if they vary. A scenario's name does not have to reveal them. */
-static const enum factor sizes[] = { FACTOR_WORKERS, FACTOR_ITEMS, FACTOR_CAPACITY };
-
-enum { SIZES = sizeof(sizes) / sizeof(*sizes) };
-
 /* The page has room to spell out the headings that the terminal abbreviates, and to define them. */
 static const struct heading {
 	const char *terse, *text, *meaning;
 } headings[] = {
+	{ "PxC", "producers x consumers", NULL },
+	{ "items", "items per producer", NULL },
+	{ "cap", "capacity", NULL },
 	{ "runs", "runs", "successful runs / all runs" },
 	{ "suspect", "suspect runs", NULL },
 	{ "ops/s", "operations/s", "median throughput of the runs; k is thousand, M is million" },
@@ -38,59 +36,17 @@ static const struct heading *find_heading(const char *terse)
 	return NULL;
 }
 
-static const char *size_heading(const struct run_set *results, enum factor factor)
+/* Copy ${terse} to ${table}, with full headings. */
+static void spell_out(const struct text_table *terse, struct text_table *table)
 {
-	if (factor != FACTOR_WORKERS)
-		return factor == FACTOR_ITEMS ? "items per producer" : "capacity";
-	for (size_t i = 0; i < results->count; i++) {
-		if (results->points[i].producers < 0)
-			return "workers";
-	}
-	return "producers x consumers";
-}
-
-static void add_size(struct text_table *table, const struct run_set_point *point,
-                     enum factor factor)
-{
-	char cell[POINT_NAME_BYTES] = "";
-
-	if (factor == FACTOR_WORKERS && point->producers >= 0)
-		point_name_factors(point, 1u << factor, cell);
-	else if (point->factors[factor].number >= 0)
-		snprintf(cell, sizeof(cell), "%.15g", point->factors[factor].number);
-	text_table_cell(table, cell);
-}
-
-/* Copy ${terse} to ${table} with full headings, and insert the sizes after the name of the point.
- */
-static void add_sizes_and_headings(const struct run_set *results, const struct text_table *terse,
-                                   struct text_table *table)
-{
-	size_t next = terse->columns;
-
 	for (size_t column = 0; column < terse->columns; column++) {
 		const struct heading *heading = find_heading(terse->cells[column]);
 
 		text_table_heading(table, heading ? heading->text : terse->cells[column],
 		                   terse->left[column]);
-		for (size_t i = 0; column == 0 && i < SIZES; i++) {
-			if (results->all.varying & 1u << sizes[i])
-				text_table_heading(table, size_heading(results, sizes[i]), false);
-		}
 	}
-	for (size_t index = 0; index < results->count && next < terse->count; index++) {
-		const struct run_set_point *point = &results->points[index];
-
-		if (point->runs == 0 && point->lacking > 0)
-			continue; /* its engine is unavailable, so it has no row */
-		text_table_cell(table, terse->cells[next++]);
-		for (size_t i = 0; i < SIZES; i++) {
-			if (results->all.varying & 1u << sizes[i])
-				add_size(table, point, sizes[i]);
-		}
-		for (size_t column = 1; column < terse->columns; column++)
-			text_table_cell(table, terse->cells[next++]);
-	}
+	for (size_t i = terse->columns; i < terse->count; i++)
+		text_table_cell(table, terse->cells[i]);
 }
 
 static void write_definitions(const struct run_set *results, const struct text_table *terse,
@@ -128,7 +84,7 @@ void html_points(const struct run_set *results, FILE *page)
 	}
 	show_points_named(results, &terse);
 	if (!terse.failed)
-		add_sizes_and_headings(results, &terse, &table);
+		spell_out(&terse, &table);
 	html_folded_table(page, &table);
 	if (!terse.failed)
 		write_definitions(results, &terse, page);

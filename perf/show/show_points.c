@@ -262,6 +262,17 @@ static const char *name_workers(const struct run_set *results, const struct run_
 	return point_name_heading(FACTOR_WORKERS);
 }
 
+static struct column_shown factor_column(const struct run_set *results,
+                                         const struct run_set_scope *scope, enum factor factor)
+{
+	return (
+	    struct column_shown){ .heading = factor == FACTOR_WORKERS ? name_workers(results, scope)
+		                                                      : point_name_heading(factor),
+		                  .left = factor == FACTOR_POLL || !point_name_is_number(factor),
+		                  .print = print_factor,
+		                  .factor = factor };
+}
+
 /* A factor has no column if all points agree in it, and of the lesser ones only those have one that
  * are needed to tell points apart. Returns how many columns there are. */
 static size_t choose_columns(const struct run_set *results, const struct run_set_scope *scope,
@@ -276,13 +287,7 @@ static size_t choose_columns(const struct run_set *results, const struct run_set
 		const enum factor factor = i == FACTORS ? FACTOR_BUILD : i;
 
 		if ((i != FACTOR_BUILD) && shown & 1u << factor)
-			columns[count++] = (struct column_shown){
-				.heading = factor == FACTOR_WORKERS ? name_workers(results, scope)
-				                                    : point_name_heading(factor),
-				.left = factor == FACTOR_POLL || !point_name_is_number(factor),
-				.print = print_factor,
-				.factor = factor
-			};
+			columns[count++] = factor_column(results, scope, factor);
 	}
 	return count + choose_measures(results, scope, intervals, columns + count);
 }
@@ -323,14 +328,21 @@ void show_points(const struct run_set *results, const struct run_set_scope *scop
 /* Of interval and range it has the one that says more. */
 void show_points_named(const struct run_set *results, struct text_table *table)
 {
-	struct column_shown columns[1 + MEASURES] = { { "point", true, .print = print_name } };
+	/* A scenario's name does not have to reveal these, so they get a column if they vary. */
+	static const enum factor sizes[] = { FACTOR_WORKERS, FACTOR_ITEMS, FACTOR_CAPACITY };
+	struct column_shown columns[1 + FACTORS + MEASURES] = { { "point", true,
+		                                                  .print = print_name } };
 	bool intervals = false;
+	size_t count = 1;
 
+	for (size_t i = 0; i < sizeof(sizes) / sizeof(*sizes); i++) {
+		if (results->all.varying & 1u << sizes[i])
+			columns[count++] = factor_column(results, &results->all, sizes[i]);
+	}
 	for (size_t i = 0; i < results->count; i++)
 		intervals |= results->points[i].throughput.interval;
-	const size_t all = 1 + choose_measures(results, &results->all, true, columns + 1);
-	size_t count = 1;
-	for (size_t i = 1; i < all; i++) {
+	const size_t all = count + choose_measures(results, &results->all, true, columns + count);
+	for (size_t i = count; i < all; i++) {
 		if (columns[i].print != print_range || (columns[i].need == INTERVALS) == intervals)
 			columns[count++] = columns[i];
 	}
