@@ -35,8 +35,8 @@ static int choose_build(const struct compare_request *request, const char *wante
 			continue;
 		if (side->build != NULL && strcmp(side->build, build) != 0) {
 			fprintf(stderr,
-			        "%s: %s holds several builds, among them %s and %s; say which by "
-			        "--base-build and --new-build\n",
+			        "%s: %s contains several builds, including %s and %s; select them "
+			        "with --base-build and --new-build\n",
 			        request->program, set->path, side->build, build);
 			return EXIT_CODE_USAGE;
 		}
@@ -44,8 +44,8 @@ static int choose_build(const struct compare_request *request, const char *wante
 	}
 	if (side->build != NULL)
 		return -1;
-	fprintf(stderr, "%s: %s has no run of %s build %s\n", request->program, set->path,
-	        wanted != NULL ? "the" : "another", wanted != NULL ? wanted : "");
+	fprintf(stderr, "%s: %s contains no runs of %s%s\n", request->program, set->path,
+	        wanted != NULL ? "build " : "a second build", wanted != NULL ? wanted : "");
 	return EXIT_CODE_USAGE;
 }
 
@@ -60,8 +60,8 @@ static int choose_builds(const struct compare_request *request, const struct run
 		if (manifest_baseline(run_set_beside(set, MANIFEST_NAME, path), baseline,
 		                      sizeof(baseline)) != 0) {
 			fprintf(stderr,
-			        "%s: %s is one set of runs, and names no baseline; compare "
-			        "with what? (BASE NEW, or --base-build)\n",
+			        "%s: %s has no baseline build to compare with; specify two sets of "
+			        "results (BASE NEW) or use --base-build\n",
 			        request->program, set->path);
 			return EXIT_CODE_USAGE;
 		}
@@ -84,7 +84,8 @@ static int read_noise(const struct compare_request *request, const struct compar
 		return complain(request, error);
 	if (noise_is_of(noise, new->set->points[0].machine))
 		return -1;
-	fprintf(stderr, "%s: %s is of another machine, and not used\n", request->program, file);
+	fprintf(stderr, "%s: ignoring %s: its noise floor was measured on a different machine\n",
+	        request->program, file);
 	noise_free(noise);
 	return -1;
 }
@@ -142,7 +143,7 @@ static int exit_code_of(const struct compare_request *request, const struct comp
 	if (verdicts[VERDICT_REGRESSED] > 0)
 		return EXIT_CODE_UNMET;
 	if (aside == comparison->count)
-		return complain(request, "nothing could be compared");
+		return complain(request, "none of the points could be compared");
 	return request->strict && open + aside > 0 ? EXIT_CODE_INCONCLUSIVE : EXIT_CODE_GOOD;
 }
 

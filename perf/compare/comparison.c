@@ -128,15 +128,15 @@ static void refuse(struct comparison_row *row, const struct sample *base, const 
 {
 	if (base->count == 0 || new->count == 0) {
 		row->verdict = VERDICT_MISSING;
-		sentence(row->reason, sizeof(row->reason), "no value in the %s",
-		         base->count == 0 ? "base" : "new runs");
+		sentence(row->reason, sizeof(row->reason), "no value in the %s runs",
+		         base->count == 0 ? "base" : "new");
 	} else if (base->count < STATISTICS_RUNS_MIN || new->count < STATISTICS_RUNS_MIN) {
 		sentence(row->reason, sizeof(row->reason),
-		         "%zu and %zu valid runs; a verdict takes %d a side", base->count,
-		         new->count, STATISTICS_RUNS_MIN);
+		         "%zu base and %zu new runs are valid; a verdict needs %d of each",
+		         base->count, new->count, STATISTICS_RUNS_MIN);
 	} else {
 		sentence(row->reason, sizeof(row->reason),
-		         "the base's median is 0, so there is no ratio");
+		         "the base median is 0, so the ratio is undefined");
 	}
 }
 
@@ -180,8 +180,8 @@ static int add_refused(struct maker *maker, const struct pair *pair, const char 
 	row->evidence.base_n = pair->base != NULL ? pair->base->count : 0;
 	row->evidence.new_n = pair->new != NULL ? pair->new->count : 0;
 	if (missing)
-		sentence(row->reason, sizeof(row->reason), "only in the %s",
-		         pair->new == NULL ? "base" : "new runs");
+		sentence(row->reason, sizeof(row->reason), "the point exists only in the %s runs",
+		         pair->new == NULL ? "base" : "new");
 	else
 		sentence(row->reason, sizeof(row->reason), "%s", why);
 	return 0;
@@ -203,7 +203,8 @@ static int add_pair(struct maker *maker, const struct pair *pair)
 			failure = add_metric(maker, pair, &all[i]);
 	}
 	if (failure == 0 && maker->comparison->count == before)
-		failure = add_refused(maker, pair, "neither side has a value of what is compared");
+		failure =
+		    add_refused(maker, pair, "neither side has a value for the selected metrics");
 	return failure;
 }
 

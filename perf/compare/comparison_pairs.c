@@ -49,9 +49,10 @@ static const struct run_set_point *find_near(const struct pairing *pairing,
 		if (differences > 1)
 			continue;
 		if (differences == 0)
-			sentence(reason, VERDICT_REASON_BYTES,
-			         "another point_id, but alike in all columns: a factor without a "
-			         "column differs, or the program's keys do");
+			sentence(
+			    reason, VERDICT_REASON_BYTES,
+			    "point_id differs although all columns match: a parameter that has no "
+			    "column differs, or the two versions have different scenario keys");
 		return new;
 	}
 	return NULL;
@@ -87,17 +88,17 @@ static void refuse_mixed(const char *side, const struct run_set_point *point, bo
                          struct pair *pair)
 {
 	if (point->mixed != NULL && !(cross_machine && strcmp(point->mixed, "machine_id") == 0))
-		sentence(pair->refusal, sizeof(pair->refusal), "%s: its runs differ in %s", side,
-		         point->mixed);
+		sentence(pair->refusal, sizeof(pair->refusal),
+		         "%s: the runs of this point differ in %s", side, point->mixed);
 }
 
-/* Of a point no run may be left: "base: none of its 8 runs counts, 8 are suspect and 0 not ok". */
+/* Of a point no run may be left: "base: all 8 runs are excluded (8 suspect, 0 not ok)". */
 static void refuse_empty(const char *side, const struct run_set_point *point, struct pair *pair)
 {
 	const size_t used = strlen(pair->refusal);
 	if (point->count == 0)
 		sentence(pair->refusal + used, sizeof(pair->refusal) - used,
-		         "%s%s: none of its %zu runs counts, %zu are suspect and %zu not ok",
+		         "%s%s: all %zu runs are excluded (%zu suspect, %zu not ok)",
 		         used > 0 ? "; " : "", side, point->excluded, point->unwanted,
 		         point->excluded - point->unwanted);
 }
@@ -110,8 +111,9 @@ static void check_pair(struct pair *pair, bool cross_machine)
 	refuse_mixed("base", pair->base, cross_machine, pair);
 	refuse_mixed("new", pair->new, cross_machine, pair);
 	if (!columns_schemas_agree(pair->base->schema, pair->new->schema))
-		sentence(pair->refusal, sizeof(pair->refusal), "schema_version: %s against %s",
-		         known(pair->base->schema), known(pair->new->schema));
+		sentence(pair->refusal, sizeof(pair->refusal),
+		         "schema_version: %s in base, %s in new", known(pair->base->schema),
+		         known(pair->new->schema));
 	if (pair->refusal[0] == '\0') {
 		refuse_empty("base", pair->base, pair);
 		refuse_empty("new", pair->new, pair);
@@ -119,11 +121,13 @@ static void check_pair(struct pair *pair, bool cross_machine)
 	if (strcmp(pair->base->machine, pair->new->machine) == 0)
 		return;
 	if (cross_machine)
-		sentence(pair->remark, sizeof(pair->remark), "across machines: %.16s against %.16s",
+		sentence(pair->remark, sizeof(pair->remark),
+		         "different machines: %.16s in base, %.16s in new",
 		         known(pair->base->machine), known(pair->new->machine));
 	else if (pair->refusal[0] == '\0')
-		sentence(pair->refusal, sizeof(pair->refusal), "machine_id: %.16s against %.16s",
-		         known(pair->base->machine), known(pair->new->machine));
+		sentence(pair->refusal, sizeof(pair->refusal),
+		         "machine_id: %.16s in base, %.16s in new", known(pair->base->machine),
+		         known(pair->new->machine));
 }
 
 int comparison_pairs(const struct comparison_side *base, const struct comparison_side *new,

@@ -85,7 +85,7 @@ static void print_rows(const struct comparison *comparison, FILE *out)
 	for (size_t i = 0; i < comparison->count; i++)
 		add_row(&table, &comparison->rows[i]);
 	if (text_table_print(&table, TEXT_TABLE_TEXT, out) != 0)
-		fputs("not enough memory for the table\n", out);
+		fputs("cannot print the table: out of memory\n", out);
 	text_table_free(&table);
 }
 
@@ -113,7 +113,7 @@ static void print_side(const char *name, const struct comparison_side *side, FIL
 	if (suspect > 0)
 		fprintf(out, ", %zu of them suspect", suspect);
 	if (excluded > 0)
-		fprintf(out, "; %zu more are not ok, or not wanted, and in no number", excluded);
+		fprintf(out, "; %zu more excluded (suspect or not ok)", excluded);
 	fputc('\n', out);
 }
 
@@ -123,8 +123,8 @@ static const char *machine_word(const struct comparison *comparison)
 	const char *base = comparison->base.set->points[0].machine;
 	const char *new = comparison->new.set->points[0].machine;
 	if (strcmp(base, new) != 0)
-		return "not the same";
-	return base[0] != '\0' ? "ok" : "unknown";
+		return "different machines";
+	return base[0] != '\0' ? "same machine" : "unknown machine";
 }
 
 /* By which rules; the noise floor of the row that has the greatest. */
@@ -134,11 +134,11 @@ static void print_rules(const struct comparison *comparison, FILE *out)
 	double floor = NAN;
 	for (size_t i = 0; i < comparison->count; i++)
 		floor = fmax(floor, comparison->rows[i].evidence.noise_floor);
-	fprintf(out, "rules machine %s, threshold %g %%, alpha %g over %zu tests, noise floor ",
+	fprintf(out, "rules %s, threshold %g %%, alpha %g over %zu tests, noise floor ",
 	        machine_word(comparison), 100 * options->rules.threshold, options->rules.alpha,
 	        comparison->tests);
 	if (isnan(floor))
-		fputs("not measured (`performance_test help noise`)\n\n", out);
+		fputs("not measured (see `performance_test help noise`)\n\n", out);
 	else
 		fprintf(out, "up to %.1f %%\n\n", 100 * floor);
 }
@@ -153,7 +153,9 @@ void comparison_print(const struct comparison *comparison, FILE *out)
 	for (size_t i = 0; i < VERDICTS; i++)
 		fprintf(out, "%zu %s%s", comparison->verdicts[i], verdict_word((enum verdict)i),
 		        i + 1 < VERDICTS ? ", " : "\n");
-	fprintf(out, "change: of the median of the runs; its interval by bootstrap, %d resamples\n",
+	fprintf(out,
+	        "change: relative change of the median across runs\n"
+	        "95 %% CI: confidence interval of the change, in %% (bootstrap, %d resamples)\n",
 	        STATISTICS_RESAMPLES);
 }
 

@@ -139,8 +139,9 @@ int noise_read(const char *path, struct noise *noise, char error[RUN_SET_ERROR_B
 		                          RUN_SET_ERROR_BYTES);
 	}
 	if (failure == 0 && (read.point < 0 || read.metric < 0 || read.floor < 0))
-		failure = sentence(error, RUN_SET_ERROR_BYTES,
-		                   "%s:1: this is no file of `performance_test noise`", path);
+		failure = sentence(
+		    error, RUN_SET_ERROR_BYTES,
+		    "%s:1: not a noise floor file; create one with `performance_test noise`", path);
 	if (failure != 0)
 		csv_read_free(&read.table);
 	else

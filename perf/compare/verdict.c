@@ -46,10 +46,11 @@ static enum verdict leave_open(const struct evidence *evidence, const struct ver
 	const size_t runs = runs_needed(evidence, rules, tests);
 	if (runs > RUNS_MAX)
 		sentence(reason, VERDICT_REASON_BYTES,
-		         "too near the threshold, or too unsteady, for more runs to decide");
+		         "the change is too close to the threshold, or too noisy, for more runs to "
+		         "help");
 	else
 		sentence(reason, VERDICT_REASON_BYTES,
-		         "about %zu runs a side would probably decide", runs);
+		         "a verdict probably needs about %zu runs per side", runs);
 	return VERDICT_INCONCLUSIVE;
 }
 
@@ -60,11 +61,11 @@ static bool is_sure(const struct evidence *evidence, const struct verdict_rules 
 	const double size = fabs(evidence->change);
 	if (size <= evidence->noise_floor) /* false if it is NAN */
 		sentence(reason, VERDICT_REASON_BYTES,
-		         "within the noise floor of %.1f %%, which more runs do not lower",
+		         "the change is within the noise floor of %.1f %%; more runs will not help",
 		         100 * evidence->noise_floor);
 	else if (size <= evidence->clock_floor)
 		sentence(reason, VERDICT_REASON_BYTES,
-		         "less than 5 times what two readings of the clock cost");
+		         "the change is less than 5 times the timer overhead");
 	return reason[0] == '\0' && evidence->p_corrected < rules->alpha;
 }
 

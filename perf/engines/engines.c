@@ -63,8 +63,8 @@ static const struct engine *load(int64_t kind)
 	char path[PATH_MAX];
 	if (own_file_of_engine(wanted->library, path, sizeof(path)) != 0) {
 		sentence(wanted->why, sizeof(wanted->why),
-		         "this build has no engine %s, as %s was not installed when it was made",
-		         name, wanted->package);
+		         "this build has no engine %s; install %s and rebuild", name,
+		         wanted->package);
 	} else {
 		/* Python's modules look for its symbols among those of the whole program. */
 		void *library = dlopen(path, RTLD_NOW | RTLD_GLOBAL);
@@ -72,9 +72,8 @@ static const struct engine *load(int64_t kind)
 		    library != NULL ? dlsym(library, wanted->symbol) : NULL;
 		if (found != NULL)
 			return found;
-		sentence(wanted->why, sizeof(wanted->why),
-		         "%s cannot be had: %s; installing %s helps", name, dlerror(),
-		         wanted->package);
+		sentence(wanted->why, sizeof(wanted->why), "cannot load engine %s: %s; install %s",
+		         name, dlerror(), wanted->package);
 	}
 	wanted->absent = (struct engine){
 		.name = name, .help = "", .absent = wanted->why, .needs_server = true

@@ -219,7 +219,7 @@ static int etcd_open(const struct engine_setup *setup, void **connection)
 		*connection = etcd;
 		return 0;
 	}
-	sentence(setup->error, setup->error_bytes, "etcd at %s does not serve: %s", setup->endpoint,
+	sentence(setup->error, setup->error_bytes, "cannot use etcd at %s: %s", setup->endpoint,
 	         strerror(failure));
 	etcd_close(&opened);
 	return failure;
@@ -267,7 +267,7 @@ static int service_exit(void *connection, size_t monitor)
 const struct engine engine_etcd = {
 	ON_ETCD,
 	.name = "etcd",
-	.help = "leases, transactions and watches of etcd, through its JSON gateway",
+	.help = "etcd leases, transactions and watches, accessed through the JSON gateway",
 	.enter = etcd_enter,
 	.exit = etcd_exit,
 };
@@ -275,7 +275,7 @@ const struct engine engine_etcd = {
 const struct engine engine_etcd_grpc = {
 	ON_ETCD,
 	.name = "etcd-grpc",
-	.help = "as etcd, but through gRPC, as its own clients",
+	.help = "like etcd, but accessed through gRPC, as etcd's own clients do",
 	.enter = etcd_enter,
 	.exit = etcd_exit,
 };
@@ -283,7 +283,7 @@ const struct engine engine_etcd_grpc = {
 const struct engine engine_etcd_lock = {
 	ON_ETCD,
 	.name = "etcd-lock",
-	.help = "as etcd-grpc, with the locks of etcd's own lock service",
+	.help = "like etcd-grpc, but with locks from etcd's built-in lock service",
 	.enter = service_enter,
 	.exit = service_exit,
 };

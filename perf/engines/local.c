@@ -232,7 +232,7 @@ static int local_open(const struct engine_setup *setup, void **connection)
 	sentence(why, sizeof(why), "%s", strerror(failure));
 	if (failure == ENOSPC)
 		room_describe(local->monitors[local->count].site_bytes, why);
-	sentence(setup->error, setup->error_bytes, "cannot share memory: %s", why);
+	sentence(setup->error, setup->error_bytes, "cannot set up shared memory: %s", why);
 	local_close(&opened);
 	return failure;
 }
@@ -371,8 +371,8 @@ static void local_remove(const char *trace, const char *buffer_name)
 
 const struct engine engine_local = {
 	.name = "local",
-	.help =
-	    "a mutex, condition variables and a ring in shared memory: the ceiling on one machine",
+	.help = "a pthread mutex, condition variables and a ring buffer in shared memory; the "
+	        "single-machine baseline",
 	.audited = true,
 	.promises = { .abandonment =
 	                  true }, /* that it counts its owners is no promise of pthreads */

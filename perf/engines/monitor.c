@@ -53,7 +53,7 @@ static int open_monitors(const struct engine_setup *setup, struct monitor_connec
 	if (failure == 0)
 		failure = dmonitor_exit(made->monitors[0]);
 	if (failure != 0)
-		sentence(setup->error, setup->error_bytes, "cannot open its monitors: %s",
+		sentence(setup->error, setup->error_bytes, "cannot open the monitors: %s",
 		         strerror(failure));
 	return failure;
 }
@@ -191,7 +191,8 @@ static void monitor_remove(const char *trace, const char *buffer_name)
 
 const struct engine engine_monitor = {
 	.name = "monitor",
-	.help = "a bounded buffer over monitors; the server tells a worker when it is its turn",
+	.help = "dmonitor and its bounded buffer; the server notifies a worker when it is granted "
+	        "the monitor",
 	.needs_server = true,
 	.links = true,
 	.lends = true,
@@ -217,7 +218,7 @@ const struct engine engine_monitor = {
 
 const struct engine engine_monitor_poll = {
 	.name = "monitor-poll",
-	.help = "the same, but a worker asks every poll_interval whether it is its turn",
+	.help = "like monitor, but workers poll the server every poll_interval",
 	.needs_server = true,
 	.links = true,
 	.audited = true,

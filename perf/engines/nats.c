@@ -102,7 +102,7 @@ static int nats_open(const struct engine_setup *setup, void **connection)
 		*connection = buffer;
 		return 0;
 	}
-	sentence(setup->error, setup->error_bytes, "NATS at %s does not serve: %s", setup->endpoint,
+	sentence(setup->error, setup->error_bytes, "cannot use NATS at %s: %s", setup->endpoint,
 	         strerror(failure));
 	nats_close(&opened);
 	return failure;
@@ -153,7 +153,7 @@ static int nats_look(void *connection)
 
 const struct engine engine_nats = {
 	.name = "nats",
-	.help = "a stream of NATS JetStream: a work queue that refuses items when it is full",
+	.help = "a NATS JetStream work queue that rejects new items when it is full",
 	.needs_server = true,
 	.server = "nats.py",
 	.audited = true,

@@ -84,7 +84,7 @@ static int null_close(void **connection)
 
 const struct engine engine_null = {
 	.name = "null",
-	.help = "does nothing: what the harness itself costs; no server, no audit",
+	.help = "performs no work, to measure the overhead of the harness; no server and no audit",
 	.open = null_open,
 	.put = null_put,
 	.get = null_get,

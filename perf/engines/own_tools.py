@@ -1,10 +1,10 @@
 #!/usr/bin/python3
-"""own_tools.py [ROUNDS [SYSTEM]...]: whether the harness gives the numbers that a system's own tool gives for the same operation.
+"""own_tools.py [ROUNDS [SYSTEM]...]: check the harness's throughput figures against each system's own benchmark tool.
 
-For each system one server is started, with nothing synced; then, in turn, its own tool and the harness do the same for a
-second each: one client alone that enters and exits, or, of what has no lock, one that puts and one that gets. Where a system
-has no such tool, a plain program written here does what its documentation says. Prints the medians and their ratio. A
-benchmark: it wants an idle machine.
+For each system, the script starts one server with syncing disabled. The system's tool and the harness then take turns
+running the same workload for about a second: one client that acquires and releases a lock or, if the system has no
+locks, one producer and one consumer. If a system has no benchmark tool, a minimal client in this file follows its
+documentation. The script prints both medians and their ratio. Run it on an idle machine.
 """
 import contextlib
 import csv
@@ -137,7 +137,7 @@ def grpc_etcd(endpoint, _folder):
     try:
         import grpc
     except ImportError:
-        sys.exit("own_tools.py: install python3-grpcio")
+        sys.exit("own_tools.py: cannot import grpc; install python3-grpcio")
     with grpc.insecure_channel(endpoint[len("tcp://"):]) as channel:
         grant, transact, delete = (channel.unary_unary(f"/etcdserverpb.{name}") for name in
                                    ("Lease/LeaseGrant", "KV/Txn", "KV/DeleteRange"))
@@ -247,7 +247,7 @@ TOOLS = [("redis", "redis", "redis-benchmark -c 1", redis_benchmark), ("redis", 
 def main():
     rounds = int(sys.argv[1]) if len(sys.argv) > 1 else 7
     wanted = sys.argv[2:] or [system for system, _, _, _ in TOOLS]
-    print(f"{'engine':12} {'its own tool':26} {'pairs/s':>9} {'harness':>9} {'ratio':>6}")
+    print(f"{'engine':12} {'reference tool':26} {'tool op/s':>9} {'harness op/s':>12} {'ratio':>6}")
     for system, server, name, tool in TOOLS:
         if system not in wanted:
             continue
@@ -257,7 +257,7 @@ def main():
                 continue
             rates = [(tool(endpoint, folder), harness(system, endpoint, folder)) for _ in range(rounds)]
             own, ours = (statistics.median(side) for side in zip(*rates))
-            print(f"{system:12} {name:26} {own:9.0f} {ours:9.0f} {ours / own:6.2f}", flush=True)
+            print(f"{system:12} {name:26} {own:9.0f} {ours:12.0f} {ours / own:6.2f}", flush=True)
 
 
 if __name__ == "__main__":

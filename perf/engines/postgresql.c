@@ -317,7 +317,8 @@ static void postgresql_remove(const char *trace, const char *buffer_name)
 
 const struct engine engine_postgresql = {
 	.name = "postgresql",
-	.help = "PostgreSQL: advisory locks; a table of slots and NOTIFY for a buffer",
+	.help = "PostgreSQL advisory locks; the buffer is a table of slots, and NOTIFY wakes the "
+	        "waiters",
 	.needs_server = true,
 	.server = "postgresql.py",
 	.audited = true,

@@ -148,10 +148,10 @@ static int redis_open(const struct engine_setup *setup, void **connection)
 	if (failure == 0)
 		failure = redis_link_wait_forever(redis->link);
 	if (failure != 0) {
-		sentence(setup->error, setup->error_bytes, "%s does not do what is asked: %s%s",
+		sentence(setup->error, setup->error_bytes, "a request to %s failed: %s%s",
 		         setup->endpoint, redis->link->errstr,
 		         strncmp(redis->link->errstr, "NOAUTH", strlen("NOAUTH")) == 0
-		             ? "; put the password into REDISCLI_AUTH"
+		             ? "; set REDISCLI_AUTH to the password"
 		             : "");
 		goto err0;
 	}
@@ -179,9 +179,8 @@ err0:
 const struct engine engine_redis = {
 	ON_LISTS,
 	.name = "redis",
-	.help =
-	    "lists of a Redis server, from which it lets who must wait pop in turn; a lock is lost "
-	    "with an owner that dies",
+	.help = "Redis lists with blocking pops, served in FIFO order; a lock is never released if "
+	        "its owner crashes",
 	.server = "redis.py",
 	/* No fencing: numbers begin anew with the first user, and may go back with a snapshot. */
 	.promises = { .turns = true, .machines = true, .conditions = "lists" },
@@ -196,8 +195,8 @@ const struct engine engine_redis = {
 const struct engine engine_redis_poll = {
 	ON_LISTS,
 	.name = "redis-poll",
-	.help =
-	    "the same buffer, and the lock SET NX PX, for which a worker asks every poll_interval",
+	.help = "the buffer of the redis engine, with a SET NX PX lock that workers retry every "
+	        "poll_interval",
 	.server = "redis.py",
 	.promises = { .machines = true },
 	.polls = true,
@@ -209,8 +208,8 @@ const struct engine engine_redis_lease = {
 	ON_LISTS,
 	WITH_LEASES,
 	.name = "redis-lease",
-	.help = "as redis, but a lock expires unless it is renewed, so that others go on when its "
-	        "owner is dead",
+	.help = "like redis, but a lock expires unless its owner renews it, so other workers "
+	        "recover when the owner crashes",
 	.server = "redis.py",
 };
 
@@ -218,6 +217,6 @@ const struct engine engine_valkey = {
 	ON_LISTS,
 	WITH_LEASES,
 	.name = "valkey",
-	.help = "as redis-lease, on a Valkey server",
+	.help = "like redis-lease, but on a Valkey server",
 	.server = "valkey.py",
 };

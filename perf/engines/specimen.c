@@ -15,7 +15,8 @@ int specimen_new(const struct engine_setup *setup, unsigned char **item, size_t 
 	    setup->monitors.step > 0 ? sizeof(struct item) : (size_t)setup->factors->payload_bytes;
 	*item = malloc(*size_bytes);
 	if (*item == NULL) {
-		sentence(setup->error, setup->error_bytes, "no item: %s", strerror(ENOMEM));
+		sentence(setup->error, setup->error_bytes, "cannot allocate an item: %s",
+		         strerror(ENOMEM));
 		return ENOMEM;
 	}
 	item_write(&(struct item){ 0 }, *item, *size_bytes);

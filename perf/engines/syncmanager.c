@@ -79,7 +79,7 @@ static int start_python(char *error, size_t error_bytes)
 	PyConfig_Clear(&config);
 	if (PyStatus_Exception(status)) {
 		sentence(error, error_bytes, "cannot start Python: %s",
-		         status.err_msg != NULL ? status.err_msg : "it gives no reason");
+		         status.err_msg != NULL ? status.err_msg : "unknown error");
 		return ENOTSUP;
 	}
 	/* As Python does where it handles signals; else a server that has ended would end us. */
@@ -276,9 +276,8 @@ static uint64_t syncmanager_owner_token(void *connection, size_t monitor)
 
 const struct engine engine_syncmanager = {
 	.name = "syncmanager",
-	.help =
-	    "Conditions and a Queue of Python's SyncManager, over TCP with TCP_NODELAY, which it "
-	    "does not set itself",
+	.help = "Condition and Queue objects of Python's SyncManager, over TCP with TCP_NODELAY "
+	        "(which SyncManager does not set by default)",
 	.needs_server = true,
 	.server = "syncmanager.py",
 	.audited = true,

@@ -152,9 +152,10 @@ static int sysv_open(const struct engine_setup *setup, void **connection)
 		*connection = sysv;
 		return 0;
 	}
-	sentence(setup->error, setup->error_bytes,
-	         "cannot have System V semaphores and memory (`ipcs -l` tells the limits): %s",
-	         strerror(failure));
+	sentence(
+	    setup->error, setup->error_bytes,
+	    "cannot allocate System V semaphores or shared memory (`ipcs -l` shows the limits): %s",
+	    strerror(failure));
 	sysv_close(&opened);
 	return failure;
 }
@@ -261,9 +262,8 @@ static void sysv_remove(const char *trace, const char *buffer_name)
 
 const struct engine engine_sysv = {
 	.name = "sysv",
-	.help =
-	    "System V semaphores, which the kernel puts right when a process dies, and a ring in "
-	    "shared memory",
+	.help = "System V semaphores, which the kernel releases when a process dies (SEM_UNDO), "
+	        "and a ring buffer in shared memory",
 	.audited = true,
 	.open = sysv_open,
 	.put = sysv_put,

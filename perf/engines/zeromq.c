@@ -1,5 +1,5 @@
 /*
- * zeromq.c: plain REQ/REP ping-pong, the floor under every monitor over this transport: a put, a
+ * zeromq.c: REQ/REP ping-pong over libzmq, a reference for the cost of messaging: a put, a
  * get and an enter are one round trip each, of as many bytes as an item has. No lock is taken and
  * no item moves, so there is nothing to audit.
  */
@@ -65,8 +65,9 @@ static int zeromq_open(const struct engine_setup *setup, void **connection)
 	}
 	failure = round_trip(zeromq, zeromq->item, zeromq->item, zeromq->size_bytes);
 	if (failure != 0) {
-		sentence(setup->error, setup->error_bytes, "%s answers no echo: %s",
-		         setup->endpoint, zmq_strerror(failure));
+		sentence(setup->error, setup->error_bytes,
+		         "no reply from the echo server at %s: %s", setup->endpoint,
+		         zmq_strerror(failure));
 		goto err0;
 	}
 	*connection = zeromq;
@@ -127,8 +128,8 @@ static uint64_t zeromq_owner_token(void *connection, size_t monitor)
 
 const struct engine engine_zeromq = {
 	.name = "zeromq",
-	.help =
-	    "a ZeroMQ round trip for each put, get and enter, and no more: the transport's floor",
+	.help = "one libzmq round trip to an echo server per put, get and enter, with no locking; "
+	        "a reference for the cost of messaging",
 	.needs_server = true,
 	.server = "echo_server",
 	.promises = { .machines = true },

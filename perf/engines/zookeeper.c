@@ -68,8 +68,8 @@ static int zookeeper_open(const struct engine_setup *setup, void **connection)
 		*connection = own;
 		return 0;
 	}
-	sentence(setup->error, setup->error_bytes, "no ZooKeeper session at %s: %s", address,
-	         strerror(failure));
+	sentence(setup->error, setup->error_bytes, "cannot open a ZooKeeper session at %s: %s",
+	         address, strerror(failure));
 	zookeeper_disconnect(&opened);
 	return failure;
 }
@@ -192,7 +192,8 @@ static uint64_t zookeeper_token(void *connection)
 
 const struct engine engine_zookeeper = {
 	.name = "zookeeper",
-	.help = "Apache ZooKeeper: locks and a queue of numbered nodes, after its recipes",
+	.help = "Apache ZooKeeper: locks and a queue built from sequential nodes, following the "
+	        "ZooKeeper recipes",
 	.needs_server = true,
 	.server = "zookeeper.py",
 	.warmup_ns = 25 * DMONITOR_NS_PER_S, /* Java compiles it meanwhile */

@@ -73,9 +73,9 @@ void build_info_libzmq(char version[BUILD_INFO_VERSION_BYTES])
 const char *build_info_warning(void)
 {
 	if (sanitized())
-		return "built with a sanitizer: the numbers say nothing about speed";
+		return "built with a sanitizer, so the timings are not representative";
 	if (!OPTIMIZED)
-		return "built without optimisation: the numbers say nothing about speed";
+		return "built without optimisation, so the timings are not representative";
 	return NULL;
 }
 

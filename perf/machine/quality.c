@@ -47,18 +47,17 @@ void quality_facts_init(struct quality_facts *facts)
 static void judge_machine(const struct quality_facts *facts, struct quality *quality)
 {
 	if (facts->host_steal_ratio > QUALITY_STEAL_MAX)
-		quality_suspect(quality, "steal: the host took %.1f %% of the CPUs' time",
+		quality_suspect(quality, "steal: the hypervisor took %.1f %% of the CPU time",
 		                100 * facts->host_steal_ratio);
 	if (facts->others_cpu_ratio * facts->online_cpus > QUALITY_OTHERS_CPUS_MAX)
-		quality_suspect(quality, "load: others used %.0f %% of the CPUs' time",
+		quality_suspect(quality, "load: other programs used %.0f %% of the CPU time",
 		                100 * facts->others_cpu_ratio);
 	if (facts->throttled_ns > QUALITY_THROTTLED_MAX_NS)
 		quality_suspect(quality,
-		                "quota: processes waited %.3g ms because the CPU quota "
-		                "was used up",
+		                "quota: the cgroup CPU quota throttled processes for %.3g ms",
 		                (double)facts->throttled_ns / 1e6);
 	if (facts->timer_pair_p50_ns > QUALITY_TIMER_MAX_NS)
-		quality_suspect(quality, "clock: reading it twice takes %lld ns",
+		quality_suspect(quality, "clock: two consecutive clock reads take %lld ns",
 		                (long long)facts->timer_pair_p50_ns);
 }
 
@@ -69,18 +68,20 @@ static void judge_load(const struct quality_facts *facts, struct quality *qualit
 		quality_suspect(quality, "oversubscription: %lld workers on %.3g CPUs",
 		                (long long)facts->workers, facts->cpus);
 	if (facts->rate_achieved_ratio < QUALITY_RATE_MIN)
-		quality_suspect(quality, "rate: %.3g %% of what was to be offered",
+		quality_suspect(quality, "rate: only %.3g %% of the target rate was achieved",
 		                100 * facts->rate_achieved_ratio);
 	if (fabs(facts->littles_law_ratio - 1) > QUALITY_LITTLE_MAX)
-		quality_suspect(
-		    quality, "generator: operations and pauses fill %.3g %% of the workers' time",
-		    100 * facts->littles_law_ratio);
+		quality_suspect(quality,
+		                "generator: operations, hold time and think time account for %.3g "
+		                "%% of the workers' time",
+		                100 * facts->littles_law_ratio);
 	if (facts->harness_cpu_ratio > QUALITY_HARNESS_MAX)
-		quality_suspect(quality, "harness: it used %.0f %% of a CPU itself",
+		quality_suspect(quality, "harness: the harness process used %.0f %% of one CPU",
 		                100 * facts->harness_cpu_ratio);
 	if (fabs(facts->drift_change) > QUALITY_DRIFT_MAX &&
 	    fabs(facts->drift_t) > QUALITY_DRIFT_T_MIN)
-		quality_suspect(quality, "drift: the rate changed by %+.0f %% in the window",
+		quality_suspect(quality,
+		                "drift: throughput changed by %+.0f %% during the measurement",
 		                100 * facts->drift_change);
 }
 

@@ -94,11 +94,14 @@ static int run(struct attempt *attempt, int stop_fd, char *error, size_t room_by
 		attempt->board->outcome.blocked = true;
 		result = 0;
 	} else if (result == ETIMEDOUT) {
-		snprintf(error, room_bytes, "the processes did not come where they were wanted%s%s",
-		         attempt->board->failure == 0 ? "" : ": ",
-		         attempt->board->failure == 0 ? "" : strerror(attempt->board->failure));
+		snprintf(
+		    error, room_bytes,
+		    "timeout while waiting for the processes to reach their starting states%s%s",
+		    attempt->board->failure == 0 ? "" : ": ",
+		    attempt->board->failure == 0 ? "" : strerror(attempt->board->failure));
 	} else if (result != 0) {
-		snprintf(error, room_bytes, "the director ended: %s", workers_error(director));
+		snprintf(error, room_bytes, "the process that injects the fault failed: %s",
+		         workers_error(director));
 	}
 	workers_free(&director);
 	return result;

@@ -38,14 +38,14 @@ static int check_identity(const struct csv_table *table, const char *name,
 		const char *cell = csv_read_text(table, row, column);
 		if (*cell == '\0')
 			return csv_complain(complaint, table->lines[row + 1],
-			                    "column \"%s\" is empty; if the line holds totals or "
-			                    "units, delete it",
+			                    "column \"%s\" is empty; if this line contains totals "
+			                    "or units, delete it",
 			                    name);
 		/* Of the digits 12345678e1234567 spreadsheets make 1,23E+15. */
 		if (strchr(cell, '+') != NULL && csv_value_is_number(cell))
 			return csv_complain(complaint, table->lines[row + 1],
-			                    "column \"%s\": a spreadsheet made the number %s of "
-			                    "what was there; let it read the column as text",
+			                    "column \"%s\": a spreadsheet converted the identifier "
+			                    "to the number %s; import the column as text",
 			                    name, cell);
 	}
 	return 0;
@@ -79,12 +79,11 @@ static int check_ratio(const struct csv_table *table, const struct ratio *ratio,
 		    decimal_read(csv_read_text(table, row, divisor), &below) != 0 || below <= 0 ||
 		    !lost_its_point(value, above / below))
 			continue;
-		return csv_complain(
-		    complaint, table->lines[row + 1],
-		    "column \"%s\": %s is not %s / %s; a spreadsheet took a decimal "
-		    "point for one between thousands: let it read all columns as "
-		    "text, or as English",
-		    ratio->quotient, cell, ratio->dividend, ratio->divisor);
+		return csv_complain(complaint, table->lines[row + 1],
+		                    "column \"%s\": %s does not equal %s / %s because a "
+		                    "spreadsheet read the decimal point as a thousands separator; "
+		                    "import all columns as text, or use an English locale",
+		                    ratio->quotient, cell, ratio->dividend, ratio->divisor);
 	}
 	return 0;
 }

@@ -43,13 +43,13 @@ static int check_kind(const struct csv_text *text, const struct csv_complaint *c
 {
 	static const struct {
 		const char *beginning, *kind;
-	} kinds[] = { { "PK\3\4", "a workbook or another packed file" },
-		      { "\xd0\xcf\x11\xe0", "an old Excel workbook" },
-		      { "\x1f\x8b", "packed by gzip" } };
+	} kinds[] = { { "PK\3\4", "a workbook or ZIP archive" },
+		      { "\xd0\xcf\x11\xe0", "an Excel .xls workbook" },
+		      { "\x1f\x8b", "compressed with gzip" } };
 	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
 		if (strncmp(text->bytes, kinds[i].beginning, strlen(kinds[i].beginning)) == 0)
 			return csv_complain(complaint, 1,
-			                    "this is %s; save it as CSV, or unpack it first",
+			                    "the file is %s; save it as CSV or extract it first",
 			                    kinds[i].kind);
 	}
 	return 0;
@@ -63,22 +63,22 @@ static int read_table(const struct csv_text *text, enum csv_extent extent, struc
 	table->ours = !text->converted && dialect.separator == ',' && !dialect.wrapped &&
 	              dialect.line_end == '\n';
 	if (dialect.early_line > 0)
-		return csv_complain(complaint, dialect.header_line,
-		                    "the names of the columns stand below rows of values; they "
-		                    "belong above them");
+		return csv_complain(
+		    complaint, dialect.header_line,
+		    "the header line comes after data rows; move it to the top of the file");
 	if (extent == CSV_WHOLE_ROWS && !table->ours)
 		return csv_complain(complaint, 1,
-		                    "another program has saved the file in its own way; here it is "
-		                    "to be UTF-8, with commas between the columns");
+		                    "another program saved the file in a different CSV format; "
+		                    "this command requires UTF-8 with comma separators");
 	int failure = csv_split(text, &dialect, extent, &rows, complaint);
 	*cut = rows.cut;
 	table->ours = table->ours && !rows.cut;
 	if (failure == 0 && rows.count > 0)
 		failure = make_table(&rows, extent, table, complaint);
 	else if (failure == 0 && extent != CSV_WHOLE_ROWS)
-		failure = csv_complain(
-		    complaint, 1,
-		    "the file is empty where a line with the names of the columns should be");
+		failure =
+		    csv_complain(complaint, 1,
+		                 "the file is empty; expected a header line with the column names");
 	csv_split_free(&rows);
 	return failure;
 }
@@ -94,9 +94,9 @@ static int read_extent(const char *path, enum csv_extent extent, struct csv_tabl
 		failure =
 		    csv_text_read(path, extent == CSV_HEADER ? HEADER_BYTES : SIZE_MAX, &text);
 	if (failure == EILSEQ)
-		failure =
-		    csv_complain(&complaint, 1,
-		                 "the file is broken or unknown UTF-16; save it as \"CSV UTF-8\"");
+		failure = csv_complain(&complaint, 1,
+		                       "the file is not valid UTF-16, or its encoding is unknown; "
+		                       "save it as \"CSV UTF-8\"");
 	if (failure == 0)
 		failure = check_kind(&text, &complaint);
 	if (failure == 0)
@@ -107,7 +107,7 @@ static int read_extent(const char *path, enum csv_extent extent, struct csv_tabl
 		return 0;
 	}
 	if (failure != EINVAL)
-		snprintf(error, room, "%s: cannot be read: %s", path, strerror(failure));
+		snprintf(error, room, "%s: cannot read the file: %s", path, strerror(failure));
 	csv_read_free(&read);
 	return failure;
 }

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "../base/sentence.h"
 #include "csv_value.h"
 
 /* Excel writes no separators behind the last cell that is filled in any of so many lines. */
@@ -47,7 +48,7 @@ static int name_columns(struct csv_shape *shape, const struct csv_complaint *com
 	if (shape->known > 0 || numbers == 0)
 		return 0;
 	return csv_complain(complaint, rows->rows[0].line,
-	                    "values stand where the names of the columns should be");
+	                    "expected a header line with the column names, but found data");
 }
 
 /* Take the spaces off that R's format() pads the cells of columns with, and people's tabs. */
@@ -147,15 +148,17 @@ static int check_length(const struct csv_shape *shape, size_t row,
 	if (count == shape->columns)
 		return 0;
 	if (rows->cut && row + 1 == rows->count)
-		return csv_complain(complaint, line,
-		                    "the line is cut off: no newline ends the file");
+		return csv_complain(
+		    complaint, line,
+		    "the last line is truncated: the file does not end with a newline");
 	if (count < shape->columns && is_cut_by_excel(rows, row))
 		return 0;
-	return csv_complain(complaint, line, "%zu fields where the header names %zu columns%s",
-	                    count, shape->columns,
-	                    count > shape->columns
-	                        ? "; a field with a separator in it, as 0,5, needs quotation marks"
-	                        : "");
+	return csv_complain(
+	    complaint, line, "the line has %zu field%s, but the header has %zu columns%s", count,
+	    sentence_s(count), shape->columns,
+	    count > shape->columns
+	        ? "; a field that contains the separator, such as 0,5, must be quoted"
+	        : "");
 }
 
 /* Choose the rows that hold something, each of the right length. */
@@ -169,8 +172,8 @@ static int choose_rows(struct csv_shape *shape, const struct csv_complaint *comp
 			if (same)
 				continue;
 			return csv_complain(complaint, shape->rows->rows[i].line,
-			                    "other columns begin here than in line %zu: two files "
-			                    "stand in this one",
+			                    "this header differs from the header in line %zu; the "
+			                    "file contains two different tables",
 			                    shape->rows->rows[0].line);
 		}
 		if (check_length(shape, i, complaint) != 0)
@@ -202,8 +205,8 @@ static int choose_columns(struct csv_shape *shape, const struct csv_complaint *c
 			return csv_complain(complaint, line, "column %zu has no name", i + 1);
 		for (size_t k = 0; k < i; k++) {
 			if (strcmp(name, header_cell(shape, k)) == 0)
-				return csv_complain(complaint, line,
-				                    "column \"%s\" stands there twice", name);
+				return csv_complain(complaint, line, "duplicate column \"%s\"",
+				                    name);
 		}
 		shape->chosen_columns[shape->chosen_column_count++] = i;
 	}

@@ -121,12 +121,12 @@ static int check_line(const struct csv_complaint *complaint, const char *line, s
 	const size_t good = utf8_valid_bytes(line, length);
 	char shown[SHOWN_BYTES];
 	if (memchr(line, '\0', length) != NULL)
-		return csv_complain(complaint, number, "there is a NUL byte in the line");
+		return csv_complain(complaint, number, "the line contains a NUL byte");
 	if (good == length)
 		return 0;
 	show_field(line, length, good, shown);
 	return csv_complain(complaint, number,
-	                    "\"%s\" is not UTF-8; save the file as \"CSV UTF-8\"", shown);
+	                    "\"%s\" is not valid UTF-8; save the file as \"CSV UTF-8\"", shown);
 }
 
 static int feed(struct splitting *splitting, struct csv_parser *parser, const char *line,
@@ -138,10 +138,10 @@ static int feed(struct splitting *splitting, struct csv_parser *parser, const ch
 		return ENOMEM;
 	return csv_complain(splitting->complaint, splitting->row.line,
 	                    splitting->wrapped
-	                        ? "a whole row stands in one cell: a spreadsheet was not told that "
-	                          "commas separate the columns; open the original with them"
-	                        : "a quotation mark inside a field: it is doubled there, and the "
-	                          "whole field quoted");
+	                        ? "a spreadsheet stored the whole row in one cell; import the "
+	                          "original file again with comma as the separator"
+	                        : "unescaped quotation mark in a field; double the quotation mark "
+	                          "and quote the whole field");
 }
 
 /* What the end of the file, in line ${number}, says of its last row. */
@@ -150,10 +150,11 @@ static int check_end(const struct splitting *splitting, size_t number, bool newl
 	if (splitting->between)
 		return 0;
 	if (!newline)
-		return csv_complain(splitting->complaint, number,
-		                    "the line is cut off: no newline ends the file");
+		return csv_complain(
+		    splitting->complaint, number,
+		    "the last line is truncated: the file does not end with a newline");
 	return csv_complain(splitting->complaint, splitting->row.line,
-	                    "a quotation mark is opened and never closed");
+	                    "a quoted field has no closing quotation mark");
 }
 
 static int split_lines(struct splitting *splitting, struct csv_parser *parser,

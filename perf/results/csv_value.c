@@ -183,13 +183,14 @@ const char *csv_value_hint(const char *cell)
 {
 	char plain[CSV_VALUE_BYTES];
 	if (strip(cell, plain) && judge(plain) == COMMA_OR_THOUSANDS)
-		return "; the comma may stand before a fraction or between thousands: save numbers "
+		return "; the comma could be a decimal or a thousands separator, so save numbers "
 		       "without thousands separators";
 	if (cell[0] == '#') /* or an error, as #DIV/0! */
 		return cell[strspn(cell, "#")] != '\0'
 		           ? ""
-		           : "; if a column was too narrow to show it, widen it and save again";
+		           : "; if the spreadsheet column was too narrow for the value, widen it "
+		             "and save again";
 	return is_date(cell)
-	           ? "; if a spreadsheet made a date of it, let it read the column as text"
+	           ? "; if a spreadsheet converted the value to a date, import the column as text"
 	           : "";
 }

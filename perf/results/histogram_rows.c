@@ -19,7 +19,7 @@ static int find_columns(struct histogram_rows *rows, char *error, size_t room)
 	for (size_t i = 0; i < sizeof(columns) / sizeof(columns[0]); i++) {
 		*columns[i].index = csv_read_column(&rows->table, columns[i].name);
 		if (*columns[i].index < 0)
-			return sentence(error, room, "%s:1: there is no column \"%s\"",
+			return sentence(error, room, "%s:1: missing column \"%s\"",
 			                rows->table.path, columns[i].name);
 	}
 	rows->clock = csv_read_column(&rows->table, "clock");
@@ -62,7 +62,8 @@ int histogram_rows_add(const struct histogram_rows *rows, size_t row, struct his
 	    high != (double)histogram_high_ns(bucket) ||
 	    !(count >= 1 && count < 0x1p53 && count == floor(count)))
 		return sentence(error, room,
-		                "%s:%zu: this is not a bucket of this program's histograms",
+		                "%s:%zu: invalid histogram bucket: low_ns and high_ns must match a "
+		                "bucket of performance_test, and count must be a positive integer",
 		                table->path, table->lines[row + 1]);
 	histogram->buckets[bucket] += (uint64_t)count;
 	histogram->count += (uint64_t)count;

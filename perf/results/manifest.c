@@ -143,12 +143,13 @@ static bool add_warnings(cJSON *root, const struct machine *machine, const struc
 	const char *build = build_info_warning();
 	bool good = array != NULL;
 	if (build == NULL && provenance->sanitized)
-		build = "the server was built with a sanitizer: the numbers say nothing about "
-		        "speed";
+		build =
+		    "the server was built with a sanitizer, so the timings are not representative";
 	if (build != NULL)
 		good = good && add_warning(array, build, warnings);
 	if (timer->pair_p50_ns > QUALITY_TIMER_MAX_NS) {
-		sentence(text, sizeof(text), "the clock is slow: two readings take %d ns (%s)",
+		sentence(text, sizeof(text),
+		         "the clock is slow: two consecutive reads take %d ns (clock source %s)",
 		         (int)timer->pair_p50_ns, machine->clock_source);
 		good = good && add_warning(array, text, warnings);
 	}

@@ -71,7 +71,7 @@ int manifest_go_on(struct manifest *manifest, const char *folder);
 /**
  * manifest_difference(manifest, folder, group, names, text, room_bytes):
  * Write into ${text} the first of ${names}, which NULL ends, in which the ${group} of ${manifest}
- * and that of the one in ${folder} differ, and how: `cpu_model is "A" there and "B" here`; "" where
+ * and that of the one in ${folder} differ, and how: `cpu_model was "A" and is now "B"`; "" where
  * none does, or nothing can be read.
  */
 void manifest_difference(const struct manifest *manifest, const char *folder, const char *group,

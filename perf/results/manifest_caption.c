@@ -37,7 +37,7 @@ int manifest_caption(const char *path, char *text, size_t room_bytes)
 	}
 	snprintf(text, room_bytes, "%s, %.0f CPUs; commit %.8s%s; %.10s",
 	         string_at(root, "machine", "cpu_model"), cpus->valuedouble,
-	         string_at(root, "build", "commit"), cJSON_IsTrue(dirty) ? " (changed)" : "",
+	         string_at(root, "build", "commit"), cJSON_IsTrue(dirty) ? " (modified)" : "",
 	         string_at(root, NULL, "started_at_utc"));
 	cJSON_Delete(root);
 	return 0;

@@ -82,7 +82,7 @@ void manifest_difference(const struct manifest *manifest, const char *folder, co
 		char *theirs = value_of(there, group, names[i]);
 		char *ours = value_of(manifest->root, group, names[i]);
 		if (theirs != NULL && ours != NULL && strcmp(theirs, ours) != 0)
-			sentence(text, room_bytes, "%s is %s there and %s here", names[i], theirs,
+			sentence(text, room_bytes, "%s was %s and is now %s", names[i], theirs,
 			         ours);
 		cJSON_free(theirs);
 		cJSON_free(ours);
@@ -123,7 +123,7 @@ int manifest_merge(const char *const *folders, size_t count, const char *output,
 	}
 	if (failure != 0)
 		sentence(error, MANIFEST_ERROR_BYTES, "%s/" MANIFEST_NAME ": %s", at,
-		         failure == EPROTO ? "it is no manifest" : strerror(failure));
+		         failure == EPROTO ? "not a valid manifest" : strerror(failure));
 	else
 		failure = manifest_write(&manifest, output, error);
 	cJSON_Delete(manifest.root);

@@ -99,6 +99,7 @@ void metrics_help(FILE *out)
 	for (size_t i = 0; i < METRICS; i++) {
 		const struct metric *metric = &metrics[i];
 		fprintf(out, "  %c %-29s %-4s %s is better: %s\n", metric->usual ? '*' : ' ',
-		        metric->name, metric->unit, metrics_better(metric), metric->label);
+		        metric->name, metric->unit,
+		        metric->better == METRIC_MORE ? "higher" : "lower", metric->label);
 	}
 }

@@ -117,7 +117,7 @@ void point_name_apart(const struct run_set_point *point, factor_set set,
 {
 	point_name_factors(point, set, text);
 	if (text[0] == '\0' && set != 0)
-		sentence(text, POINT_NAME_BYTES, "by default");
+		sentence(text, POINT_NAME_BYTES, "default settings");
 }
 
 void point_name(const struct run_set_point *point, char text[POINT_NAME_BYTES])
@@ -197,7 +197,7 @@ enum factor point_name_find(const char *name, char error[RUN_SET_ERROR_BYTES])
 		names[known++] = keys[i].name;
 	}
 	const char *meant = suggest(name, names);
-	sentence(error, RUN_SET_ERROR_BYTES, "there is no axis \"%s\"%s%s%s", name,
+	sentence(error, RUN_SET_ERROR_BYTES, "unknown axis \"%s\"%s%s%s", name,
 	         meant != NULL ? "; did you mean " : "", meant != NULL ? meant : "",
 	         meant != NULL ? "?" : "");
 	return FACTOR_NONE;

@@ -145,15 +145,14 @@ int report_check_csv(const char *file, char error[REPORT_ERROR_BYTES])
 	if (same && ours)
 		return 0;
 	if (same)
-		return sentence(
-		    error, REPORT_ERROR_BYTES,
-		    "%s: another program has saved it in its own way, so nothing is "
-		    "appended; name a new file, or save it as UTF-8 with commas between "
-		    "the columns, and a newline at its end",
-		    file);
+		return sentence(error, REPORT_ERROR_BYTES,
+		                "%s: cannot append because another program saved the file in a "
+		                "different CSV format; use a new file, or save this one as UTF-8 "
+		                "with comma separators and a final newline",
+		                file);
 	return sentence(error, REPORT_ERROR_BYTES,
-	                "%s:1: other columns than this version's, so nothing is appended; "
-	                "see `performance_test help columns`",
+	                "%s:1: cannot append because the columns differ from those that this "
+	                "version writes; see `performance_test help columns`",
 	                file);
 }
 

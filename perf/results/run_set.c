@@ -43,10 +43,10 @@ static int by_id(const void *left, const void *right, void *context)
 static int check(const struct csv_table *table, bool named, char error[RUN_SET_ERROR_BYTES])
 {
 	if (named && csv_read_column(table, "point_id") < 0)
-		return sentence(error, RUN_SET_ERROR_BYTES, "%s:1: there is no column \"point_id\"",
+		return sentence(error, RUN_SET_ERROR_BYTES, "%s:1: missing column \"point_id\"",
 		                table->path);
 	if (table->rows == 0)
-		return sentence(error, RUN_SET_ERROR_BYTES, "%s: there is no run in it",
+		return sentence(error, RUN_SET_ERROR_BYTES, "%s: the file contains no runs",
 		                table->path);
 	return 0;
 }
@@ -79,16 +79,16 @@ static int check_shown(const struct run_set *set, char error[RUN_SET_ERROR_BYTES
 	const bool itemless = csv_read_column(table, "processes") >= 0;
 	for (size_t i = itemless ? count - 1 : 0; i < count; i++) {
 		if (csv_read_column(table, required[i]) < 0)
-			return sentence(error, RUN_SET_ERROR_BYTES,
-			                "%s:1: there is no column \"%s\"", table->path,
-			                required[i]);
+			return sentence(error, RUN_SET_ERROR_BYTES, "%s:1: missing column \"%s\"",
+			                table->path, required[i]);
 	}
 	for (size_t row = 1; row < table->rows; row++) {
 		if (strcmp(csv_read_text(table, row, suite), csv_read_text(table, 0, suite)) != 0)
-			return sentence(
-			    error, RUN_SET_ERROR_BYTES,
-			    "%s:%zu: a second suite, \"%s\"; only one at a time can be shown",
-			    table->path, table->lines[row + 1], csv_read_text(table, row, suite));
+			return sentence(error, RUN_SET_ERROR_BYTES,
+			                "%s:%zu: the file contains a second suite, \"%s\"; only "
+			                "one suite can be shown at a time",
+			                table->path, table->lines[row + 1],
+			                csv_read_text(table, row, suite));
 	}
 	return 0;
 }

@@ -168,7 +168,7 @@ struct spread run_set_column(const struct run_set *set, const struct run_set_poi
 /**
  * run_set_differences(a, of_a, b, of_b, text, room_bytes):
  * In how many factors, as far as there are columns for them, two points differ; the first one is
- * told in ${text}: "capacity 10 against 16".
+ * told in ${text}: "capacity: 10 in base, 16 in new".
  */
 size_t run_set_differences(const struct run_set *a, const struct run_set_point *of_a,
                            const struct run_set *b, const struct run_set_point *of_b, char *text,

@@ -130,7 +130,7 @@ size_t run_set_differences(const struct run_set *a, const struct run_set_point *
 			continue;
 		print_value(a, i, cell_a, text_a);
 		print_value(b, i, cell_b, text_b);
-		sentence(text, room_bytes, "%s: %s against %s", a->told[i].key->name,
+		sentence(text, room_bytes, "%s: %s in base, %s in new", a->told[i].key->name,
 		         text_a[0] != '\0' ? text_a : "none", text_b[0] != '\0' ? text_b : "none");
 	}
 	return differences;

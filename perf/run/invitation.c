@@ -29,13 +29,13 @@ static int check_bind(const char *bind, const struct point *point, char error[KE
 		return 0;
 	if (!spawns(factors))
 		return sentence(error, KEYS_SENTENCE_BYTES,
-		                "--bind is for servers that are started, but scenario %s has "
-		                "server = %s",
+		                "--bind applies only to a server that performance_test starts, but "
+		                "scenario %s has server = %s",
 		                point->scenario->name, factors->server);
 	if (strncmp(bind, transport, strlen(transport)) != 0 || bind[strlen(transport)] != ':')
 		return sentence(error, KEYS_SENTENCE_BYTES,
-		                "--bind %s: scenario %s has transport = %s", bind,
-		                point->scenario->name, transport);
+		                "--bind %s does not match scenario %s, which has transport = %s",
+		                bind, point->scenario->name, transport);
 	return 0;
 }
 
@@ -47,8 +47,8 @@ static int check_one_place(const struct point *first, const struct point *other,
 	    first->factors.transport == other->factors.transport)
 		return 0;
 	return sentence(error, KEYS_SENTENCE_BYTES,
-	                "scenario %s: workers = joined: workers stay from run to run, so all of "
-	                "them want one server and one transport",
+	                "scenario %s: all points with workers = joined must use the same server "
+	                "and transport, because remote workers stay connected between runs",
 	                other->scenario->name);
 }
 
@@ -73,15 +73,16 @@ int invitation_check(const struct invitation *invitation, const struct matrix *m
 		return failure;
 	if (invitation->bind != NULL && !served)
 		return sentence(error, KEYS_SENTENCE_BYTES,
-		                "--bind is for servers that are started, and none is");
+		                "--bind applies only to a server that performance_test starts, but "
+		                "no scenario starts one");
 	if (invitation->gathering == NULL)
 		return 0;
 	if (!gathering_is_name(invitation->gathering))
 		return sentence(error, KEYS_SENTENCE_BYTES, GATHERING_NO_NAME);
 	if (first_joined == NULL)
 		return sentence(error, KEYS_SENTENCE_BYTES,
-		                "--gathering is for workers that join, and none does (workers = "
-		                "joined)");
+		                "--gathering applies only to remote workers, but no scenario has "
+		                "workers = joined");
 	return 0;
 }
 
@@ -111,7 +112,7 @@ void invitation_print(struct invitation *invitation, const struct matrix *matrix
 	if (strcmp(invitation->endpoint, endpoint) == 0)
 		return;
 	sentence(invitation->endpoint, sizeof(invitation->endpoint), "%s", endpoint);
-	fputs("waiting for workers; start them anywhere:\n", out);
+	fputs("waiting for workers; run these commands on any machine:\n", out);
 	for (int i = 0; i < 2; i++) {
 		fprintf(out, "%6" PRId64 " times  performance_test join ", most(matrix, i == 0));
 		shell_word_print(out, endpoint);

@@ -162,14 +162,15 @@ int recording_check(const struct recording *recording, const char *server_progra
 	char said[KEYS_SENTENCE_BYTES] = "";
 	int failure = find_checker(server_program, program, sizeof(program));
 	if (failure != 0) {
-		sentence(wrong, KEYS_SENTENCE_BYTES, "no " CHECKER " beside the server: %s",
+		sentence(wrong, KEYS_SENTENCE_BYTES,
+		         "cannot run " CHECKER " from the server's directory: %s",
 		         strerror(failure));
 		return failure;
 	}
 	size_t count;
 	char **arguments = arguments_of(recording, &count);
 	if (arguments == NULL) {
-		sentence(wrong, KEYS_SENTENCE_BYTES, "no memory to check the record");
+		sentence(wrong, KEYS_SENTENCE_BYTES, "cannot check the record: out of memory");
 		return ENOMEM;
 	}
 	char server_file[KEYS_TEXT_BYTES];
@@ -182,8 +183,8 @@ int recording_check(const struct recording *recording, const char *server_progra
 	free(arguments);
 	if (status == 0)
 		return 0;
-	sentence(wrong, KEYS_SENTENCE_BYTES, CHECKER " of %.100s: %.300s", recording->folder,
-	         said[0] != '\0' ? said : "it came to no end");
+	sentence(wrong, KEYS_SENTENCE_BYTES, CHECKER " failed on %.100s: %.300s", recording->folder,
+	         said[0] != '\0' ? said : "it printed no diagnostic");
 	return EPROTO;
 }
 

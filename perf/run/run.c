@@ -116,7 +116,7 @@ int run_await(struct run *run, run_await_function *wait_for, const char *round)
 		if (failure != ETIMEDOUT)
 			return run_fail_by_worker(run);
 		if (dmonitor_clock_now_ns() >= run->deadline_ns)
-			return run_fail(run, "the timeout is over: %s",
+			return run_fail(run, "the run exceeded its timeout: %s",
 			                workers_error(run->workers));
 	}
 	return 0;
@@ -139,8 +139,7 @@ static int count_messages(struct run *run, struct engine_messages *messages)
 {
 	int failure = counts_messages(run) ? run->engine->messages(run->endpoint, messages) : 0;
 	if (failure != 0)
-		return run_fail(run, "the server does not tell its counters: %s",
-		                strerror(failure));
+		return run_fail(run, "cannot read the server's counters: %s", strerror(failure));
 	return 0;
 }
 
@@ -197,5 +196,6 @@ void run_discard_buffer(struct run *run, const char *name)
 	int failure = discard_variables(run->endpoint, name, (size_t)factors->capacity,
 	                                (size_t)factors->payload_bytes);
 	if (failure != 0)
-		run_fail(run, "the server keeps the buffer %s: %s", name, strerror(failure));
+		run_fail(run, "cannot delete buffer %s from the server: %s", name,
+		         strerror(failure));
 }

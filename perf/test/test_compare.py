@@ -260,7 +260,7 @@ def so_many_tests_take_more_runs():
     new = [row for i in range(24) for row in runs(f"a{i}", [value * (0.8 if i == 5 else 1) for value in STEADY[:6]])]
     row = compare(base, new, code=0)["a5", "ops_per_second"]
     near(number(row["p_corrected"]), 24 * 2 / math.comb(12, 6))
-    same((row["verdict"], row["reason"]), ("inconclusive", "about 7 runs a side would probably decide"))
+    same((row["verdict"], row["reason"]), ("inconclusive", "a verdict probably needs about 7 runs per side"))
     same(compare(base[6:], new[6:], code=3)["a5", "ops_per_second"]["verdict"], "regressed", "of 23")
 
 
@@ -271,23 +271,24 @@ def too_few_runs_are_not_comparable():
         same(row["verdict"], word, f"{count} runs")
         same(row["p_value"] == "" and row["ci_low"] == "", count < 6, "numbers")
     same(compare(runs("a1", scaled(0.5)), runs("a1", STEADY[:3]))["a1", "ops_per_second"]["reason"],
-         "8 and 3 valid runs; a verdict takes 6 a side")
+         "8 base and 3 new runs are valid; a verdict needs 6 of each")
 
 
 def a_changed_factor_is_refused():
     other = [{**row, "point_id": "id-other", "capacity": "16"} for row in runs("a1", scaled(0.5))]
     rows = compare(runs("a1", STEADY) + runs("a9", STEADY), other + runs("a9", STEADY), "--strict", code=4)
     same(rows["a1", ""]["verdict"], "not comparable")
-    same(rows["a1", ""]["reason"], "capacity: 1 against 16")
+    same(rows["a1", ""]["reason"], "capacity: 1 in base, 16 in new")
     same(rows["a9", "ops_per_second"]["verdict"], "equivalent")
     # two factors make it another point, which each side lacks
     other = [{**row, "producers": "7"} for row in other]
     rows = compare(runs("a1", STEADY), other, code=1)
     same({(point, row["verdict"], row["reason"]) for (point, _), row in rows.items()},
-         {("a1", "missing", "only in the base"), ("other", "missing", "only in the new runs")})
+         {("a1", "missing", "the point exists only in the base runs"),
+          ("other", "missing", "the point exists only in the new runs")})
     # what no column tells is refused all the same
     hidden = [{**row, "point_id": "id-hidden"} for row in runs("a1", STEADY)]
-    true(compare(runs("a1", STEADY), hidden, code=1)["a1", ""]["reason"].startswith("another point_id"), "hidden")
+    true(compare(runs("a1", STEADY), hidden, code=1)["a1", ""]["reason"].startswith("point_id differs"), "hidden")
 
 
 def a_point_without_a_run_that_counts_is_listed():
@@ -295,17 +296,17 @@ def a_point_without_a_run_that_counts_is_listed():
     both = runs("a9", STEADY)
     row = compare(suspect + both, suspect[:6] + both, "--exclude-suspect", "--strict", code=4)["a1", ""]
     same((row["verdict"], row["base_n"], row["new_n"]), ("not comparable", "0", "0"))
-    same(row["reason"], "base: none of its 7 runs counts, 7 are suspect and 0 not ok; "
-                        "new: none of its 6 runs counts, 6 are suspect and 0 not ok")
+    same(row["reason"], "base: all 7 runs are excluded (7 suspect, 0 not ok); "
+                        "new: all 6 runs are excluded (6 suspect, 0 not ok)")
     row = compare(suspect, suspect + runs("a1", STEADY), "--exclude-suspect", code=1)["a1", ""]
     same((row["verdict"], row["new_n"]), ("not comparable", "8"))
-    same(row["reason"], "base: none of its 7 runs counts, 7 are suspect and 0 not ok")
+    same(row["reason"], "base: all 7 runs are excluded (7 suspect, 0 not ok)")
     failed_ones = runs("a1", STEADY[:2], status="failed")
     same(compare(runs("a1", STEADY), failed_ones, code=1)["a1", ""]["reason"],
-         "new: none of its 2 runs counts, 0 are suspect and 2 not ok")
+         "new: all 2 runs are excluded (0 suspect, 2 not ok)")
     # nor is one dropped of which all that is compared is empty
     row = compare(both, both, "--metric", "put_p99_ns", code=1)["a9", ""]
-    same((row["verdict"], row["reason"]), ("not comparable", "neither side has a value of what is compared"))
+    same((row["verdict"], row["reason"]), ("not comparable", "neither side has a value for the selected metrics"))
 
 
 def a_missing_point_is_listed():
@@ -323,11 +324,11 @@ def other_machines_and_schemas_are_refused():
         same(rows["a1", ""]["verdict"], "not comparable", column)
         true(rows["a1", ""]["reason"].startswith(f"{column}: "), column)
         mixed = runs("a1", STEADY[:7]) + runs("a1", STEADY[7:], **{column: "7"})
-        same(compare(mixed, base)["a1", ""]["reason"], f"base: its runs differ in {column}")
+        same(compare(mixed, base)["a1", ""]["reason"], f"base: the runs of this point differ in {column}")
     row = compare(base, runs("a1", scaled(0.5), machine_id="m2"), "--cross-machine", code=3)["a1", "ops_per_second"]
-    same((row["verdict"], row["reason"]), ("regressed", "across machines: m1 against m2"))
+    same((row["verdict"], row["reason"]), ("regressed", "different machines: m1 in base, m2 in new"))
     unknown = [{name: value for name, value in row.items() if name != "machine_id"} for row in base]
-    same(compare(base, unknown, code=1)["a1", ""]["reason"], "machine_id: m1 against unknown")
+    same(compare(base, unknown, code=1)["a1", ""]["reason"], "machine_id: m1 in base, unknown in new")
     compare(unknown, unknown, code=0)
     same(compare(base, runs("a1", STEADY, schema_version="7"), "--cross-machine")["a1", ""]["verdict"], "not comparable")
 
@@ -339,10 +340,10 @@ def runs_that_do_not_count_are_told():
     same(number(rows["a1", "ops_per_second"]["base_median"]), statistics.median(STEADY))
     base = write("base.csv", bad + runs("a1", STEADY) + runs("a1", scaled(3), quality="suspect"))
     text = execute("compare", base, base).stdout
-    true("16 runs, 8 of them suspect; 18 more are not ok" in text, text)
+    true("16 runs, 8 of them suspect; 18 more excluded" in text, text)
     text = execute("compare", "--exclude-suspect", base, base).stdout
-    true("8 runs; 26 more are not ok, or not wanted" in text, text)
-    true("build b1  " in text and "machine ok" in text, text)
+    true("8 runs; 26 more excluded (suspect or not ok)" in text, text)
+    true("build b1  " in text and "rules same machine" in text, text)
     text = execute("compare", write("known.csv", runs("a1", STEADY, git_commit="2f1c9ab")), base).stdout
     true("build b1 of commit 2f1c9ab  8 runs\n" in text, text)
 
@@ -384,7 +385,7 @@ def the_noise_floor_is_right_and_counts():
     # of another machine it is not used, and that is told
     other = write("other.csv", runs("a1", STEADY, machine_id="m2"))
     done = execute("compare", *noise, other, other)
-    true("of another machine" in done.stderr and "not measured" in done.stdout, done.stderr)
+    true("measured on a different machine" in done.stderr and "not measured" in done.stdout, done.stderr)
 
 
 def two_builds_of_one_folder_are_compared():

@@ -20,24 +20,23 @@ static const struct bad_file {
 	const char *name;
 	const char *sentence; /* behind the name */
 } bad_files[] = {
-	{ "empty.csv",
-	  ":1: the file is empty where a line with the names of the columns should be" },
+	{ "empty.csv", ":1: the file is empty; expected a header line with the column names" },
 	{ "blank_lines_only.csv",
-	  ":1: the file is empty where a line with the names of the columns should be" },
-	{ "cut_off.csv", ":2: the line is cut off: no newline ends the file" },
-	{ "quote_never_closed.csv", ":3: a quotation mark is opened and never closed" },
-	{ "column_twice.csv", ":1: column \"a\" stands there twice" },
+	  ":1: the file is empty; expected a header line with the column names" },
+	{ "cut_off.csv", ":2: the last line is truncated: the file does not end with a newline" },
+	{ "quote_never_closed.csv", ":3: a quoted field has no closing quotation mark" },
+	{ "column_twice.csv", ":1: duplicate column \"a\"" },
 	{ "column_without_name.csv", ":1: column 2 has no name" },
-	{ "row_too_short.csv", ":3: 1 fields where the header names 2 columns" },
-	{ "row_too_long.csv", ":4: 3 fields where the header names 2 columns; a field with a "
-	                      "separator in it, as 0,5, needs quotation marks" },
-	{ "text_behind_quote.csv", ":2: a quotation mark inside a field: it is doubled there, and "
-	                           "the whole field quoted" },
-	{ "quote_inside.csv", ":2: a quotation mark inside a field: it is doubled there, and the "
-	                      "whole field quoted" },
-	{ "nul.csv", ":2: there is a NUL byte in the line" },
-	{ "latin1.csv", ":2: \"?\" is not UTF-8; save the file as \"CSV UTF-8\"" },
-	{ "short_after_two_lines.csv", ":4: 1 fields where the header names 2 columns" },
+	{ "row_too_short.csv", ":3: the line has 1 field, but the header has 2 columns" },
+	{ "row_too_long.csv", ":4: the line has 3 fields, but the header has 2 columns; a field "
+	                      "that contains the separator, such as 0,5, must be quoted" },
+	{ "text_behind_quote.csv", ":2: unescaped quotation mark in a field; double the quotation "
+	                           "mark and quote the whole field" },
+	{ "quote_inside.csv", ":2: unescaped quotation mark in a field; double the quotation mark "
+	                      "and quote the whole field" },
+	{ "nul.csv", ":2: the line contains a NUL byte" },
+	{ "latin1.csv", ":2: \"?\" is not valid UTF-8; save the file as \"CSV UTF-8\"" },
+	{ "short_after_two_lines.csv", ":4: the line has 1 field, but the header has 2 columns" },
 };
 
 static void each_bad_file_is_refused_in_its_sentence(void **state)
@@ -61,9 +60,10 @@ static void what_cannot_be_read_is_told_by_name(void **state)
 
 	(void)state;
 	assert_int_equal(csv_read("/nonexistent.csv", &table, error, sizeof(error)), ENOENT);
-	assert_string_equal(error, "/nonexistent.csv: cannot be read: No such file or directory");
+	assert_string_equal(error,
+	                    "/nonexistent.csv: cannot read the file: No such file or directory");
 	assert_int_equal(csv_read("/tmp", &table, error, sizeof(error)), EISDIR);
-	assert_string_equal(error, "/tmp: cannot be read: Is a directory");
+	assert_string_equal(error, "/tmp: cannot read the file: Is a directory");
 }
 
 static void a_sentence_is_cut_to_the_room_it_has(void **state)
@@ -119,7 +119,7 @@ static void utf16_is_read_unless_broken(void **state)
 			csv_read_free(&table);
 		}
 	}
-	assert_non_null(strstr(error, "unicode.csv:1: the file is broken or unknown UTF-16"));
+	assert_non_null(strstr(error, "unicode.csv:1: the file is not valid UTF-16"));
 	support_remove_folder(folder);
 }
 

@@ -182,30 +182,29 @@ static const struct {
 	const char *text, *sentence;
 } refused[] = {
 	{ "producers,run_id,operations\n1,r1,5\nTotal,,5\n",
-	  "x.csv:3: column \"run_id\" is empty; if the line holds totals or units, "
-	  "delete it" },
+	  "x.csv:3: column \"run_id\" is empty; if this line contains totals or units, delete it" },
 	{ "point_id,operations\n\"1,23457E+15\",5\n",
-	  "x.csv:2: column \"point_id\": a spreadsheet made the number 1,23457E+15 of what was "
-	  "there; let it read the column as text" },
+	  "x.csv:2: column \"point_id\": a spreadsheet converted the identifier to the number "
+	  "1,23457E+15; import the column as text" },
 	{ "operations;total_duration_s;ops_per_second\n200;0.0275324598;7264153\n",
-	  "x.csv:2: column \"ops_per_second\": 7264153 is not operations / total_duration_s; a "
-	  "spreadsheet took a decimal point for one between thousands: let it read all columns as "
-	  "text, or as English" },
+	  "x.csv:2: column \"ops_per_second\": 7264153 does not equal operations / "
+	  "total_duration_s because a spreadsheet read the decimal point as a thousands separator; "
+	  "import all columns as text, or use an English locale" },
 	{ "PK\3\4",
-	  "x.csv:1: this is a workbook or another packed file; save it as CSV, or unpack it "
-	  "first" },
+	  "x.csv:1: the file is a workbook or ZIP archive; save it as CSV or extract it first" },
 	/* no names of rows, but fractions */
 	{ "producers,operations,total_duration_s\n1,200,0,5\n4,200,1,5\n",
-	  "x.csv:2: 4 fields where the header names 3 columns; a field with a separator in it, as "
-	  "0,5, needs quotation marks" },
+	  "x.csv:2: the line has 4 fields, but the header has 3 columns; a field that contains the "
+	  "separator, such as 0,5, must be quoted" },
 	{ "1,100,0.5\n2,100,0.6\n",
-	  "x.csv:1: values stand where the names of the columns should be" },
+	  "x.csv:1: expected a header line with the column names, but found data" },
 	{ "1,100,0.5\n2,100,0.6\nproducers,operations,total_duration_s\n",
-	  "x.csv:3: the names of the columns stand below rows of values; they belong above them" },
+	  "x.csv:3: the header line comes after data rows; move it to the top of the file" },
 	{ "producers,operations\n1,100\nproducers,operations,capacity\n1,100,10\n",
-	  "x.csv:3: other columns begin here than in line 1: two files stand in this one" },
-	{ "producers,operations,engine\n1,100,monitor\n1,10", "x.csv:3: the line is cut off: no "
-	                                                      "newline ends the file" },
+	  "x.csv:3: this header differs from the header in line 1; the file contains two different "
+	  "tables" },
+	{ "producers,operations,engine\n1,100,monitor\n1,10",
+	  "x.csv:3: the last line is truncated: the file does not end with a newline" },
 };
 
 static void what_has_lost_its_meaning_is_refused_with_the_cause(void **state)
@@ -227,13 +226,13 @@ static void a_cell_that_is_no_number_is_refused_when_it_is_asked_for(void **stat
 		const char *cell, *hint;
 	} cells[] = {
 		{ "3. Feb",
-		  "; if a spreadsheet made a date of it, let it read the column as text" },
+		  "; if a spreadsheet converted the value to a date, import the column as text" },
 		{ "01/03/2026",
-		  "; if a spreadsheet made a date of it, let it read the column as text" },
-		{ "1,234",
-		  "; the comma may stand before a fraction or between thousands: save numbers "
-		  "without thousands separators" },
-		{ "####", "; if a column was too narrow to show it, widen it and save again" },
+		  "; if a spreadsheet converted the value to a date, import the column as text" },
+		{ "1,234", "; the comma could be a decimal or a thousands separator, so save "
+		           "numbers without thousands separators" },
+		{ "####", "; if the spreadsheet column was too narrow for the value, widen it and "
+		          "save again" },
 		{ "#DIV/0!", "" },
 		{ "about 475136", "" },
 		{ "Total", "" },
@@ -275,7 +274,7 @@ static void rows_that_excel_has_cut_short_are_whole(void **state)
 	strcat(text, "2,10\n");
 	write_and_read(text, &table, EINVAL, error);
 	assert_string_equal(strstr(error, "x.csv"),
-	                    "x.csv:20: 2 fields where the header names 4 columns");
+	                    "x.csv:20: the line has 2 fields, but the header has 4 columns");
 }
 
 /* Somebody has sorted the runs by their rate. */

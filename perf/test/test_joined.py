@@ -202,14 +202,19 @@ def test_what_cannot_be():
 def test_what_is_said_is_not_ignored():
     """Where servers listen and workers join: what would change nothing, or make a row tell another thing, is refused."""
     forked = ("--set", "workers=forked")
-    for options, text in ((("--bind", "tcp://127.0.0.1:*", "--set", "transport=ipc"), "scenario a has transport = ipc"),
-                          (("--bind", "ipc://@somewhere"), "--bind ipc://@somewhere: scenario a has transport = tcp"),
+    for options, text in ((("--bind", "tcp://127.0.0.1:*", "--set", "transport=ipc"),
+                           "does not match scenario a, which has transport = ipc"),
+                          (("--bind", "ipc://@somewhere"),
+                           "--bind ipc://@somewhere does not match scenario a, which has transport = tcp"),
                           (("--bind", "tcp://127.0.0.1:*", "--set", "server=tcp://127.0.0.1:1"),
-                           "--bind is for servers that are started, but scenario a has server = tcp://127.0.0.1:1"),
-                          (("--bind", "tcp://127.0.0.1:*", "--set", "engine=null", "--set", "storage=shared_memory", *forked), "and none is"),
+                           "--bind applies only to a server that performance_test starts, "
+                           "but scenario a has server = tcp://127.0.0.1:1"),
+                          (("--bind", "tcp://127.0.0.1:*", "--set", "engine=null", "--set", "storage=shared_memory", *forked),
+                           "but no scenario starts one"),
                           (("--gathering", "a b"), "--gathering: the name must be 1 to 64 characters from"),
-                          (("--gathering", "there", *forked), "--gathering is for workers that join, and none does"),
-                          (("--set", "transport=tcp, ipc"), "so all of them want one server and one transport")):
+                          (("--gathering", "there", *forked),
+                           "--gathering applies only to remote workers, but no scenario has workers = joined"),
+                          (("--set", "transport=tcp, ipc"), "must use the same server and transport")):
         with Harness("items = 5\n", *options) as harness:
             harness.program.ends(2, "a.ini: ", text)
 

@@ -60,18 +60,24 @@ static void each_limit_has_two_sides(void **state)
 		const char *reason;
 	} cases[] = {
 		{ FACT(host_steal_ratio), 0.019, 0.021,
-		  "steal: the host took 2.1 % of the CPUs' time" },
-		{ FACT(others_cpu_ratio), 0.06, 0.5, "load: others used 50 % of the CPUs' time" },
-		{ FACT(harness_cpu_ratio), 0.04, 0.06, "harness: it used 6 % of a CPU itself" },
-		{ FACT(rate_achieved_ratio), 0.96, 0.94, "rate: 94 % of what was to be offered" },
+		  "steal: the hypervisor took 2.1 % of the CPU time" },
+		{ FACT(others_cpu_ratio), 0.06, 0.5,
+		  "load: other programs used 50 % of the CPU time" },
+		{ FACT(harness_cpu_ratio), 0.04, 0.06,
+		  "harness: the harness process used 6 % of one CPU" },
+		{ FACT(rate_achieved_ratio), 0.96, 0.94,
+		  "rate: only 94 % of the target rate was achieved" },
 		{ FACT(littles_law_ratio), 1.04, 1.06,
-		  "generator: operations and pauses fill 106 % of the workers' time" },
+		  "generator: operations, hold time and think time account for 106 % of the "
+		  "workers' time" },
 		{ FACT(littles_law_ratio), 0.96, 0.9,
-		  "generator: operations and pauses fill 90 % of the workers' time" },
+		  "generator: operations, hold time and think time account for 90 % of the "
+		  "workers' time" },
 		{ FACT(cpus), 2, 1, "oversubscription: 4 workers on 1 CPUs" },
 		{ FACT(drift_change), -0.19, -0.25,
-		  "drift: the rate changed by -25 % in the window" },
-		{ FACT(drift_t), 3.9, 4.1, "drift: the rate changed by +50 % in the window" },
+		  "drift: throughput changed by -25 % during the measurement" },
+		{ FACT(drift_t), 3.9, 4.1,
+		  "drift: throughput changed by +50 % during the measurement" },
 	};
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct quality good = { .reasons = "" };
@@ -107,10 +113,10 @@ static void builds_clocks_and_quotas_are_judged(void **state)
 	facts.throttled_ns = 2500000;
 	facts.sanitized = true;
 	quality_judge(&facts, &quality);
-	assert_string_equal(quality.reasons,
-	                    "build: the server was built with a sanitizer; quota: processes "
-	                    "waited 2.5 ms because the CPU quota was used up; clock: reading it "
-	                    "twice takes 800 ns");
+	assert_string_equal(
+	    quality.reasons,
+	    "build: the server was built with a sanitizer; quota: the cgroup CPU quota throttled "
+	    "processes for 2.5 ms; clock: two consecutive clock reads take 800 ns");
 	struct quality own = { .reasons = "" };
 	facts.build_warning = "built without optimisation";
 	facts.timer_pair_p50_ns = facts.throttled_ns = -1;

@@ -724,7 +724,7 @@ static void other_columns_are_not_appended_to(void **state)
 	const char *csv = support_path(folder, "other.csv");
 	support_write_file(csv, "producers,consumers\n1,2\n");
 	assert_int_equal(report_check_csv(csv, error), EINVAL);
-	assert_non_null(strstr(error, "other.csv:1: other columns"));
+	assert_non_null(strstr(error, "other.csv:1: cannot append because the columns differ"));
 	assert_int_equal(report_check_csv(support_path(folder, "none.csv"), error), 0);
 	support_write_file(support_path(folder, "empty.csv"), "");
 	assert_int_equal(report_check_csv(support_path(folder, "empty.csv"), error), 0);
@@ -759,7 +759,8 @@ static void what_another_program_has_saved_is_not_appended_to(void **state)
 		fclose(file);
 		assert_int_equal(report_check_csv(csv, error), cases[i].expected);
 		if (cases[i].expected != 0)
-			assert_non_null(strstr(error, "saved.csv: another program has saved it"));
+			assert_non_null(strstr(
+			    error, "saved.csv: cannot append because another program saved"));
 		support_remove_folder(folder);
 	}
 }

@@ -352,7 +352,7 @@ static void a_run_ends_when_its_time_is_over(void **state)
 	struct run_result *result = malloc(sizeof(*result));
 	assert_non_null(result);
 	run_once(&request, result);
-	assert_failed(result, "the timeout is over: producer 1");
+	assert_failed(result, "the run exceeded its timeout: producer 1");
 	assert_true(support_has_no_child());
 	free_result(result);
 }
@@ -377,7 +377,7 @@ static void cpus_that_are_not_there_fail_the_run(void **state)
 	assert_failed(result, "this machine has no CPU 1023");
 	free_result(result);
 	result = run("engine = null\nworker_cpus = 1023\n");
-	assert_failed(result, "cannot stay on CPUs 1023");
+	assert_failed(result, "cannot set the CPU affinity to 1023");
 	free_result(result);
 	result = run("server_cpu = 0\nworker_cpus = 0\nitems = 10\n");
 	assert_ok(result);

@@ -136,7 +136,7 @@ static void a_noisy_neighbour_is_named(void **state)
 	struct run_result *result;
 	run_beside_burners("items = 1000\nproduce_time = 1 ms\ncapacity = 100\n", &result);
 	assert_true(result->resources.others_cpu_ratio > 0.3);
-	assert_suspect(result, "load: others used ");
+	assert_suspect(result, "load: other programs used ");
 	free_result(result);
 }
 
@@ -170,7 +170,7 @@ static void short_runs_have_neighbours_too(void **state)
 		result = run("items = 5\nproduce_time = 1 ms\n", NULL, NULL, &plain);
 	}
 	close(burners);
-	assert_suspect(result, "load: others used ");
+	assert_suspect(result, "load: other programs used ");
 	free_result(result);
 }
 
@@ -233,7 +233,7 @@ static void a_pace_that_changes_is_named(void **state)
 	                                "produce_time = 1 ms\nconsume_time = 1 ms\n",
 	                                take_a_rest, &rest, &plain);
 	assert_true(rest.looks > 20);
-	assert_suspect(result, "drift: the rate changed by -");
+	assert_suspect(result, "drift: throughput changed by -");
 	assert_true(result->resources.window_slope_per_s < 0);
 	free_result(result);
 }
@@ -256,7 +256,7 @@ static void a_generator_that_is_the_bottleneck_is_named(void **state)
 	(void)state;
 	struct run_result *result =
 	    run("engine = null\npayload = 4 KiB\nduration = 300 ms\n", NULL, NULL, &plain);
-	assert_suspect(result, "generator: operations and pauses fill ");
+	assert_suspect(result, "generator: operations, hold time and think time account for ");
 	free_result(result);
 }
 

@@ -205,7 +205,7 @@ static void what_cannot_be_summarised_leaves_the_old_summary(void **state)
 	support_write_file(support_path(folder, REPORT_HISTOGRAMS_NAME),
 	                   "run_id,scenario,operation,low_ns,high_ns,count\nr1,a,put,130,131,7\n");
 	assert_int_not_equal(summary_write(folder, error), 0);
-	assert_non_null(strstr(error, REPORT_HISTOGRAMS_NAME ":2: this is not a bucket"));
+	assert_non_null(strstr(error, REPORT_HISTOGRAMS_NAME ":2: invalid histogram bucket"));
 	unlink(support_path(folder, REPORT_HISTOGRAMS_NAME));
 	unlink(support_path(folder, REPORT_RESULTS_NAME));
 	support_write_file(support_path(folder, REPORT_RESULTS_NAME),

@@ -493,7 +493,7 @@ static void broken_rule_fails_the_run_and_the_record_stays(void **state)
 	assert_int_equal(result->audit, RUN_AUDIT_OK);
 	assert_non_null(strstr(result->reason, "at event 5"));
 	char kept[512];
-	assert_int_equal(sscanf(result->reason, "monitor_check of %500[^:]", kept), 1);
+	assert_int_equal(sscanf(result->reason, "monitor_check failed on %500[^:]", kept), 1);
 	assert_int_equal(access(support_path(kept, "record"), R_OK), 0);
 	assert_int_equal(remove(support_path(folder, "monitor_check")), 0);
 	free_result(result);
@@ -503,7 +503,8 @@ static void broken_rule_fails_the_run_and_the_record_stays(void **state)
 	run_once(&request, result);
 	unsetenv("TMPDIR");
 	assert_int_equal(result->status, RUN_FAILED);
-	assert_non_null(strstr(result->reason, "no monitor_check beside the server"));
+	assert_non_null(
+	    strstr(result->reason, "cannot run monitor_check from the server's directory"));
 	free_result(result);
 	support_remove_folder(folder);
 }
@@ -513,7 +514,7 @@ static void only_monitors_can_be_run_with_faults(void **state)
 	(void)state;
 	struct run_result *result = run("engine = null\nduration = 1 s\nfaults = kill\n");
 	assert_int_equal(result->status, RUN_FAILED);
-	assert_non_null(strstr(result->reason, "only the engine monitor can be run with them"));
+	assert_non_null(strstr(result->reason, "fault injection requires engine = monitor"));
 	free_result(result);
 }
 

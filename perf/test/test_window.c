@@ -586,7 +586,7 @@ static void who_waits_for_ever_fails_the_run(void **state)
 	run_once(&request, result);
 	assert_true(support_has_no_child());
 	assert_int_equal(result->status, RUN_FAILED);
-	assert_non_null(strstr(result->reason, "the timeout is over: player"));
+	assert_non_null(strstr(result->reason, "the run exceeded its timeout: player"));
 	free_result(result);
 }
 
@@ -596,7 +596,8 @@ static void a_window_in_which_nothing_happens_is_no_result(void **state)
 	struct run_result *result = run("workload = lock\nprocesses = 1\nthink = 10 s\n"
 	                                "duration = 100 ms\nwarmup_time = 0\n");
 	assert_int_equal(result->status, RUN_FAILED);
-	assert_string_equal(result->reason, "no operation that began in the window has ended");
+	assert_string_equal(result->reason,
+	                    "no operation that started in the measurement window completed");
 	free_result(result);
 }
 

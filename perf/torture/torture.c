@@ -40,14 +40,14 @@ static int audit_round(struct torment *torment)
 	struct audit_result round;
 	int failure = torture_audit(&torment->torture, &round);
 	if (failure != 0)
-		return run_fail(torment->run, "no audit: %s", strerror(failure));
+		return run_fail(torment->run, "cannot audit the run: %s", strerror(failure));
 	audit_add(&result->audited, &round);
 	result->audit = audit_ok(&result->audited) ? RUN_AUDIT_OK : RUN_AUDIT_VIOLATED;
 	if (audit_ok(&round))
 		return 0;
 	char what[KEYS_TEXT_BYTES];
 	audit_describe(&round, what, sizeof(what));
-	return run_fail(torment->run, "audit of round %lld: %s",
+	return run_fail(torment->run, "audit of round %lld failed: %s",
 	                (long long)result->torture.rounds + 1, what);
 }
 
@@ -72,7 +72,7 @@ static int play_round(struct torment *torment, int64_t start_ns, int64_t end_ns)
 	torment_heal(torment);
 	atomic_store(&shared->phase, TORTURE_REST);
 	failure = await_rest(torment, 2 * torment->run->factors->lease_ns + HEALING_NS,
-	                     "the round does not end");
+	                     "timeout while waiting for the round to finish");
 	if (failure != 0)
 		return failure;
 	int64_t duration_ns = last_end(&torment->torture) - start_ns;
@@ -89,7 +89,8 @@ static int play_round(struct torment *torment, int64_t start_ns, int64_t end_ns)
 static int play(struct torment *torment)
 {
 	int64_t left_ns = torment->run->factors->duration_ns;
-	int failure = await_rest(torment, HEALING_NS, "not all connect");
+	int failure =
+	    await_rest(torment, HEALING_NS, "timeout while waiting for all workers to connect");
 	torment->start_ns = dmonitor_clock_now_ns() + START_LEAD_NS;
 	while (failure == 0 && left_ns > 0) {
 		int64_t start_ns = dmonitor_clock_now_ns() + START_LEAD_NS;
@@ -137,7 +138,7 @@ static void ask_server(struct run *run)
 		return;
 	int failure = server_status_events(run->endpoint, &events);
 	if (failure != 0) {
-		run_fail(run, "the server does not tell its counters: %s", strerror(failure));
+		run_fail(run, "cannot read the server's counters: %s", strerror(failure));
 		return;
 	}
 	run->result->torture.passed_on = events.passed_on;
@@ -150,7 +151,7 @@ void torture_run(struct run *run)
 	struct torment torment = { .run = run };
 	int64_t cpu_before = run->server != NULL ? server_process_cpu_ns(run->server) : -1;
 	if (run->factors->engine != ENGINE_MONITOR) {
-		run_fail(run, "faults: only the engine monitor can be run with them");
+		run_fail(run, "fault injection requires engine = monitor");
 		return;
 	}
 	run_watch_resources(run, NULL); /* who is killed takes its account along */

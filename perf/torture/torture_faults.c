@@ -24,7 +24,7 @@ int torment_stuck(struct torment *torment, const char *what)
 	for (size_t i = 0; i < torment->torture.workers && length < sizeof(places); i++)
 		length += (size_t)snprintf(places + length, sizeof(places) - length, " %s",
 		                           fault_place_name(torment_place_of(torment, i)));
-	return run_fail(torment->run, "%s; the workers are:%s", what, places);
+	return run_fail(torment->run, "%s; worker states:%s", what, places);
 }
 
 int torment_look(struct torment *torment)
@@ -75,13 +75,13 @@ int torment_init(struct torment *torment)
 	(void)fault_parse(factors->faults, &faults, ignored, sizeof(ignored));
 	int failure = torture_shared_init(&torment->torture, factors);
 	if (failure != 0)
-		return run_fail(torment->run, "no memory to share with the workers: %s",
+		return run_fail(torment->run, "cannot allocate shared memory for the workers: %s",
 		                strerror(failure));
 	size_t workers = torment->torture.workers;
 	torment->endpoints = calloc(workers, sizeof(*torment->endpoints));
 	torment->bouts = calloc(workers + 1, sizeof(*torment->bouts)); /* and the server's */
 	if (torment->endpoints == NULL || torment->bouts == NULL)
-		return run_fail(torment->run, "no memory for the workers");
+		return run_fail(torment->run, "cannot set up the workers: out of memory");
 	failure = make_proxy(torment, faults);
 	if (failure != 0)
 		return failure;
@@ -211,7 +211,8 @@ static int check_stuck(struct torment *torment)
 	char what[KEYS_TEXT_BYTES];
 	if (!fault_of_server(fault->kind))
 		torture_worker_name(&torment->work, fault->victim, victim, sizeof(victim));
-	sentence(what, sizeof(what), "nobody has gone on for %lld ms after %s of %s (%s)",
+	sentence(what, sizeof(what),
+	         "no worker made progress for %lld ms after the %s fault on %s (state: %s)",
 	         (long long)(limit_ns / DMONITOR_NS_PER_MS), fault_name(fault->kind), victim,
 	         fault_place_name(fault->place));
 	return torment_stuck(torment, what);

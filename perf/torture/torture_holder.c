@@ -84,7 +84,7 @@ int torture_hold_and_rest(struct torture_self *self)
 		else if (failure == ECONNABORTED) /* of a confirmed exit: it is out all the same */
 			failure = 0;
 		else if (failure != 0)
-			failure = torture_give_up(self, failure, "hold");
+			failure = torture_give_up(self, failure, "cannot hold the monitor");
 		if (failure == 0)
 			actor_work(&self->work_ns, &self->random);
 	}

@@ -84,7 +84,8 @@ int torture_connect(struct torture_self *self)
 	while ((failure = connect_once(self, why)) != 0 && dmonitor_clock_now_ns() < deadline_ns)
 		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + DMONITOR_NS_PER_MS);
 	if (failure != 0)
-		sentence(self->slot->error, sizeof(self->slot->error), "no session for %d s: %s",
+		sentence(self->slot->error, sizeof(self->slot->error),
+		         "cannot open a session after retrying for %d s: %s",
 		         (int)(PATIENCE_NS / DMONITOR_NS_PER_S), why);
 	return failure;
 }
@@ -110,7 +111,9 @@ int torture_connect_again(struct torture_self *self)
 {
 	struct torture_connection lost = self->connection;
 	if (!is_lost(self))
-		return torture_give_up(self, ESTALE, "told to be without a session, which lives");
+		return torture_give_up(
+		    self, ESTALE,
+		    "the client library reported a lost session, but the session is still valid");
 	self->slot->sessions_lost++;
 	if (!torture_is_holder(self))
 		torture_log_lost(self->torture, self->index);

@@ -116,13 +116,13 @@ static int replace(struct torment *torment, size_t victim, enum fault_place *pla
 	*place = torment_place_of(torment, victim); /* where it died */
 	int failure = torture_settle(&torment->torture, victim);
 	if (failure != 0)
-		return run_fail(torment->run, "what a killed worker has got cannot be logged: %s",
-		                failure == EPROTO ? "it is no item" : strerror(failure));
+		return run_fail(torment->run, "cannot log a killed worker's last operation: %s",
+		                failure == EPROTO ? "the item is corrupt" : strerror(failure));
 	slot->replaced++;
 	slot->watch.phase = BOUNDED_BUFFER_OUTSIDE;
 	failure = workers_replace(torment->run->workers, victim);
 	if (failure != 0)
-		return run_fail(torment->run, "nobody takes the place of a killed worker: %s",
+		return run_fail(torment->run, "cannot replace a killed worker: %s",
 		                strerror(failure));
 	return 0;
 }
@@ -163,7 +163,7 @@ static int hit(struct torment *torment, const struct fault *fault, size_t victim
 		return restart(torment);
 	default:
 		if (proxy_order(torment->proxy, orders[fault->kind], victim, fault->length_ns) != 0)
-			return run_fail(torment->run, "the proxy has ended");
+			return run_fail(torment->run, "the fault injection proxy has exited");
 		return 0;
 	}
 }
@@ -191,7 +191,7 @@ int torment_strike(struct torment *torment, const struct fault *fault)
 		return 0;
 	struct torture_fault *told = new_fault(torment);
 	if (told == NULL)
-		return run_fail(torment->run, "no memory for what was done");
+		return run_fail(torment->run, "cannot record the fault: out of memory");
 	size_t others = torment_lasting(torment);
 	enum fault_place place =
 	    victim == server_of(torment) ? FAULT_OUTSIDE : torment_place_of(torment, victim);

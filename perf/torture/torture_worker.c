@@ -45,8 +45,8 @@ static int operate(struct torture_self *self, int (*operation)(struct actor *), 
 		if (failure == ESTALE && (failure = torture_connect_again(self)) != 0)
 			return failure;
 		if (failure == EPROTO)
-			return torture_give_up(self, failure,
-			                       "what was got is no item that anybody made");
+			return torture_give_up(
+			    self, failure, "get returned a corrupt item that no producer wrote");
 		if (failure != 0 && failure != ETIMEDOUT) /* no answer, and nothing moved */
 			return torture_give_up(self, failure, what);
 	}
@@ -68,7 +68,9 @@ static int confirm(struct torture_self *self, bool *confirmed)
 		*confirmed = false;
 		return torture_connect_again(self);
 	}
-	return failure == 0 ? 0 : torture_give_up(self, failure, "wait for a confirmation");
+	return failure == 0 ? 0
+	                    : torture_give_up(self, failure,
+	                                      "cannot confirm the preceding asynchronous exits");
 }
 
 /* One at least: of which it is not known whether it is there, another one is put. */
@@ -79,7 +81,7 @@ static int put_mark(struct torture_self *self)
 	actor_make_mark(&self->actor, atomic_load(&self->torture->shared->round));
 	while (failure == 0 && !confirmed) {
 		uint64_t unknown = self->slot->watch.unknown;
-		failure = operate(self, actor_put, "put");
+		failure = operate(self, actor_put, "put failed");
 		confirmed = self->slot->watch.unknown == unknown;
 		if (failure == 0)
 			failure = confirm(self, &confirmed);
@@ -100,7 +102,7 @@ static int produce(struct torture_self *self)
 	while (failure == 0 && !round_ends(self)) {
 		actor_work(&self->work_ns, &self->random);
 		actor_make(&self->actor);
-		failure = operate(self, actor_put, "put");
+		failure = operate(self, actor_put, "put failed");
 	}
 	while (torture_phase(self) ==
 	       TORTURE_RUN) /* a log was full: no marks while there may be faults */
@@ -118,7 +120,7 @@ static int produce(struct torture_self *self)
 static int consume(struct torture_self *self)
 {
 	for (;;) {
-		int failure = operate(self, actor_get, "get");
+		int failure = operate(self, actor_get, "get failed");
 		if (failure != 0)
 			return failure;
 		if (!actor_marked(&self->actor))
@@ -177,7 +179,7 @@ int torture_worker(void *context, size_t index, struct worker *worker)
 	prctl(PR_SET_TIMERSLACK, 1UL);
 	int failure = cpus_stay_on(torture->factors->worker_cpus, NULL);
 	if (failure != 0)
-		return torture_give_up(&self, failure, "cannot stay on its CPUs");
+		return torture_give_up(&self, failure, "cannot set the CPU affinity");
 	distribution_seed(&self.random, (uint64_t)work_to_do->run->request->seed,
 	                  (uint64_t)index << 32 | self.slot->replaced);
 	read_work(&self);
@@ -188,8 +190,8 @@ int torture_worker(void *context, size_t index, struct worker *worker)
 		                     .log = &self.slot->log,
 		                     .unconfirmed = torture_unconfirmed(torture) };
 	self.seen = calloc(torture->workers, sizeof(*self.seen));
-	failure =
-	    self.seen == NULL ? torture_give_up(&self, ENOMEM, "no memory") : live(&self, worker);
+	failure = self.seen == NULL ? torture_give_up(&self, ENOMEM, "cannot initialise the worker")
+	                            : live(&self, worker);
 	free(self.seen);
 	return failure;
 }

@@ -90,13 +90,15 @@ static int take_results(struct window_worker *own, struct gathering_place *place
 		if (failure == 0)
 			failure = gathering_ask(place, "more", heard, error);
 		else
-			sentence(error, GATHERING_ERROR_BYTES, "what it tells makes no sense");
+			sentence(error, GATHERING_ERROR_BYTES,
+			         "the remote worker sent malformed results");
 		if (failure != 0)
 			return failure;
 	}
 	if (own->log.count == own->log.room)
 		return 0;
-	sentence(error, GATHERING_ERROR_BYTES, "its log is not as long as its work");
+	sentence(error, GATHERING_ERROR_BYTES,
+	         "the remote worker's audit log does not have one entry per operation");
 	return EPROTO;
 }
 

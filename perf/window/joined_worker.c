@@ -92,14 +92,13 @@ int joined_work(struct gathering_place *place, const struct gathering_plan *plan
 	int failure = read_task(plan->task, &factors, &window.seed);
 	if (failure != 0) {
 		sentence(error, GATHERING_ERROR_BYTES,
-		         "what gathers workers there is another program, or another version of "
-		         "this one");
+		         "the coordinator is a different program or an incompatible version");
 		return failure;
 	}
 	window.engine = engine_of(factors.engine);
 	failure = window_init(&window);
 	if (failure != 0) {
-		sentence(error, GATHERING_ERROR_BYTES, "no memory for results: %s",
+		sentence(error, GATHERING_ERROR_BYTES, "cannot allocate memory for the results: %s",
 		         strerror(failure));
 		return failure;
 	}

@@ -57,7 +57,7 @@ static int play(struct run *run, struct window *window)
 		failure = run_await(run, workers_await_ready, "warming up");
 		window_begin(window);
 	}
-	static const char *const fills[] = { "filling the buffer", "looking at the buffer" };
+	static const char *const fills[] = { "filling the buffer", "inspecting the buffer" };
 	for (int i = 0; window->factors->prefill == PREFILL_HALF && failure == 0 && i < 2; i++) {
 		run_go(run, 0);
 		failure = run_await(run, workers_await_ready, fills[i]);
@@ -81,10 +81,10 @@ static void describe(const struct run_result *result, char text[KEYS_TEXT_BYTES]
 		audit_describe(&result->audited, text, KEYS_TEXT_BYTES);
 	else if (result->window.intrusions > 0)
 		sentence(text, KEYS_TEXT_BYTES,
-		         "%lld times a worker was not alone inside, or not by the latest token",
+		         "%lld violations of mutual exclusion or fencing token order",
 		         (long long)result->window.intrusions);
 	else
-		sentence(text, KEYS_TEXT_BYTES, "%lld times a worker was awakened by nobody",
+		sentence(text, KEYS_TEXT_BYTES, "%lld wakeups without a signal",
 		         (long long)result->window.unsignalled);
 }
 
@@ -99,7 +99,7 @@ static void audit(struct run *run, const struct window *window)
 	}
 	int failure = window_audit(window, &result->audited, &intrusions, &unsignalled);
 	if (failure != 0) {
-		run_fail(run, "no audit: %s", strerror(failure));
+		run_fail(run, "cannot audit the run: %s", strerror(failure));
 		return;
 	}
 	if (!window_of_items(window)) {
@@ -124,7 +124,7 @@ static void check(struct run *run)
 			run_fail(run, "the clock ran backwards");
 	}
 	if (result->operations == 0)
-		run_fail(run, "no operation that began in the window has ended");
+		run_fail(run, "no operation that started in the measurement window completed");
 }
 
 /* By which an engine finds what the dead have left: what any worker has told. */
@@ -167,7 +167,8 @@ void window_run(struct run *run)
 	bool joins = run->gathering != NULL;
 	int failure = window_init(&window);
 	if (failure != 0) {
-		run_fail(run, "no memory to share with the workers: %s", strerror(failure));
+		run_fail(run, "cannot allocate shared memory for the workers: %s",
+		         strerror(failure));
 		return;
 	}
 	run->cast = (struct run_cast){ .count = window.workers,

@@ -190,11 +190,10 @@ static int play(struct player *player, const struct window_line *line, int64_t d
 	own->futile_of_window = own->futile + own->watch.futile - futile;
 	if (failure == EOVERFLOW)
 		sentence(own->error, sizeof(own->error),
-		         "more than %zu operations, for which there is no room to be audited; a "
-		         "shorter duration is needed",
+		         "the audit log is full after %zu operations; use a shorter duration",
 		         own->log.room);
 	else if (failure != 0)
-		sentence(own->error, sizeof(own->error), "after %" PRIu64 " operations: %s",
+		sentence(own->error, sizeof(own->error), "failed after %" PRIu64 " operations: %s",
 		         own->operations, strerror(failure));
 	return failure;
 }
@@ -248,7 +247,7 @@ static int live(struct player *player, const struct window_line *line)
 		keep_warmup(own);
 	}
 	if (failure == 0 && factors->prefill == PREFILL_HALF && (failure = fill(player, line)) != 0)
-		sentence(own->error, sizeof(own->error), "filling the buffer: %s",
+		sentence(own->error, sizeof(own->error), "cannot prefill the buffer: %s",
 		         strerror(failure));
 	if (failure == 0)
 		failure = play(player, line, factors->duration_ns, factors->items);
@@ -257,11 +256,12 @@ static int live(struct player *player, const struct window_line *line)
 		failure = line->ready(line->context, &ignored_ns);
 	if (failure == 0 && player->seat.role == ROLE_CONSUMER &&
 	    (failure = work_through_prefill(player)) != 0)
-		sentence(own->error, sizeof(own->error), "getting what is left: %s",
+		sentence(own->error, sizeof(own->error), "cannot drain the buffer: %s",
 		         strerror(failure));
 	int close_failure = player->engine->close(&player->connection);
 	if (failure == 0 && close_failure != 0)
-		sentence(own->error, sizeof(own->error), "at the end: %s", strerror(close_failure));
+		sentence(own->error, sizeof(own->error), "cannot close the connection: %s",
+		         strerror(close_failure));
 	return failure != 0 ? failure : close_failure;
 }
 
@@ -280,7 +280,7 @@ int window_worker_at(const struct window *window, size_t index, const struct win
 	prctl(PR_SET_TIMERSLACK, 1UL);
 	int failure = cpus_stay_on(factors->worker_cpus, NULL);
 	if (failure != 0) {
-		sentence(own->error, sizeof(own->error), "cannot stay on CPUs %s: %s",
+		sentence(own->error, sizeof(own->error), "cannot set the CPU affinity to %s: %s",
 		         factors->worker_cpus, strerror(failure));
 		return failure;
 	}

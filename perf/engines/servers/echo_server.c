@@ -47,7 +47,7 @@ int main(int argument_count, char **arguments)
 	zmq_setsockopt(socket, ZMQ_LINGER, &no_linger_ms, sizeof(no_linger_ms));
 	if (signal_fd == -1 || zmq_bind(socket, arguments[2]) != 0 ||
 	    zmq_getsockopt(socket, ZMQ_LAST_ENDPOINT, endpoint, &room_bytes) != 0) {
-		fprintf(stderr, "echo_server: cannot listen at %s: %s\n", arguments[2],
+		fprintf(stderr, "echo_server: cannot listen on %s: %s\n", arguments[2],
 		        zmq_strerror(zmq_errno()));
 		return 1;
 	}

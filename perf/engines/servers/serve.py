@@ -112,10 +112,12 @@ def run(launch, needs, package, stop_signal=signal.SIGKILL):
     tells whether it answers. What it keeps is thrown away, so it is ended by SIGKILL unless that leaves
     something behind.
     """
-    options = argparse.ArgumentParser(description="start a server for a run of performance_test")
-    options.add_argument("--bind", default="tcp://127.0.0.1:*", help="tcp:// or ipc://; the place is chosen here")
-    options.add_argument("--durability", choices=["default", "relaxed"], default="default")
-    options.add_argument("--clients", type=int, default=1, help="how many come at once")
+    options = argparse.ArgumentParser(description="Start a temporary server for one performance_test run.")
+    options.add_argument("--bind", default="tcp://127.0.0.1:*",
+                         help="transport, tcp://... or ipc://...; the script chooses the port or socket path")
+    options.add_argument("--durability", choices=["default", "relaxed"], default="default",
+                         help="default: the server's own persistence settings; relaxed: no syncing to disk")
+    options.add_argument("--clients", type=int, default=1, help="number of concurrent clients")
     chosen = options.parse_args()
     if shutil.which(needs) is None and not (os.path.isabs(needs) and os.path.isfile(needs)):
         print(f"absent {os.path.basename(needs)} is not installed (package {package})", flush=True)
