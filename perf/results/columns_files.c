@@ -14,22 +14,23 @@
 #define REAL(name, unit, what)    CELL(name, COLUMN_REAL, unit, what)
 
 /* What several files have. */
-#define RUN       TEXT("run_id", "which run, as in " REPORT_RESULTS_NAME)
+#define RUN       TEXT("run_id", "identifier of the run, as in " REPORT_RESULTS_NAME)
 #define SCENARIO  TEXT("scenario", "name of the scenario")
-#define POINT     TEXT("point_id", "which point, as in " REPORT_RESULTS_NAME)
-#define OPERATION TEXT("operation", "put, get, enter, exit, wake or broadcast")
+#define POINT     TEXT("point_id", "identifier of the point, as in " REPORT_RESULTS_NAME)
+#define OPERATION TEXT("operation", "type of operation: put, get, enter, exit, wake or broadcast")
 #define CLOCK                                                                                      \
 	TEXT("clock",                                                                              \
-	     "service: counted from when it began. response: from when it was due, in mode open")
+	     "service: latency is measured from the actual start of the operation. response: "     \
+	     "latency is measured from its scheduled start (open-loop mode only)")
 
 static const struct column histograms[] = {
 	RUN,
 	SCENARIO,
 	OPERATION,
 	CLOCK,
-	INTEGER("low_ns", "ns", "shortest duration that the bucket counts"),
-	INTEGER("high_ns", "ns", "shortest duration that is too long for it"),
-	INTEGER("count", "", "operations in the bucket, never 0"),
+	INTEGER("low_ns", "ns", "lower bound of the bucket (inclusive)"),
+	INTEGER("high_ns", "ns", "upper bound of the bucket (exclusive)"),
+	INTEGER("count", "", "number of operations in the bucket; empty buckets have no row"),
 };
 
 static const struct column operations[] = {
@@ -38,131 +39,153 @@ static const struct column operations[] = {
 	POINT,
 	OPERATION,
 	CLOCK,
-	INTEGER("count", "", "measured operations"),
-	INTEGER("mean_ns", "ns", "mean duration"),
+	INTEGER("count", "", "number of measured operations"),
+	INTEGER("mean_ns", "ns", "mean latency"),
 	INTEGER("p50_ns", "ns",
-	        "median. This and the next columns are at most 0.8 % off, and empty if fewer than "
-	        "10 operations took longer"),
-	INTEGER("p90_ns", "ns", "90 % took no longer"),
-	INTEGER("p99_ns", "ns", "99 % took no longer"),
-	INTEGER("p99_9_ns", "ns", "99.9 % took no longer"),
-	INTEGER("p99_99_ns", "ns", "99.99 % took no longer"),
-	INTEGER("max_ns", "ns", "the longest, exactly"),
+	        "median latency. Each percentile is accurate to 0.8 %, and is empty if fewer than "
+	        "10 operations rank above it"),
+	INTEGER("p90_ns", "ns", "90th percentile of latency"),
+	INTEGER("p99_ns", "ns", "99th percentile of latency"),
+	INTEGER("p99_9_ns", "ns", "99.9th percentile of latency"),
+	INTEGER("p99_99_ns", "ns", "99.99th percentile of latency"),
+	INTEGER("max_ns", "ns", "maximum latency (exact)"),
 };
 
 static const struct column timeseries[] = {
 	RUN,
 	SCENARIO,
 	POINT,
-	TEXT("phase", "warmup, measured (the window), or drain (its operations that ended later)"),
+	TEXT("phase", "warmup, measured (the measurement window), or drain (after the window, "
+	              "while its last operations complete)"),
 	INTEGER("start_ns", "ns",
-	        "when the interval began, after the common start; negative in the warm-up"),
-	INTEGER("length_ns", "ns", "length of the interval"),
+	        "start of the sampling interval, relative to the common start time; negative "
+	        "during the warm-up"),
+	INTEGER("length_ns", "ns", "length of the sampling interval"),
 	OPERATION,
 	CLOCK,
-	INTEGER("count", "", "operations that ended in the interval; there are rows with 0"),
+	INTEGER("count", "", "number of operations that completed in the interval; can be 0"),
 	INTEGER("p50_ns", "ns",
-	        "median; it and `p99_ns` are at most 3.2 % off, and empty if fewer than 10 "
-	        "operations took longer"),
-	INTEGER("p99_ns", "ns", "99 % took no longer; empty if fewer than 10 took longer"),
-	INTEGER("max_ns", "ns", "the longest, exactly; empty if none ended"),
+	        "median latency. This column and `p99_ns` are accurate to 3.2 %, and are empty if "
+	        "fewer than 10 operations rank above the percentile"),
+	INTEGER("p99_ns", "ns",
+	        "99th percentile of latency; empty with fewer than 1,000 operations"),
+	INTEGER("max_ns", "ns", "maximum latency (exact); empty if no operation completed"),
 };
 
 static const struct column workers[] = {
 	RUN,
 	SCENARIO,
 	POINT,
-	INTEGER("worker", "", "number of the worker in its role, from 0"),
-	TEXT("role", "producer, consumer, locker, player, broadcaster or listener"),
-	INTEGER("operations", "", "operations that it did"),
-	INTEGER("mean_ns", "ns", "their mean duration"),
-	INTEGER("p99_ns", "ns", "99 % took no longer; empty if fewer than 10 took longer"),
-	INTEGER("max_ns", "ns", "the longest, exactly"),
+	INTEGER("worker", "", "index of the worker within its role, starting at 0"),
+	TEXT("role", "producer, consumer, locker (enters and exits), player (ping_pong workload), "
+	             "broadcaster or listener (waits for broadcasts)"),
+	INTEGER("operations", "", "number of operations that the worker completed"),
+	INTEGER("mean_ns", "ns", "mean latency"),
+	INTEGER("p99_ns", "ns",
+	        "99th percentile of latency; empty with fewer than 1,000 operations"),
+	INTEGER("max_ns", "ns", "maximum latency (exact)"),
 	INTEGER("longest_wait_ns", "ns",
-	        "longest time that an operation took from when it was due, including those that "
-	        "did not end"),
-	INTEGER("cpu_ns", "ns", "CPU time of its process in the measured part"),
-	INTEGER("lateness_ns", "ns", "how long after the common start it began"),
+	        "longest latency of the worker's operations, including unfinished ones; in "
+	        "open-loop mode it is measured from the scheduled start"),
+	INTEGER("cpu_ns", "ns", "CPU time of the worker process in the measured phase"),
+	INTEGER("lateness_ns", "ns",
+	        "delay between the common start time and the actual start of this worker"),
 };
 
 static const struct column faults[] = {
 	RUN,
 	SCENARIO,
-	TEXT("fault", "kind of the fault; `performance_test help faults` lists them"),
+	TEXT("fault", "type of fault; `performance_test help faults` lists the types"),
 	TEXT("victim_place",
-	     "what the victim was doing: outside (of any call), queued (until it knows that it has "
-	     "the monitor), holding, or waiting (on a condition, until it is inside again)"),
-	INTEGER(
-	    "victim", "",
-	    "number of the victim, from 0: producers, consumers and lock-holders, then the server"),
+	     "state of the victim (the target of the fault): outside (not in any call), queued (in "
+	     "the entry queue, or granted the monitor but not yet notified), holding (owns the "
+	     "monitor), or waiting (on a condition, until it holds the monitor again)"),
+	INTEGER("victim", "",
+	        "index of the victim, starting at 0: producers first, then consumers, lock-holders "
+	        "and the server"),
 	INTEGER("others", "",
-	        "other faults that lasted at the same time, and may have delayed the others"),
-	INTEGER("at_ns", "ns", "when it began, after the first common start"),
-	INTEGER("length_ns", "ns", "how long it lasted; 0 for a moment"),
+	        "number of other faults that were active at the same time and may have delayed "
+	        "recovery"),
+	INTEGER("at_ns", "ns",
+	        "start of the fault, relative to the common start time of the first round"),
+	INTEGER("length_ns", "ns", "duration of the fault; 0 for an instantaneous fault"),
 	INTEGER("gone_on_ns", "ns",
-	        "time until another process ended an operation for which it got the monitor after "
-	        "the fault; empty: nobody did"),
+	        "recovery time: the time from the fault until another process has acquired the "
+	        "monitor and completed an operation; empty if no process did so"),
 };
 
 static const struct column summary[] = {
-	TEXT("suite", "name of the scenario file"),
+	TEXT("suite", "name of the suite (the scenario file)"),
 	SCENARIO,
 	POINT,
-	TEXT("point", "the factors in which it differs from the scenario's other points"),
-	TEXT("build_id", "which programs, as in " REPORT_RESULTS_NAME),
-	TEXT("metric", "column that is summarised, or a name of `performance_test help metrics`"),
-	TEXT("unit", "unit of `median` and the columns after it that are no ratios"),
-	TEXT("better", "whether more or less is better"),
-	INTEGER("n", "", "good runs that have a value"),
-	REAL("median", "as `unit`", "median of the runs, each with one value"),
-	REAL("ci_low", "as `unit`", "lower end of the median's interval; empty below 6 runs"),
-	REAL("ci_high", "as `unit`", "upper end of it"),
-	REAL("ci_level", "", "least probability that the interval holds the true median"),
-	REAL("cv", "", "standard deviation / mean"),
-	REAL("minimum", "as `unit`", "least value of a run"),
-	REAL("maximum", "as `unit`", "greatest value of a run"),
-	INTEGER("suspect_runs", "", "good runs whose quality is suspect; they are in the numbers"),
+	TEXT("point", "label of the point: the parameters that distinguish it from the scenario's "
+	              "other points"),
+	TEXT("build_id", "identifier of the build, as in " REPORT_RESULTS_NAME),
+	TEXT("metric", "name of the metric; `performance_test help metrics` lists the metrics"),
+	TEXT("unit", "unit of `median`, `ci_low`, `ci_high`, `minimum` and `maximum`"),
+	TEXT("better", "more if higher values are better, less if lower values are better"),
+	INTEGER("n", "", "number of successful runs that have a value for the metric"),
+	REAL("median", "as `unit`", "median across the runs; each run contributes one value"),
+	REAL("ci_low", "as `unit`",
+	     "lower bound of the confidence interval of the median; empty with fewer than 6 runs"),
+	REAL("ci_high", "as `unit`", "upper bound of the confidence interval of the median"),
+	REAL(
+	    "ci_level", "",
+	    "confidence level: the minimum probability that the interval contains the true median"),
+	REAL("cv", "", "coefficient of variation: standard deviation / mean"),
+	REAL("minimum", "as `unit`", "lowest value of any run"),
+	REAL("maximum", "as `unit`", "highest value of any run"),
+	INTEGER("suspect_runs", "",
+	        "number of successful runs that are marked suspect; the statistics include them"),
 	INTEGER("excluded_runs", "",
-	        "runs that are not ok and were not repeated; they are not in the numbers"),
-	REAL("pooled", "ns", "a percentile over all operations of the good runs together"),
+	        "number of runs whose status is not ok and that were not rerun; the statistics "
+	        "exclude them"),
+	REAL("pooled", "ns",
+	     "for a percentile metric, that percentile over the combined operations of all "
+	     "successful runs"),
 };
 
 static const struct column comparison[] = {
 	SCENARIO,
-	TEXT("point_id",
-	     "which point, as in the base's runs; as in the new ones where the base has none"),
-	TEXT("point", "as in summary.csv"),
-	TEXT("metric", "as in summary.csv; empty where the row is about the whole point"),
+	TEXT("point_id", "identifier of the point in the base results, or in the new results if "
+	                 "the base does not have the point"),
+	TEXT("point", "label of the point, as in summary.csv"),
+	TEXT("metric",
+	     "name of the metric, as in summary.csv; empty if the row applies to the whole point"),
 	TEXT("unit", "unit of the medians"),
-	INTEGER("base_n", "", "runs of the base with a value"),
-	INTEGER("new_n", "", "new runs with a value"),
-	REAL("base_median", "as `unit`", "median of the base"),
+	INTEGER("base_n", "", "number of base runs that have a value"),
+	INTEGER("new_n", "", "number of new runs that have a value"),
+	REAL("base_median", "as `unit`", "median of the base runs"),
 	REAL("new_median", "as `unit`", "median of the new runs"),
-	REAL("change_ratio", "", "`new_median` / `base_median`: 1.05 is 5 % more"),
+	REAL("change_ratio", "", "`new_median` / `base_median`; 1.05 is an increase of 5 %"),
 	REAL("ci_low", "",
-	     "lower end of the 95 % interval of `change_ratio`; empty: it has none, or nothing was "
-	     "compared"),
-	REAL("ci_high", "", "upper end of it"),
-	REAL("p_value", "", "p-value of the rank test"),
-	REAL("p_corrected", "", "p-value after Holm's correction for all tests"),
+	     "lower bound of the 95 % confidence interval of `change_ratio`; empty if there is no "
+	     "such bound or the point was not compared"),
+	REAL("ci_high", "", "upper bound of the 95 % confidence interval of `change_ratio`"),
+	REAL("p_value", "", "p-value of the two-sided Mann-Whitney U test"),
+	REAL("p_corrected", "", "p-value after Holm's correction for multiple comparisons"),
 	REAL("noise_floor_ratio", "",
-	     "changes up to this ratio happen without a cause: 0.05 is 5 %. Empty: not measured"),
-	REAL("threshold_ratio", "", "changes up to this ratio do not matter"),
+	     "noise floor: relative changes up to this size also occur between runs of the same "
+	     "build (0.05 is 5 %); empty if it was not measured"),
+	REAL("threshold_ratio", "",
+	     "threshold: relative changes up to this size are treated as negligible (0.05 is 5 %)"),
 	TEXT("verdict", "regressed, improved, equivalent, inconclusive, not comparable or missing"),
-	TEXT("reason", "why, as a sentence, where that is not plain"),
+	TEXT("reason", "explanation of the verdict, if it needs one"),
 };
 
 static const struct column noise[] = {
-	TEXT("machine_id", "machine on which it was measured"),
-	TEXT("build_id", "programs with which it was measured"),
-	TEXT("suite", "name of the scenario file"),
+	TEXT("machine_id", "identifier of the machine on which the noise floor was measured"),
+	TEXT("build_id", "identifier of the build with which the noise floor was measured"),
+	TEXT("suite", "name of the suite (the scenario file)"),
 	SCENARIO,
 	POINT,
-	TEXT("point", "as in summary.csv"),
-	TEXT("metric", "as in summary.csv"),
+	TEXT("point", "label of the point, as in summary.csv"),
+	TEXT("metric", "name of the metric, as in summary.csv"),
 	TEXT("unit", "unit of the metric"),
-	INTEGER("runs", "", "runs of both halves together"),
-	REAL("floor_ratio", "", "95 % of the changes between two halves of the runs are smaller"),
+	INTEGER("runs", "", "total number of runs"),
+	REAL("floor_ratio", "",
+	     "noise floor: when the runs are split at random into two halves, 95 % of the relative "
+	     "differences between the halves are below this value"),
 };
 
 #define FILE_OF(file, columns)                                                                     \
