@@ -213,10 +213,10 @@ static void print_row(const char *what, double (*cost)(size_t), size_t most)
 
 int main(void)
 {
-	printf("a step of the core, by how many there are of\n");
+	printf("time per step of the server state machine, by the number of:\n");
 	print_row("waiters on the condition", among_waiters, CLIENTS_MAX - 1);
-	print_row("clients in line", in_line, CLIENTS_MAX - 1);
+	print_row("clients in the entry queue", in_line, CLIENTS_MAX - 1);
 	print_row("monitors in use", among_monitors, MONITORS_MAX);
-	print_row("variables, one of them set", among_variables, CLIENTS_MAX - 1);
+	print_row("variables (one is written)", among_variables, CLIENTS_MAX - 1);
 	return 0;
 }

@@ -270,7 +270,7 @@ int main(int argc, char **argv)
 		const int value = atoi(argv[1]);
 
 		if (value <= 0)
-			fail("--rounds N and --window-ms N want a number");
+			fail("--rounds and --window-ms require a positive integer");
 		if (strcmp(argv[0], "--rounds") == 0)
 			rounds = value < ROUNDS_MAX ? value : ROUNDS_MAX;
 		else
@@ -279,19 +279,24 @@ int main(int argc, char **argv)
 	shared =
 	    mmap(NULL, sizeof(*shared), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	if (shared == MAP_FAILED)
-		fail("no memory");
-	printf(
-	    "what honest clients keep: enter and exit of 2 pairs over tcp, median (least-most) of "
-	    "%d\n"
-	    "rounds of %lld ms; quiet: pairs/s undisturbed; first: of that, while the attack "
-	    "begins; then: once\n"
-	    "it goes on; fair: the same, of what is left beside a process that burns the "
-	    "attacker's CPU.\n"
-	    "CPU: of the attacker, of one processor; MiB: of the server, before and at most; sent: "
-	    "MiB\n"
-	    "%-29s %7s %-18s %-18s %-18s %4s %5s %6s %6s %6s %7s %4s\n",
-	    rounds, (long long)window_ms, "attack", "quiet", " first", " then", " fair", "CPU",
-	    "MiB", "most", "sent", "open", "cut", "lost");
+		fail("cannot allocate shared memory");
+	printf("Throughput of 4 well-behaved clients (2 per monitor, over tcp) during an attack.\n"
+	       "Ratios are the median (min-max) of %d rounds, with windows of %lld ms.\n"
+	       "  quiet  enter/exit pairs per second without an attack\n"
+	       "  first  throughput at the start of the attack / quiet\n"
+	       "  then   throughput during the sustained attack / quiet\n"
+	       "  fair   throughput during the sustained attack / throughput while a busy loop\n"
+	       "         uses as much CPU time as the attacker\n"
+	       "  CPU    fraction of one CPU that the attacker used\n"
+	       "  MiB    server memory before the attack\n"
+	       "  most   peak server memory during the attack, in MiB\n"
+	       "  sent   MiB that the attacker sent\n"
+	       "  open   attacker connections still open at the end\n"
+	       "  cut    attacker connections that the server closed\n"
+	       "  lost   sessions that the well-behaved clients lost\n\n"
+	       "%-29s %7s %-18s %-18s %-18s %4s %5s %6s %6s %6s %7s %4s\n",
+	       rounds, (long long)window_ms, "attack", "quiet", " first", " then", " fair", "CPU",
+	       "MiB", "most", "sent", "open", "cut", "lost");
 	for (size_t i = 0; i < attack_count; i++)
 		if (wanted(&attacks[i], argc, argv))
 			play(&attacks[i]);

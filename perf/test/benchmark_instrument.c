@@ -98,15 +98,15 @@ int main(void)
 		                            ITEMS "payload = 1 KiB\n",
 		                            "duration = 50 ms\npayload = 64 B\n" };
 	enum { KINDS = sizeof(keys) / sizeof(keys[0]) };
-	struct figure clock = { .name = "two readings of the clock" };
-	struct figure add = { .name = "a value put into a histogram" };
-	struct figure pattern = { .name = "the pattern of 64 B, made or verified" };
-	struct figure put = { .name = "median latency of a put of 64 B" };
-	struct figure get = { .name = "median latency of a get of 64 B" };
-	struct figure totals[] = { { .name = "processor time of an operation, 8 B" },
-		                   { .name = "processor time of an operation, 64 B" },
-		                   { .name = "processor time of an operation, 1 KiB" },
-		                   { .name = "the same in a measured window, 64 B" } };
+	struct figure clock = { .name = "two consecutive clock reads" };
+	struct figure add = { .name = "adding a value to a histogram" };
+	struct figure pattern = { .name = "generating or verifying a 64 B payload" };
+	struct figure put = { .name = "median put latency, 64 B" };
+	struct figure get = { .name = "median get latency, 64 B" };
+	struct figure totals[] = { { .name = "CPU time per operation, 8 B" },
+		                   { .name = "CPU time per operation, 64 B" },
+		                   { .name = "CPU time per operation, 1 KiB" },
+		                   { .name = "CPU time per operation, 64 B, timed run" } };
 	for (int i = 0; i < REPETITIONS; i++) {
 		struct timer_cost timer;
 		timer_cost_measure(&timer);
@@ -123,8 +123,8 @@ int main(void)
 			}
 		}
 	}
-	printf("%-44s %8s %8s %8s\n", "ns, of an engine that does nothing", "median", "least",
-	       "most");
+	printf("%-44s %8s %8s %8s\n", "harness overhead in ns (null engine)", "median", "min",
+	       "max");
 	print(&clock);
 	print(&add);
 	print(&pattern);
@@ -132,8 +132,9 @@ int main(void)
 	print(&get);
 	for (size_t j = 0; j < KINDS; j++)
 		print(&totals[j]);
-	printf("\nmemory: %zu bytes a worker, %zu for each put and get, and in a measured window\n"
-	       "%zu for each interval and clock\n",
+	printf("\n"
+	       "memory: %zu bytes per worker, %zu bytes per put or get and, in a timed run,\n"
+	       "%zu bytes per sampling interval and latency type (service or response)\n",
 	       sizeof(struct window_worker), sizeof(struct audit_entry),
 	       sizeof(struct series_interval));
 	return 0;

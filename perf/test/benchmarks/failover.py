@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""failover.py BUILD [DEATHS]: how long nobody goes on after the server that leads was killed, of three on this machine.
+"""failover.py BUILD [KILLS]: measure the outage after the leader of three servers on this machine is killed.
 
-This project's servers with their journal in etcd, or alone with one in a file and started again; etcd through etcdctl,
-and ZooKeeper through kazoo, as their own users have them. A client writes all the time, through whichever server answers.
+The script measures dmonitor with its journal in etcd, a single dmonitor server that restarts from a journal file, etcd
+(through etcdctl) and ZooKeeper (through kazoo). One client writes continuously to whichever server is available.
 """
 import contextlib
 import json
@@ -192,18 +192,19 @@ def measure(name: str, servers: Group, ports: list[int], leader: Callable[[list[
 def main() -> None:
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
     server = os.path.join(BUILD, "monitor_server")
-    print(f"Seconds without a write after the leader was killed, {DEATHS} times:\n\n"
-          "| | median | least .. most |\n| --- | ---: | ---: |",
+    print(f"Time without a successful write after the leader is killed ({DEATHS} kills):\n\n"
+          "| system | median (s) | min .. max (s) |\n| --- | ---: | ---: |",
           flush=True)
     ports, members = etcds.free_ports(1), etcds.free_ports(MEMBERS)
     with group(lambda folder: [[server, "--bind", f"tcp://127.0.0.1:{ports[0]}", "--journal", f"{folder}/journal"]]) as one:
-        measure("one server of ours, started again", one, ports, own_leader, own_write)
+        measure("dmonitor, one server, restarted", one, ports, own_leader, own_write)
     with group(lambda folder: etcds.commands(folder, members)) as etcd:
         journal = f"etcd://{','.join(f'127.0.0.1:{port}' for port in members)}/failover"
         own = etcds.free_ports(MEMBERS)
         with group(lambda _: [[server, "--bind", f"tcp://127.0.0.1:{port}", "--journal", journal] for port in own]) as three:
-            measure("three of ours, with etcd", three, own, own_leader, own_write)
-            measure("the same, etcd's leader killed", etcd, members, etcd_leader, lambda _: own_write(own))
+            measure("dmonitor, three servers with etcd", three, own, own_leader, own_write)
+            measure("dmonitor, three servers, etcd leader killed", etcd, members, etcd_leader,
+                    lambda _: own_write(own))
         measure("etcd", etcd, members, etcd_leader, etcd_write)
     keepers = etcds.free_ports(MEMBERS)
     with group(lambda folder: zookeeper_commands(folder, keepers)) as zookeeper:

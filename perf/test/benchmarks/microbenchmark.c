@@ -34,17 +34,17 @@ static const struct measure measures[] = {
 	{ "REQ/REP round trip (R)", PER_OPERATION, 2, 0, 0, 0, work_round_trip, 0 },
 	{ "enter+exit, asynchronous", PER_OPERATION, 1, 1, DMONITOR_ASYNC_EXIT, 0.45, work_pair,
 	  0 },
-	{ "the same, 1,000 monitors", PER_OPERATION, 1, MICROBENCHMARK_MONITORS_MAX,
+	{ "enter+exit, 1,000 monitors", PER_OPERATION, 1, MICROBENCHMARK_MONITORS_MAX,
 	  DMONITOR_ASYNC_EXIT, 0, work_pair, 0 },
 	{ "enter+exit, confirmed", PER_OPERATION, 1, 1, 0, 0.8, work_pair, 0 },
-	{ "hand-overs, 2 contend", RATE, 2, 1, DMONITOR_ASYNC_EXIT, 0, work_contended, 0 },
-	{ "hand-overs, 8 contend", RATE, 8, 1, DMONITOR_ASYNC_EXIT, 0, work_contended, 0 },
-	{ "hand-overs, 64 contend", RATE, 64, 1, DMONITOR_ASYNC_EXIT, 0, work_contended, 0 },
-	{ "signal to wake", PER_OPERATION, 2, 1, DMONITOR_ASYNC_EXIT, 0, work_signal, 0 },
+	{ "handovers, 2 workers", RATE, 2, 1, DMONITOR_ASYNC_EXIT, 0, work_contended, 0 },
+	{ "handovers, 8 workers", RATE, 8, 1, DMONITOR_ASYNC_EXIT, 0, work_contended, 0 },
+	{ "handovers, 64 workers", RATE, 64, 1, DMONITOR_ASYNC_EXIT, 0, work_contended, 0 },
+	{ "signal to wakeup", PER_OPERATION, 2, 1, DMONITOR_ASYNC_EXIT, 0, work_signal, 0 },
 	{ "buffer of 10, 1x1", RATE, 2, 1, DMONITOR_ASYNC_EXIT, 0, work_buffer, 0 },
 	{ "buffer of 10, 4x4", RATE, 8, 1, DMONITOR_ASYNC_EXIT, 0, work_buffer, 0 },
 	{ "buffer of 10, 32x32", RATE, 64, 1, DMONITOR_ASYNC_EXIT, 0, work_buffer, 0 },
-	{ "least / most served of 32", EVENNESS, 32, 1, DMONITOR_ASYNC_EXIT, 0.95, work_contended,
+	{ "min / max ops, 32 workers", EVENNESS, 32, 1, DMONITOR_ASYNC_EXIT, 0.95, work_contended,
 	  0 },
 	{ "put+get, shared memory, 10", SHARED_MEMORY(CAPACITY) },
 	{ "put+get, variables, 10", VARIABLES(CAPACITY) },
@@ -56,7 +56,7 @@ static const struct measure measures[] = {
 	{ "capacity 10,000 / 1", OVER(15, 1.20) },
 	{ "enter+exit, lent", PER_OPERATION, 1, 1, DMONITOR_ASYNC_EXIT | DMONITOR_LEND, 0,
 	  work_pair, 0 },
-	{ "enters, 8 contend, lent", RATE, 8, 1, DMONITOR_ASYNC_EXIT | DMONITOR_LEND, 0,
+	{ "enters, 8 workers, lent", RATE, 8, 1, DMONITOR_ASYNC_EXIT | DMONITOR_LEND, 0,
 	  work_contended, 0 },
 	{ "buffer of 10, 1x1, lent", RATE, 2, 1, DMONITOR_ASYNC_EXIT | DMONITOR_LEND, 0,
 	  work_buffer, 0 },
@@ -72,10 +72,10 @@ static const struct way {
 	bool pinned;          /* to one processor */
 	const char *endpoint; /* what its endpoints begin with */
 } ways[] = {
-	{ "plain", true, "" },
-	{ "over libzmq", true, "zeromq+" },
-	{ "plain", false, "" },
-	{ "over libzmq", false, "zeromq+" },
+	{ "plain sockets", true, "" },
+	{ "libzmq", true, "zeromq+" },
+	{ "plain sockets", false, "" },
+	{ "libzmq", false, "zeromq+" },
 };
 enum { WAYS = sizeof(ways) / sizeof(ways[0]) };
 
@@ -183,7 +183,7 @@ static void print_ways(size_t first, bool has_bars, size_t repetitions)
 {
 	static const char *const units[] = { "R", "per R", "", "" };
 
-	printf("\n%-34s %-28s %s\n", ways[first].pinned ? "on one processor" : "on all processors",
+	printf("\n%-34s %-28s %s\n", ways[first].pinned ? "on one CPU" : "on all CPUs",
 	       ways[first].name, ways[first + 1].name);
 	for (int m = 0; m < MEASURES; m++) {
 		const struct measure *measure = &measures[m];
@@ -243,22 +243,26 @@ static int measure_all(struct board *board, int repetitions, int cpu, const cpu_
 		}
 		fprintf(stderr, "repetition %d of %d done\n", i + 1, repetitions);
 	}
-	printf("medians of %d, least and most\n", repetitions);
+	printf("Median (min .. max) of %d repetitions. R is one ZeroMQ REQ/REP round trip:\n"
+	       "\"R\" marks a latency in round trips, \"per R\" operations per round trip.\n"
+	       "Exits are asynchronous unless marked confirmed. NxM is producers x consumers.\n"
+	       "The number after a storage type is the buffer capacity.\n"
+	       "On all CPUs, plain sockets are checked against targets for an idle machine.\n",
+	       repetitions);
 	print_ways(0, false, (size_t)repetitions);
 	print_ways(2, true, (size_t)repetitions);
 	return 0;
 }
 
 static const char help_text[] =
-    "usage: microbenchmark [--cpu N] [--repetitions N]\n"
-    "\n"
-    "Measures enter+exit, hand-overs, signals and the bounded buffer against a ZeroMQ REQ/REP\n"
-    "round trip over TCP in the same run: over plain sockets and over libzmq, with everything on\n"
-    "one processor and on all.\n"
-    "\n"
-    "  --cpu N          the one processor (default 1, or 0 where there is only one)\n"
-    "  --repetitions N  1 to 100 (default 5); each measures everything once, in turn\n"
-    "  --help           print this\n";
+    "usage: microbenchmark [--cpu N] [--repetitions N]\n\n"
+    "Measures enter+exit, lock handovers, signals and the bounded buffer, relative\n"
+    "to a ZeroMQ REQ/REP round trip over TCP measured in the same run. Each test\n"
+    "runs over plain sockets and over libzmq, first on one CPU and then on all CPUs.\n\n"
+    "  --cpu N          CPU for the single-CPU tests (default 1, or 0 if the machine\n"
+    "                   has only one CPU)\n"
+    "  --repetitions N  number of passes over all tests, 1 to 100 (default 5)\n"
+    "  --help           print this help\n";
 
 int main(int argc, char **argv)
 {
@@ -289,8 +293,7 @@ int main(int argc, char **argv)
 	if (cpu < 0)
 		cpu = CPU_ISSET(1, &all) ? 1 : 0;
 	if (pin(cpu) != 0) {
-		fprintf(stderr, "microbenchmark: cannot run on processor %d: %s\n", cpu,
-		        strerror(errno));
+		fprintf(stderr, "microbenchmark: cannot run on CPU %d: %s\n", cpu, strerror(errno));
 		return 2;
 	}
 	return measure_all(board, repetitions, cpu, &all);

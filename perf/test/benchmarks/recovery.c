@@ -71,7 +71,7 @@ static int close_all(struct campaign *campaign)
 		if (systems[s]->close(&campaign->sites[s]) != 0)
 			result = 1;
 	if (faulty || unclosed)
-		fprintf(stderr, "recovery: %s could not be written\n", campaign->options->csv);
+		fprintf(stderr, "recovery: cannot write %s\n", campaign->options->csv);
 	return result;
 }
 
@@ -128,21 +128,19 @@ static bool print_all(struct campaign *campaign)
 }
 
 static const char help_text[] =
-    "usage: recovery [--kills N] [--limit-ms N] [--csv FILE]\n"
-    "\n"
-    "Kills processes that hold a lock, queue for it, wait on its condition, or have been\n"
-    "signalled, and times how long it takes until somebody who depends on them goes on: this\n"
-    "project's monitors over tcp and ipc, and a robust pthread mutex with a condition variable\n"
-    "in shared memory. After a waiter's death 4 signals are sent (or broadcasts), each when a\n"
-    "living process waits.\n"
-    "\n"
-    "  --kills N     of each kind, 1 to 1000 (default 50)\n"
-    "  --limit-ms N  what has not come so late never comes, 100 to 60000 (default 1000)\n"
-    "  --csv FILE    write a row for each attempt\n"
-    "  --help        print this\n"
-    "\n"
-    "Exit status: 0 measured, 1 a monitor lost a signal, was stuck, or could not be measured,\n"
-    "2 usage.\n";
+    "usage: recovery [--kills N] [--limit-ms N] [--csv FILE]\n\n"
+    "Kills a process that holds a lock, is queued for it, waits on its condition or\n"
+    "has just been signalled, and measures the time until a dependent process makes\n"
+    "progress. It compares dmonitor over tcp and ipc with a robust pthread mutex and\n"
+    "a condition variable in shared memory. After killing a waiter, it sends 4\n"
+    "signals (or broadcasts), each while a surviving process is waiting.\n\n"
+    "  --kills N     attempts per fault and system, 1 to 1000 (default 50)\n"
+    "  --limit-ms N  time in ms after which a process counts as stuck, 100 to 60000\n"
+    "                (default 1000)\n"
+    "  --csv FILE    write one row per attempt to FILE\n"
+    "  --help        print this help\n\n"
+    "Exit status: 0 on success; 1 if dmonitor lost a signal, was stuck or could not\n"
+    "be measured; 2 for a usage error.\n";
 
 static bool read_number(const char *text, int64_t low, int64_t high, int64_t *value)
 {
@@ -182,7 +180,7 @@ static int read_options(int argc, char **argv, struct options *options)
 	options->kills = (size_t)kills;
 	if (good && optind == argc)
 		return -1;
-	fprintf(stderr, "recovery: --help tells how it is used\n");
+	fprintf(stderr, "recovery: invalid arguments; see `recovery --help`\n");
 	return 2;
 }
 

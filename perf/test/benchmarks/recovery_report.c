@@ -34,8 +34,7 @@ bool recovery_cell_kept(const struct recovery_cell *cell)
 void recovery_print_head(FILE *file)
 {
 	fprintf(file, "%-25s %-13s %5s %11s %11s %11s %6s %8s %5s %8s\n", "fault", "system",
-	        "times", "least ms", "median ms", "worst ms", "never", "signals", "lost",
-	        "blocked");
+	        "tries", "min ms", "median ms", "max ms", "never", "signals", "lost", "blocked");
 }
 
 static const char *verdict(enum recovery_fault fault, const struct recovery_cell *cell,
@@ -72,8 +71,8 @@ void recovery_print_row(FILE *file, const struct recovery_system *system, enum r
 	fputc('\n', file);
 	if (cell->early + cell->unnoticed + cell->disturbed > 0)
 		fprintf(file,
-		        "  before the lease was over: %zu; exit not told ESTALE: %zu; "
-		        "next owner disturbed: %zu\n",
+		        "  takeovers before the lease expired: %zu; late exits without ESTALE: "
+		        "%zu; next owner disturbed: %zu\n",
 		        cell->early, cell->unnoticed, cell->disturbed);
 }
 
