@@ -8,6 +8,7 @@
 #include <limits.h>
 #include <stdio.h>
 
+#include "../base/paragraph.h"
 #include "../base/sentence.h"
 #include "../../monitor/own_file.h"
 
@@ -115,7 +116,9 @@ void engine_help(FILE *out)
 {
 	for (int64_t kind = 0; engine_names[kind] != NULL; kind++) {
 		const struct engine *engine = engine_of(kind);
-		fprintf(out, "  %-13s %s\n", engine_names[kind],
-		        engine->absent != NULL ? engine->absent : engine->help);
+		char label[KEYS_NAME_BYTES];
+		sentence(label, sizeof(label), "  %s", engine_names[kind]);
+		paragraph_print(out, label, 16, "%s",
+		                engine->absent != NULL ? engine->absent : engine->help);
 	}
 }

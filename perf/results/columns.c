@@ -9,6 +9,7 @@
 
 #include "../../monitor/clock.h"
 #include "csv_write.h"
+#include "../base/paragraph.h"
 #include "../base/sentence.h"
 
 const struct column *columns_find(const char *name)
@@ -132,8 +133,9 @@ void columns_help(const struct column_file *file, FILE *out)
 {
 	for (size_t i = 0; i < file->count; i++) {
 		const struct column *column = &file->columns[i];
-		fprintf(out, "  %-23s %s%s%s\n      %s\n", column->name, type_name(column->type),
-		        column->unit[0] != '\0' ? ", " : "", column->unit, column->meaning);
+		fprintf(out, "  %-23s %s%s%s\n", column->name, type_name(column->type),
+		        column->unit[0] != '\0' ? ", " : "", column->unit);
+		paragraph_print(out, "", 6, "%s", column->meaning);
 	}
 }
 

@@ -6,7 +6,7 @@
 
 #include "range.h"
 
-enum { LINE_WIDTH = 80, HELP_INDENT = 6 };
+enum { HELP_INDENT = 6 };
 
 const char keys_example[] =
     "; Does a larger buffer help, with pushed replies and with polling?\n\n"
@@ -93,24 +93,6 @@ static const struct group {
 };
 enum { GROUPS = sizeof(groups) / sizeof(groups[0]) };
 
-/* Print ${text} in lines of LINE_WIDTH, each behind ${indent} blanks. */
-static void print_wrapped(const char *text, int indent, FILE *out)
-{
-	int column = 0;
-	while (*text != '\0') {
-		int word = (int)strcspn(text, " ");
-		if (column > 0 && column + 1 + word > LINE_WIDTH) {
-			fputc('\n', out);
-			column = 0;
-		}
-		fprintf(out, "%*s%.*s", column == 0 ? indent : 1, "", word, text);
-		column += (column == 0 ? indent : 1) + word;
-		text += word;
-		text += strspn(text, " ");
-	}
-	fputc('\n', out);
-}
-
 /* Whether the default of ${key} is the value of the [suite] key with the same name. */
 static bool defaults_to_suite(const struct key *key)
 {
@@ -126,8 +108,8 @@ static void help_key(const struct key *key, FILE *out)
 	         key->fallback[0] != '\0' ? "; default: " : "",
 	         defaults_to_suite(key) ? "the value in [suite]" : key->fallback);
 	fprintf(out, "  %s\n", key->name);
-	print_wrapped(line, HELP_INDENT, out);
-	print_wrapped(key->help, HELP_INDENT, out);
+	paragraph_print(out, "", HELP_INDENT, "%s", line);
+	paragraph_print(out, "", HELP_INDENT, "%s", key->help);
 }
 
 /* The type and range of ${key}, as a cell of a Markdown table. */

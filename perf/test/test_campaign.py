@@ -257,7 +257,7 @@ def test_another_campaign_is_refused_and_its_difference_named():
         refused("[scenario a] producers is 2 in the given scenario and 1 in the saved", options=("--set", "producers=2"), file=False)
         refused("[suite] name is a-quick in the given scenario and a in the saved", options=("--quick",))
         with environment(PERFORMANCE_TEST_MACHINE="another"):
-            refused("cannot resume on a different machine: ", "there and \"another\" here; machine_id was ")
+            refused("cannot resume on a different machine: ", "and is now \"another\"; machine_id was ")
         refused("cannot resume with a different build: ", "build_id was ",
                 options=("--server-program", os.path.join(other, "monitor_server")))
         point = place.rows()[0]["point_id"]

@@ -463,7 +463,8 @@ static void results_that_cannot_be_read_are_told(void **state)
 {
 	(void)state;
 	assert_int_equal(draw("/nonexistent.csv", folder), 1);
-	assert_string_equal(text, "/nonexistent.csv: cannot be read: No such file or directory\n");
+	assert_string_equal(text,
+	                    "/nonexistent.csv: cannot read the file: No such file or directory\n");
 }
 
 int main(void)

@@ -234,7 +234,7 @@ static void the_longest_wait_is_shown_for_each_tenure(void **state)
 	    "t,9,p6,r7,ok,lock,monitor,2,7000000,yes,100000\n");
 	assert_int_equal(draw(input, "loans", "svg"), 0);
 	check_block("loans.dat", 0,
-	            "# by default\nworkers,median,low,high,runs\n2,1,1,1,1\n4,3,3,3,1\n");
+	            "# default settings\nworkers,median,low,high,runs\n2,1,1,1,1\n4,3,3,3,1\n");
 	check_block("loans.dat", 1,
 	            "# lend=yes, tenure 100 us\nworkers,median,low,high,runs\n"
 	            "2,3,2,4,2\n4,5,5,5,1\n");

@@ -214,18 +214,18 @@ static const struct bad_results {
 	const char *sentence;
 } bad_results[] = {
 	{ "producers,consumers,items_per_producer,ops_per_second\n1,1,1,1\n",
-	  ":1: there is no column \"capacity\"" },
+	  ":1: missing column \"capacity\"" },
 	{ "producers,consumers,items_per_producer,capacity\n1,1,1,1\n",
-	  ":1: there is no column \"ops_per_second\"" },
+	  ":1: missing column \"ops_per_second\"" },
 	{ "producers,consumers,items_per_producer,capacity,ops_per_second\n",
-	  ": there is no run in it" },
+	  ": the file contains no runs" },
 	{ "producers,consumers,items_per_producer,capacity,ops_per_second\n1,,1,1,1\n",
 	  ":2: column \"consumers\" is empty" },
 	{ "producers,consumers,items_per_producer,capacity,ops_per_second\n1,1,1,1,fast\n",
 	  ":2: column \"ops_per_second\": \"fast\" is not a number" },
 	{ "producers,consumers,items_per_producer,capacity,ops_per_second,suite\n1,1,1,1,9,a\n"
 	  "1,1,1,1,9,b\n",
-	  ":3: a second suite, \"b\"; only one at a time can be shown" },
+	  ":3: the file contains a second suite, \"b\"; only one suite can be shown at a time" },
 };
 
 static void columns_that_no_run_fills_may_be_gone(void **state)
@@ -282,7 +282,8 @@ static void foreign_buckets_are_refused(void **state)
 		fprintf(file, "run_id,scenario,operation,low_ns,high_ns,count\n%s\n", rows[i]);
 		fclose(file);
 		snprintf(expected, sizeof(expected),
-		         "%s//histograms.csv:2: this is not a bucket of this program's histograms",
+		         "%s//histograms.csv:2: invalid histogram bucket: low_ns and high_ns must "
+		         "match a bucket of performance_test, and count must be a positive integer",
 		         folder);
 		assert_int_equal(load("", &results, error, sizeof(error)), EINVAL);
 		assert_string_equal(error, expected);

@@ -84,7 +84,7 @@ def test_a_full_disk_is_told_with_the_path_and_takes_no_run_that_was_kept():
                 program = Program("performance_test", "run", "--no-plots", "-o", disk + "/results", "--csv", rows, file)
                 program.ends(1)
                 assert complaint.search(program.said), (left_kib, program.said)
-                assert not re.search("out of memory|Input/output|cut off", program.said), (left_kib, program.said)
+                assert not re.search("out of memory|Input/output|is truncated", program.said), (left_kib, program.said)
                 ends.add(os.path.basename(complaint.search(program.said).group(1)))
                 if "to resume: " not in program.said:
                     continue

@@ -269,7 +269,7 @@ static void other_columns_are_refused_before_anything_runs(void **state)
 	snprintf(csv, sizeof(csv), "%s/all.csv", fixture.folder);
 	support_write_file(csv, "producers,consumers\n1,2\n");
 	assert_int_equal(run_scenario(&fixture, "--csv", csv), 2);
-	assert_contains(fixture.process.err, "all.csv:1: other columns");
+	assert_contains(fixture.process.err, "all.csv:1: cannot append because the columns differ");
 	assert_false(exists(fixture.folder, "results"));
 	tear_down(&fixture);
 }

@@ -343,7 +343,7 @@ static void a_column_or_an_axis_that_there_is_not_is_told(void **state)
 	                              "ops_per_second?\n"));
 	wish = (struct show_choice){ .by = "capacityy" };
 	assert_int_not_equal(show_check(&wish, shown), 0);
-	assert_string_equal(shown, "there is no axis \"capacityy\"; did you mean capacity?");
+	assert_string_equal(shown, "unknown axis \"capacityy\"; did you mean capacity?");
 	wish = (struct show_choice){ .metrics = "status" };
 	assert_int_equal(run(show_wish, CORPUS "polling", shown), 1);
 	assert_non_null(strstr(shown, "performance_results_distributed.csv:2: "));
@@ -403,7 +403,8 @@ static void what_cannot_be_read_is_told(void **state)
 
 	(void)state;
 	assert_int_equal(run(show_table, "/nonexistent", shown), 1);
-	assert_string_equal(shown, "/nonexistent: cannot be read: No such file or directory\n");
+	assert_string_equal(shown,
+	                    "/nonexistent: cannot read the file: No such file or directory\n");
 }
 
 /* These suites sweep too many parameters for a single table. */

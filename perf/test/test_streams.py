@@ -48,7 +48,7 @@ def test_who_pipes_a_verb_gets_no_complaint_of_it():
         # What can be shown is, and what cannot is told beside it.
         ended = execute(folder, "performance_test", "show", "--format", "csv", RESULTS, "nowhere")
         assert ended.returncode == 1 and ended.stdout.startswith('"suite"') and "nowhere" not in ended.stdout, ended
-        assert ended.stderr == "nowhere: cannot be read: No such file or directory\n", ended
+        assert ended.stderr == "nowhere: cannot read the file: No such file or directory\n", ended
 
 
 def say_into(output, folder, words, **options):

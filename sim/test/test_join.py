@@ -103,8 +103,8 @@ def test_a_place_whose_worker_leaves_before_the_start_is_another_ones():
 def test_who_cannot_work_says_why_and_its_place_is_another_ones():
     organiser = organise("--items", "5", *QUICKLY, "--gathering", "demo")
     stranger = Program("performance_test", "join", organiser.endpoint(), "--role", "consumer", "--gathering", "demo")
-    stranger.ends(1, "what gathers workers there is another program")
-    organiser.until(") failed to start: what gathers workers there is another program, or another version of this one; its "
+    stranger.ends(1, "the coordinator is a different program")
+    organiser.until(") failed to start: the coordinator is a different program or an incompatible version; its "
                     "slot is free again\n")
     workers = join_all(organiser.endpoint(), "--gathering", "demo")
     organiser.ends(0, RIGHT)
