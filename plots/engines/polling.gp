@@ -1,5 +1,5 @@
-# Redraws polling from polling.dat: gnuplot polling.gp
-# First what the results say, then the script.
+# To redraw the polling chart from polling.dat, run: gnuplot polling.gp
+# The values taken from the results come first, followed by the script.
 name = 'polling'
 formats = 'svg png'
 on_paper = 0
@@ -7,8 +7,9 @@ bare = 0
 columns = 0
 suite = 'engines'
 suite_characters = ''
-runs = '2 to 6 runs a point; 433 suspect runs among them'
-bar = 'bar: 95 % interval of the median (below 6 runs: lowest and highest)'
+has_producers = 1
+runs = '2 to 6 runs per point (parameter combination). Includes 433 suspect (possibly distorted) runs.'
+bar = 'Error bar: 95 % confidence interval (minimum to maximum with fewer than 6 runs).'
 machine = 'AMD EPYC, 2 CPUs; commit 08f636bf; 2026-12-24'
 x_unit = 'ms'
 x_low = 0.7142857143
@@ -52,14 +53,15 @@ series_name[4] = '8x8, capacity 10'
 p50_push[4] = 991.231
 p99_push[4] = 1441.791
 messages_push[4] = 4.00774772
-# Polling against push: latency and messages for each operation, against the poll interval.
+# Polling compared with push: latency and messages per operation against the poll interval.
 
 load "style.gp"
 
-title = "Polling against push: ".suite
-question = "What does polling cost, and what does a longer interval buy?"
-bars = "Filled: p50, the median of the runs; ".bar."; hollow: p99 of all runs together; dashed: push, its p99 thin"
-panel_height = 440 + 26 * series
+title = "Polling compared with push: ".suite
+question = "Latency and messages per operation by poll interval (lower is better)"
+bars = "Filled marker: median of the runs (left: of their p50 latency). ".bar \
+	." Hollow marker: p99 latency, if there are enough operations. Dashed line: push mode (thin: its p99)."
+panel_height = 460 + 26 * series
 height = head + foot + panel_height
 
 set logscale x
@@ -77,10 +79,10 @@ do for [format in formats] {
 	do for [side = 1:2] {
 		set lmargin at screen along(left_edge[side])
 		set rmargin at screen along(left_edge[side] + 490)
-		set key at screen along(left_edge[side] - 60), screen below(head + 425) \
+		set key at screen along(left_edge[side] - 60), screen below(head + 445) \
 			left top Left reverse samplen 2 font letters
 		if (side == 1) {
-			set label 5 "latency of ".operation." [".y_unit.", log scale]" at screen along(left_edge[side] - 60), screen below(head + 18) left font relative(20)
+			set label 5 operation." latency [".y_unit.", log scale]" at screen along(left_edge[side] - 60), screen below(head + 18) left font relative(20)
 			set logscale y
 			set ytics ()
 			set for [i = 1:y_ticks] ytics add (tick(y_tick[i]) y_tick[i])
@@ -89,12 +91,12 @@ do for [format in formats] {
 					using (column("interval")):(column("median")):(column("low")):(column("high")) \
 					with yerrorlines lt i title barred("polling, ".series_name[i]), \
 				for [i = 1:series] NaN with points lt i title unbarred("polling, ".series_name[i]), \
-				for [i = 1:series] "polling.dat" index 3 * (i - 1) + 1 using (column("interval")):(column("p99")) \
-					with linespoints lt i lw 1 pt int(word(marks, i)) - 1 notitle, \
+				for [i = 1:series] for [k = 1:rings(format)] "polling.dat" index 3 * (i - 1) + 1 using (column("interval")):(column("p99")) \
+					with linespoints lt i lw 1 pt int(word(marks, i)) - 1 ps marker(ring(1.5, k)) notitle, \
 				for [i = 1:series] p50_push[i] with lines lt i dt (12, 7) notitle, \
 				for [i = 1:series] p99_push[i] with lines lt i lw 1 dt (12, 7) notitle
 		} else {
-			set label 5 "messages / operation" at screen along(left_edge[side] - 60), screen below(head + 18) left font relative(20)
+			set label 5 "messages per operation" at screen along(left_edge[side] - 60), screen below(head + 18) left font relative(20)
 			unset logscale y
 			set ytics autofreq
 			set yrange [0:*]

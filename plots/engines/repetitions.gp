@@ -1,5 +1,5 @@
-# Redraws repetitions from repetitions.dat: gnuplot repetitions.gp
-# First what the results say, then the script.
+# To redraw the repetitions chart from repetitions.dat, run: gnuplot repetitions.gp
+# The values taken from the results come first, followed by the script.
 name = 'repetitions'
 formats = 'svg png'
 on_paper = 0
@@ -7,63 +7,59 @@ bare = 0
 columns = 0
 suite = 'engines'
 suite_characters = ''
-runs = '2 to 6 runs a point; 433 suspect runs among them'
-bar = 'bar: 95 % interval of the median (below 6 runs: lowest and highest)'
+has_producers = 1
+runs = '2 to 6 runs per point (parameter combination). Includes 433 suspect (possibly distorted) runs.'
+bar = 'Error bar: 95 % confidence interval (minimum to maximum with fewer than 6 runs).'
 machine = 'AMD EPYC, 2 CPUs; commit 08f636bf; 2026-12-24'
-series = 6
+coloured = 0
+series = 1
 y_low = 4.259973349
 y_high = 195.7400267
 x_low = 0
 x_high = 855
 suspects = 433
 each = '79 or 80'
-longest = 16
+longest = 0
 left_out = ''
-array series_name[6]
-series_name[1] = 'lock'
-series_name[2] = 'lock-async'
-series_name[3] = 'lock-lent'
-series_name[4] = 'lock-one-machine'
-series_name[5] = 'buffer'
-series_name[6] = 'other scenarios'
-# Each run in the order in which they were done, as a share of its point's median.
+# The throughput of each run in execution order, as a percentage of its point's median.
 
 load "style.gp"
 
-title = "Run after run: ".suite
-question = "Did the machine drift while this was measured? Flat is good"
-bars = "Dot: the throughput of a run over the median of its point".(suspects ? "; hollow: suspect" : "").(each ne "" ? sprintf("; line: median of each %s runs", each) : "")
-legend = series > 1 ? 80 + 10.6 * (longest < 16 ? 16 : longest > 46 ? 46 : longest) : 30
+title = "Drift between runs: ".suite
+question = "Throughput of each run in execution order (a flat line means that the machine was stable)"
+bars = "Dot: one run.".(suspects ? " Hollow dot: a suspect run." : "") \
+	.(each ne "" ? sprintf(" Solid line: median of each group of %s consecutive runs.", each) : "")
+has_legend = series > 1 && !as_text # text has no colours
+legend = has_legend ? legend_width : 30
 height = head + foot + 480
 
-# Black is the line.
-dot_colour(i) = i < 6 ? word(colours, i + 1) : "#a0a0a0"
+dot_colour(i) = coloured ? word(colours, series_colour[i]) : "#404040"
 
 set xrange [x_low:x_high]
 set yrange [y_low:y_high]
-set xlabel "run, in the order in which they were done"
+set xlabel "run number"
 set key Left reverse samplen 0.6 width 1
 
 do for [format in formats] {
 	@start
 	letters = fitting(18, longest, 46)
-	set label 5 "% of the median" at screen along(50), screen below(head + 14) left font relative(18)
+	set label 5 "throughput [% of the median of the same point]" at screen along(50), screen below(head + 14) left font relative(18)
 	set lmargin at screen along(110)
 	set rmargin at screen along(width - legend)
 	set tmargin at screen below(head + 40)
 	set bmargin at screen below(head + 400)
-	if (series > 1) {
+	if (has_legend) {
 		set key at screen along(width - legend + 10), screen below(head + 40) left top font letters
 	} else {
 		unset key
 	}
 	plot 100 with lines lw 1.5 dt (12, 7) lc rgb quiet notitle, \
 		for [i = 1:series] "repetitions.dat" index 2 * (i - 1) using (column("order")):(column("percent")) \
-			with points lc rgb dot_colour(i) pt 7 ps 0.7 title series_name[i], \
-		for [i = 1:series] "repetitions.dat" index 2 * (i - 1) + 1 using (column("order")):(column("percent")) \
-			with points lc rgb dot_colour(i) pt 6 ps 0.9 lw 1.5 notitle, \
+			with points lc rgb dot_colour(i) pt 7 ps marker(0.9) title (coloured ? series_name[i] : ""), \
+		for [i = 1:series] for [k = 1:rings(format)] "repetitions.dat" index 2 * (i - 1) + 1 using (column("order")):(column("percent")) \
+			with points lc rgb dot_colour(i) pt 6 ps marker(ring(1.2, k)) lw 1.5 notitle, \
 		"repetitions.dat" index 2 * series using (column("order")):(column("percent")) \
-			with lines lt 1 notitle
+			with lines lw 3 dt 1 lc rgb "#808080" notitle
 	@framed
 	@finish
 }

@@ -1,5 +1,5 @@
-# Redraws engines from engines.dat: gnuplot engines.gp
-# First what the results say, then the script.
+# To redraw the engines chart from engines.dat, run: gnuplot engines.gp
+# The values taken from the results come first, followed by the script.
 name = 'engines'
 formats = 'svg png'
 on_paper = 0
@@ -7,8 +7,9 @@ bare = 0
 columns = 0
 suite = 'lending'
 suite_characters = ''
-runs = '5 runs a point; 249 suspect runs among them'
-bar = 'bar: lowest and highest run'
+has_producers = 1
+runs = '5 runs per point (parameter combination). Includes 249 suspect (possibly distorted) runs.'
+bar = 'Error bar: minimum to maximum.'
 machine = 'AMD EPYC, 2 CPUs; commit 1e01138a; 2026-12-24'
 name_width = 7
 rows = 5
@@ -45,21 +46,21 @@ series_name[5] = 'lend=yes, 8 processes'
 series_name[6] = 'lend=yes, 32 processes'
 panel_row[1] = 1
 panel_place[1] = 1
-panel_title[1] = 'operations / s'
+panel_title[1] = 'throughput [operations/s]'
 panel_ticks[1] = '%.0s%c'
 linear[1] = 0
 x_low[1] = 1000
 x_high[1] = 10000000
 panel_row[2] = 1
 panel_place[2] = 2
-panel_title[2] = 'CPU time / operation'
+panel_title[2] = 'CPU time per operation'
 panel_ticks[2] = '%.0s%cs'
 linear[2] = 0
 x_low[2] = 1e-07
 x_high[2] = 0.001
 panel_row[3] = 1
 panel_place[3] = 3
-panel_title[3] = 'messages / operation'
+panel_title[3] = 'messages per operation'
 panel_ticks[3] = '%g'
 linear[3] = 0
 x_low[3] = 1e-06
@@ -70,25 +71,25 @@ lines_before[2] = 2
 line_name[3] = 'monitor'
 line_name[4] = 'redis'
 row_series[2] = 2
-series_name[7] = 'by default'
+series_name[7] = 'default settings'
 series_name[8] = 'lend=yes'
 panel_row[4] = 2
 panel_place[4] = 1
-panel_title[4] = 'operations / s'
+panel_title[4] = 'throughput [operations/s]'
 panel_ticks[4] = '%.0s%c'
 linear[4] = 0
 x_low[4] = 1000
 x_high[4] = 10000
 panel_row[5] = 2
 panel_place[5] = 2
-panel_title[5] = 'CPU time / operation'
+panel_title[5] = 'CPU time per operation'
 panel_ticks[5] = '%.0s%cs'
 linear[5] = 0
 x_low[5] = 1e-05
 x_high[5] = 0.001
 panel_row[6] = 2
 panel_place[6] = 3
-panel_title[6] = 'messages / operation'
+panel_title[6] = 'messages per operation'
 panel_ticks[6] = '%g'
 linear[6] = 0
 x_low[6] = 1
@@ -107,21 +108,21 @@ series_name[17] = '4x4, capacity 1'
 series_name[18] = 'lend=yes, 4x4, capacity 1'
 panel_row[7] = 3
 panel_place[7] = 1
-panel_title[7] = 'operations / s'
+panel_title[7] = 'throughput [operations/s]'
 panel_ticks[7] = '%.0s%c'
 linear[7] = 0
 x_low[7] = 1000
 x_high[7] = 1000000
 panel_row[8] = 3
 panel_place[8] = 2
-panel_title[8] = 'CPU time / operation'
+panel_title[8] = 'CPU time per operation'
 panel_ticks[8] = '%.0s%cs'
 linear[8] = 0
 x_low[8] = 1e-06
 x_high[8] = 0.001
 panel_row[9] = 3
 panel_place[9] = 3
-panel_title[9] = 'messages / operation'
+panel_title[9] = 'messages per operation'
 panel_ticks[9] = '%g'
 linear[9] = 0
 x_low[9] = 0.1
@@ -138,21 +139,21 @@ series_name[21] = '4x4'
 series_name[22] = 'lend=yes, 4x4'
 panel_row[10] = 4
 panel_place[10] = 1
-panel_title[10] = 'operations / s'
+panel_title[10] = 'throughput [operations/s]'
 panel_ticks[10] = '%.0s%c'
 linear[10] = 0
 x_low[10] = 10000
 x_high[10] = 100000
 panel_row[11] = 4
 panel_place[11] = 2
-panel_title[11] = 'CPU time / operation'
+panel_title[11] = 'CPU time per operation'
 panel_ticks[11] = '%.0s%cs'
 linear[11] = 0
 x_low[11] = 1e-05
 x_high[11] = 0.001
 panel_row[12] = 4
 panel_place[12] = 3
-panel_title[12] = 'messages / operation'
+panel_title[12] = 'messages per operation'
 panel_ticks[12] = '%g'
 linear[12] = 0
 x_low[12] = 1
@@ -171,32 +172,33 @@ series_name[29] = '32 processes'
 series_name[30] = 'lend=yes, tenure 0 ns, 2 processes'
 panel_row[13] = 5
 panel_place[13] = 1
-panel_title[13] = 'operations / s'
+panel_title[13] = 'throughput [operations/s]'
 panel_ticks[13] = '%.0s%c'
 linear[13] = 0
 x_low[13] = 1000
 x_high[13] = 10000000
 panel_row[14] = 5
 panel_place[14] = 2
-panel_title[14] = 'CPU time / operation'
+panel_title[14] = 'CPU time per operation'
 panel_ticks[14] = '%.0s%cs'
 linear[14] = 0
 x_low[14] = 1e-07
 x_high[14] = 0.001
 panel_row[15] = 5
 panel_place[15] = 3
-panel_title[15] = 'messages / operation'
+panel_title[15] = 'messages per operation'
 panel_ticks[15] = '%g'
 linear[15] = 0
 x_low[15] = 0.001
 x_high[15] = 10
-# The same work on several systems: a row of panels for each scenario, a line for each system.
+# The same workload on several systems: a row of panels per scenario, and a line per system.
 
 load "style.gp"
 
-title = "Side by side: ".suite
-question = "Which system does the same work how fast, and what does it cost?"
-bars = "Point: median; ".bar.". Best first; where bars overlap, no difference can be told"
+title = "Systems compared: ".suite
+question = "Performance of each system on the same workload, best system first"
+bars = "Marker: median of the runs. ".bar." Overlapping error bars do not establish a difference." \
+	." Each panel has a separate scale, which is logarithmic except for percentages."
 text_line = as_text ? 2.1 * width / columns : 0 # in pixels
 line_height = as_text ? 2 * text_line : 25
 # A legend stands beside its row's name, or where its own names are long, below that in columns.
@@ -237,7 +239,7 @@ do for [format in formats] {
 			if (row_series[row] > 1) {
 				set for [i = 1:row_series[row]] label 20 + i series_name[series_max * (row - 1) + i] \
 					at screen along(legend_left(row, i)), screen below(top + legend_top(i)) \
-					left font fitting(15, longest, legend_below ? 42 : 14) point lt i ps 1 offset 1, 0
+					left font fitting(15, longest, legend_below ? 42 : 14) point lt i ps marker(1) offset 1, 0
 			}
 		} else {
 			set for [i = 1:row_lines[row]] ytics add ("" i)
@@ -254,7 +256,7 @@ do for [format in formats] {
 		set xrange [x_low[panel]:x_high[panel]]
 		plot for [i = 1:row_series[row]] "engines.dat" index block + i - 1 \
 			using (column("median")):(column("y")):(column("low")):(column("high")) \
-			with xerrorbars lt i ps 1 lw 1.8 notitle
+			with xerrorbars lt i ps marker(1) lw 1.8 notitle
 		block = block + row_series[row]
 		@framed
 		unset label 5

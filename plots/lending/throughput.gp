@@ -1,5 +1,5 @@
-# Redraws throughput from throughput.dat: gnuplot throughput.gp
-# First what the results say, then the script.
+# To redraw the throughput chart from throughput.dat, run: gnuplot throughput.gp
+# The values taken from the results come first, followed by the script.
 name = 'throughput'
 formats = 'svg png'
 on_paper = 0
@@ -7,8 +7,9 @@ bare = 0
 columns = 0
 suite = 'lending'
 suite_characters = ''
-runs = '5 runs a point; 249 suspect runs among them'
-bar = 'bar: lowest and highest run'
+has_producers = 1
+runs = '5 runs per point (parameter combination). Includes 249 suspect (possibly distorted) runs.'
+bar = 'Error bar: minimum to maximum.'
 machine = 'AMD EPYC, 2 CPUs; commit 1e01138a; 2026-12-24'
 logarithmic = 1
 y_low = 1.960784314
@@ -23,13 +24,16 @@ panels = 4
 per_panel = 6
 joined = 0
 untold = ''
-y_unit = '1000 operations / s'
+y_unit = 'thousand operations/s'
 longest = 41
 left_out = ''
 array y_tick[4]
 array tick_at[9]
 array tick_name[9]
 array series_name[21]
+array series_colour[21]
+array series_mark[21]
+array series_dash[21]
 y_tick[1] = 10
 y_tick[2] = 100
 y_tick[3] = 1000
@@ -53,35 +57,99 @@ tick_name[8] = '8x8'
 tick_at[9] = 8
 tick_name[9] = '32'
 series_name[1] = 'lock, monitor'
+series_colour[1] = 1
+series_mark[1] = 1
+series_dash[1] = 1
 series_name[2] = 'lock, monitor, lend=yes'
+series_colour[2] = 2
+series_mark[2] = 2
+series_dash[2] = 1
 series_name[3] = 'lock, redis'
-series_name[4] = 'waiting, monitor'
-series_name[5] = 'waiting, monitor, lend=yes, tenure 0 ns'
-series_name[6] = 'waiting, monitor, lend=yes, tenure 100 us'
-series_name[7] = 'waiting, monitor, lend=yes, tenure 1 ms'
-series_name[8] = 'waiting, monitor, lend=yes, tenure 10 ms'
-series_name[9] = 'waiting, redis'
-series_name[10] = 'buffer, monitor, capacity 1'
-series_name[11] = 'buffer, monitor, lend=yes, capacity 1'
-series_name[12] = 'buffer, monitor, capacity 10'
-series_name[13] = 'buffer, monitor, lend=yes, capacity 10'
-series_name[14] = 'buffer, redis, capacity 1'
-series_name[15] = 'buffer, redis, capacity 10'
-series_name[16] = 'buffer-confirmed, monitor'
-series_name[17] = 'buffer-confirmed, monitor, lend=yes'
-series_name[18] = 'buffer-confirmed, redis'
-series_name[19] = 'paused, monitor'
-series_name[20] = 'paused, monitor, lend=yes'
-series_name[21] = 'paused, redis'
-# How many operations a second, against the numbers of producers and consumers.
+series_colour[3] = 3
+series_mark[3] = 3
+series_dash[3] = 1
+series_name[4] = 'paused, monitor'
+series_colour[4] = 4
+series_mark[4] = 4
+series_dash[4] = 1
+series_name[5] = 'paused, monitor, lend=yes'
+series_colour[5] = 5
+series_mark[5] = 5
+series_dash[5] = 1
+series_name[6] = 'paused, redis'
+series_colour[6] = 6
+series_mark[6] = 6
+series_dash[6] = 1
+series_name[7] = 'buffer, monitor, capacity 1'
+series_colour[7] = 1
+series_mark[7] = 1
+series_dash[7] = 1
+series_name[8] = 'buffer, monitor, lend=yes, capacity 1'
+series_colour[8] = 2
+series_mark[8] = 2
+series_dash[8] = 1
+series_name[9] = 'buffer, monitor, capacity 10'
+series_colour[9] = 3
+series_mark[9] = 3
+series_dash[9] = 1
+series_name[10] = 'buffer, monitor, lend=yes, capacity 10'
+series_colour[10] = 4
+series_mark[10] = 4
+series_dash[10] = 1
+series_name[11] = 'buffer, redis, capacity 1'
+series_colour[11] = 5
+series_mark[11] = 5
+series_dash[11] = 1
+series_name[12] = 'buffer, redis, capacity 10'
+series_colour[12] = 6
+series_mark[12] = 6
+series_dash[12] = 1
+series_name[13] = 'buffer-confirmed, monitor'
+series_colour[13] = 1
+series_mark[13] = 1
+series_dash[13] = 1
+series_name[14] = 'buffer-confirmed, monitor, lend=yes'
+series_colour[14] = 2
+series_mark[14] = 2
+series_dash[14] = 1
+series_name[15] = 'buffer-confirmed, redis'
+series_colour[15] = 3
+series_mark[15] = 3
+series_dash[15] = 1
+series_name[16] = 'waiting, monitor'
+series_colour[16] = 4
+series_mark[16] = 4
+series_dash[16] = 1
+series_name[17] = 'waiting, monitor, lend=yes, tenure 0 ns'
+series_colour[17] = 5
+series_mark[17] = 5
+series_dash[17] = 1
+series_name[18] = 'waiting, monitor, lend=yes, tenure 100 us'
+series_colour[18] = 6
+series_mark[18] = 6
+series_dash[18] = 1
+series_name[19] = 'waiting, monitor, lend=yes, tenure 1 ms'
+series_colour[19] = 1
+series_mark[19] = 1
+series_dash[19] = 1
+series_name[20] = 'waiting, monitor, lend=yes, tenure 10 ms'
+series_colour[20] = 2
+series_mark[20] = 2
+series_dash[20] = 1
+series_name[21] = 'waiting, redis'
+series_colour[21] = 3
+series_mark[21] = 3
+series_dash[21] = 1
+# Throughput against the number of workers.
 
 load "style.gp"
 
 title = "Throughput: ".suite
-question = "How many operations a second, as workers are added?"
-bars = "Point: median; ".bar.(untold eq "" ? "" : "; no difference can be told by ".untold)
+question = "Operations per second by number of workers (higher is better)"
+bars = "Marker: median of the runs. ".bar \
+	.(untold eq "" ? "" : " The confidence intervals overlap for all values of: ".untold.".")
 panel_height = 520
-legend = series > 1 ? 80 + 10.6 * (longest < 16 ? 16 : longest > 46 ? 46 : longest) : 30
+legend = series > 1 ? legend_width : 30
 height = head + foot + panels * panel_height
 
 set xrange [x_low:x_high]
@@ -98,6 +166,7 @@ do for [format in formats] {
 		first = (panel - 1) * per_panel + 1
 		last = panel * per_panel < series ? panel * per_panel : series
 		top = head + (panel - 1) * panel_height
+		eval series_styles
 		set lmargin at screen along(110)
 		set rmargin at screen along(width - legend)
 		set tmargin at screen below(top + 40)
@@ -111,7 +180,7 @@ do for [format in formats] {
 			set ytics ()
 			set for [i = 1:y_ticks] ytics add (tick(y_tick[i]) y_tick[i])
 		}
-		set label 5 y_unit.(logarithmic ? ", log scale" : "") at screen along(50), screen below(top + 14) left font relative(18)
+		set label 5 "throughput [".y_unit.(logarithmic ? ", log scale]" : "]") at screen along(50), screen below(top + 14) left font relative(18)
 		set xtics ()
 		set for [i = 1:ticks] xtics add (tick_name[i] tick_at[i])
 		set xlabel x_label

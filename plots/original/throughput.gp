@@ -1,5 +1,5 @@
-# Redraws throughput from throughput.dat: gnuplot throughput.gp
-# First what the results say, then the script.
+# To redraw the throughput chart from throughput.dat, run: gnuplot throughput.gp
+# The values taken from the results come first, followed by the script.
 name = 'throughput'
 formats = 'svg png'
 on_paper = 0
@@ -7,8 +7,9 @@ bare = 0
 columns = 0
 suite = 'original'
 suite_characters = ''
-runs = '20 runs a point; 40 suspect runs among them'
-bar = 'bar: 95 % interval of the median'
+has_producers = 1
+runs = '20 runs per point (parameter combination). Includes 40 suspect (possibly distorted) runs.'
+bar = 'Error bar: 95 % confidence interval of the median.'
 machine = 'AMD EPYC, 2 CPUs; commit d13fe619; 2026-12-24'
 logarithmic = 0
 y_low = 0
@@ -17,17 +18,20 @@ x_label = 'producers x consumers'
 ticks = 4
 x_low = -0.5
 x_high = 3.5
-series = 4
+series = 6
 panels = 1
-per_panel = 4
+per_panel = 6
 joined = 1
 untold = ''
-y_unit = '1000 operations / s'
-longest = 22
+y_unit = 'thousand operations/s'
+longest = 12
 left_out = ''
 array tick_at[4]
 array tick_name[4]
-array series_name[4]
+array series_name[6]
+array series_colour[6]
+array series_mark[6]
+array series_dash[6]
 tick_at[1] = 0
 tick_name[1] = '1x1'
 tick_at[2] = 1
@@ -36,19 +40,40 @@ tick_at[3] = 2
 tick_name[3] = '4x4'
 tick_at[4] = 3
 tick_name[4] = '8x8'
-series_name[1] = '100 items, capacity 10'
-series_name[2] = '500 items, capacity 10'
-series_name[3] = '100 items, capacity 5'
-series_name[4] = '50 items, capacity 20'
-# How many operations a second, against the numbers of producers and consumers.
+series_name[1] = '1x1'
+series_colour[1] = 1
+series_mark[1] = 1
+series_dash[1] = 1
+series_name[2] = '2x2'
+series_colour[2] = 2
+series_mark[2] = 2
+series_dash[2] = 1
+series_name[3] = '4x4'
+series_colour[3] = 3
+series_mark[3] = 3
+series_dash[3] = 1
+series_name[4] = 'more-items'
+series_colour[4] = 4
+series_mark[4] = 4
+series_dash[4] = 1
+series_name[5] = 'small-buffer'
+series_colour[5] = 5
+series_mark[5] = 5
+series_dash[5] = 1
+series_name[6] = '8x8'
+series_colour[6] = 6
+series_mark[6] = 6
+series_dash[6] = 1
+# Throughput against the number of workers.
 
 load "style.gp"
 
 title = "Throughput: ".suite
-question = "How many operations a second, as workers are added?"
-bars = "Point: median; ".bar.(untold eq "" ? "" : "; no difference can be told by ".untold)
+question = "Operations per second by number of workers (higher is better)"
+bars = "Marker: median of the runs. ".bar \
+	.(untold eq "" ? "" : " The confidence intervals overlap for all values of: ".untold.".")
 panel_height = 520
-legend = series > 1 ? 80 + 10.6 * (longest < 16 ? 16 : longest > 46 ? 46 : longest) : 30
+legend = series > 1 ? legend_width : 30
 height = head + foot + panels * panel_height
 
 set xrange [x_low:x_high]
@@ -65,6 +90,7 @@ do for [format in formats] {
 		first = (panel - 1) * per_panel + 1
 		last = panel * per_panel < series ? panel * per_panel : series
 		top = head + (panel - 1) * panel_height
+		eval series_styles
 		set lmargin at screen along(110)
 		set rmargin at screen along(width - legend)
 		set tmargin at screen below(top + 40)
@@ -78,7 +104,7 @@ do for [format in formats] {
 			set ytics ()
 			set for [i = 1:y_ticks] ytics add (tick(y_tick[i]) y_tick[i])
 		}
-		set label 5 y_unit.(logarithmic ? ", log scale" : "") at screen along(50), screen below(top + 14) left font relative(18)
+		set label 5 "throughput [".y_unit.(logarithmic ? ", log scale]" : "]") at screen along(50), screen below(top + 14) left font relative(18)
 		set xtics ()
 		set for [i = 1:ticks] xtics add (tick_name[i] tick_at[i])
 		set xlabel x_label

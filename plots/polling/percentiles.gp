@@ -1,5 +1,5 @@
-# Redraws percentiles from percentiles.dat: gnuplot percentiles.gp
-# First what the results say, then the script.
+# To redraw the percentiles chart from percentiles.dat, run: gnuplot percentiles.gp
+# The values taken from the results come first, followed by the script.
 name = 'percentiles'
 formats = 'svg png'
 on_paper = 0
@@ -7,8 +7,9 @@ bare = 0
 columns = 0
 suite = 'polling'
 suite_characters = ''
-runs = '3 runs a point; 14 suspect runs among them'
-bar = 'bar: lowest and highest run'
+has_producers = 1
+runs = '3 runs per point (parameter combination). Includes 14 suspect (possibly distorted) runs.'
+bar = 'Error bar: minimum to maximum.'
 machine = 'AMD EPYC, 2 CPUs; commit d13fe619; 2026-12-24'
 y_unit = 'ms'
 y_low = 0.04901960784
@@ -25,8 +26,11 @@ array tick_at[3]
 array tick_name[3]
 array panel_first[2]
 array side_name[4]
-array series_name[12]
 array panel_last[2]
+array series_name[12]
+array series_colour[12]
+array series_mark[12]
+array series_dash[12]
 y_tick[1] = 0.1
 y_tick[2] = 1
 y_tick[3] = 10
@@ -41,46 +45,74 @@ tick_name[3] = '90'
 panel_first[1] = 1
 side_name[1] = 'put'
 side_name[2] = 'get'
-series_name[1] = 'poll, every 1 ms, 1x1'
-panel_last[1] = 1
-series_name[2] = 'poll, every 10 ms, 1x1'
-panel_last[1] = 2
-series_name[3] = 'poll, every 100 ms, 1x1'
-panel_last[1] = 3
-series_name[4] = 'poll, every 1 ms, 2x2'
-panel_last[1] = 4
-series_name[5] = 'poll, every 10 ms, 2x2'
-panel_last[1] = 5
-series_name[6] = 'poll, every 100 ms, 2x2'
 panel_last[1] = 6
+series_name[1] = 'poll, every 1 ms, 1x1'
+series_colour[1] = 1
+series_mark[1] = 1
+series_dash[1] = 1
+series_name[2] = 'poll, every 10 ms, 1x1'
+series_colour[2] = 2
+series_mark[2] = 2
+series_dash[2] = 1
+series_name[3] = 'poll, every 100 ms, 1x1'
+series_colour[3] = 3
+series_mark[3] = 3
+series_dash[3] = 1
+series_name[4] = 'poll, every 1 ms, 2x2'
+series_colour[4] = 1
+series_mark[4] = 4
+series_dash[4] = 2
+series_name[5] = 'poll, every 10 ms, 2x2'
+series_colour[5] = 2
+series_mark[5] = 5
+series_dash[5] = 2
+series_name[6] = 'poll, every 100 ms, 2x2'
+series_colour[6] = 3
+series_mark[6] = 6
+series_dash[6] = 2
 panel_first[2] = 7
 side_name[3] = 'put'
 side_name[4] = 'get'
-series_name[7] = 'poll, every 1 ms, 4x4'
-panel_last[2] = 7
-series_name[8] = 'poll, every 10 ms, 4x4'
-panel_last[2] = 8
-series_name[9] = 'poll, every 100 ms, 4x4'
-panel_last[2] = 9
-series_name[10] = 'push, 1x1'
-panel_last[2] = 10
-series_name[11] = 'push, 2x2'
-panel_last[2] = 11
-series_name[12] = 'push, 4x4'
 panel_last[2] = 12
+series_name[7] = 'poll, every 1 ms, 4x4'
+series_colour[7] = 1
+series_mark[7] = 1
+series_dash[7] = 1
+series_name[8] = 'poll, every 10 ms, 4x4'
+series_colour[8] = 2
+series_mark[8] = 2
+series_dash[8] = 1
+series_name[9] = 'poll, every 100 ms, 4x4'
+series_colour[9] = 3
+series_mark[9] = 3
+series_dash[9] = 1
+series_name[10] = 'push, 1x1'
+series_colour[10] = 4
+series_mark[10] = 4
+series_dash[10] = 1
+series_name[11] = 'push, 2x2'
+series_colour[11] = 4
+series_mark[11] = 5
+series_dash[11] = 2
+series_name[12] = 'push, 4x4'
+series_colour[12] = 4
+series_mark[12] = 6
+series_dash[12] = 3
 # Latency percentiles of each point, from the merged histograms of its runs.
 
 load "style.gp"
 
 title = "Latency percentiles: ".suite
-question = "How long do most operations take, and the unluckiest ones?"
-bars = "All operations of a point pooled; a curve ends where fewer than 10 operations lie beyond it"
-panel_height = 620
+question = "Typical latency on the left of each panel, tail latency on the right (lower is better)"
+bars = "Each curve pools the operations of all runs of one point. It ends at the highest percentile that 10 or more operations exceed." \
+	.workers_note
+panel_height = 645
 height = head + foot + panels * panel_height
 
 set logscale xy
 set xrange [1:maximum_at * 2.5]
 set yrange [y_low:y_high]
+legend_column = longest > 45 ? 580 : 100 + 10.6 * longest
 array left_edge[2] = [105, 685]
 
 do for [format in formats] {
@@ -91,22 +123,23 @@ do for [format in formats] {
 		last = panel_last[panel]
 		half = (first + last) / 2
 		top = head + (panel - 1) * panel_height
+		eval series_styles
 		sides = side_name[2 * panel] eq "" ? 1 : 2
 		do for [side = 1:sides] {
 			set lmargin at screen along(left_edge[side])
 			set rmargin at screen along(left_edge[side] + 490)
 			set tmargin at screen below(top + 46)
-			set bmargin at screen below(top + panel_height - 180)
+			set bmargin at screen below(top + panel_height - 205)
 			side_title = side_name[2 * panel - 2 + side].(strstrt(side_name[2 * panel - 2 + side], "time") ? "" : " latency")
-			set label 5 side_title." [".y_unit."]" at screen along(left_edge[side] - 60), screen below(top + 18) left font relative(20)
+			set label 5 side_title." [".y_unit.", log scale]" at screen along(left_edge[side] - 60), screen below(top + 18) left font relative(20)
 			set xtics ()
 			set for [i = 1:ticks] xtics add (tick_name[i] tick_at[i])
 			set xtics add ("max" maximum_at)
 			set ytics ()
 			set for [i = 1:y_ticks] ytics add (tick(y_tick[i]) y_tick[i])
-			set xlabel "percentile [%]"
-			# The legend serves both panels: one half of it stands below each.
-			set key at screen along(left_edge[side] - 60), screen below(top + panel_height - 100) \
+			set xlabel "percentile"
+			# One legend applies to both panels. Each panel draws one of its two columns.
+			set key at screen along(45 + (side - 1) * legend_column), screen below(top + panel_height - 107) \
 				left top Left reverse samplen 1.8 font letters
 			unset arrow
 			unset for [i = 1:bounds] label 100 + i

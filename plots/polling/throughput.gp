@@ -1,5 +1,5 @@
-# Redraws throughput from throughput.dat: gnuplot throughput.gp
-# First what the results say, then the script.
+# To redraw the throughput chart from throughput.dat, run: gnuplot throughput.gp
+# The values taken from the results come first, followed by the script.
 name = 'throughput'
 formats = 'svg png'
 on_paper = 0
@@ -7,8 +7,9 @@ bare = 0
 columns = 0
 suite = 'polling'
 suite_characters = ''
-runs = '3 runs a point; 14 suspect runs among them'
-bar = 'bar: lowest and highest run'
+has_producers = 1
+runs = '3 runs per point (parameter combination). Includes 14 suspect (possibly distorted) runs.'
+bar = 'Error bar: minimum to maximum.'
 machine = 'AMD EPYC, 2 CPUs; commit d13fe619; 2026-12-24'
 logarithmic = 1
 y_low = 0.009803921569
@@ -23,13 +24,16 @@ panels = 1
 per_panel = 4
 joined = 1
 untold = ''
-y_unit = '1000 operations / s'
+y_unit = 'thousand operations/s'
 longest = 18
 left_out = ''
 array y_tick[4]
 array tick_at[3]
 array tick_name[3]
 array series_name[4]
+array series_colour[4]
+array series_mark[4]
+array series_dash[4]
 y_tick[1] = 0.01
 y_tick[2] = 0.1
 y_tick[3] = 1
@@ -41,18 +45,31 @@ tick_name[2] = '2x2'
 tick_at[3] = 2
 tick_name[3] = '4x4'
 series_name[1] = 'poll, every 1 ms'
+series_colour[1] = 1
+series_mark[1] = 1
+series_dash[1] = 1
 series_name[2] = 'poll, every 10 ms'
+series_colour[2] = 2
+series_mark[2] = 2
+series_dash[2] = 1
 series_name[3] = 'poll, every 100 ms'
+series_colour[3] = 3
+series_mark[3] = 3
+series_dash[3] = 1
 series_name[4] = 'push'
-# How many operations a second, against the numbers of producers and consumers.
+series_colour[4] = 4
+series_mark[4] = 4
+series_dash[4] = 1
+# Throughput against the number of workers.
 
 load "style.gp"
 
 title = "Throughput: ".suite
-question = "How many operations a second, as workers are added?"
-bars = "Point: median; ".bar.(untold eq "" ? "" : "; no difference can be told by ".untold)
+question = "Operations per second by number of workers (higher is better)"
+bars = "Marker: median of the runs. ".bar \
+	.(untold eq "" ? "" : " The confidence intervals overlap for all values of: ".untold.".")
 panel_height = 520
-legend = series > 1 ? 80 + 10.6 * (longest < 16 ? 16 : longest > 46 ? 46 : longest) : 30
+legend = series > 1 ? legend_width : 30
 height = head + foot + panels * panel_height
 
 set xrange [x_low:x_high]
@@ -69,6 +86,7 @@ do for [format in formats] {
 		first = (panel - 1) * per_panel + 1
 		last = panel * per_panel < series ? panel * per_panel : series
 		top = head + (panel - 1) * panel_height
+		eval series_styles
 		set lmargin at screen along(110)
 		set rmargin at screen along(width - legend)
 		set tmargin at screen below(top + 40)
@@ -82,7 +100,7 @@ do for [format in formats] {
 			set ytics ()
 			set for [i = 1:y_ticks] ytics add (tick(y_tick[i]) y_tick[i])
 		}
-		set label 5 y_unit.(logarithmic ? ", log scale" : "") at screen along(50), screen below(top + 14) left font relative(18)
+		set label 5 "throughput [".y_unit.(logarithmic ? ", log scale]" : "]") at screen along(50), screen below(top + 14) left font relative(18)
 		set xtics ()
 		set for [i = 1:ticks] xtics add (tick_name[i] tick_at[i])
 		set xlabel x_label

@@ -1,5 +1,5 @@
-# Redraws heatmap from heatmap.dat: gnuplot heatmap.gp
-# First what the results say, then the script.
+# To redraw the heatmap chart from heatmap.dat, run: gnuplot heatmap.gp
+# The values taken from the results come first, followed by the script.
 name = 'heatmap'
 formats = 'svg png'
 on_paper = 0
@@ -7,8 +7,9 @@ bare = 0
 columns = 0
 suite = 'scaling'
 suite_characters = ''
-runs = '5 runs a point; 30 suspect runs among them'
-bar = 'bar: lowest and highest run'
+has_producers = 1
+runs = '5 runs per point (parameter combination). Includes 30 suspect (possibly distorted) runs.'
+bar = 'Error bar: minimum to maximum.'
 machine = 'AMD EPYC, 2 CPUs; commit d13fe619; 2026-12-24'
 grids = 1
 side_max = 16
@@ -39,21 +40,23 @@ best[1] = '25.6k'
 worst[1] = '17.1k'
 best[2] = '255 us'
 worst[2] = '2.74 ms'
-# Throughput and p99 over two axes of the matrix: a row of two panels for each grid.
+# Throughput and p99 latency over two parameters: a row of two panels per grid.
 
 load "style.gp"
 
-title = "Matrix: ".suite
-question = "Which corner of the matrix is bad? The darker, the worse"
+title = "Heat map: ".suite
+question = "Results for each combination of two parameters (darker is worse)"
 p99s = 0
 do for [i = 1:grids] { p99s = p99s + (best[2 * i] ne "") }
-bars = "Cell: median throughput".(p99s ? "; p99 of all operations of a point pooled, of the slower kind" : "")."; shades by logarithm"
+bars = "Throughput: median of the runs." \
+	.(p99s ? " p99 latency: all runs pooled, for the slowest kind of operation." : "") \
+	." Each panel has a separate logarithmic colour scale.".workers_note
 cell_height = 44
 y_most = 0
 do for [i = 1:grids] { y_most = y_count[i] > y_most ? y_count[i] : y_most }
 panel_height = 190 + cell_height * y_most
 height = head + foot + grids * panel_height
-array metric[2] = ["operations / s", "p99 latency"]
+array metric[2] = ["throughput [operations/s]", "p99 latency"]
 
 set palette defined (0 "#fff7ec", 25 "#fdd49e", 50 "#fc8d59", 75 "#d7301f", 100 "#7f0000")
 if (on_paper) { set palette defined (0 "#f4f4f4", 100 "#202020") }

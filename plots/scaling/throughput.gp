@@ -1,5 +1,5 @@
-# Redraws throughput from throughput.dat: gnuplot throughput.gp
-# First what the results say, then the script.
+# To redraw the throughput chart from throughput.dat, run: gnuplot throughput.gp
+# The values taken from the results come first, followed by the script.
 name = 'throughput'
 formats = 'svg png'
 on_paper = 0
@@ -7,8 +7,9 @@ bare = 0
 columns = 0
 suite = 'scaling'
 suite_characters = ''
-runs = '5 runs a point; 30 suspect runs among them'
-bar = 'bar: lowest and highest run'
+has_producers = 1
+runs = '5 runs per point (parameter combination). Includes 30 suspect (possibly distorted) runs.'
+bar = 'Error bar: minimum to maximum.'
 machine = 'AMD EPYC, 2 CPUs; commit d13fe619; 2026-12-24'
 logarithmic = 0
 y_low = 0
@@ -22,12 +23,15 @@ panels = 1
 per_panel = 2
 joined = 1
 untold = ''
-y_unit = '1000 operations / s'
+y_unit = 'thousand operations/s'
 longest = 10
 left_out = ''
 array tick_at[5]
 array tick_name[5]
 array series_name[2]
+array series_colour[2]
+array series_mark[2]
+array series_dash[2]
 tick_at[1] = 0
 tick_name[1] = '1x1'
 tick_at[2] = 1
@@ -39,16 +43,23 @@ tick_name[4] = '8x8'
 tick_at[5] = 4
 tick_name[5] = '16x16'
 series_name[1] = 'pairs, tcp'
+series_colour[1] = 1
+series_mark[1] = 1
+series_dash[1] = 1
 series_name[2] = 'pairs, ipc'
-# How many operations a second, against the numbers of producers and consumers.
+series_colour[2] = 2
+series_mark[2] = 2
+series_dash[2] = 1
+# Throughput against the number of workers.
 
 load "style.gp"
 
 title = "Throughput: ".suite
-question = "How many operations a second, as workers are added?"
-bars = "Point: median; ".bar.(untold eq "" ? "" : "; no difference can be told by ".untold)
+question = "Operations per second by number of workers (higher is better)"
+bars = "Marker: median of the runs. ".bar \
+	.(untold eq "" ? "" : " The confidence intervals overlap for all values of: ".untold.".")
 panel_height = 520
-legend = series > 1 ? 80 + 10.6 * (longest < 16 ? 16 : longest > 46 ? 46 : longest) : 30
+legend = series > 1 ? legend_width : 30
 height = head + foot + panels * panel_height
 
 set xrange [x_low:x_high]
@@ -65,6 +76,7 @@ do for [format in formats] {
 		first = (panel - 1) * per_panel + 1
 		last = panel * per_panel < series ? panel * per_panel : series
 		top = head + (panel - 1) * panel_height
+		eval series_styles
 		set lmargin at screen along(110)
 		set rmargin at screen along(width - legend)
 		set tmargin at screen below(top + 40)
@@ -78,7 +90,7 @@ do for [format in formats] {
 			set ytics ()
 			set for [i = 1:y_ticks] ytics add (tick(y_tick[i]) y_tick[i])
 		}
-		set label 5 y_unit.(logarithmic ? ", log scale" : "") at screen along(50), screen below(top + 14) left font relative(18)
+		set label 5 "throughput [".y_unit.(logarithmic ? ", log scale]" : "]") at screen along(50), screen below(top + 14) left font relative(18)
 		set xtics ()
 		set for [i = 1:ticks] xtics add (tick_name[i] tick_at[i])
 		set xlabel x_label

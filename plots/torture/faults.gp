@@ -1,5 +1,5 @@
-# Redraws faults from faults.dat: gnuplot faults.gp
-# First what the results say, then the script.
+# To redraw the faults chart from faults.dat, run: gnuplot faults.gp
+# The values taken from the results come first, followed by the script.
 name = 'faults'
 formats = 'svg png'
 on_paper = 0
@@ -7,8 +7,9 @@ bare = 0
 columns = 0
 suite = 'torture'
 suite_characters = ''
-runs = '1 run a point'
-bar = 'bar: lowest and highest run'
+has_producers = 1
+runs = '1 run per point (parameter combination).'
+bar = 'Error bar: minimum to maximum.'
 machine = 'AMD EPYC, 2 CPUs; commit 126fb046; 2026-11-23'
 time_low = 0.004901960784
 time_high = 5100
@@ -54,21 +55,22 @@ row_name[11] = 'delay'
 row_note[11] = '69: 560 us, 25 ms'
 row_name[12] = 'stall'
 row_note[12] = '21: 766 ms, 2.47 s'
-place_name[1] = 'victim held the monitor'
+place_name[1] = 'holding the monitor'
 place_style[1] = 0
-place_name[2] = 'waited on a condition'
+place_name[2] = 'waiting on a condition'
 place_style[2] = 1
-place_name[3] = 'was in line'
+place_name[3] = 'in the entry queue'
 place_style[3] = 2
-place_name[4] = 'was outside'
+place_name[4] = 'not using the monitor'
 place_style[4] = 3
-# How long it takes until others go on after a fault, kind by kind.
+# Recovery time for each kind of injected fault.
 
 load "style.gp"
 
-title = "Going on after a fault: ".suite
-question = "How long is it until somebody else has done something, by what happened to whom?"
-bars = "Small: one fault each; large: a lane's median; at the right: faults, median, longest. Alone at its time only"
+title = "Recovery time: ".suite
+question = "Time from a fault until another worker completes an operation (lower is better)"
+bars = "Small marker: one fault. Large marker: median. The colour shows the state of the affected worker at the time of the fault." \
+	." Faults that began during another fault are excluded."
 row_height = 66
 panel_height = 150 + row_height * rows
 height = head + foot + panel_height
@@ -76,7 +78,7 @@ height = head + foot + panel_height
 set logscale x
 set xrange [time_low:time_high]
 set yrange [rows + 0.5:0.5]
-set xlabel "from the fault to the end of somebody else's operation that began after it [ms, log scale]"
+set xlabel "recovery time [ms, log scale]"
 
 do for [format in formats] {
 	@start
@@ -91,20 +93,21 @@ do for [format in formats] {
 	set for [i = 1:rows] ytics add (row_name[i] i)
 	set grid xtics noytics
 	set for [i = 1:rows] label 100 + i row_note[i] at screen along(965), first i left font relative(15)
+	set label 8 "faults: median, max" at screen along(965), screen below(head + 6) left font relative(15) tc rgb quiet
 	set for [i = 1:rows - 1] arrow 100 + i from graph 0, first i + 0.5 to graph 1, first i + 0.5 nohead lc rgb "#d8d8d8"
 	if (resume >= time_low && resume <= time_high) {
 		set arrow 1 from first resume, graph 0 to first resume, graph 1 nohead lw 1.5 dt (12, 7) lc rgb quiet
-		set label 6 "resume" at first resume, graph 1.02 center font relative(15) tc rgb quiet
+		set label 6 "reconnect grace period" at first resume, screen below(head + 6) center font relative(15) tc rgb quiet
 	}
 	if (lease >= time_low && lease <= time_high) {
 		set arrow 2 from first lease, graph 0 to first lease, graph 1 nohead lw 1.5 dt (12, 7) lc rgb quiet
-		set label 7 "lease" at first lease, graph 1.02 center font relative(15) tc rgb quiet
+		set label 7 "lease" at first lease, screen below(head + 6) center font relative(15) tc rgb quiet
 	}
-	set key at screen along(215), screen below(head + panel_height - 42) left top Left reverse horizontal maxrows 1 samplen 1
+	set key at screen along(215), screen below(head + panel_height - 36) left top Left reverse horizontal maxrows 1 samplen 1
 	plot for [i = 1:places] "faults.dat" index 2 * (i - 1) using (column("time")):(column("lane")) \
-			with points lt place_style[i] + 2 pt 7 ps 0.45 notitle, \
+			with points lt place_style[i] + 2 pt 7 ps marker(0.45) notitle, \
 		for [i = 1:places] "faults.dat" index 2 * (i - 1) + 1 using (column("time")):(column("lane")) \
-			with points lt place_style[i] + 2 ps 1.6 title place_name[i]
+			with points lt place_style[i] + 2 ps marker(1.6) title place_name[i]
 	@framed
 	@finish
 }

@@ -1,5 +1,5 @@
-# Redraws throughput from throughput.dat: gnuplot throughput.gp
-# First what the results say, then the script.
+# To redraw the throughput chart from throughput.dat, run: gnuplot throughput.gp
+# The values taken from the results come first, followed by the script.
 name = 'throughput'
 formats = 'svg png'
 on_paper = 0
@@ -7,8 +7,9 @@ bare = 0
 columns = 0
 suite = 'torture'
 suite_characters = ''
-runs = '1 run a point'
-bar = 'bar: lowest and highest run'
+has_producers = 1
+runs = '1 run per point (parameter combination).'
+bar = 'Error bar: minimum to maximum.'
 machine = 'AMD EPYC, 2 CPUs; commit 126fb046; 2026-11-23'
 logarithmic = 1
 y_low = 0.01960784314
@@ -23,13 +24,16 @@ panels = 2
 per_panel = 6
 joined = 0
 untold = ''
-y_unit = '1000 operations / s'
-longest = 9
+y_unit = 'thousand operations/s'
+longest = 18
 left_out = ''
 array y_tick[8]
 array tick_at[1]
 array tick_name[1]
 array series_name[12]
+array series_colour[12]
+array series_mark[12]
+array series_dash[12]
 y_tick[1] = 0.02
 y_tick[2] = 0.05
 y_tick[3] = 0.1
@@ -40,33 +44,72 @@ y_tick[7] = 2
 y_tick[8] = 5
 tick_at[1] = 0
 tick_name[1] = '3x5'
-series_name[1] = 'control'
-series_name[2] = 'kill'
-series_name[3] = 'pause'
-series_name[4] = 'freeze'
-series_name[5] = 'cut'
-series_name[6] = 'refuse'
-series_name[7] = 'silence'
-series_name[8] = 'blackout'
-series_name[9] = 'drop'
-series_name[10] = 'duplicate'
-series_name[11] = 'delay'
-series_name[12] = 'stall'
-# How many operations a second, against the numbers of producers and consumers.
+series_name[1] = 'by-kind, control'
+series_colour[1] = 1
+series_mark[1] = 1
+series_dash[1] = 1
+series_name[2] = 'by-kind, kill'
+series_colour[2] = 2
+series_mark[2] = 2
+series_dash[2] = 1
+series_name[3] = 'by-kind, pause'
+series_colour[3] = 3
+series_mark[3] = 3
+series_dash[3] = 1
+series_name[4] = 'by-kind, freeze'
+series_colour[4] = 4
+series_mark[4] = 4
+series_dash[4] = 1
+series_name[5] = 'by-kind, cut'
+series_colour[5] = 5
+series_mark[5] = 5
+series_dash[5] = 1
+series_name[6] = 'by-kind, refuse'
+series_colour[6] = 6
+series_mark[6] = 6
+series_dash[6] = 1
+series_name[7] = 'by-kind, silence'
+series_colour[7] = 1
+series_mark[7] = 1
+series_dash[7] = 1
+series_name[8] = 'by-kind, blackout'
+series_colour[8] = 2
+series_mark[8] = 2
+series_dash[8] = 1
+series_name[9] = 'by-kind, drop'
+series_colour[9] = 3
+series_mark[9] = 3
+series_dash[9] = 1
+series_name[10] = 'by-kind, duplicate'
+series_colour[10] = 4
+series_mark[10] = 4
+series_dash[10] = 1
+series_name[11] = 'by-kind, delay'
+series_colour[11] = 5
+series_mark[11] = 5
+series_dash[11] = 1
+series_name[12] = 'by-kind, stall'
+series_colour[12] = 6
+series_mark[12] = 6
+series_dash[12] = 1
+# Throughput against the number of workers.
 
 load "style.gp"
 
 title = "Throughput: ".suite
-question = "How many operations a second, as workers are added?"
-bars = "Point: median; ".bar.(untold eq "" ? "" : "; no difference can be told by ".untold)
+question = "Operations per second by number of workers (higher is better)"
+bars = "Marker: median of the runs. ".bar \
+	.(untold eq "" ? "" : " The confidence intervals overlap for all values of: ".untold.".")
 panel_height = 520
-legend = series > 1 ? 80 + 10.6 * (longest < 16 ? 16 : longest > 46 ? 46 : longest) : 30
+legend = series > 1 ? legend_width : 30
 height = head + foot + panels * panel_height
 
 set xrange [x_low:x_high]
 set yrange [y_low:y_high]
 if (logarithmic) { set logscale y }
 set key Left reverse samplen 1.5 width 1
+# As text, marks beside each other take a character each.
+apart(i, n) = as_text && n > 1 ? 0.6 * ((i + 0.5) / n - 0.5) : 0
 
 do for [format in formats] {
 	@start
@@ -75,6 +118,7 @@ do for [format in formats] {
 		first = (panel - 1) * per_panel + 1
 		last = panel * per_panel < series ? panel * per_panel : series
 		top = head + (panel - 1) * panel_height
+		eval series_styles
 		set lmargin at screen along(110)
 		set rmargin at screen along(width - legend)
 		set tmargin at screen below(top + 40)
@@ -88,18 +132,18 @@ do for [format in formats] {
 			set ytics ()
 			set for [i = 1:y_ticks] ytics add (tick(y_tick[i]) y_tick[i])
 		}
-		set label 5 y_unit.(logarithmic ? ", log scale" : "") at screen along(50), screen below(top + 14) left font relative(18)
+		set label 5 "throughput [".y_unit.(logarithmic ? ", log scale]" : "]") at screen along(50), screen below(top + 14) left font relative(18)
 		set xtics ()
 		set for [i = 1:ticks] xtics add (tick_name[i] tick_at[i])
 		set xlabel x_label
 		if (joined) {
 			plot for [i = first:last] "throughput.dat" index i - 1 \
-				using (column("x")):(column("median")):(column("low")):(column("high")) \
+				using (column("x") + apart(i - first, last - first + 1)):(column("median")):(column("low")):(column("high")) \
 				with yerrorlines lt i - first + 1 title barred(series_name[i]), \
 				for [i = first:last] NaN with points lt i - first + 1 title unbarred(series_name[i])
 		} else {
 			plot for [i = first:last] "throughput.dat" index i - 1 \
-				using (column("x")):(column("median")):(column("low")):(column("high")) \
+				using (column("x") + apart(i - first, last - first + 1)):(column("median")):(column("low")):(column("high")) \
 				with yerrorbars lt i - first + 1 title barred(series_name[i]), \
 				for [i = first:last] NaN with points lt i - first + 1 title unbarred(series_name[i])
 		}
