@@ -89,7 +89,7 @@ static const struct key scenario_keys[] = {
 	          "them as evenly as possible." },
 	{ "items", SCENARIO(items), COUNT(1, 10000000), .sweepable = true, .fallback = "100",
 	  .factor = FACTOR_ITEMS, .label = "% items",
-	  .help = "Number of items that each producer puts in the measured round. Ignored if "
+	  .help = "Number of items that each producer puts in the measured phase. Ignored if "
 	          "`duration` is set." },
 	{ "capacity", SCENARIO(capacity), COUNT(1, BOUNDED_BUFFER_CAPACITY_MAX), .sweepable = true,
 	  .fallback = "10", .factor = FACTOR_CAPACITY, .title = "capacity %", .heading = "cap",
@@ -157,12 +157,12 @@ static const struct key scenario_keys[] = {
 	  .fallback = "0",
 	  .help = "Time that a consumer spends on simulated work after each get." },
 	{ "warmup", SCENARIO(warmup), COUNT(0, 10000000), .sweepable = true, .fallback = "0",
-	  .help = "Number of items that each producer puts in an unmeasured warm-up round. After "
-	          "the warm-up, all workers start the measured round together. Ignored if "
+	  .help = "Number of items that each producer puts in an unmeasured warm-up phase. After "
+	          "the warm-up, all workers start the measured phase together. Ignored if "
 	          "`duration` is set." },
 	{ "prefill", SCENARIO(prefill), WORD(prefills), .sweepable = true, .fallback = "none",
 	  .help =
-	      "`half` fills the buffer to half its capacity before the measured round and empties "
+	      "`half` fills the buffer to half its capacity before the measured phase and empties "
 	      "it afterwards, so that workers rarely wait for free space or for items. The extra "
 	      "items are audited but count in no metric. Ignored if `duration` is set." },
 	{ "repetitions", SCENARIO(repetitions), COUNT(1, 1000), .not_factor = true, .fallback = "3",

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "../base/paragraph.h"
 #include "range.h"
 
 enum { HELP_INDENT = 6 };
