@@ -38,10 +38,24 @@ static const char *begin(struct replay *replay, const struct record_line *line)
 	replay->reference = dmonitor_reference_new(&line->options);
 	if (replay->core != NULL)
 		dmonitor_core_keep(replay->core);
+	if (replay->reference != NULL)
+		dmonitor_reference_allow_rewording(replay->reference);
 	replay->first_ns = line->event.now_ns;
 	snprintf(replay->server, sizeof(replay->server), "%s", line->event.server);
 	return replay->core == NULL || replay->reference == NULL ? unusable(replay, no_memory)
 	                                                         : NULL;
+}
+
+/* Copy the recorded error messages into the replayed replies, so that a comparison of their bytes
+ * ignores the wording. The record may come from a release that worded them differently. */
+static void adopt_wording(struct dmonitor_outbox *replayed, const struct dmonitor_outbox *recorded)
+{
+	for (size_t i = 0; i < replayed->count && i < recorded->count; i++) {
+		struct dmonitor_reply *reply = &replayed->deliveries[i].reply;
+
+		if (dmonitor_reference_is_rewording(&recorded->deliveries[i].reply, reply))
+			strcpy(reply->message, recorded->deliveries[i].reply.message);
+	}
 }
 
 /* Ask the core once more. */
@@ -60,6 +74,7 @@ static const char *ask_core(struct replay *replay, struct record_line *line)
 		         "an invariant of the server's state machine is violated: %s", fault);
 		return replay->sentence;
 	}
+	adopt_wording(&replay->said, &line->said);
 	dmonitor_record_said(&replay->text, &replay->said);
 	dmonitor_text_print(&replay->text, "\n");
 	if (replay->text.failed)

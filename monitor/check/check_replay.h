@@ -1,6 +1,7 @@
 /*
  * check_replay.h: replays a record, event by event: through the reference, which must expect what
  * the record says was said, and through the core, which must say it again, byte for byte.
+ * Only the wording of error messages may differ.
  */
 #ifndef DMONITOR_CHECK_REPLAY_H
 #define DMONITOR_CHECK_REPLAY_H

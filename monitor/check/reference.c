@@ -21,6 +21,11 @@ void dmonitor_reference_set_options(struct dmonitor_reference *reference,
 	reference->options = *options;
 }
 
+void dmonitor_reference_allow_rewording(struct dmonitor_reference *reference)
+{
+	reference->allows_rewording = true;
+}
+
 static void forget_said(struct dmonitor_reference *reference)
 {
 	for (size_t i = 0; i < reference->expected.count; i++) {

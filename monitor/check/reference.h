@@ -66,6 +66,13 @@ void dmonitor_reference_set_options(struct dmonitor_reference *reference,
                                     const struct dmonitor_core_options *options);
 void dmonitor_reference_free(struct dmonitor_reference **reference);
 
+/* From now on, accept any wording of an error message that the protocol allows to change. */
+void dmonitor_reference_allow_rewording(struct dmonitor_reference *reference);
+
+/* Whether ${said} has an error message that another release may send in place of ${due}'s. */
+bool dmonitor_reference_is_rewording(const struct dmonitor_reply *said,
+                                     const struct dmonitor_reply *due);
+
 /**
  * dmonitor_reference_expect(reference, event):
  * Let ${event} happen, before the core is given it, for the core may take the request.

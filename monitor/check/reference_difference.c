@@ -86,7 +86,25 @@ static bool same_variables(const struct dmonitor_reply *a, const struct dmonitor
 	return same_list(a, b, false) && same_list(a, b, true);
 }
 
-struct difference reference_difference(const struct dmonitor_reply *said,
+/* The error messages that docs/protocol.md quotes. They are the same in every release. */
+static const char *const fixed_messages[] = {
+	"Already in monitor",
+	"Not mutex owner",
+	"Missing process_id for ENTER",
+	"Missing condition_name for WAIT",
+};
+
+bool dmonitor_reference_is_rewording(const struct dmonitor_reply *said,
+                                     const struct dmonitor_reply *due)
+{
+	for (size_t i = 0; i < sizeof(fixed_messages) / sizeof(*fixed_messages); i++)
+		if (strcmp(due->message, fixed_messages[i]) == 0)
+			return false;
+	return said->message[0] != '\0' && due->message[0] != '\0';
+}
+
+struct difference reference_difference(const struct dmonitor_reference *reference,
+                                       const struct dmonitor_reply *said,
                                        const struct dmonitor_reply *due)
 {
 	static const char *const once =
@@ -129,7 +147,8 @@ struct difference reference_difference(const struct dmonitor_reply *said,
 	DIFFERS(pending, once);
 	READS_OTHERWISE(session, "I10: a session is identified by its secret");
 	READS_OTHERWISE(server, "the server ID does not change");
-	READS_OTHERWISE(message, "an error has a fixed message text");
+	if (!reference->allows_rewording || !dmonitor_reference_is_rewording(said, due))
+		READS_OTHERWISE(message, "see the error replies in docs/protocol.md");
 	DIFFERS(carried, handed_on);
 	if (!same_variables(said, due))
 		return (struct difference){ "set or unset", handed_on };

@@ -115,6 +115,7 @@ struct dmonitor_reference {
 	uint64_t serial;
 	uint64_t clients_ever;
 	bool out_of_memory;
+	bool allows_rewording;
 	int64_t limit; /* noted last, and what it limits */
 	const char *limit_of;
 
@@ -291,7 +292,8 @@ struct difference {
 };
 
 /* What differs first; without a field: nothing. */
-struct difference reference_difference(const struct dmonitor_reply *said,
+struct difference reference_difference(const struct dmonitor_reference *reference,
+                                       const struct dmonitor_reply *said,
                                        const struct dmonitor_reply *due);
 
 /* reference_judge.c: which rule broke, where the two outboxes differ. */

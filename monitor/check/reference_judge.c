@@ -243,7 +243,8 @@ static const char *differing(struct dmonitor_reference *reference,
                              const struct dmonitor_delivery *said,
                              const struct dmonitor_delivery *due)
 {
-	const struct difference difference_found = reference_difference(&said->reply, &due->reply);
+	const struct difference difference_found =
+	    reference_difference(reference, &said->reply, &due->reply);
 	char who[300], got[80], wanted[80];
 
 	name_of(reference, said->to, who, sizeof(who));
@@ -292,9 +293,11 @@ static const char *surplus(struct dmonitor_reference *reference,
 	                words_of(&said->reply, got, sizeof(got)));
 }
 
-static bool same(const struct dmonitor_delivery *a, const struct dmonitor_delivery *b)
+static bool same(const struct dmonitor_reference *reference, const struct dmonitor_delivery *a,
+                 const struct dmonitor_delivery *b)
 {
-	return a->to == b->to && reference_difference(&a->reply, &b->reply).field == NULL &&
+	return a->to == b->to &&
+	       reference_difference(reference, &a->reply, &b->reply).field == NULL &&
 	       a->reply.token == b->reply.token &&
 	       a->reply.woken_processes == b->reply.woken_processes;
 }
@@ -317,7 +320,7 @@ const char *reference_judge(struct dmonitor_reference *reference,
 	size_t at = 0;
 
 	while (at < said->count && at < due->count &&
-	       same(&said->deliveries[at], &due->deliveries[at]))
+	       same(reference, &said->deliveries[at], &due->deliveries[at]))
 		at++;
 	if (at == said->count && at == due->count)
 		return said->stop == due->stop

@@ -256,6 +256,41 @@ def test_a_ghost(record, index, line):
     return ["(I14"]
 
 
+@recorded
+def test_a_reworded_error_message_is_accepted(server):
+    """Another release may have written the record, or a part of it."""
+    record = Record(server)
+    index, line = record.find('"code":"session_lost"')
+    for message in ("Gone", 'A longer text, with "quotes" and a \\ in it. ' * 4):
+        said(line, "error")["message"] = message
+        record.put(index, line)
+        must_say(record.write(), 0, "all rules hold")
+
+
+@change('"code":"session_lost"')
+def test_a_reworded_message_does_not_hide_a_wrong_code(record, index, line):
+    said(line, "error").update(message="Gone", code="busy")
+    return ["error busy instead of error session_lost"]
+
+
+@change('"code":"session_lost"')
+def test_a_reworded_message_does_not_hide_an_extra_field(record, index, line):
+    said(line, "error").update(message="Gone", extra=1)
+    return ["(I19"]
+
+
+@change('"code":"session_lost"')
+def test_an_error_without_a_message_is_rejected(record, index, line):
+    del said(line, "error")["message"]
+    return ["wrong value in message"]
+
+
+@change('"code":"not_owner"')
+def test_a_fixed_message_must_not_be_reworded(record, index, line):
+    said(line, "error")["message"] = "Not the owner"
+    return ["wrong value in message"]
+
+
 @change('"abandoned":true')
 def test_an_end_too_late(record, index, line):
     line["said"] = []
