@@ -14,32 +14,45 @@ INTERRUPTIBLE = 1 << 2  # DMONITOR_INTERRUPTIBLE
 
 
 class Error(OSError):
-    """A call that the library or the server refused: errno tells why, and the text in words."""
+    """Base class for errors from the C library or the server.
+
+    The attribute `errno` holds the error code, and `strerror` the error
+    message.
+    """
 
 
 class NoServer(Error, ConnectionError):
-    """No server answers at this address."""
+    """No server replied at the endpoint within 5 seconds."""
 
 
 class SessionLost(Error, ConnectionError):
-    """The server ended this client, or was restarted, or was out of reach for too long: the text says what is known. What
-    was held is lost; the next call begins anew."""
+    """The client's session on the server was lost.
+
+    The server restarted without a journal, was unreachable for too long, or
+    evicted this client. The error message gives the cause if it is known.
+    The monitors and locks of that session are no longer held, and the
+    changes of the current critical section were not written. The next call
+    opens a new session.
+    """
 
 
 class NotConfirmed(Error):
-    """The server did not say in time whether it did what it was asked to."""
+    """The server did not reply in time; the call's outcome is unknown."""
 
 
 class NoRoom(Error):
-    """A limit of the server's: nothing was written."""
+    """The call would exceed a server limit, and nothing was written."""
 
 
 class NotInside(Error, RuntimeError):
-    """The monitor has to be entered first, by this thread."""
+    """The call requires the caller to hold the monitor or lock."""
 
 
 class AlreadyInside(Error, RuntimeError):
-    """This thread has entered the monitor before, and would wait for itself."""
+    """The calling thread tried to enter a monitor that it already holds.
+
+    Waiting for the monitor would deadlock.
+    """
 
 
 class Options(ctypes.Structure):

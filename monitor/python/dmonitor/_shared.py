@@ -19,10 +19,24 @@ class Shared:
 
     @property
     def name(self) -> str:
+        """The name that identifies this object on the server.
+
+        An object created without a name has a generated one. Reading the
+        generated name disables the automatic removal of the object when its
+        creator exits, so call discard() when all processes have finished using
+        the object.
+        """
         return self._monitor.tell() if isinstance(self._monitor, Unnamed) else self._monitor.name
 
     def discard(self) -> None:
-        """Remove what the server keeps of it: for good, or until somebody uses it again."""
+        """Remove this object's state from the server.
+
+        The server stores the state for as long as it differs from the initial
+        state, such as an event that is set or a queue that has items. Call this
+        method when all processes have finished using the object. If a process
+        uses the object again, it starts from its initial state. The call does
+        not wake waiters or release BoundedSemaphore permits that are held.
+        """
         with self._monitor:
             self._monitor.clear()
 

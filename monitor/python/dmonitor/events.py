@@ -1,4 +1,4 @@
-"""Event and Barrier, as threading has them, between processes on any machine."""
+"""Distributed versions of threading.Event and threading.Barrier."""
 
 from collections.abc import Callable
 from threading import BrokenBarrierError
@@ -9,30 +9,47 @@ from ._shared import LOOK_EVERY, Shared
 
 
 class Event(Shared):
-    """A flag that one can wait for."""
+    """A flag that processes can wait for, like threading.Event.
+
+    The flag is initially false. All processes that use the same `name`
+    share one event, which is stored on the server at the endpoint `server`.
+    Without a name, the event is shared only with the processes that you
+    pass it to.
+    """
 
     def __init__(self, name: str | None = None, server: str = DEFAULT_SERVER) -> None:
         super().__init__(name, server)
         self._seen = False
 
     def is_set(self) -> bool:
+        """Return whether the flag is true."""
         with self._monitor:
             self._seen = self._read("set", False)
         return self._seen
 
     def set(self) -> None:
+        """Set the flag to true and wake all waiters."""
         with self._monitor:
             self._write("set", True, False)
             self._monitor.broadcast("set")
         self._seen = True
 
     def clear(self) -> None:
+        """Reset the flag to false."""
         with self._monitor:
             self._write("set", False, False)
         self._seen = False
 
     def wait(self, timeout: float | None = None) -> bool:
-        """Whether it was set within ${timeout} seconds. It may have been cleared since."""
+        """Wait until the flag is true.
+
+        Wait for at most `timeout` seconds; None means no limit. Return False on
+        timeout. Otherwise return True, even if another thread has already
+        cleared the flag again.
+
+        Even with a shorter timeout, the call waits up to 100 ms for another
+        client to finish its operation on the event.
+        """
         deadline = deadline_of(timeout)
         if not self._enter(timeout):
             return False
@@ -50,7 +67,21 @@ class Event(Shared):
 
 
 class Barrier(Shared):
-    """A place where ${parties} threads wait for each other, again and again. It breaks when one gives up or dies there."""
+    """A reusable barrier for `parties` threads, like threading.Barrier.
+
+    Each thread that calls wait() blocks until `parties` threads, in any
+    processes, have called it. If `action` is given, the last thread to
+    arrive calls it before the threads are released. `timeout` is the
+    default timeout of wait(), in seconds.
+
+    The barrier breaks if a wait times out, `action` raises an exception, a
+    thread calls abort(), or a process dies while waiting.
+
+    All processes that use the same `name` share one barrier, which is
+    stored on the server at the endpoint `server`. Without a name, the
+    barrier is shared only with the processes that you pass it to. All
+    processes must pass the same `parties`; the package does not check this.
+    """
 
     def __init__(
         self,
@@ -73,7 +104,13 @@ class Barrier(Shared):
     # last; "broken". Who is awakened goes before all who come later: so it sees how its round has ended.
 
     def wait(self, timeout: float | None = None) -> int:
-        """Wait for the others; gives a number from 0 to ${parties} - 1, another one to each."""
+        """Wait until all parties have arrived, and return the arrival index.
+
+        Each party gets a different index from 0 to parties - 1. If `timeout`
+        seconds pass first, the barrier breaks; None selects the timeout given
+        to the constructor. Raise BrokenBarrierError if the barrier is already
+        broken, or if it breaks or is reset during the wait.
+        """
         deadline = deadline_of(self._timeout if timeout is None else timeout)
         with self._monitor:
             current, place = self._read("round", [self._monitor.token, 0])
@@ -132,12 +169,19 @@ class Barrier(Shared):
         self._monitor.broadcast("open")
 
     def abort(self) -> None:
-        """Break the barrier: all who wait, and all who come, get a BrokenBarrierError until it is reset."""
+        """Break the barrier.
+
+        Current and future calls of wait() raise BrokenBarrierError until the
+        barrier is reset.
+        """
         with self._monitor:
             self._break()
 
     def reset(self) -> None:
-        """Begin anew. Who waits gets a BrokenBarrierError."""
+        """Return the barrier to its empty, unbroken state.
+
+        Threads that are currently waiting get BrokenBarrierError.
+        """
         with self._monitor:
             self._write("reset", self._read("round", [0])[0], 0)
             self._monitor.unset("round")
@@ -147,15 +191,18 @@ class Barrier(Shared):
 
     @property
     def parties(self) -> int:
+        """The number of threads required to pass the barrier."""
         return self._parties
 
     @property
     def n_waiting(self) -> int:
+        """The number of threads waiting in all processes; 0 if broken."""
         with self._monitor:
             return 0 if self._read("broken", False) else int(self._read("round", [0, 0])[1])
 
     @property
     def broken(self) -> bool:
+        """Whether the barrier is broken."""
         with self._monitor:
             return bool(self._read("broken", False))
 

@@ -1,4 +1,4 @@
-"""Lock, RLock and Condition, as threading has them, between processes on any machine."""
+"""Distributed versions of threading.Lock, RLock and Condition."""
 
 from collections.abc import Callable
 from typing import Any
@@ -16,8 +16,19 @@ def seconds_to_wait(blocking: bool, timeout: float | None) -> float | None:
 
 
 class Lock:
-    """A lock that one thread of one process has at a time. Any thread of that process may release it. It is free again
-    when the process dies."""
+    """A mutual exclusion lock across processes, like threading.Lock.
+
+    All processes that use the same `name` share one lock, which is stored
+    on the server at the endpoint `server`. Without a name, the lock is
+    shared only with the processes that you pass it to. Waiting threads
+    acquire the lock in FIFO order. A `with` statement acquires and releases
+    it.
+
+    Any thread of the process that holds the lock may release it, through
+    the Lock object that acquired it. The server releases the lock if that
+    process exits or crashes. Garbage collection of the object does not
+    release the lock.
+    """
 
     _any_thread = True
 
@@ -27,16 +38,31 @@ class Lock:
 
     @property
     def name(self) -> str:
+        """The lock's name on the server; generated if none was given."""
         return self._monitor.name
 
     def acquire(self, blocking: bool = True, timeout: float = -1) -> bool:
+        """Acquire the lock, and return True on success.
+
+        If the lock is held, wait for at most `timeout` seconds; -1 means no
+        limit. With blocking=False, do not wait for the lock; a timeout is then
+        not allowed. Return False if the lock was not acquired.
+        """
         return self._monitor.enter(seconds_to_wait(blocking, timeout))
 
     def release(self) -> None:
+        """Release the lock.
+
+        Raise NotInside, a RuntimeError, if this process does not hold the lock
+        through this object.
+        """
         self._monitor.exit()
 
     def locked(self) -> bool:
-        """Whether anybody has it."""
+        """Return whether any thread of any process holds the lock.
+
+        If the lock is free, the test acquires it briefly.
+        """
         if self._monitor.inside():
             return True
         if not self._monitor.enter(0):
@@ -45,7 +71,7 @@ class Lock:
         return False
 
     def wait(self, condition: str, timeout: float | None) -> bool:
-        """For Condition."""
+        """Implement Condition.wait(); call that method instead."""
         return self._monitor.wait(condition, timeout) is not False
 
     def __enter__(self) -> bool:
@@ -61,17 +87,34 @@ class Lock:
 
 
 class RLock(Lock):
-    """A lock that its owner may acquire again. It is free when the owner has released it as often."""
+    """A reentrant lock across processes, like threading.RLock.
+
+    The thread that holds the lock may acquire it again through the same
+    RLock object. Only that thread may release the lock, and it must call
+    release() once for each acquisition. In all other respects an RLock
+    behaves like a Lock.
+    """
 
     _any_thread = False
 
     def acquire(self, blocking: bool = True, timeout: float = -1) -> bool:
+        """Acquire the lock, and return True on success.
+
+        If the calling thread already holds the lock, increment the recursion
+        level and return immediately. Otherwise behave like Lock.acquire(),
+        which describes the arguments.
+        """
         if not self._monitor.inside():
             return super().acquire(blocking, timeout)
         self._monitor.visit().again += 1
         return True
 
     def release(self) -> None:
+        """Decrement the recursion level, and release the lock at zero.
+
+        Raise NotInside, a RuntimeError, if the calling thread does not hold the
+        lock.
+        """
         visit = self._monitor.visit()
         if visit.again == 0:
             super().release()
@@ -80,8 +123,17 @@ class RLock(Lock):
 
 
 class Condition:
-    """A condition variable. Several may share one lock; where each process makes its own, each makes them in the same
-    order, or gives them names."""
+    """A condition variable across processes, like threading.Condition.
+
+    `lock` must be a dmonitor.Lock or a dmonitor.RLock. Without `lock`, the
+    condition creates an RLock from `name` and `server`. The methods
+    acquire() and release(), and the `with` statement, operate on the lock.
+
+    Several conditions can share one lock. With `lock`, `name` identifies
+    the condition within that lock, and `server` is ignored. Unnamed
+    conditions are identified by the order in which they were created on the
+    lock object, so every process must create them in the same order.
+    """
 
     def __init__(self, lock: Lock | None = None, *, name: str | None = None, server: str = DEFAULT_SERVER) -> None:
         if lock is None:
@@ -102,20 +154,41 @@ class Condition:
         self._lock.__exit__(kind, error, trace)
 
     def wait(self, timeout: float | None = None) -> bool:
-        """Release the lock, wait, and have it again; false: nobody has notified within ${timeout} seconds."""
+        """Release the lock, wait for a notification, and reacquire the lock.
+
+        The caller must hold the lock. Return False if no notification arrived
+        within `timeout` seconds, and otherwise True; None means no limit. The
+        caller holds the lock again in both cases, so the call can take longer
+        than the timeout. An RLock is released completely, and its recursion
+        level is then restored.
+
+        Spurious wakeups are possible. Test the predicate in a loop, or use
+        wait_for().
+        """
         return self._lock.wait(self._name, timeout)
 
     def wait_for(self, predicate: Callable[[], Any], timeout: float | None = None) -> Any:
-        """Wait until ${predicate} holds, and give what it returned last."""
+        """Wait until predicate() returns a true value.
+
+        The caller must hold the lock. Wait for at most `timeout` seconds; None
+        means no limit. Return the predicate's last result, which is false on
+        timeout.
+        """
         deadline = deadline_of(timeout)
         while not (result := predicate()) and time_left(deadline) != 0:
             self.wait(time_left(deadline))
         return result
 
     def notify(self, n: int = 1) -> None:
+        """Wake up to `n` waiters, in FIFO order.
+
+        The caller must hold the lock. The waiters continue only after the
+        caller releases it.
+        """
         self._lock._monitor.signal(self._name, n)
 
     def notify_all(self) -> None:
+        """Wake all current waiters. The caller must hold the lock."""
         self._lock._monitor.broadcast(self._name)
 
     def __getstate__(self) -> tuple[Lock, str]:

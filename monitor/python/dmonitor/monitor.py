@@ -1,4 +1,4 @@
-"""The monitor itself: a lock, conditions and variables under one name."""
+"""DistributedMonitor: a named lock with conditions and shared variables."""
 
 import json
 from collections.abc import Callable, Iterator, MutableMapping
@@ -8,7 +8,10 @@ from ._monitor import DEFAULT_SERVER, Monitor
 
 
 class _Variables(MutableMapping[str, Any]):
-    """A monitor's variables, in one of two forms. Only for who is inside."""
+    """A mapping of a monitor's variables, as JSON values or as bytes.
+
+    The caller must hold the monitor.
+    """
 
     def __init__(self, monitor: Monitor, write: Callable[[Any], bytes], read: Callable[[bytes], Any]) -> None:
         self._monitor = monitor
@@ -54,33 +57,65 @@ def _from_json(value: bytes) -> Any:
 
 
 class DistributedMonitor:
-    """A monitor that processes on any machine share by its name.
+    """A named lock with condition variables and shared variables.
 
-    with DistributedMonitor("door") as door:
-        door.variables["visits"] = door.variables.get("visits", 0) + 1
+    All processes that use the same `monitor_name` on the server at
+    `server_address` share one monitor. A thread enters the monitor to lock
+    it and exits to unlock it; in between, the thread is the owner. A `with`
+    statement enters and exits:
+
+        with DistributedMonitor("door") as door:
+            door.variables["visits"] = door.variables.get("visits", 0) + 1
+
+    The attribute `variables` is a mapping of the monitor's variables, whose
+    values are stored as JSON. Only an assignment writes a variable, so
+    assign a list or a dictionary again after you modify it in place. The
+    attribute `raw` maps the same variables to bytes, as C programs see
+    them.
+
+    The server applies the owner's changes atomically at the next exit or
+    wait, even if an exception ends the `with` block. If the owner crashes
+    first, the server applies none of them.
+
+    Only the owner may access the variables, read `token` and `abandoned`,
+    or call any method other than enter(). Other threads get NotInside.
     """
 
     def __init__(self, monitor_name: str, server_address: str = DEFAULT_SERVER) -> None:
         self._monitor = Monitor(monitor_name, server_address)
-        #: Values as JSON: numbers, strings, lists, dictionaries, None. Changing a list does not write it: assign it again.
+        #: The variables as JSON values: numbers, strings, lists, dictionaries, None. Only an assignment writes a variable.
         self.variables: MutableMapping[str, Any] = _Variables(self._monitor, _to_json, _from_json)
-        #: The same variables as bytes, as programs in C have them.
+        #: The same variables as bytes, as C programs see them.
         self.raw: MutableMapping[str, bytes] = _Variables(self._monitor, bytes, bytes)
 
     @property
     def monitor_name(self) -> str:
+        """The name that identifies the monitor on the server."""
         return self._monitor.name
 
     @property
     def server_address(self) -> str:
+        """The server's endpoint, such as tcp://localhost:5555."""
         return self._monitor.server
 
     def enter(self, timeout: float | None = None) -> bool:
-        """Become the owner, after those who have waited longer. False: not within ${timeout} seconds; 0 only tries."""
+        """Acquire the monitor, and return True on success.
+
+        The server grants the monitor to waiting clients in FIFO order. Return
+        False if `timeout` seconds pass first. None means no limit, and 0
+        succeeds only if the monitor is free. Raise AlreadyInside if the calling
+        thread already holds the monitor.
+        """
         return self._monitor.enter(timeout)
 
     def exit(self) -> None:
-        """Let in who has waited longest. What was set is written now, all of it."""
+        """Write the changed variables atomically and release the monitor.
+
+        The first client in the entry queue becomes the next owner. The monitor
+        is released even if the call raises NoRoom (no variable was written and
+        no signal was delivered) or NotConfirmed (the variables may or may not
+        have been written).
+        """
         self._monitor.exit()
 
     def __enter__(self) -> "DistributedMonitor":
@@ -91,30 +126,63 @@ class DistributedMonitor:
         self._monitor.__exit__(kind, error, trace)
 
     def wait(self, condition_name: str, timeout: float | None = None) -> bool:
-        """Let others in, and come back after a signal; false: after ${timeout} seconds without one. Test in a loop what
-        you wait for: others may have been inside since, and a wait also ends when an owner has died."""
+        """Release the monitor, wait for a signal, and reacquire the monitor.
+
+        The call writes the changed variables, as exit() does. A condition is
+        identified by `condition_name` and needs no declaration.
+
+        Return False if no signal arrived within `timeout` seconds, and
+        otherwise True; None means no limit. The caller holds the monitor again
+        in both cases, so the call can take longer than the timeout.
+
+        Test the predicate in a loop. Other clients may have held the monitor in
+        between, and a wait also returns True when an owner fails or a POSIX
+        signal handler interrupts the wait.
+        """
         return self._monitor.wait(condition_name, timeout) is not False
 
     def signal(self, condition_name: str) -> None:
-        """Wake who has waited longest on this condition."""
+        """Wake the client that has waited longest on the condition.
+
+        The caller keeps the monitor, and the signal takes effect at the
+        caller's next exit or wait. A signal without a waiter has no effect.
+        """
         self._monitor.signal(condition_name)
 
     def broadcast(self, condition_name: str) -> None:
-        """Wake all who wait on this condition now."""
+        """Wake all current waiters on the condition.
+
+        The caller keeps the monitor, and the broadcast takes effect at the
+        caller's next exit or wait.
+        """
         self._monitor.broadcast(condition_name)
 
     def check(self) -> None:
-        """Ask the server whether we are inside; NotInside if it does not think so."""
+        """Ask the server whether the caller still holds the monitor.
+
+        Return None if it does; otherwise raise NotInside, or SessionLost if the
+        session was lost. The call costs one round trip. Use it just before you
+        access a resource that cannot check fencing tokens.
+        """
         self._monitor.check()
 
     @property
     def token(self) -> int:
-        """The fencing token of this stay: it rises with each owner, over all monitors of the server."""
+        """The fencing token of the current critical section.
+
+        Tokens increase with every change of owner, across all monitors of the
+        server. An external resource can reject a stale owner by refusing tokens
+        lower than the highest one that it has seen.
+        """
         return self._monitor.token
 
     @property
     def abandoned(self) -> bool:
-        """Whether the owner before us died inside, so that what the monitor guards may be half done."""
+        """Whether the previous owner failed while holding the monitor.
+
+        If so, external resources that the monitor protects may be partly
+        updated.
+        """
         return self._monitor.abandoned
 
     def __reduce__(self) -> tuple[Any, ...]:

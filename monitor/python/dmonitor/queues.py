@@ -1,4 +1,4 @@
-"""Queue, as the module queue has it, between processes on any machine."""
+"""A distributed version of queue.Queue."""
 
 import pickle
 from queue import Empty, Full
@@ -10,7 +10,7 @@ from ._shared import Shared
 
 
 class Serializer(Protocol):
-    """What turns items into bytes or text, and back: the modules pickle, json, marshal..."""
+    """The interface of a queue's serializer, such as pickle, json or marshal."""
 
     def dumps(self, item: Any, /) -> Any: ...
 
@@ -24,11 +24,24 @@ def _limit(block: bool, timeout: float | None) -> float | None:
 
 
 class Queue(Shared):
-    """Items leave in the order in which they came. put() waits while there are ${maxsize}, or while the server has no room
-    for more; ${maxsize} 0 means as many as there is room for.
+    """A FIFO queue across processes, like queue.Queue.
 
-    Items are pickled, and who can write to the server can have whoever unpickles run what they like. With serializer=json
-    items are data only."""
+    The queue is full when it contains `maxsize` items, or when the server
+    has no space for the next item. If `maxsize` is 0 or less, only the
+    space on the server limits the queue. The items of one queue can occupy
+    at most 1 MiB in total.
+
+    All processes that use the same `name` share one queue, which is stored
+    on the server at the endpoint `server`. Without a name, the queue is
+    shared only with the processes that you pass it to. All processes must
+    pass the same `maxsize`; the package does not check this.
+
+    `serializer` is an object or module with the functions dumps(), which
+    converts an item to bytes or str, and loads(), which converts bytes to
+    an item. The default is pickle, so any client that can write to the
+    queue can make a process that calls get() run arbitrary code. If you do
+    not trust all clients, use serializer=json.
+    """
 
     def __init__(
         self, maxsize: int = 0, *, name: str | None = None, server: str = DEFAULT_SERVER, serializer: Serializer = pickle
@@ -75,6 +88,16 @@ class Queue(Shared):
         return True
 
     def put(self, item: Any, block: bool = True, timeout: float | None = None) -> None:
+        """Add `item` to the end of the queue.
+
+        If the queue is full, wait for at most `timeout` seconds and then raise
+        Full; None means no limit. With block=False, ignore `timeout` and do not
+        wait for space. Raise NoRoom if the server has no space for the item
+        although the queue is empty.
+
+        Even a non-blocking call, or one with a shorter timeout, waits up to
+        100 ms for another client to finish its operation on the queue.
+        """
         timeout = _limit(block, timeout)
         deadline = deadline_of(timeout)
         data = self._dumps(item)
@@ -88,6 +111,15 @@ class Queue(Shared):
             self._monitor.signal("not_empty")
 
     def get(self, block: bool = True, timeout: float | None = None) -> Any:
+        """Remove and return the oldest item.
+
+        If the queue is empty, wait for at most `timeout` seconds and then raise
+        Empty; None means no limit. With block=False, ignore `timeout` and do
+        not wait for an item.
+
+        Even a non-blocking call, or one with a shorter timeout, waits up to
+        100 ms for another client to finish its operation on the queue.
+        """
         timeout = _limit(block, timeout)
         deadline = deadline_of(timeout)
         if not self._enter(timeout):
@@ -102,13 +134,22 @@ class Queue(Shared):
         return self._loads(data)
 
     def put_nowait(self, item: Any) -> None:
+        """Add `item`, or raise Full. Equivalent to put(item, block=False)."""
         self.put(item, block=False)
 
     def get_nowait(self) -> Any:
+        """Remove and return the oldest item, or raise Empty.
+
+        Equivalent to get(block=False).
+        """
         return self.get(block=False)
 
     def task_done(self) -> None:
-        """Something that was got has been dealt with."""
+        """Report that an item returned by get() has been processed.
+
+        Raise ValueError if the method is called more times than items were
+        added to the queue.
+        """
         with self._monitor:
             first, following, unfinished = self._state()
             if unfinished == 0:
@@ -118,19 +159,26 @@ class Queue(Shared):
                 self._monitor.broadcast("all_done")
 
     def join(self) -> None:
-        """Wait until all that was put has been dealt with."""
+        """Wait until task_done() has been called for every item added."""
         with self._monitor:
             while self._state()[2] > 0:
                 self._monitor.wait("all_done")
 
     def qsize(self) -> int:
+        """Return the number of items; other clients may change it at any time."""
         with self._monitor:
             return self._qsize()
 
     def empty(self) -> bool:
+        """Return whether the queue currently has no items."""
         return self.qsize() == 0
 
     def full(self) -> bool:
+        """Return whether the queue currently has `maxsize` items or more.
+
+        Always return False if `maxsize` is 0 or less. The result ignores the
+        space on the server, so put() may still block.
+        """
         return 0 < self.maxsize <= self.qsize()
 
     def __repr__(self) -> str:

@@ -1,4 +1,4 @@
-"""Semaphores, as threading has them, between processes on any machine."""
+"""Distributed versions of threading.Semaphore and BoundedSemaphore."""
 
 from ._monitor import DEFAULT_SERVER, Monitor, deadline_of, time_left
 from ._shared import LOOK_EVERY, Shared
@@ -6,8 +6,22 @@ from .locks import seconds_to_wait
 
 
 class Semaphore(Shared):
-    """A number that release() raises and acquire() lowers, waiting while it is 0. Who releases need not have acquired: so
-    nobody gives back what a process had that was killed. A BoundedSemaphore does."""
+    """A counting semaphore across processes, like threading.Semaphore.
+
+    The counter of available permits starts at `value`. acquire() decrements
+    it, waiting while it is 0, and release() increments it. A `with`
+    statement acquires and releases one permit.
+
+    Any process may call release(), even without a previous acquire(). The
+    semaphore therefore does not track holders, and the permits of a process
+    that crashes are not restored. To recover such permits, use a
+    BoundedSemaphore.
+
+    All processes that use the same `name` share one semaphore, which is
+    stored on the server at the endpoint `server`. Without a name, the
+    semaphore is shared only with the processes that you pass it to. All
+    processes must pass the same `value`; the package does not check this.
+    """
 
     def __init__(self, value: int = 1, *, name: str | None = None, server: str = DEFAULT_SERVER) -> None:
         if value < 0:
@@ -21,6 +35,15 @@ class Semaphore(Shared):
         self._seen = value
 
     def acquire(self, blocking: bool = True, timeout: float | None = None) -> bool:
+        """Acquire one permit, and return True on success.
+
+        If no permit is available, wait for at most `timeout` seconds; None
+        means no limit. With blocking=False, do not wait for a permit. Return
+        False if no permit was acquired.
+
+        Even a non-blocking call, or one with a shorter timeout, waits up to
+        100 ms for another client to finish its operation on the semaphore.
+        """
         timeout = seconds_to_wait(blocking, timeout)
         deadline = deadline_of(timeout)
         if not self._enter(timeout):
@@ -34,6 +57,10 @@ class Semaphore(Shared):
             return True
 
     def release(self, n: int = 1) -> None:
+        """Add `n` permits and wake up to `n` waiters.
+
+        Raise ValueError if `n` is less than 1.
+        """
         if n < 1:
             raise ValueError("n must be one or more")
         with self._monitor:
@@ -51,10 +78,22 @@ class Semaphore(Shared):
 
 
 class BoundedSemaphore(Semaphore):
-    """So many permits, which are given back when the process that has them dies. Any thread of that process may release
-    what another one has acquired.
+    """A semaphore with `value` permits that tracks their holders.
 
-    Each permit is a monitor, inside which is who has it: so the server knows of each death."""
+    The permits of a process are released when it exits or crashes, because
+    each permit is a separate monitor that the process holds. Each held
+    permit uses one connection to the server.
+
+    The interface is that of threading.BoundedSemaphore, but a process can
+    release only the permits that it acquired itself. Any of its threads may
+    release them, through the object that acquired them. A `with` statement
+    acquires and releases one permit.
+
+    All processes that use the same `name` share one semaphore, which is
+    stored on the server at the endpoint `server`. Without a name, the
+    semaphore is shared only with the processes that you pass it to. All
+    processes must pass the same `value`; the package does not check this.
+    """
 
     def __init__(self, value: int = 1, *, name: str | None = None, server: str = DEFAULT_SERVER) -> None:
         super().__init__(value, name=name, server=server)
@@ -68,6 +107,15 @@ class BoundedSemaphore(Semaphore):
         return None
 
     def acquire(self, blocking: bool = True, timeout: float | None = None) -> bool:
+        """Acquire one permit, and return True on success.
+
+        If no permit is available, wait for at most `timeout` seconds; None
+        means no limit. With blocking=False, do not wait for a permit. Return
+        False if no permit was acquired.
+
+        Even a non-blocking call, or one with a shorter timeout, waits up to
+        100 ms for another client to finish its operation on the semaphore.
+        """
         timeout = seconds_to_wait(blocking, timeout)
         deadline = deadline_of(timeout)
         if not self._enter(timeout):
@@ -83,6 +131,11 @@ class BoundedSemaphore(Semaphore):
             return True
 
     def release(self, n: int = 1) -> None:
+        """Release `n` permits and wake up to `n` waiters.
+
+        Raise ValueError if `n` is less than 1, or if this process holds fewer
+        than `n` permits through this object.
+        """
         if n < 1:
             raise ValueError("n must be one or more")
         with self._monitor:
