@@ -1,12 +1,20 @@
 /*
- * dmonitor.hpp: dmonitor.h for C++14 and later. A monitor is locked as a std::timed_mutex is, by std::lock_guard,
- * std::unique_lock, std::lock and std::scoped_lock; its conditions are used as a std::condition_variable is.
+ * dmonitor.hpp: a header-only wrapper of dmonitor.h for C++14 and later.
  *
- * `dmonitor` is the C handle's type, and so no namespace: write `using monitor = dmonitor::monitor;`.
+ * A dmonitor::monitor works like a std::timed_mutex, so you can lock it with std::lock_guard, std::unique_lock,
+ * std::lock and std::scoped_lock. A dmonitor::condition works like a std::condition_variable. See dmonitor.h for the
+ * options, the flags, the rules for names and the errors of each underlying C function.
  *
- * What fails throws dmonitor::error: code() is the C function's errno value, what() dmonitor_error()'s sentence.
- * Destructors and unlock() never throw. A session and all that was opened through it belong to one thread at a time;
- * it ends with the last of them, in whatever order they go.
+ * `dmonitor` is a class, not a namespace, because the C interface has a type of that name. Write
+ * `using monitor = dmonitor::monitor;` instead of `using namespace dmonitor;`.
+ *
+ * Errors    a call that fails throws dmonitor::error. Destructors and unlock() never throw.
+ * Threads   only one thread at a time may use a session and its monitors and conditions, so give each thread its own
+ *           session.
+ * Lifetime  sessions, monitors and conditions can be moved but not copied, and can be destroyed in any order. A session
+ *           stays connected until the session object and all its monitors and conditions have been destroyed.
+ * Time      timeouts are std::chrono values, rounded up to whole milliseconds. A negative duration or a deadline in the
+ *           past counts as a timeout of 0.
  */
 #ifndef DMONITOR_HPP
 #define DMONITOR_HPP
@@ -28,14 +36,18 @@ struct dmonitor {
 	class monitor;
 	class condition;
 
+	/* The exception that a failed call throws. code() holds the errno value of the C function, and what()
+	 * returns the error message, as dmonitor_error() does. */
 	struct error : std::system_error {
 		error(int code, const std::string &why) : std::system_error(code, std::generic_category()), sentence(why) {}
 		const char *what() const noexcept override { return sentence.what(); }
 		std::runtime_error sentence; /* can be copied without fail */
 	};
 
+	/* A client's session with a server. */
 	class session {
 	public:
+		/* Connect to the server at ${endpoint}, such as "tcp://127.0.0.1:5555". See dmonitor_connect(). */
 		explicit session(const std::string &endpoint, const dmonitor_options &options = dmonitor_options()) {
 			dmonitor_session *made = nullptr;
 			const int code = dmonitor_connect(endpoint.c_str(), &options, &made);
@@ -47,19 +59,24 @@ struct dmonitor {
 		session(session &&) = default;
 		session &operator=(session &&) = default;
 
-		dmonitor_session *native_handle() const { return handle.get(); } /* for functions in C */
+		/* Return the C handle, for functions such as bounded_buffer_open(). Do not disconnect it. */
+		dmonitor_session *native_handle() const { return handle.get(); }
 
 	private:
 		friend class monitor;
 		std::shared_ptr<dmonitor_session> handle;
 	};
 
+	/* A handle to a named monitor: a lock with condition variables and shared variables. All clients that open
+	 * the same name on the same server share one monitor. */
 	class monitor {
 		template <class T>
 		using if_bytes = std::enable_if_t<std::is_trivially_copyable<T>::value && !std::is_pointer<T>::value &&
 		                                  !std::is_constructible<std::string, T>::value>;
 
 	public:
+		/* Open the monitor ${name} in the session ${on}, without locking it. ${flags} is a bitwise OR of
+		 * enum dmonitor_flags. See dmonitor_open(). */
 		monitor(const session &on, const std::string &name, unsigned flags = 0)
 		    : opened(std::make_shared<handles>()) {
 			opened->session = on.handle;
@@ -68,29 +85,45 @@ struct dmonitor {
 		monitor(monitor &&) = default;
 		monitor &operator=(monitor &&) = default;
 
+		/* Wait until the caller holds the monitor. The server grants it to waiting clients in FIFO order. If
+		 * the caller already holds it, throw EDEADLK unless DMONITOR_RECURSIVE is set. */
 		void lock() { check(dmonitor_enter(native_handle())); }
+		/* Lock the monitor if it is free, and return whether the caller acquired it. The call waits for the
+		 * server's reply. */
 		bool try_lock() { return try_lock_for(std::chrono::seconds(0)); }
+		/* Like lock(), but wait for at most ${time}. Return true on success and false on timeout. */
 		template <class Duration> bool try_lock_for(const Duration &time) {
 			return in_time(dmonitor_enter_for(native_handle(), milliseconds(time)));
 		}
+		/* Like try_lock_for(), with the deadline ${when}. */
 		template <class Time> bool try_lock_until(const Time &when) {
 			return try_lock_for(when - Time::clock::now());
 		}
-		/* last_result() tells how it went: only after 0 is it sure that what was set is there. */
+		/* Write the changed variables and release the monitor. The call does not report failure, so check
+		 * last_result() afterwards: only 0 guarantees that the variables were written. With
+		 * DMONITOR_ASYNC_EXIT even 0 does not, and the next attempt to lock the monitor reports any failure. */
 		void unlock() noexcept { dmonitor_exit(native_handle()); }
+		/* Return the result of the last call on this monitor, including unlock(): 0 or an errno value. */
 		int last_result() const noexcept { return dmonitor_last_result(native_handle()); }
 
+		/* Return the fencing token of the current critical section, or 0 if the caller does not hold the
+		 * monitor. See dmonitor_token(). */
 		std::uint64_t token() const noexcept { return dmonitor_token(native_handle()); }
+		/* Return whether the previous owner failed while holding the monitor. If so, external resources that
+		 * the monitor protects may be partly updated. */
 		bool abandoned() const noexcept { return dmonitor_abandoned(native_handle()); }
 
-		/* A variable, or ${otherwise} where there is none: a std::string, or what can be copied as bytes,
-		 * which all who share it must lay out alike. */
+		/* Return the value of ${variable} as a string, or ${otherwise} if the variable does not exist. Like
+		 * set() and unset(), the call throws EPERM if the caller does not hold the monitor. */
 		std::string get(const std::string &variable, const std::string &otherwise) const {
 			std::size_t size;
 			const void *const value = find(variable, size);
 
 			return value == nullptr ? otherwise : std::string(static_cast<const char *>(value), size);
 		}
+		/* Return the value of ${variable} as a T, or ${otherwise} if the variable does not exist. T must be
+		 * trivially copyable and not a pointer. The value is copied as raw bytes, so all programs that share
+		 * it must use the same layout and byte order. Throw EPROTO if its size is not sizeof(T). */
 		template <class T, class = if_bytes<T>> T get(const std::string &variable, T otherwise) const {
 			std::size_t size;
 			const void *const value = find(variable, size);
@@ -102,14 +135,19 @@ struct dmonitor {
 				std::memcpy(&otherwise, value, size);
 			return otherwise;
 		}
+		/* Set ${variable} to the bytes of the string ${value}. The server applies all changes of a critical
+		 * section atomically, at the next unlock or wait. See dmonitor_set() for the limits. */
 		void set(const std::string &variable, const std::string &value) {
 			check(dmonitor_set(native_handle(), variable.c_str(), value.data(), value.size()));
 		}
+		/* Set ${variable} to the raw bytes of ${value}. T has the same requirements as in get(). */
 		template <class T, class = if_bytes<T>> void set(const std::string &variable, const T &value) {
 			check(dmonitor_set(native_handle(), variable.c_str(), &value, sizeof(value)));
 		}
+		/* Remove ${variable}. It is not an error if the variable does not exist. */
 		void unset(const std::string &variable) { check(dmonitor_unset(native_handle(), variable.c_str())); }
 
+		/* Return the C handle, for the functions of dmonitor.h. Do not close it. */
 		dmonitor *native_handle() const noexcept { return opened->monitor; }
 
 	private:
@@ -147,30 +185,43 @@ struct dmonitor {
 		}
 	};
 
+	/* A condition variable, identified by a name within its monitor. Every wait requires the caller to hold that
+	 * monitor, and takes the std::unique_lock that holds it. */
 	class condition {
 	public:
+		/* Refer to the condition named ${called} in the monitor ${of}. The call sends no message. */
 		condition(const monitor &of, const std::string &called) : on(of), name(called) {}
 		condition(condition &&) = default;
 		condition &operator=(condition &&) = default;
 
+		/* Atomically release the monitor and wait for a notification, then reacquire the monitor. Test the
+		 * predicate in a loop: other clients may have held the monitor in between, and all waiters also wake
+		 * when an owner fails. */
 		void wait(std::unique_lock<monitor> &) { on.check(dmonitor_wait(on.native_handle(), name.c_str())); }
+		/* Wait until the predicate ${holds} returns true. The predicate runs with the monitor held. */
 		template <class Predicate> void wait(std::unique_lock<monitor> &lock, Predicate holds) {
 			while (!holds())
 				wait(lock);
 		}
+		/* Like wait(), but return std::cv_status::timeout if no notification arrives within ${time}. The
+		 * caller holds the monitor again even after a timeout, so the call can take longer than ${time}. */
 		template <class Duration> std::cv_status wait_for(std::unique_lock<monitor> &, const Duration &time) {
 			const int code =
 			    dmonitor_wait_for(on.native_handle(), name.c_str(), monitor::milliseconds(time));
 
 			return on.in_time(code) ? std::cv_status::no_timeout : std::cv_status::timeout;
 		}
+		/* Like wait_for(), with the deadline ${when}. */
 		template <class Time> std::cv_status wait_until(std::unique_lock<monitor> &lock, const Time &when) {
 			return wait_for(lock, when - Time::clock::now());
 		}
+		/* Wait until the predicate ${holds} returns true or ${time} has passed. Return the predicate's last
+		 * result. */
 		template <class Duration, class Predicate>
 		bool wait_for(std::unique_lock<monitor> &lock, const Duration &time, Predicate holds) {
 			return wait_until(lock, std::chrono::steady_clock::now() + time, holds);
 		}
+		/* Like wait_for() with a predicate, with the deadline ${when}. */
 		template <class Time, class Predicate>
 		bool wait_until(std::unique_lock<monitor> &lock, const Time &when, Predicate holds) {
 			while (!holds())
@@ -179,7 +230,9 @@ struct dmonitor {
 			return true;
 		}
 
-		/* Outside the monitor they enter it for a moment. */
+		/* Wake the client that has waited longest (notify_one), or all current waiters (notify_all). Without
+		 * a waiter the calls have no effect. If the caller does not hold the monitor, they lock it briefly,
+		 * and so may block. */
 		void notify_one() { notify(dmonitor_signal); }
 		void notify_all() { notify(dmonitor_broadcast); }
 
