@@ -35,7 +35,7 @@ struct dmonitor_reply reference_refusal_of(const struct dmonitor_reference *refe
 	         code == request->error ? request->error_text : dmonitor_code_sentence(code));
 	if (code == DMONITOR_CODE_LIMIT && request->error != code)
 		snprintf(reply.message, sizeof(reply.message),
-		         "A limit of the server is reached: %lld %s", (long long)reference->limit,
+		         "Server limit reached: at most %lld %s", (long long)reference->limit,
 		         reference->limit_of);
 	return reply;
 }

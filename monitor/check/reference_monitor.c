@@ -108,8 +108,8 @@ bool reference_at_limit(struct dmonitor_reference *reference, uint64_t client, c
 	return (reference_monitor(reference, name) == NULL &&
 	        reached(reference, reference->monitor_count, limits->monitors, "monitors")) ||
 	       (reference_place(reference, client, name) == NULL &&
-	        reached(reference, places, limits->places, "monitors of one client")) ||
-	       reached(reference, clients, limits->clients, "clients of one monitor");
+	        reached(reference, places, limits->places, "monitors per client")) ||
+	       reached(reference, clients, limits->clients, "clients per monitor");
 }
 
 bool reference_condition_at_limit(struct dmonitor_reference *reference, const char *name,
@@ -127,7 +127,7 @@ bool reference_condition_at_limit(struct dmonitor_reference *reference, const ch
 		              first_of(reference, name, place->condition) == place;
 	}
 	return reached(reference, conditions, reference->options.limits.conditions,
-	               "conditions of one monitor");
+	               "conditions with waiters per monitor");
 }
 
 /* What the new owner is told; a polling client asks for it. */

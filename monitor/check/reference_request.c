@@ -340,7 +340,7 @@ static void miss_session(struct dmonitor_reference *reference, const struct dmon
 	    reference_refusal_of(reference, event->request, DMONITOR_CODE_MISSING_FIELD);
 
 	snprintf(reply.message, sizeof(reply.message),
-	         "Missing session: this process_id has said HELLO");
+	         "Missing session: this process_id opened one with HELLO");
 	reference_say(reference, event->peer, &reply);
 }
 

@@ -106,7 +106,7 @@ bool reference_has_room(struct dmonitor_reference *reference, dmonitor_peer peer
 		    (idle == NULL || client->attached < idle->attached))
 			idle = client;
 	}
-	reference_note_limit(reference, limit, "clients of one connection");
+	reference_note_limit(reference, limit, "clients per connection");
 	if (count >= limit && idle != NULL)
 		reference_forget_idle(reference, idle->number);
 	return count < limit || idle != NULL;

@@ -94,16 +94,16 @@ bool reference_variables_at_limit(struct dmonitor_reference *reference, const ch
 	if (changes == NULL)
 		return false;
 	if (sum.count > limits->variables) {
-		reference_note_limit(reference, limits->variables, "variables of one monitor");
+		reference_note_limit(reference, limits->variables, "variables per monitor");
 		return true;
 	}
 	if (sum.bytes > limits->variable_bytes) {
 		reference_note_limit(reference, limits->variable_bytes,
-		                     "bytes of variables of one monitor");
+		                     "bytes of variables per monitor");
 		return true;
 	}
 	reference_note_limit(reference, limits->all_variable_bytes,
-	                     "bytes of variables of all monitors");
+	                     "bytes of variables in all monitors");
 	return cost_of(more) > 0 &&
 	       cost_of(everywhere) + cost_of(more) > limits->all_variable_bytes;
 }

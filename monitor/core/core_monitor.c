@@ -204,7 +204,7 @@ int place_wait_prepare(struct dmonitor_core *core, struct place *place, const ch
 	HASH_FIND_STR(monitor->conditions, name, *condition);
 	if (*condition == NULL &&
 	    HASH_COUNT(monitor->conditions) >= core->options.limits.conditions)
-		return core_limit(core, "conditions of one monitor",
+		return core_limit(core, "conditions with waiters per monitor",
 		                  core->options.limits.conditions);
 	*condition = condition_make(monitor, name);
 	if (*condition == NULL)

@@ -77,9 +77,9 @@ int place_make(struct dmonitor_core *core, struct session *session, const char *
 	if (monitor == NULL && HASH_COUNT(core->monitors) >= limits->monitors)
 		return core_limit(core, "monitors", limits->monitors);
 	if (place == NULL && HASH_COUNT(session->places) >= limits->places)
-		return core_limit(core, "monitors of one client", limits->places);
+		return core_limit(core, "monitors per client", limits->places);
 	if (monitor != NULL && monitor_clients(monitor) >= limits->clients)
-		return core_limit(core, "clients of one monitor", limits->clients);
+		return core_limit(core, "clients per monitor", limits->clients);
 	if (place == NULL)
 		place = place_new(session, name);
 	if (place != NULL && monitor == NULL)

@@ -114,7 +114,7 @@ static int connection_room(struct dmonitor_core *core, const struct connection *
 
 	return connection->session_count < ids || idle_on(connection) != NULL
 	           ? 0
-	           : core_limit(core, "clients of one connection", ids);
+	           : core_limit(core, "clients per connection", ids);
 }
 
 struct session *session_new(struct dmonitor_core *core, const char *id)
@@ -261,8 +261,9 @@ int session_of_polling(struct dmonitor_core *core, struct dmonitor_event *event,
 	HASH_FIND_STR(core->sessions, event->request->process_id, owner);
 	if (owner != NULL && owner->peer == event->peer) {
 		if (owner->secret[0] != '\0') {
-			dmonitor_request_refuse(event->request, DMONITOR_CODE_MISSING_FIELD,
-			                        "Missing session: this process_id has said HELLO");
+			dmonitor_request_refuse(
+			    event->request, DMONITOR_CODE_MISSING_FIELD,
+			    "Missing session: this process_id opened one with HELLO");
 			return request_refuse(core, event, DMONITOR_CODE_MISSING_FIELD);
 		}
 		*session = owner;

@@ -74,15 +74,14 @@ static int check_limits(struct dmonitor_core *core, const struct monitor *monito
 		}
 	}
 	if (monitor->variable_count + more > limits->variables)
-		return core_limit(core, "variables of one monitor", limits->variables);
+		return core_limit(core, "variables per monitor", limits->variables);
 	if (monitor->variable_bytes + more_bytes > limits->variable_bytes)
-		return core_limit(core, "bytes of variables of one monitor",
-		                  limits->variable_bytes);
+		return core_limit(core, "bytes of variables per monitor", limits->variable_bytes);
 	/* What only makes less is always allowed, and what was unset stands in nobody's way. */
 	all_more = more_bytes + more * DMONITOR_VARIABLE_COST;
 	if (all_more > 0 &&
 	    core->variable_bytes - core->unset_bytes + all_more > limits->all_variable_bytes)
-		return core_limit(core, "bytes of variables of all monitors",
+		return core_limit(core, "bytes of variables in all monitors",
 		                  limits->all_variable_bytes);
 	return 0;
 }

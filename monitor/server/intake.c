@@ -44,10 +44,9 @@ static void refuse_session_behind_others(struct dmonitor_request *request)
 {
 	if (request->error == DMONITOR_CODE_NONE &&
 	    (request->session != NULL || request->action == DMONITOR_ACTION_HELLO))
-		dmonitor_request_refuse(
-		    request, DMONITOR_CODE_BAD_FIELD,
-		    "A session needs a connection of its own: no frame may stand "
-		    "before the empty one");
+		dmonitor_request_refuse(request, DMONITOR_CODE_BAD_FIELD,
+		                        "A session requires a direct connection: routing frames "
+		                        "are not allowed before the delimiter");
 }
 
 int intake_read(struct intake *intake, struct stream *stream, const struct budget *heavy,

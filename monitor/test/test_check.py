@@ -327,7 +327,7 @@ def test_a_grant_of_another_monitor(record, index, line):
 
 @change('"action":"ENTER"', event="MESSAGE")
 def test_a_limit_that_was_not_reached(record, index, line):
-    line["said"][0]["reply"] = {"status": "error", "code": "limit", "message": "A limit of the server is reached",
+    line["said"][0]["reply"] = {"status": "error", "code": "limit", "message": "Server limit reached",
                                 "monitor_name": "m", "seq": 1}
     return ["(I22"]
 

@@ -390,7 +390,7 @@ def test_mistakes_are_named(server):
         (["show"], "usage: dmonitor show MONITOR\n"),
         (["ping", "it"], "usage: dmonitor ping\n"),
         (["run", "no name", "true"], "invalid monitor name"),
-        (["show", "no name"], "Names are 1 to 128 bytes"),
+        (["show", "no name"], "A name must be 1 to 128 characters"),
         (["--server", "tcp://127.0.0.1:1?keys=a", "ping"],
          "?keys= requires an encrypted endpoint; use curve+tcp://127.0.0.1:1?keys=a"),
         (["list", "--sort", "age"], "--sort must be name, held, line or waiting"),

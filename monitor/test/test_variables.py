@@ -133,7 +133,7 @@ def test_limits(server):
             for values in ({"a": b"", "b": b"", "c": b"", "d": b""}, {"a": b"x" * 20}, {"a": b"x" * 10, "b": b"x" * 9}):
                 reply = refused("limit", client.do, "EXIT", "m", **writing(values))
                 reply = refused("limit", client.do, "WAIT", "m", "c", **writing(values))
-            has(reply, message="A limit of the server is reached: 20 bytes of variables of one monitor")
+            has(reply, message="Server limit reached: at most 20 bytes of variables per monitor")
             client.exit("m", **writing({"a": b"x" * 9, "b": b"x" * 9}))
             client.enter("m")
             # What is unset makes room in the same step.
@@ -141,7 +141,7 @@ def test_limits(server):
             client.enter("n")
             client.wait("n", "c", timeout_ms=0, **writing({"a": b""}))
             reply = refused("limit", client.do, "EXIT", "n", **writing({"b": b""}))
-            has(reply, message="A limit of the server is reached: 1000 bytes of variables of all monitors")
+            has(reply, message="Server limit reached: at most 1000 bytes of variables in all monitors")
             client.exit("n", unset=["a"])
             client.enter("m")
             client.exit("m", unset=["b", "c"])

@@ -480,30 +480,31 @@ static void what_is_wrong_is_said_in_words(void **state)
 		enum dmonitor_code code;
 		const char *sentence;
 	} cases[] = {
-		{ "", DMONITOR_CODE_BAD_JSON, "Not JSON at byte 0: a value is expected here" },
+		{ "", DMONITOR_CODE_BAD_JSON, "Invalid JSON at byte 0: expected a value" },
 		{ "{\"action\":ENTER}", DMONITOR_CODE_BAD_JSON,
-		  "Not JSON at byte 10: a value is expected here" },
-		{ "[]", DMONITOR_CODE_BAD_JSON, "The message is JSON, but not an object" },
-		{ " \"ENTER\" ", DMONITOR_CODE_BAD_JSON, "The message is JSON, but not an object" },
-		{ "7", DMONITOR_CODE_BAD_JSON, "The message is JSON, but not an object" },
-		{ "null", DMONITOR_CODE_BAD_JSON, "The message is JSON, but not an object" },
+		  "Invalid JSON at byte 10: expected a value" },
+		{ "[]", DMONITOR_CODE_BAD_JSON, "Invalid request: expected a JSON object" },
+		{ " \"ENTER\" ", DMONITOR_CODE_BAD_JSON,
+		  "Invalid request: expected a JSON object" },
+		{ "7", DMONITOR_CODE_BAD_JSON, "Invalid request: expected a JSON object" },
+		{ "null", DMONITOR_CODE_BAD_JSON, "Invalid request: expected a JSON object" },
 		{ "{\"a\":1,\"a\":1}", DMONITOR_CODE_BAD_JSON,
-		  "The message is JSON, but an object has a field twice" },
+		  "Invalid request: an object has a duplicate field" },
 		{ "{}", DMONITOR_CODE_MISSING_FIELD, "Missing action" },
 		{ "{\"Action\":\"ENTER\"}", DMONITOR_CODE_MISSING_FIELD, "Missing action" },
 		{ "{\"action\":null}", DMONITOR_CODE_BAD_FIELD, "action must be a string" },
 		{ "{\"action\":1}", DMONITOR_CODE_BAD_FIELD, "action must be a string" },
 		{ "{\"action\":[\"ENTER\"]}", DMONITOR_CODE_BAD_FIELD, "action must be a string" },
 		{ "{\"action\":\"\"}", DMONITOR_CODE_UNKNOWN_ACTION,
-		  "There is no action of that name; actions are upper case, as ENTER" },
+		  "Unknown action; use upper case, for example ENTER" },
 		{ "{\"action\":\"enter\"}", DMONITOR_CODE_UNKNOWN_ACTION,
-		  "There is no action of that name; actions are upper case, as ENTER" },
+		  "Unknown action; use upper case, for example ENTER" },
 		{ "{\"action\":\"ENTER \"}", DMONITOR_CODE_UNKNOWN_ACTION,
-		  "There is no action of that name; actions are upper case, as ENTER" },
+		  "Unknown action; use upper case, for example ENTER" },
 		{ "{\"action\":\"none\"}", DMONITOR_CODE_UNKNOWN_ACTION,
-		  "There is no action of that name; actions are upper case, as ENTER" },
+		  "Unknown action; use upper case, for example ENTER" },
 		{ "{\"action\":\"12345678901234567890123456789012\"}", DMONITOR_CODE_UNKNOWN_ACTION,
-		  "There is no action of that name" },
+		  "Unknown action" },
 		{ "{\"action\":\"ENTER\",\"monitor_name\":\"stock\"}", DMONITOR_CODE_MISSING_FIELD,
 		  "Missing process_id for ENTER" },
 		{ "{\"action\":\"WAIT\",\"monitor_name\":\"stock\",\"process_id\":\"ann\"}",
@@ -521,11 +522,11 @@ static void what_is_wrong_is_said_in_words(void **state)
 		  DMONITOR_CODE_BAD_FIELD, "monitor_name must be a string" },
 		{ "{\"action\":\"ENTER\",\"monitor_name\":\"the stock\",\"process_id\":\"ann\"}",
 		  DMONITOR_CODE_BAD_NAME,
-		  "monitor_name: Names are 1 to 128 bytes of A-Z a-z 0-9 . _ : / @ -" },
+		  "monitor_name: A name must be 1 to 128 characters from A-Z a-z 0-9 . _ : / @ -" },
 		{ "{\"action\":\"ENTER\",\"monitor_name\":\"stock\",\"process_id\":\"\\n\"}",
 		  DMONITOR_CODE_BAD_NAME, "process_id must be 1 to 255 bytes of printable UTF-8" },
 		{ "{\"action\":\"BEAT\",\"session\":\"\"}", DMONITOR_CODE_BAD_FIELD,
-		  "session must be 1 to 128 printable bytes" },
+		  "session must be 1 to 128 bytes of printable UTF-8" },
 		{ "{\"action\":\"ENTER\",\"monitor_name\":\"stock\",\"process_id\":\"ann\","
 		  "\"timeout_ms\":-1}",
 		  DMONITOR_CODE_BAD_FIELD,
@@ -538,7 +539,7 @@ static void what_is_wrong_is_said_in_words(void **state)
 		{ "{\"action\":\"EXIT\",\"monitor_name\":\"stock\",\"process_id\":\"ann\","
 		  "\"broadcast\":[\"\"]}",
 		  DMONITOR_CODE_BAD_NAME,
-		  "broadcast: Names are 1 to 128 bytes of A-Z a-z 0-9 . _ : / @ -" },
+		  "broadcast: A name must be 1 to 128 characters from A-Z a-z 0-9 . _ : / @ -" },
 	};
 
 	(void)state;
@@ -563,7 +564,7 @@ static void a_message_has_at_most_65536_bytes(void **state)
 	dmonitor_request_fini(&request);
 	decode_bytes(padded, 65537, 1, &request);
 	assert_int_equal(request.error, DMONITOR_CODE_TOO_LARGE);
-	assert_string_equal(request.error_text, "The message has 65537 bytes, of at most 65536");
+	assert_string_equal(request.error_text, "The request is 65537 bytes; the maximum is 65536");
 	assert_int_equal(request.action, DMONITOR_ACTION_NONE);
 	assert_null(request.session);
 	dmonitor_request_fini(&request);
@@ -592,7 +593,7 @@ static void an_object_has_at_most_64_fields(void **state)
 		const enum dmonitor_code code =
 		    count > 64 ? DMONITOR_CODE_BAD_JSON : DMONITOR_CODE_NONE;
 		const char *sentence =
-		    count > 64 ? "The message is JSON, but an object has more than 64 fields" : "";
+		    count > 64 ? "Invalid request: an object has more than 64 fields" : "";
 
 		out = fmemopen(text, sizeof(text), "w");
 		write_object(out, "\"action\":\"STATUS\"", count);
@@ -690,10 +691,10 @@ static void a_message_of_several_frames_is_refused_but_read(void **state)
 	for (size_t frames = 2; frames <= 1000; frames += 998) {
 		decode_bytes(text, sizeof(text) - 1, frames, &request);
 		assert_int_equal(request.error, DMONITOR_CODE_BAD_FIELD);
-		assert_string_equal(request.error_text,
-		                    frames == 2
-		                        ? "The message has 2 frames behind the delimiter, of 1"
-		                        : "The message has 1000 frames behind the delimiter, of 1");
+		assert_string_equal(
+		    request.error_text,
+		    frames == 2 ? "Wrong frame count after the delimiter: 2, expected 1"
+		                : "Wrong frame count after the delimiter: 1000, expected 1");
 		assert_int_equal(request.action, DMONITOR_ACTION_ENTER);
 		assert_string_equal(request.session, "s");
 		assert_int_equal(request.seq, 5);
@@ -886,7 +887,7 @@ static void reply_false_is_for_the_exit_of_a_session(void **state)
 			continue;
 		compose(action, can_push(action), "reply", "false", text);
 		expect_sentence(text, DMONITOR_CODE_BAD_FIELD,
-		                "reply: false is for a session's EXIT");
+		                "reply: false is valid only in a session's EXIT");
 		compose(action, can_push(action), "reply", "true", text);
 		expect(text, DMONITOR_CODE_NONE);
 	}

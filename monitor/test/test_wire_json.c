@@ -63,16 +63,16 @@ static void one_value_of_every_kind_passes(void **state)
 			fail_msg("refused: %s", good[i]);
 }
 
-#define VALUE_EXPECTED    "a value is expected here"
-#define STRING_EXPECTED   "a string is expected here"
-#define COMMA_EXPECTED    "a comma or a closing bracket is expected here"
-#define SOMETHING_FOLLOWS "something follows the JSON value"
+#define VALUE_EXPECTED    "expected a value"
+#define STRING_EXPECTED   "expected a string"
+#define COMMA_EXPECTED    "expected a comma or a closing bracket"
+#define SOMETHING_FOLLOWS "unexpected data after the JSON value"
 #define CONTROL           "control character in a string"
-#define NO_END            "a string does not end"
-#define ILL_FORMED        "ill-formed UTF-8 in a string"
-#define HALF_PAIR         "half a surrogate pair in a string"
-#define BAD_ESCAPE        "unknown escape in a string"
-#define BAD_HEX           "\\u needs four hexadecimal digits"
+#define NO_END            "unterminated string"
+#define ILL_FORMED        "invalid UTF-8 in a string"
+#define HALF_PAIR         "unpaired surrogate in a string"
+#define BAD_ESCAPE        "invalid escape sequence in a string"
+#define BAD_HEX           "expected four hexadecimal digits after \\u"
 #define NUL_ESCAPE        "U+0000 in a string"
 #define TOO_DEEP          "more than 8 levels of nesting"
 
@@ -113,8 +113,8 @@ static void the_first_fault_is_told_with_its_place(void **state)
 		{ TEXT("}"), VALUE_EXPECTED, 0 },
 		{ TEXT("{]"), STRING_EXPECTED, 1 },
 		{ TEXT("[}"), VALUE_EXPECTED, 1 },
-		{ TEXT("{\"a\"}"), "a colon is expected here", 4 },
-		{ TEXT("{\"a\",1}"), "a colon is expected here", 4 },
+		{ TEXT("{\"a\"}"), "expected a colon", 4 },
+		{ TEXT("{\"a\",1}"), "expected a colon", 4 },
 		{ TEXT("{\"a\":}"), VALUE_EXPECTED, 5 },
 		{ TEXT("{\"a\"::1}"), VALUE_EXPECTED, 5 },
 		{ TEXT("{\"a\":1"), COMMA_EXPECTED, 6 },
@@ -256,28 +256,28 @@ static void numbers_are_spelt_as_json_has_them(void **state)
 		const char *text;
 		const char *fault;
 	} bad[] = {
-		{ "01", "a number begins with 0" },
-		{ "00", "a number begins with 0" },
-		{ "-01", "a number begins with 0" },
-		{ "0123", "a number begins with 0" },
+		{ "01", "leading zero in a number" },
+		{ "00", "leading zero in a number" },
+		{ "-01", "leading zero in a number" },
+		{ "0123", "leading zero in a number" },
 		{ "-", VALUE_EXPECTED },
 		{ "--1", VALUE_EXPECTED },
 		{ "+1", VALUE_EXPECTED },
 		{ ".5", VALUE_EXPECTED },
 		{ "-.5", VALUE_EXPECTED },
 		{ "- 1", VALUE_EXPECTED },
-		{ "1.", "a number ends with its decimal point" },
-		{ "1.e3", "a number ends with its decimal point" },
+		{ "1.", "expected a digit after the decimal point" },
+		{ "1.e3", "expected a digit after the decimal point" },
 		{ "1,5", SOMETHING_FOLLOWS },
 		{ "1.5.5", SOMETHING_FOLLOWS },
-		{ "1e", "a number has an empty exponent" },
-		{ "1e+", "a number has an empty exponent" },
-		{ "1e-", "a number has an empty exponent" },
-		{ "1e+-3", "a number has an empty exponent" },
-		{ "1e-+3", "a number has an empty exponent" },
-		{ "1e.5", "a number has an empty exponent" },
+		{ "1e", "expected a digit in the exponent" },
+		{ "1e+", "expected a digit in the exponent" },
+		{ "1e-", "expected a digit in the exponent" },
+		{ "1e+-3", "expected a digit in the exponent" },
+		{ "1e-+3", "expected a digit in the exponent" },
+		{ "1e.5", "expected a digit in the exponent" },
 		{ "1e3.5", SOMETHING_FOLLOWS },
-		{ "1ee3", "a number has an empty exponent" },
+		{ "1ee3", "expected a digit in the exponent" },
 		{ "0x10", SOMETHING_FOLLOWS },
 		{ "0b1", SOMETHING_FOLLOWS },
 		{ "1f", SOMETHING_FOLLOWS },

@@ -91,26 +91,26 @@ enum dmonitor_status {
 
 /* Each error: name in the code, word on the wire, the sentence where there is nothing to add. */
 #define DMONITOR_CODES(X)                                                                          \
-	X(BAD_JSON, "bad_json", "The message is not one JSON object")                              \
-	X(TOO_LARGE, "too_large", "The message is longer than 65536 bytes")                        \
-	X(MISSING_FIELD, "missing_field", "A field is missing")                                    \
-	X(BAD_FIELD, "bad_field", "A field has a value that it cannot have")                       \
-	X(BAD_NAME, "bad_name", "Names are 1 to 128 bytes of A-Z a-z 0-9 . _ : / @ -")             \
-	X(UNKNOWN_ACTION, "unknown_action", "There is no such action")                             \
-	X(BAD_PROTOCOL, "bad_protocol", "This server speaks protocol 2")                           \
+	X(BAD_JSON, "bad_json", "The request is not a single JSON object")                         \
+	X(TOO_LARGE, "too_large", "The request exceeds the maximum of 65536 bytes")                \
+	X(MISSING_FIELD, "missing_field", "A required field is missing")                           \
+	X(BAD_FIELD, "bad_field", "A field has an invalid type or value")                          \
+	X(BAD_NAME, "bad_name", "A name must be 1 to 128 characters from A-Z a-z 0-9 . _ : / @ -") \
+	X(UNKNOWN_ACTION, "unknown_action", "Unknown action")                                      \
+	X(BAD_PROTOCOL, "bad_protocol", "Unsupported protocol version; use version 2")             \
 	X(ALREADY_INSIDE, "already_inside", "Already in monitor")                                  \
 	X(NOT_OWNER, "not_owner", "Not mutex owner")                                               \
-	X(WAITING, "waiting", "Waiting on a condition of this monitor")                            \
-	X(NOT_WAITING, "not_waiting", "Not waiting for this")                                      \
-	X(BUSY, "busy", "An earlier request of this session is still pending")                     \
-	X(SEQ_GAP, "seq_gap", "The sequence number is not the next one")                           \
-	X(SEQ_REUSED, "seq_reused", "The sequence number was used for another message")            \
-	X(STALE_TOKEN, "stale_token", "The token is not that of the present owner")                \
-	X(ID_IN_USE, "id_in_use", "The process_id belongs to another living client")               \
-	X(SESSION_LOST, "session_lost", "There is no such session on this connection")             \
-	X(FORBIDDEN, "forbidden", "Only a client on the server's own machine may do that")         \
-	X(LIMIT, "limit", "A limit of the server is reached")                                      \
-	X(UNKNOWN_CLIENT, "unknown_client", "There is no client with this process_id")
+	X(WAITING, "waiting", "The client has an unfinished WAIT in this monitor")                 \
+	X(NOT_WAITING, "not_waiting", "The client has no matching ENTER or WAIT pending")          \
+	X(BUSY, "busy", "An earlier request in this session is still pending")                     \
+	X(SEQ_GAP, "seq_gap", "seq skips a number; it must increase by exactly 1")                 \
+	X(SEQ_REUSED, "seq_reused", "seq was already used for a different request")                \
+	X(STALE_TOKEN, "stale_token", "The fencing token is not the current owner's")              \
+	X(ID_IN_USE, "id_in_use", "The process_id is in use by another live client")               \
+	X(SESSION_LOST, "session_lost", "The session is unknown on this connection or has ended")  \
+	X(FORBIDDEN, "forbidden", "Remote clients cannot stop this server (see --allow-stop)")     \
+	X(LIMIT, "limit", "Server limit reached")                                                  \
+	X(UNKNOWN_CLIENT, "unknown_client", "No client has this process_id")
 
 enum dmonitor_code {
 	DMONITOR_CODE_NONE,

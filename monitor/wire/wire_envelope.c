@@ -11,9 +11,9 @@ int dmonitor_envelope_refuse(const struct dmonitor_envelope *envelope,
 		result = dmonitor_request_decode(envelope->bytes, envelope->size_bytes,
 		                                 envelope->frames, envelope->values, request);
 	if (result == 0)
-		dmonitor_request_refuse(request, DMONITOR_CODE_LIMIT,
-		                        "Long messages and STATUS have had their share of the "
-		                        "server's time, or answers wait unread; ask again "
-		                        "later");
+		dmonitor_request_refuse(
+		    request, DMONITOR_CODE_LIMIT,
+		    "Rate limit exceeded for STATUS, LIST and long requests, or too many unread "
+		    "replies; read any pending replies and retry later");
 	return result;
 }

@@ -161,7 +161,7 @@ static const char *field_fault(const cJSON *item)
 				return "an object has more than 64 fields";
 			for (other = item->child; other != child; other = other->next)
 				if (strcmp(other->string, child->string) == 0)
-					return "an object has a field twice";
+					return "an object has a duplicate field";
 		}
 		fault = field_fault(child);
 		if (fault != NULL)
@@ -194,8 +194,8 @@ static void read_action(const cJSON *root, struct dmonitor_request *request)
 	request->action = action_of(item->valuestring);
 	if (request->action == DMONITOR_ACTION_NONE)
 		dmonitor_request_refuse(
-		    request, DMONITOR_CODE_UNKNOWN_ACTION, "There is no action of that name%s",
-		    strlen(item->valuestring) < 32 ? "; actions are upper case, as ENTER" : "");
+		    request, DMONITOR_CODE_UNKNOWN_ACTION, "Unknown action%s",
+		    strlen(item->valuestring) < 32 ? "; use upper case, for example ENTER" : "");
 }
 
 static int read_names(const cJSON *item, const char *key, struct dmonitor_request *request,
@@ -244,7 +244,7 @@ static void read_text(const cJSON *item, const struct field *field,
 	else if (field->kind == SHORT_TEXT && (!dmonitor_id_valid(item->valuestring) ||
 	                                       strlen(item->valuestring) > DMONITOR_NAME_BYTES))
 		dmonitor_request_refuse(request, DMONITOR_CODE_BAD_FIELD,
-		                        "%s must be 1 to 128 printable bytes", field->key);
+		                        "%s must be 1 to 128 bytes of printable UTF-8", field->key);
 	else
 		*text = item->valuestring;
 }
@@ -314,7 +314,7 @@ static int read_fields(const cJSON *root, const struct dmonitor_frame *values,
 	    (request->action != DMONITOR_ACTION_EXIT || request->session == NULL)) {
 		request->unanswered = false;
 		dmonitor_request_refuse(request, DMONITOR_CODE_BAD_FIELD,
-		                        "reply: false is for a session's EXIT");
+		                        "reply: false is valid only in a session's EXIT");
 	}
 	return dmonitor_json_read_variables(root, values, request);
 }
@@ -327,17 +327,18 @@ static int parse(const char *bytes, size_t size_bytes, struct dmonitor_request *
 	const char *fault = dmonitor_json_fault(bytes, size_bytes, &at);
 
 	if (fault != NULL) {
-		dmonitor_request_refuse(request, DMONITOR_CODE_BAD_JSON, "Not JSON at byte %zu: %s",
-		                        at, fault);
+		dmonitor_request_refuse(request, DMONITOR_CODE_BAD_JSON,
+		                        "Invalid JSON at byte %zu: %s", at, fault);
 		return 0;
 	}
 	request->tree = cJSON_ParseWithLength(bytes, size_bytes);
 	if (request->tree == NULL)
 		return ENOMEM;
-	fault = cJSON_IsObject(request->tree) ? field_fault(request->tree) : "not an object";
+	fault =
+	    cJSON_IsObject(request->tree) ? field_fault(request->tree) : "expected a JSON object";
 	if (fault != NULL) {
-		dmonitor_request_refuse(request, DMONITOR_CODE_BAD_JSON,
-		                        "The message is JSON, but %s", fault);
+		dmonitor_request_refuse(request, DMONITOR_CODE_BAD_JSON, "Invalid request: %s",
+		                        fault);
 		cJSON_Delete(request->tree);
 		request->tree = NULL;
 	}
@@ -357,12 +358,12 @@ int dmonitor_request_decode(const char *bytes, size_t size_bytes, size_t frames,
 	*request = (struct dmonitor_request){ .timeout_ms = -1 };
 	if (frames == 0) {
 		dmonitor_request_refuse(request, DMONITOR_CODE_BAD_FIELD,
-		                        "No empty delimiter frame stands before the message");
+		                        "Missing empty delimiter frame before the request");
 		return 0;
 	}
 	if (size_bytes > DMONITOR_MESSAGE_BYTES) {
 		dmonitor_request_refuse(request, DMONITOR_CODE_TOO_LARGE,
-		                        "The message has %zu bytes, of at most %d", size_bytes,
+		                        "The request is %zu bytes; the maximum is %d", size_bytes,
 		                        DMONITOR_MESSAGE_BYTES);
 		return 0;
 	}

@@ -82,7 +82,7 @@ static bool scan_hex4(struct scan *s, unsigned *unit)
 		const int digit = hex_digit(peek(s));
 
 		if (digit < 0)
-			return fail(s, "\\u needs four hexadecimal digits");
+			return fail(s, "expected four hexadecimal digits after \\u");
 		*unit = *unit << 4 | (unsigned)digit;
 	}
 	return true;
@@ -96,7 +96,7 @@ static bool scan_escape(struct scan *s)
 
 	if (byte != 'u') {
 		if (byte <= 0 || strchr("\"\\/bfnrt", byte) == NULL)
-			return fail(s, "unknown escape in a string");
+			return fail(s, "invalid escape sequence in a string");
 		s->at++;
 		return true;
 	}
@@ -106,14 +106,14 @@ static bool scan_escape(struct scan *s)
 	if (high == 0)
 		return fail(s, "U+0000 in a string");
 	if (high >= 0xdc00 && high <= 0xdfff)
-		return fail(s, "half a surrogate pair in a string");
+		return fail(s, "unpaired surrogate in a string");
 	if (high < 0xd800 || high > 0xdbff)
 		return true;
 	if (!accept(s, '\\') || !accept(s, 'u'))
-		return fail(s, "half a surrogate pair in a string");
+		return fail(s, "unpaired surrogate in a string");
 	if (!scan_hex4(s, &low))
 		return false;
-	return (low >= 0xdc00 && low <= 0xdfff) || fail(s, "half a surrogate pair in a string");
+	return (low >= 0xdc00 && low <= 0xdfff) || fail(s, "unpaired surrogate in a string");
 }
 
 /* Most of what stands in strings: ASCII that means itself. */
@@ -135,7 +135,7 @@ static void skip_plain(struct scan *s)
 static bool scan_string(struct scan *s)
 {
 	if (!accept(s, '"'))
-		return fail(s, "a string is expected here");
+		return fail(s, "expected a string");
 	for (;;) {
 		uint32_t point;
 		size_t length;
@@ -144,7 +144,7 @@ static bool scan_string(struct scan *s)
 		skip_plain(s);
 		byte = peek(s);
 		if (byte < 0)
-			return fail(s, "a string does not end");
+			return fail(s, "unterminated string");
 		if (byte < 0x20)
 			return fail(s, "control character in a string");
 		if (accept(s, '"'))
@@ -156,7 +156,7 @@ static bool scan_string(struct scan *s)
 		}
 		length = utf8_length(s->text + s->at, s->size - s->at, &point);
 		if (length == 0)
-			return fail(s, "ill-formed UTF-8 in a string");
+			return fail(s, "invalid UTF-8 in a string");
 		s->at += length;
 	}
 }
@@ -176,16 +176,16 @@ static bool scan_number(struct scan *s)
 
 	accept(s, '-');
 	if (!accept(s, '0') && scan_digits(s) == 0)
-		return fail(s, "a value is expected here");
+		return fail(s, "expected a value");
 	if (peek(s) >= '0' && peek(s) <= '9')
-		return fail(s, "a number begins with 0");
+		return fail(s, "leading zero in a number");
 	if (accept(s, '.') && scan_digits(s) == 0)
-		return fail(s, "a number ends with its decimal point");
+		return fail(s, "expected a digit after the decimal point");
 	if (accept(s, 'e') || accept(s, 'E')) {
 		if (!accept(s, '-'))
 			accept(s, '+');
 		if (scan_digits(s) == 0)
-			return fail(s, "a number has an empty exponent");
+			return fail(s, "expected a digit in the exponent");
 	}
 	return s->at - start <= 40 || fail(s, "a number is longer than 40 characters");
 }
@@ -195,7 +195,7 @@ static bool scan_word(struct scan *s, const char *word)
 	const size_t length = strlen(word);
 
 	if (s->size - s->at < length || memcmp(s->text + s->at, word, length) != 0)
-		return fail(s, "a value is expected here");
+		return fail(s, "expected a value");
 	s->at += length;
 	return true;
 }
@@ -215,13 +215,13 @@ static bool scan_members(struct scan *s, int depth, bool keys, int close)
 				return false;
 			skip_space(s);
 			if (!accept(s, ':'))
-				return fail(s, "a colon is expected here");
+				return fail(s, "expected a colon");
 		}
 		if (!scan_value(s, depth))
 			return false;
 		skip_space(s);
 	} while (accept(s, ','));
-	return accept(s, close) || fail(s, "a comma or a closing bracket is expected here");
+	return accept(s, close) || fail(s, "expected a comma or a closing bracket");
 }
 
 static bool scan_value(struct scan *s, int depth)
@@ -254,7 +254,7 @@ const char *dmonitor_json_fault(const char *text, size_t size_bytes, size_t *at)
 	if (scan_value(&s, 0)) {
 		skip_space(&s);
 		if (s.at != s.size)
-			fail(&s, "something follows the JSON value");
+			fail(&s, "unexpected data after the JSON value");
 	}
 	*at = s.at;
 	return s.fault;

@@ -117,7 +117,7 @@ static bool read_change(const cJSON *entry, const struct dmonitor_frame *value,
 	if (change->name == NULL) {
 		dmonitor_request_refuse(request, DMONITOR_CODE_BAD_FIELD,
 		                        value == NULL ? "unset must be an array of names"
-		                                      : "an entry of set has no name");
+		                                      : "Each entry of set must have a name");
 		return false;
 	}
 	if (!dmonitor_name_valid(change->name)) {
@@ -130,7 +130,7 @@ static bool read_change(const cJSON *entry, const struct dmonitor_frame *value,
 		return true;
 	if (!has_size(entry, value)) {
 		dmonitor_request_refuse(request, DMONITOR_CODE_BAD_FIELD,
-		                        "size_bytes of %s is not that of its frame, %zu",
+		                        "size_bytes of %s does not match its %zu-byte frame",
 		                        change->name, value->size_bytes);
 		return false;
 	}
@@ -163,7 +163,7 @@ static int read_changes(const cJSON *set, const cJSON *unset, size_t count,
 	result = good ? check_names(changes, count) : 0;
 	if (result == EEXIST)
 		dmonitor_request_refuse(request, DMONITOR_CODE_BAD_FIELD,
-		                        "A variable stands in set and unset more than once");
+		                        "A variable appears more than once in set and unset");
 	if (!good || result != 0) {
 		free(changes);
 		return result == ENOMEM ? ENOMEM : 0;
@@ -185,7 +185,7 @@ void dmonitor_json_check_frames(const cJSON *root, size_t frames, struct dmonito
 
 	if (frames != 1 + named || named > DMONITOR_FRAMES)
 		dmonitor_request_refuse(request, DMONITOR_CODE_BAD_FIELD,
-		                        "The message has %zu frames behind the delimiter, of %zu",
+		                        "Wrong frame count after the delimiter: %zu, expected %zu",
 		                        frames, 1 + named);
 }
 
