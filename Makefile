@@ -13,6 +13,13 @@ SECONDS  ?= 30
 
 $(if $(word 2,$(B)),$(error the name of the build directory must not contain a space: B=$(B)))
 
+$(if $(filter ~%,$(PREFIX)),$(error the shell did not expand the ~ in PREFIX=$(PREFIX); use $$HOME instead))
+
+# make -j clean all must not build while it cleans.
+ifneq ($(filter clean,$(MAKECMDGOALS)),)
+.NOTPARALLEL:
+endif
+
 # The build prints progress instead of commands. V=1 prints the commands, and make -s prints nothing.
 ifneq ($(V),1)
 .SILENT:
@@ -377,11 +384,12 @@ install: all ## install programs, library and manual under PREFIX
 	for page in $(MAN_PAGES); do install -D -m 644 $$page "$(INSTALLED)/share/man/man$${page##*.}/$${page##*/}" || exit 1; done
 	@$(MAKE) --no-print-directory install-lib install-docs
 
-# The pages keep their relative paths and come with the charts that they show, so that their links work.
+# The pages keep their relative paths and come with the charts and sources that they link to, so that the links work.
 PAGES := $(wildcard *.md docs/*.md */DESIGN.md monitor/proof/*.md)
 install-docs:
-	for file in $(PAGES) $$(grep -ohE 'plots/[a-z]+/[a-z]+\.(png|svg)' $(PAGES) | sort -u); do \
-		install -D -m 644 $$file "$(INSTALLED)/share/doc/dmonitor/$$file" || exit 1; done
+	for file in $(PAGES) $$(grep -oP '\]\(\K[^)#:]+(?=[)#])' $(PAGES) | sed 's|[^/]*\.md:||' | \
+			xargs realpath -m --relative-to=. | grep -vE '^(configs|results)/' | sort -u); do \
+		[ ! -f $$file ] || install -D -m 644 $$file "$(INSTALLED)/share/doc/dmonitor/$$file" || exit 1; done
 	install -D -m 644 -t '$(INSTALLED)/share/dmonitor/configs' configs/*.ini
 	ln -sfn ../../dmonitor/configs '$(INSTALLED)/share/doc/dmonitor/configs'
 
@@ -412,11 +420,17 @@ install-lib: $(B)/libdmonitor.a $(B)/libdmonitor.so $(LIBRARY_PAGES) ## install 
 		"The system does not look for libraries in $$lib. To build and run programs with this one:" \
 		"	export PKG_CONFIG_PATH='$$lib/pkgconfig' LD_LIBRARY_PATH='$$lib'"
 
-# Debian's Python looks in /usr/lib/python3/dist-packages, and others in site-packages of their own.
-PYTHONDIR ?= $(shell /usr/bin/python3 -c 'import sysconfig; print(sysconfig.get_path("purelib"))')
-install-python: ## install the Python package into PYTHONDIR
-	install -d '$(DESTDIR)$(PYTHONDIR)/dmonitor'
+# Debian's Python searches dist-packages under /usr and /usr/local, and site-packages under any other prefix.
+PYTHON_VERSION = $(shell /usr/bin/python3 -c 'import sysconfig; print(sysconfig.get_python_version())')
+PYTHONDIR ?= $(strip $(if $(filter /usr,$(PREFIX)),/usr/lib/python3/dist-packages, \
+             $(if $(filter /usr/local,$(PREFIX)),$(shell /usr/bin/python3 -c 'import sysconfig; print(sysconfig.get_path("purelib"))'), \
+             $(PREFIX)/lib/python$(PYTHON_VERSION)/site-packages)))
+install-python: ## install the Python package under PREFIX, or in PYTHONDIR
+	install -d '$(DESTDIR)$(PYTHONDIR)/dmonitor' $(OR_SAY_HOW)
 	install -m 644 $(PYTHON_SRC) '$(DESTDIR)$(PYTHONDIR)/dmonitor'
+
+uninstall-python: ## remove the Python package
+	[ ! -f '$(DESTDIR)$(PYTHONDIR)/dmonitor/__init__.py' ] || rm -r '$(DESTDIR)$(PYTHONDIR)/dmonitor'
 
 uninstall: ## remove the files that make install installed
 	rm -f $(patsubst %,'$(INSTALLED)'/%,bin/monitor_server bin/monitor_check bin/dmonitor bin/producer_consumer bin/performance_test \
@@ -457,7 +471,7 @@ help: ## print this list
 
 .PHONY: all tests packages packages-lib packages-test packages-ci bench engines quick check check-long check-zeromq check-asan check-tsan check-valgrind \
 	mutants fuzz fuzz-coverage model demo microbench recovery failover hostile plots lint format install install-lib install-python \
-	docs install-docs build-all build-tests check-extras uninstall library headers clean help
+	docs install-docs uninstall-python build-all build-tests check-extras uninstall library headers clean help
 .DELETE_ON_ERROR:
 .SECONDARY:
 

@@ -23,7 +23,7 @@ static int flushed(int code)
 	int failure = standard_output_flush();
 	if (failure == 0)
 		return code;
-	fprintf(stderr, "performance_test: stdout: %s\n", strerror(failure));
+	fprintf(stderr, "performance_test: cannot write to stdout: %s\n", strerror(failure));
 	return exit_code_worse(code, EXIT_CODE_FAILED);
 }
 

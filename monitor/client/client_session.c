@@ -73,7 +73,8 @@ int dmonitor_tell_exit(dmonitor *monitor)
 	monitor->exit_result = 0;
 	return result == 0 ? 0
 	                   : dmonitor_fail(monitor->session, result,
-	                                   "the server rejected the previous exit from monitor %s",
+	                                   "the server rejected the previous exit from monitor %s, "
+	                                   "so its variables were not written",
 	                                   monitor->name);
 }
 

@@ -61,8 +61,8 @@ static int take_file(struct file *file, const char *path, bool standby, char *se
 	file->lock = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
 	if (file->lock < 0)
 		return server_say(sentence, errno,
-		                  "cannot write journal %s: %s; give this user write access to the "
-		                  "file and its directory",
+		                  "cannot write journal %s: %s; its directory must exist, and this "
+		                  "user needs write access to both",
 		                  path, strerror(errno));
 	if (is_remote(file->lock))
 		return server_say(sentence, EINVAL,

@@ -66,7 +66,7 @@ void server_log_ends(const struct dmonitor_outbox *outbox)
 		[DMONITOR_END_GONE] = "disconnected and did not reconnect in time",
 		[DMONITOR_END_SILENT] = "sent no heartbeat before its lease expired",
 		[DMONITOR_END_EVICTED] = "was evicted",
-		[DMONITOR_END_HELD] = "exceeded --max-hold-ms",
+		[DMONITOR_END_HELD] = "exceeded --max-hold-ms and was evicted",
 	};
 
 	for (size_t i = 0; i < outbox->end_count; i++) {

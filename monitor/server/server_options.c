@@ -316,7 +316,8 @@ int server_options_read(int argc, char **argv, struct server_options *options)
 	static char default_endpoint[] = "tcp://127.0.0.1:5555";
 	int status = -1;
 	struct option all[WORD_OPTIONS + NUMBER_OPTIONS + 1];
-	int value;
+	const char *needs_journal = NULL;
+	int value, index = 0;
 
 	list_options(all);
 	*options = defaults;
@@ -328,8 +329,14 @@ int server_options_read(int argc, char **argv, struct server_options *options)
 		fprintf(stderr, "monitor_server: out of memory\n");
 		return 1;
 	}
-	while (status < 0 && (value = getopt_long(argc, argv, "", all, NULL)) != -1)
+	while (status < 0 && (value = getopt_long(argc, argv, "", all, &index)) != -1) {
 		status = read_option(value, options);
+		if (value == STANDBY || value == SYNC || strcmp(all[index].name, "outage-ms") == 0)
+			needs_journal = all[index].name;
+	}
+	if (status < 0 && needs_journal != NULL && options->journal_path == NULL)
+		fprintf(stderr, "monitor_server: warning: --%s has no effect without --journal\n",
+		        needs_journal);
 	if (status < 0 && optind < argc) {
 		fprintf(stderr, "monitor_server: unexpected argument \"%s\"\n", argv[optind]);
 		status = usage();

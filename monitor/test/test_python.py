@@ -242,6 +242,10 @@ def test_what_others_can_name_stays(server):
         same(pickle.loads(bytes.fromhex(given)).get_nowait(), "kept")
 
 
+def test_a_name_in_place_of_maxsize_is_refused(server):
+    raises(TypeError, lambda: dmonitor.Queue("jobs", server=server.ipc))
+
+
 @options("--max-variable-bytes", "1000")
 def test_a_queue_waits_for_room(server):
     import json

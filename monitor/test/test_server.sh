@@ -40,6 +40,9 @@ check "an option without its value" says 2 "--help" --bind
 check "a number that is none" says 2 "--lease-ms: \"5s\" is not a number from 200 to 3600000" --lease-ms 5s
 check "a tenure that is none, but not none" says 2 "is not a number from 0 to 1000000 or \"none\"" --tenure-us never
 check "a number out of range" says 2 "not a number from 200" --lease-ms 199
+for option in --standby --sync=process --outage-ms=5; do
+	check "$option without a journal draws a warning" says 1 "warning: ${option%=*} has no effect" "$option" --bind nonsense
+done
 check "an operand" says 2 "unexpected argument \"x\"" x
 check "an endpoint that is none" says 1 "cannot listen on nonsense: invalid endpoint" --bind nonsense
 check "a port that is none" says 1 "the port must be a number from 0 to 65535" --bind tcp://localhost:99999

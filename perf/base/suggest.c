@@ -2,6 +2,8 @@
 #include "suggest.h"
 
 #include <stdint.h>
+#include <stdbool.h>
+#include <stdio.h>
 #include <string.h>
 
 enum { WORD_MAX = 63, PART_MIN = 4 };
@@ -64,4 +66,25 @@ const char *suggest(const char *word, const char *const *words)
 		}
 	}
 	return near != NULL ? near : part;
+}
+
+const char *suggest_hint(const char *word, const char *const *names, char hint[SUGGEST_HINT_BYTES])
+{
+	const char *meant = suggest(word, names);
+	size_t used = 0;
+
+	*hint = '\0';
+	if (meant != NULL)
+		snprintf(hint, SUGGEST_HINT_BYTES, "; did you mean %s?", meant);
+	for (size_t i = 0; meant == NULL && names[i] != NULL; i++) {
+		const char *before = i == 0 ? "; expected one of: " : ", ";
+		const bool fits = used + strlen(before) + strlen(names[i]) + sizeof(", ...") <=
+		                  SUGGEST_HINT_BYTES;
+
+		used += (size_t)snprintf(hint + used, SUGGEST_HINT_BYTES - used, "%s%s", before,
+		                         fits ? names[i] : "...");
+		if (!fits)
+			break;
+	}
+	return hint;
 }

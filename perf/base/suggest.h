@@ -13,4 +13,10 @@ size_t suggest_distance(const char *a, const char *b);
  * more, a part of it or the whole of which it is a part; or NULL. */
 const char *suggest(const char *word, const char *const *words);
 
+enum { SUGGEST_HINT_BYTES = 256 };
+
+/* The end of an error message about ${word}: "; did you mean NAME?" or, if no name is similar, ";
+ * expected one of: " and ${names}. Returns ${hint}. */
+const char *suggest_hint(const char *word, const char *const *names, char hint[SUGGEST_HINT_BYTES]);
+
 #endif

@@ -121,12 +121,16 @@ static void write_files(const struct campaign *campaign, FILE *out)
 	char report[CAMPAIGN_PATH_BYTES];
 	sentence(charts, sizeof(charts), "%s/" CHART_FOLDER_NAME, campaign->folder);
 	sentence(report, sizeof(report), "%s/report.html", campaign->folder);
-	const bool drawn = options->plots && schedule_count(campaign->schedule, TRIAL_GOOD) > 0 &&
-	                   interrupt_pending() == 0 &&
-	                   chart_draw(campaign->folder, charts,
-	                              &(struct chart_choice){ .terse = true }, stderr) == 0;
+	const bool wanted = options->plots && schedule_count(campaign->schedule, TRIAL_GOOD) > 0 &&
+	                    interrupt_pending() == 0;
+	const bool drawn =
+	    wanted && chart_draw(campaign->folder, charts, &(struct chart_choice){ .terse = true },
+	                         stderr) == 0;
 	const bool reported =
 	    drawn && interrupt_pending() == 0 && html_report(campaign->folder, report, stderr) == 0;
+	if (wanted && !reported)
+		campaign_complain(
+		    "report.html was not completed; retry with `performance_test report`");
 	fprintf(out, "\nresults  %s/" REPORT_RESULTS_NAME "\n", campaign->folder);
 	if (options->csv != NULL)
 		fprintf(out, "also in  %s\n", options->csv);

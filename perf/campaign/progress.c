@@ -114,6 +114,11 @@ int64_t progress_left_ns(const struct progress *progress, int64_t now_ns)
 	return left_ns > 0 ? left_ns : 0;
 }
 
+static size_t count_runs(const struct progress *progress)
+{
+	return progress->schedule->trial_count - schedule_count(progress->schedule, TRIAL_SPARED);
+}
+
 /* "[ 3/18] pairs p=4 c=4 items=100 cap=10 monitor rep 2/3" */
 static void add_head(const struct progress *progress, struct line *line)
 {
@@ -127,9 +132,17 @@ static void add_head(const struct progress *progress, struct line *line)
 	char title[MATRIX_TITLE_BYTES];
 	matrix_title(point, title);
 	add(line, "[%3zu/%zu] %s%s rep %" PRId64 "/%" PRId64, progress->number,
-	    schedule->trial_count - schedule_count(schedule, TRIAL_SPARED), title,
-	    schedule->builds > 1 ? builds[progress->trial->build] : "", run->repetition,
+	    count_runs(progress), title, schedule->builds > 1 ? builds[progress->trial->build] : "",
+	    run->repetition,
 	    extra ? matrix_most_repetitions(&point->factors) : point->factors.repetitions);
+}
+
+/* "original: 30 of 120 runs" */
+static void add_brief_head(const struct progress *progress, struct line *line)
+{
+	const size_t total = count_runs(progress);
+	add(line, "%s: %zu of %zu run%s", progress->brief, progress->number, total,
+	    sentence_s(total));
 }
 
 /* Draw the line anew: not longer than the terminal is wide, or it could not be drawn over. */
@@ -190,9 +203,14 @@ void progress_watch(void *watcher, const struct run_view *view)
 	struct line line = { .used = 0 };
 	char left[32];
 	plan_print_time(progress_left_ns(progress, now_ns), left);
-	add_head(progress, &line);
-	add_round(progress, now_ns, view, &line);
-	add(&line, " | left %s", left);
+	if (progress->brief != NULL) {
+		add_brief_head(progress, &line);
+		add(&line, ", %s left", left);
+	} else {
+		add_head(progress, &line);
+		add_round(progress, now_ns, view, &line);
+		add(&line, " | left %s", left);
+	}
 	redraw(progress, &line);
 }
 
@@ -207,7 +225,7 @@ static void print_end(const struct progress *progress, const struct run_result *
 		add(&line, "  %.0f op/s",
 		    (double)result->operations * (double)DMONITOR_NS_PER_S /
 		        (double)result->duration_ns);
-	if (result->status != RUN_OK)
+	if (result->status != RUN_OK && result->status != RUN_INTERRUPTED)
 		add(&line, ": %s", result->reason);
 	else if (quality_is_suspect(&result->quality))
 		add(&line, "  suspect: %s", result->quality.reasons);
@@ -217,9 +235,8 @@ static void print_end(const struct progress *progress, const struct run_result *
 /* "original: 30 of 120 runs, 12 s left" */
 static void print_step(struct progress *progress, int64_t now_ns)
 {
-	const size_t total =
-	    progress->schedule->trial_count - schedule_count(progress->schedule, TRIAL_SPARED);
-	const size_t step = progress->number * BRIEF_STEPS / total;
+	const size_t step = progress->number * BRIEF_STEPS / count_runs(progress);
+	struct line line = { .used = 0 };
 	char left[32];
 	if (progress->step_ns != 0 && step == progress->step &&
 	    now_ns - progress->step_ns < BRIEF_NS)
@@ -227,11 +244,10 @@ static void print_step(struct progress *progress, int64_t now_ns)
 	progress->step = step;
 	progress->step_ns = now_ns;
 	plan_print_time(progress_left_ns(progress, now_ns), left);
-	fprintf(progress->out, "%s: %zu of %zu run%s", progress->brief, progress->number, total,
-	        sentence_s(total));
-	if (progress->number < total)
-		fprintf(progress->out, ", %s left", left);
-	fputc('\n', progress->out);
+	add_brief_head(progress, &line);
+	if (progress->number < count_runs(progress))
+		add(&line, ", %s left", left);
+	fprintf(progress->out, "%s\n", line.text);
 }
 
 void progress_end(struct progress *progress, const struct run_result *result)
@@ -247,7 +263,8 @@ void progress_end(struct progress *progress, const struct run_result *result)
 	if ((shown && result->status != RUN_OK) || (piped && progress->brief == NULL))
 		print_end(progress, result);
 	progress->trial = NULL;
-	if (piped && progress->brief != NULL && result->status != RUN_INTERRUPTED)
+	if (progress->brief != NULL && result->status != RUN_INTERRUPTED &&
+	    (piped || (shown && progress->number == count_runs(progress))))
 		print_step(progress, dmonitor_clock_now_ns());
 	fflush(progress->out);
 }

@@ -86,7 +86,7 @@ static int check_list(const char *list, const char *what, const char *const *nam
 {
 	for (const char *entry = list; entry; entry = strchr(entry, ',')) {
 		char name[64];
-		const char *meant;
+		char hint[SUGGEST_HINT_BYTES];
 		size_t i = 0;
 
 		entry += *entry == ',';
@@ -95,10 +95,8 @@ static int check_list(const char *list, const char *what, const char *const *nam
 			i++;
 		if (names[i])
 			continue;
-		meant = suggest(name, names);
-		return sentence(error, room, "unknown %s \"%s\"%s%s%s", what, name,
-		                meant ? "; did you mean " : "", meant ? meant : "",
-		                meant ? "?" : "");
+		return sentence(error, room, "unknown %s \"%s\"%s", what, name,
+		                suggest_hint(name, names, hint));
 	}
 	return 0;
 }

@@ -109,6 +109,7 @@ static void draw(const char *folder)
 {
 	char charts[PATH_MAX];
 	sentence(charts, sizeof(charts), "%s/" CHART_FOLDER_NAME, folder);
+	fflush(stdout); /* the verdicts come first, even if both streams go to one pipe */
 	chart_draw(folder, charts, &(struct chart_choice){ .charts = "comparison", .terse = true },
 	           stderr);
 }

@@ -196,10 +196,9 @@ enum factor point_name_find(const char *name, char error[RUN_SET_ERROR_BYTES])
 			return keys[i].factor;
 		names[known++] = keys[i].name;
 	}
-	const char *meant = suggest(name, names);
-	sentence(error, RUN_SET_ERROR_BYTES, "unknown axis \"%s\"%s%s%s", name,
-	         meant != NULL ? "; did you mean " : "", meant != NULL ? meant : "",
-	         meant != NULL ? "?" : "");
+	char hint[SUGGEST_HINT_BYTES];
+	sentence(error, RUN_SET_ERROR_BYTES, "unknown axis \"%s\"%s", name,
+	         suggest_hint(name, names, hint));
 	return FACTOR_NONE;
 }
 

@@ -86,10 +86,9 @@ int suite_select(struct suite *suite, const char *name, char error[SUITE_ERROR_B
 	}
 	bool missing = found == suite->scenario_count;
 	if (missing) {
-		const char *meant = suggest(name, names);
-		snprintf(error, SUITE_ERROR_BYTES, "%s: unknown scenario %s%s%s%s", suite->file,
-		         name, meant != NULL ? "; did you mean " : "", meant != NULL ? meant : "",
-		         meant != NULL ? "?" : "");
+		char hint[SUGGEST_HINT_BYTES];
+		snprintf(error, SUITE_ERROR_BYTES, "%s: unknown scenario %s%s", suite->file, name,
+		         suggest_hint(name, names, hint));
 	} else {
 		struct scenario kept = suite->scenarios[found];
 		suite->scenarios[found] = suite->scenarios[0];

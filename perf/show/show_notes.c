@@ -47,7 +47,7 @@ void show_notes_heading(const struct run_set *results, FILE *out)
 	        sentence_s(results->count), results->runs_ok, results->runs,
 	        sentence_s(results->runs));
 	if (*common)
-		paragraph_print(out, "", 0, "%s", common);
+		paragraph_print(out, "", 0, "Settings: %s", common);
 	fputc('\n', out);
 }
 
@@ -147,9 +147,7 @@ void show_notes_influence(const struct run_set *results, FILE *out)
 		    point_name_axis(found[0].factor), found[0].times,
 		    point_name_axis(found[0].factor));
 	if (*untold)
-		paragraph_print(out, "", 0,
-		                "No detectable effect (the confidence intervals overlap): %s.",
-		                untold);
+		paragraph_print(out, "", 0, "No detectable effect on throughput: %s.", untold);
 }
 
 uint32_t show_notes_entries(const struct text_table *table)

@@ -159,7 +159,7 @@ def test_check_in_polish():
     done = subprocess.run([os.path.join(build, "performance_test"), "check"], capture_output=True, timeout=60,
                           env={**os.environ, "LC_ALL": "pl_PL.UTF-8"})
     said = done.stdout.decode("utf-8")
-    assert done.returncode in (0, 3) and "op/s" in said, (done.returncode, said, done.stderr)
+    assert done.returncode in (0, 3) and "ops/s" in said, (done.returncode, said, done.stderr)
     assert not re.search(r"\d,\d", said), said
 
 

@@ -189,7 +189,7 @@ static void a_folder_called_latest_is_left_alone(void **state)
 	assert_int_equal(mkdir(support_path(parent, "latest"), 0700), 0);
 	assert_int_not_equal(run_folder_make(parent, "suite", NOON_NS, &folder, error), 0);
 	assert_null(folder);
-	assert_non_null(strstr(error, "/latest point to suite-20231114T221320Z"));
+	assert_non_null(strstr(error, "/latest to suite-20231114T221320Z"));
 	support_remove_folder(parent);
 }
 

@@ -39,9 +39,9 @@ def anchors(page):
     return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings}
 
 
-def broken(root, suffixes=("",)):
+def broken(root):
     return [(page, path, anchor) for page in pages(root) for path, anchor in links(page)
-            if path.endswith(suffixes) and (not os.path.exists(path) or (anchor and anchor not in anchors(path)))]
+            if not os.path.exists(path) or (anchor and anchor not in anchors(path))]
 
 
 def test_every_link_has_a_target():
@@ -62,10 +62,14 @@ def test_the_installed_manual_has_its_pages_charts_and_scenarios():
         make("install-docs")
         manual = os.path.join(prefix, "share", "doc", "dmonitor")
         assert sorted(os.listdir(f"{manual}/docs")) == sorted(glob.glob("*.md", root_dir=f"{ROOT}/docs"))
-        missing = broken(manual, (".md", ".png", ".svg", ".ini", "/configs"))
-        assert not missing, missing
+        missing = [path for _, path, _ in broken(manual)
+                   if os.path.isfile(path.replace(manual, ROOT)) and not path.startswith(f"{manual}/results/")]
+        assert not missing and os.path.exists(f"{manual}/configs/demo.ini"), missing
+        make("install-python")
+        assert glob.glob("lib/python3*/site-packages/dmonitor/__init__.py", root_dir=prefix)
         make("uninstall")
-        assert not os.path.exists(manual)
+        make("uninstall-python")
+        assert not [name for _, _, names in os.walk(prefix) for name in names]
 
 
 if __name__ == "__main__":

@@ -124,9 +124,8 @@ static void what_matters_is_named_and_noise_is_called_so(void **state)
 	support_write_file(support_path(folder, "performance_results_distributed.csv"), rows);
 	assert_int_equal(run(show_table, folder, text), 0);
 	assert_non_null(strstr(text, "\nLargest effect: engine. "));
-	assert_non_null(strstr(
-	    text,
-	    "--by engine).\nNo detectable effect (the confidence intervals overlap): capacity.\n"));
+	assert_non_null(
+	    strstr(text, "--by engine).\nNo detectable effect on throughput: capacity.\n"));
 	support_remove_folder(folder);
 }
 

@@ -131,10 +131,10 @@ def test_no_file_takes_the_place_of_a_closed_output():
         assert whole_results(folder) == [("a", 2, True, True)], whole_results(folder)
         for name in os.listdir(os.path.join(folder, "results", "latest")):
             with open(os.path.join(folder, "results", "latest", name)) as file:
-                assert "ops/s: median of the runs" not in file.read(), name
+                assert "min..max" not in file.read(), name
         for words in (("performance_test", "show", RESULTS), ("producer_consumer", "--items", "1")):
             status, said = say_into(None, folder, words, preexec_fn=lambda: os.close(1))
-            assert status == 1 and said == words[0] + ": stdout: Bad file descriptor\n", (status, said)
+            assert status == 1 and said == words[0] + ": cannot write to stdout: Bad file descriptor\n", (status, said)
 
 
 if __name__ == "__main__":

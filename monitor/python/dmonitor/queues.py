@@ -46,6 +46,8 @@ class Queue(Shared):
     def __init__(
         self, maxsize: int = 0, *, name: str | None = None, server: str = DEFAULT_SERVER, serializer: Serializer = pickle
     ) -> None:
+        if isinstance(maxsize, str):
+            raise TypeError(f"maxsize must be a number; to name the queue, write Queue(name={maxsize!r})")
         super().__init__(name, server)
         self.maxsize = maxsize
         self._dumps, self._loads = serializer.dumps, serializer.loads

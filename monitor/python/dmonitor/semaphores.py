@@ -141,7 +141,7 @@ class BoundedSemaphore(Semaphore):
         with self._monitor:
             mine = [number for number, permit in enumerate(self._permits) if permit.inside()]
             if len(mine) < n:
-                raise ValueError(f"semaphore {self._monitor.name} was released more times than this process acquired it")
+                raise ValueError(f"semaphore {self._monitor.name} was released more times than this object acquired it")
             for number in mine[:n]:
                 self._permits[number].exit()
             self._change_taken([number for number in self._read("taken", []) if number not in mine[:n]])
