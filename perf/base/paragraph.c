@@ -2,6 +2,7 @@
 #include "paragraph.h"
 
 #include <stdarg.h>
+#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -24,7 +25,10 @@ void paragraph_print(FILE *out, const char *label, int indent, const char *forma
 	const char *gap = "";
 	fprintf(out, "%-*s", indent, label);
 	for (char *word = strtok_r(text, " ", &rest); word; word = strtok_r(NULL, " ", &rest)) {
-		if (*gap && column + 1 + utf8_width(word) > PARAGRAPH_WIDTH) {
+		const bool number = strspn(word, "0123456789.") == strlen(word);
+		const size_t unit = number && rest && *rest ? 1 + strcspn(rest, " ") : 0;
+
+		if (*gap && column + 1 + utf8_width(word) + unit > PARAGRAPH_WIDTH) {
 			fprintf(out, "\n%*s", indent, "");
 			column = (size_t)indent;
 			gap = "";

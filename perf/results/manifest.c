@@ -154,7 +154,7 @@ static bool add_warnings(cJSON *root, const struct machine *machine, const struc
 		good = good && add_warning(array, text, warnings);
 	}
 	if (machine->load_average_1min > busy_load * (double)machine->logical_cpus) {
-		sentence(text, sizeof(text), "the machine is busy: load average %.2f on %d CPUs",
+		sentence(text, sizeof(text), "recent load average is %.2f on %d CPUs",
 		         machine->load_average_1min, (int)machine->logical_cpus);
 		good = good && add_warning(array, text, warnings);
 	}
