@@ -267,7 +267,7 @@ void dmonitor_keeper_stand_back(dmonitor_session *session)
 {
 	dmonitor_keeper_set_timer(session, 0);
 	if (dmonitor_keeper_listens(session))
-		watch(session, session->kept.fd, (short)(session->kept.events & ~EPOLLIN));
+		watch(session, session->kept.fd, (short)(session->kept.events & ~(int)EPOLLIN));
 }
 
 bool dmonitor_keeper_listens(const dmonitor_session *session)

@@ -283,17 +283,17 @@ def test_an_interrupt_ends_every_call(server):
         if where == "line":
             door.enter()
         code = f"""
-import threading, time
+import os, threading, time
 queue = Queue(name='m')
 def count():
     while True:
-        print(flush=True)
+        os.write(1, b"\\n")  # print() could hold the lock of sys.stdout at exit, which aborts Python
         time.sleep(0.001)
 threading.Thread(target=count, daemon=True).start()
 try:
     {call}
 except KeyboardInterrupt:
-    print("interrupted", flush=True)
+    os.write(1, b"interrupted\\n")
     raise SystemExit
 """
         process = start(server, code)

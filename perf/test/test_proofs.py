@@ -326,7 +326,11 @@ def test_no_sleep_is_stretched_and_lag_is_small():
                             found.append(int(slack.read()))
             return found
 
-        until(lambda: workers() == [1, 1], lambda: f"workers whose slack is 1 ns: {workers()} {program.ending}")
+        if os.geteuid() == 0:
+            until(lambda: workers() == [1, 1], lambda: f"workers whose slack is 1 ns: {workers()} {program.ending}")
+        else:
+            print("skipped: the workers' timer slack: only root can read it")
+            until(program.children, "the start of the run")
         program.process.terminate()
         program.ends(143)
     with scenario(text.format("2 s")) as (folder, file):

@@ -160,7 +160,7 @@ static void parse(const char *reply, struct snapshot *snapshot)
 static void picture_shows_the_status_reply(void **state)
 {
 	static struct scene scene;
-	struct snapshot snapshot;
+	static struct snapshot snapshot;
 
 	(void)state;
 	set(&scene, 1, 1);
@@ -185,7 +185,7 @@ static void unusable_reply_is_shown_as_unknown(void **state)
 	static const char *const replies[] = { "", "[1]", "{\"status\":\"ok\"}",
 		                               "{\"status\":\"error\",\"code\":\"limit\"}" };
 	static struct scene scene;
-	struct snapshot snapshot;
+	static struct snapshot snapshot;
 
 	(void)state;
 	set(&scene, 1, 1);
