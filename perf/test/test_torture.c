@@ -19,7 +19,7 @@
 #include "../scenario/matrix.h"
 #include "../campaign/one_run.h"
 #include "../torture/torture_faults.h"
-#include "../torture/torture_shared.h"
+#include "../torture/torture_self.h"
 #include "support.h"
 
 enum { PRODUCER = 0, CONSUMER = 1 };
@@ -536,6 +536,71 @@ static void run_with_faults_can_be_interrupted(void **state)
 	close(ends[1]);
 }
 
+/* While this is set, the proxy refuses connections from each grant until the next check, and the
+ * grant ends the round. */
+static struct {
+	struct proxy *proxy;
+	struct torture_shared *shared;
+} outage;
+
+int __real_dmonitor_enter(dmonitor *monitor);
+int __wrap_dmonitor_enter(dmonitor *monitor);
+int __real_dmonitor_check(dmonitor *monitor);
+int __wrap_dmonitor_check(dmonitor *monitor);
+
+int __wrap_dmonitor_enter(dmonitor *monitor)
+{
+	int result = __real_dmonitor_enter(monitor);
+	if (result != 0 || outage.proxy == NULL)
+		return result;
+	assert_int_equal(proxy_order(outage.proxy, PROXY_REFUSE, 0, 60 * DMONITOR_NS_PER_S), 0);
+	while (dmonitor_token(monitor) != 0)
+		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + DMONITOR_NS_PER_MS);
+	atomic_store(&outage.shared->phase, TORTURE_REST);
+	return 0;
+}
+
+int __wrap_dmonitor_check(dmonitor *monitor)
+{
+	if (outage.proxy != NULL)
+		assert_int_equal(proxy_order(outage.proxy, PROXY_HEAL, 0, 0), 0);
+	return __real_dmonitor_check(monitor);
+}
+
+static void lock_holder_that_reconnects_is_not_a_second_owner(void **state)
+{
+	(void)state;
+	const char *const arguments[] = { "--resume-ms", "60000", NULL };
+	const struct server_process_options options = { .arguments = arguments };
+	struct server_process *server;
+	struct fixture fixture;
+	char error[KEYS_TEXT_BYTES];
+	uint64_t seen[2];
+	set_up_with(&fixture, "holders = 1\nlease = 30 s\n");
+	assert_int_equal(server_process_start(&options, &server, error, sizeof(error)), 0);
+	assert_int_equal(
+	    proxy_start(server_process_endpoint(server), 1, 1, &outage.proxy, error, sizeof(error)),
+	    0);
+	const struct run run = { .factors = &fixture.factors, .buffer_name = "held" };
+	struct torture_self self = { .run = &run,
+		                     .torture = &fixture.torture,
+		                     .endpoint = proxy_endpoint(outage.proxy, 0),
+		                     .index = 2,
+		                     .slot = &fixture.slots[2],
+		                     .seen = seen };
+	outage.shared = fixture.torture.shared;
+	outage.shared->holding = 1; /* the token of an earlier hold */
+	assert_int_equal(torture_connect(&self), 0);
+	assert_int_equal(torture_hold_and_rest(&self), 0);
+	assert_int_equal(proxy_order(outage.proxy, PROXY_HEAL, 0, 0), 0);
+	torture_disconnect(&self.connection);
+	proxy_stop(&outage.proxy);
+	assert_int_equal(server_process_stop(&server, error, sizeof(error)), 0);
+	assert_int_equal(self.slot->holds, 1);
+	assert_int_equal(audit(&fixture)->two_owners, 0);
+	torture_shared_fini(&fixture.torture);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -550,6 +615,7 @@ int main(void)
 		cmocka_unit_test(full_log_is_told_before_it_is_full),
 		cmocka_unit_test(full_log_ends_the_wait_for_who_goes_on),
 		cmocka_unit_test(lock_holders_under_two_owners_are_a_violation),
+		cmocka_unit_test(lock_holder_that_reconnects_is_not_a_second_owner),
 		cmocka_unit_test(without_faults_nothing_happens_for_a_time),
 		cmocka_unit_test(nothing_is_lost_when_workers_are_killed),
 		cmocka_unit_test(no_wake_up_dies_with_its_sender),

@@ -34,7 +34,9 @@ static void hold(struct torture_self *self, uint64_t token)
 	for (size_t i = 0; i < movers; i++)
 		self->seen[i] = progress_of(self, i);
 	actor_work(&self->work_ns, &self->random);
-	if (atomic_load(&shared->holding) != token && dmonitor_check(self->connection.monitor) == 0)
+	/* The token is 0 if the library was reconnecting when it was read. */
+	if (token != 0 && atomic_load(&shared->holding) != token &&
+	    dmonitor_check(self->connection.monitor) == 0)
 		atomic_fetch_add(&shared->two_holders, 1);
 	for (size_t i = 0; i < movers; i++) {
 		if (progress_of(self, i) <= self->seen[i] ||
