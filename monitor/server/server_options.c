@@ -311,12 +311,23 @@ static int share_journal(struct server_options *options)
 	return usage();
 }
 
+static void warn_of_journal_options(const struct option *all, const bool *given)
+{
+	for (size_t i = 0; all[i].name != NULL; i++)
+		if (given[i] && (all[i].val == STANDBY || all[i].val == SYNC ||
+		                 strcmp(all[i].name, "outage-ms") == 0 ||
+		                 strcmp(all[i].name, "restart-grace-ms") == 0))
+			fprintf(stderr,
+			        "monitor_server: warning: --%s has no effect without --journal\n",
+			        all[i].name);
+}
+
 int server_options_read(int argc, char **argv, struct server_options *options)
 {
 	static char default_endpoint[] = "tcp://127.0.0.1:5555";
 	int status = -1;
 	struct option all[WORD_OPTIONS + NUMBER_OPTIONS + 1];
-	const char *needs_journal = NULL;
+	bool given[WORD_OPTIONS + NUMBER_OPTIONS] = { false };
 	int value, index = 0;
 
 	list_options(all);
@@ -331,12 +342,10 @@ int server_options_read(int argc, char **argv, struct server_options *options)
 	}
 	while (status < 0 && (value = getopt_long(argc, argv, "", all, &index)) != -1) {
 		status = read_option(value, options);
-		if (value == STANDBY || value == SYNC || strcmp(all[index].name, "outage-ms") == 0)
-			needs_journal = all[index].name;
+		given[index] = true;
 	}
-	if (status < 0 && needs_journal != NULL && options->journal_path == NULL)
-		fprintf(stderr, "monitor_server: warning: --%s has no effect without --journal\n",
-		        needs_journal);
+	if (status < 0 && options->journal_path == NULL)
+		warn_of_journal_options(all, given);
 	if (status < 0 && optind < argc) {
 		fprintf(stderr, "monitor_server: unexpected argument \"%s\"\n", argv[optind]);
 		status = usage();

@@ -40,8 +40,10 @@ check "an option without its value" says 2 "--help" --bind
 check "a number that is none" says 2 "--lease-ms: \"5s\" is not a number from 200 to 3600000" --lease-ms 5s
 check "a tenure that is none, but not none" says 2 "is not a number from 0 to 1000000 or \"none\"" --tenure-us never
 check "a number out of range" says 2 "not a number from 200" --lease-ms 199
-for option in --standby --sync=process --outage-ms=5; do
+for option in --standby --sync=process --outage-ms=5 --restart-grace-ms=100; do
 	check "$option without a journal draws a warning" says 1 "warning: ${option%=*} has no effect" "$option" --bind nonsense
+	check "$option also among other such options" says 1 "warning: ${option%=*} has no effect" \
+		--standby --sync=process --outage-ms=5 --restart-grace-ms=100 --bind nonsense
 done
 check "an operand" says 2 "unexpected argument \"x\"" x
 check "an endpoint that is none" says 1 "cannot listen on nonsense: invalid endpoint" --bind nonsense
