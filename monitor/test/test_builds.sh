@@ -151,5 +151,23 @@ missing()
 }
 check "what is missing is named, and how to get it" missing
 
+tilde_is_refused()
+{
+	# shellcheck disable=SC2088 # the tilde must reach make unexpanded
+	! make -n install-python PREFIX='~/local' >"$folder/said" 2>&1 && grep -q 'did not expand the ~' "$folder/said"
+}
+check "a PREFIX with an unexpanded ~ is refused" tilde_is_refused
+
+# -q runs no recipe, and -p prints the rules.
+is_serial()
+{
+	make -qp B="$folder/serial" "$@" 2>/dev/null | grep -q '^\.NOTPARALLEL:'
+}
+only_clean_is_serial()
+{
+	is_serial clean help && ! is_serial help
+}
+check "make -j runs nothing in parallel with clean" only_clean_is_serial
+
 echo "$passed passed, $failed failed, $skipped skipped"
 [ "$failed" -eq 0 ]

@@ -45,6 +45,13 @@ def test_progress_then_tables_then_paths():
             assert "<svg" in report.read()
 
 
+def test_progress_in_place_is_brief_and_leaves_its_last_line():
+    with Place("[suite]\nrepetitions = 2\n[scenario x]\nitems = 2\nproduce_time = 200 ms\n") as place:
+        said = place.run(0, options=("--brief", "--progress", "always")).said
+        assert re.search(r"a: [12] of 2 runs, [^\r\n]* left", said), said
+        assert "a: 2 of 2 runs\n" in said and " rep " not in said, said
+
+
 def test_every_heading_is_explained():
     with Place("[suite]\nrepetitions = 1\n[scenario x]\nitems = 2, 3\ncapacity = 1, 2\nproducers = 1, 2\n") as place:
         lines = place.run(0, options=("--brief",)).said.splitlines()
