@@ -64,8 +64,8 @@ become_gnuplot(const char *folder, const char *argument, int output)
 		/* Both would change what is drawn, or wait for a window. */
 		unsetenv("GNUTERM");
 		unsetenv("GNUPLOT_LIB");
-		setenv("TERM", "dumb",
-		       1); /* gnuplot 6 warns about a terminal that it does not know */
+		/* gnuplot 6 warns about a terminal that it does not know. */
+		setenv("TERM", "dumb", 1);
 		execlp("gnuplot", "gnuplot", "-d", argument, (char *)NULL);
 	}
 	_exit(NOT_FOUND);
