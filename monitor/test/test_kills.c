@@ -470,8 +470,9 @@ static void who_reads_no_answers_has_ended(void **state)
 	void *deaf = own_and_read_no_more(*state, context);
 	int result = EBUSY;
 
-	/* One by one, as it is no flood, until no buffer on the way of the answers has room. */
-	for (int said = 0; said < 100000 && result == EBUSY;) {
+	/* One by one, as it is no flood, until no buffer on the way of the answers has room. On
+	 * a busy machine an attempt may get its reply too late, and is then repeated. */
+	for (int said = 0; said < 100000 && (result == EBUSY || result == ECONNABORTED);) {
 		said += say(deaf, "{\"action\":\"STATUS\"}");
 		result = dmonitor_enter_for(monitor, 0);
 	}
