@@ -4,6 +4,7 @@
  */
 #include <errno.h>
 #include <setjmp.h>
+#include <signal.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -11,6 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <cmocka.h>
@@ -317,6 +319,44 @@ static void lock_holders_under_two_owners_are_a_violation(void **state)
 	/* Each round is counted by itself. */
 	assert_int_equal(audit(&fixture)->two_owners, 0);
 	torture_shared_fini(&fixture.torture);
+}
+
+static const struct torture *current;
+
+int __real_torture_shared_init(struct torture *torture, const struct factors *factors);
+int __wrap_torture_shared_init(struct torture *torture, const struct factors *factors);
+int __real_workers_kill(struct workers *workers, size_t index, int signal_number);
+int __wrap_workers_kill(struct workers *workers, size_t index, int signal_number);
+
+int __wrap_torture_shared_init(struct torture *torture, const struct factors *factors)
+{
+	current = torture;
+	return __real_torture_shared_init(torture, factors);
+}
+
+/* Wait until worker ${index} has stopped, and tell whether it was filling a slot. */
+static bool stopped_while_filling(const struct workers *workers, size_t index)
+{
+	const struct bounded_buffer_watch *watch = &current->slots[index].watch;
+	siginfo_t info;
+	return index < current->producers &&
+	       current->factors->storage != BOUNDED_BUFFER_VARIABLES &&
+	       waitid(P_PID, (id_t)workers_pid(workers, index), &info,
+	              WSTOPPED | WEXITED | WNOWAIT) == 0 &&
+	       info.si_code == CLD_STOPPED && watch->begun > watch->moved + watch->unknown;
+}
+
+/* A producer that is stopped while it fills a slot in shared memory may overwrite another item
+ * later (see "Limits" in buffer/DESIGN.md). The tests stop it just after the transfer instead. */
+int __wrap_workers_kill(struct workers *workers, size_t index, int signal_number)
+{
+	int result = __real_workers_kill(workers, index, signal_number);
+	while (signal_number == SIGSTOP && stopped_while_filling(workers, index)) {
+		__real_workers_kill(workers, index, SIGCONT);
+		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + DMONITOR_NS_PER_MS / 10);
+		result = __real_workers_kill(workers, index, SIGSTOP);
+	}
+	return result;
 }
 
 /* Run ${keys}; whatever comes of it, nobody is left. */
