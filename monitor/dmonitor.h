@@ -327,6 +327,14 @@ DMONITOR_API int dmonitor_last_result(const dmonitor *monitor);
  * does not contact the server. */
 DMONITOR_API bool dmonitor_entered(const dmonitor *monitor);
 
+/* Return for how many milliseconds the caller's ownership is still certain: the time until the
+ * lease expires unless a heartbeat renews it. The call does not contact the server, and also works
+ * while the library reconnects. It returns 0 if the caller does not hold the monitor, if the lease
+ * has expired, and in a polling session. Ownership can end earlier only through an eviction, the
+ * server options --max-hold-ms and --resume-ms, a server older than 0.3.0, or a restart without a
+ * journal. */
+DMONITOR_API int64_t dmonitor_remaining_ms(const dmonitor *monitor);
+
 /* Return whether the previous owner failed while holding the monitor. If so, the resources that the
  * monitor protects may be partly updated. */
 DMONITOR_API bool dmonitor_abandoned(const dmonitor *monitor);

@@ -223,7 +223,7 @@ int dmonitor_reference_expect(struct dmonitor_reference *reference,
 		reference->received[reference->action]++;
 		break;
 	case DMONITOR_EVENT_CLOSED:
-		reference_closed(reference, event->peer);
+		reference_closed(reference, event->peer, event->cause);
 		break;
 	case DMONITOR_EVENT_TICK:
 		tick(reference, event->limit);

@@ -45,6 +45,8 @@ static struct difference report_difference(const struct dmonitor_status_report *
 		return (struct difference){ "errors", rule };
 	READS_OTHERWISE(owner.id, "I14: STATUS reports only the current owner");
 	DIFFERS(owner.lent, lent);
+	DIFFERS(owner.release, rule);
+	DIFFERS(owner.disconnected, rule);
 	for (size_t i = 0; i < due->client_count; i++) {
 		READS_OTHERWISE(clients[i].id, "I5: the entry queue is FIFO");
 		READS_OTHERWISE(clients[i].label, "I5: the entry queue is FIFO");
@@ -142,6 +144,8 @@ struct difference reference_difference(const struct dmonitor_reference *referenc
 	DIFFERS(failed_code, once);
 	DIFFERS(protocol, "the protocol version is fixed");
 	DIFFERS(lease_ms, "I15: the reply reports the session's actual lease");
+	DIFFERS(release, "I15: the reply reports the session's actual release rule");
+	DIFFERS(retry_ms, "I15: the reply reports when the disconnected session expires");
 	DIFFERS(last_seq, once);
 	DIFFERS(resumed, once);
 	DIFFERS(pending, once);

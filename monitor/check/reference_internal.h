@@ -32,6 +32,10 @@ struct reference_client {
 	dmonitor_peer peer;                      /* 0: on probation */
 	uint64_t attached;                       /* when it came to that peer, as a serial */
 	int64_t attempt;                         /* of its HELLO there */
+	uint64_t principal;         /* the key that created a polling client; 0: none */
+	enum dmonitor_release rule; /* by its last HELLO, before the server's options apply */
+	bool absent;                /* disconnected, and kept until its lease expires */
+	bool overtaken;             /* absent for so long that other clients go first */
 	int64_t lease_ms;
 	int64_t lease_end_ns;
 	struct reference_timer life; /* looked at then: a lease may have been renewed meanwhile */
@@ -166,11 +170,14 @@ struct reference_monitor *reference_monitor(struct dmonitor_reference *reference
 struct reference_place *reference_place(struct dmonitor_reference *reference, uint64_t client,
                                         const char *name);
 struct reference_place *reference_owner(struct dmonitor_reference *reference, const char *name);
-/* Which limit stands against something, for the refusal to tell. */
-void reference_note_limit(struct dmonitor_reference *reference, int64_t limit, const char *of);
-bool reference_at_limit(struct dmonitor_reference *reference, uint64_t client, const char *name);
-bool reference_condition_at_limit(struct dmonitor_reference *reference, const char *name,
-                                  const char *condition);
+/* The first client in the entry queue of ${name}, or the first waiter on ${condition}: by ticket,
+ * with overtaken clients last. */
+struct reference_place *reference_first_of(struct dmonitor_reference *reference, const char *name,
+                                           const char *condition);
+/* Grant a free monitor to the first queued client, unless that client is absent. */
+void reference_hand_over(struct dmonitor_reference *reference, const char *name);
+/* The client of the waiting ${place} has just become overtaken. */
+void reference_overtake(struct dmonitor_reference *reference, struct reference_place *place);
 enum dmonitor_status reference_enter(struct dmonitor_reference *reference, uint64_t client,
                                      const struct dmonitor_request *request);
 void reference_release(struct dmonitor_reference *reference, uint64_t client, const char *name,
@@ -194,6 +201,13 @@ void reference_hold_over(struct dmonitor_reference *reference, struct reference_
 
 void reference_deadline_over(struct dmonitor_reference *reference, struct reference_place *place);
 void reference_leave_all(struct dmonitor_reference *reference, uint64_t client, bool died);
+
+/* reference_limits.c */
+/* Which limit stands against something, for the refusal to tell. */
+void reference_note_limit(struct dmonitor_reference *reference, int64_t limit, const char *of);
+bool reference_at_limit(struct dmonitor_reference *reference, uint64_t client, const char *name);
+bool reference_condition_at_limit(struct dmonitor_reference *reference, const char *name,
+                                  const char *condition);
 
 /* reference_lending.c: loans. */
 /* ${place} owns by a new token: lend it the monitor if it may have that; and tell it with the
@@ -243,18 +257,25 @@ void reference_attach(struct dmonitor_reference *reference, struct reference_cli
 /* May move the clients. */
 bool reference_has_room(struct dmonitor_reference *reference, dmonitor_peer peer);
 bool reference_forget_idle(struct dmonitor_reference *reference, uint64_t number);
-void reference_closed(struct dmonitor_reference *reference, dmonitor_peer peer);
-void reference_stalled(struct dmonitor_reference *reference);
-/* Another server goes on, with nobody connected, ${shift_ns} later by the clock. */
-void reference_restarted(struct dmonitor_reference *reference, const struct dmonitor_event *start,
-                         int64_t shift_ns);
-void reference_life_due(struct dmonitor_reference *reference, struct reference_client *client);
 void reference_hold(struct dmonitor_reference *reference, const struct dmonitor_event *event);
 void reference_held_remove(struct dmonitor_reference *reference, size_t index);
 void reference_answer(struct dmonitor_reference *reference, struct reference_client *client,
                       const struct dmonitor_reply *reply);
 void reference_say_again(struct dmonitor_reference *reference,
                          const struct reference_client *client);
+
+/* reference_expiry.c */
+enum dmonitor_release reference_rule(const struct dmonitor_reference *reference,
+                                     const struct reference_client *client);
+struct reference_place *reference_pending_place(struct dmonitor_reference *reference,
+                                                const struct reference_client *client);
+void reference_closed(struct dmonitor_reference *reference, dmonitor_peer peer,
+                      enum dmonitor_close cause);
+void reference_stalled(struct dmonitor_reference *reference);
+/* Another server goes on, with nobody connected, ${shift_ns} later by the clock. */
+void reference_restarted(struct dmonitor_reference *reference, const struct dmonitor_event *start,
+                         int64_t shift_ns);
+void reference_life_due(struct dmonitor_reference *reference, struct reference_client *client);
 
 /* reference_actions.c: what is asked at a monitor, and replies; NONE: nothing is wrong with it. */
 struct dmonitor_reply reference_reply_to(const struct dmonitor_request *request,

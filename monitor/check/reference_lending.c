@@ -111,7 +111,7 @@ bool reference_try(struct dmonitor_reference *reference, struct reference_place 
 	const struct reference_client *client = reference_client(reference, place->client);
 	struct reference_place *owner = reference_owner(reference, place->monitor);
 
-	if (owner->tokens == 0 || count(reference, place->monitor, false) > 1 ||
+	if (owner == NULL || owner->tokens == 0 || count(reference, place->monitor, false) > 1 ||
 	    (client->session[0] == '\0' && reference_owes_answer(reference, client->peer)))
 		return false;
 	place->tries = true;

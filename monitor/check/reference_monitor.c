@@ -31,10 +31,21 @@ struct reference_place *reference_owner(struct dmonitor_reference *reference, co
 	return NULL;
 }
 
-/* Who has the lowest ticket among those of ${name} that stand in line, or that wait on
- * ${condition}. */
-static struct reference_place *first_of(struct dmonitor_reference *reference, const char *name,
-                                        const char *condition)
+static bool is_overtaken(struct dmonitor_reference *reference, const struct reference_place *place)
+{
+	return reference_client(reference, place->client)->overtaken;
+}
+
+static bool is_before(struct dmonitor_reference *reference, const struct reference_place *place,
+                      const struct reference_place *other)
+{
+	if (is_overtaken(reference, place) != is_overtaken(reference, other))
+		return is_overtaken(reference, other);
+	return place->ticket < other->ticket;
+}
+
+struct reference_place *reference_first_of(struct dmonitor_reference *reference, const char *name,
+                                           const char *condition)
 {
 	struct reference_place *first = NULL;
 
@@ -46,7 +57,7 @@ static struct reference_place *first_of(struct dmonitor_reference *reference, co
 		                                          strcmp(place->condition, condition) == 0;
 
 		if (fits && strcmp(place->monitor, name) == 0 &&
-		    (first == NULL || place->ticket < first->ticket))
+		    (first == NULL || is_before(reference, place, first)))
 			first = place;
 	}
 	return first;
@@ -77,57 +88,6 @@ static void tidy(struct dmonitor_reference *reference, const char *name)
 		    reference->places[i].outcome == DMONITOR_STATUS_NONE)
 			memmove(&reference->places[i], &reference->places[i + 1],
 			        (--reference->place_count - i) * sizeof(reference->places[0]));
-}
-
-void reference_note_limit(struct dmonitor_reference *reference, int64_t limit, const char *of)
-{
-	reference->limit = limit;
-	reference->limit_of = of;
-}
-
-/* Whether ${count} has reached ${limit}, of which the refusal then tells. */
-static bool reached(struct dmonitor_reference *reference, size_t count, int64_t limit,
-                    const char *of)
-{
-	if ((int64_t)count < limit)
-		return false;
-	reference_note_limit(reference, limit, of);
-	return true;
-}
-
-bool reference_at_limit(struct dmonitor_reference *reference, uint64_t client, const char *name)
-{
-	const struct dmonitor_limits *limits = &reference->options.limits;
-	size_t places = 0, clients = 0;
-
-	for (size_t i = 0; i < reference->place_count; i++) {
-		places += reference->places[i].client == client;
-		clients += reference->places[i].state != REFERENCE_OUT &&
-		           strcmp(reference->places[i].monitor, name) == 0;
-	}
-	return (reference_monitor(reference, name) == NULL &&
-	        reached(reference, reference->monitor_count, limits->monitors, "monitors")) ||
-	       (reference_place(reference, client, name) == NULL &&
-	        reached(reference, places, limits->places, "monitors per client")) ||
-	       reached(reference, clients, limits->clients, "clients per monitor");
-}
-
-bool reference_condition_at_limit(struct dmonitor_reference *reference, const char *name,
-                                  const char *condition)
-{
-	size_t conditions = 0;
-
-	if (first_of(reference, name, condition) != NULL)
-		return false;
-	for (size_t i = 0; i < reference->place_count; i++) {
-		const struct reference_place *place = &reference->places[i];
-
-		conditions += place->state == REFERENCE_WAITING &&
-		              strcmp(place->monitor, name) == 0 &&
-		              first_of(reference, name, place->condition) == place;
-	}
-	return reached(reference, conditions, reference->options.limits.conditions,
-	               "conditions with waiters per monitor");
 }
 
 /* What the new owner is told; a polling client asks for it. */
@@ -175,12 +135,42 @@ static void grant(struct dmonitor_reference *reference, struct reference_place *
 	reference_hold_begins(reference, place);
 }
 
-/* Nobody queues at a free monitor. */
-static void hand_over(struct dmonitor_reference *reference, const char *name)
+/* The owner leaves: who has waited longest of those with a turn is awakened, unless one that was
+ * awakened so is still in line. True: the woken client is overtaken, so the next turn is due too.
+ */
+static bool take_turn(struct dmonitor_reference *reference, const char *name)
 {
-	struct reference_place *first = first_of(reference, name, NULL);
+	struct reference_place *next = NULL;
 
-	if (reference_owner(reference, name) == NULL && first != NULL)
+	for (size_t i = 0; i < reference->place_count; i++) {
+		struct reference_place *place = &reference->places[i];
+
+		if (!place->has_turn || strcmp(place->monitor, name) != 0)
+			continue;
+		if (place->state == REFERENCE_AWAKENED)
+			return false;
+		if (place->state == REFERENCE_WAITING &&
+		    (next == NULL || place->ticket < next->ticket))
+			next = place;
+	}
+	if (next == NULL)
+		return false;
+	next->state = REFERENCE_AWAKENED;
+	next->deadline.due_ns = 0;
+	next->has_turn = !is_overtaken(reference, next);
+	return !next->has_turn;
+}
+
+void reference_hand_over(struct dmonitor_reference *reference, const char *name)
+{
+	struct reference_place *first;
+
+	if (reference_owner(reference, name) != NULL)
+		return;
+	while (take_turn(reference, name))
+		continue;
+	first = reference_first_of(reference, name, NULL);
+	if (first != NULL && !reference_client(reference, first->client)->absent)
 		grant(reference, first);
 }
 
@@ -189,6 +179,9 @@ enum dmonitor_status reference_enter(struct dmonitor_reference *reference, uint6
 {
 	const char *name = request->monitor_name;
 	const int64_t timeout_ms = request->timeout_ms;
+	const struct reference_place *first = reference_first_of(reference, name, NULL);
+	const bool is_free = reference_owner(reference, name) == NULL &&
+	                     (first == NULL || is_overtaken(reference, first));
 	struct reference_place *place = reference_place(reference, client, name);
 
 	if (reference_monitor(reference, name) == NULL) {
@@ -214,7 +207,7 @@ enum dmonitor_status reference_enter(struct dmonitor_reference *reference, uint6
 		                           .lend = request->lend,
 		                           .since_ns = reference->now_ns };
 	strcpy(place->monitor, name);
-	if (reference_owner(reference, name) == NULL) {
+	if (is_free) {
 		grant(reference, place);
 		return DMONITOR_STATUS_GRANTED;
 	}
@@ -247,6 +240,7 @@ void reference_give_up(struct dmonitor_reference *reference, struct reference_pl
 	place->deadline.due_ns = 0;
 	place->outcome = client->session[0] == '\0' ? outcome : DMONITOR_STATUS_NONE;
 	reference_answer_try(reference, place, &reply);
+	reference_hand_over(reference, reply.monitor_name);
 	tidy(reference, reply.monitor_name);
 	if (client->session[0] != '\0')
 		reference_answer(reference, client, &reply);
@@ -274,39 +268,15 @@ void reference_give_turns(struct dmonitor_reference *reference, const char *name
 	}
 }
 
-/* The owner leaves: who has waited longest of those with a turn is awakened, unless one that was
- * awakened so is still in line. */
-static void take_turn(struct dmonitor_reference *reference, const char *name)
-{
-	struct reference_place *next = NULL;
-
-	for (size_t i = 0; i < reference->place_count; i++) {
-		struct reference_place *place = &reference->places[i];
-
-		if (!place->has_turn || strcmp(place->monitor, name) != 0)
-			continue;
-		if (place->state == REFERENCE_AWAKENED)
-			return;
-		if (place->state == REFERENCE_WAITING &&
-		    (next == NULL || place->ticket < next->ticket))
-			next = place;
-	}
-	if (next == NULL)
-		return;
-	next->state = REFERENCE_AWAKENED;
-	next->deadline.due_ns = 0;
-}
-
 void reference_release(struct dmonitor_reference *reference, uint64_t client, const char *name,
                        enum dmonitor_effect_kind how)
 {
 	struct reference_place *place = reference_place(reference, client, name);
 
 	reference_effect(reference, how, place, "");
-	take_turn(reference, name);
 	place->state = REFERENCE_OUT;
 	place->deadline.due_ns = 0;
-	hand_over(reference, name);
+	reference_hand_over(reference, name);
 	tidy(reference, name);
 }
 
@@ -316,7 +286,7 @@ void reference_awaken(struct dmonitor_reference *reference, struct reference_pla
 	place->has_turn = false;
 	place->deadline.due_ns = 0;
 	reference_hold_wanted(reference, place->monitor);
-	hand_over(reference, place->monitor);
+	reference_hand_over(reference, place->monitor);
 }
 
 /* The same, but not by who is inside, and would know of it. */
@@ -339,7 +309,6 @@ void reference_wait(struct dmonitor_reference *reference, uint64_t client,
 	reference->counts.waits++;
 	reference_effect(reference, DMONITOR_EFFECT_WAITS, place, condition);
 	place->deadline.due_ns = 0;
-	take_turn(reference, name);
 	place->state = REFERENCE_WAITING;
 	place->has_turn = false;
 	place->ticket = ++reference->ticket;
@@ -360,7 +329,7 @@ void reference_wait(struct dmonitor_reference *reference, uint64_t client,
 		reference_timer_set(reference, &place->deadline,
 		                    reference_later(reference, timeout_ms));
 	}
-	hand_over(reference, name);
+	reference_hand_over(reference, name);
 }
 
 /* How many were awakened. The caller is inside, so nobody is granted anything. */
@@ -372,7 +341,8 @@ int64_t reference_signal(struct dmonitor_reference *reference, const char *name,
 
 	reference_effect(reference, all ? DMONITOR_EFFECT_BROADCAST : DMONITOR_EFFECT_SIGNAL,
 	                 reference_owner(reference, name), condition);
-	while ((woken == 0 || all) && (place = first_of(reference, name, condition)) != NULL) {
+	while ((woken == 0 || all) &&
+	       (place = reference_first_of(reference, name, condition)) != NULL) {
 		place->by_signal = !all;
 		reference_awaken(reference, place);
 		woken++;
@@ -399,7 +369,7 @@ void reference_deadline_over(struct dmonitor_reference *reference, struct refere
 static void pass_signal(struct dmonitor_reference *reference, const char *name,
                         const char *condition)
 {
-	struct reference_place *next = first_of(reference, name, condition);
+	struct reference_place *next = reference_first_of(reference, name, condition);
 
 	if (next == NULL) {
 		reference->counts.signals_dropped++;
@@ -408,6 +378,22 @@ static void pass_signal(struct dmonitor_reference *reference, const char *name,
 	reference->counts.signals_passed++;
 	next->by_signal = true;
 	reference_awaken_unasked(reference, next);
+}
+
+void reference_overtake(struct dmonitor_reference *reference, struct reference_place *place)
+{
+	char name[DMONITOR_NAME_BYTES + 1];
+
+	strcpy(name, place->monitor);
+	if (place->state == REFERENCE_AWAKENED) {
+		place->has_turn = false;
+		if (place->by_signal &&
+		    reference_first_of(reference, name, place->condition) != NULL) {
+			place->by_signal = false;
+			pass_signal(reference, name, place->condition);
+		}
+	}
+	reference_hand_over(reference, name);
 }
 
 static void end_ownership(struct dmonitor_reference *reference, const struct reference_place *left,
@@ -425,7 +411,6 @@ static void end_ownership(struct dmonitor_reference *reference, const struct ref
 		}
 	reference_monitor(reference, name)->owes_abandoned = died;
 	reference->counts.abandonments += died;
-	hand_over(reference, name);
 }
 
 void reference_leave_all(struct dmonitor_reference *reference, uint64_t client, bool died)
@@ -443,6 +428,7 @@ void reference_leave_all(struct dmonitor_reference *reference, uint64_t client, 
 			end_ownership(reference, &left, died);
 		else if (left.state == REFERENCE_AWAKENED && left.by_signal)
 			pass_signal(reference, left.monitor, left.condition);
+		reference_hand_over(reference, left.monitor);
 		tidy(reference, left.monitor);
 	}
 }

@@ -33,6 +33,10 @@ static void welcome(struct dmonitor_reference *reference, const struct dmonitor_
 	if (client->peer != event->peer)
 		reference_attach(reference, client, event->peer);
 	reference_renew(reference, client);
+	client->rule = event->direct ? DMONITOR_RELEASE_DIRECT : DMONITOR_RELEASE_LEASE;
+	if (event->request->address == NULL)
+		client->rule = DMONITOR_RELEASE_GRACE;
+	reply.release = reference_rule(reference, client);
 	strcpy(reply.session, client->session);
 	strcpy(reply.server, reference->server);
 	reply.protocol = DMONITOR_PROTOCOL;
@@ -45,6 +49,8 @@ static void welcome(struct dmonitor_reference *reference, const struct dmonitor_
 	reply.tenure_us = reply.lends ? reference->options.tenure_us : 0;
 	reference_say(reference, event->peer, &reply);
 	reference_recall_again(reference, client->number);
+	if (client->pending)
+		reference_hand_over(reference, reference_pending_place(reference, client)->monitor);
 }
 
 static void set_lease(const struct dmonitor_reference *reference, struct reference_client *client,
@@ -177,21 +183,11 @@ static void sequenced(struct dmonitor_reference *reference, const struct dmonito
 		obey(reference, client, request);
 }
 
-static struct reference_place *pending_place(struct dmonitor_reference *reference,
-                                             const struct reference_client *client)
-{
-	for (size_t i = 0; i < reference->place_count; i++)
-		if (reference->places[i].client == client->number &&
-		    reference->places[i].state != REFERENCE_INSIDE &&
-		    reference->places[i].state != REFERENCE_OUT)
-			return &reference->places[i];
-	return NULL;
-}
-
 static void cancel(struct dmonitor_reference *reference, const struct dmonitor_event *event,
                    struct reference_client *client)
 {
-	struct reference_place *place = client->pending ? pending_place(reference, client) : NULL;
+	struct reference_place *place =
+	    client->pending ? reference_pending_place(reference, client) : NULL;
 	const enum dmonitor_status last = client->answer.status;
 
 	if (event->request->cancel_seq != client->last_seq) {
@@ -289,6 +285,17 @@ static void meet_owner(struct dmonitor_reference *reference, const struct dmonit
 		refuse(reference, event, DMONITOR_CODE_ID_IN_USE);
 		return;
 	}
+	if (was_held && owner->absent && event->request->address != NULL) {
+		struct dmonitor_reply reply =
+		    reference_refusal_of(reference, event->request, DMONITOR_CODE_ID_IN_USE);
+		int64_t left_ns = owner->lease_end_ns - reference->now_ns;
+
+		if (owner->life.due_ns - reference->now_ns > left_ns)
+			left_ns = owner->life.due_ns - reference->now_ns;
+		reply.retry_ms = 1 + (left_ns > 0 ? left_ns / REFERENCE_NS_PER_MS : 0);
+		reference_say(reference, event->peer, &reply);
+		return;
+	}
 	reference_hold(reference, event);
 	/* One that is on probation is seen to its end. */
 	if (was_held && reference->held_count > 0)
@@ -355,7 +362,9 @@ static void of_id(struct dmonitor_reference *reference, const struct dmonitor_ev
 		return;
 	}
 	if (client != NULL &&
-	    (client->session[0] != '\0' || (client->peer != 0 && client->peer != event->peer))) {
+	    (client->session[0] != '\0' || (client->peer != 0 && client->peer != event->peer) ||
+	     (client->peer == 0 && client->principal != 0 &&
+	      client->principal != event->principal))) {
 		meet_owner(reference, event, client, was_held);
 		return;
 	}
@@ -367,6 +376,7 @@ static void of_id(struct dmonitor_reference *reference, const struct dmonitor_ev
 		client = reference_client_new(reference, event->request->process_id);
 		if (client == NULL)
 			return;
+		client->principal = event->principal;
 	}
 	if (client->peer != event->peer) {
 		if (!reference_has_room(reference, event->peer)) {

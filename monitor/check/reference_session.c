@@ -1,4 +1,4 @@
-/* reference_session.c: the reference's clients: identities, leases, probations, ends; answers in
+/* reference_session.c: the reference's clients: identities, ends; answers in
  * order. */
 #include "reference_internal.h"
 
@@ -117,132 +117,11 @@ void reference_attach(struct dmonitor_reference *reference, struct reference_cli
                       dmonitor_peer peer)
 {
 	client->peer = peer;
+	client->absent = client->overtaken = false;
 	client->attached = ++reference->serial;
 	client->life.due_ns = 0;
 	if (client->session[0] != '\0')
 		reference_renew(reference, client);
-}
-
-/* Who has used ${peer} for longest. */
-static struct reference_client *first_on(struct dmonitor_reference *reference, dmonitor_peer peer)
-{
-	struct reference_client *first = NULL;
-
-	for (size_t i = 0; i < reference->client_count; i++)
-		if (reference->clients[i].peer == peer &&
-		    (first == NULL || reference->clients[i].attached < first->attached))
-			first = &reference->clients[i];
-	return first;
-}
-
-void reference_closed(struct dmonitor_reference *reference, dmonitor_peer peer)
-{
-	struct reference_client *client;
-
-	for (size_t i = reference->held_count; i-- > 0;)
-		if (reference->held[i].event.peer == peer)
-			reference_held_remove(reference, i);
-	while ((client = first_on(reference, peer)) != NULL) {
-		client->peer = 0;
-		reference_timer_set(reference, &client->life,
-		                    reference_later(reference, reference->options.resume_ms));
-	}
-}
-
-static int by_id(const void *a, const void *b)
-{
-	return strcmp(((const struct reference_client *)a)->id,
-	              ((const struct reference_client *)b)->id);
-}
-
-static int by_monitor(const void *a, const void *b)
-{
-	return strcmp(((const struct reference_place *)a)->monitor,
-	              ((const struct reference_place *)b)->monitor);
-}
-
-static bool is_inside(const struct dmonitor_reference *reference, uint64_t client)
-{
-	for (size_t i = 0; i < reference->place_count; i++)
-		if (reference->places[i].client == client &&
-		    reference->places[i].state == REFERENCE_INSIDE)
-			return true;
-	return false;
-}
-
-/* What was kept comes in the order of its names. Who is inside somewhere ends last. */
-void reference_restarted(struct dmonitor_reference *reference, const struct dmonitor_event *start,
-                         int64_t shift_ns)
-{
-	memset(reference->received, 0, sizeof(reference->received));
-	memset(reference->sent, 0, sizeof(reference->sent));
-	memset(reference->errors, 0, sizeof(reference->errors));
-	reference->ignored = reference->loans = reference->recalls = 0;
-	reference->earlier_grants = reference->counts.grants;
-	while (reference->held_count > 0)
-		reference_held_remove(reference, 0);
-	if (reference->client_count == 0 && reference->monitor_count == 0)
-		return;
-	for (size_t i = 0; i < reference->place_count; i++) {
-		reference->places[i].since_ns += shift_ns;
-		if (reference->places[i].deadline.due_ns != 0)
-			reference->places[i].deadline.due_ns += shift_ns;
-	}
-	for (size_t i = 0; i < reference->client_count; i++) {
-		reference->clients[i].peer = 0;
-		reference->clients[i].attempt = 0;
-		reference->clients[i].life.due_ns = 0;
-	}
-	if (reference->client_count > 0)
-		qsort(reference->clients, reference->client_count, sizeof(reference->clients[0]),
-		      by_id);
-	if (reference->place_count > 0)
-		qsort(reference->places, reference->place_count, sizeof(reference->places[0]),
-		      by_monitor);
-	for (int inside = 0; inside < 2; inside++)
-		for (size_t i = 0; i < reference->client_count; i++)
-			if (is_inside(reference, reference->clients[i].number) == inside)
-				reference_timer_set(
-				    reference, &reference->clients[i].life,
-				    reference_later(reference,
-				                    start->whole_leases &&
-				                            reference->clients[i].lease_ms >
-				                                start->grace_ms
-				                        ? reference->clients[i].lease_ms
-				                        : start->grace_ms));
-	reference->stalled_ns = reference->now_ns;
-	while (start->old && reference->client_count > 0)
-		reference_end(reference, reference->clients[0].number, true);
-	for (size_t i = 0; start->old && i < reference->monitor_count; i++)
-		reference->monitors[i].forgotten = reference->token;
-}
-
-/* The server had stood still: every life is counted anew from now, and none gets shorter. */
-void reference_stalled(struct dmonitor_reference *reference)
-{
-	reference->stalled_ns = reference->now_ns;
-	for (size_t i = 0; i < reference->client_count; i++)
-		if (reference->clients[i].peer == 0) {
-			const int64_t due_ns =
-			    reference_later(reference, reference->options.resume_ms);
-
-			if (due_ns >= reference->clients[i].life.due_ns)
-				reference_timer_set(reference, &reference->clients[i].life, due_ns);
-		} else if (reference->clients[i].session[0] != '\0')
-			reference_renew(reference, &reference->clients[i]);
-}
-
-void reference_life_due(struct dmonitor_reference *reference, struct reference_client *client)
-{
-	if (client->peer != 0 && client->lease_end_ns > client->life.due_ns) {
-		reference_timer_set(reference, &client->life, client->lease_end_ns);
-		return;
-	}
-	if (reference->now_ns - client->life.due_ns > reference->counts.late_ns)
-		reference->counts.late_ns = reference->now_ns - client->life.due_ns;
-	reference->counts.ended_lease += client->peer != 0;
-	reference->counts.ended_probation += client->peer == 0;
-	reference_end(reference, client->number, true);
 }
 
 static const char *copy(char **to, const char *text)
@@ -260,7 +139,8 @@ static const char *copy(char **to, const char *text)
 static char *copy_request(const struct dmonitor_request *from, struct dmonitor_request *to)
 {
 	const char *const texts[] = { from->process_id, from->monitor_name, from->condition_name,
-		                      from->session,    from->label,        from->ref };
+		                      from->session,    from->label,        from->ref,
+		                      from->address };
 	const size_t names = from->signal.count + from->broadcast.count;
 	size_t bytes = names * sizeof(char *) + 1;
 	const char **list;
@@ -285,6 +165,7 @@ static char *copy_request(const struct dmonitor_request *from, struct dmonitor_r
 	to->session = copy(&end, from->session);
 	to->label = copy(&end, from->label);
 	to->ref = copy(&end, from->ref);
+	to->address = copy(&end, from->address);
 	to->signal.names = list;
 	for (size_t i = 0; i < from->signal.count; i++)
 		*list++ = copy(&end, from->signal.names[i]);

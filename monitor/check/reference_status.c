@@ -20,6 +20,8 @@ static void describe(struct dmonitor_reference *reference, const struct referenc
 	strcpy(to->label, client->label);
 	to->since_ms = (reference->now_ns - place->since_ns) / REFERENCE_NS_PER_MS;
 	to->lent = place->state == REFERENCE_INSIDE && place->tokens > 0;
+	to->release = reference_rule(reference, client);
+	to->disconnected = client->absent;
 	if (place->state == REFERENCE_WAITING)
 		strcpy(to->condition_name, place->condition);
 }

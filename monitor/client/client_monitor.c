@@ -299,6 +299,22 @@ uint64_t dmonitor_token(const dmonitor *monitor)
 	return is_inside(monitor, claims) ? monitor->token : 0;
 }
 
+int64_t dmonitor_remaining_ms(const dmonitor *monitor)
+{
+	dmonitor_session *session;
+	int64_t left_ns = 0;
+
+	if (monitor == NULL || dmonitor_session_begin(monitor->session) != 0)
+		return 0;
+	session = monitor->session;
+	if (monitor->levels > 0 && session->conversation.lease_ns > 0 && lives(session))
+		left_ns = dmonitor_conversation_lease_end_ns(&session->conversation) -
+		          dmonitor_lease_now_ns(session);
+	session->quiet = true;
+	dmonitor_session_end(session);
+	return left_ns > 0 ? left_ns / 1000000 : 0;
+}
+
 uint64_t dmonitor_loan(const dmonitor *monitor)
 {
 	if (!is_inside(monitor, claims))

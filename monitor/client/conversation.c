@@ -409,7 +409,7 @@ bool dmonitor_conversation_doubts(const struct dmonitor_conversation *conversati
 
 /* The server counts the lease from when it received, we from when we sent; 2 % are for clocks that
  * do not run alike. So we stop believing before the server stops. */
-static int64_t lease_end_ns(const struct dmonitor_conversation *conversation)
+int64_t dmonitor_conversation_lease_end_ns(const struct dmonitor_conversation *conversation)
 {
 	return conversation_welcomed(conversation)
 	           ? conversation->confirmed_ns + conversation->lease_ns -
@@ -420,7 +420,7 @@ static int64_t lease_end_ns(const struct dmonitor_conversation *conversation)
 /* A server whose state outlives it may come back, and then say whether the session still is. */
 static int64_t lost_at_ns(const struct dmonitor_conversation *conversation)
 {
-	const int64_t end_ns = lease_end_ns(conversation);
+	const int64_t end_ns = dmonitor_conversation_lease_end_ns(conversation);
 	const int64_t outage_end_ns = conversation->confirmed_ns + conversation->outage_ns;
 
 	return end_ns > outage_end_ns ? end_ns : outage_end_ns;
@@ -437,7 +437,7 @@ bool dmonitor_conversation_claims(struct dmonitor_conversation *conversation, in
 {
 	return (conversation->linked == DMONITOR_LINKED || conversation->moving) &&
 	       !dmonitor_conversation_lost(conversation, now_ns) &&
-	       now_ns < lease_end_ns(conversation);
+	       now_ns < dmonitor_conversation_lease_end_ns(conversation);
 }
 
 int64_t dmonitor_conversation_deadline_ns(const struct dmonitor_conversation *conversation)

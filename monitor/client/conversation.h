@@ -157,6 +157,9 @@ bool dmonitor_conversation_settled(const struct dmonitor_conversation *conversat
 /* Whether there will be an answer that no call awaits. */
 bool dmonitor_conversation_listens(const struct dmonitor_conversation *conversation);
 
+/* Until when the server certainly keeps the session, unless the client crashes or is evicted. */
+int64_t dmonitor_conversation_lease_end_ns(const struct dmonitor_conversation *conversation);
+
 /* Whether the session, and what it owned, must be taken for lost. */
 bool dmonitor_conversation_lost(struct dmonitor_conversation *conversation, int64_t now_ns);
 

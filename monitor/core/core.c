@@ -299,7 +299,7 @@ int dmonitor_core_step(struct dmonitor_core *core, struct dmonitor_event *event,
 	case DMONITOR_EVENT_MESSAGE:
 		return request_step(core, event);
 	case DMONITOR_EVENT_CLOSED:
-		connection_closed(core, event->peer);
+		connection_closed(core, event->peer, event->cause);
 		return 0;
 	case DMONITOR_EVENT_STALLED:
 		session_stalled(core);

@@ -8,20 +8,22 @@
 #ifndef DMONITOR_CORE_H
 #define DMONITOR_CORE_H
 
-#include "../wire/wire.h"
+#include "../wire/wire_envelope.h"
 
 /* A connection, as the transport numbers them: never 0, never used again. */
 typedef uint64_t dmonitor_peer;
 
 struct dmonitor_core_options {
 	int64_t lease_ms;    /* of a session that asks for none */
-	int64_t resume_ms;   /* how long a session without a connection lives */
+	int64_t resume_ms;   /* the reconnect grace period */
 	int64_t tenure_us;   /* for so long who has a loan may go on though others wait; -1: nothing
 	                        is lent */
 	int64_t outage_ms;   /* for so long clients are to try on, as the state outlives the server;
 	                        0: it does not */
 	int64_t max_hold_ms; /* who is inside for longer is ended; 0: nobody is */
 	bool allow_stop;     /* obey STOP_SERVER from other machines too */
+	bool fixed_grace;    /* the grace rule applies to every session */
+	bool lease_only;     /* the lease rule applies to every session that has a lease */
 	struct dmonitor_limits limits;
 };
 
@@ -43,6 +45,9 @@ struct dmonitor_event {
 	int64_t now_ns;     /* monotonic; never earlier than the last event's */
 	dmonitor_peer peer; /* of MESSAGE and CLOSED */
 	bool local;         /* MESSAGE: the peer is on the server's own machine */
+	bool direct;        /* HELLO: the connection's end will be evidence about the client */
+	uint64_t principal; /* MESSAGE without a session: a digest of the sender's key; 0: no key */
+	enum dmonitor_close cause; /* CLOSED */
 	/* MESSAGE: lent for the call; the core may take what it holds and leave it empty. */
 	struct dmonitor_request *request;
 	uint8_t random[DMONITOR_SECRET_BYTES / 2]; /* MESSAGE: for a secret, should one be needed */

@@ -28,7 +28,7 @@ static int enter_anew(struct dmonitor_core *core, struct session *session,
 	if (result != 0)
 		return result == ENOSPC ? 0 : result;
 	place_want(place, request);
-	if (place->monitor->owner == NULL) {
+	if (place->monitor->owner == NULL && line_first(place->monitor) == NULL) {
 		place_take(core, place);
 		reply->status = DMONITOR_STATUS_GRANTED;
 		place_tell(place, reply);
@@ -37,7 +37,7 @@ static int enter_anew(struct dmonitor_core *core, struct session *session,
 	place_queue(core, place, request->timeout_ms);
 	reply->status = DMONITOR_STATUS_QUEUED;
 	if (request->timeout_ms != 0) {
-		loan_recall(core, place->monitor);
+		monitor_hand_over(core, place->monitor);
 	} else if (!loan_try(core, place, request)) {
 		reply->status = DMONITOR_STATUS_TIMEOUT;
 		place_give_up(core, place, DMONITOR_STATUS_TIMEOUT);

@@ -28,7 +28,9 @@ static const char *check_line(struct monitor *monitor)
 		length++;
 	}
 	MUST(length == monitor->line_length, "the stored length of an entry queue is wrong");
-	MUST(monitor->owner != NULL || length == 0, "a free monitor has a non-empty entry queue");
+	place = line_first(monitor);
+	MUST(monitor->owner != NULL || place == NULL || place->session->absence == ABSENCE_SHORT,
+	     "a free monitor has a non-empty entry queue");
 	return NULL;
 }
 
@@ -55,7 +57,7 @@ static const char *check_conditions(const struct monitor *monitor)
 		}
 		MUST(users == condition->users, "the stored waiter count of a condition is wrong");
 		MUST(condition->waiters->ticket > condition->turns_to ||
-		         (monitor->has_turns && monitor->owner != NULL),
+		         (monitor->has_turns && (monitor->owner != NULL || monitor->turn != NULL)),
 		     "a waiter is due a deferred wakeup that no owner will deliver");
 		length += users;
 	}

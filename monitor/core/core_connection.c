@@ -44,6 +44,19 @@ void connection_forget_if_idle(struct dmonitor_core *core, dmonitor_peer peer)
 	free(connection);
 }
 
+/* The wait may take a whole lease, so the client gets its length and retries by itself. */
+static int refuse_until_expiry(struct dmonitor_core *core, const struct dmonitor_event *event,
+                               const struct session *owner)
+{
+	struct dmonitor_reply reply = reply_error(event->request, DMONITOR_CODE_ID_IN_USE);
+	const int64_t end_ns =
+	    owner->lease_end_ns > owner->life.due_ns ? owner->lease_end_ns : owner->life.due_ns;
+
+	reply.retry_ms = end_ns > core->now_ns ? (end_ns - core->now_ns) / 1000000 + 1 : 1;
+	core_emit(core, event->peer, &reply);
+	return 0;
+}
+
 int held_begin(struct dmonitor_core *core, struct dmonitor_event *event,
                const struct session *owner)
 {
@@ -54,6 +67,8 @@ int held_begin(struct dmonitor_core *core, struct dmonitor_event *event,
 		return ENOMEM;
 	held = connection->held;
 	if (held != NULL && event->request == &held->request && owner->peer == 0) {
+		if (owner->absence != ABSENCE_NONE && event->request->address != NULL)
+			return refuse_until_expiry(core, event, owner);
 		core_timer_set(core, &held->timer, owner->life.due_ns);
 		return 0;
 	}
@@ -66,10 +81,9 @@ int held_begin(struct dmonitor_core *core, struct dmonitor_event *event,
 		return ENOMEM;
 	}
 	*held = (struct held){ .timer = { .kind = TIMER_HELD, .of = held },
-		               .peer = event->peer,
-		               .local = event->local,
+		               .event = *event,
 		               .request = *event->request };
-	memcpy(held->random, event->random, sizeof(held->random));
+	held->event.request = &held->request;
 	*event->request = (struct dmonitor_request){ .timeout_ms = -1 };
 	connection->held = held;
 	core_timer_set(core, &held->timer, core_later(core->now_ns, core->options.resume_ms));
@@ -79,7 +93,7 @@ int held_begin(struct dmonitor_core *core, struct dmonitor_event *event,
 /* Its connection stays: who frees a held request goes on with it, or forgets it. */
 void held_free(struct dmonitor_core *core, struct held *held)
 {
-	connection_find(core, held->peer)->held = NULL;
+	connection_find(core, held->event.peer)->held = NULL;
 	core_timer_clear(core, &held->timer);
 	dmonitor_request_fini(&held->request);
 	free(held);
@@ -87,15 +101,11 @@ void held_free(struct dmonitor_core *core, struct held *held)
 
 int held_due(struct dmonitor_core *core, struct held *held)
 {
-	struct dmonitor_event event = { .kind = DMONITOR_EVENT_MESSAGE,
-		                        .now_ns = core->now_ns,
-		                        .peer = held->peer,
-		                        .local = held->local,
-		                        .request = &held->request };
+	struct dmonitor_event event = held->event;
 	const uint64_t serial = held->timer.serial;
 	int result;
 
-	memcpy(event.random, held->random, sizeof(event.random));
+	event.now_ns = core->now_ns;
 	result = request_obey(core, &event);
 	/* It may have been set anew, and be due again in this very tick. */
 	if (result != 0 || held->timer.serial != serial)
@@ -105,7 +115,7 @@ int held_due(struct dmonitor_core *core, struct held *held)
 	return 0;
 }
 
-void connection_closed(struct dmonitor_core *core, dmonitor_peer peer)
+void connection_closed(struct dmonitor_core *core, dmonitor_peer peer, enum dmonitor_close cause)
 {
 	struct connection *connection = connection_find(core, peer);
 	struct session *session, *next;
@@ -116,6 +126,6 @@ void connection_closed(struct dmonitor_core *core, dmonitor_peer peer)
 		held_free(core, connection->held);
 	/* With its last session the connection is forgotten. */
 	DL_FOREACH_SAFE (connection->sessions, session, next)
-		session_begin_probation(core, session);
+		session_disconnected(core, session, cause);
 	connection_forget_if_idle(core, peer);
 }

@@ -39,6 +39,8 @@ const struct core_field core_core_fields[] = {
 const struct core_field core_client_fields[] = {
 	{ "label", TEXT(session, label) },
 	{ "secret", TEXT(session, secret) },
+	{ "principal", NUMBER(session, principal) },
+	{ "addressed", FLAG(session, addressed) },
 	{ "lease_ns", NUMBER(session, lease_ns) },
 	{ "seq", NUMBER(session, seq) },
 	{ "digest", NUMBER(session, digest) },

@@ -123,6 +123,13 @@ struct monitor {
 	uint64_t forgotten;                /* what was unset up to this version may be unknown */
 };
 
+/* The state of a disconnected session that lasts until its lease expires. */
+enum absence {
+	ABSENCE_NONE,  /* it is connected, or in a reconnect grace period */
+	ABSENCE_SHORT, /* it is not granted a monitor, and the clients behind it wait */
+	ABSENCE_LONG   /* other clients overtake it for grants and signals */
+};
+
 /* A client: one that said HELLO, or the id of one that only polls. */
 struct session {
 	struct row row;
@@ -131,9 +138,13 @@ struct session {
 	char id[DMONITOR_ID_BYTES + 1];
 	char label[DMONITOR_ID_BYTES + 1];
 	char secret[DMONITOR_SECRET_BYTES + 1]; /* empty: it polls */
-	dmonitor_peer peer;                     /* its connection; 0: on probation */
+	dmonitor_peer peer;                     /* its connection; 0: disconnected */
 	int64_t attempt;                        /* which of its connections that is, as it says */
 	struct session *prev, *next;            /* among those of its connection */
+	uint64_t principal; /* of a polling client: only the same key may resume it; 0: any */
+	bool addressed;     /* its last HELLO had an address, */
+	bool direct;        /* and that matched the connection */
+	enum absence absence;
 	int64_t lease_ns;
 	int64_t lease_end_ns; /* the timer may be earlier and then looks again */
 	struct timer life;
@@ -150,9 +161,7 @@ struct session {
 /* A request that meets a living owner of its id waits for that owner's end. */
 struct held {
 	struct timer timer;
-	dmonitor_peer peer;
-	bool local;
-	uint8_t random[DMONITOR_SECRET_BYTES / 2];
+	struct dmonitor_event event; /* as it arrived */
 	struct dmonitor_request request;
 };
 
@@ -240,6 +249,12 @@ void place_tell(struct place *place, struct dmonitor_reply *reply);
 void place_answer(struct dmonitor_core *core, struct place *place, enum dmonitor_status status);
 
 /* core_monitor.c: the line, conditions, and the passing on of the lock. */
+/* The first place in the entry queue that is not overtaken; NULL if there is none. */
+struct place *line_first(struct monitor *monitor);
+/* Grant a free ${monitor} to the next client if possible; recall a lent one that others want. */
+void monitor_hand_over(struct dmonitor_core *core, struct monitor *monitor);
+/* The session of the waiting ${place} has entered ABSENCE_LONG: let the other clients proceed. */
+void place_overtake(struct dmonitor_core *core, struct place *place);
 /* Leave the line; keep the place OUT with its ${outcome} if the client polls, else drop it. */
 void place_give_up(struct dmonitor_core *core, struct place *place, enum dmonitor_status outcome);
 void place_take(struct dmonitor_core *core, struct place *place); /* of a free monitor */
@@ -300,25 +315,34 @@ struct session *session_new(struct dmonitor_core *core, const char *id);
 int session_know_secret(struct dmonitor_core *core, struct session *session);
 struct session *session_of_secret(struct dmonitor_core *core, const struct dmonitor_event *event);
 int session_hello(struct dmonitor_core *core, struct dmonitor_event *event);
-void session_renew(struct dmonitor_core *core, struct session *session);
+void session_detach(struct dmonitor_core *core, struct session *session);
 void session_end(struct dmonitor_core *core, struct session *session, bool abandon);
 /* The same of one that did not wish to end. */
 void session_die(struct dmonitor_core *core, struct session *session, enum dmonitor_end_kind kind);
 size_t session_replies(const struct session *session); /* that its end may cause, at most */
-int session_life_due(struct dmonitor_core *core, struct session *session);
-void session_stalled(struct dmonitor_core *core);
 /* Answer in the sequence: to be kept for a repetition. */
 void session_answer(struct dmonitor_core *core, struct session *session,
                     const struct dmonitor_reply *reply);
 /* Send it, also once more. Its variables are told anew: its monitor is still its own. */
 void session_emit_answer(struct dmonitor_core *core, const struct session *session);
-void session_begin_probation(struct dmonitor_core *core, struct session *session);
+
+/* core_expiry.c: leases and grace periods. */
+enum dmonitor_release session_release(const struct dmonitor_core *core,
+                                      const struct session *session);
+void session_renew(struct dmonitor_core *core, struct session *session);
+void session_disconnected(struct dmonitor_core *core, struct session *session,
+                          enum dmonitor_close cause);
+/* Start the timer of a session that was read from the journal. */
+void session_restored(struct dmonitor_core *core, struct session *session,
+                      const struct dmonitor_event *start);
+int session_life_due(struct dmonitor_core *core, struct session *session);
+void session_stalled(struct dmonitor_core *core);
 
 /* core_connection.c */
 struct connection *connection_find(struct dmonitor_core *core, dmonitor_peer peer);
 struct connection *connection_make(struct dmonitor_core *core,
                                    dmonitor_peer peer); /* NULL: memory */
-void connection_closed(struct dmonitor_core *core, dmonitor_peer peer);
+void connection_closed(struct dmonitor_core *core, dmonitor_peer peer, enum dmonitor_close cause);
 void connection_forget_if_idle(struct dmonitor_core *core, dmonitor_peer peer);
 /* The id belongs to ${owner}, which may be about to end: look again when a probation that began
  * now would be over, or when one that has begun is. A connection can have one request held. */

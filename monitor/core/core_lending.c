@@ -113,7 +113,7 @@ bool loan_try(struct dmonitor_core *core, struct place *place,
 	struct monitor *monitor = place->monitor;
 	struct session *session = place->session;
 
-	if (monitor->owner->tokens == 0 || monitor->line_length > 1)
+	if (monitor->owner == NULL || monitor->owner->tokens == 0 || monitor->line_length > 1)
 		return false;
 	if (session->secret[0] == '\0') {
 		struct connection *connection = connection_find(core, session->peer);

@@ -28,6 +28,21 @@ static void limit_hold(struct dmonitor_core *core, struct place *place)
 		               core_later(core->now_ns, core->options.max_hold_ms));
 }
 
+static bool is_overtaken(const struct place *place)
+{
+	return place->session->absence == ABSENCE_LONG;
+}
+
+struct place *line_first(struct monitor *monitor)
+{
+	struct place *place;
+
+	RB_FOREACH (place, line, &monitor->line)
+		if (!is_overtaken(place))
+			break;
+	return place;
+}
+
 static void line_join(struct dmonitor_core *core, struct place *place, enum place_state state)
 {
 	struct monitor *monitor = place->monitor;
@@ -99,20 +114,6 @@ void place_take(struct dmonitor_core *core, struct place *place)
 	limit_hold(core, place);
 }
 
-/* Nobody queues at a free monitor: the first in line is its next owner at once; nor in silence at a
- * lent one. */
-static void hand_over(struct dmonitor_core *core, struct monitor *monitor)
-{
-	struct place *first = RB_MIN(line, &monitor->line);
-
-	if (monitor->owner != NULL)
-		loan_recall(core, monitor);
-	if (monitor->owner != NULL || first == NULL)
-		return;
-	line_leave(first);
-	place_take(core, first);
-}
-
 void place_queue(struct dmonitor_core *core, struct place *place, int64_t timeout_ms)
 {
 	place->ticket = ++core->ticket;
@@ -128,6 +129,8 @@ void place_give_up(struct dmonitor_core *core, struct place *place, enum dmonito
 
 	line_leave(place);
 	core_timer_clear(core, &place->deadline);
+	if (monitor->owner == NULL)
+		monitor_hand_over(core, monitor);
 	if (place->session->pending == place) {
 		place_answer(core, place, outcome);
 		place_drop(core, place);
@@ -155,14 +158,12 @@ void monitor_give_turns(struct dmonitor_core *core, struct monitor *monitor,
 	row_changed(&monitor->row);
 }
 
-/* The owner leaves: awaken who has waited longest of those with a turn. */
-static void take_turn(struct dmonitor_core *core, struct monitor *monitor)
+/* Of the waiters that have a turn, the one that has waited longest. */
+static struct place *next_turn(const struct monitor *monitor)
 {
 	struct condition *condition;
 	struct place *next = NULL;
 
-	if (!monitor->has_turns || monitor->turn != NULL)
-		return;
 	for (condition = monitor->conditions; condition != NULL; condition = condition->hh.next) {
 		struct place *first = condition->waiters;
 
@@ -170,11 +171,40 @@ static void take_turn(struct dmonitor_core *core, struct monitor *monitor)
 		    (next == NULL || first->ticket < next->ticket))
 			next = first;
 	}
-	monitor->has_turns = next != NULL;
-	monitor->turn = next;
-	row_changed(&monitor->row);
-	if (next != NULL)
+	return next;
+}
+
+/* The monitor is free: wake the waiter whose turn is next. An overtaken one delays no other. */
+static void take_turn(struct dmonitor_core *core, struct monitor *monitor)
+{
+	while (monitor->has_turns && monitor->turn == NULL) {
+		struct place *next = next_turn(monitor);
+
+		monitor->has_turns = next != NULL;
+		row_changed(&monitor->row);
+		if (next == NULL)
+			return;
+		monitor->turn = is_overtaken(next) ? NULL : next;
 		awaken(core, next, false);
+	}
+}
+
+/* A client that may have crashed unnoticed is not granted the monitor: it would then block all
+ * others until its lease expired. */
+void monitor_hand_over(struct dmonitor_core *core, struct monitor *monitor)
+{
+	struct place *first;
+
+	if (monitor->owner != NULL) {
+		loan_recall(core, monitor);
+		return;
+	}
+	take_turn(core, monitor);
+	first = line_first(monitor);
+	if (first == NULL || first->session->absence == ABSENCE_SHORT)
+		return;
+	line_leave(first);
+	place_take(core, first);
 }
 
 struct condition *condition_make(struct monitor *monitor, const char *name)
@@ -236,7 +266,7 @@ void place_wait(struct dmonitor_core *core, struct place *place, struct conditio
 		awaken(core, place, false);
 	else if (timeout_ms > 0)
 		core_timer_set(core, &place->deadline, core_later(core->now_ns, timeout_ms));
-	hand_over(core, monitor);
+	monitor_hand_over(core, monitor);
 }
 
 const char *place_release(struct dmonitor_core *core, struct place *place)
@@ -245,8 +275,7 @@ const char *place_release(struct dmonitor_core *core, struct place *place)
 	const char *next;
 
 	monitor->owner = NULL;
-	take_turn(core, monitor);
-	hand_over(core, monitor);
+	monitor_hand_over(core, monitor);
 	next = monitor->owner == NULL ? "" : monitor->owner->session->id;
 	place_drop(core, place);
 	return next;
@@ -255,18 +284,37 @@ const char *place_release(struct dmonitor_core *core, struct place *place)
 void place_awaken(struct dmonitor_core *core, struct place *place)
 {
 	awaken(core, place, false);
-	hand_over(core, place->monitor);
+	monitor_hand_over(core, place->monitor);
 }
 
 int64_t monitor_signal(struct dmonitor_core *core, struct monitor *monitor, const char *name)
 {
 	struct condition *condition;
+	struct place *waiter;
 
 	HASH_FIND_STR(monitor->conditions, name, condition);
 	if (condition == NULL || condition->waiters == NULL)
 		return 0;
-	awaken(core, condition->waiters, true);
+	DL_FOREACH (condition->waiters, waiter)
+		if (!is_overtaken(waiter))
+			break;
+	awaken(core, waiter != NULL ? waiter : condition->waiters, true);
 	return 1;
+}
+
+void place_overtake(struct dmonitor_core *core, struct place *place)
+{
+	struct monitor *monitor = place->monitor;
+
+	if (monitor->turn == place)
+		monitor->turn = NULL;
+	if (place->state == PLACE_AWAKENED && place->by_signal &&
+	    monitor_signal(core, monitor, place->condition_name) > 0) {
+		place->by_signal = false;
+		core->passed_on++;
+	}
+	row_changed(&place->row);
+	monitor_hand_over(core, monitor);
 }
 
 /* Awakening the last waiter frees ${condition}. */
@@ -327,6 +375,6 @@ void place_end(struct dmonitor_core *core, struct place *place, bool abandon)
 		break;
 	}
 	if (monitor != NULL)
-		hand_over(core, monitor);
+		monitor_hand_over(core, monitor);
 	place_drop(core, place);
 }

@@ -344,14 +344,6 @@ static void end_all(struct dmonitor_core *core)
 	}
 }
 
-/* How long ${session} has to come back. */
-static int64_t grace_ms(const struct session *session, const struct dmonitor_event *start)
-{
-	const int64_t lease_ms = session->lease_ns / 1000000;
-
-	return start->whole_leases && lease_ms > start->grace_ms ? lease_ms : start->grace_ms;
-}
-
 void core_go_on(struct dmonitor_core *core, const struct dmonitor_event *start, int64_t shift_ns)
 {
 	if (core->sessions == NULL && core->monitors == NULL)
@@ -367,8 +359,11 @@ void core_go_on(struct dmonitor_core *core, const struct dmonitor_event *start, 
 		for (struct session *session = core->sessions; session != NULL;
 		     session = session->hh.next)
 			if (owns(session) == owning)
-				core_timer_set(core, &session->life,
-				               core_later(core->now_ns, grace_ms(session, start)));
+				session_restored(core, session, start);
+	/* With a different release rule, a disconnected waiter may now be granted its monitor. */
+	for (struct monitor *monitor = core->monitors; monitor != NULL; monitor = monitor->hh.next)
+		if (monitor->owner == NULL)
+			monitor_hand_over(core, monitor);
 	if (start->old)
 		end_all(core);
 }

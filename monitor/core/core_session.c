@@ -2,8 +2,8 @@
  * core_session.c: who a request comes from, and how sessions begin, live and end.
  *
  * A session is a client: one that said HELLO has a secret and a lease, one that only polls is
- * known by its id and lives while its connection does. Without a connection either is on
- * probation, and ends unless it comes back in time.
+ * known by its id and lives while its connection does. core_expiry.c decides how long either lasts
+ * without a connection.
  */
 #include "core_internal.h"
 
@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-static void session_detach(struct dmonitor_core *core, struct session *session)
+void session_detach(struct dmonitor_core *core, struct session *session)
 {
 	const dmonitor_peer peer = session->peer;
 	struct connection *connection;
@@ -42,6 +42,7 @@ static void session_attach(struct dmonitor_core *core, struct session *session,
 {
 	session_detach(core, session);
 	session->peer = connection->peer;
+	session->absence = ABSENCE_NONE;
 	DL_APPEND(connection->sessions, session);
 	connection->session_count++;
 	if (connection->session_count > core->options.limits.ids)
@@ -50,60 +51,9 @@ static void session_attach(struct dmonitor_core *core, struct session *session,
 	session_renew(core, session);
 }
 
-void session_renew(struct dmonitor_core *core, struct session *session)
-{
-	if (session->secret[0] == '\0' || session->peer == 0)
-		return;
-	session->lease_end_ns = core->now_ns + session->lease_ns;
-	if (session->life.due_ns == 0)
-		core_timer_set(core, &session->life, session->lease_end_ns);
-}
-
-void session_begin_probation(struct dmonitor_core *core, struct session *session)
-{
-	session_detach(core, session);
-	core_timer_set(core, &session->life, core_later(core->now_ns, core->options.resume_ms));
-}
-
 size_t session_replies(const struct session *session)
 {
 	return HASH_COUNT(session->places) + 1;
-}
-
-int session_life_due(struct dmonitor_core *core, struct session *session)
-{
-	/* Renewed since: looked at again when it is due then, in its turn, though that be now. */
-	if (session->peer != 0 && session->lease_end_ns > session->life.due_ns) {
-		core_timer_set(core, &session->life, session->lease_end_ns);
-		return 0;
-	}
-	if (core_reserve(core, session_replies(session)) != 0)
-		return ENOMEM;
-	session_die(core, session, session->peer != 0 ? DMONITOR_END_SILENT : DMONITOR_END_GONE);
-	return 0;
-}
-
-/* Who may come back for longer than that, after a restart, still may. */
-static void extend_probation(struct dmonitor_core *core, struct session *session)
-{
-	const int64_t due_ns = core_later(core->now_ns, core->options.resume_ms);
-
-	if (due_ns >= session->life.due_ns)
-		core_timer_set(core, &session->life, due_ns);
-}
-
-/* Nobody is to blame for the time in which the server did not run. */
-void session_stalled(struct dmonitor_core *core)
-{
-	struct session *session, *next;
-
-	core->stalled_ns = core->now_ns;
-	HASH_ITER (hh, core->sessions, session, next) {
-		if (session->peer == 0)
-			extend_probation(core, session);
-		else
-			session_renew(core, session);
-	}
 }
 
 /* Whether one more client may be on ${connection}: 0 or ENOSPC. Each is answered on it, and the
@@ -269,7 +219,8 @@ int session_of_polling(struct dmonitor_core *core, struct dmonitor_event *event,
 		*session = owner;
 		return 0;
 	}
-	if (owner != NULL && (owner->peer != 0 || owner->secret[0] != '\0'))
+	if (owner != NULL && (owner->peer != 0 || owner->secret[0] != '\0' ||
+	                      (owner->principal != 0 && owner->principal != event->principal)))
 		return held_begin(core, event, owner);
 	connection = connection_make(core, event->peer);
 	if (connection == NULL)
@@ -283,15 +234,23 @@ int session_of_polling(struct dmonitor_core *core, struct dmonitor_event *event,
 		return refuse_errno(core, event, result);
 	}
 	result = session_make(core, event->request->process_id, connection, session);
+	if (result == 0)
+		(*session)->principal = event->principal;
 	connection_forget_if_idle(core, event->peer);
 	return refuse_errno(core, event, result);
 }
 
-static void welcome(struct dmonitor_core *core, const struct session *session,
-                    const struct dmonitor_request *request, bool resumed)
+/* Every HELLO decides the release rule again, because the new connection may take another path. */
+static void welcome(struct dmonitor_core *core, struct session *session,
+                    const struct dmonitor_event *event, bool resumed)
 {
-	struct dmonitor_reply reply = reply_to(request, DMONITOR_STATUS_WELCOME);
+	struct dmonitor_reply reply = reply_to(event->request, DMONITOR_STATUS_WELCOME);
 
+	if (session->addressed != (event->request->address != NULL))
+		row_changed(&session->row);
+	session->addressed = event->request->address != NULL;
+	session->direct = event->direct;
+	reply.release = session_release(core, session);
 	reply.protocol = DMONITOR_PROTOCOL;
 	reply.lease_ms = session->lease_ns / 1000000;
 	reply.last_seq = session->seq;
@@ -321,8 +280,10 @@ static int go_on_here(struct dmonitor_core *core, struct dmonitor_event *event,
 	session->attempt = event->request->attempt;
 	session_renew(core, session);
 	core->resumed++;
-	welcome(core, session, event->request, true);
+	welcome(core, session, event, true);
 	loan_recall_again(core, session);
+	if (session->pending != NULL)
+		monitor_hand_over(core, session->pending->monitor);
 	return 0;
 }
 
@@ -337,7 +298,7 @@ static int resume(struct dmonitor_core *core, struct dmonitor_event *event)
 	 * the session's. */
 	if (event->request->attempt < session->attempt)
 		return request_refuse(core, event, DMONITOR_CODE_ID_IN_USE);
-	return core_reserve(core, 1 + loan_recalls(session)) != 0
+	return core_reserve(core, 2 + loan_recalls(session)) != 0
 	           ? ENOMEM
 	           : go_on_here(core, event, session);
 }
@@ -383,7 +344,7 @@ static int session_welcome_new(struct dmonitor_core *core, struct dmonitor_event
 	strcpy(session->label, request->label == NULL ? "" : request->label);
 	session->lease_ns = lease_of(core, request) * 1000000;
 	session_renew(core, session);
-	welcome(core, session, request, false);
+	welcome(core, session, event, false);
 	return 0;
 }
 

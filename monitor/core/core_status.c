@@ -18,6 +18,8 @@ void status_describe(const struct dmonitor_core *core, const struct place *place
 	strcpy(client->label, place->session->label);
 	client->since_ms = (core->now_ns - place->since_ns) / 1000000;
 	client->lent = place->tokens > 0;
+	client->release = session_release(core, place->session);
+	client->disconnected = place->session->absence != ABSENCE_NONE;
 	client->condition_name[0] = '\0';
 	if (place->state == PLACE_WAITING)
 		strcpy(client->condition_name, place->condition_name);

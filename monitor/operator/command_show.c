@@ -23,6 +23,20 @@ static void print_client(const char *before, const cJSON *client)
 	printf("%s%s  %s, for %s\n", before, show_text(answer_text(client, "id"), id, sizeof(id)),
 	       show_text(answer_text(client, "label"), label, sizeof(label)),
 	       show_span(answer_number(client, "since_ms"), span));
+	if (answer_flag(client, "disconnected"))
+		puts("           disconnected: the server keeps its session until its lease "
+		     "expires");
+}
+
+/* When the server releases the monitor if the owner's connection closes. */
+static const char *release_rule(const cJSON *owner)
+{
+	const char *rule = answer_text(owner, "release");
+
+	if (strcmp(rule, "direct") == 0)
+		return "direct: on evidence of a crash, otherwise when the lease expires";
+	return strcmp(rule, "lease") == 0 ? "lease: when the owner's lease expires"
+	                                  : "grace: when the reconnect grace period expires";
 }
 
 /* Why the owner of a monitor does not leave: from one to the next, until one is met again. */
@@ -103,8 +117,9 @@ static void print_monitor(const struct scene *scene, const cJSON *status)
 		if (lent)
 			puts("           lent: the client caches the lock until another client "
 			     "requests it");
-		else
+		else if (!answer_flag(owner, "disconnected"))
 			explain(scene, owner);
+		printf("release    %s\n", release_rule(owner));
 	} else {
 		puts("held by    no client");
 	}

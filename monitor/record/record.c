@@ -27,6 +27,8 @@ const struct dmonitor_record_option dmonitor_record_options[] = {
 	{ NULL, 0, 0 },
 };
 
+const char *const dmonitor_record_causes[] = { "unclear", "eof", "local", NULL };
+
 void dmonitor_record_header(struct dmonitor_text *text)
 {
 	dmonitor_text_print(text, "{\"record\":\"monitor_server\",\"version\":%d}\n",
@@ -36,12 +38,16 @@ void dmonitor_record_header(struct dmonitor_text *text)
 static void add_start(struct dmonitor_text *text, const struct dmonitor_event *event,
                       const struct dmonitor_core_options *options)
 {
-	dmonitor_text_print(text, ",\"server\":");
+	/* A newer server may continue the record after a restart. */
+	dmonitor_text_print(text, ",\"version\":%d,\"server\":", DMONITOR_RECORD_VERSION);
 	dmonitor_text_add_string(text, event->server, strlen(event->server));
 	dmonitor_text_print(text, ",\"token\":\"%" PRIu64 "\",\"allow_stop\":%s", event->token,
 	                    options->allow_stop ? "true" : "false");
 	dmonitor_text_print(text, ",\"grace_ms\":%" PRId64 ",\"old\":%s", event->grace_ms,
 	                    event->old ? "true" : "false");
+	dmonitor_text_print(text, ",\"fixed_grace\":%s,\"lease_only\":%s",
+	                    options->fixed_grace ? "true" : "false",
+	                    options->lease_only ? "true" : "false");
 	for (const struct dmonitor_record_option *option = dmonitor_record_options;
 	     option->key != NULL; option++)
 		dmonitor_text_print(
@@ -86,6 +92,10 @@ static void add_message(struct dmonitor_text *text, const struct dmonitor_event 
 
 	dmonitor_text_print(text, ",\"peer\":%" PRIu64 ",\"local\":%s,\"frames\":%zu", event->peer,
 	                    event->local ? "true" : "false", envelope->frames);
+	if (event->direct)
+		dmonitor_text_print(text, ",\"direct\":true");
+	if (event->principal != 0)
+		dmonitor_text_print(text, ",\"principal\":\"%" PRIu64 "\"", event->principal);
 	if (envelope->over_budget)
 		dmonitor_text_print(text, ",\"over_budget\":%zu", envelope->size_bytes);
 	if (envelope->forbidden != NULL) {
@@ -155,7 +165,8 @@ void dmonitor_record_event(struct dmonitor_text *text, const struct dmonitor_eve
 		add_message(text, event, envelope);
 		break;
 	case DMONITOR_EVENT_CLOSED:
-		dmonitor_text_print(text, ",\"peer\":%" PRIu64, event->peer);
+		dmonitor_text_print(text, ",\"peer\":%" PRIu64 ",\"cause\":\"%s\"", event->peer,
+		                    dmonitor_record_causes[event->cause]);
 		break;
 	case DMONITOR_EVENT_TICK:
 		if (event->limit > 0)

@@ -10,7 +10,7 @@
 #include "../wire/wire_envelope.h"
 #include "../wire/wire_text.h"
 
-enum { DMONITOR_RECORD_VERSION = 5 };
+enum { DMONITOR_RECORD_VERSION = 6 };
 
 /* The lines of a record. An event's is that of a step which did what it says: of one that met
  * ENOMEM only a TICK's, limited to what it served. ${options} are told by START alone. */
@@ -26,6 +26,9 @@ size_t dmonitor_record_values(const struct dmonitor_envelope *envelope);
 
 /* The end of an event's line, from `"said"` on. */
 void dmonitor_record_said(struct dmonitor_text *text, const struct dmonitor_outbox *said);
+
+/* The values of "cause" in a CLOSED event, by enum dmonitor_close; ended by NULL. */
+extern const char *const dmonitor_record_causes[];
 
 /* One limit or time of the core's options: its key in START, and where it stands. */
 struct dmonitor_record_option {

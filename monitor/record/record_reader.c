@@ -124,7 +124,12 @@ static const char *read_start(struct record_reader *reader, struct record_value 
 {
 	struct record_line *line = &reader->line;
 
+	record_integer(record_field(object, "version"), &line->version);
+	if (line->version < OLDEST_VERSION || line->version > DMONITOR_RECORD_VERSION)
+		return "the START event has an unsupported record format version";
 	line->options = dmonitor_core_defaults;
+	line->options.fixed_grace = record_bool(record_field(object, "fixed_grace"));
+	line->options.lease_only = record_bool(record_field(object, "lease_only"));
 	line->options.tenure_us = -1;
 	line->options.allow_stop = record_bool(record_field(object, "allow_stop"));
 	for (const struct dmonitor_record_option *option = dmonitor_record_options;
@@ -264,6 +269,8 @@ static const char *read_message(struct record_reader *reader, struct record_valu
 	int64_t frames = -1;
 
 	line->event.local = record_bool(record_field(object, "local"));
+	line->event.direct = record_bool(record_field(object, "direct"));
+	record_token(record_field(object, "principal"), &line->event.principal);
 	if (!record_integer(record_field(object, "frames"), &frames) || frames < 0)
 		return "the MESSAGE event has no valid \"frames\" field";
 	if (random.text != NULL &&
@@ -272,6 +279,16 @@ static const char *read_message(struct record_reader *reader, struct record_valu
 		return "the MESSAGE event has an invalid \"random\" field";
 	line->event.request = &line->request;
 	return read_request(reader, object, frames);
+}
+
+static const char *read_cause(struct record_line *line, struct record_value cause)
+{
+	for (size_t i = 0; dmonitor_record_causes[i] != NULL; i++)
+		if (record_is(cause, dmonitor_record_causes[i])) {
+			line->event.cause = (enum dmonitor_close)i;
+			return NULL;
+		}
+	return line->version < 6 ? NULL : "the CLOSED event has no valid \"cause\" field";
 }
 
 static const char *read_said(struct record_reader *reader, struct record_value said)
@@ -332,6 +349,8 @@ static const char *read_event(struct record_reader *reader, struct record_value 
 		fault = read_start(reader, object);
 	else if (line->event.kind == DMONITOR_EVENT_MESSAGE)
 		fault = read_message(reader, object);
+	else if (line->event.kind == DMONITOR_EVENT_CLOSED)
+		fault = read_cause(line, record_field(object, "cause"));
 	if (fault != NULL)
 		return fault;
 	line->said.stop = record_bool(record_field(object, "stop"));

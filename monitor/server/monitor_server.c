@@ -185,6 +185,7 @@ static void serve_message(struct server *server, struct dmonitor_arrival *arriva
 	struct dmonitor_event event = { .kind = DMONITOR_EVENT_MESSAGE,
 		                        .peer = arrival->peer,
 		                        .local = arrival->local,
+		                        .direct = arrival->direct,
 		                        .request = &arrival->request };
 	char room[ACCESS_FAULT_BYTES];
 	const char *forbidden =
@@ -196,6 +197,9 @@ static void serve_message(struct server *server, struct dmonitor_arrival *arriva
 		arrival->envelope.forbidden = forbidden;
 		server_log(LOG_WARNS, "request refused: %s", forbidden);
 	}
+	if (arrival->request.session == NULL &&
+	    dmonitor_keys_concern(&server->keys.list, arrival->key))
+		event.principal = dmonitor_digest(0, arrival->key, strlen(arrival->key));
 	server->asker = arrival->key;
 	if (arrival->request.action == DMONITOR_ACTION_HELLO)
 		getrandom(event.random, sizeof(event.random), 0);
@@ -208,9 +212,11 @@ static void serve_message(struct server *server, struct dmonitor_arrival *arriva
 	dmonitor_request_fini(&arrival->request);
 }
 
-static void serve_closed(struct server *server, uint64_t peer)
+static void serve_closed(struct server *server, const struct dmonitor_arrival *arrival)
 {
-	struct dmonitor_event event = { .kind = DMONITOR_EVENT_CLOSED, .peer = peer };
+	struct dmonitor_event event = { .kind = DMONITOR_EVENT_CLOSED,
+		                        .peer = arrival->peer,
+		                        .cause = arrival->cause };
 
 	step(server, &event);
 }
@@ -269,7 +275,7 @@ static int serve(struct server *server)
 			serve_message(server, &arrival);
 			break;
 		case DMONITOR_ARRIVAL_CLOSED:
-			serve_closed(server, arrival.peer);
+			serve_closed(server, &arrival);
 			break;
 		case DMONITOR_ARRIVAL_HANGUP:
 			server_keys_read_again(&server->keys, server->transport);

@@ -154,6 +154,7 @@ void peers_let_go(struct dmonitor_transport *transport, struct peer *peer)
 	transport->kept_bytes -= stream_kept(&peer->stream);
 	peer->until_ns = 0;
 	peer->gone = true;
+	peer->cause = stream_close_cause(&peer->stream, peer->local);
 	DL_APPEND(transport->gone, peer);
 }
 

@@ -25,15 +25,16 @@ struct peer {
 	UT_hash_handle hh; /* by number */
 	uint64_t number;
 	bool local;
-	bool readable;            /* epoll has said so */
-	bool waits;               /* for its turn, */
-	bool waits_for_others;    /* which comes when nobody else has one */
-	bool unsent;              /* it has answers to be written */
-	bool blocked;             /* its socket takes no more for now */
-	bool put_off;             /* what it says makes no sense, or no end */
-	bool gone;                /* it is to be told, or has been */
-	int64_t until_ns;         /* held up, or let go, until then; 0: neither */
-	struct peer *prev, *next; /* among those that wait for their turn, or have gone */
+	bool readable;             /* epoll has said so */
+	bool waits;                /* for its turn, */
+	bool waits_for_others;     /* which comes when nobody else has one */
+	bool unsent;               /* it has answers to be written */
+	bool blocked;              /* its socket takes no more for now */
+	bool put_off;              /* what it says makes no sense, or no end */
+	bool gone;                 /* it is to be told, or has been */
+	enum dmonitor_close cause; /* of its end, once it is gone */
+	int64_t until_ns;          /* held up, or let go, until then; 0: neither */
+	struct peer *prev, *next;  /* among those that wait for their turn, or have gone */
 	struct peer *next_unsent;
 	struct stream stream;
 	struct gate_entry gate;

@@ -26,8 +26,14 @@ static const char help_text[] =
     "  --lease-ms N          time in ms without a message or heartbeat after which a\n"
     "                        session expires; a client may request a different lease\n"
     "                        (200 to 3600000; default 5000)\n"
-    "  --resume-ms N         reconnect grace period: time in ms that a disconnected\n"
-    "                        client has to reconnect (1 to 60000; default 50)\n"
+    "  --lease-only          keep the session of a disconnected client until its\n"
+    "                        lease expires, even if the client seems to have\n"
+    "                        crashed. Use this behind a transparent proxy\n"
+    "  --resume-ms N         give every disconnected client a reconnect grace period\n"
+    "                        of N ms (1 to 60000) instead of its lease. Without this\n"
+    "                        option, only polling clients and libraries older than\n"
+    "                        0.3.0 get a grace period, of 50 ms. With --lease-only,\n"
+    "                        N applies only to polling clients\n"
     "  --tenure-us N         time in microseconds that a client may keep using a\n"
     "                        lent (locally cached) monitor while other clients wait\n"
     "                        (0 to 1000000; default 100); 'none' disables lending\n"
@@ -78,7 +84,8 @@ static const char help_text[] =
     "                        sessions and possibly the last seconds of variable\n"
     "                        changes\n"
     "  --restart-grace-ms N  time in ms that clients have to reconnect after a\n"
-    "                        restart (100 to 3600000; default 3000)\n"
+    "                        restart, unless their lease is longer (100 to 3600000;\n"
+    "                        default 3000)\n"
     "  --outage-ms N         with a journal, time in ms that clients wait for an\n"
     "                        unreachable server, even if their lease has expired (0\n"
     "                        to 3600000; default 30000)\n"
@@ -139,6 +146,7 @@ enum option_value {
 	RECORD,
 	METRICS,
 	ALLOW,
+	LEASE_ONLY,
 	LOG,
 	PLAIN,
 	HELP,
@@ -189,6 +197,7 @@ static const struct option word_options[] = {
 	{ "record", required_argument, NULL, RECORD },
 	{ "metrics", required_argument, NULL, METRICS },
 	{ "allow-stop", no_argument, NULL, ALLOW },
+	{ "lease-only", no_argument, NULL, LEASE_ONLY },
 	{ "log", no_argument, NULL, LOG },
 	{ "allow-plain", no_argument, NULL, PLAIN },
 	{ "help", no_argument, NULL, HELP },
@@ -271,6 +280,9 @@ static int read_option(int value, struct server_options *options)
 	case ALLOW:
 		options->core.allow_stop = true;
 		return -1;
+	case LEASE_ONLY:
+		options->core.lease_only = true;
+		return -1;
 	case PLAIN:
 		options->allow_plain = true;
 		return -1;
@@ -343,6 +355,7 @@ int server_options_read(int argc, char **argv, struct server_options *options)
 	while (status < 0 && (value = getopt_long(argc, argv, "", all, &index)) != -1) {
 		status = read_option(value, options);
 		given[index] = true;
+		options->core.fixed_grace |= strcmp(all[index].name, "resume-ms") == 0;
 	}
 	if (status < 0 && options->journal_path == NULL)
 		warn_of_journal_options(all, given);

@@ -51,6 +51,29 @@ void stream_close(struct stream *stream)
 	free(stream->earlier_way.bytes);
 }
 
+/* Whether errno means that the connection has failed. The kernel reports a reset only once, and
+ * later reads see EOF, so the stream keeps the first error. */
+static bool note_error(struct stream *stream)
+{
+	if (errno == EAGAIN || errno == EINTR)
+		return false;
+	if (stream->error == 0)
+		stream->error = errno;
+	return true;
+}
+
+enum dmonitor_close stream_close_cause(const struct stream *stream, bool local)
+{
+	if (!stream->ended)
+		return DMONITOR_CLOSE_UNCLEAR;
+	if (stream->error == 0 && stream->descriptor >= 0)
+		return DMONITOR_CLOSE_EOF;
+	return local &&
+	               (stream->error == 0 || stream->error == ECONNRESET || stream->error == EPIPE)
+	           ? DMONITOR_CLOSE_LOCAL
+	           : DMONITOR_CLOSE_UNCLEAR;
+}
+
 int stream_read(struct stream *stream)
 {
 	static unsigned char behind[READ_BYTES];
@@ -66,7 +89,7 @@ int stream_read(struct stream *stream)
 	room[0] = (struct iovec){ stream->in.bytes + stream->in.end, there };
 	room[1] = (struct iovec){ behind, sizeof(behind) };
 	length = readv(stream->descriptor, room, 2);
-	if (length == 0 || (length < 0 && errno != EAGAIN && errno != EINTR))
+	if (length == 0 || (length < 0 && note_error(stream)))
 		stream->ended = true;
 	if (length <= 0)
 		return 0;
@@ -304,7 +327,7 @@ int stream_flush(struct stream *stream)
 		const ssize_t length = send(stream->descriptor, stream->out.bytes + stream->out.at,
 		                            dmonitor_bytes_size(&stream->out), MSG_NOSIGNAL);
 
-		if (length < 0 && errno != EINTR)
+		if (length < 0 && (note_error(stream) || errno == EAGAIN))
 			return errno;
 		if (length > 0)
 			note_written(stream, (size_t)length);

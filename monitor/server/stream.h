@@ -26,6 +26,7 @@ struct stream {
 	int queues;                 /* the socket that the kernel is asked about */
 	bool greeted, ready;        /* the other end has said hello, and what it is */
 	bool ended;                 /* nothing more will come */
+	int error;                  /* the first failure of a read or write; 0: none */
 	struct dmonitor_bytes in, out;
 	size_t scanned;                     /* bytes of a message that is not complete */
 	size_t message_bytes;               /* of the last one that was */
@@ -61,6 +62,9 @@ void stream_tidy(struct stream *stream);
 
 /* Take no more of it, and forget what was read. */
 void stream_stop(struct stream *stream);
+
+/* What the end of the connection shows; ${local}: the peer is on loopback or ipc. */
+enum dmonitor_close stream_close_cause(const struct stream *stream, bool local);
 
 /* Whether requests come from behind a way of their own, so that only answers find back. */
 bool stream_is_routed(const struct stream *stream);

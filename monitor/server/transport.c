@@ -22,6 +22,7 @@
 
 #include "../clock.h"
 #include "../wire/endpoint.h"
+#include "../wire/socket_address.h"
 #include "listener.h"
 #include "peers.h"
 
@@ -140,6 +141,13 @@ static enum stream_piece take_piece(struct dmonitor_transport *transport, struct
 	return piece;
 }
 
+/* libzmq does not report why a connection ended, so a remote close may have been a reset. */
+static bool is_direct(const struct peer *peer, const char *address)
+{
+	return address != NULL && (peer->local || peer->stream.descriptor >= 0) &&
+	       dmonitor_socket_peer_is(peer->stream.queues, address);
+}
+
 /* It is the turn of ${peer}. */
 static int serve(struct dmonitor_transport *transport, struct peer *peer,
                  struct dmonitor_arrival *arrival)
@@ -176,6 +184,7 @@ static int serve(struct dmonitor_transport *transport, struct peer *peer,
 	arrival->kind = DMONITOR_ARRIVAL_MESSAGE;
 	arrival->peer = peer->number;
 	arrival->local = peer->local;
+	arrival->direct = is_direct(peer, arrival->request.address);
 	arrival->key = peer->key;
 	arrival->heavy = intake_is_heavy(&transport->intake);
 	return 0;
@@ -301,6 +310,7 @@ int dmonitor_transport_next(struct dmonitor_transport *transport, int64_t deadli
 		} else if (peer != NULL) {
 			arrival->kind = DMONITOR_ARRIVAL_CLOSED;
 			arrival->peer = peer->number;
+			arrival->cause = peer->cause;
 			DL_DELETE(transport->gone, peer);
 			peers_say_farewell(transport, peer);
 		} else if (transport->turns != NULL && transport->left_in_round > 0) {

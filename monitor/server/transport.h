@@ -28,7 +28,9 @@ struct dmonitor_arrival {
 	uint64_t peer;   /* a number for a connection: never 0, never used again */
 	bool local;      /* the peer is on this machine */
 	const char *key; /* by which it was let in; "": it needed none */
-	bool heavy; /* it may cost much: dmonitor_transport_charge() is wanted once it is served */
+	bool heavy;  /* it may cost much: dmonitor_transport_charge() is wanted once it is served */
+	bool direct; /* of a HELLO: no proxy hides how the client's own connection ends */
+	enum dmonitor_close cause; /* of CLOSED */
 	struct dmonitor_request request;
 	struct dmonitor_envelope envelope; /* of MESSAGE; lent until the next arrival */
 };

@@ -236,6 +236,8 @@ static void send_request(struct storm *storm, struct storm_client *client,
 		                        .peer = client->peer,
 		                        .request = &request };
 
+	event.direct = request.address != NULL && draw(storm, 2) == 0;
+	event.principal = draw(storm, 30) == 0 ? draw(storm, 3) : 1;
 	for (size_t i = 0; i < sizeof(event.random); i++)
 		event.random[i] = (uint8_t)draw(storm, 256);
 	step(storm, &event);
@@ -249,6 +251,7 @@ static void hello(struct storm *storm, struct storm_client *client, bool resume)
 	                                        .process_id = client->id,
 	                                        .protocol = DMONITOR_PROTOCOL,
 	                                        .lease_ms = 300,
+	                                        .address = draw(storm, 4) != 0 ? "a" : NULL,
 	                                        .session = resume ? client->secret : NULL,
 	                                        .timeout_ms = -1 });
 }
@@ -263,7 +266,9 @@ static void connect_client(struct storm *storm, struct storm_client *client)
 
 static void disconnect_client(struct storm *storm, struct storm_client *client)
 {
-	struct dmonitor_event event = { .kind = DMONITOR_EVENT_CLOSED, .peer = client->peer };
+	struct dmonitor_event event = { .kind = DMONITOR_EVENT_CLOSED,
+		                        .peer = client->peer,
+		                        .cause = (enum dmonitor_close)draw(storm, 3) };
 
 	client->peer = 0;
 	/* It may come back in time or not; until it is heard of again, nothing is known of it. */
@@ -451,9 +456,11 @@ static void act(struct storm *storm)
 
 	if (what < 15)
 		pass_time(storm);
+	else if (client->peer == 0 && storm->seed % 2 == 0 && what < 85)
+		return; /* it stays disconnected for long enough to be overtaken */
 	else if (client->peer == 0)
 		connect_client(storm, client);
-	else if (what < 18)
+	else if (what < 18 || (what < 24 && client->pending && storm->seed % 2 == 0))
 		disconnect_client(storm, client);
 	else if (what < 22)
 		cancel(storm, client);
@@ -526,6 +533,7 @@ static struct dmonitor_core_options options_of(uint64_t seed)
 
 	if (seed % 5 == 0)
 		options.tenure_us = (int64_t)(seed % 2) - 1;
+	options.lease_only = seed % 11 == 0;
 	if (seed % 7 == 0)
 		options.max_hold_ms = 50 + (int64_t)(seed % 200);
 	if (seed % 8 == 0)
@@ -543,7 +551,7 @@ static struct dmonitor_core_options options_of(uint64_t seed)
 
 static void play(uint64_t seed)
 {
-	const struct dmonitor_core_options options = options_of(seed);
+	struct dmonitor_core_options options = options_of(seed);
 	struct storm storm = { .random = seed * UINT64_C(0x9e3779b97f4a7c15) + 1,
 		               .seed = seed,
 		               .now_ns = 1,
@@ -560,8 +568,11 @@ static void play(uint64_t seed)
 		storm.clients[i].polls = i < POLLING;
 	}
 	for (int i = 0; i < STEPS; i++) {
-		if (draw(&storm, 150) == 0)
+		if (draw(&storm, 150) == 0) {
+			options.fixed_grace = draw(&storm, 4) == 0;
+			dmonitor_reference_set_options(storm.reference, &options);
 			restart(&storm, &options);
+		}
 		act(&storm);
 	}
 	heal(&storm);

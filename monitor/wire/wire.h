@@ -120,6 +120,15 @@ enum dmonitor_code {
 	    DMONITOR_CODE_COUNT
 };
 
+/* When the server releases the monitors of a session whose connection has closed. */
+enum dmonitor_release {
+	DMONITOR_RELEASE_GRACE,  /* after the reconnect grace period; not sent on the wire */
+	DMONITOR_RELEASE_LEASE,  /* when the lease expires */
+	DMONITOR_RELEASE_DIRECT, /* on evidence of a crash, otherwise when the lease expires */
+	DMONITOR_RELEASE_COUNT
+};
+
+const char *dmonitor_release_word(enum dmonitor_release release);
 const char *dmonitor_action_word(enum dmonitor_action action);
 /* Whether a session numbers it: it has a seq. */
 bool dmonitor_action_is_sequenced(enum dmonitor_action action);
@@ -166,11 +175,12 @@ struct dmonitor_request {
 	const char *session;
 	const char *label;
 	const char *ref;
-	int64_t seq;        /* 0: absent */
-	int64_t cancel_seq; /* 0: absent */
-	int64_t timeout_ms; /* -1: absent */
-	int64_t lease_ms;   /* 0: absent */
-	int64_t protocol;   /* 0: absent */
+	const char *address; /* HELLO: the client's own socket address (socket_address.h) */
+	int64_t seq;         /* 0: absent */
+	int64_t cancel_seq;  /* 0: absent */
+	int64_t timeout_ms;  /* -1: absent */
+	int64_t lease_ms;    /* 0: absent */
+	int64_t protocol;    /* 0: absent */
 	int64_t attempt; /* HELLO: a later connection of its session has a higher one; 0: absent */
 	int64_t from;    /* LIST: where the page before has ended; 0: at the beginning */
 	int64_t most;    /* LIST: how many monitors and clients are enough for a page; 0: absent */
@@ -253,6 +263,9 @@ struct dmonitor_reply {
 	int64_t outage_ms; /* WELCOME: how long to wait for a server that is away */
 	bool lends;        /* WELCOME: tenure_us is there */
 	int64_t tenure_us;
+	enum dmonitor_release release; /* WELCOME */
+	int64_t
+	    retry_ms; /* ID_IN_USE: the ID's owner is disconnected, and expires after this time */
 	struct dmonitor_limits limits;
 	enum dmonitor_carried carried;
 	const struct dmonitor_variable *changes; /* with CARRIED_ALL those unset are not told */
@@ -267,6 +280,8 @@ struct dmonitor_report_client {
 	char label[DMONITOR_ID_BYTES + 1];
 	int64_t since_ms;
 	bool lent; /* the owner alone: it has the monitor as a loan */
+	enum dmonitor_release release;
+	bool disconnected; /* and its session lasts until the lease expires */
 	char condition_name[DMONITOR_NAME_BYTES + 1];
 };
 

@@ -14,6 +14,13 @@ struct dmonitor_envelope {
 	const char *forbidden;               /* why its sender may not ask for that; NULL: it may */
 };
 
+/* What the end of a connection shows about the process at the other end. */
+enum dmonitor_close {
+	DMONITOR_CLOSE_UNCLEAR, /* nothing: a remote reset, a timeout, or a close by the server */
+	DMONITOR_CLOSE_EOF,     /* the peer's kernel closed a plain socket normally */
+	DMONITOR_CLOSE_LOCAL    /* on loopback or ipc: a reset, or any close over libzmq */
+};
+
 /* A longer message costs much: to read one of 64 KiB takes a millisecond and more. */
 enum { DMONITOR_LIGHT_BYTES = 4096 };
 

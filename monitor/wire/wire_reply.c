@@ -34,6 +34,7 @@ static const struct field {
 	{ "protocol", INTEGER, AT(protocol), 0 },
 	{ "lease_ms", INTEGER, AT(lease_ms), 0 },
 	{ "outage_ms", INTEGER, AT(outage_ms), 0 },
+	{ "retry_ms", INTEGER, AT(retry_ms), 0 },
 	{ "session", TEXT, AT(session), DMONITOR_SECRET_BYTES + 1 },
 	{ "server", TEXT, AT(server), DMONITOR_ID_BYTES + 1 },
 };
@@ -96,11 +97,25 @@ static void add_carried(struct dmonitor_text *json, const struct dmonitor_reply 
 	dmonitor_json_add_variables(json, reply->changes, !all);
 }
 
+const char *dmonitor_release_word(enum dmonitor_release release)
+{
+	static const char *const words[DMONITOR_RELEASE_COUNT] = { "grace", "lease", "direct" };
+
+	return words[release];
+}
+
+static const char *release_word(int i)
+{
+	return dmonitor_release_word((enum dmonitor_release)i);
+}
+
 static void add_welcome(struct dmonitor_text *json, const struct dmonitor_reply *reply)
 {
 	dmonitor_json_add_bool(json, "resumed", reply->resumed);
 	if (reply->lends)
 		dmonitor_json_add_integer(json, "tenure_us", reply->tenure_us);
+	if (reply->release != DMONITOR_RELEASE_GRACE)
+		dmonitor_json_add_text(json, "release", dmonitor_release_word(reply->release));
 	add_limits(json, &reply->limits);
 }
 
@@ -237,6 +252,8 @@ static bool read_reply(const cJSON *root, struct dmonitor_reply *reply)
 			return false;
 	}
 	reply->resumed = cJSON_IsTrue(dmonitor_json_item(root, "resumed"));
+	reply->release = (enum dmonitor_release)word_index(dmonitor_json_item(root, "release"),
+	                                                   DMONITOR_RELEASE_COUNT, release_word);
 	item = dmonitor_json_item(root, "tenure_us");
 	reply->lends = item != NULL;
 	if (reply->lends &&

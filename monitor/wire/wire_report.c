@@ -35,6 +35,10 @@ static void add_client(struct dmonitor_text *json, const char *key,
 	dmonitor_json_add_integer(json, "since_ms", client->since_ms);
 	if (client->lent)
 		dmonitor_json_add_bool(json, "lent", true);
+	if (client->release != DMONITOR_RELEASE_GRACE)
+		dmonitor_json_add_text(json, "release", dmonitor_release_word(client->release));
+	if (client->disconnected)
+		dmonitor_json_add_bool(json, "disconnected", true);
 	if (client->condition_name[0] != '\0')
 		dmonitor_json_add_text(json, "condition_name", client->condition_name);
 	dmonitor_json_end(json, "}");

@@ -100,6 +100,7 @@ static const struct field fields[] = {
 	  .low = 1,
 	  .high = DMONITOR_INTEGER_MAX },
 	{ .key = "label", .kind = ID, .offset = AT(label), .actions = BIT(HELLO) },
+	{ .key = "address", .kind = SHORT_TEXT, .offset = AT(address), .actions = BIT(HELLO) },
 	{ .key = "lease_ms",
 	  .kind = INTEGER,
 	  .offset = AT(lease_ms),

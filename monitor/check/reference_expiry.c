@@ -1,0 +1,189 @@
+/* reference_expiry.c: when the reference model ends a session: closed connections, restarts, stalls
+ * and leases. */
+#include "reference_internal.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* After this time, other clients overtake a disconnected waiter. */
+enum { OVERTAKE_MS = 50 };
+
+enum dmonitor_release reference_rule(const struct dmonitor_reference *reference,
+                                     const struct reference_client *client)
+{
+	if (client->session[0] == '\0')
+		return DMONITOR_RELEASE_GRACE;
+	if (reference->options.lease_only)
+		return DMONITOR_RELEASE_LEASE;
+	return reference->options.fixed_grace ? DMONITOR_RELEASE_GRACE : client->rule;
+}
+
+struct reference_place *reference_pending_place(struct dmonitor_reference *reference,
+                                                const struct reference_client *client)
+{
+	for (size_t i = 0; i < reference->place_count; i++)
+		if (reference->places[i].client == client->number &&
+		    reference->places[i].state != REFERENCE_INSIDE &&
+		    reference->places[i].state != REFERENCE_OUT)
+			return &reference->places[i];
+	return NULL;
+}
+
+/* Who has used ${peer} for longest. */
+static struct reference_client *first_on(struct dmonitor_reference *reference, dmonitor_peer peer)
+{
+	struct reference_client *first = NULL;
+
+	for (size_t i = 0; i < reference->client_count; i++)
+		if (reference->clients[i].peer == peer &&
+		    (first == NULL || reference->clients[i].attached < first->attached))
+			first = &reference->clients[i];
+	return first;
+}
+
+static void disconnect(struct dmonitor_reference *reference, struct reference_client *client,
+                       enum dmonitor_close cause)
+{
+	const enum dmonitor_release rule = reference_rule(reference, client);
+	const bool direct = rule == DMONITOR_RELEASE_DIRECT;
+	int64_t due_ns;
+
+	client->peer = 0;
+	if (direct && cause == DMONITOR_CLOSE_EOF) {
+		due_ns = reference->now_ns;
+	} else if (rule == DMONITOR_RELEASE_GRACE || (direct && cause == DMONITOR_CLOSE_LOCAL)) {
+		due_ns = reference_later(reference, reference->options.resume_ms);
+	} else {
+		client->absent = true;
+		due_ns = reference_later(reference, OVERTAKE_MS);
+		due_ns = client->lease_end_ns < due_ns ? client->lease_end_ns : due_ns;
+	}
+	reference_timer_set(reference, &client->life, due_ns);
+}
+
+void reference_closed(struct dmonitor_reference *reference, dmonitor_peer peer,
+                      enum dmonitor_close cause)
+{
+	struct reference_client *client;
+
+	for (size_t i = reference->held_count; i-- > 0;)
+		if (reference->held[i].event.peer == peer)
+			reference_held_remove(reference, i);
+	while ((client = first_on(reference, peer)) != NULL)
+		disconnect(reference, client, cause);
+}
+
+static int by_id(const void *a, const void *b)
+{
+	return strcmp(((const struct reference_client *)a)->id,
+	              ((const struct reference_client *)b)->id);
+}
+
+static int by_monitor(const void *a, const void *b)
+{
+	return strcmp(((const struct reference_place *)a)->monitor,
+	              ((const struct reference_place *)b)->monitor);
+}
+
+static bool is_inside(const struct dmonitor_reference *reference, uint64_t client)
+{
+	for (size_t i = 0; i < reference->place_count; i++)
+		if (reference->places[i].client == client &&
+		    reference->places[i].state == REFERENCE_INSIDE)
+			return true;
+	return false;
+}
+
+static void restore(struct dmonitor_reference *reference, struct reference_client *client,
+                    const struct dmonitor_event *start)
+{
+	int64_t grace_ms = start->grace_ms;
+
+	if (client->rule == DMONITOR_RELEASE_DIRECT)
+		client->rule = DMONITOR_RELEASE_LEASE;
+	client->absent = reference_rule(reference, client) == DMONITOR_RELEASE_LEASE;
+	client->overtaken = false;
+	client->lease_end_ns = reference_later(reference, client->lease_ms);
+	if (!client->absent && start->whole_leases && client->lease_ms > grace_ms)
+		grace_ms = client->lease_ms;
+	reference_timer_set(reference, &client->life, reference_later(reference, grace_ms));
+}
+
+/* What was kept comes in the order of its names. Who is inside somewhere ends last. */
+void reference_restarted(struct dmonitor_reference *reference, const struct dmonitor_event *start,
+                         int64_t shift_ns)
+{
+	memset(reference->received, 0, sizeof(reference->received));
+	memset(reference->sent, 0, sizeof(reference->sent));
+	memset(reference->errors, 0, sizeof(reference->errors));
+	reference->ignored = reference->loans = reference->recalls = 0;
+	reference->earlier_grants = reference->counts.grants;
+	while (reference->held_count > 0)
+		reference_held_remove(reference, 0);
+	if (reference->client_count == 0 && reference->monitor_count == 0)
+		return;
+	for (size_t i = 0; i < reference->place_count; i++) {
+		reference->places[i].since_ns += shift_ns;
+		if (reference->places[i].deadline.due_ns != 0)
+			reference->places[i].deadline.due_ns += shift_ns;
+	}
+	for (size_t i = 0; i < reference->client_count; i++) {
+		reference->clients[i].peer = 0;
+		reference->clients[i].attempt = 0;
+		reference->clients[i].life.due_ns = 0;
+	}
+	if (reference->client_count > 0)
+		qsort(reference->clients, reference->client_count, sizeof(reference->clients[0]),
+		      by_id);
+	if (reference->place_count > 0)
+		qsort(reference->places, reference->place_count, sizeof(reference->places[0]),
+		      by_monitor);
+	for (int inside = 0; inside < 2; inside++)
+		for (size_t i = 0; i < reference->client_count; i++)
+			if (is_inside(reference, reference->clients[i].number) == inside)
+				restore(reference, &reference->clients[i], start);
+	for (size_t i = 0; i < reference->place_count; i++)
+		reference_hand_over(reference, reference->places[i].monitor);
+	reference->stalled_ns = reference->now_ns;
+	while (start->old && reference->client_count > 0)
+		reference_end(reference, reference->clients[0].number, true);
+	for (size_t i = 0; start->old && i < reference->monitor_count; i++)
+		reference->monitors[i].forgotten = reference->token;
+}
+
+/* The server had stood still: every life is counted anew from now, and none gets shorter. */
+void reference_stalled(struct dmonitor_reference *reference)
+{
+	reference->stalled_ns = reference->now_ns;
+	for (size_t i = 0; i < reference->client_count; i++)
+		if (reference->clients[i].absent) {
+			reference->clients[i].lease_end_ns =
+			    reference_later(reference, reference->clients[i].lease_ms);
+		} else if (reference->clients[i].peer == 0) {
+			const int64_t due_ns =
+			    reference_later(reference, reference->options.resume_ms);
+
+			if (due_ns >= reference->clients[i].life.due_ns)
+				reference_timer_set(reference, &reference->clients[i].life, due_ns);
+		} else if (reference->clients[i].session[0] != '\0')
+			reference_renew(reference, &reference->clients[i]);
+}
+
+void reference_life_due(struct dmonitor_reference *reference, struct reference_client *client)
+{
+	if ((client->peer != 0 || client->absent) && client->lease_end_ns > client->life.due_ns) {
+		reference_timer_set(reference, &client->life, client->lease_end_ns);
+		if (client->absent && !client->overtaken) {
+			client->overtaken = true;
+			if (client->pending)
+				reference_overtake(reference,
+				                   reference_pending_place(reference, client));
+		}
+		return;
+	}
+	if (reference->now_ns - client->life.due_ns > reference->counts.late_ns)
+		reference->counts.late_ns = reference->now_ns - client->life.due_ns;
+	reference->counts.ended_lease += client->peer != 0 || client->absent;
+	reference->counts.ended_probation += client->peer == 0 && !client->absent;
+	reference_end(reference, client->number, true);
+}

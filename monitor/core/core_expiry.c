@@ -1,0 +1,114 @@
+/*
+ * core_expiry.c: when a session ends without BYE.
+ *
+ * A closed connection does not prove that its client has gone: a proxy may have restarted. Under
+ * the lease and direct rules a session therefore lasts until its lease expires, unless the close is
+ * evidence of a crash. Under the grace rule it lasts for the reconnect grace period.
+ */
+#include "core_internal.h"
+
+#include <errno.h>
+
+/* How long a disconnected waiter holds up the clients behind it. */
+enum { OVERTAKE_MS = 50 };
+
+enum dmonitor_release session_release(const struct dmonitor_core *core,
+                                      const struct session *session)
+{
+	if (core->options.lease_only && session->secret[0] != '\0')
+		return DMONITOR_RELEASE_LEASE;
+	if (!session->addressed || core->options.fixed_grace)
+		return DMONITOR_RELEASE_GRACE;
+	return session->direct ? DMONITOR_RELEASE_DIRECT : DMONITOR_RELEASE_LEASE;
+}
+
+void session_renew(struct dmonitor_core *core, struct session *session)
+{
+	if (session->secret[0] == '\0' || session->peer == 0)
+		return;
+	session->lease_end_ns = core->now_ns + session->lease_ns;
+	if (session->life.due_ns == 0)
+		core_timer_set(core, &session->life, session->lease_end_ns);
+}
+
+void session_disconnected(struct dmonitor_core *core, struct session *session,
+                          enum dmonitor_close cause)
+{
+	const enum dmonitor_release release = session_release(core, session);
+	const bool evidence = release == DMONITOR_RELEASE_DIRECT && cause != DMONITOR_CLOSE_UNCLEAR;
+	int64_t due_ns = core_later(core->now_ns, core->options.resume_ms);
+
+	session_detach(core, session);
+	if (evidence && cause == DMONITOR_CLOSE_EOF) {
+		due_ns = core->now_ns;
+	} else if (!evidence && release != DMONITOR_RELEASE_GRACE) {
+		session->absence = ABSENCE_SHORT;
+		due_ns = core_later(core->now_ns, OVERTAKE_MS);
+		if (due_ns > session->lease_end_ns)
+			due_ns = session->lease_end_ns;
+	}
+	core_timer_set(core, &session->life, due_ns);
+}
+
+/* The grace period takes the place of OVERTAKE_MS, so that a restart keeps the order of waiters. */
+void session_restored(struct dmonitor_core *core, struct session *session,
+                      const struct dmonitor_event *start)
+{
+	const int64_t grace_end_ns = core_later(core->now_ns, start->grace_ms);
+	const bool leased = session_release(core, session) != DMONITOR_RELEASE_GRACE;
+
+	session->absence = leased ? ABSENCE_SHORT : ABSENCE_NONE;
+	session->lease_end_ns = core->now_ns + session->lease_ns;
+	core_timer_set(core, &session->life,
+	               !leased && start->whole_leases && session->lease_end_ns > grace_end_ns
+	                   ? session->lease_end_ns
+	                   : grace_end_ns);
+}
+
+int session_life_due(struct dmonitor_core *core, struct session *session)
+{
+	const bool leased = session->peer != 0 || session->absence != ABSENCE_NONE;
+	const bool expired = !leased || session->lease_end_ns <= session->life.due_ns;
+
+	if ((expired || session->absence == ABSENCE_SHORT) &&
+	    core_reserve(core, session_replies(session)) != 0)
+		return ENOMEM;
+	if (expired) {
+		session_die(core, session,
+		            session->peer != 0 ? DMONITOR_END_SILENT : DMONITOR_END_GONE);
+		return 0;
+	}
+	/* The lease ends later. That time may have passed too; the timer keeps events in order. */
+	core_timer_set(core, &session->life, session->lease_end_ns);
+	if (session->absence == ABSENCE_SHORT) {
+		session->absence = ABSENCE_LONG;
+		if (session->pending != NULL)
+			place_overtake(core, session->pending);
+	}
+	return 0;
+}
+
+/* Who may come back for longer than that, after a restart, still may. */
+static void extend_probation(struct dmonitor_core *core, struct session *session)
+{
+	const int64_t due_ns = core_later(core->now_ns, core->options.resume_ms);
+
+	if (due_ns >= session->life.due_ns)
+		core_timer_set(core, &session->life, due_ns);
+}
+
+/* Nobody is to blame for the time in which the server did not run. */
+void session_stalled(struct dmonitor_core *core)
+{
+	struct session *session, *next;
+
+	core->stalled_ns = core->now_ns;
+	HASH_ITER (hh, core->sessions, session, next) {
+		if (session->absence != ABSENCE_NONE)
+			session->lease_end_ns = core->now_ns + session->lease_ns;
+		else if (session->peer == 0)
+			extend_probation(core, session);
+		else
+			session_renew(core, session);
+	}
+}

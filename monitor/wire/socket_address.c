@@ -1,0 +1,105 @@
+/* socket_address.c: see socket_address.h. docs/protocol.md specifies the format. */
+#include "socket_address.h"
+
+#include <arpa/inet.h>
+#include <fcntl.h>
+#include <stddef.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+enum { TEXT_BYTES = DMONITOR_NAME_BYTES + 1, BOOT_ID_BYTES = 36 };
+
+union address {
+	struct sockaddr any;
+	struct sockaddr_in v4;
+	struct sockaddr_in6 v6;
+	struct sockaddr_un path;
+};
+
+/* Every host and container has the same loopback addresses, so the two ends of a tunnel can have
+ * the same address and port by chance. The boot ID and the network namespace tell them apart. */
+static bool append_namespace(char text[TEXT_BYTES])
+{
+	const int file = open("/proc/sys/kernel/random/boot_id", O_RDONLY | O_CLOEXEC);
+	const size_t length = strlen(text);
+	char boot_id[BOOT_ID_BYTES + 1] = "";
+	struct stat network;
+	bool known;
+
+	if (file < 0)
+		return false;
+	known = read(file, boot_id, BOOT_ID_BYTES) == BOOT_ID_BYTES &&
+	        stat("/proc/thread-self/ns/net", &network) == 0;
+	close(file);
+	return known && snprintf(text + length, TEXT_BYTES - length, " %s/%llu", boot_id,
+	                         (unsigned long long)network.st_ino) > 0;
+}
+
+static bool write_v4(const unsigned char bytes[4], in_port_t port, char text[TEXT_BYTES])
+{
+	char host[INET_ADDRSTRLEN];
+
+	return inet_ntop(AF_INET, bytes, host, sizeof(host)) != NULL &&
+	       snprintf(text, TEXT_BYTES, "%s:%u", host, ntohs(port)) > 0 &&
+	       (bytes[0] != IN_LOOPBACKNET || append_namespace(text));
+}
+
+static bool write_v6(const struct sockaddr_in6 *address, char text[TEXT_BYTES])
+{
+	const struct in6_addr *ip = &address->sin6_addr;
+	char host[INET6_ADDRSTRLEN];
+
+	if (IN6_IS_ADDR_V4MAPPED(ip))
+		return write_v4(&ip->s6_addr[12], address->sin6_port, text);
+	return inet_ntop(AF_INET6, ip, host, sizeof(host)) != NULL &&
+	       snprintf(text, TEXT_BYTES, "[%s]:%u", host, ntohs(address->sin6_port)) > 0 &&
+	       (!IN6_IS_ADDR_LOOPBACK(ip) || append_namespace(text));
+}
+
+/* Only an abstract name, such as autobind assigns. */
+static bool write_abstract(const struct sockaddr_un *address, socklen_t size_bytes,
+                           char text[TEXT_BYTES])
+{
+	const int length = (int)size_bytes - (int)offsetof(struct sockaddr_un, sun_path) - 1;
+
+	return length > 0 && address->sun_path[0] == '\0' &&
+	       snprintf(text, TEXT_BYTES, "@%.*s", length, address->sun_path + 1) == length + 1 &&
+	       dmonitor_id_valid(text);
+}
+
+static bool write_address(int descriptor, bool of_peer, char text[TEXT_BYTES])
+{
+	union address address = { .any.sa_family = AF_UNSPEC };
+	socklen_t size_bytes = sizeof(address);
+
+	if ((of_peer ? getpeername(descriptor, &address.any, &size_bytes)
+	             : getsockname(descriptor, &address.any, &size_bytes)) != 0)
+		return false;
+	switch (address.any.sa_family) {
+	case AF_INET:
+		return write_v4((const unsigned char *)&address.v4.sin_addr, address.v4.sin_port,
+		                text);
+	case AF_INET6:
+		return write_v6(&address.v6, text);
+	case AF_UNIX:
+		return write_abstract(&address.path, size_bytes, text);
+	default:
+		return false;
+	}
+}
+
+void dmonitor_socket_address(int descriptor, char text[DMONITOR_NAME_BYTES + 1])
+{
+	if (!write_address(descriptor, false, text))
+		memcpy(text, DMONITOR_NO_ADDRESS, sizeof(DMONITOR_NO_ADDRESS));
+}
+
+bool dmonitor_socket_peer_is(int descriptor, const char *text)
+{
+	char seen[TEXT_BYTES];
+
+	return write_address(descriptor, true, seen) && strcmp(seen, text) == 0;
+}
