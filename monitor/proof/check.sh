@@ -74,6 +74,8 @@ complete "3 clients, 1 fault, no endless run" "-DFAULTS=1" "-DNP" "-l"
 complete "2 clients, 3 requests, tokens counted" "-DCLIENTS=2 -DREQUESTS=3 -DTOKENS_ARE_COUNTED" "-DSAFETY" ""
 complete "3 clients, no fault, 3 requests" "-DFAULTS=0 -DREQUESTS=3" "-DSAFETY" ""
 complete "3 clients, 2 conditions, 1 death, 2 faults" "" "-DSAFETY" ""
+complete "lease rule: 3 clients, 1 death, 1 fault" "-DLEASE_RULE -DFAULTS=1" "-DSAFETY" ""
+complete "lease rule: 2 clients, no endless run" "-DLEASE_RULE -DCLIENTS=2" "-DNP" "-l"
 sharp
 model=$models/lending.pml
 complete "loans of 2 monitors to 2 clients, 1 cut" "-DUSES=3" "-DSAFETY" ""

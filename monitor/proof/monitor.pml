@@ -19,6 +19,11 @@
 #ifndef DEATHS
 #define DEATHS 1 /* 0 or 1: of client 0, which stands for any, as they are all alike */
 #endif
+/* LEASE_RULE selects the lease and direct rules; without it the model has the grace rule. */
+#if defined(MUTANT_A_CLOSE_IS_A_CRASH) || defined(MUTANT_NO_GRANT_ON_RESUME) ||                    \
+    defined(MUTANT_THE_OVERTAKEN_KEEP_SIGNALS) || defined(REACH_AN_OVERTAKING)
+#define LEASE_RULE
+#endif
 #define CONDITIONS 2
 #define NOBODY CLIENTS
 
@@ -67,6 +72,8 @@ typedef client {
 	/* The server's side: the session, and its place. */
 	bool known;          /* the session lives */
 	bool attached;       /* what is sent to it would arrive */
+	bool absent;         /* LEASE_RULE: the server has seen its connection close */
+	bool overtaken;      /* and that was long enough ago */
 	unsigned done : 4;   /* the last number obeyed */
 	unsigned kept : 3;   /* the answer to that one; 0: none was given yet, or ever will be */
 	unsigned place : 4;
@@ -110,7 +117,8 @@ hidden byte before;
 #else
 #define ALIVE(x) !c[x].gone
 #endif
-#ifdef MUTANT_CLAIMS_WHILE_DISCONNECTED
+/* Under the lease rule, dmonitor_remaining_ms() claims the monitor during a reconnection too. */
+#if defined(MUTANT_CLAIMS_WHILE_DISCONNECTED) || defined(LEASE_RULE)
 #define CONFIRMED(x) true
 #else
 #define CONFIRMED(x) (c[x].link == UP || c[x].link == CUT)
@@ -120,6 +128,23 @@ hidden byte before;
 #define STANDS_IN_LINE(x) (c[x].place == IN_LINE || c[x].place >= AWAKENED)
 #define WAITS_ON(x, cond) (c[x].place == WAITING + (cond) || c[x].place == JOINING + (cond))
 #define PENDING(x) (c[x].place != OUT && c[x].place != INSIDE)
+/* The order for grants and signals: by ticket, with overtaken clients last. */
+#define RANK(x) (c[x].ticket + 4 * c[x].overtaken)
+
+/* A closed connection is evidence only if the client has gone, and a lease expires on the client's
+ * clock first. So under the lease rule the server ends no session of a live client. */
+#if defined(LEASE_RULE) && !defined(MUTANT_A_CLOSE_IS_A_CRASH)
+#define MAY_END(x) c[x].gone
+#else
+#define MAY_END(x) (!c[x].attached || c[x].gone)
+#endif
+#ifdef LEASE_RULE
+#define MAY_ERR(x) false
+#define ABSENT true
+#else
+#define MAY_ERR(x) (c[x].link == CUT)
+#define ABSENT false
+#endif
 
 /* ---- The server ---- */
 
@@ -193,10 +218,13 @@ inline new_token()
 
 inline grant(x)
 {
-	/* Who watches: no overtaking; the lock is free; a new token; the signal is used. */
-	assert(owner == NOBODY);
+	/* Who watches: only the disconnected are overtaken; the lock is free; a new token; the signal is used. */
+	assert(owner == NOBODY && !c[x].absent);
 	for (k : 0 .. CLIENTS - 1) {
-		assert(!STANDS_IN_LINE(k) || k == x || c[k].ticket > c[x].ticket)
+#ifdef REACH_AN_OVERTAKING
+		assert(!STANDS_IN_LINE(k) || c[k].ticket >= c[x].ticket);
+#endif
+		assert(!STANDS_IN_LINE(k) || k == x || RANK(k) > RANK(x))
 	}
 	used_up(c[x].place);
 	drop_ticket(x);
@@ -216,13 +244,13 @@ inline hand_over()
 #ifdef MUTANT_LAST_COMES_FIRST
 		:: STANDS_IN_LINE(j) && (n == NOBODY || c[j].ticket > c[n].ticket) -> n = j
 #else
-		:: STANDS_IN_LINE(j) && (n == NOBODY || c[j].ticket < c[n].ticket) -> n = j
+		:: STANDS_IN_LINE(j) && (n == NOBODY || RANK(j) < RANK(n)) -> n = j
 #endif
 		:: else
 		fi
 	}
 	if
-	:: owner == NOBODY && n != NOBODY -> grant(n)
+	:: owner == NOBODY && n != NOBODY && !c[n].absent -> grant(n)
 	:: else
 	fi
 }
@@ -249,7 +277,7 @@ inline signal(cond)
 #ifdef MUTANT_THE_LAST_WAITER_IS_AWAKENED
 		:: c[j].place == WAITING + cond && (n == NOBODY || c[j].ticket > c[n].ticket) -> n = j
 #else
-		:: c[j].place == WAITING + cond && (n == NOBODY || c[j].ticket < c[n].ticket) -> n = j
+		:: c[j].place == WAITING + cond && (n == NOBODY || RANK(j) < RANK(n)) -> n = j
 #endif
 		:: else
 		fi
@@ -270,7 +298,7 @@ inline signal(cond)
 	assert(woken == (before > 0));
 	for (j : 0 .. CLIENTS - 1) {
 		before = before - WAITS_ON(j, cond);
-		assert(!WAITS_ON(j, cond) || c[j].ticket > c[n].ticket)
+		assert(!WAITS_ON(j, cond) || RANK(j) > RANK(n))
 	}
 	assert(before == woken)
 }
@@ -290,10 +318,9 @@ inline execute(x)
 	if
 	:: ACTION(request) == ENTER ->
 		assert(c[x].place == OUT);
-		if
-		:: owner == NOBODY -> grant(x)
-		:: else -> take_ticket(x); c[x].place = IN_LINE
-		fi
+		take_ticket(x);
+		c[x].place = IN_LINE;
+		hand_over()
 	:: ACTION(request) == EXIT || ACTION(request) == EXIT_UNANSWERED ->
 		assert(c[x].place == INSIDE && owner == x);
 		if
@@ -345,7 +372,12 @@ inline serve(x)
 		if
 		:: ACTION(request) == HELLO ->
 			c[x].attached = !c[x].gone;
-			send_down(x, WELCOME, 0, c[x].done)
+			c[x].absent = false;
+			c[x].overtaken = false;
+			send_down(x, WELCOME, 0, c[x].done);
+#ifndef MUTANT_NO_GRANT_ON_RESUME
+			hand_over()
+#endif
 		:: ACTION(request) != HELLO && seq < c[x].done -> skip /* ignored */
 		:: ACTION(request) != HELLO && seq == c[x].done ->
 			if
@@ -379,10 +411,36 @@ inline forget_what_the_gone_said(x)
 	od
 }
 
+/* The waiting client `x` has been disconnected for 50 ms. */
+inline overtake(x)
+{
+	c[x].absent = true;
+	c[x].overtaken = true;
+	value = c[x].place;
+	if
+	:: value > SIGNALLED ->
+		woken = 0;
+#ifndef MUTANT_THE_OVERTAKEN_KEEP_SIGNALS
+		signal(value - SIGNALLED);
+#endif
+		for (j : 0 .. CLIENTS - 1) {
+			assert(woken == 1 || !WAITS_ON(j, value - SIGNALLED))
+		}
+		if
+		:: woken == 1 -> used_up(value); c[x].place = AWAKENED
+		:: else
+		fi
+	:: else
+	fi;
+	hand_over()
+}
+
 /* The lease or the probation of `x` is over. */
 inline end_session(x)
 {
 	c[x].known = false;
+	c[x].absent = false;
+	c[x].overtaken = false;
 	c[x].attached = false;
 	value = c[x].place;
 #ifdef MUTANT_THE_DEAD_STAY_IN_LINE
@@ -543,6 +601,7 @@ inline cut(x)
 {
 	faults--;
 	c[x].attached = false;
+	c[x].absent = ABSENT;
 	do
 	:: len(up[x]) > 0 -> up[x]?_, _
 	:: len(up[x]) == 0 && len(down[x]) > 0 -> down[x]?_, _, _
@@ -577,12 +636,16 @@ inline check()
 {
 	n = 0;
 	for (j : 0 .. CLIENTS - 1) {
-		/* One is inside, and it is the owner; nobody queues at a free monitor. */
+		/* One is inside, and it is the owner; a free monitor waits only for the absent. */
 		assert((c[j].place == INSIDE) == (owner == j));
-		assert(!STANDS_IN_LINE(j) || owner != NOBODY);
+		before = 0;
+		for (k : 0 .. CLIENTS - 1) {
+			before = before || (STANDS_IN_LINE(k) && c[k].absent && RANK(k) <= RANK(j))
+		}
+		assert(!STANDS_IN_LINE(j) || owner != NOBODY || before);
 		assert(!PENDING(j) || c[j].known);
-		/* A client believes what is so, unless its link has gone unnoticed. */
-		assert(!BELIEVES(j) || c[j].link == CUT ||
+		/* A client believes what is so, unless a grace period has passed unnoticed. */
+		assert(!BELIEVES(j) || MAY_ERR(j) ||
 		       (c[j].known && owner == j && c[j].granted == c[j].token));
 		if
 		:: BELIEVES(j) -> n++
@@ -604,7 +667,7 @@ inline check()
 	for (j : 0 .. CLIENTS - 1) {
 		for (k : 0 .. CLIENTS - 1) {
 			assert(j == k || !BELIEVES(j) || !BELIEVES(k) || c[j].token > c[k].token ||
-			       (c[j].link == CUT && c[j].token < c[k].token))
+			       (MAY_ERR(j) && c[j].token < c[k].token))
 		}
 	}
 #ifdef REACH_TWO_BELIEVE
@@ -669,7 +732,9 @@ inline check_end()
 	            len(up[x]) < 2 -> faults--; ask(x, c[x].awaits); check() }                     \
 	/* The server. */                                                                          \
 	:: d_step { len(up[x]) > 0 -> serve(x); check() }                                           \
-	:: d_step { c[x].known && (!c[x].attached || c[x].gone) -> end_session(x); check() }       \
+	:: d_step { c[x].known && MAY_END(x) -> end_session(x); check() }                          \
+	:: d_step { ABSENT && PENDING(x) && !c[x].overtaken &&                                     \
+	            (c[x].absent || (c[x].gone && len(up[x]) == 0)) -> overtake(x); check() }      \
 	JOINS(x)
 
 #ifdef MUTANT_WAIT_IN_TWO_STEPS

@@ -223,6 +223,8 @@ static void arrive(struct game *game, dmonitor_peer peer, const char *text, bool
 		                        .peer = peer,
 		                        .local = local };
 
+	event.direct = event.request->address != NULL && peer % 2 == 0;
+	event.principal = peer / 8;
 	game->last_random++;
 	memcpy(event.random, &game->last_random, sizeof(game->last_random));
 	step(game, &event, text);
@@ -236,7 +238,9 @@ static void connect_client(struct game *game, struct client *client)
 
 static void close_peer(struct game *game, dmonitor_peer peer)
 {
-	struct dmonitor_event event = { .kind = DMONITOR_EVENT_CLOSED, .peer = peer };
+	struct dmonitor_event event = { .kind = DMONITOR_EVENT_CLOSED,
+		                        .peer = peer,
+		                        .cause = (enum dmonitor_close)(game->last_random % 3) };
 
 	for (struct client *client = game->clients; client < game->clients + CLIENTS; client++)
 		if (client->peer == peer)
@@ -341,6 +345,7 @@ static void speak(struct game *game, struct client *client, const char *id, bool
 
 		request.lease_ms = leases_ms[lease];
 		request.attempt = (lease + 1) % 3;
+		request.address = oddity % 2 == 0 ? "address" : NULL;
 	}
 	request.token = client->token + (oddity == 1);
 	request.process_id = pushes && request.action != DMONITOR_ACTION_HELLO ? NULL : id;
@@ -386,6 +391,7 @@ static void resume(struct game *game, struct client *client, const char *id)
 		.action = DMONITOR_ACTION_HELLO,
 		.process_id = id,
 		.session = client->secret[0] == '\0' ? "none" : client->secret,
+		.address = game->last_peer % 4 == 0 ? NULL : "address",
 		.protocol = DMONITOR_PROTOCOL,
 		.timeout_ms = -1,
 	};

@@ -22,6 +22,7 @@ struct client {
 	int64_t lease_ms;
 	int64_t beat_ms; /* when the next one is due; INT64_MAX: never */
 	uint64_t token;
+	uint64_t key;
 	char *last;  /* numbered request */
 	char *older; /* the one before it */
 };
@@ -32,7 +33,8 @@ struct letter {
 	int64_t due_ms;
 	struct client *client;
 	dmonitor_peer peer;
-	char *text;     /* to the server; NULL: the connection closes */
+	char *text; /* to the server; NULL: the connection closes */
+	enum dmonitor_close cause;
 	char line[400]; /* to the client: its line in the trace */
 };
 
@@ -134,6 +136,10 @@ static void describe(struct world *world, struct client *client, const struct dm
 		describe_variables(reply, out);
 	if (reply->status == DMONITOR_STATUS_WELCOME && reply->resumed)
 		fprintf(out, " resumed last=%lld", (long long)reply->last_seq);
+	if (reply->release != DMONITOR_RELEASE_GRACE)
+		fprintf(out, " release=%s", dmonitor_release_word(reply->release));
+	if (reply->retry_ms != 0)
+		fprintf(out, " retry=%lld", (long long)reply->retry_ms);
 	fclose(out);
 }
 
@@ -188,7 +194,10 @@ static void arrive(struct world *world, struct letter *letter)
 {
 	static char values_room[VALUES_MAX][64];
 	struct dmonitor_request request;
-	struct dmonitor_event event = { .kind = DMONITOR_EVENT_CLOSED, .peer = letter->peer };
+	struct dmonitor_event event = { .kind = DMONITOR_EVENT_CLOSED,
+		                        .peer = letter->peer,
+		                        .cause = letter->cause,
+		                        .principal = letter->client->key };
 	struct dmonitor_frame values[VALUES_MAX];
 	size_t count;
 
@@ -205,6 +214,7 @@ static void arrive(struct world *world, struct letter *letter)
 	assert_int_equal(dmonitor_request_decode(letter->text, strlen(letter->text), 1 + count,
 	                                         values, &request),
 	                 0);
+	event.direct = request.address != NULL && strcmp(request.address, "direct") == 0;
 	step(world, &event);
 	dmonitor_request_fini(&request);
 	/* The frames are gone, as a transport's would be. */
@@ -333,6 +343,7 @@ static void say(struct world *world, struct client *client, enum dmonitor_action
 		request.lease_ms = text == NULL ? 0 : atoll(text);
 		text = option(words, count, "session");
 		request.session = text;
+		request.address = option(words, count, "path");
 		text = option(words, count, "attempt");
 		request.attempt = text == NULL ? 0 : atoll(text);
 	}
@@ -354,22 +365,25 @@ static void say(struct world *world, struct client *client, enum dmonitor_action
 	send_text(world, client, sent);
 }
 
-static void resume(struct world *world, struct client *client)
+static void resume(struct world *world, struct client *client, char *path)
 {
 	char word[64];
-	char *words[] = { word };
+	char *words[] = { word, path };
 
 	snprintf(word, sizeof(word), "session=%s", client->secret);
 	client->peer = ++world->last_peer;
-	say(world, client, DMONITOR_ACTION_HELLO, words, 1);
+	say(world, client, DMONITOR_ACTION_HELLO, words, path == NULL ? 1 : 2);
 }
 
-static void close_connection(struct world *world, struct client *client)
+static void close_connection(struct world *world, struct client *client, const char *cause)
 {
-	const struct letter letter = { .due_ms = world->now_ms + TRAVEL_MS,
-		                       .client = client,
-		                       .peer = client->peer };
+	struct letter letter = { .due_ms = world->now_ms + TRAVEL_MS,
+		                 .client = client,
+		                 .peer = client->peer };
 
+	if (cause != NULL)
+		letter.cause =
+		    strcmp(cause, "eof") == 0 ? DMONITOR_CLOSE_EOF : DMONITOR_CLOSE_LOCAL;
 	post(&world->to_server, &letter);
 	client->peer = 0;
 	client->beat_ms = INT64_MAX;
@@ -380,11 +394,12 @@ static void act(struct world *world, const char *id, const char *verb, char **wo
 	struct client *client = client_of(world, id);
 
 	if (strcmp(verb, "CLOSE") == 0) {
-		close_connection(world, client);
+		close_connection(world, client, count > 0 ? words[0] : NULL);
 	} else if (strcmp(verb, "OPEN") == 0) {
+		client->key = count > 0 ? strtoull(option(words, count, "key"), NULL, 10) : 0;
 		client->peer = ++world->last_peer;
 	} else if (strcmp(verb, "RESUME") == 0) {
-		resume(world, client);
+		resume(world, client, count > 0 ? words[0] : NULL);
 	} else if (strcmp(verb, "REPEAT") == 0) {
 		send_text(world, client, strdup(client->last));
 	} else if (strcmp(verb, "OLDER") == 0) {
@@ -555,7 +570,8 @@ void world_story(const char *script, const char *trace)
 	world_story_limited(&dmonitor_core_defaults.limits, script, trace);
 }
 
-static void tell(const struct dmonitor_core_options *options, const char *script, const char *trace)
+void world_story_with(const struct dmonitor_core_options *options, const char *script,
+                      const char *trace)
 {
 	char *heard = play(options, script);
 
@@ -569,7 +585,7 @@ void world_story_limited(const struct dmonitor_limits *limits, const char *scrip
 	struct dmonitor_core_options options = dmonitor_core_defaults;
 
 	options.limits = *limits;
-	tell(&options, script, trace);
+	world_story_with(&options, script, trace);
 }
 
 void world_story_of_loans(int64_t tenure_us, const char *script, const char *trace)
@@ -577,7 +593,7 @@ void world_story_of_loans(int64_t tenure_us, const char *script, const char *tra
 	struct dmonitor_core_options options = dmonitor_core_defaults;
 
 	options.tenure_us = tenure_us;
-	tell(&options, script, trace);
+	world_story_with(&options, script, trace);
 }
 
 void world_story_of_holds(int64_t max_hold_ms, const char *script, const char *trace)
@@ -585,5 +601,5 @@ void world_story_of_holds(int64_t max_hold_ms, const char *script, const char *t
 	struct dmonitor_core_options options = dmonitor_core_defaults;
 
 	options.max_hold_ms = max_hold_ms;
-	tell(&options, script, trace);
+	world_story_with(&options, script, trace);
 }
