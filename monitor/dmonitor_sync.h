@@ -12,8 +12,8 @@
  * handles in one session count as two participants.
  *
  * A participant has failed if it is killed, is disconnected for too long, or exits without closing
- * its handle. The server detects a killed process after the reconnect grace period (monitor_server
- * --resume-ms, 50 ms), and a stopped process or an unreachable machine when its lease expires.
+ * its handle. The server detects a killed process immediately on a direct connection. It detects a
+ * stopped process, an unreachable machine or a crash behind a proxy when the lease expires.
  *
  * A timeout of 0 requests a non-blocking attempt. Each object is built on a monitor, which other
  * clients hold briefly during their calls. Even with a timeout below 100 ms, a call waits up to 100

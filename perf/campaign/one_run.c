@@ -36,7 +36,10 @@ static int start_own(struct run *run, const char *bind, char error[KEYS_SENTENCE
 	         (long long)(run->factors->resume_ns / DMONITOR_NS_PER_MS));
 	sentence(tenure, sizeof(tenure), "%lld", (long long)(run->factors->tenure_ns / 1000));
 	const char *arguments[11] = { "--resume-ms", resume };
-	size_t count = 2;
+	/* A fault run crashes workers behind its proxy, where the server would wait for a lease. */
+	size_t count =
+	    run->factors->resume_is_set || workload_run_kind(run->factors) == RUN_WITH_FAULTS ? 2
+	                                                                                      : 0;
 	if (run->recording != NULL) {
 		arguments[count++] = "--record";
 		arguments[count++] = recording_server_file(run->recording);
@@ -57,6 +60,7 @@ static int start_own(struct run *run, const char *bind, char error[KEYS_SENTENCE
 		arguments[count++] = "--journal";
 		arguments[count++] = journal;
 	}
+	arguments[count] = NULL;
 	struct server_process_options options = { .program = run->request->server_program,
 		                                  .bind = bind,
 		                                  .arguments = arguments,
