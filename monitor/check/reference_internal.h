@@ -239,6 +239,9 @@ void reference_forget_variables(struct dmonitor_reference *reference, const char
 /* Let ${reply} carry, as copies of its own, what has changed since. */
 void reference_tell(struct dmonitor_reference *reference, const struct reference_place *place,
                     uint64_t since, struct dmonitor_reply *reply);
+/* The same for all variables of ${monitor}, which need not exist. */
+void reference_tell_all(struct dmonitor_reference *reference, const char *monitor,
+                        struct dmonitor_reply *reply);
 /* A copy in one block; NULL also of none. */
 struct dmonitor_variable *reference_copy_changes(struct dmonitor_reference *reference,
                                                  const struct dmonitor_variable *from);
@@ -302,8 +305,8 @@ void reference_say(struct dmonitor_reference *reference, dmonitor_peer to,
                    const struct dmonitor_reply *reply);
 
 /* reference_status.c */
-struct dmonitor_status_report *reference_report(struct dmonitor_reference *reference,
-                                                const char *name);
+struct dmonitor_reply reference_status(struct dmonitor_reference *reference,
+                                       const struct dmonitor_request *request);
 
 /* reference_difference.c */
 /* The rules about a field, where only that differs: its name, and what it means. */

@@ -411,9 +411,7 @@ void reference_message(struct dmonitor_reference *reference, const struct dmonit
 		check(reference, event, NULL);
 		break;
 	case DMONITOR_ACTION_STATUS:
-		reply = reference_reply_to(request, DMONITOR_STATUS_OK);
-		strcpy(reply.server, reference->server);
-		reply.report = reference_report(reference, request->monitor_name);
+		reply = reference_status(reference, request);
 		reference_say(reference, event->peer, &reply);
 		break;
 	case DMONITOR_ACTION_LIST: /* what it tells is no rule's business */

@@ -64,8 +64,8 @@ static void describe_monitor(struct dmonitor_reference *reference, const char *n
 		describe(reference, places[i], &report->clients[report->client_count++]);
 }
 
-struct dmonitor_status_report *reference_report(struct dmonitor_reference *reference,
-                                                const char *name)
+static struct dmonitor_status_report *make_report(struct dmonitor_reference *reference,
+                                                  const char *name)
 {
 	const size_t room = reference->place_count * sizeof(struct dmonitor_report_client);
 	struct dmonitor_status_report *report = calloc(1, sizeof(*report) + room);
@@ -91,4 +91,19 @@ struct dmonitor_status_report *reference_report(struct dmonitor_reference *refer
 		describe_monitor(reference, name, report, places);
 	free(places);
 	return report;
+}
+
+struct dmonitor_reply reference_status(struct dmonitor_reference *reference,
+                                       const struct dmonitor_request *request)
+{
+	struct dmonitor_reply reply = reference_reply_to(request, DMONITOR_STATUS_OK);
+
+	strcpy(reply.server, reference->server);
+	if (request->values_of == NULL) {
+		reply.report = make_report(reference, request->monitor_name);
+	} else {
+		strcpy(reply.monitor_name, request->values_of);
+		reference_tell_all(reference, request->values_of, &reply);
+	}
+	return reply;
 }

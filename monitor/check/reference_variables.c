@@ -218,11 +218,10 @@ struct dmonitor_variable *reference_copy_changes(struct dmonitor_reference *refe
 	return made;
 }
 
-void reference_tell(struct dmonitor_reference *reference, const struct reference_place *place,
-                    uint64_t since, struct dmonitor_reply *reply)
+static void tell(struct dmonitor_reference *reference, const char *monitor, uint64_t since,
+                 struct dmonitor_reply *reply)
 {
-	const uint64_t forgotten = reference_monitor(reference, place->monitor)->forgotten;
-	const bool all = since == 0 || since < forgotten || since > place->token;
+	const bool all = since == 0;
 	struct dmonitor_variable *list;
 	size_t count = 0;
 
@@ -235,7 +234,7 @@ void reference_tell(struct dmonitor_reference *reference, const struct reference
 	for (size_t i = 0; i < reference->variable_count; i++) {
 		const struct reference_variable *variable = &reference->variables[i];
 
-		if (strcmp(variable->monitor, place->monitor) != 0 ||
+		if (strcmp(variable->monitor, monitor) != 0 ||
 		    (all ? variable->unset : variable->version <= since))
 			continue;
 		list[count] = (struct dmonitor_variable){ .name = variable->name,
@@ -249,4 +248,19 @@ void reference_tell(struct dmonitor_reference *reference, const struct reference
 	reply->memory = reference_copy_changes(reference, count == 0 ? NULL : list);
 	reply->changes = reply->memory;
 	free(list);
+}
+
+void reference_tell(struct dmonitor_reference *reference, const struct reference_place *place,
+                    uint64_t since, struct dmonitor_reply *reply)
+{
+	const uint64_t forgotten = reference_monitor(reference, place->monitor)->forgotten;
+
+	tell(reference, place->monitor, since < forgotten || since > place->token ? 0 : since,
+	     reply);
+}
+
+void reference_tell_all(struct dmonitor_reference *reference, const char *monitor,
+                        struct dmonitor_reply *reply)
+{
+	tell(reference, monitor, 0, reply);
 }

@@ -143,6 +143,7 @@ struct dmonitor {
 	unsigned levels;     /* enters less exits; 0: outside */
 	uint64_t token;
 	bool abandoned;
+	bool keeps_abandoned; /* see dmonitor_keep_abandoned() */
 	int last_result;
 	struct dmonitor_condition_name *condition_names;
 	struct dmonitor_held_names signals;

@@ -17,12 +17,18 @@ int dmonitor_riders_say(dmonitor *monitor, struct dmonitor_request *request)
 	request->broadcast.names = monitor->broadcasts.names;
 	request->broadcast.count = monitor->broadcasts.count;
 	request->in_turn = monitor->in_turn;
+	request->abandoned = monitor->keeps_abandoned;
 	/* What the server has no room for shall not keep us inside. */
 	request->leave = request->action == DMONITOR_ACTION_EXIT && request->changes != NULL;
 	result = dmonitor_conversation_say(&session->conversation, request,
 	                                   dmonitor_lease_now_ns(session));
 	dmonitor_values_part(&monitor->values);
 	return result;
+}
+
+void dmonitor_keep_abandoned(dmonitor *monitor)
+{
+	monitor->keeps_abandoned = true;
 }
 
 void dmonitor_riders_heard(dmonitor *monitor)

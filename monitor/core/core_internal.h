@@ -407,6 +407,9 @@ void loan_in_use(struct dmonitor_core *core, const struct session *session,
                  const struct dmonitor_request *request);
 
 /* core_status.c */
+/* Attach the variables of the monitor ${name} to ${reply}; they are valid until the next step. */
+void status_values(const struct dmonitor_core *core, const char *name,
+                   struct dmonitor_reply *reply);
 /* Of ${count} clients so many are told. */
 size_t status_most(size_t count);
 void status_describe(const struct dmonitor_core *core, const struct place *place,

@@ -238,7 +238,9 @@ static int obey_status(struct dmonitor_core *core, const struct dmonitor_event *
 {
 	struct dmonitor_reply reply = reply_to(event->request, DMONITOR_STATUS_OK);
 
-	if (dmonitor_core_status(core, event->request, core->now_ns, &reply.report) != 0)
+	if (event->request->values_of != NULL)
+		status_values(core, event->request->values_of, &reply);
+	else if (dmonitor_core_status(core, event->request, core->now_ns, &reply.report) != 0)
 		return ENOMEM;
 	strcpy(reply.server, core->server);
 	core_emit(core, event->peer, &reply);

@@ -1,5 +1,4 @@
-/* core_status.c: what STATUS tells: counters, and of one monitor who is inside, in line, waiting.
- */
+/* core_status.c: the reply to STATUS: the counters, and one monitor's clients or variables. */
 #include "core_internal.h"
 
 #include <errno.h>
@@ -47,6 +46,16 @@ size_t status_clients(const struct dmonitor_core *core, struct monitor *monitor,
 		}
 	}
 	return count;
+}
+
+void status_values(const struct dmonitor_core *core, const char *name, struct dmonitor_reply *reply)
+{
+	const struct monitor *monitor;
+
+	HASH_FIND_STR(core->monitors, name, monitor);
+	strcpy(reply->monitor_name, name);
+	reply->carried = DMONITOR_CARRIED_ALL;
+	reply->changes = monitor == NULL ? NULL : monitor->changes;
 }
 
 const char *dmonitor_core_held(const struct dmonitor_core *core, const char *process_id,

@@ -24,7 +24,7 @@ static int print_json(const cJSON *json)
 
 int command_ping(const struct command_line *line)
 {
-	struct question *question = question_open(line->server);
+	struct question *question = question_open(line);
 	int64_t begin_ns;
 	cJSON *answer = question == NULL ? NULL : question_ask_of(question, "STATUS", "", NULL);
 	char text[256];
@@ -142,7 +142,7 @@ static void list_one(const cJSON *monitor, int width)
 
 int command_list(const struct command_line *line)
 {
-	struct question *question = question_open(line->server);
+	struct question *question = question_open(line);
 	struct scene scene;
 	size_t width = strlen("MONITOR");
 	int status = 0;
@@ -221,7 +221,7 @@ static int find_circles(const struct command_line *line, const struct scene *sce
 
 int command_deadlocks(const struct command_line *line)
 {
-	struct question *question = question_open(line->server);
+	struct question *question = question_open(line);
 	struct scene scene;
 	int status;
 
@@ -237,7 +237,7 @@ int command_deadlocks(const struct command_line *line)
 
 int command_evict(const struct command_line *line)
 {
-	struct question *question = question_open(line->server);
+	struct question *question = question_open(line);
 	int status = 0, last;
 
 	for (int i = 0; i < line->count && question != NULL; i++) {
@@ -248,6 +248,8 @@ int command_evict(const struct command_line *line)
 		else
 			printf("Evicted %s and released its monitors\n", line->words[i]);
 		cJSON_Delete(answer);
+		if (question_status(question) == EXIT_NO_SERVER)
+			break;
 	}
 	last = question_close(&question);
 	return last != 0 ? last : status;

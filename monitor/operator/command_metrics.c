@@ -5,7 +5,7 @@
 
 int command_metrics(const struct command_line *line)
 {
-	struct question *question = question_open(line->server);
+	struct question *question = question_open(line);
 	cJSON *answer = question == NULL ? NULL : question_ask_of(question, "STATUS", "", NULL);
 	const int status = question_close(&question);
 

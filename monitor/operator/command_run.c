@@ -21,6 +21,7 @@
 #include "../wire/wire.h"
 #include "commands.h"
 #include "descendants.h"
+#include "time_limit.h"
 
 /* So often the server is asked whether the monitor is still ours. */
 enum { CHECK_S = 1 };
@@ -172,18 +173,20 @@ static int run(dmonitor *monitor, const dmonitor_session *session, const struct 
 
 static int hold(const struct command_line *line, pid_t guard)
 {
-	const int64_t timeout_ms = line->try_only        ? 0
-	                           : line->timeout_s < 0 ? -1
-	                                                 : (int64_t)(line->timeout_s * 1000);
+	const struct time_limit limit = time_limit_start(line);
 	const char *name = line->words[0], *label = basename(line->words[1]);
-	const struct dmonitor_options options = { .label =
-		                                      dmonitor_id_valid(label) ? label : NULL };
+	const struct dmonitor_options options = {
+		.label = dmonitor_id_valid(label) ? label : NULL,
+		.connect_timeout_ms = time_limit_connect_ms(&limit),
+	};
 	dmonitor_session *session = NULL;
 	dmonitor *monitor = NULL;
 	int status, error;
 
 	if ((error = dmonitor_connect(line->server, &options, &session)) == 0 &&
 	    (error = dmonitor_open(session, name, 0, &monitor)) == 0) {
+		const int64_t timeout_ms = time_limit_enter_ms(&limit);
+
 		if (timeout_ms < 0 && is_held_for_us(session, name)) {
 			fprintf(stderr,
 			        "dmonitor: an enclosing 'dmonitor run' already holds %s; waiting "

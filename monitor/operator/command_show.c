@@ -11,6 +11,8 @@
 /* So many clients that wait for each other are told of. */
 enum { CHAIN = 20 };
 
+enum { LONG_HOLD_MS = 1000 };
+
 /* Names have at most so many bytes. They are similar up to so many wrong letters, and so many that
  * are so are told. */
 enum { NAME_BYTES = 128, WRONG = 2, SIMILAR = 5 };
@@ -136,6 +138,15 @@ static void print_monitor(const struct scene *scene, const cJSON *status)
 	}
 }
 
+/* Clients hold the monitor of a semaphore or barrier only briefly. One that holds it for longer
+ * blocks all others, so the operator needs to see it. */
+static bool is_held_long(const cJSON *status)
+{
+	const cJSON *owner = cJSON_GetObjectItemCaseSensitive(status, "owner");
+
+	return answer_number(owner, "since_ms") >= LONG_HOLD_MS && !answer_flag(owner, "lent");
+}
+
 /* How many letters have to be put in, taken out or changed to make one name of the other. */
 static size_t distance(const char *left, const char *right)
 {
@@ -195,7 +206,7 @@ static cJSON *ask(struct question *question, const char *name)
 
 int command_show(const struct command_line *line)
 {
-	struct question *question = question_open(line->server);
+	struct question *question = question_open(line);
 	struct scene scene;
 	cJSON *status = question == NULL ? NULL : ask(question, line->words[0]);
 	char *text = NULL;
@@ -211,7 +222,7 @@ int command_show(const struct command_line *line)
 		puts(text == NULL ? "null" : text);
 	} else if (!used) {
 		tell_unused(&scene, line->words[0]);
-	} else if (!show_shared(line->server, &scene, status, line->words[0])) {
+	} else if (!show_shared(line, question, &scene, status) || is_held_long(status)) {
 		print_monitor(&scene, status);
 	}
 	free(text);

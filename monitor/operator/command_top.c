@@ -77,7 +77,7 @@ static void print_all(const struct command_line *line, const cJSON *status, int6
 
 int command_top(const struct command_line *line)
 {
-	struct question *question = question_open(line->server);
+	struct question *question = question_open(line);
 	int64_t grants = -1, then_ns = 0;
 
 	while (question != NULL) {

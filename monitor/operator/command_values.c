@@ -4,59 +4,66 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../dmonitor.h"
-#include "commands.h"
+#include "show_text.h"
+#include "variables.h"
 
-/* What is done while the monitor ${monitor} is held. */
-typedef int act_function(dmonitor *monitor, const struct command_line *line);
-
-static int inside(const struct command_line *line, act_function *act)
+static bool is_valid_name(const char *kind, const char *name)
 {
-	dmonitor_session *session = NULL;
-	dmonitor *monitor = NULL;
-	int error = dmonitor_connect(line->server, NULL, &session);
+	char shown[DMONITOR_NAME_BYTES + 8];
 
-	if (error == 0)
-		error = dmonitor_open(session, line->words[0], 0, &monitor);
-	if (error == 0)
-		error = dmonitor_enter(monitor);
-	if (error == 0)
-		error = act(monitor, line);
-	if (error == 0)
-		error = dmonitor_exit(monitor);
-	if (error != 0)
-		fprintf(stderr, "dmonitor: %s\n", dmonitor_error(session));
-	dmonitor_disconnect(&session);
-	return error == 0 ? 0 : exit_status_of(error);
+	if (dmonitor_name_valid(name))
+		return true;
+	fprintf(stderr,
+	        "dmonitor: invalid %s name \"%s\": expected 1 to %d characters from "
+	        "A-Z a-z 0-9 . _ : / @ -\n",
+	        kind, show_text(name, shown, sizeof(shown)), DMONITOR_NAME_BYTES);
+	return false;
 }
 
-static int print_names(dmonitor *monitor)
+/* Check the first ${count} words of ${line}, so that a mistake is not reported after a wait. */
+static bool has_valid_names(const struct command_line *line, int count)
 {
-	const char *name = NULL;
-	int error;
-
-	while ((error = dmonitor_next(monitor, name, &name)) == 0)
-		puts(name);
-	return error == ENOENT ? 0 : error;
+	for (int i = 0; i < count; i++)
+		if (!is_valid_name(i == 0 ? "monitor" : "variable", line->words[i]))
+			return false;
+	return true;
 }
 
-static int get(dmonitor *monitor, const struct command_line *line)
+static int print(const struct variables *variables, const struct command_line *line)
 {
-	const void *value;
-	size_t size;
-	int error;
+	const struct dmonitor_variable *variable;
 
-	if (line->count == 1)
-		return print_names(monitor);
-	error = dmonitor_get(monitor, line->words[1], &value, &size);
-	if (error == 0)
-		fwrite(value, 1, size, stdout);
-	return error;
+	if (line->count == 1) {
+		for (variable = variables->first; variable != NULL; variable = variable->next)
+			puts(variable->name);
+		return 0;
+	}
+	variable = variables_find(variables, line->words[1]);
+	if (variable == NULL) {
+		fprintf(stderr, "dmonitor: %s has no variable %s\n", line->words[0],
+		        line->words[1]);
+		return EXIT_NO;
+	}
+	fwrite(variable->bytes, 1, variable->size_bytes, stdout);
+	return 0;
 }
 
 int command_get(const struct command_line *line)
 {
-	return inside(line, get);
+	struct question *question;
+	struct variables variables;
+	int status;
+
+	if (!has_valid_names(line, line->count))
+		return EXIT_BAD_USAGE;
+	question = question_open(line);
+	status = question == NULL ? EXIT_NO : variables_read(line, question, &variables);
+	question_close(&question);
+	if (status != 0)
+		return status;
+	status = print(&variables, line);
+	variables_fini(&variables);
+	return status;
 }
 
 /* All of stdin; NULL: it cannot be read, or not be kept. */
@@ -77,47 +84,47 @@ static char *read_input(size_t *size)
 	return bytes;
 }
 
-/* The value is read before the monitor is entered: others are not to wait for who types it. */
-static struct {
-	const char *bytes;
-	size_t size;
-} value;
-
-static int set(dmonitor *monitor, const struct command_line *line)
-{
-	return dmonitor_set(monitor, line->words[1], value.bytes, value.size);
-}
-
+/* The input is read before the monitor is entered, so that no client waits for a typist. */
 int command_set(const struct command_line *line)
 {
+	struct dmonitor_variable change = { .name = line->words[1] };
 	char *input = NULL;
 	int status;
 
+	if (!has_valid_names(line, 2))
+		return EXIT_BAD_USAGE;
 	if (line->count == 3) {
-		value.bytes = line->words[2];
-		value.size = strlen(value.bytes);
+		change.bytes = line->words[2];
+		change.size_bytes = strlen(line->words[2]);
 	} else {
-		value.bytes = input = read_input(&value.size);
+		change.bytes = input = read_input(&change.size_bytes);
 		if (input == NULL) {
 			fprintf(stderr, "dmonitor: cannot read stdin: %s\n", strerror(errno));
 			return EXIT_NO;
 		}
 	}
-	status = inside(line, set);
+	status = variables_write(line, &change, 1);
 	free(input);
 	return status;
 }
 
-static int unset(dmonitor *monitor, const struct command_line *line)
-{
-	int error = 0;
-
-	for (int i = 1; i < line->count && error == 0; i++)
-		error = dmonitor_unset(monitor, line->words[i]);
-	return error;
-}
-
 int command_unset(const struct command_line *line)
 {
-	return inside(line, unset);
+	const size_t count = (size_t)line->count - 1;
+	struct dmonitor_variable *changes;
+	int status;
+
+	if (!has_valid_names(line, line->count))
+		return EXIT_BAD_USAGE;
+	changes = calloc(count, sizeof(*changes));
+	if (changes == NULL) {
+		fprintf(stderr, "dmonitor: %s\n", strerror(ENOMEM));
+		return EXIT_NO;
+	}
+	for (size_t i = 0; i < count; i++)
+		changes[i] =
+		    (struct dmonitor_variable){ .name = line->words[i + 1], .unset = true };
+	status = variables_write(line, changes, count);
+	free(changes);
+	return status;
 }

@@ -7,7 +7,10 @@
 
 enum { EXIT_NO = 1, EXIT_BAD_USAGE = 2, EXIT_NO_SERVER = 3 };
 
+/* The table in options.c defines the options and the subcommands that they apply to. */
 struct command_line {
+	const char *subcommand; /* NULL: none was given */
+	unsigned given;         /* one bit for each row of that table */
 	const char *server;
 	bool json;
 	/* Of some commands: */

@@ -2,6 +2,7 @@
 #include "question.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,23 +15,28 @@
 #include "commands.h"
 #include "show_text.h"
 
-enum { ANSWER_MS = 5000, AGAIN_MS = 20 };
+enum { AGAIN_MS = 20 };
 
 struct question {
 	const char *server;
 	void *context;
 	void *socket;
 	int status; /* as question_close() returns it */
+	struct time_limit limit;
+	/* The frames of the last reply: its envelope, and then any values. */
+	struct dmonitor_frame *frames;
+	size_t frame_count;
 };
 
-struct question *question_open(const char *server)
+struct question *question_open(const struct command_line *line)
 {
 	struct question *question = calloc(1, sizeof(*question));
-	const int wait_ms = ANSWER_MS, no_time = 0;
+	const int no_time = 0;
 
 	if (question == NULL)
 		return NULL;
-	question->server = server;
+	question->server = line->server;
+	question->limit = time_limit_start(line);
 	question->context = zmq_ctx_new();
 	question->socket =
 	    question->context == NULL ? NULL : zmq_socket(question->context, ZMQ_REQ);
@@ -38,10 +44,24 @@ struct question *question_open(const char *server)
 		question_close(&question);
 		return NULL;
 	}
-	zmq_setsockopt(question->socket, ZMQ_RCVTIMEO, &wait_ms, sizeof(wait_ms));
-	zmq_setsockopt(question->socket, ZMQ_SNDTIMEO, &wait_ms, sizeof(wait_ms));
 	zmq_setsockopt(question->socket, ZMQ_LINGER, &no_time, sizeof(no_time));
 	return question;
+}
+
+int question_status(const struct question *question)
+{
+	return question->status;
+}
+
+const struct time_limit *question_limit(const struct question *question)
+{
+	return &question->limit;
+}
+
+static void drop_frames(struct question *question)
+{
+	while (question->frame_count > 0)
+		free((void *)(uintptr_t)question->frames[--question->frame_count].bytes);
 }
 
 int question_close(struct question **question)
@@ -55,6 +75,8 @@ int question_close(struct question **question)
 		zmq_close((*question)->socket);
 	if ((*question)->context != NULL)
 		zmq_ctx_term((*question)->context);
+	drop_frames(*question);
+	free((*question)->frames);
 	free(*question);
 	*question = NULL;
 	return status;
@@ -137,36 +159,88 @@ static void explain(struct question *question)
 		return;
 	}
 	dmonitor_disconnect(&session);
-	fprintf(stderr, "dmonitor: %s did not reply within %d s\n", question->server,
-	        ANSWER_MS / 1000);
+	fprintf(stderr, "dmonitor: %s did not reply within %g s\n", question->server,
+	        (double)time_limit_server_ms(&question->limit) / 1000);
 }
 
-static cJSON *receive(struct question *question)
+/* Limit the socket's next send or receive, as selected by ${option}, to end at ${due_ns}. */
+static void set_deadline(struct question *question, int option, int64_t due_ns)
 {
-	cJSON *answer = NULL;
-	zmq_msg_t message;
+	const int64_t left_ms = time_limit_ms_until(due_ns);
+	const int wait_ms = left_ms < INT_MAX ? (int)left_ms : INT_MAX;
 
-	question->status = EXIT_NO_SERVER;
+	zmq_setsockopt(question->socket, option, &wait_ms, sizeof(wait_ms));
+}
+
+/* Returns 0, ENOMEM, or EPROTO if the reply has more frames than a server ever sends. */
+static int keep_frame(struct question *question, zmq_msg_t *message)
+{
+	enum { MAX_FRAMES = 1 + DMONITOR_VARIABLES };
+	const size_t size_bytes = zmq_msg_size(message);
+	void *bytes;
+
+	if (question->frame_count == MAX_FRAMES)
+		return EPROTO;
+	if (question->frames == NULL)
+		question->frames = malloc(MAX_FRAMES * sizeof(*question->frames));
+	if (question->frames == NULL || (bytes = malloc(size_bytes + 1)) == NULL)
+		return ENOMEM;
+	memcpy(bytes, zmq_msg_data(message), size_bytes);
+	question->frames[question->frame_count++] = (struct dmonitor_frame){ bytes, size_bytes };
+	return 0;
+}
+
+/* Send ${envelope} and receive the frames of its reply: 0, ETIMEDOUT, or as keep_frame(). */
+static int exchange(struct question *question, const char *envelope, int64_t due_ns)
+{
+	zmq_msg_t message;
+	int error;
+
+	drop_frames(question);
+	set_deadline(question, ZMQ_SNDTIMEO, due_ns);
+	if (zmq_send(question->socket, envelope, strlen(envelope), 0) < 0)
+		return ETIMEDOUT;
+	set_deadline(question, ZMQ_RCVTIMEO, due_ns);
 	zmq_msg_init(&message);
-	if (zmq_msg_recv(&message, question->socket, 0) < 0) {
-		explain(question);
-	} else {
-		answer = cJSON_ParseWithLength(zmq_msg_data(&message), zmq_msg_size(&message));
-		if (answer == NULL)
-			fprintf(stderr,
-			        "dmonitor: invalid reply from %s; the endpoint is not a "
-			        "monitor_server\n",
-			        question->server);
-	}
+	do
+		error = zmq_msg_recv(&message, question->socket, 0) < 0
+		            ? ETIMEDOUT
+		            : keep_frame(question, &message);
+	while (error == 0 && zmq_msg_more(&message));
 	zmq_msg_close(&message);
+	return error;
+}
+
+static void report_failure(struct question *question, int error)
+{
+	question->status = error == ENOMEM ? EXIT_NO : EXIT_NO_SERVER;
+	if (error == ETIMEDOUT)
+		explain(question);
+	else if (error == ENOMEM)
+		fprintf(stderr, "dmonitor: %s\n", strerror(error));
+	else
+		fprintf(stderr,
+		        "dmonitor: invalid reply from %s; the endpoint is not a monitor_server\n",
+		        question->server);
+}
+
+static cJSON *ask_once(struct question *question, const char *envelope, int64_t due_ns)
+{
+	const int error = exchange(question, envelope, due_ns);
+	cJSON *answer = error != 0 ? NULL
+	                           : cJSON_ParseWithLength(question->frames[0].bytes,
+	                                                   question->frames[0].size_bytes);
+
+	if (answer == NULL)
+		report_failure(question, error != 0 ? error : EPROTO);
 	return answer;
 }
 
 /* Who asks much has to wait now and then: the server has its time for others. */
-static bool is_to_wait(const cJSON *answer, int64_t since_ns)
+static bool is_to_wait(const cJSON *answer, int64_t due_ns)
 {
 	return strcmp(answer_text(answer, "code"), "limit") == 0 &&
-	       dmonitor_clock_now_ns() - since_ns < ANSWER_MS * DMONITOR_NS_PER_MS;
+	       time_limit_ms_until(due_ns) > 2 * AGAIN_MS;
 }
 
 /* Tell why the server has refused it. */
@@ -174,6 +248,7 @@ static void tell_refusal(struct question *question, const cJSON *answer, const c
 {
 	const char *code = answer_text(answer, "code");
 	cJSON *asked = cJSON_Parse(envelope);
+	const char *monitor = answer_text(asked, "values_of");
 	char text[256];
 
 	question->status = strcmp(code, "bad_name") == 0 ? EXIT_BAD_USAGE : EXIT_NO;
@@ -182,6 +257,9 @@ static void tell_refusal(struct question *question, const cJSON *answer, const c
 		    stderr,
 		    "dmonitor: unknown client %s; 'dmonitor list --held' shows the owners' IDs\n",
 		    show_text(answer_text(asked, "process_id"), text, sizeof(text)));
+	else if (strcmp(code, "forbidden") == 0 && monitor[0] != '\0')
+		fprintf(stderr, "dmonitor: %s; reading the variables of %s requires use=\n",
+		        show_text(answer_text(answer, "message"), text, sizeof(text)), monitor);
 	else
 		fprintf(stderr, "dmonitor: %s\n",
 		        show_text(answer_text(answer, "message"), text, sizeof(text)));
@@ -190,7 +268,7 @@ static void tell_refusal(struct question *question, const cJSON *answer, const c
 
 cJSON *question_ask(struct question *question, const char *envelope)
 {
-	const int64_t begin_ns = dmonitor_clock_now_ns();
+	const int64_t due_ns = time_limit_reply_due_ns(&question->limit);
 	cJSON *answer = NULL;
 	char endpoint[256];
 
@@ -204,11 +282,10 @@ cJSON *question_ask(struct question *question, const char *envelope)
 			dmonitor_clock_sleep_until(dmonitor_clock_now_ns() +
 			                           AGAIN_MS * DMONITOR_NS_PER_MS);
 		}
-		zmq_send(question->socket, envelope, strlen(envelope), 0);
-		answer = receive(question);
+		answer = ask_once(question, envelope, due_ns);
 		if (answer == NULL)
 			return NULL;
-	} while (is_to_wait(answer, begin_ns));
+	} while (is_to_wait(answer, due_ns));
 	if (strcmp(answer_text(answer, "status"), "error") != 0) {
 		question->status = 0;
 		return answer;
@@ -233,6 +310,22 @@ cJSON *question_ask_of(struct question *question, const char *action, const char
 	free(text);
 	cJSON_Delete(envelope);
 	return answer;
+}
+
+bool question_ask_values(struct question *question, const char *monitor,
+                         struct dmonitor_reply *reply)
+{
+	cJSON *answer = question_ask_of(question, "STATUS", "values_of", monitor);
+	int error;
+
+	if (answer == NULL)
+		return false;
+	cJSON_Delete(answer);
+	error = dmonitor_reply_decode(question->frames[0].bytes, question->frames[0].size_bytes,
+	                              question->frames + 1, question->frame_count - 1, reply);
+	if (error != 0)
+		report_failure(question, error);
+	return error == 0;
 }
 
 const char *answer_text(const cJSON *object, const char *key)

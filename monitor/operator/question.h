@@ -8,12 +8,16 @@
 
 #include <cjson/cJSON.h>
 
+#include "../wire/wire.h"
+#include "time_limit.h"
+
 struct question;
 
-/* A way to ask ${server}; NULL: out of memory. Nobody is asked yet. */
-struct question *question_open(const char *server);
+/* Prepare to query the server of ${line}, and start its --timeout. NULL: out of memory. */
+struct question *question_open(const struct command_line *line);
 
-/* Returns the exit status: 0, or that of the last question without an answer. */
+/* Both return the exit status: 0, or that of the last question without an answer. */
+int question_status(const struct question *question);
 int question_close(struct question **question);
 
 /* Ask what ${envelope} says, a JSON object. NULL: no answer, or an error, which has been told on
@@ -23,6 +27,15 @@ cJSON *question_ask(struct question *question, const char *envelope);
 /* The same for an envelope of ${action}, and ${key} and ${value} unless that is NULL. */
 cJSON *question_ask_of(struct question *question, const char *action, const char *key,
                        const char *value);
+
+/* Request the variables of ${monitor}. False: the request failed, and the error has been printed.
+ * Otherwise the caller must pass ${reply} to dmonitor_reply_fini(). The reply of a server older
+ * than 0.3.0 has DMONITOR_CARRIED_NONE. */
+bool question_ask_values(struct question *question, const char *monitor,
+                         struct dmonitor_reply *reply);
+
+/* The time limit that question_open() started. */
+const struct time_limit *question_limit(const struct question *question);
 
 /* What ${object} has under ${key}: "", 0 or false where it has no such thing. */
 const char *answer_text(const cJSON *object, const char *key);

@@ -4,10 +4,10 @@
 
 #include "scene.h"
 
-/* Tell who has the permits of "semaphore:NAME", or who has come to "barrier:NAME". ${status} is the
- * answer to STATUS with its variables' names. False: ${name} is neither, or cannot be read, which
- * has been told. */
-bool show_shared(const char *server, const struct scene *scene, const cJSON *status,
-                 const char *name);
+/* Print the permit holders of "semaphore:NAME" or the parties of "barrier:NAME", whichever ${line}
+ * names. ${status} is the reply to STATUS with `names`. False: the monitor is neither, or its
+ * variables cannot be read and the error has been printed. */
+bool show_shared(const struct command_line *line, struct question *question,
+                 const struct scene *scene, const cJSON *status);
 
 #endif

@@ -29,6 +29,8 @@ static bool may(const struct key_client *client, const struct dmonitor_request *
 	case DMONITOR_ACTION_LIST: /* what it may not see is taken out of the answer */
 		return client->patterns[KEY_SEE] != NULL;
 	case DMONITOR_ACTION_STATUS: /* whether there is a server may be asked by all */
+		if (request->values_of != NULL)
+			return dmonitor_key_client_may(client, KEY_USE, request->values_of);
 		return request->monitor_name == NULL ||
 		       dmonitor_key_client_may(client, KEY_SEE, request->monitor_name);
 	case DMONITOR_ACTION_ENTER:

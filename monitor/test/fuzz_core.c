@@ -336,8 +336,13 @@ static void speak(struct game *game, struct client *client, const char *id, bool
 			request.leave = how & 4;
 		}
 	}
-	if (request.action == DMONITOR_ACTION_STATUS)
-		request.names = choose(game, 2) == 0;
+	if (request.action == DMONITOR_ACTION_STATUS) {
+		const unsigned how = choose(game, 4);
+
+		request.names = how == 0;
+		request.values_of = how >= 2 ? request.monitor_name : NULL;
+		request.monitor_name = how >= 2 ? NULL : request.monitor_name;
+	}
 	if (request.action == DMONITOR_ACTION_LIST)
 		request.most = choose(game, 3);
 	if (request.action == DMONITOR_ACTION_HELLO) {

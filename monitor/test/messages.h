@@ -84,6 +84,7 @@ static inline const char *request_difference(const struct dmonitor_request *a,
 	MUST_READ_ALIKE(condition_name);
 	MUST_READ_ALIKE(session);
 	MUST_READ_ALIKE(label);
+	MUST_READ_ALIKE(values_of);
 	MUST_READ_ALIKE(ref);
 	MUST_EQUAL(seq);
 	MUST_EQUAL(cancel_seq);

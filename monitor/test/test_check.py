@@ -369,6 +369,32 @@ def test_a_record_of_servers_that_ended_no_holds(server):
 
 
 @recorded
+def test_wrong_values_in_a_status_reply_are_found(server):
+    with Polling(server.tcp, "reader") as client:
+        client.enter("read")
+        client.do("WRITE", "read", set=[{"name": "x", "size_bytes": 1}], frames=[b"1"])
+        has(client.do("STATUS", values_of="read"), values=[b"1"])
+    record = Record(server)
+    must_say(record.write(), 0, "all rules hold")
+    index, line = record.find("values_of")
+    line["said"][0]["values"] = [b"2".hex()]
+    record.put(index, line)
+    must_say(record.write(), 1, "I23")
+
+
+@recorded
+def test_a_record_of_a_server_that_ignored_values_of(server):
+    with Polling(server.tcp, "reader") as client:
+        client.do("STATUS", unknown__="read")
+    record = Record(server)
+    record.put(0, {**json.loads(record.lines[0]), "version": 4})
+    index, line = record.find("unknown__")
+    line["envelope"] = line["envelope"].replace("unknown__", "values_of")
+    record.put(index, line)
+    must_say(record.write(), 0, "all rules hold")
+
+
+@recorded
 def test_a_recall_that_was_not_said(server):
     a, b = Push(server.tcp, "one"), Push(server.tcp, "another")
     if "tokens" not in a.do("ENTER", "lent", lend=True):

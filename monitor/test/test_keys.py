@@ -132,6 +132,15 @@ def test_rights_are_by_pattern(_):
         refused(dmonitor.Lock("stock/2", server.of("ann")).acquire, "ann has no permission for ENTER")
 
 
+def test_reading_variables_needs_use_and_not_see(_):
+    with Guarded("ann use=a", "bob see=*") as server:
+        same(server.command("ann", "set", "a", "x", "1").returncode, 0)
+        same(server.command("ann", "get", "a", "x").stdout, "1")
+        for name, monitor in ("ann", "b"), ("bob", "a"):
+            done = server.command(name, "get", monitor)
+            same((done.returncode, done.stdout, "requires use=" in done.stderr), (1, "", True), done.stderr)
+
+
 def test_whether_there_is_a_server_may_be_asked_by_all(_):
     with Guarded("ann use=a") as server:
         same(server.command("ann", "ping").returncode, 0)

@@ -5,14 +5,20 @@
 import json
 import os
 import pty
+import re
+import select
 import signal
+import socket
 import subprocess
 import sys
+import threading
+from concurrent.futures import ThreadPoolExecutor
+from types import SimpleNamespace
 
 sys.dont_write_bytecode = True
 
-from clients import Polling
-from serving import options, run, same, status, tests_of, until
+from clients import Polling, Push, writing
+from serving import has, options, run, same, status, tests_of, until
 
 BUILD = os.path.dirname(os.path.abspath(sys.argv[1]))
 sys.path.insert(0, os.path.join(BUILD, "python"))
@@ -272,6 +278,198 @@ def test_variables_are_read_and_written(server):
     same((none.returncode, none.stderr), (1, "dmonitor: m has no variable none\n"))
 
 
+def relay(server, edit):
+    """Returns a stand-in for the server that forwards edit(data) for the data that clients send."""
+    listener = socket.create_server(("127.0.0.1", 0))
+
+    def forward(client):
+        with client, socket.create_connection(("127.0.0.1", server.port)) as upstream:
+            try:
+                while True:
+                    source = select.select([client, upstream], [], [])[0][0]
+                    data = source.recv(1 << 16)
+                    if not data:
+                        return
+                    (upstream if source is client else client).sendall(edit(data) if source is client else data)
+            except ConnectionError:
+                pass
+
+    def accept():
+        while True:
+            threading.Thread(target=forward, args=(listener.accept()[0],), daemon=True).start()
+
+    threading.Thread(target=accept, daemon=True).start()
+    return SimpleNamespace(tcp=f"tcp://127.0.0.1:{listener.getsockname()[1]}")
+
+
+def abandon(server, monitor, values):
+    with Polling(server.tcp, "crashed") as client:
+        client.enter(monitor)
+        client.do("WRITE", monitor, **writing(values))
+        client.do("EVICT")
+
+
+def is_abandoned(server, monitor):
+    with Polling(server.tcp, "next") as client:
+        grant = client.enter(monitor)
+        client.exit(monitor)
+    return grant.get("abandoned", False)
+
+
+def numbers(*values):
+    return b"".join(value.to_bytes(8, "little") for value in values)
+
+
+SEMAPHORE = {"permits": numbers(3), "seats": numbers(1), "1": numbers(1, 2, 0)}
+BARRIER = {"parties": numbers(2), "seats": numbers(1), "round": numbers(7), "1": numbers(1, 7)}
+
+
+def inspect_all(server):
+    same(said(server, "get", "m"), "x\n")
+    same(said(server, "get", "m", "x"), "1")
+    same(said(server, "get", "unused"), "")
+    same("1 of 3 permits are free" in said(server, "show", "semaphore:s"), True)
+    same("1 of 2 parties have arrived" in said(server, "show", "barrier:b"), True)
+    for words in ["show", "m"], ["list"], ["deadlocks"], ["metrics"], ["ping"]:
+        said(server, *words)
+
+
+INSPECTED = {"m": {"x": b"1"}, "semaphore:s": SEMAPHORE, "barrier:b": BARRIER}
+
+
+def test_inspection_changes_nothing(server):
+    def state():
+        counters = status(server)
+        return [counters[key] for key in ("grants", "monitors", "sessions")] + [set(counters["received"]) - {"STATUS", "LIST"}]
+
+    for monitor, values in INSPECTED.items():
+        abandon(server, monitor, values)
+    before = state()
+    inspect_all(server)
+    same(state(), before)
+    same([is_abandoned(server, monitor) for monitor in INSPECTED], [True] * 3)
+
+
+@options("--lease-ms", "60000")
+def test_inspection_neither_queues_behind_a_hung_owner_nor_recalls_its_loan(server):
+    with Push(server.tcp, "hung") as hung:
+        for monitor, values in INSPECTED.items():
+            same("tokens" in hung.do("ENTER", monitor, lend=True), True)
+            hung.do("WRITE", monitor, **writing(values))
+        inspect_all(server)
+        counters = status(server)
+        same((counters["recalls"], counters["received"]["ENTER"]), (0, 3))
+
+
+def test_show_names_the_client_that_blocks_a_semaphore(server):
+    with Polling(server.tcp, "hung") as hung:
+        hung.enter("semaphore:s")
+        hung.do("WRITE", "semaphore:s", **writing({**SEMAPHORE, "seats": numbers(2 ** 64 - 1)}))
+        until(lambda: status(server, "semaphore:s")["owner"]["since_ms"] >= 1000, "a long hold")
+        shown = said(server, "show", "semaphore:s")
+    same(("1 of 3 permits are free" in shown, "dmonitor evict hung" in shown), (True, True), shown)
+
+
+def test_get_prints_only_committed_values(server):
+    said(server, "set", "m", "x", "old")
+    with dmonitor.DistributedMonitor("m", server.ipc) as monitor:
+        monitor.raw["x"] = b"new"
+        same(said(server, "get", "m", "x"), "old")
+    same(said(server, "get", "m", "x"), "new")
+
+
+def test_get_reads_a_monitor_at_its_limits(server):
+    names = [f"{number:05}" for number in range(16384)]
+    with Polling(server.tcp, "writer") as writer:
+        writer.enter("many")
+        for first in range(0, len(names), 100):
+            writer.do("WRITE", "many", **writing({name: name.encode() for name in names[first:first + 100]}))
+        same(said(server, "get", "many").split(), names)
+        same(said(server, "get", "many", names[-1]), names[-1])
+    value = "v" * (2 ** 20 - 1)
+    said(server, "set", "large", "x", input=value)
+    same(said(server, "get", "large", "x") == value, True)
+
+
+def test_set_and_unset_leave_abandoned_for_the_next_owner(server):
+    abandon(server, "m", {"x": b"1"})
+    said(server, "set", "m", "y", "2")
+    said(server, "unset", "m", "x")
+    same(command(server, "set", "m", "y", input="v" * 2 ** 21).returncode, 1)
+    same((said(server, "get", "m"), is_abandoned(server, "m")), ("y\n", True))
+    said(server, "set", "m", "y", "3")
+    same(is_abandoned(server, "m"), False)
+
+
+def test_variables_are_read_from_an_older_server(server):
+    older = relay(server, lambda data: data.replace(b'"values_of"', b'"unknown__"'))
+    for monitor, values in INSPECTED.items():
+        abandon(server, monitor, values)
+    inspect_all(older)
+    same([is_abandoned(server, monitor) for monitor in INSPECTED], [True] * 3)
+    with Polling(server.tcp, "owner") as owner:
+        owner.enter("m")
+        done = command(older, "get", "--try", "m")
+        same((done.returncode, "upgrade the server" in done.stderr), (1, True), done.stderr)
+        with ThreadPoolExecutor() as pool:
+            value = pool.submit(said, older, "get", "--timeout", "20", "m", "x")
+            in_line(server, "m")
+            owner.exit("m", **writing({"x": b"2"}))
+            same(value.result(), "2")
+
+
+def test_set_and_unset_give_up_on_a_held_monitor(server):
+    with Polling(server.tcp, "owner") as owner:
+        owner.enter("m")
+        for words in ["set", "m", "x", "1"], ["unset", "m", "x"]:
+            for limit, exit_status in (["--try"], 1), (["--timeout", "0.05", "--busy-status", "9"], 9):
+                done = command(server, *words, *limit)
+                same((done.returncode, "monitor m" in done.stderr), (exit_status, True), done.stderr)
+        same(command(server, "set", "m", "no name", "1").returncode, 2)
+        has(status(server, "m"), line_length=0)
+    said(server, "set", "--timeout", "0", "free", "x", "1")
+
+
+@options("--lease-ms", "60000")
+def test_timeout_limits_the_wait_for_a_silent_server(server):
+    """Each relay forwards nothing that contains its text. Without --timeout, `set` would wait for the whole lease."""
+    def without(text):
+        return relay(server, lambda data: b"" if text in data else data)
+
+    deaf = without(b"STATUS"), without(b"LIST"), without(b"EVICT"), without(b"EXIT")
+    cases = [(deaf[0], words, "did not reply within 1 s") for words in (["ping"], ["metrics"], ["get", "m"], ["show", "m"])]
+    cases += [(deaf[1], words, "did not reply within 1 s") for words in (["list"], ["deadlocks"])]
+    cases += [(deaf[2], ["evict", "a", "b"], "did not reply within 1 s"), (deaf[3], ["set", "m", "x", "1"], "did not confirm")]
+    with ThreadPoolExecutor(len(cases)) as pool:
+        results = pool.map(lambda case: command(case[0], "--timeout", "1", *case[1]), cases)
+    for (_, words, message), done in zip(cases, results):
+        # On a starved machine, the server may not even be reached in time.
+        reported = [message in line or "cannot reach" in line or "in time" in line for line in done.stderr.splitlines()]
+        same((done.returncode, reported), (3, [True]), f"{words}: {done.stderr}")
+
+
+def test_an_option_without_effect_causes_a_warning(server):
+    """The subcommands fail at once on the invalid endpoint or file."""
+    obeyed = {
+        "ping": "server json timeout", "list": "server json sort held timeout", "show m": "server json timeout",
+        "top": "server", "deadlocks": "server json timeout", "evict a": "server timeout", "metrics": "server timeout",
+        "get m": "server try timeout", "set m x 1": "server try timeout busy-status",
+        "unset m x": "server try timeout busy-status", "run m true": "server try timeout busy-status",
+        f"keygen {server.folder}/missing/keys": "",
+    }
+    given = "--server=invalid --json --sort=name --held --try --timeout=0 --busy-status=7".split()
+    for words, names in obeyed.items():
+        warned = re.findall(r"warning: '\w+' ignores --([\w-]+)", command(server, *given, *words.split()).stderr)
+        same(set(warned), {re.match(r"--([\w-]+)", option)[1] for option in given} - set(names.split()), words)
+    for words, warning in (
+        (["--held"], "'set' ignores --held, which applies to list"),
+        (["--busy-status", "9"], "--busy-status has no effect without --try or --timeout"),
+        (["--try", "--timeout", "9"], "with --try, --timeout limits only the wait for the server"),
+    ):
+        done = command(server, "set", "m", "x", "1", *words)
+        same((done.returncode, done.stderr), (0, f"dmonitor: warning: {warning}\n"))
+
+
 def test_all_of_many_monitors_are_listed(server):
     link = dmonitor.DistributedMonitor("first", server.ipc)
     session = dmonitor.RLock("holder", server.ipc)
@@ -321,13 +519,13 @@ def test_what_a_server_says_tells_a_terminal_nothing(server):
     """One that lies: names of a real server cannot have such characters."""
     import zmq
 
-    with zmq.Context() as context, context.socket(zmq.REP) as socket:
-        port = socket.bind_to_random_port("tcp://127.0.0.1")
+    with zmq.Context() as context, context.socket(zmq.REP) as liar:
+        port = liar.bind_to_random_port("tcp://127.0.0.1")
         process = subprocess.Popen([os.path.join(BUILD, "dmonitor"), "--server", f"tcp://127.0.0.1:{port}", "list"],
                                    stdout=subprocess.PIPE)
-        socket.recv()
+        liar.recv()
         owner = {"id": "\x1b]0;title\x07", "label": "\u009b2J", "since_ms": 5}
-        socket.send_json({"status": "ok", "monitors": [{"name": "\x1b[2J", "owner": owner}]})
+        liar.send_json({"status": "ok", "monitors": [{"name": "\x1b[2J", "owner": owner}]})
         shown = process.communicate(timeout=20)[0]
     same([byte for byte in shown if byte < 32 and byte != 10 or byte == 0x9b], [], shown)
 
@@ -373,15 +571,18 @@ def test_bash_completes_its_words(server):
     script = """
 PATH=%s:$PATH
 source monitor/operator/dmonitor.completion
-complete_last() { COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); _dmonitor; wait $!; echo "${COMPREPLY[@]}"; }
+complete_last() { COMPREPLY=(); COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); _dmonitor; wait $!; echo "${COMPREPLY[@]}"; }
 complete_last dmonitor dea
 complete_last dmonitor show st
 complete_last dmonitor list --sort ""
+complete_last dmonitor set --bu
+complete_last dmonitor get --timeout ""
+complete_last dmonitor get --try st
 """ % BUILD
     with dmonitor.Lock("stock", server.ipc):
         done = subprocess.run(["bash", "-c", script], capture_output=True, text=True,
                               env={**os.environ, "DMONITOR_SERVER": server.tcp})
-    same(done.stdout, "deadlocks\nstock\nname held line waiting\n", done.stderr)
+    same(done.stdout, "deadlocks\nstock\nname held line waiting\n--busy-status\n\nstock\n", done.stderr)
 
 
 def test_mistakes_are_named(server):
@@ -393,6 +594,9 @@ def test_mistakes_are_named(server):
         (["show", "no name"], "A name must be 1 to 128 characters"),
         (["--server", "tcp://127.0.0.1:1?keys=a", "ping"],
          "?keys= requires an encrypted endpoint; use curve+tcp://127.0.0.1:1?keys=a"),
+        (["get", "no name"], "invalid monitor name"),
+        (["get", "m", "no name"], "invalid variable name"),
+        (["set", "--busy-status", "1.5", "m", "x", "1"], "--busy-status must be an integer from 0 to 255, not 1.5"),
         (["list", "--sort", "age"], "--sort must be name, held, line or waiting"),
         (["run", "--timeout", "soon", "m", "--", "true"], "--timeout must be a number of seconds, not soon"),
     ):

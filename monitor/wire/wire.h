@@ -176,11 +176,13 @@ struct dmonitor_request {
 	const char *label;
 	const char *ref;
 	const char *address; /* HELLO: the client's own socket address (socket_address.h) */
-	int64_t seq;         /* 0: absent */
-	int64_t cancel_seq;  /* 0: absent */
-	int64_t timeout_ms;  /* -1: absent */
-	int64_t lease_ms;    /* 0: absent */
-	int64_t protocol;    /* 0: absent */
+	/* STATUS: the monitor whose variables are returned instead of the counters */
+	const char *values_of;
+	int64_t seq;        /* 0: absent */
+	int64_t cancel_seq; /* 0: absent */
+	int64_t timeout_ms; /* -1: absent */
+	int64_t lease_ms;   /* 0: absent */
+	int64_t protocol;   /* 0: absent */
 	int64_t attempt; /* HELLO: a later connection of its session has a higher one; 0: absent */
 	int64_t from;    /* LIST: where the page before has ended; 0: at the beginning */
 	int64_t most;    /* LIST: how many monitors and clients are enough for a page; 0: absent */

@@ -126,6 +126,7 @@ static const struct field fields[] = {
 	  .low = 1,
 	  .high = DMONITOR_INTEGER_MAX },
 	{ .key = "names", .kind = FLAG, .offset = AT(names), .actions = BIT(STATUS) },
+	{ .key = "values_of", .kind = NAME, .offset = AT(values_of), .actions = BIT(STATUS) },
 	{ .key = "reply", .kind = DENIAL, .offset = AT(unanswered), .actions = ~0u },
 	{ .key = "abandoned", .kind = FLAG, .offset = AT(abandoned), .actions = BIT(EXIT) },
 	{ .key = "leave", .kind = FLAG, .offset = AT(leave), .actions = BIT(EXIT) },

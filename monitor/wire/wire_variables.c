@@ -212,6 +212,10 @@ int dmonitor_json_read_variables(const cJSON *root, const struct dmonitor_frame 
 	if (action == DMONITOR_ACTION_ENTER || action == DMONITOR_ACTION_WAIT ||
 	    action == DMONITOR_ACTION_CHECK_GRANT || action == DMONITOR_ACTION_CHECK_AWAKENED)
 		read_since(root, request);
+	if (request->values_of != NULL && (request->monitor_name != NULL || request->names))
+		dmonitor_request_refuse(request, DMONITOR_CODE_BAD_FIELD,
+		                        "values_of cannot be combined with monitor_name or names; "
+		                        "send two requests");
 	if (!writes(request))
 		return 0;
 	if ((set != NULL && !cJSON_IsArray(set)) || (unset != NULL && !cJSON_IsArray(unset)))
@@ -331,8 +335,10 @@ int dmonitor_json_read_carried(const cJSON *root, const struct dmonitor_frame *v
 	const bool all = word != NULL && strcmp(word, "all") == 0;
 	const bool is_grant = reply->status == DMONITOR_STATUS_GRANTED ||
 	                      reply->status == DMONITOR_STATUS_GRANTED_AFTER_WAIT;
+	/* In the reply to STATUS with `names`, the same key holds an array. */
+	const bool is_read = reply->status == DMONITOR_STATUS_OK && all;
 
-	if (carried == NULL || !is_grant)
+	if (carried == NULL || !(is_grant || is_read))
 		return count == 0 ? 0 : EPROTO;
 	if (!all && (word == NULL || strcmp(word, "changes") != 0))
 		return EPROTO;

@@ -1,0 +1,52 @@
+/* time_limit.c: see time_limit.h. */
+#include "time_limit.h"
+
+#include "../clock.h"
+
+/* The minimum lets even "--timeout 0" reach a distant server and take a free monitor. */
+enum { DEFAULT_SERVER_MS = 5000, MIN_SERVER_MS = 1000 };
+
+struct time_limit time_limit_start(const struct command_line *line)
+{
+	return (struct time_limit){
+		.start_ns = dmonitor_clock_now_ns(),
+		.timeout_ms = line->timeout_s < 0 ? -1 : (int64_t)(line->timeout_s * 1000),
+		.try_only = line->try_only,
+	};
+}
+
+int64_t time_limit_server_ms(const struct time_limit *limit)
+{
+	if (limit->timeout_ms < 0)
+		return DEFAULT_SERVER_MS;
+	return limit->timeout_ms < MIN_SERVER_MS ? MIN_SERVER_MS : limit->timeout_ms;
+}
+
+int64_t time_limit_reply_due_ns(const struct time_limit *limit)
+{
+	return (limit->timeout_ms < 0 ? dmonitor_clock_now_ns() : limit->start_ns) +
+	       time_limit_server_ms(limit) * DMONITOR_NS_PER_MS;
+}
+
+int64_t time_limit_connect_ms(const struct time_limit *limit)
+{
+	const int64_t left_ms = time_limit_ms_until(time_limit_reply_due_ns(limit));
+
+	return left_ms > 0 ? left_ms : 1; /* 0 would select the library's default */
+}
+
+int64_t time_limit_enter_ms(const struct time_limit *limit)
+{
+	if (limit->try_only)
+		return 0;
+	if (limit->timeout_ms < 0)
+		return -1;
+	return time_limit_ms_until(limit->start_ns + limit->timeout_ms * DMONITOR_NS_PER_MS);
+}
+
+int64_t time_limit_ms_until(int64_t due_ns)
+{
+	const int64_t left_ns = due_ns - dmonitor_clock_now_ns();
+
+	return left_ns <= 0 ? 0 : (left_ns + DMONITOR_NS_PER_MS - 1) / DMONITOR_NS_PER_MS;
+}

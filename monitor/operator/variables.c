@@ -1,0 +1,179 @@
+/* variables.c: see variables.h. */
+#include "variables.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "../client/ownership.h"
+
+/* Connect to the server and enter the monitor. The caller disconnects in any case. */
+static int enter(const struct command_line *line, const struct time_limit *limit,
+                 dmonitor_session **session, dmonitor **monitor)
+{
+	const struct dmonitor_options options = { .connect_timeout_ms =
+		                                      time_limit_connect_ms(limit) };
+	int error = dmonitor_connect(line->server, &options, session);
+
+	if (error == 0)
+		error = dmonitor_open(*session, line->words[0], 0, monitor);
+	if (error != 0)
+		return error;
+	dmonitor_keep_abandoned(*monitor);
+	return dmonitor_enter_for(*monitor, time_limit_enter_ms(limit));
+}
+
+static bool is_busy(int error)
+{
+	return error == EBUSY || error == ETIMEDOUT;
+}
+
+/* ----- Reading ----- */
+
+/* Copy the variables of ${monitor}, which is held, into one block: 0, or an errno value. */
+static int copy_all(dmonitor *monitor, struct variables *variables)
+{
+	struct dmonitor_variable *copies;
+	size_t count = 0, all_bytes = 1, size_bytes;
+	const char *name = NULL;
+	const void *value;
+	char *end;
+	int error;
+
+	while ((error = dmonitor_next(monitor, name, &name)) == 0 &&
+	       (error = dmonitor_get(monitor, name, &value, &size_bytes)) == 0) {
+		all_bytes += sizeof(*copies) + strlen(name) + 1 + size_bytes;
+		count++;
+	}
+	if (error != ENOENT)
+		return error;
+	copies = malloc(all_bytes);
+	if (copies == NULL)
+		return ENOMEM;
+	end = (char *)(copies + count);
+	name = NULL;
+	for (size_t i = 0; i < count; i++) {
+		if ((error = dmonitor_next(monitor, name, &name)) != 0 ||
+		    (error = dmonitor_get(monitor, name, &value, &size_bytes)) != 0) {
+			free(copies);
+			return error;
+		}
+		copies[i] =
+		    (struct dmonitor_variable){ .next = i + 1 < count ? &copies[i + 1] : NULL,
+			                        .bytes = end,
+			                        .size_bytes = size_bytes,
+			                        .name = end + size_bytes };
+		end = stpcpy(mempcpy(end, value, size_bytes), name) + 1;
+	}
+	*variables = (struct variables){ .first = count == 0 ? NULL : copies, .memory = copies };
+	return 0;
+}
+
+/* An older server sends values only to an owner. The wait for the monitor is always limited. */
+static int read_by_entering(const struct command_line *line, struct time_limit limit,
+                            struct variables *variables)
+{
+	dmonitor_session *session = NULL;
+	dmonitor *monitor = NULL;
+	int error;
+
+	if (limit.timeout_ms < 0)
+		limit.timeout_ms = time_limit_server_ms(&limit);
+	error = enter(line, &limit, &session, &monitor);
+	if (error == 0)
+		error = copy_all(monitor, variables);
+	if (is_busy(error))
+		fprintf(stderr,
+		        "dmonitor: cannot read the variables of %s while another client holds it; "
+		        "use a longer --timeout, or upgrade the server to 0.3.0 or later\n",
+		        line->words[0]);
+	else if (error != 0)
+		fprintf(stderr, "dmonitor: %s\n",
+		        error == ENOMEM ? strerror(error) : dmonitor_error(session));
+	dmonitor_disconnect(&session);
+	return error == 0 ? 0 : exit_status_of(error);
+}
+
+int variables_read(const struct command_line *line, struct question *question,
+                   struct variables *variables)
+{
+	struct dmonitor_reply reply;
+
+	if (!question_ask_values(question, line->words[0], &reply))
+		return question_status(question);
+	if (reply.carried == DMONITOR_CARRIED_NONE)
+		return read_by_entering(line, *question_limit(question), variables);
+	*variables = (struct variables){ .first = reply.changes, .memory = reply.memory };
+	return 0;
+}
+
+void variables_fini(struct variables *variables)
+{
+	free(variables->memory);
+}
+
+const struct dmonitor_variable *variables_find(const struct variables *variables, const char *name)
+{
+	const struct dmonitor_variable *variable = variables->first;
+
+	while (variable != NULL && strcmp(variable->name, name) != 0)
+		variable = variable->next;
+	return variable;
+}
+
+/* ----- Writing ----- */
+
+static void give_up(int number)
+{
+	static const char text[] = "dmonitor: the server did not confirm the change within "
+	                           "--timeout; it may or may not have been applied\n";
+	const ssize_t written = write(STDERR_FILENO, text, sizeof(text) - 1);
+
+	(void)number;
+	(void)written;
+	_exit(EXIT_NO_SERVER);
+}
+
+/* dmonitor_exit() waits for as long as the session lives, so a timer has to enforce --timeout. A
+ * monitor that was granted at the last moment still gets a second for its exit. */
+static int exit_in_time(dmonitor *monitor, const struct time_limit *limit)
+{
+	sigset_t signals;
+	int error;
+
+	if (limit->timeout_ms < 0)
+		return dmonitor_exit(monitor);
+	sigemptyset(&signals);
+	sigaddset(&signals, SIGALRM);
+	signal(SIGALRM, give_up);
+	pthread_sigmask(SIG_UNBLOCK, &signals, NULL);
+	alarm((unsigned)(time_limit_ms_until(time_limit_reply_due_ns(limit)) / 1000) + 1);
+	error = dmonitor_exit(monitor);
+	alarm(0);
+	return error;
+}
+
+int variables_write(const struct command_line *line, const struct dmonitor_variable *changes,
+                    size_t count)
+{
+	const struct time_limit limit = time_limit_start(line);
+	dmonitor_session *session = NULL;
+	dmonitor *monitor = NULL;
+	int error = enter(line, &limit, &session, &monitor);
+
+	for (size_t i = 0; i < count && error == 0; i++)
+		error = changes[i].unset ? dmonitor_unset(monitor, changes[i].name)
+		                         : dmonitor_set(monitor, changes[i].name, changes[i].bytes,
+		                                        changes[i].size_bytes);
+	if (error == 0)
+		error = exit_in_time(monitor, &limit);
+	if (error != 0)
+		fprintf(stderr, "dmonitor: %s\n", dmonitor_error(session));
+	dmonitor_disconnect(&session);
+	if (error == 0)
+		return 0;
+	return is_busy(error) ? line->busy_status : exit_status_of(error);
+}

@@ -1,0 +1,26 @@
+/* variables.h: reading and writing the variables of the monitor that a command line names first.
+ * Neither clears `abandoned`: an operator's command is not the repair that the flag asks for. */
+#ifndef DMONITOR_OPERATOR_VARIABLES_H
+#define DMONITOR_OPERATOR_VARIABLES_H
+
+#include "question.h"
+
+struct variables {
+	const struct dmonitor_variable *first; /* least recently written first */
+	void *memory;
+};
+
+/* Copy the committed variables, without entering the monitor unless the server is older than
+ * 0.3.0. Returns 0, or an exit status after printing the error. */
+int variables_read(const struct command_line *line, struct question *question,
+                   struct variables *variables);
+void variables_fini(struct variables *variables);
+
+/* NULL: there is no such variable. */
+const struct dmonitor_variable *variables_find(const struct variables *variables, const char *name);
+
+/* Enter the monitor and apply the ${count} ${changes}. Returns as variables_read(). */
+int variables_write(const struct command_line *line, const struct dmonitor_variable *changes,
+                    size_t count);
+
+#endif
