@@ -279,8 +279,8 @@ fuzz: packages-ci ## run each fuzzer for SECONDS
 
 # How much of wire and core the fuzzers reach: with the kept corpora, and what `make fuzz` found.
 # NDEBUG: utlist.h's assertions would leave the lines behind them uncounted.
-# Neither endpoint.c, nor keys.c, nor bytes.c reads what a peer sends.
-COVERED := $(filter-out %/endpoint.c %/keys.c %/socket_address.c %/bytes.c,$(wildcard monitor/wire/*.c monitor/core/*.c))
+# Neither endpoint.c, nor keys*.c, nor socket_address.c, nor bytes.c reads what a peer sends.
+COVERED := $(filter-out %/endpoint.c monitor/wire/keys% %/socket_address.c %/bytes.c,$(wildcard monitor/wire/*.c monitor/core/*.c))
 fuzz-coverage: packages-ci ## report the fuzzers' line coverage; fails below 95 %
 	@mkdir -p $(B)/coverage
 	@for target in $(wildcard monitor/test/fuzz_*.c); do \

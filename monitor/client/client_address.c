@@ -39,11 +39,6 @@ static int read_keys(struct dmonitor_address *address, const char *list,
 		return EACCES;
 	}
 	result = dmonitor_keys_read(path, &address->keys, fault);
-	if (result == 0 && address->keys.server[0] == '\0') {
-		snprintf(fault, KEY_FAULT_BYTES,
-		         "key file %s does not contain the server's public key", path);
-		result = EACCES;
-	}
 	return result == 0 || result == ENOMEM ? result : EACCES;
 }
 
@@ -197,32 +192,46 @@ void dmonitor_address_blame(struct dmonitor_address *address, int error)
 	address->error = error;
 }
 
+static bool refuses(const struct dmonitor_address *address)
+{
+	return address->error == EKEYREJECTED || address->error == EPROTONOSUPPORT;
+}
+
 bool dmonitor_address_refuses(const struct dmonitor_address *address)
 {
 	const struct dmonitor_address *at = address;
 
 	if (address == NULL)
 		return false;
-	while (at->error == EKEYREJECTED && at->next != address)
+	while (refuses(at) && at->next != address)
 		at = at->next;
-	return at->error == EKEYREJECTED;
+	return refuses(at);
 }
 
-static bool wants_key(const struct dmonitor_address *address)
+static const char *key_fault(const struct dmonitor_address *address)
 {
-	return address->error == EKEYREJECTED ||
-	       (address->endpoint.zeromq != NULL && address->error == ENOKEY);
+	if (!refuses(address) && (address->endpoint.zeromq == NULL || address->error != ENOKEY))
+		return NULL;
+	if (!address->endpoint.encrypted)
+		return "the server requires a key file; use curve+tcp://HOST:PORT?keys=FILE";
+	if (address->error == EKEYREJECTED)
+		return "the server does not authorise this client's key: it is unknown or revoked, "
+		       "or the server has not reloaded its key file";
+	if (address->error == EPROTONOSUPPORT)
+		return "the server does not use encryption on this endpoint";
+	return "the server closed the connection during the handshake; check that the endpoint is "
+	       "encrypted and that the key file has this server's current public key";
 }
 
-bool dmonitor_address_wants_key(const struct dmonitor_address *address)
+const char *dmonitor_address_key_fault(const struct dmonitor_address *address)
 {
 	const struct dmonitor_address *at = address;
 
 	if (address == NULL)
-		return false;
-	while (!wants_key(at) && at->next != address)
+		return NULL;
+	while (key_fault(at) == NULL && at->next != address)
 		at = at->next;
-	return wants_key(at);
+	return key_fault(at);
 }
 
 bool dmonitor_address_was_cut(const struct dmonitor_address *address)

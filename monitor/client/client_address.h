@@ -44,11 +44,11 @@ int dmonitor_address_fd(const struct dmonitor_address *address);
 void dmonitor_address_blame(struct dmonitor_address *address, int error);
 const char *dmonitor_address_trouble(const struct dmonitor_address *address);
 
-/* Whether no endpoint takes our key, and it is of no use to try again; whether that is so for one
- * of them, or looks so; and whether the last connection ended before the other end had greeted,
+/* Whether no endpoint takes our key, and it is of no use to try again; why authentication failed
+ * at one of them, or NULL; and whether the last connection ended before the other end had greeted,
  * noted as ENOKEY. */
 bool dmonitor_address_refuses(const struct dmonitor_address *address);
-bool dmonitor_address_wants_key(const struct dmonitor_address *address);
+const char *dmonitor_address_key_fault(const struct dmonitor_address *address);
 bool dmonitor_address_was_cut(const struct dmonitor_address *address);
 
 #endif

@@ -190,9 +190,10 @@ static void look_at_events(struct zeromq *zeromq)
 			memcpy(&event, zmq_msg_data(&frame), sizeof(event));
 			/* A server that ends the handshake may take another mechanism, but may
 			 * just end, too. */
-			if (event == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH ||
-			    event == ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL)
+			if (event == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH)
 				dmonitor_address_blame(zeromq->where, EKEYREJECTED);
+			else if (event == ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL)
+				dmonitor_address_blame(zeromq->where, EPROTONOSUPPORT);
 			else if (event == ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL)
 				dmonitor_address_blame(zeromq->where, ENOKEY);
 			zeromq->news = event == ZMQ_EVENT_HANDSHAKE_SUCCEEDED;

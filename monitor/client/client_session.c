@@ -81,6 +81,7 @@ int dmonitor_tell_exit(dmonitor *monitor)
 int dmonitor_no_server(dmonitor_session *session, int result)
 {
 	const char *trouble = dmonitor_address_trouble(session->where);
+	const char *key_fault = dmonitor_address_key_fault(session->where);
 
 	if (result == ENOMEM)
 		return dmonitor_fail(session, ENOMEM, "out of memory while opening a session");
@@ -88,11 +89,9 @@ int dmonitor_no_server(dmonitor_session *session, int result)
 		return dmonitor_fail(session, EINTR,
 		                     "interrupted by a signal handler while connecting to %s",
 		                     session->endpoint);
-	if (dmonitor_address_wants_key(session->where))
-		return dmonitor_fail(session, EACCES,
-		                     "authentication failed at %s: the server requires a key file "
-		                     "with an authorised client key and the server's public key",
-		                     session->endpoint);
+	if (key_fault != NULL)
+		return dmonitor_fail(session, EACCES, "authentication failed at %s: %s",
+		                     session->endpoint, key_fault);
 	if (result == EAGAIN || result == ENOTCONN)
 		return dmonitor_fail(session, EHOSTUNREACH, "cannot reach a server at %s%s%s",
 		                     session->endpoint, trouble == NULL ? "" : ": ",

@@ -1,8 +1,10 @@
-/* command_keygen.c: keys for encrypted endpoints: a server's file with who may connect, and a
- * client's. */
+/* command_keygen.c: creates a server's key file, and adds, replaces and revokes client keys. */
 #include <errno.h>
 #include <fcntl.h>
+#include <signal.h>
+#include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -10,121 +12,353 @@
 
 #include "../wire/keys.h"
 #include "commands.h"
+#include "edited_file.h"
 
-static int fail(const char *path)
-{
-	fprintf(stderr, "dmonitor: %s: %s\n", path, strerror(errno));
-	return EXIT_NO;
-}
+static const char reload_text[] = "Send SIGHUP to a running server to reload its key file.";
 
-/* Open the server's file, and make it, with its secret, if it is not there. */
-static FILE *open_list(const char *path)
-{
-	const int descriptor = open(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0600);
-	FILE *list = descriptor < 0 ? NULL : fdopen(descriptor, "a");
+/* The server's key file. */
+struct list {
+	const char *path;
+	struct edited_file file;
+	char *text;
+	struct keys keys;
+};
+
+/* A client's new key pair. */
+struct client {
+	const char *name;
 	char public_key[KEY_TEXT_BYTES], secret[KEY_TEXT_BYTES];
-	struct stat status;
+	char path[KEY_NAME_BYTES + sizeof(".keys")];
+	char *rights; /* each with a space before it */
+};
 
-	if (list == NULL || fstat(descriptor, &status) != 0)
-		return NULL;
-	if (status.st_size == 0 && zmq_curve_keypair(public_key, secret) == 0)
-		fprintf(list,
-		        "# Server key file: the secret key and the authorised clients. Public key: "
-		        "%s\nsecret %s\n",
-		        public_key, secret);
-	return fflush(list) == 0 ? list : NULL;
+__attribute__((format(printf, 2, 3))) static int report(int status, const char *format, ...)
+{
+	va_list values;
+
+	fputs("dmonitor: ", stderr);
+	va_start(values, format);
+	vfprintf(stderr, format, values);
+	va_end(values);
+	fputc('\n', stderr);
+	return status;
 }
 
-/* Put ${line} behind the list; what makes it a wrong one is told, and taken away again. */
-static int add_line(FILE *list, const char *path, const char *text, struct keys *keys)
+static int fail(const char *path, int error)
 {
-	const off_t before = lseek(fileno(list), 0, SEEK_END);
-	char fault[KEY_FAULT_BYTES];
-
-	if (fputs(text, list) < 0 || fflush(list) != 0)
-		return fail(path);
-	if (dmonitor_keys_read(path, keys, fault) == 0)
-		return 0;
-	fprintf(stderr, "dmonitor: %s\n", fault);
-	return ftruncate(fileno(list), before) == 0 ? EXIT_BAD_USAGE : fail(path);
+	return report(EXIT_NO, "%s: %s", path,
+	              error == ESPIPE ? "not a regular file" : strerror(error));
 }
 
-/* Make the client's own file, NAME.keys, here, for its owner alone. */
-static FILE *make_own(const char *path)
+/* Append to the allocated *${text}, which may be NULL. */
+__attribute__((format(printf, 2, 3))) static void add(char **text, const char *format, ...)
 {
-	const int descriptor = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+	char *part, *all;
+	va_list values;
 
-	return descriptor < 0 ? NULL : fdopen(descriptor, "w");
+	va_start(values, format);
+	if (vasprintf(&part, format, values) < 0 ||
+	    asprintf(&all, "%s%s", *text == NULL ? "" : *text, part) < 0)
+		exit(report(EXIT_NO, "out of memory"));
+	va_end(values);
+	free(part);
+	free(*text);
+	*text = all;
 }
 
-static int write_own(FILE *file, const char *path, const char *name, const char *server,
-                     const char *secret)
+static int make_pair(char public_key[KEY_TEXT_BYTES], char secret[KEY_TEXT_BYTES])
 {
-	fprintf(file,
-	        "# Client key file for curve+tcp://HOST:PORT?keys=FILE. Keep it private.\nserver "
-	        "%s\nsecret %s\n",
-	        server, secret);
-	if (fclose(file) != 0)
-		return fail(path);
-	printf("Authorised client %s and saved its keys in %s. Send SIGHUP to a running server to "
-	       "reload its key file.\n",
-	       name, path);
-	return 0;
+	return zmq_curve_keypair(public_key, secret) == 0
+	           ? 0
+	           : report(EXIT_NO, "cannot generate a key: %s", zmq_strerror(errno));
 }
 
-/* Let in who is named behind the list's name, with the rights behind that. */
-static int add_client(FILE *list, const struct command_line *line)
+/* Check the name and the permissions in ${line}, and generate a key pair. */
+static int make_client(const struct command_line *line, struct client *client)
 {
-	char public_key[KEY_TEXT_BYTES], secret[KEY_TEXT_BYTES], server[KEY_TEXT_BYTES], text[1024];
-	char path[KEY_NAME_BYTES + 8];
-	size_t length;
-	FILE *own;
+	char fault[KEY_FAULT_BYTES], *text = NULL;
 	struct keys keys;
 	int status;
 
-	if (strchr(line->words[1], '/') != NULL || strlen(line->words[1]) >= KEY_NAME_BYTES) {
-		fprintf(
-		    stderr,
-		    "dmonitor: a client name must not contain / or be longer than %d characters\n",
-		    KEY_NAME_BYTES - 1);
-		return EXIT_BAD_USAGE;
+	client->name = line->words[1];
+	if (client->name[0] == '\0' || strpbrk(client->name, "/ \t\r\n\f\v") != NULL ||
+	    strlen(client->name) >= KEY_NAME_BYTES)
+		return report(
+		    EXIT_BAD_USAGE,
+		    "invalid client name \"%s\": a name has 1 to %d characters and must not "
+		    "contain / or white space",
+		    client->name, KEY_NAME_BYTES - 1);
+	snprintf(client->path, sizeof(client->path), "%s.keys", client->name);
+	add(&client->rights, "%s", "");
+	for (int i = 2; i < line->count; i++) {
+		const char *word = line->words[i], *first = word + strspn(word, " \t\f\v");
+
+		/* The parser would take these for the end of the line. */
+		if (*first == '\0' || *first == '#' || strpbrk(word, "\r\n") != NULL)
+			return report(
+			    EXIT_BAD_USAGE,
+			    "invalid permission \"%s\"; expected use=PATTERN, see=PATTERN, "
+			    "evict=PATTERN or stop",
+			    word);
+		add(&client->rights, " %s", word);
 	}
-	zmq_curve_keypair(public_key, secret);
-	length = (size_t)snprintf(text, sizeof(text), "client %s", public_key);
-	for (int i = 1; i < line->count && length < sizeof(text); i++)
-		length +=
-		    (size_t)snprintf(text + length, sizeof(text) - length, " %s", line->words[i]);
-	if (length + 1 >= sizeof(text)) {
-		fprintf(stderr,
-		        "dmonitor: the permissions are too long for one line of the key file\n");
-		return EXIT_BAD_USAGE;
-	}
-	strcpy(text + length, "\n");
-	/* First, so that nobody is on the list who has no keys. */
-	snprintf(path, sizeof(path), "%s.keys", line->words[1]);
-	own = make_own(path);
-	if (own == NULL)
-		return fail(path);
-	status = add_line(list, line->words[0], text, &keys);
-	if (status != 0) {
-		fclose(own);
-		unlink(path);
+	status = make_pair(client->public_key, client->secret);
+	if (status != 0)
 		return status;
-	}
-	zmq_curve_public(server, keys.secret);
+	add(&text, "client %s %s%s", client->public_key, client->name, client->rights);
+	if (dmonitor_keys_parse(text, strlen(text), NULL, &keys, fault) != 0)
+		status = report(EXIT_BAD_USAGE, "%s", fault);
 	dmonitor_keys_fini(&keys);
-	return write_own(own, path, line->words[1], server, secret);
+	free(text);
+	return status;
+}
+
+/* The public key is a comment because released libraries reject unknown lines. */
+static char *client_text(const struct client *client, const struct list *list)
+{
+	char server[KEY_TEXT_BYTES], *text = NULL;
+
+	zmq_curve_public(server, list->keys.secret);
+	add(&text,
+	    "# Client key file for curve+tcp://HOST:PORT?keys=FILE. Keep it private.\n"
+	    "# Client's public key: %s\nserver %s\nsecret %s\n",
+	    client->public_key, server, client->secret);
+	return text;
+}
+
+static int open_list(struct list *list, int flags)
+{
+	const int error = edited_file_open(&list->file, list->path, flags);
+	char fault[KEY_FAULT_BYTES];
+	size_t size_bytes;
+
+	if (error != 0)
+		return fail(list->path, error);
+	if (dmonitor_keys_load(list->file.descriptor, list->path, &list->text, &size_bytes,
+	                       fault) != 0 ||
+	    dmonitor_keys_parse(list->text, size_bytes, list->path, &list->keys, fault) != 0)
+		return report(EXIT_BAD_USAGE, "%s", fault);
+	if (list->keys.server[0] != '\0' && list->keys.clients == NULL)
+		return report(EXIT_BAD_USAGE, "%s is a client's key file; specify the server's",
+		              list->path);
+	return 0;
+}
+
+/* The first client line from ${at} onwards whose name or public key is ${word}, or NULL. */
+static const struct key_client *find(const struct key_client *at, const char *word)
+{
+	while (at != NULL &&
+	       !(at->has_key && (strcmp(at->name, word) == 0 || strcmp(at->key, word) == 0)))
+		at = at->next;
+	return at;
+}
+
+static int unknown_client(const struct list *list, const char *name)
+{
+	return report(EXIT_NO, "%s has no client \"%s\"; nothing was changed", list->path, name);
+}
+
+/* Write the client's file first, so that the list never authorises a key that was not saved. */
+static int append_lines(struct list *list, const struct client *client, const char *lines)
+{
+	char *text = client_text(client, list);
+	struct edited_file own;
+	int error = edited_file_open(&own, client->path, O_CREAT | O_EXCL), status = 0;
+
+	if (error == EEXIST)
+		status = report(EXIT_NO, "%s: File exists; %s", client->path,
+		                find(list->keys.clients, client->name) != NULL
+		                    ? "pass --replace to give the client a new key"
+		                    : "remove it or choose another name");
+	else if (error != 0 || (error = edited_file_append(&own, text)) != 0)
+		status = fail(client->path, error);
+	else if ((error = edited_file_append(&list->file, lines)) != 0) {
+		status = fail(list->path, error);
+		unlink(client->path);
+	}
+	edited_file_close(&own);
+	free(text);
+	return status;
+}
+
+/* Add the server's secret key if it is missing, and ${client} unless that is NULL. */
+static int add_keys(struct list *list, const struct client *client)
+{
+	const char *newline = strstr(list->text, "\r\n") != NULL ? "\r\n" : "\n";
+	const size_t length = strlen(list->text);
+	char server[KEY_TEXT_BYTES] = "", *lines = NULL;
+	int status = 0, error;
+
+	if (list->keys.secret[0] == '\0' && make_pair(server, list->keys.secret) != 0)
+		return EXIT_NO;
+	add(&lines, "%s", length > 0 && list->text[length - 1] != '\n' ? newline : "");
+	if (server[0] != '\0')
+		add(&lines,
+		    "# Server key file: the secret key and the authorised clients. Public key: "
+		    "%s%ssecret %s%s",
+		    server, newline, list->keys.secret, newline);
+	if (client != NULL) {
+		add(&lines, "client %s %s%s%s", client->public_key, client->name, client->rights,
+		    newline);
+		status = append_lines(list, client, lines);
+	} else if (server[0] != '\0' && (error = edited_file_append(&list->file, lines)) != 0) {
+		status = fail(list->path, error);
+	}
+	free(lines);
+	if (status == 0 && server[0] != '\0' && length > 0)
+		printf("Added a new server key to %s. Restart a running server to use it. Existing "
+		       "client key files need this line:\nserver %s\n",
+		       list->path, server);
+	if (status != 0 || client == NULL)
+		return status;
+	if (find(list->keys.clients, client->name) != NULL)
+		report(0,
+		       "warning: %s already lists a client %s, whose earlier key remains valid; "
+		       "--revoke removes a key",
+		       list->path, client->name);
+	printf("Authorised client %s and saved its keys in %s. %s\n", client->name, client->path,
+	       reload_text);
+	return 0;
+}
+
+/* Replace the bytes of the list's text from ${begin} to ${end}. Earlier offsets stay valid. */
+static void splice_text(struct list *list, size_t begin, size_t end, const char *replacement)
+{
+	char *text = NULL;
+
+	add(&text, "%.*s%s%s", (int)begin, list->text, replacement, list->text + end);
+	free(list->text);
+	list->text = text;
+}
+
+static int save_list(struct list *list)
+{
+	int error = edited_file_prepare(&list->file, list->text);
+	struct stat status;
+
+	if (error != 0 || (error = edited_file_commit(&list->file)) != 0)
+		return report(
+		    EXIT_NO, "cannot replace %s: %s; %s", list->path, strerror(error),
+		    error == EACCES || error == EPERM
+		        ? "run keygen as root, or as the owner of the file and its directory"
+		    : error == EBUSY ? "mount its directory instead of the file"
+		                     : "nothing was changed");
+	if (fstat(list->file.descriptor, &status) == 0 && status.st_nlink > 0)
+		report(0, "warning: other hard links to %s still contain the old key", list->path);
+	return 0;
+}
+
+static int revoke_keys(struct list *list, char *const *words, int count)
+{
+	for (int i = 0; i < count; i++)
+		if (find(list->keys.clients, words[i]) == NULL)
+			return unknown_client(list, words[i]);
+	for (const struct key_client *at = list->keys.clients; at != NULL; at = at->next)
+		for (int i = 0; i < count; i++)
+			if (find(at, words[i]) == at) {
+				splice_text(list, at->at.begin, at->at.end, "");
+				break;
+			}
+	if (save_list(list) != 0)
+		return EXIT_NO;
+	for (int i = 0; i < count; i++)
+		printf("Revoked client %s. ", words[i]);
+	puts(reload_text);
+	return 0;
+}
+
+/* Whether ${path} can be overwritten: it does not exist, or it holds the key ${old}. */
+static int check_own_file(const char *path, const char *old)
+{
+	char fault[KEY_FAULT_BYTES], public_key[KEY_TEXT_BYTES] = "";
+	struct keys keys;
+
+	if (access(path, F_OK) != 0)
+		return 0;
+	if (dmonitor_keys_read(path, &keys, fault) != 0)
+		return report(EXIT_NO, "will not overwrite %s: %s", path, fault);
+	zmq_curve_public(public_key, keys.secret);
+	dmonitor_keys_fini(&keys);
+	if (strcmp(public_key, old) == 0)
+		return 0;
+	return report(EXIT_NO,
+	              "%s does not hold the key that is being replaced; move it away first", path);
+}
+
+static int replace_key(struct list *list, const struct client *client)
+{
+	const struct key_client *old = find(list->keys.clients, client->name), *other;
+	struct edited_file own;
+	char *text;
+	int status, error;
+
+	if (old == NULL || strcmp(old->name, client->name) != 0)
+		return unknown_client(list, client->name);
+	if ((other = find(old->next, client->name)) != NULL)
+		return report(
+		    EXIT_NO,
+		    "%s lists %s on lines %zu and %zu; remove one with --revoke and its public key",
+		    list->path, client->name, other->line, old->line);
+	if (list->keys.secret[0] == '\0')
+		return report(EXIT_NO, "%s has no secret key; run dmonitor keygen %s first",
+		              list->path, list->path);
+	if (check_own_file(client->path, old->key) != 0)
+		return EXIT_NO;
+	memcpy(list->text + old->at.key, client->public_key, KEY_TEXT_BYTES - 1);
+	if (client->rights[0] != '\0')
+		splice_text(list, old->at.name_end, old->at.rights_end, client->rights);
+	text = client_text(client, list);
+	error = edited_file_open(&own, client->path, O_CREAT);
+	if (error == 0)
+		error = edited_file_prepare(&own, text);
+	status = error != 0 ? fail(client->path, error) : save_list(list);
+	if (status == 0 && (error = edited_file_commit(&own)) != 0)
+		status =
+		    report(EXIT_NO,
+		           "revoked the old key, but cannot save the new one in %s: %s; repeat the "
+		           "command in another directory",
+		           client->path, strerror(error));
+	if (status == 0)
+		printf("Replaced the key of client %s and saved its keys in %s. %s\n", client->name,
+		       client->path, reload_text);
+	edited_file_close(&own);
+	free(text);
+	return status;
+}
+
+static int edit_list(const struct command_line *line, const struct client *client)
+{
+	struct list list = { .path = line->words[0] };
+	int status = open_list(&list, line->replace || line->revoke ? 0 : O_CREAT);
+
+	if (status == 0 && line->revoke)
+		status = revoke_keys(&list, line->words + 1, line->count - 1);
+	else if (status == 0 && line->replace)
+		status = replace_key(&list, client);
+	else if (status == 0)
+		status = add_keys(&list, client->name == NULL ? NULL : client);
+	dmonitor_keys_fini(&list.keys);
+	free(list.text);
+	edited_file_close(&list.file);
+	return status;
 }
 
 int command_keygen(const struct command_line *line)
 {
-	FILE *list = open_list(line->words[0]);
+	struct client client = { .name = NULL };
 	int status = 0;
 
-	if (list == NULL)
-		return fail(line->words[0]);
-	if (line->count > 1)
-		status = add_client(list, line);
-	fclose(list);
+	if (line->replace && line->revoke)
+		return report(EXIT_BAD_USAGE, "--replace cannot be used with --revoke");
+	if ((line->replace || line->revoke) && line->count < 2)
+		return report(EXIT_BAD_USAGE, "--%s needs a client's name after the key file",
+		              line->replace ? "replace" : "revoke");
+	/* A write beyond the file size limit must fail and be undone, not end the process. */
+	signal(SIGXFSZ, SIG_IGN);
+	if (line->count > 1 && !line->revoke)
+		status = make_client(line, &client);
+	if (status == 0)
+		status = edit_list(line, &client);
+	free(client.rights);
 	return status;
 }

@@ -19,6 +19,7 @@ struct command_line {
 	bool try_only;
 	double timeout_s; /* negative: none */
 	int busy_status;
+	bool replace, revoke;
 	int count; /* words that are no options */
 	char **words;
 };

@@ -37,6 +37,10 @@ static const struct row {
 	  "monitor" },
 	{ "busy-status", "N", STATUS, MEMBER(busy_status), "run, set, unset",
 	  "exit status if --try or --timeout fails to acquire the monitor (default 1)" },
+	{ "replace", NULL, FLAG, MEMBER(replace), "keygen",
+	  "give client NAME a new key; it keeps its permissions unless PERMs are given" },
+	{ "revoke", NULL, FLAG, MEMBER(revoke), "keygen",
+	  "remove the clients whose names or public keys follow FILE" },
 	{ "help", NULL, HELP, 0, 0, NULL, "print this help" },
 	{ "version", NULL, VERSION, 0, 0, NULL, "print the version" },
 };

@@ -11,11 +11,85 @@
 #include "listener.h"
 #include "server_log.h"
 
-/* Encrypted endpoints need the server's own keys, too. */
-static int read_keys(const char *path, bool encrypted, struct keys *keys,
+static int read_keys(const struct server_keys *keys, bool reload, struct keys *list,
                      char fault[KEY_FAULT_BYTES])
 {
-	return (encrypted ? dmonitor_keys_read : dmonitor_keys_read_list)(path, keys, fault);
+	const int result = dmonitor_keys_read_list(keys->path, reload, list, fault);
+
+	if (result != 0 || !keys->encrypts || list->secret[0] != '\0')
+		return result;
+	snprintf(fault, KEY_FAULT_BYTES,
+	         "key file %s has no secret key (a line that begins with \"secret\")", keys->path);
+	dmonitor_keys_fini(list);
+	return EINVAL;
+}
+
+static void warn_of_open_ipc(const struct server_keys *keys)
+{
+	if (keys->guards_ipc && !keys->list.names_users)
+		fprintf(stderr,
+		        "monitor_server: warning: key file %s has no user or group line, so every "
+		        "process that can open the ipc socket has full access; add a line such as "
+		        "\"user root\" to restrict access\n",
+		        keys->path);
+}
+
+/* Report lines that have no effect on this server. */
+static void warn_of_unused_lines(const struct server_keys *keys)
+{
+	const struct key_client *unused = NULL;
+
+	for (const struct key_client *at = keys->list.clients; at != NULL; at = at->next)
+		if (at->has_key ? !keys->encrypts : !keys->has_ipc)
+			unused = at;
+	if (unused != NULL)
+		fprintf(stderr,
+		        "monitor_server: warning: %s, line %zu: %s lines have no effect without %s "
+		        "endpoint\n",
+		        keys->path, unused->line, unused->has_key ? "client" : "user and group",
+		        unused->has_key ? "a curve+tcp://" : "an ipc://");
+	if (keys->list.server[0] != '\0' && keys->list.clients == NULL)
+		fprintf(
+		    stderr,
+		    "monitor_server: warning: %s is a client's key file and authorises no client; "
+		    "specify the server's\n",
+		    keys->path);
+}
+
+/* Whether ${line} could be ${before} cut short in a way that grants more: without its permissions,
+ * or within a pattern. */
+static bool looks_truncated(const struct key_client *line, const struct key_client *before)
+{
+	for (int i = 0; i < KEY_RIGHTS && line->is_limited; i++) {
+		const char *part = line->patterns[i], *whole = before->patterns[i];
+
+		if (part != NULL && whole != NULL && strncmp(part, whole, strlen(part)) == 0 &&
+		    strcspn(whole + strlen(part), ",") > 0)
+			return true;
+	}
+	return !line->is_limited && before->is_limited;
+}
+
+/* A last line without a newline is valid, but may also be the end of a half-written file. */
+static int check_last_line(const struct server_keys *keys, const struct key_client *last,
+                           char fault[KEY_FAULT_BYTES])
+{
+	const struct key_client *before = dmonitor_keys_find(&keys->list, last->key);
+
+	if (before == NULL && !last->is_limited)
+		fprintf(stderr,
+		        "monitor_server: warning: %s, line %zu: no permissions and no final "
+		        "newline, so "
+		        "%s gets use=* and see=*; reload again if the file was half-written\n",
+		        keys->path, last->line, last->name);
+	if (before == NULL || !looks_truncated(last, before))
+		return 0;
+	snprintf(
+	    fault, KEY_FAULT_BYTES,
+	    "%s, line %zu: the file seems half-written; if this line is complete, end it with a "
+	    "newline",
+	    keys->path, last->line);
+	return EINVAL;
 }
 
 void server_keys_read_again(struct server_keys *keys, struct dmonitor_transport *transport)
@@ -25,13 +99,27 @@ void server_keys_read_again(struct server_keys *keys, struct dmonitor_transport 
 
 	if (keys->path == NULL)
 		return;
-	if (read_keys(keys->path, before.secret[0] != '\0', &read, fault) != 0) {
+	if (read_keys(keys, true, &read, fault) != 0 ||
+	    (read.unterminated != NULL && check_last_line(keys, read.unterminated, fault) != 0)) {
 		fprintf(stderr, "monitor_server: %s; keeping the previous keys\n", fault);
+		dmonitor_keys_fini(&read);
 		return;
 	}
+	/* libzmq fixes the key when it binds, and unbinding would close every connection. */
+	if (keys->encrypts && strcmp(read.secret, before.secret) != 0)
+		fprintf(
+		    stderr,
+		    "monitor_server: warning: the server's secret key in %s has changed; restart "
+		    "the server to apply it; until then, clients need the previous server key\n",
+		    keys->path);
+	memcpy(read.secret, before.secret, sizeof(read.secret));
+	/* Removing the last user must not open the ipc endpoints to everyone. */
+	read.names_users = read.names_users || before.names_users;
 	keys->list = read;
 	dmonitor_transport_set_keys(transport, &keys->list);
 	dmonitor_keys_fini(&before);
+	warn_of_open_ipc(keys);
+	warn_of_unused_lines(keys);
 	server_log(LOG_NOTES, "reloaded key file %s", keys->path);
 }
 
@@ -45,15 +133,17 @@ static void announce(const char *lines)
 	        strerror(errno), lines);
 }
 
-/* Read the keys that the encrypted endpoint ${text} names, if it is one: 0, or what is wrong, which
- * has been said. They are cut off it. */
-static int open_keys(struct dmonitor_transport *transport, struct server_keys *keys, char *text)
+/* Cut the key file's path off the endpoint ${text}, and note what the endpoint needs. Returns 0, or
+ * prints an error and returns EINVAL. */
+static int note_endpoint(struct server_keys *keys, char *text)
 {
+	const size_t length = strlen(text);
 	const char *path = dmonitor_keys_of(text, NULL);
-	char fault[KEY_FAULT_BYTES];
-	int result;
+	const bool encrypted = endpoint_is_encrypted(text);
 
-	if (path == NULL && !endpoint_is_encrypted(text))
+	keys->has_ipc = keys->has_ipc || strstr(text, "ipc://") != NULL;
+	/* An empty ?keys=, as from an unset shell variable, must not leave the endpoint open. */
+	if (!encrypted && strlen(text) == length)
 		return 0;
 	if (path == NULL || (keys->path != NULL && strcmp(path, keys->path) != 0)) {
 		fprintf(stderr,
@@ -62,17 +152,29 @@ static int open_keys(struct dmonitor_transport *transport, struct server_keys *k
 		        text);
 		return EINVAL;
 	}
-	if (keys->path != NULL && (keys->list.secret[0] != '\0' || !endpoint_is_encrypted(text)))
-		return 0;
-	dmonitor_keys_fini(&keys->list);
-	result = read_keys(path, endpoint_is_encrypted(text), &keys->list, fault);
-	if (result != 0) {
-		fprintf(stderr, "monitor_server: %s\n", fault);
-		return result;
-	}
 	keys->path = path;
-	dmonitor_transport_set_keys(transport, &keys->list);
+	keys->encrypts = keys->encrypts || encrypted;
+	keys->guards_ipc = keys->guards_ipc || !encrypted;
 	return 0;
+}
+
+/* Read the key file once for all endpoints, because it may be a pipe. Prints any error. */
+static int open_keys(const struct server_options *options, struct dmonitor_transport *transport,
+                     struct server_keys *keys)
+{
+	char fault[KEY_FAULT_BYTES];
+	int result = 0;
+
+	for (size_t i = 0; i < options->endpoint_count && result == 0; i++)
+		result = note_endpoint(keys, options->endpoints[i]);
+	if (result != 0 || keys->path == NULL)
+		return result;
+	result = read_keys(keys, false, &keys->list, fault);
+	if (result != 0)
+		fprintf(stderr, "monitor_server: %s\n", fault);
+	else
+		dmonitor_transport_set_keys(transport, &keys->list);
+	return result;
 }
 
 /* Whether who wants keys at one endpoint leaves another one open to other machines. */
@@ -110,10 +212,8 @@ int endpoints_listen(const struct server_options *options, struct dmonitor_trans
 	char bound[512], *lines = NULL;
 	size_t size;
 	FILE *told = open_memstream(&lines, &size);
-	int result = told == NULL ? ENOMEM : 0;
+	int result = told == NULL ? ENOMEM : open_keys(options, transport, keys);
 
-	for (size_t i = 0; i < options->endpoint_count && result == 0; i++)
-		result = open_keys(transport, keys, options->endpoints[i]);
 	for (size_t i = 0; i < options->endpoint_count && result == 0; i++) {
 		result =
 		    bind_endpoint(options, transport, options->endpoints[i], bound, sizeof(bound));
@@ -128,8 +228,11 @@ int endpoints_listen(const struct server_options *options, struct dmonitor_trans
 	}
 	if (told != NULL && fclose(told) != 0 && result == 0)
 		result = ENOMEM;
-	if (result == 0)
+	if (result == 0) {
+		warn_of_open_ipc(keys);
+		warn_of_unused_lines(keys);
 		announce(lines);
+	}
 	free(lines);
 	return result;
 }

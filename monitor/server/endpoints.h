@@ -9,6 +9,8 @@
 struct server_keys {
 	const char *path; /* NULL: no endpoint wants any */
 	struct keys list;
+	bool guards_ipc;        /* an ipc endpoint names the file */
+	bool has_ipc, encrypts; /* the server has an ipc endpoint; an encrypted one */
 };
 
 /* Listen at all endpoints of ${options}, and tell so on stdout: 0, or what is wrong, which has been
@@ -16,7 +18,8 @@ struct server_keys {
 int endpoints_listen(const struct server_options *options, struct dmonitor_transport *transport,
                      struct server_keys *keys);
 
-/* Read the list of keys again. One that is wrong changes nothing. */
+/* Reload the key file. An invalid file changes nothing, and a new secret key needs a restart; both
+ * are reported on stderr. */
 void server_keys_read_again(struct server_keys *keys, struct dmonitor_transport *transport);
 
 #endif

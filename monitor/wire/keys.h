@@ -1,6 +1,7 @@
 /*
- * keys.h: files of keys for encrypted endpoints (curve+tcp://). Each line is a word and what it is
- * about; what begins with # is a remark:
+ * keys.h: files of keys for encrypted endpoints (curve+tcp://). A word that begins with # starts a
+ * comment, except where a NAME is expected; a # within a word, as in a key, does not. The lines
+ * are:
  *
  *     secret KEY                     one's own, of a server or a client
  *     server KEY                     in a client's file: the public key of its server
@@ -15,8 +16,11 @@
 #define DMONITOR_KEYS_H
 
 #include <stdbool.h>
+#include <stddef.h>
 
-enum { KEY_TEXT_BYTES = 41, KEY_NAME_BYTES = 64, KEY_FAULT_BYTES = 512 };
+#include <uthash.h>
+
+enum { KEY_TEXT_BYTES = 41, KEY_NAME_BYTES = 64, KEY_PATTERN_BYTES = 256, KEY_FAULT_BYTES = 512 };
 
 enum key_right { KEY_USE, KEY_SEE, KEY_EVICT, KEY_RIGHTS };
 
@@ -26,13 +30,22 @@ struct key_client {
 	char name[KEY_NAME_BYTES];
 	char *patterns[KEY_RIGHTS]; /* NULL: none */
 	bool may_stop;
+	bool has_key;    /* a client line, not a user or group line */
+	bool is_limited; /* the line lists permissions */
+	size_t line;
+	struct {
+		size_t begin, key, name_end, rights_end, end;
+	} at; /* offsets in the file's text, for editing the line */
+	UT_hash_handle hh;
 };
 
 struct keys {
 	char secret[KEY_TEXT_BYTES]; /* "": there is none */
 	char server[KEY_TEXT_BYTES];
-	struct key_client *clients;
-	bool names_users; /* some are users or groups */
+	struct key_client *clients; /* one for each line, the last line first */
+	struct key_client *by_key;
+	const struct key_client *unterminated; /* the text ends in its line; may be NULL */
+	bool names_users; /* ipc clients must be listed; a reload never clears this */
 };
 
 /* Cut the file of keys off ${endpoint}, and tell which it is: where it names none, the one that the
@@ -40,12 +53,25 @@ struct keys {
  * NULL: it needs none, or there is none. */
 const char *dmonitor_keys_of(char *endpoint, const char *list);
 
-/* 0; or an errno value, and in ${fault} what is wrong, where, and what to do. A file that others
- * can read is refused: its secret is none. */
+/* The next four functions return 0, or an errno value with the file, line and cause in ${fault}.
+ * A message never contains a secret key. */
+
+/* Read a client's key file, which must have a secret and a server line. */
 int dmonitor_keys_read(const char *path, struct keys *keys, char fault[KEY_FAULT_BYTES]);
 
-/* The same of a server's list, which needs no secret: all its endpoints may be ipc. */
-int dmonitor_keys_read_list(const char *path, struct keys *keys, char fault[KEY_FAULT_BYTES]);
+/* Read a server's key file. It needs no secret, because all endpoints may be ipc. A ${reload}
+ * refuses a pipe, which would block the server or appear empty. */
+int dmonitor_keys_read_list(const char *path, bool reload, struct keys *keys,
+                            char fault[KEY_FAULT_BYTES]);
+
+/* Read the open key file ${path} into *${text}, which ends with an added NUL and which the caller
+ * frees. Refuses a file that all users can access. */
+int dmonitor_keys_load(int descriptor, const char *path, char **text, size_t *size_bytes,
+                       char fault[KEY_FAULT_BYTES]);
+
+/* Parse such a ${text}. If ${path} is NULL, ${fault} names no file and line. */
+int dmonitor_keys_parse(const char *text, size_t size_bytes, const char *path, struct keys *keys,
+                        char fault[KEY_FAULT_BYTES]);
 
 void dmonitor_keys_fini(struct keys *keys);
 
