@@ -221,6 +221,8 @@ DMONITOR_API int dmonitor_enter_for(dmonitor *monitor, int64_t timeout_ms);
  * Errors   EPERM         the caller is not the owner
  *          ENOSPC        the changed variables would exceed a server limit; the monitor is
  *                        released, but no variable is written and no signal is delivered
+ *          EACCES        the client has lost its permission to use this monitor; the monitor is
+ *                        released, but no variable is written and no signal is delivered
  *          ECONNABORTED  the server did not confirm the exit; the monitor is released anyway
  */
 DMONITOR_API int dmonitor_exit(dmonitor *monitor);
@@ -239,6 +241,7 @@ DMONITOR_API int dmonitor_exit(dmonitor *monitor);
  *                     effect when its sender releases the monitor, so a signal sent just before the
  *                     deadline may be too late for this caller. It then wakes the next waiter
  *          EINTR      only with DMONITOR_INTERRUPTIBLE; the caller holds the monitor
+ *          EACCES     the client has lost its permission to use this monitor; the caller holds it
  */
 DMONITOR_API int dmonitor_wait(dmonitor *monitor, const char *condition);
 DMONITOR_API int dmonitor_wait_for(dmonitor *monitor, const char *condition, int64_t timeout_ms);

@@ -231,6 +231,9 @@ int dmonitor_reference_expect(struct dmonitor_reference *reference,
 	case DMONITOR_EVENT_STALLED:
 		reference_stalled(reference);
 		break;
+	case DMONITOR_EVENT_REVOKE:
+		reference_revoke(reference, event);
+		break;
 	}
 	if (reference->monitor_count > reference->counts.monitors_most)
 		reference->counts.monitors_most = reference->monitor_count;

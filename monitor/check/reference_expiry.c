@@ -117,6 +117,7 @@ void reference_restarted(struct dmonitor_reference *reference, const struct dmon
 	memset(reference->sent, 0, sizeof(reference->sent));
 	memset(reference->errors, 0, sizeof(reference->errors));
 	reference->ignored = reference->loans = reference->recalls = 0;
+	reference->stalled_ns = 0;
 	reference->earlier_grants = reference->counts.grants;
 	while (reference->held_count > 0)
 		reference_held_remove(reference, 0);

@@ -200,7 +200,9 @@ void reference_hold_wanted(struct dmonitor_reference *reference, const char *nam
 void reference_hold_over(struct dmonitor_reference *reference, struct reference_place *place);
 
 void reference_deadline_over(struct dmonitor_reference *reference, struct reference_place *place);
-void reference_leave_all(struct dmonitor_reference *reference, uint64_t client, bool died);
+/* Remove ${client} from the monitor ${name}, or from all monitors if ${name} is NULL. */
+void reference_leave(struct dmonitor_reference *reference, uint64_t client, const char *name,
+                     bool died);
 
 /* reference_limits.c */
 /* Which limit stands against something, for the refusal to tell. */
@@ -219,6 +221,7 @@ void reference_tell_loan(struct dmonitor_reference *reference, struct reference_
  * ${client} has. */
 void reference_recall(struct dmonitor_reference *reference, const char *name);
 void reference_recall_again(struct dmonitor_reference *reference, uint64_t client);
+void reference_say_recall(struct dmonitor_reference *reference, struct reference_place *owner);
 /* Whether one that polls over ${peer} is still to be answered: then no other has to wait there. */
 bool reference_owes_answer(struct dmonitor_reference *reference, dmonitor_peer peer);
 /* Whether a try may stand in line for a while; answer that of one that polls; end it, as the
@@ -303,6 +306,9 @@ void reference_message(struct dmonitor_reference *reference, const struct dmonit
                        bool was_held);
 void reference_say(struct dmonitor_reference *reference, dmonitor_peer to,
                    const struct dmonitor_reply *reply);
+
+/* reference_revoke.c */
+void reference_revoke(struct dmonitor_reference *reference, const struct dmonitor_event *event);
 
 /* reference_status.c */
 struct dmonitor_reply reference_status(struct dmonitor_reference *reference,

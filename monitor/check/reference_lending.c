@@ -53,7 +53,7 @@ void reference_tell_loan(struct dmonitor_reference *reference, struct reference_
 	place->recalled = place->recalled || reply->wanted;
 }
 
-static void say_recall(struct dmonitor_reference *reference, struct reference_place *owner)
+void reference_say_recall(struct dmonitor_reference *reference, struct reference_place *owner)
 {
 	const struct reference_client *client = reference_client(reference, owner->client);
 	struct dmonitor_reply reply = { .status = DMONITOR_STATUS_RECALL, .token = owner->token };
@@ -76,7 +76,7 @@ void reference_recall(struct dmonitor_reference *reference, const char *name)
 
 	if (owner != NULL && owner->tokens > 0 && !owner->recalled &&
 	    count(reference, name, false) > 0)
-		say_recall(reference, owner);
+		reference_say_recall(reference, owner);
 }
 
 void reference_recall_again(struct dmonitor_reference *reference, uint64_t client)
@@ -86,7 +86,7 @@ void reference_recall_again(struct dmonitor_reference *reference, uint64_t clien
 
 		if (place->client == client && place->state == REFERENCE_INSIDE &&
 		    place->tokens > 0 && count(reference, place->monitor, false) > 0)
-			say_recall(reference, place);
+			reference_say_recall(reference, place);
 	}
 }
 
@@ -116,7 +116,7 @@ bool reference_try(struct dmonitor_reference *reference, struct reference_place 
 		return false;
 	place->tries = true;
 	reference_timer_set(reference, &place->deadline, reference_later(reference, TRY_MS));
-	say_recall(reference, owner);
+	reference_say_recall(reference, owner);
 	return true;
 }
 

@@ -413,12 +413,13 @@ static void end_ownership(struct dmonitor_reference *reference, const struct ref
 	reference->counts.abandonments += died;
 }
 
-void reference_leave_all(struct dmonitor_reference *reference, uint64_t client, bool died)
+void reference_leave(struct dmonitor_reference *reference, uint64_t client, const char *name,
+                     bool died)
 {
 	for (size_t i = 0; i < reference->place_count;) {
 		const struct reference_place left = reference->places[i];
 
-		if (left.client != client) {
+		if (left.client != client || (name != NULL && strcmp(left.monitor, name) != 0)) {
 			i++;
 			continue;
 		}

@@ -49,8 +49,6 @@ static void welcome(struct dmonitor_reference *reference, const struct dmonitor_
 	reply.tenure_us = reply.lends ? reference->options.tenure_us : 0;
 	reference_say(reference, event->peer, &reply);
 	reference_recall_again(reference, client->number);
-	if (client->pending)
-		reference_hand_over(reference, reference_pending_place(reference, client)->monitor);
 }
 
 static void set_lease(const struct dmonitor_reference *reference, struct reference_client *client,
@@ -111,6 +109,9 @@ static void resume(struct dmonitor_reference *reference, const struct dmonitor_e
 	}
 	client = reference_client_by_session(reference, event->request->session);
 	client->attempt = event->request->attempt;
+	client->absent = client->overtaken = false;
+	if (client->pending)
+		reference_hand_over(reference, reference_pending_place(reference, client)->monitor);
 	welcome(reference, event, client, true);
 }
 

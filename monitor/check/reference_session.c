@@ -68,7 +68,7 @@ void reference_end(struct dmonitor_reference *reference, uint64_t number, bool d
 
 	snprintf(reference->ended, sizeof(reference->ended), "%s", client->id);
 	forget(reference, client);
-	reference_leave_all(reference, number, died);
+	reference_leave(reference, number, NULL, died);
 }
 
 static bool is_nowhere(const struct dmonitor_reference *reference, uint64_t number)
@@ -117,7 +117,6 @@ void reference_attach(struct dmonitor_reference *reference, struct reference_cli
                       dmonitor_peer peer)
 {
 	client->peer = peer;
-	client->absent = client->overtaken = false;
 	client->attached = ++reference->serial;
 	client->life.due_ns = 0;
 	if (client->session[0] != '\0')

@@ -145,7 +145,9 @@ void dmonitor_attend(dmonitor_session *session)
  * session. Its variables are not as we wrote them: the next grant is to bring them all. */
 static void note_failure(dmonitor_session *session, int64_t seq, enum dmonitor_code code)
 {
-	const int result = code == DMONITOR_CODE_LIMIT ? ENOSPC : EPERM;
+	const int result = code == DMONITOR_CODE_LIMIT       ? ENOSPC
+	                   : code == DMONITOR_CODE_FORBIDDEN ? EACCES
+	                                                     : EPERM;
 	dmonitor *monitor = session->monitors;
 
 	if (seq <= session->failed_seq)

@@ -126,6 +126,7 @@ static const char *phase_of(const struct dmonitor_history *history, const dmonit
 	case ETIMEDOUT:
 	case EINTR:
 		return waits ? "ok" : "fail";
+	case EACCES:
 	case ENOSPC:
 		/* What leaves has left, and an enter may have been granted and given back. */
 		return waits ? "fail" : "info";

@@ -250,10 +250,14 @@ static int wait_on(dmonitor *monitor, const char *condition, int64_t timeout_ms)
 		dmonitor_reply_fini(&reply);
 		result = exchange_once(monitor->session, &request, &reply);
 		if (result == ECONNABORTED || result == ENOBUFS ||
-		    (result == 0 && reply.status != DMONITOR_STATUS_ERROR))
+		    (result == 0 && reply.status != DMONITOR_STATUS_ERROR)) {
 			result = poll_until(monitor, &check, timeout_ms,
 			                    DMONITOR_STATUS_STILL_WAITING_ON_CONDITION,
 			                    DMONITOR_STATUS_QUEUED_AFTER_SIGNAL, &reply);
+			/* The WAIT has released the monitor, and no grant will be reported. */
+			if (result == 0 && reply.code == DMONITOR_CODE_FORBIDDEN)
+				return not_ours(monitor);
+		}
 	} while (result == 0 && reply.status == DMONITOR_STATUS_GRANTED_AFTER_WAIT &&
 	         reply.token == monitor->token);
 	/* Outside, and from a silent server it cannot be learnt when we are inside again. */

@@ -304,6 +304,8 @@ int dmonitor_core_step(struct dmonitor_core *core, struct dmonitor_event *event,
 	case DMONITOR_EVENT_STALLED:
 		session_stalled(core);
 		return 0;
+	case DMONITOR_EVENT_REVOKE:
+		return claim_revoke(core, event);
 	case DMONITOR_EVENT_TICK:
 		break;
 	}

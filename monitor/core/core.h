@@ -36,7 +36,10 @@ enum dmonitor_event_kind {
 	/* Nothing but time passed: what is due happens now. Only a held request that writes
 	 * variables waits for another TICK, where something is to be sent already. */
 	DMONITOR_EVENT_TICK,
-	DMONITOR_EVENT_STALLED /* the server itself had stood still: lives are counted anew */
+	DMONITOR_EVENT_STALLED, /* the server itself had stood still: lives are counted anew */
+	/* A client has lost its permission to use a monitor: it leaves the monitor's queues, or its
+	 * loan is recalled. */
+	DMONITOR_EVENT_REVOKE
 };
 
 /* One thing that happened. */
@@ -61,6 +64,9 @@ struct dmonitor_event {
 	                    * for a moment, and tell its clients that they live */
 	uint64_t
 	    limit; /* TICK: serve at most so many of what is due, as a record may ask; 0: all */
+	/* REVOKE, lent for the call. Without a monitor, the client is evicted. */
+	const char *process_id, *monitor_name;
+	bool release; /* REVOKE: an owner loses the monitor, as after a crash */
 };
 
 struct dmonitor_delivery {
@@ -170,8 +176,8 @@ struct dmonitor_core *dmonitor_core_copy(struct dmonitor_core *core,
 /* What the variables of all monitors take, as the limit on them counts. */
 int64_t dmonitor_core_variable_bytes(const struct dmonitor_core *core);
 
-/* The name of a monitor that the client ${process_id} is inside, from ${number} 0 on; NULL: there
- * are no more. */
+/* The name of a monitor that the client ${process_id} holds or waits for, from ${number} 0 on;
+ * NULL: there are no more. */
 const char *dmonitor_core_held(const struct dmonitor_core *core, const char *process_id,
                                size_t number);
 

@@ -62,6 +62,7 @@ struct place {
 	uint64_t token;
 	uint64_t tokens; /* of a loan; 0: it is none */
 	bool recalled;   /* or told with its grant that others want the monitor */
+	bool untold;     /* a polling client has not fetched the grant; not journalled */
 	bool abandoned;
 	/* Of the last WAIT since the last ENTER; no name: there was none. */
 	char condition_name[DMONITOR_NAME_BYTES + 1];
@@ -392,7 +393,9 @@ void loan_end(struct place *place);
 void loan_tell(struct place *place, struct dmonitor_reply *reply);
 /* Ask for ${monitor}, which has an owner, if it is lent and others want it. */
 void loan_recall(struct dmonitor_core *core, struct monitor *monitor);
-/* The same once more for all that ${session} has, as it may not have heard it; how many that is. */
+/* Recall the loan of ${owner}, whether or not other clients want the monitor. */
+void loan_say_recall(struct dmonitor_core *core, struct place *owner);
+/* Recall once more all that ${session} has, as it may not have heard it; how many that is. */
 void loan_recall_again(struct dmonitor_core *core, struct session *session);
 size_t loan_recalls(const struct session *session);
 /* Whether ${place}, inside, owns by ${token}: by that of its grant, or one of its loan. */
@@ -405,6 +408,9 @@ void loan_answer_try(struct dmonitor_core *core, struct place *place, enum dmoni
 /* USING: the monitor is. */
 void loan_in_use(struct dmonitor_core *core, const struct session *session,
                  const struct dmonitor_request *request);
+
+/* core_claims.c: the REVOKE event; returns 0 or ENOMEM. */
+int claim_revoke(struct dmonitor_core *core, const struct dmonitor_event *event);
 
 /* core_status.c */
 /* Attach the variables of the monitor ${name} to ${reply}; they are valid until the next step. */

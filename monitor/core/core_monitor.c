@@ -101,6 +101,7 @@ void place_take(struct dmonitor_core *core, struct place *place)
 	place->state = PLACE_INSIDE;
 	place->since_ns = core->now_ns;
 	place->token = ++core->token;
+	place->untold = true;
 	loan_begin(core, place);
 	place->abandoned = monitor->abandoned;
 	monitor_abandon(monitor, false);

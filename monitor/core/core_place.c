@@ -117,6 +117,7 @@ void place_want(struct place *place, const struct dmonitor_request *request)
 
 void place_tell(struct place *place, struct dmonitor_reply *reply)
 {
+	place->untold = false;
 	reply->token = place->token;
 	loan_tell(place, reply);
 	reply->abandoned = place->abandoned;

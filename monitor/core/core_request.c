@@ -84,6 +84,8 @@ static int sequence_next(struct dmonitor_core *core, struct session *session,
 
 	if (request->error != DMONITOR_CODE_NONE)
 		reply_refuse(&reply, request, request->error);
+	else if (action_functions[request->action] == NULL)
+		reply_refuse(&reply, request, DMONITOR_CODE_UNKNOWN_ACTION);
 	else
 		result = action_functions[request->action](core, session, request, &reply);
 	if (result != 0)
@@ -187,30 +189,24 @@ static int answer_beat(struct dmonitor_core *core, const struct dmonitor_event *
 	return 0;
 }
 
-/* A request that names a session. */
-static int obey_session(struct dmonitor_core *core, struct dmonitor_event *event)
+static int check_of_session(struct dmonitor_core *core, const struct dmonitor_event *event,
+                            struct session *session)
 {
-	const struct dmonitor_request *request = event->request;
-	struct session *session = session_of_secret(core, event);
+	action_check(core, event, session);
+	return 0;
+}
 
-	if (session == NULL || session->peer != event->peer ||
-	    (request->process_id != NULL && strcmp(request->process_id, session->id) != 0))
-		return request_refuse(core, event, DMONITOR_CODE_SESSION_LOST);
-	session_renew(core, session);
-	if (request->seq != 0)
-		return sequence(core, session, event);
-	if (request->error != DMONITOR_CODE_NONE)
-		request_refuse(core, event, request->error);
-	else if (request->action == DMONITOR_ACTION_BEAT)
-		return answer_beat(core, event, session);
-	else if (request->action == DMONITOR_ACTION_CHECK)
-		action_check(core, event, session);
-	else if (request->action == DMONITOR_ACTION_CANCEL)
-		action_cancel_of_session(core, event, session);
-	else if (request->action == DMONITOR_ACTION_USING)
-		loan_in_use(core, session, request);
-	else
-		return bye(core, event, session);
+static int cancel_of_session(struct dmonitor_core *core, const struct dmonitor_event *event,
+                             struct session *session)
+{
+	action_cancel_of_session(core, event, session);
+	return 0;
+}
+
+static int note_using(struct dmonitor_core *core, const struct dmonitor_event *event,
+                      struct session *session)
+{
+	loan_in_use(core, session, event->request);
 	return 0;
 }
 
@@ -234,7 +230,7 @@ static int obey_polling(struct dmonitor_core *core, struct dmonitor_event *event
 	return result;
 }
 
-static int obey_status(struct dmonitor_core *core, const struct dmonitor_event *event)
+static int obey_status(struct dmonitor_core *core, struct dmonitor_event *event)
 {
 	struct dmonitor_reply reply = reply_to(event->request, DMONITOR_STATUS_OK);
 
@@ -247,7 +243,7 @@ static int obey_status(struct dmonitor_core *core, const struct dmonitor_event *
 	return 0;
 }
 
-static int obey_list(struct dmonitor_core *core, const struct dmonitor_event *event)
+static int obey_list(struct dmonitor_core *core, struct dmonitor_event *event)
 {
 	struct dmonitor_reply reply = reply_to(event->request, DMONITOR_STATUS_OK);
 
@@ -259,7 +255,7 @@ static int obey_list(struct dmonitor_core *core, const struct dmonitor_event *ev
 }
 
 /* An operator ends a client: to the others that is its death. */
-static int obey_evict(struct dmonitor_core *core, const struct dmonitor_event *event)
+static int obey_evict(struct dmonitor_core *core, struct dmonitor_event *event)
 {
 	struct session *session;
 
@@ -273,13 +269,65 @@ static int obey_evict(struct dmonitor_core *core, const struct dmonitor_event *e
 	return 0;
 }
 
-static int obey_stop(struct dmonitor_core *core, const struct dmonitor_event *event)
+static int obey_stop(struct dmonitor_core *core, struct dmonitor_event *event)
 {
 	if (!event->local && !core->options.allow_stop)
 		return request_refuse(core, event, DMONITOR_CODE_FORBIDDEN);
 	core->outbox->stop = true;
 	answer_plainly(core, event, DMONITOR_STATUS_STOPPING);
 	return 0;
+}
+
+static int obey_check(struct dmonitor_core *core, struct dmonitor_event *event)
+{
+	action_check(core, event, NULL);
+	return 0;
+}
+
+/* The handlers of each action; a NULL handler refuses it. A session's sequenced requests go to
+ * action_functions instead. */
+static const struct action_handler {
+	int (*without_session)(struct dmonitor_core *core, struct dmonitor_event *event);
+	int (*in_session)(struct dmonitor_core *core, const struct dmonitor_event *event,
+	                  struct session *session);
+} handlers[DMONITOR_ACTION_COUNT] = {
+	[DMONITOR_ACTION_ENTER] = { obey_polling, NULL },
+	[DMONITOR_ACTION_EXIT] = { obey_polling, NULL },
+	[DMONITOR_ACTION_WAIT] = { obey_polling, NULL },
+	[DMONITOR_ACTION_SIGNAL] = { obey_polling, NULL },
+	[DMONITOR_ACTION_BROADCAST] = { obey_polling, NULL },
+	[DMONITOR_ACTION_CHECK_GRANT] = { obey_polling, NULL },
+	[DMONITOR_ACTION_CHECK_AWAKENED] = { obey_polling, NULL },
+	[DMONITOR_ACTION_STOP_SERVER] = { obey_stop, NULL },
+	[DMONITOR_ACTION_HELLO] = { session_hello, NULL },
+	[DMONITOR_ACTION_CANCEL] = { obey_polling, cancel_of_session },
+	[DMONITOR_ACTION_BEAT] = { NULL, answer_beat },
+	[DMONITOR_ACTION_CHECK] = { obey_check, check_of_session },
+	[DMONITOR_ACTION_STATUS] = { obey_status, NULL },
+	[DMONITOR_ACTION_BYE] = { NULL, bye },
+	[DMONITOR_ACTION_WRITE] = { obey_polling, NULL },
+	[DMONITOR_ACTION_USING] = { NULL, note_using },
+	[DMONITOR_ACTION_LIST] = { obey_list, NULL },
+	[DMONITOR_ACTION_EVICT] = { obey_evict, NULL },
+};
+
+/* A request that names a session. */
+static int obey_session(struct dmonitor_core *core, struct dmonitor_event *event)
+{
+	const struct dmonitor_request *request = event->request;
+	struct session *session = session_of_secret(core, event);
+
+	if (session == NULL || session->peer != event->peer ||
+	    (request->process_id != NULL && strcmp(request->process_id, session->id) != 0))
+		return request_refuse(core, event, DMONITOR_CODE_SESSION_LOST);
+	session_renew(core, session);
+	if (request->seq != 0)
+		return sequence(core, session, event);
+	if (request->error != DMONITOR_CODE_NONE)
+		return request_refuse(core, event, request->error);
+	if (handlers[request->action].in_session == NULL)
+		return request_refuse(core, event, DMONITOR_CODE_UNKNOWN_ACTION);
+	return handlers[request->action].in_session(core, event, session);
 }
 
 /* No request but BYE causes more than the answer to itself and to CANCEL, and one grant. */
@@ -295,23 +343,9 @@ int request_obey(struct dmonitor_core *core, struct dmonitor_event *event)
 		return obey_session(core, event);
 	if (request->error != DMONITOR_CODE_NONE)
 		return request_refuse(core, event, request->error);
-	switch (request->action) {
-	case DMONITOR_ACTION_HELLO:
-		return session_hello(core, event);
-	case DMONITOR_ACTION_STATUS:
-		return obey_status(core, event);
-	case DMONITOR_ACTION_LIST:
-		return obey_list(core, event);
-	case DMONITOR_ACTION_EVICT:
-		return obey_evict(core, event);
-	case DMONITOR_ACTION_STOP_SERVER:
-		return obey_stop(core, event);
-	case DMONITOR_ACTION_CHECK:
-		action_check(core, event, NULL);
-		return 0;
-	default:
-		return obey_polling(core, event);
-	}
+	if (handlers[request->action].without_session == NULL)
+		return request_refuse(core, event, DMONITOR_CODE_UNKNOWN_ACTION);
+	return handlers[request->action].without_session(core, event);
 }
 
 int request_step(struct dmonitor_core *core, struct dmonitor_event *event)

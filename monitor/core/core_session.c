@@ -42,7 +42,6 @@ static void session_attach(struct dmonitor_core *core, struct session *session,
 {
 	session_detach(core, session);
 	session->peer = connection->peer;
-	session->absence = ABSENCE_NONE;
 	DL_APPEND(connection->sessions, session);
 	connection->session_count++;
 	if (connection->session_count > core->options.limits.ids)
@@ -275,6 +274,11 @@ static int go_on_here(struct dmonitor_core *core, struct dmonitor_event *event,
 			return ENOMEM;
 		if (connection_room(core, connection) != 0)
 			return refuse_errno(core, event, ENOSPC);
+		/* A grant that was kept for the client is sent only when the client repeats its
+		 * request, so that the server can check its permissions first. */
+		session->absence = ABSENCE_NONE;
+		if (session->pending != NULL)
+			monitor_hand_over(core, session->pending->monitor);
 		session_attach(core, session, connection);
 	}
 	session->attempt = event->request->attempt;
@@ -282,8 +286,6 @@ static int go_on_here(struct dmonitor_core *core, struct dmonitor_event *event,
 	core->resumed++;
 	welcome(core, session, event, true);
 	loan_recall_again(core, session);
-	if (session->pending != NULL)
-		monitor_hand_over(core, session->pending->monitor);
 	return 0;
 }
 

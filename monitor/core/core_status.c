@@ -67,7 +67,7 @@ const char *dmonitor_core_held(const struct dmonitor_core *core, const char *pro
 	HASH_FIND_STR(core->sessions, process_id, session);
 	for (place = session == NULL ? NULL : session->places; place != NULL;
 	     place = place->hh.next)
-		if (place->state == PLACE_INSIDE && number-- == 0)
+		if (place->state != PLACE_OUT && number-- == 0)
 			return place->name;
 	return NULL;
 }

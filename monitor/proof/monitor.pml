@@ -371,13 +371,13 @@ inline serve(x)
 	:: else ->
 		if
 		:: ACTION(request) == HELLO ->
-			c[x].attached = !c[x].gone;
 			c[x].absent = false;
 			c[x].overtaken = false;
-			send_down(x, WELCOME, 0, c[x].done);
 #ifndef MUTANT_NO_GRANT_ON_RESUME
-			hand_over()
+			hand_over();
 #endif
+			c[x].attached = !c[x].gone;
+			send_down(x, WELCOME, 0, c[x].done)
 		:: ACTION(request) != HELLO && seq < c[x].done -> skip /* ignored */
 		:: ACTION(request) != HELLO && seq == c[x].done ->
 			if

@@ -119,6 +119,15 @@ static void add_message(struct dmonitor_text *text, const struct dmonitor_event 
 	}
 }
 
+static void add_revoke(struct dmonitor_text *text, const struct dmonitor_event *event)
+{
+	dmonitor_text_print(text, ",\"process_id\":");
+	dmonitor_text_add_string(text, event->process_id, strlen(event->process_id));
+	if (event->monitor_name != NULL)
+		dmonitor_text_print(text, ",\"monitor_name\":\"%s\",\"release\":%s",
+		                    event->monitor_name, event->release ? "true" : "false");
+}
+
 static void add_carried(struct dmonitor_text *text, const struct dmonitor_variable *variables)
 {
 	const struct dmonitor_variable *first = dmonitor_variable_set(variables);
@@ -153,7 +162,8 @@ void dmonitor_record_event(struct dmonitor_text *text, const struct dmonitor_eve
                            const struct dmonitor_envelope *envelope,
                            const struct dmonitor_outbox *said)
 {
-	static const char *const words[] = { "START", "MESSAGE", "CLOSED", "TICK", "STALLED" };
+	static const char *const words[] = { "START", "MESSAGE", "CLOSED",
+		                             "TICK",  "STALLED", "REVOKE" };
 
 	dmonitor_text_print(text, "{\"event\":\"%s\",\"now_ns\":%" PRId64, words[event->kind],
 	                    event->now_ns);
@@ -171,6 +181,9 @@ void dmonitor_record_event(struct dmonitor_text *text, const struct dmonitor_eve
 	case DMONITOR_EVENT_TICK:
 		if (event->limit > 0)
 			dmonitor_text_print(text, ",\"limit\":%" PRIu64, event->limit);
+		break;
+	case DMONITOR_EVENT_REVOKE:
+		add_revoke(text, event);
 		break;
 	case DMONITOR_EVENT_STALLED:
 		break;

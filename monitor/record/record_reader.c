@@ -21,6 +21,8 @@ struct record_reader {
 	struct dmonitor_frame *frames; /* as they came */
 	size_t frames_room;
 	char server[DMONITOR_ID_BYTES + 1];
+	char process_id[DMONITOR_ID_BYTES + 1],
+	    monitor_name[DMONITOR_NAME_BYTES + 1]; /* of REVOKE */
 	struct record_line line;
 	uint64_t read_bytes;
 	uint64_t all_bytes;
@@ -291,6 +293,23 @@ static const char *read_cause(struct record_line *line, struct record_value caus
 	return line->version < 6 ? NULL : "the CLOSED event has no valid \"cause\" field";
 }
 
+static const char *read_revoke(struct record_reader *reader, struct record_value object)
+{
+	struct dmonitor_event *event = &reader->line.event;
+	const struct record_value name = record_field(object, "monitor_name");
+
+	if (record_string(record_field(object, "process_id"), reader->process_id,
+	                  sizeof(reader->process_id)) < 0)
+		return "the REVOKE event has no valid \"process_id\" field";
+	if (name.text != NULL &&
+	    record_string(name, reader->monitor_name, sizeof(reader->monitor_name)) < 0)
+		return "the REVOKE event has an invalid \"monitor_name\" field";
+	event->process_id = reader->process_id;
+	event->monitor_name = name.text == NULL ? NULL : reader->monitor_name;
+	event->release = record_bool(record_field(object, "release"));
+	return NULL;
+}
+
 static const char *read_said(struct record_reader *reader, struct record_value said)
 {
 	struct record_line *line = &reader->line;
@@ -326,7 +345,8 @@ static const char *read_said(struct record_reader *reader, struct record_value s
 
 static const char *read_event(struct record_reader *reader, struct record_value object)
 {
-	static const char *const words[] = { "START", "MESSAGE", "CLOSED", "TICK", "STALLED" };
+	static const char *const words[] = { "START", "MESSAGE", "CLOSED",
+		                             "TICK",  "STALLED", "REVOKE" };
 	struct record_line *line = &reader->line;
 	const struct record_value word = record_field(object, "event");
 	const struct record_value said = record_field(object, "said");
@@ -351,6 +371,8 @@ static const char *read_event(struct record_reader *reader, struct record_value 
 		fault = read_message(reader, object);
 	else if (line->event.kind == DMONITOR_EVENT_CLOSED)
 		fault = read_cause(line, record_field(object, "cause"));
+	else if (line->event.kind == DMONITOR_EVENT_REVOKE)
+		fault = read_revoke(reader, object);
 	if (fault != NULL)
 		return fault;
 	line->said.stop = record_bool(record_field(object, "stop"));

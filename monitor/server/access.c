@@ -4,7 +4,10 @@
 #include <stdio.h>
 #include <string.h>
 
-/* Whether ${client} may end the client ${id}: whatever that holds must be in its reach. */
+#include "../core/core_claims.h"
+#include "../wire/wire_actions.h"
+
+/* Whether ${client} may evict the client ${id}, and so remove it from all of its monitors. */
 static bool may_evict(const struct key_client *client, const char *id,
                       const struct dmonitor_core *core)
 {
@@ -18,35 +21,62 @@ static bool may_evict(const struct key_client *client, const char *id,
 	return true;
 }
 
-static bool may(const struct key_client *client, const struct dmonitor_request *request,
+/* A polling library assumes that it holds the monitor after a refused CHECK_AWAKENED. If it does
+ * not, the request must reach the core, whose not_waiting tells it that its WAIT has been revoked.
+ */
+static bool ends_revoked_wait(const struct dmonitor_event *event, const struct dmonitor_core *core)
+{
+	return event->request->action == DMONITOR_ACTION_CHECK_AWAKENED &&
+	       dmonitor_core_polls_outside(core, event);
+}
+
+static bool may(const struct key_client *client, const struct dmonitor_event *event,
                 const struct dmonitor_core *core)
 {
-	switch (request->action) {
-	case DMONITOR_ACTION_STOP_SERVER:
-		return client->may_stop;
-	case DMONITOR_ACTION_EVICT:
-		return may_evict(client, request->process_id, core);
-	case DMONITOR_ACTION_LIST: /* what it may not see is taken out of the answer */
-		return client->patterns[KEY_SEE] != NULL;
-	case DMONITOR_ACTION_STATUS: /* whether there is a server may be asked by all */
+	const struct dmonitor_request *request = event->request;
+	const char *monitor = request->monitor_name;
+
+	switch (dmonitor_action_rules[request->action].right) {
+	case RIGHT_LISTED:
+		return true;
+	case RIGHT_USE:
+		return dmonitor_key_client_may(client, KEY_USE, monitor) ||
+		       ends_revoked_wait(event, core);
+	case RIGHT_LEAVE:
+		return (request->changes == NULL &&
+		        request->signal.count + request->broadcast.count == 0) ||
+		       dmonitor_key_client_may(client, KEY_USE, monitor);
+	case RIGHT_INSPECT:
+		return dmonitor_key_client_may(client, KEY_USE, monitor) ||
+		       dmonitor_key_client_may(client, KEY_SEE, monitor);
+	case RIGHT_SEE:
 		if (request->values_of != NULL)
 			return dmonitor_key_client_may(client, KEY_USE, request->values_of);
-		return request->monitor_name == NULL ||
-		       dmonitor_key_client_may(client, KEY_SEE, request->monitor_name);
-	case DMONITOR_ACTION_ENTER:
-		return dmonitor_key_client_may(client, KEY_USE, request->monitor_name);
-	default: /* who is inside has been let in, and is to get out whatever the list says now */
-		return true;
+		return monitor == NULL || dmonitor_key_client_may(client, KEY_SEE, monitor);
+	case RIGHT_SEE_ANY:
+		return client->patterns[KEY_SEE] != NULL;
+	case RIGHT_EVICT:
+		return may_evict(client, request->process_id, core);
+	case RIGHT_STOP:
+		return client->may_stop;
+	case RIGHT_REFUSED:
+		break;
 	}
+	return false;
 }
 
 const char *access_fault(const struct keys *keys, const char *key,
-                         const struct dmonitor_request *request, const struct dmonitor_core *core,
+                         const struct dmonitor_event *event, const struct dmonitor_core *core,
                          char fault[ACCESS_FAULT_BYTES])
 {
+	const struct dmonitor_request *request = event->request;
 	const struct key_client *client;
 
-	if (!dmonitor_keys_concern(keys, key) || request->error != DMONITOR_CODE_NONE)
+	if (request->error != DMONITOR_CODE_NONE)
+		return NULL;
+	if (dmonitor_action_rules[request->action].right == RIGHT_REFUSED)
+		return "The server permits this action to no client";
+	if (!dmonitor_keys_concern(keys, key))
 		return NULL;
 	client = dmonitor_keys_find(keys, key);
 	if (client == NULL && strchr(key, ' ') == NULL)
@@ -57,13 +87,23 @@ const char *access_fault(const struct keys *keys, const char *key,
 		         key, strchr(key, ' ') + 1);
 		return fault;
 	}
-	if (may(client, request, core))
+	if (may(client, event, core))
 		return NULL;
 	snprintf(fault, ACCESS_FAULT_BYTES, "Client %s has no permission for %s%s%.64s",
 	         client->name, dmonitor_action_word(request->action),
 	         request->monitor_name == NULL ? "" : " on ",
 	         request->monitor_name == NULL ? "" : request->monitor_name);
 	return fault;
+}
+
+bool access_may_use(const struct keys *keys, const char *key, const char *monitor)
+{
+	const struct key_client *client;
+
+	if (!dmonitor_keys_concern(keys, key))
+		return true;
+	client = dmonitor_keys_find(keys, key);
+	return client != NULL && dmonitor_key_client_may(client, KEY_USE, monitor);
 }
 
 void access_trim(const struct keys *keys, const char *key, struct dmonitor_list *list)

@@ -1,4 +1,4 @@
-/* access.h: who may do what, of those who came by a key. */
+/* access.h: checks requests against the key file, by the action table in wire/wire_actions.c. */
 #ifndef DMONITOR_ACCESS_H
 #define DMONITOR_ACCESS_H
 
@@ -7,12 +7,14 @@
 
 enum { ACCESS_FAULT_BYTES = 160 };
 
-/* Why who came by ${key} may not ask ${core} for ${request}, in ${fault}; NULL: it may. Who needed
- * no key, "", may do all.
- */
+/* Why the client with ${key} may not send the message ${event}, possibly written to ${fault}; NULL
+ * if it may. A client that needed no key ("") may send every action in the table. */
 const char *access_fault(const struct keys *keys, const char *key,
-                         const struct dmonitor_request *request, const struct dmonitor_core *core,
+                         const struct dmonitor_event *event, const struct dmonitor_core *core,
                          char fault[ACCESS_FAULT_BYTES]);
+
+/* Whether the client with ${key} may use ${monitor}. */
+bool access_may_use(const struct keys *keys, const char *key, const char *monitor);
 
 /* Leave in ${list} only what it may see. */
 void access_trim(const struct keys *keys, const char *key, struct dmonitor_list *list);

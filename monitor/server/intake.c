@@ -2,6 +2,7 @@
 #include "intake.h"
 
 #include "../clock.h"
+#include "../wire/wire_actions.h"
 
 /* Who leaves so much of its answers unread is told no lists and no values any more. */
 enum { UNREAD_BYTES = 128 << 10 };
@@ -30,7 +31,7 @@ static bool may_ask_much(const struct intake *intake, struct stream *stream,
 
 static bool tells_much(const struct dmonitor_request *request)
 {
-	return request->action == DMONITOR_ACTION_STATUS || request->action == DMONITOR_ACTION_LIST;
+	return dmonitor_action_has(request->action, ACTION_COSTLY);
 }
 
 static int refuse(struct dmonitor_envelope *envelope, struct dmonitor_request *request)

@@ -19,6 +19,7 @@
 #include "endpoints.h"
 #include "journal.h"
 #include "metrics.h"
+#include "revocation.h"
 #include "server_descriptors.h"
 #include "server_identity.h"
 #include "server_log.h"
@@ -40,6 +41,7 @@ struct server {
 	struct journal *journal;    /* NULL: nothing outlives the server */
 	int64_t ahead_ns;           /* of our clock: the core goes on by another machine's */
 	struct server_keys keys;
+	struct revocation revocation;
 	struct metrics_file metrics;
 	const char *asker; /* the key of who has sent the message that is served */
 };
@@ -96,18 +98,19 @@ static int step_with(struct server *server, struct dmonitor_event *event,
 		server->tokens_ended = true;
 		return result;
 	}
+	/* First recorded, then sent: whatever a client has heard is in the record. */
+	recorder_note(server->recorder, event, envelope, result, &server->outbox);
+	/* The record keeps the whole list, because a replay does not know the permissions. */
 	for (size_t i = 0; i < server->outbox.count && server->asker != NULL; i++)
 		if (server->outbox.deliveries[i].reply.list != NULL)
 			access_trim(&server->keys.list, server->asker,
 			            server->outbox.deliveries[i].reply.list);
-	/* First recorded, then sent: whatever a client has heard is in the record. */
-	recorder_note(server->recorder, event, envelope, result, &server->outbox);
 	send_outbox(server);
 	server_log_ends(&server->outbox);
 	return result;
 }
 
-static int step(struct server *server, struct dmonitor_event *event)
+static int step(void *server, struct dmonitor_event *event)
 {
 	return step_with(server, event, NULL);
 }
@@ -180,16 +183,27 @@ static int start(struct server *server, const struct server_options *options)
 	return result;
 }
 
+/* A session has a secret. A polling client has only its key to prove who it is. */
+static uint64_t principal_of(const struct server *server, const struct dmonitor_arrival *arrival)
+{
+	if (arrival->request.session != NULL ||
+	    !dmonitor_keys_concern(&server->keys.list, arrival->key))
+		return 0;
+	return dmonitor_digest(0, arrival->key, strlen(arrival->key));
+}
+
 static void serve_message(struct server *server, struct dmonitor_arrival *arrival)
 {
 	struct dmonitor_event event = { .kind = DMONITOR_EVENT_MESSAGE,
 		                        .peer = arrival->peer,
 		                        .local = arrival->local,
 		                        .direct = arrival->direct,
+		                        .principal = principal_of(server, arrival),
 		                        .request = &arrival->request };
 	char room[ACCESS_FAULT_BYTES];
+	const int result = revocation_before_message(&server->revocation, arrival->key, &event);
 	const char *forbidden =
-	    access_fault(&server->keys.list, arrival->key, &arrival->request, server->core, room);
+	    access_fault(&server->keys.list, arrival->key, &event, server->core, room);
 
 	if (forbidden != NULL) {
 		dmonitor_request_refuse(&arrival->request, DMONITOR_CODE_FORBIDDEN, "%s",
@@ -197,15 +211,14 @@ static void serve_message(struct server *server, struct dmonitor_arrival *arriva
 		arrival->envelope.forbidden = forbidden;
 		server_log(LOG_WARNS, "request refused: %s", forbidden);
 	}
-	if (arrival->request.session == NULL &&
-	    dmonitor_keys_concern(&server->keys.list, arrival->key))
-		event.principal = dmonitor_digest(0, arrival->key, strlen(arrival->key));
 	server->asker = arrival->key;
 	if (arrival->request.action == DMONITOR_ACTION_HELLO)
 		getrandom(event.random, sizeof(event.random), 0);
 	/* Without memory the request has had no effect, and the client must not wait for it. */
-	if (step_with(server, &event, &arrival->envelope) != 0)
+	if (result != 0 || step_with(server, &event, &arrival->envelope) != 0)
 		dmonitor_transport_drop(server->transport, arrival->peer);
+	else
+		revocation_after_message(&server->revocation, arrival->key, &event);
 	server->asker = NULL;
 	if (arrival->heavy)
 		dmonitor_transport_charge(server->transport, arrival->peer);
@@ -279,6 +292,7 @@ static int serve(struct server *server)
 			break;
 		case DMONITOR_ARRIVAL_HANGUP:
 			server_keys_read_again(&server->keys, server->transport);
+			revocation_after_reload(&server->revocation);
 			break;
 		case DMONITOR_ARRIVAL_SIGNAL:
 			return 0;
@@ -361,6 +375,11 @@ static int open_core(struct server *server, const struct server_options *options
 		result = ENOMEM;
 	if (result == 0)
 		result = dmonitor_transport_new(&options->gate, &server->transport);
+	server->revocation = (struct revocation){ .keys = &server->keys.list,
+		                                  .core = server->core,
+		                                  .transport = server->transport,
+		                                  .step = step,
+		                                  .context = server };
 	if (result == 0)
 		return 0;
 	fprintf(stderr, "monitor_server: cannot start: %s\n", strerror(result));

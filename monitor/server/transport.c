@@ -338,6 +338,14 @@ void dmonitor_transport_set_keys(struct dmonitor_transport *transport, const str
 			peers_let_go(transport, peer);
 }
 
+void dmonitor_transport_each_peer(const struct dmonitor_transport *transport,
+                                  void (*visit)(void *context, uint64_t peer, const char *key),
+                                  void *context)
+{
+	for (const struct peer *peer = transport->peers; peer != NULL; peer = peer->hh.next)
+		visit(context, peer->number, peer->key);
+}
+
 static struct peer *find(const struct dmonitor_transport *transport, uint64_t number)
 {
 	struct peer *peer = transport->served;

@@ -49,6 +49,11 @@ void dmonitor_transport_free(struct dmonitor_transport **transport);
  * no longer on the list are let go. They must stay. */
 void dmonitor_transport_set_keys(struct dmonitor_transport *transport, const struct keys *keys);
 
+/* Call ${visit} for each connection, with the key that it was admitted by. */
+void dmonitor_transport_each_peer(const struct dmonitor_transport *transport,
+                                  void (*visit)(void *context, uint64_t peer, const char *key),
+                                  void *context);
+
 /* Listen at ${endpoint}, as listener_open() does. An encrypted one needs the keys before. */
 int dmonitor_transport_bind(struct dmonitor_transport *transport, const char *endpoint, char *bound,
                             size_t room_bytes);

@@ -164,7 +164,8 @@ static void a_waiter_that_resumes_within_50_ms_is_not_overtaken(void **state)
 	            "20 b CLOSE\n"
 	            "30 a EXIT m\n"
 	            "40 a ENTER m timeout=0\n"
-	            "60 b RESUME path=proxy\n",
+	            "60 b RESUME path=proxy\n"
+	            "62 b REPEAT\n",
 	            "[    2] a welcome release=lease\n"
 	            "[    2] b welcome release=lease\n"
 	            "[    2] c welcome release=lease\n"
@@ -172,7 +173,7 @@ static void a_waiter_that_resumes_within_50_ms_is_not_overtaken(void **state)
 	            "[   32] a success m next=-\n"
 	            "[   42] a timeout m\n"
 	            "[   62] b welcome resumed last=1 release=lease\n"
-	            "[   62] b granted m #2\n");
+	            "[   64] b granted m #2\n");
 }
 
 static void an_overtaken_waiter_keeps_its_position(void **state)
@@ -287,7 +288,8 @@ static void a_signal_is_kept_for_the_only_waiter(void **state)
 	            "20 b CLOSE\n"
 	            "21 c CLOSE\n"
 	            "100 a EXIT m signal=x\n"
-	            "200 b RESUME path=proxy\n",
+	            "200 b RESUME path=proxy\n"
+	            "202 b REPEAT\n",
 	            "[    2] a welcome release=lease\n"
 	            "[    2] b welcome release=lease\n"
 	            "[    2] c welcome release=lease\n"
@@ -296,7 +298,7 @@ static void a_signal_is_kept_for_the_only_waiter(void **state)
 	            "[   20] a granted m #3\n"
 	            "[  102] a success m next=- woken=1\n"
 	            "[  202] b welcome resumed last=2 release=lease\n"
-	            "[  202] b granted_after_wait m x #4\n");
+	            "[  204] b granted_after_wait m x #4\n");
 }
 
 static void an_overtaken_waiter_does_not_hold_up_turns(void **state)

@@ -431,6 +431,24 @@ static void operate(struct storm *storm, struct storm_client *client)
 	send_request(storm, client, request);
 }
 
+/* A client loses its permission to use a monitor. */
+static void revoke_claim(struct storm *storm, struct storm_client *client)
+{
+	const int monitor = (int)draw(storm, MONITORS);
+	struct dmonitor_event event = { .kind = DMONITOR_EVENT_REVOKE,
+		                        .process_id = client->id,
+		                        .monitor_name = monitor_names[monitor],
+		                        .release = draw(storm, 2) == 0 };
+
+	if (draw(storm, 10) == 0) {
+		event.monitor_name = NULL;
+		note_end(storm, client);
+	} else if (event.release) {
+		note_release(storm, client, monitor);
+	}
+	step(storm, &event);
+}
+
 static void pass_time(struct storm *storm)
 {
 	struct dmonitor_event tick = { .kind = draw(storm, 50) == 0 ? DMONITOR_EVENT_STALLED
@@ -458,6 +476,8 @@ static void act(struct storm *storm)
 		pass_time(storm);
 	else if (client->peer == 0 && storm->seed % 2 == 0 && what < 85)
 		return; /* it stays disconnected for long enough to be overtaken */
+	else if (what == 99)
+		revoke_claim(storm, client);
 	else if (client->peer == 0)
 		connect_client(storm, client);
 	else if (what < 18 || (what < 24 && client->pending && storm->seed % 2 == 0))

@@ -29,35 +29,28 @@ enum {
 
 #define DMONITOR_INTEGER_MAX INT64_C(9007199254740991) /* 2^53 - 1: exact in every JSON reader */
 
-/* Each action, in the order of docs/protocol.md. */
-/* clang-format off */
-#define DMONITOR_ACTIONS(X) \
-	X(ENTER) \
-	X(EXIT) \
-	X(WAIT) \
-	X(SIGNAL) \
-	X(BROADCAST) \
-	X(CHECK_GRANT) \
-	X(CHECK_AWAKENED) \
-	X(STOP_SERVER) \
-	X(HELLO) \
-	X(CANCEL) \
-	X(BEAT) \
-	X(CHECK) \
-	X(STATUS) \
-	X(BYE) \
-	X(WRITE) \
-	X(USING) \
-	X(LIST) \
-	X(EVICT)
-/* clang-format on */
-
+/* Each action, in the order of docs/protocol.md. wire_actions.c has a row for each. */
 enum dmonitor_action {
 	DMONITOR_ACTION_NONE,
-#define X(name) DMONITOR_ACTION_##name,
-	DMONITOR_ACTIONS(X)
-#undef X
-	    DMONITOR_ACTION_COUNT
+	DMONITOR_ACTION_ENTER,
+	DMONITOR_ACTION_EXIT,
+	DMONITOR_ACTION_WAIT,
+	DMONITOR_ACTION_SIGNAL,
+	DMONITOR_ACTION_BROADCAST,
+	DMONITOR_ACTION_CHECK_GRANT,
+	DMONITOR_ACTION_CHECK_AWAKENED,
+	DMONITOR_ACTION_STOP_SERVER,
+	DMONITOR_ACTION_HELLO,
+	DMONITOR_ACTION_CANCEL,
+	DMONITOR_ACTION_BEAT,
+	DMONITOR_ACTION_CHECK,
+	DMONITOR_ACTION_STATUS,
+	DMONITOR_ACTION_BYE,
+	DMONITOR_ACTION_WRITE,
+	DMONITOR_ACTION_USING,
+	DMONITOR_ACTION_LIST,
+	DMONITOR_ACTION_EVICT,
+	DMONITOR_ACTION_COUNT
 };
 
 /* Each status of a reply: name in the code, word on the wire. */
@@ -111,6 +104,9 @@ enum dmonitor_status {
 	X(FORBIDDEN, "forbidden", "Remote clients cannot stop this server (see --allow-stop)")     \
 	X(LIMIT, "limit", "Server limit reached")                                                  \
 	X(UNKNOWN_CLIENT, "unknown_client", "No client has this process_id")
+
+/* The message of a request that the server ends because its client has lost use=. */
+#define DMONITOR_REVOKED_SENTENCE "The client no longer has permission to use this monitor"
 
 enum dmonitor_code {
 	DMONITOR_CODE_NONE,

@@ -108,17 +108,6 @@ bool dmonitor_json_token(const cJSON *item, uint64_t *token)
 	return true;
 }
 
-const char *dmonitor_action_word(enum dmonitor_action action)
-{
-	static const char *const words[] = { "none",
-#define X(name) #name,
-		                             DMONITOR_ACTIONS(X)
-#undef X
-	};
-
-	return words[action];
-}
-
 const char *dmonitor_status_word(enum dmonitor_status status)
 {
 	static const char *const words[] = { "none",

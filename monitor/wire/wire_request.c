@@ -10,28 +10,29 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "wire_actions.h"
+
 /* DENIAL is a flag that stands for false. */
 enum kind { NAME, ID, SHORT_TEXT, INTEGER, TOKEN, FLAG, DENIAL, NAMES };
 
-#define BIT(action) (1u << DMONITOR_ACTION_##action)
+/* A set of actions names each by its own bit, or several by a trait from the action table. */
+#define BIT(action) (UINT64_C(1) << DMONITOR_ACTION_##action)
+#define HAS(trait)  ((uint64_t)ACTION_##trait << 32)
+_Static_assert(DMONITOR_ACTION_COUNT <= 32, "the bits of actions and traits overlap");
 
-enum {
-	SEQUENCED = BIT(ENTER) | BIT(EXIT) | BIT(WAIT) | BIT(SIGNAL) | BIT(BROADCAST) | BIT(WRITE),
-	CHECKS = BIT(CHECK_GRANT) | BIT(CHECK_AWAKENED),
-	OF_SESSION =
-	    SEQUENCED | BIT(HELLO) | BIT(CANCEL) | BIT(BEAT) | BIT(CHECK) | BIT(BYE) | BIT(USING),
-	UNSEQUENCED = BIT(HELLO) | BIT(CANCEL) | BIT(BEAT) | BIT(CHECK) | BIT(STATUS) | BIT(BYE) |
-	              BIT(LIST) | BIT(EVICT)
-};
+static uint64_t bits_of(enum dmonitor_action action)
+{
+	return UINT64_C(1) << action | (uint64_t)dmonitor_action_rules[action].traits << 32;
+}
 
 struct field {
 	const char *key;
 	enum kind kind;
 	size_t offset;
-	unsigned actions;  /* where it means something */
-	unsigned always;   /* where it must be */
-	unsigned push;     /* where it must be besides, when there is a session */
-	unsigned polling;  /* where it must be besides, when there is none */
+	uint64_t actions;  /* where it means something */
+	uint64_t always;   /* where it must be */
+	uint64_t push;     /* where it must be besides, when there is a session */
+	uint64_t polling;  /* where it must be besides, when there is none */
 	int64_t low, high; /* of an INTEGER */
 };
 
@@ -42,21 +43,22 @@ static const struct field fields[] = {
 	{ .key = "session",
 	  .kind = SHORT_TEXT,
 	  .offset = AT(session),
-	  .actions = OF_SESSION,
-	  .always = BIT(BEAT) | BIT(BYE) | BIT(USING) },
+	  .actions = HAS(IN_SESSION),
+	  .always = HAS(NEEDS_SESSION) },
 	{ .key = "seq",
 	  .kind = INTEGER,
 	  .offset = AT(seq),
-	  .actions = SEQUENCED,
-	  .push = SEQUENCED,
+	  .actions = HAS(SEQUENCED),
+	  .push = HAS(SEQUENCED),
 	  .low = 1,
 	  .high = DMONITOR_INTEGER_MAX },
-	{ .key = "ref", .kind = SHORT_TEXT, .offset = AT(ref), .actions = UNSEQUENCED },
+	{ .key = "ref", .kind = SHORT_TEXT, .offset = AT(ref), .actions = HAS(TAKES_REF) },
 	{ .key = "monitor_name",
 	  .kind = NAME,
 	  .offset = AT(monitor_name),
-	  .actions = SEQUENCED | CHECKS | BIT(CANCEL) | BIT(CHECK) | BIT(STATUS) | BIT(USING),
-	  .always = SEQUENCED | CHECKS | BIT(CHECK) | BIT(USING),
+	  .actions =
+	      HAS(SEQUENCED) | HAS(POLLS) | BIT(CANCEL) | BIT(CHECK) | BIT(STATUS) | BIT(USING),
+	  .always = HAS(SEQUENCED) | HAS(POLLS) | BIT(CHECK) | BIT(USING),
 	  .polling = BIT(CANCEL) },
 	{ .key = "condition_name",
 	  .kind = NAME,
@@ -66,9 +68,9 @@ static const struct field fields[] = {
 	{ .key = "process_id",
 	  .kind = ID,
 	  .offset = AT(process_id),
-	  .actions = OF_SESSION | CHECKS | BIT(EVICT),
-	  .always = BIT(HELLO) | CHECKS | BIT(EVICT),
-	  .polling = SEQUENCED | BIT(CANCEL) },
+	  .actions = HAS(IN_SESSION) | HAS(POLLS) | BIT(EVICT),
+	  .always = BIT(HELLO) | HAS(POLLS) | BIT(EVICT),
+	  .polling = HAS(SEQUENCED) | BIT(CANCEL) },
 	{ .key = "cancel_seq",
 	  .kind = INTEGER,
 	  .offset = AT(cancel_seq),
@@ -127,7 +129,7 @@ static const struct field fields[] = {
 	  .high = DMONITOR_INTEGER_MAX },
 	{ .key = "names", .kind = FLAG, .offset = AT(names), .actions = BIT(STATUS) },
 	{ .key = "values_of", .kind = NAME, .offset = AT(values_of), .actions = BIT(STATUS) },
-	{ .key = "reply", .kind = DENIAL, .offset = AT(unanswered), .actions = ~0u },
+	{ .key = "reply", .kind = DENIAL, .offset = AT(unanswered), .actions = UINT64_MAX },
 	{ .key = "abandoned", .kind = FLAG, .offset = AT(abandoned), .actions = BIT(EXIT) },
 	{ .key = "leave", .kind = FLAG, .offset = AT(leave), .actions = BIT(EXIT) },
 	{ .key = "lend", .kind = FLAG, .offset = AT(lend), .actions = BIT(ENTER) | BIT(WAIT) },
@@ -175,7 +177,8 @@ static const char *field_fault(const cJSON *item)
 static enum dmonitor_action action_of(const char *word)
 {
 	for (int action = 1; action < DMONITOR_ACTION_COUNT; action++)
-		if (strcmp(dmonitor_action_word((enum dmonitor_action)action), word) == 0)
+		if (dmonitor_action_rules[action].word != NULL &&
+		    strcmp(dmonitor_action_rules[action].word, word) == 0)
 			return (enum dmonitor_action)action;
 	return DMONITOR_ACTION_NONE;
 }
@@ -287,11 +290,11 @@ static int read_field(const cJSON *item, const struct field *field,
 static int read_fields(const cJSON *root, const struct dmonitor_frame *values,
                        struct dmonitor_request *request)
 {
-	const unsigned bit = 1u << request->action;
+	const uint64_t bit = bits_of(request->action);
 
 	for (const struct field *field = fields; field < fields + FIELD_COUNT; field++) {
 		const cJSON *item;
-		unsigned needed = field->always;
+		uint64_t needed = field->always;
 
 		/* Without a known action, only what the answer repeats is of interest. */
 		if (!(field->actions & bit) && request->action != DMONITOR_ACTION_NONE)
@@ -345,11 +348,6 @@ static int parse(const char *bytes, size_t size_bytes, struct dmonitor_request *
 		request->tree = NULL;
 	}
 	return 0;
-}
-
-bool dmonitor_action_is_sequenced(enum dmonitor_action action)
-{
-	return (SEQUENCED & 1u << action) != 0;
 }
 
 int dmonitor_request_decode(const char *bytes, size_t size_bytes, size_t frames,
@@ -441,7 +439,7 @@ char *dmonitor_request_encode(const struct dmonitor_request *request)
 
 	dmonitor_json_add_text(&json, "action", dmonitor_action_word(request->action));
 	for (const struct field *field = fields; field < fields + FIELD_COUNT; field++)
-		if (field->actions & 1u << request->action)
+		if (field->actions & bits_of(request->action))
 			add_field(&json, field, request);
 	if (request->wants_variables)
 		dmonitor_json_add_token(&json, "variables_since", request->variables_since);

@@ -8,6 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "wire_actions.h"
+
 const struct dmonitor_variable *dmonitor_variable_set(const struct dmonitor_variable *variable)
 {
 	while (variable != NULL && variable->unset)
@@ -175,8 +177,7 @@ static int read_changes(const cJSON *set, const cJSON *unset, size_t count,
 
 static bool writes(const struct dmonitor_request *request)
 {
-	return request->action == DMONITOR_ACTION_EXIT || request->action == DMONITOR_ACTION_WAIT ||
-	       request->action == DMONITOR_ACTION_WRITE;
+	return dmonitor_action_has(request->action, ACTION_WRITES_VALUES);
 }
 
 void dmonitor_json_check_frames(const cJSON *root, size_t frames, struct dmonitor_request *request)
@@ -206,11 +207,9 @@ int dmonitor_json_read_variables(const cJSON *root, const struct dmonitor_frame 
 {
 	const cJSON *set = dmonitor_json_item(root, "set");
 	const cJSON *unset = dmonitor_json_item(root, "unset");
-	const enum dmonitor_action action = request->action;
 	size_t count;
 
-	if (action == DMONITOR_ACTION_ENTER || action == DMONITOR_ACTION_WAIT ||
-	    action == DMONITOR_ACTION_CHECK_GRANT || action == DMONITOR_ACTION_CHECK_AWAKENED)
+	if (dmonitor_action_has(request->action, ACTION_READS_VALUES))
 		read_since(root, request);
 	if (request->values_of != NULL && (request->monitor_name != NULL || request->names))
 		dmonitor_request_refuse(request, DMONITOR_CODE_BAD_FIELD,

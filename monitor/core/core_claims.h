@@ -1,0 +1,51 @@
+/*
+ * core_claims.h: read-only views of the monitors that clients hold or wait for. The server compares
+ * them with the clients' permissions, and withdraws a claim with DMONITOR_EVENT_REVOKE.
+ */
+#ifndef DMONITOR_CORE_CLAIMS_H
+#define DMONITOR_CORE_CLAIMS_H
+
+#include "core.h"
+
+enum dmonitor_claim_state {
+	DMONITOR_CLAIM_PENDING, /* in the entry queue, or waiting on a condition */
+	DMONITOR_CLAIM_GRANTED, /* the owner, but the client has not received the grant */
+	DMONITOR_CLAIM_HELD,
+	DMONITOR_CLAIM_LENT
+};
+
+struct dmonitor_claim {
+	char process_id[DMONITOR_ID_BYTES + 1];
+	char monitor_name[DMONITOR_NAME_BYTES + 1];
+	enum dmonitor_claim_state state;
+	bool session_waits; /* a session's WAIT for this monitor has not returned */
+};
+
+/* Pass each claim of the clients on ${peer} to ${visit}, which must not step the core. */
+void dmonitor_core_claims(const struct dmonitor_core *core, dmonitor_peer peer,
+                          void (*visit)(void *context, const struct dmonitor_claim *claim),
+                          void *context);
+
+/* Find the claim that the message ${event} refers to, if its client is on the event's connection.
+ */
+bool dmonitor_core_claim_of(const struct dmonitor_core *core, const struct dmonitor_event *event,
+                            struct dmonitor_claim *claim);
+
+/* Whether the message ${event} names a client that is disconnected or on another connection. */
+bool dmonitor_core_is_elsewhere(const struct dmonitor_core *core,
+                                const struct dmonitor_event *event);
+
+/* Whether the message ${event} is the latest request of a client on its connection, and not a
+ * duplicate of an earlier one or out of sequence. Call it after the step. */
+bool dmonitor_core_is_latest(const struct dmonitor_core *core, const struct dmonitor_event *event);
+
+/* Whether the message ${event} names a polling client that is on no other connection and does not
+ * own the monitor. A poll then cannot return a grant. */
+bool dmonitor_core_polls_outside(const struct dmonitor_core *core,
+                                 const struct dmonitor_event *event);
+
+/* The request on ${peer} that waits for its process_id to become free, or NULL. */
+const struct dmonitor_request *dmonitor_core_deferred(const struct dmonitor_core *core,
+                                                      dmonitor_peer peer);
+
+#endif
