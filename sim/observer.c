@@ -11,6 +11,7 @@
 #include <cjson/cJSON.h>
 #include <zmq.h>
 
+#include "../monitor/client/zeromq_socket.h"
 #include "../monitor/clock.h"
 #include "../monitor/wire/endpoint.h"
 #include "../monitor/wire/keys.h"
@@ -111,19 +112,16 @@ static void connect_to(void *socket, char *address, const char *endpoint)
 {
 	const char *path = dmonitor_keys_of(address, endpoint);
 	const char *over_zeromq = endpoint_over_zeromq(address);
-	char fault[KEY_FAULT_BYTES], public_key[KEY_TEXT_BYTES];
+	char fault[KEY_FAULT_BYTES];
 	struct keys keys;
 
 	if (endpoint_is_encrypted(address)) {
 		if (path == NULL || dmonitor_keys_read(path, &keys, fault) != 0)
 			return;
-		zmq_curve_public(public_key, keys.secret);
-		zmq_setsockopt(socket, ZMQ_CURVE_SERVERKEY, keys.server, sizeof(keys.server));
-		zmq_setsockopt(socket, ZMQ_CURVE_PUBLICKEY, public_key, sizeof(public_key));
-		zmq_setsockopt(socket, ZMQ_CURVE_SECRETKEY, keys.secret, sizeof(keys.secret));
+		dmonitor_zeromq_set_keys(socket, &keys);
 		dmonitor_keys_fini(&keys);
 	}
-	zmq_connect(socket, over_zeromq != NULL ? over_zeromq : address);
+	dmonitor_zeromq_connect_all(socket, over_zeromq != NULL ? over_zeromq : address);
 }
 
 static void set_option(void *socket, int option, int value)
@@ -142,8 +140,6 @@ static void *open_socket(void *context, const char *endpoint)
 	set_option(socket, ZMQ_SNDTIMEO, REPLY_MS);
 	set_option(socket, ZMQ_RECONNECT_IVL, RECONNECT_MS);
 	set_option(socket, ZMQ_LINGER, 0);
-	set_option(socket, ZMQ_IMMEDIATE, 1);
-	set_option(socket, ZMQ_IPV6, strchr(endpoint, '[') != NULL);
 	while (list != NULL && (address = endpoint_cut(&rest)) != NULL)
 		connect_to(socket, address, endpoint);
 	free(list);

@@ -142,15 +142,14 @@ static int report(const struct crew *crew, int64_t duration_ns)
  * this machine. */
 static void print_invitation(const struct options *options, const char *endpoint)
 {
-	static const char everywhere[] = "tcp://0.0.0.0:";
 	const bool other = strcmp(options->gathering, OPTIONS_GATHERING) != 0;
 	char host[128] = "HOST", reached[256];
 
 	snprintf(reached, sizeof(reached), "%s", endpoint);
-	if (strncmp(endpoint, everywhere, strlen(everywhere)) == 0) {
+	if (strstr(endpoint, "tcp://0.0.0.0:") == endpoint ||
+	    strstr(endpoint, "tcp://[::]:") == endpoint) {
 		gethostname(host, sizeof(host) - 1);
-		snprintf(reached, sizeof(reached), "tcp://%s:%s", host,
-		         endpoint + strlen(everywhere));
+		snprintf(reached, sizeof(reached), "tcp://%s%s", host, strrchr(endpoint, ':'));
 	}
 	printf("waiting for workers; start them on any machine that can reach the server:\n");
 	for (int i = 0; i < 2; i++) {

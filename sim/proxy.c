@@ -3,6 +3,7 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
+#include <netdb.h>
 #include <netinet/in.h>
 #include <signal.h>
 #include <stdio.h>
@@ -10,10 +11,10 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
-#include <sys/un.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "../monitor/wire/endpoint.h"
 #include "interrupt.h"
 #include "proxy_relay.h"
 
@@ -28,51 +29,27 @@ struct proxy {
 	struct proxy_counts *counts; /* shared */
 };
 
-static int read_tcp(const char *text, struct proxy_plan *plan)
+static int read_server(const char *text, struct proxy_plan *plan)
 {
-	struct sockaddr_in *address = (struct sockaddr_in *)(void *)&plan->server;
-	const char *colon = strrchr(text, ':');
-	char host[64], *end;
-	unsigned long port;
+	const struct addrinfo hints = { .ai_socktype = SOCK_STREAM, .ai_flags = AI_NUMERICHOST };
+	struct endpoint endpoint;
+	struct addrinfo *found;
+	char port[8];
 
-	if (colon == NULL || (size_t)(colon - text) >= sizeof(host))
+	if (endpoint_read(text, false, &endpoint) != NULL || endpoint.zeromq != NULL)
 		return EINVAL;
-	memcpy(host, text, (size_t)(colon - text));
-	host[colon - text] = '\0';
-	port = strtoul(colon + 1, &end, 10);
-	if (*end != '\0' || port == 0 || port > UINT16_MAX ||
-	    inet_pton(AF_INET, host, &address->sin_addr) != 1)
+	if (endpoint.host[0] == '\0') {
+		plan->server_bytes = endpoint.path_bytes;
+		memcpy(&plan->server, &endpoint.path, sizeof(endpoint.path));
+		return 0;
+	}
+	snprintf(port, sizeof(port), "%u", endpoint.port);
+	if (getaddrinfo(endpoint.host, port, &hints, &found) != 0)
 		return EINVAL;
-	address->sin_family = AF_INET;
-	address->sin_port = htons((uint16_t)port);
-	plan->server_bytes = sizeof(*address);
+	plan->server_bytes = found->ai_addrlen;
+	memcpy(&plan->server, found->ai_addr, found->ai_addrlen);
+	freeaddrinfo(found);
 	return 0;
-}
-
-/* A name that begins with @ is in the abstract name space, where a 0 stands for it. */
-static int read_ipc(const char *text, struct proxy_plan *plan)
-{
-	struct sockaddr_un *address = (struct sockaddr_un *)(void *)&plan->server;
-	const size_t length = strlen(text);
-
-	if (length == 0 || length >= sizeof(address->sun_path))
-		return EINVAL;
-	address->sun_family = AF_UNIX;
-	memcpy(address->sun_path, text, length);
-	if (text[0] == '@')
-		address->sun_path[0] = '\0';
-	plan->server_bytes =
-	    (socklen_t)(offsetof(struct sockaddr_un, sun_path) + length + (text[0] == '@' ? 0 : 1));
-	return 0;
-}
-
-static int read_server(const char *endpoint, struct proxy_plan *plan)
-{
-	if (strncmp(endpoint, "tcp://", 6) == 0)
-		return read_tcp(endpoint + 6, plan);
-	if (strncmp(endpoint, "ipc://", 6) == 0)
-		return read_ipc(endpoint + 6, plan);
-	return EINVAL;
 }
 
 /* Listen on a port of the system's choice. */

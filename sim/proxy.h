@@ -42,7 +42,8 @@ struct proxy_counts {
 /**
  * proxy_start(server, links, seed, proxy, error, room_bytes):
  * Start a proxy with so many links, each on tcp://127.0.0.1:*, before ${server}: tcp://HOST:PORT
- * with a numeric host, ipc://PATH or ipc://@NAME. What it does to which message is drawn from
+ * with an IPv4 or IPv6 address, ipc://PATH or ipc://@NAME. What it does to which message is drawn
+ * from
  * ${seed}.
  *
  * Owns     on 0 the caller owns *${proxy} until proxy_stop(). It is killed when the calling thread

@@ -211,7 +211,7 @@ static int connect_server(const struct proxy_plan *plan)
 		close(fd);
 		return -1;
 	}
-	if (plan->server.ss_family == AF_INET)
+	if (plan->server.ss_family != AF_UNIX)
 		setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof(one));
 	return fd;
 }

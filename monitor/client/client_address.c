@@ -2,12 +2,20 @@
 #include "client_address.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "../wire/endpoint.h"
+#include "../wire/zmtp.h"
 #include "client_lookup.h"
+
+/* A resolver that replies in this time does not make the first attempt over libzmq fail. */
+enum { FIRST_LOOKUP_MS = 20 };
+
+/* The time for one of several addresses in the first round, and how often it is doubled. */
+enum { PATIENCE_MS = 250, DOUBLINGS = 4 };
 
 struct dmonitor_address {
 	struct dmonitor_address *next; /* of the same list, in a ring */
@@ -19,8 +27,12 @@ struct dmonitor_address {
 	struct addrinfo *found; /* of tcp */
 	struct dmonitor_lookup *lookup;
 	bool is_name;
-	int error;    /* of the last connection; 0: none */
-	int no_names; /* of the last lookup; 0: none */
+	int error;         /* of the last connection; 0: none */
+	int no_names;      /* of the last lookup; 0: none */
+	bool cut;          /* see dmonitor_address_was_cut() */
+	unsigned attempts; /* over libzmq; the last one's number selects its address */
+	bool reached;      /* that attempt has succeeded */
+	char refusal[ZMTP_COMMAND_BYTES]; /* the reason of an ERROR; "": none has come */
 };
 
 /* Cut the keys' file off the text, which was in ${list}, and read it, where that is encrypted. */
@@ -164,6 +176,8 @@ int dmonitor_address_seek(struct dmonitor_address *address)
 {
 	int result;
 
+	if (address->refusal[0] != '\0')
+		return EKEYREJECTED;
 	if (address->lookup != NULL && dmonitor_lookup_done(address->lookup))
 		end_lookup(address);
 	if (!address->is_name || address->lookup != NULL)
@@ -187,8 +201,70 @@ int dmonitor_address_fd(const struct dmonitor_address *address)
 	return address->lookup == NULL ? -1 : dmonitor_lookup_fd(address->lookup);
 }
 
+/* The address at ${index} when those of IPv4 are counted first. */
+static const struct addrinfo *address_at(const struct addrinfo *all, unsigned index)
+{
+	for (int ipv6 = 0; ipv6 < 2; ipv6++)
+		for (const struct addrinfo *at = all; at != NULL; at = at->ai_next)
+			if ((at->ai_family == AF_INET6) == ipv6 && index-- == 0)
+				return at;
+	return NULL;
+}
+
+const struct addrinfo *dmonitor_address_next(struct dmonitor_address *address, int *patience_ms)
+{
+	const bool first =
+	    address->found == NULL && address->lookup == NULL && address->no_names == 0;
+	const int result = dmonitor_address_seek(address);
+	unsigned count = 0, round;
+
+	if (result != 0)
+		dmonitor_address_blame(address, result);
+	else if (first)
+		poll(&(struct pollfd){ .fd = dmonitor_address_fd(address), .events = POLLIN }, 1,
+		     FIRST_LOOKUP_MS);
+	for (const struct addrinfo *at = dmonitor_address_found(address); at != NULL;
+	     at = at->ai_next)
+		count++;
+	if (count == 0)
+		return NULL;
+	address->attempts += !address->reached;
+	address->reached = false;
+	round = (address->attempts - 1) / count;
+	*patience_ms = count == 1 ? 0 : PATIENCE_MS << (round < DOUBLINGS ? round : DOUBLINGS);
+	return address_at(address->found, (address->attempts - 1) % count);
+}
+
+void dmonitor_address_reached(struct dmonitor_address *address)
+{
+	address->reached = true;
+}
+
+void dmonitor_address_note_error(struct dmonitor_address *address, const struct zmtp_piece *error)
+{
+	zmtp_read_error(error, address->refusal);
+	address->error = EKEYREJECTED;
+}
+
+const char *dmonitor_address_refusal(const struct dmonitor_address *address)
+{
+	const struct dmonitor_address *at = address;
+
+	if (address == NULL)
+		return NULL;
+	while (at->refusal[0] == '\0' && at->next != address)
+		at = at->next;
+	return at->refusal[0] == '\0' ? NULL : at->refusal;
+}
+
 void dmonitor_address_blame(struct dmonitor_address *address, int error)
 {
+	const bool several = address->found != NULL && address->found->ai_next != NULL;
+
+	/* That the machine cannot use one family must not hide what happened in the other. */
+	if (several && address->error != 0 && (error == EADDRNOTAVAIL || error == ENETUNREACH))
+		return;
+	address->cut = error == ENOKEY || (several && address->cut);
 	address->error = error;
 }
 
@@ -236,7 +312,7 @@ const char *dmonitor_address_key_fault(const struct dmonitor_address *address)
 
 bool dmonitor_address_was_cut(const struct dmonitor_address *address)
 {
-	return address->error == ENOKEY;
+	return address->cut;
 }
 
 const char *dmonitor_address_trouble(const struct dmonitor_address *address)

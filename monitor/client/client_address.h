@@ -11,6 +11,7 @@
 #include "../wire/keys.h"
 
 struct dmonitor_address;
+struct zmtp_piece;
 
 /* 0; EINVAL: ${endpoint}, or one of several between commas, is none that one can connect to;
  * EACCES: it needs keys, and ${fault} says what is wrong with them; ENOMEM. */
@@ -30,7 +31,7 @@ const char *dmonitor_address_of_zeromq(const struct dmonitor_address *address);
 const struct keys *dmonitor_address_keys(const struct dmonitor_address *address);
 
 /* Look for them, where that is not being done; what was found before is invalid. 0; or why one can
- * neither look nor knows any. */
+ * neither look nor knows any; EKEYREJECTED: the endpoint has sent an ERROR. */
 int dmonitor_address_seek(struct dmonitor_address *address);
 
 /* Those that are known, until the next seek; NULL: none. */
@@ -38,6 +39,18 @@ const struct addrinfo *dmonitor_address_found(struct dmonitor_address *address);
 
 /* Becomes readable when there are more to be found; -1: nobody looks. */
 int dmonitor_address_fd(const struct dmonitor_address *address);
+
+/* For libzmq, which connects to one address at a time: seek, and return the address to try, valid
+ * until the next seek; NULL: none is known yet. Each call returns the next address, IPv4 first,
+ * unless dmonitor_address_reached() was called since the last one. ${patience_ms} is the time that
+ * the attempt may take; 0: there is no other address. */
+const struct addrinfo *dmonitor_address_next(struct dmonitor_address *address, int *patience_ms);
+void dmonitor_address_reached(struct dmonitor_address *address);
+
+/* Note the ZMTP ERROR ${error}, after which this endpoint is not tried again; and return the reason
+ * that an endpoint of the list has given, or NULL. */
+void dmonitor_address_note_error(struct dmonitor_address *address, const struct zmtp_piece *error);
+const char *dmonitor_address_refusal(const struct dmonitor_address *address);
 
 /* Note that one refused, by an errno value; and tell why the last did, or none was found: NULL: for
  * nothing that is known. */

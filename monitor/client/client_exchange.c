@@ -150,7 +150,8 @@ int dmonitor_ask(dmonitor_session *session, const struct dmonitor_request *reque
 		again = result == 0 ? comes_too_soon(request, reply)
 		                    : repeatable == DMONITOR_AGAIN &&
 		                          (result == ENOTCONN || finds_no_memory(request, result));
-	} while (again && dmonitor_clock_now_ns() < due_ns);
+	} while (again && dmonitor_clock_now_ns() < due_ns &&
+	         !dmonitor_address_refuses(session->where));
 	free(text);
 	return result == ENOMEM ? ENOBUFS : result;
 }

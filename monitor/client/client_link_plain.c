@@ -23,10 +23,11 @@ struct plain {
 	enum phase phase;
 	struct dmonitor_dial dial; /* whose socket is the connection's */
 	bool greeted;
-	bool careful;     /* it has not said all of its greeting until then */
-	bool news;        /* the connection has been made: what could not be sent now can */
-	bool ended;       /* it is gone, or could not be made */
-	int64_t alive_ns; /* when it was last known not to be */
+	bool careful;       /* it has not said all of its greeting until then */
+	bool news;          /* the connection has been made: what could not be sent now can */
+	bool ended;         /* it is gone, or could not be made */
+	int64_t alive_ns;   /* when it was last known not to be */
+	int64_t expires_ns; /* the last thing received was a PING that lives until then; or 0 */
 	struct dmonitor_bytes in, out;
 	size_t scanned;                /* bytes of a reply that is not complete */
 	struct dmonitor_frame *values; /* of the reply that is being taken */
@@ -167,10 +168,12 @@ static bool read_in(struct plain *plain, int flags)
 	}
 	length = recv(plain->dial.socket.fd, plain->in.bytes + plain->in.end,
 	              plain->in.room - plain->in.end, flags);
-	if (length > 0)
+	if (length > 0) {
 		plain->in.end += (size_t)length;
-	else if (length == 0 || (errno != EAGAIN && errno != EINTR))
+		plain->expires_ns = 0;
+	} else if (length == 0 || (errno != EAGAIN && errno != EINTR)) {
 		plain->ended = true;
+	}
 	return length >= 0 || errno != EINTR;
 }
 
@@ -200,6 +203,9 @@ static bool obey(struct plain *plain, const struct zmtp_piece *piece)
 		open_up(plain);
 		return zmtp_is_socket(piece, "ROUTER");
 	case ZMTP_PING:
+		if (zmtp_ping_ttl_ns(piece) > 0 &&
+		    plain->scanned + piece->length == dmonitor_bytes_size(&plain->in))
+			plain->expires_ns = dmonitor_clock_now_ns() + zmtp_ping_ttl_ns(piece);
 		if (!dmonitor_bytes_make_room(&plain->out, sizeof(pong)))
 			return false;
 		dmonitor_bytes_put(&plain->out, pong, zmtp_write_pong(pong, piece));
@@ -264,7 +270,11 @@ static int take_reply(struct plain *plain, struct dmonitor_reply *reply)
 		    plain->greeted, DMONITOR_FRAME_BYTES);
 		int result;
 
-		if (piece.kind == ZMTP_NONE)
+		if (piece.kind == ZMTP_ERROR) {
+			dmonitor_address_note_error(plain->dial.where, &piece);
+			plain->ended = true;
+		}
+		if (piece.kind == ZMTP_NONE || piece.kind == ZMTP_ERROR)
 			return EAGAIN;
 		if (piece.kind == ZMTP_JUNK && !plain->greeted &&
 		    zmtp_wants_keys(bytes, dmonitor_bytes_size(&plain->in)))
@@ -334,12 +344,14 @@ static int take_news(struct plain *plain, struct dmonitor_reply *reply)
 	return plain->ended ? ENOTCONN : EAGAIN;
 }
 
-/* Go on with what ${events} allow; none: the time is over for what was dialled. */
+/* Go on with what ${events} allow; none: the time is over for what was dialled, or a PING. */
 static void go_on(struct plain *plain, short events)
 {
 	if (plain->phase == DIALLING) {
 		dmonitor_dial_go_on(&plain->dial, events != 0);
 		note_dialled(plain);
+	} else if (events == 0) {
+		plain->ended = true;
 	} else if ((events & ~POLLOUT) != 0) {
 		read_in(plain, MSG_DONTWAIT);
 	}
@@ -354,6 +366,7 @@ static void go_on(struct plain *plain, short events)
 static bool awaits_bytes(const struct plain *plain, int64_t due_ns, const sigset_t *signals)
 {
 	return plain->phase == OPEN && signals == NULL && dmonitor_bytes_size(&plain->out) == 0 &&
+	       plain->expires_ns == 0 &&
 	       due_ns - dmonitor_clock_now_ns() > WAIT_S * DMONITOR_NS_PER_S;
 }
 
@@ -364,7 +377,8 @@ static int receive(struct dmonitor_link *link, int64_t due_ns, const sigset_t *s
 
 	for (;;) {
 		const int result = take_news(plain, reply);
-		const int64_t turn_ns = plain->dial.turn_ns;
+		const int64_t turn_ns =
+		    plain->expires_ns != 0 ? plain->expires_ns : plain->dial.turn_ns;
 		struct pollfd polled = { .events = 0 };
 		int ready;
 

@@ -1,6 +1,6 @@
 /*
  * client_link_zeromq.c: a connection over libzmq: a DEALER socket that connects once, and a socket
- * monitor that tells what becomes of it. The only file of the library that knows libzmq.
+ * monitor that tells what becomes of it.
  *
  * All of a process share one ZeroMQ context, made at first use: contexts do not survive fork(), so
  * a child finds that the one it inherited is not its own, and makes another.
@@ -19,6 +19,7 @@
 #include <zmq.h>
 
 #include "../clock.h"
+#include "zeromq_socket.h"
 
 struct zeromq {
 	struct dmonitor_link link;
@@ -132,24 +133,6 @@ static int set_options(void *socket)
 	           : zmq_errno();
 }
 
-/* Encrypt what goes over ${socket}; NULL ${keys}: do not. */
-static int set_keys(void *socket, const struct keys *keys)
-{
-	char public_key[KEY_TEXT_BYTES];
-
-	if (keys == NULL)
-		return 0;
-	return zmq_curve_public(public_key, keys->secret) == 0 &&
-	               zmq_setsockopt(socket, ZMQ_CURVE_SERVERKEY, keys->server,
-	                              sizeof(keys->server)) == 0 &&
-	               zmq_setsockopt(socket, ZMQ_CURVE_PUBLICKEY, public_key,
-	                              sizeof(public_key)) == 0 &&
-	               zmq_setsockopt(socket, ZMQ_CURVE_SECRETKEY, keys->secret,
-	                              sizeof(keys->secret)) == 0
-	           ? 0
-	           : EINVAL;
-}
-
 /* What the socket monitor tells: the connection is good; or it is over. */
 enum {
 	EVENTS = ZMQ_EVENT_HANDSHAKE_SUCCEEDED | ZMQ_EVENT_CLOSED | ZMQ_EVENT_DISCONNECTED |
@@ -196,6 +179,8 @@ static void look_at_events(struct zeromq *zeromq)
 				dmonitor_address_blame(zeromq->where, EPROTONOSUPPORT);
 			else if (event == ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL)
 				dmonitor_address_blame(zeromq->where, ENOKEY);
+			else if (event == ZMQ_EVENT_HANDSHAKE_SUCCEEDED)
+				dmonitor_address_reached(zeromq->where);
 			zeromq->news = event == ZMQ_EVENT_HANDSHAKE_SUCCEEDED;
 			zeromq->made = zeromq->made || zeromq->news;
 			zeromq->ended = zeromq->ended || !zeromq->news;
@@ -249,12 +234,13 @@ static int open_zeromq(struct dmonitor_address *where, struct dmonitor_link **li
 	}
 	result = set_options(made->socket);
 	if (result == 0)
-		result = set_keys(made->socket, dmonitor_address_keys(where));
+		result = dmonitor_zeromq_set_keys(made->socket, dmonitor_address_keys(where));
 	if (result == 0)
 		result = open_events(made, context, number);
-	if (result == 0 && zmq_connect(made->socket, dmonitor_address_of_zeromq(where)) != 0)
-		result = zmq_errno() == ENOMEM ? ENOMEM : EINVAL;
-	if (result != 0) {
+	if (result == 0)
+		result = dmonitor_zeromq_connect_next(made->socket, where);
+	made->ended = result == EAGAIN;
+	if (result != 0 && !made->ended) {
 		close_zeromq(&made->link);
 		return result;
 	}

@@ -6,6 +6,7 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <strings.h>
 #include <sys/eventfd.h>
 #include <unistd.h>
 
@@ -31,13 +32,40 @@ static void leave(struct dmonitor_lookup *lookup)
 	free(lookup);
 }
 
+/* AI_ADDRCONFIG would also hide ::1 wherever no other interface has an IPv6 address. */
+static bool kernel_has_ipv6(void)
+{
+	const int probe = socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0);
+
+	if (probe < 0)
+		return errno != EAFNOSUPPORT;
+	close(probe);
+	return true;
+}
+
+int dmonitor_lookup_now(const char *host, const char *port, struct addrinfo **found)
+{
+	struct addrinfo hints = { .ai_family = kernel_has_ipv6() ? AF_UNSPEC : AF_INET,
+		                  .ai_socktype = SOCK_STREAM };
+	struct addrinfo *second;
+	int result;
+
+	if (strcasecmp(host, "localhost") != 0)
+		return getaddrinfo(host, port, &hints, found);
+	/* IPv4 comes first, because the server listens there by default. */
+	hints.ai_flags = AI_NUMERICHOST;
+	result = getaddrinfo("127.0.0.1", port, &hints, found);
+	if (result == 0 && getaddrinfo("::1", port, &hints, &second) == 0)
+		(*found)->ai_next = second;
+	return result;
+}
+
 static void *look(void *argument)
 {
-	const struct addrinfo hints = { .ai_socktype = SOCK_STREAM, .ai_flags = AI_ADDRCONFIG };
 	struct dmonitor_lookup *lookup = argument;
 	const uint64_t one = 1;
 
-	lookup->result = getaddrinfo(lookup->host, lookup->port, &hints, &lookup->found);
+	lookup->result = dmonitor_lookup_now(lookup->host, lookup->port, &lookup->found);
 	if (lookup->result != 0)
 		lookup->found = NULL;
 	atomic_store(&lookup->done, true);

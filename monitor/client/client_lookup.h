@@ -10,6 +10,10 @@
 
 struct dmonitor_lookup;
 
+/* Wait for the IPv4 and IPv6 addresses of ${host} with ${port}; returns as getaddrinfo() does.
+ * localhost is both loopback addresses, even on a system without /etc/hosts. */
+int dmonitor_lookup_now(const char *host, const char *port, struct addrinfo **found);
+
 /* Begin to look for ${host} with ${port}. 0; ENOMEM; EAGAIN, EMFILE or ENFILE where a thread or a
  * descriptor cannot be had. */
 int dmonitor_lookup_begin(const char *host, const char *port, struct dmonitor_lookup **lookup);

@@ -89,6 +89,9 @@ int dmonitor_no_server(dmonitor_session *session, int result)
 		return dmonitor_fail(session, EINTR,
 		                     "interrupted by a signal handler while connecting to %s",
 		                     session->endpoint);
+	if (dmonitor_address_refusal(session->where) != NULL)
+		return dmonitor_fail(session, EACCES, "the server at %s refused the handshake: %s",
+		                     session->endpoint, dmonitor_address_refusal(session->where));
 	if (key_fault != NULL)
 		return dmonitor_fail(session, EACCES, "authentication failed at %s: %s",
 		                     session->endpoint, key_fault);

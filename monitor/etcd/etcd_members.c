@@ -26,10 +26,12 @@ int etcd_members_open(const char *list, bool encrypted, struct etcd_members **me
 		result = ENOMEM;
 	while (result == 0 && *list != '\0') {
 		const size_t length = strcspn(list, ",");
+		/* The colons inside the brackets of an IPv6 address are not followed by a port. */
+		const bool has_port = memchr(list, ':', length) != NULL && list[length - 1] != ']';
 		char place[PLACE_BYTES];
 
 		snprintf(place, sizeof(place), "http%s://%.*s%s", encrypted ? "s" : "", (int)length,
-		         list, memchr(list, ':', length) == NULL ? ":2379" : "");
+		         list, has_port ? "" : ":2379");
 		result = etcd_http_open(place, ANSWER_MS, &made->members[made->count]);
 		made->count += result == 0;
 		list += length + (list[length] == ',');

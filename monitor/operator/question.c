@@ -8,6 +8,7 @@
 #include <string.h>
 #include <zmq.h>
 
+#include "../client/zeromq_socket.h"
 #include "../clock.h"
 #include "../dmonitor.h"
 #include "../wire/endpoint.h"
@@ -86,7 +87,7 @@ int question_close(struct question **question)
 static bool set_keys(struct question *question, char *address)
 {
 	const char *path = dmonitor_keys_of(address, question->server);
-	char fault[KEY_FAULT_BYTES], public_key[KEY_TEXT_BYTES];
+	char fault[KEY_FAULT_BYTES];
 	struct keys keys;
 
 	if (!endpoint_is_encrypted(address))
@@ -101,10 +102,7 @@ static bool set_keys(struct question *question, char *address)
 		fprintf(stderr, "dmonitor: %s\n", fault);
 		return false;
 	}
-	zmq_curve_public(public_key, keys.secret);
-	zmq_setsockopt(question->socket, ZMQ_CURVE_SERVERKEY, keys.server, sizeof(keys.server));
-	zmq_setsockopt(question->socket, ZMQ_CURVE_PUBLICKEY, public_key, sizeof(public_key));
-	zmq_setsockopt(question->socket, ZMQ_CURVE_SECRETKEY, keys.secret, sizeof(keys.secret));
+	dmonitor_zeromq_set_keys(question->socket, &keys);
 	dmonitor_keys_fini(&keys);
 	return true;
 }
@@ -113,11 +111,14 @@ static bool set_keys(struct question *question, char *address)
 static bool connect_to(struct question *question, char *address)
 {
 	const char *over_zeromq = endpoint_over_zeromq(address);
+	int error;
 
 	question->status = EXIT_NO;
 	if (!set_keys(question, address))
 		return false;
-	if (zmq_connect(question->socket, over_zeromq == NULL ? address : over_zeromq) == 0)
+	error = dmonitor_zeromq_connect_all(question->socket,
+	                                    over_zeromq == NULL ? address : over_zeromq);
+	if (error == 0)
 		return true;
 	question->status = EXIT_BAD_USAGE;
 	if (strncmp(address, "tcp://", 6) == 0 && strstr(address, "?keys="))
@@ -127,7 +128,7 @@ static bool connect_to(struct question *question, char *address)
 		fprintf(stderr,
 		        "dmonitor: invalid endpoint \"%s\": %s; expected, for example, "
 		        "tcp://HOST:5555\n",
-		        address, zmq_strerror(errno));
+		        address, zmq_strerror(error));
 	return false;
 }
 
@@ -136,10 +137,8 @@ static bool connect_to(struct question *question, char *address)
 static bool connect_to_all(struct question *question)
 {
 	char *list = strdup(question->server), *rest = list, *address;
-	const int only_connected = 1;
 	bool result = list != NULL;
 
-	zmq_setsockopt(question->socket, ZMQ_IMMEDIATE, &only_connected, sizeof(only_connected));
 	while (result && (address = endpoint_cut(&rest)) != NULL)
 		result = connect_to(question, address);
 	free(list);

@@ -10,6 +10,7 @@
 #include <netinet/tcp.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -17,60 +18,14 @@
 
 enum { BACKLOG = 4096 }; /* connections that come at once */
 
-struct address {
-	struct sockaddr_storage is;
-	socklen_t size_bytes;
-};
-
-/* The IPv4 address of the network interface ${name}. */
-static int find_interface(const char *name, struct address *address)
-{
-	struct ifaddrs *all;
-	int result = ENODEV;
-
-	if (getifaddrs(&all) != 0)
-		return errno;
-	for (const struct ifaddrs *at = all; at != NULL && result != 0; at = at->ifa_next) {
-		if (at->ifa_addr == NULL || at->ifa_addr->sa_family != AF_INET ||
-		    strcmp(at->ifa_name, name) != 0)
-			continue;
-		address->size_bytes = sizeof(struct sockaddr_in);
-		memcpy(&address->is, at->ifa_addr, address->size_bytes);
-		result = 0;
-	}
-	freeifaddrs(all);
-	return result;
-}
-
-/* `*` is IPv4 alone; [::] is both. */
-static int find_address(const struct endpoint *endpoint, struct address *address)
-{
-	const struct addrinfo hints = { .ai_flags = AI_PASSIVE, .ai_socktype = SOCK_STREAM };
-	const char *host = strcmp(endpoint->host, "*") == 0 ? "0.0.0.0" : endpoint->host;
-	struct addrinfo *found;
-	char port[8];
-	int result;
-
-	snprintf(port, sizeof(port), "%u", endpoint->port);
-	if (if_nametoindex(host) != 0) {
-		result = find_interface(host, address);
-		((struct sockaddr_in *)&address->is)->sin_port = htons(endpoint->port);
-		return result;
-	}
-	if ((result = getaddrinfo(host, port, &hints, &found)) != 0)
-		return result == EAI_SYSTEM ? errno : ENODEV;
-	address->size_bytes = found->ai_addrlen;
-	memcpy(&address->is, found->ai_addr, found->ai_addrlen);
-	freeaddrinfo(found);
-	return 0;
-}
-
 static void set_options(int descriptor)
 {
 	static const struct {
 		int level, option, value;
 	} options[] = {
 		{ SOL_SOCKET, SO_REUSEADDR, 1 }, /* a server that is started again finds its port */
+		{ IPPROTO_IPV6, IPV6_V6ONLY,
+		  0 }, /* [::] includes IPv4, whatever the system's default */
 		{ IPPROTO_TCP, TCP_NODELAY, 1 },
 		{ SOL_SOCKET, SO_KEEPALIVE, 1 }, /* a host that is gone is noticed in a minute, */
 		{ IPPROTO_TCP, TCP_KEEPIDLE, 30 },
@@ -100,27 +55,77 @@ static int listen_at(const struct sockaddr *address, socklen_t size_bytes, int *
 	return result;
 }
 
-static int listen_tcp(const struct endpoint *endpoint, int *descriptor, char *bound,
-                      size_t room_bytes)
+/* An interface's IPv4 address is preferred, then an IPv6 address, then a link-local one. */
+static int rank_of(const struct sockaddr *address)
 {
-	struct address address;
-	char host[INET6_ADDRSTRLEN + IF_NAMESIZE + 1], port[8];
-	int result = find_address(endpoint, &address);
+	if (address == NULL || (address->sa_family != AF_INET && address->sa_family != AF_INET6))
+		return 0;
+	if (address->sa_family == AF_INET)
+		return 3;
+	return IN6_IS_ADDR_LINKLOCAL(&((const struct sockaddr_in6 *)address)->sin6_addr) ? 1 : 2;
+}
 
-	if (result == 0)
-		result = listen_at((struct sockaddr *)&address.is, address.size_bytes, descriptor);
+/* Replace the name of a network interface in ${host} with its address. */
+static int find_interface(char *host, socklen_t room_bytes)
+{
+	const struct sockaddr *best = NULL;
+	struct ifaddrs *all;
+	int result = ENODEV;
+
+	if (getifaddrs(&all) != 0)
+		return errno;
+	for (const struct ifaddrs *at = all; at != NULL; at = at->ifa_next)
+		if (strcmp(at->ifa_name, host) == 0 && rank_of(at->ifa_addr) > rank_of(best))
+			best = at->ifa_addr;
+	if (best != NULL && getnameinfo(best,
+	                                best->sa_family == AF_INET ? sizeof(struct sockaddr_in)
+	                                                           : sizeof(struct sockaddr_in6),
+	                                host, room_bytes, NULL, 0, NI_NUMERICHOST) == 0)
+		result = 0;
+	freeifaddrs(all);
+	return result;
+}
+
+/* Listen at the first address of the host that this machine has. `*` is IPv4 alone; [::] is both.
+ */
+static int listen_at_host(struct endpoint *endpoint, int *descriptor)
+{
+	const struct addrinfo hints = { .ai_flags = AI_PASSIVE, .ai_socktype = SOCK_STREAM };
+	const char *host = strcmp(endpoint->host, "*") == 0 ? "0.0.0.0" : endpoint->host;
+	struct addrinfo *found;
+	char port[8];
+	int result;
+
+	snprintf(port, sizeof(port), "%u", endpoint->port);
+	if (if_nametoindex(host) != 0 &&
+	    (result = find_interface(endpoint->host, sizeof(endpoint->host))) != 0)
+		return result;
+	if ((result = getaddrinfo(host, port, &hints, &found)) != 0)
+		return result == EAI_SYSTEM ? errno : ENODEV;
+	result = EADDRNOTAVAIL;
+	for (const struct addrinfo *at = found;
+	     at != NULL && (result == EADDRNOTAVAIL || result == EAFNOSUPPORT); at = at->ai_next)
+		result = listen_at(at->ai_addr, at->ai_addrlen, descriptor);
+	freeaddrinfo(found);
+	return result;
+}
+
+static int listen_tcp(struct endpoint *endpoint, int *descriptor, char *bound, size_t room_bytes)
+{
+	struct sockaddr_storage address = { .ss_family = AF_UNSPEC };
+	socklen_t size_bytes = sizeof(address);
+	char text[ENDPOINT_TCP_BYTES] = "";
+	const int result = listen_at_host(endpoint, descriptor);
+
 	if (result != 0)
 		return result;
-	address.size_bytes = sizeof(address.is);
-	getsockname(*descriptor, (struct sockaddr *)&address.is, &address.size_bytes);
-	getnameinfo((struct sockaddr *)&address.is, address.size_bytes, host, sizeof(host), port,
-	            sizeof(port), NI_NUMERICHOST | NI_NUMERICSERV);
-	snprintf(bound, room_bytes,
-	         address.is.ss_family == AF_INET6 ? "%stcp://[%s]:%s" : "%stcp://%s:%s",
+	getsockname(*descriptor, (struct sockaddr *)&address, &size_bytes);
+	endpoint_write_tcp((struct sockaddr *)&address, size_bytes, text);
+	snprintf(bound, room_bytes, "%s%s",
 	         endpoint->encrypted        ? "curve+"
 	         : endpoint->zeromq != NULL ? "zeromq+"
 	                                    : "",
-	         host, port);
+	         text);
 	return 0;
 }
 
@@ -174,6 +179,10 @@ const char *listener_error(const char *text, int error)
 
 	if (fault != NULL)
 		return fault;
+	if (error == EADDRINUSE && strcmp(endpoint.host, "::") == 0)
+		return "Address already in use; [::] needs the port for both IPv6 and IPv4";
+	if (error == EINVAL && strncasecmp(endpoint.host, "fe80:", 5) == 0)
+		return "a link-local address needs a zone, such as [fe80::1%eth0]";
 	switch (error) {
 	case ENODEV:
 	case EADDRNOTAVAIL:

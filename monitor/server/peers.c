@@ -360,21 +360,37 @@ static void look_at_silent(struct dmonitor_transport *transport, int64_t now_ns)
 	}
 }
 
+/* Close connections that stay silent beyond a PING's time to live. Unread bytes are not silence. */
+static void look_at_expiring(struct dmonitor_transport *transport, int64_t now_ns)
+{
+	transport->expiring = false;
+	for (struct peer *peer = transport->peers; peer != NULL; peer = peer->hh.next) {
+		if (peer->gone || peer->stream.expires_ns == 0)
+			continue;
+		if (peer->stream.expires_ns <= now_ns && stream_waiting(&peer->stream) == 0)
+			peers_let_go(transport, peer);
+		else
+			transport->expiring = true;
+	}
+}
+
 void peers_look(struct dmonitor_transport *transport, int64_t now_ns)
 {
 	struct peer *peer, *next;
 
 	look_at_silent(transport, now_ns);
 	look_at_held_up(transport, now_ns);
+	if (transport->expiring)
+		look_at_expiring(transport, now_ns);
 	DL_FOREACH_SAFE (transport->leaving, peer, next)
 		if (peer->until_ns <= now_ns)
 			peers_close(transport, peer);
 	if (transport->resting)
 		rest(transport, false);
-	transport->look_ns =
-	    transport->gate.silent != NULL || transport->held_up > 0 || transport->leaving != NULL
-	        ? now_ns + LOOK_NS
-	        : INT64_MAX;
+	transport->look_ns = transport->gate.silent != NULL || transport->held_up > 0 ||
+	                             transport->leaving != NULL || transport->expiring
+	                         ? now_ns + LOOK_NS
+	                         : INT64_MAX;
 }
 
 bool peers_keeps_too_much(const struct dmonitor_transport *transport, const struct peer *peer)

@@ -62,6 +62,7 @@ struct dmonitor_transport {
 	struct peer *unsent;
 	struct peer *served; /* whose message came last */
 	size_t held_up;
+	bool expiring;            /* the stream of some peer may have an expires_ns */
 	size_t kept_bytes;        /* of all peers, and no whole message */
 	size_t left_in_round;     /* turns */
 	size_t messages_in_row;   /* since time was told to pass */

@@ -10,7 +10,9 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
+#include "../clock.h"
 #include "../wire/zmtp.h"
+#include "refusal.h"
 
 /* Room for most messages, and what is read at a time: memory is taken for what comes alone. */
 enum { ROOM_BYTES = 1024, READ_BYTES = 32 << 10 };
@@ -93,6 +95,7 @@ int stream_read(struct stream *stream)
 		stream->ended = true;
 	if (length <= 0)
 		return 0;
+	stream->expires_ns = 0;
 	if ((size_t)length <= there) {
 		stream->in.end += (size_t)length;
 		return 0;
@@ -126,8 +129,10 @@ static bool shake_hands(struct stream *stream, const struct zmtp_piece *ready)
 	if (stream->ready)
 		return false;
 	stream->ready = known;
-	if (!known)
-		say(stream, bytes, zmtp_write_error(bytes, "Invalid socket type"));
+	if (!known) {
+		refusal_log(REFUSAL_SOCKET_TYPE, stream->descriptor);
+		say(stream, bytes, zmtp_write_error(bytes, "Invalid-Socket-Type"));
+	}
 	return known && say(stream, bytes, zmtp_write_ready(bytes, "ROUTER"));
 }
 
@@ -143,7 +148,12 @@ static bool obey(struct stream *stream, const struct zmtp_piece *piece)
 	case ZMTP_READY:
 		return shake_hands(stream, piece);
 	case ZMTP_PING:
+		if (zmtp_ping_ttl_ns(piece) > 0 &&
+		    stream->scanned + piece->length == stream_kept(stream))
+			stream->expires_ns = dmonitor_clock_now_ns() + zmtp_ping_ttl_ns(piece);
 		return stream->ready && say(stream, pong, zmtp_write_pong(pong, piece));
+	case ZMTP_ERROR:
+		return false;
 	default:
 		return stream->ready;
 	}
@@ -215,6 +225,11 @@ enum stream_piece stream_take(struct stream *stream, struct dmonitor_frame value
 
 		if (piece.kind == ZMTP_NONE)
 			return STREAM_NOTHING;
+		if (piece.kind == ZMTP_JUNK && !stream->greeted)
+			refusal_log(zmtp_version_fits(message, stream_kept(stream))
+			                ? REFUSAL_MECHANISM
+			                : REFUSAL_VERSION,
+			            stream->descriptor);
 		if (piece.kind == ZMTP_JUNK || (piece.kind == ZMTP_FRAME && !stream->ready) ||
 		    (piece.kind != ZMTP_FRAME && !obey(stream, &piece)))
 			return STREAM_BROKEN;

@@ -27,6 +27,7 @@ struct stream {
 	bool greeted, ready;        /* the other end has said hello, and what it is */
 	bool ended;                 /* nothing more will come */
 	int error;                  /* the first failure of a read or write; 0: none */
+	int64_t expires_ns; /* the last thing received was a PING that lives until then; or 0 */
 	struct dmonitor_bytes in, out;
 	size_t scanned;                     /* bytes of a message that is not complete */
 	size_t message_bytes;               /* of the last one that was */

@@ -135,6 +135,11 @@ static enum stream_piece take_piece(struct dmonitor_transport *transport, struct
 		                                 : stream_take(stream, transport->values, envelope);
 	}
 	transport->kept_bytes += stream_kept(stream) - before;
+	if (stream->expires_ns != 0) {
+		transport->expiring = true;
+		if (transport->look_ns > stream->expires_ns)
+			transport->look_ns = stream->expires_ns;
+	}
 	/* Of the handshake, perhaps. */
 	if (stream->out.end > stream->out.at)
 		peers_note_unsent(transport, peer);

@@ -5,6 +5,11 @@
  * accepted and which has gone. A descriptor is used again once its connection has gone. So that the
  * next one's messages are not taken for the last one's, nobody is let in before all that was told
  * until then has been served: libzmq asks by ZAP, and waits for the answer.
+ *
+ * A ROUTER ignores a peer that announces the routing id of another one. The ZAP reply therefore
+ * sets an empty Identity, which makes libzmq generate an id. The property that libzmq parses last
+ * wins, and it looks for the reply once before it parses a CURVE client's properties. So the reply
+ * waits for a barrier: an event which proves that libzmq's only I/O thread has moved on.
  */
 #include "zeromq.h"
 
@@ -20,11 +25,44 @@
 #include <utlist.h>
 
 #include "../clock.h"
+#include "refusal.h"
 #include "server_log.h"
 #include "zeromq_messages.h"
 
 static const char door_endpoint[] = "inproc://zeromq.zap.01";
 static const char events_endpoint[] = "inproc://events";
+/* This path cannot exist, so the I/O thread fails to connect and reports that it will retry. */
+static const char barrier_endpoint[] = "ipc:///dev/null/barrier";
+
+enum {
+	HANDSHAKE_FAILURES = ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL |
+	                     ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL | ZMQ_EVENT_HANDSHAKE_FAILED_AUTH,
+	WATCHED_EVENTS = ZMQ_EVENT_ACCEPTED | ZMQ_EVENT_DISCONNECTED | ZMQ_EVENT_CONNECT_RETRIED |
+	                 HANDSHAKE_FAILURES
+};
+
+/* The frames of a ZAP request as a ROUTER receives them. The reply repeats those before ZAP_DOMAIN.
+ */
+enum {
+	ZAP_ROUTE,
+	ZAP_DELIMITER,
+	ZAP_VERSION,
+	ZAP_ID,
+	ZAP_DOMAIN,
+	ZAP_ADDRESS,
+	ZAP_IDENTITY,
+	ZAP_MECHANISM,
+	ZAP_KEY
+};
+enum { PUBLIC_KEY_BYTES = 32 };
+
+struct zap_request {
+	struct zap_request *prev, *next;
+	struct {
+		size_t size_bytes;
+		unsigned char bytes[PUBLIC_KEY_BYTES]; /* libzmq's ids are shorter */
+	} frames[ZAP_KEY + 1];
+};
 
 /* Let ${link} stand in ${list}, or in none. */
 static void move(struct zeromq_link *link, struct zeromq_link **list)
@@ -76,26 +114,42 @@ static void end(struct dmonitor_transport *transport, struct zeromq_link *link)
 	forget(link);
 }
 
+static void note_connection(struct dmonitor_transport *transport, int descriptor, bool accepted)
+{
+	struct zeromq *zeromq = transport->zeromq;
+	struct zeromq_link *link;
+
+	HASH_FIND_INT(zeromq->links, &descriptor, link);
+	/* An old version is the one reason for which libzmq ends a handshake without an event. */
+	if (link != NULL && link->list == &zeromq->strangers && !zeromq->handshake_failed)
+		refusal_log(REFUSAL_VERSION, -1);
+	if (link != NULL)
+		end(transport, link);
+	if (accepted)
+		begin(zeromq, descriptor);
+}
+
 /* Serve what libzmq tells of its connections. */
 static void take_events(struct dmonitor_transport *transport)
 {
 	struct zeromq *zeromq = transport->zeromq;
 	struct {
 		uint16_t kind;
-		uint32_t descriptor;
+		uint32_t value;
 	} __attribute__((packed)) event;
-	struct zeromq_link *link;
-	int descriptor;
 
 	while (zmq_recv(zeromq->sockets[EVENTS], &event, sizeof(event), ZMQ_DONTWAIT) >= 0) {
 		/* The second frame names the endpoint. */
 		zmq_recv(zeromq->sockets[EVENTS], NULL, 0, ZMQ_DONTWAIT);
-		descriptor = (int)event.descriptor;
-		HASH_FIND_INT(zeromq->links, &descriptor, link);
-		if (link != NULL)
-			end(transport, link);
-		if (event.kind == ZMQ_EVENT_ACCEPTED)
-			begin(zeromq, descriptor);
+		if (event.kind == ZMQ_EVENT_ACCEPTED || event.kind == ZMQ_EVENT_DISCONNECTED)
+			note_connection(transport, (int)event.value,
+			                event.kind == ZMQ_EVENT_ACCEPTED);
+		else if (event.kind == ZMQ_EVENT_CONNECT_RETRIED)
+			zeromq->barrier_passed = true;
+		else if (event.kind == ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL &&
+		         event.value == ZMQ_PROTOCOL_ERROR_ZMTP_MECHANISM_MISMATCH)
+			refusal_log(REFUSAL_MECHANISM, -1);
+		zeromq->handshake_failed = (event.kind & HANDSHAKE_FAILURES) != 0;
 	}
 }
 
@@ -135,60 +189,87 @@ static void count_strangers(struct dmonitor_transport *transport)
 	}
 }
 
-/* Read what is left of a request: domain, address, identity, mechanism, and perhaps a public key,
- * which is written to
- * ${key} as text. False: it has none. */
-static bool read_key(void *door, char key[KEY_TEXT_BYTES])
+/* Receive the next ZAP request. False: there is none. */
+static bool read_request(void *door, struct zap_request *request)
 {
-	enum { MECHANISM = 3, PUBLIC_KEY = 4, PUBLIC_KEY_BYTES = 32 };
-	unsigned char frame[PUBLIC_KEY_BYTES];
-	bool has_key = false;
+	int more = 1;
 
-	for (int i = 0;; i++) {
-		const int size = zmq_recv(door, frame, sizeof(frame), ZMQ_DONTWAIT);
+	memset(request, 0, sizeof(*request));
+	for (int i = 0; more && i <= ZAP_KEY; i++) {
+		const int size =
+		    zmq_recv(door, request->frames[i].bytes, PUBLIC_KEY_BYTES, ZMQ_DONTWAIT);
 
 		if (size < 0)
-			return has_key;
-		if (i == PUBLIC_KEY && size == PUBLIC_KEY_BYTES)
-			has_key = zmq_z85_encode(key, frame, sizeof(frame)) != NULL;
+			return false;
+		request->frames[i].size_bytes =
+		    size < PUBLIC_KEY_BYTES ? (size_t)size : PUBLIC_KEY_BYTES;
+		zmq_getsockopt(door, ZMQ_RCVMORE, &more, &(size_t){ sizeof(more) });
 	}
+	return true;
 }
 
-/* Let in who asks, if it needs no key or has one that is on the list. */
+static bool has_key(const struct zap_request *request)
+{
+	return request->frames[ZAP_KEY].size_bytes == PUBLIC_KEY_BYTES;
+}
+
+/* Admit the peer if it needs no key, or has one that is on the list. Only a reply that admits it
+ * may have a user id and metadata (RFC 27). */
+static void reply_to(struct dmonitor_transport *transport, const struct zap_request *request)
+{
+	static const char no_identity[] = "\x08Identity\0\0\0\0";
+	void *door = transport->zeromq->sockets[DOOR];
+	char key[KEY_TEXT_BYTES] = "";
+	bool admitted = true;
+
+	if (has_key(request)) {
+		zmq_z85_encode(key, request->frames[ZAP_KEY].bytes, PUBLIC_KEY_BYTES);
+		admitted =
+		    transport->keys != NULL && dmonitor_keys_find(transport->keys, key) != NULL;
+	}
+	if (!admitted)
+		server_log(LOG_WARNS, "connection refused: client key %s is not in the key file",
+		           key);
+	take_events(transport);
+	count_strangers(transport);
+	for (int i = 0; i < ZAP_DOMAIN; i++)
+		zmq_send(door, request->frames[i].bytes, request->frames[i].size_bytes,
+		         ZMQ_SNDMORE);
+	zmq_send(door, admitted ? "200" : "400", 3, ZMQ_SNDMORE);
+	zmq_send(door, "", 0, ZMQ_SNDMORE);
+	zmq_send(door, key, admitted ? strlen(key) : 0, ZMQ_SNDMORE);
+	zmq_send(door, no_identity, admitted ? sizeof(no_identity) - 1 : 0, 0);
+}
+
+/* Reply to ZAP requests: to those of CURVE after a barrier, which many can share. */
 static void open_door(struct dmonitor_transport *transport)
 {
-	void *door = transport->zeromq->sockets[DOOR];
-	char key[KEY_TEXT_BYTES];
-	zmq_msg_t frames[2];
+	struct zeromq *zeromq = transport->zeromq;
+	struct zap_request request, *kept, *next;
 
-	for (;;) {
-		/* Status, text, user, and metadata; and before them, repeated, the version and a
-		 * number. */
-		const char *answer[] = { "200", "", "", "" };
-
-		for (int i = 0; i < 2; i++) {
-			zmq_msg_init(&frames[i]);
-			if (zmq_msg_recv(&frames[i], door, ZMQ_DONTWAIT) < 0)
-				return;
+	if (zeromq->barrier_passed) {
+		zeromq->barrier_passed = false;
+		zmq_disconnect(zeromq->sockets[ROUTER], barrier_endpoint);
+		DL_FOREACH_SAFE (zeromq->held, kept, next) {
+			reply_to(transport, kept);
+			free(kept);
 		}
-		if (read_key(door, key)) {
-			answer[2] = key;
-			if (transport->keys == NULL ||
-			    dmonitor_keys_find(transport->keys, key) == NULL) {
-				answer[0] = "400";
-				server_log(
-				    LOG_WARNS,
-				    "connection refused: client key %s is not in the key file",
-				    key);
-			}
-		}
-		take_events(transport);
-		count_strangers(transport);
-		for (int i = 0; i < 2; i++)
-			zmq_msg_send(&frames[i], door, ZMQ_SNDMORE);
-		for (int i = 0; i < 4; i++)
-			zmq_send(door, answer[i], strlen(answer[i]), i < 3 ? ZMQ_SNDMORE : 0);
+		zeromq->held = NULL;
 	}
+	while (read_request(zeromq->sockets[DOOR], &request)) {
+		kept = has_key(&request) ? malloc(sizeof(*kept)) : NULL;
+		if (kept == NULL) {
+			reply_to(transport, &request);
+			continue;
+		}
+		*kept = request;
+		DL_APPEND(zeromq->arrived, kept);
+	}
+	if (zeromq->held != NULL || zeromq->arrived == NULL)
+		return;
+	zeromq->held = zeromq->arrived;
+	zeromq->arrived = NULL;
+	zeromq->barrier_passed = zmq_connect(zeromq->sockets[ROUTER], barrier_endpoint) != 0;
 }
 
 bool zeromq_take(struct dmonitor_transport *transport)
@@ -198,7 +279,7 @@ bool zeromq_take(struct dmonitor_transport *transport)
 	open_door(transport);
 	take_events(transport);
 	end_unwanted(transport->zeromq);
-	return zeromq_take_messages(transport);
+	return zeromq_take_messages(transport) || transport->zeromq->barrier_passed;
 }
 
 /* ----- All together ----- */
@@ -211,6 +292,9 @@ static int set_options(void *router)
 		{ ZMQ_LINGER, 500 },
 		{ ZMQ_ROUTER_MANDATORY, 1 },
 		{ ZMQ_HANDSHAKE_IVL, 2000 },
+		/* For the barrier: it gets no message queue, and is not really retried. */
+		{ ZMQ_IMMEDIATE, 1 },
+		{ ZMQ_RECONNECT_IVL, 24 * 3600 * 1000 },
 	};
 	const int64_t frame_bytes = DMONITOR_FRAME_BYTES;
 
@@ -221,8 +305,7 @@ static int set_options(void *router)
 	/* Without a domain nobody would be asked about who has no key. */
 	return zmq_setsockopt(router, ZMQ_MAXMSGSIZE, &frame_bytes, sizeof(frame_bytes)) == 0 &&
 	               zmq_setsockopt(router, ZMQ_ZAP_DOMAIN, "dmonitor", 8) == 0 &&
-	               zmq_socket_monitor(router, events_endpoint,
-	                                  ZMQ_EVENT_ACCEPTED | ZMQ_EVENT_DISCONNECTED) == 0
+	               zmq_socket_monitor(router, events_endpoint, WATCHED_EVENTS) == 0
 	           ? 0
 	           : zmq_errno();
 }
@@ -241,7 +324,7 @@ static int watch(struct dmonitor_transport *transport, int which)
 
 static int open_zeromq(struct dmonitor_transport *transport)
 {
-	static const int types[SOCKETS] = { ZMQ_ROUTER, ZMQ_PAIR, ZMQ_REP };
+	static const int types[SOCKETS] = { ZMQ_ROUTER, ZMQ_PAIR, ZMQ_ROUTER };
 	const int none = 0;
 	struct zeromq *made = calloc(1, sizeof(*made));
 	int result = 0;
@@ -305,12 +388,16 @@ void zeromq_free(struct zeromq **address)
 {
 	struct zeromq *zeromq = *address;
 	struct zeromq_link *link, *next;
+	struct zap_request *request, *later;
 
 	*address = NULL;
 	if (zeromq == NULL)
 		return;
 	HASH_ITER (hh, zeromq->links, link, next)
 		forget(link);
+	DL_CONCAT(zeromq->held, zeromq->arrived);
+	DL_FOREACH_SAFE (zeromq->held, request, later)
+		free(request);
 	/* First of all: libzmq's thread would wait for somebody to take an event. */
 	if (zeromq->sockets[ROUTER] != NULL)
 		zmq_socket_monitor(zeromq->sockets[ROUTER], NULL, 0);

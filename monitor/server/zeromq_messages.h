@@ -34,6 +34,10 @@ struct zeromq {
 	struct zeromq_link *links;
 	struct zeromq_link *strangers; /* who may not have been let in yet */
 	struct zeromq_link *unwanted;  /* to be ended */
+	struct zap_request *arrived;   /* ZAP requests that wait for the next barrier */
+	struct zap_request *held;      /* those that wait for the present one */
+	bool barrier_passed;
+	bool handshake_failed; /* the last event reported that */
 };
 
 /* Take what is there, but not all of a flood. Whether there may be more. */

@@ -30,7 +30,18 @@ static void check_pong(const struct zmtp_piece *ping)
 	const size_t size_bytes = zmtp_write_pong(pong, ping);
 
 	MUST(size_bytes <= sizeof(pong));
+	MUST(zmtp_ping_ttl_ns(ping) >= 0);
 	MUST(zmtp_cut(pong, size_bytes, true, 0).kind == ZMTP_COMMAND);
+}
+
+static void check_error(const struct zmtp_piece *error)
+{
+	char reason[ZMTP_COMMAND_BYTES];
+
+	zmtp_read_error(error, reason);
+	MUST(reason[0] != '\0');
+	for (const char *at = reason; *at != '\0'; at++)
+		MUST(*at >= ' ' && *at <= '~');
 }
 
 static void check_piece(const struct zmtp_piece *piece, const unsigned char *bytes, bool greeted)
@@ -45,7 +56,10 @@ static void check_piece(const struct zmtp_piece *piece, const unsigned char *byt
 	if (piece->kind == ZMTP_PING)
 		check_pong(piece);
 	if (piece->kind == ZMTP_READY)
-		MUST(!zmtp_is_socket(piece, "DEALER") || !zmtp_is_socket(piece, "ROUTER"));
+		MUST(!zmtp_is_socket(piece, "DEALER") ||
+		     zmtp_is_socket(piece, "ROUTER") == zmtp_is_socket(piece, "REQ"));
+	if (piece->kind == ZMTP_ERROR)
+		check_error(piece);
 }
 
 static void hear(const unsigned char *bytes, size_t size_bytes, bool greeted)

@@ -226,6 +226,10 @@ static void endpoints_are_read_or_explained(void **state)
 	} rows[] = {
 		{ "tcp://127.0.0.1:5555", false, true, "127.0.0.1", 5555 },
 		{ "tcp://[::1]:1", false, true, "::1", 1 },
+		{ "tcp://[fe80::1%eth0]:1", false, true, "fe80::1%eth0", 1 },
+		{ "tcp://[::1]", false, false, NULL, 0 },
+		{ "tcp://[::1:5", false, false, NULL, 0 },
+		{ "tcp://::1]:5", true, false, NULL, 0 },
 		{ "tcp://*:*", true, true, "*", 0 },
 		{ "tcp://h:0", true, true, "h", 0 },
 		{ "tcp://h:0", false, false, NULL, 0 },

@@ -43,6 +43,8 @@ static const struct {
 	{ "the longest", "\2\0\0\0\0\0\0\3\xe8", 9, true, ZMTP_NONE, 1009, 0, false },
 	{ "a PING", "\4\x8\4PING\0\1c", 10, true, ZMTP_PING, 10, 3, false },
 	{ "a command that nobody knows", "\4\4\3ABC", 6, true, ZMTP_COMMAND, 6, 0, false },
+	{ "the longest command", "\6\0\0\0\0\0\0\3\xe8", 9, true, ZMTP_NONE, 1009, 0, false },
+	{ "a command that is too long", "\6\0\0\0\0\0\0\3\xe9", 9, true, ZMTP_JUNK, 0, 0, false },
 	{ "a command without its name", "\4\2\5R", 4, true, ZMTP_JUNK, 4, 0, false },
 	{ "a command of several frames", "\5\6\5READY", 8, true, ZMTP_JUNK, 0, 0, false },
 	{ "a flag that is none", "\x8\0", 2, true, ZMTP_JUNK, 0, 0, false },
@@ -91,7 +93,26 @@ static void a_socket_is_known_by_its_type(void **state)
 	bytes[1] = sizeof(cut) - 3;
 	piece = command(bytes, sizeof(cut) - 1);
 	assert_false(zmtp_is_socket(&piece, ""));
-	assert_int_equal(command(bytes, zmtp_write_error(bytes, "no")).kind, ZMTP_COMMAND);
+	piece = command((const unsigned char *)"\4\6\5READY", 8);
+	assert_true(zmtp_is_socket(&piece, "DEALER"));
+}
+
+static void an_error_has_a_printable_reason(void **state)
+{
+	unsigned char bytes[ZMTP_COMMAND_BYTES];
+	char reason[ZMTP_COMMAND_BYTES];
+	struct zmtp_piece piece = command(bytes, zmtp_write_error(bytes, "no\33[2J"));
+
+	(void)state;
+	assert_int_equal(piece.kind, ZMTP_ERROR);
+	zmtp_read_error(&piece, reason);
+	assert_string_equal(reason, "no?[2J");
+	piece = command((const unsigned char *)"\4\x9\5ERROR\xffno", 11);
+	zmtp_read_error(&piece, reason);
+	assert_string_equal(reason, "no");
+	piece = command((const unsigned char *)"\4\6\5ERROR", 8);
+	zmtp_read_error(&piece, reason);
+	assert_string_equal(reason, "no reason given");
 }
 
 /* ----- With libzmq ----- */
@@ -291,6 +312,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(bytes_are_cut_into_pieces),
 		cmocka_unit_test(a_socket_is_known_by_its_type),
+		cmocka_unit_test(an_error_has_a_printable_reason),
 		cmocka_unit_test(a_router_takes_us_for_a_dealer),
 		cmocka_unit_test(dealers_and_reqs_take_us_for_a_router),
 	};

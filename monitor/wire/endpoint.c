@@ -1,7 +1,10 @@
 /* endpoint.c: see endpoint.h. */
 #include "endpoint.h"
 
+#include <net/if.h>
+#include <netdb.h>
 #include <stddef.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -32,6 +35,8 @@ static const char *read_tcp(const char *text, bool listens, struct endpoint *end
 	}
 	if (length == 0 || length >= sizeof(endpoint->host))
 		return "expected HOST:PORT after tcp://";
+	if (strcspn(text, "[]") < length && memchr(text, ';', length) == NULL)
+		return "expected [ADDRESS]:PORT for IPv6, such as tcp://[::1]:5555";
 	memcpy(endpoint->host, text, length);
 	endpoint->host[length] = '\0';
 	if (!read_port(colon + 1, listens, &endpoint->port))
@@ -137,4 +142,18 @@ const char *endpoint_read(const char *text, bool listens, struct endpoint *endpo
 	if (strncmp(text, "ipc://", 6) == 0 && !endpoint->encrypted)
 		return read_ipc(text + 6, endpoint);
 	return "invalid endpoint; expected tcp://HOST:PORT or ipc://PATH";
+}
+
+bool endpoint_write_tcp(const struct sockaddr *address, socklen_t size_bytes,
+                        char text[ENDPOINT_TCP_BYTES])
+{
+	const bool ipv6 = address->sa_family == AF_INET6;
+	char host[INET6_ADDRSTRLEN + IF_NAMESIZE], port[8];
+
+	if ((!ipv6 && address->sa_family != AF_INET) ||
+	    getnameinfo(address, size_bytes, host, sizeof(host), port, sizeof(port),
+	                NI_NUMERICHOST | NI_NUMERICSERV) != 0)
+		return false;
+	snprintf(text, ENDPOINT_TCP_BYTES, ipv6 ? "tcp://[%s]:%s" : "tcp://%s:%s", host, port);
+	return true;
 }

@@ -1,6 +1,7 @@
 /*
  * endpoint.h: where one listens or connects: tcp://HOST:PORT, ipc://PATH, or ipc://@NAME, which has
- * no file; and, over libzmq, zeromq+tcp:// and zeromq+ipc://, and encrypted curve+tcp://. Pure.
+ * no file; and, over libzmq, zeromq+tcp:// and zeromq+ipc://, and encrypted curve+tcp://. An IPv6
+ * address is written in brackets, with an optional zone: [fe80::1%eth0]. No sockets are used here.
  */
 #ifndef DMONITOR_ENDPOINT_H
 #define DMONITOR_ENDPOINT_H
@@ -38,5 +39,11 @@ const char *endpoint_shared_keys(const char *list);
 
 /* Read ${text}: NULL, or why it is no endpoint where one ${listens}, or else connects. */
 const char *endpoint_read(const char *text, bool listens, struct endpoint *endpoint);
+
+enum { ENDPOINT_TCP_BYTES = 80 };
+
+/* Write ${address} as tcp://HOST:PORT with a numeric host. False: it is neither IPv4 nor IPv6. */
+bool endpoint_write_tcp(const struct sockaddr *address, socklen_t size_bytes,
+                        char text[ENDPOINT_TCP_BYTES]);
 
 #endif

@@ -13,14 +13,22 @@ enum { MORE = 1, LONG = 2, COMMAND = 4 };
  * and who is the server of it. */
 enum { SIGNATURE_BYTES = 10, VERSION = 3, MECHANISM = 12, MECHANISM_BYTES = 20 };
 
+/* A PING is a time to live in tenths of a second, and a context that the PONG repeats. */
+enum { TTL_BYTES = 2, TTL_UNIT_NS = 100000000, CONTEXT_BYTES_MAX = 16 };
+
 static const char null_mechanism[MECHANISM_BYTES] = "NULL";
 
 /* ZMTP 1 and 2 never send all of it, so their version is looked at as soon as it is there. */
+bool zmtp_version_fits(const unsigned char *bytes, size_t size_bytes)
+{
+	return (size_bytes == 0 || bytes[0] == 0xff) &&
+	       (size_bytes < SIGNATURE_BYTES || (bytes[SIGNATURE_BYTES - 1] & 1) != 0) &&
+	       (size_bytes <= SIGNATURE_BYTES || bytes[SIGNATURE_BYTES] >= VERSION);
+}
+
 static struct zmtp_piece cut_greeting(const unsigned char *bytes, size_t size_bytes)
 {
-	if ((size_bytes > 0 && bytes[0] != 0xff) ||
-	    (size_bytes >= SIGNATURE_BYTES && (bytes[SIGNATURE_BYTES - 1] & 1) == 0) ||
-	    (size_bytes > SIGNATURE_BYTES && bytes[SIGNATURE_BYTES] < VERSION) ||
+	if (!zmtp_version_fits(bytes, size_bytes) ||
 	    (size_bytes >= MECHANISM + MECHANISM_BYTES &&
 	     memcmp(bytes + MECHANISM, null_mechanism, MECHANISM_BYTES) != 0))
 		return (struct zmtp_piece){ .kind = ZMTP_JUNK };
@@ -43,7 +51,7 @@ static enum zmtp_kind name_command(struct zmtp_piece *piece)
 	static const struct {
 		const char *name;
 		enum zmtp_kind kind;
-	} commands[] = { { "READY", ZMTP_READY }, { "PING", ZMTP_PING } };
+	} commands[] = { { "READY", ZMTP_READY }, { "PING", ZMTP_PING }, { "ERROR", ZMTP_ERROR } };
 	const size_t name_bytes = piece->body_bytes > 0 ? piece->body[0] : 0;
 	const char *name = (const char *)piece->body + 1;
 
@@ -88,7 +96,7 @@ struct zmtp_piece zmtp_cut(const unsigned char *bytes, size_t size_bytes, bool g
 	if (size_bytes < head)
 		return piece;
 	body_bytes = read_number(bytes + 1, head - 1);
-	if (body_bytes > (command ? ZMTP_COMMAND_BYTES : frame_bytes_max)) {
+	if (body_bytes > frame_bytes_max && (!command || body_bytes > ZMTP_COMMAND_BYTES)) {
 		piece.kind = ZMTP_JUNK;
 		return piece;
 	}
@@ -124,7 +132,30 @@ bool zmtp_is_socket(const struct zmtp_piece *ready, const char *type)
 			return value_bytes == strlen(type) && memcmp(at, type, value_bytes) == 0;
 		at += value_bytes;
 	}
-	return false;
+	return true;
+}
+
+int64_t zmtp_ping_ttl_ns(const struct zmtp_piece *ping)
+{
+	return ping->body_bytes < TTL_BYTES
+	           ? 0
+	           : (int64_t)read_number(ping->body, TTL_BYTES) * TTL_UNIT_NS;
+}
+
+/* The reason has its length in one byte before it. */
+void zmtp_read_error(const struct zmtp_piece *error, char reason[ZMTP_COMMAND_BYTES])
+{
+	static const char none[] = "no reason given";
+	size_t length = 0;
+
+	for (; length + 1 < error->body_bytes && length < error->body[0]; length++) {
+		const unsigned char letter = error->body[length + 1];
+
+		reason[length] = (char)(letter >= ' ' && letter <= '~' ? letter : '?');
+	}
+	reason[length] = '\0';
+	if (length == 0)
+		memcpy(reason, none, sizeof(none));
 }
 
 size_t zmtp_write_greeting(unsigned char to[ZMTP_GREETING_BYTES])
@@ -170,16 +201,14 @@ size_t zmtp_write_error(unsigned char to[ZMTP_COMMAND_BYTES], const char *reason
 	return end_command(to, write_text(write_text(to + 2, 1, "ERROR"), 1, reason));
 }
 
-/* A PING is a time to live, of two bytes, and a context of at most sixteen that is sent back. */
 size_t zmtp_write_pong(unsigned char to[ZMTP_PONG_BYTES], const struct zmtp_piece *ping)
 {
-	enum { LIFE_BYTES = 2, CONTEXT_BYTES_MAX = 16 };
-	const size_t there = ping->body_bytes > LIFE_BYTES ? ping->body_bytes - LIFE_BYTES : 0;
+	const size_t there = ping->body_bytes > TTL_BYTES ? ping->body_bytes - TTL_BYTES : 0;
 	const size_t context_bytes = there < CONTEXT_BYTES_MAX ? there : CONTEXT_BYTES_MAX;
 	unsigned char *at = write_text(to + 2, 1, "PONG");
 
 	if (context_bytes > 0)
-		memcpy(at, ping->body + LIFE_BYTES, context_bytes);
+		memcpy(at, ping->body + TTL_BYTES, context_bytes);
 	return end_command(to, at + context_bytes);
 }
 

@@ -5,6 +5,7 @@
 #include <netdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <stdbool.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -29,17 +30,27 @@ static int try_address(const struct addrinfo *address, int *connected)
 	return 0;
 }
 
+const char *dial_split(const char *endpoint, char *host, size_t room_bytes)
+{
+	const char *place = strstr(endpoint, "://");
+	place = place != NULL ? place + strlen("://") : endpoint;
+	const bool bracketed = place[0] == '[';
+	sentence(host, room_bytes, "%s", place + bracketed);
+	char *end = bracketed ? strstr(host, "]:") : strrchr(host, ':');
+	if (end == NULL)
+		return NULL;
+	*end = '\0';
+	return end + 1 + bracketed;
+}
+
 int dial(const char *endpoint, int *connected)
 {
 	char host[KEYS_TEXT_BYTES];
 	const struct addrinfo hints = { .ai_socktype = SOCK_STREAM };
 	struct addrinfo *found;
-	const char *place = strstr(endpoint, "://");
-	sentence(host, sizeof(host), "%s", place != NULL ? place + 3 : endpoint);
-	char *port = strrchr(host, ':');
+	const char *port = dial_split(endpoint, host, sizeof(host));
 	if (port == NULL)
 		return EINVAL;
-	*port++ = '\0';
 	if (getaddrinfo(host, port, &hints, &found) != 0)
 		return EHOSTUNREACH;
 	int failure = EHOSTUNREACH;

@@ -9,6 +9,7 @@
 
 #include "../../sim/errand.h"
 #include "../base/sentence.h"
+#include "dial.h"
 
 enum { PATIENCE_S = 10 };
 
@@ -20,17 +21,13 @@ int redis_link_failure(const redisContext *link)
 }
 
 /* hiredis sets TCP_NODELAY itself. */
-static redisContext *dial(const char *endpoint)
+static redisContext *connect_to(const char *endpoint)
 {
 	const struct timeval patience = { .tv_sec = PATIENCE_S };
 	char host[KEYS_TEXT_BYTES];
-	const char *place = strstr(endpoint, "://");
-	sentence(host, sizeof(host), "%s", place != NULL ? place + strlen("://") : endpoint);
-	if (strncmp(endpoint, "ipc:", strlen("ipc:")) == 0)
-		return redisConnectUnixWithTimeout(host, patience);
-	char *port = strrchr(host, ':');
-	if (port != NULL)
-		*port++ = '\0';
+	if (strncmp(endpoint, "ipc://", strlen("ipc://")) == 0)
+		return redisConnectUnixWithTimeout(endpoint + strlen("ipc://"), patience);
+	const char *port = dial_split(endpoint, host, sizeof(host));
 	redisContext *link = redisConnectWithTimeout(host, port != NULL ? atoi(port) : 0, patience);
 	/* else who waits for ever would not notice that the server's machine is gone */
 	if (link != NULL && link->err == 0)
@@ -58,7 +55,7 @@ int redis_link_open(const char *endpoint, redisContext **link, char *error, size
 {
 	const struct timeval patience = { .tv_sec = PATIENCE_S };
 	signal(SIGPIPE, SIG_IGN); /* hiredis writes to servers that may have ended */
-	redisContext *dialled = dial(endpoint);
+	redisContext *dialled = connect_to(endpoint);
 	int failure = ENOMEM;
 	if (dialled != NULL && dialled->err == 0 &&
 	    redisSetTimeout(dialled, patience) == REDIS_OK) {

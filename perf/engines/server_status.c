@@ -8,6 +8,7 @@
 #include <cjson/cJSON.h>
 #include <zmq.h>
 
+#include "../../monitor/client/zeromq_socket.h"
 #include "../../monitor/clock.h"
 #include "../../sim/errand.h"
 #include "monitor_keys.h"
@@ -99,10 +100,10 @@ static int ask_until_found(void *wanted)
 		monitor_keys_use(socket);
 		endpoint += strlen(encrypted);
 	}
-	if (zmq_connect(socket, endpoint) != 0)
-		return zmq_errno();
+	int failure = dmonitor_zeromq_connect_all(socket, endpoint);
+	if (failure != 0)
+		return failure;
 	int64_t deadline_ns = dmonitor_clock_now_ns() + PATIENCE_MS * DMONITOR_NS_PER_MS;
-	int failure;
 	while ((failure = ask(socket, answer, findings)) == EAGAIN) {
 		int64_t now_ns = dmonitor_clock_now_ns();
 		if (now_ns > deadline_ns)

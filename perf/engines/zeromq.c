@@ -11,6 +11,7 @@
 
 #include <zmq.h>
 
+#include "../../monitor/client/zeromq_socket.h"
 #include "../base/sentence.h"
 #include "specimen.h"
 
@@ -57,8 +58,10 @@ static int zeromq_open(const struct engine_setup *setup, void **connection)
 		goto err0;
 	zeromq->context = zmq_ctx_new();
 	zeromq->socket = zeromq->context != NULL ? zmq_socket(zeromq->context, ZMQ_REQ) : NULL;
-	if (zeromq->socket == NULL || zmq_connect(zeromq->socket, setup->endpoint) != 0) {
-		failure = zmq_errno();
+	failure = zeromq->socket == NULL
+	              ? zmq_errno()
+	              : dmonitor_zeromq_connect_all(zeromq->socket, setup->endpoint);
+	if (failure != 0) {
 		sentence(setup->error, setup->error_bytes, "cannot connect to %s: %s",
 		         setup->endpoint, zmq_strerror(failure));
 		goto err0;

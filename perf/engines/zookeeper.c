@@ -33,7 +33,12 @@ static int open_session(const struct engine_setup *setup, const char *address, s
 	const struct factors *factors = setup->factors;
 	const struct engine_monitors *asked = &setup->monitors;
 	const int lease_ms = (int)(factors->lease_ns / DMONITOR_NS_PER_MS);
-	own->session = zookeeper_init(address, NULL, lease_ms, NULL, NULL, ZOO_NO_LOG_CLIENTENV);
+	/* The client library takes IPv6 addresses only without their brackets. */
+	char hosts[KEYS_TEXT_BYTES] = "";
+	for (size_t length = 0; *address != '\0' && length < sizeof(hosts) - 1; address++)
+		if (*address != '[' && *address != ']')
+			hosts[length++] = *address;
+	own->session = zookeeper_init(hosts, NULL, lease_ms, NULL, NULL, ZOO_NO_LOG_CLIENTENV);
 	int failure = own->session == NULL ? errno : 0;
 	if (failure == 0 && asked->step == 0) {
 		own->capacity = factors->capacity;

@@ -2,48 +2,23 @@
 #include "zookeeper_internal.h"
 
 #include <errno.h>
-#include <netdb.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "../base/sentence.h"
+#include "dial.h"
 
 #define WORD "srvr"
 
 enum { PATIENCE_S = 2 };
 
-static int connect_to(const char *endpoint, int *server)
-{
-	char host[KEYS_TEXT_BYTES];
-	struct addrinfo wanted = { .ai_socktype = SOCK_STREAM };
-	struct addrinfo *found;
-	struct timeval patience = { .tv_sec = PATIENCE_S };
-	sentence(host, sizeof(host), "%s", endpoint + strlen(ZOOKEEPER_TCP));
-	char *port = strrchr(host, ':');
-	if (port == NULL)
-		return EINVAL;
-	*port++ = '\0';
-	if (getaddrinfo(host, port, &wanted, &found) != 0)
-		return EADDRNOTAVAIL;
-	int made = socket(found->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
-	int failure = made == -1 ? errno : 0;
-	if (failure == 0 &&
-	    (setsockopt(made, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience)) != 0 ||
-	     connect(made, found->ai_addr, found->ai_addrlen) != 0))
-		failure = errno;
-	freeaddrinfo(found);
-	if (failure == 0)
-		*server = made;
-	else if (made != -1)
-		close(made);
-	return failure;
-}
-
 /* The server closes the connection behind its answer. */
 static int ask(int server, char *text, size_t room_bytes)
 {
+	const struct timeval patience = { .tv_sec = PATIENCE_S };
+	if (setsockopt(server, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience)) != 0)
+		return errno;
 	size_t length = 0;
 	ssize_t got = send(server, WORD, strlen(WORD), MSG_NOSIGNAL);
 	while (got > 0 && length < room_bytes - 1) {
@@ -62,7 +37,7 @@ int zookeeper_messages(const char *endpoint, struct engine_messages *messages)
 	long long received;
 	long long sent;
 	int server;
-	int failure = connect_to(endpoint, &server);
+	int failure = dial(endpoint, &server);
 	if (failure != 0)
 		return failure;
 	failure = ask(server, text, sizeof(text));

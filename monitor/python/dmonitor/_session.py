@@ -29,9 +29,7 @@ class Session:
         self.pointer = c_void_p()
         name = "".join(character for character in os.path.basename(sys.argv[0]) if character.isprintable())
         options = Options(label=name[:60].encode(errors="replace") or None, flags=INTERRUPTIBLE)
-        # The default is the original's name for where monitor_server listens; a bare system may not know localhost.
-        at = server.replace("//localhost:", "//127.0.0.1:").encode()
-        while (error := library.dmonitor_connect(at, byref(options), byref(self.pointer))) == errno.EINTR:
+        while (error := library.dmonitor_connect(server.encode(), byref(options), byref(self.pointer))) == errno.EINTR:
             pass  # here Python runs the signal's handler
         if error:
             raise failure(None, error)

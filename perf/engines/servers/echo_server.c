@@ -45,6 +45,8 @@ int main(int argument_count, char **arguments)
 	void *context = zmq_ctx_new();
 	void *socket = zmq_socket(context, ZMQ_REP);
 	zmq_setsockopt(socket, ZMQ_LINGER, &no_linger_ms, sizeof(no_linger_ms));
+	int ipv6 = strchr(arguments[2], '[') != NULL;
+	zmq_setsockopt(socket, ZMQ_IPV6, &ipv6, sizeof(ipv6));
 	if (signal_fd == -1 || zmq_bind(socket, arguments[2]) != 0 ||
 	    zmq_getsockopt(socket, ZMQ_LAST_ENDPOINT, endpoint, &room_bytes) != 0) {
 		fprintf(stderr, "echo_server: cannot listen on %s: %s\n", arguments[2],

@@ -13,8 +13,8 @@ def knows(option):
 
 
 def launch(place, log):
-    peers = f"http://127.0.0.1:{serve.free_port()}"
-    clients = f"http://127.0.0.1:{place.port}"
+    peers = f"http://{place.address(serve.free_port(place.host))}"
+    clients = f"http://{place.address(place.port)}"
     command = ["etcd", "--name", "run", "--data-dir", place.path("data"),
                "--listen-client-urls", clients, "--advertise-client-urls", clients,
                "--listen-peer-urls", peers, "--initial-advertise-peer-urls", peers,
@@ -30,7 +30,7 @@ def launch(place, log):
         command += ["--unsafe-no-fsync"]
     health = b"GET /health HTTP/1.0\r\n\r\n"
     server = serve.start(command, log)
-    return server, place.endpoint, lambda: serve.answers(place.port, health, b'"health":"true"')
+    return server, place.endpoint, lambda: serve.answers(place, health, b'"health":"true"')
 
 
 if __name__ == "__main__":

@@ -9,7 +9,7 @@ import serve
 
 # An item may have 1 MiB, which is the default for all of a message.
 CONFIGURATION = """\
-listen: "127.0.0.1:{port}"
+listen: "{address}"
 max_payload: 2MB
 jetstream {{ store_dir: "{folder}" }}
 """
@@ -17,9 +17,9 @@ jetstream {{ store_dir: "{folder}" }}
 
 def launch(place: serve.Place, log: IO[bytes]) -> tuple[Popen[bytes], str, Callable[[], bool]]:
     with open(place.path("nats.conf"), "w", encoding="utf-8") as file:
-        file.write(CONFIGURATION.format(port=place.port, folder=place.path("data")))
+        file.write(CONFIGURATION.format(address=place.address(place.port), folder=place.path("data")))
     server = serve.start(["nats-server", "-c", place.path("nats.conf")], log)
-    return server, place.endpoint, lambda: serve.answers(place.port, b"PING\r\n", b"INFO")
+    return server, place.endpoint, lambda: serve.answers(place, b"PING\r\n", b"INFO")
 
 
 if __name__ == "__main__":

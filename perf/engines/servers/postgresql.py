@@ -35,7 +35,7 @@ def launch(place, log):
                         "--no-sync", "--no-locale", "--encoding", "UTF8"], log, user)
     if made.wait() != 0:
         return made, "", lambda: False
-    settings = {"port": place.port, "listen_addresses": "127.0.0.1", "unix_socket_directories": place.folder,
+    settings = {"port": place.port, "listen_addresses": place.host, "unix_socket_directories": place.folder,
                 "max_connections": max(WORKERS, place.clients) + 20}
     if place.relaxed:
         settings |= {"fsync": "off", "synchronous_commit": "off", "full_page_writes": "off"}

@@ -9,7 +9,7 @@ import serve
 def run(program: str) -> None:
     """The same for a server that has Redis's options and protocol; its package is called like it."""
     def launch(place, log):
-        command = [program, "--port", str(place.port), "--bind", "127.0.0.1", "--dir", place.folder]
+        command = [program, "--port", str(place.port), "--bind", place.host, "--dir", place.folder]
         endpoint = place.endpoint
         if place.transport == "ipc":
             command += ["--unixsocket", place.path("socket")]
@@ -17,7 +17,7 @@ def run(program: str) -> None:
         if place.relaxed:
             command += ["--save", ""]
         server = serve.start(command, log, stop_signal=signal.SIGTERM)
-        return server, endpoint, lambda: serve.answers(place.port, b"PING\r\n", b"+PONG")
+        return server, endpoint, lambda: serve.answers(place, b"PING\r\n", b"+PONG")
 
     # its child that writes a snapshot would outlive it if it were killed
     serve.run(launch, program, program, signal.SIGTERM)

@@ -1,8 +1,8 @@
 """serve.py: what the servers of other systems have in common when a run of the harness wants one of its own.
 
 A program of this folder is started like a monitor_server, and behaves like one: it gets --bind
-tcp://127.0.0.1:* or ipc://..., prints "listening ENDPOINT" once its server answers, and ends with status 0 on
-SIGTERM. By then the server has ended and its folder is gone; it also ends if this program is killed. Where the
+tcp://127.0.0.1:*, tcp://[::1]:* or ipc://..., prints "listening ENDPOINT" once its server answers, and ends with status 0
+on SIGTERM. By then the server has ended and its folder is gone; it also ends if this program is killed. Where the
 server is not installed it prints "absent", and why.
 """
 
@@ -26,12 +26,13 @@ ENDINGS = {signal.SIGTERM, signal.SIGINT, signal.SIGHUP}
 class Place:
     """Where a server is to be: a folder of its own, a free port, how much it is to care for its data."""
 
-    def __init__(self, folder, transport, durability, clients):
+    def __init__(self, folder, bind, durability, clients):
         self.folder = folder
-        self.transport = transport
+        self.transport = "ipc" if bind.startswith("ipc") else "tcp"
+        self.host = "::1" if bind.startswith("tcp://[") else "127.0.0.1"
         self.relaxed = durability == "relaxed"
         self.clients = clients  # that come at once
-        self.port = free_port()
+        self.port = free_port(self.host)
 
     def path(self, name):
         return os.path.join(self.folder, name)
@@ -41,26 +42,29 @@ class Place:
         if user is not None:
             os.chown(self.folder, user.pw_uid, user.pw_gid)
 
+    def address(self, port):
+        return f"[{self.host}]:{port}" if ":" in self.host else f"{self.host}:{port}"
+
     @property
     def endpoint(self):
-        return f"tcp://127.0.0.1:{self.port}"
+        return f"tcp://{self.address(self.port)}"
 
 
-def free_port():
+def free_port(host="127.0.0.1"):
     """Reserve a port until this process exits. The socket stays bound but does not listen, so the kernel assigns the
     port to no other program, while a server that sets SO_REUSEADDR can still bind it."""
-    reservation = socket.socket()
+    reservation = socket.socket(socket.AF_INET6 if ":" in host else socket.AF_INET)
     reservation.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-    reservation.bind(("127.0.0.1", 0))
+    reservation.bind((host, 0))
     port = reservation.getsockname()[1]
     reservation.detach()
     return port
 
 
-def answers(port, request=b"", expected=b""):
-    """Whether the server at ${port} takes a connection and, if asked something, answers as expected."""
+def answers(place, request=b"", expected=b""):
+    """Whether the server at ${place} takes a connection and, if asked something, answers as expected."""
     try:
-        with socket.create_connection(("127.0.0.1", port), timeout=1) as probe:
+        with socket.create_connection((place.host, place.port), timeout=1) as probe:
             if request:
                 probe.sendall(request)
                 return expected in probe.recv(4096)
@@ -114,7 +118,7 @@ def run(launch, needs, package, stop_signal=signal.SIGKILL):
     """
     options = argparse.ArgumentParser(description="Start a temporary server for one performance_test run.")
     options.add_argument("--bind", default="tcp://127.0.0.1:*",
-                         help="transport, tcp://... or ipc://...; the script chooses the port or socket path")
+                         help="tcp://..., tcp://[...] for IPv6, or ipc://...; the script chooses a loopback port or a path")
     options.add_argument("--durability", choices=["default", "relaxed"], default="default",
                          help="default: the server's own persistence settings; relaxed: no syncing to disk")
     options.add_argument("--clients", type=int, default=1, help="number of concurrent clients")
@@ -129,7 +133,7 @@ def run(launch, needs, package, stop_signal=signal.SIGKILL):
     folder = tempfile.mkdtemp(prefix="dmonitor-engine-", dir=memory)
     status = 1
     try:
-        place = Place(folder, "ipc" if chosen.bind.startswith("ipc") else "tcp", chosen.durability, chosen.clients)
+        place = Place(folder, chosen.bind, chosen.durability, chosen.clients)
         with open(place.path("log"), "w+b") as log:
             server, endpoint, ready = launch(place, log)
             try:

@@ -36,10 +36,10 @@ def be_server(endpoint):
 
 
 def launch(place, log):
-    endpoint = f"tcp://{secrets.token_hex(16)}@127.0.0.1:{place.port}"
+    endpoint = f"tcp://{secrets.token_hex(16)}@{place.address(place.port)}"
     server = serve.start([sys.executable, __file__], log, env={**os.environ, ENDPOINT: endpoint})
     # It speaks first, and then refuses who knows no key.
-    return server, endpoint, lambda: serve.answers(place.port, b"\0\0\0\0", b"#CHALLENGE#")
+    return server, endpoint, lambda: serve.answers(place, b"\0\0\0\0", b"#CHALLENGE#")
 
 
 if __name__ == "__main__":

@@ -20,14 +20,18 @@ def prompt(link):
 
 class Listener(connection.Listener):
     def __init__(self, address, backlog):
-        super().__init__(address, backlog=max(backlog, BACKLOG))
+        super().__init__(address, "AF_INET6" if ":" in address[0] else "AF_INET", max(backlog, BACKLOG))
 
     def accept(self):
         return prompt(super().accept())
 
 
 def connect(address, authkey):
-    return prompt(connection.Client(address, authkey=authkey))
+    """As connection.Client, which supports only IPv4."""
+    link = connection.Connection(socket.create_connection(address[:2]).detach())
+    connection.answer_challenge(link, authkey)
+    connection.deliver_challenge(link, authkey)
+    return prompt(link)
 
 
 managers.listener_client["prompt"] = (Listener, connect)
@@ -39,7 +43,7 @@ class Manager(managers.SyncManager):
     def __init__(self, endpoint):
         key, _, address = endpoint[len("tcp://"):].rpartition("@")
         host, _, port = address.rpartition(":")
-        super().__init__((host, int(port)), key.encode(), serializer="prompt")
+        super().__init__((host.strip("[]"), int(port)), key.encode(), serializer="prompt")
 
 
 Manager.register("named_condition", proxytype=managers.ConditionProxy)

@@ -9,7 +9,7 @@ JAR = "/usr/share/java/zookeeper.jar"
 # ticks only, so a tick is half the shortest lease.
 CONFIGURATION = """\
 dataDir={folder}
-clientPortAddress=127.0.0.1
+clientPortAddress={host}
 clientPort={port}
 maxClientCnxns=0
 tickTime=100
@@ -25,14 +25,14 @@ JAVA = ["java", "-Xms64m", "-Xmx2g", "-XX:-UsePerfData", "-Djute.maxbuffer=20971
 
 
 def launch(place, log):
-    settings = CONFIGURATION.format(folder=place.path("data"), port=place.port)
+    settings = CONFIGURATION.format(folder=place.path("data"), host=place.host, port=place.port)
     if place.relaxed:
         settings += "forceSync=no\n"
     with open(place.path("zoo.cfg"), "w", encoding="utf-8") as file:
         file.write(settings)
     server = serve.start([*JAVA, "org.apache.zookeeper.server.ZooKeeperServerMain", place.path("zoo.cfg")], log)
     # "ruok" would be answered before sessions are
-    return server, place.endpoint, lambda: serve.answers(place.port, b"srvr", b"Zookeeper version")
+    return server, place.endpoint, lambda: serve.answers(place, b"srvr", b"Zookeeper version")
 
 
 if __name__ == "__main__":
