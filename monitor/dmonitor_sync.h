@@ -15,6 +15,10 @@
  * its handle. The server detects a killed process immediately on a direct connection. It detects a
  * stopped process, an unreachable machine or a crash behind a proxy when the lease expires.
  *
+ * Closing the last handle removes the object from the server, including what failed participants
+ * left, so a program can use one name per database row. Each object also uses the names NAME/1,
+ * NAME/2 and so on: do not give these to other objects of the same kind.
+ *
  * A timeout of 0 requests a non-blocking attempt. Each object is built on a monitor, which other
  * clients hold briefly during their calls. Even with a timeout below 100 ms, a call waits up to 100
  * ms for that monitor, so it fails only if the object itself is unavailable.
@@ -170,7 +174,8 @@ DMONITOR_API int dmonitor_barrier_close(dmonitor_barrier **barrier);
  *
  * When a reader or writer fails, its lock is released. Waiters do not poll for failures, because
  * the server notifies them. A write lock costs one enter and exit of a monitor, plus one for each
- * client that has read since the last writer. A read lock costs two enters and two exits.
+ * client that has read since the last writer. A read lock costs two enters and two exits. The first
+ * use of a lock that the server does not store yet costs one more round trip.
  */
 
 /**
@@ -188,8 +193,8 @@ DMONITOR_API int dmonitor_rwlock_open(dmonitor_session *session, const char *nam
  * dmonitor_rwlock_write(lock), dmonitor_rwlock_write_for(lock, timeout_ms):
  * Acquire the lock for reading or for writing, and hold it until dmonitor_rwlock_unlock().
  *
- * Errors   EBUSY      ${timeout_ms} was 0, and another client holds a conflicting lock or is
- *                     waiting for the lock
+ * Errors   EBUSY      ${timeout_ms} was 0, and another client holds a conflicting lock, is
+ *                     waiting for the lock, or is just closing it
  *          ETIMEDOUT  the lock was not granted in time
  *          EDEADLK    this handle already holds the lock, or another handle in this session holds a
  *                     conflicting lock
@@ -215,7 +220,10 @@ DMONITOR_API bool dmonitor_rwlock_abandoned(const dmonitor_rwlock *lock);
 DMONITOR_API int dmonitor_rwlock_unlock(dmonitor_rwlock *lock);
 
 /* Release the lock if it is held, free the handle and set *${lock} to NULL. *${lock} may already be
- * NULL. The errors are those of dmonitor_close(); the handle is freed in any case. */
+ * NULL. If the handle was used and the lock is idle, the call removes the lock from the server,
+ * unless the next holder must still learn that a writer failed. That costs as much as a write lock,
+ * but never waits for another holder. The errors are those of dmonitor_close(); the handle is freed
+ * in any case. */
 DMONITOR_API int dmonitor_rwlock_close(dmonitor_rwlock **lock);
 
 #ifdef __cplusplus

@@ -179,18 +179,6 @@ static int sit_down(dmonitor_barrier *barrier)
 	return error != 0 ? error : seats_take(seats, number);
 }
 
-static int stand_up(dmonitor_barrier *barrier)
-{
-	bool last;
-	int error = seats_leave(&barrier->seats, &last);
-
-	if (last && error == 0)
-		error = dmonitor_unset(barrier->seats.shared.monitor, "round");
-	if (last && error == 0)
-		error = dmonitor_unset(barrier->seats.shared.monitor, "parties");
-	return error;
-}
-
 int dmonitor_barrier_open(dmonitor_session *session, const char *name, unsigned parties,
                           dmonitor_barrier **result)
 {
@@ -209,12 +197,10 @@ int dmonitor_barrier_open(dmonitor_session *session, const char *name, unsigned 
 		return dmonitor_explain(session, ENOMEM, "out of memory while opening a barrier");
 	barrier->parties = parties;
 	barrier->seats.length = LENGTH;
-	error = shared_open(&barrier->seats.shared, session, "barrier", name);
-	if (error == 0)
-		error = shared_enter(&barrier->seats.shared, INT64_MAX);
+	error = seats_open(&barrier->seats, session, "barrier", name);
 	if (error == 0) {
 		if ((error = sit_down(barrier)) != 0 && barrier->seats.number != 0)
-			stand_up(barrier);
+			seats_leave(&barrier->seats);
 		error = shared_exit(&barrier->seats.shared, error);
 	}
 	if (error == 0) {
@@ -315,7 +301,7 @@ int dmonitor_barrier_close(dmonitor_barrier **address)
 		return 0;
 	error = shared_return(&barrier->seats.shared);
 	if (error == 0)
-		error = shared_exit(&barrier->seats.shared, stand_up(barrier));
+		error = shared_exit(&barrier->seats.shared, seats_leave(&barrier->seats));
 	error = seats_close(&barrier->seats, error);
 	free(barrier);
 	return error;

@@ -7,11 +7,14 @@
  * Meanwhile it is inside, and who comes later waits behind it.
  *
  * The variable "readers" tells up to which number there may be readers, and whether somebody is
- * still to be told that a writer died.
+ * still to be told that a writer died. It keeps the monitor on the server, so a handle that closes
+ * removes it if the lock is idle. It exists whenever the lock is held: a client of 0.2.0 that has
+ * to create it overlooks that a writer died.
  */
 #include <errno.h>
 #include <stdlib.h>
 
+#include "../client/client_write.h"
 #include "../dmonitor_sync.h"
 #include "shared.h"
 
@@ -26,19 +29,34 @@ struct dmonitor_rwlock {
 	uint64_t number;  /* its number; 0: we have not read yet */
 	enum use use;
 	bool abandoned;
+	bool requested; /* the lock, at least once: closing must clean up */
 };
 
-/* What stands there, which the first one writes. */
+/* Read "readers", and create it if it is missing. shared_write() is the last resort, because other
+ * clients can overtake the caller during it. */
 static int get_readers(const dmonitor_rwlock *lock, uint64_t *readers)
 {
-	static const uint64_t none[LENGTH];
+	const struct shared *shared = &lock->shared;
 	int error;
 
-	while ((error = shared_get(&lock->shared, "readers", readers, LENGTH)) == ENOENT)
-		if ((error = shared_set(&lock->shared, "readers", none, LENGTH)) != 0 ||
-		    (error = shared_write(&lock->shared)) != 0)
+	while ((error = shared_get(shared, "readers", readers, LENGTH)) == ENOENT) {
+		const uint64_t first[LENGTH] = { [WRITER_DIED] =
+			                             dmonitor_abandoned(shared->monitor) };
+
+		if ((error = shared_set(shared, "readers", first, LENGTH)) == 0 &&
+		    (error = dmonitor_write_now(shared->monitor)) == ENOTSUP)
+			error = shared_write(shared);
+		if (error != 0)
 			break;
+	}
 	return error;
+}
+
+/* The highest reader's monitor that may exist. A client that crashed in the shared monitor may have
+ * entered a new one without recording it. */
+static uint64_t highest_reader(const dmonitor_rwlock *lock, const uint64_t *readers)
+{
+	return readers[COUNT] + dmonitor_abandoned(lock->shared.monitor);
 }
 
 /* Become the owner of the reader's monitor ${number}. EBUSY: somebody else reads by it, or another
@@ -117,7 +135,7 @@ static int begin(dmonitor_rwlock *lock, enum use use, int64_t deadline_ns)
 
 	if (error != 0)
 		return error;
-	now[COUNT] = before[COUNT];
+	now[COUNT] = highest_reader(lock, before);
 	lock->abandoned = before[WRITER_DIED] != 0 || dmonitor_abandoned(lock->shared.monitor);
 	error = use == READING ? begin_to_read(lock, &now[COUNT])
 	                       : begin_to_write(lock, &now[COUNT], deadline_ns);
@@ -139,6 +157,7 @@ static int use_for(dmonitor_rwlock *lock, enum use use, int64_t timeout_ms)
 	error = check_outside(lock, lock->use == READING ? lock->reader : lock->shared.monitor);
 	if (error != 0)
 		return error;
+	lock->requested = true;
 	if ((error = shared_enter(&lock->shared, deadline_ns)) == 0) {
 		error = begin(lock, use, deadline_ns);
 		if (error != 0) {
@@ -214,6 +233,50 @@ int dmonitor_rwlock_unlock(dmonitor_rwlock *lock)
 	return shared_leave(use == READING ? lock->reader : lock->shared.monitor);
 }
 
+/* Inside the shared monitor, drop the readers that have finished or crashed, and remove "readers"
+ * if it has nothing left to report. Returns the number of a reader that still holds the lock, or 0.
+ */
+static uint64_t drop_readers(const dmonitor_rwlock *lock)
+{
+	const struct shared *shared = &lock->shared;
+	uint64_t readers[LENGTH] = { 0 };
+	int error = shared_get(shared, "readers", readers, LENGTH);
+
+	if (error != 0 && error != ENOENT)
+		return 0;
+	readers[COUNT] = highest_reader(lock, readers);
+	readers[WRITER_DIED] |= dmonitor_abandoned(shared->monitor);
+	do
+		error = begin_to_write(lock, &readers[COUNT], 0);
+	while (error == EINTR);
+	if (readers[COUNT] == 0 && readers[WRITER_DIED] == 0)
+		dmonitor_unset(shared->monitor, "readers");
+	else
+		shared_set(shared, "readers", readers, LENGTH);
+	return error == EBUSY ? readers[COUNT] : 0;
+}
+
+/* Remove an idle lock from the server, without queuing. If a monitor is busy, its owner cleans up
+ * when it closes. A reader that closed while this handle was inside has relied on that rule, so
+ * the reader is checked again afterwards. */
+static void clean_up(const dmonitor_rwlock *lock)
+{
+	uint64_t reader;
+	int error;
+
+	if (check_outside(lock, lock->shared.monitor) != 0)
+		return;
+	do {
+		do
+			error = dmonitor_enter_for(lock->shared.monitor, 0);
+		while (error == EINTR);
+		if (error != 0)
+			return;
+		reader = drop_readers(lock);
+	} while (shared_leave(lock->shared.monitor) == 0 && reader != 0 &&
+	         outlast(lock, reader, 0) == 0);
+}
+
 int dmonitor_rwlock_close(dmonitor_rwlock **address)
 {
 	dmonitor_rwlock *lock;
@@ -227,6 +290,8 @@ int dmonitor_rwlock_close(dmonitor_rwlock **address)
 		return 0;
 	error = lock->use == NONE ? 0 : dmonitor_rwlock_unlock(lock);
 	dmonitor_close(&lock->reader);
+	if (error == 0 && lock->requested)
+		clean_up(lock);
 	dmonitor_close(&lock->shared.monitor);
 	free(lock);
 	/* Only a handle that was inherited by fork() gives that. */

@@ -24,6 +24,25 @@ static int give_up(struct seats *seats)
 	return error;
 }
 
+/* A client that crashed while it was opening may have entered the lowest free seat without
+ * recording it. The server keeps that seat's monitor until another client enters it. */
+static void clear_unrecorded_seat(const struct seats *seats)
+{
+	uint64_t number;
+
+	if (dmonitor_abandoned(seats->shared.monitor) && seats_find_free(seats, &number) == 0)
+		seats_died(seats, number);
+}
+
+int seats_open(struct seats *seats, dmonitor_session *session, const char *kind, const char *name)
+{
+	int error = shared_open(&seats->shared, session, kind, name);
+
+	if (error == 0 && (error = shared_enter(&seats->shared, INT64_MAX)) == 0)
+		clear_unrecorded_seat(seats);
+	return error;
+}
+
 int seats_count(const struct seats *seats, uint64_t *count)
 {
 	const int error = shared_get(&seats->shared, "seats", count, 1);
@@ -99,18 +118,40 @@ int seats_take(struct seats *seats, uint64_t number)
 	uint64_t count;
 	int error = shared_open_numbered(&seats->shared, number, &seats->monitor);
 
-	if (error != 0)
-		return error;
 	seats->number = number;
-	if ((error = dmonitor_enter(seats->monitor)) == 0 &&
+	if (error == 0 && (error = dmonitor_enter(seats->monitor)) == 0 &&
 	    (error = seats_set(seats, number, taken)) == 0 &&
 	    (error = seats_count(seats, &count)) == 0 && number > count)
 		error = shared_set(&seats->shared, "seats", &number, 1);
 	return error != 0 ? error : shared_write(&seats->shared);
 }
 
+/* Whether a live participant has one of the first ${count} seats. A seat that cannot be read counts
+ * as one. */
+static bool any_alive(const struct seats *seats, uint64_t count)
+{
+	uint64_t numbers[SHARED_NUMBERS_MAX];
+
+	for (; count > 0; count--)
+		if (seats_get(seats, count, numbers) != 0 ||
+		    (numbers[SEAT_TAKEN] != 0 && !seats_died(seats, count)))
+			return true;
+	return false;
+}
+
+/* Remove all variables. Without "seats", any that remain after a failure are ignored. */
+static int remove_all(dmonitor *monitor)
+{
+	const char *name = NULL;
+	int error = dmonitor_unset(monitor, "seats");
+
+	while (error == 0 && dmonitor_next(monitor, name, &name) == 0)
+		error = dmonitor_unset(monitor, name);
+	return error;
+}
+
 /* Keep no seats behind the last one that is taken. A variable that stays is written over later. */
-static int trim(const struct seats *seats, bool *last)
+static int trim(const struct seats *seats)
 {
 	uint64_t before, count, numbers[SHARED_NUMBERS_MAX];
 	char name[SHARED_NUMBER_ROOM];
@@ -122,22 +163,22 @@ static int trim(const struct seats *seats, bool *last)
 		count--;
 	if (error != 0)
 		return error;
-	*last = count == 0;
-	error = *last ? dmonitor_unset(seats->shared.monitor, "seats")
-	              : shared_set(&seats->shared, "seats", &count, 1);
+	if (!any_alive(seats, count))
+		return remove_all(seats->shared.monitor);
+	error = shared_set(&seats->shared, "seats", &count, 1);
 	while (error == 0 && before > count)
 		if (dmonitor_unset(seats->shared.monitor, text_of(before--, name)) != 0)
 			break;
 	return error;
 }
 
-int seats_leave(struct seats *seats, bool *last)
+int seats_leave(struct seats *seats)
 {
-	int error = seats_set(seats, seats->number, nobody);
+	int error;
 
-	*last = false;
-	if (error == 0)
-		error = trim(seats, last);
+	clear_unrecorded_seat(seats);
+	if ((error = seats_set(seats, seats->number, nobody)) == 0)
+		error = trim(seats);
 	/* Before the shared monitor is left, or it would look as if we had died. */
 	return error != 0 ? error : give_up(seats);
 }

@@ -27,6 +27,9 @@ struct seats {
 	dmonitor *monitor; /* ours */
 };
 
+/* Open and enter the shared monitor of the ${kind} ${name}. */
+int seats_open(struct seats *seats, dmonitor_session *session, const char *kind, const char *name);
+
 /* How many there are: *${count} becomes 0 where nobody has ever sat. */
 int seats_count(const struct seats *seats, uint64_t *count);
 
@@ -47,9 +50,8 @@ int seats_agree(const struct seats *seats, const char *name, uint64_t number);
 /* Take the free seat ${number}, and have all that was set written. Where that fails, leave it. */
 int seats_take(struct seats *seats, uint64_t number);
 
-/* Leave ours. Where nobody is left, *${last} becomes true, and nothing stands there
- * any more. */
-int seats_leave(struct seats *seats, bool *last);
+/* Leave our seat. If no live participant remains, remove all variables of the shared monitor. */
+int seats_leave(struct seats *seats);
 
 /* Close both monitors, outside, after leaving has given ${error}: returns that, or 0 for EINVAL,
  * which only a handle gives that was inherited by fork(). */

@@ -188,13 +188,9 @@ static int sit_down(dmonitor_semaphore *semaphore)
 
 static int stand_up(dmonitor_semaphore *semaphore)
 {
-	bool last;
-	int error = seats_leave(&semaphore->seats, &last);
+	const int error = seats_leave(&semaphore->seats);
 
-	if (last)
-		error = dmonitor_unset(semaphore->seats.shared.monitor, "permits");
-	else
-		hand_out(semaphore);
+	hand_out(semaphore);
 	return error;
 }
 
@@ -213,9 +209,7 @@ int dmonitor_semaphore_open(dmonitor_session *session, const char *name, unsigne
 		return dmonitor_explain(session, ENOMEM, "out of memory while opening a semaphore");
 	semaphore->permits = permits;
 	semaphore->seats.length = LENGTH;
-	error = shared_open(&semaphore->seats.shared, session, "semaphore", name);
-	if (error == 0)
-		error = shared_enter(&semaphore->seats.shared, INT64_MAX);
+	error = seats_open(&semaphore->seats, session, "semaphore", name);
 	if (error == 0) {
 		if ((error = sit_down(semaphore)) != 0 && semaphore->seats.number != 0)
 			stand_up(semaphore);

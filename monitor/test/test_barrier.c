@@ -314,16 +314,33 @@ static void whoever_dies_the_others_are_told(void **state)
 	}
 }
 
+static void the_last_party_removes_what_a_crash_left(void **state)
+{
+	struct party *parties = start_all(*state);
+
+	live_kill(parties[1].process);
+	while (live_length(*state, MONITOR, "abandonments") == 0)
+		sched_yield();
+	leave(&parties[0]);
+	leave(&parties[2]);
+	assert_int_equal(live_length(*state, MONITOR, "monitors"), 0);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, live_start_tcp, live_stop)
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		TEST(who_dies_on_its_way_breaks_it),    TEST(who_dies_waiting_breaks_it),
-		TEST(who_waits_is_told_of_a_reset),     TEST(places_can_be_handed_on),
-		TEST(a_new_group_begins_anew),          TEST(times_and_tries),
-		TEST(wrong_uses_are_explained),         TEST(nobody_passes_before_all_have_come),
+		TEST(who_dies_on_its_way_breaks_it),
+		TEST(who_dies_waiting_breaks_it),
+		TEST(who_waits_is_told_of_a_reset),
+		TEST(places_can_be_handed_on),
+		TEST(a_new_group_begins_anew),
+		TEST(times_and_tries),
+		TEST(wrong_uses_are_explained),
+		TEST(nobody_passes_before_all_have_come),
 		TEST(whoever_dies_the_others_are_told),
+		TEST(the_last_party_removes_what_a_crash_left),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -4,6 +4,8 @@ interrupted, or lose the server. What threads and processes do with them otherwi
     /usr/bin/python3 test_python.py SERVER_PROGRAM [TEST]...
 """
 import contextlib
+import errno
+import gc
 import os
 import pickle
 import re
@@ -12,6 +14,7 @@ import signal
 import subprocess
 import sys
 import threading
+from concurrent.futures import ThreadPoolExecutor
 
 sys.dont_write_bytecode = True
 
@@ -155,8 +158,7 @@ Event().wait()
 def test_who_is_evicted_is_told_so(server):
     door = DistributedMonitor("door", server.ipc)
     door.enter()
-    program = os.path.join(os.path.dirname(PACKAGE), "dmonitor")
-    subprocess.run([program, "--server", server.ipc, "evict", status(server, "door")["owner"]["id"]], check=True)
+    evict(server, "door")
     same("this client was evicted" in raises(dmonitor.SessionLost, door.exit), True)
 
 
@@ -352,6 +354,221 @@ def test_a_restart_is_noticed_by_who_was_inside_alone(server):
 
 
 test_a_restart_is_noticed_by_who_was_inside_alone.ends_the_server = True
+
+
+def evict(server, name):
+    program = os.path.join(os.path.dirname(PACKAGE), "dmonitor")
+    subprocess.run([program, "--server", server.ipc, "evict", status(server, name)["owner"]["id"]], check=True,
+                   stdout=subprocess.DEVNULL)
+
+
+def notice_loss(monitor):
+    """Let the C library learn what its next heartbeat would, without telling the Python object."""
+    same(dmonitor._library.library.dmonitor_check(monitor.visit().handle), errno.ESTALE)
+
+
+def thread():
+    """A function that runs each call in the same new thread, and returns or raises as the call does."""
+    executor = ThreadPoolExecutor(1)
+    return lambda function, *arguments: executor.submit(function, *arguments).result(30)
+
+
+def held(server, name="m"):
+    return status(server, name)["owner"] is not None
+
+
+def test_a_thread_that_lost_a_lock_does_not_release_the_next_holders(server):
+    at = {"name": "m", "server": server.ipc}
+    first, second = thread(), thread()
+    for lock in (dmonitor.Lock(**at), dmonitor.RLock(**at), dmonitor.Condition(dmonitor.Lock(**at)), dmonitor.Condition(**at),
+                 DistributedMonitor("m", server.ipc)):
+        explicit = (lock.enter, lock.exit) if isinstance(lock, DistributedMonitor) else (lock.acquire, lock.release)
+        block = lock.__enter__, lambda: lock.__exit__(None, None, None)
+        failing_block = lock.__enter__, lambda: lock.__exit__(KeyError, KeyError(), None)
+        for acquire, release in explicit, block, failing_block:
+            first(acquire)
+            evict(server, "m")
+            second(acquire)
+            raises(dmonitor.SessionLost, first, release)
+            same(held(server), True, lock)
+            second(release)
+            same(held(server), False, lock)
+
+
+def test_a_reported_loss_does_not_release_the_next_holders_lock(server):
+    lock = dmonitor.Lock("m", server.ipc)
+    condition, second = dmonitor.Condition(lock), thread()
+
+    def lose(call):
+        evict(server, "m")
+        second(lock.acquire)
+        call()
+
+    def in_a_block(call):
+        with condition:
+            lose(call)
+
+    def explicitly(call):
+        lock.acquire()
+        try:
+            lose(call)
+        finally:
+            lock.release()
+
+    for section, call in (in_a_block, condition.wait), (explicitly, condition.wait), (in_a_block, lock.release):
+        same("evicted" in raises(dmonitor.SessionLost, section, call), True)
+        same(held(server), True)
+        second(lock.release)
+        same((held(server), lock.locked()), (False, False))
+
+
+def test_another_thread_can_release_a_lock_on_purpose(server):
+    lock = dmonitor.Lock("m", server.ipc)
+    first, second = thread(), thread()
+    # The acquisition that was handed over is lost, and the lock has a new holder.
+    for acquire in lock.acquire, lock.__enter__:
+        first(lock.acquire)
+        evict(server, "m")
+        second(acquire)
+        raises(dmonitor.SessionLost, lock.release)
+        same(held(server), True)
+        lock.release()
+        same(held(server), False)
+    # A with block releases its own acquisition, so the new one is meant.
+    first(lock.__enter__)
+    evict(server, "m")
+    second(lock.acquire)
+    lock.release()
+    same(held(server), False)
+    raises(dmonitor.SessionLost, first, lock.__exit__, None, None, None)
+    # A thread that was told of its loss may acquire the lock again without releasing it.
+    first(lock.acquire)
+    evict(server, "m")
+    raises(dmonitor.SessionLost, first, dmonitor.Condition(lock).wait)
+    first(lock.acquire)
+    lock.release()
+    same(held(server), False)
+    raises(dmonitor.NotInside, lock.release)
+
+
+def test_a_lost_rlock_is_not_acquired_recursively(server):
+    lock = dmonitor.RLock("m", server.ipc)
+    lock.acquire()
+    evict(server, "m")
+    notice_loss(lock._monitor)
+    raises(dmonitor.SessionLost, lock.acquire)
+    with lock:
+        same(held(server), True)
+    raises(dmonitor.SessionLost, lock.release)
+
+
+def test_the_handle_of_a_lost_lock_stays_open(server):
+    dmonitor._session.HANDLES_MAX = 1
+    lock = dmonitor.RLock("m", server.ipc)
+    lock.acquire()
+    evict(server, "m")
+    notice_loss(lock._monitor)
+    raises(dmonitor.SessionLost, dmonitor.RLock("other", server.ipc).acquire)
+    raises(dmonitor.SessionLost, lock.release)
+
+
+def test_a_thread_releases_its_own_permit(server):
+    permits = dmonitor.BoundedSemaphore(2, name="m", server=server.ipc)
+    first, second = thread(), thread()
+    for release in second, lambda call: call():
+        first(permits.acquire)
+        second(permits.acquire)
+        evict(server, "m/1")
+        notice_loss(permits._permits[1])
+        raises(dmonitor.SessionLost, release, permits.release)
+        same(held(server, "m/0"), True)
+        first(permits.release)
+    same(status(server)["monitors"], 1)  # the evicted permit, which is marked as abandoned
+    same([permits.acquire(blocking=False) for _ in range(3)], [True, True, False])
+
+
+def test_a_restart_adds_no_permit_to_a_semaphore(server):
+    permits = dmonitor.Semaphore(1, name="m", server=server.ipc)
+    second = thread()
+    permits.acquire()
+    os.kill(server.pid, signal.SIGTERM)
+    until(lambda: not server.alive(), "the server's end")
+    with subprocess.Popen([server.program, "--bind", server.ipc], stdout=subprocess.PIPE) as again:
+        try:
+            again.stdout.readline()
+            second(permits.acquire)
+            raises(dmonitor.SessionLost, permits.release)
+            same(permits.acquire(blocking=False), False)
+            second(permits.release)
+            same([permits.acquire(blocking=False) for _ in range(2)], [True, False])
+        finally:
+            again.kill()
+
+
+test_a_restart_adds_no_permit_to_a_semaphore.ends_the_server = True
+
+
+@options("--max-monitors", "8")
+def test_one_name_per_row_leaves_nothing(server):
+    def use(rows):
+        for row in rows:
+            at = {"name": f"row{row}", "server": server.ipc}
+            for kind in dmonitor.Lock, dmonitor.RLock, dmonitor.Semaphore, dmonitor.BoundedSemaphore:
+                with kind(**at):
+                    pass
+            with (condition := dmonitor.Condition(**at)):
+                condition.wait(0)
+            barrier = dmonitor.Barrier(2, **at)
+            raises(threading.BrokenBarrierError, barrier.wait, 0)
+            barrier.reset()
+            dmonitor.Event(server=server.ipc).set()
+            dmonitor.Queue(server=server.ipc).put(row)
+        dmonitor.Event(server=server.ipc).is_set()
+        gc.collect()
+        return len(gc.get_objects())
+
+    dmonitor._session.HANDLES_MAX = 8
+    before = use(range(10))
+    same((use(range(10, 110)) - before < 50, status(server)["monitors"]), (True, 0))
+
+
+def test_an_unnamed_object_that_a_child_may_use_survives_garbage_collection(server):
+    event = dmonitor.Event(server=server.ipc)
+    event.set()
+    if (child := os.fork()) == 0:
+        os._exit(0)
+    os.waitpid(child, 0)
+    del event
+    dmonitor.Event(server=server.ipc).is_set()
+    same(status(server)["monitors"], 1)
+
+
+def test_a_party_that_looks_for_crashes_does_not_break_a_finished_round(server):
+    """The action lasts until both waiters are due to look."""
+    def action():
+        until(lambda: status(server, "m")["line_length"] == 2, "the waits time out")
+
+    barrier = dmonitor.Barrier(3, action, name="m", server=server.ipc)
+    with ThreadPoolExecutor(3) as executor:
+        same(sorted(executor.map(barrier.wait, [30] * 3)), [0, 1, 2])
+
+
+def test_the_next_user_removes_what_a_crash_left(server):
+    at = {"name": "m", "server": server.ipc}
+    permits, barrier = dmonitor.BoundedSemaphore(3, **at), dmonitor.Barrier(2, **at)
+    code = "import signal\np = BoundedSemaphore(3, name='m')\np.acquire()\np.acquire()\nprint(flush=True)\nsignal.pause()"
+    for use in lambda: (permits.acquire(), permits.release()), permits.discard:
+        with killed(start(server, code)):
+            until(lambda: not held(server, "m/0") and not held(server, "m/1"), "the server notices the crash")
+            use()
+        same(status(server)["monitors"], 0)
+    for use in barrier.wait, barrier.reset, barrier.discard:
+        party = start(server, "import dmonitor\ndmonitor.events.LOOK_EVERY = 60\nprint(flush=True)\nBarrier(2, name='m').wait()")
+        waits(server, "m")
+        with killed(party):
+            waits(server, "m", 0)
+            use()
+        same(status(server)["monitors"], 0, use)
 
 
 def test_an_empty_address_is_none(server):

@@ -10,6 +10,7 @@
 #include <stdatomic.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -53,6 +54,12 @@ static int use(const char *endpoint, void *argument)
 		sched_yield();
 	return dmonitor_rwlock_unlock(lock) != 0 || dmonitor_rwlock_close(&lock) != 0 ||
 	       dmonitor_disconnect(&session) != 0;
+}
+
+static int stop_and_use(const char *endpoint, void *argument)
+{
+	raise(SIGSTOP);
+	return use(endpoint, argument);
 }
 
 static void start(const char *endpoint, struct user *user, bool writes)
@@ -254,9 +261,16 @@ static void costs_are_as_said(void **state)
 	before = messages(*state);
 	assert_int_equal(dmonitor_rwlock_write(lock), 0);
 	assert_int_equal(dmonitor_rwlock_unlock(lock), 0);
-	assert_int_equal(messages(*state) - before, 8);
+	/* The readers removed the lock when they closed it, so this is a first use. */
+	assert_int_equal(messages(*state) - before, 6);
 	assert_int_equal(dmonitor_rwlock_close(&lock), 0);
 	assert_int_equal(dmonitor_disconnect(&session), 0);
+}
+
+/* STATUS for any monitor also has the server's counters. */
+static int64_t monitors(const char *endpoint)
+{
+	return live_length(endpoint, MONITOR, "monitors");
 }
 
 static int use_inherited(const char *endpoint, void *argument)
@@ -324,6 +338,11 @@ static int use_often(const char *endpoint, void *argument)
 		}
 		if (dmonitor_rwlock_unlock(lock) != 0)
 			return 3;
+		/* Closing removes the lock whenever it happens to be idle. */
+		if (i % 3 == 0 && dmonitor_rwlock_close(&lock) != 0)
+			return 4;
+		if (lock == NULL)
+			lock = open_l(session);
 	}
 	return dmonitor_rwlock_close(&lock) != 0 || dmonitor_disconnect(&session) != 0;
 }
@@ -336,6 +355,7 @@ static void who_writes_is_alone(void **state)
 	assert_int_equal(crowd->left, USERS * ROUNDS / 4);
 	assert_int_equal(crowd->right, USERS * ROUNDS / 4);
 	assert_true(crowd->most_readers > 1);
+	assert_int_equal(monitors(*state), 0);
 }
 
 /* A signal ends it in the midst of whatever it does. */
@@ -374,6 +394,147 @@ static void whoever_dies_the_others_go_on(void **state)
 	end(user);
 }
 
+static void one_lock_per_row_leaves_nothing(void **state)
+{
+	for (int kind = 0; kind < USERS; kind++) {
+		dmonitor_session *session = live_connect(*state, &kinds[kind]);
+
+		for (int row = 0; row < 20; row++) {
+			dmonitor_rwlock *lock;
+			char name[32];
+
+			snprintf(name, sizeof(name), "row%d", row);
+			assert_int_equal(dmonitor_rwlock_open(session, name, &lock), 0);
+			assert_int_equal(
+			    row % 2 ? dmonitor_rwlock_read(lock) : dmonitor_rwlock_write(lock), 0);
+			if (row % 3)
+				assert_int_equal(dmonitor_rwlock_unlock(lock), 0);
+			assert_int_equal(dmonitor_rwlock_close(&lock), 0);
+		}
+		assert_int_equal(dmonitor_disconnect(&session), 0);
+		assert_int_equal(monitors(*state), 0);
+	}
+}
+
+/* Open, read and close; returns whether the lock was abandoned. */
+static bool read_once(const char *endpoint)
+{
+	dmonitor_session *session = live_connect(endpoint, NULL);
+	dmonitor_rwlock *lock = open_l(session);
+	bool abandoned;
+
+	assert_int_equal(dmonitor_rwlock_read(lock), 0);
+	abandoned = dmonitor_rwlock_abandoned(lock);
+	assert_int_equal(dmonitor_rwlock_close(&lock), 0);
+	assert_int_equal(dmonitor_disconnect(&session), 0);
+	return abandoned;
+}
+
+static void await_no_session(const char *endpoint)
+{
+	while (live_length(endpoint, MONITOR, "sessions") != 0)
+		sched_yield();
+}
+
+static void the_next_user_removes_what_a_crash_left(void **state)
+{
+	struct user *users = live_shared(3 * sizeof(*users));
+
+	for (int writes = 0; writes < 2; writes++) {
+		const int count = writes ? 1 : 3;
+
+		for (int i = 0; i < count; i++) {
+			start(*state, &users[i], writes);
+			await(&users[i]);
+		}
+		for (int i = 0; i < count; i++)
+			live_kill(users[i].process);
+		await_no_session(*state);
+		assert_int_equal(read_once(*state), writes);
+		assert_int_equal(monitors(*state), 0);
+	}
+}
+
+static int fail_to_read_and_close_later(const char *endpoint, void *argument)
+{
+	struct user *user = argument;
+	dmonitor_session *session = live_connect(endpoint, NULL);
+	dmonitor_rwlock *lock = open_l(session);
+
+	if (dmonitor_rwlock_read_for(lock, 0) != EBUSY)
+		return 1;
+	user->begun = true;
+	while (!user->may_end)
+		sched_yield();
+	return dmonitor_rwlock_close(&lock) != 0 || dmonitor_disconnect(&session) != 0;
+}
+
+static void closing_does_not_hide_the_death_of_a_writer(void **state)
+{
+	struct user *users = live_shared(2 * sizeof(*users));
+
+	start(*state, &users[0], true);
+	await(&users[0]);
+	users[1].process = live_fork(*state, fail_to_read_and_close_later, &users[1]);
+	await(&users[1]);
+	live_kill(users[0].process);
+	while (live_length(*state, MONITOR, "abandonments") == 0)
+		sched_yield();
+	end(&users[1]);
+	assert_true(read_once(*state));
+	assert_int_equal(monitors(*state), 0);
+}
+
+/* Creating the variable must not release the shared monitor, or the second client would overtake.
+ */
+static void the_first_users_keep_their_order(void **state)
+{
+	struct user *users = live_shared(2 * sizeof(*users));
+	dmonitor_session *session;
+	dmonitor *monitor;
+
+	/* Children can only be forked while this process has no session, so they start stopped. */
+	for (int i = 0; i < 2; i++) {
+		users[i] = (struct user){ .writes = true };
+		users[i].process = live_fork(*state, stop_and_use, &users[i]);
+		assert_int_equal(waitpid(users[i].process, NULL, WUNTRACED), users[i].process);
+	}
+	session = live_connect(*state, NULL);
+	monitor = live_open(session, MONITOR, 0);
+	assert_int_equal(dmonitor_enter(monitor), 0);
+	for (int i = 0; i < 2; i++) {
+		assert_int_equal(kill(users[i].process, SIGCONT), 0);
+		live_await_line(*state, MONITOR, i + 1);
+	}
+	assert_int_equal(dmonitor_disconnect(&session), 0);
+	while (!users[0].begun && !users[1].begun)
+		sched_yield();
+	assert_false(users[1].begun);
+	end(&users[0]);
+	end(&users[1]);
+}
+
+static int start_full(void **state)
+{
+	static const char *const arguments[] = { "--max-all-variable-bytes", "1", NULL };
+
+	return live_start_with(state, arguments);
+}
+
+/* A reader that the server has not recorded would be invisible to writers. */
+static void a_full_server_refuses_the_lock(void **state)
+{
+	for (int kind = 0; kind < USERS; kind++) {
+		dmonitor_session *session = live_connect(*state, &kinds[kind]);
+		dmonitor_rwlock *lock = open_l(session);
+
+		assert_int_equal(dmonitor_rwlock_read(lock), ENOSPC);
+		dmonitor_rwlock_close(&lock);
+		dmonitor_disconnect(&session);
+		assert_int_equal(monitors(*state), 0);
+	}
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, live_start_tcp, live_stop)
 
 int main(void)
@@ -389,6 +550,12 @@ int main(void)
 		TEST(a_child_has_nothing_of_its_parents),
 		TEST(who_writes_is_alone),
 		TEST(whoever_dies_the_others_go_on),
+		TEST(one_lock_per_row_leaves_nothing),
+		TEST(the_next_user_removes_what_a_crash_left),
+		TEST(closing_does_not_hide_the_death_of_a_writer),
+		TEST(the_first_users_keep_their_order),
+		cmocka_unit_test_setup_teardown(a_full_server_refuses_the_lock, start_full,
+		                                live_stop),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -552,6 +552,45 @@ static void whoever_dies_all_come_back(void **state)
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
+static void the_last_user_removes_what_crashes_left(void **state)
+{
+	struct taker *takers = live_shared(PERMITS * sizeof(*takers));
+	pid_t processes[PERMITS];
+	dmonitor_session *session;
+	dmonitor_semaphore *semaphore;
+
+	for (int i = 0; i < PERMITS; i++) {
+		processes[i] = start(*state, &takers[i], 1);
+		await_permits(&takers[i]);
+	}
+	for (int i = 0; i < PERMITS; i++)
+		live_kill(processes[i]);
+	while (live_length(*state, MONITOR, "sessions") != 0)
+		sched_yield();
+	session = live_connect(*state, NULL);
+	semaphore = open_s(session, PERMITS);
+	assert_int_equal(dmonitor_semaphore_close(&semaphore), 0);
+	assert_int_equal(dmonitor_disconnect(&session), 0);
+	assert_int_equal(live_length(*state, MONITOR, "monitors"), 0);
+}
+
+static int start_with_one_monitor(void **state)
+{
+	static const char *const arguments[] = { "--max-monitors", "1", NULL };
+
+	return live_start_with(state, arguments);
+}
+
+static void a_refused_open_leaves_nothing(void **state)
+{
+	dmonitor_session *session = live_connect(*state, NULL);
+	dmonitor_semaphore *semaphore;
+
+	assert_int_equal(dmonitor_semaphore_open(session, "s", 1, &semaphore), ENOSPC);
+	assert_int_equal(dmonitor_disconnect(&session), 0);
+	assert_int_equal(live_length(*state, MONITOR, "monitors"), 0);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, live_start_tcp, live_stop)
 
 int main(void)
@@ -576,6 +615,9 @@ int main(void)
 		TEST(a_lost_session_is_told),
 		TEST(never_more_are_held_than_there_are),
 		TEST(whoever_dies_all_come_back),
+		TEST(the_last_user_removes_what_crashes_left),
+		cmocka_unit_test_setup_teardown(a_refused_open_leaves_nothing,
+		                                start_with_one_monitor, live_stop),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -103,6 +103,7 @@ _FUNCTIONS: tuple[tuple[Any, ...], ...] = (
     ("abandoned", c_bool, _HANDLE),
     ("token", c_uint64, _HANDLE),
     ("error", _TEXT, _HANDLE),
+    ("server_id", _TEXT, _HANDLE),
 )
 for _name, _result, *_arguments in _FUNCTIONS:
     _function = getattr(library, "dmonitor_" + _name)

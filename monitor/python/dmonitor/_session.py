@@ -25,6 +25,7 @@ class Session:
         self.server = server
         self.process = _process
         self.uses = 0
+        self.held: set[str] = set()  # monitors whose handles are in use, even if the session is lost
         self._handles: dict[str, c_void_p] = {}
         self.pointer = c_void_p()
         name = "".join(character for character in os.path.basename(sys.argv[0]) if character.isprintable())
@@ -49,14 +50,15 @@ class Session:
     def leave(self, name: str) -> None:
         """Be outside the monitor ${name}, if we are not."""
         handle = self._handles.get(name)
-        if handle is not None and library.dmonitor_entered(handle):
+        if handle is not None:
             library.dmonitor_exit(handle)
+        self.held.discard(name)
 
     def _close_unused(self) -> None:
         if len(self._handles) < HANDLES_MAX:
             return
         for name, handle in list(self._handles.items()):
-            if not library.dmonitor_entered(handle):
+            if name not in self.held:
                 del self._handles[name]
                 library.dmonitor_close(byref(handle))
 
@@ -69,6 +71,7 @@ class Session:
 class _Thread(threading.local):
     def __init__(self) -> None:
         self.sessions: dict[str, Session] = {}
+        self.identity = object()
 
 
 _process = object()  # another one after each fork(): what the parent has is not the child's
@@ -80,6 +83,11 @@ _thread = _Thread()
 def process() -> object:
     """What tells this process from its parent."""
     return _process
+
+
+def thread() -> object:
+    """The calling thread's identity. Unlike threading.get_ident(), it is never reused for a later thread."""
+    return _thread.identity
 
 
 def _take_idle(server: str) -> Session | None:

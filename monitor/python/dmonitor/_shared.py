@@ -38,7 +38,11 @@ class Shared:
         not wake waiters or release BoundedSemaphore permits that are held.
         """
         with self._monitor:
+            self._clear_crashed()
             self._monitor.clear()
+
+    def _clear_crashed(self) -> None:
+        """Enter the auxiliary monitors that crashed processes may have held, so that the server forgets them."""
 
     def _enter(self, timeout: float | None) -> bool:
         return self._monitor.enter(None if timeout is None else max(timeout, PATIENCE))

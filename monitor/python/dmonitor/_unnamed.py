@@ -2,7 +2,10 @@
 
 Who made it removes it at its own end, if it is alone with it then: all children have ended that were forked meanwhile,
 and nobody has told the name. A pipe says so. Each child has its writing end for as long as it lives, and writes to it
-before it tells a name."""
+before it tells a name.
+
+An object that is garbage-collected before any fork, and whose name was never told, is removed earlier: by the next
+operation on an unnamed object of the same server. A finaliser cannot safely use a session itself."""
 
 import os
 from contextlib import suppress
@@ -12,7 +15,9 @@ from . import _session
 from ._library import Error
 from ._monitor import Monitor, new_name
 
-_left: dict[str, Monitor] = {}  # what this process has made, and left variables in
+_left: dict[str, str] = {}  # what this process has made, and left variables in: the server for each name
+_collected: dict[str, list[str]] = {}  # for each server, those of these names that no object has any more
+_forks = 0
 _pipe: tuple[int, int] | None = None
 _pipes_of_ancestors: list[tuple[int, int]] = []
 
@@ -23,7 +28,12 @@ class Unnamed(Monitor):
     def __init__(self, server: str) -> None:
         super().__init__(new_name(), server)
         self._maker: object = _session.process()
+        self._forks = _forks
         _open_pipe()
+
+    def __del__(self) -> None:
+        if self._forks == _forks and self.name in _left:
+            _collected.setdefault(self.server, []).append(self.name)
 
     def exit(self) -> None:
         try:
@@ -31,13 +41,16 @@ class Unnamed(Monitor):
                 self._note()
         finally:
             super().exit()
+        with suppress(IndexError, Error):  # another thread took the last one; what fails is tried again at exit
+            while collected := _collected.get(self.server):
+                _remove(collected.pop(), self.server)
 
     def _note(self) -> None:
         with suppress(Error):  # which exit() gives as well
             if next(self.variables(), None) is None:
                 _left.pop(self.name, None)
             else:
-                _left[self.name] = self
+                _left[self.name] = self.server
 
     def tell(self) -> str:
         """Its name, for whoever may use it later."""
@@ -70,24 +83,36 @@ def _tell_ancestors() -> None:
         os.close(reading)
 
 
+def _remove(name: str, server: str) -> None:
+    monitor = Monitor(name, server)
+    if monitor.enter(0):
+        with monitor:
+            monitor.clear()
+        _left.pop(name, None)
+
+
 def _remove_left(reading: int, writing: int) -> None:
     os.close(writing)
     with suppress(BlockingIOError, Error):  # a child lives; the server does not
         if os.read(reading, 1):
             return
-        for monitor in list(_left.values()):
-            if monitor.enter(0):
-                with monitor:
-                    monitor.clear()
+        for name, server in list(_left.items()):
+            _remove(name, server)
+
+
+def _count_fork() -> None:
+    global _forks
+    _forks += 1
 
 
 def _begin_anew() -> None:
     """In a child. It keeps both ends: to write where nobody reads would end it."""
     global _pipe
     _left.clear()
+    _collected.clear()
     if _pipe is not None:
         _pipes_of_ancestors.append(_pipe)
         _pipe = None
 
 
-os.register_at_fork(after_in_child=_begin_anew)
+os.register_at_fork(before=_count_fork, after_in_child=_begin_anew)

@@ -116,6 +116,7 @@ class Barrier(Shared):
             current, place = self._read("round", [self._monitor.token, 0])
             self._insist(not self._read("broken", False))
             if place + 1 == self._parties:
+                self._clear_crashed()
                 self._open()
             else:
                 self._write("round", [current, place + 1], None)
@@ -137,12 +138,16 @@ class Barrier(Shared):
         return Monitor(f"{self._monitor.name}/{current}/{place}", self._monitor.server)
 
     def _next_has_gone(self, current: int, place: int) -> bool:
-        other = (place + 1) % int(self._read("round", [0, 1])[1])
-        presence = self._presence(current, other)
-        if other == place or not presence.enter(0):
-            return False
-        presence.exit()
-        return True
+        now, arrived = self._read("round", [0, 1])
+        other = (place + 1) % arrived
+        return now == current and other != place and self._presence(current, other).probe()
+
+    def _all_have_left(self, current: int, arrived: int) -> bool:
+        """Probe every place, because that also removes those of crashed parties from the server."""
+        return all([self._presence(current, place).probe() for place in range(arrived)])
+
+    def _clear_crashed(self) -> None:
+        self._all_have_left(*self._read("round", [0, 0]))
 
     def _await(self, current: int, place: int, deadline: float | None) -> None:
         while not self._read("broken", False) and self._read("round", [0])[0] == current:
@@ -183,11 +188,16 @@ class Barrier(Shared):
         Threads that are currently waiting get BrokenBarrierError.
         """
         with self._monitor:
-            self._write("reset", self._read("round", [0])[0], 0)
+            current, arrived = self._read("round", [0, 0])
+            self._write("reset", current, 0)
             self._monitor.unset("round")
             self._monitor.unset("broken")
             self._monitor.broadcast("open")
             self._note(0)
+            if arrived:
+                self._monitor.wait("reset", 0)  # the woken parties go first
+                if self._all_have_left(current, arrived) and self._read("reset", 0) == current:
+                    self._monitor.unset("reset")
 
     @property
     def parties(self) -> int:

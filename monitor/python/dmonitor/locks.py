@@ -28,6 +28,10 @@ class Lock:
     the Lock object that acquired it. The server releases the lock if that
     process exits or crashes. Garbage collection of the object does not
     release the lock.
+
+    If a thread loses the lock with its session, its release raises
+    SessionLost and does not affect a thread that has acquired the lock
+    since.
     """
 
     _any_thread = True
@@ -54,7 +58,8 @@ class Lock:
         """Release the lock.
 
         Raise NotInside, a RuntimeError, if this process does not hold the lock
-        through this object.
+        through this object, and SessionLost if the lock was lost after it was
+        acquired.
         """
         self._monitor.exit()
 
@@ -63,22 +68,19 @@ class Lock:
 
         If the lock is free, the test acquires it briefly.
         """
-        if self._monitor.inside():
-            return True
-        if not self._monitor.enter(0):
-            return True
-        self._monitor.exit()
-        return False
+        return self._monitor.inside() or not self._monitor.probe()
 
     def wait(self, condition: str, timeout: float | None) -> bool:
         """Implement Condition.wait(); call that method instead."""
         return self._monitor.wait(condition, timeout) is not False
 
     def __enter__(self) -> bool:
-        return self.acquire()
+        acquired = self.acquire()
+        self._monitor.pin()
+        return acquired
 
     def __exit__(self, kind: object, error: object, trace: object) -> None:
-        if kind is None or self._monitor.inside():
+        if kind is None or self._monitor.unwind():
             self.release()
 
     def __repr__(self) -> str:
@@ -102,11 +104,15 @@ class RLock(Lock):
 
         If the calling thread already holds the lock, increment the recursion
         level and return immediately. Otherwise behave like Lock.acquire(),
-        which describes the arguments.
+        which describes the arguments. Raise SessionLost if the calling thread
+        has lost the lock.
         """
         if not self._monitor.inside():
             return super().acquire(blocking, timeout)
-        self._monitor.visit().again += 1
+        visit = self._monitor.visit()
+        if not visit.entered():
+            self._monitor.check()  # waits for a reconnect, or reports the loss
+        visit.again += 1
         return True
 
     def release(self) -> None:

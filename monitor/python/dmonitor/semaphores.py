@@ -1,8 +1,25 @@
 """Distributed versions of threading.Semaphore and BoundedSemaphore."""
 
-from ._monitor import DEFAULT_SERVER, Monitor, deadline_of, time_left
+import errno
+import threading
+from collections import deque
+from contextlib import ExitStack, suppress
+from weakref import WeakKeyDictionary
+
+from . import _session
+from ._library import Error, SessionLost
+from ._monitor import DEFAULT_SERVER, Monitor, Visit, deadline_of, handed_over, time_left
 from ._shared import LOOK_EVERY, Shared
 from .locks import seconds_to_wait
+
+
+class _Thread(threading.local):
+    def __init__(self) -> None:
+        # For each Semaphore, the storage IDs at this thread's latest unreleased acquisitions.
+        self.acquired: WeakKeyDictionary[Monitor, deque[bytes]] = WeakKeyDictionary()
+
+
+_thread = _Thread()
 
 
 class Semaphore(Shared):
@@ -54,18 +71,27 @@ class Semaphore(Shared):
                     return False
                 self._monitor.wait("released", time_left(deadline))
             self._change(value - 1)
-            return True
+            storage_id = self._monitor.storage_id
+        _thread.acquired.setdefault(self._monitor, deque(maxlen=self._initial)).append(storage_id)
+        return True
 
     def release(self, n: int = 1) -> None:
         """Add `n` permits and wake up to `n` waiters.
 
-        Raise ValueError if `n` is less than 1.
+        Raise ValueError if `n` is less than 1. A server that restarts without a
+        journal resets the counter. Permits that the calling thread acquired
+        before such a restart are therefore not added again, and the call raises
+        SessionLost.
         """
         if n < 1:
             raise ValueError("n must be one or more")
+        acquired = _thread.acquired.get(self._monitor, deque())
         with self._monitor:
-            self._change(self._read("value", self._initial) + n)
-            self._monitor.signal("released", n)
+            lost = sum(acquired.pop() != self._monitor.storage_id for _ in range(min(n, len(acquired))))
+            self._change(self._read("value", self._initial) + n - lost)
+            self._monitor.signal("released", n - lost)
+        if lost:
+            raise SessionLost(errno.ESTALE, f"a permit of semaphore {self._monitor.name} was lost: the server has restarted")
 
     def __enter__(self) -> bool:
         return self.acquire()
@@ -75,6 +101,13 @@ class Semaphore(Shared):
 
     def __repr__(self) -> str:
         return self._text(f"value={self._seen}")
+
+
+def _exit_all(permits: list[Visit]) -> None:
+    """Release all of them, even if some raise an exception."""
+    with ExitStack() as stack:
+        for permit in permits:
+            stack.callback(permit.monitor.exit)
 
 
 class BoundedSemaphore(Semaphore):
@@ -102,7 +135,7 @@ class BoundedSemaphore(Semaphore):
     def _take(self, taken: list[int], after_long: bool) -> int | None:
         """A permit that nobody has, or whose owner has died."""
         for number, permit in enumerate(self._permits):
-            if (after_long or number not in taken) and not permit.inside() and permit.enter(0):
+            if (after_long or number not in taken) and not permit.visits() and permit.enter(0):
                 return number
         return None
 
@@ -120,32 +153,85 @@ class BoundedSemaphore(Semaphore):
         deadline = deadline_of(timeout)
         if not self._enter(timeout):
             return False
-        with self._monitor:
-            look = False
-            while (number := self._take(taken := self._read("taken", []), look)) is None:
-                left = time_left(deadline)
-                if look and left == 0:
-                    return False
-                look = left == 0 or not self._monitor.wait("released", LOOK_EVERY if left is None else min(left, LOOK_EVERY))
-            self._change_taken(sorted({*taken, number}))
-            return True
+        number = None
+        try:
+            with self._monitor:
+                look = False
+                while (number := self._take(taken := self._read("taken", []), look)) is None:
+                    left = time_left(deadline)
+                    if look and left == 0:
+                        return False
+                    look = left == 0 or not self._monitor.wait("released", LOOK_EVERY if left is None else min(left, LOOK_EVERY))
+                self._change_taken(sorted({*taken, number}))
+        except BaseException:
+            if number is not None:
+                with suppress(Error):
+                    self._permits[number].exit()
+            raise
+        return True
+
+    def __enter__(self) -> bool:
+        acquired = self.acquire()
+        for visit in self._own()[:1]:
+            visit.pinned = True
+        return acquired
+
+    def _visits(self) -> list[Visit]:
+        return [visit for permit in self._permits for visit in permit.visits()]
+
+    def _own(self) -> list[Visit]:
+        """The calling thread's permits, latest first."""
+        thread = _session.thread()
+        return sorted((visit for visit in self._visits() if visit.thread is thread), key=lambda visit: -visit.order)
+
+    def _choose(self, n: int) -> list[Visit]:
+        """The permits to release. Among other threads' permits the lost ones go first, so that a thread that is still
+        working keeps a valid one."""
+        chosen = self._own()
+        if len(chosen) < n:
+            chosen += handed_over(sorted((visit for visit in self._visits() if visit not in chosen), key=Visit.entered))
+        if len(chosen) < n:
+            raise ValueError(f"semaphore {self._monitor.name} was released more times than this object acquired it")
+        return chosen[:n]
 
     def release(self, n: int = 1) -> None:
         """Release `n` permits and wake up to `n` waiters.
 
         Raise ValueError if `n` is less than 1, or if this process holds fewer
-        than `n` permits through this object.
+        than `n` permits through this object. The calling thread's own permits
+        are released first. Raise SessionLost if one of the permits was lost
+        after it was acquired; the others are released anyway.
         """
         if n < 1:
             raise ValueError("n must be one or more")
+        try:
+            self._monitor.enter()
+        except Error:
+            if len(own := self._own()) < n:
+                raise
+            _exit_all(own[:n])  # waiters find these permits without a signal
+            return
         with self._monitor:
-            mine = [number for number, permit in enumerate(self._permits) if permit.inside()]
-            if len(mine) < n:
-                raise ValueError(f"semaphore {self._monitor.name} was released more times than this object acquired it")
-            for number in mine[:n]:
-                self._permits[number].exit()
-            self._change_taken([number for number in self._read("taken", []) if number not in mine[:n]])
-            self._monitor.signal("released", n)
+            chosen = self._choose(n)
+            released = [self._permits.index(visit.monitor) for visit in chosen]
+            try:
+                _exit_all(chosen)
+            finally:
+                taken = [number for number in self._read("taken", []) if number not in released]
+                # The last live holder removes the permits of crashed ones.
+                while taken and not self._visits() and self._is_free(taken[-1]):
+                    released.append(taken.pop())
+                self._change_taken(taken)
+                self._monitor.signal("released", len(released))
+
+    def _is_free(self, number: int) -> bool:
+        with suppress(Error):
+            return number < len(self._permits) and self._permits[number].probe()
+        return False
+
+    def _clear_crashed(self) -> None:
+        for number in self._read("taken", []):
+            self._is_free(number)
 
     def _change_taken(self, taken: list[int]) -> None:
         self._write("taken", taken, [])

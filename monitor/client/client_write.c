@@ -1,0 +1,53 @@
+/* client_write.c: see client_write.h. */
+#include "client_write.h"
+
+#include <errno.h>
+
+#include "client_exchange.h"
+
+static int write_polling(dmonitor *monitor)
+{
+	struct dmonitor_request request = { .action = DMONITOR_ACTION_WRITE,
+		                            .monitor_name = monitor->name,
+		                            .changes = monitor->values.changes,
+		                            .timeout_ms = -1 };
+	struct dmonitor_reply reply;
+	bool cut;
+	const int result =
+	    dmonitor_exchange(monitor->session, &request, DMONITOR_AGAIN, &reply, &cut);
+
+	if (result != 0)
+		return result == ENOBUFS ? ENOMEM : result;
+	dmonitor_reply_fini(&reply);
+	if (reply.status == DMONITOR_STATUS_SUCCESS)
+		dmonitor_values_commit(&monitor->values);
+	else if (reply.code != DMONITOR_CODE_UNKNOWN_ACTION)
+		return dmonitor_refused(monitor->session, &reply);
+	return 0;
+}
+
+/* A session gets no usable reply to an unknown action. WRITE was introduced together with lending,
+ * so a tenure shows that the server supports it. */
+static int write_in_session(dmonitor *monitor)
+{
+	if (monitor->session->conversation.tenure_ns == 0)
+		return (monitor->flags & DMONITOR_ASYNC_EXIT) != 0 ? ENOTSUP : 0;
+	dmonitor_values_owe(&monitor->values);
+	return dmonitor_write_owed(monitor);
+}
+
+int dmonitor_write_now(dmonitor *monitor)
+{
+	int result = dmonitor_monitor_begin(monitor);
+
+	if (result != 0)
+		return result;
+	result = dmonitor_not_inside(monitor);
+	if (result == 0)
+		result = monitor->session->discipline == &dmonitor_polling
+		             ? write_polling(monitor)
+		             : write_in_session(monitor);
+	result = dmonitor_explained(monitor, result);
+	dmonitor_session_end(monitor->session);
+	return result;
+}
