@@ -180,6 +180,10 @@ $(B)/monitor/test/test_faults: TEST_LDFLAGS := -Wl,--wrap=dmonitor_clock_now_ns
 # The process has no thread left.
 $(B)/monitor/test/test_connecting: TEST_LDFLAGS := -Wl,--wrap=dmonitor_thread_start
 
+# These tests count the sessions that are accessed, and the scans of /dev/shm.
+$(B)/monitor/test/test_many_sessions: TEST_LDFLAGS := -Wl,--wrap=calloc,--wrap=free
+$(B)/buffer/test/test_many_buffers: TEST_LDFLAGS := -Wl,--wrap=opendir
+
 # An exit is not confirmed.
 $(B)/monitor/test/test_semaphore: TEST_LDFLAGS := -Wl,--wrap=dmonitor_exit
 

@@ -69,8 +69,8 @@ DMONITOR_API size_t bounded_buffer_capacity_max(size_t item_max_bytes,
  * Open the buffer ${name} on the server of ${session}, and create the buffer if it does not exist.
  * The buffer uses the monitor of the same name, opened with the session's flags. With shared
  * memory, the call also removes segments that killed servers and clients left on this machine, if
- * it is certain that no process can need them. With variables, the call completes an interrupted
- * discard.
+ * it is certain that no process can need them; while the server has 16 or more buffers here, only
+ * some calls do so. With variables, the call completes an interrupted discard.
  *
  * A name identifies one buffer, in one storage. Shared memory is visible only to one user on one
  * machine: a process on another machine cannot detect such a buffer and must not wait for its

@@ -6,6 +6,7 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <limits.h>
+#include <stdatomic.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>
@@ -18,6 +19,9 @@
 
 #define SEGMENT_FOLDER "/dev/shm"
 #define SEGMENT_PREFIX "bounded_buffer-"
+
+/* On average, segment_clean_if_due() inspects at most this many of the server's segments. */
+enum { SEGMENTS_PER_CALL = 16 };
 
 /* FNV-1a, with the end of ${text} as one of its bytes. */
 static uint64_t hash(uint64_t so_far, const char *text)
@@ -74,6 +78,15 @@ bool segment_linked(int fd)
 	return fstat(fd, &status) == 0 && status.st_nlink > 0;
 }
 
+static bool is_of_server(int fd, const char *server_id)
+{
+	struct segment_identity identity;
+
+	return pread(fd, &identity, sizeof(identity), 0) == (ssize_t)sizeof(identity) &&
+	       identity.server_id[0] != '\0' &&
+	       strncmp(identity.server_id, server_id, sizeof(identity.server_id)) == 0;
+}
+
 /* Whether the segment open as ${fd} is of no use to anyone, if nobody uses it: it was left half
  * made, or its server is gone. */
 static bool is_left_over(int fd, const char *living_server_id)
@@ -90,14 +103,15 @@ static bool is_left_over(int fd, const char *living_server_id)
 	       server_is_gone(identity.server_id);
 }
 
-void segment_clean(const char *living_server_id)
+size_t segment_clean(const char *living_server_id)
 {
+	size_t living = 0;
 	char name[NAME_MAX + 2];
 	const struct dirent *entry;
 	DIR *folder;
 
 	if ((folder = opendir(SEGMENT_FOLDER)) == NULL)
-		return;
+		return 0;
 	while ((entry = readdir(folder)) != NULL) {
 		int fd;
 
@@ -108,10 +122,21 @@ void segment_clean(const char *living_server_id)
 			continue;
 		/* That nobody uses it says something only of what it is now: its maker may just
 		 * have finished, and gone. */
-		if (is_left_over(fd, living_server_id) && segment_claim(fd) && segment_linked(fd) &&
-		    is_left_over(fd, living_server_id))
+		if (is_of_server(fd, living_server_id))
+			living++;
+		else if (is_left_over(fd, living_server_id) && segment_claim(fd) &&
+		         segment_linked(fd) && is_left_over(fd, living_server_id))
 			shm_unlink(name);
 		close(fd);
 	}
 	closedir(folder);
+	return living;
+}
+
+void segment_clean_if_due(const char *living_server_id)
+{
+	static atomic_long calls_to_skip;
+
+	if (atomic_fetch_sub(&calls_to_skip, 1) <= 0)
+		calls_to_skip = (long)(segment_clean(living_server_id) / SEGMENTS_PER_CALL);
 }

@@ -10,6 +10,7 @@
 #define SEGMENT_H
 
 #include <stdbool.h>
+#include <stddef.h>
 
 /* Room for a segment's name, such as /bounded_buffer-0123456789abcdef. */
 enum { SEGMENT_NAME_BYTES = 48 };
@@ -46,8 +47,13 @@ bool segment_linked(int fd);
  * segment_clean(living_server_id):
  * Unlink the segments that nobody uses and that no one can need: those that were left half made,
  * and those of servers that are gone for certain. The caller is in a session with
- * ${living_server_id}. What cannot be read is left alone.
+ * ${living_server_id}. What cannot be read is left alone. Return the number of that server's
+ * segments.
  */
-void segment_clean(const char *living_server_id);
+size_t segment_clean(const char *living_server_id);
+
+/* Call segment_clean(), but less often the more segments it found last time. Otherwise opening N
+ * buffers would take time proportional to N squared. */
+void segment_clean_if_due(const char *living_server_id);
 
 #endif

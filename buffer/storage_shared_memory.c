@@ -160,7 +160,7 @@ static int storage_open(const struct storage_place *place, void **state)
 	if ((memory = calloc(1, sizeof(*memory))) == NULL)
 		return ENOMEM;
 	memory->monitor = place->monitor;
-	segment_clean(place->server_id);
+	segment_clean_if_due(place->server_id);
 	segment_name(place->server_id, place->name, memory->name);
 	while ((error = try_open(memory, place)) == ENODATA)
 		continue;

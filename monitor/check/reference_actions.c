@@ -165,14 +165,16 @@ static void tell_grant(struct dmonitor_reference *reference, const struct dmonit
 
 static struct dmonitor_reply check_grant(struct dmonitor_reference *reference,
                                          const struct dmonitor_request *request,
-                                         const struct reference_place *place)
+                                         struct reference_place *place)
 {
 	struct dmonitor_reply reply = reference_reply_to(request, DMONITOR_STATUS_QUEUED);
 
 	if (place == NULL)
 		return reference_refusal_of(reference, request, DMONITOR_CODE_NOT_WAITING);
-	if (place->state == REFERENCE_OUT)
+	if (place->state == REFERENCE_OUT) {
 		reply.status = place->outcome;
+		place->reported = reference->options.forgets;
+	}
 	if (place->state == REFERENCE_INSIDE) {
 		reply.status = DMONITOR_STATUS_GRANTED;
 		tell_grant(reference, request, place, &reply);

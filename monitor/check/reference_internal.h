@@ -73,12 +73,15 @@ struct reference_place {
 	uint64_t variables_since;
 	int64_t since_ns;
 	enum dmonitor_status outcome; /* OUT: how the last ENTER of a polling client ended */
+	bool reported;                /* the client has been sent that outcome */
 };
 
 struct reference_monitor {
 	char name[DMONITOR_NAME_BYTES + 1];
 	bool owes_abandoned;
-	uint64_t forgotten; /* what was unset by this token, or before, may be unknown */
+	bool is_remnant;        /* nothing but owes_abandoned keeps it, */
+	uint64_t remnant_since; /* since this token */
+	uint64_t forgotten;     /* what was unset by this token, or before, may be unknown */
 };
 
 /* A variable of a monitor, or that there is none any more. */
@@ -210,6 +213,11 @@ void reference_note_limit(struct dmonitor_reference *reference, int64_t limit, c
 bool reference_at_limit(struct dmonitor_reference *reference, uint64_t client, const char *name);
 bool reference_condition_at_limit(struct dmonitor_reference *reference, const char *name,
                                   const char *condition);
+void reference_drop_monitor(struct dmonitor_reference *reference,
+                            struct reference_monitor *monitor);
+/* Discard the oldest ones before ${client} enters ${name}. */
+void reference_forget_oldest(struct dmonitor_reference *reference, uint64_t client,
+                             const char *name);
 
 /* reference_lending.c: loans. */
 /* ${place} owns by a new token: lend it the monitor if it may have that; and tell it with the

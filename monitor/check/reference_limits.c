@@ -1,7 +1,27 @@
-/* reference_limits.c: whether a request would exceed one of the server's limits. */
+/*
+ * reference_limits.c: the limits, and the state that a server discards instead of counting
+ * it: old abandoned flags of unused monitors, and outcomes that a polling client was sent.
+ */
 #include "reference_internal.h"
 
 #include <string.h>
+
+enum { REPORTED_KEPT = 64 };
+
+void reference_drop_monitor(struct dmonitor_reference *reference, struct reference_monitor *monitor)
+{
+	reference_forget_variables(reference, monitor->name);
+	*monitor = reference->monitors[--reference->monitor_count];
+}
+
+static size_t count_remnants(const struct dmonitor_reference *reference)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; reference->options.forgets && i < reference->monitor_count; i++)
+		count += reference->monitors[i].is_remnant;
+	return count;
+}
 
 void reference_note_limit(struct dmonitor_reference *reference, int64_t limit, const char *of)
 {
@@ -9,7 +29,7 @@ void reference_note_limit(struct dmonitor_reference *reference, int64_t limit, c
 	reference->limit_of = of;
 }
 
-/* Whether ${count} has reached ${limit}, of which the refusal then tells. */
+/* Whether ${count} has reached ${limit}; if so, the refusal names it. */
 static bool reached(struct dmonitor_reference *reference, size_t count, int64_t limit,
                     const char *of)
 {
@@ -22,16 +42,18 @@ static bool reached(struct dmonitor_reference *reference, size_t count, int64_t 
 bool reference_at_limit(struct dmonitor_reference *reference, uint64_t client, const char *name)
 {
 	const struct dmonitor_limits *limits = &reference->options.limits;
+	const struct reference_place *own = reference_place(reference, client, name);
 	size_t places = 0, clients = 0;
 
 	for (size_t i = 0; i < reference->place_count; i++) {
-		places += reference->places[i].client == client;
+		places += reference->places[i].client == client && !reference->places[i].reported;
 		clients += reference->places[i].state != REFERENCE_OUT &&
 		           strcmp(reference->places[i].monitor, name) == 0;
 	}
 	return (reference_monitor(reference, name) == NULL &&
-	        reached(reference, reference->monitor_count, limits->monitors, "monitors")) ||
-	       (reference_place(reference, client, name) == NULL &&
+	        reached(reference, reference->monitor_count - count_remnants(reference),
+	                limits->monitors, "monitors")) ||
+	       ((own == NULL || own->reported) &&
 	        reached(reference, places, limits->places, "monitors per client")) ||
 	       reached(reference, clients, limits->clients, "clients per monitor");
 }
@@ -52,4 +74,59 @@ bool reference_condition_at_limit(struct dmonitor_reference *reference, const ch
 	}
 	return reached(reference, conditions, reference->options.limits.conditions,
 	               "conditions with waiters per monitor");
+}
+
+static bool is_older(const struct reference_monitor *a, const struct reference_monitor *b)
+{
+	return a->remnant_since != b->remnant_since ? a->remnant_since < b->remnant_since
+	                                            : strcmp(a->name, b->name) < 0;
+}
+
+/* Discard the oldest remnant if there are too many, and return whether there were. */
+static bool forget_remnant(struct dmonitor_reference *reference)
+{
+	struct reference_monitor *oldest = NULL;
+
+	if ((int64_t)count_remnants(reference) <= reference->options.limits.monitors)
+		return false;
+	for (size_t i = 0; i < reference->monitor_count; i++) {
+		struct reference_monitor *monitor = &reference->monitors[i];
+
+		if (monitor->is_remnant && (oldest == NULL || is_older(monitor, oldest)))
+			oldest = monitor;
+	}
+	if (oldest != NULL)
+		reference_drop_monitor(reference, oldest);
+	return oldest != NULL;
+}
+
+/* The same for the reported outcomes of ${client}. */
+static bool forget_outcome(struct dmonitor_reference *reference, uint64_t client)
+{
+	struct reference_place *places = reference->places;
+	size_t count = 0, oldest = 0;
+
+	for (size_t i = 0; i < reference->place_count; i++)
+		if (places[i].client == client && places[i].reported &&
+		    (count++ == 0 || places[i].ticket < places[oldest].ticket))
+			oldest = i;
+	if (count <= REPORTED_KEPT)
+		return false;
+	memmove(&places[oldest], &places[oldest + 1],
+	        (--reference->place_count - oldest) * sizeof(places[0]));
+	return true;
+}
+
+void reference_forget_oldest(struct dmonitor_reference *reference, uint64_t client,
+                             const char *name)
+{
+	struct reference_monitor *monitor = reference_monitor(reference, name);
+	struct reference_place *place = reference_place(reference, client, name);
+
+	if (monitor != NULL)
+		monitor->is_remnant = false;
+	if (place != NULL)
+		place->reported = false;
+	while (forget_remnant(reference) || forget_outcome(reference, client))
+		continue;
 }

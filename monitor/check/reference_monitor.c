@@ -65,7 +65,7 @@ struct reference_place *reference_first_of(struct dmonitor_reference *reference,
 
 static bool is_used(struct dmonitor_reference *reference, const struct reference_monitor *monitor)
 {
-	if (monitor->owes_abandoned || reference_has_variables(reference, monitor->name))
+	if (reference_has_variables(reference, monitor->name))
 		return true;
 	for (size_t i = 0; i < reference->place_count; i++)
 		if (reference->places[i].state != REFERENCE_OUT &&
@@ -79,9 +79,11 @@ static void tidy(struct dmonitor_reference *reference, const char *name)
 {
 	struct reference_monitor *monitor = reference_monitor(reference, name);
 
-	if (monitor != NULL && !is_used(reference, monitor)) {
-		reference_forget_variables(reference, monitor->name);
-		*monitor = reference->monitors[--reference->monitor_count];
+	if (monitor != NULL && !monitor->is_remnant && !is_used(reference, monitor)) {
+		monitor->is_remnant = true;
+		monitor->remnant_since = reference->options.forgets ? reference->token : 0;
+		if (!monitor->owes_abandoned)
+			reference_drop_monitor(reference, monitor);
 	}
 	for (size_t i = reference->place_count; i-- > 0;)
 		if (reference->places[i].state == REFERENCE_OUT &&
@@ -182,8 +184,10 @@ enum dmonitor_status reference_enter(struct dmonitor_reference *reference, uint6
 	const struct reference_place *first = reference_first_of(reference, name, NULL);
 	const bool is_free = reference_owner(reference, name) == NULL &&
 	                     (first == NULL || is_overtaken(reference, first));
-	struct reference_place *place = reference_place(reference, client, name);
+	struct reference_place *place;
 
+	reference_forget_oldest(reference, client, name);
+	place = reference_place(reference, client, name);
 	if (reference_monitor(reference, name) == NULL) {
 		if (!reference_grow(reference, (void **)&reference->monitors,
 		                    reference->monitor_count, &reference->monitor_room,
@@ -218,6 +222,7 @@ enum dmonitor_status reference_enter(struct dmonitor_reference *reference, uint6
 		           ? DMONITOR_STATUS_NONE
 		           : DMONITOR_STATUS_QUEUED;
 	if (timeout_ms == 0) {
+		place->reported = reference->options.forgets;
 		reference_give_up(reference, place, DMONITOR_STATUS_TIMEOUT);
 		return DMONITOR_STATUS_TIMEOUT;
 	}
@@ -239,6 +244,8 @@ void reference_give_up(struct dmonitor_reference *reference, struct reference_pl
 	place->state = REFERENCE_OUT;
 	place->deadline.due_ns = 0;
 	place->outcome = client->session[0] == '\0' ? outcome : DMONITOR_STATUS_NONE;
+	if (outcome == DMONITOR_STATUS_CANCELLED || place->tries)
+		place->reported = reference->options.forgets;
 	reference_answer_try(reference, place, &reply);
 	reference_hand_over(reference, reply.monitor_name);
 	tidy(reference, reply.monitor_name);

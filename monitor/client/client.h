@@ -11,6 +11,7 @@
 #include <uthash.h>
 
 #include "client_address.h"
+#include "client_schedule.h"
 #include "client_socket.h"
 #include "conversation.h"
 #include "../dmonitor.h"
@@ -63,7 +64,7 @@ struct dmonitor_discipline {
 extern const struct dmonitor_discipline dmonitor_push;    /* client_push.c */
 extern const struct dmonitor_discipline dmonitor_polling; /* client_polling.c */
 
-/* A name of a condition, kept once for each monitor as long as that is open. */
+/* A condition name, stored once per monitor for the signals and broadcasts that are held back. */
 struct dmonitor_condition_name {
 	UT_hash_handle hh;
 	char name[DMONITOR_NAME_BYTES + 1];
@@ -161,11 +162,11 @@ struct dmonitor_history; /* client_history.h */
 /* client_keeper.c: what the keeper knows of a session. */
 struct dmonitor_kept {
 	struct dmonitor_keeper *keeper; /* NULL: the session has no lease yet, or none */
-	dmonitor_session *prev, *next;  /* of the same keeper */
-	_Atomic int64_t look_ns;        /* when it has something to do there */
-	atomic_bool missed;             /* it came while a call had the session */
-	atomic_int fd;                  /* what it watches: of that connection, for these events */
-	int64_t links;
+	UT_hash_handle hh;              /* among the keeper's sessions, by number */
+	uint64_t number;                /* identifies the session in events; 0: it has not joined */
+	struct dmonitor_appointment look; /* when the keeper next has work for the session */
+	atomic_bool missed;               /* it came while a call had the session */
+	int64_t links; /* the connection that the keeper watches, and for which events */
 	short events;
 	struct dmonitor_socket timer; /* for looks that are due in less than it can sleep */
 	int64_t timer_ns;             /* 0: it is not set */
@@ -346,6 +347,8 @@ size_t dmonitor_names_bytes(const dmonitor *monitor);
 /* client_names.c: hold back one more, for ${monitor}: 0 or ENOMEM; and free what was kept. */
 int dmonitor_names_hold(dmonitor *monitor, struct dmonitor_held_names *list, const char *name);
 void dmonitor_names_free(dmonitor *monitor);
+/* Empty both lists, because the server has received their signals. */
+void dmonitor_names_clear(dmonitor *monitor);
 
 /* client_riders.c: what goes with an EXIT or a WAIT: signals that are held back, and variables. */
 /* Say ${request} with them: 0 or ENOMEM; they have been heard; whether there are any. */

@@ -2,7 +2,8 @@
  * client_keeper.c: the one thread of the library's in a process, as long as there are sessions with
  * a lease. While the program is away in its own code it sends the beats, and comes back to the
  * server where a connection is lost. A call that is under way does so itself; the keeper never
- * waits for it.
+ * waits for it. The keeper visits only the sessions that are due or have an event, so its work for
+ * one session does not depend on the number of others.
  */
 #include "client.h"
 
@@ -13,21 +14,28 @@
 #include <sys/timerfd.h>
 #include <unistd.h>
 
-#include <utlist.h>
-
 #include "../clock.h"
 #include "client_thread.h"
+
+/* The keeper alternates between this many events and this many due sessions, so that neither kind
+ * of work delays the other for long. */
+enum { BATCH = 64 };
 
 struct dmonitor_keeper {
 	pthread_t thread;
 	int events; /* an epoll: what sessions have it watch, and */
 	int wakes;  /* an eventfd */
-	dmonitor_session *sessions;
-	bool ends;
+	/* An event carries a number instead of a pointer, because it can outlive its session. */
+	struct dmonitor_kept *sessions;
+	uint64_t last_number;
+	size_t users;                  /* the keeper exits when the last one leaves */
+	pthread_mutex_t schedule_lock; /* its holder takes no other lock */
+	struct dmonitor_schedule schedule;
+	int64_t wakes_ns; /* the keeper reads the schedule again by then */
 };
 
 static struct {
-	pthread_mutex_t lock; /* held to change the keeper's sessions, and to go through them */
+	pthread_mutex_t lock; /* held to change the keeper's sessions, and to attend to them */
 	struct dmonitor_keeper *keeper;
 } ours = { .lock = PTHREAD_MUTEX_INITIALIZER };
 
@@ -49,6 +57,39 @@ static void watch_forks(void)
 	pthread_atfork(NULL, NULL, in_child);
 }
 
+/* ----- The schedule ----- */
+
+#define SESSION_OF(pointer, member)                                                                \
+	((dmonitor_session *)(void *)((char *)(pointer)-offsetof(dmonitor_session, member)))
+
+/* Schedule the next visit to ${session} for ${at_ns}. With ${at_latest}, keep an earlier one.
+ * Return whether the keeper would sleep through that time. */
+static bool plan(dmonitor_session *session, int64_t at_ns, bool at_latest)
+{
+	struct dmonitor_kept *kept = &session->kept;
+	bool sleeps;
+
+	pthread_mutex_lock(&kept->keeper->schedule_lock);
+	if (!at_latest || at_ns < kept->look.due_ns)
+		dmonitor_schedule_move(&kept->keeper->schedule, &kept->look, at_ns);
+	sleeps = at_ns < kept->keeper->wakes_ns;
+	pthread_mutex_unlock(&kept->keeper->schedule_lock);
+	return sleeps;
+}
+
+/* The session that is due first, and its ${due_ns}; NULL and INT64_MAX if there is none. */
+static dmonitor_session *first_due(struct dmonitor_keeper *keeper, int64_t *due_ns)
+{
+	struct dmonitor_appointment *first;
+
+	pthread_mutex_lock(&keeper->schedule_lock);
+	first = dmonitor_schedule_first(&keeper->schedule);
+	*due_ns = first == NULL ? INT64_MAX : first->due_ns;
+	keeper->wakes_ns = *due_ns;
+	pthread_mutex_unlock(&keeper->schedule_lock);
+	return first == NULL ? NULL : SESSION_OF(first, kept.look);
+}
+
 /* ----- What it does ----- */
 
 /* What is to be watched for ${session}: that the connection ends, or can go on with what it has
@@ -68,9 +109,9 @@ static int watched(const dmonitor_session *session, short *events)
 static void watch(dmonitor_session *session, int fd, short events)
 {
 	struct dmonitor_kept *kept = &session->kept;
-	struct epoll_event event = { .events = (uint32_t)events | EPOLLONESHOT, .data.fd = fd };
+	struct epoll_event event = { .events = (uint32_t)events | EPOLLONESHOT,
+		                     .data.u64 = kept->number };
 
-	kept->fd = fd;
 	kept->events = events;
 	kept->links = session->conversation.links;
 	if (fd >= 0 && epoll_ctl(kept->keeper->events, EPOLL_CTL_MOD, fd, &event) != 0 &&
@@ -90,14 +131,15 @@ static int64_t next_look_ns(const dmonitor_session *session)
 static void attend(dmonitor_session *session)
 {
 	struct dmonitor_kept *kept = &session->kept;
+	int64_t look_ns, now_ns;
 	short events;
 	int fd;
 
-	kept->look_ns = INT64_MAX;
+	plan(session, INT64_MAX, false);
 	if (pthread_mutex_trylock(&session->lock) != 0) {
 		/* Calls that borrow are short, and too many to wake the keeper at their end. */
 		if (dmonitor_loans_are_usual(session)) {
-			kept->look_ns = dmonitor_loans_look_ns(session);
+			plan(session, dmonitor_loans_look_ns(session), true);
 			return;
 		}
 		/* The call sees this when it has unlocked, or else has unlocked already. */
@@ -107,57 +149,73 @@ static void attend(dmonitor_session *session)
 	}
 	dmonitor_hear_all(session);
 	dmonitor_loans_look(session);
-	kept->look_ns = next_look_ns(session);
-	if (kept->timer_ns != 0 && kept->timer_ns < kept->look_ns)
-		kept->look_ns = kept->timer_ns;
+	look_ns = next_look_ns(session);
+	if (kept->timer_ns != 0 && kept->timer_ns < look_ns)
+		look_ns = kept->timer_ns;
+	/* A session that stays overdue must not stay ahead of the others. */
+	now_ns = dmonitor_clock_now_ns();
+	plan(session, look_ns > now_ns ? look_ns : now_ns + 1, false);
 	fd = watched(session, &events);
 	watch(session, fd, events);
 	pthread_mutex_unlock(&session->lock);
 }
 
-/* Attend where that is due, or has been asked for by an event at ${fd}; when to do so again. */
-static int64_t attend_all(struct dmonitor_keeper *keeper, int fd)
+/* Attend to the session of each event. Events that only wake the keeper have the number 0. */
+static void attend_events(struct dmonitor_keeper *keeper, const struct epoll_event *events,
+                          int count)
+{
+	for (int i = 0; i < count; i++) {
+		const uint64_t number = events[i].data.u64;
+		struct dmonitor_kept *kept;
+
+		HASH_FIND(hh, keeper->sessions, &number, sizeof(number), kept);
+		if (kept != NULL)
+			attend(SESSION_OF(kept, kept));
+	}
+}
+
+/* Attend to a batch of the sessions that are due, and return when the next one is due. */
+static int64_t attend_due(struct dmonitor_keeper *keeper)
 {
 	const int64_t now_ns = dmonitor_clock_now_ns();
-	int64_t due_ns = INT64_MAX;
-	dmonitor_session *session;
 
-	DL_FOREACH2 (keeper->sessions, session, kept.next) {
-		if (session->kept.look_ns <= now_ns || session->kept.fd == fd)
-			attend(session);
-		if (session->kept.look_ns < due_ns)
-			due_ns = session->kept.look_ns;
+	for (int count = 0;; count++) {
+		int64_t due_ns;
+		dmonitor_session *session = first_due(keeper, &due_ns);
+
+		if (session == NULL || due_ns > now_ns || count == BATCH)
+			return due_ns;
+		attend(session);
 	}
-	return due_ns;
 }
 
 static void *keep(void *argument)
 {
 	struct dmonitor_keeper *keeper = argument;
-	struct epoll_event event = { .data.fd = keeper->wakes };
+	struct epoll_event events[BATCH];
+	int count = 0;
 
 	for (;;) {
 		int64_t due_ns;
 
 		pthread_mutex_lock(&ours.lock);
-		if (keeper->ends)
+		if (keeper->users == 0)
 			break;
-		due_ns = attend_all(keeper, event.data.fd);
+		attend_events(keeper, events, count);
+		due_ns = attend_due(keeper);
 		pthread_mutex_unlock(&ours.lock);
-		if (epoll_wait(keeper->events, &event, 1, dmonitor_clock_milliseconds_to(due_ns)) !=
-		    1)
-			event.data.fd = keeper->wakes;
+		count = epoll_wait(keeper->events, events, BATCH,
+		                   dmonitor_clock_milliseconds_to(due_ns));
 	}
 	pthread_mutex_unlock(&ours.lock);
 	return NULL;
 }
 
-static void wake(dmonitor_session *session)
+static void wake(const struct dmonitor_keeper *keeper)
 {
 	const uint64_t one = 1;
 
-	session->kept.look_ns = 0;
-	if (write(session->kept.keeper->wakes, &one, sizeof(one)) < 0) {
+	if (write(keeper->wakes, &one, sizeof(one)) < 0) {
 		/* It has been woken more often than it can count, and wakes. */
 	}
 }
@@ -170,13 +228,15 @@ static void keeper_free(struct dmonitor_keeper *keeper)
 		close(keeper->events);
 	if (keeper->wakes >= 0)
 		close(keeper->wakes);
+	dmonitor_schedule_fini(&keeper->schedule);
+	pthread_mutex_destroy(&keeper->schedule_lock);
 	free(keeper);
 }
 
 /* Each write to the eventfd counts, and nobody has to read it. */
 static int keeper_start(struct dmonitor_keeper *keeper)
 {
-	struct epoll_event wake = { .events = EPOLLIN | EPOLLET, .data.fd = keeper->wakes };
+	struct epoll_event wake = { .events = EPOLLIN | EPOLLET };
 
 	if (keeper->events < 0 || keeper->wakes < 0 ||
 	    epoll_ctl(keeper->events, EPOLL_CTL_ADD, keeper->wakes, &wake) != 0)
@@ -195,6 +255,7 @@ static int get_keeper(void)
 	made = calloc(1, sizeof(*made));
 	if (made == NULL)
 		return ENOMEM;
+	pthread_mutex_init(&made->schedule_lock, NULL);
 	made->events = epoll_create1(EPOLL_CLOEXEC);
 	made->wakes = made->events < 0 ? -1 : eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
 	result = keeper_start(made);
@@ -205,23 +266,62 @@ static int get_keeper(void)
 	return result;
 }
 
+/* Enter ${kept} in its keeper's table and schedule, with the lock held: 0 or ENOMEM. */
+static int enrol(struct dmonitor_kept *kept)
+{
+	struct dmonitor_keeper *keeper = kept->keeper;
+	int result = ENOMEM;
+
+	kept->number = ++keeper->last_number;
+	HASH_ADD(hh, keeper->sessions, number, sizeof(kept->number), kept);
+	if (kept->hh.tbl != NULL) {
+		pthread_mutex_lock(&keeper->schedule_lock);
+		result = dmonitor_schedule_add(&keeper->schedule, &kept->look);
+		pthread_mutex_unlock(&keeper->schedule_lock);
+		if (result != 0)
+			HASH_DEL(keeper->sessions, kept);
+	}
+	if (result != 0)
+		kept->number = 0;
+	return result;
+}
+
+static void withdraw(struct dmonitor_kept *kept)
+{
+	struct dmonitor_keeper *keeper = kept->keeper;
+
+	HASH_DEL(keeper->sessions, kept);
+	pthread_mutex_lock(&keeper->schedule_lock);
+	dmonitor_schedule_remove(&keeper->schedule, &kept->look);
+	pthread_mutex_unlock(&keeper->schedule_lock);
+}
+
 int dmonitor_keeper_join(dmonitor_session *session)
 {
 	static pthread_once_t once = PTHREAD_ONCE_INIT;
-	int result;
+	short events;
+	int fd, result;
 
 	pthread_once(&once, watch_forks);
-	session->kept.fd = session->kept.timer.fd = -1;
+	session->kept.timer.fd = -1;
 	pthread_mutex_lock(&ours.lock);
 	result = get_keeper();
 	if (result == 0) {
 		session->kept.keeper = ours.keeper;
-		DL_APPEND2(ours.keeper->sessions, session, kept.prev, kept.next);
+		ours.keeper->users++;
+		result = enrol(&session->kept);
 	}
 	pthread_mutex_unlock(&ours.lock);
-	if (result == 0)
-		wake(session);
-	return result;
+	if (result != 0) {
+		dmonitor_keeper_leave(session);
+		return result;
+	}
+	fd = watched(session, &events);
+	watch(session, fd, events);
+	if (plan(session, next_look_ns(session), true))
+		wake(session->kept.keeper);
+	session->quiet = true;
+	return 0;
 }
 
 /* With the last session goes the keeper. */
@@ -233,15 +333,15 @@ void dmonitor_keeper_leave(dmonitor_session *session)
 	if (keeper == NULL)
 		return;
 	pthread_mutex_lock(&ours.lock);
-	DL_DELETE2(keeper->sessions, session, kept.prev, kept.next);
-	ends = keeper->sessions == NULL;
-	keeper->ends = ends;
+	if (session->kept.number != 0)
+		withdraw(&session->kept);
+	ends = --keeper->users == 0;
 	if (ends)
 		ours.keeper = NULL;
 	pthread_mutex_unlock(&ours.lock);
 	dmonitor_socket_close(&session->kept.timer);
 	if (ends) {
-		wake(session);
+		wake(keeper);
 		pthread_join(keeper->thread, NULL);
 		keeper_free(keeper);
 	}
@@ -260,14 +360,20 @@ bool dmonitor_keeper_lacks(dmonitor_session *session)
 	if (session->conversation.links != kept->links || (events & ~kept->events) != 0)
 		watch(session, fd, events);
 	return session->conversation.linked != DMONITOR_LINKED ||
-	       next_look_ns(session) < kept->look_ns;
+	       next_look_ns(session) < kept->look.due_ns;
 }
 
 void dmonitor_keeper_stand_back(dmonitor_session *session)
 {
+	short events;
+	int fd;
+
 	dmonitor_keeper_set_timer(session, 0);
-	if (dmonitor_keeper_listens(session))
-		watch(session, session->kept.fd, (short)(session->kept.events & ~(int)EPOLLIN));
+	if (!dmonitor_keeper_listens(session))
+		return;
+	/* The descriptor that was watched last may belong to another session by now. */
+	fd = dmonitor_link_event_fd(session->link, &events);
+	watch(session, fd, (short)(events & ~(int)EPOLLIN));
 }
 
 bool dmonitor_keeper_listens(const dmonitor_session *session)
@@ -278,8 +384,10 @@ bool dmonitor_keeper_listens(const dmonitor_session *session)
 void dmonitor_keeper_follow(dmonitor_session *session, bool lacks)
 {
 	if (session->kept.keeper != NULL &&
-	    (atomic_exchange(&session->kept.missed, false) || lacks))
-		wake(session);
+	    (atomic_exchange(&session->kept.missed, false) || lacks)) {
+		plan(session, dmonitor_clock_now_ns(), true);
+		wake(session->kept.keeper);
+	}
 }
 
 static bool open_timer(dmonitor_session *session)
@@ -289,9 +397,8 @@ static bool open_timer(dmonitor_session *session)
 
 	if (kept->timer.fd >= 0)
 		return true;
-	if (kept->keeper == NULL || dmonitor_socket_open_timer(&kept->timer) != 0)
+	if (dmonitor_socket_open_timer(&kept->timer) != 0)
 		return false;
-	event.data.fd = kept->keeper->wakes;
 	epoll_ctl(kept->keeper->events, EPOLL_CTL_ADD, kept->timer.fd, &event);
 	return true;
 }
@@ -303,10 +410,10 @@ void dmonitor_keeper_set_timer(dmonitor_session *session, int64_t at_ns)
 		                                       .tv_nsec = at_ns % DMONITOR_NS_PER_S } };
 
 	/* Without one it looks a little later. */
-	if (at_ns == kept->timer_ns || !open_timer(session))
+	if (at_ns == kept->timer_ns || kept->keeper == NULL || !open_timer(session))
 		return;
 	kept->timer_ns = at_ns;
-	if (at_ns != 0 && at_ns < kept->look_ns)
-		kept->look_ns = at_ns;
+	if (at_ns != 0)
+		plan(session, at_ns, true);
 	timerfd_settime(kept->timer.fd, TFD_TIMER_ABSTIME, &when, NULL);
 }

@@ -35,6 +35,13 @@ struct dmonitor_link {
  * session may have ended too, and this process stood still meanwhile. */
 #define DMONITOR_TRUSTED_NS (10 * DMONITOR_NS_PER_MS)
 
+/* client_link_context.c: reserve room for one link in a ZeroMQ ${context}, and give it a ${number}
+ * that no other link of this process has. Return 0, ENOMEM, or why there are too few descriptors.
+ */
+int dmonitor_context_take(void **context, uint64_t *number);
+/* Release that room, after closing the link's sockets. The last link terminates the context. */
+void dmonitor_context_give_back(void *context);
+
 /* As ppoll(2), until ${due_ns}. */
 int dmonitor_poll_until(struct pollfd *fds, unsigned count, int64_t due_ns,
                         const sigset_t *signals);

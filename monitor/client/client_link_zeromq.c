@@ -1,21 +1,15 @@
 /*
  * client_link_zeromq.c: a connection over libzmq: a DEALER socket that connects once, and a socket
  * monitor that tells what becomes of it.
- *
- * All of a process share one ZeroMQ context, made at first use: contexts do not survive fork(), so
- * a child finds that the one it inherited is not its own, and makes another.
  */
 #include "client_link.h"
 
 #include <errno.h>
 #include <inttypes.h>
 #include <poll.h>
-#include <sched.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/eventfd.h>
-#include <unistd.h>
 #include <zmq.h>
 
 #include "../clock.h"
@@ -24,6 +18,7 @@
 struct zeromq {
 	struct dmonitor_link link;
 	struct dmonitor_address *where;
+	void *context;
 	void *socket;
 	void *events; /* of the socket monitor */
 	int socket_fd;
@@ -36,77 +31,6 @@ struct zeromq {
 	struct dmonitor_frame *frames; /* the same as views */
 	size_t value_room;
 };
-
-static struct {
-	pthread_mutex_t lock;
-	pid_t process;
-	size_t links;
-	uint64_t links_ever;
-	void *context;
-} shared = { .lock = PTHREAD_MUTEX_INITIALIZER };
-
-/* libzmq's thread is not to push the program's aside the moment it has something to send: then an
- * exit and the next enter go out together. That it waits costs nothing where a core is free. */
-static void *context_new(void)
-{
-	void *context = zmq_ctx_new();
-
-	if (context != NULL)
-		zmq_ctx_set(context, ZMQ_THREAD_SCHED_POLICY, SCHED_BATCH);
-	return context;
-}
-
-/* File descriptors of a link, and of the first one with its context. */
-enum { LINK_DESCRIPTORS = 4, FIRST_DESCRIPTORS = 10 };
-
-/* Whether so many can be had: 0, or why not. Where libzmq runs out of them it ends the program. */
-static int check_descriptors(int wanted)
-{
-	int taken[FIRST_DESCRIPTORS], count = 0, result = 0;
-
-	while (result == 0 && count < wanted)
-		if ((taken[count] = eventfd(0, EFD_CLOEXEC)) == -1)
-			result = errno;
-		else
-			count++;
-	while (count > 0)
-		close(taken[--count]);
-	return result;
-}
-
-/* *${number} is one that no other link of this process has. */
-static int context_take(void **context, uint64_t *number)
-{
-	int result;
-
-	pthread_mutex_lock(&shared.lock);
-	if (shared.process != getpid()) {
-		shared.process = getpid();
-		shared.links = 0;
-		shared.context = NULL;
-	}
-	result = check_descriptors(shared.links == 0 ? FIRST_DESCRIPTORS : LINK_DESCRIPTORS);
-	if (result == 0 && shared.context == NULL && (shared.context = context_new()) == NULL)
-		result = ENOMEM;
-	if (result == 0)
-		shared.links++;
-	*context = shared.context;
-	*number = ++shared.links_ever;
-	pthread_mutex_unlock(&shared.lock);
-	return result;
-}
-
-static void context_give_back(void)
-{
-	pthread_mutex_lock(&shared.lock);
-	if (--shared.links == 0) {
-		/* An interrupted call leaves libzmq's threads and descriptors behind. */
-		while (zmq_ctx_term(shared.context) != 0 && errno == EINTR)
-			continue;
-		shared.context = NULL;
-	}
-	pthread_mutex_unlock(&shared.lock);
-}
 
 /* ZMQ_IMMEDIATE: nothing is queued for a server that is not there. No reconnecting: what a new
  * connection must begin with, we say. No limit to what waits to be sent: what the session owns is
@@ -208,7 +132,7 @@ static void close_zeromq(struct dmonitor_link *link)
 	if (zeromq->events != NULL)
 		zmq_close(zeromq->events);
 	zmq_close(zeromq->socket);
-	context_give_back();
+	dmonitor_context_give_back(zeromq->context);
 	free(zeromq->values);
 	free(zeromq->frames);
 	free(zeromq);
@@ -225,8 +149,9 @@ static int open_zeromq(struct dmonitor_address *where, struct dmonitor_link **li
 		return ENOMEM;
 	made->link.way = &dmonitor_way_zeromq;
 	made->where = where;
-	if ((result = context_take(&context, &number)) != 0)
+	if ((result = dmonitor_context_take(&context, &number)) != 0)
 		goto err0;
+	made->context = context;
 	made->socket = zmq_socket(context, ZMQ_DEALER);
 	if (made->socket == NULL) {
 		result = zmq_errno();
@@ -250,7 +175,7 @@ static int open_zeromq(struct dmonitor_address *where, struct dmonitor_link **li
 	*link = &made->link;
 	return 0;
 err1:
-	context_give_back();
+	dmonitor_context_give_back(context);
 err0:
 	free(made);
 	return result;

@@ -5,6 +5,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* A monitor caches this many names between critical sections, so that a program that signals the
+ * same few conditions does not allocate for each signal. */
+enum { CACHED_NAMES = 16 };
+
 /* The monitor's own copy of ${name}; NULL: out of memory. */
 static const char *keep(dmonitor *monitor, const char *name)
 {
@@ -58,14 +62,27 @@ size_t dmonitor_names_bytes(const dmonitor *monitor)
 	return list_bytes(&monitor->signals) + list_bytes(&monitor->broadcasts);
 }
 
-void dmonitor_names_free(dmonitor *monitor)
+static void free_copies(dmonitor *monitor)
 {
 	struct dmonitor_condition_name *kept, *next;
 
-	free(monitor->signals.names);
-	free(monitor->broadcasts.names);
 	HASH_ITER (hh, monitor->condition_names, kept, next) {
 		HASH_DEL(monitor->condition_names, kept);
 		free(kept);
 	}
+}
+
+void dmonitor_names_clear(dmonitor *monitor)
+{
+	monitor->signals.count = 0;
+	monitor->broadcasts.count = 0;
+	if (HASH_COUNT(monitor->condition_names) > CACHED_NAMES)
+		free_copies(monitor);
+}
+
+void dmonitor_names_free(dmonitor *monitor)
+{
+	free(monitor->signals.names);
+	free(monitor->broadcasts.names);
+	free_copies(monitor);
 }

@@ -33,8 +33,7 @@ void dmonitor_keep_abandoned(dmonitor *monitor)
 
 void dmonitor_riders_heard(dmonitor *monitor)
 {
-	monitor->signals.count = 0;
-	monitor->broadcasts.count = 0;
+	dmonitor_names_clear(monitor);
 	monitor->in_turn = false;
 	dmonitor_values_commit(&monitor->values);
 }

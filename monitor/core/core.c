@@ -9,6 +9,7 @@ const struct dmonitor_core_options dmonitor_core_defaults = {
 	.lease_ms = 5000,
 	.resume_ms = 50,
 	.tenure_us = 100,
+	.forgets = true,
 	.limits = { .sessions = 10000,
 	            .monitors = 200000,
 	            .conditions = 10000,

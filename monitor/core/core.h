@@ -24,6 +24,9 @@ struct dmonitor_core_options {
 	bool allow_stop;     /* obey STOP_SERVER from other machines too */
 	bool fixed_grace;    /* the grace rule applies to every session */
 	bool lease_only;     /* the lease rule applies to every session that has a lease */
+	/* Discard old abandoned flags and reported outcomes instead of counting them towards the
+	 * limits. False only for the replay of records from servers that kept them. */
+	bool forgets;
 	struct dmonitor_limits limits;
 };
 

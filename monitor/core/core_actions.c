@@ -41,6 +41,7 @@ static int enter_anew(struct dmonitor_core *core, struct session *session,
 	} else if (!loan_try(core, place, request)) {
 		reply->status = DMONITOR_STATUS_TIMEOUT;
 		place_give_up(core, place, DMONITOR_STATUS_TIMEOUT);
+		place_reported(core, place);
 	} else if (session->secret[0] == '\0') {
 		reply->status = DMONITOR_STATUS_NONE;
 	}
@@ -204,11 +205,11 @@ static int do_check_grant(struct dmonitor_core *core, struct session *session,
 {
 	struct place *place = place_find(session, request->monitor_name);
 
-	(void)core;
 	if (place == NULL) {
 		reply_refuse(reply, request, DMONITOR_CODE_NOT_WAITING);
 	} else if (place->state == PLACE_OUT) {
 		reply->status = place->outcome;
+		place_reported(core, place);
 	} else if (place->state == PLACE_INSIDE) {
 		reply->status = DMONITOR_STATUS_GRANTED;
 		tell_grant(reply, place, request);

@@ -52,6 +52,7 @@ const struct core_field core_client_fields[] = {
 const struct core_field core_monitor_fields[] = {
 	{ "abandoned", FLAG(monitor, abandoned) },
 	{ "forgotten", NUMBER(monitor, forgotten) },
+	{ "remnant_since", NUMBER(monitor, remnant_since) },
 	{ "has_turns", FLAG(monitor, has_turns) },
 	{ .name = NULL },
 };
@@ -59,6 +60,7 @@ const struct core_field core_monitor_fields[] = {
 const struct core_field core_place_fields[] = {
 	{ "state", WORD(place, state, state_word, PLACE_STATES) },
 	{ "outcome", WORD(place, outcome, status_word, DMONITOR_STATUS_COUNT) },
+	{ "reported", FLAG(place, reported) },
 	{ "ticket", NUMBER(place, ticket) },
 	{ "since_ns", NUMBER(place, since_ns) },
 	{ "due_ns", NUMBER(place, deadline.due_ns) },

@@ -49,6 +49,8 @@ struct place {
 	struct monitor *monitor; /* NULL when OUT */
 	enum place_state state;
 	enum dmonitor_status outcome; /* when OUT: TIMEOUT or CANCELLED */
+	bool
+	    reported; /* the client was sent that outcome, and the place is in its session's tree */
 	RB_ENTRY(place) line_node;
 	uint64_t ticket; /* its place in line, taken by ENTER or WAIT */
 	int64_t since_ns;
@@ -122,6 +124,10 @@ struct monitor {
 	int64_t variable_bytes;            /* their names and values */
 	int64_t unset_count, unset_bytes;  /* the same of the others */
 	uint64_t forgotten;                /* what was unset up to this version may be unknown */
+	/* A remnant is a monitor that exists only for its abandoned flag. */
+	bool is_remnant;
+	uint64_t remnant_since; /* the token counter when it became one */
+	RB_ENTRY(monitor) remnant_node;
 };
 
 /* The state of a disconnected session that lasts until its lease expires. */
@@ -130,6 +136,9 @@ enum absence {
 	ABSENCE_SHORT, /* it is not granted a monitor, and the clients behind it wait */
 	ABSENCE_LONG   /* other clients overtake it for grants and signals */
 };
+
+RB_HEAD(remnants, monitor);
+RB_PROTOTYPE(remnants, monitor, remnant_node, remnant_order)
 
 /* A client: one that said HELLO, or the id of one that only polls. */
 struct session {
@@ -150,6 +159,8 @@ struct session {
 	int64_t lease_end_ns; /* the timer may be earlier and then looks again */
 	struct timer life;
 	struct place *places;
+	struct line reported; /* the places whose outcome was reported, by ticket */
+	int64_t reported_count;
 	/* The sequence: the last number used, by which message, and how it was answered. */
 	int64_t seq;
 	uint64_t digest;
@@ -200,6 +211,8 @@ struct dmonitor_core {
 	struct session *by_secret;
 	struct connection *connections;
 	struct monitor *monitors;
+	struct remnants remnants; /* oldest first */
+	int64_t remnant_count;
 	struct dmonitor_outbox *outbox; /* during a step */
 	int64_t variable_bytes;         /* of all monitors, as the limit counts them, */
 	int64_t unset_bytes;            /* and of these what those without a value take */
@@ -243,6 +256,12 @@ int place_make(struct dmonitor_core *core, struct session *session, const char *
                struct place **made);
 void place_drop(struct dmonitor_core *core, struct place *place);
 void monitor_drop_if_unused(struct dmonitor_core *core, struct monitor *monitor);
+/* The client has been sent the outcome of ${place}, which is OUT, so the core may discard it. */
+void place_reported(const struct dmonitor_core *core, struct place *place);
+/* Index a ${place} or ${monitor} that was read from a journal, if the core may discard it.
+ * EINVAL: the journal is inconsistent. */
+int place_restored(struct place *place);
+void monitor_restored(struct dmonitor_core *core, struct monitor *monitor);
 /* Keep what ${request} says of variables and loans; and tell of an ownership, with those. */
 void place_want(struct place *place, const struct dmonitor_request *request);
 void place_tell(struct place *place, struct dmonitor_reply *reply);

@@ -140,6 +140,8 @@ void place_give_up(struct dmonitor_core *core, struct place *place, enum dmonito
 	place->outcome = outcome;
 	place->monitor = NULL;
 	monitor_drop_if_unused(core, monitor);
+	if (outcome == DMONITOR_STATUS_CANCELLED || place->tries)
+		place_reported(core, place);
 	loan_answer_try(core, place, outcome);
 }
 

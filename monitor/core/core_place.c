@@ -6,6 +6,18 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* A polling client can ask again for this many of the outcomes that it has already been sent. */
+enum { REPORTED_KEPT = 64 };
+
+static int remnant_order(const struct monitor *a, const struct monitor *b)
+{
+	if (a->remnant_since != b->remnant_since)
+		return a->remnant_since < b->remnant_since ? -1 : 1;
+	return strcmp(a->name, b->name);
+}
+
+RB_GENERATE(remnants, monitor, remnant_node, remnant_order)
+
 struct place *place_find(const struct session *session, const char *name)
 {
 	struct place *place;
@@ -38,14 +50,95 @@ static int64_t monitor_clients(const struct monitor *monitor)
 	return (int64_t)(monitor->line_length + monitor->waiters_length) + (monitor->owner != NULL);
 }
 
-void monitor_drop_if_unused(struct dmonitor_core *core, struct monitor *monitor)
+static bool monitor_in_use(const struct monitor *monitor)
 {
-	if (monitor->owner != NULL || monitor->line_length > 0 || monitor->waiters_length > 0 ||
-	    monitor->abandoned || monitor->variable_count > 0)
+	return monitor_clients(monitor) > 0 || monitor->variable_count > 0;
+}
+
+static void remnant_add(struct dmonitor_core *core, struct monitor *monitor)
+{
+	monitor->is_remnant = true;
+	RB_INSERT(remnants, &core->remnants, monitor);
+	core->remnant_count++;
+}
+
+static void remnant_remove(struct dmonitor_core *core, struct monitor *monitor)
+{
+	if (!monitor->is_remnant)
 		return;
+	RB_REMOVE(remnants, &core->remnants, monitor);
+	core->remnant_count--;
+	monitor->is_remnant = false;
+	monitor->remnant_since = 0;
+	row_changed(&monitor->row);
+}
+
+static void monitor_drop(struct dmonitor_core *core, struct monitor *monitor)
+{
+	remnant_remove(core, monitor);
 	variables_free(core, monitor);
 	HASH_DEL(core->monitors, monitor);
 	row_free(&monitor->row, monitor);
+}
+
+void monitor_drop_if_unused(struct dmonitor_core *core, struct monitor *monitor)
+{
+	if (monitor_in_use(monitor))
+		return;
+	if (!monitor->abandoned) {
+		monitor_drop(core, monitor);
+	} else if (core->options.forgets) {
+		monitor->remnant_since = core->token;
+		row_changed(&monitor->row);
+		remnant_add(core, monitor);
+	}
+}
+
+void monitor_restored(struct dmonitor_core *core, struct monitor *monitor)
+{
+	if (core->options.forgets && !monitor_in_use(monitor))
+		remnant_add(core, monitor);
+}
+
+int place_restored(struct place *place)
+{
+	struct session *session = place->session;
+
+	if (!place->reported)
+		return 0;
+	if (place->state != PLACE_OUT || RB_INSERT(line, &session->reported, place) != NULL)
+		return EINVAL;
+	session->reported_count++;
+	return 0;
+}
+
+void place_reported(const struct dmonitor_core *core, struct place *place)
+{
+	if (!core->options.forgets || place->reported)
+		return;
+	place->reported = true;
+	row_changed(&place->row);
+	RB_INSERT(line, &place->session->reported, place);
+	place->session->reported_count++;
+}
+
+static void reported_remove(struct place *place)
+{
+	if (!place->reported)
+		return;
+	RB_REMOVE(line, &place->session->reported, place);
+	place->session->reported_count--;
+	place->reported = false;
+}
+
+/* Discard the oldest remnants and reported outcomes. Without this, a program that uses each name
+ * once would accumulate them for ever. */
+static void forget_oldest(struct dmonitor_core *core, struct session *session)
+{
+	while (core->remnant_count > core->options.limits.monitors)
+		monitor_drop(core, RB_MIN(remnants, &core->remnants));
+	while (session->reported_count > REPORTED_KEPT)
+		place_drop(core, RB_MIN(line, &session->reported));
 }
 
 struct place *place_new(struct session *session, const char *name)
@@ -74,9 +167,10 @@ int place_make(struct dmonitor_core *core, struct session *session, const char *
 	struct monitor *monitor;
 
 	HASH_FIND_STR(core->monitors, name, monitor);
-	if (monitor == NULL && HASH_COUNT(core->monitors) >= limits->monitors)
+	if (monitor == NULL && HASH_COUNT(core->monitors) - core->remnant_count >= limits->monitors)
 		return core_limit(core, "monitors", limits->monitors);
-	if (place == NULL && HASH_COUNT(session->places) >= limits->places)
+	if ((place == NULL || place->reported) &&
+	    HASH_COUNT(session->places) - session->reported_count >= limits->places)
 		return core_limit(core, "monitors per client", limits->places);
 	if (monitor != NULL && monitor_clients(monitor) >= limits->clients)
 		return core_limit(core, "clients per monitor", limits->clients);
@@ -89,6 +183,9 @@ int place_make(struct dmonitor_core *core, struct session *session, const char *
 			place_drop(core, place);
 		return ENOMEM;
 	}
+	remnant_remove(core, monitor);
+	reported_remove(place);
+	forget_oldest(core, session);
 	row_changed(&place->row);
 	place->monitor = monitor;
 	place->outcome = DMONITOR_STATUS_NONE;
@@ -101,6 +198,7 @@ int place_make(struct dmonitor_core *core, struct session *session, const char *
 void place_drop(struct dmonitor_core *core, struct place *place)
 {
 	core_timer_clear(core, &place->deadline);
+	reported_remove(place);
 	if (place->monitor != NULL)
 		monitor_drop_if_unused(core, place->monitor);
 	HASH_DEL(place->session->places, place);

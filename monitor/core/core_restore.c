@@ -221,7 +221,8 @@ static int read_place(struct dmonitor_core *core, char *id, char *text)
 	place->deadline.due_ns = 0;
 	if (due_ns != 0)
 		core_timer_put(core, &place->deadline, due_ns, place->deadline.serial);
-	return put_place(place);
+	result = place_restored(place);
+	return result != 0 ? result : put_place(place);
 }
 
 static int read_unset(struct dmonitor_core *core, void *object, const char *name, const char *text)
@@ -305,6 +306,7 @@ static void sort(struct dmonitor_core *core)
 			}
 		}
 		variables_sort(monitor);
+		monitor_restored(core, monitor);
 	}
 	variables_sort_all(core);
 }

@@ -48,6 +48,7 @@ static void add_start(struct dmonitor_text *text, const struct dmonitor_event *e
 	dmonitor_text_print(text, ",\"fixed_grace\":%s,\"lease_only\":%s",
 	                    options->fixed_grace ? "true" : "false",
 	                    options->lease_only ? "true" : "false");
+	dmonitor_text_print(text, ",\"forgets\":%s", options->forgets ? "true" : "false");
 	for (const struct dmonitor_record_option *option = dmonitor_record_options;
 	     option->key != NULL; option++)
 		dmonitor_text_print(

@@ -134,6 +134,7 @@ static const char *read_start(struct record_reader *reader, struct record_value 
 	line->options.lease_only = record_bool(record_field(object, "lease_only"));
 	line->options.tenure_us = -1;
 	line->options.allow_stop = record_bool(record_field(object, "allow_stop"));
+	line->options.forgets = record_bool(record_field(object, "forgets"));
 	for (const struct dmonitor_record_option *option = dmonitor_record_options;
 	     option->key != NULL; option++)
 		if (option->version <= line->version &&

@@ -1,0 +1,109 @@
+/*
+ * client_link_context.c: the ZeroMQ contexts that the links of a process share. Contexts do not
+ * survive fork(), so a child ignores those that it inherited and creates its own.
+ */
+#include "client_link.h"
+
+#include <errno.h>
+#include <pthread.h>
+#include <sched.h>
+#include <stdlib.h>
+#include <sys/eventfd.h>
+#include <unistd.h>
+#include <zmq.h>
+
+#include <utlist.h>
+
+/* Whenever a socket closes, libzmq scans an entry for each link of its context. Limiting the links
+ * per context keeps that cost constant. A link has three sockets, which count until libzmq has
+ * finished closing them, so the limit on sockets is generous. */
+enum { CONTEXT_LINKS = 256, CONTEXT_SOCKETS = 32 * CONTEXT_LINKS };
+
+struct context {
+	struct context *next;
+	void *zeromq;
+	int links;
+};
+
+static struct {
+	pthread_mutex_t lock;
+	pid_t process;
+	uint64_t links_ever;
+	struct context *contexts;
+} shared = { .lock = PTHREAD_MUTEX_INITIALIZER };
+
+/* File descriptors of a link, and of the first one with its context. */
+enum { LINK_DESCRIPTORS = 4, FIRST_DESCRIPTORS = 10 };
+
+/* Whether so many can be had: 0, or why not. Where libzmq runs out of them it ends the program. */
+static int check_descriptors(int wanted)
+{
+	int taken[FIRST_DESCRIPTORS], count = 0, result = 0;
+
+	while (result == 0 && count < wanted)
+		if ((taken[count] = eventfd(0, EFD_CLOEXEC)) == -1)
+			result = errno;
+		else
+			count++;
+	while (count > 0)
+		close(taken[--count]);
+	return result;
+}
+
+/* Add a context to the list; NULL: out of memory. */
+static struct context *context_new(void)
+{
+	struct context *context = calloc(1, sizeof(*context));
+
+	if (context == NULL || (context->zeromq = zmq_ctx_new()) == NULL) {
+		free(context);
+		return NULL;
+	}
+	/* libzmq's thread must not preempt the program as soon as there is something to send, so
+	 * that an exit and the next enter go out together. */
+	zmq_ctx_set(context->zeromq, ZMQ_THREAD_SCHED_POLICY, SCHED_BATCH);
+	zmq_ctx_set(context->zeromq, ZMQ_MAX_SOCKETS, CONTEXT_SOCKETS);
+	LL_PREPEND(shared.contexts, context);
+	return context;
+}
+
+int dmonitor_context_take(void **context, uint64_t *number)
+{
+	struct context *found;
+	int result;
+
+	pthread_mutex_lock(&shared.lock);
+	if (shared.process != getpid()) {
+		shared.process = getpid();
+		shared.contexts = NULL;
+	}
+	found = shared.contexts;
+	while (found != NULL && found->links == CONTEXT_LINKS)
+		found = found->next;
+	result = check_descriptors(found == NULL ? FIRST_DESCRIPTORS : LINK_DESCRIPTORS);
+	if (result == 0 && found == NULL && (found = context_new()) == NULL)
+		result = ENOMEM;
+	if (result == 0) {
+		found->links++;
+		*context = found->zeromq;
+		*number = ++shared.links_ever;
+	}
+	pthread_mutex_unlock(&shared.lock);
+	return result;
+}
+
+void dmonitor_context_give_back(void *context)
+{
+	struct context *found;
+
+	pthread_mutex_lock(&shared.lock);
+	LL_SEARCH_SCALAR(shared.contexts, found, zeromq, context);
+	if (found != NULL && --found->links == 0) {
+		/* An interrupted call leaves libzmq's threads and descriptors behind. */
+		while (zmq_ctx_term(context) != 0 && errno == EINTR)
+			continue;
+		LL_DELETE(shared.contexts, found);
+		free(found);
+	}
+	pthread_mutex_unlock(&shared.lock);
+}
