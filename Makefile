@@ -196,7 +196,7 @@ $(B)/buffer/test/test_killed: TEST_LDFLAGS := $(foreach call,open enter enter_fo
 	broadcast set get latest_token,-Wl,--wrap=dmonitor_$(call))
 
 # The simulation puts a network, a clock and a keeper of its own in the place of the library's.
-$(B)/monitor/test/test_simulation $(B)/monitor/test/test_promptness: $(call object,$(wildcard monitor/test/simulation/*.c))
+$(addprefix $(B)/monitor/test/test_,simulation promptness interruptions): $(call object,$(wildcard monitor/test/simulation/*.c))
 
 tests: all $(TESTS) $(REPLAYS)
 

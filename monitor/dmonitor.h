@@ -31,9 +31,10 @@
  * This thread sends the heartbeats that renew the leases while the program runs its own code, and
  * it reconnects after a lost connection. The library then resends any request that was in flight,
  * and the server executes that request exactly once. Until the server confirms that the session
- * still exists, the library reports no monitor as held. A host name lookup uses an additional,
- * temporary thread. The library parses and formats messages with cJSON, also in the background
- * thread, so allocation functions passed to cJSON_InitHooks() must be thread-safe.
+ * still exists, the library reports no monitor as held, and calls that need a reply wait. The
+ * server keeps the session's monitors meanwhile (see dmonitor_remaining_ms()). A host name lookup
+ * uses an additional, temporary thread. The library parses and formats messages with cJSON, also in
+ * the background thread, so allocation functions passed to cJSON_InitHooks() must be thread-safe.
  *
  * A polling session (one that sets poll_interval_ms) has no background thread and no lease: it
  * lasts as long as its connection. After a lost connection, the session resumes if its next request
@@ -82,7 +83,12 @@ enum dmonitor_flags {
 	 * treated as having crashed while holding the monitor; a process that is stopped in that
 	 * time blocks other clients until its lease expires. dmonitor_check() confirms all earlier
 	 * critical sections and their writes. The flag has no effect with poll_interval_ms */
-	DMONITOR_LEND = 1 << 3
+	DMONITOR_LEND = 1 << 3,
+	/* the server releases the session's monitors only at a disconnect or when the lease
+	 * expires, even if the process seems to have crashed. Use this behind a transparent proxy,
+	 * or if work can outlive the process. The server option --resume-ms overrides the flag.
+	 * This is a session flag: dmonitor_open() and polling sessions reject it with EINVAL */
+	DMONITOR_LEASE_ONLY = 1 << 4
 };
 
 /* Options for dmonitor_connect(). Zero selects the default in every field. Later versions may
@@ -92,7 +98,8 @@ struct dmonitor_options {
 	const char *process_id;
 	/* a description that operators see; default the program's name */
 	const char *label;
-	/* how long dmonitor_connect() waits for a server; default 5000 */
+	/* how long dmonitor_connect() waits for a server; default 5000, plus the wait for a
+	 * disconnected client with the same process_id to expire */
 	int64_t connect_timeout_ms;
 	/* how long the server keeps the session without hearing from the client, 200 to 3,600,000;
 	 * default the server's --lease-ms (5000) */
@@ -117,9 +124,12 @@ struct dmonitor_options {
  * endpoints separated by commas; the library tries them in turn.
  *
  * Owns     on success the caller owns *${session} until dmonitor_disconnect().
- * Blocks   until the server replies, for at most connect_timeout_ms.
+ * Blocks   until the server replies, for at most connect_timeout_ms. If a disconnected client still
+ *          has this process_id, the call waits until that client's lease expires. This wait extends
+ *          the default timeout, but not an explicit one.
  * Errors   EHOSTUNREACH  no server replied in time
- *          EADDRINUSE    another live client uses this process_id
+ *          EADDRINUSE    a live client uses this process_id, or a disconnected one still did at the
+ *                        end of connect_timeout_ms
  *          EPROTO        the peer uses a different protocol
  *          EINTR         only with DMONITOR_INTERRUPTIBLE
  *          EMFILE, ENFILE, EAGAIN  not enough file descriptors or threads for a session
@@ -176,7 +186,7 @@ DMONITOR_API int dmonitor_disconnect(dmonitor_session **session);
  * Owns     on success the caller owns *${monitor} until dmonitor_close() or dmonitor_disconnect().
  * Blocks   never.
  * Errors   EINVAL  in addition to the common causes: ${name} is already open in this session with
- *                  different flags
+ *                  different flags, or ${flags} contains DMONITOR_LEASE_ONLY
  */
 DMONITOR_API int dmonitor_open(dmonitor_session *session, const char *name, unsigned flags,
                                dmonitor **monitor);
@@ -327,23 +337,24 @@ DMONITOR_API int dmonitor_check(dmonitor *monitor);
 DMONITOR_API int dmonitor_last_result(const dmonitor *monitor);
 
 /* Return whether the caller holds the monitor, according to the library's local state. The call
- * does not contact the server. */
+ * does not contact the server. It returns false while the library reconnects, although the caller
+ * must still exit the monitor. */
 DMONITOR_API bool dmonitor_entered(const dmonitor *monitor);
 
 /* Return for how many milliseconds the caller's ownership is still certain: the time until the
  * lease expires unless a heartbeat renews it. The call does not contact the server, and also works
  * while the library reconnects. It returns 0 if the caller does not hold the monitor, if the lease
  * has expired, and in a polling session. Ownership can end earlier only through an eviction, the
- * server options --max-hold-ms and --resume-ms, a server older than 0.3.0, or a restart without a
- * journal. */
+ * server options --max-hold-ms and --resume-ms, a server older than 0.3.0, a restart without a
+ * journal, or a reset of a local connection that the library does not replace within 50 ms. */
 DMONITOR_API int64_t dmonitor_remaining_ms(const dmonitor *monitor);
 
 /* Return whether the previous owner failed while holding the monitor. If so, the resources that the
- * monitor protects may be partly updated. */
+ * monitor protects may be partly updated. A reconnect does not change the result. */
 DMONITOR_API bool dmonitor_abandoned(const dmonitor *monitor);
 
-/* Return the fencing token of the current critical section, or 0 if the caller does not hold the
- * monitor. Tokens increase with every change of owner, across all monitors of the server. */
+/* Return the fencing token of the current critical section, or 0 if dmonitor_entered() is
+ * false. Tokens increase with every change of owner, across all monitors of the server. */
 DMONITOR_API uint64_t dmonitor_token(const dmonitor *monitor);
 
 /* With DMONITOR_LEND, return the fencing token of the first critical section since the monitor was

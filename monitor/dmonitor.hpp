@@ -109,6 +109,11 @@ struct dmonitor {
 		/* Return the fencing token of the current critical section, or 0 if the caller does not hold the
 		 * monitor. See dmonitor_token(). */
 		std::uint64_t token() const noexcept { return dmonitor_token(native_handle()); }
+		/* Return how long the caller's ownership is still certain, without contacting the server, or 0 if the
+		 * caller does not hold the monitor. See dmonitor_remaining_ms(). */
+		std::chrono::milliseconds remaining() const noexcept {
+			return std::chrono::milliseconds(dmonitor_remaining_ms(native_handle()));
+		}
 		/* Return whether the previous owner failed while holding the monitor. If so, external resources that
 		 * the monitor protects may be partly updated. */
 		bool abandoned() const noexcept { return dmonitor_abandoned(native_handle()); }

@@ -34,16 +34,30 @@ int dmonitor_link_receive(struct dmonitor_link *link, int64_t due_ns, const sigs
                           struct dmonitor_reply *reply);
 /* Whether the server has greeted on it: so both ends live, and all that lies between. */
 bool dmonitor_link_is_open(const struct dmonitor_link *link);
+/* Whether the peer or the network has ended the connection. */
+bool dmonitor_link_has_ended(struct dmonitor_link *link);
+/* Write the address of this end of the open ${link} for HELLO, or DMONITOR_NO_ADDRESS. */
+void dmonitor_link_address(struct dmonitor_link *link, char text[DMONITOR_NAME_BYTES + 1]);
 /* For a thread that does not receive: the descriptor and ${events} by which poll() tells that the
  * connection is over, or can go on with what it has begun; -1: nothing is to be told. */
 int dmonitor_link_event_fd(const struct dmonitor_link *link, short *events);
+
+/* The default of connect_timeout_ms. */
+enum { DMONITOR_CONNECT_MS = 5000 };
+
+/* Give ${session} the ID ${given}, or a new random ID if that is NULL. */
+void dmonitor_set_process_id(dmonitor_session *session, const char *given);
+
+/* client_greeting.c: the connect function of dmonitor_push. */
+int dmonitor_greet(dmonitor_session *session, const struct dmonitor_options *options,
+                   int64_t due_ns);
 
 /* What it means that the first ask of a session failed so; the sentence is noted. */
 int dmonitor_no_server(dmonitor_session *session, int result);
 
 #define DMONITOR_ALL_FLAGS                                                                         \
 	((unsigned)(DMONITOR_RECURSIVE | DMONITOR_ASYNC_EXIT | DMONITOR_INTERRUPTIBLE |            \
-	            DMONITOR_LEND))
+	            DMONITOR_LEND | DMONITOR_LEASE_ONLY))
 
 /* How a session talks to its server: told of outcomes, or asking for them. The session is locked;
  * ${monitor}'s levels are the caller's to change, its token and abandoned are set here. A
@@ -175,6 +189,9 @@ struct dmonitor_kept {
 /* A sentence with an endpoint or two names in it. */
 enum { DMONITOR_ERROR_BYTES = 512 };
 
+/* The maximum number of connections that client_retained.c keeps open for a session. */
+enum { DMONITOR_RETAINED_LINKS = 4 };
+
 struct dmonitor_session {
 	pid_t process;          /* that opened it */
 	pthread_mutex_t lock;   /* held during each call, and by the keeper while nobody calls */
@@ -188,6 +205,7 @@ struct dmonitor_session {
 	struct dmonitor_link *link;
 	struct dmonitor_link *spare; /* made beside one that brings no answers; or that one */
 	int64_t spare_ns;            /* when it was made */
+	struct dmonitor_link *retained[DMONITOR_RETAINED_LINKS]; /* may include link and spare */
 	struct dmonitor_conversation conversation;
 	char process_id[DMONITOR_ID_BYTES + 1];
 	unsigned flags;
@@ -259,6 +277,16 @@ void dmonitor_attend(dmonitor_session *session);
 int dmonitor_hear_next(dmonitor_session *session, int64_t due_ns);
 /* The same, for all replies that have come, without waiting. */
 void dmonitor_hear_all(dmonitor_session *session);
+
+/* client_retained.c: keeping the library's own close from looking like a crash. */
+/* Before HELLO is sent on the current connection: retain it, and set the address for HELLO. */
+void dmonitor_retain_link(dmonitor_session *session);
+/* Stop using *${link}, the session's link or spare, and close it unless it is retained. */
+void dmonitor_drop_link(dmonitor_session *session, struct dmonitor_link **link);
+/* After a welcome: close the retained connections that the current one replaces. */
+void dmonitor_close_earlier_links(dmonitor_session *session);
+/* Close every connection. The server may then end the session as after a crash. */
+void dmonitor_close_all_links(dmonitor_session *session);
 
 /* Tell, once, why the last exit from ${monitor} was refused; 0: it was not. */
 int dmonitor_tell_exit(dmonitor *monitor);

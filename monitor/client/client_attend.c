@@ -38,10 +38,14 @@ int64_t dmonitor_look_ns(const dmonitor_session *session)
 	return dmonitor_clock_now_ns() + left_ns;
 }
 
-/* Where nobody has welcomed us, it is the next endpoint's turn. */
+/* Where nobody has welcomed us, it is the next endpoint's turn. Before the first welcome, a session
+ * that HELLO has created on the server is useless and should end. */
 static void close_link(dmonitor_session *session, int64_t now_ns)
 {
-	dmonitor_link_close(&session->link);
+	if (session->conversation.session[0] == '\0')
+		dmonitor_close_all_links(session);
+	else
+		dmonitor_drop_link(session, &session->link);
 	if (session->conversation.linked != DMONITOR_LINKED)
 		dmonitor_address_turn(&session->where);
 	dmonitor_conversation_link_closed(&session->conversation, now_ns);
@@ -71,7 +75,7 @@ static bool has_spare(dmonitor_session *session)
 		if (result == 0)
 			dmonitor_reply_fini(&late);
 		else if (result != EAGAIN)
-			dmonitor_link_close(&session->spare);
+			dmonitor_drop_link(session, &session->spare);
 	}
 	return session->spare != NULL;
 }
@@ -91,7 +95,7 @@ static bool spare_greets(dmonitor_session *session, int64_t now_ns)
 		return true;
 	if (session->conversation.endpoints > 1 &&
 	    (session->spare == NULL || now_ns - session->spare_ns > SPARE_NS)) {
-		dmonitor_link_close(&session->spare);
+		dmonitor_drop_link(session, &session->spare);
 		dmonitor_address_turn(&session->where);
 	}
 	return false;
@@ -110,7 +114,7 @@ static void attend_spare(dmonitor_session *session, int64_t now_ns)
 		return;
 	}
 	if (!dmonitor_conversation_doubts(&session->conversation, now_ns)) {
-		dmonitor_link_close(&session->spare);
+		dmonitor_drop_link(session, &session->spare);
 		return;
 	}
 	if (!spare_greets(session, now_ns))
@@ -118,6 +122,19 @@ static void attend_spare(dmonitor_session *session, int64_t now_ns)
 	session->link = session->spare;
 	session->spare = first;
 	dmonitor_conversation_link_moved(&session->conversation, now_ns);
+}
+
+/* Whether there is a connection to send on. HELLO waits until the socket's address is known. */
+static bool prepare_to_send(dmonitor_session *session)
+{
+	struct dmonitor_conversation *conversation = &session->conversation;
+
+	if (conversation->linked != DMONITOR_GREETING || conversation->hello_sent_ns != 0)
+		return session->link != NULL;
+	if (!dmonitor_link_is_open(session->link))
+		return false;
+	dmonitor_retain_link(session);
+	return true;
 }
 
 void dmonitor_attend(dmonitor_session *session)
@@ -133,7 +150,7 @@ void dmonitor_attend(dmonitor_session *session)
 	if (dmonitor_conversation_wants_link(conversation, now_ns))
 		change_link(session, now_ns);
 	attend_spare(session, now_ns);
-	while (session->link != NULL &&
+	while (prepare_to_send(session) &&
 	       (text = dmonitor_conversation_next(conversation, now_ns)) != NULL &&
 	       dmonitor_link_send(session->link, text,
 	                          dmonitor_conversation_values(conversation)) == 0)
@@ -166,8 +183,11 @@ static void note_failure(dmonitor_session *session, int64_t seq, enum dmonitor_c
 
 static void hear(dmonitor_session *session, struct dmonitor_reply *reply)
 {
+	const bool greeting = session->conversation.linked == DMONITOR_GREETING;
 	const enum dmonitor_heard heard = dmonitor_conversation_hear(&session->conversation, reply);
 
+	if (greeting && session->conversation.linked == DMONITOR_LINKED)
+		dmonitor_close_earlier_links(session);
 	if (reply->failed_seq != 0)
 		note_failure(session, reply->failed_seq, reply->failed_code);
 	if (heard == DMONITOR_HEARD_FAILURE)

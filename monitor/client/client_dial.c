@@ -36,6 +36,8 @@ static int connect_to(struct dmonitor_dial *dial, const struct addrinfo *address
 	if (address->ai_family != AF_UNIX) {
 		setsockopt(dial->socket.fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof(one));
 		setsockopt(dial->socket.fd, SOL_SOCKET, SO_KEEPALIVE, &one, sizeof(one));
+	} else {
+		dmonitor_socket_autobind(dial->socket.fd);
 	}
 	if (connect(dial->socket.fd, address->ai_addr, address->ai_addrlen) == 0) {
 		dial->state = DMONITOR_CONNECTED;

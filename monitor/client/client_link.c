@@ -47,6 +47,16 @@ bool dmonitor_link_is_open(const struct dmonitor_link *link)
 	return link->way->is_open(link);
 }
 
+bool dmonitor_link_has_ended(struct dmonitor_link *link)
+{
+	return link->way->has_ended(link);
+}
+
+void dmonitor_link_address(struct dmonitor_link *link, char text[DMONITOR_NAME_BYTES + 1])
+{
+	link->way->address(link, text);
+}
+
 int dmonitor_link_event_fd(const struct dmonitor_link *link, short *events)
 {
 	*events = 0;

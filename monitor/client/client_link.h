@@ -20,6 +20,8 @@ struct dmonitor_way {
 	int (*receive)(struct dmonitor_link *link, int64_t due_ns, const sigset_t *signals,
 	               struct dmonitor_reply *reply);
 	bool (*is_open)(const struct dmonitor_link *link);
+	bool (*has_ended)(struct dmonitor_link *link);
+	void (*address)(struct dmonitor_link *link, char text[DMONITOR_NAME_BYTES + 1]);
 	int (*event_fd)(const struct dmonitor_link *link, short *events);
 };
 

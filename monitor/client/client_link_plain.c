@@ -13,6 +13,7 @@
 
 #include "../clock.h"
 #include "../wire/bytes.h"
+#include "../wire/socket_address.h"
 #include "../wire/zmtp.h"
 #include "client_dial.h"
 
@@ -303,6 +304,20 @@ static bool is_open(const struct dmonitor_link *link)
 	return plain->phase == OPEN && !plain->ended;
 }
 
+/* Ask the kernel: ->ended is also set when memory runs out, and the socket is then still open. */
+static bool has_ended(struct dmonitor_link *link)
+{
+	struct pollfd polled = { .fd = ((struct plain *)link)->dial.socket.fd,
+		                 .events = POLLRDHUP };
+
+	return poll(&polled, 1, 0) > 0;
+}
+
+static void address(struct dmonitor_link *link, char text[DMONITOR_NAME_BYTES + 1])
+{
+	dmonitor_socket_address(((struct plain *)link)->dial.socket.fd, text);
+}
+
 static int event_fd(const struct dmonitor_link *link, short *events)
 {
 	const struct plain *plain = (const struct plain *)link;
@@ -410,4 +425,6 @@ const struct dmonitor_way dmonitor_way_plain = { .open = open_plain,
 	                                         .send = send_plain,
 	                                         .receive = receive,
 	                                         .is_open = is_open,
+	                                         .has_ended = has_ended,
+	                                         .address = address,
 	                                         .event_fd = event_fd };

@@ -5,14 +5,17 @@
 #include "client_link.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 #include <zmq.h>
 
 #include "../clock.h"
+#include "../wire/socket_address.h"
 #include "zeromq_socket.h"
 
 struct zeromq {
@@ -23,11 +26,12 @@ struct zeromq {
 	void *events; /* of the socket monitor */
 	int socket_fd;
 	int events_fd;
-	int64_t looked_ns;             /* at the events, last */
-	bool made;                     /* the connection has been */
-	bool news;                     /* just now: what could not be sent now can */
-	bool ended;                    /* it is gone, or could not be made */
-	zmq_msg_t *values;             /* of the reply that is being taken */
+	int connection_fd; /* libzmq's; it closes the descriptor when the connection ends */
+	int64_t looked_ns; /* at the events, last */
+	bool made;         /* the connection has been */
+	bool news;         /* just now: what could not be sent now can */
+	bool ended;        /* it is gone, or could not be made */
+	zmq_msg_t *values; /* of the reply that is being taken */
 	struct dmonitor_frame *frames; /* the same as views */
 	size_t value_room;
 };
@@ -57,11 +61,11 @@ static int set_options(void *socket)
 	           : zmq_errno();
 }
 
-/* What the socket monitor tells: the connection is good; or it is over. */
+/* The events that matter: the connection has a descriptor, is ready, or has ended. */
 enum {
-	EVENTS = ZMQ_EVENT_HANDSHAKE_SUCCEEDED | ZMQ_EVENT_CLOSED | ZMQ_EVENT_DISCONNECTED |
-	         ZMQ_EVENT_HANDSHAKE_FAILED_AUTH | ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL |
-	         ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL
+	EVENTS = ZMQ_EVENT_CONNECTED | ZMQ_EVENT_HANDSHAKE_SUCCEEDED | ZMQ_EVENT_CLOSED |
+	         ZMQ_EVENT_DISCONNECTED | ZMQ_EVENT_HANDSHAKE_FAILED_AUTH |
+	         ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL | ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL
 };
 
 static int open_events(struct zeromq *zeromq, void *context, uint64_t number)
@@ -80,11 +84,32 @@ static int open_events(struct zeromq *zeromq, void *context, uint64_t number)
 	return 0;
 }
 
+static void note_event(struct zeromq *zeromq, uint16_t event, uint32_t value)
+{
+	if (event == ZMQ_EVENT_CONNECTED) {
+		zeromq->connection_fd = (int)value;
+		return;
+	}
+	/* A server that ends the handshake may take another mechanism, but may just end, too. */
+	if (event == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH)
+		dmonitor_address_blame(zeromq->where, EKEYREJECTED);
+	else if (event == ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL)
+		dmonitor_address_blame(zeromq->where, EPROTONOSUPPORT);
+	else if (event == ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL)
+		dmonitor_address_blame(zeromq->where, ENOKEY);
+	else if (event == ZMQ_EVENT_HANDSHAKE_SUCCEEDED)
+		dmonitor_address_reached(zeromq->where);
+	zeromq->news = event == ZMQ_EVENT_HANDSHAKE_SUCCEEDED;
+	zeromq->made = zeromq->made || zeromq->news;
+	zeromq->ended = zeromq->ended || !zeromq->news;
+}
+
 /* Take note of what has become of the connection. A PAIR must be read to its end, or its descriptor
  * does not signal again. */
 static void look_at_events(struct zeromq *zeromq)
 {
 	uint16_t event;
+	uint32_t value;
 	zmq_msg_t frame;
 
 	zeromq->looked_ns = dmonitor_clock_now_ns();
@@ -92,22 +117,11 @@ static void look_at_events(struct zeromq *zeromq)
 		zmq_msg_init(&frame);
 		if (zmq_msg_recv(&frame, zeromq->events, ZMQ_DONTWAIT) < 0)
 			break;
-		/* The first of an event's two frames begins with what happened. */
-		if (zmq_msg_more(&frame) && zmq_msg_size(&frame) >= sizeof(event)) {
+		/* The first of an event's two frames holds its type and its value. */
+		if (zmq_msg_more(&frame) && zmq_msg_size(&frame) >= sizeof(event) + sizeof(value)) {
 			memcpy(&event, zmq_msg_data(&frame), sizeof(event));
-			/* A server that ends the handshake may take another mechanism, but may
-			 * just end, too. */
-			if (event == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH)
-				dmonitor_address_blame(zeromq->where, EKEYREJECTED);
-			else if (event == ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL)
-				dmonitor_address_blame(zeromq->where, EPROTONOSUPPORT);
-			else if (event == ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL)
-				dmonitor_address_blame(zeromq->where, ENOKEY);
-			else if (event == ZMQ_EVENT_HANDSHAKE_SUCCEEDED)
-				dmonitor_address_reached(zeromq->where);
-			zeromq->news = event == ZMQ_EVENT_HANDSHAKE_SUCCEEDED;
-			zeromq->made = zeromq->made || zeromq->news;
-			zeromq->ended = zeromq->ended || !zeromq->news;
+			memcpy(&value, (char *)zmq_msg_data(&frame) + sizeof(event), sizeof(value));
+			note_event(zeromq, event, value);
 		}
 		zmq_msg_close(&frame);
 	}
@@ -149,6 +163,7 @@ static int open_zeromq(struct dmonitor_address *where, struct dmonitor_link **li
 		return ENOMEM;
 	made->link.way = &dmonitor_way_zeromq;
 	made->where = where;
+	made->connection_fd = -1;
 	if ((result = dmonitor_context_take(&context, &number)) != 0)
 		goto err0;
 	made->context = context;
@@ -186,6 +201,27 @@ static bool is_open(const struct dmonitor_link *link)
 	const struct zeromq *zeromq = (const struct zeromq *)link;
 
 	return zeromq->made && !zeromq->ended;
+}
+
+static bool has_ended(struct dmonitor_link *link)
+{
+	look_at_events((struct zeromq *)link);
+	return ((struct zeromq *)link)->ended;
+}
+
+/* libzmq reports the end of a connection before it closes the descriptor, whose number may then be
+ * reused. If no end is reported after the descriptor has been copied, the copy is our socket. */
+static void address(struct dmonitor_link *link, char text[DMONITOR_NAME_BYTES + 1])
+{
+	const struct zeromq *zeromq = (struct zeromq *)link;
+	const int copy = has_ended(link) ? -1 : fcntl(zeromq->connection_fd, F_DUPFD_CLOEXEC, 0);
+	const int ours = has_ended(link) ? -1 : copy;
+
+	if (ours >= 0 && strncmp(dmonitor_address_of_zeromq(zeromq->where), "ipc:", 4) == 0)
+		dmonitor_socket_autobind(ours);
+	dmonitor_socket_address(ours, text);
+	if (copy >= 0)
+		close(copy);
 }
 
 static int event_fd(const struct dmonitor_link *link, short *events)
@@ -346,4 +382,6 @@ const struct dmonitor_way dmonitor_way_zeromq = { .open = open_zeromq,
 	                                          .send = send_zeromq,
 	                                          .receive = receive,
 	                                          .is_open = is_open,
+	                                          .has_ended = has_ended,
+	                                          .address = address,
 	                                          .event_fd = event_fd };

@@ -9,6 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "../clock.h"
+
 /* The beginning of each call on ${monitor}, which is noted where the session has a history. */
 static int begin(dmonitor *monitor, const char *op, const char *condition, int64_t timeout_ms)
 {
@@ -79,6 +81,10 @@ int dmonitor_open(dmonitor_session *session, const char *name, unsigned flags, d
 	else if ((flags & ~DMONITOR_ALL_FLAGS) != 0)
 		result = dmonitor_fail(session, EINVAL, "dmonitor_open: unknown flags %#x",
 		                       flags & ~DMONITOR_ALL_FLAGS);
+	else if ((flags & DMONITOR_LEASE_ONLY) != 0)
+		result = dmonitor_fail(session, EINVAL,
+		                       "dmonitor_open: DMONITOR_LEASE_ONLY applies to a whole "
+		                       "session: set it in dmonitor_options.flags");
 	if (result != 0)
 		goto end;
 	flags |= session->flags;
@@ -291,7 +297,7 @@ bool dmonitor_entered(const dmonitor *monitor)
 
 bool dmonitor_abandoned(const dmonitor *monitor)
 {
-	return is_inside(monitor, claims) && monitor->abandoned;
+	return is_inside(monitor, lives) && monitor->abandoned;
 }
 
 uint64_t dmonitor_token(const dmonitor *monitor)
@@ -312,7 +318,7 @@ int64_t dmonitor_remaining_ms(const dmonitor *monitor)
 		          dmonitor_lease_now_ns(session);
 	session->quiet = true;
 	dmonitor_session_end(session);
-	return left_ns > 0 ? left_ns / 1000000 : 0;
+	return left_ns > 0 ? left_ns / DMONITOR_NS_PER_MS : 0;
 }
 
 uint64_t dmonitor_loan(const dmonitor *monitor)

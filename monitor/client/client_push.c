@@ -5,7 +5,6 @@
 #include "client.h"
 
 #include <errno.h>
-#include <string.h>
 
 #include "../clock.h"
 
@@ -42,11 +41,41 @@ static int await(dmonitor_session *session, int64_t due_ns)
 	return session->conversation.answered && result != ESTALE ? 0 : result;
 }
 
-/* The same for what a handler can cancel; its answer then has ${grace_ms}. */
-static int await_or_cancel(dmonitor_session *session, int64_t due_ns, int64_t grace_ms)
-{
-	int result = await(session, due_ns);
+/* The timeout of an ENTER or a WAIT. The server counts it from the arrival of the request, which a
+ * reconnect delays. In that case the library cancels the request when the time is up. */
+struct limit {
+	int64_t end_ns; /* INT64_MAX: the library does not cancel */
+	int64_t links;  /* identifies the connection at the start of the call; 0: there was none */
+	bool cancelled;
+};
 
+static int64_t current_link(const dmonitor_session *session)
+{
+	return session->conversation.linked == DMONITOR_LINKED ? session->conversation.links : 0;
+}
+
+static struct limit limit_of(const dmonitor_session *session, int64_t timeout_ms)
+{
+	return (struct limit){ .end_ns = timeout_ms <= 0
+		                             ? INT64_MAX
+		                             : dmonitor_due_ns(dmonitor_clock_now_ns(), timeout_ms),
+		               .links = current_link(session) };
+}
+
+/* Await the answer to a request that a signal handler or ${limit} can cancel. After a handler, the
+ * answer has ${grace_ms}. */
+static int await_or_cancel(dmonitor_session *session, struct limit *limit, int64_t due_ns,
+                           int64_t grace_ms)
+{
+	int result = await(session, limit->end_ns < due_ns ? limit->end_ns : due_ns);
+
+	if (result == ETIMEDOUT) {
+		limit->cancelled = limit->end_ns != INT64_MAX &&
+		                   (limit->links == 0 || limit->links != current_link(session));
+		if (limit->cancelled)
+			dmonitor_conversation_cancel(&session->conversation);
+		result = await(session, due_ns);
+	}
 	if (result != EINTR)
 		return result;
 	dmonitor_conversation_cancel(&session->conversation);
@@ -129,52 +158,6 @@ static int result_of(dmonitor *monitor, enum dmonitor_status good)
 	                     dmonitor_status_word(answer->status), monitor->name);
 }
 
-/* How connecting stands: 0, EAGAIN for not yet, or why it failed. */
-static int connected(dmonitor_session *session)
-{
-	const struct dmonitor_conversation *conversation = &session->conversation;
-
-	if (conversation->refused && conversation->answer.status == DMONITOR_STATUS_ERROR)
-		return dmonitor_refused(session, &conversation->answer);
-	if (conversation->refused || (conversation->lost && conversation->session[0] == '\0'))
-		return dmonitor_no_server(session, EPROTO);
-	return conversation->linked == DMONITOR_LINKED && !conversation->lost ? 0 : EAGAIN;
-}
-
-static void begin(dmonitor_session *session, const struct dmonitor_options *options)
-{
-	dmonitor_conversation_init(&session->conversation, session->process_id, options->label,
-	                           options->lease_ms);
-	session->conversation.endpoints = dmonitor_address_count(session->where);
-}
-
-static int connect_to_server(dmonitor_session *session, const struct dmonitor_options *options,
-                             int64_t due_ns)
-{
-	struct dmonitor_conversation *conversation = &session->conversation;
-	char boot[64];
-	int result, ended;
-
-	begin(session, options);
-	dmonitor_conversation_link_opened(conversation, dmonitor_lease_now_ns(session));
-	do {
-		/* A process that was stopped meanwhile may have lost what it had just got. */
-		if (conversation->lost) {
-			dmonitor_link_close(&session->link);
-			dmonitor_conversation_fini(conversation);
-			begin(session, options);
-		}
-		ended = hear_on(session, due_ns);
-		result = connected(session);
-	} while (result == EAGAIN && ended != EINTR && ended != ETIMEDOUT &&
-	         !dmonitor_address_refuses(session->where));
-	if (result == EAGAIN)
-		return dmonitor_no_server(session, ended == EINTR ? EINTR : EAGAIN);
-	dmonitor_read_boot(boot, sizeof(boot));
-	session->sleeps_alone = boot[0] == '\0' || strstr(conversation->server, boot) == NULL;
-	return result;
-}
-
 /* See that all exits have arrived: what is answered now is answered after them. */
 static int confirm_exits(dmonitor_session *session, int64_t due_ns)
 {
@@ -234,6 +217,7 @@ static int enter(dmonitor *monitor, int64_t timeout_ms)
 	const int64_t due_ns =
 	    timeout_ms < 0 ? INT64_MAX
 	                   : dmonitor_due_ns(dmonitor_clock_now_ns(), timeout_ms + GRACE_MS);
+	struct limit limit = limit_of(session, timeout_ms);
 	int result = dmonitor_tell_exit(monitor);
 
 	if (result != 0)
@@ -250,7 +234,7 @@ static int enter(dmonitor *monitor, int64_t timeout_ms)
 	if (result == 0)
 		result = say(session, &request);
 	if (result == 0)
-		result = await_or_cancel(session, due_ns, GRACE_MS);
+		result = await_or_cancel(session, &limit, due_ns, GRACE_MS);
 	if (result == ETIMEDOUT || result == EINTR) {
 		dmonitor_conversation_give_up(&session->conversation, monitor->name);
 		dmonitor_attend(session);
@@ -265,7 +249,8 @@ static int enter(dmonitor *monitor, int64_t timeout_ms)
 		dmonitor_attend(session);
 		return dmonitor_tell_exit(monitor);
 	}
-	if (session->conversation.answer.status == DMONITOR_STATUS_TIMEOUT)
+	if (session->conversation.answer.status == DMONITOR_STATUS_TIMEOUT ||
+	    (session->conversation.answer.status == DMONITOR_STATUS_CANCELLED && limit.cancelled))
 		return timeout_ms == 0
 		           ? dmonitor_fail(session, EBUSY, "monitor %s is held by another client",
 		                           monitor->name)
@@ -350,6 +335,7 @@ static int wait_on(dmonitor *monitor, const char *condition, int64_t timeout_ms)
 {
 	dmonitor_session *session = monitor->session;
 	struct dmonitor_request request = request_for(monitor, DMONITOR_ACTION_WAIT);
+	struct limit limit = limit_of(session, timeout_ms);
 	int result;
 
 	ask_values(monitor, &request);
@@ -364,7 +350,7 @@ static int wait_on(dmonitor *monitor, const char *condition, int64_t timeout_ms)
 	if (result == 0)
 		result = say_with_riders(monitor, &request);
 	if (result == 0)
-		result = await_or_cancel(session, INT64_MAX, -1);
+		result = await_or_cancel(session, &limit, INT64_MAX, -1);
 	if (result == 0)
 		result = result_of(monitor, DMONITOR_STATUS_GRANTED_AFTER_WAIT);
 	if (result != 0)
@@ -372,7 +358,8 @@ static int wait_on(dmonitor *monitor, const char *condition, int64_t timeout_ms)
 	dmonitor_riders_heard(monitor);
 	dmonitor_loan_end(monitor);
 	granted(monitor);
-	if (session->conversation.answer.timed_out)
+	if (session->conversation.answer.timed_out ||
+	    (session->conversation.answer.cancelled && limit.cancelled))
 		return dmonitor_fail(session, ETIMEDOUT,
 		                     "timed out waiting on condition %s of monitor %s", condition,
 		                     monitor->name);
@@ -424,7 +411,7 @@ static int check(dmonitor *monitor)
 }
 
 const struct dmonitor_discipline dmonitor_push = {
-	.connect = connect_to_server,
+	.connect = dmonitor_greet,
 	.disconnect = disconnect,
 	.enter = enter,
 	.exit = exit_monitor,

@@ -12,7 +12,7 @@
 #include "client_history.h"
 #include "../clock.h"
 
-enum { CONNECT_TIMEOUT_MS = 5000, GOODBYE_MS = 1000 };
+enum { GOODBYE_MS = 1000 };
 
 /* Of this thread's last call that failed and had no session, or left none. */
 static _Thread_local char error_without_session[DMONITOR_ERROR_BYTES];
@@ -122,10 +122,14 @@ static int check_options(const char *endpoint, const struct dmonitor_options *op
 	if ((options->flags & ~DMONITOR_ALL_FLAGS) != 0)
 		return dmonitor_fail(NULL, EINVAL, "unknown flags %#x in the session options",
 		                     options->flags & ~DMONITOR_ALL_FLAGS);
+	if ((options->flags & DMONITOR_LEASE_ONLY) != 0 && options->poll_interval_ms > 0)
+		return dmonitor_fail(NULL, EINVAL,
+		                     "DMONITOR_LEASE_ONLY cannot be used with poll_interval_ms: a "
+		                     "polling session has no lease");
 	return 0;
 }
 
-static void set_process_id(dmonitor_session *session, const char *given)
+void dmonitor_set_process_id(dmonitor_session *session, const char *given)
 {
 	char host[64] = "host";
 	uint64_t random = 0;
@@ -160,14 +164,13 @@ static dmonitor_session *session_new(const char *endpoint, const struct dmonitor
 	session->discipline = options->poll_interval_ms > 0 ? &dmonitor_polling : &dmonitor_push;
 	session->poll_interval_ns = dmonitor_due_ns(0, options->poll_interval_ms);
 	session->flags = options->flags;
-	set_process_id(session, options->process_id);
+	dmonitor_set_process_id(session, options->process_id);
 	return session;
 }
 
 static void session_free(dmonitor_session *session)
 {
-	dmonitor_link_close(&session->link);
-	dmonitor_link_close(&session->spare);
+	dmonitor_close_all_links(session);
 	dmonitor_address_close(&session->where);
 	dmonitor_conversation_fini(&session->conversation);
 	dmonitor_history_close(&session->history);
@@ -211,10 +214,15 @@ static int no_session(dmonitor_session *session, int result)
 	                     strerror(result));
 }
 
+static int64_t connect_timeout_ms(const struct dmonitor_options *options)
+{
+	return options->connect_timeout_ms != 0 ? options->connect_timeout_ms : DMONITOR_CONNECT_MS;
+}
+
 /* Make the first connection and have the server welcome us on it. */
 static int greet(dmonitor_session *session, struct dmonitor_options *wanted)
 {
-	const int64_t due_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), wanted->connect_timeout_ms);
+	const int64_t due_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), connect_timeout_ms(wanted));
 	char fault[KEY_FAULT_BYTES];
 	int result = dmonitor_address_open(session->endpoint, &session->where, fault);
 
@@ -241,8 +249,6 @@ static int connect_as(const char *endpoint, struct dmonitor_options *wanted,
 
 	if (wanted->label == NULL && dmonitor_id_valid(program_invocation_short_name))
 		wanted->label = program_invocation_short_name;
-	if (wanted->connect_timeout_ms == 0)
-		wanted->connect_timeout_ms = CONNECT_TIMEOUT_MS;
 	made = session_new(endpoint, wanted);
 	if (made == NULL)
 		return dmonitor_fail(NULL, ENOMEM, "out of memory while opening a session");
@@ -254,7 +260,7 @@ static int connect_as(const char *endpoint, struct dmonitor_options *wanted,
 		goto err0;
 	}
 	dmonitor_session_begin(made);
-	dmonitor_history_invoke(made, NULL, "connect", NULL, wanted->connect_timeout_ms);
+	dmonitor_history_invoke(made, NULL, "connect", NULL, connect_timeout_ms(wanted));
 	result = greet(made, wanted);
 	dmonitor_history_return(made, NULL, result);
 	dmonitor_session_end(made);

@@ -73,6 +73,13 @@ int dmonitor_socket_open_timer(struct dmonitor_socket *made)
 	return end(made);
 }
 
+void dmonitor_socket_autobind(int fd)
+{
+	const struct sockaddr unnamed = { .sa_family = AF_UNIX };
+
+	(void)bind(fd, &unnamed, sizeof(unnamed.sa_family));
+}
+
 void dmonitor_socket_close(struct dmonitor_socket *socket)
 {
 	if (socket->fd < 0)

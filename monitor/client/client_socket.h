@@ -17,6 +17,10 @@ int dmonitor_socket_open(struct dmonitor_socket *socket, int family);
 /* A timer, as timerfd_create(2) makes it: the same. */
 int dmonitor_socket_open_timer(struct dmonitor_socket *timer);
 
+/* Give the Unix socket ${fd} an address for HELLO. If that fails, the server waits for the lease
+ * after a crash. */
+void dmonitor_socket_autobind(int fd);
+
 /* It may have been closed, or never opened. The other end is told even while a thread of ours still
  * polls it. */
 void dmonitor_socket_close(struct dmonitor_socket *socket);

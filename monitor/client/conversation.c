@@ -1,4 +1,4 @@
-/* conversation.c: the client's side of a session: its connection, what it says, its lease. */
+/* conversation.c: the client's side of a session: what it sends, and its lease. */
 #include "conversation_internal.h"
 
 #include <errno.h>
@@ -9,15 +9,7 @@
 
 #include <utlist.h>
 
-#define MS INT64_C(1000000)
-
-/* Between attempts to connect, doubled from the one to the other; drawn from half to one and a
- * half of it, so that clients that lost their connections together do not come back together. */
-enum { FIRST_STEP_MS = 10, LAST_STEP_MS = 1000 };
-
-/* So long the welcome may take before another connection is tried; each time twice as long, up to
- * 32 times, as the server may be far away. */
-enum { GREETING_MS = 1000, DOUBLINGS = 5 };
+#include "../wire/socket_address.h"
 
 void dmonitor_conversation_init(struct dmonitor_conversation *conversation, const char *process_id,
                                 const char *label, int64_t lease_ms)
@@ -27,6 +19,7 @@ void dmonitor_conversation_init(struct dmonitor_conversation *conversation, cons
 		conversation->random = conversation->random * 1099511628211U + (uint8_t)*byte;
 	conversation->random |= 1;
 	strcpy(conversation->process_id, process_id);
+	strcpy(conversation->address, DMONITOR_NO_ADDRESS);
 	strcpy(conversation->label, label == NULL ? "" : label);
 }
 
@@ -53,101 +46,6 @@ void dmonitor_conversation_fini(struct dmonitor_conversation *conversation)
 		conversation_forget(conversation, conversation->said);
 	forget_made(conversation);
 	dmonitor_reply_fini(&conversation->answer);
-}
-
-/* ----- The connection ----- */
-
-static uint64_t draw(struct dmonitor_conversation *conversation, uint64_t below)
-{
-	conversation->random ^= conversation->random << 13;
-	conversation->random ^= conversation->random >> 7;
-	conversation->random ^= conversation->random << 17;
-	return conversation->random % below;
-}
-
-/* How often all endpoints have been tried, the last time perhaps not yet all. */
-static unsigned rounds(const struct dmonitor_conversation *conversation)
-{
-	const unsigned endpoints = conversation->endpoints > 1 ? conversation->endpoints : 1;
-
-	return (conversation->attempts + endpoints - 1) / endpoints;
-}
-
-static int64_t step_ns(struct dmonitor_conversation *conversation)
-{
-	int64_t step = FIRST_STEP_MS * MS;
-
-	for (unsigned i = 1; i < rounds(conversation) && step < LAST_STEP_MS * MS; i++)
-		step *= 2;
-	if (step > LAST_STEP_MS * MS)
-		step = LAST_STEP_MS * MS;
-	return step / 2 + (int64_t)draw(conversation, (uint64_t)step);
-}
-
-bool dmonitor_conversation_wants_link(const struct dmonitor_conversation *conversation,
-                                      int64_t now_ns)
-{
-	return !conversation->lost && !conversation->refused &&
-	       conversation->linked != DMONITOR_LINKED && now_ns >= conversation->turn_ns;
-}
-
-static int64_t greeting_ns(const struct dmonitor_conversation *conversation)
-{
-	const unsigned before = rounds(conversation) - 1;
-	int64_t span_ns = GREETING_MS * MS;
-
-	/* What is lost in silence must be tried again within the lease. */
-	if (conversation_welcomed(conversation) && conversation->lease_ns / 4 < span_ns)
-		span_ns = conversation->lease_ns / 4;
-	return span_ns << (before < DOUBLINGS ? before : DOUBLINGS);
-}
-
-/* How long until HELLO is said on it. One of several endpoints keeps the others waiting no longer
- * than a distant one needs; the first connection to the only one has all the caller's time. */
-static int64_t dialling_ns(const struct dmonitor_conversation *conversation)
-{
-	const int64_t span_ns = greeting_ns(conversation);
-
-	if (conversation->endpoints > 1)
-		return span_ns / 4 < GREETING_MS * MS ? span_ns / 4 : GREETING_MS * MS;
-	return conversation_welcomed(conversation) ? span_ns : INT64_MAX;
-}
-
-void dmonitor_conversation_link_opened(struct dmonitor_conversation *conversation, int64_t now_ns)
-{
-	conversation->linked = DMONITOR_GREETING;
-	conversation->hello_sent_ns = 0;
-	conversation->attempts++;
-	conversation->links++;
-	conversation->turn_ns = dialling_ns(conversation);
-	if (conversation->turn_ns != INT64_MAX)
-		conversation->turn_ns += now_ns;
-}
-
-void dmonitor_conversation_link_moved(struct dmonitor_conversation *conversation, int64_t now_ns)
-{
-	conversation->attempts = 0;
-	dmonitor_conversation_link_opened(conversation, now_ns);
-	conversation->moving = true;
-}
-
-void dmonitor_conversation_link_left(struct dmonitor_conversation *conversation)
-{
-	conversation->moving = false;
-}
-
-/* One that was good is tried again at once, and so is the next endpoint; all again after a step. */
-void dmonitor_conversation_link_closed(struct dmonitor_conversation *conversation, int64_t now_ns)
-{
-	bool at_once = conversation->linked == DMONITOR_LINKED;
-
-	if (at_once)
-		conversation->attempts = 0;
-	else if (conversation->endpoints > 1)
-		at_once = conversation->attempts % conversation->endpoints != 0;
-	conversation->linked = DMONITOR_APART;
-	conversation->moving = false;
-	conversation->turn_ns = at_once ? now_ns : now_ns + step_ns(conversation);
 }
 
 /* ----- Saying ----- */
@@ -246,7 +144,6 @@ static const char *make(struct dmonitor_conversation *conversation, enum dmonito
 		                            .cancel_seq = conversation->cancel_seq,
 		                            .lease_ms = conversation->wanted_lease_ms,
 		                            .protocol = DMONITOR_PROTOCOL,
-		                            .process_id = conversation->process_id,
 		                            .timeout_ms = -1 };
 	char ref[32];
 
@@ -258,12 +155,12 @@ static const char *make(struct dmonitor_conversation *conversation, enum dmonito
 		request.monitor_name = conversation->using_name;
 		request.token = conversation->using_token;
 	}
-	if (request.session != NULL && action == DMONITOR_ACTION_HELLO)
-		request.attempt = conversation->links;
-	if (action != DMONITOR_ACTION_HELLO)
-		request.process_id = NULL;
-	else if (conversation->label[0] != '\0')
-		request.label = conversation->label;
+	if (action == DMONITOR_ACTION_HELLO) {
+		request.process_id = conversation->process_id;
+		request.attempt = request.session != NULL ? conversation->links : 0;
+		request.label = conversation->label[0] != '\0' ? conversation->label : NULL;
+		request.address = conversation->address;
+	}
 	conversation->made = dmonitor_request_encode(&request);
 	conversation->sending_action = action;
 	return conversation->made;
@@ -336,8 +233,7 @@ void dmonitor_conversation_sent(struct dmonitor_conversation *conversation, int6
 		if (said->first_sent_ns == 0)
 			said->first_sent_ns = now_ns;
 	} else if (conversation->sending_action == DMONITOR_ACTION_HELLO) {
-		conversation->hello_sent_ns = now_ns;
-		conversation->turn_ns = now_ns + greeting_ns(conversation);
+		conversation_hello_sent(conversation, now_ns);
 	} else if (conversation->sending_action == DMONITOR_ACTION_CANCEL) {
 		conversation->cancel_due = false;
 		conversation->cancel_sent_ns = now_ns;

@@ -33,7 +33,8 @@ struct dmonitor_conversation {
 	/* What HELLO says. */
 	char process_id[DMONITOR_ID_BYTES + 1];
 	char label[DMONITOR_ID_BYTES + 1];
-	int64_t wanted_lease_ms; /* 0: the server's */
+	int64_t wanted_lease_ms;               /* 0: the server's */
+	char address[DMONITOR_NAME_BYTES + 1]; /* of this end of the current connection */
 
 	unsigned endpoints; /* that are tried in turn; 0: one */
 
@@ -122,6 +123,11 @@ void dmonitor_conversation_link_opened(struct dmonitor_conversation *conversatio
 void dmonitor_conversation_link_moved(struct dmonitor_conversation *conversation, int64_t now_ns);
 void dmonitor_conversation_link_left(struct dmonitor_conversation *conversation);
 void dmonitor_conversation_link_closed(struct dmonitor_conversation *conversation, int64_t now_ns);
+
+/* The first HELLO was refused, and its connection is closed: try again as ${process_id} at
+ * ${at_ns}, with the same endpoint and the same timeouts. */
+void dmonitor_conversation_retry(struct dmonitor_conversation *conversation, const char *process_id,
+                                 int64_t at_ns);
 
 /* Say ${request}: the next of the sequence, whose answer is then awaited, unless it wants none; or
  * one outside the sequence. 0, or ENOMEM: nothing was said. */

@@ -82,6 +82,7 @@ static void times(const char *endpoint)
 	std::unique_lock<monitor> lock(mine);
 
 	CHECK(mine.token() > 0 && !mine.abandoned());
+	CHECK(mine.remaining() > 0s && mine.remaining() < 5s && theirs.remaining() == 0s);
 	CHECK(!theirs.try_lock() && !theirs.try_lock_for(1ns) && !theirs.try_lock_for(-1s));
 	CHECK(!theirs.try_lock_until(std::chrono::system_clock::now() + 1ms));
 	CHECK(called.wait_for(lock, 1ms) == std::cv_status::timeout);

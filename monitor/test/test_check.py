@@ -363,8 +363,8 @@ def test_time_that_goes_back(server):
 @recorded
 def test_a_record_of_servers_that_ended_no_holds(server):
     record = Record(server)
-    record.lines[0] = record.lines[0].replace('"version":5', '"version":3')
-    record.lines[1] = record.lines[1].replace(',"max_hold_ms":0', "")
+    record.lines[0] = record.lines[0].replace('"version":6', '"version":3')
+    record.lines[1] = record.lines[1].replace('"version":6', '"version":3').replace(',"max_hold_ms":0', "")
     must_say(record.write(), 0, "all rules hold")
 
 
@@ -387,7 +387,8 @@ def test_a_record_of_a_server_that_ignored_values_of(server):
     with Polling(server.tcp, "reader") as client:
         client.do("STATUS", unknown__="read")
     record = Record(server)
-    record.put(0, {**json.loads(record.lines[0]), "version": 4})
+    for index in 0, 1:
+        record.put(index, {**json.loads(record.lines[index]), "version": 4})
     index, line = record.find("unknown__")
     line["envelope"] = line["envelope"].replace("unknown__", "values_of")
     record.put(index, line)

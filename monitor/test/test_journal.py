@@ -211,7 +211,7 @@ def test_a_goodbye_may_be_lost_with_the_server(_):
 def test_who_does_not_come_back_is_dead(_):
     """The next in line is told so; who died there too is granted nothing."""
     code = "from dmonitor import *\nimport sys\nlock = Lock('door')\n%sprint(flush=True)\n%sEvent().wait()"
-    with Kept("--restart-grace-ms", "300") as server:
+    with Kept("--restart-grace-ms", "300", "--resume-ms", "50") as server:
         environment = {**os.environ, "PYTHONPATH": os.path.join(BUILD, "python"), "DMONITOR_SERVER": server.ipc}
         clients = []
         for lines in ("lock.acquire()\n", ""), ("", "lock.acquire()\n"):
@@ -329,7 +329,8 @@ def test_a_journal_of_the_first_format_goes_on(_):
 
 def test_a_torn_end_is_cut_off(_):
     """Wherever the last writes end, what is there is a state that was: all of a turn or nothing of it."""
-    with Kept("--restart-grace-ms", "100") as server:
+    # Many of these states have an owner. --resume-ms spares the wait for its lease.
+    with Kept("--restart-grace-ms", "100", "--resume-ms", "50") as server:
         with dmonitor.DistributedMonitor("stock", server.ipc) as monitor:
             monitor.variables["one"] = monitor.variables["other"] = 0
         for number in range(1, 9):

@@ -571,6 +571,19 @@ def test_the_next_user_removes_what_a_crash_left(server):
         same(status(server)["monitors"], 0, use)
 
 
+def test_remaining_time_and_lease_only(server):
+    monitor = DistributedMonitor("door", server.ipc)
+    raises(dmonitor.NotInside, lambda: monitor.remaining)
+    with monitor:
+        same(0 < monitor.remaining < 5, True)
+    code = "import os\nos.environ['DMONITOR_LEASE_ONLY'] = %r\nLock('door').acquire()\nprint(flush=True)\nEvent().wait()"
+    same("expected 0 or 1" in start(server, code % "yes", stderr=subprocess.PIPE).communicate()[1], True)
+    holder = start(server, code % "1")
+    owner = until(lambda: status(server, "door").get("owner"), "the process holds the lock")
+    with killed(holder):
+        same(owner["release"], "lease")
+
+
 def test_an_empty_address_is_none(server):
     environment = {"PYTHONPATH": PACKAGE, "DMONITOR_SERVER": ""}
     code = "import dmonitor; print(dmonitor.DistributedMonitor('m').server_address)"

@@ -51,7 +51,8 @@ struct player {
 	dmonitor *monitors[MONITORS];
 	bool inside[MONITORS]; /* by what the library has said */
 	uint64_t tokens[MONITORS];
-	contents view[MONITORS]; /* while inside: what it found, and did to it */
+	int64_t certain_ns[MONITORS]; /* while inside: until when, by dmonitor_remaining_ms() */
+	contents view[MONITORS];      /* while inside: what it found, and did to it */
 	uint64_t calls;
 	uint64_t done; /* puts and gets */
 	int lives;
@@ -193,6 +194,21 @@ static void note_left(int client, int m, uint64_t token)
 		kept->found = kept->left = me(client)->view[m];
 }
 
+/* The client's clock may run half a percent fast, which the library allows for. */
+static void note_remaining(struct simulation *simulation, int client, int m)
+{
+	const int64_t remaining_ms = dmonitor_remaining_ms(me(client)->monitors[m]);
+
+	me(client)->certain_ns[m] = simulation_now_ns(simulation) + remaining_ms * MS;
+}
+
+static bool is_certain(struct simulation *simulation, int client, int m)
+{
+	return simulation_claims(simulation, client, me(client)->session) ||
+	       (!simulation_crashed(simulation, client) &&
+	        simulation_now_ns(simulation) < me(client)->certain_ns[m]);
+}
+
 /* The library says that ${client} is inside now. Whoever else claims the same is wrong, or it is;
  * and as long as it may be claimed, the token has risen. But when the server has restarted with
  * empty memory, owners of before find out only when their connection or their lease ends, and until
@@ -206,13 +222,14 @@ static void note_inside(struct simulation *simulation, int client, int m)
 		return;
 	player->inside[m] = true;
 	player->tokens[m] = token;
+	note_remaining(simulation, client, m);
 	see(simulation, client, m);
 	if (token == 0)
 		return; /* granted, and the connection lost at the same time */
 	for (int other = 0; other < SIMULATION_CLIENTS; other++)
 		if (other != client && me(other)->inside[m] &&
 		    simulation_same_server(token, me(other)->tokens[m]) &&
-		    simulation_claims(simulation, other, me(other)->session))
+		    is_certain(simulation, other, m))
 			simulation_blame(simulation, "%d and %d both claim %s at %lld ns", other,
 			                 client, monitor_names[m],
 			                 (long long)simulation_now_ns(simulation));
@@ -354,6 +371,7 @@ static int hold(struct simulation *simulation, int client, int m)
 	if (result != 0)
 		return result == ESTALE ? ESTALE : 0;
 	simulation_sleep(simulation, (int64_t)simulation_draw(simulation, 600 * MS));
+	note_remaining(simulation, client, m);
 	result =
 	    called(simulation, client, "check", dmonitor_check(me(client)->monitors[m]), 0, 0, 0);
 	if (result == 0)
@@ -402,7 +420,8 @@ static int open_session(struct simulation *simulation, int client)
 	const struct dmonitor_options options = {
 		.process_id = id,
 		.lease_ms = 200 + (int64_t)simulation_draw(simulation, 300),
-		.flags = flags[simulation_draw(simulation, 4)],
+		.flags = flags[simulation_draw(simulation, 4)] |
+		         (simulation_draw(simulation, 8) == 0 ? DMONITOR_LEASE_ONLY : 0),
 	};
 	int result;
 
@@ -543,11 +562,23 @@ static void a_forgotten_connection_costs_no_session(void **state)
 	}
 }
 
+/* Neither the cut nor the library's handling of it may look like a crash. */
+static void a_cut_connection_costs_no_session(void **state)
+{
+	(void)state;
+	for (uint64_t seed = 1; seed <= 3; seed++) {
+		assert_true(
+		    play_seed(seed, (struct simulation_faults){ .cut = 40, .delay = 20 }, false));
+		assert_int_equal(game.lost_sessions, 0);
+	}
+}
+
 int main(int argc, char **argv)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(every_promise_holds_whatever_goes_wrong),
 		cmocka_unit_test(a_forgotten_connection_costs_no_session),
+		cmocka_unit_test(a_cut_connection_costs_no_session),
 	};
 
 	if (argc > 1) {

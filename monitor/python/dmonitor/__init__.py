@@ -17,7 +17,8 @@ underlying primitive: a lock with named conditions and shared variables.
 The default server endpoint is the value of the environment variable
 DMONITOR_SERVER when the package is imported, or otherwise
 tcp://localhost:5555. The package connects when an object is first used,
-not when it is created.
+not when it is created. With DMONITOR_LEASE_ONLY=1 in the environment,
+the server releases a crashed process's locks only when its lease expires.
 
 Threads can share the objects, and you can pass them to forked or
 spawned processes. A forked child does not inherit the locks or permits

@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any
 
 INTERRUPTIBLE = 1 << 2  # DMONITOR_INTERRUPTIBLE
+LEASE_ONLY = 1 << 4  # DMONITOR_LEASE_ONLY
 
 
 class Error(OSError):
@@ -101,6 +102,7 @@ _FUNCTIONS: tuple[tuple[Any, ...], ...] = (
     ("check", c_int, _HANDLE),
     ("entered", c_bool, _HANDLE),
     ("abandoned", c_bool, _HANDLE),
+    ("remaining_ms", c_int64, _HANDLE),
     ("token", c_uint64, _HANDLE),
     ("error", _TEXT, _HANDLE),
     ("server_id", _TEXT, _HANDLE),

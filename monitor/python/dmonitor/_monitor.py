@@ -269,6 +269,12 @@ class Monitor:
         return 0 if visit.loss else int(library.dmonitor_token(visit.handle))
 
     @property
+    def remaining(self) -> float:
+        """The seconds for which ownership is still certain."""
+        visit = self.visit()
+        return 0.0 if visit.loss else int(library.dmonitor_remaining_ms(visit.handle)) / 1000
+
+    @property
     def abandoned(self) -> bool:
         """Whether the owner before us died inside."""
         visit = self.visit()

@@ -77,8 +77,9 @@ class DistributedMonitor:
     wait, even if an exception ends the `with` block. If the owner crashes
     first, the server applies none of them.
 
-    Only the owner may access the variables, read `token` and `abandoned`,
-    or call any method other than enter(). Other threads get NotInside.
+    Only the owner may access the variables, read `token`, `remaining` and
+    `abandoned`, or call any method other than enter(). Other threads get
+    NotInside.
     """
 
     def __init__(self, monitor_name: str, server_address: str = DEFAULT_SERVER) -> None:
@@ -175,6 +176,16 @@ class DistributedMonitor:
         lower than the highest one that it has seen.
         """
         return self._monitor.token
+
+    @property
+    def remaining(self) -> float:
+        """The seconds for which the caller's ownership is still certain.
+
+        This is the time until the lease expires unless a heartbeat renews it,
+        or 0 if it has expired. Reading it does not contact the server, and also
+        works while the library reconnects.
+        """
+        return self._monitor.remaining
 
     @property
     def abandoned(self) -> bool:

@@ -47,12 +47,17 @@ struct strand {
 	uint64_t wakes; /* counts the pauses */
 };
 
+/* The address that the server sees for a direct connection. */
+#define SIMULATION_PEER_ADDRESS "direct"
+
 /* What client_link.c would be. */
 struct dmonitor_link {
 	struct dmonitor_link *next; /* of the simulation's, which frees them */
 	struct simulated_client *client;
 	dmonitor_peer peer; /* 0: the server has not accepted it yet */
 	bool made, news, ended;
+	bool direct;                            /* there is no proxy in between */
+	enum dmonitor_close cause;              /* that the server sees */
 	bool closed;                            /* by the client */
 	bool forgotten;                         /* nothing arrives any more */
 	bool server_closed;                     /* the server has been told */
@@ -68,10 +73,12 @@ struct simulated_client {
 	struct strand keeper;
 	dmonitor_session *session; /* that the keeper keeps */
 	struct dmonitor_link *link;
+	struct dmonitor_link *evidence; /* the server would take its close for a crash */
 	int64_t drift_ppm;
 	int64_t stopped_until_ns;
 	int64_t slept_ns;
 	int64_t silent_until_ns;
+	int64_t refused_until_ns;
 	bool crashed;
 };
 

@@ -5,6 +5,19 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* A session has its retained connections, the current one and a spare. */
+static void check_open_links(struct simulated_client *client)
+{
+	unsigned count = 0;
+
+	for (const struct dmonitor_link *link = client->simulation->links; link != NULL;
+	     link = link->next)
+		count += link->client == client && !link->closed;
+	if (count >= DMONITOR_RETAINED_LINKS + 2)
+		simulation_blame(client->simulation, "client %d has more than %u connections",
+		                 client->number, count);
+}
+
 int dmonitor_link_open(struct dmonitor_address *where, struct dmonitor_link **link)
 {
 	struct simulated_client *client = current_client;
@@ -12,15 +25,17 @@ int dmonitor_link_open(struct dmonitor_address *where, struct dmonitor_link **li
 	struct dmonitor_link *made = calloc(1, sizeof(*made));
 
 	(void)where;
+	check_open_links(client);
 	if (made == NULL)
 		abort();
 	made->client = client;
+	made->direct = simulation_draw(simulation, 4) != 0;
 	made->next = simulation->links;
 	simulation->links = made;
 	client->link = made;
 	*link = made;
-	/* The dead reach nobody. */
-	if (client->crashed)
+	/* A client that has crashed, or is cut off, does not reach the server. */
+	if (client->crashed || client->refused_until_ns > simulation->now_ns)
 		made->ended = true;
 	else
 		arrange(simulation,
@@ -30,7 +45,7 @@ int dmonitor_link_open(struct dmonitor_address *where, struct dmonitor_link **li
 	return 0;
 }
 
-static void tell_server(struct dmonitor_link *link)
+static void tell_server(struct dmonitor_link *link, enum dmonitor_close cause)
 {
 	struct simulation *simulation = link->client->simulation;
 	/* The end of a connection comes after what was sent on it, and soon. */
@@ -42,25 +57,50 @@ static void tell_server(struct dmonitor_link *link)
 	if (link->server_closed)
 		return;
 	link->server_closed = true;
+	link->cause = link->forgotten ? DMONITOR_CLOSE_UNCLEAR : cause;
 	if (at_ns < link->server_last_ns)
 		at_ns = link->server_last_ns;
 	arrange(simulation, at_ns, SERVER_CLOSED)->link = link;
+}
+
+/* Between connect and disconnect, the library must not make its client look crashed. */
+static void check_close(const struct dmonitor_link *link)
+{
+	const struct simulated_client *client = link->client;
+
+	if (link == client->evidence && !link->server_closed && client->session != NULL &&
+	    !client->crashed)
+		simulation_blame(client->simulation,
+		                 "client %d closed the direct connection of its session",
+		                 client->number);
 }
 
 void dmonitor_link_close(struct dmonitor_link **link)
 {
 	if (*link == NULL)
 		return;
+	check_close(*link);
 	(*link)->closed = true;
 	if ((*link)->client->link == *link)
 		(*link)->client->link = NULL;
-	tell_server(*link);
+	tell_server(*link, DMONITOR_CLOSE_EOF);
 	*link = NULL;
 }
 
 bool dmonitor_link_is_open(const struct dmonitor_link *link)
 {
 	return link->made && !link->ended;
+}
+
+bool dmonitor_link_has_ended(struct dmonitor_link *link)
+{
+	return link->ended;
+}
+
+void dmonitor_link_address(struct dmonitor_link *link, char text[DMONITOR_NAME_BYTES + 1])
+{
+	(void)link;
+	strcpy(text, link->direct ? SIMULATION_PEER_ADDRESS : "behind-a-proxy");
 }
 
 int dmonitor_link_event_fd(const struct dmonitor_link *link, short *events)
@@ -186,16 +226,25 @@ void link_is_ended(struct dmonitor_link *link)
 	strand_wake(&link->client->keeper);
 }
 
-/* Both ends hear of it well within a probation; whoever does later claims what is not its own any
- * more, which only a fencing token can tell. */
+/* A proxy may close its connection to the server in an orderly way while the client lives. On a
+ * direct connection only the client's kernel does that. */
 void link_cut(struct dmonitor_link *link)
 {
 	struct simulation *simulation = link->client->simulation;
+	const bool orderly =
+	    (link->client->crashed || !link->direct) && simulation_draw(simulation, 4) != 0;
 
 	arrange(simulation, simulation->now_ns + (int64_t)simulation_draw(simulation, 5 * MS),
 	        LINK_ENDED)
 	    ->link = link;
-	tell_server(link);
+	tell_server(link, orderly ? DMONITOR_CLOSE_EOF : DMONITOR_CLOSE_UNCLEAR);
+}
+
+void simulation_interrupt(struct simulation *simulation, int64_t span_ns)
+{
+	current_client->refused_until_ns = simulation->now_ns + span_ns;
+	tell_server(current_client->link, DMONITOR_CLOSE_UNCLEAR);
+	link_is_ended(current_client->link);
 }
 
 void link_free(struct dmonitor_link *link)

@@ -48,6 +48,9 @@ static void step(struct simulation *simulation, struct dmonitor_event *event)
 		const struct dmonitor_delivery *delivery = &simulation->outbox.deliveries[i];
 		struct dmonitor_link *link = link_of(simulation, delivery->to);
 
+		if (link != NULL && delivery->reply.status == DMONITOR_STATUS_WELCOME)
+			link->client->evidence =
+			    delivery->reply.release == DMONITOR_RELEASE_DIRECT ? link : NULL;
 		if (link != NULL)
 			link_carry(link,
 			           parcel_new(dmonitor_reply_encode(&delivery->reply),
@@ -135,6 +138,8 @@ void server_hears(struct simulation *simulation, struct dmonitor_link *link, str
 	                            parcel->values, &request) == 0) {
 		for (size_t i = 0; i < sizeof(event.random); i++)
 			event.random[i] = (uint8_t)simulation_draw(simulation, 256);
+		event.direct = request.address != NULL &&
+		               strcmp(request.address, SIMULATION_PEER_ADDRESS) == 0;
 		notice_standstill(simulation);
 		step(simulation, &event);
 		dmonitor_request_fini(&request);
@@ -144,7 +149,9 @@ void server_hears(struct simulation *simulation, struct dmonitor_link *link, str
 
 void server_loses(struct simulation *simulation, struct dmonitor_link *link)
 {
-	struct dmonitor_event event = { .kind = DMONITOR_EVENT_CLOSED, .peer = link->peer };
+	struct dmonitor_event event = { .kind = DMONITOR_EVENT_CLOSED,
+		                        .peer = link->peer,
+		                        .cause = link->cause };
 
 	if (link->peer != 0) {
 		notice_standstill(simulation);

@@ -190,13 +190,9 @@ void simulation_sleep(struct simulation *simulation, int64_t span_ns)
 bool simulation_claims(struct simulation *simulation, int client, dmonitor_session *session)
 {
 	const struct simulated_client *other = simulation->clients[client];
-	struct dmonitor_conversation copy;
 
-	/* One that stands still claims nothing, for it does nothing. */
-	if (other->crashed || session == NULL || other->stopped_until_ns > simulation->now_ns)
-		return false;
-	copy = session->conversation;
-	return dmonitor_conversation_claims(&copy, client_boot_ns(other));
+	return !other->crashed && session != NULL &&
+	       client_boot_ns(other) < dmonitor_conversation_lease_end_ns(&session->conversation);
 }
 
 static void run_program(void *argument)
@@ -229,10 +225,10 @@ static void crash(struct simulation *simulation, struct simulated_client *client
 {
 	simulation->crashes++;
 	client->stopped_until_ns = 0;
+	client->crashed = true;
 	for (struct dmonitor_link *link = simulation->links; link != NULL; link = link->next)
 		if (link->client == client && !link->closed)
 			link_cut(link);
-	client->crashed = true;
 	while (!fiber_ended(client->program.fiber))
 		resume(&client->program);
 	fiber_free(&client->program.fiber);

@@ -60,7 +60,10 @@ bool simulation_all_ended(const struct simulation *simulation);
 /* Let the calling client's time pass. */
 void simulation_sleep(struct simulation *simulation, int64_t span_ns);
 
-/* Whether ${client} would claim what it owned, now and by its own clock. */
+/* Cut the calling client's connection, and refuse its new ones for ${span_ns}. */
+void simulation_interrupt(struct simulation *simulation, int64_t span_ns);
+
+/* Whether the lease of ${client} still runs by its own clock, even while it is disconnected. */
 bool simulation_claims(struct simulation *simulation, int client, dmonitor_session *session);
 
 /* Whether two tokens were given by a server that was not restarted in between. */

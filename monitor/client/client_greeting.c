@@ -1,0 +1,103 @@
+/* client_greeting.c: opening a session that has a lease: from the first HELLO to the welcome. */
+#include "client.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "../clock.h"
+
+/* How often to ask again for a process_id that a disconnected session still has. That session may
+ * resume, or be evicted, long before its lease expires. */
+enum { NAMESAKE_RETRY_MS = 1000 };
+
+static void begin(dmonitor_session *session, const struct dmonitor_options *options)
+{
+	dmonitor_conversation_init(&session->conversation, session->process_id, options->label,
+	                           options->lease_ms);
+	session->conversation.endpoints = dmonitor_address_count(session->where);
+}
+
+/* How connecting stands: 0, EAGAIN for not yet, or why it failed. */
+static int connected(dmonitor_session *session)
+{
+	const struct dmonitor_conversation *conversation = &session->conversation;
+
+	if (conversation->refused && conversation->answer.status == DMONITOR_STATUS_ERROR)
+		return dmonitor_refused(session, &conversation->answer);
+	if (conversation->refused || (conversation->lost && conversation->session[0] == '\0'))
+		return dmonitor_no_server(session, EPROTO);
+	return conversation->linked == DMONITOR_LINKED && !conversation->lost ? 0 : EAGAIN;
+}
+
+/* A disconnected session has our process_id: arrange the next HELLO, and return the new deadline.
+ * The default timeout starts again with each retry. */
+static int64_t outwait_namesake(dmonitor_session *session, const struct dmonitor_options *options,
+                                int64_t due_ns)
+{
+	const int64_t retry_ms = session->conversation.answer.retry_ms;
+	int64_t pause_ms = retry_ms < NAMESAKE_RETRY_MS ? retry_ms : NAMESAKE_RETRY_MS;
+
+	/* With a generated ID, the namesake stems from our own HELLO, whose welcome was lost. A
+	 * history file already names that ID. */
+	if (options->process_id == NULL && session->history == NULL) {
+		dmonitor_set_process_id(session, NULL);
+		pause_ms = 0;
+	}
+	dmonitor_close_all_links(session);
+	dmonitor_conversation_retry(&session->conversation, session->process_id,
+	                            dmonitor_due_ns(dmonitor_lease_now_ns(session), pause_ms));
+	return options->connect_timeout_ms != 0
+	           ? due_ns
+	           : dmonitor_due_ns(dmonitor_clock_now_ns(), pause_ms + DMONITOR_CONNECT_MS);
+}
+
+static int namesake_remains(dmonitor_session *session, int64_t expiry_ns)
+{
+	const int64_t left_ns = expiry_ns - dmonitor_clock_now_ns();
+
+	return dmonitor_fail(
+	    session, EADDRINUSE,
+	    "process_id \"%s\" belongs to a disconnected client whose lease expires "
+	    "in %lld ms: increase connect_timeout_ms, use another ID, or evict "
+	    "that client",
+	    session->process_id, (long long)(left_ns > 0 ? left_ns / DMONITOR_NS_PER_MS : 0));
+}
+
+int dmonitor_greet(dmonitor_session *session, const struct dmonitor_options *options,
+                   int64_t due_ns)
+{
+	struct dmonitor_conversation *conversation = &session->conversation;
+	int64_t namesake_expiry_ns = 0;
+	char boot[64];
+	int result;
+	bool interrupted;
+
+	begin(session, options);
+	dmonitor_conversation_link_opened(conversation, dmonitor_lease_now_ns(session));
+	do {
+		/* A process that was stopped meanwhile may have lost what it had just got. */
+		if (conversation->lost) {
+			dmonitor_close_all_links(session);
+			dmonitor_conversation_fini(conversation);
+			begin(session, options);
+		}
+		interrupted =
+		    dmonitor_hear_next(session, due_ns) == EINTR && session->let_in != NULL;
+		if (conversation->refused && conversation->answer.code == DMONITOR_CODE_ID_IN_USE &&
+		    conversation->answer.retry_ms > 0) {
+			namesake_expiry_ns =
+			    dmonitor_due_ns(dmonitor_clock_now_ns(), conversation->answer.retry_ms);
+			due_ns = outwait_namesake(session, options, due_ns);
+		}
+		result = connected(session);
+	} while (result == EAGAIN && !interrupted && dmonitor_clock_now_ns() < due_ns &&
+	         !dmonitor_address_refuses(session->where));
+	if (result == EAGAIN && !interrupted && namesake_expiry_ns != 0 &&
+	    options->process_id != NULL && options->connect_timeout_ms != 0)
+		return namesake_remains(session, namesake_expiry_ns);
+	if (result == EAGAIN)
+		return dmonitor_no_server(session, interrupted ? EINTR : EAGAIN);
+	dmonitor_read_boot(boot, sizeof(boot));
+	session->sleeps_alone = boot[0] == '\0' || strstr(conversation->server, boot) == NULL;
+	return result;
+}
