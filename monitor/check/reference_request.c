@@ -274,7 +274,7 @@ static void of_session(struct dmonitor_reference *reference, const struct dmonit
 	default:
 		reference->counts.ended_goodbye++;
 		say_status(reference, event, DMONITOR_STATUS_BYE);
-		reference_end(reference, client->number, false);
+		reference_end(reference, client->number, event->request->abandoned);
 	}
 }
 

@@ -209,6 +209,7 @@ struct dmonitor_session {
 	struct dmonitor_conversation conversation;
 	char process_id[DMONITOR_ID_BYTES + 1];
 	unsigned flags;
+	bool abandons; /* see dmonitor_abandon() */
 	int64_t poll_interval_ns;
 	dmonitor *monitors;
 	dmonitor *lent_monitors;

@@ -176,7 +176,9 @@ static int confirm_exits(dmonitor_session *session, int64_t due_ns)
  * it can, and what could not be sent before it is lost. */
 static int disconnect(dmonitor_session *session, int64_t due_ns)
 {
-	struct dmonitor_request bye = { .action = DMONITOR_ACTION_BYE, .timeout_ms = -1 };
+	struct dmonitor_request bye = { .action = DMONITOR_ACTION_BYE,
+		                        .abandoned = session->abandons,
+		                        .timeout_ms = -1 };
 	const bool is_kept = session->conversation.outage_ns > 0;
 	int result = settle(session, due_ns);
 

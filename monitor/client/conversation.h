@@ -44,6 +44,7 @@ struct dmonitor_conversation {
 	int64_t lease_ns;
 	int64_t outage_ns;    /* for so long the server may be away, and still know us */
 	int64_t tenure_ns;    /* that it lends for though others wait */
+	bool leased;          /* the welcome had `release` */
 	int64_t confirmed_ns; /* when the latest request was sent of which we know it arrived */
 	bool lost;            /* the server said so, or the lease is over */
 	bool ended;           /* the server said so */

@@ -73,6 +73,7 @@ static enum dmonitor_heard hear_greeting(struct dmonitor_conversation *conversat
 	strcpy(conversation->server, reply->server);
 	conversation->limits = reply->limits;
 	conversation->lease_ns = reply->lease_ms * 1000000;
+	conversation->leased = reply->release != DMONITOR_RELEASE_GRACE;
 	conversation->outage_ns = reply->outage_ms * 1000000;
 	conversation->tenure_ns = reply->tenure_us * 1000;
 	conversation->confirmed_ns = conversation->hello_sent_ns;

@@ -153,7 +153,7 @@ static int bye(struct dmonitor_core *core, const struct dmonitor_event *event,
 	if (core_reserve(core, session_replies(session)) != 0)
 		return ENOMEM;
 	core_emit(core, event->peer, &reply);
-	session_end(core, session, false);
+	session_end(core, session, event->request->abandoned);
 	return 0;
 }
 

@@ -1,87 +1,41 @@
-/*
- * command_run.c: a command that runs while a monitor is held: a lock for shell scripts.
- *
- * There are two processes of ours, so that no kill -9 leaves a command without its monitor. The
- * guard is the one that was started. Its child, the holder, has the session, and the command as a
- * child of its own. If one of them is killed the other ends the command, with all that this has
- * started; the holder gives the monitor back after that. All stay in one process group, so a
- * terminal treats them as it would the command alone.
- */
+/* command_run.c: `dmonitor run`, a lock for shell scripts: its options, and the guard process. See
+ * run_job.h for the design. */
 #include <errno.h>
-#include <inttypes.h>
-#include <signal.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
-#include <sys/prctl.h>
+#include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "../dmonitor.h"
-#include "../wire/wire.h"
-#include "commands.h"
+#include "../clock.h"
 #include "descendants.h"
-#include "time_limit.h"
+#include "run_job.h"
 
-/* So often the server is asked whether the monitor is still ours. */
-enum { CHECK_S = 1 };
+enum { KILL_AFTER_S = 5 };
 
-/* In the environment of a command: the monitors that are held for it, each as " NAME,SERVER,PID"
- * with the holder's number. */
-static const char held_variable[] = "DMONITOR_HELD";
-
-static const char *held_before(void)
+static bool set_times(struct run_job *job, const struct command_line *line)
 {
-	const char *held = getenv(held_variable);
+	const double kill_after_s = line->kill_after_s < 0 ? KILL_AFTER_S : line->kill_after_s;
 
-	return held == NULL ? "" : held;
-}
-
-/* Whether we run under a command for which the monitor is held: it would wait for us, and we for
- * it. What such a command has left behind is not under it any more. */
-static bool is_held_for_us(const dmonitor_session *session, const char *name)
-{
-	const char *at = held_before();
-	char *wanted;
-	bool found = false;
-
-	if (asprintf(&wanted, " %s,%s,", name, dmonitor_server_id(session)) < 0)
+	if (line->lease_s < 0.2 || line->lease_s > 3600) {
+		fprintf(stderr, "dmonitor: --lease must be from 0.2 to 3600 seconds, not %g\n",
+		        line->lease_s);
 		return false;
-	while (!found && (at = strstr(at, wanted)) != NULL) {
-		at += strlen(wanted);
-		found = descendants_have_us((pid_t)strtol(at, NULL, 10));
 	}
-	free(wanted);
-	return found;
+	job->lease_ns = (int64_t)(line->lease_s * 1000 + 0.5) * DMONITOR_NS_PER_MS;
+	job->kill_after_ns = (int64_t)(kill_after_s * 1000 + 0.5) * DMONITOR_NS_PER_MS;
+	/* The other half of the lease is needed to renew it. */
+	job->notice_ns =
+	    job->kill_after_ns < job->lease_ns / 2 ? job->kill_after_ns : job->lease_ns / 2;
+	if (line->kill_after_s >= 0 && job->notice_ns < job->kill_after_ns)
+		fprintf(
+		    stderr,
+		    "dmonitor: warning: if the lease runs out, SIGKILL follows SIGTERM after %g "
+		    "s; --kill-after %g needs a --lease of at least %g\n",
+		    line->lease_s / 2, kill_after_s, kill_after_s * 2);
+	return true;
 }
 
-/* What guard and holder wait for, instead of dying of it. What was ignored stays so. */
-static void block_signals(sigset_t *awaited, sigset_t *before)
-{
-	static const int numbers[] = { SIGINT, SIGQUIT, SIGTERM, SIGHUP };
-	struct sigaction action;
-
-	sigemptyset(awaited);
-	sigaddset(awaited, SIGCHLD);
-	for (size_t i = 0; i < sizeof(numbers) / sizeof(*numbers); i++)
-		if (sigaction(numbers[i], NULL, &action) == 0 && action.sa_handler != SIG_IGN)
-			sigaddset(awaited, numbers[i]);
-	sigprocmask(SIG_BLOCK, awaited, before);
-}
-
-/* Wait for a signal, and pass it on to ${child}; but a terminal, which is the kernel's, sends its
- * own to that as well. */
-static bool pass_signal(pid_t child, const sigset_t *awaited)
-{
-	const struct timespec pause = { .tv_sec = CHECK_S };
-	siginfo_t sent;
-	const int number = sigtimedwait(awaited, &sent, &pause);
-
-	return number > 0 && number != SIGCHLD && sent.si_code != SI_KERNEL &&
-	       kill(child, number) == 0;
-}
-
-/* End as who was ended by the signal ${number}: a shell script that is interrupted goes by that. */
 static int end_by(int number)
 {
 	sigset_t signals;
@@ -94,151 +48,55 @@ static int end_by(int number)
 	return 128 + number;
 }
 
-/* ----- the holder ----- */
-
-static _Noreturn void become(char **words, const sigset_t *signals, const char *token,
-                             const char *held)
+/* The holder was killed. Its connection stays open until this process exits. */
+static void take_over(struct run_job *job)
 {
-	prctl(PR_SET_PDEATHSIG, SIGTERM); /* if guard and holder are killed at once */
-	setenv("DMONITOR_TOKEN", token, 1);
-	setenv(held_variable, held, 1);
-	sigprocmask(SIG_SETMASK, signals, NULL);
-	execvp(words[0], words);
-	fprintf(stderr, "dmonitor: %s: %s\n", words[0], strerror(errno));
-	_exit(errno == ENOENT ? 127 : 126);
-}
-
-static bool is_lost(dmonitor *monitor)
-{
-	const int error = dmonitor_check(monitor);
-
-	return error == ESTALE || error == EPERM;
-}
-
-/* Until the command has ended: how, as waitpid() has it. -1: it was ended, as the monitor is lost,
- * or the ${guard}. */
-static int attend(pid_t command, pid_t guard, dmonitor *monitor, const char *name,
-                  const sigset_t *awaited)
-{
-	bool told = false;
-	int status;
 	pid_t ended;
 
-	while ((ended = waitpid(-1, &status, WNOHANG)) != command) {
-		const bool lost = ended == 0 && is_lost(monitor);
-
-		if (lost)
-			fprintf(stderr,
-			        "dmonitor: lost monitor %s; terminating the command (this client "
-			        "was evicted or exceeded --max-hold-ms, or the server was "
-			        "unreachable or restarted)\n",
-			        name);
-		if (lost || getppid() != guard) {
-			descendants_end();
-			return -1;
-		}
+	run_terminate(job, RUN_KILLED);
+	while ((ended = waitpid(-1, NULL, WNOHANG)) >= 0)
 		if (ended == 0)
-			told = pass_signal(command, awaited) || told;
-	}
-	/* What it leaves behind by itself may go on. */
-	if (told || WIFSIGNALED(status))
-		descendants_end();
-	return status;
+			run_wait(job, RUN_GUARD, run_enforce(job, RUN_GUARD));
 }
 
-static int run(dmonitor *monitor, const dmonitor_session *session, const struct command_line *line,
-               pid_t guard)
+static int guard(struct run_job *job)
 {
-	const char *name = line->words[0];
-	sigset_t awaited, before;
-	char token[24], *held;
-	int status = -1;
-	pid_t command = -1;
-
-	snprintf(token, sizeof(token), "%" PRIu64, dmonitor_token(monitor));
-	block_signals(&awaited, &before);
-	if (asprintf(&held, "%s %s,%s,%d", held_before(), name, dmonitor_server_id(session),
-	             (int)getpid()) >= 0) {
-		command = fork();
-		if (command == 0)
-			become(line->words + 1, &before, token, held);
-		free(held);
-	}
-	if (command < 0)
-		fprintf(stderr, "dmonitor: cannot create a process: %s\n", strerror(errno));
-	else
-		status = attend(command, guard, monitor, name, &awaited);
-	return status;
-}
-
-static int hold(const struct command_line *line, pid_t guard)
-{
-	const struct time_limit limit = time_limit_start(line);
-	const char *name = line->words[0], *label = basename(line->words[1]);
-	const struct dmonitor_options options = {
-		.label = dmonitor_id_valid(label) ? label : NULL,
-		.connect_timeout_ms = time_limit_connect_ms(&limit),
-	};
-	dmonitor_session *session = NULL;
-	dmonitor *monitor = NULL;
-	int status, error;
-
-	if ((error = dmonitor_connect(line->server, &options, &session)) == 0 &&
-	    (error = dmonitor_open(session, name, 0, &monitor)) == 0) {
-		const int64_t timeout_ms = time_limit_enter_ms(&limit);
-
-		if (timeout_ms < 0 && is_held_for_us(session, name)) {
-			fprintf(stderr,
-			        "dmonitor: an enclosing 'dmonitor run' already holds %s; waiting "
-			        "for it would deadlock\n",
-			        name);
-			dmonitor_disconnect(&session);
-			return EXIT_NO;
-		}
-		error = dmonitor_enter_for(monitor, timeout_ms);
-	}
-	if (error != 0) {
-		if (error != EBUSY && error != ETIMEDOUT)
-			fprintf(stderr, "dmonitor: %s\n", dmonitor_error(session));
-		dmonitor_disconnect(&session);
-		return error == EBUSY || error == ETIMEDOUT ? line->busy_status
-		                                            : exit_status_of(error);
-	}
-	status = run(monitor, session, line, guard);
-	dmonitor_disconnect(&session);
-	if (status == -1)
-		return EXIT_NO;
-	if (WIFSIGNALED(status))
-		return WTERMSIG(status) == SIGINT ? end_by(SIGINT) : 128 + WTERMSIG(status);
-	return WEXITSTATUS(status);
-}
-
-/* ----- the guard ----- */
-
-int command_run(const struct command_line *line)
-{
-	const pid_t guard = getpid();
-	sigset_t awaited, before;
 	int status;
 	pid_t holder;
 
-	block_signals(&awaited, &before);
+	run_take_signals(job);
 	descendants_adopt();
-	holder = fork();
+	holder = run_spawn(job, RUN_HOLDER);
 	if (holder < 0) {
-		fprintf(stderr, "dmonitor: fork: %s\n", strerror(errno));
+		fprintf(stderr, "dmonitor: cannot create a process: %s\n", strerror(errno));
 		return EXIT_NO;
 	}
-	if (holder == 0) {
-		descendants_adopt();
-		prctl(PR_SET_PDEATHSIG, SIGTERM);
-		sigprocmask(SIG_SETMASK, &before, NULL);
-		return getppid() == guard ? hold(line, guard) : EXIT_NO;
-	}
+	if (holder == 0)
+		_exit(run_holder(job));
 	while (waitpid(holder, &status, WNOHANG) == 0)
-		pass_signal(holder, &awaited);
-	if (!WIFSIGNALED(status))
-		return WEXITSTATUS(status);
-	descendants_end();
-	return end_by(WTERMSIG(status));
+		run_relay(holder, run_wait(job, RUN_GUARD, INT64_MAX));
+	if (WIFSIGNALED(status)) {
+		take_over(job);
+		return end_by(WTERMSIG(status));
+	}
+	return job->end_signal != 0 ? end_by(job->end_signal) : WEXITSTATUS(status);
+}
+
+int command_run(const struct command_line *line)
+{
+	struct run_job *job =
+	    mmap(NULL, sizeof(*job), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	int status;
+
+	if (job == MAP_FAILED) {
+		fprintf(stderr, "dmonitor: cannot allocate shared memory: %s\n", strerror(errno));
+		return EXIT_NO;
+	}
+	job->line = line;
+	job->processes[RUN_GUARD] = getpid();
+	job->shares_descriptors = true;
+	job->status = -1;
+	status = set_times(job, line) ? guard(job) : EXIT_BAD_USAGE;
+	munmap(job, sizeof(*job));
+	return status;
 }

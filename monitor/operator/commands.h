@@ -20,7 +20,9 @@ struct command_line {
 	double timeout_s; /* negative: none */
 	int busy_status;
 	bool replace, revoke;
-	int count; /* words that are no options */
+	double lease_s;
+	double kill_after_s; /* negative: the default */
+	int count;           /* words that are no options */
 	char **words;
 };
 

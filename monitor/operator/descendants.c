@@ -7,13 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
-#include <sys/wait.h>
-#include <time.h>
 #include <unistd.h>
-
-#include "../clock.h"
-
-enum { GRACE_MS = 5000, LOOK_MS = 100 };
 
 void descendants_adopt(void)
 {
@@ -52,36 +46,37 @@ bool descendants_have_us(pid_t ancestor)
 	return is_below(getppid(), ancestor);
 }
 
-static void signal_all(int number)
+static bool is_among(pid_t process, const pid_t *processes, size_t count)
 {
-	DIR *processes = opendir("/proc");
-	const struct dirent *entry;
-
-	while (processes != NULL && (entry = readdir(processes)) != NULL) {
-		const pid_t process = (pid_t)strtol(entry->d_name, NULL, 10);
-
-		if (process > 0 && process != getpid() && is_below(process, getpid()))
-			kill(process, number);
-	}
-	if (processes != NULL)
-		closedir(processes);
+	for (size_t i = 0; i < count; i++)
+		if (processes[i] == process)
+			return true;
+	return false;
 }
 
-void descendants_end(void)
+/* Listing them first spares the processes that a signal handler starts in order to clean up. */
+void descendants_signal(int number, const pid_t *spared, size_t spared_count)
 {
-	const int64_t due_ns = dmonitor_clock_now_ns() + GRACE_MS * DMONITOR_NS_PER_MS;
-	const struct timespec pause = { .tv_nsec = LOOK_MS * DMONITOR_NS_PER_MS };
-	sigset_t child_ended;
-	pid_t ended;
+	enum { BATCH = 4096 };
+	const pid_t self = getpid();
+	DIR *processes = opendir("/proc");
+	const struct dirent *entry;
+	pid_t found[BATCH];
 
-	sigemptyset(&child_ended);
-	sigaddset(&child_ended, SIGCHLD);
-	signal_all(SIGTERM);
-	while ((ended = waitpid(-1, NULL, WNOHANG)) >= 0) {
-		if (ended > 0)
-			continue;
-		if (dmonitor_clock_now_ns() >= due_ns)
-			signal_all(SIGKILL);
-		sigtimedwait(&child_ended, NULL, &pause);
-	}
+	if (processes == NULL)
+		return;
+	do {
+		size_t count = 0;
+
+		while (count < BATCH && (entry = readdir(processes)) != NULL) {
+			const pid_t process = (pid_t)strtol(entry->d_name, NULL, 10);
+
+			if (process != self && !is_among(process, spared, spared_count) &&
+			    is_below(process, self))
+				found[count++] = process;
+		}
+		for (size_t i = 0; i < count; i++)
+			kill(found[i], number);
+	} while (entry != NULL);
+	closedir(processes);
 }

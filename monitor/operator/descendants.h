@@ -11,8 +11,7 @@ void descendants_adopt(void);
 /* Whether this process is one of ${ancestor}'s. */
 bool descendants_have_us(pid_t ancestor);
 
-/* End all of this process's: with SIGTERM, and after a moment with SIGKILL. Returns when none is
- * left. SIGCHLD is to be blocked. */
-void descendants_end(void);
+/* Send the signal ${number} to all descendants of this process, except those in ${spared}. */
+void descendants_signal(int number, const pid_t *spared, size_t spared_count);
 
 #endif

@@ -51,8 +51,9 @@ static const char purpose_text[] =
 static const char notes_text[] =
     "\n"
     "'run' passes the fencing token to COMMAND in the environment variable\n"
-    "DMONITOR_TOKEN, and exits with the status of COMMAND. If the monitor is lost or\n"
-    "dmonitor is killed, COMMAND and all its descendants are terminated.\n"
+    "DMONITOR_TOKEN, and exits with the status of COMMAND. It sets DMONITOR_ABANDONED\n"
+    "to 1 if the previous owner crashed. If the lease runs out, the monitor is lost\n"
+    "or dmonitor is killed, COMMAND and all its descendants are terminated.\n"
     "\n"
     "'get' and 'show' read variables without entering the monitor. 'set' and 'unset'\n"
     "enter it, and leave its 'abandoned' flag set for the next owner.\n"

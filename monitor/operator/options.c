@@ -37,6 +37,10 @@ static const struct row {
 	  "monitor" },
 	{ "busy-status", "N", STATUS, MEMBER(busy_status), "run, set, unset",
 	  "exit status if --try or --timeout fails to acquire the monitor (default 1)" },
+	{ "lease", "SECONDS", SECONDS, MEMBER(lease_s), "run",
+	  "how long the server keeps the monitor for an unreachable dmonitor (default 20)" },
+	{ "kill-after", "SECONDS", SECONDS, MEMBER(kill_after_s), "run",
+	  "time from SIGTERM to SIGKILL when COMMAND is terminated (default 5)" },
 	{ "replace", NULL, FLAG, MEMBER(replace), "keygen",
 	  "give client NAME a new key; it keeps its permissions unless PERMs are given" },
 	{ "revoke", NULL, FLAG, MEMBER(revoke), "keygen",
@@ -56,6 +60,8 @@ static struct command_line defaults(void)
 	return (struct command_line){
 		.server = server != NULL && server[0] != '\0' ? server : "tcp://127.0.0.1:5555",
 		.timeout_s = -1,
+		.lease_s = 20,
+		.kill_after_s = -1,
 		.busy_status = EXIT_NO,
 	};
 }

@@ -43,6 +43,10 @@ void record_legacy_request(int64_t version, char *request, size_t size_bytes)
 	for (const struct addition *action = actions; action->text != NULL; action++)
 		if (action->version > version && record_is(value, action->text))
 			rename_before(request, value.text + value.length);
+	/* Before version 6 only EXIT had this field. */
+	if (version < 6 && record_is(value, "BYE"))
+		while ((value = record_field(object, "abandoned")).text != NULL)
+			rename_before(request, value.text);
 	for (const struct addition *field = fields; field->text != NULL; field++)
 		while (field->version > version &&
 		       (value = record_field(object, field->text)).text != NULL)

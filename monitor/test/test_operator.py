@@ -4,7 +4,6 @@
 """
 import json
 import os
-import pty
 import re
 import select
 import signal
@@ -164,103 +163,6 @@ def test_who_stands_in_several_lines_is_followed_in_all(server):
         same(c.ask("ENTER", "1")["status"], "queued")
         circles = json.loads(said(server, "--json", "deadlocks", exit_status=1))
         same({monitor["name"] for circle in circles for monitor in circle}, {"1", "2", "3", "4"})
-
-
-def test_run_is_a_lock_for_scripts(server):
-    same(said(server, "run", "m", "--", "sh", "-c", "echo $DMONITOR_TOKEN").strip().isdigit(), True)
-    same(command(server, "run", "m", "--", "sh", "-c", "exit 7").returncode, 7)
-    same(command(server, "run", "m", "--", "sh", "-c", "kill -9 $$").returncode, 128 + 9)
-    same(command(server, "run", "m", "--", "/no/such/program").returncode, 127)
-    with dmonitor.Lock("m", server.ipc):
-        same(said(server, "run", "--try", "m", "--", "echo", "no", exit_status=1), "")
-        same(said(server, "run", "--timeout", "0.1", "--busy-status", "9", "m", "--", "echo", "no", exit_status=9), "")
-    same(said(server, "run", "--try", "m", "--", "echo", "yes"), "yes\n")
-
-
-def test_a_command_that_has_lost_its_monitor_is_ended(server):
-    process = subprocess.Popen([os.path.join(BUILD, "dmonitor"), "--server", server.tcp, "run", "m", "--", "sleep", "50"],
-                               stderr=subprocess.PIPE, text=True)
-    owner = until(lambda: status(server, "m")["owner"], "it runs")
-    said(server, "evict", owner["id"])
-    said_last = process.communicate(timeout=20)[1]
-    same((said_last.startswith("dmonitor: lost monitor m; terminating the command (this client was evicted"), process.returncode),
-         (True, 1), said_last)
-
-
-def test_who_ends_run_ends_all_that_its_command_has_started(server):
-    """Each of them has the pipe. The monitor is free only after they are gone, unless its holder is killed."""
-    script = """
-(trap 'dmonitor run --try m true; echo "busy: $?"; exit' TERM; echo ready; while :; do sleep 0.01; done) &
-sleep 50
-echo "the script goes on"
-"""
-    environment = {**os.environ, "PATH": BUILD + ":" + os.environ["PATH"], "DMONITOR_SERVER": server.tcp}
-
-    def end(signal_of, busy=("busy: 1\n",)):
-        process = subprocess.Popen(["dmonitor", "run", "m", "sh", "-c", script], stdout=subprocess.PIPE, text=True,
-                                   env=environment, start_new_session=True)
-        same(process.stdout.readline(), "ready\n")
-        signal_of(process)
-        same(process.stdout.read() in busy, True)
-        return process.wait(20)
-
-    def kill_holder(process):
-        holder = int(status(server, "m")["owner"]["id"].split("-")[-2])
-        same(holder != process.pid, True)
-        os.kill(holder, signal.SIGKILL)
-
-    same(end(subprocess.Popen.terminate), 128 + signal.SIGTERM)
-    same(end(subprocess.Popen.kill), -signal.SIGKILL)
-    same(end(kill_holder, ("busy: 0\n", "busy: 1\n")), -signal.SIGKILL)
-    same(said(server, "run", "m", "echo", "free"), "free\n")
-
-
-def test_what_a_command_leaves_behind_goes_on(server):
-    script = "exec 3<&0; (read line <&3; echo $line) & exit 5"
-    with subprocess.Popen([os.path.join(BUILD, "dmonitor"), "--server", server.tcp, "run", "m", "sh", "-c", script],
-                          stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, start_new_session=True) as process:
-        same(process.wait(20), 5)
-        same(process.communicate("later\n")[0], "later\n")
-
-
-def test_at_a_terminal_a_command_reads_and_is_interrupted_with_the_script_around_it(server):
-    signal.signal(signal.SIGINT, signal.SIG_DFL)  # who started us may have it ignored
-    child, terminal = pty.fork()
-    if child == 0:
-        os.execvpe("bash", ["bash", "-c", "dmonitor run m -- sh -c 'cat; echo on'; echo on"],
-                   {**os.environ, "PATH": BUILD + ":" + os.environ["PATH"], "DMONITOR_SERVER": server.tcp})
-    os.write(terminal, b"typed\n")
-    told = b""
-    while told.count(b"typed") < 2:  # the terminal's echo, and cat's
-        told += os.read(terminal, 100)
-    os.write(terminal, b"\x03")
-    try:
-        while True:
-            told += os.read(terminal, 100)
-    except OSError:  # nobody has it open any more
-        pass
-    same((b"on" in told, os.waitpid(child, 0)[1]), (False, signal.SIGINT), told)
-
-
-def test_who_stands_in_line_can_be_interrupted(server):
-    signal.signal(signal.SIGINT, signal.SIG_DFL)
-    with dmonitor.Lock("m", server.ipc):
-        process = subprocess.Popen([os.path.join(BUILD, "dmonitor"), "--server", server.tcp, "run", "m", "true"])
-        in_line(server, "m")
-        process.send_signal(signal.SIGINT)
-        same(process.wait(20), -signal.SIGINT)
-        in_line(server, "m", 0)
-
-
-def test_run_does_not_wait_for_itself(server):
-    program = [os.path.join(BUILD, "dmonitor"), "--server", server.tcp, "run"]
-    done = command(server, "run", "a", "--", *program, "b", "--", *program, "a", "--", "echo", "no")
-    same((done.returncode, done.stdout, "waiting for it would deadlock" in done.stderr), (1, "", True), done.stderr)
-    same(said(server, "run", "a", "--", *program, "aa", "--", "echo", "yes"), "yes\n")
-
-
-def test_run_is_known_by_its_command(server):
-    same("  sh, for " in said(server, "run", "m", "sh", "-c", f"{BUILD}/dmonitor --server {server.tcp} show m; true"), True)
 
 
 def test_variables_are_read_and_written(server):

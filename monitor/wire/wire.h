@@ -185,7 +185,7 @@ struct dmonitor_request {
 	uint64_t token;
 	bool names;      /* STATUS: tell the variables' names, too */
 	bool unanswered; /* reply: false */
-	bool abandoned;  /* EXIT: the next owner is to be told what this one was told */
+	bool abandoned;  /* EXIT: pass the flag on to the next owner; BYE: set it */
 	bool leave;      /* EXIT: where what it sets is beyond a limit, leave without it */
 	bool lend;       /* ENTER, WAIT: may be answered by a loan */
 	bool in_turn;    /* EXIT, WAIT: those whom broadcast awakens come one after the other */

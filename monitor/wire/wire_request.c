@@ -1,6 +1,5 @@
 /*
- * wire_request.c: requests to bytes and back. One table says of each field what it looks like and
- * in which actions it means anything; fields that are not in it are ignored.
+ * wire_request.c: requests to bytes and back, by the table of wire_fields.h.
  */
 #include "wire_json.h"
 
@@ -11,132 +10,7 @@
 #include <string.h>
 
 #include "wire_actions.h"
-
-/* DENIAL is a flag that stands for false. */
-enum kind { NAME, ID, SHORT_TEXT, INTEGER, TOKEN, FLAG, DENIAL, NAMES };
-
-/* A set of actions names each by its own bit, or several by a trait from the action table. */
-#define BIT(action) (UINT64_C(1) << DMONITOR_ACTION_##action)
-#define HAS(trait)  ((uint64_t)ACTION_##trait << 32)
-_Static_assert(DMONITOR_ACTION_COUNT <= 32, "the bits of actions and traits overlap");
-
-static uint64_t bits_of(enum dmonitor_action action)
-{
-	return UINT64_C(1) << action | (uint64_t)dmonitor_action_rules[action].traits << 32;
-}
-
-struct field {
-	const char *key;
-	enum kind kind;
-	size_t offset;
-	uint64_t actions;  /* where it means something */
-	uint64_t always;   /* where it must be */
-	uint64_t push;     /* where it must be besides, when there is a session */
-	uint64_t polling;  /* where it must be besides, when there is none */
-	int64_t low, high; /* of an INTEGER */
-};
-
-#define AT(member) offsetof(struct dmonitor_request, member)
-
-/* What is needed to answer in the sender's sequence comes first. */
-static const struct field fields[] = {
-	{ .key = "session",
-	  .kind = SHORT_TEXT,
-	  .offset = AT(session),
-	  .actions = HAS(IN_SESSION),
-	  .always = HAS(NEEDS_SESSION) },
-	{ .key = "seq",
-	  .kind = INTEGER,
-	  .offset = AT(seq),
-	  .actions = HAS(SEQUENCED),
-	  .push = HAS(SEQUENCED),
-	  .low = 1,
-	  .high = DMONITOR_INTEGER_MAX },
-	{ .key = "ref", .kind = SHORT_TEXT, .offset = AT(ref), .actions = HAS(TAKES_REF) },
-	{ .key = "monitor_name",
-	  .kind = NAME,
-	  .offset = AT(monitor_name),
-	  .actions =
-	      HAS(SEQUENCED) | HAS(POLLS) | BIT(CANCEL) | BIT(CHECK) | BIT(STATUS) | BIT(USING),
-	  .always = HAS(SEQUENCED) | HAS(POLLS) | BIT(CHECK) | BIT(USING),
-	  .polling = BIT(CANCEL) },
-	{ .key = "condition_name",
-	  .kind = NAME,
-	  .offset = AT(condition_name),
-	  .actions = BIT(WAIT) | BIT(SIGNAL) | BIT(BROADCAST) | BIT(CHECK_AWAKENED),
-	  .always = BIT(WAIT) | BIT(SIGNAL) | BIT(BROADCAST) | BIT(CHECK_AWAKENED) },
-	{ .key = "process_id",
-	  .kind = ID,
-	  .offset = AT(process_id),
-	  .actions = HAS(IN_SESSION) | HAS(POLLS) | BIT(EVICT),
-	  .always = BIT(HELLO) | HAS(POLLS) | BIT(EVICT),
-	  .polling = HAS(SEQUENCED) | BIT(CANCEL) },
-	{ .key = "cancel_seq",
-	  .kind = INTEGER,
-	  .offset = AT(cancel_seq),
-	  .actions = BIT(CANCEL),
-	  .push = BIT(CANCEL),
-	  .low = 1,
-	  .high = DMONITOR_INTEGER_MAX },
-	{ .key = "timeout_ms",
-	  .kind = INTEGER,
-	  .offset = AT(timeout_ms),
-	  .actions = BIT(ENTER) | BIT(WAIT),
-	  .low = 0,
-	  .high = DMONITOR_INTEGER_MAX },
-	{ .key = "signal", .kind = NAMES, .offset = AT(signal), .actions = BIT(EXIT) | BIT(WAIT) },
-	{ .key = "broadcast",
-	  .kind = NAMES,
-	  .offset = AT(broadcast),
-	  .actions = BIT(EXIT) | BIT(WAIT) },
-	{ .key = "token",
-	  .kind = TOKEN,
-	  .offset = AT(token),
-	  .actions = BIT(CHECK) | BIT(USING),
-	  .always = BIT(CHECK) | BIT(USING) },
-	{ .key = "protocol",
-	  .kind = INTEGER,
-	  .offset = AT(protocol),
-	  .actions = BIT(HELLO),
-	  .always = BIT(HELLO),
-	  .low = 1,
-	  .high = DMONITOR_INTEGER_MAX },
-	{ .key = "label", .kind = ID, .offset = AT(label), .actions = BIT(HELLO) },
-	{ .key = "address", .kind = SHORT_TEXT, .offset = AT(address), .actions = BIT(HELLO) },
-	{ .key = "lease_ms",
-	  .kind = INTEGER,
-	  .offset = AT(lease_ms),
-	  .actions = BIT(HELLO),
-	  .low = 1,
-	  .high = DMONITOR_INTEGER_MAX },
-	{ .key = "attempt",
-	  .kind = INTEGER,
-	  .offset = AT(attempt),
-	  .actions = BIT(HELLO),
-	  .low = 1,
-	  .high = DMONITOR_INTEGER_MAX },
-	{ .key = "from",
-	  .kind = INTEGER,
-	  .offset = AT(from),
-	  .actions = BIT(LIST),
-	  .low = 1,
-	  .high = DMONITOR_INTEGER_MAX },
-	{ .key = "most",
-	  .kind = INTEGER,
-	  .offset = AT(most),
-	  .actions = BIT(LIST),
-	  .low = 1,
-	  .high = DMONITOR_INTEGER_MAX },
-	{ .key = "names", .kind = FLAG, .offset = AT(names), .actions = BIT(STATUS) },
-	{ .key = "values_of", .kind = NAME, .offset = AT(values_of), .actions = BIT(STATUS) },
-	{ .key = "reply", .kind = DENIAL, .offset = AT(unanswered), .actions = UINT64_MAX },
-	{ .key = "abandoned", .kind = FLAG, .offset = AT(abandoned), .actions = BIT(EXIT) },
-	{ .key = "leave", .kind = FLAG, .offset = AT(leave), .actions = BIT(EXIT) },
-	{ .key = "lend", .kind = FLAG, .offset = AT(lend), .actions = BIT(ENTER) | BIT(WAIT) },
-	{ .key = "in_turn", .kind = FLAG, .offset = AT(in_turn), .actions = BIT(EXIT) | BIT(WAIT) },
-};
-
-enum { FIELD_COUNT = sizeof(fields) / sizeof(fields[0]) };
+#include "wire_fields.h"
 
 void dmonitor_request_refuse(struct dmonitor_request *request, enum dmonitor_code code,
                              const char *format, ...)
@@ -290,9 +164,9 @@ static int read_field(const cJSON *item, const struct field *field,
 static int read_fields(const cJSON *root, const struct dmonitor_frame *values,
                        struct dmonitor_request *request)
 {
-	const uint64_t bit = bits_of(request->action);
+	const uint64_t bit = dmonitor_action_bits(request->action);
 
-	for (const struct field *field = fields; field < fields + FIELD_COUNT; field++) {
+	for (const struct field *field = dmonitor_request_fields; field->key != NULL; field++) {
 		const cJSON *item;
 		uint64_t needed = field->always;
 
@@ -438,8 +312,8 @@ char *dmonitor_request_encode(const struct dmonitor_request *request)
 	struct dmonitor_text json = { .length = 0 };
 
 	dmonitor_json_add_text(&json, "action", dmonitor_action_word(request->action));
-	for (const struct field *field = fields; field < fields + FIELD_COUNT; field++)
-		if (field->actions & bits_of(request->action))
+	for (const struct field *field = dmonitor_request_fields; field->key != NULL; field++)
+		if (field->actions & dmonitor_action_bits(request->action))
 			add_field(&json, field, request);
 	if (request->wants_variables)
 		dmonitor_json_add_token(&json, "variables_since", request->variables_since);

@@ -1,0 +1,28 @@
+/* supervision.c: see supervision.h. */
+#include "supervision.h"
+
+#include "client.h"
+
+/* Only the caller's own calls change these members, so it needs no lock. */
+struct dmonitor_grant dmonitor_last_grant(const dmonitor *monitor)
+{
+	return (struct dmonitor_grant){ .token = monitor->token,
+		                        .abandoned = monitor->abandoned,
+		                        .counts_suspend = monitor->session->sleeps_alone };
+}
+
+void dmonitor_abandon(dmonitor_session **session)
+{
+	dmonitor_session *ended = *session;
+
+	if (dmonitor_session_begin(ended) != 0)
+		return;
+	for (dmonitor *monitor = ended->monitors; monitor != NULL; monitor = monitor->hh.next)
+		monitor->levels = 0;
+	ended->abandons = true;
+	/* An older server would ignore `abandoned` in BYE. It treats a plain close as a crash. */
+	if (!ended->conversation.leased)
+		ended->conversation.lost = true;
+	dmonitor_session_end(ended);
+	dmonitor_disconnect(session);
+}

@@ -1,0 +1,21 @@
+/* supervision.h: for a program that holds a monitor on behalf of other processes. */
+#ifndef DMONITOR_SUPERVISION_H
+#define DMONITOR_SUPERVISION_H
+
+#include "../dmonitor.h"
+
+struct dmonitor_grant {
+	uint64_t token;
+	bool abandoned;
+	bool counts_suspend; /* the lease also runs while this machine is suspended */
+};
+
+/* Describe the last grant of ${monitor}. Unlike dmonitor_token() and dmonitor_abandoned(), the
+ * result does not change while the library reconnects. */
+struct dmonitor_grant dmonitor_last_grant(const dmonitor *monitor);
+
+/* Like dmonitor_disconnect(), but the server marks the session's monitors as abandoned. Not for
+ * polling sessions or lent monitors. */
+void dmonitor_abandon(dmonitor_session **session);
+
+#endif

@@ -1,0 +1,301 @@
+/*
+ * run_holder.c: the process of `dmonitor run` that holds the monitor.
+ *
+ * A call of the library can block for as long as the server is unreachable. A second thread
+ * therefore makes all calls and publishes the deadline, while the main thread enforces it.
+ */
+#include "run_job.h"
+
+#include <errno.h>
+#include <pthread.h>
+#include <semaphore.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "../clock.h"
+#include "descendants.h"
+#include "time_limit.h"
+
+enum {
+	CHECK_MS = 500,   /* between checks for an eviction; at most a tenth of the lease */
+	MARGIN_MS = 100,  /* for SIGKILL to take effect; at most a tenth of the lease */
+	GOODBYE_MS = 1000 /* the server has at least so long to confirm the release */
+};
+
+struct holder {
+	struct run_job *job;
+	sem_t command_gone;
+	atomic_bool stopped; /* the starter is stopped, as by Ctrl-Z */
+	atomic_bool lost;    /* the server has taken the monitor away */
+	atomic_bool done;    /* the session has ended, or could not get the monitor */
+	atomic_int failure;  /* the exit status in the latter case; otherwise -1 */
+};
+
+static int64_t within_lease_ns(const struct run_job *job, int64_t span_ms)
+{
+	const int64_t span_ns = span_ms * DMONITOR_NS_PER_MS;
+
+	return span_ns < job->lease_ns / 10 ? span_ns : job->lease_ns / 10;
+}
+
+/* Whether the next owner is to be told of a crash. A command that never ran repaired nothing. */
+static bool leaves_abandoned(const struct run_job *job)
+{
+	if (!job->started)
+		return job->grant.abandoned;
+	return job->cause != RUN_NO_CAUSE || job->status == -1 || WIFSIGNALED(job->status);
+}
+
+/* ----- The session's thread ----- */
+
+/* Whether an enclosing run holds the monitor, so that each would wait for the other. A background
+ * process that such a run has left behind is no longer enclosed. */
+static bool is_held_for_us(const dmonitor_session *session, const char *name)
+{
+	const char *at = run_held_before();
+	char *wanted;
+	bool found = false;
+
+	if (asprintf(&wanted, " %s,%s,", name, dmonitor_server_id(session)) < 0)
+		return false;
+	while (!found && (at = strstr(at, wanted)) != NULL) {
+		at += strlen(wanted);
+		found = descendants_have_us((pid_t)strtol(at, NULL, 10));
+	}
+	free(wanted);
+	return found;
+}
+
+/* Return -1 with the monitor held, or the exit status. */
+static int acquire(const struct run_job *job, dmonitor_session **session, dmonitor **monitor)
+{
+	const struct command_line *line = job->line;
+	const struct time_limit limit = time_limit_start(line);
+	const char *name = line->words[0], *label = basename(line->words[1]);
+	const struct dmonitor_options options = {
+		.label = dmonitor_id_valid(label) ? label : NULL,
+		.connect_timeout_ms = time_limit_connect_ms(&limit),
+		.lease_ms = job->lease_ns / DMONITOR_NS_PER_MS,
+		/* Otherwise killing the holder would release the monitor under the command. */
+		.flags = job->shares_descriptors ? 0 : DMONITOR_LEASE_ONLY,
+	};
+	int error;
+
+	if ((error = dmonitor_connect(line->server, &options, session)) == 0 &&
+	    (error = dmonitor_open(*session, name, 0, monitor)) == 0) {
+		const int64_t timeout_ms = time_limit_enter_ms(&limit);
+
+		if (timeout_ms < 0 && is_held_for_us(*session, name)) {
+			fprintf(stderr,
+			        "dmonitor: an enclosing 'dmonitor run' already holds %s; waiting "
+			        "for it would deadlock\n",
+			        name);
+			return EXIT_NO;
+		}
+		error = dmonitor_enter_for(*monitor, timeout_ms);
+	}
+	if (error == 0)
+		return -1;
+	if (error == EBUSY || error == ETIMEDOUT)
+		return line->busy_status;
+	fprintf(stderr, "dmonitor: %s\n", dmonitor_error(*session));
+	return exit_status_of(error);
+}
+
+/* The clock is read first, so that a delay in between makes the deadline earlier. */
+static void publish_deadline(struct run_job *job, const dmonitor *monitor)
+{
+	const int64_t now_ns = run_now_ns(job);
+
+	/* A holder that was stopped until SIGTERM was due must not race with the main thread. */
+	if (job->deadline_ns != 0 && job->kill_ns == 0 &&
+	    now_ns >= job->deadline_ns - job->notice_ns)
+		return;
+	job->deadline_ns = now_ns + dmonitor_remaining_ms(monitor) * DMONITOR_NS_PER_MS -
+	                   within_lease_ns(job, MARGIN_MS);
+	run_wake(getpid());
+}
+
+static bool is_command_gone(struct holder *holder)
+{
+	const int64_t due_ns = dmonitor_clock_now_ns() + within_lease_ns(holder->job, CHECK_MS);
+	const struct timespec due = { .tv_sec = due_ns / DMONITOR_NS_PER_S,
+		                      .tv_nsec = due_ns % DMONITOR_NS_PER_S };
+
+	return sem_clockwait(&holder->command_gone, CLOCK_MONOTONIC, &due) == 0;
+}
+
+/* Each check also renews the lease, so nearly all of it remains when an outage begins. */
+static void hold(struct holder *holder, dmonitor *monitor)
+{
+	struct run_job *job = holder->job;
+
+	/* After a wait in the entry queue, the last heartbeat may be old. */
+	if (dmonitor_remaining_ms(monitor) * DMONITOR_NS_PER_MS < job->lease_ns * 3 / 4)
+		dmonitor_check(monitor);
+	publish_deadline(job, monitor);
+	while (!is_command_gone(holder)) {
+		const int error = dmonitor_check(monitor);
+
+		if (error == ESTALE || error == EPERM) {
+			holder->lost = true;
+			run_wake(getpid());
+		} else if (!holder->stopped) {
+			publish_deadline(job, monitor);
+		}
+	}
+}
+
+static void *use_session(void *argument)
+{
+	struct holder *holder = argument;
+	struct run_job *job = holder->job;
+	dmonitor_session *session = NULL;
+	dmonitor *monitor = NULL;
+
+	holder->failure = acquire(job, &session, &monitor);
+	if (holder->failure < 0) {
+		job->grant = dmonitor_last_grant(monitor);
+		job->counts_suspend = job->grant.counts_suspend;
+		snprintf(job->server_id, sizeof(job->server_id), "%s", dmonitor_server_id(session));
+		hold(holder, monitor);
+		if (leaves_abandoned(job))
+			dmonitor_abandon(&session);
+		else
+			dmonitor_exit(monitor); /* unlike a disconnect, it outlasts an outage */
+	}
+	dmonitor_disconnect(&session);
+	holder->done = true;
+	run_wake(getpid());
+	return NULL;
+}
+
+/* ----- The main thread ----- */
+
+/* Print the cause of a termination, if the user does not know it; return whether there is one. */
+static bool report(const struct run_job *job)
+{
+	const enum run_cause cause = job->cause;
+
+	if (cause == RUN_LOST)
+		fprintf(stderr,
+		        "dmonitor: lost monitor %s; terminating the command (this client was "
+		        "evicted or exceeded --max-hold-ms, or the server was unreachable or "
+		        "restarted)\n",
+		        job->line->words[0]);
+	if (cause == RUN_EXPIRING)
+		fprintf(stderr,
+		        "dmonitor: lost monitor %s; terminating the command (the lease of %g s is "
+		        "running out because the server is unreachable or dmonitor was stopped; a "
+		        "longer --lease tolerates longer interruptions)\n",
+		        job->line->words[0], job->line->lease_s);
+	return cause != RUN_NO_CAUSE;
+}
+
+/* Reap children, and return whether the command is gone, with all that has to go with it. */
+static bool reap(struct holder *holder, pid_t *starter)
+{
+	struct run_job *job = holder->job;
+	int status;
+	pid_t changed;
+
+	while ((changed = waitpid(-1, &status, WNOHANG | WUNTRACED | WCONTINUED)) > 0) {
+		if (changed != *starter)
+			continue;
+		holder->stopped = WIFSTOPPED(status);
+		if (WIFEXITED(status) || WIFSIGNALED(status))
+			*starter = 0;
+		if (WIFSIGNALED(status)) {
+			job->end_signal = WTERMSIG(status);
+			run_terminate(job, RUN_KILLED);
+		}
+	}
+	return job->kill_ns != 0 ? changed < 0 : *starter == 0;
+}
+
+static void supervise(struct holder *holder, pid_t starter)
+{
+	struct run_job *job = holder->job;
+	bool reported = false;
+
+	while (!reap(holder, &starter)) {
+		struct run_signal received;
+		int64_t due_ns;
+
+		if (holder->lost || holder->done)
+			run_terminate(job, holder->lost ? RUN_LOST : RUN_NO_CAUSE);
+		due_ns = run_enforce(job, RUN_HOLDER);
+		if (starter != 0)
+			run_wake(starter);
+		reported = reported || report(job);
+		received = run_wait(job, RUN_HOLDER, due_ns);
+		if (starter != 0)
+			run_relay(starter, received);
+	}
+	if (!reported)
+		report(job);
+}
+
+/* If the release does not arrive, the lease expires and the next owner is told of a crash. Only a
+ * clean release is therefore worth waiting for. */
+static void release(struct holder *holder)
+{
+	const struct run_job *job = holder->job;
+	int64_t due_ns = run_now_ns(job) + GOODBYE_MS * DMONITOR_NS_PER_MS;
+
+	if (!leaves_abandoned(job) && job->deadline_ns > due_ns)
+		due_ns = job->deadline_ns;
+	sem_post(&holder->command_gone);
+	while (!holder->done && run_now_ns(job) < due_ns) {
+		const int number = run_wait(job, RUN_HOLDER, due_ns).number;
+
+		/* A late copy of the signal that ended the command must not cut this short. */
+		if (number != 0 && sigismember(&job->ignored, number) == 0 &&
+		    due_ns > run_now_ns(job) + GOODBYE_MS * DMONITOR_NS_PER_MS)
+			due_ns = run_now_ns(job) + GOODBYE_MS * DMONITOR_NS_PER_MS;
+	}
+}
+
+static int exit_status(struct run_job *job)
+{
+	const int status = job->status;
+
+	if (job->cause != RUN_NO_CAUSE || status == -1)
+		return EXIT_NO;
+	if (WIFEXITED(status))
+		return WEXITSTATUS(status);
+	/* A shell stops its script only if the child itself was ended by SIGINT. */
+	if (WTERMSIG(status) == SIGINT)
+		job->end_signal = SIGINT;
+	return 128 + WTERMSIG(status);
+}
+
+int run_holder(struct run_job *job)
+{
+	static struct holder holder; /* the session's thread may outlive this call */
+	const pid_t starter = run_spawn(job, RUN_STARTER);
+	pthread_t thread;
+	int error = errno;
+
+	if (starter == 0)
+		_exit(run_starter(job));
+	/* With only a new process group, the guard's could never become an orphaned one. */
+	setsid();
+	holder.job = job;
+	holder.failure = -1;
+	sem_init(&holder.command_gone, 0, 0);
+	if (starter > 0)
+		error = pthread_create(&thread, NULL, use_session, &holder);
+	if (error != 0) {
+		fprintf(stderr, "dmonitor: cannot create a process: %s\n", strerror(error));
+		return EXIT_NO;
+	}
+	pthread_detach(thread);
+	supervise(&holder, starter);
+	if (job->deadline_ns != 0)
+		release(&holder);
+	return holder.failure >= 0 ? holder.failure : exit_status(job);
+}

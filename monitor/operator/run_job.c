@@ -1,0 +1,205 @@
+/* run_job.c: see run_job.h. */
+#include "run_job.h"
+
+#include <sched.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include "../clock.h"
+#include "descendants.h"
+
+/* The period of the timer, and of SIGKILL: a process may have forked just before it. */
+enum { AGAIN_MS = 20 };
+
+/* All but the last two are forwarded. */
+static const int awaited_numbers[] = { SIGHUP,  SIGINT,  SIGQUIT, SIGTERM,
+	                               SIGUSR1, SIGUSR2, SIGCHLD, SIGCONT };
+
+static sigset_t awaited(void)
+{
+	sigset_t signals;
+
+	sigemptyset(&signals);
+	for (size_t i = 0; i < sizeof(awaited_numbers) / sizeof(*awaited_numbers); i++)
+		sigaddset(&signals, awaited_numbers[i]);
+	sigaddset(&signals, SIGRTMIN); /* carries a relayed signal */
+	return signals;
+}
+
+const char *run_held_before(void)
+{
+	const char *held = getenv(RUN_HELD_VARIABLE);
+
+	return held == NULL ? "" : held;
+}
+
+void run_take_signals(struct run_job *job)
+{
+	const sigset_t signals = awaited();
+	sigset_t blocked = signals;
+
+	sigaddset(&blocked, SIGPIPE); /* stderr may be a closed pipe */
+	sigprocmask(SIG_BLOCK, &blocked, &job->mask);
+	sigemptyset(&job->ignored);
+	for (int number = 1; number < NSIG; number++)
+		if (sigismember(&signals, number) == 1 && signal(number, SIG_DFL) == SIG_IGN)
+			sigaddset(&job->ignored, number);
+}
+
+void run_restore_signals(const struct run_job *job)
+{
+	for (int number = 1; number < NSIG; number++)
+		if (sigismember(&job->ignored, number) == 1)
+			signal(number, SIG_IGN);
+	sigprocmask(SIG_SETMASK, &job->mask, NULL);
+}
+
+/* Like fork(), but with a shared descriptor table. Valgrind would abort the program. */
+static pid_t fork_sharing(void)
+{
+	const char *preloaded = getenv("LD_PRELOAD");
+
+	if (preloaded != NULL && strstr(preloaded, "vgpreload") != NULL)
+		return -1;
+#ifdef __s390__
+	return (pid_t)syscall(SYS_clone, 0L, (long)(CLONE_FILES | SIGCHLD), 0L, 0L, 0L);
+#else
+	return (pid_t)syscall(SYS_clone, (long)(CLONE_FILES | SIGCHLD), 0L, 0L, 0L, 0L);
+#endif
+}
+
+pid_t run_spawn(struct run_job *job, enum run_role role)
+{
+	pid_t child = fork_sharing();
+
+	if (child < 0) {
+		job->shares_descriptors = false;
+		child = fork();
+	}
+	if (child == 0) {
+		descendants_adopt();
+		prctl(PR_SET_PDEATHSIG, SIGCHLD);
+	}
+	if (child >= 0)
+		job->processes[role] = child == 0 ? getpid() : child;
+	return child;
+}
+
+void run_wake(pid_t process)
+{
+	kill(process, SIGCHLD);
+}
+
+int64_t run_now_ns(const struct run_job *job)
+{
+	return job->counts_suspend ? dmonitor_clock_boot_ns() : dmonitor_clock_now_ns();
+}
+
+static struct timespec timespec_of(int64_t time_ns)
+{
+	return (struct timespec){ .tv_sec = time_ns / DMONITOR_NS_PER_S,
+		                  .tv_nsec = time_ns % DMONITOR_NS_PER_S };
+}
+
+/* Have a timer end run_wait() at ${due_ns}. Unlike a timeout, it can count a suspend, and its
+ * SIGCONT resumes a stopped holder. It repeats, so that there is no moment without it. */
+static void set_timer(const struct run_job *job, enum run_role role, int64_t due_ns)
+{
+	static struct {
+		timer_t id;
+		bool exists;
+	} timers[2];
+	const bool boot = job->counts_suspend;
+	const struct itimerspec due = { .it_value = timespec_of(due_ns),
+		                        .it_interval = timespec_of(AGAIN_MS * DMONITOR_NS_PER_MS) };
+	struct sigevent event = { .sigev_notify = SIGEV_SIGNAL,
+		                  .sigev_signo = role == RUN_HOLDER ? SIGCONT : SIGCHLD };
+
+	if (!timers[boot].exists)
+		timers[boot].exists = timer_create(boot ? CLOCK_BOOTTIME : CLOCK_MONOTONIC, &event,
+		                                   &timers[boot].id) == 0;
+	if (timers[boot].exists)
+		timer_settime(timers[boot].id, TIMER_ABSTIME, &due, NULL);
+}
+
+/* The timeout serves a process that could not create a timer. */
+static int wait_for_signal(const struct run_job *job, enum run_role role, int64_t due_ns,
+                           siginfo_t *info)
+{
+	const sigset_t signals = awaited();
+	const int64_t left_ns = due_ns - run_now_ns(job);
+	const struct timespec left = timespec_of(left_ns < 0                   ? 0
+	                                         : left_ns < DMONITOR_NS_PER_S ? left_ns
+	                                                                       : DMONITOR_NS_PER_S);
+
+	if (due_ns == INT64_MAX)
+		return sigwaitinfo(&signals, info);
+	set_timer(job, role, due_ns);
+	return sigtimedwait(&signals, info, &left);
+}
+
+struct run_signal run_wait(const struct run_job *job, enum run_role role, int64_t due_ns)
+{
+	siginfo_t info;
+	const int number = wait_for_signal(job, role, due_ns, &info);
+
+	if (number == SIGRTMIN && role != RUN_GUARD && info.si_code == SI_QUEUE &&
+	    info.si_pid == getppid())
+		return (struct run_signal){ .number = info.si_value.sival_int % NSIG,
+			                    .first =
+			                        (enum run_role)(info.si_value.sival_int / NSIG) };
+	if (number < 0 || number == SIGCHLD || number == SIGCONT || number == SIGRTMIN)
+		return (struct run_signal){ 0 };
+	return (struct run_signal){ number, role, info.si_code == SI_KERNEL };
+}
+
+void run_relay(pid_t child, struct run_signal received)
+{
+	const union sigval value = { .sival_int = (int)received.first * NSIG + received.number };
+
+	if (received.number != 0 && sigqueue(child, SIGRTMIN, value) != 0)
+		kill(child, received.number); /* the user's limit of queued signals is reached */
+}
+
+void run_terminate(struct run_job *job, enum run_cause cause)
+{
+	enum run_cause no_cause = RUN_NO_CAUSE;
+	int64_t never = 0;
+
+	atomic_compare_exchange_strong(&job->cause, &no_cause, cause);
+	if (!atomic_compare_exchange_strong(&job->kill_ns, &never,
+	                                    run_now_ns(job) + job->kill_after_ns))
+		return;
+	descendants_signal(SIGTERM, job->processes, RUN_ROLES);
+	/* A stopped process could not handle SIGTERM. This also wakes the holder and starter. */
+	descendants_signal(SIGCONT, NULL, 0);
+}
+
+int64_t run_enforce(struct run_job *job, enum run_role role)
+{
+	const int64_t deadline_ns = job->deadline_ns, now_ns = run_now_ns(job);
+	int64_t kill_ns;
+
+	if (role != RUN_GUARD && getppid() != job->processes[role - 1])
+		run_terminate(job, RUN_KILLED);
+	if (deadline_ns != 0 && now_ns >= deadline_ns - job->notice_ns)
+		run_terminate(job, RUN_EXPIRING);
+	kill_ns = job->kill_ns;
+	if (kill_ns == 0 && deadline_ns == 0)
+		return INT64_MAX;
+	if (kill_ns == 0) {
+		set_timer(job, role,
+		          deadline_ns - job->notice_ns); /* before the command can start */
+		return deadline_ns - job->notice_ns;
+	}
+	if (deadline_ns != 0 && deadline_ns < kill_ns)
+		kill_ns = deadline_ns;
+	if (now_ns < kill_ns)
+		return kill_ns;
+	descendants_signal(SIGKILL, job->processes, RUN_ROLES);
+	descendants_signal(SIGCONT, NULL, 0);
+	return run_now_ns(job) + AGAIN_MS * DMONITOR_NS_PER_MS;
+}

@@ -1,0 +1,93 @@
+/*
+ * run_job.h: what the three processes of `dmonitor run` share.
+ *
+ *   guard         the process that the user started; reports the exit status (command_run.c)
+ *     holder      owns the session; leaves the guard's process group (run_holder.c)
+ *       starter   stays in the guard's process group; forwards signals (run_starter.c)
+ *         command
+ *
+ * Each of the three adopts orphans, so any survivor can terminate the command and its descendants.
+ * They share one descriptor table, so the server sees the connection close only when the last of
+ * them has exited. The holder survives a signal to the process group. The starter receives such a
+ * signal together with the command, and so knows not to forward it again.
+ */
+#ifndef DMONITOR_RUN_JOB_H
+#define DMONITOR_RUN_JOB_H
+
+#include <signal.h>
+#include <stdatomic.h>
+#include <time.h>
+
+#include "../client/supervision.h"
+#include "../wire/wire.h"
+#include "commands.h"
+
+enum run_role { RUN_GUARD, RUN_HOLDER, RUN_STARTER, RUN_ROLES };
+
+/* Why the command is being terminated. */
+enum run_cause { RUN_NO_CAUSE, RUN_KILLED, RUN_LOST, RUN_EXPIRING };
+
+/* In shared memory. Times are on the clock of run_now_ns(). */
+struct run_job {
+	const struct command_line *line;
+	int64_t lease_ns, kill_after_ns;
+	int64_t notice_ns;      /* from SIGTERM to the deadline */
+	sigset_t mask, ignored; /* as inherited; the command gets them back */
+	pid_t processes[RUN_ROLES];
+	bool shares_descriptors;
+
+	/* The holder writes these three before the first deadline. */
+	struct dmonitor_grant grant;
+	atomic_bool counts_suspend; /* selects the clock, so it is read at any time */
+	char server_id[DMONITOR_ID_BYTES + 1];
+	_Atomic int64_t deadline_ns; /* the command must be gone by then; 0: no grant yet */
+
+	_Atomic enum run_cause cause;
+	_Atomic int64_t kill_ns; /* when --kill-after ends; 0: not terminating */
+
+	atomic_bool started;   /* the command was executed */
+	atomic_int status;     /* the command's, as from waitpid(); -1: it has not ended */
+	atomic_int end_signal; /* if not 0, the guard ends by this signal */
+};
+
+/* In the command's environment: the monitors that enclosing runs hold, each as " NAME,SERVER,PID"
+ * with the holder's process ID. */
+#define RUN_HELD_VARIABLE "DMONITOR_HELD"
+
+const char *run_held_before(void);
+
+/* Block the signals that run_wait() receives, and note the inherited state in ${job}. */
+void run_take_signals(struct run_job *job);
+void run_restore_signals(const struct run_job *job);
+
+/* As fork(), for the process of ${role}. The caller must have only one thread. */
+pid_t run_spawn(struct run_job *job, enum run_role role);
+
+/* Make run_wait() return in ${process}, unless that is stopped. */
+void run_wake(pid_t process);
+
+int64_t run_now_ns(const struct run_job *job);
+
+struct run_signal {
+	int number;          /* one of those that `run` forwards; 0: none */
+	enum run_role first; /* the process that received it from outside */
+	bool from_terminal;
+};
+
+/* Wait for a signal, for a change in a parent or child, or until ${due_ns}. */
+struct run_signal run_wait(const struct run_job *job, enum run_role role, int64_t due_ns);
+
+/* Pass ${received} on to ${child}, whose run_wait() returns it. */
+void run_relay(pid_t child, struct run_signal received);
+
+/* Send SIGTERM to the command and its descendants, unless a process has already done so. */
+void run_terminate(struct run_job *job, enum run_cause cause);
+
+/* Send the SIGTERM or SIGKILL that is due, and return when to call again. */
+int64_t run_enforce(struct run_job *job, enum run_role role);
+
+/* Each returns the exit status of its process. */
+int run_holder(struct run_job *job);
+int run_starter(struct run_job *job);
+
+#endif
