@@ -87,7 +87,8 @@ enum dmonitor_flags {
 	/* the server releases the session's monitors only at a disconnect or when the lease
 	 * expires, even if the process seems to have crashed. Use this behind a transparent proxy,
 	 * or if work can outlive the process. The server option --resume-ms overrides the flag.
-	 * This is a session flag: dmonitor_open() and polling sessions reject it with EINVAL */
+	 * This is a session flag: dmonitor_open() and polling sessions reject it with EINVAL.
+	 * DMONITOR_LEASE_ONLY=1 in the environment sets it for every session that has a lease */
 	DMONITOR_LEASE_ONLY = 1 << 4
 };
 
@@ -140,8 +141,8 @@ struct dmonitor_options {
 DMONITOR_API int dmonitor_connect(const char *endpoint, const struct dmonitor_options *options,
                                   dmonitor_session **session);
 
-/* For dmonitor_connect() alone, which this header has tell how long ${options} are in it: so they
- * can grow, and older programs go on. */
+/* For dmonitor_connect() alone: passes the size of ${options}, so that later versions can add
+ * fields. */
 DMONITOR_API void dmonitor_options_size_(const struct dmonitor_options *options, size_t size_bytes)
     __attribute__((weak));
 #if defined(__GNUC__)
@@ -151,9 +152,9 @@ extern __inline __attribute__((__gnu_inline__, __always_inline__)) int dmonitor_
 	int (*connect)(const char *, const struct dmonitor_options *, dmonitor_session **) =
 	    dmonitor_connect;
 
-	/* The library's, whatever the compiler may think: its name is that of this one. */
+	/* Call the library's function, not this inline wrapper. */
 	__asm__("" : "+r"(connect));
-	/* A test that has the library's functions played by its own may lack this one. */
+	/* A test double of the library may not define this function. */
 	if (dmonitor_options_size_ != NULL)
 		dmonitor_options_size_(options, sizeof(*options));
 	return connect(endpoint, options, session);

@@ -103,7 +103,8 @@ static const char *end_of(const dmonitor_session *session)
 	if (dmonitor_address_refuses(session->where))
 		return "the server no longer authorises this client's key";
 	return session->conversation.ended
-	           ? "this client was evicted, exceeded --max-hold-ms or was unreachable for too "
+	           ? "this client was evicted, exceeded --max-hold-ms, lost a permission or was "
+	             "unreachable for too "
 	             "long, or the server was restarted"
 	           : "the server closed the session or did not reply before the lease expired";
 }

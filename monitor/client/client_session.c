@@ -103,6 +103,13 @@ int dmonitor_no_server(dmonitor_session *session, int result)
 	                     session->endpoint);
 }
 
+static const char *lease_only_variable(void)
+{
+	const char *value = getenv("DMONITOR_LEASE_ONLY");
+
+	return value == NULL || value[0] == '\0' ? "0" : value;
+}
+
 static int check_options(const char *endpoint, const struct dmonitor_options *options)
 {
 	if (endpoint == NULL)
@@ -126,6 +133,11 @@ static int check_options(const char *endpoint, const struct dmonitor_options *op
 		return dmonitor_fail(NULL, EINVAL,
 		                     "DMONITOR_LEASE_ONLY cannot be used with poll_interval_ms: a "
 		                     "polling session has no lease");
+	if (strcmp(lease_only_variable(), "0") != 0 && strcmp(lease_only_variable(), "1") != 0)
+		return dmonitor_fail(
+		    NULL, EINVAL,
+		    "invalid DMONITOR_LEASE_ONLY \"%.32s\" in the environment: expected 0 or 1",
+		    lease_only_variable());
 	return 0;
 }
 
@@ -164,6 +176,8 @@ static dmonitor_session *session_new(const char *endpoint, const struct dmonitor
 	session->discipline = options->poll_interval_ms > 0 ? &dmonitor_polling : &dmonitor_push;
 	session->poll_interval_ns = dmonitor_due_ns(0, options->poll_interval_ms);
 	session->flags = options->flags;
+	if (strcmp(lease_only_variable(), "1") == 0)
+		session->flags |= DMONITOR_LEASE_ONLY;
 	dmonitor_set_process_id(session, options->process_id);
 	return session;
 }

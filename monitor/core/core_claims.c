@@ -92,6 +92,12 @@ bool dmonitor_core_claim_of(const struct dmonitor_core *core, const struct dmoni
 	const char *name;
 	bool repeats;
 
+	/* The HELLO could otherwise make a queued session the owner. */
+	if (request->action == DMONITOR_ACTION_HELLO && session != NULL &&
+	    session->pending != NULL) {
+		describe(session->pending, false, claim);
+		return true;
+	}
 	if (!is_sender(session, event))
 		return false;
 	/* A client repeats a request only if it has not received the reply. */

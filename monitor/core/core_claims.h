@@ -26,8 +26,8 @@ void dmonitor_core_claims(const struct dmonitor_core *core, dmonitor_peer peer,
                           void (*visit)(void *context, const struct dmonitor_claim *claim),
                           void *context);
 
-/* Find the claim that the message ${event} refers to, if its client is on the event's connection.
- */
+/* Find the claim that the message ${event} refers to, if it comes from that client. A HELLO
+ * refers to its session's pending request. */
 bool dmonitor_core_claim_of(const struct dmonitor_core *core, const struct dmonitor_event *event,
                             struct dmonitor_claim *claim);
 

@@ -274,8 +274,7 @@ static int go_on_here(struct dmonitor_core *core, struct dmonitor_event *event,
 			return ENOMEM;
 		if (connection_room(core, connection) != 0)
 			return refuse_errno(core, event, ENOSPC);
-		/* A grant that was kept for the client is sent only when the client repeats its
-		 * request, so that the server can check its permissions first. */
+		/* The client receives a grant that was kept for it when it resends its request. */
 		session->absence = ABSENCE_NONE;
 		if (session->pending != NULL)
 			monitor_hand_over(core, session->pending->monitor);

@@ -144,11 +144,16 @@ static int open_list(struct list *list, int flags)
 	return 0;
 }
 
+static bool is_named(const struct key_client *client, const char *word)
+{
+	return client->has_key &&
+	       (strcmp(client->name, word) == 0 || strcmp(client->key, word) == 0);
+}
+
 /* The first client line from ${at} onwards whose name or public key is ${word}, or NULL. */
 static const struct key_client *find(const struct key_client *at, const char *word)
 {
-	while (at != NULL &&
-	       !(at->has_key && (strcmp(at->name, word) == 0 || strcmp(at->key, word) == 0)))
+	while (at != NULL && !is_named(at, word))
 		at = at->next;
 	return at;
 }
@@ -198,8 +203,15 @@ static int add_keys(struct list *list, const struct client *client)
 		    "%s%ssecret %s%s",
 		    server, newline, list->keys.secret, newline);
 	if (client != NULL) {
-		add(&lines, "client %s %s%s%s", client->public_key, client->name, client->rights,
-		    newline);
+		const struct key_client *earlier = find(list->keys.clients, client->name);
+
+		add(&lines, "client %s %s%s", client->public_key, client->name, client->rights);
+		/* A second key must not widen a restricted client's permissions to the defaults. */
+		if (client->rights[0] == '\0' && earlier != NULL && earlier->is_limited)
+			add(&lines, " %.*s",
+			    (int)(earlier->at.rights_end - earlier->at.name_end - 1),
+			    list->text + earlier->at.name_end + 1);
+		add(&lines, "%s", newline);
 		status = append_lines(list, client, lines);
 	} else if (server[0] != '\0' && (error = edited_file_append(&list->file, lines)) != 0) {
 		status = fail(list->path, error);
@@ -211,6 +223,8 @@ static int add_keys(struct list *list, const struct client *client)
 		       list->path, server);
 	if (status != 0 || client == NULL)
 		return status;
+	if (length == 0)
+		printf("Created the server key file %s. ", list->path);
 	if (find(list->keys.clients, client->name) != NULL)
 		report(0,
 		       "warning: %s already lists a client %s, whose earlier key remains valid; "
@@ -255,7 +269,7 @@ static int revoke_keys(struct list *list, char *const *words, int count)
 			return unknown_client(list, words[i]);
 	for (const struct key_client *at = list->keys.clients; at != NULL; at = at->next)
 		for (int i = 0; i < count; i++)
-			if (find(at, words[i]) == at) {
+			if (is_named(at, words[i])) {
 				splice_text(list, at->at.begin, at->at.end, "");
 				break;
 			}

@@ -47,7 +47,7 @@ void server_log(enum log_level level, const char *format, ...)
 		if (untold > 0)
 			server_log(level, "%d more log messages were suppressed", untold);
 	}
-	if (lines++ >= LINES_A_SECOND) {
+	if (level != LOG_NOTES && lines++ >= LINES_A_SECOND) {
 		left_out++;
 		return;
 	}

@@ -223,7 +223,7 @@ static void arrive(struct game *game, dmonitor_peer peer, const char *text, bool
 		                        .peer = peer,
 		                        .local = local };
 
-	event.direct = event.request->address != NULL && peer % 2 == 0;
+	event.direct = strstr(text, "\"address\":") != NULL && peer % 2 == 0;
 	event.principal = peer / 8;
 	game->last_random++;
 	memcpy(event.random, &game->last_random, sizeof(game->last_random));

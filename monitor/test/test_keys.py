@@ -275,7 +275,7 @@ def failed(done, *needles):
 
 
 def reload(server):
-    """What the server prints up to the outcome of a reload. Its log takes ten lines a second, so reload only a few times."""
+    """What the server prints up to the outcome of a reload."""
     server.process.send_signal(signal.SIGHUP)
     said = ""
     for line in server.process.stderr:
@@ -337,6 +337,10 @@ def test_bad_files_are_refused_with_line_and_cause(plain):
         ("\0" * 100, "NUL byte"),
         (f"client {KEY} ann\u00a0use=a", "U+00A0"),
         (f"client {KEY} use=a", 'a name before the permission "use=a"'),
+        (f"client {KEY} Use=a", 'a name before the permission "Use=a"'),
+        (f"client {KEY} ann #use=a", "comment out the whole line"),
+        (f"user {user} # see=a", "comment out the whole line"),
+        ("user 4294967295", "no such user"),
         (f"client {KEY} # ann", "name is missing"),
         (f"client {KEY} ann use=a, b", 'invalid permission "b"'),
         (f"client {KEY} ann use='a'", "remove any quotes"),
@@ -475,6 +479,24 @@ def test_keygen_replaces_and_revokes(_):
         same(b" ann see=* stop\t# Ann's laptop\r\n" in read("list"), True)
         status = os.stat("real")
         same((os.path.islink("list"), status.st_mode & 0o777, status.st_uid, status.st_gid), (True, 0o640, *owner))
+
+
+def test_a_second_key_keeps_the_permissions_of_its_name(_):
+    with Guarded("ann use=a see=b") as server:
+        os.remove(server.keys("ann"))
+        os.chdir(server.folder.name)
+        same(program("dmonitor", "keygen", "list", "ann").returncode, 0)
+        same(read("list").count(b" ann use=a see=b\n"), 2)
+        same("Created the server key file typo" in program("dmonitor", "keygen", "typo", "bob").stdout, True)
+
+
+def test_a_user_may_be_a_number_and_refusals_do_not_hide_a_reload(_):
+    with Guarded("ann") as server:
+        at = f"ipc://{server.folder.name}/socket"
+        write(server.list, read(server.list) + f"user 4242424\nuser {os.getuid()} use=a\n".encode())
+        restart(server, f"{at}?keys={server.list}")
+        same([may_use(at, monitor) for monitor in "a" + 15 * "b"], [True] + 15 * [False])
+        same("reloaded key file" in reload(server), True)
 
 
 def test_a_failed_keygen_changes_nothing(_):

@@ -558,14 +558,18 @@ def test_a_refused_exit_of_a_polling_client_releases_after_a_restart(_):
         same(server.other().ask("ENTER", "m").get("abandoned"), True)
 
 
-def test_a_disconnected_waiter_gets_no_values_when_it_resumes(_):
+def test_a_disconnected_waiter_is_not_granted_the_monitor_when_it_resumes(_):
     with Guarded("curve", "use=m", "--lease-only") as server:
         owner, waiter = server.other(), server.client()
         owner.ask("ENTER", "m")
         waiter.begin("ENTER", "m", **VALUES)
         server.change("restart", "use=x")
         same(owner.ask("EXIT", "m", **writing({"v": b"1"}))["status"], "success")
-        refused(waiter.outcome("CHECK_GRANT", "m"))
+        waiter.greet()
+        grant = server.other().ask("ENTER", "m")
+        same((grant["status"], "abandoned" in grant), ("granted", False))
+        waiter.transmit(*waiter.last)
+        refused(waiter.hear())
 
 
 if __name__ == "__main__":

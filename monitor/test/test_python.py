@@ -576,6 +576,10 @@ def test_remaining_time_and_lease_only(server):
     raises(dmonitor.NotInside, lambda: monitor.remaining)
     with monitor:
         same(0 < monitor.remaining < 5, True)
+    lock = dmonitor.Lock("door", server.ipc)
+    raises(dmonitor.NotInside, lambda: lock.remaining)
+    with lock:
+        same(0 < lock.remaining < 5, True)
     code = "import os\nos.environ['DMONITOR_LEASE_ONLY'] = %r\nLock('door').acquire()\nprint(flush=True)\nEvent().wait()"
     same("expected 0 or 1" in start(server, code % "yes", stderr=subprocess.PIPE).communicate()[1], True)
     holder = start(server, code % "1")

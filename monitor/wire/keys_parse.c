@@ -176,14 +176,22 @@ static int read_right(const struct parser *parser, struct key_client *client, co
 }
 
 /* A permission that is taken for the name would leave the client with use=* and see=*. */
-static bool contains_right(const char *name)
+static bool contains_right(const char *text)
 {
 	for (int i = 0; i < KEY_RIGHTS; i++) {
-		const char *found = strstr(name, rights[i]);
+		const char *found = strcasestr(text, rights[i]);
 
-		if (found != NULL && (found == name || !isalnum((unsigned char)found[-1])))
+		if (found != NULL && (found == text || !isalnum((unsigned char)found[-1])))
 			return true;
 	}
+	return false;
+}
+
+static bool begins_with_right(const char *text)
+{
+	for (int i = 0; i < KEY_RIGHTS; i++)
+		if (begins_with(text + strspn(text, blanks), rights[i]))
+			return true;
 	return false;
 }
 
@@ -208,12 +216,17 @@ static int look_up(const struct parser *parser, struct key_client *client, const
 	const bool is_group = strcmp(kind, "group") == 0;
 	const struct passwd *user = is_group ? NULL : getpwnam(client->name);
 	const struct group *group = is_group ? getgrnam(client->name) : NULL;
+	char *end;
+	unsigned long long id = strtoull(client->name, &end, 10);
 
-	if (user == NULL && group == NULL)
-		return refuse(parser, "no such user or group on this machine: \"%s\"",
+	if (user != NULL || group != NULL)
+		id = user != NULL ? user->pw_uid : group->gr_gid;
+	else if (!isdigit((unsigned char)client->name[0]) || *end != '\0' || id >= UINT32_MAX)
+		return refuse(parser,
+		              "no such user or group on this machine: \"%s\"; remove the line or "
+		              "use a numeric ID",
 		              client->name);
-	snprintf(client->key, sizeof(client->key), "%s:%u", kind,
-	         user != NULL ? user->pw_uid : group->gr_gid);
+	snprintf(client->key, sizeof(client->key), "%s:%llu", kind, id);
 	parser->keys->names_users = true;
 	return 0;
 }
@@ -270,6 +283,11 @@ static int read_client(struct parser *parser, const char *kind)
 		client->is_limited = true;
 		client->at.rights_end = parser->word_end;
 	}
+	if (result == 0 && !client->is_limited && word[0] == '#' &&
+	    (contains_right(word) || (word[1] == '\0' && begins_with_right(parser->rest))))
+		result = refuse(
+		    parser, "without the permission in the comment, this line would grant "
+		            "use=* and see=*; comment out the whole line, or list the permissions");
 	for (int i = KEY_USE; i <= KEY_SEE && result == 0 && !client->is_limited; i++)
 		result = add_patterns(&client->patterns[i], "*");
 	if (word[0] == '\0' && parser->word_end == parser->line_end)

@@ -11,7 +11,6 @@ from pathlib import Path
 from typing import Any
 
 INTERRUPTIBLE = 1 << 2  # DMONITOR_INTERRUPTIBLE
-LEASE_ONLY = 1 << 4  # DMONITOR_LEASE_ONLY
 
 
 class Error(OSError):

@@ -11,19 +11,11 @@ import sys
 import threading
 from ctypes import byref, c_void_p
 
-from ._library import INTERRUPTIBLE, LEASE_ONLY, Options, failure, library
+from ._library import INTERRUPTIBLE, Options, failure, library
 
 # Those that nobody uses, and the handles of one: beyond so many the oldest are closed.
 IDLE_MAX = 64
 HANDLES_MAX = 256
-
-
-def _flags() -> int:
-    """The flags of a new session. All objects share sessions, so the setting applies to the whole process."""
-    lease_only = os.environ.get("DMONITOR_LEASE_ONLY") or "0"
-    if lease_only not in ("0", "1"):
-        raise ValueError(f"invalid DMONITOR_LEASE_ONLY {lease_only!r} in the environment: expected 0 or 1")
-    return INTERRUPTIBLE | (LEASE_ONLY if lease_only == "1" else 0)
 
 
 class Session:
@@ -37,7 +29,7 @@ class Session:
         self._handles: dict[str, c_void_p] = {}
         self.pointer = c_void_p()
         name = "".join(character for character in os.path.basename(sys.argv[0]) if character.isprintable())
-        options = Options(label=name[:60].encode(errors="replace") or None, flags=_flags())
+        options = Options(label=name[:60].encode(errors="replace") or None, flags=INTERRUPTIBLE)
         while (error := library.dmonitor_connect(server.encode(), byref(options), byref(self.pointer))) == errno.EINTR:
             pass  # here Python runs the signal's handler
         if error:

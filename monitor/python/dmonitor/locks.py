@@ -70,6 +70,14 @@ class Lock:
         """
         return self._monitor.inside() or not self._monitor.probe()
 
+    @property
+    def remaining(self) -> float:
+        """The seconds for which the lock is still certain to be held; needs no round trip.
+
+        Raise NotInside if the lock is not held through this object.
+        """
+        return self._monitor.remaining
+
     def wait(self, condition: str, timeout: float | None) -> bool:
         """Implement Condition.wait(); call that method instead."""
         return self._monitor.wait(condition, timeout) is not False
