@@ -312,7 +312,7 @@ def test_edited_files_are_read_correctly(_):
         "CR": lambda text: text.replace(b"\n", b"\r"),
         "byte order marks": lambda text: 2 * (b"\xef\xbb\xbf" + text),
         "tabs, no final newline": lambda text: text.replace(b" ", b" \t").replace(b"\n", b" \n\n\t").strip(),
-        "trailing comments": lambda text: text.replace(b"\n", b" # use=* caf\xe9\n"),
+        "trailing comments": lambda text: text.replace(b"\n", b" # not use=* caf\xe9\n"),
         "long lines": lambda text: b"#" * 99999 + b"\n" + text.replace(b"use=a", b"use=" + b"other," * 20000 + b"a"),
         "repeated permission": lambda text: text.replace(b"use=a,", b"use=a see=* use="),
         "many clients": lambda text: text + b"".join(b"client %040d same\n" % number for number in range(20000)),
@@ -494,7 +494,7 @@ def test_a_user_may_be_a_number_and_refusals_do_not_hide_a_reload(_):
     with Guarded("ann") as server:
         at = f"ipc://{server.folder.name}/socket"
         write(server.list, read(server.list) + f"user 4242424\nuser {os.getuid()} use=a\n".encode())
-        restart(server, f"{at}?keys={server.list}")
+        restart(server, "--bind", f"{at}?keys={server.list}")
         same([may_use(at, monitor) for monitor in "a" + 15 * "b"], [True] + 15 * [False])
         same("reloaded key file" in reload(server), True)
 
