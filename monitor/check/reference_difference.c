@@ -32,6 +32,7 @@ static struct difference report_difference(const struct dmonitor_status_report *
 	DIFFERS(loans, rule);
 	DIFFERS(recalls, rule);
 	DIFFERS(has_monitor, rule);
+	DIFFERS(abandoned, rule);
 	DIFFERS(has_owner, rule);
 	DIFFERS(line_length, rule);
 	DIFFERS(waiters_length, rule);
@@ -131,9 +132,9 @@ struct difference reference_difference(const struct dmonitor_reference *referenc
 	DIFFERS(lends, loan);
 	DIFFERS(tenure_us, loan);
 	DIFFERS(outage_ms, once);
-	DIFFERS(
-	    abandoned,
-	    "I16: the next owner, and no later one, is notified that the monitor was abandoned");
+	if (due->status != DMONITOR_STATUS_OK) /* in STATUS, the flag belongs to the report */
+		DIFFERS(abandoned, "I16: the next owner, and no later one, is notified that the "
+		                   "monitor was abandoned");
 	DIFFERS(timed_out, "I8: each return from WAIT reports its actual cause");
 	DIFFERS(cancelled, "I8: each return from WAIT reports its actual cause");
 	DIFFERS(tells_woken, "I7: the reply to a signal reports how many waiters it woke");

@@ -50,8 +50,10 @@ static void describe_monitor(struct dmonitor_reference *reference, const char *n
                              const struct reference_place **places)
 {
 	const struct reference_place *owner = reference_owner(reference, name);
+	const struct reference_monitor *monitor = reference_monitor(reference, name);
 
 	report->has_monitor = true;
+	report->abandoned = monitor != NULL && monitor->owes_abandoned;
 	report->has_owner = owner != NULL;
 	if (owner != NULL)
 		describe(reference, owner, &report->owner);

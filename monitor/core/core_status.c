@@ -103,6 +103,7 @@ int dmonitor_core_status(const struct dmonitor_core *core, const struct dmonitor
 	made->has_monitor = monitor_name != NULL;
 	made->tells_variables = request->names;
 	if (monitor != NULL) {
+		made->abandoned = monitor->abandoned;
 		made->line_length = monitor->line_length;
 		made->waiters_length = monitor->waiters_length;
 		made->line_count = line;

@@ -54,7 +54,7 @@ static void take_over(struct run_job *job)
 	pid_t ended;
 
 	run_terminate(job, RUN_KILLED);
-	while ((ended = waitpid(-1, NULL, WNOHANG)) >= 0)
+	while ((ended = run_reap(job, NULL)) >= 0)
 		if (ended == 0)
 			run_wait(job, RUN_GUARD, run_enforce(job, RUN_GUARD));
 }
@@ -64,6 +64,10 @@ static int guard(struct run_job *job)
 	int status;
 	pid_t holder;
 
+	if (!descendants_are_visible())
+		fputs("dmonitor: warning: /proc is missing or belongs to another PID namespace, so "
+		      "dmonitor can terminate the command but not its descendants; mount /proc\n",
+		      stderr);
 	run_take_signals(job);
 	descendants_adopt();
 	holder = run_spawn(job, RUN_HOLDER);
@@ -96,7 +100,7 @@ int command_run(const struct command_line *line)
 	job->processes[RUN_GUARD] = getpid();
 	job->shares_descriptors = true;
 	job->status = -1;
-	status = set_times(job, line) ? guard(job) : EXIT_BAD_USAGE;
+	status = has_valid_names(line, 1) && set_times(job, line) ? guard(job) : EXIT_BAD_USAGE;
 	munmap(job, sizeof(*job));
 	return status;
 }

@@ -206,12 +206,16 @@ static cJSON *ask(struct question *question, const char *name)
 
 int command_show(const struct command_line *line)
 {
-	struct question *question = question_open(line);
+	struct question *question;
 	struct scene scene;
-	cJSON *status = question == NULL ? NULL : ask(question, line->words[0]);
+	cJSON *status;
 	char *text = NULL;
 	bool used;
 
+	if (!has_valid_names(line, 1))
+		return EXIT_BAD_USAGE;
+	question = question_open(line);
+	status = question == NULL ? NULL : ask(question, line->words[0]);
 	if (status == NULL || !scene_look(question, &scene)) {
 		cJSON_Delete(status);
 		return question_close(&question);
@@ -225,6 +229,8 @@ int command_show(const struct command_line *line)
 	} else if (!show_shared(line, question, &scene, status) || is_held_long(status)) {
 		print_monitor(&scene, status);
 	}
+	if (!line->json && answer_flag(status, "abandoned"))
+		puts("abandoned  the last owner crashed; the next owner will be notified");
 	free(text);
 	scene_fini(&scene);
 	cJSON_Delete(status);

@@ -4,30 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "show_text.h"
 #include "variables.h"
-
-static bool is_valid_name(const char *kind, const char *name)
-{
-	char shown[DMONITOR_NAME_BYTES + 8];
-
-	if (dmonitor_name_valid(name))
-		return true;
-	fprintf(stderr,
-	        "dmonitor: invalid %s name \"%s\": expected 1 to %d characters from "
-	        "A-Z a-z 0-9 . _ : / @ -\n",
-	        kind, show_text(name, shown, sizeof(shown)), DMONITOR_NAME_BYTES);
-	return false;
-}
-
-/* Check the first ${count} words of ${line}, so that a mistake is not reported after a wait. */
-static bool has_valid_names(const struct command_line *line, int count)
-{
-	for (int i = 0; i < count; i++)
-		if (!is_valid_name(i == 0 ? "monitor" : "variable", line->words[i]))
-			return false;
-	return true;
-}
 
 static int print(const struct variables *variables, const struct command_line *line)
 {

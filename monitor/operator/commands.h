@@ -29,6 +29,10 @@ struct command_line {
 /* The exit status for what a call of the library has returned, which is not 0. */
 int exit_status_of(int error);
 
+/* Check that the first ${count} words of ${line} are names of a monitor and its variables, so that
+ * a mistake is not reported after a wait. False: the error has been printed. */
+bool has_valid_names(const struct command_line *line, int count);
+
 typedef int command_function(const struct command_line *line);
 
 command_function command_ping, command_list, command_show, command_deadlocks, command_evict,

@@ -14,6 +14,24 @@ void descendants_adopt(void)
 	prctl(PR_SET_CHILD_SUBREAPER, 1);
 }
 
+/* NSpid lists our ID in each namespace from that of /proc down to ours. Kernels without it are
+ * judged by Pid, which comes earlier. */
+bool descendants_are_visible(void)
+{
+	FILE *file = fopen("/proc/self/status", "re");
+	char line[256], *end;
+	bool visible = false;
+
+	if (file == NULL)
+		return false;
+	while (fgets(line, sizeof(line), file) != NULL)
+		if (strncmp(line, "Pid:", 4) == 0 || strncmp(line, "NSpid:", 6) == 0)
+			visible =
+			    strtol(strchr(line, ':') + 1, &end, 10) == getpid() && *end == '\n';
+	fclose(file);
+	return visible;
+}
+
 /* 0: there is no such process, or it has none. */
 static pid_t parent_of(pid_t process)
 {
@@ -43,6 +61,8 @@ static bool is_below(pid_t process, pid_t ancestor)
 
 bool descendants_have_us(pid_t ancestor)
 {
+	if (!descendants_are_visible())
+		return ancestor > 0 && kill(ancestor, 0) == 0;
 	return is_below(getppid(), ancestor);
 }
 
@@ -55,28 +75,29 @@ static bool is_among(pid_t process, const pid_t *processes, size_t count)
 }
 
 /* Listing them first spares the processes that a signal handler starts in order to clean up. */
-void descendants_signal(int number, const pid_t *spared, size_t spared_count)
+void descendants_signal(int number, pid_t first, const pid_t *spared, size_t spared_count)
 {
 	enum { BATCH = 4096 };
 	const pid_t self = getpid();
-	DIR *processes = opendir("/proc");
-	const struct dirent *entry;
+	DIR *processes = descendants_are_visible() ? opendir("/proc") : NULL;
+	const struct dirent *entry = NULL;
 	pid_t found[BATCH];
+	size_t count = 0;
 
-	if (processes == NULL)
-		return;
+	if (first != 0)
+		found[count++] = first;
 	do {
-		size_t count = 0;
-
-		while (count < BATCH && (entry = readdir(processes)) != NULL) {
+		while (processes != NULL && count < BATCH && (entry = readdir(processes)) != NULL) {
 			const pid_t process = (pid_t)strtol(entry->d_name, NULL, 10);
 
-			if (process != self && !is_among(process, spared, spared_count) &&
-			    is_below(process, self))
+			if (process != self && process != first &&
+			    !is_among(process, spared, spared_count) && is_below(process, self))
 				found[count++] = process;
 		}
 		for (size_t i = 0; i < count; i++)
 			kill(found[i], number);
+		count = 0;
 	} while (entry != NULL);
-	closedir(processes);
+	if (processes != NULL)
+		closedir(processes);
 }

@@ -8,10 +8,14 @@
 /* Have orphans among them become this process's own children: so none gets away. */
 void descendants_adopt(void);
 
-/* Whether this process is one of ${ancestor}'s. */
+/* Whether /proc exists and shows this process's PID namespace. */
+bool descendants_are_visible(void);
+
+/* Whether this process is one of ${ancestor}'s. Without /proc: whether ${ancestor} exists. */
 bool descendants_have_us(pid_t ancestor);
 
-/* Send the signal ${number} to all descendants of this process, except those in ${spared}. */
-void descendants_signal(int number, const pid_t *spared, size_t spared_count);
+/* Send the signal ${number} to ${first} unless that is 0, and then to all other visible descendants
+ * of this process, except those in ${spared}. */
+void descendants_signal(int number, pid_t first, const pid_t *spared, size_t spared_count);
 
 #endif

@@ -8,7 +8,9 @@
 #include "../dmonitor.h"
 #include "../standard_output.h"
 #include "commands.h"
+#include "../wire/wire.h"
 #include "options.h"
+#include "show_text.h"
 
 static const struct command {
 	const char *name;
@@ -104,6 +106,27 @@ int exit_status_of(int error)
 	default:
 		return EXIT_NO;
 	}
+}
+
+static bool is_valid_name(const char *kind, const char *name)
+{
+	char shown[DMONITOR_NAME_BYTES + 8];
+
+	if (dmonitor_name_valid(name))
+		return true;
+	fprintf(stderr,
+	        "dmonitor: invalid %s name \"%s\": expected 1 to %d characters from "
+	        "A-Z a-z 0-9 . _ : / @ -\n",
+	        kind, show_text(name, shown, sizeof(shown)), DMONITOR_NAME_BYTES);
+	return false;
+}
+
+bool has_valid_names(const struct command_line *line, int count)
+{
+	for (int i = 0; i < count; i++)
+		if (!is_valid_name(i == 0 ? "monitor" : "variable", line->words[i]))
+			return false;
+	return true;
 }
 
 static int run(const struct command *command, struct command_line *line)

@@ -68,6 +68,8 @@ static struct command_line defaults(void)
 
 /* ----- Parsing ----- */
 
+enum { WORD = 1, FIRST_ROW = 256 }; /* results of getopt_long() */
+
 static bool read_number(const char *text, double max, double *number)
 {
 	char *end;
@@ -113,6 +115,15 @@ static enum options_result read_option(const struct row *row, const char *text,
 	return OPTIONS_VALID;
 }
 
+/* getopt_long() has printed the error. There are no short options, so one such as -5 was probably
+ * meant as an argument. */
+static enum options_result refuse_unknown(void)
+{
+	if (optopt != 0 && optopt < FIRST_ROW)
+		fputs("dmonitor: put \"--\" before an argument that starts with \"-\"\n", stderr);
+	return OPTIONS_INVALID;
+}
+
 /* Whether the last word is the COMMAND of `run`, to which all later options belong. */
 static bool is_at_command(const struct command_line *line)
 {
@@ -121,7 +132,6 @@ static bool is_at_command(const struct command_line *line)
 
 enum options_result options_read(int argc, char **argv, struct command_line *line)
 {
-	enum { WORD = 1, FIRST_ROW = 256 }; /* results of getopt_long() */
 	struct option options[ROWS + 1] = { { NULL, 0, NULL, 0 } };
 	enum options_result result = OPTIONS_VALID;
 	int value;
@@ -141,8 +151,8 @@ enum options_result options_read(int argc, char **argv, struct command_line *lin
 			line->words[line->count++] = optarg;
 		else if (value >= FIRST_ROW)
 			result = read_option(&rows[value - FIRST_ROW], optarg, line);
-		else /* getopt_long() has printed the error */
-			result = OPTIONS_INVALID;
+		else
+			result = refuse_unknown();
 	while (optind < argc)
 		line->words[line->count++] = argv[optind++];
 	line->words[line->count] = NULL;
@@ -155,10 +165,15 @@ enum options_result options_read(int argc, char **argv, struct command_line *lin
 
 /* ----- Warnings ----- */
 
+static bool lists_exceptions(const struct row *row)
+{
+	return row->subcommands == NULL || strncmp(row->subcommands, ALL_BUT, strlen(ALL_BUT)) == 0;
+}
+
 static bool applies(const struct row *row, const char *subcommand)
 {
 	const char *at = row->subcommands;
-	const bool excludes = at == NULL || strncmp(at, ALL_BUT, strlen(ALL_BUT)) == 0;
+	const bool excludes = lists_exceptions(row);
 
 	for (; at != NULL && *at != '\0'; at += strspn(at, ", ")) {
 		const size_t length = strcspn(at, ", ");
@@ -185,8 +200,11 @@ void options_drop_inapplicable(struct command_line *line)
 	for (const struct row *row = rows; row < rows + ROWS; row++) {
 		if (!is_given(line, row->name) || applies(row, line->subcommand))
 			continue;
-		fprintf(stderr, "dmonitor: warning: '%s' ignores --%s, which applies to %s\n",
-		        line->subcommand, row->name, row->subcommands);
+		fprintf(stderr, "dmonitor: warning: '%s' ignores --%s", line->subcommand,
+		        row->name);
+		if (!lists_exceptions(row))
+			fprintf(stderr, ", which applies to %s", row->subcommands);
+		fputc('\n', stderr);
 		memcpy((char *)line + row->offset, (const char *)&initial + row->offset,
 		       row->size_bytes);
 		line->given &= ~(1u << (row - rows));

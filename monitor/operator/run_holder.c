@@ -16,22 +16,24 @@
 #include <unistd.h>
 
 #include "../clock.h"
-#include "descendants.h"
+#include "nesting.h"
 #include "time_limit.h"
 
 enum {
 	CHECK_MS = 500,   /* between checks for an eviction; at most a tenth of the lease */
 	MARGIN_MS = 100,  /* for SIGKILL to take effect; at most a tenth of the lease */
+	STOPPED_MS = 100, /* between checks whether a stopped run was continued */
 	GOODBYE_MS = 1000 /* the server has at least so long to confirm the release */
 };
 
 struct holder {
 	struct run_job *job;
 	sem_t command_gone;
-	atomic_bool stopped; /* the starter is stopped, as by Ctrl-Z */
-	atomic_bool lost;    /* the server has taken the monitor away */
-	atomic_bool done;    /* the session has ended, or could not get the monitor */
-	atomic_int failure;  /* the exit status in the latter case; otherwise -1 */
+	atomic_bool lost;     /* the server has taken the monitor away */
+	char loss[256];       /* the cause; written before `lost` */
+	atomic_bool released; /* the server has confirmed a clean release */
+	atomic_bool done;     /* the session has ended, or could not get the monitor */
+	atomic_int failure;   /* the exit status in the latter case; otherwise -1 */
 };
 
 static int64_t within_lease_ns(const struct run_job *job, int64_t span_ms)
@@ -51,22 +53,13 @@ static bool leaves_abandoned(const struct run_job *job)
 
 /* ----- The session's thread ----- */
 
-/* Whether an enclosing run holds the monitor, so that each would wait for the other. A background
- * process that such a run has left behind is no longer enclosed. */
-static bool is_held_for_us(const dmonitor_session *session, const char *name)
+/* Whether the starter is stopped, as by Ctrl-Z. */
+static bool is_stopped(const struct run_job *job)
 {
-	const char *at = run_held_before();
-	char *wanted;
-	bool found = false;
+	siginfo_t info = { 0 };
 
-	if (asprintf(&wanted, " %s,%s,", name, dmonitor_server_id(session)) < 0)
-		return false;
-	while (!found && (at = strstr(at, wanted)) != NULL) {
-		at += strlen(wanted);
-		found = descendants_have_us((pid_t)strtol(at, NULL, 10));
-	}
-	free(wanted);
-	return found;
+	return waitid(P_PID, (id_t)job->starter, &info, WSTOPPED | WNOHANG | WNOWAIT) == 0 &&
+	       info.si_pid != 0;
 }
 
 /* Return -1 with the monitor held, or the exit status. */
@@ -88,13 +81,8 @@ static int acquire(const struct run_job *job, dmonitor_session **session, dmonit
 	    (error = dmonitor_open(*session, name, 0, monitor)) == 0) {
 		const int64_t timeout_ms = time_limit_enter_ms(&limit);
 
-		if (timeout_ms < 0 && is_held_for_us(*session, name)) {
-			fprintf(stderr,
-			        "dmonitor: an enclosing 'dmonitor run' already holds %s; waiting "
-			        "for it would deadlock\n",
-			        name);
+		if (timeout_ms < 0 && nesting_refuse(*session, name))
 			return EXIT_NO;
-		}
 		error = dmonitor_enter_for(*monitor, timeout_ms);
 	}
 	if (error == 0)
@@ -103,6 +91,26 @@ static int acquire(const struct run_job *job, dmonitor_session **session, dmonit
 		return line->busy_status;
 	fprintf(stderr, "dmonitor: %s\n", dmonitor_error(*session));
 	return exit_status_of(error);
+}
+
+/* As acquire(). A stopped run could not start its command, so it passes the monitor on, with the
+ * flag that it got, and queues again when it is continued. */
+static int acquire_while_running(const struct run_job *job, dmonitor_session **session,
+                                 dmonitor **monitor)
+{
+	const struct timespec pause = { .tv_nsec = STOPPED_MS * DMONITOR_NS_PER_MS };
+	int failure;
+
+	while ((failure = acquire(job, session, monitor)) < 0 && is_stopped(job)) {
+		if (dmonitor_last_grant(*monitor).abandoned)
+			dmonitor_abandon(session);
+		else
+			dmonitor_exit(*monitor);
+		dmonitor_disconnect(session);
+		while (is_stopped(job))
+			nanosleep(&pause, NULL);
+	}
+	return failure;
 }
 
 /* The clock is read first, so that a delay in between makes the deadline earlier. */
@@ -128,8 +136,20 @@ static bool is_command_gone(struct holder *holder)
 	return sem_clockwait(&holder->command_gone, CLOCK_MONOTONIC, &due) == 0;
 }
 
+/* The library's ${error} has the form "what happened: why". */
+static void note_loss(struct holder *holder, const char *error)
+{
+	const char *colon = strstr(error, ": ");
+
+	if (holder->lost)
+		return;
+	snprintf(holder->loss, sizeof(holder->loss), "%s", colon == NULL ? error : colon + 2);
+	holder->lost = true;
+	run_wake(getpid());
+}
+
 /* Each check also renews the lease, so nearly all of it remains when an outage begins. */
-static void hold(struct holder *holder, dmonitor *monitor)
+static void hold(struct holder *holder, const dmonitor_session *session, dmonitor *monitor)
 {
 	struct run_job *job = holder->job;
 
@@ -141,9 +161,8 @@ static void hold(struct holder *holder, dmonitor *monitor)
 		const int error = dmonitor_check(monitor);
 
 		if (error == ESTALE || error == EPERM) {
-			holder->lost = true;
-			run_wake(getpid());
-		} else if (!holder->stopped) {
+			note_loss(holder, dmonitor_error(session));
+		} else if (!is_stopped(job)) {
 			publish_deadline(job, monitor);
 		}
 	}
@@ -156,16 +175,16 @@ static void *use_session(void *argument)
 	dmonitor_session *session = NULL;
 	dmonitor *monitor = NULL;
 
-	holder->failure = acquire(job, &session, &monitor);
+	holder->failure = acquire_while_running(job, &session, &monitor);
 	if (holder->failure < 0) {
 		job->grant = dmonitor_last_grant(monitor);
 		job->counts_suspend = job->grant.counts_suspend;
 		snprintf(job->server_id, sizeof(job->server_id), "%s", dmonitor_server_id(session));
-		hold(holder, monitor);
+		hold(holder, session, monitor);
 		if (leaves_abandoned(job))
 			dmonitor_abandon(&session);
-		else
-			dmonitor_exit(monitor); /* unlike a disconnect, it outlasts an outage */
+		else /* unlike a disconnect, an exit outlasts an outage */
+			holder->released = dmonitor_exit(monitor) == 0;
 	}
 	dmonitor_disconnect(&session);
 	holder->done = true;
@@ -176,52 +195,47 @@ static void *use_session(void *argument)
 /* ----- The main thread ----- */
 
 /* Print the cause of a termination, if the user does not know it; return whether there is one. */
-static bool report(const struct run_job *job)
+static bool report(const struct holder *holder)
 {
+	const struct run_job *job = holder->job;
 	const enum run_cause cause = job->cause;
+	const char *effect = job->started ? "terminating the command" : "not starting the command";
 
 	if (cause == RUN_LOST)
-		fprintf(stderr,
-		        "dmonitor: lost monitor %s; terminating the command (this client was "
-		        "evicted or exceeded --max-hold-ms, or the server was unreachable or "
-		        "restarted)\n",
-		        job->line->words[0]);
+		fprintf(stderr, "dmonitor: lost monitor %s; %s (%s)\n", job->line->words[0], effect,
+		        holder->loss);
 	if (cause == RUN_EXPIRING)
 		fprintf(stderr,
-		        "dmonitor: lost monitor %s; terminating the command (the lease of %g s is "
-		        "running out because the server is unreachable or dmonitor was stopped; a "
-		        "longer --lease tolerates longer interruptions)\n",
-		        job->line->words[0], job->line->lease_s);
+		        "dmonitor: lost monitor %s; %s (the lease of %g s is running out because "
+		        "the server is unreachable, dmonitor was stopped, or the lease is shorter "
+		        "than 15 round trips; a longer --lease tolerates longer delays)\n",
+		        job->line->words[0], effect, job->line->lease_s);
 	return cause != RUN_NO_CAUSE;
 }
 
 /* Reap children, and return whether the command is gone, with all that has to go with it. */
-static bool reap(struct holder *holder, pid_t *starter)
+static bool reap(struct run_job *job)
 {
-	struct run_job *job = holder->job;
+	const pid_t starter = job->starter;
 	int status;
-	pid_t changed;
+	pid_t ended;
 
-	while ((changed = waitpid(-1, &status, WNOHANG | WUNTRACED | WCONTINUED)) > 0) {
-		if (changed != *starter)
-			continue;
-		holder->stopped = WIFSTOPPED(status);
-		if (WIFEXITED(status) || WIFSIGNALED(status))
-			*starter = 0;
-		if (WIFSIGNALED(status)) {
+	while ((ended = run_reap(job, &status)) > 0) {
+		if (ended == starter && WIFSIGNALED(status)) {
 			job->end_signal = WTERMSIG(status);
 			run_terminate(job, RUN_KILLED);
 		}
 	}
-	return job->kill_ns != 0 ? changed < 0 : *starter == 0;
+	return job->kill_ns != 0 ? ended < 0 : job->starter == 0;
 }
 
-static void supervise(struct holder *holder, pid_t starter)
+static void supervise(struct holder *holder)
 {
 	struct run_job *job = holder->job;
 	bool reported = false;
 
-	while (!reap(holder, &starter)) {
+	while (!reap(job)) {
+		const pid_t starter = job->starter;
 		struct run_signal received;
 		int64_t due_ns;
 
@@ -230,13 +244,13 @@ static void supervise(struct holder *holder, pid_t starter)
 		due_ns = run_enforce(job, RUN_HOLDER);
 		if (starter != 0)
 			run_wake(starter);
-		reported = reported || report(job);
+		reported = reported || report(holder);
 		received = run_wait(job, RUN_HOLDER, due_ns);
 		if (starter != 0)
 			run_relay(starter, received);
 	}
 	if (!reported)
-		report(job);
+		report(holder);
 }
 
 /* If the release does not arrive, the lease expires and the next owner is told of a crash. Only a
@@ -257,6 +271,11 @@ static void release(struct holder *holder)
 		    due_ns > run_now_ns(job) + GOODBYE_MS * DMONITOR_NS_PER_MS)
 			due_ns = run_now_ns(job) + GOODBYE_MS * DMONITOR_NS_PER_MS;
 	}
+	if (!leaves_abandoned(job) && !holder->released)
+		fprintf(stderr,
+		        "dmonitor: warning: the server did not confirm the release of %s; unless "
+		        "the release arrived, the next owner will see a crash\n",
+		        job->line->words[0]);
 }
 
 static int exit_status(struct run_job *job)
@@ -294,7 +313,7 @@ int run_holder(struct run_job *job)
 		return EXIT_NO;
 	}
 	pthread_detach(thread);
-	supervise(&holder, starter);
+	supervise(&holder);
 	if (job->deadline_ns != 0)
 		release(&holder);
 	return holder.failure >= 0 ? holder.failure : exit_status(job);

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "../clock.h"
@@ -27,13 +28,6 @@ static sigset_t awaited(void)
 		sigaddset(&signals, awaited_numbers[i]);
 	sigaddset(&signals, SIGRTMIN); /* carries a relayed signal */
 	return signals;
-}
-
-const char *run_held_before(void)
-{
-	const char *held = getenv(RUN_HELD_VARIABLE);
-
-	return held == NULL ? "" : held;
 }
 
 void run_take_signals(struct run_job *job)
@@ -85,7 +79,25 @@ pid_t run_spawn(struct run_job *job, enum run_role role)
 	}
 	if (child >= 0)
 		job->processes[role] = child == 0 ? getpid() : child;
+	if (child > 0 && role == RUN_STARTER)
+		job->starter = child;
 	return child;
+}
+
+/* An ID is withdrawn while its process is still a zombie, before the kernel can reuse it. */
+pid_t run_reap(struct run_job *job, int *status)
+{
+	siginfo_t info = { 0 };
+
+	if (waitid(P_ALL, 0, &info, WEXITED | WNOHANG | WNOWAIT) != 0)
+		return -1;
+	if (info.si_pid == 0)
+		return 0;
+	if (info.si_pid == job->command)
+		job->command = 0;
+	if (info.si_pid == job->starter)
+		job->starter = 0;
+	return waitpid(info.si_pid, status, 0);
 }
 
 void run_wake(pid_t process)
@@ -164,6 +176,19 @@ void run_relay(pid_t child, struct run_signal received)
 		kill(child, received.number); /* the user's limit of queued signals is reached */
 }
 
+/* A stopped process could not handle SIGTERM, so SIGCONT follows. It also wakes the holder and the
+ * starter. */
+static void signal_command(const struct run_job *job, int number)
+{
+	pid_t starter;
+
+	descendants_signal(number, job->command, job->processes, RUN_ROLES);
+	descendants_signal(SIGCONT, job->command, NULL, 0);
+	starter = job->starter;
+	if (starter != 0 && starter != getpid())
+		kill(starter, SIGCONT);
+}
+
 void run_terminate(struct run_job *job, enum run_cause cause)
 {
 	enum run_cause no_cause = RUN_NO_CAUSE;
@@ -173,9 +198,7 @@ void run_terminate(struct run_job *job, enum run_cause cause)
 	if (!atomic_compare_exchange_strong(&job->kill_ns, &never,
 	                                    run_now_ns(job) + job->kill_after_ns))
 		return;
-	descendants_signal(SIGTERM, job->processes, RUN_ROLES);
-	/* A stopped process could not handle SIGTERM. This also wakes the holder and starter. */
-	descendants_signal(SIGCONT, NULL, 0);
+	signal_command(job, SIGTERM);
 }
 
 int64_t run_enforce(struct run_job *job, enum run_role role)
@@ -199,7 +222,6 @@ int64_t run_enforce(struct run_job *job, enum run_role role)
 		kill_ns = deadline_ns;
 	if (now_ns < kill_ns)
 		return kill_ns;
-	descendants_signal(SIGKILL, job->processes, RUN_ROLES);
-	descendants_signal(SIGCONT, NULL, 0);
+	signal_command(job, SIGKILL);
 	return run_now_ns(job) + AGAIN_MS * DMONITOR_NS_PER_MS;
 }

@@ -35,6 +35,8 @@ struct run_job {
 	sigset_t mask, ignored; /* as inherited; the command gets them back */
 	pid_t processes[RUN_ROLES];
 	bool shares_descriptors;
+	/* For signals that must not depend on /proc. 0: not started, or its ID may be reused. */
+	_Atomic pid_t starter, command;
 
 	/* The holder writes these three before the first deadline. */
 	struct dmonitor_grant grant;
@@ -50,18 +52,15 @@ struct run_job {
 	atomic_int end_signal; /* if not 0, the guard ends by this signal */
 };
 
-/* In the command's environment: the monitors that enclosing runs hold, each as " NAME,SERVER,PID"
- * with the holder's process ID. */
-#define RUN_HELD_VARIABLE "DMONITOR_HELD"
-
-const char *run_held_before(void);
-
 /* Block the signals that run_wait() receives, and note the inherited state in ${job}. */
 void run_take_signals(struct run_job *job);
 void run_restore_signals(const struct run_job *job);
 
 /* As fork(), for the process of ${role}. The caller must have only one thread. */
 pid_t run_spawn(struct run_job *job, enum run_role role);
+
+/* As waitpid() for any child, with WNOHANG. */
+pid_t run_reap(struct run_job *job, int *status);
 
 /* Make run_wait() return in ${process}, unless that is stopped. */
 void run_wake(pid_t process);

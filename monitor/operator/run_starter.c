@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "../clock.h"
+#include "nesting.h"
 
 /* One kill(1) or pkill(1) can reach several of our processes, and the starter waits so long for the
  * other copies. It waits longer after its own copy, which precedes the relayed ones. */
@@ -32,10 +33,10 @@ static bool set_environment(const struct run_job *job)
 	bool done;
 
 	snprintf(token, sizeof(token), "%" PRIu64, job->grant.token);
-	if (asprintf(&held, "%s %s,%s,%d", run_held_before(), job->line->words[0], job->server_id,
+	if (asprintf(&held, "%s %s,%s,%d", nesting_held(), job->line->words[0], job->server_id,
 	             (int)job->processes[RUN_HOLDER]) < 0)
 		return false;
-	done = setenv(RUN_HELD_VARIABLE, held, 1) == 0 && setenv("DMONITOR_TOKEN", token, 1) == 0 &&
+	done = setenv(NESTING_VARIABLE, held, 1) == 0 && setenv("DMONITOR_TOKEN", token, 1) == 0 &&
 	       (job->grant.abandoned ? setenv("DMONITOR_ABANDONED", "1", 1)
 	                             : unsetenv("DMONITOR_ABANDONED")) == 0;
 	free(held);
@@ -49,6 +50,7 @@ static _Noreturn void execute(struct run_job *job)
 
 	/* Nothing else would end the command if all our processes were killed at once. */
 	prctl(PR_SET_PDEATHSIG, SIGKILL);
+	job->command = getpid();
 	if (getppid() != job->processes[RUN_STARTER] || job->kill_ns != 0)
 		_exit(EXIT_NO);
 	run_restore_signals(job);
@@ -126,7 +128,7 @@ static bool reap(struct starter *starter)
 	int status;
 	pid_t ended;
 
-	while ((ended = waitpid(-1, &status, WNOHANG)) > 0) {
+	while ((ended = run_reap(job, &status)) > 0) {
 		if (ended != starter->command)
 			continue;
 		starter->command = -1;

@@ -9,8 +9,10 @@
 #include <unistd.h>
 
 #include "../client/ownership.h"
+#include "nesting.h"
 
-/* Connect to the server and enter the monitor. The caller disconnects in any case. */
+/* Connect to the server and enter the monitor. The caller disconnects in any case. EDEADLK: the
+ * error has been printed. */
 static int enter(const struct command_line *line, const struct time_limit *limit,
                  dmonitor_session **session, dmonitor **monitor)
 {
@@ -22,6 +24,8 @@ static int enter(const struct command_line *line, const struct time_limit *limit
 		error = dmonitor_open(*session, line->words[0], 0, monitor);
 	if (error != 0)
 		return error;
+	if (time_limit_enter_ms(limit) < 0 && nesting_refuse(*session, line->words[0]))
+		return EDEADLK;
 	dmonitor_keep_abandoned(*monitor);
 	return dmonitor_enter_for(*monitor, time_limit_enter_ms(limit));
 }
@@ -170,7 +174,12 @@ int variables_write(const struct command_line *line, const struct dmonitor_varia
 		                                        changes[i].size_bytes);
 	if (error == 0)
 		error = exit_in_time(monitor, &limit);
-	if (error != 0)
+	if (error == EMSGSIZE && !changes->unset)
+		fprintf(stderr,
+		        "dmonitor: cannot set variable %s of %s: the value (%zu bytes) exceeds the "
+		        "server's limit, --max-variable-bytes (at most 1 MiB, including names)\n",
+		        changes->name, line->words[0], changes->size_bytes);
+	else if (error != 0 && error != EDEADLK)
 		fprintf(stderr, "dmonitor: %s\n", dmonitor_error(session));
 	dmonitor_disconnect(&session);
 	if (error == 0)

@@ -21,7 +21,8 @@ static const struct addition fields[] = {
 };
 
 /* These cannot match inside a JSON string, where quotes are escaped. */
-static const struct addition counters[] = { { ",\"loans\":0,\"recalls\":0", 3 }, { NULL, 0 } };
+#define LOAN_COUNTERS ",\"loans\":0,\"recalls\":0"
+#define ABANDONED     ",\"abandoned\":true"
 
 /* Overwrite the last character of the last string that ends before ${end}. */
 static void rename_before(char *request, const char *end)
@@ -53,15 +54,20 @@ void record_legacy_request(int64_t version, char *request, size_t size_bytes)
 			rename_before(request, value.text);
 }
 
+/* Remove the first ${length} bytes of each occurrence of ${text}. */
+static void remove_all(struct dmonitor_text *replies, const char *text, size_t length)
+{
+	for (char *at = replies->bytes; (at = strstr(at, text)) != NULL;) {
+		memmove(at, at + length, strlen(at + length) + 1);
+		replies->length -= length;
+	}
+}
+
 void record_legacy_replies(int64_t version, struct dmonitor_text *replies)
 {
-	for (const struct addition *counter = counters; counter->text != NULL; counter++) {
-		const size_t length = strlen(counter->text);
-		char *at = replies->bytes;
-
-		while (counter->version > version && (at = strstr(at, counter->text)) != NULL) {
-			memmove(at, at + length, strlen(at + length) + 1);
-			replies->length -= length;
-		}
-	}
+	if (version < 3)
+		remove_all(replies, LOAN_COUNTERS, strlen(LOAN_COUNTERS));
+	/* Grants always had this flag. Only in the reply to STATUS does `owner` follow it. */
+	if (version < 6)
+		remove_all(replies, ABANDONED ",\"owner\":", strlen(ABANDONED));
 }

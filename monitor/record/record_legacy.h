@@ -11,7 +11,7 @@
  * did not know. The decoder then refuses or ignores them, as that server did. */
 void record_legacy_request(int64_t version, char *request, size_t size_bytes);
 
-/* Remove from encoded ${replies} the counters that such a server did not report. */
+/* Remove from encoded ${replies} the fields that such a server did not report. */
 void record_legacy_replies(int64_t version, struct dmonitor_text *replies);
 
 #endif

@@ -257,6 +257,24 @@ def test_a_ghost(record, index, line):
 
 
 @recorded
+def test_status_reports_abandoned_from_record_version_6_on(server):
+    with Polling(server.tcp, "crashed") as client:
+        client.enter("m")
+        client.do("EVICT")
+    has(status(server, "m"), abandoned=True)
+    with Polling(server.tcp, "next") as client:
+        has(client.enter("m"), abandoned=True)
+    path = os.path.join(server.folder, "changed")
+    with open(os.path.join(server.folder, "record")) as file:
+        text = file.read()
+    for version, reported in (6, True), (6, False), (5, True), (5, False):
+        changed = text.replace('"version":6', f'"version":{version}')
+        with open(path, "w") as file:
+            file.write(changed if reported else changed.replace('"abandoned":true,"owner"', '"owner"'))
+        must_say(path, 0 if reported == (version == 6) else 1)
+
+
+@recorded
 def test_a_reworded_error_message_is_accepted(server):
     """Another release may have written the record, or a part of it."""
     record = Record(server)

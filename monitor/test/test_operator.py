@@ -293,11 +293,24 @@ def test_get_reads_a_monitor_at_its_limits(server):
     same(said(server, "get", "large", "x") == value, True)
 
 
+def test_show_reports_a_pending_abandoned_flag(server):
+    def shown(monitor):
+        return ("\nabandoned  " in command(server, "show", monitor).stdout,
+                json.loads(command(server, "show", "--json", monitor).stdout).get("abandoned"))
+
+    for monitor, values in {**INSPECTED, "empty": {}}.items():
+        abandon(server, monitor, values)
+        same(shown(monitor), (True, True), monitor)
+        same(is_abandoned(server, monitor), True)
+        same(shown(monitor), (False, None), monitor)
+
+
 def test_set_and_unset_leave_abandoned_for_the_next_owner(server):
     abandon(server, "m", {"x": b"1"})
     said(server, "set", "m", "y", "2")
     said(server, "unset", "m", "x")
-    same(command(server, "set", "m", "y", input="v" * 2 ** 21).returncode, 1)
+    done = command(server, "set", "m", "y", input="v" * 2 ** 21)
+    same((done.returncode, "the value (2097152 bytes) exceeds the server's limit" in done.stderr), (1, True), done.stderr)
     same((said(server, "get", "m"), is_abandoned(server, "m")), ("y\n", True))
     said(server, "set", "m", "y", "3")
     same(is_abandoned(server, "m"), False)
@@ -493,7 +506,10 @@ def test_mistakes_are_named(server):
         (["show"], "usage: dmonitor show MONITOR\n"),
         (["ping", "it"], "usage: dmonitor ping\n"),
         (["run", "no name", "true"], "invalid monitor name"),
-        (["show", "no name"], "A name must be 1 to 128 characters"),
+        (["show", "no name"], 'invalid monitor name "no name"'),
+        (["run", "", "true"], 'invalid monitor name ""'),
+        (["set", "v", "n", "-5"], 'put "--" before'),
+        (["keygen", f"{server.folder}/keys", "no name"], "'keygen' ignores --server\n"),
         (["--server", "tcp://127.0.0.1:1?keys=a", "ping"],
          "?keys= requires an encrypted endpoint; use curve+tcp://127.0.0.1:1?keys=a"),
         (["get", "no name"], "invalid monitor name"),

@@ -14,6 +14,7 @@ import sys
 import termios
 import threading
 from concurrent.futures import ThreadPoolExecutor
+from types import SimpleNamespace
 
 sys.dont_write_bytecode = True
 
@@ -138,9 +139,91 @@ def test_the_command_is_gone_before_the_lease_expires(server):
         job.send(signal.SIGCONT, "guard")
         code, output, errors = job.finish()
         same((code, output, "the lease of 2 s is running out" in errors), (1, "term\n", True), f"{fault}: {errors}")
+        same("round trips" in errors, True, errors)
         same("--kill-after 60 needs a --lease of at least 120" in errors, fault == "patient", errors)
 
     side_by_side(scenario, ["partition", "tunnel", "patient", *stops])
+
+
+def test_without_a_usable_proc_the_command_is_still_gone_before_the_lease_expires(server):
+    """The shell is process 1 of the new PID namespace, so that the namespace outlives the run."""
+    if subprocess.run(["unshare", "-Urmpf", "mount", "-t", "tmpfs", "none", "/proc"], capture_output=True).returncode != 0:
+        print("skipped: a run without /proc needs user namespaces")
+        return
+    setups = {"missing": "mount -t tmpfs none /proc", "foreign": "true"}
+    script = """import fcntl, signal, sys
+fcntl.flock(file := open(sys.argv[1], "w"), fcntl.LOCK_EX)
+signal.signal(signal.SIGTERM, lambda *_: print("term", flush=True))
+print("ready", flush=True)
+sys.stdin.read()"""
+
+    def scenario(name):
+        relay = Relay(server)
+        with subprocess.Popen(["unshare", "-Urmpf", "sh", "-c", setups[name] + '; "$@"; exit $?', "-", TOOL, "--server", relay.tcp,
+                               "run", "--lease", "2", name, sys.executable, "-S", "-c", script, os.path.join(server.folder, name)],
+                              stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as process:
+            same(process.stdout.readline(), "ready\n")
+            relay.silent = True
+            same(successor(server, name), ["1"], name)
+            output, errors = process.communicate(timeout=30)
+        same((process.returncode, output, "warning: /proc is missing or" in errors), (1, "term\n", True), errors)
+
+    side_by_side(scenario, list(setups))
+
+
+def test_a_run_that_is_stopped_in_the_entry_queue_passes_the_monitor_on(server):
+    def is_stopped(process):
+        with open(f"/proc/{process}/stat") as stat:
+            return stat.read().rpartition(")")[2].split()[0] == "T"
+
+    for crash, flag in (False, "clean"), (True, "1"):
+        owner = Job(server, "m", "sh", "-c", "echo $PPID; exec cat")
+        with subprocess.Popen([TOOL, "--server", server.tcp, "run", "--lease", "3600", "m", "echo", "ran"], text=True,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, start_new_session=True) as process:
+            try:
+                in_line(server, "m")
+                holder = int(status(server, "m")["line"][0]["id"].split("-")[-2])
+                with open(f"/proc/{holder}/task/{holder}/children") as children:
+                    starter = int(children.read())
+                os.killpg(process.pid, signal.SIGSTOP)
+                until(lambda: is_stopped(starter), "the run is stopped")
+                if crash:
+                    owner.send(signal.SIGKILL, "guard")
+                    same(owner.line(), "", "the command is terminated before its input ends")
+                owner.finish()
+                same(successor(server, "m", "--timeout", "10"), [flag])
+            finally:
+                os.killpg(process.pid, signal.SIGCONT)
+            same((process.communicate(timeout=30)[0], process.returncode), ("ran\n", 0))
+
+
+def test_an_unconfirmed_release_causes_a_warning(server):
+    relay = Relay(server)
+    job = Job(relay, "--lease", "2", "m", "sh", "-c", "echo $PPID; exec cat")
+    relay.silent = True
+    code, _, errors = job.finish()
+    same((code, "warning: the server did not confirm the release of m" in errors), (0, True), errors)
+    same(successor(server, "m"), ["1"])
+
+
+def test_a_revoked_key_is_named_as_the_cause_of_a_loss(server):
+    def keygen(*words):
+        subprocess.run([TOOL, "keygen", *words], cwd=server.folder, check=True, capture_output=True)
+
+    for words in ["keys"], ["keys", "ann"], ["keys", "bob"]:
+        keygen(*words)
+    with subprocess.Popen([server.program, "--bind", "curve+tcp://127.0.0.1:*?keys=keys"], cwd=server.folder, text=True,
+                          stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as guarded:
+        try:
+            endpoint = guarded.stdout.readline().split()[1].partition("?")[0]
+            job = Job(SimpleNamespace(tcp=f"{endpoint}?keys={server.folder}/ann.keys"), "m", "sh", "-c", "echo $PPID; exec cat")
+            keygen("--revoke", "keys", "ann")
+            guarded.send_signal(signal.SIGHUP)
+            same(job.process.wait(20), 1)
+            errors = job.finish()[2]
+            same("lost monitor m" in errors and "key" in errors, True, errors)
+        finally:
+            guarded.terminate()
 
 
 def test_a_short_outage_disturbs_neither_the_command_nor_its_release(server):
@@ -371,6 +454,15 @@ def test_run_does_not_wait_for_itself(server):
     done = command(server, "run", "a", "--", *program, "b", "--", *program, "a", "--", "echo", "no")
     same((done.returncode, done.stdout, "waiting for it would deadlock" in done.stderr), (1, "", True), done.stderr)
     same(said(server, "run", "a", "--", *program, "aa", "--", "echo", "yes"), "yes\n")
+
+
+def test_set_and_unset_do_not_wait_for_an_enclosing_run(server):
+    for endpoint in server.tcp, server.tcp.replace("127.0.0.1", "localhost"), server.ipc:
+        for words in ["set", "a", "v", "1"], ["unset", "a", "v"], ["run", "a", "true"]:
+            done = command(server, "run", "a", "timeout", "10", TOOL, "--server", endpoint, *words)
+            same((done.returncode, done.stderr),
+                 (1, "dmonitor: an enclosing 'dmonitor run' already holds a; waiting for it would deadlock\n"))
+    said(server, "run", "a", TOOL, "--server", server.tcp, "set", "b", "v", "1")
 
 
 def test_run_is_known_by_its_command(server):

@@ -302,6 +302,7 @@ struct dmonitor_status_report {
 	uint64_t loans;        /* monitors that were lent, */
 	uint64_t recalls;      /* and times that one was asked for */
 	bool has_monitor;
+	bool abandoned; /* the flag is pending for the next owner */
 	bool has_owner;
 	size_t line_length;
 	size_t waiters_length;

@@ -95,6 +95,8 @@ void dmonitor_json_add_report(struct dmonitor_text *json,
 	add_counters(json, "errors", report->errors, DMONITOR_CODE_COUNT, code_word);
 	if (!report->has_monitor)
 		return;
+	if (report->abandoned)
+		dmonitor_json_add_bool(json, "abandoned", true);
 	add_owner(json, report->has_owner ? &report->owner : NULL);
 	add_clients(json, "line", report->clients, report->line_count);
 	add_clients(json, "waiters", report->clients + report->line_count,
