@@ -191,6 +191,14 @@ def blocks(pid, number):
     return bool(int(mask, 16) >> (number - 1) & 1)
 
 
+def is_stopped(pid):
+    try:
+        with open(f"/proc/{pid}/stat") as file:
+            return file.read().rpartition(") ")[2].startswith("T")
+    except OSError:
+        return False
+
+
 def test_who_interrupts_twice_does_not_wait():
     with Place("[scenario a]\nproduce_time = 10 ms\nitems = 10000\n") as place:
         program = place.start()
@@ -204,7 +212,10 @@ def test_who_interrupts_twice_does_not_wait():
         until(lambda: not blocks(pid, signal.SIGINT), "the first is heard")
         program.signal(signal.SIGINT)
         program.ends(-signal.SIGINT)
-        os.kill(server, signal.SIGCONT)
+        # The kernel continues an orphaned process group itself. A second SIGCONT could cancel the stop that
+        # LeakSanitizer waits for when the server exits.
+        if is_stopped(server):
+            os.kill(server, signal.SIGCONT)
         until(lambda: not any(name_of(child) for child in children), "nothing is left")
 
 
