@@ -146,17 +146,13 @@ int workers_start(const struct workers_plan *plan, struct workers **result)
 	workers->gate_bytes = sizeof(struct gate) + plan->count * sizeof(_Atomic uint32_t);
 	workers->gate = mmap(NULL, workers->gate_bytes, PROT_READ | PROT_WRITE,
 	                     MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-	if (workers->gate == MAP_FAILED) {
-		error = errno;
-		goto err0;
-	}
-	if ((workers->news_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) == -1) {
-		error = errno;
-		goto err1;
-	}
+	workers->news_fd =
+	    workers->gate == MAP_FAILED ? -1 : eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+	error = workers->news_fd == -1 ? errno : 0;
 	workers->children = calloc(plan->count + 1, sizeof(*workers->children));
 	workers->polled = calloc(plan->count + 2, sizeof(*workers->polled));
-	error = workers->children == NULL || workers->polled == NULL ? ENOMEM : 0;
+	if (error == 0 && (workers->children == NULL || workers->polled == NULL))
+		error = ENOMEM;
 	for (size_t i = 0; error == 0 && i < plan->count; i++)
 		workers->children[i].life_fd = -1;
 	for (size_t i = 0; error == 0 && i < plan->count; i++)
@@ -167,12 +163,6 @@ int workers_start(const struct workers_plan *plan, struct workers **result)
 	}
 	*result = workers;
 	return 0;
-
-err1:
-	munmap(workers->gate, workers->gate_bytes);
-err0:
-	free(workers);
-	return error;
 }
 
 /* Be ready for the next start: the one waited for before, unless that has come. */
@@ -440,6 +430,10 @@ void workers_free(struct workers **address)
 	*address = NULL;
 	if (workers == NULL)
 		return;
+	/* Stop all first, or the later ones would react to the deaths of the earlier ones. */
+	for (size_t i = 0; workers->children != NULL && i < workers->plan.count; i++)
+		if (workers->children[i].pid != 0)
+			workers_kill(workers, i, SIGSTOP);
 	for (size_t i = 0; workers->children != NULL && i < workers->plan.count; i++)
 		end(&workers->children[i]);
 	free(workers->polled);

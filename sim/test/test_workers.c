@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -29,6 +30,7 @@ struct shared {
 	int64_t began_ns[WORKERS];
 	int64_t second_ns[WORKERS];
 	pid_t pids[WORKERS];
+	bool saw_a_death;
 };
 
 static struct shared *shared;
@@ -487,10 +489,39 @@ static void failure_of_who_is_not_needed_is_told(void **state)
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, make_shared, check_nobody_left)
 
+/* The first worker holds a lock, and the others notice when it dies. */
+static int watch_the_first(void *context, size_t index, struct worker *self)
+{
+	FILE *program = fopen("/proc/self/exe", "r");
+
+	(void)context;
+	if (program == NULL || (index == 0 && flock(fileno(program), LOCK_EX) != 0))
+		return 1;
+	worker_ready(self);
+	if (index == 0)
+		pause();
+	shared->saw_a_death = flock(fileno(program), LOCK_SH) == 0;
+	return fclose(program);
+}
+
+static void no_worker_sees_the_others_being_killed(void **state)
+{
+	(void)state;
+	for (int round = 0; round < 20; round++) {
+		struct workers *workers = start(watch_the_first);
+
+		assert_int_equal(workers_await_ready(workers, long_ns), 0);
+		workers_go(workers, dmonitor_clock_now_ns());
+		workers_free(&workers);
+		assert_false(shared->saw_a_death);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(all_start_at_one_instant_and_again_at_another),
+		TEST(no_worker_sees_the_others_being_killed),
 		TEST(who_is_not_ready_any_more_is_waited_for),
 		TEST(start_that_came_meanwhile_is_not_missed),
 		TEST(failure_before_the_start_is_told_at_once),
