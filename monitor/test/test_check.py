@@ -275,6 +275,18 @@ def test_status_reports_abandoned_from_record_version_6_on(server):
 
 
 @recorded
+def test_an_older_server_ignored_the_address_in_hello(server):
+    with Push(server.tcp, "new", address="none"), open(os.path.join(server.folder, "record")) as file:
+        text = file.read()
+    path = os.path.join(server.folder, "changed")
+    for version, reported in (6, True), (6, False), (5, True), (5, False):
+        changed = text.replace('"version":6', f'"version":{version}')
+        with open(path, "w") as file:
+            file.write(changed if reported else changed.replace('"release":"lease",', ""))
+        must_say(path, 0 if reported == (version == 6) else 1)
+
+
+@recorded
 def test_a_reworded_error_message_is_accepted(server):
     """Another release may have written the record, or a part of it."""
     record = Record(server)

@@ -293,6 +293,32 @@ def test_get_reads_a_monitor_at_its_limits(server):
     same(said(server, "get", "large", "x") == value, True)
 
 
+def release_rules(server):
+    """What show reports for the library, a client that hides its address, and a client without an address."""
+    with dmonitor.Lock("a", server.tcp), Push(server.tcp, "b", address="none") as hidden, Push(server.tcp, "c") as old:
+        hidden.enter("b")
+        old.enter("c")
+        return [re.search(r"^release +(\w+):", said(server, "show", monitor), re.MULTILINE)[1] for monitor in "abc"]
+
+
+def test_show_reports_the_release_rule_and_a_disconnection(server):
+    same(release_rules(server), ["direct", "lease", "grace"])
+    with Push(server.tcp, "gone", lease_ms=3600000, address="none") as client:
+        client.enter("m")
+        client.socket.close()
+    until(lambda: "disconnected: " in said(server, "show", "m"), "the server sees the close")
+
+
+@options("--lease-only")
+def test_a_lease_only_server_has_one_rule(server):
+    same(release_rules(server), 3 * ["lease"])
+
+
+@options("--resume-ms", "50")
+def test_an_explicit_grace_period_applies_to_all_clients(server):
+    same(release_rules(server), 3 * ["grace"])
+
+
 def test_show_reports_a_pending_abandoned_flag(server):
     def shown(monitor):
         return ("\nabandoned  " in command(server, "show", monitor).stdout,

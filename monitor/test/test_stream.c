@@ -1,5 +1,7 @@
 /* test_stream.c: a connection's bytes as messages and back, however they are cut; and endpoints. */
 #include <errno.h>
+#include <netinet/in.h>
+#include <poll.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -278,10 +280,54 @@ static void several_endpoints_are_cut_where_the_next_one_begins(void **state)
 	assert_null(endpoint_cut(&rest));
 }
 
+/* Close the far end of a TCP connection, and let the stream see that; ${writes}: by a write. */
+static void close_over_tcp(struct stream *stream, bool reset, bool writes)
+{
+	struct sockaddr_in address = { .sin_family = AF_INET,
+		                       .sin_addr.s_addr = htonl(INADDR_LOOPBACK) };
+	const struct linger linger = { .l_onoff = reset };
+	const int listener = socket(AF_INET, SOCK_STREAM, 0), far = socket(AF_INET, SOCK_STREAM, 0);
+	socklen_t size_bytes = sizeof(address);
+	struct pollfd near = { .events = POLLIN };
+
+	assert_int_equal(bind(listener, (struct sockaddr *)&address, size_bytes), 0);
+	assert_int_equal(listen(listener, 1), 0);
+	assert_int_equal(getsockname(listener, (struct sockaddr *)&address, &size_bytes), 0);
+	assert_int_equal(connect(far, (struct sockaddr *)&address, size_bytes), 0);
+	near.fd = accept(listener, NULL, NULL);
+	close(listener);
+	*stream = (struct stream){ .descriptor = -1 };
+	assert_int_equal(stream_open(stream, near.fd), 0);
+	assert_int_equal(stream_close_cause(stream, true), DMONITOR_CLOSE_UNCLEAR);
+	assert_int_equal(setsockopt(far, SOL_SOCKET, SO_LINGER, &linger, sizeof(linger)), 0);
+	close(far);
+	assert_int_equal(poll(&near, 1, 20000), 1);
+	if (writes)
+		assert_int_equal(stream_flush(stream), ECONNRESET);
+	assert_int_equal(stream_read(stream), 0);
+}
+
+static void a_reset_is_not_eof_even_if_a_write_consumed_it(void **state)
+{
+	struct stream stream;
+
+	(void)state;
+	close_over_tcp(&stream, false, false);
+	assert_int_equal(stream_close_cause(&stream, false), DMONITOR_CLOSE_EOF);
+	stream_close(&stream);
+	for (int writes = 0; writes < 2; writes++) {
+		close_over_tcp(&stream, true, writes);
+		assert_int_equal(stream_close_cause(&stream, false), DMONITOR_CLOSE_UNCLEAR);
+		assert_int_equal(stream_close_cause(&stream, true), DMONITOR_CLOSE_LOCAL);
+		stream_close(&stream);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(several_endpoints_are_cut_where_the_next_one_begins),
+		cmocka_unit_test(a_reset_is_not_eof_even_if_a_write_consumed_it),
 		cmocka_unit_test(a_message_is_whole_however_it_comes),
 		cmocka_unit_test(an_answer_goes_the_way_of_its_request),
 		cmocka_unit_test(what_has_no_empty_frame_or_a_long_way_is_no_request),
