@@ -38,7 +38,6 @@ struct factors {
 	int64_t duration_ns; /* 0: until all items are through */
 	int64_t lease_ns;
 	int64_t resume_ns;
-	int64_t resume_is_set; /* by the scenario, and not by default */
 	int64_t fault_interval_ns;
 	int64_t overlap; /* of faults: enum overlap */
 	int64_t record;  /* enum record */

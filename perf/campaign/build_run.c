@@ -104,8 +104,7 @@ void build_run_print(const char *suite, const struct point *point, int64_t seed,
 			continue;
 		keys_load(&keys[i], &point->factors, &value);
 		keys_print(&keys[i], &value, text);
-		if (is_worth_saying(&keys[i], &value, &point->factors, &said) ||
-		    (keys[i].offset == offsetof(struct factors, resume_ns) && said.resume_is_set))
+		if (is_worth_saying(&keys[i], &value, &point->factors, &said))
 			fprintf(out, "%s = %s\n", keys[i].name, text);
 	}
 }

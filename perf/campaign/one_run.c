@@ -28,6 +28,14 @@
 /* How long another system's server may take to start. */
 #define OTHER_SERVER_NS (60 * DMONITOR_NS_PER_S)
 
+/* A fault run crashes workers behind its proxy, where the server would wait for a lease. In other
+ * runs the default of `resume` selects the server's own release rules. */
+static bool fixes_grace_period(const struct factors *factors)
+{
+	return factors->resume_ns != 50 * DMONITOR_NS_PER_MS ||
+	       workload_run_kind(factors) == RUN_WITH_FAULTS;
+}
+
 /* Start a monitor_server at ${bind}. */
 static int start_own(struct run *run, const char *bind, char error[KEYS_SENTENCE_BYTES])
 {
@@ -36,10 +44,7 @@ static int start_own(struct run *run, const char *bind, char error[KEYS_SENTENCE
 	         (long long)(run->factors->resume_ns / DMONITOR_NS_PER_MS));
 	sentence(tenure, sizeof(tenure), "%lld", (long long)(run->factors->tenure_ns / 1000));
 	const char *arguments[11] = { "--resume-ms", resume };
-	/* A fault run crashes workers behind its proxy, where the server would wait for a lease. */
-	size_t count =
-	    run->factors->resume_is_set || workload_run_kind(run->factors) == RUN_WITH_FAULTS ? 2
-	                                                                                      : 0;
+	size_t count = fixes_grace_period(run->factors) ? 2 : 0;
 	if (run->recording != NULL) {
 		arguments[count++] = "--record";
 		arguments[count++] = recording_server_file(run->recording);

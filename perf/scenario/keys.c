@@ -216,9 +216,9 @@ static const struct key scenario_keys[] = {
 	{ "resume", SCENARIO(resume_ns), TIME(DMONITOR_NS_PER_MS, 60 * DMONITOR_NS_PER_S),
 	  .multiple = DMONITOR_NS_PER_MS, .sweepable = true, .fallback = "50 ms",
 	  .help = "Reconnect grace period of a server that the harness starts: the time that a "
-	          "disconnected worker has to reconnect before its session is closed. The default "
-	          "applies only to a run with faults; other runs use the server's own release "
-	          "rules unless the scenario sets this key." },
+	          "disconnected worker has to reconnect before its session is closed. In a run "
+	          "without faults, holders or a record, the value 50 ms selects the server's "
+	          "default release rules instead." },
 	{ "record", SCENARIO(record), WORD(records), .sweepable = true, .fallback = "no",
 	  .help = "`yes` makes the server that the harness starts record every event. In a run "
 	          "with a `duration`, the workers also record their calls. The run fails if "

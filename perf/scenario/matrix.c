@@ -94,8 +94,6 @@ static size_t choose(const struct scenario *scenario, size_t number, struct fact
 	for (size_t i = 0; i < count; i++) {
 		const struct axis *values = scenario_values(scenario, &keys[i]);
 		keys_store(&keys[i], &values->values[chosen[values - scenario->axes]], factors);
-		if (keys[i].offset == offsetof(struct factors, resume_ns))
-			factors->resume_is_set = values->own || values->place.line > 0;
 	}
 	return number;
 }

@@ -102,9 +102,9 @@ def a_killed_holder_is_as_known():
             true(after_s > LEASE_S / 4, f"{engine} went on after {after_s} s, which no lease explains")
 
 
-def an_explicit_grace_period_applies_even_if_it_is_the_default():
-    _, rows = measure("grace", "[scenario death]\nworkload = killed_holder\nkills = 1\nresume = 50 ms\n")
-    true(int(rows[0]["gone_on_median_ns"]) >= 50e6, "the server did not wait for the grace period")
+def the_key_resume_sets_a_grace_period():
+    _, rows = measure("grace", "[scenario death]\nworkload = killed_holder\nkills = 1\nresume = 200 ms\n")
+    true(int(rows[0]["gone_on_median_ns"]) >= 200e6, "the server did not wait for the grace period")
 
 
 def a_stopped_holder_costs_its_lease_or_all():
@@ -308,7 +308,7 @@ def work_of(engine):
 
 
 check([*(work_of(engine) for engine in ["local", "sysv", "nats", *OTHERS]), a_killed_holder_is_as_known,
-       an_explicit_grace_period_applies_even_if_it_is_the_default,
+       the_key_resume_sets_a_grace_period,
        a_stopped_holder_costs_its_lease_or_all, a_killed_waiter_is_as_known,
        who_works_for_longer_than_its_lease_keeps_the_lock, a_redis_with_a_password_is_measured,
        servers_take_as_many_workers_as_a_scenario_has, a_server_that_was_slow_at_first_is_kept,
