@@ -12,7 +12,7 @@
 
 #include <cjson/cJSON.h>
 
-#include "../core/core.h"
+#include "../core/core_claims.h"
 #include "../check/reference.h"
 #include "failing_malloc.h"
 #include "messages.h"
@@ -165,6 +165,36 @@ static void check_side(struct side *side, int successes)
 	}
 }
 
+/* ${context} is the core. Every claim must be one of its client's monitors. */
+static void check_claim(void *context, const struct dmonitor_claim *claim)
+{
+	const char *name;
+	size_t i = 0;
+
+	do
+		name = dmonitor_core_held(context, claim->process_id, i++);
+	while (name != NULL && strcmp(name, claim->monitor_name) != 0);
+	MUST(name != NULL);
+}
+
+/* Ask what the server's permission checks ask before the message ${event}. */
+static void check_claims(struct dmonitor_core *core, const struct dmonitor_event *event)
+{
+	const struct dmonitor_request *deferred = dmonitor_core_deferred(core, event->peer);
+	struct dmonitor_claim claim;
+
+	dmonitor_core_claims(core, event->peer, check_claim, core);
+	MUST(deferred == NULL || deferred->process_id != NULL);
+	if (dmonitor_core_is_latest(core, event) && event->request->session != NULL)
+		MUST(!dmonitor_core_is_elsewhere(core, event));
+	if (!dmonitor_core_claim_of(core, event, &claim))
+		return;
+	check_claim(core, &claim);
+	if (event->request->action == DMONITOR_ACTION_CHECK_AWAKENED)
+		MUST(dmonitor_core_polls_outside(core, event) ==
+		     (claim.state == DMONITOR_CLAIM_PENDING));
+}
+
 /* Let ${event}, which is the arrival of ${text} if that is not NULL, happen on ${side}; again if
  * memory runs out, for that must have changed nothing, except that a tick may be half done. */
 static void happen(struct side *side, struct dmonitor_event event, const char *text, int successes)
@@ -178,6 +208,8 @@ static void happen(struct side *side, struct dmonitor_event event, const char *t
 		MUST(dmonitor_request_decode(text, strlen(text),
 		                             1 + make_frames(text, values, VALUES_MAX), values,
 		                             &request) == 0);
+	if (text != NULL && request.error == DMONITOR_CODE_NONE && side->reference != NULL)
+		check_claims(side->core, &event);
 	if (side->reference != NULL)
 		MUST(dmonitor_reference_expect(side->reference, &event) == 0);
 	/* An outbox without room, so that its growing can fail, too. */
@@ -471,6 +503,19 @@ static void restart(struct game *game, bool old)
 	step(game, &start, NULL);
 }
 
+/* Withdraw the permission of ${id} for one monitor, or end its session. */
+static void revoke_claim(struct game *game, const char *id, unsigned how)
+{
+	struct dmonitor_event event = { .kind = DMONITOR_EVENT_REVOKE,
+		                        .process_id = id,
+		                        .monitor_name = how == 0  ? NULL
+		                                        : how < 7 ? "m"
+		                                                  : "n",
+		                        .release = how % 2 == 0 };
+
+	step(game, &event, NULL);
+}
+
 static void play_event(struct game *game)
 {
 	const unsigned choice = choose(game, 21);
@@ -501,10 +546,13 @@ static void play_event(struct game *game)
 	case 6: /* several clients on one connection */
 		client->peer = game->clients[choose(game, CLIENTS)].peer;
 		break;
-	case 7: /* the end of a connection that nobody uses any more, or of the server */
+	case 7: /* the end of a connection that nobody uses any more, of a permission, or of the
+	           server */
 		peer = 1 + choose(game, 64);
 		if (peer > 60)
 			restart(game, peer == 64);
+		else if (peer > 50)
+			revoke_claim(game, ids[who], peer - 51);
 		else
 			close_peer(game, peer);
 		break;
