@@ -359,7 +359,7 @@ static int take_news(struct plain *plain, struct dmonitor_reply *reply)
 	return plain->ended ? ENOTCONN : EAGAIN;
 }
 
-/* Go on with what ${events} allow; none: the time is over for what was dialled, or a PING. */
+/* Handle ${events}. Without any, the connection attempt or a PING has timed out. */
 static void go_on(struct plain *plain, short events)
 {
 	if (plain->phase == DIALLING) {

@@ -253,7 +253,7 @@ static void supervise(struct holder *holder)
 		report(holder);
 }
 
-/* If the release does not arrive, the lease expires and the next owner is told of a crash. Only a
+/* If the release does not arrive, the lease expires and the next owner sees a crash. Only a
  * clean release is therefore worth waiting for. */
 static void release(struct holder *holder)
 {

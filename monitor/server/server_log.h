@@ -13,8 +13,8 @@ enum log_level { LOG_WRONG = 3, LOG_WARNS = 4, LOG_NOTES = 5, LOG_TELLS = 6 };
 /* Whether there is to be a log where journald does not read it. */
 void server_log_begin(bool wanted);
 
-/* At most ten lines a second; how many were left out is told when there is room again. LOG_NOTES
- * confirms an operator's action and is never left out. */
+/* At most ten lines a second; a later line reports how many were suppressed. LOG_NOTES
+ * confirms an operator's action and is never suppressed. */
 __attribute__((format(printf, 2, 3))) void server_log(enum log_level level, const char *format,
                                                       ...);
 

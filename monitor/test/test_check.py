@@ -256,6 +256,18 @@ def test_a_ghost(record, index, line):
     return ["(I14"]
 
 
+def must_be_new_in_version_6(server, reply, older_reply):
+    """monitor_check accepts the text `reply` only in version 6, and `older_reply` only in version 5."""
+    path = os.path.join(server.folder, "changed")
+    with open(os.path.join(server.folder, "record")) as file:
+        text = file.read()
+    for version, reported in (6, True), (6, False), (5, True), (5, False):
+        changed = text.replace('"version":6', f'"version":{version}')
+        with open(path, "w") as file:
+            file.write(changed if reported else changed.replace(reply, older_reply))
+        must_say(path, 0 if reported == (version == 6) else 1)
+
+
 @recorded
 def test_status_reports_abandoned_from_record_version_6_on(server):
     with Polling(server.tcp, "crashed") as client:
@@ -264,26 +276,13 @@ def test_status_reports_abandoned_from_record_version_6_on(server):
     has(status(server, "m"), abandoned=True)
     with Polling(server.tcp, "next") as client:
         has(client.enter("m"), abandoned=True)
-    path = os.path.join(server.folder, "changed")
-    with open(os.path.join(server.folder, "record")) as file:
-        text = file.read()
-    for version, reported in (6, True), (6, False), (5, True), (5, False):
-        changed = text.replace('"version":6', f'"version":{version}')
-        with open(path, "w") as file:
-            file.write(changed if reported else changed.replace('"abandoned":true,"owner"', '"owner"'))
-        must_say(path, 0 if reported == (version == 6) else 1)
+    must_be_new_in_version_6(server, '"abandoned":true,"owner"', '"owner"')
 
 
 @recorded
 def test_an_older_server_ignored_the_address_in_hello(server):
-    with Push(server.tcp, "new", address="none"), open(os.path.join(server.folder, "record")) as file:
-        text = file.read()
-    path = os.path.join(server.folder, "changed")
-    for version, reported in (6, True), (6, False), (5, True), (5, False):
-        changed = text.replace('"version":6', f'"version":{version}')
-        with open(path, "w") as file:
-            file.write(changed if reported else changed.replace('"release":"lease",', ""))
-        must_say(path, 0 if reported == (version == 6) else 1)
+    with Push(server.tcp, "new", address="none"):
+        must_be_new_in_version_6(server, '"release":"lease",', "")
 
 
 @recorded
