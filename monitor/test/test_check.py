@@ -44,8 +44,14 @@ def await_line(server, length):
     until(lambda: status(server, "m")["line_length"] == length, f"{length} in line")
 
 
+def recorded_lines(server):
+    """The complete lines of the record. The server may be in the middle of appending another one."""
+    with open(os.path.join(server.folder, "record"), "rb") as file:
+        return [line.decode() for line in file.read().split(b"\n")[:-1]]
+
+
 def play(server):
-    """A run with something of everything; gives who said what on which line, by name."""
+    """Use every kind of request once, and return the lines of the record."""
     a, b, c = (Push(server.ipc if name == "b" else server.tcp, name) for name in "abc")
     p = Polling(server.tcp, "p")
     a.enter("m")
@@ -83,18 +89,18 @@ def play(server):
     c.exit("m", unset=["w", "v"])
     has(c.tell("BYE"), status="bye")
     has(c.tell("BEAT", ref="2"), code="session_lost")
+    lines = recorded_lines(server)              # closing the clients adds events, and later expires b
     for client in (b, c, p):
         client.close()
+    return lines
 
 
 class Record:
     """The lines of a record, one of which is to be changed."""
 
     def __init__(self, server):
-        play(server)
+        self.lines = play(server)
         self.folder = server.folder
-        with open(os.path.join(server.folder, "record")) as file:
-            self.lines = file.read().splitlines()
 
     def find(self, *texts, event=None, nth=0):
         """Which line holds all these texts, its JSON's escapes left aside; and that line as an object."""
@@ -482,13 +488,12 @@ def test_any_bytes_survive(server):
     peer.close()
     kept = []
     as_digits = []
-    with open(os.path.join(server.folder, "record"), encoding="utf-8") as file:
-        for line in map(json.loads, file):
-            if "envelope" in line:
-                kept.append(line["envelope"].encode())
-            elif "envelope_hex" in line:
-                kept.append(bytes.fromhex(line["envelope_hex"]))
-                as_digits.append(kept[-1])
+    for line in map(json.loads, recorded_lines(server)):
+        if "envelope" in line:
+            kept.append(line["envelope"].encode())
+        elif "envelope_hex" in line:
+            kept.append(bytes.fromhex(line["envelope_hex"]))
+            as_digits.append(kept[-1])
     same(kept, bodies + [b"{}"])
     same(as_digits, [b"\0", bytes(range(256)), b"\xff\xfe\xc0\x80"])
     must_say(os.path.join(server.folder, "record"), 0, "all rules hold")
