@@ -51,7 +51,7 @@ def recorded_lines(server):
 
 
 def play(server):
-    """Use every kind of request once, and return the lines of the record."""
+    """Run a short scenario with four clients and a crash, and return the lines of its record."""
     a, b, c = (Push(server.ipc if name == "b" else server.tcp, name) for name in "abc")
     p = Polling(server.tcp, "p")
     a.enter("m")
