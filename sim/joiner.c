@@ -2,10 +2,12 @@
 #include "joiner.h"
 
 #include <errno.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/wait.h>
 
 #include "workers.h"
 
@@ -94,13 +96,32 @@ static void name_process(void *context, size_t index, char *text, size_t room_by
 	         index == WORKER ? "the worker" : "the process that watches the coordinator");
 }
 
-/* Which sentence tells why: that the organiser is gone says more than what came of it. */
-static int explain(const struct workers *workers, const struct board *board, int error,
+/* Whether a signal killed the worker; workers_error() then names the signal. A dying process
+ * closes its connection before it can be reaped, so the watcher may report the coordinator's
+ * reaction first. SIGSTOP decides the case: a live worker stops, and a dying one exits. */
+static bool worker_was_killed(struct workers *workers)
+{
+	const id_t pid = (id_t)workers_pid(workers, WORKER);
+	siginfo_t info = { .si_code = 0 };
+	int wait_status;
+
+	if (workers_ended(workers, WORKER, &wait_status))
+		return WIFSIGNALED(wait_status);
+	workers_kill(workers, WORKER, SIGSTOP);
+	while (waitid(P_PID, pid, &info, WEXITED | WSTOPPED | WNOWAIT) == -1 && errno == EINTR)
+		continue;
+	return (info.si_code == CLD_KILLED || info.si_code == CLD_DUMPED) &&
+	       workers_check(workers) == ECHILD;
+}
+
+/* Report the cause, not its consequence: first a killed worker, then a lost coordinator. */
+static int explain(struct workers *workers, const struct board *board, int error,
                    struct joiner_result *result)
 {
+	const bool has_reason = error == ECHILD && !worker_was_killed(workers);
 	const size_t first = board->error[WATCHER] == EOWNERDEAD ? WATCHER : WORKER;
 
-	for (size_t i = 0; error == ECHILD && i < PROCESSES; i++) {
+	for (size_t i = 0; has_reason && i < PROCESSES; i++) {
 		const size_t index = (first + i) % PROCESSES;
 
 		if (board->error[index] != 0) {

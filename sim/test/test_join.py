@@ -33,6 +33,11 @@ def is_clean(server):
     until(lambda: server.monitors() == 0, lambda: f"{server.monitors()} monitors are left")
 
 
+def state_of(pid):
+    with open(f"/proc/{pid}/stat") as file:
+        return file.read().rpartition(")")[2].split()[0]
+
+
 def working(*options):
     """An organiser with its workers, in the midst of much work."""
     organiser = organise(*SLOWLY, *options)
@@ -122,6 +127,20 @@ def test_a_killed_worker_is_named_and_ends_all():
             victim.ends(1, "the worker was killed by signal 9")
         for worker in workers[1:]:
             worker.ends(1)
+
+
+def test_a_killed_worker_is_not_reported_as_a_lost_coordinator():
+    """The coordinator exits, and the watcher sees that, before the worker's parent runs again."""
+    organiser, workers = working()
+    victim = workers[0]
+    worker, watcher = victim.children()
+    victim.signal(signal.SIGSTOP)
+    until(lambda: state_of(victim.process.pid) == "T", "the parent to stop")
+    os.kill(worker, signal.SIGKILL)
+    organiser.ends(1)
+    until(lambda: state_of(watcher) == "Z", "the watcher to exit")
+    victim.signal(signal.SIGCONT)
+    victim.ends(1, "the worker was killed by signal 9")
 
 
 def test_an_interrupted_worker_says_by_what_and_ends_all():
