@@ -105,8 +105,8 @@ static cJSON *ask(const char *request)
 	return decoded;
 }
 
-/* Of the server's counters ${which} the one called ${name}; NULL: all but ${own}. */
-static long count(const char *which, const char *name, const char *own)
+/* Of the server's counters ${which} the one called ${name}; NULL: all but ${own} and ${beat}. */
+static long count(const char *which, const char *name, const char *own, const char *beat)
 {
 	cJSON *status = ask("{\"action\":\"STATUS\",\"process_id\":\"counter\"}");
 	const cJSON *counters = cJSON_GetObjectItemCaseSensitive(status, which);
@@ -115,8 +115,9 @@ static long count(const char *which, const char *name, const char *own)
 
 	assert_non_null(counters);
 	for (counter = counters->child; counter != NULL; counter = counter->next)
-		if (name != NULL ? strcmp(counter->string, name) == 0
-		                 : strcmp(counter->string, own) != 0)
+		if (name != NULL
+		        ? strcmp(counter->string, name) == 0
+		        : strcmp(counter->string, own) != 0 && strcmp(counter->string, beat) != 0)
 			result += (long)counter->valuedouble;
 	cJSON_Delete(status);
 	return result;
@@ -124,12 +125,12 @@ static long count(const char *which, const char *name, const char *own)
 
 long live_received(const char *action)
 {
-	return count("received", action, "STATUS");
+	return count("received", action, "STATUS", "BEAT");
 }
 
 long live_sent(const char *status)
 {
-	return count("sent", status, "ok");
+	return count("sent", status, "ok", "alive");
 }
 
 /* How many clients ${which} of the monitor's lists names. */

@@ -33,7 +33,7 @@ bounded_buffer *live_open(dmonitor_session *session, const char *name, size_t ca
                           size_t item_max_bytes);
 
 /* How many messages the server has received, by their action, and sent, by their status, so far;
- * NULL: all, but for those of the one who asks. */
+ * NULL: all, except heartbeats and the messages of these queries. */
 long live_received(const char *action);
 long live_sent(const char *status);
 

@@ -119,8 +119,7 @@ static struct messages count_messages(void)
 		.granted_after_wait = live_sent("granted_after_wait"),
 		.exit = live_received("EXIT"),
 		.success = live_sent("success"),
-		.all = live_received(NULL) - live_received("BEAT") + live_sent(NULL) -
-		       live_sent("alive"),
+		.all = live_received(NULL) + live_sent(NULL),
 	};
 }
 

@@ -394,9 +394,8 @@ static void waiting_costs_a_wait_and_its_grant(void **state)
 	assert_int_equal(live_sent("granted_after_wait"), waits);
 	assert_int_equal(live_received("EXIT"), operations);
 	assert_int_equal(live_sent("success"), operations);
-	assert_int_equal(live_received(NULL) - live_received("BEAT"),
-	                 2 * operations + waits + 2 * 4);
-	assert_int_equal(live_sent(NULL) - live_sent("alive"), 2 * operations + waits + 2 * 4);
+	assert_int_equal(live_received(NULL), 2 * operations + waits + 2 * 4);
+	assert_int_equal(live_sent(NULL), 2 * operations + waits + 2 * 4);
 }
 
 /* Open and close all the time, so that often one opens what another just removes. Who has it open

@@ -1,6 +1,7 @@
 """Two clients of monitor_server, written from docs/protocol.md alone: Polling (REQ) and Push (DEALER)."""
 import json
 import time
+import uuid
 
 import zmq
 
@@ -94,8 +95,12 @@ class Link:
         self.socket.connect(self.endpoint)
 
     def close(self):
+        """Wait for libzmq's background close, so that the next client can reuse the process_id."""
         if self.socket is not None:
-            self.socket.close()
+            with self.socket.get_monitor_socket(zmq.EVENT_MONITOR_STOPPED, f"inproc://{uuid.uuid4()}") as events:
+                self.socket.close()
+                if not events.poll(20000):
+                    raise Silent("libzmq did not close the socket")
         self.socket = None
 
     def reopen(self):

@@ -17,7 +17,7 @@ import zmq
 sys.dont_write_bytecode = True
 
 from clients import Link, Polling, Push, Silent, decode, encode, writing
-from serving import has, options, own_sockets, run, same, status, tests_of, until
+from serving import WAY, has, options, own_sockets, run, same, status, tests_of, until
 
 SEED = int(os.environ.get("SEED", random.SystemRandom().randrange(2 ** 32)))
 CODES = {"bad_json", "too_large", "missing_field", "bad_field", "bad_name", "unknown_action", "limit",
@@ -348,7 +348,7 @@ def test_routing_ids_above_255_bytes(server, honest, peer):
 
 @attacked
 def test_same_routing_id(server, honest, peer):
-    """A second peer with the routing id of the first is ignored; the first goes on."""
+    """A second peer with the routing id of the first cannot act for it. libzmq ignores it; the server refuses it."""
     with Peer(server.tcp) as first, Peer(server.tcp) as second:
         for each in (first, second):
             each.close()
@@ -359,9 +359,11 @@ def test_same_routing_id(server, honest, peer):
         has(first.say({"action": "ENTER", "monitor_name": "own", "process_id": "first"}), status="granted")
         second.socket.connect(server.tcp)
         second.send(b"", encode({"action": "EXIT", "monitor_name": "own", "process_id": "first"}))
+        if not WAY:
+            has(second.answer(), code="id_in_use")
         has(first.say({"action": "CHECK_GRANT", "monitor_name": "own", "process_id": "first"}), status="granted")
-        honest.unharmed([peer])
-        same(second.receive(0), None, "the second is ignored")
+        honest.unharmed([peer, second])
+        same(second.receive(0), None, "another reply to the second")
         has(first.say({"action": "EXIT", "monitor_name": "own", "process_id": "first"}), status="success")
 
 

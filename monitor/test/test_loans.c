@@ -26,16 +26,23 @@ static void use(dmonitor *monitor)
 	assert_int_equal(dmonitor_exit(monitor), 0);
 }
 
-/* Use ${monitor} until it is kept: then another use costs no message. */
-static void borrow(const char *endpoint, dmonitor *monitor)
+/* Take the session's lock at a moment when ${monitor} is lent and not in use. */
+static void lock_with_loan(dmonitor_session *session, dmonitor *monitor)
 {
-	int64_t before;
+	for (;;) {
+		use(monitor);
+		pthread_mutex_lock(&session->lock);
+		if ((monitor->loan.word & DMONITOR_LOAN_STATE) == DMONITOR_LOAN_KEPT)
+			return;
+		pthread_mutex_unlock(&session->lock);
+	}
+}
 
-	do {
-		use(monitor);
-		before = live_received(endpoint, "ENTER");
-		use(monitor);
-	} while (live_received(endpoint, "ENTER") != before);
+/* Use ${monitor} until it is kept: then another use costs no message. */
+static void borrow(dmonitor *monitor)
+{
+	lock_with_loan(monitor->session, monitor);
+	pthread_mutex_unlock(&monitor->session->lock);
 }
 
 static void what_is_kept_costs_no_messages(void **state)
@@ -65,18 +72,6 @@ static void *use_once(void *monitor)
 {
 	use(monitor);
 	return NULL;
-}
-
-/* Take the session's lock at a moment when ${monitor} is lent and not in use. */
-static void lock_with_loan(dmonitor_session *session, dmonitor *monitor)
-{
-	for (;;) {
-		use(monitor);
-		pthread_mutex_lock(&session->lock);
-		if ((monitor->loan.word & DMONITOR_LOAN_STATE) == DMONITOR_LOAN_KEPT)
-			return;
-		pthread_mutex_unlock(&session->lock);
-	}
 }
 
 /* A thread uses it while another one has the lock that all other calls take. */
@@ -153,7 +148,7 @@ static void another_gets_what_is_kept(void **state)
 	dmonitor *wanted = live_open(other, "m", 0);
 
 	for (int i = 0; i < 20; i++) {
-		borrow(*state, monitor);
+		borrow(monitor);
 		assert_int_equal(dmonitor_enter(wanted), 0);
 		assert_false(dmonitor_abandoned(wanted));
 		assert_int_equal(dmonitor_enter_for(monitor, 0), EBUSY);
@@ -169,11 +164,11 @@ static void a_try_gets_what_is_kept_and_not_what_is_in_use(void **state)
 	dmonitor *monitor = live_open(session, "m", DMONITOR_LEND);
 	dmonitor *wanted = live_open(other, "m", 0);
 
-	borrow(*state, monitor);
+	borrow(monitor);
 	while (dmonitor_enter_for(wanted, 0) != 0)
 		continue; /* it may take longer than a try does where this process is held up */
 	assert_int_equal(dmonitor_exit(wanted), 0);
-	borrow(*state, monitor);
+	borrow(monitor);
 	assert_int_equal(dmonitor_enter(monitor), 0);
 	assert_int_equal(dmonitor_enter_for(wanted, 0), EBUSY);
 	assert_int_equal(dmonitor_exit(monitor), 0);
@@ -249,7 +244,7 @@ static void who_waits_is_awakened_by_a_borrower(void **state)
 		live_await_waiters(*state, "m", 1);
 		session = live_connect(*state, NULL);
 		monitor = live_open(session, "m", flags[i]);
-		borrow(*state, monitor);
+		borrow(monitor);
 		assert_int_equal(dmonitor_enter(monitor), 0);
 		assert_int_equal(dmonitor_signal(monitor, "c"), 0);
 		assert_int_equal(dmonitor_exit(monitor), 0);
@@ -265,7 +260,7 @@ static void who_disconnects_abandons_nothing_that_it_keeps(void **state)
 
 	for (int i = 0; i < 20; i++) {
 		session = live_connect(*state, NULL);
-		borrow(*state, live_open(session, "m", DMONITOR_LEND));
+		borrow(live_open(session, "m", DMONITOR_LEND));
 		assert_int_equal(dmonitor_disconnect(&session), 0);
 		assert_int_equal(dmonitor_enter_for(wanted, 0), 0);
 		assert_false(dmonitor_abandoned(wanted));
@@ -278,7 +273,7 @@ static int keep_and_be_idle(const char *endpoint, void *argument)
 {
 	dmonitor_session *session = live_connect(endpoint, NULL);
 
-	borrow(endpoint, live_open(session, "m", DMONITOR_LEND));
+	borrow(live_open(session, "m", DMONITOR_LEND));
 	*(volatile bool *)argument = true;
 	while (pause() != 0)
 		continue;
@@ -313,7 +308,7 @@ static int keep_and_end(const char *endpoint, void *argument)
 	dmonitor_session *session = live_connect(endpoint, &options);
 	dmonitor *monitor = live_open(session, "m", DMONITOR_LEND);
 
-	borrow(endpoint, monitor);
+	borrow(monitor);
 	use(monitor);
 	return raise(*signal);
 }
@@ -380,7 +375,7 @@ static void what_was_written_is_there_for_the_next(void **state)
 		dmonitor_session *session = live_connect(*state, NULL);
 		dmonitor *monitor = live_open(session, "m", flags[i % 2]);
 
-		borrow(*state, monitor);
+		borrow(monitor);
 		assert_int_equal(dmonitor_enter(monitor), 0);
 		assert_int_equal(set(monitor, "x", i), 0);
 		assert_int_equal(dmonitor_exit(monitor), 0);
@@ -441,7 +436,7 @@ static int write_and_die(const char *endpoint, void *argument)
 	dmonitor_session *session = live_connect(endpoint, NULL);
 	dmonitor *monitor = live_open(session, "m", DMONITOR_LEND | *flags);
 
-	borrow(endpoint, monitor);
+	borrow(monitor);
 	if (dmonitor_enter(monitor) != 0 || set(monitor, "x", 1) != 0 ||
 	    dmonitor_exit(monitor) != 0)
 		return 1;
@@ -494,7 +489,7 @@ static void many_names_fit_use_after_use(void **state)
 	char name[32];
 
 	for (int use = 1; use <= 20; use++) {
-		borrow(*state, monitor);
+		borrow(monitor);
 		for (int few = 0; few < 2; few++) {
 			assert_int_equal(dmonitor_enter(monitor), 0);
 			for (int i = few * 990; i < 1000; i++) {
@@ -554,7 +549,7 @@ static void who_keeps_a_monitor_loses_it_with_the_session(void **state)
 	dmonitor *monitor = live_open(session, "m", DMONITOR_LEND);
 	int result;
 
-	borrow(*state, monitor);
+	borrow(monitor);
 	assert_int_equal(kill(live_server(), SIGSTOP), 0);
 	/* Not so often that the loan has no more tokens before. */
 	while ((result = dmonitor_enter(monitor)) == 0) {
@@ -573,7 +568,7 @@ static void a_child_has_none_of_its_parents_loans(void **state)
 	pid_t child;
 	int status;
 
-	borrow(*state, monitor);
+	borrow(monitor);
 	child = fork();
 	if (child == 0)
 		_exit(dmonitor_enter(monitor) != EINVAL);

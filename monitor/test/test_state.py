@@ -267,7 +267,7 @@ def test_a_disk_that_is_full_ends_the_service_before_a_token_is_given_out(server
             raise AssertionError("it did not come back when there was room")
         make_full()
         reserved = int(open(inside + "/tokens").read().split("up to ")[1].split(",")[0])
-        taker = Polling(running.tcp, "taker2", patience=2)
+        taker = Polling(running.tcp, f"taker{next(takers)}", patience=2)
         try:
             for _ in range(1200):
                 tokens.append(int(taker.enter("m")["token"]))

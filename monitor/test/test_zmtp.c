@@ -224,6 +224,8 @@ static void *zmq_end(void *context, int type)
 	zmq_setsockopt(socket, ZMQ_RCVTIMEO, &patience_ms, sizeof(patience_ms));
 	zmq_setsockopt(socket, ZMQ_LINGER, &no_time, sizeof(no_time));
 	zmq_setsockopt(socket, ZMQ_HEARTBEAT_IVL, &beat_ms, sizeof(beat_ms));
+	/* By default libzmq disconnects if the reply takes longer than one interval. */
+	zmq_setsockopt(socket, ZMQ_HEARTBEAT_TIMEOUT, &patience_ms, sizeof(patience_ms));
 	return socket;
 }
 
