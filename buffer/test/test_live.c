@@ -166,8 +166,9 @@ static void operation_costs_enter_grant_and_exit(void **state)
 		}
 		assert_cost(&before, 20, 0, confirmed);
 		before = count_messages();
-		assert_int_equal(bounded_buffer_get_for(user.buffer, item, sizeof(item), &size, 20),
-		                 ETIMEDOUT);
+		/* Long enough that the deadline cannot pass before the WAIT is sent. */
+		assert_int_equal(
+		    bounded_buffer_get_for(user.buffer, item, sizeof(item), &size, 500), ETIMEDOUT);
 		assert_cost(&before, 1, 1, confirmed);
 		end(&user);
 	}

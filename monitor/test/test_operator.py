@@ -305,7 +305,6 @@ def test_show_reports_the_release_rule_and_a_disconnection(server):
     same(release_rules(server), ["direct", "lease", "grace"])
     with Push(server.tcp, "gone", lease_ms=3600000, address="none") as client:
         client.enter("m")
-        client.socket.close()
     until(lambda: "disconnected: " in said(server, "show", "m"), "the server sees the close")
 
 
