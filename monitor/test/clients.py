@@ -104,7 +104,9 @@ class Link:
         self.socket = None
 
     def reopen(self):
-        self.close()
+        """As in an ordinary client, the new connection may overtake the close of the old one."""
+        if self.socket is not None:
+            self.socket.close()
         self.open()
 
     def receive(self, seconds):

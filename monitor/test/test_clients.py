@@ -879,10 +879,9 @@ def test_beat_bye_and_lease(server):
     while time.monotonic() - began < 0.7:
         same(short.listen(0.1), None, "it beats by itself")
     same(stands(server, "m", "short"), (True, False, []), "beats keep the session")
-    silent = time.monotonic()
     reply = long.next()
     has(reply, status="granted", abandoned=True)
-    if time.monotonic() - silent < 0.15:
+    if time.monotonic() - short.last_sent < 0.15:
         raise AssertionError("the lease ended too early")
     has(short.ask("EXIT", "m"), code="session_lost")
     has(short.tell("BEAT"), code="session_lost")
@@ -1114,6 +1113,7 @@ def test_a_killed_process_frees_what_it_held(server):
         has(heir.enter(kind.__name__), status="granted", abandoned=True)
 
 
+@options("--resume-ms", "2000")
 def test_a_polling_client_reopens_its_socket(server):
     """A second client closes its socket after 'queued', opens another and goes on where it was."""
     owner, other = clients(server, Polling, "owner", "other")
@@ -1144,6 +1144,7 @@ def test_a_polling_client_reopens_its_socket(server):
     has(client.ask("EXIT", "m"), status="success")
 
 
+@options("--resume-ms", "2000")
 def test_a_socket_per_request(server):
     """A polling client may open a socket for every request."""
     client, = clients(server, Polling, "client")
