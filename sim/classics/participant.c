@@ -116,6 +116,17 @@ static void be_gone(struct participant *self, size_t role, size_t number, enum p
 	self->run->classic->roles[role].gone(self, number);
 }
 
+/* Enter ${presence} if it is free. A late reply from the server says nothing, so retry. */
+static bool try_presence(struct participant *self, dmonitor *presence)
+{
+	int error;
+
+	do
+		error = dmonitor_enter_for(presence, 0);
+	while (error == ECONNABORTED);
+	return went_well(self, error, EBUSY);
+}
+
 /* Whether its presence is free. Inside. */
 static bool is_dead(struct participant *self, size_t role, size_t number)
 {
@@ -123,7 +134,7 @@ static bool is_dead(struct participant *self, size_t role, size_t number)
 
 	if ((role == self->role && number == self->number) || !participant_here(self, role, number))
 		return false;
-	if (!went_well(self, dmonitor_enter_for(presence, 0), EBUSY))
+	if (!try_presence(self, presence))
 		return false;
 	went_well(self, dmonitor_exit(presence), 0);
 	return true;
@@ -324,7 +335,7 @@ static void be_present(struct participant *self)
 	enum part *mine = &self->parts[self->role][self->number];
 	dmonitor *presence = self->presences[self->role][self->number];
 
-	if (!went_well(self, dmonitor_enter_for(presence, 0), EBUSY))
+	if (!try_presence(self, presence))
 		turn_back(self, EXIT_WRONG,
 		          "another process is already running as this participant");
 	if (*mine != AWAITED)

@@ -14,7 +14,7 @@ import tries
 SEEDS = [os.environ["KILLER_SEED"]] if "KILLER_SEED" in os.environ else [str(n) for n in range(1, 7)]
 
 CALLS = ["participant_open", "dmonitor_enter", "dmonitor_exit", "dmonitor_wait_for", "dmonitor_signal",
-         "dmonitor_broadcast", "dmonitor_set"]
+         "dmonitor_broadcast", "dmonitor_set", "dmonitor_enter_for"]
 
 deaths = 0
 

@@ -58,6 +58,17 @@ struct participant *__wrap_participant_open(const struct participant_run *run, s
 	return self;
 }
 
+/* Every second attempt fails as it does when the server is slow to reply. */
+int __real_dmonitor_enter_for(dmonitor *monitor, int64_t timeout_ms);
+int __wrap_dmonitor_enter_for(dmonitor *monitor, int64_t timeout_ms);
+int __wrap_dmonitor_enter_for(dmonitor *monitor, int64_t timeout_ms)
+{
+	static bool late;
+
+	late = !late;
+	return late ? ECONNABORTED : __real_dmonitor_enter_for(monitor, timeout_ms);
+}
+
 #define WRAP(name, parameters, arguments)                                                          \
 	int __real_##name parameters;                                                              \
 	int __wrap_##name parameters;                                                              \
