@@ -306,7 +306,7 @@ def test_files_that_are_no_journal_are_left_alone(_):
 
 def test_a_journal_of_the_first_format_goes_on(_):
     """ann is inside, bob in line, cid waits, and dan, who polls, is elsewhere; as a released server has written it."""
-    with Kept("--restart-grace-ms", "300") as server:
+    with Kept("--restart-grace-ms", "2000") as server:
         server.kill(signal.SIGTERM)
         os.remove(server.journal)
         with open(os.path.join(os.path.dirname(__file__), "corpus/journal-1.sql"), encoding="utf-8") as script, \

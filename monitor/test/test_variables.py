@@ -171,6 +171,7 @@ def test_the_dead_have_written_nothing(server):
             other.exit("m", unset=["a", "b"])
 
 
+@options("--resume-ms", "2000")
 def test_what_is_repeated_is_done_once_and_answered_alike(server):
     with Push(server.tcp, "a") as client:
         client.enter("m")

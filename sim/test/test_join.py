@@ -2,6 +2,7 @@
 
     /usr/bin/python3 test_join.py SERVER_PROGRAM [TEST]...
 """
+import contextlib
 import os
 import signal
 import sys
@@ -212,8 +213,9 @@ def test_killed_workers_leave_nothing_on_the_server():
                              server.tcp)
         workers = join_all(server.tcp)
         organiser.until(" got item ", 20)
-        for worker in workers[:3]:
-            os.kill(worker.children()[0], signal.SIGKILL)
+        for pid in [worker.children()[0] for worker in workers[:3]]:
+            with contextlib.suppress(ProcessLookupError):  # the first death ends the run
+                os.kill(pid, signal.SIGKILL)
         organiser.ends(1)
         for worker in workers:
             worker.ends(1)
