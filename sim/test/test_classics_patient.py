@@ -37,10 +37,10 @@ LOOK_NEVER = [("LOOK_EVERY = 20", "LOOK_EVERY = 1 << 20")]
 LOOK_ALWAYS = [
     ("LOOK_EVERY = 20", "LOOK_EVERY = 0"),
     ("/* Whether its presence is free.", "static enum part *mourned;\n/*"),
-    ("\tif (!went_well(self, dmonitor_enter_for(presence, 0), EBUSY))\n\t\treturn false;",
+    ("\tif (!try_presence(self, presence))\n\t\treturn false;",
      """	if (mourned == &self->parts[role][number])
 		return true;
-	if (!went_well(self, dmonitor_enter_for(presence, 0), EBUSY))
+	if (!try_presence(self, presence))
 		return false;"""),
     ("void participant_close(", """void await_death(struct participant *self, size_t role, size_t number)
 {
