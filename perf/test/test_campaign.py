@@ -57,7 +57,8 @@ class Place:
 
     def rows(self, name=RESULTS):
         with open(os.path.join(self.latest(), name), newline="") as file:
-            return list(csv.DictReader(file))
+            # DictReader fails on a file that is empty at first and then grows, so read it once.
+            return list(csv.DictReader(file.readlines()))
 
     def manifest(self):
         with open(os.path.join(self.latest(), "manifest.json")) as file:

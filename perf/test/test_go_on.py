@@ -47,7 +47,7 @@ def interrupted(place, *options, rows=2):
 def good_rows(path):
     """Of a file whose header, too, may be half written."""
     with open(path, newline="") as file:
-        return [row["run_id"] for row in csv.DictReader(file) if row.get("status") == "ok"]
+        return [row["run_id"] for row in csv.DictReader(file.readlines()) if row.get("status") == "ok"]
 
 
 def test_the_printed_command_goes_on_with_all_that_was_told():
