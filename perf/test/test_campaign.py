@@ -19,7 +19,7 @@ import termios
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "sim", "test"))
 
-from joining import Program, build, run, until
+from joining import Program, build, run, state_of, until
 
 RESULTS = "performance_results_distributed.csv"
 # Runs of some tenths of a second, that need no server.
@@ -194,8 +194,7 @@ def blocks(pid, number):
 
 def is_stopped(pid):
     try:
-        with open(f"/proc/{pid}/stat") as file:
-            return file.read().rpartition(") ")[2].startswith("T")
+        return state_of(pid) == "T"
     except OSError:
         return False
 

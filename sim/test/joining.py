@@ -30,6 +30,11 @@ def until(condition, what):
         time.sleep(0.01)
 
 
+def state_of(pid):
+    with open(f"/proc/{pid}/stat") as file:
+        return file.read().rpartition(")")[2].split()[0]
+
+
 class Program:
     """A program that runs, with all that it prints."""
 

@@ -9,7 +9,7 @@ import sys
 
 sys.dont_write_bytecode = True
 
-from joining import Program, Server, run, until
+from joining import Program, Server, run, state_of, until
 
 QUICKLY = ("--produce-time", "0", "--consume-time", "0")
 SLOWLY = ("--produce-time", "20 ms", "--items", "100000")
@@ -32,11 +32,6 @@ def join_all(endpoint, *options):
 def is_clean(server):
     """Nothing is left on it."""
     until(lambda: server.monitors() == 0, lambda: f"{server.monitors()} monitors are left")
-
-
-def state_of(pid):
-    with open(f"/proc/{pid}/stat") as file:
-        return file.read().rpartition(")")[2].split()[0]
 
 
 def working(*options):
