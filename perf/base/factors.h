@@ -1,5 +1,5 @@
 /* factors.h: what makes one run what it is, for those who do it. What each is called in a scenario
- * file, and what it may be, stands in scenario/keys.c. */
+ * file, and what it may be, stands in scenario/keys_table.c. */
 #ifndef PERF_FACTORS_H
 #define PERF_FACTORS_H
 

@@ -28,4 +28,7 @@
 	.print = cells_torture,                                                                    \
 	.offset = offsetof(struct run_result, torture.by_kind) + (kind) * sizeof(int64_t)
 
+/* The columns of schema 8, with which columns_all() begins. */
+const struct column *columns_released(size_t *count);
+
 #endif

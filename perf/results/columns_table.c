@@ -1,4 +1,4 @@
-/* columns_table.c: the table of columns, in their order: a column is only ever added at the end. */
+/* columns_table.c: the 178 columns of schema 8, whose order is fixed. columns_added.c continues. */
 #include "columns_macros.h"
 
 static const struct column columns[] = {
@@ -436,7 +436,7 @@ static const struct column columns[] = {
 	  "number of times that the server was killed and restarted", FAULTS(FAULT_SERVER) },
 };
 
-const struct column *columns_all(size_t *count)
+const struct column *columns_released(size_t *count)
 {
 	*count = sizeof(columns) / sizeof(columns[0]);
 	return columns;

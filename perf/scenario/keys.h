@@ -31,6 +31,8 @@ enum order { ORDER_INTERLEAVED, ORDER_SEQUENTIAL, ORDER_RANDOM };
 
 enum quick { QUICK_NO, QUICK_YES };
 
+enum { KEYS_PER_SECTION_MAX = 64 };
+
 enum key_section {
 	KEY_OF_SUITE,
 	KEY_OF_SCENARIO, /* factors: each run has a value of it */

@@ -1,0 +1,342 @@
+/* keys_table.c: the table of keys. */
+#include "keys.h"
+
+#include "../../buffer/bounded_buffer.h"
+#include "../../monitor/clock.h"
+#include "../../sim/actor.h"
+#include "../engines/engine.h"
+#include "../base/units.h"
+#include "workload.h"
+
+static const char *const orders[] = { "interleaved", "sequential", "random", NULL };
+static const char *const transports[] = { "tcp", "ipc", NULL };
+static const char *const links[] = { "plain", "zeromq", "curve", NULL };
+static const char *const lends[] = { "no", "yes", NULL };
+static const char *const storages[] = { "shared_memory", "variables", NULL };
+static const char *const durabilities[] = { "default", "relaxed", NULL };
+static const char *const journals[] = { "none", "process", "full", "etcd", NULL };
+static const char *const workers[] = { "forked", "joined", NULL };
+static const char *const overlaps[] = { "yes", "no", NULL };
+static const char *const records[] = { "no", "yes", NULL };
+static const char *const prefills[] = { "none", "half", NULL };
+static const char *const quicks[] = { "no", "yes", NULL };
+static const char *const exits[] = { "async", "confirmed", NULL };
+static const char *const modes[] = { "closed", "open", NULL };
+static const char *const arrivals[] = { "constant", "poisson", NULL };
+
+#define SUITE(field)     KEY_OF_SUITE, .offset = offsetof(struct suite_settings, field)
+#define SCENARIO(field)  KEY_OF_SCENARIO, .offset = offsetof(struct factors, field)
+#define COUNT(low, high) .type = KEY_COUNT, .minimum = (low), .maximum = (high)
+#define TIME(low, high)  .type = KEY_TIME, .minimum = (low), .maximum = (high)
+#define SIZE(low, high)  .type = KEY_SIZE, .minimum = (low), .maximum = (high)
+#define RATE(low, high)  .type = KEY_RATE, .minimum = (low), .maximum = (high)
+#define PERCENT(high)    .type = KEY_PERCENT, .maximum = (high)*UNITS_PPM_PER_PERCENT
+#define WORD(list)       .type = KEY_WORD, .words = (list)
+
+static const struct key suite_keys[] = {
+	{ "schema", SUITE(schema), COUNT(1, 1), .fallback = "1",
+	  .help = "Version of the scenario file syntax. A program that does not support the given "
+	          "version rejects the file." },
+	{ "name", SUITE(name), .type = KEY_NAME, .fallback = "",
+	  .help = "Name of the suite, used for its run directory and in the results. The default "
+	          "is the file name without `.ini`." },
+	{ "description", SUITE(description), .type = KEY_TEXT, .fallback = "",
+	  .help = "One line that describes what the suite measures." },
+	{ "order", SUITE(order), WORD(orders), .fallback = "interleaved",
+	  .help = "Order of the runs. `interleaved` runs every point once, then every point again, "
+	          "so that changes in the machine's speed affect all points equally. `random` does "
+	          "the same, but shuffles the points in each round, using `seed`. `sequential` "
+	          "runs all repetitions of a point before the next point." },
+	{ "seed", SUITE(seed), COUNT(0, INT64_MAX), .fallback = "1",
+	  .help = "Seed for everything that is chosen at random: work times, arrivals, faults and "
+	          "the `random` order. Each run derives its own seed from this value." },
+	{ "repetitions", SUITE(repetitions), COUNT(1, 1000), .fallback = "3",
+	  .help = "Number of runs of each point, for scenarios that do not set `repetitions` "
+	          "themselves." },
+	{ "max_repetitions", SUITE(max_repetitions), COUNT(0, 1000), .fallback = "0",
+	  .help = "Maximum number of runs of a point that misses its `ci_target`, for scenarios "
+	          "that do not set `max_repetitions` themselves." },
+	{ "ci_target", SUITE(ci_target_ppm), PERCENT(100), .fallback = "0",
+	  .help = "Target precision of each point's median throughput, for scenarios that do not "
+	          "set `ci_target` themselves." },
+	{ "cooldown", SUITE(cooldown_ns), TIME(0, 3600 * DMONITOR_NS_PER_S), .fallback = "0",
+	  .help = "Idle time before each run except the first, for scenarios that do not set "
+	          "`cooldown` themselves." },
+	{ "max_total", SUITE(max_total_ns), TIME(0, 30 * 86400 * DMONITOR_NS_PER_S),
+	  .fallback = "0",
+	  .help = "Time limit for the whole suite; 0 means no limit. The suite does not start if "
+	          "its estimated duration exceeds the limit, and no further run starts once the "
+	          "limit has passed. `run --yes` ignores the limit." },
+	{ "quick", SUITE(quick), WORD(quicks), .fallback = "no",
+	  .help = "`yes` has the same effect as `run --quick`: each point runs once, the runs are "
+	          "shortened, and every result row is marked as quick." },
+};
+
+static const struct key scenario_keys[] = {
+	{ "engine", SCENARIO(engine), WORD(engine_names), .sweepable = true, .fallback = "monitor",
+	  .factor = FACTOR_ENGINE,
+	  .help = "The implementation to measure: dmonitor (`monitor`), another system or a "
+	          "baseline. `performance_test help engines` describes them." },
+	{ "producers", SCENARIO(producers), COUNT(1, 1024), .sweepable = true, .fallback = "1",
+	  .factor = FACTOR_WORKERS, .title = "p=%", .heading = "PxC",
+	  .help = "Number of processes that put items into the buffer." },
+	{ "consumers", SCENARIO(consumers), COUNT(1, 1024), .sweepable = true, .fallback = "1",
+	  .factor = FACTOR_WORKERS, .title = "c=%",
+	  .help = "Number of processes that get items from the buffer. The items are divided among "
+	          "them as evenly as possible." },
+	{ "items", SCENARIO(items), COUNT(1, 10000000), .sweepable = true, .fallback = "100",
+	  .factor = FACTOR_ITEMS, .label = "% items",
+	  .help = "Number of items that each producer puts in the measured phase. Ignored if "
+	          "`duration` is set." },
+	{ "capacity", SCENARIO(capacity), COUNT(1, BOUNDED_BUFFER_CAPACITY_MAX), .sweepable = true,
+	  .fallback = "10", .factor = FACTOR_CAPACITY, .title = "capacity %", .heading = "cap",
+	  .help = "Number of items that the buffer can hold." },
+	{ "payload", SCENARIO(payload_bytes),
+	  SIZE(sizeof(struct item), BOUNDED_BUFFER_ITEM_BYTES_MAX), .sweepable = true,
+	  .fallback = "64 B", .factor = FACTOR_PAYLOAD, .title = "%", .heading = "bytes",
+	  .help = "Size of one item." },
+	{ "exit", SCENARIO(exit_mode), WORD(exits), .sweepable = true, .fallback = "async",
+	  .factor = FACTOR_EXIT, .label = "% exit",
+	  .help =
+	      "Whether a worker that exits a monitor waits for the server's reply (`confirmed`) or "
+	      "continues at once (`async`). Engines that have no asynchronous exit always wait." },
+	{ "transport", SCENARIO(transport), WORD(transports), .sweepable = true, .fallback = "tcp",
+	  .factor = FACTOR_TRANSPORT,
+	  .help = "How workers connect to a server that the harness starts on this machine: by TCP "
+	          "(`tcp`) or by a Unix domain socket (`ipc`)." },
+	{ "link", SCENARIO(link), WORD(links), .sweepable = true, .fallback = "plain",
+	  .later = true, .factor = FACTOR_TRANSPORT, .default_unsaid = true,
+	  .help = "Connection type of the dmonitor engines: plain sockets (`plain`), libzmq "
+	          "sockets (`zeromq`), or libzmq sockets with CURVE encryption (`curve`, which "
+	          "always uses TCP)." },
+	{ "lend", SCENARIO(lend), WORD(lends), .sweepable = true, .fallback = "no", .later = true,
+	  .factor = FACTOR_LEND, .title = "lend=%", .default_unsaid = true,
+	  .help =
+	      "`yes` enables lending (client-side lock caching): after an exit, a worker keeps the "
+	      "monitor until another worker requests it. Applies only to the engine `monitor`." },
+	{ "tenure", SCENARIO(tenure_ns), TIME(0, DMONITOR_NS_PER_S), .multiple = 1000,
+	  .sweepable = true, .fallback = "100 us", .later = true, .factor = FACTOR_TENURE,
+	  .title = "tenure %", .heading = "tenure",
+	  .help = "With `lend = yes`: how long a worker may continue to use a lent monitor while "
+	          "other workers are waiting for it." },
+	{ "storage", SCENARIO(storage), WORD(storages), .sweepable = true,
+	  .fallback = "shared_memory", .factor = FACTOR_STORAGE,
+	  .help = "Where the buffer stores its items: in this machine's shared memory "
+	          "(`shared_memory`) or in the monitor's variables on the server (`variables`). "
+	          "Variables hold at most 16,383 items and at most 1 MiB minus 30 bytes in total; "
+	          "each item counts as its payload plus 20 bytes." },
+	{ "workers", SCENARIO(workers), WORD(workers), .sweepable = true, .fallback = "forked",
+	  .help = "`forked`: the harness forks the workers on this machine. `joined`: you start "
+	          "each worker, on any machine, with `performance_test join`. `joined` requires "
+	          "`storage = variables` and cannot be used with a `duration`." },
+	{ "durability", SCENARIO(durability), WORD(durabilities), .sweepable = true,
+	  .fallback = "default", .factor = FACTOR_DURABILITY, .default_unsaid = true,
+	  .help =
+	      "Persistence settings of other systems' servers. `default` uses each system's "
+	      "default settings. `relaxed` keeps all data in memory and syncs nothing to disk." },
+	{ "journal", SCENARIO(journal), WORD(journals), .sweepable = true, .fallback = "none",
+	  .later = true, .factor = FACTOR_DURABILITY, .title = "journal=%", .default_unsaid = true,
+	  .help =
+	      "Persistence of the dmonitor server that the harness starts. `none`: state is kept "
+	      "in memory only. `process`: state survives a server crash; `faults = server` selects "
+	      "this mode in place of `none`. `full`: state also survives a power failure. `etcd`: "
+	      "state is stored in an etcd that is started for the run." },
+	{ "poll_interval", SCENARIO(poll_interval_ns),
+	  TIME(DMONITOR_NS_PER_MS, 60 * DMONITOR_NS_PER_S), .multiple = DMONITOR_NS_PER_MS,
+	  .sweepable = true, .fallback = "100 ms", .factor = FACTOR_POLL, .title = "every %",
+	  .heading = "poll",
+	  .help = "Time between two requests of an engine that polls, such as `monitor-poll`. "
+	          "Other engines ignore this key." },
+	{ "produce_time", SCENARIO(produce_time), .type = KEY_DISTRIBUTION, .sweepable = true,
+	  .fallback = "0",
+	  .help = "Time that a producer spends on simulated work before each put." },
+	{ "consume_time", SCENARIO(consume_time), .type = KEY_DISTRIBUTION, .sweepable = true,
+	  .fallback = "0",
+	  .help = "Time that a consumer spends on simulated work after each get." },
+	{ "warmup", SCENARIO(warmup), COUNT(0, 10000000), .sweepable = true, .fallback = "0",
+	  .help = "Number of items that each producer puts in an unmeasured warm-up phase. After "
+	          "the warm-up, all workers start the measured phase together. Ignored if "
+	          "`duration` is set." },
+	{ "prefill", SCENARIO(prefill), WORD(prefills), .sweepable = true, .fallback = "none",
+	  .help =
+	      "`half` fills the buffer to half its capacity before the measured phase and empties "
+	      "it afterwards, so that workers rarely wait for free space or for items. The extra "
+	      "items are audited but count in no metric. Ignored if `duration` is set." },
+	{ "repetitions", SCENARIO(repetitions), COUNT(1, 1000), .not_factor = true, .fallback = "3",
+	  .help = "Number of runs of each point. A confidence interval needs at least 6 runs." },
+	{ "max_repetitions", SCENARIO(max_repetitions), COUNT(0, 1000), .not_factor = true,
+	  .fallback = "0",
+	  .help = "Maximum number of runs of a point that misses its `ci_target`. The value must "
+	          "be at least `repetitions`, or 0 for no extra runs." },
+	{ "ci_target", SCENARIO(ci_target_ppm), PERCENT(100), .not_factor = true, .fallback = "0",
+	  .help =
+	      "Target precision; 0 means no target. A point is repeated, up to `max_repetitions` "
+	      "runs, until both ends of the 95 % confidence interval of its median throughput are "
+	      "within this percentage of the median. Meeting a target takes at least 6 runs." },
+	{ "cooldown", SCENARIO(cooldown_ns), TIME(0, 3600 * DMONITOR_NS_PER_S), .not_factor = true,
+	  .fallback = "0",
+	  .help = "Idle time before each run, except the first run of the suite." },
+	{ "server", SCENARIO(server), .type = KEY_SERVER, .fallback = KEYS_SPAWN,
+	  .help =
+	      "`spawn` starts a new server for each run. An endpoint selects a server that is "
+	      "already running; the results then omit the server's CPU time and message counts." },
+	{ "timeout", SCENARIO(timeout_ns), TIME(DMONITOR_NS_PER_S, 86400 * DMONITOR_NS_PER_S),
+	  .not_factor = true, .fallback = "5 min",
+	  .help = "A run fails if it takes longer than this, including start-up and warm-up. For a "
+	          "run with a measured window, the limit is extended by `warmup_time`, `duration` "
+	          "and `drain`. A run with faults applies its own time limits instead." },
+	{ "server_cpu", SCENARIO(server_cpu), .type = KEY_CPUS, .fallback = KEYS_ANY_CPU,
+	  .help = "CPUs on which a server that the harness starts may run." },
+	{ "worker_cpus", SCENARIO(worker_cpus), .type = KEY_CPUS, .fallback = KEYS_ANY_CPU,
+	  .help = "CPUs on which the workers may run. All workers share the same set." },
+	{ "duration", SCENARIO(duration_ns), TIME(0, 86400 * DMONITOR_NS_PER_S), .sweepable = true,
+	  .fallback = "0",
+	  .help = "How long the workers run; 0 means until all items have been consumed. A run "
+	          "with a duration ignores `items`, `warmup` and `prefill`. If `faults`, `holders` "
+	          "or `record` is also set, the run is a run with faults, which supports only the "
+	          "workload `producer_consumer`. Otherwise, the run has a measured window of this "
+	          "length, preceded by `warmup_time` and followed by `drain`." },
+	{ "faults", SCENARIO(faults), .type = KEY_FAULTS, .sweepable = true, .fallback = "none",
+	  .factor = FACTOR_FAULTS, .label = "%",
+	  .help =
+	      "Kinds of fault to inject during a run with a `duration`. Each fault hits a randomly "
+	      "chosen worker, or the server. `performance_test help faults` lists the kinds." },
+	{ "fault_interval", SCENARIO(fault_interval_ns),
+	  TIME(DMONITOR_NS_PER_MS, 3600 * DMONITOR_NS_PER_S), .sweepable = true,
+	  .fallback = "100 ms", .help = "Mean time between two faults." },
+	{ "overlap", SCENARIO(overlap), WORD(overlaps), .sweepable = true, .fallback = "yes",
+	  .help = "Whether a fault may be injected while an earlier fault is still in effect." },
+	{ "lease", SCENARIO(lease_ns), TIME(200 * DMONITOR_NS_PER_MS, 3600 * DMONITOR_NS_PER_S),
+	  .multiple = DMONITOR_NS_PER_MS, .sweepable = true, .fallback = "5 s",
+	  .help = "Lease of each worker's session: the session expires if the server receives "
+	          "nothing from the worker for this time." },
+	{ "resume", SCENARIO(resume_ns), TIME(DMONITOR_NS_PER_MS, 60 * DMONITOR_NS_PER_S),
+	  .multiple = DMONITOR_NS_PER_MS, .sweepable = true, .fallback = "50 ms",
+	  .help = "Reconnect grace period of a server that the harness starts: the time that a "
+	          "disconnected worker has to reconnect before its session is closed. In a run "
+	          "without faults, holders or a record, the value 50 ms selects the server's "
+	          "default release rules instead." },
+	{ "record", SCENARIO(record), WORD(records), .sweepable = true, .fallback = "no",
+	  .help = "`yes` makes the server that the harness starts record every event. In a run "
+	          "with a `duration`, the workers also record their calls. The run fails if "
+	          "`monitor_check` finds a rule violation in the records. Recording needs about 3 "
+	          "kB of disk space per operation." },
+	{ "holders", SCENARIO(holders), COUNT(0, 1024), .sweepable = true, .fallback = "0",
+	  .help = "Number of additional processes in a run with a `duration`. Each one repeatedly "
+	          "holds the monitor for `hold_time`, signals the buffer's conditions to cause "
+	          "spurious wakeups, exits, and pauses for `hold_time`." },
+	{ "hold_time", SCENARIO(hold_time), .type = KEY_DISTRIBUTION, .sweepable = true,
+	  .fallback = "1 ms",
+	  .help = "How long each of the `holders` holds the monitor, and how long it pauses "
+	          "afterwards." },
+	{ "workload", SCENARIO(workload), WORD(workload_names), .sweepable = true,
+	  .fallback = "producer_consumer", .factor = FACTOR_WORKLOAD,
+	  .help = "What the workers do. `producer_consumer`: pass items through a bounded buffer. "
+	          "`lock`: enter and exit a monitor. `ping_pong`: pairs of processes wake each "
+	          "other in turn. `broadcast`: one process wakes all the others. `mixed`: "
+	          "`producer_consumer` and `lock` at the same time. `lock`, `ping_pong`, "
+	          "`broadcast` and `mixed` require a `duration`. `killed_holder`, `killed_waiter` "
+	          "and `stopped_holder` kill the owner, kill a waiter or stop the owner, and "
+	          "measure the time until another process makes progress." },
+	{ "processes", SCENARIO(processes), COUNT(1, 1024), .sweepable = true, .fallback = "2",
+	  .factor = FACTOR_WORKERS,
+	  .help =
+	      "In the workloads `lock` and `mixed`: the number of processes that enter and exit. "
+	      "In `ping_pong`: the number of processes, which must be even. In `broadcast`: the "
+	      "number of waiters; each monitor also has one process that broadcasts." },
+	{ "monitors", SCENARIO(monitors), COUNT(1, 65536), .sweepable = true, .fallback = "1",
+	  .factor = FACTOR_MONITORS, .label = "% monitors",
+	  .help =
+	      "Number of monitors; more than one requires a measured window (see `duration`). The "
+	      "processes are distributed among the monitors. If the workload `lock` has more "
+	      "monitors than processes, each process cycles through its own share of them." },
+	{ "hold", SCENARIO(hold), .type = KEY_DISTRIBUTION, .sweepable = true, .fallback = "0",
+	  .factor = FACTOR_HOLD, .label = "hold %",
+	  .help = "In the workloads `lock` and `mixed`: how long a process holds the monitor each "
+	          "time it enters. In `ping_pong`: how long a process holds the monitor before it "
+	          "wakes its partner." },
+	{ "think", SCENARIO(think), .type = KEY_DISTRIBUTION, .sweepable = true, .fallback = "0",
+	  .factor = FACTOR_THINK, .label = "think %",
+	  .help = "In the workloads `lock`, `mixed` and `broadcast` with `mode = closed`: how long "
+	          "a process pauses before each enter. Producers and consumers use `produce_time` "
+	          "and `consume_time` instead." },
+	{ "kills", SCENARIO(kills), COUNT(1, 1000), .sweepable = true, .fallback = "3",
+	  .help = "In the workloads `killed_holder`, `killed_waiter` and `stopped_holder`: the "
+	          "number of processes that a run kills or stops, one after another." },
+	{ "mode", SCENARIO(mode), WORD(modes), .sweepable = true, .fallback = "closed",
+	  .factor = FACTOR_MODE,
+	  .help = "`closed` (closed loop): each worker starts its next operation when its previous "
+	          "operation completes. `open` (open loop): operations arrive at `rate`, whether "
+	          "or not earlier operations have completed, and response times are measured from "
+	          "the scheduled arrival. `open` requires a `duration`." },
+	{ "arrival", SCENARIO(arrival), WORD(arrivals), .sweepable = true, .fallback = "constant",
+	  .factor = FACTOR_MODE,
+	  .help = "With `mode = open`: whether operations arrive at equal intervals (`constant`) "
+	          "or at independent random times (`poisson`)." },
+	{ "rate", SCENARIO(rate), RATE(1, 10000000), .sweepable = true, .fallback = "100/s",
+	  .factor = FACTOR_RATE, .title = "%",
+	  .help = "With `mode = open`: the total number of arrivals per second over all producers, "
+	          "lock processes and broadcasters." },
+	{ "max_lag", SCENARIO(max_lag_ns), TIME(DMONITOR_NS_PER_MS, 86400 * DMONITOR_NS_PER_S),
+	  .sweepable = true, .fallback = "10 s",
+	  .help = "With `mode = open`: an operation that would start more than this time after its "
+	          "scheduled arrival is skipped and counted in `ops_skipped`." },
+	{ "warmup_time", SCENARIO(warmup_ns), TIME(0, 3600 * DMONITOR_NS_PER_S), .sweepable = true,
+	  .fallback = "1 s",
+	  .help =
+	      "Length of the unmeasured warm-up before the measured window (see `duration`). The "
+	      "warm-up applies the same load; afterwards, all workers start the window together." },
+	{ "drain", SCENARIO(drain_ns), TIME(0, 3600 * DMONITOR_NS_PER_S), .sweepable = true,
+	  .fallback = "2 s",
+	  .help = "How long operations that started in the measured window (see `duration`) may "
+	          "continue after the window ends. An operation that takes longer is counted in "
+	          "`ops_unfinished`, and its age at that moment is used as its latency." },
+	{ "interval", SCENARIO(interval_ns), TIME(DMONITOR_NS_PER_MS, 3600 * DMONITOR_NS_PER_S),
+	  .not_factor = true, .fallback = "100 ms",
+	  .help = "The time that one row of `timeseries.csv` covers, in a run with a measured "
+	          "window (see `duration`)." },
+};
+
+static const struct key rule_keys[] = {
+	{ "extends", KEY_OF_RULES, KEY_SCENARIO, .fallback = "",
+	  .help = "Starts this scenario as a copy of the named scenario instead of `[defaults]`. "
+	          "Keys in this section, including `skip` and `expect`, replace the copied values. "
+	          "Allowed only in `[scenario NAME]`." },
+	{ "include", KEY_OF_RULES, KEY_FILES, .fallback = "",
+	  .help =
+	      "Adds the keys in these files to the current section, which may also be `[suite]`. "
+	      "The files must not contain sections. Keys that the section sets itself take "
+	      "precedence. A relative path is resolved from the directory of the scenario file." },
+	{ "skip", KEY_OF_RULES, KEY_SKIPS, .fallback = "none",
+	  .help = "Omits every point that matches all `KEY=VALUE` pairs of a group. Spaces "
+	          "separate the pairs and commas separate the groups. Each pair names one value of "
+	          "an axis. For example, `skip = producers=8 capacity=1, payload=1 KiB` omits the "
+	          "points with 8 producers and capacity 1, and all points with 1 KiB items." },
+	{ "expect", KEY_OF_RULES, KEY_EXPECTATIONS, .fallback = "none",
+	  .help = "Conditions that every run must meet, separated by commas, for example `expect = "
+	          "audit = ok, put_p99_ns <= 50 ms`. Each condition names a result column (see "
+	          "`performance_test help columns`). The name of a text column alone means `COLUMN "
+	          "= ok`. An empty cell fails its condition: a p99 needs 1,000 operations per run, "
+	          "and a p99.9 needs 10,000. `run` prints PASS or FAIL for each condition, and "
+	          "exits with status 3 if any condition fails." },
+};
+
+enum {
+	RULE_KEYS = sizeof(rule_keys) / sizeof(rule_keys[0]),
+	SUITE_KEYS = sizeof(suite_keys) / sizeof(suite_keys[0]),
+	SCENARIO_KEYS = sizeof(scenario_keys) / sizeof(scenario_keys[0])
+};
+
+_Static_assert((int)SCENARIO_KEYS <= (int)KEYS_PER_SECTION_MAX, "raise KEYS_PER_SECTION_MAX");
+
+const struct key *keys_of(enum key_section section, size_t *count)
+{
+	static const struct {
+		const struct key *keys;
+		size_t count;
+	} tables[] = { [KEY_OF_SUITE] = { suite_keys, SUITE_KEYS },
+		       [KEY_OF_SCENARIO] = { scenario_keys, SCENARIO_KEYS },
+		       [KEY_OF_RULES] = { rule_keys, RULE_KEYS } };
+	*count = tables[section].count;
+	return tables[section].keys;
+}
