@@ -130,6 +130,12 @@ struct dmonitor_values {
 /* What the keeper looks out for, should the program stay away. */
 enum dmonitor_guard { DMONITOR_GUARD_NONE, DMONITOR_GUARD_RECALLS, DMONITOR_GUARD_TENURE };
 
+/* The round-trip time of the current connection. */
+struct dmonitor_rtt {
+	int64_t min_ns;  /* the fastest reply so far */
+	unsigned probes; /* heartbeats that were sent early to measure it */
+};
+
 /* A monitor that the server lent us. */
 struct dmonitor_loan {
 	_Atomic uint64_t word;
@@ -139,6 +145,7 @@ struct dmonitor_loan {
 	enum dmonitor_guard guard;
 	int64_t begin_ns;
 	int64_t tenure_ns;
+	int64_t soon_ns;           /* a wanted loan is kept only while period_ns is below this */
 	int64_t owes_ns;           /* since when variables are owed */
 	uint64_t uses_seen;        /* when the session was looked at last; it has been so many */
 	int64_t uses_ns;           /* since then */
@@ -213,6 +220,7 @@ struct dmonitor_session {
 	int64_t poll_interval_ns;
 	dmonitor *monitors;
 	dmonitor *lent_monitors;
+	struct dmonitor_rtt rtt;
 	_Atomic int64_t borrowed_ns; /* when it had a loan last */
 	_Atomic int64_t
 	    sound_ns;       /* until then nobody has to look whether the server says something */
@@ -323,6 +331,10 @@ bool dmonitor_loan_enters(dmonitor *monitor);
 void dmonitor_loan_left(dmonitor *monitor);
 /* Its handle is to go: 0; ENOMEM: others get it when the session ends. */
 int dmonitor_loan_close(dmonitor *monitor);
+/* Record that the request sent at ${sent_ns} has just been answered. */
+void dmonitor_tenure_measure(dmonitor_session *session, int64_t sent_ns, bool new_connection);
+/* Set the time limits for a grant, which other clients may already have ${wanted}. */
+void dmonitor_tenure_begin(dmonitor *monitor, bool wanted);
 /* The server wants one back, or wants to know. */
 void dmonitor_loan_recalled(dmonitor_session *session, const struct dmonitor_reply *recall);
 /* Give back all that is kept, or only what has something ${untold}: 0 or ENOMEM; or what is due to

@@ -184,10 +184,13 @@ static void note_failure(dmonitor_session *session, int64_t seq, enum dmonitor_c
 static void hear(dmonitor_session *session, struct dmonitor_reply *reply)
 {
 	const bool greeting = session->conversation.linked == DMONITOR_GREETING;
+	const int64_t confirmed_ns = session->conversation.confirmed_ns;
 	const enum dmonitor_heard heard = dmonitor_conversation_hear(&session->conversation, reply);
 
 	if (greeting && session->conversation.linked == DMONITOR_LINKED)
 		dmonitor_close_earlier_links(session);
+	if (session->conversation.confirmed_ns != confirmed_ns)
+		dmonitor_tenure_measure(session, session->conversation.confirmed_ns, greeting);
 	if (reply->failed_seq != 0)
 		note_failure(session, reply->failed_seq, reply->failed_code);
 	if (heard == DMONITOR_HEARD_FAILURE)

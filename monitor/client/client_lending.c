@@ -16,9 +16,6 @@
 /* A session is believed in for so long without a look at what the server says. */
 #define LOOK_NS INT64_C(100000)
 
-/* Who enters once in so long, on an average, will come back sooner than another could. */
-#define SOON_NS INT64_C(20000)
-
 /* What is not used for so long goes back unasked: who dies with it would be taken to have died
  * inside, and who is stopped would keep others out. */
 #define IDLE_NS (5 * DMONITOR_NS_PER_MS)
@@ -75,9 +72,9 @@ void dmonitor_loan_begin(dmonitor *monitor, const struct dmonitor_reply *grant)
 		return;
 	loan->begin_ns = dmonitor_clock_now_ns();
 	loan->seen_ns = loan->begin_ns;
+	dmonitor_tenure_begin(monitor, grant->wanted);
 	if (grant->tokens == 0)
 		return;
-	loan->tenure_ns = monitor->session->conversation.tenure_ns;
 	loan->token = grant->token;
 	loan->tokens = grant->tokens;
 	loan->waiting = grant->waiting;
@@ -119,7 +116,7 @@ bool dmonitor_loan_is_worth_keeping(const dmonitor *monitor, int64_t now_ns)
 {
 	const struct dmonitor_loan *loan = &monitor->loan;
 
-	return atomic_load_explicit(&loan->period_ns, memory_order_relaxed) < SOON_NS &&
+	return atomic_load_explicit(&loan->period_ns, memory_order_relaxed) < loan->soon_ns &&
 	       dmonitor_loan_is_young(monitor, now_ns);
 }
 
@@ -341,7 +338,8 @@ static void note_period(struct dmonitor_loan *loan, int64_t now_ns)
 {
 	const int64_t seen_ns = atomic_load_explicit(&loan->seen_ns, memory_order_relaxed);
 	const int64_t mean_ns = atomic_load_explicit(&loan->period_ns, memory_order_relaxed);
-	const int64_t period_ns = now_ns - seen_ns < 4 * SOON_NS ? now_ns - seen_ns : 4 * SOON_NS;
+	const int64_t max_ns = 4 * loan->soon_ns;
+	const int64_t period_ns = now_ns - seen_ns < max_ns ? now_ns - seen_ns : max_ns;
 
 	atomic_store_explicit(&loan->period_ns, mean_ns + (period_ns - mean_ns) / 4,
 	                      memory_order_relaxed);

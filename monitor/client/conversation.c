@@ -123,6 +123,12 @@ int dmonitor_conversation_say(struct dmonitor_conversation *conversation,
 	return 0;
 }
 
+void dmonitor_conversation_beat_now(struct dmonitor_conversation *conversation, int64_t now_ns)
+{
+	if (conversation->put_off_ns == 0)
+		conversation->put_off_ns = now_ns;
+}
+
 /* A beat that is not answered may be lost: the next comes soon. So it does where something was put
  * off, as its answer tells what is to be said again. */
 static int64_t next_beat_ns(const struct dmonitor_conversation *conversation)

@@ -87,7 +87,7 @@ struct dmonitor_conversation {
 
 	int64_t beat_sent_ns;
 	int64_t unheard_ns; /* when the first one was sent since the last that was confirmed */
-	int64_t put_off_ns; /* when to ask what the server has put off unread; 0: it has not */
+	int64_t put_off_ns; /* when to send an early heartbeat; 0: none is wanted */
 	int64_t ref_ns;     /* the latest time that was written as a ref */
 
 	/* What dmonitor_conversation_next() gave out last: one that was said, or made for once. */
@@ -149,6 +149,9 @@ enum dmonitor_heard dmonitor_conversation_hear(struct dmonitor_conversation *con
 
 /* Have the awaited request end early; its answer tells whether it did. */
 void dmonitor_conversation_cancel(struct dmonitor_conversation *conversation);
+
+/* Send the next heartbeat at ${now_ns} instead of when it is due. */
+void dmonitor_conversation_beat_now(struct dmonitor_conversation *conversation, int64_t now_ns);
 
 /* Tell the server that the loan ${token} of ${name} is in use. */
 void dmonitor_conversation_use(struct dmonitor_conversation *conversation, const char *name,

@@ -578,6 +578,63 @@ static void a_child_has_none_of_its_parents_loans(void **state)
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
+static void the_limits_of_a_loan_grow_with_the_round_trip_time(void **state)
+{
+	static const struct {
+		int64_t rtt_us, configured_us, age_us, period_us;
+		bool kept;
+	} cases[] = {
+		{ 50, 100, 99, 19, true },          { 50, 100, 100, 19, false },
+		{ 50, 100, 99, 20, false },         { 20000, 100, 4999, 1249, true },
+		{ 20000, 100, 5000, 1249, false },  { 20000, 100, 4999, 1250, false },
+		{ 20000, 50000, 49999, 100, true }, { 20000, 0, 0, 0, false },
+	};
+	static dmonitor_session session;
+	dmonitor monitor = { .session = &session };
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		session.rtt.min_ns = cases[i].rtt_us * 1000;
+		session.conversation.tenure_ns = cases[i].configured_us * 1000;
+		dmonitor_tenure_begin(&monitor, false);
+		monitor.loan.period_ns = cases[i].period_us * 1000;
+		if (dmonitor_loan_is_worth_keeping(&monitor, cases[i].age_us * 1000) !=
+		    cases[i].kept)
+			fail_msg("case %zu", i);
+	}
+}
+
+static int64_t rtt_ns(dmonitor_session *session)
+{
+	pthread_mutex_lock(&session->lock);
+	const int64_t min_ns = session->rtt.min_ns;
+	pthread_mutex_unlock(&session->lock);
+	return min_ns;
+}
+
+/* The client does not enter the monitor, so only a heartbeat can correct the estimate. With a
+ * lease of an hour, no regular heartbeat is due. */
+static void a_contended_loan_measures_the_round_trip_time(void **state)
+{
+	const struct dmonitor_options options = { .lease_ms = 3600000 };
+	const int64_t wrong_ns = 100 * DMONITOR_NS_PER_S;
+	dmonitor_session *session = live_connect(*state, &options);
+	dmonitor *monitor = live_open(session, "m", DMONITOR_LEND);
+
+	assert_true(rtt_ns(session) > 0);
+	pthread_mutex_lock(&session->lock);
+	session->rtt.min_ns = wrong_ns;
+	monitor->loan.begin_ns = dmonitor_clock_now_ns();
+	dmonitor_tenure_begin(monitor, true);
+	dmonitor_attend(session);
+	pthread_mutex_unlock(&session->lock);
+	const int64_t due_ns = dmonitor_clock_now_ns() + 20 * DMONITOR_NS_PER_S;
+	while (rtt_ns(session) == wrong_ns && dmonitor_clock_now_ns() < due_ns)
+		usleep(1000);
+	assert_true(rtt_ns(session) < wrong_ns);
+	assert_int_equal(dmonitor_disconnect(&session), 0);
+}
+
 #define LIVE(test) cmocka_unit_test_setup_teardown(test, live_start_tcp, live_stop)
 
 int main(void)
@@ -605,6 +662,8 @@ int main(void)
 		                                start_with_a_long_tenure, live_stop),
 		LIVE(who_keeps_a_monitor_loses_it_with_the_session),
 		LIVE(a_child_has_none_of_its_parents_loans),
+		cmocka_unit_test(the_limits_of_a_loan_grow_with_the_round_trip_time),
+		LIVE(a_contended_loan_measures_the_round_trip_time),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
