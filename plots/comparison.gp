@@ -22,10 +22,17 @@ set border 1
 array colour[4] = [6, 5, 4, 1]
 array mark[4] = [9, 11, 7, 6]
 array verdict[4] = ["regressed", "improved", "equivalent", "inconclusive"]
+if (by_key ne "") {
+	title = "Comparison by ".by_key
+	question = "Change of each metric from the reference value of ".by_key." to the other values, largest first"
+	set xlabel "change from the reference value [%]"
+	verdict[1] = "cost"
+	verdict[2] = "gain"
+}
 
 do for [format in formats] {
 	@start
-	letters = fitting(18, longest, 52)
+	letters = fitting(18, longest, by_key ne "" ? 42 : 52)
 	set lmargin at screen along(500)
 	set rmargin at screen along(as_text ? 915 : 960)
 	if (as_text) {

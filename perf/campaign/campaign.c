@@ -231,7 +231,9 @@ static int exit_code(const struct campaign *campaign, int failure)
 	if (failure != 0 || schedule_next(schedule) != NULL ||
 	    schedule_count(schedule, TRIAL_BAD) > 0 || schedule_count(schedule, TRIAL_GOOD) == 0)
 		return EXIT_CODE_FAILED;
-	return campaign->unmet ? EXIT_CODE_UNMET : EXIT_CODE_GOOD;
+	if (campaign->unmet)
+		return EXIT_CODE_UNMET;
+	return campaign->uncompared ? EXIT_CODE_FAILED : EXIT_CODE_GOOD;
 }
 
 /* From the folder on. Returns the exit code. */

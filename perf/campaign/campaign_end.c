@@ -109,8 +109,11 @@ static void compare_builds(struct campaign *campaign)
 		return;
 	fputs("\n", stdout);
 	request.paths[0] = campaign->folder;
-	if (compare_carry_out(&request) == EXIT_CODE_UNMET)
+	const int code = compare_carry_out(&request);
+	if (code == EXIT_CODE_UNMET)
 		campaign->unmet = true;
+	else if (code != EXIT_CODE_GOOD)
+		campaign->uncompared = true;
 }
 
 /* Draw the charts and write the report; then list the files on ${out}. */

@@ -30,8 +30,9 @@ struct campaign {
 	struct invitation invitation;
 	struct warm_servers warm;
 	int64_t began_ns;
-	bool unmet;    /* an expectation, or it is not known; or it regressed */
-	int64_t order; /* order_index of the last run */
+	bool unmet;      /* an expectation, or it is not known; or it regressed */
+	bool uncompared; /* the comparison with the baseline could not rule out a regression */
+	int64_t order;   /* order_index of the last run */
 	int64_t ended[RUN_INTERRUPTED + 1]; /* runs of this session, by status */
 };
 

@@ -69,6 +69,7 @@ static void gather(struct comparison *chart)
 }
 
 static const char *const verdicts[] = { "regressed", "improved", "equivalent", "inconclusive" };
+static const char *const by_verdicts[] = { "cost", "gain", "equivalent", "inconclusive" };
 
 enum { VERDICTS = sizeof(verdicts) / sizeof(*verdicts) };
 
@@ -148,8 +149,10 @@ static void write_rows(struct comparison *chart)
 {
 	size_t rows = chart->count < ROWS_MAX ? chart->count : ROWS_MAX;
 	char runs[POINT_NAME_BYTES];
+	const char *by = csv_read_cell(&chart->table, 0, "by_key");
 
 	lay_out(chart, rows);
+	chart_page_text(chart->page, "by_key", by);
 	snprintf(runs, sizeof(runs), "Runs: %s new, %s baseline.",
 	         csv_read_cell(&chart->table, chart->changes[0].row, "new_n"),
 	         csv_read_cell(&chart->table, chart->changes[0].row, "base_n"));
@@ -160,7 +163,7 @@ static void write_rows(struct comparison *chart)
 		name_row(chart, i);
 	chart_page_crop(chart->page, rows, chart->count, "changes");
 	for (size_t i = 0; i < VERDICTS; i++)
-		write_verdict(chart, verdicts[i], rows);
+		write_verdict(chart, (by[0] != '\0' ? by_verdicts : verdicts)[i], rows);
 	write_beyond(chart, rows);
 }
 

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "../charts/chart.h"
 #include "../results/csv_write.h"
@@ -71,6 +72,22 @@ static int choose_builds(const struct compare_request *request, const struct run
 	return code >= 0 ? code : choose_build(request, request->new_build, base->build, set, new);
 }
 
+/* With --by, either option selects a build. Without one, points match within each build. */
+static int choose_one_build(const struct compare_request *request, const struct run_set *set,
+                            struct comparison_side *base, struct comparison_side *new)
+{
+	const char *wanted = request->new_build != NULL ? request->new_build : request->base_build;
+	bool several = false;
+	int code = -1;
+	for (size_t i = 1; i < set->count; i++)
+		several = several || strcmp(set->points[i].build, set->points[0].build) != 0;
+	*new = (struct comparison_side){ .set = set };
+	if (wanted != NULL || !several)
+		code = choose_build(request, wanted, NULL, set, new);
+	*base = *new;
+	return code;
+}
+
 /* Read the noise floor, unless it is not wanted or of no use. Returns -1, or the exit code. */
 static int read_noise(const struct compare_request *request, const struct comparison_side *new,
                       struct noise *noise)
@@ -114,6 +131,23 @@ static void draw(const char *folder)
 	           stderr);
 }
 
+/* Create the directory for a comparison by a key, which must not replace a comparison of builds.
+ * The caption of its chart needs the manifest. Writing the CSV reports a failure. */
+static const char *make_by_folder(const struct compare_request *request, const char *parent,
+                                  char folder[PATH_MAX])
+{
+	char manifest[PATH_MAX];
+	char link[PATH_MAX];
+	sentence(folder, PATH_MAX, "%s/by-%s", parent, request->rules.by.key->name);
+	sentence(manifest, sizeof(manifest), "%s/" MANIFEST_NAME, parent);
+	sentence(link, sizeof(link), "%s/" MANIFEST_NAME, folder);
+	if (mkdir(folder, 0777) == 0 && access(manifest, F_OK) == 0 &&
+	    symlink("../" MANIFEST_NAME, link) != 0)
+		fprintf(stderr, "%s: cannot create %s: %s\n", request->program, link,
+		        strerror(errno));
+	return folder;
+}
+
 /* Write comparison.csv where it is wanted, or where charts will look for it: a folder that takes
  * nothing is no failure. Returns -1, or the exit code. */
 static int write_csv(const struct compare_request *request, const struct comparison *comparison)
@@ -121,6 +155,7 @@ static int write_csv(const struct compare_request *request, const struct compari
 	const char *folder = comparison->new.set->path;
 	char error[RUN_SET_ERROR_BYTES];
 	char path[PATH_MAX];
+	char by_folder[PATH_MAX];
 	struct stat status;
 	if (request->output != NULL)
 		return write_file(comparison, request->output, error) == 0
@@ -128,6 +163,8 @@ static int write_csv(const struct compare_request *request, const struct compari
 		           : complain(request, error);
 	if (stat(folder, &status) != 0 || !S_ISDIR(status.st_mode))
 		return -1;
+	if (request->rules.by.key != NULL)
+		folder = make_by_folder(request, folder, by_folder);
 	sentence(path, sizeof(path), "%s/" COMPARISON_NAME, folder);
 	if (write_file(comparison, path, error) != 0)
 		complain(request, error);
@@ -136,13 +173,30 @@ static int write_csv(const struct compare_request *request, const struct compari
 	return -1;
 }
 
+static int complain_of_few_runs(const struct compare_request *request,
+                                const struct comparison *comparison)
+{
+	char error[RUN_SET_ERROR_BYTES];
+	const size_t runs = comparison_runs_needed(comparison);
+	if (runs == 0)
+		return complain(request, "no change can be significant with --alpha 0");
+	sentence(
+	    error, sizeof(error),
+	    "too few runs to %s; each point needs %zu valid runs per side (run --repetitions %zu)",
+	    request->rules.by.key != NULL ? "compare the values" : "rule out a regression", runs,
+	    runs);
+	return complain(request, error);
+}
+
 static int exit_code_of(const struct compare_request *request, const struct comparison *comparison)
 {
 	const size_t *verdicts = comparison->verdicts;
 	const size_t open = verdicts[VERDICT_INCONCLUSIVE];
 	const size_t aside = verdicts[VERDICT_NOT_COMPARABLE] + verdicts[VERDICT_MISSING];
-	if (verdicts[VERDICT_REGRESSED] > 0)
+	if (verdicts[VERDICT_REGRESSED] > 0 && request->rules.by.key == NULL)
 		return EXIT_CODE_UNMET;
+	if (comparison->sensitive == 0 && comparison->too_few > 0)
+		return complain_of_few_runs(request, comparison);
 	if (aside == comparison->count)
 		return complain(request, "none of the points could be compared");
 	return request->strict && open + aside > 0 ? EXIT_CODE_INCONCLUSIVE : EXIT_CODE_GOOD;
@@ -158,13 +212,16 @@ static int compare_sides(struct compare_request *request, const struct compariso
 	if (code >= 0)
 		return code;
 	request->rules.noise = noise.table.text != NULL ? &noise : NULL;
-	if (comparison_make(base, new, &request->rules, &comparison, error) != 0) {
-		code = complain(request, error);
+	const int failure = comparison_make(base, new, &request->rules, &comparison, error);
+	if (failure != 0) {
+		complain(request, error);
+		code = failure == ENOENT ? EXIT_CODE_USAGE : EXIT_CODE_FAILED;
 	} else {
 		if (request->csv)
 			comparison_write(&comparison, stdout);
 		else
 			comparison_print(&comparison, stdout);
+		fflush(stdout); /* an error message follows the table */
 		int verdict = exit_code_of(request, &comparison);
 		code = write_csv(request, &comparison);
 		code = code < 0 ? verdict : exit_code_worse(code, verdict);
@@ -187,7 +244,9 @@ int compare_carry_out(struct compare_request *request)
 			code = complain(request, error);
 	}
 	if (code < 0 && count == 1)
-		code = choose_builds(request, &sets[0], &base, &new);
+		code = request->rules.by.key != NULL
+		           ? choose_one_build(request, &sets[0], &base, &new)
+		           : choose_builds(request, &sets[0], &base, &new);
 	if (code < 0 && count == 2)
 		code = choose_build(request, request->base_build, NULL, &sets[0], &base);
 	if (code < 0 && count == 2)

@@ -7,11 +7,16 @@
 #include <string.h>
 
 #include "comparison_pairs.h"
+#include "failures.h"
+#include "significance.h"
 #include "../base/sentence.h"
 #include "../statistics/statistics.h"
 
 /* A difference below this many pairs of clock readings is not told from their cost. */
 enum { CLOCK_PAIRS = 5 };
+
+/* With fewer than STATISTICS_RUNS_MIN runs, only a change by this factor can be a regression. */
+enum { DRASTIC_FACTOR = 3 };
 
 /* The values of one metric on one side, in rising order. */
 struct sample {
@@ -39,9 +44,7 @@ static struct comparison_row *add_row(struct maker *maker, const struct pair *pa
 		maker->room = room;
 	}
 	struct comparison_row *row = &comparison->rows[comparison->count++];
-	*row = (struct comparison_row){
-		.base = pair->base, .new = pair->new, .metric = metric, .verdict = verdict
-	};
+	*row = (struct comparison_row){ .pair = pair, .metric = metric, .verdict = verdict };
 	row->evidence = (struct evidence){ .base_median = NAN,
 		                           .new_median = NAN,
 		                           .change = NAN,
@@ -49,6 +52,7 @@ static struct comparison_row *add_row(struct maker *maker, const struct pair *pa
 		                           .high = NAN,
 		                           .p = NAN,
 		                           .p_corrected = NAN,
+		                           .p_separated = NAN,
 		                           .noise_floor = NAN,
 		                           .clock_floor = NAN };
 	return row;
@@ -90,30 +94,44 @@ static uint64_t seed_of(uint64_t seed, const char *id, const char *metric)
 	return hash;
 }
 
+static bool has_few_runs(const struct evidence *evidence)
+{
+	return evidence->base_n < STATISTICS_RUNS_MIN || evidence->new_n < STATISTICS_RUNS_MIN;
+}
+
+/* The bootstrap's interval is too narrow with few runs; Student's takes its place, widened to
+ * include the ratio of the medians. */
+static int find_interval(const struct maker *maker, uint64_t seed, struct evidence *evidence)
+{
+	double low = NAN;
+	double high = NAN;
+	int failure = 0;
+	if (!has_few_runs(evidence)) {
+		failure = statistics_ratio_interval(maker->base.values, maker->base.count,
+		                                    maker->new.values, maker->new.count,
+		                                    STATISTICS_LEVEL, seed, &low, &high);
+	} else if (!isnan(evidence->shift.mean)) {
+		statistics_shift_interval(&evidence->shift, STATISTICS_LEVEL, &low, &high);
+		low = fmin(low, 1.0 + evidence->change);
+		high = fmax(high, 1.0 + evidence->change);
+	}
+	evidence->low = low - 1.0;
+	evidence->high = high - 1.0;
+	return failure;
+}
+
 /* Where both medians are 0 nothing changed; where only the base's is, no ratio tells how much. */
 static int weigh(struct maker *maker, const struct pair *pair, const struct metric *metric,
                  struct evidence *evidence)
 {
 	const struct comparison *comparison = maker->comparison;
 	const struct comparison_options *options = comparison->options;
-	const struct sample *base = &maker->base;
-	const struct sample *new = &maker->new;
-	double low;
-	double high;
-	evidence->change = evidence->new_median == evidence->base_median
-	                       ? 0.0
-	                       : evidence->new_median / evidence->base_median - 1.0;
-	int failure = statistics_ratio_interval(
-	    base->values, base->count, new->values, new->count, STATISTICS_LEVEL,
-	    seed_of(options->seed, pair->base->id, metric->name), &low, &high);
+	int failure = significance_test(evidence, maker->base.values, maker->new.values);
 	if (failure == 0)
-		failure = statistics_rank_test(base->values, base->count, new->values, new->count,
-		                               &evidence->p);
+		failure = find_interval(maker, seed_of(options->seed, pair->base->id, metric->name),
+		                        evidence);
 	if (failure != 0)
 		return failure;
-	evidence->low = low - 1.0;
-	evidence->high = high - 1.0;
-	evidence->p_corrected = evidence->p;
 	if (options->noise != NULL)
 		evidence->noise_floor = noise_find(options->noise, pair->base->id, metric);
 	if (strcmp(metric->unit, "ns") == 0)
@@ -122,22 +140,6 @@ static int weigh(struct maker *maker, const struct pair *pair, const struct metr
 		                             clock_cost_ns(&comparison->new, pair->new)) /
 		                        evidence->base_median;
 	return 0;
-}
-
-static void refuse(struct comparison_row *row, const struct sample *base, const struct sample *new)
-{
-	if (base->count == 0 || new->count == 0) {
-		row->verdict = VERDICT_MISSING;
-		sentence(row->reason, sizeof(row->reason), "no value in the %s runs",
-		         base->count == 0 ? "base" : "new");
-	} else if (base->count < STATISTICS_RUNS_MIN || new->count < STATISTICS_RUNS_MIN) {
-		sentence(row->reason, sizeof(row->reason),
-		         "%zu base and %zu new runs are valid; a verdict needs %d of each",
-		         base->count, new->count, STATISTICS_RUNS_MIN);
-	} else {
-		sentence(row->reason, sizeof(row->reason),
-		         "the base median is 0, so the ratio is undefined");
-	}
 }
 
 /* A row is open, as INCONCLUSIVE, until all p values are there. */
@@ -158,13 +160,18 @@ static int add_metric(struct maker *maker, const struct pair *pair, const struct
 	evidence->new_n = new->count;
 	evidence->base_median = statistics_median(base->values, base->count);
 	evidence->new_median = statistics_median(new->values, new->count);
-	if (base->count < STATISTICS_RUNS_MIN || new->count < STATISTICS_RUNS_MIN ||
-	    (evidence->base_median == 0.0 && evidence->new_median != 0.0)) {
-		refuse(row, base, new);
+	if (base->count == 0 || new->count == 0) {
+		row->verdict = VERDICT_MISSING;
+		sentence(row->reason, sizeof(row->reason), "no value in the %s runs",
+		         base->count == 0 ? "base" : "new");
+		return 0;
+	}
+	if (evidence->base_median == 0.0 && evidence->new_median != 0.0) {
+		sentence(row->reason, sizeof(row->reason),
+		         "the base median is 0, so the ratio is undefined");
 		return 0;
 	}
 	row->verdict = VERDICT_INCONCLUSIVE;
-	memcpy(row->reason, pair->remark, sizeof(row->reason));
 	return weigh(maker, pair, metric, evidence);
 }
 
@@ -179,11 +186,34 @@ static int add_refused(struct maker *maker, const struct pair *pair, const char 
 		return ENOMEM;
 	row->evidence.base_n = pair->base != NULL ? pair->base->count : 0;
 	row->evidence.new_n = pair->new != NULL ? pair->new->count : 0;
-	if (missing)
+	if (missing && why[0] == '\0')
 		sentence(row->reason, sizeof(row->reason), "the point exists only in the %s runs",
 		         pair->new == NULL ? "base" : "new");
 	else
 		sentence(row->reason, sizeof(row->reason), "%s", why);
+	return 0;
+}
+
+/* Add a row for failed runs: for new ones if builds are compared, and otherwise for any. */
+static int add_failures(struct maker *maker, const struct pair *pair)
+{
+	const struct comparison *comparison = maker->comparison;
+	const bool by = comparison->options->by.key != NULL;
+	const struct failures base = failures_count(comparison->base.set, pair->base);
+	const struct failures new = failures_count(comparison->new.set, pair->new);
+	if (by ? pair->base == NULL || base.failed + new.failed == 0
+	       : !failures_increased(&base, &new))
+		return 0;
+	if (pair->base != NULL && !comparison->options->cross_machine &&
+	    strcmp(pair->base->machine, pair->new->machine) != 0)
+		return 0;
+	struct comparison_row *row =
+	    add_row(maker, pair, NULL, by ? VERDICT_NOT_COMPARABLE : VERDICT_REGRESSED);
+	if (row == NULL)
+		return ENOMEM;
+	row->evidence.base_n = pair->base != NULL ? pair->base->count : 0;
+	row->evidence.new_n = pair->new->count;
+	failures_describe(&base, &new, by ? "reference" : "base", row->reason, sizeof(row->reason));
 	return 0;
 }
 
@@ -192,10 +222,12 @@ static int add_pair(struct maker *maker, const struct pair *pair)
 	size_t count;
 	const struct metric *all = metrics_all(&count);
 	const struct metric *const *wanted = maker->comparison->options->metrics;
-	int failure = 0;
 	const size_t before = maker->comparison->count;
+	int failure = add_failures(maker, pair);
 	if (pair->base == NULL || pair->new == NULL || pair->refusal[0] != '\0')
-		return add_refused(maker, pair, pair->refusal);
+		return failure != 0 || maker->comparison->count > before
+		           ? failure
+		           : add_refused(maker, pair, pair->refusal);
 	for (size_t i = 0; wanted != NULL && wanted[i] != NULL && failure == 0; i++)
 		failure = add_metric(maker, pair, wanted[i]);
 	for (size_t i = 0; wanted == NULL && i < count && failure == 0; i++) {
@@ -208,36 +240,70 @@ static int add_pair(struct maker *maker, const struct pair *pair)
 	return failure;
 }
 
-/* Holm's correction is over all rows: one false alarm among them is one too many. */
+/* The correction is over all rows: one false alarm among them is one too many. */
 static int correct(struct comparison *comparison)
 {
-	double *p = calloc(comparison->count + 1, sizeof(*p));
-	if (p == NULL)
+	struct significance_row *tested = calloc(comparison->count + 1, sizeof(*tested));
+	if (tested == NULL)
 		return ENOMEM;
 	for (size_t i = 0; i < comparison->count; i++) {
-		p[i] = comparison->rows[i].evidence.p;
-		comparison->tests += isnan(p[i]) ? 0 : 1;
+		struct comparison_row *row = &comparison->rows[i];
+		if (row->verdict == VERDICT_INCONCLUSIVE)
+			tested[comparison->tests++] =
+			    (struct significance_row){ &row->evidence, row->metric };
 	}
-	int failure = statistics_holm(p, comparison->count);
-	for (size_t i = 0; i < comparison->count && failure == 0; i++)
-		comparison->rows[i].evidence.p_corrected = p[i];
-	free(p);
+	int failure = significance_correct(tested, comparison->tests);
+	free(tested);
 	return failure;
+}
+
+/* Keep the medians and their ratio, but nothing that suggests a verdict. */
+static void refuse_few_runs(struct comparison *comparison, struct comparison_row *row)
+{
+	struct evidence *evidence = &row->evidence;
+	const bool single = evidence->base_n == 1 || evidence->new_n == 1;
+	evidence->low = evidence->high = NAN;
+	evidence->p = evidence->p_corrected = evidence->p_separated = NAN;
+	row->verdict = VERDICT_NOT_COMPARABLE;
+	sentence(row->reason, sizeof(row->reason),
+	         "%zu base and %zu new runs are valid; a verdict needs %d of each",
+	         evidence->base_n, evidence->new_n,
+	         comparison->options->by.key != NULL && single ? 2 : STATISTICS_RUNS_MIN);
+	comparison->too_few++;
+}
+
+static void judge_row(struct comparison *comparison, struct comparison_row *row)
+{
+	const struct verdict_rules *rules = &comparison->options->rules;
+	const struct evidence *evidence = &row->evidence;
+	const char *remark = row->pair->remark;
+	char reason[VERDICT_REASON_BYTES];
+	row->verdict =
+	    verdict_judge(evidence, row->metric->better, rules, comparison->tests, reason);
+	const bool drastic = row->verdict == VERDICT_REGRESSED &&
+	                     fabs(log1p(evidence->change)) >= log(DRASTIC_FACTOR);
+	const bool enough =
+	    comparison->options->by.key != NULL ? !isnan(evidence->low) : !has_few_runs(evidence);
+	if (!enough && !drastic) {
+		refuse_few_runs(comparison, row);
+		return;
+	}
+	if (significance_is_possible(evidence, rules->alpha, comparison->tests))
+		comparison->sensitive++;
+	else
+		comparison->too_few++;
+	if (row->verdict == VERDICT_INCONCLUSIVE)
+		row->runs_needed = verdict_runs_needed(evidence, rules, comparison->tests);
+	sentence(row->reason, sizeof(row->reason), "%s%s%s", remark,
+	         remark[0] != '\0' && reason[0] != '\0' ? "; " : "", reason);
 }
 
 static void judge(struct comparison *comparison)
 {
 	for (size_t i = 0; i < comparison->count; i++) {
 		struct comparison_row *row = &comparison->rows[i];
-		char reason[VERDICT_REASON_BYTES];
-		if (row->verdict == VERDICT_INCONCLUSIVE) {
-			row->verdict =
-			    verdict_judge(&row->evidence, row->metric->better,
-			                  &comparison->options->rules, comparison->tests, reason);
-			size_t used = strlen(row->reason);
-			sentence(row->reason + used, sizeof(row->reason) - used, "%s%s",
-			         used > 0 && reason[0] != '\0' ? "; " : "", reason);
-		}
+		if (row->verdict == VERDICT_INCONCLUSIVE)
+			judge_row(comparison, row);
 		comparison->verdicts[row->verdict]++;
 	}
 }
@@ -246,18 +312,22 @@ int comparison_make(const struct comparison_side *base, const struct comparison_
                     const struct comparison_options *options, struct comparison *comparison,
                     char error[RUN_SET_ERROR_BYTES])
 {
-	struct pair *pairs = NULL;
 	size_t pair_count = 0;
 	struct maker maker = { .comparison = comparison, .error = error };
 	*comparison = (struct comparison){ .base = *base, .new = *new, .options = options };
 	sentence(error, RUN_SET_ERROR_BYTES, "out of memory");
-	maker.base.values = calloc(base->set->runs, sizeof(double));
-	maker.new.values = calloc(new->set->runs, sizeof(double));
+	maker.base.values = calloc(base->set->runs + 1, sizeof(double));
+	maker.new.values = calloc(new->set->runs + 1, sizeof(double));
 	int failure = maker.base.values != NULL && maker.new.values != NULL ? 0 : ENOMEM;
 	if (failure == 0)
-		failure = comparison_pairs(base, new, options->cross_machine, &pairs, &pair_count);
-	for (size_t i = 0; i < pair_count && failure == 0; i++)
-		failure = add_pair(&maker, &pairs[i]);
+		failure = options->by.key != NULL
+		              ? comparison_pairs_by(new, &options->by, &comparison->pairs,
+		                                    &pair_count, error)
+		              : comparison_pairs(base, new, &comparison->pairs, &pair_count);
+	for (size_t i = 0; i < pair_count && failure == 0; i++) {
+		comparison_pairs_check(&comparison->pairs[i], options->cross_machine);
+		failure = add_pair(&maker, &comparison->pairs[i]);
+	}
 	if (failure == 0)
 		failure = correct(comparison);
 	if (failure == 0)
@@ -266,13 +336,39 @@ int comparison_make(const struct comparison_side *base, const struct comparison_
 		comparison_free(comparison);
 	free(maker.base.values);
 	free(maker.new.values);
-	free(pairs);
 	return failure;
 }
 
 void comparison_free(struct comparison *comparison)
 {
 	free(comparison->rows);
+	free(comparison->pairs);
 	comparison->rows = NULL;
+	comparison->pairs = NULL;
 	comparison->count = 0;
+}
+
+size_t comparison_runs_needed(const struct comparison *comparison)
+{
+	const double alpha = comparison->options->rules.alpha;
+	size_t runs = STATISTICS_RUNS_MIN;
+	if (alpha <= 0.0)
+		return 0;
+	/* Rows that were judged although none is sensitive depend on the rank test alone. */
+	const bool ranks_only =
+	    comparison->verdicts[VERDICT_INCONCLUSIVE] + comparison->verdicts[VERDICT_EQUIVALENT] >
+	    0;
+	while (ranks_only &&
+	       statistics_rank_test_least(runs, runs) * (double)comparison->tests >= alpha)
+		runs++;
+	return runs;
+}
+
+const char *comparison_word(const struct comparison *comparison, enum verdict verdict)
+{
+	if (comparison->options->by.key != NULL && verdict == VERDICT_REGRESSED)
+		return "cost";
+	if (comparison->options->by.key != NULL && verdict == VERDICT_IMPROVED)
+		return "gain";
+	return verdict_word(verdict);
 }

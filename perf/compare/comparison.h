@@ -15,10 +15,26 @@
 /* One side: the runs of one build. */
 struct comparison_side {
 	const struct run_set *set;
-	const char *build; /* as it stands in build_id; "" where there is no such column */
+	const char *build; /* as it stands in build_id; "" where there is no such column; with
+	                      comparison_by also NULL: each build by itself */
+};
+
+/* A comparison of the values of one key within one set of results. */
+struct comparison_by {
+	const struct key *key;           /* NULL: two builds are compared instead */
+	char reference[KEYS_TEXT_BYTES]; /* as keys_print() prints it; "": the first value */
+};
+
+struct pair {
+	const struct run_set_point *base, *new; /* NULL: missing there */
+	char title[RUN_SET_TITLE_BYTES];        /* distinguishes it within its scenario */
+	char refusal[VERDICT_REASON_BYTES];     /* why they cannot be compared; "" if they can */
+	char remark[VERDICT_REASON_BYTES];      /* what every verdict on them has to say */
+	char base_value[KEYS_TEXT_BYTES], new_value[KEYS_TEXT_BYTES]; /* of comparison_by.key */
 };
 
 struct comparison_options {
+	struct comparison_by by;
 	struct verdict_rules rules;
 	const struct metric *const *metrics; /* NULL ends them; NULL: the usual ones */
 	const struct noise *noise;           /* or NULL */
@@ -27,19 +43,23 @@ struct comparison_options {
 };
 
 struct comparison_row {
-	const struct run_set_point *base, *new; /* NULL on the side that lacks it */
-	const struct metric *metric;            /* NULL: all that the point has */
-	struct evidence evidence;               /* of a row that is judged */
+	const struct pair *pair;
+	const struct metric *metric; /* NULL: all that the point has */
+	struct evidence evidence;    /* of a row that is judged */
 	enum verdict verdict;
+	size_t runs_needed;                /* per side, to decide an inconclusive row; 0: unknown */
 	char reason[VERDICT_REASON_BYTES]; /* or "" */
 };
 
 struct comparison {
 	struct comparison_side base, new;
 	const struct comparison_options *options;
+	struct pair *pairs;
 	struct comparison_row *rows; /* in the order of the base's points, then of the other's */
 	size_t count;
 	size_t tests;              /* how many p values were corrected for each other */
+	size_t sensitive;          /* rows with enough runs to rule out a regression */
+	size_t too_few;            /* rows that have values on both sides, but not enough */
 	size_t verdicts[VERDICTS]; /* how many there are of each */
 };
 
@@ -50,15 +70,25 @@ struct comparison {
  * A point that one side lacks is missing. Points that differ in one factor, or in machine_id or
  * schema_version, are not comparable, nor are those of which a side has no run that counts, nor
  * metrics with fewer than STATISTICS_RUNS_MIN values on a side; a metric of which neither side has
- * a value has no row, but every point has one.
+ * a value has no row, but every point has one. A drastic regression is reported even with fewer
+ * runs, and newly failed runs add a regressed row without a metric.
  *
- * Errors   EINVAL  a cell is no number; ENOMEM; a sentence is in ${error}
+ * With a key in ${options}->by, both sides are the same, and two runs per side are enough.
+ *
+ * Errors   EINVAL  a cell is no number; ENOENT as comparison_pairs_by(); ENOMEM; a sentence is
+ *          in ${error}
  */
 int comparison_make(const struct comparison_side *base, const struct comparison_side *new,
                     const struct comparison_options *options, struct comparison *comparison,
                     char error[RUN_SET_ERROR_BYTES]);
 
 void comparison_free(struct comparison *comparison);
+
+/* The runs per side that a comparison needs if it has no sensitive row; 0 if none would do. */
+size_t comparison_runs_needed(const struct comparison *comparison);
+
+/* As verdict_word(), but the values of a key have a "cost" or a "gain". */
+const char *comparison_word(const struct comparison *comparison, enum verdict verdict);
 
 /* Print it as a table for people, the words in capitals where something changed; as CSV. */
 void comparison_print(const struct comparison *comparison, FILE *out);

@@ -26,6 +26,7 @@ static struct pair *add_pair(struct pairing *pairing, const struct run_set_point
 	struct pair *pair = &pairing->pairs[pairing->count++];
 	pair->base = base;
 	pair->new = new;
+	sentence(pair->title, sizeof(pair->title), "%s", (base != NULL ? base : new)->title);
 	if (new != NULL)
 		pairing->taken[new - pairing->new->set->points] = true;
 	return pair;
@@ -71,6 +72,8 @@ static void pair_all(struct pairing *pairing)
 		    run_set_find(new_set, base->id, pairing->new->build);
 		if (new == NULL)
 			new = find_near(pairing, base, reason);
+		if (new == NULL)
+			reason[0] = '\0';
 		memcpy(add_pair(pairing, base, new)->refusal, reason, sizeof(reason));
 	}
 	for (size_t i = 0; i < new_set->count; i++) {
@@ -96,15 +99,18 @@ static void refuse_mixed(const char *side, const struct run_set_point *point, bo
 static void refuse_empty(const char *side, const struct run_set_point *point, struct pair *pair)
 {
 	const size_t used = strlen(pair->refusal);
-	if (point->count == 0)
+	if (point->count == 0 && point->runs == 0)
+		sentence(pair->refusal + used, sizeof(pair->refusal) - used,
+		         "%s%s: the engine is not installed or does not support this point",
+		         used > 0 ? "; " : "", side);
+	else if (point->count == 0)
 		sentence(pair->refusal + used, sizeof(pair->refusal) - used,
 		         "%s%s: all %zu runs are excluded (%zu suspect, %zu not ok)",
 		         used > 0 ? "; " : "", side, point->excluded, point->unwanted,
 		         point->excluded - point->unwanted);
 }
 
-/* Whether what was measured can be held against each other at all. */
-static void check_pair(struct pair *pair, bool cross_machine)
+void comparison_pairs_check(struct pair *pair, bool cross_machine)
 {
 	if (pair->base == NULL || pair->new == NULL || pair->refusal[0] != '\0')
 		return;
@@ -120,9 +126,10 @@ static void check_pair(struct pair *pair, bool cross_machine)
 	}
 	if (strcmp(pair->base->machine, pair->new->machine) == 0)
 		return;
+	const size_t used = strlen(pair->remark);
 	if (cross_machine)
-		sentence(pair->remark, sizeof(pair->remark),
-		         "different machines: %.16s in base, %.16s in new",
+		sentence(pair->remark + used, sizeof(pair->remark) - used,
+		         "%sdifferent machines: %.16s in base, %.16s in new", used > 0 ? "; " : "",
 		         known(pair->base->machine), known(pair->new->machine));
 	else if (pair->refusal[0] == '\0')
 		sentence(pair->refusal, sizeof(pair->refusal),
@@ -131,7 +138,7 @@ static void check_pair(struct pair *pair, bool cross_machine)
 }
 
 int comparison_pairs(const struct comparison_side *base, const struct comparison_side *new,
-                     bool cross_machine, struct pair **pairs, size_t *count)
+                     struct pair **pairs, size_t *count)
 {
 	struct pairing pairing = { .base = base,
 		                   .new = new,
@@ -144,8 +151,6 @@ int comparison_pairs(const struct comparison_side *base, const struct comparison
 		return ENOMEM;
 	}
 	pair_all(&pairing);
-	for (size_t i = 0; i < pairing.count; i++)
-		check_pair(&pairing.pairs[i], cross_machine);
 	free(pairing.taken);
 	*pairs = pairing.pairs;
 	*count = pairing.count;

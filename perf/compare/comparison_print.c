@@ -1,23 +1,35 @@
 /* comparison_print.c: the table for people, and the same for programs. Words carry the verdict. */
-#include <ctype.h>
 #include <math.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "../results/point_name.h"
 #include "comparison.h"
 #include "../results/columns.h"
 #include "../results/csv_write.h"
+#include "../base/paragraph.h"
 #include "../base/sentence.h"
 #include "../base/text_table.h"
-#include "../statistics/statistics.h"
 #include "../base/units.h"
 
-enum { SHORT_ID = 12 };
+enum { SHORT_ID = 12, NOTES_MAX = 32, NAMED_MAX = 10 };
 
-static const struct run_set_point *point_of(const struct comparison_row *row)
+/* Reasons are too long for the table, and many rows share one, so rows refer to them by number. */
+struct notes {
+	const char *texts[NOTES_MAX];
+	size_t count;
+};
+
+static bool is_by(const struct comparison *comparison)
 {
-	return row->base != NULL ? row->base : row->new;
+	return comparison->options->by.key != NULL;
+}
+
+/* The point that gives a pair its scenario. */
+static const struct run_set_point *point_of(const struct pair *pair)
+{
+	return pair->new != NULL ? pair->new : pair->base;
 }
 
 /* In the unit that fits: 4.83 ms, 5100/s, 12.4k/s; "-" without a value. */
@@ -37,56 +49,160 @@ static void print_value(const struct metric *metric, double value, char text[POI
 	}
 }
 
-/* In capitals what somebody should look at. */
-static void add_verdict(struct text_table *table, const struct comparison_row *row)
+/* The reason of ${row} without the remark that all rows of its pair have. */
+static const char *own_reason(const struct comparison_row *row)
 {
-	char word[POINT_NAME_BYTES];
-	sentence(word, sizeof(word), "%s", verdict_word(row->verdict));
-	for (char *at = word; row->verdict == VERDICT_REGRESSED && *at != '\0'; at++)
-		*at = (char)toupper((unsigned char)*at);
-	text_table_format_cell(table, "%s%s%s", word, row->reason[0] != '\0' ? ": " : "",
-	                       row->reason);
+	const size_t length = strlen(row->pair->remark);
+	if (length == 0 || strncmp(row->reason, row->pair->remark, length) != 0)
+		return row->reason;
+	return row->reason + length + strspn(row->reason + length, "; ");
 }
 
-static void add_row(struct text_table *table, const struct comparison_row *row)
+/* In capitals what somebody should look at. */
+static const char *word_of(const struct comparison *comparison, enum verdict verdict)
 {
-	const struct evidence *evidence = &row->evidence;
-	char point[POINT_NAME_BYTES];
-	char base[POINT_NAME_BYTES] = "";
-	char new[POINT_NAME_BYTES] = "";
-	point_name_join(point_of(row)->scenario, point_of(row)->title, point);
-	if (row->metric != NULL) {
-		print_value(row->metric, evidence->base_median, base);
-		print_value(row->metric, evidence->new_median, new);
-	}
-	text_table_cell(table, point);
-	text_table_cell(table, row->metric != NULL ? row->metric->label : "");
-	text_table_cell(table, base);
-	text_table_cell(table, new);
+	return verdict == VERDICT_REGRESSED && !is_by(comparison)
+	           ? "REGRESSED"
+	           : comparison_word(comparison, verdict);
+}
+
+static void add_verdict(struct text_table *table, const struct comparison *comparison,
+                        const struct comparison_row *row, struct notes *notes)
+{
+	const char *word = word_of(comparison, row->verdict);
+	const char *reason = row->runs_needed > 0 ? "" : own_reason(row);
+	size_t note = 0;
+	while (note < notes->count && strcmp(notes->texts[note], reason) != 0)
+		note++;
+	if (reason[0] != '\0' && note == notes->count && note < NOTES_MAX)
+		notes->texts[notes->count++] = reason;
+	if (row->runs_needed > 0)
+		text_table_format_cell(table, "%s ~%zu", word, row->runs_needed);
+	else if (note < notes->count)
+		text_table_format_cell(table, "%s (%zu)", word, note + 1);
+	else
+		text_table_cell(table, word);
+}
+
+/* Three significant digits, without an exponent where it can be avoided. */
+static int decimals_of(double ratio)
+{
+	return ratio >= 100                 ? 0
+	       : ratio >= 10                ? 1
+	       : ratio >= 0.1 || ratio <= 0 ? 2
+	                                    : 1 - (int)floor(log10(ratio));
+}
+
+static void add_ratio(struct text_table *table, const struct evidence *evidence)
+{
+	const double ratio = 1 + evidence->change;
+	const double low = 1 + evidence->low;
+	const double high = 1 + evidence->high;
+	if (isfinite(ratio))
+		text_table_format_cell(table, "%.*fx", decimals_of(ratio), ratio);
+	else
+		text_table_cell(table, "");
+	if (!isnan(low))
+		text_table_format_cell(table, "[%.*f, %.*f]", decimals_of(low), low,
+		                       decimals_of(high), high);
+	else
+		text_table_cell(table, "");
+}
+
+static void add_change(struct text_table *table, const struct evidence *evidence)
+{
+	const int decimals = evidence->change < 10 ? 1 : 0;
 	if (isfinite(evidence->change))
-		text_table_format_cell(table, "%+.1f %%", 100 * evidence->change);
+		text_table_format_cell(table, "%+.*f %%", decimals, 100 * evidence->change);
 	else
 		text_table_cell(table, "");
 	if (!isnan(evidence->low))
-		text_table_format_cell(table, "[%+.1f, %+.1f]", 100 * evidence->low,
-		                       100 * evidence->high);
+		text_table_format_cell(table, "[%+.*f, %+.*f]", decimals, 100 * evidence->low,
+		                       decimals, 100 * evidence->high);
 	else
 		text_table_cell(table, "");
-	add_verdict(table, row);
 }
 
-static void print_rows(const struct comparison *comparison, FILE *out)
+/* The rows that have a metric as one aligned table, a line each after the headings. The caller
+ * frees the text, which is NULL if memory ran out. */
+static char *format_table(const struct comparison *comparison, struct notes *notes)
 {
-	static const char *const headings[] = { "point",  "metric",  "base",   "new",
-		                                "change", "95 % CI", "verdict" };
-	struct text_table table = { .roomy = true };
-	for (size_t i = 0; i < sizeof(headings) / sizeof(headings[0]); i++)
-		text_table_heading(&table, headings[i], i < 2 || i == 6);
-	for (size_t i = 0; i < comparison->count; i++)
-		add_row(&table, &comparison->rows[i]);
-	if (text_table_print(&table, TEXT_TABLE_TEXT, out) != 0)
-		fputs("cannot print the table: out of memory\n", out);
+	static const char *const headings[2][6] = {
+		{ "  metric", "base", "new", "change", "95 % CI", "verdict" },
+		{ "  metric", "reference", "value", "ratio", "95 % CI", "verdict" }
+	};
+	struct text_table table = { .roomy = false };
+	char *text = NULL;
+	size_t length;
+	for (size_t i = 0; i < 6; i++)
+		text_table_heading(&table, headings[is_by(comparison)][i], i == 0 || i == 5);
+	for (size_t i = 0; i < comparison->count; i++) {
+		const struct comparison_row *row = &comparison->rows[i];
+		char value[POINT_NAME_BYTES];
+		if (row->metric == NULL)
+			continue;
+		text_table_format_cell(&table, "  %s", row->metric->label);
+		print_value(row->metric, row->evidence.base_median, value);
+		text_table_cell(&table, value);
+		print_value(row->metric, row->evidence.new_median, value);
+		text_table_cell(&table, value);
+		(is_by(comparison) ? add_ratio : add_change)(&table, &row->evidence);
+		add_verdict(&table, comparison, row, notes);
+	}
+	FILE *stream = open_memstream(&text, &length);
+	const bool printed =
+	    stream != NULL && text_table_print(&table, TEXT_TABLE_TEXT, stream) == 0;
 	text_table_free(&table);
+	if (stream != NULL && fclose(stream) == 0 && printed)
+		return text;
+	free(text);
+	return NULL;
+}
+
+/* Print the first line of ${text}; returns the rest. */
+static const char *print_line(const char *text, FILE *out)
+{
+	const size_t length = strcspn(text, "\n");
+	fprintf(out, "%.*s\n", (int)length, text);
+	return text + length + (text[length] != '\0');
+}
+
+static void print_pair(const struct pair *pair, FILE *out)
+{
+	char name[POINT_NAME_BYTES];
+	char runs[UNITS_TEXT_BYTES + 32];
+	point_name_join(point_of(pair)->scenario, pair->title, name);
+	sentence(runs, sizeof(runs), "  (runs: %zu, %zu)",
+	         pair->base != NULL ? pair->base->count : 0,
+	         pair->new != NULL ? pair->new->count : 0);
+	if (strlen(name) + strlen(runs) <= PARAGRAPH_WIDTH)
+		fprintf(out, "%s%s\n", name, runs);
+	else
+		paragraph_print(out, "", 0, "%s", name);
+	if (pair->remark[0] != '\0')
+		paragraph_print(out, "", 2, "%s", pair->remark);
+}
+
+/* Each point has a line of its own, so that its name takes no width from the numbers. */
+static void print_rows(const struct comparison *comparison, struct notes *notes, FILE *out)
+{
+	char *text = format_table(comparison, notes);
+	if (text == NULL) {
+		fputs("cannot print the table: out of memory\n", out);
+		return;
+	}
+	const char *line = print_line(text, out);
+	for (size_t i = 0; i < comparison->count; i++) {
+		const struct comparison_row *row = &comparison->rows[i];
+		if (i == 0 || row->pair != row[-1].pair)
+			print_pair(row->pair, out);
+		if (row->metric != NULL)
+			line = print_line(line, out);
+		else
+			paragraph_print(out, "", 2, "%s: %s", word_of(comparison, row->verdict),
+			                row->reason);
+	}
+	free(text);
 }
 
 /* What was compared, and of which runs nothing is in the numbers. */
@@ -98,22 +214,27 @@ static void print_side(const char *name, const struct comparison_side *side, FIL
 	size_t suspect = 0;
 	for (size_t i = 0; i < side->set->count; i++) {
 		const struct run_set_point *point = &side->set->points[i];
-		if (strcmp(point->build, side->build) != 0)
+		if (side->build != NULL && strcmp(point->build, side->build) != 0)
 			continue;
-		commit = point->commit;
+		commit = side->build != NULL ? point->commit : "";
 		counted += point->count;
 		excluded += point->excluded;
 		suspect += point->suspect;
 	}
-	fprintf(out, "%-5s %s  build %.*s", name, side->set->path, SHORT_ID,
-	        side->build[0] != '\0' ? side->build : "unknown");
+	fprintf(out, "%-5s %s\n", name, side->set->path);
+	if (side->build == NULL)
+		fputs("      several builds, compared separately", out);
+	else
+		fprintf(out, "      build %.*s", SHORT_ID,
+		        side->build[0] != '\0' ? side->build : "unknown");
 	if (commit[0] != '\0')
 		fprintf(out, " of commit %.*s", SHORT_ID, commit);
 	fprintf(out, "  %zu runs", counted);
 	if (suspect > 0)
 		fprintf(out, ", %zu of them suspect", suspect);
 	if (excluded > 0)
-		fprintf(out, "; %zu more excluded (suspect or not ok)", excluded);
+		fprintf(out, ";%s%zu more excluded (suspect or not ok)",
+		        commit[0] != '\0' || side->build == NULL ? "\n      " : " ", excluded);
 	fputc('\n', out);
 }
 
@@ -134,7 +255,7 @@ static void print_rules(const struct comparison *comparison, FILE *out)
 	double floor = NAN;
 	for (size_t i = 0; i < comparison->count; i++)
 		floor = fmax(floor, comparison->rows[i].evidence.noise_floor);
-	fprintf(out, "rules %s, threshold %g %%, alpha %g over %zu tests, noise floor ",
+	fprintf(out, "rules %s, threshold %g %%, alpha %g over %zu tests\n      noise floor ",
 	        machine_word(comparison), 100 * options->rules.threshold, options->rules.alpha,
 	        comparison->tests);
 	if (isnan(floor))
@@ -143,30 +264,117 @@ static void print_rules(const struct comparison *comparison, FILE *out)
 		fprintf(out, "up to %.1f %%\n\n", 100 * floor);
 }
 
+/* Name the points that regressed, so that the end of a long log is enough. */
+static void print_regressed(const struct comparison *comparison, FILE *out)
+{
+	const struct pair *last = NULL;
+	size_t points = 0;
+	for (size_t i = 0; i < comparison->count; i++) {
+		const struct comparison_row *row = &comparison->rows[i];
+		char name[POINT_NAME_BYTES];
+		if (row->verdict != VERDICT_REGRESSED || row->pair == last)
+			continue;
+		last = row->pair;
+		point_name_join(point_of(last)->scenario, last->title, name);
+		if (points++ < NAMED_MAX)
+			paragraph_print(out, "regressed:", 11, "%s", name);
+	}
+	if (points > NAMED_MAX)
+		fprintf(out, "%11sand %zu more\n", "", points - NAMED_MAX);
+}
+
+/* No point is left out silently. */
+static void print_unpaired(const struct comparison *comparison, FILE *out)
+{
+	const struct comparison_side *side = &comparison->new;
+	size_t unpaired = 0;
+	for (size_t i = 0; i < side->set->count; i++) {
+		const struct run_set_point *point = &side->set->points[i];
+		bool done = side->build != NULL && strcmp(point->build, side->build) != 0;
+		for (size_t k = 0; k < comparison->count && !done; k++)
+			done = comparison->rows[k].pair->base == point ||
+			       comparison->rows[k].pair->new == point;
+		unpaired += !done;
+	}
+	if (unpaired > 0)
+		paragraph_print(
+		    out, "", 0,
+		    "Left out: %zu point%s without a counterpart that differs only in %s.",
+		    unpaired, sentence_s(unpaired), comparison->options->by.key->name);
+}
+
+static void print_summary(const struct comparison *comparison, FILE *out)
+{
+	char counts[POINT_NAME_BYTES] = "";
+	size_t worse = 0;
+	for (size_t i = 0; i < VERDICTS; i++) {
+		const size_t used = strlen(counts);
+		sentence(counts + used, sizeof(counts) - used, "%s%zu %s", i > 0 ? ", " : "",
+		         comparison->verdicts[i], comparison_word(comparison, (enum verdict)i));
+	}
+	paragraph_print(out, "", 0, "%s", counts);
+	if (is_by(comparison)) {
+		print_unpaired(comparison, out);
+		return;
+	}
+	print_regressed(comparison, out);
+	for (size_t i = 0; i < comparison->count; i++) {
+		const struct comparison_row *row = &comparison->rows[i];
+		worse +=
+		    row->runs_needed > 0 && verdict_looks_worse(&row->evidence, row->metric->better,
+		                                                &comparison->options->rules);
+	}
+	if (worse > 0)
+		paragraph_print(out, "", 0,
+		                "Worse, but not significantly: %zu of the inconclusive changes. "
+		                "More runs, or fewer metrics (--metric), would decide.",
+		                worse);
+}
+
+static void print_legend(const struct comparison *comparison, const struct notes *notes, FILE *out)
+{
+	bool estimates = false;
+	for (size_t i = 0; i < comparison->count; i++)
+		estimates = estimates || comparison->rows[i].runs_needed > 0;
+	if (is_by(comparison))
+		fputs("ratio: median at the value / median at the reference value\n"
+		      "95 % CI: confidence interval of the ratio\n",
+		      out);
+	else
+		fputs("change: relative change of the median across runs\n"
+		      "95 % CI: confidence interval of the change, in %\n",
+		      out);
+	if (estimates)
+		fputs("~N: a verdict probably needs about N runs per side\n", out);
+	for (size_t i = 0; i < notes->count; i++)
+		paragraph_print(out, "", 0, "(%zu) %s", i + 1, notes->texts[i]);
+}
+
 void comparison_print(const struct comparison *comparison, FILE *out)
 {
-	print_side("base", &comparison->base, out);
-	print_side("new", &comparison->new, out);
+	struct notes notes = { .count = 0 };
+	if (is_by(comparison)) {
+		print_side("runs", &comparison->new, out);
+	} else {
+		print_side("base", &comparison->base, out);
+		print_side("new", &comparison->new, out);
+	}
 	print_rules(comparison, out);
-	print_rows(comparison, out);
+	print_rows(comparison, &notes, out);
 	fputc('\n', out);
-	for (size_t i = 0; i < VERDICTS; i++)
-		fprintf(out, "%zu %s%s", comparison->verdicts[i], verdict_word((enum verdict)i),
-		        i + 1 < VERDICTS ? ", " : "\n");
-	fprintf(out,
-	        "change: relative change of the median across runs\n"
-	        "95 %% CI: confidence interval of the change, in %% (bootstrap, %d resamples)\n",
-	        STATISTICS_RESAMPLES);
+	print_legend(comparison, &notes, out);
+	fputc('\n', out);
+	print_summary(comparison, out);
 }
 
 static void write_row(const struct comparison *comparison, const struct comparison_row *row,
                       FILE *out)
 {
 	const struct evidence *evidence = &row->evidence;
-	const struct run_set_point *point = point_of(row);
-	csv_write_first(out, point->scenario);
-	csv_write_text(out, point->id);
-	csv_write_text(out, point->title);
+	const struct pair *pair = row->pair;
+	csv_write_first(out, point_of(pair)->scenario);
+	csv_write_text(out, (pair->base != NULL ? pair->base : pair->new)->id);
+	csv_write_text(out, pair->title);
 	csv_write_text(out, row->metric != NULL ? row->metric->name : "");
 	csv_write_text(out, row->metric != NULL ? row->metric->unit : "");
 	csv_write_count(out, (int64_t)evidence->base_n);
@@ -180,8 +388,13 @@ static void write_row(const struct comparison *comparison, const struct comparis
 	csv_write_number(out, evidence->p_corrected);
 	csv_write_number(out, evidence->noise_floor);
 	csv_write_number(out, comparison->options->rules.threshold);
-	csv_write_text(out, verdict_word(row->verdict));
+	csv_write_text(out, comparison_word(comparison, row->verdict));
 	csv_write_text(out, row->reason);
+	csv_write_number(out, evidence->p_separated);
+	csv_write_text(out, is_by(comparison) ? comparison->options->by.key->name : "");
+	csv_write_text(out, pair->base_value);
+	csv_write_text(out, pair->new_value);
+	csv_write_text(out, pair->new != NULL ? pair->new->id : "");
 	csv_write_end(out);
 }
 

@@ -66,7 +66,8 @@ static bool is_sure(const struct evidence *evidence, const struct verdict_rules 
 	else if (size <= evidence->clock_floor)
 		sentence(reason, VERDICT_REASON_BYTES,
 		         "the change is less than 5 times the timer overhead");
-	return reason[0] == '\0' && evidence->p_corrected < rules->alpha;
+	return reason[0] == '\0' &&
+	       (evidence->p_corrected < rules->alpha || evidence->p_separated < rules->alpha);
 }
 
 enum verdict verdict_judge(const struct evidence *evidence, enum metric_better better,
@@ -89,6 +90,23 @@ enum verdict verdict_judge(const struct evidence *evidence, enum metric_better b
 	if (evidence->low >= -threshold && evidence->high <= threshold)
 		return VERDICT_EQUIVALENT;
 	return leave_open(evidence, rules, tests, reason);
+}
+
+size_t verdict_runs_needed(const struct evidence *evidence, const struct verdict_rules *rules,
+                           size_t tests)
+{
+	const bool beyond = evidence->low > rules->threshold || evidence->high < -rules->threshold;
+	if (beyond && fabs(evidence->change) <= fmax(evidence->noise_floor, evidence->clock_floor))
+		return 0;
+	const size_t runs = runs_needed(evidence, rules, tests);
+	return runs <= RUNS_MAX ? runs : 0;
+}
+
+bool verdict_looks_worse(const struct evidence *evidence, enum metric_better better,
+                         const struct verdict_rules *rules)
+{
+	return better == METRIC_MORE ? evidence->high < -rules->threshold
+	                             : evidence->low > rules->threshold;
 }
 
 const char *verdict_word(enum verdict verdict)

@@ -5,6 +5,7 @@
 #include <stddef.h>
 
 #include "../results/metrics.h"
+#include "../statistics/statistics.h"
 
 enum verdict {
 	VERDICT_REGRESSED,
@@ -23,8 +24,11 @@ struct evidence {
 	double base_median, new_median;
 	double change, low, high; /* of the median, and its interval */
 	double p, p_corrected;    /* of the rank test, before and after Holm's correction */
-	double noise_floor;       /* changes up to it happen without a cause; NAN: not measured */
-	double clock_floor;       /* changes up to it are in the cost of the clock; NAN: unknown */
+	bool separated;           /* the ranges of the two sides do not overlap */
+	struct statistics_shift shift;
+	double p_separated; /* of the t test, corrected; NAN unless the sides are separated */
+	double noise_floor; /* changes up to it happen without a cause; NAN: not measured */
+	double clock_floor; /* changes up to it are in the cost of the clock; NAN: unknown */
 };
 
 struct verdict_rules {
@@ -36,8 +40,8 @@ struct verdict_rules {
  * verdict_judge(evidence, better, rules, tests, reason):
  * The verdict on two sides that are comparable, by which of the directions is ${better}:
  *
- *   regressed     the whole interval is beyond the threshold to the worse, the corrected p below
- *                 alpha, and the change greater than both floors
+ *   regressed     the whole interval is beyond the threshold to the worse, p_corrected or
+ *                 p_separated below alpha, and the change greater than both floors
  *   improved      the same to the better
  *   equivalent    the whole interval is within the threshold
  *   inconclusive  anything else; ${reason} tells how many runs a side would probably decide, where
@@ -48,6 +52,15 @@ struct verdict_rules {
 enum verdict verdict_judge(const struct evidence *evidence, enum metric_better better,
                            const struct verdict_rules *rules, size_t tests,
                            char reason[VERDICT_REASON_BYTES]);
+
+/* The number of runs per side that the reason of an inconclusive verdict gives; 0 if it gives none.
+ */
+size_t verdict_runs_needed(const struct evidence *evidence, const struct verdict_rules *rules,
+                           size_t tests);
+
+/* Whether the whole confidence interval is worse than the threshold, significant or not. */
+bool verdict_looks_worse(const struct evidence *evidence, enum metric_better better,
+                         const struct verdict_rules *rules);
 
 /* "regressed", "not comparable" and so on. */
 const char *verdict_word(enum verdict verdict);

@@ -169,8 +169,16 @@ static const struct column comparison[] = {
 	     "build (0.05 is 5 %); empty if it was not measured"),
 	REAL("threshold_ratio", "",
 	     "threshold: relative changes up to this size are treated as negligible (0.05 is 5 %)"),
-	TEXT("verdict", "regressed, improved, equivalent, inconclusive, not comparable or missing"),
+	TEXT("verdict", "regressed, improved, equivalent, inconclusive, not comparable or missing; "
+	                "with `--by`, cost and gain replace the first two"),
 	TEXT("reason", "explanation of the verdict, if it needs one"),
+	REAL("p_separated", "",
+	     "p-value of the t test on logarithms, after Bonferroni's correction; empty if the "
+	     "ranges of the two sides overlap"),
+	TEXT("by_key", "with `--by`: the key whose values are compared"),
+	TEXT("base_value", "with `--by`: the reference value of the key"),
+	TEXT("new_value", "with `--by`: the value that is compared with the reference"),
+	TEXT("new_point_id", "identifier of the point on the new side; empty if it is missing"),
 };
 
 static const struct column noise[] = {

@@ -70,6 +70,25 @@ int statistics_rank_test(const double *a, size_t a_count, const double *b, size_
 /* The least p that the test can find for so many values without ties: 2 over all ways. */
 double statistics_rank_test_least(size_t a_count, size_t b_count);
 
+/* The difference between two samples on a logarithmic scale. */
+struct statistics_shift {
+	double mean;      /* of the new logarithms, minus that of the base */
+	double deviation; /* pooled standard deviation of the logarithms */
+	size_t base_count, new_count;
+};
+
+/* Mean and deviation are NAN if a side has fewer than two values, or one that is not positive. */
+struct statistics_shift statistics_shift(const double *base, size_t base_count, const double *new,
+                                         size_t new_count);
+
+/* The p-value of Student's two-sided t test, with a standard deviation of at least
+ * ${min_deviation}. NAN if ${shift} is undefined. */
+double statistics_shift_test(const struct statistics_shift *shift, double min_deviation);
+
+/* Student's confidence interval of the ratio of the geometric means; NAN likewise. */
+void statistics_shift_interval(const struct statistics_shift *shift, double level, double *low,
+                               double *high);
+
 /* Holm's correction: raise each of the ${count} values so that all of those that are then below
  * some alpha hold together with an error of at most alpha. NAN is no test, and does not count.
  * Errors: ENOMEM. */

@@ -411,7 +411,7 @@ def test_on_a_terminal_one_line_tells_how_far_all_is():
 
 def test_two_builds_are_compared_in_one_session():
     with Place("[suite]\nrepetitions = 4\n[defaults]\nitems = 10\n[scenario a]\nproducers = 1, 2\n") as place, other_build() as other:
-        place.run(0, "baseline rep 1/4  ok", "own rep 4/4  ok", options=("--baseline-build", other))
+        place.run(1, "baseline rep 1/4  ok", "own rep 4/4  ok", "needs 6 valid runs", options=("--baseline-build", other))
         rows = place.rows()
         assert [row["order_index"] for row in rows] == [str(i + 1) for i in range(16)]
         for producers in "12":
@@ -497,7 +497,7 @@ sys.exit(code)
 
 def test_an_older_build_may_know_fewer_keys_and_columns():
     with Place("[suite]\nrepetitions = 2\n[defaults]\nitems = 10\n[scenario a]\n") as place, other_program(OLDER) as other:
-        place.run(0, options=("--baseline-build", other))
+        place.run(1, "too few runs", options=("--baseline-build", other))
         rows = place.rows()
         assert [row["status"] for row in rows] == ["ok"] * 4
         assert len({row["build_id"] for row in rows}) == 2 and rows[0]["build_id"] == rows[3]["build_id"]
@@ -513,7 +513,7 @@ def test_a_comparison_goes_on_too():
         program.signal(signal.SIGINT)
         program.ends(130, "--baseline-build " + os.path.join(other, "performance_test"))
         place.run(2, "cannot resume with a different build", options=("--resume", place.latest()))
-        place.run(0, options=("--resume", place.latest(), "--baseline-build", other))
+        place.run(1, "too few runs", options=("--resume", place.latest(), "--baseline-build", other))
         good = [row for row in place.rows() if row["status"] == "ok"]
         assert len(good) == len({(row["build_id"], row["repetition"]) for row in good}) == 8
 

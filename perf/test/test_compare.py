@@ -125,7 +125,8 @@ def holm(values):
 def verdict(row, better, threshold=0.05, alpha=0.05):
     low, high, change = (number(row[name]) - 1 for name in ("ci_low", "ci_high", "change_ratio"))
     worse = (-high, -low) if better == "more" else (low, high)
-    sure = number(row["p_corrected"]) < alpha and not abs(change) <= number(row["noise_floor_ratio"])
+    significant = number(row["p_corrected"]) < alpha or number(row["p_separated"]) < alpha
+    sure = significant and not abs(change) <= number(row["noise_floor_ratio"])
     if worse[0] > threshold + 1e-9 and sure:
         return "regressed"
     if worse[1] < -threshold - 1e-9 and sure:
@@ -255,13 +256,65 @@ def inconclusive_exits_4_only_if_strict():
     compare(base + runs("a2", STEADY), new + runs("a2", scaled(0.5)), "--strict", code=3)
 
 
-def so_many_tests_take_more_runs():
-    base = [row for i in range(24) for row in runs(f"a{i}", STEADY[:6])]
-    new = [row for i in range(24) for row in runs(f"a{i}", [value * (0.8 if i == 5 else 1) for value in STEADY[:6]])]
-    row = compare(base, new, code=0)["a5", "ops_per_second"]
+def t_tail(t, degrees):
+    """The two-sided tail of Student's distribution for even degrees of freedom, in closed form."""
+    x = degrees / (degrees + t * t)
+    return 1 - math.sqrt(1 - x) * sum(math.comb(2 * k, k) * (x / 4) ** k for k in range(degrees // 2))
+
+
+def many_tests_hide_only_small_changes():
+    def slowed(factor):
+        return [row for i in range(24) for row in runs(f"a{i}", scaled(factor if i == 5 else 1)[:6])]
+
+    row = compare(slowed(1), slowed(0.92), code=0)["a5", "ops_per_second"]
     near(number(row["p_corrected"]), 24 * 2 / math.comb(12, 6))
     same((row["verdict"], row["reason"]), ("inconclusive", "a verdict probably needs about 7 runs per side"))
-    same(compare(base[6:], new[6:], code=3)["a5", "ops_per_second"]["verdict"], "regressed", "of 23")
+    text = execute("compare", "base.csv", "new.csv").stdout
+    true("inconclusive ~7" in text and "Worse, but not significantly: 1 " in text, text)
+    same(compare(slowed(1)[6:], slowed(0.92)[6:], code=3)["a5", "ops_per_second"]["verdict"], "regressed", "of 23")
+    rows = compare(slowed(1), slowed(0.8), code=3)
+    same([point for (point, _), row in rows.items() if row["verdict"] != "equivalent"], ["a5"])
+    near(number(rows["a5", "ops_per_second"]["p_separated"]), 24 * t_tail(math.log(0.8) / 0.05 * math.sqrt(3), 10))
+    same(rows["a4", "ops_per_second"]["p_separated"], "", "overlapping sides")
+
+
+def too_few_runs_never_pass():
+    for count, factor, code in ((1, 1, 1), (1, 0.01, 1), (2, 1, 1), (5, 1, 1), (5, 100, 1), (3, 0.06, 3), (5, 0.3, 3)):
+        compare(runs("a1", STEADY[:count]), runs("a1", scaled(factor)[:count]), code=code)
+        said = execute("compare", "base.csv", "new.csv").stderr
+        same("needs 6 valid runs per side" in said, code == 1, said)
+    # One point with too few runs is merely undecided.
+    some = runs("a1", STEADY[:2]) + runs("a2", STEADY)
+    compare(some, some, code=0)
+    compare(some, some, "--strict", code=4)
+    compare(some, some, "--alpha", "0", code=1)
+    # Zeros have no logarithm, so only the rank test is left, which cannot reject with 24 tests.
+    zeros = [row for i in range(24) for row in runs(f"a{i}", [0] + STEADY[:5])]
+    compare(zeros, zeros, code=1)
+    true("needs 7 valid runs" in execute("compare", "base.csv", "new.csv").stderr, "runs for the rank test")
+
+
+def newly_failed_runs_are_a_regression():
+    good = runs("a1", STEADY) + runs("a2", STEADY)
+    failed = runs("a1", [1], status="failed", status_reason="a worker crashed")
+    many = runs("a1", [1, 2, 3], status="failed")
+    violated = runs("a1", [1], audit="violated")
+    unsupported = runs("a1", [1] * 6, status="not supported")
+    retried = [{**failed[0], "repetition": "9"}, run("a1", 9, {"ops_per_second": 1000}, repetition="9")]
+    for base, new, reason in (
+            (good, good + failed, "1 of 9 runs failed (base: 0 of 8): a worker crashed"),
+            (good, good + violated, "1 of 9 runs violated the audit (base: 0 of 8)"),
+            (good + failed, good + violated, "1 of 9 runs violated the audit (base: 0 of 9)"),
+            (good + failed, good + many, "3 of 11 runs failed (base: 1 of 9)"),
+            (good, good[8:] + many, "3 of 3 runs failed (base: 0 of 8)"),
+            (good[:1], failed, "1 of 1 runs failed (base: 0 of 1): a worker crashed"),
+            (good[8:], good[8:] + failed, "1 of 1 runs failed (base: 0 of 0): a worker crashed"),
+            (good + failed, good + failed, None), (good + failed, good, None), (good, good + retried, None),
+            (good, good + runs("a1", [1], status="interrupted"), None), (good, good[8:] + unsupported, None)):
+        rows = compare(base, new, "--metric", "ops_per_second", code=3 if reason else 0)
+        same([row["reason"] for row in rows.values() if row["verdict"] == "regressed"], [reason] if reason else [])
+    compare(good, good[8:] + unsupported, "--strict", code=4)
+    compare(good, [{**row, "machine_id": "m2"} for row in good + failed], code=1)
 
 
 def too_few_runs_are_not_comparable():
@@ -301,7 +354,7 @@ def a_point_without_a_run_that_counts_is_listed():
     row = compare(suspect, suspect + runs("a1", STEADY), "--exclude-suspect", code=1)["a1", ""]
     same((row["verdict"], row["new_n"]), ("not comparable", "8"))
     same(row["reason"], "base: all 7 runs are excluded (7 suspect, 0 not ok)")
-    failed_ones = runs("a1", STEADY[:2], status="failed")
+    failed_ones = runs("a1", STEADY[:2], status="interrupted")
     same(compare(runs("a1", STEADY), failed_ones, code=1)["a1", ""]["reason"],
          "new: all 2 runs are excluded (0 suspect, 2 not ok)")
     # nor is one dropped of which all that is compared is empty
@@ -543,7 +596,8 @@ def the_same_seed_says_the_same():
 
 TESTS = (
     numbers_are_right, many_runs_are_ranked_by_the_approximation, verdicts_are_right,
-    a_slow_down_is_flagged_and_exits_3, inconclusive_exits_4_only_if_strict, so_many_tests_take_more_runs,
+    a_slow_down_is_flagged_and_exits_3, inconclusive_exits_4_only_if_strict, many_tests_hide_only_small_changes,
+    too_few_runs_never_pass, newly_failed_runs_are_a_regression,
     too_few_runs_are_not_comparable, a_changed_factor_is_refused, a_point_without_a_run_that_counts_is_listed,
     a_missing_point_is_listed,
     other_machines_and_schemas_are_refused, runs_that_do_not_count_are_told, changes_within_the_clock_are_none,

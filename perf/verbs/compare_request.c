@@ -8,6 +8,7 @@
 
 #include "../charts/chart.h"
 #include "../base/exit_code.h"
+#include "../base/suggest.h"
 #include "../base/units.h"
 #include "verb_options.h"
 #include "verbs.h"
@@ -15,21 +16,27 @@
 const char verb_compare_usage[] =
     "Usage: performance_test compare [OPTION]... BASE NEW\n"
     "       performance_test compare [OPTION]... RESULTS\n"
+    "       performance_test compare [OPTION]... --by KEY[=VALUE] RESULTS\n"
     "Report, for each point and metric, whether NEW is better or worse than BASE.\n"
     "BASE and NEW are run directories or CSV files. RESULTS contains runs of two\n"
     "builds (see run --baseline-build); its manifest or --base-build identifies the\n"
-    "baseline.\n\n"
+    "baseline. With --by, report what each value of a scenario key costs or gains.\n\n"
     "Verdicts:\n"
     "  regressed       the whole confidence interval of the change is worse than the\n"
-    "                  threshold, the rank test's p-value (corrected for multiple\n"
-    "                  tests) is below alpha, and the change exceeds the noise floor\n"
+    "                  threshold, a p-value (corrected for multiple tests) is below\n"
+    "                  alpha, and the change exceeds the noise floor; or a larger\n"
+    "                  share of the runs failed or violated the audit\n"
     "  improved        the same conditions hold for a change for the better\n"
+    "  cost, gain      with --by, in place of regressed and improved\n"
     "  equivalent      the whole confidence interval is within the threshold\n"
     "  inconclusive    none of the above applies\n"
     "  not comparable  a parameter, the machine or the columns differ, or a side has\n"
-    "                  fewer than 6 valid runs\n"
+    "                  fewer than 6 valid runs (2 with --by)\n"
     "  missing         only one side has results\n\n"
     "Options:\n"
+    "      --by KEY[=VALUE]     compare each other value of KEY with VALUE (default:\n"
+    "                           the first value), at points that agree in all other\n"
+    "                           keys; the CSV and the chart go to RESULTS/by-KEY\n"
     "      --threshold PERCENT  smallest change that matters (default: 5%)\n"
     "      --alpha P            significance level: the accepted probability of any\n"
     "                           false alarm in the comparison (default: 0.05)\n"
@@ -43,7 +50,7 @@ const char verb_compare_usage[] =
     "                           is then marked accordingly\n"
     "      --base-build ID      if BASE contains several builds, use the build whose\n"
     "                           ID starts with ID\n"
-    "      --new-build ID       likewise for NEW\n"
+    "      --new-build ID       likewise for NEW; with --by, use either option\n"
     "      --seed N             seed for the bootstrap resampling (default: 1)\n"
     "      --strict             exit with status 4 if any verdict is inconclusive,\n"
     "                           not comparable or missing\n"
@@ -52,8 +59,9 @@ const char verb_compare_usage[] =
     "                           NEW is a directory, write NEW/" COMPARISON_NAME " and a\n"
     "                           chart in NEW/" CHART_FOLDER_NAME ")\n"
     "      --no-plots           do not draw the chart\n\n"
-    "Exit status: 0 no regression; 1 an input could not be read, or nothing could be\n"
-    "compared; 2 invalid command line; 3 regression; 4 see --strict.\n";
+    "Exit status: 0 no regression; 1 an input could not be read, nothing could be\n"
+    "compared, or no point has enough runs; 2 invalid command line; 3 regression\n"
+    "(never with --by); 4 see --strict.\n";
 
 static int refuse(const struct compare_request *request, const char *what, const char *text)
 {
@@ -142,9 +150,55 @@ static int read_alpha(void *context, char *text)
 	return -1;
 }
 
+static int refuse_key(const struct compare_request *request, const char *name)
+{
+	const char *names[SCENARIO_KEYS_MAX + 1] = { NULL };
+	size_t count;
+	size_t known = 0;
+	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
+	for (size_t i = 0; i < count; i++) {
+		if (!keys[i].not_factor)
+			names[known++] = keys[i].name;
+	}
+	const char *meant = suggest(name, names);
+	if (meant == NULL)
+		return refuse(request, "--by takes a key from `performance_test help keys`, not",
+		              name);
+	fprintf(stderr, "%s: --by: unknown key \"%s\"; did you mean %s?\n", request->program, name,
+	        meant);
+	return EXIT_CODE_USAGE;
+}
+
+/* KEY or KEY=VALUE, with optional spaces around the equals sign. */
+static int read_by(void *context, char *text)
+{
+	struct compare_request *request = context;
+	struct comparison_by *by = &request->rules.by;
+	struct key_value value;
+	char wrong[KEYS_SENTENCE_BYTES];
+	if (by->key != NULL)
+		return refuse(request, "--by takes one key, and was given again with", text);
+	char *reference = strchr(text, '=');
+	if (reference != NULL)
+		text[strcspn(text, " =")] = '\0';
+	by->key = keys_find(KEY_OF_SCENARIO, text);
+	if (by->key == NULL)
+		return refuse_key(request, text);
+	if (reference == NULL)
+		return -1;
+	reference += 1 + strspn(reference + 1, " ");
+	if (keys_read(by->key, reference, &value, wrong) != 0) {
+		fprintf(stderr, "%s: --by %s: %s\n", request->program, text, wrong);
+		return EXIT_CODE_USAGE;
+	}
+	keys_print(by->key, &value, by->reference);
+	return -1;
+}
+
 int compare_request_read(int argc, char **argv, struct compare_request *request)
 {
-	const struct verb_option options[] = { { "threshold", .read = read_threshold },
+	const struct verb_option options[] = { { "by", .read = read_by },
+		                               { "threshold", .read = read_threshold },
 		                               { "alpha", .read = read_alpha },
 		                               { "metric", .read = read_metrics },
 		                               { "noise", .text = &request->noise_file },
@@ -165,6 +219,14 @@ int compare_request_read(int argc, char **argv, struct compare_request *request)
 	if (code >= 0)
 		return code;
 	const int count = argc - optind;
+	if (request->rules.by.key != NULL &&
+	    (count != 1 || (request->base_build != NULL && request->new_build != NULL))) {
+		fprintf(stderr,
+		        "%s: --by compares points of one build in one set of results; give one "
+		        "path, and at most one of --base-build and --new-build\n",
+		        argv[0]);
+		return EXIT_CODE_USAGE;
+	}
 	if (count != 1 && count != 2) {
 		fprintf(
 		    stderr,

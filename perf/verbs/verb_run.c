@@ -58,8 +58,9 @@ const char verb_run_usage[] =
     "                        chosen automatically (tcp://ADDRESS:*)\n"
     "      --gathering NAME  name of the rendezvous that remote workers join; needed\n"
     "                        when several harnesses share one server\n\n"
-    "Exit status: 0 all runs succeeded and met their expectations; 1 a run failed, or\n"
-    "nothing was measured; 2 invalid command line or scenario, and nothing was run;\n"
+    "Exit status: 0 all runs succeeded and met their expectations; 1 a run failed,\n"
+    "nothing was measured, or there were too few runs to compare with the baseline;\n"
+    "2 invalid command line or scenario, and nothing was run;\n"
     "3 an expectation was not met, or a result regressed from the baseline;\n"
     "130 or 143 interrupted by SIGINT or SIGTERM. The first signal keeps the results\n"
     "so far; a second one exits immediately.\n";

@@ -1,0 +1,372 @@
+/* comparison_by.c: pairs the points of one set of results that differ in the value of one key. */
+#include <errno.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "../base/sentence.h"
+#include "../results/point_name.h"
+#include "comparison_pairs.h"
+#include "settings.h"
+
+/* How well a reference point matches. In another scenario, each differing key adds one. */
+enum { MATCH_SCENARIO, MATCH_GUESSED_TIE, MATCH_ELSEWHERE, MATCH_NONE = 1000 };
+
+struct pairing {
+	struct settings settings;
+	size_t axis;
+	const struct settings_point **points; /* those to which the axis applies */
+	size_t count;
+	struct pair *pairs;
+	size_t pair_count, room;
+};
+
+static bool differ(const struct settings_point *a, const struct settings_point *b, size_t key)
+{
+	return strcmp(a->values[key], b->values[key]) != 0;
+}
+
+static bool share_build(const struct settings_point *a, const struct settings_point *b)
+{
+	return strcmp(a->point->build, b->point->build) == 0;
+}
+
+static bool share_scenario(const struct settings_point *a, const struct settings_point *b)
+{
+	return strcmp(a->point->scenario, b->point->scenario) == 0;
+}
+
+/* Take the points that could have another of the values that ${key} has in the results. */
+static void choose_axis(struct pairing *pairing, size_t key)
+{
+	const struct settings *settings = &pairing->settings;
+	pairing->axis = key;
+	pairing->count = 0;
+	for (size_t i = 0; i < settings->count; i++) {
+		const struct settings_point *point = &settings->points[i];
+		for (size_t k = 0; k < settings->count; k++) {
+			const struct settings_point *other = &settings->points[k];
+			if (differ(point, other, key) && point->values[key][0] != '\0' &&
+			    other->values[key][0] != '\0' &&
+			    !settings_is_fixed(settings, point, key, other) &&
+			    !settings_is_fixed(settings, other, key, point)) {
+				pairing->points[pairing->count++] = point;
+				break;
+			}
+		}
+	}
+}
+
+/* The first point of the scenario of ${point}, if that scenario sweeps the axis; else NULL. */
+static const struct settings_point *first_of_sweep(const struct pairing *pairing,
+                                                   const struct settings_point *point)
+{
+	const struct settings_point *first = NULL;
+	for (size_t i = 0; i < pairing->count; i++) {
+		if (!share_scenario(pairing->points[i], point))
+			continue;
+		if (first == NULL)
+			first = pairing->points[i];
+		else if (differ(first, pairing->points[i], pairing->axis))
+			return first;
+	}
+	return NULL;
+}
+
+static void append(char *list, size_t room_bytes, const char *item)
+{
+	const size_t used = strlen(list);
+	sentence(list + used, room_bytes - used, "%s%s", used > 0 ? ", " : "", item);
+}
+
+static int refuse_unswept(struct pairing *pairing, const char *path,
+                          char error[RUN_SET_ERROR_BYTES])
+{
+	const struct settings *settings = &pairing->settings;
+	const char *name = settings->keys[pairing->axis].name;
+	char swept[RUN_SET_ERROR_BYTES] = "";
+	for (size_t key = 0; key < settings->key_count; key++) {
+		choose_axis(pairing, key);
+		if (pairing->count > 0)
+			append(swept, sizeof(swept), settings->keys[key].name);
+	}
+	sentence(error, RUN_SET_ERROR_BYTES, "--by %s: %s does not sweep this key; %s%s%s", name,
+	         path, swept[0] != '\0' ? "the swept keys are: " : "it sweeps no key", swept,
+	         settings->planned ? "" : " (without resolved.ini, only keys with a column count)");
+	return ENOENT;
+}
+
+static int check_reference(const struct pairing *pairing, const char *reference, const char *path,
+                           char error[RUN_SET_ERROR_BYTES])
+{
+	char values[RUN_SET_ERROR_BYTES] = "";
+	for (size_t i = 0; i < pairing->count; i++) {
+		size_t first = 0;
+		if (strcmp(pairing->points[i]->values[pairing->axis], reference) == 0)
+			return 0;
+		while (differ(pairing->points[first], pairing->points[i], pairing->axis))
+			first++;
+		if (first == i)
+			append(values, sizeof(values), pairing->points[i]->values[pairing->axis]);
+	}
+	sentence(error, RUN_SET_ERROR_BYTES,
+	         "--by: %s has no point with %s = %s; choose one of: %s", path,
+	         pairing->settings.keys[pairing->axis].name, reference, values);
+	return ENOENT;
+}
+
+/* Whether ${key} changes with the axis. Within a scenario resolved.ini says so; otherwise it is
+ * inferred from equal values. */
+static bool is_tied(const struct pairing *pairing, const struct settings_point *base,
+                    const struct settings_point *new, size_t key)
+{
+	if (pairing->settings.planned && share_scenario(base, new))
+		return settings_are_tied(&pairing->settings, new, key, pairing->axis);
+	return strcmp(base->values[key], base->values[pairing->axis]) == 0 &&
+	       strcmp(new->values[key], new->values[pairing->axis]) == 0 &&
+	       pairing->settings.keys[key].type == pairing->settings.keys[pairing->axis].type &&
+	       pairing->settings.keys[key].type != KEY_WORD;
+}
+
+static bool is_fixed(const struct pairing *pairing, const struct settings_point *base,
+                     const struct settings_point *new, size_t key)
+{
+	return settings_is_fixed(&pairing->settings, base, key, new) ||
+	       settings_is_fixed(&pairing->settings, new, key, base);
+}
+
+/* Another key may differ only as a consequence of the axis. */
+static size_t match(const struct pairing *pairing, const struct settings_point *base,
+                    const struct settings_point *new)
+{
+	size_t differences = 0;
+	bool guessed = false;
+	if (!share_build(base, new))
+		return MATCH_NONE;
+	for (size_t key = 0; key < pairing->settings.key_count; key++) {
+		if (key == pairing->axis || !differ(base, new, key))
+			continue;
+		differences++;
+		if (is_fixed(pairing, base, new, key))
+			continue;
+		if (!is_tied(pairing, base, new, key))
+			return MATCH_NONE;
+		guessed = !pairing->settings.planned;
+	}
+	if (!share_scenario(base, new))
+		return MATCH_ELSEWHERE + differences;
+	return guessed ? MATCH_GUESSED_TIE : MATCH_SCENARIO;
+}
+
+/* Whether ${key} distinguishes ${point} from others of its scenario with its value of the axis. */
+static bool varies(const struct pairing *pairing, const struct settings_point *point, size_t key)
+{
+	for (size_t i = 0; i < pairing->count; i++) {
+		const struct settings_point *other = pairing->points[i];
+		if (share_scenario(point, other) && !differ(point, other, pairing->axis) &&
+		    differ(point, other, key))
+			return !settings_is_fixed(&pairing->settings, point, key, other);
+	}
+	return false;
+}
+
+/* Name the pair by the keys that vary, and remark on what differs in addition to the axis. */
+static void describe(const struct pairing *pairing, const struct settings_point *base,
+                     const struct settings_point *new, struct pair *pair)
+{
+	const struct settings *settings = &pairing->settings;
+	char text[POINT_NAME_BYTES];
+	if (!share_scenario(base, new))
+		sentence(pair->remark, sizeof(pair->remark), "reference from scenario %s",
+		         base->point->scenario);
+	for (size_t key = 0; key < settings->key_count; key++) {
+		const struct key *row = &settings->keys[key];
+		if (key == pairing->axis)
+			continue;
+		const bool differs = differ(base, new, key);
+		const bool of_base = differs && settings_is_fixed(settings, new, key, base);
+		const struct settings_point *named = of_base ? base : new;
+		if (differs && is_tied(pairing, base, new, key)) {
+			sentence(text, sizeof(text), "%s also changes: %s vs %s", row->name,
+			         new->values[key], base->values[key]);
+			append(pair->remark, sizeof(pair->remark), text);
+		} else if (varies(pairing, named, key) ||
+		           (!differs && varies(pairing, base, key))) {
+			point_name_key(row, named->values[key], text);
+			append(pair->title, sizeof(pair->title), text);
+		} else if (differs && named->values[key][0] != '\0' &&
+		           strcmp(named->values[key], row->fallback) != 0) {
+			sentence(text, sizeof(text), "%s = %s only with %s", row->name,
+			         named->values[key], named->values[pairing->axis]);
+			append(pair->remark, sizeof(pair->remark), text);
+		}
+	}
+	for (size_t i = 0; i < pairing->count; i++) {
+		const struct settings_point *other = pairing->points[i];
+		if (other != new &&strcmp(other->point->id, new->point->id) == 0) {
+			sentence(text, sizeof(text), "build %.8s", new->point->build);
+			append(pair->title, sizeof(pair->title), text);
+			break;
+		}
+	}
+}
+
+static struct pair *add_pair(struct pairing *pairing, const struct settings_point *base,
+                             const struct settings_point *new, const char *reference)
+{
+	char text[POINT_NAME_BYTES];
+	if (pairing->pair_count == pairing->room) {
+		const size_t room = 2 * pairing->room + 16;
+		struct pair *pairs = reallocarray(pairing->pairs, room, sizeof(*pairs));
+		if (pairs == NULL)
+			return NULL;
+		pairing->pairs = pairs;
+		pairing->room = room;
+	}
+	struct pair *pair = &pairing->pairs[pairing->pair_count++];
+	*pair = (struct pair){ .base = base != NULL ? base->point : NULL, .new = new->point };
+	sentence(pair->base_value, sizeof(pair->base_value), "%s", reference);
+	sentence(pair->new_value, sizeof(pair->new_value), "%s", new->values[pairing->axis]);
+	describe(pairing, base != NULL ? base : new, new, pair);
+	sentence(text, sizeof(text), "%s=%s vs %s", pairing->settings.keys[pairing->axis].name,
+	         pair->new_value, reference);
+	append(pair->title, sizeof(pair->title), text);
+	return pair;
+}
+
+/* Say that ${new} has no reference point, and how the nearest candidate differs. */
+static int add_unmatched(struct pairing *pairing, const struct settings_point *new,
+                         const char *reference)
+{
+	const struct settings *settings = &pairing->settings;
+	size_t fewest = SIZE_MAX;
+	struct pair *pair = add_pair(pairing, NULL, new, reference);
+	for (size_t i = 0; i < pairing->count && pair != NULL; i++) {
+		const struct settings_point *base = pairing->points[i];
+		char names[VERDICT_REASON_BYTES] = "";
+		size_t differences = 0;
+		if (strcmp(base->values[pairing->axis], reference) != 0)
+			continue;
+		for (size_t key = 0; key < settings->key_count; key++) {
+			if (key == pairing->axis || !differ(base, new, key))
+				continue;
+			differences++; /* consequences of other keys only break ties */
+			if (is_fixed(pairing, base, new, key) || is_tied(pairing, base, new, key))
+				continue;
+			append(names, sizeof(names), settings->keys[key].name);
+			differences += settings->key_count;
+		}
+		if (!share_build(base, new)) {
+			append(names, sizeof(names), "the build");
+			differences += settings->key_count;
+		}
+		if (differences < fewest)
+			sentence(pair->refusal, sizeof(pair->refusal),
+			         "no matching point has %s = %s; the nearest, in scenario %s, also "
+			         "differs in %s",
+			         settings->keys[pairing->axis].name, reference,
+			         base->point->scenario, names);
+		fewest = differences < fewest ? differences : fewest;
+	}
+	return pair != NULL ? 0 : ENOMEM;
+}
+
+/* Whether another point has the same values, so that a key without a column must differ. */
+static bool has_twin(const struct pairing *pairing, const struct settings_point *point)
+{
+	for (size_t i = 0; i < pairing->count && !pairing->settings.planned; i++) {
+		const struct settings_point *other = pairing->points[i];
+		size_t key = 0;
+		while (key < pairing->settings.key_count && !differ(point, other, key))
+			key++;
+		if (other != point && share_scenario(point, other) && share_build(point, other) &&
+		    key == pairing->settings.key_count)
+			return true;
+	}
+	return false;
+}
+
+/* Pair ${new} with its best matches, all of one scenario. There are several if a swept key applies
+ * only to the reference, such as poll_interval with engine = monitor-poll. Without a match, ${new}
+ * is reported as missing if one was ${expected}. */
+static int pair_point(struct pairing *pairing, const struct settings_point *new,
+                      const char *reference, bool expected)
+{
+	const struct settings_point *first = NULL;
+	size_t best = MATCH_NONE;
+	for (size_t i = 0; i < pairing->count; i++) {
+		const struct settings_point *base = pairing->points[i];
+		const size_t rank = strcmp(base->values[pairing->axis], reference) == 0
+		                        ? match(pairing, base, new)
+		                        : MATCH_NONE;
+		first = rank < best ? base : first;
+		best = rank < best ? rank : best;
+	}
+	if (first == NULL)
+		return expected ? add_unmatched(pairing, new, reference) : 0;
+	for (size_t i = 0; i < pairing->count; i++) {
+		const struct settings_point *base = pairing->points[i];
+		if (!share_scenario(base, first) || differ(base, first, pairing->axis) ||
+		    match(pairing, base, new) != best)
+			continue;
+		struct pair *pair = add_pair(pairing, base, new, reference);
+		if (pair == NULL)
+			return ENOMEM;
+		if (has_twin(pairing, base) || has_twin(pairing, new)) {
+			sentence(pair->refusal, sizeof(pair->refusal),
+			         "several points differ only in a key that has no column; use the "
+			         "run directory with its resolved.ini");
+			break;
+		}
+	}
+	return 0;
+}
+
+/* The default reference is the first value of a scenario's own sweep. A scenario without one uses
+ * that of the first sweep or, if only whole scenarios differ, the first value of all. */
+static int pair_all(struct pairing *pairing, const char *chosen)
+{
+	const struct settings_point *fallback = NULL;
+	int failure = 0;
+	for (size_t i = 0; i < pairing->count && fallback == NULL; i++)
+		fallback = first_of_sweep(pairing, pairing->points[i]);
+	const bool swept = fallback != NULL;
+	if (!swept)
+		fallback = pairing->points[0];
+	for (size_t i = 0; i < pairing->count && failure == 0; i++) {
+		const struct settings_point *point = pairing->points[i];
+		const struct settings_point *first = first_of_sweep(pairing, point);
+		const char *reference =
+		    chosen[0] != '\0' ? chosen
+		                      : (first != NULL ? first : fallback)->values[pairing->axis];
+		if (strcmp(point->values[pairing->axis], reference) != 0)
+			failure = pair_point(pairing, point, reference, first != NULL || !swept);
+	}
+	return failure;
+}
+
+int comparison_pairs_by(const struct comparison_side *side, const struct comparison_by *by,
+                        struct pair **pairs, size_t *count, char error[RUN_SET_ERROR_BYTES])
+{
+	struct pairing pairing = { .points =
+		                       calloc(side->set->count, sizeof(struct settings_point *)) };
+	int failure = pairing.points != NULL ? settings_read(side, &pairing.settings) : ENOMEM;
+	if (failure == 0) {
+		choose_axis(&pairing, (size_t)(by->key - pairing.settings.keys));
+		if (pairing.count == 0)
+			failure = refuse_unswept(&pairing, side->set->path, error);
+		else if (by->reference[0] != '\0')
+			failure = check_reference(&pairing, by->reference, side->set->path, error);
+	}
+	if (failure == 0)
+		failure = pair_all(&pairing, by->reference);
+	if (failure == 0) {
+		*pairs = pairing.pairs;
+		*count = pairing.pair_count;
+	} else {
+		free(pairing.pairs);
+	}
+	settings_free(&pairing.settings);
+	free((void *)pairing.points);
+	return failure;
+}

@@ -1,0 +1,51 @@
+/* failures.c: see failures.h. */
+#include "failures.h"
+
+#include <string.h>
+
+#include "../base/sentence.h"
+#include "../results/columns.h"
+
+struct failures failures_count(const struct run_set *set, const struct run_set_point *point)
+{
+	struct failures failures = { .reason = "" };
+	for (size_t i = 0; point != NULL && i < point->all; i++) {
+		const size_t row = point->rows[i];
+		const char *status = csv_read_cell(&set->table, row, "status");
+		const bool violated =
+		    strcmp(csv_read_cell(&set->table, row, "audit"), "violated") == 0;
+		const bool interrupted = strcmp(status, columns_status(RUN_INTERRUPTED)) == 0;
+		if (set->run[row].superseded || set->run[row].lacking || (interrupted && !violated))
+			continue;
+		failures.runs++;
+		if (set->legacy || (strcmp(status, "ok") == 0 && !violated))
+			continue;
+		failures.violated += violated;
+		if (failures.failed++ == 0)
+			failures.reason = csv_read_cell(&set->table, row, "status_reason");
+	}
+	return failures;
+}
+
+static bool is_larger_share(size_t part, size_t whole, size_t base_part, size_t base_whole)
+{
+	return base_part == 0 ? part > 0 : part * base_whole > base_part * whole;
+}
+
+bool failures_increased(const struct failures *base, const struct failures *new)
+{
+	return is_larger_share(new->failed, new->runs, base->failed, base->runs) ||
+	       is_larger_share(new->violated, new->runs, base->violated, base->runs);
+}
+
+void failures_describe(const struct failures *base, const struct failures *new,
+                       const char *base_name, char *text, size_t room_bytes)
+{
+	const char *reason = new->failed > 0 ? new->reason : base->reason;
+	const bool audit = is_larger_share(new->violated, new->runs, base->violated, base->runs);
+	sentence(text, room_bytes, "%zu of %zu runs %s (%s: %zu of %zu)%s%s",
+	         audit ? new->violated : new->failed, new->runs,
+	         audit ? "violated the audit" : "failed", base_name,
+	         audit ? base->violated : base->failed, base->runs, reason[0] != '\0' ? ": " : "",
+	         reason);
+}
