@@ -1,12 +1,14 @@
-# Throughput against the number of workers.
+# Throughput against the number of workers or another parameter.
 
 load "style.gp"
 
-title = "Throughput: ".suite
-question = "Operations per second by number of workers (higher is better)"
+title = "Throughput".(name eq "throughput" ? "" : " by ".x_name).": ".suite
+question = "Operations per second by ".x_name." (higher is better)"
 bars = "Marker: median of the runs. ".bar \
 	.(untold eq "" ? "" : " The confidence intervals overlap for all values of: ".untold.".")
-panel_height = 520
+# Room for slanted tick labels, of which the longest has x_slanted characters.
+slant_height = as_text ? 0 : 6 * x_slanted
+panel_height = 520 + slant_height
 legend = series > 1 ? legend_width : 30
 height = head + foot + panels * panel_height
 
@@ -28,7 +30,7 @@ do for [format in formats] {
 		set lmargin at screen along(110)
 		set rmargin at screen along(width - legend)
 		set tmargin at screen below(top + 40)
-		set bmargin at screen below(top + panel_height - 80)
+		set bmargin at screen below(top + panel_height - 80 - slant_height)
 		if (series > 1) {
 			set key at screen along(width - legend + 10), screen below(top + 40) left top font letters
 		} else {
@@ -41,14 +43,15 @@ do for [format in formats] {
 		set label 5 "throughput [".y_unit.(logarithmic ? ", log scale]" : "]") at screen along(50), screen below(top + 14) left font relative(18)
 		set xtics ()
 		set for [i = 1:ticks] xtics add (tick_name[i] tick_at[i])
+		if (slant_height > 0) { set xtics rotate by 35 right font "".relative(15) }
 		set xlabel x_label
 		if (joined) {
-			plot for [i = first:last] "throughput.dat" index i - 1 \
+			plot for [i = first:last] name.".dat" index i - 1 \
 				using (column("x") + apart(i - first, last - first + 1)):(column("median")):(column("low")):(column("high")) \
 				with yerrorlines lt i - first + 1 title barred(series_name[i]), \
 				for [i = first:last] NaN with points lt i - first + 1 title unbarred(series_name[i])
 		} else {
-			plot for [i = first:last] "throughput.dat" index i - 1 \
+			plot for [i = first:last] name.".dat" index i - 1 \
 				using (column("x") + apart(i - first, last - first + 1)):(column("median")):(column("low")):(column("high")) \
 				with yerrorbars lt i - first + 1 title barred(series_name[i]), \
 				for [i = first:last] NaN with points lt i - first + 1 title unbarred(series_name[i])

@@ -128,9 +128,11 @@ static int read_results(const char *folder, struct csv_table *table, char error[
 	int failure = csv_read_recovered(path, table, &cut, error, RESUME_ERROR_BYTES);
 	if (failure == 0 && table->columns > 0 && !report_has_our_columns(table)) {
 		csv_read_free(table);
-		failure = sentence(
-		    error, RESUME_ERROR_BYTES,
-		    "%s:1: cannot resume: the file's columns differ from this version's", path);
+		failure =
+		    sentence(error, RESUME_ERROR_BYTES,
+		             "%s:1: cannot resume: the file's columns differ from this version's; "
+		             "resume with the version that wrote it, or start a new run",
+		             path);
 	}
 	free(path);
 	return failure;

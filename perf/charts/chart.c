@@ -11,17 +11,17 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "chart_against.h"
+#include "chart_axis.h"
 #include "chart_caption.h"
 #include "chart_files.h"
 #include "chart_gnuplot.h"
+#include "chart_list.h"
 #include "chart_page.h"
 #include "chart_series.h"
 #include "../../sim/own_folder.h"
 #include "../results/run_set.h"
 #include "../base/files.h"
 #include "../base/sentence.h"
-#include "../base/suggest.h"
 #include "../base/utf8.h"
 
 enum { SENTENCE_BYTES = 1024, WORDS = 6, WORDS_BYTES = 2048 };
@@ -56,6 +56,7 @@ struct drawing {
 	struct run_set results;
 	size_t *series; /* the series number of each point */
 	const struct chart_choice *choice;
+	enum factor axis; /* of the charts that can have any */
 	const char *folder;
 	char scripts[PATH_MAX];
 	FILE *report;
@@ -67,38 +68,23 @@ struct drawing {
 	bool full;    /* the disk is: no other chart would fare better */
 };
 
-/* Whether ${name} is one of ${list}, or the list is NULL. */
-static bool is_listed(const char *name, const char *list)
+static bool has_any_axis(const struct chart *chart)
 {
-	size_t length = strlen(name);
-
-	for (const char *entry = list; entry; entry = strchr(entry, ',')) {
-		entry += *entry == ',';
-		if (strncmp(entry, name, length) == 0 && strchr(",", entry[length]))
-			return true;
-	}
-	return !list;
+	return chart->against && chart->against->axis == FACTOR_NONE;
 }
 
-/* Check that each entry of ${list} is one of ${names}, which NULL ends. */
-static int check_list(const char *list, const char *what, const char *const *names, char *error,
-                      size_t room)
+static int check_axis(const struct chart_choice *choice, char *error, size_t room)
 {
-	for (const char *entry = list; entry; entry = strchr(entry, ',')) {
-		char name[64];
-		char hint[SUGGEST_HINT_BYTES];
-		size_t i = 0;
+	char wrong[RUN_SET_ERROR_BYTES];
 
-		entry += *entry == ',';
-		sentence(name, sizeof(name), "%.*s", (int)strcspn(entry, ","), entry);
-		while (names[i] && strcmp(names[i], name) != 0)
-			i++;
-		if (names[i])
-			continue;
-		return sentence(error, room, "unknown %s \"%s\"%s", what, name,
-		                suggest_hint(name, names, hint));
+	if (point_name_find(choice->x, wrong) == FACTOR_NONE)
+		return sentence(error, room, "--x: %s", wrong);
+	for (size_t i = 0; i < CHARTS; i++) {
+		if (has_any_axis(&charts[i]) && chart_list_has(charts[i].name, choice->charts))
+			return 0;
 	}
-	return 0;
+	return sentence(error, room,
+	                "--x has no effect on the chosen charts; add throughput to --chart");
 }
 
 int chart_check(const struct chart_choice *choice, char *error, size_t room)
@@ -109,15 +95,18 @@ int chart_check(const struct chart_choice *choice, char *error, size_t room)
 
 	for (size_t i = 0; i < CHARTS; i++)
 		names[i] = charts[i].name;
-	failure = check_list(choice->charts, "chart", names, error, room);
-	return failure ? failure : check_list(choice->formats, "format", formats, error, room);
+	failure = chart_list_check(choice->charts, "chart", names, error, room);
+	if (!failure && choice->x)
+		failure = check_axis(choice, error, room);
+	return failure ? failure
+	               : chart_list_check(choice->formats, "format", formats, error, room);
 }
 
 /* The formats in which this drawing is done, with spaces between. */
 static const char *formats_of(const struct drawing *drawing)
 {
-	bool svg = is_listed("svg", drawing->choice->formats);
-	bool png = is_listed("png", drawing->choice->formats);
+	bool svg = chart_list_has("svg", drawing->choice->formats);
+	bool png = chart_list_has("png", drawing->choice->formats);
 
 	if (drawing->visit)
 		return drawing->columns ? "txt" : "svg";
@@ -191,7 +180,7 @@ static int make_page(const struct drawing *drawing, const struct chart *chart,
 		chart_page_text(page, "left_out", made ? page->reason : "");
 		if (!chart_page_end(page) ||
 		    (made == 1 &&
-		     !chart_files_copy_script(drawing->scripts, page->name, page->variables)) ||
+		     !chart_files_copy_script(drawing->scripts, chart->name, page->variables)) ||
 		    ferror(page->variables))
 			made = -1;
 	}
@@ -289,31 +278,56 @@ static void report_failure(struct drawing *drawing, const char *name, const char
 }
 
 /* What an earlier call has left goes first: a picture of other results would be a lie. */
-static void draw_chart(struct drawing *drawing, const struct chart *chart)
+static void draw_page(struct drawing *drawing, const struct chart *chart, struct chart_page *page)
 {
-	struct chart_page page = { .name = chart->name, .series = drawing->series };
 	char script[NAME_MAX], said[SENTENCE_BYTES];
 	int made;
 
-	chart_files_remove(drawing->folder, chart->name);
-	made = make_page(drawing, chart, &page);
-	snprintf(script, sizeof(script), "%s.gp", chart->name);
+	chart_files_remove(drawing->folder, page->name);
+	made = make_page(drawing, chart, page);
+	snprintf(script, sizeof(script), "%s.gp", page->name);
 	if (made == 0) {
-		leave_out(drawing, &page);
+		leave_out(drawing, page);
 	} else if (made < 0) {
-		sentence(said, sizeof(said), "cannot generate %s/%s from %s/%s: %s",
-		         drawing->folder, script, drawing->scripts, script, strerror(errno));
-		report_failure(drawing, chart->name, said);
+		sentence(said, sizeof(said), "cannot generate %s/%s from %s/%s.gp: %s",
+		         drawing->folder, script, drawing->scripts, chart->name, strerror(errno));
+		report_failure(drawing, page->name, said);
 	} else if (chart_gnuplot_run(drawing->folder, script, said, sizeof(said)) != 0) {
-		report_failure(drawing, chart->name, said);
-	} else if (!is_whole(drawing, chart->name)) {
-		report_failure(drawing, chart->name, "gnuplot produced no output");
+		report_failure(drawing, page->name, said);
+	} else if (!is_whole(drawing, page->name)) {
+		report_failure(drawing, page->name, "gnuplot produced no output");
 	} else {
 		drawing->drawn++;
 		if (drawing->visit)
-			visit_drawn(drawing, &page);
+			visit_drawn(drawing, page);
 		else
-			report_drawn(drawing, &page);
+			report_drawn(drawing, page);
+	}
+}
+
+/* Draw the main page, and a page NAME-KEY for each key that other scenarios sweep instead. */
+static void draw_chart(struct drawing *drawing, const struct chart *chart)
+{
+	const bool paged = has_any_axis(chart) && !drawing->choice->x;
+	const factor_set further = paged ? chart_axis_further(&drawing->results, drawing->axis) : 0;
+	struct chart_page page = { .name = chart->name,
+		                   .series = drawing->series,
+		                   .axis = drawing->axis };
+
+	if (paged && drawing->axis != FACTOR_WORKERS)
+		page.main = drawing->axis;
+	draw_page(drawing, chart, &page);
+	for (enum factor axis = FACTOR_NONE + 1; axis < FACTORS && has_any_axis(chart); axis++) {
+		char name[2 * KEYS_NAME_BYTES];
+
+		sentence(name, sizeof(name), "%s-%s", chart->name, point_name_axis(axis));
+		page = (struct chart_page){
+			.name = name, .series = drawing->series, .axis = axis, .main = drawing->axis
+		};
+		if (further & FACTOR_BIT(axis) && !drawing->full)
+			draw_page(drawing, chart, &page);
+		else if (factor_key(axis) && factor_parts(axis) == 0)
+			chart_files_remove(drawing->folder, name);
 	}
 }
 
@@ -365,12 +379,15 @@ static int draw_all(struct drawing *drawing, const char *results)
 		fprintf(drawing->report, "%s\n", error);
 		return 1;
 	}
-	if (prepare(drawing, error, sizeof(error))) {
+	drawing->axis = drawing->choice->x
+	                    ? run_set_find_axis(&drawing->results, drawing->choice->x, error)
+	                    : chart_axis_main(&drawing->results);
+	if (drawing->axis == FACTOR_NONE || prepare(drawing, error, sizeof(error))) {
 		fprintf(drawing->report, "%s\n", error);
 		drawing->failed++;
 	} else {
 		for (size_t i = 0; i < CHARTS && !drawing->full; i++) {
-			if (is_listed(charts[i].name, drawing->choice->charts))
+			if (chart_list_has(charts[i].name, drawing->choice->charts))
 				draw_chart(drawing, &charts[i]);
 		}
 		end_list(drawing);

@@ -16,11 +16,12 @@
 struct chart_choice {
 	const char *charts;  /* names with commas between */
 	const char *formats; /* likewise, of svg and png */
+	const char *x;       /* the key on the x axis; NULL: the one that is swept */
 	bool print;          /* for paper: greys and dashes instead of colours */
 	bool terse;          /* say only which were drawn, in one line, and what went wrong */
 };
 
-/* Whether there are such charts and formats. Returns 0, or EINVAL with a sentence. */
+/* Whether there are such charts, formats and axes. Returns 0, or EINVAL with a sentence. */
 int chart_check(const struct chart_choice *choice, char *error, size_t room);
 
 /**

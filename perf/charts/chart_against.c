@@ -3,19 +3,45 @@
 
 #include <stdlib.h>
 
+#include "chart_axis.h"
+#include "chart_fit.h"
 #include "chart_series.h"
 
-/* Along the axis; workers by their producers, too, and all else as the results have it. */
-static int by_place(const void *left, const void *right)
+/* Along the axis: by number, then by the place of the value, then as the results have it. */
+static int by_place(const void *left, const void *right, void *context)
 {
 	const struct chart_mark *a = left, *b = right;
-	const long long producers = a->point->producers - b->point->producers;
+	const size_t *places = context;
 
 	if (a->x != b->x)
 		return a->x < b->x ? -1 : 1;
-	if (a->point->factors[FACTOR_WORKERS].number == a->x && producers != 0)
-		return producers < 0 ? -1 : 1;
+	if (places[a->value] != places[b->value])
+		return places[a->value] < places[b->value] ? -1 : 1;
 	return (a->point > b->point) - (a->point < b->point);
+}
+
+/* Workers are sorted by their producers; other values keep the order in which they first occur. */
+static bool sort_marks(struct chart_against *chart)
+{
+	size_t *places = calloc(chart->results->count + 1, sizeof(*places));
+
+	if (!places)
+		return false;
+	for (size_t i = chart->count; i-- > 0;) {
+		struct chart_mark *mark = &chart->marks[i];
+
+		mark->value = mark->point->factors[chart->axis].same;
+		places[mark->value] = chart->axis == FACTOR_WORKERS ? mark->value : i;
+	}
+	qsort_r(chart->marks, chart->count, sizeof(*chart->marks), by_place, places);
+	free(places);
+	return true;
+}
+
+/* Whether the lines are the series of chart_series.h, which run along the number of workers. */
+static bool has_suite_series(const struct chart_against *chart)
+{
+	return chart->axis == FACTOR_WORKERS;
 }
 
 static bool are_joined(const struct chart_against *chart, const struct run_set_point *a,
@@ -23,7 +49,7 @@ static bool are_joined(const struct chart_against *chart, const struct run_set_p
 {
 	if (chart->kind->joined)
 		return chart->kind->joined(chart, a, b);
-	return a->scope == b->scope && run_set_alike(a, b, 1u << chart->kind->axis);
+	return a->scope == b->scope && run_set_alike(a, b, FACTOR_BIT(chart->axis));
 }
 
 static void number_lines(struct chart_against *chart)
@@ -32,6 +58,26 @@ static void number_lines(struct chart_against *chart)
 		size_t k = 0;
 
 		while (k < i && !are_joined(chart, chart->marks[k].point, chart->marks[i].point))
+			k++;
+		chart->marks[i].line = k < i ? chart->marks[k].line : chart->lines++;
+	}
+}
+
+/* Number the lines along any axis, scenario by scenario. The marks are in the results' order. */
+static void number_across(struct chart_against *chart)
+{
+	const struct run_set_scope *scope = NULL;
+	factor_set across = 0;
+
+	for (size_t i = 0; i < chart->count; i++) {
+		const struct run_set_point *point = chart->marks[i].point;
+		size_t k = 0;
+
+		if (point->scope != scope)
+			across = run_set_across(chart->results, point->scope, chart->axis);
+		scope = point->scope;
+		while (k < i && (chart->marks[k].point->scope != scope ||
+		                 !run_set_agree(chart->marks[k].point, point, across)))
 			k++;
 		chart->marks[i].line = k < i ? chart->marks[k].line : chart->lines++;
 	}
@@ -57,23 +103,36 @@ bool chart_against_find(struct chart_against *chart)
 {
 	const struct run_set *results = chart->results;
 	const struct chart_kind *kind = chart->kind;
+	const enum factor main = kind->axis == FACTOR_NONE ? chart->page->main : FACTOR_NONE;
+	const struct run_set_scope *scope = NULL;
+	bool on_page = true;
 
+	chart->axis = kind->axis != FACTOR_NONE ? kind->axis : chart->page->axis;
 	chart->marks = calloc(results->count + 1, sizeof(*chart->marks));
 	if (!chart->marks)
 		return chart_page_skip(chart->page, "out of memory");
 	for (size_t i = 0; i < results->count; i++) {
 		const struct run_set_point *point = &results->points[i];
 
-		if (kind->shown(results, point))
+		if (main != FACTOR_NONE && point->scope != scope)
+			on_page = chart_axis_of(results, point->scope, main) == chart->axis;
+		scope = point->scope;
+		if (on_page && kind->shown(results, point))
 			chart->marks[chart->count++] =
-			    (struct chart_mark){ point, .x = point->factors[kind->axis].number };
+			    (struct chart_mark){ point, .x = point->factors[chart->axis].number };
 	}
 	if (kind->by_file)
 		number_lines(chart);
-	qsort(chart->marks, chart->count, sizeof(*chart->marks), by_place);
-	if (kind->by_series)
+	else if (kind->by_series && !has_suite_series(chart))
+		number_across(chart);
+	if (!sort_marks(chart)) {
+		free(chart->marks);
+		chart->marks = NULL;
+		return chart_page_skip(chart->page, "out of memory");
+	}
+	if (kind->by_series && has_suite_series(chart))
 		number_series(chart);
-	else if (!kind->by_file)
+	else if (!kind->by_file && !kind->by_series)
 		number_lines(chart);
 	return true;
 }
@@ -104,6 +163,16 @@ void chart_against_ticks(const struct chart_against *chart, double unit, double 
 	chart_page_number(chart->page, "x_ticks", (double)ticks);
 }
 
+void chart_against_factors(const struct chart_against *chart, const struct run_set_point *point,
+                           char text[POINT_NAME_BYTES])
+{
+	if (has_suite_series(chart))
+		chart_series_factors(chart->results, point, text);
+	else
+		point_name_apart(point, run_set_across(chart->results, point->scope, chart->axis),
+		                 text);
+}
+
 size_t chart_against_legends(const struct chart_against *chart, bool with_scenario)
 {
 	const size_t per_panel = chart_page_panels(chart->page, chart->lines);
@@ -115,12 +184,17 @@ size_t chart_against_legends(const struct chart_against *chart, bool with_scenar
 		for (; count < per_panel && first + count < chart->lines; count++) {
 			const struct run_set_point *point =
 			    chart_against_first(chart, first + count)->point;
+			char factors[POINT_NAME_BYTES];
 
-			entries[count].series = chart_series_of(chart->results, chart->page, point);
+			entries[count].series =
+			    has_suite_series(chart)
+			        ? chart_series_of(chart->results, chart->page, point)
+			        : first + count;
+			chart_against_factors(chart, point,
+			                      with_scenario ? factors : entries[count].name);
 			if (with_scenario)
-				chart_series_name(chart->results, point, entries[count].name);
-			else
-				chart_series_factors(chart->results, point, entries[count].name);
+				chart_fit(chart->results, point->scenario, factors, CHART_NAME_MAX,
+				          entries[count].name);
 		}
 		chart_series_panel(chart->page, first + 1, entries, count);
 	}

@@ -11,8 +11,9 @@
 
 struct chart_mark {
 	const struct run_set_point *point;
-	size_t line; /* from 0 */
-	double x;    /* the factor's number */
+	size_t line;  /* from 0 */
+	double x;     /* the factor's number */
+	size_t value; /* equal for marks with the same value of the factor */
 };
 
 struct chart_against {
@@ -21,11 +22,12 @@ struct chart_against {
 	const struct chart_kind *kind;
 	struct chart_mark *marks; /* along the axis */
 	size_t count, lines;
+	enum factor axis; /* the kind's or, if that has none, the page's */
 };
 
 struct chart_kind {
-	enum factor axis;
-	bool by_file;   /* lines are numbered as the results have them, not along the axis */
+	enum factor axis; /* FACTOR_NONE: any; see chart_axis.h */
+	bool by_file;     /* lines are numbered as the results have them, not along the axis */
 	bool by_series; /* each line is a series (see chart_series.h), in the order of their numbers
 	                 */
 	bool (*shown)(const struct run_set *results, const struct run_set_point *point);
@@ -54,6 +56,10 @@ void chart_against_ticks(const struct chart_against *chart, double unit, double 
 /* Distribute the lines, each of which is a series, over panels and write their legends. The names
  * omit the scenario unless ${with_scenario}. Returns the number of lines per panel. */
 size_t chart_against_legends(const struct chart_against *chart, bool with_scenario);
+
+/* Name the factors that distinguish the line of ${point} within its scenario. */
+void chart_against_factors(const struct chart_against *chart, const struct run_set_point *point,
+                           char text[POINT_NAME_BYTES]);
 
 /* The first mark of ${line}. */
 const struct chart_mark *chart_against_first(const struct chart_against *chart, size_t line);

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "../base/sentence.h"
+#include "../results/quota.h"
 #include "chart_fit.h"
 #include "chart_rows.h"
 
@@ -18,6 +19,7 @@ enum { ROLES_MAX = CHART_SERIES_MAX };
 struct worker {
 	const char *role;
 	double operations, longest_wait_ns;
+	bool competes; /* its count is not fixed in advance; see quota.h */
 };
 
 struct fairness {
@@ -49,8 +51,18 @@ static int by_role_and_operations(const void *left, const void *right)
 	return roles ? roles : (a->operations < b->operations) - (a->operations > b->operations);
 }
 
+static bool is_among(const char *name, unsigned roles)
+{
+	for (enum workload_role role = 0; role < WORKLOAD_ROLES; role++) {
+		if (strcmp(workload_role_name(role), name) == 0)
+			return roles & 1u << role;
+	}
+	return true;
+}
+
 static size_t gather(const struct fairness *chart, size_t run, struct worker *workers)
 {
+	const unsigned roles = quota_free_roles_of_row(&chart->results->table, run);
 	size_t count = 0;
 
 	for (size_t row = 0; row < chart->rows.table.rows; row++) {
@@ -60,6 +72,7 @@ static size_t gather(const struct fairness *chart, size_t run, struct worker *wo
 			csv_read_cell(&chart->rows.table, row, "role"),
 			csv_read_value(&chart->rows.table, row, "operations"),
 			csv_read_value(&chart->rows.table, row, "longest_wait_ns"),
+			is_among(csv_read_cell(&chart->rows.table, row, "role"), roles),
 		};
 	}
 	qsort(workers, count, sizeof(*workers), by_role_and_operations);
@@ -109,7 +122,10 @@ static void write_note(struct fairness *chart, const struct worker *workers, siz
 		double index = jain(&workers[first], count - first, &group);
 		size_t length = strlen(note);
 
-		if (group > 1 && !isnan(index))
+		if (group > 1 && !workers[first].competes)
+			snprintf(note + length, sizeof(note) - length, "%s %s n/a",
+			         length > empty ? "," : "", workers[first].role);
+		else if (group > 1 && !isnan(index))
 			snprintf(note + length, sizeof(note) - length, "%s %s %.3f",
 			         length > empty ? "," : "", workers[first].role, index);
 	}
@@ -156,6 +172,21 @@ static void write_panel(void *context, size_t run, const char *name, size_t pane
 	free(workers);
 }
 
+/* Leave out the runs in which no workers compete. Returns whether any run remains. */
+static bool keep_competing(struct fairness *chart)
+{
+	bool any = false;
+
+	for (size_t row = 0; row < chart->rows.table.rows; row++) {
+		size_t *run = &chart->rows.run[row];
+
+		if (*run != SIZE_MAX && quota_free_roles_of_row(&chart->results->table, *run) == 0)
+			*run = SIZE_MAX;
+		any |= *run != SIZE_MAX;
+	}
+	return any;
+}
+
 /* All roles of all runs: each panel has a block of each. */
 static void find_roles(struct fairness *chart)
 {
@@ -175,6 +206,10 @@ bool chart_fairness(const struct run_set *results, struct chart_page *page)
 	if (chart_rows_load(results, "workers.csv", columns, &chart.rows, page->reason,
 	                    sizeof(page->reason)))
 		return false;
+	if (!keep_competing(&chart)) {
+		chart_rows_free(&chart.rows);
+		return chart_page_skip(page, QUOTA_REASON);
+	}
 	find_roles(&chart);
 	panels = chart_rows_worst(results, &chart.rows, "longest_wait_ns", true, page, write_panel,
 	                          &chart);

@@ -25,6 +25,8 @@ struct sample {
 
 struct row {
 	const char *scenario;
+	const struct run_set_point *point; /* the first one */
+	factor_set across; /* what its points agree in, unlike other points of the scenario */
 	enum fault_kind kind;
 	size_t count;
 };
@@ -61,14 +63,21 @@ static enum fault_place place_called(const char *name)
 
 /* Rows stand in the order of scenarios, and of kinds in each. Returns ROWS_MAX where no more fit.
  */
-static size_t row_of(struct faults *faults, const char *scenario, enum fault_kind kind)
+static size_t row_of(struct faults *faults, const struct run_set_point *point, enum fault_kind kind)
 {
-	for (size_t i = 0; i < faults->row_count; i++)
-		if (faults->rows[i].kind == kind && strcmp(faults->rows[i].scenario, scenario) == 0)
+	for (size_t i = 0; i < faults->row_count; i++) {
+		const struct row *row = &faults->rows[i];
+
+		if (row->kind == kind && row->point->scope == point->scope &&
+		    run_set_agree(row->point, point, row->across))
 			return i;
+	}
 	if (faults->row_count == ROWS_MAX)
 		return ROWS_MAX;
-	faults->rows[faults->row_count] = (struct row){ .scenario = scenario, .kind = kind };
+	faults->rows[faults->row_count] =
+	    (struct row){ point->scenario, point,
+		          run_set_across(faults->results, point->scope, FACTOR_FAULTS),
+		          .kind = kind };
 	return faults->row_count++;
 }
 
@@ -76,7 +85,8 @@ static size_t row_of(struct faults *faults, const char *scenario, enum fault_kin
 static int take_line(struct faults *faults, size_t line)
 {
 	const struct csv_table *table = &faults->table;
-	const char *scenario = csv_read_cell(table, line, "scenario");
+	const struct run_set *results = faults->results;
+	const size_t run = run_set_row(results, csv_read_cell(table, line, "run_id"));
 	enum fault_kind kind = kind_called(csv_read_cell(table, line, "fault"));
 	enum fault_place place = place_called(csv_read_cell(table, line, "victim_place"));
 	char *error = faults->page->reason;
@@ -89,9 +99,9 @@ static int take_line(struct faults *faults, size_t line)
 	                    sizeof(faults->page->reason)))
 		return -1;
 	if (kind == FAULT_KINDS || place == FAULT_PLACES || isnan(gone_on_ns) || others > 0 ||
-	    run_set_row(faults->results, csv_read_cell(table, line, "run_id")) == SIZE_MAX)
+	    run == SIZE_MAX)
 		return 0;
-	if ((row = row_of(faults, scenario, kind)) == ROWS_MAX) {
+	if ((row = row_of(faults, &results->points[results->run[run].point], kind)) == ROWS_MAX) {
 		faults->left_out++;
 		return 0;
 	}
@@ -218,10 +228,11 @@ static void write_rows(struct faults *faults, double *values)
 		    several || strcmp(faults->rows[i].scenario, faults->rows[0].scenario) != 0;
 	chart_page_number(faults->page, "rows", (double)faults->row_count);
 	for (size_t i = 0; i < faults->row_count; i++) {
-		char name[POINT_NAME_BYTES];
+		char name[POINT_NAME_BYTES], factors[POINT_NAME_BYTES], kind[POINT_NAME_BYTES];
 
-		chart_fit(faults->results, several ? faults->rows[i].scenario : "",
-		          fault_name(faults->rows[i].kind), 26, name);
+		point_name_factors(faults->rows[i].point, faults->rows[i].across, factors);
+		point_name_join(fault_name(faults->rows[i].kind), factors, kind);
+		chart_fit(faults->results, several ? faults->rows[i].scenario : "", kind, 26, name);
 		chart_page_name(faults->page, "row_name", i + 1, name);
 		write_note(faults, i, values);
 	}

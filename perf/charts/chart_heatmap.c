@@ -57,7 +57,8 @@ static double value_of(const struct run_set_point *point, enum shade metric)
 static bool is_in_grid(const struct grid *grid, const struct run_set_point *point)
 {
 	return grid->first->scope == point->scope &&
-	       run_set_alike(grid->first, point, 1u << grid->x.factor | 1u << grid->y.factor);
+	       run_set_alike(grid->first, point,
+	                     FACTOR_BIT(grid->x.factor) | FACTOR_BIT(grid->y.factor));
 }
 
 /* The factors of a scenario with the most values and the second most: those are x and y. Returns
@@ -69,7 +70,7 @@ static bool choose_axes(const struct run_set *results, const struct run_set_scop
 	for (enum factor factor = 0; factor < FACTORS; factor++) {
 		struct grid_axis axis = { .factor = factor };
 
-		if (!(scope->telling & 1u << factor))
+		if (!(scope->telling & FACTOR_BIT(factor)))
 			continue;
 		axis.count = run_set_axis(results, scope, factor, axis.values, SIDE_MAX);
 		axis.too_long = axis.count > SIDE_MAX;
@@ -129,7 +130,7 @@ static void find_title(const struct grid_axis *axis, char title[POINT_NAME_BYTES
 	for (size_t i = 0; i < axis->count; i++) {
 		char name[POINT_NAME_BYTES];
 
-		point_name_factors(axis->values[i], 1u << axis->factor, name);
+		point_name_factors(axis->values[i], FACTOR_BIT(axis->factor), name);
 		name[strcspn(name, " ")] = '\0';
 		if (i == 0)
 			snprintf(title, POINT_NAME_BYTES, "%s", name);
@@ -150,7 +151,7 @@ static size_t name_axis(struct chart_page *page, const char *array, size_t at,
 		char name[POINT_NAME_BYTES];
 		const char *rest = name;
 
-		point_name_factors(axis->values[i], 1u << axis->factor, name);
+		point_name_factors(axis->values[i], FACTOR_BIT(axis->factor), name);
 		if (*name == '\0')
 			snprintf(name, sizeof(name), "-");
 		if (*title && name[strlen(title)] == ' ')
@@ -235,7 +236,7 @@ static void write_grid(struct heatmap *chart, size_t index)
 {
 	const struct grid *grid = &chart->grids[index];
 	char factors[POINT_NAME_BYTES], name[POINT_NAME_BYTES], title[POINT_NAME_BYTES] = "";
-	factor_set axes = 1u << grid->x.factor | 1u << grid->y.factor;
+	factor_set axes = FACTOR_BIT(grid->x.factor) | FACTOR_BIT(grid->y.factor);
 
 	point_name_factors(grid->first, run_set_telling(chart->results, grid->first->scope, axes),
 	                   factors);

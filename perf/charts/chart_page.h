@@ -38,6 +38,9 @@ struct chart_page {
 	char
 	    reason[CHART_REASON_BYTES]; /* why the chart was left out, or what was left out of it */
 	const size_t *series;           /* the series number of each point; see chart_series.h */
+	enum factor axis;               /* for a chart that can have any x axis; see chart_axis.h */
+	enum factor
+	    main; /* unless FACTOR_NONE, only scenarios whose chart_axis_of() is axis are shown */
 	char legend[CHART_LEGEND_BYTES]; /* as in struct chart_bare */
 };
 

@@ -8,10 +8,10 @@
 #include <math.h>
 #include <string.h>
 
-/* What points of one family agree in. */
-static const factor_set families_differ_in = 1u << FACTOR_WORKLOAD | 1u << FACTOR_WORKERS |
-                                             1u << FACTOR_CAPACITY | 1u << FACTOR_PAYLOAD |
-                                             1u << FACTOR_MONITORS | 1u << FACTOR_BUILD;
+/* What the pushing point of a family has in common with its polling points. */
+static const factor_set families_differ_in =
+    FACTOR_BIT(FACTOR_WORKLOAD) | FACTOR_BIT(FACTOR_WORKERS) | FACTOR_BIT(FACTOR_CAPACITY) |
+    FACTOR_BIT(FACTOR_PAYLOAD) | FACTOR_BIT(FACTOR_MONITORS) | FACTOR_BIT(FACTOR_BUILD);
 
 struct latency {
 	const char *operation;
@@ -51,14 +51,34 @@ static bool is_shown(const struct run_set *results, const struct run_set_point *
 	       latency_of(results, point).p50_ns.count > 0;
 }
 
+/* The factors that polling points of one line agree in: all but the interval, and the numbers of
+ * items unless a scenario sweeps them independently. */
+static factor_set line_factors(const struct run_set_point *point)
+{
+	const factor_set lengths = FACTOR_BIT(FACTOR_ITEMS) |
+	                           FACTOR_BIT(factor_of_key(keys_find(KEY_OF_SCENARIO, "warmup")));
+
+	return factor_rest(FACTOR_BIT(FACTOR_POLL) | (lengths & ~point->scope->telling));
+}
+
 static bool is_same_family(const struct chart_against *chart, const struct run_set_point *a,
                            const struct run_set_point *b)
 {
 	(void)chart;
-	return run_set_alike(a, b, ~families_differ_in);
+	return run_set_agree(a, b, line_factors(a) | line_factors(b));
 }
 
-/* The pushing point of a family; the one with as many items, if there are several; or NULL. */
+/* In how many factors two points agree. */
+static size_t likeness(const struct run_set_point *a, const struct run_set_point *b)
+{
+	size_t count = 0;
+
+	for (enum factor factor = FACTOR_NONE + 1; factor < FACTORS; factor++)
+		count += run_set_same(a, b, factor);
+	return count;
+}
+
+/* The pushing point of a family; the most similar one, if there are several; or NULL. */
 static const struct run_set_point *find_push(const struct chart_against *chart, size_t family)
 {
 	const struct run_set_point *poll = chart_against_first(chart, family)->point, *push = NULL;
@@ -68,8 +88,8 @@ static const struct run_set_point *find_push(const struct chart_against *chart, 
 
 		if (strcmp(point->factors[FACTOR_ENGINE].text, "monitor") == 0 &&
 		    point->factors[FACTOR_POLL].number <= 0 && point->throughput.count > 0 &&
-		    is_same_family(chart, poll, point) &&
-		    (!push || run_set_same(poll, point, FACTOR_ITEMS)))
+		    run_set_agree(poll, point, families_differ_in) &&
+		    (!push || likeness(poll, point) > likeness(poll, push)))
 			push = point;
 	}
 	return push;
@@ -152,15 +172,16 @@ static void write_push(const struct chart_against *chart, size_t family, double 
 static factor_set names_of_families(const struct chart_against *chart, size_t families)
 {
 	const struct run_set_point *a = chart_against_first(chart, 0)->point;
-	factor_set named = 1u << FACTOR_WORKERS | 1u << FACTOR_CAPACITY;
+	factor_set named = FACTOR_BIT(FACTOR_WORKERS) | FACTOR_BIT(FACTOR_CAPACITY);
 
 	for (size_t i = 1; i < families; i++) {
 		const struct run_set_point *b = chart_against_first(chart, i)->point;
 
 		for (enum factor factor = FACTOR_NONE + 1; factor < FACTORS; factor++) {
-			if (families_differ_in & 1u << factor && !run_set_same(a, b, factor) &&
+			if ((line_factors(a) | line_factors(b)) & FACTOR_BIT(factor) &&
+			    !run_set_same(a, b, factor) &&
 			    (factor == FACTOR_WORKLOAD || run_set_same(a, b, FACTOR_WORKLOAD)))
-				named |= 1u << factor;
+				named |= FACTOR_BIT(factor);
 		}
 	}
 	return named;

@@ -10,7 +10,7 @@
  * adapts it to the number of workers. */
 static factor_set varying_within(const struct run_set_point *point)
 {
-	return 1u << FACTOR_WORKERS | (~point->scope->telling & 1u << FACTOR_ITEMS);
+	return FACTOR_BIT(FACTOR_WORKERS) | (~point->scope->telling & FACTOR_BIT(FACTOR_ITEMS));
 }
 
 /* Number the series of one scenario, starting at *${count}, and advance that. */

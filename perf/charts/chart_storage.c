@@ -44,7 +44,7 @@ static bool is_pair(const struct run_set *results, const struct run_set_point *p
 static bool is_same_row(const struct chart_against *chart, const struct run_set_point *a,
                         const struct run_set_point *b)
 {
-	return a->scope == b->scope && run_set_alike(a, b, 1u << chart->kind->axis);
+	return a->scope == b->scope && run_set_alike(a, b, FACTOR_BIT(chart->kind->axis));
 }
 
 static const struct panel {

@@ -8,17 +8,14 @@
 
 enum { ERROR_BYTES = 256 };
 
-/* How workers reach an engine is part of it, and no series of its own. */
-static const factor_set of_engine =
-    1u << FACTOR_ENGINE | 1u << FACTOR_POLL | 1u << FACTOR_TRANSPORT | 1u << FACTOR_EXIT;
-
 /* What only some engines have: it is a series of its own where one of them has played both ways. */
-static const enum factor choices[] = { FACTOR_STORAGE, FACTOR_LEND, FACTOR_TENURE };
+static const enum factor choices[] = { FACTOR_STORAGE, FACTOR_LEND,      FACTOR_TENURE,
+	                               FACTOR_POLL,    FACTOR_TRANSPORT, FACTOR_EXIT };
 
 static bool is_chosen(const struct run_set *results, const struct run_set_point *scenario,
                       enum factor factor)
 {
-	if (!(scenario->scope->varying & 1u << factor))
+	if (!(scenario->scope->varying & FACTOR_BIT(factor)))
 		return false;
 	for (size_t i = 0; i < results->count; i++) {
 		const struct run_set_point *a = &results->points[i];
@@ -36,10 +33,10 @@ static bool is_chosen(const struct run_set *results, const struct run_set_point 
 
 static factor_set not_telling(const struct run_set *results, const struct run_set_point *scenario)
 {
-	factor_set set = of_engine;
+	factor_set set = FACTOR_BIT(FACTOR_ENGINE);
 
 	for (size_t i = 0; i < sizeof(choices) / sizeof(*choices); i++)
-		set |= is_chosen(results, scenario, choices[i]) ? 0 : 1u << choices[i];
+		set |= is_chosen(results, scenario, choices[i]) ? 0 : FACTOR_BIT(choices[i]);
 	return set;
 }
 
@@ -72,8 +69,8 @@ size_t chart_systems_series(const struct chart_systems_row *row, const struct ru
 	for (; i < row->series_count; i++) {
 		enum factor factor = 0;
 
-		while (factor < FACTORS &&
-		       (!(row->varying & 1u << factor) || agree(row->series[i], point, factor)))
+		while (factor < FACTORS && (!(row->varying & FACTOR_BIT(factor)) ||
+		                            agree(row->series[i], point, factor)))
 			factor++;
 		if (factor == FACTORS)
 			break;
@@ -141,7 +138,7 @@ void chart_systems_find(const struct run_set *results, struct chart_systems *sys
 				systems->engines[systems->count++] =
 				    point->factors[FACTOR_ENGINE].text;
 		}
-		if (has_row(systems, point->scenario) || !(varying & 1u << FACTOR_ENGINE) ||
+		if (has_row(systems, point->scenario) || !(varying & FACTOR_BIT(FACTOR_ENGINE)) ||
 		    systems->row_count == CHART_SYSTEMS_ROWS_MAX)
 			continue;
 		row.varying = run_set_telling(results, point->scope, not_telling(results, point));
@@ -193,6 +190,6 @@ void chart_systems_name(const struct chart_systems_row *row, size_t series,
 	factor_set shown = row->varying;
 
 	if (!is_in_variables(row->series[series]))
-		shown &= ~(1u << FACTOR_STORAGE);
+		shown &= ~FACTOR_BIT(FACTOR_STORAGE);
 	point_name_apart(row->series[series], shown, name);
 }

@@ -11,6 +11,7 @@
 #include "../base/sentence.h"
 #include "../statistics/statistics.h"
 #include "../scenario/workload.h"
+#include "quota.h"
 
 /* A number that a run may lack is negative then. */
 static void print_integer(int64_t value, char *cell)
@@ -288,10 +289,27 @@ void cells_lag(const struct column *column, const struct row *row, char *cell)
 	print_duration(column, &row->result->window.lag, cell);
 }
 
+/* The index is that of the least fair role whose workers compete. Workers are in order of role. */
 static struct fairness fairness_of(const struct row *row)
 {
-	struct fairness fairness;
-	worker_line_fairness(row->result->lines, row->result->line_count, &fairness);
+	const struct run_result *result = row->result;
+	const unsigned roles = quota_free_roles(
+	    &row->point->factors, result->window.skipped > 0 || result->window.unfinished > 0);
+	struct fairness fairness, own;
+	worker_line_fairness(result->lines, result->line_count, &fairness);
+	fairness.jain_index = NAN;
+	for (size_t first = 0, end = 0; first < result->line_count; first = end) {
+		const enum workload_role role = result->lines[first].seat.role;
+		while (end < result->line_count && result->lines[end].seat.role == role)
+			end++;
+		worker_line_fairness(result->lines + first, end - first, &own);
+		if (!(roles & 1u << role) || isnan(own.jain_index) ||
+		    own.jain_index >= fairness.jain_index)
+			continue;
+		fairness.jain_index = own.jain_index;
+		fairness.operations_min = own.operations_min;
+		fairness.operations_max = own.operations_max;
+	}
 	return fairness;
 }
 

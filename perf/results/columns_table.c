@@ -322,7 +322,8 @@ static const struct column columns[] = {
 	{ "jain_index", COLUMN_REAL, "",
 	  "Jain's fairness index, (sum of x)^2 / (n * sum of x^2), where x is the operation count "
 	  "of each of the n workers in a role; the lowest value of any role. 1: all workers "
-	  "completed the same number. 1/n: one worker completed them all",
+	  "completed the same number. 1/n: one worker completed them all. Empty if the "
+	  "scenario fixes each worker's share, as in a run of items",
 	  .print = cells_jain },
 	{ "longest_wait_ns", COLUMN_INTEGER, "ns",
 	  "longest latency of any operation, including unfinished ones; in open-loop mode it is "

@@ -18,7 +18,7 @@ static int by_others(const void *left, const void *right, void *context)
 		return a->scope < b->scope ? -1 : 1;
 	for (enum factor factor = FACTOR_NONE + 1; factor < FACTORS; factor++) {
 		const size_t one = a->factors[factor].same, other = b->factors[factor].same;
-		if (factor != except && one != other)
+		if (factor != except && a->scope->varying & FACTOR_BIT(factor) && one != other)
 			return one < other ? -1 : 1;
 	}
 	return 0;
@@ -70,9 +70,10 @@ size_t influence_find(const struct run_set *results, struct influence found[FACT
 	}
 	for (enum factor factor = FACTOR_NONE + 1; factor < FACTORS; factor++) {
 		struct influence influence;
-		if (factor == FACTOR_OTHER || !(results->all.varying & 1u << factor) ||
+		if (factor == FACTOR_OTHER || !(results->all.varying & FACTOR_BIT(factor)) ||
 		    !weigh(points, measured, factor, &influence))
 			continue;
+		influence.factor = run_set_narrow(results, &results->all, factor);
 		size_t at = count++;
 		for (; at > 0 && found[at - 1].times < influence.times; at--)
 			found[at] = found[at - 1];

@@ -8,18 +8,6 @@
 #include "../base/suggest.h"
 #include "../base/units.h"
 
-/* The first key of ${factor}, or NULL. */
-static const struct key *key_of(enum factor factor)
-{
-	size_t count;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
-	for (size_t i = 0; i < count; i++) {
-		if (keys[i].factor == factor)
-			return &keys[i];
-	}
-	return NULL;
-}
-
 /* Put ${value} in the place of the % in a title. */
 static void fill(const char *title, const char *value, char text[POINT_NAME_BYTES])
 {
@@ -49,6 +37,8 @@ static void print_number(const struct key *key, double number, char text[UNITS_T
 {
 	if (key->type == KEY_TIME || key->type == KEY_DISTRIBUTION)
 		units_print_set_time(number, text);
+	else if (key->type == KEY_PERCENT)
+		units_print_percent((int64_t)number, text);
 	else
 		snprintf(text, UNITS_TEXT_BYTES, "%.14g%s", number,
 		         key->type == KEY_SIZE   ? " B"
@@ -56,16 +46,21 @@ static void print_number(const struct key *key, double number, char text[UNITS_T
 		                                 : "");
 }
 
+static void name_processes(const struct run_set_point *point, char text[POINT_NAME_BYTES])
+{
+	sentence(text, POINT_NAME_BYTES, "%lld process%s", point->processes,
+	         point->processes == 1 ? "" : "es");
+}
+
 static void name_workers(const struct run_set_point *point, char text[POINT_NAME_BYTES])
 {
-	const char *const ending = point->processes == 1 ? "" : "es";
 	if (point->producers >= 0 && point->processes > 0) /* that do something else */
 		sentence(text, POINT_NAME_BYTES, "%lldx%lld + %lld", point->producers,
 		         point->consumers, point->processes);
 	else if (point->producers >= 0)
 		sentence(text, POINT_NAME_BYTES, "%lldx%lld", point->producers, point->consumers);
 	else if (point->processes >= 0)
-		sentence(text, POINT_NAME_BYTES, "%lld process%s", point->processes, ending);
+		name_processes(point, text);
 }
 
 /* The factor as words; "" where the point has no value for it. */
@@ -73,7 +68,7 @@ static void name_factor(const struct run_set_point *point, enum factor factor,
                         char text[POINT_NAME_BYTES])
 {
 	const struct factor_value *value = &point->factors[factor];
-	const struct key *key = key_of(factor);
+	const struct key *key = factor_key(factor);
 	char words[POINT_NAME_BYTES] = "";
 	text[0] = '\0';
 	if (factor == FACTOR_WORKERS)
@@ -84,6 +79,10 @@ static void name_factor(const struct run_set_point *point, enum factor factor,
 		sentence(text, POINT_NAME_BYTES, "%s", value->text);
 	if (key == NULL || factor == FACTOR_WORKERS)
 		return;
+	if (strcmp(key->name, "processes") == 0 && point->processes > 0) {
+		name_processes(point, text);
+		return;
+	}
 	if (value->text[0] != '\0')
 		sentence(words, sizeof(words), "%s%s%s", value->text,
 		         value->more[0] != '\0' ? " " : "", value->more);
@@ -102,7 +101,7 @@ void point_name_factors(const struct run_set_point *point, factor_set set,
 	text[0] = '\0';
 	for (enum factor factor = FACTOR_NONE + 1; factor < FACTORS; factor++) {
 		char name[POINT_NAME_BYTES];
-		if (!(set & 1u << factor))
+		if (!(set & FACTOR_BIT(factor)))
 			continue;
 		name_factor(point, factor, name);
 		if (name[0] != '\0')
@@ -139,28 +138,19 @@ void point_name_join(const char *name, const char *factors, char text[POINT_NAME
 	         name[0] != '\0' && factors[0] != '\0' ? ", " : "", factors);
 }
 
-static bool has_column(const struct run_set *set, const struct key *key)
-{
-	for (size_t i = 0; i < set->told_count; i++) {
-		if (set->told[i].key == key && set->told[i].index >= 0)
-			return true;
-	}
-	return false;
-}
-
-void point_name_others(const struct run_set_point *point, const struct run_set *set,
-                       char text[RUN_SET_TITLE_BYTES])
+void point_name_others(const struct run_set_point *point, char text[RUN_SET_TITLE_BYTES])
 {
 	size_t count;
 	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
 	text[0] = '\0';
 	for (size_t i = 0; i < count && point->planned != NULL; i++) {
 		const size_t used = strlen(text);
+		const char *cell = point->cells[i];
 		struct key_value value;
 		char words[KEYS_TEXT_BYTES];
 		char name[POINT_NAME_BYTES];
 		if (point->planned->scenario->axes[i].value_count < 2 ||
-		    keys[i].factor != FACTOR_NONE || (set != NULL && has_column(set, &keys[i])))
+		    (cell != NULL && *cell != '\0'))
 			continue;
 		keys_load(&keys[i], &point->planned->factors, &value);
 		keys_print(&keys[i], &value, words);
@@ -170,6 +160,26 @@ void point_name_others(const struct run_set_point *point, const struct run_set *
 	}
 }
 
+void point_name_value(const struct run_set_point *point, enum factor factor,
+                      char text[POINT_NAME_BYTES])
+{
+	const struct factor_value *value = &point->factors[factor];
+	const struct key *key = factor_key(factor);
+	text[0] = '\0';
+	if (key == NULL || factor_parts(factor) != 0)
+		name_factor(point, factor, text);
+	else if (value->text[0] != '\0')
+		sentence(text, POINT_NAME_BYTES, "%s", value->text);
+	else if (key->type == KEY_SIZE && value->number >= 0)
+		units_print_size((int64_t)value->number, text);
+	else if (is_number(key) && value->number >= 0)
+		print_number(key, value->number, text);
+	else if (key->default_unsaid)
+		sentence(text, POINT_NAME_BYTES, "%s", key->fallback);
+	if (text[0] == '\0')
+		sentence(text, POINT_NAME_BYTES, "none");
+}
+
 /* The words for factors that are more than a key. */
 static const struct {
 	const char *name;
@@ -177,6 +187,12 @@ static const struct {
 } own_names[] = { { "workers", FACTOR_WORKERS }, { "build", FACTOR_BUILD } };
 
 enum { OWN_NAMES = sizeof(own_names) / sizeof(own_names[0]) };
+
+/* What --by calls ${key}. "workers" alone means the numbers of workers. */
+static const char *axis_name(const struct key *key)
+{
+	return strcmp(key->name, "workers") == 0 ? "workers_kind" : key->name;
+}
 
 enum factor point_name_find(const char *name, char error[RUN_SET_ERROR_BYTES])
 {
@@ -190,11 +206,16 @@ enum factor point_name_find(const char *name, char error[RUN_SET_ERROR_BYTES])
 		names[known++] = own_names[i].name;
 	}
 	for (size_t i = 0; i < count; i++) {
-		if (keys[i].factor == FACTOR_NONE)
+		if (!keys[i].sweepable)
 			continue;
-		if (strcmp(keys[i].name, name) == 0)
-			return keys[i].factor;
-		names[known++] = keys[i].name;
+		if (strcmp(axis_name(&keys[i]), name) == 0)
+			return factor_of_key(&keys[i]);
+		names[known++] = axis_name(&keys[i]);
+	}
+	if (keys_find(KEY_OF_SCENARIO, name) != NULL) {
+		sentence(error, RUN_SET_ERROR_BYTES,
+		         "%s is not an axis: a scenario can give this key only one value", name);
+		return FACTOR_NONE;
 	}
 	char hint[SUGGEST_HINT_BYTES];
 	sentence(error, RUN_SET_ERROR_BYTES, "unknown axis \"%s\"%s", name,
@@ -208,20 +229,20 @@ const char *point_name_axis(enum factor factor)
 		if (own_names[i].factor == factor)
 			return own_names[i].name;
 	}
-	const struct key *key = key_of(factor);
-	return key != NULL && key->factor == factor ? key->name : "";
+	const struct key *key = factor_key(factor);
+	return key != NULL ? axis_name(key) : "";
 }
 
 const char *point_name_heading(enum factor factor)
 {
-	const struct key *key = key_of(factor);
+	const struct key *key = factor_key(factor);
 	if (key == NULL || factor == FACTOR_OTHER)
 		return factor == FACTOR_BUILD ? "build" : "other";
-	return key->heading != NULL ? key->heading : key->name;
+	return key->heading != NULL && factor_whole(factor) == factor ? key->heading : key->name;
 }
 
 bool point_name_is_number(enum factor factor)
 {
-	const struct key *key = key_of(factor);
+	const struct key *key = factor_key(factor);
 	return key != NULL && is_number(key);
 }

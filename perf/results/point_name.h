@@ -34,13 +34,15 @@ void point_name_whole(const struct run_set_point *point, char text[POINT_NAME_BY
 /* Join a name and factors with a comma, if neither is "". */
 void point_name_join(const char *name, const char *factors, char text[POINT_NAME_BYTES]);
 
-/* Name the axes of the point's scenario that are no factor by themselves; but not those that ${set}
- * has a column for, unless it is NULL. */
-void point_name_others(const struct run_set_point *point, const struct run_set *set,
-                       char text[RUN_SET_TITLE_BYTES]);
+/* Name the keys that the point's scenario sweeps although the point has no value for them. */
+void point_name_others(const struct run_set_point *point, char text[RUN_SET_TITLE_BYTES]);
+
+/* The value of ${factor} without the key's name, as on a tick: "4 KiB", "exp(1 ms)", "none". */
+void point_name_value(const struct run_set_point *point, enum factor factor,
+                      char text[POINT_NAME_BYTES]);
 
 /* The factor that --by calls so, by a key or as "workers" and "build"; FACTOR_NONE, and a sentence
- * in ${error}, if there is none. */
+ * in ${error}, if there is none. With results at hand, use run_set_find_axis(). */
 enum factor point_name_find(const char *name, char error[RUN_SET_ERROR_BYTES]);
 
 /* What --by calls ${factor}; "" if it is none of its axes. */

@@ -10,6 +10,7 @@
 
 #include "../base/sentence.h"
 #include "columns.h"
+#include "quota.h"
 
 /* The columns that say what was run, whether they are there or not. */
 static void find_told(struct run_set *set)
@@ -17,7 +18,8 @@ static void find_told(struct run_set *set)
 	size_t count;
 	const struct column *columns = columns_all(&count);
 	for (size_t i = 0; i < count && set->told_count < RUN_SET_TOLD_MAX; i++) {
-		if (columns[i].key == NULL)
+		if (columns[i].key == NULL ||
+		    keys_find(KEY_OF_SCENARIO, columns[i].key)->not_factor)
 			continue;
 		set->told[set->told_count].column = &columns[i];
 		set->told[set->told_count].key = keys_find(KEY_OF_SCENARIO, columns[i].key);
@@ -118,6 +120,7 @@ static int read_runs(const char *table, bool with_suspect, bool measured, struct
 	if (failure != 0)
 		return failure;
 	find_told(set);
+	quota_clear_stored(&set->table);
 	set->suite = csv_read_cell(&set->table, 0, "suite");
 	set->legacy = csv_read_column(&set->table, "status") < 0;
 	failure = run_set_gather(set, with_suspect);
@@ -125,6 +128,8 @@ static int read_runs(const char *table, bool with_suspect, bool measured, struct
 		failure = run_set_plan(set);
 	if (failure == 0 && measured)
 		run_set_order(set);
+	if (failure == 0)
+		failure = run_set_keys(set);
 	if (failure == 0)
 		failure = run_set_scopes(set);
 	for (size_t i = 0; i < set->count && failure == 0; i++) {
@@ -217,6 +222,7 @@ void run_set_free(struct run_set *set)
 	free(set->by_id);
 	free(set->members);
 	free(set->scopes);
+	run_set_keys_free(set);
 	matrix_free(&set->matrix);
 	suite_free(&set->plan);
 	csv_read_free(&set->table);

@@ -13,6 +13,7 @@
 
 #include "../scenario/matrix.h"
 #include "csv_index.h"
+#include "factor.h"
 #include "file_names.h"
 #include "metrics.h"
 #include "pooled.h"
@@ -31,9 +32,6 @@ struct spread {
 	double bar_low, bar_high; /* the median's 95 % interval; without one: low and high */
 };
 
-/* A set of factors: bit 1 << FACTOR_ENGINE and so on. */
-typedef unsigned factor_set;
-
 /* What a point has of one factor. */
 struct factor_value {
 	const char *text, *more; /* words, of up to two keys; "" where there are none */
@@ -46,6 +44,8 @@ struct run_set_scope {
 	size_t first, count; /* of run_set.members */
 	factor_set varying;  /* the factors in which they differ */
 	factor_set telling;  /* the first ones that tell them apart */
+	factor_set swept;    /* for which resolved.ini has several values */
+	factor_set listed;   /* the same, without those that are tied to another key */
 };
 
 /* All strings live as long as the set; "" where the table does not say. */
@@ -63,8 +63,10 @@ struct run_set_point {
 	size_t suspect;     /* of the good ones that count */
 	size_t unwanted;    /* suspect ones that nobody wants, and that do not count */
 	const char *audit;  /* the worst of all its runs: "violated", ... */
-	const struct point *planned;       /* as resolved.ini has it, or NULL */
-	const struct run_set_scope *scope; /* its scenario's points */
+	const struct point *planned;             /* as resolved.ini has it, or NULL */
+	const struct run_set_scope *scope;       /* its scenario's points */
+	const char *cells[KEYS_PER_SECTION_MAX]; /* see run_set_cell() */
+	const char *transport; /* the whole cell, which includes the link; NULL: unknown */
 
 	/* Only of run_set_load(). */
 	char title[RUN_SET_TITLE_BYTES]; /* what tells it from its scenario's others, or "" */
@@ -110,6 +112,7 @@ struct run_set {
 		int index;        /* in the table; -1: not there */
 	} told[RUN_SET_TOLD_MAX]; /* the columns that say what was run */
 	size_t told_count;
+	struct run_set_text *texts; /* cells that the table does not have */
 
 	size_t *members; /* points, scenario by scenario; then again, in their own order */
 	struct run_set_scope *scopes, all;
@@ -174,6 +177,37 @@ size_t run_set_differences(const struct run_set *a, const struct run_set_point *
                            const struct run_set *b, const struct run_set_point *of_b, char *text,
                            size_t room_bytes);
 
+/* The value of the sweepable ${key} at ${point}, in the form of the key's column: "" if the key
+ * does not apply, NULL if neither a column nor resolved.ini has it. */
+const char *run_set_cell(const struct run_set_point *point, const struct key *key);
+
+/* The factor that --by and --x call ${name}. Returns FACTOR_NONE, with a message in ${error}, if
+ * there is none or if these results do not record it. */
+enum factor run_set_find_axis(const struct run_set *set, const char *name,
+                              char error[RUN_SET_ERROR_BYTES]);
+
+/* The best x axis among the factors that ${scope} sweeps: the workers, otherwise the numeric key
+ * with the most values, otherwise another key. FACTOR_NONE if it sweeps nothing. */
+enum factor run_set_swept(const struct run_set *set, const struct run_set_scope *scope);
+
+/* The part of the compound ${factor} that has the most values in ${scope}. The workers, and factors
+ * that have no parts, are returned unchanged. */
+enum factor run_set_narrow(const struct run_set *set, const struct run_set_scope *scope,
+                           enum factor factor);
+
+/**
+ * run_set_across(set, scope, axis):
+ * The factors that divide ${scope} into the rows of a table, or the lines of a chart, along
+ * ${axis}. Together with ${axis} they identify each point. Factors that merely follow the axis are
+ * omitted: tied keys, and keys that apply to only some of its values.
+ */
+factor_set run_set_across(const struct run_set *set, const struct run_set_scope *scope,
+                          enum factor axis);
+
+/* Whether two points of a set agree in all of ${factors}. */
+bool run_set_agree(const struct run_set_point *a, const struct run_set_point *b,
+                   factor_set factors);
+
 /* Whether both points of a set agree in ${factor}. */
 bool run_set_same(const struct run_set_point *a, const struct run_set_point *b, enum factor factor);
 
@@ -202,6 +236,8 @@ size_t run_set_place(const struct run_set_point *const *values, size_t count,
 int run_set_gather(struct run_set *set, bool with_suspect);
 int run_set_plan(struct run_set *set);
 void run_set_order(struct run_set *set);
+int run_set_keys(struct run_set *set);
+void run_set_keys_free(struct run_set *set);
 int run_set_scopes(struct run_set *set);
 int run_set_titles(struct run_set *set);
 int run_set_factors(struct run_set *set, char error[RUN_SET_ERROR_BYTES]);

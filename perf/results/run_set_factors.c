@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "../../sim/distribution.h"
+#include "../base/decimal.h"
 #include "../base/sentence.h"
 #include "point_name.h"
 #include "run_set.h"
@@ -51,39 +53,41 @@ static void settle(struct run_set_point *point)
 	                                   : point->processes);
 }
 
-/* Take a cell into the factor of its key. */
-static int take_cell(const struct run_set *set, struct run_set_point *point, size_t told,
-                     char error[RUN_SET_ERROR_BYTES])
+static struct factor_value value_of(const struct key *key, const char *cell)
 {
-	const struct csv_table *table = &set->table;
-	const struct key *key = set->told[told].key;
-	const int column = set->told[told].index;
-	struct factor_value *value = &point->factors[key->factor];
-	if (set->told[told].column->type != COLUMN_INTEGER) {
-		const char *text = csv_read_text(table, point->first, column);
-		if (key->type == KEY_DISTRIBUTION) /* a column has its mean */
-			return 0;
-		if (key->default_unsaid && strcmp(text, key->fallback) == 0)
-			text = "";
-		*(value->text[0] == '\0' ? &value->text : &value->more) = text;
-		return 0;
-	}
+	struct factor_value value = { "", "", keys_is_quantity(key) ? -1 : 0, 0 };
+	struct distribution distribution;
+	char ignored[KEYS_TEXT_BYTES];
 	double number;
-	if (csv_read_number(table, point->first, column, &number, error, RUN_SET_ERROR_BYTES) != 0)
-		return EINVAL;
-	/* Old files have 0 where there is no such thing. */
-	value->number = isnan(number) || (number <= 0 && key->minimum > 0) ? -1 : number;
-	const struct {
-		const char *key;
-		long long *number;
-	} workers[] = { { "producers", &point->producers },
-		        { "consumers", &point->consumers },
-		        { "processes", &point->processes } };
-	for (size_t i = 0; i < sizeof(workers) / sizeof(workers[0]); i++) {
-		if (strcmp(workers[i].key, key->name) == 0)
-			*workers[i].number = (long long)value->number;
+	if (key->type == KEY_DISTRIBUTION) {
+		const bool valid =
+		    distribution_parse(cell, &distribution, ignored, sizeof(ignored)) == 0;
+		value.number = valid ? (double)distribution_mean_ns(&distribution) : -1;
+		value.text = valid && strchr(cell, '(') == NULL ? "" : cell;
+	} else if (keys_is_quantity(key) && decimal_read(cell, &number) == 0) {
+		/* Old files have 0 where there is no such thing. */
+		value.number = number <= 0 && key->minimum > 0 ? -1 : number;
+	} else if (!key->default_unsaid || strcmp(cell, key->fallback) != 0) {
+		value.text = cell;
 	}
-	return 0;
+	return value;
+}
+
+/* Set the factor of ${key}, and add its value to the compound that it is a part of. */
+static void take_key(struct run_set_point *point, const struct key *key)
+{
+	const char *cell = run_set_cell(point, key);
+	const enum factor factor = factor_of_key(key);
+	const struct factor_value value = value_of(key, cell != NULL ? cell : "");
+	struct factor_value *whole = &point->factors[factor_whole(factor)];
+	point->factors[factor] = value;
+	if (factor_whole(factor) != factor && value.text[0] != '\0')
+		*(whole->text[0] == '\0' ? &whole->text : &whole->more) = value.text;
+}
+
+static long long count_of(const struct run_set_point *point, const char *key)
+{
+	return (long long)point->factors[factor_of_key(keys_find(KEY_OF_SCENARIO, key))].number;
 }
 
 static int read_point(const struct run_set *set, struct run_set_point *point,
@@ -91,13 +95,26 @@ static int read_point(const struct run_set *set, struct run_set_point *point,
 {
 	static const char *const filled[] = { "producers", "consumers", "capacity" };
 	const struct csv_table *table = &set->table;
-	point->producers = point->consumers = point->processes = -1;
+	size_t count;
+	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
 	for (enum factor factor = FACTOR_NONE; factor < FACTORS; factor++)
 		point->factors[factor] = (struct factor_value){ .text = "", .more = "" };
 	for (size_t i = 0; i < set->told_count; i++) {
-		if (set->told[i].key->factor != FACTOR_NONE && take_cell(set, point, i, error) != 0)
+		double number;
+		if (set->told[i].column->type != COLUMN_TEXT &&
+		    csv_read_number(table, point->first, set->told[i].index, &number, error,
+		                    RUN_SET_ERROR_BYTES) != 0)
 			return EINVAL;
 	}
+	for (size_t i = 0; i < count; i++) {
+		if (keys[i].sweepable)
+			take_key(point, &keys[i]);
+	}
+	point->producers = count_of(point, "producers");
+	point->consumers = count_of(point, "consumers");
+	point->processes = count_of(point, "processes");
+	point->factors[FACTOR_TRANSPORT].text = point->transport != NULL ? point->transport : "";
+	point->factors[FACTOR_TRANSPORT].more = "";
 	for (size_t i = 0; i < 3 && point->processes < 0; i++) {
 		const int column = csv_read_column(table, filled[i]);
 		if (csv_read_text(table, point->first, column)[0] == '\0')
@@ -106,7 +123,6 @@ static int read_point(const struct run_set *set, struct run_set_point *point,
 			                table->lines[point->first + 1], filled[i]);
 	}
 	point->factors[FACTOR_BUILD].text = point->build;
-	point_name_others(point, NULL, point->others);
 	point->factors[FACTOR_OTHER].text = point->others;
 	settle(point);
 	return 0;
@@ -141,10 +157,10 @@ static int by_value(const void *left, const void *right, void *context)
 	return compare_values(context, *(const size_t *)left, *(const size_t *)right);
 }
 
-/* Number the values of each factor, so that nobody has to compare them again. */
-static void number_values(struct run_set *set, size_t *points)
+/* Number the values of the factors from ${first} on, so that nobody has to compare them again. */
+static void number_values(struct run_set *set, enum factor first, size_t *points)
 {
-	for (enum factor factor = FACTOR_NONE + 1; factor < FACTORS; factor++) {
+	for (enum factor factor = first; factor < FACTORS; factor++) {
 		struct ranking order = { set->points, factor };
 		size_t same = 0;
 		for (size_t i = 0; i < set->count; i++)
@@ -157,17 +173,84 @@ static void number_values(struct run_set *set, size_t *points)
 	}
 }
 
-static void find_varying(struct run_set *set, struct run_set_scope *scope)
+static int by_all_values(const void *left, const void *right, void *context)
+{
+	const struct run_set_point *a =
+	    (const struct run_set_point *)context + *(const size_t *)left;
+	const struct run_set_point *b =
+	    (const struct run_set_point *)context + *(const size_t *)right;
+	if (a->scope != b->scope)
+		return a->scope < b->scope ? -1 : 1;
+	for (enum factor factor = FACTOR_NONE + 1; factor < FACTOR_OTHER; factor++) {
+		if (!run_set_same(a, b, factor))
+			return a->factors[factor].same < b->factors[factor].same ? -1 : 1;
+	}
+	return 0;
+}
+
+/* Name the points of a scenario that agree in all cells: by the keys that were swept without effect
+ * or, if those are unknown, by their ids. ${points} has the indices of all points. */
+static void name_twins(struct run_set *set, size_t *points)
+{
+	qsort_r(points, set->count, sizeof(*points), by_all_values, set->points);
+	for (size_t i = 0; i < set->count; i++) {
+		struct run_set_point *point = &set->points[points[i]];
+		if ((i == 0 || by_all_values(&points[i - 1], &points[i], set->points) != 0) &&
+		    (i + 1 == set->count ||
+		     by_all_values(&points[i], &points[i + 1], set->points) != 0))
+			continue;
+		point_name_others(point, point->others);
+		if (point->others[0] == '\0')
+			sentence(point->others, sizeof(point->others), "point %.8s", point->id);
+	}
+}
+
+static void find_swept(const struct run_set *set, struct run_set_scope *scope)
+{
+	const struct point *planned = set->points[set->members[scope->first]].planned;
+	size_t count;
+	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
+	for (size_t i = 0; i < count && planned != NULL; i++) {
+		if (!keys[i].sweepable ||
+		    scenario_values(planned->scenario, &keys[i])->value_count < 2)
+			continue;
+		const enum factor factor = factor_of_key(&keys[i]);
+		const factor_set own = FACTOR_BIT(factor) | FACTOR_BIT(factor_whole(factor));
+		scope->swept |= own;
+		scope->listed |= planned->scenario->axes[i].tied_to == NULL ? own : 0;
+	}
+}
+
+/* The factors, parts included, in which the points of ${scope} differ. */
+static factor_set find_differing(const struct run_set *set, const struct run_set_scope *scope)
 {
 	const size_t *members = set->members + scope->first;
+	factor_set differing = 0;
 	for (enum factor factor = FACTOR_NONE + 1; factor < FACTORS; factor++) {
 		for (size_t i = 1; i < scope->count; i++) {
 			if (!run_set_same(&set->points[members[0]], &set->points[members[i]],
 			                  factor))
-				scope->varying |= 1u << factor;
+				differing |= FACTOR_BIT(factor);
 		}
 	}
-	scope->telling = run_set_telling(set, scope, 0);
+	return differing;
+}
+
+/* A minor factor varies only if a scenario sweeps it, or if it is needed to tell the points of a
+ * scenario apart. */
+static void find_varying(struct run_set *set)
+{
+	factor_set minor = 0;
+	for (size_t i = 0; i < set->scope_count; i++) {
+		struct run_set_scope *scope = &set->scopes[i];
+		find_swept(set, scope);
+		scope->varying = find_differing(set, scope) & factor_rest(0);
+		scope->telling = run_set_telling(set, scope, 0);
+		scope->varying &= ~factor_minor() | scope->swept | scope->telling;
+		minor |= scope->varying & factor_minor();
+	}
+	set->all.varying = find_differing(set, &set->all) & factor_rest(factor_minor() & ~minor);
+	set->all.telling = run_set_telling(set, &set->all, 0);
 }
 
 int run_set_factors(struct run_set *set, char error[RUN_SET_ERROR_BYTES])
@@ -179,11 +262,11 @@ int run_set_factors(struct run_set *set, char error[RUN_SET_ERROR_BYTES])
 	size_t *points = calloc(set->count, sizeof(*points));
 	if (points == NULL)
 		return ENOMEM;
-	number_values(set, points);
+	number_values(set, FACTOR_NONE + 1, points);
+	name_twins(set, points);
+	number_values(set, FACTOR_OTHER, points);
 	free(points);
-	find_varying(set, &set->all);
-	for (size_t i = 0; i < set->scope_count; i++)
-		find_varying(set, &set->scopes[i]);
+	find_varying(set);
 	return 0;
 }
 
@@ -192,13 +275,19 @@ bool run_set_same(const struct run_set_point *a, const struct run_set_point *b, 
 	return a->factors[factor].same == b->factors[factor].same;
 }
 
-bool run_set_alike(const struct run_set_point *a, const struct run_set_point *b, factor_set except)
+bool run_set_agree(const struct run_set_point *a, const struct run_set_point *b, factor_set factors)
 {
-	for (enum factor factor = FACTOR_NONE + 1; factor < FACTORS; factor++) {
-		if (!(except & 1u << factor) && !run_set_same(a, b, factor))
+	for (; factors != 0; factors &= factors - 1) {
+		if (!run_set_same(a, b, (enum factor)__builtin_ctzll(factors)))
 			return false;
 	}
 	return true;
+}
+
+bool run_set_alike(const struct run_set_point *a, const struct run_set_point *b, factor_set except)
+{
+	const factor_set unswept = factor_minor() & ~(a->scope->varying | b->scope->varying);
+	return run_set_agree(a, b, factor_rest(except | unswept));
 }
 
 /* A point, and the number of the group of those that nothing tells it from so far. */
@@ -219,36 +308,69 @@ static int by_group(const void *left, const void *right, void *context)
 	return (x > y) - (x < y);
 }
 
-/* Groups are split by one factor after the other; one that splits none tells nothing. */
-factor_set run_set_telling(const struct run_set *set, const struct run_set_scope *scope,
-                           factor_set except)
+/* Split the groups of ${members} by ${factor}. Returns whether any group was split. */
+static bool split_groups(struct member *members, size_t count, enum factor factor)
+{
+	size_t groups = 0;
+	bool any = false;
+	qsort_r(members, count, sizeof(*members), by_group, &factor);
+	size_t before = members[0].group;
+	members[0].group = 0;
+	for (size_t i = 1; i < count; i++) {
+		const bool split = members[i].group == before &&
+		                   !run_set_same(members[i - 1].point, members[i].point, factor);
+		any |= split;
+		groups += split || members[i].group != before;
+		before = members[i].group;
+		members[i].group = groups;
+	}
+	return any;
+}
+
+/* Split ${scope} by one factor after another, taking ${count} sets of them in turn. Returns the
+ * factors that split a group. */
+static factor_set find_telling(const struct run_set *set, const struct run_set_scope *scope,
+                               const factor_set *turns, size_t count)
 {
 	struct member *members = calloc(scope->count, sizeof(*members));
 	factor_set telling = 0;
-	if (members == NULL)
-		return scope->varying & ~except;
-	for (size_t i = 0; i < scope->count; i++)
+	for (size_t i = 0; i < scope->count && members != NULL; i++)
 		members[i].point = &set->points[set->members[scope->first + i]];
-	for (enum factor factor = FACTOR_NONE + 1; factor < FACTORS; factor++) {
-		size_t groups = 0;
-		if (!(scope->varying & ~except & 1u << factor))
-			continue;
-		qsort_r(members, scope->count, sizeof(*members), by_group, &factor);
-		size_t before = members[0].group;
-		members[0].group = 0;
-		for (size_t i = 1; i < scope->count; i++) {
-			const bool split =
-			    members[i].group == before &&
-			    !run_set_same(members[i - 1].point, members[i].point, factor);
-			if (split)
-				telling |= 1u << factor;
-			groups += split || members[i].group != before;
-			before = members[i].group;
-			members[i].group = groups;
+	for (size_t turn = 0; turn < count; turn++) {
+		for (enum factor factor = FACTOR_NONE + 1; factor < FACTORS; factor++) {
+			if (turns[turn] & FACTOR_BIT(factor) &&
+			    (members == NULL || split_groups(members, scope->count, factor)))
+				telling |= FACTOR_BIT(factor);
 		}
 	}
 	free(members);
 	return telling;
+}
+
+/* The factors apart from ${except} that may vary in ${scope}. */
+static factor_set candidates(const struct run_set_scope *scope, factor_set except)
+{
+	return factor_rest(except) & (scope->varying | ~factor_rest(0));
+}
+
+/* Swept keys come first, so that a point is not named by a mere consequence of one. */
+factor_set run_set_telling(const struct run_set *set, const struct run_set_scope *scope,
+                           factor_set except)
+{
+	const factor_set rest = candidates(scope, except);
+	const factor_set turns[] = { rest & scope->swept, rest & ~scope->swept };
+	return find_telling(set, scope, turns, 2);
+}
+
+factor_set run_set_across(const struct run_set *set, const struct run_set_scope *scope,
+                          enum factor axis)
+{
+	const factor_set rest = candidates(scope, FACTOR_BIT(axis));
+	/* Points without a scenario are unrelated, so none of their factors follows another. */
+	const bool related = set->points[set->members[scope->first]].scenario[0] != '\0';
+	const factor_set independent = related ? rest & scope->listed : rest;
+	const factor_set turns[] = { independent, FACTOR_BIT(axis), rest & ~independent };
+	return find_telling(set, scope, turns, 3) & ~FACTOR_BIT(axis);
 }
 
 size_t run_set_place(const struct run_set_point *const *values, size_t count,

@@ -7,29 +7,35 @@
 
 #include "../base/decimal.h"
 #include "../base/sentence.h"
-#include "../base/units.h"
 #include "point_name.h"
 
-static const char *cell_of(const struct run_set *set, const struct run_set_point *point,
-                           size_t told)
+static const char *cell_of(const struct run_set_point *point, const struct key *key)
 {
-	return csv_read_text(&set->table, point->first, set->told[told].index);
+	const char *cell =
+	    strcmp(key->name, "transport") == 0 ? point->transport : run_set_cell(point, key);
+	return cell != NULL ? cell : "";
 }
 
 /* A factor as one would write it in a scenario: cells have no units. */
-static void print_value(const struct run_set *set, size_t told, const char *cell,
-                        char text[KEYS_TEXT_BYTES])
+static void print_value(const struct key *key, const char *cell, char text[KEYS_TEXT_BYTES])
 {
-	const struct key *key = set->told[told].key;
 	double number;
-	sentence(text, KEYS_TEXT_BYTES, "%s", cell);
-	if (set->told[told].column->type != COLUMN_INTEGER || decimal_read(cell, &number) != 0)
-		return;
-	const struct key_value value = { .number = (int64_t)number };
-	if (key->type == KEY_DISTRIBUTION) /* its mean */
-		units_print_set_time(number, text);
+	if (!keys_is_quantity(key) || decimal_read(cell, &number) != 0)
+		sentence(text, KEYS_TEXT_BYTES, "%s", cell);
+	else if (key->type == KEY_RATE)
+		sentence(text, KEYS_TEXT_BYTES, "%s/s", cell);
 	else
-		keys_print(key, &value, text);
+		keys_print(key, &(struct key_value){ .number = (int64_t)number }, text);
+}
+
+/* The key of a column of ${set}->told; NULL if it is not sweepable or has an earlier column. */
+static const struct key *new_key(const struct run_set *set, size_t told)
+{
+	for (size_t i = 0; i < told; i++) {
+		if (set->told[i].key == set->told[told].key)
+			return NULL;
+	}
+	return set->told[told].key->sweepable ? set->told[told].key : NULL;
 }
 
 static void add(struct run_set_point *point, const char *text)
@@ -41,21 +47,22 @@ static void add(struct run_set_point *point, const char *text)
 }
 
 /* Tell the points of ${scope} apart by a column, if they differ in it. */
-static void add_column(struct run_set *set, const struct run_set_scope *scope, size_t told)
+static void add_column(struct run_set *set, const struct run_set_scope *scope,
+                       const struct key *key)
 {
 	const size_t *members = set->members + scope->first;
-	const char *first = cell_of(set, &set->points[members[0]], told);
+	const char *first = cell_of(&set->points[members[0]], key);
 	size_t differing = 0;
 	for (size_t i = 1; i < scope->count && differing == 0; i++)
-		differing = strcmp(cell_of(set, &set->points[members[i]], told), first) != 0;
+		differing = strcmp(cell_of(&set->points[members[i]], key), first) != 0;
 	for (size_t i = 0; i < scope->count && differing > 0; i++) {
 		struct run_set_point *point = &set->points[members[i]];
-		const char *cell = cell_of(set, point, told);
+		const char *cell = cell_of(point, key);
 		char value[KEYS_TEXT_BYTES];
 		char name[POINT_NAME_BYTES] = "";
-		print_value(set, told, cell, value);
+		print_value(key, cell, value);
 		if (cell[0] != '\0')
-			point_name_key(set->told[told].key, value, name);
+			point_name_key(key, value, name);
 		add(point, name);
 	}
 }
@@ -87,7 +94,7 @@ static void tell_namesakes(struct run_set *set, size_t *members, size_t count, b
 			struct run_set_point *point = &set->points[members[i]];
 			char text[RUN_SET_TITLE_BYTES] = "";
 			if (!by_id)
-				point_name_others(point, set, text);
+				point_name_others(point, text);
 			else if (strcmp(point->id, id) != 0)
 				sentence(text, sizeof(text), "%.8s", point->id);
 			add(point, text);
@@ -103,10 +110,10 @@ int run_set_titles(struct run_set *set)
 	for (size_t i = 0; i < set->scope_count; i++) {
 		const struct run_set_scope *scope = &set->scopes[i];
 		for (size_t told = 0; told < set->told_count; told++) {
-			/* One column of a key is enough: hold has its mean besides. */
-			if (told == 0 || set->told[told - 1].key != set->told[told].key ||
-			    set->told[told - 1].index < 0)
-				add_column(set, scope, told);
+			const struct key *key = new_key(set, told);
+			/* The transport's cell already names the link. */
+			if (key != NULL && strcmp(key->name, "link") != 0)
+				add_column(set, scope, key);
 		}
 		memcpy(members, set->members + scope->first, scope->count * sizeof(*members));
 		tell_namesakes(set, members, scope->count, false);
@@ -121,16 +128,23 @@ size_t run_set_differences(const struct run_set *a, const struct run_set_point *
                            size_t room_bytes)
 {
 	size_t differences = 0;
+	(void)b;
 	for (size_t i = 0; i < a->told_count; i++) {
-		const char *const cell_a = cell_of(a, of_a, i);
-		const char *const cell_b = cell_of(b, of_b, i);
+		const struct key *key = new_key(a, i);
+		const char *const cell_a = key != NULL ? run_set_cell(of_a, key) : NULL;
+		const char *const cell_b = key != NULL ? run_set_cell(of_b, key) : NULL;
 		char text_a[KEYS_TEXT_BYTES];
 		char text_b[KEYS_TEXT_BYTES];
-		if (strcmp(cell_a, cell_b) == 0 || differences++ > 0)
+		if (cell_a == NULL || cell_b == NULL || strcmp(cell_a, cell_b) == 0)
 			continue;
-		print_value(a, i, cell_a, text_a);
-		print_value(b, i, cell_b, text_b);
-		sentence(text, room_bytes, "%s: %s in base, %s in new", a->told[i].key->name,
+		/* Versions differ in which cells they leave empty. */
+		if (strcmp(of_a->schema, of_b->schema) != 0 && (*cell_a == '\0' || *cell_b == '\0'))
+			continue;
+		if (differences++ > 0)
+			continue;
+		print_value(key, cell_a, text_a);
+		print_value(key, cell_b, text_b);
+		sentence(text, room_bytes, "%s: %s in base, %s in new", key->name,
 		         text_a[0] != '\0' ? text_a : "none", text_b[0] != '\0' ? text_b : "none");
 	}
 	return differences;

@@ -59,7 +59,7 @@ enum key_type {
 };
 
 /* By what the points of results are told apart, in the order in which their names have it. Several
- * keys may make one factor; those that no chart knows by name make FACTOR_OTHER together. */
+ * keys may make one factor; a key needs an entry here only if code refers to it by name. */
 enum factor {
 	FACTOR_NONE,
 	FACTOR_WORKLOAD,
@@ -82,7 +82,8 @@ enum factor {
 	FACTOR_THINK,
 	FACTOR_MODE, /* of the loop, and its arrivals */
 	FACTOR_RATE,
-	FACTOR_OTHER,
+	FACTOR_OF_KEYS,    /* the first of those that results/factor.h assigns to keys */
+	FACTOR_OTHER = 63, /* distinguishes points that no recorded key distinguishes */
 	FACTORS
 };
 
@@ -99,7 +100,7 @@ struct key {
 	const char *const *words; /* KEY_WORD: the allowed ones; NULL ends them */
 	const char *fallback;     /* the value where none is given, as one would write it */
 	const char *help;
-	enum factor factor;  /* FACTOR_NONE: of FACTOR_OTHER, unless it is not_factor */
+	enum factor factor;  /* FACTOR_NONE: results/factor.h assigns one, if it is sweepable */
 	const char *title;   /* a value in the name of a point, % being the value: "every %"; NULL:
 	                      * the   value of a word, and KEY=% of others */
 	const char *label;   /* the same in charts and tables, which know the factor by its place;

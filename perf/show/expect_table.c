@@ -10,6 +10,7 @@
 #include "../results/columns.h"
 #include "../results/csv_index.h"
 #include "../base/decimal.h"
+#include "../results/quota.h"
 #include "../results/report.h"
 #include "../base/sentence.h"
 #include "../results/superseded.h"
@@ -59,6 +60,12 @@ static void judge(const struct csv_index *by_point, struct expect_verdict *verdi
 		if (!good && superseded(results, rows, count, row))
 			continue;
 		verdict->runs++;
+		if (good && strcmp(verdict->expectation->column->name, QUOTA_COLUMN) == 0 &&
+		    quota_free_roles_of_row(results, row) == 0) {
+			verdict->met++;
+			verdict->waived++;
+			continue;
+		}
 		verdict->met += good && expect_holds(verdict->expectation, cell);
 		if (verdict->cell == NULL || is_worse(verdict->expectation, cell, verdict->cell))
 			verdict->cell = cell;
@@ -130,7 +137,7 @@ void expect_table_name(const struct expect_verdict *verdict, char *text, size_t 
 	char time[UNITS_TEXT_BYTES];
 	double value;
 	if (verdict->cell == NULL) {
-		sentence(text, room_bytes, "no run");
+		sentence(text, room_bytes, verdict->waived > 0 ? "not reported" : "no run");
 	} else if (verdict->cell[0] == '\0') {
 		sentence(text, room_bytes, "no value");
 	} else if (column->type == COLUMN_TEXT || decimal_read(verdict->cell, &value) != 0) {
@@ -152,9 +159,11 @@ void expect_table_name(const struct expect_verdict *verdict, char *text, size_t 
 static const struct expect_verdict *find_worst(const struct expect_verdict *verdicts, size_t count)
 {
 	const struct expect_verdict *worst = &verdicts[0];
-	for (size_t i = 1; i < count && worst->cell != NULL; i++) {
-		if (verdicts[i].cell == NULL ||
-		    is_worse(worst->expectation, verdicts[i].cell, worst->cell))
+	for (size_t i = 1; i < count && worst->runs > 0; i++) {
+		if (verdicts[i].runs == 0 ||
+		    (verdicts[i].cell != NULL &&
+		     (worst->cell == NULL ||
+		      is_worse(worst->expectation, verdicts[i].cell, worst->cell))))
 			worst = &verdicts[i];
 	}
 	return worst;
@@ -172,6 +181,7 @@ bool expect_table_next(const struct expect_table *table, struct expect_group *gr
 	     verdict < end && verdict->expectation == first->expectation; verdict++) {
 		group->count++;
 		group->passed += verdict->passed;
+		group->waived += verdict->waived > 0;
 	}
 	group->worst = find_worst(first, group->count);
 	return true;
@@ -188,6 +198,11 @@ static void print_group(const struct expect_group *group, int width, FILE *out)
 	        group->passed == group->count ? "PASS" : "FAIL", width, name,
 	        group->verdicts->point->scenario->name, group->passed, group->count,
 	        sentence_s(group->count), worst);
+	if (group->waived > 0)
+		fprintf(out,
+		        "      warning: not checked at %zu point%s, where\n      " QUOTA_REASON
+		        "\n",
+		        group->waived, sentence_s(group->waived));
 	for (size_t i = 0; i < group->count; i++) {
 		const struct expect_verdict *verdict = &group->verdicts[i];
 		char title[MATRIX_TITLE_BYTES];

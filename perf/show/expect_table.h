@@ -18,6 +18,7 @@ struct expect_verdict {
 	const struct expectation *expectation;
 	size_t runs;      /* that were to meet it; those that were interrupted are not */
 	size_t met;       /* by so many; a run that failed meets nothing */
+	size_t waived;    /* of those: runs without a fairness index, because of fixed quotas */
 	const char *cell; /* the worst there is; NULL without runs */
 	bool passed;      /* there are runs, and all met it */
 	bool lacking;     /* the engine does not have what was to be run */
@@ -47,6 +48,7 @@ struct expect_group {
 	const struct expect_verdict *verdicts;
 	size_t count;
 	size_t passed;
+	size_t waived; /* points that have waived runs */
 	const struct expect_verdict *worst;
 };
 

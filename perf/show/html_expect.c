@@ -2,6 +2,7 @@
 #include <unistd.h>
 
 #include "../results/columns.h"
+#include "../results/quota.h"
 #include "expect_table.h"
 #include "html_internal.h"
 #include "../base/sentence.h"
@@ -25,6 +26,12 @@ static void write_group(const struct expect_group *group, FILE *page)
 	        sentence_s(group->count));
 	text_table_escape(page, worst);
 	fputs("</li>\n", page);
+	if (group->waived == 0)
+		return;
+	html_begin_line(page, "odd", "warning");
+	fprintf(page,
+	        QUOTA_COLUMN " was not checked at %zu point%s, where " QUOTA_REASON ".</li>\n",
+	        group->waived, sentence_s(group->waived));
 }
 
 size_t html_expectations(const struct run_set *results, FILE *page)

@@ -74,8 +74,9 @@ void html_points(const struct run_set *results, FILE *page)
 
 	if (results->count == 0)
 		return;
-	point_name_factors(&results->points[0], ~(results->all.varying | 1u << FACTOR_BUILD),
-	                   common);
+	point_name_factors(
+	    &results->points[0],
+	    factor_rest(results->all.varying | factor_minor() | FACTOR_BIT(FACTOR_BUILD)), common);
 	fputs("<section id=\"points\">\n<h2>Results</h2>\n", page);
 	if (*common) {
 		fputs("<p>Parameters common to all points: ", page);

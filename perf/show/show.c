@@ -30,10 +30,15 @@ static int fill_metrics(const struct run_set *results, const struct show_choice 
 	bool for_people =
 	    choice->format == TEXT_TABLE_TEXT || choice->format == TEXT_TABLE_MARKDOWN;
 
-	if (choice->by)
-		return show_metrics_by(results, point_name_find(choice->by, error),
+	if (choice->by) {
+		const enum factor axis = run_set_find_axis(results, choice->by, error);
+
+		if (axis == FACTOR_NONE)
+			return EINVAL;
+		return show_metrics_by(results, axis,
 		                       choice->metrics ? choice->metrics : "ops_per_second",
 		                       for_people, table, error);
+	}
 	return show_metrics(results, choice->metrics, for_people, table, error);
 }
 

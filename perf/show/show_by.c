@@ -6,13 +6,6 @@
 #include "../base/sentence.h"
 #include "show_metrics.h"
 
-/* Whether two points differ in nothing, or in ${factor} alone. */
-static bool is_same_row(const struct run_set_point *a, const struct run_set_point *b,
-                        enum factor factor)
-{
-	return a->scope == b->scope && run_set_alike(a, b, 1u << factor);
-}
-
 /* The cell of one point: its median and, for people, the interval behind it. */
 static int add_cell(const struct run_set *results, const struct run_set_point *point,
                     const char *metric, bool for_people, struct text_table *table,
@@ -39,7 +32,7 @@ static int add_cell(const struct run_set *results, const struct run_set_point *p
 }
 
 /* The cells of the row that begins with ${first}: of the points of its scenario that are alike. */
-static int add_cells(const struct run_set *results, enum factor factor,
+static int add_cells(const struct run_set *results, enum factor factor, factor_set across,
                      const struct run_set_point *first, const char *metric, bool for_people,
                      const struct run_set_point *const *columns, size_t count,
                      struct text_table *table, char error[RUN_SET_ERROR_BYTES])
@@ -54,7 +47,7 @@ static int add_cells(const struct run_set *results, enum factor factor,
 			    &results->points[results->members[first->scope->first + k]];
 
 			if (run_set_same(point, columns[i], factor) &&
-			    is_same_row(point, first, factor))
+			    run_set_agree(point, first, across))
 				found = point;
 		}
 		if (found)
@@ -67,12 +60,12 @@ static int add_cells(const struct run_set *results, enum factor factor,
 
 /* Whether a row has begun with another point of the same scenario. */
 static bool is_told(const struct run_set *results, const struct run_set_point *point,
-                    enum factor factor)
+                    factor_set across)
 {
 	const size_t *members = results->members + point->scope->first;
 
 	for (size_t i = 0; &results->points[members[i]] != point; i++) {
-		if (is_same_row(&results->points[members[i]], point, factor))
+		if (run_set_agree(&results->points[members[i]], point, across))
 			return true;
 	}
 	return false;
@@ -85,7 +78,7 @@ int show_metrics_by(const struct run_set *results, enum factor factor, const cha
 	    calloc(results->count, sizeof(const struct run_set_point *));
 	char factors[POINT_NAME_BYTES], name[POINT_NAME_BYTES];
 	const struct run_set_scope *scope = NULL;
-	factor_set telling = 0;
+	factor_set across = 0;
 	size_t count;
 	int failure = 0;
 
@@ -97,22 +90,24 @@ int show_metrics_by(const struct run_set *results, enum factor factor, const cha
 	text_table_heading(table, "point", true);
 	table->keys = 1;
 	for (size_t i = 0; i < count; i++) {
-		point_name_factors(columns[i], 1u << factor, name);
-		text_table_heading(table, *name ? name : "none", false);
+		point_name_factors(columns[i], FACTOR_BIT(factor), name);
+		if (!*name)
+			point_name_value(columns[i], factor, name);
+		text_table_heading(table, name, false);
 	}
 	for (size_t i = 0; i < results->count && !failure; i++) {
 		const struct run_set_point *point = &results->points[i];
 
-		if (is_told(results, point, factor))
-			continue;
 		if (point->scope != scope)
-			telling = run_set_telling(results, point->scope, 1u << factor);
+			across = run_set_across(results, point->scope, factor);
 		scope = point->scope;
-		point_name_factors(point, telling, factors);
+		if (is_told(results, point, across))
+			continue;
+		point_name_factors(point, across, factors);
 		point_name_join(point->scenario, factors, name);
 		text_table_cell(table, *name ? name : "all");
-		failure = add_cells(results, factor, point, metric, for_people, columns, count,
-		                    table, error);
+		failure = add_cells(results, factor, across, point, metric, for_people, columns,
+		                    count, table, error);
 	}
 	free(columns);
 	return failure;

@@ -40,8 +40,9 @@ void show_notes_heading(const struct run_set *results, FILE *out)
 {
 	char common[POINT_NAME_BYTES];
 
-	point_name_factors(&results->points[0], ~(results->all.varying | 1U << FACTOR_BUILD),
-	                   common);
+	point_name_factors(
+	    &results->points[0],
+	    factor_rest(results->all.varying | factor_minor() | FACTOR_BIT(FACTOR_BUILD)), common);
 	fprintf(out, "%s%s: %zu point%s, %zu of %zu run%s ok\n",
 	        *results->suite ? "suite " : "results", results->suite, results->count,
 	        sentence_s(results->count), results->runs_ok, results->runs,

@@ -70,9 +70,11 @@ static void print_factor(const struct run_set_point *point, const struct column_
 		if (number >= 0)
 			units_print_set_time(number, time);
 		print_dense(time, cell, POINT_NAME_BYTES);
+	} else if (factor_minor() & FACTOR_BIT(factor)) {
+		point_name_value(point, factor, cell);
 	} else if (factor != FACTOR_ITEMS && factor != FACTOR_CAPACITY &&
 	           !(factor == FACTOR_WORKERS && point->producers < 0)) {
-		point_name_factors(point, 1u << factor, cell);
+		point_name_factors(point, FACTOR_BIT(factor), cell);
 	} else if (number >= 0) {
 		snprintf(cell, POINT_NAME_BYTES, "%.15g", number);
 	}
@@ -286,7 +288,7 @@ static size_t choose_columns(const struct run_set *results, const struct run_set
 		/* The build is the last one to ask for. */
 		const enum factor factor = i == FACTORS ? FACTOR_BUILD : i;
 
-		if ((i != FACTOR_BUILD) && shown & 1u << factor)
+		if ((i != FACTOR_BUILD) && shown & FACTOR_BIT(factor))
 			columns[count++] = factor_column(results, scope, factor);
 	}
 	return count + choose_measures(results, scope, intervals, columns + count);
@@ -336,7 +338,7 @@ void show_points_named(const struct run_set *results, struct text_table *table)
 	size_t count = 1;
 
 	for (size_t i = 0; i < sizeof(sizes) / sizeof(*sizes); i++) {
-		if (results->all.varying & 1u << sizes[i])
+		if (results->all.varying & FACTOR_BIT(sizes[i]))
 			columns[count++] = factor_column(results, &results->all, sizes[i]);
 	}
 	for (size_t i = 0; i < results->count; i++)

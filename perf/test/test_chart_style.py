@@ -160,7 +160,7 @@ def histogram_panels_share_both_scales():
 def linear_panels_share_a_scale_unless_that_would_flatten_one():
     for count, shared in ((400, True), (4000, False)):
         results = make_results(
-            f"linear-{count}", runs=COLUMNS + "a,p1,r1,ok,1,1,9,1,50\nb,p2,r2,ok,2,2,9,1,60\n",
+            f"linear-{count}", runs=COLUMNS + "a,p1,r1,ok,2,2,,1,50\nb,p2,r2,ok,4,4,,1,60\n",
             workers=f"run_id,role,operations,longest_wait_ns\nr1,producer,100,1000\nr2,producer,{count},1000\n",
             timeseries="run_id,phase,start_ns,length_ns,operation,clock,count,p50_ns,p99_ns,max_ns\n"
                        "r1,measured,0,1000000000,put,service,100,1000,2000,3000\n"

@@ -68,18 +68,21 @@ static void check_names(const char *const *labels, const char *const *titles, si
 static void a_key_without_a_column_tells_points_apart(void **state)
 {
 	static const char *const names[] = { "produce_time=0", "produce_time=10 us" };
+	static const char *const labels[] = { "produce_time=0 ns", "produce_time=10 us" };
 	(void)state;
 	write_runs("produce_time = 0, 10 us");
-	check_names(names, names, 2);
+	check_names(labels, names, 2);
 }
 
 static void it_is_named_only_where_it_is_needed(void **state)
 {
 	static const char *const names[] = { "capacity 4", "capacity 8" };
+	static const char *const titles[] = { "capacity 4, produce_time=1 ms",
+		                              "capacity 8, produce_time=0" };
 	(void)state;
 	write_runs("capacity = 4, 8\nproduce_time = 0, 1 ms\nskip = capacity=4 produce_time=0, "
 	           "capacity=8 produce_time=1 ms");
-	check_names(names, names, 2);
+	check_names(names, titles, 2);
 }
 
 /* Without resolved.ini nobody knows what it was. */

@@ -207,7 +207,7 @@ static void a_run_becomes_a_row(void **state)
 		{ "total_duration_s", "2.000000001" },
 		{ "ops_per_second", "2000" },
 		{ "avg_latency_ms", "2" },
-		{ "schema_version", "8" },
+		{ "schema_version", "9" },
 		{ "suite", "golden" },
 		{ "scenario", "a" },
 		{ "run_id", "golden-1" },
@@ -532,6 +532,7 @@ static void operations_intervals_and_workers_have_rows(void **state)
 	histogram_add(&fixture.result->latency[OPERATION_PUT][OPERATION_RESPONSE], 7000000);
 	fixture.result->window.intervals = told;
 	fixture.result->window.interval_count = 2;
+	fixture.result->window.skipped = 12; /* otherwise the schedule fixes the shares */
 	fixture.result->lines = lines;
 	fixture.result->line_count = 2;
 	struct cells *cells = write_and_read(&fixture, 1);

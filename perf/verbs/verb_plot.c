@@ -20,6 +20,8 @@ const char verb_plot_usage[] =
     "                        engines, throughput, load, percentiles, histogram,\n"
     "                        heatmap, polling, loans, storage, faults, timeline,\n"
     "                        fairness, breakdown, repetitions\n"
+    "      --x KEY           put this scenario key on the x axis of the throughput\n"
+    "                        chart (default: the key that the scenarios sweep)\n"
     "      --format LIST     svg, png or svg,png (default: both)\n"
     "      --style STYLE     screen (colour) or print (greyscale) (default: screen)\n\n"
     "Exit status: 0 charts drawn; 1 no chart could be drawn; 2 invalid command line.\n";
@@ -38,11 +40,11 @@ int verb_plot(int argc, char **argv)
 {
 	struct chart_choice choice = { .charts = NULL };
 	const char *output = NULL;
-	const struct verb_option options[] = { { "output", 'o', .text = &output },
-		                               { "chart", .text = &choice.charts },
-		                               { "format", .text = &choice.formats },
-		                               { "style", .read = read_style },
-		                               { .name = NULL } };
+	const struct verb_option options[] = {
+		{ "output", 'o', .text = &output }, { "chart", .text = &choice.charts },
+		{ "x", .text = &choice.x },         { "format", .text = &choice.formats },
+		{ "style", .read = read_style },    { .name = NULL }
+	};
 	char error[SENTENCE_BYTES];
 	int code = verb_options_read(argc, argv, options, verb_plot_usage, &choice);
 	if (code >= 0)

@@ -14,6 +14,7 @@
 #include "../campaign/campaign.h"
 #include "../campaign/go_on.h"
 #include "../../monitor/own_file.h"
+#include "../results/quota.h"
 #include "../scenario/heed.h"
 #include "../scenario/matrix.h"
 #include "../scenario/plan.h"
@@ -221,6 +222,8 @@ static int load(const char *file, const struct arguments *arguments, struct job 
 		fprintf(stderr, "%s\n", error);
 	else
 		heed_warn(job->suite, job->matrix, stderr);
+	if (failure == 0)
+		quota_warn(job->suite, job->matrix, stderr);
 	return failure;
 }
 

@@ -1,0 +1,220 @@
+/* chart_axis.c: see chart_axis.h. */
+#include "chart_axis.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "../base/sentence.h"
+
+enum { AXIS_CHARACTERS = 62 }; /* that fit along the axis of a chart with a legend */
+
+enum factor chart_axis_main(const struct run_set *results)
+{
+	size_t points[FACTORS] = { 0 };
+	enum factor best = FACTOR_WORKERS;
+
+	for (size_t i = 0; i < results->scope_count; i++)
+		points[run_set_swept(results, &results->scopes[i])] += results->scopes[i].count;
+	for (enum factor factor = FACTOR_NONE + 1; factor < FACTORS; factor++) {
+		if (points[FACTOR_WORKERS] == 0 && points[factor] > points[best])
+			best = factor;
+	}
+	return best;
+}
+
+enum factor chart_axis_of(const struct run_set *results, const struct run_set_scope *scope,
+                          enum factor main)
+{
+	const enum factor swept = run_set_swept(results, scope);
+
+	if (swept == FACTOR_NONE || (scope->telling & FACTOR_BIT(factor_whole(main)) &&
+	                             run_set_narrow(results, scope, factor_whole(main)) == main))
+		return main;
+	return swept;
+}
+
+factor_set chart_axis_further(const struct run_set *results, enum factor main)
+{
+	factor_set axes = 0;
+
+	for (size_t i = 0; i < results->scope_count; i++)
+		axes |= FACTOR_BIT(chart_axis_of(results, &results->scopes[i], main));
+	return axes & ~FACTOR_BIT(main);
+}
+
+static double number_of(const struct chart_against *chart, size_t mark)
+{
+	return chart->marks[mark].point->factors[chart->axis].number;
+}
+
+static bool begins_tick(const struct chart_against *chart, size_t mark)
+{
+	return mark == 0 ||
+	       !run_set_same(chart->marks[mark - 1].point, chart->marks[mark].point, chart->axis);
+}
+
+/* Numbers of workers have an order only if all points have as many consumers as producers, or if
+ * all have only processes. Returns whether they have. */
+static bool place_workers(const struct chart_against *chart)
+{
+	bool ordered = true, paired = true, alone = true;
+	size_t ticks = 0;
+
+	for (size_t i = 0; i < chart->count; i++) {
+		const struct run_set_point *point = chart->marks[i].point;
+
+		ordered &= number_of(chart, i) > 0 && point->producers == point->consumers;
+		paired &= point->producers >= 0;
+		alone &= point->producers < 0;
+	}
+	ordered &= paired || alone;
+	for (size_t i = 0; i < chart->count; i++) {
+		struct chart_mark *mark = &chart->marks[i];
+
+		ticks += begins_tick(chart, i);
+		mark->x = !ordered ? (double)(ticks - 1)
+		          : paired ? log2((double)mark->point->producers)
+		                   : log2((double)mark->point->processes);
+	}
+	chart_page_text(chart->page, "x_label",
+	                paired  ? "producers x consumers"
+	                : alone ? "processes"
+	                        : "processes, or producers x consumers");
+	return ordered;
+}
+
+/* A distribution is a number only if it is a constant. */
+static bool is_numeric(const struct chart_against *chart)
+{
+	for (size_t i = 0; i < chart->count; i++) {
+		if (number_of(chart, i) >= 0 &&
+		    chart->marks[i].point->factors[chart->axis].text[0] != '\0')
+			return false;
+	}
+	return point_name_is_number(chart->axis);
+}
+
+bool chart_axis_is_apart(const struct chart_against *chart, const struct chart_mark *mark)
+{
+	return point_name_is_number(chart->axis) && mark->point->factors[chart->axis].number < 0;
+}
+
+/* The marks that have a place on a scale, and how well the scale separates them. */
+struct scale {
+	bool logarithmic;
+	size_t first, values;
+	double low, span;
+	double evenness; /* the smallest gap divided by the mean gap */
+};
+
+static double scaled(const struct scale *scale, double number)
+{
+	return scale->logarithmic ? log(number) : number;
+}
+
+static struct scale try_scale(const struct chart_against *chart, bool logarithmic)
+{
+	struct scale scale = { .logarithmic = logarithmic };
+	double gap = INFINITY;
+
+	while (scale.first < chart->count && (logarithmic ? number_of(chart, scale.first) <= 0
+	                                                  : number_of(chart, scale.first) < 0))
+		scale.first++;
+	for (size_t i = scale.first; i < chart->count; i++) {
+		const double at = scaled(&scale, number_of(chart, i));
+
+		if (!begins_tick(chart, i))
+			continue;
+		if (scale.values++ == 0)
+			scale.low = at;
+		else
+			gap = fmin(gap, at - scale.low - scale.span);
+		scale.span = at - scale.low;
+	}
+	scale.evenness = scale.values > 1 ? gap * (double)(scale.values - 1) / scale.span : 0;
+	return scale;
+}
+
+/* Returns what the axis label must say about the scale. */
+static const char *place_numbers(const struct chart_against *chart)
+{
+	const struct scale linear = try_scale(chart, false), logarithmic = try_scale(chart, true);
+	const bool has_zero = logarithmic.first > linear.first;
+	/* A logarithmic scale cannot show 0, so it needs a stronger reason. */
+	const bool by_log = logarithmic.evenness > linear.evenness * (has_zero ? 5 : 1.2);
+	const struct scale *scale = by_log ? &logarithmic : &linear;
+	const double step = scale->values > 1 ? scale->span / (double)(scale->values - 1) : 1;
+	double left = 0;
+
+	for (size_t i = scale->first; i < chart->count; i++)
+		chart->marks[i].x = (scaled(scale, number_of(chart, i)) - scale->low) / step;
+	for (size_t i = scale->first; i-- > 0;) {
+		if (i + 1 == chart->count || begins_tick(chart, i + 1))
+			left--;
+		chart->marks[i].x = left;
+	}
+	return !by_log ? "" : has_zero ? " [log scale, except 0]" : " [log scale]";
+}
+
+static void place_categories(const struct chart_against *chart)
+{
+	for (size_t i = 0; i < chart->count; i++)
+		chart->marks[i].x = i == 0 ? 0 : chart->marks[i - 1].x + begins_tick(chart, i);
+}
+
+/* A number that would overlap its neighbour loses its label; categories are slanted instead. */
+static void write_ticks(const struct chart_against *chart, bool numeric)
+{
+	const double low = chart->marks[0].x - 0.5, high = chart->marks[chart->count - 1].x + 0.5;
+	const double character = (high - low) / AXIS_CHARACTERS;
+	double free_from = -INFINITY;
+	size_t ticks = 0, slanted = 0, longest = 0;
+
+	for (size_t i = 0; i < chart->count; i++) {
+		const struct chart_mark *mark = &chart->marks[i];
+		char name[POINT_NAME_BYTES];
+
+		if (!begins_tick(chart, i))
+			continue;
+		point_name_value(mark->point, chart->axis, name);
+		const double half = character * (double)(strlen(name) + 1) / 2;
+		const bool fits = mark->x - half >= free_from;
+
+		longest = strlen(name) > longest ? strlen(name) : longest;
+		if (chart->axis == FACTOR_WORKERS)
+			name[strcspn(name, " ")] = '\0'; /* the axis says what they are */
+		else if (!fits && numeric)
+			name[0] = '\0';
+		else
+			free_from = mark->x + half;
+		slanted += !fits && !numeric;
+		chart_page_element(chart->page, "tick_at", ++ticks, mark->x);
+		chart_page_entry(chart->page, "tick_name", ticks, name);
+	}
+	chart_page_number(chart->page, "ticks", (double)ticks);
+	chart_page_number(chart->page, "x_slanted", slanted > 0 ? (double)longest : 0);
+	chart_page_number(chart->page, "x_low", low);
+	chart_page_number(chart->page, "x_high", high);
+}
+
+void chart_axis_lay_out(const struct chart_against *chart)
+{
+	const char *name = point_name_axis(chart->axis);
+	char label[POINT_NAME_BYTES];
+	bool ordered;
+
+	if (chart->axis == FACTOR_WORKERS) {
+		ordered = place_workers(chart);
+		name = "number of workers";
+	} else {
+		ordered = is_numeric(chart);
+		if (!ordered)
+			place_categories(chart);
+		sentence(label, sizeof(label), "%s%s", name, ordered ? place_numbers(chart) : "");
+		chart_page_text(chart->page, "x_label", label);
+	}
+	chart_page_text(chart->page, "x_name", name);
+	write_ticks(chart, ordered);
+	chart_page_number(chart->page, "joined",
+	                  ordered && chart->marks[chart->count - 1].x > chart->marks[0].x);
+}

@@ -1,0 +1,91 @@
+/* quota.c: see quota.h. */
+#include "quota.h"
+
+#include <string.h>
+
+#include "../base/sentence.h"
+
+unsigned quota_free_roles(const struct factors *factors, bool overloaded)
+{
+	const bool unscheduled = factors->mode == MODE_CLOSED || overloaded;
+	const bool competes[WORKLOAD_ROLES] = {
+		[ROLE_PRODUCER] = unscheduled,
+		[ROLE_CONSUMER] = true,
+		[ROLE_LOCKER] = unscheduled,
+		[ROLE_PLAYER] = factors->processes > 2, /* the two of a pair take turns */
+		[ROLE_BROADCASTER] = unscheduled,
+		[ROLE_LISTENER] = unscheduled && factors->monitors > 1, /* a broadcast wakes all */
+	};
+	unsigned roles = 0;
+	for (enum workload_role role = 0; role < WORKLOAD_ROLES; role++) {
+		if (factors->duration_ns > 0 && competes[role] && workload_count(factors, role) > 1)
+			roles |= 1u << role;
+	}
+	return roles;
+}
+
+static int64_t count_in(const struct csv_table *results, size_t row, const char *column)
+{
+	const double value = csv_read_value(results, row, column);
+	return value > 0 && value < 1e18 ? (int64_t)value : 0;
+}
+
+unsigned quota_free_roles_of_row(const struct csv_table *results, size_t row)
+{
+	const char *workload = csv_read_cell(results, row, "workload");
+	struct factors factors = {
+		.producers = count_in(results, row, "producers"),
+		.consumers = count_in(results, row, "consumers"),
+		.processes = count_in(results, row, "processes"),
+		.monitors = count_in(results, row, "monitors"),
+		.mode = strcmp(csv_read_cell(results, row, "mode"), "open") == 0 ? MODE_OPEN
+		                                                                 : MODE_CLOSED,
+		.duration_ns = count_in(results, row, "duration_ns"),
+	};
+	if (factors.duration_ns == 0)
+		return count_in(results, row, "items_per_producer") > 0 ? 0 : ~0u;
+	while (workload_names[factors.workload] != NULL &&
+	       strcmp(workload_names[factors.workload], workload) != 0)
+		factors.workload++;
+	if (workload_names[factors.workload] == NULL)
+		return ~0u;
+	return quota_free_roles(&factors, count_in(results, row, "ops_skipped") > 0 ||
+	                                      count_in(results, row, "ops_unfinished") > 0);
+}
+
+void quota_clear_stored(struct csv_table *results)
+{
+	const int column = csv_read_column(results, QUOTA_COLUMN);
+	for (size_t row = 0; row < results->rows && column >= 0; row++) {
+		const size_t length = strlen(csv_read_text(results, row, column));
+		if (length > 0 && quota_free_roles_of_row(results, row) == 0)
+			results->cells[(row + 1) * results->columns + (size_t)column] += length;
+	}
+}
+
+void quota_warn(const struct suite *suite, const struct matrix *matrix, FILE *out)
+{
+	for (size_t s = 0; s < suite->scenario_count; s++) {
+		const struct scenario *scenario = &suite->scenarios[s];
+		const struct expectations *expected = &scenario->expectations;
+		size_t fixed = 0;
+		bool on_index = false;
+		for (size_t i = 0; i < expected->count; i++)
+			on_index |= strcmp(expected->all[i].column->name, QUOTA_COLUMN) == 0;
+		for (size_t i = 0; i < matrix->point_count && on_index; i++) {
+			const struct factors *factors = &matrix->points[i].factors;
+			fixed += matrix->points[i].scenario == scenario &&
+			         workload_run_kind(factors) != RUN_OF_KILLS &&
+			         quota_free_roles(factors, false) == 0;
+		}
+		if (fixed > 0)
+			fprintf(
+			    out,
+			    "%s:%zu: warning: expect: " QUOTA_COLUMN " is not reported at %zu "
+			    "point%s of scenario %s, where " QUOTA_REASON "; the condition passes "
+			    "there. To measure fairness, use a duration, mode = closed and several "
+			    "workers of one role\n",
+			    expected->place.file != NULL ? expected->place.file : suite->file,
+			    expected->place.line, fixed, sentence_s(fixed), scenario->name);
+	}
+}

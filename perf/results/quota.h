@@ -1,0 +1,30 @@
+/*
+ * quota.h: where Jain's fairness index means something. The index compares operation counts, so it
+ * says nothing about a role whose counts the scenario fixes in advance. Pure.
+ */
+#ifndef PERF_QUOTA_H
+#define PERF_QUOTA_H
+
+#include <stdio.h>
+
+#include "../scenario/matrix.h"
+#include "../scenario/workload.h"
+#include "csv_read.h"
+
+#define QUOTA_COLUMN "jain_index"
+#define QUOTA_REASON "the scenario fixes each worker's share of the operations"
+
+/* The roles, as bits 1 << enum workload_role, whose workers compete for operations. Workers that
+ * follow a schedule do so only if the run was ${overloaded}: it did not complete every arrival. */
+unsigned quota_free_roles(const struct factors *factors, bool overloaded);
+
+/* The same for a row of stored results. All roles, if the columns do not describe the run. */
+unsigned quota_free_roles_of_row(const struct csv_table *results, size_t row);
+
+/* Empty the meaningless indices that earlier versions stored in ${results}. */
+void quota_clear_stored(struct csv_table *results);
+
+/* Warn about each expectation on the index in a scenario that has points without one. */
+void quota_warn(const struct suite *suite, const struct matrix *matrix, FILE *out);
+
+#endif
