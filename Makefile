@@ -189,7 +189,8 @@ $(B)/monitor/test/test_semaphore: TEST_LDFLAGS := -Wl,--wrap=dmonitor_exit
 
 # The connection breaks directly after a grant, and no producer is stopped while it fills a slot.
 $(B)/perf/test/test_torture: TEST_LDFLAGS := \
-	-Wl,--wrap=dmonitor_enter,--wrap=dmonitor_check,--wrap=torture_shared_init,--wrap=workers_kill
+	-Wl,--wrap=dmonitor_enter,--wrap=dmonitor_open,--wrap=dmonitor_token \
+	-Wl,--wrap=window_init,--wrap=distribution_seed,--wrap=workers_kill
 
 # Who is killed at each call of the library's has them counted.
 $(B)/buffer/test/test_killed: TEST_LDFLAGS := $(foreach call,open enter enter_for exit wait_for signal \

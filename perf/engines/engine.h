@@ -52,7 +52,9 @@ struct engine_setup {
 		size_t first;
 		size_t step; /* 0: it puts and gets instead */
 		size_t count;
+		bool of_buffer; /* its one monitor is the buffer's, whose name has no number */
 	} monitors;
+	const char *history_path;           /* where to record its calls; may be NULL */
 	struct bounded_buffer_watch *watch; /* kept up to date with its waiting; may be NULL */
 	char *trace; /* gets what remove needs, if the worker leaves something behind when killed */
 	size_t trace_bytes;
@@ -113,7 +115,10 @@ struct engine {
 	int (*broadcast)(void *connection, size_t monitor, const char *condition);
 	uint64_t (*owner_token)(void *connection,
 	                        size_t monitor); /* of the present ownership; 0: there are none */
-	int (*close)(void **connection);         /* nulls *connection, which may be NULL */
+	/* Ask the server whether the worker still holds the monitor. An engine that has this also
+	 * keeps the setup's watch and returns ESTALE for a lost session, so it supports faults. */
+	int (*check)(void *connection, size_t monitor);
+	int (*close)(void **connection); /* nulls *connection, which may be NULL */
 	/* Remove from this machine what workers that were killed left behind of the buffer; NULL
 	 * where they cannot. */
 	void (*remove)(const char *trace, const char *buffer_name);

@@ -46,7 +46,9 @@ static int open_monitors(const struct engine_setup *setup, struct monitor_connec
 	for (size_t i = 0; i < made->monitor_count && failure == 0; i++) {
 		sentence(name, sizeof(name), "%s.%zu", setup->buffer_name,
 		         setup->monitors.first + i * setup->monitors.step);
-		failure = dmonitor_open(made->session, name, 0, &made->monitors[i]);
+		failure = dmonitor_open(made->session,
+		                        setup->monitors.of_buffer ? setup->buffer_name : name, 0,
+		                        &made->monitors[i]);
 	}
 	if (failure == 0)
 		failure = dmonitor_enter(made->monitors[0]);
@@ -68,6 +70,7 @@ static int monitor_open(const struct engine_setup *setup, void **connection)
 {
 	const struct factors *factors = setup->factors;
 	struct dmonitor_options options = { .label = setup->label,
+		                            .history_path = setup->history_path,
 		                            .flags = engine_monitor_flags(factors) };
 	if (engine_of(factors->engine)->polls)
 		options.poll_interval_ms = factors->poll_interval_ns / DMONITOR_NS_PER_MS;
@@ -167,6 +170,12 @@ static uint64_t monitor_owner_token(void *connection, size_t monitor)
 	return dmonitor_token(own->monitors[monitor]);
 }
 
+static int monitor_check(void *connection, size_t monitor)
+{
+	struct monitor_connection *own = connection;
+	return dmonitor_check(own->monitors[monitor]);
+}
+
 static int monitor_close(void **connection)
 {
 	struct monitor_connection *monitor = *connection;
@@ -199,6 +208,7 @@ const struct engine engine_monitor = {
 	.audited = true,
 	.promises = { .fencing = true, .abandonment = true, .turns = true, .machines = true },
 	.exits = true,
+	.check = monitor_check,
 	.stores = true,
 	.open = monitor_open,
 	.put = monitor_put,

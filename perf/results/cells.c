@@ -77,7 +77,9 @@ static bool has(const struct column *column, const struct row *row)
 		{ CELLS_OF_POLLING, engine->polls },
 		{ CELLS_OF_ITEMS, kind == RUN_OF_ITEMS },
 		{ CELLS_OF_FAULTS, kind == RUN_WITH_FAULTS },
-		{ CELLS_OF_TIME, kind == RUN_OF_TIME },
+		{ CELLS_OF_TIME, kind == RUN_OF_TIME || (kind == RUN_WITH_FAULTS &&
+		                                         (row->point->factors.processes > 0 ||
+		                                          row->point->factors.mode == MODE_OPEN)) },
 		{ CELLS_OF_RATE, row->point->factors.mode == MODE_OPEN },
 		{ CELLS_OF_LOANS, row->point->factors.lend == LEND_YES },
 	};

@@ -78,7 +78,7 @@ static const struct column workers[] = {
 	POINT,
 	INTEGER("worker", "", "index of the worker within its role, starting at 0"),
 	TEXT("role", "producer, consumer, locker (enters and exits), player (ping_pong workload), "
-	             "broadcaster or listener (waits for broadcasts)"),
+	             "broadcaster, listener (waits for broadcasts) or lock-holder"),
 	INTEGER("operations", "", "number of operations that the worker completed"),
 	INTEGER("mean_ns", "ns", "mean latency"),
 	INTEGER("p99_ns", "ns",
@@ -101,8 +101,8 @@ static const struct column faults[] = {
 	     "the entry queue, or granted the monitor but not yet notified), holding (owns the "
 	     "monitor), or waiting (on a condition, until it holds the monitor again)"),
 	INTEGER("victim", "",
-	        "index of the victim, starting at 0: producers first, then consumers, lock-holders "
-	        "and the server"),
+	        "index of the victim, starting at 0: producers first, then consumers, lockers, "
+	        "lock-holders and the server"),
 	INTEGER("others", "",
 	        "number of other faults that were active at the same time and may have delayed "
 	        "recovery"),

@@ -66,7 +66,7 @@ struct run_result {
 	int64_t loans, recalls;    /* of monitors, by the server */
 	int64_t wakeups;           /* returns from waiting on a condition */
 	int64_t futile_wakeups;    /* those after which the waiter had to wait on */
-	struct worker_line *lines; /* one a worker; of runs with faults none */
+	struct worker_line *lines; /* one a worker */
 	size_t line_count;
 	struct window_result window;
 	struct resources resources;

@@ -49,7 +49,8 @@ void worker_line_fairness(const struct worker_line *lines, size_t count, struct 
 	};
 	for (enum workload_role role = 0; role < WORKLOAD_ROLES; role++) {
 		struct fairness own = of_role(lines, count, role);
-		if (isnan(own.jain_index) || own.jain_index >= fairness->jain_index)
+		if (role == ROLE_HOLDER || isnan(own.jain_index) ||
+		    own.jain_index >= fairness->jain_index)
 			continue;
 		*fairness = own;
 	}

@@ -217,8 +217,8 @@ static const struct key scenario_keys[] = {
 	          "without faults, holders or a record, the value 50 ms selects the server's "
 	          "default release rules instead." },
 	{ "record", SCENARIO(record), WORD(records), .sweepable = true, .fallback = "no",
-	  .help = "`yes` makes the server that the harness starts record every event. In a run "
-	          "with a `duration`, the workers also record their calls. The run fails if "
+	  .help = "`yes` makes the server that the harness starts record every event, and "
+	          "the workers on this machine record their calls. The run fails if "
 	          "`monitor_check` finds a rule violation in the records. Recording needs about 3 "
 	          "kB of disk space per operation." },
 	{ "holders", SCENARIO(holders), COUNT(0, 1024), .sweepable = true, .fallback = "0",
@@ -293,8 +293,9 @@ static const struct key scenario_keys[] = {
 	          "`ops_unfinished`, and its age at that moment is used as its latency." },
 	{ "interval", SCENARIO(interval_ns), TIME(DMONITOR_NS_PER_MS, 3600 * DMONITOR_NS_PER_S),
 	  .not_factor = true, .fallback = "100 ms",
-	  .help = "The time that one row of `timeseries.csv` covers, in a run with a measured "
-	          "window (see `duration`)." },
+	  .help =
+	      "The time that one row of `timeseries.csv` covers, in a run with a "
+	      "`duration`. A run with faults doubles it until there are at most 4,096 intervals." },
 };
 
 static const struct key rule_keys[] = {

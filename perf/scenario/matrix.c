@@ -169,7 +169,8 @@ static int check_lend(const struct point *point, char wrong[KEYS_SENTENCE_BYTES]
 {
 	const struct factors *factors = &point->factors;
 	if (factors->lend == LEND_NO || strcmp(factors->faults, "none") == 0 ||
-	    factors->storage != BOUNDED_BUFFER_VARIABLES || factors->exit_mode != EXIT_ASYNC)
+	    factors->workload == WORKLOAD_LOCK || factors->storage != BOUNDED_BUFFER_VARIABLES ||
+	    factors->exit_mode != EXIT_ASYNC)
 		return 0;
 	return sentence(wrong, KEYS_SENTENCE_BYTES,
 	                "lend = yes cannot be combined with faults, storage = variables and exit = "
@@ -306,7 +307,8 @@ static void tell_work(const struct factors *factors, char text[KEYS_TEXT_BYTES])
 		         (double)factors->duration_ns / (double)DMONITOR_NS_PER_S);
 		break;
 	case RUN_WITH_FAULTS:
-		snprintf(text + used, KEYS_TEXT_BYTES - used, "faults=%s ", factors->faults);
+		sentence(text + used, KEYS_TEXT_BYTES - used, "%sfaults=%s ", rate,
+		         factors->faults);
 		break;
 	case RUN_OF_KILLS:
 		snprintf(text + used, KEYS_TEXT_BYTES - used, "%s kills=%" PRId64 " ",

@@ -54,6 +54,8 @@ size_t workload_count(const struct factors *factors, enum workload_role role)
 		return kind == WORKLOAD_BROADCAST ? (size_t)factors->monitors : 0;
 	case ROLE_LISTENER:
 		return kind == WORKLOAD_BROADCAST ? (size_t)factors->processes : 0;
+	case ROLE_HOLDER:
+		return workload_run_kind(factors) == RUN_WITH_FAULTS ? (size_t)factors->holders : 0;
 	default:
 		return 0;
 	}
@@ -85,6 +87,7 @@ static const struct role {
 	[ROLE_PLAYER] = { "player", OPERATION_WAKE },
 	[ROLE_BROADCASTER] = { "broadcaster", OPERATION_BROADCAST },
 	[ROLE_LISTENER] = { "listener", OPERATION_WAKE },
+	[ROLE_HOLDER] = { "lock-holder", OPERATION_ENTER },
 };
 
 const char *workload_role_name(enum workload_role role)
@@ -99,7 +102,7 @@ enum operation workload_operation(enum workload_role role)
 
 bool workload_counts(enum workload_role role)
 {
-	return role != ROLE_LISTENER;
+	return role != ROLE_LISTENER && role != ROLE_HOLDER;
 }
 
 size_t workload_population(const struct factors *factors)
@@ -111,7 +114,7 @@ size_t workload_population(const struct factors *factors)
 
 size_t workload_monitors(const struct factors *factors, enum workload_role role)
 {
-	bool buffer = role == ROLE_PRODUCER || role == ROLE_CONSUMER;
+	bool buffer = role == ROLE_PRODUCER || role == ROLE_CONSUMER || role == ROLE_HOLDER;
 	return buffer && factors->workload == WORKLOAD_MIXED ? 1 : (size_t)factors->monitors;
 }
 
@@ -193,6 +196,17 @@ bool workload_lacks(const struct factors *factors, char why[KEYS_SENTENCE_BYTES]
 	else if (engine->enter == NULL ? !has_items_only(factors)
 	                               : kills(factors) && !engine->audited)
 		sentence(why, KEYS_SENTENCE_BYTES, "%s has no lock", engine->name);
+	else if (factors->record == RECORD_YES && engine->server != NULL)
+		sentence(why, KEYS_SENTENCE_BYTES,
+		         "the server of %s cannot write a record; record = yes requires engine = "
+		         "monitor",
+		         engine->name);
+	else if (workload_run_kind(factors) == RUN_WITH_FAULTS && engine->check == NULL)
+		sentence(
+		    why, KEYS_SENTENCE_BYTES,
+		    "%s cannot report what a killed worker had done; faults, holders and record "
+		    "with a duration require engine = monitor",
+		    engine->name);
 	else if (factors->journal == JOURNAL_ETCD && factors->record == RECORD_YES)
 		sentence(why, KEYS_SENTENCE_BYTES,
 		         "record = yes cannot be used with journal = etcd");
@@ -208,10 +222,17 @@ int workload_check(const struct factors *factors, const char **key, char wrong[K
 		return check_window(factors, key, wrong);
 	if (kind == RUN_OF_KILLS)
 		return 0;
-	const char *why = kind == RUN_OF_ITEMS
-	                      ? "requires a duration"
-	                      : "cannot be combined with faults, holders or record";
 	*key = "workload";
+	if (kind == RUN_WITH_FAULTS) {
+		if (!has_buffer(factors) && factors->workload != WORKLOAD_LOCK)
+			return sentence(
+			    wrong, KEYS_SENTENCE_BYTES,
+			    "workload = %s cannot be combined with faults, holders or record",
+			    workload_names[factors->workload]);
+		*key = "monitors";
+		return check_monitors(factors, wrong);
+	}
+	const char *why = "requires a duration";
 	if (factors->workload != WORKLOAD_PRODUCER_CONSUMER)
 		return sentence(wrong, KEYS_SENTENCE_BYTES, "workload = %s %s",
 		                workload_names[factors->workload], why);
@@ -262,11 +283,24 @@ static void settle_window(struct factors *factors)
 		strcpy(factors->think, "0");
 }
 
+static void settle_faults(struct factors *factors)
+{
+	const struct factors before = *factors;
+	settle_window(factors);
+	factors->warmup_ns = factors->drain_ns = 0;
+	/* Ignored, but part of the point_id of released scenarios. */
+	factors->items = before.items;
+	factors->warmup = before.warmup;
+	factors->prefill = before.prefill;
+}
+
 void workload_settle(struct factors *factors)
 {
 	enum run_kind kind = workload_run_kind(factors);
 	if (kind == RUN_OF_TIME)
 		settle_window(factors);
+	else if (kind == RUN_WITH_FAULTS)
+		settle_faults(factors);
 	else
 		settle_others(factors);
 	if (kind == RUN_OF_KILLS) {

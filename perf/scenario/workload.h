@@ -32,6 +32,7 @@ enum workload_role {
 	ROLE_PLAYER,      /* passes a ball to its partner, and waits for it to come back */
 	ROLE_BROADCASTER, /* awakens all listeners of its monitor */
 	ROLE_LISTENER,
+	ROLE_HOLDER, /* in a run with faults: holds a monitor for a while; not measured */
 	WORKLOAD_ROLES
 };
 

@@ -311,8 +311,8 @@ static void a_workload_that_cannot_be_is_refused_where_it_stands(void **state)
 		const char *sentence;
 	} rows[] = {
 		{ "workload = lock\n", "2: scenario a: workload = lock requires a duration" },
-		{ "duration = 1 s\nfaults = kill\nworkload = lock\n",
-		  "4: scenario a: workload = lock cannot be combined with faults, holders or "
+		{ "duration = 1 s\nfaults = kill\nworkload = broadcast\n",
+		  "4: scenario a: workload = broadcast cannot be combined with faults, holders or "
 		  "record" },
 		{ "mode = open\n", "2: scenario a: mode = open requires a duration" },
 		{ "monitors = 2\n", "2: scenario a: monitors = 2 requires a duration" },

@@ -8,10 +8,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/eventfd.h>
 #include <unistd.h>
 
 #include "../../monitor/clock.h"
 #include "../base/sentence.h"
+#include "../run/route.h"
+#include "../window/window_worker.h"
+#include "torture_holder.h"
 
 #define LOOK_NS (100 * DMONITOR_NS_PER_MS)
 /* Beyond the fault itself, lease and probation: then nobody goes on any more. */
@@ -21,7 +25,7 @@ int torment_stuck(struct torment *torment, const char *what)
 {
 	char places[KEYS_SENTENCE_BYTES / 2] = "";
 	size_t length = 0;
-	for (size_t i = 0; i < torment->torture.workers && length < sizeof(places); i++)
+	for (size_t i = 0; i < torment->window->workers && length < sizeof(places); i++)
 		length += (size_t)snprintf(places + length, sizeof(places) - length, " %s",
 		                           fault_place_name(torment_place_of(torment, i)));
 	return run_fail(torment->run, "%s; worker states:%s", what, places);
@@ -35,85 +39,34 @@ int torment_look(struct torment *torment)
 	return failure;
 }
 
-static const char *error_of(const void *context, size_t index)
-{
-	const struct torture_work *work = context;
-	return work->torture->slots[index].error;
-}
-
-static uint64_t done(const void *context)
-{
-	const struct torture *torture = ((const struct torture_work *)context)->torture;
-	uint64_t sum = 0;
-	for (size_t i = 0; i < torture->workers; i++)
-		sum += torture->slots[i].earlier +
-		       __atomic_load_n(&torture->slots[i].log.count, __ATOMIC_RELAXED);
-	return sum;
-}
-
-static int make_proxy(struct torment *torment, fault_set faults)
-{
-	char error[KEYS_TEXT_BYTES];
-	bool needed = false;
-	for (enum fault_kind kind = 0; kind < FAULT_KINDS; kind++)
-		needed = needed || ((faults >> kind & 1) != 0 && fault_of_connection(kind));
-	if (needed && proxy_start(torment->run->endpoint, torment->torture.workers,
-	                          (uint64_t)torment->run->request->seed, &torment->proxy, error,
-	                          sizeof(error)) != 0)
-		return run_fail(torment->run, "%s", error);
-	for (size_t i = 0; i < torment->torture.workers; i++)
-		torment->endpoints[i] =
-		    needed ? proxy_endpoint(torment->proxy, i) : torment->run->endpoint;
-	return 0;
-}
-
 int torment_init(struct torment *torment)
 {
 	const struct factors *factors = torment->run->factors;
+	struct rounds *rounds = torment->window->rounds;
+	size_t workers = torment->window->workers;
 	char ignored[KEYS_TEXT_BYTES]; /* the text was checked when the scenario was read */
 	fault_set faults = 0;
 	(void)fault_parse(factors->faults, &faults, ignored, sizeof(ignored));
-	int failure = torture_shared_init(&torment->torture, factors);
-	if (failure != 0)
-		return run_fail(torment->run, "cannot allocate shared memory for the workers: %s",
-		                strerror(failure));
-	size_t workers = torment->torture.workers;
-	torment->endpoints = calloc(workers, sizeof(*torment->endpoints));
-	torment->bouts = calloc(workers + 1, sizeof(*torment->bouts)); /* and the server's */
-	if (torment->endpoints == NULL || torment->bouts == NULL)
-		return run_fail(torment->run, "cannot set up the workers: out of memory");
-	failure = make_proxy(torment, faults);
-	if (failure != 0)
-		return failure;
 	fault_plan_init(&torment->plan, (uint64_t)torment->run->request->seed, faults, workers,
 	                factors->fault_interval_ns, factors->lease_ns);
-	torment->work =
-	    (struct torture_work){ torment->run, &torment->torture, torment->endpoints };
-	torment->run->cast = (struct run_cast){ .count = workers,
-		                                .work = torture_worker,
-		                                .name = torture_worker_name,
-		                                .context = &torment->work,
-		                                .error = error_of,
-		                                .done = done };
-	return run_start_workers(torment->run);
+	rounds->hold = torture_hold_and_rest;
+	rounds->news_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+	if (rounds->news_fd != -1)
+		torment->bouts =
+		    calloc(workers + 1, sizeof(*torment->bouts)); /* and the server's */
+	if (torment->bouts == NULL)
+		return run_fail(torment->run, "cannot set up the workers: %s", strerror(errno));
+	return 0;
 }
 
 void torment_fini(struct torment *torment)
 {
-	if (torment->bouts != NULL && torment->torture.shared != NULL)
+	if (torment->bouts != NULL)
 		torment_heal(torment); /* a server that is stopped does not stop */
 	workers_free(&torment->run->workers);
-	proxy_stop(&torment->proxy);
 	free(torment->bouts);
-	free(torment->endpoints);
-	if (torment->torture.shared == NULL)
-		return;
-	/* Who was killed could not close; that there is nothing any more is the usual case. */
-	for (size_t i = 0; i < torment->torture.workers; i++)
-		if (torment->torture.slots[i].trace[0] != '\0')
-			(void)bounded_buffer_remove(torment->torture.slots[i].trace,
-			                            torment->run->buffer_name);
-	torture_shared_fini(&torment->torture);
+	if (torment->window->rounds->news_fd != -1)
+		close(torment->window->rounds->news_fd);
 }
 
 /* Whether the next one may come now. */
@@ -122,10 +75,16 @@ static bool may_strike(const struct torment *torment)
 	return torment->run->factors->overlap == OVERLAP_YES || torment_lasting(torment) == 0;
 }
 
+static void stop_waiting(struct torment *torment)
+{
+	atomic_store(&torment->window->rounds->armed, 0);
+	torment->waited_for = NULL;
+}
+
 /* Whether somebody has gone on after the last fault. */
 static bool has_gone_on(struct torment *torment)
 {
-	struct torture_shared *shared = torment->torture.shared;
+	struct rounds *shared = torment->window->rounds;
 	struct torture_fault *fault = torment->waited_for;
 	if (fault == NULL)
 		return true;
@@ -134,19 +93,17 @@ static bool has_gone_on(struct torment *torment)
 		/* Nobody puts any more, so perhaps nobody can go on: it is not known when. */
 		if (atomic_load(&shared->full) == 0)
 			return false;
-		atomic_store(&shared->armed, 0);
-		torment->waited_for = NULL;
+		stop_waiting(torment);
 		return true;
 	}
 	if (gone_on_ns < torment->struck_at_ns) { /* by who had looked before it was armed */
 		atomic_store(&shared->gone_on_ns, 0);
 		return false;
 	}
-	atomic_store(&shared->armed, 0);
 	fault->gone_on_ns = gone_on_ns - torment->struck_at_ns;
 	if (fault->kind != FAULT_CONTROL)
 		histogram_add(&torment->run->result->torture.gone_on, fault->gone_on_ns);
-	torment->waited_for = NULL;
+	stop_waiting(torment);
 	return true;
 }
 
@@ -157,7 +114,7 @@ static void end_bout(struct torment *torment, size_t index)
 	if (bout->kind == FAULT_PAUSE || bout->kind == FAULT_FREEZE)
 		workers_kill(torment->run->workers, index, SIGCONT);
 	else if (bout->kind != FAULT_STALL)
-		(void)proxy_order(torment->proxy, PROXY_HEAL, index, 0);
+		(void)proxy_order(route_proxy(torment->run->route), PROXY_HEAL, index, 0);
 	else if (torment->run->server != NULL) /* it has not ended meanwhile */
 		kill(server_process_pid(torment->run->server), SIGCONT);
 }
@@ -166,7 +123,7 @@ static void end_bout(struct torment *torment, size_t index)
 static void end_bouts(struct torment *torment, int64_t *due_ns)
 {
 	int64_t now_ns = dmonitor_clock_now_ns();
-	for (size_t i = 0; i <= torment->torture.workers; i++) {
+	for (size_t i = 0; i <= torment->window->workers; i++) {
 		struct bout *bout = &torment->bouts[i];
 		if (bout->lasts && bout->until_ns <= now_ns)
 			end_bout(torment, i);
@@ -177,7 +134,7 @@ static void end_bouts(struct torment *torment, int64_t *due_ns)
 
 void torment_heal(struct torment *torment)
 {
-	for (size_t i = 0; i <= torment->torture.workers; i++)
+	for (size_t i = 0; i <= torment->window->workers; i++)
 		if (torment->bouts[i].lasts)
 			end_bout(torment, i);
 }
@@ -185,7 +142,7 @@ void torment_heal(struct torment *torment)
 /* Sleep until ${due_ns}, until somebody goes on, or until the run is to stop. */
 static void sleep_until(const struct torment *torment, int64_t due_ns)
 {
-	struct pollfd polled[] = { { .fd = torment->torture.news_fd, .events = POLLIN },
+	struct pollfd polled[] = { { .fd = torment->window->rounds->news_fd, .events = POLLIN },
 		                   { .fd = torment->run->request->stop_fd, .events = POLLIN } };
 	int64_t left_ns = due_ns - dmonitor_clock_now_ns();
 	if (left_ns <= 0)
@@ -194,8 +151,28 @@ static void sleep_until(const struct torment *torment, int64_t due_ns)
 		                 .tv_nsec = left_ns % DMONITOR_NS_PER_S };
 	uint64_t news;
 	if (ppoll(polled, 2, &left, NULL) > 0 && polled[0].revents != 0 &&
-	    read(torment->torture.news_fd, &news, sizeof(news)) < 0)
+	    read(torment->window->rounds->news_fd, &news, sizeof(news)) < 0)
 		return;
+}
+
+/* Whether an open loop is merely waiting for its next arrivals. */
+static bool is_idle(const struct torment *torment)
+{
+	const struct window *window = torment->window;
+	for (size_t i = 0; i < window->workers; i++)
+		if (window->own[i].tally.open && torment_place_of(torment, i) != FAULT_OUTSIDE)
+			return false;
+	return window->factors->mode == MODE_OPEN;
+}
+
+/* When the latest fault of all ended, or will end. */
+static int64_t healed_ns(const struct torment *torment)
+{
+	int64_t latest_ns = torment->struck_at_ns;
+	for (size_t i = 0; i <= torment->window->workers; i++)
+		if (torment->bouts[i].until_ns > latest_ns)
+			latest_ns = torment->bouts[i].until_ns;
+	return latest_ns;
 }
 
 static int check_stuck(struct torment *torment)
@@ -203,14 +180,19 @@ static int check_stuck(struct torment *torment)
 	const struct factors *factors = torment->run->factors;
 	const struct torture_fault *fault = torment->waited_for;
 	/* When the server goes on all leases begin anew, those of the dead as well. */
-	int64_t limit_ns = fault->length_ns + factors->lease_ns + factors->resume_ns + STUCK_NS +
+	int64_t limit_ns = healed_ns(torment) - torment->struck_at_ns + factors->lease_ns +
+	                   factors->resume_ns + STUCK_NS +
 	                   (fault_of_server(fault->kind) ? factors->lease_ns : 0);
 	if (dmonitor_clock_now_ns() < torment->struck_at_ns + limit_ns)
 		return 0;
+	if (is_idle(torment)) {
+		stop_waiting(torment);
+		return 0;
+	}
 	char victim[64] = "the server";
 	char what[KEYS_TEXT_BYTES];
 	if (!fault_of_server(fault->kind))
-		torture_worker_name(&torment->work, fault->victim, victim, sizeof(victim));
+		window_worker_name(torment->window, fault->victim, victim, sizeof(victim));
 	sentence(what, sizeof(what),
 	         "no worker made progress for %lld ms after the %s fault on %s (state: %s)",
 	         (long long)(limit_ns / DMONITOR_NS_PER_MS), fault_name(fault->kind), victim,
@@ -232,7 +214,7 @@ int torment_endure(struct torment *torment, int64_t end_ns)
 	while (failure == 0) {
 		int64_t now_ns = dmonitor_clock_now_ns();
 		bool gone_on = has_gone_on(torment);
-		bool over = now_ns >= end_ns || atomic_load(&torment->torture.shared->full) != 0;
+		bool over = now_ns >= end_ns || atomic_load(&torment->window->rounds->full) != 0;
 		if (over && gone_on)
 			return 0;
 		int64_t due_ns = now_ns + LOOK_NS;

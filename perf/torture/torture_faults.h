@@ -6,8 +6,7 @@
 #include "../../sim/server_process.h"
 #include "../../sim/workers.h"
 #include "../run/run_internal.h"
-#include "torture_shared.h"
-#include "torture_worker.h"
+#include "../window/window_shared.h"
 
 /* What still goes on at one worker. */
 struct bout {
@@ -19,20 +18,18 @@ struct bout {
 /* A run with faults, in the harness. */
 struct torment {
 	struct run *run;
-	struct torture torture;
-	struct torture_work work;
-	const char **endpoints; /* for each worker */
-	struct proxy *proxy;    /* NULL: no fault needs one */
+	struct window *window;
 	struct fault_plan plan;
 	struct bout *bouts; /* one for each worker, and one for the server */
 	size_t fault_room;
-	int64_t start_ns;
 	struct torture_fault *waited_for; /* the one that nobody has gone on after; or NULL */
 	int64_t struck_at_ns;             /* when it was */
 };
 
-/* Map, fork, connect. On failure, too, torment_fini() is owed. Errors: ECANCELED. */
+/* Prepare the plan. On failure, too, torment_fini() is owed. Errors: ECANCELED. */
 int torment_init(struct torment *torment);
+
+/* End all faults and all workers. */
 void torment_fini(struct torment *torment);
 
 /* Do what the plan says until ${end_ns}, or until a log is full. Errors: ECANCELED. */
@@ -46,6 +43,9 @@ int torment_look(struct torment *torment);
 
 /* Do ${fault} to somebody, if there is anybody to do it to. Errors: ECANCELED. */
 int torment_strike(struct torment *torment, const struct fault *fault);
+
+/* Add the CPU time of the process of worker ${index}, which is about to end, to the worker's. */
+void torment_count_cpu(const struct torment *torment, size_t index);
 
 /* How many faults last. */
 size_t torment_lasting(const struct torment *torment);

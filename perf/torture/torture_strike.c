@@ -7,6 +7,8 @@
 #include <string.h>
 
 #include "../../monitor/clock.h"
+#include "../run/route.h"
+#include "torture_log.h"
 
 /* How long to look for a victim in the wanted place, and how often. */
 #define SEARCH_NS (20 * DMONITOR_NS_PER_MS)
@@ -14,7 +16,7 @@
 
 enum fault_place torment_place_of(const struct torment *torment, size_t index)
 {
-	switch (__atomic_load_n(&torment->torture.slots[index].watch.phase, __ATOMIC_ACQUIRE)) {
+	switch (__atomic_load_n(&torment->window->own[index].watch.phase, __ATOMIC_ACQUIRE)) {
 	case BOUNDED_BUFFER_ENTERING:
 		return FAULT_QUEUED;
 	case BOUNDED_BUFFER_INSIDE:
@@ -29,47 +31,40 @@ enum fault_place torment_place_of(const struct torment *torment, size_t index)
 size_t torment_lasting(const struct torment *torment)
 {
 	size_t count = 0;
-	for (size_t i = 0; i <= torment->torture.workers; i++)
+	for (size_t i = 0; i <= torment->window->workers; i++)
 		count += torment->bouts[i].lasts;
 	return count;
 }
 
-static size_t role_of(const struct torture *torture, size_t index)
-{
-	return index < torture->producers                        ? 0
-	       : index < torture->producers + torture->consumers ? 1
-	                                                         : 2;
-}
-
-/* Whether it can be hit. What lasts spares one of several producers and of several consumers; and
+/* Whether it can be hit. What lasts spares one worker of each role but the lock holders; and
  * for a lease whom it had hit before, as two short ones in a row are a long one. */
 static bool can_be_hit(const struct torment *torment, size_t index, bool lasting)
 {
-	const struct torture *torture = &torment->torture;
-	size_t role = role_of(torture, index);
+	const struct window *window = torment->window;
+	enum workload_role role = workload_seat(window->factors, index).role;
 	size_t others = 0, spared = 0;
 	const struct bout *bout = &torment->bouts[index];
 	if (bout->lasts ||
 	    (lasting && dmonitor_clock_now_ns() < bout->until_ns + torment->run->factors->lease_ns))
 		return false;
-	for (size_t i = 0; i < torture->workers; i++) {
-		bool other = i != index && role_of(torture, i) == role;
+	for (size_t i = 0; i < window->workers; i++) {
+		bool other = i != index && workload_seat(window->factors, i).role == role;
 		others += other;
 		spared += other && !torment->bouts[i].lasts;
 	}
-	return !lasting || role == 2 || others == 0 || spared > 0;
+	return !lasting || role == ROLE_HOLDER || others == 0 || spared > 0;
 }
 
 /* The server's number among victims. */
 static size_t server_of(const struct torment *torment)
 {
-	return torment->torture.workers;
+	return torment->window->workers;
 }
 
 /* Find a victim in the place that the fault wants, or else any. False: there is none. */
 static bool find_victim(const struct torment *torment, const struct fault *fault, size_t *victim)
 {
-	size_t workers = torment->torture.workers;
+	size_t workers = torment->window->workers;
 	int64_t deadline_ns = dmonitor_clock_now_ns() + SEARCH_NS;
 	if (fault_of_server(fault->kind)) {
 		*victim = server_of(torment);
@@ -90,36 +85,54 @@ static bool find_victim(const struct torment *torment, const struct fault *fault
 	}
 }
 
-/* From now on a worker that goes on says so. */
+/* From now on a worker that goes on says so. Only the other workers at the victim's monitor count,
+ * or the victim itself if it is alone there. */
 static void arm(struct torment *torment, size_t victim)
 {
-	const struct torture *torture = &torment->torture;
-	struct torture_shared *shared = torture->shared;
+	const struct window *window = torment->window;
+	struct rounds *shared = window->rounds;
 	uint64_t latest = 0;
-	for (size_t i = 0; i < torture->workers; i++) {
-		uint64_t token = __atomic_load_n(&torture->slots[i].watch.token, __ATOMIC_ACQUIRE);
+	size_t affected = 0;
+	for (size_t i = 0; i < window->workers; i++) {
+		if (victim != server_of(torment) && !window_share_monitor(window, victim, i))
+			continue;
+		uint64_t token = __atomic_load_n(&window->own[i].watch.token, __ATOMIC_ACQUIRE);
 		latest = token > latest ? token : latest;
+		affected++;
 	}
 	atomic_store(&shared->gone_on_ns, 0);
-	atomic_store(&shared->victim, (uint32_t)victim);
-	atomic_store(&shared->armed_token, latest);
+	for (size_t i = 0; i < window->workers; i++) {
+		bool counts = i == victim ? affected == 1
+		                          : victim == server_of(torment) ||
+		                                window_share_monitor(window, victim, i);
+		atomic_store(&window->own[i].rounds.awaited_token, counts ? latest : UINT64_MAX);
+	}
 	torment->struck_at_ns = dmonitor_clock_now_ns();
 	atomic_store(&shared->armed, 1);
+}
+
+void torment_count_cpu(const struct torment *torment, size_t index)
+{
+	int wait_status;
+	if (workers_ended(torment->run->workers, index, &wait_status))
+		return;
+	int64_t cpu_ns = dmonitor_clock_cpu_ns(workers_pid(torment->run->workers, index));
+	torment->window->own[index].cpu_ns += cpu_ns > 0 ? cpu_ns : 0;
 }
 
 /* Kill a worker; a new one takes its place. */
 static int replace(struct torment *torment, size_t victim, enum fault_place *place)
 {
-	struct torture_slot *slot = &torment->torture.slots[victim];
+	struct window_worker *own = &torment->window->own[victim];
 	if (workers_end(torment->run->workers, victim) != 0) /* it was faster */
 		return run_fail_by_worker(torment->run);
 	*place = torment_place_of(torment, victim); /* where it died */
-	int failure = torture_settle(&torment->torture, victim);
+	int failure = torture_settle(torment->window, victim);
 	if (failure != 0)
 		return run_fail(torment->run, "cannot log a killed worker's last operation: %s",
 		                failure == EPROTO ? "the item is corrupt" : strerror(failure));
-	slot->replaced++;
-	slot->watch.phase = BOUNDED_BUFFER_OUTSIDE;
+	own->rounds.replaced++;
+	own->watch.phase = BOUNDED_BUFFER_OUTSIDE;
 	failure = workers_replace(torment->run->workers, victim);
 	if (failure != 0)
 		return run_fail(torment->run, "cannot replace a killed worker: %s",
@@ -162,7 +175,8 @@ static int hit(struct torment *torment, const struct fault *fault, size_t victim
 	case FAULT_SERVER:
 		return restart(torment);
 	default:
-		if (proxy_order(torment->proxy, orders[fault->kind], victim, fault->length_ns) != 0)
+		if (proxy_order(route_proxy(torment->run->route), orders[fault->kind], victim,
+		                fault->length_ns) != 0)
 			return run_fail(torment->run, "the fault injection proxy has exited");
 		return 0;
 	}
@@ -195,13 +209,16 @@ int torment_strike(struct torment *torment, const struct fault *fault)
 	size_t others = torment_lasting(torment);
 	enum fault_place place =
 	    victim == server_of(torment) ? FAULT_OUTSIDE : torment_place_of(torment, victim);
+	if (fault->kind == FAULT_KILL)
+		torment_count_cpu(torment, victim);
 	arm(torment, victim);
 	int failure = hit(torment, fault, victim, &place);
 	*told = (struct torture_fault){ .kind = fault->kind,
 		                        .place = place,
 		                        .victim = victim,
 		                        .others = others,
-		                        .at_ns = torment->struck_at_ns - torment->start_ns,
+		                        .at_ns = torment->struck_at_ns -
+		                                 torment->window->rounds->first_start_ns,
 		                        .length_ns = fault->length_ns,
 		                        .gone_on_ns = -1 };
 	torment->waited_for = told;

@@ -74,18 +74,18 @@ static int play(struct run *run, struct window *window)
 	return failure;
 }
 
-/* What is wrong with what happened in the monitors themselves. */
-static void describe(const struct run_result *result, char text[KEYS_TEXT_BYTES])
+void window_describe(const struct audit_result *audited, const struct window_result *seen,
+                     char text[KEYS_TEXT_BYTES])
 {
-	if (!audit_ok(&result->audited))
-		audit_describe(&result->audited, text, KEYS_TEXT_BYTES);
-	else if (result->window.intrusions > 0)
+	if (!audit_ok(audited))
+		audit_describe(audited, text, KEYS_TEXT_BYTES);
+	else if (seen->intrusions > 0)
 		sentence(text, KEYS_TEXT_BYTES,
 		         "%lld violations of mutual exclusion or fencing token order",
-		         (long long)result->window.intrusions);
+		         (long long)seen->intrusions);
 	else
 		sentence(text, KEYS_TEXT_BYTES, "%lld wakeups without a signal",
-		         (long long)result->window.unsignalled);
+		         (long long)seen->unsignalled);
 }
 
 static void audit(struct run *run, const struct window *window)
@@ -110,7 +110,7 @@ static void audit(struct run *run, const struct window *window)
 	result->audit = good ? RUN_AUDIT_OK : RUN_AUDIT_VIOLATED;
 	if (good)
 		return;
-	describe(result, what);
+	window_describe(&result->audited, &result->window, what);
 	run_fail(run, "audit: %s", what);
 }
 
@@ -140,8 +140,8 @@ static const char *find_trace(const struct window *window)
 static void clean_up(struct run *run, const struct window *window)
 {
 	const char *trace = find_trace(window);
-	bool remains =
-	    run->result->status != RUN_OK && trace[0] != '\0' && window->engine->remove != NULL;
+	bool killed = run->result->status != RUN_OK || window->rounds != NULL;
+	bool remains = killed && trace[0] != '\0' && window->engine->remove != NULL;
 	char name[KEYS_TEXT_BYTES];
 	size_t producers = workload_count(window->factors, ROLE_PRODUCER);
 	size_t buffers = producers > 0 ? workload_monitors(window->factors, ROLE_PRODUCER) : 0;
@@ -156,34 +156,47 @@ static void clean_up(struct run *run, const struct window *window)
 		window->engine->remove(trace, name);
 }
 
-void window_run(struct run *run)
+int window_open(struct run *run, const struct factors *factors, struct window *window)
 {
-	struct window window = { .factors = run->factors,
-		                 .engine = run->engine,
-		                 .endpoint = run->endpoint,
-		                 .name = run->buffer_name,
-		                 .seed = run->request->seed,
-		                 .gathering = run->gathering };
+	*window = (struct window){ .factors = factors,
+		                   .engine = run->engine,
+		                   .endpoint = run->endpoint,
+		                   .route = run->route,
+		                   .recording = run->recording,
+		                   .name = run->buffer_name,
+		                   .seed = run->request->seed,
+		                   .gathering = run->gathering };
 	bool joins = run->gathering != NULL;
-	int failure = window_init(&window);
-	if (failure != 0) {
-		run_fail(run, "cannot allocate shared memory for the workers: %s",
-		         strerror(failure));
-		return;
-	}
-	run->cast = (struct run_cast){ .count = window.workers,
+	int failure = window_init(window);
+	if (failure != 0)
+		return run_fail(run, "cannot allocate shared memory for the workers: %s",
+		                strerror(failure));
+	run->cast = (struct run_cast){ .count = window->workers,
 		                       .work = joins ? joined_stand_in : window_worker,
 		                       .name = window_worker_name,
-		                       .context = &window,
+		                       .context = window,
 		                       .error = error_of,
 		                       .done = done,
-		                       .p99_ns = window_of_items(&window) ? NULL : p99_ns,
+		                       .p99_ns = window_of_items(window) ? NULL : p99_ns,
 		                       .missing = joins ? joined_missing : NULL };
+	return 0;
+}
+
+void window_close(struct run *run, struct window *window)
+{
+	workers_free(&run->workers);
+	clean_up(run, window);
+	window_fini(window);
+}
+
+void window_run(struct run *run)
+{
+	struct window window;
+	if (window_open(run, run->factors, &window) != 0)
+		return;
 	if (run_start_workers(run) == 0 && play(run, &window) == 0) {
 		audit(run, &window);
 		check(run);
 	}
-	workers_free(&run->workers);
-	clean_up(run, &window);
-	window_fini(&window);
+	window_close(run, &window);
 }

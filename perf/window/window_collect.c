@@ -28,7 +28,8 @@ static void add_worker(const struct window_worker *own, enum workload_role role,
 {
 	const struct tally *tally = &own->tally;
 	struct window_result *window = &result->window;
-	add_latencies(tally, role, result);
+	if (role != ROLE_HOLDER)
+		add_latencies(tally, role, result);
 	result->wakeups += (int64_t)own->waits_of_window;
 	result->futile_wakeups += (int64_t)own->futile_of_window;
 	result->workers_cpu_ns += own->cpu_ns;

@@ -13,4 +13,9 @@ void court_leave(struct player *player, size_t at);
 /* Stay inside for the drawn time from *${now_ns} on; then it is *${now_ns}. */
 void court_hold(struct player *player, int64_t *now_ns);
 
+/* The same checks in a run with faults, where an owner may die inside, or lose the monitor without
+ * knowing it. The player claims ${token} after entering, and verifies it before exiting. */
+void court_claim(struct player *player, size_t at, uint64_t token);
+void court_verify(struct player *player, size_t at, uint64_t token);
+
 #endif

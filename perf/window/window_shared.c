@@ -64,10 +64,11 @@ static void deal_intervals(struct window *window)
 	struct series_interval *next = window->intervals;
 	for (size_t i = 0; i < window->workers; i++) {
 		struct window_worker *own = &window->own[i];
+		bool measured = workload_seat(window->factors, i).role != ROLE_HOLDER;
 		for (enum operation_clock clock = 0; clock < window->clocks; clock++) {
 			own->warmup[clock] = deal_series(window, warmup_intervals(window), &next);
 			own->tally.series[clock] =
-			    deal_series(window, intervals_at_once(window), &next);
+			    deal_series(window, measured ? intervals_at_once(window) : 0, &next);
 		}
 	}
 }
@@ -103,6 +104,43 @@ uint64_t window_prefill(const struct window *window, size_t index)
 	return half ? share(window, (uint64_t)window->factors->capacity / 2, index) : 0;
 }
 
+size_t window_loggers(const struct window *window)
+{
+	return workload_count(window->factors, ROLE_PRODUCER) +
+	       workload_count(window->factors, ROLE_CONSUMER);
+}
+
+size_t window_members(const struct window *window, enum workload_role role, size_t number)
+{
+	size_t monitors = workload_monitors(window->factors, role);
+	return (workload_count(window->factors, role) + monitors - 1 - number) / monitors;
+}
+
+bool window_at_buffer(const struct window *window, enum workload_role role)
+{
+	return role == ROLE_PRODUCER || role == ROLE_CONSUMER ||
+	       (role == ROLE_HOLDER && window_loggers(window) > 0);
+}
+
+bool window_share_monitor(const struct window *window, size_t one, size_t other)
+{
+	struct workload_seat a = workload_seat(window->factors, one);
+	struct workload_seat b = workload_seat(window->factors, other);
+	size_t monitors = workload_monitors(window->factors, a.role);
+	return window_at_buffer(window, a.role) == window_at_buffer(window, b.role) &&
+	       a.number % monitors == b.number % monitors;
+}
+
+unsigned char *window_item(const struct window *window, size_t index)
+{
+	return window->items + index * (size_t)window->factors->payload_bytes;
+}
+
+static bool has_rounds(const struct window *window)
+{
+	return workload_run_kind(window->factors) == RUN_WITH_FAULTS;
+}
+
 /* How many entries the log of worker ${index} can have. */
 static size_t log_room(const struct window *window, size_t index)
 {
@@ -111,10 +149,11 @@ static size_t log_room(const struct window *window, size_t index)
 		return (size_t)(window_share(window, factors->warmup, index) +
 		                window_share(window, factors->items, index) +
 		                window_prefill(window, index));
-	size_t logs =
-	    workload_count(factors, ROLE_PRODUCER) + workload_count(factors, ROLE_CONSUMER);
+	size_t logs = window_loggers(window);
 	if (!window->engine->audited || index >= logs)
 		return 0;
+	if (has_rounds(window))
+		return ROUNDS_LOG_ENTRIES;
 	int64_t lasts_ns = factors->warmup_ns + factors->duration_ns + factors->drain_ns;
 	size_t per_s = window->engine->needs_server ? LOG_ENTRIES_PER_S : LOG_ENTRIES_PER_S_LOCAL;
 	size_t wanted = LOG_ENTRIES_LEAST + ceiling(lasts_ns, DMONITOR_NS_PER_S) * per_s;
@@ -130,6 +169,8 @@ static void deal_logs(struct window *window)
 		size_t room = log_room(window, i);
 		window->own[i].log =
 		    (struct audit_log){ .entries = room > 0 ? next : NULL, .room = room };
+		if (window->doubts != NULL)
+			window->own[i].log.doubts = window->doubts + (next - window->entries);
 		next += room;
 	}
 }
@@ -142,13 +183,19 @@ static void lay_out(struct window *window)
 		entries += log_room(window, i);
 	window->bytes = 0;
 	take(window, workers * sizeof(*window->own));
-	window->courts = take(window, window->monitors * sizeof(*window->courts));
+	window->courts = take(window, (window->monitors + 1) * sizeof(*window->courts));
 	window->pairs = take(window, workers / 2 * sizeof(*window->pairs));
 	window->groups = take(window, window->monitors * sizeof(*window->groups));
 	window->resting = take(window, window->monitors * sizeof(*window->resting));
 	window->intervals =
 	    take(window, workers * window->intervals_each * sizeof(*window->intervals));
 	window->entries = take(window, entries * sizeof(*window->entries));
+	if (!has_rounds(window))
+		return;
+	window->rounds = take(window, sizeof(*window->rounds));
+	window->doubts = take(window, entries * sizeof(*window->doubts));
+	window->items =
+	    take(window, window_loggers(window) * (size_t)window->factors->payload_bytes);
 }
 
 int window_init(struct window *window)
@@ -209,6 +256,25 @@ static size_t gather(const struct window *window, enum workload_role role, size_
 	return found;
 }
 
+/* The overlaps that lock holders saw at buffer ${number}, with workers numbered as in its logs. */
+static size_t gather_overlaps(const struct window *window, size_t number,
+                              struct audit_overlap overlaps[ROUNDS_OVERLAPS])
+{
+	size_t buffers = workload_monitors(window->factors, ROLE_PRODUCER);
+	size_t count = atomic_load(&window->rounds->overlap_count);
+	size_t found = 0;
+	for (size_t i = 0; i < count && i < ROUNDS_OVERLAPS; i++) {
+		const struct audit_overlap *seen = &window->rounds->overlaps[i];
+		struct workload_seat seat = workload_seat(window->factors, seen->worker);
+		size_t first =
+		    seat.role == ROLE_CONSUMER ? window_members(window, ROLE_PRODUCER, number) : 0;
+		if (seat.number % buffers == number)
+			overlaps[found++] =
+			    (struct audit_overlap){ first + seat.number / buffers, seen->token };
+	}
+	return found;
+}
+
 static int audit_buffer(const struct window *window, size_t number, struct audit_log *logs,
                         struct audit_result *sum)
 {
@@ -218,6 +284,12 @@ static int audit_buffer(const struct window *window, size_t number, struct audit
 	input.puts = logs;
 	input.gets = logs + input.producers;
 	input.consumers = gather(window, ROLE_CONSUMER, number, logs + input.producers);
+	struct audit_overlap overlaps[ROUNDS_OVERLAPS];
+	if (window->rounds != NULL) {
+		input.strict = window->factors->storage == BOUNDED_BUFFER_VARIABLES;
+		input.overlaps = overlaps;
+		input.overlap_count = gather_overlaps(window, number, overlaps);
+	}
 	int failure = audit_run(&input, &result);
 	if (failure == 0)
 		audit_add(sum, &result);

@@ -14,6 +14,7 @@
 #include "../../sim/audit.h"
 #include "../engines/engine.h"
 #include "../scenario/keys.h"
+#include "rounds.h"
 #include "tally.h"
 #include "../scenario/workload.h"
 
@@ -35,6 +36,7 @@ struct window_worker {
 	    intrusions; /* times that it was not alone inside, or its token was not the latest */
 	uint64_t unsignalled; /* times that it was awakened by nobody */
 	struct bounded_buffer_watch watch;
+	struct rounds_worker rounds;     /* in a run with faults */
 	char error[KEYS_SENTENCE_BYTES]; /* why it failed; "" */
 	char trace[KEYS_SENTENCE_BYTES]; /* for engine.remove, once it is dead; "" */
 };
@@ -69,7 +71,9 @@ struct window_group {
 struct window {
 	const struct factors *factors;
 	const struct engine *engine;
-	const char *endpoint;
+	const char *endpoint;              /* for workers without a route */
+	const struct route *route;         /* or NULL */
+	const struct recording *recording; /* where workers record their calls; or NULL */
 	const char *name; /* of this run alone: buffers and monitors have it, with numbers */
 	int64_t seed;
 	struct gathering_plan *gathering; /* the workers join (joined.h); NULL: they are forked */
@@ -84,6 +88,9 @@ struct window {
 	size_t clocks; /* by which intervals are kept */
 	size_t intervals_each;
 	struct audit_entry *entries;
+	struct rounds *rounds; /* NULL in a run without faults, like the next two */
+	uint8_t *doubts;
+	unsigned char *items;
 	size_t bytes;
 };
 
@@ -101,6 +108,21 @@ uint64_t window_share(const struct window *window, int64_t items, size_t index);
 /* Its share in those that fill half of the buffer before the measured part, and are got after it.
  */
 uint64_t window_prefill(const struct window *window, size_t index);
+
+/* The number of producers and consumers, which are the first workers. */
+size_t window_loggers(const struct window *window);
+
+/* The number of workers of ${role} that belong to monitor ${number}. */
+size_t window_members(const struct window *window, enum workload_role role, size_t number);
+
+/* Whether a worker of ${role} uses a buffer's monitor. */
+bool window_at_buffer(const struct window *window, enum workload_role role);
+
+/* Whether two producers, consumers, lockers or lock holders compete for a monitor. */
+bool window_share_monitor(const struct window *window, size_t one, size_t other);
+
+/* In a run with faults: the item of worker ${index}, which survives a kill. */
+unsigned char *window_item(const struct window *window, size_t index);
 
 /* Let pairs and groups begin anew. All workers rest. */
 void window_begin(struct window *window);

@@ -11,9 +11,8 @@
 #include "../../monitor/clock.h"
 #include "../base/cpus.h"
 #include "../base/sentence.h"
-
-/* Of a window that does not end with its time; a clock can still be added to it. */
-#define ENDLESS_NS (INT64_MAX / 4)
+#include "../run/recording.h"
+#include "../run/route.h"
 
 static void name_seat(struct workload_seat seat, char *text, size_t room_bytes)
 {
@@ -49,7 +48,10 @@ static bool arrive(struct player *player, int64_t *due_ns, int64_t *begin_ns)
 	int64_t max_lag_ns = player->window->factors->max_lag_ns;
 	bool was_late;
 	do {
-		*due_ns = arrivals_next(&player->arrivals);
+		if (player->window->rounds == NULL)
+			*due_ns = arrivals_next(&player->arrivals);
+		else if (!rounds_await_arrival(player, due_ns))
+			return false;
 		if (*due_ns >= tally->end_ns)
 			return false;
 		*begin_ns = dmonitor_clock_now_ns();
@@ -64,7 +66,8 @@ static bool arrive(struct player *player, int64_t *due_ns, int64_t *begin_ns)
 
 bool player_next(struct player *player, int64_t *due_ns, int64_t *begin_ns)
 {
-	if (player->left == 0)
+	const struct rounds *rounds = player->window->rounds;
+	if (player->left == 0 || (rounds != NULL && rounds_over(rounds)))
 		return false;
 	player->left--;
 	if (player->tally->open)
@@ -75,13 +78,20 @@ bool player_next(struct player *player, int64_t *due_ns, int64_t *begin_ns)
 	return *begin_ns < player->tally->end_ns;
 }
 
-int player_run(struct player *player, int64_t start_ns, int64_t duration_ns)
+int player_play(struct player *player)
 {
 	static int (*const parts[])(struct player *) = {
 		[ROLE_PRODUCER] = player_produce,      [ROLE_CONSUMER] = player_consume,
 		[ROLE_LOCKER] = player_lock,           [ROLE_PLAYER] = player_pass_ball,
 		[ROLE_BROADCASTER] = player_broadcast, [ROLE_LISTENER] = player_listen,
 	};
+	if (player->seat.role == ROLE_HOLDER)
+		return player->window->rounds->hold(player);
+	return parts[player->seat.role](player);
+}
+
+void player_begin(struct player *player, int64_t start_ns, int64_t duration_ns)
+{
 	const struct window *window = player->window;
 	const struct factors *factors = window->factors;
 	/* Only who begins operations by itself has any that arrive. */
@@ -98,7 +108,12 @@ int player_run(struct player *player, int64_t start_ns, int64_t duration_ns)
 		arrivals_init(&player->arrivals, factors, producers + others, number,
 		              (uint64_t)window->seed + ++player->played, start_ns);
 	}
-	return parts[player->seat.role](player);
+}
+
+int player_run(struct player *player, int64_t start_ns, int64_t duration_ns)
+{
+	player_begin(player, start_ns, duration_ns);
+	return player_play(player);
 }
 
 /* What it thinks, or works, and how long it holds; the texts were checked when they were read. */
@@ -108,13 +123,18 @@ static void read_times(struct player *player)
 	char ignored[KEYS_TEXT_BYTES];
 	const char *think = player->seat.role == ROLE_PRODUCER   ? factors->produce_time
 	                    : player->seat.role == ROLE_CONSUMER ? factors->consume_time
+	                    : player->seat.role == ROLE_HOLDER   ? factors->hold_time
 	                                                         : factors->think;
 	(void)distribution_parse(think, &player->think, ignored, sizeof(ignored));
 	(void)distribution_parse(factors->hold, &player->hold, ignored, sizeof(ignored));
-	distribution_seed(&player->random, (uint64_t)player->window->seed, player->index);
+	/* In a run with faults, each replacement of a killed worker has a new stream. */
+	uint64_t stream = player->window->rounds == NULL
+	                      ? player->index
+	                      : (uint64_t)player->index << 32 | player->own->rounds.replaced;
+	distribution_seed(&player->random, (uint64_t)player->window->seed, stream);
 }
 
-static bool has_item(const struct player *player)
+bool player_has_item(const struct player *player)
 {
 	return player->seat.role == ROLE_PRODUCER || player->seat.role == ROLE_CONSUMER;
 }
@@ -135,12 +155,13 @@ static void find_place(struct player *player)
 	}
 }
 
-static int open_engine(struct player *player)
+int player_open(const struct player *player, void **connection)
 {
 	const struct window *window = player->window;
 	const struct engine *engine = window->engine;
 	char label[64];
 	char name[KEYS_TEXT_BYTES];
+	char history[KEYS_TEXT_BYTES];
 	struct window_worker *own = player->own;
 	name_seat(player->seat, label, sizeof(label));
 	struct engine_setup setup = { .endpoint = window->endpoint,
@@ -151,9 +172,19 @@ static int open_engine(struct player *player)
 		                      .error_bytes = sizeof(own->error),
 		                      .trace = own->trace,
 		                      .trace_bytes = sizeof(own->trace) };
-	if (has_item(player)) {
+	if (window->route != NULL)
+		setup.endpoint = route_endpoint(window->route, player->index);
+	if (window->recording != NULL) {
+		recording_history_file(window->recording, player->index, (size_t)getpid(), history);
+		setup.history_path = history;
+	}
+	if (player_has_item(player)) {
 		window_buffer_name(window, player->monitor, name);
 		setup.watch = window_of_items(window) ? NULL : &own->watch;
+	} else if (window_at_buffer(window, player->seat.role)) {
+		window_buffer_name(window, player->monitor, name);
+		setup.monitors =
+		    (struct engine_monitors){ .step = 1, .count = 1, .of_buffer = true };
 	} else {
 		size_t step = workload_count(window->factors, ROLE_LOCKER);
 		bool round = player->monitors > 1;
@@ -162,10 +193,15 @@ static int open_engine(struct player *player)
 		setup.monitors.step = round ? step : 1;
 		setup.monitors.count = round ? window->monitors : player->monitor + 1;
 	}
-	int failure = engine->open(&setup, &player->connection);
+	return engine->open(&setup, connection);
+}
+
+void player_use(struct player *player, const struct engine *engine, void *connection)
+{
+	player->engine = engine;
+	player->connection = connection;
 	player->actor.port =
-	    (struct actor_port){ player->connection, engine->put, engine->get, engine->token };
-	return failure;
+	    (struct actor_port){ connection, engine->put, engine->get, engine->token };
 }
 
 /* Play one window at the next common start: until its time is over, or for so many items. */
@@ -184,7 +220,7 @@ static int play(struct player *player, const struct window_line *line, int64_t d
 	uint64_t waits = own->waits + own->watch.waits;
 	uint64_t futile = own->futile + own->watch.futile;
 	own->lateness_ns = dmonitor_clock_now_ns() - start_ns;
-	failure = player_run(player, start_ns, counted ? ENDLESS_NS : duration_ns);
+	failure = player_run(player, start_ns, counted ? PLAYER_ENDLESS_NS : duration_ns);
 	own->cpu_ns = dmonitor_clock_cpu_ns(getpid()) - cpu_ns;
 	own->waits_of_window = own->waits + own->watch.waits - waits;
 	own->futile_of_window = own->futile + own->watch.futile - futile;
@@ -241,7 +277,10 @@ static int live(struct player *player, const struct window_line *line)
 	const struct factors *factors = player->window->factors;
 	struct window_worker *own = player->own;
 	int64_t ignored_ns;
-	int failure = 0;
+	int failure = player_open(player, &player->connection);
+	if (failure != 0)
+		return failure;
+	player_use(player, player->engine, player->connection);
 	if (factors->warmup_ns > 0 || factors->warmup > 0) {
 		failure = play(player, line, factors->warmup_ns, factors->warmup);
 		keep_warmup(own);
@@ -286,21 +325,26 @@ int window_worker_at(const struct window *window, size_t index, const struct win
 	}
 	read_times(&player);
 	find_place(&player);
-	if (has_item(&player)) {
+	if (player_has_item(&player)) {
 		size_t buffers = workload_monitors(factors, player.seat.role);
-		player.actor = (struct actor){ .number = (uint32_t)(player.seat.number / buffers),
-			                       .item_bytes = (size_t)factors->payload_bytes,
-			                       .bytes = malloc((size_t)factors->payload_bytes),
-			                       .log = &own->log };
+		player.actor =
+		    (struct actor){ .number = (uint32_t)(player.seat.number / buffers),
+			            .item_bytes = (size_t)factors->payload_bytes,
+			            .bytes = window->rounds != NULL
+			                         ? window_item(window, index)
+			                         : malloc((size_t)factors->payload_bytes),
+			            .log = &own->log };
 		if (player.actor.bytes == NULL)
 			return ENOMEM;
 	}
 	/* So that a run of items meets no page in the timed part that is not there yet. */
 	if (window_of_items(window) && own->log.room > 0)
 		memset(own->log.entries, 0, own->log.room * sizeof(*own->log.entries));
-	failure = open_engine(&player);
-	if (failure == 0)
-		failure = live(&player, line);
+	if (window->rounds != NULL) {
+		player.actor.unconfirmed = rounds_unconfirmed(window);
+		return rounds_live(&player, line);
+	}
+	failure = live(&player, line);
 	free(player.actor.bytes);
 	return failure;
 }

@@ -8,6 +8,9 @@
 #include "arrivals.h"
 #include "window_shared.h"
 
+/* The duration of a window that does not end with its time; a clock can still be added to it. */
+#define PLAYER_ENDLESS_NS (INT64_MAX / 4)
+
 /* Where a worker waits for the common starts. */
 struct window_line {
 	/* Say that it is ready, wait, and tell when the start was. Errors: it will not come. */
@@ -43,6 +46,7 @@ struct player {
 	struct distribution think; /* or the work of who puts or gets */
 	struct distribution_random random;
 	struct arrivals arrivals;
+	int64_t pending_ns; /* in a run with faults: the latest arrival that was drawn */
 	uint64_t played;    /* windows, for the seeds */
 	uint64_t left;      /* operations to do, unless the window is over before */
 	struct actor actor; /* of who puts or gets */
@@ -52,6 +56,19 @@ struct player {
  * worker any more. Returns 0, the errno value of a call on its engine, EPROTO for an item that
  * nobody made, or EOVERFLOW: its log is full. */
 int player_run(struct player *player, int64_t start_ns, int64_t duration_ns);
+
+/* The two halves of player_run(). A run with faults begins once and plays in each round. */
+void player_begin(struct player *player, int64_t start_ns, int64_t duration_ns);
+int player_play(struct player *player);
+
+/* Open a connection of the window's engine. On failure the worker's error has a message. */
+int player_open(const struct player *player, void **connection);
+
+/* Make the player's operations go to ${engine} and ${connection}. */
+void player_use(struct player *player, const struct engine *engine, void *connection);
+
+/* Whether it is a producer or a consumer. */
+bool player_has_item(const struct player *player);
 
 /* player_run() for each role, of a window that has begun. */
 int player_produce(struct player *player);

@@ -1,0 +1,30 @@
+/*
+ * rounds_guard.h: an engine that wraps the real one in a run with faults, so that the roles need
+ * not know about faults. It repeats calls that had no effect, replaces lost sessions, reports
+ * recovery to the director, and checks mutual exclusion in a way that tolerates dead owners.
+ */
+#ifndef PERF_ROUNDS_GUARD_H
+#define PERF_ROUNDS_GUARD_H
+
+#include "window_worker.h"
+
+struct guard {
+	struct engine engine; /* what the player calls */
+	const struct engine *real;
+	void *connection; /* of the real engine */
+	struct player *player;
+	uint64_t token; /* of the current critical section; 0: unknown */
+};
+
+/* Connect, with retries, and make ${player} use ${guard}. Call guard_close() even on failure. */
+int guard_open(struct guard *guard, struct player *player);
+void guard_close(struct guard *guard);
+
+/* Wait until the server has processed the player's asynchronous exits. *${lost} is set if the
+ * session was lost instead. */
+int guard_confirm(struct player *player, bool *lost);
+
+/* Store "${what}: reason" as the worker's error unless it already has one. Returns ${failure}. */
+int guard_fail(struct player *player, int failure, const char *what);
+
+#endif
