@@ -20,6 +20,7 @@
 #include "../window/joined.h"
 #include "../run/recording.h"
 #include "../run/run_internal.h"
+#include "../scenario/obstacle.h"
 #include "../scenario/workload.h"
 #include "../torture/torture.h"
 #include "../window/window.h"
@@ -229,6 +230,18 @@ static void end_recording(struct run *run, bool spawned)
 	recording_free(&run->recording, failure == EPROTO);
 }
 
+/* End the run if `plan` reports that it cannot start. */
+static bool is_prevented(struct run *run)
+{
+	struct obstacle obstacle;
+	const enum obstacle_kind kind = obstacle_find(run->factors, &obstacle);
+	if (kind == OBSTACLE_ABSENT || kind == OBSTACLE_UNSUPPORTED)
+		run_refuse(run, obstacle.why);
+	else if (kind == OBSTACLE_FAILS)
+		run_fail(run, "%s", obstacle.why);
+	return run->result->status != RUN_OK;
+}
+
 void run_once(const struct run_request *request, struct run_result *result)
 {
 	struct run run = { .request = request, .result = result };
@@ -242,10 +255,8 @@ void run_once(const struct run_request *request, struct run_result *result)
 		                   request->factors->drain_ns;
 	run_result_init(result);
 	char lacks[KEYS_SENTENCE_BYTES];
-	if (workload_lacks(request->factors, lacks)) {
-		run_refuse(&run, lacks);
+	if (is_prevented(&run))
 		return;
-	}
 	if (begin_recording(&run) == 0 && begin_journal(&run) == 0 && find_server(&run) == 0) {
 		enum run_kind kind = workload_run_kind(request->factors);
 		if (request->factors->workers == WORKERS_JOINED)

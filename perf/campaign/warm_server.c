@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "../base/sentence.h"
+#include "../scenario/traits.h"
 #include "../scenario/workload.h"
 #include "../window/window.h"
 
@@ -48,7 +49,7 @@ static void work(struct run *run)
 	factors.duration_ns = run->engine->warmup_ns;
 	factors.interval_ns = factors.duration_ns;
 	factors.warmup_ns = factors.drain_ns = 0;
-	workload_settle(&factors);
+	traits_settle(&factors);
 	strcpy(factors.hold, "0");
 	strcpy(factors.think, "0");
 	run_result_init(&result);

@@ -79,6 +79,20 @@ struct engine_promises {
 	const char *conditions;
 };
 
+/* What an engine can do. scenario/traits.c derives from these which keys apply to it. */
+enum engine_trait {
+	ENGINE_LINKS = 1 << 0,             /* its server is a monitor_server, with all its links */
+	ENGINE_STORES = 1 << 1,            /* it can keep items in a monitor's variables */
+	ENGINE_LENDS = 1 << 2,             /* it can lend a monitor to a client */
+	ENGINE_EXITS = 1 << 3,             /* it has an asynchronous exit */
+	ENGINE_POLLS = 1 << 4,             /* it polls while it waits */
+	ENGINE_LEASES = 1 << 5,            /* its sessions or locks expire */
+	ENGINE_PLAIN_BUFFER = 1 << 6,      /* only its locks poll or expire; its buffer does not */
+	ENGINE_DURABLE = 1 << 7,           /* it writes to disk unless durability is relaxed */
+	ENGINE_CLIENT_DURABILITY = 1 << 8, /* the client selects the durability, not the server */
+	ENGINE_TCP_ONLY = 1 << 9,          /* its server has no Unix domain socket */
+};
+
 struct engine {
 	const char *name;
 	const char *help;
@@ -91,14 +105,9 @@ struct engine {
 	                */
 	bool audited; /* items really pass from producers to consumers, so the audit means something
 	               */
-	bool durable; /* the scenario's durability applies */
-	bool tcp_only; /* else the scenario's transport applies */
-	bool links;    /* the scenario's link applies */
-	bool lends;    /* its lend and tenure apply */
+	unsigned traits;      /* of enum engine_trait */
+	int64_t capacity_max; /* of its buffer; 0: that of the key */
 	struct engine_promises promises;
-	bool polls;  /* the scenario's poll_interval applies */
-	bool exits;  /* the scenario's exit applies */
-	bool stores; /* the scenario's storage applies */
 	/* Get ready, one verified round trip to the server included. */
 	int (*open)(const struct engine_setup *setup, void **connection);
 	int (*put)(void *connection, const void *item, size_t size_bytes);

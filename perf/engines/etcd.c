@@ -258,11 +258,11 @@ static int service_exit(void *connection, size_t monitor)
 
 /* What all have in common. turns: of the locks. */
 #define ON_ETCD                                                                                    \
-	.needs_server = true, .server = "etcd.py", .audited = true, .durable = true,               \
-	.tcp_only = true, .promises = { .fencing = true, .turns = true, .machines = true },        \
-	.open = etcd_open, .put = etcd_put, .get = etcd_get, .token = etcd_token,                  \
-	.look = etcd_look, .owner_token = etcd_owner_token, .close = etcd_close,                   \
-	.messages = etcd_messages
+	.needs_server = true, .server = "etcd.py", .audited = true,                                \
+	.traits = ENGINE_DURABLE | ENGINE_TCP_ONLY | ENGINE_LEASES,                                \
+	.promises = { .fencing = true, .turns = true, .machines = true }, .open = etcd_open,       \
+	.put = etcd_put, .get = etcd_get, .token = etcd_token, .look = etcd_look,                  \
+	.owner_token = etcd_owner_token, .close = etcd_close, .messages = etcd_messages
 
 const struct engine engine_etcd = {
 	ON_ETCD,

@@ -72,7 +72,7 @@ static int monitor_open(const struct engine_setup *setup, void **connection)
 	struct dmonitor_options options = { .label = setup->label,
 		                            .history_path = setup->history_path,
 		                            .flags = engine_monitor_flags(factors) };
-	if (engine_of(factors->engine)->polls)
+	if (engine_of(factors->engine)->traits & ENGINE_POLLS)
 		options.poll_interval_ms = factors->poll_interval_ns / DMONITOR_NS_PER_MS;
 	else
 		options.lease_ms = factors->lease_ns / DMONITOR_NS_PER_MS;
@@ -203,13 +203,10 @@ const struct engine engine_monitor = {
 	.help = "dmonitor and its bounded buffer; the server notifies a worker when it is granted "
 	        "the monitor",
 	.needs_server = true,
-	.links = true,
-	.lends = true,
 	.audited = true,
+	.traits = ENGINE_LINKS | ENGINE_STORES | ENGINE_LENDS | ENGINE_EXITS | ENGINE_LEASES,
 	.promises = { .fencing = true, .abandonment = true, .turns = true, .machines = true },
-	.exits = true,
 	.check = monitor_check,
-	.stores = true,
 	.open = monitor_open,
 	.put = monitor_put,
 	.get = monitor_get,
@@ -230,11 +227,9 @@ const struct engine engine_monitor_poll = {
 	.name = "monitor-poll",
 	.help = "like monitor, but workers poll the server every poll_interval",
 	.needs_server = true,
-	.links = true,
 	.audited = true,
+	.traits = ENGINE_LINKS | ENGINE_STORES | ENGINE_POLLS,
 	.promises = { .fencing = true, .abandonment = true, .turns = true, .machines = true },
-	.polls = true,
-	.stores = true,
 	.open = monitor_open,
 	.put = monitor_put,
 	.get = monitor_get,

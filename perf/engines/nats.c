@@ -157,11 +157,9 @@ const struct engine engine_nats = {
 	.needs_server = true,
 	.server = "nats.py",
 	.audited = true,
-	.durable = true,
-	.tcp_only = true,
+	.traits = ENGINE_DURABLE | ENGINE_CLIENT_DURABILITY | ENGINE_TCP_ONLY | ENGINE_POLLS |
+	          ENGINE_EXITS,
 	.promises = { .machines = true },
-	.polls = true,
-	.exits = true,
 	.open = nats_open,
 	.put = nats_put,
 	.get = nats_get,

@@ -322,7 +322,7 @@ const struct engine engine_postgresql = {
 	.needs_server = true,
 	.server = "postgresql.py",
 	.audited = true,
-	.durable = true,
+	.traits = ENGINE_DURABLE | ENGINE_LEASES,
 	.promises = { .turns = true, .machines = true }, /* turns: of the locks */
 	.open = postgresql_open,
 	.put = postgresql_put,

@@ -165,16 +165,17 @@ err0:
 
 /* What all have in common. */
 #define ON_LISTS                                                                                   \
-	.needs_server = true, .audited = true, .durable = true, .open = redis_open,                \
-	.put = redis_put, .get = redis_get, .token = redis_token, .look = redis_look,              \
+	.needs_server = true, .audited = true, .open = redis_open, .put = redis_put,               \
+	.get = redis_get, .token = redis_token, .look = redis_look,                                \
 	.owner_token = redis_owner_token, .close = redis_close, .remove = redis_place_remove,      \
 	.messages = redis_link_messages
 
 /* And those whose locks have all that is usually added to them. */
 #define WITH_LEASES                                                                                \
 	.promises = { .fencing = true, .turns = true, .machines = true, .conditions = "lists" },   \
-	.exits = true, .enter = redis_lease_enter, .exit = redis_lease_exit,                       \
-	.wait = redis_lease_wait, .signal = redis_lease_signal, .broadcast = redis_lease_broadcast
+	.traits = ENGINE_DURABLE | ENGINE_EXITS | ENGINE_LEASES | ENGINE_PLAIN_BUFFER,             \
+	.enter = redis_lease_enter, .exit = redis_lease_exit, .wait = redis_lease_wait,            \
+	.signal = redis_lease_signal, .broadcast = redis_lease_broadcast
 
 const struct engine engine_redis = {
 	ON_LISTS,
@@ -183,8 +184,8 @@ const struct engine engine_redis = {
 	        "its owner crashes",
 	.server = "redis.py",
 	/* No fencing: numbers begin anew with the first user, and may go back with a snapshot. */
+	.traits = ENGINE_DURABLE | ENGINE_EXITS,
 	.promises = { .turns = true, .machines = true, .conditions = "lists" },
-	.exits = true,
 	.enter = redis_token_enter,
 	.exit = redis_token_exit,
 	.wait = redis_token_wait,
@@ -198,8 +199,8 @@ const struct engine engine_redis_poll = {
 	.help = "the buffer of the redis engine, with a SET NX PX lock that workers retry every "
 	        "poll_interval",
 	.server = "redis.py",
+	.traits = ENGINE_DURABLE | ENGINE_POLLS | ENGINE_LEASES | ENGINE_PLAIN_BUFFER,
 	.promises = { .machines = true },
-	.polls = true,
 	.enter = redis_poll_enter,
 	.exit = redis_poll_exit,
 };

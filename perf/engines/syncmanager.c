@@ -281,7 +281,7 @@ const struct engine engine_syncmanager = {
 	.needs_server = true,
 	.server = "syncmanager.py",
 	.audited = true,
-	.tcp_only = true,
+	.traits = ENGINE_TCP_ONLY,
 	.promises = { .machines = true },
 	.open = syncmanager_open,
 	.put = syncmanager_put,

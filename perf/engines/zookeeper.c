@@ -203,9 +203,8 @@ const struct engine engine_zookeeper = {
 	.server = "zookeeper.py",
 	.warmup_ns = 25 * DMONITOR_NS_PER_S, /* Java compiles it meanwhile */
 	.audited = true,
-	.durable = true,
-	.tcp_only = true,
 	/* turns: of locks and producers; fencing: of locks */
+	.traits = ENGINE_DURABLE | ENGINE_TCP_ONLY | ENGINE_LEASES,
 	.promises = { .fencing = true, .turns = true, .machines = true },
 	.open = zookeeper_open,
 	.put = zookeeper_put,

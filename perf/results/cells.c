@@ -7,7 +7,6 @@
 
 #include "../../monitor/clock.h"
 #include "../../sim/distribution.h"
-#include "../engines/engine.h"
 #include "../base/sentence.h"
 #include "../statistics/statistics.h"
 #include "../scenario/workload.h"
@@ -62,32 +61,21 @@ static bool passes_items(const struct row *row)
 	return row->point->factors.producers > 0;
 }
 
-/* Whether the run has what ${column} is about. */
-static bool has(const struct column *column, const struct row *row)
+bool cells_has_key(const struct column *column, const struct point *point)
 {
-	const struct engine *engine = engine_of(row->point->factors.engine);
-	const enum run_kind kind = kind_of(row);
-	const struct {
-		enum cells_when when;
-		bool holds;
-	} conditions[] = {
-		{ CELLS_OF_SERVER, engine->needs_server },
-		{ CELLS_OF_BUFFER, passes_items(row) },
-		{ CELLS_OF_DISK, engine->durable },
-		{ CELLS_OF_POLLING, engine->polls },
-		{ CELLS_OF_ITEMS, kind == RUN_OF_ITEMS },
-		{ CELLS_OF_FAULTS, kind == RUN_WITH_FAULTS },
-		{ CELLS_OF_TIME, kind == RUN_OF_TIME || (kind == RUN_WITH_FAULTS &&
-		                                         (row->point->factors.processes > 0 ||
-		                                          row->point->factors.mode == MODE_OPEN)) },
-		{ CELLS_OF_RATE, row->point->factors.mode == MODE_OPEN },
-		{ CELLS_OF_LOANS, row->point->factors.lend == LEND_YES },
-	};
-	for (size_t i = 0; i < sizeof(conditions) / sizeof(conditions[0]); i++) {
-		if (column->when & conditions[i].when && !conditions[i].holds)
-			return false;
-	}
-	return true;
+	const struct key *key = keys_find(KEY_OF_SCENARIO, column->key);
+	struct key_value value;
+	char text[KEYS_TEXT_BYTES];
+	if (column->when == 0)
+		return traits_apply(key, &point->factors);
+	if ((column->when & ~traits_of(&point->factors)) == 0)
+		return true;
+	/* In other runs, such a column omits only a default that all points share. */
+	keys_load(key, &point->factors, &value);
+	keys_print(key, &value, text);
+	return traits_apply(key, &point->factors) &&
+	       (strcmp(text, key->fallback) != 0 ||
+	        scenario_values(point->scenario, key)->value_count > 1);
 }
 
 /* The value of a scenario key: numbers as they are, in the column's unit, the rest as words. */
@@ -95,7 +83,7 @@ void cells_key(const struct column *column, const struct row *row, char *cell)
 {
 	const struct key *key = keys_find(KEY_OF_SCENARIO, column->key);
 	struct key_value value;
-	if (!has(column, row))
+	if (!cells_has_key(column, row->point))
 		return;
 	keys_load(key, &row->point->factors, &value);
 	if (key->type == KEY_WORD)
@@ -273,7 +261,7 @@ void cells_mean_of_key(const struct column *column, const struct row *row, char 
 	struct key_value value;
 	char ignored[KEYS_TEXT_BYTES];
 	keys_load(keys_find(KEY_OF_SCENARIO, column->key), &row->point->factors, &value);
-	if (has(column, row) &&
+	if (cells_has_key(column, row->point) &&
 	    distribution_parse(value.text, &distribution, ignored, sizeof(ignored)) == 0)
 		print_integer(distribution_mean_ns(&distribution), cell);
 }

@@ -3,23 +3,15 @@
 #ifndef PERF_CELLS_H
 #define PERF_CELLS_H
 
+#include "../scenario/traits.h"
 #include "columns.h"
 
 /* What a latency column tells if it is no quantile below 1. */
 enum { CELLS_LATENCY_MAX = 1, CELLS_LATENCY_MEAN = 2 };
 
-/* Of which runs a scenario key says anything: all conditions of a set must hold. */
-enum cells_when {
-	CELLS_OF_SERVER = 1, /* whose engine has one */
-	CELLS_OF_BUFFER = 2, /* through which items pass */
-	CELLS_OF_DISK = 4,
-	CELLS_OF_POLLING = 8,
-	CELLS_OF_ITEMS = 16,
-	CELLS_OF_FAULTS = 32,
-	CELLS_OF_TIME = 64,
-	CELLS_OF_RATE = 128,
-	CELLS_OF_LOANS = 256
-};
+/* Whether ${column}, which shows a scenario key, has a value for ${point}: wherever the key
+ * applies, unless the column names other runs in `when`. */
+bool cells_has_key(const struct column *column, const struct point *point);
 
 column_print cells_key;
 column_print cells_transport;

@@ -17,34 +17,34 @@ static const struct column added[] = {
 
 	/* Keys that earlier schemas did not record */
 	{ "link", COLUMN_TEXT, "", "connection type of a dmonitor engine: plain, zeromq or curve",
-	  KEY_IF("link", CELLS_OF_SERVER) },
+	  KEY("link") },
 	{ "produce_time", COLUMN_TEXT, "",
 	  "duration, or distribution of durations, of a producer's work before each put",
-	  KEY_IF("produce_time", CELLS_OF_BUFFER) },
+	  KEY("produce_time") },
 	{ "consume_time", COLUMN_TEXT, "",
 	  "duration, or distribution of durations, of a consumer's work after each get",
-	  KEY_IF("consume_time", CELLS_OF_BUFFER) },
+	  KEY("consume_time") },
 	{ "think_model", COLUMN_TEXT, "", "probability distribution of the think time",
-	  KEY_IF("think", CELLS_OF_TIME) },
+	  KEY("think") },
 	{ "hold_time", COLUMN_TEXT, "",
 	  "duration, or distribution of durations, for which each of the lock_holders held the "
 	  "monitor",
-	  KEY_IF("hold_time", CELLS_OF_FAULTS) },
+	  KEY("hold_time") },
 	{ "overlap", COLUMN_TEXT, "",
 	  "yes if a fault could be injected while an earlier fault was in effect; otherwise no",
-	  KEY_IF("overlap", CELLS_OF_FAULTS) },
+	  KEY("overlap") },
 	{ "record", COLUMN_TEXT, "", "yes if the server recorded every event; otherwise no",
-	  KEY_IF("record", CELLS_OF_SERVER) },
+	  KEY("record") },
 	{ "kills", COLUMN_INTEGER, "",
 	  "number of processes that the workloads killed_holder, killed_waiter and stopped_holder "
 	  "were to kill or stop",
 	  KEY("kills") },
 	{ "max_lag_ns", COLUMN_INTEGER, "ns",
 	  "open loop: lag beyond which an operation was skipped",
-	  KEY_IF("max_lag", CELLS_OF_TIME | CELLS_OF_RATE) },
+	  KEY("max_lag") },
 	{ "drain_ns", COLUMN_INTEGER, "ns",
 	  "time for which operations could continue after the measurement window",
-	  KEY_IF("drain", CELLS_OF_TIME) },
+	  KEY("drain") },
 };
 
 const struct column *columns_all(size_t *count)

@@ -4,6 +4,7 @@
 #define PERF_COLUMN_H
 
 #include <stddef.h>
+#include <stdint.h>
 
 #include "operation.h"
 
@@ -32,7 +33,7 @@ struct column {
 	column_print *print; /* NULL: who writes the file knows */
 	/* what print needs to know */
 	const char *key; /* a scenario key */
-	unsigned when;   /* the runs in which it says anything: of enum cells_when */
+	uint64_t when;   /* traits of the runs that always show the key; 0: those that use it */
 	size_t offset;   /* of a number in struct run_result, or in its struct audit_result */
 	double quantile; /* of latencies, or one of cells.h's numbers */
 	enum operation operation;

@@ -1,63 +1,276 @@
-/* heed.c: what is said, held against what the points have. */
+/* heed.c: each setting, compared with the traits of the runs that inherit it. */
 #include "heed.h"
 
+#include <stdlib.h>
 #include <string.h>
 
-static bool says_all(const struct scenario *scenario)
+#include "../base/sentence.h"
+#include "../engines/engine.h"
+#include "traits.h"
+
+/* What the runs of one scenario make of one key. */
+struct use {
+	bool used;        /* a run uses it, or a key that refers to it with @ */
+	bool ignored;     /* a run ignores a value that asks for something */
+	uint64_t lacking; /* the traits that the closest such run lacks */
+};
+
+struct survey {
+	struct use keys[SCENARIO_KEYS_MAX];
+	bool complete; /* the scenario lists every key */
+	bool has_runs;
+	bool skips;  /* its skip omits a combination */
+	bool random; /* a run draws random numbers */
+};
+
+bool heed_is_complete(const struct scenario *scenario)
 {
-	size_t count;
-	keys_of(KEY_OF_SCENARIO, &count);
-	for (size_t i = 0; i < count; i++) {
-		if (!scenario->axes[i].own)
+	/* The keys of the oldest resolved.ini that can be read; later ones only add to them. */
+	static const char *const names[] = {
+		"engine",         "producers",    "consumers",   "items",       "capacity",
+		"payload",        "exit",         "transport",   "storage",     "poll_interval",
+		"produce_time",   "consume_time", "warmup",      "repetitions", "server",
+		"timeout",        "server_cpu",   "worker_cpus", "duration",    "faults",
+		"fault_interval", "overlap",      "lease",       "resume",      "record",
+		"holders",        "hold_time"
+	};
+	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+		const struct axis *axis = scenario_axis(scenario, names[i]);
+		if (!axis->own && !axis->place.overridden)
 			return false;
 	}
 	return true;
 }
 
-/* Whether some point of ${scenario} has a value of ${key} that it says. Where skip leaves no point
- * nothing is ignored. */
-static bool is_heeded(const struct scenario *scenario, const struct key *key,
-                      const struct matrix *matrix)
+static bool is_random(const struct key *key, const struct key_value *value)
 {
-	const struct axis *said = scenario_values(scenario, key);
-	bool has_points = false;
-	for (size_t i = 0; i < matrix->point_count; i++) {
+	char text[KEYS_TEXT_BYTES];
+	if (key->type == KEY_DISTRIBUTION)
+		return strchr(value->text, '(') != NULL;
+	if (!key->random)
+		return false;
+	keys_print(key, value, text);
+	return strcmp(text, key->fallback) != 0;
+}
+
+static void survey_run(const struct scenario *scenario, const struct factors *said,
+                       struct survey *survey)
+{
+	size_t count;
+	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
+	struct factors settled = *said;
+	matrix_settle(&settled);
+	/* What an engine would use is unknown if this build does not have it. */
+	const uint64_t traits =
+	    engine_of(said->engine)->absent != NULL ? UINT64_MAX : traits_of(&settled);
+	survey->has_runs = true;
+	for (size_t i = 0; i < count; i++) {
+		struct use *use = &survey->keys[i];
 		struct key_value value;
-		if (matrix->points[i].scenario != scenario)
+		struct key_value actual;
+		const uint64_t lacking = keys[i].needs & ~traits;
+		keys_load(&keys[i], said, &value);
+		if (lacking == 0) {
+			use->used = true;
+			for (const struct key *tie = scenario->axes[i].tied_to; tie != NULL;
+			     tie = scenario->axes[tie - keys].tied_to)
+				survey->keys[tie - keys].used = true;
+			survey->random |= is_random(&keys[i], &value);
 			continue;
-		has_points = true;
-		keys_load(key, &matrix->points[i].factors, &value);
-		for (size_t k = 0; k < said->value_count; k++) {
-			if (keys_equal(key, &value, &said->values[k]))
-				return true;
+		}
+		if (use->used || traits_first(lacking) <= traits_first(use->lacking))
+			continue;
+		keys_load(&keys[i], &settled, &actual);
+		if (keys_equal(&keys[i], &value, &actual) && traits_is_idle(&keys[i], &value))
+			continue;
+		use->ignored = true;
+		use->lacking = lacking;
+	}
+}
+
+static void survey_scenario(const struct scenario *scenario, struct survey *survey)
+{
+	struct factors said = { 0 };
+	survey->complete = heed_is_complete(scenario);
+	for (size_t i = 0; i < MATRIX_COMBINATIONS_MAX && matrix_choose(scenario, i, &said); i++) {
+		if (skip_matches(&scenario->skips, &said))
+			survey->skips = true;
+		else
+			survey_run(scenario, &said, survey);
+	}
+}
+
+/* Scenarios that --scenario left out follow the others, and still use the file's settings. */
+static size_t all_scenarios(const struct suite *suite)
+{
+	return suite->scenario_count + suite->unselected_count;
+}
+
+/* Warn about key ${k} as scenario ${first} has it, unless a scenario with that setting uses it. */
+static void warn_of_key(struct warnings *warnings, struct survey *surveys, size_t first, size_t k)
+{
+	size_t count;
+	const struct key *key = &keys_of(KEY_OF_SCENARIO, &count)[k];
+	const struct suite *suite = warnings->suite;
+	const struct place place = suite->scenarios[first].axes[k].place;
+	uint64_t lacking = 0;
+	size_t sharing = 0;
+	bool used = false;
+	for (size_t i = 0; i < all_scenarios(suite); i++) {
+		struct use *use = &surveys[i].keys[k];
+		if (!place_equal(suite->scenarios[i].axes[k].place, place))
+			continue;
+		used |= use->used;
+		sharing++;
+		if (traits_first(use->lacking) > traits_first(lacking))
+			lacking = use->lacking;
+		use->ignored = false; /* one warning for all of them */
+	}
+	if (used)
+		return;
+	char runs[KEYS_SENTENCE_BYTES];
+	char advice[2 * KEYS_SENTENCE_BYTES];
+	traits_describe(key->needs, runs);
+	sentence(advice, sizeof(advice), "It applies only to %s. %s, or remove `%s`.", runs,
+	         traits_remedy(lacking), key->name);
+	warning_print(warnings, place, advice,
+	              "%s is ignored: it does not apply to any run of scenario %s%s", key->name,
+	              suite->scenarios[first].name, sharing > 1 ? " or of any other" : "");
+}
+
+static void warn_of_keys(struct warnings *warnings, struct survey *surveys)
+{
+	size_t count;
+	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
+	for (size_t i = 0; i < warnings->suite->scenario_count; i++) {
+		for (size_t k = 0; k < count; k++) {
+			const struct place place = warnings->suite->scenarios[i].axes[k].place;
+			const bool asked =
+			    place.overridden || (place.line > 0 && !surveys[i].complete);
+			/* heed_points() is stricter about faults. */
+			if (asked && surveys[i].keys[k].ignored && keys[k].type != KEY_FAULTS)
+				warn_of_key(warnings, surveys, i, k);
 		}
 	}
-	return !has_points;
+}
+
+/* Where ${scenario} got ${key}, which is a key of scenarios, skip or expect. */
+static struct place place_in(const struct scenario *scenario, const struct key *key)
+{
+	return key->type == KEY_SKIPS          ? scenario->skips.place
+	       : key->type == KEY_EXPECTATIONS ? scenario->expectations.place
+	                                       : scenario_axis(scenario, key->name)->place;
+}
+
+/* Warn if every scenario replaces the default for ${key} at ${place}. Replacing a setting is the
+ * purpose of --set, and resolved.ini repeats the keys of [suite] in each scenario. */
+static void warn_of_default(struct warnings *warnings, const struct survey *surveys,
+                            const struct key *key, struct place place)
+{
+	const struct suite *suite = warnings->suite;
+	if (place.line == 0)
+		return;
+	for (size_t i = 0; i < all_scenarios(suite); i++) {
+		const struct place own = place_in(&suite->scenarios[i], key);
+		if (own.overridden || surveys[i].complete || place_equal(own, place))
+			return;
+	}
+	warning_print(warnings, place,
+	              "Remove it here, or remove it from the sections that should inherit it.",
+	              "%s is ignored: it is overridden for every scenario", key->name);
+}
+
+static void warn_of_defaults(struct warnings *warnings, const struct survey *surveys)
+{
+	size_t count;
+	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
+	const struct suite *suite = warnings->suite;
+	for (size_t k = 0; k < count; k++) {
+		const struct place shared = suite_place(suite, keys[k].name);
+		warn_of_default(warnings, surveys, &keys[k], shared);
+		if (!place_equal(suite->defaults.keys[k], shared))
+			warn_of_default(warnings, surveys, &keys[k], suite->defaults.keys[k]);
+	}
+	warn_of_default(warnings, surveys, keys_find(KEY_OF_RULES, "skip"), suite->defaults.skip);
+	warn_of_default(warnings, surveys, keys_find(KEY_OF_RULES, "expect"),
+	                suite->defaults.expect);
+}
+
+/* The parser checks a scenario's own skip. This checks the one of [defaults] or --set. */
+static void warn_of_skip(struct warnings *warnings, const struct survey *surveys)
+{
+	const struct suite *suite = warnings->suite;
+	const struct skips *shared = NULL;
+	for (size_t i = 0; i < all_scenarios(suite); i++) {
+		const struct skips *skips = &suite->scenarios[i].skips;
+		if (skips->count == 0 ||
+		    (shared != NULL && !place_equal(skips->place, shared->place)))
+			continue;
+		if (!skips->place.overridden && !place_equal(skips->place, suite->defaults.skip))
+			continue;
+		if (surveys[i].skips)
+			return;
+		shared = skips;
+	}
+	if (shared != NULL)
+		warning_print(warnings, shared->place,
+		              "Name values that the scenarios have, or remove `skip`.",
+		              "skip is ignored: it matches no point");
+}
+
+static void warn_of_seed(struct warnings *warnings, const struct survey *surveys)
+{
+	const struct suite *suite = warnings->suite;
+	const struct place place = suite_place(suite, "seed");
+	if ((place.line == 0 && !place.overridden) || suite->settings.order == ORDER_RANDOM)
+		return;
+	for (size_t i = 0; i < (place.overridden ? suite->scenario_count : all_scenarios(suite));
+	     i++) {
+		if (surveys[i].random || !surveys[i].has_runs ||
+		    (surveys[i].complete && !place.overridden))
+			return;
+	}
+	warning_print(warnings, place,
+	              "It applies only to distributions such as `exp(1 ms)`, `arrival = poisson`, "
+	              "`faults` and other random choices. Use one of them, or remove `seed`.",
+	              "seed is ignored: nothing in the suite is chosen at random");
+}
+
+/* A quick run shortens what the file says; a longer --set contradicts it. */
+static void warn_of_quick(struct warnings *warnings)
+{
+	size_t count;
+	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
+	for (size_t k = 0; k < count; k++) {
+		const struct axis *axis = &warnings->suite->scenarios[0].axes[k];
+		if (axis->place.overridden && axis->shortened)
+			warning_print(warnings, axis->place,
+			              "Remove `--quick` (or `quick = yes`) to use the given value.",
+			              "%s is ignored: a quick run lowers it", keys[k].name);
+	}
 }
 
 size_t heed_warn(const struct suite *suite, const struct matrix *matrix, FILE *out)
 {
-	size_t count;
-	size_t lines = 0;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
-	for (const char *at = suite->remarks; at != NULL && *at != '\0'; lines++)
+	struct warnings warnings = { suite, out, 0 };
+	for (const char *at = suite->remarks; at != NULL && *at != '\0'; warnings.count++)
 		at = strchr(at, '\n') + 1;
 	if (suite->remarks != NULL)
 		fputs(suite->remarks, out);
-	for (size_t i = 0; i < suite->scenario_count; i++) {
-		const struct scenario *scenario = &suite->scenarios[i];
-		for (size_t k = 0; k < count && !says_all(scenario); k++) {
-			const struct place *place = &scenario->axes[k].place;
-			if (!scenario->axes[k].own || place->line == 0 ||
-			    is_heeded(scenario, &keys[k], matrix))
-				continue;
-			fprintf(out,
-			        "%s:%zu: warning: %s is ignored: it does not apply to any run of "
-			        "scenario %s\n",
-			        place->file != NULL ? place->file : suite->file, place->line,
-			        keys[k].name, scenario->name);
-			lines++;
-		}
+	struct survey *surveys = calloc(all_scenarios(suite), sizeof(*surveys));
+	if (surveys == NULL) {
+		warning_print(&warnings, (struct place){ 0 }, "Free some memory and try again.",
+		              "out of memory: cannot check for ignored keys");
+		return warnings.count;
 	}
-	return lines;
+	for (size_t i = 0; i < all_scenarios(suite); i++)
+		survey_scenario(&suite->scenarios[i], &surveys[i]);
+	warn_of_quick(&warnings);
+	warn_of_seed(&warnings, surveys);
+	warn_of_defaults(&warnings, surveys);
+	warn_of_skip(&warnings, surveys);
+	warn_of_keys(&warnings, surveys);
+	free(surveys);
+	heed_points(&warnings, matrix);
+	return warnings.count;
 }

@@ -1,20 +1,26 @@
-/* heed.h: what a scenario says and may not mean: keys that none of its runs heeds, numbers that
- * look like others. */
+/* heed.h: warnings about settings that have no effect, and about points that can never run. */
 #ifndef PERF_HEED_H
 #define PERF_HEED_H
 
 #include <stdio.h>
 
 #include "matrix.h"
+#include "warning.h"
 
 /**
  * heed_warn(suite, matrix, out):
- * Print the remarks of ${suite}, and a line, with file:line, for each key that a scenario of
- * ${suite} says itself and that none of its points in ${matrix} has as said: matrix_settle() has
- * seen that such runs ignore it. What comes from [defaults], or from a scenario that is extended,
- * is there for others too; and who says every key, as resolved.ini does, means none of them.
- * Returns how many lines.
+ * Print the remarks of ${suite}, a warning for each setting that no run uses, and those of
+ * heed_points(). A setting is one line of a file or one --set; it is used if it applies to at least
+ * one point of a scenario that has or inherits it. A scenario that lists every key, as resolved.ini
+ * does, asks for none of them in particular. Returns the number of warnings.
  */
 size_t heed_warn(const struct suite *suite, const struct matrix *matrix, FILE *out);
+
+/* Whether ${scenario} lists every key itself, as those in resolved.ini do. */
+bool heed_is_complete(const struct scenario *scenario);
+
+/* Warn about each scenario with a point that cannot run, or that would pass without the faults or
+ * the encryption that it asks for, even if other points get them. */
+void heed_points(struct warnings *warnings, const struct matrix *matrix);
 
 #endif

@@ -71,7 +71,7 @@ static int merge_text(const struct merger *merger, const char *file, const char 
 	struct ini_error error;
 	int failure = ini_parse_keys(text, length, &ini, &error);
 	if (failure == EINVAL) {
-		*merger->place = (struct place){ file, error.line };
+		*merger->place = (struct place){ .file = file, .line = error.line };
 		return sentence(merger->wrong, KEYS_SENTENCE_BYTES, "%s", error.text);
 	}
 	for (size_t i = 0; failure == 0 && i < ini->sections[0].key_count; i++) {

@@ -109,6 +109,17 @@ struct key {
 	bool default_unsaid; /* charts say nothing of the fallback, as if there were no such key */
 	bool later; /* than the first release, whose points have its fallback and keep their
 	               identity */
+	/* Where it applies, as sets of the traits in traits.h. A run that lacks a needed trait
+	 * ignores the key: the value is reset (a later key to its fallback, others to their idle
+	 * value or 0), its cell is empty, and a setting that no run uses draws a warning. */
+	uint64_t needs;
+	uint64_t refused_without; /* a run that lacks one of these refuses all but the idle value */
+	/* Released point_ids include some ignored values, which must therefore not be reset: */
+	uint64_t kept_without; /* needed traits whose absence does not reset the value */
+	uint64_t kept_in;      /* traits that prevent a reset */
+	const char *idle;      /* the value that describes a run which ignores the key, and so needs
+	                        * no warning; NULL: the fallback if that is 0 or none */
+	bool random;           /* a value other than the fallback makes a run depend on the seed */
 };
 
 /* A value of some key: its number, or its text, by the key's type. */

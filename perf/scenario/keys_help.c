@@ -5,7 +5,9 @@
 #include <string.h>
 
 #include "../base/paragraph.h"
+#include "../base/sentence.h"
 #include "range.h"
+#include "traits.h"
 
 enum { HELP_INDENT = 6 };
 
@@ -100,6 +102,17 @@ static bool defaults_to_suite(const struct key *key)
 	return key->section == KEY_OF_SCENARIO && keys_find(KEY_OF_SUITE, key->name) != NULL;
 }
 
+/* The sentence on where ${key} applies, after a space; empty if it applies everywhere. */
+static const char *applies(const struct key *key, char text[KEYS_SENTENCE_BYTES])
+{
+	char runs[KEYS_SENTENCE_BYTES];
+	if (key->needs == 0)
+		return "";
+	traits_describe(key->needs, runs);
+	sentence(text, KEYS_SENTENCE_BYTES, " Applies to %s.", runs);
+	return text;
+}
+
 static void help_key(const struct key *key, FILE *out)
 {
 	char takes[KEYS_SENTENCE_BYTES];
@@ -110,7 +123,7 @@ static void help_key(const struct key *key, FILE *out)
 	         defaults_to_suite(key) ? "the value in [suite]" : key->fallback);
 	fprintf(out, "  %s\n", key->name);
 	paragraph_print(out, "", HELP_INDENT, "%s", line);
-	paragraph_print(out, "", HELP_INDENT, "%s", key->help);
+	paragraph_print(out, "", HELP_INDENT, "%s%s", key->help, applies(key, takes));
 }
 
 /* The type and range of ${key}, as a cell of a Markdown table. */
@@ -148,6 +161,7 @@ static void markdown_values(const struct key *key, FILE *out)
 
 static void markdown_key(const struct key *key, FILE *out)
 {
+	char text[KEYS_SENTENCE_BYTES];
 	fprintf(out, "| `%s` | ", key->name);
 	markdown_values(key, out);
 	if (defaults_to_suite(key))
@@ -156,7 +170,8 @@ static void markdown_key(const struct key *key, FILE *out)
 		fputs(" | not set", out);
 	else
 		fprintf(out, " | `%s`", key->fallback);
-	fprintf(out, " | %s | %s |\n", key->sweepable ? "yes" : "no", key->help);
+	fprintf(out, " | %s | %s%s |\n", key->sweepable ? "yes" : "no", key->help,
+	        applies(key, text));
 }
 
 /* How the list of keys is printed: for a terminal or as Markdown. */

@@ -6,6 +6,7 @@
 #include "../../sim/actor.h"
 #include "../engines/engine.h"
 #include "../base/units.h"
+#include "traits.h"
 #include "workload.h"
 
 static const char *const orders[] = { "interleaved", "sequential", "random", NULL };
@@ -32,6 +33,8 @@ static const char *const arrivals[] = { "constant", "poisson", NULL };
 #define RATE(low, high)  .type = KEY_RATE, .minimum = (low), .maximum = (high)
 #define PERCENT(high)    .type = KEY_PERCENT, .maximum = (high)*UNITS_PPM_PER_PERCENT
 #define WORD(list)       .type = KEY_WORD, .words = (list)
+/* For a key whose value was released as part of the point_id even where it does not apply. */
+#define UNSETTLED(traits) .needs = (traits), .kept_without = (traits)
 
 static const struct key suite_keys[] = {
 	{ "schema", SUITE(schema), COUNT(1, 1), .fallback = "1",
@@ -78,49 +81,56 @@ static const struct key scenario_keys[] = {
 	  .help = "The implementation to measure: dmonitor (`monitor`), another system or a "
 	          "baseline. `performance_test help engines` describes them." },
 	{ "producers", SCENARIO(producers), COUNT(1, 1024), .sweepable = true, .fallback = "1",
-	  .factor = FACTOR_WORKERS, .title = "p=%", .heading = "PxC",
+	  .factor = FACTOR_WORKERS, .title = "p=%", .heading = "PxC", .needs = TRAIT(BUFFER),
 	  .help = "Number of processes that put items into the buffer." },
 	{ "consumers", SCENARIO(consumers), COUNT(1, 1024), .sweepable = true, .fallback = "1",
-	  .factor = FACTOR_WORKERS, .title = "c=%",
+	  .factor = FACTOR_WORKERS, .title = "c=%", .needs = TRAIT(BUFFER),
 	  .help = "Number of processes that get items from the buffer. The items are divided among "
 	          "them as evenly as possible." },
 	{ "items", SCENARIO(items), COUNT(1, 10000000), .sweepable = true, .fallback = "100",
-	  .factor = FACTOR_ITEMS, .label = "% items",
-	  .help = "Number of items that each producer puts in the measured phase. Ignored if "
-	          "`duration` is set." },
+	  .factor = FACTOR_ITEMS, .label = "% items", .needs = TRAIT(LOAD) | TRAIT(COUNTED),
+	  .kept_in = TRAIT(FAULT_RUN),
+	  .help = "Number of items that each producer puts in the measured phase." },
 	{ "capacity", SCENARIO(capacity), COUNT(1, BOUNDED_BUFFER_CAPACITY_MAX), .sweepable = true,
 	  .fallback = "10", .factor = FACTOR_CAPACITY, .title = "capacity %", .heading = "cap",
+	  .needs = TRAIT(BUFFER) | TRAIT(AUDITED), .kept_without = TRAIT(AUDITED),
 	  .help = "Number of items that the buffer can hold." },
 	{ "payload", SCENARIO(payload_bytes),
 	  SIZE(sizeof(struct item), BOUNDED_BUFFER_ITEM_BYTES_MAX), .sweepable = true,
 	  .fallback = "64 B", .factor = FACTOR_PAYLOAD, .title = "%", .heading = "bytes",
-	  .help = "Size of one item." },
+	  .needs = TRAIT(BUFFER), .help = "Size of one item." },
 	{ "exit", SCENARIO(exit_mode), WORD(exits), .sweepable = true, .fallback = "async",
-	  .factor = FACTOR_EXIT, .label = "% exit",
+	  .factor = FACTOR_EXIT, .label = "% exit", .needs = TRAIT(EXITS), .idle = "confirmed",
 	  .help =
 	      "Whether a worker that exits a monitor waits for the server's reply (`confirmed`) or "
 	      "continues at once (`async`). Engines that have no asynchronous exit always wait." },
 	{ "transport", SCENARIO(transport), WORD(transports), .sweepable = true, .fallback = "tcp",
 	  .factor = FACTOR_TRANSPORT,
+	  .needs = TRAIT(SERVER) | TRAIT(SPAWNED) | TRAIT(IPC) | TRAIT(UNENCRYPTED),
+	  .kept_without = TRAIT(SERVER) | TRAIT(SPAWNED), .idle = "tcp",
 	  .help = "How workers connect to a server that the harness starts on this machine: by TCP "
 	          "(`tcp`) or by a Unix domain socket (`ipc`)." },
 	{ "link", SCENARIO(link), WORD(links), .sweepable = true, .fallback = "plain",
 	  .later = true, .factor = FACTOR_TRANSPORT, .default_unsaid = true,
+	  .needs = TRAIT(DMONITOR), .idle = "plain",
 	  .help = "Connection type of the dmonitor engines: plain sockets (`plain`), libzmq "
 	          "sockets (`zeromq`), or libzmq sockets with CURVE encryption (`curve`, which "
 	          "always uses TCP)." },
 	{ "lend", SCENARIO(lend), WORD(lends), .sweepable = true, .fallback = "no", .later = true,
-	  .factor = FACTOR_LEND, .title = "lend=%", .default_unsaid = true,
+	  .factor = FACTOR_LEND, .title = "lend=%", .default_unsaid = true, .needs = TRAIT(LENDS),
+	  .idle = "no",
 	  .help =
 	      "`yes` enables lending (client-side lock caching): after an exit, a worker keeps the "
-	      "monitor until another worker requests it. Applies only to the engine `monitor`." },
+	      "monitor until another worker requests it." },
 	{ "tenure", SCENARIO(tenure_ns), TIME(0, DMONITOR_NS_PER_S), .multiple = 1000,
 	  .sweepable = true, .fallback = "100 us", .later = true, .factor = FACTOR_TENURE,
 	  .title = "tenure %", .heading = "tenure",
+	  .needs = TRAIT(LENDS) | TRAIT(SPAWNED) | TRAIT(LENT), .kept_without = TRAIT(SPAWNED),
 	  .help = "With `lend = yes`: how long a worker may continue to use a lent monitor while "
 	          "other workers are waiting for it." },
 	{ "storage", SCENARIO(storage), WORD(storages), .sweepable = true,
 	  .fallback = "shared_memory", .factor = FACTOR_STORAGE,
+	  .needs = TRAIT(BUFFER) | TRAIT(STORES),
 	  .help = "Where the buffer stores its items: in this machine's shared memory "
 	          "(`shared_memory`) or in the monitor's variables on the server (`variables`). "
 	          "Variables hold at most 16,383 items and at most 1 MiB minus 30 bytes in total; "
@@ -131,11 +141,14 @@ static const struct key scenario_keys[] = {
 	          "`storage = variables` and cannot be used with a `duration`." },
 	{ "durability", SCENARIO(durability), WORD(durabilities), .sweepable = true,
 	  .fallback = "default", .factor = FACTOR_DURABILITY, .default_unsaid = true,
+	  .needs = TRAIT(DURABLE) | TRAIT(SETS_DURABILITY), .kept_without = TRAIT(SETS_DURABILITY),
+	  .idle = "default",
 	  .help =
 	      "Persistence settings of other systems' servers. `default` uses each system's "
 	      "default settings. `relaxed` keeps all data in memory and syncs nothing to disk." },
 	{ "journal", SCENARIO(journal), WORD(journals), .sweepable = true, .fallback = "none",
 	  .later = true, .factor = FACTOR_DURABILITY, .title = "journal=%", .default_unsaid = true,
+	  .needs = TRAIT(DMONITOR) | TRAIT(SPAWNED),
 	  .help =
 	      "Persistence of the dmonitor server that the harness starts. `none`: state is kept "
 	      "in memory only. `process`: state survives a server crash; `faults = server` selects "
@@ -144,28 +157,30 @@ static const struct key scenario_keys[] = {
 	{ "poll_interval", SCENARIO(poll_interval_ns),
 	  TIME(DMONITOR_NS_PER_MS, 60 * DMONITOR_NS_PER_S), .multiple = DMONITOR_NS_PER_MS,
 	  .sweepable = true, .fallback = "100 ms", .factor = FACTOR_POLL, .title = "every %",
-	  .heading = "poll",
-	  .help = "Time between two requests of an engine that polls, such as `monitor-poll`. "
-	          "Other engines ignore this key." },
+	  .heading = "poll", .needs = TRAIT(POLLS) | TRAIT(POLLS_HERE),
+	  .kept_without = TRAIT(POLLS_HERE),
+	  .help = "Time between two requests of an engine that polls." },
 	{ "produce_time", SCENARIO(produce_time), .type = KEY_DISTRIBUTION, .sweepable = true,
-	  .fallback = "0",
+	  .fallback = "0", .needs = TRAIT(BUFFER) | TRAIT(CLOSED), .kept_in = TRAIT(KILLS),
 	  .help = "Time that a producer spends on simulated work before each put." },
 	{ "consume_time", SCENARIO(consume_time), .type = KEY_DISTRIBUTION, .sweepable = true,
-	  .fallback = "0",
+	  .fallback = "0", .needs = TRAIT(BUFFER), .kept_in = TRAIT(KILLS),
 	  .help = "Time that a consumer spends on simulated work after each get." },
 	{ "warmup", SCENARIO(warmup), COUNT(0, 10000000), .sweepable = true, .fallback = "0",
+	  .needs = TRAIT(LOAD) | TRAIT(COUNTED), .kept_in = TRAIT(FAULT_RUN),
 	  .help = "Number of items that each producer puts in an unmeasured warm-up phase. After "
-	          "the warm-up, all workers start the measured phase together. Ignored if "
-	          "`duration` is set." },
+	          "the warm-up, all workers start the measured phase together." },
 	{ "prefill", SCENARIO(prefill), WORD(prefills), .sweepable = true, .fallback = "none",
+	  .needs = TRAIT(LOAD) | TRAIT(COUNTED) | TRAIT(ROOMY), .kept_without = TRAIT(ROOMY),
+	  .kept_in = TRAIT(FAULT_RUN),
 	  .help =
 	      "`half` fills the buffer to half its capacity before the measured phase and empties "
 	      "it afterwards, so that workers rarely wait for free space or for items. The extra "
-	      "items are audited but count in no metric. Ignored if `duration` is set." },
+	      "items are audited but count in no metric." },
 	{ "repetitions", SCENARIO(repetitions), COUNT(1, 1000), .not_factor = true, .fallback = "3",
 	  .help = "Number of runs of each point. A confidence interval needs at least 6 runs." },
 	{ "max_repetitions", SCENARIO(max_repetitions), COUNT(0, 1000), .not_factor = true,
-	  .fallback = "0",
+	  .fallback = "0", UNSETTLED(TRAIT(TARGET)),
 	  .help = "Maximum number of runs of a point that misses its `ci_target`. The value must "
 	          "be at least `repetitions`, or 0 for no extra runs." },
 	{ "ci_target", SCENARIO(ci_target_ppm), PERCENT(100), .not_factor = true, .fallback = "0",
@@ -177,56 +192,66 @@ static const struct key scenario_keys[] = {
 	  .fallback = "0",
 	  .help = "Idle time before each run, except the first run of the suite." },
 	{ "server", SCENARIO(server), .type = KEY_SERVER, .fallback = KEYS_SPAWN,
+	  .needs = TRAIT(SERVER), .idle = KEYS_SPAWN,
 	  .help =
 	      "`spawn` starts a new server for each run. An endpoint selects a server that is "
 	      "already running; the results then omit the server's CPU time and message counts." },
 	{ "timeout", SCENARIO(timeout_ns), TIME(DMONITOR_NS_PER_S, 86400 * DMONITOR_NS_PER_S),
-	  .not_factor = true, .fallback = "5 min",
+	  .not_factor = true, .fallback = "5 min", UNSETTLED(TRAIT(LOAD) | TRAIT(NO_FAULT_RUN)),
 	  .help = "A run fails if it takes longer than this, including start-up and warm-up. For a "
 	          "run with a measured window, the limit is extended by `warmup_time`, `duration` "
 	          "and `drain`. A run with faults applies its own time limits instead." },
 	{ "server_cpu", SCENARIO(server_cpu), .type = KEY_CPUS, .fallback = KEYS_ANY_CPU,
+	  .needs = TRAIT(SERVER) | TRAIT(SPAWNED), .idle = KEYS_ANY_CPU,
 	  .help = "CPUs on which a server that the harness starts may run." },
 	{ "worker_cpus", SCENARIO(worker_cpus), .type = KEY_CPUS, .fallback = KEYS_ANY_CPU,
+	  UNSETTLED(TRAIT(LOAD)), .idle = KEYS_ANY_CPU,
 	  .help = "CPUs on which the workers may run. All workers share the same set." },
 	{ "duration", SCENARIO(duration_ns), TIME(0, 86400 * DMONITOR_NS_PER_S), .sweepable = true,
-	  .fallback = "0",
+	  .fallback = "0", .needs = TRAIT(LOAD),
 	  .help = "How long the workers run; 0 means until all items have been consumed. A run "
 	          "with a duration ignores `items`, `warmup` and `prefill`. If `faults`, `holders` "
 	          "or `record` is also set, the run is a run with faults, which supports only the "
 	          "workload `producer_consumer`. Otherwise, the run has a measured window of this "
 	          "length, preceded by `warmup_time` and followed by `drain`." },
 	{ "faults", SCENARIO(faults), .type = KEY_FAULTS, .sweepable = true, .fallback = "none",
-	  .factor = FACTOR_FAULTS, .label = "%",
+	  .factor = FACTOR_FAULTS, .label = "%", UNSETTLED(TRAIT(LOAD) | TRAIT(TIMED)),
+	  .random = true,
 	  .help =
 	      "Kinds of fault to inject during a run with a `duration`. Each fault hits a randomly "
 	      "chosen worker, or the server. `performance_test help faults` lists the kinds." },
 	{ "fault_interval", SCENARIO(fault_interval_ns),
 	  TIME(DMONITOR_NS_PER_MS, 3600 * DMONITOR_NS_PER_S), .sweepable = true,
-	  .fallback = "100 ms", .help = "Mean time between two faults." },
+	  .fallback = "100 ms", UNSETTLED(TRAIT(LOAD) | TRAIT(TIMED) | TRAIT(INJECTS)),
+	  .help = "Mean time between two faults." },
 	{ "overlap", SCENARIO(overlap), WORD(overlaps), .sweepable = true, .fallback = "yes",
+	  UNSETTLED(TRAIT(LOAD) | TRAIT(TIMED) | TRAIT(INJECTS)),
 	  .help = "Whether a fault may be injected while an earlier fault is still in effect." },
 	{ "lease", SCENARIO(lease_ns), TIME(200 * DMONITOR_NS_PER_MS, 3600 * DMONITOR_NS_PER_S),
 	  .multiple = DMONITOR_NS_PER_MS, .sweepable = true, .fallback = "5 s",
+	  UNSETTLED(TRAIT(LEASED)),
 	  .help = "Lease of each worker's session: the session expires if the server receives "
 	          "nothing from the worker for this time." },
 	{ "resume", SCENARIO(resume_ns), TIME(DMONITOR_NS_PER_MS, 60 * DMONITOR_NS_PER_S),
 	  .multiple = DMONITOR_NS_PER_MS, .sweepable = true, .fallback = "50 ms",
+	  UNSETTLED(TRAIT(DMONITOR) | TRAIT(SPAWNED)),
 	  .help = "Reconnect grace period of a server that the harness starts: the time that a "
 	          "disconnected worker has to reconnect before its session is closed. In a run "
 	          "without faults, holders or a record, the value 50 ms selects the server's "
 	          "default release rules instead." },
 	{ "record", SCENARIO(record), WORD(records), .sweepable = true, .fallback = "no",
+	  UNSETTLED(TRAIT(DMONITOR) | TRAIT(SPAWNED)), .idle = "no",
 	  .help = "`yes` makes the server that the harness starts record every event, and "
 	          "the workers on this machine record their calls. The run fails if "
 	          "`monitor_check` finds a rule violation in the records. Recording needs about 3 "
 	          "kB of disk space per operation." },
 	{ "holders", SCENARIO(holders), COUNT(0, 1024), .sweepable = true, .fallback = "0",
+	  UNSETTLED(TRAIT(LOAD) | TRAIT(TIMED)),
 	  .help = "Number of additional processes in a run with a `duration`. Each one repeatedly "
 	          "holds the monitor for `hold_time`, signals the buffer's conditions to cause "
 	          "spurious wakeups, exits, and pauses for `hold_time`." },
 	{ "hold_time", SCENARIO(hold_time), .type = KEY_DISTRIBUTION, .sweepable = true,
-	  .fallback = "1 ms",
+	  .fallback = "1 ms", UNSETTLED(TRAIT(LOAD) | TRAIT(TIMED) | TRAIT(HOLDERS)),
 	  .help = "How long each of the `holders` holds the monitor, and how long it pauses "
 	          "afterwards." },
 	{ "workload", SCENARIO(workload), WORD(workload_names), .sweepable = true,
@@ -239,63 +264,65 @@ static const struct key scenario_keys[] = {
 	          "and `stopped_holder` kill the owner, kill a waiter or stop the owner, and "
 	          "measure the time until another process makes progress." },
 	{ "processes", SCENARIO(processes), COUNT(1, 1024), .sweepable = true, .fallback = "2",
-	  .factor = FACTOR_WORKERS,
+	  .factor = FACTOR_WORKERS, .needs = TRAIT(PROCESSES),
 	  .help =
 	      "In the workloads `lock` and `mixed`: the number of processes that enter and exit. "
 	      "In `ping_pong`: the number of processes, which must be even. In `broadcast`: the "
 	      "number of waiters; each monitor also has one process that broadcasts." },
 	{ "monitors", SCENARIO(monitors), COUNT(1, 65536), .sweepable = true, .fallback = "1",
-	  .factor = FACTOR_MONITORS, .label = "% monitors",
+	  .factor = FACTOR_MONITORS, .label = "% monitors", .needs = TRAIT(LOAD) | TRAIT(TIMED),
+	  .kept_without = TRAIT(TIMED), .refused_without = TRAIT(TIMED), .idle = "1",
 	  .help =
 	      "Number of monitors; more than one requires a measured window (see `duration`). The "
 	      "processes are distributed among the monitors. If the workload `lock` has more "
 	      "monitors than processes, each process cycles through its own share of them." },
 	{ "hold", SCENARIO(hold), .type = KEY_DISTRIBUTION, .sweepable = true, .fallback = "0",
-	  .factor = FACTOR_HOLD, .label = "hold %",
+	  .factor = FACTOR_HOLD, .label = "hold %", .needs = TRAIT(HOLDS),
 	  .help = "In the workloads `lock` and `mixed`: how long a process holds the monitor each "
 	          "time it enters. In `ping_pong`: how long a process holds the monitor before it "
 	          "wakes its partner." },
 	{ "think", SCENARIO(think), .type = KEY_DISTRIBUTION, .sweepable = true, .fallback = "0",
-	  .factor = FACTOR_THINK, .label = "think %",
+	  .factor = FACTOR_THINK, .label = "think %", .needs = TRAIT(THINKS) | TRAIT(CLOSED),
 	  .help = "In the workloads `lock`, `mixed` and `broadcast` with `mode = closed`: how long "
 	          "a process pauses before each enter. Producers and consumers use `produce_time` "
 	          "and `consume_time` instead." },
 	{ "kills", SCENARIO(kills), COUNT(1, 1000), .sweepable = true, .fallback = "3",
+	  .needs = TRAIT(KILLS),
 	  .help = "In the workloads `killed_holder`, `killed_waiter` and `stopped_holder`: the "
 	          "number of processes that a run kills or stops, one after another." },
 	{ "mode", SCENARIO(mode), WORD(modes), .sweepable = true, .fallback = "closed",
-	  .factor = FACTOR_MODE,
+	  .factor = FACTOR_MODE, .needs = TRAIT(LOAD) | TRAIT(TIMED),
+	  .refused_without = TRAIT(TIMED), .idle = "closed",
 	  .help = "`closed` (closed loop): each worker starts its next operation when its previous "
 	          "operation completes. `open` (open loop): operations arrive at `rate`, whether "
 	          "or not earlier operations have completed, and response times are measured from "
 	          "the scheduled arrival. `open` requires a `duration`." },
 	{ "arrival", SCENARIO(arrival), WORD(arrivals), .sweepable = true, .fallback = "constant",
-	  .factor = FACTOR_MODE,
+	  .factor = FACTOR_MODE, .needs = TRAIT(LOAD) | TRAIT(OPEN), .random = true,
 	  .help = "With `mode = open`: whether operations arrive at equal intervals (`constant`) "
 	          "or at independent random times (`poisson`)." },
 	{ "rate", SCENARIO(rate), RATE(1, 10000000), .sweepable = true, .fallback = "100/s",
-	  .factor = FACTOR_RATE, .title = "%",
+	  .factor = FACTOR_RATE, .title = "%", .needs = TRAIT(LOAD) | TRAIT(OPEN),
 	  .help = "With `mode = open`: the total number of arrivals per second over all producers, "
 	          "lock processes and broadcasters." },
 	{ "max_lag", SCENARIO(max_lag_ns), TIME(DMONITOR_NS_PER_MS, 86400 * DMONITOR_NS_PER_S),
-	  .sweepable = true, .fallback = "10 s",
+	  .sweepable = true, .fallback = "10 s", .needs = TRAIT(LOAD) | TRAIT(OPEN),
 	  .help = "With `mode = open`: an operation that would start more than this time after its "
 	          "scheduled arrival is skipped and counted in `ops_skipped`." },
 	{ "warmup_time", SCENARIO(warmup_ns), TIME(0, 3600 * DMONITOR_NS_PER_S), .sweepable = true,
-	  .fallback = "1 s",
+	  .fallback = "1 s", .needs = TRAIT(LOAD) | TRAIT(TIMED) | TRAIT(WINDOW), .idle = "0",
 	  .help =
 	      "Length of the unmeasured warm-up before the measured window (see `duration`). The "
 	      "warm-up applies the same load; afterwards, all workers start the window together." },
 	{ "drain", SCENARIO(drain_ns), TIME(0, 3600 * DMONITOR_NS_PER_S), .sweepable = true,
-	  .fallback = "2 s",
+	  .fallback = "2 s", .needs = TRAIT(LOAD) | TRAIT(TIMED) | TRAIT(WINDOW), .idle = "0",
 	  .help = "How long operations that started in the measured window (see `duration`) may "
 	          "continue after the window ends. An operation that takes longer is counted in "
 	          "`ops_unfinished`, and its age at that moment is used as its latency." },
 	{ "interval", SCENARIO(interval_ns), TIME(DMONITOR_NS_PER_MS, 3600 * DMONITOR_NS_PER_S),
-	  .not_factor = true, .fallback = "100 ms",
-	  .help =
-	      "The time that one row of `timeseries.csv` covers, in a run with a "
-	      "`duration`. A run with faults doubles it until there are at most 4,096 intervals." },
+	  .not_factor = true, .fallback = "100 ms", .needs = TRAIT(LOAD) | TRAIT(TIMED),
+	  .help = "The time that one row of `timeseries.csv` covers. A run with faults doubles it "
+	          "until there are at most 4,096 intervals." },
 };
 
 static const struct key rule_keys[] = {

@@ -12,10 +12,8 @@
 #include "../base/digest.h"
 #include "../engines/engine.h"
 #include "../base/sentence.h"
+#include "traits.h"
 #include "workload.h"
-
-/* As the server has it, unless it is told otherwise. */
-#define TENURE_NS INT64_C(100000)
 
 static void identify(struct point *point)
 {
@@ -44,43 +42,28 @@ static bool kills_server(const struct factors *factors)
 	       (faults >> FAULT_SERVER & 1) != 0;
 }
 
-void matrix_settle(struct factors *factors)
+static bool is_ipc(const char *endpoint)
 {
-	const struct engine *engine = engine_of(factors->engine);
-	workload_settle(factors);
-	if (!engine->polls)
-		factors->poll_interval_ns = 0;
-	if (!engine->exits)
-		factors->exit_mode = EXIT_CONFIRMED;
-	if (!engine->durable)
-		factors->durability = DURABILITY_DEFAULT;
-	if (engine->tcp_only)
-		factors->transport = TRANSPORT_TCP;
-	if (!engine->stores)
-		factors->storage = BOUNDED_BUFFER_SHARED_MEMORY;
-	if (!engine->links)
-		factors->link = LINK_PLAIN;
-	if (!engine->links || strcmp(factors->server, KEYS_SPAWN) != 0)
-		factors->journal = JOURNAL_NONE;
-	else if (factors->journal == JOURNAL_NONE && kills_server(factors))
-		factors->journal = JOURNAL_PROCESS;
-	if (factors->link == LINK_CURVE)
-		factors->transport = TRANSPORT_TCP;
-	if (!engine->lends)
-		factors->lend = LEND_NO;
-	if (factors->lend == LEND_NO)
-		factors->tenure_ns = TENURE_NS;
-	if (!engine->needs_server || strcmp(factors->server, KEYS_SPAWN) != 0)
-		strcpy(factors->server_cpu, KEYS_ANY_CPU);
-	if (!engine->needs_server)
-		strcpy(factors->server, KEYS_SPAWN);
-	if (strcmp(factors->server, KEYS_SPAWN) != 0)
-		factors->transport = factors->server[0] == 'i' ? TRANSPORT_IPC : TRANSPORT_TCP;
+	return strncmp(endpoint, "ipc:", strlen("ipc:")) == 0 ||
+	       strstr(endpoint, "+ipc://") != NULL;
 }
 
-/* Choose the combination ${number} of ${scenario}'s axes, the last key turning fastest. Returns
- * what is left of ${number}: 0 unless there are fewer combinations. */
-static size_t choose(const struct scenario *scenario, size_t number, struct factors *factors)
+void matrix_settle(struct factors *factors)
+{
+	const uint64_t traits = traits_of(factors);
+	traits_settle(factors);
+	/* These values follow from other keys. */
+	if (traits & TRAIT(KILLS))
+		factors->processes = 2; /* the victim and the survivor */
+	if ((traits & TRAIT(SERVER)) && !(traits & TRAIT(SPAWNED)))
+		factors->transport = is_ipc(factors->server) ? TRANSPORT_IPC : TRANSPORT_TCP;
+	if (factors->journal == JOURNAL_NONE && kills_server(factors) &&
+	    traits_apply(keys_find(KEY_OF_SCENARIO, "journal"), factors))
+		factors->journal = JOURNAL_PROCESS;
+}
+
+/* The last key turns fastest. */
+bool matrix_choose(const struct scenario *scenario, size_t number, struct factors *factors)
 {
 	size_t count;
 	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
@@ -95,7 +78,7 @@ static size_t choose(const struct scenario *scenario, size_t number, struct fact
 		const struct axis *values = scenario_values(scenario, &keys[i]);
 		keys_store(&keys[i], &values->values[chosen[values - scenario->axes]], factors);
 	}
-	return number;
+	return number == 0;
 }
 
 static bool has_point(const struct matrix *matrix, const struct point *point)
@@ -131,7 +114,7 @@ static int check_storage(const struct point *point, char wrong[KEYS_SENTENCE_BYT
 	                                          (enum bounded_buffer_storage)factors->storage);
 	if (factors->storage == BOUNDED_BUFFER_SHARED_MEMORY)
 		return 0;
-	if (!engine->stores || (size_t)factors->capacity <= most)
+	if (!(engine->traits & ENGINE_STORES) || (size_t)factors->capacity <= most)
 		return 0;
 	struct key_value payload = { .number = factors->payload_bytes };
 	char size[KEYS_TEXT_BYTES];
@@ -155,7 +138,7 @@ static int check_workers(const struct point *point, char wrong[KEYS_SENTENCE_BYT
 		reason = "a run with a duration cannot use remote workers";
 	else if (!engine_of(factors->engine)->needs_server)
 		reason = "this engine has no server for remote workers to connect to";
-	else if (!engine_of(factors->engine)->stores)
+	else if (!(engine_of(factors->engine)->traits & ENGINE_STORES))
 		reason = "only the engines monitor and monitor-poll support remote workers";
 	else if (factors->storage != BOUNDED_BUFFER_VARIABLES)
 		reason = "remote workers cannot use shared memory; set storage = variables";
@@ -194,9 +177,7 @@ static int check_repetitions(const struct point *point, char wrong[KEYS_SENTENCE
 static void tell_line(const struct suite *suite, const struct scenario *scenario, const char *name,
                       char error[SUITE_ERROR_BYTES])
 {
-	size_t count;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
-	struct place place = scenario->axes[keys_find(KEY_OF_SCENARIO, name) - keys].place;
+	struct place place = scenario_axis(scenario, name)->place;
 	const char *file = place.file != NULL ? place.file : suite->file;
 	if (place.line > 0)
 		snprintf(error, SUITE_ERROR_BYTES, "%s:%zu: ", file, place.line);
@@ -211,7 +192,7 @@ static int add_points(const struct suite *suite, const struct scenario *scenario
 	for (size_t number = 0;; number++) {
 		struct point point = { .scenario = scenario };
 		char wrong[KEYS_SENTENCE_BYTES];
-		if (choose(scenario, number, &point.factors) > 0)
+		if (!matrix_choose(scenario, number, &point.factors))
 			return 0;
 		if (number == MATRIX_COMBINATIONS_MAX) {
 			snprintf(error, SUITE_ERROR_BYTES,
@@ -359,13 +340,14 @@ void matrix_title(const struct point *point, char title[MATRIX_TITLE_BYTES])
 	const struct engine *engine = engine_of(factors->engine);
 	char interval[KEYS_TEXT_BYTES] = "";
 	char work[KEYS_TEXT_BYTES];
-	if (engine->polls) {
+	const bool polls = engine->traits & ENGINE_POLLS;
+	if (polls) {
 		struct key_value value = { .number = factors->poll_interval_ns };
 		keys_print(keys_find(KEY_OF_SCENARIO, "poll_interval"), &value, interval);
 	}
 	tell_work(factors, work);
 	sentence(title, MATRIX_TITLE_BYTES, "%s %s%s%s%s", point->scenario->name, work,
-	         engine->name, engine->polls ? " " : "", interval);
+	         engine->name, polls ? " " : "", interval);
 	append_axes(point, title);
 }
 

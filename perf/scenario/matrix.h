@@ -52,6 +52,10 @@ int matrix_expand(const struct suite *suite, struct matrix **matrix, char error[
  * all points. */
 void matrix_settle(struct factors *factors);
 
+/* Store combination ${number} of the axes of ${scenario} in *${factors}, not yet settled. Returns
+ * false if there are not that many combinations. */
+bool matrix_choose(const struct scenario *scenario, size_t number, struct factors *factors);
+
 /* The most runs that a point with ${factors} may come to: more than repetitions where it has a
  * ci_target and its max_repetitions are more. */
 int64_t matrix_most_repetitions(const struct factors *factors);

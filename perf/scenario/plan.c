@@ -10,6 +10,7 @@
 #include "../../sim/distribution.h"
 #include "../engines/engine.h"
 #include "../base/sentence.h"
+#include "obstacle.h"
 #include "workload.h"
 
 /* Server and workers start and meet; the audit, the row, the end. */
@@ -22,7 +23,7 @@
 static int64_t operation_ns(const struct factors *factors)
 {
 	const struct engine *engine = engine_of(factors->engine);
-	if (engine->polls)
+	if (engine->traits & ENGINE_POLLS)
 		return factors->poll_interval_ns;
 	return engine->needs_server ? OPERATION_NS : OPERATION_LOCAL_NS;
 }
@@ -116,7 +117,23 @@ void plan_print(const struct suite *suite, const struct matrix *matrix, FILE *ou
 		plan_print_time(plan_run_ns(&point->factors), time);
 		fprintf(out, "%5" PRId64 " run%s of %6s  %s  %s\n", runs, runs == 1 ? " " : "s",
 		        time, point->id, title);
+		struct obstacle obstacle;
+		const enum obstacle_kind kind = obstacle_find(&point->factors, &obstacle);
+		if (kind != OBSTACLE_NONE)
+			fprintf(out, "      cannot run%s: %s\n",
+			        kind <= OBSTACLE_UNSUPPORTED ? " (not supported)" : "",
+			        obstacle.why);
 	}
+}
+
+bool plan_measures(const struct matrix *matrix)
+{
+	struct obstacle obstacle;
+	for (size_t i = 0; i < matrix->point_count; i++) {
+		if (obstacle_find(&matrix->points[i].factors, &obstacle) == OBSTACLE_NONE)
+			return true;
+	}
+	return false;
 }
 
 static void write_cell(FILE *out, bool first, const char *text)
@@ -143,6 +160,7 @@ static void write_header(FILE *out)
 		write_cell(out, i == 0, names[i]);
 	for (size_t i = 0; i < count; i++)
 		write_cell(out, false, keys[i].name);
+	write_cell(out, false, "cannot_run");
 	fputc('\n', out);
 }
 
@@ -170,6 +188,9 @@ void plan_print_csv(const struct suite *suite, const struct matrix *matrix, bool
 			keys_print(&keys[j], &value, text);
 			write_cell(out, false, text);
 		}
+		struct obstacle obstacle;
+		const bool runs = obstacle_find(&point->factors, &obstacle) == OBSTACLE_NONE;
+		write_cell(out, false, runs ? "" : obstacle.why);
 		fputc('\n', out);
 	}
 }

@@ -25,7 +25,10 @@ void plan_print_time(int64_t duration_ns, char text[32]);
 /* Print ${matrix} of ${suite} for people. */
 void plan_print(const struct suite *suite, const struct matrix *matrix, FILE *out);
 
-/* The same as CSV: one row a run, with each key's value as one would write it. The header comes
+/* Whether at least one point of ${matrix} can run. */
+bool plan_measures(const struct matrix *matrix);
+
+/* The plan as CSV: one row a run, with each key's value as one would write it. The header comes
  * first if ${header}. */
 void plan_print_csv(const struct suite *suite, const struct matrix *matrix, bool header, FILE *out);
 

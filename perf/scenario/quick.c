@@ -31,6 +31,7 @@ static void shorten(struct axis *axis, const struct key *key, int64_t most)
 	for (size_t i = 0; i < axis->value_count; i++) {
 		struct key_value value = axis->values[i];
 		bool known = false;
+		axis->shortened |= value.number > most;
 		if (value.number > most)
 			value.number = most;
 		for (size_t j = 0; j < kept; j++)

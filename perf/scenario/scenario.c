@@ -72,6 +72,12 @@ int scenario_copy(const struct scenario *scenario, struct scenario *copy)
 	return failure;
 }
 
+const struct axis *scenario_axis(const struct scenario *scenario, const char *name)
+{
+	size_t count;
+	return &scenario->axes[keys_find(KEY_OF_SCENARIO, name) - keys_of(KEY_OF_SCENARIO, &count)];
+}
+
 const struct axis *scenario_values(const struct scenario *scenario, const struct key *key)
 {
 	size_t count;

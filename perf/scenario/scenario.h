@@ -39,6 +39,9 @@ int scenario_say(struct scenario *scenario, const struct key *key, const char *t
 /* Let ${copy}, which says nothing yet, say all that ${scenario} says. ENOMEM. */
 int scenario_copy(const struct scenario *scenario, struct scenario *copy);
 
+/* The axis of the key called ${name}, which must exist. */
+const struct axis *scenario_axis(const struct scenario *scenario, const char *name);
+
 /* The values of ${key}, through whatever it is tied to; NULL if the ties go in a circle. */
 const struct axis *scenario_values(const struct scenario *scenario, const struct key *key);
 

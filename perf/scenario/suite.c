@@ -26,7 +26,8 @@ static const struct key *find_settable(const char *name)
 static int override(struct suite *suite, const struct key *key, const char *given,
                     char wrong[KEYS_SENTENCE_BYTES])
 {
-	const struct place nowhere = { 0 };
+	const struct place nowhere = { .overridden = true };
+	size_t count;
 	struct place place;
 	char text[EXPAND_BYTES];
 	int failure = 0;
@@ -35,6 +36,8 @@ static int override(struct suite *suite, const struct key *key, const char *give
 	strcpy(text, given);
 	if (key->section == KEY_OF_SUITE)
 		failure = reading_set(&suite->settings, key, text, wrong);
+	if (key->section == KEY_OF_SUITE && failure == 0)
+		suite->places[key - keys_of(KEY_OF_SUITE, &count)] = nowhere;
 	for (size_t i = 0;
 	     key->section != KEY_OF_SUITE && i < suite->scenario_count && failure == 0; i++) {
 		struct scenario *scenario = &suite->scenarios[i];
@@ -93,11 +96,19 @@ int suite_select(struct suite *suite, const char *name, char error[SUITE_ERROR_B
 		struct scenario kept = suite->scenarios[found];
 		suite->scenarios[found] = suite->scenarios[0];
 		suite->scenarios[0] = kept;
-		for (; suite->scenario_count > 1; suite->scenario_count--)
-			scenario_fini(&suite->scenarios[suite->scenario_count - 1]);
+		suite->unselected_count += suite->scenario_count - 1;
+		suite->scenario_count = 1;
 	}
 	free(names);
 	return missing ? EINVAL : 0;
+}
+
+struct place suite_place(const struct suite *suite, const char *name)
+{
+	size_t count;
+	const struct key *key = keys_find(KEY_OF_SUITE, name);
+	return key != NULL ? suite->places[key - keys_of(KEY_OF_SUITE, &count)]
+	                   : (struct place){ .line = 0 };
 }
 
 void suite_print(const struct suite *suite, FILE *out)
@@ -133,7 +144,7 @@ void suite_free(struct suite **suite)
 {
 	if (*suite == NULL)
 		return;
-	for (size_t i = 0; i < (*suite)->scenario_count; i++)
+	for (size_t i = 0; i < (*suite)->scenario_count + (*suite)->unselected_count; i++)
 		scenario_fini(&(*suite)->scenarios[i]);
 	free((*suite)->scenarios);
 	include_fini(&(*suite)->included);

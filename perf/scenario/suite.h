@@ -32,6 +32,13 @@ struct suite {
 	struct suite_settings settings;
 	struct scenario *scenarios;
 	size_t scenario_count;
+	size_t unselected_count; /* further scenarios, which suite_select() has left out */
+	struct place places[KEYS_PER_SECTION_MAX]; /* where each key of [suite] was set */
+	struct suite_defaults {
+		struct place keys[SCENARIO_KEYS_MAX];
+		struct place skip;
+		struct place expect;
+	} defaults; /* where the values that scenarios start with were set */
 	char
 	    *remarks; /* lines on values that may be meant otherwise than they were read; or NULL */
 };
@@ -53,6 +60,9 @@ int suite_override(struct suite *suite, const char *assignment, char error[SUITE
 
 /* Leave only scenario ${name}. EINVAL with a sentence in ${error} if there is none. */
 int suite_select(struct suite *suite, const char *name, char error[SUITE_ERROR_BYTES]);
+
+/* Where the [suite] key called ${name} was set; line 0 if it was not, or is no such key. */
+struct place suite_place(const struct suite *suite, const char *name);
 
 /* Print the suite with every default and variable filled in, so that suite_parse() reads the same
  * from it in any environment. */

@@ -9,19 +9,9 @@
 #include "suite.h"
 #include "suite_reader.h"
 
-/* Where ${section}, which may be NULL, says ${name}; nowhere if it does not. */
-static struct place place_of(const struct ini_section *section, const char *name)
-{
-	for (size_t i = 0; section != NULL && i < section->key_count; i++) {
-		if (strcmp(section->keys[i].name, name) == 0)
-			return section->keys[i].place;
-	}
-	return (struct place){ .line = 0 };
-}
-
 /* Give every axis that [defaults] leave open its default; what [suite] has too, that of it. */
-static int read_fallbacks(const struct suite_reader *reader, const struct ini_section *section,
-                          const struct suite *suite, struct scenario *defaults)
+static int read_fallbacks(const struct suite_reader *reader, const struct suite *suite,
+                          struct scenario *defaults)
 {
 	size_t count;
 	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
@@ -30,12 +20,11 @@ static int read_fallbacks(const struct suite_reader *reader, const struct ini_se
 		char wrong[KEYS_SENTENCE_BYTES];
 		snprintf(text, sizeof(text), "%s", keys[i].fallback);
 		const struct key *of_suite = keys_find(KEY_OF_SUITE, keys[i].name);
-		struct place place = { 0 };
+		const struct place place = suite_place(suite, keys[i].name);
 		if (of_suite != NULL) {
 			struct key_value value;
 			keys_load(of_suite, &suite->settings, &value);
 			keys_print(of_suite, &value, text);
-			place = place_of(section, keys[i].name);
 		}
 		if (scenario_say(defaults, &keys[i], text, &suite->terms, place, wrong) != 0)
 			return suite_out_of_memory(reader);
@@ -249,10 +238,14 @@ static const struct ini_section *find_section(const struct ini *ini, const char 
 static int read_scenarios(const struct suite_reader *reader, const struct ini *ini,
                           struct scenario *defaults, struct suite *suite)
 {
-	int failure = read_fallbacks(reader, find_section(ini, "suite"), suite, defaults);
+	int failure = read_fallbacks(reader, suite, defaults);
 	const struct ini_section *section = find_section(ini, "defaults");
 	if (failure == 0 && section != NULL)
 		failure = read_keys(reader, section, defaults);
+	for (size_t i = 0; i < SCENARIO_KEYS_MAX; i++)
+		suite->defaults.keys[i] = defaults->axes[i].place;
+	suite->defaults.skip = defaults->skips.place;
+	suite->defaults.expect = defaults->expectations.place;
 	for (size_t i = 0; i < ini->section_count && failure == 0; i++) {
 		if (strcmp(ini->sections[i].kind, "scenario") == 0)
 			failure = add_scenario(reader, ini, &ini->sections[i], defaults, suite);

@@ -92,6 +92,8 @@ static int read_setting(const struct suite_reader *reader, const struct ini_key 
 		return 0;
 	if (key == NULL)
 		return suite_unknown_key(reader, "suite", given);
+	size_t count;
+	suite->places[key - keys_of(KEY_OF_SUITE, &count)] = given->place;
 	int failure = suite_expand(reader, given, text);
 	if (failure == 0 && reading_set(&suite->settings, key, text, wrong) != 0)
 		return suite_complain(reader, given->place, "%s", wrong);

@@ -8,6 +8,7 @@
 #include "../engines/engine.h"
 #include "../base/sentence.h"
 #include "../statistics/series.h"
+#include "traits.h"
 
 const char *const workload_names[] = { "producer_consumer", "lock",           "ping_pong",
 	                               "broadcast",         "mixed",          "killed_holder",
@@ -236,84 +237,13 @@ int workload_check(const struct factors *factors, const char **key, char wrong[K
 	if (factors->workload != WORKLOAD_PRODUCER_CONSUMER)
 		return sentence(wrong, KEYS_SENTENCE_BYTES, "workload = %s %s",
 		                workload_names[factors->workload], why);
-	*key = "mode";
-	if (factors->mode == MODE_OPEN)
-		return sentence(wrong, KEYS_SENTENCE_BYTES, "mode = open %s", why);
-	*key = "monitors";
-	if (factors->monitors > 1)
-		return sentence(wrong, KEYS_SENTENCE_BYTES, "monitors = %" PRId64 " %s",
-		                factors->monitors, why);
-	return 0;
-}
-
-/* What holds for runs that are no window. */
-static void settle_others(struct factors *factors)
-{
-	factors->processes = 0;
-	factors->warmup_ns = factors->drain_ns = factors->interval_ns = 0;
-	strcpy(factors->hold, "0");
-	strcpy(factors->think, "0");
-}
-
-static void settle_buffer(struct factors *factors)
-{
-	factors->items = factors->warmup = 0;
-	factors->prefill = PREFILL_NONE;
-	if (has_buffer(factors))
-		return;
-	factors->producers = factors->consumers = factors->capacity = 0;
-	factors->payload_bytes = 0;
-	factors->storage = 0;
-}
-
-static void settle_window(struct factors *factors)
-{
-	settle_buffer(factors);
-	if (!has_buffer(factors) || factors->mode == MODE_OPEN)
-		strcpy(factors->produce_time, "0");
-	if (!has_buffer(factors))
-		strcpy(factors->consume_time, "0");
-	if (factors->workload == WORKLOAD_PRODUCER_CONSUMER)
-		factors->processes = 0;
-	if (factors->workload == WORKLOAD_PRODUCER_CONSUMER ||
-	    factors->workload == WORKLOAD_BROADCAST)
-		strcpy(factors->hold, "0");
-	if (factors->workload == WORKLOAD_PRODUCER_CONSUMER ||
-	    factors->workload == WORKLOAD_PING_PONG || factors->mode == MODE_OPEN)
-		strcpy(factors->think, "0");
-}
-
-static void settle_faults(struct factors *factors)
-{
-	const struct factors before = *factors;
-	settle_window(factors);
-	factors->warmup_ns = factors->drain_ns = 0;
-	/* Ignored, but part of the point_id of released scenarios. */
-	factors->items = before.items;
-	factors->warmup = before.warmup;
-	factors->prefill = before.prefill;
-}
-
-void workload_settle(struct factors *factors)
-{
-	enum run_kind kind = workload_run_kind(factors);
-	if (kind == RUN_OF_TIME)
-		settle_window(factors);
-	else if (kind == RUN_WITH_FAULTS)
-		settle_faults(factors);
-	else
-		settle_others(factors);
-	if (kind == RUN_OF_KILLS) {
-		settle_buffer(factors);
-		factors->duration_ns = 0;
-		factors->processes = 2; /* who is killed, and who is to go on */
-		factors->monitors = 1;
-		factors->mode = MODE_CLOSED;
-	} else {
-		factors->kills = 0;
-	}
-	if (factors->mode == MODE_CLOSED) {
-		factors->arrival = ARRIVAL_CONSTANT;
-		factors->rate = factors->max_lag_ns = 0;
-	}
+	const struct key *refused = traits_refused(factors);
+	struct key_value value;
+	char text[KEYS_TEXT_BYTES];
+	if (refused == NULL)
+		return 0;
+	*key = refused->name;
+	keys_load(refused, factors, &value);
+	keys_print(refused, &value, text);
+	return sentence(wrong, KEYS_SENTENCE_BYTES, "%s = %s %s", refused->name, text, why);
 }

@@ -87,7 +87,4 @@ bool workload_lacks(const struct factors *factors, char why[KEYS_SENTENCE_BYTES]
 int workload_check(const struct factors *factors, const char **key,
                    char wrong[KEYS_SENTENCE_BYTES]);
 
-/* Give what such a run ignores one value, so that two points do not differ in nothing. */
-void workload_settle(struct factors *factors);
-
 #endif

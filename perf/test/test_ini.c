@@ -243,14 +243,15 @@ static char *warnings_of(const char *file)
 
 static void check_ignored(const char *file)
 {
-	char expected[SUITE_ERROR_BYTES] = "";
+	char expected[4 * SUITE_ERROR_BYTES] = "";
 	char name[512];
 	char *said = warnings_of(file);
 	snprintf(name, sizeof(name), "%.*s.expected", (int)(strlen(file) - strlen(".ini")), file);
 	char *lines = support_read_file(name, NULL);
 	for (char *line = strtok(lines, "\n"); line != NULL; line = strtok(NULL, "\n")) {
 		size_t used = strlen(expected);
-		snprintf(expected + used, sizeof(expected) - used, "f:%s\n", line);
+		snprintf(expected + used, sizeof(expected) - used, "%s%s\n",
+		         line[0] == ' ' ? "" : "f:", line);
 	}
 	assert_string_equal(said, expected);
 	free(lines);

@@ -1,4 +1,5 @@
 /* verb_run.c: run and plan: both read all scenario files before anything else happens. */
+#include "ignored_options.h"
 #include "verb_options.h"
 #include "verbs.h"
 
@@ -19,6 +20,7 @@
 #include "../scenario/matrix.h"
 #include "../scenario/plan.h"
 #include "../scenario/quick.h"
+#include "../results/prospects.h"
 #include "../results/report.h"
 #include "../campaign/resume.h"
 #include "../results/suite_file.h"
@@ -69,7 +71,7 @@ const char verb_run_usage[] =
 const char verb_plan_usage[] =
     "Usage: performance_test plan [OPTION]... FILE...\n"
     "Check each FILE and print its points, the order of its runs and their estimated\n"
-    "duration.\n\n" CHOICE_HELP
+    "duration. Points that can never run are marked with the reason.\n\n" CHOICE_HELP
     "      --format FORMAT   text (default), or csv: one row per run, with every key\n\n"
     "For runs with a fixed number of items, the estimate uses the work times and an\n"
     "average cost per operation.\n\n"
@@ -218,34 +220,52 @@ static int load(const char *file, const struct arguments *arguments, struct job 
 		failure = matrix_expand(job->suite, &job->matrix, error);
 	if (failure == 0)
 		failure = campaign_check(job->suite, job->matrix, &arguments->campaign, error);
-	if (failure != 0)
+	if (failure != 0) {
 		fprintf(stderr, "%s\n", error);
-	else
-		heed_warn(job->suite, job->matrix, stderr);
-	if (failure == 0)
-		quota_warn(job->suite, job->matrix, stderr);
-	return failure;
+		return failure;
+	}
+	heed_warn(job->suite, job->matrix, stderr);
+	quota_warn(job->suite, job->matrix, stderr);
+	prospects_warn(job->suite, job->matrix, stderr);
+	return 0;
+}
+
+static int select_scenario(void *context, char *name)
+{
+	struct arguments *arguments = context;
+	if (arguments->scenario != NULL && strcmp(arguments->scenario, name) != 0)
+		ignored_options_print("--scenario", arguments->scenario, "only the last one counts",
+		                      "Run the scenarios one at a time.");
+	arguments->scenario = name;
+	return -1;
 }
 
 static int load_all(const struct arguments *arguments, struct job *jobs)
 {
+	struct option_uses uses = { .spawns = false };
 	for (size_t i = 0; i < arguments->file_count; i++) {
 		if (load(arguments->files[i], arguments, &jobs[i]) != 0)
 			return EXIT_CODE_USAGE;
+		ignored_options_note(&uses, jobs[i].suite, jobs[i].matrix);
 	}
+	ignored_options_warn_repeated(arguments->overrides, arguments->override_count);
+	ignored_options_warn(&arguments->campaign, &uses);
 	return EXIT_CODE_GOOD;
 }
 
 static void complain_of_nothing(const struct job *job)
 {
-	fprintf(stderr, "%s: nothing to measure: the skip rules exclude every point\n",
-	        job->suite->file);
+	fprintf(stderr, "%s: nothing to measure: %s\n", job->suite->file,
+	        job->matrix->run_count == 0 ? "the skip rules exclude every point"
+	                                    : "no point can run");
 }
 
 static int run_all(const struct arguments *arguments, const struct job *jobs)
 {
 	struct campaign_options options = arguments->campaign;
 	char error[REPORT_ERROR_BYTES];
+	if (options.parent == NULL)
+		options.parent = "results";
 	if (options.csv != NULL && report_check_csv(options.csv, error) != 0) {
 		fprintf(stderr, "performance_test: %s\n", error);
 		return EXIT_CODE_USAGE;
@@ -295,7 +315,7 @@ static int plan_all(const struct arguments *arguments, const struct job *jobs)
 			plan_print_csv(job->suite, job->matrix, i == 0, stdout);
 		else
 			plan_print(job->suite, job->matrix, stdout);
-		if (job->matrix->run_count > 0)
+		if (plan_measures(job->matrix))
 			continue;
 		complain_of_nothing(job);
 		code = EXIT_CODE_FAILED;
@@ -333,10 +353,10 @@ static void free_arguments(struct arguments *arguments)
 
 int verb_run(int argc, char **argv)
 {
-	struct arguments arguments = { .campaign = { .parent = "results", .plots = true } };
+	struct arguments arguments = { .campaign = { .plots = true } };
 	struct campaign_options *campaign = &arguments.campaign;
 	const struct verb_option options[] = {
-		{ "scenario", 's', .text = &arguments.scenario },
+		{ "scenario", 's', .read = select_scenario },
 		{ "set", .read = set },
 		{ "repetitions", .read = set_repetitions },
 		{ "output", 'o', .text = &campaign->parent },
@@ -376,7 +396,7 @@ int verb_run(int argc, char **argv)
 int verb_plan(int argc, char **argv)
 {
 	struct arguments arguments = { .files = NULL };
-	const struct verb_option options[] = { { "scenario", 's', .text = &arguments.scenario },
+	const struct verb_option options[] = { { "scenario", 's', .read = select_scenario },
 		                               { "set", .read = set },
 		                               { "repetitions", .read = set_repetitions },
 		                               { "format", .read = read_format },

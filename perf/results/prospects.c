@@ -1,0 +1,152 @@
+/* prospects.c: see prospects.h. A column that is not listed here may have a value in any run. */
+#include "prospects.h"
+
+#include <fnmatch.h>
+#include <inttypes.h>
+#include <string.h>
+
+#include "../base/sentence.h"
+#include "../scenario/obstacle.h"
+#include "../scenario/traits.h"
+#include "../scenario/warning.h"
+#include "../scenario/workload.h"
+#include "../statistics/statistics.h"
+#include "cells.h"
+
+/* A measurement needs the traits of every pattern that matches its column. */
+static const struct {
+	const char *pattern;
+	uint64_t needs;
+} measurements[] = {
+	{ "ops_per_second", TRAIT(LOAD) },
+	{ "avg_latency_ms", TRAIT(LOAD) },
+	{ "put_*", TRAIT(BUFFER) },
+	{ "get_*", TRAIT(BUFFER) },
+	{ "items", TRAIT(BUFFER) },
+	{ "item_latency_*", TRAIT(BUFFER) },
+	{ "items_per_second", TRAIT(BUFFER) },
+	{ "backlog_*", TRAIT(BUFFER) },
+	{ "*_items", TRAIT(BUFFER) | TRAIT(AUDITED) },
+	{ "enter_*", TRAIT(PROCESSES) },
+	{ "exit_*_ns", TRAIT(PROCESSES) },
+	{ "*_response_*", TRAIT(OPEN) },
+	{ "lag_*", TRAIT(OPEN) },
+	{ "ops_late", TRAIT(OPEN) },
+	{ "ops_skipped", TRAIT(OPEN) },
+	{ "rate_achieved_ratio", TRAIT(OPEN) },
+	{ "ops_unfinished", TRAIT(TIMED) },
+	{ "littles_law_ratio", TRAIT(TIMED) | TRAIT(CLOSED) },
+	{ "wakeups", TRAIT(TIMED) },
+	{ "futile_wakeups*", TRAIT(TIMED) },
+	{ "server_*", TRAIT(SERVER) | TRAIT(SPAWNED) },
+	{ "messages_per_operation", TRAIT(SERVER) | TRAIT(SPAWNED) },
+	{ "loans", TRAIT(SPAWNED) | TRAIT(LENT) },
+	{ "recalls", TRAIT(SPAWNED) | TRAIT(LENT) },
+	{ "rounds", TRAIT(FAULT_RUN) },
+	{ "items_unknown", TRAIT(FAULT_RUN) },
+	{ "items_taken", TRAIT(FAULT_RUN) },
+	{ "stale_moves", TRAIT(FAULT_RUN) },
+	{ "signals_passed_on", TRAIT(FAULT_RUN) },
+	{ "sessions_*", TRAIT(FAULT_RUN) },
+	{ "gone_on_median_ns", TRAIT(KILLS) },
+	{ "kills_stuck", TRAIT(KILLS) },
+	{ "signals_lost", TRAIT(KILLS) },
+};
+
+static uint64_t needs_of(const struct column *column)
+{
+	uint64_t needs = 0;
+	if (column->key != NULL)
+		return column->when != 0 ? column->when
+		                         : keys_find(KEY_OF_SCENARIO, column->key)->needs;
+	for (size_t i = 0; i < sizeof(measurements) / sizeof(measurements[0]); i++) {
+		if (fnmatch(measurements[i].pattern, column->name, 0) == 0)
+			needs |= measurements[i].needs;
+	}
+	return needs;
+}
+
+static bool is_performed(enum operation operation, const struct factors *factors)
+{
+	for (enum workload_role role = 0; role < WORKLOAD_ROLES; role++) {
+		if (workload_operation(role) == operation && workload_count(factors, role) > 0)
+			return true;
+	}
+	return operation == OPERATION_EXIT; /* it is part of other operations */
+}
+
+static bool lacks_latency(const struct column *column, const struct factors *factors,
+                          char why[KEYS_SENTENCE_BYTES])
+{
+	const int64_t items = factors->items * factors->producers;
+	if (!is_performed(column->operation, factors))
+		sentence(why, KEYS_SENTENCE_BYTES, "workload = %s does not time this operation",
+		         workload_names[factors->workload]);
+	else if (workload_run_kind(factors) == RUN_OF_ITEMS && column->quantile < 1 &&
+	         !statistics_quantile_known((uint64_t)items, column->quantile))
+		sentence(why, KEYS_SENTENCE_BYTES,
+		         "a percentile needs 10 operations above it, and a run has only %" PRId64
+		         " items",
+		         items);
+	else
+		return false;
+	return true;
+}
+
+bool prospects_empty(const struct column *column, const struct point *point,
+                     char why[KEYS_SENTENCE_BYTES])
+{
+	const uint64_t traits = traits_of(&point->factors);
+	const uint64_t needs = needs_of(column);
+	char runs[KEYS_SENTENCE_BYTES];
+	if (column->key != NULL && cells_has_key(column, point))
+		return false;
+	if ((needs & ~traits) != 0) {
+		traits_describe(needs, runs);
+		sentence(why, KEYS_SENTENCE_BYTES, "it has a value only in %s", runs);
+		return true;
+	}
+	if ((column->print == cells_torture || column->print == cells_gone_on ||
+	     strcmp(column->name, "faults_done") == 0) &&
+	    (traits & TRAIT(NO_FAULT_RUN))) {
+		sentence(why, KEYS_SENTENCE_BYTES, "the runs inject no faults");
+		return true;
+	}
+	return column->print == cells_latency && lacks_latency(column, &point->factors, why);
+}
+
+static void warn_of_expectation(struct warnings *warnings, const struct matrix *matrix,
+                                const struct scenario *scenario, const struct column *column)
+{
+	for (size_t i = 0; i < matrix->point_count; i++) {
+		const struct point *point = &matrix->points[i];
+		struct obstacle obstacle;
+		char why[KEYS_SENTENCE_BYTES];
+		char title[MATRIX_TITLE_BYTES];
+		char advice[2 * KEYS_SENTENCE_BYTES];
+		if (point->scenario != scenario || !prospects_empty(column, point, why) ||
+		    obstacle_find(&point->factors, &obstacle) != OBSTACLE_NONE)
+			continue;
+		matrix_title(point, title);
+		sentence(advice, sizeof(advice),
+		         "The column is empty for \"%s\": %s. Change the scenario, or remove the "
+		         "condition.",
+		         title, why);
+		warning_print(warnings, scenario->expectations.place, advice,
+		              "expect can never be met: %s is empty in scenario %s", column->name,
+		              scenario->name);
+		return;
+	}
+}
+
+size_t prospects_warn(const struct suite *suite, const struct matrix *matrix, FILE *out)
+{
+	struct warnings warnings = { suite, out, 0 };
+	for (size_t i = 0; i < suite->scenario_count; i++) {
+		const struct scenario *scenario = &suite->scenarios[i];
+		for (size_t j = 0; j < scenario->expectations.count; j++)
+			warn_of_expectation(&warnings, matrix, scenario,
+			                    scenario->expectations.all[j].column);
+	}
+	return warnings.count;
+}

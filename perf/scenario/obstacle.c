@@ -1,0 +1,106 @@
+/* obstacle.c: see obstacle.h. Only what is certain counts; an estimate of speed does not. */
+#include "obstacle.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "../../monitor/clock.h"
+#include "../../sim/distribution.h"
+#include "../base/cpus.h"
+#include "../base/sentence.h"
+#include "../engines/engine.h"
+#include "traits.h"
+#include "workload.h"
+
+static bool has_cpus(const char *text)
+{
+	cpu_set_t before;
+	if (strcmp(text, KEYS_ANY_CPU) == 0)
+		return true;
+	if (cpus_stay_on(text, &before) != 0)
+		return false;
+	cpus_go_back(&before);
+	return true;
+}
+
+/* The key that makes the run fail before it starts, or NULL. */
+static const char *find_failure(const struct factors *factors, char why[KEYS_SENTENCE_BYTES])
+{
+	const struct engine *engine = engine_of(factors->engine);
+	const uint64_t traits = traits_of(factors);
+	const bool joined = factors->workers == WORKERS_JOINED;
+	if (joined && (traits & TRAIT(KILLS))) {
+		sentence(why, KEYS_SENTENCE_BYTES,
+		         "workload = %s cannot use remote workers; set workers = forked",
+		         workload_names[factors->workload]);
+		return "workers";
+	}
+	if (engine->capacity_max > 0 && factors->capacity > engine->capacity_max) {
+		sentence(why, KEYS_SENTENCE_BYTES,
+		         "%s supports a capacity of at most %" PRId64 "; reduce capacity",
+		         engine->name, engine->capacity_max);
+		return "capacity";
+	}
+	if (!has_cpus(factors->server_cpu)) {
+		sentence(why, KEYS_SENTENCE_BYTES,
+		         "this machine has no CPU %s for the server; change server_cpu",
+		         factors->server_cpu);
+		return "server_cpu";
+	}
+	if (!joined && (traits & TRAIT(LOAD)) && !has_cpus(factors->worker_cpus)) {
+		sentence(why, KEYS_SENTENCE_BYTES,
+		         "cannot set the CPU affinity to %s: this machine has no such CPU; change "
+		         "worker_cpus",
+		         factors->worker_cpus);
+		return "worker_cpus";
+	}
+	return NULL;
+}
+
+/* A lower bound on the sum of ${count} work times. The sum of 100 or more exponential times is
+ * below half of its mean with a probability under 1e-8. */
+static double least_work_ns(const char *work_time, int64_t count)
+{
+	struct distribution work;
+	char error[KEYS_SENTENCE_BYTES];
+	if (distribution_parse(work_time, &work, error, sizeof(error)) != 0)
+		return 0;
+	double each_ns = work.kind == DISTRIBUTION_EXPONENTIAL ? 0 : (double)work.low_ns;
+	const double half_mean_ns = (double)distribution_mean_ns(&work) / 2;
+	if (count >= 100 && half_mean_ns > each_ns)
+		each_ns = half_mean_ns;
+	return each_ns * (double)count;
+}
+
+static bool exceeds_timeout(const struct factors *factors, char why[KEYS_SENTENCE_BYTES])
+{
+	if (workload_run_kind(factors) != RUN_OF_ITEMS)
+		return false;
+	const int64_t puts = factors->items + factors->warmup;
+	const double put_ns = least_work_ns(factors->produce_time, puts);
+	const double get_ns =
+	    least_work_ns(factors->consume_time, puts * factors->producers / factors->consumers);
+	const double work_ns = put_ns > get_ns ? put_ns : get_ns;
+	if (work_ns <= (double)factors->timeout_ns)
+		return false;
+	sentence(why, KEYS_SENTENCE_BYTES,
+	         "the run will exceed its timeout of %g s, because %s alone takes at least %g s; "
+	         "raise the scenario's timeout key or reduce items",
+	         (double)factors->timeout_ns / (double)DMONITOR_NS_PER_S,
+	         put_ns > get_ns ? "produce_time" : "consume_time",
+	         work_ns / (double)DMONITOR_NS_PER_S);
+	return true;
+}
+
+enum obstacle_kind obstacle_find(const struct factors *factors, struct obstacle *obstacle)
+{
+	obstacle->key = "engine";
+	if (workload_lacks(factors, obstacle->why))
+		return engine_of(factors->engine)->absent != NULL ? OBSTACLE_ABSENT
+		                                                  : OBSTACLE_UNSUPPORTED;
+	obstacle->key = find_failure(factors, obstacle->why);
+	if (obstacle->key != NULL)
+		return OBSTACLE_FAILS;
+	obstacle->key = "timeout";
+	return exceeds_timeout(factors, obstacle->why) ? OBSTACLE_TIMEOUT : OBSTACLE_NONE;
+}

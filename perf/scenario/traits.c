@@ -1,0 +1,225 @@
+/* traits.c: the one place that decides what a run is like, and so which keys apply to it. */
+#include "traits.h"
+
+#include <string.h>
+
+#include "../base/sentence.h"
+#include "../engines/engine.h"
+#include "workload.h"
+
+_Static_assert(TRAITS <= 64, "a set of traits has 64 bits");
+
+#define OTHER_WORKLOAD "Choose such a `workload`"
+#define OTHER_ENGINE   "Choose such an `engine`"
+
+static const struct wording {
+	const char *runs_with; /* completes "runs with ..." */
+	const char *remedy;
+	uint64_t implies; /* traits that a description omits when it names this one */
+} wordings[TRAITS] = {
+	[TRAIT_ANY] = { "any settings", "", 0 },
+	[TRAIT_KILLS] = { "the workload `killed_holder`, `killed_waiter` or `stopped_holder`",
+	                  OTHER_WORKLOAD, 0 },
+	[TRAIT_LOAD] = { "a workload other than `killed_holder`, `killed_waiter` and "
+	                 "`stopped_holder`",
+	                 OTHER_WORKLOAD, 0 },
+	[TRAIT_BUFFER] = { "the workload `producer_consumer` or `mixed`", OTHER_WORKLOAD, 0 },
+	[TRAIT_PROCESSES] = { "the workload `lock`, `mixed`, `ping_pong` or `broadcast`",
+	                      OTHER_WORKLOAD, 0 },
+	[TRAIT_HOLDS] = { "the workload `lock`, `mixed` or `ping_pong`", OTHER_WORKLOAD, 0 },
+	[TRAIT_THINKS] = { "the workload `lock`, `mixed` or `broadcast`", OTHER_WORKLOAD, 0 },
+	[TRAIT_SERVER] = { "an engine that has a server", OTHER_ENGINE, 0 },
+	[TRAIT_DMONITOR] = { "the engine `monitor` or `monitor-poll`", OTHER_ENGINE, 0 },
+	[TRAIT_AUDITED] = { "an engine that transfers items (not `null` or `zeromq`)", OTHER_ENGINE,
+	                    0 },
+	[TRAIT_STORES] = { "the engine `monitor` or `monitor-poll`", OTHER_ENGINE, 0 },
+	[TRAIT_EXITS] = { "an engine that has an asynchronous exit (`monitor`, `redis`, "
+	                  "`redis-lease`, `valkey`, `nats`)",
+	                  OTHER_ENGINE, 0 },
+	[TRAIT_LENDS] = { "the engine `monitor`", OTHER_ENGINE, 0 },
+	[TRAIT_POLLS] = { "an engine that polls (`monitor-poll`, `redis-poll`, `nats`)",
+	                  OTHER_ENGINE, 0 },
+	[TRAIT_POLLS_HERE] = { "an engine that polls (`monitor-poll`, `nats`, or the lock of "
+	                       "`redis-poll`)",
+	                       "Choose such an `engine` and `workload`", TRAIT(POLLS) },
+	[TRAIT_LEASED] = { "leases (`monitor`, `postgresql`, `zookeeper`, the etcd engines, or the "
+	                   "locks of `redis-poll`, `redis-lease` and `valkey`) or the workload "
+	                   "`killed_holder` or `stopped_holder`",
+	                   "Choose such an `engine` or `workload`", 0 },
+	[TRAIT_DURABLE] = { "the engine of another system that can write to disk", OTHER_ENGINE,
+	                    0 },
+	[TRAIT_SETS_DURABILITY] = { "`server = spawn` (any server for `nats`)",
+	                            "Configure the existing server itself, set `server = spawn`",
+	                            0 },
+	[TRAIT_SPAWNED] = { "`server = spawn`",
+	                    "Configure the existing server itself, set `server = spawn`",
+	                    TRAIT(SERVER) },
+	[TRAIT_IPC] = { "an engine that supports Unix domain sockets", OTHER_ENGINE, 0 },
+	[TRAIT_UNENCRYPTED] = { "a `link` other than `curve`", "Choose another `link`", 0 },
+	[TRAIT_LENT] = { "`lend = yes`", "Set `lend = yes`", TRAIT(LENDS) },
+	[TRAIT_COUNTED] = { "a fixed number of items (no `duration`)", "Set `duration = 0`",
+	                    TRAIT(LOAD) },
+	[TRAIT_TIMED] = { "a `duration`", "Set a `duration`", TRAIT(LOAD) },
+	[TRAIT_WINDOW] = { "a measured window (a `duration` without `faults`, `holders` or "
+	                   "`record`)",
+	                   "Use a measured window", TRAIT(LOAD) | TRAIT(TIMED) },
+	[TRAIT_FAULT_RUN] = { "a `duration` and `faults`, `holders` or `record`",
+	                      "Set `faults` and a `duration`", TRAIT(LOAD) | TRAIT(TIMED) },
+	[TRAIT_NO_FAULT_RUN] = { "a fixed number of items or a measured window",
+	                         "Limit the run with `duration`", TRAIT(LOAD) },
+	[TRAIT_INJECTS] = { "`faults`", "Set `faults`", 0 },
+	[TRAIT_HOLDERS] = { "`holders`", "Set `holders`, use `hold` for a lock workload", 0 },
+	[TRAIT_OPEN] = { "`mode = open`", "Set `mode = open`", TRAIT(LOAD) },
+	[TRAIT_CLOSED] = { "`mode = closed`", "Set `mode = closed`", 0 },
+	[TRAIT_ROOMY] = { "a `capacity` of at least 2", "Raise `capacity`", 0 },
+	[TRAIT_TARGET] = { "a `ci_target`", "Set a `ci_target`", 0 },
+};
+
+static uint64_t when(bool holds, uint64_t traits)
+{
+	return holds ? traits : 0;
+}
+
+static uint64_t of_workload(const struct factors *factors)
+{
+	static const uint64_t traits[] = {
+		[WORKLOAD_PRODUCER_CONSUMER] = TRAIT(LOAD) | TRAIT(BUFFER),
+		[WORKLOAD_LOCK] = TRAIT(LOAD) | TRAIT(PROCESSES) | TRAIT(HOLDS) | TRAIT(THINKS),
+		[WORKLOAD_PING_PONG] = TRAIT(LOAD) | TRAIT(PROCESSES) | TRAIT(HOLDS),
+		[WORKLOAD_BROADCAST] = TRAIT(LOAD) | TRAIT(PROCESSES) | TRAIT(THINKS),
+		[WORKLOAD_MIXED] =
+		    TRAIT(LOAD) | TRAIT(BUFFER) | TRAIT(PROCESSES) | TRAIT(HOLDS) | TRAIT(THINKS),
+		/* With every engine, the lease limits the wait for the holder's successor. */
+		[WORKLOAD_KILLED_HOLDER] = TRAIT(KILLS) | TRAIT(LEASED),
+		[WORKLOAD_KILLED_WAITER] = TRAIT(KILLS),
+		[WORKLOAD_STOPPED_HOLDER] = TRAIT(KILLS) | TRAIT(LEASED),
+	};
+	return traits[factors->workload];
+}
+
+static uint64_t of_engine(const struct factors *factors)
+{
+	const struct engine *engine = engine_of(factors->engine);
+	const unsigned has = engine->traits;
+	const bool spawned = engine->needs_server && strcmp(factors->server, KEYS_SPAWN) == 0;
+	const bool plain =
+	    (has & ENGINE_PLAIN_BUFFER) && factors->workload == WORKLOAD_PRODUCER_CONSUMER;
+	return when(engine->needs_server, TRAIT(SERVER)) | when(spawned, TRAIT(SPAWNED)) |
+	       when(engine->audited, TRAIT(AUDITED)) | when(has & ENGINE_LINKS, TRAIT(DMONITOR)) |
+	       when(has & ENGINE_STORES, TRAIT(STORES)) | when(has & ENGINE_EXITS, TRAIT(EXITS)) |
+	       when(has & ENGINE_LENDS, TRAIT(LENDS)) |
+	       when((has & ENGINE_LENDS) && factors->lend == LEND_YES, TRAIT(LENT)) |
+	       when(has & ENGINE_POLLS, TRAIT(POLLS)) |
+	       when((has & ENGINE_POLLS) && !plain, TRAIT(POLLS_HERE)) |
+	       when((has & ENGINE_LEASES) && !plain, TRAIT(LEASED)) |
+	       when(has & ENGINE_DURABLE, TRAIT(DURABLE)) |
+	       when(spawned || (has & ENGINE_CLIENT_DURABILITY), TRAIT(SETS_DURABILITY)) |
+	       when(!(has & ENGINE_TCP_ONLY), TRAIT(IPC)) |
+	       when(!(has & ENGINE_LINKS) || factors->link != LINK_CURVE, TRAIT(UNENCRYPTED));
+}
+
+static uint64_t of_run(const struct factors *factors)
+{
+	static const uint64_t kinds[] = {
+		[RUN_OF_ITEMS] = TRAIT(COUNTED) | TRAIT(NO_FAULT_RUN),
+		[RUN_OF_TIME] = TRAIT(TIMED) | TRAIT(WINDOW) | TRAIT(NO_FAULT_RUN),
+		[RUN_WITH_FAULTS] = TRAIT(TIMED) | TRAIT(FAULT_RUN),
+		[RUN_OF_KILLS] = 0,
+	};
+	const enum run_kind kind = workload_run_kind(factors);
+	const bool open = kind != RUN_OF_KILLS && factors->mode == MODE_OPEN;
+	return kinds[kind] | (open ? TRAIT(OPEN) : TRAIT(CLOSED)) |
+	       when(strcmp(factors->faults, "none") != 0, TRAIT(INJECTS)) |
+	       when(factors->holders > 0, TRAIT(HOLDERS)) |
+	       when((of_workload(factors) & TRAIT(BUFFER)) && factors->capacity > 1, TRAIT(ROOMY)) |
+	       when(factors->ci_target_ppm > 0, TRAIT(TARGET));
+}
+
+uint64_t traits_of(const struct factors *factors)
+{
+	return TRAIT(ANY) | of_workload(factors) | of_engine(factors) | of_run(factors);
+}
+
+bool traits_apply(const struct key *key, const struct factors *factors)
+{
+	return (key->needs & ~traits_of(factors)) == 0;
+}
+
+/* The idle value of ${key} as text, or NULL if every value asks for something. */
+static const char *idle_text(const struct key *key)
+{
+	const bool nothing = strcmp(key->fallback, "0") == 0 || strcmp(key->fallback, "none") == 0;
+	return key->idle != NULL ? key->idle : nothing ? key->fallback : NULL;
+}
+
+bool traits_is_idle(const struct key *key, const struct key_value *value)
+{
+	struct key_value idle;
+	char wrong[KEYS_SENTENCE_BYTES];
+	const char *text = idle_text(key);
+	return text != NULL && keys_read(key, text, &idle, wrong) == 0 &&
+	       keys_equal(key, value, &idle);
+}
+
+void traits_settle(struct factors *factors)
+{
+	size_t count;
+	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
+	const uint64_t traits = traits_of(factors);
+	for (const struct key *key = keys; key < keys + count; key++) {
+		struct key_value value = { 0 };
+		char wrong[KEYS_SENTENCE_BYTES];
+		if ((key->needs & ~key->kept_without & ~traits) == 0 ||
+		    (key->kept_in & traits) != 0)
+			continue;
+		/* A later key must have its fallback, which leaves it out of the point_id. */
+		const char *text = key->later ? key->fallback : idle_text(key);
+		if (text != NULL)
+			(void)keys_read(key, text, &value, wrong);
+		keys_store(key, &value, factors);
+	}
+}
+
+const struct key *traits_refused(const struct factors *factors)
+{
+	size_t count;
+	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
+	const uint64_t traits = traits_of(factors);
+	for (const struct key *key = keys; key < keys + count; key++) {
+		struct key_value value;
+		if ((key->refused_without & ~traits) == 0 || (traits & TRAIT(LOAD)) == 0)
+			continue;
+		keys_load(key, factors, &value);
+		if (!traits_is_idle(key, &value))
+			return key;
+	}
+	return NULL;
+}
+
+void traits_describe(uint64_t traits, char text[KEYS_SENTENCE_BYTES])
+{
+	uint64_t left = traits;
+	const char *joint = " ";
+	for (enum trait trait = 0; trait < TRAITS; trait++)
+		left &= ~when(traits >> trait & 1, wordings[trait].implies);
+	sentence(text, KEYS_SENTENCE_BYTES, "runs with");
+	for (enum trait trait = 0; trait < TRAITS; trait++) {
+		const size_t used = strlen(text);
+		if ((left >> trait & 1) == 0)
+			continue;
+		left &= ~traits_first(left);
+		sentence(text + used, KEYS_SENTENCE_BYTES - used, "%s%s", joint,
+		         wordings[trait].runs_with);
+		joint = left == traits_first(left) ? " and " : ", ";
+	}
+}
+
+uint64_t traits_first(uint64_t lacking)
+{
+	return lacking & (~lacking + 1);
+}
+
+const char *traits_remedy(uint64_t lacking)
+{
+	return wordings[__builtin_ctzll(lacking)].remedy;
+}
