@@ -5,6 +5,10 @@
  *
  * Every client gets a link, an endpoint of its own, so that one can be hit and the others spared.
  * Handshakes are never touched, but by silence; order on a connection is always kept.
+ *
+ * The proxy can also delay any byte stream, as a network would. Faults act on top of that delay. In
+ * a stream that is encrypted or is not ZMTP, messages cannot be told apart: PROXY_DELAY then delays
+ * each read, and PROXY_DROP and PROXY_DUPLICATE break the connection before or after a read.
  */
 #ifndef SIM_PROXY_H
 #define SIM_PROXY_H
@@ -28,6 +32,13 @@ enum proxy_order {
 
 #define PROXY_ALL SIZE_MAX /* as a link: all of them */
 
+/* Each direction delays data, connects and closes by half of a time that is drawn uniformly from
+ * rtt_ns - jitter_ns to rtt_ns + jitter_ns. A negative time counts as 0. */
+struct proxy_delay {
+	int64_t rtt_ns;
+	int64_t jitter_ns;
+};
+
 /* What has been done so far; it can be read at any time. */
 struct proxy_counts {
 	uint64_t connections; /* let in */
@@ -37,25 +48,38 @@ struct proxy_counts {
 	uint64_t dropped;
 	uint64_t duplicated;
 	uint64_t delayed;
+	uint64_t sends;         /* times that data became due and was sent */
+	uint64_t lag_ns;        /* the sum of how late those sends were */
+	uint64_t sampled_sends; /* sends for which the proxy's CPU use is known */
+	double busy_sends;      /* the same, each weighted by that use as a share of one CPU */
+	int64_t server_rtt_ns;  /* the fastest TCP handshake with the server; 0: none */
+	int error;              /* why the proxy has exited; 0: it has not, or it was killed */
 };
 
 /**
  * proxy_start(server, links, seed, proxy, error, room_bytes):
- * Start a proxy with so many links, each on tcp://127.0.0.1:*, before ${server}: tcp://HOST:PORT
- * with an IPv4 or IPv6 address, ipc://PATH or ipc://@NAME. What it does to which message is drawn
- * from
- * ${seed}.
+ * Start a proxy with ${links} links, each on tcp://127.0.0.1:*, in front of ${server}, which is any
+ * endpoint or list of endpoints that the library accepts. Random choices are drawn from ${seed}.
  *
  * Owns     on 0 the caller owns *${proxy} until proxy_stop(). It is killed when the calling thread
  *          ends, however that ends.
  * Blocks   hardly.
- * Errors   EINVAL   ${server} is none of these
+ * Errors   EINVAL   ${server} is invalid, or its host is unknown
  *          others   those of fork(2), socket(2) and mmap(2); a sentence is in ${error}
  */
 int proxy_start(const char *server, size_t links, uint64_t seed, struct proxy **proxy, char *error,
                 size_t room_bytes);
 
-/* Where clients of ${link} connect to. Valid until proxy_stop(). */
+/* The same with a network delay. */
+int proxy_start_delayed(const char *server, size_t links, uint64_t seed, struct proxy_delay delay,
+                        struct proxy **proxy, char *error, size_t room_bytes);
+
+/* Measure the median round-trip time of a link that leads back to the caller. Call it before any
+ * client connects. Blocks for about proxy_probe_ns(). Errors: those of proxy_probe(). */
+int proxy_measure(struct proxy *proxy, int64_t *rtt_ns);
+
+/* Where clients of ${link} connect to. It keeps the prefix (zeromq+, curve+), the credentials and
+ * the key file of the server's endpoint. Valid until proxy_stop(). */
 const char *proxy_endpoint(const struct proxy *proxy, size_t link);
 
 /**

@@ -1,424 +1,333 @@
 /*
- * proxy_relay.c: one loop over poll(2). A connection has two directions; each reads into a buffer,
- * cuts it into whole pieces, and puts those that are to go on in a queue, with the time at which
- * they may. What a connection cannot deliver yet stays in its queue; with too much there, it is not
- * read from, so that whoever sends is slowed down as he would be without a proxy.
+ * proxy_relay.c: the proxy's event loop. A turn visits only the connections that have an event or a
+ * due timer, so idle workers cost nothing. One timerfd, which has no timer slack, is set to the
+ * earliest timer.
  */
 #include "proxy_relay.h"
 
+#include <bsd/sys/tree.h>
 #include <errno.h>
-#include <poll.h>
-#include <stdbool.h>
 #include <stdlib.h>
-#include <string.h>
+#include <sys/epoll.h>
+#include <sys/timerfd.h>
 #include <unistd.h>
-
-#include <netinet/in.h>
-#include <netinet/tcp.h>
+#include <utlist.h>
 
 #include "../monitor/clock.h"
-#include "distribution.h"
-#include "proxy_queue.h"
-#include "proxy_cut.h"
+#include "proxy_connection.h"
 
-enum {
-	QUEUE_BYTES_MAX = 1 << 20, /* more than that is not read before some of it is gone */
-	READ_BYTES = 65536
+enum { EVENTS_MAX = 64 };
+
+/* The period over which the proxy samples its own CPU use. */
+#define SLICE_NS (50 * DMONITOR_NS_PER_MS)
+
+/* A file descriptor as epoll(7) reports it. */
+struct watch {
+	uint32_t events; /* 0: not registered, because even then a hang-up would be reported */
+	const struct proxy_listener *listener; /* one of these two, or neither */
+	struct client *client;
 };
 
-/* From one end of a connection to the other. */
-struct direction {
-	int from, to;
-	bool ended;      /* nothing more will come */
-	bool passes_raw; /* it is no ZMTP: forwarded as it comes */
-	struct proxy_stream stream;
-	unsigned char *input; /* that is not cut yet */
-	size_t input_bytes, input_room;
-	struct proxy_queue queue;
+struct client {
+	struct proxy_connection connection;
+	struct watch watches[PROXY_SIDES];
+	struct link *link; /* NULL: closed, and freed at the end of the turn */
+	struct client *prev, *next;
+	RB_ENTRY(client) timer;
+	int64_t due_ns; /* INT64_MAX: not among the timers */
 };
 
-struct connection {
-	struct connection *next;
-	size_t link;
-	int client, server;
-	struct direction up, down;
-	size_t polled; /* where its two descriptors stand in the relay's list */
-	bool closed;
-};
-
-/* What a link is told to do, until when. */
 struct link {
-	enum proxy_order order;
-	int64_t until_ns;
-	int64_t length_ns;
+	struct proxy_fault fault;
+	bool silent;
+	struct client *clients;
 };
 
 struct relay {
 	const struct proxy_plan *plan;
+	struct proxy_network network;
 	struct link *links;
-	struct connection *connections;
-	size_t connection_count;
-	struct pollfd *polled; /* orders, listeners, two for each connection */
-	size_t polled_room;
-	struct distribution_random random;
-	int64_t now_ns;
+	struct watch *listeners, orders, timer;
+	struct client *closed;
+	RB_HEAD(timers, client) timers;
+	int epoll_fd, timer_fd;
+	int64_t armed_ns, silence_ends_ns;
+	int64_t slice_ns, slice_cpu_ns; /* at the start of the slice */
+	uint64_t slice_sends;
+	int error; /* the first one ends the proxy */
 };
 
-static enum proxy_order order_of(const struct relay *relay, size_t link)
+static int by_due(const struct client *a, const struct client *b)
 {
-	const struct link *at = &relay->links[link];
-
-	return relay->now_ns < at->until_ns ? at->order : PROXY_HEAL;
+	if (a->due_ns != b->due_ns)
+		return a->due_ns < b->due_ns ? -1 : 1;
+	return ((uintptr_t)a > (uintptr_t)b) - ((uintptr_t)a < (uintptr_t)b);
 }
 
-static bool is_silent(const struct relay *relay, size_t link)
+RB_GENERATE_INTERNAL(timers, client, timer, by_due, __attribute__((unused)) static)
+
+static void fail(struct relay *relay, int error)
 {
-	return order_of(relay, link) == PROXY_SILENCE;
+	if (relay->error == 0)
+		relay->error = error;
 }
 
-/* One in so many. */
-static bool by_chance(struct relay *relay, uint64_t one_in)
+static void watch_for(struct relay *relay, struct watch *watch, int fd, uint32_t events)
 {
-	return distribution_next(&relay->random) % one_in == 0;
+	struct epoll_event event = { .events = events, .data.ptr = watch };
+	const int change = watch->events == 0 ? EPOLL_CTL_ADD
+	                   : events == 0      ? EPOLL_CTL_DEL
+	                                      : EPOLL_CTL_MOD;
+
+	if (fd != -1 && events != watch->events &&
+	    epoll_ctl(relay->epoll_fd, change, fd, &event) != 0)
+		fail(relay, errno);
+	watch->events = events;
 }
 
-/* What becomes of a message. */
-static int forward_message(struct relay *relay, size_t link, struct direction *direction,
-                           const unsigned char *bytes, size_t size_bytes)
+static void set_timer(struct relay *relay, struct client *client, int64_t due_ns)
 {
-	volatile struct proxy_counts *counts = relay->plan->counts;
-	const enum proxy_order order = order_of(relay, link);
-	int64_t due_ns = relay->now_ns;
-	int error;
-
-	if (order == PROXY_DROP && by_chance(relay, 4)) {
-		counts->dropped++;
-		return 0;
-	}
-	if (order == PROXY_DELAY) {
-		const int64_t longest_ns = relay->links[link].length_ns / 20 + 1;
-
-		due_ns += (int64_t)(distribution_next(&relay->random) % (uint64_t)longest_ns);
-		counts->delayed++;
-	}
-	counts->forwarded++;
-	if ((error = proxy_queue_add(&direction->queue, bytes, size_bytes, due_ns)) != 0)
-		return error;
-	if (order == PROXY_DUPLICATE && by_chance(relay, 2)) {
-		counts->duplicated++;
-		error = proxy_queue_add(&direction->queue, bytes, size_bytes, due_ns);
-	}
-	return error;
+	if (due_ns == client->due_ns)
+		return;
+	if (client->due_ns != INT64_MAX)
+		RB_REMOVE(timers, &relay->timers, client);
+	client->due_ns = due_ns;
+	if (due_ns != INT64_MAX)
+		RB_INSERT(timers, &relay->timers, client);
 }
 
-/* Cut what has come into pieces and send them on their way. */
-static int forward(struct relay *relay, size_t link, struct direction *direction)
+static void close_client(struct relay *relay, struct client *client)
 {
-	size_t at = 0;
-	int error = 0;
-
-	while (error == 0 && at < direction->input_bytes) {
-		const unsigned char *bytes = direction->input + at;
-		size_t length = direction->input_bytes - at;
-		const enum proxy_piece piece =
-		    direction->passes_raw ? PROXY_JUNK
-		                          : proxy_cut(&direction->stream, bytes, length, &length);
-
-		if (piece == PROXY_NONE)
-			break;
-		direction->passes_raw |= piece == PROXY_JUNK;
-		if (piece == PROXY_MESSAGE)
-			error = forward_message(relay, link, direction, bytes, length);
-		else
-			error = proxy_queue_add(&direction->queue, bytes, length, relay->now_ns);
-		at += length;
-	}
-	memmove(direction->input, direction->input + at, direction->input_bytes - at);
-	direction->input_bytes -= at;
-	return error;
+	set_timer(relay, client, INT64_MAX);
+	proxy_connection_fini(&client->connection);
+	DL_DELETE(client->link->clients, client);
+	client->link = NULL;
+	LL_PREPEND(relay->closed, client);
 }
 
-static int read_more(struct relay *relay, size_t link, struct direction *direction)
+static void free_closed(struct relay *relay)
 {
-	ssize_t length;
+	while (relay->closed != NULL) {
+		struct client *client = relay->closed;
 
-	if (direction->input_room - direction->input_bytes < READ_BYTES) {
-		const size_t room = direction->input_room * 2 + READ_BYTES;
-		unsigned char *more = realloc(direction->input, room);
-
-		if (more == NULL)
-			return ENOMEM;
-		direction->input = more;
-		direction->input_room = room;
-	}
-	length = recv(direction->from, direction->input + direction->input_bytes, READ_BYTES,
-	              MSG_DONTWAIT);
-	if (length < 0)
-		return errno == EAGAIN || errno == EINTR ? 0 : errno;
-	direction->ended = length == 0;
-	direction->input_bytes += (size_t)length;
-	return forward(relay, link, direction);
-}
-
-static void direction_init(struct direction *direction, int from, int to)
-{
-	*direction = (struct direction){ .from = from, .to = to };
-	proxy_queue_init(&direction->queue);
-}
-
-static void direction_fini(struct direction *direction)
-{
-	proxy_queue_fini(&direction->queue);
-	free(direction->input);
-}
-
-static void connection_free(struct connection *connection)
-{
-	close(connection->client);
-	if (connection->server != -1)
-		close(connection->server);
-	direction_fini(&connection->up);
-	direction_fini(&connection->down);
-	free(connection);
-}
-
-static void sweep(struct relay *relay)
-{
-	struct connection **at = &relay->connections;
-
-	while (*at != NULL) {
-		struct connection *connection = *at;
-
-		if (!connection->closed) {
-			at = &connection->next;
-			continue;
-		}
-		*at = connection->next;
-		relay->connection_count--;
-		connection_free(connection);
+		relay->closed = client->next;
+		free(client);
 	}
 }
 
-static int connect_server(const struct proxy_plan *plan)
+/* Register what the connection waits for. On a silent link, that is nothing. */
+static void await(struct relay *relay, struct client *client)
 {
-	const int one = 1;
-	const int fd = socket(plan->server.ss_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+	const struct proxy_connection *connection = &client->connection;
+	const bool silent = client->link->silent;
 
-	if (fd == -1)
-		return -1;
-	/* The server is on this machine, so this does not take long. */
-	if (connect(fd, (const struct sockaddr *)&plan->server, plan->server_bytes) != 0) {
-		close(fd);
-		return -1;
-	}
-	if (plan->server.ss_family != AF_UNIX)
-		setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof(one));
-	return fd;
+	for (enum proxy_side side = 0; side < PROXY_SIDES; side++)
+		watch_for(relay, &client->watches[side], connection->fds[side],
+		          silent ? 0 : proxy_connection_events(connection, side));
+	set_timer(relay, client, silent ? INT64_MAX : proxy_connection_due_ns(connection));
 }
 
-static int let_in(struct relay *relay, size_t link, int client)
+static void serve(struct relay *relay, struct client *client, enum proxy_side side, uint32_t events)
 {
-	struct connection *connection = calloc(1, sizeof(*connection));
-	const int one = 1;
-
-	if (connection == NULL) {
-		close(client);
-		return ENOMEM;
-	}
-	setsockopt(client, IPPROTO_TCP, TCP_NODELAY, &one, sizeof(one));
-	connection->link = link;
-	connection->client = client;
-	connection->server = connect_server(relay->plan);
-	connection->closed = connection->server == -1;
-	direction_init(&connection->up, client, connection->server);
-	direction_init(&connection->down, connection->server, client);
-	connection->next = relay->connections;
-	relay->connections = connection;
-	relay->connection_count++;
-	relay->plan->counts->connections++;
-	return 0;
+	if (client->link == NULL)
+		return;
+	relay->network.now_ns = dmonitor_clock_now_ns();
+	fail(relay, proxy_connection_serve(&client->connection, side, events, &client->link->fault,
+	                                   &relay->network));
+	if (proxy_connection_over(&client->connection))
+		close_client(relay, client);
+	else
+		await(relay, client);
 }
 
-static int accept_new(struct relay *relay, size_t link)
+static void accept_client(struct relay *relay, const struct proxy_listener *listener)
 {
-	const int client = accept4(relay->plan->listeners[link], NULL, NULL, SOCK_CLOEXEC);
+	struct link *link = &relay->links[listener->link];
+	const int fd = accept4(listener->fd, NULL, NULL, SOCK_CLOEXEC);
+	struct client *client;
 
-	if (client == -1)
-		return 0; /* it has gone again */
-	if (order_of(relay, link) == PROXY_REFUSE) {
+	if (fd == -1) {
+		if (errno == EMFILE || errno == ENFILE)
+			fail(relay, errno);
+		return; /* otherwise the client has already gone */
+	}
+	relay->network.now_ns = dmonitor_clock_now_ns();
+	if (proxy_fault_order(&link->fault, relay->network.now_ns) == PROXY_REFUSE) {
 		relay->plan->counts->refused++;
-		close(client);
-		return 0;
+		close(fd);
+		return;
 	}
-	return let_in(relay, link, client);
+	if ((client = calloc(1, sizeof(*client))) == NULL) {
+		fail(relay, ENOMEM);
+		close(fd);
+		return;
+	}
+	proxy_connection_init(&client->connection, fd, listener->server, &relay->network);
+	client->watches[PROXY_CLIENT].client = client->watches[PROXY_SERVER].client = client;
+	client->link = link;
+	client->due_ns = INT64_MAX;
+	DL_APPEND(link->clients, client);
+	relay->plan->counts->connections++;
+	await(relay, client);
 }
 
-static void cut(struct relay *relay, size_t link)
+/* Suspend or resume the links whose silence has begun or ended. */
+static void update_silence(struct relay *relay)
 {
-	struct connection *connection;
+	const struct proxy_plan *plan = relay->plan;
 
-	for (connection = relay->connections; connection != NULL; connection = connection->next)
-		if (connection->link == link && !connection->closed) {
-			connection->closed = true;
-			relay->plan->counts->cut++;
-		}
+	relay->silence_ends_ns = INT64_MAX;
+	for (size_t i = 0; i < plan->links; i++) {
+		struct link *link = &relay->links[i];
+		const bool was_silent = link->silent;
+
+		link->silent =
+		    proxy_fault_order(&link->fault, relay->network.now_ns) == PROXY_SILENCE;
+		if (link->silent && link->fault.until_ns < relay->silence_ends_ns)
+			relay->silence_ends_ns = link->fault.until_ns;
+		if (link->silent == was_silent)
+			continue;
+		for (struct client *client = link->clients; client != NULL; client = client->next)
+			await(relay, client);
+	}
+	for (size_t i = 0; i < plan->listener_count; i++)
+		watch_for(relay, &relay->listeners[i], plan->listeners[i].fd,
+		          relay->links[plan->listeners[i].link].silent ? 0 : EPOLLIN);
 }
 
 static void obey(struct relay *relay, const struct proxy_command *command)
 {
+	const bool cuts = command->order == PROXY_CUT || command->order == PROXY_REFUSE;
+
+	relay->network.now_ns = dmonitor_clock_now_ns();
 	for (size_t i = 0; i < relay->plan->links; i++) {
+		struct link *link = &relay->links[i];
+
 		if (command->link != PROXY_ALL && command->link != i)
 			continue;
-		relay->links[i] = (struct link){ command->order, relay->now_ns + command->length_ns,
-			                         command->length_ns };
-		if (command->order == PROXY_CUT || command->order == PROXY_REFUSE)
-			cut(relay, i);
+		link->fault = (struct proxy_fault){ command->order,
+			                            relay->network.now_ns + command->length_ns,
+			                            command->length_ns };
+		while (cuts && link->clients != NULL) {
+			relay->plan->counts->cut++;
+			close_client(relay, link->clients);
+		}
 	}
-	sweep(relay);
+	update_silence(relay);
 }
 
-/* Returns ECANCELED when nobody gives orders any more. */
-static int take_order(struct relay *relay)
+/* Fails with ECANCELED when the parent has closed its end. */
+static void take_order(struct relay *relay)
 {
 	struct proxy_command command;
 	const ssize_t length = recv(relay->plan->orders_fd, &command, sizeof(command), 0);
 
 	if (length == -1 && errno == EINTR)
-		return 0;
-	if (length != sizeof(command))
-		return ECANCELED;
-	obey(relay, &command);
-	return send(relay->plan->orders_fd, "", 1, MSG_NOSIGNAL) == 1 ? 0 : ECANCELED;
+		return;
+	if (length == sizeof(command))
+		obey(relay, &command);
+	if (length != sizeof(command) || send(relay->plan->orders_fd, "", 1, MSG_NOSIGNAL) != 1)
+		fail(relay, ECANCELED);
 }
 
-/* What to wait for at one end of a connection: where it is read from, and where sent to. */
-static struct pollfd interest(const struct relay *relay, int fd, const struct direction *in,
-                              const struct direction *out)
+/* Serve the timers that are due, and set the timerfd to the next one. */
+static void serve_timers(struct relay *relay)
 {
-	short events = 0;
+	const int64_t now_ns = relay->network.now_ns = dmonitor_clock_now_ns();
+	struct itimerspec when = { .it_value = { 0 } };
+	struct client *first;
+	int64_t next_ns;
 
-	if (!in->ended && in->queue.size_bytes < QUEUE_BYTES_MAX)
-		events |= POLLIN;
-	if (proxy_queue_due_ns(&out->queue) <= relay->now_ns)
-		events |= POLLOUT;
-	/* A negative one is passed over: nothing can be done about its end either. */
-	return (struct pollfd){ .fd = events == 0 ? -1 : fd, .events = events };
+	if (relay->silence_ends_ns <= now_ns)
+		update_silence(relay);
+	while (relay->error == 0 && (first = RB_MIN(timers, &relay->timers)) != NULL &&
+	       first->due_ns <= now_ns)
+		serve(relay, first, PROXY_CLIENT, 0);
+	first = RB_MIN(timers, &relay->timers);
+	next_ns = first != NULL && first->due_ns < relay->silence_ends_ns ? first->due_ns
+	                                                                  : relay->silence_ends_ns;
+	if (next_ns == relay->armed_ns)
+		return;
+	relay->armed_ns = next_ns;
+	if (next_ns != INT64_MAX)
+		when.it_value = (struct timespec){ (time_t)(next_ns / DMONITOR_NS_PER_S),
+			                           (long)(next_ns % DMONITOR_NS_PER_S) };
+	if (timerfd_settime(relay->timer_fd, TFD_TIMER_ABSTIME, &when, NULL) != 0)
+		fail(relay, errno);
 }
 
-static void wake_by(int64_t *wake_ns, int64_t due_ns, int64_t now_ns)
+/* Weight each slice's CPU use by its traffic, so that idle phases of a run do not dilute it. */
+static void sample_load(struct relay *relay)
 {
-	if (due_ns > now_ns && due_ns < *wake_ns)
-		*wake_ns = due_ns;
+	volatile struct proxy_counts *counts = relay->plan->counts;
+	const int64_t length_ns = relay->network.now_ns - relay->slice_ns;
+	int64_t cpu_ns;
+
+	if (length_ns < SLICE_NS)
+		return;
+	cpu_ns = dmonitor_clock_cpu_ns(getpid());
+	counts->busy_sends += (double)(counts->sends - relay->slice_sends) *
+	                      (double)(cpu_ns - relay->slice_cpu_ns) / (double)length_ns;
+	counts->sampled_sends = relay->slice_sends = counts->sends;
+	relay->slice_ns = relay->network.now_ns;
+	relay->slice_cpu_ns = cpu_ns;
 }
 
-/* Fill the list for poll(2); when it is to end at the latest goes to *${wake_ns}. */
-static int list_interests(struct relay *relay, size_t *count, int64_t *wake_ns)
+/* Orders are taken after the other events, which they could make obsolete. */
+static void turn(struct relay *relay)
 {
-	const size_t links = relay->plan->links;
-	const size_t wanted = 1 + links + 2 * relay->connection_count;
-	size_t at = 0;
+	struct epoll_event events[EVENTS_MAX];
+	const int count = epoll_wait(relay->epoll_fd, events, EVENTS_MAX, -1);
+	bool ordered = false;
 
-	if (wanted > relay->polled_room) {
-		struct pollfd *more = reallocarray(relay->polled, 2 * wanted, sizeof(*more));
+	if (count == -1 && errno != EINTR)
+		fail(relay, errno);
+	for (int i = 0; i < count; i++) {
+		const struct watch *watch = events[i].data.ptr;
 
-		if (more == NULL)
-			return ENOMEM;
-		relay->polled = more;
-		relay->polled_room = 2 * wanted;
+		if (watch->client != NULL)
+			serve(relay, watch->client,
+			      (enum proxy_side)(watch - watch->client->watches), events[i].events);
+		else if (watch->listener != NULL)
+			accept_client(relay, watch->listener);
+		ordered = ordered || watch == &relay->orders;
 	}
-	*wake_ns = INT64_MAX;
-	relay->polled[at++] = (struct pollfd){ .fd = relay->plan->orders_fd, .events = POLLIN };
-	for (size_t i = 0; i < links; i++) {
-		wake_by(wake_ns, relay->links[i].until_ns, relay->now_ns);
-		relay->polled[at++] =
-		    (struct pollfd){ .fd = is_silent(relay, i) ? -1 : relay->plan->listeners[i],
-			             .events = POLLIN };
-	}
-	for (struct connection *each = relay->connections; each != NULL; each = each->next) {
-		const bool silent = is_silent(relay, each->link);
-
-		each->polled = at;
-		relay->polled[at++] =
-		    interest(relay, silent ? -1 : each->client, &each->up, &each->down);
-		relay->polled[at++] =
-		    interest(relay, silent ? -1 : each->server, &each->down, &each->up);
-		wake_by(wake_ns, proxy_queue_due_ns(&each->up.queue), relay->now_ns);
-		wake_by(wake_ns, proxy_queue_due_ns(&each->down.queue), relay->now_ns);
-	}
-	*count = at;
-	return 0;
-}
-
-/* Do what can be done in one direction. */
-static int serve_direction(struct relay *relay, size_t link, struct direction *direction,
-                           short readable)
-{
-	int error = 0;
-
-	if ((readable & (POLLIN | POLLHUP | POLLERR)) != 0 && !direction->ended)
-		error = read_more(relay, link, direction);
-	if (error == 0)
-		error = proxy_queue_send(&direction->queue, direction->to, relay->now_ns);
-	return error;
-}
-
-static int serve(struct relay *relay, struct connection *connection)
-{
-	const struct pollfd *polled = &relay->polled[connection->polled];
-	int error;
-
-	if (is_silent(relay, connection->link))
-		return 0;
-	error = serve_direction(relay, connection->link, &connection->up, polled[0].revents);
-	if (error == 0)
-		error =
-		    serve_direction(relay, connection->link, &connection->down, polled[1].revents);
-	/* Whoever ended, the other end is told once all that came before has been sent. */
-	if (error != 0 || (connection->up.ended && proxy_queue_empty(&connection->up.queue)) ||
-	    (connection->down.ended && proxy_queue_empty(&connection->down.queue)))
-		connection->closed = true;
-	return error == ENOMEM ? ENOMEM : 0;
-}
-
-/* One round of poll(2). Orders are taken last: they may change who is there. */
-static int turn(struct relay *relay)
-{
-	struct timespec left = { 0 };
-	int64_t wake_ns, left_ns;
-	size_t count;
-	int error;
-
-	if ((error = list_interests(relay, &count, &wake_ns)) != 0)
-		return error;
-	left_ns = wake_ns - relay->now_ns;
-	left.tv_sec = (time_t)(left_ns / DMONITOR_NS_PER_S);
-	left.tv_nsec = (long)(left_ns % DMONITOR_NS_PER_S);
-	if (ppoll(relay->polled, count, wake_ns == INT64_MAX ? NULL : &left, NULL) == -1)
-		return errno == EINTR ? 0 : errno;
-	relay->now_ns = dmonitor_clock_now_ns();
-	for (struct connection *each = relay->connections; each != NULL && error == 0;
-	     each = each->next)
-		error = serve(relay, each);
-	for (size_t i = 0; error == 0 && i < relay->plan->links; i++)
-		if (relay->polled[1 + i].revents != 0)
-			error = accept_new(relay, i);
-	sweep(relay);
-	if (error == 0 && relay->polled[0].revents != 0)
-		error = take_order(relay);
-	return error;
+	if (ordered)
+		take_order(relay);
+	serve_timers(relay);
+	free_closed(relay);
+	sample_load(relay);
 }
 
 int proxy_relay(const struct proxy_plan *plan)
 {
-	struct relay relay = { .plan = plan, .now_ns = dmonitor_clock_now_ns() };
-	int error;
+	struct relay relay = {
+		.plan = plan,
+		.network = { .delay = plan->delay, .counts = plan->counts },
+		.links = calloc(plan->links + 1, sizeof(*relay.links)),
+		.listeners = calloc(plan->listener_count, sizeof(*relay.listeners)),
+		.epoll_fd = epoll_create1(EPOLL_CLOEXEC),
+		.timer_fd = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC),
+		.armed_ns = INT64_MAX,
+	};
 
-	relay.links = calloc(plan->links + 1, sizeof(*relay.links));
-	if (relay.links == NULL)
-		return ENOMEM;
-	distribution_seed(&relay.random, plan->seed, UINT64_MAX);
-	while ((error = turn(&relay)) == 0)
-		continue;
-	/* The process ends with this call; what it holds goes with it. */
-	return error == ECANCELED ? 0 : error;
+	if (relay.links == NULL || relay.listeners == NULL || relay.epoll_fd == -1 ||
+	    relay.timer_fd == -1) {
+		relay.error = errno;
+		goto end;
+	}
+	distribution_seed(&relay.network.faults, plan->seed, UINT64_MAX);
+	distribution_seed(&relay.network.jitter, plan->seed, UINT64_MAX - 1);
+	for (size_t i = 0; i < plan->listener_count; i++)
+		relay.listeners[i].listener = &plan->listeners[i];
+	watch_for(&relay, &relay.orders, plan->orders_fd, EPOLLIN);
+	watch_for(&relay, &relay.timer, relay.timer_fd, EPOLLIN);
+	update_silence(&relay);
+	while (relay.error == 0)
+		turn(&relay);
+end:
+	/* The process ends with this call, and its connections with it. */
+	free(relay.listeners);
+	free(relay.links);
+	return relay.error == ECANCELED ? 0 : relay.error;
 }

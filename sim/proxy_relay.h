@@ -2,9 +2,8 @@
 #ifndef SIM_PROXY_RELAY_H
 #define SIM_PROXY_RELAY_H
 
-#include <sys/socket.h>
-
 #include "proxy.h"
+#include "proxy_address.h"
 
 /* What goes over the socket to the proxy; each is answered by one byte. */
 struct proxy_command {
@@ -13,13 +12,20 @@ struct proxy_command {
 	int64_t length_ns;
 };
 
+/* A link has one listener for each server. */
+struct proxy_listener {
+	int fd; /* not blocking */
+	size_t link;
+	const struct proxy_server *server;
+};
+
 /* What a proxy is made of before it is forked. */
 struct proxy_plan {
-	struct sockaddr_storage server;
-	socklen_t server_bytes;
-	const int *listeners; /* one for each link, not blocking */
-	size_t links;
+	const struct proxy_listener *listeners;
+	size_t listener_count;
+	size_t links; /* that obey orders; the probes' link follows them */
 	uint64_t seed;
+	struct proxy_delay delay;
 	int orders_fd; /* when the other end closes, the proxy ends */
 	volatile struct proxy_counts *counts;
 };

@@ -22,7 +22,9 @@ struct factors {
 	int64_t exit_mode; /* enum exit_mode */
 	int64_t transport; /* enum transport */
 	int64_t link;      /* enum link_kind */
-	int64_t lend;      /* enum lend */
+	int64_t rtt_ns;    /* KEYS_NONE: no proxy */
+	int64_t jitter_ns;
+	int64_t lend; /* enum lend */
 	int64_t tenure_ns;
 	int64_t storage;    /* enum bounded_buffer_storage */
 	int64_t durability; /* enum durability */
@@ -78,6 +80,7 @@ enum lend { LEND_NO, LEND_YES };
 enum load_mode { MODE_CLOSED, MODE_OPEN };
 enum arrival { ARRIVAL_CONSTANT, ARRIVAL_POISSON };
 
+#define KEYS_NONE    (-1)    /* the value `none` of a number whose key allows it */
 #define KEYS_SPAWN   "spawn" /* server: one of its own for each run */
 #define KEYS_ANY_CPU "any"   /* server_cpu, worker_cpus: as the system likes */
 

@@ -20,6 +20,7 @@
 #include "../window/joined.h"
 #include "../run/recording.h"
 #include "../run/run_internal.h"
+#include "../scenario/network.h"
 #include "../scenario/obstacle.h"
 #include "../scenario/workload.h"
 #include "../torture/torture.h"
@@ -29,23 +30,18 @@
 /* How long another system's server may take to start. */
 #define OTHER_SERVER_NS (60 * DMONITOR_NS_PER_S)
 
-/* A fault run crashes workers behind its proxy, where the server would wait for a lease. In other
- * runs the default of `resume` selects the server's own release rules. */
-static bool fixes_grace_period(const struct factors *factors)
-{
-	return factors->resume_ns != 50 * DMONITOR_NS_PER_MS ||
-	       workload_run_kind(factors) == RUN_WITH_FAULTS;
-}
+/* Round trips for connecting and closing, by which a network extends a run's timeout. */
+enum { SETUP_TRIPS = 50 };
 
 /* Start a monitor_server at ${bind}. */
 static int start_own(struct run *run, const char *bind, char error[KEYS_SENTENCE_BYTES])
 {
 	char resume[32], tenure[32], journal[2 * KEYS_TEXT_BYTES] = "";
-	sentence(resume, sizeof(resume), "%lld",
-	         (long long)(run->factors->resume_ns / DMONITOR_NS_PER_MS));
+	const int64_t grace_ns = route_grace_ns(run->factors);
+	sentence(resume, sizeof(resume), "%lld", (long long)(grace_ns / DMONITOR_NS_PER_MS));
 	sentence(tenure, sizeof(tenure), "%lld", (long long)(run->factors->tenure_ns / 1000));
 	const char *arguments[11] = { "--resume-ms", resume };
-	size_t count = fixes_grace_period(run->factors) ? 2 : 0;
+	size_t count = grace_ns >= 0 ? 2 : 0;
 	if (run->recording != NULL) {
 		arguments[count++] = "--record";
 		arguments[count++] = recording_server_file(run->recording);
@@ -131,11 +127,7 @@ static int start_server(struct run *run)
 	const bool encrypted = run->engine->server == NULL && factors->link == LINK_CURVE;
 	if (encrypted && (failure = monitor_keys_make()) != 0)
 		return run_fail(run, "cannot create keys: %s", strerror(failure));
-	sentence(way, sizeof(way), "%s%s",
-	         over_zeromq ? "zeromq+"
-	         : encrypted ? "curve+"
-	                     : "",
-	         bind);
+	sentence(way, sizeof(way), "%s%s", route_prefix(factors), bind);
 	cpu_set_t before;
 	if (cpus_stay_on(factors->server_cpu, &before) != 0)
 		return run_fail(run, "this machine has no CPU %s for the server",
@@ -149,7 +141,7 @@ static int start_server(struct run *run)
 		return run_refuse(run, error);
 	if (failure != 0)
 		return run_fail(run, "%s", error);
-	/* Who asks for STATUS, or has a proxy, needs no libzmq: workers ask for it themselves. */
+	/* STATUS needs no prefix. The route adds it for the workers. */
 	run->endpoint =
 	    server_process_endpoint(run->server) + (over_zeromq ? strlen("zeromq+") : 0);
 	return 0;
@@ -163,6 +155,30 @@ static int find_server(struct run *run)
 		return 0;
 	int failure = start_server(run);
 	return failure == 0 && warm != NULL ? warm_server_add(warm, run) : failure;
+}
+
+static int open_route(struct run *run)
+{
+	char error[KEYS_SENTENCE_BYTES];
+	if (route_open(run->factors, run->endpoint, (uint64_t)run->request->seed, &run->route,
+	               error) != 0)
+		return run_fail(run, "%s", error);
+	/* An encrypted server does not answer the harness's own requests without the prefix. */
+	if (run->factors->link == LINK_CURVE)
+		run->endpoint = route_server(run->route);
+	return 0;
+}
+
+static void close_route(struct run *run)
+{
+	char error[KEYS_SENTENCE_BYTES];
+	if (run->route != NULL && route_report(run->route, &run->result->route, error) != 0) {
+		/* This is the cause of whatever the workers have reported. */
+		if (run->result->status == RUN_FAILED)
+			run->result->status = RUN_OK;
+		run_fail(run, "%s", error);
+	}
+	route_close(&run->route);
 }
 
 /* The same with workers that join. */
@@ -249,7 +265,8 @@ void run_once(const struct run_request *request, struct run_result *result)
 	run.engine = engine_of(request->factors->engine);
 	sentence(run.buffer_name, sizeof(run.buffer_name), "performance_test/%ld.%lld",
 	         (long)getpid(), (long long)dmonitor_clock_now_ns());
-	run.deadline_ns = dmonitor_clock_now_ns() + request->factors->timeout_ns;
+	run.deadline_ns = dmonitor_clock_now_ns() + request->factors->timeout_ns +
+	                  network_trips_ns(request->factors, SETUP_TRIPS);
 	if (workload_run_kind(request->factors) == RUN_OF_TIME)
 		run.deadline_ns += request->factors->warmup_ns + request->factors->duration_ns +
 		                   request->factors->drain_ns;
@@ -257,7 +274,8 @@ void run_once(const struct run_request *request, struct run_result *result)
 	char lacks[KEYS_SENTENCE_BYTES];
 	if (is_prevented(&run))
 		return;
-	if (begin_recording(&run) == 0 && begin_journal(&run) == 0 && find_server(&run) == 0) {
+	if (begin_recording(&run) == 0 && begin_journal(&run) == 0 && find_server(&run) == 0 &&
+	    open_route(&run) == 0) {
 		enum run_kind kind = workload_run_kind(request->factors);
 		if (request->factors->workers == WORKERS_JOINED)
 			run_joined(&run);
@@ -268,6 +286,7 @@ void run_once(const struct run_request *request, struct run_result *result)
 		else
 			window_run(&run);
 	}
+	close_route(&run);
 	if (request->warm != NULL)
 		warm_server_leave(request->warm, &run);
 	bool spawned = run.server != NULL;

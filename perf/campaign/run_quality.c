@@ -57,4 +57,5 @@ void run_quality_judge(const struct factors *factors, const struct provenance *p
 	facts.build_warning = build_info_warning();
 	facts.sanitized = provenance->sanitized;
 	quality_judge(&facts, &result->quality);
+	route_result_judge(&result->route, factors, &result->quality);
 }

@@ -52,11 +52,16 @@ static void work(struct run *run)
 	traits_settle(&factors);
 	strcpy(factors.hold, "0");
 	strcpy(factors.think, "0");
+	if (route_open_direct(&factors, run->endpoint, &warm.route) != 0) {
+		run_fail(run, "server warm-up failed: out of memory");
+		return;
+	}
 	run_result_init(&result);
 	warm.factors = &factors;
 	warm.result = &result;
 	warm.deadline_ns = run->deadline_ns += factors.duration_ns;
 	window_run(&warm);
+	route_close(&warm.route);
 	if (result.status != RUN_OK)
 		run_fail(run, "server warm-up failed: %s", result.reason);
 	run_result_fini(&result);

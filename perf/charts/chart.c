@@ -35,6 +35,7 @@ static const struct chart {
 	{ "comparison", .write = chart_comparison },
 	{ "engines", .write = chart_engines },
 	{ "throughput", .against = &chart_throughput },
+	{ "network", .against = &chart_network },
 	{ "load", .against = &chart_load },
 	{ "percentiles", .write = chart_percentiles },
 	{ "histogram", .write = chart_histogram },

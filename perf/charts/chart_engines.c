@@ -256,7 +256,7 @@ bool chart_engines(const struct run_set *results, struct chart_page *page)
 	struct engines chart = { .results = results, .page = page };
 	size_t lines = 0, most = 0;
 
-	if (!(results->all.varying & 1u << FACTOR_ENGINE))
+	if (!(results->all.varying & FACTOR_BIT(FACTOR_ENGINE)))
 		return chart_page_skip(page, "the results have only one engine");
 	chart_systems_find(results, &chart.systems);
 	if (chart.systems.row_count == 0) {

@@ -101,7 +101,7 @@ static void name_row(const struct run_set *results, const struct run_set_point *
 
 	point_name(point, own);
 	chart_fit(results, point->scenario, own, ROW_NAME_MAX, name);
-	point_name_factors(point, 1u << FACTOR_WORKERS, own);
+	point_name_factors(point, FACTOR_BIT(FACTOR_WORKERS), own);
 	if (strcmp(own, point->scenario) == 0) /* avoid "2x2: 2x2" */
 		size &= ~FACTOR_BIT(FACTOR_WORKERS);
 	point_name_factors(point, size & ~point->scope->telling, own);

@@ -101,7 +101,7 @@ static void write_chart(struct chart_against *chart)
 		char factors[POINT_NAME_BYTES], name[POINT_NAME_BYTES], all[2 * POINT_NAME_BYTES];
 
 		point_name_factors(first,
-		                   run_set_telling(chart->results, first->scope, 1u << FACTOR_RATE),
+		                   run_set_telling(chart->results, first->scope, FACTOR_BIT(FACTOR_RATE)),
 		                   factors);
 		chart_fit(chart->results, first->scenario, factors, CHART_NAME_MAX, name);
 		snprintf(all, sizeof(all), "%s: %s", name, response_of(first)->operation);

@@ -29,7 +29,7 @@ static const struct run_set_point *other_of(const struct run_set *results,
 	for (size_t i = 0; i < results->count; i++) {
 		const struct run_set_point *other = &results->points[i];
 
-		if (has_cost(other, 1) && run_set_alike(point, other, 1u << FACTOR_STORAGE) &&
+		if (has_cost(other, 1) && run_set_alike(point, other, FACTOR_BIT(FACTOR_STORAGE)) &&
 		    (!found || other->scope == point->scope))
 			found = other;
 	}
@@ -55,10 +55,10 @@ static const struct panel {
 } panels[PANELS] = {
 	{ { .axis = FACTOR_CAPACITY, .by_file = true, .shown = is_pair, .joined = is_same_row },
 	  "buffer capacity [items, log scale]",
-	  1u << FACTOR_PAYLOAD },
+	  FACTOR_BIT(FACTOR_PAYLOAD) },
 	{ { .axis = FACTOR_PAYLOAD, .by_file = true, .shown = is_pair, .joined = is_same_row },
 	  "payload size [bytes, log scale]",
-	  1u << FACTOR_CAPACITY },
+	  FACTOR_BIT(FACTOR_CAPACITY) },
 };
 
 /* Keep the longest row of pairs, if there are two of them at least. */

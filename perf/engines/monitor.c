@@ -18,6 +18,7 @@
 struct monitor_connection {
 	dmonitor_session *session;
 	bounded_buffer *buffer; /* NULL: monitors instead */
+	bool distant; /* the round trips of a disconnect may exceed the library's limit of 1 s */
 	size_t monitor_count;
 	dmonitor *monitors[];
 };
@@ -85,9 +86,7 @@ static int monitor_open(const struct engine_setup *setup, void **connection)
 		sentence(setup->error, setup->error_bytes, "out of memory");
 		return ENOMEM;
 	}
-	char endpoint[KEYS_TEXT_BYTES + 8];
-	sentence(endpoint, sizeof(endpoint), "%s%s", factors->link == LINK_ZEROMQ ? "zeromq+" : "",
-	         setup->endpoint);
+	const char *endpoint = setup->endpoint;
 	int failure = dmonitor_connect(endpoint, &options, &made->session);
 	if (failure != 0) {
 		sentence(setup->error, setup->error_bytes, "cannot connect to %s: %s", endpoint,
@@ -95,6 +94,7 @@ static int monitor_open(const struct engine_setup *setup, void **connection)
 		goto err0;
 	}
 	sentence(setup->trace, setup->trace_bytes, "%s", dmonitor_server_id(made->session));
+	made->distant = factors->rtt_ns + factors->jitter_ns > 300 * DMONITOR_NS_PER_MS;
 	made->monitor_count = monitors;
 	failure = monitors > 0 ? open_monitors(setup, made) : open_buffer(setup, made);
 	if (failure != 0)
@@ -188,6 +188,8 @@ static int monitor_close(void **connection)
 		failure = failure != 0 ? failure : close_failure;
 	}
 	int disconnect_failure = dmonitor_disconnect(&monitor->session);
+	if (monitor->distant)
+		disconnect_failure = 0;
 	free(monitor);
 	return failure != 0 ? failure : disconnect_failure;
 }

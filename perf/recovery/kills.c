@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "../../monitor/clock.h"
+#include "../scenario/network.h"
 #include "../scenario/workload.h"
 #include "../base/sentence.h"
 #include "../statistics/statistics.h"
@@ -15,6 +16,9 @@
 /* What comes by itself comes so soon; what a lease, an expiry or a session's time-out frees, so
  * long after that. */
 #define GRACE_NS (2 * DMONITOR_NS_PER_S)
+
+/* Round trips by which a network extends that time. */
+enum { GRACE_TRIPS = 20 };
 
 /* ${times_ns} has room for the time of each kill. */
 static void note(struct torture_result *deaths, enum fault_kind kind,
@@ -39,15 +43,16 @@ static int kill_once(struct run *run, void *site, struct recovery_outcome *outco
 	bool holds = factors->workload != WORKLOAD_KILLED_WAITER;
 	bool stopped = factors->workload == WORKLOAD_STOPPED_HOLDER;
 	char error[KEYS_SENTENCE_BYTES];
-	struct recovery_request request = {
-		.system = &recovery_engine,
-		.site = site,
-		.fault = stopped ? RECOVERY_HOLDER_STOPPED
-		         : holds ? RECOVERY_HOLDER_KILLED
-		                 : RECOVERY_WAITER_KILLED,
-		.limit_ms = ((holds ? factors->lease_ns : 0) + GRACE_NS) / DMONITOR_NS_PER_MS,
-		.stop_fd = run->request->stop_fd
-	};
+	struct recovery_request request = { .system = &recovery_engine,
+		                            .site = site,
+		                            .fault = stopped ? RECOVERY_HOLDER_STOPPED
+		                                     : holds ? RECOVERY_HOLDER_KILLED
+		                                             : RECOVERY_WAITER_KILLED,
+		                            .limit_ms =
+		                                ((holds ? factors->lease_ns : 0) + GRACE_NS +
+		                                 network_trips_ns(factors, GRACE_TRIPS)) /
+		                                DMONITOR_NS_PER_MS,
+		                            .stop_fd = run->request->stop_fd };
 	int failure = recovery_attempt(&request, outcome, error, sizeof(error));
 	if (failure == 0)
 		return 0;
@@ -87,7 +92,7 @@ void kills_run(struct run *run)
 	double *times_ns = calloc((size_t)factors->kills, sizeof(*times_ns));
 	void *site = NULL;
 	int failure = times_ns == NULL ? ENOMEM
-	                               : recovery_engine_open(engine, factors, run->endpoint,
+	                               : recovery_engine_open(engine, factors, run->route,
 	                                                      run->buffer_name, &site);
 	if (failure != 0) {
 		run_fail(run, "%s", strerror(failure));

@@ -12,6 +12,7 @@
 
 #include "../../monitor/clock.h"
 #include "../base/sentence.h"
+#include "../scenario/network.h"
 
 /* Who has begun to enter is taken to be in line after so long. It need not be: then it comes there
  * a little after the fault, and is not served earlier for it. */
@@ -32,7 +33,7 @@ struct board {
 struct engine_site {
 	const struct engine *engine;
 	const struct factors *factors;
-	const char *endpoint;
+	const struct route *route;
 	const char *name;
 	unsigned attempt;
 	struct board *board;
@@ -45,7 +46,7 @@ struct engine_member {
 };
 
 int recovery_engine_open(const struct engine *engine, const struct factors *factors,
-                         const char *endpoint, const char *name, void **site)
+                         const struct route *route, const char *name, void **site)
 {
 	struct engine_site *made = calloc(1, sizeof(*made));
 	struct board *board =
@@ -56,11 +57,9 @@ int recovery_engine_open(const struct engine *engine, const struct factors *fact
 			munmap(board, sizeof(*board));
 		return ENOMEM;
 	}
-	*made = (struct engine_site){ .engine = engine,
-		                      .factors = factors,
-		                      .endpoint = endpoint,
-		                      .name = name,
-		                      .board = board };
+	*made = (struct engine_site){
+		.engine = engine, .factors = factors, .route = route, .name = name, .board = board
+	};
 	*site = made;
 	return 0;
 }
@@ -102,7 +101,7 @@ static int join(void *site, const struct recovery_role *role, void **member)
 	made->index = role->index;
 	sentence(name, sizeof(name), "%s.%u", own->name, own->attempt);
 	sentence(label, sizeof(label), "process %d", role->index);
-	struct engine_setup setup = { .endpoint = own->endpoint,
+	struct engine_setup setup = { .endpoint = route_endpoint(own->route, (size_t)role->index),
 		                      .label = label,
 		                      .buffer_name = name,
 		                      .factors = own->factors,
@@ -162,7 +161,8 @@ static bool stands(void *member, pid_t pid, int index, enum recovery_stand where
 	(void)pid;
 	if (where == RECOVERY_IN_LINE) {
 		int64_t since_ns = board->enters_since_ns[index];
-		return since_ns > 0 && dmonitor_clock_now_ns() - since_ns >= ENTRY_NS;
+		return since_ns > 0 && dmonitor_clock_now_ns() - since_ns >=
+		                           ENTRY_NS + network_trips_ns(own->site->factors, 2);
 	}
 	return board->waits[index] && enter(member) == 0 && leave(member) == 0;
 }

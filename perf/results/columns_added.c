@@ -8,6 +8,18 @@ static const struct column added[] = {
 	/* Items */
 
 	/* Network */
+	{ "rtt_ns", COLUMN_INTEGER, "ns", "requested round-trip time; empty for `rtt = none`",
+	  KEY("rtt") },
+	{ "jitter_ns", COLUMN_INTEGER, "ns", "requested maximum deviation from `rtt_ns`",
+	  KEY("jitter") },
+	{ "rtt_measured_ns", COLUMN_INTEGER, "ns",
+	  "median round-trip time through the proxy, measured before the workers start",
+	  RESULT(route.rtt_measured_ns) },
+	{ "proxy_lag_mean_ns", COLUMN_INTEGER, "ns",
+	  "mean time by which the proxy forwarded data later than it was due",
+	  RESULT(route.proxy_lag_ns) },
+	{ "proxy_cpu_ratio", COLUMN_REAL, "", "share of one CPU that the proxy used during traffic",
+	  RATIO(route.proxy_cpu_ratio) },
 
 	/* Load */
 

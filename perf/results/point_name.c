@@ -88,6 +88,8 @@ static void name_factor(const struct run_set_point *point, enum factor factor,
 		         value->more[0] != '\0' ? " " : "", value->more);
 	else if (is_number(key) && value->number >= 0)
 		print_number(key, value->number, words);
+	else if (key->or_none && (point->scope->varying & FACTOR_BIT(factor)) != 0)
+		sentence(words, sizeof(words), "none");
 	if (words[0] != '\0' && key->label != NULL)
 		fill(key->label, words, text);
 	else if (words[0] != '\0')

@@ -40,6 +40,8 @@ static const struct {
 	{ "futile_wakeups*", TRAIT(TIMED) },
 	{ "server_*", TRAIT(SERVER) | TRAIT(SPAWNED) },
 	{ "messages_per_operation", TRAIT(SERVER) | TRAIT(SPAWNED) },
+	{ "rtt_measured_ns", TRAIT(NETWORK) },
+	{ "proxy_*", TRAIT(NETWORK) },
 	{ "loans", TRAIT(SPAWNED) | TRAIT(LENT) },
 	{ "recalls", TRAIT(SPAWNED) | TRAIT(LENT) },
 	{ "rounds", TRAIT(FAULT_RUN) },

@@ -12,6 +12,7 @@
 #include "../scenario/operation.h"
 #include "../machine/quality.h"
 #include "../machine/resources.h"
+#include "route_result.h"
 #include "torture_result.h"
 #include "window_result.h"
 #include "worker_line.h"
@@ -69,6 +70,7 @@ struct run_result {
 	struct worker_line *lines; /* one a worker */
 	size_t line_count;
 	struct window_result window;
+	struct route_result route;
 	struct resources resources;
 	struct quality quality; /* what speaks against its numbers */
 	struct torture_result torture;

@@ -6,6 +6,7 @@
 #include "../../sim/server_process.h"
 #include "../../sim/workers.h"
 #include "recording.h"
+#include "route.h"
 #include "run.h"
 
 /* Who works in a run, and what can be asked about them. */
@@ -28,6 +29,7 @@ struct run {
 	const struct factors *factors;
 	const struct engine *engine;
 	const char *endpoint;             /* of the server; "" for engines that need none */
+	struct route *route;              /* how the workers reach it */
 	struct gathering_plan *gathering; /* the workers join; NULL: they are forked */
 	struct run_cast cast;
 	struct server_process *server; /* NULL: somebody else's, or none */

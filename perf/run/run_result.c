@@ -38,6 +38,7 @@ void run_result_init(struct run_result *result)
 		             .stuck = -1,
 		             .signals_lost = -1 },
 	};
+	route_result_init(&result->route);
 	resources_init(&result->resources);
 	for (enum operation operation = 0; operation < OPERATIONS; operation++) {
 		for (enum operation_clock clock = 0; clock < OPERATION_CLOCKS; clock++)

@@ -46,6 +46,8 @@ static void describe_bounds(const struct key *key, char text[KEYS_SENTENCE_BYTES
 		what = "a percentage";
 		unit = ", with a % sign";
 	}
+	if (key->or_none)
+		what = "none or a time";
 	if (key->maximum == INT64_MAX)
 		sentence(text, KEYS_SENTENCE_BYTES, "%s of at least %s%s", what, low, unit);
 	else
@@ -166,6 +168,10 @@ int keys_read(const struct key *key, const char *text, struct key_value *value,
               char wrong[KEYS_SENTENCE_BYTES])
 {
 	memset(value, 0, sizeof(*value));
+	if (key->or_none && strcmp(text, "none") == 0) {
+		value->number = KEYS_NONE;
+		return 0;
+	}
 	switch (key->type) {
 	case KEY_COUNT:
 	case KEY_TIME:
@@ -184,6 +190,10 @@ int keys_read(const struct key *key, const char *text, struct key_value *value,
 
 void keys_print(const struct key *key, const struct key_value *value, char text[KEYS_TEXT_BYTES])
 {
+	if (key->or_none && value->number == KEYS_NONE) {
+		snprintf(text, KEYS_TEXT_BYTES, "none");
+		return;
+	}
 	switch (key->type) {
 	case KEY_COUNT:
 		snprintf(text, KEYS_TEXT_BYTES, "%" PRId64, value->number);

@@ -66,6 +66,8 @@ enum factor {
 	FACTOR_ENGINE,
 	FACTOR_POLL,
 	FACTOR_TRANSPORT,
+	FACTOR_RTT,
+	FACTOR_JITTER,
 	FACTOR_STORAGE,
 	FACTOR_EXIT,
 	FACTOR_LEND,
@@ -97,6 +99,7 @@ struct key {
 	int64_t minimum; /* of the numbers but KEY_WORD: bounds, both included */
 	int64_t maximum;
 	int64_t multiple;         /* KEY_TIME: of this only; 0: any */
+	bool or_none;             /* of the numbers: `none` is allowed too, as KEYS_NONE */
 	const char *const *words; /* KEY_WORD: the allowed ones; NULL ends them */
 	const char *fallback;     /* the value where none is given, as one would write it */
 	const char *help;

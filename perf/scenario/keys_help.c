@@ -82,6 +82,7 @@ static const struct group {
 	  { "workload", "engine", "producers", "consumers", "processes", "monitors", "capacity",
 	    "payload", "storage", "exit", "transport", "link", "lend", "tenure", "durability",
 	    "journal" } },
+	{ "Network", { "rtt", "jitter" } },
 	{ "Length of a run",
 	  { "items", "warmup", "prefill", "duration", "warmup_time", "drain", "interval" } },
 	{ "Load",

@@ -116,6 +116,18 @@ static const struct key scenario_keys[] = {
 	  .help = "Connection type of the dmonitor engines: plain sockets (`plain`), libzmq "
 	          "sockets (`zeromq`), or libzmq sockets with CURVE encryption (`curve`, which "
 	          "always uses TCP)." },
+	{ "rtt", SCENARIO(rtt_ns), TIME(0, DMONITOR_NS_PER_S), .or_none = true, .sweepable = true,
+	  .fallback = "none", .later = true, .factor = FACTOR_RTT, .title = "rtt %",
+	  .needs = TRAIT(SERVER),
+	  .help = "Round-trip time of a simulated network between the workers and the server. A "
+	          "proxy delays each direction by half of this time. `none` connects directly; 0 "
+	          "uses the proxy without a delay. It cannot be used with `workers = joined`." },
+	{ "jitter", SCENARIO(jitter_ns), TIME(0, DMONITOR_NS_PER_S), .sweepable = true,
+	  .fallback = "0", .later = true, .factor = FACTOR_JITTER, .title = "jitter %",
+	  .needs = TRAIT(SERVER) | TRAIT(NETWORK), .random = true,
+	  .help = "The most by which a round trip deviates from `rtt`. Each one-way "
+	          "delay is half of a time drawn uniformly from `rtt` minus `jitter` to `rtt` plus "
+	          "`jitter`; a negative time counts as 0. Data is never reordered." },
 	{ "lend", SCENARIO(lend), WORD(lends), .sweepable = true, .fallback = "no", .later = true,
 	  .factor = FACTOR_LEND, .title = "lend=%", .default_unsaid = true, .needs = TRAIT(LENDS),
 	  .idle = "no",
@@ -235,10 +247,12 @@ static const struct key scenario_keys[] = {
 	{ "resume", SCENARIO(resume_ns), TIME(DMONITOR_NS_PER_MS, 60 * DMONITOR_NS_PER_S),
 	  .multiple = DMONITOR_NS_PER_MS, .sweepable = true, .fallback = "50 ms",
 	  UNSETTLED(TRAIT(DMONITOR) | TRAIT(SPAWNED)),
-	  .help = "Reconnect grace period of a server that the harness starts: the time that a "
-	          "disconnected worker has to reconnect before its session is closed. In a run "
-	          "without faults, holders or a record, the value 50 ms selects the server's "
-	          "default release rules instead." },
+	  .help =
+	      "Reconnect grace period of a server that the harness starts: the time that a "
+	      "disconnected worker has to reconnect before its session is closed. In a run "
+	      "without faults, holders or a record, the value 50 ms selects the server's "
+	      "default release rules instead. In a run with faults and an `rtt`, the value 50 ms "
+	      "is extended by five round trips." },
 	{ "record", SCENARIO(record), WORD(records), .sweepable = true, .fallback = "no",
 	  UNSETTLED(TRAIT(DMONITOR) | TRAIT(SPAWNED)), .idle = "no",
 	  .help = "`yes` makes the server that the harness starts record every event, and "

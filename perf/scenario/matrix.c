@@ -12,6 +12,7 @@
 #include "../base/digest.h"
 #include "../engines/engine.h"
 #include "../base/sentence.h"
+#include "network.h"
 #include "traits.h"
 #include "workload.h"
 
@@ -209,6 +210,8 @@ static int add_points(const struct suite *suite, const struct scenario *scenario
 		                     : check_lend(&point, wrong) != 0        ? "lend"
 		                     : check_repetitions(&point, wrong) != 0 ? "max_repetitions"
 		                                                             : NULL;
+		if (blamed == NULL && network_check(&point.factors, wrong) != 0)
+			blamed = "rtt";
 		if (blamed == NULL && workload_check(&point.factors, &blamed, wrong) == 0)
 			blamed = NULL;
 		if (blamed != NULL) {

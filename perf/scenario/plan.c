@@ -10,6 +10,7 @@
 #include "../../sim/distribution.h"
 #include "../engines/engine.h"
 #include "../base/sentence.h"
+#include "network.h"
 #include "obstacle.h"
 #include "workload.h"
 
@@ -40,16 +41,17 @@ static double mean_ns(const char *work_time)
 int64_t plan_run_ns(const struct factors *factors)
 {
 	enum run_kind kind = workload_run_kind(factors);
+	double start_ns = (double)START_NS + network_estimate_ns(factors);
 	if (kind == RUN_OF_KILLS) /* each lasts as long as a lease, where there is one */
-		return START_NS + factors->kills * factors->lease_ns;
+		return (int64_t)start_ns + factors->kills * factors->lease_ns;
 	if (kind != RUN_OF_ITEMS)
-		return START_NS + factors->duration_ns +
+		return (int64_t)start_ns + factors->duration_ns +
 		       (kind == RUN_OF_TIME ? factors->warmup_ns : 0);
 	double own = (double)(factors->items + factors->warmup);
 	double all = own * (double)factors->producers;
 	double put_ns = own * mean_ns(factors->produce_time);
 	double get_ns = all / (double)factors->consumers * mean_ns(factors->consume_time);
-	double run_ns = (double)START_NS + 2 * all * (double)operation_ns(factors) +
+	double run_ns = start_ns + 2 * all * (double)operation_ns(factors) +
 	                (put_ns > get_ns ? put_ns : get_ns);
 	return run_ns < (double)factors->timeout_ns ? (int64_t)run_ns : factors->timeout_ns;
 }

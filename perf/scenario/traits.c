@@ -56,6 +56,7 @@ static const struct wording {
 	                    TRAIT(SERVER) },
 	[TRAIT_IPC] = { "an engine that supports Unix domain sockets", OTHER_ENGINE, 0 },
 	[TRAIT_UNENCRYPTED] = { "a `link` other than `curve`", "Choose another `link`", 0 },
+	[TRAIT_NETWORK] = { "an `rtt`", "Set `rtt`", TRAIT(SERVER) },
 	[TRAIT_LENT] = { "`lend = yes`", "Set `lend = yes`", TRAIT(LENDS) },
 	[TRAIT_COUNTED] = { "a fixed number of items (no `duration`)", "Set `duration = 0`",
 	                    TRAIT(LOAD) },
@@ -105,6 +106,7 @@ static uint64_t of_engine(const struct factors *factors)
 	const bool plain =
 	    (has & ENGINE_PLAIN_BUFFER) && factors->workload == WORKLOAD_PRODUCER_CONSUMER;
 	return when(engine->needs_server, TRAIT(SERVER)) | when(spawned, TRAIT(SPAWNED)) |
+	       when(engine->needs_server && factors->rtt_ns != KEYS_NONE, TRAIT(NETWORK)) |
 	       when(engine->audited, TRAIT(AUDITED)) | when(has & ENGINE_LINKS, TRAIT(DMONITOR)) |
 	       when(has & ENGINE_STORES, TRAIT(STORES)) | when(has & ENGINE_EXITS, TRAIT(EXITS)) |
 	       when(has & ENGINE_LENDS, TRAIT(LENDS)) |

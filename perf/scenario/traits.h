@@ -36,6 +36,7 @@ enum trait {
 	TRAIT_SPAWNED,
 	TRAIT_IPC,
 	TRAIT_UNENCRYPTED,
+	TRAIT_NETWORK,
 	TRAIT_LENT,
 	/* of the kind of run */
 	TRAIT_COUNTED,

@@ -118,6 +118,7 @@ static void a_suite_that_polls_gets_the_charts_that_it_has_data_for(void **state
 	         "comparison: left out: the results have no comparison.csv\n"
 	         "engines: left out: no scenario was run on more than one engine\n"
 	         "throughput: %s/throughput.svg and .png\n"
+	         "network: left out: no scenario measures throughput at more than one rtt\n"
 	         "load: left out: needs a successful open-loop run (mode = open)\n"
 	         "percentiles: %s/percentiles.svg and .png\nhistogram: %s/histogram.svg and .png\n"
 	         "heatmap: left out: no scenario varies two parameters independently\n"

@@ -19,7 +19,7 @@ const char verb_plot_usage[] =
     "      --chart LIST      draw only these charts (comma-separated): comparison,\n"
     "                        engines, throughput, load, percentiles, histogram,\n"
     "                        heatmap, polling, loans, storage, faults, timeline,\n"
-    "                        fairness, breakdown, repetitions\n"
+    "                        network, fairness, breakdown, repetitions\n"
     "      --x KEY           put this scenario key on the x axis of the throughput\n"
     "                        chart (default: the key that the scenarios sweep)\n"
     "      --format LIST     svg, png or svg,png (default: both)\n"

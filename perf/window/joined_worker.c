@@ -12,6 +12,7 @@
 #include "joined_result.h"
 #include "window_worker.h"
 #include "../base/sentence.h"
+#include "../run/route.h"
 
 /* Read one line of the task, "key = value", into ${factors}. */
 static int read_line(char *line, struct factors *factors)
@@ -83,9 +84,7 @@ static int tell(const struct window_worker *own, struct gathering_place *place, 
 int joined_work(struct gathering_place *place, const struct gathering_plan *plan, char *error)
 {
 	struct factors factors;
-	struct window window = { .factors = &factors,
-		                 .endpoint = plan->endpoint,
-		                 .name = plan->buffer };
+	struct window window = { .factors = &factors, .name = plan->buffer };
 	struct line line = { .place = place, .error = error };
 	struct window_line at = { .ready = ready, .context = &line };
 	memset(&factors, 0, sizeof(factors));
@@ -96,8 +95,13 @@ int joined_work(struct gathering_place *place, const struct gathering_plan *plan
 		return failure;
 	}
 	window.engine = engine_of(factors.engine);
-	failure = window_init(&window);
+	struct route *route = NULL;
+	failure = route_open_direct(&factors, plan->endpoint, &route);
+	window.route = route;
+	if (failure == 0)
+		failure = window_init(&window);
 	if (failure != 0) {
+		route_close(&route);
 		sentence(error, GATHERING_ERROR_BYTES, "cannot allocate memory for the results: %s",
 		         strerror(failure));
 		return failure;
@@ -108,5 +112,6 @@ int joined_work(struct gathering_place *place, const struct gathering_plan *plan
 	if (failure == 0)
 		failure = tell(&window.own[place->index], place, error);
 	window_fini(&window);
+	route_close(&route);
 	return failure;
 }

@@ -160,7 +160,6 @@ int window_open(struct run *run, const struct factors *factors, struct window *w
 {
 	*window = (struct window){ .factors = factors,
 		                   .engine = run->engine,
-		                   .endpoint = run->endpoint,
 		                   .route = run->route,
 		                   .recording = run->recording,
 		                   .name = run->buffer_name,

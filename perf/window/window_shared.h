@@ -71,8 +71,7 @@ struct window_group {
 struct window {
 	const struct factors *factors;
 	const struct engine *engine;
-	const char *endpoint;              /* for workers without a route */
-	const struct route *route;         /* or NULL */
+	const struct route *route;
 	const struct recording *recording; /* where workers record their calls; or NULL */
 	const char *name; /* of this run alone: buffers and monitors have it, with numbers */
 	int64_t seed;

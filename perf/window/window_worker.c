@@ -164,7 +164,7 @@ int player_open(const struct player *player, void **connection)
 	char history[KEYS_TEXT_BYTES];
 	struct window_worker *own = player->own;
 	name_seat(player->seat, label, sizeof(label));
-	struct engine_setup setup = { .endpoint = window->endpoint,
+	struct engine_setup setup = { .endpoint = route_endpoint(window->route, player->index),
 		                      .label = label,
 		                      .buffer_name = name,
 		                      .factors = window->factors,

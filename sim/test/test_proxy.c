@@ -374,8 +374,7 @@ static void refusing_links_close_what_comes(void **state)
 static void wrong_orders_and_servers_are_refused(void **state)
 {
 	static const char *const bad[] = {
-		"",           "tcp://127.0.0.1", "tcp://localhost:1", "tcp://127.0.0.1:x",
-		"inproc://a", "ipc://"
+		"", "tcp://127.0.0.1", "curve+ipc://a", "tcp://127.0.0.1:x", "inproc://a", "ipc://"
 	};
 	struct fixture fixture;
 	struct proxy *none = NULL;

@@ -1,0 +1,184 @@
+/* route.c: see route.h. */
+#include "route.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "../../monitor/clock.h"
+#include "../../monitor/wire/endpoint.h"
+#include "../../sim/fault.h"
+#include "../base/sentence.h"
+#include "../scenario/network.h"
+#include "../scenario/workload.h"
+
+#define DEFAULT_RESUME_NS (50 * DMONITOR_NS_PER_MS)
+
+enum {
+	RECOVERY_PROCESSES = 3, /* the victim, the survivor and the director */
+	RECONNECT_TRIPS = 5     /* a reconnection with a CURVE handshake takes up to 4 */
+};
+
+struct route {
+	char *server;
+	struct proxy *proxy;
+	int64_t proxy_rtt_ns; /* -1: the run has no rtt */
+	bool existing;        /* the harness has not started the server */
+};
+
+const char *route_prefix(const struct factors *factors)
+{
+	static const char *const prefixes[] = {
+		[LINK_PLAIN] = "", [LINK_ZEROMQ] = "zeromq+", [LINK_CURVE] = "curve+"
+	};
+	return prefixes[factors->link];
+}
+
+/* Add the link's prefix to each endpoint of ${list} that has none. NULL: out of memory. */
+static char *with_prefix(const struct factors *factors, const char *list)
+{
+	char *copy = strdup(list), *rest = copy, *text = NULL;
+	const char *endpoint;
+	size_t length;
+	FILE *out = copy != NULL ? open_memstream(&text, &length) : NULL;
+	while (out != NULL && list[0] != '\0' && (endpoint = endpoint_cut(&rest)) != NULL)
+		fprintf(out, "%s%s%s", endpoint == copy ? "" : ",",
+		        endpoint_over_zeromq(endpoint) == NULL ? route_prefix(factors) : "",
+		        endpoint);
+	if (out != NULL && fclose(out) != 0) {
+		free(text);
+		text = NULL;
+	}
+	free(copy);
+	return text;
+}
+
+int route_open_direct(const struct factors *factors, const char *server, struct route **route)
+{
+	struct route *made = malloc(sizeof(*made));
+	if (made == NULL)
+		return ENOMEM;
+	*made = (struct route){ .server = with_prefix(factors, server),
+		                .proxy_rtt_ns = -1,
+		                .existing = strcmp(factors->server, KEYS_SPAWN) != 0 };
+	if (made->server == NULL) {
+		free(made);
+		return ENOMEM;
+	}
+	*route = made;
+	return 0;
+}
+
+static bool has_connection_faults(const struct factors *factors)
+{
+	char ignored[KEYS_TEXT_BYTES]; /* the text was checked when the scenario was read */
+	fault_set faults = 0;
+	if (workload_run_kind(factors) == RUN_WITH_FAULTS)
+		(void)fault_parse(factors->faults, &faults, ignored, sizeof(ignored));
+	for (enum fault_kind kind = 0; kind < FAULT_KINDS; kind++) {
+		if ((faults >> kind & 1) != 0 && fault_of_connection(kind))
+			return true;
+	}
+	return false;
+}
+
+static int start_proxy(struct route *route, const struct factors *factors, uint64_t seed,
+                       char error[KEYS_SENTENCE_BYTES])
+{
+	const size_t links = workload_run_kind(factors) == RUN_OF_KILLS
+	                         ? RECOVERY_PROCESSES
+	                         : workload_workers(factors) + (size_t)factors->holders;
+	int failure = proxy_start_delayed(route->server, links, seed, network_delay(factors),
+	                                  &route->proxy, error, KEYS_SENTENCE_BYTES);
+	if (failure != 0 || !network_simulated(factors))
+		return failure;
+	failure = proxy_measure(route->proxy, &route->proxy_rtt_ns);
+	if (failure != 0)
+		sentence(error, KEYS_SENTENCE_BYTES,
+		         "cannot measure the round-trip time through the proxy: %s",
+		         strerror(failure));
+	return failure;
+}
+
+int route_open(const struct factors *factors, const char *server, uint64_t seed,
+               struct route **route, char error[KEYS_SENTENCE_BYTES])
+{
+	struct route *made = NULL;
+	int failure = route_open_direct(factors, server, &made);
+	if (failure != 0)
+		sentence(error, KEYS_SENTENCE_BYTES, "out of memory");
+	else if (server[0] != '\0' &&
+	         (network_simulated(factors) || has_connection_faults(factors)))
+		failure = start_proxy(made, factors, seed, error);
+	if (failure == 0)
+		*route = made;
+	else
+		route_close(&made);
+	return failure;
+}
+
+const char *route_endpoint(const struct route *route, size_t worker)
+{
+	if (route == NULL)
+		return "";
+	return route->proxy != NULL ? proxy_endpoint(route->proxy, worker) : route->server;
+}
+
+const char *route_server(const struct route *route)
+{
+	return route->server;
+}
+
+struct proxy *route_proxy(const struct route *route)
+{
+	return route != NULL ? route->proxy : NULL;
+}
+
+int route_report(const struct route *route, struct route_result *result,
+                 char error[KEYS_SENTENCE_BYTES])
+{
+	if (route->proxy == NULL)
+		return 0;
+	const int gone = proxy_order(route->proxy, PROXY_HEAL, PROXY_ALL, 0);
+	const struct proxy_counts counts = *proxy_counts(route->proxy);
+	if (gone != 0)
+		return sentence(error, KEYS_SENTENCE_BYTES, "the proxy has exited: %s%s",
+		                counts.error != 0 ? strerror(counts.error) : "it was killed",
+		                counts.error == EMFILE ? "; raise the limit with ulimit -Hn" : "");
+	if (route->proxy_rtt_ns < 0)
+		return 0;
+	result->proxy_rtt_ns = route->proxy_rtt_ns;
+	result->rtt_measured_ns =
+	    route->proxy_rtt_ns + (route->existing ? counts.server_rtt_ns : 0);
+	if (counts.sends > 0)
+		result->proxy_lag_ns = (int64_t)(counts.lag_ns / counts.sends);
+	if (counts.sampled_sends > 0)
+		result->proxy_cpu_ratio = counts.busy_sends / (double)counts.sampled_sends;
+	return 0;
+}
+
+void route_close(struct route **route)
+{
+	if (*route == NULL)
+		return;
+	proxy_stop(&(*route)->proxy);
+	free((*route)->server);
+	free(*route);
+	*route = NULL;
+}
+
+/*
+ * Behind a proxy, the server's own rules wait for the lease of a crashed client. A run with faults
+ * therefore fixes a grace period, which must allow for a reconnection. In a crash recovery run,
+ * only a crash closes a connection, so the shortest grace period reproduces a direct connection.
+ */
+int64_t route_grace_ns(const struct factors *factors)
+{
+	const enum run_kind kind = workload_run_kind(factors);
+	if (factors->resume_ns != DEFAULT_RESUME_NS)
+		return factors->resume_ns;
+	if (kind == RUN_WITH_FAULTS)
+		return DEFAULT_RESUME_NS + network_trips_ns(factors, RECONNECT_TRIPS);
+	return kind == RUN_OF_KILLS && network_simulated(factors) ? DMONITOR_NS_PER_MS : -1;
+}

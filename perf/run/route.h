@@ -1,0 +1,54 @@
+/*
+ * route.h: how the workers of a run reach their server. This is the only source of a worker's
+ * endpoint, and the owner of the proxy that provides `rtt`, `jitter` and connection faults.
+ */
+#ifndef PERF_ROUTE_H
+#define PERF_ROUTE_H
+
+#include <stdbool.h>
+
+#include "../../sim/proxy.h"
+#include "../base/factors.h"
+#include "route_result.h"
+
+struct route;
+
+/**
+ * route_open(factors, server, seed, route, error):
+ * Create the route to ${server}, which is "" for an engine without one. If the run has an `rtt` or
+ * connection faults, start a proxy in which link i belongs to worker i. With an `rtt`, also measure
+ * the round-trip time.
+ *
+ * Owns     on 0 the caller owns *${route} until route_close()
+ * Errors   any errno value, with a message in ${error}
+ */
+int route_open(const struct factors *factors, const char *server, uint64_t seed,
+               struct route **route, char error[KEYS_SENTENCE_BYTES]);
+
+/* Create a route without a proxy, whatever ${factors} ask for. Errors: ENOMEM. */
+int route_open_direct(const struct factors *factors, const char *server, struct route **route);
+
+/* The endpoint of ${worker}, with the prefix of its link. Valid until route_close(). "" if
+ * ${route} is NULL. */
+const char *route_endpoint(const struct route *route, size_t worker);
+
+/* The same for a client that bypasses the proxy. */
+const char *route_server(const struct route *route);
+
+/* NULL if the route has no proxy. */
+struct proxy *route_proxy(const struct route *route);
+
+/* Report the measurements. Errors: the proxy has exited, with a message in ${error}. */
+int route_report(const struct route *route, struct route_result *result,
+                 char error[KEYS_SENTENCE_BYTES]);
+
+/* Stop the proxy, free *${route} and null it; it may be NULL. */
+void route_close(struct route **route);
+
+/* The prefix that selects the run's `link` in an endpoint: "", "zeromq+" or "curve+". */
+const char *route_prefix(const struct factors *factors);
+
+/* The reconnect grace period for a server that the harness starts; -1: the server's own rules. */
+int64_t route_grace_ns(const struct factors *factors);
+
+#endif

@@ -1,0 +1,36 @@
+/* route_result.c: see route_result.h. The thresholds are explained in docs/measuring.md. */
+#include "route_result.h"
+
+#include <math.h>
+
+#define ALLOWANCE_NS  300e3 /* for the proxy's own hops */
+#define IDLE_ERROR    0.02
+#define LOADED_ERROR  0.1
+#define PROXY_CPU_MAX 0.8
+
+void route_result_init(struct route_result *result)
+{
+	*result = (struct route_result){ .proxy_rtt_ns = -1,
+		                         .rtt_measured_ns = -1,
+		                         .proxy_lag_ns = -1,
+		                         .proxy_cpu_ratio = NAN };
+}
+
+void route_result_judge(const struct route_result *result, const struct factors *factors,
+                        struct quality *quality)
+{
+	const double rtt_ns = (double)factors->rtt_ns;
+	const double added_ns = 2 * (double)result->proxy_lag_ns;
+	if (result->proxy_rtt_ns < 0)
+		return;
+	if (fabs((double)result->proxy_rtt_ns - rtt_ns) >
+	    ALLOWANCE_NS + IDLE_ERROR * rtt_ns + (double)factors->jitter_ns)
+		quality_suspect(quality, "rtt: measured %.4g ms instead of %.4g ms",
+		                (double)result->proxy_rtt_ns / 1e6, rtt_ns / 1e6);
+	if (result->proxy_cpu_ratio > PROXY_CPU_MAX)
+		quality_suspect(quality, "proxy: the proxy used %.0f %% of one CPU",
+		                100 * result->proxy_cpu_ratio);
+	else if (added_ns > ALLOWANCE_NS + LOADED_ERROR * rtt_ns)
+		quality_suspect(quality, "proxy: late forwarding added %.3g ms per round trip",
+		                added_ns / 1e6);
+}

@@ -1,0 +1,22 @@
+/* route_result.h: what a run with an `rtt` measures about its network, and the verdict on it. */
+#ifndef PERF_ROUTE_RESULT_H
+#define PERF_ROUTE_RESULT_H
+
+#include "../base/factors.h"
+#include "../machine/quality.h"
+
+/* -1 or NAN where a value is not known. */
+struct route_result {
+	int64_t proxy_rtt_ns;    /* the median round trip through the idle proxy */
+	int64_t rtt_measured_ns; /* the same, plus the round trip to an existing server */
+	int64_t proxy_lag_ns;    /* how late the proxy forwarded data, on average */
+	double proxy_cpu_ratio;  /* of one CPU, while there was traffic */
+};
+
+void route_result_init(struct route_result *result);
+
+/* Mark the run as suspect if its network was not the requested one. */
+void route_result_judge(const struct route_result *result, const struct factors *factors,
+                        struct quality *quality);
+
+#endif

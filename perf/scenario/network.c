@@ -1,0 +1,101 @@
+/* network.c: see network.h. */
+#include "network.h"
+
+#include <math.h>
+
+#include "../../monitor/clock.h"
+#include "../../sim/proxy_probe.h"
+#include "../base/sentence.h"
+#include "../engines/engine.h"
+#include "workload.h"
+
+/* Round trips for connecting and closing, and for one attempt of a crash recovery run. */
+enum { SESSION_TRIPS = 10, ATTEMPT_TRIPS = 15 };
+
+/* The shortest lease, in round trips, that heartbeats can renew. */
+enum { LEASE_TRIPS = 2 };
+
+/* A client allows 1 s for the reply to HELLO, and the server 2 s for a CURVE handshake. */
+enum { RTT_MAX_MS = 800, CURVE_RTT_MAX_MS = 600 };
+
+bool network_simulated(const struct factors *factors)
+{
+	return factors->rtt_ns != KEYS_NONE;
+}
+
+struct proxy_delay network_delay(const struct factors *factors)
+{
+	if (!network_simulated(factors))
+		return (struct proxy_delay){ 0, 0 };
+	return (struct proxy_delay){ factors->rtt_ns, factors->jitter_ns };
+}
+
+int64_t network_trips_ns(const struct factors *factors, int64_t trips)
+{
+	const struct proxy_delay delay = network_delay(factors);
+	return trips * (delay.rtt_ns + delay.jitter_ns);
+}
+
+/* Consecutive round trips in a run with a fixed number of items. */
+static double item_trips(const struct factors *factors)
+{
+	const double producers = (double)factors->producers;
+	const double items = (double)(factors->items + factors->warmup) * producers;
+	switch (factors->engine) {
+	case ENGINE_MONITOR:
+	case ENGINE_MONITOR_POLL:
+		/* Puts and gets take turns in one monitor; a loan covers a whole buffer. */
+		return 2.5 * items / (factors->lend == LEND_YES ? (double)factors->capacity : 1);
+	case ENGINE_ZOOKEEPER:
+	case ENGINE_ETCD:
+	case ENGINE_ETCD_GRPC:
+	case ENGINE_ETCD_LOCK:
+		return 4 * items;
+	default: /* the server has a queue, which workers use concurrently */
+		return 1.5 * items / fmin(producers, (double)factors->consumers);
+	}
+}
+
+double network_estimate_ns(const struct factors *factors)
+{
+	const struct proxy_delay delay = network_delay(factors);
+	const enum run_kind kind = workload_run_kind(factors);
+	/* Each worker verifies its connection by entering the monitor once. */
+	double trips = SESSION_TRIPS + (double)workload_workers(factors);
+	if (kind == RUN_OF_ITEMS)
+		trips += item_trips(factors);
+	else if (kind == RUN_OF_KILLS)
+		trips = ATTEMPT_TRIPS * (double)factors->kills;
+	return (double)proxy_probe_ns(&delay) + trips * (double)delay.rtt_ns;
+}
+
+static int check_dmonitor(const struct factors *factors, char wrong[KEYS_SENTENCE_BYTES])
+{
+	const int limit_ms = factors->link == LINK_CURVE ? CURVE_RTT_MAX_MS : RTT_MAX_MS;
+	const int64_t lease_ns = network_trips_ns(factors, LEASE_TRIPS);
+	if (network_trips_ns(factors, 1) > limit_ms * DMONITOR_NS_PER_MS)
+		return sentence(wrong, KEYS_SENTENCE_BYTES,
+		                "rtt plus jitter must not exceed %d ms for this engine and link, "
+		                "because dmonitor's handshake would time out",
+		                limit_ms);
+	if (factors->engine == ENGINE_MONITOR && factors->lease_ns < lease_ns)
+		return sentence(wrong, KEYS_SENTENCE_BYTES,
+		                "lease = %lld ms is too short for this rtt, because sessions would "
+		                "expire between heartbeats; raise lease to at least %.0f ms",
+		                (long long)(factors->lease_ns / DMONITOR_NS_PER_MS),
+		                ceil((double)lease_ns / 1e6));
+	return 0;
+}
+
+int network_check(const struct factors *factors, char wrong[KEYS_SENTENCE_BYTES])
+{
+	if (network_simulated(factors) && factors->workers == WORKERS_JOINED)
+		return sentence(
+		    wrong, KEYS_SENTENCE_BYTES,
+		    "rtt cannot be used with workers = joined: remote workers use their "
+		    "real network and cannot reach the proxy on this machine's loopback "
+		    "interface; set rtt = none or workers = forked");
+	if (factors->engine == ENGINE_MONITOR || factors->engine == ENGINE_MONITOR_POLL)
+		return check_dmonitor(factors, wrong);
+	return 0;
+}

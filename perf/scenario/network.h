@@ -1,0 +1,25 @@
+/* network.h: what the keys `rtt` and `jitter` mean for time limits, estimates and validity. */
+#ifndef PERF_NETWORK_H
+#define PERF_NETWORK_H
+
+#include <stdbool.h>
+
+#include "../../sim/proxy.h"
+#include "../base/factors.h"
+
+/* Whether the run has an `rtt`, which may be 0. */
+bool network_simulated(const struct factors *factors);
+
+/* All zero without an `rtt`. */
+struct proxy_delay network_delay(const struct factors *factors);
+
+/* The longest time that the network adds to ${trips} round trips. */
+int64_t network_trips_ns(const struct factors *factors, int64_t trips);
+
+/* About how much longer the run takes than without an `rtt`. */
+double network_estimate_ns(const struct factors *factors);
+
+/* Whether the run can have its `rtt`: 0, or EINVAL with the reason in ${wrong}. */
+int network_check(const struct factors *factors, char wrong[KEYS_SENTENCE_BYTES]);
+
+#endif

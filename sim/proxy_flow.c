@@ -1,0 +1,181 @@
+/* proxy_flow.c: see proxy_flow.h. */
+#include "proxy_flow.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+
+enum {
+	READ_BYTES = 256 << 10,
+	/* A slow receiver slows the sender down, as it would without a proxy. */
+	BLOCKED_BYTES_MAX = 1 << 20,
+	/* Data that only waits for its delay must not, so this limit merely protects memory. */
+	QUEUE_BYTES_MAX = 256 << 20,
+	/* Faults spare the first reads of an opaque stream, which contain its handshake. */
+	HANDSHAKE_READS = 8
+};
+
+int64_t proxy_network_due_ns(struct proxy_network *network)
+{
+	const struct proxy_delay *delay = &network->delay;
+	int64_t twice_ns = delay->rtt_ns;
+
+	if (delay->jitter_ns > 0)
+		twice_ns += (int64_t)(distribution_next(&network->jitter) %
+		                      (uint64_t)(2 * delay->jitter_ns + 1)) -
+		            delay->jitter_ns;
+	return network->now_ns + (twice_ns > 0 ? (twice_ns + 1) / 2 : 0);
+}
+
+enum proxy_order proxy_fault_order(const struct proxy_fault *fault, int64_t now_ns)
+{
+	return now_ns < fault->until_ns ? fault->order : PROXY_HEAL;
+}
+
+void proxy_flow_init(struct proxy_flow *flow)
+{
+	*flow = (struct proxy_flow){ .end_ns = INT64_MAX };
+	proxy_queue_init(&flow->queue);
+}
+
+void proxy_flow_fini(struct proxy_flow *flow)
+{
+	proxy_queue_fini(&flow->queue);
+	free(flow->input);
+}
+
+bool proxy_flow_reads(const struct proxy_flow *flow)
+{
+	return flow->end_ns == INT64_MAX && !flow->done &&
+	       flow->queue.size_bytes < (flow->blocked ? BLOCKED_BYTES_MAX : QUEUE_BYTES_MAX);
+}
+
+void proxy_flow_end(struct proxy_flow *flow, struct proxy_network *network)
+{
+	if (flow->end_ns == INT64_MAX)
+		flow->end_ns = proxy_network_due_ns(network);
+}
+
+static bool by_chance(struct proxy_network *network, uint64_t one_in)
+{
+	return distribution_next(&network->faults) % one_in == 0;
+}
+
+/*
+ * Apply the fault to a message, or to a piece of an opaque stream. Such a stream cannot lose or
+ * repeat a piece and remain valid, so the connection breaks instead: before the piece, which is
+ * then lost, or after it, so that the client repeats a request that has already arrived.
+ */
+static int add_message(struct proxy_flow *flow, const unsigned char *bytes, size_t size_bytes,
+                       int64_t due_ns, const struct proxy_fault *fault,
+                       struct proxy_network *network)
+{
+	volatile struct proxy_counts *counts = network->counts;
+	const enum proxy_order order = proxy_fault_order(fault, network->now_ns);
+	const bool opaque = flow->opaque_reads > 0;
+	int error;
+
+	if (order == PROXY_DROP && by_chance(network, 4)) {
+		counts->dropped++;
+		flow->broken = opaque;
+		return 0;
+	}
+	if (order == PROXY_DELAY) {
+		const int64_t longest_ns = fault->length_ns / 20 + 1;
+
+		due_ns += (int64_t)(distribution_next(&network->faults) % (uint64_t)longest_ns);
+		counts->delayed++;
+	}
+	counts->forwarded++;
+	if ((error = proxy_queue_add(&flow->queue, bytes, size_bytes, due_ns)) != 0)
+		return error;
+	if (order == PROXY_DUPLICATE && by_chance(network, 2)) {
+		counts->duplicated++;
+		flow->broken = opaque;
+		if (!opaque)
+			error = proxy_queue_add(&flow->queue, bytes, size_bytes, due_ns);
+	}
+	return error;
+}
+
+/* Queue the complete pieces of the input. Like a packet, all bytes of one read share a delay. */
+static int forward(struct proxy_flow *flow, const struct proxy_fault *fault,
+                   struct proxy_network *network)
+{
+	const int64_t due_ns = proxy_network_due_ns(network);
+	size_t at = 0;
+	int error = 0;
+
+	while (error == 0 && at < flow->input_bytes) {
+		const unsigned char *bytes = flow->input + at;
+		size_t length = flow->input_bytes - at;
+		const enum proxy_piece piece =
+		    flow->opaque_reads > 0 ? PROXY_JUNK
+		                           : proxy_cut(&flow->stream, bytes, length, &length);
+
+		if (piece == PROXY_NONE)
+			break;
+		flow->opaque_reads += piece == PROXY_JUNK;
+		if (piece == PROXY_MESSAGE || flow->opaque_reads > HANDSHAKE_READS)
+			error = add_message(flow, bytes, length, due_ns, fault, network);
+		else
+			error = proxy_queue_add(&flow->queue, bytes, length, due_ns);
+		at += length;
+	}
+	if (at > 0)
+		memmove(flow->input, flow->input + at, flow->input_bytes - at);
+	flow->input_bytes -= at;
+	if (flow->broken)
+		proxy_flow_end(flow, network);
+	return error;
+}
+
+int proxy_flow_read(struct proxy_flow *flow, int fd, const struct proxy_fault *fault,
+                    struct proxy_network *network)
+{
+	ssize_t length;
+
+	if (flow->input_room - flow->input_bytes < READ_BYTES) {
+		const size_t room = flow->input_room * 2 + READ_BYTES;
+		unsigned char *more = realloc(flow->input, room);
+
+		if (more == NULL)
+			return ENOMEM;
+		flow->input = more;
+		flow->input_room = room;
+	}
+	length = recv(fd, flow->input + flow->input_bytes, READ_BYTES, MSG_DONTWAIT);
+	if (length > 0) {
+		flow->input_bytes += (size_t)length;
+		return forward(flow, fault, network);
+	}
+	if (length == 0 || (errno != EAGAIN && errno != EINTR))
+		proxy_flow_end(flow, network);
+	return 0;
+}
+
+void proxy_flow_send(struct proxy_flow *flow, int fd, struct proxy_network *network)
+{
+	const int64_t due_ns = proxy_queue_due_ns(&flow->queue);
+
+	if (flow->done)
+		return;
+	if (due_ns <= network->now_ns && !flow->blocked) {
+		network->counts->sends++;
+		network->counts->lag_ns += (uint64_t)(network->now_ns - due_ns);
+	}
+	flow->done = proxy_queue_send(&flow->queue, fd, network->now_ns) != 0;
+	flow->blocked = !flow->done && proxy_queue_due_ns(&flow->queue) <= network->now_ns;
+	if (proxy_queue_empty(&flow->queue) && flow->end_ns <= network->now_ns) {
+		shutdown(fd, SHUT_WR);
+		flow->done = true;
+	}
+}
+
+int64_t proxy_flow_due_ns(const struct proxy_flow *flow)
+{
+	if (flow->done || flow->blocked)
+		return INT64_MAX;
+	return proxy_queue_empty(&flow->queue) ? flow->end_ns : proxy_queue_due_ns(&flow->queue);
+}
