@@ -4,6 +4,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "../../monitor/clock.h"
 #include "../machine/build_info.h"
 #include "../base/cpus.h"
 #include "../engines/engine.h"
@@ -27,6 +28,32 @@ static bool is_all_ours(const struct factors *factors)
 	bool server =
 	    strcmp(factors->server, KEYS_SPAWN) == 0 || !engine_of(factors->engine)->needs_server;
 	return server && factors->workers != WORKERS_JOINED;
+}
+
+/* A run of items gets as many items as it puts, and its duration covers them all. */
+static struct quality_items items_of(const struct factors *factors, const struct run_result *result)
+{
+	const struct item_result *items = &result->items;
+	const double second_ns = (double)DMONITOR_NS_PER_S;
+	if (workload_run_kind(factors) != RUN_OF_TIME || !engine_of(factors->engine)->audited)
+		return (struct quality_items){ .open = false };
+	return (struct quality_items){
+		.open = factors->mode == MODE_OPEN,
+		.puts = (double)result->latency[OPERATION_PUT][OPERATION_SERVICE].count,
+		.gets = (double)result->latency[OPERATION_GET][OPERATION_SERVICE].count,
+		.operations = (double)result->operations,
+		.window_s = (double)items->window_ns / second_ns,
+		.warmup_s = (double)factors->warmup_ns / second_ns,
+		.arrived = (double)items->arrived,
+		.delivered = (double)items->delivered,
+		.first = (double)items->backlog_first,
+		.middle = (double)items->backlog_middle,
+		.last = (double)items->backlog_last,
+		.fall = (double)items->backlog_fall,
+		.backlog_mean =
+		    items->window_ns > 0 ? items->backlog_ns / (double)items->window_ns : 0,
+		.latency_mean_s = histogram_mean(&items->latency) / second_ns,
+	};
 }
 
 void run_quality_judge(const struct factors *factors, const struct provenance *provenance,
@@ -54,6 +81,7 @@ void run_quality_judge(const struct factors *factors, const struct provenance *p
 	facts.drift_t = resources->drift_t;
 	facts.rate_achieved_ratio = result->window.rate_achieved_ratio;
 	facts.littles_law_ratio = result->window.littles_law_ratio;
+	facts.items = items_of(factors, result);
 	facts.build_warning = build_info_warning();
 	facts.sanitized = provenance->sanitized;
 	quality_judge(&facts, &result->quality);

@@ -37,6 +37,8 @@ static const struct chart {
 	{ "throughput", .against = &chart_throughput },
 	{ "network", .against = &chart_network },
 	{ "load", .against = &chart_load },
+	{ "items", .write = chart_items },
+	{ "backlog", .write = chart_backlog },
 	{ "percentiles", .write = chart_percentiles },
 	{ "histogram", .write = chart_histogram },
 	{ "heatmap", .write = chart_heatmap },

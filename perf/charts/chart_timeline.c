@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "../run/item_result.h"
 #include "chart_fit.h"
 #include "chart_rows.h"
 
@@ -214,6 +215,12 @@ bool chart_timeline(const struct run_set *results, struct chart_page *page)
 	if (chart_rows_load(results, "timeseries.csv", columns, &chart.rows, page->reason,
 	                    sizeof(page->reason)))
 		return false;
+	/* Items are not operations: the backlog chart shows them. */
+	for (size_t row = 0; row < chart.rows.table.rows; row++) {
+		if (strcmp(csv_read_cell(&chart.rows.table, row, "operation"), ITEM_RESULT_NAME) ==
+		    0)
+			chart.rows.run[row] = SIZE_MAX;
+	}
 	chart.of_run = calloc(chart.rows.table.rows, sizeof(*chart.of_run));
 	drawn = chart.of_run ? chart_rows_worst(results, &chart.rows, "max_ns", false, page,
 	                                        write_panel, &chart)

@@ -85,6 +85,49 @@ static void judge_load(const struct quality_facts *facts, struct quality *qualit
 		                100 * facts->drift_change);
 }
 
+/* Random arrivals move the backlog by about the square root of their number. They also move it in
+ * both directions, as does a burst that drains. */
+static bool backlog_grows(const struct quality_items *items)
+{
+	const double growth = items->last - items->first;
+	const double in_one_half = fmin(items->middle - items->first, items->last - items->middle);
+	const double share =
+	    in_one_half > growth / 4 ? QUALITY_STEADY_GROWTH_MAX : QUALITY_GROWTH_MAX;
+	return growth > QUALITY_GROWTH_ITEMS_MAX && growth > sqrt(items->arrived) &&
+	       growth > 2 * items->fall && growth > share * items->arrived;
+}
+
+/* Was the buffer in a steady state? Only the first reason that applies is given. */
+static void judge_items(const struct quality_items *items, struct quality *quality)
+{
+	/* In an open loop, a surplus of puts is the offered load and not a distortion. */
+	const double imbalance =
+	    items->open ? items->gets - items->puts : fabs(items->puts - items->gets);
+	const double passage_s =
+	    items->delivered > 0 ? items->backlog_mean * items->window_s / items->delivered : 0;
+	if (backlog_grows(items))
+		quality_suspect(quality,
+		                "backlog: grew from %.0f to %.0f items, because %.0f items/s "
+		                "arrived and %.0f items/s were delivered (%s)",
+		                items->first, items->last, items->arrived / items->window_s,
+		                items->delivered / items->window_s,
+		                items->open
+		                    ? "add consumers or lower the rate"
+		                    : "the buffer was still filling, which inflates "
+		                      "ops_per_second: raise warmup_time or lower capacity");
+	else if (imbalance > 2 && imbalance > QUALITY_IMBALANCE_MAX * items->operations)
+		quality_suspect(quality,
+		                "backlog: ops_per_second counts %.0f puts but %.0f gets, so it is "
+		                "not a sustained rate (raise warmup_time or duration)",
+		                items->puts, items->gets);
+	else if (!items->open && passage_s > items->warmup_s &&
+	         items->latency_mean_s < QUALITY_ITEM_AGE_MIN * passage_s)
+		quality_suspect(quality,
+		                "item latency: understated, because an item needs %.3g s to pass "
+		                "through the buffer (raise warmup_time above that)",
+		                passage_s);
+}
+
 void quality_judge(const struct quality_facts *facts, struct quality *quality)
 {
 	if (facts->build_warning != NULL)
@@ -92,5 +135,6 @@ void quality_judge(const struct quality_facts *facts, struct quality *quality)
 	else if (facts->sanitized)
 		quality_suspect(quality, "build: the server was built with a sanitizer");
 	judge_machine(facts, quality);
+	judge_items(&facts->items, quality);
 	judge_load(facts, quality);
 }

@@ -23,6 +23,11 @@ enum { QUALITY_REASONS_BYTES = 768 };
 #define QUALITY_HARNESS_MAX         0.05
 #define QUALITY_DRIFT_MAX           0.2
 #define QUALITY_DRIFT_T_MIN         4
+#define QUALITY_GROWTH_MAX          0.05 /* of the backlog, as a share of the arrivals */
+#define QUALITY_STEADY_GROWTH_MAX   0.01 /* the same, if it grew in both halves of the window */
+#define QUALITY_GROWTH_ITEMS_MAX    10
+#define QUALITY_IMBALANCE_MAX       0.05 /* between puts and gets, as a share of all operations */
+#define QUALITY_ITEM_AGE_MIN        0.9  /* mean item latency / the value that Little's law gives */
 
 struct quality {
 	char reasons[QUALITY_REASONS_BYTES]; /* separated by "; "; "": there is none */
@@ -33,6 +38,17 @@ void quality_suspect(struct quality *quality, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
 bool quality_is_suspect(const struct quality *quality);
+
+/* The items of a timed run. A rule does not apply if its numbers are 0. */
+struct quality_items {
+	bool open;
+	double puts, gets, operations; /* as counted in ops_per_second */
+	double window_s, warmup_s;
+	double arrived, delivered;  /* in the window */
+	double first, middle, last; /* the backlog at these points of the window */
+	double fall;                /* its largest decrease from an earlier peak */
+	double backlog_mean, latency_mean_s;
+};
 
 /* What the rules look at. NAN, and -1 of whole numbers, where it is not known: no rule applies. */
 struct quality_facts {
@@ -48,6 +64,7 @@ struct quality_facts {
 	int64_t workers;      /* on this machine */
 	int64_t throttled_ns; /* waited for a CPU quota */
 	int64_t timer_pair_p50_ns;
+	struct quality_items items;
 	const char *build_warning; /* build_info_warning() */
 	bool sanitized;            /* harness or server */
 };

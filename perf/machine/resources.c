@@ -56,8 +56,9 @@ void resources_begin(struct resources_watch *watch, pid_t server, const struct w
 
 void resources_look(struct resources_watch *watch, uint64_t done)
 {
-	if (watch->workers != NULL)
-		drift_add(&watch->drift, dmonitor_clock_now_ns(), done);
+	int64_t now_ns = dmonitor_clock_now_ns();
+	if (watch->workers != NULL && (watch->drift_end_ns == 0 || now_ns <= watch->drift_end_ns))
+		drift_add(&watch->drift, now_ns, done);
 }
 
 /* What server and workers had, and waited for. */

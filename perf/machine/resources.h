@@ -43,6 +43,7 @@ struct resources_watch {
 	struct cgroup cgroup;
 	int64_t throttled_ns;
 	struct drift drift;
+	int64_t drift_end_ns; /* later looks belong to the drain; 0: there is no such time */
 };
 
 /* Nothing is known. */

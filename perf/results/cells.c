@@ -184,6 +184,54 @@ void cells_items(const struct column *column, const struct row *row, char *cell)
 		print_integer((int64_t)puts->count, cell);
 }
 
+static bool is_traced(const struct row *row)
+{
+	return row->result->items.window_ns > 0;
+}
+
+/* Counting gets needs no shared clock, so this column also has a value without a trace. */
+void cells_items_per_second(const struct column *column, const struct row *row, char *cell)
+{
+	const struct run_result *result = row->result;
+	const uint64_t gets = result->latency[OPERATION_GET][OPERATION_SERVICE].count;
+	const double second_ns = (double)DMONITOR_NS_PER_S;
+	(void)column;
+	if (is_traced(row))
+		print_real((double)result->items.delivered * second_ns /
+		               (double)result->items.window_ns,
+		           cell);
+	else if (gets > 0 && result->duration_ns > 0 &&
+	         engine_of(row->point->factors.engine)->audited)
+		print_real((double)gets * second_ns / (double)result->duration_ns, cell);
+}
+
+void cells_item_latency(const struct column *column, const struct row *row, char *cell)
+{
+	print_duration(column, &row->result->items.latency, cell);
+}
+
+void cells_items_unfinished(const struct column *column, const struct row *row, char *cell)
+{
+	(void)column;
+	if (is_traced(row))
+		print_integer(row->result->items.unfinished, cell);
+}
+
+void cells_backlog_mean(const struct column *column, const struct row *row, char *cell)
+{
+	const struct item_result *items = &row->result->items;
+	(void)column;
+	if (is_traced(row))
+		print_real(items->backlog_ns / (double)items->window_ns, cell);
+}
+
+void cells_backlog_max(const struct column *column, const struct row *row, char *cell)
+{
+	(void)column;
+	if (is_traced(row))
+		print_integer(row->result->items.backlog_max, cell);
+}
+
 void cells_total_duration(const struct column *column, const struct row *row, char *cell)
 {
 	(void)column;

@@ -6,6 +6,32 @@
 
 static const struct column added[] = {
 	/* Items */
+	{ "items_per_second", COLUMN_REAL, "1/s",
+	  "items delivered to consumers per second of the measurement window, or of "
+	  "total_duration_s if the run has none; empty if the engine transfers no items",
+	  .print = cells_items_per_second },
+	{ "item_latency_mean_ns", COLUMN_INTEGER, "ns",
+	  "mean item latency: the time from the intended start of the put until the get returns. "
+	  "Item latency and backlog are empty with workers = joined",
+	  .print = cells_item_latency, .quantile = CELLS_LATENCY_MEAN },
+	{ "item_latency_p50_ns", COLUMN_INTEGER, "ns", "median item latency",
+	  .print = cells_item_latency, .quantile = 0.5 },
+	{ "item_latency_p90_ns", COLUMN_INTEGER, "ns", "90th percentile of item latency",
+	  .print = cells_item_latency, .quantile = 0.9 },
+	{ "item_latency_p99_ns", COLUMN_INTEGER, "ns", "99th percentile of item latency",
+	  .print = cells_item_latency, .quantile = 0.99 },
+	{ "item_latency_max_ns", COLUMN_INTEGER, "ns", "maximum item latency",
+	  .print = cells_item_latency, .quantile = CELLS_LATENCY_MAX },
+	{ "items_unfinished", COLUMN_INTEGER, "",
+	  "items that were skipped or not delivered in time, and whose age counts as their item "
+	  "latency. If this is not 0, the item latencies are lower bounds",
+	  .print = cells_items_unfinished },
+	{ "backlog_mean", COLUMN_REAL, "items",
+	  "time average of the backlog: the items in all buffers, plus those that are due but not "
+	  "yet put",
+	  .print = cells_backlog_mean },
+	{ "backlog_max", COLUMN_INTEGER, "items", "largest backlog in the measured phase",
+	  .print = cells_backlog_max },
 
 	/* Network */
 	{ "rtt_ns", COLUMN_INTEGER, "ns", "requested round-trip time; empty for `rtt = none`",

@@ -18,6 +18,9 @@
 #define SCENARIO  TEXT("scenario", "name of the scenario")
 #define POINT     TEXT("point_id", "identifier of the point, as in " REPORT_RESULTS_NAME)
 #define OPERATION TEXT("operation", "type of operation: put, get, enter, exit, wake or broadcast")
+#define OPERATION_OR_ITEM                                                                          \
+	TEXT("operation", "type of operation: put, get, enter, exit, wake or broadcast. Rows of "  \
+	                  "the type item describe item latency; their clock is always response")
 #define CLOCK                                                                                      \
 	TEXT("clock",                                                                              \
 	     "service: latency is measured from the actual start of the operation. response: "     \
@@ -26,7 +29,7 @@
 static const struct column histograms[] = {
 	RUN,
 	SCENARIO,
-	OPERATION,
+	OPERATION_OR_ITEM,
 	CLOCK,
 	INTEGER("low_ns", "ns", "lower bound of the bucket (inclusive)"),
 	INTEGER("high_ns", "ns", "upper bound of the bucket (exclusive)"),
@@ -61,7 +64,7 @@ static const struct column timeseries[] = {
 	        "start of the sampling interval, relative to the common start time; negative "
 	        "during the warm-up"),
 	INTEGER("length_ns", "ns", "length of the sampling interval"),
-	OPERATION,
+	OPERATION_OR_ITEM,
 	CLOCK,
 	INTEGER("count", "", "number of operations that completed in the interval; can be 0"),
 	INTEGER("p50_ns", "ns",
@@ -70,6 +73,8 @@ static const struct column timeseries[] = {
 	INTEGER("p99_ns", "ns",
 	        "99th percentile of latency; empty with fewer than 1,000 operations"),
 	INTEGER("max_ns", "ns", "maximum latency (exact); empty if no operation completed"),
+	REAL("backlog_mean", "items", "time average of the backlog; only in rows of the type item"),
+	INTEGER("backlog_max", "items", "largest backlog; only in rows of the type item"),
 };
 
 static const struct column workers[] = {

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "../base/sentence.h"
+#include "../run/item_result.h"
 #include "../statistics/statistics.h"
 #include "histogram_rows.h"
 #include "run_set.h"
@@ -15,6 +16,8 @@
 static struct pooled_operation *find(const struct pooled *pooled, const char *operation,
                                      enum operation_clock clock)
 {
+	if (strcmp(operation, ITEM_RESULT_NAME) == 0 && clock == OPERATION_RESPONSE)
+		return pooled->item;
 	for (size_t i = 0; i < pooled->count; i++) {
 		if (pooled->operations[i]->clock == clock &&
 		    strcmp(pooled->operations[i]->operation, operation) == 0)
@@ -38,6 +41,8 @@ static struct pooled_operation *add(struct pooled *pooled, const char *operation
 	sentence(added->operation, sizeof(added->operation), "%s", operation);
 	added->clock = clock;
 	histogram_init(&added->histogram);
+	if (strcmp(operation, ITEM_RESULT_NAME) == 0 && clock == OPERATION_RESPONSE)
+		return pooled->item = added;
 	return more[pooled->count++] = added;
 }
 
@@ -89,6 +94,8 @@ static void set_extremes(const struct run_set *set, const struct run_set_point *
 	sentence(column, sizeof(column), "%s_max_ns", merged->operation);
 	if (merged->clock == OPERATION_SERVICE)
 		longest = run_set_column(set, point, column);
+	else if (merged == point->pooled.item)
+		longest = run_set_column(set, point, "item_latency_max_ns");
 	histogram->minimum = histogram_low_ns(first);
 	histogram->maximum =
 	    longest.count > 0 ? (int64_t)longest.high : histogram_high_ns(last) - 1;
@@ -112,6 +119,8 @@ int pooled_load(struct run_set *set, char *error)
 		const struct run_set_point *point = &set->points[i];
 		for (size_t k = 0; k < point->pooled.count; k++)
 			set_extremes(set, point, point->pooled.operations[k]);
+		if (point->pooled.item != NULL)
+			set_extremes(set, point, point->pooled.item);
 	}
 	return failure;
 }
@@ -121,6 +130,7 @@ void pooled_free(struct pooled *pooled)
 	for (size_t i = 0; i < pooled->count; i++)
 		free(pooled->operations[i]);
 	free(pooled->operations);
+	free(pooled->item);
 	*pooled = (struct pooled){ .count = 0 };
 }
 

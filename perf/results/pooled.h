@@ -24,6 +24,7 @@ struct pooled_operation {
 struct pooled {
 	struct pooled_operation **operations; /* in the order in which they come */
 	size_t count;
+	struct pooled_operation *item; /* item latency, which is not an operation; may be NULL */
 };
 
 /**

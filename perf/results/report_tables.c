@@ -32,15 +32,14 @@ static void for_each(FILE *file, const struct row *row, write_operation *write)
 	}
 }
 
-static void write_buckets(FILE *file, const struct row *row, enum operation operation,
-                          enum operation_clock clock)
+static void write_histogram(FILE *file, const struct row *row, const char *name,
+                            enum operation_clock clock, const struct histogram *histogram)
 {
-	const struct histogram *histogram = &row->result->latency[operation][clock];
 	for (size_t bucket = 0; bucket < HISTOGRAM_BUCKETS; bucket++) {
 		if (histogram->buckets[bucket] == 0)
 			continue;
 		begin_row(file, row, false);
-		csv_write_text(file, operation_name(operation));
+		csv_write_text(file, name);
 		csv_write_text(file, operation_clock_name(clock));
 		csv_write_count(file, histogram_low_ns(bucket));
 		csv_write_count(file, histogram_high_ns(bucket));
@@ -49,9 +48,18 @@ static void write_buckets(FILE *file, const struct row *row, enum operation oper
 	}
 }
 
+static void write_buckets(FILE *file, const struct row *row, enum operation operation,
+                          enum operation_clock clock)
+{
+	write_histogram(file, row, operation_name(operation), clock,
+	                &row->result->latency[operation][clock]);
+}
+
 static void write_histograms(FILE *file, const struct row *row)
 {
 	for_each(file, row, write_buckets);
+	write_histogram(file, row, ITEM_RESULT_NAME, OPERATION_RESPONSE,
+	                &row->result->items.latency);
 }
 
 static void write_percentiles(FILE *file, const struct row *row, enum operation operation,
@@ -77,28 +85,40 @@ static void write_operations(FILE *file, const struct row *row)
 	for_each(file, row, write_percentiles);
 }
 
-static void write_intervals(FILE *file, const struct row *row)
+static void write_interval(FILE *file, const struct row *row, const char *name,
+                           const struct item_interval *all)
 {
 	static const char *const phases[] = {
 		[PHASE_WARMUP] = "warmup", [PHASE_MEASURED] = "measured", [PHASE_DRAIN] = "drain"
 	};
+	const struct window_interval *interval = &all->latency;
+	char start[32];
+	sentence(start, sizeof(start), "%" PRId64, interval->start_ns);
+	begin_row(file, row, true);
+	csv_write_text(file, phases[interval->phase]);
+	csv_write_text(file, start);
+	csv_write_count(file, interval->length_ns);
+	csv_write_text(file, name);
+	csv_write_text(file, operation_clock_name(interval->clock));
+	csv_write_count(file, (int64_t)interval->count);
+	csv_write_count(file, interval->p50_ns);
+	csv_write_count(file, interval->p99_ns);
+	csv_write_count(file, interval->max_ns);
+	csv_write_number(file, all->backlog_mean);
+	csv_write_count(file, all->backlog_max);
+	csv_write_end(file);
+}
+
+static void write_intervals(FILE *file, const struct row *row)
+{
 	const struct window_result *window = &row->result->window;
+	const struct item_result *items = &row->result->items;
 	for (size_t i = 0; i < window->interval_count; i++) {
-		const struct window_interval *interval = &window->intervals[i];
-		char start[32];
-		sentence(start, sizeof(start), "%" PRId64, interval->start_ns);
-		begin_row(file, row, true);
-		csv_write_text(file, phases[interval->phase]);
-		csv_write_text(file, start);
-		csv_write_count(file, interval->length_ns);
-		csv_write_text(file, operation_name(interval->operation));
-		csv_write_text(file, operation_clock_name(interval->clock));
-		csv_write_count(file, (int64_t)interval->count);
-		csv_write_count(file, interval->p50_ns);
-		csv_write_count(file, interval->p99_ns);
-		csv_write_count(file, interval->max_ns);
-		csv_write_end(file);
+		const struct item_interval interval = { window->intervals[i], NAN, -1 };
+		write_interval(file, row, operation_name(interval.latency.operation), &interval);
 	}
+	for (size_t i = 0; i < items->interval_count; i++)
+		write_interval(file, row, ITEM_RESULT_NAME, &items->intervals[i]);
 }
 
 static void write_workers(FILE *file, const struct row *row)

@@ -175,6 +175,8 @@ int run_measure(struct run *run, int64_t *start_ns)
 	run_watch_resources(run, run->gathering == NULL ? run->workers : NULL);
 	int64_t cpu_before = run->server != NULL ? server_process_cpu_ns(run->server) : -1;
 	*start_ns = run_go(run, RUN_START_LEAD_NS);
+	if (run->factors->duration_ns > 0)
+		run->resources.drift_end_ns = *start_ns + run->factors->duration_ns;
 	failure = run_await(run, workers_await_ready, "measuring");
 	if (failure != 0)
 		return failure;

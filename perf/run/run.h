@@ -13,6 +13,7 @@
 #include "../machine/quality.h"
 #include "../machine/resources.h"
 #include "route_result.h"
+#include "item_result.h"
 #include "torture_result.h"
 #include "window_result.h"
 #include "worker_line.h"
@@ -71,6 +72,7 @@ struct run_result {
 	size_t line_count;
 	struct window_result window;
 	struct route_result route;
+	struct item_result items;
 	struct resources resources;
 	struct quality quality; /* what speaks against its numbers */
 	struct torture_result torture;

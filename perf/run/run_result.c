@@ -45,6 +45,7 @@ void run_result_init(struct run_result *result)
 			histogram_init(&result->latency[operation][clock]);
 	}
 	histogram_init(&result->window.lag);
+	histogram_init(&result->items.latency);
 	histogram_init(&result->torture.gone_on);
 }
 
@@ -52,6 +53,8 @@ void run_result_fini(struct run_result *result)
 {
 	free(result->torture.faults);
 	free(result->window.intervals);
+	free(result->items.intervals);
+	result->items.intervals = NULL;
 	free(result->lines);
 	result->torture.faults = NULL;
 	result->window.intervals = NULL;

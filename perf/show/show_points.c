@@ -27,7 +27,7 @@ void show_time(double duration_ns, char *text, size_t room)
 }
 
 /* Where a column is needed. */
-enum need { ALWAYS, ITEMS, OTHERS, FAULTS, SUSPECTS, INTERVALS, NEEDS };
+enum need { ALWAYS, ITEMS, FLOW, OTHERS, FAULTS, SUSPECTS, INTERVALS, NEEDS };
 
 /* Print what ${column} says of ${point}; "" where it has nothing. */
 struct column_shown;
@@ -42,6 +42,8 @@ struct column_shown {
 	double quantile;
 	const char *operation;
 	enum factor factor;
+	const char *metric;
+	const struct run_set *results;
 };
 
 static void print_name(const struct run_set_point *point, const struct column_shown *column,
@@ -124,6 +126,22 @@ static void print_latency(const struct run_set_point *point, const struct column
 	          cell, POINT_NAME_BYTES);
 }
 
+/* The median of the runs' values; of a percentile, the one over all runs if there is one. */
+static void print_metric(const struct run_set_point *point, const struct column_shown *column,
+                         char cell[POINT_NAME_BYTES])
+{
+	const struct metric *metric = metrics_find(column->metric);
+	const struct spread own = run_set_column(column->results, point, metric->column);
+	double value = pooled_metric_ns(column->results, point, metric);
+
+	if (isnan(value))
+		value = own.count > 0 ? own.median : -1;
+	if (value < 0 || metric->quantile > 0)
+		show_time(value, cell, POINT_NAME_BYTES);
+	else
+		units_print_thousands(value, cell);
+}
+
 static bool is_other(const struct pooled_operation *pooled)
 {
 	return pooled->clock == OPERATION_RESPONSE ||
@@ -200,10 +218,14 @@ static const struct column_shown measures[] = {
 	{ "ops/s", .print = print_rate },
 	{ "95 % CI", .print = print_range, .need = INTERVALS },
 	{ "min..max", .print = print_range },
+	{ "items/s", .print = print_metric, FLOW, .metric = "items_per_second" },
+	{ "backlog", .print = print_metric, FLOW, .metric = "backlog_mean" },
 	{ "put50", .print = print_latency, ITEMS, 0.5, "put" },
 	{ "put99", .print = print_latency, ITEMS, 0.99, "put" },
 	{ "get50", .print = print_latency, ITEMS, 0.5, "get" },
 	{ "get99", .print = print_latency, ITEMS, 0.99, "get" },
+	{ "item50", .print = print_metric, FLOW, .metric = "item_latency_p50_ns" },
+	{ "item99", .print = print_metric, FLOW, .metric = "item_latency_p99_ns" },
 	{ "operation", true, .print = print_other, OTHERS },
 	{ "p50", .print = print_other, OTHERS, 0.5 },
 	{ "p99", .print = print_other, OTHERS, 0.99 },
@@ -234,6 +256,7 @@ static void find_needs(const struct run_set *results, const struct run_set_scope
 
 		for (size_t k = 0; k < point->pooled.count; k++)
 			*(is_other(point->pooled.operations[k]) ? &needs[OTHERS] : &items) = true;
+		needs[FLOW] |= run_set_column(results, point, "backlog_mean").count > 0;
 		producers |= point->producers > 0;
 		needs[FAULTS] |= point->gone_on_ns.count + point->stuck.count > 0;
 	}
@@ -248,8 +271,10 @@ static size_t choose_measures(const struct run_set *results, const struct run_se
 
 	find_needs(results, scope, intervals, needs);
 	for (size_t i = 0; i < MEASURES; i++) {
-		if (needs[measures[i].need])
-			columns[count++] = measures[i];
+		if (!needs[measures[i].need])
+			continue;
+		columns[count] = measures[i];
+		columns[count++].results = results;
 	}
 	return count;
 }
@@ -321,7 +346,8 @@ void show_points(const struct run_set *results, const struct run_set_scope *scop
 	for (size_t i = 0; i < count; i++) {
 		if (columns[i].print == print_factor || columns[i].print == print_scenario)
 			table->keys = i + 1;
-		else if (columns[i].print == print_range)
+		else if (columns[i].print == print_range ||
+		         (columns[i].metric && metrics_find(columns[i].metric)->quantile == 0))
 			table->split = i + 1;
 	}
 	fill(results, scope, columns, count, table);

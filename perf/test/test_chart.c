@@ -120,6 +120,8 @@ static void a_suite_that_polls_gets_the_charts_that_it_has_data_for(void **state
 	         "throughput: %s/throughput.svg and .png\n"
 	         "network: left out: no scenario measures throughput at more than one rtt\n"
 	         "load: left out: needs a successful open-loop run (mode = open)\n"
+	         "items: left out: no successful run has item latencies\n"
+	         "backlog: left out: the results have no timeseries.csv\n"
 	         "percentiles: %s/percentiles.svg and .png\nhistogram: %s/histogram.svg and .png\n"
 	         "heatmap: left out: no scenario varies two parameters independently\n"
 	         "polling: %s/polling.svg and .png\n"

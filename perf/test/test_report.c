@@ -506,11 +506,13 @@ static void operations_intervals_and_workers_have_rows(void **state)
 		"3000000",  "3000000", "3000000", "",    "",         "3000000",
 	};
 	static const char *const intervals[] = {
-		"golden-1", "a", "POINT", "warmup",   "-1030000000", "100", "enter", "service",
-		"0",        "",  "",      "",
+		"golden-1", "a",     "POINT",    "warmup",   "-1030000000",
+		"100",      "enter", "service",  "0",        "",
+		"",         "",      "",         "",
 
-		"golden-1", "a", "POINT", "measured", "0",           "100", "enter", "response",
-		"20",       "5", "",      "9",
+		"golden-1", "a",     "POINT",    "measured", "0",
+		"100",      "enter", "response", "20",       "5",
+		"",         "9",     "",         "",
 	};
 	static const char *const workers[] = {
 		"golden-1", "a", "POINT", "0", "locker", "12", "3", "", "5", "6", "7", "8",
@@ -545,7 +547,7 @@ static void operations_intervals_and_workers_have_rows(void **state)
 	assert_string_equal(cell(cells, 1, "longest_wait_worker"), "locker 0");
 	free_cells(cells);
 	assert_rows(&fixture, REPORT_OPERATIONS_NAME, operations, 3, 13);
-	assert_rows(&fixture, REPORT_TIMESERIES_NAME, intervals, 2, 12);
+	assert_rows(&fixture, REPORT_TIMESERIES_NAME, intervals, 2, 14);
 	assert_rows(&fixture, REPORT_WORKERS_NAME, workers, 2, 12);
 	tear_down(&fixture);
 }

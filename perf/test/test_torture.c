@@ -855,7 +855,10 @@ static void lock_holder_that_reconnects_is_not_a_second_owner(void **state)
 	assert_int_equal(
 	    proxy_start(server_process_endpoint(server), 1, 1, &outage.proxy, error, sizeof(error)),
 	    0);
-	fixture.window.endpoint = proxy_endpoint(outage.proxy, 0);
+	struct route *route;
+	assert_int_equal(
+	    route_open_direct(fixture.window.factors, proxy_endpoint(outage.proxy, 0), &route), 0);
+	fixture.window.route = route;
 	fixture.window.name = "held";
 	struct player self = { .window = &fixture.window,
 		               .engine = fixture.window.engine,

@@ -4,7 +4,7 @@
  * all are through.
  *
  * A warm-up is a window too, which counts nowhere. All meet behind each: so the measured one begins
- * at one instant for all, with nothing left over from before.
+ * at one instant for all. Only the items in the buffers carry over (item_gate.h).
  */
 #ifndef PERF_WINDOW_H
 #define PERF_WINDOW_H

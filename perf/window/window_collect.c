@@ -190,6 +190,11 @@ void window_collect(const struct window *window, int64_t start_ns, struct run_re
 		add_worker(&window->own[i], role, start_ns, result, &sums);
 	}
 	write_lines(window, result);
+	/* Without memory for this, the item cells stay empty. */
+	(void)item_traces_collect(window, start_ns,
+	                          window_of_items(window) ? result->duration_ns
+	                                                  : window->factors->duration_ns,
+	                          &result->items);
 	if (window->gathering != NULL)
 		result->start_skew_ns = -1; /* no clock is shared */
 	if (window_of_items(window)) {

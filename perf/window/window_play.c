@@ -4,11 +4,11 @@
  * measured.
  */
 #include "../../monitor/clock.h"
+#include "item_gate.h"
 #include "window_court.h"
 #include "window_worker.h"
 
-/* How many of ${role} belong to this player's buffer. */
-static size_t companions(const struct player *player, enum workload_role role)
+size_t player_companions(const struct player *player, enum workload_role role)
 {
 	const struct factors *factors = player->window->factors;
 	size_t buffers = workload_monitors(factors, role);
@@ -21,10 +21,11 @@ static int rest(struct player *player)
 {
 	uint32_t *resting = &player->window->resting[player->monitor];
 	if (!player->engine->audited || window_of_items(player->window) ||
-	    __atomic_add_fetch(resting, 1, __ATOMIC_ACQ_REL) < companions(player, ROLE_PRODUCER))
+	    __atomic_add_fetch(resting, 1, __ATOMIC_ACQ_REL) <
+	        player_companions(player, ROLE_PRODUCER))
 		return 0;
 	int failure = 0;
-	size_t consumers = companions(player, ROLE_CONSUMER);
+	size_t consumers = player_companions(player, ROLE_CONSUMER);
 	for (size_t i = 0; i < consumers && failure == 0; i++) {
 		actor_make_mark(&player->actor, 0);
 		failure = actor_put(&player->actor);
@@ -32,36 +33,80 @@ static int rest(struct player *player)
 	return failure;
 }
 
+void player_stamp(struct player *player, int64_t at_ns)
+{
+	struct item_trace *traces = player->window->items.of;
+	if (traces != NULL)
+		traces[player->index].stamps[player->own->log.count - 1] = at_ns;
+}
+
+/* Keep the schedule, from which the harness later finds the arrivals that were never put. */
+static void trace_schedule(const struct player *player)
+{
+	if (player->window->items.of == NULL)
+		return;
+	struct item_trace *trace = &player->window->items.of[player->index];
+	trace->start_ns[trace->phase] = player->tally->start_ns;
+	trace->schedules[trace->phase] = player->arrivals;
+}
+
 int player_produce(struct player *player)
 {
+	const bool gated = item_gate_applies(player);
 	int64_t due_ns, begin_ns;
+	trace_schedule(player);
 	for (;;) {
 		actor_make(&player->actor);
-		if (!player_next(player, &due_ns, &begin_ns))
-			return rest(player);
+		if (!player_next(player, &due_ns, &begin_ns) ||
+		    (gated && !item_gate_pass(player, begin_ns)))
+			return gated ? item_gate_close(player) : rest(player);
 		int failure = actor_put(&player->actor);
 		if (failure != 0)
 			return failure;
+		player_stamp(player, due_ns);
 		player->own->operations++;
 		tally_end(player->tally, due_ns, begin_ns, player->actor.end_ns);
 	}
 }
 
+/* Whether a producer of this player's buffer still has arrivals of the window to put. */
+static bool producers_are_behind(const struct player *player)
+{
+	return __atomic_load_n(&player->window->resting[player->monitor], __ATOMIC_RELAXED) <
+	       player_companions(player, ROLE_PRODUCER);
+}
+
 int player_consume(struct player *player)
 {
+	const struct window *window = player->window;
+	const bool gated = item_gate_applies(player);
+	const int64_t end_ns = player->tally->end_ns;
+	/* In an open loop, consumers keep their pace during the drain, or late items would look
+	 * faster than they are. Their gets count for as long as the late puts extend the run. */
+	const bool paced =
+	    window->items.of != NULL && workload_run_kind(window->factors) == RUN_OF_TIME && !gated;
+	if (paced)
+		player->tally->end_ns = player->tally->limit_ns;
 	for (; player->left > 0; player->left--) {
 		int64_t begin_ns = dmonitor_clock_now_ns();
 		/* An engine through which nothing passes brings no mark either. */
-		if (!player->engine->audited && begin_ns >= player->tally->end_ns)
+		if (!player->engine->audited && begin_ns >= end_ns)
 			return 0;
+		if (gated && !item_gate_pass(player, begin_ns))
+			break;
+		const bool counts = !paced || begin_ns < end_ns || producers_are_behind(player);
 		int failure = actor_get(&player->actor);
-		if (failure != 0 || actor_marked(&player->actor))
+		if (failure != 0)
 			return failure;
+		if (actor_marked(&player->actor))
+			break;
+		player_stamp(player, player->actor.end_ns);
 		player->own->operations++;
-		tally_end(player->tally, begin_ns, begin_ns, player->actor.end_ns);
+		if (counts)
+			tally_end(player->tally, begin_ns, begin_ns, player->actor.end_ns);
 		player_think(player, &begin_ns);
 	}
-	return 0;
+	return gated ? item_gate_close(player) : 0;
 }
 
 int player_lock(struct player *player)

@@ -215,11 +215,15 @@ int window_init(struct window *window)
 	lay_out(window);
 	deal_intervals(window);
 	deal_logs(window);
-	return 0;
+	int failure = item_traces_init(window);
+	if (failure != 0)
+		window_fini(window);
+	return failure;
 }
 
 void window_fini(struct window *window)
 {
+	item_traces_fini(window);
 	munmap(window->own, window->bytes);
 	window->own = NULL;
 }

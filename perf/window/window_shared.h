@@ -15,6 +15,7 @@
 #include "../engines/engine.h"
 #include "../scenario/keys.h"
 #include "rounds.h"
+#include "item_trace.h"
 #include "tally.h"
 #include "../scenario/workload.h"
 
@@ -79,6 +80,7 @@ struct window {
 	size_t workers;
 	size_t monitors; /* how many courts there are */
 	struct window_worker *own;
+	struct item_traces items;
 	struct window_court *courts;
 	struct window_pair *pairs;
 	struct window_group *groups;

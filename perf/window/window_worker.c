@@ -13,6 +13,7 @@
 #include "../base/sentence.h"
 #include "../run/recording.h"
 #include "../run/route.h"
+#include "item_gate.h"
 
 static void name_seat(struct workload_seat seat, char *text, size_t room_bytes)
 {
@@ -249,7 +250,8 @@ static void keep_warmup(struct window_worker *own)
 static int work_through_prefill(struct player *player)
 {
 	int failure = 0;
-	for (uint64_t left = window_prefill(player->window, player->index);
+	for (uint64_t left =
+	         window_prefill(player->window, player->index) + item_gate_left_over(player);
 	     failure == 0 && left > 0; left--) {
 		if (player->seat.role == ROLE_PRODUCER)
 			actor_make(&player->actor);
@@ -338,8 +340,10 @@ int window_worker_at(const struct window *window, size_t index, const struct win
 			return ENOMEM;
 	}
 	/* So that a run of items meets no page in the timed part that is not there yet. */
-	if (window_of_items(window) && own->log.room > 0)
+	if (window_of_items(window) && own->log.room > 0) {
 		memset(own->log.entries, 0, own->log.room * sizeof(*own->log.entries));
+		item_traces_touch(window, index);
+	}
 	if (window->rounds != NULL) {
 		player.actor.unconfirmed = rounds_unconfirmed(window);
 		return rounds_live(&player, line);

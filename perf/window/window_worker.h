@@ -78,6 +78,12 @@ int player_pass_ball(struct player *player);
 int player_broadcast(struct player *player);
 int player_listen(struct player *player);
 
+/* How many workers of ${role} belong to this player's buffer. */
+size_t player_companions(const struct player *player, enum workload_role role);
+
+/* Record when the put that has just been logged was due, or when such a get returned. */
+void player_stamp(struct player *player, int64_t at_ns);
+
 /* Come to the next operation: by thinking, or as it arrives. False: none begins any more. */
 bool player_next(struct player *player, int64_t *due_ns, int64_t *begin_ns);
 

@@ -1,0 +1,36 @@
+/* item_result.h: what a run measured of its items, from a put's intended start to the get's end. */
+#ifndef PERF_ITEM_RESULT_H
+#define PERF_ITEM_RESULT_H
+
+#include <stddef.h>
+#include <stdint.h>
+
+#include "../statistics/histogram.h"
+#include "window_result.h"
+
+/* The `operation` of item latencies in histograms.csv and timeseries.csv. */
+#define ITEM_RESULT_NAME "item"
+
+struct item_interval {
+	struct window_interval latency; /* of the items delivered in it; `operation` is unused */
+	double backlog_mean;
+	int64_t backlog_max;
+};
+
+/* All zero, with an empty histogram, until item_flow_add() adds a window. */
+struct item_result {
+	int64_t window_ns; /* 0: items were not traced */
+	int64_t arrived;   /* items that became due in the window */
+	int64_t delivered; /* items whose get returned in the window */
+	struct histogram latency;
+	int64_t unfinished; /* latencies that are lower bounds */
+	double backlog_ns;  /* integral of the backlog over the window */
+	int64_t backlog_max;
+	int64_t backlog_fall; /* the largest decrease from an earlier peak */
+	/* The backlog at the start, in the middle and at the end of the latest window. */
+	int64_t backlog_first, backlog_middle, backlog_last;
+	struct item_interval *intervals; /* in order of time; struct run_result owns them */
+	size_t interval_count;
+};
+
+#endif

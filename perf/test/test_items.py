@@ -1,0 +1,105 @@
+#!/usr/bin/python3
+"""Item latency and backlog in real runs: in the result files, the tables and the charts."""
+import csv
+import os
+
+from checking import check, execute, folder, same, true
+
+SUITE = """
+[suite]
+repetitions = 1
+[defaults]
+duration = 300 ms
+warmup_time = 0
+drain = 200 ms
+payload = 8 B
+engine = local
+[scenario overload]
+mode = open
+rate = 400/s
+consume_time = 20 ms
+capacity = 10, 1000
+[scenario filled]
+consume_time = 20 ms
+capacity = 300
+warmup_time = 400 ms
+[scenario filling]
+consume_time = 20 ms
+capacity = 10000
+[scenario starved]
+engine = monitor
+producers = 3
+consumers = 7
+monitors = 2
+capacity = 1
+produce_time = 10 ms
+warmup_time = 100 ms
+[scenario counted]
+engine = monitor
+duration = 0
+items = 100
+warmup = 5
+expect = item_latency_max_ns > 0
+[scenario nothing]
+engine = null
+duration = 50 ms
+"""
+
+
+def rows(name="performance_results_distributed", **wanted):
+    with open(f"{folder}/out/latest/{name}.csv", encoding="utf-8") as file:
+        return [row for row in csv.DictReader(file) if wanted.items() <= row.items()]
+
+
+def test_all_runs_pass_their_audit():
+    with open(f"{folder}/items.ini", "w", encoding="utf-8") as file:
+        file.write(SUITE)
+    done = execute("run", "-o", "out", "--no-plots", "items.ini")
+    same(done.returncode, 0, done.stdout + done.stderr)
+    for heading in ("items/s", "backlog", "item50", "item99"):
+        true(heading in done.stdout, f"the table has no {heading}")
+
+
+def test_an_overloaded_consumer_is_reported():
+    for row in rows(scenario="overload"):
+        true("backlog: grew" in row["quality_reasons"], row["quality_reasons"])
+        true(float(row["items_per_second"]) <= 54, row["items_per_second"])
+        true(int(row["backlog_max"]) >= 100, row["backlog_max"])
+        true(int(row["items_unfinished"]) >= 90, "the consumer sped up during the drain")
+        buckets = rows("histograms", run_id=row["run_id"], operation="item")
+        same(sum(int(bucket["count"]) for bucket in buckets), 120, "items with a latency")
+        intervals = rows("timeseries", run_id=row["run_id"], operation="item", phase="measured")
+        same(intervals[-1]["backlog_max"], row["backlog_max"], "backlog in the last interval")
+    true(rows("summary", scenario="overload", metric="item_latency_p50_ns")[0]["pooled"], "no pooled median")
+
+
+def test_the_buffer_keeps_its_items_after_the_warm_up():
+    row = rows(scenario="filled")[0]
+    true(float(row["ops_per_second"]) <= 115, row["ops_per_second"])
+    true(float(row["backlog_mean"]) >= 280, row["backlog_mean"])
+
+
+def test_a_buffer_that_is_still_filling_is_reported():
+    reasons = rows(scenario="filling")[0]["quality_reasons"]
+    true("still filling" in reasons, reasons)
+
+
+def test_littles_law_is_exact_when_all_items_are_delivered():
+    row = rows(scenario="counted")[0]
+    expected = float(row["items_per_second"]) * int(row["item_latency_mean_ns"]) / 1e9
+    true(abs(expected / float(row["backlog_mean"]) - 1) < 0.001, f"{expected} and {row['backlog_mean']}")
+
+
+def test_an_engine_without_items_has_empty_cells():
+    row = rows(scenario="nothing")[0]
+    same([row["items_per_second"], row["item_latency_max_ns"], row["backlog_mean"]], ["", "", ""])
+
+
+def test_the_charts_are_drawn():
+    done = execute("plot", "--chart", "items,backlog", "--format", "svg", "out/latest")
+    true(done.returncode == 0 and "failed" not in done.stdout + done.stderr, done.stdout + done.stderr)
+    for chart in ("items", "backlog"):
+        true(os.path.exists(f"{folder}/out/latest/charts/{chart}.svg"), done.stdout + done.stderr)
+
+
+check([function for name, function in list(globals().items()) if name.startswith("test_")])

@@ -1,0 +1,168 @@
+/* item_backlog.c: the backlog over time, from a merge of all arrivals and departures. */
+#include <errno.h>
+#include <stdlib.h>
+
+#include "item_timeline.h"
+
+#define NEVER INT64_MAX
+
+/* A skipped item is in the backlog from when it is due until it can no longer be put. */
+enum source { PUTS, SKIPS_DUE, SKIPS_DROPPED, GETS };
+
+/* The events of one kind of one worker, in order of time. */
+struct stream {
+	enum source source;
+	const struct item_flow_worker *worker;
+	size_t next;
+	struct item_skips skips;
+	int64_t at_ns; /* of the current event */
+};
+
+struct sweep {
+	const struct item_flow *flow;
+	struct item_result *result;
+	struct item_interval *interval, *intervals_end;
+	int64_t now_ns, backlog, peak;
+};
+
+static int64_t lower(int64_t a, int64_t b)
+{
+	return a < b ? a : b;
+}
+
+static int64_t higher(int64_t a, int64_t b)
+{
+	return a > b ? a : b;
+}
+
+static int64_t next_event(const struct item_flow *flow, struct stream *stream)
+{
+	const struct item_flow_worker *worker = stream->worker;
+	int64_t due_ns;
+	if (stream->source == PUTS || stream->source == GETS) {
+		while (stream->next < worker->log->count) {
+			int64_t stamp_ns = worker->stamps[stream->next++];
+			/* Untimed puts precede the window, and untimed gets follow it. */
+			if (stamp_ns != 0 || stream->source == PUTS)
+				return higher(stream->at_ns, item_timeline_at(flow, stamp_ns));
+		}
+		return NEVER;
+	}
+	if (!item_skips_next(&stream->skips, flow, &due_ns))
+		return NEVER;
+	if (stream->source == SKIPS_DUE)
+		return due_ns;
+	return lower(due_ns + flow->max_lag_ns, due_ns < 0 ? -1 : flow->window_ns + flow->drain_ns);
+}
+
+/* Restore the order of a binary heap in which the stream at ${at} may be too late. */
+static void sift(struct stream **heap, size_t count, size_t at)
+{
+	for (size_t child; (child = 2 * at + 1) < count; at = child) {
+		child += child + 1 < count && heap[child + 1]->at_ns < heap[child]->at_ns;
+		if (heap[at]->at_ns <= heap[child]->at_ns)
+			return;
+		struct stream *later = heap[at];
+		heap[at] = heap[child];
+		heap[child] = later;
+	}
+}
+
+static void hold_in_window(struct sweep *sweep, int64_t until_ns)
+{
+	struct item_result *result = sweep->result;
+	const int64_t window_ns = sweep->flow->window_ns;
+	const int64_t from_ns = higher(sweep->now_ns, 0);
+	const int64_t to_ns = lower(until_ns, window_ns);
+	if (to_ns <= from_ns)
+		return;
+	result->backlog_ns += (double)sweep->backlog * (double)(to_ns - from_ns);
+	result->backlog_max = higher(result->backlog_max, sweep->backlog);
+	sweep->peak = higher(sweep->peak, sweep->backlog);
+	result->backlog_fall = higher(result->backlog_fall, sweep->peak - sweep->backlog);
+	if (from_ns == 0)
+		result->backlog_first = sweep->backlog;
+	if (from_ns <= window_ns / 2)
+		result->backlog_middle = sweep->backlog;
+	result->backlog_last = sweep->backlog;
+}
+
+/* The backlog is constant from now until ${until_ns}. */
+static void hold(struct sweep *sweep, int64_t until_ns)
+{
+	hold_in_window(sweep, until_ns);
+	for (; sweep->interval < sweep->intervals_end; sweep->interval++) {
+		struct item_interval *interval = sweep->interval;
+		const struct window_interval *span = &interval->latency;
+		const int64_t end_ns = span->start_ns + span->length_ns;
+		const int64_t from_ns = higher(sweep->now_ns, span->start_ns);
+		const int64_t to_ns = lower(until_ns, end_ns);
+		if (to_ns > from_ns) {
+			interval->backlog_mean += (double)sweep->backlog *
+			                          (double)(to_ns - from_ns) /
+			                          (double)span->length_ns;
+			interval->backlog_max = higher(interval->backlog_max, sweep->backlog);
+		}
+		if (until_ns < end_ns)
+			break;
+	}
+	sweep->now_ns = until_ns;
+}
+
+static void count_event(struct sweep *sweep, const struct stream *stream)
+{
+	const bool arrives = stream->source == PUTS || stream->source == SKIPS_DUE;
+	sweep->backlog += arrives ? 1 : -1;
+	if (stream->at_ns < 0 || stream->at_ns > sweep->flow->window_ns)
+		return;
+	sweep->result->arrived += arrives;
+	sweep->result->delivered += stream->source == GETS;
+}
+
+static size_t open_streams(const struct item_flow *flow, struct stream *streams)
+{
+	size_t count = 0;
+	for (size_t i = 0; i < flow->producers + flow->consumers; i++) {
+		const bool puts = i < flow->producers;
+		const enum source last = !puts ? GETS : flow->open ? SKIPS_DROPPED : PUTS;
+		for (enum source source = puts ? PUTS : GETS; source <= last; source++) {
+			struct stream *stream = &streams[count++];
+			*stream = (struct stream){ .source = source,
+				                   .worker = &flow->workers[i],
+				                   .at_ns = ITEM_UNTIMED };
+			item_skips_init(&stream->skips, stream->worker);
+			stream->at_ns = next_event(flow, stream);
+		}
+	}
+	return count;
+}
+
+int item_backlog_add(const struct item_flow *flow, struct item_interval *intervals, size_t count,
+                     struct item_result *result)
+{
+	const size_t most = 3 * flow->producers + flow->consumers;
+	struct stream *streams = calloc(most, sizeof(*streams));
+	struct stream **heap = calloc(most, sizeof(struct stream *));
+	struct sweep sweep = { .flow = flow,
+		               .result = result,
+		               .interval = intervals,
+		               .intervals_end = intervals + count,
+		               .now_ns = ITEM_UNTIMED };
+	const int failure = streams == NULL || heap == NULL ? ENOMEM : 0;
+	const size_t used = failure == 0 ? open_streams(flow, streams) : 0;
+	for (size_t i = used; i-- > 0;) {
+		heap[i] = &streams[i];
+		sift(heap, used, i);
+	}
+	while (used > 0) {
+		hold(&sweep, heap[0]->at_ns);
+		if (heap[0]->at_ns == NEVER)
+			break;
+		count_event(&sweep, heap[0]);
+		heap[0]->at_ns = next_event(flow, heap[0]);
+		sift(heap, used, 0);
+	}
+	free(heap);
+	free(streams);
+	return failure;
+}

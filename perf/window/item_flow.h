@@ -1,0 +1,48 @@
+/*
+ * item_flow.h: item latency and backlog, computed after a window from the workers' timestamps.
+ *
+ * Latency pairs each get with its put by the item's identity. The backlog ignores identities and
+ * counts arrivals and departures in order of time, so Little's law checks one against the other.
+ *
+ * Open loop: latencies are those of all items due in the window. An item that was skipped, or not
+ * delivered by the end of the drain, counts with its age at the end of the drain.
+ * Closed loop: latencies are those of the items delivered in the window, and of any other item that
+ * has already waited longer than all of them. Items of the warm-up count only if they are the
+ * majority of the deliveries. Pure.
+ */
+#ifndef PERF_ITEM_FLOW_H
+#define PERF_ITEM_FLOW_H
+
+#include <stdbool.h>
+
+#include "../../sim/audit.h"
+#include "../run/item_result.h"
+#include "arrivals.h"
+
+enum item_phase { ITEM_WARMUP, ITEM_WINDOW, ITEM_PHASES };
+
+/* One producer or consumer. Worker n of a role belongs to buffer n % buffers. */
+struct item_flow_worker {
+	const struct audit_log *log;
+	/* For each log entry: when the put was due, or when the get returned. 0: not timed. */
+	const int64_t *stamps;
+	/* Of an open-loop producer: its arrivals as each phase began. Otherwise NULL. */
+	const struct arrivals *schedules[ITEM_PHASES];
+};
+
+struct item_flow {
+	const struct item_flow_worker *workers; /* producers, then consumers */
+	size_t producers, consumers, buffers;
+	bool open;
+	/* The time between the end of the warm-up and start_ns is removed from all results. */
+	int64_t warmup_start_ns, warmup_ns;
+	int64_t start_ns, window_ns, drain_ns;
+	int64_t max_lag_ns;
+	int64_t interval_ns; /* 0: no time series */
+};
+
+/* Add one window to ${result}. The time series of successive windows follow each other without a
+ * gap. Errors: ENOMEM, with the numbers of ${result} unchanged. */
+int item_flow_add(const struct item_flow *flow, struct item_result *result);
+
+#endif

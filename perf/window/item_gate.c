@@ -1,0 +1,83 @@
+/* item_gate.c: see item_gate.h. Until a gate is closed, only its owner touches its cache line. */
+#include "item_gate.h"
+
+#include "../../monitor/clock.h"
+
+#define CLOSED (UINT64_C(1) << 63)
+
+bool item_gate_applies(const struct player *player)
+{
+	const struct window *window = player->window;
+	if (window->items.of == NULL || workload_run_kind(window->factors) != RUN_OF_TIME)
+		return false;
+	/* An open-loop window follows its items until they are delivered. */
+	return window->factors->mode == MODE_CLOSED ||
+	       window->items.of[player->index].phase == ITEM_WARMUP;
+}
+
+bool item_gate_pass(struct player *player, int64_t now_ns)
+{
+	struct item_trace *trace = &player->window->items.of[player->index];
+	uint64_t *gate = &trace->gates[trace->phase];
+	uint64_t started = __atomic_load_n(gate, __ATOMIC_RELAXED) & ~CLOSED;
+	return now_ns < player->tally->end_ns &&
+	       __atomic_compare_exchange_n(gate, &started, started + 1, false, __ATOMIC_RELAXED,
+	                                   __ATOMIC_RELAXED);
+}
+
+/* Close the gates of the workers of ${role} at this player's buffer; returns their total count. */
+static int64_t close_gates(const struct player *player, enum workload_role role,
+                           enum item_phase phase)
+{
+	const struct factors *factors = player->window->factors;
+	const size_t first = role == ROLE_CONSUMER ? workload_count(factors, ROLE_PRODUCER) : 0;
+	struct item_trace *traces = player->window->items.of + first;
+	uint64_t started = 0;
+	for (size_t i = player->monitor; i < workload_count(factors, role);
+	     i += workload_monitors(factors, role))
+		started +=
+		    __atomic_fetch_or(&traces[i].gates[phase], CLOSED, __ATOMIC_RELAXED) & ~CLOSED;
+	return (int64_t)started;
+}
+
+/* This player's share of ${items} among the workers of its role at its buffer. */
+static uint64_t share(const struct player *player, int64_t items)
+{
+	const size_t buffers = workload_monitors(player->window->factors, player->seat.role);
+	if (items <= 0)
+		return 0;
+	return actor_share((uint64_t)items, player_companions(player, player->seat.role),
+	                   player->seat.number / buffers);
+}
+
+int item_gate_close(struct player *player)
+{
+	struct item_trace *trace = &player->window->items.of[player->index];
+	const int64_t capacity = player->window->factors->capacity;
+	const bool puts = player->seat.role == ROLE_PRODUCER;
+	int failure = 0;
+	/* An open-loop producer is finished after its last arrival, which may be much earlier. */
+	if (player->tally->open)
+		dmonitor_clock_sleep_until(player->tally->end_ns);
+	const int64_t level = trace->left_over + close_gates(player, ROLE_PRODUCER, trace->phase) -
+	                      close_gates(player, ROLE_CONSUMER, trace->phase);
+	for (uint64_t left = share(player, puts ? -level : level - capacity);
+	     left > 0 && failure == 0; left--) {
+		if (puts) {
+			actor_make_mark(&player->actor, 0);
+			failure = actor_put(&player->actor);
+		} else if ((failure = actor_get(&player->actor)) == 0) {
+			player_stamp(player, player->actor.end_ns);
+		}
+	}
+	trace->left_over = level < 0 ? 0 : level > capacity ? capacity : level;
+	trace->phase = ITEM_WINDOW;
+	return failure;
+}
+
+uint64_t item_gate_left_over(const struct player *player)
+{
+	if (player->seat.role != ROLE_CONSUMER || !item_gate_applies(player))
+		return 0;
+	return share(player, player->window->items.of[player->index].left_over);
+}

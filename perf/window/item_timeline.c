@@ -1,0 +1,49 @@
+/* item_timeline.c: see item_timeline.h. */
+#include "item_timeline.h"
+
+int64_t item_timeline_at(const struct item_flow *flow, int64_t stamp_ns)
+{
+	if (stamp_ns >= flow->start_ns)
+		return stamp_ns - flow->start_ns;
+	if (flow->warmup_ns == 0 || stamp_ns < flow->warmup_start_ns)
+		return ITEM_UNTIMED;
+	/* Whatever happened during the pause counts as the warm-up's last instant. */
+	int64_t at_ns = stamp_ns - flow->warmup_start_ns - flow->warmup_ns;
+	return at_ns < 0 ? at_ns : -1;
+}
+
+static void begin_phase(struct item_skips *skips, enum item_phase phase)
+{
+	while (phase < ITEM_PHASES && skips->producer->schedules[phase] == NULL)
+		phase++;
+	skips->phase = phase;
+	if (phase < ITEM_PHASES)
+		skips->schedule = *skips->producer->schedules[phase];
+}
+
+void item_skips_init(struct item_skips *skips, const struct item_flow_worker *producer)
+{
+	*skips = (struct item_skips){ .producer = producer };
+	begin_phase(skips, ITEM_WARMUP);
+}
+
+bool item_skips_next(struct item_skips *skips, const struct item_flow *flow, int64_t *due_ns)
+{
+	const struct item_flow_worker *producer = skips->producer;
+	while (skips->phase < ITEM_PHASES) {
+		int64_t end_ns = skips->phase == ITEM_WARMUP
+		                     ? flow->warmup_start_ns + flow->warmup_ns
+		                     : flow->start_ns + flow->window_ns;
+		int64_t stamp_ns = arrivals_next(&skips->schedule);
+		if (stamp_ns >= end_ns) {
+			begin_phase(skips, skips->phase + 1);
+		} else if (skips->next_put < producer->log->count &&
+		           producer->stamps[skips->next_put] == stamp_ns) {
+			skips->next_put++;
+		} else {
+			*due_ns = item_timeline_at(flow, stamp_ns);
+			return true;
+		}
+	}
+	return false;
+}

@@ -1,0 +1,32 @@
+/*
+ * item_timeline.h: the parts of item_flow.h that latency and backlog share. Times here are relative
+ * to the start of the window, and the warm-up ends at 0. Pure.
+ */
+#ifndef PERF_ITEM_TIMELINE_H
+#define PERF_ITEM_TIMELINE_H
+
+#include "item_flow.h"
+
+#define ITEM_UNTIMED INT64_MIN
+
+/* Convert a timestamp. ITEM_UNTIMED if it precedes both the timed warm-up and the window. */
+int64_t item_timeline_at(const struct item_flow *flow, int64_t stamp_ns);
+
+/* Finds the arrivals that a producer never put, by replaying its schedule against its stamps. */
+struct item_skips {
+	const struct item_flow_worker *producer;
+	enum item_phase phase;
+	struct arrivals schedule;
+	size_t next_put;
+};
+
+void item_skips_init(struct item_skips *skips, const struct item_flow_worker *producer);
+
+/* When the next skipped item was due. False: there are no more. */
+bool item_skips_next(struct item_skips *skips, const struct item_flow *flow, int64_t *due_ns);
+
+/* Add the backlog to ${result} and to ${count} consecutive ${intervals}. Errors: ENOMEM. */
+int item_backlog_add(const struct item_flow *flow, struct item_interval *intervals, size_t count,
+                     struct item_result *result);
+
+#endif
