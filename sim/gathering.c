@@ -20,6 +20,31 @@ bool gathering_is_name(const char *name)
 	           length;
 }
 
+const char *gathering_role_name(enum gathering_role role)
+{
+	static const char *const names[GATHERING_ROLES] = { "producer", "consumer", "locker" };
+
+	return names[role];
+}
+
+size_t gathering_slots(const struct gathering_plan *plan)
+{
+	return plan->producers + plan->consumers + plan->lockers;
+}
+
+/* The library waits for the server's reply only 250 ms longer than the timeout. On a slower link,
+ * a refusal therefore never arrives in time, and a grant does only if the timeout covers the round
+ * trip. So a short attempt is repeated with a long timeout, and no grant by then means "held". */
+int gathering_try_enter(dmonitor *monitor, int64_t timeout_ms)
+{
+	enum { SLOW_LINK_MS = 1000 };
+	int error = dmonitor_enter_for(monitor, timeout_ms);
+
+	if (error == ECONNABORTED && timeout_ms < SLOW_LINK_MS)
+		error = dmonitor_enter_for(monitor, SLOW_LINK_MS);
+	return error == ETIMEDOUT || error == ECONNABORTED ? EBUSY : error;
+}
+
 int gathering_name(struct gathering_plan *plan)
 {
 	uint64_t number;
@@ -80,13 +105,15 @@ int gathering_open(dmonitor_session *session, const char *instance, const char *
 	return dmonitor_open(session, name, flags, monitor);
 }
 
-/* The instance in a line of its own, then numbers and the buffer's name, then the task. */
+/* The instance in a line of its own, then numbers and the buffer's name, then the task. Later
+ * additions follow the terminating NUL, where released workers do not look. */
 int gathering_write_plan(dmonitor *gathering, const struct gathering_plan *plan)
 {
 	char *text;
-	const int length = asprintf(&text, "%s\n%zu %zu %zu %zu %d %s\n%s", plan->instance,
-	                            plan->producers, plan->consumers, plan->capacity,
-	                            plan->item_bytes, plan->more, plan->buffer, plan->task);
+	const int length =
+	    asprintf(&text, "%s\n%zu %zu %zu %zu %d %s\n%s%c%zu %zu", plan->instance,
+	             plan->producers, plan->consumers, plan->capacity, plan->item_bytes, plan->more,
+	             plan->buffer, plan->task, '\0', plan->lockers, plan->buffers);
 	int error;
 
 	if (length < 0)
@@ -122,13 +149,17 @@ int gathering_read_plan(dmonitor *gathering, struct gathering_found *found)
 {
 	struct gathering_plan plan = { .endpoint = NULL };
 	const void *value;
-	size_t size_bytes;
+	size_t size_bytes, length;
 	char *text;
 	int error = dmonitor_get(gathering, GATHERING_PLAN, &value, &size_bytes);
 
 	if (error != 0)
 		return error;
-	if (memchr(value, '\0', size_bytes) == NULL)
+	if (size_bytes == 0 || ((const char *)value)[size_bytes - 1] != '\0')
+		return EPROTO;
+	length = strlen(value);
+	if (length + 1 < size_bytes &&
+	    sscanf((const char *)value + length + 1, "%zu %zu", &plan.lockers, &plan.buffers) != 2)
 		return EPROTO;
 	if ((text = strdup(value)) == NULL)
 		return ENOMEM;

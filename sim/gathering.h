@@ -27,6 +27,9 @@ enum {
 	GATHERING_LEASE_MS = 5000 /* so soon it is noticed that somebody has vanished */
 };
 
+/* The kinds of slot, in the order of their indices. */
+enum gathering_role { GATHERING_PRODUCER, GATHERING_CONSUMER, GATHERING_LOCKER, GATHERING_ROLES };
+
 /* What is offered. The strings are borrowed. */
 struct gathering_plan {
 	const char *endpoint;                    /* of the server, as this process reaches it */
@@ -34,7 +37,9 @@ struct gathering_plan {
 	char instance[GATHERING_INSTANCE_BYTES]; /* unlike any other's: gathering_name() */
 	size_t producers;
 	size_t consumers;
+	size_t lockers;
 	const char *buffer; /* its name, and what it holds: for gathering_sweep() */
+	size_t buffers;     /* if more than 1, they are named BUFFER.0, BUFFER.1 and so on */
 	size_t capacity;
 	size_t item_bytes;
 	bool more; /* another gathering will follow this one */
@@ -42,6 +47,9 @@ struct gathering_plan {
 	void (*tell)(const char *sentence);
 	char *task; /* what the workers are to do: text for them */
 };
+
+/* The name of ${role}, as --role takes it. */
+const char *gathering_role_name(enum gathering_role role);
 
 /* Whether ${name} can be a gathering's: that of a monitor, and not too long; and, for people, that
  * it cannot. */
@@ -61,9 +69,13 @@ struct gathering_place {
 	struct turns turns;  /* on that one */
 	bool begun;          /* the joiner has had its first turn */
 	void (*tell)(const char *sentence); /* the plan's */
-	size_t index;                       /* producers first, then consumers */
+	size_t index;                       /* producers first, then consumers, then lockers */
 	char instance[GATHERING_INSTANCE_BYTES];
-	char who[GATHERING_WHO_BYTES]; /* host and pid of who has joined */
+	char who[GATHERING_WHO_BYTES];  /* host and pid of who has joined; printable ASCII */
+	char host[GATHERING_WHO_BYTES]; /* as the worker reported it: any bytes */
+	/* If the coordinator sets this, gathering_start() stores the worker's round-trip time there
+	 * before it reports the worker as ready. */
+	int64_t *round_trip_ns;
 };
 
 /* "producer 2", for the worker with that index. */
@@ -88,6 +100,10 @@ int gathering_start(struct gathering_place *place, struct worker *self, bool *re
 
 /* Say ${word} and hear the answer. If it is "failed", or none, that is ECANCELED or EOWNERDEAD. */
 int gathering_ask(struct gathering_place *place, const char *word, struct turn *heard, char *error);
+
+/* Like gathering_ask(), for a word with bytes. */
+int gathering_say(struct gathering_place *place, const struct turn *said, struct turn *heard,
+                  char *error);
 
 /* All is done: let the worker go, and close the place. */
 int gathering_release(struct gathering_place *place, char *error);
@@ -118,12 +134,16 @@ typedef void gathering_wait(void *context, bool full);
  *          EUSERS        all places are taken, and no other gathering follows
  *          others        those of dmonitor.h
  */
-int gathering_join(const char *endpoint, const char *name, enum actor_role role,
+int gathering_join(const char *endpoint, const char *name, enum gathering_role role,
                    gathering_wait *waiting, void *context, struct gathering_place *place,
                    struct gathering_found *found, char *error);
 
 /* Say ${word} and wait for "go", which may take long. It is what is said first. */
 int gathering_await_go(struct gathering_place *place, const char *word, char *error);
+
+/* Like gathering_await_go(), and return the reply, whose bytes are valid until the next turn. */
+int gathering_await_reply(struct gathering_place *place, const char *word, struct turn *heard,
+                          char *error);
 
 /* Say ${word} with bytes, and wait for the answer. */
 int gathering_tell(struct gathering_place *place, const char *word, const void *bytes,

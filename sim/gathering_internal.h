@@ -17,6 +17,12 @@ enum { GATHERING_LEAVE_MS = GATHERING_LEASE_MS + 1000 };
 
 enum { GATHERING_MONITOR_BYTES = GATHERING_INSTANCE_BYTES + 32, GATHERING_VARIABLE_BYTES = 32 };
 
+/* The number of slots of all roles. */
+size_t gathering_slots(const struct gathering_plan *plan);
+
+/* Like dmonitor_enter_for(), also on a slow link. EBUSY: another client holds the monitor. */
+int gathering_try_enter(dmonitor *monitor, int64_t timeout_ms);
+
 void gathering_place_variable(size_t index, char text[GATHERING_VARIABLE_BYTES]);
 void gathering_joined_condition(size_t index, char text[GATHERING_VARIABLE_BYTES]);
 

@@ -1,6 +1,7 @@
 /* gathering_joiner.c: the joiner's side: a place is found, and kept while the work lasts. */
 #include <errno.h>
 #include <inttypes.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -25,9 +26,9 @@ static int organiser_lives(dmonitor_session *session, const char *instance, size
 
 	if (error != 0)
 		return error;
-	error = dmonitor_enter_for(organiser, patience_ms);
+	error = gathering_try_enter(organiser, patience_ms);
 	dmonitor_close(&organiser);
-	*alive = error == EBUSY || error == ETIMEDOUT;
+	*alive = error == EBUSY;
 	return *alive ? 0 : error;
 }
 
@@ -43,14 +44,23 @@ static int all_taken(struct gathering_place *place, const struct gathering_plan 
 	return error;
 }
 
+static size_t slots_of(const struct gathering_plan *plan, enum gathering_role role)
+{
+	return role == GATHERING_PRODUCER   ? plan->producers
+	       : role == GATHERING_CONSUMER ? plan->consumers
+	                                    : plan->lockers;
+}
+
 /* Inside the gathering: find a free place of that role. */
 static int look(struct gathering_place *place, const struct gathering_plan *plan,
-                enum actor_role role, enum chance *chance)
+                enum gathering_role role, enum chance *chance)
 {
-	const size_t first = role == ACTOR_PRODUCER ? 0 : plan->producers;
-	const size_t count = role == ACTOR_PRODUCER ? plan->producers : plan->consumers;
+	const size_t count = slots_of(plan, role);
+	size_t first = 0; /* stays 0 for a role without slots: all_taken() needs one that exists */
 	bool alive = false;
 
+	for (enum gathering_role before = 0; count > 0 && before < role; before++)
+		first += slots_of(plan, before);
 	*chance = NONE;
 	for (size_t i = first; i < first + count; i++) {
 		char variable[GATHERING_VARIABLE_BYTES];
@@ -78,10 +88,10 @@ static int look(struct gathering_place *place, const struct gathering_plan *plan
 static int take(struct gathering_place *place, const struct gathering_plan *plan)
 {
 	char variable[GATHERING_VARIABLE_BYTES], condition[GATHERING_VARIABLE_BYTES];
-	char host[64] = "";
+	char host[HOST_NAME_MAX + 1] = "";
 	int error;
 
-	gethostname(host, sizeof(host) - 1);
+	gethostname(host, sizeof(host));
 	snprintf(place->who, sizeof(place->who), "pid %ld on %s", (long)getpid(), host);
 	snprintf(place->instance, sizeof(place->instance), "%s", plan->instance);
 	gathering_place_variable(place->index, variable);
@@ -101,8 +111,8 @@ static int take(struct gathering_place *place, const struct gathering_plan *plan
 }
 
 /* Inside the gathering: get a place, waiting for the offer. */
-static int find_place(struct gathering_place *place, enum actor_role role, gathering_wait *waiting,
-                      void *context, struct gathering_found *found)
+static int find_place(struct gathering_place *place, enum gathering_role role,
+                      gathering_wait *waiting, void *context, struct gathering_found *found)
 {
 	enum chance chance, before = NONE_YET;
 	int error;
@@ -127,11 +137,11 @@ static int find_place(struct gathering_place *place, enum actor_role role, gathe
 	}
 }
 
-int gathering_join(const char *endpoint, const char *name, enum actor_role role,
+int gathering_join(const char *endpoint, const char *name, enum gathering_role role,
                    gathering_wait *waiting, void *context, struct gathering_place *place,
                    struct gathering_found *found, char *error)
 {
-	const char *const wanted = role == ACTOR_PRODUCER ? "producer" : "consumer";
+	const char *const wanted = gathering_role_name(role);
 	int failure;
 
 	*place = (struct gathering_place){ .index = 0 };
@@ -144,7 +154,11 @@ int gathering_join(const char *endpoint, const char *name, enum actor_role role,
 		failure = dmonitor_exit(place->gathering);
 	if (failure == 0)
 		return 0;
-	if (failure == EUSERS)
+	if (failure == EUSERS && slots_of(&found->plan, role) == 0)
+		snprintf(error, GATHERING_ERROR_BYTES,
+		         "cannot join: the run has no %s; use --role %s", wanted,
+		         role == GATHERING_LOCKER ? "producer or --role consumer" : "locker");
+	else if (failure == EUSERS)
 		snprintf(error, GATHERING_ERROR_BYTES,
 		         "cannot join: the coordinator has no free %s slot", wanted);
 	else
@@ -192,19 +206,27 @@ int gathering_tell_log(struct gathering_place *place, const struct audit_log *lo
 	return failure;
 }
 
-int gathering_await_go(struct gathering_place *place, const char *word, char *error)
+int gathering_await_reply(struct gathering_place *place, const char *word, struct turn *heard,
+                          char *error)
 {
-	struct turn said = { .size_bytes = 0 }, heard = { .size_bytes = 0 };
+	struct turn said = { .size_bytes = 0 };
 	int failure;
 
 	snprintf(said.word, sizeof(said.word), "%s", word);
 	do {
-		failure = place->begun ? turns_speak(&place->turns, &said, &heard)
-		                       : turns_begin(&place->turns, &said, &heard);
+		failure = place->begun ? turns_speak(&place->turns, &said, heard)
+		                       : turns_begin(&place->turns, &said, heard);
 		failure = judge(place, failure, error);
 		place->begun = true;
-	} while (failure == 0 && strcmp(heard.word, "wait") == 0);
+	} while (failure == 0 && strcmp(heard->word, "wait") == 0);
 	return failure;
+}
+
+int gathering_await_go(struct gathering_place *place, const char *word, char *error)
+{
+	struct turn heard = { .size_bytes = 0 };
+
+	return gathering_await_reply(place, word, &heard, error);
 }
 
 void gathering_fail(struct gathering_place *place, const char *why)

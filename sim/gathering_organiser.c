@@ -17,7 +17,7 @@ static int await_release(dmonitor *monitor, const struct gathering_plan *plan, i
 {
 	char sentence[256];
 	int64_t left_ns;
-	int error = dmonitor_enter_for(monitor, 0);
+	int error = gathering_try_enter(monitor, 0);
 
 	if (error != EBUSY)
 		return error;
@@ -31,7 +31,7 @@ static int await_release(dmonitor *monitor, const struct gathering_plan *plan, i
 		*due_ns = dmonitor_clock_now_ns() + GATHERING_LEAVE_MS * DMONITOR_NS_PER_MS;
 	}
 	left_ns = *due_ns - dmonitor_clock_now_ns();
-	return dmonitor_enter_for(monitor, left_ns > 0 ? left_ns / DMONITOR_NS_PER_MS : 0);
+	return gathering_try_enter(monitor, left_ns > 0 ? left_ns / DMONITOR_NS_PER_MS : 0);
 }
 
 /* Wait until the organiser of ${found} is gone, with all its places: some may have done all before
@@ -43,7 +43,7 @@ static int await_end_of(dmonitor_session *session, const struct gathering_plan *
 	int64_t due_ns = 0;
 	int error = 0;
 
-	for (size_t i = 0; error == 0 && i < found->producers + found->consumers; i++) {
+	for (size_t i = 0; error == 0 && i < gathering_slots(found); i++) {
 		dmonitor *organiser;
 
 		if ((error = gathering_open(session, found->instance, "organiser", i, 0,
@@ -52,7 +52,7 @@ static int await_end_of(dmonitor_session *session, const struct gathering_plan *
 		error = await_release(organiser, plan, &due_ns);
 		dmonitor_close(&organiser);
 	}
-	return error == ETIMEDOUT ? EBUSY : error;
+	return error;
 }
 
 /* Inside the gathering: put our plan there, unless another organiser's, who lives, is. EAGAIN:
@@ -159,6 +159,26 @@ int gathering_offer(const struct gathering_plan *plan, size_t index, struct gath
 	return failure;
 }
 
+/* Text from a worker reaches terminals and result files, so it must not control either. */
+static void make_printable(char *text)
+{
+	for (; *text != '\0'; text++) {
+		if ((unsigned char)*text < ' ' || (unsigned char)*text > '~')
+			*text = '?';
+	}
+}
+
+/* Store a worker's description of itself: "pid PID on HOST", or "of" in released versions. */
+static void note_worker(struct gathering_place *place, const char *text, size_t size_bytes)
+{
+	int used = -1;
+
+	snprintf(place->who, sizeof(place->who), "%.*s", (int)size_bytes, text);
+	(void)sscanf(place->who, "pid %*[0-9] o%*[nf]%*1[ ]%n", &used);
+	snprintf(place->host, sizeof(place->host), "%s", used >= 0 ? place->who + used : "");
+	make_printable(place->who);
+}
+
 /* Wait until somebody has taken the place. */
 static int await_joiner(struct gathering_place *place)
 {
@@ -177,7 +197,7 @@ static int await_joiner(struct gathering_place *place)
 			return error;
 	if (error != 0)
 		return error;
-	snprintf(place->who, sizeof(place->who), "%.*s", (int)size_bytes, (const char *)value);
+	note_worker(place, value, size_bytes);
 	return dmonitor_exit(place->gathering);
 }
 
@@ -204,6 +224,7 @@ static int judge(const struct gathering_place *place, int failure, const struct 
 	if (failure == 0 && has_failed(heard)) {
 		snprintf(error, GATHERING_ERROR_BYTES, "%.*s", (int)heard->size_bytes,
 		         (const char *)heard->bytes);
+		make_printable(error);
 		return ECANCELED;
 	}
 	if (failure == EOWNERDEAD)
@@ -215,15 +236,35 @@ static int judge(const struct gathering_place *place, int failure, const struct 
 	return failure;
 }
 
+static const struct turn keep_waiting = { .word = "wait" };
+
+/* The shortest of a few turns: the others include delays that are not the link's. */
+static int measure_round_trip(struct gathering_place *place, struct turn *heard)
+{
+	enum { TURNS = 3 };
+	int64_t shortest_ns = INT64_MAX;
+
+	for (int i = 0; i < TURNS && !has_failed(heard); i++) {
+		const int64_t begin_ns = dmonitor_clock_now_ns();
+		const int error = turns_speak(&place->turns, &keep_waiting, heard);
+		const int64_t took_ns = dmonitor_clock_now_ns() - begin_ns;
+
+		if (error != 0)
+			return error;
+		shortest_ns = took_ns < shortest_ns ? took_ns : shortest_ns;
+		__atomic_store_n(place->round_trip_ns, shortest_ns, __ATOMIC_RELAXED);
+	}
+	return 0;
+}
+
 /* Be ready as long as the worker is. 0: the start has come, or the worker has ${heard} failed;
  * EOWNERDEAD: the worker is gone. */
 static int stay_ready(struct gathering_place *place, struct worker *self, struct turn *heard)
 {
-	static const struct turn wait = { .word = "wait" };
 	int error = 0;
 
 	while (error == 0 && !has_failed(heard) && !worker_ready_for(self, ask_ns))
-		error = turns_speak(&place->turns, &wait, heard);
+		error = turns_speak(&place->turns, &keep_waiting, heard);
 	return error;
 }
 
@@ -235,6 +276,7 @@ static void tell_failed(const struct gathering_place *place, const struct turn *
 	snprintf(sentence, sizeof(sentence),
 	         "worker (%s) failed to start: %.*s; its slot is free again", place->who,
 	         (int)heard->size_bytes, (const char *)heard->bytes);
+	make_printable(sentence);
 	if (place->tell != NULL)
 		place->tell(sentence);
 }
@@ -250,6 +292,8 @@ int gathering_start(struct gathering_place *place, struct worker *self, bool *re
 			                         "error while waiting for a worker to join",
 			                         place->session);
 		failure = turns_listen(&place->turns, &heard);
+		if (failure == 0 && place->round_trip_ns != NULL)
+			failure = measure_round_trip(place, &heard);
 		if (failure == 0 && !has_failed(&heard)) {
 			__atomic_store_n(ready, true, __ATOMIC_RELAXED);
 			failure = stay_ready(place, self, &heard);
@@ -265,12 +309,18 @@ int gathering_start(struct gathering_place *place, struct worker *self, bool *re
 	}
 }
 
+int gathering_say(struct gathering_place *place, const struct turn *said, struct turn *heard,
+                  char *error)
+{
+	return judge(place, turns_speak(&place->turns, said, heard), heard, error);
+}
+
 int gathering_ask(struct gathering_place *place, const char *word, struct turn *heard, char *error)
 {
 	struct turn said = { .size_bytes = 0 };
 
 	snprintf(said.word, sizeof(said.word), "%s", word);
-	return judge(place, turns_speak(&place->turns, &said, heard), heard, error);
+	return gathering_say(place, &said, heard, error);
 }
 
 int gathering_release(struct gathering_place *place, char *error)

@@ -1,6 +1,7 @@
 /* gathering_sweep.c: what a gathering has left on a server that goes on is swept away: variables,
  * and the word that a monitor keeps for its next owner when one has died inside. */
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -45,7 +46,7 @@ static int sweep_gathering(dmonitor_session *session, const struct gathering_pla
 		ours = strcmp(found.plan.instance, plan->instance) == 0;
 		free(found.text);
 		if (ours && (error = dmonitor_unset(gathering, GATHERING_PLAN)) == 0)
-			error = unset_places(gathering, plan->producers + plan->consumers);
+			error = unset_places(gathering, gathering_slots(plan));
 	}
 	/* Closing alone does not exit where this session has it open once more. */
 	if (dmonitor_entered(gathering))
@@ -72,10 +73,27 @@ static bool sweep_place(dmonitor_session *session, const struct gathering_plan *
 	return abandoned;
 }
 
-static int sweep_buffer(dmonitor_session *session, const struct gathering_plan *plan)
+enum { BUFFER_NAME_BYTES = 256 };
+
+static size_t count_buffers(const struct gathering_plan *plan)
+{
+	return plan->producers == 0 ? 0 : plan->buffers > 1 ? plan->buffers : 1;
+}
+
+static void name_buffer(const struct gathering_plan *plan, size_t index,
+                        char name[BUFFER_NAME_BYTES])
+{
+	if (plan->buffers > 1)
+		snprintf(name, BUFFER_NAME_BYTES, "%s.%zu", plan->buffer, index);
+	else
+		snprintf(name, BUFFER_NAME_BYTES, "%s", plan->buffer);
+}
+
+static int sweep_buffer(dmonitor_session *session, const struct gathering_plan *plan,
+                        const char *name)
 {
 	bounded_buffer *buffer;
-	int error = bounded_buffer_open(session, plan->buffer, plan->capacity, plan->item_bytes,
+	int error = bounded_buffer_open(session, name, plan->capacity, plan->item_bytes,
 	                                BOUNDED_BUFFER_VARIABLES, &buffer);
 
 	if (error != 0)
@@ -91,7 +109,7 @@ static bool sweep_places(dmonitor_session *session, const struct gathering_plan 
 {
 	bool died = false;
 
-	for (size_t i = 0; i < plan->producers + plan->consumers; i++) {
+	for (size_t i = 0; i < gathering_slots(plan); i++) {
 		died = sweep_place(session, plan, "worker", i) || died;
 		died = sweep_place(session, plan, "organiser", i) || died;
 	}
@@ -100,27 +118,35 @@ static bool sweep_places(dmonitor_session *session, const struct gathering_plan 
 
 /* Somebody has died who may be in the line of the buffer's monitor still, or was in that of one of
  * the others behind us: let him have his turn, and die in it. */
-static void settle(dmonitor_session *session, const struct gathering_plan *plan)
+static void settle(dmonitor_session *session, const char *name)
 {
 	dmonitor *monitor;
 
-	if (dmonitor_open(session, plan->buffer, 0, &monitor) != 0)
+	if (dmonitor_open(session, name, 0, &monitor) != 0)
 		return;
 	if (dmonitor_enter_for(monitor, GATHERING_LEAVE_MS) == 0)
 		dmonitor_wait_for(monitor, GATHERING_SETTLED, settle_ms);
 	dmonitor_close(&monitor);
-	sweep_places(session, plan);
 }
 
 int gathering_clear(dmonitor_session *session, const struct gathering_plan *plan)
 {
-	int error = sweep_gathering(session, plan), failure;
+	int error = sweep_gathering(session, plan);
 	const bool died = sweep_places(session, plan);
 
-	failure = sweep_buffer(session, plan);
+	for (size_t i = 0; i < count_buffers(plan); i++) {
+		char name[BUFFER_NAME_BYTES];
+		int failure;
+
+		name_buffer(plan, i, name);
+		failure = sweep_buffer(session, plan, name);
+		error = error != 0 ? error : failure;
+		if (died)
+			settle(session, name);
+	}
 	if (died)
-		settle(session, plan);
-	return error != 0 ? error : failure;
+		sweep_places(session, plan);
+	return error;
 }
 
 static int run_sweeper(void *context)

@@ -8,7 +8,6 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "actor.h"
 #include "gathering.h"
 
 /* Do the work, from being ready to the last word. Returns 0, or an errno value with a sentence. */
@@ -18,7 +17,7 @@ typedef int joiner_work_function(struct gathering_place *place, const struct gat
 struct joiner_plan {
 	const char *endpoint;
 	const char *gathering; /* its name */
-	enum actor_role role;
+	enum gathering_role role;
 	joiner_work_function *work;
 	int64_t patience_ns;   /* how long to wait for a place; negative: no limit */
 	void (*waiting)(void); /* called once where nobody gathers yet; may be NULL */

@@ -398,8 +398,8 @@ static int join(const struct options *options, int stop_fd)
 	const struct joiner_plan plan = { .endpoint = options->join,
 		                          .gathering = options->gathering,
 		                          .role = strcmp(options->role, "producer") == 0
-		                                      ? ACTOR_PRODUCER
-		                                      : ACTOR_CONSUMER,
+		                                      ? GATHERING_PRODUCER
+		                                      : GATHERING_CONSUMER,
 		                          .work = crew_join,
 		                          .patience_ns = -1,
 		                          .waiting = say_that_we_wait,

@@ -112,6 +112,7 @@ static int start_server(struct run *run)
 	if (!run->engine->needs_server)
 		return 0;
 	run->endpoint = factors->server;
+	monitor_keys_restore();
 	if (strcmp(factors->server, KEYS_SPAWN) != 0)
 		return 0;
 	const char *transport = factors->transport == TRANSPORT_IPC ? "ipc" : "tcp";

@@ -115,6 +115,8 @@ struct engine {
 	uint64_t (*token)(void *connection); /* of the last put or get; 0: there are none */
 	/* Get to know what is in the buffer, as each put and get does by the way. */
 	int (*look)(void *connection);
+	/* The number of items in the buffer. Only engines that support remote workers need it. */
+	int (*length)(void *connection, size_t *length);
 	/* Of the worker's own monitors, which are numbered from 0: as in dmonitor.h. wait and what
 	 * awakens are NULL where nobody can be awakened. */
 	int (*enter)(void *connection, size_t monitor);

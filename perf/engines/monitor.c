@@ -134,6 +134,12 @@ static int monitor_look(void *connection)
 	return bounded_buffer_length(monitor->buffer, &length);
 }
 
+static int monitor_length(void *connection, size_t *length)
+{
+	struct monitor_connection *monitor = connection;
+	return bounded_buffer_length(monitor->buffer, length);
+}
+
 static int monitor_enter(void *connection, size_t monitor)
 {
 	struct monitor_connection *own = connection;
@@ -214,6 +220,7 @@ const struct engine engine_monitor = {
 	.get = monitor_get,
 	.token = monitor_token,
 	.look = monitor_look,
+	.length = monitor_length,
 	.enter = monitor_enter,
 	.exit = monitor_exit,
 	.wait = monitor_wait,
@@ -237,6 +244,7 @@ const struct engine engine_monitor_poll = {
 	.get = monitor_get,
 	.token = monitor_token,
 	.look = monitor_look,
+	.length = monitor_length,
 	.enter = monitor_enter,
 	.exit = monitor_exit,
 	.wait = monitor_wait,

@@ -6,11 +6,20 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include <zmq.h>
 
-static char public_key[41], secret[41];
+#include "../../monitor/wire/keys.h"
+#include "../base/sentence.h"
+
+#define VARIABLE "DMONITOR_KEYS"
+
+static char public_key[KEY_TEXT_BYTES], secret[KEY_TEXT_BYTES];
+static char own_path[64]; /* of the file that holds them; "": there is none yet */
+static char *users_path;  /* the value of VARIABLE that own_path replaces; NULL: it was unset */
+static bool replaced;
 
 void monitor_keys_use(void *socket)
 {
@@ -19,19 +28,73 @@ void monitor_keys_use(void *socket)
 	zmq_setsockopt(socket, ZMQ_CURVE_SECRETKEY, secret, sizeof(secret));
 }
 
+/* A file without a name, which children find through this process, and which goes with it. It
+ * holds ${text}, and lets the harness connect with the server's own pair. */
+static int write_keys(const char *text)
+{
+	int descriptor = open("/tmp", O_TMPFILE | O_RDWR | O_CLOEXEC, 0600);
+	if (descriptor < 0)
+		return errno;
+	dprintf(descriptor, "%s\nserver %s\nclient %s performance_test\n", text, public_key,
+	        public_key);
+	snprintf(own_path, sizeof(own_path), "/proc/%d/fd/%d", getpid(), descriptor);
+	return 0;
+}
+
 int monitor_keys_make(void)
 {
-	char path[64];
+	if (own_path[0] == '\0') {
+		char line[sizeof("secret ") + KEY_TEXT_BYTES];
+		if (zmq_curve_keypair(public_key, secret) != 0)
+			return errno;
+		snprintf(line, sizeof(line), "secret %s", secret);
+		int failure = write_keys(line);
+		if (failure != 0)
+			return failure;
+	}
+	const char *path = replaced ? NULL : getenv(VARIABLE);
+	if (path != NULL && (users_path = strdup(path)) == NULL)
+		return ENOMEM;
+	replaced = true;
+	return setenv(VARIABLE, own_path, 1) == 0 ? 0 : errno;
+}
 
-	if (secret[0] != '\0')
-		return 0;
-	/* A file without a name, which children find through this process, and which goes with it.
-	 */
-	int descriptor = open("/tmp", O_TMPFILE | O_RDWR | O_CLOEXEC, 0600);
-	if (descriptor < 0 || zmq_curve_keypair(public_key, secret) != 0)
-		return errno;
-	dprintf(descriptor, "secret %s\nserver %s\nclient %s worker\n", secret, public_key,
-	        public_key);
-	snprintf(path, sizeof(path), "/proc/%d/fd/%d", getpid(), descriptor);
-	return setenv("DMONITOR_KEYS", path, 1) == 0 ? 0 : errno;
+void monitor_keys_restore(void)
+{
+	if (users_path != NULL)
+		setenv(VARIABLE, users_path, 1);
+	else if (replaced)
+		unsetenv(VARIABLE);
+	free(users_path);
+	users_path = NULL;
+	replaced = false;
+}
+
+int monitor_keys_adopt(const char *path, char error[KEYS_SENTENCE_BYTES])
+{
+	char fault[KEY_FAULT_BYTES];
+	struct keys keys = { .clients = NULL };
+	char *text = NULL;
+	size_t size_bytes;
+	if (own_path[0] != '\0')
+		return 0; /* --bind is checked once for each suite */
+	const int descriptor = open(path, O_RDONLY | O_CLOEXEC);
+	if (descriptor < 0)
+		return sentence(error, KEYS_SENTENCE_BYTES,
+		                "--bind: cannot open the key file %s: %s", path, strerror(errno));
+	int failure = dmonitor_keys_load(descriptor, path, &text, &size_bytes, fault);
+	close(descriptor);
+	if (failure == 0)
+		failure = dmonitor_keys_parse(text, size_bytes, path, &keys, fault);
+	memcpy(secret, keys.secret, sizeof(secret));
+	if (failure == 0 && (secret[0] == '\0' || keys.server[0] != '\0' ||
+	                     zmq_curve_public(public_key, secret) != 0))
+		failure = sentence(
+		    fault, sizeof(fault),
+		    "%s is not a server's key file; create one with `dmonitor keygen FILE`", path);
+	if (failure == 0 && (failure = write_keys(text)) != 0)
+		sentence(fault, sizeof(fault), "cannot copy %s: %s", path, strerror(failure));
+	dmonitor_keys_fini(&keys);
+	free(text);
+	return failure == 0 ? 0 : sentence(error, KEYS_SENTENCE_BYTES, "--bind: %s", fault);
 }

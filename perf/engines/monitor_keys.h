@@ -2,9 +2,18 @@
 #ifndef PERF_ENGINES_MONITOR_KEYS_H
 #define PERF_ENGINES_MONITOR_KEYS_H
 
+#include "../base/factors.h"
+
 /* Let the library, and each server that is started from now on, find keys by themselves: 0 or an
  * errno value. They last as long as this process. */
 int monitor_keys_make(void);
+
+/* Use the secret key and the clients of the server's key file ${path} instead of new keys. Call it
+ * before monitor_keys_make(). Errors: EINVAL, with the reason in ${error}. */
+int monitor_keys_adopt(const char *path, char error[KEYS_SENTENCE_BYTES]);
+
+/* Give DMONITOR_KEYS the user's value again, until the next monitor_keys_make(). */
+void monitor_keys_restore(void);
 
 /* Have a socket of libzmq's use them, which has not yet connected. */
 void monitor_keys_use(void *socket);

@@ -232,6 +232,15 @@ void cells_backlog_max(const struct column *column, const struct row *row, char 
 		print_integer(row->result->items.backlog_max, cell);
 }
 
+/* Runs without a line for each worker fork all their workers. */
+void cells_hosts(const struct column *column, const struct row *row, char *cell)
+{
+	const size_t hosts = worker_line_hosts(row->result->lines, row->result->line_count);
+	(void)column;
+	if (measured(row))
+		print_integer(hosts > 0 ? (int64_t)hosts : 1, cell);
+}
+
 void cells_total_duration(const struct column *column, const struct row *row, char *cell)
 {
 	(void)column;

@@ -40,5 +40,6 @@ column_print cells_lag;
 column_print cells_fairness;
 column_print cells_jain;
 column_print cells_longest_waiter;
+column_print cells_hosts;
 
 #endif

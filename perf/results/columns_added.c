@@ -52,6 +52,8 @@ static const struct column added[] = {
 	/* Faults */
 
 	/* Joined workers */
+	{ "hosts", COLUMN_INTEGER, "", "number of different host names among the workers",
+	  .print = cells_hosts },
 
 	/* Keys that earlier schemas did not record */
 	{ "link", COLUMN_TEXT, "", "connection type of a dmonitor engine: plain, zeromq or curve",

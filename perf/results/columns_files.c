@@ -95,6 +95,8 @@ static const struct column workers[] = {
 	INTEGER("cpu_ns", "ns", "CPU time of the worker process in the measured phase"),
 	INTEGER("lateness_ns", "ns",
 	        "delay between the common start time and the actual start of this worker"),
+	TEXT("host", "name of the worker's machine; bytes other than letters, digits, dots, "
+	             "underscores and inner hyphens are written as %XX"),
 };
 
 static const struct column faults[] = {

@@ -135,6 +135,7 @@ static void write_workers(FILE *file, const struct row *row)
 		csv_write_count(file, line->longest_wait_ns);
 		csv_write_count(file, line->cpu_ns);
 		csv_write_count(file, line->lateness_ns);
+		csv_write_text(file, line->host);
 		csv_write_end(file);
 	}
 }

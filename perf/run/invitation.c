@@ -1,14 +1,18 @@
 /* invitation.c: where servers listen and workers join, from the first run to the last. */
 #include "invitation.h"
 
-#include <inttypes.h>
 #include <stdbool.h>
 #include <string.h>
 
+#include "../../monitor/wire/endpoint.h"
+#include "../../monitor/wire/keys.h"
 #include "../../sim/gathering.h"
 #include "../../sim/shell_word.h"
 #include "../engines/engine.h"
+#include "../engines/monitor_keys.h"
 #include "../base/sentence.h"
+#include "../scenario/server_key.h"
+#include "../scenario/workload.h"
 
 static bool spawns(const struct factors *factors)
 {
@@ -32,7 +36,15 @@ static int check_bind(const char *bind, const struct point *point, char error[KE
 		                "--bind applies only to a server that performance_test starts, but "
 		                "scenario %s has server = %s",
 		                point->scenario->name, factors->server);
-	if (strncmp(bind, transport, strlen(transport)) != 0 || bind[strlen(transport)] != ':')
+	const int64_t link = server_key_link(bind);
+	const char *bare = server_key_bare(bind);
+	if (link != LINK_PLAIN && link != factors->link)
+		return sentence(
+		    error, KEYS_SENTENCE_BYTES,
+		    "--bind %s does not match the link of scenario %s; add --set link=%s, "
+		    "or remove the prefix",
+		    bind, point->scenario->name, link == LINK_CURVE ? "curve" : "zeromq");
+	if (strncmp(bare, transport, strlen(transport)) != 0 || bare[strlen(transport)] != ':')
 		return sentence(error, KEYS_SENTENCE_BYTES,
 		                "--bind %s does not match scenario %s, which has transport = %s",
 		                bind, point->scenario->name, transport);
@@ -44,12 +56,35 @@ static int check_one_place(const struct point *first, const struct point *other,
                            char error[KEYS_SENTENCE_BYTES])
 {
 	if (strcmp(first->factors.server, other->factors.server) == 0 &&
-	    first->factors.transport == other->factors.transport)
+	    first->factors.transport == other->factors.transport &&
+	    (first->factors.link == LINK_CURVE) == (other->factors.link == LINK_CURVE))
 		return 0;
 	return sentence(error, KEYS_SENTENCE_BYTES,
 	                "scenario %s: all points with workers = joined must use the same server "
-	                "and transport, because remote workers stay connected between runs",
+	                "and transport, and all or none must have link = curve, because remote "
+	                "workers stay connected between runs",
 	                other->scenario->name);
+}
+
+/* Use the server's key file that an encrypted --bind names. Without one, the harness creates keys
+ * that never leave this machine, so remote workers could not connect. */
+static int check_keys(const char *bind, const struct point *first_joined,
+                      char error[KEYS_SENTENCE_BYTES])
+{
+	char endpoint[SERVER_KEY_LINKED_BYTES];
+	sentence(endpoint, sizeof(endpoint), "%s", bind != NULL ? bind : "");
+	monitor_keys_restore();
+	const char *path =
+	    endpoint_is_encrypted(endpoint) ? dmonitor_keys_of(endpoint, NULL) : NULL;
+	if (path != NULL)
+		return monitor_keys_adopt(path, error);
+	if (first_joined == NULL || !spawns(&first_joined->factors) ||
+	    first_joined->factors.link != LINK_CURVE)
+		return 0;
+	return sentence(error, KEYS_SENTENCE_BYTES,
+	                "scenario %s: remote workers need keys for link = curve; create them with "
+	                "`dmonitor keygen`, and add --bind 'curve+tcp://ADDRESS:PORT?keys=FILE'",
+	                first_joined->scenario->name);
 }
 
 int invitation_check(const struct invitation *invitation, const struct matrix *matrix,
@@ -69,6 +104,8 @@ int invitation_check(const struct invitation *invitation, const struct matrix *m
 			first_joined = point;
 		failure = check_one_place(first_joined, point, error);
 	}
+	if (failure == 0)
+		failure = check_keys(invitation->bind, first_joined, error);
 	if (failure != 0)
 		return failure;
 	if (invitation->bind != NULL && !served)
@@ -86,21 +123,26 @@ int invitation_check(const struct invitation *invitation, const struct matrix *m
 	return 0;
 }
 
-const char *invitation_bind(const struct invitation *invitation, const struct factors *factors)
+const char *invitation_bind(struct invitation *invitation, const struct factors *factors)
 {
-	return joined(factors) && invitation->endpoint[0] != '\0' ? invitation->endpoint
-	                                                          : invitation->bind;
+	const bool invited = joined(factors) && invitation->endpoint[0] != '\0';
+	const char *bind = invited ? invitation->endpoint : invitation->bind;
+	if (bind == NULL)
+		return NULL;
+	sentence(invitation->bare, sizeof(invitation->bare), "%s", bind);
+	if (endpoint_is_encrypted(bind))
+		(void)endpoint_cut_keys(invitation->bare);
+	return server_key_bare(invitation->bare);
 }
 
 /* The most workers of a role that any run of the matrix has. */
-static int64_t most(const struct matrix *matrix, bool producers)
+static size_t most(const struct matrix *matrix, enum workload_role role)
 {
-	int64_t highest = 0;
+	size_t highest = 0;
 	for (size_t i = 0; i < matrix->point_count; i++) {
 		const struct factors *factors = &matrix->points[i].factors;
-		int64_t wanted = producers ? factors->producers : factors->consumers;
-		if (joined(factors) && wanted > highest)
-			highest = wanted;
+		if (joined(factors) && workload_count(factors, role) > highest)
+			highest = workload_count(factors, role);
 	}
 	return highest;
 }
@@ -108,15 +150,22 @@ static int64_t most(const struct matrix *matrix, bool producers)
 void invitation_print(struct invitation *invitation, const struct matrix *matrix,
                       const char *endpoint, FILE *out)
 {
+	/* The consumers come last, so that scripts can wait for their line. */
+	static const enum workload_role roles[] = { ROLE_LOCKER, ROLE_PRODUCER, ROLE_CONSUMER };
 	const char *gathering = invitation->gathering;
 	if (strcmp(invitation->endpoint, endpoint) == 0)
 		return;
 	sentence(invitation->endpoint, sizeof(invitation->endpoint), "%s", endpoint);
+	if (endpoint_is_encrypted(endpoint))
+		fputs("each worker needs a client key file: use ?keys=FILE or DMONITOR_KEYS\n",
+		      out);
 	fputs("waiting for workers; run these commands on any machine:\n", out);
-	for (int i = 0; i < 2; i++) {
-		fprintf(out, "%6" PRId64 " times  performance_test join ", most(matrix, i == 0));
+	for (size_t i = 0; i < sizeof(roles) / sizeof(roles[0]); i++) {
+		if (most(matrix, roles[i]) == 0)
+			continue;
+		fprintf(out, "%6zu times  performance_test join ", most(matrix, roles[i]));
 		shell_word_print(out, endpoint);
-		fprintf(out, " --role %s%s%s\n", i == 0 ? "producer" : "consumer",
+		fprintf(out, " --role %s%s%s\n", workload_role_name(roles[i]),
 		        gathering != NULL ? " --gathering " : "",
 		        gathering != NULL ? gathering : "");
 	}

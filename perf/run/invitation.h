@@ -16,20 +16,22 @@ struct invitation {
 	const char *gathering; /* where workers join; NULL: the usual place */
 	/* Where workers were invited to; "" before. They know no other place, so it stays. */
 	char endpoint[INVITATION_ENDPOINT_BYTES];
+	char bare[2 * INVITATION_ENDPOINT_BYTES]; /* room for the result of invitation_bind() */
 };
 
 /**
  * invitation_check(invitation, matrix, error):
  * Whether what the command line said can be done in ${matrix}, and whether those who join could
- * follow it from run to run.
+ * follow it from run to run. The servers of this process then use the key file that --bind names.
  *
  * Errors   EINVAL  with a sentence in ${error}
  */
 int invitation_check(const struct invitation *invitation, const struct matrix *matrix,
                      char error[KEYS_SENTENCE_BYTES]);
 
-/* Where the server of a run is to listen; NULL: where it likes. */
-const char *invitation_bind(const struct invitation *invitation, const struct factors *factors);
+/* Where the server of a run is to listen, without the prefix and the keys of its link; NULL: where
+ * it likes. */
+const char *invitation_bind(struct invitation *invitation, const struct factors *factors);
 
 /* Print, once, how workers are started elsewhere, now that a server is at ${endpoint}. They stay
  * for all runs, and who finds no place in one waits for the next. */

@@ -2,6 +2,8 @@
 #include "worker_line.h"
 
 #include <math.h>
+#include <stdio.h>
+#include <string.h>
 
 #include "../statistics/statistics.h"
 
@@ -14,6 +16,32 @@ void worker_line_measure(struct worker_line *line, const struct histogram *servi
 	line->max_ns = service->maximum;
 	if (statistics_quantile_known(service->count, 0.99))
 		line->p99_ns = histogram_quantile(service, 0.99);
+}
+
+void worker_line_locate(struct worker_line *line, const char *host)
+{
+	static const char plain[] =
+	    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-";
+	size_t used = 0;
+	line->host[0] = '\0';
+	for (const char *at = host; *at != '\0' && used + sizeof("%XX") <= sizeof(line->host);
+	     at++) {
+		const bool escaped = strchr(plain, *at) == NULL || (at == host && *at == '-');
+		used += (size_t)snprintf(line->host + used, sizeof(line->host) - used,
+		                         escaped ? "%%%02X" : "%c", (unsigned char)*at);
+	}
+}
+
+size_t worker_line_hosts(const struct worker_line *lines, size_t count)
+{
+	size_t hosts = 0;
+	for (size_t i = 0; i < count; i++) {
+		size_t first = 0;
+		while (strcmp(lines[first].host, lines[i].host) != 0)
+			first++;
+		hosts += first == i;
+	}
+	return hosts;
 }
 
 /* (sum x)^2 / (n * sum x^2), of those of ${role}; and the least and the most of them. */

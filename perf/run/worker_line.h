@@ -9,6 +9,9 @@
 #include "../statistics/histogram.h"
 #include "../scenario/workload.h"
 
+/* Room for a host name of 64 bytes, all of them escaped. */
+enum { WORKER_LINE_HOST_BYTES = 3 * 64 + 1 };
+
 /* -1 where a number is not known. */
 struct worker_line {
 	struct workload_seat seat;
@@ -20,10 +23,19 @@ struct worker_line {
 	                          * that were skipped or have not ended included */
 	int64_t cpu_ns;
 	int64_t lateness_ns; /* from the common start to its own */
+	char host[WORKER_LINE_HOST_BYTES];
 };
 
 /* Fill in the three numbers that ${service} has. */
 void worker_line_measure(struct worker_line *line, const struct histogram *service);
+
+/* Store the name of the worker's ${host}, which may be any bytes. All but letters, digits and
+ * `. _ -` are written as %XX, and so is a leading `-`: no terminal or spreadsheet interprets the
+ * result, and different names stay different. */
+void worker_line_locate(struct worker_line *line, const char *host);
+
+/* The number of different host names in ${lines}. */
+size_t worker_line_hosts(const struct worker_line *lines, size_t count);
 
 /* Of the role whose workers were treated least alike: roles have different work. */
 struct fairness {

@@ -10,6 +10,7 @@
 #include "../base/cpus.h"
 #include "../base/sentence.h"
 #include "../base/suggest.h"
+#include "server_key.h"
 #include "suite_name.h"
 #include "../base/units.h"
 
@@ -125,12 +126,6 @@ static int read_distribution(const struct key *key, const char *text, struct key
 	return 0;
 }
 
-static bool is_server(const char *text)
-{
-	return strcmp(text, KEYS_SPAWN) == 0 || strncmp(text, "tcp://", 6) == 0 ||
-	       strncmp(text, "ipc://", 6) == 0;
-}
-
 static bool are_cpus(const char *text)
 {
 	cpu_set_t cpus;
@@ -146,10 +141,14 @@ static int read_text(const struct key *key, const char *text, struct key_value *
 	if (key->type == KEY_NAME && !suite_name_is_good(text))
 		return sentence(wrong, KEYS_SENTENCE_BYTES,
 		                "%s is \"%s\"; it must be " SUITE_NAME_RULE, key->name, text);
-	if (key->type == KEY_SERVER && !is_server(text))
+	if (key->type == KEY_SERVER && strstr(text, "://") == NULL && strcmp(text, KEYS_SPAWN) != 0)
 		return sentence(wrong, KEYS_SENTENCE_BYTES,
 		                "%s is \"%s\"; it must be spawn, tcp://HOST:PORT or ipc://PATH",
 		                key->name, text);
+	if (key->type == KEY_SERVER && strcmp(text, KEYS_SPAWN) != 0 &&
+	    server_key_fault(text) != NULL)
+		return sentence(wrong, KEYS_SENTENCE_BYTES, "%s is \"%s\": %s", key->name, text,
+		                server_key_fault(text));
 	if (key->type == KEY_CPUS && !are_cpus(text))
 		return sentence(wrong, KEYS_SENTENCE_BYTES,
 		                "%s is \"%s\"; it must be \"any\" or a CPU list such as 0 or 0,2-3",
@@ -242,7 +241,8 @@ void keys_describe(const struct key *key, char text[KEYS_SENTENCE_BYTES])
 		sentence(text, KEYS_SENTENCE_BYTES, SUITE_NAME_RULE);
 		break;
 	case KEY_SERVER:
-		sentence(text, KEYS_SENTENCE_BYTES, "spawn, tcp://HOST:PORT or ipc://PATH");
+		sentence(text, KEYS_SENTENCE_BYTES,
+		         "spawn, or an endpoint such as tcp://HOST:PORT or ipc://PATH");
 		break;
 	case KEY_CPUS:
 		sentence(text, KEYS_SENTENCE_BYTES, "\"any\" or a CPU list such as 0 or 0,2-3");

@@ -149,8 +149,9 @@ static const struct key scenario_keys[] = {
 	          "each item counts as its payload plus 20 bytes." },
 	{ "workers", SCENARIO(workers), WORD(workers), .sweepable = true, .fallback = "forked",
 	  .help = "`forked`: the harness forks the workers on this machine. `joined`: you start "
-	          "each worker, on any machine, with `performance_test join`. `joined` requires "
-	          "`storage = variables` and cannot be used with a `duration`." },
+	          "each worker, on any machine, with `performance_test join`. `joined` supports "
+	          "the workloads `producer_consumer`, `lock` and `mixed`, without faults. A buffer "
+	          "then requires `storage = variables`." },
 	{ "durability", SCENARIO(durability), WORD(durabilities), .sweepable = true,
 	  .fallback = "default", .factor = FACTOR_DURABILITY, .default_unsaid = true,
 	  .needs = TRAIT(DURABLE) | TRAIT(SETS_DURABILITY), .kept_without = TRAIT(SETS_DURABILITY),
@@ -207,7 +208,9 @@ static const struct key scenario_keys[] = {
 	  .needs = TRAIT(SERVER), .idle = KEYS_SPAWN,
 	  .help =
 	      "`spawn` starts a new server for each run. An endpoint selects a server that is "
-	      "already running; the results then omit the server's CPU time and message counts." },
+	      "already running; the results then omit the server's CPU time and message counts. "
+	      "The dmonitor engines accept every endpoint that the library accepts. Commas form a "
+	      "failover list, not a sweep. The prefix `zeromq+` or `curve+` sets `link`." },
 	{ "timeout", SCENARIO(timeout_ns), TIME(DMONITOR_NS_PER_S, 86400 * DMONITOR_NS_PER_S),
 	  .not_factor = true, .fallback = "5 min", UNSETTLED(TRAIT(LOAD) | TRAIT(NO_FAULT_RUN)),
 	  .help = "A run fails if it takes longer than this, including start-up and warm-up. For a "

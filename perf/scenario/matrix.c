@@ -13,6 +13,7 @@
 #include "../engines/engine.h"
 #include "../base/sentence.h"
 #include "network.h"
+#include "server_key.h"
 #include "traits.h"
 #include "workload.h"
 
@@ -43,12 +44,6 @@ static bool kills_server(const struct factors *factors)
 	       (faults >> FAULT_SERVER & 1) != 0;
 }
 
-static bool is_ipc(const char *endpoint)
-{
-	return strncmp(endpoint, "ipc:", strlen("ipc:")) == 0 ||
-	       strstr(endpoint, "+ipc://") != NULL;
-}
-
 void matrix_settle(struct factors *factors)
 {
 	const uint64_t traits = traits_of(factors);
@@ -56,8 +51,7 @@ void matrix_settle(struct factors *factors)
 	/* These values follow from other keys. */
 	if (traits & TRAIT(KILLS))
 		factors->processes = 2; /* the victim and the survivor */
-	if ((traits & TRAIT(SERVER)) && !(traits & TRAIT(SPAWNED)))
-		factors->transport = is_ipc(factors->server) ? TRANSPORT_IPC : TRANSPORT_TCP;
+	server_key_settle(factors);
 	if (factors->journal == JOURNAL_NONE && kills_server(factors) &&
 	    traits_apply(keys_find(KEY_OF_SCENARIO, "journal"), factors))
 		factors->journal = JOURNAL_PROCESS;
@@ -135,13 +129,18 @@ static int check_workers(const struct point *point, char wrong[KEYS_SENTENCE_BYT
 	const char *reason = NULL;
 	if (factors->workers != WORKERS_JOINED)
 		return 0;
-	if (factors->duration_ns > 0)
-		reason = "a run with a duration cannot use remote workers";
+	const enum run_kind kind = workload_run_kind(factors);
+	if (kind == RUN_WITH_FAULTS || kind == RUN_OF_KILLS)
+		reason = "faults, holders, record and the crash recovery workloads need processes "
+		         "on this machine; set workers = forked";
+	else if (factors->workload == WORKLOAD_PING_PONG || factors->workload == WORKLOAD_BROADCAST)
+		reason = "ping_pong and broadcast time a wakeup from one worker to another, which "
+		         "needs a shared clock; set workers = forked";
 	else if (!engine_of(factors->engine)->needs_server)
 		reason = "this engine has no server for remote workers to connect to";
 	else if (!(engine_of(factors->engine)->traits & ENGINE_STORES))
 		reason = "only the engines monitor and monitor-poll support remote workers";
-	else if (factors->storage != BOUNDED_BUFFER_VARIABLES)
+	else if (factors->workload != WORKLOAD_LOCK && factors->storage != BOUNDED_BUFFER_VARIABLES)
 		reason = "remote workers cannot use shared memory; set storage = variables";
 	if (reason == NULL)
 		return 0;
@@ -205,9 +204,10 @@ static int add_points(const struct suite *suite, const struct scenario *scenario
 			matrix->skipped++;
 			continue;
 		}
-		const char *blamed = check_workers(&point, wrong) != 0       ? "workers"
-		                     : check_storage(&point, wrong) != 0     ? "storage"
-		                     : check_lend(&point, wrong) != 0        ? "lend"
+		const char *blamed = check_workers(&point, wrong) != 0              ? "workers"
+		                     : server_key_check(&point.factors, wrong) != 0 ? "server"
+		                     : check_storage(&point, wrong) != 0            ? "storage"
+		                     : check_lend(&point, wrong) != 0               ? "lend"
 		                     : check_repetitions(&point, wrong) != 0 ? "max_repetitions"
 		                                                             : NULL;
 		if (blamed == NULL && network_check(&point.factors, wrong) != 0)

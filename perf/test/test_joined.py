@@ -39,8 +39,8 @@ class Harness:
     def result(self, name):
         return os.path.join(self.folder.name, "results", "latest", name)
 
-    def rows(self):
-        with open(self.result("performance_results_distributed.csv"), newline="") as file:
+    def rows(self, name="performance_results_distributed.csv"):
+        with open(self.result(name), newline="") as file:
             return list(csv.DictReader(file))
 
 
@@ -185,7 +185,10 @@ def test_an_interrupted_harness_ends_its_workers():
 def test_what_cannot_be():
     for keys, text in (("storage = shared_memory\n", "set storage = variables"),
                        ("engine = null\n", "workers = joined: this engine has no server for remote workers"),
-                       ("duration = 1 s\n", "a run with a duration cannot use remote workers")):
+                       ("duration = 1 s\nfaults = kill\n", "need processes on this machine"),
+                       ("workload = killed_holder\n", "need processes on this machine"),
+                       ("duration = 1 s\nworkload = ping_pong\nprocesses = 2\n", "needs a shared clock"),
+                       ("duration = 1 s\nworkload = broadcast\n", "needs a shared clock")):
         with tempfile.TemporaryDirectory() as folder:
             file = os.path.join(folder, "a.ini")
             with open(file, "w") as out:
@@ -214,6 +217,10 @@ def test_what_is_said_is_not_ignored():
                           (("--gathering", "a b"), "--gathering: the name must be 1 to 64 characters from"),
                           (("--gathering", "there", *forked),
                            "--gathering applies only to remote workers, but no scenario has workers = joined"),
+                          (("--bind", "zeromq+tcp://127.0.0.1:*"), "does not match the link of scenario a"),
+                          (("--set", "link=curve"), "remote workers need keys for link = curve"),
+                          (("--set", "link=curve", "--bind", "curve+tcp://127.0.0.1:*?keys=missing.keys"),
+                           "--bind: cannot open the key file missing.keys"),
                           (("--set", "transport=tcp, ipc"), "must use the same server and transport")):
         with Harness("items = 5\n", *options) as harness:
             harness.program.ends(2, "a.ini: ", text)

@@ -874,6 +874,7 @@ static void lock_holder_that_reconnects_is_not_a_second_owner(void **state)
 	assert_int_equal(proxy_order(outage.proxy, PROXY_HEAL, 0, 0), 0);
 	guard_close(&guard);
 	proxy_stop(&outage.proxy);
+	route_close(&route);
 	outage.shared = NULL;
 	assert_int_equal(server_process_stop(&server, error, sizeof(error)), 0);
 	assert_int_equal(self.tally->done, 1);

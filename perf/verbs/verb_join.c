@@ -17,12 +17,14 @@
 #define PATIENCE "10 s"
 
 const char verb_join_usage[] =
-    "Usage: performance_test join ENDPOINT --role producer|consumer [OPTION]...\n"
+    "Usage: performance_test join ENDPOINT --role producer|consumer|locker [OPTION]...\n"
     "Act as one remote worker for a `performance_test run` command whose scenario\n"
     "sets `workers = joined` and whose server listens at ENDPOINT. The worker takes\n"
     "part from the next run until the last. The run command prints how many workers\n"
-    "it needs.\n\n"
-    "      --role ROLE       producer or consumer\n"
+    "it needs. ENDPOINT may be any endpoint that the library accepts, such as\n"
+    "tcp://HOST:PORT, curve+tcp://HOST:PORT?keys=FILE or a failover list.\n\n"
+    "      --role ROLE       producer or consumer; or locker, for the workloads lock\n"
+    "                        and mixed\n"
     "      --gathering NAME  name of the rendezvous to join, if several run commands\n"
     "                        share the server\n"
     "      --patience TIME   how long to wait for the next run after a run finishes\n"
@@ -41,13 +43,11 @@ static void say_that_we_wait(void)
 
 static int read_role(const char *text, struct joiner_plan *plan)
 {
-	if (text != NULL && strcmp(text, "producer") == 0)
-		plan->role = ACTOR_PRODUCER;
-	else if (text != NULL && strcmp(text, "consumer") == 0)
-		plan->role = ACTOR_CONSUMER;
-	else
-		return EINVAL;
-	return 0;
+	for (plan->role = 0; text != NULL && plan->role < GATHERING_ROLES; plan->role++) {
+		if (strcmp(text, gathering_role_name(plan->role)) == 0)
+			return 0;
+	}
+	return EINVAL;
 }
 
 static int read_patience(void *patience_ns, char *text)
@@ -73,8 +73,7 @@ static int read_arguments(int argc, char **argv, struct joiner_plan *plan, int64
 	if (code >= 0)
 		return code;
 	if (argc - optind != 1 || read_role(role, plan) != 0) {
-		fprintf(stderr,
-		        "%s: expected ENDPOINT and either --role producer or --role consumer\n",
+		fprintf(stderr, "%s: expected ENDPOINT and --role producer, consumer or locker\n",
 		        argv[0]);
 		return EXIT_CODE_USAGE;
 	}

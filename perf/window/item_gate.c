@@ -2,12 +2,15 @@
 #include "item_gate.h"
 
 #include "../../monitor/clock.h"
+#include "joined_gate.h"
 
 #define CLOSED (UINT64_C(1) << 63)
 
 bool item_gate_applies(const struct player *player)
 {
 	const struct window *window = player->window;
+	if (window->remote != NULL)
+		return joined_gate_applies(player);
 	if (window->items.of == NULL || workload_run_kind(window->factors) != RUN_OF_TIME)
 		return false;
 	/* An open-loop window follows its items until they are delivered. */
@@ -17,6 +20,8 @@ bool item_gate_applies(const struct player *player)
 
 bool item_gate_pass(struct player *player, int64_t now_ns)
 {
+	if (player->window->remote != NULL)
+		return now_ns < player->tally->end_ns;
 	struct item_trace *trace = &player->window->items.of[player->index];
 	uint64_t *gate = &trace->gates[trace->phase];
 	uint64_t started = __atomic_load_n(gate, __ATOMIC_RELAXED) & ~CLOSED;
@@ -52,6 +57,8 @@ static uint64_t share(const struct player *player, int64_t items)
 
 int item_gate_close(struct player *player)
 {
+	if (player->window->remote != NULL)
+		return joined_gate_close(player);
 	struct item_trace *trace = &player->window->items.of[player->index];
 	const int64_t capacity = player->window->factors->capacity;
 	const bool puts = player->seat.role == ROLE_PRODUCER;
@@ -77,7 +84,8 @@ int item_gate_close(struct player *player)
 
 uint64_t item_gate_left_over(const struct player *player)
 {
-	if (player->seat.role != ROLE_CONSUMER || !item_gate_applies(player))
+	if (player->seat.role != ROLE_CONSUMER || player->window->remote != NULL ||
+	    !item_gate_applies(player))
 		return 0;
 	return share(player, player->window->items.of[player->index].left_over);
 }

@@ -7,6 +7,8 @@
  * worker closes all gates of its buffer, and so learns the same final counts. If more gets than
  * puts have started, producers release the blocked consumers with marks. If the puts exceed the
  * capacity, consumers release the blocked producers by getting that many items.
+ *
+ * Remote workers share no memory, so for them these functions call joined_gate.h.
  */
 #ifndef PERF_ITEM_GATE_H
 #define PERF_ITEM_GATE_H

@@ -1,5 +1,6 @@
 /* joined_worker.c: a worker of a run that is somewhere else: what it is told to do it does as a
  * worker of this machine would; then it tells what it has measured. */
+#include <endian.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -10,7 +11,9 @@
 #include "joined.h"
 #include "joined_internal.h"
 #include "joined_result.h"
+#include "joined_timed.h"
 #include "window_worker.h"
+#include "../scenario/server_key.h"
 #include "../base/sentence.h"
 #include "../run/route.h"
 
@@ -30,12 +33,29 @@ static int read_line(char *line, struct factors *factors)
 	return 0;
 }
 
+/* The keys that a task omits if they have their default. */
+static void set_defaults(struct factors *factors)
+{
+	size_t count;
+	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
+	memset(factors, 0, sizeof(*factors));
+	for (size_t i = 0; i < count; i++) {
+		char ignored[KEYS_SENTENCE_BYTES];
+		struct key_value value;
+		if ((keys[i].later || keys[i].not_factor) &&
+		    keys_read(&keys[i], keys[i].fallback, &value, ignored) == 0)
+			keys_store(&keys[i], &value, factors);
+	}
+}
+
 /* EPROTO: another program's task, or another version's. */
 static int read_task(const char *task, struct factors *factors, int64_t *seed)
 {
 	size_t named = strlen(JOINED_TASK "\n");
 	int used = 0, failure = 0;
-	if (strncmp(task, JOINED_TASK "\n", named) != 0 ||
+	set_defaults(factors);
+	if ((strncmp(task, JOINED_TASK "\n", named) != 0 &&
+	     strncmp(task, JOINED_TIMED_TASK "\n", named) != 0) ||
 	    sscanf(task + named, "%" SCNd64 "\n%n", seed, &used) != 1 || used == 0)
 		return EPROTO;
 	char *text = strdup(task + named + used);
@@ -54,49 +74,133 @@ struct line {
 	struct gathering_place *place;
 	char *error;
 	bool failed;
+	bool timed;
+	bool warmup_follows;
+	struct joined_remote remote;
+	int64_t start_ns;          /* the latest common start, on this machine's clock */
+	int64_t measured_start_ns; /* the one before it; the last one is for closing */
 };
+
+/* Send ${word} and wait for the reply, which has a number in a timed run. */
+static int ask(struct line *line, const char *word, int64_t *number)
+{
+	struct turn heard = { .size_bytes = 0 };
+	uint64_t packed = 0;
+	int failure = gathering_await_reply(line->place, word, &heard, line->error);
+	if (failure == 0 && heard.size_bytes == sizeof(packed)) {
+		memcpy(&packed, heard.bytes, sizeof(packed));
+	} else if (failure == 0 && line->timed) {
+		sentence(line->error, GATHERING_ERROR_BYTES,
+		         "the coordinator sent a malformed reply");
+		failure = EPROTO;
+	}
+	*number = (int64_t)be64toh(packed);
+	line->failed = failure != 0;
+	return failure;
+}
 
 static int ready(void *context, int64_t *start_ns)
 {
 	struct line *line = context;
-	int failure = gathering_await_go(line->place, "ready", line->error);
-	line->failed = failure != 0;
-	*start_ns = dmonitor_clock_now_ns();
+	int64_t delay_ns;
+	int failure = ask(line, JOINED_READY, &delay_ns);
+	line->remote.warming_up = line->warmup_follows;
+	line->warmup_follows = false;
+	line->measured_start_ns = line->start_ns;
+	*start_ns = line->start_ns = dmonitor_clock_now_ns() + delay_ns;
+	if (delay_ns > 0)
+		dmonitor_clock_sleep_until(*start_ns);
 	return failure;
 }
 
-static int tell(const struct window_worker *own, struct gathering_place *place, char *error)
+static int rest(void *context, bool finished, struct joined_resting *resting)
 {
-	unsigned char *bytes = malloc(JOINED_RESULT_BYTES_MAX);
-	uint64_t told = 0;
-	if (bytes == NULL)
+	int64_t count;
+	int failure = ask(context, finished ? JOINED_RESTING : JOINED_PEEK, &count);
+	*resting = (struct joined_resting){ .producers = (uint32_t)count % JOINED_CONSUMER_UNIT,
+		                            .consumers = (uint32_t)count / JOINED_CONSUMER_UNIT };
+	return failure;
+}
+
+/* In messages that stay within the server's limits, however long the run was. */
+static int send_result(struct window_worker *own, const struct line *line)
+{
+	size_t size = line->timed ? joined_timed_write(own, 0, NULL) : JOINED_RESULT_BYTES_MAX;
+	unsigned char *bytes = malloc(size);
+	int failure = 0;
+	if (bytes == NULL) {
+		sentence(line->error, GATHERING_ERROR_BYTES, "out of memory for the results");
 		return ENOMEM;
-	size_t size = joined_result_write(own, bytes);
-	int failure = gathering_tell(place, JOINED_RESULT, bytes, size, error);
-	if (failure == 0)
-		failure = gathering_tell_log(place, &own->log, &told, error);
-	if (failure == 0)
-		failure = gathering_tell(place, JOINED_DONE, NULL, 0, error);
+	}
+	size = line->timed ? joined_timed_write(own, line->measured_start_ns, bytes)
+	                   : joined_result_write(own, bytes);
+	for (size_t at = 0; failure == 0 && at < size; at += TURNS_BYTES_MAX)
+		failure = gathering_tell(
+		    line->place, line->timed ? JOINED_PART : JOINED_RESULT, bytes + at,
+		    size - at < TURNS_BYTES_MAX ? size - at : TURNS_BYTES_MAX, line->error);
 	free(bytes);
+	return failure;
+}
+
+static int tell(const struct window *window, const struct line *line)
+{
+	struct window_worker *own = &window->own[line->place->index];
+	uint64_t told = 0;
+	if (workload_seat(window->factors, line->place->index).role == ROLE_LOCKER &&
+	    own->log.marks > 0) {
+		sentence(line->error, GATHERING_ERROR_BYTES,
+		         "the audit log is full after %zu entries; use a shorter duration",
+		         own->log.room);
+		return EOVERFLOW;
+	}
+	int failure = send_result(own, line);
+	if (failure == 0)
+		failure = gathering_tell_log(line->place, &own->log, &told, line->error);
+	if (failure == 0)
+		failure = gathering_tell(line->place, JOINED_DONE, NULL, 0, line->error);
+	return failure;
+}
+
+/* The results name the scenario's link, so the measured connection must use it. */
+static int find_endpoint(const char *joined, const struct factors *factors,
+                         char endpoint[SERVER_KEY_LINKED_BYTES], char *error)
+{
+	int failure = server_key_with_link(joined, factors->link, endpoint);
+	if (failure == EINVAL)
+		sentence(
+		    error, GATHERING_ERROR_BYTES,
+		    "the scenario's link is %sencrypted; join at an endpoint %s the prefix curve+",
+		    factors->link == LINK_CURVE ? "" : "not ",
+		    factors->link == LINK_CURVE ? "with" : "without");
+	else if (failure != 0)
+		sentence(error, GATHERING_ERROR_BYTES, "the endpoint is too long");
 	return failure;
 }
 
 int joined_work(struct gathering_place *place, const struct gathering_plan *plan, char *error)
 {
 	struct factors factors;
-	struct window window = { .factors = &factors, .name = plan->buffer };
-	struct line line = { .place = place, .error = error };
-	struct window_line at = { .ready = ready, .context = &line };
-	memset(&factors, 0, sizeof(factors));
+	char endpoint[SERVER_KEY_LINKED_BYTES];
+	struct line line = { .place = place,
+		             .error = error,
+		             .remote = { .rest = rest, .context = &line } };
+	const struct window_line at = { .ready = ready, .context = &line };
+	struct window window = { .factors = &factors,
+		                 .name = plan->buffer,
+		                 .remote = &line.remote };
 	int failure = read_task(plan->task, &factors, &window.seed);
-	if (failure != 0) {
+	if (failure != 0 || place->index >= workload_workers(&factors)) {
 		sentence(error, GATHERING_ERROR_BYTES,
 		         "the coordinator is a different program or an incompatible version");
-		return failure;
+		return EPROTO;
 	}
+	if ((failure = find_endpoint(plan->endpoint, &factors, endpoint, error)) != 0)
+		return failure;
 	window.engine = engine_of(factors.engine);
+	line.timed = joined_is_timed(&factors);
+	line.warmup_follows = factors.warmup_ns > 0;
 	struct route *route = NULL;
-	failure = route_open_direct(&factors, plan->endpoint, &route);
+	failure = route_open_direct(&factors, endpoint, &route);
 	window.route = route;
 	if (failure == 0)
 		failure = window_init(&window);
@@ -110,7 +214,7 @@ int joined_work(struct gathering_place *place, const struct gathering_plan *plan
 	if (failure != 0 && !line.failed)
 		sentence(error, GATHERING_ERROR_BYTES, "%s", window.own[place->index].error);
 	if (failure == 0)
-		failure = tell(&window.own[place->index], place, error);
+		failure = tell(&window, &line);
 	window_fini(&window);
 	route_close(&route);
 	return failure;

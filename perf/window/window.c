@@ -6,7 +6,9 @@
 
 #include "../../monitor/clock.h"
 #include "../base/sentence.h"
+#include "../scenario/server_key.h"
 #include "joined.h"
+#include "joined_audit.h"
 #include "window_collect.h"
 #include "window_worker.h"
 
@@ -98,6 +100,8 @@ static void audit(struct run *run, const struct window *window)
 		return;
 	}
 	int failure = window_audit(window, &result->audited, &intrusions, &unsignalled);
+	if (failure == 0 && window->gathering != NULL)
+		failure = joined_audit(window, &intrusions);
 	if (failure != 0) {
 		run_fail(run, "cannot audit the run: %s", strerror(failure));
 		return;

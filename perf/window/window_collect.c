@@ -1,8 +1,10 @@
 /* window_collect.c: sums, merged histograms and merged intervals; nothing is averaged. */
 #include "window_collect.h"
 
+#include <limits.h>
 #include <math.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "../statistics/statistics.h"
 
@@ -66,6 +68,8 @@ static void write_lines(const struct window *window, struct run_result *result)
 	struct worker_line *lines = calloc(window->workers, sizeof(*lines));
 	if (lines == NULL)
 		return;
+	char host[HOST_NAME_MAX + 1] = "";
+	(void)gethostname(host, sizeof(host));
 	for (size_t i = 0; i < window->workers; i++) {
 		const struct window_worker *own = &window->own[i];
 		lines[i].seat = workload_seat(window->factors, i);
@@ -75,6 +79,7 @@ static void write_lines(const struct window *window, struct run_result *result)
 		    window_of_items(window) ? lines[i].max_ns : own->tally.longest_ns;
 		lines[i].cpu_ns = own->cpu_ns;
 		lines[i].lateness_ns = window->gathering != NULL ? -1 : own->lateness_ns;
+		worker_line_locate(&lines[i], window->gathering != NULL ? own->joined.host : host);
 	}
 	result->lines = lines;
 	result->line_count = window->workers;

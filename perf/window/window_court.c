@@ -2,6 +2,7 @@
 #include "window_court.h"
 
 #include "../../monitor/clock.h"
+#include "joined_audit.h"
 
 static struct window_court *court_of(const struct player *player, size_t at)
 {
@@ -22,6 +23,8 @@ void court_take(struct player *player, size_t at)
 	player->own->entries++;
 	court->token = token;
 	court->entries++;
+	if (player->window->remote != NULL && player->monitors == 1)
+		joined_audit_note(&player->own->log, token);
 }
 
 void court_leave(struct player *player, size_t at)
@@ -67,6 +70,7 @@ void court_hold(struct player *player, int64_t *now_ns)
 	int64_t hold_ns = distribution_draw(&player->hold, &player->random);
 	if (hold_ns <= 0)
 		return;
+	player->own->held_ns += hold_ns;
 	dmonitor_clock_sleep_until(*now_ns + hold_ns);
 	*now_ns = dmonitor_clock_now_ns();
 }

@@ -5,6 +5,7 @@
  */
 #include "../../monitor/clock.h"
 #include "item_gate.h"
+#include "joined_gate.h"
 #include "window_court.h"
 #include "window_worker.h"
 
@@ -19,12 +20,18 @@ size_t player_companions(const struct player *player, enum workload_role role)
  * consumers a mark, behind all items. */
 static int rest(struct player *player)
 {
-	uint32_t *resting = &player->window->resting[player->monitor];
-	if (!player->engine->audited || window_of_items(player->window) ||
-	    __atomic_add_fetch(resting, 1, __ATOMIC_ACQ_REL) <
-	        player_companions(player, ROLE_PRODUCER))
-		return 0;
+	const struct joined_remote *remote = player->window->remote;
+	struct joined_resting resting = { 0 };
 	int failure = 0;
+	if (!player->engine->audited || window_of_items(player->window))
+		return 0;
+	if (remote != NULL)
+		failure = remote->rest(remote->context, true, &resting);
+	else
+		resting.producers = __atomic_add_fetch(&player->window->resting[player->monitor], 1,
+		                                       __ATOMIC_ACQ_REL);
+	if (resting.producers < player_companions(player, ROLE_PRODUCER))
+		return failure;
 	size_t consumers = player_companions(player, ROLE_CONSUMER);
 	for (size_t i = 0; i < consumers && failure == 0; i++) {
 		actor_make_mark(&player->actor, 0);
@@ -98,6 +105,8 @@ int player_consume(struct player *player)
 		int failure = actor_get(&player->actor);
 		if (failure != 0)
 			return failure;
+		if (actor_marked(&player->actor) && player->actor.item.number == JOINED_GATE_MARK)
+			continue;
 		if (actor_marked(&player->actor))
 			break;
 		player_stamp(player, player->actor.end_ns);

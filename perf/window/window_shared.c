@@ -150,6 +150,8 @@ static size_t log_room(const struct window *window, size_t index)
 		                window_share(window, factors->items, index) +
 		                window_prefill(window, index));
 	size_t logs = window_loggers(window);
+	if (factors->workers == WORKERS_JOINED)
+		logs = window->workers; /* lockers log their fencing tokens */
 	if (!window->engine->audited || index >= logs)
 		return 0;
 	if (has_rounds(window))

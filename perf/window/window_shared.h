@@ -16,6 +16,7 @@
 #include "../scenario/keys.h"
 #include "rounds.h"
 #include "item_trace.h"
+#include "joined_state.h"
 #include "tally.h"
 #include "../scenario/workload.h"
 
@@ -36,6 +37,8 @@ struct window_worker {
 	uint64_t
 	    intrusions; /* times that it was not alone inside, or its token was not the latest */
 	uint64_t unsignalled; /* times that it was awakened by nobody */
+	int64_t held_ns;      /* sum of its hold times, including the warm-up */
+	struct joined_state joined;
 	struct bounded_buffer_watch watch;
 	struct rounds_worker rounds;     /* in a run with faults */
 	char error[KEYS_SENTENCE_BYTES]; /* why it failed; "" */
@@ -76,7 +79,8 @@ struct window {
 	const struct recording *recording; /* where workers record their calls; or NULL */
 	const char *name; /* of this run alone: buffers and monitors have it, with numbers */
 	int64_t seed;
-	struct gathering_plan *gathering; /* the workers join (joined.h); NULL: they are forked */
+	struct gathering_plan *gathering;   /* the workers join (joined.h); NULL: they are forked */
+	const struct joined_remote *remote; /* NULL unless this process is a remote worker */
 	size_t workers;
 	size_t monitors; /* how many courts there are */
 	struct window_worker *own;

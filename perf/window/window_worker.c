@@ -14,6 +14,7 @@
 #include "../run/recording.h"
 #include "../run/route.h"
 #include "item_gate.h"
+#include "joined_gate.h"
 
 static void name_seat(struct workload_seat seat, char *text, size_t room_bytes)
 {
@@ -296,7 +297,8 @@ static int live(struct player *player, const struct window_line *line)
 	if (failure == 0)
 		failure = line->ready(line->context, &ignored_ns);
 	if (failure == 0 && player->seat.role == ROLE_CONSUMER &&
-	    (failure = work_through_prefill(player)) != 0)
+	    ((failure = work_through_prefill(player)) != 0 ||
+	     (failure = joined_gate_drain(player)) != 0))
 		sentence(own->error, sizeof(own->error), "cannot drain the buffer: %s",
 		         strerror(failure));
 	int close_failure = player->engine->close(&player->connection);

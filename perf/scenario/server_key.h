@@ -1,0 +1,35 @@
+/*
+ * server_key.h: the value of the key `server`, which is any endpoint that the library accepts, and
+ * its relation to the keys `link` and `transport`. Pure.
+ */
+#ifndef PERF_SERVER_KEY_H
+#define PERF_SERVER_KEY_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "../base/factors.h"
+
+/* NULL if a client can connect to ${list}, one or more endpoints; otherwise what is wrong. */
+const char *server_key_fault(const char *list);
+
+/* The link that the prefix of ${endpoint} selects, and the text after that prefix. */
+int64_t server_key_link(const char *endpoint);
+const char *server_key_bare(const char *endpoint);
+
+/* Whether the engine and the link of ${factors} fit its server: 0, or EINVAL with the reason. */
+int server_key_check(const struct factors *factors, char wrong[KEYS_SENTENCE_BYTES]);
+
+/* Set `link` and `transport` to what an external server's endpoint selects. */
+void server_key_settle(struct factors *factors);
+
+/* Room for a list in which every endpoint has gained a prefix. */
+enum { SERVER_KEY_LINKED_BYTES = 4 * KEYS_TEXT_BYTES };
+
+/* Copy ${list} so that each of its endpoints uses ${link}. Only the prefix `zeromq+` can be added
+ * or removed, because encryption also depends on the server. Errors: EINVAL, if an endpoint's
+ * encryption differs from that of ${link}; ENAMETOOLONG. */
+int server_key_with_link(const char *list, int64_t link, char linked[SERVER_KEY_LINKED_BYTES]);
+
+#endif

@@ -1,0 +1,24 @@
+/*
+ * joined_audit.h: checks mutual exclusion between lockers that share neither memory nor a clock.
+ * It sends nothing during the measurement. Each worker checks that its own tokens increase. The
+ * harness then checks, for each monitor, that
+ *
+ *   - no fencing token was used twice,
+ *   - every critical section has a token, and
+ *   - the hold times of all lockers together fit into the time that the run took.
+ *
+ * Pure.
+ */
+#ifndef PERF_JOINED_AUDIT_H
+#define PERF_JOINED_AUDIT_H
+
+#include "window_shared.h"
+
+/* Log the token of one critical section. An entry stands for `number` consecutive tokens, so a
+ * whole loan needs one entry. If the log is full, its `marks` counts the section instead. */
+void joined_audit_note(struct audit_log *log, uint64_t token);
+
+/* Add the number of violations in ${window} to *${violations}. Errors: ENOMEM. */
+int joined_audit(const struct window *window, uint64_t *violations);
+
+#endif

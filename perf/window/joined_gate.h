@@ -1,0 +1,30 @@
+/*
+ * joined_gate.h: ends a timed phase of remote producers and consumers and leaves the items in the
+ * buffer, so that the window starts with the level that the warm-up reached.
+ *
+ * Each worker stops by its own clock and reports that to its stand-in. Workers that are blocked
+ * cannot, so the last worker of the other role releases them: a producer puts marks into an empty
+ * buffer, and a consumer gets items from a full one. It is the only active worker of its role, so
+ * it never blocks itself.
+ */
+#ifndef PERF_JOINED_GATE_H
+#define PERF_JOINED_GATE_H
+
+#include "window_worker.h"
+
+/* The number of a mark that only wakes a consumer. It may remain in the buffer until the next
+ * phase, so the consumer continues unless its time is over. */
+enum { JOINED_GATE_MARK = 1 };
+
+/* Whether ${player} is a remote worker whose current phase ends in this way. An open-loop window
+ * does not: it lasts until all its items are delivered. */
+bool joined_gate_applies(const struct player *player);
+
+/* End the phase. Errors: those of the engine and of the link to the stand-in. */
+int joined_gate_close(struct player *player);
+
+/* After the last phase, get the remaining items, which the audit needs. Does nothing unless
+ * ${player} is the first remote consumer of its buffer in a timed run. */
+int joined_gate_drain(struct player *player);
+
+#endif

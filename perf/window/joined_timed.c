@@ -1,0 +1,154 @@
+/* joined_timed.c: big-endian 64-bit numbers. Each transfer function both writes and reads, so the
+ * two directions cannot disagree. Only buckets that are not empty are sent. */
+#include "joined_timed.h"
+
+#include <endian.h>
+#include <errno.h>
+#include <string.h>
+
+struct codec {
+	bool reading;
+	bool malformed;
+	const unsigned char *in;
+	unsigned char *out; /* NULL: count the bytes only */
+	size_t size_bytes;  /* of ${in} */
+	size_t at;
+	int64_t start_ns;
+};
+
+static void transfer_count(struct codec *codec, uint64_t *count)
+{
+	uint64_t packed = htobe64(*count);
+	if (codec->reading) {
+		codec->malformed =
+		    codec->malformed || codec->size_bytes - codec->at < sizeof(packed);
+		if (codec->malformed)
+			return;
+		memcpy(&packed, codec->in + codec->at, sizeof(packed));
+		*count = be64toh(packed);
+	} else if (codec->out != NULL) {
+		memcpy(codec->out + codec->at, &packed, sizeof(packed));
+	}
+	codec->at += sizeof(packed);
+}
+
+static void transfer_duration(struct codec *codec, int64_t *duration_ns)
+{
+	transfer_count(codec, (uint64_t *)duration_ns);
+}
+
+/* A reading of the worker's clock. */
+static void transfer_instant(struct codec *codec, int64_t *instant_ns)
+{
+	uint64_t distance = (uint64_t)*instant_ns - (uint64_t)codec->start_ns;
+	transfer_count(codec, &distance);
+	if (codec->reading)
+		*instant_ns = (int64_t)(distance + (uint64_t)codec->start_ns);
+}
+
+/* Transfer the index of a bucket; ${buckets} marks the end. Returns whether a bucket follows. */
+static bool transfer_index(struct codec *codec, uint64_t *index, uint64_t buckets)
+{
+	transfer_count(codec, index);
+	codec->malformed = codec->malformed || *index > buckets;
+	return !codec->malformed && *index < buckets;
+}
+
+static void transfer_histogram(struct codec *codec, struct histogram *histogram)
+{
+	transfer_count(codec, &histogram->count);
+	transfer_count(codec, &histogram->overflow);
+	transfer_count(codec, &histogram->negative);
+	transfer_duration(codec, &histogram->minimum);
+	transfer_duration(codec, &histogram->maximum);
+	transfer_duration(codec, &histogram->sum);
+	for (uint64_t i = 0;; i++) {
+		if (!codec->reading && i < HISTOGRAM_BUCKETS && histogram->buckets[i] == 0)
+			continue;
+		if (!transfer_index(codec, &i, HISTOGRAM_BUCKETS))
+			return;
+		transfer_count(codec, &histogram->buckets[i]);
+	}
+}
+
+static void transfer_interval(struct codec *codec, struct series_interval *interval)
+{
+	transfer_count(codec, &interval->count);
+	transfer_duration(codec, &interval->maximum);
+	for (uint64_t i = 0;; i++) {
+		if (!codec->reading && i < SERIES_BUCKETS && interval->buckets[i] == 0)
+			continue;
+		if (!transfer_index(codec, &i, SERIES_BUCKETS))
+			return;
+		uint64_t count = interval->buckets[i];
+		transfer_count(codec, &count);
+		interval->buckets[i] = (uint32_t)count;
+	}
+}
+
+static void transfer_series(struct codec *codec, struct series *series)
+{
+	uint64_t count = series->count;
+	transfer_count(codec, &count);
+	codec->malformed = codec->malformed || count != series->count;
+	if (series->count > 0)
+		transfer_instant(codec, &series->start_ns);
+	for (size_t i = 0; i < series->count; i++)
+		transfer_interval(codec, &series->intervals[i]);
+}
+
+static void transfer_tally(struct codec *codec, struct tally *tally)
+{
+	uint64_t open = tally->open;
+	transfer_count(codec, &open);
+	tally->open = open != 0;
+	transfer_instant(codec, &tally->start_ns);
+	transfer_instant(codec, &tally->end_ns);
+	transfer_instant(codec, &tally->limit_ns);
+	transfer_instant(codec, &tally->last_end_ns);
+	transfer_count(codec, &tally->done);
+	transfer_count(codec, &tally->unfinished);
+	transfer_count(codec, &tally->in_time);
+	transfer_count(codec, &tally->arrived);
+	transfer_count(codec, &tally->late);
+	transfer_count(codec, &tally->skipped);
+	transfer_duration(codec, &tally->longest_ns);
+	transfer_duration(codec, &tally->busy_ns);
+	transfer_histogram(codec, &tally->service);
+	transfer_histogram(codec, &tally->second);
+	transfer_histogram(codec, &tally->response);
+	transfer_histogram(codec, &tally->lag);
+	for (enum operation_clock clock = 0; clock < OPERATION_CLOCKS; clock++)
+		transfer_series(codec, &tally->series[clock]);
+}
+
+static void transfer_worker(struct codec *codec, struct window_worker *own)
+{
+	transfer_tally(codec, &own->tally);
+	for (enum operation_clock clock = 0; clock < OPERATION_CLOCKS; clock++)
+		transfer_series(codec, &own->warmup[clock]);
+	transfer_duration(codec, &own->cpu_ns);
+	transfer_duration(codec, &own->held_ns);
+	transfer_count(codec, &own->operations);
+	transfer_count(codec, &own->waits_of_window);
+	transfer_count(codec, &own->futile_of_window);
+	transfer_count(codec, &own->intrusions);
+}
+
+size_t joined_timed_write(struct window_worker *own, int64_t start_ns, unsigned char *bytes)
+{
+	struct codec codec = { .start_ns = start_ns };
+	codec.out = bytes;
+	transfer_worker(&codec, own);
+	return codec.at;
+}
+
+int joined_timed_read(const unsigned char *bytes, size_t size_bytes, int64_t start_ns,
+                      struct window_worker *own)
+{
+	struct codec codec = {
+		.reading = true, .in = bytes, .size_bytes = size_bytes, .start_ns = start_ns
+	};
+	transfer_worker(&codec, own);
+	return codec.malformed || codec.at != size_bytes ? EPROTO : 0;
+}

@@ -1,0 +1,23 @@
+/*
+ * joined_timed.h: the result of a remote worker in a timed run, as bytes that mean the same on
+ * every machine. Instants travel as distances from the common start, so the offset between two
+ * clocks cancels. To send another field, add one line to transfer_worker(). Pure.
+ */
+#ifndef PERF_JOINED_TIMED_H
+#define PERF_JOINED_TIMED_H
+
+#include <stddef.h>
+#include <stdint.h>
+
+#include "window_shared.h"
+
+/* Encode ${own}, which does not change, and return the size. If ${bytes} is NULL, only compute the
+ * size. ${start_ns} is the common start on the caller's clock. */
+size_t joined_timed_write(struct window_worker *own, int64_t start_ns, unsigned char *bytes);
+
+/* Decode into ${own}, which must be empty and laid out for the same scenario. ${start_ns} is the
+ * same common start on the caller's clock. Errors: EPROTO, after which ${own} is partly filled. */
+int joined_timed_read(const unsigned char *bytes, size_t size_bytes, int64_t start_ns,
+                      struct window_worker *own);
+
+#endif
