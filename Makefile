@@ -332,8 +332,11 @@ plots: build-all ## redraw the chart gallery from results/reference
 	done
 	@$(B)/performance_test show --systems --format md results/reference/engines | .ci/insert-block docs/systems.md systems
 
-docs: build-all ## regenerate the key reference in docs/scenarios.md
+docs: build-all ## regenerate the tables in docs/scenarios.md and docs/columns.md
 	@$(B)/performance_test help keys --markdown | .ci/insert-block docs/scenarios.md keys
+	@for file in $$(sed -n 's/^## \(.*\.csv\)$$/\1/p' docs/columns.md); do \
+		$(B)/performance_test help columns $$file --markdown | .ci/insert-block docs/columns.md $$file || exit; \
+	done
 
 lint: ## check dependencies, exported symbols, man pages and format
 	@$(MAKE) $(PARALLEL) all

@@ -38,10 +38,12 @@ do for [format in formats] {
 		set ytics 0, rate_step[panel]
 		set format x ""
 		unset xlabel
-		unset key
+		set key at screen along(left_edge[side] + 480), screen below(top + 50) right center horizontal maxrows 1 samplen 2
 		plot "timeline.dat" index panel - 1 using (column("start")):(column("rate")):(column("start")):(column("end")):(0):(column("rate")) \
 			with boxxyerror lt 5 notitle, \
-			"" index panel - 1 using (column("start")):(column("rate")) with steps lt 5 notitle
+			"" index panel - 1 using (column("start")):(column("rate")) with steps lt 5 notitle, \
+			for [i = 1:has_offered[panel]] "" index panel - 1 using (column("start")):(column("offered")) \
+			with steps lc rgb "black" lw 1.5 dt 2 title "offered"
 		@framed
 
 		set tmargin at screen below(top + 265)

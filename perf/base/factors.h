@@ -51,8 +51,9 @@ struct factors {
 	int64_t kills;
 	int64_t mode;    /* enum load_mode */
 	int64_t arrival; /* enum arrival */
-	int64_t rate;    /* arrivals a second of all that begin operations by themselves */
+	int64_t rate;    /* of all arrivals together; UNITS_RATE_PER_S is one per second */
 	int64_t max_lag_ns;
+	int64_t samples; /* rows of samples.csv per run; 0: none; or SAMPLES_ALL */
 	int64_t warmup_ns;
 	int64_t drain_ns;
 	int64_t interval_ns;
@@ -61,8 +62,9 @@ struct factors {
 	char hold_time[KEYS_TEXT_BYTES];
 	char hold[KEYS_TEXT_BYTES];
 	char think[KEYS_TEXT_BYTES];
-	char faults[KEYS_TEXT_BYTES]; /* as fault.h reads them */
-	char server[KEYS_TEXT_BYTES]; /* KEYS_SPAWN or an endpoint */
+	char rate_profile[KEYS_TEXT_BYTES]; /* as profile.h reads it */
+	char faults[KEYS_TEXT_BYTES];       /* as fault.h reads them */
+	char server[KEYS_TEXT_BYTES];       /* KEYS_SPAWN or an endpoint */
 	char server_cpu[KEYS_TEXT_BYTES];
 	char worker_cpus[KEYS_TEXT_BYTES];
 };
@@ -80,7 +82,10 @@ enum lend { LEND_NO, LEND_YES };
 enum load_mode { MODE_CLOSED, MODE_OPEN };
 enum arrival { ARRIVAL_CONSTANT, ARRIVAL_POISSON };
 
-#define KEYS_NONE    (-1)    /* the value `none` of a number whose key allows it */
+#define KEYS_NONE   (-1) /* the value `none` of a number whose key allows it */
+#define SAMPLES_ALL INT64_MAX
+#define SAMPLES_MAX 1000000 /* rows per run */
+
 #define KEYS_SPAWN   "spawn" /* server: one of its own for each run */
 #define KEYS_ANY_CPU "any"   /* server_cpu, worker_cpus: as the system likes */
 

@@ -19,6 +19,13 @@ static const struct unit sizes[] = {
 };
 enum { SIZES = sizeof(sizes) / sizeof(sizes[0]) };
 
+static const struct unit rates[] = {
+	{ "/s", UNITS_RATE_PER_S },
+	{ "/min", UNITS_RATE_PER_S / 60 },
+	{ "/h", UNITS_RATE_PER_H },
+};
+enum { RATES = sizeof(rates) / sizeof(rates[0]) };
+
 static const struct unit percent = { "%", UNITS_PPM_PER_PERCENT };
 
 /* A decimal number, digits * 10^-decimals. */
@@ -99,17 +106,9 @@ int units_read_size(const char *text, int64_t *value_bytes)
 	return read_with_unit(text, sizes, SIZES, value_bytes);
 }
 
-int units_read_rate(const char *text, int64_t *value_per_s)
+int units_read_rate(const char *text, int64_t *rate)
 {
-	struct decimal number;
-	if (read_decimal(&text, &number) != 0 || number.decimals > 0)
-		return EINVAL;
-	while (*text == ' ' || *text == '\t')
-		text++;
-	if (strcmp(text, "/s") != 0)
-		return EINVAL;
-	*value_per_s = number.digits;
-	return 0;
+	return strchr(text, '/') != NULL ? read_with_unit(text, rates, RATES, rate) : EINVAL;
 }
 
 int units_read_percent(const char *text, int64_t *value_ppm)
@@ -127,6 +126,25 @@ void units_print_size(int64_t value_bytes, char text[UNITS_TEXT_BYTES])
 	else
 		snprintf(text, UNITS_TEXT_BYTES, "%" PRId64 " %s", value_bytes / sizes[i].factor,
 		         sizes[i].name);
+}
+
+void units_print_rate(int64_t rate, char text[UNITS_TEXT_BYTES])
+{
+	const struct unit *unit = rates;
+	while (rate % (unit->factor / 1000) != 0)
+		unit++;
+	int thousandths = (int)(rate % unit->factor / (unit->factor / 1000));
+	int length =
+	    snprintf(text, UNITS_TEXT_BYTES, "%" PRId64 ".%03d", rate / unit->factor, thousandths);
+	while (text[length - 1] == '0')
+		length--;
+	length -= text[length - 1] == '.';
+	strcpy(text + length, unit->name);
+}
+
+double units_rate_per_s(int64_t rate)
+{
+	return (double)rate / (double)UNITS_RATE_PER_S;
 }
 
 void units_print_percent(int64_t value_ppm, char text[UNITS_TEXT_BYTES])

@@ -11,6 +11,11 @@
 
 enum { UNITS_TEXT_BYTES = 32, UNITS_PPM_PER_PERCENT = 10000 };
 
+/* A rate is a number of events per 1,000 hours, in which 0.001/s, 1/min and 1/h are all exact. */
+#define UNITS_RATE_PER_S INT64_C(3600000)
+#define UNITS_RATE_PER_H INT64_C(1000)
+#define UNITS_RATE_MAX   (10000000 * UNITS_RATE_PER_S)
+
 /*
  * Each reads the whole of ${text} into *${value}. Returns 0, or EINVAL with *${value} untouched:
  * something else stands there, the unit is missing, the value is negative, not whole or too large.
@@ -18,17 +23,22 @@ enum { UNITS_TEXT_BYTES = 32, UNITS_PPM_PER_PERCENT = 10000 };
  *   count  digits, nothing else
  *   size   a number and one of B, kB, MB (powers of 1000), KiB, MiB (powers of 1024); fractions are
  *          fine where whole bytes result, and 0 needs no unit
- *   rate   a whole number and /s
+ *   rate   a number and one of /s, /min, /h; three decimals are always fine
  *   percent  a number and %, in parts per million: fractions are fine as far as those go; 0 needs
  *          no unit
  */
 int units_read_count(const char *text, int64_t *value);
 int units_read_size(const char *text, int64_t *value_bytes);
-int units_read_rate(const char *text, int64_t *value_per_s);
+int units_read_rate(const char *text, int64_t *rate);
 int units_read_percent(const char *text, int64_t *value_ppm);
 
 /* Print in the greatest unit that keeps it whole: 100 B, 2 kB, 64 KiB. 0 is "0". */
 void units_print_size(int64_t value_bytes, char text[UNITS_TEXT_BYTES]);
+
+/* 500/s, 0.5/s, 1/min: in the first of these units that needs at most three decimals. */
+void units_print_rate(int64_t rate, char text[UNITS_TEXT_BYTES]);
+
+double units_rate_per_s(int64_t rate);
 
 /* 5 %, 0.25 %. 0 is "0". */
 void units_print_percent(int64_t value_ppm, char text[UNITS_TEXT_BYTES]);

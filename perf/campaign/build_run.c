@@ -100,7 +100,7 @@ void build_run_print(const char *suite, const struct point *point, int64_t seed,
 	for (size_t i = 0; i < count; i++) {
 		struct key_value value;
 		char text[KEYS_TEXT_BYTES];
-		if (keys[i].not_factor && keys[i].name != timeout)
+		if (keys[i].not_factor && keys[i].name != timeout && keys[i].type != KEY_SAMPLES)
 			continue;
 		keys_load(&keys[i], &point->factors, &value);
 		keys_print(&keys[i], &value, text);
@@ -251,6 +251,11 @@ static int read_row(const char *results, struct run_result *result)
 		result->duration_ns = llround(duration_s * (double)DMONITOR_NS_PER_S);
 	if (operations >= 0)
 		result->operations = (uint64_t)operations;
+	if (number(&table, "samples_dropped") >
+	    0) { /* for the warning; the rows stay in the file */
+		result->samples.dropped = llround(number(&table, "samples_dropped"));
+		result->samples.count = (size_t)llround(number(&table, "samples_written"));
+	}
 	csv_read_free(&table);
 	return 0;
 }

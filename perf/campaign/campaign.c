@@ -144,11 +144,22 @@ static int open_folder(struct campaign *campaign, char error[ERROR_BYTES])
 	return failure;
 }
 
+static bool wants_samples(const struct matrix *matrix)
+{
+	for (size_t i = 0; i < matrix->point_count; i++) {
+		if (matrix->points[i].factors.samples > 0)
+			return true;
+	}
+	return false;
+}
+
 static int begin(struct campaign *campaign)
 {
 	char error[ERROR_BYTES];
 	int failure = campaign->options->resume != NULL ? open_folder(campaign, error)
 	                                                : make_folder(campaign, error);
+	if (failure == 0 && wants_samples(campaign->matrix))
+		failure = report_open_optional(campaign->report, campaign->folder, error);
 	if (failure == 0) {
 		sentence(error, sizeof(error), "out of memory");
 		failure = progress_init(&campaign->progress, campaign->schedule,

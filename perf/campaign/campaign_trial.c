@@ -13,6 +13,7 @@
 #include "../../monitor/clock.h"
 #include "build_run.h"
 #include "../results/csv_edit.h"
+#include "../results/samples_file.h"
 #include "one_run.h"
 #include "run_folder.h"
 #include "run_quality.h"
@@ -68,6 +69,7 @@ static void run_here(struct campaign *campaign, const struct row *row, struct ru
 		                       .watch = watch_run,
 		                       .watcher = campaign };
 	run_once(&request, result);
+	result->samples.dropped = samples_file_dropped(factors, result);
 	run_quality_judge(factors, &row->provenance, result);
 }
 
@@ -217,6 +219,17 @@ static void note(struct campaign *campaign, struct trial *trial, struct run_resu
 		quality_suspect(&result->quality, "ci_target missed");
 }
 
+static void warn_of_samples(const struct row *row)
+{
+	const struct samples_result *samples = &row->result->samples;
+	if (samples->dropped > 0)
+		fprintf(stderr,
+		        "performance_test: warning: run %s exceeds the size limit of samples.csv, "
+		        "which has a uniform sample of %zu rows instead of %" PRId64
+		        "; request fewer samples or shorten the run\n",
+		        row->run_id, samples->count, (int64_t)samples->count + samples->dropped);
+}
+
 /* The run of ${trial}, by whom it is to be done; what it comes to goes on the disk. */
 static int run_trial(struct campaign *campaign, struct trial *trial, struct row *row,
                      struct run_result *result, char error[REPORT_ERROR_BYTES])
@@ -234,6 +247,7 @@ static int run_trial(struct campaign *campaign, struct trial *trial, struct row 
 	judge(campaign, result);
 	note(campaign, trial, result);
 	progress_end(&campaign->progress, result);
+	warn_of_samples(row);
 	int failure = results != NULL ? adopt(campaign, results, row, error)
 	                              : report_add(campaign->report, row, error);
 	if (results != NULL && trial->build == SCHEDULE_BASELINE)

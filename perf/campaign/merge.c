@@ -15,6 +15,7 @@
 #include "../results/manifest.h"
 #include "merge_check.h"
 #include "../results/report.h"
+#include "../results/samples_file.h"
 #include "resume.h"
 #include "run_folder.h"
 #include "../base/sentence.h"
@@ -58,7 +59,9 @@ static int merge_file(const struct merge *merge, const char *name)
 			continue;
 		if (access(to, F_OK) != 0)
 			failure = csv_edit_begin(from, to, merge->error);
-		if (failure == 0)
+		if (failure == 0 && samples_file_is(from) && samples_file_is(to))
+			failure = samples_file_append(from, to, merge->error);
+		else if (failure == 0)
 			failure = csv_edit_append(from, to, NULL, 0, merge->error);
 	}
 	return failure;

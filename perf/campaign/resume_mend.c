@@ -9,6 +9,7 @@
 
 #include "../results/csv_edit.h"
 #include "../results/report.h"
+#include "../results/samples_file.h"
 #include "../base/sentence.h"
 
 /* The runs that have a row among the results. */
@@ -30,11 +31,15 @@ static bool keep_all(const struct csv_table *table, size_t row, const void *cont
 	return true;
 }
 
-static bool is_known(const struct csv_table *table, size_t row, const void *context)
+static bool is_known_id(const char *id, const void *context)
 {
 	const struct known_runs *runs = context;
-	const char *id = csv_read_text(table, row, csv_read_column(table, "run_id"));
 	return bsearch(&id, runs->ids, runs->count, sizeof(*runs->ids), compare_texts) != NULL;
+}
+
+static bool is_known(const struct csv_table *table, size_t row, const void *context)
+{
+	return is_known_id(csv_read_text(table, row, csv_read_column(table, "run_id")), context);
 }
 
 static int learn_runs(const struct csv_table *results, struct known_runs *runs)
@@ -56,6 +61,8 @@ static int mend_file(const char *path, const struct known_runs *runs,
 {
 	struct csv_table table;
 	bool cut;
+	if (samples_file_is(path))
+		return samples_file_keep_runs(path, is_known_id, runs, error);
 	int failure = csv_read_recovered(path, &table, &cut, error, RESUME_ERROR_BYTES);
 	if (failure != 0)
 		return failure;

@@ -9,6 +9,7 @@
 #include "../base/cpus.h"
 #include "../engines/engine.h"
 #include "../machine/machine.h"
+#include "../scenario/profile.h"
 #include "../scenario/workload.h"
 
 /* CPUs that the workers can use. */
@@ -56,6 +57,17 @@ static struct quality_items items_of(const struct factors *factors, const struct
 	};
 }
 
+/* Throughput that follows a changing rate is not drift. */
+static bool is_steady(const struct factors *factors)
+{
+	struct profile profile;
+	if (!profile_applies(factors))
+		return true;
+	profile_of(factors, &profile);
+	struct profile_extremes rates = profile_extremes(&profile, factors->duration_ns);
+	return rates.low_per_s == rates.high_per_s;
+}
+
 void run_quality_judge(const struct factors *factors, const struct provenance *provenance,
                        struct run_result *result)
 {
@@ -77,8 +89,10 @@ void run_quality_judge(const struct factors *factors, const struct provenance *p
 		facts.workers = (int64_t)workload_workers(factors);
 		facts.cpus = cpus_of(factors, &machine);
 	}
-	facts.drift_change = resources->drift_change;
-	facts.drift_t = resources->drift_t;
+	if (is_steady(factors)) {
+		facts.drift_change = resources->drift_change;
+		facts.drift_t = resources->drift_t;
+	}
 	facts.rate_achieved_ratio = result->window.rate_achieved_ratio;
 	facts.littles_law_ratio = result->window.littles_law_ratio;
 	facts.items = items_of(factors, result);

@@ -100,9 +100,9 @@ static void write_chart(struct chart_against *chart)
 		const struct run_set_point *first = chart_against_first(chart, family)->point;
 		char factors[POINT_NAME_BYTES], name[POINT_NAME_BYTES], all[2 * POINT_NAME_BYTES];
 
-		point_name_factors(first,
-		                   run_set_telling(chart->results, first->scope, FACTOR_BIT(FACTOR_RATE)),
-		                   factors);
+		point_name_factors(
+		    first, run_set_telling(chart->results, first->scope, FACTOR_BIT(FACTOR_RATE)),
+		    factors);
 		chart_fit(chart->results, first->scenario, factors, CHART_NAME_MAX, name);
 		snprintf(all, sizeof(all), "%s: %s", name, response_of(first)->operation);
 		chart_page_entry(chart->page, "panel_name", family + 1, all);
@@ -116,5 +116,5 @@ const struct chart_kind chart_load = {
 	.by_file = true,
 	.shown = is_shown,
 	.write = write_chart,
-	.nothing = "needs a successful open-loop run (mode = open)",
+	.nothing = "needs a successful open-loop run (mode = open) at a constant rate",
 };

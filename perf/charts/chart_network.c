@@ -27,8 +27,8 @@ struct x_axis {
 static bool is_shown(const struct run_set *results, const struct run_set_point *point)
 {
 	(void)results;
-	return (point->scope->varying & FACTOR_BIT(FACTOR_RTT)) != 0 && point->throughput.count > 0 &&
-	       point->throughput.median > 0;
+	return (point->scope->varying & FACTOR_BIT(FACTOR_RTT)) != 0 &&
+	       point->throughput.count > 0 && point->throughput.median > 0;
 }
 
 /* A jitter is absent where `rtt` is none, and a scenario may tie it to `rtt`. */

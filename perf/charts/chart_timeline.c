@@ -30,6 +30,7 @@ struct interval {
 	double start_ns, length_ns;
 	double operations;             /* of all kinds */
 	double p50_ns, p99_ns, max_ns; /* of the one that is shown; NAN where it was not done */
+	double offered_per_s;          /* of all kinds; NAN in closed-loop mode */
 };
 
 static void choose_run(struct timeline *chart, size_t run)
@@ -99,8 +100,10 @@ static size_t gather(const struct timeline *chart, const char *operation,
 			i++;
 		if (i == count)
 			intervals[count++] =
-			    (struct interval){ start_ns, length_ns, 0, NAN, NAN, NAN };
+			    (struct interval){ start_ns, length_ns, 0, NAN, NAN, NAN, 0 };
 		intervals[i].operations += isnan(operations) ? 0 : operations;
+		intervals[i].offered_per_s +=
+		    csv_read_value(&chart->rows.table, row, "offered_per_s");
 		if (strcmp(csv_read_cell(&chart->rows.table, row, "operation"), operation) != 0 ||
 		    !(operations > 0))
 			continue;
@@ -127,6 +130,8 @@ static void write_row(FILE *data, const struct interval *interval, double start_
 	print_ms(data, interval->p50_ns);
 	print_ms(data, interval->p99_ns);
 	print_ms(data, interval->max_ns);
+	if (!isnan(interval->offered_per_s))
+		fprintf(data, ",%.6g", interval->offered_per_s);
 	fputc('\n', data);
 }
 
@@ -134,11 +139,13 @@ static void stretch(struct timeline *chart, const struct interval *interval)
 {
 	double rate = interval->operations / interval->length_ns * 1e9;
 
-	chart->rate_high = fmax(chart->rate_high, rate);
+	chart->rate_high = fmax(chart->rate_high, fmax(rate, interval->offered_per_s));
 	chart->start_ns = fmin(chart->start_ns, interval->start_ns);
 	chart->end_ns = fmax(chart->end_ns, interval->start_ns + interval->length_ns);
 	if (interval->p50_ns > 0)
 		chart->latency_low_ns = fmin(chart->latency_low_ns, interval->p50_ns);
+	else if (interval->max_ns > 0) /* too few operations for a median, as at a low rate */
+		chart->latency_low_ns = fmin(chart->latency_low_ns, interval->max_ns);
 	if (interval->max_ns > 0)
 		chart->latency_high_ns = fmax(chart->latency_high_ns, interval->max_ns);
 }
@@ -148,7 +155,7 @@ static void stretch(struct timeline *chart, const struct interval *interval)
 static void write_intervals(struct timeline *chart, const struct interval *intervals, size_t count)
 {
 	static const struct interval nothing = {
-		.length_ns = 1, .p50_ns = NAN, .p99_ns = NAN, .max_ns = NAN
+		.length_ns = 1, .p50_ns = NAN, .p99_ns = NAN, .max_ns = NAN, .offered_per_s = NAN
 	};
 
 	for (size_t i = 0; i < count; i++) {
@@ -196,7 +203,12 @@ static void write_panel(void *context, size_t run, const char *name, size_t pane
 	         has_response(chart, operation) ? "response time" : "latency");
 	chart_page_entry(chart->page, "latency_name", panel, note);
 	chart_page_element(chart->page, "measured_end", panel, measured_end_s(chart));
-	chart_page_block(chart->page, name, "start,end,rate,p50,p99,max");
+	const bool offered =
+	    !isnan(csv_read_value(&chart->rows.table, chart->of_run[0], "offered_per_s"));
+	chart_page_element(chart->page, "has_offered", panel, offered);
+	chart_page_block(chart->page, name,
+	                 offered ? "start,end,rate,p50,p99,max,offered"
+	                         : "start,end,rate,p50,p99,max");
 	chart->rate_high = 0;
 	if (intervals)
 		write_intervals(chart, intervals, gather(chart, operation, intervals));

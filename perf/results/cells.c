@@ -8,6 +8,7 @@
 #include "../../monitor/clock.h"
 #include "../../sim/distribution.h"
 #include "../base/sentence.h"
+#include "../base/units.h"
 #include "../statistics/statistics.h"
 #include "../scenario/workload.h"
 #include "quota.h"
@@ -29,6 +30,13 @@ static void print_real(double value, char *cell)
 {
 	if (isfinite(value))
 		sentence(cell, COLUMNS_CELL_BYTES, "%.9g", value);
+}
+
+/* Per second, with enough digits to recover the rate; 0 stands for a rate that does not apply. */
+static void print_rate(int64_t rate, char *cell)
+{
+	if (rate > 0)
+		sentence(cell, COLUMNS_CELL_BYTES, "%.14g", units_rate_per_s(rate));
 }
 
 /* What the column tells of durations. */
@@ -88,8 +96,11 @@ void cells_key(const struct column *column, const struct row *row, char *cell)
 	keys_load(key, &row->point->factors, &value);
 	if (key->type == KEY_WORD)
 		print_text(key->words[value.number], cell);
-	else if (key->type == KEY_FAULTS || key->type == KEY_DISTRIBUTION)
+	else if (key->type == KEY_FAULTS || key->type == KEY_DISTRIBUTION ||
+	         key->type == KEY_PROFILE)
 		print_text(value.text, cell);
+	else if (key->type == KEY_RATE)
+		print_rate(value.number, cell);
 	else
 		print_integer(value.number, cell);
 }

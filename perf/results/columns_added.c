@@ -3,6 +3,8 @@
 #include <string.h>
 
 #include "columns_macros.h"
+#include "offered.h"
+#include "samples_file.h"
 
 static const struct column added[] = {
 	/* Items */
@@ -48,6 +50,24 @@ static const struct column added[] = {
 	  RATIO(route.proxy_cpu_ratio) },
 
 	/* Load */
+	{ "rate_profile", COLUMN_TEXT, "",
+	  "rate profile in open-loop mode, or none; empty in closed-loop mode",
+	  KEY("rate_profile") },
+	{ "rate_offered_mean_per_s", COLUMN_REAL, "1/s",
+	  "open loop: mean of the target arrival rate over the measurement window",
+	  .print = offered_mean_cell },
+	{ "rate_offered_peak_per_s", COLUMN_REAL, "1/s",
+	  "open loop: highest target arrival rate in the measurement window",
+	  .print = offered_peak_cell },
+	{ "samples", COLUMN_TEXT, "",
+	  "operations requested for samples.csv: all or a number; empty if none",
+	  .print = samples_file_requested_cell },
+	{ "samples_written", COLUMN_INTEGER, "", "number of rows that the run has in samples.csv",
+	  .print = samples_file_written_cell },
+	{ "samples_dropped", COLUMN_INTEGER, "",
+	  "number of requested rows that the size limit kept out of samples.csv. If it is not 0, "
+	  "the written rows are a uniform random sample",
+	  .print = samples_file_dropped_cell },
 
 	/* Faults */
 
@@ -80,11 +100,9 @@ static const struct column added[] = {
 	  "were to kill or stop",
 	  KEY("kills") },
 	{ "max_lag_ns", COLUMN_INTEGER, "ns",
-	  "open loop: lag beyond which an operation was skipped",
-	  KEY("max_lag") },
+	  "open loop: lag beyond which an operation was skipped", KEY("max_lag") },
 	{ "drain_ns", COLUMN_INTEGER, "ns",
-	  "time for which operations could continue after the measurement window",
-	  KEY("drain") },
+	  "time for which operations could continue after the measurement window", KEY("drain") },
 };
 
 const struct column *columns_all(size_t *count)

@@ -75,6 +75,10 @@ static const struct column timeseries[] = {
 	INTEGER("max_ns", "ns", "maximum latency (exact); empty if no operation completed"),
 	REAL("backlog_mean", "items", "time average of the backlog; only in rows of the type item"),
 	INTEGER("backlog_max", "items", "largest backlog; only in rows of the type item"),
+	REAL(
+	    "offered_per_s", "1/s",
+	    "open loop: mean rate at which operations of this type were to arrive in the interval. "
+	    "Each put offers one get, and each broadcast one wake per waiter"),
 };
 
 static const struct column workers[] = {
@@ -119,6 +123,23 @@ static const struct column faults[] = {
 	INTEGER("gone_on_ns", "ns",
 	        "recovery time: the time from the fault until another process has acquired the "
 	        "monitor and completed an operation; empty if no process did so"),
+};
+
+static const struct column samples[] = {
+	RUN,
+	INTEGER("worker", "", "index of the worker within its role, as in workers.csv"),
+	TEXT("role", "role of the worker, as in workers.csv"),
+	OPERATION,
+	INTEGER("start_ns", "ns", "start of the operation, relative to the common start time"),
+	INTEGER("latency_ns", "ns", "service time: from `start_ns` until the operation completed"),
+	INTEGER("scheduled_ns", "ns",
+	        "intended start, relative to the common start time; only for operations that "
+	        "arrive in open-loop mode"),
+	INTEGER("response_ns", "ns",
+	        "response time: from `scheduled_ns` until the operation completed"),
+	TEXT("outcome", "completed; unfinished (still in progress at the end of the drain, so the "
+	                "times are lower bounds); or not started (still waiting for its worker "
+	                "then, so `start_ns` and `latency_ns` are empty)"),
 };
 
 static const struct column summary[] = {
@@ -214,6 +235,7 @@ static const struct column_file files[] = {
 	FILE_OF(REPORT_TIMESERIES_NAME, timeseries), FILE_OF(REPORT_WORKERS_NAME, workers),
 	FILE_OF(REPORT_FAULTS_NAME, faults),         FILE_OF(SUMMARY_NAME, summary),
 	FILE_OF(COMPARISON_NAME, comparison),        FILE_OF(NOISE_NAME, noise),
+	FILE_OF(REPORT_SAMPLES_NAME, samples),
 };
 
 enum { FILES = sizeof(files) / sizeof(files[0]) };

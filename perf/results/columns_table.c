@@ -266,8 +266,10 @@ static const struct column columns[] = {
 	{ "arrival", COLUMN_TEXT, "",
 	  "arrival process of the operations in open-loop mode; empty in closed-loop mode",
 	  KEY("arrival") },
-	{ "rate_target_per_s", COLUMN_INTEGER, "1/s",
-	  "target arrival rate in open-loop mode; empty in closed-loop mode", KEY("rate") },
+	{ "rate_target_per_s", COLUMN_REAL, "1/s",
+	  "constant arrival rate in open-loop mode; empty with a rate profile or in closed-loop "
+	  "mode",
+	  KEY("rate") },
 	{ "warmup_ns", COLUMN_INTEGER, "ns",
 	  "duration of the warm-up, which runs the same load and is excluded from the results",
 	  KEY("warmup_time") },

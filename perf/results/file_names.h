@@ -8,6 +8,7 @@
 #define REPORT_TIMESERIES_NAME "timeseries.csv"
 #define REPORT_WORKERS_NAME    "workers.csv"
 #define REPORT_FAULTS_NAME     "faults.csv"
+#define REPORT_SAMPLES_NAME    "samples.csv"
 #define SUMMARY_NAME           "summary.csv"
 #define COMPARISON_NAME        "comparison.csv"
 #define NOISE_NAME             "noise.csv"

@@ -39,11 +39,11 @@ static void print_number(const struct key *key, double number, char text[UNITS_T
 		units_print_set_time(number, text);
 	else if (key->type == KEY_PERCENT)
 		units_print_percent((int64_t)number, text);
+	else if (key->type == KEY_RATE && number <= units_rate_per_s(UNITS_RATE_MAX))
+		units_print_rate((int64_t)(number * (double)UNITS_RATE_PER_S + 0.5), text);
 	else
 		snprintf(text, UNITS_TEXT_BYTES, "%.14g%s", number,
-		         key->type == KEY_SIZE   ? " B"
-		         : key->type == KEY_RATE ? "/s"
-		                                 : "");
+		         key->type == KEY_SIZE ? " B" : "");
 }
 
 static void name_processes(const struct run_set_point *point, char text[POINT_NAME_BYTES])

@@ -188,8 +188,11 @@ static int open_all(const char *folder, const char *csv, const char *mode, struc
 		return ENOMEM;
 	}
 	int failure = open_output(&made->results, folder, REPORT_RESULTS_NAME, mode, error);
-	for (size_t i = 0; i < REPORT_TABLES && failure == 0; i++)
-		failure = open_output(&made->tables[i], folder, report_tables[i].name, mode, error);
+	for (size_t i = 0; i < REPORT_TABLES && failure == 0; i++) {
+		if (!report_tables[i].optional)
+			failure = open_output(&made->tables[i], folder, report_tables[i].name, mode,
+			                      error);
+	}
 	if (failure == 0 && csv != NULL)
 		failure = open_output(&made->appended, "", csv, "a+e", error);
 	if (failure != 0) {
@@ -199,7 +202,7 @@ static int open_all(const char *folder, const char *csv, const char *mode, struc
 	if (wants_header(made->results.file))
 		columns_write_header(REPORT_RESULTS_NAME, made->results.file);
 	for (size_t i = 0; i < REPORT_TABLES; i++) {
-		if (wants_header(made->tables[i].file))
+		if (made->tables[i].file != NULL && wants_header(made->tables[i].file))
 			columns_write_header(report_tables[i].name, made->tables[i].file);
 	}
 	columns_all(&made->results.columns);
@@ -227,6 +230,20 @@ int report_go_on(const char *folder, const char *csv, struct report **report,
 	return open_all(folder, csv, "ae", report, error);
 }
 
+int report_open_optional(struct report *report, const char *folder, char error[REPORT_ERROR_BYTES])
+{
+	int failure = 0;
+	for (size_t i = 0; i < REPORT_TABLES && failure == 0; i++) {
+		struct output *output = &report->tables[i];
+		if (!report_tables[i].optional)
+			continue;
+		failure = open_output(output, folder, report_tables[i].name, "ae", error);
+		if (failure == 0 && wants_header(output->file))
+			columns_write_header(report_tables[i].name, output->file);
+	}
+	return failure != 0 ? failure : sync_all(report, error);
+}
+
 static void note_length(struct output *output)
 {
 	struct stat status;
@@ -236,6 +253,8 @@ static void note_length(struct output *output)
 /* Forget what was written since, in stdio's buffer too. */
 static void take_back(const struct output *output)
 {
+	if (output->file == NULL)
+		return;
 	__fpurge(output->file);
 	clearerr(output->file);
 	if (output->kept_bytes >= 0)
@@ -246,6 +265,8 @@ int report_add(struct report *report, const struct row *row, char error[REPORT_E
 {
 	/* The tables first: a row whose histogram is missing would be half a result. */
 	for (size_t i = 0; i < REPORT_TABLES; i++) {
+		if (report->tables[i].file == NULL)
+			continue;
 		note_length(&report->tables[i]);
 		report_tables[i].write(report->tables[i].file, row);
 	}

@@ -43,6 +43,9 @@ int report_open(const char *folder, const char *csv, struct report **report,
 int report_go_on(const char *folder, const char *csv, struct report **report,
                  char error[REPORT_ERROR_BYTES]);
 
+/* Begin or continue samples.csv in ${folder} too. Errors: as report_open(). */
+int report_open_optional(struct report *report, const char *folder, char error[REPORT_ERROR_BYTES]);
+
 /* Whether ${table} has exactly our columns. */
 bool report_has_our_columns(const struct csv_table *table);
 

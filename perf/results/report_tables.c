@@ -5,7 +5,9 @@
 #include <math.h>
 
 #include "csv_write.h"
+#include "offered.h"
 #include "report.h"
+#include "samples_file.h"
 #include "../base/sentence.h"
 #include "../statistics/statistics.h"
 
@@ -86,7 +88,7 @@ static void write_operations(FILE *file, const struct row *row)
 }
 
 static void write_interval(FILE *file, const struct row *row, const char *name,
-                           const struct item_interval *all)
+                           const struct profile *profile, const struct item_interval *all)
 {
 	static const char *const phases[] = {
 		[PHASE_WARMUP] = "warmup", [PHASE_MEASURED] = "measured", [PHASE_DRAIN] = "drain"
@@ -106,6 +108,7 @@ static void write_interval(FILE *file, const struct row *row, const char *name,
 	csv_write_count(file, interval->max_ns);
 	csv_write_number(file, all->backlog_mean);
 	csv_write_count(file, all->backlog_max);
+	csv_write_number(file, offered_per_s(&row->point->factors, profile, interval));
 	csv_write_end(file);
 }
 
@@ -113,12 +116,15 @@ static void write_intervals(FILE *file, const struct row *row)
 {
 	const struct window_result *window = &row->result->window;
 	const struct item_result *items = &row->result->items;
+	struct profile profile;
+	profile_of(&row->point->factors, &profile);
 	for (size_t i = 0; i < window->interval_count; i++) {
 		const struct item_interval interval = { window->intervals[i], NAN, -1 };
-		write_interval(file, row, operation_name(interval.latency.operation), &interval);
+		write_interval(file, row, operation_name(interval.latency.operation), &profile,
+		               &interval);
 	}
 	for (size_t i = 0; i < items->interval_count; i++)
-		write_interval(file, row, ITEM_RESULT_NAME, &items->intervals[i]);
+		write_interval(file, row, ITEM_RESULT_NAME, &profile, &items->intervals[i]);
 }
 
 static void write_workers(FILE *file, const struct row *row)
@@ -158,7 +164,10 @@ static void write_faults(FILE *file, const struct row *row)
 }
 
 const struct report_table report_tables[REPORT_TABLES] = {
-	{ REPORT_HISTOGRAMS_NAME, write_histograms }, { REPORT_OPERATIONS_NAME, write_operations },
-	{ REPORT_TIMESERIES_NAME, write_intervals },  { REPORT_WORKERS_NAME, write_workers },
-	{ REPORT_FAULTS_NAME, write_faults },
+	{ REPORT_HISTOGRAMS_NAME, write_histograms, false },
+	{ REPORT_OPERATIONS_NAME, write_operations, false },
+	{ REPORT_TIMESERIES_NAME, write_intervals, false },
+	{ REPORT_WORKERS_NAME, write_workers, false },
+	{ REPORT_FAULTS_NAME, write_faults, false },
+	{ REPORT_SAMPLES_NAME, samples_file_write, true },
 };

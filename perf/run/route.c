@@ -86,9 +86,8 @@ static bool has_connection_faults(const struct factors *factors)
 static int start_proxy(struct route *route, const struct factors *factors, uint64_t seed,
                        char error[KEYS_SENTENCE_BYTES])
 {
-	const size_t links = workload_run_kind(factors) == RUN_OF_KILLS
-	                         ? RECOVERY_PROCESSES
-	                         : workload_workers(factors);
+	const size_t links = workload_run_kind(factors) == RUN_OF_KILLS ? RECOVERY_PROCESSES
+	                                                                : workload_workers(factors);
 	int failure = proxy_start_delayed(route->server, links, seed, network_delay(factors),
 	                                  &route->proxy, error, KEYS_SENTENCE_BYTES);
 	if (failure != 0 || !network_simulated(factors))

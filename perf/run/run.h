@@ -14,6 +14,7 @@
 #include "../machine/resources.h"
 #include "route_result.h"
 #include "item_result.h"
+#include "sample.h"
 #include "torture_result.h"
 #include "window_result.h"
 #include "worker_line.h"
@@ -73,6 +74,7 @@ struct run_result {
 	struct window_result window;
 	struct route_result route;
 	struct item_result items;
+	struct samples_result samples;
 	struct resources resources;
 	struct quality quality; /* what speaks against its numbers */
 	struct torture_result torture;

@@ -56,6 +56,8 @@ void run_result_fini(struct run_result *result)
 	free(result->items.intervals);
 	result->items.intervals = NULL;
 	free(result->lines);
+	free(result->samples.rows);
+	result->samples.rows = NULL;
 	result->torture.faults = NULL;
 	result->window.intervals = NULL;
 	result->lines = NULL;

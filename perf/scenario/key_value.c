@@ -10,6 +10,7 @@
 #include "../base/cpus.h"
 #include "../base/sentence.h"
 #include "../base/suggest.h"
+#include "profile.h"
 #include "server_key.h"
 #include "suite_name.h"
 #include "../base/units.h"
@@ -42,7 +43,7 @@ static void describe_bounds(const struct key *key, char text[KEYS_SENTENCE_BYTES
 		unit = ", with a unit: B, kB, MB, KiB or MiB";
 	} else if (key->type == KEY_RATE) {
 		what = "a rate";
-		unit = ", such as 500/s";
+		unit = ", such as 500/s, 0.5/s or 6/min";
 	} else if (key->type == KEY_PERCENT) {
 		what = "a percentage";
 		unit = ", with a % sign";
@@ -69,6 +70,11 @@ static int read_number(const struct key *key, const char *text, struct key_value
 	                  : distribution_parse_duration(text, &number, reason, sizeof(reason));
 	bool good = failure == 0 && number >= key->minimum && number <= key->maximum &&
 	            (key->multiple == 0 || number % key->multiple == 0);
+	if (!good && key->type == KEY_RATE &&
+	    (strstr(text, " for ") != NULL || strstr(text, " over ") != NULL))
+		return sentence(wrong, KEYS_SENTENCE_BYTES,
+		                "%s is \"%s\"; for a rate that changes, use the key rate_profile",
+		                key->name, text);
 	if (!good) {
 		describe_bounds(key, reason);
 		return sentence(wrong, KEYS_SENTENCE_BYTES, "%s is \"%s\"; it must be %s",
@@ -124,6 +130,31 @@ static int read_distribution(const struct key *key, const char *text, struct key
 		                reason);
 	distribution_describe(&distribution, value->text, sizeof(value->text));
 	return 0;
+}
+
+static int read_profile(const struct key *key, const char *text, struct key_value *value,
+                        char wrong[KEYS_SENTENCE_BYTES])
+{
+	struct profile profile;
+	char reason[KEYS_TEXT_BYTES];
+	if (profile_parse(text, &profile, value->text, reason) == 0)
+		return 0;
+	return sentence(wrong, KEYS_SENTENCE_BYTES, "%s is \"%.256s\": %s", key->name, text,
+	                reason);
+}
+
+static int read_samples(const struct key *key, const char *text, struct key_value *value,
+                        char wrong[KEYS_SENTENCE_BYTES])
+{
+	char takes[KEYS_SENTENCE_BYTES];
+	if (strcmp(text, "all") == 0)
+		value->number = SAMPLES_ALL;
+	if (strcmp(text, "all") == 0 || strcmp(text, "none") == 0 ||
+	    (units_read_count(text, &value->number) == 0 && value->number <= SAMPLES_MAX))
+		return 0;
+	keys_describe(key, takes);
+	return sentence(wrong, KEYS_SENTENCE_BYTES, "%s is \"%s\"; it must be %s", key->name, text,
+	                takes);
 }
 
 static bool are_cpus(const char *text)
@@ -182,6 +213,10 @@ int keys_read(const struct key *key, const char *text, struct key_value *value,
 		return read_word(key, text, value, wrong);
 	case KEY_DISTRIBUTION:
 		return read_distribution(key, text, value, wrong);
+	case KEY_PROFILE:
+		return read_profile(key, text, value, wrong);
+	case KEY_SAMPLES:
+		return read_samples(key, text, value, wrong);
 	default:
 		return read_text(key, text, value, wrong);
 	}
@@ -204,7 +239,13 @@ void keys_print(const struct key *key, const struct key_value *value, char text[
 		units_print_size(value->number, text);
 		break;
 	case KEY_RATE:
-		snprintf(text, KEYS_TEXT_BYTES, "%" PRId64 "/s", value->number);
+		units_print_rate(value->number, text);
+		break;
+	case KEY_SAMPLES:
+		if (value->number == 0 || value->number == SAMPLES_ALL)
+			snprintf(text, KEYS_TEXT_BYTES, "%s", value->number == 0 ? "none" : "all");
+		else
+			snprintf(text, KEYS_TEXT_BYTES, "%" PRId64, value->number);
 		break;
 	case KEY_PERCENT:
 		units_print_percent(value->number, text);
@@ -250,6 +291,13 @@ void keys_describe(const struct key *key, char text[KEYS_SENTENCE_BYTES])
 	case KEY_FAULTS:
 		sentence(text, KEYS_SENTENCE_BYTES,
 		         "none, all, or fault kinds joined by +, such as kill+cut");
+		break;
+	case KEY_PROFILE:
+		sentence(text, KEYS_SENTENCE_BYTES, "none, or steps joined by \"then\"");
+		break;
+	case KEY_SAMPLES:
+		sentence(text, KEYS_SENTENCE_BYTES, "none, all, or a whole number up to %d",
+		         SAMPLES_MAX);
 		break;
 	case KEY_TEXT:
 		sentence(text, KEYS_SENTENCE_BYTES, "any text");

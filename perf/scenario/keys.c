@@ -29,12 +29,13 @@ const char *keys_suggest(enum key_section section, const char *name)
 static bool is_number(const struct key *key)
 {
 	return key->type == KEY_COUNT || key->type == KEY_TIME || key->type == KEY_SIZE ||
-	       key->type == KEY_RATE || key->type == KEY_PERCENT || key->type == KEY_WORD;
+	       key->type == KEY_RATE || key->type == KEY_PERCENT || key->type == KEY_WORD ||
+	       key->type == KEY_SAMPLES;
 }
 
 bool keys_is_quantity(const struct key *key)
 {
-	return is_number(key) && key->type != KEY_WORD;
+	return is_number(key) && key->type != KEY_WORD && key->type != KEY_SAMPLES;
 }
 
 bool keys_equal(const struct key *key, const struct key_value *a, const struct key_value *b)

@@ -43,7 +43,7 @@ enum key_type {
 	KEY_COUNT,        /* a whole number */
 	KEY_TIME,         /* a duration in ns, with its unit */
 	KEY_SIZE,         /* bytes, with the unit */
-	KEY_RATE,         /* times a second, with the unit */
+	KEY_RATE,         /* as units.h keeps it, written with its unit */
 	KEY_PERCENT,      /* parts per million, as a percentage */
 	KEY_WORD,         /* one of key.words; its index */
 	KEY_DISTRIBUTION, /* text: a duration or a distribution of durations */
@@ -52,6 +52,8 @@ enum key_type {
 	KEY_SERVER,       /* text: KEYS_SPAWN or an endpoint */
 	KEY_CPUS,         /* text: KEYS_ANY_CPU or 0,2-3 */
 	KEY_FAULTS,       /* text: none, all, or kinds of faults with + between */
+	KEY_PROFILE,      /* text: as profile.h reads it */
+	KEY_SAMPLES,      /* none (0), all (SAMPLES_ALL) or a whole number */
 	KEY_SCENARIO,     /* of rules: the name of one */
 	KEY_FILES,        /* of rules: names of files */
 	KEY_SKIPS,        /* of rules: as skip.h reads them */
@@ -83,6 +85,7 @@ enum factor {
 	FACTOR_HOLD,
 	FACTOR_THINK,
 	FACTOR_MODE, /* of the loop, and its arrivals */
+	FACTOR_PROFILE,
 	FACTOR_RATE,
 	FACTOR_OF_KEYS,    /* the first of those that results/factor.h assigns to keys */
 	FACTOR_OTHER = 63, /* distinguishes points that no recorded key distinguishes */

@@ -58,7 +58,8 @@ static const char language[] =
     "  KEY = VALUE         one setting per line; no continuation lines, no quoting\n"
     "  ; TEXT, # TEXT      a comment, at the start of a line or after a space\n"
     "  500 us, 64 B, 10/s  times, sizes and rates need a unit, except for 0:\n"
-    "                      ns us ms s min h; B kB MB (1000) KiB MiB (1024); /s\n"
+    "                      ns us ms s min h; B kB MB (1000) KiB MiB (1024);\n"
+    "                      /s /min /h\n"
     "  1, 2, 4             a list, which makes the key an axis. A scenario has one\n"
     "                      point for each combination of the values of its axes,\n"
     "                      and runs each point `repetitions` times\n"
@@ -84,10 +85,11 @@ static const struct group {
 	    "journal" } },
 	{ "Network", { "rtt", "jitter" } },
 	{ "Length of a run",
-	  { "items", "warmup", "prefill", "duration", "warmup_time", "drain", "interval" } },
+	  { "items", "warmup", "prefill", "duration", "warmup_time", "drain", "interval",
+	    "samples" } },
 	{ "Load",
 	  { "poll_interval", "produce_time", "consume_time", "hold", "think", "mode", "arrival",
-	    "rate", "max_lag" } },
+	    "rate", "rate_profile", "max_lag" } },
 	{ "Repetitions and timeout",
 	  { "repetitions", "max_repetitions", "ci_target", "cooldown", "timeout" } },
 	{ "Placement of processes", { "server", "server_cpu", "worker_cpus", "workers" } },

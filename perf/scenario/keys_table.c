@@ -318,14 +318,30 @@ static const struct key scenario_keys[] = {
 	  .factor = FACTOR_MODE, .needs = TRAIT(LOAD) | TRAIT(OPEN), .random = true,
 	  .help = "With `mode = open`: whether operations arrive at equal intervals (`constant`) "
 	          "or at independent random times (`poisson`)." },
-	{ "rate", SCENARIO(rate), RATE(1, 10000000), .sweepable = true, .fallback = "100/s",
-	  .factor = FACTOR_RATE, .title = "%", .needs = TRAIT(LOAD) | TRAIT(OPEN),
+	{ "rate", SCENARIO(rate), RATE(UNITS_RATE_PER_H, UNITS_RATE_MAX), .sweepable = true,
+	  .fallback = "100/s", .factor = FACTOR_RATE, .title = "%",
+	  .needs = TRAIT(LOAD) | TRAIT(OPEN) | TRAIT(NO_PROFILE),
 	  .help = "With `mode = open`: the total number of arrivals per second over all producers, "
 	          "lock processes and broadcasters." },
+	{ "rate_profile", SCENARIO(rate_profile), .type = KEY_PROFILE, .sweepable = true,
+	  .fallback = "none", .later = true, .factor = FACTOR_PROFILE, .title = "%",
+	  .heading = "profile", .default_unsaid = true, .needs = TRAIT(LOAD) | TRAIT(OPEN),
+	  .help = "With `mode = open`: an arrival rate that changes, which replaces `rate`. A step "
+	          "is `RATE for TIME`, a linear ramp `RATE to RATE over TIME`, or a group `N times "
+	          "(STEPS)`; `0/s` is a pause. The profile starts with the measured window and "
+	          "repeats until the window ends, unless its last step is only a `RATE`, which "
+	          "then holds. The warm-up uses the initial rate. Example: `100/s for 1 s then "
+	          "2000/s for 500 ms then 100/s`." },
 	{ "max_lag", SCENARIO(max_lag_ns), TIME(DMONITOR_NS_PER_MS, 86400 * DMONITOR_NS_PER_S),
 	  .sweepable = true, .fallback = "10 s", .needs = TRAIT(LOAD) | TRAIT(OPEN),
 	  .help = "With `mode = open`: an operation that would start more than this time after its "
 	          "scheduled arrival is skipped and counted in `ops_skipped`." },
+	{ "samples", SCENARIO(samples), .type = KEY_SAMPLES, .not_factor = true, .fallback = "none",
+	  .needs = TRAIT(LOAD), .random = true,
+	  .help = "Writes one row per measured operation to `samples.csv`: for `all` operations, "
+	          "or for a uniform random sample of this many operations per run. The limit is "
+	          "1,000,000 rows (about 100 MB) per run. A run with more operations gets a "
+	          "uniform sample, a warning and a count in `samples_dropped`." },
 	{ "warmup_time", SCENARIO(warmup_ns), TIME(0, 3600 * DMONITOR_NS_PER_S), .sweepable = true,
 	  .fallback = "1 s", .needs = TRAIT(LOAD) | TRAIT(TIMED) | TRAIT(WINDOW), .idle = "0",
 	  .help =

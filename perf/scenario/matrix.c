@@ -13,6 +13,7 @@
 #include "../engines/engine.h"
 #include "../base/sentence.h"
 #include "network.h"
+#include "profile.h"
 #include "server_key.h"
 #include "traits.h"
 #include "workload.h"
@@ -280,8 +281,10 @@ static void tell_work(const struct factors *factors, char text[KEYS_TEXT_BYTES])
 		used += (size_t)snprintf(
 		    text + used, KEYS_TEXT_BYTES - used, "%s=%" PRId64 " m=%" PRId64 " ",
 		    workload_names[factors->workload], factors->processes, factors->monitors);
-	if (factors->mode == MODE_OPEN)
-		sentence(rate, sizeof(rate), "%" PRId64 "/s ", factors->rate);
+	if (factors->mode == MODE_OPEN) {
+		profile_title(factors, rate);
+		strcat(rate, " ");
+	}
 	switch (workload_run_kind(factors)) {
 	case RUN_OF_ITEMS:
 		snprintf(text + used, KEYS_TEXT_BYTES - used, "items=%" PRId64 " ", factors->items);

@@ -4,9 +4,16 @@
 #include <string.h>
 
 #include "../../monitor/clock.h"
+#include "../base/units.h"
+#include "profile.h"
 #include "suite_name.h"
 
 #define SUFFIX "-quick"
+
+#define DURATION_NS DMONITOR_NS_PER_S
+
+/* A rate that is sure enough to bring an arrival within that time. */
+#define LEAST_RATE (10 * UNITS_RATE_PER_S)
 
 static const struct cap {
 	const char *key;
@@ -14,7 +21,7 @@ static const struct cap {
 } caps[] = {
 	{ "items", 100 },
 	{ "warmup", 10 },
-	{ "duration", DMONITOR_NS_PER_S },
+	{ "duration", DURATION_NS },
 	{ "warmup_time", DMONITOR_NS_PER_S / 10 },
 	{ "drain", DMONITOR_NS_PER_S },
 	{ "kills", 1 },
@@ -42,6 +49,35 @@ static void shorten(struct axis *axis, const struct key *key, int64_t most)
 	axis->value_count = kept;
 }
 
+/* Fit the load to the shorter window, before the durations are lowered: a profile keeps its shape,
+ * and a rate below 1/s is raised. */
+static void shorten_load(struct scenario *scenario, const struct key *keys)
+{
+	const struct key *rate = keys_find(KEY_OF_SCENARIO, "rate");
+	const struct key *profile = keys_find(KEY_OF_SCENARIO, "rate_profile");
+	const struct axis *durations =
+	    &scenario->axes[keys_find(KEY_OF_SCENARIO, "duration") - keys];
+	struct axis *rates = &scenario->axes[rate - keys];
+	struct axis *profiles = &scenario->axes[profile - keys];
+	int64_t longest_ns = 0;
+	for (size_t i = 0; i < durations->value_count; i++) {
+		if (durations->values[i].number > longest_ns)
+			longest_ns = durations->values[i].number;
+	}
+	if (longest_ns <= DURATION_NS)
+		return;
+	for (size_t i = 0; i < rates->value_count; i++) {
+		if (rates->values[i].number < UNITS_RATE_PER_S)
+			rates->values[i].number = LEAST_RATE;
+	}
+	for (size_t i = 0; i < profiles->value_count; i++)
+		profile_shorten(profiles->values[i].text, (double)DURATION_NS / (double)longest_ns,
+		                LEAST_RATE);
+	/* Only to remove duplicates. */
+	shorten(rates, rate, INT64_MAX);
+	shorten(profiles, profile, INT64_MAX);
+}
+
 static void mark(struct suite *suite)
 {
 	char *name = suite->settings.name;
@@ -60,6 +96,8 @@ void quick_shorten(struct suite *suite)
 	suite->settings.max_repetitions = 0;
 	suite->settings.ci_target_ppm = 0;
 	suite->settings.cooldown_ns = 0;
+	for (size_t i = 0; i < suite->scenario_count; i++)
+		shorten_load(&suite->scenarios[i], keys);
 	for (size_t i = 0; i < sizeof(caps) / sizeof(caps[0]); i++) {
 		const struct key *key = keys_find(KEY_OF_SCENARIO, caps[i].key);
 		for (size_t j = 0; j < suite->scenario_count && key != NULL; j++)

@@ -111,7 +111,7 @@ static int read_step(const struct key *key, const char *text, int64_t ncpus, str
 	snprintf(name, sizeof(name), "%s of %s", *text == '*' ? "the factor" : "the step",
 	         key->name);
 	step.name = name;
-	step.minimum = *text == '*' ? 2 : 1;
+	step.minimum = *text == '*' ? 2 : key->type == KEY_RATE ? key->minimum : 1;
 	step.maximum = INT64_MAX;
 	step.multiple = 0;
 	if (*text == '*')

@@ -75,13 +75,14 @@ bool separator_doubt(const struct key *key, const char *text, const char *commen
 	bool measure =
 	    key->type == KEY_TIME || key->type == KEY_SIZE || key->type == KEY_DISTRIBUTION;
 	bool rule = key->type == KEY_EXPECTATIONS;
+	bool rates = key->type == KEY_RATE || key->type == KEY_PROFILE;
 	if (goes_on(key, comment)) {
 		sentence(doubt, KEYS_SENTENCE_BYTES,
 		         "%s: \"%s\" is read as a comment; separate list values with commas",
 		         key->name, comment);
 		return true;
 	}
-	if ((measure || rule) && find(POINT_OF_THOUSANDS, text, number)) {
+	if ((measure || rule || rates) && find(POINT_OF_THOUSANDS, text, number)) {
 		respell(number, ".", "", plain);
 		sentence(doubt, KEYS_SENTENCE_BYTES,
 		         "%s: the dot in %s is read as a decimal point; if it is a thousands "
@@ -109,8 +110,9 @@ bool separator_advise(const struct key *key, const char *text, char advice[KEYS_
 	char whole[2 * NUMBER_BYTES];
 	char decimal[2 * NUMBER_BYTES];
 	bool rule = key->type == KEY_SKIPS || key->type == KEY_EXPECTATIONS;
-	bool count = key->type == KEY_COUNT || key->type == KEY_RATE;
-	if (!rule && !keys_is_quantity(key) && key->type != KEY_DISTRIBUTION)
+	bool count = key->type == KEY_COUNT || key->type == KEY_RATE || key->type == KEY_SAMPLES;
+	if (!rule && !keys_is_quantity(key) && key->type != KEY_DISTRIBUTION &&
+	    key->type != KEY_SAMPLES)
 		return false;
 	const char *marks = ", _";
 	bool is_whole = find(THOUSANDS("[, _]"), text, number);
@@ -118,7 +120,8 @@ bool separator_advise(const struct key *key, const char *text, char advice[KEYS_
 		marks = ".";
 		is_whole = true;
 	}
-	bool is_decimal = !count && find(BEGIN "([0-9]+,[0-9]+)" UNIT, text, number);
+	bool fractions = !count || (key->type == KEY_RATE && !is_whole);
+	bool is_decimal = fractions && find(BEGIN "([0-9]+,[0-9]+)" UNIT, text, number);
 	if (!is_whole && !is_decimal) {
 		sentence(advice, KEYS_SENTENCE_BYTES, "separate list values with commas");
 		return key->sweepable &&

@@ -62,7 +62,8 @@ int server_key_check(const struct factors *factors, char wrong[KEYS_SENTENCE_BYT
 		return 0;
 	(void)copy_list(factors->server, copy);
 	const char *first = endpoint_cut(&rest);
-	if (!(engine->traits & ENGINE_LINKS) && (server_key_link(first) != LINK_PLAIN || rest != NULL))
+	if (!(engine->traits & ENGINE_LINKS) &&
+	    (server_key_link(first) != LINK_PLAIN || rest != NULL))
 		return sentence(wrong, KEYS_SENTENCE_BYTES,
 		                "server = %s: the engine %s needs a single endpoint without a link "
 		                "prefix, such as tcp://HOST:PORT",

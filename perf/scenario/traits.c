@@ -5,6 +5,7 @@
 
 #include "../base/sentence.h"
 #include "../engines/engine.h"
+#include "profile.h"
 #include "workload.h"
 
 _Static_assert(TRAITS <= 64, "a set of traits has 64 bits");
@@ -72,6 +73,7 @@ static const struct wording {
 	[TRAIT_HOLDERS] = { "`holders`", "Set `holders`, use `hold` for a lock workload", 0 },
 	[TRAIT_OPEN] = { "`mode = open`", "Set `mode = open`", TRAIT(LOAD) },
 	[TRAIT_CLOSED] = { "`mode = closed`", "Set `mode = closed`", 0 },
+	[TRAIT_NO_PROFILE] = { "no `rate_profile`", "Set `rate_profile = none`", 0 },
 	[TRAIT_ROOMY] = { "a `capacity` of at least 2", "Raise `capacity`", 0 },
 	[TRAIT_TARGET] = { "a `ci_target`", "Set a `ci_target`", 0 },
 };
@@ -132,6 +134,7 @@ static uint64_t of_run(const struct factors *factors)
 	const bool open = kind != RUN_OF_KILLS && factors->mode == MODE_OPEN;
 	return kinds[kind] | (open ? TRAIT(OPEN) : TRAIT(CLOSED)) |
 	       when(strcmp(factors->faults, "none") != 0, TRAIT(INJECTS)) |
+	       when(!profile_applies(factors), TRAIT(NO_PROFILE)) |
 	       when(factors->holders > 0, TRAIT(HOLDERS)) |
 	       when((of_workload(factors) & TRAIT(BUFFER)) && factors->capacity > 1, TRAIT(ROOMY)) |
 	       when(factors->ci_target_ppm > 0, TRAIT(TARGET));

@@ -163,6 +163,8 @@ static void nothing_is_allocated_while_it_is_timed(void **state)
 		  0 },
 		{ "workload = lock\nprocesses = 1\nmode = open\nrate = 2000/s\narrival = poisson\n",
 		  0 },
+		{ "workload = lock\nmode = open\nrate = 2000/s\nsamples = 3\n", 0 },
+		{ "mode = open\nwarmup_time = 0\nrate_profile = 0/s to 4000/s over 5 ms\n", 0 },
 		{ "workload = ping_pong\nprocesses = 2\n", 0 },
 		{ "workload = broadcast\nprocesses = 1\n", 0 },
 		{ "workload = broadcast\nprocesses = 1\n", 1 },

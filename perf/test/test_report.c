@@ -508,15 +508,15 @@ static void operations_intervals_and_workers_have_rows(void **state)
 	static const char *const intervals[] = {
 		"golden-1", "a",     "POINT",    "warmup",   "-1030000000",
 		"100",      "enter", "service",  "0",        "",
-		"",         "",      "",         "",
+		"",         "",      "",         "",         "100",
 
 		"golden-1", "a",     "POINT",    "measured", "0",
 		"100",      "enter", "response", "20",       "5",
-		"",         "9",     "",         "",
+		"",         "9",     "",         "",         "100",
 	};
 	static const char *const workers[] = {
-		"golden-1", "a", "POINT", "0", "locker", "12", "3", "", "5", "6", "7", "8",
-		"golden-1", "a", "POINT", "1", "locker", "0",  "",  "", "",  "",  "0", "",
+		"golden-1", "a", "POINT", "0", "locker", "12", "3", "", "5", "6", "7", "8", "alpha",
+		"golden-1", "a", "POINT", "1", "locker", "0",  "",  "", "",  "",  "0", "",  "beta",
 	};
 	(void)state;
 	struct fixture fixture;
@@ -526,8 +526,8 @@ static void operations_intervals_and_workers_have_rows(void **state)
 		{ PHASE_MEASURED, 0, 100, OPERATION_ENTER, OPERATION_RESPONSE, 20, 5, -1, 9 },
 	};
 	struct worker_line lines[] = {
-		{ { ROLE_LOCKER, 0 }, 12, 3, -1, 5, 6, 7, 8 },
-		{ { ROLE_LOCKER, 1 }, 0, -1, -1, -1, -1, 0, -1 },
+		{ { ROLE_LOCKER, 0 }, 12, 3, -1, 5, 6, 7, 8, "alpha" },
+		{ { ROLE_LOCKER, 1 }, 0, -1, -1, -1, -1, 0, -1, "beta" },
 	};
 	set_up(&fixture, "[scenario a]\nworkload = lock\nduration = 1 s\nmode = open\n");
 	strcpy(fixture.matrix->points[0].id, "POINT");
@@ -547,8 +547,8 @@ static void operations_intervals_and_workers_have_rows(void **state)
 	assert_string_equal(cell(cells, 1, "longest_wait_worker"), "locker 0");
 	free_cells(cells);
 	assert_rows(&fixture, REPORT_OPERATIONS_NAME, operations, 3, 13);
-	assert_rows(&fixture, REPORT_TIMESERIES_NAME, intervals, 2, 14);
-	assert_rows(&fixture, REPORT_WORKERS_NAME, workers, 2, 12);
+	assert_rows(&fixture, REPORT_TIMESERIES_NAME, intervals, 2, 15);
+	assert_rows(&fixture, REPORT_WORKERS_NAME, workers, 2, 13);
 	tear_down(&fixture);
 }
 

@@ -11,6 +11,7 @@
 #include <cmocka.h>
 
 #include "../../monitor/clock.h"
+#include "../base/units.h"
 #include "../window/arrivals.h"
 #include "../window/tally.h"
 #include "../run/worker_line.h"
@@ -90,7 +91,7 @@ static struct arrivals stream(enum arrival arrival, int64_t rate, uint64_t share
 	static struct factors factors;
 	struct arrivals made;
 	factors.arrival = arrival;
-	factors.rate = rate;
+	factors.rate = rate * UNITS_RATE_PER_S;
 	arrivals_init(&made, &factors, sharers, number, 7, 5 * S);
 	return made;
 }

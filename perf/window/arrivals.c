@@ -1,28 +1,73 @@
 /* arrivals.c: the arithmetic of arrivals. */
 #include "arrivals.h"
 
+#include <math.h>
+
 #include "../../monitor/clock.h"
+#include "../base/units.h"
 
 __extension__ typedef unsigned __int128 wide;
+
+/* The time between two arrivals at the rate 1. */
+#define PERIOD_NS ((wide)DMONITOR_NS_PER_S * UNITS_RATE_PER_S)
+
+/* After the end of every window. */
+#define NEVER_NS (2 * DISTRIBUTION_MAX_NS)
+
+static void set_rate(struct arrivals *arrivals, uint64_t rate)
+{
+	arrivals->rate = rate;
+	if (rate > 0)
+		arrivals->gap.low_ns = (int64_t)(PERIOD_NS * arrivals->sharers / rate);
+}
 
 void arrivals_init(struct arrivals *arrivals, const struct factors *factors, uint64_t sharers,
                    uint64_t number, uint64_t seed, int64_t start_ns)
 {
 	*arrivals = (struct arrivals){
 		.arrival = (enum arrival)factors->arrival,
-		.rate = (uint64_t)factors->rate,
 		.sharers = sharers,
 		.number = number,
 		.start_ns = start_ns,
 		.last_ns = start_ns,
+		.whole_window = profile_applies(factors) || factors->rate < UNITS_RATE_PER_S,
 	};
 	arrivals->gap.kind = DISTRIBUTION_EXPONENTIAL;
-	arrivals->gap.low_ns = (int64_t)((uint64_t)DMONITOR_NS_PER_S * sharers / arrivals->rate);
+	if (profile_applies(factors))
+		profile_of(factors, &arrivals->profile);
+	set_rate(arrivals, (uint64_t)(profile_applies(factors) ? UNITS_RATE_PER_S : factors->rate));
 	distribution_seed(&arrivals->random, seed, number);
+}
+
+void arrivals_hold(struct arrivals *arrivals)
+{
+	if (arrivals->profile.count == 0)
+		return;
+	double per_s = arrivals->profile.steps[0].from_per_s;
+	set_rate(arrivals, (uint64_t)llround(per_s * (double)UNITS_RATE_PER_S));
+	arrivals->profile.count = 0;
+}
+
+/* Arrivals at one per second, whose time the profile stretches. This turns a Poisson process into
+ * one with the profile's rate. */
+static int64_t next_of_profile(struct arrivals *arrivals)
+{
+	if (arrivals->arrival == ARRIVAL_POISSON)
+		arrivals->position += (double)distribution_draw(&arrivals->gap, &arrivals->random) /
+		                      (double)DMONITOR_NS_PER_S;
+	else
+		arrivals->position =
+		    (double)(arrivals->arrived++ * arrivals->sharers + arrivals->number) + 0.5;
+	double after_ns = profile_time_ns(&arrivals->profile, arrivals->position);
+	return arrivals->start_ns + llround(fmin(after_ns, (double)NEVER_NS));
 }
 
 int64_t arrivals_next(struct arrivals *arrivals)
 {
+	if (arrivals->profile.count > 0)
+		return next_of_profile(arrivals);
+	if (arrivals->rate == 0)
+		return arrivals->start_ns + NEVER_NS;
 	if (arrivals->arrival == ARRIVAL_POISSON) {
 		/* Independent streams of random arrivals are one such stream together. */
 		arrivals->last_ns += distribution_draw(&arrivals->gap, &arrivals->random);
@@ -30,7 +75,7 @@ int64_t arrivals_next(struct arrivals *arrivals)
 	}
 	/* In the middle of its share of time, so that a window of t holds exactly rate * t. */
 	wide nth = (wide)arrivals->arrived++ * arrivals->sharers + arrivals->number;
-	wide after_ns = (2 * nth + 1) * (uint64_t)DMONITOR_NS_PER_S / (2 * arrivals->rate);
+	wide after_ns = (2 * nth + 1) * PERIOD_NS / (2 * arrivals->rate);
 	arrivals->last_ns = arrivals->start_ns + (int64_t)after_ns;
 	return arrivals->last_ns;
 }

@@ -9,22 +9,30 @@
 
 #include "../../sim/distribution.h"
 #include "../scenario/keys.h"
+#include "../scenario/profile.h"
 
+/* It has no pointers, so a copy in another process gives the same arrivals. */
 struct arrivals {
 	enum arrival arrival;
-	uint64_t rate; /* a second, of all sharers */
+	uint64_t rate; /* of all sharers, as units.h keeps it */
 	uint64_t sharers;
 	uint64_t number;  /* among the sharers, from 0 */
 	uint64_t arrived; /* so far, of this sharer */
 	int64_t start_ns;
-	int64_t last_ns; /* the latest arrival */
+	int64_t last_ns;   /* the latest arrival */
+	double position;   /* of the latest arrival: the number that the profile expects by then */
+	bool whole_window; /* the window lasts its whole duration, even after the last arrival */
 	struct distribution gap;
 	struct distribution_random random;
+	struct profile profile; /* has no steps if the rate is constant */
 };
 
 /* Begin at ${start_ns}; random arrivals are the same ones for the same ${seed}. */
 void arrivals_init(struct arrivals *arrivals, const struct factors *factors, uint64_t sharers,
                    uint64_t number, uint64_t seed, int64_t start_ns);
+
+/* After arrivals_init(): keep to the initial rate of a profile, as a warm-up does. */
+void arrivals_hold(struct arrivals *arrivals);
 
 /* When this sharer's next operation is meant to begin. Constant arrivals of all sharers together
  * are evenly apart, and their n-th is exact however large n is. */

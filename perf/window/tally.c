@@ -26,6 +26,19 @@ void tally_begin(struct tally *tally, bool open, int64_t start_ns, int64_t durat
 	tally->open = open;
 	tally->series[OPERATION_SERVICE].start_ns = start_ns;
 	tally->series[OPERATION_RESPONSE].start_ns = start_ns;
+	if (tally->samples != NULL && tally->samples->origin_ns == 0)
+		tally->samples->origin_ns = start_ns;
+}
+
+static void sample(struct tally *tally, int64_t due_ns, int64_t begin_ns, int64_t end_ns,
+                   enum sample_outcome outcome)
+{
+	samples_add(tally->samples,
+	            (struct sample){ .scheduled_ns = tally->open ? due_ns : -1,
+	                             .start_ns = begin_ns,
+	                             .end_ns = end_ns,
+	                             .operation = (uint16_t)tally->samples->operation,
+	                             .outcome = (uint16_t)outcome });
 }
 
 static void take_longest(struct tally *tally, int64_t duration_ns)
@@ -48,6 +61,8 @@ bool tally_arrive(struct tally *tally, int64_t due_ns, int64_t now_ns, bool was_
 		tally->unfinished++;
 		histogram_add(&tally->response, tally->limit_ns - due_ns);
 		take_longest(tally, tally->limit_ns - due_ns);
+		if (tally->samples != NULL)
+			sample(tally, due_ns, tally->limit_ns, tally->limit_ns, SAMPLE_NOT_STARTED);
 		return false;
 	}
 	histogram_add(&tally->lag, now_ns - due_ns);
@@ -58,7 +73,8 @@ void tally_end(struct tally *tally, int64_t due_ns, int64_t begin_ns, int64_t en
 {
 	if (due_ns >= tally->end_ns)
 		return;
-	if (end_ns > tally->limit_ns) {
+	bool unfinished = end_ns > tally->limit_ns;
+	if (unfinished) {
 		tally->unfinished++;
 		end_ns = tally->limit_ns;
 		begin_ns = begin_ns > end_ns ? end_ns : begin_ns;
@@ -75,6 +91,9 @@ void tally_end(struct tally *tally, int64_t due_ns, int64_t begin_ns, int64_t en
 	take_longest(tally, end_ns - due_ns);
 	tally->busy_ns += end_ns - begin_ns;
 	tally->last_end_ns = end_ns;
+	if (tally->samples != NULL)
+		sample(tally, due_ns, begin_ns, end_ns,
+		       unfinished ? SAMPLE_UNFINISHED : SAMPLE_COMPLETED);
 }
 
 void tally_end_second(struct tally *tally, int64_t due_ns, int64_t begin_ns, int64_t end_ns)
@@ -84,6 +103,17 @@ void tally_end_second(struct tally *tally, int64_t due_ns, int64_t begin_ns, int
 	histogram_add(&tally->second, end_ns - begin_ns);
 	tally->busy_ns += end_ns - begin_ns;
 	tally->last_end_ns = end_ns;
+	if (tally->samples != NULL)
+		samples_add(tally->samples, (struct sample){ .scheduled_ns = -1,
+		                                             .start_ns = begin_ns,
+		                                             .end_ns = end_ns,
+		                                             .operation = OPERATION_EXIT });
+}
+
+void tally_extend(struct tally *tally)
+{
+	if (tally->last_end_ns < tally->end_ns)
+		tally->last_end_ns = tally->end_ns;
 }
 
 void tally_spend(struct tally *tally, int64_t duration_ns)

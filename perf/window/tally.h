@@ -16,15 +16,17 @@
 #include "../statistics/histogram.h"
 #include "../scenario/operation.h"
 #include "../statistics/series.h"
+#include "samples.h"
 
 struct tally {
 	int64_t start_ns;
 	int64_t end_ns;   /* of the window */
 	int64_t limit_ns; /* of what may still end */
 	bool open;
-	uint64_t done;       /* operations of the window that have ended */
-	uint64_t unfinished; /* those that had not at the limit */
-	uint64_t in_time;    /* of done, those that ended in the window */
+	struct samples *samples; /* NULL: none are kept. tally_clear() does not reset them */
+	uint64_t done;           /* operations of the window that have ended */
+	uint64_t unfinished;     /* those that had not at the limit */
+	uint64_t in_time;        /* of done, those that ended in the window */
 	/* of an open window */
 	uint64_t arrived; /* operations that were meant to begin in it */
 	uint64_t late;    /* when they were to begin, the one before had not ended */
@@ -60,6 +62,9 @@ void tally_end(struct tally *tally, int64_t due_ns, int64_t begin_ns, int64_t en
 
 /* A second operation has followed it, for which the same holds. */
 void tally_end_second(struct tally *tally, int64_t due_ns, int64_t begin_ns, int64_t end_ns);
+
+/* The measured time lasts at least until the end of the window. */
+void tally_extend(struct tally *tally);
 
 /* So much time of the window went into what is no operation. */
 void tally_spend(struct tally *tally, int64_t duration_ns);

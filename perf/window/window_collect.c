@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "../statistics/statistics.h"
+#include "window_samples.h"
 
 /* What many workers' tallies come to. */
 struct sums {
@@ -200,6 +201,7 @@ void window_collect(const struct window *window, int64_t start_ns, struct run_re
 	                          window_of_items(window) ? result->duration_ns
 	                                                  : window->factors->duration_ns,
 	                          &result->items);
+	window_samples_collect(window, &result->samples);
 	if (window->gathering != NULL)
 		result->start_skew_ns = -1; /* no clock is shared */
 	if (window_of_items(window)) {

@@ -9,6 +9,7 @@
 #include "../../monitor/clock.h"
 #include "../../sim/actor.h"
 #include "../base/sentence.h"
+#include "window_samples.h"
 
 /* More operations than a worker can do in a second with a server; and more than all may do in a
  * run, which then fails: 1 GiB. Room in a log costs no memory until it is written. */
@@ -133,7 +134,7 @@ bool window_share_monitor(const struct window *window, size_t one, size_t other)
 
 unsigned char *window_item(const struct window *window, size_t index)
 {
-	return window->items + index * (size_t)window->factors->payload_bytes;
+	return window->payloads + index * (size_t)window->factors->payload_bytes;
 }
 
 static bool has_rounds(const struct window *window)
@@ -191,12 +192,13 @@ static void lay_out(struct window *window)
 	window->resting = take(window, window->monitors * sizeof(*window->resting));
 	window->intervals =
 	    take(window, workers * window->intervals_each * sizeof(*window->intervals));
+	window->samples = take(window, window_samples_bytes(window));
 	window->entries = take(window, entries * sizeof(*window->entries));
 	if (!has_rounds(window))
 		return;
 	window->rounds = take(window, sizeof(*window->rounds));
 	window->doubts = take(window, entries * sizeof(*window->doubts));
-	window->items =
+	window->payloads =
 	    take(window, window_loggers(window) * (size_t)window->factors->payload_bytes);
 }
 
@@ -217,6 +219,7 @@ int window_init(struct window *window)
 	lay_out(window);
 	deal_intervals(window);
 	deal_logs(window);
+	window_samples_deal(window);
 	int failure = item_traces_init(window);
 	if (failure != 0)
 		window_fini(window);

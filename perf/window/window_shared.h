@@ -95,7 +95,8 @@ struct window {
 	struct audit_entry *entries;
 	struct rounds *rounds; /* NULL in a run without faults, like the next two */
 	uint8_t *doubts;
-	unsigned char *items;
+	unsigned char *payloads;
+	void *samples; /* the workers' blocks; see window_samples.h */
 	size_t bytes;
 };
 

@@ -54,6 +54,11 @@ static bool arrive(struct player *player, int64_t *due_ns, int64_t *begin_ns)
 			*due_ns = arrivals_next(&player->arrivals);
 		else if (!rounds_await_arrival(player, due_ns))
 			return false;
+		if (*due_ns >= tally->end_ns && player->arrivals.whole_window &&
+		    player->window->rounds == NULL) {
+			dmonitor_clock_sleep_until(tally->end_ns);
+			tally_extend(tally);
+		}
 		if (*due_ns >= tally->end_ns)
 			return false;
 		*begin_ns = dmonitor_clock_now_ns();
@@ -109,6 +114,8 @@ void player_begin(struct player *player, int64_t start_ns, int64_t duration_ns)
 		    player->seat.number + (player->seat.role == ROLE_PRODUCER ? 0 : producers);
 		arrivals_init(&player->arrivals, factors, producers + others, number,
 		              (uint64_t)window->seed + ++player->played, start_ns);
+		if (factors->warmup_ns > 0 && player->played == 1)
+			arrivals_hold(&player->arrivals);
 	}
 }
 
@@ -287,6 +294,7 @@ static int live(struct player *player, const struct window_line *line)
 	if (factors->warmup_ns > 0 || factors->warmup > 0) {
 		failure = play(player, line, factors->warmup_ns, factors->warmup);
 		keep_warmup(own);
+		samples_reset(own->tally.samples);
 	}
 	if (failure == 0 && factors->prefill == PREFILL_HALF && (failure = fill(player, line)) != 0)
 		sentence(own->error, sizeof(own->error), "cannot prefill the buffer: %s",
@@ -328,6 +336,7 @@ int window_worker_at(const struct window *window, size_t index, const struct win
 		return failure;
 	}
 	read_times(&player);
+	samples_touch(own->tally.samples);
 	find_place(&player);
 	if (player_has_item(&player)) {
 		size_t buffers = workload_monitors(factors, player.seat.role);

@@ -1,0 +1,65 @@
+/* offered.c: see offered.h. */
+#include "offered.h"
+
+#include <math.h>
+
+#include "../base/sentence.h"
+#include "../scenario/workload.h"
+
+#define NS_PER_S 1e9
+
+static void print_rate(const struct row *row, bool peak, char *cell)
+{
+	int64_t duration_ns = row->point->factors.duration_ns;
+	struct profile profile;
+	profile_of(&row->point->factors, &profile);
+	if (profile.count == 0 || duration_ns == 0)
+		return;
+	sentence(cell, COLUMNS_CELL_BYTES, "%.9g",
+	         peak ? profile_extremes(&profile, duration_ns).high_per_s
+	              : profile_arrivals(&profile, duration_ns) * NS_PER_S / (double)duration_ns);
+}
+
+void offered_mean_cell(const struct column *column, const struct row *row, char *cell)
+{
+	(void)column;
+	print_rate(row, false, cell);
+}
+
+void offered_peak_cell(const struct column *column, const struct row *row, char *cell)
+{
+	(void)column;
+	print_rate(row, true, cell);
+}
+
+/* How many operations of this type an arrival causes on average. */
+static double share_of(const struct factors *factors, enum operation operation)
+{
+	double sharers =
+	    (double)(workload_count(factors, ROLE_PRODUCER) + workload_count(factors, ROLE_LOCKER) +
+	             workload_count(factors, ROLE_BROADCASTER));
+	enum workload_role role = operation == OPERATION_WAKE        ? ROLE_LISTENER
+	                          : operation == OPERATION_BROADCAST ? ROLE_BROADCASTER
+	                          : operation == OPERATION_PUT || operation == OPERATION_GET
+	                              ? ROLE_PRODUCER
+	                              : ROLE_LOCKER;
+	return (double)workload_count(factors, role) / sharers;
+}
+
+double offered_per_s(const struct factors *factors, const struct profile *profile,
+                     const struct window_interval *interval)
+{
+	if (profile->count == 0)
+		return NAN;
+	double share = share_of(factors, interval->operation);
+	if (interval->phase == PHASE_WARMUP)
+		return share * profile->steps[0].from_per_s;
+	int64_t end_ns = interval->start_ns + interval->length_ns;
+	if (end_ns > factors->duration_ns)
+		end_ns = factors->duration_ns;
+	if (end_ns <= interval->start_ns)
+		return 0;
+	double arrivals =
+	    profile_arrivals(profile, end_ns) - profile_arrivals(profile, interval->start_ns);
+	return share * fmax(arrivals, 0) * NS_PER_S / (double)interval->length_ns;
+}

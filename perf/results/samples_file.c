@@ -1,0 +1,185 @@
+/* samples_file.c: see samples_file.h. */
+#include "samples_file.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "../base/sentence.h"
+#include "../scenario/workload.h"
+#include "csv_write.h"
+#include "file_names.h"
+
+enum { HEADER_BYTES = 256 };
+
+/* A start can be slightly negative on another machine's clock, so -1 does not mean "unknown". */
+static void write_time(FILE *file, bool known, int64_t time_ns)
+{
+	if (known)
+		fprintf(file, ",\"%" PRId64 "\"", time_ns);
+	else
+		fputs(",\"\"", file);
+}
+
+void samples_file_write(FILE *file, const struct row *row)
+{
+	static const char *const outcomes[] = { [SAMPLE_COMPLETED] = "completed",
+		                                [SAMPLE_UNFINISHED] = "unfinished",
+		                                [SAMPLE_NOT_STARTED] = "not started" };
+	const struct run_result *result = row->result;
+	for (size_t i = 0; i < result->samples.count && !ferror(file); i++) {
+		const struct sample *sample = &result->samples.rows[i];
+		struct workload_seat seat = workload_seat(&row->point->factors, sample->worker);
+		bool started = sample->outcome != SAMPLE_NOT_STARTED;
+		bool scheduled = sample->scheduled_ns >= 0;
+		csv_write_first(file, row->run_id);
+		fprintf(file, ",\"%zu\",\"%s\",\"%s\"", seat.number, workload_role_name(seat.role),
+		        operation_name((enum operation)sample->operation));
+		write_time(file, started, sample->start_ns);
+		write_time(file, started, sample->end_ns - sample->start_ns);
+		write_time(file, scheduled, sample->scheduled_ns);
+		write_time(file, scheduled, sample->end_ns - sample->scheduled_ns);
+		fprintf(file, ",\"%s\"\n", outcomes[sample->outcome]);
+	}
+	/* A failed write empties the buffer. With this byte, the caller's flush finds the cause. */
+	if (ferror(file))
+		fputc('\n', file);
+}
+
+/* Counted from the histograms, so that no cause of a missing row goes unreported. */
+int64_t samples_file_dropped(const struct factors *factors, const struct run_result *result)
+{
+	uint64_t timed = 0;
+	for (enum operation operation = 0; operation < OPERATIONS; operation++) {
+		uint64_t service = result->latency[operation][OPERATION_SERVICE].count;
+		uint64_t response = result->latency[operation][OPERATION_RESPONSE].count;
+		timed += service > response ? service : response;
+	}
+	uint64_t wanted = timed < (uint64_t)factors->samples ? timed : (uint64_t)factors->samples;
+	return wanted > result->samples.count ? (int64_t)(wanted - result->samples.count) : 0;
+}
+
+void samples_file_requested_cell(const struct column *column, const struct row *row, char *cell)
+{
+	struct key_value value = { .number = row->point->factors.samples };
+	(void)column;
+	if (value.number > 0)
+		keys_print(keys_find(KEY_OF_SCENARIO, "samples"), &value, cell);
+}
+
+static void print_count(const struct row *row, int64_t count, char *cell)
+{
+	if (row->point->factors.samples > 0 && row->result->duration_ns >= 0)
+		sentence(cell, COLUMNS_CELL_BYTES, "%" PRId64, count);
+}
+
+void samples_file_written_cell(const struct column *column, const struct row *row, char *cell)
+{
+	(void)column;
+	print_count(row, (int64_t)row->result->samples.count, cell);
+}
+
+void samples_file_dropped_cell(const struct column *column, const struct row *row, char *cell)
+{
+	(void)column;
+	print_count(row, row->result->samples.dropped, cell);
+}
+
+bool samples_file_is(const char *path)
+{
+	char ours[HEADER_BYTES] = "";
+	char theirs[HEADER_BYTES] = "";
+	FILE *file = fmemopen(ours, sizeof(ours), "w");
+	if (file == NULL)
+		return false;
+	columns_write_header(REPORT_SAMPLES_NAME, file);
+	fclose(file);
+	file = fopen(path, "re");
+	if (file == NULL)
+		return false;
+	bool same = fgets(theirs, sizeof(theirs), file) != NULL && strcmp(ours, theirs) == 0;
+	fclose(file);
+	return same;
+}
+
+static int complain(const char *path, char *error, size_t room)
+{
+	int failure = errno != 0 ? errno : EIO;
+	sentence(error, room, "%s: %s", path, strerror(failure));
+	return failure;
+}
+
+/* One pass over a file. */
+struct pass {
+	const char *path;
+	samples_file_keep *keep; /* NULL: all runs */
+	const void *context;
+	bool header;      /* is copied too */
+	off_t kept_bytes; /* of the header and the rows that are kept */
+	bool gap;         /* a row that is kept follows one that is not */
+	bool dropped;
+};
+
+static bool is_kept(const struct pass *pass, const char *line, size_t length)
+{
+	char run_id[COLUMNS_RUN_ID_BYTES];
+	if (line[length - 1] != '\n' || strlen(line) != length)
+		return false;
+	if (pass->keep == NULL)
+		return true;
+	line += line[0] == '"';
+	sentence(run_id, sizeof(run_id), "%.*s", (int)strcspn(line, "\",\n"), line);
+	return pass->keep(run_id, pass->context);
+}
+
+/* Copy the rows that are kept to ${out}, or only count them if it is NULL. */
+static int copy_rows(FILE *out, void *context, char *error, size_t room)
+{
+	struct pass *pass = context;
+	FILE *in = fopen(pass->path, "re");
+	if (in == NULL)
+		return complain(pass->path, error, room);
+	char *line = NULL;
+	size_t line_room = 0;
+	ssize_t length;
+	for (bool first = true; (length = getline(&line, &line_room, in)) > 0; first = false) {
+		if (!first && !is_kept(pass, line, (size_t)length)) {
+			pass->dropped = true;
+			continue;
+		}
+		pass->gap |= pass->dropped;
+		pass->kept_bytes += length;
+		if (out != NULL && (!first || pass->header))
+			fputs(line, out);
+	}
+	int failure = feof(in) ? 0 : complain(pass->path, error, room);
+	free(line);
+	fclose(in);
+	return failure;
+}
+
+int samples_file_append(const char *from, const char *to, char error[CSV_EDIT_ERROR_BYTES])
+{
+	FILE *out = fopen(to, "ae");
+	if (out == NULL)
+		return complain(to, error, CSV_EDIT_ERROR_BYTES);
+	int failure = copy_rows(out, &(struct pass){ .path = from }, error, CSV_EDIT_ERROR_BYTES);
+	int close_failure = csv_write_close(out, to, error, CSV_EDIT_ERROR_BYTES);
+	return close_failure != 0 ? close_failure : failure;
+}
+
+int samples_file_keep_runs(const char *path, samples_file_keep *keep, const void *context,
+                           char error[CSV_EDIT_ERROR_BYTES])
+{
+	struct pass pass = { .path = path, .keep = keep, .context = context, .header = true };
+	int failure = copy_rows(NULL, &pass, error, CSV_EDIT_ERROR_BYTES);
+	if (failure != 0 || !pass.dropped)
+		return failure;
+	if (pass.gap)
+		return csv_write_whole(path, copy_rows, &pass, error, CSV_EDIT_ERROR_BYTES);
+	/* A crash damages only the end. Truncating needs no disk space for a copy. */
+	return truncate(path, pass.kept_bytes) == 0 ? 0
+	                                            : complain(path, error, CSV_EDIT_ERROR_BYTES);
+}

@@ -1,0 +1,31 @@
+/* sample.h: the record of one operation, and the records of a run. */
+#ifndef PERF_SAMPLE_H
+#define PERF_SAMPLE_H
+
+#include <stddef.h>
+#include <stdint.h>
+
+enum sample_outcome {
+	SAMPLE_COMPLETED,
+	SAMPLE_UNFINISHED,  /* still in progress at the end of the drain, which is its end_ns */
+	SAMPLE_NOT_STARTED, /* still waiting for its worker at that time */
+	SAMPLE_OUTCOMES
+};
+
+/* Times are relative to the common start of the measurement. */
+struct sample {
+	int64_t scheduled_ns; /* -1: it had no schedule */
+	int64_t start_ns;
+	int64_t end_ns;
+	uint32_t worker;    /* index among all workers */
+	uint16_t operation; /* enum operation */
+	uint16_t outcome;   /* enum sample_outcome */
+};
+
+struct samples_result {
+	struct sample *rows; /* by start; struct run_result owns them */
+	size_t count;
+	int64_t dropped; /* rows that were requested but are missing */
+};
+
+#endif

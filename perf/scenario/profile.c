@@ -1,0 +1,109 @@
+/* profile.c: the arithmetic of rate profiles: the integral of the rate, and its inverse. */
+#include "profile.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "../base/sentence.h"
+#include "../base/units.h"
+
+#define NS_PER_S 1e9
+
+bool profile_applies(const struct factors *factors)
+{
+	return factors->mode == MODE_OPEN && factors->rate_profile[0] != '\0' &&
+	       strcmp(factors->rate_profile, PROFILE_NONE) != 0;
+}
+
+void profile_of(const struct factors *factors, struct profile *profile)
+{
+	char canonical[KEYS_TEXT_BYTES];
+	char error[KEYS_TEXT_BYTES];
+	if (profile_applies(factors) &&
+	    profile_parse(factors->rate_profile, profile, canonical, error) == 0)
+		return;
+	double per_s = units_rate_per_s(factors->rate);
+	*profile = (struct profile){ .count = factors->mode == MODE_OPEN ? 1 : 0,
+		                     .steps = { { .from_per_s = per_s, .to_per_s = per_s } } };
+}
+
+void profile_title(const struct factors *factors, char text[KEYS_TEXT_BYTES])
+{
+	struct profile profile;
+	profile_of(factors, &profile);
+	struct profile_extremes rates = profile_extremes(&profile, factors->duration_ns);
+	if (profile_applies(factors))
+		sentence(text, KEYS_TEXT_BYTES, "%.8g/s..%.8g/s", rates.low_per_s,
+		         rates.high_per_s);
+	else
+		units_print_rate(factors->rate, text);
+}
+
+bool profile_repeats(const struct profile *profile)
+{
+	return profile->steps[profile->count - 1].length_ns > 0;
+}
+
+/* The change of the rate in one second. */
+static double slope(const struct profile_step *step)
+{
+	if (step->length_ns == 0)
+		return 0;
+	return (step->to_per_s - step->from_per_s) * NS_PER_S / (double)step->length_ns;
+}
+
+double profile_arrivals(const struct profile *profile, int64_t until_ns)
+{
+	int64_t cycles = profile_repeats(profile) ? until_ns / profile->length_ns : 0;
+	int64_t at_ns = until_ns - cycles * profile->length_ns;
+	size_t i = profile->count - 1;
+	while (i > 0 && profile->steps[i].start_ns > at_ns)
+		i--;
+	const struct profile_step *step = &profile->steps[i];
+	double s = (double)(at_ns - step->start_ns) / NS_PER_S;
+	return (double)cycles * profile->arrivals + step->before +
+	       s * (step->from_per_s + slope(step) * s / 2);
+}
+
+double profile_time_ns(const struct profile *profile, double arrivals)
+{
+	double cycles = 0;
+	if (profile_repeats(profile)) {
+		double rest = fmod(arrivals, profile->arrivals);
+		cycles = round((arrivals - rest) / profile->arrivals);
+		arrivals = rest;
+	}
+	/* The last step that does not start later. This passes over pauses. */
+	size_t low = 0;
+	for (size_t high = profile->count; high - low > 1;) {
+		size_t middle = low + (high - low) / 2;
+		if (profile->steps[middle].before <= arrivals)
+			low = middle;
+		else
+			high = middle;
+	}
+	const struct profile_step *step = &profile->steps[low];
+	double from = step->from_per_s;
+	double left = arrivals - step->before;
+	if (from == 0 && step->to_per_s == 0)
+		return INFINITY;
+	/* Solves left = from * s + slope * s^2 / 2, in the form that is stable for small slopes. */
+	double reached = sqrt(fmax(from * from + 2 * slope(step) * left, 0));
+	double s = left > 0 ? 2 * left / (from + reached) : 0;
+	return cycles * (double)profile->length_ns + (double)step->start_ns + s * NS_PER_S;
+}
+
+struct profile_extremes profile_extremes(const struct profile *profile, int64_t until_ns)
+{
+	struct profile_extremes found = { INFINITY, 0 };
+	for (size_t i = 0; i < profile->count && profile->steps[i].start_ns < until_ns; i++) {
+		const struct profile_step *step = &profile->steps[i];
+		int64_t left_ns = until_ns - step->start_ns;
+		double last = left_ns >= step->length_ns
+		                  ? step->to_per_s
+		                  : step->from_per_s + slope(step) * (double)left_ns / NS_PER_S;
+		found.low_per_s = fmin(found.low_per_s, fmin(step->from_per_s, last));
+		found.high_per_s = fmax(found.high_per_s, fmax(step->from_per_s, last));
+	}
+	return found;
+}

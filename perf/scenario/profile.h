@@ -1,0 +1,75 @@
+/*
+ * profile.h: an arrival rate that changes with time, as the key rate_profile describes it. Pure.
+ *
+ *   100/s for 2 s then 100/s to 900/s over 1 s then 3 times (0/s for 1 s then 900/s for 1 s)
+ *
+ * A profile repeats, unless its last step is a rate without a length, which then holds for ever.
+ */
+#ifndef PERF_PROFILE_H
+#define PERF_PROFILE_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "../base/factors.h"
+
+#define PROFILE_NONE "none"
+
+enum { PROFILE_STEPS_MAX = 128 }; /* after groups have been expanded */
+
+/* The rate changes linearly during a step. */
+struct profile_step {
+	int64_t start_ns;
+	int64_t length_ns; /* 0: for ever */
+	double from_per_s;
+	double to_per_s;
+	double before; /* expected arrivals in all earlier steps */
+};
+
+struct profile {
+	size_t count;      /* 0: there is no profile */
+	int64_t length_ns; /* of the steps that have a length */
+	double arrivals;   /* expected in those steps */
+	struct profile_step steps[PROFILE_STEPS_MAX];
+};
+
+/**
+ * profile_parse(text, profile, canonical, error):
+ * Read ${text}, a profile or PROFILE_NONE. ${canonical} gets its standard spelling.
+ *
+ * Errors   EINVAL  with a message in ${error}
+ */
+int profile_parse(const char *text, struct profile *profile, char canonical[KEYS_TEXT_BYTES],
+                  char error[KEYS_TEXT_BYTES]);
+
+/* Rewrite the valid profile ${text} with its lengths multiplied by ${scale}, which is at most 1,
+ * and with each rate except 0 raised to at least ${least_rate}. */
+void profile_shorten(char text[KEYS_TEXT_BYTES], double scale, int64_t least_rate);
+
+/* Whether the arrivals of a run follow its rate_profile instead of its rate. */
+bool profile_applies(const struct factors *factors);
+
+/* The load that a run offers: its profile, a single endless step for a constant rate, or no step
+ * in closed-loop mode. The functions below need at least one step. */
+void profile_of(const struct factors *factors, struct profile *profile);
+
+/* A few words for the load of an open-loop run: "500/s", or "100/s..2000/s" for a profile. */
+void profile_title(const struct factors *factors, char text[KEYS_TEXT_BYTES]);
+
+bool profile_repeats(const struct profile *profile);
+
+/* The expected number of arrivals from the start until ${until_ns}. */
+double profile_arrivals(const struct profile *profile, int64_t until_ns);
+
+/* The inverse: when the expected number reaches ${arrivals}; infinity if it never does. */
+double profile_time_ns(const struct profile *profile, double arrivals);
+
+/* The lowest and the highest rate from the start until ${until_ns}. */
+struct profile_extremes {
+	double low_per_s;
+	double high_per_s;
+};
+struct profile_extremes profile_extremes(const struct profile *profile, int64_t until_ns);
+
+#endif

@@ -1,0 +1,73 @@
+/* window_samples.c: see window_samples.h. */
+#include "window_samples.h"
+
+#include <stdlib.h>
+
+/* Of all workers together: 128 MB. It exceeds the rows of a run, because nothing tells in advance
+ * how the operations will be distributed among the workers. */
+#define ROOM_OF_ALL (UINT64_C(4) * SAMPLES_MAX)
+
+enum { CACHE_LINE_BYTES = 64 };
+
+static uint64_t least(uint64_t a, uint64_t b)
+{
+	return a < b ? a : b;
+}
+
+static uint64_t most_rows(const struct window *window)
+{
+	return least((uint64_t)window->factors->samples, SAMPLES_MAX);
+}
+
+static uint64_t room_of(const struct window *window, size_t index)
+{
+	const struct factors *factors = window->factors;
+	if (!window_of_items(window))
+		return least(most_rows(window), ROOM_OF_ALL / window->workers);
+	/* The distribution is known: each role does half of the operations, in equal shares. */
+	uint64_t peers = workload_count(factors, workload_seat(factors, index).role);
+	return least(window_share(window, factors->items, index), most_rows(window) / peers + 1);
+}
+
+static size_t bytes_of(const struct window *window, size_t index)
+{
+	size_t bytes = samples_bytes(room_of(window, index));
+	return (bytes + CACHE_LINE_BYTES - 1) / CACHE_LINE_BYTES * CACHE_LINE_BYTES;
+}
+
+size_t window_samples_bytes(const struct window *window)
+{
+	size_t bytes = 0;
+	for (size_t i = 0; i < window->workers && window->factors->samples > 0; i++)
+		bytes += bytes_of(window, i);
+	return bytes;
+}
+
+void window_samples_deal(struct window *window)
+{
+	char *next = window->samples;
+	for (size_t i = 0; i < window->workers && window->factors->samples > 0; i++) {
+		struct samples *block = (void *)next;
+		samples_init(block, room_of(window, i), (uint64_t)window->seed, i,
+		             workload_operation(workload_seat(window->factors, i).role));
+		window->own[i].tally.samples = block;
+		next += bytes_of(window, i);
+	}
+}
+
+void window_samples_collect(const struct window *window, struct samples_result *result)
+{
+	if (window->factors->samples == 0)
+		return;
+	const struct samples **blocks = calloc(window->workers, sizeof(const struct samples *));
+	free(result->rows);
+	result->rows = calloc((size_t)most_rows(window), sizeof(*result->rows));
+	result->count = 0;
+	if (blocks != NULL && result->rows != NULL) {
+		for (size_t i = 0; i < window->workers; i++)
+			blocks[i] = window->own[i].tally.samples;
+		result->count = samples_choose(blocks, window->workers, most_rows(window),
+		                               (uint64_t)window->seed, result->rows);
+	}
+	free(blocks);
+}
