@@ -146,6 +146,7 @@ struct dmonitor_loan {
 	int64_t begin_ns;
 	int64_t tenure_ns;
 	int64_t soon_ns;           /* a wanted loan is kept only while period_ns is below this */
+	bool slow;                 /* the round-trip time has raised the limits above */
 	int64_t owes_ns;           /* since when variables are owed */
 	uint64_t uses_seen;        /* when the session was looked at last; it has been so many */
 	int64_t uses_ns;           /* since then */

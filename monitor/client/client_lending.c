@@ -31,13 +31,18 @@ enum { OWED_BYTES = 4096 };
 /* After loans that were of no use, so many enters at most ask for none. */
 enum { SHYNESS_MAX = 128 };
 
+static bool reenters_soon(const struct dmonitor_loan *loan)
+{
+	return atomic_load_explicit(&loan->period_ns, memory_order_relaxed) < loan->soon_ns;
+}
+
 bool dmonitor_loan_asks(dmonitor *monitor)
 {
 	struct dmonitor_loan *loan = &monitor->loan;
 
 	if ((monitor->flags & DMONITOR_LEND) == 0)
 		return false;
-	if (loan->shy_for == 0)
+	if (loan->shy_for == 0 || (loan->slow && reenters_soon(loan)))
 		return true;
 	loan->shy_for--;
 	return false;
@@ -114,10 +119,7 @@ bool dmonitor_loan_is_young(const dmonitor *monitor, int64_t now_ns)
 
 bool dmonitor_loan_is_worth_keeping(const dmonitor *monitor, int64_t now_ns)
 {
-	const struct dmonitor_loan *loan = &monitor->loan;
-
-	return atomic_load_explicit(&loan->period_ns, memory_order_relaxed) < loan->soon_ns &&
-	       dmonitor_loan_is_young(monitor, now_ns);
+	return reenters_soon(&monitor->loan) && dmonitor_loan_is_young(monitor, now_ns);
 }
 
 bool dmonitor_loan_lasts(const dmonitor *monitor)
@@ -340,9 +342,11 @@ static void note_period(struct dmonitor_loan *loan, int64_t now_ns)
 	const int64_t mean_ns = atomic_load_explicit(&loan->period_ns, memory_order_relaxed);
 	const int64_t max_ns = 4 * loan->soon_ns;
 	const int64_t period_ns = now_ns - seen_ns < max_ns ? now_ns - seen_ns : max_ns;
+	int64_t next_ns = mean_ns + (period_ns - mean_ns) / (loan->slow ? 5 : 4);
 
-	atomic_store_explicit(&loan->period_ns, mean_ns + (period_ns - mean_ns) / 4,
-	                      memory_order_relaxed);
+	if (loan->slow && period_ns < next_ns)
+		next_ns = period_ns;
+	atomic_store_explicit(&loan->period_ns, next_ns, memory_order_relaxed);
 	atomic_store_explicit(&loan->seen_ns, now_ns, memory_order_relaxed);
 }
 

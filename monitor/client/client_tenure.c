@@ -4,6 +4,8 @@
  * A handover leaves the monitor unused for one round trip, and a client that has slept through a
  * long wait needs about 100 us to warm its caches. Limits that suit loopback would therefore end
  * every loan on a slow network after one use, so both limits grow with the round-trip time.
+ * There, a wasted loan also costs less than a missed one, so a single pause is ignored, and
+ * one quick re-entry resets the program's average pause.
  */
 #include "client.h"
 
@@ -42,14 +44,14 @@ void dmonitor_tenure_begin(dmonitor *monitor, bool wanted)
 	struct dmonitor_conversation *conversation = &monitor->session->conversation;
 	struct dmonitor_rtt *rtt = &monitor->session->rtt;
 	struct dmonitor_loan *loan = &monitor->loan;
-	const bool slow = is_slow(rtt);
 
-	loan->soon_ns = slow ? rtt->min_ns / RTT_PER_SOON : SOON_MIN_NS;
+	loan->slow = is_slow(rtt);
+	loan->soon_ns = loan->slow ? rtt->min_ns / RTT_PER_SOON : SOON_MIN_NS;
 	loan->tenure_ns = conversation->tenure_ns;
 	if (loan->tenure_ns > 0 && loan->tenure_ns < rtt->min_ns / RTT_PER_TENURE)
 		loan->tenure_ns = rtt->min_ns / RTT_PER_TENURE;
 	/* Under contention each sample includes a wait in the entry queue. A heartbeat does not. */
-	if (wanted && slow && rtt->probes < PROBES_PER_CONNECTION) {
+	if (wanted && loan->slow && rtt->probes < PROBES_PER_CONNECTION) {
 		rtt->probes++;
 		dmonitor_conversation_beat_now(conversation, loan->begin_ns);
 	}

@@ -604,6 +604,26 @@ static void the_limits_of_a_loan_grow_with_the_round_trip_time(void **state)
 	}
 }
 
+/* A turn at a contended monitor can take seconds there, so an average would adapt too slowly. */
+static void on_a_slow_network_one_quick_reentry_restores_lending(void **state)
+{
+	static dmonitor_session session = { .rtt.min_ns = 20 * DMONITOR_NS_PER_MS,
+		                            .conversation.tenure_ns = 100000 };
+	dmonitor monitor = { .session = &session, .flags = DMONITOR_LEND, .loan.shy_for = 3 };
+
+	(void)state;
+	dmonitor_tenure_begin(&monitor, false);
+	dmonitor_loan_used(&monitor, DMONITOR_NS_PER_S);
+	assert_true(dmonitor_loan_is_worth_keeping(&monitor, 0));
+	for (int64_t second = 2; second <= 5; second++)
+		dmonitor_loan_used(&monitor, second * DMONITOR_NS_PER_S);
+	assert_false(dmonitor_loan_is_worth_keeping(&monitor, 0));
+	assert_false(dmonitor_loan_asks(&monitor));
+	dmonitor_loan_used(&monitor, 5 * DMONITOR_NS_PER_S + 100000);
+	assert_true(dmonitor_loan_is_worth_keeping(&monitor, 0));
+	assert_true(dmonitor_loan_asks(&monitor));
+}
+
 static int64_t rtt_ns(dmonitor_session *session)
 {
 	pthread_mutex_lock(&session->lock);
@@ -663,6 +683,7 @@ int main(void)
 		LIVE(who_keeps_a_monitor_loses_it_with_the_session),
 		LIVE(a_child_has_none_of_its_parents_loans),
 		cmocka_unit_test(the_limits_of_a_loan_grow_with_the_round_trip_time),
+		cmocka_unit_test(on_a_slow_network_one_quick_reentry_restores_lending),
 		LIVE(a_contended_loan_measures_the_round_trip_time),
 	};
 
