@@ -22,6 +22,7 @@
 #include "../run/run_internal.h"
 #include "../scenario/network.h"
 #include "../scenario/obstacle.h"
+#include "../scenario/server_key.h"
 #include "../scenario/workload.h"
 #include "../torture/torture.h"
 #include "../window/window.h"
@@ -124,11 +125,9 @@ static int start_server(struct run *run)
 	if (failure != 0)
 		return run_fail(run, "cannot create an endpoint for %s: %s", transport,
 		                strerror(failure));
-	const bool over_zeromq = run->engine->server == NULL && factors->link == LINK_ZEROMQ;
-	const bool encrypted = run->engine->server == NULL && factors->link == LINK_CURVE;
-	if (encrypted && (failure = monitor_keys_make()) != 0)
+	if (factors->link == LINK_CURVE && (failure = monitor_keys_make()) != 0)
 		return run_fail(run, "cannot create keys: %s", strerror(failure));
-	sentence(way, sizeof(way), "%s%s", route_prefix(factors), bind);
+	sentence(way, sizeof(way), "%s%s", server_key_prefix(factors->link), bind);
 	cpu_set_t before;
 	if (cpus_stay_on(factors->server_cpu, &before) != 0)
 		return run_fail(run, "this machine has no CPU %s for the server",
@@ -143,8 +142,9 @@ static int start_server(struct run *run)
 	if (failure != 0)
 		return run_fail(run, "%s", error);
 	/* STATUS needs no prefix. The route adds it for the workers. */
-	run->endpoint =
-	    server_process_endpoint(run->server) + (over_zeromq ? strlen("zeromq+") : 0);
+	run->endpoint = server_process_endpoint(run->server);
+	if (factors->link == LINK_ZEROMQ)
+		run->endpoint = server_key_bare(run->endpoint);
 	return 0;
 }
 
@@ -164,9 +164,6 @@ static int open_route(struct run *run)
 	if (route_open(run->factors, run->endpoint, (uint64_t)run->request->seed, &run->route,
 	               error) != 0)
 		return run_fail(run, "%s", error);
-	/* An encrypted server does not answer the harness's own requests without the prefix. */
-	if (run->factors->link == LINK_CURVE)
-		run->endpoint = route_server(run->route);
 	return 0;
 }
 

@@ -10,6 +10,7 @@
 #include "../base/sentence.h"
 #include "../base/units.h"
 #include "../statistics/statistics.h"
+#include "../scenario/server_key.h"
 #include "../scenario/workload.h"
 #include "quota.h"
 
@@ -110,9 +111,9 @@ void cells_transport(const struct column *column, const struct row *row, char *c
 {
 	char transport[COLUMNS_CELL_BYTES] = "";
 	cells_key(column, row, transport);
-	static const char *const ways[] = { [LINK_ZEROMQ] = "zeromq+", [LINK_CURVE] = "curve+" };
-	const char *way = transport[0] == '\0' ? NULL : ways[row->point->factors.link];
-	sentence(cell, COLUMNS_CELL_BYTES, "%s%s", way == NULL ? "" : way, transport);
+	if (transport[0] != '\0')
+		sentence(cell, COLUMNS_CELL_BYTES, "%s%s",
+		         server_key_prefix(row->point->factors.link), transport);
 }
 
 void cells_result(const struct column *column, const struct row *row, char *cell)

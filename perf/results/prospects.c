@@ -12,6 +12,10 @@
 #include "../scenario/workload.h"
 #include "../statistics/statistics.h"
 #include "cells.h"
+#include "quota.h"
+
+/* Timing an item from its put to its get needs one clock. */
+#define ITEMS_TIMED (TRAIT(BUFFER) | TRAIT(AUDITED) | TRAIT(FORKED))
 
 /* A measurement needs the traits of every pattern that matches its column. */
 static const struct {
@@ -23,9 +27,12 @@ static const struct {
 	{ "put_*", TRAIT(BUFFER) },
 	{ "get_*", TRAIT(BUFFER) },
 	{ "items", TRAIT(BUFFER) },
-	{ "item_latency_*", TRAIT(BUFFER) },
-	{ "items_per_second", TRAIT(BUFFER) },
-	{ "backlog_*", TRAIT(BUFFER) },
+	{ "items_per_second", TRAIT(BUFFER) | TRAIT(AUDITED) },
+	{ "item_latency_*", ITEMS_TIMED },
+	{ "items_unfinished", ITEMS_TIMED },
+	{ "backlog_*", ITEMS_TIMED },
+	{ "samples*", TRAIT(SAMPLED) },
+	{ QUOTA_COLUMN, TRAIT(LOAD) },
 	{ "*_items", TRAIT(BUFFER) | TRAIT(AUDITED) },
 	{ "enter_*", TRAIT(PROCESSES) },
 	{ "exit_*_ns", TRAIT(PROCESSES) },
@@ -34,6 +41,7 @@ static const struct {
 	{ "ops_late", TRAIT(OPEN) },
 	{ "ops_skipped", TRAIT(OPEN) },
 	{ "rate_achieved_ratio", TRAIT(OPEN) },
+	{ "rate_offered_*", TRAIT(OPEN) },
 	{ "ops_unfinished", TRAIT(TIMED) },
 	{ "littles_law_ratio", TRAIT(TIMED) | TRAIT(CLOSED) },
 	{ "wakeups", TRAIT(TIMED) },
@@ -100,12 +108,10 @@ bool prospects_empty(const struct column *column, const struct point *point,
 {
 	const uint64_t traits = traits_of(&point->factors);
 	const uint64_t needs = needs_of(column);
-	char runs[KEYS_SENTENCE_BYTES];
 	if (column->key != NULL && cells_has_key(column, point))
 		return false;
 	if ((needs & ~traits) != 0) {
-		traits_describe(needs, runs);
-		sentence(why, KEYS_SENTENCE_BYTES, "it has a value only in %s", runs);
+		sentence(why, KEYS_SENTENCE_BYTES, "it requires %s", traits_name(needs & ~traits));
 		return true;
 	}
 	if ((column->print == cells_torture || column->print == cells_gone_on ||
@@ -114,7 +120,8 @@ bool prospects_empty(const struct column *column, const struct point *point,
 		sentence(why, KEYS_SENTENCE_BYTES, "the runs inject no faults");
 		return true;
 	}
-	return column->print == cells_latency && lacks_latency(column, &point->factors, why);
+	return (column->print == cells_latency || column->print == cells_item_latency) &&
+	       lacks_latency(column, &point->factors, why);
 }
 
 static void warn_of_expectation(struct warnings *warnings, const struct matrix *matrix,
@@ -141,14 +148,41 @@ static void warn_of_expectation(struct warnings *warnings, const struct matrix *
 	}
 }
 
+/* An expectation on the fairness index passes where quotas leave the index empty. */
+static bool warn_of_quota(struct warnings *warnings, const struct matrix *matrix,
+                          const struct scenario *scenario)
+{
+	size_t fixed = 0;
+	for (size_t i = 0; i < matrix->point_count; i++) {
+		const struct factors *factors = &matrix->points[i].factors;
+		fixed += matrix->points[i].scenario == scenario &&
+		         workload_run_kind(factors) != RUN_OF_KILLS &&
+		         quota_free_roles(factors, false) == 0;
+	}
+	if (fixed > 0)
+		warning_print(
+		    warnings, scenario->expectations.place,
+		    "The condition passes there, because " QUOTA_REASON ". Fairness requires a "
+		    "`duration`, `mode = closed` and several workers of one role.",
+		    "expect: " QUOTA_COLUMN " is not reported at %zu point%s of scenario %s", fixed,
+		    sentence_s(fixed), scenario->name);
+	return fixed > 0;
+}
+
 size_t prospects_warn(const struct suite *suite, const struct matrix *matrix, FILE *out)
 {
 	struct warnings warnings = { suite, out, 0 };
 	for (size_t i = 0; i < suite->scenario_count; i++) {
 		const struct scenario *scenario = &suite->scenarios[i];
-		for (size_t j = 0; j < scenario->expectations.count; j++)
-			warn_of_expectation(&warnings, matrix, scenario,
-			                    scenario->expectations.all[j].column);
+		const struct expectation *all = scenario->expectations.all;
+		for (size_t j = 0; j < scenario->expectations.count; j++) {
+			size_t first = 0; /* one warning for each column */
+			while (all[first].column != all[j].column)
+				first++;
+			if (first == j && (strcmp(all[j].column->name, QUOTA_COLUMN) != 0 ||
+			                   !warn_of_quota(&warnings, matrix, scenario)))
+				warn_of_expectation(&warnings, matrix, scenario, all[j].column);
+		}
 	}
 	return warnings.count;
 }

@@ -11,7 +11,7 @@
 bool prospects_empty(const struct column *column, const struct point *point,
                      char why[KEYS_SENTENCE_BYTES]);
 
-/* Warn about each expectation that must fail because its cell is empty. Returns their number. */
+/* Warn about each expectation whose cell is certain to be empty. Returns their number. */
 size_t prospects_warn(const struct suite *suite, const struct matrix *matrix, FILE *out);
 
 #endif

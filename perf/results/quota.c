@@ -3,8 +3,6 @@
 
 #include <string.h>
 
-#include "../base/sentence.h"
-
 unsigned quota_free_roles(const struct factors *factors, bool overloaded)
 {
 	const bool unscheduled = factors->mode == MODE_CLOSED || overloaded;
@@ -60,32 +58,5 @@ void quota_clear_stored(struct csv_table *results)
 		const size_t length = strlen(csv_read_text(results, row, column));
 		if (length > 0 && quota_free_roles_of_row(results, row) == 0)
 			results->cells[(row + 1) * results->columns + (size_t)column] += length;
-	}
-}
-
-void quota_warn(const struct suite *suite, const struct matrix *matrix, FILE *out)
-{
-	for (size_t s = 0; s < suite->scenario_count; s++) {
-		const struct scenario *scenario = &suite->scenarios[s];
-		const struct expectations *expected = &scenario->expectations;
-		size_t fixed = 0;
-		bool on_index = false;
-		for (size_t i = 0; i < expected->count; i++)
-			on_index |= strcmp(expected->all[i].column->name, QUOTA_COLUMN) == 0;
-		for (size_t i = 0; i < matrix->point_count && on_index; i++) {
-			const struct factors *factors = &matrix->points[i].factors;
-			fixed += matrix->points[i].scenario == scenario &&
-			         workload_run_kind(factors) != RUN_OF_KILLS &&
-			         quota_free_roles(factors, false) == 0;
-		}
-		if (fixed > 0)
-			fprintf(
-			    out,
-			    "%s:%zu: warning: expect: " QUOTA_COLUMN " is not reported at %zu "
-			    "point%s of scenario %s, where " QUOTA_REASON "; the condition passes "
-			    "there. To measure fairness, use a duration, mode = closed and several "
-			    "workers of one role\n",
-			    expected->place.file != NULL ? expected->place.file : suite->file,
-			    expected->place.line, fixed, sentence_s(fixed), scenario->name);
 	}
 }

@@ -5,9 +5,6 @@
 #ifndef PERF_QUOTA_H
 #define PERF_QUOTA_H
 
-#include <stdio.h>
-
-#include "../scenario/matrix.h"
 #include "../scenario/workload.h"
 #include "csv_read.h"
 
@@ -23,8 +20,5 @@ unsigned quota_free_roles_of_row(const struct csv_table *results, size_t row);
 
 /* Empty the meaningless indices that earlier versions stored in ${results}. */
 void quota_clear_stored(struct csv_table *results);
-
-/* Warn about each expectation on the index in a scenario that has points without one. */
-void quota_warn(const struct suite *suite, const struct matrix *matrix, FILE *out);
 
 #endif

@@ -2,15 +2,14 @@
 #include "route.h"
 
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "../../monitor/clock.h"
-#include "../../monitor/wire/endpoint.h"
 #include "../../sim/fault.h"
 #include "../base/sentence.h"
 #include "../scenario/network.h"
+#include "../scenario/server_key.h"
 #include "../scenario/workload.h"
 
 #define DEFAULT_RESUME_NS (50 * DMONITOR_NS_PER_MS)
@@ -21,53 +20,25 @@ enum {
 };
 
 struct route {
-	char *server;
+	char server[SERVER_KEY_LINKED_BYTES];
 	struct proxy *proxy;
 	int64_t proxy_rtt_ns; /* -1: the run has no rtt */
 	bool existing;        /* the harness has not started the server */
 };
-
-const char *route_prefix(const struct factors *factors)
-{
-	static const char *const prefixes[] = {
-		[LINK_PLAIN] = "", [LINK_ZEROMQ] = "zeromq+", [LINK_CURVE] = "curve+"
-	};
-	return prefixes[factors->link];
-}
-
-/* Add the link's prefix to each endpoint of ${list} that has none. NULL: out of memory. */
-static char *with_prefix(const struct factors *factors, const char *list)
-{
-	char *copy = strdup(list), *rest = copy, *text = NULL;
-	const char *endpoint;
-	size_t length;
-	FILE *out = copy != NULL ? open_memstream(&text, &length) : NULL;
-	while (out != NULL && list[0] != '\0' && (endpoint = endpoint_cut(&rest)) != NULL)
-		fprintf(out, "%s%s%s", endpoint == copy ? "" : ",",
-		        endpoint_over_zeromq(endpoint) == NULL ? route_prefix(factors) : "",
-		        endpoint);
-	if (out != NULL && fclose(out) != 0) {
-		free(text);
-		text = NULL;
-	}
-	free(copy);
-	return text;
-}
 
 int route_open_direct(const struct factors *factors, const char *server, struct route **route)
 {
 	struct route *made = malloc(sizeof(*made));
 	if (made == NULL)
 		return ENOMEM;
-	*made = (struct route){ .server = with_prefix(factors, server),
-		                .proxy_rtt_ns = -1,
+	*made = (struct route){ .proxy_rtt_ns = -1,
 		                .existing = strcmp(factors->server, KEYS_SPAWN) != 0 };
-	if (made->server == NULL) {
+	const int failure = server_key_with_link(server, factors->link, made->server);
+	if (failure == 0)
+		*route = made;
+	else
 		free(made);
-		return ENOMEM;
-	}
-	*route = made;
-	return 0;
+	return failure;
 }
 
 static bool has_connection_faults(const struct factors *factors)
@@ -106,7 +77,8 @@ int route_open(const struct factors *factors, const char *server, uint64_t seed,
 	struct route *made = NULL;
 	int failure = route_open_direct(factors, server, &made);
 	if (failure != 0)
-		sentence(error, KEYS_SENTENCE_BYTES, "out of memory");
+		sentence(error, KEYS_SENTENCE_BYTES, "cannot use the endpoint %s: %s", server,
+		         strerror(failure));
 	else if (server[0] != '\0' &&
 	         (network_simulated(factors) || has_connection_faults(factors)))
 		failure = start_proxy(made, factors, seed, error);
@@ -122,11 +94,6 @@ const char *route_endpoint(const struct route *route, size_t worker)
 	if (route == NULL)
 		return "";
 	return route->proxy != NULL ? proxy_endpoint(route->proxy, worker) : route->server;
-}
-
-const char *route_server(const struct route *route)
-{
-	return route->server;
 }
 
 struct proxy *route_proxy(const struct route *route)
@@ -162,7 +129,6 @@ void route_close(struct route **route)
 	if (*route == NULL)
 		return;
 	proxy_stop(&(*route)->proxy);
-	free((*route)->server);
 	free(*route);
 	*route = NULL;
 }

@@ -25,15 +25,13 @@ struct route;
 int route_open(const struct factors *factors, const char *server, uint64_t seed,
                struct route **route, char error[KEYS_SENTENCE_BYTES]);
 
-/* Create a route without a proxy, whatever ${factors} ask for. Errors: ENOMEM. */
+/* Create a route without a proxy, whatever ${factors} ask for. Errors: ENOMEM, and those of
+ * server_key_with_link(). */
 int route_open_direct(const struct factors *factors, const char *server, struct route **route);
 
 /* The endpoint of ${worker}, with the prefix of its link. Valid until route_close(). "" if
  * ${route} is NULL. */
 const char *route_endpoint(const struct route *route, size_t worker);
-
-/* The same for a client that bypasses the proxy. */
-const char *route_server(const struct route *route);
 
 /* NULL if the route has no proxy. */
 struct proxy *route_proxy(const struct route *route);
@@ -44,9 +42,6 @@ int route_report(const struct route *route, struct route_result *result,
 
 /* Stop the proxy, free *${route} and null it; it may be NULL. */
 void route_close(struct route **route);
-
-/* The prefix that selects the run's `link` in an endpoint: "", "zeromq+" or "curve+". */
-const char *route_prefix(const struct factors *factors);
 
 /* The reconnect grace period for a server that the harness starts; -1: the server's own rules. */
 int64_t route_grace_ns(const struct factors *factors);

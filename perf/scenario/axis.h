@@ -14,7 +14,7 @@ struct axis {
 	size_t value_count;
 	bool of_machine; /* on another machine they may be others */
 	bool own;        /* its scenario says it, and neither [defaults] nor one that it extends */
-	bool shortened;  /* --quick has lowered a value */
+	bool shortened;  /* --quick has changed a value */
 	struct place place;
 };
 

@@ -23,7 +23,7 @@ struct survey {
 	bool random; /* a run draws random numbers */
 };
 
-bool heed_is_complete(const struct scenario *scenario)
+static bool is_complete(const struct scenario *scenario)
 {
 	/* The keys of the oldest resolved.ini that can be read; later ones only add to them. */
 	static const char *const names[] = {
@@ -40,6 +40,12 @@ bool heed_is_complete(const struct scenario *scenario)
 			return false;
 	}
 	return true;
+}
+
+bool heed_is_asked(const struct scenario *scenario, const char *name)
+{
+	const struct place place = scenario_axis(scenario, name)->place;
+	return place.overridden || (place.line > 0 && !is_complete(scenario));
 }
 
 static bool is_random(const struct key *key, const struct key_value *value)
@@ -91,7 +97,7 @@ static void survey_run(const struct scenario *scenario, const struct factors *sa
 static void survey_scenario(const struct scenario *scenario, struct survey *survey)
 {
 	struct factors said = { 0 };
-	survey->complete = heed_is_complete(scenario);
+	survey->complete = is_complete(scenario);
 	for (size_t i = 0; i < MATRIX_COMBINATIONS_MAX && matrix_choose(scenario, i, &said); i++) {
 		if (skip_matches(&scenario->skips, &said))
 			survey->skips = true;
@@ -128,11 +134,9 @@ static void warn_of_key(struct warnings *warnings, struct survey *surveys, size_
 	}
 	if (used)
 		return;
-	char runs[KEYS_SENTENCE_BYTES];
-	char advice[2 * KEYS_SENTENCE_BYTES];
-	traits_describe(key->needs, runs);
-	sentence(advice, sizeof(advice), "It applies only to %s. %s, or remove `%s`.", runs,
-	         traits_remedy(lacking), key->name);
+	char advice[KEYS_SENTENCE_BYTES];
+	sentence(advice, sizeof(advice), "It requires %s. Change the scenario, or remove `%s`.",
+	         traits_name(lacking), key->name);
 	warning_print(warnings, place, advice,
 	              "%s is ignored: it does not apply to any run of scenario %s%s", key->name,
 	              suite->scenarios[first].name, sharing > 1 ? " or of any other" : "");
@@ -144,11 +148,9 @@ static void warn_of_keys(struct warnings *warnings, struct survey *surveys)
 	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
 	for (size_t i = 0; i < warnings->suite->scenario_count; i++) {
 		for (size_t k = 0; k < count; k++) {
-			const struct place place = warnings->suite->scenarios[i].axes[k].place;
-			const bool asked =
-			    place.overridden || (place.line > 0 && !surveys[i].complete);
 			/* heed_points() is stricter about faults. */
-			if (asked && surveys[i].keys[k].ignored && keys[k].type != KEY_FAULTS)
+			if (surveys[i].keys[k].ignored && keys[k].type != KEY_FAULTS &&
+			    heed_is_asked(&warnings->suite->scenarios[i], keys[k].name))
 				warn_of_key(warnings, surveys, i, k);
 		}
 	}
@@ -231,8 +233,8 @@ static void warn_of_seed(struct warnings *warnings, const struct survey *surveys
 			return;
 	}
 	warning_print(warnings, place,
-	              "It applies only to distributions such as `exp(1 ms)`, `arrival = poisson`, "
-	              "`faults` and other random choices. Use one of them, or remove `seed`.",
+	              "It requires a random choice, such as `exp(1 ms)`, `arrival = poisson`, "
+	              "`jitter` or `faults`. Add one, or remove `seed`.",
 	              "seed is ignored: nothing in the suite is chosen at random");
 }
 
@@ -242,11 +244,15 @@ static void warn_of_quick(struct warnings *warnings)
 	size_t count;
 	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
 	for (size_t k = 0; k < count; k++) {
-		const struct axis *axis = &warnings->suite->scenarios[0].axes[k];
-		if (axis->place.overridden && axis->shortened)
+		for (size_t i = 0; i < warnings->suite->scenario_count; i++) {
+			const struct axis *axis = &warnings->suite->scenarios[i].axes[k];
+			if (!axis->place.overridden || !axis->shortened)
+				continue;
 			warning_print(warnings, axis->place,
 			              "Remove `--quick` (or `quick = yes`) to use the given value.",
-			              "%s is ignored: a quick run lowers it", keys[k].name);
+			              "%s is ignored: a quick run replaces it", keys[k].name);
+			break;
+		}
 	}
 }
 

@@ -16,11 +16,12 @@
  */
 size_t heed_warn(const struct suite *suite, const struct matrix *matrix, FILE *out);
 
-/* Whether ${scenario} lists every key itself, as those in resolved.ini do. */
-bool heed_is_complete(const struct scenario *scenario);
+/* Whether the user chose the value of the key ${name}. resolved.ini, which lists every key, does
+ * not count. */
+bool heed_is_asked(const struct scenario *scenario, const char *name);
 
-/* Warn about each scenario with a point that cannot run, or that would pass without the faults or
- * the encryption that it asks for, even if other points get them. */
+/* Warn about each scenario with a point that cannot run, or that would not get the faults, link or
+ * load that it asks for, even if other points do. */
 void heed_points(struct warnings *warnings, const struct matrix *matrix);
 
 #endif

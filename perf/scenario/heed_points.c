@@ -1,12 +1,18 @@
 /* heed_points.c: warnings about single points, which other points of the scenario do not excuse. */
 #include "heed.h"
 
+#include <stdarg.h>
 #include <string.h>
 
 #include "../../sim/fault.h"
 #include "../base/sentence.h"
+#include "../base/units.h"
 #include "obstacle.h"
+#include "profile.h"
 #include "traits.h"
+
+/* As in monitor/client/client_tenure.c. */
+enum { RTT_PER_TENURE = 4 };
 
 struct finding {
 	const char *key;
@@ -17,42 +23,54 @@ struct finding {
 /* Returns whether ${point} needs a warning, which is then in *${finding}. */
 typedef bool check(const struct point *point, struct finding *finding);
 
+/* Fill in *${finding} with the formatted headline, and return true. */
+__attribute__((format(printf, 4, 5))) static bool found(struct finding *finding, const char *key,
+                                                        const char *advice, const char *format, ...)
+{
+	va_list arguments;
+	finding->key = key;
+	sentence(finding->advice, sizeof(finding->advice), "%s", advice);
+	va_start(arguments, format);
+	vsnprintf(finding->headline, sizeof(finding->headline), format, arguments);
+	va_end(arguments);
+	return true;
+}
+
+static bool applies(const char *name, const struct point *point)
+{
+	return traits_apply(keys_find(KEY_OF_SCENARIO, name), &point->factors);
+}
+
 /* An absent engine is no fault of the scenario; the plan and the results report it. */
 static bool cannot_run(const struct point *point, struct finding *finding)
 {
 	struct obstacle obstacle;
 	char title[MATRIX_TITLE_BYTES];
+	char advice[2 * KEYS_SENTENCE_BYTES];
 	const enum obstacle_kind kind = obstacle_find(&point->factors, &obstacle);
 	if (kind == OBSTACLE_NONE || kind == OBSTACLE_ABSENT)
 		return false;
 	matrix_title(point, title);
-	finding->key = obstacle.key;
-	sentence(finding->headline, sizeof(finding->headline), "%s: scenario %s cannot run: %s",
-	         obstacle.key, point->scenario->name, obstacle.why);
-	sentence(finding->advice, sizeof(finding->advice),
-	         "The first such point is \"%s\". Its runs will %s. Change the scenario, or omit "
-	         "the point with `skip`.",
+	sentence(advice, sizeof(advice),
+	         "The runs of \"%s\" will %s. Change the scenario, or omit the point with `skip`.",
 	         title, kind == OBSTACLE_UNSUPPORTED ? "be reported as not supported" : "fail");
-	return true;
+	return found(finding, obstacle.key, advice, "%s: a point of scenario %s cannot run: %s",
+	             obstacle.key, point->scenario->name, obstacle.why);
 }
 
 static bool injects_nothing(const struct point *point, struct finding *finding)
 {
-	const struct key *key = keys_find(KEY_OF_SCENARIO, "faults");
 	const uint64_t traits = traits_of(&point->factors);
-	char runs[KEYS_SENTENCE_BYTES];
-	if (!(traits & TRAIT(INJECTS)) || (key->needs & ~traits) == 0)
+	const uint64_t lacking = keys_find(KEY_OF_SCENARIO, "faults")->needs & ~traits;
+	char advice[KEYS_SENTENCE_BYTES];
+	if (!(traits & TRAIT(INJECTS)) || lacking == 0)
 		return false;
-	traits_describe(key->needs, runs);
-	finding->key = key->name;
-	sentence(finding->headline, sizeof(finding->headline),
-	         "faults is ignored: scenario %s has runs in which no fault is injected",
-	         point->scenario->name);
-	sentence(finding->advice, sizeof(finding->advice),
-	         "It applies only to %s. %s, or set `faults = none` for those runs.", runs,
-	         traits & TRAIT(KILLS) ? "Choose another `workload`"
-	                               : traits_remedy(key->needs & ~traits));
-	return true;
+	sentence(advice, sizeof(advice),
+	         "It requires %s. Change the scenario, or set `faults = none`.",
+	         traits_name(lacking));
+	return found(finding, "faults", advice,
+	             "faults is ignored: scenario %s has runs in which no fault is injected",
+	             point->scenario->name);
 }
 
 static bool spares_server(const struct point *point, struct finding *finding)
@@ -71,64 +89,113 @@ static bool spares_server(const struct point *point, struct finding *finding)
 			sentence(kinds + used, sizeof(kinds) - used, "%s%s", used > 0 ? "+" : "",
 			         fault_name(kind));
 	}
-	finding->key = "faults";
-	sentence(finding->headline, sizeof(finding->headline),
-	         "faults = %s is ignored: scenario %s uses an existing server", kinds,
-	         point->scenario->name);
-	sentence(finding->advice, sizeof(finding->advice),
-	         "The harness stops and kills only servers that it started. Set `server = spawn`, "
-	         "or choose other kinds of fault.");
-	return kinds[0] != '\0';
+	return kinds[0] != '\0' &&
+	       found(finding, "faults", "Set `server = spawn`, or choose other kinds of fault.",
+	             "faults = %s is ignored: scenario %s uses an existing server", kinds,
+	             point->scenario->name);
 }
 
 static bool ends_before_fault(const struct point *point, struct finding *finding)
 {
-	const struct factors *factors = &point->factors;
-	if (!traits_apply(keys_find(KEY_OF_SCENARIO, "fault_interval"), factors) ||
-	    factors->fault_interval_ns <= factors->duration_ns)
-		return false;
-	finding->key = "faults";
-	sentence(finding->headline, sizeof(finding->headline),
-	         "faults may have no effect: in scenario %s, fault_interval exceeds duration",
-	         point->scenario->name);
-	sentence(finding->advice, sizeof(finding->advice),
-	         "A run may end before its first fault. Reduce `fault_interval`, or raise "
-	         "`duration`.");
-	return true;
+	return applies("fault_interval", point) &&
+	       point->factors.fault_interval_ns > point->factors.duration_ns &&
+	       found(finding, "faults", "Reduce `fault_interval`, or raise `duration`.",
+	             "faults may have no effect: in scenario %s, fault_interval exceeds duration",
+	             point->scenario->name);
 }
 
-static bool stays_unencrypted(const struct point *point, struct finding *finding)
+/* `plain` is the default, and asks for nothing. */
+static bool changes_link(const struct point *point, struct finding *finding)
 {
-	const struct factors *factors = &point->factors;
-	if (factors->link != LINK_CURVE || (traits_of(factors) & TRAIT(SPAWNED)) ||
-	    strncmp(factors->server, "curve+", strlen("curve+")) == 0)
+	const struct key *key = keys_find(KEY_OF_SCENARIO, "link");
+	const struct axis *links = scenario_values(point->scenario, key);
+	const bool encrypted = point->factors.link == LINK_CURVE;
+	const int64_t overruled = encrypted ? LINK_ZEROMQ : LINK_CURVE;
+	if (!applies("link", point) || (traits_of(&point->factors) & TRAIT(SPAWNED)))
 		return false;
-	finding->key = "link";
-	sentence(finding->headline, sizeof(finding->headline),
-	         "link = curve is ignored: scenario %s uses an unencrypted existing server",
-	         point->scenario->name);
-	sentence(finding->advice, sizeof(finding->advice),
-	         "Set `server = spawn` or a `curve+` endpoint, or choose another `link`.");
-	return true;
+	for (size_t i = 0; i < links->value_count; i++) {
+		if (links->values[i].number == overruled)
+			return found(
+			    finding, "link",
+			    "The prefix `curve+` of `server` selects encryption. Change "
+			    "`server`, or remove `link`.",
+			    "link = %s is ignored: the server of scenario %s is %sencrypted",
+			    key->words[overruled], point->scenario->name, encrypted ? "" : "not ");
+	}
+	return false;
 }
 
-/* resolved.ini prints the default, `none`, so only --set or a shorter scenario asks for it. */
 static bool gains_journal(const struct point *point, struct finding *finding)
 {
 	const struct axis *axis = scenario_axis(point->scenario, "journal");
-	const bool asked =
-	    axis->place.overridden || (axis->place.line > 0 && !heed_is_complete(point->scenario));
-	if (!asked || axis->value_count != 1 || axis->values[0].number == point->factors.journal ||
-	    point->factors.journal == JOURNAL_NONE)
+	return point->factors.journal != JOURNAL_NONE && axis->value_count == 1 &&
+	       axis->values[0].number == JOURNAL_NONE &&
+	       heed_is_asked(point->scenario, "journal") &&
+	       found(
+	           finding, "journal",
+	           "`faults = server` selects `journal = process`. Set that, or remove `journal`.",
+	           "journal = none is ignored: scenario %s restarts its server",
+	           point->scenario->name);
+}
+
+static bool raises_tenure(const struct point *point, struct finding *finding)
+{
+	const struct factors *factors = &point->factors;
+	char rtt[UNITS_TEXT_BYTES];
+	if (!applies("tenure", point) || factors->tenure_ns == 0 ||
+	    factors->tenure_ns >= factors->rtt_ns / RTT_PER_TENURE ||
+	    !heed_is_asked(point->scenario, "tenure"))
 		return false;
-	finding->key = "journal";
-	sentence(finding->headline, sizeof(finding->headline),
-	         "journal = none is ignored: scenario %s restarts its server",
-	         point->scenario->name);
-	sentence(finding->advice, sizeof(finding->advice),
-	         "`faults = server` needs a journal, so the runs use `journal = process`. Set that "
-	         "value, or remove `journal`.");
-	return true;
+	units_print_set_time((double)factors->rtt_ns, rtt);
+	return found(finding, "tenure",
+	             "The library raises a tenure above 0 to a quarter of the round-trip time. "
+	             "Raise `tenure`, or remove it.",
+	             "tenure is ignored: in scenario %s, it is below a quarter of rtt = %s",
+	             point->scenario->name, rtt);
+}
+
+static bool cuts_profile(const struct point *point, struct finding *finding)
+{
+	struct profile profile;
+	char length[UNITS_TEXT_BYTES];
+	char duration[UNITS_TEXT_BYTES];
+	profile_of(&point->factors, &profile);
+	if (profile.count == 0 || profile.length_ns <= point->factors.duration_ns)
+		return false;
+	units_print_set_time((double)profile.length_ns, length);
+	units_print_set_time((double)point->factors.duration_ns, duration);
+	return found(finding, "rate_profile",
+	             "The rest of the profile is ignored. Shorten it, or raise `duration`.",
+	             "rate_profile lasts %s, but duration is %s in scenario %s", length, duration,
+	             point->scenario->name);
+}
+
+/* Usually the result of separating steps by commas. */
+static bool has_constant_profile(const struct point *point, struct finding *finding)
+{
+	struct profile profile;
+	profile_of(&point->factors, &profile);
+	return profile.count == 1 && profile_repeats(&profile) &&
+	       profile.steps[0].from_per_s == profile.steps[0].to_per_s &&
+	       found(finding, "rate_profile",
+	             "Join steps with `then`; a comma starts another profile.",
+	             "rate_profile = %s is a constant rate in scenario %s",
+	             point->factors.rate_profile, point->scenario->name);
+}
+
+static bool has_no_arrival(const struct point *point, struct finding *finding)
+{
+	struct profile profile;
+	profile_of(&point->factors, &profile);
+	if (profile.count == 0)
+		return false;
+	const double arrivals = profile_arrivals(&profile, point->factors.duration_ns);
+	const char *key = profile_applies(&point->factors) ? "rate_profile" : "rate";
+	return arrivals < 0.999 &&
+	       found(finding, key,
+	             "A run without an operation fails. Raise the rate or `duration`.",
+	             "%s gives only %.2g arrivals per run in scenario %s", key, arrivals,
+	             point->scenario->name);
 }
 
 /* One warning for each key that ${find} blames in the ${count} points of one scenario. */
@@ -154,8 +221,10 @@ static void warn_of_scenario(struct warnings *warnings, const struct point *poin
 
 void heed_points(struct warnings *warnings, const struct matrix *matrix)
 {
-	static check *const checks[] = { injects_nothing,   spares_server, ends_before_fault,
-		                         stays_unencrypted, gains_journal, cannot_run };
+	static check *const checks[] = { injects_nothing, spares_server,        ends_before_fault,
+		                         changes_link,    gains_journal,        raises_tenure,
+		                         cuts_profile,    has_constant_profile, has_no_arrival,
+		                         cannot_run };
 	for (size_t first = 0, end = 0; first < matrix->point_count; first = end) {
 		while (end < matrix->point_count &&
 		       matrix->points[end].scenario == matrix->points[first].scenario)

@@ -176,7 +176,9 @@ static int read_text(const struct key *key, const char *text, struct key_value *
 		return sentence(wrong, KEYS_SENTENCE_BYTES,
 		                "%s is \"%s\"; it must be spawn, tcp://HOST:PORT or ipc://PATH",
 		                key->name, text);
+	/* Released files may have any text after tcp:// or ipc://; obstacle.c checks that. */
 	if (key->type == KEY_SERVER && strcmp(text, KEYS_SPAWN) != 0 &&
+	    strncmp(text, "tcp://", 6) != 0 && strncmp(text, "ipc://", 6) != 0 &&
 	    server_key_fault(text) != NULL)
 		return sentence(wrong, KEYS_SENTENCE_BYTES, "%s is \"%s\": %s", key->name, text,
 		                server_key_fault(text));

@@ -108,14 +108,14 @@ static const struct key scenario_keys[] = {
 	  .factor = FACTOR_TRANSPORT,
 	  .needs = TRAIT(SERVER) | TRAIT(SPAWNED) | TRAIT(IPC) | TRAIT(UNENCRYPTED),
 	  .kept_without = TRAIT(SERVER) | TRAIT(SPAWNED), .idle = "tcp",
-	  .help = "How workers connect to a server that the harness starts on this machine: by TCP "
-	          "(`tcp`) or by a Unix domain socket (`ipc`)." },
+	  .help = "How workers connect to the server: by TCP (`tcp`) or by a Unix domain socket "
+	          "(`ipc`)." },
 	{ "link", SCENARIO(link), WORD(links), .sweepable = true, .fallback = "plain",
 	  .later = true, .factor = FACTOR_TRANSPORT, .default_unsaid = true,
 	  .needs = TRAIT(DMONITOR), .idle = "plain",
-	  .help = "Connection type of the dmonitor engines: plain sockets (`plain`), libzmq "
-	          "sockets (`zeromq`), or libzmq sockets with CURVE encryption (`curve`, which "
-	          "always uses TCP)." },
+	  .help = "Connection type: plain sockets (`plain`), libzmq sockets (`zeromq`), or libzmq "
+	          "sockets with CURVE encryption (`curve`, which always uses TCP). An existing "
+	          "server is encrypted only if `server` has the prefix `curve+`." },
 	{ "rtt", SCENARIO(rtt_ns), TIME(0, DMONITOR_NS_PER_S), .or_none = true, .sweepable = true,
 	  .fallback = "none", .later = true, .factor = FACTOR_RTT, .title = "rtt %",
 	  .needs = TRAIT(SERVER),
@@ -138,8 +138,9 @@ static const struct key scenario_keys[] = {
 	  .sweepable = true, .fallback = "100 us", .later = true, .factor = FACTOR_TENURE,
 	  .title = "tenure %", .heading = "tenure",
 	  .needs = TRAIT(LENDS) | TRAIT(SPAWNED) | TRAIT(LENT), .kept_without = TRAIT(SPAWNED),
-	  .help = "With `lend = yes`: how long a worker may continue to use a lent monitor while "
-	          "other workers are waiting for it." },
+	  .help = "How long a worker may continue to use a lent monitor while other workers are "
+	          "waiting for it. The library raises a value above 0 to at least a quarter of the "
+	          "round-trip time." },
 	{ "storage", SCENARIO(storage), WORD(storages), .sweepable = true,
 	  .fallback = "shared_memory", .factor = FACTOR_STORAGE,
 	  .needs = TRAIT(BUFFER) | TRAIT(STORES),
@@ -156,23 +157,20 @@ static const struct key scenario_keys[] = {
 	  .fallback = "default", .factor = FACTOR_DURABILITY, .default_unsaid = true,
 	  .needs = TRAIT(DURABLE) | TRAIT(SETS_DURABILITY), .kept_without = TRAIT(SETS_DURABILITY),
 	  .idle = "default",
-	  .help =
-	      "Persistence settings of other systems' servers. `default` uses each system's "
-	      "default settings. `relaxed` keeps all data in memory and syncs nothing to disk." },
+	  .help = "Persistence settings of the server. `default` uses each system's default "
+	          "settings. `relaxed` keeps all data in memory and syncs nothing to disk." },
 	{ "journal", SCENARIO(journal), WORD(journals), .sweepable = true, .fallback = "none",
 	  .later = true, .factor = FACTOR_DURABILITY, .title = "journal=%", .default_unsaid = true,
 	  .needs = TRAIT(DMONITOR) | TRAIT(SPAWNED),
-	  .help =
-	      "Persistence of the dmonitor server that the harness starts. `none`: state is kept "
-	      "in memory only. `process`: state survives a server crash; `faults = server` selects "
-	      "this mode in place of `none`. `full`: state also survives a power failure. `etcd`: "
-	      "state is stored in an etcd that is started for the run." },
+	  .help = "Persistence of the server. `none`: state is kept in memory only. `process`: "
+	          "state survives a server crash; `faults = server` selects this mode in place of "
+	          "`none`. `full`: state also survives a power failure. `etcd`: state is stored in "
+	          "an etcd that is started for the run." },
 	{ "poll_interval", SCENARIO(poll_interval_ns),
 	  TIME(DMONITOR_NS_PER_MS, 60 * DMONITOR_NS_PER_S), .multiple = DMONITOR_NS_PER_MS,
 	  .sweepable = true, .fallback = "100 ms", .factor = FACTOR_POLL, .title = "every %",
 	  .heading = "poll", .needs = TRAIT(POLLS) | TRAIT(POLLS_HERE),
-	  .kept_without = TRAIT(POLLS_HERE),
-	  .help = "Time between two requests of an engine that polls." },
+	  .kept_without = TRAIT(POLLS_HERE), .help = "Time between two polling requests." },
 	{ "produce_time", SCENARIO(produce_time), .type = KEY_DISTRIBUTION, .sweepable = true,
 	  .fallback = "0", .needs = TRAIT(BUFFER) | TRAIT(CLOSED), .kept_in = TRAIT(KILLS),
 	  .help = "Time that a producer spends on simulated work before each put." },
@@ -215,26 +213,25 @@ static const struct key scenario_keys[] = {
 	  .not_factor = true, .fallback = "5 min", UNSETTLED(TRAIT(LOAD) | TRAIT(NO_FAULT_RUN)),
 	  .help = "A run fails if it takes longer than this, including start-up and warm-up. For a "
 	          "run with a measured window, the limit is extended by `warmup_time`, `duration` "
-	          "and `drain`. A run with faults applies its own time limits instead." },
+	          "and `drain`." },
 	{ "server_cpu", SCENARIO(server_cpu), .type = KEY_CPUS, .fallback = KEYS_ANY_CPU,
 	  .needs = TRAIT(SERVER) | TRAIT(SPAWNED), .idle = KEYS_ANY_CPU,
-	  .help = "CPUs on which a server that the harness starts may run." },
+	  .help = "CPUs on which the server may run." },
 	{ "worker_cpus", SCENARIO(worker_cpus), .type = KEY_CPUS, .fallback = KEYS_ANY_CPU,
 	  UNSETTLED(TRAIT(LOAD)), .idle = KEYS_ANY_CPU,
 	  .help = "CPUs on which the workers may run. All workers share the same set." },
 	{ "duration", SCENARIO(duration_ns), TIME(0, 86400 * DMONITOR_NS_PER_S), .sweepable = true,
 	  .fallback = "0", .needs = TRAIT(LOAD),
-	  .help = "How long the workers run; 0 means until all items have been consumed. A run "
-	          "with a duration ignores `items`, `warmup` and `prefill`. If `faults`, `holders` "
-	          "or `record` is also set, the run is a run with faults, which supports only the "
-	          "workload `producer_consumer`. Otherwise, the run has a measured window of this "
-	          "length, preceded by `warmup_time` and followed by `drain`." },
+	  .help = "How long the workers run; 0 means until all items have been consumed. If "
+	          "`faults`, `holders` or `record` is also set, the run is a run with faults, "
+	          "which supports the workloads `producer_consumer`, `lock` and `mixed`. "
+	          "Otherwise, the run has a measured window of this length, preceded by "
+	          "`warmup_time` and followed by `drain`." },
 	{ "faults", SCENARIO(faults), .type = KEY_FAULTS, .sweepable = true, .fallback = "none",
 	  .factor = FACTOR_FAULTS, .label = "%", UNSETTLED(TRAIT(LOAD) | TRAIT(TIMED)),
 	  .random = true,
-	  .help =
-	      "Kinds of fault to inject during a run with a `duration`. Each fault hits a randomly "
-	      "chosen worker, or the server. `performance_test help faults` lists the kinds." },
+	  .help = "Kinds of fault to inject. Each fault hits a randomly chosen worker, or the "
+	          "server. `performance_test help faults` lists the kinds." },
 	{ "fault_interval", SCENARIO(fault_interval_ns),
 	  TIME(DMONITOR_NS_PER_MS, 3600 * DMONITOR_NS_PER_S), .sweepable = true,
 	  .fallback = "100 ms", UNSETTLED(TRAIT(LOAD) | TRAIT(TIMED) | TRAIT(INJECTS)),
@@ -251,26 +248,26 @@ static const struct key scenario_keys[] = {
 	  .multiple = DMONITOR_NS_PER_MS, .sweepable = true, .fallback = "50 ms",
 	  UNSETTLED(TRAIT(DMONITOR) | TRAIT(SPAWNED)),
 	  .help =
-	      "Reconnect grace period of a server that the harness starts: the time that a "
+	      "Reconnect grace period of the server: the time that a "
 	      "disconnected worker has to reconnect before its session is closed. In a run "
 	      "without faults, holders or a record, the value 50 ms selects the server's "
 	      "default release rules instead. In a run with faults and an `rtt`, the value 50 ms "
 	      "is extended by five round trips." },
 	{ "record", SCENARIO(record), WORD(records), .sweepable = true, .fallback = "no",
 	  UNSETTLED(TRAIT(DMONITOR) | TRAIT(SPAWNED)), .idle = "no",
-	  .help = "`yes` makes the server that the harness starts record every event, and "
+	  .help = "`yes` makes the server record every event, and "
 	          "the workers on this machine record their calls. The run fails if "
 	          "`monitor_check` finds a rule violation in the records. Recording needs about 3 "
 	          "kB of disk space per operation." },
 	{ "holders", SCENARIO(holders), COUNT(0, 1024), .sweepable = true, .fallback = "0",
 	  UNSETTLED(TRAIT(LOAD) | TRAIT(TIMED)),
-	  .help = "Number of additional processes in a run with a `duration`. Each one repeatedly "
-	          "holds the monitor for `hold_time`, signals the buffer's conditions to cause "
-	          "spurious wakeups, exits, and pauses for `hold_time`." },
+	  .help = "Number of additional processes. Each one repeatedly holds the monitor for "
+	          "`hold_time`, signals the buffer's conditions to cause spurious wakeups, exits, "
+	          "and pauses for `hold_time`." },
 	{ "hold_time", SCENARIO(hold_time), .type = KEY_DISTRIBUTION, .sweepable = true,
 	  .fallback = "1 ms", UNSETTLED(TRAIT(LOAD) | TRAIT(TIMED) | TRAIT(HOLDERS)),
 	  .help = "How long each of the `holders` holds the monitor, and how long it pauses "
-	          "afterwards." },
+	          "afterwards. The processes of a lock workload use `hold` instead." },
 	{ "workload", SCENARIO(workload), WORD(workload_names), .sweepable = true,
 	  .fallback = "producer_consumer", .factor = FACTOR_WORKLOAD,
 	  .help = "What the workers do. `producer_consumer`: pass items through a bounded buffer. "
@@ -289,44 +286,40 @@ static const struct key scenario_keys[] = {
 	{ "monitors", SCENARIO(monitors), COUNT(1, 65536), .sweepable = true, .fallback = "1",
 	  .factor = FACTOR_MONITORS, .label = "% monitors", .needs = TRAIT(LOAD) | TRAIT(TIMED),
 	  .kept_without = TRAIT(TIMED), .refused_without = TRAIT(TIMED), .idle = "1",
-	  .help =
-	      "Number of monitors; more than one requires a measured window (see `duration`). The "
-	      "processes are distributed among the monitors. If the workload `lock` has more "
-	      "monitors than processes, each process cycles through its own share of them." },
+	  .help = "Number of monitors. The processes are distributed among the monitors. If the "
+	          "workload `lock` has more monitors than processes, each process cycles through "
+	          "its own share of them." },
 	{ "hold", SCENARIO(hold), .type = KEY_DISTRIBUTION, .sweepable = true, .fallback = "0",
 	  .factor = FACTOR_HOLD, .label = "hold %", .needs = TRAIT(HOLDS),
-	  .help = "In the workloads `lock` and `mixed`: how long a process holds the monitor each "
-	          "time it enters. In `ping_pong`: how long a process holds the monitor before it "
-	          "wakes its partner." },
+	  .help = "How long a process holds the monitor each time it enters or, in `ping_pong`, "
+	          "before it wakes its partner." },
 	{ "think", SCENARIO(think), .type = KEY_DISTRIBUTION, .sweepable = true, .fallback = "0",
 	  .factor = FACTOR_THINK, .label = "think %", .needs = TRAIT(THINKS) | TRAIT(CLOSED),
-	  .help = "In the workloads `lock`, `mixed` and `broadcast` with `mode = closed`: how long "
-	          "a process pauses before each enter. Producers and consumers use `produce_time` "
-	          "and `consume_time` instead." },
+	  .help = "How long a process pauses before each enter. Producers and consumers use "
+	          "`produce_time` and `consume_time` instead." },
 	{ "kills", SCENARIO(kills), COUNT(1, 1000), .sweepable = true, .fallback = "3",
 	  .needs = TRAIT(KILLS),
-	  .help = "In the workloads `killed_holder`, `killed_waiter` and `stopped_holder`: the "
-	          "number of processes that a run kills or stops, one after another." },
+	  .help = "Number of processes that a run kills or stops, one after another." },
 	{ "mode", SCENARIO(mode), WORD(modes), .sweepable = true, .fallback = "closed",
 	  .factor = FACTOR_MODE, .needs = TRAIT(LOAD) | TRAIT(TIMED),
 	  .refused_without = TRAIT(TIMED), .idle = "closed",
 	  .help = "`closed` (closed loop): each worker starts its next operation when its previous "
 	          "operation completes. `open` (open loop): operations arrive at `rate`, whether "
 	          "or not earlier operations have completed, and response times are measured from "
-	          "the scheduled arrival. `open` requires a `duration`." },
+	          "the scheduled arrival." },
 	{ "arrival", SCENARIO(arrival), WORD(arrivals), .sweepable = true, .fallback = "constant",
 	  .factor = FACTOR_MODE, .needs = TRAIT(LOAD) | TRAIT(OPEN), .random = true,
-	  .help = "With `mode = open`: whether operations arrive at equal intervals (`constant`) "
-	          "or at independent random times (`poisson`)." },
+	  .help = "Whether operations arrive at equal intervals (`constant`) or at independent "
+	          "random times (`poisson`)." },
 	{ "rate", SCENARIO(rate), RATE(UNITS_RATE_PER_H, UNITS_RATE_MAX), .sweepable = true,
 	  .fallback = "100/s", .factor = FACTOR_RATE, .title = "%",
 	  .needs = TRAIT(LOAD) | TRAIT(OPEN) | TRAIT(NO_PROFILE),
-	  .help = "With `mode = open`: the total number of arrivals per second over all producers, "
-	          "lock processes and broadcasters." },
+	  .help = "Total number of arrivals per second over all producers, lock processes and "
+	          "broadcasters." },
 	{ "rate_profile", SCENARIO(rate_profile), .type = KEY_PROFILE, .sweepable = true,
 	  .fallback = "none", .later = true, .factor = FACTOR_PROFILE, .title = "%",
 	  .heading = "profile", .default_unsaid = true, .needs = TRAIT(LOAD) | TRAIT(OPEN),
-	  .help = "With `mode = open`: an arrival rate that changes, which replaces `rate`. A step "
+	  .help = "An arrival rate that changes, which replaces `rate`. A step "
 	          "is `RATE for TIME`, a linear ramp `RATE to RATE over TIME`, or a group `N times "
 	          "(STEPS)`; `0/s` is a pause. The profile starts with the measured window and "
 	          "repeats until the window ends, unless its last step is only a `RATE`, which "
@@ -334,8 +327,8 @@ static const struct key scenario_keys[] = {
 	          "2000/s for 500 ms then 100/s`." },
 	{ "max_lag", SCENARIO(max_lag_ns), TIME(DMONITOR_NS_PER_MS, 86400 * DMONITOR_NS_PER_S),
 	  .sweepable = true, .fallback = "10 s", .needs = TRAIT(LOAD) | TRAIT(OPEN),
-	  .help = "With `mode = open`: an operation that would start more than this time after its "
-	          "scheduled arrival is skipped and counted in `ops_skipped`." },
+	  .help = "An operation that would start more than this time after its scheduled arrival "
+	          "is skipped and counted in `ops_skipped`." },
 	{ "samples", SCENARIO(samples), .type = KEY_SAMPLES, .not_factor = true, .fallback = "none",
 	  .needs = TRAIT(LOAD), .random = true,
 	  .help = "Writes one row per measured operation to `samples.csv`: for `all` operations, "

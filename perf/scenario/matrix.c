@@ -12,7 +12,6 @@
 #include "../base/digest.h"
 #include "../engines/engine.h"
 #include "../base/sentence.h"
-#include "network.h"
 #include "profile.h"
 #include "server_key.h"
 #include "traits.h"
@@ -130,10 +129,9 @@ static int check_workers(const struct point *point, char wrong[KEYS_SENTENCE_BYT
 	const char *reason = NULL;
 	if (factors->workers != WORKERS_JOINED)
 		return 0;
-	const enum run_kind kind = workload_run_kind(factors);
-	if (kind == RUN_WITH_FAULTS || kind == RUN_OF_KILLS)
-		reason = "faults, holders, record and the crash recovery workloads need processes "
-		         "on this machine; set workers = forked";
+	if (workload_run_kind(factors) == RUN_WITH_FAULTS)
+		reason = "faults, holders and record need processes on this machine; set workers = "
+		         "forked";
 	else if (factors->workload == WORKLOAD_PING_PONG || factors->workload == WORKLOAD_BROADCAST)
 		reason = "ping_pong and broadcast time a wakeup from one worker to another, which "
 		         "needs a shared clock; set workers = forked";
@@ -205,14 +203,11 @@ static int add_points(const struct suite *suite, const struct scenario *scenario
 			matrix->skipped++;
 			continue;
 		}
-		const char *blamed = check_workers(&point, wrong) != 0              ? "workers"
-		                     : server_key_check(&point.factors, wrong) != 0 ? "server"
-		                     : check_storage(&point, wrong) != 0            ? "storage"
-		                     : check_lend(&point, wrong) != 0               ? "lend"
+		const char *blamed = check_workers(&point, wrong) != 0       ? "workers"
+		                     : check_storage(&point, wrong) != 0     ? "storage"
+		                     : check_lend(&point, wrong) != 0        ? "lend"
 		                     : check_repetitions(&point, wrong) != 0 ? "max_repetitions"
 		                                                             : NULL;
-		if (blamed == NULL && network_check(&point.factors, wrong) != 0)
-			blamed = "rtt";
 		if (blamed == NULL && workload_check(&point.factors, &blamed, wrong) == 0)
 			blamed = NULL;
 		if (blamed != NULL) {
@@ -224,6 +219,9 @@ static int add_points(const struct suite *suite, const struct scenario *scenario
 		}
 		matrix_settle(&point.factors);
 		identify(&point);
+		/* Released point_ids include a `link = curve` that an existing server ignores. */
+		point.factors.link =
+		    server_key_link_in_effect(point.factors.server, point.factors.link);
 		if (has_point(matrix, &point))
 			continue;
 		if (matrix->point_count == MATRIX_POINTS_MAX) {

@@ -69,33 +69,31 @@ double network_estimate_ns(const struct factors *factors)
 	return (double)proxy_probe_ns(&delay) + trips * (double)delay.rtt_ns;
 }
 
-static int check_dmonitor(const struct factors *factors, char wrong[KEYS_SENTENCE_BYTES])
+const char *network_obstacle(const struct factors *factors, char why[KEYS_SENTENCE_BYTES])
 {
 	const int limit_ms = factors->link == LINK_CURVE ? CURVE_RTT_MAX_MS : RTT_MAX_MS;
 	const int64_t lease_ns = network_trips_ns(factors, LEASE_TRIPS);
-	if (network_trips_ns(factors, 1) > limit_ms * DMONITOR_NS_PER_MS)
-		return sentence(wrong, KEYS_SENTENCE_BYTES,
-		                "rtt plus jitter must not exceed %d ms for this engine and link, "
-		                "because dmonitor's handshake would time out",
-		                limit_ms);
-	if (factors->engine == ENGINE_MONITOR && factors->lease_ns < lease_ns)
-		return sentence(wrong, KEYS_SENTENCE_BYTES,
-		                "lease = %lld ms is too short for this rtt, because sessions would "
-		                "expire between heartbeats; raise lease to at least %.0f ms",
-		                (long long)(factors->lease_ns / DMONITOR_NS_PER_MS),
-		                ceil((double)lease_ns / 1e6));
-	return 0;
-}
-
-int network_check(const struct factors *factors, char wrong[KEYS_SENTENCE_BYTES])
-{
-	if (network_simulated(factors) && factors->workers == WORKERS_JOINED)
-		return sentence(
-		    wrong, KEYS_SENTENCE_BYTES,
-		    "rtt cannot be used with workers = joined: remote workers use their "
-		    "real network and cannot reach the proxy on this machine's loopback "
-		    "interface; set rtt = none or workers = forked");
-	if (factors->engine == ENGINE_MONITOR || factors->engine == ENGINE_MONITOR_POLL)
-		return check_dmonitor(factors, wrong);
-	return 0;
+	if (network_simulated(factors) && factors->workers == WORKERS_JOINED) {
+		sentence(
+		    why, KEYS_SENTENCE_BYTES,
+		    "rtt cannot be used with workers = joined, because remote workers use their "
+		    "real network; set rtt = none or workers = forked");
+		return "rtt";
+	}
+	if ((engine_of(factors->engine)->traits & ENGINE_LINKS) &&
+	    network_trips_ns(factors, 1) > limit_ms * DMONITOR_NS_PER_MS) {
+		sentence(why, KEYS_SENTENCE_BYTES,
+		         "rtt plus jitter must not exceed %d ms for this engine and link, because "
+		         "dmonitor's handshake would time out",
+		         limit_ms);
+		return "rtt";
+	}
+	if (factors->engine == ENGINE_MONITOR && factors->lease_ns < lease_ns) {
+		sentence(why, KEYS_SENTENCE_BYTES,
+		         "sessions would expire between heartbeats at this rtt; raise lease to at "
+		         "least %.0f ms",
+		         ceil((double)lease_ns / 1e6));
+		return "lease";
+	}
+	return NULL;
 }

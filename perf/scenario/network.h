@@ -19,7 +19,7 @@ int64_t network_trips_ns(const struct factors *factors, int64_t trips);
 /* About how much longer the run takes than without an `rtt`. */
 double network_estimate_ns(const struct factors *factors);
 
-/* Whether the run can have its `rtt`: 0, or EINVAL with the reason in ${wrong}. */
-int network_check(const struct factors *factors, char wrong[KEYS_SENTENCE_BYTES]);
+/* NULL if the run can have its `rtt`; otherwise the key to change, with the reason in ${why}. */
+const char *network_obstacle(const struct factors *factors, char why[KEYS_SENTENCE_BYTES]);
 
 #endif

@@ -9,6 +9,8 @@
 #include "../base/cpus.h"
 #include "../base/sentence.h"
 #include "../engines/engine.h"
+#include "network.h"
+#include "server_key.h"
 #include "traits.h"
 #include "workload.h"
 
@@ -29,6 +31,11 @@ static const char *find_failure(const struct factors *factors, char why[KEYS_SEN
 	const struct engine *engine = engine_of(factors->engine);
 	const uint64_t traits = traits_of(factors);
 	const bool joined = factors->workers == WORKERS_JOINED;
+	const char *unusable = server_key_obstacle(factors);
+	if (unusable != NULL) {
+		sentence(why, KEYS_SENTENCE_BYTES, "server = %s: %s", factors->server, unusable);
+		return "server";
+	}
 	if (joined && (traits & TRAIT(KILLS))) {
 		sentence(why, KEYS_SENTENCE_BYTES,
 		         "workload = %s cannot use remote workers; set workers = forked",
@@ -98,6 +105,9 @@ enum obstacle_kind obstacle_find(const struct factors *factors, struct obstacle 
 	if (workload_lacks(factors, obstacle->why))
 		return engine_of(factors->engine)->absent != NULL ? OBSTACLE_ABSENT
 		                                                  : OBSTACLE_UNSUPPORTED;
+	obstacle->key = network_obstacle(factors, obstacle->why);
+	if (obstacle->key != NULL)
+		return OBSTACLE_UNSUPPORTED;
 	obstacle->key = find_failure(factors, obstacle->why);
 	if (obstacle->key != NULL)
 		return OBSTACLE_FAILS;

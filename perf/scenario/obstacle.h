@@ -8,7 +8,7 @@
 enum obstacle_kind {
 	OBSTACLE_NONE,
 	OBSTACLE_ABSENT,      /* this build does not have the engine: the run is not supported */
-	OBSTACLE_UNSUPPORTED, /* the engine cannot do the work: likewise */
+	OBSTACLE_UNSUPPORTED, /* the engine cannot do this work, or not at this rtt: likewise */
 	OBSTACLE_FAILS,       /* the run fails before it starts */
 	OBSTACLE_TIMEOUT      /* the run starts, but its work takes longer than its timeout */
 };

@@ -67,12 +67,17 @@ static void shorten_load(struct scenario *scenario, const struct key *keys)
 	if (longest_ns <= DURATION_NS)
 		return;
 	for (size_t i = 0; i < rates->value_count; i++) {
-		if (rates->values[i].number < UNITS_RATE_PER_S)
-			rates->values[i].number = LEAST_RATE;
+		if (rates->values[i].number >= UNITS_RATE_PER_S)
+			continue;
+		rates->values[i].number = LEAST_RATE;
+		rates->shortened = true;
 	}
-	for (size_t i = 0; i < profiles->value_count; i++)
+	for (size_t i = 0; i < profiles->value_count; i++) {
+		const struct key_value before = profiles->values[i];
 		profile_shorten(profiles->values[i].text, (double)DURATION_NS / (double)longest_ns,
 		                LEAST_RATE);
+		profiles->shortened |= !keys_equal(profile, &before, &profiles->values[i]);
+	}
 	/* Only to remove duplicates. */
 	shorten(rates, rate, INT64_MAX);
 	shorten(profiles, profile, INT64_MAX);

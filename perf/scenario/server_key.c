@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "../../monitor/wire/endpoint.h"
-#include "../base/sentence.h"
 #include "../engines/engine.h"
 
 static bool copy_list(const char *list, char copy[SERVER_KEY_LINKED_BYTES])
@@ -46,59 +45,48 @@ const char *server_key_bare(const char *endpoint)
 	return bare != NULL ? bare : endpoint;
 }
 
-/* The link of one endpoint if the scenario asks for ${link}; a prefix overrides the default. */
-static int64_t link_in_effect(const char *endpoint, int64_t link)
+const char *server_key_prefix(int64_t link)
+{
+	return link == LINK_CURVE ? "curve+" : link == LINK_ZEROMQ ? "zeromq+" : "";
+}
+
+int64_t server_key_link_in_effect(const char *endpoint, int64_t link)
 {
 	const int64_t prefixed = server_key_link(endpoint);
+	if (strcmp(endpoint, KEYS_SPAWN) == 0)
+		return link;
 	return prefixed == LINK_PLAIN && link == LINK_ZEROMQ ? LINK_ZEROMQ : prefixed;
 }
 
-int server_key_check(const struct factors *factors, char wrong[KEYS_SENTENCE_BYTES])
+const char *server_key_obstacle(const struct factors *factors)
 {
-	const struct engine *engine = engine_of(factors->engine);
 	char copy[SERVER_KEY_LINKED_BYTES];
-	char *rest = copy;
-	if (!engine->needs_server || strcmp(factors->server, KEYS_SPAWN) == 0)
-		return 0;
+	if (strcmp(factors->server, KEYS_SPAWN) == 0)
+		return NULL;
+	if (!(engine_of(factors->engine)->traits & ENGINE_LINKS))
+		return server_key_link(factors->server) != LINK_PLAIN
+		           ? "only the dmonitor engines accept a link prefix"
+		           : NULL;
 	(void)copy_list(factors->server, copy);
-	const char *first = endpoint_cut(&rest);
-	if (!(engine->traits & ENGINE_LINKS) &&
-	    (server_key_link(first) != LINK_PLAIN || rest != NULL))
-		return sentence(wrong, KEYS_SENTENCE_BYTES,
-		                "server = %s: the engine %s needs a single endpoint without a link "
-		                "prefix, such as tcp://HOST:PORT",
-		                factors->server, engine->name);
-	if (!(engine->traits & ENGINE_LINKS))
-		return 0;
-	const int64_t link = link_in_effect(first, factors->link);
-	if (factors->link != LINK_PLAIN && link != factors->link)
-		return sentence(wrong, KEYS_SENTENCE_BYTES,
-		                "server = %s contradicts link = %s; an encrypted server needs an "
-		                "endpoint of the form curve+tcp://HOST:PORT, and no other link",
-		                factors->server, factors->link == LINK_CURVE ? "curve" : "zeromq");
-	while (rest != NULL) {
-		if (link_in_effect(endpoint_cut(&rest), factors->link) != link)
-			return sentence(
-			    wrong, KEYS_SENTENCE_BYTES,
-			    "server = %s mixes links, but the results can name only one; "
-			    "give all endpoints the same prefix",
-			    factors->server);
+	for (char *rest = copy; rest != NULL;) {
+		if (server_key_link_in_effect(endpoint_cut(&rest), factors->link) != factors->link)
+			return "the list mixes links; give all endpoints the same prefix";
 	}
-	return 0;
+	return server_key_fault(factors->server);
 }
 
 void server_key_settle(struct factors *factors)
 {
 	if (strcmp(factors->server, KEYS_SPAWN) == 0)
 		return;
-	factors->link = link_in_effect(factors->server, factors->link);
+	if (server_key_link(factors->server) != LINK_PLAIN)
+		factors->link = server_key_link(factors->server);
 	factors->transport =
 	    server_key_bare(factors->server)[0] == 'i' ? TRANSPORT_IPC : TRANSPORT_TCP;
 }
 
 int server_key_with_link(const char *list, int64_t link, char linked[SERVER_KEY_LINKED_BYTES])
 {
-	const char *prefix = link == LINK_CURVE ? "curve+" : link == LINK_ZEROMQ ? "zeromq+" : "";
 	char copy[SERVER_KEY_LINKED_BYTES];
 	size_t used = 0;
 	if (!copy_list(list, copy))
@@ -108,7 +96,8 @@ int server_key_with_link(const char *list, int64_t link, char linked[SERVER_KEY_
 		if (endpoint_is_encrypted(one) != (link == LINK_CURVE))
 			return EINVAL;
 		used += (size_t)snprintf(linked + used, SERVER_KEY_LINKED_BYTES - used, "%s%s%s",
-		                         prefix, server_key_bare(one), rest != NULL ? "," : "");
+		                         server_key_prefix(link), server_key_bare(one),
+		                         rest != NULL ? "," : "");
 		if (used >= SERVER_KEY_LINKED_BYTES)
 			return ENAMETOOLONG;
 	}

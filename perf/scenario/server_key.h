@@ -18,10 +18,17 @@ const char *server_key_fault(const char *list);
 int64_t server_key_link(const char *endpoint);
 const char *server_key_bare(const char *endpoint);
 
-/* Whether the engine and the link of ${factors} fit its server: 0, or EINVAL with the reason. */
-int server_key_check(const struct factors *factors, char wrong[KEYS_SENTENCE_BYTES]);
+/* The prefix that selects ${link}: "", "zeromq+" or "curve+". */
+const char *server_key_prefix(int64_t link);
 
-/* Set `link` and `transport` to what an external server's endpoint selects. */
+/* The link to ${endpoint}, or KEYS_SPAWN, if the scenario asks for ${link}. A prefix takes
+ * precedence, and an existing server is encrypted only if it has the prefix. */
+int64_t server_key_link_in_effect(const char *endpoint, int64_t link);
+
+/* NULL if the engine of the settled ${factors} can use their server; otherwise the reason. */
+const char *server_key_obstacle(const struct factors *factors);
+
+/* Set `link` and `transport` to what an existing server's endpoint selects. */
 void server_key_settle(struct factors *factors);
 
 /* Room for a list in which every endpoint has gained a prefix. */

@@ -10,72 +10,56 @@
 
 _Static_assert(TRAITS <= 64, "a set of traits has 64 bits");
 
-#define OTHER_WORKLOAD "Choose such a `workload`"
-#define OTHER_ENGINE   "Choose such an `engine`"
-
 static const struct wording {
-	const char *runs_with; /* completes "runs with ..." */
-	const char *remedy;
+	const char *name; /* completes "runs with ..." and "It requires ..." */
 	uint64_t implies; /* traits that a description omits when it names this one */
 } wordings[TRAITS] = {
-	[TRAIT_ANY] = { "any settings", "", 0 },
-	[TRAIT_KILLS] = { "the workload `killed_holder`, `killed_waiter` or `stopped_holder`",
-	                  OTHER_WORKLOAD, 0 },
-	[TRAIT_LOAD] = { "a workload other than `killed_holder`, `killed_waiter` and "
-	                 "`stopped_holder`",
-	                 OTHER_WORKLOAD, 0 },
-	[TRAIT_BUFFER] = { "the workload `producer_consumer` or `mixed`", OTHER_WORKLOAD, 0 },
-	[TRAIT_PROCESSES] = { "the workload `lock`, `mixed`, `ping_pong` or `broadcast`",
-	                      OTHER_WORKLOAD, 0 },
-	[TRAIT_HOLDS] = { "the workload `lock`, `mixed` or `ping_pong`", OTHER_WORKLOAD, 0 },
-	[TRAIT_THINKS] = { "the workload `lock`, `mixed` or `broadcast`", OTHER_WORKLOAD, 0 },
-	[TRAIT_SERVER] = { "an engine that has a server", OTHER_ENGINE, 0 },
-	[TRAIT_DMONITOR] = { "the engine `monitor` or `monitor-poll`", OTHER_ENGINE, 0 },
-	[TRAIT_AUDITED] = { "an engine that transfers items (not `null` or `zeromq`)", OTHER_ENGINE,
-	                    0 },
-	[TRAIT_STORES] = { "the engine `monitor` or `monitor-poll`", OTHER_ENGINE, 0 },
-	[TRAIT_EXITS] = { "an engine that has an asynchronous exit (`monitor`, `redis`, "
-	                  "`redis-lease`, `valkey`, `nats`)",
-	                  OTHER_ENGINE, 0 },
-	[TRAIT_LENDS] = { "the engine `monitor`", OTHER_ENGINE, 0 },
-	[TRAIT_POLLS] = { "an engine that polls (`monitor-poll`, `redis-poll`, `nats`)",
-	                  OTHER_ENGINE, 0 },
+	[TRAIT_ANY] = { "any settings", 0 },
+	[TRAIT_KILLS] = { "the workload `killed_holder`, `killed_waiter` or `stopped_holder`", 0 },
+	[TRAIT_LOAD] = { "a workload that does not kill or stop a process", 0 },
+	[TRAIT_BUFFER] = { "the workload `producer_consumer` or `mixed`", 0 },
+	[TRAIT_PROCESSES] = { "the workload `lock`, `mixed`, `ping_pong` or `broadcast`", 0 },
+	[TRAIT_HOLDS] = { "the workload `lock`, `mixed` or `ping_pong`", 0 },
+	[TRAIT_THINKS] = { "the workload `lock`, `mixed` or `broadcast`", 0 },
+	[TRAIT_SERVER] = { "an engine that has a server", 0 },
+	[TRAIT_DMONITOR] = { "the engine `monitor` or `monitor-poll`", 0 },
+	[TRAIT_AUDITED] = { "an engine that transfers items (not `null` or `zeromq`)", 0 },
+	[TRAIT_STORES] = { "the engine `monitor` or `monitor-poll`", 0 },
+	[TRAIT_EXITS] = { "the engine `monitor`, `redis`, `redis-lease`, `valkey` or `nats`", 0 },
+	[TRAIT_LENDS] = { "the engine `monitor`", 0 },
+	[TRAIT_POLLS] = { "the engine `monitor-poll`, `redis-poll` or `nats`", 0 },
 	[TRAIT_POLLS_HERE] = { "an engine that polls (`monitor-poll`, `nats`, or the lock of "
 	                       "`redis-poll`)",
-	                       "Choose such an `engine` and `workload`", TRAIT(POLLS) },
+	                       TRAIT(POLLS) },
 	[TRAIT_LEASED] = { "leases (`monitor`, `postgresql`, `zookeeper`, the etcd engines, or the "
 	                   "locks of `redis-poll`, `redis-lease` and `valkey`) or the workload "
 	                   "`killed_holder` or `stopped_holder`",
-	                   "Choose such an `engine` or `workload`", 0 },
-	[TRAIT_DURABLE] = { "the engine of another system that can write to disk", OTHER_ENGINE,
-	                    0 },
-	[TRAIT_SETS_DURABILITY] = { "`server = spawn` (any server for `nats`)",
-	                            "Configure the existing server itself, set `server = spawn`",
-	                            0 },
-	[TRAIT_SPAWNED] = { "`server = spawn`",
-	                    "Configure the existing server itself, set `server = spawn`",
-	                    TRAIT(SERVER) },
-	[TRAIT_IPC] = { "an engine that supports Unix domain sockets", OTHER_ENGINE, 0 },
-	[TRAIT_UNENCRYPTED] = { "a `link` other than `curve`", "Choose another `link`", 0 },
-	[TRAIT_NETWORK] = { "an `rtt`", "Set `rtt`", TRAIT(SERVER) },
-	[TRAIT_LENT] = { "`lend = yes`", "Set `lend = yes`", TRAIT(LENDS) },
-	[TRAIT_COUNTED] = { "a fixed number of items (no `duration`)", "Set `duration = 0`",
-	                    TRAIT(LOAD) },
-	[TRAIT_TIMED] = { "a `duration`", "Set a `duration`", TRAIT(LOAD) },
-	[TRAIT_WINDOW] = { "a measured window (a `duration` without `faults`, `holders` or "
-	                   "`record`)",
-	                   "Use a measured window", TRAIT(LOAD) | TRAIT(TIMED) },
+	                   0 },
+	[TRAIT_DURABLE] = { "a third-party server that stores data on disk", 0 },
+	[TRAIT_SETS_DURABILITY] = { "`server = spawn` (any server for `nats`)", 0 },
+	[TRAIT_SPAWNED] = { "`server = spawn`", TRAIT(SERVER) },
+	[TRAIT_IPC] = { "an engine that supports Unix domain sockets", 0 },
+	[TRAIT_UNENCRYPTED] = { "a `link` other than `curve`", 0 },
+	[TRAIT_NETWORK] = { "an `rtt`", TRAIT(SERVER) },
+	[TRAIT_LENT] = { "`lend = yes`", TRAIT(LENDS) },
+	[TRAIT_COUNTED] = { "a fixed number of items (no `duration`)", TRAIT(LOAD) },
+	[TRAIT_TIMED] = { "a `duration`", TRAIT(LOAD) },
+	[TRAIT_WINDOW] = { "a `duration` without `faults`, `holders` or `record`",
+	                   TRAIT(LOAD) | TRAIT(TIMED) },
 	[TRAIT_FAULT_RUN] = { "a `duration` and `faults`, `holders` or `record`",
-	                      "Set `faults` and a `duration`", TRAIT(LOAD) | TRAIT(TIMED) },
-	[TRAIT_NO_FAULT_RUN] = { "a fixed number of items or a measured window",
-	                         "Limit the run with `duration`", TRAIT(LOAD) },
-	[TRAIT_INJECTS] = { "`faults`", "Set `faults`", 0 },
-	[TRAIT_HOLDERS] = { "`holders`", "Set `holders`, use `hold` for a lock workload", 0 },
-	[TRAIT_OPEN] = { "`mode = open`", "Set `mode = open`", TRAIT(LOAD) },
-	[TRAIT_CLOSED] = { "`mode = closed`", "Set `mode = closed`", 0 },
-	[TRAIT_NO_PROFILE] = { "no `rate_profile`", "Set `rate_profile = none`", 0 },
-	[TRAIT_ROOMY] = { "a `capacity` of at least 2", "Raise `capacity`", 0 },
-	[TRAIT_TARGET] = { "a `ci_target`", "Set a `ci_target`", 0 },
+	                      TRAIT(LOAD) | TRAIT(TIMED) },
+	[TRAIT_NO_FAULT_RUN] = { "a fixed number of items, or a `duration` without `faults`, "
+	                         "`holders` or `record`",
+	                         TRAIT(LOAD) },
+	[TRAIT_INJECTS] = { "`faults`", 0 },
+	[TRAIT_HOLDERS] = { "`holders`", 0 },
+	[TRAIT_OPEN] = { "`mode = open`", TRAIT(LOAD) },
+	[TRAIT_CLOSED] = { "`mode = closed`", 0 },
+	[TRAIT_NO_PROFILE] = { "`rate_profile = none`", 0 },
+	[TRAIT_ROOMY] = { "a `capacity` of at least 2", 0 },
+	[TRAIT_TARGET] = { "a `ci_target`", 0 },
+	[TRAIT_FORKED] = { "`workers = forked`", 0 },
+	[TRAIT_SAMPLED] = { "`samples`", TRAIT(LOAD) },
 };
 
 static uint64_t when(bool holds, uint64_t traits)
@@ -137,6 +121,8 @@ static uint64_t of_run(const struct factors *factors)
 	       when(!profile_applies(factors), TRAIT(NO_PROFILE)) |
 	       when(factors->holders > 0, TRAIT(HOLDERS)) |
 	       when((of_workload(factors) & TRAIT(BUFFER)) && factors->capacity > 1, TRAIT(ROOMY)) |
+	       when(factors->workers == WORKERS_FORKED, TRAIT(FORKED)) |
+	       when(factors->samples != 0, TRAIT(SAMPLED)) |
 	       when(factors->ci_target_ppm > 0, TRAIT(TARGET));
 }
 
@@ -214,7 +200,7 @@ void traits_describe(uint64_t traits, char text[KEYS_SENTENCE_BYTES])
 			continue;
 		left &= ~traits_first(left);
 		sentence(text + used, KEYS_SENTENCE_BYTES - used, "%s%s", joint,
-		         wordings[trait].runs_with);
+		         wordings[trait].name);
 		joint = left == traits_first(left) ? " and " : ", ";
 	}
 }
@@ -224,7 +210,7 @@ uint64_t traits_first(uint64_t lacking)
 	return lacking & (~lacking + 1);
 }
 
-const char *traits_remedy(uint64_t lacking)
+const char *traits_name(uint64_t lacking)
 {
-	return wordings[__builtin_ctzll(lacking)].remedy;
+	return wordings[__builtin_ctzll(lacking)].name;
 }

@@ -51,6 +51,8 @@ enum trait {
 	TRAIT_NO_PROFILE,
 	TRAIT_ROOMY,
 	TRAIT_TARGET,
+	TRAIT_FORKED,
+	TRAIT_SAMPLED,
 	TRAITS
 };
 
@@ -78,7 +80,7 @@ void traits_describe(uint64_t traits, char text[KEYS_SENTENCE_BYTES]);
 /* The first of ${lacking}, which is not empty, as a set of one trait. */
 uint64_t traits_first(uint64_t lacking);
 
-/* How to give a run the first of ${lacking}: "Set `mode = open`". */
-const char *traits_remedy(uint64_t lacking);
+/* The first of ${lacking} in words: "`mode = open`". */
+const char *traits_name(uint64_t lacking);
 
 #endif

@@ -186,7 +186,6 @@ def test_what_cannot_be():
     for keys, text in (("storage = shared_memory\n", "set storage = variables"),
                        ("engine = null\n", "workers = joined: this engine has no server for remote workers"),
                        ("duration = 1 s\nfaults = kill\n", "need processes on this machine"),
-                       ("workload = killed_holder\n", "need processes on this machine"),
                        ("duration = 1 s\nworkload = ping_pong\nprocesses = 2\n", "needs a shared clock"),
                        ("duration = 1 s\nworkload = broadcast\n", "needs a shared clock")):
         with tempfile.TemporaryDirectory() as folder:

@@ -191,30 +191,31 @@ static void the_results_name_the_link_of_the_endpoint(void **state)
 		{ "ipc:///a b,c?keys=k", LINK_PLAIN, LINK_PLAIN, TRANSPORT_IPC },
 		{ "curve+tcp://a:1,curve+tcp://b:1?keys=k", LINK_PLAIN, LINK_CURVE, TRANSPORT_TCP },
 		{ "curve+tcp://a:1", LINK_CURVE, LINK_CURVE, TRANSPORT_TCP },
-		{ "curve+tcp://a:1", LINK_ZEROMQ, REFUSED, 0 },
-		{ "tcp://a:1", LINK_CURVE, REFUSED, 0 },
+		{ "curve+tcp://a:1", LINK_ZEROMQ, LINK_CURVE, TRANSPORT_TCP },
+		{ "tcp://a:1", LINK_CURVE, LINK_PLAIN, TRANSPORT_TCP },
 		{ "curve+tcp://a:1,tcp://b:1", LINK_PLAIN, REFUSED, 0 },
 	};
 	static const char *const invalid[] = { "tcp://a",           "tcp://a:*",
 		                               "udp://a:1",         "curve+ipc://a",
 		                               "tcp://a:1,tcp://b", "tcp://a:1, tcp://b:1" };
-	char wrong[KEYS_SENTENCE_BYTES], linked[SERVER_KEY_LINKED_BYTES];
+	char linked[SERVER_KEY_LINKED_BYTES];
 	for (size_t i = 0; i < COUNT(cases); i++) {
 		struct factors factors = { .engine = ENGINE_MONITOR, .link = cases[i].link };
 		memcpy(factors.server, cases[i].server, strlen(cases[i].server));
 		assert_null(server_key_fault(factors.server));
-		assert_int_equal(server_key_check(&factors, wrong) != 0,
+		server_key_settle(&factors);
+		factors.link = server_key_link_in_effect(factors.server, factors.link);
+		assert_int_equal(server_key_obstacle(&factors) != NULL,
 		                 cases[i].settled == REFUSED);
 		if (cases[i].settled == REFUSED)
 			continue;
-		server_key_settle(&factors);
 		assert_int_equal(factors.link, cases[i].settled);
 		assert_int_equal(factors.transport, cases[i].transport);
 	}
 	for (size_t i = 0; i < COUNT(invalid); i++)
 		assert_non_null(server_key_fault(invalid[i]));
-	const struct factors other = { .engine = ENGINE_ZEROMQ, .server = "tcp://a:1,tcp://b:1" };
-	assert_int_equal(server_key_check(&other, wrong), EINVAL);
+	const struct factors other = { .engine = ENGINE_ZEROMQ, .server = "zeromq+tcp://a:1" };
+	assert_non_null(server_key_obstacle(&other));
 	assert_int_equal(server_key_with_link("tcp://a:1,zeromq+ipc://b", LINK_ZEROMQ, linked), 0);
 	assert_string_equal(linked, "zeromq+tcp://a:1,zeromq+ipc://b");
 	assert_int_equal(server_key_with_link("curve+tcp://a:1", LINK_PLAIN, linked), EINVAL);

@@ -89,7 +89,12 @@ def test_each_key_warns_only_where_it_is_ignored():
         ("monitors = 2", kills, lock), ("hold = 1 ms", TIMED, lock), ("think = 1 ms", lock + "mode = open; ", lock),
         ("kills = 2", "", kills), ("mode = open", kills, TIMED), ("arrival = poisson", TIMED, TIMED + "mode = open; "),
         ("rate = 100/s", TIMED, TIMED + "mode = open; "), ("max_lag = 1 s", TIMED, TIMED + "mode = open; "),
-        ("warmup_time = 1 s", faulty, TIMED), ("drain = 1 s", "", TIMED), ("interval = 1 s", "", TIMED))
+        ("warmup_time = 1 s", faulty, TIMED), ("drain = 1 s", "", TIMED), ("interval = 1 s", "", TIMED),
+        ("rtt = 1 ms", "engine = local; ", EXISTING), ("jitter = 1 ms", "", "rtt = 0; "), ("samples = 9", kills, ""),
+        ("tenure = 1 ms", "lend = yes; rtt = 5 ms; ", "lend = yes; rtt = 4 ms; "),
+        ("link = zeromq", EXISTING.replace("tcp", "curve+tcp"), EXISTING),
+        ("rate = 5/s", TIMED + "mode = open; rate_profile = 9/s for 1 s then 1/s; ", TIMED + "mode = open; "),
+        ("rate_profile = 9/s for 1 s then 1/s", TIMED, TIMED + "mode = open; "))
     text, expected = "", []
     for number, (setting, ignoring, using) in enumerate(cases):
         text += f"[scenario u{number}]; {using}{setting}; [scenario i{number}]; {ignoring}{setting}; "
@@ -119,6 +124,12 @@ def test_a_setting_warns_once_wherever_it_was_made():
             ("[suite]; repetitions = 5; [defaults]; repetitions = 6; [scenario a]", (), ["s.ini:2 repetitions"]),
             ("[suite]; max_repetitions = 9; [scenario a]", (), ["s.ini:2 max_repetitions"]),
             ("[suite]; seed = 9; [scenario a]", (), ["s.ini:2 seed"]),
+            ("[suite]; seed = 9; [scenario a]; rtt = 1 ms", (), ["s.ini:2 seed"]),
+            ("[suite]; seed = 9; [scenario a]; rtt = 1 ms; jitter = 1 ms", (), []),
+            ("[scenario a]; lend = yes; rtt = 20 ms", (), []),
+            ("[scenario a]; expect = jain_index > 0, jain_index <= 1", (), ["s.ini:2 expect"]),
+            ("[suite]; quick = yes; [scenario a]; mode = open; duration = 1 min", ("--set", "rate=6/min"),
+             ["s.ini: --set rate"]),
             ("[suite]; seed = 9; [scenario a]; consume_time = exp(1 ms)", (), []),
             ("[scenario a]; faults = none; holders = 0; lend = no; engine = local; exit = confirmed", (), []),
             ("[scenario a]; workload = lock; duration = 1 s; producers = 2, 4; processes = @producers", (), []),
@@ -144,7 +155,8 @@ def test_shipped_files_and_resolved_files_are_quiet():
 def test_plan_gives_the_reason_that_run_gives():
     cases = ("engine = null; workload = ping_pong; duration = 1 s", "engine = local; faults = kill; duration = 1 s",
              "engine = zeromq; record = yes", "engine = sysv; capacity = 40000", "server_cpu = 1023",
-             "worker_cpus = 1023", "workload = killed_holder; workers = joined; storage = variables")
+             "worker_cpus = 1023", "workload = killed_holder; workers = joined; storage = variables",
+             "rtt = 900 ms", "rtt = 150 ms; lease = 200 ms", "server = tcp://127.0.0.1")
     text = "[suite]; repetitions = 1; " + "".join(f"[scenario s{i}]; {case}; " for i, case in enumerate(cases))
     with tempfile.TemporaryDirectory() as folder:
         done = harness(folder, text)
@@ -159,6 +171,8 @@ def test_plan_gives_the_reason_that_run_gives():
 def test_an_expectation_of_an_empty_cell_warns():
     for keys, column in (("", "put_p99_ns"), (TIMED, "enter_p50_ns"), (TIMED, "put_response_p50_ns"), ("", "loans"),
                          (TIMED, "faults_kill"), (EXISTING, "server_cpu_ns"), ("", "rate_target_per_s"),
+                         ("", "item_latency_p99_ns"), ("engine = null; ", "items_per_second"), ("", "samples_written"),
+                         ("workers = joined; storage = variables; ", "backlog_max"), (TIMED, "rate_offered_peak_per_s"),
                          ("workload = killed_holder; ", "ops_per_second"), (TIMED + "workload = lock; ", "wake_max_ns")):
         done = plan(f"[scenario a]; {keys}expect = {column} >= 0")
         true(f"warning: expect can never be met: {column} is empty" in done.stderr, (column, done.stderr))
@@ -166,7 +180,7 @@ def test_an_expectation_of_an_empty_cell_warns():
 
 def test_cells_are_filled_where_keys_apply_and_no_filled_cell_is_called_empty():
     short = "duration = 50 ms; warmup_time = 0; "
-    cases = ("items = 20; lease = 2 s, 5 s", "items = 20; engine = local; lease = 2 s; timeout = 9 s",
+    cases = ("items = 20; lease = 2 s, 5 s", "items = 20; engine = local; lease = 2 s; samples = 5",
              short + "workload = mixed; mode = open; rate = 500/s; lend = yes", short + "workload = ping_pong",
              short + "workload = broadcast", "duration = 100 ms; faults = control; fault_interval = 10 ms; holders = 1",
              "workload = killed_holder; kills = 1")
@@ -175,12 +189,11 @@ def test_cells_are_filled_where_keys_apply_and_no_filled_cell_is_called_empty():
                 "--no-plots", verb="run")
         results = rows(folder)
     same([row["lease_ns"] for row in results[:4]], ["2000000000", "5000000000", "", ""])
-    same((results[-2]["duration_ns"], results[2]["timeout_ns"], results[-1]["timeout_ns"]),
-         ("100000000", "9000000000", ""))
+    same(results[-2]["duration_ns"], "100000000")
     text = ""
     for number, row in enumerate(results):
         filled = [f"{name} >= 0" for name, cell in row.items() if re.fullmatch(r"[0-9.]+", cell) and name[-3:] != "_id"
-                  and name not in ("git_commit", "hold_model") and not name.endswith(("_time", "_model"))]
+                  and name not in ("git_commit", "samples") and not name.endswith(("_time", "_model"))]
         for first in range(0, len(filled), 16):
             keys = cases[int(row["scenario"][1:])]
             text += f"[scenario s{number}.{first}]; {keys}; expect = {', '.join(filled[first:first + 16])}; "

@@ -60,6 +60,8 @@ def test_an_existing_server_is_delayed():
         try:
             endpoint = server.stdout.readline().split()[1]
             assert_delayed(run("existing", f"server = {endpoint}\nrtt = 5 ms\nitems = 2\n")[0], 5 * MS)
+            row, = run("plain", f"server = {endpoint}\nlink = curve\nitems = 2\n")
+            same((row["link"], row["transport"]), ("plain", "tcp"), "the server is not encrypted")
         finally:
             server.terminate()
 
@@ -85,6 +87,7 @@ def test_impossible_networks_are_refused():
                           ("rtt = 0\nworkers = joined\nstorage = variables\n", "cannot be used with workers = joined")):
         done = execute("plan", write("bad", keys))
         true(done.returncode != 0 and message in done.stderr, done.stderr)
+    same([row["status"] for row in run("partly", "rtt = 0, 900 ms\nitems = 2\n")], ["ok", "not supported"])
 
 
 check([function for name, function in list(globals().items()) if name.startswith("test_")])

@@ -32,7 +32,8 @@ static void workers_get_the_prefix_of_their_link(void **state)
 		{ "link = curve\n", "curve+tcp://[::1]:1", "curve+tcp://[::1]:1", false },
 		{ FAULTS "kill\n", "ipc://a", "ipc://a", false },
 		{ FAULTS "cut\nlink = zeromq\n", "ipc://a", "zeromq+tcp://127.0.0.1:", true },
-		{ FAULTS "drop\nlink = curve\n", "tcp://[::1]:1", "curve+tcp://127.0.0.1:", true },
+		{ FAULTS "drop\nlink = curve\n", "curve+tcp://[::1]:1",
+		  "curve+tcp://127.0.0.1:", true },
 		{ "rtt = 0\n", "ipc://a", "tcp://127.0.0.1:", true },
 	};
 	(void)state;

@@ -15,9 +15,7 @@
 #include "../campaign/campaign.h"
 #include "../campaign/go_on.h"
 #include "../../monitor/own_file.h"
-#include "../results/quota.h"
 #include "../scenario/heed.h"
-#include "../scenario/load_warn.h"
 #include "../scenario/matrix.h"
 #include "../scenario/plan.h"
 #include "../scenario/quick.h"
@@ -228,8 +226,6 @@ static int load(const char *file, const struct arguments *arguments, struct job 
 		return failure;
 	}
 	heed_warn(job->suite, job->matrix, stderr);
-	load_warn(job->suite, job->matrix, stderr);
-	quota_warn(job->suite, job->matrix, stderr);
 	prospects_warn(job->suite, job->matrix, stderr);
 	return 0;
 }
