@@ -132,7 +132,8 @@ static size_t end_of_part(const struct text_table *table, const size_t *widths, 
 	if (!can_split(table, widths) ||
 	    fits(table, widths, first, table->columns, least_gap(table)))
 		return table->columns;
-	while (end != table->split && fits(table, widths, first, end + 1, least_gap(table)))
+	while (end != table->split && end != table->second_split &&
+	       fits(table, widths, first, end + 1, least_gap(table)))
 		end++;
 	return end;
 }

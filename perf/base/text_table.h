@@ -30,8 +30,8 @@ struct text_table {
 	bool roomy;   /* as text it has two spaces between columns, however wide it is */
 	/* If there are keys, text wider than 80 columns is printed in parts, one below the other.
 	 */
-	size_t keys;  /* number of leading columns that identify a row; every part repeats them */
-	size_t split; /* a column that then starts a part; 0: none */
+	size_t keys; /* number of leading columns that identify a row; every part repeats them */
+	size_t split, second_split; /* columns that then start a part; 0: none */
 };
 
 /* Add a column, before the first row. ${left}: flush left, as words are. */

@@ -31,13 +31,14 @@ static const struct chart {
 	const char *name;
 	chart_writer *write;
 	const struct chart_kind *against; /* or a factor */
+	const char *script;               /* NULL: the script has the name of the chart */
 } charts[] = {
 	{ "comparison", .write = chart_comparison },
 	{ "engines", .write = chart_engines },
 	{ "throughput", .against = &chart_throughput },
-	{ "network", .against = &chart_network },
+	{ "network", .against = &chart_network, .script = "measures" },
 	{ "load", .against = &chart_load },
-	{ "items", .write = chart_items },
+	{ "items", .against = &chart_items, .script = "measures" },
 	{ "backlog", .write = chart_backlog },
 	{ "percentiles", .write = chart_percentiles },
 	{ "histogram", .write = chart_histogram },
@@ -86,8 +87,7 @@ static int check_axis(const struct chart_choice *choice, char *error, size_t roo
 		if (has_any_axis(&charts[i]) && chart_list_has(charts[i].name, choice->charts))
 			return 0;
 	}
-	return sentence(error, room,
-	                "--x has no effect on the chosen charts; add throughput to --chart");
+	return sentence(error, room, "--x has no effect; add throughput or items to --chart");
 }
 
 int chart_check(const struct chart_choice *choice, char *error, size_t room)
@@ -171,6 +171,7 @@ static void set_common(const struct drawing *drawing, struct chart_page *page)
 static int make_page(const struct drawing *drawing, const struct chart *chart,
                      struct chart_page *page)
 {
+	const char *script = chart->script ? chart->script : chart->name;
 	int made = -1;
 
 	page->data = chart_files_open(drawing->folder, page->name, ".dat", "we");
@@ -183,7 +184,7 @@ static int make_page(const struct drawing *drawing, const struct chart *chart,
 		chart_page_text(page, "left_out", made ? page->reason : "");
 		if (!chart_page_end(page) ||
 		    (made == 1 &&
-		     !chart_files_copy_script(drawing->scripts, chart->name, page->variables)) ||
+		     !chart_files_copy_script(drawing->scripts, script, page->variables)) ||
 		    ferror(page->variables))
 			made = -1;
 	}
@@ -293,7 +294,8 @@ static void draw_page(struct drawing *drawing, const struct chart *chart, struct
 		leave_out(drawing, page);
 	} else if (made < 0) {
 		sentence(said, sizeof(said), "cannot generate %s/%s from %s/%s.gp: %s",
-		         drawing->folder, script, drawing->scripts, chart->name, strerror(errno));
+		         drawing->folder, script, drawing->scripts,
+		         chart->script ? chart->script : chart->name, strerror(errno));
 		report_failure(drawing, page->name, said);
 	} else if (chart_gnuplot_run(drawing->folder, script, said, sizeof(said)) != 0) {
 		report_failure(drawing, page->name, said);

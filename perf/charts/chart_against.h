@@ -40,7 +40,7 @@ struct chart_kind {
 };
 
 extern const struct chart_kind chart_throughput, chart_polling, chart_load, chart_loans;
-extern const struct chart_kind chart_network;
+extern const struct chart_kind chart_network, chart_items;
 
 /* Draw a chart of ${kind}. Returns as a chart_writer. */
 bool chart_against(const struct run_set *results, struct chart_page *page,

@@ -53,8 +53,25 @@ static bool begins_tick(const struct chart_against *chart, size_t mark)
 	       !run_set_same(chart->marks[mark - 1].point, chart->marks[mark].point, chart->axis);
 }
 
-/* Numbers of workers have an order only if all points have as many consumers as producers, or if
- * all have only processes. Returns whether they have. */
+/* Whether only the producers or only the consumers vary. */
+static bool is_one_sided(const struct chart_against *chart)
+{
+	const struct run_set_point *first = chart->marks[0].point;
+	bool producers = true, consumers = true;
+
+	for (size_t i = 0; i < chart->count; i++) {
+		const struct run_set_point *point = chart->marks[i].point;
+
+		if (point->producers <= 0 || point->processes != first->processes)
+			return false;
+		producers &= point->producers == first->producers;
+		consumers &= point->consumers == first->consumers;
+	}
+	return producers || consumers;
+}
+
+/* Numbers of workers have an order only if all points have as many consumers as producers, if all
+ * have only processes, or if one role is constant. Returns whether they have. */
 static bool place_workers(const struct chart_against *chart)
 {
 	bool ordered = true, paired = true, alone = true;
@@ -80,7 +97,7 @@ static bool place_workers(const struct chart_against *chart)
 	                paired  ? "producers x consumers"
 	                : alone ? "processes"
 	                        : "processes, or producers x consumers");
-	return ordered;
+	return ordered || is_one_sided(chart);
 }
 
 /* A distribution is a number only if it is a constant. */
@@ -96,7 +113,8 @@ static bool is_numeric(const struct chart_against *chart)
 
 bool chart_axis_is_apart(const struct chart_against *chart, const struct chart_mark *mark)
 {
-	return point_name_is_number(chart->axis) && mark->point->factors[chart->axis].number < 0;
+	return chart->axis != FACTOR_WORKERS && point_name_is_number(chart->axis) &&
+	       mark->point->factors[chart->axis].number < 0;
 }
 
 /* The marks that have a place on a scale, and how well the scale separates them. */

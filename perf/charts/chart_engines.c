@@ -263,6 +263,9 @@ bool chart_engines(const struct run_set *results, struct chart_page *page)
 		chart_systems_free(&chart.systems);
 		return chart_page_skip(page, "no scenario was run on more than one engine");
 	}
+	if (chart.systems.series_omitted)
+		snprintf(page->reason, sizeof(page->reason),
+		         "only the first %d series of a scenario are shown", CHART_SERIES_MAX);
 	chart_page_crop(page, chart.systems.count, chart.systems.all, "systems");
 	chart_page_number(page, "name_width", (double)longest_name(&chart.systems));
 	chart_page_number(page, "rows", (double)chart.systems.row_count);

@@ -54,7 +54,6 @@ chart_writer chart_faults;
 chart_writer chart_storage;
 chart_writer chart_repetitions;
 chart_writer chart_timeline;
-chart_writer chart_items;
 chart_writer chart_backlog;
 chart_writer chart_fairness;
 chart_writer chart_heatmap;

@@ -86,16 +86,20 @@ static bool is_of_kills(const struct run_set_point *point)
 	return strncmp(workload, "killed", 6) == 0 || strncmp(workload, "stopped", 7) == 0;
 }
 
-static void find_series(const struct run_set *results, struct chart_systems_row *row)
+/* Returns false if there are too many. */
+static bool find_series(const struct run_set *results, struct chart_systems_row *row)
 {
 	for (size_t i = 0; i < results->count; i++) {
 		const struct run_set_point *point = &results->points[i];
 
-		if (strcmp(point->scenario, row->scenario) == 0 && point->runs > 0 &&
-		    row->series_count < CHART_SERIES_MAX &&
-		    chart_systems_series(row, point) == row->series_count)
-			row->series[row->series_count++] = point;
+		if (strcmp(point->scenario, row->scenario) != 0 || point->runs == 0 ||
+		    chart_systems_series(row, point) != row->series_count)
+			continue;
+		if (row->series_count == CHART_SERIES_MAX)
+			return false;
+		row->series[row->series_count++] = point;
 	}
+	return true;
 }
 
 /* Where there are no histograms, all that is known of a point's operations together is there. */
@@ -142,7 +146,7 @@ void chart_systems_find(const struct run_set *results, struct chart_systems *sys
 		    systems->row_count == CHART_SYSTEMS_ROWS_MAX)
 			continue;
 		row.varying = run_set_telling(results, point->scope, not_telling(results, point));
-		find_series(results, &row);
+		systems->series_omitted |= !find_series(results, &row);
 		if (row.series_count > 0)
 			systems->rows[systems->row_count++] = row;
 	}

@@ -22,6 +22,7 @@ struct chart_systems_row {
 };
 
 struct chart_systems {
+	bool series_omitted; /* a scenario has more than CHART_SERIES_MAX */
 	const char *engines[CHART_SYSTEMS_MAX];
 	size_t count, all; /* that have room, and that there are */
 	struct chart_systems_row rows[CHART_SYSTEMS_ROWS_MAX];

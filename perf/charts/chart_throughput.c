@@ -89,7 +89,7 @@ static void write_series(const struct chart_against *chart, const struct layout 
 			continue;
 		if (apart)
 			fputc('\n', data); /* interrupts the line */
-		apart = chart_axis_is_apart(chart, mark) && !by_workers;
+		apart = chart_axis_is_apart(chart, mark);
 		fprintf(data, "%.10g,%.10g,%.10g,%.10g,%zu", mark->x + aside(chart, layout, i),
 		        spread->median / layout->unit, spread->bar_low / layout->unit,
 		        spread->bar_high / layout->unit, spread->count);

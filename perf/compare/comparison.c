@@ -152,6 +152,13 @@ static int add_metric(struct maker *maker, const struct pair *pair, const struct
 		failure = take_sample(maker, &maker->comparison->new, pair->new, metric, new);
 	if (failure != 0 || base->count + new->count == 0)
 		return failure;
+	const bool stuck =
+	    new->count == 0 && strcmp(metric->name, "gone_on_median_ns") == 0 &&
+	    run_set_column(maker->comparison->new.set, pair->new, "kills_stuck").low > 0;
+	/* Older versions do not measure items, also if they run as --baseline-build. */
+	if (maker->comparison->options->metrics == NULL && strncmp(metric->name, "item", 4) == 0 &&
+	    (base->count == 0 || new->count == 0))
+		return 0;
 	struct comparison_row *row = add_row(maker, pair, metric, VERDICT_NOT_COMPARABLE);
 	if (row == NULL)
 		return ENOMEM;
@@ -160,6 +167,11 @@ static int add_metric(struct maker *maker, const struct pair *pair, const struct
 	evidence->new_n = new->count;
 	evidence->base_median = statistics_median(base->values, base->count);
 	evidence->new_median = statistics_median(new->values, new->count);
+	if (stuck) {
+		row->verdict = VERDICT_REGRESSED;
+		sentence(row->reason, sizeof(row->reason), "no process recovered in the new runs");
+		return 0;
+	}
 	if (base->count == 0 || new->count == 0) {
 		row->verdict = VERDICT_MISSING;
 		sentence(row->reason, sizeof(row->reason), "no value in the %s runs",

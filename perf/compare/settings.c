@@ -7,18 +7,6 @@
 
 #include "../base/sentence.h"
 
-/* The first cell of ${point} that holds a value of ${key}, or "". */
-static const char *cell_of(const struct run_set *set, const struct run_set_point *point,
-                           const struct key *key)
-{
-	for (size_t i = 0; i < set->told_count; i++) {
-		const char *cell = csv_read_text(&set->table, point->first, set->told[i].index);
-		if (set->told[i].key == key && cell[0] != '\0')
-			return cell;
-	}
-	return "";
-}
-
 /* Cells have no units, so try each unit that a column can have. */
 static bool read_cell(const struct key *key, const char *cell, struct key_value *value)
 {
@@ -34,13 +22,16 @@ static bool read_cell(const struct key *key, const char *cell, struct key_value 
 }
 
 /* Store the value of ${key} in the factors of ${point}, and print it in ${text}. */
-static void read_key(const struct settings *settings, const struct run_set *set,
-                     const struct key *key, struct settings_point *point,
-                     char text[KEYS_TEXT_BYTES])
+static void read_key(const struct settings *settings, const struct key *key,
+                     struct settings_point *point, char text[KEYS_TEXT_BYTES])
 {
 	struct key_value value = { .number = 0 };
 	char wrong[KEYS_SENTENCE_BYTES];
-	const char *cell = cell_of(set, point->point, key);
+	const char *cell = run_set_cell(point->point, key);
+	if (cell == NULL)
+		cell = "";
+	else if (cell[0] == '\0' && key->or_none && strcmp(key->fallback, "none") == 0)
+		cell = "none";
 	if (settings->planned)
 		keys_load(key, &point->point->planned->factors, &value);
 	if (settings->planned || read_cell(key, cell, &value)) {
@@ -81,7 +72,7 @@ int settings_read(const struct comparison_side *side, struct settings *settings)
 		struct settings_point *point = &settings->points[i];
 		for (size_t key = 0; key < settings->key_count; key++) {
 			char text[KEYS_TEXT_BYTES];
-			read_key(settings, set, &settings->keys[key], point, text);
+			read_key(settings, &settings->keys[key], point, text);
 			point->values[key] = strdup(settings->keys[key].not_factor ? "" : text);
 			if (point->values[key] == NULL)
 				return ENOMEM;

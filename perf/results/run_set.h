@@ -177,7 +177,7 @@ size_t run_set_differences(const struct run_set *a, const struct run_set_point *
                            const struct run_set *b, const struct run_set_point *of_b, char *text,
                            size_t room_bytes);
 
-/* The value of the sweepable ${key} at ${point}, in the form of the key's column: "" if the key
+/* The value of ${key} at ${point}, in the form of the key's column: "" if the key
  * does not apply, NULL if neither a column nor resolved.ini has it. */
 const char *run_set_cell(const struct run_set_point *point, const struct key *key);
 

@@ -46,6 +46,12 @@ int run_set_scopes(struct run_set *set)
 /* What passes no items has none of what says how. */
 static void settle(struct run_set_point *point)
 {
+	struct factor_value *jitter = &point->factors[FACTOR_JITTER];
+	/* Unless it is swept, a jitter of 0 must not separate points from those without an rtt. */
+	if (jitter->number <= 0 &&
+	    (point->planned == NULL ||
+	     scenario_values(point->planned->scenario, factor_key(FACTOR_JITTER))->value_count < 2))
+		jitter->number = -1;
 	if (point->processes > 0 && point->producers < 0 && point->consumers < 0)
 		point->factors[FACTOR_CAPACITY].number = -1;
 	point->factors[FACTOR_WORKERS].number =

@@ -128,8 +128,6 @@ int run_set_keys(struct run_set *set)
 	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
 	int failure = 0;
 	for (size_t k = 0; k < count; k++) {
-		if (!keys[k].sweepable)
-			continue;
 		const size_t told = find_column(set, &keys[k], false);
 		const size_t mean = find_column(set, &keys[k], true);
 		for (size_t i = 0; i < set->count && failure == 0; i++) {

@@ -60,6 +60,12 @@ static void print_scenario(const struct run_set_point *point, const struct colum
 	snprintf(cell, POINT_NAME_BYTES, "%s", point->scenario);
 }
 
+/* The factors whose full names would repeat the heading, as in "rtt 1 ms" or "async exit". */
+static const factor_set named_by_heading = FACTOR_BIT(FACTOR_RTT) | FACTOR_BIT(FACTOR_JITTER) |
+                                           FACTOR_BIT(FACTOR_EXIT) | FACTOR_BIT(FACTOR_LEND) |
+                                           FACTOR_BIT(FACTOR_TENURE) | FACTOR_BIT(FACTOR_HOLD) |
+                                           FACTOR_BIT(FACTOR_THINK);
+
 /* Under a heading that says what they are numbers need no word. */
 static void print_factor(const struct run_set_point *point, const struct column_shown *column,
                          char cell[POINT_NAME_BYTES])
@@ -74,6 +80,10 @@ static void print_factor(const struct run_set_point *point, const struct column_
 		print_dense(time, cell, POINT_NAME_BYTES);
 	} else if (factor_minor() & FACTOR_BIT(factor)) {
 		point_name_value(point, factor, cell);
+	} else if (named_by_heading & FACTOR_BIT(factor)) {
+		point_name_value(point, factor, cell);
+		if (!factor_key(factor)->or_none && strcmp(cell, "none") == 0)
+			*cell = '\0'; /* the key does not apply */
 	} else if (factor != FACTOR_ITEMS && factor != FACTOR_CAPACITY &&
 	           !(factor == FACTOR_WORKERS && point->producers < 0)) {
 		point_name_factors(point, FACTOR_BIT(factor), cell);
@@ -220,12 +230,12 @@ static const struct column_shown measures[] = {
 	{ "min..max", .print = print_range },
 	{ "items/s", .print = print_metric, FLOW, .metric = "items_per_second" },
 	{ "backlog", .print = print_metric, FLOW, .metric = "backlog_mean" },
+	{ "item50", .print = print_metric, FLOW, .metric = "item_latency_p50_ns" },
+	{ "item99", .print = print_metric, FLOW, .metric = "item_latency_p99_ns" },
 	{ "put50", .print = print_latency, ITEMS, 0.5, "put" },
 	{ "put99", .print = print_latency, ITEMS, 0.99, "put" },
 	{ "get50", .print = print_latency, ITEMS, 0.5, "get" },
 	{ "get99", .print = print_latency, ITEMS, 0.99, "get" },
-	{ "item50", .print = print_metric, FLOW, .metric = "item_latency_p50_ns" },
-	{ "item99", .print = print_metric, FLOW, .metric = "item_latency_p99_ns" },
 	{ "operation", true, .print = print_other, OTHERS },
 	{ "p50", .print = print_other, OTHERS, 0.5 },
 	{ "p99", .print = print_other, OTHERS, 0.99 },
@@ -342,13 +352,14 @@ void show_points(const struct run_set *results, const struct run_set_scope *scop
 	struct column_shown columns[1 + FACTORS + MEASURES];
 	const size_t count = choose_columns(results, scope, intervals, columns);
 
-	/* As text, a table that is too wide becomes one of throughput and one of latency. */
+	/* As text, a table that is too wide is split into throughput, items and latency. */
 	for (size_t i = 0; i < count; i++) {
 		if (columns[i].print == print_factor || columns[i].print == print_scenario)
 			table->keys = i + 1;
-		else if (columns[i].print == print_range ||
-		         (columns[i].metric && metrics_find(columns[i].metric)->quantile == 0))
+		else if (columns[i].print == print_range)
 			table->split = i + 1;
+		else if (columns[i].need == FLOW)
+			table->second_split = i + 1;
 	}
 	fill(results, scope, columns, count, table);
 }

@@ -56,16 +56,17 @@ def old_results_open_everywhere():
         old = stored(f"all{schema}", schema)
         has(succeed("show", "--by", "consume_time", old), "consume_time=20 us")
         true('"jain_index","6"' not in succeed("show", "--metric", "jain_index", "--format", "csv", old), "stored index")
-        said = succeed("plot", "--chart", "throughput,fairness", "--format", "svg", old)
-        has(said, "fairness: left out: the scenario fixes")
-        has((old / "charts/throughput.svg").read_text(), "Operations per second by consume_time")
-        succeed("report", "-o", old / "report.html", old)
-        has((old / "report.html").read_text(), "jain_index was not checked at 2 points")
         compared = execute("compare", "--cross-machine", "--format", "csv", str(old), "new/latest")
         verdicts = [row["verdict"] for row in csv.DictReader(compared.stdout.splitlines())]
         true(verdicts and not {"not comparable", "missing"} & set(verdicts), compared.stdout + compared.stderr)
         halves = [stored(f"first{schema}", schema, slice(6)), stored(f"second{schema}", schema, slice(6, None))]
         has(succeed("merge", "--no-plots", "-o", f"merged{schema}", *halves), "12 of 12 runs ok")
+    # Drawing is slow, and the oldest schema has the fewest columns.
+    old = pathlib.Path(folder, f"all{min(COLUMNS)}")
+    succeed("report", "-o", old / "report.html", old)
+    for part in ("jain_index was not checked at 2 points", "Operations per second by consume_time"):
+        has((old / "report.html").read_text(), part)
+    has(succeed("plot", "--chart", "throughput,fairness", "--format", "svg", old), "fairness: left out: the scenario fixes")
 
 
 def an_unrecorded_key_is_explained():
@@ -98,6 +99,8 @@ def each_swept_key_gets_a_page():
         succeed(*plot, *options)
         same(sorted(map(os.path.basename, glob.glob(f"{folder}/two/latest/charts/*.svg"))), pages)
     has(pathlib.Path(folder, "two/latest/charts/throughput.svg").read_text(), "by payload")
+    succeed("plot", "--format", "svg", "--chart", "items", "--x", "consume_time", "two/latest")
+    has(pathlib.Path(folder, "two/latest/charts/items.svg").read_text(), "uniform(10 us, 30 us)")
     for options in (("--x", "paylod"), ("--x", "timeout"), ("--x", "payload", "--chart", "faults")):
         same(execute(*plot, *options).returncode, 2, str(options))
 

@@ -534,6 +534,19 @@ def the_dictionary_names_the_columns():
              next(csv.reader([header])), f"{name}.csv in docs/columns.md")
 
 
+def items_and_recovery_are_gated_by_default():
+    for metric, factor in (("items_per_second", 0.1), ("item_latency_p99_ns", 10), ("gone_on_median_ns", 10)):
+        base = runs("a1", STEADY, metric)
+        same(compare(base, base, code=0)["a1", metric]["verdict"], "equivalent")
+        same(compare(base, runs("a1", [factor * value for value in STEADY], metric), code=3)["a1", metric]["verdict"],
+             "regressed")
+    stuck = compare(base, runs("a1", [3] * len(STEADY), "kills_stuck"), code=3)
+    same(stuck["a1", "gone_on_median_ns"]["reason"], "no process recovered in the new runs")
+    old, new = runs("a1", STEADY), runs("a1", STEADY, items_per_second="500")
+    same(list(compare(old, new, "--strict", code=0)), [("a1", "ops_per_second")])
+    same(compare(old, new, "--metric", "items_per_second")["a1", "items_per_second"]["verdict"], "missing")
+
+
 def metrics_can_be_chosen():
     rows = [run("a1", i, {"ops_per_second": value, "put_p90_ns": value, "server_cpu_ns": 2 * value, "operations": 4})
             for i, value in enumerate(STEADY)]
@@ -603,7 +616,7 @@ TESTS = (
     other_machines_and_schemas_are_refused, runs_that_do_not_count_are_told, changes_within_the_clock_are_none,
     the_noise_floor_is_right_and_counts, two_builds_of_one_folder_are_compared,
     it_is_written_beside_the_new_runs, table_show_chart_and_report_tell_the_same_change, points_are_named_as_in_charts,
-    the_dictionary_names_the_columns, metrics_can_be_chosen,
+    the_dictionary_names_the_columns, metrics_can_be_chosen, items_and_recovery_are_gated_by_default,
     zero_has_no_ratio, wrong_use_exits_2_and_what_cannot_be_read_1, the_same_seed_says_the_same)
 
 check(TESTS)

@@ -82,8 +82,10 @@ def only_the_axis_and_its_consequences_may_differ():
     same(cells(by("producers", write(tied)), "point_id", "reason"), [("s-1-1", "consumers also changes: 2 vs 1")])
     same(cells(by("producers", write(tied + point(producers=1, consumers=2))), "point_id"), [("s-1-2",)])
     modes = point(mode="closed") + point(mode="open", rate_target_per_s=500) + point(mode="open", rate_target_per_s=900)
+    modes = [{**row, "duration_ns": 10**9} for row in modes]  # only timed runs have a mode
     same(cells(by("mode", write(modes)), "point"), [("500/s, mode=open vs closed",), ("900/s, mode=open vs closed",)])
     same(cells(by("rate", write(modes)), "point"), [("rate=900/s vs 500/s",)])
+    same(cells(by("rtt", write(point(rtt_ns="") + point(rtt_ns=10**6))), "point"), [("rtt=1 ms vs none",)])
     twins = point(capacity=10, hidden=1) + point(capacity=10, hidden=2) + point(capacity=1)
     true("has no column" in by("capacity", write(twins), code=1)[0]["reason"], "ambiguous points")
 

@@ -39,10 +39,12 @@ def test_none_is_direct_and_zero_uses_the_proxy():
     same([none[name] for name in ("rtt_ns", "jitter_ns", "rtt_measured_ns", "proxy_lag_mean_ns")], [""] * 4)
     assert_delayed(zero, 0)
     assert_delayed(slow, 2 * MS)
+    shown = execute("show", "sweep/latest").stdout
+    true(" 2 ms " in shown and "rtt 2 ms" not in shown and "jitter" not in shown, shown)
     done = execute("plot", "sweep/latest", "--chart", "network", "--format", "svg")
     same(done.returncode, 0, done.stderr)
     with open(os.path.join(folder, "sweep", "latest", "charts", "network.dat"), encoding="utf-8") as file:
-        drawn = [float(line.split(",")[1]) for line in file if line[0].isdigit()]
+        drawn = [float(line.split(",")[1]) for line in file if line[0] in "-0123456789"]
     measured = [float(row[name]) for name in ("ops_per_second", "avg_latency_ms") for row in (none, zero, slow)]
     true(len(drawn) == 6 and all(abs(a / b - 1) < 0.001 for a, b in zip(drawn, measured)), f"{drawn} {measured}")
 

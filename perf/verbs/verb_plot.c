@@ -22,7 +22,7 @@ const char verb_plot_usage[] =
     "                        network, items, backlog, fairness, breakdown,\n"
     "                        repetitions\n"
     "      --x KEY           put this scenario key on the x axis of the throughput\n"
-    "                        chart (default: the key that the scenarios sweep)\n"
+    "                        and items charts (default: the swept key)\n"
     "      --format LIST     svg, png or svg,png (default: both)\n"
     "      --style STYLE     screen (colour) or print (greyscale) (default: screen)\n\n"
     "Exit status: 0 charts drawn; 1 no chart could be drawn; 2 invalid command line.\n";
