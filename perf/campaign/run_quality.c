@@ -36,7 +36,9 @@ static struct quality_items items_of(const struct factors *factors, const struct
 {
 	const struct item_result *items = &result->items;
 	const double second_ns = (double)DMONITOR_NS_PER_S;
-	if (workload_run_kind(factors) != RUN_OF_TIME || !engine_of(factors->engine)->audited)
+	const enum run_kind kind = workload_run_kind(factors);
+	const bool open_rounds = kind == RUN_WITH_FAULTS && factors->mode == MODE_OPEN;
+	if ((kind != RUN_OF_TIME && !open_rounds) || !engine_of(factors->engine)->audited)
 		return (struct quality_items){ .open = false };
 	return (struct quality_items){
 		.open = factors->mode == MODE_OPEN,

@@ -126,6 +126,13 @@ static void judge_items(const struct quality_items *items, struct quality *quali
 		                "item latency: understated, because an item needs %.3g s to pass "
 		                "through the buffer (raise warmup_time above that)",
 		                passage_s);
+	else if (!items->open && passage_s > QUALITY_LITTLE_ERROR_MAX * items->window_s &&
+	         fabs(items->latency_mean_s - passage_s) > QUALITY_LITTLE_ERROR_MAX * passage_s)
+		quality_suspect(
+		    quality,
+		    "item latency: the run is too short for a steady state, because an item "
+		    "needs %.3g s to pass through the buffer (raise duration to 20 times that)",
+		    passage_s);
 }
 
 void quality_judge(const struct quality_facts *facts, struct quality *quality)

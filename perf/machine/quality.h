@@ -28,6 +28,7 @@ enum { QUALITY_REASONS_BYTES = 768 };
 #define QUALITY_GROWTH_ITEMS_MAX    10
 #define QUALITY_IMBALANCE_MAX       0.05 /* between puts and gets, as a share of all operations */
 #define QUALITY_ITEM_AGE_MIN        0.9  /* mean item latency / the value that Little's law gives */
+#define QUALITY_LITTLE_ERROR_MAX    0.05 /* their relative difference in a short window */
 
 struct quality {
 	char reasons[QUALITY_REASONS_BYTES]; /* separated by "; "; "": there is none */

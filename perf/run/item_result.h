@@ -27,7 +27,8 @@ struct item_result {
 	double backlog_ns;  /* integral of the backlog over the window */
 	int64_t backlog_max;
 	int64_t backlog_fall; /* the largest decrease from an earlier peak */
-	/* The backlog at the start, in the middle and at the end of the latest window. */
+	/* The backlog at the start, in the middle and at the end of the window, summed over rounds.
+	 */
 	int64_t backlog_first, backlog_middle, backlog_last;
 	struct item_interval *intervals; /* in order of time; struct run_result owns them */
 	size_t interval_count;

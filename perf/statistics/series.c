@@ -4,6 +4,8 @@
 #include <math.h>
 #include <string.h>
 
+#include "statistics.h"
+
 void series_clear(struct series *series)
 {
 	if (series->count > 0)
@@ -84,4 +86,9 @@ int64_t series_quantile(const struct series_interval *interval, double q)
 	int64_t low = low_ns(bucket);
 	int64_t middle = low + (low_ns(bucket + 1) - 1 - low) / 2;
 	return middle > interval->maximum ? interval->maximum : middle;
+}
+
+int64_t series_known_quantile(const struct series_interval *interval, double q)
+{
+	return statistics_quantile_known(interval->count, q) ? series_quantile(interval, q) : -1;
 }

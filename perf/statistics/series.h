@@ -48,4 +48,7 @@ void series_peek(const struct series *series, size_t index, struct series_interv
 /* The nearest rank, as of histogram.h. -1 if the interval is empty. */
 int64_t series_quantile(const struct series_interval *interval, double q);
 
+/* Like series_quantile(), but -1 if there are too few values to report that quantile. */
+int64_t series_known_quantile(const struct series_interval *interval, double q);
+
 #endif

@@ -251,6 +251,18 @@ static void each_rule_has_two_sides(void **state)
 		    .backlog_mean = 300,
 		    .latency_mean_s = 2.9 },
 		  NULL },
+		{ { .window_s = 2,
+		    .warmup_s = 2,
+		    .delivered = 20,
+		    .backlog_mean = 10,
+		    .latency_mean_s = 0.8 },
+		  "too short" },
+		{ { .window_s = 40,
+		    .warmup_s = 2,
+		    .delivered = 400,
+		    .backlog_mean = 10,
+		    .latency_mean_s = 0.8 },
+		  NULL },
 	};
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
@@ -259,6 +271,28 @@ static void each_rule_has_two_sides(void **state)
 		                    : quality_is_suspect(&quality))
 			fail_msg("case %zu: \"%s\"", i, quality.reasons);
 	}
+}
+
+static void doubtful_items_count_once_or_not_at_all(void **state)
+{
+	(void)state;
+	static uint8_t doubts[] = { AUDIT_UNCONFIRMED, AUDIT_UNKNOWN, AUDIT_CERTAIN,
+		                    AUDIT_CERTAIN };
+	begin(1);
+	pass(0, 100, 110);   /* this get had no effect */
+	pass(0, 200, NEVER); /* its consumer was killed */
+	pass(0, 300, 350);
+	pass(0, 400, 500); /* this put had no effect, and the get repeats the first one */
+	run.entries[1][1].number = run.entries[1][3].number = 0;
+	run.logs[1].doubts = doubts;
+	run.flow.offset_ns = 7 * MS;
+	item_flow_exclude_doubtful(&run.flow);
+	const struct item_result *result = finish();
+	assert_int_equal(result->latency.count, 2);
+	assert_int_equal(result->latency.sum, 450 * MS);
+	assert_int_equal(llround(result->backlog_ns), 450 * MS);
+	assert_int_equal(result->backlog_last, 0);
+	assert_int_equal(result->intervals[1].latency.start_ns, 107 * MS);
 }
 
 int main(void)
@@ -271,6 +305,7 @@ int main(void)
 		cmocka_unit_test(skipped_items_count_as_never_delivered),
 		cmocka_unit_test(steady_load_obeys_littles_law_and_is_not_flagged),
 		cmocka_unit_test(a_backlog_that_drains_is_not_flagged),
+		cmocka_unit_test(doubtful_items_count_once_or_not_at_all),
 		cmocka_unit_test(each_rule_has_two_sides),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -40,6 +40,32 @@ duration = 0
 items = 100
 warmup = 5
 expect = item_latency_max_ns > 0
+[scenario profile]
+mode = open
+rate_profile = 100/s for 100 ms then 300/s
+arrival = poisson
+producers = 2
+warmup_time = 100 ms
+drain = 10 s
+max_lag = 10 s
+[scenario killed]
+engine = monitor
+mode = open
+rate_profile = 400/s for 150 ms then 0/s
+max_lag = 10 s
+capacity = 1
+consume_time = 4 ms
+faults = kill
+fault_interval = 10 ms
+holders = 1
+samples = all
+[scenario paused]
+engine = monitor
+mode = open
+rate_profile = 100/s for 20 ms then 0/s
+max_lag = 10 s
+faults = kill
+fault_interval = 10 ms
 [scenario nothing]
 engine = null
 duration = 50 ms
@@ -88,6 +114,28 @@ def test_littles_law_is_exact_when_all_items_are_delivered():
     row = rows(scenario="counted")[0]
     expected = float(row["items_per_second"]) * int(row["item_latency_mean_ns"]) / 1e9
     true(abs(expected / float(row["backlog_mean"]) - 1) < 0.001, f"{expected} and {row['backlog_mean']}")
+
+
+def test_the_replay_of_a_profile_finds_every_put():
+    row = rows(scenario="profile")[0]
+    same(row["items_unfinished"], "0", "items that were never put")
+    puts = rows("workers", run_id=row["run_id"], role="producer")
+    buckets = rows("histograms", run_id=row["run_id"], operation="item")
+    same(sum(int(bucket["count"]) for bucket in buckets), sum(int(put["operations"]) for put in puts))
+
+
+def test_items_samples_and_profiles_survive_kills():
+    row = rows(scenario="killed")[0]
+    items = sum(int(bucket["count"]) for bucket in rows("histograms", run_id=row["run_id"], operation="item"))
+    kills = len(rows("faults", run_id=row["run_id"]))
+    true(kills > 0 and 60 - kills <= items <= 60, f"{items} items after {kills} kills")
+    true(rows("timeseries", run_id=row["run_id"], operation="item"), "no rows in timeseries.csv")
+    same({sample["role"] for sample in rows("samples", run_id=row["run_id"])}, {"producer", "consumer"})
+
+
+def test_a_round_does_not_wait_for_an_arrival_that_never_comes():
+    """It would give up after more than 10 s."""
+    true(float(rows(scenario="paused")[0]["total_duration_s"]) < 10, "the round outlasted its duration")
 
 
 def test_an_engine_without_items_has_empty_cells():

@@ -24,6 +24,7 @@ static const struct factors lockers = { .engine = ENGINE_MONITOR,
 	                                .workers = WORKERS_JOINED,
 	                                .mode = MODE_OPEN,
 	                                .processes = 4,
+	                                .samples = 20,
 	                                .monitors = 2,
 	                                .warmup_ns = 20 * MS,
 	                                .duration_ns = 50 * MS,
@@ -88,6 +89,15 @@ static void a_result_is_independent_of_the_workers_clock(void **state)
 		assert_same_intervals(&got->warmup[clock], &local->warmup[clock]);
 		assert_same_intervals(&got->tally.series[clock], &local->tally.series[clock]);
 	}
+	const struct samples *samples = got->tally.samples;
+	assert_ptr_not_equal(samples, sent->tally.samples);
+	assert_true(samples->seen == sent->tally.samples->seen && samples->seen > samples->room);
+	for (size_t i = 0; i < samples->room; i++) {
+		struct sample expected = sent->tally.samples->rows[i];
+		expected.worker = 1;
+		assert_memory_equal(&samples->rows[i], &expected, sizeof(expected));
+	}
+	got->tally.samples = local->tally.samples;
 	got->log = local->log;
 	assert_memory_equal(got, local, sizeof(*got));
 
@@ -103,6 +113,13 @@ static void a_result_is_independent_of_the_workers_clock(void **state)
 		bytes[at] ^= 0x40;
 	}
 	assert_true(refused > 0);
+	/* The last row's start, end, operation and outcome. */
+	static const size_t from_end[] = { 22, 16, 3, 1 };
+	for (size_t i = 0; i < COUNT(from_end); i++) {
+		bytes[size - from_end[i]] ^= 0x40;
+		assert_int_equal(joined_timed_read(bytes, size, 0, spare), EPROTO);
+		bytes[size - from_end[i]] ^= 0x40;
+	}
 	free(bytes);
 	window_fini(&window);
 }

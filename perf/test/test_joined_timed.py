@@ -68,6 +68,18 @@ def test_other_clocks_and_hosts_distort_nothing():
         assert sum(int(line["count"]) for line in series if line["phase"] != "warmup") == 80, series
 
 
+def test_samples_and_rate_profiles_reach_remote_workers():
+    profile = SHORT + "mode = open\nrate_profile = 0/s for 100 ms then 200/s\nmax_lag = 10 s\n"
+    for keys in (profile, "items = 20\nwarmup = 3\n"):
+        with Harness(keys + "samples = all\n", "--no-plots") as harness:
+            row, = finish(harness, join_all(harness.program.endpoint(), 1))
+            samples = harness.rows("samples.csv")
+            puts = [sample for sample in samples if sample["operation"] == "put"]
+            assert (len(puts), len(samples), row["samples_dropped"]) == (20, int(row["operations"]), "0"), row
+            assert sum(int(put["latency_ns"]) for put in puts) // 20 - int(row["put_mean_ns"]) in (-1, 0), puts
+            assert keys != profile or min(int(put["start_ns"]) for put in puts) >= 100e6, puts
+
+
 def test_several_buffers_end_and_leave_nothing_on_the_server():
     with Server() as server:
         keys = SHORT + f"producers = 3\nconsumers = 3\nmonitors = 2\ncapacity = 2\nserver = {server.tcp}\n"

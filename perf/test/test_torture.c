@@ -712,6 +712,7 @@ static void every_workload_and_link_survives_faults(void **state)
 		assert_int_equal(result->audit, RUN_AUDIT_OK);
 		assert_int_equal(result->window.intrusions, 0);
 		assert_true(result->torture.fault_count > 0);
+		assert_true(result->torture.faults[0].at_ns >= 0);
 		assert_series_and_lines(result, rows[i].workers);
 		free_result(result);
 	}
@@ -732,6 +733,64 @@ static void open_loop_continues_after_a_kill(void **state)
 	assert_true(seen >= 100 - result->torture.fault_total);
 	assert_series_and_lines(result, 2);
 	free_result(result);
+}
+
+static void a_put_without_effect_is_repeated_and_one_in_doubt_is_not(void **state)
+{
+	(void)state;
+	const struct factors factors =
+	    support_factors("mode = open\nrate = 100/s\nduration = 1 s\nfaults = kill\n");
+	struct window window = { .factors = &factors, .engine = engine_of(ENGINE_MONITOR) };
+	assert_int_equal(window_init(&window), 0);
+	struct window_worker *own = &window.own[0];
+	own->tally.open = true;
+	for (own->watch.begun = 0; own->watch.begun < 2; own->watch.begun++) {
+		own->tally.arrived = own->rounds.arrivals = 1;
+		own->rounds.due_ns = 77;
+		for (int kills = 0; kills < 2; kills++)
+			assert_int_equal(torture_settle(&window, 0), 0);
+		assert_int_equal(own->rounds.arrivals, own->watch.begun);
+		assert_int_equal(window.traces[0].stamps[0], own->watch.begun > 0 ? 77 : 0);
+	}
+	window_fini(&window);
+}
+
+/* Delivers one mark, whose number is *${context}, and then fails. */
+static int get_one_mark(void *context, void *item, size_t room_bytes, size_t *size_bytes)
+{
+	int *number = context;
+	if (*number < 0)
+		return EIO;
+	item_write(&(struct item){ .producer = ITEM_MARK, .number = (uint32_t)*number }, item,
+	           room_bytes);
+	*size_bytes = room_bytes;
+	*number = -1;
+	return 0;
+}
+
+static void the_mark_of_every_round_stops_a_consumer(void **state)
+{
+	(void)state;
+	const struct factors factors = support_factors("duration = 1 s\nfaults = kill\n");
+	struct window window = { .factors = &factors, .engine = engine_of(ENGINE_MONITOR) };
+	assert_int_equal(window_init(&window), 0);
+	for (int round = 0; round < 3; round++) {
+		unsigned char bytes[8];
+		int number = round;
+		struct player player = { .window = &window,
+			                 .engine = window.engine,
+			                 .index = 1,
+			                 .own = &window.own[1],
+			                 .tally = &window.own[1].tally,
+			                 .left = UINT64_MAX,
+			                 .actor = {
+			                     .port = { .context = &number, .get = get_one_mark },
+			                     .bytes = bytes,
+			                     .item_bytes = sizeof(bytes),
+			                     .log = &window.own[1].log } };
+		assert_int_equal(player_consume(&player), 0);
+	}
+	window_fini(&window);
 }
 
 /* If set: the stream that each worker's latest process has seeded, in shared memory. */
@@ -904,6 +963,8 @@ int main(int count, char **arguments)
 		cmocka_unit_test(broken_lock_is_a_violation),
 		cmocka_unit_test(every_workload_and_link_survives_faults),
 		cmocka_unit_test(open_loop_continues_after_a_kill),
+		cmocka_unit_test(the_mark_of_every_round_stops_a_consumer),
+		cmocka_unit_test(a_put_without_effect_is_repeated_and_one_in_doubt_is_not),
 		cmocka_unit_test(workers_record_their_calls_without_a_duration),
 		cmocka_unit_test(lock_holder_that_reconnects_is_not_a_second_owner),
 		cmocka_unit_test(without_faults_nothing_happens_for_a_time),

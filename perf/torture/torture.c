@@ -37,12 +37,15 @@ static int await_rest(struct torment *torment, int64_t limit_ns, const char *wha
 static int audit_round(struct torment *torment)
 {
 	struct run_result *result = torment->run->result;
+	const struct rounds *rounds = torment->window->rounds;
 	struct audit_result round;
 	uint64_t intrusions, unsignalled;
 	char what[KEYS_TEXT_BYTES];
 	int failure = window_audit(torment->window, &round, &intrusions, &unsignalled);
 	if (failure != 0)
 		return run_fail(torment->run, "cannot audit the run: %s", strerror(failure));
+	item_traces_collect(torment->window, rounds->start_ns, rounds->end_ns - rounds->start_ns,
+	                    dmonitor_clock_now_ns() - rounds->end_ns, &result->items);
 	torture_empty_logs(torment->window);
 	result->window.intrusions = (int64_t)intrusions;
 	round.two_owners += intrusions;

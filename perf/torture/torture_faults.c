@@ -209,7 +209,8 @@ int torment_endure(struct torment *torment, int64_t end_ns)
 	int failure = 0;
 	if (planned) {
 		fault_next(&torment->plan, &next);
-		strike_ns = dmonitor_clock_now_ns() + next.pause_ns;
+		/* Not before the start, or a replacement would begin early. */
+		strike_ns = torment->window->rounds->start_ns + next.pause_ns;
 	}
 	while (failure == 0) {
 		int64_t now_ns = dmonitor_clock_now_ns();
@@ -217,6 +218,12 @@ int torment_endure(struct torment *torment, int64_t end_ns)
 		bool over = now_ns >= end_ns || atomic_load(&torment->window->rounds->full) != 0;
 		if (over && gone_on)
 			return 0;
+		/* At a low rate, the arrival that would show recovery may come long after the
+		 * round. */
+		if (now_ns >= end_ns + 2 * LOOK_NS && is_idle(torment)) {
+			stop_waiting(torment);
+			return 0;
+		}
 		int64_t due_ns = now_ns + LOOK_NS;
 		end_bouts(torment, &due_ns);
 		if (!gone_on) {

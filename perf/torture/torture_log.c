@@ -38,6 +38,24 @@ static int settle_ended(const struct window *window, size_t index)
 	                     confirmed ? AUDIT_CERTAIN : rounds_unconfirmed(window));
 }
 
+/* A killed producer's latest put is either in its log, perhaps without a timestamp, or had no
+ * effect. In that case its replacement repeats the arrival. */
+static void settle_due(const struct window *window, size_t index)
+{
+	struct window_worker *own = &window->own[index];
+	const int64_t due_ns = own->rounds.due_ns;
+	own->rounds.due_ns = 0;
+	if (due_ns == 0)
+		return;
+	int64_t *end = window->traces[index].stamps + own->log.count;
+	if (own->log.count > 0 && (end[-1] == 0 || end[-1] == due_ns)) {
+		end[-1] = due_ns;
+	} else if (own->tally.open) {
+		own->rounds.arrivals--;
+		own->tally.arrived--;
+	}
+}
+
 int torture_settle(const struct window *window, size_t index)
 {
 	struct window_worker *own = &window->own[index];
@@ -54,6 +72,7 @@ int torture_settle(const struct window *window, size_t index)
 		failure = audit_log_add(&own->log, &entry, AUDIT_UNKNOWN);
 		watch->unknown++;
 	}
+	settle_due(window, index);
 	rounds_logged(window, index);
 	return failure;
 }
@@ -62,6 +81,8 @@ void torture_empty_logs(const struct window *window)
 {
 	for (size_t i = 0; i < window->workers; i++) {
 		struct window_worker *own = &window->own[i];
+		item_traces_clear(window, i, own->log.count);
+		own->rounds.due_ns = 0;
 		own->rounds.earlier += own->log.count;
 		own->log.first_number = (uint32_t)own->rounds.earlier;
 		own->log.count = 0;

@@ -23,6 +23,7 @@ struct sweep {
 	struct item_result *result;
 	struct item_interval *interval, *intervals_end;
 	int64_t now_ns, backlog, peak;
+	int64_t first, middle, last;
 };
 
 static int64_t lower(int64_t a, int64_t b)
@@ -43,7 +44,7 @@ static int64_t next_event(const struct item_flow *flow, struct stream *stream)
 		while (stream->next < worker->log->count) {
 			int64_t stamp_ns = worker->stamps[stream->next++];
 			/* Untimed puts precede the window, and untimed gets follow it. */
-			if (stamp_ns != 0 || stream->source == PUTS)
+			if (stamp_ns > 0 || (stamp_ns == 0 && stream->source == PUTS))
 				return higher(stream->at_ns, item_timeline_at(flow, stamp_ns));
 		}
 		return NEVER;
@@ -81,10 +82,10 @@ static void hold_in_window(struct sweep *sweep, int64_t until_ns)
 	sweep->peak = higher(sweep->peak, sweep->backlog);
 	result->backlog_fall = higher(result->backlog_fall, sweep->peak - sweep->backlog);
 	if (from_ns == 0)
-		result->backlog_first = sweep->backlog;
+		sweep->first = sweep->backlog;
 	if (from_ns <= window_ns / 2)
-		result->backlog_middle = sweep->backlog;
-	result->backlog_last = sweep->backlog;
+		sweep->middle = sweep->backlog;
+	sweep->last = sweep->backlog;
 }
 
 /* The backlog is constant from now until ${until_ns}. */
@@ -162,6 +163,9 @@ int item_backlog_add(const struct item_flow *flow, struct item_interval *interva
 		heap[0]->at_ns = next_event(flow, heap[0]);
 		sift(heap, used, 0);
 	}
+	result->backlog_first += sweep.first;
+	result->backlog_middle += sweep.middle;
+	result->backlog_last += sweep.last;
 	free(heap);
 	free(streams);
 	return failure;

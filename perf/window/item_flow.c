@@ -5,7 +5,6 @@
 #include <stdlib.h>
 
 #include "../statistics/series.h"
-#include "../statistics/statistics.h"
 #include "item_timeline.h"
 
 struct latencies {
@@ -17,8 +16,22 @@ struct latencies {
 	int64_t carried; /* items of the warm-up that were delivered in it */
 };
 
-/* ${got_ns} is ITEM_UNTIMED for an item that was only removed to empty the buffer. */
+/* ${got_ns} is ITEM_UNTIMED for an item that was only removed to empty the buffer. In a log with
+ * doubts, an untimed get is excluded instead. */
 typedef void item_visitor(struct latencies *latencies, int64_t due_ns, int64_t got_ns);
+
+/* The stamp of the put that matches entry ${k} of consumer ${i}. NULL if there is none, which the
+ * audit reports. */
+static int64_t *stamp_of_put(const struct item_flow *flow, size_t i, size_t k)
+{
+	const struct audit_entry *item = &flow->workers[flow->producers + i].log->entries[k];
+	const size_t index = item->producer * flow->buffers + i % flow->buffers;
+	if (index >= flow->producers)
+		return NULL;
+	const struct item_flow_worker *producer = &flow->workers[index];
+	const uint32_t number = item->number - producer->log->first_number;
+	return number < producer->log->count ? &producer->stamps[number] : NULL;
+}
 
 static void visit_gets(struct latencies *latencies, item_visitor *visit)
 {
@@ -26,21 +39,43 @@ static void visit_gets(struct latencies *latencies, item_visitor *visit)
 	for (size_t i = 0; i < flow->consumers; i++) {
 		const struct item_flow_worker *consumer = &flow->workers[flow->producers + i];
 		for (size_t k = 0; k < consumer->log->count; k++) {
-			const struct audit_entry *item = &consumer->log->entries[k];
-			const size_t index = item->producer * flow->buffers + i % flow->buffers;
-			/* The audit reports items that no producer put. */
-			if (index >= flow->producers)
-				continue;
-			const struct item_flow_worker *producer = &flow->workers[index];
-			const uint32_t number = item->number - producer->log->first_number;
-			if (number >= producer->log->count)
-				continue;
-			const int64_t due_ns = item_timeline_at(flow, producer->stamps[number]);
-			if (due_ns != ITEM_UNTIMED)
+			const int64_t *put = stamp_of_put(flow, i, k);
+			const int64_t due_ns =
+			    put != NULL ? item_timeline_at(flow, *put) : ITEM_UNTIMED;
+			if (due_ns != ITEM_UNTIMED &&
+			    (consumer->stamps[k] != 0 || consumer->log->doubts == NULL))
 				visit(latencies, due_ns,
 				      item_timeline_at(flow, consumer->stamps[k]));
 		}
 	}
+}
+
+/* Include the item of each timed get that is ${certain}, or is not. Exclude repeated gets. */
+static void include_items(const struct item_flow *flow, bool certain)
+{
+	for (size_t i = 0; i < flow->consumers; i++) {
+		const struct item_flow_worker *consumer = &flow->workers[flow->producers + i];
+		for (size_t k = 0; k < consumer->log->count; k++) {
+			if (consumer->stamps[k] == 0 ||
+			    (consumer->log->doubts[k] == AUDIT_CERTAIN) != certain)
+				continue;
+			int64_t *put = stamp_of_put(flow, i, k);
+			if (put != NULL && *put < 0)
+				*put = -*put;
+			else
+				consumer->stamps[k] = 0;
+		}
+	}
+}
+
+void item_flow_exclude_doubtful(const struct item_flow *flow)
+{
+	for (size_t i = 0; i < flow->producers; i++) {
+		for (size_t k = 0; k < flow->workers[i].log->count; k++)
+			flow->workers[i].stamps[k] *= -1;
+	}
+	include_items(flow, true);
+	include_items(flow, false);
 }
 
 static void add_latency(struct latencies *latencies, int64_t latency_ns, bool finished)
@@ -103,11 +138,6 @@ static void add_skipped(struct latencies *latencies)
 	}
 }
 
-static int64_t known_quantile(const struct series_interval *interval, double q)
-{
-	return statistics_quantile_known(interval->count, q) ? series_quantile(interval, q) : -1;
-}
-
 /* Only an open loop has a drain that says something about the load. */
 static int64_t phase_end_ns(const struct item_flow *flow, enum item_phase phase)
 {
@@ -155,13 +185,13 @@ static void append_intervals(const struct item_flow *flow, const struct series_i
 		struct item_interval interval = added[i];
 		struct window_interval *latency = &interval.latency;
 		latency->count = delivered[i].count;
-		latency->p50_ns = known_quantile(&delivered[i], 0.5);
-		latency->p99_ns = known_quantile(&delivered[i], 0.99);
+		latency->p50_ns = series_known_quantile(&delivered[i], 0.5);
+		latency->p99_ns = series_known_quantile(&delivered[i], 0.99);
 		latency->max_ns = latency->count > 0 ? delivered[i].maximum : -1;
 		/* The warm-up's rows have the same times as its rows of operations. */
 		latency->start_ns += latency->phase == PHASE_WARMUP
 		                         ? flow->warmup_start_ns + flow->warmup_ns - flow->start_ns
-		                         : result->window_ns;
+		                         : flow->offset_ns;
 		if (latency->phase != PHASE_DRAIN || interval.backlog_max > 0)
 			result->intervals[result->interval_count++] = interval;
 	}

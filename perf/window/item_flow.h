@@ -24,8 +24,9 @@ enum item_phase { ITEM_WARMUP, ITEM_WINDOW, ITEM_PHASES };
 /* One producer or consumer. Worker n of a role belongs to buffer n % buffers. */
 struct item_flow_worker {
 	const struct audit_log *log;
-	/* For each log entry: when the put was due, or when the get returned. 0: not timed. */
-	const int64_t *stamps;
+	/* For each log entry: when the put was due, or when the get returned. 0: not timed.
+	 * Negated for a put that is excluded from the results. */
+	int64_t *stamps;
 	/* Of an open-loop producer: its arrivals as each phase began. Otherwise NULL. */
 	const struct arrivals *schedules[ITEM_PHASES];
 };
@@ -39,10 +40,15 @@ struct item_flow {
 	int64_t start_ns, window_ns, drain_ns;
 	int64_t max_lag_ns;
 	int64_t interval_ns; /* 0: no time series */
+	int64_t offset_ns;   /* of start_ns on the axis of the time series */
 };
 
-/* Add one window to ${result}. The time series of successive windows follow each other without a
- * gap. Errors: ENOMEM, with the numbers of ${result} unchanged. */
+/* After faults, change the stamps so that each item has one timed get or is excluded: its put may
+ * have had no effect, or its consumer may have been killed. Of several gets, a certain one counts.
+ */
+void item_flow_exclude_doubtful(const struct item_flow *flow);
+
+/* Add one window to ${result}. Errors: ENOMEM, with the numbers of ${result} unchanged. */
 int item_flow_add(const struct item_flow *flow, struct item_result *result);
 
 #endif

@@ -9,21 +9,22 @@
 bool item_gate_applies(const struct player *player)
 {
 	const struct window *window = player->window;
-	if (window->remote != NULL)
-		return joined_gate_applies(player);
-	if (window->items.of == NULL || workload_run_kind(window->factors) != RUN_OF_TIME)
+	if (!window->engine->audited || workload_run_kind(window->factors) != RUN_OF_TIME)
 		return false;
 	/* An open-loop window follows its items until they are delivered. */
-	return window->factors->mode == MODE_CLOSED ||
-	       window->items.of[player->index].phase == ITEM_WARMUP;
+	return window->factors->mode == MODE_CLOSED || player->warming_up;
+}
+
+static uint64_t *gate_of(const struct player *player, size_t index)
+{
+	return &player->window->traces[index].gates[player->warming_up ? ITEM_WARMUP : ITEM_WINDOW];
 }
 
 bool item_gate_pass(struct player *player, int64_t now_ns)
 {
 	if (player->window->remote != NULL)
 		return now_ns < player->tally->end_ns;
-	struct item_trace *trace = &player->window->items.of[player->index];
-	uint64_t *gate = &trace->gates[trace->phase];
+	uint64_t *gate = gate_of(player, player->index);
 	uint64_t started = __atomic_load_n(gate, __ATOMIC_RELAXED) & ~CLOSED;
 	return now_ns < player->tally->end_ns &&
 	       __atomic_compare_exchange_n(gate, &started, started + 1, false, __ATOMIC_RELAXED,
@@ -31,17 +32,15 @@ bool item_gate_pass(struct player *player, int64_t now_ns)
 }
 
 /* Close the gates of the workers of ${role} at this player's buffer; returns their total count. */
-static int64_t close_gates(const struct player *player, enum workload_role role,
-                           enum item_phase phase)
+static int64_t close_gates(const struct player *player, enum workload_role role)
 {
 	const struct factors *factors = player->window->factors;
 	const size_t first = role == ROLE_CONSUMER ? workload_count(factors, ROLE_PRODUCER) : 0;
-	struct item_trace *traces = player->window->items.of + first;
 	uint64_t started = 0;
 	for (size_t i = player->monitor; i < workload_count(factors, role);
 	     i += workload_monitors(factors, role))
-		started +=
-		    __atomic_fetch_or(&traces[i].gates[phase], CLOSED, __ATOMIC_RELAXED) & ~CLOSED;
+		started += __atomic_fetch_or(gate_of(player, first + i), CLOSED, __ATOMIC_RELAXED) &
+		           ~CLOSED;
 	return (int64_t)started;
 }
 
@@ -57,17 +56,16 @@ static uint64_t share(const struct player *player, int64_t items)
 
 int item_gate_close(struct player *player)
 {
-	if (player->window->remote != NULL)
-		return joined_gate_close(player);
-	struct item_trace *trace = &player->window->items.of[player->index];
-	const int64_t capacity = player->window->factors->capacity;
-	const bool puts = player->seat.role == ROLE_PRODUCER;
-	int failure = 0;
 	/* An open-loop producer is finished after its last arrival, which may be much earlier. */
 	if (player->tally->open)
 		dmonitor_clock_sleep_until(player->tally->end_ns);
-	const int64_t level = trace->left_over + close_gates(player, ROLE_PRODUCER, trace->phase) -
-	                      close_gates(player, ROLE_CONSUMER, trace->phase);
+	if (player->window->remote != NULL)
+		return joined_gate_close(player);
+	const int64_t capacity = player->window->factors->capacity;
+	const bool puts = player->seat.role == ROLE_PRODUCER;
+	int failure = 0;
+	const int64_t level = player->left_over + close_gates(player, ROLE_PRODUCER) -
+	                      close_gates(player, ROLE_CONSUMER);
 	for (uint64_t left = share(player, puts ? -level : level - capacity);
 	     left > 0 && failure == 0; left--) {
 		if (puts) {
@@ -77,15 +75,13 @@ int item_gate_close(struct player *player)
 			player_stamp(player, player->actor.end_ns);
 		}
 	}
-	trace->left_over = level < 0 ? 0 : level > capacity ? capacity : level;
-	trace->phase = ITEM_WINDOW;
+	player->left_over = level < 0 ? 0 : level > capacity ? capacity : level;
 	return failure;
 }
 
 uint64_t item_gate_left_over(const struct player *player)
 {
-	if (player->seat.role != ROLE_CONSUMER || player->window->remote != NULL ||
-	    !item_gate_applies(player))
+	if (player->seat.role != ROLE_CONSUMER || !item_gate_applies(player))
 		return 0;
-	return share(player, player->window->items.of[player->index].left_over);
+	return share(player, player->left_over);
 }

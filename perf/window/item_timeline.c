@@ -1,6 +1,8 @@
 /* item_timeline.c: see item_timeline.h. */
 #include "item_timeline.h"
 
+#include <stdlib.h>
+
 int64_t item_timeline_at(const struct item_flow *flow, int64_t stamp_ns)
 {
 	if (stamp_ns >= flow->start_ns)
@@ -38,7 +40,7 @@ bool item_skips_next(struct item_skips *skips, const struct item_flow *flow, int
 		if (stamp_ns >= end_ns) {
 			begin_phase(skips, skips->phase + 1);
 		} else if (skips->next_put < producer->log->count &&
-		           producer->stamps[skips->next_put] == stamp_ns) {
+		           llabs(producer->stamps[skips->next_put]) == stamp_ns) {
 			skips->next_put++;
 		} else {
 			*due_ns = item_timeline_at(flow, stamp_ns);

@@ -1,92 +1,91 @@
 /* item_trace.c: see item_trace.h. */
 #include "item_trace.h"
 
-#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
 
 #include "window_shared.h"
 
 /* Producers and consumers have the first indices. */
 static size_t count_traced(const struct window *window)
 {
-	const struct factors *factors = window->factors;
-	if (!window->engine->audited || factors->workers == WORKERS_JOINED ||
-	    workload_run_kind(factors) == RUN_WITH_FAULTS)
-		return 0;
-	return workload_count(factors, ROLE_PRODUCER) + workload_count(factors, ROLE_CONSUMER);
+	const bool traced = window->engine->audited && window->factors->workers != WORKERS_JOINED;
+	return traced ? window_loggers(window) : 0;
 }
 
-int item_traces_init(struct window *window)
+size_t item_traces_bytes(const struct window *window, size_t entries)
 {
 	const size_t count = count_traced(window);
-	size_t bytes = count * sizeof(struct item_trace);
-	window->items = (struct item_traces){ .of = NULL };
-	if (count == 0)
-		return 0;
-	for (size_t i = 0; i < count; i++)
-		bytes += window->own[i].log.room * sizeof(int64_t);
-	struct item_trace *traces = mmap(NULL, bytes, PROT_READ | PROT_WRITE,
-	                                 MAP_SHARED | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
-	if (traces == MAP_FAILED)
-		return errno;
-	int64_t *stamps = (int64_t *)(traces + count);
+	return count > 0 ? count * sizeof(struct item_trace) + entries * sizeof(int64_t) : 0;
+}
+
+void item_traces_deal(struct window *window)
+{
+	const size_t count = count_traced(window);
+	int64_t *stamps = (int64_t *)(window->traces + count);
 	for (size_t i = 0; i < count; i++) {
-		traces[i].stamps = stamps;
-		traces[i].phase = window->factors->warmup_ns > 0 ? ITEM_WARMUP : ITEM_WINDOW;
+		window->traces[i].stamps = stamps;
 		stamps += window->own[i].log.room;
 	}
-	window->items = (struct item_traces){ traces, bytes };
-	return 0;
+	if (count == 0)
+		window->traces = NULL;
 }
 
-void item_traces_fini(struct window *window)
-{
-	if (window->items.of != NULL)
-		munmap(window->items.of, window->items.bytes);
-	window->items.of = NULL;
-}
-
-void item_traces_touch(const struct window *window, size_t index)
+void item_traces_clear(const struct window *window, size_t index, size_t count)
 {
 	if (index < count_traced(window))
-		memset(window->items.of[index].stamps, 0,
-		       window->own[index].log.room * sizeof(int64_t));
+		memset(window->traces[index].stamps, 0, count * sizeof(int64_t));
 }
 
-int item_traces_collect(const struct window *window, int64_t start_ns, int64_t window_ns,
-                        struct item_result *result)
+/* The arrivals of producer ${index} from ${start_ns} on. Rounds continue one schedule. */
+static const struct arrivals *replay(const struct window *window, size_t index,
+                                     enum item_phase phase, int64_t start_ns)
+{
+	struct arrivals *schedule = &window->traces[index].schedules[phase];
+	if (schedule->sharers == 0)
+		window_arrivals(window, index, phase == ITEM_WARMUP, start_ns, schedule);
+	for (struct arrivals ahead = *schedule; arrivals_next(&ahead) < start_ns;)
+		(void)arrivals_next(schedule);
+	return schedule;
+}
+
+void item_traces_collect(const struct window *window, int64_t start_ns, int64_t window_ns,
+                         int64_t drain_ns, struct item_result *result)
 {
 	const struct factors *factors = window->factors;
-	const struct item_trace *traces = window->items.of;
 	const size_t count = count_traced(window);
 	if (count == 0 || window_ns <= 0)
-		return 0;
+		return;
 	struct item_flow_worker *workers = calloc(count, sizeof(*workers));
 	if (workers == NULL)
-		return ENOMEM;
-	const struct item_flow flow = { .workers = workers,
-		                        .producers = workload_count(factors, ROLE_PRODUCER),
-		                        .consumers = workload_count(factors, ROLE_CONSUMER),
-		                        .buffers = workload_monitors(factors, ROLE_PRODUCER),
-		                        .open = factors->mode == MODE_OPEN,
-		                        .warmup_start_ns = traces[0].start_ns[ITEM_WARMUP],
-		                        .warmup_ns = factors->warmup_ns,
-		                        .start_ns = start_ns,
-		                        .window_ns = window_ns,
-		                        .drain_ns = factors->drain_ns,
-		                        .max_lag_ns = factors->max_lag_ns,
-		                        .interval_ns = factors->interval_ns };
+		return;
+	const struct item_flow flow = {
+		.workers = workers,
+		.producers = workload_count(factors, ROLE_PRODUCER),
+		.consumers = workload_count(factors, ROLE_CONSUMER),
+		.buffers = workload_monitors(factors, ROLE_PRODUCER),
+		.open = factors->mode == MODE_OPEN,
+		.warmup_start_ns = window->own[0].warmup[OPERATION_SERVICE].start_ns,
+		.warmup_ns = factors->warmup_ns,
+		.start_ns = start_ns,
+		.window_ns = window_ns,
+		.drain_ns = drain_ns,
+		.max_lag_ns = factors->max_lag_ns,
+		.interval_ns = factors->interval_ns,
+		.offset_ns = window->rounds != NULL ? start_ns - window->rounds->first_start_ns : 0
+	};
 	for (size_t i = 0; i < count; i++) {
 		workers[i].log = &window->own[i].log;
-		workers[i].stamps = traces[i].stamps;
-		for (enum item_phase phase = 0; phase < ITEM_PHASES; phase++) {
-			if (flow.open && i < flow.producers && traces[i].start_ns[phase] != 0)
-				workers[i].schedules[phase] = &traces[i].schedules[phase];
-		}
+		workers[i].stamps = window->traces[i].stamps;
+		if (!flow.open || i >= flow.producers)
+			continue;
+		if (window_has_warmup(window))
+			workers[i].schedules[ITEM_WARMUP] =
+			    replay(window, i, ITEM_WARMUP, flow.warmup_start_ns);
+		workers[i].schedules[ITEM_WINDOW] = replay(window, i, ITEM_WINDOW, start_ns);
 	}
-	int failure = item_flow_add(&flow, result);
+	if (window->rounds != NULL)
+		item_flow_exclude_doubtful(&flow);
+	(void)item_flow_add(&flow, result);
 	free(workers);
-	return failure;
 }

@@ -14,28 +14,23 @@ struct window;
 struct item_trace {
 	_Alignas(64) uint64_t gates[ITEM_PHASES]; /* see item_gate.h */
 	int64_t *stamps;                          /* see struct item_flow_worker */
-	enum item_phase phase;
-	int64_t left_over; /* items in the worker's buffer after the previous phase */
-	int64_t start_ns[ITEM_PHASES];
-	struct arrivals schedules[ITEM_PHASES];
+	struct arrivals
+	    schedules[ITEM_PHASES]; /* the harness's copies, for an open-loop producer */
 };
 
-struct item_traces {
-	struct item_trace *of; /* by worker index; NULL: items are not traced */
-	size_t bytes;
-};
+/* The size of the traces if all logs together have ${entries} entries. Items are traced if the
+ * workers share memory and a clock, and the engine transfers items. */
+size_t item_traces_bytes(const struct window *window, size_t entries);
 
-/* Map the traces of ${window}, whose logs have their sizes, if its workers share memory and a clock
- * and its engine transfers items. Runs with faults are not traced. Errors: those of mmap(2). */
-int item_traces_init(struct window *window);
-void item_traces_fini(struct window *window);
+/* Divide that memory among the workers, whose logs have their sizes. */
+void item_traces_deal(struct window *window);
 
-/* Write to all stamps of worker ${index}, to avoid page faults later. */
-void item_traces_touch(const struct window *window, size_t index);
+/* Set the first ${count} stamps of worker ${index} to 0, which also avoids page faults later. */
+void item_traces_clear(const struct window *window, size_t index, size_t count);
 
-/* Add the window that began at ${start_ns} and lasted ${window_ns} to ${result}, unless items are
- * not traced. All workers must be idle, and the buffers empty. Errors: ENOMEM. */
-int item_traces_collect(const struct window *window, int64_t start_ns, int64_t window_ns,
-                        struct item_result *result);
+/* Add a window, or a round of a run with faults, to ${result}. Does nothing if items are not traced
+ * or memory runs out. All workers must be idle, and the buffers empty. */
+void item_traces_collect(const struct window *window, int64_t start_ns, int64_t window_ns,
+                         int64_t drain_ns, struct item_result *result);
 
 #endif

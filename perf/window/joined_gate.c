@@ -2,15 +2,9 @@
 #include "joined_gate.h"
 
 #include "../../monitor/clock.h"
+#include "item_gate.h"
 
 #define POLL_NS DMONITOR_NS_PER_MS
-
-bool joined_gate_applies(const struct player *player)
-{
-	const struct window *window = player->window;
-	return window->remote != NULL && !window_of_items(window) &&
-	       (window->factors->mode == MODE_CLOSED || window->remote->warming_up);
-}
 
 /* How many workers of ${role} at this player's buffer have not finished the phase. */
 static size_t count_active(const struct player *player, const struct joined_resting *resting,
@@ -44,8 +38,6 @@ int joined_gate_close(struct player *player)
 	const enum workload_role other =
 	    player->seat.role == ROLE_PRODUCER ? ROLE_CONSUMER : ROLE_PRODUCER;
 	struct joined_resting resting;
-	/* An open-loop producer is finished after its last arrival, which may be much earlier. */
-	dmonitor_clock_sleep_until(player->tally->end_ns);
 	int failure = remote->rest(remote->context, true, &resting);
 	if (failure != 0 || count_active(player, &resting, player->seat.role) > 0)
 		return failure;
@@ -62,7 +54,7 @@ int joined_gate_drain(struct player *player)
 {
 	size_t length = 0;
 	if (player->seat.role != ROLE_CONSUMER || player->seat.number != player->monitor ||
-	    !joined_gate_applies(player))
+	    player->window->remote == NULL || !item_gate_applies(player))
 		return 0;
 	int failure = player->engine->length(player->connection, &length);
 	for (; failure == 0 && length > 0; length--)

@@ -16,10 +16,6 @@
  * phase, so the consumer continues unless its time is over. */
 enum { JOINED_GATE_MARK = 1 };
 
-/* Whether ${player} is a remote worker whose current phase ends in this way. An open-loop window
- * does not: it lasts until all its items are delivered. */
-bool joined_gate_applies(const struct player *player);
-
 /* End the phase. Errors: those of the engine and of the link to the stand-in. */
 int joined_gate_close(struct player *player);
 

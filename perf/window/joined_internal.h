@@ -7,16 +7,15 @@
 
 #include "../base/factors.h"
 
-/* The first line of a task names its protocol. Runs with a number of items keep the released one.
+/* The first line of a task names its protocol. Most runs of items keep the released one.
  * Released workers refuse the other one, whose number must change whenever its messages do. */
 #define JOINED_TASK       "performance_test 2"
 #define JOINED_TIMED_TASK "performance_test 3"
 
-/* Whether a run uses JOINED_TIMED_TASK. A run with a number of items can use it too, if its workers
- * have more to report than the released protocol carries. */
+/* Whether a run uses JOINED_TIMED_TASK. The released protocol cannot carry samples. */
 static inline bool joined_is_timed(const struct factors *factors)
 {
-	return factors->duration_ns > 0;
+	return factors->duration_ns > 0 || factors->samples > 0;
 }
 
 /* From the worker */

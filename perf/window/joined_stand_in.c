@@ -152,12 +152,11 @@ static int take_results(struct stand_in *stand_in)
 		if (failure != 0)
 			return failure;
 	}
-	if (joined_is_timed(stand_in->window->factors)) {
-		failure = joined_timed_read(stand_in->parts, stand_in->parts_bytes,
-		                            stand_in->measured_start_ns, own);
-		return failure == 0 ? 0 : refuse_results(stand_in, failure);
-	}
-	if (own->log.count == own->log.room)
+	if (joined_is_timed(stand_in->window->factors) &&
+	    (failure = joined_timed_read(stand_in->parts, stand_in->parts_bytes,
+	                                 stand_in->measured_start_ns, own)) != 0)
+		return refuse_results(stand_in, failure);
+	if (!window_of_items(stand_in->window) || own->log.count == own->log.room)
 		return 0;
 	sentence(stand_in->error, sizeof(stand_in->error),
 	         "the remote worker's audit log does not have one entry per operation");

@@ -26,7 +26,6 @@ struct joined_remote {
 	/* Read the counts of this worker's buffer; if ${finished}, add this worker first. */
 	int (*rest)(void *context, bool finished, struct joined_resting *resting);
 	void *context;
-	bool warming_up;
 };
 
 #endif

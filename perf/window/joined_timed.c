@@ -122,6 +122,39 @@ static void transfer_tally(struct codec *codec, struct tally *tally)
 		transfer_series(codec, &tally->series[clock]);
 }
 
+/* Far beyond any run, and small enough that sums and differences cannot overflow. */
+#define PLAUSIBLE_MAX (INT64_C(1) << 52)
+
+static bool is_plausible(const struct samples *samples, const struct sample *row)
+{
+	return (row->operation == samples->operation || row->operation == OPERATION_EXIT) &&
+	       row->outcome < SAMPLE_OUTCOMES && row->scheduled_ns > -PLAUSIBLE_MAX &&
+	       row->scheduled_ns < PLAUSIBLE_MAX && row->start_ns > -PLAUSIBLE_MAX &&
+	       row->start_ns <= row->end_ns && row->end_ns < PLAUSIBLE_MAX;
+}
+
+/* The times are already relative to the common start, and the receiver knows the worker. */
+static void transfer_samples(struct codec *codec, struct samples *samples)
+{
+	transfer_count(codec, &samples->seen);
+	codec->malformed = codec->malformed || samples->seen > PLAUSIBLE_MAX;
+	for (uint64_t i = 0; i < samples_kept(samples) && !codec->malformed; i++) {
+		struct sample *row = &samples->rows[i];
+		uint64_t kind = (uint64_t)row->operation << 16 | row->outcome;
+		transfer_duration(codec, &row->scheduled_ns);
+		transfer_duration(codec, &row->start_ns);
+		transfer_duration(codec, &row->end_ns);
+		transfer_count(codec, &kind);
+		if (!codec->reading)
+			continue;
+		row->worker = samples->worker;
+		row->operation = (uint16_t)(kind >> 16);
+		row->outcome = (uint16_t)kind;
+		codec->malformed =
+		    codec->malformed || kind >> 32 != 0 || !is_plausible(samples, row);
+	}
+}
+
 static void transfer_worker(struct codec *codec, struct window_worker *own)
 {
 	transfer_tally(codec, &own->tally);
@@ -133,6 +166,8 @@ static void transfer_worker(struct codec *codec, struct window_worker *own)
 	transfer_count(codec, &own->waits_of_window);
 	transfer_count(codec, &own->futile_of_window);
 	transfer_count(codec, &own->intrusions);
+	if (own->tally.samples != NULL)
+		transfer_samples(codec, own->tally.samples);
 }
 
 size_t joined_timed_write(struct window_worker *own, int64_t start_ns, unsigned char *bytes)

@@ -75,7 +75,6 @@ struct line {
 	char *error;
 	bool failed;
 	bool timed;
-	bool warmup_follows;
 	struct joined_remote remote;
 	int64_t start_ns;          /* the latest common start, on this machine's clock */
 	int64_t measured_start_ns; /* the one before it; the last one is for closing */
@@ -104,8 +103,6 @@ static int ready(void *context, int64_t *start_ns)
 	struct line *line = context;
 	int64_t delay_ns;
 	int failure = ask(line, JOINED_READY, &delay_ns);
-	line->remote.warming_up = line->warmup_follows;
-	line->warmup_follows = false;
 	line->measured_start_ns = line->start_ns;
 	*start_ns = line->start_ns = dmonitor_clock_now_ns() + delay_ns;
 	if (delay_ns > 0)
@@ -198,7 +195,6 @@ int joined_work(struct gathering_place *place, const struct gathering_plan *plan
 		return failure;
 	window.engine = engine_of(factors.engine);
 	line.timed = joined_is_timed(&factors);
-	line.warmup_follows = factors.warmup_ns > 0;
 	struct route *route = NULL;
 	failure = route_open_direct(&factors, endpoint, &route);
 	window.route = route;

@@ -58,8 +58,9 @@ void rounds_log_lost(const struct window *window, size_t index)
  * between two rounds are dropped, because the pause is the harness's and not the system's. */
 static int64_t pending_arrival(struct player *player)
 {
-	while (player->pending_ns <= player->own->rounds.arrival_ns ||
-	       player->pending_ns < player->window->rounds->start_ns)
+	for (; player->drawn <= player->own->rounds.arrivals ||
+	       player->pending_ns < player->window->rounds->start_ns;
+	     player->drawn++)
 		player->pending_ns = arrivals_next(&player->arrivals);
 	return player->pending_ns;
 }
@@ -72,7 +73,6 @@ bool rounds_await_arrival(struct player *player, int64_t *due_ns)
 			return false;
 		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + GLANCE_NS);
 	}
-	player->own->rounds.arrival_ns = *due_ns;
 	return true;
 }
 
@@ -81,7 +81,7 @@ static void skip_overdue(struct player *player)
 {
 	int64_t end_ns = player->window->rounds->end_ns;
 	while (pending_arrival(player) < end_ns) {
-		player->own->rounds.arrival_ns = player->pending_ns;
+		player->own->rounds.arrivals = player->drawn;
 		(void)tally_arrive(player->tally, player->pending_ns, end_ns, true, 0);
 	}
 }
@@ -110,9 +110,9 @@ static int finish_producing(struct player *player)
 	int failure = guard_confirm(player, &lost);
 	if (failure != 0 ||
 	    __atomic_add_fetch(&window->resting[player->monitor], 1, __ATOMIC_ACQ_REL) <
-	        window_members(window, ROLE_PRODUCER, player->monitor))
+	        player_companions(player, ROLE_PRODUCER))
 		return failure;
-	size_t consumers = window_members(window, ROLE_CONSUMER, player->monitor);
+	size_t consumers = player_companions(player, ROLE_CONSUMER);
 	for (size_t i = 0; failure == 0 && i < consumers; i++)
 		failure = put_mark(player);
 	return failure;

@@ -39,7 +39,8 @@ struct rounds_worker {
 	uint64_t unknown;       /* the watch's count when the current operation started */
 	uint64_t replaced;      /* times that it was killed */
 	uint64_t sessions_lost; /* and replaced by a new session */
-	int64_t arrival_ns;     /* the latest arrival that it has dealt with */
+	uint64_t arrivals;      /* the number that it has dealt with */
+	int64_t due_ns;         /* of its latest put; 0: the director has dealt with that */
 	/* After a fault, an operation under a higher token than this counts as recovery. */
 	_Atomic uint64_t awaited_token;
 };

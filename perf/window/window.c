@@ -54,7 +54,7 @@ static int play(struct run *run, struct window *window)
 	int64_t start_ns;
 	int failure = run_await(run, workers_await_ready, "connecting");
 	window_begin(window);
-	if (failure == 0 && (window->factors->warmup_ns > 0 || window->factors->warmup > 0)) {
+	if (failure == 0 && window_has_warmup(window)) {
 		run_go(run, RUN_START_LEAD_NS);
 		failure = run_await(run, workers_await_ready, "warming up");
 		window_begin(window);

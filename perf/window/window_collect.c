@@ -6,7 +6,6 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "../statistics/statistics.h"
 #include "window_samples.h"
 
 /* What many workers' tallies come to. */
@@ -121,11 +120,6 @@ static bool merge_interval(const struct window *window, const struct strand *str
 	return found;
 }
 
-static int64_t known_quantile(const struct series_interval *interval, double q)
-{
-	return statistics_quantile_known(interval->count, q) ? series_quantile(interval, q) : -1;
-}
-
 /* Append the intervals of ${strand}, as far as there are some. */
 static void append_strand(const struct window *window, const struct strand *strand,
                           int64_t start_ns, struct window_result *result)
@@ -152,8 +146,8 @@ static void append_strand(const struct window *window, const struct strand *stra
 			.operation = strand->operation,
 			.clock = strand->clock,
 			.count = merged.count,
-			.p50_ns = known_quantile(&merged, 0.5),
-			.p99_ns = known_quantile(&merged, 0.99),
+			.p50_ns = series_known_quantile(&merged, 0.5),
+			.p99_ns = series_known_quantile(&merged, 0.99),
 			.max_ns = merged.count > 0 ? merged.maximum : -1,
 		};
 	}
@@ -196,11 +190,11 @@ void window_collect(const struct window *window, int64_t start_ns, struct run_re
 		add_worker(&window->own[i], role, start_ns, result, &sums);
 	}
 	write_lines(window, result);
-	/* Without memory for this, the item cells stay empty. */
-	(void)item_traces_collect(window, start_ns,
-	                          window_of_items(window) ? result->duration_ns
-	                                                  : window->factors->duration_ns,
-	                          &result->items);
+	if (window->rounds == NULL)
+		item_traces_collect(window, start_ns,
+		                    window_of_items(window) ? result->duration_ns
+		                                            : window->factors->duration_ns,
+		                    window->factors->drain_ns, &result->items);
 	window_samples_collect(window, &result->samples);
 	if (window->gathering != NULL)
 		result->start_skew_ns = -1; /* no clock is shared */

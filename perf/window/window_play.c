@@ -11,9 +11,7 @@
 
 size_t player_companions(const struct player *player, enum workload_role role)
 {
-	const struct factors *factors = player->window->factors;
-	size_t buffers = workload_monitors(factors, role);
-	return (workload_count(factors, role) - player->monitor + buffers - 1) / buffers;
+	return window_members(player->window, role, player->monitor);
 }
 
 /* Where nobody knows how many items there will be, the last producer of a buffer gives each of its
@@ -42,31 +40,23 @@ static int rest(struct player *player)
 
 void player_stamp(struct player *player, int64_t at_ns)
 {
-	struct item_trace *traces = player->window->items.of;
+	struct item_trace *traces = player->window->traces;
 	if (traces != NULL)
 		traces[player->index].stamps[player->own->log.count - 1] = at_ns;
-}
-
-/* Keep the schedule, from which the harness later finds the arrivals that were never put. */
-static void trace_schedule(const struct player *player)
-{
-	if (player->window->items.of == NULL)
-		return;
-	struct item_trace *trace = &player->window->items.of[player->index];
-	trace->start_ns[trace->phase] = player->tally->start_ns;
-	trace->schedules[trace->phase] = player->arrivals;
 }
 
 int player_produce(struct player *player)
 {
 	const bool gated = item_gate_applies(player);
 	int64_t due_ns, begin_ns;
-	trace_schedule(player);
 	for (;;) {
 		actor_make(&player->actor);
 		if (!player_next(player, &due_ns, &begin_ns) ||
 		    (gated && !item_gate_pass(player, begin_ns)))
 			return gated ? item_gate_close(player) : rest(player);
+		/* If this worker is killed, the director logs the put or has it repeated. */
+		if (player->window->rounds != NULL)
+			player->own->rounds.due_ns = due_ns;
 		int failure = actor_put(&player->actor);
 		if (failure != 0)
 			return failure;
@@ -91,7 +81,7 @@ int player_consume(struct player *player)
 	/* In an open loop, consumers keep their pace during the drain, or late items would look
 	 * faster than they are. Their gets count for as long as the late puts extend the run. */
 	const bool paced =
-	    window->items.of != NULL && workload_run_kind(window->factors) == RUN_OF_TIME && !gated;
+	    window->traces != NULL && workload_run_kind(window->factors) == RUN_OF_TIME && !gated;
 	if (paced)
 		player->tally->end_ns = player->tally->limit_ns;
 	for (; player->left > 0; player->left--) {
@@ -105,7 +95,8 @@ int player_consume(struct player *player)
 		int failure = actor_get(&player->actor);
 		if (failure != 0)
 			return failure;
-		if (actor_marked(&player->actor) && player->actor.item.number == JOINED_GATE_MARK)
+		if (window->remote != NULL && actor_marked(&player->actor) &&
+		    player->actor.item.number == JOINED_GATE_MARK)
 			continue;
 		if (actor_marked(&player->actor))
 			break;

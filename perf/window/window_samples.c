@@ -19,11 +19,18 @@ static uint64_t most_rows(const struct window *window)
 	return least((uint64_t)window->factors->samples, SAMPLES_MAX);
 }
 
+/* Lock holders, which are the last workers, count in no histogram and so have no samples. */
+static size_t count_sampled(const struct window *window)
+{
+	const struct factors *factors = window->factors;
+	return factors->samples > 0 ? window->workers - workload_count(factors, ROLE_HOLDER) : 0;
+}
+
 static uint64_t room_of(const struct window *window, size_t index)
 {
 	const struct factors *factors = window->factors;
 	if (!window_of_items(window))
-		return least(most_rows(window), ROOM_OF_ALL / window->workers);
+		return least(most_rows(window), ROOM_OF_ALL / count_sampled(window));
 	/* The distribution is known: each role does half of the operations, in equal shares. */
 	uint64_t peers = workload_count(factors, workload_seat(factors, index).role);
 	return least(window_share(window, factors->items, index), most_rows(window) / peers + 1);
@@ -38,7 +45,7 @@ static size_t bytes_of(const struct window *window, size_t index)
 size_t window_samples_bytes(const struct window *window)
 {
 	size_t bytes = 0;
-	for (size_t i = 0; i < window->workers && window->factors->samples > 0; i++)
+	for (size_t i = 0; i < count_sampled(window); i++)
 		bytes += bytes_of(window, i);
 	return bytes;
 }
@@ -46,7 +53,7 @@ size_t window_samples_bytes(const struct window *window)
 void window_samples_deal(struct window *window)
 {
 	char *next = window->samples;
-	for (size_t i = 0; i < window->workers && window->factors->samples > 0; i++) {
+	for (size_t i = 0; i < count_sampled(window); i++) {
 		struct samples *block = (void *)next;
 		samples_init(block, room_of(window, i), (uint64_t)window->seed, i,
 		             workload_operation(workload_seat(window->factors, i).role));
@@ -60,13 +67,11 @@ void window_samples_collect(const struct window *window, struct samples_result *
 	if (window->factors->samples == 0)
 		return;
 	const struct samples **blocks = calloc(window->workers, sizeof(const struct samples *));
-	free(result->rows);
 	result->rows = calloc((size_t)most_rows(window), sizeof(*result->rows));
-	result->count = 0;
 	if (blocks != NULL && result->rows != NULL) {
 		for (size_t i = 0; i < window->workers; i++)
 			blocks[i] = window->own[i].tally.samples;
-		result->count = samples_choose(blocks, window->workers, most_rows(window),
+		result->count = samples_choose(blocks, count_sampled(window), most_rows(window),
 		                               (uint64_t)window->seed, result->rows);
 	}
 	free(blocks);

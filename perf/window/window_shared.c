@@ -88,6 +88,28 @@ bool window_of_items(const struct window *window)
 	return window->factors->duration_ns == 0;
 }
 
+bool window_has_warmup(const struct window *window)
+{
+	return window_of_items(window) ? window->factors->warmup > 0
+	                               : window->factors->warmup_ns > 0;
+}
+
+void window_arrivals(const struct window *window, size_t index, bool warmup, int64_t start_ns,
+                     struct arrivals *arrivals)
+{
+	const struct factors *factors = window->factors;
+	const struct workload_seat seat = workload_seat(factors, index);
+	const size_t producers = workload_count(factors, ROLE_PRODUCER);
+	const size_t sharers = producers + workload_count(factors, ROLE_LOCKER) +
+	                       workload_count(factors, ROLE_BROADCASTER);
+	const uint64_t phase_number = !warmup && window_has_warmup(window) ? 2 : 1;
+	arrivals_init(arrivals, factors, sharers,
+	              seat.number + (seat.role == ROLE_PRODUCER ? 0 : producers),
+	              (uint64_t)window->seed + phase_number, start_ns);
+	if (warmup)
+		arrivals_hold(arrivals);
+}
+
 static uint64_t share(const struct window *window, uint64_t items, size_t index)
 {
 	struct workload_seat seat = workload_seat(window->factors, index);
@@ -194,6 +216,7 @@ static void lay_out(struct window *window)
 	    take(window, workers * window->intervals_each * sizeof(*window->intervals));
 	window->samples = take(window, window_samples_bytes(window));
 	window->entries = take(window, entries * sizeof(*window->entries));
+	window->traces = take(window, item_traces_bytes(window, entries));
 	if (!has_rounds(window))
 		return;
 	window->rounds = take(window, sizeof(*window->rounds));
@@ -220,15 +243,12 @@ int window_init(struct window *window)
 	deal_intervals(window);
 	deal_logs(window);
 	window_samples_deal(window);
-	int failure = item_traces_init(window);
-	if (failure != 0)
-		window_fini(window);
-	return failure;
+	item_traces_deal(window);
+	return 0;
 }
 
 void window_fini(struct window *window)
 {
-	item_traces_fini(window);
 	munmap(window->own, window->bytes);
 	window->own = NULL;
 }

@@ -84,7 +84,7 @@ struct window {
 	size_t workers;
 	size_t monitors; /* how many courts there are */
 	struct window_worker *own;
-	struct item_traces items;
+	struct item_trace *traces; /* by worker; NULL: items are not traced */
 	struct window_court *courts;
 	struct window_pair *pairs;
 	struct window_group *groups;
@@ -107,6 +107,13 @@ void window_fini(struct window *window);
 
 /* Whether it ends when so many items are through, and not with its time. */
 bool window_of_items(const struct window *window);
+
+bool window_has_warmup(const struct window *window);
+
+/* The open-loop arrivals of worker ${index} in the warm-up or the window that begins at
+ * ${start_ns}. The harness replays them to find the items that were never put. */
+void window_arrivals(const struct window *window, size_t index, bool warmup, int64_t start_ns,
+                     struct arrivals *arrivals);
 
 /* The share of worker ${index} in what all producers put, ${items} each, or all consumers get. */
 uint64_t window_share(const struct window *window, int64_t items, size_t index);

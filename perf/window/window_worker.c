@@ -67,6 +67,7 @@ static bool arrive(struct player *player, int64_t *due_ns, int64_t *begin_ns)
 			dmonitor_clock_sleep_until(*due_ns);
 			*begin_ns = dmonitor_clock_now_ns();
 		}
+		player->own->rounds.arrivals = player->drawn;
 	} while (!tally_arrive(tally, *due_ns, *begin_ns, was_late, max_lag_ns));
 	return true;
 }
@@ -106,17 +107,9 @@ void player_begin(struct player *player, int64_t start_ns, int64_t duration_ns)
 	            (player->seat.role == ROLE_PRODUCER || player->seat.role == ROLE_LOCKER ||
 	             player->seat.role == ROLE_BROADCASTER);
 	tally_begin(player->tally, open, start_ns, duration_ns, factors->drain_ns);
-	if (open) {
-		size_t producers = workload_count(factors, ROLE_PRODUCER);
-		size_t others = workload_count(factors, ROLE_LOCKER) +
-		                workload_count(factors, ROLE_BROADCASTER);
-		size_t number =
-		    player->seat.number + (player->seat.role == ROLE_PRODUCER ? 0 : producers);
-		arrivals_init(&player->arrivals, factors, producers + others, number,
-		              (uint64_t)window->seed + ++player->played, start_ns);
-		if (factors->warmup_ns > 0 && player->played == 1)
-			arrivals_hold(&player->arrivals);
-	}
+	if (open)
+		window_arrivals(window, player->index, player->warming_up, start_ns,
+		                &player->arrivals);
 }
 
 int player_run(struct player *player, int64_t start_ns, int64_t duration_ns)
@@ -181,8 +174,6 @@ int player_open(const struct player *player, void **connection)
 		                      .error_bytes = sizeof(own->error),
 		                      .trace = own->trace,
 		                      .trace_bytes = sizeof(own->trace) };
-	if (window->route != NULL)
-		setup.endpoint = route_endpoint(window->route, player->index);
 	if (window->recording != NULL) {
 		recording_history_file(window->recording, player->index, (size_t)getpid(), history);
 		setup.history_path = history;
@@ -291,8 +282,10 @@ static int live(struct player *player, const struct window_line *line)
 	if (failure != 0)
 		return failure;
 	player_use(player, player->engine, player->connection);
-	if (factors->warmup_ns > 0 || factors->warmup > 0) {
+	if (window_has_warmup(player->window)) {
+		player->warming_up = true;
 		failure = play(player, line, factors->warmup_ns, factors->warmup);
+		player->warming_up = false;
 		keep_warmup(own);
 		samples_reset(own->tally.samples);
 	}
@@ -336,7 +329,9 @@ int window_worker_at(const struct window *window, size_t index, const struct win
 		return failure;
 	}
 	read_times(&player);
-	samples_touch(own->tally.samples);
+	/* A replacement must not prolong the outage. */
+	if (own->rounds.replaced == 0)
+		samples_touch(own->tally.samples);
 	find_place(&player);
 	if (player_has_item(&player)) {
 		size_t buffers = workload_monitors(factors, player.seat.role);
@@ -353,7 +348,7 @@ int window_worker_at(const struct window *window, size_t index, const struct win
 	/* So that a run of items meets no page in the timed part that is not there yet. */
 	if (window_of_items(window) && own->log.room > 0) {
 		memset(own->log.entries, 0, own->log.room * sizeof(*own->log.entries));
-		item_traces_touch(window, index);
+		item_traces_clear(window, index, own->log.room);
 	}
 	if (window->rounds != NULL) {
 		player.actor.unconfirmed = rounds_unconfirmed(window);

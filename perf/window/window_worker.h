@@ -46,8 +46,10 @@ struct player {
 	struct distribution think; /* or the work of who puts or gets */
 	struct distribution_random random;
 	struct arrivals arrivals;
-	int64_t pending_ns; /* in a run with faults: the latest arrival that was drawn */
-	uint64_t played;    /* windows, for the seeds */
+	uint64_t drawn;     /* in a run with faults: the number of arrivals that were drawn */
+	int64_t pending_ns; /* and the latest of them */
+	bool warming_up;
+	int64_t left_over;  /* items in its buffer after the previous phase; see item_gate.h */
 	uint64_t left;      /* operations to do, unless the window is over before */
 	struct actor actor; /* of who puts or gets */
 };
