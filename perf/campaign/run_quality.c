@@ -31,32 +31,35 @@ static bool is_all_ours(const struct factors *factors)
 	return server && factors->workers != WORKERS_JOINED;
 }
 
-/* A run of items gets as many items as it puts, and its duration covers them all. */
 static struct quality_items items_of(const struct factors *factors, const struct run_result *result)
 {
 	const struct item_result *items = &result->items;
 	const double second_ns = (double)DMONITOR_NS_PER_S;
 	const enum run_kind kind = workload_run_kind(factors);
-	const bool open_rounds = kind == RUN_WITH_FAULTS && factors->mode == MODE_OPEN;
-	if ((kind != RUN_OF_TIME && !open_rounds) || !engine_of(factors->engine)->audited)
-		return (struct quality_items){ .open = false };
-	return (struct quality_items){
+	const bool traced = items->window_ns > 0;
+	struct quality_items facts = {
 		.open = factors->mode == MODE_OPEN,
-		.puts = (double)result->latency[OPERATION_PUT][OPERATION_SERVICE].count,
-		.gets = (double)result->latency[OPERATION_GET][OPERATION_SERVICE].count,
-		.operations = (double)result->operations,
-		.window_s = (double)items->window_ns / second_ns,
-		.warmup_s = (double)factors->warmup_ns / second_ns,
+		.window_s = (double)(traced ? items->window_ns : factors->duration_ns) / second_ns,
+		.warmup_s = kind == RUN_OF_TIME ? (double)factors->warmup_ns / second_ns : INFINITY,
 		.arrived = (double)items->arrived,
 		.delivered = (double)items->delivered,
-		.first = (double)items->backlog_first,
-		.middle = (double)items->backlog_middle,
-		.last = (double)items->backlog_last,
-		.fall = (double)items->backlog_fall,
-		.backlog_mean =
-		    items->window_ns > 0 ? items->backlog_ns / (double)items->window_ns : 0,
+		.backlog_mean = traced ? items->backlog_ns / (double)items->window_ns : 0,
 		.latency_mean_s = histogram_mean(&items->latency) / second_ns,
+		.unfinished = (double)items->unfinished,
 	};
+	/* Other runs get as many items as they put, and their duration covers them all. */
+	const bool open_rounds = kind == RUN_WITH_FAULTS && facts.open;
+	if ((kind != RUN_OF_TIME && !open_rounds) || !engine_of(factors->engine)->audited)
+		return facts;
+	facts.puts = (double)result->latency[OPERATION_PUT][OPERATION_SERVICE].count;
+	facts.gets = (double)result->latency[OPERATION_GET][OPERATION_SERVICE].count;
+	facts.operations = (double)result->operations;
+	facts.first = (double)items->backlog_first;
+	facts.middle = (double)items->backlog_middle;
+	facts.last = (double)items->backlog_last;
+	facts.fall = (double)items->backlog_fall;
+	facts.low_rise = (double)items->backlog_low_rise;
+	return facts;
 }
 
 /* Throughput that follows a changing rate is not drift. */

@@ -85,16 +85,43 @@ static void judge_load(const struct quality_facts *facts, struct quality *qualit
 		                100 * facts->drift_change);
 }
 
-/* Random arrivals move the backlog by about the square root of their number. They also move it in
- * both directions, as does a burst that drains. */
+/* Random arrivals move the backlog by about the square root of their number. */
+static bool is_significant(const struct quality_items *items, double growth, double share)
+{
+	return growth > QUALITY_GROWTH_ITEMS_MAX && growth > sqrt(items->arrived) &&
+	       growth > share * items->arrived;
+}
+
+/* A backlog that also falls is a burst that drains, unless each burst leaves more behind. */
 static bool backlog_grows(const struct quality_items *items)
 {
 	const double growth = items->last - items->first;
 	const double in_one_half = fmin(items->middle - items->first, items->last - items->middle);
 	const double share =
 	    in_one_half > growth / 4 ? QUALITY_STEADY_GROWTH_MAX : QUALITY_GROWTH_MAX;
-	return growth > QUALITY_GROWTH_ITEMS_MAX && growth > sqrt(items->arrived) &&
-	       growth > 2 * items->fall && growth > share * items->arrived;
+	return (is_significant(items, growth, share) && growth > 2 * items->fall) ||
+	       (growth > 0 && is_significant(items, items->low_rise, QUALITY_STEADY_GROWTH_MAX));
+}
+
+static void judge_littles_law(const struct quality_items *items, struct quality *quality)
+{
+	if (!(items->latency_mean_s > 0 && items->backlog_mean > 0))
+		return;
+	const double ratio =
+	    items->delivered / items->window_s * items->latency_mean_s / items->backlog_mean;
+	if (fabs(ratio - 1) <= QUALITY_LITTLE_ERROR_MAX)
+		return;
+	const char *advice = "raise duration";
+	if (items->open && items->unfinished > 0)
+		advice = "add consumers or lower the rate";
+	else if (!items->open &&
+	         items->warmup_s * items->delivered < items->backlog_mean * items->window_s)
+		advice = "raise warmup_time and duration, or lower capacity";
+	quality_suspect(
+	    quality,
+	    "item latency: not a steady state, because items/s x mean latency is %.1f %% "
+	    "of the mean backlog (%s)",
+	    100 * ratio, advice);
 }
 
 /* Was the buffer in a steady state? Only the first reason that applies is given. */
@@ -103,13 +130,11 @@ static void judge_items(const struct quality_items *items, struct quality *quali
 	/* In an open loop, a surplus of puts is the offered load and not a distortion. */
 	const double imbalance =
 	    items->open ? items->gets - items->puts : fabs(items->puts - items->gets);
-	const double passage_s =
-	    items->delivered > 0 ? items->backlog_mean * items->window_s / items->delivered : 0;
 	if (backlog_grows(items))
 		quality_suspect(quality,
-		                "backlog: grew from %.0f to %.0f items, because %.0f items/s "
+		                "backlog: grew by %.0f items, because %.0f items/s "
 		                "arrived and %.0f items/s were delivered (%s)",
-		                items->first, items->last, items->arrived / items->window_s,
+		                items->last - items->first, items->arrived / items->window_s,
 		                items->delivered / items->window_s,
 		                items->open
 		                    ? "add consumers or lower the rate"
@@ -117,22 +142,12 @@ static void judge_items(const struct quality_items *items, struct quality *quali
 		                      "ops_per_second: raise warmup_time or lower capacity");
 	else if (imbalance > 2 && imbalance > QUALITY_IMBALANCE_MAX * items->operations)
 		quality_suspect(quality,
-		                "backlog: ops_per_second counts %.0f puts but %.0f gets, so it is "
-		                "not a sustained rate (raise warmup_time or duration)",
-		                items->puts, items->gets);
-	else if (!items->open && passage_s > items->warmup_s &&
-	         items->latency_mean_s < QUALITY_ITEM_AGE_MIN * passage_s)
-		quality_suspect(quality,
-		                "item latency: understated, because an item needs %.3g s to pass "
-		                "through the buffer (raise warmup_time above that)",
-		                passage_s);
-	else if (!items->open && passage_s > QUALITY_LITTLE_ERROR_MAX * items->window_s &&
-	         fabs(items->latency_mean_s - passage_s) > QUALITY_LITTLE_ERROR_MAX * passage_s)
-		quality_suspect(
-		    quality,
-		    "item latency: the run is too short for a steady state, because an item "
-		    "needs %.3g s to pass through the buffer (raise duration to 20 times that)",
-		    passage_s);
+		                "backlog: the buffer was %s (%.0f puts, %.0f gets), so "
+		                "ops_per_second is not a sustained rate (raise duration)",
+		                items->gets > items->puts ? "emptying" : "filling", items->puts,
+		                items->gets);
+	else
+		judge_littles_law(items, quality);
 }
 
 void quality_judge(const struct quality_facts *facts, struct quality *quality)

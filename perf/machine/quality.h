@@ -27,8 +27,7 @@ enum { QUALITY_REASONS_BYTES = 768 };
 #define QUALITY_STEADY_GROWTH_MAX   0.01 /* the same, if it grew in both halves of the window */
 #define QUALITY_GROWTH_ITEMS_MAX    10
 #define QUALITY_IMBALANCE_MAX       0.05 /* between puts and gets, as a share of all operations */
-#define QUALITY_ITEM_AGE_MIN        0.9  /* mean item latency / the value that Little's law gives */
-#define QUALITY_LITTLE_ERROR_MAX    0.05 /* their relative difference in a short window */
+#define QUALITY_LITTLE_ERROR_MAX    0.05 /* between item rate x mean latency and the mean backlog */
 
 struct quality {
 	char reasons[QUALITY_REASONS_BYTES]; /* separated by "; "; "": there is none */
@@ -40,7 +39,7 @@ void quality_suspect(struct quality *quality, const char *format, ...)
 
 bool quality_is_suspect(const struct quality *quality);
 
-/* The items of a timed run. A rule does not apply if its numbers are 0. */
+/* The items of a run. A rule does not apply if its numbers are 0. */
 struct quality_items {
 	bool open;
 	double puts, gets, operations; /* as counted in ops_per_second */
@@ -48,7 +47,9 @@ struct quality_items {
 	double arrived, delivered;  /* in the window */
 	double first, middle, last; /* the backlog at these points of the window */
 	double fall;                /* its largest decrease from an earlier peak */
+	double low_rise; /* of its low point, from the first to the last period of the load */
 	double backlog_mean, latency_mean_s;
+	double unfinished;
 };
 
 /* What the rules look at. NAN, and -1 of whole numbers, where it is not known: no rule applies. */

@@ -225,7 +225,7 @@ void cells_item_latency(const struct column *column, const struct row *row, char
 void cells_items_unfinished(const struct column *column, const struct row *row, char *cell)
 {
 	(void)column;
-	if (is_traced(row))
+	if (row->result->items.latency.count > 0)
 		print_integer(row->result->items.unfinished, cell);
 }
 

@@ -12,12 +12,11 @@ static const struct column columns[] = {
 	{ "capacity", COLUMN_INTEGER, "items", "maximum number of items in the buffer",
 	  KEY_IF("capacity", TRAIT(BUFFER)) },
 	{ "total_duration_s", COLUMN_REAL, "s",
-	  "time from the common start time to the end of the last operation",
+	  "time from the common start time to the end of the last operation; in open-loop mode, at "
+	  "least the duration of the window",
 	  .print = cells_total_duration },
 	{ "ops_per_second", COLUMN_REAL, "1/s",
-	  "throughput: operations / total_duration_s. A put and a get count as two operations. The "
-	  "time ends with the last operation, so a short open-loop run can report more than the "
-	  "offered rate",
+	  "throughput: operations / total_duration_s. A put and a get count as two operations.",
 	  .print = cells_throughput },
 	{ "avg_latency_ms", COLUMN_REAL, "ms",
 	  "mean latency of all operations, puts and gets combined. For enter/exit pairs, the mean "

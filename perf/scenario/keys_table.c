@@ -187,7 +187,8 @@ static const struct key scenario_keys[] = {
 	  .help =
 	      "`half` fills the buffer to half its capacity before the measured phase and empties "
 	      "it afterwards, so that workers rarely wait for free space or for items. The extra "
-	      "items are audited but count in no metric." },
+	      "items are audited and count in the backlog, but have no item latency. In a run that "
+	      "is too short to outweigh them, the item latency columns are empty." },
 	{ "repetitions", SCENARIO(repetitions), COUNT(1, 1000), .not_factor = true, .fallback = "3",
 	  .help = "Number of runs of each point. A confidence interval needs at least 6 runs." },
 	{ "max_repetitions", SCENARIO(max_repetitions), COUNT(0, 1000), .not_factor = true,
@@ -323,7 +324,8 @@ static const struct key scenario_keys[] = {
 	          "is `RATE for TIME`, a linear ramp `RATE to RATE over TIME`, or a group `N times "
 	          "(STEPS)`; `0/s` is a pause. The profile starts with the measured window and "
 	          "repeats until the window ends, unless its last step is only a `RATE`, which "
-	          "then holds. The warm-up uses the initial rate. Example: `100/s for 1 s then "
+	          "then holds. The warm-up uses the mean rate of a profile that repeats, and "
+	          "otherwise the initial rate. Example: `100/s for 1 s then "
 	          "2000/s for 500 ms then 100/s`." },
 	{ "max_lag", SCENARIO(max_lag_ns), TIME(DMONITOR_NS_PER_MS, 86400 * DMONITOR_NS_PER_S),
 	  .sweepable = true, .fallback = "10 s", .needs = TRAIT(LOAD) | TRAIT(OPEN),

@@ -84,6 +84,7 @@ static const struct item_result *simulate(const char *keys, uint64_t seed, int64
 	struct arrivals arrivals = schedule;
 	run.flow.open = true;
 	run.flow.max_lag_ns = factors.max_lag_ns;
+	run.flow.period_ns = schedule.profile.length_ns;
 	run.workers[0].schedules[ITEM_WINDOW] = &schedule;
 	for (int64_t due_ns;
 	     run.logs[0].count < most && (due_ns = arrivals_next(&arrivals)) < START + 1000 * MS;) {
@@ -116,6 +117,7 @@ static struct quality judge_open(const struct item_result *result)
 	                                     .first = (double)result->backlog_first,
 	                                     .middle = (double)result->backlog_middle,
 	                                     .last = (double)result->backlog_last,
+	                                     .low_rise = (double)result->backlog_low_rise,
 	                                     .fall = (double)result->backlog_fall });
 }
 
@@ -187,18 +189,19 @@ static void an_overload_keeps_its_worst_items(void **state)
 	assert_in_range(result->latency.maximum, 1490 * MS, 1510 * MS);
 	assert_int_equal(result->backlog_max, 301);
 	assert_string_equal(judge_open(result).reasons,
-	                    "backlog: grew from 0 to 301 items, because 400 items/s arrived and 99 "
+	                    "backlog: grew by 301 items, because 400 items/s arrived and 99 "
 	                    "items/s were delivered (add consumers or lower the rate)");
 }
 
-static void skipped_items_count_as_never_delivered(void **state)
+static void skipped_items_count_until_they_are_dropped(void **state)
 {
 	(void)state;
 	const struct item_result *result =
 	    simulate(OPEN "rate = 100/s\nmax_lag = 45 ms\n", 1, 1, 0, 50);
 	assert_int_equal(result->latency.count, 100);
 	assert_int_equal(result->unfinished, 50);
-	assert_int_equal(result->latency.maximum, 1495 * MS);
+	assert_int_equal(result->latency.maximum, 45 * MS);
+	assert_int_equal(result->latency.sum, (50 * 1 + 50 * 45) * MS);
 	assert_int_equal(result->arrived, 100);
 	assert_int_equal(result->backlog_max, 5);
 }
@@ -224,6 +227,33 @@ static void a_backlog_that_drains_is_not_flagged(void **state)
 	assert_string_equal(judge_open(result).reasons, "");
 }
 
+static void bursts_are_flagged_only_if_each_leaves_more_behind(void **state)
+{
+	static const char *const loads[] = {
+		OPEN "rate_profile = 3000/s for 100 ms then 0/s for 400 ms\n",
+		OPEN "rate_profile = 0/s for 400 ms then 3000/s for 100 ms\n",
+	};
+	(void)state;
+	for (size_t i = 0; i < sizeof(loads) / sizeof(*loads); i++) {
+		assert_true(quality_is_suspect(
+		    (struct quality[]){ judge_open(simulate(loads[i], 1, 2, 0, ROOM)) }));
+		assert_string_equal(judge_open(simulate(loads[i], 1, 1, 0, ROOM)).reasons, "");
+	}
+}
+
+static void latency_is_discarded_if_the_prefill_dominates(void **state)
+{
+	(void)state;
+	for (int64_t prefilled = 2; prefilled <= 200; prefilled *= 10) {
+		begin(1);
+		run.flow.prefilled = true;
+		for (int64_t i = 0; i < prefilled + 100; i++)
+			pass_ns(0, i < prefilled ? 0 : START + (i - prefilled) * 10 * MS,
+			        i < 100 ? START + (i * 10 + 5) * MS : 0);
+		assert_int_equal(finish()->latency.count > 0, prefilled < 100);
+	}
+}
+
 static void each_rule_has_two_sides(void **state)
 {
 	static const struct {
@@ -235,16 +265,16 @@ static void each_rule_has_two_sides(void **state)
 		{ { .window_s = 1, .arrived = 1e5, .middle = 1000, .last = 2000 },
 		  "backlog: grew" },
 		{ { .window_s = 1, .arrived = 1e5, .middle = 0, .last = 2000 }, NULL },
-		{ { .puts = 120, .gets = 100, .operations = 220 }, "120 puts but 100 gets" },
+		{ { .puts = 120, .gets = 100, .operations = 220 }, "filling (120 puts, 100 gets)" },
 		{ { .puts = 110, .gets = 100, .operations = 210 }, NULL },
 		{ { .open = true, .puts = 120, .gets = 100, .operations = 220 }, NULL },
-		{ { .open = true, .puts = 100, .gets = 120, .operations = 220 }, "100 puts" },
+		{ { .open = true, .puts = 100, .gets = 120, .operations = 220 }, "emptying" },
 		{ { .window_s = 1,
 		    .warmup_s = 2,
 		    .delivered = 100,
 		    .backlog_mean = 300,
 		    .latency_mean_s = 2.5 },
-		  "needs 3 s" },
+		  "raise warmup_time" },
 		{ { .window_s = 1,
 		    .warmup_s = 2,
 		    .delivered = 100,
@@ -256,13 +286,15 @@ static void each_rule_has_two_sides(void **state)
 		    .delivered = 20,
 		    .backlog_mean = 10,
 		    .latency_mean_s = 0.8 },
-		  "too short" },
-		{ { .window_s = 40,
-		    .warmup_s = 2,
-		    .delivered = 400,
-		    .backlog_mean = 10,
-		    .latency_mean_s = 0.8 },
-		  NULL },
+		  "(raise duration)" },
+		{ { .window_s = 1, .delivered = 465, .backlog_mean = 601, .latency_mean_s = 1.2 },
+		  "is 92.8 %" },
+		{ { .open = true,
+		    .window_s = 1,
+		    .backlog_mean = 3,
+		    .latency_mean_s = 1,
+		    .unfinished = 3 },
+		  "add consumers" },
 	};
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
@@ -302,10 +334,12 @@ int main(void)
 		cmocka_unit_test(the_pause_after_the_warm_up_is_in_no_latency),
 		cmocka_unit_test(a_closed_loop_counts_stalled_items_but_not_young_ones),
 		cmocka_unit_test(an_overload_keeps_its_worst_items),
-		cmocka_unit_test(skipped_items_count_as_never_delivered),
+		cmocka_unit_test(skipped_items_count_until_they_are_dropped),
 		cmocka_unit_test(steady_load_obeys_littles_law_and_is_not_flagged),
 		cmocka_unit_test(a_backlog_that_drains_is_not_flagged),
 		cmocka_unit_test(doubtful_items_count_once_or_not_at_all),
+		cmocka_unit_test(bursts_are_flagged_only_if_each_leaves_more_behind),
+		cmocka_unit_test(latency_is_discarded_if_the_prefill_dominates),
 		cmocka_unit_test(each_rule_has_two_sides),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -66,6 +66,14 @@ rate_profile = 100/s for 20 ms then 0/s
 max_lag = 10 s
 faults = kill
 fault_interval = 10 ms
+[scenario sparse]
+mode = open
+rate = 4/s
+[scenario prefilled]
+duration = 0
+items = 10
+capacity = 100
+prefill = half
 [scenario nothing]
 engine = null
 duration = 50 ms
@@ -136,6 +144,16 @@ def test_items_samples_and_profiles_survive_kills():
 def test_a_round_does_not_wait_for_an_arrival_that_never_comes():
     """It would give up after more than 10 s."""
     true(float(rows(scenario="paused")[0]["total_duration_s"]) < 10, "the round outlasted its duration")
+
+
+def test_an_open_loop_lasts_its_whole_duration():
+    row = rows(scenario="sparse")[0]
+    true(float(row["total_duration_s"]) >= 0.3, row["total_duration_s"])
+
+
+def test_a_run_that_delivers_only_prefilled_items_has_no_item_latency():
+    row = rows(scenario="prefilled")[0]
+    same([row["item_latency_mean_ns"], row["items_unfinished"]], ["", ""])
 
 
 def test_an_engine_without_items_has_empty_cells():

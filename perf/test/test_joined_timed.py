@@ -80,6 +80,13 @@ def test_samples_and_rate_profiles_reach_remote_workers():
             assert keys != profile or min(int(put["start_ns"]) for put in puts) >= 100e6, puts
 
 
+def test_an_overloaded_remote_consumer_is_reported():
+    keys = "duration = 400 ms\nwarmup_time = 0\nmode = open\nrate = 500/s\nconsume_time = 50 ms\ncapacity = 1000\n"
+    with Harness(keys, "--no-plots") as harness:
+        row, = finish(harness, join_all(harness.program.endpoint(), 1))
+        assert "backlog: grew" in row["quality_reasons"], row
+
+
 def test_several_buffers_end_and_leave_nothing_on_the_server():
     with Server() as server:
         keys = SHORT + f"producers = 3\nconsumers = 3\nmonitors = 2\ncapacity = 2\nserver = {server.tcp}\n"

@@ -34,6 +34,13 @@ def assert_delayed(row, rtt_ns):
     true(int(row["put_p50_ns"] or row["put_max_ns"]) > rtt_ns and float(row["avg_latency_ms"]) * MS > rtt_ns, str(row))
 
 
+def test_recovery_takes_at_least_one_round_trip():
+    run("recovery", "workload = lock\nprocesses = 2\nduration = 600 ms\nfaults = control\nfault_interval = 10 ms\nrtt = 20 ms\n")
+    with open(os.path.join(folder, "recovery", "latest", "faults.csv"), encoding="utf-8") as file:
+        times_ns = [int(row["gone_on_ns"]) for row in csv.DictReader(file)]
+    true(min(times_ns) >= 20 * MS, str(times_ns))
+
+
 def test_none_is_direct_and_zero_uses_the_proxy():
     none, zero, slow = run("sweep", "rtt = none, 0, 2 ms\nitems = 5\n")
     same([none[name] for name in ("rtt_ns", "jitter_ns", "rtt_measured_ns", "proxy_lag_mean_ns")], [""] * 4)

@@ -69,7 +69,7 @@ static void count_arrivals(const struct factors *factors, bool warmup, int64_t c
 		struct arrivals arrivals;
 		arrivals_init(&arrivals, factors, SHARERS, number, 7, 5 * S);
 		if (warmup)
-			arrivals_hold(&arrivals);
+			arrivals_hold(&arrivals, SECONDS * S);
 		for (int64_t last_ns = 0, at_ns;
 		     (at_ns = arrivals_next(&arrivals) - 5 * S) < SECONDS * S; last_ns = at_ns) {
 			assert_true(at_ns >= last_ns);
@@ -96,7 +96,13 @@ static void arrivals_follow_the_load(void **state)
 		{ "rate_profile = 0/s for 1 s then 5000/s for 1 s",
 		  false,
 		  { 0, 5000, 0, 5000, 0, 5000 } },
-		{ "rate_profile = 0/s for 1 s then 5000/s for 1 s", true, { 0 } },
+		{ "rate_profile = 0/s for 1 s then 5000/s for 1 s",
+		  true,
+		  { 2500, 2500, 2500, 2500, 2500, 2500 } },
+		{ "rate_profile = 0/s to 5000/s over 6 s", true, { 0 } },
+		{ "rate_profile = 5400/s for 1 s then 0/s for 5 s",
+		  true,
+		  { 900, 900, 900, 900, 900, 900 } },
 		{ "rate_profile = 5000/s for 1 s then 0/s for 2 s",
 		  false,
 		  { 5000, 0, 0, 5000, 0, 0 } },

@@ -108,7 +108,7 @@ static void arm(struct torment *torment, size_t victim)
 		atomic_store(&window->own[i].rounds.awaited_token, counts ? latest : UINT64_MAX);
 	}
 	torment->struck_at_ns = dmonitor_clock_now_ns();
-	atomic_store(&shared->armed, 1);
+	atomic_store(&shared->armed, (uint32_t)torment->run->result->torture.fault_count);
 }
 
 void torment_count_cpu(const struct torment *torment, size_t index)

@@ -30,7 +30,6 @@ void arrivals_init(struct arrivals *arrivals, const struct factors *factors, uin
 		.number = number,
 		.start_ns = start_ns,
 		.last_ns = start_ns,
-		.whole_window = profile_applies(factors) || factors->rate < UNITS_RATE_PER_S,
 	};
 	arrivals->gap.kind = DISTRIBUTION_EXPONENTIAL;
 	if (profile_applies(factors))
@@ -39,11 +38,18 @@ void arrivals_init(struct arrivals *arrivals, const struct factors *factors, uin
 	distribution_seed(&arrivals->random, seed, number);
 }
 
-void arrivals_hold(struct arrivals *arrivals)
+void arrivals_hold(struct arrivals *arrivals, int64_t duration_ns)
 {
-	if (arrivals->profile.count == 0)
+	const struct profile *profile = &arrivals->profile;
+	if (profile->count == 0)
 		return;
-	double per_s = arrivals->profile.steps[0].from_per_s;
+	double per_s = profile->steps[0].from_per_s;
+	if (profile_repeats(profile)) {
+		const double mean_per_s =
+		    profile->arrivals * (double)DMONITOR_NS_PER_S / (double)profile->length_ns;
+		/* A single ramp must not start with the backlog of a higher rate. */
+		per_s = profile->length_ns < duration_ns ? mean_per_s : fmin(per_s, mean_per_s);
+	}
 	set_rate(arrivals, (uint64_t)llround(per_s * (double)UNITS_RATE_PER_S));
 	arrivals->profile.count = 0;
 }

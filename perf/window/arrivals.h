@@ -19,9 +19,8 @@ struct arrivals {
 	uint64_t number;  /* among the sharers, from 0 */
 	uint64_t arrived; /* so far, of this sharer */
 	int64_t start_ns;
-	int64_t last_ns;   /* the latest arrival */
-	double position;   /* of the latest arrival: the number that the profile expects by then */
-	bool whole_window; /* the window lasts its whole duration, even after the last arrival */
+	int64_t last_ns; /* the latest arrival */
+	double position; /* of the latest arrival: the number that the profile expects by then */
 	struct distribution gap;
 	struct distribution_random random;
 	struct profile profile; /* has no steps if the rate is constant */
@@ -31,8 +30,9 @@ struct arrivals {
 void arrivals_init(struct arrivals *arrivals, const struct factors *factors, uint64_t sharers,
                    uint64_t number, uint64_t seed, int64_t start_ns);
 
-/* After arrivals_init(): keep to the initial rate of a profile, as a warm-up does. */
-void arrivals_hold(struct arrivals *arrivals);
+/* After arrivals_init(): replace a profile with the constant rate of the warm-up for a window of
+ * ${duration_ns}. */
+void arrivals_hold(struct arrivals *arrivals, int64_t duration_ns);
 
 /* When this sharer's next operation is meant to begin. Constant arrivals of all sharers together
  * are evenly apart, and their n-th is exact however large n is. */

@@ -24,6 +24,7 @@ struct sweep {
 	struct item_interval *interval, *intervals_end;
 	int64_t now_ns, backlog, peak;
 	int64_t first, middle, last;
+	int64_t first_low, last_low; /* in the first and in the last period of the window */
 };
 
 static int64_t lower(int64_t a, int64_t b)
@@ -53,7 +54,7 @@ static int64_t next_event(const struct item_flow *flow, struct stream *stream)
 		return NEVER;
 	if (stream->source == SKIPS_DUE)
 		return due_ns;
-	return lower(due_ns + flow->max_lag_ns, due_ns < 0 ? -1 : flow->window_ns + flow->drain_ns);
+	return item_skips_dropped_ns(flow, due_ns);
 }
 
 /* Restore the order of a binary heap in which the stream at ${at} may be too late. */
@@ -73,6 +74,7 @@ static void hold_in_window(struct sweep *sweep, int64_t until_ns)
 {
 	struct item_result *result = sweep->result;
 	const int64_t window_ns = sweep->flow->window_ns;
+	const int64_t period_ns = sweep->flow->period_ns;
 	const int64_t from_ns = higher(sweep->now_ns, 0);
 	const int64_t to_ns = lower(until_ns, window_ns);
 	if (to_ns <= from_ns)
@@ -82,7 +84,11 @@ static void hold_in_window(struct sweep *sweep, int64_t until_ns)
 	sweep->peak = higher(sweep->peak, sweep->backlog);
 	result->backlog_fall = higher(result->backlog_fall, sweep->peak - sweep->backlog);
 	if (from_ns == 0)
-		sweep->first = sweep->backlog;
+		sweep->first = sweep->first_low = sweep->backlog;
+	if (from_ns < period_ns)
+		sweep->first_low = lower(sweep->first_low, sweep->backlog);
+	sweep->last_low = from_ns <= window_ns - period_ns ? sweep->backlog
+	                                                   : lower(sweep->last_low, sweep->backlog);
 	if (from_ns <= window_ns / 2)
 		sweep->middle = sweep->backlog;
 	sweep->last = sweep->backlog;
@@ -138,6 +144,47 @@ static size_t open_streams(const struct item_flow *flow, struct stream *streams)
 	return count;
 }
 
+static void add_trend(const struct sweep *sweep)
+{
+	struct item_result *result = sweep->result;
+	result->backlog_first += sweep->first;
+	result->backlog_middle += sweep->middle;
+	result->backlog_last += sweep->last;
+	if (sweep->flow->period_ns > 0 && 2 * sweep->flow->period_ns <= sweep->flow->window_ns)
+		result->backlog_low_rise += sweep->last_low - sweep->first_low;
+}
+
+/* The index of the next measured interval of ${operation}, from ${at} on. */
+static size_t find_interval(const struct window_result *window, enum operation operation, size_t at)
+{
+	for (; at < window->interval_count; at++) {
+		const struct window_interval *interval = &window->intervals[at];
+		if (interval->phase == PHASE_MEASURED && interval->operation == operation &&
+		    interval->clock == OPERATION_SERVICE)
+			break;
+	}
+	return at;
+}
+
+void item_backlog_estimate(const struct item_flow *flow, const struct window_result *window,
+                           struct item_result *result)
+{
+	struct sweep sweep = { .flow = flow, .result = result };
+	size_t put = find_interval(window, OPERATION_PUT, 0);
+	size_t get = find_interval(window, OPERATION_GET, 0);
+	while (put < window->interval_count && get < window->interval_count) {
+		const struct window_interval *puts = &window->intervals[put];
+		hold(&sweep, lower(puts->start_ns + puts->length_ns, flow->window_ns) - 1);
+		result->arrived += (int64_t)puts->count;
+		result->delivered += (int64_t)window->intervals[get].count;
+		sweep.backlog = result->arrived - result->delivered;
+		put = find_interval(window, OPERATION_PUT, put + 1);
+		get = find_interval(window, OPERATION_GET, get + 1);
+	}
+	hold(&sweep, NEVER);
+	add_trend(&sweep);
+}
+
 int item_backlog_add(const struct item_flow *flow, struct item_interval *intervals, size_t count,
                      struct item_result *result)
 {
@@ -163,9 +210,7 @@ int item_backlog_add(const struct item_flow *flow, struct item_interval *interva
 		heap[0]->at_ns = next_event(flow, heap[0]);
 		sift(heap, used, 0);
 	}
-	result->backlog_first += sweep.first;
-	result->backlog_middle += sweep.middle;
-	result->backlog_last += sweep.last;
+	add_trend(&sweep);
 	free(heap);
 	free(streams);
 	return failure;

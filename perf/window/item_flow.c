@@ -2,8 +2,10 @@
 #include "item_flow.h"
 
 #include <errno.h>
+#include <math.h>
 #include <stdlib.h>
 
+#include "../machine/quality.h"
 #include "../statistics/series.h"
 #include "item_timeline.h"
 
@@ -133,7 +135,8 @@ static void add_skipped(struct latencies *latencies)
 		item_skips_init(&skips, &flow->workers[i]);
 		while (item_skips_next(&skips, flow, &due_ns)) {
 			if (due_ns >= 0)
-				add_delivery(latencies, due_ns, ITEM_UNTIMED);
+				add_latency(latencies, item_skips_dropped_ns(flow, due_ns) - due_ns,
+				            false);
 		}
 	}
 }
@@ -197,6 +200,18 @@ static void append_intervals(const struct item_flow *flow, const struct series_i
 	}
 }
 
+/* Consumers get the prefilled items first and leave as many measured ones behind. In a short run,
+ * the latency then only reflects the length of the run. */
+static void discard_artefact(struct item_result *result)
+{
+	const double implied_ns = (double)result->delivered * histogram_mean(&result->latency);
+	if ((int64_t)result->latency.count > result->unfinished &&
+	    fabs(implied_ns - result->backlog_ns) <= QUALITY_LITTLE_ERROR_MAX * result->backlog_ns)
+		return;
+	histogram_init(&result->latency);
+	result->unfinished = 0;
+}
+
 int item_flow_add(const struct item_flow *flow, struct item_result *result)
 {
 	struct latencies latencies = { .flow = flow,
@@ -227,6 +242,8 @@ int item_flow_add(const struct item_flow *flow, struct item_result *result)
 			visit_gets(&latencies, add_straggler);
 		append_intervals(flow, delivered, count, result);
 		result->window_ns += flow->window_ns;
+		if (flow->prefilled)
+			discard_artefact(result);
 	}
 	free(delivered);
 	return failure;

@@ -5,7 +5,7 @@
  * counts arrivals and departures in order of time, so Little's law checks one against the other.
  *
  * Open loop: latencies are those of all items due in the window. An item that was skipped, or not
- * delivered by the end of the drain, counts with its age at the end of the drain.
+ * delivered by the end of the drain, counts with its age at that moment.
  * Closed loop: latencies are those of the items delivered in the window, and of any other item that
  * has already waited longer than all of them. Items of the warm-up count only if they are the
  * majority of the deliveries. Pure.
@@ -34,11 +34,12 @@ struct item_flow_worker {
 struct item_flow {
 	const struct item_flow_worker *workers; /* producers, then consumers */
 	size_t producers, consumers, buffers;
-	bool open;
+	bool open, prefilled;
 	/* The time between the end of the warm-up and start_ns is removed from all results. */
 	int64_t warmup_start_ns, warmup_ns;
 	int64_t start_ns, window_ns, drain_ns;
 	int64_t max_lag_ns;
+	int64_t period_ns;   /* of a load that repeats; otherwise 0 */
 	int64_t interval_ns; /* 0: no time series */
 	int64_t offset_ns;   /* of start_ns on the axis of the time series */
 };
@@ -50,5 +51,10 @@ void item_flow_exclude_doubtful(const struct item_flow *flow);
 
 /* Add one window to ${result}. Errors: ENOMEM, with the numbers of ${result} unchanged. */
 int item_flow_add(const struct item_flow *flow, struct item_result *result);
+
+/* Without timestamps: estimate how the backlog changed, from the puts and gets in each interval of
+ * ${window}. Uses only the times in ${flow}, and leaves ${result} untraced. */
+void item_backlog_estimate(const struct item_flow *flow, const struct window_result *window,
+                           struct item_result *result);
 
 #endif

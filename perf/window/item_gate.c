@@ -1,7 +1,6 @@
 /* item_gate.c: see item_gate.h. Until a gate is closed, only its owner touches its cache line. */
 #include "item_gate.h"
 
-#include "../../monitor/clock.h"
 #include "joined_gate.h"
 
 #define CLOSED (UINT64_C(1) << 63)
@@ -56,9 +55,6 @@ static uint64_t share(const struct player *player, int64_t items)
 
 int item_gate_close(struct player *player)
 {
-	/* An open-loop producer is finished after its last arrival, which may be much earlier. */
-	if (player->tally->open)
-		dmonitor_clock_sleep_until(player->tally->end_ns);
 	if (player->window->remote != NULL)
 		return joined_gate_close(player);
 	const int64_t capacity = player->window->factors->capacity;

@@ -49,3 +49,9 @@ bool item_skips_next(struct item_skips *skips, const struct item_flow *flow, int
 	}
 	return false;
 }
+
+int64_t item_skips_dropped_ns(const struct item_flow *flow, int64_t due_ns)
+{
+	const int64_t limit_ns = due_ns < 0 ? -1 : flow->window_ns + flow->drain_ns;
+	return due_ns + flow->max_lag_ns < limit_ns ? due_ns + flow->max_lag_ns : limit_ns;
+}

@@ -29,4 +29,7 @@ bool item_skips_next(struct item_skips *skips, const struct item_flow *flow, int
 int item_backlog_add(const struct item_flow *flow, struct item_interval *intervals, size_t count,
                      struct item_result *result);
 
+/* When a skipped item that was due at ${due_ns} is dropped, and so leaves the backlog. */
+int64_t item_skips_dropped_ns(const struct item_flow *flow, int64_t due_ns);
+
 #endif

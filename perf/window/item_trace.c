@@ -49,6 +49,22 @@ static const struct arrivals *replay(const struct window *window, size_t index,
 	return schedule;
 }
 
+static int64_t period_of(const struct factors *factors)
+{
+	struct profile profile;
+	profile_of(factors, &profile);
+	return profile.count > 0 && profile_repeats(&profile) ? profile.length_ns : 0;
+}
+
+void item_traces_estimate(const struct window *window, const struct window_result *counts,
+                          struct item_result *result)
+{
+	const struct item_flow flow = { .window_ns = window->factors->duration_ns,
+		                        .period_ns = period_of(window->factors) };
+	if (window->engine->audited && count_traced(window) == 0)
+		item_backlog_estimate(&flow, counts, result);
+}
+
 void item_traces_collect(const struct window *window, int64_t start_ns, int64_t window_ns,
                          int64_t drain_ns, struct item_result *result)
 {
@@ -65,12 +81,14 @@ void item_traces_collect(const struct window *window, int64_t start_ns, int64_t 
 		.consumers = workload_count(factors, ROLE_CONSUMER),
 		.buffers = workload_monitors(factors, ROLE_PRODUCER),
 		.open = factors->mode == MODE_OPEN,
+		.prefilled = factors->prefill == PREFILL_HALF && window_of_items(window),
 		.warmup_start_ns = window->own[0].warmup[OPERATION_SERVICE].start_ns,
 		.warmup_ns = factors->warmup_ns,
 		.start_ns = start_ns,
 		.window_ns = window_ns,
 		.drain_ns = drain_ns,
 		.max_lag_ns = factors->max_lag_ns,
+		.period_ns = period_of(factors),
 		.interval_ns = factors->interval_ns,
 		.offset_ns = window->rounds != NULL ? start_ns - window->rounds->first_start_ns : 0
 	};

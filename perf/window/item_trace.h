@@ -33,4 +33,8 @@ void item_traces_clear(const struct window *window, size_t index, size_t count);
 void item_traces_collect(const struct window *window, int64_t start_ns, int64_t window_ns,
                          int64_t drain_ns, struct item_result *result);
 
+/* If items are not traced, estimate the growth of the backlog from the time series in ${counts}. */
+void item_traces_estimate(const struct window *window, const struct window_result *counts,
+                          struct item_result *result);
+
 #endif

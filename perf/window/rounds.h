@@ -55,7 +55,7 @@ struct rounds {
 	_Atomic uint32_t phase;       /* enum rounds_phase */
 	_Atomic uint32_t round;
 	_Atomic uint32_t full;          /* a log is above ROUNDS_LOG_FULL */
-	_Atomic uint32_t armed;         /* the director waits for recovery from a fault */
+	_Atomic uint32_t armed;         /* the fault whose recovery is timed, from 1; 0: none */
 	_Atomic int64_t gone_on_ns;     /* the time of that recovery; 0: not yet */
 	_Atomic uint32_t overlap_count; /* those beyond ROUNDS_OVERLAPS are dropped */
 	struct audit_overlap overlaps[ROUNDS_OVERLAPS]; /* by index among all workers */

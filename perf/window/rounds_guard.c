@@ -63,11 +63,18 @@ static int reconnect(struct guard *guard)
 	return failure;
 }
 
-/* An operation has ended under ${token}. Report that if the director waits for it. */
+static void note_start(struct guard *guard)
+{
+	guard->fault = atomic_load(&guard->player->window->rounds->armed);
+}
+
+/* An operation has ended under ${token}. Report that if the director waits for it. An operation
+ * that started before the fault shows nothing, because its grant may already have been in transit.
+ */
 static void note_progress(const struct guard *guard, uint64_t token)
 {
 	struct rounds *rounds = guard->player->window->rounds;
-	if (atomic_load(&rounds->armed) == 0 ||
+	if (guard->fault == 0 || guard->fault != atomic_load(&rounds->armed) ||
 	    token <= atomic_load(&guard->player->own->rounds.awaited_token))
 		return;
 	int64_t none = 0;
@@ -99,9 +106,10 @@ static int guard_put(void *context, const void *item, size_t size_bytes)
 	struct guard *guard = context;
 	int failure;
 	rounds_logged(guard->player->window, guard->player->index);
-	do
+	do {
+		note_start(guard);
 		failure = guard->real->put(guard->connection, item, size_bytes);
-	while (must_repeat(guard, &failure));
+	} while (must_repeat(guard, &failure));
 	return end_transfer(guard, failure, "put failed");
 }
 
@@ -110,9 +118,10 @@ static int guard_get(void *context, void *item, size_t room_bytes, size_t *size_
 	struct guard *guard = context;
 	int failure;
 	rounds_logged(guard->player->window, guard->player->index);
-	do
+	do {
+		note_start(guard);
 		failure = guard->real->get(guard->connection, item, room_bytes, size_bytes);
-	while (must_repeat(guard, &failure));
+	} while (must_repeat(guard, &failure));
 	return end_transfer(guard, failure, "get failed");
 }
 
@@ -145,6 +154,7 @@ static int guard_enter(void *context, size_t monitor)
 	struct guard *guard = context;
 	int failure;
 	do {
+		note_start(guard);
 		set_phase(guard, BOUNDED_BUFFER_ENTERING);
 		failure = guard->real->enter(guard->connection, monitor);
 	} while (failure == ECONNABORTED || must_repeat(guard, &failure));

@@ -14,6 +14,7 @@ struct guard {
 	void *connection; /* of the real engine */
 	struct player *player;
 	uint64_t token; /* of the current critical section; 0: unknown */
+	uint32_t fault; /* the value of rounds.armed when the current operation started */
 };
 
 /* Connect, with retries, and make ${player} use ${guard}. Call guard_close() even on failure. */

@@ -206,4 +206,5 @@ void window_collect(const struct window *window, int64_t start_ns, struct run_re
 	}
 	add_ratios(window, &sums, result);
 	write_intervals(window, start_ns, &result->window);
+	item_traces_estimate(window, &result->window, &result->items);
 }

@@ -107,7 +107,7 @@ void window_arrivals(const struct window *window, size_t index, bool warmup, int
 	              seat.number + (seat.role == ROLE_PRODUCER ? 0 : producers),
 	              (uint64_t)window->seed + phase_number, start_ns);
 	if (warmup)
-		arrivals_hold(arrivals);
+		arrivals_hold(arrivals, factors->duration_ns);
 }
 
 static uint64_t share(const struct window *window, uint64_t items, size_t index)

@@ -54,13 +54,12 @@ static bool arrive(struct player *player, int64_t *due_ns, int64_t *begin_ns)
 			*due_ns = arrivals_next(&player->arrivals);
 		else if (!rounds_await_arrival(player, due_ns))
 			return false;
-		if (*due_ns >= tally->end_ns && player->arrivals.whole_window &&
-		    player->window->rounds == NULL) {
+		if (*due_ns >= tally->end_ns) {
+			/* The time after the last arrival is part of the window. */
 			dmonitor_clock_sleep_until(tally->end_ns);
 			tally_extend(tally);
-		}
-		if (*due_ns >= tally->end_ns)
 			return false;
+		}
 		*begin_ns = dmonitor_clock_now_ns();
 		was_late = *begin_ns > *due_ns;
 		if (!was_late) {
