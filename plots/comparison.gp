@@ -4,8 +4,8 @@ load "style.gp"
 
 title = "Comparison: ".suite
 question = "Change of each metric from the baseline to the new results, largest first"
-bars = "Marker: change of the median. Error bar: its 95 % confidence interval." \
-	.(beyond ? sprintf(" Arrow: the interval extends beyond %g %%.", beyond) : "") \
+bars = "Marker: ".(by_key ne "" ? "ratio of the medians" : "change of the median").". Error bar: its 95 % confidence interval." \
+	.(beyond ? by_key ne "" ? " Arrow: the interval has no upper bound." : sprintf(" Arrow: the interval extends beyond %g %%.", beyond) : "") \
 	.(threshold > 0 ? " Grey band: changes below the threshold." : "")." ".both \
 	.(without ? sprintf(" Rows that could not be compared: %d.", without) : "")
 row_height = 34
@@ -22,10 +22,21 @@ set border 1
 array colour[4] = [6, 5, 4, 1]
 array mark[4] = [9, 11, 7, 6]
 array verdict[4] = ["regressed", "improved", "equivalent", "inconclusive"]
-if (by_key ne "") {
+band_low = -threshold
+band_high = threshold
+if (by_key ne "") { # x is the decimal logarithm of the ratio
 	title = "Comparison by ".by_key
-	question = "Change of each metric from the reference value of ".by_key." to the other values, largest first"
-	set xlabel "change from the reference value [%]"
+	question = "Each metric relative to its median at the reference value of ".by_key.", largest change first"
+	set xlabel "ratio to the reference value (logarithmic)"
+	set xrange [x_low:x_high]
+	set xtics ("1x" 0)
+	decades = x_high - x_low
+	set for [i = -6:9] xtics add (sprintf("%gx", 10.0 ** (i * ceil(decades / 5))) i * ceil(decades / 5))
+	if (decades < 2) {
+		set for [tic in "0.02 0.05 0.2 0.5 2 5 20 50"] xtics add (tic."x" log10(tic + 0))
+	}
+	band_low = threshold < 100 ? log10(1 - threshold / 100.0) : x_low
+	band_high = log10(1 + threshold / 100.0)
 	verdict[1] = "cost"
 	verdict[2] = "gain"
 }
@@ -45,7 +56,7 @@ do for [format in formats] {
 	set ytics () scale 0 font letters
 	set for [i = 1:rows] ytics add (row_name[i] i)
 	set for [i = 1:rows] label 100 + i row_note[i] at screen along(as_text ? 945 : 975), first i left font relative(15)
-	set object 1 rectangle from -threshold, graph 0 to threshold, graph 1 fc rgb "#e8e8e8" fs solid 1.0 noborder behind
+	set object 1 rectangle from band_low, graph 0 to band_high, graph 1 fc rgb "#e8e8e8" fs solid 1.0 noborder behind
 	set arrow 1 from 0, graph 0 to 0, graph 1 nohead lw 1.5 lc rgb quiet back
 	set key at screen along(24), screen (as_text ? 2.0 / (rows + 10) : below(head + panel_height - 42)) left top Left reverse horizontal maxrows 1 samplen 1
 	plot for [i = 1:4] "comparison.dat" index i - 1 using (column("low")):(column("row")):(column("high") - column("low")):(0) \

@@ -3,7 +3,8 @@
  * and metric, the greatest change first, with the interval of the change. What could not be
  * compared, and what is there on one side only, has no place on the axis: it is counted. Where
  * something reaches beyond axis_max the axis ends there, so that one wild interval does not make
- * all others look like nothing; an arrow tells that it goes on.
+ * all others look like nothing; an arrow tells that it goes on. A comparison by a key has
+ * ratios on a logarithmic axis instead, because they are often large.
  */
 #include "chart_page.h"
 
@@ -23,9 +24,12 @@ enum { ROWS_MAX = 40, ROW_NAME_MAX = 52 };
 static const double axis_max = 100;   /* % */
 static const double axis_room = 1.08; /* beyond the last bar, where the arrows are */
 
+static const double ratio_max = 1e6;
+
 struct change {
 	size_t row;
 	double percent, low, high; /* high may be infinite */
+	double size;               /* by which rows are sorted */
 };
 
 struct comparison {
@@ -34,6 +38,8 @@ struct comparison {
 	struct chart_page *page;
 	struct change *changes; /* the greatest first */
 	size_t count, without;
+	bool ratios;
+	double edge; /* the largest change on the axis, in percent */
 };
 
 /* A ratio, where 1 is no change, in percent. */
@@ -45,19 +51,27 @@ static double percent(const struct comparison *chart, size_t row, const char *co
 static int by_size(const void *left, const void *right)
 {
 	const struct change *a = left, *b = right;
-	double difference = fabs(b->percent) - fabs(a->percent);
+	double difference = b->size - a->size;
 
 	return difference != 0 ? (difference > 0) - (difference < 0)
 	                       : (a->row > b->row) - (a->row < b->row);
 }
 
+static double ratio(double change)
+{
+	return fmax(1 + change / 100, 1 / ratio_max);
+}
+
 static void gather(struct comparison *chart)
 {
+	chart->ratios =
+	    chart->table.rows > 0 && csv_read_cell(&chart->table, 0, "by_key")[0] != '\0';
 	for (size_t row = 0; row < chart->table.rows; row++) {
 		struct change change = { row, percent(chart, row, "change_ratio"),
 			                 percent(chart, row, "ci_low"),
-			                 percent(chart, row, "ci_high") };
+			                 percent(chart, row, "ci_high"), 0 };
 
+		change.size = fabs(chart->ratios ? log(ratio(change.percent)) : change.percent);
 		if (isnan(change.high)) /* of a base that is 0 in some samples */
 			change.high = INFINITY;
 		if (isnan(change.percent) || isnan(change.low))
@@ -88,14 +102,19 @@ static void name_row(struct comparison *chart, size_t index)
 	          ROW_NAME_MAX - utf8_width(label) - 2, point);
 	point_name_join(point, label, name);
 	chart_page_name(chart->page, "row_name", index + 1, name);
-	snprintf(note, sizeof(note), "%+.1f %%  %s", change->percent,
-	         csv_read_cell(&chart->table, change->row, "verdict"));
+	const char *verdict = csv_read_cell(&chart->table, change->row, "verdict");
+	if (chart->ratios)
+		snprintf(note, sizeof(note), change->percent < 9900 ? "%.3gx  %s" : "%.0fx  %s",
+		         1 + change->percent / 100, verdict);
+	else
+		snprintf(note, sizeof(note), "%+.1f %%  %s", change->percent, verdict);
 	chart_page_entry(chart->page, "row_note", index + 1, note);
 }
 
-static double clip(double value)
+static double clip(const struct comparison *chart, double value)
 {
-	return fmax(-axis_max, fmin(value, axis_max));
+	value = fmin(value, chart->edge);
+	return chart->ratios ? log10(ratio(value)) : fmax(-axis_max, value);
 }
 
 /* A block for each verdict, for each has a mark of its own. */
@@ -107,8 +126,8 @@ static void write_verdict(struct comparison *chart, const char *verdict, size_t 
 
 		if (strcmp(csv_read_cell(&chart->table, change->row, "verdict"), verdict) != 0)
 			continue;
-		fprintf(chart->page->data, "%.6g,%zu,%.6g,%.6g\n", clip(change->percent), i + 1,
-		        clip(change->low), clip(change->high));
+		fprintf(chart->page->data, "%.6g,%zu,%.6g,%.6g\n", clip(chart, change->percent),
+		        i + 1, clip(chart, change->low), clip(chart, change->high));
 	}
 }
 
@@ -119,13 +138,29 @@ static void write_beyond(struct comparison *chart, size_t rows)
 
 	chart_page_block(chart->page, "beyond", "from,row,length");
 	for (size_t i = 0; i < rows; i++) {
-		if (chart->changes[i].high > axis_max) {
-			fprintf(chart->page->data, "%g,%zu,%g\n", axis_max, i + 1,
-			        axis_max * (axis_room - 1));
+		if (chart->changes[i].high > chart->edge) {
+			fprintf(chart->page->data, "%g,%zu,%g\n", clip(chart, INFINITY), i + 1,
+			        clip(chart, INFINITY) * (axis_room - 1));
 			written++;
 		}
 	}
-	chart_page_number(chart->page, "beyond", written > 0 ? axis_max : 0);
+	chart_page_number(chart->page, "beyond", written > 0 ? chart->edge : 0);
+}
+
+/* The axis in decades, from 0.5 to 2 at least. */
+static void lay_out_ratios(struct comparison *chart, size_t rows)
+{
+	double low = 0.5, high = 2;
+
+	for (size_t i = 0; i < rows; i++) {
+		const struct change *change = &chart->changes[i];
+
+		low = fmin(low, ratio(change->low));
+		high = fmax(high, ratio(isfinite(change->high) ? change->high : change->percent));
+	}
+	chart->edge = 100 * (high - 1) + 1e-6;
+	chart_page_number(chart->page, "x_low", log10(low) - log10(high / low) * (axis_room - 1));
+	chart_page_number(chart->page, "x_high", log10(high) + log10(high / low) * (axis_room - 1));
 }
 
 /* The axis, as wide to the left as to the right, with two or so ticks on either side. */
@@ -140,7 +175,11 @@ static void lay_out(struct comparison *chart, size_t rows)
 		threshold = 0;
 	away = fmin(fmax(away, 1.5 * threshold), axis_max);
 	away = (away > 0 ? away : 1) * axis_room;
-	chart_page_number(chart->page, "x_high", away);
+	chart->edge = axis_max;
+	if (chart->ratios)
+		lay_out_ratios(chart, rows);
+	else
+		chart_page_number(chart->page, "x_high", away);
 	chart_page_number(chart->page, "x_step", chart_page_step(1.8 * away));
 	chart_page_number(chart->page, "threshold", threshold);
 }

@@ -231,6 +231,18 @@ static int compare_sides(struct compare_request *request, const struct compariso
 	return code;
 }
 
+/* The directory of `run -o` holds run directories, and no results of its own. */
+static int complain_of_path(const struct compare_request *request, const char *path,
+                            const char *error)
+{
+	char latest[PATH_MAX];
+	const int code = complain(request, error);
+	sentence(latest, sizeof(latest), "%s/latest", path);
+	if (access(latest, F_OK) == 0)
+		fprintf(stderr, "%s: did you mean %s?\n", request->program, latest);
+	return code;
+}
+
 int compare_carry_out(struct compare_request *request)
 {
 	const size_t count = request->paths[1] != NULL ? 2 : 1;
@@ -241,7 +253,7 @@ int compare_carry_out(struct compare_request *request)
 	int code = -1;
 	for (size_t i = 0; i < count && code < 0; i++) {
 		if (run_set_load(request->paths[i], request->with_suspect, &sets[i], error) != 0)
-			code = complain(request, error);
+			code = complain_of_path(request, request->paths[i], error);
 	}
 	if (code < 0 && count == 1)
 		code = request->rules.by.key != NULL

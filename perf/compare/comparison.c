@@ -15,7 +15,7 @@
 /* A difference below this many pairs of clock readings is not told from their cost. */
 enum { CLOCK_PAIRS = 5 };
 
-/* With fewer than STATISTICS_RUNS_MIN runs, only a change by this factor can be a regression. */
+/* With fewer than STATISTICS_TRIM_MIN runs, only a change by this factor can be a regression. */
 enum { DRASTIC_FACTOR = 3 };
 
 /* The values of one metric on one side, in rising order. */
@@ -53,6 +53,8 @@ static struct comparison_row *add_row(struct maker *maker, const struct pair *pa
 		                           .p = NAN,
 		                           .p_corrected = NAN,
 		                           .p_separated = NAN,
+		                           .p_trimmed = NAN,
+		                           .p_suite = NAN,
 		                           .noise_floor = NAN,
 		                           .clock_floor = NAN };
 	return row;
@@ -62,10 +64,8 @@ static int take_sample(struct maker *maker, const struct comparison_side *side,
                        const struct run_set_point *point, const struct metric *metric,
                        struct sample *sample)
 {
-	int failure =
-	    run_set_values(side->set, point, metric, sample->values, &sample->count, maker->error);
-	statistics_sort(sample->values, sample->count);
-	return failure;
+	return run_set_values(side->set, point, metric, sample->values, &sample->count,
+	                      maker->error);
 }
 
 /* What two readings of the clock cost, at most, in the runs of a point; NAN where none tells. */
@@ -142,6 +142,44 @@ static int weigh(struct maker *maker, const struct pair *pair, const struct metr
 	return 0;
 }
 
+static bool has_column(const struct comparison_side *side, const struct run_set_point *point,
+                       const char *column)
+{
+	return run_set_column(side->set, point, column).count > 0;
+}
+
+/* Whether ${metric}, which ${pair} lacks, belongs to other points. That is not so if the pair
+ * merely has too few operations for a percentile, or if no point has the metric. */
+static bool belongs_elsewhere(const struct comparison *comparison, const struct pair *pair,
+                              const struct metric *metric)
+{
+	const struct comparison_side *side = &comparison->new;
+	char mean[VERDICT_REASON_BYTES];
+	bool elsewhere = false;
+	for (size_t i = 0; i < side->set->count && !elsewhere; i++)
+		elsewhere = has_column(side, &side->set->points[i], metric->column);
+	if (!elsewhere || metric->operation == NULL)
+		return elsewhere;
+	sentence(mean, sizeof(mean), "%.*s_mean_ns",
+	         (int)(strrchr(metric->name, 'p') - metric->name) - 1, metric->name);
+	return !has_column(side, pair->new, mean);
+}
+
+/* In an open loop, a get mostly waits for the next item, and gets faster when items queue up. The
+ * item latency replaces it among the default metrics. */
+static bool is_idle_time(const struct comparison *comparison, const struct pair *pair,
+                         const struct metric *metric)
+{
+	const struct key *key = keys_find(KEY_OF_SCENARIO, "mode");
+	const char *base = run_set_cell(pair->base, key);
+	const char *new = run_set_cell(pair->new, key);
+	return strncmp(metric->name, "get_", 4) == 0 &&
+	       ((base != NULL && strcmp(base, "open") == 0) ||
+	        (new != NULL &&strcmp(new, "open") == 0)) &&
+	       has_column(&comparison->base, pair->base, "item_latency_p50_ns") &&
+	       has_column(&comparison->new, pair->new, "item_latency_p50_ns");
+}
+
 /* A row is open, as INCONCLUSIVE, until all p values are there. */
 static int add_metric(struct maker *maker, const struct pair *pair, const struct metric *metric)
 {
@@ -150,10 +188,12 @@ static int add_metric(struct maker *maker, const struct pair *pair, const struct
 	int failure = take_sample(maker, &maker->comparison->base, pair->base, metric, base);
 	if (failure == 0)
 		failure = take_sample(maker, &maker->comparison->new, pair->new, metric, new);
-	if (failure != 0 || base->count + new->count == 0)
+	const bool absent = base->count + new->count == 0;
+	if (failure != 0 || (absent && (!maker->comparison->options->named ||
+	                                belongs_elsewhere(maker->comparison, pair, metric))))
 		return failure;
 	const bool stuck =
-	    new->count == 0 && strcmp(metric->name, "gone_on_median_ns") == 0 &&
+	    !absent && new->count == 0 && strcmp(metric->name, "gone_on_median_ns") == 0 &&
 	    run_set_column(maker->comparison->new.set, pair->new, "kills_stuck").low > 0;
 	/* Older versions do not measure items, also if they run as --baseline-build. */
 	if (maker->comparison->options->metrics == NULL && strncmp(metric->name, "item", 4) == 0 &&
@@ -165,8 +205,15 @@ static int add_metric(struct maker *maker, const struct pair *pair, const struct
 	struct evidence *evidence = &row->evidence;
 	evidence->base_n = base->count;
 	evidence->new_n = new->count;
+	significance_record(evidence, base->values, new->values); /* before they are sorted */
 	evidence->base_median = statistics_median(base->values, base->count);
 	evidence->new_median = statistics_median(new->values, new->count);
+	if (absent) {
+		sentence(
+		    row->reason, sizeof(row->reason), "neither side has a value for this metric%s",
+		    metric->quantile > 0.5 ? "; the runs may be too short for the percentile" : "");
+		return 0;
+	}
 	if (stuck) {
 		row->verdict = VERDICT_REGRESSED;
 		sentence(row->reason, sizeof(row->reason), "no process recovered in the new runs");
@@ -243,7 +290,7 @@ static int add_pair(struct maker *maker, const struct pair *pair)
 	for (size_t i = 0; wanted != NULL && wanted[i] != NULL && failure == 0; i++)
 		failure = add_metric(maker, pair, wanted[i]);
 	for (size_t i = 0; wanted == NULL && i < count && failure == 0; i++) {
-		if (all[i].usual)
+		if (all[i].usual && !is_idle_time(maker->comparison, pair, &all[i]))
 			failure = add_metric(maker, pair, &all[i]);
 	}
 	if (failure == 0 && maker->comparison->count == before)
@@ -265,6 +312,8 @@ static int correct(struct comparison *comparison)
 			    (struct significance_row){ &row->evidence, row->metric };
 	}
 	int failure = significance_correct(tested, comparison->tests);
+	if (failure == 0 && comparison->options->by.key == NULL)
+		failure = significance_pool(tested, comparison->tests);
 	free(tested);
 	return failure;
 }
@@ -276,6 +325,7 @@ static void refuse_few_runs(struct comparison *comparison, struct comparison_row
 	const bool single = evidence->base_n == 1 || evidence->new_n == 1;
 	evidence->low = evidence->high = NAN;
 	evidence->p = evidence->p_corrected = evidence->p_separated = NAN;
+	evidence->p_trimmed = evidence->p_suite = NAN;
 	row->verdict = VERDICT_NOT_COMPARABLE;
 	sentence(row->reason, sizeof(row->reason),
 	         "%zu base and %zu new runs are valid; a verdict needs %d of each",
@@ -290,13 +340,16 @@ static void judge_row(struct comparison *comparison, struct comparison_row *row)
 	const struct evidence *evidence = &row->evidence;
 	const char *remark = row->pair->remark;
 	char reason[VERDICT_REASON_BYTES];
+	significance_trim_interval(&row->evidence, rules);
 	row->verdict =
 	    verdict_judge(evidence, row->metric->better, rules, comparison->tests, reason);
-	const bool drastic = row->verdict == VERDICT_REGRESSED &&
-	                     fabs(log1p(evidence->change)) >= log(DRASTIC_FACTOR);
+	const bool clear =
+	    row->verdict == VERDICT_REGRESSED &&
+	    ((evidence->base_n >= STATISTICS_TRIM_MIN && evidence->new_n >= STATISTICS_TRIM_MIN) ||
+	     fabs(log1p(evidence->change)) >= log(DRASTIC_FACTOR));
 	const bool enough =
 	    comparison->options->by.key != NULL ? !isnan(evidence->low) : !has_few_runs(evidence);
-	if (!enough && !drastic) {
+	if (!enough && !clear) {
 		refuse_few_runs(comparison, row);
 		return;
 	}
@@ -306,6 +359,10 @@ static void judge_row(struct comparison *comparison, struct comparison_row *row)
 		comparison->too_few++;
 	if (row->verdict == VERDICT_INCONCLUSIVE)
 		row->runs_needed = verdict_runs_needed(evidence, rules, comparison->tests);
+	if (!enough)
+		sentence(reason, sizeof(reason),
+		         "the regression is clear even with fewer than %d runs",
+		         STATISTICS_RUNS_MIN);
 	sentence(row->reason, sizeof(row->reason), "%s%s%s", remark,
 	         remark[0] != '\0' && reason[0] != '\0' ? "; " : "", reason);
 }

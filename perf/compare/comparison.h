@@ -37,9 +37,10 @@ struct comparison_options {
 	struct comparison_by by;
 	struct verdict_rules rules;
 	const struct metric *const *metrics; /* NULL ends them; NULL: the usual ones */
-	const struct noise *noise;           /* or NULL */
-	bool cross_machine;                  /* compare runs of different machines all the same */
-	uint64_t seed;                       /* of the bootstrap */
+	bool named;                /* the user listed the metrics, and so expects a row for each */
+	const struct noise *noise; /* or NULL */
+	bool cross_machine;        /* compare runs of different machines all the same */
+	uint64_t seed;             /* of the bootstrap */
 };
 
 struct comparison_row {
@@ -70,8 +71,8 @@ struct comparison {
  * A point that one side lacks is missing. Points that differ in one factor, or in machine_id or
  * schema_version, are not comparable, nor are those of which a side has no run that counts, nor
  * metrics with fewer than STATISTICS_RUNS_MIN values on a side; a metric of which neither side has
- * a value has no row, but every point has one. A drastic regression is reported even with fewer
- * runs, and newly failed runs add a regressed row without a metric.
+ * a value has no row unless it was named, but every point has one. A clear regression is reported
+ * even with fewer runs, and newly failed runs add a regressed row without a metric.
  *
  * With a key in ${options}->by, both sides are the same, and two runs per side are enough.
  *

@@ -32,6 +32,31 @@ static struct pair *add_pair(struct pairing *pairing, const struct run_set_point
 	return pair;
 }
 
+/* Explain a different point_id. A key that has no effect has no column either, but may be part of
+ * the id; resolved.ini has its value. */
+static void explain_id(const struct run_set_point *base, const struct run_set_point *new,
+                       char reason[VERDICT_REASON_BYTES])
+{
+	size_t count;
+	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
+	for (size_t i = 0; i < count && base->planned != NULL && new->planned != NULL; i++) {
+		struct key_value value;
+		char texts[2][KEYS_TEXT_BYTES];
+		for (size_t side = 0; side < 2; side++) {
+			keys_load(&keys[i], &(side == 0 ? base : new)->planned->factors, &value);
+			keys_print(&keys[i], &value, texts[side]);
+		}
+		if (!keys[i].not_factor && strcmp(texts[0], texts[1]) != 0) {
+			sentence(reason, VERDICT_REASON_BYTES, "%s: %s in base, %s in new",
+			         keys[i].name, texts[0], texts[1]);
+			return;
+		}
+	}
+	sentence(reason, VERDICT_REASON_BYTES,
+	         "point_id differs although all columns match: the scenarios differ in a key that "
+	         "is ignored or has no column, or the two versions have different scenario keys");
+}
+
 /* The point of the new side that has no namesake in the base and differs from ${base} in one
  * factor only, or in none that has a column. */
 static const struct run_set_point *find_near(const struct pairing *pairing,
@@ -50,10 +75,7 @@ static const struct run_set_point *find_near(const struct pairing *pairing,
 		if (differences > 1)
 			continue;
 		if (differences == 0)
-			sentence(
-			    reason, VERDICT_REASON_BYTES,
-			    "point_id differs although all columns match: a parameter that has no "
-			    "column differs, or the two versions have different scenario keys");
+			explain_id(base, new, reason);
 		return new;
 	}
 	return NULL;

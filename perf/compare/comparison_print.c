@@ -303,6 +303,44 @@ static void print_unpaired(const struct comparison *comparison, FILE *out)
 		    unpaired, sentence_s(unpaired), comparison->options->by.key->name);
 }
 
+/* A gate that passes must say how much it did not check. */
+static void print_unchecked(const struct comparison *comparison, FILE *out)
+{
+	const double threshold = comparison->options->rules.threshold;
+	size_t points = 0;
+	size_t unchecked = 0;
+	size_t worse = 0;
+	size_t gaps = 0;
+	char looks[POINT_NAME_BYTES] = "";
+	for (size_t i = 0; i < comparison->count; points++) {
+		const struct pair *pair = comparison->rows[i].pair;
+		bool judged = false;
+		bool is_worse = false;
+		size_t skipped = 0;
+		for (; i < comparison->count && comparison->rows[i].pair == pair; i++) {
+			const struct comparison_row *row = &comparison->rows[i];
+			const double sign =
+			    row->metric != NULL && row->metric->better == METRIC_MORE ? -1 : 1;
+			judged = judged || row->verdict < VERDICT_NOT_COMPARABLE;
+			skipped += row->verdict >= VERDICT_NOT_COMPARABLE;
+			is_worse = is_worse || sign * row->evidence.change > threshold;
+		}
+		unchecked += !judged;
+		worse += !judged && is_worse;
+		gaps += judged && skipped > 0;
+	}
+	if (worse > 0)
+		sentence(looks, sizeof(looks),
+		         " At %zu of them, a median is worse by more than the threshold.", worse);
+	if (unchecked > 0)
+		paragraph_print(out, "", 0, "Warning: %zu of %zu point%s could not be checked.%s",
+		                unchecked, points, sentence_s(points), looks);
+	if (gaps > 0)
+		paragraph_print(out, "", 0,
+		                "Warning: at %zu point%s, some metrics could not be checked.", gaps,
+		                sentence_s(gaps));
+}
+
 static void print_summary(const struct comparison *comparison, FILE *out)
 {
 	char counts[POINT_NAME_BYTES] = "";
@@ -326,9 +364,11 @@ static void print_summary(const struct comparison *comparison, FILE *out)
 	}
 	if (worse > 0)
 		paragraph_print(out, "", 0,
-		                "Worse, but not significantly: %zu of the inconclusive changes. "
-		                "More runs, or fewer metrics (--metric), would decide.",
+		                "Possible regressions: %zu (worse than the threshold, but not "
+		                "statistically significant). "
+		                "To decide, make more runs or select fewer metrics with --metric.",
 		                worse);
+	print_unchecked(comparison, out);
 }
 
 static void print_legend(const struct comparison *comparison, const struct notes *notes, FILE *out)
@@ -395,6 +435,8 @@ static void write_row(const struct comparison *comparison, const struct comparis
 	csv_write_text(out, pair->base_value);
 	csv_write_text(out, pair->new_value);
 	csv_write_text(out, pair->new != NULL ? pair->new->id : "");
+	csv_write_number(out, evidence->p_trimmed);
+	csv_write_number(out, evidence->p_suite);
 	csv_write_end(out);
 }
 

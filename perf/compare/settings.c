@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "../base/sentence.h"
+#include "../scenario/traits.h"
 
 /* Cells have no units, so try each unit that a column can have. */
 static bool read_cell(const struct key *key, const char *cell, struct key_value *value)
@@ -110,7 +111,12 @@ bool settings_is_fixed(const struct settings *settings, const struct settings_po
 	keys_store(row, &wanted, &factors);
 	matrix_settle(&factors);
 	keys_load(row, &factors, &settled);
-	return !keys_equal(row, &wanted, &settled) && (empty || keys_equal(row, &own, &settled));
+	/* A column may count the workers of a workload to which its key does not apply. */
+	const bool derived = !settings->planned &&
+	                     point->factors.workload != other->factors.workload &&
+	                     !traits_apply(row, &point->factors);
+	return !keys_equal(row, &wanted, &settled) &&
+	       (empty || derived || keys_equal(row, &own, &settled));
 }
 
 bool settings_are_tied(const struct settings *settings, const struct settings_point *point,

@@ -5,9 +5,33 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include <gsl/gsl_cdf.h>
+
 /* Runs that happen to agree closely, or that fall into one histogram bucket, do not prove that the
  * next run will: the t test assumes that runs vary by at least 5 %. */
 static const double deviation_min = 0.05;
+
+/* Trimming hides part of the noise, so that test assumes more. */
+static const double trimmed_deviation_min = 0.08;
+
+/* A machine can be 15 % slower in another invocation, at all points alike. The test of all points
+ * ignores that much of a change, and needs a factor of 1.25 and 80 % of the points. */
+static const double suite_drift = 1.15, suite_factor_min = 1.25, suite_share_min = 0.8;
+static const double suite_deviation_min = 0.02;
+enum { SUITE_POINTS_MIN = 3 };
+
+static size_t least(size_t a, size_t b)
+{
+	return a < b ? a : b;
+}
+
+void significance_record(struct evidence *evidence, const double *base, const double *new)
+{
+	for (size_t i = 0; i < EVIDENCE_ROUNDS; i++) {
+		evidence->rounds[0][i] = i < evidence->base_n ? base[i] : NAN;
+		evidence->rounds[1][i] = i < evidence->new_n ? new[i] : NAN;
+	}
+}
 
 int significance_test(struct evidence *evidence, const double *base, const double *new)
 {
@@ -20,20 +44,48 @@ int significance_test(struct evidence *evidence, const double *base, const doubl
 	                       : evidence->new_median / evidence->base_median - 1.0;
 	evidence->separated = new[0] > base[base_n - 1] || new[new_n - 1] < base[0];
 	evidence->shift = statistics_shift(base, base_n, new, new_n);
+	evidence->trimmed = statistics_shift_trimmed(base, base_n, new, new_n);
+	evidence->apart = !isnan(evidence->trimmed.mean) &&
+	                  (new[1] > base[base_n - 2] || new[new_n - 2] < base[1]);
 	return statistics_rank_test(base, base_n, new, new_n, &evidence->p);
 }
 
 /* The median standard deviation of ${metric} over all points. If runs alternate between two
  * levels, a few runs of one point may hide that, but the other points show it. */
 static double typical_deviation(const struct significance_row *rows, size_t count,
-                                const struct metric *metric, double *scratch)
+                                const struct metric *metric, bool trimmed, double *scratch)
 {
 	size_t found = 0;
 	for (size_t i = 0; i < count; i++) {
-		if (rows[i].metric == metric && !isnan(rows[i].evidence->shift.deviation))
-			scratch[found++] = rows[i].evidence->shift.deviation;
+		const struct evidence *evidence = rows[i].evidence;
+		const double deviation = (trimmed ? evidence->trimmed : evidence->shift).deviation;
+		if (rows[i].metric == metric && !isnan(deviation))
+			scratch[found++] = deviation;
 	}
 	return statistics_median(scratch, found);
+}
+
+/* The probability that all runs but one of a side of ${row} are strays. A stray is at least half
+ * of the row's change away from the median of its side; all points show how common that is. */
+static double stray_chance(const struct significance_row *rows, size_t count,
+                           const struct significance_row *row)
+{
+	const double factor = exp(fabs(row->evidence->trimmed.mean) / 2);
+	const unsigned side_n = (unsigned)least(row->evidence->base_n, row->evidence->new_n);
+	double strays = 0;
+	double runs = 0;
+	for (size_t i = 0; i < 2 * count; i++) {
+		const struct evidence *evidence = rows[i / 2].evidence;
+		const double *values = evidence->rounds[i % 2];
+		const double median = i % 2 == 0 ? evidence->base_median : evidence->new_median;
+		if (rows[i / 2].metric != row->metric)
+			continue;
+		for (size_t k = 0; k < EVIDENCE_ROUNDS && !isnan(values[k]); k++) {
+			strays += values[k] > median * factor || values[k] < median / factor;
+			runs++;
+		}
+	}
+	return 2 * gsl_cdf_binomial_Q(side_n - 2, strays / runs, side_n);
 }
 
 int significance_correct(const struct significance_row *rows, size_t count)
@@ -48,16 +100,120 @@ int significance_correct(const struct significance_row *rows, size_t count)
 		rows[i].evidence->p_corrected = scratch[i];
 	for (size_t i = 0; i < count; i++) {
 		struct evidence *evidence = rows[i].evidence;
-		evidence->p_separated = NAN;
-		if (!evidence->separated || isnan(evidence->shift.mean))
-			continue;
-		const double typical = typical_deviation(rows, count, rows[i].metric, scratch);
-		const double p =
-		    statistics_shift_test(&evidence->shift, fmax(typical, deviation_min));
-		evidence->p_separated = fmin(1.0, p * (double)count);
+		const struct metric *metric = rows[i].metric;
+		evidence->p_separated = evidence->p_trimmed = evidence->p_suite = NAN;
+		if (evidence->separated && !isnan(evidence->shift.mean)) {
+			const double typical =
+			    typical_deviation(rows, count, metric, false, scratch);
+			const double p =
+			    statistics_shift_test(&evidence->shift, fmax(typical, deviation_min));
+			evidence->p_separated = fmin(1.0, p * (double)count);
+		}
+		if (evidence->apart) {
+			const double typical =
+			    typical_deviation(rows, count, metric, true, scratch);
+			const double p = statistics_shift_test(
+			    &evidence->trimmed, fmax(typical, trimmed_deviation_min));
+			evidence->p_trimmed =
+			    fmin(1.0, fmax(p, stray_chance(rows, count, &rows[i])) * (double)count);
+		}
 	}
 	free(scratch);
 	return failure;
+}
+
+/* The points of one metric that have enough runs for the test of all points. */
+struct suite_points {
+	struct evidence **points;
+	size_t count, rounds;
+	double *scratch;
+};
+
+/* Noise may hit all points of a round at once, so the sample is one value per round: the median
+ * over the points, each relative to its own level. */
+static struct statistics_shift shift_of_rounds(const struct suite_points *suite)
+{
+	double levels[2][EVIDENCE_ROUNDS];
+	for (size_t side = 0; side < 2; side++) {
+		for (size_t round = 0; round < suite->rounds; round++) {
+			for (size_t i = 0; i < suite->count; i++) {
+				const struct evidence *point = suite->points[i];
+				suite->scratch[i] = point->rounds[side][round] /
+				                    sqrt(point->base_median * point->new_median);
+			}
+			levels[side][round] = statistics_median(suite->scratch, suite->count);
+		}
+		statistics_sort(levels[side], suite->rounds);
+	}
+	return statistics_shift_trimmed(levels[0], suite->rounds, levels[1], suite->rounds);
+}
+
+static void test_suite(const struct suite_points *suite, size_t metrics)
+{
+	struct statistics_shift shift = shift_of_rounds(suite);
+	const double change = shift.mean;
+	double agreeing = 0;
+	for (size_t i = 0; i < suite->count; i++)
+		agreeing += suite->points[i]->change * change > 0;
+	if (!(fabs(change) >= log(suite_factor_min)) ||
+	    agreeing / (double)suite->count < suite_share_min)
+		return;
+	shift.mean = fabs(change) - log(suite_drift);
+	const double p = statistics_shift_test(&shift, suite_deviation_min);
+	for (size_t i = 0; i < suite->count; i++) {
+		if (suite->points[i]->change * change > 0)
+			suite->points[i]->p_suite = fmin(1.0, p * (double)metrics);
+	}
+}
+
+static void gather(const struct significance_row *rows, size_t count, const struct metric *metric,
+                   struct suite_points *suite)
+{
+	suite->count = 0;
+	suite->rounds = EVIDENCE_ROUNDS;
+	for (size_t i = 0; i < count; i++) {
+		struct evidence *evidence = rows[i].evidence;
+		if (rows[i].metric != metric || isnan(evidence->trimmed.mean))
+			continue;
+		suite->points[suite->count++] = evidence;
+		suite->rounds = least(suite->rounds, least(evidence->base_n, evidence->new_n));
+	}
+}
+
+int significance_pool(const struct significance_row *rows, size_t count)
+{
+	size_t known;
+	size_t tested = 0;
+	const struct metric *metrics = metrics_all(&known);
+	struct suite_points suite = { .points = (struct evidence **)calloc(
+		                          count + 1, sizeof(struct evidence *)),
+		                      .scratch = calloc(count + 1, sizeof(double)) };
+	const int failure = suite.points != NULL && suite.scratch != NULL ? 0 : ENOMEM;
+	for (size_t i = 0; i < known && failure == 0; i++) {
+		gather(rows, count, &metrics[i], &suite);
+		tested += suite.count >= SUITE_POINTS_MIN;
+	}
+	for (size_t i = 0; i < known && failure == 0; i++) {
+		gather(rows, count, &metrics[i], &suite);
+		if (suite.count >= SUITE_POINTS_MIN)
+			test_suite(&suite, tested);
+	}
+	free((void *)suite.points);
+	free(suite.scratch);
+	return failure;
+}
+
+void significance_trim_interval(struct evidence *evidence, const struct verdict_rules *rules)
+{
+	double low;
+	double high;
+	if (!evidence->apart || !(fmin(evidence->p_trimmed, evidence->p_suite) < rules->alpha) ||
+	    evidence->separated || evidence->low > rules->threshold ||
+	    evidence->high < -rules->threshold)
+		return;
+	statistics_shift_interval(&evidence->trimmed, STATISTICS_LEVEL, &low, &high);
+	evidence->low = fmin(low - 1.0, evidence->change);
+	evidence->high = fmax(high - 1.0, evidence->change);
 }
 
 bool significance_is_possible(const struct evidence *evidence, double alpha, size_t tests)

@@ -44,7 +44,11 @@ static enum verdict leave_open(const struct evidence *evidence, const struct ver
                                size_t tests, char reason[VERDICT_REASON_BYTES])
 {
 	const size_t runs = runs_needed(evidence, rules, tests);
-	if (runs > RUNS_MAX)
+	if (runs > RUNS_MAX &&
+	    (evidence->base_n < STATISTICS_RUNS_MIN || evidence->new_n < STATISTICS_RUNS_MIN))
+		sentence(reason, VERDICT_REASON_BYTES,
+		         "too few runs for this much noise; more runs would narrow the interval");
+	else if (runs > RUNS_MAX)
 		sentence(reason, VERDICT_REASON_BYTES,
 		         "the change is too close to the threshold, or too noisy, for more runs to "
 		         "help");
@@ -52,6 +56,12 @@ static enum verdict leave_open(const struct evidence *evidence, const struct ver
 		sentence(reason, VERDICT_REASON_BYTES,
 		         "a verdict probably needs about %zu runs per side", runs);
 	return VERDICT_INCONCLUSIVE;
+}
+
+double verdict_p(const struct evidence *evidence)
+{
+	return fmin(fmin(evidence->p_corrected, evidence->p_separated),
+	            fmin(evidence->p_trimmed, evidence->p_suite));
 }
 
 /* Whether a change whose interval is beyond the threshold is one, or why not. */
@@ -66,8 +76,7 @@ static bool is_sure(const struct evidence *evidence, const struct verdict_rules 
 	else if (size <= evidence->clock_floor)
 		sentence(reason, VERDICT_REASON_BYTES,
 		         "the change is less than 5 times the timer overhead");
-	return reason[0] == '\0' &&
-	       (evidence->p_corrected < rules->alpha || evidence->p_separated < rules->alpha);
+	return reason[0] == '\0' && verdict_p(evidence) < rules->alpha;
 }
 
 enum verdict verdict_judge(const struct evidence *evidence, enum metric_better better,

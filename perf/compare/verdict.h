@@ -16,7 +16,7 @@ enum verdict {
 	VERDICT_MISSING
 };
 
-enum { VERDICTS = VERDICT_MISSING + 1, VERDICT_REASON_BYTES = 256 };
+enum { VERDICTS = VERDICT_MISSING + 1, VERDICT_REASON_BYTES = 256, EVIDENCE_ROUNDS = 32 };
 
 /* What is known of one metric at one point. Changes are relative: 0.05 is 5 % more. */
 struct evidence {
@@ -25,8 +25,13 @@ struct evidence {
 	double change, low, high; /* of the median, and its interval */
 	double p, p_corrected;    /* of the rank test, before and after Holm's correction */
 	bool separated;           /* the ranges of the two sides do not overlap */
-	struct statistics_shift shift;
+	bool apart;               /* the same without the lowest and highest run of each side */
+	struct statistics_shift shift, trimmed;
+	double rounds[2]
+	             [EVIDENCE_ROUNDS]; /* the first runs of the base and the new side, in order */
 	double p_separated; /* of the t test, corrected; NAN unless the sides are separated */
+	double p_trimmed;   /* of the trimmed t test, corrected; NAN unless the sides are apart */
+	double p_suite; /* of all points together, corrected; NAN unless nearly all changed alike */
 	double noise_floor; /* changes up to it happen without a cause; NAN: not measured */
 	double clock_floor; /* changes up to it are in the cost of the clock; NAN: unknown */
 };
@@ -40,8 +45,8 @@ struct verdict_rules {
  * verdict_judge(evidence, better, rules, tests, reason):
  * The verdict on two sides that are comparable, by which of the directions is ${better}:
  *
- *   regressed     the whole interval is beyond the threshold to the worse, p_corrected or
- *                 p_separated below alpha, and the change greater than both floors
+ *   regressed     the whole interval is beyond the threshold to the worse, one of the corrected
+ *                 p-values below alpha, and the change greater than both floors
  *   improved      the same to the better
  *   equivalent    the whole interval is within the threshold
  *   inconclusive  anything else; ${reason} tells how many runs a side would probably decide, where
@@ -52,6 +57,9 @@ struct verdict_rules {
 enum verdict verdict_judge(const struct evidence *evidence, enum metric_better better,
                            const struct verdict_rules *rules, size_t tests,
                            char reason[VERDICT_REASON_BYTES]);
+
+/* The smallest of the corrected p-values. */
+double verdict_p(const struct evidence *evidence);
 
 /* The number of runs per side that the reason of an inconclusive verdict gives; 0 if it gives none.
  */

@@ -207,6 +207,11 @@ static const struct column comparison[] = {
 	TEXT("base_value", "with `--by`: the reference value of the key"),
 	TEXT("new_value", "with `--by`: the value that is compared with the reference"),
 	TEXT("new_point_id", "identifier of the point on the new side; empty if it is missing"),
+	REAL("p_trimmed", "",
+	     "like `p_separated`, but without the lowest and the highest run of each side"),
+	REAL("p_suite", "",
+	     "corrected p-value of the change in this metric at all points together; empty unless "
+	     "nearly all points changed in the same direction"),
 };
 
 static const struct column noise[] = {

@@ -52,7 +52,7 @@ static const struct metric metrics[] = {
 	  .better = METRIC_MORE,
 	  .usual = true },
 	LATENCY("item_latency", "item latency", NULL, NULL, "mean", "mean", false, 0),
-	LATENCY("item_latency", "item latency", "item", "response", "p50", "p50", false, 0.5),
+	LATENCY("item_latency", "item latency", "item", "response", "p50", "p50", true, 0.5),
 	LATENCY("item_latency", "item latency", "item", "response", "p90", "p90", false, 0.9),
 	LATENCY("item_latency", "item latency", "item", "response", "p99", "p99", true, 0.99),
 	LATENCY("item_latency", "item latency", NULL, NULL, "max", "max", false, 0),

@@ -81,6 +81,12 @@ struct statistics_shift {
 struct statistics_shift statistics_shift(const double *base, size_t base_count, const double *new,
                                          size_t new_count);
 
+/* The same for sorted samples without their lowest and highest values, by Yuen's method. NAN if a
+ * side has fewer than STATISTICS_TRIM_MIN values. */
+enum { STATISTICS_TRIM_MIN = 5 };
+struct statistics_shift statistics_shift_trimmed(const double *base, size_t base_count,
+                                                 const double *new, size_t new_count);
+
 /* The p-value of Student's two-sided t test, with a standard deviation of at least
  * ${min_deviation}. NAN if ${shift} is undefined. */
 double statistics_shift_test(const struct statistics_shift *shift, double min_deviation);

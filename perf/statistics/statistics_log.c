@@ -31,6 +31,29 @@ struct statistics_shift statistics_shift(const double *base, size_t base_count, 
 	return shift;
 }
 
+/* The squared deviations of a winsorised sample, in which the ends of ${inner} count twice. */
+static double winsorised_squares(const double *inner, size_t count)
+{
+	double squares = 0.0;
+	const double mean = log_mean(inner, count, &squares);
+	const double low = log(inner[0]) - mean;
+	const double high = log(inner[count - 1]) - mean;
+	return squares + low * low + high * high - pow(low + high, 2) / (double)(count + 2);
+}
+
+struct statistics_shift statistics_shift_trimmed(const double *base, size_t base_count,
+                                                 const double *new, size_t new_count)
+{
+	if (base_count < STATISTICS_TRIM_MIN || new_count < STATISTICS_TRIM_MIN)
+		return (struct statistics_shift){ NAN, NAN, base_count, new_count };
+	struct statistics_shift shift =
+	    statistics_shift(base + 1, base_count - 2, new + 1, new_count - 2);
+	shift.deviation = sqrt((winsorised_squares(base + 1, shift.base_count) +
+	                        winsorised_squares(new + 1, shift.new_count)) /
+	                       (double)(shift.base_count + shift.new_count - 2));
+	return shift;
+}
+
 static double standard_error(const struct statistics_shift *shift, double min_deviation)
 {
 	return fmax(shift->deviation, min_deviation) *

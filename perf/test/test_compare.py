@@ -125,7 +125,7 @@ def holm(values):
 def verdict(row, better, threshold=0.05, alpha=0.05):
     low, high, change = (number(row[name]) - 1 for name in ("ci_low", "ci_high", "change_ratio"))
     worse = (-high, -low) if better == "more" else (low, high)
-    significant = number(row["p_corrected"]) < alpha or number(row["p_separated"]) < alpha
+    significant = any(number(row[name]) < alpha for name in ("p_corrected", "p_separated", "p_trimmed", "p_suite"))
     sure = significant and not abs(change) <= number(row["noise_floor_ratio"])
     if worse[0] > threshold + 1e-9 and sure:
         return "regressed"
@@ -270,12 +270,55 @@ def many_tests_hide_only_small_changes():
     near(number(row["p_corrected"]), 24 * 2 / math.comb(12, 6))
     same((row["verdict"], row["reason"]), ("inconclusive", "a verdict probably needs about 7 runs per side"))
     text = execute("compare", "base.csv", "new.csv").stdout
-    true("inconclusive ~7" in text and "Worse, but not significantly: 1 " in text, text)
+    true("inconclusive ~7" in text and "Possible regressions: 1 " in text, text)
     same(compare(slowed(1)[6:], slowed(0.92)[6:], code=3)["a5", "ops_per_second"]["verdict"], "regressed", "of 23")
     rows = compare(slowed(1), slowed(0.8), code=3)
     same([point for (point, _), row in rows.items() if row["verdict"] != "equivalent"], ["a5"])
     near(number(rows["a5", "ops_per_second"]["p_separated"]), 24 * t_tail(math.log(0.8) / 0.05 * math.sqrt(3), 10))
     same(rows["a4", "ops_per_second"]["p_separated"], "", "overlapping sides")
+
+
+def a_stray_run_hides_no_large_regression():
+    def side(factor, stray, points):
+        return [row for i in range(6) for row in runs(
+            f"a{i}", [1000 * stray] + scaled(factor)[:5] if i < points else STEADY[:6], "put_p50_ns")]
+
+    for points, base_stray, new_stray in itertools.product((1, 6), (1, 5, 100), (0.9, 4)):
+        rows = compare(side(1, base_stray, points), side(4, new_stray, points), code=3)
+        same([row["verdict"] for row in rows.values()].count("regressed"), points, (base_stray, new_stray))
+    compare(side(1, 100, 6), side(1, 0.1, 6), code=0)
+
+
+def a_slowdown_of_all_points_is_found_unless_the_machine_may_explain_it():
+    def side(factor):
+        noise = (0.7, 0.8, 0.95, 1.05, 1.2, 1.4)
+        return [row for i in range(24) for row in runs(f"a{i}", [1000 * factor * noise[(i + k) % 6] for k in range(6)])]
+
+    row = compare(side(1), side(0.6), code=3)["a0", "ops_per_second"]
+    true(number(row["p_suite"]) < 0.05 < number(row["p_corrected"]), row)
+    same(compare(side(1), side(0.85), code=0)["a0", "ops_per_second"]["p_suite"], "")
+
+
+def what_was_not_checked_is_said():
+    base = runs("a1", STEADY) + runs("a2", STEADY) + runs("a3", STEADY)
+    compare(base, runs("a1", STEADY) + runs("a2", scaled(0.5)[:3]), code=0)
+    text = " ".join(execute("compare", "base.csv", "new.csv").stdout.split())
+    true("Warning: 2 of 3 points could not be checked. At 1 of them" in text, text)
+    named = ("--strict", "--metric", "put_p99_ns,ops_per_second")
+    same(compare(base, base, *named, code=4)["a1", "put_p99_ns"]["verdict"], "not comparable")
+    long = runs("a4", STEADY, put_p99_ns="9")
+    compare(base + long, base + long, *named, code=0)  # the other points have no put at all
+    short = runs("a1", STEADY, put_mean_ns="5") + long
+    compare(short, short, *named, code=4)
+    true("cannot regress" in execute("compare", "--threshold", "100%", "base.csv", "new.csv").stderr, "threshold")
+    os.makedirs(os.path.join(folder, "parent/latest"))
+    true("did you mean parent/latest?" in execute("compare", "parent", "parent").stderr, "latest")
+
+
+def item_latency_replaces_get_in_an_open_loop():
+    for mode, items, expected in (("open", "7", False), ("closed", "7", True), ("open", "", True)):
+        rows = runs("a1", STEADY, "get_p50_ns", mode=mode, item_latency_p50_ns=items)
+        same(("a1", "get_p50_ns") in compare(rows, rows), expected, mode)
 
 
 def too_few_runs_never_pass():
@@ -318,11 +361,11 @@ def newly_failed_runs_are_a_regression():
 
 
 def too_few_runs_are_not_comparable():
-    for count, word in ((3, "not comparable"), (5, "not comparable"), (6, "regressed")):
-        rows = compare(runs("a1", STEADY[:count]), runs("a1", scaled(0.5)), code=1 if count < 6 else 3)
+    for count, word in ((3, "not comparable"), (4, "not comparable"), (5, "regressed"), (6, "regressed")):
+        rows = compare(runs("a1", STEADY[:count]), runs("a1", scaled(0.5)), code=1 if count < 5 else 3)
         row = rows["a1", "ops_per_second"]
         same(row["verdict"], word, f"{count} runs")
-        same(row["p_value"] == "" and row["ci_low"] == "", count < 6, "numbers")
+        same(row["p_value"] == "" and row["ci_low"] == "", count < 5, "numbers")
     same(compare(runs("a1", scaled(0.5)), runs("a1", STEADY[:3]))["a1", "ops_per_second"]["reason"],
          "8 base and 3 new runs are valid; a verdict needs 6 of each")
 
@@ -358,8 +401,8 @@ def a_point_without_a_run_that_counts_is_listed():
     same(compare(runs("a1", STEADY), failed_ones, code=1)["a1", ""]["reason"],
          "new: all 2 runs are excluded (0 suspect, 2 not ok)")
     # nor is one dropped of which all that is compared is empty
-    row = compare(both, both, "--metric", "put_p99_ns", code=1)["a9", ""]
-    same((row["verdict"], row["reason"]), ("not comparable", "neither side has a value for the selected metrics"))
+    row = compare(both, both, "--metric", "put_p50_ns", code=1)["a9", "put_p50_ns"]
+    same((row["verdict"], row["reason"]), ("not comparable", "neither side has a value for this metric"))
 
 
 def a_missing_point_is_listed():
@@ -535,7 +578,8 @@ def the_dictionary_names_the_columns():
 
 
 def items_and_recovery_are_gated_by_default():
-    for metric, factor in (("items_per_second", 0.1), ("item_latency_p99_ns", 10), ("gone_on_median_ns", 10)):
+    for metric, factor in (("items_per_second", 0.1), ("item_latency_p50_ns", 10),
+                           ("item_latency_p99_ns", 10), ("gone_on_median_ns", 10)):
         base = runs("a1", STEADY, metric)
         same(compare(base, base, code=0)["a1", metric]["verdict"], "equivalent")
         same(compare(base, runs("a1", [factor * value for value in STEADY], metric), code=3)["a1", metric]["verdict"],
@@ -610,6 +654,8 @@ def the_same_seed_says_the_same():
 TESTS = (
     numbers_are_right, many_runs_are_ranked_by_the_approximation, verdicts_are_right,
     a_slow_down_is_flagged_and_exits_3, inconclusive_exits_4_only_if_strict, many_tests_hide_only_small_changes,
+    a_stray_run_hides_no_large_regression, a_slowdown_of_all_points_is_found_unless_the_machine_may_explain_it,
+    what_was_not_checked_is_said, item_latency_replaces_get_in_an_open_loop,
     too_few_runs_never_pass, newly_failed_runs_are_a_regression,
     too_few_runs_are_not_comparable, a_changed_factor_is_refused, a_point_without_a_run_that_counts_is_listed,
     a_missing_point_is_listed,

@@ -132,6 +132,15 @@ def the_output_speaks_of_costs_and_fits_a_terminal():
             true("cost" in text and "regress" not in text.lower(), text)
 
 
+def workloads_are_paired_without_resolved_ini():
+    place = write(point(workload="lock", producers=0, consumers=0, processes=4) +
+                  point(100, workload="producer_consumer", producers=1, consumers=1, processes=2))
+    same(cells(by("workload", place), "verdict"), [("gain",)])
+    execute("compare", "--by", "workload", place)
+    with open(os.path.join(place, "by-workload/charts/comparison.svg"), encoding="utf-8") as file:
+        true(">10x<" in file.read(), "the axis is not logarithmic")
+
+
 def mistakes_are_explained():
     place = write(sweep())
     for arguments, words in (
@@ -146,4 +155,6 @@ def mistakes_are_explained():
 
 check((each_value_is_compared_with_the_reference, few_runs_give_students_interval,
        only_the_axis_and_its_consequences_may_differ, shipped_suites_are_paired_naturally,
-       failures_and_builds_are_kept_apart, the_output_speaks_of_costs_and_fits_a_terminal, mistakes_are_explained))
+       failures_and_builds_are_kept_apart, the_output_speaks_of_costs_and_fits_a_terminal,
+       workloads_are_paired_without_resolved_ini,
+       mistakes_are_explained))

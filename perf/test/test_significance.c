@@ -19,10 +19,10 @@
 
 enum { METRICS = 5, RUNS_MAX = 20, POOL_RUNS = 20 };
 
-enum noise { MEASURED, SKEWED, HEAVY_TAILED, BIMODAL, UNEVEN, NOISES };
+enum noise { MEASURED, SKEWED, HEAVY_TAILED, BIMODAL, UNEVEN, STALLS, BY_ROUND, NOISES };
 
 static const char *const noise_names[] = { "measured", "skewed", "heavy-tailed", "bimodal",
-	                                   "uneven" };
+	                                   "uneven",   "stalls", "by round" };
 static const char *const metric_names[METRICS] = { "put_p50_ns", "put_p90_ns", "put_p99_ns",
 	                                           "get_p50_ns", "get_p99_ns" };
 
@@ -33,6 +33,7 @@ struct experiment {
 	enum noise noise;
 	double factor; /* by which the new side is slower */
 	enum where where;
+	double stall; /* if not 0, the factor by which the first round of the base is slower */
 };
 
 static struct distribution_random stream;
@@ -64,6 +65,10 @@ static double draw(enum noise noise, size_t point)
 {
 	const double normal = gsl_cdf_ugaussian_Pinv(uniform());
 	switch (noise) {
+	case STALLS:
+		return (uniform() < 0.15 ? 5.0 : 1.0) * exp(0.03 * normal);
+	case BY_ROUND: /* raises_alarm() adds the noise that all points share */
+		return exp(0.03 * normal);
 	case MEASURED:
 		return pool[point % 6][distribution_next(&stream) % POOL_RUNS];
 	case SKEWED:
@@ -95,7 +100,7 @@ static enum verdict judge(struct test *test, size_t tests)
 	const struct verdict_rules rules = { 0.05, 0.05 };
 	struct evidence *evidence = &test->evidence;
 	char reason[VERDICT_REASON_BYTES];
-	if (!(fmin(evidence->p_corrected, evidence->p_separated) < rules.alpha))
+	if (!(verdict_p(evidence) < rules.alpha))
 		return VERDICT_INCONCLUSIVE;
 	assert_int_equal(statistics_ratio_interval(
 	                     test->values[0], evidence->base_n, test->values[1], evidence->new_n,
@@ -103,6 +108,7 @@ static enum verdict judge(struct test *test, size_t tests)
 	                 0);
 	evidence->low -= 1.0;
 	evidence->high -= 1.0;
+	significance_trim_interval(evidence, &rules);
 	return verdict_judge(evidence, METRIC_LESS, &rules, tests, reason);
 }
 
@@ -114,6 +120,12 @@ static bool raises_alarm(const struct experiment *experiment)
 	struct test *tests = calloc(count, sizeof(*tests));
 	struct significance_row *rows = calloc(count, sizeof(*rows));
 	bool alarm = false;
+	double rounds[2][RUNS_MAX];
+	for (size_t i = 0; i < 2 * runs; i++)
+		rounds[i % 2][i / 2] = experiment->noise == BY_ROUND
+		                           ? exp(0.25 * gsl_cdf_ugaussian_Pinv(uniform()))
+		                           : 1;
+	rounds[0][0] *= fmax(experiment->stall, 1);
 	assert_true(tests != NULL && rows != NULL && runs <= RUNS_MAX);
 	for (size_t i = 0; i < count; i++) {
 		struct test *test = &tests[i];
@@ -121,17 +133,20 @@ static bool raises_alarm(const struct experiment *experiment)
 			const double factor =
 			    side == 1 && is_slower(experiment, i) ? experiment->factor : 1;
 			for (size_t run = 0; run < runs; run++)
-				test->values[side][run] =
-				    factor * draw(experiment->noise, i / METRICS);
-			statistics_sort(test->values[side], runs);
+				test->values[side][run] = factor * rounds[side][run] *
+				                          draw(experiment->noise, i / METRICS);
 		}
 		test->evidence = (struct evidence){ .base_n = runs, .new_n = runs };
+		significance_record(&test->evidence, test->values[0], test->values[1]);
+		statistics_sort(test->values[0], runs);
+		statistics_sort(test->values[1], runs);
 		assert_int_equal(
 		    significance_test(&test->evidence, test->values[0], test->values[1]), 0);
 		rows[i] = (struct significance_row){ &test->evidence,
 			                             metrics_find(metric_names[i % METRICS]) };
 	}
 	assert_int_equal(significance_correct(rows, count), 0);
+	assert_int_equal(significance_pool(rows, count), 0);
 	for (size_t i = 0; i < count && !alarm; i++) {
 		const enum verdict verdict = judge(&tests[i], count);
 		alarm = experiment->factor > 1
@@ -160,9 +175,9 @@ static void identical_builds_raise_at_most_five_percent_false_alarms(void **stat
 	(void)state;
 	for (enum noise noise = 0; noise < NOISES; noise++) {
 		const double few =
-		    alarm_percent((struct experiment){ 6, 6, noise, 1, ONE_TEST }, 200);
+		    alarm_percent((struct experiment){ 6, 6, noise, 1, ONE_TEST, 0 }, 200);
 		const double many =
-		    alarm_percent((struct experiment){ 120, 6, noise, 1, ONE_TEST }, 40);
+		    alarm_percent((struct experiment){ 120, 6, noise, 1, ONE_TEST, 0 }, 40);
 		print_message("%-12s false alarms: %.1f %% with 30 tests, %.1f %% with 600\n",
 		              noise_names[noise], few, many);
 		assert_true(few <= 5 && many <= 5);
@@ -177,16 +192,35 @@ static void a_large_slowdown_of_one_metric_at_one_point_is_found(void **state)
 	} cases[] = { { 6, 1.5, 5 }, { 6, 2, 90 }, { 6, 3, 99 }, { 120, 2, 30 }, { 120, 3, 90 } };
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-		const struct experiment experiment = { cases[i].points, 6, MEASURED,
-			                               cases[i].factor, ONE_TEST };
+		const struct experiment experiment = { cases[i].points, 6,        MEASURED,
+			                               cases[i].factor, ONE_TEST, 0 };
 		const double found = alarm_percent(experiment, 20);
 		print_message("%.1f times slower in 1 of %zu tests: found in %.0f %%\n",
 		              cases[i].factor, cases[i].points * METRICS, found);
 		assert_true(found >= cases[i].percent_min);
 	}
 	for (enum noise noise = 0; noise < NOISES; noise++)
-		assert_true(alarm_percent((struct experiment){ 20, 6, noise, 16, ONE_TEST }, 20) >=
-		            90);
+		assert_true(alarm_percent((struct experiment){ 20, 6, noise, 16, ONE_TEST, 0 },
+		                          20) >= (noise == STALLS ? 40 : 90));
+}
+
+static void neither_a_stalled_round_nor_many_points_hide_a_slowdown(void **state)
+{
+	static const struct {
+		struct experiment experiment;
+		double percent_min, percent_max;
+	} cases[] = { { { 6, 6, MEASURED, 4, ONE_TEST, 5 }, 90, 100 },
+		      { { 24, 6, MEASURED, 1.43, EVERYWHERE, 0 }, 95, 100 },
+		      { { 24, 6, MEASURED, 1.43, EVERYWHERE, 2 }, 95, 100 },
+		      { { 24, 6, MEASURED, 1.15, EVERYWHERE, 0 }, 0, 20 } };
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		const struct experiment *experiment = &cases[i].experiment;
+		const double found = alarm_percent(*experiment, 20);
+		print_message("%.2f times slower, %zu points, stall %g: found in %.0f %%\n",
+		              experiment->factor, experiment->points, experiment->stall, found);
+		assert_true(found >= cases[i].percent_min && found <= cases[i].percent_max);
+	}
 }
 
 /* Suites that check correctness, and the tour, are not meant for comparisons. */
@@ -249,6 +283,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(identical_builds_raise_at_most_five_percent_false_alarms),
 		cmocka_unit_test(a_large_slowdown_of_one_metric_at_one_point_is_found),
+		cmocka_unit_test(neither_a_stalled_round_nor_many_points_hide_a_slowdown),
 		cmocka_unit_test(every_shipped_benchmark_finds_a_fourfold_slowdown),
 	};
 	return cmocka_run_group_tests(tests, read_pool, NULL);

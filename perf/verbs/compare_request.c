@@ -31,7 +31,8 @@ const char verb_compare_usage[] =
     "  equivalent      the whole confidence interval is within the threshold\n"
     "  inconclusive    none of the above applies\n"
     "  not comparable  a parameter, the machine or the columns differ, or a side has\n"
-    "                  fewer than 6 valid runs (2 with --by)\n"
+    "                  fewer than 6 valid runs (2 with --by); a regression is still\n"
+    "                  reported with 5 runs, or with 2 if it is 3 times worse\n"
     "  missing         only one side has results\n\n"
     "Options:\n"
     "      --by KEY[=VALUE]     compare each other value of KEY with VALUE (default:\n"
@@ -91,7 +92,8 @@ static int read_metrics(void *context, char *list)
 	size_t count = 0;
 	const struct metric *all = metrics_all(&all_count);
 	request->rules.metrics = request->metrics;
-	if (strcmp(list, "all") == 0) {
+	request->rules.named = strcmp(list, "all") != 0;
+	if (!request->rules.named) {
 		for (; count < all_count && count < COMPARE_METRICS_MAX; count++)
 			request->metrics[count] = &all[count];
 		return -1;
@@ -139,6 +141,11 @@ static int read_threshold(void *context, char *text)
 	if (read_number(text, "%", 0, 1000, &percent) != 0)
 		return refuse(request, "--threshold takes a percentage such as 5%, not", text);
 	request->rules.rules.threshold = percent / 100;
+	if (percent >= 100)
+		fprintf(stderr,
+		        "%s: warning: nothing can fall by more than %g %%, so throughput cannot "
+		        "regress; to catch the same factor in throughput, use --threshold %.3g%%\n",
+		        request->program, percent, 100 * percent / (100 + percent));
 	return -1;
 }
 
