@@ -19,7 +19,7 @@ do for [format in formats] {
 	@start
 	letters = fitting(18, longest, 56)
 	set lmargin at screen along(530)
-	set rmargin at screen along(1150)
+	set rmargin at screen along(1110)
 	set tmargin at screen below(head + 20)
 	set bmargin at screen below(head + 20 + row_height * rows)
 	set ytics () scale 0 font letters
@@ -27,7 +27,9 @@ do for [format in formats] {
 	set key at screen along(530), screen below(head + panel_height - 34) left top Left reverse horizontal maxrows 1 samplen 1
 	plot for [i = 1:parts] "breakdown.dat" index i - 1 \
 		using (column("from")):(column("row")):(column("from")):(column("to")):(column("row") - 0.35):(column("row") + 0.35) \
-		with boxxyerror lt i + 1 title part_name[i]
+		with boxxyerror lt i + 1 title part_name[i], \
+		"breakdown.dat" index int(parts) - 1 using (column("to")):(column("row")):(sprintf(column("to") < 1000 ? "%.3g" : "%.0f", column("to"))) \
+		with labels left offset 0.5, 0 font relative(15) tc rgb quiet notitle
 	@framed
 	@finish
 }

@@ -3,7 +3,7 @@
 load "style.gp"
 
 title = "Fairness: ".suite
-question = "Operations completed and longest wait per worker (equal bars mean that no worker starved)"
+question = "Operations completed and longest wait per worker (equal bars within a role are fair)"
 bars = "For each point, the chart shows the run with the longest wait. Workers are sorted by role, then by operations." \
 	." Jain's index is 1 if all workers of a role completed equally many (n/a: their shares are fixed)." \
 	.(operations_shared ? "" : " The operation counts use different scales.")

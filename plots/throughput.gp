@@ -5,6 +5,7 @@ load "style.gp"
 title = "Throughput".(name eq "throughput" ? "" : " by ".x_name).": ".suite
 question = "Operations per second by ".x_name." (higher is better)"
 bars = "Marker: median of the runs. ".bar \
+	.(unsteady ? " A ring marks a rate that is not sustained: a run is suspect because of its backlog." : "") \
 	.(untold eq "" ? "" : " The confidence intervals overlap for all values of: ".untold.".")
 # Room for slanted tick labels, of which the longest has x_slanted characters.
 slant_height = as_text ? 0 : 6 * x_slanted
@@ -18,6 +19,10 @@ if (logarithmic) { set logscale y }
 set key Left reverse samplen 1.5 width 1
 # As text, marks beside each other take a character each.
 apart(i, n) = as_text && n > 1 ? 0.6 * ((i + 0.5) / n - 0.5) : 0
+ringed = !unsteady ? '' : 'name.".dat" index int(series) \
+	using (column("x") + apart(column("series") - first, last - first + 1)) \
+	:(column("series") >= first && column("series") <= last ? column("median") : NaN) \
+	with points lc rgb quiet pt 6 ps marker(3.5) lw 2 notitle,'
 
 do for [format in formats] {
 	@start
@@ -49,11 +54,13 @@ do for [format in formats] {
 			plot for [i = first:last] name.".dat" index i - 1 \
 				using (column("x") + apart(i - first, last - first + 1)):(column("median")):(column("low")):(column("high")) \
 				with yerrorlines lt i - first + 1 title barred(series_name[i]), \
+				@ringed \
 				for [i = first:last] NaN with points lt i - first + 1 title unbarred(series_name[i])
 		} else {
 			plot for [i = first:last] name.".dat" index i - 1 \
 				using (column("x") + apart(i - first, last - first + 1)):(column("median")):(column("low")):(column("high")) \
 				with yerrorbars lt i - first + 1 title barred(series_name[i]), \
+				@ringed \
 				for [i = first:last] NaN with points lt i - first + 1 title unbarred(series_name[i])
 		}
 		@framed

@@ -5,6 +5,7 @@ load "style.gp"
 title = "Timeline: ".suite
 question = "Throughput and latency during a run (a gap in the throughput is a stall)"
 bars = "For each point, the chart shows the run with the slowest operation. Grey: warm-up and drain, which are not measured." \
+	.((sum [i = 1:panels] has_offered[i]) > 0 ? " Offered: operations, so an item counts twice, as a put and a get." : "") \
 	.(rate_shared ? "" : " The throughput panels use different scales.")
 panel_height = 525
 panel_rows = (panels + 1) / 2

@@ -168,6 +168,12 @@ void progress_begin(struct progress *progress, const struct trial *trial)
 	progress_watch(progress, &(struct run_view){ .round = "starting", .p99_ns = -1 });
 }
 
+/* Low rates keep their significant digits, so that a slow run does not show 0. */
+static void add_rate(struct line *line, double per_s)
+{
+	add(line, per_s < 10 ? " %.2g op/s" : " %.0f op/s", per_s);
+}
+
 /* What the present round has come to: "  measuring 6.1/10 s 1900 op/s p99 4.3 ms" */
 static void add_round(const struct progress *progress, int64_t now_ns, const struct run_view *view,
                       struct line *line)
@@ -181,7 +187,7 @@ static void add_round(const struct progress *progress, int64_t now_ns, const str
 	if (window_ns > 0 && strcmp(progress->round, "measuring") == 0)
 		add(line, " %.1f/%.3g s", seconds, (double)window_ns / (double)DMONITOR_NS_PER_S);
 	if (view->done > progress->round_done && spent_ns >= RATE_NS)
-		add(line, " %.0f op/s", (double)(view->done - progress->round_done) / seconds);
+		add_rate(line, (double)(view->done - progress->round_done) / seconds);
 	if (view->p99_ns >= 0) {
 		units_print_time((double)view->p99_ns, p99);
 		add(line, " p99 %s", p99);
@@ -221,10 +227,11 @@ static void print_end(const struct progress *progress, const struct run_result *
 	const struct factors *factors = &progress->schedule->matrix->points[point].factors;
 	add_head(progress, &line);
 	add(&line, "  %s", columns_status(result->status));
-	if (result->duration_ns > 0 && workload_run_kind(factors) != RUN_OF_KILLS)
-		add(&line, "  %.0f op/s",
-		    (double)result->operations * (double)DMONITOR_NS_PER_S /
-		        (double)result->duration_ns);
+	if (result->duration_ns > 0 && workload_run_kind(factors) != RUN_OF_KILLS) {
+		add(&line, " ");
+		add_rate(&line, (double)result->operations * (double)DMONITOR_NS_PER_S /
+		                    (double)result->duration_ns);
+	}
 	if (result->status != RUN_OK && result->status != RUN_INTERRUPTED)
 		add(&line, ": %s", result->reason);
 	else if (quality_is_suspect(&result->quality))

@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "../../sim/fault.h"
+#include "../run/route.h"
 #include "chart_fit.h"
 #include "../base/units.h"
 
@@ -257,6 +258,25 @@ static void write_limit(struct faults *faults, const char *column, const char *n
 	chart_page_number(faults->page, name, limit_ns / faults->unit_ns);
 }
 
+/* The grace period that applied, which exceeds the column resume_ns on a simulated network. */
+static void write_grace(struct faults *faults)
+{
+	const struct run_set *results = faults->results;
+	int64_t common_ns = 0;
+
+	if (!results->points[0].planned) {
+		write_limit(faults, "resume_ns", "resume");
+		return;
+	}
+	for (size_t i = 0; i < faults->row_count; i++) {
+		const struct point *planned = faults->rows[i].point->planned;
+		const int64_t grace_ns = planned ? route_grace_ns(&planned->factors) : -1;
+
+		common_ns = i == 0 || grace_ns == common_ns ? grace_ns : -1;
+	}
+	chart_page_number(faults->page, "resume", fmax((double)common_ns, 0) / faults->unit_ns);
+}
+
 static void write_page(struct faults *faults, double *values)
 {
 	double low = INFINITY, high = 0;
@@ -271,7 +291,7 @@ static void write_page(struct faults *faults, double *values)
 	qsort(faults->samples, faults->count, sizeof(*faults->samples), by_lane);
 	chart_page_log_axis(faults->page, "time", low / faults->unit_ns, high / faults->unit_ns);
 	write_limit(faults, "lease_ns", "lease");
-	write_limit(faults, "resume_ns", "resume");
+	write_grace(faults);
 	write_rows(faults, values);
 	write_places(faults);
 	chart_page_crop(faults->page, faults->count, faults->count + faults->left_out, "faults");

@@ -2,7 +2,9 @@
  * chart_load.c: the data of plots/load.gp: response time against the rate that was offered, in
  * open loop. Points that differ in nothing but their rate are a panel. Where one run reached less
  * than 95 % of the rate the load was more than the system carries: its latency, which is in what
- * is pooled, is of an experiment that cannot go on, and the mark is hollow.
+ * is pooled, is of an experiment that cannot go on, and the mark is hollow. So it is if the backlog
+ * grew: a large buffer keeps puts fast while the consumers fall behind. Item latency shows that
+ * too.
  */
 #include "chart_against.h"
 
@@ -33,6 +35,24 @@ static const struct pooled_operation *response_of(const struct run_set_point *po
 	return found;
 }
 
+/* The value of a curve: the first ones are the quantiles, and the last is the median item latency.
+ * Negative if the point has none. */
+static double value_of(const struct run_set_point *point, size_t curve)
+{
+	if (curve < QUANTILES)
+		return pooled_ns(&response_of(point)->histogram, quantiles[curve]);
+	return point->pooled.item ? pooled_ns(&point->pooled.item->histogram, 0.5) : -1;
+}
+
+static bool has_value(const struct chart_against *chart, size_t family, size_t curve)
+{
+	for (size_t i = 0; i < chart->count; i++) {
+		if (chart->marks[i].line == family && value_of(chart->marks[i].point, curve) >= 0)
+			return true;
+	}
+	return false;
+}
+
 static bool is_shown(const struct run_set *results, const struct run_set_point *point)
 {
 	(void)results;
@@ -46,14 +66,13 @@ static double lay_out(const struct chart_against *chart)
 	size_t known = 0; /* quantiles of which some point has enough operations */
 
 	for (size_t i = 0; i < chart->count; i++) {
-		for (size_t k = 0; k < QUANTILES; k++) {
-			double value_ns =
-			    pooled_ns(&response_of(chart->marks[i].point)->histogram, quantiles[k]);
+		for (size_t k = 0; k <= QUANTILES; k++) {
+			double value_ns = value_of(chart->marks[i].point, k);
 
 			if (value_ns > 0) {
 				low_ns = fmin(low_ns, value_ns);
 				high_ns = fmax(high_ns, value_ns);
-				known = k >= known ? k + 1 : known;
+				known = k >= known && k < QUANTILES ? k + 1 : known;
 			}
 		}
 	}
@@ -65,7 +84,7 @@ static double lay_out(const struct chart_against *chart)
 }
 
 /* One curve: its line, then the marks of the sustained, then those of the others. */
-static void write_curve(const struct chart_against *chart, size_t family, double quantile,
+static void write_curve(const struct chart_against *chart, size_t family, size_t curve,
                         double unit_ns)
 {
 	enum { LINE, SUSTAINED, HOLLOW, BLOCKS };
@@ -75,10 +94,11 @@ static void write_curve(const struct chart_against *chart, size_t family, double
 		chart_page_block(chart->page, titles[block], "rate,latency,achieved");
 		for (size_t i = 0; i < chart->count; i++) {
 			const struct chart_mark *mark = &chart->marks[i];
-			double value_ns = pooled_ns(&response_of(mark->point)->histogram, quantile);
+			double value_ns = value_of(mark->point, curve);
 			double achieved =
 			    run_set_column(chart->results, mark->point, "rate_achieved_ratio").low;
-			bool sustained = isnan(achieved) || achieved >= sustained_ratio;
+			bool sustained = !(achieved < sustained_ratio) &&
+			                 !run_set_unsteady(chart->results, mark->point);
 
 			if (mark->line != family || value_ns < 0 ||
 			    (block != LINE && sustained != (block == SUSTAINED)))
@@ -107,8 +127,14 @@ static void write_chart(struct chart_against *chart)
 		snprintf(all, sizeof(all), "%s: %s", name, response_of(first)->operation);
 		chart_page_entry(chart->page, "panel_name", family + 1, all);
 		for (size_t k = 0; k < QUANTILES; k++)
-			write_curve(chart, family, quantiles[k], unit_ns);
+			write_curve(chart, family, k, unit_ns);
+		chart_page_element(chart->page, "has_median", family + 1,
+		                   has_value(chart, family, 0));
+		chart_page_element(chart->page, "has_items", family + 1,
+		                   has_value(chart, family, QUANTILES));
 	}
+	for (size_t family = 0; family < panels; family++)
+		write_curve(chart, family, QUANTILES, unit_ns);
 }
 
 const struct chart_kind chart_load = {

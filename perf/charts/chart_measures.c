@@ -8,14 +8,15 @@
 #include <math.h>
 
 #include "../base/sentence.h"
+#include "../results/item_bound.h"
 #include "chart_fit.h"
 
 enum { GROUPS_MAX = 8, MEASURES_MAX = 3 };
 
 struct measure {
 	const char *label;
-	const char *column; /* NULL: the quantile of the pooled item latencies, in ms */
-	double quantile;
+	const char *column;
+	double quantile; /* if not 0: use this quantile of the pooled item latencies, in ms */
 };
 
 struct group {
@@ -30,7 +31,7 @@ static struct spread value_of(const struct chart_against *chart, const struct me
 {
 	struct spread value = { .count = point->count };
 
-	if (measure->column)
+	if (measure->quantile == 0)
 		value = run_set_column(chart->results, point, measure->column);
 	else
 		value.median = value.bar_low = value.bar_high =
@@ -103,9 +104,7 @@ static void write_block(const struct chart_against *chart, const struct measure 
 		if (mark->line != line)
 			continue;
 		const struct spread value = value_of(chart, measure, mark->point);
-		const bool bound =
-		    !measure->column &&
-		    run_set_column(chart->results, mark->point, "items_unfinished").high > 0;
+		const bool bound = item_bound_applies(chart->results, mark->point, measure->column);
 
 		if (value.count == 0)
 			continue;
@@ -153,11 +152,22 @@ static void write_chart(const struct chart_against *chart, const struct measure 
 	chart_page_number(page, "groups", (double)group);
 }
 
+/* An engine without a server has no rtt, which is not a second value to draw a curve to. */
 static bool varies_rtt(const struct run_set *results, const struct run_set_point *point)
 {
-	(void)results;
-	return (point->scope->varying & FACTOR_BIT(FACTOR_RTT)) != 0 &&
-	       point->throughput.count > 0 && point->throughput.median > 0;
+	const struct run_set_scope *scope = point->scope;
+
+	if (!(scope->varying & FACTOR_BIT(FACTOR_RTT)) || !(point->throughput.median > 0))
+		return false;
+	for (size_t i = 0; i < scope->count; i++) {
+		const struct run_set_point *other =
+		    &results->points[results->members[scope->first + i]];
+
+		if (run_set_same(point, other, FACTOR_ENGINE) &&
+		    !run_set_same(point, other, FACTOR_RTT))
+			return true;
+	}
+	return false;
 }
 
 static void write_network(struct chart_against *chart)
@@ -188,9 +198,9 @@ static bool has_items(const struct run_set *results, const struct run_set_point 
 static void write_items(struct chart_against *chart)
 {
 	static const struct measure measures[] = {
-		{ "p50 item latency [ms, log scale]", .quantile = 0.5 },
-		{ "p99 item latency [ms, log scale]", .quantile = 0.99 },
-		{ "maximum item latency [ms, log scale]", .quantile = 1 },
+		{ "p50 item latency [ms, log scale]", "item_latency_p50_ns", 0.5 },
+		{ "p99 item latency [ms, log scale]", "item_latency_p99_ns", 0.99 },
+		{ "maximum item latency [ms, log scale]", "item_latency_max_ns", 1 },
 		{ .label = NULL },
 	};
 

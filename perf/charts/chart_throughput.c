@@ -102,6 +102,24 @@ static void write_series(const struct chart_against *chart, const struct layout 
 	}
 }
 
+/* A ring for each point whose buffer was not in a steady state, in one block after the series. */
+static void write_unsteady(const struct chart_against *chart, const struct layout *layout)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < chart->count; i++) {
+		const struct chart_mark *mark = &chart->marks[i];
+
+		if (!run_set_unsteady(chart->results, mark->point))
+			continue;
+		if (count++ == 0)
+			chart_page_block(chart->page, "not sustained", "x,median,series");
+		fprintf(chart->page->data, "%.10g,%.10g,%zu\n", mark->x + aside(chart, layout, i),
+		        mark->point->throughput.median / layout->unit, mark->line + 1);
+	}
+	chart_page_number(chart->page, "unsteady", count > 0);
+}
+
 static void write_chart(struct chart_against *chart)
 {
 	struct layout layout = lay_out(chart);
@@ -115,6 +133,7 @@ static void write_chart(struct chart_against *chart)
 	                layout.unit > 1 ? "thousand operations/s" : "operations/s");
 	for (size_t series = 0; series < chart->lines; series++)
 		write_series(chart, &layout, series);
+	write_unsteady(chart, &layout);
 }
 
 const struct chart_kind chart_throughput = {

@@ -21,7 +21,7 @@ void point_name_key(const struct key *key, const char *value, char text[POINT_NA
 {
 	if (key->title != NULL)
 		fill(key->title, value, text);
-	else if (key->type == KEY_WORD)
+	else if (key->type == KEY_WORD && strcmp(value, "yes") != 0 && strcmp(value, "no") != 0)
 		sentence(text, POINT_NAME_BYTES, "%s", value);
 	else
 		sentence(text, POINT_NAME_BYTES, "%s=%s", key->name, value);
@@ -67,6 +67,11 @@ static void name_workers(const struct run_set_point *point, char text[POINT_NAME
 static void name_factor(const struct run_set_point *point, enum factor factor,
                         char text[POINT_NAME_BYTES])
 {
+	/* A value such as "process" means nothing without its key. */
+	if (factor == FACTOR_DURABILITY && point->factors[factor].more[0] == '\0') {
+		const enum factor journal = factor_of_key(keys_find(KEY_OF_SCENARIO, "journal"));
+		factor = point->factors[journal].text[0] != '\0' ? journal : factor;
+	}
 	const struct factor_value *value = &point->factors[factor];
 	const struct key *key = factor_key(factor);
 	char words[POINT_NAME_BYTES] = "";

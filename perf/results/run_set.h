@@ -168,6 +168,10 @@ int run_set_spread(const struct run_set *set, const struct run_set_point *point,
 struct spread run_set_column(const struct run_set *set, const struct run_set_point *point,
                              const char *column);
 
+/* Whether a good run of ${point} is suspect because of its backlog: the buffer was not in a steady
+ * state, so the operation rate cannot be sustained. */
+bool run_set_unsteady(const struct run_set *set, const struct run_set_point *point);
+
 /**
  * run_set_differences(a, of_a, b, of_b, text, room_bytes):
  * In how many factors, as far as there are columns for them, two points differ; the first one is

@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <math.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "../statistics/statistics.h"
 #include "run_set.h"
@@ -64,4 +65,14 @@ struct spread run_set_column(const struct run_set *set, const struct run_set_poi
 	if (run_set_spread(set, point, &metric, &spread, ignored) != 0)
 		spread = (struct spread){ 0, NAN, NAN, NAN, false, NAN, NAN };
 	return spread;
+}
+
+bool run_set_unsteady(const struct run_set *set, const struct run_set_point *point)
+{
+	for (size_t i = 0; i < point->count; i++) {
+		if (strstr(csv_read_cell(&set->table, point->rows[i], "quality_reasons"),
+		           "backlog:") != NULL)
+			return true;
+	}
+	return false;
 }

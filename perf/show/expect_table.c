@@ -10,6 +10,8 @@
 #include "../results/columns.h"
 #include "../results/csv_index.h"
 #include "../base/decimal.h"
+#include "../results/item_bound.h"
+#include "../run/item_result.h"
 #include "../results/quota.h"
 #include "../results/report.h"
 #include "../base/sentence.h"
@@ -18,12 +20,16 @@
 
 enum { PATH_BYTES = 4096 };
 
-/* Whether cell ${a} is further from what is wanted than ${b}. */
-static bool is_worse(const struct expectation *expectation, const char *a, const char *b)
+/* Whether cell ${a} is further from what is wanted than the cell of ${than}, or that has none. */
+static bool is_worse(const char *a, bool undecided, const struct expect_verdict *than)
 {
+	const struct expectation *expectation = than->expectation;
+	const char *b = than->cell;
 	double first, second;
-	bool a_holds = expect_holds(expectation, a);
-	bool b_holds = expect_holds(expectation, b);
+	if (b == NULL)
+		return true;
+	bool a_holds = !undecided && expect_holds(expectation, a);
+	bool b_holds = !than->undecided && expect_holds(expectation, b);
 	if (a_holds != b_holds)
 		return b_holds;
 	if (decimal_read(a, &first) != 0)
@@ -42,7 +48,49 @@ static bool is_worse(const struct expectation *expectation, const char *a, const
 	}
 }
 
-static void judge(const struct csv_index *by_point, struct expect_verdict *verdict)
+/* Add the item latencies of the run in ${row}. Returns false if they cannot be read. */
+static bool read_items(struct expect_table *table, size_t row, struct histogram *latencies)
+{
+	struct histogram_rows *rows = &table->histograms;
+	const char *run_id = csv_read_cell(&table->results, row, "run_id");
+	char path[PATH_BYTES], error[EXPECT_TABLE_ERROR_BYTES];
+	sentence(path, sizeof(path), "%s/" REPORT_HISTOGRAMS_NAME, table->folder);
+	if (rows->table.columns == 0 &&
+	    histogram_rows_read(path, rows, error, sizeof(error)) != 0) {
+		*rows = (struct histogram_rows){ .run_id = 0 };
+		return false;
+	}
+	for (size_t i = 0; i < rows->table.rows; i++) {
+		if (strcmp(csv_read_text(&rows->table, i, rows->run_id), run_id) == 0 &&
+		    strcmp(csv_read_text(&rows->table, i, rows->operation), ITEM_RESULT_NAME) ==
+		        0 &&
+		    histogram_rows_add(rows, i, latencies, error, sizeof(error)) != 0)
+			return false;
+	}
+	/* Quantiles are clamped to the extremes, which the file does not have. */
+	latencies->minimum = 0;
+	latencies->maximum = INT64_MAX;
+	return true;
+}
+
+/* Whether the unfinished items of ${row} could break an ${expectation} that its cell meets. */
+static bool is_undecided(struct expect_table *table, size_t row,
+                         const struct expectation *expectation)
+{
+	const char *column = expectation->column->name;
+	struct item_bound bound = { .unfinished = 0 };
+	struct histogram latencies;
+	item_bound_add(&bound, &table->results, row);
+	if (expectation->relation == EXPECT_GE || expectation->relation == EXPECT_GT ||
+	    item_bound_ceiling_ns(&bound, NULL, column) == 0)
+		return false;
+	histogram_init(&latencies);
+	const bool read = read_items(table, row, &latencies);
+	return item_bound_ceiling_ns(&bound, read ? &latencies : NULL, column) > expectation->bound;
+}
+
+static void judge(struct expect_table *table, const struct csv_index *by_point,
+                  struct expect_verdict *verdict)
 {
 	const struct csv_table *results = by_point->table;
 	int status = csv_read_column(results, "status");
@@ -66,9 +114,13 @@ static void judge(const struct csv_index *by_point, struct expect_verdict *verdi
 			verdict->waived++;
 			continue;
 		}
-		verdict->met += good && expect_holds(verdict->expectation, cell);
-		if (verdict->cell == NULL || is_worse(verdict->expectation, cell, verdict->cell))
+		const bool holds = good && expect_holds(verdict->expectation, cell);
+		const bool undecided = holds && is_undecided(table, row, verdict->expectation);
+		verdict->met += holds && !undecided;
+		if (is_worse(cell, undecided, verdict)) {
 			verdict->cell = cell;
+			verdict->undecided = undecided;
+		}
 	}
 	verdict->passed = verdict->runs > 0 && verdict->met == verdict->runs;
 }
@@ -96,7 +148,7 @@ static int judge_all(struct expect_table *table)
 				    (struct expect_verdict){ .point = &matrix->points[i],
 					                     .expectation =
 					                         &scenario->expectations.all[e] };
-				judge(&by_point, verdict);
+				judge(table, &by_point, verdict);
 				/* Nothing is expected of what an engine does not have. */
 				table->count -= verdict->lacking;
 				table->failed += !verdict->passed && !verdict->lacking;
@@ -115,6 +167,7 @@ int expect_table_read(const char *folder, struct expect_table **table,
 	sentence(error, EXPECT_TABLE_ERROR_BYTES, "%s: out of memory", folder);
 	if (made == NULL)
 		return ENOMEM;
+	made->folder = folder;
 	sentence(path, sizeof(path), "%s/" SUITE_RESOLVED_NAME, folder);
 	int failure = suite_read(path, &made->suite, error);
 	if (failure == 0)
@@ -137,14 +190,14 @@ void expect_table_name(const struct expect_verdict *verdict, char *text, size_t 
 	char time[UNITS_TEXT_BYTES];
 	double value;
 	if (verdict->cell == NULL) {
-		sentence(text, room_bytes, verdict->waived > 0 ? "not reported" : "no run");
+		sentence(text, room_bytes, "no run");
 	} else if (verdict->cell[0] == '\0') {
 		sentence(text, room_bytes, "no value");
 	} else if (column->type == COLUMN_TEXT || decimal_read(verdict->cell, &value) != 0) {
 		sentence(text, room_bytes, "%s", verdict->cell);
 	} else if (strcmp(column->unit, "ns") == 0) {
 		units_print_time(value, time);
-		sentence(text, room_bytes, "%s", time);
+		sentence(text, room_bytes, "%s%s", verdict->undecided ? "at least " : "", time);
 	} else if (strcmp(column->unit, "1/s") == 0) {
 		bool thousands = value >= 10000;
 		sentence(text, room_bytes, "%.4g%s/s", thousands ? value / 1000 : value,
@@ -162,8 +215,7 @@ static const struct expect_verdict *find_worst(const struct expect_verdict *verd
 	for (size_t i = 1; i < count && worst->runs > 0; i++) {
 		if (verdicts[i].runs == 0 ||
 		    (verdicts[i].cell != NULL &&
-		     (worst->cell == NULL ||
-		      is_worse(worst->expectation, verdicts[i].cell, worst->cell))))
+		     is_worse(verdicts[i].cell, verdicts[i].undecided, worst)))
 			worst = &verdicts[i];
 	}
 	return worst;
@@ -187,6 +239,12 @@ bool expect_table_next(const struct expect_table *table, struct expect_group *gr
 	return true;
 }
 
+/* Whether no run of ${group} could be checked, which is not a failure. */
+static bool is_skipped(const struct expect_group *group)
+{
+	return group->passed == group->count && group->worst->cell == NULL;
+}
+
 /* Print a line on all verdicts of ${group}, and one on each point that failed. */
 static void print_group(const struct expect_group *group, int width, FILE *out)
 {
@@ -194,10 +252,12 @@ static void print_group(const struct expect_group *group, int width, FILE *out)
 	char worst[COLUMNS_CELL_BYTES];
 	expect_name(group->verdicts->expectation, name);
 	expect_table_name(group->worst, worst, sizeof(worst));
-	fprintf(out, "%s  %-*s  %s: %zu of %zu point%s, worst %s\n",
-	        group->passed == group->count ? "PASS" : "FAIL", width, name,
-	        group->verdicts->point->scenario->name, group->passed, group->count,
-	        sentence_s(group->count), worst);
+	fprintf(out, "%s  %-*s  %s", group->passed == group->count ? "PASS" : "FAIL", width, name,
+	        group->verdicts->point->scenario->name);
+	if (!is_skipped(group))
+		fprintf(out, ": %zu of %zu point%s, worst %s", group->passed, group->count,
+		        sentence_s(group->count), worst);
+	fputc('\n', out);
 	if (group->waived > 0)
 		fprintf(out,
 		        "      warning: not checked at %zu point%s, where\n      " QUOTA_REASON
@@ -231,9 +291,11 @@ void expect_table_print(const struct expect_table *table, FILE *out)
 	int width = 0;
 	size_t passed = 0;
 	size_t groups = 0;
+	bool undecided = false;
 	for (size_t i = 0; i < table->count; i++) {
 		char name[EXPECT_PRINT_BYTES];
 		expect_name(table->verdicts[i].expectation, name);
+		undecided |= table->verdicts[i].undecided;
 		width = (int)strlen(name) > width ? (int)strlen(name) : width;
 	}
 	for (; expect_table_next(table, &group); groups++) {
@@ -242,6 +304,11 @@ void expect_table_print(const struct expect_table *table, FILE *out)
 	}
 	if (groups > 0)
 		fprintf(out, "expectations: %zu passed, %zu failed\n", passed, groups - passed);
+	if (undecided)
+		fputs("at least: some items were not delivered (items_unfinished), so the true "
+		      "value\n"
+		      "may exceed the limit; lower the load, or raise drain or max_lag\n",
+		      out);
 	if (lacks_values(table))
 		fputs("no value: not measured; p99 needs 1,000 operations per run, p99_9 needs "
 		      "10,000\n",
@@ -253,6 +320,7 @@ void expect_table_free(struct expect_table **table)
 	if (*table == NULL)
 		return;
 	csv_read_free(&(*table)->results);
+	csv_read_free(&(*table)->histograms.table);
 	matrix_free(&(*table)->matrix);
 	suite_free(&(*table)->suite);
 	free((*table)->verdicts);

@@ -6,7 +6,7 @@
 #include <stddef.h>
 #include <stdio.h>
 
-#include "../results/csv_read.h"
+#include "../results/histogram_rows.h"
 #include "../scenario/expect.h"
 #include "../scenario/matrix.h"
 
@@ -20,6 +20,7 @@ struct expect_verdict {
 	size_t met;       /* by so many; a run that failed meets nothing */
 	size_t waived;    /* of those: runs without a fairness index, because of fixed quotas */
 	const char *cell; /* the worst there is; NULL without runs */
+	bool undecided;   /* that cell is a lower bound, and the true value may not meet it */
 	bool passed;      /* there are runs, and all met it */
 	bool lacking;     /* the engine does not have what was to be run */
 };
@@ -28,7 +29,9 @@ struct expect_table {
 	struct suite *suite; /* as resolved.ini tells it */
 	struct matrix *matrix;
 	struct csv_table results;
-	struct expect_verdict *verdicts; /* in the order of scenarios, expectations, points */
+	struct histogram_rows histograms; /* read only if items were unfinished */
+	const char *folder;               /* valid only while the table is being read */
+	struct expect_verdict *verdicts;  /* in the order of scenarios, expectations, points */
 	size_t count;
 	size_t failed; /* of the verdicts */
 };

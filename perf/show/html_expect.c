@@ -18,14 +18,18 @@ static void write_group(const struct expect_group *group, FILE *page)
 
 	expect_name(group->verdicts->expectation, name);
 	expect_table_name(group->worst, worst, sizeof(worst));
-	html_begin_line(page, passed ? "good" : "bad", passed ? "pass" : "fail");
-	text_table_escape(page, group->verdicts->point->scenario->name);
-	fputs(": ", page);
-	text_table_escape(page, name);
-	fprintf(page, " holds at %zu of %zu point%s; worst value: ", group->passed, group->count,
-	        sentence_s(group->count));
-	text_table_escape(page, worst);
-	fputs("</li>\n", page);
+	if (!passed || group->worst->cell != NULL) {
+		html_begin_line(page, passed ? "good" : "bad", passed ? "pass" : "fail");
+		text_table_escape(page, group->verdicts->point->scenario->name);
+		fputs(": ", page);
+		text_table_escape(page, name);
+		fprintf(page, " holds at %zu of %zu point%s; worst value: ", group->passed,
+		        group->count, sentence_s(group->count));
+		text_table_escape(page, worst);
+		if (group->worst->undecided)
+			fputs(", because some items were not delivered", page);
+		fputs("</li>\n", page);
+	}
 	if (group->waived == 0)
 		return;
 	html_begin_line(page, "odd", "warning");

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "html_internal.h"
+#include "show_notes.h"
 #include "show_points.h"
 
 /* The page has room to spell out the headings that the terminal abbreviates, and to define them. */
@@ -21,6 +22,8 @@ static const struct heading {
 	{ "put99", "put p99", NULL },
 	{ "get50", "get p50", NULL },
 	{ "get99", "get p99", NULL },
+	{ "p50", "operation p50", NULL },
+	{ "p99", "operation p99", NULL },
 	{ "items/s", "items/s", "items delivered to consumers per second" },
 	{ "item50", "item p50", "median time from a put's intended start until its get returns" },
 	{ "item99", "item p99", NULL },
@@ -63,6 +66,7 @@ static void write_definitions(const struct run_set *results, const struct text_t
 		if (heading && heading->meaning)
 			fprintf(page, "<li>%s: %s.</li>\n", heading->text, heading->meaning);
 	}
+	show_notes_marks(terse, "<li>", "</li>", page);
 	fprintf(page,
 	        "<li>p50, p99: 50th and 99th percentile of the latency, %s. A dash means that the "
 	        "value was not measured, or that fewer than 10 operations exceed the percentile."
@@ -78,7 +82,7 @@ void html_points(const struct run_set *results, FILE *page)
 
 	if (results->count == 0)
 		return;
-	point_name_factors(
+	show_notes_settings(
 	    &results->points[0],
 	    factor_rest(results->all.varying | factor_minor() | FACTOR_BIT(FACTOR_BUILD)), common);
 	fputs("<section id=\"points\">\n<h2>Results</h2>\n", page);

@@ -23,6 +23,20 @@ enum { ERROR_BYTES = 1024 };
 /* Parameter columns that are wider than this leave too little room for the measurements. */
 enum { KEYS_WIDTH_MAX = 50 };
 
+/* The metric of --by. Crash recovery workloads have a recovery time but no throughput. */
+static const char *metric_by(const struct run_set *results, const struct show_choice *choice)
+{
+	bool rates = false, recoveries = false;
+
+	if (choice->metrics)
+		return choice->metrics;
+	for (size_t i = 0; i < results->count; i++) {
+		rates |= results->points[i].throughput.count > 0;
+		recoveries |= results->points[i].gone_on_ns.count > 0;
+	}
+	return recoveries && !rates ? "gone_on_median_ns" : "ops_per_second";
+}
+
 /* The table of metrics that was asked for. Returns 0, or an errno value with a sentence. */
 static int fill_metrics(const struct run_set *results, const struct show_choice *choice,
                         struct text_table *table, char error[RUN_SET_ERROR_BYTES])
@@ -35,9 +49,8 @@ static int fill_metrics(const struct run_set *results, const struct show_choice 
 
 		if (axis == FACTOR_NONE)
 			return EINVAL;
-		return show_metrics_by(results, axis,
-		                       choice->metrics ? choice->metrics : "ops_per_second",
-		                       for_people, table, error);
+		return show_metrics_by(results, axis, metric_by(results, choice), for_people, table,
+		                       error);
 	}
 	return show_metrics(results, choice->metrics, for_people, table, error);
 }
@@ -81,12 +94,14 @@ static int print_chosen(const struct run_set *results, const struct show_choice 
 	else if (choice->systems)
 		failure = fill_systems(results, &table, error);
 	else if (!choice->by && !choice->metrics && for_people)
-		show_points(results, &results->all, true, &table);
+		show_points(results, &results->all, SHOW_INTERVALS, &table);
 	else
 		failure = fill_metrics(results, choice, &table, error);
 	if (!failure) {
 		if (as_text && results->count > 0)
 			show_notes_heading(results, out);
+		if (as_text && results->count > 0 && choice->by)
+			fprintf(out, "%s by %s:\n", metric_by(results, choice), choice->by);
 		failure = choice->systems && results->count > 0 && for_people
 		              ? show_systems_apart(results, choice->format, out)
 		              : text_table_print(&table, choice->format, out);
@@ -96,6 +111,7 @@ static int print_chosen(const struct run_set *results, const struct show_choice 
 	if (!failure && as_text && results->count > 0) {
 		fputc('\n', out);
 		paragraph_print(out, "", 0, "%s", explanation(choice));
+		show_notes_marks(&table, "", "", out);
 		show_notes_bad_runs(results, out);
 	}
 	text_table_free(&table);
@@ -113,12 +129,13 @@ static int print_table(struct text_table *table, uint32_t *entries, FILE *out)
 }
 
 /* One table of all points or, if they differ in too many parameters, one for each scenario. */
-static int print_suite(const struct run_set *results, uint32_t *entries, FILE *out)
+static int print_suite(const struct run_set *results, enum show_detail detail, uint32_t *entries,
+                       FILE *out)
 {
 	struct text_table table = { 0 };
 	int failure = 0;
 
-	show_points(results, &results->all, false, &table);
+	show_points(results, &results->all, detail, &table);
 	if (results->scope_count < 2 || text_table_keys_width(&table) <= KEYS_WIDTH_MAX)
 		return print_table(&table, entries, out);
 	text_table_free(&table);
@@ -128,19 +145,19 @@ static int print_suite(const struct run_set *results, uint32_t *entries, FILE *o
 		    &results->points[results->members[scope->first]];
 		char common[POINT_NAME_BYTES];
 
-		point_name_factors(point, results->all.varying & ~scope->varying, common);
+		show_notes_settings(point, results->all.varying & ~scope->varying, common);
 		fputs(i > 0 ? "\n" : "", out);
 		if (*common)
 			paragraph_print(out, "", 0, "%s: %s", point->scenario, common);
-		show_points(results, scope, false, &table);
+		show_points(results, scope, detail, &table);
 		failure = print_table(&table, entries, out);
 	}
 	return failure;
 }
 
 /* The tables of points of ${count} suites as text, above one footer. Returns 0 or 1. */
-static int print_points(const struct run_set *suites, size_t count, FILE *out,
-                        char error[RUN_SET_ERROR_BYTES])
+static int print_points(const struct run_set *suites, size_t count, enum show_detail detail,
+                        FILE *out, char error[RUN_SET_ERROR_BYTES])
 {
 	uint32_t entries = 0;
 	int failure = 0;
@@ -148,7 +165,7 @@ static int print_points(const struct run_set *suites, size_t count, FILE *out,
 	for (size_t i = 0; i < count && !failure; i++) {
 		fputs(i > 0 ? "\n" : "", out);
 		show_notes_heading(&suites[i], out);
-		failure = print_suite(&suites[i], &entries, out);
+		failure = print_suite(&suites[i], detail, &entries, out);
 		show_notes_influence(&suites[i], out);
 	}
 	if (failure)
@@ -160,7 +177,7 @@ static int print_points(const struct run_set *suites, size_t count, FILE *out,
 
 /* Numbers have a point, whatever the user's locale. Only tables of points can be several. */
 static int show_all(const char *const *paths, size_t count, const struct show_choice *choice,
-                    FILE *out, FILE *errors)
+                    enum show_detail detail, FILE *out, FILE *errors)
 {
 	struct run_set *suites = calloc(count, sizeof(*suites));
 	if (!suites) {
@@ -181,7 +198,7 @@ static int show_all(const char *const *paths, size_t count, const struct show_ch
 			fprintf(errors, "%s\n", error);
 	}
 	const bool failed = loaded > 0 && (of_points && suites->count > 0
-	                                       ? print_points(suites, loaded, out, error)
+	                                       ? print_points(suites, loaded, detail, out, error)
 	                                       : print_chosen(suites, choice, out, error));
 	if (failed)
 		fprintf(errors, "%s\n", error);
@@ -195,19 +212,21 @@ static int show_all(const char *const *paths, size_t count, const struct show_ch
 
 int show_chosen(const char *results, const struct show_choice *choice, FILE *out, FILE *errors)
 {
-	return show_all(&results, 1, choice, out, errors);
+	return show_all(&results, 1, choice, SHOW_USUAL, out, errors);
 }
 
 int show_tables(const char *const *results, size_t count, FILE *out, FILE *errors)
 {
 	static const struct show_choice points;
 
-	return show_all(results, count, &points, out, errors);
+	return show_all(results, count, &points, SHOW_BRIEF, out, errors);
 }
 
 int show_table(const char *results, FILE *out, FILE *errors)
 {
-	return show_tables(&results, 1, out, errors);
+	static const struct show_choice points;
+
+	return show_chosen(results, &points, out, errors);
 }
 
 int show_check(const struct show_choice *choice, char error[RUN_SET_ERROR_BYTES])

@@ -36,7 +36,7 @@ int show_charts(const char *results, const char *charts, size_t columns, FILE *o
 /* A table, a line for each point. What all points have in common stands above it, once. */
 int show_table(const char *results, FILE *out, FILE *errors);
 
-/* The same for ${count} run directories, with one legend and one count of suspect runs. */
+/* Brief tables of ${count} run directories, with one legend and one count of suspect runs. */
 int show_tables(const char *const *results, size_t count, FILE *out, FILE *errors);
 
 #endif

@@ -19,7 +19,7 @@ static int add_cell(const struct run_set *results, const struct run_set_point *p
 
 	if (failure)
 		return failure;
-	show_metrics_value(metric, spread.median, for_people, median);
+	show_metrics_marked(results, point, metric, spread.median, for_people, median);
 	show_metrics_value(metric, spread.bar_low, for_people, low);
 	show_metrics_value(metric, spread.bar_high, for_people, high);
 	if (spread.count == 0)
@@ -91,8 +91,13 @@ int show_metrics_by(const struct run_set *results, enum factor factor, const cha
 	table->keys = 1;
 	for (size_t i = 0; i < count; i++) {
 		point_name_factors(columns[i], FACTOR_BIT(factor), name);
-		if (!*name)
-			point_name_value(columns[i], factor, name);
+		if (!*name) {
+			point_name_value(columns[i], factor, factors);
+			if (for_people && factor_key(factor) && factor_key(factor)->default_unsaid)
+				point_name_key(factor_key(factor), factors, name);
+			else
+				sentence(name, sizeof(name), "%s", factors);
+		}
 		text_table_heading(table, name, false);
 	}
 	for (size_t i = 0; i < results->count && !failure; i++) {

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "../results/item_bound.h"
 #include "../results/metrics.h"
 #include "../base/sentence.h"
 #include "show_points.h"
@@ -30,6 +31,20 @@ void show_metrics_value(const char *metric, double value, bool for_people,
 		show_time(value, text, SHOW_METRICS_CELL_BYTES);
 	else
 		units_print_thousands(value, text);
+}
+
+void show_metrics_marked(const struct run_set *results, const struct run_set_point *point,
+                         const char *metric, double value, bool for_people,
+                         char text[SHOW_METRICS_CELL_BYTES])
+{
+	const bool unsteady =
+	    strcmp(metric, "ops_per_second") == 0 && run_set_unsteady(results, point);
+	char plain[SHOW_METRICS_CELL_BYTES];
+
+	show_metrics_value(metric, value, for_people, plain);
+	sentence(text, SHOW_METRICS_CELL_BYTES, "%s%s%s",
+	         for_people && item_bound_applies(results, point, metric) ? ">" : "", plain,
+	         for_people && unsteady ? "!" : "");
 }
 
 int show_metrics_spread(const struct run_set *results, size_t index, const char *metric,
@@ -81,7 +96,7 @@ static void add_row(const struct run_set *results, size_t index, const char *met
 
 		*value = '\0';
 		if (spread->count > 0 && (!of_interval || spread->interval))
-			show_metrics_value(metric, values[i], for_people, value);
+			show_metrics_marked(results, point, metric, values[i], for_people, value);
 		text_table_cell(table, value);
 	}
 }

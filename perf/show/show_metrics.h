@@ -37,4 +37,9 @@ int show_metrics_spread(const struct run_set *results, size_t index, const char 
 int show_metrics_by(const struct run_set *results, enum factor factor, const char *metric,
                     bool for_people, struct text_table *table, char error[RUN_SET_ERROR_BYTES]);
 
+/* As show_metrics_value(). For people, ">" marks a lower bound and "!" an unsustainable rate. */
+void show_metrics_marked(const struct run_set *results, const struct run_set_point *point,
+                         const char *metric, double value, bool for_people,
+                         char text[SHOW_METRICS_CELL_BYTES]);
+
 #endif

@@ -36,15 +36,28 @@ static const struct {
 	{ "recovery", "recovery", "time from a fault until another worker makes progress" },
 	{ "audit", "audit", "result of the correctness check, such as no item lost or repeated" },
 	{ "runs", "-", "not measured, or fewer than 10 samples above the percentile" },
+	{ "", ">", "marks a lower bound: some items were not delivered (items_unfinished)" },
+	{ "", "!", "marks an unsustainable rate: a run has a suspect backlog" },
 };
 
-enum { LEGEND_ENTRIES = sizeof(legend) / sizeof(*legend) };
+enum { LEGEND_ENTRIES = sizeof(legend) / sizeof(*legend), FIRST_MARK = LEGEND_ENTRIES - 2 };
+
+void show_notes_settings(const struct run_set_point *point, factor_set set,
+                         char text[POINT_NAME_BYTES])
+{
+	for (enum factor factor = FACTOR_NONE + 1; factor < FACTORS; factor++) {
+		if (point_name_is_number(factor) && point->factors[factor].number == 0 &&
+		    strcmp(factor_key(factor)->fallback, "0") == 0)
+			set &= ~FACTOR_BIT(factor);
+	}
+	point_name_factors(point, set, text);
+}
 
 void show_notes_heading(const struct run_set *results, FILE *out)
 {
 	char common[POINT_NAME_BYTES];
 
-	point_name_factors(
+	show_notes_settings(
 	    &results->points[0],
 	    factor_rest(results->all.varying | factor_minor() | FACTOR_BIT(FACTOR_BUILD)), common);
 	fprintf(out, "%s%s: %zu point%s, %zu of %zu run%s ok\n",
@@ -155,16 +168,37 @@ void show_notes_influence(const struct run_set *results, FILE *out)
 		paragraph_print(out, "", 0, "No detectable effect on throughput: %s.", untold);
 }
 
+static bool has_mark(const struct text_table *table, const char *mark)
+{
+	for (size_t i = table->columns; i < table->count && !table->failed; i++) {
+		if (strstr(table->cells[i], mark))
+			return true;
+	}
+	return false;
+}
+
+void show_notes_marks(const struct text_table *table, const char *before, const char *after,
+                      FILE *out)
+{
+	for (size_t i = FIRST_MARK; i < LEGEND_ENTRIES; i++) {
+		if (has_mark(table, legend[i].label))
+			fprintf(out, "%s%s %s.%s\n", before, legend[i].label, legend[i].meaning,
+			        after);
+	}
+}
+
 uint32_t show_notes_entries(const struct text_table *table)
 {
 	uint32_t entries = 0;
 
 	for (size_t column = 0; column < table->columns && !table->failed; column++) {
-		for (size_t i = 0; i < LEGEND_ENTRIES; i++) {
+		for (size_t i = 0; i < FIRST_MARK; i++) {
 			if (strcmp(table->cells[column], legend[i].heading) == 0)
 				entries |= 1U << i;
 		}
 	}
+	for (size_t i = FIRST_MARK; i < LEGEND_ENTRIES; i++)
+		entries |= has_mark(table, legend[i].label) ? 1U << i : 0;
 	return entries;
 }
 

@@ -6,7 +6,7 @@
 #include <stdio.h>
 
 #include "../base/text_table.h"
-#include "../results/run_set.h"
+#include "../results/point_name.h"
 
 /* Above the table: the number of runs, and the settings that all points share. */
 void show_notes_heading(const struct run_set *results, FILE *out);
@@ -23,5 +23,13 @@ void show_notes_footer(const struct run_set *suites, size_t count, uint32_t entr
 
 /* Each run that is excluded from the figures, with the reason. */
 void show_notes_bad_runs(const struct run_set *results, FILE *out);
+
+/* Name the factors ${set} of ${point}, except those that are off, such as a jitter of 0. */
+void show_notes_settings(const struct run_set_point *point, factor_set set,
+                         char text[POINT_NAME_BYTES]);
+
+/* Explain the marks of show_metrics_marked() that occur in ${table}, one on each line. */
+void show_notes_marks(const struct text_table *table, const char *before, const char *after,
+                      FILE *out);
 
 #endif

@@ -7,6 +7,7 @@
 
 #include "../base/sentence.h"
 #include "../base/units.h"
+#include "show_metrics.h"
 
 /* "10 ms" as "10ms". */
 static void print_dense(const char *time, char *text, size_t room)
@@ -27,7 +28,7 @@ void show_time(double duration_ns, char *text, size_t room)
 }
 
 /* Where a column is needed. */
-enum need { ALWAYS, ITEMS, FLOW, OTHERS, FAULTS, SUSPECTS, INTERVALS, NEEDS };
+enum need { ALWAYS, ITEMS, FLOW, FLOW_DETAIL, OTHERS, FAULTS, SUSPECTS, INTERVALS, NEEDS };
 
 /* Print what ${column} says of ${point}; "" where it has nothing. */
 struct column_shown;
@@ -78,7 +79,7 @@ static void print_factor(const struct run_set_point *point, const struct column_
 		if (number >= 0)
 			units_print_set_time(number, time);
 		print_dense(time, cell, POINT_NAME_BYTES);
-	} else if (factor_minor() & FACTOR_BIT(factor)) {
+	} else if (factor_minor() & FACTOR_BIT(factor) || factor_whole(factor) != factor) {
 		point_name_value(point, factor, cell);
 	} else if (named_by_heading & FACTOR_BIT(factor)) {
 		point_name_value(point, factor, cell);
@@ -104,8 +105,8 @@ static void print_runs(const struct run_set_point *point, const struct column_sh
 static void print_rate(const struct run_set_point *point, const struct column_shown *column,
                        char cell[POINT_NAME_BYTES])
 {
-	(void)column;
-	units_print_thousands(point->throughput.median, cell);
+	show_metrics_marked(column->results, point, "ops_per_second", point->throughput.median,
+	                    true, cell);
 }
 
 static void print_range(const struct run_set_point *point, const struct column_shown *column,
@@ -146,10 +147,10 @@ static void print_metric(const struct run_set_point *point, const struct column_
 
 	if (isnan(value))
 		value = own.count > 0 ? own.median : -1;
-	if (value < 0 || metric->quantile > 0)
+	if (value < 0)
 		show_time(value, cell, POINT_NAME_BYTES);
 	else
-		units_print_thousands(value, cell);
+		show_metrics_marked(column->results, point, metric->name, value, true, cell);
 }
 
 static bool is_other(const struct pooled_operation *pooled)
@@ -228,8 +229,8 @@ static const struct column_shown measures[] = {
 	{ "ops/s", .print = print_rate },
 	{ "95 % CI", .print = print_range, .need = INTERVALS },
 	{ "min..max", .print = print_range },
-	{ "items/s", .print = print_metric, FLOW, .metric = "items_per_second" },
-	{ "backlog", .print = print_metric, FLOW, .metric = "backlog_mean" },
+	{ "items/s", .print = print_metric, FLOW_DETAIL, .metric = "items_per_second" },
+	{ "backlog", .print = print_metric, FLOW_DETAIL, .metric = "backlog_mean" },
 	{ "item50", .print = print_metric, FLOW, .metric = "item_latency_p50_ns" },
 	{ "item99", .print = print_metric, FLOW, .metric = "item_latency_p99_ns" },
 	{ "put50", .print = print_latency, ITEMS, 0.5, "put" },
@@ -253,14 +254,14 @@ static const struct run_set_point *member(const struct run_set *results,
 }
 
 static void find_needs(const struct run_set *results, const struct run_set_scope *scope,
-                       bool intervals, bool needs[NEEDS])
+                       enum show_detail detail, bool needs[NEEDS])
 {
 	bool items = false;
 	bool producers = false;
 
 	needs[ALWAYS] = true;
 	needs[SUSPECTS] = results->runs_suspect > 0;
-	needs[INTERVALS] = intervals;
+	needs[INTERVALS] = detail == SHOW_INTERVALS;
 	for (size_t i = 0; i < scope->count; i++) {
 		const struct run_set_point *point = member(results, scope, i);
 
@@ -270,16 +271,17 @@ static void find_needs(const struct run_set *results, const struct run_set_scope
 		producers |= point->producers > 0;
 		needs[FAULTS] |= point->gone_on_ns.count + point->stuck.count > 0;
 	}
+	needs[FLOW_DETAIL] = needs[FLOW] && detail != SHOW_BRIEF;
 	needs[ITEMS] = items || (producers && !needs[OTHERS]);
 }
 
 static size_t choose_measures(const struct run_set *results, const struct run_set_scope *scope,
-                              bool intervals, struct column_shown columns[MEASURES])
+                              enum show_detail detail, struct column_shown columns[MEASURES])
 {
 	bool needs[NEEDS] = { false };
 	size_t count = 0;
 
-	find_needs(results, scope, intervals, needs);
+	find_needs(results, scope, detail, needs);
 	for (size_t i = 0; i < MEASURES; i++) {
 		if (!needs[measures[i].need])
 			continue;
@@ -299,6 +301,20 @@ static const char *name_workers(const struct run_set *results, const struct run_
 	return point_name_heading(FACTOR_WORKERS);
 }
 
+/* The only part of a compound that varies, such as journal or link; otherwise ${factor} itself. */
+static enum factor narrow(const struct run_set *results, const struct run_set_scope *scope,
+                          enum factor factor)
+{
+	const enum factor part = run_set_narrow(results, scope, factor);
+
+	for (size_t i = 1; i < scope->count; i++) {
+		if (!run_set_agree(member(results, scope, 0), member(results, scope, i),
+		                   factor_parts(factor) & ~FACTOR_BIT(part)))
+			return factor;
+	}
+	return part;
+}
+
 static struct column_shown factor_column(const struct run_set *results,
                                          const struct run_set_scope *scope, enum factor factor)
 {
@@ -313,20 +329,25 @@ static struct column_shown factor_column(const struct run_set *results,
 /* A factor has no column if all points agree in it, and of the lesser ones only those have one that
  * are needed to tell points apart. Returns how many columns there are. */
 static size_t choose_columns(const struct run_set *results, const struct run_set_scope *scope,
-                             bool intervals, struct column_shown columns[1 + FACTORS + MEASURES])
+                             enum show_detail detail,
+                             struct column_shown columns[1 + FACTORS + MEASURES])
 {
-	const factor_set shown = scope->telling | (scope->varying & (factor_set)POINT_NAME_SIZE);
+	factor_set shown = scope->telling | (scope->varying & (factor_set)POINT_NAME_SIZE);
 	size_t count = 0;
 
+	/* A swept key has a column even if one of its consequences tells the points apart. */
+	for (size_t i = 0; i < scope->count; i++)
+		shown |= member(results, scope, i)->scope->telling;
 	columns[count++] = (struct column_shown){ "scenario", true, .print = print_scenario };
 	for (enum factor i = FACTOR_NONE + 1; i <= FACTORS; i++) {
 		/* The build is the last one to ask for. */
 		const enum factor factor = i == FACTORS ? FACTOR_BUILD : i;
 
 		if ((i != FACTOR_BUILD) && shown & FACTOR_BIT(factor))
-			columns[count++] = factor_column(results, scope, factor);
+			columns[count++] =
+			    factor_column(results, scope, narrow(results, scope, factor));
 	}
-	return count + choose_measures(results, scope, intervals, columns + count);
+	return count + choose_measures(results, scope, detail, columns + count);
 }
 
 static void fill(const struct run_set *results, const struct run_set_scope *scope,
@@ -346,11 +367,11 @@ static void fill(const struct run_set *results, const struct run_set_scope *scop
 	}
 }
 
-void show_points(const struct run_set *results, const struct run_set_scope *scope, bool intervals,
-                 struct text_table *table)
+void show_points(const struct run_set *results, const struct run_set_scope *scope,
+                 enum show_detail detail, struct text_table *table)
 {
 	struct column_shown columns[1 + FACTORS + MEASURES];
-	const size_t count = choose_columns(results, scope, intervals, columns);
+	const size_t count = choose_columns(results, scope, detail, columns);
 
 	/* As text, a table that is too wide is split into throughput, items and latency. */
 	for (size_t i = 0; i < count; i++) {
@@ -359,7 +380,7 @@ void show_points(const struct run_set *results, const struct run_set_scope *scop
 		else if (columns[i].print == print_range)
 			table->split = i + 1;
 		else if (columns[i].need == FLOW)
-			table->second_split = i + 1;
+			*(detail == SHOW_BRIEF ? &table->split : &table->second_split) = i + 1;
 	}
 	fill(results, scope, columns, count, table);
 }
@@ -380,7 +401,8 @@ void show_points_named(const struct run_set *results, struct text_table *table)
 	}
 	for (size_t i = 0; i < results->count; i++)
 		intervals |= results->points[i].throughput.interval;
-	const size_t all = count + choose_measures(results, &results->all, true, columns + count);
+	const size_t all =
+	    count + choose_measures(results, &results->all, SHOW_INTERVALS, columns + count);
 	for (size_t i = count; i < all; i++) {
 		if (columns[i].print != print_range || (columns[i].need == INTERVALS) == intervals)
 			columns[count++] = columns[i];

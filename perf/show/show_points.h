@@ -15,10 +15,15 @@ void show_time(double duration_ns, char *text, size_t room);
  * none was. */
 void show_gone_on(const struct run_set_point *point, char cell[POINT_NAME_BYTES]);
 
-/* Fill ${table} with the points of ${scope}. ${intervals}: with the 95 % intervals of the medians
- * too. */
-void show_points(const struct run_set *results, const struct run_set_scope *scope, bool intervals,
-                 struct text_table *table);
+enum show_detail {
+	SHOW_BRIEF, /* without the item rate and the backlog, which saves a part of a split table */
+	SHOW_USUAL,
+	SHOW_INTERVALS /* with the 95 % confidence intervals of the medians */
+};
+
+/* Fill ${table} with the points of ${scope}. */
+void show_points(const struct run_set *results, const struct run_set_scope *scope,
+                 enum show_detail detail, struct text_table *table);
 
 /* The same for a page, which is narrower: what tells a point from the others is its name. */
 void show_points_named(const struct run_set *results, struct text_table *table);
