@@ -17,6 +17,8 @@ enum { WORKER, WATCHER, PROCESSES };
 struct board {
 	bool joined;
 	bool full;
+	bool passed_over; /* a gathering has had no place for us */
+	bool last;        /* so has the last one, whose end we wait for without a limit */
 	bool more;
 	bool
 	    over; /* the organiser has said that all is done; it, or the server, may be gone then */
@@ -37,6 +39,7 @@ static void note_waiting(void *context, bool full)
 	const struct joiner *joiner = context;
 
 	joiner->board->full = full;
+	joiner->board->passed_over |= full;
 	if (!full && joiner->plan->waiting != NULL)
 		joiner->plan->waiting();
 }
@@ -50,6 +53,14 @@ static int work(struct joiner *joiner, struct worker *self)
 	int error = gathering_join(plan->endpoint, plan->gathering, plan->role, note_waiting,
 	                           joiner, &place, &found, board->why[WORKER]);
 
+	if (error == EUSERS && (plan->has_met || board->passed_over)) {
+		/* The last gathering does not need us either. Stay until it has ended. */
+		note_waiting(joiner, true);
+		__atomic_store_n(&board->last, true, __ATOMIC_RELAXED);
+		(void)gathering_watch(plan->endpoint, found.plan.instance, 0, board->why[WORKER]);
+	}
+	if (error == EUSERS)
+		free(found.text);
 	if (error != 0)
 		return error;
 	board->joined = true;
@@ -155,7 +166,10 @@ int joiner_run(const struct joiner_plan *plan, struct joiner_result *result)
 	if ((error = workers_start(&processes, &workers)) != 0) {
 		snprintf(result->error, sizeof(result->error), "%s", strerror(error));
 	} else {
-		if ((error = workers_await_ready(workers, plan->patience_ns)) == 0) {
+		error = workers_await_ready(workers, plan->patience_ns);
+		if (error == ETIMEDOUT && __atomic_load_n(&joiner.board->last, __ATOMIC_RELAXED))
+			error = workers_await_ready(workers, -1);
+		if (error == 0) {
 			workers_go(workers, 0);
 			error = workers_await_end(workers, -1);
 		}

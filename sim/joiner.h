@@ -19,6 +19,7 @@ struct joiner_plan {
 	const char *gathering; /* its name */
 	enum gathering_role role;
 	joiner_work_function *work;
+	bool has_met; /* there was an earlier gathering: if the last is full, wait for its end */
 	int64_t patience_ns;   /* how long to wait for a place; negative: no limit */
 	void (*waiting)(void); /* called once where nobody gathers yet; may be NULL */
 	int stop_fd;           /* when it can be read, all ends with EINTR; -1: none */
@@ -26,7 +27,7 @@ struct joiner_plan {
 
 struct joiner_result {
 	bool joined; /* it got a place */
-	bool full;   /* it got none in a gathering that another one follows, and waited for that */
+	bool full;   /* it got none, and waited for the next gathering or the end of the last */
 	bool more;   /* the organiser has said that another gathering follows */
 	char error[GATHERING_ERROR_BYTES]; /* why it failed; "" */
 };

@@ -53,7 +53,8 @@ struct proxy_counts {
 	uint64_t sampled_sends; /* sends for which the proxy's CPU use is known */
 	double busy_sends;      /* the same, each weighted by that use as a share of one CPU */
 	int64_t server_rtt_ns;  /* the fastest TCP handshake with the server; 0: none */
-	int error;              /* why the proxy has exited; 0: it has not, or it was killed */
+	int connect_error; /* the first failure to connect to the server since the last success */
+	int error;         /* why the proxy has exited; 0: it has not, or it was killed */
 };
 
 /**

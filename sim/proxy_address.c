@@ -57,6 +57,11 @@ static const char *read_server(char *text, const char *shared_keys, struct proxy
 		keys = shared_keys;
 	if (endpoint.encrypted && keys != NULL)
 		snprintf(server->after, sizeof(server->after), "?keys=%s", keys);
+	if (strcasecmp(host, "localhost") == 0) { /* as in the library, whatever /etc/hosts says */
+		(void)resolve("127.0.0.1", endpoint.port, server);
+		(void)resolve("::1", endpoint.port, server);
+		return NULL;
+	}
 	if (endpoint.host[0] != '\0')
 		return resolve(host, endpoint.port, server);
 	add_address(server, &endpoint.path, endpoint.path_bytes);

@@ -29,6 +29,12 @@ void proxy_connection_fini(struct proxy_connection *connection)
 	}
 }
 
+static void note_failure(struct proxy_network *network, int error)
+{
+	if (network->counts->connect_error == 0)
+		network->counts->connect_error = error;
+}
+
 /* Try the server's next address. If none is left, the refusal travels back to the client. */
 static int begin_connecting(struct proxy_connection *connection, struct proxy_network *network)
 {
@@ -54,6 +60,7 @@ static int begin_connecting(struct proxy_connection *connection, struct proxy_ne
 			connection->connecting = true;
 			return 0;
 		}
+		note_failure(network, errno);
 		close(fd);
 	}
 	connection->flows[PROXY_CLIENT].done = true;
@@ -86,8 +93,10 @@ static void end_connecting(struct proxy_connection *connection, struct proxy_net
 	connection->connecting = false;
 	if (getsockopt(*fd, SOL_SOCKET, SO_ERROR, &error, &length) == 0 && error == 0) {
 		note_server_rtt(*fd, network->counts);
+		network->counts->connect_error = 0;
 		return;
 	}
+	note_failure(network, error);
 	close(*fd);
 	*fd = -1;
 	connection->connect_ns = network->now_ns;

@@ -57,6 +57,7 @@ struct workers {
 	struct child *children;
 	struct pollfd *polled; /* scratch: stop, news, and one for each child */
 	char error[256];
+	char late[64];
 };
 
 /* What a wait is for. */
@@ -302,7 +303,6 @@ static int await(struct workers *workers, int64_t timeout_ns, enum goal goal)
 	const int64_t now_ns = dmonitor_clock_now_ns();
 	const int64_t deadline_ns =
 	    timeout_ns < 0 || timeout_ns > INT64_MAX - now_ns ? INT64_MAX : now_ns + timeout_ns;
-	char name[64];
 	size_t who = 0;
 	int error;
 
@@ -316,8 +316,8 @@ static int await(struct workers *workers, int64_t timeout_ns, enum goal goal)
 		explain_end(workers, who);
 		break;
 	case ETIMEDOUT:
-		name_of(workers, who, name, sizeof(name));
-		snprintf(workers->error, sizeof(workers->error), "%s %s in time", name,
+		name_of(workers, who, workers->late, sizeof(workers->late));
+		snprintf(workers->error, sizeof(workers->error), "%s %s in time", workers->late,
 		         goal == ALL_READY ? "was not ready" : "did not finish");
 		break;
 	case EINTR:
@@ -416,6 +416,11 @@ bool workers_ended(const struct workers *workers, size_t index, int *wait_status
 		return false;
 	*wait_status = workers->children[index].wait_status;
 	return true;
+}
+
+const char *workers_late(const struct workers *workers)
+{
+	return workers->late;
 }
 
 const char *workers_error(const struct workers *workers)

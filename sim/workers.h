@@ -118,6 +118,9 @@ bool workers_ended(const struct workers *workers, size_t index, int *wait_status
 /* A sentence about the last failure. Never NULL; valid until the next call. */
 const char *workers_error(const struct workers *workers);
 
+/* The name of the worker that caused the last ETIMEDOUT. */
+const char *workers_late(const struct workers *workers);
+
 /* Kill whoever still runs, reap all, free *${workers} and null it; it may be NULL. */
 void workers_free(struct workers **workers);
 

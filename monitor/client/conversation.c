@@ -300,10 +300,12 @@ bool dmonitor_conversation_listens(const struct dmonitor_conversation *conversat
 	return conversation->given_up_seq != 0 || is_unheard(conversation);
 }
 
-/* The other one then has the last third of the lease. */
+/* The other one then has the last third of the lease. If a round trip is longer than the interval
+ * of repeated heartbeats, one is always unanswered; a recent confirmation then rules out doubt. */
 bool dmonitor_conversation_doubts(const struct dmonitor_conversation *conversation, int64_t now_ns)
 {
 	return is_unheard(conversation) &&
+	       now_ns >= conversation->confirmed_ns + conversation->lease_ns / 2 &&
 	       now_ns >= conversation->unheard_ns + conversation->lease_ns / 3;
 }
 

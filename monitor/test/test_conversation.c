@@ -910,6 +910,16 @@ static void a_connection_without_answers_is_doubted_after_a_third_of_the_lease(v
 	assert_false(dmonitor_conversation_listens(&conversation));
 }
 
+static void a_slow_connection_that_answers_is_not_doubted(void **state)
+{
+	(void)state;
+	wants(DMONITOR_ACTION_BEAT, 1400);
+	wants(DMONITOR_ACTION_BEAT, 1500);
+	hears_ref(DMONITOR_STATUS_ALIVE, 1400 * MS);
+	assert_false(dmonitor_conversation_doubts(&conversation, 1400 * MS + THIRD_NS));
+	assert_true(dmonitor_conversation_doubts(&conversation, 1400 * MS + 2 * THIRD_NS));
+}
+
 static void what_the_server_has_not_seen_is_said_again_in_order(void **state)
 {
 	char first[DMONITOR_MESSAGE_BYTES], *text;
@@ -1282,6 +1292,7 @@ int main(void)
 		TALK(of_several_endpoints_the_next_one_is_tried_at_once),
 		TALK(the_next_greeting_has_twice_as_long),
 		TALK(a_connection_without_answers_is_doubted_after_a_third_of_the_lease),
+		TALK(a_slow_connection_that_answers_is_not_doubted),
 		TALK(a_session_is_resumed_by_its_secret_and_claims_nothing_meanwhile),
 		TALK(a_server_that_does_not_know_the_session_ends_it),
 		TALK(a_server_that_knows_less_than_it_has_answered_ends_it),

@@ -183,6 +183,9 @@ for page in man1/monitor_check.1 man1/producer_consumer.1 man8/monitor_server.8;
 done
 check "its scenarios are found by name" \
 	sh -c "cd '$folder' && '$root/bin/performance_test' plan configs/original.ini"
+for script in "$root"/share/dmonitor/engines/*.py; do
+	check "the installed ${script##*/} finds its modules" sh -c "/usr/bin/python3 -B '$script' --help >/dev/null"
+done
 check "uninstall succeeds" into uninstall DESTDIR="$folder/stage" PREFIX=/opt/dm
 check "and leaves nothing" test -z "$(find "$folder/stage" -type f -o -type l)"
 

@@ -31,9 +31,6 @@
 /* How long another system's server may take to start. */
 #define OTHER_SERVER_NS (60 * DMONITOR_NS_PER_S)
 
-/* Round trips for connecting and closing, by which a network extends a run's timeout. */
-enum { SETUP_TRIPS = 50 };
-
 /* Start a monitor_server at ${bind}. */
 static int start_own(struct run *run, const char *bind, char error[KEYS_SENTENCE_BYTES])
 {
@@ -176,6 +173,7 @@ static void close_route(struct run *run)
 			run->result->status = RUN_OK;
 		run_fail(run, "%s", error);
 	}
+	route_explain(run->route, run->result->reason, sizeof(run->result->reason));
 	route_close(&run->route);
 }
 
@@ -264,7 +262,7 @@ void run_once(const struct run_request *request, struct run_result *result)
 	sentence(run.buffer_name, sizeof(run.buffer_name), "performance_test/%ld.%lld",
 	         (long)getpid(), (long long)dmonitor_clock_now_ns());
 	run.deadline_ns = dmonitor_clock_now_ns() + request->factors->timeout_ns +
-	                  network_trips_ns(request->factors, SETUP_TRIPS);
+	                  network_trips_ns(request->factors, NETWORK_SETUP_TRIPS);
 	if (workload_run_kind(request->factors) == RUN_OF_TIME)
 		run.deadline_ns += request->factors->warmup_ns + request->factors->duration_ns +
 		                   request->factors->drain_ns;

@@ -151,6 +151,9 @@ const struct engine *engine_of(int64_t kind);
 /* The flags of dmonitor.h that sessions of this project's engine have where ${factors} hold. */
 unsigned engine_monitor_flags(const struct factors *factors);
 
+/* strerror() for the results of an engine's calls. */
+const char *engine_strerror(int failure);
+
 /* Print all engines for people. */
 void engine_help(FILE *out);
 

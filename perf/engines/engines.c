@@ -5,8 +5,10 @@
 #include "engines.h"
 
 #include <dlfcn.h>
+#include <errno.h>
 #include <limits.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "../base/paragraph.h"
 #include "../base/sentence.h"
@@ -110,6 +112,12 @@ void engine_place_name(const struct engine_setup *setup, size_t number, char nam
 	else
 		sentence(name, KEYS_TEXT_BYTES, "%s.%zu", setup->buffer_name,
 		         setup->monitors.first + number * setup->monitors.step);
+}
+
+const char *engine_strerror(int failure)
+{
+	return failure == ESTALE ? "the lease expired, or the server closed the session"
+	                         : strerror(failure);
 }
 
 void engine_help(FILE *out)

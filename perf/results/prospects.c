@@ -3,10 +3,12 @@
 
 #include <fnmatch.h>
 #include <inttypes.h>
+#include <math.h>
 #include <string.h>
 
 #include "../base/sentence.h"
 #include "../scenario/obstacle.h"
+#include "../scenario/profile.h"
 #include "../scenario/traits.h"
 #include "../scenario/warning.h"
 #include "../scenario/workload.h"
@@ -85,19 +87,33 @@ static bool is_performed(enum operation operation, const struct factors *factors
 	return operation == OPERATION_EXIT; /* it is part of other operations */
 }
 
+/* The most operations of one kind that a run can time; INT64_MAX if that depends on its speed. */
+static int64_t most_operations(enum operation operation, const struct factors *factors)
+{
+	struct profile profile;
+	if (workload_run_kind(factors) == RUN_OF_ITEMS)
+		return factors->items * factors->producers;
+	profile_of(factors, &profile);
+	if (profile.count == 0 || operation == OPERATION_WAKE || operation == OPERATION_EXIT)
+		return INT64_MAX;
+	const double arrivals = profile_arrivals(&profile, factors->duration_ns);
+	const double spread = factors->arrival == ARRIVAL_POISSON ? 4 * sqrt(arrivals) : 0;
+	return (int64_t)ceil(arrivals + spread);
+}
+
 static bool lacks_latency(const struct column *column, const struct factors *factors,
                           char why[KEYS_SENTENCE_BYTES])
 {
-	const int64_t items = factors->items * factors->producers;
+	const int64_t most = most_operations(column->operation, factors);
 	if (!is_performed(column->operation, factors))
 		sentence(why, KEYS_SENTENCE_BYTES, "workload = %s does not time this operation",
 		         workload_names[factors->workload]);
-	else if (workload_run_kind(factors) == RUN_OF_ITEMS && column->quantile < 1 &&
-	         !statistics_quantile_known((uint64_t)items, column->quantile))
-		sentence(why, KEYS_SENTENCE_BYTES,
-		         "a percentile needs 10 operations above it, and a run has only %" PRId64
-		         " items",
-		         items);
+	else if (most < INT64_MAX && column->quantile < 1 &&
+	         !statistics_quantile_known((uint64_t)most, column->quantile))
+		sentence(
+		    why, KEYS_SENTENCE_BYTES,
+		    "a percentile needs 10 operations above it, and a run has at most %" PRId64,
+		    most);
 	else
 		return false;
 	return true;

@@ -163,7 +163,8 @@ void invitation_print(struct invitation *invitation, const struct matrix *matrix
 	for (size_t i = 0; i < sizeof(roles) / sizeof(roles[0]); i++) {
 		if (most(matrix, roles[i]) == 0)
 			continue;
-		fprintf(out, "%6zu times  performance_test join ", most(matrix, roles[i]));
+		fprintf(out, "%6zu %-5s  performance_test join ", most(matrix, roles[i]),
+		        most(matrix, roles[i]) == 1 ? "time" : "times");
 		shell_word_print(out, endpoint);
 		fprintf(out, " --role %s%s%s\n", workload_role_name(roles[i]),
 		        gathering != NULL ? " --gathering " : "",

@@ -1,11 +1,13 @@
 /* route.c: see route.h. */
 #include "route.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "../../monitor/clock.h"
+#include "../../monitor/wire/endpoint.h"
 #include "../../sim/fault.h"
 #include "../base/sentence.h"
 #include "../scenario/network.h"
@@ -22,6 +24,7 @@ enum {
 struct route {
 	char server[SERVER_KEY_LINKED_BYTES];
 	struct proxy *proxy;
+	size_t links;
 	int64_t proxy_rtt_ns; /* -1: the run has no rtt */
 	bool existing;        /* the harness has not started the server */
 };
@@ -57,9 +60,9 @@ static bool has_connection_faults(const struct factors *factors)
 static int start_proxy(struct route *route, const struct factors *factors, uint64_t seed,
                        char error[KEYS_SENTENCE_BYTES])
 {
-	const size_t links = workload_run_kind(factors) == RUN_OF_KILLS ? RECOVERY_PROCESSES
-	                                                                : workload_workers(factors);
-	int failure = proxy_start_delayed(route->server, links, seed, network_delay(factors),
+	route->links = workload_run_kind(factors) == RUN_OF_KILLS ? RECOVERY_PROCESSES
+	                                                          : workload_workers(factors);
+	int failure = proxy_start_delayed(route->server, route->links, seed, network_delay(factors),
 	                                  &route->proxy, error, KEYS_SENTENCE_BYTES);
 	if (failure != 0 || !network_simulated(factors))
 		return failure;
@@ -122,6 +125,49 @@ int route_report(const struct route *route, struct route_result *result,
 	if (counts.sampled_sends > 0)
 		result->proxy_cpu_ratio = counts.busy_sends / (double)counts.sampled_sends;
 	return 0;
+}
+
+/* The next endpoint of the list *${rest}, without its prefix and key file; NULL at the end. */
+static const char *next_address(char **rest)
+{
+	char *endpoint = endpoint_cut(rest);
+	if (endpoint == NULL)
+		return NULL;
+	(void)endpoint_cut_keys(endpoint);
+	return server_key_bare(endpoint);
+}
+
+/* Replace each ${address} in ${text} with ${server}. Returns whether there was one. */
+static bool replace(char *text, size_t room_bytes, const char *address, const char *server)
+{
+	bool replaced = false;
+	for (char *at = text; (at = strstr(at, address)) != NULL; at++) {
+		char rest[SERVER_KEY_LINKED_BYTES];
+		if (isdigit((unsigned char)at[strlen(address)]))
+			continue;
+		sentence(rest, sizeof(rest), "%s", at + strlen(address));
+		sentence(at, room_bytes - (size_t)(at - text), "%s%s", server, rest);
+		replaced = true;
+	}
+	return replaced;
+}
+
+void route_explain(const struct route *route, char *text, size_t room_bytes)
+{
+	bool replaced = false;
+	for (size_t link = 0; route_proxy(route) != NULL && link < route->links; link++) {
+		char proxies[SERVER_KEY_LINKED_BYTES], servers[SERVER_KEY_LINKED_BYTES];
+		char *proxies_left = proxies, *servers_left = servers;
+		const char *address, *server;
+		sentence(proxies, sizeof(proxies), "%s", proxy_endpoint(route->proxy, link));
+		sentence(servers, sizeof(servers), "%s", route->server);
+		while ((address = next_address(&proxies_left)) != NULL &&
+		       (server = next_address(&servers_left)) != NULL)
+			replaced |= replace(text, room_bytes, address, server);
+	}
+	const int cause = replaced ? proxy_counts(route->proxy)->connect_error : 0;
+	if (cause != 0)
+		sentence(text + strlen(text), room_bytes - strlen(text), ": %s", strerror(cause));
 }
 
 void route_close(struct route **route)

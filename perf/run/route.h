@@ -40,6 +40,10 @@ struct proxy *route_proxy(const struct route *route);
 int route_report(const struct route *route, struct route_result *result,
                  char error[KEYS_SENTENCE_BYTES]);
 
+/* Rewrite a worker's error message so that it names the server instead of the proxy, with the
+ * reason why the proxy could not connect. ${route} may be NULL. */
+void route_explain(const struct route *route, char *text, size_t room_bytes);
+
 /* Stop the proxy, free *${route} and null it; it may be NULL. */
 void route_close(struct route **route);
 

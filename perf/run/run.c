@@ -116,10 +116,11 @@ int run_await(struct run *run, run_await_function *wait_for, const char *round)
 		if (failure != ETIMEDOUT)
 			return run_fail_by_worker(run);
 		if (dmonitor_clock_now_ns() >= run->deadline_ns)
-			return run_fail(run,
-			                "the run exceeded its timeout: %s; if the run needs "
-			                "longer, raise the scenario's timeout key",
-			                workers_error(run->workers));
+			return run_fail(
+			    run,
+			    "the run exceeded its timeout: %s had not finished %s; if the "
+			    "run needs longer, raise the scenario's timeout key",
+			    workers_late(run->workers), round);
 	}
 	return 0;
 }

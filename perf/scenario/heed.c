@@ -5,8 +5,9 @@
 #include <string.h>
 
 #include "../base/sentence.h"
-#include "../engines/engine.h"
+#include "quick.h"
 #include "traits.h"
+#include "workload.h"
 
 /* What the runs of one scenario make of one key. */
 struct use {
@@ -42,10 +43,29 @@ static bool is_complete(const struct scenario *scenario)
 	return true;
 }
 
+static bool has_default(const struct key *key, const struct axis *axis)
+{
+	struct key_value fallback;
+	char wrong[KEYS_SENTENCE_BYTES];
+	return axis->tied_to == NULL && axis->value_count == 1 &&
+	       keys_read(key, key->fallback, &fallback, wrong) == 0 &&
+	       keys_equal(key, axis->values, &fallback);
+}
+
 bool heed_is_asked(const struct scenario *scenario, const char *name)
 {
-	const struct place place = scenario_axis(scenario, name)->place;
-	return place.overridden || (place.line > 0 && !is_complete(scenario));
+	const struct axis *axis = scenario_axis(scenario, name);
+	return axis->place.overridden ||
+	       (axis->place.line > 0 &&
+	        !(is_complete(scenario) && has_default(keys_find(KEY_OF_SCENARIO, name), axis)));
+}
+
+static bool has_same_values(const struct key *key, const struct axis *a, const struct axis *b)
+{
+	bool same = a->tied_to == b->tied_to && a->value_count == b->value_count;
+	for (size_t i = 0; same && i < a->value_count; i++)
+		same = keys_equal(key, &a->values[i], &b->values[i]);
+	return same;
 }
 
 static bool is_random(const struct key *key, const struct key_value *value)
@@ -66,9 +86,9 @@ static void survey_run(const struct scenario *scenario, const struct factors *sa
 	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
 	struct factors settled = *said;
 	matrix_settle(&settled);
-	/* What an engine would use is unknown if this build does not have it. */
-	const uint64_t traits =
-	    engine_of(said->engine)->absent != NULL ? UINT64_MAX : traits_of(&settled);
+	/* A run that is not supported ignores nothing; it is reported with its own reason. */
+	char why[KEYS_SENTENCE_BYTES];
+	const uint64_t traits = workload_lacks(&settled, why) ? UINT64_MAX : traits_of(&settled);
 	survey->has_runs = true;
 	for (size_t i = 0; i < count; i++) {
 		struct use *use = &survey->keys[i];
@@ -118,13 +138,16 @@ static void warn_of_key(struct warnings *warnings, struct survey *surveys, size_
 	size_t count;
 	const struct key *key = &keys_of(KEY_OF_SCENARIO, &count)[k];
 	const struct suite *suite = warnings->suite;
-	const struct place place = suite->scenarios[first].axes[k].place;
+	const struct axis *setting = &suite->scenarios[first].axes[k];
 	uint64_t lacking = 0;
 	size_t sharing = 0;
 	bool used = false;
 	for (size_t i = 0; i < all_scenarios(suite); i++) {
 		struct use *use = &surveys[i].keys[k];
-		if (!place_equal(suite->scenarios[i].axes[k].place, place))
+		const struct axis *axis = &suite->scenarios[i].axes[k];
+		/* resolved.ini repeats a shared setting in each scenario. */
+		if (!place_equal(axis->place, setting->place) &&
+		    !(surveys[first].complete && has_same_values(key, axis, setting)))
 			continue;
 		used |= use->used;
 		sharing++;
@@ -134,10 +157,14 @@ static void warn_of_key(struct warnings *warnings, struct survey *surveys, size_
 	}
 	if (used)
 		return;
+	const bool needs_duration =
+	    traits_first(lacking) == TRAIT(OPEN) &&
+	    has_default(keys_find(KEY_OF_SCENARIO, "duration"),
+	                scenario_axis(&suite->scenarios[first], "duration"));
 	char advice[KEYS_SENTENCE_BYTES];
-	sentence(advice, sizeof(advice), "It requires %s. Change the scenario, or remove `%s`.",
-	         traits_name(lacking), key->name);
-	warning_print(warnings, place, advice,
+	sentence(advice, sizeof(advice), "It requires %s%s. Change the scenario, or remove `%s`.",
+	         traits_name(lacking), needs_duration ? " and a `duration`" : "", key->name);
+	warning_print(warnings, setting->place, advice,
 	              "%s is ignored: it does not apply to any run of scenario %s%s", key->name,
 	              suite->scenarios[first].name, sharing > 1 ? " or of any other" : "");
 }
@@ -147,7 +174,13 @@ static void warn_of_keys(struct warnings *warnings, struct survey *surveys)
 	size_t count;
 	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
 	for (size_t i = 0; i < warnings->suite->scenario_count; i++) {
+		/* The resolved.ini of a quick run has shortened values in unused keys too. */
+		const bool shortened =
+		    surveys[i].complete && warnings->suite->settings.quick == QUICK_YES;
 		for (size_t k = 0; k < count; k++) {
+			if (shortened && quick_caps(&keys[k]) &&
+			    !warnings->suite->scenarios[i].axes[k].place.overridden)
+				continue;
 			/* heed_points() is stricter about faults. */
 			if (surveys[i].keys[k].ignored && keys[k].type != KEY_FAULTS &&
 			    heed_is_asked(&warnings->suite->scenarios[i], keys[k].name))

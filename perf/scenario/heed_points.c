@@ -1,13 +1,16 @@
 /* heed_points.c: warnings about single points, which other points of the scenario do not excuse. */
 #include "heed.h"
 
+#include <math.h>
 #include <stdarg.h>
 #include <string.h>
 
+#include "../../sim/distribution.h"
 #include "../../sim/fault.h"
 #include "../base/sentence.h"
 #include "../base/units.h"
 #include "obstacle.h"
+#include "plan.h"
 #include "profile.h"
 #include "traits.h"
 
@@ -16,6 +19,7 @@ enum { RTT_PER_TENURE = 4 };
 
 struct finding {
 	const char *key;
+	double severity; /* the warning describes the point with the highest value */
 	char headline[2 * KEYS_SENTENCE_BYTES];
 	char advice[2 * KEYS_SENTENCE_BYTES];
 };
@@ -58,6 +62,44 @@ static bool cannot_run(const struct point *point, struct finding *finding)
 	             obstacle.key, point->scenario->name, obstacle.why);
 }
 
+static bool may_time_out(const struct point *point, struct finding *finding)
+{
+	struct obstacle obstacle;
+	char title[MATRIX_TITLE_BYTES];
+	char needed[32];
+	/* The estimate may be wrong by a factor of two. */
+	if (!plan_times_out(&point->factors) ||
+	    plan_needed_ns(&point->factors) < 2 * (double)point->factors.timeout_ns ||
+	    obstacle_find(&point->factors, &obstacle) != OBSTACLE_NONE)
+		return false;
+	finding->severity = plan_needed_ns(&point->factors);
+	plan_print_time((int64_t)fmin(finding->severity, 1e18), needed);
+	matrix_title(point, title);
+	return found(finding, "timeout", "Raise `timeout`, or reduce `items`.",
+	             "timeout is probably too short: \"%s\" needs about %s", title, needed);
+}
+
+static bool outlasts_window(const struct point *point, struct finding *finding)
+{
+	static const char *const names[] = { "hold", "think", "produce_time", "consume_time" };
+	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+		struct key_value value;
+		struct distribution work;
+		char wrong[KEYS_SENTENCE_BYTES];
+		if (point->factors.duration_ns == 0 || !applies(names[i], point))
+			continue;
+		keys_load(keys_find(KEY_OF_SCENARIO, names[i]), &point->factors, &value);
+		if (distribution_parse(value.text, &work, wrong, sizeof(wrong)) == 0 &&
+		    distribution_mean_ns(&work) > point->factors.duration_ns)
+			return found(finding, names[i],
+			             "A worker completes about one operation at most, so the "
+			             "throughput means nothing. Raise `duration`.",
+			             "%s = %s is longer than duration in scenario %s", names[i],
+			             value.text, point->scenario->name);
+	}
+	return false;
+}
+
 static bool injects_nothing(const struct point *point, struct finding *finding)
 {
 	const uint64_t traits = traits_of(&point->factors);
@@ -79,10 +121,15 @@ static bool spares_server(const struct point *point, struct finding *finding)
 	char kinds[KEYS_TEXT_BYTES] = "";
 	char wrong[KEYS_TEXT_BYTES];
 	fault_set faults = 0;
-	if (!(traits & TRAIT(FAULT_RUN)) || !(traits & TRAIT(SERVER)) ||
-	    (traits & TRAIT(SPAWNED)) ||
-	    fault_parse(point->factors.faults, &faults, wrong, sizeof(wrong)) != 0)
+	if (!(traits & TRAIT(FAULT_RUN)) || !(traits & TRAIT(SERVER)) || (traits & TRAIT(SPAWNED)))
 		return false;
+	const struct axis *axis =
+	    scenario_values(point->scenario, keys_find(KEY_OF_SCENARIO, "faults"));
+	for (size_t i = 0; i < axis->value_count; i++) {
+		fault_set more = 0;
+		(void)fault_parse(axis->values[i].text, &more, wrong, sizeof(wrong));
+		faults |= more;
+	}
 	for (enum fault_kind kind = 0; kind < FAULT_KINDS; kind++) {
 		const size_t used = strlen(kinds);
 		if ((faults >> kind & 1) != 0 && fault_of_server(kind))
@@ -128,14 +175,20 @@ static bool changes_link(const struct point *point, struct finding *finding)
 static bool gains_journal(const struct point *point, struct finding *finding)
 {
 	const struct axis *axis = scenario_axis(point->scenario, "journal");
-	return point->factors.journal != JOURNAL_NONE && axis->value_count == 1 &&
-	       axis->values[0].number == JOURNAL_NONE &&
-	       heed_is_asked(point->scenario, "journal") &&
-	       found(
-	           finding, "journal",
-	           "`faults = server` selects `journal = process`. Set that, or remove `journal`.",
-	           "journal = none is ignored: scenario %s restarts its server",
-	           point->scenario->name);
+	struct factors without = point->factors;
+	bool listed = false;
+	for (size_t i = 0; i < axis->value_count; i++)
+		listed |= axis->values[i].number == JOURNAL_NONE;
+	without.journal = JOURNAL_NONE;
+	if (!listed || skip_matches(&point->scenario->skips, &without))
+		return false;
+	matrix_settle(&without);
+	return without.journal != JOURNAL_NONE && heed_is_asked(point->scenario, "journal") &&
+	       found(finding, "journal",
+	             "`faults = server` replaces `none` with `process`. Remove `none`, or remove "
+	             "`journal`.",
+	             "journal = none is ignored: scenario %s restarts its server",
+	             point->scenario->name);
 }
 
 static bool raises_tenure(const struct point *point, struct finding *finding)
@@ -160,13 +213,15 @@ static bool cuts_profile(const struct point *point, struct finding *finding)
 	char length[UNITS_TEXT_BYTES];
 	char duration[UNITS_TEXT_BYTES];
 	profile_of(&point->factors, &profile);
-	if (profile.count == 0 || profile.length_ns <= point->factors.duration_ns)
+	if (profile.count == 0 || profile.length_ns < point->factors.duration_ns ||
+	    (profile.length_ns == point->factors.duration_ns && profile_repeats(&profile)))
 		return false;
 	units_print_set_time((double)profile.length_ns, length);
 	units_print_set_time((double)point->factors.duration_ns, duration);
 	return found(finding, "rate_profile",
 	             "The rest of the profile is ignored. Shorten it, or raise `duration`.",
-	             "rate_profile lasts %s, but duration is %s in scenario %s", length, duration,
+	             "rate_profile lasts %s%s, but duration is %s in scenario %s", length,
+	             profile_repeats(&profile) ? "" : " before its last step", duration,
 	             point->scenario->name);
 }
 
@@ -191,11 +246,18 @@ static bool has_no_arrival(const struct point *point, struct finding *finding)
 		return false;
 	const double arrivals = profile_arrivals(&profile, point->factors.duration_ns);
 	const char *key = profile_applies(&point->factors) ? "rate_profile" : "rate";
-	return arrivals < 0.999 &&
-	       found(finding, key,
-	             "A run without an operation fails. Raise the rate or `duration`.",
-	             "%s gives only %.2g arrivals per run in scenario %s", key, arrivals,
-	             point->scenario->name);
+	const double empty = point->factors.arrival == ARRIVAL_POISSON ? exp(-arrivals) : 0;
+	char title[MATRIX_TITLE_BYTES];
+	char chance[64] = "";
+	if (arrivals >= 0.999 && empty < 0.01)
+		return false;
+	if (empty > 0)
+		sentence(chance, sizeof(chance), ", and none in %.0f %% of the runs", 100 * empty);
+	matrix_title(point, title);
+	finding->severity = -arrivals;
+	return found(
+	    finding, key, "A run without an operation fails. Raise the rate or `duration`.",
+	    "%s gives only %.2g arrivals per run of \"%s\"%s", key, arrivals, title, chance);
 }
 
 /* One warning for each key that ${find} blames in the ${count} points of one scenario. */
@@ -205,16 +267,22 @@ static void warn_of_scenario(struct warnings *warnings, const struct point *poin
 	const struct scenario *scenario = points->scenario;
 	bool warned[SCENARIO_KEYS_MAX] = { false };
 	for (size_t i = 0; i < count; i++) {
-		struct finding finding;
+		struct finding finding = { .severity = 0 };
 		if (!find(&points[i], &finding))
 			continue;
 		const struct axis *axis = scenario_axis(scenario, finding.key);
+		if (warned[axis - scenario->axes])
+			continue;
+		for (size_t j = i + 1; j < count; j++) {
+			struct finding other = { .severity = 0 };
+			if (find(&points[j], &other) && strcmp(other.key, finding.key) == 0 &&
+			    other.severity > finding.severity)
+				finding = other;
+		}
 		const bool is_set = axis->place.line > 0 || axis->place.overridden;
-		if (!warned[axis - scenario->axes])
-			warning_print(warnings,
-			              is_set ? axis->place
-			                     : (struct place){ .line = scenario->line },
-			              finding.advice, "%s", finding.headline);
+		warning_print(warnings,
+		              is_set ? axis->place : (struct place){ .line = scenario->line },
+		              finding.advice, "%s", finding.headline);
 		warned[axis - scenario->axes] = true;
 	}
 }
@@ -224,7 +292,7 @@ void heed_points(struct warnings *warnings, const struct matrix *matrix)
 	static check *const checks[] = { injects_nothing, spares_server,        ends_before_fault,
 		                         changes_link,    gains_journal,        raises_tenure,
 		                         cuts_profile,    has_constant_profile, has_no_arrival,
-		                         cannot_run };
+		                         outlasts_window, may_time_out,         cannot_run };
 	for (size_t first = 0, end = 0; first < matrix->point_count; first = end) {
 		while (end < matrix->point_count &&
 		       matrix->points[end].scenario == matrix->points[first].scenario)

@@ -174,7 +174,8 @@ static int read_text(const struct key *key, const char *text, struct key_value *
 		                "%s is \"%s\"; it must be " SUITE_NAME_RULE, key->name, text);
 	if (key->type == KEY_SERVER && strstr(text, "://") == NULL && strcmp(text, KEYS_SPAWN) != 0)
 		return sentence(wrong, KEYS_SENTENCE_BYTES,
-		                "%s is \"%s\"; it must be spawn, tcp://HOST:PORT or ipc://PATH",
+		                "%s is \"%s\"; it must be spawn, or an endpoint such as "
+		                "tcp://HOST:PORT or ipc://PATH; see performance_test help server",
 		                key->name, text);
 	/* Released files may have any text after tcp:// or ipc://; obstacle.c checks that. */
 	if (key->type == KEY_SERVER && strcmp(text, KEYS_SPAWN) != 0 &&

@@ -85,8 +85,9 @@ static const struct key scenario_keys[] = {
 	  .help = "Number of processes that put items into the buffer." },
 	{ "consumers", SCENARIO(consumers), COUNT(1, 1024), .sweepable = true, .fallback = "1",
 	  .factor = FACTOR_WORKERS, .title = "c=%", .needs = TRAIT(BUFFER),
-	  .help = "Number of processes that get items from the buffer. The items are divided among "
-	          "them as evenly as possible." },
+	  .help = "Number of processes that get items from the buffer. With a fixed number of "
+	          "items, each one gets an equal share. With a `duration`, each one takes the next "
+	          "item whenever it is free." },
 	{ "items", SCENARIO(items), COUNT(1, 10000000), .sweepable = true, .fallback = "100",
 	  .factor = FACTOR_ITEMS, .label = "% items", .needs = TRAIT(LOAD) | TRAIT(COUNTED),
 	  .kept_in = TRAIT(FAULT_RUN),
@@ -244,22 +245,24 @@ static const struct key scenario_keys[] = {
 	  .multiple = DMONITOR_NS_PER_MS, .sweepable = true, .fallback = "5 s",
 	  UNSETTLED(TRAIT(LEASED)),
 	  .help = "Lease of each worker's session: the session expires if the server receives "
-	          "nothing from the worker for this time." },
+	          "nothing from the worker for this time. For `engine = monitor`, it must be at "
+	          "least five times the sum of `rtt` and `jitter`." },
 	{ "resume", SCENARIO(resume_ns), TIME(DMONITOR_NS_PER_MS, 60 * DMONITOR_NS_PER_S),
 	  .multiple = DMONITOR_NS_PER_MS, .sweepable = true, .fallback = "50 ms",
 	  UNSETTLED(TRAIT(DMONITOR) | TRAIT(SPAWNED)),
-	  .help =
-	      "Reconnect grace period of the server: the time that a "
-	      "disconnected worker has to reconnect before its session is closed. In a run "
-	      "without faults, holders or a record, the value 50 ms selects the server's "
-	      "default release rules instead. In a run with faults and an `rtt`, the value 50 ms "
-	      "is extended by five round trips." },
+	  .help = "Reconnect grace period of the server: the time that a "
+	          "disconnected worker has to reconnect before its session is closed. Any value "
+	          "other than the default is used as given. The default lets the harness choose: a "
+	          "run with faults gets 50 ms plus five times the `rtt`, and other runs use the "
+	          "server's own release rules." },
 	{ "record", SCENARIO(record), WORD(records), .sweepable = true, .fallback = "no",
 	  UNSETTLED(TRAIT(DMONITOR) | TRAIT(SPAWNED)), .idle = "no",
-	  .help = "`yes` makes the server record every event, and "
-	          "the workers on this machine record their calls. The run fails if "
-	          "`monitor_check` finds a rule violation in the records. Recording needs about 3 "
-	          "kB of disk space per operation." },
+	  .help =
+	      "`yes` makes the server record every event, and "
+	      "forked workers record their calls. With a `duration`, it makes the run a run with "
+	      "faults, which requires `engine = monitor` and `workers = forked`. The run fails if "
+	      "`monitor_check` finds a rule violation in the records. Recording needs about 3 "
+	      "kB of disk space per operation." },
 	{ "holders", SCENARIO(holders), COUNT(0, 1024), .sweepable = true, .fallback = "0",
 	  UNSETTLED(TRAIT(LOAD) | TRAIT(TIMED)),
 	  .help = "Number of additional processes. Each one repeatedly holds the monitor for "

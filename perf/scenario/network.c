@@ -12,8 +12,9 @@
 /* Round trips for connecting and closing, and for one attempt of a crash recovery run. */
 enum { SESSION_TRIPS = 10, ATTEMPT_TRIPS = 15 };
 
-/* The shortest lease, in round trips, that heartbeats can renew. */
-enum { LEASE_TRIPS = 2 };
+/* The shortest lease, in round trips. A client that reconnects needs a reply within a quarter of
+ * its lease; the fifth round trip is the margin for scheduling. */
+enum { LEASE_TRIPS = 5 };
 
 /* A client allows 1 s for the reply to HELLO, and the server 2 s for a CURVE handshake. */
 enum { RTT_MAX_MS = 800, CURVE_RTT_MAX_MS = 600 };
@@ -54,6 +55,18 @@ static double item_trips(const struct factors *factors)
 	default: /* the server has a queue, which workers use concurrently */
 		return 1.5 * items / fmin(producers, (double)factors->consumers);
 	}
+}
+
+double network_least_ns(const struct factors *factors)
+{
+	const struct proxy_delay delay = network_delay(factors);
+	const double items =
+	    (double)(factors->items + factors->warmup) * (double)factors->producers;
+	if (!(engine_of(factors->engine)->traits & ENGINE_LINKS) || factors->lend == LEND_YES)
+		return 0;
+	/* Each put and each get occupies the monitor for a round trip. Jitter averages out. */
+	const double rtt_ns = (double)delay.rtt_ns;
+	return 2 * items * fmax(rtt_ns - (double)delay.jitter_ns, items >= 100 ? rtt_ns / 2 : 0);
 }
 
 double network_estimate_ns(const struct factors *factors)

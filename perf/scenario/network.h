@@ -7,6 +7,9 @@
 #include "../../sim/proxy.h"
 #include "../base/factors.h"
 
+/* Round trips for connecting and closing, by which a network extends a run's timeout. */
+enum { NETWORK_SETUP_TRIPS = 50 };
+
 /* Whether the run has an `rtt`, which may be 0. */
 bool network_simulated(const struct factors *factors);
 
@@ -15,6 +18,9 @@ struct proxy_delay network_delay(const struct factors *factors);
 
 /* The longest time that the network adds to ${trips} round trips. */
 int64_t network_trips_ns(const struct factors *factors, int64_t trips);
+
+/* A lower bound on the time that a run with a fixed number of items spends in round trips. */
+double network_least_ns(const struct factors *factors);
 
 /* About how much longer the run takes than without an `rtt`. */
 double network_estimate_ns(const struct factors *factors);

@@ -2,6 +2,7 @@
 #include "obstacle.h"
 
 #include <inttypes.h>
+#include <math.h>
 #include <string.h>
 
 #include "../../monitor/clock.h"
@@ -87,14 +88,18 @@ static bool exceeds_timeout(const struct factors *factors, char why[KEYS_SENTENC
 	const double put_ns = least_work_ns(factors->produce_time, puts);
 	const double get_ns =
 	    least_work_ns(factors->consume_time, puts * factors->producers / factors->consumers);
-	const double work_ns = put_ns > get_ns ? put_ns : get_ns;
-	if (work_ns <= (double)factors->timeout_ns)
+	const double trips_ns = network_least_ns(factors);
+	const double work_ns = fmax(fmax(put_ns, get_ns), trips_ns);
+	if (work_ns <=
+	    (double)(factors->timeout_ns + network_trips_ns(factors, NETWORK_SETUP_TRIPS)))
 		return false;
 	sentence(why, KEYS_SENTENCE_BYTES,
 	         "the run will exceed its timeout of %g s, because %s alone takes at least %g s; "
 	         "raise the scenario's timeout key or reduce items",
 	         (double)factors->timeout_ns / (double)DMONITOR_NS_PER_S,
-	         put_ns > get_ns ? "produce_time" : "consume_time",
+	         trips_ns >= work_ns ? "rtt"
+	         : put_ns > get_ns   ? "produce_time"
+	                             : "consume_time",
 	         work_ns / (double)DMONITOR_NS_PER_S);
 	return true;
 }

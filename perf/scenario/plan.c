@@ -38,22 +38,32 @@ static double mean_ns(const char *work_time)
 	return (double)distribution_mean_ns(&work);
 }
 
-int64_t plan_run_ns(const struct factors *factors)
+double plan_needed_ns(const struct factors *factors)
 {
 	enum run_kind kind = workload_run_kind(factors);
 	double start_ns = (double)START_NS + network_estimate_ns(factors);
 	if (kind == RUN_OF_KILLS) /* each lasts as long as a lease, where there is one */
-		return (int64_t)start_ns + factors->kills * factors->lease_ns;
+		return start_ns + (double)(factors->kills * factors->lease_ns);
 	if (kind != RUN_OF_ITEMS)
-		return (int64_t)start_ns + factors->duration_ns +
-		       (kind == RUN_OF_TIME ? factors->warmup_ns : 0);
+		return start_ns + (double)(factors->duration_ns +
+		                           (kind == RUN_OF_TIME ? factors->warmup_ns : 0));
 	double own = (double)(factors->items + factors->warmup);
 	double all = own * (double)factors->producers;
 	double put_ns = own * mean_ns(factors->produce_time);
 	double get_ns = all / (double)factors->consumers * mean_ns(factors->consume_time);
-	double run_ns = start_ns + 2 * all * (double)operation_ns(factors) +
-	                (put_ns > get_ns ? put_ns : get_ns);
-	return run_ns < (double)factors->timeout_ns ? (int64_t)run_ns : factors->timeout_ns;
+	return start_ns + 2 * all * (double)operation_ns(factors) +
+	       (put_ns > get_ns ? put_ns : get_ns);
+}
+
+bool plan_times_out(const struct factors *factors)
+{
+	return workload_run_kind(factors) == RUN_OF_ITEMS &&
+	       plan_needed_ns(factors) > (double)factors->timeout_ns;
+}
+
+int64_t plan_run_ns(const struct factors *factors)
+{
+	return plan_times_out(factors) ? factors->timeout_ns : (int64_t)plan_needed_ns(factors);
 }
 
 /* Whether the ${number}th run is the first whose server has to be warmed up, and is then kept. */
@@ -125,6 +135,9 @@ void plan_print(const struct suite *suite, const struct matrix *matrix, FILE *ou
 			fprintf(out, "      cannot run%s: %s\n",
 			        kind <= OBSTACLE_UNSUPPORTED ? " (not supported)" : "",
 			        obstacle.why);
+		else if (plan_times_out(&point->factors))
+			fputs("      the time shown is the timeout; the run may need longer\n",
+			      out);
 	}
 }
 

@@ -9,10 +9,16 @@
 #include "matrix.h"
 
 /**
- * plan_run_ns(factors):
+ * plan_needed_ns(factors):
  * How long a run takes. What it says of time is taken as said; of a run of items it is a guess, by
  * its work times and what an operation costs in the mean: some 100 us, or a poll interval.
  */
+double plan_needed_ns(const struct factors *factors);
+
+/* Whether that estimate exceeds the timeout of a run with a fixed number of items. */
+bool plan_times_out(const struct factors *factors);
+
+/* The estimate, or the timeout if that ends the run first. */
 int64_t plan_run_ns(const struct factors *factors);
 
 /* All runs of ${matrix}, one after the other, with idle time between them; as many as there can be

@@ -92,6 +92,15 @@ static void mark(struct suite *suite)
 	suite_name_append(name, SUFFIX);
 }
 
+bool quick_caps(const struct key *key)
+{
+	for (size_t i = 0; i < sizeof(caps) / sizeof(caps[0]); i++) {
+		if (strcmp(caps[i].key, key->name) == 0)
+			return true;
+	}
+	return false;
+}
+
 void quick_shorten(struct suite *suite)
 {
 	size_t count;

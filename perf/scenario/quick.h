@@ -8,4 +8,7 @@
  * are short already stay. What was shortened before is not changed again. */
 void quick_shorten(struct suite *suite);
 
+/* Whether quick_shorten() lowers the default of ${key} too. */
+bool quick_caps(const struct key *key);
+
 #endif

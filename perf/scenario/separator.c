@@ -92,7 +92,7 @@ bool separator_doubt(const struct key *key, const char *text, const char *commen
 	}
 	if (key->type == KEY_COUNT && find(THOUSANDS(","), text, number) && may_be_one(key, number))
 		respell(number, ",", "", plain);
-	else if (measure && find("(^|[[:blank:]])(0,[0-9]+)" UNIT, text, number))
+	else if (measure && find("(^|[[:blank:]])(0,[0-9]+" UNIT "+)", text, number))
 		respell(number, ",", ".", plain);
 	else
 		return false;
@@ -110,9 +110,9 @@ bool separator_advise(const struct key *key, const char *text, char advice[KEYS_
 	char whole[2 * NUMBER_BYTES];
 	char decimal[2 * NUMBER_BYTES];
 	bool rule = key->type == KEY_SKIPS || key->type == KEY_EXPECTATIONS;
-	bool count = key->type == KEY_COUNT || key->type == KEY_RATE || key->type == KEY_SAMPLES;
-	if (!rule && !keys_is_quantity(key) && key->type != KEY_DISTRIBUTION &&
-	    key->type != KEY_SAMPLES)
+	bool rates = key->type == KEY_RATE || key->type == KEY_PROFILE;
+	bool count = key->type == KEY_COUNT || rates || key->type == KEY_SAMPLES;
+	if (!rule && !count && !keys_is_quantity(key) && key->type != KEY_DISTRIBUTION)
 		return false;
 	const char *marks = ", _";
 	bool is_whole = find(THOUSANDS("[, _]"), text, number);
@@ -120,7 +120,7 @@ bool separator_advise(const struct key *key, const char *text, char advice[KEYS_
 		marks = ".";
 		is_whole = true;
 	}
-	bool fractions = !count || (key->type == KEY_RATE && !is_whole);
+	bool fractions = !count || (rates && !is_whole);
 	bool is_decimal = fractions && find(BEGIN "([0-9]+,[0-9]+)" UNIT, text, number);
 	if (!is_whole && !is_decimal) {
 		sentence(advice, KEYS_SENTENCE_BYTES, "separate list values with commas");

@@ -154,7 +154,8 @@ static int check_intervals(const struct factors *factors, char wrong[KEYS_SENTEN
 	return sentence(wrong, KEYS_SENTENCE_BYTES,
 	                "interval is too short: the run would have %" PRId64
 	                " intervals for each of %" PRId64
-	                " workers; the limits are %d per worker and %d in total",
+	                " workers; the limits are %d per worker and %d in total; raise interval, "
+	                "or reduce warmup_time, duration or drain",
 	                intervals, workers, SERIES_INTERVALS_MAX, SERIES_WORKERS_MAX);
 }
 

@@ -199,8 +199,8 @@ static void every_bad_file_is_refused_with_its_sentence(void **state)
 	assert_true(for_each_ini(BAD_CORPUS, check_bad) >= 150);
 }
 
-/* The resolved scenarios say every key, and mean nothing by it. */
-static void check_resolved(const struct suite *suite)
+/* The resolved scenarios list every key, which must not add to the ${warnings} of the original. */
+static void check_resolved(const struct suite *suite, size_t warnings)
 {
 	char error[SUITE_ERROR_BYTES] = "";
 	char *text = NULL;
@@ -213,7 +213,7 @@ static void check_resolved(const struct suite *suite)
 	if (suite_parse_from(&sources, "f", text, length, &again, error) != 0 ||
 	    matrix_expand(again, &matrix, error) != 0)
 		fail_msg("%s in\n%s", error, text);
-	assert_int_equal(heed_warn(again, matrix, stderr), 0);
+	assert_true(heed_warn(again, matrix, stderr) <= warnings);
 	matrix_free(&matrix);
 	suite_free(&again);
 	free(text);
@@ -232,10 +232,10 @@ static char *warnings_of(const char *file)
 	    matrix_expand(suite, &matrix, error) != 0)
 		fail_msg("%s: %s", file, error);
 	FILE *out = open_memstream(&said, &length);
-	heed_warn(suite, matrix, out);
+	const size_t warnings = heed_warn(suite, matrix, out);
 	fclose(out);
 	matrix_free(&matrix);
-	check_resolved(suite);
+	check_resolved(suite, warnings);
 	suite_free(&suite);
 	free(text);
 	return said;

@@ -148,6 +148,16 @@ def test_a_lock_that_excludes_nobody_fails_the_audit():
             worker.ends(0)
 
 
+def test_workers_that_the_last_run_does_not_need_wait_and_succeed():
+    keys = "items = 5\n[scenario b]\nworkload = lock\nprocesses = 1\nduration = 300 ms\nwarmup_time = 0\n"
+    with Harness(keys, "--no-plots") as harness:
+        endpoint = lockers_endpoint(harness)
+        workers = [join(endpoint, role, "--patience", "3 s") for role in ("locker", "producer", "consumer")]
+        harness.program.ends(0)
+        for worker in workers:
+            worker.ends(0)
+
+
 def test_a_killed_locker_fails_the_run_and_a_wrong_role_is_explained():
     with Harness("workload = lock\nprocesses = 2\nduration = 50 s\nwarmup_time = 0\n", "--no-plots") as harness:
         endpoint = lockers_endpoint(harness)

@@ -93,8 +93,13 @@ def test_each_key_warns_only_where_it_is_ignored():
         ("rtt = 1 ms", "engine = local; ", EXISTING), ("jitter = 1 ms", "", "rtt = 0; "), ("samples = 9", kills, ""),
         ("tenure = 1 ms", "lend = yes; rtt = 5 ms; ", "lend = yes; rtt = 4 ms; "),
         ("link = zeromq", EXISTING.replace("tcp", "curve+tcp"), EXISTING),
-        ("rate = 5/s", TIMED + "mode = open; rate_profile = 9/s for 1 s then 1/s; ", TIMED + "mode = open; "),
-        ("rate_profile = 9/s for 1 s then 1/s", TIMED, TIMED + "mode = open; "))
+        ("rate = 5/s", TIMED + "mode = open; rate_profile = 9/s for 500 ms then 1/s; ", TIMED + "mode = open; "),
+        ("rate_profile = 9/s for 500 ms then 1/s", TIMED, TIMED + "mode = open; "),
+        ("rate_profile = 9/s for 1 s then 1/s", TIMED + "mode = open; ", "duration = 2 s; mode = open; "),
+        ("journal = none, process", TIMED + "faults = server; ", faulty),
+        ("hold = 2 s", lock, "workload = lock; duration = 9 s; "),
+        ("rate = 2/s", TIMED + "mode = open; arrival = poisson; ", TIMED + "mode = open; "),
+        ("timeout = 2 s", "rtt = 20 ms; items = 9000; lend = yes; ", "rtt = 20 ms; items = 9; "))
     text, expected = "", []
     for number, (setting, ignoring, using) in enumerate(cases):
         text += f"[scenario u{number}]; {using}{setting}; [scenario i{number}]; {ignoring}{setting}; "
@@ -134,6 +139,8 @@ def test_a_setting_warns_once_wherever_it_was_made():
             ("[scenario a]; faults = none; holders = 0; lend = no; engine = local; exit = confirmed", (), []),
             ("[scenario a]; workload = lock; duration = 1 s; producers = 2, 4; processes = @producers", (), []),
             ("[scenario a]", ("--set", "items=5", "--set", "items=6"), ["performance_test --set"]),
+            ("[scenario a]", ("--repetitions", "5", "--set", "repetitions=6"), ["performance_test --repetitions"]),
+            ("[scenario a]; engine = zeromq; duration = 1 s; record = yes", (), ["s.ini:2 engine"]),
             ("[scenario a]; [scenario b]", ("-s", "a", "-s", "b"), ["performance_test --scenario"])):
         same(warned(plan(text, *words)), expected, (text, words))
 
@@ -150,6 +157,29 @@ def test_shipped_files_and_resolved_files_are_quiet():
     files += glob.glob(os.path.join(HERE, "..", "..", "results", "reference", "*", "resolved.ini"))
     done = subprocess.run([PROGRAM, "plan", *files], capture_output=True, text=True, timeout=120)
     same(warned(done), [], done.stderr)
+
+
+def test_an_edited_resolved_file_warns():
+    for words in ((), ("--quick",)):
+        with tempfile.TemporaryDirectory() as folder:
+            harness(folder, "[defaults]; engine = null; repetitions = 1; drain = 9 ms; [scenario a]; [scenario b]; "
+                    "duration = 10 ms; warmup_time = 0", "--no-plots", *words, verb="run")
+            with open(os.path.join(folder, "results", "latest", "resolved.ini")) as file:
+                text = "".join(line for line in file if line[0] != ";")
+        same(warned(plan(text)), [])
+        same([found.split()[1] for found in warned(plan(text.replace("jitter = 0", "jitter = 5 ms")))], ["jitter"])
+
+
+def test_messages_name_the_cause():
+    for keys, message in (
+            ("rtt = 20 ms; items = 200; timeout = 2 s", "because rtt alone takes at least 8 s"),
+            (TIMED + "mode = open; rate = 0.5/s, 6/min", "only 0.1 arrivals"),
+            (TIMED + EXISTING + "faults = stall, server", "faults = stall+server is ignored"),
+            ("rate = 5/s", "It requires `mode = open` and a `duration`"),
+            ("rtt = 50 ms; lease = 200 ms", "raise lease to at least 250 ms"),
+            ("rate_profile = 100/s for 1 s then 1,000/s for 1 s", "if 1,000 is one number, write 1000")):
+        said = plan("[scenario a]; " + keys).stderr
+        true(message in said, said)
 
 
 def test_plan_gives_the_reason_that_run_gives():
@@ -173,6 +203,7 @@ def test_an_expectation_of_an_empty_cell_warns():
                          (TIMED, "faults_kill"), (EXISTING, "server_cpu_ns"), ("", "rate_target_per_s"),
                          ("", "item_latency_p99_ns"), ("engine = null; ", "items_per_second"), ("", "samples_written"),
                          ("workers = joined; storage = variables; ", "backlog_max"), (TIMED, "rate_offered_peak_per_s"),
+                         (TIMED + "mode = open; rate = 100/s; ", "item_latency_p99_ns"),
                          ("workload = killed_holder; ", "ops_per_second"), (TIMED + "workload = lock; ", "wake_max_ns")):
         done = plan(f"[scenario a]; {keys}expect = {column} >= 0")
         true(f"warning: expect can never be met: {column} is empty" in done.stderr, (column, done.stderr))

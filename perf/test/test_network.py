@@ -2,6 +2,7 @@
 import csv
 import io
 import os
+import socket
 import subprocess
 
 from checking import PROGRAM, check, execute, folder, same, true
@@ -73,6 +74,24 @@ def test_an_existing_server_is_delayed():
             same((row["link"], row["transport"]), ("plain", "tcp"), "the server is not encrypted")
         finally:
             server.terminate()
+
+
+def test_localhost_is_both_loopback_addresses():
+    program = os.path.join(os.path.dirname(PROGRAM), "monitor_server")
+    with subprocess.Popen([program, "--bind", "tcp://[::1]:*"], stdout=subprocess.PIPE, text=True) as server:
+        try:
+            if line := server.stdout.readline():  # otherwise this machine has no IPv6
+                run("localhost", f"server = {line.split()[1].replace('[::1]', 'localhost')}\nrtt = 0\nitems = 2\n")
+        finally:
+            server.terminate()
+
+
+def test_errors_name_the_server_and_the_cause():
+    with socket.socket() as closed:
+        closed.bind(("127.0.0.1", 0))
+        endpoint = f"tcp://127.0.0.1:{closed.getsockname()[1]}"
+        done = execute("run", write("closed", f"server = {endpoint}\nrtt = 0\n"), "--output", "closed", "--no-plots")
+    true(f"cannot connect to {endpoint}: " in done.stderr and "Connection refused" in done.stderr, done.stderr)
 
 
 def test_a_crash_is_noticed_without_waiting_for_the_lease():

@@ -352,7 +352,7 @@ static void a_run_ends_when_its_time_is_over(void **state)
 	struct run_result *result = malloc(sizeof(*result));
 	assert_non_null(result);
 	run_once(&request, result);
-	assert_failed(result, "the run exceeded its timeout: producer 1");
+	assert_failed(result, "the run exceeded its timeout: producer 1 had not finished");
 	assert_true(support_has_no_child());
 	free_result(result);
 }

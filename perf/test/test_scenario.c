@@ -327,10 +327,12 @@ static void a_workload_that_cannot_be_is_refused_where_it_stands(void **state)
 		  "has only 2" },
 		{ "duration = 1 h\ninterval = 10 ms\n",
 		  "3: scenario a: interval is too short: the run would have 360300 intervals for "
-		  "each of 2 workers; the limits are 4096 per worker and 262144 in total" },
+		  "each of 2 workers; the limits are 4096 per worker and 262144 in total; raise "
+		  "interval, or reduce warmup_time, duration or drain" },
 		{ "duration = 27 s\nworkload = lock\nprocesses = 1, 900\ninterval = 100 ms\n",
 		  "5: scenario a: interval is too short: the run would have 300 intervals for each "
-		  "of 900 workers; the limits are 4096 per worker and 262144 in total" },
+		  "of 900 workers; the limits are 4096 per worker and 262144 in total; raise "
+		  "interval, or reduce warmup_time, duration or drain" },
 	};
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
 		char text[256], sentence[512];

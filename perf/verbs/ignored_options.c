@@ -35,14 +35,18 @@ void ignored_options_warn(const struct campaign_options *options, const struct o
 		                      "Remove the option.");
 }
 
-void ignored_options_warn_repeated(char *const *overrides, size_t count)
+void ignored_options_warn_repeated(char *const *overrides, const bool *by_own_option, size_t count)
 {
 	for (size_t i = 0; i < count; i++) {
 		const size_t key_bytes = strcspn(overrides[i], "=") + 1;
 		size_t later = i + 1;
 		while (later < count && strncmp(overrides[i], overrides[later], key_bytes) != 0)
 			later++;
-		if (later < count)
+		if (later < count && by_own_option[i])
+			ignored_options_print("--repetitions", overrides[i] + key_bytes,
+			                      "a later option sets the same key",
+			                      "Remove one of them.");
+		else if (later < count)
 			ignored_options_print("--set", overrides[i],
 			                      "a later option sets the same key",
 			                      "For several values, give one list with commas.");

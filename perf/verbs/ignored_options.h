@@ -19,7 +19,7 @@ void ignored_options_note(struct option_uses *uses, const struct suite *suite,
 void ignored_options_warn(const struct campaign_options *options, const struct option_uses *uses);
 
 /* Warn about each of the ${count} KEY=VALUE ${overrides} that a later one replaces. */
-void ignored_options_warn_repeated(char *const *overrides, size_t count);
+void ignored_options_warn_repeated(char *const *overrides, const bool *by_own_option, size_t count);
 
 /* Print one warning to standard error; ${value} may be empty. */
 void ignored_options_print(const char *option, const char *value, const char *why,

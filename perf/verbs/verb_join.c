@@ -29,9 +29,10 @@ const char verb_join_usage[] =
     "                        share the server\n"
     "      --patience TIME   how long to wait for the next run after a run finishes\n"
     "                        (default: " PATIENCE ")\n\n"
-    "Exit status: 0 all runs completed; 1 a run failed, or the worker could not take\n"
-    "part in the remaining runs; 2 invalid command line; 130 or 143 interrupted by\n"
-    "SIGINT or SIGTERM.\n";
+    "A worker that a run does not need waits until the last run has ended.\n\n"
+    "Exit status: 0 all runs that this worker took part in completed; 1 one of them\n"
+    "failed, the worker could not join, or --patience expired; 2 invalid command\n"
+    "line; 130 or 143 interrupted by SIGINT or SIGTERM.\n";
 
 /* How soon a server that is not there yet is looked for again. */
 #define AGAIN_MS 100
@@ -122,13 +123,17 @@ static int join_all(struct joiner_plan *plan, int64_t patience_ns)
 		bool was_there = deadline_ns < INT64_MAX;
 		int64_t left_ns = deadline_ns - dmonitor_clock_now_ns();
 		plan->patience_ns = !was_there ? -1 : left_ns > 0 ? left_ns : 0;
+		plan->has_met = was_there;
 		int error = joiner_run(plan, &result);
 		if (interrupt_pending() != 0)
 			return EXIT_CODE_SIGNALLED + interrupt_pending();
 		bool met = was_met(error, &result);
 		bool again = may_come(error, &result, was_there) &&
 		             (met || dmonitor_clock_now_ns() < deadline_ns);
-		if (error != 0 && (result.joined || !again)) {
+		if (!again && !result.joined && error == EUSERS && result.full) {
+			fputs("performance_test join: the last run did not need this worker\n",
+			      stderr);
+		} else if (error != 0 && (result.joined || !again)) {
 			fprintf(stderr, "performance_test join: %s\n",
 			        error == ETIMEDOUT
 			            ? "timed out waiting for the next run (see --patience)"

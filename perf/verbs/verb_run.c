@@ -84,6 +84,7 @@ enum { OVERRIDES_MAX = 64 };
 struct arguments {
 	const char *scenario; /* NULL: all */
 	char *overrides[OVERRIDES_MAX];
+	bool by_own_option[OVERRIDES_MAX]; /* typed as --KEY VALUE */
 	size_t override_count;
 	bool csv; /* of a plan */
 	struct campaign_options campaign;
@@ -112,7 +113,7 @@ static int add_override(struct arguments *arguments, const char *key, const char
 		*place = NULL;
 		return -1;
 	}
-	arguments->override_count++;
+	arguments->by_own_option[arguments->override_count++] = key[0] != '\0';
 	return 0;
 }
 
@@ -248,7 +249,8 @@ static int load_all(const struct arguments *arguments, struct job *jobs)
 			return EXIT_CODE_USAGE;
 		ignored_options_note(&uses, jobs[i].suite, jobs[i].matrix);
 	}
-	ignored_options_warn_repeated(arguments->overrides, arguments->override_count);
+	ignored_options_warn_repeated(arguments->overrides, arguments->by_own_option,
+	                              arguments->override_count);
 	ignored_options_warn(&arguments->campaign, &uses);
 	return EXIT_CODE_GOOD;
 }

@@ -16,7 +16,7 @@ int guard_fail(struct player *player, int failure, const char *what)
 {
 	struct window_worker *own = player->own;
 	if (own->error[0] == '\0')
-		sentence(own->error, sizeof(own->error), "%s: %s", what, strerror(failure));
+		sentence(own->error, sizeof(own->error), "%s: %s", what, engine_strerror(failure));
 	return failure;
 }
 

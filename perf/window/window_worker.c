@@ -228,8 +228,8 @@ static int play(struct player *player, const struct window_line *line, int64_t d
 		         "the audit log is full after %zu operations; use a shorter duration",
 		         own->log.room);
 	else if (failure != 0)
-		sentence(own->error, sizeof(own->error), "failed after %" PRIu64 " operations: %s",
-		         own->operations, strerror(failure));
+		sentence(own->error, sizeof(own->error), "failed after %" PRIu64 " operation%s: %s",
+		         own->operations, sentence_s(own->operations), engine_strerror(failure));
 	return failure;
 }
 
@@ -290,7 +290,7 @@ static int live(struct player *player, const struct window_line *line)
 	}
 	if (failure == 0 && factors->prefill == PREFILL_HALF && (failure = fill(player, line)) != 0)
 		sentence(own->error, sizeof(own->error), "cannot prefill the buffer: %s",
-		         strerror(failure));
+		         engine_strerror(failure));
 	if (failure == 0)
 		failure = play(player, line, factors->duration_ns, factors->items);
 	/* Whoever closes early would disturb those who still measure. */
@@ -300,11 +300,11 @@ static int live(struct player *player, const struct window_line *line)
 	    ((failure = work_through_prefill(player)) != 0 ||
 	     (failure = joined_gate_drain(player)) != 0))
 		sentence(own->error, sizeof(own->error), "cannot drain the buffer: %s",
-		         strerror(failure));
+		         engine_strerror(failure));
 	int close_failure = player->engine->close(&player->connection);
 	if (failure == 0 && close_failure != 0)
 		sentence(own->error, sizeof(own->error), "cannot close the connection: %s",
-		         strerror(close_failure));
+		         engine_strerror(close_failure));
 	return failure != 0 ? failure : close_failure;
 }
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """valkey.py: a Valkey server for one run."""
 
-import redis
+import redis_family
 
 if __name__ == "__main__":
-    redis.run("valkey-server")
+    redis_family.run("valkey-server")

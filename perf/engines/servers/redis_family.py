@@ -1,0 +1,22 @@
+"""redis_family.py: what redis.py and valkey.py share. `import redis` would find the installed plug-in redis.so."""
+
+import signal
+
+import serve
+
+
+def run(program: str) -> None:
+    """Run a server with Redis's options and protocol. Its package has the same name as the program."""
+    def launch(place, log):
+        command = [program, "--port", str(place.port), "--bind", place.host, "--dir", place.folder]
+        endpoint = place.endpoint
+        if place.transport == "ipc":
+            command += ["--unixsocket", place.path("socket")]
+            endpoint = "ipc://" + place.path("socket")
+        if place.relaxed:
+            command += ["--save", ""]
+        server = serve.start(command, log, stop_signal=signal.SIGTERM)
+        return server, endpoint, lambda: serve.answers(place, b"PING\r\n", b"+PONG")
+
+    # its child that writes a snapshot would outlive it if it were killed
+    serve.run(launch, program, program, signal.SIGTERM)
