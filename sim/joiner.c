@@ -57,6 +57,8 @@ static int work(struct joiner *joiner, struct worker *self)
 		/* The last gathering does not need us either. Stay until it has ended. */
 		note_waiting(joiner, true);
 		__atomic_store_n(&board->last, true, __ATOMIC_RELAXED);
+		if (plan->unneeded != NULL)
+			plan->unneeded();
 		(void)gathering_watch(plan->endpoint, found.plan.instance, 0, board->why[WORKER]);
 	}
 	if (error == EUSERS)

@@ -20,9 +20,10 @@ struct joiner_plan {
 	enum gathering_role role;
 	joiner_work_function *work;
 	bool has_met; /* there was an earlier gathering: if the last is full, wait for its end */
-	int64_t patience_ns;   /* how long to wait for a place; negative: no limit */
-	void (*waiting)(void); /* called once where nobody gathers yet; may be NULL */
-	int stop_fd;           /* when it can be read, all ends with EINTR; -1: none */
+	int64_t patience_ns;    /* how long to wait for a place; negative: no limit */
+	void (*waiting)(void);  /* called once where nobody gathers yet; may be NULL */
+	void (*unneeded)(void); /* called when that wait for the last one begins; may be NULL */
+	int stop_fd;            /* when it can be read, all ends with EINTR; -1: none */
 };
 
 struct joiner_result {

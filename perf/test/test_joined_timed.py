@@ -152,7 +152,10 @@ def test_workers_that_the_last_run_does_not_need_wait_and_succeed():
     keys = "items = 5\n[scenario b]\nworkload = lock\nprocesses = 1\nduration = 300 ms\nwarmup_time = 0\n"
     with Harness(keys, "--no-plots") as harness:
         endpoint = lockers_endpoint(harness)
-        workers = [join(endpoint, role, "--patience", "3 s") for role in ("locker", "producer", "consumer")]
+        workers = [join(endpoint, role) for role in ("producer", "consumer")]
+        for worker in workers:
+            worker.until("the last run does not need this worker")
+        workers.append(join(endpoint, "locker"))
         harness.program.ends(0)
         for worker in workers:
             worker.ends(0)

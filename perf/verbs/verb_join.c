@@ -42,6 +42,11 @@ static void say_that_we_wait(void)
 	fputs("performance_test join: waiting for a coordinator to start a run\n", stderr);
 }
 
+static void say_unneeded(void)
+{
+	fputs("performance_test join: the last run does not need this worker\n", stderr);
+}
+
 static int read_role(const char *text, struct joiner_plan *plan)
 {
 	for (plan->role = 0; text != NULL && plan->role < GATHERING_ROLES; plan->role++) {
@@ -130,10 +135,8 @@ static int join_all(struct joiner_plan *plan, int64_t patience_ns)
 		bool met = was_met(error, &result);
 		bool again = may_come(error, &result, was_there) &&
 		             (met || dmonitor_clock_now_ns() < deadline_ns);
-		if (!again && !result.joined && error == EUSERS && result.full) {
-			fputs("performance_test join: the last run did not need this worker\n",
-			      stderr);
-		} else if (error != 0 && (result.joined || !again)) {
+		bool unneeded = error == EUSERS && result.full;
+		if (error != 0 && (result.joined || (!again && !unneeded))) {
 			fprintf(stderr, "performance_test join: %s\n",
 			        error == ETIMEDOUT
 			            ? "timed out waiting for the next run (see --patience)"
@@ -154,7 +157,8 @@ int verb_join(int argc, char **argv)
 {
 	struct joiner_plan plan = { .gathering = JOINED_GATHERING,
 		                    .work = joined_work,
-		                    .waiting = say_that_we_wait };
+		                    .waiting = say_that_we_wait,
+		                    .unneeded = say_unneeded };
 	int64_t patience_ns;
 	int code = read_arguments(argc, argv, &plan, &patience_ns);
 	if (code >= 0)
