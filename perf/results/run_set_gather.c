@@ -84,6 +84,16 @@ static bool count_run(struct run_set *set, const struct fate *fate, const size_t
 	return run->good;
 }
 
+/* Comparisons treat the nth runs of all points as one round, whatever the order of the file. */
+static int by_repetition(const void *left, const void *right, void *table)
+{
+	const size_t a = *(const size_t *)left;
+	const size_t b = *(const size_t *)right;
+	const double difference =
+	    csv_read_value(table, a, "repetition") - csv_read_value(table, b, "repetition");
+	return difference < 0 ? -1 : difference > 0 ? 1 : (a > b) - (a < b);
+}
+
 /* Make a point of ${count} rows. Those that count come first; then ${rows} tells how many. */
 static void describe(struct run_set *set, const struct fate *fate, size_t *rows, size_t count,
                      struct run_set_point *point)
@@ -111,6 +121,7 @@ static void describe(struct run_set *set, const struct fate *fate, size_t *rows,
 		rows[i] = rows[point->count];
 		rows[point->count++] = row;
 	}
+	qsort_r(rows, point->count, sizeof(*rows), by_repetition, &set->table);
 	point->excluded = point->runs + point->lacking - point->count;
 	set->runs += point->runs;
 	set->runs_ok += point->count;

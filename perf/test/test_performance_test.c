@@ -147,7 +147,7 @@ static void the_command_line_is_checked(void **state)
 		{ { "help", "engines", NULL }, 0, "monitor-poll", "" },
 		{ { "help", "columns", NULL }, 0, "put_p99_9_ns", "" },
 		{ { "help", "columns", "--markdown", NULL }, 0, "| `put_p99_9_ns` |", "" },
-		{ { "help", "poll_interval", NULL }, 0, "Time between two requests", "" },
+		{ { "help", "poll_interval", NULL }, 0, "Time between two polling requests", "" },
 		{ { "help", "repetitions", NULL }, 0, "In [suite]:", "" },
 		{ { "help", "me", NULL }, 2, "", "unknown topic \"me\"" },
 		{ { "show", "/nonexistent", NULL }, 1, "", "" },
