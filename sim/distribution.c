@@ -52,26 +52,6 @@ void distribution_seed(struct distribution_random *random, uint64_t seed, uint64
 		random->state[i] = mix(&state);
 }
 
-static uint64_t rotate_left(uint64_t value, int bits)
-{
-	return value << bits | value >> (64 - bits);
-}
-
-uint64_t distribution_next(struct distribution_random *random)
-{
-	uint64_t *s = random->state;
-	const uint64_t result = rotate_left(s[1] * 5, 7) * 9;
-	const uint64_t t = s[1] << 17;
-
-	s[2] ^= s[0];
-	s[3] ^= s[1];
-	s[1] ^= s[2];
-	s[0] ^= s[3];
-	s[2] ^= t;
-	s[3] = rotate_left(s[3], 45);
-	return result;
-}
-
 /*
  * Von Neumann's way to an exponential variate, which compares uniform ones and computes nothing:
  * draw until one is not below its predecessor. If that run of falling numbers has odd length its

@@ -32,8 +32,27 @@ struct distribution_random {
 /* Begin the stream of ${seed}; ${stream} makes independent streams of one seed. */
 void distribution_seed(struct distribution_random *random, uint64_t seed, uint64_t stream);
 
+static inline uint64_t distribution_rotate(uint64_t value, int bits)
+{
+	return value << bits | value >> (64 - bits);
+}
+
 /* The next number of the stream, any of the 2^64. */
-uint64_t distribution_next(struct distribution_random *random);
+/* Inline, because each put and get calls it for every word of the item. */
+static inline uint64_t distribution_next(struct distribution_random *random)
+{
+	uint64_t *s = random->state;
+	const uint64_t result = distribution_rotate(s[1] * 5, 7) * 9;
+	const uint64_t t = s[1] << 17;
+
+	s[2] ^= s[0];
+	s[3] ^= s[1];
+	s[1] ^= s[2];
+	s[0] ^= s[3];
+	s[2] ^= t;
+	s[3] = distribution_rotate(s[3], 45);
+	return result;
+}
 
 /* Draw a duration. An exponential one is cut at DISTRIBUTION_MAX_NS. */
 int64_t distribution_draw(const struct distribution *distribution,
