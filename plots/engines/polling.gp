@@ -38,21 +38,21 @@ y_tick[5] = 1000
 y_tick[6] = 2000
 y_tick[7] = 5000
 series_name[1] = '1x1, capacity 10'
-p50_push[1] = 105.471
-p99_push[1] = 237.567
-messages_push[1] = 4.00947558
+p50_push[1] = 147.455
+p99_push[1] = 294.911
+messages_push[1] = 4.002408955
 series_name[2] = '2x2, capacity 10'
-p50_push[2] = 224.255
-p99_push[2] = 407.551
-messages_push[2] = 4.00453891
+p50_push[2] = 303.103
+p99_push[2] = 493.567
+messages_push[2] = 4.00233332
 series_name[3] = '4x4, capacity 10'
-p50_push[3] = 475.135
-p99_push[3] = 778.239
-messages_push[3] = 4.00476222
+p50_push[3] = 643.071
+p99_push[3] = 1023.999
+messages_push[3] = 4.00522532
 series_name[4] = '8x8, capacity 10'
-p50_push[4] = 991.231
-p99_push[4] = 1441.791
-messages_push[4] = 4.00774772
+p50_push[4] = 1327.103
+p99_push[4] = 1961.983
+messages_push[4] = 4.0082186
 # Polling compared with push: latency and messages per operation against the poll interval.
 
 load "style.gp"

@@ -18,7 +18,7 @@ series_most = 6
 lines = 10
 panels = 15
 longest = 34
-left_out = ''
+left_out = 'only the first 6 series of a scenario are shown'
 array row_name[5]
 array row_lines[5]
 array lines_before[5]

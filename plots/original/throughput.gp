@@ -15,15 +15,18 @@ logarithmic = 0
 y_low = 0
 y_high = 18.13127117
 x_label = 'producers x consumers'
+x_name = 'number of workers'
 ticks = 4
+x_slanted = 0
 x_low = -0.5
 x_high = 3.5
+joined = 1
 series = 6
 panels = 1
 per_panel = 6
-joined = 1
 untold = ''
 y_unit = 'thousand operations/s'
+unsteady = 0
 longest = 12
 left_out = ''
 array tick_at[4]
@@ -64,15 +67,18 @@ series_name[6] = '8x8'
 series_colour[6] = 6
 series_mark[6] = 6
 series_dash[6] = 1
-# Throughput against the number of workers.
+# Throughput against the number of workers or another parameter.
 
 load "style.gp"
 
-title = "Throughput: ".suite
-question = "Operations per second by number of workers (higher is better)"
+title = "Throughput".(name eq "throughput" ? "" : " by ".x_name).": ".suite
+question = "Operations per second by ".x_name." (higher is better)"
 bars = "Marker: median of the runs. ".bar \
+	.(unsteady ? " A ring marks a rate that is not sustained: a run is suspect because of its backlog." : "") \
 	.(untold eq "" ? "" : " The confidence intervals overlap for all values of: ".untold.".")
-panel_height = 520
+# Room for slanted tick labels, of which the longest has x_slanted characters.
+slant_height = as_text ? 0 : 6 * x_slanted
+panel_height = 520 + slant_height
 legend = series > 1 ? legend_width : 30
 height = head + foot + panels * panel_height
 
@@ -82,6 +88,10 @@ if (logarithmic) { set logscale y }
 set key Left reverse samplen 1.5 width 1
 # As text, marks beside each other take a character each.
 apart(i, n) = as_text && n > 1 ? 0.6 * ((i + 0.5) / n - 0.5) : 0
+ringed = !unsteady ? '' : 'name.".dat" index int(series) \
+	using (column("x") + apart(column("series") - first, last - first + 1)) \
+	:(column("series") >= first && column("series") <= last ? column("median") : NaN) \
+	with points lc rgb quiet pt 6 ps marker(3.5) lw 2 notitle,'
 
 do for [format in formats] {
 	@start
@@ -94,7 +104,7 @@ do for [format in formats] {
 		set lmargin at screen along(110)
 		set rmargin at screen along(width - legend)
 		set tmargin at screen below(top + 40)
-		set bmargin at screen below(top + panel_height - 80)
+		set bmargin at screen below(top + panel_height - 80 - slant_height)
 		if (series > 1) {
 			set key at screen along(width - legend + 10), screen below(top + 40) left top font letters
 		} else {
@@ -107,16 +117,19 @@ do for [format in formats] {
 		set label 5 "throughput [".y_unit.(logarithmic ? ", log scale]" : "]") at screen along(50), screen below(top + 14) left font relative(18)
 		set xtics ()
 		set for [i = 1:ticks] xtics add (tick_name[i] tick_at[i])
+		if (slant_height > 0) { set xtics rotate by 35 right font "".relative(15) }
 		set xlabel x_label
 		if (joined) {
-			plot for [i = first:last] "throughput.dat" index i - 1 \
+			plot for [i = first:last] name.".dat" index i - 1 \
 				using (column("x") + apart(i - first, last - first + 1)):(column("median")):(column("low")):(column("high")) \
 				with yerrorlines lt i - first + 1 title barred(series_name[i]), \
+				@ringed \
 				for [i = first:last] NaN with points lt i - first + 1 title unbarred(series_name[i])
 		} else {
-			plot for [i = first:last] "throughput.dat" index i - 1 \
+			plot for [i = first:last] name.".dat" index i - 1 \
 				using (column("x") + apart(i - first, last - first + 1)):(column("median")):(column("low")):(column("high")) \
 				with yerrorbars lt i - first + 1 title barred(series_name[i]), \
+				@ringed \
 				for [i = first:last] NaN with points lt i - first + 1 title unbarred(series_name[i])
 		}
 		@framed

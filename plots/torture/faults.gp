@@ -72,6 +72,7 @@ question = "Time from a fault until another worker completes an operation (lower
 bars = "Small marker: one fault. Large marker: median. The colour shows the state of the affected worker at the time of the fault." \
 	." Faults that began during another fault are excluded."
 row_height = 66
+left = longest < 18 ? 215 : longest < 38 ? 25 + 10.6 * longest : 428
 panel_height = 150 + row_height * rows
 height = head + foot + panel_height
 
@@ -79,11 +80,15 @@ set logscale x
 set xrange [time_low:time_high]
 set yrange [rows + 0.5:0.5]
 set xlabel "recovery time [ms, log scale]"
+# The labels of two lines that are close together point away from each other.
+close = lease > 0 && resume > 0 && abs(log(1.0 * lease / resume)) < 0.3 * log(1.0 * time_high / time_low)
+resume_side = !close ? "center" : resume <= lease ? "right" : "left"
+lease_side = !close ? "center" : resume <= lease ? "left" : "right"
 
 do for [format in formats] {
 	@start
-	letters = fitting(18, longest, 22)
-	set lmargin at screen along(215)
+	letters = fitting(18, longest, (left - 25) / 10.6)
+	set lmargin at screen along(left)
 	set rmargin at screen along(950)
 	set tmargin at screen below(head + 20)
 	set bmargin at screen below(head + 20 + row_height * rows)
@@ -97,11 +102,11 @@ do for [format in formats] {
 	set for [i = 1:rows - 1] arrow 100 + i from graph 0, first i + 0.5 to graph 1, first i + 0.5 nohead lc rgb "#d8d8d8"
 	if (resume >= time_low && resume <= time_high) {
 		set arrow 1 from first resume, graph 0 to first resume, graph 1 nohead lw 1.5 dt (12, 7) lc rgb quiet
-		set label 6 "reconnect grace period" at first resume, screen below(head + 6) center font relative(15) tc rgb quiet
+		set label 6 "reconnect grace period" at first resume, screen below(head + 6) @resume_side font relative(15) tc rgb quiet
 	}
 	if (lease >= time_low && lease <= time_high) {
 		set arrow 2 from first lease, graph 0 to first lease, graph 1 nohead lw 1.5 dt (12, 7) lc rgb quiet
-		set label 7 "lease" at first lease, screen below(head + 6) center font relative(15) tc rgb quiet
+		set label 7 "lease" at first lease, screen below(head + 6) @lease_side font relative(15) tc rgb quiet
 	}
 	set key at screen along(215), screen below(head + panel_height - 36) left top Left reverse horizontal maxrows 1 samplen 1
 	plot for [i = 1:places] "faults.dat" index 2 * (i - 1) using (column("time")):(column("lane")) \

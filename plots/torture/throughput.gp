@@ -15,25 +15,28 @@ logarithmic = 1
 y_low = 0.01960784314
 y_high = 5.1
 y_ticks = 8
-x_label = 'producers x consumers'
-ticks = 1
+x_label = 'faults'
+x_name = 'faults'
+ticks = 12
+x_slanted = 9
 x_low = -0.5
-x_high = 0.5
-series = 12
-panels = 2
-per_panel = 6
+x_high = 11.5
 joined = 0
+series = 1
+panels = 1
+per_panel = 1
 untold = ''
 y_unit = 'thousand operations/s'
-longest = 18
+unsteady = 0
+longest = 7
 left_out = ''
 array y_tick[8]
-array tick_at[1]
-array tick_name[1]
-array series_name[12]
-array series_colour[12]
-array series_mark[12]
-array series_dash[12]
+array tick_at[12]
+array tick_name[12]
+array series_name[1]
+array series_colour[1]
+array series_mark[1]
+array series_dash[1]
 y_tick[1] = 0.02
 y_tick[2] = 0.05
 y_tick[3] = 0.1
@@ -43,64 +46,45 @@ y_tick[6] = 1
 y_tick[7] = 2
 y_tick[8] = 5
 tick_at[1] = 0
-tick_name[1] = '3x5'
-series_name[1] = 'by-kind, control'
+tick_name[1] = 'control'
+tick_at[2] = 1
+tick_name[2] = 'kill'
+tick_at[3] = 2
+tick_name[3] = 'pause'
+tick_at[4] = 3
+tick_name[4] = 'freeze'
+tick_at[5] = 4
+tick_name[5] = 'cut'
+tick_at[6] = 5
+tick_name[6] = 'refuse'
+tick_at[7] = 6
+tick_name[7] = 'silence'
+tick_at[8] = 7
+tick_name[8] = 'blackout'
+tick_at[9] = 8
+tick_name[9] = 'drop'
+tick_at[10] = 9
+tick_name[10] = 'duplicate'
+tick_at[11] = 10
+tick_name[11] = 'delay'
+tick_at[12] = 11
+tick_name[12] = 'stall'
+series_name[1] = 'by-kind'
 series_colour[1] = 1
 series_mark[1] = 1
 series_dash[1] = 1
-series_name[2] = 'by-kind, kill'
-series_colour[2] = 2
-series_mark[2] = 2
-series_dash[2] = 1
-series_name[3] = 'by-kind, pause'
-series_colour[3] = 3
-series_mark[3] = 3
-series_dash[3] = 1
-series_name[4] = 'by-kind, freeze'
-series_colour[4] = 4
-series_mark[4] = 4
-series_dash[4] = 1
-series_name[5] = 'by-kind, cut'
-series_colour[5] = 5
-series_mark[5] = 5
-series_dash[5] = 1
-series_name[6] = 'by-kind, refuse'
-series_colour[6] = 6
-series_mark[6] = 6
-series_dash[6] = 1
-series_name[7] = 'by-kind, silence'
-series_colour[7] = 1
-series_mark[7] = 1
-series_dash[7] = 1
-series_name[8] = 'by-kind, blackout'
-series_colour[8] = 2
-series_mark[8] = 2
-series_dash[8] = 1
-series_name[9] = 'by-kind, drop'
-series_colour[9] = 3
-series_mark[9] = 3
-series_dash[9] = 1
-series_name[10] = 'by-kind, duplicate'
-series_colour[10] = 4
-series_mark[10] = 4
-series_dash[10] = 1
-series_name[11] = 'by-kind, delay'
-series_colour[11] = 5
-series_mark[11] = 5
-series_dash[11] = 1
-series_name[12] = 'by-kind, stall'
-series_colour[12] = 6
-series_mark[12] = 6
-series_dash[12] = 1
-# Throughput against the number of workers.
+# Throughput against the number of workers or another parameter.
 
 load "style.gp"
 
-title = "Throughput: ".suite
-question = "Operations per second by number of workers (higher is better)"
+title = "Throughput".(name eq "throughput" ? "" : " by ".x_name).": ".suite
+question = "Operations per second by ".x_name." (higher is better)"
 bars = "Marker: median of the runs. ".bar \
+	.(unsteady ? " A ring marks a rate that is not sustained: a run is suspect because of its backlog." : "") \
 	.(untold eq "" ? "" : " The confidence intervals overlap for all values of: ".untold.".")
-panel_height = 520
+# Room for slanted tick labels, of which the longest has x_slanted characters.
+slant_height = as_text ? 0 : 6 * x_slanted
+panel_height = 520 + slant_height
 legend = series > 1 ? legend_width : 30
 height = head + foot + panels * panel_height
 
@@ -110,6 +94,10 @@ if (logarithmic) { set logscale y }
 set key Left reverse samplen 1.5 width 1
 # As text, marks beside each other take a character each.
 apart(i, n) = as_text && n > 1 ? 0.6 * ((i + 0.5) / n - 0.5) : 0
+ringed = !unsteady ? '' : 'name.".dat" index int(series) \
+	using (column("x") + apart(column("series") - first, last - first + 1)) \
+	:(column("series") >= first && column("series") <= last ? column("median") : NaN) \
+	with points lc rgb quiet pt 6 ps marker(3.5) lw 2 notitle,'
 
 do for [format in formats] {
 	@start
@@ -122,7 +110,7 @@ do for [format in formats] {
 		set lmargin at screen along(110)
 		set rmargin at screen along(width - legend)
 		set tmargin at screen below(top + 40)
-		set bmargin at screen below(top + panel_height - 80)
+		set bmargin at screen below(top + panel_height - 80 - slant_height)
 		if (series > 1) {
 			set key at screen along(width - legend + 10), screen below(top + 40) left top font letters
 		} else {
@@ -135,16 +123,19 @@ do for [format in formats] {
 		set label 5 "throughput [".y_unit.(logarithmic ? ", log scale]" : "]") at screen along(50), screen below(top + 14) left font relative(18)
 		set xtics ()
 		set for [i = 1:ticks] xtics add (tick_name[i] tick_at[i])
+		if (slant_height > 0) { set xtics rotate by 35 right font "".relative(15) }
 		set xlabel x_label
 		if (joined) {
-			plot for [i = first:last] "throughput.dat" index i - 1 \
+			plot for [i = first:last] name.".dat" index i - 1 \
 				using (column("x") + apart(i - first, last - first + 1)):(column("median")):(column("low")):(column("high")) \
 				with yerrorlines lt i - first + 1 title barred(series_name[i]), \
+				@ringed \
 				for [i = first:last] NaN with points lt i - first + 1 title unbarred(series_name[i])
 		} else {
-			plot for [i = first:last] "throughput.dat" index i - 1 \
+			plot for [i = first:last] name.".dat" index i - 1 \
 				using (column("x") + apart(i - first, last - first + 1)):(column("median")):(column("low")):(column("high")) \
 				with yerrorbars lt i - first + 1 title barred(series_name[i]), \
+				@ringed \
 				for [i = first:last] NaN with points lt i - first + 1 title unbarred(series_name[i])
 		}
 		@framed
