@@ -624,9 +624,11 @@ static void on_a_slow_network_one_quick_reentry_restores_lending(void **state)
 	assert_true(dmonitor_loan_asks(&monitor));
 }
 
+/* Read the replies that have arrived, as the next call would, and return the estimate. */
 static int64_t rtt_ns(dmonitor_session *session)
 {
 	pthread_mutex_lock(&session->lock);
+	dmonitor_hear_all(session);
 	const int64_t min_ns = session->rtt.min_ns;
 	pthread_mutex_unlock(&session->lock);
 	return min_ns;
