@@ -1,13 +1,15 @@
 """redis_family.py: what redis.py and valkey.py share. `import redis` would find the installed plug-in redis.so."""
 
 import signal
+import subprocess
+from typing import IO, Callable
 
 import serve
 
 
 def run(program: str) -> None:
     """Run a server with Redis's options and protocol. Its package has the same name as the program."""
-    def launch(place, log):
+    def launch(place: serve.Place, log: IO[bytes]) -> tuple[subprocess.Popen, str, Callable[[], bool]]:
         command = [program, "--port", str(place.port), "--bind", place.host, "--dir", place.folder]
         endpoint = place.endpoint
         if place.transport == "ipc":
