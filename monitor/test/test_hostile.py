@@ -62,6 +62,11 @@ class Peer(Link):
 
     def refused(self, message, *codes):
         reply = self.say(message)
+        # On a slow machine, earlier long messages may have used up the time that the server allows for them.
+        deadline = time.monotonic() + 20
+        while "limit" not in codes and reply.get("message", "").startswith("Rate limit") and time.monotonic() < deadline:
+            time.sleep(0.05)
+            reply = self.say(message)
         if reply["status"] != "error" or reply["code"] not in codes:
             raise AssertionError(f"{message if len(message) < 500 else message[:500]!r}\n      got      {reply!r}\n      expected {codes}")
         return reply
