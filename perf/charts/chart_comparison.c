@@ -3,8 +3,8 @@
  * and metric, the greatest change first, with the interval of the change. What could not be
  * compared, and what is there on one side only, has no place on the axis: it is counted. Where
  * something reaches beyond axis_max the axis ends there, so that one wild interval does not make
- * all others look like nothing; an arrow tells that it goes on. A comparison by a key has
- * ratios on a logarithmic axis instead, because they are often large.
+ * the others unreadable; an arrow marks a clipped interval. A comparison by a key uses a
+ * logarithmic axis of ratios instead, because they are often large.
  */
 #include "chart_page.h"
 

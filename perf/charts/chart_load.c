@@ -1,10 +1,9 @@
 /*
  * chart_load.c: the data of plots/load.gp: response time against the rate that was offered, in
  * open loop. Points that differ in nothing but their rate are a panel. Where one run reached less
- * than 95 % of the rate the load was more than the system carries: its latency, which is in what
- * is pooled, is of an experiment that cannot go on, and the mark is hollow. So it is if the backlog
- * grew: a large buffer keeps puts fast while the consumers fall behind. Item latency shows that
- * too.
+ * than 95 % of the rate, the system was overloaded: the pooled latency is not a steady-state
+ * value, so the marker is hollow. It is also hollow if the backlog grew, because a large buffer
+ * keeps puts fast while the consumers fall behind. The chart also shows item latency.
  */
 #include "chart_against.h"
 

@@ -85,8 +85,8 @@ static bool find_victim(const struct torment *torment, const struct fault *fault
 	}
 }
 
-/* From now on a worker that goes on says so. Only the other workers at the victim's monitor count,
- * or the victim itself if it is alone there. */
+/* Make workers report their next completed operation. Only the other workers at the victim's
+ * monitor count, or the victim itself if it is alone there. */
 static void arm(struct torment *torment, size_t victim)
 {
 	const struct window *window = torment->window;
