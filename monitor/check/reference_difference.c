@@ -15,6 +15,45 @@
 			return (struct difference){ #member, text };                               \
 	} while (0)
 
+/* The index of the first waiter on ${condition} before ${end}, or ${end} if there is none. */
+static size_t first_waiter(const struct dmonitor_status_report *report, size_t end,
+                           const char *condition)
+{
+	size_t i = report->line_count;
+
+	while (i < end && strcmp(report->clients[i].condition_name, condition) != 0)
+		i++;
+	return i;
+}
+
+static bool same_client(const struct dmonitor_report_client *a,
+                        const struct dmonitor_report_client *b)
+{
+	return strcmp(a->id, b->id) == 0 && strcmp(a->label, b->label) == 0 &&
+	       strcmp(a->condition_name, b->condition_name) == 0;
+}
+
+/* Whether ${said} lists the groups of waiters in ${due}, in any order. Only its last group may be
+ * truncated. ${due} holds all waiters, even beyond its client_count. */
+static bool same_waiters(const struct dmonitor_status_report *said,
+                         const struct dmonitor_status_report *due)
+{
+	const size_t end = due->line_count + due->waiters_length;
+
+	for (size_t i = said->line_count; i < said->client_count;) {
+		const char *condition = said->clients[i].condition_name;
+		size_t j = first_waiter(due, end, condition);
+
+		if (j == end || first_waiter(said, i, condition) != i)
+			return false;
+		while (i < said->client_count && j < end &&
+		       strcmp(due->clients[j].condition_name, condition) == 0)
+			if (!same_client(&said->clients[i++], &due->clients[j++]))
+				return false;
+	}
+	return true;
+}
+
 /* A report is not decoded, so from a record it is absent; ages of places are the core's own. */
 static struct difference report_difference(const struct dmonitor_status_report *said,
                                            const struct dmonitor_status_report *due)
@@ -48,12 +87,16 @@ static struct difference report_difference(const struct dmonitor_status_report *
 	DIFFERS(owner.lent, lent);
 	DIFFERS(owner.release, rule);
 	DIFFERS(owner.disconnected, rule);
-	for (size_t i = 0; i < due->client_count; i++) {
+	for (size_t i = 0; i < due->line_count; i++) {
 		READS_OTHERWISE(clients[i].id, "I5: the entry queue is FIFO");
 		READS_OTHERWISE(clients[i].label, "I5: the entry queue is FIFO");
 		READS_OTHERWISE(clients[i].condition_name,
 		                "I14: each waiter is listed under its condition");
 	}
+	if (!same_waiters(said, due))
+		return (struct difference){
+			"waiters", "I14: each waiter is listed under its condition, in FIFO order"
+		};
 	return (struct difference){ NULL, NULL };
 }
 

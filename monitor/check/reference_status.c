@@ -11,6 +11,14 @@ static int by_ticket(const void *a, const void *b)
 	return ((*first)->ticket > (*second)->ticket) - ((*first)->ticket < (*second)->ticket);
 }
 
+static int by_condition(const void *a, const void *b)
+{
+	const struct reference_place *const *first = a, *const *second = b;
+	const int order = strcmp((*first)->condition, (*second)->condition);
+
+	return order != 0 ? order : by_ticket(a, b);
+}
+
 static void describe(struct dmonitor_reference *reference, const struct reference_place *place,
                      struct dmonitor_report_client *to)
 {
@@ -26,7 +34,7 @@ static void describe(struct dmonitor_reference *reference, const struct referenc
 		strcpy(to->condition_name, place->condition);
 }
 
-/* Those of ${name} that stand in line, or else those that wait, in the order of their tickets. */
+/* The entry queue of ${name}, or its waiters grouped by condition; each in FIFO order. */
 static size_t list(struct dmonitor_reference *reference, const char *name, bool waiting,
                    const struct reference_place **places)
 {
@@ -41,7 +49,7 @@ static size_t list(struct dmonitor_reference *reference, const char *name, bool 
 		         : place->state == REFERENCE_IN_LINE || place->state == REFERENCE_AWAKENED))
 			places[count++] = place;
 	}
-	qsort(places, count, sizeof(places[0]), by_ticket);
+	qsort(places, count, sizeof(places[0]), waiting ? by_condition : by_ticket);
 	return count;
 }
 
@@ -62,8 +70,11 @@ static void describe_monitor(struct dmonitor_reference *reference, const char *n
 		describe(reference, places[i], &report->clients[report->client_count++]);
 	report->line_count = report->client_count;
 	report->waiters_length = list(reference, name, true, places);
-	for (size_t i = 0; i < report->waiters_length && i < DMONITOR_REPORT_CLIENTS; i++)
-		describe(reference, places[i], &report->clients[report->client_count++]);
+	/* Any group may come first, so the comparison also needs the waiters beyond the limit. */
+	for (size_t i = 0; i < report->waiters_length; i++) {
+		describe(reference, places[i], &report->clients[report->line_count + i]);
+		report->client_count += i < DMONITOR_REPORT_CLIENTS;
+	}
 }
 
 static struct dmonitor_status_report *make_report(struct dmonitor_reference *reference,

@@ -9,9 +9,11 @@
 
 #include <cmocka.h>
 
+#include "../check/reference.h"
 #include "../core/core.h"
 
 static struct dmonitor_core *core;
+static struct dmonitor_reference *reference; /* NULL in tests that do not use the model */
 static struct dmonitor_outbox outbox;
 
 static struct dmonitor_reply *request(const char *client, struct dmonitor_request wanted)
@@ -22,6 +24,8 @@ static struct dmonitor_reply *request(const char *client, struct dmonitor_reques
 		                        .request = &wanted };
 
 	wanted.process_id = client;
+	if (reference != NULL)
+		assert_int_equal(dmonitor_reference_expect(reference, &event), 0);
 	assert_int_equal(dmonitor_core_step(core, &event, &outbox), 0);
 	return &outbox.deliveries[0].reply;
 }
@@ -47,6 +51,7 @@ static int end(void **state)
 	(void)state;
 	dmonitor_outbox_fini(&outbox);
 	dmonitor_core_free(&core);
+	dmonitor_reference_free(&reference);
 	return 0;
 }
 
@@ -139,6 +144,63 @@ static void an_empty_server_has_an_empty_page(void **state)
 	assert_int_equal(list->next, 0);
 }
 
+/* The STATUS of a monitor on which clients 0, 2, ... wait for "even" and the others for
+ * "alternate". */
+static struct dmonitor_status_report *status_of_waiters(int count)
+{
+	const struct dmonitor_event start = { .kind = DMONITOR_EVENT_START, .server = "list" };
+	char id[16];
+
+	reference = dmonitor_reference_new(&dmonitor_core_defaults);
+	assert_int_equal(dmonitor_reference_expect(reference, &start), 0);
+	for (int i = 0; i < count; i++) {
+		const struct dmonitor_request wait = { .action = DMONITOR_ACTION_WAIT,
+			                               .monitor_name = "m",
+			                               .condition_name =
+			                                   i % 2 == 0 ? "even" : "alternate",
+			                               .timeout_ms = -1 };
+
+		snprintf(id, sizeof(id), "%c%d", 'A' + i % 50, i);
+		enter(id, "m");
+		request(id, wait);
+	}
+	return request("zoe", (struct dmonitor_request){ .action = DMONITOR_ACTION_STATUS,
+	                                                 .monitor_name = "m" })
+	    ->report;
+}
+
+static void waiters_are_grouped_by_condition_in_fifo_order(void **state)
+{
+	struct dmonitor_report_client *listed = status_of_waiters(4)->clients, original[4];
+
+	(void)state;
+	memcpy(original, listed, sizeof(original));
+	assert_string_equal(listed[0].id, "A0");
+	assert_string_equal(listed[1].id, "C2");
+	/* Of all lists of four of these clients, the model accepts only the two orders of the
+	 * groups. */
+	for (int list = 0; list < 256; list++) {
+		char order[5] = "";
+
+		for (int i = 0; i < 4; i++) {
+			listed[i] = original[(list >> (2 * i)) & 3];
+			order[i] = listed[i].id[0];
+		}
+		assert_int_equal(dmonitor_reference_compare(reference, &outbox) == NULL,
+		                 strcmp(order, "ACBD") == 0 || strcmp(order, "BDAC") == 0);
+	}
+}
+
+static void the_last_group_of_waiters_may_be_truncated(void **state)
+{
+	const struct dmonitor_status_report *report =
+	    status_of_waiters(DMONITOR_REPORT_CLIENTS + 4);
+
+	(void)state;
+	assert_int_equal(report->client_count, DMONITOR_REPORT_CLIENTS);
+	assert_null(dmonitor_reference_compare(reference, &outbox));
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
 
 int main(void)
@@ -146,6 +208,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(who_is_there_all_the_time_is_told),
 		TEST(each_has_its_clients_in_their_order),
+		TEST(waiters_are_grouped_by_condition_in_fifo_order),
+		TEST(the_last_group_of_waiters_may_be_truncated),
 		TEST(an_empty_server_has_an_empty_page),
 	};
 
