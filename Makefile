@@ -184,6 +184,9 @@ $(B)/monitor/test/test_connecting: TEST_LDFLAGS := -Wl,--wrap=dmonitor_thread_st
 $(B)/monitor/test/test_many_sessions: TEST_LDFLAGS := -Wl,--wrap=calloc,--wrap=free
 $(B)/buffer/test/test_many_buffers: TEST_LDFLAGS := -Wl,--wrap=opendir
 
+# A worker is slow to start.
+$(B)/sim/test/test_workers_stop: TEST_LDFLAGS := -Wl,--wrap=prctl,--wrap=poll,--wrap=kill
+
 # An exit is not confirmed.
 $(B)/monitor/test/test_semaphore: TEST_LDFLAGS := -Wl,--wrap=dmonitor_exit
 

@@ -72,14 +72,15 @@ static void explain_end(struct workers *workers, size_t index)
 }
 
 /* The worker's side. Everything that this process still has of its siblings is closed; the
- * signal that ends it with its parent is asked for before anything can go wrong. */
-static _Noreturn void be_worker(struct workers *workers, size_t index, pid_t parent)
+ * signal that ends it with its parent is asked for before anything can go wrong. One byte on
+ * ${life_fd}, which is never read, confirms that to may_be_stopped(). */
+static _Noreturn void be_worker(struct workers *workers, size_t index, pid_t parent, int life_fd)
 {
 	struct worker self = { .gate = workers->gate, .index = index, .news_fd = workers->news_fd };
 	int status;
 
 	prctl(PR_SET_PDEATHSIG, SIGKILL);
-	if (getppid() != parent)
+	if (getppid() != parent || write(life_fd, "", 1) != 1)
 		_exit(EOWNERDEAD);
 	interrupt_leave_to_parent();
 	for (size_t i = 0; i < workers->plan.count; i++)
@@ -102,7 +103,7 @@ static int fork_worker(struct workers *workers, size_t index)
 	fflush(NULL);
 	if ((child->pid = fork()) == 0) {
 		close(life[0]);
-		be_worker(workers, index, parent);
+		be_worker(workers, index, parent, life[1]);
 	}
 	if (child->pid == -1) {
 		error = errno;
@@ -214,9 +215,9 @@ static int sleep_until_news(struct workers *workers, int64_t deadline_ns)
 		return ETIMEDOUT;
 	polled[0] = (struct pollfd){ .fd = workers->plan.stop_fd, .events = POLLIN };
 	polled[1] = (struct pollfd){ .fd = workers->news_fd, .events = POLLIN };
+	/* Only POLLHUP matters, and it needs no request. */
 	for (size_t i = 0; i < workers->plan.count; i++)
-		polled[2 + i] =
-		    (struct pollfd){ .fd = workers->children[i].life_fd, .events = POLLIN };
+		polled[2 + i] = (struct pollfd){ .fd = workers->children[i].life_fd };
 	if (ppoll(polled, workers->plan.count + 2, &left, NULL) == -1)
 		return errno == EINTR ? 0 : errno;
 	if (polled[0].revents != 0)
@@ -268,6 +269,18 @@ int workers_await_end(struct workers *workers, int64_t timeout_ns)
 	return await(workers, timeout_ns, ALL_ENDED);
 }
 
+/* Whether ${child} has set its parent-death signal, or exited, within ${timeout_ms}. A worker that
+ * is stopped earlier stays stopped for ever if the parent dies. */
+static bool may_be_stopped(const struct child *child, int timeout_ms)
+{
+	struct pollfd life = { .fd = child->life_fd, .events = POLLIN };
+	int ready;
+
+	while ((ready = poll(&life, 1, timeout_ms)) == -1 && errno == EINTR)
+		continue;
+	return ready == 1;
+}
+
 int workers_kill(struct workers *workers, size_t index, int signal_number)
 {
 	struct child *child;
@@ -277,6 +290,8 @@ int workers_kill(struct workers *workers, size_t index, int signal_number)
 	child = &workers->children[index];
 	if (child->life_fd == -1)
 		return 0;
+	if (signal_number == SIGSTOP && !may_be_stopped(child, -1))
+		return errno;
 	if (signal_number != SIGSTOP && signal_number != SIGCONT)
 		child->wanted = true;
 	return kill(child->pid, signal_number) == 0 ? 0 : errno;
@@ -363,10 +378,12 @@ void workers_free(struct workers **address)
 	*address = NULL;
 	if (workers == NULL)
 		return;
-	/* Stop all first, or the later ones would react to the deaths of the earlier ones. */
+	/* Stop all first, or the later ones would react to the deaths of the earlier ones.
+	 * A worker that is still starting holds nothing, so no other worker notices its death. */
 	for (size_t i = 0; workers->children != NULL && i < workers->plan.count; i++)
 		if (workers->children[i].pid != 0)
-			workers_kill(workers, i, SIGSTOP);
+			workers_kill(workers, i,
+			             may_be_stopped(&workers->children[i], 0) ? SIGSTOP : SIGKILL);
 	for (size_t i = 0; workers->children != NULL && i < workers->plan.count; i++)
 		end(&workers->children[i]);
 	free(workers->polled);

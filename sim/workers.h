@@ -87,7 +87,8 @@ void workers_go(struct workers *workers, int64_t start_ns);
 int workers_await_end(struct workers *workers, int64_t timeout_ns);
 
 /* Send ${signal_number} to worker ${index} if it has not been reaped. Its end counts as good then,
- * however it comes: the caller wanted it; SIGSTOP and SIGCONT do not mean its end. */
+ * however it comes: the caller wanted it; SIGSTOP and SIGCONT do not mean its end. SIGSTOP first
+ * waits until the worker has set its parent-death signal. */
 int workers_kill(struct workers *workers, size_t index, int signal_number);
 
 /**

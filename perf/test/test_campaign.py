@@ -209,6 +209,7 @@ def test_who_interrupts_twice_does_not_wait():
         server = next(child for child in children if name_of(child) == "monitor_server")
         # A server that does not end is waited for.
         os.kill(server, signal.SIGSTOP)
+        until(lambda: is_stopped(server), "the server has stopped")
         program.signal(signal.SIGINT)
         until(lambda: not blocks(pid, signal.SIGINT), "the first is heard")
         program.signal(signal.SIGINT)
