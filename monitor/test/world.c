@@ -10,6 +10,7 @@
 
 #include <cmocka.h>
 
+#include "../check/reference.h"
 #include "messages.h"
 
 enum { CLIENTS_MAX = 40, TRAVEL_MS = 1, TOKEN_BASE = 1000, VALUES_MAX = 8 };
@@ -40,6 +41,7 @@ struct letter {
 
 struct world {
 	struct dmonitor_core *core;
+	struct dmonitor_reference *reference;
 	struct dmonitor_outbox outbox;
 	struct client clients[CLIENTS_MAX];
 	size_t client_count;
@@ -183,8 +185,11 @@ static void step(struct world *world, struct dmonitor_event *event)
 	const char *fault;
 
 	event->now_ns = world->now_ms * 1000000;
+	assert_int_equal(dmonitor_reference_expect(world->reference, event), 0);
 	assert_int_equal(dmonitor_core_step(world->core, event, &world->outbox), 0);
 	fault = dmonitor_core_check(world->core);
+	if (fault == NULL)
+		fault = dmonitor_reference_compare(world->reference, &world->outbox);
 	if (fault != NULL)
 		fail_msg("at %lld ms: %s", (long long)world->now_ms, fault);
 	post_replies(world);
@@ -529,11 +534,13 @@ static void end_world(struct world *world)
 	}
 	dmonitor_outbox_fini(&world->outbox);
 	dmonitor_core_free(&world->core);
+	dmonitor_reference_free(&world->reference);
 }
 
 static char *play(const struct dmonitor_core_options *options, const char *script)
 {
-	struct world world = { .core = dmonitor_core_new(options) };
+	struct world world = { .core = dmonitor_core_new(options),
+		               .reference = dmonitor_reference_new(options) };
 	struct dmonitor_event start = { .kind = DMONITOR_EVENT_START,
 		                        .server = "world",
 		                        .token = TOKEN_BASE };

@@ -33,7 +33,8 @@
 #include "../core/core.h"
 
 /* Play ${script} and compare what was heard with ${trace}; both end each line with a newline.
- * After every step the core's invariants are checked. */
+ * After every step the core's invariants are checked, and its replies are compared with the
+ * reference model's. */
 void world_story(const char *script, const char *trace);
 
 /* The same, with a server that has these limits. */
