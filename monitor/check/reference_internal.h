@@ -46,6 +46,7 @@ struct reference_client {
 	struct dmonitor_reply answer; /* to the last request; status NONE: there is none */
 	int64_t failed_seq;           /* a refused `reply: false` not yet told again; 0: none */
 	enum dmonitor_code failed_code;
+	uint64_t try_ticket; /* of its latest try-lock on its current connection; 0: none */
 };
 
 /* A client at a monitor. */
@@ -237,6 +238,9 @@ bool reference_owes_answer(struct dmonitor_reference *reference, dmonitor_peer p
 bool reference_try(struct dmonitor_reference *reference, struct reference_place *place);
 void reference_answer_try(struct dmonitor_reference *reference, struct reference_place *place,
                           struct dmonitor_reply *reply);
+/* A connected polling client that is being terminated receives `timeout` for its try-lock. */
+void reference_fail_tries(struct dmonitor_reference *reference,
+                          const struct reference_client *client);
 void reference_in_use(struct dmonitor_reference *reference, uint64_t client,
                       const struct dmonitor_request *request);
 

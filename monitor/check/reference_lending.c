@@ -100,7 +100,7 @@ bool reference_owes_answer(struct dmonitor_reference *reference, dmonitor_peer p
 		    reference_client(reference, reference->places[i].client);
 
 		if (reference->places[i].tries && client->session[0] == '\0' &&
-		    client->peer == peer)
+		    client->peer == peer && client->try_ticket == reference->places[i].ticket)
 			return true;
 	}
 	return false;
@@ -108,13 +108,14 @@ bool reference_owes_answer(struct dmonitor_reference *reference, dmonitor_peer p
 
 bool reference_try(struct dmonitor_reference *reference, struct reference_place *place)
 {
-	const struct reference_client *client = reference_client(reference, place->client);
+	struct reference_client *client = reference_client(reference, place->client);
 	struct reference_place *owner = reference_owner(reference, place->monitor);
 
 	if (owner == NULL || owner->tokens == 0 || count(reference, place->monitor, false) > 1 ||
 	    (client->session[0] == '\0' && reference_owes_answer(reference, client->peer)))
 		return false;
 	place->tries = true;
+	client->try_ticket = place->ticket;
 	reference_timer_set(reference, &place->deadline, reference_later(reference, TRY_MS));
 	reference_say_recall(reference, owner);
 	return true;
@@ -130,9 +131,23 @@ void reference_answer_try(struct dmonitor_reference *reference, struct reference
 	place->tries = false;
 	if (client->session[0] != '\0' || client->peer == 0)
 		return;
+	if (client->try_ticket != place->ticket && !reference->options.legacy_try_replies)
+		return;
 	if (reply->status == DMONITOR_STATUS_GRANTED && place->wants_variables)
 		reference_tell(reference, place, place->variables_since, reply);
 	reference_say(reference, client->peer, reply);
+}
+
+void reference_fail_tries(struct dmonitor_reference *reference,
+                          const struct reference_client *client)
+{
+	if (client->session[0] != '\0' || client->peer == 0 ||
+	    reference->options.legacy_try_replies)
+		return;
+	for (size_t i = 0; i < reference->place_count; i++)
+		if (reference->places[i].client == client->number && reference->places[i].tries)
+			reference_give_up(reference, &reference->places[i],
+			                  DMONITOR_STATUS_TIMEOUT);
 }
 
 void reference_in_use(struct dmonitor_reference *reference, uint64_t client,

@@ -67,6 +67,7 @@ void reference_end(struct dmonitor_reference *reference, uint64_t number, bool d
 	struct reference_client *client = reference_client(reference, number);
 
 	snprintf(reference->ended, sizeof(reference->ended), "%s", client->id);
+	reference_fail_tries(reference, client);
 	forget(reference, client);
 	reference_leave(reference, number, NULL, died);
 }
@@ -117,6 +118,7 @@ void reference_attach(struct dmonitor_reference *reference, struct reference_cli
                       dmonitor_peer peer)
 {
 	client->peer = peer;
+	client->try_ticket = 0;
 	client->attached = ++reference->serial;
 	client->life.due_ns = 0;
 	if (client->session[0] != '\0')

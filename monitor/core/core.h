@@ -27,6 +27,10 @@ struct dmonitor_core_options {
 	/* Discard old abandoned flags and reported outcomes instead of counting them towards the
 	 * limits. False only for the replay of records from servers that kept them. */
 	bool forgets;
+	/* Only for records of servers before 0.3.0. They answered a polling client's pending
+	 * try-lock on the client's latest connection, and not at all if they terminated the client.
+	 */
+	bool legacy_try_replies;
 	struct dmonitor_limits limits;
 };
 

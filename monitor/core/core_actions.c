@@ -5,6 +5,7 @@
  * outcome; core_request.c sees to that.
  */
 #include "core_internal.h"
+#include "core_lending.h"
 
 #include <errno.h>
 #include <string.h>

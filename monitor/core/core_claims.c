@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "core_internal.h"
+#include "core_lending.h"
 
 static bool polls(const struct session *session)
 {
@@ -192,11 +193,9 @@ int claim_revoke(struct dmonitor_core *core, const struct dmonitor_event *event)
 		return 0;
 	}
 	place = place_find(session, event->monitor_name);
-	if (place == NULL || place->state == PLACE_OUT)
+	if (place == NULL || place->state == PLACE_OUT || loan_fail_try(core, place))
 		return 0;
-	if (place->tries && polls(session)) /* its ENTER still needs a reply */
-		place_give_up(core, place, DMONITOR_STATUS_TIMEOUT);
-	else if (place->state != PLACE_INSIDE || event->release)
+	if (place->state != PLACE_INSIDE || event->release)
 		remove_place(core, place);
 	else if (place->tokens > 0)
 		loan_say_recall(core, place);

@@ -72,7 +72,7 @@ int held_begin(struct dmonitor_core *core, struct dmonitor_event *event,
 		core_timer_set(core, &held->timer, owner->life.due_ns);
 		return 0;
 	}
-	if (held != NULL || connection->trying)
+	if (held != NULL || connection->try_ticket != 0)
 		return request_refuse(core, event, DMONITOR_CODE_ID_IN_USE);
 	held = malloc(sizeof(*held));
 	if (held == NULL || dmonitor_request_keep_values(event->request) != 0) {

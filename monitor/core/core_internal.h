@@ -183,7 +183,7 @@ struct connection {
 	struct session *sessions;
 	int64_t session_count;
 	struct held *held;
-	bool trying; /* a try of one that polls is still to be answered */
+	uint64_t try_ticket; /* of a polling client's try-lock that awaits its reply; 0: none */
 };
 
 static inline void monitor_abandon(struct monitor *monitor, bool abandoned)
@@ -403,30 +403,6 @@ void action_cancel_of_session(struct dmonitor_core *core, const struct dmonitor_
 /* Whether the token is the present owner's; with a ${session}, whether that is the owner. */
 void action_check(struct dmonitor_core *core, const struct dmonitor_event *event,
                   const struct session *session);
-
-/* core_lending.c: what is lent. */
-/* ${place} has just become the owner: make that a loan if it can be; it is the owner no more. */
-void loan_begin(struct dmonitor_core *core, struct place *place);
-void loan_end(struct place *place);
-/* Let a grant tell of the loan, as things are now. */
-void loan_tell(struct place *place, struct dmonitor_reply *reply);
-/* Ask for ${monitor}, which has an owner, if it is lent and others want it. */
-void loan_recall(struct dmonitor_core *core, struct monitor *monitor);
-/* Recall the loan of ${owner}, whether or not other clients want the monitor. */
-void loan_say_recall(struct dmonitor_core *core, struct place *owner);
-/* Recall once more all that ${session} has, as it may not have heard it; how many that is. */
-void loan_recall_again(struct dmonitor_core *core, struct session *session);
-size_t loan_recalls(const struct session *session);
-/* Whether ${place}, inside, owns by ${token}: by that of its grant, or one of its loan. */
-bool loan_covers(const struct place *place, uint64_t token);
-/* ${place}, in line, only tries, by ${request}: whether it is to wait until it is known if the
- * monitor is in use; and answer that of one that polls. */
-bool loan_try(struct dmonitor_core *core, struct place *place,
-              const struct dmonitor_request *request);
-void loan_answer_try(struct dmonitor_core *core, struct place *place, enum dmonitor_status status);
-/* USING: the monitor is. */
-void loan_in_use(struct dmonitor_core *core, const struct session *session,
-                 const struct dmonitor_request *request);
 
 /* core_claims.c: the REVOKE event; returns 0 or ENOMEM. */
 int claim_revoke(struct dmonitor_core *core, const struct dmonitor_event *event);

@@ -3,7 +3,7 @@
  * without a word. To the server it is inside all the time, until it gives the monitor back. That it
  * is asked for as soon as others want the monitor: the recall.
  */
-#include "core_internal.h"
+#include "core_lending.h"
 
 #include <string.h>
 
@@ -120,9 +120,9 @@ bool loan_try(struct dmonitor_core *core, struct place *place,
 
 		/* One answer at a time is owed there. This one may have been until now. */
 		if ((connection->held != NULL && &connection->held->request != request) ||
-		    connection->trying)
+		    connection->try_ticket != 0)
 			return false;
-		connection->trying = true;
+		connection->try_ticket = place->ticket;
 	}
 	place->tries = true;
 	row_changed(&place->row);
@@ -136,6 +136,7 @@ void loan_answer_try(struct dmonitor_core *core, struct place *place, enum dmoni
 {
 	struct session *session = place->session;
 	struct dmonitor_reply reply = { .status = status };
+	struct connection *connection;
 
 	if (!place->tries)
 		return;
@@ -143,11 +144,23 @@ void loan_answer_try(struct dmonitor_core *core, struct place *place, enum dmoni
 	row_changed(&place->row);
 	if (session->secret[0] != '\0' || session->peer == 0)
 		return;
-	connection_find(core, session->peer)->trying = false;
+	connection = connection_find(core, session->peer);
+	/* On a later connection, the client would take this for the reply to another request. */
+	if (connection->try_ticket != place->ticket && !core->options.legacy_try_replies)
+		return;
+	connection->try_ticket = 0;
 	strcpy(reply.monitor_name, place->name);
 	if (status == DMONITOR_STATUS_GRANTED)
 		place_tell(place, &reply);
 	core_emit(core, session->peer, &reply);
+}
+
+bool loan_fail_try(struct dmonitor_core *core, struct place *place)
+{
+	if (!place->tries || place->session->secret[0] != '\0')
+		return false;
+	place_give_up(core, place, DMONITOR_STATUS_TIMEOUT);
+	return true;
 }
 
 void loan_in_use(struct dmonitor_core *core, const struct session *session,

@@ -6,6 +6,7 @@
  * what says so, so a change once begun is never left half done.
  */
 #include "core_internal.h"
+#include "core_lending.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -1,6 +1,7 @@
 /* core_place.c: clients at monitors: how a place comes and goes, its monitor with it, and what it
  * is told. */
 #include "core_internal.h"
+#include "core_lending.h"
 
 #include <errno.h>
 #include <stdlib.h>

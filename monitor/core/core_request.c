@@ -3,6 +3,7 @@
  * answered. What actions do is in core_actions.c.
  */
 #include "core_internal.h"
+#include "core_lending.h"
 
 #include <errno.h>
 #include <inttypes.h>

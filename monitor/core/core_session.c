@@ -6,6 +6,7 @@
  * without a connection.
  */
 #include "core_internal.h"
+#include "core_lending.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -147,6 +148,9 @@ static void note_end(struct dmonitor_outbox *outbox, const struct session *sessi
 void session_die(struct dmonitor_core *core, struct session *session, enum dmonitor_end_kind kind)
 {
 	note_end(core->outbox, session, kind);
+	if (session->peer != 0 && !core->options.legacy_try_replies)
+		for (struct place *place = session->places; place != NULL; place = place->hh.next)
+			loan_fail_try(core, place);
 	session_end(core, session, true);
 }
 

@@ -135,6 +135,7 @@ static const char *read_start(struct record_reader *reader, struct record_value 
 	line->options.tenure_us = -1;
 	line->options.allow_stop = record_bool(record_field(object, "allow_stop"));
 	line->options.forgets = record_bool(record_field(object, "forgets"));
+	line->options.legacy_try_replies = line->version < 6;
 	for (const struct dmonitor_record_option *option = dmonitor_record_options;
 	     option->key != NULL; option++)
 		if (option->version <= line->version &&

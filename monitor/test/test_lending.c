@@ -157,6 +157,125 @@ static void who_polls_may_try_too(void **state)
 	            "[  132] ~b timeout m\n");
 }
 
+static void eviction_answers_a_polling_try_lock(void **state)
+{
+	(void)state;
+	world_story("0 a HELLO\n"
+	            "10 a ENTER m lend\n"
+	            "20 ~b ENTER m timeout=0\n"
+	            "30 ~c EVICT as=~b\n",
+	            "[    2] a welcome\n"
+	            "[   12] a granted m #1 lent\n"
+	            "[   22] a recall m #1 asks\n"
+	            "[   32] ~c success\n"
+	            "[   32] ~b timeout m\n");
+}
+
+static void the_hold_limit_answers_a_polling_try_lock(void **state)
+{
+	(void)state;
+	world_story_of_holds(100,
+	                     "0 a HELLO\n"
+	                     "10 a ENTER m lend\n"
+	                     "15 ~b ENTER n\n"
+	                     "100 ~b ENTER m timeout=0\n",
+	                     "[    2] a welcome\n"
+	                     "[   12] a granted m #1 lent\n"
+	                     "[   17] ~b granted n #1000001\n"
+	                     "[  102] a recall m #1 asks\n"
+	                     "[  117] ~b timeout m\n");
+}
+
+static void a_shared_connection_can_try_again_after_an_eviction(void **state)
+{
+	(void)state;
+	world_story("0 a HELLO\n"
+	            "10 a ENTER m lend\n"
+	            "15 ~b ENTER n as=other\n"
+	            "20 ~b ENTER m timeout=0\n"
+	            "30 ~c EVICT as=~b\n"
+	            "40 ~b ENTER m timeout=0 as=other\n"
+	            "50 a USING m\n",
+	            "[    2] a welcome\n"
+	            "[   12] a granted m #1 lent\n"
+	            "[   17] ~b granted n #1000001\n"
+	            "[   22] a recall m #1 asks\n"
+	            "[   32] ~c success\n"
+	            "[   32] ~b timeout m\n"
+	            "[   42] a recall m #1 asks\n"
+	            "[   52] ~b timeout m\n");
+}
+
+static void a_try_lock_is_not_answered_on_a_later_connection(void **state)
+{
+	(void)state;
+	world_story("0 a HELLO\n"
+	            "10 a ENTER m lend\n"
+	            "20 ~b ENTER m timeout=0\n"
+	            "25 ~b CLOSE\n"
+	            "26 ~b OPEN\n"
+	            "30 ~b CHECK_GRANT m\n"
+	            "40 a EXIT m quiet\n"
+	            "50 ~b CHECK_GRANT m\n",
+	            "[    2] a welcome\n"
+	            "[   12] a granted m #1 lent\n"
+	            "[   22] a recall m #1 asks\n"
+	            "[   32] ~b queued m\n"
+	            "[   52] ~b granted m #1000001\n");
+}
+
+static void each_connection_has_its_own_pending_try_lock(void **state)
+{
+	(void)state;
+	world_story("0 a HELLO\n"
+	            "10 a ENTER m lend\n"
+	            "15 a ENTER n lend\n"
+	            "20 ~b ENTER m timeout=0\n"
+	            "25 ~b CLOSE\n"
+	            "26 ~b OPEN\n"
+	            "30 ~b CHECK_GRANT m\n"
+	            "40 ~b ENTER n timeout=0\n"
+	            "80 ~b ENTER m timeout=0\n",
+	            "[    2] a welcome\n"
+	            "[   12] a granted m #1 lent\n"
+	            "[   17] a granted n #1000001 lent\n"
+	            "[   22] a recall m #1 asks\n"
+	            "[   32] ~b queued m\n"
+	            "[   42] a recall n #1000001 asks\n"
+	            "[   82] ~b timeout m\n"
+	            "[   92] ~b timeout n\n");
+}
+
+static void try_locks_in_old_records_replay_as_they_ran(void **state)
+{
+	struct dmonitor_core_options options = dmonitor_core_defaults;
+
+	(void)state;
+	options.legacy_try_replies = true;
+	world_story_with(&options,
+	                 "0 a HELLO\n"
+	                 "10 a ENTER m lend\n"
+	                 "20 ~b ENTER m timeout=0\n"
+	                 "30 ~c EVICT as=~b\n",
+	                 "[    2] a welcome\n"
+	                 "[   12] a granted m #1 lent\n"
+	                 "[   22] a recall m #1 asks\n"
+	                 "[   32] ~c success\n");
+	world_story_with(&options,
+	                 "0 a HELLO\n"
+	                 "10 a ENTER m lend\n"
+	                 "20 ~b ENTER m timeout=0\n"
+	                 "25 ~b CLOSE\n"
+	                 "26 ~b OPEN\n"
+	                 "30 ~b CHECK_GRANT m\n"
+	                 "40 a USING m\n",
+	                 "[    2] a welcome\n"
+	                 "[   12] a granted m #1 lent\n"
+	                 "[   22] a recall m #1 asks\n"
+	                 "[   32] ~b queued m\n"
+	                 "[   42] ~b timeout m\n");
+}
+
 /* Held, as its id was that of a session whose lease ends meanwhile. */
 static void a_try_that_was_held_is_one_all_the_same(void **state)
 {
@@ -289,6 +408,12 @@ int main(void)
 		cmocka_unit_test(a_try_does_not_wait_for_a_client_that_is_silent),
 		cmocka_unit_test(a_try_behind_others_is_over_at_once),
 		cmocka_unit_test(who_polls_may_try_too),
+		cmocka_unit_test(eviction_answers_a_polling_try_lock),
+		cmocka_unit_test(the_hold_limit_answers_a_polling_try_lock),
+		cmocka_unit_test(a_shared_connection_can_try_again_after_an_eviction),
+		cmocka_unit_test(a_try_lock_is_not_answered_on_a_later_connection),
+		cmocka_unit_test(each_connection_has_its_own_pending_try_lock),
+		cmocka_unit_test(try_locks_in_old_records_replay_as_they_ran),
 		cmocka_unit_test(a_try_that_was_held_is_one_all_the_same),
 		cmocka_unit_test(a_waiter_that_times_out_or_is_cancelled_wants_the_monitor),
 		cmocka_unit_test(a_recall_is_said_again_on_a_new_connection_and_after_a_beat),

@@ -80,6 +80,31 @@ def test_a_wrong_status_reply_in_an_old_record_is_still_found(server):
             output("monitor_check", "wrong.jsonl", expected=1)
 
 
+def test_only_an_old_record_may_leave_an_evicted_try_lock_unanswered(server):
+    for _ in unpacked(server, ["0.2.0"]):
+        lines = [json.loads(line) for line in read("record.jsonl").splitlines()]
+        start, hello = lines[1], next(line for line in lines if "random" in line)
+
+        def message(peer, to, reply, **request):
+            return {"event": "MESSAGE", "now_ns": hello["now_ns"], "peer": peer, "local": True, "frames": 1,
+                    "envelope": json.dumps(request), "said": [{"to": to, "reply": reply}]}
+
+        token = str(int(start["token"]) + 1)
+        events = [
+            start, hello,
+            message(1, 1, {"status": "granted", "monitor_name": "m", "seq": 1, "token": token, "tokens": "1000000"},
+                    action="ENTER", monitor_name="m", session=hello["random"], seq=1, lend=True),
+            message(2, 1, {"status": "recall", "monitor_name": "m", "token": token, "asks": True},
+                    action="ENTER", monitor_name="m", process_id="bob", timeout_ms=0),
+            message(3, 3, {"status": "success"}, action="EVICT", process_id="bob"),
+            {**lines[-1], "events": 5}]
+        for version, code, verdict in (5, 0, "all rules hold"), (6, 1, "expected reply timeout"):
+            with open("try.jsonl", "w") as file:
+                for line in {**lines[0], "version": version}, *events:
+                    print(json.dumps(line, separators=(",", ":")), file=file)
+            assert verdict in output("monitor_check", "try.jsonl", expected=code)
+
+
 def test_tokens_continue_above_a_state_file(server):
     for _ in unpacked(server):
         reserved = int(re.search(r"\d{20}", read("state"))[0])
