@@ -279,10 +279,9 @@ fuzz: packages-ci ## run each fuzzer for SECONDS
 	@for target in $(FUZZ_SRC); do \
 		name=$${target##*/fuzz_}; name=$${name%.c}; corpus=$${target%/*}/corpus/$$name; \
 		mkdir -p $(B)/fuzz/$$name; echo "fuzz: $$name"; \
-		build-fuzz/$${target%.c} $$(ls $${target%.c}.dict 2>/dev/null | sed s/^/-dict=/) \
-			-max_total_time=$(SECONDS) -artifact_prefix=$(B)/ $(B)/fuzz/$$name $$corpus \
-			>$(B)/fuzz_$$name.log 2>&1 || { tail -n 40 $(B)/fuzz_$$name.log; exit 1; }; \
-		tail -n 1 $(B)/fuzz_$$name.log; \
+		.ci/run-fuzzer $(B)/fuzz_$$name.log build-fuzz/$${target%.c} \
+			$$(ls $${target%.c}.dict 2>/dev/null | sed s/^/-dict=/) \
+			-max_total_time=$(SECONDS) -artifact_prefix=$(B)/ $(B)/fuzz/$$name $$corpus || exit 1; \
 	done
 
 # How much of wire and core the fuzzers reach: with the kept corpora, and what `make fuzz` found.
