@@ -1,7 +1,8 @@
 /*
  * fuzz_wire.c: any bytes as a request and as a reply. What is decoded without error must read the
  * same once it is encoded and decoded again; what is refused must fit into the reply that says so.
- * And all of it once more with memory that runs out at some point.
+ * And all of it once more with memory that runs out at some point. The scanner's tree must equal
+ * cJSON's.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -14,6 +15,7 @@
 #include "failing_malloc.h"
 #include "messages.h"
 #include "replay.h"
+#include "same_tree.h"
 
 enum { VALUES_MAX = 64 };
 
@@ -79,6 +81,20 @@ static void write_and_read_again(const struct dmonitor_request *request)
 		dmonitor_request_fini(&again);
 	}
 	free(text);
+}
+
+static void try_document(const char *bytes, size_t size_bytes)
+{
+	struct dmonitor_document document;
+	const int result = dmonitor_document_parse(&document, bytes, size_bytes);
+	size_t at;
+
+	MUST(result == (dmonitor_json_fault(bytes, size_bytes, &at) == NULL ? 0 : EPROTO));
+	MUST(document.fault_at == at);
+	if (result != 0)
+		return;
+	MUST(cjson_agrees(&document, bytes, size_bytes));
+	dmonitor_strings_free(&document.strings);
 }
 
 static void try_request(const char *bytes, size_t size_bytes)
@@ -251,6 +267,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 	cJSON_InitHooks(&hooks);
 	if (size_bytes == 2 && data[0] == '#')
 		try_too_long(bytes[1]);
+	try_document(bytes, size_bytes);
 	try_request(bytes, size_bytes);
 	try_over_budget(bytes, size_bytes);
 	try_reply(bytes, size_bytes);

@@ -196,8 +196,9 @@ struct dmonitor_request {
 	struct dmonitor_variable
 	    *changes;    /* set and unset; their bytes live as long as the frames */
 	uint64_t digest; /* of all bytes: tells a repetition from another message */
-	void *tree;      /* owns the strings; NULL where the maker of the struct does */
-	void *values;    /* owns the bytes of changes; NULL where the frames do */
+	struct dmonitor_strings
+	    *tree;    /* owns the strings; NULL where the maker of the struct does */
+	void *values; /* owns the bytes of changes; NULL where the frames do */
 };
 
 struct dmonitor_status_report;

@@ -9,32 +9,49 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Say what comes next: behind the bracket of what has begun there is no comma. */
-static void add_key(struct dmonitor_text *text, const char *key)
+/* Append a separator, the ${key} and room for a value. Return that room; NULL: out of memory. */
+static char *add_member(struct dmonitor_text *json, const char *key, size_t value_bytes)
 {
-	const char last = text->length == 0 ? '\0' : text->bytes[text->length - 1];
+	const char last = json->length == 0 ? '\0' : json->bytes[json->length - 1];
+	const bool separated = last != '{' && last != '[';
+	const size_t key_bytes = key == NULL ? 0 : strlen(key);
+	char *to =
+	    dmonitor_text_extend(json, separated + (key == NULL ? 0 : key_bytes + 3) + value_bytes);
 
-	if (last == '\0')
-		dmonitor_text_add(text, "{", 1);
-	else if (last != '{' && last != '[')
-		dmonitor_text_add(text, ",", 1);
-	if (key == NULL)
-		return;
-	dmonitor_text_add(text, "\"", 1);
-	dmonitor_text_add(text, key, strlen(key));
-	dmonitor_text_add(text, "\":", 2);
+	if (to == NULL)
+		return NULL;
+	if (separated)
+		*to++ = last == '\0' ? '{' : ',';
+	if (key != NULL) {
+		*to++ = '"';
+		to = mempcpy(to, key, key_bytes);
+		*to++ = '"';
+		*to++ = ':';
+	}
+	return to;
 }
 
 static void add_word(struct dmonitor_text *json, const char *key, const char *word)
 {
-	add_key(json, key);
-	dmonitor_text_add(json, word, strlen(word));
+	const size_t length = strlen(word);
+	char *to = add_member(json, key, length);
+
+	if (to != NULL)
+		memcpy(to, word, length);
 }
 
 void dmonitor_json_add_text(struct dmonitor_text *json, const char *key, const char *text)
 {
-	add_key(json, key);
-	dmonitor_text_quote(json, text, strlen(text));
+	const size_t length = strlen(text);
+	const bool plain = dmonitor_plain_length(text, length) == length;
+	char *to = add_member(json, key, plain ? length + 2 : 0);
+
+	if (!plain) {
+		dmonitor_text_quote(json, text, length);
+	} else if (to != NULL) {
+		to[0] = to[length + 1] = '"';
+		memcpy(to + 1, text, length);
+	}
 }
 
 /* None is negative. */

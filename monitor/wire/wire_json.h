@@ -5,9 +5,8 @@
 
 #include <string.h>
 
-#include <cjson/cJSON.h>
-
 #include "wire.h"
+#include "wire_scan.h"
 #include "wire_text.h"
 
 /* Write a message from left to right into ${json}, empty at first. Keys need no escapes; what is in
@@ -25,13 +24,19 @@ void dmonitor_json_end(struct dmonitor_text *json, const char *bracket);
 /* The message, which the caller frees; NULL: there was no memory for it. */
 char *dmonitor_json_finish(struct dmonitor_text *json);
 
+/* Most words differ in their first two bytes, which saves the call of strcmp(3). */
+static inline bool dmonitor_same_word(const char *a, const char *b)
+{
+	return a[0] == b[0] && (a[0] == '\0' || (a[1] == b[1] && strcmp(a, b) == 0));
+}
+
 /* The item ${key} of ${object}; NULL: it has none, or is no object. Messages are asked for many
  * fields that they do not have, and cJSON would call strcmp(3) for each of theirs. */
 static inline const cJSON *dmonitor_json_item(const cJSON *object, const char *key)
 {
-	const cJSON *item = cJSON_IsObject(object) ? object->child : NULL;
+	const cJSON *item = object != NULL && object->type == cJSON_Object ? object->child : NULL;
 
-	while (item != NULL && (item->string[0] != key[0] || strcmp(item->string, key) != 0))
+	while (item != NULL && !dmonitor_same_word(item->string, key))
 		item = item->next;
 	return item;
 }

@@ -165,7 +165,7 @@ char *dmonitor_reply_encode(const struct dmonitor_reply *reply)
 static int word_index(const cJSON *item, int count, const char *(*word)(int))
 {
 	for (int i = 1; cJSON_IsString(item) && i < count; i++)
-		if (strcmp(word(i), item->valuestring) == 0)
+		if (dmonitor_same_word(word(i), item->valuestring))
 			return i;
 	return 0;
 }
@@ -270,18 +270,15 @@ int dmonitor_reply_decode(const char *bytes, size_t size_bytes, const struct dmo
                           size_t count, struct dmonitor_reply *reply)
 {
 	struct dmonitor_reply decoded = { .status = DMONITOR_STATUS_NONE };
-	size_t at;
-	cJSON *root;
-	int result = EPROTO;
+	struct dmonitor_document document;
+	int result = dmonitor_document_parse(&document, bytes, size_bytes);
 
-	if (dmonitor_json_fault(bytes, size_bytes, &at) != NULL)
-		return EPROTO;
-	root = cJSON_ParseWithLength(bytes, size_bytes);
-	if (root == NULL)
-		return ENOMEM;
-	if (cJSON_IsObject(root) && read_reply(root, &decoded))
-		result = dmonitor_json_read_carried(root, values, count, &decoded);
-	cJSON_Delete(root);
+	if (result != 0)
+		return result;
+	result = read_reply(document.root, &decoded)
+	             ? dmonitor_json_read_carried(document.root, values, count, &decoded)
+	             : EPROTO;
+	dmonitor_strings_free(&document.strings);
 	if (result == 0)
 		*reply = decoded;
 	return result;

@@ -34,14 +34,14 @@ static const char *field_fault(const cJSON *item)
 	cJSON_ArrayForEach (child, item) {
 		const char *fault;
 
-		if (cJSON_IsObject(item)) {
+		if (item->type == cJSON_Object) {
 			if (++count > DMONITOR_FIELDS)
 				return "an object has more than 64 fields";
 			for (other = item->child; other != child; other = other->next)
-				if (strcmp(other->string, child->string) == 0)
+				if (dmonitor_same_word(other->string, child->string))
 					return "an object has a duplicate field";
 		}
-		fault = field_fault(child);
+		fault = child->child == NULL ? NULL : field_fault(child);
 		if (fault != NULL)
 			return fault;
 	}
@@ -52,7 +52,7 @@ static enum dmonitor_action action_of(const char *word)
 {
 	for (int action = 1; action < DMONITOR_ACTION_COUNT; action++)
 		if (dmonitor_action_rules[action].word != NULL &&
-		    strcmp(dmonitor_action_rules[action].word, word) == 0)
+		    dmonitor_same_word(dmonitor_action_rules[action].word, word))
 			return (enum dmonitor_action)action;
 	return DMONITOR_ACTION_NONE;
 }
@@ -198,28 +198,28 @@ static int read_fields(const cJSON *root, const struct dmonitor_frame *values,
 	return dmonitor_json_read_variables(root, values, request);
 }
 
-/* Parse ${bytes} strictly, and only then with cJSON, whose one remaining way to fail is memory.
- * What is no good leaves no tree. */
-static int parse(const char *bytes, size_t size_bytes, struct dmonitor_request *request)
+/* Parse ${bytes} into ${document}: 0 or ENOMEM. An invalid request is left without a tree. */
+static int parse(const char *bytes, size_t size_bytes, struct dmonitor_document *document,
+                 struct dmonitor_request *request)
 {
-	size_t at;
-	const char *fault = dmonitor_json_fault(bytes, size_bytes, &at);
+	const int result = dmonitor_document_parse(document, bytes, size_bytes);
+	const char *fault;
 
-	if (fault != NULL) {
+	if (result == EPROTO) {
 		dmonitor_request_refuse(request, DMONITOR_CODE_BAD_JSON,
-		                        "Invalid JSON at byte %zu: %s", at, fault);
+		                        "Invalid JSON at byte %zu: %s", document->fault_at,
+		                        document->fault);
 		return 0;
 	}
-	request->tree = cJSON_ParseWithLength(bytes, size_bytes);
-	if (request->tree == NULL)
-		return ENOMEM;
+	if (result != 0)
+		return result;
+	request->tree = document->strings;
 	fault =
-	    cJSON_IsObject(request->tree) ? field_fault(request->tree) : "expected a JSON object";
+	    cJSON_IsObject(document->root) ? field_fault(document->root) : "expected a JSON object";
 	if (fault != NULL) {
 		dmonitor_request_refuse(request, DMONITOR_CODE_BAD_JSON, "Invalid request: %s",
 		                        fault);
-		cJSON_Delete(request->tree);
-		request->tree = NULL;
+		dmonitor_strings_free(&request->tree);
 	}
 	return 0;
 }
@@ -227,6 +227,7 @@ static int parse(const char *bytes, size_t size_bytes, struct dmonitor_request *
 int dmonitor_request_decode(const char *bytes, size_t size_bytes, size_t frames,
                             const struct dmonitor_frame *values, struct dmonitor_request *request)
 {
+	struct dmonitor_document document;
 	int result;
 
 	*request = (struct dmonitor_request){ .timeout_ms = -1 };
@@ -241,12 +242,12 @@ int dmonitor_request_decode(const char *bytes, size_t size_bytes, size_t frames,
 		                        DMONITOR_MESSAGE_BYTES);
 		return 0;
 	}
-	result = parse(bytes, size_bytes, request);
+	result = parse(bytes, size_bytes, &document, request);
 	if (result == 0 && request->tree != NULL) {
 		request->digest = dmonitor_digest(0, bytes, size_bytes);
-		read_action(request->tree, request);
-		dmonitor_json_check_frames(request->tree, frames, request);
-		result = read_fields(request->tree, values, request);
+		read_action(document.root, request);
+		dmonitor_json_check_frames(document.root, frames, request);
+		result = read_fields(document.root, values, request);
 	} else if (result == 0) {
 		/* Further frames that nothing names are told first, whatever else is wrong. */
 		request->error = frames != 1 ? DMONITOR_CODE_NONE : request->error;
@@ -263,7 +264,7 @@ void dmonitor_request_fini(struct dmonitor_request *request)
 		free(request->signal.names);
 		free(request->broadcast.names);
 		free(request->changes);
-		cJSON_Delete(request->tree);
+		dmonitor_strings_free(&request->tree);
 	}
 	free(request->values);
 	*request = (struct dmonitor_request){ .timeout_ms = -1 };
@@ -309,11 +310,12 @@ static void add_field(struct dmonitor_text *json, const struct field *field,
 
 char *dmonitor_request_encode(const struct dmonitor_request *request)
 {
+	const uint64_t bits = dmonitor_action_bits(request->action);
 	struct dmonitor_text json = { .length = 0 };
 
 	dmonitor_json_add_text(&json, "action", dmonitor_action_word(request->action));
 	for (const struct field *field = dmonitor_request_fields; field->key != NULL; field++)
-		if (field->actions & dmonitor_action_bits(request->action))
+		if (field->actions & bits)
 			add_field(&json, field, request);
 	if (request->wants_variables)
 		dmonitor_json_add_token(&json, "variables_since", request->variables_since);

@@ -1,19 +1,35 @@
 /*
- * wire_scan.c: a strict look at JSON text before cJSON, which is lenient, parses it; and the
- * spelling of names and ids. Knows nothing of messages.
+ * wire_scan.c: the strict JSON scanner (see wire_scan.h), and the spelling of names and ids. Knows
+ * nothing of messages.
  */
-#include "wire.h"
+#include "wire_scan.h"
 
+#include <errno.h>
+#include <stdlib.h>
 #include <string.h>
+
+#include "wire.h"
+#include "wire_text.h"
+
+/* A double holds every integer of this length exactly. */
+enum { EXACT_DIGITS = 15 };
+
+struct dmonitor_strings {
+	cJSON *parsed; /* NULL: the scanner built the tree, and its strings are in copy */
+	char copy[];
+};
 
 struct scan {
 	const unsigned char *text;
 	size_t size;
 	size_t at;
 	const char *fault; /* the first one; nothing is read behind it */
+	char *copy;        /* of the text, with a NUL after each string; NULL: no tree is built */
+	cJSON *node;       /* the newest node; reused as scratch space when none is left */
+	size_t nodes_left;
 };
 
-static bool scan_value(struct scan *s, int depth);
+static bool scan_value(struct scan *s, int depth, cJSON *node);
 
 static bool fail(struct scan *s, const char *fault)
 {
@@ -27,7 +43,7 @@ static int peek(const struct scan *s)
 	return s->at < s->size ? s->text[s->at] : -1;
 }
 
-static void skip_space(struct scan *s)
+static inline void skip_space(struct scan *s)
 {
 	/* Mostly there is none. */
 	while (s->at < s->size && s->text[s->at] <= ' ' &&
@@ -116,32 +132,32 @@ static bool scan_escape(struct scan *s)
 	return (low >= 0xdc00 && low <= 0xdfff) || fail(s, "unpaired surrogate in a string");
 }
 
-/* Most of what stands in strings: ASCII that means itself. */
-static bool is_plain(unsigned char byte)
+/* Stop building the tree, and only validate the rest of the text. */
+static void leave_to_cjson(struct scan *s)
 {
-	return byte >= 0x20 && byte < 0x80 && byte != '"' && byte != '\\';
+	s->copy = NULL;
 }
 
-static void skip_plain(struct scan *s)
+static cJSON *next_node(struct scan *s)
 {
-	const unsigned char *at = s->text + s->at;
-	const unsigned char *const end = s->text + s->size;
-
-	while (at < end && is_plain(*at))
-		at++;
-	s->at = (size_t)(at - s->text);
+	if (s->nodes_left == 0) {
+		leave_to_cjson(s);
+		return s->node;
+	}
+	s->nodes_left--;
+	*++s->node = (cJSON){ .type = cJSON_Invalid };
+	return s->node;
 }
 
-static bool scan_string(struct scan *s)
+/* The rest of a string, including its closing quote. */
+static bool scan_characters(struct scan *s)
 {
-	if (!accept(s, '"'))
-		return fail(s, "expected a string");
 	for (;;) {
 		uint32_t point;
 		size_t length;
 		int byte;
 
-		skip_plain(s);
+		s->at += dmonitor_plain_length((const char *)s->text + s->at, s->size - s->at);
 		byte = peek(s);
 		if (byte < 0)
 			return fail(s, "unterminated string");
@@ -150,6 +166,7 @@ static bool scan_string(struct scan *s)
 		if (accept(s, '"'))
 			return true;
 		if (accept(s, '\\')) {
+			leave_to_cjson(s);
 			if (!scan_escape(s))
 				return false;
 			continue;
@@ -161,6 +178,21 @@ static bool scan_string(struct scan *s)
 	}
 }
 
+static bool scan_string(struct scan *s, char **string)
+{
+	const size_t start = s->at + 1;
+
+	if (!accept(s, '"'))
+		return fail(s, "expected a string");
+	if (!scan_characters(s))
+		return false;
+	if (s->copy != NULL) {
+		s->copy[s->at - 1] = '\0';
+		*string = s->copy + start;
+	}
+	return true;
+}
+
 static size_t scan_digits(struct scan *s)
 {
 	const size_t start = s->at;
@@ -170,7 +202,22 @@ static size_t scan_digits(struct scan *s)
 	return s->at - start;
 }
 
-static bool scan_number(struct scan *s)
+/* Convert the number that begins at ${start} and has just been scanned. */
+static void convert_number(struct scan *s, size_t start, cJSON *node)
+{
+	int64_t value = 0;
+
+	for (size_t at = start; at < s->at; at++) {
+		if (s->text[at] < '0' || s->text[at] > '9' || at - start == EXACT_DIGITS) {
+			leave_to_cjson(s);
+			return;
+		}
+		value = value * 10 + (s->text[at] - '0');
+	}
+	node->valuedouble = (double)value;
+}
+
+static bool scan_number(struct scan *s, cJSON *node)
 {
 	const size_t start = s->at;
 
@@ -187,6 +234,7 @@ static bool scan_number(struct scan *s)
 		if (scan_digits(s) == 0)
 			return fail(s, "expected a digit in the exponent");
 	}
+	convert_number(s, start, node);
 	return s->at - start <= 40 || fail(s, "a number is longer than 40 characters");
 }
 
@@ -201,63 +249,117 @@ static bool scan_word(struct scan *s, const char *word)
 }
 
 /* An object (with keys) or an array, behind its opening bracket, which is the ${depth}th. */
-static bool scan_members(struct scan *s, int depth, bool keys, int close)
+static bool scan_members(struct scan *s, int depth, cJSON *parent)
 {
+	const bool keys = parent->type == cJSON_Object;
+	const int close = keys ? '}' : ']';
+	cJSON **link = &parent->child;
+
 	if (depth > DMONITOR_DEPTH)
 		return fail(s, "more than 8 levels of nesting");
 	skip_space(s);
 	if (accept(s, close))
 		return true;
 	do {
+		cJSON *member = next_node(s);
+
+		*link = member;
+		link = &member->next;
 		skip_space(s);
 		if (keys) {
-			if (!scan_string(s))
+			if (!scan_string(s, &member->string))
 				return false;
 			skip_space(s);
 			if (!accept(s, ':'))
 				return fail(s, "expected a colon");
 		}
-		if (!scan_value(s, depth))
+		if (!scan_value(s, depth, member))
 			return false;
 		skip_space(s);
 	} while (accept(s, ','));
 	return accept(s, close) || fail(s, "expected a comma or a closing bracket");
 }
 
-static bool scan_value(struct scan *s, int depth)
+static bool scan_value(struct scan *s, int depth, cJSON *node)
 {
 	skip_space(s);
 	switch (peek(s)) {
 	case '{':
-		s->at++;
-		return scan_members(s, depth + 1, true, '}');
 	case '[':
-		s->at++;
-		return scan_members(s, depth + 1, false, ']');
+		node->type = s->text[s->at++] == '{' ? cJSON_Object : cJSON_Array;
+		return scan_members(s, depth + 1, node);
 	case '"':
-		return scan_string(s);
+		node->type = cJSON_String;
+		return scan_string(s, &node->valuestring);
 	case 't':
+		node->type = cJSON_True;
 		return scan_word(s, "true");
 	case 'f':
+		node->type = cJSON_False;
 		return scan_word(s, "false");
 	case 'n':
+		node->type = cJSON_NULL;
 		return scan_word(s, "null");
 	default:
-		return scan_number(s);
+		node->type = cJSON_Number;
+		return scan_number(s, node);
 	}
+}
+
+static const char *scan_text(struct scan *s, size_t *at)
+{
+	*s->node = (cJSON){ .type = cJSON_Invalid };
+	if (scan_value(s, 0, s->node)) {
+		skip_space(s);
+		if (s->at != s->size)
+			fail(s, "unexpected data after the JSON value");
+	}
+	*at = s->at;
+	return s->fault;
 }
 
 const char *dmonitor_json_fault(const char *text, size_t size_bytes, size_t *at)
 {
-	struct scan s = { .text = (const unsigned char *)text, .size = size_bytes };
+	cJSON scratch;
+	struct scan s = { .text = (const unsigned char *)text,
+		          .size = size_bytes,
+		          .node = &scratch };
 
-	if (scan_value(&s, 0)) {
-		skip_space(&s);
-		if (s.at != s.size)
-			fail(&s, "unexpected data after the JSON value");
+	return scan_text(&s, at);
+}
+
+int dmonitor_document_parse(struct dmonitor_document *document, const char *text, size_t size_bytes)
+{
+	struct dmonitor_strings *strings = malloc(sizeof(*strings) + size_bytes);
+	struct scan s = { .text = (const unsigned char *)text,
+		          .size = size_bytes,
+		          .node = document->nodes,
+		          .nodes_left = DMONITOR_SCANNED_NODES - 1 };
+
+	if (strings == NULL)
+		return ENOMEM;
+	strings->parsed = NULL;
+	if (size_bytes > 0)
+		s.copy = memcpy(strings->copy, text, size_bytes);
+	document->root = document->nodes;
+	document->fault = scan_text(&s, &document->fault_at);
+	/* On valid text, cJSON can fail only for lack of memory. */
+	if (document->fault == NULL && s.copy == NULL)
+		document->root = strings->parsed = cJSON_ParseWithLength(text, size_bytes);
+	if (document->fault != NULL || document->root == NULL) {
+		free(strings);
+		return document->fault != NULL ? EPROTO : ENOMEM;
 	}
-	*at = s.at;
-	return s.fault;
+	document->strings = strings;
+	return 0;
+}
+
+void dmonitor_strings_free(struct dmonitor_strings **strings)
+{
+	if (*strings != NULL)
+		cJSON_Delete((*strings)->parsed);
+	free(*strings);
+	*strings = NULL;
 }
 
 /* A-Z a-z 0-9 . _ : / @ - */

@@ -10,17 +10,12 @@
 
 enum { ROOM_BYTES = 256 }; /* enough for most, so that few are moved */
 
-static bool make_room(struct dmonitor_text *text, size_t more_bytes)
+bool dmonitor_text_grow(struct dmonitor_text *text, size_t more_bytes)
 {
 	const size_t needed = text->length + more_bytes + 1;
 	const size_t room = needed < ROOM_BYTES / 2 ? ROOM_BYTES : needed * 2;
-	char *grown;
+	char *grown = realloc(text->bytes, room);
 
-	if (text->failed)
-		return false;
-	if (text->length + more_bytes < text->room)
-		return true;
-	grown = realloc(text->bytes, room);
 	if (grown == NULL) {
 		text->failed = true;
 		return false;
@@ -32,12 +27,10 @@ static bool make_room(struct dmonitor_text *text, size_t more_bytes)
 
 void dmonitor_text_add(struct dmonitor_text *text, const char *bytes, size_t size_bytes)
 {
-	if (!make_room(text, size_bytes))
-		return;
-	if (size_bytes > 0)
-		memcpy(text->bytes + text->length, bytes, size_bytes);
-	text->length += size_bytes;
-	text->bytes[text->length] = '\0';
+	char *to = dmonitor_text_extend(text, size_bytes);
+
+	if (to != NULL && size_bytes > 0)
+		memcpy(to, bytes, size_bytes);
 }
 
 void dmonitor_text_print(struct dmonitor_text *text, const char *format, ...)
@@ -67,25 +60,29 @@ const char *dmonitor_digits(uint64_t number, char room[DMONITOR_DIGITS_BYTES])
 	return first;
 }
 
+static uint64_t mix(uint64_t digest, uint64_t word)
+{
+	digest = (digest ^ word) * UINT64_C(1099511628211);
+	return digest ^ digest >> 32;
+}
+
 /* FNV-1a by words, as a value may be long: enough to tell a repetition from another message of the
  * same, honest sender. */
 uint64_t dmonitor_digest(uint64_t digest, const void *bytes, size_t size_bytes)
 {
 	const char *at = bytes;
-	uint64_t word = size_bytes;
+	uint64_t word;
 
-	for (;;) {
-		const size_t step = size_bytes < sizeof(word) ? size_bytes : sizeof(word);
-
-		digest = (digest ^ word) * UINT64_C(1099511628211);
-		digest ^= digest >> 32;
-		if (size_bytes == 0)
-			return digest;
-		word = 0;
-		memcpy(&word, at, step);
-		at += step;
-		size_bytes -= step;
+	digest = mix(digest, size_bytes);
+	for (; size_bytes >= sizeof(word); at += sizeof(word), size_bytes -= sizeof(word)) {
+		memcpy(&word, at, sizeof(word));
+		digest = mix(digest, word);
 	}
+	if (size_bytes == 0)
+		return digest;
+	word = 0;
+	memcpy(&word, at, size_bytes);
+	return mix(digest, word);
 }
 
 void dmonitor_text_fini(struct dmonitor_text *text)
@@ -139,14 +136,14 @@ void dmonitor_text_add_hex(struct dmonitor_text *text, const void *bytes, size_t
 {
 	static const char digits[] = "0123456789abcdef";
 	const unsigned char *byte = bytes;
+	char *to = dmonitor_text_extend(text, size_bytes * 2 + 2);
 
-	if (!make_room(text, size_bytes * 2 + 2))
+	if (to == NULL)
 		return;
-	text->bytes[text->length++] = '"';
+	*to++ = '"';
 	for (size_t i = 0; i < size_bytes; i++) {
-		text->bytes[text->length++] = digits[byte[i] >> 4];
-		text->bytes[text->length++] = digits[byte[i] & 15];
+		*to++ = digits[byte[i] >> 4];
+		*to++ = digits[byte[i] & 15];
 	}
-	text->bytes[text->length++] = '"';
-	text->bytes[text->length] = '\0';
+	*to = '"';
 }

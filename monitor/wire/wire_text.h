@@ -5,9 +5,11 @@
 #ifndef DMONITOR_WIRE_TEXT_H
 #define DMONITOR_WIRE_TEXT_H
 
+#include <endian.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 
 /* Ends with a NUL that is not counted. Once memory has run out it stays as it is. */
 struct dmonitor_text {
@@ -16,6 +18,45 @@ struct dmonitor_text {
 	size_t room;
 	bool failed; /* memory ran out: this is not all */
 };
+
+/* The slow path of dmonitor_text_extend(). */
+bool dmonitor_text_grow(struct dmonitor_text *text, size_t more_bytes);
+
+/* Append ${size_bytes} for the caller to fill in, and return their address; NULL: out of memory. */
+static inline char *dmonitor_text_extend(struct dmonitor_text *text, size_t size_bytes)
+{
+	const size_t start = text->length;
+
+	if (text->failed ||
+	    (start + size_bytes >= text->room && !dmonitor_text_grow(text, size_bytes)))
+		return NULL;
+	text->length += size_bytes;
+	text->bytes[text->length] = '\0';
+	return text->bytes + start;
+}
+
+/* The number of leading ${bytes} that are ASCII and need no escape in a JSON string. */
+static inline size_t dmonitor_plain_length(const char *bytes, size_t size_bytes)
+{
+	const uint64_t ones = UINT64_MAX / 255;
+	size_t length = 0;
+
+	/* Test eight bytes at once. A subtraction sets the top bit of a byte that underflows, and
+	 * its borrow affects only later bytes, so the first marked byte is exact. */
+	for (uint64_t word; size_bytes - length >= sizeof(word); length += sizeof(word)) {
+		memcpy(&word, bytes + length, sizeof(word));
+		word = le64toh(word);
+		word |= (word - ones * ' ') | ((word ^ ones * '"') - ones) |
+		        ((word ^ ones * '\\') - ones);
+		word &= ones * 0x80;
+		if (word != 0)
+			return length + (size_t)__builtin_ctzll(word) / 8;
+	}
+	while (length < size_bytes && (signed char)bytes[length] >= ' ' && bytes[length] != '"' &&
+	       bytes[length] != '\\')
+		length++;
+	return length;
+}
 
 void dmonitor_text_add(struct dmonitor_text *text, const char *bytes, size_t size_bytes);
 
