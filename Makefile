@@ -66,7 +66,7 @@ ENGINE_SRC := $(foreach engine,$(OTHERS) zookeeper,$(wildcard perf/engines/$(eng
 JOURNALS   := $(shell pkg-config --exists libcurl 2>/dev/null && echo journal_etcd)
 
 # What each archive is made of. The server and the programs are linked from them.
-LIB_SRC    := $(wildcard monitor/client/*.c monitor/wire/*.c) monitor/clock.c
+LIB_SRC    := $(wildcard monitor/client/*.c monitor/wire/*.c) monitor/clock.c monitor/spin.c
 SERVER_SRC := $(filter-out %/monitor_server.c %/monitor_check.c, \
               $(wildcard $(addsuffix /*.c,$(addprefix monitor/,core record server check)))) monitor/descriptors.c monitor/own_file.c monitor/standard_output.c
 BUFFER_SRC := $(wildcard buffer/*.c)
@@ -176,6 +176,9 @@ $(patsubst %.c,$(B)/%,$(shell grep -l failing_malloc.h */test/*.c)): TEST_LDFLAG
 
 # The lease of one ends between two looks at the clock.
 $(B)/monitor/test/test_faults: TEST_LDFLAGS := -Wl,--wrap=dmonitor_clock_now_ns
+
+# The test simulates the clock and the scheduler.
+$(B)/monitor/test/test_spin: TEST_LDFLAGS := -Wl,--wrap=dmonitor_clock_now_ns,--wrap=sched_yield
 
 # The process has no thread left.
 $(B)/monitor/test/test_connecting: TEST_LDFLAGS := -Wl,--wrap=dmonitor_thread_start

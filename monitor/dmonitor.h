@@ -33,7 +33,7 @@
  * and the server executes that request exactly once. Until the server confirms that the session
  * still exists, the library reports no monitor as held, and calls that need a reply wait. The
  * server keeps the session's monitors meanwhile (see dmonitor_remaining_ms()). A host name lookup
- * uses an additional, temporary thread. The library parses and formats messages with cJSON, also in
+ * uses an additional, temporary thread. The library parses some messages with cJSON, also in
  * the background thread, so allocation functions passed to cJSON_InitHooks() must be thread-safe.
  *
  * A polling session (one that sets poll_interval_ms) has no background thread and no lease: it
@@ -89,7 +89,12 @@ enum dmonitor_flags {
 	 * or if work can outlive the process. The server option --resume-ms overrides the flag.
 	 * This is a session flag: dmonitor_open() and polling sessions reject it with EINVAL.
 	 * DMONITOR_LEASE_ONLY=1 in the environment sets it for every session that has a lease */
-	DMONITOR_LEASE_ONLY = 1 << 4
+	DMONITOR_LEASE_ONLY = 1 << 4,
+	/* always sleep while waiting for a reply. By default, a call first spins (busy-polls) for
+	 * up to 50 microseconds if recent replies were about that fast. This is a session flag:
+	 * dmonitor_open() rejects it with EINVAL. DMONITOR_NO_SPIN=1 in the environment sets it for
+	 * every session */
+	DMONITOR_NO_SPIN = 1 << 5
 };
 
 /* Options for dmonitor_connect(). Zero selects the default in every field. Later versions may
@@ -187,7 +192,7 @@ DMONITOR_API int dmonitor_disconnect(dmonitor_session **session);
  * Owns     on success the caller owns *${monitor} until dmonitor_close() or dmonitor_disconnect().
  * Blocks   never.
  * Errors   EINVAL  in addition to the common causes: ${name} is already open in this session with
- *                  different flags, or ${flags} contains DMONITOR_LEASE_ONLY
+ *                  different flags, or ${flags} contains a session flag
  */
 DMONITOR_API int dmonitor_open(dmonitor_session *session, const char *name, unsigned flags,
                                dmonitor **monitor);

@@ -21,7 +21,8 @@ struct dmonitor_link;
 
 /* Begin to connect to the server at ${where}, which must live as long. 0; ENOMEM; or why there can
  * be no connection: no descriptor, no thread, no permission. */
-int dmonitor_link_open(struct dmonitor_address *where, struct dmonitor_link **link);
+int dmonitor_link_open(struct dmonitor_address *where, unsigned session_flags,
+                       struct dmonitor_link **link);
 void dmonitor_link_close(struct dmonitor_link **link);
 /* Hand ${text} and the values of ${variables} over: 0, or EAGAIN where that cannot be done now. */
 int dmonitor_link_send(struct dmonitor_link *link, const char *text,
@@ -57,7 +58,7 @@ int dmonitor_no_server(dmonitor_session *session, int result);
 
 #define DMONITOR_ALL_FLAGS                                                                         \
 	((unsigned)(DMONITOR_RECURSIVE | DMONITOR_ASYNC_EXIT | DMONITOR_INTERRUPTIBLE |            \
-	            DMONITOR_LEND | DMONITOR_LEASE_ONLY))
+	            DMONITOR_LEND | DMONITOR_LEASE_ONLY | DMONITOR_NO_SPIN))
 
 /* How a session talks to its server: told of outcomes, or asking for them. The session is locked;
  * ${monitor}'s levels are the caller's to change, its token and abandoned are set here. A

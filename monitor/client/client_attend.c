@@ -60,7 +60,7 @@ static void change_link(dmonitor_session *session, int64_t now_ns)
 		return;
 	/* Where not even that can be done, it counts as an attempt. */
 	dmonitor_conversation_link_opened(&session->conversation, now_ns);
-	if (dmonitor_link_open(session->where, &session->link) != 0)
+	if (dmonitor_link_open(session->where, session->flags, &session->link) != 0)
 		close_link(session, now_ns);
 }
 
@@ -88,7 +88,7 @@ static bool spare_greets(dmonitor_session *session, int64_t now_ns)
 {
 	if (session->spare == NULL) {
 		session->spare_ns = now_ns;
-		if (dmonitor_link_open(session->where, &session->spare) != 0)
+		if (dmonitor_link_open(session->where, session->flags, &session->spare) != 0)
 			return false;
 	}
 	if (has_spare(session) && dmonitor_link_is_open(session->spare))

@@ -20,7 +20,7 @@ static void reconnect(dmonitor_session *session)
 {
 	dmonitor_link_close(&session->link);
 	dmonitor_address_turn(&session->where);
-	(void)dmonitor_link_open(session->where, &session->link);
+	(void)dmonitor_link_open(session->where, session->flags, &session->link);
 }
 
 /* How soon a connection that could not be made is tried again. */

@@ -5,11 +5,17 @@
 
 #include "../clock.h"
 
-int dmonitor_link_open(struct dmonitor_address *where, struct dmonitor_link **link)
+int dmonitor_link_open(struct dmonitor_address *where, unsigned session_flags,
+                       struct dmonitor_link **link)
 {
-	return (dmonitor_address_of_zeromq(where) == NULL ? &dmonitor_way_plain
-	                                                  : &dmonitor_way_zeromq)
-	    ->open(where, link);
+	const struct dmonitor_way *way =
+	    dmonitor_address_of_zeromq(where) == NULL ? &dmonitor_way_plain : &dmonitor_way_zeromq;
+	const int result = way->open(where, link);
+
+	if (result == 0)
+		(*link)->spin.disabled =
+		    way->has_input == NULL || (session_flags & DMONITOR_NO_SPIN) != 0;
+	return result;
 }
 
 void dmonitor_link_close(struct dmonitor_link **link)
@@ -37,9 +43,14 @@ int dmonitor_poll_until(struct pollfd *fds, unsigned count, int64_t due_ns, cons
 int dmonitor_link_receive(struct dmonitor_link *link, int64_t due_ns, const sigset_t *signals,
                           struct dmonitor_reply *reply)
 {
-	if (link != NULL)
-		return link->way->receive(link, due_ns, signals, reply);
-	return dmonitor_poll_until(NULL, 0, due_ns, signals) < 0 ? EINTR : EAGAIN;
+	int result;
+
+	if (link == NULL)
+		return dmonitor_poll_until(NULL, 0, due_ns, signals) < 0 ? EINTR : EAGAIN;
+	dmonitor_spin_begin(&link->spin, due_ns, link->way->has_input, link);
+	result = link->way->receive(link, due_ns, signals, reply);
+	dmonitor_spin_end(&link->spin);
+	return result;
 }
 
 bool dmonitor_link_is_open(const struct dmonitor_link *link)

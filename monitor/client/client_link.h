@@ -9,6 +9,7 @@
 #include <poll.h>
 
 #include "../clock.h"
+#include "../spin.h"
 #include "client.h"
 
 /* Each as its function in client.h. */
@@ -23,6 +24,8 @@ struct dmonitor_way {
 	bool (*has_ended)(struct dmonitor_link *link);
 	void (*address)(struct dmonitor_link *link, char text[DMONITOR_NAME_BYTES + 1]);
 	int (*event_fd)(const struct dmonitor_link *link, short *events);
+	/* Read without blocking, and report whether receive has work. NULL: links do not spin. */
+	dmonitor_spin_poll *has_input;
 };
 
 extern const struct dmonitor_way dmonitor_way_plain;  /* client_link_plain.c */
@@ -31,6 +34,7 @@ extern const struct dmonitor_way dmonitor_way_zeromq; /* client_link_zeromq.c */
 /* Each way's own begins with this. */
 struct dmonitor_link {
 	const struct dmonitor_way *way;
+	struct dmonitor_spin spin;
 };
 
 /* A reply is not to be believed if the connection that brought it has ended so long ago that the

@@ -385,6 +385,17 @@ static bool awaits_bytes(const struct plain *plain, int64_t due_ns, const sigset
 	       due_ns - dmonitor_clock_now_ns() > WAIT_S * DMONITOR_NS_PER_S;
 }
 
+static bool has_input(void *link)
+{
+	struct plain *plain = link;
+
+	if (!is_open(link) || plain->news || dmonitor_bytes_size(&plain->in) > 0 ||
+	    dmonitor_bytes_size(&plain->out) > 0)
+		return true;
+	read_in(plain, MSG_DONTWAIT);
+	return plain->ended || dmonitor_bytes_size(&plain->in) > 0;
+}
+
 static int receive(struct dmonitor_link *link, int64_t due_ns, const sigset_t *signals,
                    struct dmonitor_reply *reply)
 {
@@ -427,4 +438,5 @@ const struct dmonitor_way dmonitor_way_plain = { .open = open_plain,
 	                                         .is_open = is_open,
 	                                         .has_ended = has_ended,
 	                                         .address = address,
-	                                         .event_fd = event_fd };
+	                                         .event_fd = event_fd,
+	                                         .has_input = has_input };

@@ -2,6 +2,7 @@
  * client_monitor.c: the monitor as a program sees it: handles, levels of a recursive enter, and
  * what may be called when. How the server is talked to is the session's discipline.
  */
+#include "client_flags.h"
 #include "client_history.h"
 #include "ownership.h"
 
@@ -81,10 +82,11 @@ int dmonitor_open(dmonitor_session *session, const char *name, unsigned flags, d
 	else if ((flags & ~DMONITOR_ALL_FLAGS) != 0)
 		result = dmonitor_fail(session, EINVAL, "dmonitor_open: unknown flags %#x",
 		                       flags & ~DMONITOR_ALL_FLAGS);
-	else if ((flags & DMONITOR_LEASE_ONLY) != 0)
+	else if (dmonitor_session_flag_name(flags) != NULL)
 		result = dmonitor_fail(session, EINVAL,
-		                       "dmonitor_open: DMONITOR_LEASE_ONLY applies to a whole "
-		                       "session: set it in dmonitor_options.flags");
+		                       "dmonitor_open: %s applies to a whole "
+		                       "session: set it in dmonitor_options.flags",
+		                       dmonitor_session_flag_name(flags));
 	if (result != 0)
 		goto end;
 	flags |= session->flags;

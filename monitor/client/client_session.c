@@ -9,6 +9,7 @@
 #include <sys/random.h>
 #include <unistd.h>
 
+#include "client_flags.h"
 #include "client_history.h"
 #include "../clock.h"
 
@@ -103,13 +104,6 @@ int dmonitor_no_server(dmonitor_session *session, int result)
 	                     session->endpoint);
 }
 
-static const char *lease_only_variable(void)
-{
-	const char *value = getenv("DMONITOR_LEASE_ONLY");
-
-	return value == NULL || value[0] == '\0' ? "0" : value;
-}
-
 static int check_options(const char *endpoint, const struct dmonitor_options *options)
 {
 	if (endpoint == NULL)
@@ -133,11 +127,6 @@ static int check_options(const char *endpoint, const struct dmonitor_options *op
 		return dmonitor_fail(NULL, EINVAL,
 		                     "DMONITOR_LEASE_ONLY cannot be used with poll_interval_ms: a "
 		                     "polling session has no lease");
-	if (strcmp(lease_only_variable(), "0") != 0 && strcmp(lease_only_variable(), "1") != 0)
-		return dmonitor_fail(
-		    NULL, EINVAL,
-		    "invalid DMONITOR_LEASE_ONLY \"%.32s\" in the environment: expected 0 or 1",
-		    lease_only_variable());
 	return 0;
 }
 
@@ -176,8 +165,6 @@ static dmonitor_session *session_new(const char *endpoint, const struct dmonitor
 	session->discipline = options->poll_interval_ms > 0 ? &dmonitor_polling : &dmonitor_push;
 	session->poll_interval_ns = dmonitor_due_ns(0, options->poll_interval_ms);
 	session->flags = options->flags;
-	if (strcmp(lease_only_variable(), "1") == 0)
-		session->flags |= DMONITOR_LEASE_ONLY;
 	dmonitor_set_process_id(session, options->process_id);
 	return session;
 }
@@ -243,7 +230,7 @@ static int greet(dmonitor_session *session, struct dmonitor_options *wanted)
 	if (result == EACCES)
 		return dmonitor_fail(session, result, "%s", fault);
 	if (result == 0)
-		result = dmonitor_link_open(session->where, &session->link);
+		result = dmonitor_link_open(session->where, session->flags, &session->link);
 	if (result != 0)
 		return no_session(session, result);
 	if ((wanted->flags & DMONITOR_INTERRUPTIBLE) != 0)
@@ -324,6 +311,8 @@ int dmonitor_connect(const char *endpoint, const struct dmonitor_options *option
 		    dmonitor_fail(NULL, EINVAL, "dmonitor_connect: the output pointer is NULL");
 	if (result == 0)
 		result = check_options(endpoint, &wanted);
+	if (result == 0)
+		result = dmonitor_flags_from_environment(&wanted.flags);
 	if (result != 0)
 		return result;
 	pthread_setcancelstate(PTHREAD_CANCEL_DISABLE, &cancelling);

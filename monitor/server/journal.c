@@ -7,7 +7,11 @@
 #include <signal.h>
 #include <string.h>
 
+#include "../clock.h"
 #include "../own_file.h"
+
+/* A change without a reply, such as an asynchronous exit, waits this long to share a commit. */
+#define COMMIT_DELAY_NS (2 * DMONITOR_NS_PER_MS)
 
 bool journal_is_to_end(void)
 {
@@ -88,9 +92,14 @@ int64_t journal_record_bytes(const struct journal *journal)
 void journal_write(struct journal *journal, struct dmonitor_core *core, int64_t record_bytes)
 {
 	journal->way->write(journal, core, record_bytes);
+	journal->commit_ns = 0;
 }
 
-int64_t journal_due_ns(const struct journal *journal)
+int64_t journal_due_ns(struct journal *journal, const struct dmonitor_core *core)
 {
-	return journal->due_ns;
+	if (!dmonitor_core_changed(core))
+		return journal->due_ns;
+	if (journal->commit_ns == 0)
+		journal->commit_ns = dmonitor_clock_now_ns() + COMMIT_DELAY_NS;
+	return journal->commit_ns < journal->due_ns ? journal->commit_ns : journal->due_ns;
 }

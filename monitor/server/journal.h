@@ -57,7 +57,8 @@ int64_t journal_record_bytes(const struct journal *journal);
  */
 void journal_write(struct journal *journal, struct dmonitor_core *core, int64_t record_bytes);
 
-/* When that is due though nothing has changed; INT64_MAX: never. */
-int64_t journal_due_ns(const struct journal *journal);
+/* When journal_write() is due even if there is no reply to send; INT64_MAX: never. The first call
+ * after a change to ${core} starts the delay for that change. */
+int64_t journal_due_ns(struct journal *journal, const struct dmonitor_core *core);
 
 #endif

@@ -23,7 +23,8 @@ extern const struct journal_way journal_file_way; /* journal_file.c */
 struct journal {
 	const struct journal_way *way;
 	int64_t record_bytes;
-	int64_t due_ns; /* INT64_MAX: never */
+	int64_t due_ns;    /* INT64_MAX: never */
+	int64_t commit_ns; /* the deadline for unwritten changes; 0: there are none */
 	bool is_old;
 	bool is_shared;
 };

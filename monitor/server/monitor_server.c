@@ -115,11 +115,12 @@ static int step(void *server, struct dmonitor_event *event)
 	return step_with(server, event, NULL);
 }
 
-static void write_journal(void *context)
+static void write_journal(void *context, bool sending)
 {
 	struct server *server = context;
 
-	journal_write(server->journal, server->core, recorder_bytes(server->recorder));
+	if (sending || dmonitor_clock_now_ns() >= journal_due_ns(server->journal, server->core))
+		journal_write(server->journal, server->core, recorder_bytes(server->recorder));
 }
 
 /* Go on by what the journal has: 0, or what is wrong, which has been said. */
@@ -269,7 +270,7 @@ static int64_t next_look_ns(const struct server *server)
 	const int64_t due_ns = next_deadline(server);
 	const int64_t look_ns = due_ns == INT64_MAX ? due_ns : due_ns - server->ahead_ns;
 	const int64_t journal_ns =
-	    server->journal == NULL ? INT64_MAX : journal_due_ns(server->journal);
+	    server->journal == NULL ? INT64_MAX : journal_due_ns(server->journal, server->core);
 
 	return journal_ns < look_ns ? journal_ns : look_ns;
 }
@@ -374,7 +375,8 @@ static int open_core(struct server *server, const struct server_options *options
 	if (server->core == NULL)
 		result = ENOMEM;
 	if (result == 0)
-		result = dmonitor_transport_new(&options->gate, &server->transport);
+		result =
+		    dmonitor_transport_new(&options->gate, !options->no_spin, &server->transport);
 	server->revocation = (struct revocation){ .keys = &server->keys.list,
 		                                  .core = server->core,
 		                                  .transport = server->transport,

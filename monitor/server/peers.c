@@ -103,10 +103,11 @@ void peers_turn_to_floods(struct dmonitor_transport *transport)
 
 /* ----- Writing ----- */
 
-void peers_flush(struct dmonitor_transport *transport, struct peer *peer)
+static void flush(struct dmonitor_transport *transport, struct peer *peer)
 {
 	const int result = stream_flush(&peer->stream);
 
+	peer->writable = false;
 	if (result != 0 && result != EAGAIN) {
 		/* What it has sent before is served all the same. */
 		peer->readable = true;
@@ -121,14 +122,16 @@ void peers_flush(struct dmonitor_transport *transport, struct peer *peer)
 void peers_flush_all(struct dmonitor_transport *transport)
 {
 	if (transport->before_sending != NULL)
-		transport->before_sending(transport->before_context);
+		transport->before_sending(transport->before_context, transport->unsent != NULL);
+	transport->batch_arrivals = 0;
+	transport->batch_full = false;
 	while (transport->unsent != NULL) {
 		struct peer *peer = transport->unsent;
 
-		transport->unsent = peer->next_unsent;
+		DL_DELETE2(transport->unsent, peer, prev_unsent, next_unsent);
 		peer->unsent = false;
-		if (!peer->gone && !peer->blocked)
-			peers_flush(transport, peer);
+		if (!peer->gone && (!peer->blocked || peer->writable))
+			flush(transport, peer);
 	}
 }
 
@@ -137,8 +140,7 @@ void peers_note_unsent(struct dmonitor_transport *transport, struct peer *peer)
 	if (peer->unsent)
 		return;
 	peer->unsent = true;
-	peer->next_unsent = transport->unsent;
-	transport->unsent = peer;
+	DL_APPEND2(transport->unsent, peer, prev_unsent, next_unsent);
 }
 
 /* ----- Ends ----- */
@@ -169,7 +171,8 @@ void peers_close(struct dmonitor_transport *transport, struct peer *peer)
  * other end is told, and what it still sends is read for a moment. */
 void peers_say_farewell(struct dmonitor_transport *transport, struct peer *peer)
 {
-	peers_flush_all(transport); /* it may be among those who have something to be written */
+	if (peer->unsent)
+		peers_flush_all(transport);
 	HASH_DELETE(hh, transport->peers, peer);
 	DL_APPEND(transport->leaving, peer);
 	if (peer->stream.ended) {
@@ -301,7 +304,8 @@ static void pause_peer(struct dmonitor_transport *transport, struct peer *peer, 
 
 void peers_hold_up(struct dmonitor_transport *transport, struct peer *peer, int64_t now_ns)
 {
-	const int64_t pause_ns = gate_pause_ns(&peer->gate, stream_waiting(&peer->stream), now_ns);
+	const size_t backlog_bytes = peer->stream.drained ? 0 : stream_waiting(&peer->stream);
+	const int64_t pause_ns = gate_pause_ns(&peer->gate, backlog_bytes, now_ns);
 
 	if (pause_ns != 0)
 		pause_peer(transport, peer, now_ns, pause_ns);
@@ -378,6 +382,8 @@ void peers_look(struct dmonitor_transport *transport, int64_t now_ns)
 {
 	struct peer *peer, *next;
 
+	if (transport->held_up > 0) /* replies that were held back must not count as unread */
+		peers_flush_all(transport);
 	look_at_silent(transport, now_ns);
 	look_at_held_up(transport, now_ns);
 	if (transport->expiring)

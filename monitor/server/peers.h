@@ -7,6 +7,7 @@
 
 #include <uthash.h>
 
+#include "../spin.h"
 #include "../wire/keys.h"
 #include "intake.h"
 #include "stream.h"
@@ -30,12 +31,13 @@ struct peer {
 	bool waits_for_others;     /* which comes when nobody else has one */
 	bool unsent;               /* it has answers to be written */
 	bool blocked;              /* its socket takes no more for now */
+	bool writable;             /* epoll has reported that the blocked socket has room again */
 	bool put_off;              /* what it says makes no sense, or no end */
 	bool gone;                 /* it is to be told, or has been */
 	enum dmonitor_close cause; /* of its end, once it is gone */
 	int64_t until_ns;          /* held up, or let go, until then; 0: neither */
 	struct peer *prev, *next;  /* among those that wait for their turn, or have gone */
-	struct peer *next_unsent;
+	struct peer *prev_unsent, *next_unsent;
 	struct stream stream;
 	struct gate_entry gate;
 	struct budget heavy;
@@ -59,18 +61,21 @@ struct dmonitor_transport {
 	struct peer *later;   /* who has one when nobody else has */
 	struct peer *gone;    /* to be told */
 	struct peer *leaving; /* told, and still to be closed */
-	struct peer *unsent;
-	struct peer *served; /* whose message came last */
+	struct peer *unsent;  /* FIFO, so that a grant leaves before the confirmation of the exit */
+	struct peer *served;  /* whose message came last */
 	size_t held_up;
 	bool expiring;            /* the stream of some peer may have an expires_ns */
 	size_t kept_bytes;        /* of all peers, and no whole message */
 	size_t left_in_round;     /* turns */
 	size_t messages_in_row;   /* since time was told to pass */
 	size_t messages_unlooked; /* since epoll was asked */
+	size_t batch_arrivals;    /* served since replies were last sent */
+	bool batch_full;          /* the replies must be sent at the end of this round */
+	struct dmonitor_spin spin;
 	uint64_t last_number;
 	int64_t look_ns;
 	bool stopped, hung_up;
-	void (*before_sending)(void *context); /* NULL: nothing is to be done */
+	void (*before_sending)(void *context, bool sending); /* NULL: nothing is to be done */
 	void *before_context;
 	struct dmonitor_frame values[DMONITOR_FRAMES];
 };
@@ -85,9 +90,8 @@ void peers_leave_turns(struct dmonitor_transport *transport, struct peer *peer);
 /* Nobody has one: give one to who was put behind the others. */
 void peers_turn_to_floods(struct dmonitor_transport *transport);
 
-/* ${peer} has something to be written; write what its socket takes; write all of all. */
+/* ${peer} has something to be written; commit the journal and write for all peers. */
 void peers_note_unsent(struct dmonitor_transport *transport, struct peer *peer);
-void peers_flush(struct dmonitor_transport *transport, struct peer *peer);
 void peers_flush_all(struct dmonitor_transport *transport);
 
 /* An end has three steps: nothing more is served, and that is to be told; it was told, and the

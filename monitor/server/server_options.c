@@ -52,6 +52,10 @@ static const char help_text[] =
     "  --log                 log evictions, refused clients and sessions that end\n"
     "                        while holding a monitor to stderr (always on under\n"
     "                        journald)\n"
+    "  --no-spin             sleep as soon as there is no request. By default, a\n"
+    "                        busy server first polls for up to 50 microseconds,\n"
+    "                        which lowers latency but can use more CPU time.\n"
+    "                        DMONITOR_NO_SPIN=1 in the environment also sets this\n"
     "  --allow-stop          accept STOP_SERVER requests from other machines\n"
     "  --help                print this help\n"
     "  --version             print the version\n"
@@ -150,6 +154,7 @@ enum option_value {
 	ALLOW,
 	LEASE_ONLY,
 	LOG,
+	NO_SPIN,
 	PLAIN,
 	HELP,
 	VERSION,
@@ -201,6 +206,7 @@ static const struct option word_options[] = {
 	{ "allow-stop", no_argument, NULL, ALLOW },
 	{ "lease-only", no_argument, NULL, LEASE_ONLY },
 	{ "log", no_argument, NULL, LOG },
+	{ "no-spin", no_argument, NULL, NO_SPIN },
 	{ "allow-plain", no_argument, NULL, PLAIN },
 	{ "help", no_argument, NULL, HELP },
 	{ "version", no_argument, NULL, VERSION },
@@ -291,6 +297,9 @@ static int read_option(int value, struct server_options *options)
 	case LOG:
 		options->log = true;
 		return -1;
+	case NO_SPIN:
+		options->no_spin = true;
+		return -1;
 	case HELP:
 		fputs(help_text, stdout);
 		return 0;
@@ -336,6 +345,23 @@ static void warn_of_journal_options(const struct option *all, const bool *given)
 			        all[i].name);
 }
 
+/* The server obeys the library's variable, so that one setting covers a whole benchmark. */
+static int read_environment(struct server_options *options)
+{
+	const char *value = getenv("DMONITOR_NO_SPIN");
+
+	if (value == NULL || value[0] == '\0' || strcmp(value, "0") == 0)
+		return -1;
+	options->no_spin = true;
+	if (strcmp(value, "1") == 0)
+		return -1;
+	fprintf(stderr,
+	        "monitor_server: invalid DMONITOR_NO_SPIN \"%.32s\" in the environment: expected 0 "
+	        "or 1\n",
+	        value);
+	return usage();
+}
+
 int server_options_read(int argc, char **argv, struct server_options *options)
 {
 	static char default_endpoint[] = "tcp://127.0.0.1:5555";
@@ -359,6 +385,8 @@ int server_options_read(int argc, char **argv, struct server_options *options)
 		given[index] = true;
 		options->core.fixed_grace |= strcmp(all[index].name, "resume-ms") == 0;
 	}
+	if (status < 0)
+		status = read_environment(options);
 	if (status < 0 && options->journal_path == NULL)
 		warn_of_journal_options(all, given);
 	if (status < 0 && optind < argc) {

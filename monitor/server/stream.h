@@ -26,6 +26,7 @@ struct stream {
 	int queues;                 /* the socket that the kernel is asked about */
 	bool greeted, ready;        /* the other end has said hello, and what it is */
 	bool ended;                 /* nothing more will come */
+	bool drained;               /* the last read was short, so the socket had no backlog */
 	int error;                  /* the first failure of a read or write; 0: none */
 	int64_t expires_ns; /* the last thing received was a PING that lives until then; or 0 */
 	struct dmonitor_bytes in, out;

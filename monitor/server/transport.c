@@ -2,18 +2,17 @@
  * transport.c: one loop over all sockets.
  *
  * Connections take turns: one message of each, then of each again. Answers are written when all
- * have had their turn, so that several to one client leave together. Only when nothing is left to
+ * have had their turn, so that several to one client leave together. With a journal they wait
+ * until all input has been served, so that they share one commit. Only when nothing is left to
  * read is time told to pass: a time-out must not overtake a signal that is already there.
  */
 #include "transport.h"
 
 #include <errno.h>
 #include <fcntl.h>
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/epoll.h>
-#include <sys/signalfd.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -23,6 +22,7 @@
 #include "../clock.h"
 #include "../wire/endpoint.h"
 #include "../wire/socket_address.h"
+#include "events.h"
 #include "listener.h"
 #include "peers.h"
 
@@ -39,24 +39,12 @@ enum { MESSAGES_BEFORE_TIME = 1000, MESSAGES_BEFORE_LOOK = 64 };
 /* While there is more to be served, epoll is asked for others after so many messages. */
 enum { MESSAGES_BEFORE_EVENTS = 8 };
 
-enum { EVENTS = 256 };
+/* Limits on the replies that wait for one commit. Continuous input must not delay them for ever,
+ * and they must stay well below the limits on a peer's unread replies. */
+enum { BATCH_ARRIVALS = UNREAD_ANSWERS / 2, BATCH_PEER_BYTES = 64 << 10 };
 
-static int open_signals(struct dmonitor_transport *transport)
-{
-	sigset_t signals;
-
-	sigemptyset(&signals);
-	sigaddset(&signals, SIGTERM);
-	sigaddset(&signals, SIGINT);
-	sigaddset(&signals, SIGHUP);
-	sigprocmask(SIG_BLOCK, &signals, NULL);
-	transport->signals.descriptor = signalfd(-1, &signals, SFD_CLOEXEC | SFD_NONBLOCK);
-	return transport->signals.descriptor < 0
-	           ? errno
-	           : peers_watch(transport, &transport->signals, EPOLL_CTL_ADD, EPOLLIN);
-}
-
-int dmonitor_transport_new(const struct gate_limits *limits, struct dmonitor_transport **transport)
+int dmonitor_transport_new(const struct gate_limits *limits, bool spins,
+                           struct dmonitor_transport **transport)
 {
 	struct dmonitor_transport *made = calloc(1, sizeof(*made));
 	int result;
@@ -64,11 +52,12 @@ int dmonitor_transport_new(const struct gate_limits *limits, struct dmonitor_tra
 	if (made == NULL)
 		return ENOMEM;
 	made->gate.limits = *limits;
+	made->spin.disabled = !spins;
 	made->look_ns = INT64_MAX;
 	made->signals.descriptor = -1;
 	made->spare = open("/dev/null", O_RDONLY | O_CLOEXEC);
 	made->epoll = epoll_create1(EPOLL_CLOEXEC);
-	result = made->epoll < 0 ? errno : open_signals(made);
+	result = made->epoll < 0 ? errno : events_open_signals(made);
 	if (result != 0)
 		dmonitor_transport_free(&made);
 	else
@@ -77,7 +66,7 @@ int dmonitor_transport_new(const struct gate_limits *limits, struct dmonitor_tra
 }
 
 void dmonitor_transport_before_sending(struct dmonitor_transport *transport,
-                                       void (*before)(void *context), void *context)
+                                       void (*before)(void *context, bool sending), void *context)
 {
 	transport->before_sending = before;
 	transport->before_context = context;
@@ -169,6 +158,8 @@ static int serve(struct dmonitor_transport *transport, struct peer *peer,
 		return 0;
 	}
 	if (piece != STREAM_MESSAGE) {
+		if (peer->stream.ended && peer->unsent) /* a half-closed peer can still read */
+			peers_flush_all(transport);
 		peers_put_off(transport, peer);
 		return 0;
 	}
@@ -195,55 +186,11 @@ static int serve(struct dmonitor_transport *transport, struct peer *peer,
 	return 0;
 }
 
-static void note_peer_event(struct dmonitor_transport *transport, struct peer *peer,
-                            uint32_t events)
+/* Whether replies wait for the rest of the input, to share a commit with its replies. */
+static bool batch_continues(const struct dmonitor_transport *transport)
 {
-	if (peer->gone) {
-		if (peer->until_ns != 0)
-			peers_hear_out(transport, peer);
-		return;
-	}
-	if ((events & EPOLLOUT) != 0)
-		peers_flush(transport, peer);
-	if ((events & ~(uint32_t)EPOLLOUT) == 0)
-		return;
-	if (peer->until_ns != 0) /* it has gone: it is read to its end, else this would not end */
-		peers_go_on(transport, peer);
-	peer->readable = true;
-	peers_wait_for_turn(transport, peer);
-}
-
-/* Note what signals have come. */
-static void take_signals(struct dmonitor_transport *transport)
-{
-	struct signalfd_siginfo signal;
-
-	while (read(transport->signals.descriptor, &signal, sizeof(signal)) == sizeof(signal))
-		if (signal.ssi_signo == SIGHUP)
-			transport->hung_up = true;
-		else
-			transport->stopped = true;
-}
-
-/* Wait for what epoll tells, until ${deadline_ns}, and note it. Whether there was anything. */
-static bool await_events(struct dmonitor_transport *transport, int64_t deadline_ns)
-{
-	struct epoll_event events[EVENTS];
-	const bool more = zeromq_take(transport) || transport->turns != NULL;
-	const int count = epoll_wait(transport->epoll, events, EVENTS,
-	                             more ? 0 : dmonitor_clock_milliseconds_to(deadline_ns));
-
-	for (int i = 0; i < count; i++) {
-		struct source *source = events[i].data.ptr;
-
-		if (source->kind == SOURCE_SIGNALS)
-			take_signals(transport);
-		else if (source->kind == SOURCE_LISTENER)
-			peers_accept(transport, source->descriptor);
-		else if (source->kind == SOURCE_PEER)
-			note_peer_event(transport, (struct peer *)source, events[i].events);
-	}
-	return more || count > 0;
+	return transport->before_sending != NULL && transport->turns != NULL &&
+	       !transport->batch_full;
 }
 
 /* All have had their turn: write, and see who has something to say now. False: it is time for what
@@ -257,10 +204,11 @@ static bool begin_round(struct dmonitor_transport *transport, int64_t deadline_n
 	bool events = false;
 	int64_t now_ns;
 
-	peers_flush_all(transport);
+	if (!batch_continues(transport))
+		peers_flush_all(transport);
 	if (idle || transport->messages_unlooked >= MESSAGES_BEFORE_EVENTS) {
 		transport->messages_unlooked = 0;
-		events = await_events(
+		events = events_await(
 		    transport,
 		    idle && transport->gone == NULL && transport->later == NULL ? until_ns : 0);
 	}
@@ -282,8 +230,9 @@ static bool time_comes_first(struct dmonitor_transport *transport, int64_t deadl
 
 	if (++transport->messages_in_row % MESSAGES_BEFORE_LOOK != 0)
 		return false;
-	peers_flush_all(transport);
 	now_ns = dmonitor_clock_now_ns();
+	if (!batch_continues(transport) || now_ns - deadline_ns >= LATE_NS)
+		peers_flush_all(transport);
 	if (now_ns >= transport->look_ns)
 		peers_look(transport, now_ns);
 	if (now_ns < deadline_ns ||
@@ -327,6 +276,7 @@ int dmonitor_transport_next(struct dmonitor_transport *transport, int64_t deadli
 			break;
 		}
 	}
+	transport->batch_full |= ++transport->batch_arrivals >= BATCH_ARRIVALS;
 	return result;
 }
 
@@ -372,8 +322,8 @@ void dmonitor_transport_send(struct dmonitor_transport *transport, uint64_t numb
 	    peer->stream.unsent > UNREAD_ANSWERS ||
 	    gate_answered(&transport->gate, &peer->gate, fault))
 		peers_let_go(transport, peer);
-	else
-		peers_note_unsent(transport, peer);
+	peers_note_unsent(transport, peer);
+	transport->batch_full |= dmonitor_bytes_size(&peer->stream.out) >= BATCH_PEER_BYTES;
 }
 
 void dmonitor_transport_charge(struct dmonitor_transport *transport, uint64_t number)
@@ -410,6 +360,8 @@ void dmonitor_transport_free(struct dmonitor_transport **address)
 	*address = NULL;
 	if (transport == NULL)
 		return;
+	if (transport->before_sending != NULL)
+		transport->before_sending(transport->before_context, true);
 	peers_flush_all(transport);
 	while (is_writing(transport) && dmonitor_clock_now_ns() < end_ns)
 		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + DMONITOR_NS_PER_MS);

@@ -35,12 +35,14 @@ struct dmonitor_arrival {
 	struct dmonitor_envelope envelope; /* of MESSAGE; lent until the next arrival */
 };
 
-/* SIGTERM, SIGINT and SIGHUP are blocked and become arrivals. */
-int dmonitor_transport_new(const struct gate_limits *limits, struct dmonitor_transport **transport);
+/* SIGTERM, SIGINT and SIGHUP are blocked and become arrivals. ${spins}: see spin.h. */
+int dmonitor_transport_new(const struct gate_limits *limits, bool spins,
+                           struct dmonitor_transport **transport);
 
-/* Call ${before} with ${context} before anything is sent, and before it is waited for anything. */
+/* Call ${before} with ${context} before replies are sent (${sending}), and before each wait. The
+ * transport then holds replies back while it has more input, so that they share one call. */
 void dmonitor_transport_before_sending(struct dmonitor_transport *transport,
-                                       void (*before)(void *context), void *context);
+                                       void (*before)(void *context, bool sending), void *context);
 
 /* Sends what is still to be sent, for half a second at most. */
 void dmonitor_transport_free(struct dmonitor_transport **transport);

@@ -21,6 +21,11 @@ TEST_SECONDS = 60
 WAY = os.environ.get("WAY", "")
 
 
+def process_state(pid):
+    with open(f"/proc/{pid}/stat") as stat:
+        return stat.read().rsplit(")", 1)[1].split()[0]
+
+
 class Server:
     """monitor_server on a port of the system's choice and on an ipc socket.
 
@@ -57,8 +62,7 @@ class Server:
     def alive(self):
         """Also true to a child of the runner, which is not the server's parent."""
         try:
-            with open(f"/proc/{self.pid}/stat") as stat:
-                return stat.read().rsplit(")", 1)[1].split()[0] != "Z"
+            return process_state(self.pid) != "Z"
         except FileNotFoundError:
             return False
 

@@ -28,7 +28,7 @@ from test_journal import BUILD, Kept
 
 from dmonitor._library import Options, library
 
-ASYNC_EXIT, INTERRUPTIBLE, LEND, LEASE_ONLY = 2, 4, 8, 16
+ASYNC_EXIT, INTERRUPTIBLE, LEND, LEASE_ONLY, NO_SPIN = 2, 4, 8, 16, 32
 HOUR_MS = 3600000
 PATIENCE_MS = 20000
 BEYOND_GRACE_MS = 150  # three times the grace period of clients that send no address
@@ -230,6 +230,12 @@ def test_a_lease_only_session_outlasts_its_process(server):
     Holder(WAY + server.tcp, "short", lease_ms=500, flags=LEASE_ONLY).kill()
     same(holding(server.tcp, "short").abandoned(), True)
     same(Client(server.tcp, "long").enter_for(0), errno.EBUSY)
+
+
+def test_no_spin_is_a_session_flag(server):
+    client = Client(server.tcp, flags=NO_SPIN)
+    same(library.dmonitor_open(client.session, b"n", NO_SPIN, byref(c_void_p())), errno.EINVAL)
+    same(b"DMONITOR_NO_SPIN applies to a whole session" in library.dmonitor_error(client.session), True)
 
 
 def test_lease_only_is_rejected_where_it_would_have_no_effect(server):

@@ -18,13 +18,15 @@ static void check_open_links(struct simulated_client *client)
 		                 client->number, count);
 }
 
-int dmonitor_link_open(struct dmonitor_address *where, struct dmonitor_link **link)
+int dmonitor_link_open(struct dmonitor_address *where, unsigned session_flags,
+                       struct dmonitor_link **link)
 {
 	struct simulated_client *client = current_client;
 	struct simulation *simulation = client->simulation;
 	struct dmonitor_link *made = calloc(1, sizeof(*made));
 
 	(void)where;
+	(void)session_flags;
 	check_open_links(client);
 	if (made == NULL)
 		abort();

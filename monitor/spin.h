@@ -1,0 +1,32 @@
+/*
+ * spin.h: brief, adaptive busy polling before a thread sleeps. Waking an idle CPU can take longer
+ * than serving a request, so a thread that expects input very soon stays awake for it.
+ */
+#ifndef DMONITOR_SPIN_H
+#define DMONITOR_SPIN_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+enum { DMONITOR_SPIN_NS = 50000 }; /* the maximum for one wait */
+
+/* The history of one thread's or connection's waits. Start with all members zero. */
+struct dmonitor_spin {
+	bool disabled;
+	int64_t begin_ns;  /* of the current wait; 0: it is not measured */
+	int64_t mean_ns;   /* a moving average of the waits' durations */
+	int64_t repaid_ns; /* when the time lost to other threads will have been made up for */
+};
+
+/* Check for input without blocking. */
+typedef bool dmonitor_spin_poll(void *context);
+
+/* Begin a wait that may last until ${due_ns}. If input is likely to arrive soon, call ${has_input}
+ * repeatedly. Return whether it reported input; otherwise the caller sleeps. */
+bool dmonitor_spin_begin(struct dmonitor_spin *spin, int64_t due_ns, dmonitor_spin_poll *has_input,
+                         void *context);
+
+/* End the wait, whether or not the caller slept. */
+void dmonitor_spin_end(struct dmonitor_spin *spin);
+
+#endif
