@@ -7,14 +7,15 @@
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
+#include <sys/uio.h>
 #include <unistd.h>
 
 #include "../clock.h"
 #include "../wire/zmtp.h"
 #include "refusal.h"
 
-/* The size of a few messages, and what is read at a time: memory is taken for what comes alone. */
-enum { SHORT_READ_BYTES = 1024, READ_BYTES = 32 << 10 };
+/* Room for most messages, and what is read at a time: memory is taken for what comes alone. */
+enum { ROOM_BYTES = 1024, READ_BYTES = 32 << 10 };
 
 /* What a way may have. */
 enum { WAY_FRAMES_MAX = 8, WAY_BYTES_MAX = 1024 };
@@ -77,28 +78,34 @@ enum dmonitor_close stream_close_cause(const struct stream *stream, bool local)
 
 int stream_read(struct stream *stream)
 {
-	static unsigned char scratch[READ_BYTES];
-	struct dmonitor_bytes *in = &stream->in;
-	const size_t room_bytes = in->room - in->end;
-	const bool in_place = room_bytes >= sizeof(scratch);
+	static unsigned char behind[READ_BYTES];
+	struct iovec room[2];
+	size_t there, more;
 	ssize_t length;
 
 	if (stream->zeromq != NULL) /* what there is has been taken */
 		return 0;
-	length = in_place ? recv(stream->descriptor, in->bytes + in->end, room_bytes, 0)
-	                  : recv(stream->descriptor, scratch, sizeof(scratch), 0);
+	if (!dmonitor_bytes_make_room(&stream->in, ROOM_BYTES))
+		return ENOMEM;
+	there = stream->in.room - stream->in.end;
+	room[0] = (struct iovec){ stream->in.bytes + stream->in.end, there };
+	room[1] = (struct iovec){ behind, sizeof(behind) };
+	length = readv(stream->descriptor, room, 2);
 	if (length == 0 || (length < 0 && note_error(stream)))
 		stream->ended = true;
 	if (length <= 0)
 		return 0;
 	stream->expires_ns = 0;
-	stream->drained = length < SHORT_READ_BYTES;
-	if (in_place)
-		in->end += (size_t)length;
-	else if (dmonitor_bytes_make_room(in, (size_t)length))
-		dmonitor_bytes_put(in, scratch, (size_t)length);
-	else
+	stream->drained = length < ROOM_BYTES;
+	if ((size_t)length <= there) {
+		stream->in.end += (size_t)length;
+		return 0;
+	}
+	more = (size_t)length - there;
+	stream->in.end += there;
+	if (!dmonitor_bytes_make_room(&stream->in, more))
 		return ENOMEM;
+	dmonitor_bytes_put(&stream->in, behind, more);
 	return 0;
 }
 
