@@ -174,13 +174,16 @@ def attacked(test):
 
 # Raw bytes ---------------------------------------------------------------------------------------
 
-def raw(server, data=b""):
+def raw(server, data=b"", receive_bytes=None):
     """A TCP connection on which the bytes were sent.
 
     Behind a greeting it waits for the server's: libzmq 4.3.4 closes a connection, with any program,
     if the handshake comes with the greeting."""
-    connection = socket.create_connection(("127.0.0.1", server.port), 10)
+    connection = socket.socket()
+    if receive_bytes is not None:
+        connection.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, receive_bytes)
     connection.settimeout(10)
+    connection.connect(("127.0.0.1", server.port))
     try:
         if data.startswith(b"\xff" + bytes(8) + b"\x7f") and len(data) > 64:
             connection.sendall(data[:64])
@@ -1320,7 +1323,8 @@ def test_heavy_requests_have_a_share(server, honest, peer):
 @attacked
 def test_a_peer_that_never_reads(server, honest, peer):
     """Its answers pile up, up to a limit; then its connection is ended. Others are served."""
-    connection = raw(server, greeting() + ready())
+    # Replies in the receive buffer count as read. Filling a default buffer takes several flood pauses, which double.
+    connection = raw(server, greeting() + ready(), receive_bytes=4096)
     request = frame(b"", True) + frame(encode({"action": "CHECK", "monitor_name": "held", "token": honest.tokens[0], "ref": "r" * 128}))
     sent = sends_until_ended(connection, request * 100)
     honest.unharmed([peer], f"after {sent} bytes of requests without reading")
