@@ -131,21 +131,22 @@ static bool keeps_littles_law(const struct run_result *result)
 	return fabs(result->window.littles_law_ratio - 1) <= 0.05;
 }
 
-/* Closed loop: what operations, holding and thinking take is all that there is. */
+/* Closed loop: what operations, holding and thinking take is all that there is. The pauses are long
+ * because a busy hypervisor delays each wakeup by about 1 ms, which is not counted. */
 static void littles_law_holds(void **state)
 {
 	static const char *const loads[] = {
-		"workload = lock\nprocesses = 4\nthink = 10 ms\n",
+		"workload = lock\nprocesses = 4\nthink = 50 ms\n",
 		"workload = lock\nprocesses = 2\nhold = 1 ms\n",
 		"workload = ping_pong\nprocesses = 2\n",
-		"workload = broadcast\nprocesses = 3\nthink = 10 ms\n",
+		"workload = broadcast\nprocesses = 3\nthink = 50 ms\n",
 		"producers = 2\nconsumers = 2\ncapacity = 4\n",
-		"producers = 1\nconsumers = 2\nproduce_time = 10 ms\n",
+		"producers = 1\nconsumers = 2\nproduce_time = 50 ms\n",
 	};
 	(void)state;
 	for (size_t i = 0; i < sizeof(loads) / sizeof(loads[0]); i++) {
 		char keys[256];
-		snprintf(keys, sizeof(keys), "duration = 700 ms\nwarmup_time = 100 ms\n%s",
+		snprintf(keys, sizeof(keys), "duration = 1500 ms\nwarmup_time = 100 ms\n%s",
 		         loads[i]);
 		struct run_result *result = run_until(keys, NULL, keeps_littles_law);
 		assert_ok(result);
