@@ -249,7 +249,7 @@ def test_storm(server):
 def test_values_do_not_count_as_length(server):
     """Long messages are put off once they have had their share; those that are long by their values are not."""
     with Push(server.tcp, "a") as client:
-        long = {"action": "BEAT", "session": client.session, "ref": "long", "x": "x" * 60000}
+        long = {"action": "BEAT", "session": client.session, "ref": "long", "x": [0] * 20000}  # slow to parse
 
         def say_between_long_ones():
             client.enter("m")
