@@ -1,6 +1,6 @@
 /* bounded_buffer.c: how a buffer is opened, looked at, and left. Putting and getting is in
  * put_get.c. */
-#include "handle.h"
+#include "queue.h"
 
 #include <errno.h>
 #include <pthread.h>
@@ -28,10 +28,19 @@ static const struct storage *find_storage(enum bounded_buffer_storage storage)
 
 size_t bounded_buffer_capacity_max(size_t item_max_bytes, enum bounded_buffer_storage storage)
 {
-	if (find_storage(storage) == NULL || item_max_bytes == 0 ||
-	    item_max_bytes > BOUNDED_BUFFER_ITEM_BYTES_MAX)
+	if (item_max_bytes == 0 || item_max_bytes > BOUNDED_BUFFER_ITEM_BYTES_MAX)
 		return 0;
-	return find_storage(storage)->capacity_max(item_max_bytes);
+	if (storage == BOUNDED_BUFFER_SERVER)
+		return BOUNDED_BUFFER_CAPACITY_MAX;
+	return find_storage(storage) == NULL ? 0
+	                                     : find_storage(storage)->capacity_max(item_max_bytes);
+}
+
+int handle_exists_elsewhere(const struct storage_place *place, const char *storage)
+{
+	return dmonitor_explain(place->session, EEXIST,
+	                        "buffer %s already exists with a different storage type (%s)",
+	                        place->name, storage);
 }
 
 /* Of one name there is one buffer, wherever its items lie, as those who wait share the conditions.
@@ -42,14 +51,15 @@ static int check_elsewhere(const struct storage *storage, const struct storage_p
 		const int error = storages[i] == storage ? ENOENT : storages[i]->find(place);
 
 		if (error == 0)
-			return dmonitor_explain(
-			    place->session, EEXIST,
-			    "buffer %s already exists with a different storage type (%s)",
-			    place->name,
-			    i == BOUNDED_BUFFER_VARIABLES ? "variables" : "shared memory");
+			return handle_exists_elsewhere(
+			    place, i == BOUNDED_BUFFER_VARIABLES ? "variables" : "shared memory");
 		if (error != ENOENT)
 			return explain_open(storages[i], place, error);
 	}
+	/* If this buffer exists too, the queue is the one whose open fails. */
+	if (dmonitor_has_namesake != NULL && dmonitor_has_namesake(place->monitor) &&
+	    storage->find(place) == ENOENT)
+		return handle_exists_elsewhere(place, "server");
 	return 0;
 }
 
@@ -132,6 +142,9 @@ int bounded_buffer_open(dmonitor_session *session, const char *name, size_t capa
 		                        "to %d items of 1 to %d bytes",
 		                        capacity, item_max_bytes, BOUNDED_BUFFER_CAPACITY_MAX,
 		                        BOUNDED_BUFFER_ITEM_BYTES_MAX);
+	if (storage == BOUNDED_BUFFER_SERVER)
+		return bounded_buffer_open_queue(session, name, capacity, item_max_bytes, 0,
+		                                 result);
 	if (find_storage(storage) == NULL)
 		return dmonitor_explain(session, ENOTSUP, "unknown buffer storage type %d",
 		                        (int)storage);
@@ -139,6 +152,18 @@ int bounded_buffer_open(dmonitor_session *session, const char *name, size_t capa
 	error = open_checked(&place, find_storage(storage), result);
 	pthread_setcancelstate(cancelling, NULL);
 	return error;
+}
+
+static int close_storage(struct bounded_buffer *buffer)
+{
+	if (is_queue(buffer))
+		return buffer->process == getpid() ? queue_close(buffer) : 0;
+	access_settle(&buffer->access);
+	if (buffer->process == getpid())
+		buffer->storage->close(buffer->state);
+	else
+		buffer->storage->abandon(buffer->state);
+	return dmonitor_close(&buffer->access.monitor);
 }
 
 int bounded_buffer_close(bounded_buffer **address)
@@ -153,12 +178,8 @@ int bounded_buffer_close(bounded_buffer **address)
 	if (buffer == NULL)
 		return 0;
 	pthread_setcancelstate(PTHREAD_CANCEL_DISABLE, &cancelling);
-	access_settle(&buffer->access);
-	if (buffer->process == getpid())
-		buffer->storage->close(buffer->state);
-	else
-		buffer->storage->abandon(buffer->state);
-	error = dmonitor_close(&buffer->access.monitor);
+	error = close_storage(buffer);
+	free(buffer->batch);
 	free(buffer);
 	pthread_setcancelstate(cancelling, NULL);
 	return error;
@@ -177,6 +198,8 @@ int bounded_buffer_length(bounded_buffer *buffer, size_t *length)
 
 	if (buffer == NULL || length == NULL)
 		return handle_incomplete(buffer);
+	if (is_queue(buffer))
+		return queue_ask(buffer, DMONITOR_ACTION_LENGTH, length);
 	if ((error = access_enter(&buffer->access, -1, INT64_MAX)) != 0)
 		return error;
 	/* To enter a lent monitor confirms nothing. */
@@ -196,6 +219,8 @@ int bounded_buffer_discard(bounded_buffer *buffer)
 
 	if (buffer == NULL)
 		return handle_incomplete(buffer);
+	if (is_queue(buffer))
+		return queue_ask(buffer, DMONITOR_ACTION_DISCARD, NULL);
 	if ((error = access_enter(&buffer->access, -1, INT64_MAX)) != 0)
 		return error;
 	/* Nobody who waits would be signalled by those who come. It goes with the first message, by

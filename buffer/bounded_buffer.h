@@ -26,6 +26,13 @@
  * although the previous call returned 0.
  *
  * With DMONITOR_INTERRUPTIBLE, put and get may return EINTR; no item was transferred in that case.
+ *
+ * A buffer in the server storage is called a queue. Its puts and gets run in the server and use no
+ * monitor. They are always confirmed, so DMONITOR_ASYNC_EXIT and DMONITOR_LEND do not affect them.
+ * They return ETIMEDOUT and EINTR only if the item certainly did not move. They return ECONNABORTED
+ * if the session is lost during the call, or if the server has not replied one second after the
+ * timeout or the signal. A get then leaves its outputs unchanged, and the library puts an item that
+ * arrives later back into the queue.
  */
 #ifndef BOUNDED_BUFFER_H
 #define BOUNDED_BUFFER_H
@@ -42,8 +49,9 @@ extern "C" {
 typedef struct bounded_buffer bounded_buffer; /* a handle to a buffer in a session */
 
 enum {
-	BOUNDED_BUFFER_CAPACITY_MAX = 1 << 20,  /* the maximum capacity */
-	BOUNDED_BUFFER_ITEM_BYTES_MAX = 1 << 20 /* the maximum item size */
+	BOUNDED_BUFFER_CAPACITY_MAX = 1 << 20,   /* the maximum capacity */
+	BOUNDED_BUFFER_ITEM_BYTES_MAX = 1 << 20, /* the maximum item size */
+	BOUNDED_BUFFER_BATCH_MAX = 1000          /* the maximum number of items in one message */
 };
 
 /* Where the items are stored. */
@@ -56,7 +64,11 @@ enum bounded_buffer_storage {
 	 * close the buffer or crash, until a get removes them, the buffer is discarded, or a server
 	 * without a journal stops. The items must fit into the variable limits of one monitor: at
 	 * most 16,383 items and 1 MiB minus 30 bytes, with an overhead of 20 bytes per item */
-	BOUNDED_BUFFER_VARIABLES
+	BOUNDED_BUFFER_VARIABLES,
+	/* in a queue of the server, for processes on any machine. A put or get is one round trip,
+	 * and the calls of different clients overlap. Items remain as with variables. A consumer
+	 * can reserve items, which the server delivers again if the consumer crashes */
+	BOUNDED_BUFFER_SERVER
 };
 
 /* Return the maximum capacity for items of this size in this storage, or 0 if no such buffer can be
@@ -67,10 +79,10 @@ DMONITOR_API size_t bounded_buffer_capacity_max(size_t item_max_bytes,
 /**
  * bounded_buffer_open(session, name, capacity, item_max_bytes, storage, buffer):
  * Open the buffer ${name} on the server of ${session}, and create the buffer if it does not exist.
- * The buffer uses the monitor of the same name, opened with the session's flags. With shared
- * memory, the call also removes segments that killed servers and clients left on this machine, if
- * it is certain that no process can need them; while the server has 16 or more buffers here, only
- * some calls do so. With variables, the call completes an interrupted discard.
+ * Unless it is a queue, the buffer uses the monitor of the same name, opened with the session's
+ * flags. With shared memory, the call also removes segments that killed servers and clients left on
+ * this machine, if it is certain that no process can need them; while the server has 16 or more
+ * buffers here, only some calls do so. With variables, the call completes an interrupted discard.
  *
  * A name identifies one buffer, in one storage. Shared memory is visible only to one user on one
  * machine: a process on another machine cannot detect such a buffer and must not wait for its
@@ -81,12 +93,13 @@ DMONITOR_API size_t bounded_buffer_capacity_max(size_t item_max_bytes,
  * Blocks   until the call has entered the monitor once; like bounded_buffer_discard() if it
  *          completes a discard.
  * Errors   EEXIST   the buffer exists with a different capacity or item size, or this machine can
- *                   see it in the other storage; or, with a probability of 1 in 2^64, the name of
+ *                   see it in another storage; or, with a probability of 1 in 2^64, the name of
  *                   its shared memory segment collides with that of another buffer
  *          EINVAL   ${capacity} or ${item_max_bytes} is 0 or above the maximum
- *          ENOTSUP  ${storage} is not a known storage type
+ *          ENOTSUP  ${storage} is not a known storage type; (server) the session polls, or the
+ *                   server is older than 0.3.0
  *          ENOSPC   (variables) the buffer would exceed the variable limits of one monitor; (shared
- *                   memory) /dev/shm is full
+ *                   memory) /dev/shm is full; (server) there are too many queues or handles
  *          others   the errors of dmonitor_open(), dmonitor_enter(), shm_open(3) and mmap(2)
  */
 DMONITOR_API int bounded_buffer_open(dmonitor_session *session, const char *name, size_t capacity,
@@ -98,7 +111,8 @@ DMONITOR_API int bounded_buffer_open(dmonitor_session *session, const char *name
  * Free the handle and set *${buffer} to NULL. *${buffer} may already be NULL. With shared memory,
  * the last live process to close the buffer removes the items. If all processes that had the buffer
  * open were killed, the items remain until later users have all closed it, or until any buffer is
- * opened by a process that can tell that the server has exited.
+ * opened by a process that can tell that the server has exited. Closing a queue releases the
+ * reserved items of the handle, and takes one round trip.
  *
  * Blocks   like dmonitor_close(), so rarely. If the handle still has to pass on a wakeup (see
  *          ENOSPC under bounded_buffer_put()), the call blocks until it has entered the monitor.
@@ -109,10 +123,10 @@ DMONITOR_API int bounded_buffer_close(bounded_buffer **buffer);
 /**
  * bounded_buffer_discard(buffer):
  * Remove the buffer and all its items for every client. The caller must still close ${buffer}. With
- * variables, all later calls on existing handles, and calls that are waiting, return ENOENT. With
- * shared memory, existing handles keep working but are not connected to a buffer that is opened
- * later under the same name. The call returns ENOENT if another client has already discarded the
- * buffer.
+ * variables or a queue, all later calls on existing handles, and calls that are waiting, return
+ * ENOENT. With shared memory, existing handles keep working but are not connected to a buffer that
+ * is opened later under the same name. The call returns ENOENT if another client has already
+ * discarded the buffer.
  *
  * With variables, the first message makes the discard effective. For a large buffer, further
  * messages delete the remaining items. If a signal or a crash interrupts this cleanup, the next
@@ -136,8 +150,9 @@ DMONITOR_API int bounded_buffer_discard(bounded_buffer *buffer);
  */
 DMONITOR_API int bounded_buffer_remove(const char *server_id, const char *name);
 
-/* Store the current number of items in *${length}. The call enters the monitor, and its errors are
- * those of bounded_buffer_put(). */
+/* Store the current number of items in *${length}. A queue counts only its ready items. The
+ * call takes a round trip or enters the monitor, and its errors are those of bounded_buffer_put().
+ */
 DMONITOR_API int bounded_buffer_length(bounded_buffer *buffer, size_t *length);
 
 /* Return the maximum number of items that the buffer can hold. */
@@ -145,7 +160,8 @@ DMONITOR_API size_t bounded_buffer_capacity(const bounded_buffer *buffer);
 
 /* Return the fencing token (see dmonitor_token()) of the critical section in which this handle
  * performed its last put or get, or 0 before the first one. A call that returned ECONNABORTED
- * counts if it reached the transfer of the item. */
+ * counts if it reached the transfer of the item. For a queue, return the token of the last item
+ * that the handle is known to have transferred. */
 DMONITOR_API uint64_t bounded_buffer_token(const bounded_buffer *buffer);
 
 enum bounded_buffer_phase {
@@ -157,7 +173,8 @@ enum bounded_buffer_phase {
 
 /* The progress of this process's operations on a buffer. Each field is updated with a single store.
  * If the structure is in shared memory, other processes can therefore see how far a killed process
- * got. */
+ * got. With a queue, a transfer is one request, which may carry a batch. The phase is
+ * BOUNDED_BUFFER_WAITING until the reply arrives, and both tokens are set only then. */
 struct bounded_buffer_watch {
 	/* a value of enum bounded_buffer_phase */
 	uint64_t phase;
@@ -169,7 +186,7 @@ struct bounded_buffer_watch {
 	uint64_t begun;
 	/* the number of transfers completed; with variables, those whose exit returned 0 */
 	uint64_t moved;
-	/* (variables) the number of transfers whose exit returned ECONNABORTED. While moved +
+	/* (variables, server) the number of transfers that ended with ECONNABORTED. While moved +
 	 * unknown is one less than begun, a transfer is in progress */
 	uint64_t unknown;
 	/* the number of wakeups from a condition, caused by a signal or by a failed owner */
@@ -194,7 +211,7 @@ DMONITOR_API void bounded_buffer_watch(bounded_buffer *buffer, struct bounded_bu
  *          EBUSY         ${timeout_ms} was 0 and the monitor stayed busy for 100 ms; the item was
  *                        not added
  *          ENOENT        the buffer was discarded
- *          ENOSPC        (variables) the item would exceed a server limit and was not added. If the
+ *          ENOSPC        the item would exceed a server limit and was not added. If the
  *                        call had consumed a wakeup, it passes the wakeup on to other waiters. If
  *                        it cannot enter the monitor in time to do so, the next call on ${buffer}
  *                        does
@@ -223,6 +240,143 @@ DMONITOR_API int bounded_buffer_get(bounded_buffer *buffer, void *item, size_t r
                                     size_t *size_bytes);
 DMONITOR_API int bounded_buffer_get_for(bounded_buffer *buffer, void *item, size_t room_bytes,
                                         size_t *size_bytes, int64_t timeout_ms);
+
+/* An item in a batch. */
+struct bounded_buffer_item {
+	/* the contents, which need not be aligned */
+	const void *bytes;
+	/* the size of the contents */
+	size_t size_bytes;
+	/* the id in a queue, which is the same in every delivery; 0 after a get or in other
+	 * storages */
+	uint64_t id;
+	/* the fencing token of this transfer; the items of one put message share a token */
+	uint64_t token;
+	/* the number of times that a reserved item was delivered, including this time; otherwise 0
+	 */
+	uint64_t deliveries;
+};
+
+/**
+ * bounded_buffer_put_many(buffer, items, count, timeout_ms, added):
+ * Append copies of ${count} items in order, waiting while the buffer is full. The caller sets bytes
+ * and size_bytes, and the call sets the other fields of each item that it adds. ${timeout_ms}
+ * limits the whole call. A batch is not atomic: even on failure, the call stores the number of
+ * items that were certainly added in *${added}, unless ${added} is NULL.
+ *
+ * A queue needs one round trip for up to 1,000 items and 1 MiB. The other storages enter the
+ * monitor once for each item.
+ *
+ * Errors   EMSGSIZE  an item exceeds item_max_bytes
+ *          others    the errors of bounded_buffer_put_for()
+ */
+DMONITOR_API int bounded_buffer_put_many(bounded_buffer *buffer, struct bounded_buffer_item *items,
+                                         size_t count, int64_t timeout_ms, size_t *added);
+
+/**
+ * bounded_buffer_get_many(buffer, items, max_count, timeout_ms, count):
+ * Wait up to ${timeout_ms} for one item, and then remove as many as are available, up to
+ * ${max_count}, 1,000 items and 1 MiB. The call stores their number in *${count} even on failure,
+ * because a buffer that is not a queue can fail after the first item.
+ *
+ * Owns     the bytes of the items belong to the handle. They are valid until the next
+ *          bounded_buffer_get_many(), bounded_buffer_reserve() or bounded_buffer_close() on it.
+ * Errors   EINVAL  ${max_count} is 0
+ *          others  the errors of bounded_buffer_get_for()
+ */
+DMONITOR_API int bounded_buffer_get_many(bounded_buffer *buffer, struct bounded_buffer_item *items,
+                                         size_t max_count, int64_t timeout_ms, size_t *count);
+
+/**
+ * bounded_buffer_open_queue(session, name, capacity, item_max_bytes, max_deliveries, buffer):
+ * Open a queue like bounded_buffer_open() with BOUNDED_BUFFER_SERVER, but with optional settings.
+ * An item fails when it comes back after ${max_deliveries} deliveries. Pass 0 for a setting to
+ * accept the queue's value. The first client that specifies a setting fixes it, so clients can
+ * start in any order. Until then the capacity is 2^31 - 1, items may have 1 MiB, and the delivery
+ * limit is
+ * 5. The server forgets a queue and its settings when it has neither items nor handles.
+ *
+ * The functions that follow return ENOTSUP for a buffer that is not a queue.
+ *
+ * Errors   EINVAL  ${capacity} or ${max_deliveries} exceeds 2^31 - 1, or ${item_max_bytes} 1 MiB
+ *          others  the errors of bounded_buffer_open()
+ */
+DMONITOR_API int bounded_buffer_open_queue(dmonitor_session *session, const char *name,
+                                           size_t capacity, size_t item_max_bytes,
+                                           size_t max_deliveries, bounded_buffer **buffer);
+
+/* The flags of bounded_buffer_reserve(). */
+enum bounded_buffer_reserve_flag {
+	/* first acknowledge the items of the handle's previous successful reserve, as far as they
+	 * are still reserved. This saves a round trip. The acknowledgement is certain if the call
+	 * returns 0, ETIMEDOUT or EINTR */
+	BOUNDED_BUFFER_ACK_PREVIOUS = 1 << 0,
+	/* reserve failed items instead of ready ones, without waiting. Acknowledging such an item
+	 * deletes it, and releasing it leaves it failed */
+	BOUNDED_BUFFER_FAILED = 1 << 1
+};
+
+/**
+ * bounded_buffer_reserve(buffer, items, max_count, flags, timeout_ms, count):
+ * Receive items like bounded_buffer_get_many(), but leave them reserved in the queue until the
+ * caller acknowledges or releases them. A reservation has no time limit. If the handle is closed or
+ * the session ends, the server releases the items. Delivery is therefore at least once: use the id
+ * to detect a repeated item, and the token to fence off an earlier consumer.
+ *
+ * Errors   EINVAL  ${flags} has an unknown flag
+ *          ENOSPC  the handle has 10,000 reserved items
+ *          ESTALE  the session was lost, and the call acknowledged nothing
+ *          others  the errors of bounded_buffer_get_many()
+ */
+DMONITOR_API int bounded_buffer_reserve(bounded_buffer *buffer, struct bounded_buffer_item *items,
+                                        size_t max_count, unsigned flags, int64_t timeout_ms,
+                                        size_t *count);
+
+/**
+ * bounded_buffer_ack(buffer, items, count), bounded_buffer_release(buffer, items, count):
+ * End the reservation of ${count} items, of which the calls read only the tokens. An acknowledged
+ * item is removed. A released item returns to the front of the queue, or fails if it has reached
+ * the delivery limit. Both calls also work after a discard.
+ *
+ * Blocks   for one round trip per sequence of consecutive tokens, such as a whole batch.
+ * Errors   EPERM         an item is not reserved by this handle; the other items were processed
+ *          ESTALE        the session was lost before the call, so the server releases the items
+ *          ECONNABORTED  the session was lost during the call; the items may be delivered again
+ */
+DMONITOR_API int bounded_buffer_ack(bounded_buffer *buffer, const struct bounded_buffer_item *items,
+                                    size_t count);
+DMONITOR_API int bounded_buffer_release(bounded_buffer *buffer,
+                                        const struct bounded_buffer_item *items, size_t count);
+
+/**
+ * bounded_buffer_unget(buffer):
+ * Put back the items of the session's last get or reserve, as if they had not been delivered. A
+ * worker that shuts down can thus return a batch without using up a delivery. The call skips items
+ * that were acknowledged or released, and does nothing if that get or reserve was on another
+ * handle.
+ *
+ * Errors   ESTALE, ECONNABORTED  the session was lost
+ */
+DMONITOR_API int bounded_buffer_unget(bounded_buffer *buffer);
+
+/**
+ * bounded_buffer_join(buffer, timeout_ms):
+ * Wait until the queue has no ready or reserved item. Failed items do not count.
+ *
+ * Errors   EDEADLK    the session has reserved items in this queue
+ *          ETIMEDOUT  the queue still had items after ${timeout_ms}
+ *          others     ENOENT, EINTR, ESTALE and ECONNABORTED, as for a reserve
+ */
+DMONITOR_API int bounded_buffer_join(bounded_buffer *buffer, int64_t timeout_ms);
+
+/**
+ * bounded_buffer_retry(buffer, id, count):
+ * Make the failed item ${id} ready again, or all failed items if ${id} is 0, and reset their
+ * delivery counts. The call stores the number of these items in *${count}, even on failure.
+ *
+ * Errors   ENOENT  the queue was discarded
+ */
+DMONITOR_API int bounded_buffer_retry(bounded_buffer *buffer, uint64_t id, size_t *count);
 
 #ifdef __cplusplus
 }

@@ -15,7 +15,7 @@
  * nobody. But the buffer is looked at once more: the time it took to come back inside may have
  * changed it, and who holds the monitor and can go on should.
  */
-#include "handle.h"
+#include "queue.h"
 
 #include <errno.h>
 
@@ -39,13 +39,6 @@ struct operation {
 	size_t length; /* of the buffer, before it moves, as far as that was looked for */
 	bool done;     /* the item has moved */
 };
-
-/* One store, and not before what the program did earlier: a process killed in between leaves what
- * is true. */
-static void tell(uint64_t *field, uint64_t value)
-{
-	__atomic_store_n(field, value, __ATOMIC_RELEASE);
-}
 
 /* Wait on ${condition}, until the deadline at most. */
 static int wait_until(dmonitor *monitor, const char *condition, int64_t deadline_ns)
@@ -244,11 +237,8 @@ static int perform(struct bounded_buffer *buffer, struct operation *operation, i
 	return error;
 }
 
-int bounded_buffer_put_for(bounded_buffer *buffer, const void *item, size_t size_bytes,
-                           int64_t timeout_ms)
+int handle_check_item(const struct bounded_buffer *buffer, const void *item, size_t size_bytes)
 {
-	struct operation operation = { .put = true, .given = item, .size_bytes = size_bytes };
-
 	if (buffer == NULL || (item == NULL && size_bytes > 0))
 		return handle_incomplete(buffer);
 	if (size_bytes > buffer->item_max_bytes)
@@ -256,7 +246,21 @@ int bounded_buffer_put_for(bounded_buffer *buffer, const void *item, size_t size
 		    buffer->session, EMSGSIZE,
 		    "an item of %zu bytes exceeds the maximum of %zu bytes for buffer %s",
 		    size_bytes, buffer->item_max_bytes, buffer->name);
-	return perform(buffer, &operation, timeout_ms);
+	return 0;
+}
+
+int bounded_buffer_put_for(bounded_buffer *buffer, const void *item, size_t size_bytes,
+                           int64_t timeout_ms)
+{
+	struct operation operation = { .put = true, .given = item, .size_bytes = size_bytes };
+	struct bounded_buffer_item single = { .bytes = item, .size_bytes = size_bytes };
+	const int error = handle_check_item(buffer, item, size_bytes);
+	size_t added = 0;
+
+	if (error != 0)
+		return error;
+	return is_queue(buffer) ? queue_put(buffer, &single, 1, timeout_ms, &added)
+	                        : perform(buffer, &operation, timeout_ms);
 }
 
 int bounded_buffer_put(bounded_buffer *buffer, const void *item, size_t size_bytes)
@@ -272,6 +276,8 @@ int bounded_buffer_get_for(bounded_buffer *buffer, void *item, size_t room_bytes
 
 	if (buffer == NULL || size_bytes == NULL || (item == NULL && room_bytes > 0))
 		return handle_incomplete(buffer);
+	if (is_queue(buffer))
+		return queue_get(buffer, item, room_bytes, size_bytes, timeout_ms);
 	error = perform(buffer, &operation, timeout_ms);
 	if (operation.done)
 		*size_bytes = operation.size_bytes;

@@ -14,6 +14,7 @@
 #include "client_schedule.h"
 #include "client_socket.h"
 #include "conversation.h"
+#include "queue_call.h"
 #include "../dmonitor.h"
 
 /* client_link.c: one connection to one server. */
@@ -74,7 +75,14 @@ struct dmonitor_discipline {
 	int (*check)(dmonitor *monitor);
 	bool (*lost)(dmonitor_session *session);
 	bool (*claims)(dmonitor_session *session); /* whether to believe in what it owns, now */
+	/* NULL: the discipline has no queues. */
+	int (*queue_call)(dmonitor_session *session, struct dmonitor_request *request,
+	                  struct dmonitor_queue_outcome *outcome);
 };
+
+/* queue_call.c */
+int dmonitor_push_queue_call(dmonitor_session *session, struct dmonitor_request *request,
+                             struct dmonitor_queue_outcome *outcome);
 
 extern const struct dmonitor_discipline dmonitor_push;    /* client_push.c */
 extern const struct dmonitor_discipline dmonitor_polling; /* client_polling.c */
@@ -168,6 +176,7 @@ struct dmonitor {
 	uint64_t token;
 	bool abandoned;
 	bool keeps_abandoned; /* see dmonitor_keep_abandoned() */
+	bool namesake;        /* see dmonitor_has_namesake() */
 	int last_result;
 	struct dmonitor_condition_name *condition_names;
 	struct dmonitor_held_names signals;
@@ -254,6 +263,8 @@ void dmonitor_signals_hold(dmonitor_session *session);
 int dmonitor_name_fault(dmonitor_session *session, const char *kind, const char *name);
 /* Why a call that needs ownership cannot be: ESTALE comes before EPERM. 0: it can. */
 int dmonitor_not_inside(dmonitor *monitor);
+/* Why a session is lost, as far as the library knows. */
+const char *dmonitor_loss_cause(const dmonitor_session *session);
 /* What a call on ${monitor} is to give back, with its sentence where that is the same for all. */
 int dmonitor_explained(dmonitor *monitor, int result);
 

@@ -97,8 +97,7 @@ int dmonitor_monitor_begin(dmonitor *monitor)
 	                       : dmonitor_session_begin(monitor->session);
 }
 
-/* Why a session is lost, as far as we know. */
-static const char *end_of(const dmonitor_session *session)
+const char *dmonitor_loss_cause(const dmonitor_session *session)
 {
 	if (dmonitor_address_refuses(session->where))
 		return "the server no longer authorises this client's key";
@@ -116,7 +115,7 @@ static void lose(dmonitor *monitor)
 	dmonitor_loan_end(monitor);
 	dmonitor_values_forget(&monitor->values);
 	dmonitor_fail(monitor->session, ESTALE, "session lost while using monitor %s: %s",
-	              monitor->name, end_of(monitor->session));
+	              monitor->name, dmonitor_loss_cause(monitor->session));
 }
 
 int dmonitor_explained(dmonitor *monitor, int result)

@@ -138,6 +138,7 @@ static int granted(dmonitor *monitor, const struct dmonitor_request *check,
 {
 	monitor->token = reply->token;
 	monitor->abandoned = reply->abandoned;
+	monitor->namesake = reply->namesake;
 	if (reply->carried != DMONITOR_CARRIED_NONE)
 		dmonitor_values_take(&monitor->values, reply);
 	else if (!check->wants_variables)

@@ -2,7 +2,7 @@
  * client_push.c: a session that is told of outcomes: one request, one answer when there is one, no
  * traffic in between but beats.
  */
-#include "client.h"
+#include "client_await.h"
 
 #include <errno.h>
 
@@ -21,101 +21,14 @@ static bool claims(dmonitor_session *session)
 	return dmonitor_conversation_claims(&session->conversation, dmonitor_lease_now_ns(session));
 }
 
-/* Hear on until ${due_ns}: 0; ETIMEDOUT then; EINTR: a signal handler ends the call. */
-static int hear_on(dmonitor_session *session, int64_t due_ns)
-{
-	const int result = dmonitor_hear_next(session, due_ns);
-
-	if (result != 0 && (result != EINTR || session->let_in != NULL))
-		return result;
-	return dmonitor_clock_now_ns() >= due_ns ? ETIMEDOUT : 0;
-}
-
-/* Await the answer. */
-static int await(dmonitor_session *session, int64_t due_ns)
-{
-	int result = 0;
-
-	while (result == 0 && !session->conversation.answered)
-		result = hear_on(session, due_ns);
-	return session->conversation.answered && result != ESTALE ? 0 : result;
-}
-
-/* The timeout of an ENTER or a WAIT. The server counts it from the arrival of the request, which a
- * reconnect delays. In that case the library cancels the request when the time is up. */
-struct limit {
-	int64_t end_ns; /* INT64_MAX: the library does not cancel */
-	int64_t links;  /* identifies the connection at the start of the call; 0: there was none */
-	bool cancelled;
-};
-
-static int64_t current_link(const dmonitor_session *session)
-{
-	return session->conversation.linked == DMONITOR_LINKED ? session->conversation.links : 0;
-}
-
-static struct limit limit_of(const dmonitor_session *session, int64_t timeout_ms)
-{
-	return (struct limit){ .end_ns = timeout_ms <= 0
-		                             ? INT64_MAX
-		                             : dmonitor_due_ns(dmonitor_clock_now_ns(), timeout_ms),
-		               .links = current_link(session) };
-}
-
-/* Await the answer to a request that a signal handler or ${limit} can cancel. After a handler, the
- * answer has ${grace_ms}. */
-static int await_or_cancel(dmonitor_session *session, struct limit *limit, int64_t due_ns,
-                           int64_t grace_ms)
-{
-	int result = await(session, limit->end_ns < due_ns ? limit->end_ns : due_ns);
-
-	if (result == ETIMEDOUT) {
-		limit->cancelled = limit->end_ns != INT64_MAX &&
-		                   (limit->links == 0 || limit->links != current_link(session));
-		if (limit->cancelled)
-			dmonitor_conversation_cancel(&session->conversation);
-		result = await(session, due_ns);
-	}
-	if (result != EINTR)
-		return result;
-	dmonitor_conversation_cancel(&session->conversation);
-	due_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), grace_ms);
-	do
-		result = await(session, due_ns);
-	while (result == EINTR);
-	return result == ETIMEDOUT ? EINTR : result;
-}
-
-/* Nothing that is answered in its turn can be said before what was given up is settled. */
-static int settle(dmonitor_session *session, int64_t due_ns)
-{
-	int result = lost(session) ? ESTALE : 0;
-
-	while (result == 0 && !dmonitor_conversation_settled(&session->conversation))
-		result = hear_on(session, due_ns);
-	return result;
-}
-
-static int say(dmonitor_session *session, struct dmonitor_request *request)
-{
-	const int result = lost(session)
-	                       ? ESTALE
-	                       : dmonitor_conversation_say(&session->conversation, request,
-	                                                   dmonitor_lease_now_ns(session));
-
-	if (result == 0)
-		dmonitor_attend(session);
-	return result;
-}
-
 /* Say ${request} and await its answer for as long as the session lives. */
 static int ask(dmonitor_session *session, struct dmonitor_request *request)
 {
-	int result = settle(session, INT64_MAX);
+	int result = dmonitor_settle(session, INT64_MAX);
 
 	if (result == 0)
-		result = say(session, request);
-	return result == 0 ? await(session, INT64_MAX) : result;
+		result = dmonitor_say(session, request);
+	return result == 0 ? dmonitor_await(session, INT64_MAX) : result;
 }
 
 static struct dmonitor_request request_for(const dmonitor *monitor, enum dmonitor_action action)
@@ -132,6 +45,7 @@ static void granted(dmonitor *monitor)
 
 	monitor->token = answer->token;
 	monitor->abandoned = answer->abandoned;
+	monitor->namesake = answer->namesake;
 	if (answer->carried != DMONITOR_CARRIED_NONE)
 		dmonitor_values_take(&monitor->values, answer);
 	dmonitor_loan_begin(monitor, answer);
@@ -168,8 +82,8 @@ static int confirm_exits(dmonitor_session *session, int64_t due_ns)
 		return 0;
 	request.monitor_name = session->monitors->name;
 	request.token = session->monitors->token;
-	result = say(session, &request);
-	return result == 0 ? await(session, due_ns) : result;
+	result = dmonitor_say(session, &request);
+	return result == 0 ? dmonitor_await(session, due_ns) : result;
 }
 
 /* The goodbye is answered after all that was sent before it. A server that is silent hears it when
@@ -180,17 +94,17 @@ static int disconnect(dmonitor_session *session, int64_t due_ns)
 		                        .abandoned = session->abandons,
 		                        .timeout_ms = -1 };
 	const bool is_kept = session->conversation.outage_ns > 0;
-	int result = settle(session, due_ns);
+	int result = dmonitor_settle(session, due_ns);
 
 	if (result == 0 || result == ETIMEDOUT)
 		result = dmonitor_loans_return(session, true);
 	if (result == 0 && is_kept)
 		result = confirm_exits(session, due_ns);
 	if (result == 0)
-		result = say(session, &bye);
+		result = dmonitor_say(session, &bye);
 	if (result != 0)
 		return result;
-	result = await(session, due_ns);
+	result = dmonitor_await(session, due_ns);
 	/* Whether it ended by this goodbye, or as one that had died, nobody can tell any more. It
 	 * is all one where nothing else was to be told, as before a server that may be killed and
 	 * go on. */
@@ -219,7 +133,7 @@ static int enter(dmonitor *monitor, int64_t timeout_ms)
 	const int64_t due_ns =
 	    timeout_ms < 0 ? INT64_MAX
 	                   : dmonitor_due_ns(dmonitor_clock_now_ns(), timeout_ms + GRACE_MS);
-	struct limit limit = limit_of(session, timeout_ms);
+	struct limit limit = dmonitor_limit_of(session, timeout_ms);
 	int result = dmonitor_tell_exit(monitor);
 
 	if (result != 0)
@@ -229,14 +143,14 @@ static int enter(dmonitor *monitor, int64_t timeout_ms)
 	request.timeout_ms = timeout_ms;
 	request.lend = dmonitor_loan_asks(monitor);
 	ask_values(monitor, &request);
-	result = settle(session, due_ns);
+	result = dmonitor_settle(session, due_ns);
 	if (result != 0)
 		return not_in_time(monitor, result);
 	result = dmonitor_loans_return(session, false);
 	if (result == 0)
-		result = say(session, &request);
+		result = dmonitor_say(session, &request);
 	if (result == 0)
-		result = await_or_cancel(session, &limit, due_ns, GRACE_MS);
+		result = dmonitor_await_or_cancel(session, &limit, due_ns, GRACE_MS);
 	if (result == ETIMEDOUT || result == EINTR) {
 		dmonitor_conversation_give_up(&session->conversation, monitor->name);
 		dmonitor_attend(session);
@@ -291,7 +205,7 @@ static int say_exit(dmonitor *monitor, bool confirmed)
 		monitor->unconfirmed_seq = request.seq;
 		return 0;
 	}
-	result = await(monitor->session, INT64_MAX);
+	result = dmonitor_await(monitor->session, INT64_MAX);
 	return result != 0 ? result : result_of(monitor, DMONITOR_STATUS_SUCCESS);
 }
 
@@ -337,7 +251,7 @@ static int wait_on(dmonitor *monitor, const char *condition, int64_t timeout_ms)
 {
 	dmonitor_session *session = monitor->session;
 	struct dmonitor_request request = request_for(monitor, DMONITOR_ACTION_WAIT);
-	struct limit limit = limit_of(session, timeout_ms);
+	struct limit limit = dmonitor_limit_of(session, timeout_ms);
 	int result;
 
 	ask_values(monitor, &request);
@@ -345,14 +259,14 @@ static int wait_on(dmonitor *monitor, const char *condition, int64_t timeout_ms)
 	request.timeout_ms = timeout_ms;
 	request.lend = dmonitor_loan_asks(monitor);
 	do
-		result = settle(session, INT64_MAX);
+		result = dmonitor_settle(session, INT64_MAX);
 	while (result == EINTR);
 	if (result == 0)
 		result = dmonitor_loans_return(session, false);
 	if (result == 0)
 		result = say_with_riders(monitor, &request);
 	if (result == 0)
-		result = await_or_cancel(session, &limit, INT64_MAX, -1);
+		result = dmonitor_await_or_cancel(session, &limit, INT64_MAX, -1);
 	if (result == 0)
 		result = result_of(monitor, DMONITOR_STATUS_GRANTED_AFTER_WAIT);
 	if (result != 0)
@@ -422,4 +336,5 @@ const struct dmonitor_discipline dmonitor_push = {
 	.check = check,
 	.lost = lost,
 	.claims = claims,
+	.queue_call = dmonitor_push_queue_call,
 };

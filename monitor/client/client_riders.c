@@ -26,9 +26,12 @@ int dmonitor_riders_say(dmonitor *monitor, struct dmonitor_request *request)
 	return result;
 }
 
-void dmonitor_keep_abandoned(dmonitor *monitor)
+bool dmonitor_keep_abandoned(dmonitor *monitor, bool keep)
 {
-	monitor->keeps_abandoned = true;
+	const bool kept = monitor->keeps_abandoned;
+
+	monitor->keeps_abandoned = keep;
+	return kept;
 }
 
 void dmonitor_riders_heard(dmonitor *monitor)

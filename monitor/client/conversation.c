@@ -172,8 +172,8 @@ static const char *make(struct dmonitor_conversation *conversation, enum dmonito
 	return conversation->made;
 }
 
-/* The EXIT of an ENTER that was granted when nobody waited for it any more. Without memory it is
- * tried again at the next look. */
+/* The EXIT of an ENTER that was granted when nobody waited for it any more, or the UNDO of such a
+ * TAKE. Without memory it is tried again at the next look. */
 static void exit_given_up(struct dmonitor_conversation *conversation, int64_t now_ns)
 {
 	struct dmonitor_request request = { .action = DMONITOR_ACTION_EXIT,
@@ -182,6 +182,11 @@ static void exit_given_up(struct dmonitor_conversation *conversation, int64_t no
 		                            .monitor_name = conversation->given_up_name,
 		                            .timeout_ms = -1 };
 
+	if (conversation->given_up_handle != 0) {
+		request.action = DMONITOR_ACTION_UNDO;
+		request.queue.name = conversation->given_up_name;
+		request.queue.handle = conversation->given_up_handle;
+	}
 	conversation->wants_exit = dmonitor_conversation_say(conversation, &request, now_ns) != 0;
 }
 
@@ -271,6 +276,7 @@ void dmonitor_conversation_use(struct dmonitor_conversation *conversation, const
 
 void dmonitor_conversation_give_up(struct dmonitor_conversation *conversation, const char *name)
 {
+	conversation->given_up_handle = 0;
 	dmonitor_conversation_cancel(conversation);
 	conversation->given_up_seq = conversation->awaited_seq;
 	conversation->awaited_seq = 0;
@@ -279,6 +285,7 @@ void dmonitor_conversation_give_up(struct dmonitor_conversation *conversation, c
 
 void dmonitor_conversation_give_back(struct dmonitor_conversation *conversation, const char *name)
 {
+	conversation->given_up_handle = 0;
 	conversation->wants_exit = true;
 	conversation->was_abandoned = conversation->answer.abandoned;
 	strcpy(conversation->given_up_name, name);

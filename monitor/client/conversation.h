@@ -63,6 +63,7 @@ struct dmonitor_conversation {
 	/* In the order of their numbers; those without an answer to be awaited, and the one with.
 	 */
 	struct dmonitor_said *said;
+	uint64_t repeats; /* the number of retransmissions */
 
 	/* The request whose answer the caller awaits: by number, or by ref outside the sequence. */
 	int64_t awaited_seq;
@@ -75,8 +76,8 @@ struct dmonitor_conversation {
 	int64_t cancel_sent_ns;
 
 	/* An ENTER nobody waits for any more: cancelled, and if it was granted all the same,
-	 * exited.
-	 */
+	 * exited. The same for a request on a queue, whose delivery is undone. */
+	uint64_t given_up_handle; /* 0: the request is an ENTER */
 	int64_t given_up_seq;
 	char given_up_name[DMONITOR_NAME_BYTES + 1];
 	bool wants_exit;

@@ -13,6 +13,7 @@
 /* Have ${said} said again, and cancelled again if it was. */
 static void repeat(struct dmonitor_conversation *conversation, struct dmonitor_said *said)
 {
+	conversation->repeats++;
 	said->due = true;
 	if (said->seq != 0 && said->seq == conversation->cancel_seq)
 		conversation->cancel_due = true;
@@ -170,7 +171,8 @@ static enum dmonitor_heard hear_numbered(struct dmonitor_conversation *conversat
 	if (reply->seq == conversation->given_up_seq) {
 		done(conversation, reply->seq);
 		conversation->given_up_seq = 0;
-		conversation->wants_exit = reply->status == DMONITOR_STATUS_GRANTED;
+		conversation->wants_exit = reply->status == DMONITOR_STATUS_GRANTED ||
+		                           reply->status == DMONITOR_STATUS_DELIVERED;
 		conversation->was_abandoned = reply->abandoned;
 		return DMONITOR_HEARD_NOTHING;
 	}

@@ -18,8 +18,8 @@ int dmonitor_give_turns(dmonitor *monitor, const char *const *names, size_t coun
  * what they wrote. As dmonitor_check(), or 0. */
 int dmonitor_confirm(dmonitor *monitor);
 
-/* Make every exit of this handle pass `abandoned` on to the next owner, because the caller repairs
- * nothing. Call it before the first enter. It has no effect in a polling session. */
-void dmonitor_keep_abandoned(dmonitor *monitor);
+/* With ${keep}, every exit of this handle passes `abandoned` on to the next owner, because the
+ * caller repairs nothing. Return the previous setting. It has no effect in a polling session. */
+bool dmonitor_keep_abandoned(dmonitor *monitor, bool keep);
 
 #endif

@@ -15,6 +15,7 @@ const struct dmonitor_core_options dmonitor_core_defaults = {
 	            .conditions = 10000,
 	            .variables = DMONITOR_VARIABLES,
 	            .variable_bytes = DMONITOR_VARIABLE_BYTES,
+	            .queue_bytes = INT64_C(1) << 30,
 	            .all_variable_bytes = INT64_C(1) << 30,
 	            .places = 10000,
 	            .clients = 10000,
@@ -72,8 +73,10 @@ int64_t dmonitor_core_deadline_ns(const struct dmonitor_core *core)
 {
 	struct timers timers = core->timers;
 	const struct timer *first = RB_MIN(timers, &timers);
+	const int64_t sweep_ns =
+	    core->queues.garbage == NULL ? INT64_MAX : core_later(core->queues.swept_ns, 1);
 
-	return first == NULL ? INT64_MAX : first->due_ns;
+	return first == NULL || sweep_ns < first->due_ns ? sweep_ns : first->due_ns;
 }
 
 int64_t dmonitor_core_time_ns(const struct dmonitor_core *core)
@@ -109,7 +112,8 @@ int core_limit(struct dmonitor_core *core, const char *of, int64_t at)
 int core_reserve(struct dmonitor_core *core, size_t replies)
 {
 	struct dmonitor_outbox *outbox = core->outbox;
-	const size_t room = outbox->count + replies;
+	/* Any change may complete the pending requests on queues at the end of the step. */
+	const size_t room = outbox->count + replies + core->queues.waits;
 	struct dmonitor_delivery *grown;
 
 	if (room <= outbox->room)
@@ -124,12 +128,14 @@ int core_reserve(struct dmonitor_core *core, size_t replies)
 
 void core_emit(struct dmonitor_core *core, dmonitor_peer to, const struct dmonitor_reply *reply)
 {
-	struct dmonitor_outbox *outbox = core->outbox;
+	struct dmonitor_delivery *delivery = &core->outbox->deliveries[core->outbox->count++];
 
 	core->sent[reply->status]++;
 	core->errors[reply->code] += reply->code != DMONITOR_CODE_NONE;
-	outbox->deliveries[outbox->count++] =
-	    (struct dmonitor_delivery){ .to = to, .reply = *reply };
+	delivery->to = to;
+	delivery->reply = *reply;
+	if (reply->status == DMONITOR_STATUS_GRANTED)
+		delivery->reply.namesake = queue_exists(core, reply->monitor_name);
 }
 
 static void outbox_clear(struct dmonitor_outbox *outbox)
@@ -137,6 +143,7 @@ static void outbox_clear(struct dmonitor_outbox *outbox)
 	for (size_t i = 0; i < outbox->count; i++) {
 		free(outbox->deliveries[i].reply.report);
 		free(outbox->deliveries[i].reply.list);
+		free(outbox->deliveries[i].reply.queues);
 	}
 	outbox->count = outbox->end_count = 0;
 	outbox->served = 0;
@@ -174,6 +181,7 @@ void dmonitor_core_free(struct dmonitor_core **core)
 	if (*core == NULL)
 		return;
 	(*core)->outbox = &outbox;
+	queues_free(*core);
 	HASH_ITER (hh, (*core)->connections, connection, next_connection) {
 		if (connection->held != NULL)
 			held_free(*core, connection->held);
@@ -247,6 +255,11 @@ static int timer_due(struct dmonitor_core *core, struct timer *timer)
 		return deadline_due(core, timer->of);
 	case TIMER_LIFE:
 		return session_life_due(core, timer->of);
+	case TIMER_QUEUE:
+		if (core_reserve(core, 0) != 0)
+			return ENOMEM;
+		queue_wait_end(core, timer->of, DMONITOR_STATUS_TIMEOUT);
+		return 0;
 	default:
 		return held_due(core, timer->of);
 	}
@@ -273,6 +286,7 @@ static int tick(struct dmonitor_core *core, uint64_t limit)
 			return result;
 		core->outbox->served++;
 	}
+	queues_sweep(core, 0);
 	return 0;
 }
 
@@ -286,13 +300,10 @@ static int start(struct dmonitor_core *core, const struct dmonitor_event *event,
 	return 0;
 }
 
-int dmonitor_core_step(struct dmonitor_core *core, struct dmonitor_event *event,
-                       struct dmonitor_outbox *outbox)
+static int handle_event(struct dmonitor_core *core, struct dmonitor_event *event)
 {
 	const int64_t before_ns = core->now_ns;
 
-	outbox_clear(outbox);
-	core->outbox = outbox;
 	core->now_ns = event->now_ns;
 	switch (event->kind) {
 	case DMONITOR_EVENT_START:
@@ -311,4 +322,16 @@ int dmonitor_core_step(struct dmonitor_core *core, struct dmonitor_event *event,
 		break;
 	}
 	return tick(core, event->limit);
+}
+
+int dmonitor_core_step(struct dmonitor_core *core, struct dmonitor_event *event,
+                       struct dmonitor_outbox *outbox)
+{
+	int result;
+
+	outbox_clear(outbox);
+	core->outbox = outbox;
+	result = handle_event(core, event);
+	queues_serve(core);
+	return result;
 }

@@ -45,7 +45,7 @@ enum dmonitor_event_kind {
 	DMONITOR_EVENT_TICK,
 	DMONITOR_EVENT_STALLED, /* the server itself had stood still: lives are counted anew */
 	/* A client has lost its permission to use a monitor: it leaves the monitor's queues, or its
-	 * loan is recalled. */
+	 * loan is recalled. Its pending request on a queue of that name fails. */
 	DMONITOR_EVENT_REVOKE
 };
 
@@ -99,7 +99,7 @@ struct dmonitor_end {
 };
 
 /* What the caller must now send, in order. Owned by the caller, filled by each step anew. The
- * variables that a reply carries are lent by the core until the next step. */
+ * variables and items that a reply carries are lent by the core until the next step. */
 struct dmonitor_outbox {
 	struct dmonitor_delivery *deliveries;
 	size_t count;
@@ -156,6 +156,11 @@ struct dmonitor_row {
 /* Take ${row}, which is lent: 0, or an errno value, which ends it. */
 typedef int dmonitor_row_function(void *context, const struct dmonitor_row *row);
 
+/* The journal format that the rows need. It is 1 until the first queue, so that an older server can
+ * still read the journal. */
+enum { DMONITOR_JOURNAL_FORMAT = 2 };
+int dmonitor_core_format(const struct dmonitor_core *core);
+
 /* From now on, the beginning, note what changes. */
 void dmonitor_core_keep(struct dmonitor_core *core);
 /* Whether anything has, but time, since the last call of dmonitor_core_written(). */
@@ -183,8 +188,8 @@ struct dmonitor_core *dmonitor_core_copy(struct dmonitor_core *core,
 /* What the variables of all monitors take, as the limit on them counts. */
 int64_t dmonitor_core_variable_bytes(const struct dmonitor_core *core);
 
-/* The name of a monitor that the client ${process_id} holds or waits for, from ${number} 0 on;
- * NULL: there are no more. */
+/* The name of a monitor that the client ${process_id} holds or waits for, or of a queue that it has
+ * open, from ${number} 0 on; NULL: there are no more. */
 const char *dmonitor_core_held(const struct dmonitor_core *core, const char *process_id,
                                size_t number);
 

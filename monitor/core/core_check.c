@@ -6,12 +6,6 @@
 
 #include <string.h>
 
-#define MUST(holds, sentence)                                                                      \
-	do {                                                                                       \
-		if (!(holds))                                                                      \
-			return sentence;                                                           \
-	} while (0)
-
 static const char *check_line(struct monitor *monitor)
 {
 	struct place *place;
@@ -266,5 +260,7 @@ const char *dmonitor_core_check(const struct dmonitor_core *core)
 		fault = check_session(core, session);
 	if (fault == NULL)
 		fault = check_connections(core);
+	if (fault == NULL)
+		fault = queues_check(core);
 	return fault != NULL ? fault : check_deadline(core);
 }

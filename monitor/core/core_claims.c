@@ -15,7 +15,7 @@ static bool polls(const struct session *session)
 /* Whether a repetition of the session's latest request would be answered with a grant. */
 static bool repeats_grant(const struct session *session)
 {
-	return session->pending == NULL &&
+	return !session_is_pending(session) &&
 	       (session->reply.status == DMONITOR_STATUS_GRANTED ||
 	        session->reply.status == DMONITOR_STATUS_GRANTED_AFTER_WAIT);
 }
@@ -30,6 +30,19 @@ static void describe(const struct place *place, bool unheard, struct dmonitor_cl
 	                                            : DMONITOR_CLAIM_HELD;
 	claim->session_waits = (place->state != PLACE_INSIDE || unheard) &&
 	                       !polls(place->session) && place->condition_name[0] != '\0';
+}
+
+/* A pending request is the only claim on a queue, because reserved items stay with their holder. */
+static bool describe_queue(const struct session *session, struct dmonitor_claim *claim)
+{
+	const char *name = queue_awaited(session);
+
+	if (name == NULL)
+		return false;
+	*claim = (struct dmonitor_claim){ .state = DMONITOR_CLAIM_PENDING };
+	strcpy(claim->process_id, session->id);
+	strcpy(claim->monitor_name, name);
+	return true;
 }
 
 static const struct connection *connection_of(const struct dmonitor_core *core, dmonitor_peer peer)
@@ -50,13 +63,16 @@ void dmonitor_core_claims(const struct dmonitor_core *core, dmonitor_peer peer,
 
 	if (connection == NULL)
 		return;
-	DL_FOREACH (connection->sessions, session)
+	DL_FOREACH (connection->sessions, session) {
+		if (describe_queue(session, &claim))
+			visit(context, &claim);
 		for (const struct place *place = session->places; place != NULL;
 		     place = place->hh.next)
 			if (place->state != PLACE_OUT) {
 				describe(place, place->untold, &claim);
 				visit(context, &claim);
 			}
+	}
 }
 
 /* The client that ${request} names, on any connection; NULL if there is none. */
@@ -99,6 +115,9 @@ bool dmonitor_core_claim_of(const struct dmonitor_core *core, const struct dmoni
 		describe(session->pending, false, claim);
 		return true;
 	}
+	if (request->action == DMONITOR_ACTION_HELLO && session != NULL &&
+	    describe_queue(session, claim))
+		return true;
 	if (!is_sender(session, event))
 		return false;
 	/* A client repeats a request only if it has not received the reply. */
@@ -192,6 +211,9 @@ int claim_revoke(struct dmonitor_core *core, const struct dmonitor_event *event)
 		session_die(core, session, DMONITOR_END_EVICTED);
 		return 0;
 	}
+	if (queue_awaited(session) != NULL &&
+	    strcmp(queue_awaited(session), event->monitor_name) == 0)
+		queue_wait_fail(core, session, DMONITOR_CODE_FORBIDDEN);
 	place = place_find(session, event->monitor_name);
 	if (place == NULL || place->state == PLACE_OUT || loan_fail_try(core, place))
 		return 0;

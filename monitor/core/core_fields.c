@@ -19,6 +19,20 @@ static const char *code_word(int code)
 	return dmonitor_code_word((enum dmonitor_code)code);
 }
 
+static const char *wait_word(int kind)
+{
+	static const char *const words[WAIT_KINDS] = { "put", "take", "join" };
+
+	return words[kind];
+}
+
+static const char *item_word(int state)
+{
+	static const char *const words[] = { "blocked", "ready", "reserved", "failed", "removed" };
+
+	return words[state];
+}
+
 #define TEXT(type, member)                                                                         \
 	.kind = CORE_TEXT, .offset = offsetof(struct type, member),                                \
 	.room_bytes = sizeof(((struct type *)0)->member)
@@ -46,6 +60,18 @@ const struct core_field core_client_fields[] = {
 	{ "digest", NUMBER(session, digest) },
 	{ "failed_seq", NUMBER(session, failed_seq) },
 	{ "failed_code", WORD(session, failed_code, code_word, DMONITOR_CODE_COUNT) },
+	{ "wait", WORD(session, queues.wait.kind, wait_word, WAIT_KINDS) },
+	{ "wait_handle", NUMBER(session, queues.wait.handle_id) },
+	{ "wait_ticket", NUMBER(session, queues.wait.ticket) },
+	{ "wait_due_ns", NUMBER(session, queues.wait.deadline.due_ns) },
+	{ "wait_timer", NUMBER(session, queues.wait.deadline.serial) },
+	{ "wait_count", NUMBER(session, queues.wait.count) },
+	{ "wait_first_id", NUMBER(session, queues.wait.first_id) },
+	{ "wait_max_bytes", NUMBER(session, queues.wait.max_bytes) },
+	{ "wait_reserve", FLAG(session, queues.wait.reserve) },
+	{ "take_handle", NUMBER(session, queues.last.handle_id) },
+	{ "take_token", NUMBER(session, queues.last.token) },
+	{ "take_count", NUMBER(session, queues.last.count) },
 	{ .name = NULL },
 };
 
@@ -85,5 +111,29 @@ const struct core_field core_place_fields[] = {
 const struct core_field core_variable_fields[] = {
 	{ "version", NUMBER(variable, version) },
 	{ "order", NUMBER(variable, order) },
+	{ .name = NULL },
+};
+
+const struct core_field core_queue_fields[] = {
+	{ "name", TEXT(queue, name) },
+	{ "capacity", NUMBER(queue, specified.capacity) },
+	{ "item_max_bytes", NUMBER(queue, specified.item_max_bytes) },
+	{ "max_deliveries", NUMBER(queue, specified.max_deliveries) },
+	{ "shift_ns", NUMBER(queue, shift_ns) },
+	{ "discarded", FLAG(queue, discarded) },
+	{ .name = NULL },
+};
+
+const struct core_field core_item_fields[] = {
+	{ "put_ns", NUMBER(item, put_ns) },
+	{ .name = NULL },
+};
+
+const struct core_field core_delivery_fields[] = {
+	{ "state", WORD(delivery_row, state, item_word, ITEM_REMOVED + 1) },
+	{ "holder", NUMBER(delivery_row, holder) },
+	{ "token", NUMBER(delivery_row, token) },
+	{ "deliveries", NUMBER(delivery_row, deliveries) },
+	{ "was_failed", FLAG(delivery_row, was_failed) },
 	{ .name = NULL },
 };

@@ -4,7 +4,7 @@
 #define DMONITOR_CORE_FIELDS_H
 
 #include "../wire/wire_text.h"
-#include "core_internal.h"
+#include "core_queue_internal.h"
 
 enum core_field_kind { CORE_TEXT, CORE_NUMBER, CORE_FLAG, CORE_WORD };
 
@@ -19,6 +19,18 @@ struct core_field {
 
 /* The names and words are those of released journals: they stay. */
 extern const struct core_field core_core_fields[], core_client_fields[], core_monitor_fields[],
-    core_place_fields[], core_variable_fields[];
+    core_place_fields[], core_variable_fields[], core_queue_fields[], core_item_fields[],
+    core_delivery_fields[];
+
+/* The second row of an item that has been delivered. The first one, with its bytes, never changes.
+ */
+struct delivery_row {
+	int state;
+	uint64_t holder, token, deliveries;
+	bool was_failed;
+};
+
+/* Read the ${fields} in ${text} into ${object}: 0 or EINVAL. */
+int core_read_fields(char *text, const struct core_field *fields, void *object);
 
 #endif

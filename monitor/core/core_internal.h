@@ -8,28 +8,11 @@
 #include <utlist.h>
 
 #include "core.h"
+#include "core_queue.h"
 #include "core_rows.h"
 
 struct session;
 struct monitor;
-
-/* What becomes due by itself. */
-enum timer_kind {
-	TIMER_DEADLINE, /* of a place: its ENTER or WAIT runs out, or it has been inside too long */
-	TIMER_LIFE,     /* of a session: its lease or its probation ends */
-	TIMER_HELD      /* of a held request: its id must be free by now */
-};
-
-struct timer {
-	RB_ENTRY(timer) node;
-	enum timer_kind kind;
-	int64_t due_ns; /* 0: not set */
-	uint64_t serial;
-	void *of;
-};
-
-RB_HEAD(timers, timer);
-RB_PROTOTYPE(timers, timer, node, timer_order)
 
 enum place_state {
 	PLACE_OUT,     /* kept only to tell how a polling client's ENTER ended */
@@ -168,7 +151,13 @@ struct session {
 	struct dmonitor_reply reply; /* status NONE: not answered, or never to be */
 	int64_t failed_seq;          /* a refused `reply: false`, until a later answer tells it */
 	enum dmonitor_code failed_code;
+	struct queue_client queues;
 };
+
+static inline bool session_is_pending(const struct session *session)
+{
+	return session->pending != NULL || session->queues.wait.handle != NULL;
+}
 
 /* A request that meets a living owner of its id waits for that owner's end. */
 struct held {
@@ -211,6 +200,7 @@ struct dmonitor_core {
 	struct session *by_secret;
 	struct connection *connections;
 	struct monitor *monitors;
+	struct queue_table queues;
 	struct remnants remnants; /* oldest first */
 	int64_t remnant_count;
 	struct dmonitor_outbox *outbox; /* during a step */
@@ -230,6 +220,13 @@ struct dmonitor_core {
 	const char *limit_of; /* the limit that stood against it last: of what, and how much */
 	int64_t limit_at;
 };
+
+/* For the checks of invariants. */
+#define MUST(holds, sentence)                                                                      \
+	do {                                                                                       \
+		if (!(holds))                                                                      \
+			return sentence;                                                           \
+	} while (0)
 
 /* core.c: time and the outbox. Whoever emits has reserved before anything changed. */
 int core_reserve(struct dmonitor_core *core, size_t replies);

@@ -85,6 +85,8 @@ static int sequence_next(struct dmonitor_core *core, struct session *session,
 
 	if (request->error != DMONITOR_CODE_NONE)
 		reply_refuse(&reply, request, request->error);
+	else if (request->queue.name != NULL)
+		result = queue_action(core, session, request, &reply);
 	else if (action_functions[request->action] == NULL)
 		reply_refuse(&reply, request, DMONITOR_CODE_UNKNOWN_ACTION);
 	else
@@ -94,7 +96,8 @@ static int sequence_next(struct dmonitor_core *core, struct session *session,
 	row_changed(&session->row);
 	session->seq = request->seq;
 	session->digest = request->digest;
-	if (is_answered_later(core, session, &reply))
+	if (request->queue.name != NULL ? session_is_pending(session)
+	                                : is_answered_later(core, session, &reply))
 		return 0;
 	if (request->unanswered && reply.status == DMONITOR_STATUS_SUCCESS) {
 		session->reply.status = DMONITOR_STATUS_NONE;
@@ -132,11 +135,11 @@ static int sequence(struct dmonitor_core *core, struct session *session,
 	}
 	if (request->seq == session->seq && request->digest != session->digest)
 		reply = reply_error(request, DMONITOR_CODE_SEQ_REUSED);
-	else if (request->seq == session->seq && session->pending != NULL)
+	else if (request->seq == session->seq && session_is_pending(session))
 		return 0;
 	else if (request->seq == session->seq)
 		return repeat_answer(core, session, request);
-	else if (session->pending != NULL)
+	else if (session_is_pending(session))
 		reply = reply_error(request, DMONITOR_CODE_BUSY);
 	else if (request->seq > session->seq + 1)
 		reply = reply_error(request, DMONITOR_CODE_SEQ_GAP);
@@ -184,7 +187,7 @@ static int answer_beat(struct dmonitor_core *core, const struct dmonitor_event *
 	if (core_reserve(core, 1 + loan_recalls(session)) != 0)
 		return ENOMEM;
 	reply.last_seq = session->seq;
-	reply.pending = session->pending != NULL;
+	reply.pending = session_is_pending(session);
 	core_emit(core, event->peer, &reply);
 	loan_recall_again(core, session);
 	return 0;
@@ -200,7 +203,12 @@ static int check_of_session(struct dmonitor_core *core, const struct dmonitor_ev
 static int cancel_of_session(struct dmonitor_core *core, const struct dmonitor_event *event,
                              struct session *session)
 {
-	action_cancel_of_session(core, event, session);
+	if (queue_awaited(session) != NULL && event->request->cancel_seq == session->seq) {
+		answer_plainly(core, event, DMONITOR_STATUS_CANCELLED);
+		queue_wait_end(core, session, DMONITOR_STATUS_CANCELLED);
+	} else {
+		action_cancel_of_session(core, event, session);
+	}
 	return 0;
 }
 
@@ -286,7 +294,7 @@ static int obey_check(struct dmonitor_core *core, struct dmonitor_event *event)
 }
 
 /* The handlers of each action; a NULL handler refuses it. A session's sequenced requests go to
- * action_functions instead. */
+ * action_functions or queue_action() instead. */
 static const struct action_handler {
 	int (*without_session)(struct dmonitor_core *core, struct dmonitor_event *event);
 	int (*in_session)(struct dmonitor_core *core, const struct dmonitor_event *event,
@@ -310,6 +318,9 @@ static const struct action_handler {
 	[DMONITOR_ACTION_USING] = { NULL, note_using },
 	[DMONITOR_ACTION_LIST] = { obey_list, NULL },
 	[DMONITOR_ACTION_EVICT] = { obey_evict, NULL },
+	[DMONITOR_ACTION_ACK] = { NULL, queue_settle },
+	[DMONITOR_ACTION_RELEASE] = { NULL, queue_settle },
+	[DMONITOR_ACTION_QUEUES] = { queues_list, NULL },
 };
 
 /* A request that names a session. */

@@ -1,6 +1,6 @@
 /*
  * core_restore.c: rows to objects, and what a start does to those. Rows come in the order of their
- * keys: clients, core, monitors, places, variables; so each finds what it belongs to.
+ * keys: clients, core, monitors, places, queues, variables; so each finds what it belongs to.
  */
 #include "core_fields.h"
 
@@ -79,6 +79,11 @@ static int read_fields(struct dmonitor_core *core, char *text, const struct core
 			return result;
 	}
 	return 0;
+}
+
+int core_read_fields(char *text, const struct core_field *fields, void *object)
+{
+	return read_fields(NULL, text, fields, object, NULL);
 }
 
 /* ----- Rows ----- */
@@ -274,6 +279,8 @@ int dmonitor_core_read(struct dmonitor_core *core, const struct dmonitor_row *ro
 			result = read_monitor(core, of, text);
 		else if (strcmp(key, "place") == 0)
 			result = read_place(core, of, text);
+		else if (strcmp(key, "queue") == 0)
+			result = queue_read_row(core, of, text, row->value_bytes);
 		else if (strcmp(key, "variable") == 0)
 			result = read_variable(core, of, text, row->value_bytes);
 		else
@@ -348,13 +355,14 @@ static void end_all(struct dmonitor_core *core)
 
 void core_go_on(struct dmonitor_core *core, const struct dmonitor_event *start, int64_t shift_ns)
 {
-	if (core->sessions == NULL && core->monitors == NULL)
+	if (core->sessions == NULL && core->monitors == NULL && !core->queues.used)
 		return;
 	sort(core);
 	/* So far all are as they were written. */
 	dmonitor_core_written(core);
 	if (shift_ns != 0)
 		shift_time(core, shift_ns);
+	queues_restored(core, shift_ns);
 	core->stalled_ns = core->now_ns;
 	/* Who owns nothing ends first, so that no dead client is granted anything. */
 	for (int owning = 0; owning < 2; owning++)

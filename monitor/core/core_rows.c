@@ -102,7 +102,28 @@ static void write_variable(struct dmonitor_text *text, const struct variable *va
 	dmonitor_text_add(text, variable->bytes, variable->change.size_bytes);
 }
 
+static void write_item(struct dmonitor_text *text, const struct item *item)
+{
+	add_fields(text, core_item_fields, item);
+	dmonitor_text_add(text, "\n", 1);
+	dmonitor_text_add(text, item->bytes, item->size_bytes);
+}
+
+static void write_delivery(struct dmonitor_text *text, const struct item *item)
+{
+	const struct delivery_row row = { .state = item->state,
+		                          .holder = item->holder == NULL ? 0 : item->holder->id,
+		                          .token = item->token,
+		                          .deliveries = item->deliveries,
+		                          .was_failed = item->was_failed };
+
+	add_fields(text, core_delivery_fields, &row);
+}
+
 /* ----- Rows ----- */
+
+/* Ids have a fixed width, so that keys sort numerically. */
+#define ID "\t%020" PRIu64
 
 #define OBJECT(row, type) ((struct type *)(void *)((char *)(row)-offsetof(struct type, row)))
 
@@ -128,6 +149,17 @@ static void write_key(struct dmonitor_text *text, struct row *row)
 		dmonitor_text_print(text, "variable\t%s\t%s", variable->monitor->name,
 		                    variable->name);
 		break;
+	case ROW_QUEUE:
+		dmonitor_text_print(text, "queue" ID, OBJECT(row, queue)->id);
+		break;
+	case ROW_HANDLE:
+		dmonitor_text_print(text, "queue" ID "\thandle" ID, OBJECT(row, handle)->queue->id,
+		                    OBJECT(row, handle)->id);
+		break;
+	case ROW_ITEM:
+		dmonitor_text_print(text, "queue" ID "\titem" ID, OBJECT(row, item)->queue->id,
+		                    OBJECT(row, item)->id);
+		break;
 	}
 }
 
@@ -148,6 +180,15 @@ static void write_value(struct dmonitor_text *text, struct row *row)
 	case ROW_VARIABLE:
 		write_variable(text, OBJECT(row, variable));
 		break;
+	case ROW_QUEUE:
+		add_fields(text, core_queue_fields, OBJECT(row, queue));
+		break;
+	case ROW_HANDLE:
+		dmonitor_text_print(text, "%s", OBJECT(row, handle)->session->id);
+		break;
+	case ROW_ITEM:
+		write_item(text, OBJECT(row, item));
+		break;
 	}
 }
 
@@ -167,6 +208,20 @@ static int give(struct taker *taker, bool gone)
 	                                                : taker->take(taker->context, &row);
 }
 
+/* The key of ${item} is in ${taker}. */
+static int give_delivery(struct taker *taker, const struct item *item)
+{
+	const bool gone = item->row.gone;
+
+	if (gone ? !item->state_written : !item->delivered)
+		return 0;
+	dmonitor_text_print(&taker->key, "\tdelivery");
+	taker->value.length = 0;
+	if (!gone)
+		write_delivery(&taker->value, item);
+	return give(taker, gone);
+}
+
 /* Of those that have ${gone}, or of the others. */
 static int give_rows(const struct dmonitor_core *core, struct taker *taker, bool gone)
 {
@@ -176,9 +231,14 @@ static int give_rows(const struct dmonitor_core *core, struct taker *taker, bool
 		if (row->gone != gone || (gone && !row->written))
 			continue;
 		write_key(&taker->key, row);
-		if (!gone)
+		if (gone) {
+			result = give(taker, true);
+		} else if (row->kind != ROW_ITEM || !OBJECT(row, item)->bytes_written) {
 			write_value(&taker->value, row);
-		result = give(taker, gone);
+			result = give(taker, false);
+		}
+		if (result == 0 && row->kind == ROW_ITEM)
+			result = give_delivery(taker, OBJECT(row, item));
 	}
 	return result;
 }
@@ -189,6 +249,11 @@ static int give_core(const struct dmonitor_core *core, struct taker *taker)
 	dmonitor_text_add(&taker->key, "core", 4);
 	add_fields(&taker->value, core_core_fields, core);
 	return give(taker, false);
+}
+
+int dmonitor_core_format(const struct dmonitor_core *core)
+{
+	return core->queues.used ? DMONITOR_JOURNAL_FORMAT : 1;
 }
 
 void dmonitor_core_keep(struct dmonitor_core *core)
@@ -232,6 +297,15 @@ static void free_object(struct row *row)
 	case ROW_VARIABLE:
 		free(OBJECT(row, variable));
 		break;
+	case ROW_QUEUE:
+		free(OBJECT(row, queue));
+		break;
+	case ROW_HANDLE:
+		free(OBJECT(row, handle));
+		break;
+	case ROW_ITEM:
+		free(OBJECT(row, item));
+		break;
 	}
 }
 
@@ -245,17 +319,55 @@ void dmonitor_core_written(struct dmonitor_core *core)
 
 		row->changed = false;
 		row->written = true;
+		if (row->kind == ROW_ITEM) {
+			OBJECT(row, item)->bytes_written = true;
+			OBJECT(row, item)->state_written = OBJECT(row, item)->delivered;
+		}
 		if (row->gone)
 			free_object(row);
 		row = next;
 	}
 }
 
+static void change_item(struct item *item)
+{
+	item->bytes_written = false;
+	row_changed(&item->row);
+}
+
+static void change_queue(struct queue *queue)
+{
+	struct handle *handle;
+	struct item *item;
+
+	row_changed(&queue->row);
+	DL_FOREACH (queue->backlog, item)
+		change_item(item);
+	RB_FOREACH (item, item_tree, &queue->returned)
+		change_item(item);
+	RB_FOREACH (item, item_tree, &queue->failed)
+		change_item(item);
+	DL_FOREACH (queue->handles, handle) {
+		row_changed(&handle->row);
+		RB_FOREACH (item, item_tree, &handle->reserved)
+			change_item(item);
+	}
+}
+
 void dmonitor_core_change_all(struct dmonitor_core *core)
 {
+	struct queue *queue;
+	struct item *item;
+
+	RB_FOREACH (queue, queue_tree, &core->queues.by_id)
+		change_queue(queue);
 	for (struct session *session = core->sessions; session != NULL;
 	     session = session->hh.next) {
 		row_changed(&session->row);
+		DL_FOREACH (session->queues.wait.blocked, item)
+			change_item(item);
+		DL_FOREACH (session->queues.last.removed, item)
+			change_item(item);
 		for (struct place *place = session->places; place != NULL; place = place->hh.next)
 			row_changed(&place->row);
 	}

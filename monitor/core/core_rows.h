@@ -9,7 +9,7 @@
 #include <stdbool.h>
 #include <stdlib.h>
 
-enum row_kind { ROW_CLIENT, ROW_MONITOR, ROW_PLACE, ROW_VARIABLE };
+enum row_kind { ROW_CLIENT, ROW_MONITOR, ROW_PLACE, ROW_VARIABLE, ROW_QUEUE, ROW_HANDLE, ROW_ITEM };
 
 /* What is kept of an object, and part of it. */
 struct row {

@@ -115,6 +115,7 @@ void session_end(struct dmonitor_core *core, struct session *session, bool aband
 	session->pending = NULL;
 	HASH_ITER (hh, session->places, place, next)
 		place_end(core, place, abandon);
+	queues_session_ended(core, session);
 	core_timer_clear(core, &session->life);
 	session_detach(core, session);
 	if (session->secret[0] != '\0')
@@ -158,6 +159,8 @@ void session_emit_answer(struct dmonitor_core *core, const struct session *sessi
 {
 	struct dmonitor_reply reply = session->reply;
 
+	if (reply.status == DMONITOR_STATUS_DELIVERED && !queue_attach_items(session, &reply))
+		return;
 	if (reply.carried != DMONITOR_CARRIED_NONE) {
 		const struct place *place = place_find(session, reply.monitor_name);
 
@@ -283,6 +286,7 @@ static int go_on_here(struct dmonitor_core *core, struct dmonitor_event *event,
 		if (session->pending != NULL)
 			monitor_hand_over(core, session->pending->monitor);
 		session_attach(core, session, connection);
+		queues_session_resumed(core, session);
 	}
 	session->attempt = event->request->attempt;
 	session_renew(core, session);

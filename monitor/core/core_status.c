@@ -69,7 +69,7 @@ const char *dmonitor_core_held(const struct dmonitor_core *core, const char *pro
 	     place = place->hh.next)
 		if (place->state != PLACE_OUT && number-- == 0)
 			return place->name;
-	return NULL;
+	return session == NULL ? NULL : queue_opened(session, number);
 }
 
 int dmonitor_core_status(const struct dmonitor_core *core, const struct dmonitor_request *request,
@@ -100,6 +100,7 @@ int dmonitor_core_status(const struct dmonitor_core *core, const struct dmonitor
 	memcpy(made->received, core->received, sizeof(made->received));
 	memcpy(made->sent, core->sent, sizeof(made->sent));
 	memcpy(made->errors, core->errors, sizeof(made->errors));
+	queues_report(core, made);
 	made->has_monitor = monitor_name != NULL;
 	made->tells_variables = request->names;
 	if (monitor != NULL) {

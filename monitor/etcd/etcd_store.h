@@ -11,6 +11,7 @@ struct store {
 	struct etcd_leader leader;
 	char *place, *name;
 	char number[17]; /* random, of the server */
+	int format;
 	int64_t compacted_ns;
 	bool troubled, nearly_full;
 };

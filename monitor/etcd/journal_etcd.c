@@ -12,9 +12,6 @@
 #include "etcd_changes.h"
 #include "etcd_store.h"
 
-/* Of the keys: an older one is read, a newer one refused. */
-enum { FORMAT = 1 };
-
 /* Found by the server when it loads this. */
 extern const struct journal_way journal_etcd_way __attribute__((visibility("default")));
 
@@ -158,6 +155,22 @@ static int write_in_pieces(struct store *store, const struct dmonitor_kept_row *
 	return apply_pieces(store, count);
 }
 
+/* Returns 0 or ENOMEM. */
+static int write_format(struct store *store, int format)
+{
+	struct dmonitor_text put = { .length = 0 };
+	char server[32];
+
+	snprintf(server, sizeof(server), "%d %s", format, store->number);
+	etcd_add_put(&put, &store->leader, "server", "", server, strlen(server));
+	if (!put.failed) {
+		store_take_turn(store, "", &put);
+		store->format = format;
+	}
+	dmonitor_text_fini(&put);
+	return store->format == format ? 0 : ENOMEM;
+}
+
 static int try_to_write(struct store *store, const struct dmonitor_core *core)
 {
 	struct dmonitor_text piece = { .length = 0 };
@@ -165,6 +178,8 @@ static int try_to_write(struct store *store, const struct dmonitor_core *core)
 	const struct dmonitor_kept_row *rest;
 	int result = dmonitor_core_changes(core, dmonitor_kept_take, &changes);
 
+	if (result == 0 && dmonitor_core_format(core) > store->format)
+		result = write_format(store, dmonitor_core_format(core));
 	rest = changes;
 	if (result == 0)
 		etcd_changes_cut(&store->leader, &rest, &piece);
@@ -254,28 +269,21 @@ static int read_number(struct store *store, void *context, const char *key, cons
 /* See that its format is one that we know, or begin. */
 static int look_at_format(struct store *store, char *sentence)
 {
-	struct dmonitor_text put = { .length = 0 };
-	char server[32];
 	uint64_t random = 0;
 	int format = 0;
 	const int result = read_all(store, "server", read_number, &format);
 
-	if (result != 0 || format > FORMAT)
+	if (result != 0 || format > DMONITOR_JOURNAL_FORMAT)
 		return server_say(sentence, result == 0 ? EINVAL : result,
 		                  "journal %s has format version %d, but this monitor_server "
 		                  "supports only versions up to %d; use a newer release",
-		                  store->place, format, FORMAT);
+		                  store->place, format, DMONITOR_JOURNAL_FORMAT);
+	store->format = format;
 	if (format > 0)
 		return 0;
 	getrandom(&random, sizeof(random), 0);
 	snprintf(store->number, sizeof(store->number), "%016" PRIx64, random);
-	snprintf(server, sizeof(server), "%d %s", FORMAT, store->number);
-	etcd_add_put(&put, &store->leader, "server", "", server, strlen(server));
-	if (put.failed)
-		return server_say(sentence, ENOMEM, "out of memory");
-	store_take_turn(store, "", &put);
-	dmonitor_text_fini(&put);
-	return 0;
+	return write_format(store, 1) == 0 ? 0 : server_say(sentence, ENOMEM, "out of memory");
 }
 
 static void close_store(struct journal *journal)

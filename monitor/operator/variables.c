@@ -26,7 +26,7 @@ static int enter(const struct command_line *line, const struct time_limit *limit
 		return error;
 	if (time_limit_enter_ms(limit) < 0 && nesting_refuse(*session, line->words[0]))
 		return EDEADLK;
-	dmonitor_keep_abandoned(*monitor);
+	dmonitor_keep_abandoned(*monitor, true);
 	return dmonitor_enter_for(*monitor, time_limit_enter_ms(limit));
 }
 

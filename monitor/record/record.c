@@ -24,6 +24,7 @@ const struct dmonitor_record_option dmonitor_record_options[] = {
 	{ "tenure_us", AT(tenure_us), 3 },
 	{ "max_hold_ms", AT(max_hold_ms), 4 },
 	{ "outage_ms", AT(outage_ms), 5 },
+	{ "queue_bytes", AT(limits.queue_bytes), 7 },
 	{ NULL, 0, 0 },
 };
 

@@ -30,11 +30,16 @@ static bool ends_revoked_wait(const struct dmonitor_event *event, const struct d
 	       dmonitor_core_polls_outside(core, event);
 }
 
+static const char *name_of(const struct dmonitor_request *request)
+{
+	return request->queue.name != NULL ? request->queue.name : request->monitor_name;
+}
+
 static bool may(const struct key_client *client, const struct dmonitor_event *event,
                 const struct dmonitor_core *core)
 {
 	const struct dmonitor_request *request = event->request;
-	const char *monitor = request->monitor_name;
+	const char *monitor = name_of(request);
 
 	switch (dmonitor_action_rules[request->action].right) {
 	case RIGHT_LISTED:
@@ -54,7 +59,8 @@ static bool may(const struct key_client *client, const struct dmonitor_event *ev
 			return dmonitor_key_client_may(client, KEY_USE, request->values_of);
 		return monitor == NULL || dmonitor_key_client_may(client, KEY_SEE, monitor);
 	case RIGHT_SEE_ANY:
-		return client->patterns[KEY_SEE] != NULL;
+		return monitor == NULL ? client->patterns[KEY_SEE] != NULL
+		                       : dmonitor_key_client_may(client, KEY_SEE, monitor);
 	case RIGHT_EVICT:
 		return may_evict(client, request->process_id, core);
 	case RIGHT_STOP:
@@ -91,8 +97,8 @@ const char *access_fault(const struct keys *keys, const char *key,
 		return NULL;
 	snprintf(fault, ACCESS_FAULT_BYTES, "Client %s has no permission for %s%s%.64s",
 	         client->name, dmonitor_action_word(request->action),
-	         request->monitor_name == NULL ? "" : " on ",
-	         request->monitor_name == NULL ? "" : request->monitor_name);
+	         name_of(request) == NULL ? "" : " on ",
+	         name_of(request) == NULL ? "" : name_of(request));
 	return fault;
 }
 
@@ -106,17 +112,30 @@ bool access_may_use(const struct keys *keys, const char *key, const char *monito
 	return client != NULL && dmonitor_key_client_may(client, KEY_USE, monitor);
 }
 
-void access_trim(const struct keys *keys, const char *key, struct dmonitor_list *list)
+static bool may_see(const struct key_client *client, const char *name)
 {
+	return client != NULL && dmonitor_key_client_may(client, KEY_SEE, name);
+}
+
+void access_trim(const struct keys *keys, const char *key, const struct dmonitor_reply *reply)
+{
+	struct dmonitor_queue_list *queues = reply->queues;
+	struct dmonitor_list *list = reply->list;
 	const struct key_client *client;
 	size_t kept = 0;
 
-	if (!dmonitor_keys_concern(keys, key))
+	if ((list == NULL && queues == NULL) || !dmonitor_keys_concern(keys, key))
 		return;
 	client = dmonitor_keys_find(keys, key);
-	for (size_t i = 0; i < list->count; i++)
-		if (client != NULL &&
-		    dmonitor_key_client_may(client, KEY_SEE, list->monitors[i].name))
-			list->monitors[kept++] = list->monitors[i];
-	list->count = kept;
+	if (list != NULL) {
+		for (size_t i = 0; i < list->count; i++)
+			if (may_see(client, list->monitors[i].name))
+				list->monitors[kept++] = list->monitors[i];
+		list->count = kept;
+	} else {
+		for (size_t i = 0; i < queues->count; i++)
+			if (may_see(client, queues->queues[i].name))
+				queues->queues[kept++] = queues->queues[i];
+		queues->count = kept;
+	}
 }

@@ -16,7 +16,7 @@ const char *access_fault(const struct keys *keys, const char *key,
 /* Whether the client with ${key} may use ${monitor}. */
 bool access_may_use(const struct keys *keys, const char *key, const char *monitor);
 
-/* Leave in ${list} only what it may see. */
-void access_trim(const struct keys *keys, const char *key, struct dmonitor_list *list);
+/* Remove the monitors or queues that the client with ${key} may not see from a list in ${reply}. */
+void access_trim(const struct keys *keys, const char *key, const struct dmonitor_reply *reply);
 
 #endif

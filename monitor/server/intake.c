@@ -67,7 +67,8 @@ int intake_read(struct intake *intake, struct stream *stream, const struct budge
 	if (stream_is_routed(stream))
 		refuse_session_behind_others(request);
 	if (!tells_much(request) &&
-	    !(request->wants_variables && stream_owes(stream, UNREAD_BYTES)))
+	    !((request->wants_variables || request->action == DMONITOR_ACTION_TAKE) &&
+	      stream_owes(stream, UNREAD_BYTES)))
 		return 0;
 	if (tells_much(request)) {
 		if (!is_long)

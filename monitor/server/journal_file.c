@@ -18,9 +18,6 @@
 #include "../wire/wire_text.h"
 #include "server_identity.h"
 
-/* The file's format: an older one is brought up, a newer one refused. */
-enum { FORMAT = 1 };
-
 /* By this SQLite's header tells that the file is ours: "dmon". */
 enum { APPLICATION = 0x646d6f6e };
 
@@ -34,6 +31,7 @@ struct file {
 	sqlite3 *database;
 	sqlite3_stmt *begin, *put, *take_away, *commit;
 	char number[17]; /* random, of the server */
+	int format;
 	bool is_new, troubled;
 };
 
@@ -158,18 +156,19 @@ static int look_at_format(struct file *file, char *sentence)
 		return server_say(sentence, EINVAL,
 		                  "%s is another program's database; choose a different --journal",
 		                  file->path);
-	if (format > FORMAT)
+	if (format > DMONITOR_JOURNAL_FORMAT)
 		return server_say(sentence, EINVAL,
 		                  "journal %s has format version %" PRId64
 		                  ", but this monitor_server supports only versions up to %d; use "
 		                  "a newer release",
-		                  file->path, format, FORMAT);
+		                  file->path, format, DMONITOR_JOURNAL_FORMAT);
+	file->format = format < 1 ? 1 : (int)format;
 	snprintf(statement, sizeof(statement),
 	         "PRAGMA application_id = %d; PRAGMA user_version = %d;"
 	         "CREATE TABLE IF NOT EXISTS server (name TEXT PRIMARY KEY, value) WITHOUT ROWID;"
 	         "CREATE TABLE IF NOT EXISTS rows (key TEXT PRIMARY KEY, value BLOB, sum INTEGER)"
 	         " WITHOUT ROWID",
-	         APPLICATION, FORMAT);
+	         APPLICATION, file->format);
 	return run(file, "BEGIN") && run(file, statement) && run(file, "COMMIT")
 	           ? 0
 	           : explain(file, sentence);
@@ -372,7 +371,13 @@ static int try_to_write(struct file *file, const struct dmonitor_core *core, int
 	if (result == 0 && record_bytes != file->journal.record_bytes &&
 	    !note(file, "record", record))
 		result = EIO;
+	if (result == 0 && dmonitor_core_format(core) > file->format) {
+		char pragma[40];
 
+		snprintf(pragma, sizeof(pragma), "PRAGMA user_version = %d",
+		         dmonitor_core_format(core));
+		result = run(file, pragma) ? 0 : EIO;
+	}
 	if (result == 0)
 		result = dmonitor_core_changes(core, write_row, file);
 	return result == 0 ? carry_out(file->commit) : result;
@@ -413,6 +418,8 @@ static void write_changes(struct journal *journal, struct dmonitor_core *core, i
 		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + AGAIN_NS);
 	}
 	file->troubled = false;
+	if (dmonitor_core_format(core) > file->format)
+		file->format = dmonitor_core_format(core);
 	file->journal.record_bytes = record_bytes;
 	dmonitor_core_written(core);
 }

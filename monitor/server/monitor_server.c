@@ -102,9 +102,7 @@ static int step_with(struct server *server, struct dmonitor_event *event,
 	recorder_note(server->recorder, event, envelope, result, &server->outbox);
 	/* The record keeps the whole list, because a replay does not know the permissions. */
 	for (size_t i = 0; i < server->outbox.count && server->asker != NULL; i++)
-		if (server->outbox.deliveries[i].reply.list != NULL)
-			access_trim(&server->keys.list, server->asker,
-			            server->outbox.deliveries[i].reply.list);
+		access_trim(&server->keys.list, server->asker, &server->outbox.deliveries[i].reply);
 	send_outbox(server);
 	server_log_ends(&server->outbox);
 	return result;

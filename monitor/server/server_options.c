@@ -108,13 +108,14 @@ static const char help_text[] =
     "A request that would exceed one of these limits fails with the error 'limit':\n"
     "  --max-sessions N      maximum concurrent clients (default 10000; lowered,\n"
     "                        with a warning, if file descriptors are too few)\n"
-    "  --max-monitors N      maximum monitors in use (default 200000)\n"
+    "  --max-monitors N      maximum monitors in use, and maximum queues (default\n"
+    "                        200000)\n"
     "  --max-conditions N    maximum conditions with waiters per monitor (default\n"
     "                        10000)\n"
     "  --max-clients N       maximum clients per monitor, counting the owner, queued\n"
     "                        clients and waiters (default 10000)\n"
-    "  --max-places N        maximum monitors that one client holds or waits for\n"
-    "                        (default 10000)\n"
+    "  --max-places N        maximum monitors that one client holds or waits for,\n"
+    "                        and maximum queue handles per client (default 10000)\n"
     "  --max-ids N           maximum clients per connection (default 64)\n"
     "  --max-variables N     maximum variables per monitor (1 to 16384; default\n"
     "                        16384)\n"
@@ -125,6 +126,9 @@ static const char help_text[] =
     "                        maximum bytes of variables in all monitors, counting\n"
     "                        256 extra bytes per variable (default 1073741824, or\n"
     "                        67108864 with an etcd journal)\n"
+    "  --max-queue-bytes N   maximum bytes of items in all queues, counting 128\n"
+    "                        extra bytes per item (default 1073741824, or 67108864\n"
+    "                        with an etcd journal). Only puts are refused\n"
     "\n"
     "The server closes a connection that exceeds one of these limits:\n"
     "  --max-connections N   maximum concurrent connections (default 5/4 of\n"
@@ -183,6 +187,7 @@ static const struct number_option {
 	NUMBER("max-ids", core.limits.ids, 1, 1000000),
 	NUMBER("max-variables", core.limits.variables, 1, DMONITOR_VARIABLES),
 	NUMBER("max-variable-bytes", core.limits.variable_bytes, 1, DMONITOR_VARIABLE_BYTES),
+	NUMBER("max-queue-bytes", core.limits.queue_bytes, 1, INT64_C(1) << 50),
 	NUMBER("max-all-variable-bytes", core.limits.all_variable_bytes, 1, INT64_C(1) << 50),
 	NUMBER("max-connections", gate.connections, 1, 2000000),
 	NUMBER("silent-ms", gate.silent_ms, 100, 3600000),
@@ -321,14 +326,21 @@ static const struct server_options defaults = {
 	.grace_ms = 3000,
 };
 
-/* What a journal in etcd changes: it is to hold less, and a record would be of one machine. */
-static int share_journal(struct server_options *options)
+/* An etcd journal lowers the default size limits, and rules out a record, which covers one machine.
+ */
+static int fit_to_journal(struct server_options *options)
 {
-	int64_t *bytes = &options->core.limits.all_variable_bytes;
+	const bool shared =
+	    options->journal_path != NULL && journal_place_is_shared(options->journal_path);
+	const struct dmonitor_limits *usual = &dmonitor_core_defaults.limits;
+	struct dmonitor_limits *limits = &options->core.limits;
 
-	if (*bytes == dmonitor_core_defaults.limits.all_variable_bytes)
-		*bytes = SHARED_VARIABLE_BYTES;
-	if (options->record == NULL)
+	if (limits->all_variable_bytes == 0)
+		limits->all_variable_bytes =
+		    shared ? SHARED_VARIABLE_BYTES : usual->all_variable_bytes;
+	if (limits->queue_bytes == 0)
+		limits->queue_bytes = shared ? SHARED_VARIABLE_BYTES : usual->queue_bytes;
+	if (!shared || options->record == NULL)
 		return -1;
 	fprintf(stderr, "monitor_server: --record cannot be used with an etcd journal\n");
 	return usage();
@@ -375,6 +387,7 @@ int server_options_read(int argc, char **argv, struct server_options *options)
 	options->core = dmonitor_core_defaults;
 	options->core.outage_ms = 30000;
 	options->core.limits.sessions = 0;
+	options->core.limits.all_variable_bytes = options->core.limits.queue_bytes = 0;
 	options->endpoints = calloc((size_t)argc + 1, sizeof(*options->endpoints));
 	if (options->endpoints == NULL) {
 		fprintf(stderr, "monitor_server: out of memory\n");
@@ -393,9 +406,8 @@ int server_options_read(int argc, char **argv, struct server_options *options)
 		fprintf(stderr, "monitor_server: unexpected argument \"%s\"\n", argv[optind]);
 		status = usage();
 	}
-	if (status < 0 && options->journal_path != NULL &&
-	    journal_place_is_shared(options->journal_path))
-		status = share_journal(options);
+	if (status < 0)
+		status = fit_to_journal(options);
 	if (options->journal_path == NULL) /* nobody is to wait for what is gone */
 		options->core.outage_ms = 0;
 	if (options->endpoint_count == 0)

@@ -12,6 +12,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "wire_queue.h"
+
 enum {
 	DMONITOR_PROTOCOL = 2,
 	DMONITOR_MESSAGE_BYTES = 65536, /* the longest message that a client may send */
@@ -50,6 +52,18 @@ enum dmonitor_action {
 	DMONITOR_ACTION_USING,
 	DMONITOR_ACTION_LIST,
 	DMONITOR_ACTION_EVICT,
+	DMONITOR_ACTION_OPEN,
+	DMONITOR_ACTION_CLOSE,
+	DMONITOR_ACTION_DISCARD,
+	DMONITOR_ACTION_LENGTH,
+	DMONITOR_ACTION_PUT,
+	DMONITOR_ACTION_TAKE,
+	DMONITOR_ACTION_ACK,
+	DMONITOR_ACTION_RELEASE,
+	DMONITOR_ACTION_UNDO,
+	DMONITOR_ACTION_JOIN,
+	DMONITOR_ACTION_RETRY,
+	DMONITOR_ACTION_QUEUES,
 	DMONITOR_ACTION_COUNT
 };
 
@@ -72,7 +86,8 @@ enum dmonitor_action {
 	X(OK, "ok")                                                                                \
 	X(BYE, "bye")                                                                              \
 	X(STOPPING, "stopping")                                                                    \
-	X(RECALL, "recall")
+	X(RECALL, "recall")                                                                        \
+	X(DELIVERED, "delivered")
 
 enum dmonitor_status {
 	DMONITOR_STATUS_NONE,
@@ -103,10 +118,16 @@ enum dmonitor_status {
 	X(SESSION_LOST, "session_lost", "The session is unknown on this connection or has ended")  \
 	X(FORBIDDEN, "forbidden", "Remote clients cannot stop this server (see --allow-stop)")     \
 	X(LIMIT, "limit", "Server limit reached")                                                  \
-	X(UNKNOWN_CLIENT, "unknown_client", "No client has this process_id")
+	X(UNKNOWN_CLIENT, "unknown_client", "No client has this process_id")                       \
+	X(NOT_OPEN, "not_open", "The session has no such handle for this queue")                   \
+	X(DISCARDED, "discarded", "The queue was discarded")                                       \
+	X(MISMATCH, "mismatch", "The queue already has different settings")                        \
+	X(ITEM_TOO_LARGE, "item_too_large", "The next item is larger than max_bytes")              \
+	X(RESERVED, "reserved", "The session must first acknowledge or release reserved items")
 
 /* The message of a request that the server ends because its client has lost use=. */
-#define DMONITOR_REVOKED_SENTENCE "The client no longer has permission to use this monitor"
+#define DMONITOR_REVOKED_SENTENCE       "The client no longer has permission to use this monitor"
+#define DMONITOR_QUEUE_REVOKED_SENTENCE "The client no longer has permission to use this queue"
 
 enum dmonitor_code {
 	DMONITOR_CODE_NONE,
@@ -191,6 +212,7 @@ struct dmonitor_request {
 	bool in_turn;    /* EXIT, WAIT: those whom broadcast awakens come one after the other */
 	struct dmonitor_names signal;
 	struct dmonitor_names broadcast;
+	struct dmonitor_queue_request queue;
 	bool wants_variables; /* variables_since is there */
 	uint64_t variables_since;
 	struct dmonitor_variable
@@ -211,6 +233,7 @@ struct dmonitor_limits {
 	int64_t conditions;     /* of one monitor */
 	int64_t variables;      /* of one monitor, at most DMONITOR_VARIABLES */
 	int64_t variable_bytes; /* of one monitor, at most DMONITOR_VARIABLE_BYTES */
+	int64_t queue_bytes;    /* of all queues; 0: the server has no queues */
 	/* Not told: */
 	int64_t all_variable_bytes; /* of all monitors, and DMONITOR_VARIABLE_COST for each */
 	int64_t places;             /* monitors that one id may be in at a time */
@@ -266,11 +289,14 @@ struct dmonitor_reply {
 	int64_t
 	    retry_ms; /* ID_IN_USE: the ID's owner is disconnected, and expires after this time */
 	struct dmonitor_limits limits;
+	bool namesake; /* a monitor and a queue have this name */
+	struct dmonitor_queue_reply queue;
 	enum dmonitor_carried carried;
 	const struct dmonitor_variable *changes; /* with CARRIED_ALL those unset are not told */
 	void *memory;                            /* of a decoded reply: owns its changes */
 	struct dmonitor_status_report *report;   /* owned; of STATUS alone, and never decoded */
 	struct dmonitor_list *list;              /* the same of LIST */
+	struct dmonitor_queue_list *queues;      /* the same of QUEUES */
 };
 
 /* One client in a report: the owner, one in line, or a waiter. */
@@ -302,6 +328,8 @@ struct dmonitor_status_report {
 	uint64_t resumed;      /* sessions that came back on another connection */
 	uint64_t loans;        /* monitors that were lent, */
 	uint64_t recalls;      /* and times that one was asked for */
+	int64_t queues;
+	struct dmonitor_item_totals items; /* of all queues */
 	bool has_monitor;
 	bool abandoned; /* the flag is pending for the next owner */
 	bool has_owner;

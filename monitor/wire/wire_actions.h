@@ -8,11 +8,11 @@
 enum action_right {
 	RIGHT_REFUSED, /* the default: no client may send the action */
 	RIGHT_LISTED,  /* any client that is in the key file */
-	RIGHT_USE,     /* use= for the monitor */
+	RIGHT_USE,     /* use= for the monitor or queue */
 	RIGHT_LEAVE,   /* use= only if the request writes variables or signals */
 	RIGHT_INSPECT, /* use= or see= for the monitor */
 	RIGHT_SEE,     /* see= for the monitor, if the request names one */
-	RIGHT_SEE_ANY, /* any see= pattern; the server filters the reply */
+	RIGHT_SEE_ANY, /* see= for the named queue, or else any; the server filters the reply */
 	RIGHT_EVICT,   /* evict= for every monitor that the target holds or waits for */
 	RIGHT_STOP
 };
@@ -25,7 +25,11 @@ enum action_trait {
 	ACTION_TAKES_REF = 1 << 4,     /* its reply repeats ref */
 	ACTION_WRITES_VALUES = 1 << 5, /* may carry set and unset */
 	ACTION_READS_VALUES = 1 << 6,  /* may carry variables_since */
-	ACTION_COSTLY = 1 << 7         /* is rate-limited */
+	ACTION_COSTLY = 1 << 7,        /* is rate-limited */
+	ACTION_ON_MONITOR = 1 << 8,    /* is a sequenced request that must name a monitor */
+	ACTION_ON_HANDLE = 1 << 9,     /* must name a queue and a handle */
+	ACTION_WAITS = 1 << 10,        /* may carry timeout_ms */
+	ACTION_ASYNC = 1 << 11         /* may carry reply: false in a session */
 };
 
 struct action_rule {

@@ -51,6 +51,7 @@ bool dmonitor_json_token(const cJSON *item, uint64_t *token);
 void dmonitor_json_add_report(struct dmonitor_text *json,
                               const struct dmonitor_status_report *report);
 void dmonitor_json_add_list(struct dmonitor_text *json, const struct dmonitor_list *list);
+void dmonitor_json_add_queues(struct dmonitor_text *json, const struct dmonitor_queue_list *list);
 
 /* wire_variables.c: variables in messages. */
 /* `set` and `unset` as ${variables} have them, where there are any. */
@@ -64,5 +65,15 @@ void dmonitor_json_check_frames(const cJSON *root, size_t frames, struct dmonito
 /* Read those of a grant: 0, ENOMEM or EPROTO. */
 int dmonitor_json_read_carried(const cJSON *root, const struct dmonitor_frame *values, size_t count,
                                struct dmonitor_reply *reply);
+
+/* wire_queue.c: items in messages. */
+/* The number of items that the PUT ${root} announces. */
+size_t dmonitor_json_count_items(const cJSON *root);
+/* Make the ${values} the changes of a PUT: 0 or ENOMEM. */
+int dmonitor_json_read_put(const struct dmonitor_frame *values, struct dmonitor_request *request);
+void dmonitor_json_add_runs(struct dmonitor_text *json, const struct dmonitor_queue_reply *reply);
+/* Copy the items and runs of a delivery: 0, ENOMEM or EPROTO. A journal's copy has no items. */
+int dmonitor_json_read_delivery(const cJSON *root, const struct dmonitor_frame *values,
+                                size_t count, struct dmonitor_reply *reply);
 
 #endif

@@ -37,6 +37,13 @@ static const struct field {
 	{ "retry_ms", INTEGER, AT(retry_ms), 0 },
 	{ "session", TEXT, AT(session), DMONITOR_SECRET_BYTES + 1 },
 	{ "server", TEXT, AT(server), DMONITOR_ID_BYTES + 1 },
+	{ "namesake", FLAG, AT(namesake), 0 },
+	{ "count", INTEGER, AT(queue.count), 0 },
+	{ "id", TOKEN, AT(queue.id), 0 },
+	{ "handle", TOKEN, AT(queue.handle), 0 },
+	{ "capacity", INTEGER, AT(queue.settings.capacity), 0 },
+	{ "item_max_bytes", INTEGER, AT(queue.settings.item_max_bytes), 0 },
+	{ "max_deliveries", INTEGER, AT(queue.settings.max_deliveries), 0 },
 };
 
 enum { FIELD_COUNT = sizeof(fields) / sizeof(fields[0]) };
@@ -86,6 +93,8 @@ static void add_limits(struct dmonitor_text *json, const struct dmonitor_limits 
 	dmonitor_json_add_integer(json, "sessions", limits->sessions);
 	dmonitor_json_add_integer(json, "monitors", limits->monitors);
 	dmonitor_json_add_integer(json, "conditions", limits->conditions);
+	if (limits->queue_bytes != 0)
+		dmonitor_json_add_integer(json, "queue_bytes", limits->queue_bytes);
 	dmonitor_json_end(json, "}");
 }
 
@@ -158,6 +167,10 @@ char *dmonitor_reply_encode(const struct dmonitor_reply *reply)
 		dmonitor_json_add_report(&json, reply->report);
 	if (reply->list != NULL)
 		dmonitor_json_add_list(&json, reply->list);
+	if (reply->queues != NULL)
+		dmonitor_json_add_queues(&json, reply->queues);
+	if (reply->queue.run_count != 0)
+		dmonitor_json_add_runs(&json, &reply->queue);
 	return dmonitor_json_finish(&json);
 }
 
@@ -220,17 +233,21 @@ static bool read_effects(const cJSON *root, struct dmonitor_reply *reply)
 	       dmonitor_json_integer(woken, 0, DMONITOR_INTEGER_MAX, &reply->woken_processes);
 }
 
+static bool read_limit(const cJSON *limits, const char *key, int64_t *limit)
+{
+	const cJSON *item = dmonitor_json_item(limits, key);
+
+	return item == NULL || dmonitor_json_integer(item, 0, DMONITOR_INTEGER_MAX, limit);
+}
+
 /* The limits that a client keeps to by itself. */
 static bool read_limits(const cJSON *root, struct dmonitor_limits *limits)
 {
 	const cJSON *object = dmonitor_json_item(root, "limits");
-	const cJSON *count = dmonitor_json_item(object, "variables");
-	const cJSON *bytes = dmonitor_json_item(object, "variable_bytes");
 
-	return (count == NULL ||
-	        dmonitor_json_integer(count, 0, DMONITOR_INTEGER_MAX, &limits->variables)) &&
-	       (bytes == NULL ||
-	        dmonitor_json_integer(bytes, 0, DMONITOR_INTEGER_MAX, &limits->variable_bytes));
+	return read_limit(object, "variables", &limits->variables) &&
+	       read_limit(object, "variable_bytes", &limits->variable_bytes) &&
+	       read_limit(object, "queue_bytes", &limits->queue_bytes);
 }
 
 static bool read_reply(const cJSON *root, struct dmonitor_reply *reply)
@@ -275,9 +292,12 @@ int dmonitor_reply_decode(const char *bytes, size_t size_bytes, const struct dmo
 
 	if (result != 0)
 		return result;
-	result = read_reply(document.root, &decoded)
-	             ? dmonitor_json_read_carried(document.root, values, count, &decoded)
-	             : EPROTO;
+	if (!read_reply(document.root, &decoded))
+		result = EPROTO;
+	else if (decoded.status == DMONITOR_STATUS_DELIVERED)
+		result = dmonitor_json_read_delivery(document.root, values, count, &decoded);
+	else
+		result = dmonitor_json_read_carried(document.root, values, count, &decoded);
 	dmonitor_strings_free(&document.strings);
 	if (result == 0)
 		*reply = decoded;
@@ -289,4 +309,6 @@ void dmonitor_reply_fini(struct dmonitor_reply *reply)
 	free(reply->memory);
 	reply->memory = NULL;
 	reply->changes = NULL;
+	reply->queue.runs = NULL;
+	reply->queue.run_count = 0;
 }

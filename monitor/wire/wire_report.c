@@ -1,4 +1,4 @@
-/* wire_report.c: what STATUS and LIST tell, as JSON. */
+/* wire_report.c: the replies to STATUS, LIST and QUEUES, as JSON. */
 #include "wire_json.h"
 
 static void add_counters(struct dmonitor_text *json, const char *key, const uint64_t *counters,
@@ -77,6 +77,18 @@ static void add_names(struct dmonitor_text *json, const struct dmonitor_status_r
 	dmonitor_json_add_integer(json, "variables_length", report->variables_length);
 }
 
+static void add_queue_totals(struct dmonitor_text *json,
+                             const struct dmonitor_status_report *report)
+{
+	static const char *const keys[DMONITOR_ITEM_STATES] = { "items_blocked", "items_ready",
+		                                                "items_reserved", "items_failed" };
+
+	dmonitor_json_add_integer(json, "queues", report->queues);
+	dmonitor_json_add_integer(json, "queue_bytes", report->items.bytes);
+	for (int state = 0; state < DMONITOR_ITEM_STATES; state++)
+		dmonitor_json_add_integer(json, keys[state], report->items.counts[state]);
+}
+
 void dmonitor_json_add_report(struct dmonitor_text *json,
                               const struct dmonitor_status_report *report)
 {
@@ -93,6 +105,8 @@ void dmonitor_json_add_report(struct dmonitor_text *json,
 	add_counters(json, "received", report->received, DMONITOR_ACTION_COUNT, action_word);
 	add_counters(json, "sent", report->sent, DMONITOR_STATUS_COUNT, status_word);
 	add_counters(json, "errors", report->errors, DMONITOR_CODE_COUNT, code_word);
+	if (report->queues != 0)
+		add_queue_totals(json, report);
 	if (!report->has_monitor)
 		return;
 	if (report->abandoned)
@@ -135,4 +149,50 @@ void dmonitor_json_add_list(struct dmonitor_text *json, const struct dmonitor_li
 	dmonitor_json_end(json, "]");
 	if (list->next != 0)
 		dmonitor_json_add_integer(json, "next", list->next);
+}
+
+static void add_holder(struct dmonitor_text *json, const struct dmonitor_holder *holder)
+{
+	dmonitor_json_begin(json, NULL, "{");
+	dmonitor_json_add_text(json, "id", holder->id);
+	dmonitor_json_add_text(json, "label", holder->label);
+	dmonitor_json_add_integer(json, "reserved", holder->reserved);
+	if (holder->disconnected)
+		dmonitor_json_add_bool(json, "disconnected", true);
+	dmonitor_json_end(json, "}");
+}
+
+static void add_queue(struct dmonitor_text *json, const struct dmonitor_listed_queue *queue)
+{
+	static const char *const keys[DMONITOR_ITEM_STATES] = { "blocked", "ready", "reserved",
+		                                                "failed" };
+
+	dmonitor_json_begin(json, NULL, "{");
+	dmonitor_json_add_text(json, "name", queue->name);
+	dmonitor_json_add_integer(json, "capacity", queue->settings.capacity);
+	dmonitor_json_add_integer(json, "item_max_bytes", queue->settings.item_max_bytes);
+	dmonitor_json_add_integer(json, "max_deliveries", queue->settings.max_deliveries);
+	for (int state = 0; state < DMONITOR_ITEM_STATES; state++)
+		dmonitor_json_add_integer(json, keys[state], queue->items.counts[state]);
+	dmonitor_json_add_integer(json, "bytes", queue->items.bytes);
+	dmonitor_json_add_integer(json, "oldest_ms", queue->oldest_ms);
+	dmonitor_json_add_integer(json, "handles", queue->handles);
+	dmonitor_json_add_integer(json, "producers", queue->producers);
+	dmonitor_json_add_integer(json, "consumers", queue->consumers);
+	dmonitor_json_add_integer(json, "joiners", queue->joiners);
+	dmonitor_json_begin(json, "holders", "[");
+	for (size_t i = 0; i < queue->holder_count; i++)
+		add_holder(json, &queue->holders[i]);
+	dmonitor_json_end(json, "]");
+	dmonitor_json_end(json, "}");
+}
+
+void dmonitor_json_add_queues(struct dmonitor_text *json, const struct dmonitor_queue_list *list)
+{
+	dmonitor_json_begin(json, "queues", "[");
+	for (size_t i = 0; i < list->count; i++)
+		add_queue(json, &list->queues[i]);
+	dmonitor_json_end(json, "]");
+	if (list->next_id != 0)
+		dmonitor_json_add_token(json, "next_id", list->next_id);
 }

@@ -166,6 +166,8 @@ static int read_fields(const cJSON *root, const struct dmonitor_frame *values,
 {
 	const uint64_t bit = dmonitor_action_bits(request->action);
 
+	request->queue.count = request->queue.ack_count = 1;
+	request->queue.max_bytes = DMONITOR_BATCH_BYTES;
 	for (const struct field *field = dmonitor_request_fields; field->key != NULL; field++) {
 		const cJSON *item;
 		uint64_t needed = field->always;
@@ -190,11 +192,13 @@ static int read_fields(const cJSON *root, const struct dmonitor_frame *values,
 		dmonitor_request_refuse(request, DMONITOR_CODE_MISSING_FIELD,
 		                        "Missing session for a request with seq");
 	if (request->unanswered &&
-	    (request->action != DMONITOR_ACTION_EXIT || request->session == NULL)) {
+	    (!dmonitor_action_has(request->action, ACTION_ASYNC) || request->session == NULL)) {
 		request->unanswered = false;
 		dmonitor_request_refuse(request, DMONITOR_CODE_BAD_FIELD,
-		                        "reply: false is valid only in a session's EXIT");
+		                        "reply: false is valid only in a session's EXIT or UNDO");
 	}
+	if (request->action == DMONITOR_ACTION_PUT)
+		return dmonitor_json_read_put(values, request);
 	return dmonitor_json_read_variables(root, values, request);
 }
 
@@ -293,7 +297,8 @@ static void add_field(struct dmonitor_text *json, const struct field *field,
 			dmonitor_json_add_bool(json, field->key, field->kind == FLAG);
 		break;
 	case TOKEN:
-		dmonitor_json_add_token(json, field->key, *(const uint64_t *)member);
+		if (field->always != 0 || *(const uint64_t *)member != 0)
+			dmonitor_json_add_token(json, field->key, *(const uint64_t *)member);
 		break;
 	case INTEGER: {
 		const int64_t value = *(const int64_t *)member;
@@ -319,6 +324,7 @@ char *dmonitor_request_encode(const struct dmonitor_request *request)
 			add_field(&json, field, request);
 	if (request->wants_variables)
 		dmonitor_json_add_token(&json, "variables_since", request->variables_since);
-	dmonitor_json_add_variables(&json, request->changes, true);
+	if (request->action != DMONITOR_ACTION_PUT)
+		dmonitor_json_add_variables(&json, request->changes, true);
 	return dmonitor_json_finish(&json);
 }

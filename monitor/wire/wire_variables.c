@@ -182,7 +182,10 @@ static bool writes(const struct dmonitor_request *request)
 
 void dmonitor_json_check_frames(const cJSON *root, size_t frames, struct dmonitor_request *request)
 {
-	const size_t named = writes(request) ? count_values(root) : 0;
+	const size_t named = request->action == DMONITOR_ACTION_PUT
+	                         ? dmonitor_json_count_items(root)
+	                     : writes(request) ? count_values(root)
+	                                       : 0;
 
 	if (frames != 1 + named || named > DMONITOR_FRAMES)
 		dmonitor_request_refuse(request, DMONITOR_CODE_BAD_FIELD,

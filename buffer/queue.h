@@ -1,0 +1,35 @@
+/* queue.h: the server storage. It uses no monitor, so it is not a struct storage. */
+#ifndef BUFFER_QUEUE_H
+#define BUFFER_QUEUE_H
+
+#include "../monitor/client/queue_call.h"
+#include "handle.h"
+
+/* A test that substitutes its own monitor need not define these. */
+#pragma weak dmonitor_queue_call
+#pragma weak dmonitor_has_namesake
+
+static inline bool is_queue(const struct bounded_buffer *buffer)
+{
+	return buffer->storage == NULL;
+}
+
+/* Send a request that has no fields of its own. Store the reply's ${count} unless that is NULL. */
+int queue_ask(struct bounded_buffer *buffer, enum dmonitor_action action, size_t *count);
+
+int queue_close(struct bounded_buffer *buffer);
+
+/* Put as many of the ${count} items as fit into one message, and increase *${added}. */
+int queue_put(struct bounded_buffer *buffer, struct bounded_buffer_item *items, size_t count,
+              int64_t timeout_ms, size_t *added);
+int queue_get(struct bounded_buffer *buffer, void *item, size_t room_bytes, size_t *size_bytes,
+              int64_t timeout_ms);
+
+/* Receive a batch, with the options in ${take}. The handle keeps the bytes. */
+int queue_take(struct bounded_buffer *buffer, const struct dmonitor_queue_request *take,
+               int64_t timeout_ms, struct bounded_buffer_item *items, size_t *count);
+
+/* 0 if ${buffer} is a queue and the call's other arguments are ${complete}. */
+int queue_required(const struct bounded_buffer *buffer, bool complete);
+
+#endif

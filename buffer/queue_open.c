@@ -1,0 +1,107 @@
+/* queue_open.c: opening and closing a queue. */
+#include "queue.h"
+
+#include <errno.h>
+#include <pthread.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "../monitor/client/explain.h"
+#include "../monitor/client/ownership.h"
+
+/* A test that substitutes its own monitor need not define it. */
+#pragma weak dmonitor_keep_abandoned
+
+/* A buffer holds its monitor briefly. One that stays busy for this long is some other lock. */
+enum { ENTRY_MS = 1000 };
+
+/* The queue exists by now, so a buffer that is created later sees it. An earlier buffer in
+ * variables, or one that is being created, has a monitor: the ${namesake}. */
+static int check_name(struct bounded_buffer *buffer, bool namesake)
+{
+	struct storage_place place = { .session = buffer->session,
+		                       .server_id = dmonitor_server_id(buffer->session),
+		                       .name = buffer->name };
+	struct access access = { .monitor = NULL };
+	int error = 0;
+
+	if (namesake && dmonitor_open(buffer->session, buffer->name, 0, &access.monitor) == 0 &&
+	    dmonitor_enter_for(access.monitor, ENTRY_MS) == 0) {
+		const bool kept = dmonitor_keep_abandoned(access.monitor, true);
+
+		place.monitor = access.monitor;
+		if (storage_variables.find(&place) == 0)
+			error = handle_exists_elsewhere(&place, "variables");
+		access_leave(&access);
+		dmonitor_keep_abandoned(access.monitor, kept);
+	}
+	dmonitor_close(&access.monitor);
+	if (error == 0 && storage_shared_memory.find(&place) == 0)
+		error = handle_exists_elsewhere(&place, "shared memory");
+	return error;
+}
+
+/* The server closes the handles of a lost session by itself. */
+int queue_close(struct bounded_buffer *buffer)
+{
+	const int error = queue_ask(buffer, DMONITOR_ACTION_CLOSE, NULL);
+
+	return error == ESTALE ? 0 : error;
+}
+
+static int open_handle(struct bounded_buffer *buffer, struct dmonitor_request *request)
+{
+	struct dmonitor_queue_outcome outcome;
+	int error = dmonitor_queue_call(buffer->session, request, &outcome);
+
+	if (error != 0)
+		return error;
+	snprintf(buffer->name, sizeof(buffer->name), "%s", request->queue.name);
+	buffer->handle = outcome.queue.handle;
+	buffer->capacity = (size_t)outcome.queue.settings.capacity;
+	buffer->item_max_bytes = (size_t)outcome.queue.settings.item_max_bytes;
+	error = check_name(buffer, outcome.namesake);
+	if (error != 0)
+		queue_close(buffer);
+	return error;
+}
+
+int bounded_buffer_open_queue(dmonitor_session *session, const char *name, size_t capacity,
+                              size_t item_max_bytes, size_t max_deliveries, bounded_buffer **buffer)
+{
+	struct dmonitor_request request = { .action = DMONITOR_ACTION_OPEN,
+		                            .timeout_ms = -1,
+		                            .queue = { .name = name,
+		                                       .settings = { (int64_t)capacity,
+		                                                     (int64_t)item_max_bytes,
+		                                                     (int64_t)max_deliveries } } };
+	struct bounded_buffer *made;
+	int error, cancelling;
+
+	if (buffer == NULL)
+		return dmonitor_explain(session, EINVAL,
+		                        "bounded_buffer_open_queue: the output pointer is NULL");
+	if (capacity > DMONITOR_SETTING_MAX || item_max_bytes > DMONITOR_BATCH_BYTES ||
+	    max_deliveries > DMONITOR_SETTING_MAX)
+		return dmonitor_explain(session, EINVAL,
+		                        "invalid queue capacity %zu, item size %zu or delivery "
+		                        "limit %zu: expected at most %d, %d and %d",
+		                        capacity, item_max_bytes, max_deliveries,
+		                        DMONITOR_SETTING_MAX, DMONITOR_BATCH_BYTES,
+		                        DMONITOR_SETTING_MAX);
+	made = malloc(sizeof(*made));
+	if (made == NULL)
+		return dmonitor_explain(session, ENOMEM, "out of memory while opening a queue");
+	*made = (struct bounded_buffer){ .session = session,
+		                         .process = getpid(),
+		                         .watch = &made->unwatched };
+	pthread_setcancelstate(PTHREAD_CANCEL_DISABLE, &cancelling);
+	error = open_handle(made, &request);
+	pthread_setcancelstate(cancelling, NULL);
+	if (error != 0)
+		free(made);
+	else
+		*buffer = made;
+	return error;
+}

@@ -1,0 +1,90 @@
+/* client_await.c: see client_await.h. */
+#include "client_await.h"
+
+#include <errno.h>
+
+#include "../clock.h"
+
+/* Hear on until ${due_ns}: 0; ETIMEDOUT then; EINTR: a signal handler ends the call. */
+static int hear_on(dmonitor_session *session, int64_t due_ns)
+{
+	const int result = dmonitor_hear_next(session, due_ns);
+
+	if (result != 0 && (result != EINTR || session->let_in != NULL))
+		return result;
+	return dmonitor_clock_now_ns() >= due_ns ? ETIMEDOUT : 0;
+}
+
+int dmonitor_await(dmonitor_session *session, int64_t due_ns)
+{
+	int result = 0;
+
+	while (result == 0 && !session->conversation.answered)
+		result = hear_on(session, due_ns);
+	return session->conversation.answered && result != ESTALE ? 0 : result;
+}
+
+static int64_t current_link(const dmonitor_session *session)
+{
+	return session->conversation.linked == DMONITOR_LINKED ? session->conversation.links : 0;
+}
+
+struct limit dmonitor_limit_of(const dmonitor_session *session, int64_t timeout_ms)
+{
+	return (struct limit){ .end_ns = timeout_ms <= 0
+		                             ? INT64_MAX
+		                             : dmonitor_due_ns(dmonitor_clock_now_ns(), timeout_ms),
+		               .links = current_link(session) };
+}
+
+int dmonitor_await_or_cancel(dmonitor_session *session, struct limit *limit, int64_t due_ns,
+                             int64_t grace_ms)
+{
+	int result = dmonitor_await(session, limit->end_ns < due_ns ? limit->end_ns : due_ns);
+
+	if (result == ETIMEDOUT) {
+		limit->cancelled = limit->end_ns != INT64_MAX &&
+		                   (limit->links == 0 || limit->links != current_link(session));
+		if (limit->cancelled)
+			dmonitor_conversation_cancel(&session->conversation);
+		result = dmonitor_await(session, due_ns);
+	}
+	if (result != EINTR)
+		return result;
+	dmonitor_conversation_cancel(&session->conversation);
+	due_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), grace_ms);
+	do
+		result = dmonitor_await(session, due_ns);
+	while (result == EINTR);
+	return result == ETIMEDOUT ? EINTR : result;
+}
+
+int dmonitor_settle(dmonitor_session *session, int64_t due_ns)
+{
+	int result = session->discipline->lost(session) ? ESTALE : 0;
+
+	while (result == 0 && !dmonitor_conversation_settled(&session->conversation))
+		result = hear_on(session, due_ns);
+	return result;
+}
+
+int dmonitor_say(dmonitor_session *session, struct dmonitor_request *request)
+{
+	const int result = session->discipline->lost(session)
+	                       ? ESTALE
+	                       : dmonitor_conversation_say(&session->conversation, request,
+	                                                   dmonitor_lease_now_ns(session));
+
+	if (result == 0)
+		dmonitor_attend(session);
+	return result;
+}
+
+int dmonitor_await_link(dmonitor_session *session, int64_t due_ns)
+{
+	int result = 0;
+
+	while (result == 0 && current_link(session) == 0)
+		result = hear_on(session, due_ns);
+	return result;
+}

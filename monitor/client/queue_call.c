@@ -1,0 +1,219 @@
+/* queue_call.c: see queue_call.h. */
+#include "queue_call.h"
+
+#include <errno.h>
+
+#include "../clock.h"
+#include "../wire/wire_actions.h"
+#include "client_await.h"
+
+/* How long to wait for the reply after a timeout or a signal. Giving up makes the outcome unknown,
+ * so this is longer than for a monitor. */
+enum { GRACE_MS = 1000 };
+
+/* Whether it matters, after the end of the session, if the server executed ${request}. */
+static bool outlasts_session(const struct dmonitor_request *request)
+{
+	switch (request->action) {
+	case DMONITOR_ACTION_OPEN:
+	case DMONITOR_ACTION_CLOSE:
+	case DMONITOR_ACTION_LENGTH:
+	case DMONITOR_ACTION_JOIN:
+		return false;
+	default:
+		return !request->queue.reserve || request->queue.ack_token != 0;
+	}
+}
+
+static int explain_no_reply(dmonitor_session *session, const struct dmonitor_request *request,
+                            int result, bool sent)
+{
+	const char *name = request->queue.name;
+	const bool unknown = result == ESTALE ? sent && outlasts_session(request)
+	                                      : sent || request->queue.ack_token != 0;
+	const char *suffix = unknown ? "; the call may or may not have had its effect" : "";
+
+	if (result == ENOMEM)
+		return dmonitor_fail(session, ENOMEM, "out of memory while using queue %s", name);
+	if (result == ESTALE)
+		dmonitor_fail(session, result, "session lost while using queue %s: %s%s", name,
+		              dmonitor_loss_cause(session), suffix);
+	else
+		dmonitor_fail(session, result, "%s while waiting for the server of queue %s%s",
+		              result == EINTR ? "interrupted by a signal handler" : "timed out",
+		              name, suffix);
+	return unknown ? ECONNABORTED : result;
+}
+
+static int explain_error(dmonitor_session *session, const struct dmonitor_request *request,
+                         const struct dmonitor_reply *reply)
+{
+	const char *name = request->queue.name;
+
+	if (reply->code == DMONITOR_CODE_DISCARDED)
+		return dmonitor_fail(session, ENOENT, "queue %s was discarded", name);
+	if (reply->code == DMONITOR_CODE_MISMATCH)
+		return dmonitor_fail(
+		    session, EEXIST,
+		    "cannot open queue %s: %s; open it with the same value, or discard it first",
+		    name, reply->message);
+	if (reply->code == DMONITOR_CODE_ITEM_TOO_LARGE && request->action == DMONITOR_ACTION_TAKE)
+		return dmonitor_fail(
+		    session, EMSGSIZE,
+		    "the next item in queue %s is larger than the destination (room_bytes)", name);
+	if (reply->code == DMONITOR_CODE_ITEM_TOO_LARGE)
+		return dmonitor_fail(session, EMSGSIZE, "cannot put into queue %s: %s", name,
+		                     reply->message);
+	if (reply->code == DMONITOR_CODE_RESERVED && request->action == DMONITOR_ACTION_JOIN)
+		return dmonitor_fail(session, EDEADLK,
+		                     "cannot join queue %s: acknowledge or release this session's "
+		                     "reserved items first",
+		                     name);
+	if (reply->code == DMONITOR_CODE_RESERVED)
+		return dmonitor_fail(session, ENOSPC,
+		                     "the handle has %d reserved items of queue %s: acknowledge or "
+		                     "release some first",
+		                     DMONITOR_RESERVATIONS, name);
+	if (reply->code == DMONITOR_CODE_LIMIT && request->action == DMONITOR_ACTION_PUT)
+		return dmonitor_fail(session, ENOSPC,
+		                     "cannot put into queue %s: %s; consume items, delete failed "
+		                     "ones, or raise the server's --max-queue-bytes",
+		                     name, reply->message);
+	return dmonitor_refused(session, reply);
+}
+
+static bool is_complete(const struct dmonitor_request *request, const struct dmonitor_reply *reply)
+{
+	if (request->action != DMONITOR_ACTION_TAKE)
+		return reply->status == DMONITOR_STATUS_SUCCESS &&
+		       (request->action != DMONITOR_ACTION_PUT ||
+		        reply->queue.count == request->queue.count);
+	return reply->status == DMONITOR_STATUS_DELIVERED && reply->changes != NULL &&
+	       reply->queue.count <= request->queue.count &&
+	       (int64_t)reply->changes->size_bytes <= request->queue.max_bytes;
+}
+
+static int result_of(dmonitor_session *session, const struct dmonitor_request *request,
+                     bool expired)
+{
+	const struct dmonitor_reply *reply = &session->conversation.answer;
+	const char *name = request->queue.name;
+
+	if (is_complete(request, reply))
+		return 0;
+	if (reply->status == DMONITOR_STATUS_ERROR)
+		return explain_error(session, request, reply);
+	if (reply->status == DMONITOR_STATUS_CANCELLED && !expired)
+		return dmonitor_fail(session, EINTR,
+		                     "interrupted by a signal handler while waiting on queue %s",
+		                     name);
+	if (reply->status != DMONITOR_STATUS_TIMEOUT && reply->status != DMONITOR_STATUS_CANCELLED)
+		return dmonitor_fail(session, EPROTO,
+		                     "unexpected reply \"%s\" from the server for queue %s",
+		                     dmonitor_status_word(reply->status), name);
+	if (request->queue.failed)
+		return dmonitor_fail(session, ETIMEDOUT, "queue %s has no failed items", name);
+	return dmonitor_fail(session, ETIMEDOUT, "timed out: queue %s %s", name,
+	                     request->action == DMONITOR_ACTION_PUT ? "is still full"
+	                     : request->action == DMONITOR_ACTION_TAKE
+	                         ? "is still empty"
+	                         : "still has unfinished items");
+}
+
+/* Return 0 if the reply has arrived. A request is not queued while the session is disconnected, so
+ * a call that times out in that state certainly had no effect. */
+static int exchange(dmonitor_session *session, struct dmonitor_request *request,
+                    struct limit *limit, int64_t due_ns)
+{
+	int result = dmonitor_settle(session, due_ns);
+
+	if (result == 0)
+		result = dmonitor_await_link(session, due_ns);
+	if (result == 0 && dmonitor_action_has(request->action, ACTION_WAITS))
+		result = dmonitor_loans_return(session, false);
+	if (result == 0)
+		result = dmonitor_say(session, request);
+	if (result != 0)
+		return explain_no_reply(session, request, result, false);
+	result = dmonitor_await_or_cancel(session, limit, due_ns, GRACE_MS);
+	if (result == ETIMEDOUT || result == EINTR) {
+		dmonitor_conversation_give_up(&session->conversation, request->queue.name);
+		session->conversation.given_up_handle = request->queue.handle;
+		dmonitor_attend(session);
+	}
+	return result == 0 ? 0 : explain_no_reply(session, request, result, true);
+}
+
+int dmonitor_push_queue_call(dmonitor_session *session, struct dmonitor_request *request,
+                             struct dmonitor_queue_outcome *outcome)
+{
+	struct dmonitor_reply *reply = &session->conversation.answer;
+	const uint64_t repeats = session->conversation.repeats;
+	const int64_t due_ns =
+	    request->timeout_ms < 0
+	        ? INT64_MAX
+	        : dmonitor_due_ns(dmonitor_clock_now_ns(), request->timeout_ms + GRACE_MS);
+	struct limit limit = dmonitor_limit_of(session, request->timeout_ms);
+	int result;
+
+	if (!dmonitor_conversation_settled(&session->conversation))
+		limit.links = 0; /* the request will be late, as after a reconnect */
+	if ((session->flags & DMONITOR_INTERRUPTIBLE) != 0 &&
+	    dmonitor_action_has(request->action, ACTION_WAITS))
+		dmonitor_signals_hold(session);
+	/* The only limit on a TAKE is that on unread replies, and those have now been read. */
+	do
+		result = exchange(session, request, &limit, due_ns);
+	while (result == 0 && request->action == DMONITOR_ACTION_TAKE &&
+	       reply->code == DMONITOR_CODE_LIMIT);
+	if (result != 0)
+		return result;
+	result = result_of(session, request, limit.cancelled);
+	*outcome =
+	    (struct dmonitor_queue_outcome){ .queue = reply->queue,
+		                             .token = reply->token,
+		                             .namesake = reply->namesake,
+		                             .resent = session->conversation.repeats != repeats };
+	if (result == 0 && request->action == DMONITOR_ACTION_TAKE) {
+		outcome->items = reply->changes;
+		outcome->memory = reply->memory;
+		reply->memory = NULL;
+	}
+	return result;
+}
+
+static int check_open(dmonitor_session *session, const char *name)
+{
+	if (session->discipline->queue_call == NULL)
+		return dmonitor_fail(
+		    session, ENOTSUP,
+		    "a polling session cannot use queues: set poll_interval_ms to 0");
+	if (session->conversation.limits.queue_bytes == 0)
+		return dmonitor_fail(
+		    session, ENOTSUP,
+		    "the server does not support queues: upgrade it to 0.3.0 or later");
+	return dmonitor_name_fault(session, "queue", name);
+}
+
+int dmonitor_queue_call(dmonitor_session *session, struct dmonitor_request *request,
+                        struct dmonitor_queue_outcome *outcome)
+{
+	int result = dmonitor_session_begin(session);
+
+	*outcome = (struct dmonitor_queue_outcome){ .memory = NULL };
+	if (result != 0)
+		return result;
+	if (request->timeout_ms < 0 || request->timeout_ms > DMONITOR_INTEGER_MAX)
+		request->timeout_ms = -1;
+	if (request->action == DMONITOR_ACTION_OPEN)
+		result = check_open(session, request->queue.name);
+	if (result == 0)
+		result = session->discipline->queue_call(session, request, outcome);
+	dmonitor_session_end(session);
+	return result;
+}
+
+bool dmonitor_has_namesake(const dmonitor *monitor)
+{
+	return monitor->namesake;
+}

@@ -1,0 +1,26 @@
+/* queue_call.h: requests on queues, for the bounded buffer. */
+#ifndef DMONITOR_QUEUE_CALL_H
+#define DMONITOR_QUEUE_CALL_H
+
+#include "../dmonitor.h"
+#include "../wire/wire.h"
+
+/* The outcome of a request. It is empty if no reply arrived. */
+struct dmonitor_queue_outcome {
+	struct dmonitor_queue_reply queue;
+	uint64_t token;
+	const struct dmonitor_variable *items;
+	void *memory; /* of the items and runs; the caller frees it */
+	bool namesake;
+	bool resent; /* the server may have executed an ACK or RELEASE twice */
+};
+
+/* Send ${request} and wait for its reply. Return 0 or one of the errors in bounded_buffer.h, which
+ * dmonitor_error() then describes. */
+int dmonitor_queue_call(dmonitor_session *session, struct dmonitor_request *request,
+                        struct dmonitor_queue_outcome *outcome);
+
+/* Whether a queue had the name of ${monitor} at its last grant. */
+bool dmonitor_has_namesake(const dmonitor *monitor);
+
+#endif

@@ -1,0 +1,106 @@
+/*
+ * core_queue.h: the queues, as the rest of the core sees them.
+ *
+ * An event only changes queues and marks them. queues_serve() completes pending requests at the end
+ * of the step, so no item is moved or freed while a reply in the outbox points to it.
+ */
+#ifndef DMONITOR_CORE_QUEUE_H
+#define DMONITOR_CORE_QUEUE_H
+
+#include "core.h"
+#include "core_timer.h"
+
+struct handle;
+struct item;
+struct queue;
+struct session;
+
+enum wait_kind { WAIT_PUT, WAIT_TAKE, WAIT_JOIN, WAIT_KINDS };
+
+/* A session's pending PUT, TAKE or JOIN; all zero if there is none. */
+struct queue_wait {
+	struct handle *handle;
+	uint64_t handle_id; /* for the journal, which loads sessions before handles */
+	enum wait_kind kind;
+	uint64_t ticket;
+	struct queue_wait *prev, *next;
+	struct timer deadline;
+	int64_t count;        /* PUT: the items admitted so far. TAKE: the maximum number */
+	uint64_t first_id;    /* PUT */
+	struct item *blocked; /* PUT */
+	int64_t max_bytes;    /* TAKE */
+	bool reserve;         /* TAKE */
+};
+
+/* What a session's last TAKE delivered; all zero if nothing. */
+struct last_take {
+	struct handle *handle;
+	uint64_t handle_id;
+	uint64_t token;
+	int64_t count;
+	struct item *removed; /* NULL if the items were reserved */
+};
+
+struct queue_client {
+	struct handle *handles;
+	int64_t handle_count;
+	struct queue_wait wait;
+	struct last_take last;
+	/* Space for the reply to a TAKE, allocated on its arrival so that a delivery cannot fail.
+	 */
+	struct dmonitor_run *runs;
+	struct dmonitor_variable *frames;
+	int64_t room;
+};
+
+RB_HEAD(queue_tree, queue);
+
+struct queue_table {
+	struct queue *by_name;      /* without the discarded ones */
+	struct queue_tree by_id;    /* all */
+	struct handle *handles;     /* by id */
+	struct queue *marked;       /* to be served at the end of this step */
+	struct queue *garbage;      /* discarded queues whose items have not all been freed */
+	int64_t swept_ns;           /* the next sweep is due 1 ms later */
+	struct queue_wait *arrived; /* in this step, */
+	int64_t timeout_ms;         /* with this timeout */
+	size_t waits;
+	struct dmonitor_item_totals items;
+	bool used; /* a queue has existed */
+};
+
+/* core_queue.c */
+bool queue_exists(const struct dmonitor_core *core, const char *name);
+void queues_session_ended(struct dmonitor_core *core, struct session *session);
+void queues_free(struct dmonitor_core *core);
+
+/* core_queue_items.c: free a bounded number of discarded items, and at least ${bytes}. */
+void queues_sweep(struct dmonitor_core *core, int64_t bytes);
+
+/* core_queue_serve.c */
+void queues_serve(struct dmonitor_core *core);
+void queues_session_resumed(struct dmonitor_core *core, const struct session *session);
+/* End the pending request of ${session} with ${status}, or with the error ${code}. */
+void queue_wait_end(struct dmonitor_core *core, struct session *session,
+                    enum dmonitor_status status);
+void queue_wait_fail(struct dmonitor_core *core, struct session *session, enum dmonitor_code code);
+/* Attach the items of the last TAKE to ${reply}; false if the session no longer has them all. */
+bool queue_attach_items(const struct session *session, struct dmonitor_reply *reply);
+
+/* core_queue_actions.c: the sequenced requests, as an action_function; ACK and RELEASE. */
+int queue_action(struct dmonitor_core *core, struct session *session,
+                 const struct dmonitor_request *request, struct dmonitor_reply *reply);
+int queue_settle(struct dmonitor_core *core, const struct dmonitor_event *event,
+                 struct session *session);
+
+/* core_queue_report.c */
+int queues_list(struct dmonitor_core *core, struct dmonitor_event *event);
+void queues_report(const struct dmonitor_core *core, struct dmonitor_status_report *report);
+/* The queue on which ${session} waits, and the queue of its handle ${number}; NULL: none. */
+const char *queue_awaited(const struct session *session);
+const char *queue_opened(const struct session *session, size_t number);
+
+/* core_queue_check.c: as dmonitor_core_check(). */
+const char *queues_check(const struct dmonitor_core *core);
+
+#endif

@@ -1,0 +1,129 @@
+/* core_queue_internal.h: queues, handles and items. Only for core_queue*.c and the journal rows. */
+#ifndef DMONITOR_CORE_QUEUE_INTERNAL_H
+#define DMONITOR_CORE_QUEUE_INTERNAL_H
+
+#include "core_internal.h"
+
+/* The state of an item that exists only as part of a session's last TAKE. */
+enum { ITEM_REMOVED = DMONITOR_ITEM_STATES };
+
+struct item {
+	struct row row;
+	/* A backlog is a list, so that its length does not affect the cost of an operation. */
+	union {
+		struct {
+			struct item *prev, *next;
+		};
+		RB_ENTRY(item) node;
+	};
+	struct queue *queue;
+	struct handle
+	    *holder; /* its producer while blocked; its consumer while reserved or removed */
+	uint64_t id;
+	uint64_t token;  /* while it is reserved or removed, and otherwise 0 */
+	uint64_t put_ns; /* on the queue's clock */
+	uint32_t deliveries;
+	unsigned size_bytes : 24;
+	unsigned state : 3;
+	unsigned was_failed : 1; /* its holder took it from the failed items */
+	unsigned delivered : 1;  /* at some time; the journal then has a second row for it */
+	unsigned bytes_written : 1, state_written : 1; /* which of its rows the journal has */
+	char bytes[];
+};
+
+/* 24 bytes cover malloc's header and rounding. */
+_Static_assert(sizeof(struct item) + 24 <= DMONITOR_ITEM_COST, "an item costs more than it counts");
+
+/* Ordered by token, and then by id. */
+RB_HEAD(item_tree, item);
+RB_PROTOTYPE(item_tree, item, node, item_order)
+
+struct handle {
+	struct row row;
+	UT_hash_handle hh; /* in the core, by id */
+	uint64_t id;
+	struct session *session;
+	struct queue *queue;
+	struct handle *prev, *next; /* in its queue, oldest first */
+	struct handle *session_prev, *session_next;
+	struct item_tree reserved;
+	int64_t reserved_count;
+};
+
+struct queue {
+	struct row row;
+	UT_hash_handle hh;
+	RB_ENTRY(queue) node;
+	uint64_t id; /* that of its first handle */
+	char name[DMONITOR_NAME_BYTES + 1];
+	struct dmonitor_queue_settings specified;
+	uint64_t shift_ns; /* the core's clock minus the queue's, which stops between servers */
+	bool discarded, marked;
+	struct queue *next_marked, *next_garbage;
+	struct handle *handles;
+	struct queue_wait *waits[WAIT_KINDS]; /* each in FIFO order */
+	struct item *backlog;                 /* ready items that were never delivered */
+	struct item_tree returned;            /* the other ready items, which have lower ids */
+	struct item_tree failed;
+	struct dmonitor_item_totals items; /* after a discard, only the reserved ones */
+	int64_t reserved_bytes;
+	uint64_t last_loaded; /* the id of the last item that was read from the journal */
+};
+
+RB_PROTOTYPE(queue_tree, queue, node, queue_order)
+
+static inline bool queue_is_idle(const struct queue *queue)
+{
+	return queue->items.counts[DMONITOR_ITEM_READY] +
+	           queue->items.counts[DMONITOR_ITEM_RESERVED] ==
+	       0;
+}
+
+/* core_queue.c: the lifetime of queues and handles. Functions that allocate may return NULL. */
+struct queue *queue_find(const struct dmonitor_core *core, const char *name);
+struct queue *queue_new(struct dmonitor_core *core, const struct queue *fields);
+/* The settings in effect. */
+struct dmonitor_queue_settings queue_settings(const struct queue *queue);
+void queue_mark(struct dmonitor_core *core, struct queue *queue);
+void queue_discard(struct dmonitor_core *core, struct queue *queue);
+void queue_drop_if_unused(struct dmonitor_core *core, struct queue *queue);
+struct handle *queue_handle_find(const struct dmonitor_core *core, uint64_t id);
+struct handle *queue_handle_new(struct dmonitor_core *core, struct queue *queue,
+                                struct session *session, uint64_t id);
+void queue_handle_close(struct dmonitor_core *core, struct handle *handle);
+
+/* core_queue_items.c: where items are stored. A detached item is in no container or count. */
+struct item *item_new(struct queue *queue, const void *bytes, size_t size_bytes);
+
+void item_attach(struct dmonitor_core *core, struct item *item, unsigned state,
+                 struct handle *holder);
+void item_detach(struct dmonitor_core *core, struct item *item);
+void item_delete(struct dmonitor_core *core, struct item *item);
+/* A delivered ${item} comes back. If it is ${unused}, the delivery does not count. */
+void item_return(struct dmonitor_core *core, struct item *item, bool unused);
+/* The first item of ${tree} that is not before ${token} and ${id}. */
+struct item *item_from(struct item_tree *tree, uint64_t token, uint64_t id);
+struct item *item_first_ready(struct queue *queue);
+/* Any ready or failed item. */
+struct item *item_any(struct queue *queue);
+
+/* core_queue_serve.c */
+/* Enter ${wait}, whose other fields are set, in the queue of ${handle}. */
+void queue_wait_link(struct dmonitor_core *core, struct queue_wait *wait, struct handle *handle);
+/* Remove the pending request and its blocked items, without a reply. */
+void queue_wait_drop(struct dmonitor_core *core, struct queue_wait *wait);
+/* Make space for a delivery of ${count} items: 0 or ENOMEM. */
+int queue_client_reserve(struct queue_client *client, int64_t count);
+void queue_forget_last_take(struct dmonitor_core *core, struct session *session);
+/* Execute ${take} on the ready or ${failed} items, and complete ${reply}. False: the first item is
+ * too large. */
+bool queue_deliver(struct dmonitor_core *core, const struct queue_wait *take, bool failed,
+                   struct dmonitor_reply *reply);
+
+/* core_queue_restore.c */
+/* Load a row, whose ${key} follows "queue\t": 0, ENOMEM or EINVAL. */
+int queue_read_row(struct dmonitor_core *core, const char *key, char *text, size_t size_bytes);
+/* Complete the loaded queues. The core's clock has jumped by ${shift_ns}. */
+void queues_restored(struct dmonitor_core *core, int64_t shift_ns);
+
+#endif

@@ -1,0 +1,150 @@
+/* core_queue_items.c: moving items between their states. Only item_new() allocates. */
+#include "core_queue_internal.h"
+
+#include <string.h>
+
+/* Discarded items per sweep: few enough for one short journal transaction. */
+enum { SWEEP_ITEMS = 250 };
+
+static int item_order(const struct item *a, const struct item *b)
+{
+	if (a->token != b->token)
+		return a->token < b->token ? -1 : 1;
+	return (a->id > b->id) - (a->id < b->id);
+}
+
+RB_GENERATE(item_tree, item, node, item_order)
+
+struct item *item_new(struct queue *queue, const void *bytes, size_t size_bytes)
+{
+	struct item *item = malloc(sizeof(*item) + size_bytes);
+
+	if (item == NULL)
+		return NULL;
+	*item = (struct item){ .queue = queue, .size_bytes = size_bytes & 0xffffff };
+	if (size_bytes > 0)
+		memcpy(item->bytes, bytes, size_bytes);
+	return item;
+}
+
+/* Add ${item} to the totals, or subtract it if ${sign} is -1. */
+static void count(struct dmonitor_core *core, const struct item *item, int64_t sign)
+{
+	struct queue *queue = item->queue;
+	const int64_t bytes = sign * (item->size_bytes + DMONITOR_ITEM_COST);
+
+	if (item->state == DMONITOR_ITEM_RESERVED) {
+		item->holder->reserved_count += sign;
+		queue->reserved_bytes += bytes;
+	} else if (item->state == ITEM_REMOVED || queue->discarded) {
+		return;
+	}
+	queue->items.counts[item->state] += sign;
+	queue->items.bytes += bytes;
+	core->queues.items.counts[item->state] += sign;
+	core->queues.items.bytes += bytes;
+}
+
+/* NULL: the item belongs in a tree. */
+static struct item **list_of(const struct item *item)
+{
+	if (item->state == DMONITOR_ITEM_BLOCKED)
+		return &item->holder->session->queues.wait.blocked;
+	if (item->state == ITEM_REMOVED)
+		return &item->holder->session->queues.last.removed;
+	return item->delivered ? NULL : &item->queue->backlog;
+}
+
+static struct item_tree *tree_of(const struct item *item)
+{
+	if (item->state == DMONITOR_ITEM_RESERVED)
+		return &item->holder->reserved;
+	return item->state == DMONITOR_ITEM_FAILED ? &item->queue->failed : &item->queue->returned;
+}
+
+void item_attach(struct dmonitor_core *core, struct item *item, unsigned state,
+                 struct handle *holder)
+{
+	struct item **list;
+
+	item->state = state & 7;
+	item->holder = holder;
+	list = list_of(item);
+	if (list != NULL)
+		DL_APPEND(*list, item);
+	else
+		RB_INSERT(item_tree, tree_of(item), item);
+	count(core, item, 1);
+	if (item->delivered)
+		row_changed(&item->row);
+}
+
+void item_detach(struct dmonitor_core *core, struct item *item)
+{
+	struct item **list = list_of(item);
+
+	if (list != NULL)
+		DL_DELETE(*list, item);
+	else
+		RB_REMOVE(item_tree, tree_of(item), item);
+	count(core, item, -1);
+}
+
+void item_delete(struct dmonitor_core *core, struct item *item)
+{
+	item_detach(core, item);
+	row_free(&item->row, item);
+}
+
+void item_return(struct dmonitor_core *core, struct item *item, bool unused)
+{
+	const bool fails =
+	    item->was_failed ||
+	    (!unused && item->deliveries >= queue_settings(item->queue).max_deliveries);
+
+	if (item->queue->discarded) {
+		item_delete(core, item);
+		return;
+	}
+	item_detach(core, item);
+	if (unused && !item->was_failed)
+		item->deliveries--;
+	item->token = 0;
+	item->was_failed = false;
+	item_attach(core, item, fails ? DMONITOR_ITEM_FAILED : DMONITOR_ITEM_READY, NULL);
+}
+
+struct item *item_from(struct item_tree *tree, uint64_t token, uint64_t id)
+{
+	struct item key = { .token = token, .id = id };
+
+	return RB_NFIND(item_tree, tree, &key);
+}
+
+struct item *item_first_ready(struct queue *queue)
+{
+	return RB_EMPTY(&queue->returned) ? queue->backlog : RB_MIN(item_tree, &queue->returned);
+}
+
+struct item *item_any(struct queue *queue)
+{
+	return RB_EMPTY(&queue->failed) ? item_first_ready(queue)
+	                                : RB_MIN(item_tree, &queue->failed);
+}
+
+void queues_sweep(struct dmonitor_core *core, int64_t bytes)
+{
+	core->queues.swept_ns = core->now_ns;
+	for (int freed = 0; core->queues.garbage != NULL && (freed < SWEEP_ITEMS || bytes > 0);
+	     freed++) {
+		struct queue *queue = core->queues.garbage;
+		struct item *item = item_any(queue);
+
+		bytes -= item->size_bytes + DMONITOR_ITEM_COST;
+		item_delete(core, item);
+		if (item_any(queue) == NULL) {
+			core->queues.garbage = queue->next_garbage;
+			queue_mark(core, queue);
+		}
+	}
+}
