@@ -264,6 +264,6 @@ int crew_discard_buffer(const struct crew *crew)
 {
 	const struct crew_plan *plan = &crew->plan;
 
-	return discard_variables(plan->endpoint, plan->buffer_name, plan->capacity,
-	                         plan->item_bytes);
+	return discard_buffer(plan->endpoint, plan->buffer_name, plan->capacity, plan->item_bytes,
+	                      plan->storage);
 }

@@ -74,7 +74,7 @@ const char *crew_trouble(const struct crew *crew);
 void crew_remove_buffer(const struct crew *crew);
 
 /* Remove the buffer from the variables of a server that goes on, once all who used it are gone.
- * Errors: those of discard_variables(). */
+ * Errors: those of discard_buffer(). */
 int crew_discard_buffer(const struct crew *crew);
 
 #endif

@@ -3,7 +3,6 @@
 
 #include <errno.h>
 
-#include "../buffer/bounded_buffer.h"
 #include "errand.h"
 
 struct remains {
@@ -11,6 +10,7 @@ struct remains {
 	const char *buffer_name;
 	size_t capacity;
 	size_t item_bytes;
+	enum bounded_buffer_storage storage;
 };
 
 /* In the child. To open the buffer makes it if it is not there; but then it goes at once. */
@@ -25,7 +25,7 @@ static int discard(void *context)
 	if ((error = dmonitor_connect(remains->endpoint, &options, &session)) != 0)
 		return error;
 	error = bounded_buffer_open(session, remains->buffer_name, remains->capacity,
-	                            remains->item_bytes, BOUNDED_BUFFER_VARIABLES, &buffer);
+	                            remains->item_bytes, remains->storage, &buffer);
 	if (error == 0) {
 		error = bounded_buffer_discard(buffer);
 		bounded_buffer_close(&buffer);
@@ -34,10 +34,10 @@ static int discard(void *context)
 	return error;
 }
 
-int discard_variables(const char *endpoint, const char *buffer_name, size_t capacity,
-                      size_t item_bytes)
+int discard_buffer(const char *endpoint, const char *buffer_name, size_t capacity,
+                   size_t item_bytes, enum bounded_buffer_storage storage)
 {
-	struct remains remains = { endpoint, buffer_name, capacity, item_bytes };
+	struct remains remains = { endpoint, buffer_name, capacity, item_bytes, storage };
 
 	return errand_run(discard, &remains, sizeof(remains));
 }

@@ -111,9 +111,9 @@ int gathering_write_plan(dmonitor *gathering, const struct gathering_plan *plan)
 {
 	char *text;
 	const int length =
-	    asprintf(&text, "%s\n%zu %zu %zu %zu %d %s\n%s%c%zu %zu", plan->instance,
+	    asprintf(&text, "%s\n%zu %zu %zu %zu %d %s\n%s%c%zu %zu %d", plan->instance,
 	             plan->producers, plan->consumers, plan->capacity, plan->item_bytes, plan->more,
-	             plan->buffer, plan->task, '\0', plan->lockers, plan->buffers);
+	             plan->buffer, plan->task, '\0', plan->lockers, plan->buffers, plan->queue);
 	int error;
 
 	if (length < 0)
@@ -151,6 +151,7 @@ int gathering_read_plan(dmonitor *gathering, struct gathering_found *found)
 	const void *value;
 	size_t size_bytes, length;
 	char *text;
+	int queue = 0;
 	int error = dmonitor_get(gathering, GATHERING_PLAN, &value, &size_bytes);
 
 	if (error != 0)
@@ -158,9 +159,10 @@ int gathering_read_plan(dmonitor *gathering, struct gathering_found *found)
 	if (size_bytes == 0 || ((const char *)value)[size_bytes - 1] != '\0')
 		return EPROTO;
 	length = strlen(value);
-	if (length + 1 < size_bytes &&
-	    sscanf((const char *)value + length + 1, "%zu %zu", &plan.lockers, &plan.buffers) != 2)
+	if (length + 1 < size_bytes && sscanf((const char *)value + length + 1, "%zu %zu %d",
+	                                      &plan.lockers, &plan.buffers, &queue) < 2)
 		return EPROTO;
+	plan.queue = queue != 0;
 	if ((text = strdup(value)) == NULL)
 		return ENOMEM;
 	if ((error = parse_plan(text, &plan)) != 0) {

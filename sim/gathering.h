@@ -42,7 +42,8 @@ struct gathering_plan {
 	size_t buffers;     /* if more than 1, they are named BUFFER.0, BUFFER.1 and so on */
 	size_t capacity;
 	size_t item_bytes;
-	bool more; /* another gathering will follow this one */
+	bool queue; /* the buffers are queues; otherwise they are in variables */
+	bool more;  /* another gathering will follow this one */
 	/* Told to people, by the process of a place, while it waits; may be NULL. */
 	void (*tell)(const char *sentence);
 	char *task; /* what the workers are to do: text for them */

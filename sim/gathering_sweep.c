@@ -93,8 +93,9 @@ static int sweep_buffer(dmonitor_session *session, const struct gathering_plan *
                         const char *name)
 {
 	bounded_buffer *buffer;
-	int error = bounded_buffer_open(session, name, plan->capacity, plan->item_bytes,
-	                                BOUNDED_BUFFER_VARIABLES, &buffer);
+	int error = bounded_buffer_open(
+	    session, name, plan->capacity, plan->item_bytes,
+	    plan->queue ? BOUNDED_BUFFER_SERVER : BOUNDED_BUFFER_VARIABLES, &buffer);
 
 	if (error != 0)
 		return error;

@@ -27,6 +27,8 @@ struct factors {
 	int64_t lend; /* enum lend */
 	int64_t tenure_ns;
 	int64_t storage;    /* enum bounded_buffer_storage */
+	int64_t batch;      /* the maximum number of items in one put or get */
+	int64_t ack;        /* enum ack */
 	int64_t durability; /* enum durability */
 	int64_t journal;    /* enum journal */
 	int64_t poll_interval_ns;
@@ -79,6 +81,7 @@ enum durability { DURABILITY_DEFAULT, DURABILITY_RELAXED };
 enum transport { TRANSPORT_TCP, TRANSPORT_IPC };
 enum link_kind { LINK_PLAIN, LINK_ZEROMQ, LINK_CURVE };
 enum lend { LEND_NO, LEND_YES };
+enum ack { ACK_NO, ACK_YES };
 enum load_mode { MODE_CLOSED, MODE_OPEN };
 enum arrival { ARRIVAL_CONSTANT, ARRIVAL_POISSON };
 

@@ -91,6 +91,9 @@ enum engine_trait {
 	ENGINE_DURABLE = 1 << 7,           /* it writes to disk unless durability is relaxed */
 	ENGINE_CLIENT_DURABILITY = 1 << 8, /* the client selects the durability, not the server */
 	ENGINE_TCP_ONLY = 1 << 9,          /* its server has no Unix domain socket */
+	ENGINE_QUEUES = 1 << 10,           /* it can keep items in a queue of a monitor_server */
+	ENGINE_BATCHES = 1 << 11,          /* it has put_many and get_many */
+	ENGINE_ACKS = 1 << 12,             /* it has ack; with ENGINE_QUEUES, only for a queue */
 };
 
 struct engine {
@@ -112,6 +115,17 @@ struct engine {
 	int (*open)(const struct engine_setup *setup, void **connection);
 	int (*put)(void *connection, const void *item, size_t size_bytes);
 	int (*get)(void *connection, void *item, size_t room_bytes, size_t *size_bytes);
+	/* These replace put and get in a run with batches or acknowledgements, and work like their
+	 * namesakes in bounded_buffer.h without a timeout. A call transfers at most factors->batch
+	 * items. Other systems leave id, token and deliveries at 0. With factors->ack, get_many
+	 * first acknowledges the previous batch, in the same round trip, and reserves the new one.
+	 */
+	int (*put_many)(void *connection, struct bounded_buffer_item *items, size_t count,
+	                size_t *added);
+	int (*get_many)(void *connection, struct bounded_buffer_item *items, size_t max_count,
+	                size_t *count);
+	/* Acknowledge the whole batch that the last get_many returned. */
+	int (*ack)(void *connection, const struct bounded_buffer_item *items, size_t count);
 	uint64_t (*token)(void *connection); /* of the last put or get; 0: there are none */
 	/* Get to know what is in the buffer, as each put and get does by the way. */
 	int (*look)(void *connection);

@@ -18,6 +18,7 @@
 struct monitor_connection {
 	dmonitor_session *session;
 	bounded_buffer *buffer; /* NULL: monitors instead */
+	bool reserves;          /* consumers acknowledge their items */
 	bool distant; /* the round trips of a disconnect may exceed the library's limit of 1 s */
 	size_t monitor_count;
 	dmonitor *monitors[];
@@ -27,10 +28,15 @@ struct monitor_connection {
 static int open_buffer(const struct engine_setup *setup, struct monitor_connection *made)
 {
 	const struct factors *factors = setup->factors;
+	const size_t capacity = (size_t)factors->capacity, size = (size_t)factors->payload_bytes;
+	made->reserves = factors->ack == ACK_YES;
+	/* No item may reach the delivery limit, however many consumers a run kills. */
 	int failure =
-	    bounded_buffer_open(made->session, setup->buffer_name, (size_t)factors->capacity,
-	                        (size_t)factors->payload_bytes,
-	                        (enum bounded_buffer_storage)factors->storage, &made->buffer);
+	    made->reserves
+	        ? bounded_buffer_open_queue(made->session, setup->buffer_name, capacity, size,
+	                                    INT32_MAX, &made->buffer)
+	        : bounded_buffer_open(made->session, setup->buffer_name, capacity, size,
+	                              (enum bounded_buffer_storage)factors->storage, &made->buffer);
 	if (failure != 0)
 		sentence(setup->error, setup->error_bytes, "cannot open the buffer: %s",
 		         dmonitor_error(made->session));
@@ -119,6 +125,29 @@ static int monitor_get(void *connection, void *item, size_t room_bytes, size_t *
 {
 	struct monitor_connection *monitor = connection;
 	return bounded_buffer_get(monitor->buffer, item, room_bytes, size_bytes);
+}
+
+static int monitor_put_many(void *connection, struct bounded_buffer_item *items, size_t count,
+                            size_t *added)
+{
+	struct monitor_connection *monitor = connection;
+	return bounded_buffer_put_many(monitor->buffer, items, count, -1, added);
+}
+
+static int monitor_get_many(void *connection, struct bounded_buffer_item *items, size_t max_count,
+                            size_t *count)
+{
+	struct monitor_connection *monitor = connection;
+	if (!monitor->reserves)
+		return bounded_buffer_get_many(monitor->buffer, items, max_count, -1, count);
+	return bounded_buffer_reserve(monitor->buffer, items, max_count,
+	                              BOUNDED_BUFFER_ACK_PREVIOUS, -1, count);
+}
+
+static int monitor_ack(void *connection, const struct bounded_buffer_item *items, size_t count)
+{
+	struct monitor_connection *monitor = connection;
+	return bounded_buffer_ack(monitor->buffer, items, count);
 }
 
 static uint64_t monitor_token(void *connection)
@@ -212,12 +241,16 @@ const struct engine engine_monitor = {
 	        "the monitor",
 	.needs_server = true,
 	.audited = true,
-	.traits = ENGINE_LINKS | ENGINE_STORES | ENGINE_LENDS | ENGINE_EXITS | ENGINE_LEASES,
+	.traits = ENGINE_LINKS | ENGINE_STORES | ENGINE_LENDS | ENGINE_EXITS | ENGINE_LEASES |
+	          ENGINE_QUEUES | ENGINE_BATCHES | ENGINE_ACKS,
 	.promises = { .fencing = true, .abandonment = true, .turns = true, .machines = true },
 	.check = monitor_check,
 	.open = monitor_open,
 	.put = monitor_put,
 	.get = monitor_get,
+	.put_many = monitor_put_many,
+	.get_many = monitor_get_many,
+	.ack = monitor_ack,
 	.token = monitor_token,
 	.look = monitor_look,
 	.length = monitor_length,
@@ -237,11 +270,13 @@ const struct engine engine_monitor_poll = {
 	.help = "like monitor, but workers poll the server every poll_interval",
 	.needs_server = true,
 	.audited = true,
-	.traits = ENGINE_LINKS | ENGINE_STORES | ENGINE_POLLS,
+	.traits = ENGINE_LINKS | ENGINE_STORES | ENGINE_POLLS | ENGINE_BATCHES,
 	.promises = { .fencing = true, .abandonment = true, .turns = true, .machines = true },
 	.open = monitor_open,
 	.put = monitor_put,
 	.get = monitor_get,
+	.put_many = monitor_put_many,
+	.get_many = monitor_get_many,
 	.token = monitor_token,
 	.look = monitor_look,
 	.length = monitor_length,

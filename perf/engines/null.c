@@ -52,6 +52,34 @@ static int null_get(void *connection, void *item, size_t room_bytes, size_t *siz
 	return 0;
 }
 
+static int null_put_many(void *connection, struct bounded_buffer_item *items, size_t count,
+                         size_t *added)
+{
+	(void)connection;
+	(void)items;
+	*added = count;
+	return 0;
+}
+
+static int null_get_many(void *connection, struct bounded_buffer_item *items, size_t max_count,
+                         size_t *count)
+{
+	const struct null_connection *null = connection;
+	for (size_t i = 0; i < max_count; i++)
+		items[i] = (struct bounded_buffer_item){ .bytes = null->item,
+			                                 .size_bytes = null->size_bytes };
+	*count = max_count;
+	return 0;
+}
+
+static int null_ack(void *connection, const struct bounded_buffer_item *items, size_t count)
+{
+	(void)connection;
+	(void)items;
+	(void)count;
+	return 0;
+}
+
 static int null_look(void *connection)
 {
 	(void)connection;
@@ -85,9 +113,13 @@ static int null_close(void **connection)
 const struct engine engine_null = {
 	.name = "null",
 	.help = "performs no work, to measure the overhead of the harness; no server and no audit",
+	.traits = ENGINE_BATCHES | ENGINE_ACKS,
 	.open = null_open,
 	.put = null_put,
 	.get = null_get,
+	.put_many = null_put_many,
+	.get_many = null_get_many,
+	.ack = null_ack,
 	.token = null_token,
 	.look = null_look,
 	.enter = null_step,

@@ -195,11 +195,12 @@ int run_measure(struct run *run, int64_t *start_ns)
 void run_discard_buffer(struct run *run, const char *name)
 {
 	const struct factors *factors = run->factors;
-	if (factors->storage != BOUNDED_BUFFER_VARIABLES || run->server != NULL ||
+	if (factors->storage == BOUNDED_BUFFER_SHARED_MEMORY || run->server != NULL ||
 	    run->endpoint[0] == '\0' || factors->workers == WORKERS_JOINED)
 		return;
-	int failure = discard_variables(run->endpoint, name, (size_t)factors->capacity,
-	                                (size_t)factors->payload_bytes);
+	int failure = discard_buffer(run->endpoint, name, (size_t)factors->capacity,
+	                             (size_t)factors->payload_bytes,
+	                             (enum bounded_buffer_storage)factors->storage);
 	if (failure != 0)
 		run_fail(run, "cannot delete buffer %s from the server: %s", name,
 		         strerror(failure));

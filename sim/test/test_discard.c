@@ -77,12 +77,13 @@ static void buffer_in_variables_stays_until_it_is_discarded(void **state)
 	five.endpoint = six.endpoint = server_process_endpoint(server);
 	assert_int_equal(errand_run(put_one, &five, sizeof(five)), 0);
 	assert_int_equal(errand_run(put_one, &six, sizeof(six)), EEXIST);
-	assert_int_equal(discard_variables(five.endpoint, "items", 6, 8), EEXIST);
-	assert_int_equal(discard_variables(five.endpoint, "items", 5, 8), 0);
+	assert_int_equal(discard_buffer(five.endpoint, "items", 6, 8, BOUNDED_BUFFER_VARIABLES),
+	                 EEXIST);
+	assert_int_equal(discard_buffer(five.endpoint, "items", 5, 8, BOUNDED_BUFFER_VARIABLES), 0);
 	assert_int_equal(errand_run(put_one, &six, sizeof(six)), 0);
 	/* That there is none is no fault, and leaves none. */
-	assert_int_equal(discard_variables(five.endpoint, "items", 6, 8), 0);
-	assert_int_equal(discard_variables(five.endpoint, "items", 6, 8), 0);
+	assert_int_equal(discard_buffer(five.endpoint, "items", 6, 8, BOUNDED_BUFFER_VARIABLES), 0);
+	assert_int_equal(discard_buffer(five.endpoint, "items", 6, 8, BOUNDED_BUFFER_VARIABLES), 0);
 	assert_int_equal(errand_run(put_one, &five, sizeof(five)), 0);
 	assert_int_equal(server_process_stop(&server, sentence, sizeof(sentence)), 0);
 }
