@@ -58,6 +58,20 @@ static void adopt_wording(struct dmonitor_outbox *replayed, const struct dmonito
 	}
 }
 
+/* The check visits every item, so it runs less often while the queues have a backlog. */
+static const char *check_core(struct replay *replay)
+{
+	enum { ITEMS_PER_EVENT = 32 };
+	const struct dmonitor_item_totals items = dmonitor_reference_items(replay->reference);
+
+	if (replay->events < replay->next_check)
+		return NULL;
+	replay->next_check = replay->events;
+	for (int state = 0; state < DMONITOR_ITEM_STATES; state++)
+		replay->next_check += (uint64_t)items.counts[state] / ITEMS_PER_EVENT;
+	return dmonitor_core_check(replay->core);
+}
+
 /* Ask the core once more. */
 static const char *ask_core(struct replay *replay, struct record_line *line)
 {
@@ -68,7 +82,7 @@ static const char *ask_core(struct replay *replay, struct record_line *line)
 		return unusable(replay, no_memory);
 	/* Should there be a restart, it is copied as a whole. */
 	dmonitor_core_written(replay->core);
-	fault = dmonitor_core_check(replay->core);
+	fault = check_core(replay);
 	if (fault != NULL) {
 		snprintf(replay->sentence, sizeof(replay->sentence),
 		         "an invariant of the server's state machine is violated: %s", fault);

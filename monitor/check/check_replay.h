@@ -15,6 +15,7 @@ struct replay {
 	struct dmonitor_outbox said; /* by the core now */
 	struct dmonitor_text text;   /* the same, as in the record */
 	uint64_t events;
+	uint64_t next_check; /* the event at which the core's invariants are checked next */
 	int64_t first_ns;
 	int64_t last_ns;
 	char server[DMONITOR_ID_BYTES + 1];

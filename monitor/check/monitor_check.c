@@ -156,6 +156,28 @@ static void print_signals(const struct dmonitor_reference_counts *counts)
 	       counts->broadcast_woken);
 }
 
+static void print_queues(const struct dmonitor_reference *reference)
+{
+	const struct dmonitor_reference_counts *counts = dmonitor_reference_counts(reference);
+	const struct dmonitor_item_totals items = dmonitor_reference_items(reference);
+	const int64_t ready = items.counts[DMONITOR_ITEM_READY];
+	const int64_t reserved = items.counts[DMONITOR_ITEM_RESERVED];
+
+	printf("queues        %" PRIu64 "; redeliveries %" PRIu64
+	       "; retries of failed items %" PRIu64 "\n",
+	       counts->queues, counts->redeliveries, counts->retries);
+	printf("items         %" PRIu64 " admitted: %" PRIu64 " acknowledged, %" PRIu64
+	       " taken without reservation, %" PRId64 " failed, %" PRIu64 " discarded, %" PRId64
+	       " remaining",
+	       counts->items_admitted, counts->items_acknowledged, counts->items_taken,
+	       items.counts[DMONITOR_ITEM_FAILED], counts->items_discarded, ready + reserved);
+	if (ready + reserved > 0)
+		printf(" (%" PRId64 " ready, %" PRId64 " reserved)", ready, reserved);
+	printf("\n");
+	if (counts->items_admitted > 0 && counts->items_acknowledged == counts->items_admitted)
+		printf("              every admitted item was acknowledged exactly once\n");
+}
+
 static void print_counts(const struct check *check)
 {
 	const struct dmonitor_reference_counts *counts =
@@ -182,6 +204,8 @@ static void print_counts(const struct check *check)
 	printf("grants        %" PRIu64 "; waits %" PRIu64 "; timeouts %" PRIu64 "\n",
 	       counts->grants, counts->waits, counts->time_outs);
 	print_signals(counts);
+	if (counts->queues > 0)
+		print_queues(check->replay.reference);
 	printf("error replies %" PRIu64 "\n", counts->errors);
 }
 

@@ -43,6 +43,7 @@ void dmonitor_reference_free(struct dmonitor_reference **reference)
 	if (freed == NULL)
 		return;
 	forget_said(freed);
+	reference_free_queues(freed);
 	while (freed->held_count > 0)
 		reference_held_remove(freed, 0);
 	free(freed->expected.deliveries);
@@ -120,6 +121,9 @@ void reference_say(struct dmonitor_reference *reference, dmonitor_peer to,
 		return;
 	}
 	said->deliveries[said->count++] = (struct dmonitor_delivery){ to, *reply };
+	if (reply->status == DMONITOR_STATUS_GRANTED)
+		said->deliveries[said->count - 1].reply.namesake =
+		    reference_has_queue(reference, reply->monitor_name);
 	reference->sent[reply->status]++;
 	if (reply->code != DMONITOR_CODE_NONE) {
 		reference->errors[reply->code]++;
@@ -167,6 +171,11 @@ static bool next_due(struct dmonitor_reference *reference)
 			client = &reference->clients[i];
 			first = &client->life;
 		}
+	for (size_t i = 0; i < reference->client_count; i++)
+		if (is_sooner(&reference->clients[i].deadline, first)) {
+			client = &reference->clients[i];
+			first = &client->deadline;
+		}
 	for (size_t i = 0; i < reference->held_count; i++)
 		if (is_sooner(&reference->held[i].timer, first)) {
 			held = i;
@@ -182,6 +191,8 @@ static bool next_due(struct dmonitor_reference *reference)
 		held_due(reference, held);
 	else if (client != NULL && first == &client->life)
 		reference_life_due(reference, client);
+	else if (client != NULL)
+		reference_end_pending(reference, client->awaits, DMONITOR_STATUS_TIMEOUT);
 	else if (place->state == REFERENCE_INSIDE)
 		reference_hold_over(reference, place);
 	else
@@ -235,6 +246,7 @@ int dmonitor_reference_expect(struct dmonitor_reference *reference,
 		reference_revoke(reference, event);
 		break;
 	}
+	reference_serve_queues(reference);
 	if (reference->monitor_count > reference->counts.monitors_most)
 		reference->counts.monitors_most = reference->monitor_count;
 	return reference->out_of_memory ? ENOMEM : 0;

@@ -38,6 +38,14 @@ struct dmonitor_reference_counts {
 	uint64_t ended_hold;      /* inside for longer than is allowed */
 	uint64_t errors;          /* replies with a code */
 	int64_t late_ns;          /* longest time by which a due end was served late */
+
+	uint64_t queues; /* created */
+	uint64_t items_admitted;
+	uint64_t items_acknowledged;
+	uint64_t items_taken;     /* without a reservation */
+	uint64_t items_discarded; /* after their admission */
+	uint64_t redeliveries;    /* of items that came back */
+	uint64_t retries;         /* of failed items */
 };
 
 /* What became of ownership in a step, so that others can follow it. */
@@ -104,5 +112,8 @@ const struct dmonitor_effect *dmonitor_reference_effects(const struct dmonitor_r
 
 const struct dmonitor_reference_counts *dmonitor_reference_counts(
     const struct dmonitor_reference *reference);
+
+/* The items that all queues hold now. */
+struct dmonitor_item_totals dmonitor_reference_items(const struct dmonitor_reference *reference);
 
 #endif

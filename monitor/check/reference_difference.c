@@ -15,6 +15,12 @@
 			return (struct difference){ #member, text };                               \
 	} while (0)
 
+#define BYTES_DIFFER(member, text)                                                                 \
+	do {                                                                                       \
+		if (memcmp(&said->member, &due->member, sizeof(due->member)) != 0)                 \
+			return (struct difference){ #member, text };                               \
+	} while (0)
+
 /* The index of the first waiter on ${condition} before ${end}, or ${end} if there is none. */
 static size_t first_waiter(const struct dmonitor_status_report *report, size_t end,
                            const char *condition)
@@ -61,12 +67,14 @@ static struct difference report_difference(const struct dmonitor_status_report *
 	static const char *const rule = "I22: STATUS reports accurate counts";
 	static const char *const lent = "I24: a monitor is lent only on request";
 
-	if (said == NULL || due == NULL)
+	if (said == NULL)
 		return (struct difference){ NULL, NULL };
 	DIFFERS(uptime_ms, rule);
 	DIFFERS(grants, rule);
 	DIFFERS(sessions, rule);
 	DIFFERS(monitors, rule);
+	DIFFERS(queues, rule);
+	BYTES_DIFFER(items, rule);
 	DIFFERS(ignored, rule);
 	DIFFERS(loans, rule);
 	DIFFERS(recalls, rule);
@@ -77,12 +85,9 @@ static struct difference report_difference(const struct dmonitor_status_report *
 	DIFFERS(waiters_length, rule);
 	DIFFERS(line_count, rule);
 	DIFFERS(client_count, rule);
-	if (memcmp(said->received, due->received, sizeof(due->received)) != 0)
-		return (struct difference){ "received", rule };
-	if (memcmp(said->sent, due->sent, sizeof(due->sent)) != 0)
-		return (struct difference){ "sent", rule };
-	if (memcmp(said->errors, due->errors, sizeof(due->errors)) != 0)
-		return (struct difference){ "errors", rule };
+	BYTES_DIFFER(received, rule);
+	BYTES_DIFFER(sent, rule);
+	BYTES_DIFFER(errors, rule);
 	READS_OTHERWISE(owner.id, "I14: STATUS reports only the current owner");
 	DIFFERS(owner.lent, lent);
 	DIFFERS(owner.release, rule);
@@ -119,7 +124,8 @@ static bool same_list(const struct dmonitor_reply *a, const struct dmonitor_repl
 			other = told(b, other->next);
 		if (one == NULL || other == NULL)
 			return one == other;
-		if (strcmp(one->name, other->name) != 0 || one->size_bytes != other->size_bytes ||
+		if ((other->name != NULL && strcmp(one->name, other->name) != 0) ||
+		    one->size_bytes != other->size_bytes ||
 		    (one->size_bytes > 0 && memcmp(one->bytes, other->bytes, one->size_bytes) != 0))
 			return false;
 		one = told(a, one->next);
@@ -130,6 +136,64 @@ static bool same_list(const struct dmonitor_reply *a, const struct dmonitor_repl
 static bool same_variables(const struct dmonitor_reply *a, const struct dmonitor_reply *b)
 {
 	return same_list(a, b, false) && same_list(a, b, true);
+}
+
+/* As with a report, a record has no decoded list. */
+static struct difference queues_difference(const struct dmonitor_queue_list *said,
+                                           const struct dmonitor_queue_list *due)
+{
+	static const char *const rule = "I22: QUEUES reports accurate counts";
+
+	if (said == NULL)
+		return (struct difference){ NULL, NULL };
+	DIFFERS(count, rule);
+	DIFFERS(next_id, rule);
+	for (size_t i = 0; i < due->count; i++) {
+		READS_OTHERWISE(queues[i].name, rule);
+		BYTES_DIFFER(queues[i].settings, rule);
+		BYTES_DIFFER(queues[i].items, rule);
+		DIFFERS(queues[i].oldest_ms, rule);
+		DIFFERS(queues[i].handles, rule);
+		DIFFERS(queues[i].producers, rule);
+		DIFFERS(queues[i].consumers, rule);
+		DIFFERS(queues[i].joiners, rule);
+		DIFFERS(queues[i].holder_count, rule);
+		for (size_t j = 0; j < due->queues[i].holder_count; j++) {
+			READS_OTHERWISE(queues[i].holders[j].id, rule);
+			READS_OTHERWISE(queues[i].holders[j].label, rule);
+			DIFFERS(queues[i].holders[j].reserved, rule);
+			DIFFERS(queues[i].holders[j].disconnected, rule);
+		}
+	}
+	return (struct difference){ NULL, NULL };
+}
+
+const char *reference_queue_rule(enum dmonitor_action action)
+{
+	static const char *const rules[DMONITOR_ACTION_COUNT] = {
+		[DMONITOR_ACTION_LENGTH] = REFERENCE_I25, [DMONITOR_ACTION_UNDO] = REFERENCE_I25,
+		[DMONITOR_ACTION_ACK] = REFERENCE_I26,    [DMONITOR_ACTION_RELEASE] = REFERENCE_I26,
+		[DMONITOR_ACTION_RETRY] = REFERENCE_I27,  [DMONITOR_ACTION_PUT] = REFERENCE_I28,
+		[DMONITOR_ACTION_TAKE] = REFERENCE_I28,   [DMONITOR_ACTION_JOIN] = REFERENCE_I28,
+	};
+
+	return rules[action];
+}
+
+static struct difference queue_difference(const struct dmonitor_queue_reply *said,
+                                          const struct dmonitor_queue_reply *due, const char *rule)
+{
+	DIFFERS(handle, "I4: tokens increase monotonically");
+	BYTES_DIFFER(settings, "see OPEN in docs/protocol.md");
+	DIFFERS(count, rule != NULL ? rule : REFERENCE_I28);
+	DIFFERS(id, REFERENCE_I25);
+	DIFFERS(run_count, REFERENCE_I25);
+	for (size_t i = 0; i < due->run_count; i++) {
+		DIFFERS(runs[i].id, REFERENCE_I25);
+		DIFFERS(runs[i].count, REFERENCE_I25);
+		DIFFERS(runs[i].deliveries, REFERENCE_I27);
+	}
+	return (struct difference){ NULL, NULL };
 }
 
 /* The error messages that docs/protocol.md quotes. They are the same in every release. */
@@ -199,9 +263,19 @@ struct difference reference_difference(const struct dmonitor_reference *referenc
 		READS_OTHERWISE(message, "see the error replies in docs/protocol.md");
 	DIFFERS(carried, handed_on);
 	if (!same_variables(said, due))
-		return (struct difference){ "set or unset", handed_on };
-	return report_difference(said->report, due->report);
+		return due->status == DMONITOR_STATUS_DELIVERED
+		           ? (struct difference){ "the items", REFERENCE_I25 }
+		           : (struct difference){ "set or unset", handed_on };
+	DIFFERS(namesake, "see namesake in docs/protocol.md");
+	if (due->queue.count != 0)
+		DIFFERS(token, "I4: tokens increase monotonically");
+	if (due->queues != NULL)
+		return queues_difference(said->queues, due->queues);
+	if (due->report != NULL)
+		return report_difference(said->report, due->report);
+	return queue_difference(&said->queue, &due->queue, reference_queue_rule(reference->action));
 }
 
 #undef DIFFERS
+#undef BYTES_DIFFER
 #undef READS_OTHERWISE

@@ -118,6 +118,7 @@ void reference_restarted(struct dmonitor_reference *reference, const struct dmon
 	memset(reference->errors, 0, sizeof(reference->errors));
 	reference->ignored = reference->loans = reference->recalls = 0;
 	reference->stalled_ns = 0;
+	reference->shift_ns += shift_ns;
 	reference->earlier_grants = reference->counts.grants;
 	while (reference->held_count > 0)
 		reference_held_remove(reference, 0);
@@ -132,6 +133,8 @@ void reference_restarted(struct dmonitor_reference *reference, const struct dmon
 		reference->clients[i].peer = 0;
 		reference->clients[i].attempt = 0;
 		reference->clients[i].life.due_ns = 0;
+		if (reference->clients[i].deadline.due_ns != 0)
+			reference->clients[i].deadline.due_ns += shift_ns;
 	}
 	if (reference->client_count > 0)
 		qsort(reference->clients, reference->client_count, sizeof(reference->clients[0]),
@@ -176,7 +179,7 @@ void reference_life_due(struct dmonitor_reference *reference, struct reference_c
 		reference_timer_set(reference, &client->life, client->lease_end_ns);
 		if (client->absent && !client->overtaken) {
 			client->overtaken = true;
-			if (client->pending)
+			if (client->pending && client->awaits == NULL)
 				reference_overtake(reference,
 				                   reference_pending_place(reference, client));
 		}

@@ -1,7 +1,8 @@
 /*
  * reference_internal.h: what the reference is made of. Everything stands in arrays in the order in
  * which it came, and is found by looking at each; nothing points at anything, places name their
- * client by number and their monitor by name. For reference*.c alone.
+ * client by number and their monitor by name. Queues differ: see reference_queue.h. For
+ * reference*.c alone.
  */
 #ifndef DMONITOR_REFERENCE_INTERNAL_H
 #define DMONITOR_REFERENCE_INTERNAL_H
@@ -47,6 +48,8 @@ struct reference_client {
 	int64_t failed_seq;           /* a refused `reply: false` not yet told again; 0: none */
 	enum dmonitor_code failed_code;
 	uint64_t try_ticket; /* of its latest try-lock on its current connection; 0: none */
+	struct reference_handle *awaits; /* the handle of its pending PUT, TAKE or JOIN */
+	struct reference_timer deadline; /* of that request */
 };
 
 /* A client at a monitor. */
@@ -116,6 +119,7 @@ struct dmonitor_reference {
 	int64_t start_ns;
 	int64_t now_ns;
 	int64_t stalled_ns; /* when the server went on last; 0: it has not stood still */
+	int64_t shift_ns;   /* the sum of the clock's jumps at server starts */
 	uint64_t token;
 	uint64_t first_token;
 	uint64_t token_before; /* the step: the highest ever given */
@@ -137,6 +141,7 @@ struct dmonitor_reference {
 	size_t variable_count, variable_room;
 	struct reference_held *held;
 	size_t held_count, held_room;
+	struct reference_queue *queues;
 
 	/* What STATUS tells. */
 	uint64_t received[DMONITOR_ACTION_COUNT];
@@ -318,6 +323,36 @@ void reference_message(struct dmonitor_reference *reference, const struct dmonit
                        bool was_held);
 void reference_say(struct dmonitor_reference *reference, dmonitor_peer to,
                    const struct dmonitor_reply *reply);
+void reference_say_error(struct dmonitor_reference *reference, const struct dmonitor_event *event,
+                         enum dmonitor_code code);
+void reference_say_status(struct dmonitor_reference *reference, const struct dmonitor_event *event,
+                          enum dmonitor_status status);
+
+/* reference_sequence.c */
+void reference_sequenced(struct dmonitor_reference *reference, const struct dmonitor_event *event,
+                         struct reference_client *client);
+void reference_cancel(struct dmonitor_reference *reference, const struct dmonitor_event *event,
+                      struct reference_client *client);
+
+/* reference_queue*.c */
+bool reference_has_queue(const struct dmonitor_reference *reference, const char *name);
+int64_t reference_queue_count(const struct dmonitor_reference *reference);
+/* The reply has no status if the request is now pending. */
+struct dmonitor_reply reference_queue_request(struct dmonitor_reference *reference, uint64_t client,
+                                              const struct dmonitor_request *request);
+struct dmonitor_reply reference_list_queues(struct dmonitor_reference *reference,
+                                            const struct dmonitor_request *request);
+/* Add the items to a `delivered` reply. Return false if one has been acknowledged or released. */
+bool reference_attach_items(struct dmonitor_reference *reference, uint64_t client,
+                            struct dmonitor_reply *reply);
+void reference_end_pending(struct dmonitor_reference *reference, struct reference_handle *handle,
+                           enum dmonitor_status status);
+void reference_revoke_queue(struct dmonitor_reference *reference,
+                            const struct reference_client *client, const char *name);
+void reference_close_handles(struct dmonitor_reference *reference, uint64_t client);
+/* Complete the pending requests that the event has made possible. */
+void reference_serve_queues(struct dmonitor_reference *reference);
+void reference_free_queues(struct dmonitor_reference *reference);
 
 /* reference_revoke.c */
 void reference_revoke(struct dmonitor_reference *reference, const struct dmonitor_event *event);
@@ -332,6 +367,14 @@ struct difference {
 	const char *field;
 	const char *rule;
 };
+
+#define REFERENCE_I25 "I25: each admitted item is delivered unchanged, in the order of the ids"
+#define REFERENCE_I26 "I26: a reserved item has one holder, and is acknowledged at most once"
+#define REFERENCE_I27 "I27: an item that comes back is delivered again, up to the delivery limit"
+#define REFERENCE_I28 "I28: a queue serves requests in FIFO order, as its items and capacity allow"
+
+/* The rule that the reply to a queue request shows; NULL for other requests. */
+const char *reference_queue_rule(enum dmonitor_action action);
 
 /* What differs first; without a field: nothing. */
 struct difference reference_difference(const struct dmonitor_reference *reference,

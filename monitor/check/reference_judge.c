@@ -221,6 +221,8 @@ static const char *rule_of_answer(const struct dmonitor_reference *reference,
 	default:
 		break;
 	}
+	if (reference_queue_rule(reference->action) != NULL)
+		return reference_queue_rule(reference->action);
 	switch (reference->action) {
 	case DMONITOR_ACTION_CHECK_GRANT:
 	case DMONITOR_ACTION_CHECK_AWAKENED:
@@ -272,6 +274,12 @@ static const char *missing(struct dmonitor_reference *reference,
 
 	if (is_grant(&due->reply) && due->reply.token > reference->token_before)
 		return not_granted(reference, due);
+	if (due->reply.status == DMONITOR_STATUS_DELIVERED &&
+	    due->reply.token > reference->token_before)
+		return sentence(
+		    reference,
+		    "%s has the oldest pending TAKE, but did not receive the ready items (%s)",
+		    name_of(reference, due->to, who, sizeof(who)), REFERENCE_I28);
 	return sentence(reference,
 	                "%s did not receive the expected reply %s (I12: each completed request "
 	                "gets exactly one reply)",
@@ -286,6 +294,9 @@ static const char *surplus(struct dmonitor_reference *reference,
 
 	if (is_grant(&said->reply))
 		return granted_wrongly(reference, said);
+	if (said->reply.status == DMONITOR_STATUS_DELIVERED)
+		return sentence(reference, "%s received items although none was ready for it (%s)",
+		                name_of(reference, said->to, who, sizeof(who)), REFERENCE_I26);
 	return sentence(reference,
 	                "%s received the reply %s without a matching request (I12: each completed "
 	                "request gets exactly one reply)",

@@ -1,14 +1,14 @@
 /*
- * reference_request.c: what a message does in the reference: whose it is, sessions and their
- * sequence, and what concerns no monitor, as docs/protocol.md has it.
+ * reference_request.c: what a message does in the reference: whose it is, sessions, and
+ * what concerns no monitor, as docs/protocol.md has it.
  */
 #include "reference_internal.h"
 
 #include <stdio.h>
 #include <string.h>
 
-static void refuse(struct dmonitor_reference *reference, const struct dmonitor_event *event,
-                   enum dmonitor_code code)
+void reference_say_error(struct dmonitor_reference *reference, const struct dmonitor_event *event,
+                         enum dmonitor_code code)
 {
 	struct dmonitor_reply reply = reference_refusal_of(reference, event->request, code);
 
@@ -17,8 +17,8 @@ static void refuse(struct dmonitor_reference *reference, const struct dmonitor_e
 	reference_say(reference, event->peer, &reply);
 }
 
-static void say_status(struct dmonitor_reference *reference, const struct dmonitor_event *event,
-                       enum dmonitor_status status)
+void reference_say_status(struct dmonitor_reference *reference, const struct dmonitor_event *event,
+                          enum dmonitor_status status)
 {
 	const struct dmonitor_reply reply = reference_reply_to(event->request, status);
 
@@ -76,7 +76,7 @@ static void begin_session(struct dmonitor_reference *reference, const struct dmo
 	struct reference_client *client;
 
 	if (!may_begin(reference, event->peer)) {
-		refuse(reference, event, DMONITOR_CODE_LIMIT);
+		reference_say_error(reference, event, DMONITOR_CODE_LIMIT);
 		return;
 	}
 	client = reference_client_new(reference, request->process_id);
@@ -96,119 +96,23 @@ static void resume(struct dmonitor_reference *reference, const struct dmonitor_e
 	    reference_client_by_session(reference, event->request->session);
 
 	if (client == NULL || strcmp(client->id, event->request->process_id) != 0) {
-		refuse(reference, event, DMONITOR_CODE_SESSION_LOST);
+		reference_say_error(reference, event, DMONITOR_CODE_SESSION_LOST);
 		return;
 	}
 	if (client->attempt > event->request->attempt) {
-		refuse(reference, event, DMONITOR_CODE_ID_IN_USE);
+		reference_say_error(reference, event, DMONITOR_CODE_ID_IN_USE);
 		return;
 	}
 	if (client->peer != event->peer && !reference_has_room(reference, event->peer)) {
-		refuse(reference, event, DMONITOR_CODE_LIMIT);
+		reference_say_error(reference, event, DMONITOR_CODE_LIMIT);
 		return;
 	}
 	client = reference_client_by_session(reference, event->request->session);
 	client->attempt = event->request->attempt;
 	client->absent = client->overtaken = false;
-	if (client->pending)
+	if (client->pending && client->awaits == NULL)
 		reference_hand_over(reference, reference_pending_place(reference, client)->monitor);
 	welcome(reference, event, client, true);
-}
-
-/* An answer in the session's sequence; `reply: false` is answered only where it is refused, and
- * that is told once more. */
-static void answer(struct dmonitor_reference *reference, struct reference_client *client,
-                   const struct dmonitor_request *request, const struct dmonitor_reply *reply)
-{
-	if (request->unanswered && reply->code == DMONITOR_CODE_NONE) {
-		client->pending = false;
-		return;
-	}
-	reference_answer(reference, client, reply);
-	if (request->unanswered) {
-		client->failed_seq = request->seq;
-		client->failed_code = reply->code;
-	}
-}
-
-static void obey(struct dmonitor_reference *reference, struct reference_client *client,
-                 const struct dmonitor_request *request)
-{
-	const uint64_t number = client->number;
-	enum dmonitor_code code = request->error;
-	struct dmonitor_reply reply;
-
-	client->last_seq = request->seq;
-	client->last_digest = request->digest;
-	client->last_action = request->action;
-	client->answer.status = DMONITOR_STATUS_NONE;
-	if (code == DMONITOR_CODE_NONE)
-		code = reference_fault_of(reference, number, request);
-	if (code != DMONITOR_CODE_NONE) {
-		reply = reference_refuse(reference, number, request, code);
-		answer(reference, reference_client(reference, number), request, &reply);
-		return;
-	}
-	client->pending = true;
-	if (request->action == DMONITOR_ACTION_ENTER) {
-		reference_enter(reference, number, request);
-		return;
-	}
-	reply = reference_act_as_owner(reference, number, request);
-	if (request->action != DMONITOR_ACTION_WAIT)
-		answer(reference, client, request, &reply);
-}
-
-static void sequenced(struct dmonitor_reference *reference, const struct dmonitor_event *event,
-                      struct reference_client *client)
-{
-	const struct dmonitor_request *request = event->request;
-
-	if (request->seq < client->last_seq)
-		reference->ignored++;
-	else if (request->seq == client->last_seq && request->digest != client->last_digest)
-		refuse(reference, event, DMONITOR_CODE_SEQ_REUSED);
-	else if (request->seq == client->last_seq && client->pending)
-		return; /* the outcome will be told */
-	else if (request->seq == client->last_seq && request->error == DMONITOR_CODE_LIMIT)
-		reference->ignored++; /* it takes no answers, and gets none once more */
-	else if (request->seq == client->last_seq && client->answer.status == DMONITOR_STATUS_NONE)
-		return; /* a `reply: false` that was obeyed */
-	else if (request->seq == client->last_seq)
-		reference_say_again(reference, client);
-	else if (client->pending)
-		refuse(reference, event, DMONITOR_CODE_BUSY);
-	else if (request->seq > client->last_seq + 1)
-		refuse(reference, event, DMONITOR_CODE_SEQ_GAP);
-	else
-		obey(reference, client, request);
-}
-
-static void cancel(struct dmonitor_reference *reference, const struct dmonitor_event *event,
-                   struct reference_client *client)
-{
-	struct reference_place *place =
-	    client->pending ? reference_pending_place(reference, client) : NULL;
-	const enum dmonitor_status last = client->answer.status;
-
-	if (event->request->cancel_seq != client->last_seq) {
-		refuse(reference, event, DMONITOR_CODE_NOT_WAITING);
-	} else if (place == NULL) {
-		if (last == DMONITOR_STATUS_GRANTED || last == DMONITOR_STATUS_GRANTED_AFTER_WAIT)
-			say_status(reference, event, DMONITOR_STATUS_TOO_LATE);
-		else
-			refuse(reference, event, DMONITOR_CODE_NOT_WAITING);
-	} else if (place->state == REFERENCE_AWAKENED) {
-		say_status(reference, event, DMONITOR_STATUS_TOO_LATE);
-	} else {
-		say_status(reference, event, DMONITOR_STATUS_CANCELLED);
-		if (place->state == REFERENCE_IN_LINE) {
-			reference_give_up(reference, place, DMONITOR_STATUS_CANCELLED);
-		} else {
-			place->cancelled = true;
-			reference_awaken_unasked(reference, place);
-		}
-	}
 }
 
 static void beat(struct dmonitor_reference *reference, const struct dmonitor_event *event,
@@ -230,12 +134,12 @@ static void check(struct dmonitor_reference *reference, const struct dmonitor_ev
 	    reference_owner(reference, event->request->monitor_name);
 
 	if (owner == NULL || (client != NULL && owner->client != client->number))
-		refuse(reference, event, DMONITOR_CODE_NOT_OWNER);
+		reference_say_error(reference, event, DMONITOR_CODE_NOT_OWNER);
 	else if (event->request->token < owner->token ||
 	         event->request->token > owner->token + (owner->tokens > 0 ? owner->tokens - 1 : 0))
-		refuse(reference, event, DMONITOR_CODE_STALE_TOKEN);
+		reference_say_error(reference, event, DMONITOR_CODE_STALE_TOKEN);
 	else
-		say_status(reference, event, DMONITOR_STATUS_OWNER);
+		reference_say_status(reference, event, DMONITOR_STATUS_OWNER);
 }
 
 /* A message with `session`, which must be of this connection; any renews the lease. */
@@ -243,24 +147,25 @@ static void of_session(struct dmonitor_reference *reference, const struct dmonit
 {
 	const struct dmonitor_request *request = event->request;
 	struct reference_client *client = reference_client_by_session(reference, request->session);
+	struct dmonitor_reply reply;
 
 	if (client == NULL || client->peer != event->peer ||
 	    (request->process_id != NULL && strcmp(request->process_id, client->id) != 0)) {
-		refuse(reference, event, DMONITOR_CODE_SESSION_LOST);
+		reference_say_error(reference, event, DMONITOR_CODE_SESSION_LOST);
 		return;
 	}
 	reference_renew(reference, client);
 	if (request->seq != 0) {
-		sequenced(reference, event, client);
+		reference_sequenced(reference, event, client);
 		return;
 	}
 	if (request->error != DMONITOR_CODE_NONE) {
-		refuse(reference, event, request->error);
+		reference_say_error(reference, event, request->error);
 		return;
 	}
 	switch (request->action) {
 	case DMONITOR_ACTION_CANCEL:
-		cancel(reference, event, client);
+		reference_cancel(reference, event, client);
 		break;
 	case DMONITOR_ACTION_BEAT:
 		beat(reference, event, client);
@@ -268,12 +173,17 @@ static void of_session(struct dmonitor_reference *reference, const struct dmonit
 	case DMONITOR_ACTION_CHECK:
 		check(reference, event, client);
 		break;
+	case DMONITOR_ACTION_ACK:
+	case DMONITOR_ACTION_RELEASE:
+		reply = reference_queue_request(reference, client->number, request);
+		reference_say(reference, event->peer, &reply);
+		break;
 	case DMONITOR_ACTION_USING:
 		reference_in_use(reference, client->number, request);
 		break;
 	default:
 		reference->counts.ended_goodbye++;
-		say_status(reference, event, DMONITOR_STATUS_BYE);
+		reference_say_status(reference, event, DMONITOR_STATUS_BYE);
 		reference_end(reference, client->number, event->request->abandoned);
 	}
 }
@@ -283,7 +193,7 @@ static void meet_owner(struct dmonitor_reference *reference, const struct dmonit
                        const struct reference_client *owner, bool was_held)
 {
 	if (reference_owes_answer(reference, event->peer) || (was_held && owner->peer != 0)) {
-		refuse(reference, event, DMONITOR_CODE_ID_IN_USE);
+		reference_say_error(reference, event, DMONITOR_CODE_ID_IN_USE);
 		return;
 	}
 	if (was_held && owner->absent && event->request->address != NULL) {
@@ -310,7 +220,7 @@ static void hello(struct dmonitor_reference *reference, const struct dmonitor_ev
 	    reference_client_by_id(reference, event->request->process_id);
 
 	if (event->request->protocol != DMONITOR_PROTOCOL) {
-		refuse(reference, event, DMONITOR_CODE_BAD_PROTOCOL);
+		reference_say_error(reference, event, DMONITOR_CODE_BAD_PROTOCOL);
 		return;
 	}
 	if (event->request->session != NULL) {
@@ -334,11 +244,11 @@ static void evict(struct dmonitor_reference *reference, const struct dmonitor_ev
 	    reference_client_by_id(reference, event->request->process_id);
 
 	if (client == NULL) {
-		refuse(reference, event, DMONITOR_CODE_UNKNOWN_CLIENT);
+		reference_say_error(reference, event, DMONITOR_CODE_UNKNOWN_CLIENT);
 		return;
 	}
 	reference->counts.ended_evicted++;
-	say_status(reference, event, DMONITOR_STATUS_SUCCESS);
+	reference_say_status(reference, event, DMONITOR_STATUS_SUCCESS);
 	reference_end(reference, client->number, true);
 }
 
@@ -371,7 +281,7 @@ static void of_id(struct dmonitor_reference *reference, const struct dmonitor_ev
 	}
 	if (client == NULL) {
 		if (!may_begin(reference, event->peer)) {
-			refuse(reference, event, DMONITOR_CODE_LIMIT);
+			reference_say_error(reference, event, DMONITOR_CODE_LIMIT);
 			return;
 		}
 		client = reference_client_new(reference, event->request->process_id);
@@ -381,7 +291,7 @@ static void of_id(struct dmonitor_reference *reference, const struct dmonitor_ev
 	}
 	if (client->peer != event->peer) {
 		if (!reference_has_room(reference, event->peer)) {
-			refuse(reference, event, DMONITOR_CODE_LIMIT);
+			reference_say_error(reference, event, DMONITOR_CODE_LIMIT);
 			return;
 		}
 		client = reference_client_by_id(reference, event->request->process_id);
@@ -401,7 +311,7 @@ void reference_message(struct dmonitor_reference *reference, const struct dmonit
 		return;
 	}
 	if (request->error != DMONITOR_CODE_NONE) {
-		refuse(reference, event, request->error);
+		reference_say_error(reference, event, request->error);
 		return;
 	}
 	switch (request->action) {
@@ -416,7 +326,11 @@ void reference_message(struct dmonitor_reference *reference, const struct dmonit
 		reference_say(reference, event->peer, &reply);
 		break;
 	case DMONITOR_ACTION_LIST: /* what it tells is no rule's business */
-		say_status(reference, event, DMONITOR_STATUS_OK);
+		reference_say_status(reference, event, DMONITOR_STATUS_OK);
+		break;
+	case DMONITOR_ACTION_QUEUES:
+		reply = reference_list_queues(reference, request);
+		reference_say(reference, event->peer, &reply);
 		break;
 	case DMONITOR_ACTION_EVICT:
 		evict(reference, event);
@@ -424,9 +338,9 @@ void reference_message(struct dmonitor_reference *reference, const struct dmonit
 	case DMONITOR_ACTION_STOP_SERVER:
 		reference->expected.stop = event->local || reference->options.allow_stop;
 		if (reference->expected.stop)
-			say_status(reference, event, DMONITOR_STATUS_STOPPING);
+			reference_say_status(reference, event, DMONITOR_STATUS_STOPPING);
 		else
-			refuse(reference, event, DMONITOR_CODE_FORBIDDEN);
+			reference_say_error(reference, event, DMONITOR_CODE_FORBIDDEN);
 		break;
 	default:
 		of_id(reference, event, was_held);

@@ -70,6 +70,7 @@ void reference_end(struct dmonitor_reference *reference, uint64_t number, bool d
 	reference_fail_tries(reference, client);
 	forget(reference, client);
 	reference_leave(reference, number, NULL, died);
+	reference_close_handles(reference, number);
 }
 
 static bool is_nowhere(const struct dmonitor_reference *reference, uint64_t number)
@@ -233,6 +234,9 @@ void reference_say_again(struct dmonitor_reference *reference,
 	struct reference_place *lent =
 	    reference_place(reference, client->number, reply.monitor_name);
 
+	if (reply.status == DMONITOR_STATUS_DELIVERED &&
+	    !reference_attach_items(reference, client->number, &reply))
+		return;
 	if (reply.tokens > 0)
 		reference_tell_loan(reference, lent, &reply);
 	if (reply.carried != DMONITOR_CARRIED_NONE) {

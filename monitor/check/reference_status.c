@@ -94,6 +94,8 @@ static struct dmonitor_status_report *make_report(struct dmonitor_reference *ref
 	report->grants = reference->counts.grants - reference->earlier_grants;
 	report->sessions = reference->client_count;
 	report->monitors = reference->monitor_count;
+	report->queues = reference_queue_count(reference);
+	report->items = dmonitor_reference_items(reference);
 	report->ignored = reference->ignored;
 	report->loans = reference->loans;
 	report->recalls = reference->recalls;

@@ -1,8 +1,8 @@
 /*
  * test_storm.c: thousands of random schedules of clients that enter, wait, signal, cancel, repeat,
- * die and come back, on one core; the invariants are checked after every step, and the reference
- * must expect what the core says. A failure prints its seed; `test_storm SEED [COUNT]` plays
- * that one again, and those after it; `make check-long` has 10000.
+ * use queues, die and come back, on one core; the invariants are checked after every step, and the
+ * reference must expect what the core says. A failure prints its seed; `test_storm SEED [COUNT]`
+ * plays that one again, and those after it; `make check-long` has 10000.
  */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -17,8 +17,9 @@
 
 #include "../core/core_kept.h"
 #include "../check/reference.h"
+#include "../wire/wire_actions.h"
 
-enum { VARIABLES = 4, VALUE_BYTES = 24 };
+enum { VARIABLES = 4, VALUE_BYTES = 24, HANDLES = 3 };
 enum { CLIENTS = 10, POLLING = 4, MONITORS = 3, CONDITIONS = 2, STEPS = 600, SEEDS = 1000 };
 
 static uint64_t first_seed = 1;
@@ -41,8 +42,11 @@ struct storm_client {
 	const char *last_signals[2];
 	struct dmonitor_variable last_changes[VARIABLES];
 	char last_values[VARIABLES][VALUE_BYTES];
-	uint64_t token;             /* of its last grant whose values it heard */
-	uint64_t granted[MONITORS]; /* of the last one that it heard at all */
+	uint64_t token;              /* of its last grant whose values it heard */
+	uint64_t granted[MONITORS];  /* of the last one that it heard at all */
+	uint64_t handles[HANDLES];   /* 0: not open */
+	int slot;                    /* the index of the handle that it used last */
+	uint64_t delivered[HANDLES]; /* the first token of the last delivery */
 };
 
 struct storm {
@@ -58,6 +62,7 @@ struct storm {
 	uint64_t digest;
 	int owner[MONITORS]; /* by what clients were told; -1: nobody, or unknown */
 	bool ends_holds;     /* of who is inside for long */
+	bool uses_queues;
 	struct dmonitor_kept_row *kept;
 };
 
@@ -131,6 +136,11 @@ static void note_replies(struct storm *storm)
 			strcpy(client->secret, reply->session);
 			client->seq = reply->last_seq;
 		}
+		if (reply->queue.handle != 0 || reply->code == DMONITOR_CODE_NOT_OPEN ||
+		    (reply->code == DMONITOR_CODE_DISCARDED && draw(storm, 2) == 0))
+			client->handles[client->slot] = reply->queue.handle;
+		if (reply->status == DMONITOR_STATUS_DELIVERED)
+			client->delivered[client->slot] = reply->token;
 		if (reply->code == DMONITOR_CODE_BUSY) {
 			/* The number was not used; what was pending still is. */
 			client->seq = reply->seq - 1;
@@ -140,6 +150,8 @@ static void note_replies(struct storm *storm)
 		}
 		if (reply->code == DMONITOR_CODE_SESSION_LOST)
 			note_end(storm, client);
+		if (reply->code == DMONITOR_CODE_SESSION_LOST && storm->uses_queues)
+			client->secret[0] = '\0';
 		if (reply->token != 0 && (reply->status == DMONITOR_STATUS_GRANTED ||
 		                          reply->status == DMONITOR_STATUS_GRANTED_AFTER_WAIT))
 			note_grant(storm, client, reply);
@@ -261,7 +273,8 @@ static void connect_client(struct storm *storm, struct storm_client *client)
 	if (client->polls)
 		client->peer = ++storm->last_peer;
 	else
-		hello(storm, client, draw(storm, 2) == 0 && client->secret[0] != '\0');
+		hello(storm, client,
+		      (storm->uses_queues || draw(storm, 2) == 0) && client->secret[0] != '\0');
 }
 
 static void disconnect_client(struct storm *storm, struct storm_client *client)
@@ -377,6 +390,91 @@ static void ask(struct storm *storm, struct storm_client *client)
 	send_request(storm, client, request);
 }
 
+static enum dmonitor_action draw_queue_action(struct storm *storm,
+                                              const struct storm_client *client)
+{
+	static const enum dmonitor_action rare[] = {
+		DMONITOR_ACTION_UNDO,   DMONITOR_ACTION_UNDO,   DMONITOR_ACTION_JOIN,
+		DMONITOR_ACTION_RETRY,  DMONITOR_ACTION_LENGTH, DMONITOR_ACTION_CLOSE,
+		DMONITOR_ACTION_QUEUES, DMONITOR_ACTION_STATUS
+	};
+	const uint64_t what = draw(storm, 100);
+
+	if (client->handles[client->slot] == 0)
+		return DMONITOR_ACTION_OPEN;
+	if (what < 18 || (client->pending && what < 90))
+		return what % 3 == 0 ? DMONITOR_ACTION_ACK : DMONITOR_ACTION_RELEASE;
+	if (what < 70)
+		return what < 40 ? DMONITOR_ACTION_PUT : DMONITOR_ACTION_TAKE;
+	return what == 70 ? DMONITOR_ACTION_DISCARD : rare[draw(storm, 8)];
+}
+
+/* ${value} once in ${times}, and otherwise 0. */
+static int64_t sometimes(struct storm *storm, uint64_t times, uint64_t value)
+{
+	return draw(storm, times) == 0 ? (int64_t)value : 0;
+}
+
+/* The fields of all queue actions. Queues have the names of monitors. */
+static struct dmonitor_queue_request draw_queue_fields(struct storm *storm,
+                                                       const struct storm_client *client)
+{
+	struct dmonitor_queue_request queue = { .handle = client->handles[client->slot] };
+
+	queue.name = monitor_names[client->slot / 2 + sometimes(storm, 40, 1)];
+	queue.settings.capacity = sometimes(storm, 2, 1 + storm->seed % 3 + (draw(storm, 20) == 0));
+	queue.settings.item_max_bytes = sometimes(storm, 8, VALUE_BYTES - draw(storm, 2));
+	queue.settings.max_deliveries = sometimes(storm, 4, 1 + draw(storm, 2));
+	queue.count = 1 + (int64_t)draw(storm, VARIABLES);
+	queue.max_bytes = (int64_t)draw(storm, 6 * VALUE_BYTES);
+	queue.reserve = draw(storm, 3) != 0;
+	queue.failed = draw(storm, 6) == 0;
+	queue.ack_token = (uint64_t)sometimes(storm, 3, client->delivered[client->slot]);
+	queue.ack_count = 1 + (int64_t)draw(storm, VARIABLES);
+	queue.first_id = (uint64_t)sometimes(storm, 4, queue.handle + draw(storm, 20));
+	queue.last_id = (uint64_t)sometimes(storm, 4, queue.handle + draw(storm, 20));
+	return queue;
+}
+
+static void draw_items(struct storm *storm, struct storm_client *client,
+                       struct dmonitor_request *request)
+{
+	for (int64_t i = 0; i < request->queue.count; i++) {
+		memset(client->last_values[i], (int)draw(storm, 256), VALUE_BYTES);
+		client->last_changes[i] =
+		    (struct dmonitor_variable){ .bytes = client->last_values[i],
+			                        .size_bytes = draw(storm, VALUE_BYTES + 1),
+			                        .next = request->changes };
+		request->changes = &client->last_changes[i];
+	}
+}
+
+static void use_queue(struct storm *storm, struct storm_client *client)
+{
+	struct dmonitor_request request = { .timeout_ms = -1, .digest = ++storm->digest };
+
+	if (!client->pending && draw(storm, 5) == 0)
+		client->slot = (int)draw(storm, HANDLES);
+	request.action = draw_queue_action(storm, client);
+	request.queue = draw_queue_fields(storm, client);
+	request.token = client->delivered[client->slot] + (draw(storm, 4) == 0);
+	request.unanswered = request.action == DMONITOR_ACTION_UNDO && draw(storm, 2) == 0;
+	if (request.action == DMONITOR_ACTION_PUT)
+		draw_items(storm, client, &request);
+	if (dmonitor_action_has(request.action, ACTION_WAITS) && draw(storm, 4) != 0)
+		request.timeout_ms = 10 * (int64_t)draw(storm, 4);
+	if (dmonitor_action_has(request.action, ACTION_NEEDS_SESSION))
+		request.session = client->secret;
+	else if (draw(storm, 4) != 0)
+		request.queue.name = NULL;
+	if (dmonitor_action_is_sequenced(request.action)) {
+		request.seq = ++client->seq;
+		client->pending = !request.unanswered;
+		client->last = request;
+	}
+	send_request(storm, client, request);
+}
+
 static void cancel(struct storm *storm, struct storm_client *client)
 {
 	struct dmonitor_request request = { .action = DMONITOR_ACTION_CANCEL, .timeout_ms = -1 };
@@ -472,7 +570,13 @@ static void act(struct storm *storm)
 	struct storm_client *client = &storm->clients[draw(storm, CLIENTS)];
 	const uint64_t what = draw(storm, 100);
 
-	if (what < 15)
+	if (storm->uses_queues && !client->polls && client->peer != 0 &&
+	    client->secret[0] == '\0' && what >= 50)
+		disconnect_client(storm, client);
+	else if (storm->uses_queues && !client->polls && client->peer != 0 &&
+	         draw(storm, client->pending ? 8 : 4) < 3)
+		use_queue(storm, client);
+	else if (what < 15)
 		pass_time(storm);
 	else if (client->peer == 0 && storm->seed % 2 == 0 && what < 85)
 		return; /* it stays disconnected for long enough to be overtaken */
@@ -546,6 +650,19 @@ static void heal(struct storm *storm)
 	MUST(storm, storm->outbox.deliveries[0].reply.report->sessions == 1);
 }
 
+/* The balance that monitor_check prints. No session is left, so no item is reserved. */
+static void check_balance(const struct storm *storm)
+{
+	const struct dmonitor_reference_counts *counts =
+	    dmonitor_reference_counts(storm->reference);
+	const struct dmonitor_item_totals left = dmonitor_reference_items(storm->reference);
+
+	MUST(storm, counts->items_admitted == counts->items_acknowledged + counts->items_taken +
+	                                          counts->items_discarded +
+	                                          (uint64_t)(left.counts[DMONITOR_ITEM_READY] +
+	                                                     left.counts[DMONITOR_ITEM_FAILED]));
+}
+
 /* Each eighth storm meets limits; some servers lend less, or nothing. */
 static struct dmonitor_core_options options_of(uint64_t seed)
 {
@@ -565,11 +682,12 @@ static struct dmonitor_core_options options_of(uint64_t seed)
 			                                   .ids = 1,
 			                                   .variables = VARIABLES - 1,
 			                                   .variable_bytes = 3 * VALUE_BYTES,
+			                                   .queue_bytes = 1000,
 			                                   .all_variable_bytes = 1800 };
 	return options;
 }
 
-static void play(uint64_t seed)
+static void play(uint64_t seed, bool uses_queues)
 {
 	struct dmonitor_core_options options = options_of(seed);
 	struct storm storm = { .random = seed * UINT64_C(0x9e3779b97f4a7c15) + 1,
@@ -578,6 +696,7 @@ static void play(uint64_t seed)
 		               .core = dmonitor_core_new(&options),
 		               .reference = dmonitor_reference_new(&options),
 		               .ends_holds = options.max_hold_ms > 0,
+		               .uses_queues = uses_queues,
 		               .owner = { -1, -1, -1 } };
 	struct dmonitor_event start = { .kind = DMONITOR_EVENT_START, .server = "storm" };
 
@@ -585,7 +704,7 @@ static void play(uint64_t seed)
 	step(&storm, &start);
 	for (int i = 0; i < CLIENTS; i++) {
 		snprintf(storm.clients[i].id, sizeof(storm.clients[i].id), "id%d", i);
-		storm.clients[i].polls = i < POLLING;
+		storm.clients[i].polls = i < (uses_queues ? 1 : POLLING);
 	}
 	for (int i = 0; i < STEPS; i++) {
 		if (draw(&storm, 150) == 0) {
@@ -596,6 +715,7 @@ static void play(uint64_t seed)
 		act(&storm);
 	}
 	heal(&storm);
+	check_balance(&storm);
 	dmonitor_outbox_fini(&storm.outbox);
 	dmonitor_core_free(&storm.core);
 	dmonitor_reference_free(&storm.reference);
@@ -606,12 +726,20 @@ static void the_invariants_hold_in_every_storm(void **state)
 {
 	(void)state;
 	for (uint64_t seed = first_seed; seed < first_seed + seeds; seed++)
-		play(seed);
+		play(seed, false);
+}
+
+static void queues_follow_the_reference_model(void **state)
+{
+	(void)state;
+	for (uint64_t seed = first_seed; seed <= first_seed + seeds / 8; seed++)
+		play(seed, true);
 }
 
 int main(int argc, char **argv)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(queues_follow_the_reference_model),
 		cmocka_unit_test(the_invariants_hold_in_every_storm),
 	};
 

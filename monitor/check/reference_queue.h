@@ -1,0 +1,97 @@
+/*
+ * reference_queue.h: the state of the reference model's queues (docs/protocol.md, section 15). For
+ * reference_queue*.c only. Items are in linked lists, so that a backlog does not slow a replay.
+ */
+#ifndef DMONITOR_REFERENCE_QUEUE_H
+#define DMONITOR_REFERENCE_QUEUE_H
+
+#include <utlist.h>
+
+#include "reference_internal.h"
+
+struct reference_item {
+	struct reference_item *prev, *next;
+	uint64_t id;
+	uint64_t token; /* of its latest delivery */
+	int64_t deliveries;
+	int64_t put_ns;  /* server time: see reference_queue_time_ns() */
+	bool was_failed; /* its latest TAKE had `failed: true` */
+	size_t size_bytes;
+	char bytes[];
+};
+
+struct reference_items {
+	struct reference_item *first;
+	int64_t count;
+	int64_t bytes; /* as queue_bytes counts them */
+};
+
+struct reference_queue {
+	struct reference_queue *prev, *next; /* oldest first */
+	char name[DMONITOR_NAME_BYTES + 1];
+	uint64_t id; /* its first handle */
+	struct dmonitor_queue_settings fixed;
+	bool discarded;
+	struct reference_items ready, failed; /* ordered by id */
+	struct reference_handle *handles;     /* oldest first */
+};
+
+struct reference_handle {
+	struct reference_handle *prev, *next;
+	struct reference_queue *queue;
+	uint64_t id, client;
+	struct reference_items reserved; /* ordered by token */
+
+	struct {
+		enum dmonitor_action action; /* PUT, TAKE, JOIN or NONE */
+		struct dmonitor_queue_request request;
+		uint64_t arrival;
+		bool impatient;    /* timeout_ms is 0 */
+		uint64_t first_id; /* of a PUT */
+		struct reference_items blocked;
+	} pending;
+
+	struct {
+		uint64_t token;
+		int64_t count; /* 0: the session's last TAKE delivered nothing to this handle */
+		struct reference_items removed;
+	} last_take;
+};
+
+/* reference_queue.c */
+struct reference_queue *reference_queue(const struct dmonitor_reference *reference,
+                                        const char *name);
+struct dmonitor_queue_settings reference_queue_settings(const struct reference_queue *queue);
+/* The handle of ${client} that follows ${handle}, or its first one if ${handle} is NULL. */
+struct reference_handle *reference_next_handle(const struct dmonitor_reference *reference,
+                                               uint64_t client,
+                                               const struct reference_handle *handle);
+void reference_close_handle(struct dmonitor_reference *reference, struct reference_handle *handle);
+void reference_items_append(struct reference_items *items, struct reference_item *item);
+struct reference_item *reference_items_remove(struct reference_items *items,
+                                              struct reference_item *item);
+void reference_items_clear(struct reference_items *items);
+/* Make ${item}, which is in no list, ready or ${failed}. A discarded queue deletes it. */
+void reference_requeue(struct dmonitor_reference *reference, struct reference_queue *queue,
+                       struct reference_item *item, bool failed);
+/* Apply ACK, RELEASE or UNDO to the reserved items with these tokens, and return their number. */
+int64_t reference_settle(struct dmonitor_reference *reference, struct reference_handle *handle,
+                         enum dmonitor_action action, uint64_t token, int64_t count);
+
+/* reference_queue_serve.c */
+/* Execute a TAKE whose source, the ready or the failed items, is not empty. */
+struct dmonitor_reply reference_deliver(struct dmonitor_reference *reference,
+                                        struct reference_handle *handle,
+                                        const struct dmonitor_queue_request *request);
+struct dmonitor_reply reference_queue_error(enum dmonitor_code code);
+
+/* reference_queue_report.c */
+void reference_add_totals(const struct reference_queue *queue, struct dmonitor_item_totals *totals);
+
+/* A clock that does not advance while no server runs. */
+static inline int64_t reference_queue_time_ns(const struct dmonitor_reference *reference)
+{
+	return reference->now_ns - reference->shift_ns;
+}
+
+#endif

@@ -1,0 +1,287 @@
+/* reference_queue_request.c: the effect that each queue request has on arrival. */
+#include "reference_queue.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+static struct dmonitor_reply success(int64_t count)
+{
+	return (struct dmonitor_reply){ .status = DMONITOR_STATUS_SUCCESS, .queue.count = count };
+}
+
+static struct dmonitor_reply at_limit(struct dmonitor_reference *reference,
+                                      const struct dmonitor_request *request, int64_t limit,
+                                      const char *of)
+{
+	reference_note_limit(reference, limit, of);
+	return reference_refusal_of(reference, request, DMONITOR_CODE_LIMIT);
+}
+
+static struct dmonitor_reply no_memory(struct dmonitor_reference *reference)
+{
+	reference->out_of_memory = true;
+	return success(0);
+}
+
+/* Fix *${setting} at ${wanted}. Return false, with the error in ${reply}, if they conflict. */
+static bool fix(const char *name, int64_t *setting, int64_t wanted, struct dmonitor_reply *reply)
+{
+	if (*setting == 0)
+		*setting = wanted;
+	if (wanted == 0 || wanted == *setting)
+		return true;
+	*reply = reference_queue_error(DMONITOR_CODE_MISMATCH);
+	snprintf(reply->message, sizeof(reply->message), "The queue's %s is %lld, not %lld", name,
+	         (long long)*setting, (long long)wanted);
+	return false;
+}
+
+static struct reference_handle *new_handle(struct dmonitor_reference *reference, uint64_t client,
+                                           const char *name)
+{
+	struct reference_queue *queue = reference_queue(reference, name);
+	const uint64_t id = ++reference->token;
+	struct reference_handle *handle;
+
+	if (queue == NULL) {
+		queue = calloc(1, sizeof(*queue));
+		if (queue == NULL)
+			return NULL;
+		strcpy(queue->name, name);
+		queue->id = id;
+		DL_APPEND(reference->queues, queue);
+		reference->counts.queues++;
+	}
+	handle = malloc(sizeof(*handle));
+	if (handle == NULL)
+		return NULL;
+	*handle = (struct reference_handle){ .queue = queue, .id = id, .client = client };
+	DL_APPEND(queue->handles, handle);
+	return handle;
+}
+
+static struct dmonitor_reply open_queue(struct dmonitor_reference *reference, uint64_t client,
+                                        const struct dmonitor_request *request)
+{
+	const struct dmonitor_limits *limits = &reference->options.limits;
+	const struct dmonitor_queue_settings *wanted = &request->queue.settings;
+	const struct reference_queue *queue = reference_queue(reference, request->queue.name);
+	struct dmonitor_queue_settings fixed = queue != NULL ? queue->fixed : *wanted;
+	struct dmonitor_reply reply = success(0);
+	struct reference_handle *handle = NULL;
+	int64_t handles = 0;
+
+	if (!fix("capacity", &fixed.capacity, wanted->capacity, &reply) ||
+	    !fix("item_max_bytes", &fixed.item_max_bytes, wanted->item_max_bytes, &reply) ||
+	    !fix("max_deliveries", &fixed.max_deliveries, wanted->max_deliveries, &reply))
+		return reply;
+	while ((handle = reference_next_handle(reference, client, handle)) != NULL)
+		handles++;
+	if (handles >= limits->places)
+		return at_limit(reference, request, limits->places, "queue handles per session");
+	if (queue == NULL && reference_queue_count(reference) >= limits->monitors)
+		return at_limit(reference, request, limits->monitors, "queues");
+	handle = new_handle(reference, client, request->queue.name);
+	if (handle == NULL)
+		return no_memory(reference);
+	handle->queue->fixed = fixed;
+	reply.queue.handle = handle->id;
+	reply.queue.settings = reference_queue_settings(handle->queue);
+	reply.namesake = reference_monitor(reference, request->queue.name) != NULL;
+	return reply;
+}
+
+static struct dmonitor_reply discard(struct dmonitor_reference *reference,
+                                     struct reference_queue *queue)
+{
+	queue->discarded = true;
+	reference->counts.items_discarded += (uint64_t)(queue->ready.count + queue->failed.count);
+	reference_items_clear(&queue->ready);
+	reference_items_clear(&queue->failed);
+	return success(0);
+}
+
+static struct dmonitor_reply leave_pending(struct dmonitor_reference *reference,
+                                           struct reference_handle *handle,
+                                           const struct dmonitor_request *request)
+{
+	struct reference_client *client = reference_client(reference, handle->client);
+
+	handle->pending.action = request->action;
+	handle->pending.request = request->queue;
+	handle->pending.request.name = NULL;
+	handle->pending.arrival = ++reference->serial;
+	handle->pending.impatient = request->timeout_ms == 0;
+	if (request->timeout_ms > 0)
+		reference_timer_set(reference, &client->deadline,
+		                    reference_later(reference, request->timeout_ms));
+	client->awaits = handle;
+	return (struct dmonitor_reply){ .status = DMONITOR_STATUS_NONE };
+}
+
+static struct dmonitor_reply put(struct dmonitor_reference *reference,
+                                 struct reference_handle *handle,
+                                 const struct dmonitor_request *request)
+{
+	const int64_t item_max_bytes = reference_queue_settings(handle->queue).item_max_bytes;
+	const int64_t limit = reference->options.limits.queue_bytes;
+	int64_t bytes = dmonitor_reference_items(reference).bytes;
+	const struct dmonitor_variable *frame;
+
+	DL_FOREACH (request->changes, frame) {
+		if ((int64_t)frame->size_bytes > item_max_bytes) {
+			struct dmonitor_reply reply =
+			    reference_queue_error(DMONITOR_CODE_ITEM_TOO_LARGE);
+
+			snprintf(reply.message, sizeof(reply.message),
+			         "An item has %zu bytes; the queue's item_max_bytes is %lld",
+			         frame->size_bytes, (long long)item_max_bytes);
+			return reply;
+		}
+		bytes += (int64_t)frame->size_bytes + DMONITOR_ITEM_COST;
+	}
+	if (bytes > limit)
+		return at_limit(reference, request, limit, "bytes in all queues");
+	handle->pending.first_id = reference->token + 1;
+	DL_FOREACH (request->changes, frame) {
+		struct reference_item *item = calloc(1, sizeof(*item) + frame->size_bytes);
+
+		if (item == NULL)
+			return no_memory(reference);
+		item->id = ++reference->token;
+		item->put_ns = reference_queue_time_ns(reference);
+		item->size_bytes = frame->size_bytes;
+		if (frame->size_bytes > 0)
+			memcpy(item->bytes, frame->bytes, frame->size_bytes);
+		reference_items_append(&handle->pending.blocked, item);
+	}
+	return leave_pending(reference, handle, request);
+}
+
+static struct dmonitor_reply take(struct dmonitor_reference *reference,
+                                  struct reference_handle *handle,
+                                  const struct dmonitor_request *request)
+{
+	const struct dmonitor_queue_request *wanted = &request->queue;
+	struct reference_handle *own = NULL;
+
+	if (wanted->ack_token != 0)
+		reference_settle(reference, handle, DMONITOR_ACTION_ACK, wanted->ack_token,
+		                 wanted->ack_count);
+	while ((own = reference_next_handle(reference, handle->client, own)) != NULL) {
+		own->last_take.count = 0;
+		reference_items_clear(&own->last_take.removed);
+	}
+	if (handle->queue->discarded)
+		return reference_queue_error(DMONITOR_CODE_DISCARDED);
+	if (wanted->reserve && handle->reserved.count >= DMONITOR_RESERVATIONS)
+		return reference_queue_error(DMONITOR_CODE_RESERVED);
+	if (!wanted->failed)
+		return leave_pending(reference, handle, request);
+	if (handle->queue->failed.count == 0)
+		return (struct dmonitor_reply){ .status = DMONITOR_STATUS_TIMEOUT };
+	return reference_deliver(reference, handle, wanted);
+}
+
+static struct dmonitor_reply undo(struct dmonitor_reference *reference,
+                                  struct reference_handle *handle)
+{
+	struct reference_items *removed = &handle->last_take.removed;
+
+	reference->counts.items_taken -= (uint64_t)removed->count;
+	while (removed->first != NULL)
+		reference_items_append(&handle->reserved,
+		                       reference_items_remove(removed, removed->first));
+	return success(reference_settle(reference, handle, DMONITOR_ACTION_UNDO,
+	                                handle->last_take.token, handle->last_take.count));
+}
+
+static struct dmonitor_reply join(struct dmonitor_reference *reference,
+                                  struct reference_handle *handle,
+                                  const struct dmonitor_request *request)
+{
+	const struct reference_handle *other;
+
+	DL_FOREACH (handle->queue->handles, other)
+		if (other->client == handle->client && other->reserved.count > 0)
+			return reference_queue_error(DMONITOR_CODE_RESERVED);
+	return leave_pending(reference, handle, request);
+}
+
+static struct dmonitor_reply retry(struct dmonitor_reference *reference,
+                                   struct reference_queue *queue,
+                                   const struct dmonitor_queue_request *wanted)
+{
+	struct dmonitor_reply reply = success(0);
+	struct reference_item *item, *next;
+
+	DL_FOREACH_SAFE (queue->failed.first, item, next) {
+		if (reply.queue.count == wanted->count ||
+		    (wanted->last_id != 0 && item->id > wanted->last_id))
+			break;
+		if (item->id < wanted->first_id)
+			continue;
+		reply.queue.count++;
+		reply.queue.id = item->id;
+		item->deliveries = 0;
+		reference->counts.retries++;
+		reference_requeue(reference, queue, reference_items_remove(&queue->failed, item),
+		                  false);
+	}
+	return reply;
+}
+
+static struct dmonitor_reply execute(struct dmonitor_reference *reference,
+                                     struct reference_handle *handle,
+                                     const struct dmonitor_request *request)
+{
+	switch (request->action) {
+	case DMONITOR_ACTION_CLOSE:
+		reference_close_handle(reference, handle);
+		return success(0);
+	case DMONITOR_ACTION_ACK:
+	case DMONITOR_ACTION_RELEASE:
+		return success(reference_settle(reference, handle, request->action, request->token,
+		                                request->queue.count));
+	case DMONITOR_ACTION_UNDO:
+		return undo(reference, handle);
+	case DMONITOR_ACTION_TAKE:
+		return take(reference, handle, request);
+	default:
+		break;
+	}
+	if (handle->queue->discarded)
+		return reference_queue_error(DMONITOR_CODE_DISCARDED);
+	switch (request->action) {
+	case DMONITOR_ACTION_DISCARD:
+		return discard(reference, handle->queue);
+	case DMONITOR_ACTION_PUT:
+		return put(reference, handle, request);
+	case DMONITOR_ACTION_JOIN:
+		return join(reference, handle, request);
+	case DMONITOR_ACTION_RETRY:
+		return retry(reference, handle->queue, &request->queue);
+	default: /* LENGTH */
+		return success(handle->queue->ready.count);
+	}
+}
+
+struct dmonitor_reply reference_queue_request(struct dmonitor_reference *reference, uint64_t client,
+                                              const struct dmonitor_request *request)
+{
+	struct reference_handle *handle = NULL;
+	struct dmonitor_reply reply;
+
+	if (request->action == DMONITOR_ACTION_OPEN)
+		return open_queue(reference, client, request);
+	do
+		handle = reference_next_handle(reference, client, handle);
+	while (handle != NULL && handle->id != request->queue.handle);
+	if (handle == NULL || strcmp(handle->queue->name, request->queue.name) != 0)
+		return reference_refusal_of(reference, request, DMONITOR_CODE_NOT_OPEN);
+	reply = execute(reference, handle, request);
+	if (request->ref != NULL)
+		strcpy(reply.ref, request->ref);
+	return reply;
+}

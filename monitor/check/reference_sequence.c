@@ -1,0 +1,108 @@
+/* reference_sequence.c: the reference model of a session's sequenced requests, and of CANCEL. */
+#include "reference_internal.h"
+
+/* An answer in the session's sequence; `reply: false` is answered only where it is refused, and
+ * that is told once more. */
+static void answer(struct dmonitor_reference *reference, struct reference_client *client,
+                   const struct dmonitor_request *request, const struct dmonitor_reply *reply)
+{
+	if (request->unanswered && reply->code == DMONITOR_CODE_NONE) {
+		client->pending = false;
+		return;
+	}
+	reference_answer(reference, client, reply);
+	if (request->unanswered) {
+		client->failed_seq = request->seq;
+		client->failed_code = reply->code;
+	}
+}
+
+static void obey(struct dmonitor_reference *reference, struct reference_client *client,
+                 const struct dmonitor_request *request)
+{
+	const uint64_t number = client->number;
+	enum dmonitor_code code = request->error;
+	struct dmonitor_reply reply;
+
+	client->last_seq = request->seq;
+	client->last_digest = request->digest;
+	client->last_action = request->action;
+	client->answer.status = DMONITOR_STATUS_NONE;
+	if (code == DMONITOR_CODE_NONE && request->queue.name != NULL) {
+		client->pending = true;
+		reply = reference_queue_request(reference, number, request);
+		if (reply.status != DMONITOR_STATUS_NONE)
+			answer(reference, client, request, &reply);
+		return;
+	}
+	if (code == DMONITOR_CODE_NONE)
+		code = reference_fault_of(reference, number, request);
+	if (code != DMONITOR_CODE_NONE) {
+		reply = reference_refuse(reference, number, request, code);
+		answer(reference, reference_client(reference, number), request, &reply);
+		return;
+	}
+	client->pending = true;
+	if (request->action == DMONITOR_ACTION_ENTER) {
+		reference_enter(reference, number, request);
+		return;
+	}
+	reply = reference_act_as_owner(reference, number, request);
+	if (request->action != DMONITOR_ACTION_WAIT)
+		answer(reference, client, request, &reply);
+}
+
+void reference_sequenced(struct dmonitor_reference *reference, const struct dmonitor_event *event,
+                         struct reference_client *client)
+{
+	const struct dmonitor_request *request = event->request;
+
+	if (request->seq < client->last_seq)
+		reference->ignored++;
+	else if (request->seq == client->last_seq && request->digest != client->last_digest)
+		reference_say_error(reference, event, DMONITOR_CODE_SEQ_REUSED);
+	else if (request->seq == client->last_seq && client->pending)
+		return; /* the outcome will be told */
+	else if (request->seq == client->last_seq && request->error == DMONITOR_CODE_LIMIT)
+		reference->ignored++; /* it takes no answers, and gets none once more */
+	else if (request->seq == client->last_seq && client->answer.status == DMONITOR_STATUS_NONE)
+		return; /* a `reply: false` that was obeyed */
+	else if (request->seq == client->last_seq)
+		reference_say_again(reference, client);
+	else if (client->pending)
+		reference_say_error(reference, event, DMONITOR_CODE_BUSY);
+	else if (request->seq > client->last_seq + 1)
+		reference_say_error(reference, event, DMONITOR_CODE_SEQ_GAP);
+	else
+		obey(reference, client, request);
+}
+
+void reference_cancel(struct dmonitor_reference *reference, const struct dmonitor_event *event,
+                      struct reference_client *client)
+{
+	struct reference_place *place =
+	    client->pending ? reference_pending_place(reference, client) : NULL;
+	const enum dmonitor_status last = client->answer.status;
+
+	if (event->request->cancel_seq != client->last_seq) {
+		reference_say_error(reference, event, DMONITOR_CODE_NOT_WAITING);
+	} else if (client->awaits != NULL) {
+		reference_say_status(reference, event, DMONITOR_STATUS_CANCELLED);
+		reference_end_pending(reference, client->awaits, DMONITOR_STATUS_CANCELLED);
+	} else if (place == NULL) {
+		if (last == DMONITOR_STATUS_GRANTED || last == DMONITOR_STATUS_GRANTED_AFTER_WAIT)
+			reference_say_status(reference, event, DMONITOR_STATUS_TOO_LATE);
+		else
+			reference_say_error(reference, event, DMONITOR_CODE_NOT_WAITING);
+	} else if (place->state == REFERENCE_AWAKENED) {
+		reference_say_status(reference, event, DMONITOR_STATUS_TOO_LATE);
+	} else {
+		reference_say_status(reference, event, DMONITOR_STATUS_CANCELLED);
+		if (place->state == REFERENCE_IN_LINE) {
+			reference_give_up(reference, place, DMONITOR_STATUS_CANCELLED);
+		} else {
+			place->cancelled = true;
+			reference_awaken_unasked(reference, place);
+		}
+	}
+}
