@@ -35,6 +35,7 @@ enum engine_kind {
 	ENGINE_ETCD_GRPC,
 	ENGINE_ETCD_LOCK,
 	ENGINE_NATS,
+	ENGINE_BEANSTALKD,
 	ENGINE_KINDS
 };
 
@@ -90,10 +91,11 @@ enum engine_trait {
 	ENGINE_PLAIN_BUFFER = 1 << 6,      /* only its locks poll or expire; its buffer does not */
 	ENGINE_DURABLE = 1 << 7,           /* it writes to disk unless durability is relaxed */
 	ENGINE_CLIENT_DURABILITY = 1 << 8, /* the client selects the durability, not the server */
-	ENGINE_TCP_ONLY = 1 << 9,          /* its server has no Unix domain socket */
+	ENGINE_TCP_ONLY = 1 << 9,          /* it cannot use a Unix domain socket */
 	ENGINE_QUEUES = 1 << 10,           /* it can keep items in a queue of a monitor_server */
 	ENGINE_BATCHES = 1 << 11,          /* it has put_many and get_many */
 	ENGINE_ACKS = 1 << 12,             /* it has ack; with ENGINE_QUEUES, only for a queue */
+	ENGINE_UNBOUNDED = 1 << 13,        /* its buffer has no capacity */
 };
 
 struct engine {

@@ -31,6 +31,7 @@ const char *const engine_names[] = { [ENGINE_MONITOR] = "monitor",
 	                             [ENGINE_ETCD_GRPC] = "etcd-grpc",
 	                             [ENGINE_ETCD_LOCK] = "etcd-lock",
 	                             [ENGINE_NATS] = "nats",
+	                             [ENGINE_BEANSTALKD] = "beanstalkd",
 	                             [ENGINE_KINDS] = NULL };
 
 #define ETCD_PACKAGES "libcurl4-openssl-dev or libnghttp2-dev"
@@ -90,7 +91,7 @@ const struct engine *engine_of(int64_t kind)
 		[ENGINE_MONITOR] = &engine_monitor, [ENGINE_MONITOR_POLL] = &engine_monitor_poll,
 		[ENGINE_NULL] = &engine_null,       [ENGINE_ZEROMQ] = &engine_zeromq,
 		[ENGINE_LOCAL] = &engine_local,     [ENGINE_SYSV] = &engine_sysv,
-		[ENGINE_NATS] = &engine_nats,
+		[ENGINE_NATS] = &engine_nats,       [ENGINE_BEANSTALKD] = &engine_beanstalkd,
 	};
 	if (engines[kind] != NULL)
 		return engines[kind];
@@ -112,6 +113,23 @@ void engine_place_name(const struct engine_setup *setup, size_t number, char nam
 	else
 		sentence(name, KEYS_TEXT_BYTES, "%s.%zu", setup->buffer_name,
 		         setup->monitors.first + number * setup->monitors.step);
+}
+
+size_t engine_batch(const struct factors *factors)
+{
+	return factors->batch > 1 ? (size_t)factors->batch : 1;
+}
+
+uint64_t engine_no_token(void *connection)
+{
+	(void)connection;
+	return 0;
+}
+
+int engine_no_look(void *connection)
+{
+	(void)connection;
+	return 0;
 }
 
 const char *engine_strerror(int failure)

@@ -14,6 +14,7 @@ extern const struct engine engine_zeromq;
 extern const struct engine engine_local;
 extern const struct engine engine_sysv;
 extern const struct engine engine_nats;
+extern const struct engine engine_beanstalkd;
 
 /* Those over other systems are in libraries of their own, and found there by these names. */
 #define ENGINE_LOADED __attribute__((visibility("default")))
@@ -27,5 +28,15 @@ extern ENGINE_LOADED const struct engine engine_etcd;
 extern ENGINE_LOADED const struct engine engine_etcd_grpc;
 extern ENGINE_LOADED const struct engine engine_etcd_lock;
 extern ENGINE_LOADED const struct engine engine_syncmanager;
+
+/* The time limit of a reservation in systems that need one. It exceeds any run. */
+enum { ENGINE_RESERVATION_S = 30 * 24 * 3600 };
+
+/* The maximum number of items in one put or get; at least 1. */
+size_t engine_batch(const struct factors *factors);
+
+/* token and look, for a buffer that has no tokens and no state in its clients. */
+uint64_t engine_no_token(void *connection);
+int engine_no_look(void *connection);
 
 #endif

@@ -238,7 +238,8 @@ static void monitor_remove(const char *trace, const char *buffer_name)
 const struct engine engine_monitor = {
 	.name = "monitor",
 	.help = "dmonitor and its bounded buffer; the server notifies a worker when it is granted "
-	        "the monitor",
+	        "the monitor. With storage = server, the buffer is a queue, and a put or get is "
+	        "one round trip",
 	.needs_server = true,
 	.audited = true,
 	.traits = ENGINE_LINKS | ENGINE_STORES | ENGINE_LENDS | ENGINE_EXITS | ENGINE_LEASES |

@@ -16,12 +16,6 @@ struct null_connection {
 	unsigned char *item;
 };
 
-static uint64_t null_token(void *connection)
-{
-	(void)connection;
-	return 0;
-}
-
 static int null_open(const struct engine_setup *setup, void **connection)
 {
 	struct null_connection *null = calloc(1, sizeof(*null));
@@ -80,12 +74,6 @@ static int null_ack(void *connection, const struct bounded_buffer_item *items, s
 	return 0;
 }
 
-static int null_look(void *connection)
-{
-	(void)connection;
-	return 0;
-}
-
 static int null_step(void *connection, size_t monitor)
 {
 	(void)connection;
@@ -120,8 +108,8 @@ const struct engine engine_null = {
 	.put_many = null_put_many,
 	.get_many = null_get_many,
 	.ack = null_ack,
-	.token = null_token,
-	.look = null_look,
+	.token = engine_no_token,
+	.look = engine_no_look,
 	.enter = null_step,
 	.exit = null_step,
 	.owner_token = null_owner_token,

@@ -81,21 +81,9 @@ static int redis_get(void *connection, void *item, size_t room_bytes, size_t *si
 	return failure != 0 ? failure : slot_failure;
 }
 
-static uint64_t redis_token(void *connection)
-{
-	(void)connection;
-	return 0;
-}
-
 static uint64_t redis_owner_token(void *connection, size_t monitor)
 {
 	return ((struct redis_connection *)connection)->places[monitor].token;
-}
-
-static int redis_look(void *connection)
-{
-	(void)connection;
-	return 0;
 }
 
 static int redis_close(void **connection)
@@ -108,6 +96,7 @@ static int redis_close(void **connection)
 	int failure = redis->link != NULL ? redis_take_unread(redis) : 0;
 	for (size_t i = 0; i < redis->joined && failure == 0; i++)
 		failure = redis_place_part(redis->link, &redis->places[i].names);
+	redis_batch_free(redis->batch);
 	redisFree(redis->link);
 	free(redis);
 	return failure;
@@ -145,6 +134,9 @@ static int redis_open(const struct engine_setup *setup, void **connection)
 		goto err0;
 	sentence(setup->trace, setup->trace_bytes, "%s", setup->endpoint);
 	failure = open_places(setup, redis);
+	if (failure == 0 && setup->monitors.step == 0 &&
+	    (setup->factors->batch > 1 || setup->factors->ack == ACK_YES))
+		failure = redis_batch_open(redis);
 	if (failure == 0)
 		failure = redis_link_wait_forever(redis->link);
 	if (failure != 0) {
@@ -164,16 +156,18 @@ err0:
 }
 
 /* What all have in common. */
+#define COMMON_TRAITS (ENGINE_DURABLE | ENGINE_BATCHES | ENGINE_ACKS)
 #define ON_LISTS                                                                                   \
 	.needs_server = true, .audited = true, .open = redis_open, .put = redis_put,               \
-	.get = redis_get, .token = redis_token, .look = redis_look,                                \
+	.get = redis_get, .put_many = redis_batch_put, .get_many = redis_batch_get,                \
+	.ack = redis_batch_ack, .token = engine_no_token, .look = engine_no_look,                  \
 	.owner_token = redis_owner_token, .close = redis_close, .remove = redis_place_remove,      \
 	.messages = redis_link_messages
 
 /* And those whose locks have all that is usually added to them. */
 #define WITH_LEASES                                                                                \
 	.promises = { .fencing = true, .turns = true, .machines = true, .conditions = "lists" },   \
-	.traits = ENGINE_DURABLE | ENGINE_EXITS | ENGINE_LEASES | ENGINE_PLAIN_BUFFER,             \
+	.traits = COMMON_TRAITS | ENGINE_EXITS | ENGINE_LEASES | ENGINE_PLAIN_BUFFER,              \
 	.enter = redis_lease_enter, .exit = redis_lease_exit, .wait = redis_lease_wait,            \
 	.signal = redis_lease_signal, .broadcast = redis_lease_broadcast
 
@@ -181,10 +175,10 @@ const struct engine engine_redis = {
 	ON_LISTS,
 	.name = "redis",
 	.help = "Redis lists with blocking pops, served in FIFO order; a lock is never released if "
-	        "its owner crashes",
+	        "its owner crashes. With ack = yes, the buffer is a stream with a consumer group",
 	.server = "redis.py",
 	/* No fencing: numbers begin anew with the first user, and may go back with a snapshot. */
-	.traits = ENGINE_DURABLE | ENGINE_EXITS,
+	.traits = COMMON_TRAITS | ENGINE_EXITS,
 	.promises = { .turns = true, .machines = true, .conditions = "lists" },
 	.enter = redis_token_enter,
 	.exit = redis_token_exit,
@@ -199,7 +193,7 @@ const struct engine engine_redis_poll = {
 	.help = "the buffer of the redis engine, with a SET NX PX lock that workers retry every "
 	        "poll_interval",
 	.server = "redis.py",
-	.traits = ENGINE_DURABLE | ENGINE_POLLS | ENGINE_LEASES | ENGINE_PLAIN_BUFFER,
+	.traits = COMMON_TRAITS | ENGINE_POLLS | ENGINE_LEASES | ENGINE_PLAIN_BUFFER,
 	.promises = { .machines = true },
 	.enter = redis_poll_enter,
 	.exit = redis_poll_exit,

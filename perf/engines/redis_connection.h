@@ -28,6 +28,7 @@ struct redis_connection {
 	size_t unread; /* answers that nobody has waited for yet */
 	const struct factors *factors;
 	struct redis_lease *lease; /* NULL: its locks do not expire */
+	struct redis_batch *batch; /* NULL: it uses neither batches nor acknowledgements */
 	char scripts[REDIS_SCRIPTS][REDIS_LINK_SCRIPT_BYTES];
 	char waiting[WAITING_BYTES]; /* on which conditions of the lock that is a token */
 	size_t joined;               /* of the places */
@@ -42,6 +43,16 @@ int redis_take_unread(struct redis_connection *redis);
 /* Leave a lock by the command that is in line; its answer is waited for where the scenario wants
  * that. */
 int redis_leave(struct redis_connection *redis);
+
+/* redis_batch.c: put_many, get_many and ack of engine.h. The first function sets redis->batch,
+ * which the caller must free even after a failure. */
+int redis_batch_open(struct redis_connection *redis);
+void redis_batch_free(struct redis_batch *batch);
+int redis_batch_put(void *connection, struct bounded_buffer_item *items, size_t count,
+                    size_t *added);
+int redis_batch_get(void *connection, struct bounded_buffer_item *items, size_t max_count,
+                    size_t *count);
+int redis_batch_ack(void *connection, const struct bounded_buffer_item *items, size_t count);
 
 /* redis_token.c: locks that are tokens, as engine.h has them. */
 int redis_token_enter(void *connection, size_t monitor);

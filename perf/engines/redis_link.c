@@ -139,8 +139,11 @@ struct findings {
  * workers send while they are measured are looked up one by one. */
 static int64_t count_requests(const char *statistics)
 {
-	static const char *const requests[] = { "cmdstat_blpop:calls=", "cmdstat_rpush:calls=",
-		                                "cmdstat_set:calls=", "cmdstat_evalsha:calls=" };
+	static const char *const requests[] = {
+		"cmdstat_blpop:calls=",      "cmdstat_rpush:calls=",  "cmdstat_set:calls=",
+		"cmdstat_evalsha:calls=",    "cmdstat_blmpop:calls=", "cmdstat_xadd:calls=",
+		"cmdstat_xreadgroup:calls=", "cmdstat_xack:calls="
+	};
 	int64_t total = 0;
 	for (size_t i = 0; i < sizeof(requests) / sizeof(requests[0]); i++) {
 		const char *found = strstr(statistics, requests[i]);

@@ -17,7 +17,7 @@ struct redis_place {
 	/* of a lock that expires: */
 	char lock[REDIS_PLACE_NAME_BYTES];
 	char owners[REDIS_PLACE_NAME_BYTES];  /* how many there have been */
-	char waiting[REDIS_PLACE_NAME_BYTES]; /* how many are, on each condition */
+	char waiting[REDIS_PLACE_NAME_BYTES]; /* how many are, on each condition; or waiting puts */
 };
 
 void redis_place_name(struct redis_place *place, const char *name);

@@ -52,7 +52,7 @@ def work_is_right(engine):
 [defaults]
 engine = {engine}
 poll_interval = 1 ms
-{"" if engine == "nats" else LOCK}
+{"" if engine in ("nats", "beanstalkd") else LOCK}
 [scenario narrow]
 producers = 3
 consumers = 2
@@ -307,7 +307,7 @@ def work_of(engine):
     return test
 
 
-check([*(work_of(engine) for engine in ["local", "sysv", "nats", *OTHERS]), a_killed_holder_is_as_known,
+check([*(work_of(engine) for engine in ["local", "sysv", "nats", "beanstalkd", *OTHERS]), a_killed_holder_is_as_known,
        the_key_resume_sets_a_grace_period,
        a_stopped_holder_costs_its_lease_or_all, a_killed_waiter_is_as_known,
        who_works_for_longer_than_its_lease_keeps_the_lock, a_redis_with_a_password_is_measured,

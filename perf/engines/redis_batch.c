@@ -1,0 +1,252 @@
+/*
+ * redis_batch.c: a buffer with batches or acknowledgements. The items are in a list or, with
+ * acknowledgements, in a stream that has one consumer group. Every call is one pipeline.
+ *
+ * With batch = 1, the list of free slots bounds the buffer, as in redis.c. Larger batches would
+ * double the server's work that way, and a consumer cannot know in advance how many slots to
+ * return. A producer therefore appends its items at once and waits at its gate, a private list. A
+ * script, which runs after every put and get, opens the gate when the items are within the
+ * capacity.
+ */
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "redis_connection.h"
+
+/* KEYS: the items, and the waiting puts, newest first. ARGV: the capacity, and a new put as
+ * "COUNT:GATE". It avoids RPUSH, which redis_link_messages() would count as a request. */
+#define ADMIT(ready)                                                                               \
+	"if ARGV[2] then redis.call('LPUSH', KEYS[2], ARGV[2]) end "                               \
+	"local puts = redis.call('LRANGE', KEYS[2], 0, -1) "                                       \
+	"if #puts == 0 then return 0 end "                                                         \
+	"local excess = " ready " - ARGV[1] "                                                      \
+	"for _, put in ipairs(puts) do "                                                           \
+	"local count, gate = put:match('(%d+):(.*)') "                                             \
+	"if excess <= 0 then redis.call('RPOP', KEYS[2]) redis.call('LPUSH', gate, 1) end "        \
+	"excess = excess - count end return 0"
+#define LIST_LENGTH "redis.call('LLEN', KEYS[1])"
+#define GROUP_LAG   "redis.call('XINFO', 'GROUPS', KEYS[1])[1][12]"
+
+/* Drop the entries before the oldest pending one, or else before the last delivered one. This is
+ * cheaper than XDEL for each entry, and unlike MAXLEN it never drops an unacknowledged entry. */
+#define TRIM                                                                                       \
+	"return redis.call('XTRIM', KEYS[1], 'MINID', '~', "                                       \
+	"redis.call('XPENDING', KEYS[1], 'all')[2] or "                                            \
+	"redis.call('XINFO', 'GROUPS', KEYS[1])[1][8])"
+
+enum { TRIM_ITEMS = 1000, TRIM_BYTES = 1 << 20, WORDS_MAX = 3 + BOUNDED_BUFFER_BATCH_MAX };
+
+struct redis_batch {
+	redisContext *link;
+	const struct redis_place *names;
+	const struct factors *factors;
+	long long client; /* the connection's id, which names its gate and its consumer */
+	char admit[REDIS_LINK_SCRIPT_BYTES];
+	redisReply *fetched;        /* owns the items of the last get */
+	const redisReply *reserved; /* the stream entries in it, until they are acknowledged */
+	size_t untrimmed;           /* the number of entries acknowledged since the last TRIM */
+	size_t unread;              /* the number of replies that are outstanding */
+	/* The command that is being assembled. */
+	int word_count;
+	const char *words[WORDS_MAX];
+	size_t word_bytes[WORDS_MAX];
+};
+
+#define COMMAND(batch, ...) (redisAppendCommand((batch)->link, __VA_ARGS__), (batch)->unread++)
+
+static void add_bytes(struct redis_batch *batch, const void *bytes, size_t size_bytes)
+{
+	batch->words[batch->word_count] = bytes;
+	batch->word_bytes[batch->word_count++] = size_bytes;
+}
+
+static void add_word(struct redis_batch *batch, const char *word)
+{
+	add_bytes(batch, word, strlen(word));
+}
+
+static void begin_command(struct redis_batch *batch, const char *verb)
+{
+	batch->word_count = 0;
+	add_word(batch, verb);
+	add_word(batch, batch->names->items);
+}
+
+static void end_command(struct redis_batch *batch)
+{
+	redisAppendCommandArgv(batch->link, batch->word_count, batch->words, batch->word_bytes);
+	batch->unread++;
+}
+
+/* Read all outstanding replies. The only array among those of a get is kept in *${array}. */
+static int read_replies(struct redis_batch *batch, redisReply **array)
+{
+	for (; batch->unread > 0; batch->unread--) {
+		redisReply *reply;
+		int failure = redis_link_take(batch->link, &reply);
+		if (failure != 0)
+			return failure;
+		if (array != NULL && *array == NULL && reply->type == REDIS_REPLY_ARRAY)
+			*array = reply;
+		else
+			freeReplyObject(reply);
+	}
+	return 0;
+}
+
+static void append_items(struct redis_batch *batch, const struct bounded_buffer_item *items,
+                         size_t count)
+{
+	if (batch->factors->ack == ACK_NO) {
+		begin_command(batch, "RPUSH");
+		for (size_t i = 0; i < count; i++)
+			add_bytes(batch, items[i].bytes, items[i].size_bytes);
+		end_command(batch);
+		return;
+	}
+	for (size_t i = 0; i < count; i++) {
+		begin_command(batch, "XADD");
+		add_word(batch, "*");
+		add_word(batch, "i");
+		add_bytes(batch, items[i].bytes, items[i].size_bytes);
+		end_command(batch);
+	}
+}
+
+int redis_batch_put(void *connection, struct bounded_buffer_item *items, size_t count,
+                    size_t *added)
+{
+	struct redis_batch *batch = ((struct redis_connection *)connection)->batch;
+	const struct redis_place *names = batch->names;
+	if (batch->factors->batch > 1) {
+		append_items(batch, items, count);
+		COMMAND(batch, "EVALSHA %s 2 %s %s %lld %d:%s.%lld", batch->admit, names->items,
+		        names->waiting, (long long)batch->factors->capacity, (int)count,
+		        names->slots, batch->client);
+		COMMAND(batch, "BLPOP %s.%lld 0", names->slots, batch->client);
+	} else {
+		COMMAND(batch, "BLPOP %s 0", names->slots);
+		append_items(batch, items, count);
+	}
+	int failure = read_replies(batch, NULL);
+	*added = failure == 0 ? count : 0;
+	return failure;
+}
+
+/* NULL if ${reply} is NULL or has no such element. */
+static const redisReply *element(const redisReply *reply, size_t index)
+{
+	return reply != NULL && index < reply->elements ? reply->element[index] : NULL;
+}
+
+static void acknowledge(struct redis_batch *batch)
+{
+	const redisReply *entries = batch->reserved;
+	if (entries == NULL)
+		return;
+	batch->reserved = NULL;
+	begin_command(batch, "XACK");
+	add_word(batch, "all");
+	for (size_t i = 0; i < entries->elements; i++) {
+		const redisReply *id = entries->element[i]->element[0];
+		add_bytes(batch, id->str, id->len);
+	}
+	end_command(batch);
+	batch->untrimmed += entries->elements;
+	if (batch->untrimmed >= TRIM_ITEMS ||
+	    batch->untrimmed * (size_t)batch->factors->payload_bytes >= TRIM_BYTES) {
+		batch->untrimmed = 0;
+		COMMAND(batch, "EVAL %s 1 %s", TRIM, batch->names->items);
+	}
+}
+
+/* A list replies [key, [item, ...]], and a stream [[key, [[id, [field, item]], ...]]]. */
+static int unpack(struct redis_batch *batch, struct bounded_buffer_item *items, size_t max_count,
+                  size_t *count)
+{
+	const bool stream = batch->factors->ack == ACK_YES;
+	const redisReply *entries =
+	    element(stream ? element(batch->fetched, 0) : batch->fetched, 1);
+	if (entries == NULL || entries->elements > max_count)
+		return EPROTO;
+	for (size_t i = 0; i < entries->elements; i++) {
+		const redisReply *entry = entries->element[i];
+		const redisReply *item = stream ? element(element(entry, 1), 1) : entry;
+		if (item == NULL)
+			return EPROTO;
+		items[i] =
+		    (struct bounded_buffer_item){ .bytes = item->str, .size_bytes = item->len };
+	}
+	batch->reserved = stream ? entries : NULL;
+	*count = entries->elements;
+	return 0;
+}
+
+int redis_batch_get(void *connection, struct bounded_buffer_item *items, size_t max_count,
+                    size_t *count)
+{
+	struct redis_batch *batch = ((struct redis_connection *)connection)->batch;
+	const struct redis_place *names = batch->names;
+	acknowledge(batch);
+	freeReplyObject(batch->fetched);
+	batch->fetched = NULL;
+	if (batch->factors->ack == ACK_YES)
+		COMMAND(batch, "XREADGROUP GROUP all %lld COUNT %d BLOCK 0 STREAMS %s >",
+		        batch->client, (int)max_count, names->items);
+	else
+		COMMAND(batch, "BLMPOP 0 1 %s LEFT COUNT %d", names->items, (int)max_count);
+	if (batch->factors->batch > 1)
+		COMMAND(batch, "EVALSHA %s 2 %s %s %lld", batch->admit, names->items,
+		        names->waiting, (long long)batch->factors->capacity);
+	else
+		COMMAND(batch, "RPUSH %s 1", names->slots);
+	*count = 0;
+	int failure = read_replies(batch, &batch->fetched);
+	return failure != 0 ? failure : unpack(batch, items, max_count, count);
+}
+
+int redis_batch_ack(void *connection, const struct bounded_buffer_item *items, size_t count)
+{
+	struct redis_batch *batch = ((struct redis_connection *)connection)->batch;
+	(void)items;
+	(void)count;
+	acknowledge(batch);
+	return read_replies(batch, NULL);
+}
+
+/* The first worker creates the stream and its group. */
+static int create_group(redisContext *link, const char *stream)
+{
+	redisReply *reply;
+	redisAppendCommand(link, "XGROUP CREATE %s all 0 MKSTREAM ENTRIESREAD 0", stream);
+	int failure = redis_link_take(link, &reply);
+	if (failure == 0)
+		freeReplyObject(reply);
+	return failure == EPROTO && strstr(link->errstr, "BUSYGROUP") != NULL ? 0 : failure;
+}
+
+int redis_batch_open(struct redis_connection *redis)
+{
+	const bool stream = redis->factors->ack == ACK_YES;
+	struct redis_batch *batch = calloc(1, sizeof(*batch));
+	if (batch == NULL)
+		return ENOMEM;
+	redis->batch = batch;
+	batch->link = redis->link;
+	batch->names = &redis->places[0].names;
+	batch->factors = redis->factors;
+	redisAppendCommand(batch->link, "CLIENT ID");
+	int failure = redis_link_take_number(batch->link, &batch->client);
+	if (failure == 0)
+		failure = redis_link_load(
+		    batch->link, stream ? ADMIT(GROUP_LAG) : ADMIT(LIST_LENGTH), batch->admit);
+	return failure == 0 && stream ? create_group(batch->link, batch->names->items) : failure;
+}
+
+void redis_batch_free(struct redis_batch *batch)
+{
+	if (batch != NULL)
+		freeReplyObject(batch->fetched);
+	free(batch);
+}

@@ -1,0 +1,19 @@
+#!/usr/bin/env python3
+"""beanstalkd.py: a beanstalkd server for one run. It keeps its jobs in memory, which is its default."""
+
+from collections.abc import Callable
+from subprocess import Popen
+from typing import IO
+
+import serve
+
+ITEM_MAX_BYTES = 1 << 20
+
+
+def launch(place: serve.Place, log: IO[bytes]) -> tuple[Popen[bytes], str, Callable[[], bool]]:
+    server = serve.start(["beanstalkd", "-l", place.host, "-p", str(place.port), "-z", str(ITEM_MAX_BYTES)], log)
+    return server, place.endpoint, lambda: serve.answers(place, b"list-tube-used\r\n", b"USING")
+
+
+if __name__ == "__main__":
+    serve.run(launch, "beanstalkd", "beanstalkd")

@@ -1,0 +1,154 @@
+/* text_link.c: see text_link.h. */
+#include "text_link.h"
+
+#include <errno.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "dial.h"
+
+enum { READ_BYTES = 32768, BODY_MAX_BYTES = 1 << 30, CRLF_BYTES = 2 };
+
+/* The bytes from begin to end are still to be read or sent. */
+struct pending {
+	char *bytes;
+	size_t room_bytes;
+	size_t begin;
+	size_t end;
+};
+
+struct text_link {
+	int socket;
+	int failure; /* of the output; it is permanent */
+	struct pending in;
+	struct pending out;
+};
+
+/* Make room for ${more_bytes} after the end. */
+static int make_room(struct pending *pending, size_t more_bytes)
+{
+	if (pending->begin > 0) {
+		pending->end -= pending->begin;
+		memmove(pending->bytes, pending->bytes + pending->begin, pending->end);
+		pending->begin = 0;
+	}
+	const size_t needed_bytes = pending->end + more_bytes;
+	if (needed_bytes <= pending->room_bytes)
+		return 0;
+	char *bytes = realloc(pending->bytes, 2 * needed_bytes);
+	if (bytes == NULL)
+		return ENOMEM;
+	pending->bytes = bytes;
+	pending->room_bytes = 2 * needed_bytes;
+	return 0;
+}
+
+void text_link_write(struct text_link *link, const void *body, size_t size_bytes)
+{
+	struct pending *out = &link->out;
+	if (link->failure == 0)
+		link->failure = make_room(out, size_bytes + CRLF_BYTES);
+	if (link->failure != 0)
+		return;
+	memcpy(out->bytes + out->end, body, size_bytes);
+	out->end += size_bytes;
+	out->bytes[out->end++] = '\r';
+	out->bytes[out->end++] = '\n';
+}
+
+void text_link_print(struct text_link *link, const char *format, ...)
+{
+	char line[TEXT_LINK_LINE_BYTES];
+	va_list arguments;
+	va_start(arguments, format);
+	vsnprintf(line, sizeof(line), format, arguments);
+	va_end(arguments);
+	text_link_write(link, line, strlen(line));
+}
+
+int text_link_flush(struct text_link *link)
+{
+	struct pending *out = &link->out;
+	while (link->failure == 0 && out->begin < out->end) {
+		ssize_t sent = send(link->socket, out->bytes + out->begin, out->end - out->begin,
+		                    MSG_NOSIGNAL);
+		if (sent >= 0)
+			out->begin += (size_t)sent;
+		else if (errno != EINTR)
+			link->failure = errno;
+	}
+	return link->failure;
+}
+
+/* Wait until the input has at least ${size_bytes}. */
+static int await_bytes(struct text_link *link, size_t size_bytes)
+{
+	struct pending *in = &link->in;
+	int failure = text_link_flush(link);
+	while (failure == 0 && in->end - in->begin < size_bytes) {
+		if (make_room(in, READ_BYTES) != 0)
+			return ENOMEM;
+		ssize_t got = recv(link->socket, in->bytes + in->end, in->room_bytes - in->end, 0);
+		if (got > 0)
+			in->end += (size_t)got;
+		else if (got == 0 || errno != EINTR)
+			failure = got == 0 ? ECONNRESET : errno;
+	}
+	return failure;
+}
+
+int text_link_read_body(struct text_link *link, size_t size_bytes, const char **body)
+{
+	int failure =
+	    size_bytes > BODY_MAX_BYTES ? ENOMEM : await_bytes(link, size_bytes + CRLF_BYTES);
+	if (failure != 0)
+		return failure;
+	char *begin = link->in.bytes + link->in.begin;
+	begin[size_bytes] = '\0';
+	link->in.begin += size_bytes + CRLF_BYTES;
+	*body = begin;
+	return 0;
+}
+
+int text_link_read_line(struct text_link *link, char line[TEXT_LINK_LINE_BYTES])
+{
+	struct pending *in = &link->in;
+	for (size_t searched_bytes = 0;;) {
+		int failure = await_bytes(link, searched_bytes + 1);
+		if (failure != 0)
+			return failure;
+		searched_bytes = in->end - in->begin;
+		const char *begin = in->bytes + in->begin;
+		const char *end = memmem(begin, searched_bytes, "\r\n", CRLF_BYTES);
+		if (end != NULL) {
+			snprintf(line, TEXT_LINK_LINE_BYTES, "%.*s", (int)(end - begin), begin);
+			in->begin += (size_t)(end - begin) + CRLF_BYTES;
+			return 0;
+		}
+	}
+}
+
+int text_link_open(const char *endpoint, struct text_link **link)
+{
+	struct text_link *opened = calloc(1, sizeof(*opened));
+	int failure = opened == NULL ? ENOMEM : dial(endpoint, &opened->socket);
+	if (failure == 0)
+		*link = opened;
+	else
+		free(opened);
+	return failure;
+}
+
+void text_link_close(struct text_link *link)
+{
+	if (link == NULL)
+		return;
+	close(link->socket);
+	free(link->in.bytes);
+	free(link->out.bytes);
+	free(link);
+}
