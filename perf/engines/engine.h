@@ -128,6 +128,8 @@ struct engine {
 	                size_t *count);
 	/* Acknowledge the whole batch that the last get_many returned. */
 	int (*ack)(void *connection, const struct bounded_buffer_item *items, size_t count);
+	/* With ENGINE_QUEUES: wait until the queue has no ready or reserved item. */
+	int (*join)(void *connection);
 	uint64_t (*token)(void *connection); /* of the last put or get; 0: there are none */
 	/* Get to know what is in the buffer, as each put and get does by the way. */
 	int (*look)(void *connection);

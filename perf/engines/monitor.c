@@ -150,6 +150,12 @@ static int monitor_ack(void *connection, const struct bounded_buffer_item *items
 	return bounded_buffer_ack(monitor->buffer, items, count);
 }
 
+static int monitor_join(void *connection)
+{
+	struct monitor_connection *monitor = connection;
+	return bounded_buffer_join(monitor->buffer, -1);
+}
+
 static uint64_t monitor_token(void *connection)
 {
 	struct monitor_connection *monitor = connection;
@@ -252,6 +258,7 @@ const struct engine engine_monitor = {
 	.put_many = monitor_put_many,
 	.get_many = monitor_get_many,
 	.ack = monitor_ack,
+	.join = monitor_join,
 	.token = monitor_token,
 	.look = monitor_look,
 	.length = monitor_length,
