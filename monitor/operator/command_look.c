@@ -10,18 +10,6 @@
 #include "scene.h"
 #include "show_text.h"
 
-/* Print ${json} on a line of its own, for other programs. */
-static int print_json(const cJSON *json)
-{
-	char *text = cJSON_PrintUnformatted(json);
-
-	if (text == NULL)
-		return EXIT_NO;
-	puts(text);
-	free(text);
-	return 0;
-}
-
 int command_ping(const struct command_line *line)
 {
 	struct question *question = question_open(line);
@@ -41,7 +29,7 @@ int command_ping(const struct command_line *line)
 		return status;
 	cJSON_AddNumberToObject(answer, "round_trip_us", (double)begin_ns / 1000);
 	if (line->json)
-		print_json(answer);
+		answer_print(answer);
 	else
 		printf("%s replied in %.0f us: %s\n", line->server, (double)begin_ns / 1000,
 		       show_text(answer_text(answer, "server"), text, sizeof(text)));
@@ -120,7 +108,7 @@ static int list_json(const struct command_line *line, const struct scene *scene)
 	for (size_t i = 0; i < scene->count; i++)
 		if (is_wanted(line, scene->monitors[i]))
 			cJSON_AddItemReferenceToArray(list, scene->monitors[i]);
-	status = print_json(list);
+	status = answer_print(list);
 	cJSON_Delete(list);
 	return status;
 }
@@ -149,6 +137,9 @@ int command_list(const struct command_line *line)
 
 	if (question == NULL || !scene_look(question, &scene))
 		return question_close(&question);
+	if (!line->json && !line->held && question_finds_queue(question, NULL))
+		fputs("dmonitor: the server also has queues; 'dmonitor queues' lists them\n",
+		      stderr);
 	question_close(&question);
 	if (!sort(&scene, line->sort)) {
 		status = EXIT_BAD_USAGE;
@@ -210,7 +201,7 @@ static int find_circles(const struct command_line *line, const struct scene *sce
 			tell_circle(circle, count);
 	}
 	if (line->json)
-		print_json(all);
+		answer_print(all);
 	else if (found == 0)
 		puts("No deadlocks found.");
 	scene_search_end(&search);

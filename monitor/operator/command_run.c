@@ -3,7 +3,6 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -11,19 +10,9 @@
 #include "descendants.h"
 #include "run_job.h"
 
-enum { KILL_AFTER_S = 5 };
-
-static bool set_times(struct run_job *job, const struct command_line *line)
+static void set_times(struct run_job *job, const struct command_line *line)
 {
-	const double kill_after_s = line->kill_after_s < 0 ? KILL_AFTER_S : line->kill_after_s;
-
-	if (line->lease_s < 0.2 || line->lease_s > 3600) {
-		fprintf(stderr, "dmonitor: --lease must be from 0.2 to 3600 seconds, not %g\n",
-		        line->lease_s);
-		return false;
-	}
 	job->lease_ns = (int64_t)(line->lease_s * 1000 + 0.5) * DMONITOR_NS_PER_MS;
-	job->kill_after_ns = (int64_t)(kill_after_s * 1000 + 0.5) * DMONITOR_NS_PER_MS;
 	/* The other half of the lease is needed to renew it. */
 	job->notice_ns =
 	    job->kill_after_ns < job->lease_ns / 2 ? job->kill_after_ns : job->lease_ns / 2;
@@ -32,8 +21,7 @@ static bool set_times(struct run_job *job, const struct command_line *line)
 		    stderr,
 		    "dmonitor: warning: if the lease runs out, SIGKILL follows SIGTERM after %g "
 		    "s; --kill-after %g needs a --lease of at least %g\n",
-		    line->lease_s / 2, kill_after_s, kill_after_s * 2);
-	return true;
+		    line->lease_s / 2, line->kill_after_s, line->kill_after_s * 2);
 }
 
 static int end_by(int number)
@@ -88,19 +76,18 @@ static int guard(struct run_job *job)
 
 int command_run(const struct command_line *line)
 {
-	struct run_job *job =
-	    mmap(NULL, sizeof(*job), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	struct run_job *job;
 	int status;
 
-	if (job == MAP_FAILED) {
-		fprintf(stderr, "dmonitor: cannot allocate shared memory: %s\n", strerror(errno));
+	if (!has_valid_names(line, 1) || !run_has_valid_lease(line))
+		return EXIT_BAD_USAGE;
+	job = run_job_new(line);
+	if (job == NULL)
 		return EXIT_NO;
-	}
-	job->line = line;
 	job->processes[RUN_GUARD] = getpid();
 	job->shares_descriptors = true;
-	job->status = -1;
-	status = has_valid_names(line, 1) && set_times(job, line) ? guard(job) : EXIT_BAD_USAGE;
-	munmap(job, sizeof(*job));
+	set_times(job, line);
+	status = guard(job);
+	run_job_free(job);
 	return status;
 }

@@ -231,6 +231,8 @@ int command_show(const struct command_line *line)
 	}
 	if (!line->json && answer_flag(status, "abandoned"))
 		puts("abandoned  the last owner crashed; the next owner will be notified");
+	if (!line->json && question_finds_queue(question, line->words[0]))
+		printf("A queue has this name. To show it: dmonitor queues %s\n", line->words[0]);
 	free(text);
 	scene_fini(&scene);
 	cJSON_Delete(status);

@@ -4,6 +4,7 @@
 #define DMONITOR_COMMANDS_H
 
 #include <stdbool.h>
+#include <stddef.h>
 
 enum { EXIT_NO = 1, EXIT_BAD_USAGE = 2, EXIT_NO_SERVER = 3 };
 
@@ -22,7 +23,9 @@ struct command_line {
 	bool replace, revoke;
 	double lease_s;
 	double kill_after_s; /* negative: the default */
-	int count;           /* words that are no options */
+	bool lines, all, follow, failed, peek;
+	size_t items, capacity, item_max_bytes, max_deliveries; /* 0: not given */
+	int count;                                              /* words that are no options */
 	char **words;
 };
 
@@ -32,11 +35,16 @@ int exit_status_of(int error);
 /* Check that the first ${count} words of ${line} are names of a monitor and its variables, so that
  * a mistake is not reported after a wait. False: the error has been printed. */
 bool has_valid_names(const struct command_line *line, int count);
+bool is_valid_name(const char *kind, const char *name);
+
+/* Print ${message}, and return EXIT_BAD_USAGE. */
+int refuse_usage(const char *message);
 
 typedef int command_function(const struct command_line *line);
 
 command_function command_ping, command_list, command_show, command_deadlocks, command_evict,
     command_run, command_get, command_set, command_unset, command_top, command_metrics,
-    command_keygen;
+    command_keygen, command_queues, command_put, command_take, command_retry, command_join,
+    command_discard;
 
 #endif

@@ -34,6 +34,14 @@ static const struct command {
 	{ "set", command_set, 2, 3, "MONITOR VARIABLE [VALUE]",
 	  "set a variable to VALUE (default: read stdin)" },
 	{ "unset", command_unset, 2, -1, "MONITOR VARIABLE...", "delete variables" },
+	{ "queues", command_queues, 0, 1, "[QUEUE]",
+	  "list queues, or show one in detail;\nexit status 1 if QUEUE is not in use" },
+	{ "put", command_put, 1, -1, "QUEUE [ITEM...]", "add items (default: stdin as one item)" },
+	{ "take", command_take, 1, -1, "QUEUE [-- COMMAND...]",
+	  "print an item or pass it to COMMAND, and then\nremove it" },
+	{ "retry", command_retry, 1, 2, "QUEUE [ID]", "make one or all failed items ready again" },
+	{ "join", command_join, 1, 1, "QUEUE", "wait until no item is ready or reserved" },
+	{ "discard", command_discard, 1, 1, "QUEUE", "delete a queue and its items" },
 	{ "metrics", command_metrics, 0, 0, "", "print the server's counters for Prometheus" },
 	{ "keygen", command_keygen, 1, -1, "FILE [NAME [PERM...]]",
 	  "create the server's key file; with NAME, create\nand authorise a client key, saved in "
@@ -46,8 +54,8 @@ static const char purpose_text[] =
     "usage: dmonitor SUBCOMMAND [ARGUMENT]...\n"
     "\n"
     "Inspects a running monitor_server, evicts clients that hold a monitor for too\n"
-    "long, and provides a distributed lock for shell scripts. Options may appear\n"
-    "anywhere before \"--\" or the COMMAND of 'run'.\n"
+    "long, and provides a distributed lock and work queues for shell scripts.\n"
+    "Options may appear anywhere before \"--\" or a COMMAND.\n"
     "\n";
 
 static const char notes_text[] =
@@ -60,11 +68,16 @@ static const char notes_text[] =
     "'get' and 'show' read variables without entering the monitor. 'set' and 'unset'\n"
     "enter it, and leave its 'abandoned' flag set for the next owner.\n"
     "\n"
+    "'take' passes the item to COMMAND on stdin, and sets DMONITOR_ITEM_ID,\n"
+    "DMONITOR_TOKEN and DMONITOR_DELIVERIES. It acknowledges the item if COMMAND\n"
+    "exits with status 0, and otherwise releases it for another delivery. After\n"
+    "SIGTERM or SIGINT it lets COMMAND finish; a second signal terminates COMMAND.\n"
+    "\n"
     "Each PERM of 'keygen' is a permission: use=PATTERN (enter matching monitors),\n"
     "see=PATTERN (inspect them), evict=PATTERN (evict clients that hold or wait for\n"
     "only matching monitors) or stop (stop the server). PATTERN is a comma-separated\n"
     "list of shell wildcard patterns, as in use=stock/*,door. A client without any\n"
-    "PERM gets use=* and see=*.\n"
+    "PERM gets use=* and see=*. The patterns also apply to queues.\n"
     "\n"
     "Exit status: 0 success, 1 request refused or negative result, 2 usage error, 3\n"
     "server unreachable.\n";
@@ -108,7 +121,13 @@ int exit_status_of(int error)
 	}
 }
 
-static bool is_valid_name(const char *kind, const char *name)
+int refuse_usage(const char *message)
+{
+	fprintf(stderr, "dmonitor: %s\n", message);
+	return EXIT_BAD_USAGE;
+}
+
+bool is_valid_name(const char *kind, const char *name)
 {
 	char shown[DMONITOR_NAME_BYTES + 8];
 
@@ -131,6 +150,10 @@ bool has_valid_names(const struct command_line *line, int count)
 
 static int run(const struct command *command, struct command_line *line)
 {
+	/* After a mere warning, this would delete more than the user intended. */
+	if (command->does == command_discard && (line->failed || line->items > 0))
+		return refuse_usage("'discard' deletes the whole queue; to delete only some items, "
+		                    "take them, as in 'dmonitor take QUEUE --failed --all'");
 	if (line->count >= command->least && (command->most < 0 || line->count <= command->most)) {
 		options_drop_inapplicable(line);
 		return command->does(line);

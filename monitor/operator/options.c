@@ -4,12 +4,14 @@
 
 #include <getopt.h>
 #include <stddef.h>
+#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-/* The member of a FLAG is a bool, of TEXT a string, of SECONDS a double, and of STATUS an int. */
-enum kind { FLAG, TEXT, SECONDS, STATUS, HELP, VERSION };
+/* The member of a FLAG is a bool, of TEXT a string, of SECONDS a double, of STATUS an int, and of
+ * COUNT a size_t. */
+enum kind { FLAG, TEXT, SECONDS, STATUS, COUNT, HELP, VERSION };
 
 #define MEMBER(name) offsetof(struct command_line, name), sizeof((struct command_line){ 0 }.name)
 
@@ -25,22 +27,39 @@ static const struct row {
 } rows[] = {
 	{ "server", "ENDPOINT", TEXT, MEMBER(server), ALL_BUT "keygen",
 	  "server address (default: $DMONITOR_SERVER if set, otherwise tcp://127.0.0.1:5555)" },
-	{ "json", NULL, FLAG, MEMBER(json), "list, show, deadlocks, ping", "print JSON" },
+	{ "json", NULL, FLAG, MEMBER(json), "list, show, deadlocks, ping, queues, take",
+	  "print JSON" },
 	{ "sort", "KEY", TEXT, MEMBER(sort), "list",
 	  "sort by name, held (hold time), line (entry queue length) or waiting (number of "
 	  "condition waiters)" },
 	{ "held", NULL, FLAG, MEMBER(held), "list", "show only monitors that have an owner" },
-	{ "try", NULL, FLAG, MEMBER(try_only), "run, get, set, unset",
-	  "never wait for the monitor" },
+	{ "try", NULL, FLAG, MEMBER(try_only), "run, get, set, unset, put, take, join",
+	  "never wait for the monitor or queue" },
 	{ "timeout", "SECONDS", SECONDS, MEMBER(timeout_s), ALL_BUT "top, keygen",
 	  "maximum total time to wait for the server (which gets at least 1 s) and for the "
-	  "monitor" },
-	{ "busy-status", "N", STATUS, MEMBER(busy_status), "run, set, unset",
-	  "exit status if --try or --timeout fails to acquire the monitor (default 1)" },
-	{ "lease", "SECONDS", SECONDS, MEMBER(lease_s), "run",
-	  "how long the server keeps the monitor for an unreachable dmonitor (default 20)" },
-	{ "kill-after", "SECONDS", SECONDS, MEMBER(kill_after_s), "run",
+	  "monitor or queue; put and take apply it to each wait" },
+	{ "busy-status", "N", STATUS, MEMBER(busy_status), "run, set, unset, put, take, join",
+	  "exit status if --try or --timeout gives up on the monitor or queue (default 1)" },
+	{ "lease", "SECONDS", SECONDS, MEMBER(lease_s), "run, take",
+	  "how long the server keeps the monitor or item for an unreachable dmonitor (default "
+	  "20)" },
+	{ "kill-after", "SECONDS", SECONDS, MEMBER(kill_after_s), "run, take",
 	  "time from SIGTERM to SIGKILL when COMMAND is terminated (default 5)" },
+	{ "lines", NULL, FLAG, MEMBER(lines), "put, take",
+	  "read one item per line, or print a newline after the item" },
+	{ "count", "N", COUNT, MEMBER(items), "take",
+	  "take N items; like --all and --follow, this implies --lines" },
+	{ "all", NULL, FLAG, MEMBER(all), "take", "take items until none is ready" },
+	{ "follow", NULL, FLAG, MEMBER(follow), "take", "keep waiting for items, as a worker" },
+	{ "failed", NULL, FLAG, MEMBER(failed), "take", "take failed items instead of ready ones" },
+	{ "peek", NULL, FLAG, MEMBER(peek), "take",
+	  "with --failed, list the items and their IDs without removing them" },
+	{ "capacity", "N", COUNT, MEMBER(capacity), "put, take",
+	  "number of ready items at which puts wait (default: no limit)" },
+	{ "item-max-bytes", "N", COUNT, MEMBER(item_max_bytes), "put, take",
+	  "maximum item size (default and maximum 1048576)" },
+	{ "max-deliveries", "N", COUNT, MEMBER(max_deliveries), "put, take",
+	  "number of deliveries after which an item fails (default 5)" },
 	{ "replace", NULL, FLAG, MEMBER(replace), "keygen",
 	  "give client NAME a new key; it keeps its permissions unless PERMs are given" },
 	{ "revoke", NULL, FLAG, MEMBER(revoke), "keygen",
@@ -107,6 +126,11 @@ static enum options_result read_option(const struct row *row, const char *text,
 			return refuse(row, "an integer from 0 to 255", text);
 		*(int *)member = (int)number;
 		break;
+	case COUNT:
+		if (!read_number(text, INT32_MAX, &number) || number < 1 || number > (int)number)
+			return refuse(row, "an integer from 1 to 2147483647", text);
+		*(size_t *)member = (size_t)number;
+		break;
 	case HELP:
 		return OPTIONS_HELP;
 	case VERSION:
@@ -124,10 +148,11 @@ static enum options_result refuse_unknown(void)
 	return OPTIONS_INVALID;
 }
 
-/* Whether the last word is the COMMAND of `run`, to which all later options belong. */
+/* Whether the last word is the COMMAND of `run` or `take`, to which all later options belong. */
 static bool is_at_command(const struct command_line *line)
 {
-	return line->count == 3 && strcmp(line->words[0], "run") == 0;
+	return line->count == 3 &&
+	       (strcmp(line->words[0], "run") == 0 || strcmp(line->words[0], "take") == 0);
 }
 
 enum options_result options_read(int argc, char **argv, struct command_line *line)
@@ -209,7 +234,12 @@ void options_drop_inapplicable(struct command_line *line)
 		       row->size_bytes);
 		line->given &= ~(1u << (row - rows));
 	}
-	if (is_given(line, "busy-status") && !line->try_only && line->timeout_s < 0)
+	if (is_given(line, "busy-status") && (line->all || line->follow || line->peek))
+		fputs("dmonitor: warning: --busy-status has no effect with --all, --follow or "
+		      "--peek\n",
+		      stderr);
+	else if (is_given(line, "busy-status") && !line->failed && !line->try_only &&
+	         line->timeout_s < 0)
 		fputs("dmonitor: warning: --busy-status has no effect without --try or --timeout\n",
 		      stderr);
 	if (line->try_only && line->timeout_s > 0)

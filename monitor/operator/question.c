@@ -23,6 +23,7 @@ struct question {
 	void *context;
 	void *socket;
 	int status; /* as question_close() returns it */
+	bool hides_refusal;
 	struct time_limit limit;
 	/* The frames of the last reply: its envelope, and then any values. */
 	struct dmonitor_frame *frames;
@@ -256,6 +257,11 @@ static void tell_refusal(struct question *question, const cJSON *answer, const c
 		    stderr,
 		    "dmonitor: unknown client %s; 'dmonitor list --held' shows the owners' IDs\n",
 		    show_text(answer_text(asked, "process_id"), text, sizeof(text)));
+	else if (strcmp(code, "unknown_action") == 0 &&
+	         strcmp(answer_text(asked, "action"), "QUEUES") == 0)
+		fputs(
+		    "dmonitor: the server does not support queues: upgrade it to 0.3.0 or later\n",
+		    stderr);
 	else if (strcmp(code, "forbidden") == 0 && monitor[0] != '\0')
 		fprintf(stderr, "dmonitor: %s; reading the variables of %s requires use=\n",
 		        show_text(answer_text(answer, "message"), text, sizeof(text)), monitor);
@@ -289,7 +295,8 @@ cJSON *question_ask(struct question *question, const char *envelope)
 		question->status = 0;
 		return answer;
 	}
-	tell_refusal(question, answer, envelope);
+	if (!question->hides_refusal)
+		tell_refusal(question, answer, envelope);
 	cJSON_Delete(answer);
 	return NULL;
 }
@@ -327,6 +334,20 @@ bool question_ask_values(struct question *question, const char *monitor,
 	return error == 0;
 }
 
+bool question_finds_queue(struct question *question, const char *name)
+{
+	cJSON *answer;
+	bool found;
+
+	question->hides_refusal = true;
+	answer = question_ask_of(question, "QUEUES", "queue_name", name);
+	question->hides_refusal = false;
+	found = cJSON_GetArraySize(cJSON_GetObjectItemCaseSensitive(answer, "queues")) > 0 ||
+	        answer_text(answer, "next_id")[0] != '\0';
+	cJSON_Delete(answer);
+	return found;
+}
+
 const char *answer_text(const cJSON *object, const char *key)
 {
 	const cJSON *item = cJSON_GetObjectItemCaseSensitive(object, key);
@@ -344,4 +365,15 @@ int64_t answer_number(const cJSON *object, const char *key)
 bool answer_flag(const cJSON *object, const char *key)
 {
 	return cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(object, key));
+}
+
+int answer_print(const cJSON *json)
+{
+	char *text = cJSON_PrintUnformatted(json);
+
+	if (text == NULL)
+		return EXIT_NO;
+	puts(text);
+	free(text);
+	return 0;
 }

@@ -34,6 +34,10 @@ cJSON *question_ask_of(struct question *question, const char *action, const char
 bool question_ask_values(struct question *question, const char *monitor,
                          struct dmonitor_reply *reply);
 
+/* Whether the queue ${name} exists, or any queue if ${name} is NULL. This is only for hints, so a
+ * refusal is not printed. */
+bool question_finds_queue(struct question *question, const char *name);
+
 /* The time limit that question_open() started. */
 const struct time_limit *question_limit(const struct question *question);
 
@@ -41,5 +45,8 @@ const struct time_limit *question_limit(const struct question *question);
 const char *answer_text(const cJSON *object, const char *key);
 int64_t answer_number(const cJSON *object, const char *key);
 bool answer_flag(const cJSON *object, const char *key);
+
+/* Print ${json} as one line, and return the exit status. */
+int answer_print(const cJSON *json);
 
 #endif

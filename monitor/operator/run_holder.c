@@ -278,20 +278,6 @@ static void release(struct holder *holder)
 		        job->line->words[0]);
 }
 
-static int exit_status(struct run_job *job)
-{
-	const int status = job->status;
-
-	if (job->cause != RUN_NO_CAUSE || status == -1)
-		return EXIT_NO;
-	if (WIFEXITED(status))
-		return WEXITSTATUS(status);
-	/* A shell stops its script only if the child itself was ended by SIGINT. */
-	if (WTERMSIG(status) == SIGINT)
-		job->end_signal = SIGINT;
-	return 128 + WTERMSIG(status);
-}
-
 int run_holder(struct run_job *job)
 {
 	static struct holder holder; /* the session's thread may outlive this call */
@@ -316,5 +302,5 @@ int run_holder(struct run_job *job)
 	supervise(&holder);
 	if (job->deadline_ns != 0)
 		release(&holder);
-	return holder.failure >= 0 ? holder.failure : exit_status(job);
+	return holder.failure >= 0 ? holder.failure : run_exit_status(job);
 }

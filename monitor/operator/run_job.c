@@ -1,9 +1,12 @@
 /* run_job.c: see run_job.h. */
 #include "run_job.h"
 
+#include <errno.h>
 #include <sched.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -14,6 +17,52 @@
 
 /* The period of the timer, and of SIGKILL: a process may have forked just before it. */
 enum { AGAIN_MS = 20 };
+
+enum { KILL_AFTER_S = 5 };
+
+bool run_has_valid_lease(const struct command_line *line)
+{
+	if (line->lease_s >= 0.2 && line->lease_s <= 3600)
+		return true;
+	fprintf(stderr, "dmonitor: --lease must be from 0.2 to 3600 seconds, not %g\n",
+	        line->lease_s);
+	return false;
+}
+
+struct run_job *run_job_new(const struct command_line *line)
+{
+	const double kill_after_s = line->kill_after_s < 0 ? KILL_AFTER_S : line->kill_after_s;
+	struct run_job *job =
+	    mmap(NULL, sizeof(*job), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+
+	if (job == MAP_FAILED) {
+		fprintf(stderr, "dmonitor: cannot allocate shared memory: %s\n", strerror(errno));
+		return NULL;
+	}
+	job->line = line;
+	job->kill_after_ns = (int64_t)(kill_after_s * 1000 + 0.5) * DMONITOR_NS_PER_MS;
+	job->status = -1;
+	return job;
+}
+
+void run_job_free(struct run_job *job)
+{
+	munmap(job, sizeof(*job));
+}
+
+int run_exit_status(struct run_job *job)
+{
+	const int status = job->status;
+
+	if (job->cause != RUN_NO_CAUSE || status == -1)
+		return EXIT_NO;
+	if (WIFEXITED(status))
+		return WEXITSTATUS(status);
+	/* A shell stops its script only if the child itself was ended by SIGINT. */
+	if (WTERMSIG(status) == SIGINT)
+		job->end_signal = SIGINT;
+	return 128 + WTERMSIG(status);
+}
 
 /* All but the last two are forwarded. */
 static const int awaited_numbers[] = { SIGHUP,  SIGINT,  SIGQUIT, SIGTERM,

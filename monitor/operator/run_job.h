@@ -35,6 +35,7 @@ struct run_job {
 	sigset_t mask, ignored; /* as inherited; the command gets them back */
 	pid_t processes[RUN_ROLES];
 	bool shares_descriptors;
+	bool for_item; /* `take`: no guard, no grant, and no forwarding of signals */
 	/* For signals that must not depend on /proc. 0: not started, or its ID may be reused. */
 	_Atomic pid_t starter, command;
 
@@ -51,6 +52,14 @@ struct run_job {
 	atomic_int status;     /* the command's, as from waitpid(); -1: it has not ended */
 	atomic_int end_signal; /* if not 0, the guard ends by this signal */
 };
+
+/* Both print the error if they fail. */
+bool run_has_valid_lease(const struct command_line *line);
+struct run_job *run_job_new(const struct command_line *line);
+void run_job_free(struct run_job *job);
+
+/* The command's exit status as a shell reports it, or 1 if dmonitor terminated the command. */
+int run_exit_status(struct run_job *job);
 
 /* Block the signals that run_wait() receives, and note the inherited state in ${job}. */
 void run_take_signals(struct run_job *job);

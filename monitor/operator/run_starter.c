@@ -64,7 +64,7 @@ static _Noreturn void execute(struct run_job *job)
 
 static bool start(struct starter *starter)
 {
-	starter->command = set_environment(starter->job) ? fork() : -1;
+	starter->command = starter->job->for_item || set_environment(starter->job) ? fork() : -1;
 	if (starter->command == 0)
 		execute(starter->job);
 	if (starter->command < 0)
@@ -111,7 +111,7 @@ static int64_t forward(struct starter *starter, int64_t due_ns)
 			due_ns = arrival->due_ns;
 		if (arrival->due_ns == 0 || arrival->due_ns > now_ns)
 			continue;
-		if (!has_reached(arrival, starter->command)) {
+		if (!starter->job->for_item && !has_reached(arrival, starter->command)) {
 			kill(starter->command, number);
 			starter->interrupted |= asks_to_end(starter->job, number);
 		}
@@ -146,7 +146,7 @@ int run_starter(struct run_job *job)
 	/* `killall -9 dmonitor` then leaves one process to terminate the descendants. */
 	prctl(PR_SET_NAME, "run-starter");
 	while (!reap(&starter)) {
-		const bool granted = job->deadline_ns != 0;
+		const bool granted = job->for_item || job->deadline_ns != 0;
 		const int64_t due_ns = run_enforce(job, RUN_STARTER);
 		struct run_signal received;
 

@@ -1,6 +1,10 @@
 /* time_limit.c: see time_limit.h. */
 #include "time_limit.h"
 
+#include <signal.h>
+#include <string.h>
+#include <unistd.h>
+
 #include "../clock.h"
 
 /* The minimum lets even "--timeout 0" reach a distant server and take a free monitor. */
@@ -49,4 +53,36 @@ int64_t time_limit_ms_until(int64_t due_ns)
 	const int64_t left_ns = due_ns - dmonitor_clock_now_ns();
 
 	return left_ns <= 0 ? 0 : (left_ns + DMONITOR_NS_PER_MS - 1) / DMONITOR_NS_PER_MS;
+}
+
+static const char *volatile alarm_message;
+static volatile sig_atomic_t alarm_status;
+
+static void give_up(int number)
+{
+	const ssize_t written = write(STDERR_FILENO, alarm_message, strlen(alarm_message));
+
+	(void)number;
+	(void)written;
+	_exit(alarm_status);
+}
+
+void time_limit_arm(const struct time_limit *limit, const char *message, int status)
+{
+	sigset_t signals;
+
+	if (limit->timeout_ms < 0)
+		return;
+	alarm_message = message;
+	alarm_status = status;
+	sigemptyset(&signals);
+	sigaddset(&signals, SIGALRM);
+	signal(SIGALRM, give_up);
+	pthread_sigmask(SIG_UNBLOCK, &signals, NULL);
+	alarm((unsigned)(time_limit_ms_until(time_limit_reply_due_ns(limit)) / 1000) + 1);
+}
+
+void time_limit_disarm(void)
+{
+	alarm(0);
 }

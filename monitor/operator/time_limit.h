@@ -28,4 +28,13 @@ int64_t time_limit_enter_ms(const struct time_limit *limit);
 /* The time until ${due_ns}, rounded up; 0 if it has passed. */
 int64_t time_limit_ms_until(int64_t due_ns);
 
+/* Enforce --timeout on calls that wait for as long as the session lives: print ${message} and exit
+ * with ${status} unless time_limit_disarm() is called in time. The calls get at least a second. */
+void time_limit_arm(const struct time_limit *limit, const char *message, int status);
+void time_limit_disarm(void);
+
+#define TIME_LIMIT_UNCONFIRMED                                                                     \
+	"dmonitor: the server did not confirm the change within --timeout; it may or may not "     \
+	"have been applied\n"
+
 #endif

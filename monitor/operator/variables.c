@@ -2,11 +2,9 @@
 #include "variables.h"
 
 #include <errno.h>
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "../client/ownership.h"
 #include "nesting.h"
@@ -130,33 +128,13 @@ const struct dmonitor_variable *variables_find(const struct variables *variables
 
 /* ----- Writing ----- */
 
-static void give_up(int number)
-{
-	static const char text[] = "dmonitor: the server did not confirm the change within "
-	                           "--timeout; it may or may not have been applied\n";
-	const ssize_t written = write(STDERR_FILENO, text, sizeof(text) - 1);
-
-	(void)number;
-	(void)written;
-	_exit(EXIT_NO_SERVER);
-}
-
-/* dmonitor_exit() waits for as long as the session lives, so a timer has to enforce --timeout. A
- * monitor that was granted at the last moment still gets a second for its exit. */
 static int exit_in_time(dmonitor *monitor, const struct time_limit *limit)
 {
-	sigset_t signals;
 	int error;
 
-	if (limit->timeout_ms < 0)
-		return dmonitor_exit(monitor);
-	sigemptyset(&signals);
-	sigaddset(&signals, SIGALRM);
-	signal(SIGALRM, give_up);
-	pthread_sigmask(SIG_UNBLOCK, &signals, NULL);
-	alarm((unsigned)(time_limit_ms_until(time_limit_reply_due_ns(limit)) / 1000) + 1);
+	time_limit_arm(limit, TIME_LIMIT_UNCONFIRMED, EXIT_NO_SERVER);
 	error = dmonitor_exit(monitor);
-	alarm(0);
+	time_limit_disarm();
 	return error;
 }
 

@@ -29,6 +29,8 @@ def decode(frames):
         raise ValueError(f"a reply is not a delimiter and an envelope: {frames!r}")
     reply = json.loads(frames[1].decode("utf-8"))
     sizes = [entry["size_bytes"] for entry in reply.get("set", [])]
+    if reply.get("status") == "delivered" and reply["count"] == len(frames[2:]):
+        return {**reply, "values": frames[2:]}
     if sizes != [len(value) for value in frames[2:]]:
         raise ValueError(f"the values are not those of the envelope: {frames!r}")
     if sizes:
@@ -257,7 +259,9 @@ class Push(Link):
     def start(self, action, monitor, condition=None, **fields):
         """Send the next request of the sequence without waiting for its answer; gives its number."""
         self.seq += 1
-        message = {"action": action, "session": self.session, "seq": self.seq, "monitor_name": monitor}
+        message = {"action": action, "session": self.session, "seq": self.seq}
+        if "queue_name" not in fields:
+            message["monitor_name"] = monitor
         if condition is not None:
             message["condition_name"] = condition
         self.last_values = fields.pop("frames", [])
@@ -285,3 +289,20 @@ class Push(Link):
             self.start("EXIT", monitor, **fields)
             return None
         return super().exit(monitor, **fields)
+
+
+class Queue:
+    """A handle of a Push client on a queue. Errors are returned as replies."""
+
+    def __init__(self, client, name, **settings):
+        self.client, self.fields = client, {"queue_name": name}
+        self.fields["handle"] = self.ask("OPEN", **settings)["handle"]
+
+    def start(self, action, *items, **fields):
+        self.client.start(action, None, frames=items, **self.fields, **fields, **({"count": len(items)} if items else {}))
+
+    def ask(self, action, *items, **fields):
+        if action in ("ACK", "RELEASE"):
+            return self.client.tell(action, **self.fields, **fields)
+        self.start(action, *items, **fields)
+        return self.client.next()

@@ -104,6 +104,14 @@ def status(server, monitor=None, **fields):
     return reply
 
 
+def queue_status(server, name):
+    """The queue's entry in QUEUES, or {} if it does not exist. The request is repeated while the rate limit refuses it."""
+    with Polling(server.tcp, "observer") as observer:
+        while (reply := observer.ask("QUEUES", queue_name=name)).get("code") == "limit":
+            time.sleep(0.02)
+    return (reply["queues"] or [{}])[0]
+
+
 def until(true, what, seconds=15):
     """Wait for a condition; gives its value."""
     deadline = time.monotonic() + seconds

@@ -242,7 +242,8 @@ INSPECTED = {"m": {"x": b"1"}, "semaphore:s": SEMAPHORE, "barrier:b": BARRIER}
 def test_inspection_changes_nothing(server):
     def state():
         counters = status(server)
-        return [counters[key] for key in ("grants", "monitors", "sessions")] + [set(counters["received"]) - {"STATUS", "LIST"}]
+        changing = set(counters["received"]) - {"STATUS", "LIST", "QUEUES"}
+        return [counters[key] for key in ("grants", "monitors", "sessions")] + [changing]
 
     for monitor, values in INSPECTED.items():
         abandon(server, monitor, values)
@@ -395,6 +396,8 @@ def test_an_option_without_effect_causes_a_warning(server):
         "top": "server", "deadlocks": "server json timeout", "evict a": "server timeout", "metrics": "server timeout",
         "get m": "server try timeout", "set m x 1": "server try timeout busy-status",
         "unset m x": "server try timeout busy-status", "run m true": "server try timeout busy-status",
+        "queues": "server json timeout", "put q": "server try timeout busy-status", "join q": "server try timeout busy-status",
+        "take q": "server json try timeout busy-status", "retry q": "server timeout", "discard q": "server timeout",
         f"keygen {server.folder}/missing/keys": "",
     }
     given = "--server=invalid --json --sort=name --held --try --timeout=0 --busy-status=7".split()
@@ -466,6 +469,8 @@ def test_what_a_server_says_tells_a_terminal_nothing(server):
         liar.recv()
         owner = {"id": "\x1b]0;title\x07", "label": "\u009b2J", "since_ms": 5}
         liar.send_json({"status": "ok", "monitors": [{"name": "\x1b[2J", "owner": owner}]})
+        liar.recv()
+        liar.send_json({"status": "ok", "queues": []})
         shown = process.communicate(timeout=20)[0]
     same([byte for byte in shown if byte < 32 and byte != 10 or byte == 0x9b], [], shown)
 
@@ -518,11 +523,13 @@ complete_last dmonitor list --sort ""
 complete_last dmonitor set --bu
 complete_last dmonitor get --timeout ""
 complete_last dmonitor get --try st
+complete_last dmonitor take st
 """ % BUILD
+    said(server, "put", "steps", "1")
     with dmonitor.Lock("stock", server.ipc):
         done = subprocess.run(["bash", "-c", script], capture_output=True, text=True,
                               env={**os.environ, "DMONITOR_SERVER": server.tcp})
-    same(done.stdout, "deadlocks\nstock\nname held line waiting\n--busy-status\n\nstock\n", done.stderr)
+    same(done.stdout, "deadlocks\nstock\nname held line waiting\n--busy-status\n\nstock\nsteps\n", done.stderr)
 
 
 def test_mistakes_are_named(server):

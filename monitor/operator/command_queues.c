@@ -1,0 +1,137 @@
+/* command_queues.c: `dmonitor queues`, which shows all queues or the details of one. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "question.h"
+#include "show_text.h"
+
+static cJSON *member(const cJSON *object, const char *key)
+{
+	return cJSON_GetObjectItemCaseSensitive(object, key);
+}
+
+/* Append the queue ${name} to ${queues}, or all queues if ${name} is NULL. */
+static void collect(struct question *question, const char *name, cJSON *queues)
+{
+	cJSON *page = question_ask_of(question, "QUEUES", "queue_name", name);
+
+	while (page != NULL) {
+		const char *next_id = answer_text(page, "next_id");
+		cJSON *next = next_id[0] == '\0'
+		                  ? NULL
+		                  : question_ask_of(question, "QUEUES", "first_id", next_id);
+		cJSON *queue;
+
+		while ((queue = cJSON_DetachItemFromArray(member(page, "queues"), 0)) != NULL)
+			cJSON_AddItemToArray(queues, queue);
+		cJSON_Delete(page);
+		page = next;
+	}
+}
+
+static const char *oldest(const cJSON *queue, char span[SHOWN_NUMBER])
+{
+	return answer_number(queue, "ready") == 0
+	           ? "-"
+	           : show_span(answer_number(queue, "oldest_ms"), span);
+}
+
+static void print_row(const cJSON *queue, int width)
+{
+	const cJSON *first = cJSON_GetArrayItem(member(queue, "holders"), 0);
+	const int holders = cJSON_GetArraySize(member(queue, "holders"));
+	char text[256], span[SHOWN_NUMBER];
+
+	printf("%-*s  %7" PRId64 "  %8" PRId64 "  %6" PRId64 "  %8s  %7" PRId64 "  %6" PRId64,
+	       width, show_text(answer_text(queue, "name"), text, sizeof(text)),
+	       answer_number(queue, "ready"), answer_number(queue, "reserved"),
+	       answer_number(queue, "failed"), oldest(queue, span),
+	       answer_number(queue, "producers"), answer_number(queue, "consumers"));
+	if (holders > 0)
+		printf("  %s", show_text(answer_text(first, "id"), text, sizeof(text)));
+	if (holders > 1)
+		printf(" and %d more", holders - 1);
+	putchar('\n');
+}
+
+static void print_table(const cJSON *queues)
+{
+	size_t width = strlen("QUEUE");
+	const cJSON *queue;
+
+	cJSON_ArrayForEach (queue, queues)
+		if (strlen(answer_text(queue, "name")) > width)
+			width = strlen(answer_text(queue, "name"));
+	printf("%-*s    READY  RESERVED  FAILED    OLDEST  PUTTING  TAKING  RESERVED BY\n",
+	       (int)width, "QUEUE");
+	cJSON_ArrayForEach (queue, queues)
+		print_row(queue, (int)width);
+}
+
+static void print_details(const cJSON *queue, const char *name)
+{
+	const cJSON *holder;
+	char number[SHOWN_NUMBER], id[256], label[64];
+
+	printf("ready      %" PRId64 "\noldest     %s\nreserved   %" PRId64 "\n",
+	       answer_number(queue, "ready"), oldest(queue, number),
+	       answer_number(queue, "reserved"));
+	cJSON_ArrayForEach (holder, member(queue, "holders"))
+		printf("           %" PRId64 " by %s  %s%s\n", answer_number(holder, "reserved"),
+		       show_text(answer_text(holder, "id"), id, sizeof(id)),
+		       show_text(answer_text(holder, "label"), label, sizeof(label)),
+		       answer_flag(holder, "disconnected") ? " (disconnected)" : "");
+	printf("failed     %" PRId64 "\nblocked    %" PRId64 "\nsize       %s\n",
+	       answer_number(queue, "failed"), answer_number(queue, "blocked"),
+	       show_size(answer_number(queue, "bytes"), number));
+	printf("waiting    %" PRId64 " to put, %" PRId64 " to take, %" PRId64 " to join\n",
+	       answer_number(queue, "producers"), answer_number(queue, "consumers"),
+	       answer_number(queue, "joiners"));
+	printf("settings   --capacity %" PRId64 " --item-max-bytes %" PRId64
+	       " --max-deliveries %" PRId64 "\n",
+	       answer_number(queue, "capacity"), answer_number(queue, "item_max_bytes"),
+	       answer_number(queue, "max_deliveries"));
+	if (answer_number(queue, "failed") > 0)
+		printf("To list the failed items: dmonitor take %s --failed --peek\n", name);
+}
+
+static int print(const cJSON *queues, const char *name, bool json)
+{
+	if (name != NULL && queues->child == NULL) {
+		if (json)
+			puts("null");
+		else
+			printf("Queue %s has no items and no clients.\n", name);
+		return EXIT_NO;
+	}
+	if (json)
+		return answer_print(name == NULL ? queues : queues->child);
+	if (name == NULL)
+		print_table(queues);
+	else
+		print_details(queues->child, name);
+	return 0;
+}
+
+int command_queues(const struct command_line *line)
+{
+	const char *name = line->words[0];
+	struct question *question;
+	cJSON *queues;
+	int status;
+
+	if (name != NULL && !is_valid_name("queue", name))
+		return EXIT_BAD_USAGE;
+	queues = cJSON_CreateArray();
+	if (queues == NULL)
+		return EXIT_NO;
+	question = question_open(line);
+	if (question != NULL)
+		collect(question, name, queues);
+	status = question_close(&question);
+	if (status == 0)
+		status = print(queues, name, line->json);
+	cJSON_Delete(queues);
+	return status;
+}

@@ -1,0 +1,58 @@
+/* command_take.c: `dmonitor take`: its options, and the loop that reserves items. */
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "run_job.h"
+#include "stop_signal.h"
+#include "take.h"
+
+static int take(struct queue_client *client)
+{
+	const struct command_line *line = client->line;
+	const bool unlimited = line->all || line->follow, executes = line->count > 1;
+	const unsigned flags = line->failed ? BOUNDED_BUFFER_FAILED : 0;
+	const int64_t wait_ms = line->all ? 0 : queue_client_wait_ms(client);
+	size_t left = unlimited ? BOUNDED_BUFFER_BATCH_MAX : line->items > 0 ? line->items : 1;
+	int status = 0, failure = 0;
+
+	stop_signal_catch();
+	while (status == 0 && left > 0 && stop_signal_count() == 0) {
+		struct bounded_buffer_item items[BOUNDED_BUFFER_BATCH_MAX];
+		size_t count;
+		const int error = bounded_buffer_reserve(client->queue, items, executes ? 1 : left,
+		                                         flags, wait_ms, &count);
+
+		if (queue_client_is_busy(client, error))
+			return unlimited ? failure : line->busy_status;
+		if (error != 0)
+			return queue_client_status(client, error);
+		status = executes ? take_execute(client, items, &failure)
+		                  : take_print(client, items, count);
+		if (line->failed && failure != 0)
+			break; /* the same item would be next */
+		if (!unlimited)
+			left -= count;
+	}
+	return status != 0 ? status : failure;
+}
+
+int command_take(const struct command_line *line)
+{
+	const bool executes = line->count > 1;
+
+	if ((line->items > 0) + line->all + line->follow > 1)
+		return refuse_usage("use only one of --count, --all and --follow");
+	if (line->follow && (line->failed || line->try_only))
+		return refuse_usage("--failed and --try never wait; use --all instead of --follow");
+	if (line->peek && !line->failed)
+		return refuse_usage("--peek requires --failed");
+	if (executes && (line->peek || line->json || line->lines))
+		return refuse_usage("--peek, --json and --lines cannot be combined with a COMMAND");
+	if (!run_has_valid_lease(line))
+		return EXIT_BAD_USAGE;
+	if (!executes && line->kill_after_s >= 0)
+		fputs("dmonitor: warning: --kill-after has no effect without a COMMAND\n", stderr);
+	return queue_client_run(line, executes ? basename(line->words[1]) : NULL,
+	                        line->peek ? take_peek : take);
+}

@@ -1,0 +1,84 @@
+/* queue_client.c: see queue_client.h. */
+#include "queue_client.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "../clock.h"
+#include "../standard_output.h"
+#include "../wire/wire.h"
+#include "show_text.h"
+#include "stop_signal.h"
+
+static int open_queue(struct queue_client *client, const char *label)
+{
+	const struct command_line *line = client->line;
+	const struct dmonitor_options options = {
+		.label = label != NULL && dmonitor_id_valid(label) ? label : NULL,
+		.connect_timeout_ms = time_limit_connect_ms(&client->limit),
+		.lease_ms = (int64_t)(line->lease_s * 1000 + 0.5),
+		.flags = DMONITOR_INTERRUPTIBLE,
+	};
+	struct time_limit limit = client->limit;
+	int error = dmonitor_connect(line->server, &options, &client->session);
+
+	if (error != 0)
+		return error;
+	limit.start_ns += DMONITOR_NS_PER_S; /* the open may wait for a monitor of the same name */
+	time_limit_arm(&limit, "dmonitor: the server did not open the queue within --timeout\n",
+	               EXIT_NO_SERVER);
+	error =
+	    bounded_buffer_open_queue(client->session, line->words[0], line->capacity,
+	                              line->item_max_bytes, line->max_deliveries, &client->queue);
+	time_limit_disarm();
+	return error;
+}
+
+int queue_client_run(const struct command_line *line, const char *label,
+                     int (*use)(struct queue_client *client))
+{
+	struct queue_client client = { .line = line, .limit = time_limit_start(line) };
+	int error, status;
+
+	if (!is_valid_name("queue", line->words[0]))
+		return EXIT_BAD_USAGE;
+	error = open_queue(&client, label);
+	status = error == 0 ? use(&client) : queue_client_status(&client, error);
+	if (standard_output_flush() != 0 && status == 0)
+		status = EXIT_NO;
+	/* The close cannot change the outcome, so it must not wait for the end of an outage. */
+	if (stop_signal_count() == 0) {
+		time_limit_arm(&(struct time_limit){ .timeout_ms = 0 }, "", status);
+		bounded_buffer_close(&client.queue);
+		time_limit_disarm();
+	}
+	dmonitor_disconnect(&client.session);
+	return stop_signal_obey(status);
+}
+
+/* The library returns ETIMEDOUT in both cases, and only its message differs. */
+bool queue_client_is_busy(const struct queue_client *client, int error)
+{
+	return error == ETIMEDOUT &&
+	       strstr(dmonitor_error(client->session), "waiting for the server") == NULL;
+}
+
+int queue_client_status(const struct queue_client *client, int error)
+{
+	char text[512];
+
+	if (error == 0)
+		return 0;
+	if (error != EINTR)
+		fprintf(stderr, "dmonitor: %s\n",
+		        show_text(dmonitor_error(client->session), text, sizeof(text)));
+	if (queue_client_is_busy(client, error))
+		return client->line->busy_status;
+	return error == ETIMEDOUT ? EXIT_NO_SERVER : exit_status_of(error);
+}
+
+int64_t queue_client_wait_ms(const struct queue_client *client)
+{
+	return client->limit.try_only ? 0 : client->limit.timeout_ms;
+}

@@ -1,0 +1,64 @@
+/* stop_signal.c: see stop_signal.h. */
+#include "stop_signal.h"
+
+#include <signal.h>
+#include <stdbool.h>
+#include <time.h>
+
+#include "../clock.h"
+
+static volatile sig_atomic_t count, last;
+static timer_t interrupter;
+static bool has_interrupter;
+
+static void interrupt(int number)
+{
+	(void)number;
+}
+
+static void note_stop(int number)
+{
+	const struct timespec period = { .tv_nsec = 100 * DMONITOR_NS_PER_MS };
+
+	last = number;
+	count++;
+	if (has_interrupter)
+		timer_settime(interrupter, 0, &(struct itimerspec){ period, period }, NULL);
+}
+
+static void handle(int number, void (*handler)(int))
+{
+	struct sigaction action = { .sa_handler = handler }, inherited;
+
+	sigfillset(&action.sa_mask);
+	if (sigaction(number, NULL, &inherited) == 0 && inherited.sa_handler != SIG_IGN)
+		sigaction(number, &action, NULL);
+}
+
+void stop_signal_catch(void)
+{
+	struct sigevent event = { .sigev_notify = SIGEV_SIGNAL, .sigev_signo = SIGRTMIN };
+
+	has_interrupter = timer_create(CLOCK_MONOTONIC, &event, &interrupter) == 0;
+	handle(SIGRTMIN, interrupt);
+	handle(SIGPIPE, interrupt); /* a command would inherit SIG_IGN */
+	handle(SIGTERM, note_stop);
+	handle(SIGINT, note_stop);
+	handle(SIGHUP, note_stop);
+}
+
+int stop_signal_count(void)
+{
+	return count;
+}
+
+int stop_signal_obey(int status)
+{
+	const int number = last;
+
+	if (number == 0)
+		return status;
+	signal(number, SIG_DFL);
+	raise(number);
+	return 128 + number;
+}

@@ -1,0 +1,132 @@
+/* take_execute.c: runs the command of `dmonitor take` on one item. This process has the holder's
+ * role in run_job.h, and forks a starter, which terminates the command if the holder is killed. */
+#include "take.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <unistd.h>
+
+#include "../clock.h"
+#include "descendants.h"
+#include "run_job.h"
+#include "stop_signal.h"
+
+static bool set_number(const char *name, uint64_t number)
+{
+	char text[24];
+
+	snprintf(text, sizeof(text), "%" PRIu64, number);
+	return setenv(name, text, 1) == 0;
+}
+
+/* Unlike a pipe, a file never shows the command a truncated item, and need not be read. */
+static bool pass_item(const struct bounded_buffer_item *item)
+{
+	const int file = memfd_create("item", MFD_CLOEXEC);
+
+	return file >= 0 &&
+	       pwrite(file, item->bytes, item->size_bytes, 0) == (ssize_t)item->size_bytes &&
+	       dup2(file, STDIN_FILENO) >= 0 && set_number("DMONITOR_ITEM_ID", item->id) &&
+	       set_number("DMONITOR_TOKEN", item->token) &&
+	       set_number("DMONITOR_DELIVERIES", item->deliveries);
+}
+
+static int start(struct run_job *job, const struct bounded_buffer_item *item)
+{
+	run_take_signals(job);
+	descendants_adopt();
+	prctl(PR_SET_PDEATHSIG, SIGCHLD);
+	job->processes[RUN_STARTER] = getpid();
+	if (stop_signal_count() > 0)
+		return 0;
+	if (pass_item(item))
+		return run_starter(job);
+	fprintf(stderr, "dmonitor: cannot pass the item to the command: %s\n", strerror(errno));
+	return EXIT_NO;
+}
+
+/* Wait for the starter to exit. Only a request reveals an eviction, so one is sent each second. */
+static void supervise(const struct queue_client *client, struct run_job *job)
+{
+	const struct timespec second = { .tv_sec = 1 };
+	int64_t checked_ns = run_now_ns(job);
+	bool announced = false;
+	sigset_t child, mask;
+	size_t length;
+
+	sigemptyset(&child);
+	sigaddset(&child, SIGCHLD);
+	pthread_sigmask(SIG_BLOCK, &child, &mask);
+	while (job->starter != 0) {
+		if (run_reap(job, NULL) > 0)
+			continue;
+		if (stop_signal_count() > 1) {
+			run_terminate(job, RUN_KILLED);
+		} else if (stop_signal_count() == 1 && !announced) {
+			fputs("dmonitor: stopping when the command exits; send the signal again to "
+			      "terminate it\n",
+			      stderr);
+			announced = true;
+		}
+		if (sigtimedwait(&child, NULL, &second) > 0 ||
+		    run_now_ns(job) - checked_ns < DMONITOR_NS_PER_S)
+			continue;
+		if (bounded_buffer_length(client->queue, &length) == ESTALE)
+			run_terminate(job, RUN_LOST);
+		checked_ns = run_now_ns(job);
+	}
+	pthread_sigmask(SIG_SETMASK, &mask, NULL);
+}
+
+/* Only a failure of the command itself uses up a delivery. */
+static int settle(const struct queue_client *client, struct run_job *job,
+                  const struct bounded_buffer_item *item, int *failure)
+{
+	const int status = run_exit_status(job);
+	int error;
+
+	if (status == 0)
+		return queue_client_status(client, bounded_buffer_ack(client->queue, item, 1));
+	if (!job->started || job->cause != RUN_NO_CAUSE || stop_signal_count() > 0) {
+		error = bounded_buffer_unget(client->queue);
+		return error == 0 ? status : queue_client_status(client, error);
+	}
+	fprintf(stderr,
+	        "dmonitor: %s failed with status %d on item %" PRIu64 " (delivery %" PRIu64 ")\n",
+	        client->line->words[1], status, item->id, item->deliveries);
+	*failure = status;
+	return queue_client_status(client, bounded_buffer_release(client->queue, item, 1));
+}
+
+int take_execute(const struct queue_client *client, const struct bounded_buffer_item *item,
+                 int *failure)
+{
+	struct run_job *job = run_job_new(client->line);
+	pid_t starter;
+	int status;
+
+	if (job == NULL) {
+		bounded_buffer_unget(client->queue);
+		return EXIT_NO;
+	}
+	job->for_item = true;
+	job->processes[RUN_HOLDER] = getpid();
+	signal(SIGCHLD, SIG_DFL); /* an inherited SIG_IGN would hide the starter's exit */
+	starter = fork();
+	if (starter == 0)
+		_exit(start(job, item));
+	if (starter < 0) {
+		fprintf(stderr, "dmonitor: cannot create a process: %s\n", strerror(errno));
+	} else {
+		job->starter = job->processes[RUN_STARTER] = starter;
+		supervise(client, job);
+	}
+	status = settle(client, job, item, failure);
+	run_job_free(job);
+	return status;
+}

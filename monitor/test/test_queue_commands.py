@@ -1,0 +1,309 @@
+"""Tests of the queue subcommands of dmonitor, against a real server.
+
+    /usr/bin/python3 test_queue_commands.py SERVER_PROGRAM [TEST]...
+"""
+import json
+import os
+import resource
+import signal
+import subprocess
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from subprocess import PIPE
+
+sys.dont_write_bytecode = True
+
+from clients import Push, Queue
+from serving import has, options, queue_status, run, same, status, tests_of, until
+from test_operator import BUILD, command, relay, said
+
+MIB = 1 << 20
+
+
+def start(server, *words, **how):
+    return subprocess.Popen([os.path.join(BUILD, "dmonitor"), "--server", server.tcp, *words],
+                            **{"stdout": PIPE, "stderr": PIPE, "cwd": server.folder, **how})
+
+
+def finish(process, exit_status=0, stdin=None):
+    """The pipes close only when the process and all its descendants have exited."""
+    output, errors = process.communicate(stdin, timeout=30)
+    same(process.returncode, exit_status, errors)
+    return output, errors
+
+
+def fails(server, words, exit_status, *needles, **how):
+    done = command(server, *words.split(), **how)
+    same((done.returncode, [needle for needle in needles if needle not in done.stderr]), (exit_status, []), done)
+
+
+def reaches(server, **fields):
+    until(lambda: fields.items() <= queue_status(server, "q").items(), fields)
+
+
+def taken(server, *words):
+    return [json.loads(line) for line in said(server, "take", "q", "--all", "--json", *words).splitlines()]
+
+
+def deliveries(server):
+    return [(item["text"], item["deliveries"]) for item in taken(server)]
+
+
+def numbers(*limits):
+    return "".join(f"{number:09}\n" for number in range(*limits))
+
+
+# ----- put and take -----
+
+def test_items_keep_their_bytes_and_order(server):
+    for item in b"", b"a\n\n", bytes(range(256)) * 4096:
+        finish(start(server, "put", "q", stdin=PIPE), stdin=item)
+        same(finish(start(server, "take", "q"))[0] == item, True)
+    said(server, "put", "q", "--", "-1", "two words", "3")
+    text = numbers(2500) + "x" * MIB + "\n\nlast"
+    said(server, "put", "q", "--lines", input=text)
+    same(said(server, "take", "q", "--count", "2") + said(server, "take", "q", "--lines"), "-1\ntwo words\n3\n")
+    same(said(server, "take", "q", "--all") == text + "\n", True)
+    same((status(server)["received"]["PUT"] < 30, queue_status(server, "q")), (True, {}))
+
+
+def test_json_has_text_or_hex(server):
+    texts, others = ["", '"\\\t\x7f', "é€😀"], [b"\0", b"\xff", b"\x80", b"\xc0\x80", b"\xed\xa0\x80", b"\xe2\x82"]
+    finish(start(server, "put", "q", "--lines", stdin=PIPE), stdin=b"\n".join([text.encode() for text in texts] + others))
+    same([item["text"] if "text" in item else bytes.fromhex(item["hex"]) for item in taken(server)], texts + others)
+
+
+def test_a_slow_pipe_is_not_delayed(server):
+    producer, consumer = start(server, "put", "q", "--lines", stdin=PIPE, bufsize=0), start(server, "take", "q", "--follow")
+    for written, line in (b"one\ntw", b"one\n"), (b"o\nthr", b"two\n"):
+        producer.stdin.write(written)
+        same(consumer.stdout.readline(), line)
+    for process, errors in (producer, b"dmonitor: added 2 items to q\n"), (consumer, b""):
+        process.terminate()
+        same(finish(process, -signal.SIGTERM), (b"", errors))
+    same(taken(server), [])
+
+
+def test_a_failed_put_reports_what_it_added(server):
+    fails(server, "put q --capacity 3 --item-max-bytes 4 --lines", 1, "1 MiB", "added 1 item ", input="a\n" + "x" * MIB + "x\nb")
+    fails(server, "put q", 1, "stdin exceeds", "added 0 items", input="x" * (MIB + 1))
+    fails(server, "put q large", 1, "added 0 items")
+    fails(server, "put q --capacity 4 x", 1, "capacity")
+    fails(server, "put q --try --busy-status 9 b c d", 9, "is still full", "added 2 items")
+    producer = start(server, "put", "q", "d", "e")
+    reaches(server, blocked=2)
+    same(said(server, "take", "q"), "a")
+    producer.terminate()
+    same(finish(producer, -signal.SIGTERM)[1], b"dmonitor: added 1 item to q\n")
+    same(said(server, "take", "q", "--count", "4", "--try", "--busy-status", "9", exit_status=9), "b\nc\nd\n")
+
+
+def test_output_that_fails_loses_nothing(server):
+    def small_disk():
+        signal.signal(signal.SIGXFSZ, signal.SIG_IGN)
+        resource.setrlimit(resource.RLIMIT_FSIZE, (25, 25))
+
+    said(server, "put", "q", "--lines", "--max-deliveries", "1", input=numbers(5))
+    reading, writing = os.pipe()
+    os.close(reading)
+    finish(start(server, "take", "q", "--all", stdout=writing), 1)
+    finish(start(server, "take", "q", preexec_fn=lambda: os.close(1)), 1)
+    with open("/dev/full", "wb") as full, open(server.folder + "/out", "wb") as file:
+        same(b"No space left" in finish(start(server, "take", "q", stdout=full), 1)[1], True)
+        finish(start(server, "take", "q", "--all", stdout=file, preexec_fn=small_disk), 1)
+    same(said(server, "take", "q", "--all"), numbers(2, 5))
+
+
+def test_a_signal_ends_a_blocked_write(server):
+    said(server, "put", "q", input="x" * MIB)
+    consumer = start(server, "take", "q", "--lines")
+    reaches(server, reserved=1)
+    consumer.terminate()
+    same((consumer.wait(30), taken(server)[0]["deliveries"]), (-signal.SIGTERM, 1))
+
+
+@options("--max-queue-bytes", str(3 * 129))
+def test_a_full_server_refuses_puts_and_can_be_drained(server):
+    said(server, "put", "q", "a", "b")
+    fails(server, "put q c d", 1, "--max-queue-bytes", "added 0 items")
+    said(server, "put", "q", "c")
+    fails(server, "put other d", 1, "--max-queue-bytes")
+    fails(server, "take q false", 1, "delivery 1")
+    same(said(server, "take", "q", "--all"), "a\nb\nc\n")
+    said(server, "put", "other", "d", "e", "f")
+
+
+# ----- Workers -----
+
+def working(server, *words, script="", **how):
+    """A worker whose command has started on the first of two items, and exits when the file `done` exists."""
+    said(server, "put", "q", "a", "b")
+    worker = start(server, "take", "q", *words, "--", "sh", "-c", script + "echo; until [ -e done ]; do sleep 0.02; done", **how)
+    same(worker.stdout.readline(), b"\n")
+    return worker
+
+
+def let_finish(server):
+    open(server.folder + "/done", "w").close()
+
+
+def test_a_command_gets_the_item_and_decides_its_fate(server):
+    said(server, "put", "q", "--max-deliveries", "2", "0", "7", "0")
+    done = command(server, "take", "q", "--all", "sh", "-c",
+                   "echo $DMONITOR_ITEM_ID $DMONITOR_TOKEN $DMONITOR_DELIVERIES; exit $(cat)")
+    ids, tokens, counts = zip(*(map(int, line.split()) for line in done.stdout.splitlines()))
+    same((done.returncode, [each - ids[0] for each in ids], counts), (7, [0, 1, 1, 2], (1, 1, 2, 1)))
+    same(list(tokens), sorted(set(tokens)))
+    same(done.stderr.splitlines()[1], f"dmonitor: sh failed with status 7 on item {ids[1]} (delivery 2)")
+    fails(server, "take q --failed --all false", 1)
+    same(said(server, "take", "q", "--failed", "cat"), "7")
+    said(server, "put", "q", input="x" * MIB)
+    same(said(server, "take", "q", "wc", "-c", preexec_fn=lambda: signal.signal(signal.SIGCHLD, signal.SIG_IGN)), f"{MIB}\n")
+    same(queue_status(server, "q"), {})
+
+
+def test_a_command_that_cannot_start_uses_no_delivery(server):
+    said(server, "put", "q", "a")
+    fails(server, "take q --follow ./missing", 127, "./missing: No such file")
+    fails(server, "take q --follow /dev/null", 126)
+    same(deliveries(server), [("a", 1)])
+
+
+@options("--max-hold-ms", "100")
+def test_a_long_job_is_not_redelivered(server):
+    worker = working(server, "--lease", "1")
+    with Push(server.tcp, "rival", lease_ms=60000) as client:
+        rival = Queue(client, "q")
+        has(rival.ask("TAKE"), values=[b"b"])
+        has(rival.ask("TAKE", timeout_ms=3500), status="timeout")
+        let_finish(server)
+        finish(worker)
+        has(rival.ask("JOIN"), status="success")
+
+
+def test_a_killed_worker_loses_its_item_and_its_command(server):
+    worker = working(server, "--kill-after", "0.05", "--lease", "5", script="trap '' TERM; setsid sleep 50 & ", process_group=0)
+    worker.kill()
+    finish(worker, -signal.SIGKILL)
+    reaches(server, ready=2)
+    same(deliveries(server), [("a", 2), ("b", 1)])
+
+
+def test_an_evicted_worker_terminates_its_command(server):
+    worker = working(server, "--follow")
+    said(server, "evict", queue_status(server, "q")["holders"][0]["id"])
+    same(b"session lost" in finish(worker, 3)[1], True)
+    same(deliveries(server), [("a", 2), ("b", 1)])
+
+
+def test_one_signal_lets_the_command_finish_and_two_terminate_it(server):
+    for then, left in (subprocess.Popen.terminate, [("a", 1), ("b", 1)]), (lambda _: let_finish(server), [("b", 1)]):
+        worker = working(server, "--follow", script="trap 'exit 0' TERM; ")
+        worker.terminate()
+        same(b"stopping when the command exits" in worker.stderr.readline(), True)
+        then(worker)
+        finish(worker, -signal.SIGTERM)
+        same(deliveries(server), left)
+
+
+def test_an_interrupt_of_the_process_group_uses_no_delivery(server):
+    worker = working(server, "--follow", script="trap 'exit 1' INT; ", process_group=0,
+                     preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL))
+    os.killpg(worker.pid, signal.SIGINT)
+    finish(worker, -signal.SIGINT)
+    same(deliveries(server), [("a", 1), ("b", 1)])
+
+
+# ----- Managing and inspecting -----
+
+def test_failed_items_are_listed_retried_and_removed(server):
+    """There are more than one handle can reserve."""
+    said(server, "put", "q", "--lines", "--max-deliveries", "1", input="\x1b\0" + "x" * 300 + "\n" + numbers(10001))
+    with Push(server.tcp, "failing", lease_ms=60000) as client:
+        queue = Queue(client, "q")
+        for _ in range(11):
+            queue.ask("RELEASE", token=queue.ask("TAKE", count=1000, reserve=True)["token"], count=1000)
+    lister = start(server, "take", "q", "--failed", "--peek", bufsize=0)
+    first, preview = lister.stdout.readline().decode().split()
+    same(said(server, "retry", "q", first), "Made 1 failed item of q ready\n")
+    same((preview, finish(lister)[0].decode().split()[1::2]), ("??" + "x" * 198 + "...", numbers(10001).split()))
+    fails(server, "retry q " + first, 1, "no failed item " + first)
+    same(said(server, "take", "q", "--failed", "--count", "2"), numbers(2))
+    has(json.loads(said(server, "take", "q", "--failed", "--peek", "--json", "--count", "1")), text="000000002")
+    same(said(server, "retry", "q"), "Made 9999 failed items of q ready\n")
+    has(queue_status(server, "q"), ready=10000, failed=0)
+
+
+def test_join_and_discard(server):
+    said(server, "put", "q", "a")
+    fails(server, "join q --try --busy-status 9", 9, "unfinished items")
+    for words, output, exit_status in ("take", "a", 0), ("discard", "Discarded q, which had 1 ready item\n", 1):
+        joiner = start(server, "join", "q")
+        reaches(server, joiners=1)
+        same(said(server, words, "q"), output)
+        finish(joiner, exit_status)
+        same(said(server, "queues", "q", exit_status=1), "Queue q has no items and no clients.\n")
+        said(server, "put", "q", "a")
+
+
+def test_queues_and_metrics_show_every_state(server):
+    same("\ndmonitor_queues 0\n" in said(server, "metrics"), True)
+    with Push(server.tcp, "ann", lease_ms=60000, label="packer") as client:
+        queue = Queue(client, "q", capacity=3, max_deliveries=1)
+        queue.ask("PUT", b"a", b"b", b"c")
+        queue.ask("RELEASE", token=queue.ask("TAKE", count=3, reserve=True)["token"])
+        queue.start("PUT", *[b"d"] * 7)
+        reaches(server, blocked=4)
+        row = said(server, "queues").splitlines()[1].split()
+        same(row[:4] + row[6:], ["q", "3", "2", "1", "1", "0", "ann"])
+        has(json.loads(said(server, "queues", "q", "--json")), name="q", ready=3)
+        shown = said(server, "queues", "q") + said(server, "metrics") + said(server, "show", "q", exit_status=1)
+        for line in ("2 by ann  packer", "1 to put, 0 to take, 0 to join", "--max-deliveries 1", "dmonitor queues q",
+                     "dmonitor_queues 1", "dmonitor_queue_bytes 1290", "dmonitor_items_blocked 4", "dmonitor_items_ready 3",
+                     "dmonitor_items_reserved 2", "dmonitor_items_failed 1", 'dmonitor_received_total{action="PUT"} 2'):
+            same(line + "\n" in shown, True, line + "\n" + shown)
+        fails(server, "list", 0, "'dmonitor queues' lists them")
+
+
+def test_all_of_many_queues_are_listed(server):
+    names = [f"q{number}" for number in range(250)]
+    with Push(server.tcp, "ann", lease_ms=60000) as client:
+        for name in names:
+            Queue(client, name)
+        same([queue["name"] for queue in json.loads(said(server, "queues", "--json"))], names)
+
+
+def test_an_older_server_is_reported(server):
+    older = relay(server, lambda data: data.replace(b'"QUEUES"', b'"ABSENT"'))
+    fails(older, "queues", 1, "does not support queues")
+    said(older, "list")
+
+
+def test_timeout_limits_every_wait(server):
+    """Each relay drops one action. Only a starved machine fails to reach the server in time in the last two cases."""
+    def exit_status(action, words):
+        return command(relay(server, lambda data: b"" if action in data else data), "--timeout", "0.05", *words.split()).returncode
+
+    cases = {b"OPEN": "put q a", b"PUT": "put q a", b"TAKE": "take q --follow", b"RETRY": "retry q", b"DISCARD": "discard other",
+             b"JOIN": "join q", b"failed": "take q --failed --peek"}
+    with ThreadPoolExecutor(len(cases)) as pool:
+        same(list(pool.map(exit_status, cases, cases.values())), [3] * len(cases))
+    for words, wanted in ("take idle --follow", 0), ("take idle --busy-status 9", 9):
+        until(lambda: exit_status(b"nothing", words) == wanted, words)
+
+
+def test_mistakes_are_named(server):
+    for words, message in (
+        ("put a,b x", "invalid queue name"), ("queues a,b", "invalid queue name"), ("put q --lines x", "--lines reads stdin"),
+        ("put q --item-max-bytes 1048577 x", "1048576"), ("take q --count 0", "--count must be an integer from 1"),
+        ("take q --all --follow", "only one of"), ("take q --peek", "requires --failed"), ("take q --json cat", "with a COMMAND"),
+        ("take q --failed --follow", "use --all"), ("take q --lease 0", "--lease must be"), ("retry q 0", "invalid item ID"),
+        ("retry q 1x", "invalid item ID"), ("retry q " + "9" * 20, "invalid item ID"),
+        ("discard q --failed", "dmonitor take QUEUE --failed --all"),
+    ):
+        fails(server, words, 2, message)
+    fails(server, "take q --all --kill-after 1 --busy-status 9", 0, "--kill-after has no effect", "--busy-status has no effect")
+
+
+if __name__ == "__main__":
+    run(tests_of(sys.modules[__name__]))
