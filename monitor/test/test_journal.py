@@ -15,8 +15,8 @@ from ctypes import byref, c_void_p
 
 sys.dont_write_bytecode = True
 
-from clients import Polling, Push
-from serving import WAY, own_sockets, run, same, status, tests_of, until
+from clients import Polling, Push, Queue
+from serving import WAY, has, own_sockets, queue_status, run, same, status, tests_of, until
 
 BUILD = os.path.dirname(os.path.abspath(sys.argv[1]))
 sys.path.insert(0, os.path.join(BUILD, "python"))
@@ -439,6 +439,93 @@ def test_a_server_that_is_killed_again_and_again_loses_nothing(_):
         for thread in threads:
             thread.join(60)
         same(got, list(range(items)))
+
+
+# ----- Queues -----
+
+def operator(server, *words, **how):
+    return subprocess.Popen([os.path.join(BUILD, "dmonitor"), "--server", server.ipc, *words], stdout=subprocess.PIPE,
+                            stderr=subprocess.STDOUT, text=True, **how)
+
+
+def output_of(process, exit_status=0):
+    output = process.communicate(timeout=30)[0]
+    same(process.returncode, exit_status, output)
+    return output
+
+
+def test_items_in_every_state_and_waiting_clients_survive(_):
+    def snapshot():
+        return [{**queue_status(server, name), "oldest_ms": 0, "holders": 0} for name in ("q", "empty")]
+
+    with Kept() as server, Push(server.ipc.removeprefix(WAY), "ann", lease_ms=60000) as client:
+        queue = Queue(client, "q", capacity=3, max_deliveries=1)
+        queue.ask("PUT", b"acknowledged", b"failed", b"reserved")
+        for action in "ACK", "RELEASE":
+            queue.ask(action, token=queue.ask("TAKE", reserve=True)["token"])
+        delivery = queue.ask("TAKE", reserve=True)
+        waiting = [operator(server, *words.split()) for words in ("put q 1 2 3 4 5", "join q", "take empty")]
+        for name, field in ("q", "producers"), ("q", "joiners"), ("empty", "consumers"):
+            until(lambda: queue_status(server, name).get(field), field)
+        before = snapshot()
+        has(before[0], ready=3, blocked=2, reserved=1, failed=1)
+        for _ in range(2):
+            server.restart()
+            same(snapshot(), before)
+        client.resume()
+        client.repeat()
+        same(client.next(), delivery)
+        has(queue.ask("ACK", token=delivery["token"]), count=1)
+        same(output_of(operator(server, "take", "q", "--count", "5")), "1\n2\n3\n4\n5\n")
+        output_of(operator(server, "put", "empty", "late"))
+        same([output_of(process) for process in waiting], ["", "", "late"])
+        same(output_of(operator(server, "take", "q", "--failed")), "failed")
+        server.restart()
+        has(queue_status(server, "q"), bytes=0)
+
+
+def test_a_backlog_above_a_lowered_limit_can_be_drained(_):
+    with Kept() as server:
+        output_of(operator(server, "put", "q", *"abc"))
+        server.restart("--max-queue-bytes", "129")
+        for item in "abc":
+            same("--max-queue-bytes" in output_of(operator(server, "put", "q", "d"), 1), True)
+            same(output_of(operator(server, "take", "q")), item)
+        output_of(operator(server, "put", "q", "d"))
+
+
+def test_a_restored_backup_has_the_items_that_were_reserved(_):
+    with Kept() as server, Push(server.ipc.removeprefix(WAY), "ann", lease_ms=60000) as client:
+        queue = Queue(client, "q")
+        queue.ask("PUT", b"a", b"b")
+        queue.ask("TAKE", reserve=True)
+        sqlite3.connect(server.journal).execute("VACUUM INTO ?", (server.journal + ".copy",)).connection.close()
+        server.journal += ".copy"
+        server.restart()
+        same(output_of(operator(server, "take", "q", "--all")), "a\nb\n")
+
+
+def test_a_put_during_an_outage_does_not_report_a_full_queue(_):
+    with Kept() as server:
+        producer = operator(server, "put", "q", "--lines", "--try", stdin=subprocess.PIPE)
+        print("a", file=producer.stdin, flush=True)
+        same(output_of(operator(server, "take", "q")), "a")
+        server.kill()
+        os.remove(server.folder + "/socket")
+        with socket.create_server(server.folder + "/socket", family=socket.AF_UNIX) as silent:
+            silent.accept()[0].close()  # the client has noticed the outage
+        print("b", file=producer.stdin, flush=True)
+        same("added 1 item to q" in output_of(producer, 3), True)
+
+
+def test_the_format_version_changes_with_the_first_queue(_):
+    with Kept() as server:
+        for words, version in ("set m x 1", 1), ("queues", 1), ("put q a", 2), ("discard q", 2):
+            output_of(operator(server, *words.split()))
+            server.restart()
+            database = sqlite3.connect(server.journal)
+            same(database.execute("PRAGMA user_version").fetchone(), (version,), words)
+            database.close()
 
 
 if __name__ == "__main__":

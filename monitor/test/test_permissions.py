@@ -145,7 +145,8 @@ class Client:
         message = {"action": action, "process_id": self.id, **({"monitor_name": monitor} if monitor else {})}
         if not self.polls:
             message["session"] = self.session
-            if action in ("ENTER", "EXIT", "WAIT", "SIGNAL", "BROADCAST", "WRITE"):
+            if action in ("ENTER", "EXIT", "WAIT", "SIGNAL", "BROADCAST", "WRITE", "OPEN", "CLOSE", "DISCARD", "LENGTH", "PUT",
+                          "TAKE", "UNDO", "JOIN", "RETRY"):
                 message["seq"] = self.seq = self.seq + 1
         self.last = {**message, **fields}, frames
         self.transmit(*self.last)
@@ -158,6 +159,10 @@ class Client:
     def ask(self, *words, **fields):
         self.send(*words, **fields)
         return self.hear()
+
+    def open(self, name, **settings):
+        """Open a queue, and return the fields of a request on it. After a refusal the handle is invalid."""
+        return {"queue_name": name, "handle": self.ask("OPEN", queue_name=name, **settings).get("handle", "1")}
 
     def begin(self, *words, **fields):
         """Send a request that blocks, and return when the server has executed it."""
@@ -185,6 +190,7 @@ def refused(reply, code="forbidden", about=""):
 BOTH, SESSION, POLLING = (False, True), (False,), (True,)
 ANY = {"use", "see", "evict", "stop", "elsewhere"}
 CONDITION = {"condition_name": "c"}
+QUEUE = {"queue_name": "m/q", "handle": "1"}
 
 # Action, monitor, other fields, the clients that send it, and the rights of which it needs one. The rows run in this order.
 # The client holds the m/N monitors beforehand if it can, and another client, "victim", holds m/victim.
@@ -210,6 +216,19 @@ ROWS = [
     ("STATUS", "m/victim", {"names": True}, BOTH, {"see"}),
     ("STATUS", None, {"values_of": "m/victim"}, BOTH, {"use"}),
     ("LIST", None, {}, BOTH, {"see", "elsewhere"}),
+    ("QUEUES", None, {}, BOTH, {"see", "elsewhere"}),
+    ("QUEUES", None, {"queue_name": "m/victim"}, BOTH, {"see"}),
+    ("OPEN", None, {"queue_name": "m/q"}, SESSION, {"use"}),
+    ("JOIN", None, QUEUE, SESSION, {"use"}),
+    ("PUT", None, {**QUEUE, "frames": [b"item"]}, SESSION, {"use"}),
+    ("LENGTH", None, QUEUE, SESSION, {"use"}),
+    ("TAKE", None, QUEUE, SESSION, {"use"}),
+    ("ACK", None, {**QUEUE, "token": "1"}, SESSION, ANY),
+    ("RELEASE", None, {**QUEUE, "token": "1"}, SESSION, ANY),
+    ("UNDO", None, QUEUE, SESSION, ANY),
+    ("RETRY", None, QUEUE, SESSION, {"use"}),
+    ("DISCARD", None, QUEUE, SESSION, {"use"}),
+    ("CLOSE", None, QUEUE, SESSION, ANY),
     ("EVICT", None, {"process_id": "victim"}, POLLING, {"evict"}),
     ("BYE", None, {}, SESSION, ANY),
     ("STOP_SERVER", None, {}, POLLING, {"stop"}),
@@ -245,19 +264,21 @@ def try_every_action(way, how, line, before=ALL):
             return monitor if monitor in (None, "m/victim") else f"{monitor}/{polls}"
 
         holds = all([clients[polls].ask("ENTER", own(polls, monitor))["status"] == "granted" for polls in BOTH for monitor in HELD])
+        server.other(polls=False).open("m/victim")
+        queue = clients[False].open("m/q")
         if how != "start":
             server.change(how, line)
         for action, monitor, fields, senders, needed in ROWS:
             for polls in senders:
                 about = f"{way}, {how}, {line!r}, polls={polls}: {action} {monitor} {fields}"
-                reply = reply_to(clients[polls], action, own(polls, monitor), fields)
+                reply = reply_to(clients[polls], action, own(polls, monitor), {**fields, **queue} if "handle" in fields else fields)
                 if not needed & LINES[line]:
                     refused(reply, about=about)
                     continue
                 harmless = {"CHECK": "stale_token", "CHECK_AWAKENED": "not_waiting", "CANCEL": "not_waiting"}.get(action)
-                same(reply.get("code") in (None, harmless) or (not holds and reply["code"] in ("not_owner", "not_waiting")), True,
-                     f"{about}: {reply}")
-                if action == "LIST":
+                unprepared = () if holds else ("not_owner", "not_waiting", "not_open")
+                same(reply.get("code") in (None, harmless, *unprepared), True, f"{about}: {reply}")
+                if action in ("LIST", "QUEUES"):
                     same("m/victim" in str(reply), "see" in LINES[line], about)
 
 
@@ -290,7 +311,8 @@ def test_a_reload_that_empties_the_ipc_list_admits_nobody(_):
         for _ in range(2):
             server.change("reload", UNLISTED)
             for action, monitor, fields, senders, _ in ROWS:
-                refused(server.client(polls=True).ask(action, monitor, **fields, **({} if True in senders else {"session": "s"})),
+                session = {} if True in senders else {"session": "s", "seq": 1}
+                refused(server.client(polls=True).ask(action, monitor, **fields, **session),
                         "forbidden" if True in senders else "session_lost", action)
         same("warning" in server.log(), False)
         server.change("reload", "")
@@ -470,6 +492,64 @@ def test_another_key_cannot_release_a_monitor_with_a_refused_request(_):
         for action, fields in ("CHECK_GRANT", VALUES), ("CHECK_AWAKENED", {**CONDITION, **VALUES}), ("EXIT", {"signal": ["c"]}):
             refused(server.client(polls=True).ask(action, "m", process_id=holder.id, **fields))
         has(holder.ask("EXIT", "m"), status="success")
+
+
+# ----- Queues -----
+
+def test_queues_lists_only_what_the_key_may_see(_):
+    """The first page has no visible queue."""
+    with Guarded("curve", "see=m/*") as server:
+        owner = server.other(polls=False)
+        for name in [f"x/{number}" for number in range(120)] + ["m/q"]:
+            owner.open(name)
+        listed = subprocess.check_output([os.path.join(BUILD, "dmonitor"), "--server", server.for_library, "queues"], text=True)
+        same([line.split()[0] for line in listed.splitlines()], ["QUEUE", "m/q"])
+
+
+def test_evict_needs_every_queue_that_the_client_works_on(_):
+    with Guarded("ipc", "evict=m/*") as server:
+        operator = server.client(polls=True)
+        for prefix, state in itertools.product("mx", ("reserved", "TAKE", "PUT", "JOIN")):
+            victim = server.other(polls=False)
+            queue = victim.open(f"{prefix}/{state}", capacity=1)
+            if state != "TAKE":
+                victim.ask("PUT", **queue, frames=[b"a"])
+            if state == "reserved":
+                victim.ask("TAKE", **queue, reserve=True)
+            else:
+                victim.begin(state, **queue, frames=[b"b"] * (state == "PUT"))
+            same(operator.ask("EVICT", process_id=victim.id).get("code"), None if prefix == "m" else "forbidden", queue)
+
+
+def test_a_withdrawal_ends_pending_requests_but_not_reservations(_):
+    for way, how in itertools.product(("curve", "ipc"), CHANGES):
+        with Guarded(way, ALL) as server:
+            other, worker, producer, consumer, joiner = server.other(polls=False), *(server.client() for _ in range(4))
+            full, empty, working = other.open("full", capacity=1), other.open("empty"), worker.open("full")
+            producer.begin("PUT", **producer.open("full"), count=3, frames=[b"a", b"b", b"c"])
+            token = worker.ask("TAKE", **working, reserve=True)["token"]
+            consumer.begin("TAKE", **consumer.open("empty"))
+            joiner.begin("JOIN", **joiner.open("full"))
+            server.change(how, "use=kept")
+            other.ask("PUT", **empty, frames=[b"secret"])
+            refused(consumer.outcome(None, None))
+            refused(joiner.outcome(None, None))
+            has(producer.outcome(None, None), code="forbidden", count=2)
+            has(worker.ask("ACK", **working, token=token), count=1)
+            has(other.ask("TAKE", **empty), values=[b"secret"])
+            has(other.ask("TAKE", **full), values=[b"b"])
+            has(other.ask("JOIN", **full, timeout_ms=0), status="success")
+
+
+def test_the_largest_batches_pass_an_encrypted_connection(_):
+    with Guarded("curve", "use=q") as server:
+        command = [os.path.join(BUILD, "dmonitor"), "--server", server.for_library]
+        for lines in [b"\n"] * 1000, [b"%1047d\n" % number for number in range(1000)], [b"x" * (1 << 20) + b"\n"]:
+            server.write("items", b"".join(lines).decode())
+            with open(server.path("items"), "rb") as items:
+                subprocess.run([*command, "put", "q", "--lines"], stdin=items, check=True)
+            same(subprocess.check_output([*command, "take", "q", "--count", str(len(lines))]) == b"".join(lines), True)
+        has(reply_to(server.other(), "STATUS", None, {})["received"], PUT=3, TAKE=3)
 
 
 # ----- The library -----
