@@ -5,6 +5,7 @@
 #include <errno.h>
 
 #include "../monitor/clock.h"
+#include "actor_batch.h"
 
 static int port_put(void *context, const void *item, size_t size_bytes)
 {
@@ -23,23 +24,34 @@ static uint64_t port_token(void *context)
 
 struct actor_port actor_port(bounded_buffer *buffer)
 {
-	return (struct actor_port){ buffer, port_put, port_get, port_token };
+	return (struct actor_port){
+		.context = buffer, .put = port_put, .get = port_get, .token = port_token
+	};
 }
 
-static void make(struct actor *actor, uint32_t producer, uint64_t number)
+static void make(struct actor *actor, uint32_t producer, uint64_t number, size_t count)
 {
-	actor->item = (struct item){ .producer = producer, .number = (uint32_t)number };
-	item_write(&actor->item, actor->bytes, actor->item_bytes);
+	for (size_t i = 0; i < count; i++) {
+		actor->item =
+		    (struct item){ .producer = producer, .number = (uint32_t)(number + i) };
+		item_write(&actor->item, actor->bytes + i * actor->item_bytes, actor->item_bytes);
+	}
+	actor->count = count;
+}
+
+void actor_make_many(struct actor *actor, size_t count)
+{
+	make(actor, actor->number, actor->log->first_number + actor->log->count, count);
 }
 
 void actor_make(struct actor *actor)
 {
-	make(actor, actor->number, actor->log->first_number + actor->log->count);
+	actor_make_many(actor, 1);
 }
 
 void actor_make_mark(struct actor *actor, uint32_t number)
 {
-	make(actor, ITEM_MARK, number);
+	make(actor, ITEM_MARK, number, 1);
 }
 
 bool actor_marked(const struct actor *actor)
@@ -68,6 +80,8 @@ static int note(struct actor *actor, int error)
 
 int actor_put(struct actor *actor)
 {
+	if (actor->items != NULL)
+		return actor_batch_put(actor);
 	const int error = actor->port.put(actor->port.context, actor->bytes, actor->item_bytes);
 
 	actor->end_ns = dmonitor_clock_now_ns();
@@ -76,6 +90,13 @@ int actor_put(struct actor *actor)
 
 int actor_get(struct actor *actor)
 {
+	return actor_get_many(actor, 1);
+}
+
+int actor_get_many(struct actor *actor, size_t max_count)
+{
+	if (actor->items != NULL)
+		return actor_batch_get(actor, max_count);
 	size_t size_bytes = 0;
 	const int error =
 	    actor->port.get(actor->port.context, actor->bytes, actor->item_bytes, &size_bytes);
@@ -86,6 +107,8 @@ int actor_get(struct actor *actor)
 	if (size_bytes != actor->item_bytes ||
 	    item_read(actor->bytes, size_bytes, &actor->item) != 0)
 		return EPROTO;
+	actor->count = !actor_marked(actor);
+	actor->ends = actor_marked(actor) && actor->item.number == actor->end_mark;
 	return note(actor, error);
 }
 

@@ -169,7 +169,6 @@ static void count_operations(struct audit *audit)
 {
 	const struct audit_input *input = audit->input;
 	struct audit_result *result = &audit->result;
-	uint64_t operations, tokens;
 
 	for (size_t p = 0; p < input->producers; p++) {
 		audit->first[p] = result->produced;
@@ -177,9 +176,16 @@ static void count_operations(struct audit *audit)
 	}
 	for (size_t c = 0; c < input->consumers; c++)
 		result->consumed += input->gets[c].count;
-	operations = result->produced + result->consumed;
-	tokens = count_tokens(input->puts, input->producers) +
-	         count_tokens(input->gets, input->consumers);
+}
+
+static void check_tokens(struct audit *audit)
+{
+	const struct audit_input *input = audit->input;
+	struct audit_result *result = &audit->result;
+	const uint64_t operations = result->produced + result->consumed;
+	const uint64_t tokens = count_tokens(input->puts, input->producers) +
+	                        count_tokens(input->gets, input->consumers);
+
 	/* A system has tokens or it has none: an operation without one was nobody's. */
 	result->history_checked = tokens > 0 && tokens == operations;
 	if (tokens > 0)
@@ -192,30 +198,36 @@ static void *room_for(size_t count, size_t size_bytes)
 	return calloc(count + 1, size_bytes);
 }
 
+static int audit_buffer(struct audit *audit)
+{
+	int error;
+
+	audit->got = room_for(audit->result.produced, sizeof(*audit->got));
+	audit->doubtful_gets = room_for(audit->result.consumed, sizeof(*audit->doubtful_gets));
+	audit->missing = room_for(audit->result.produced, sizeof(*audit->missing));
+	if (audit->got == NULL || audit->doubtful_gets == NULL || audit->missing == NULL)
+		return ENOMEM;
+	check_tokens(audit);
+	audit_list_doubts(audit);
+	check_gets(audit);
+	if ((error = audit_settle_doubts(audit)) != 0)
+		return error;
+	check_overlaps(audit);
+	return audit->result.history_checked ? audit_history(audit) : check_order_of_each(audit);
+}
+
 int audit_run(const struct audit_input *input, struct audit_result *result)
 {
 	struct audit audit = { .input = input };
-	int error = ENOMEM;
+	int error;
 
 	if ((audit.first = room_for(input->producers, sizeof(*audit.first))) == NULL)
-		goto err0;
+		return ENOMEM;
 	count_operations(&audit);
-	audit.got = room_for(audit.result.produced, sizeof(*audit.got));
-	audit.doubtful_gets = room_for(audit.result.consumed, sizeof(*audit.doubtful_gets));
-	audit.missing = room_for(audit.result.produced, sizeof(*audit.missing));
-	if (audit.got == NULL || audit.doubtful_gets == NULL || audit.missing == NULL)
-		goto err0;
-	audit_list_doubts(&audit);
 	check_puts(&audit);
-	check_gets(&audit);
-	if ((error = audit_settle_doubts(&audit)) != 0)
-		goto err0;
-	error = audit.result.history_checked ? audit_history(&audit) : check_order_of_each(&audit);
-	check_overlaps(&audit);
+	error = input->queue ? audit_queue(&audit) : audit_buffer(&audit);
 	if (error == 0)
 		*result = audit.result;
-
-err0:
 	free(audit.missing);
 	free(audit.doubtful_gets);
 	free(audit.got);
@@ -242,6 +254,7 @@ void audit_add(struct audit_result *sum, const struct audit_result *more)
 	sum->unknown += more->unknown;
 	sum->taken += more->taken;
 	sum->stale += more->stale;
+	sum->redelivered += more->redelivered;
 	sum->history_checked |= more->history_checked;
 }
 

@@ -14,6 +14,8 @@
  * Where only owners can move items, as in a monitor's variables, nothing can have happened at
  * another place in the history than where its token stands: the audit is then told to be strict,
  * and excuses no stale owner.
+ *
+ * A queue has no owners, and may deliver an item again; audit_queue.c lists its rules.
  */
 #ifndef SIM_AUDIT_H
 #define SIM_AUDIT_H
@@ -30,7 +32,10 @@ enum audit_doubt {
 	 * get it is known which item */
 	AUDIT_UNCONFIRMED,
 	/* it has happened, but perhaps after its ownership had ended, and so among later ones */
-	AUDIT_LATE
+	AUDIT_LATE,
+	/* a delivery for which no acknowledgement was sent, so the item must come back. It becomes
+	   AUDIT_UNCONFIRMED when one is sent, and AUDIT_CERTAIN with the reply */
+	AUDIT_RESERVED
 };
 
 /* One put or get that has succeeded. */
@@ -50,6 +55,10 @@ struct audit_log {
 	uint8_t *doubts;       /* enum audit_doubt of each entry; NULL: all are certain */
 	uint32_t first_number; /* of a producer's first item */
 	uint64_t marks;        /* put or got, which are no items (item.h) */
+	/* Of an actor with batches: */
+	uint64_t transfers;   /* items and marks that it has begun to put, or has received */
+	uint64_t open_gets;   /* gets that began, and whose outcome was not logged */
+	uint32_t *deliveries; /* the delivery count of each entry; NULL: not recorded */
 };
 
 /* Add an entry. EOVERFLOW: there is no room. */
@@ -63,7 +72,10 @@ struct audit_overlap {
 
 /* What to audit; all borrowed for the call. */
 struct audit_input {
-	bool strict; /* only owners can move items */
+	bool strict;  /* only owners can move items */
+	bool queue;   /* the buffer is a queue, to which the next two apply */
+	bool ack;     /* consumers acknowledge their items */
+	size_t batch; /* the maximum number of items in an open get */
 	size_t capacity;
 	size_t producers;
 	size_t consumers;
@@ -91,6 +103,7 @@ struct audit_result {
 	uint64_t taken;   /* those of them that must have been gets, as their items are gone */
 	uint64_t stale;   /* operations in doubt without which the history cannot be explained: made
 	                   * by owners that were none any more */
+	uint64_t redelivered; /* deliveries of a queue after the first one of an item */
 	bool history_checked; /* whether the entries carried tokens */
 };
 

@@ -62,4 +62,7 @@ int audit_settle_doubts(struct audit *audit);
 /* Play the history of the buffer through, into the audit's result. Errors: ENOMEM. */
 int audit_history(struct audit *audit);
 
+/* Check the deliveries of a queue, into the audit's result. Errors: ENOMEM. */
+int audit_queue(struct audit *audit);
+
 #endif

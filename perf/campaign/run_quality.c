@@ -51,8 +51,8 @@ static struct quality_items items_of(const struct factors *factors, const struct
 	const bool open_rounds = kind == RUN_WITH_FAULTS && facts.open;
 	if ((kind != RUN_OF_TIME && !open_rounds) || !engine_of(factors->engine)->audited)
 		return facts;
-	facts.puts = (double)result->latency[OPERATION_PUT][OPERATION_SERVICE].count;
-	facts.gets = (double)result->latency[OPERATION_GET][OPERATION_SERVICE].count;
+	facts.puts = (double)run_result_items(result, OPERATION_PUT);
+	facts.gets = (double)run_result_items(result, OPERATION_GET);
 	facts.operations = (double)result->operations;
 	facts.first = (double)items->backlog_first;
 	facts.middle = (double)items->backlog_middle;

@@ -198,6 +198,6 @@ bool chart_storage(const struct run_set *results, struct chart_page *page)
 	for (size_t i = 0; i < count; i++)
 		free(charts[i].marks);
 	return good &&
-	       (count > 0 || chart_page_skip(page, "needs runs with both kinds of storage at two "
-	                                           "or more capacities or payload sizes"));
+	       (count > 0 || chart_page_skip(page, "needs runs in shared memory and variables at "
+	                                           "two or more capacities or payload sizes"));
 }

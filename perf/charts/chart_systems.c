@@ -50,16 +50,34 @@ size_t chart_systems_place(const struct chart_systems *systems, const struct run
 	return i;
 }
 
-/* Only some engines have a choice of storage; who has none is where their default is. */
-static bool is_in_variables(const struct run_set_point *point)
+static bool has_storage(const struct run_set_point *point, const char *storage)
 {
-	return strcmp(point->factors[FACTOR_STORAGE].text, "variables") == 0;
+	return strcmp(point->factors[FACTOR_STORAGE].text, storage) == 0;
 }
 
-static bool agree(const struct run_set_point *a, const struct run_set_point *b, enum factor factor)
+static bool uses_memory(const struct run_set *results, const char *scenario)
 {
-	return factor == FACTOR_STORAGE ? is_in_variables(a) == is_in_variables(b)
-	                                : run_set_same(a, b, factor);
+	for (size_t i = 0; i < results->count; i++) {
+		const struct run_set_point *point = &results->points[i];
+
+		if (strcmp(point->scenario, scenario) == 0 && has_storage(point, "shared_memory") &&
+		    strncmp(point->factors[FACTOR_ENGINE].text, "monitor", 7) == 0)
+			return true;
+	}
+	return false;
+}
+
+/* Engines without a choice of storage share the series of shared memory, or else of the queue. */
+static bool is_apart(const struct chart_systems_row *row, const struct run_set_point *point)
+{
+	return has_storage(point, "variables") || (row->in_memory && has_storage(point, "server"));
+}
+
+static bool agree(const struct chart_systems_row *row, const struct run_set_point *a,
+                  const struct run_set_point *b, enum factor factor)
+{
+	return run_set_same(a, b, factor) ||
+	       (factor == FACTOR_STORAGE && !is_apart(row, a) && !is_apart(row, b));
 }
 
 size_t chart_systems_series(const struct chart_systems_row *row, const struct run_set_point *point)
@@ -70,7 +88,7 @@ size_t chart_systems_series(const struct chart_systems_row *row, const struct ru
 		enum factor factor = 0;
 
 		while (factor < FACTORS && (!(row->varying & FACTOR_BIT(factor)) ||
-		                            agree(row->series[i], point, factor)))
+		                            agree(row, row->series[i], point, factor)))
 			factor++;
 		if (factor == FACTORS)
 			break;
@@ -145,6 +163,7 @@ void chart_systems_find(const struct run_set *results, struct chart_systems *sys
 		if (has_row(systems, point->scenario) || !(varying & FACTOR_BIT(FACTOR_ENGINE)) ||
 		    systems->row_count == CHART_SYSTEMS_ROWS_MAX)
 			continue;
+		row.in_memory = uses_memory(results, point->scenario);
 		row.varying = run_set_telling(results, point->scope, not_telling(results, point));
 		systems->series_omitted |= !find_series(results, &row);
 		if (row.series_count > 0)
@@ -193,7 +212,7 @@ void chart_systems_name(const struct chart_systems_row *row, size_t series,
 {
 	factor_set shown = row->varying;
 
-	if (!is_in_variables(row->series[series]))
+	if (!is_apart(row, row->series[series]))
 		shown &= ~FACTOR_BIT(FACTOR_STORAGE);
 	point_name_apart(row->series[series], shown, name);
 }

@@ -190,10 +190,9 @@ void cells_number(const struct column *column, const struct row *row, char *cell
 
 void cells_items(const struct column *column, const struct row *row, char *cell)
 {
-	const struct histogram *puts = &row->result->latency[OPERATION_PUT][OPERATION_SERVICE];
 	(void)column;
 	if (measured(row) && passes_items(row))
-		print_integer((int64_t)puts->count, cell);
+		print_integer((int64_t)run_result_items(row->result, OPERATION_PUT), cell);
 }
 
 static bool is_traced(const struct row *row)
@@ -205,7 +204,7 @@ static bool is_traced(const struct row *row)
 void cells_items_per_second(const struct column *column, const struct row *row, char *cell)
 {
 	const struct run_result *result = row->result;
-	const uint64_t gets = result->latency[OPERATION_GET][OPERATION_SERVICE].count;
+	const uint64_t gets = run_result_items(result, OPERATION_GET);
 	const double second_ns = (double)DMONITOR_NS_PER_S;
 	(void)column;
 	if (is_traced(row))

@@ -103,6 +103,18 @@ static const struct column added[] = {
 	  "open loop: lag beyond which an operation was skipped", KEY("max_lag") },
 	{ "drain_ns", COLUMN_INTEGER, "ns",
 	  "time for which operations could continue after the measurement window", KEY("drain") },
+
+	/* Queues */
+	{ "batch", COLUMN_INTEGER, "items",
+	  "maximum number of items in one put or get. Operation counts and throughput count each "
+	  "item, whereas put and get latencies are those of whole calls",
+	  KEY("batch") },
+	{ "ack", COLUMN_TEXT, "",
+	  "yes if consumers reserved and acknowledged their items; otherwise no", KEY("ack") },
+	{ "redeliveries", COLUMN_INTEGER, "",
+	  "number of times that an item was delivered again because its consumer was killed or "
+	  "lost its session; empty except in a run with faults and ack = yes",
+	  TORTURE(redeliveries) },
 };
 
 const struct column *columns_all(size_t *count)

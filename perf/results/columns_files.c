@@ -42,7 +42,7 @@ static const struct column operations[] = {
 	POINT,
 	OPERATION,
 	CLOCK,
-	INTEGER("count", "", "number of measured operations"),
+	INTEGER("count", "", "number of measured operations; a batch counts once"),
 	INTEGER("mean_ns", "ns", "mean latency"),
 	INTEGER("p50_ns", "ns",
 	        "median latency. Each percentile is accurate to 0.8 %, and is empty if fewer than "
@@ -66,7 +66,9 @@ static const struct column timeseries[] = {
 	INTEGER("length_ns", "ns", "length of the sampling interval"),
 	OPERATION_OR_ITEM,
 	CLOCK,
-	INTEGER("count", "", "number of operations that completed in the interval; can be 0"),
+	INTEGER("count", "",
+	        "number of operations that completed in the interval, counting each item of a "
+	        "batch; can be 0"),
 	INTEGER("p50_ns", "ns",
 	        "median latency. This column and `p99_ns` are accurate to 3.2 %, and are empty if "
 	        "fewer than 10 operations rank above the percentile"),

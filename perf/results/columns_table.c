@@ -62,8 +62,9 @@ static const struct column columns[] = {
 	  "curve+tcp is encrypted",
 	  .print = cells_transport, .when = TRAIT(SERVER), .key = "transport" },
 	{ "storage", COLUMN_TEXT, "",
-	  "where the items were stored: shared_memory, or variables (monitor variables on the "
-	  "server). This and the other buffer columns are empty if the workload has no buffer",
+	  "where the items were stored: shared_memory, variables (monitor variables on the server) "
+	  "or server (a queue). This and the other buffer columns are empty if the workload has no "
+	  "buffer",
 	  KEY_IF("storage", TRAIT(BUFFER) | TRAIT(SERVER)) },
 	{ "exit_mode", COLUMN_TEXT, "",
 	  "confirmed: the exit call waited for the server's reply. async: the call returned "
@@ -195,8 +196,9 @@ static const struct column columns[] = {
 	  .print = cells_gone_on, .quantile = CELLS_LATENCY_MAX },
 	{ "items_unknown", COLUMN_INTEGER, "",
 	  "puts and gets with an unknown outcome because the worker was killed during the call. "
-	  "With storage = variables, this includes operations whose exit was not confirmed. The "
-	  "audit accepts either outcome",
+	  "With storage = variables, this includes operations whose exit was not confirmed. With "
+	  "storage = server, it includes calls that lost their session, and a get counts as a full "
+	  "batch. The audit accepts either outcome",
 	  TORTURE(unknown) },
 	{ "items_taken", COLUMN_INTEGER, "",
 	  "gets counted in items_unknown that did remove an item; the item was lost with the "

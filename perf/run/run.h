@@ -63,6 +63,7 @@ struct run_result {
 	int64_t duration_ns;   /* from the common start to the end of the last operation */
 	int64_t start_skew_ns; /* from the common start to the last worker's start */
 	struct histogram latency[OPERATIONS][OPERATION_CLOCKS];
+	uint64_t extra_items[OPERATIONS]; /* of those calls, beyond one per call */
 	int64_t server_cpu_ns;
 	int64_t workers_cpu_ns;
 	int64_t server_messages;   /* received and sent */
@@ -83,5 +84,8 @@ struct run_result {
 /* Begin with nothing known; and free what *${result} holds. For one_run.c, and for its caller. */
 void run_result_init(struct run_result *result);
 void run_result_fini(struct run_result *result);
+
+/* The number of items in the measured puts or gets. */
+uint64_t run_result_items(const struct run_result *result, enum operation operation);
 
 #endif

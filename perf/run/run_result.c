@@ -30,6 +30,7 @@ void run_result_init(struct run_result *result)
 		             .unknown = -1,
 		             .taken = -1,
 		             .stale = -1,
+		             .redeliveries = -1,
 		             .passed_on = -1,
 		             .abandonments = -1,
 		             .sessions_lost = -1,
@@ -47,6 +48,11 @@ void run_result_init(struct run_result *result)
 	histogram_init(&result->window.lag);
 	histogram_init(&result->items.latency);
 	histogram_init(&result->torture.gone_on);
+}
+
+uint64_t run_result_items(const struct run_result *result, enum operation operation)
+{
+	return result->latency[operation][OPERATION_SERVICE].count + result->extra_items[operation];
 }
 
 void run_result_fini(struct run_result *result)

@@ -27,6 +27,7 @@ struct torture_result {
 	int64_t unknown;
 	int64_t taken;
 	int64_t stale;
+	int64_t redeliveries;
 	int64_t passed_on;
 	int64_t abandonments;
 	int64_t sessions_lost;

@@ -73,7 +73,7 @@ static const char language[] =
     "  ${NAME:-VALUE}      the variable NAME, or VALUE if NAME is unset or empty\n";
 
 /* The keys of scenarios by what they are about. What no group names comes last. */
-enum { GROUP_KEYS_MAX = 16 };
+enum { GROUP_KEYS_MAX = 18 };
 static const struct group {
 	const char *title;
 	const char
@@ -81,8 +81,8 @@ static const struct group {
 } groups[] = {
 	{ "Workload and engine",
 	  { "workload", "engine", "producers", "consumers", "processes", "monitors", "capacity",
-	    "payload", "storage", "exit", "transport", "link", "lend", "tenure", "durability",
-	    "journal" } },
+	    "payload", "storage", "batch", "ack", "exit", "transport", "link", "lend", "tenure",
+	    "durability", "journal" } },
 	{ "Network", { "rtt", "jitter" } },
 	{ "Length of a run",
 	  { "items", "warmup", "prefill", "duration", "warmup_time", "drain", "interval",

@@ -13,7 +13,8 @@ static const char *const orders[] = { "interleaved", "sequential", "random", NUL
 static const char *const transports[] = { "tcp", "ipc", NULL };
 static const char *const links[] = { "plain", "zeromq", "curve", NULL };
 static const char *const lends[] = { "no", "yes", NULL };
-static const char *const storages[] = { "shared_memory", "variables", NULL };
+static const char *const storages[] = { "shared_memory", "variables", "server", NULL };
+static const char *const acks[] = { "no", "yes", NULL };
 static const char *const durabilities[] = { "default", "relaxed", NULL };
 static const char *const journals[] = { "none", "process", "full", "etcd", NULL };
 static const char *const workers[] = { "forked", "joined", NULL };
@@ -94,14 +95,16 @@ static const struct key scenario_keys[] = {
 	  .help = "Number of items that each producer puts in the measured phase." },
 	{ "capacity", SCENARIO(capacity), COUNT(1, BOUNDED_BUFFER_CAPACITY_MAX), .sweepable = true,
 	  .fallback = "10", .factor = FACTOR_CAPACITY, .title = "capacity %", .heading = "cap",
-	  .needs = TRAIT(BUFFER) | TRAIT(AUDITED), .kept_without = TRAIT(AUDITED),
+	  .needs = TRAIT(BUFFER) | TRAIT(AUDITED) | TRAIT(BOUNDED),
+	  .kept_without = TRAIT(AUDITED) | TRAIT(BOUNDED),
 	  .help = "Number of items that the buffer can hold." },
 	{ "payload", SCENARIO(payload_bytes),
 	  SIZE(sizeof(struct item), BOUNDED_BUFFER_ITEM_BYTES_MAX), .sweepable = true,
 	  .fallback = "64 B", .factor = FACTOR_PAYLOAD, .title = "%", .heading = "bytes",
 	  .needs = TRAIT(BUFFER), .help = "Size of one item." },
 	{ "exit", SCENARIO(exit_mode), WORD(exits), .sweepable = true, .fallback = "async",
-	  .factor = FACTOR_EXIT, .label = "% exit", .needs = TRAIT(EXITS), .idle = "confirmed",
+	  .factor = FACTOR_EXIT, .label = "% exit",
+	  .needs = TRAIT(EXITS) | TRAIT(NO_QUEUE) | TRAIT(SINGLE_CALLS), .idle = "confirmed",
 	  .help =
 	      "Whether a worker that exits a monitor waits for the server's reply (`confirmed`) or "
 	      "continues at once (`async`). Engines that have no asynchronous exit always wait." },
@@ -130,8 +133,8 @@ static const struct key scenario_keys[] = {
 	          "delay is half of a time drawn uniformly from `rtt` minus `jitter` to `rtt` plus "
 	          "`jitter`; a negative time counts as 0. Data is never reordered." },
 	{ "lend", SCENARIO(lend), WORD(lends), .sweepable = true, .fallback = "no", .later = true,
-	  .factor = FACTOR_LEND, .title = "lend=%", .default_unsaid = true, .needs = TRAIT(LENDS),
-	  .idle = "no",
+	  .factor = FACTOR_LEND, .title = "lend=%", .default_unsaid = true,
+	  .needs = TRAIT(LENDS) | TRAIT(NO_QUEUE), .idle = "no",
 	  .help =
 	      "`yes` enables lending (client-side lock caching): after an exit, a worker keeps the "
 	      "monitor until another worker requests it." },
@@ -146,14 +149,27 @@ static const struct key scenario_keys[] = {
 	  .fallback = "shared_memory", .factor = FACTOR_STORAGE,
 	  .needs = TRAIT(BUFFER) | TRAIT(STORES),
 	  .help = "Where the buffer stores its items: in this machine's shared memory "
-	          "(`shared_memory`) or in the monitor's variables on the server (`variables`). "
+	          "(`shared_memory`), in the monitor's variables on the server (`variables`), or "
+	          "in a queue of the server (`server`, which requires `engine = monitor`). "
 	          "Variables hold at most 16,383 items and at most 1 MiB minus 30 bytes in total; "
 	          "each item counts as its payload plus 20 bytes." },
+	{ "batch", SCENARIO(batch), COUNT(1, BOUNDED_BUFFER_BATCH_MAX), .sweepable = true,
+	  .fallback = "1", .later = true, .factor = FACTOR_BATCH, .title = "batch %",
+	  .default_unsaid = true, .needs = TRAIT(BUFFER), .idle = "1",
+	  .help = "Maximum number of items in one put or get. A get takes the items that are "
+	          "available, and an open-loop put carries those that are due. Throughput, `rate` "
+	          "and work times refer to items; put and get latencies refer to calls." },
+	{ "ack", SCENARIO(ack), WORD(acks), .sweepable = true, .fallback = "no", .later = true,
+	  .factor = FACTOR_ACK, .title = "ack=%", .default_unsaid = true, .needs = TRAIT(BUFFER),
+	  .idle = "no",
+	  .help = "`yes`: a consumer reserves its items, and acknowledges them with its next get. "
+	          "The server delivers the items of a failed consumer again. The engine `monitor` "
+	          "then requires `storage = server`." },
 	{ "workers", SCENARIO(workers), WORD(workers), .sweepable = true, .fallback = "forked",
 	  .help = "`forked`: the harness forks the workers on this machine. `joined`: you start "
 	          "each worker, on any machine, with `performance_test join`. `joined` supports "
 	          "the workloads `producer_consumer`, `lock` and `mixed`, without faults. A buffer "
-	          "then requires `storage = variables`." },
+	          "then requires `storage = variables` or `server`." },
 	{ "durability", SCENARIO(durability), WORD(durabilities), .sweepable = true,
 	  .fallback = "default", .factor = FACTOR_DURABILITY, .default_unsaid = true,
 	  .needs = TRAIT(DURABLE) | TRAIT(SETS_DURABILITY), .kept_without = TRAIT(SETS_DURABILITY),

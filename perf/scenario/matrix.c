@@ -107,7 +107,7 @@ static int check_storage(const struct point *point, char wrong[KEYS_SENTENCE_BYT
 	const struct engine *engine = engine_of(factors->engine);
 	size_t most = bounded_buffer_capacity_max((size_t)factors->payload_bytes,
 	                                          (enum bounded_buffer_storage)factors->storage);
-	if (factors->storage == BOUNDED_BUFFER_SHARED_MEMORY)
+	if (factors->storage != BOUNDED_BUFFER_VARIABLES)
 		return 0;
 	if (!(engine->traits & ENGINE_STORES) || (size_t)factors->capacity <= most)
 		return 0;
@@ -139,8 +139,10 @@ static int check_workers(const struct point *point, char wrong[KEYS_SENTENCE_BYT
 		reason = "this engine has no server for remote workers to connect to";
 	else if (!(engine_of(factors->engine)->traits & ENGINE_STORES))
 		reason = "only the engines monitor and monitor-poll support remote workers";
-	else if (factors->workload != WORKLOAD_LOCK && factors->storage != BOUNDED_BUFFER_VARIABLES)
-		reason = "remote workers cannot use shared memory; set storage = variables";
+	else if (factors->workload != WORKLOAD_LOCK &&
+	         factors->storage == BOUNDED_BUFFER_SHARED_MEMORY)
+		reason =
+		    "remote workers cannot use shared memory; set storage = variables or server";
 	if (reason == NULL)
 		return 0;
 	return sentence(wrong, KEYS_SENTENCE_BYTES, "workers = joined: %s", reason);

@@ -42,6 +42,11 @@ static double item_trips(const struct factors *factors)
 {
 	const double producers = (double)factors->producers;
 	const double items = (double)(factors->items + factors->warmup) * producers;
+	/* Workers use a queue concurrently. */
+	const double queue_trips = items / fmin((double)factors->batch, (double)factors->capacity) /
+	                           fmin(producers, (double)factors->consumers);
+	if (workload_has_queue(factors))
+		return queue_trips;
 	switch (factors->engine) {
 	case ENGINE_MONITOR:
 	case ENGINE_MONITOR_POLL:
@@ -52,8 +57,8 @@ static double item_trips(const struct factors *factors)
 	case ENGINE_ETCD_GRPC:
 	case ENGINE_ETCD_LOCK:
 		return 4 * items;
-	default: /* the server has a queue, which workers use concurrently */
-		return 1.5 * items / fmin(producers, (double)factors->consumers);
+	default:
+		return 1.5 * queue_trips;
 	}
 }
 
@@ -62,7 +67,8 @@ double network_least_ns(const struct factors *factors)
 	const struct proxy_delay delay = network_delay(factors);
 	const double items =
 	    (double)(factors->items + factors->warmup) * (double)factors->producers;
-	if (!(engine_of(factors->engine)->traits & ENGINE_LINKS) || factors->lend == LEND_YES)
+	if (!(engine_of(factors->engine)->traits & ENGINE_LINKS) || factors->lend == LEND_YES ||
+	    workload_has_queue(factors))
 		return 0;
 	/* Each put and each get occupies the monitor for a round trip. Jitter averages out. */
 	const double rtt_ns = (double)delay.rtt_ns;

@@ -26,7 +26,12 @@ static int64_t operation_ns(const struct factors *factors)
 	const struct engine *engine = engine_of(factors->engine);
 	if (engine->traits & ENGINE_POLLS)
 		return factors->poll_interval_ns;
-	return engine->needs_server ? OPERATION_NS : OPERATION_LOCAL_NS;
+	if (!engine->needs_server)
+		return OPERATION_LOCAL_NS;
+	if ((engine->traits & ENGINE_STORES) && !workload_has_queue(factors))
+		return OPERATION_NS; /* a batch enters the monitor once for each item */
+	return OPERATION_NS /
+	       (factors->batch < factors->capacity ? factors->batch : factors->capacity);
 }
 
 static double mean_ns(const char *work_time)

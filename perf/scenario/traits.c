@@ -24,9 +24,12 @@ static const struct wording {
 	[TRAIT_SERVER] = { "an engine that has a server", 0 },
 	[TRAIT_DMONITOR] = { "the engine `monitor` or `monitor-poll`", 0 },
 	[TRAIT_AUDITED] = { "an engine that transfers items (not `null` or `zeromq`)", 0 },
+	[TRAIT_BOUNDED] = { "a bounded buffer (not `beanstalkd`)", 0 },
 	[TRAIT_STORES] = { "the engine `monitor` or `monitor-poll`", 0 },
 	[TRAIT_EXITS] = { "the engine `monitor`, `redis`, `redis-lease`, `valkey` or `nats`", 0 },
 	[TRAIT_LENDS] = { "the engine `monitor`", 0 },
+	[TRAIT_NO_QUEUE] = { "a lock or a `storage` other than `server`", 0 },
+	[TRAIT_SINGLE_CALLS] = { "no `batch` or `ack` on a third-party buffer", 0 },
 	[TRAIT_POLLS] = { "the engine `monitor-poll`, `redis-poll` or `nats`", 0 },
 	[TRAIT_POLLS_HERE] = { "an engine that polls (`monitor-poll`, `nats`, or the lock of "
 	                       "`redis-poll`)",
@@ -89,17 +92,21 @@ static uint64_t of_engine(const struct factors *factors)
 	const struct engine *engine = engine_of(factors->engine);
 	const unsigned has = engine->traits;
 	const bool spawned = engine->needs_server && strcmp(factors->server, KEYS_SPAWN) == 0;
-	const bool plain =
-	    (has & ENGINE_PLAIN_BUFFER) && factors->workload == WORKLOAD_PRODUCER_CONSUMER;
-	return when(engine->needs_server, TRAIT(SERVER)) | when(spawned, TRAIT(SPAWNED)) |
+	const bool items_only = factors->workload == WORKLOAD_PRODUCER_CONSUMER;
+	const bool plain = (has & ENGINE_PLAIN_BUFFER) && items_only;
+	const bool queue = items_only && workload_has_queue(factors);
+	const bool batches = items_only && !(has & ENGINE_STORES) && workload_has_batches(factors);
+	return when(!queue, TRAIT(NO_QUEUE)) | when(!batches, TRAIT(SINGLE_CALLS)) |
+	       when(engine->needs_server, TRAIT(SERVER)) | when(spawned, TRAIT(SPAWNED)) |
 	       when(engine->needs_server && factors->rtt_ns != KEYS_NONE, TRAIT(NETWORK)) |
 	       when(engine->audited, TRAIT(AUDITED)) | when(has & ENGINE_LINKS, TRAIT(DMONITOR)) |
 	       when(has & ENGINE_STORES, TRAIT(STORES)) | when(has & ENGINE_EXITS, TRAIT(EXITS)) |
 	       when(has & ENGINE_LENDS, TRAIT(LENDS)) |
-	       when((has & ENGINE_LENDS) && factors->lend == LEND_YES, TRAIT(LENT)) |
+	       when((has & ENGINE_LENDS) && !queue && factors->lend == LEND_YES, TRAIT(LENT)) |
 	       when(has & ENGINE_POLLS, TRAIT(POLLS)) |
 	       when((has & ENGINE_POLLS) && !plain, TRAIT(POLLS_HERE)) |
 	       when((has & ENGINE_LEASES) && !plain, TRAIT(LEASED)) |
+	       when(!(has & ENGINE_UNBOUNDED), TRAIT(BOUNDED)) |
 	       when(has & ENGINE_DURABLE, TRAIT(DURABLE)) |
 	       when(spawned || (has & ENGINE_CLIENT_DURABILITY), TRAIT(SETS_DURABILITY)) |
 	       when(!(has & ENGINE_TCP_ONLY), TRAIT(IPC)) |

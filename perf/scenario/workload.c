@@ -38,6 +38,19 @@ static bool has_buffer(const struct factors *factors)
 	       factors->workload == WORKLOAD_MIXED;
 }
 
+bool workload_has_queue(const struct factors *factors)
+{
+	return has_buffer(factors) && factors->storage == BOUNDED_BUFFER_SERVER &&
+	       (engine_of(factors->engine)->traits & ENGINE_STORES);
+}
+
+bool workload_has_batches(const struct factors *factors)
+{
+	return has_buffer(factors) &&
+	       (factors->batch > 1 || factors->ack == ACK_YES ||
+	        (workload_has_queue(factors) && workload_run_kind(factors) == RUN_WITH_FAULTS));
+}
+
 size_t workload_count(const struct factors *factors, enum workload_role role)
 {
 	enum workload_kind kind = (enum workload_kind)factors->workload;
@@ -185,6 +198,30 @@ static bool has_items_only(const struct factors *factors)
 	return factors->workload == WORKLOAD_PRODUCER_CONSUMER;
 }
 
+/* The part of workload_lacks() that concerns queues, batches and acknowledgements. */
+static bool buffer_lacks(const struct factors *factors, char why[KEYS_SENTENCE_BYTES])
+{
+	const struct engine *engine = engine_of(factors->engine);
+	const bool queue = workload_has_queue(factors);
+	const char *reason;
+	if (queue && !(engine->traits & ENGINE_QUEUES))
+		reason = "cannot use a queue; storage = server requires engine = monitor";
+	else if (factors->batch > 1 && !(engine->traits & ENGINE_BATCHES))
+		reason = "has no batches; set batch = 1";
+	else if (factors->ack == ACK_YES && !(engine->traits & ENGINE_ACKS))
+		reason = "has no acknowledgements; set ack = no";
+	else if (factors->ack == ACK_YES && (engine->traits & ENGINE_QUEUES) && !queue)
+		reason = "supports ack = yes only with storage = server";
+	else if (factors->batch > 1 && workload_run_kind(factors) == RUN_WITH_FAULTS && !queue)
+		reason = "supports batches in a run with faults only with storage = server";
+	else if (queue && workload_count(factors, ROLE_HOLDER) > 0)
+		reason = "has no lock to hold with storage = server; set holders = 0";
+	else
+		return false;
+	sentence(why, KEYS_SENTENCE_BYTES, "the engine %s %s", engine->name, reason);
+	return true;
+}
+
 bool workload_lacks(const struct factors *factors, char why[KEYS_SENTENCE_BYTES])
 {
 	const struct engine *engine = engine_of(factors->engine);
@@ -213,7 +250,7 @@ bool workload_lacks(const struct factors *factors, char why[KEYS_SENTENCE_BYTES]
 		sentence(why, KEYS_SENTENCE_BYTES,
 		         "record = yes cannot be used with journal = etcd");
 	else
-		return false;
+		return has_buffer(factors) && buffer_lacks(factors, why);
 	return true;
 }
 

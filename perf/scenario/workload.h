@@ -46,6 +46,12 @@ enum run_kind {
 
 enum run_kind workload_run_kind(const struct factors *factors);
 
+/* Whether the run's buffers are queues of a monitor_server. */
+bool workload_has_queue(const struct factors *factors);
+
+/* Whether producers and consumers use the engine's put_many and get_many. */
+bool workload_has_batches(const struct factors *factors);
+
 /* Workers are numbered through all roles, in the order of enum workload_role. */
 struct workload_seat {
 	enum workload_role role;

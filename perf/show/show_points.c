@@ -62,10 +62,10 @@ static void print_scenario(const struct run_set_point *point, const struct colum
 }
 
 /* The factors whose full names would repeat the heading, as in "rtt 1 ms" or "async exit". */
-static const factor_set named_by_heading = FACTOR_BIT(FACTOR_RTT) | FACTOR_BIT(FACTOR_JITTER) |
-                                           FACTOR_BIT(FACTOR_EXIT) | FACTOR_BIT(FACTOR_LEND) |
-                                           FACTOR_BIT(FACTOR_TENURE) | FACTOR_BIT(FACTOR_HOLD) |
-                                           FACTOR_BIT(FACTOR_THINK);
+static const factor_set named_by_heading =
+    FACTOR_BIT(FACTOR_RTT) | FACTOR_BIT(FACTOR_JITTER) | FACTOR_BIT(FACTOR_EXIT) |
+    FACTOR_BIT(FACTOR_LEND) | FACTOR_BIT(FACTOR_TENURE) | FACTOR_BIT(FACTOR_HOLD) |
+    FACTOR_BIT(FACTOR_THINK) | FACTOR_BIT(FACTOR_BATCH) | FACTOR_BIT(FACTOR_ACK);
 
 /* Under a heading that says what they are numbers need no word. */
 static void print_factor(const struct run_set_point *point, const struct column_shown *column,

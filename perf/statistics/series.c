@@ -34,6 +34,11 @@ static int64_t low_ns(size_t bucket)
 
 void series_add(struct series *series, int64_t at_ns, int64_t value_ns)
 {
+	series_add_batch(series, at_ns, value_ns, 1);
+}
+
+void series_add_batch(struct series *series, int64_t at_ns, int64_t value_ns, size_t items)
+{
 	if (series->count == 0 || at_ns < series->start_ns || value_ns < 0)
 		return;
 	size_t index = (size_t)((at_ns - series->start_ns) / series->interval_ns);
@@ -43,6 +48,7 @@ void series_add(struct series *series, int64_t at_ns, int64_t value_ns)
 	uint32_t *bucket = &interval->buckets[bucket_of(value_ns)];
 	/* Nobody else writes, but series_peek() may read. */
 	interval->count++;
+	interval->extra_items += items - 1;
 	__atomic_store_n(bucket, *bucket + 1, __ATOMIC_RELAXED);
 	if (value_ns > interval->maximum)
 		__atomic_store_n(&interval->maximum, value_ns, __ATOMIC_RELAXED);
@@ -65,6 +71,7 @@ void series_peek(const struct series *series, size_t index, struct series_interv
 void series_merge(struct series_interval *interval, const struct series_interval *other)
 {
 	interval->count += other->count;
+	interval->extra_items += other->extra_items;
 	if (other->maximum > interval->maximum)
 		interval->maximum = other->maximum;
 	for (size_t i = 0; i < SERIES_BUCKETS; i++)

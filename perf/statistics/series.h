@@ -22,6 +22,7 @@ enum {
 
 struct series_interval {
 	uint64_t count;
+	uint64_t extra_items; /* in batches, beyond one per call */
 	int64_t maximum;
 	uint32_t buckets[SERIES_BUCKETS]; /* longer values are in the last one */
 };
@@ -38,6 +39,9 @@ void series_clear(struct series *series);
 
 /* Add an operation that took ${value_ns} and ended at ${at_ns}. */
 void series_add(struct series *series, int64_t at_ns, int64_t value_ns);
+
+/* Likewise for a call that moved ${items} items, at least one. */
+void series_add_batch(struct series *series, int64_t at_ns, int64_t value_ns, size_t items);
 
 void series_merge(struct series_interval *interval, const struct series_interval *other);
 

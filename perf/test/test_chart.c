@@ -127,7 +127,7 @@ static void a_suite_that_polls_gets_the_charts_that_it_has_data_for(void **state
 	         "heatmap: left out: no scenario varies two parameters independently\n"
 	         "polling: %s/polling.svg and .png\n"
 	         "loans: left out: no scenario varies the lending tenure\n"
-	         "storage: left out: needs runs with both kinds of storage at two or more "
+	         "storage: left out: needs runs in shared memory and variables at two or more "
 	         "capacities or payload sizes\n"
 	         "faults: left out: faults.csv is missing or unreadable\n"
 	         "timeline: left out: the results have no timeseries.csv\n"

@@ -207,5 +207,14 @@ def test_keys_and_failover_lists():
                 check(harness, join_all(servers, 1))
 
 
+def test_queue_with_batches_counts_items():
+    keys = SHORT.replace("200 ms", "0, 200 ms") + "items = 50\nstorage = server\nbatch = 16\nack = yes\n"
+    with Harness(keys, "--no-plots") as harness:
+        counted, timed = finish(harness, join_all(harness.program.endpoint(), 1))
+        assert (counted["items"], counted["operations"]) == ("50", "100"), counted
+        series = [line for line in harness.rows("timeseries.csv") if line["phase"] != "warmup"]
+        assert sum(int(line["count"]) for line in series) == int(timed["operations"]), timed
+
+
 if __name__ == "__main__":
     run(sys.modules[__name__])

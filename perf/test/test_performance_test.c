@@ -130,7 +130,7 @@ static void the_command_line_is_checked(void **state)
 		  "repetitions is \"0\"" },
 		{ { "plan", "configs/smoke.ini", NULL },
 		  0,
-		  "smoke: 10 points, 10 runs, interleaved",
+		  "smoke: 11 points, 11 runs, interleaved",
 		  "" },
 		{ { "plan", "configs/original.ini", NULL }, 0, "original: 6 points", "" },
 		{ { "plan", "configs/smoke.ini", "--format=csv", NULL },

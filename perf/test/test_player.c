@@ -48,7 +48,7 @@ static int get(void *connection, void *item, size_t room_bytes, size_t *size_byt
 	struct item made = { .number = (uint32_t)fake.steps };
 	(void)connection;
 	if (++fake.steps > 1000)
-		made.producer = ITEM_MARK;
+		made = (struct item){ .producer = ITEM_MARK };
 	item_write(&made, item, room_bytes);
 	*size_bytes = room_bytes;
 	return 0;
@@ -140,7 +140,7 @@ static struct player player_of(const struct window *window, size_t index)
 		                .own = &window->own[index],
 		                .tally = &window->own[index].tally,
 		                .left = UINT64_MAX,
-		                .actor = { .port = { NULL, put, get, token },
+		                .actor = { .port = { .put = put, .get = get, .token = token },
 		                           .item_bytes = (size_t)window->factors->payload_bytes,
 		                           .bytes = item,
 		                           .log = &window->own[index].log } };

@@ -47,6 +47,24 @@ static void an_operation_belongs_to_the_window_in_which_it_was_to_begin(void **s
 	free(tally);
 }
 
+static void a_batch_counts_its_items_and_has_one_latency(void **state)
+{
+	(void)state;
+	struct tally *tally = window(false);
+	tally_end_batch(tally, 1 * S, 1 * S, 1100 * MS, 0);
+	tally_end_batch(tally, 1100 * MS, 1100 * MS, 1200 * MS, 7);
+	tally_end_batch(tally, 2 * S - 1, 2 * S - 1, 2100 * MS, 100);
+	tally_end_batch(tally, 2 * S, 2 * S, 2200 * MS, 100);
+	assert_int_equal(tally->done, 107);
+	assert_int_equal(tally->in_time, 7);
+	assert_int_equal(tally->service.count, 2);
+	assert_int_equal(tally->last_end_ns, 2100 * MS);
+	tally_end_batch(tally, 1 * S, 1 * S, 60 * S, 5);
+	assert_int_equal(tally->done, 107);
+	assert_int_equal(tally->unfinished, 5);
+	free(tally);
+}
+
 /* Its age at the limit is the least that it took. */
 static void what_does_not_end_is_unfinished(void **state)
 {
@@ -250,6 +268,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(an_operation_belongs_to_the_window_in_which_it_was_to_begin),
+		cmocka_unit_test(a_batch_counts_its_items_and_has_one_latency),
 		cmocka_unit_test(what_does_not_end_is_unfinished),
 		cmocka_unit_test(response_counts_from_the_intended_begin),
 		cmocka_unit_test(constant_arrivals_are_exact),

@@ -276,7 +276,7 @@ static void full_log_is_told_before_it_is_full(void **state)
 	struct audit_entry entry = { 9, PRODUCER, 2 };
 	set_up(&fixture);
 	for (size_t i = 2; i < ROUNDS_LOG_ENTRIES; i++) {
-		assert_int_equal(fixture.window.rounds->full, i > ROUNDS_LOG_FULL);
+		assert_int_equal(fixture.window.rounds->full, i > ROUNDS_LOG_ENTRIES / 2);
 		add(&fixture, PRODUCER, &entry, AUDIT_CERTAIN);
 	}
 	assert_int_equal(audit_log_add(&fixture.slots[PRODUCER].log, &entry, AUDIT_CERTAIN),

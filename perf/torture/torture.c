@@ -137,8 +137,9 @@ static void collect(const struct window *window, struct factors *timed, struct r
 	for (size_t i = 0; i < window->workers; i++) {
 		struct window_worker *own = &window->own[i];
 		torture_mend(&own->tally);
-		/* The log includes operations that a killed worker could not time. */
-		if (i < window_loggers(window))
+		/* The log includes operations that a killed worker could not time. That of a queue
+		 * also includes puts that never happened. */
+		if (i < window_loggers(window) && !workload_has_queue(timed))
 			own->tally.done = own->rounds.earlier + own->log.count;
 		own->waits_of_window = own->watch.waits;
 		own->futile_of_window = own->watch.futile;
@@ -155,6 +156,8 @@ static void collect(const struct window *window, struct factors *timed, struct r
 	sums->unknown = (int64_t)result->audited.unknown;
 	sums->taken = (int64_t)result->audited.taken;
 	sums->stale = (int64_t)result->audited.stale;
+	if (timed->ack == ACK_YES)
+		sums->redeliveries = (int64_t)result->audited.redelivered;
 }
 
 /* What the server tells; somebody else's has more to tell than is ours. */

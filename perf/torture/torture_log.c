@@ -61,7 +61,7 @@ int torture_settle(const struct window *window, size_t index)
 	struct window_worker *own = &window->own[index];
 	struct bounded_buffer_watch *watch = &own->watch;
 	int failure = 0;
-	if (index >= window_loggers(window))
+	if (index >= window_loggers(window) || workload_has_queue(window->factors))
 		return 0;
 	if (watch->moved + watch->unknown > own->rounds.earlier + own->log.count + own->log.marks)
 		failure = settle_ended(window, index);
@@ -86,6 +86,7 @@ void torture_empty_logs(const struct window *window)
 		own->rounds.earlier += own->log.count;
 		own->log.first_number = (uint32_t)own->rounds.earlier;
 		own->log.count = 0;
+		own->log.open_gets = 0;
 	}
 	atomic_store(&window->rounds->overlap_count, 0);
 	atomic_store(&window->rounds->full, 0);

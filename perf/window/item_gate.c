@@ -21,7 +21,7 @@ static uint64_t *gate_of(const struct player *player, size_t index)
 
 bool item_gate_pass(struct player *player, int64_t now_ns)
 {
-	if (player->window->remote != NULL)
+	if (joined_gate_applies(player))
 		return now_ns < player->tally->end_ns;
 	uint64_t *gate = gate_of(player, player->index);
 	uint64_t started = __atomic_load_n(gate, __ATOMIC_RELAXED) & ~CLOSED;
@@ -55,24 +55,15 @@ static uint64_t share(const struct player *player, int64_t items)
 
 int item_gate_close(struct player *player)
 {
-	if (player->window->remote != NULL)
+	if (joined_gate_applies(player))
 		return joined_gate_close(player);
 	const int64_t capacity = player->window->factors->capacity;
 	const bool puts = player->seat.role == ROLE_PRODUCER;
-	int failure = 0;
 	const int64_t level = player->left_over + close_gates(player, ROLE_PRODUCER) -
 	                      close_gates(player, ROLE_CONSUMER);
-	for (uint64_t left = share(player, puts ? -level : level - capacity);
-	     left > 0 && failure == 0; left--) {
-		if (puts) {
-			actor_make_mark(&player->actor, 0);
-			failure = actor_put(&player->actor);
-		} else if ((failure = actor_get(&player->actor)) == 0) {
-			player_stamp(player, player->actor.end_ns);
-		}
-	}
 	player->left_over = level < 0 ? 0 : level > capacity ? capacity : level;
-	return failure;
+	return puts ? player_put_marks(player, (size_t)share(player, -level), 0)
+	            : player_move(player, share(player, level - capacity), true);
 }
 
 uint64_t item_gate_left_over(const struct player *player)

@@ -8,7 +8,8 @@
  * puts have started, producers release the blocked consumers with marks. If the puts exceed the
  * capacity, consumers release the blocked producers by getting that many items.
  *
- * Remote workers share no memory, so for them these functions call joined_gate.h.
+ * Remote workers share no memory, and the size of a batched get is not known when it starts. In
+ * both cases these functions call joined_gate.h.
  */
 #ifndef PERF_ITEM_GATE_H
 #define PERF_ITEM_GATE_H

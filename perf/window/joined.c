@@ -61,6 +61,7 @@ int joined_plan(const struct run *run, struct gathering_plan *plan)
 		                       .buffers = workload_monitors(factors, ROLE_PRODUCER),
 		                       .capacity = (size_t)factors->capacity,
 		                       .item_bytes = (size_t)factors->payload_bytes,
+		                       .queue = workload_has_queue(factors),
 		                       .more = run->request->more,
 		                       .tell = run->request->tell };
 	int failure = gathering_name(&made);

@@ -6,6 +6,11 @@
 
 #define POLL_NS DMONITOR_NS_PER_MS
 
+bool joined_gate_applies(const struct player *player)
+{
+	return player->window->remote != NULL || player->actor.items != NULL;
+}
+
 /* How many workers of ${role} at this player's buffer have not finished the phase. */
 static size_t count_active(const struct player *player, const struct joined_resting *resting,
                            enum workload_role role)
@@ -15,37 +20,57 @@ static size_t count_active(const struct player *player, const struct joined_rest
 	return finished < all ? all - finished : 0;
 }
 
-/* Release up to ${active} workers of the other role, if the buffer blocks them. */
+/* The number of items in the buffer. Forked workers need not ask the engine, and also count the
+ * items of calls in progress. */
+static int measure(const struct player *player, size_t *length)
+{
+	const struct window *window = player->window;
+	if (window->remote != NULL)
+		return player->engine->length(player->connection, length);
+	*length = 0;
+	for (size_t i = 0; i < window_loggers(window); i++) {
+		const size_t count =
+		    (size_t)__atomic_load_n(&window->own[i].log.transfers, __ATOMIC_RELAXED);
+		if (window_share_monitor(window, player->index, i))
+			*length += i < (size_t)window->factors->producers ? count : -count;
+	}
+	return 0;
+}
+
+/* Release up to ${active} workers of the other role if the buffer blocks them, or else pause. */
 static int release(struct player *player, size_t active)
 {
-	const size_t capacity = (size_t)player->window->factors->capacity;
+	const struct factors *factors = player->window->factors;
+	const size_t capacity = (size_t)factors->capacity;
 	const bool puts = player->seat.role == ROLE_PRODUCER;
+	const size_t wanted = puts ? active : active * (size_t)factors->batch;
+	const size_t count = wanted < capacity ? wanted : capacity;
 	size_t length;
-	int failure = player->engine->length(player->connection, &length);
-	if (failure != 0 || length != (puts ? 0 : capacity))
+	int failure = measure(player, &length);
+	if (failure != 0)
 		return failure;
-	for (size_t i = 0; failure == 0 && i < active && i < capacity; i++) {
-		if (puts)
-			actor_make_mark(&player->actor, JOINED_GATE_MARK);
-		failure = puts ? actor_put(&player->actor) : actor_get(&player->actor);
-	}
-	return failure;
+	if (puts && length == 0)
+		return player_put_marks(player, count, JOINED_GATE_MARK);
+	if (!puts && length > capacity)
+		return player_move(player, length - capacity, true);
+	if (!puts && length == capacity && player->window->remote != NULL)
+		return player_move(player, count, true);
+	dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + POLL_NS);
+	return 0;
 }
 
 int joined_gate_close(struct player *player)
 {
-	const struct joined_remote *remote = player->window->remote;
 	const enum workload_role other =
 	    player->seat.role == ROLE_PRODUCER ? ROLE_CONSUMER : ROLE_PRODUCER;
 	struct joined_resting resting;
-	int failure = remote->rest(remote->context, true, &resting);
+	int failure = player_rest(player, true, &resting);
 	if (failure != 0 || count_active(player, &resting, player->seat.role) > 0)
 		return failure;
 	while (failure == 0 && count_active(player, &resting, other) > 0) {
 		failure = release(player, count_active(player, &resting, other));
-		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + POLL_NS);
 		if (failure == 0)
-			failure = remote->rest(remote->context, false, &resting);
+			failure = player_rest(player, false, &resting);
 	}
 	return failure;
 }
@@ -54,10 +79,8 @@ int joined_gate_drain(struct player *player)
 {
 	size_t length = 0;
 	if (player->seat.role != ROLE_CONSUMER || player->seat.number != player->monitor ||
-	    player->window->remote == NULL || !item_gate_applies(player))
+	    !joined_gate_applies(player) || !item_gate_applies(player))
 		return 0;
-	int failure = player->engine->length(player->connection, &length);
-	for (; failure == 0 && length > 0; length--)
-		failure = actor_get(&player->actor);
-	return failure;
+	int failure = measure(player, &length);
+	return failure != 0 ? failure : player_move(player, length, false);
 }

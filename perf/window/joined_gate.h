@@ -6,6 +6,8 @@
  * cannot, so the last worker of the other role releases them: a producer puts marks into an empty
  * buffer, and a consumer gets items from a full one. It is the only active worker of its role, so
  * it never blocks itself.
+ *
+ * Forked workers with batches do the same through their shared memory.
  */
 #ifndef PERF_JOINED_GATE_H
 #define PERF_JOINED_GATE_H
@@ -16,11 +18,14 @@
  * phase, so the consumer continues unless its time is over. */
 enum { JOINED_GATE_MARK = 1 };
 
+/* Whether this gate replaces that of item_gate.h. */
+bool joined_gate_applies(const struct player *player);
+
 /* End the phase. Errors: those of the engine and of the link to the stand-in. */
 int joined_gate_close(struct player *player);
 
 /* After the last phase, get the remaining items, which the audit needs. Does nothing unless
- * ${player} is the first remote consumer of its buffer in a timed run. */
+ * ${player} is the first consumer of its buffer, and this gate ended the phase. */
 int joined_gate_drain(struct player *player);
 
 #endif

@@ -12,10 +12,10 @@
 #define JOINED_TASK       "performance_test 2"
 #define JOINED_TIMED_TASK "performance_test 3"
 
-/* Whether a run uses JOINED_TIMED_TASK. The released protocol cannot carry samples. */
+/* Whether a run uses JOINED_TIMED_TASK. The released protocol cannot carry samples or batches. */
 static inline bool joined_is_timed(const struct factors *factors)
 {
-	return factors->duration_ns > 0 || factors->samples > 0;
+	return factors->duration_ns > 0 || factors->samples > 0 || factors->batch > 1;
 }
 
 /* From the worker */

@@ -10,6 +10,7 @@
 /* In the harness: what a stand-in knows about its worker. Times are on the harness's clock. */
 struct joined_state {
 	char host[WORKER_LINE_HOST_BYTES];
+	bool batches; /* its result counts items as well as calls; the worker knows this too */
 	int64_t round_trip_ns;
 	int64_t first_start_ns; /* the run's first common start; only that of worker 0 is used */
 	int64_t elapsed_ns;     /* from then until this worker finished its last round */

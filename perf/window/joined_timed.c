@@ -155,6 +155,12 @@ static void transfer_samples(struct codec *codec, struct samples *samples)
 	}
 }
 
+static void transfer_extra_items(struct codec *codec, struct series *series)
+{
+	for (size_t i = 0; i < series->count; i++)
+		transfer_count(codec, &series->intervals[i].extra_items);
+}
+
 static void transfer_worker(struct codec *codec, struct window_worker *own)
 {
 	transfer_tally(codec, &own->tally);
@@ -168,6 +174,14 @@ static void transfer_worker(struct codec *codec, struct window_worker *own)
 	transfer_count(codec, &own->intrusions);
 	if (own->tally.samples != NULL)
 		transfer_samples(codec, own->tally.samples);
+	/* Released workers do not send the rest, and refuse a task with batches. */
+	if (!own->joined.batches)
+		return;
+	transfer_count(codec, &own->tally.extra_items);
+	for (enum operation_clock clock = 0; clock < OPERATION_CLOCKS; clock++) {
+		transfer_extra_items(codec, &own->tally.series[clock]);
+		transfer_extra_items(codec, &own->warmup[clock]);
+	}
 }
 
 size_t joined_timed_write(struct window_worker *own, int64_t start_ns, unsigned char *bytes)

@@ -14,10 +14,19 @@ bool rounds_over(const struct rounds *rounds)
 	return atomic_load(&rounds->phase) != ROUNDS_RUN || atomic_load(&rounds->full) != 0;
 }
 
+size_t rounds_log_room(const struct factors *factors)
+{
+	if (!workload_has_queue(factors))
+		return ROUNDS_LOG_ENTRIES;
+	/* Batches fill a log faster, and its second half must hold the backlog. */
+	const int64_t speedup = factors->batch < 16 ? factors->batch : 16;
+	return (size_t)(speedup * ROUNDS_LOG_ENTRIES + 2 * factors->capacity);
+}
+
 void rounds_logged(const struct window *window, size_t index)
 {
 	struct window_worker *own = &window->own[index];
-	if (own->log.count > ROUNDS_LOG_FULL)
+	if (own->log.count > own->log.room / 2)
 		atomic_store(&window->rounds->full, 1);
 	own->rounds.unknown = own->watch.unknown;
 }
@@ -50,26 +59,14 @@ void rounds_log_lost(const struct window *window, size_t index)
 {
 	if (in_variables(window))
 		rounds_doubt_open_exit(window, index);
-	else
+	else if (!workload_has_queue(window->factors))
 		doubt_latest(&window->own[index].log, AUDIT_LATE);
 }
 
-/* The first arrival that neither this worker nor a killed predecessor has dealt with. Arrivals
- * between two rounds are dropped, because the pause is the harness's and not the system's. */
-static int64_t pending_arrival(struct player *player)
+bool rounds_await_arrival(const struct rounds *rounds, int64_t due_ns)
 {
-	for (; player->drawn <= player->own->rounds.arrivals ||
-	       player->pending_ns < player->window->rounds->start_ns;
-	     player->drawn++)
-		player->pending_ns = arrivals_next(&player->arrivals);
-	return player->pending_ns;
-}
-
-bool rounds_await_arrival(struct player *player, int64_t *due_ns)
-{
-	*due_ns = pending_arrival(player);
-	while (*due_ns - dmonitor_clock_now_ns() > 2 * GLANCE_NS) {
-		if (rounds_over(player->window->rounds))
+	while (due_ns - dmonitor_clock_now_ns() > 2 * GLANCE_NS) {
+		if (rounds_over(rounds))
 			return false;
 		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + GLANCE_NS);
 	}
@@ -80,7 +77,7 @@ bool rounds_await_arrival(struct player *player, int64_t *due_ns)
 static void skip_overdue(struct player *player)
 {
 	int64_t end_ns = player->window->rounds->end_ns;
-	while (pending_arrival(player) < end_ns) {
+	while (player_pending_arrival(player) < end_ns) {
 		player->own->rounds.arrivals = player->drawn;
 		(void)tally_arrive(player->tally, player->pending_ns, end_ns, true, 0);
 	}
@@ -118,16 +115,35 @@ static int finish_producing(struct player *player)
 	return failure;
 }
 
+/* The last producer of a queue waits for the items of failed consumers to come back and be
+ * acknowledged. A mark may be lost with a session, so it puts marks until all consumers have
+ * finished. */
+static int finish_queue(struct player *player)
+{
+	struct joined_resting resting;
+	(void)player_rest(player, true, &resting);
+	if (player->seat.role != ROLE_PRODUCER ||
+	    resting.producers < player_companions(player, ROLE_PRODUCER))
+		return 0;
+	int failure = player->engine->join(player->connection);
+	while (failure == 0 && resting.consumers < player_companions(player, ROLE_CONSUMER)) {
+		size_t length;
+		failure = player->engine->length(player->connection, &length);
+		if (failure == 0 && length == 0)
+			failure = player_put_marks(player, 1, player->actor.end_mark);
+		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + DMONITOR_NS_PER_MS);
+		(void)player_rest(player, false, &resting);
+	}
+	return failure;
+}
+
 static int play_round(struct player *player)
 {
 	const struct rounds *rounds = player->window->rounds;
-	int failure;
 	player->left = UINT64_MAX;
 	/* A consumer ignores duplicated marks of earlier rounds. */
-	do
-		failure = player_play(player);
-	while (failure == 0 && player->seat.role == ROLE_CONSUMER &&
-	       player->actor.item.number != atomic_load(&rounds->round));
+	player->actor.end_mark = atomic_load(&rounds->round);
+	int failure = player_play(player);
 	if (failure != 0)
 		return failure;
 	/* After a full log there may still be faults, which must not hit the marks. */
@@ -135,6 +151,8 @@ static int play_round(struct player *player)
 		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + DMONITOR_NS_PER_MS);
 	if (player->tally->open)
 		skip_overdue(player);
+	if (player_has_item(player) && workload_has_queue(player->window->factors))
+		return finish_queue(player);
 	return player->seat.role == ROLE_PRODUCER ? finish_producing(player) : 0;
 }
 

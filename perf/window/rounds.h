@@ -5,7 +5,7 @@
  *
  * A worker may be killed between any two stores, and its replacement continues with what it finds
  * in the shared memory. An operation is logged by one store, and the buffer's watch shows how far
- * the next one got.
+ * the next one got. With a queue, a call is logged before it starts (sim/actor_batch.c).
  */
 #ifndef PERF_ROUNDS_H
 #define PERF_ROUNDS_H
@@ -17,13 +17,13 @@
 
 #include "../../sim/audit.h"
 
+struct factors;
 struct player;
 struct window;
 struct window_line;
 
 enum {
 	ROUNDS_LOG_ENTRIES = 1 << 17, /* of one worker in one round */
-	ROUNDS_LOG_FULL = 1 << 16,    /* above this, the round ends early */
 	ROUNDS_OVERLAPS = 64
 };
 
@@ -54,7 +54,7 @@ struct rounds {
 	int64_t end_ns;               /* of this round, once the phase is ROUNDS_REST */
 	_Atomic uint32_t phase;       /* enum rounds_phase */
 	_Atomic uint32_t round;
-	_Atomic uint32_t full;          /* a log is above ROUNDS_LOG_FULL */
+	_Atomic uint32_t full;          /* a log is half full, so the round ends early */
 	_Atomic uint32_t armed;         /* the fault whose recovery is timed, from 1; 0: none */
 	_Atomic int64_t gone_on_ns;     /* the time of that recovery; 0: not yet */
 	_Atomic uint32_t overlap_count; /* those beyond ROUNDS_OVERLAPS are dropped */
@@ -67,9 +67,12 @@ int rounds_live(struct player *player, const struct window_line *line);
 /* Whether workers must start no further operation in this round. */
 bool rounds_over(const struct rounds *rounds);
 
-/* In an open loop: store the next arrival in *${due_ns} and wait until it is near. Returns false if
- * the round ends first. */
-bool rounds_await_arrival(struct player *player, int64_t *due_ns);
+/* The number of entries in the log of a producer or consumer. */
+size_t rounds_log_room(const struct factors *factors);
+
+/* In an open loop: wait until the arrival at ${due_ns} is near. Returns false if the round ends
+ * first. */
+bool rounds_await_arrival(const struct rounds *rounds, int64_t due_ns);
 
 /* Worker ${index} has logged all its operations so far. */
 void rounds_logged(const struct window *window, size_t index);

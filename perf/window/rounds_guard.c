@@ -52,7 +52,7 @@ static int reconnect(struct guard *guard)
 	int again = player_has_item(player) ? guard->real->look(lost) : guard->real->enter(lost, 0);
 	if (again != ESTALE)
 		return guard_fail(
-		    player, ESTALE,
+		    player, ENOTCONN,
 		    "the client library reported a lost session, but the session is still valid");
 	player->own->rounds.sessions_lost++;
 	rounds_log_lost(player->window, player->index);
@@ -123,6 +123,64 @@ static int guard_get(void *context, void *item, size_t room_bytes, size_t *size_
 		failure = guard->real->get(guard->connection, item, room_bytes, size_bytes);
 	} while (must_repeat(guard, &failure));
 	return end_transfer(guard, failure, "get failed");
+}
+
+static int guard_put_many(void *context, struct bounded_buffer_item *items, size_t count,
+                          size_t *added)
+{
+	struct guard *guard = context;
+	int failure;
+	rounds_logged(guard->player->window, guard->player->index);
+	*added = 0;
+	do {
+		size_t more = 0;
+		note_start(guard);
+		failure =
+		    guard->real->put_many(guard->connection, items + *added, count - *added, &more);
+		*added += more;
+	} while (must_repeat(guard, &failure));
+	return end_transfer(guard, failure, "put failed");
+}
+
+/* Returns ESTALE after replacing a lost session, because the actor has lost its reservations. */
+static int guard_get_many(void *context, struct bounded_buffer_item *items, size_t max_count,
+                          size_t *count)
+{
+	struct guard *guard = context;
+	int failure;
+	rounds_logged(guard->player->window, guard->player->index);
+	note_start(guard);
+	failure = guard->real->get_many(guard->connection, items, max_count, count);
+	if (failure == ESTALE)
+		return reconnect(guard) == 0 ? ESTALE : ENOTCONN;
+	return failure == ETIMEDOUT ? 0 : end_transfer(guard, failure, "get failed");
+}
+
+/* The next get deals with a lost session. */
+static int guard_ack(void *context, const struct bounded_buffer_item *items, size_t count)
+{
+	const struct guard *guard = context;
+	return guard->real->ack(guard->connection, items, count);
+}
+
+static int guard_join(void *context)
+{
+	struct guard *guard = context;
+	int failure;
+	do
+		failure = guard->real->join(guard->connection);
+	while (failure == ECONNABORTED || must_repeat(guard, &failure));
+	return failure;
+}
+
+static int guard_length(void *context, size_t *length)
+{
+	struct guard *guard = context;
+	int failure;
+	do
+		failure = guard->real->length(guard->connection, length);
+	while (failure == ECONNABORTED || must_repeat(guard, &failure));
+	return failure;
 }
 
 static uint64_t guard_token(void *context)
@@ -209,6 +267,11 @@ int guard_open(struct guard *guard, struct player *player)
 	*guard = (struct guard){ .engine = { .name = player->engine->name,
 		                             .put = guard_put,
 		                             .get = guard_get,
+		                             .put_many = guard_put_many,
+		                             .get_many = guard_get_many,
+		                             .ack = guard_ack,
+		                             .join = guard_join,
+		                             .length = guard_length,
 		                             .token = guard_token,
 		                             .enter = guard_enter,
 		                             .exit = guard_exit,

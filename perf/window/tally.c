@@ -5,7 +5,7 @@ void tally_clear(struct tally *tally)
 {
 	/* the harness looks on */
 	__atomic_store_n(&tally->done, 0, __ATOMIC_RELAXED);
-	tally->unfinished = tally->in_time = 0;
+	tally->unfinished = tally->in_time = tally->extra_items = 0;
 	tally->arrived = tally->late = tally->skipped = 0;
 	tally->longest_ns = 0;
 	tally->busy_ns = 0;
@@ -71,22 +71,30 @@ bool tally_arrive(struct tally *tally, int64_t due_ns, int64_t now_ns, bool was_
 
 void tally_end(struct tally *tally, int64_t due_ns, int64_t begin_ns, int64_t end_ns)
 {
-	if (due_ns >= tally->end_ns)
+	tally_end_batch(tally, due_ns, begin_ns, end_ns, 1);
+}
+
+void tally_end_batch(struct tally *tally, int64_t due_ns, int64_t begin_ns, int64_t end_ns,
+                     size_t items)
+{
+	if (due_ns >= tally->end_ns || items == 0)
 		return;
+	tally->extra_items += items - 1;
 	bool unfinished = end_ns > tally->limit_ns;
 	if (unfinished) {
-		tally->unfinished++;
+		tally->unfinished += items;
 		end_ns = tally->limit_ns;
 		begin_ns = begin_ns > end_ns ? end_ns : begin_ns;
 	} else {
-		tally->in_time += end_ns <= tally->end_ns;
-		__atomic_store_n(&tally->done, tally->done + 1, __ATOMIC_RELAXED);
+		tally->in_time += end_ns <= tally->end_ns ? items : 0;
+		__atomic_store_n(&tally->done, tally->done + items, __ATOMIC_RELAXED);
 	}
 	histogram_add(&tally->service, end_ns - begin_ns);
-	series_add(&tally->series[OPERATION_SERVICE], end_ns, end_ns - begin_ns);
+	series_add_batch(&tally->series[OPERATION_SERVICE], end_ns, end_ns - begin_ns, items);
 	if (tally->open) {
 		histogram_add(&tally->response, end_ns - due_ns);
-		series_add(&tally->series[OPERATION_RESPONSE], end_ns, end_ns - due_ns);
+		series_add_batch(&tally->series[OPERATION_RESPONSE], end_ns, end_ns - due_ns,
+		                 items);
 	}
 	take_longest(tally, end_ns - due_ns);
 	tally->busy_ns += end_ns - begin_ns;

@@ -27,10 +27,11 @@ struct tally {
 	uint64_t done;           /* operations of the window that have ended */
 	uint64_t unfinished;     /* those that had not at the limit */
 	uint64_t in_time;        /* of done, those that ended in the window */
-	/* of an open window */
-	uint64_t arrived; /* operations that were meant to begin in it */
-	uint64_t late;    /* when they were to begin, the one before had not ended */
-	uint64_t skipped; /* later than wanted, so not begun at all */
+	uint64_t extra_items;    /* in batches, beyond one per call */
+	                         /* of an open window */
+	uint64_t arrived;        /* operations that were meant to begin in it */
+	uint64_t late;           /* when they were to begin, the one before had not ended */
+	uint64_t skipped;        /* later than wanted, so not begun at all */
 	int64_t last_end_ns;
 	int64_t longest_ns; /* that an operation took from when it was meant to begin */
 	int64_t busy_ns;    /* time that is accounted for: operations, holding, drawn thinking */
@@ -59,6 +60,11 @@ bool tally_arrive(struct tally *tally, int64_t due_ns, int64_t now_ns, bool was_
 
 /* An operation has ended. Counts nothing if it was meant to begin behind the window. */
 void tally_end(struct tally *tally, int64_t due_ns, int64_t begin_ns, int64_t end_ns);
+
+/* Likewise for a call that moved ${items} items. Each item counts as an operation, but the call has
+ * one latency. ${due_ns} is that of its first item. */
+void tally_end_batch(struct tally *tally, int64_t due_ns, int64_t begin_ns, int64_t end_ns,
+                     size_t items);
 
 /* A second operation has followed it, for which the same holds. */
 void tally_end_second(struct tally *tally, int64_t due_ns, int64_t begin_ns, int64_t end_ns);

@@ -23,6 +23,7 @@ static void add_latencies(const struct tally *tally, enum workload_role role,
 	histogram_merge(&result->latency[operation][OPERATION_RESPONSE], &tally->response);
 	histogram_merge(&result->latency[OPERATION_EXIT][OPERATION_SERVICE], &tally->second);
 	histogram_merge(&result->window.lag, &tally->lag);
+	result->extra_items[operation] += tally->extra_items;
 }
 
 static void add_worker(const struct window_worker *own, enum workload_role role, int64_t start_ns,
@@ -145,7 +146,7 @@ static void append_strand(const struct window *window, const struct strand *stra
 			.length_ns = length_ns,
 			.operation = strand->operation,
 			.clock = strand->clock,
-			.count = merged.count,
+			.count = merged.count + merged.extra_items,
 			.p50_ns = series_known_quantile(&merged, 0.5),
 			.p99_ns = series_known_quantile(&merged, 0.99),
 			.max_ns = merged.count > 0 ? merged.maximum : -1,

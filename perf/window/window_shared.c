@@ -14,7 +14,7 @@
 /* More operations than a worker can do in a second with a server; and more than all may do in a
  * run, which then fails: 1 GiB. Room in a log costs no memory until it is written. */
 #define LOG_ENTRIES_PER_S       100000
-#define LOG_ENTRIES_PER_S_LOCAL 1000000 /* without a server in between */
+#define LOG_ENTRIES_PER_S_LOCAL 1000000 /* without a server, or with a queue */
 #define LOG_ENTRIES_LEAST       65536
 #define LOG_ENTRIES_MOST        (64 << 20)
 
@@ -66,6 +66,7 @@ static void deal_intervals(struct window *window)
 	for (size_t i = 0; i < window->workers; i++) {
 		struct window_worker *own = &window->own[i];
 		bool measured = workload_seat(window->factors, i).role != ROLE_HOLDER;
+		own->joined.batches = window->factors->batch > 1;
 		for (enum operation_clock clock = 0; clock < window->clocks; clock++) {
 			own->warmup[clock] = deal_series(window, warmup_intervals(window), &next);
 			own->tally.series[clock] =
@@ -178,9 +179,11 @@ static size_t log_room(const struct window *window, size_t index)
 	if (!window->engine->audited || index >= logs)
 		return 0;
 	if (has_rounds(window))
-		return ROUNDS_LOG_ENTRIES;
+		return rounds_log_room(factors);
 	int64_t lasts_ns = factors->warmup_ns + factors->duration_ns + factors->drain_ns;
-	size_t per_s = window->engine->needs_server ? LOG_ENTRIES_PER_S : LOG_ENTRIES_PER_S_LOCAL;
+	bool fast = !window->engine->needs_server || workload_has_queue(factors);
+	size_t per_s =
+	    (size_t)factors->batch * (fast ? LOG_ENTRIES_PER_S_LOCAL : LOG_ENTRIES_PER_S);
 	size_t wanted = LOG_ENTRIES_LEAST + ceiling(lasts_ns, DMONITOR_NS_PER_S) * per_s;
 	size_t most = LOG_ENTRIES_MOST / logs;
 	return wanted < most ? wanted : most;
@@ -194,8 +197,11 @@ static void deal_logs(struct window *window)
 		size_t room = log_room(window, i);
 		window->own[i].log =
 		    (struct audit_log){ .entries = room > 0 ? next : NULL, .room = room };
-		if (window->doubts != NULL)
+		if (window->doubts != NULL) {
 			window->own[i].log.doubts = window->doubts + (next - window->entries);
+			window->own[i].log.deliveries =
+			    window->deliveries + (next - window->entries);
+		}
 		next += room;
 	}
 }
@@ -221,6 +227,7 @@ static void lay_out(struct window *window)
 		return;
 	window->rounds = take(window, sizeof(*window->rounds));
 	window->doubts = take(window, entries * sizeof(*window->doubts));
+	window->deliveries = take(window, entries * sizeof(*window->deliveries));
 	window->payloads =
 	    take(window, window_loggers(window) * (size_t)window->factors->payload_bytes);
 }
@@ -308,7 +315,10 @@ static int audit_buffer(const struct window *window, size_t number, struct audit
                         struct audit_result *sum)
 {
 	struct audit_result result;
-	struct audit_input input = { .capacity = (size_t)window->factors->capacity };
+	struct audit_input input = { .queue = workload_has_queue(window->factors),
+		                     .ack = window->factors->ack == ACK_YES,
+		                     .batch = (size_t)window->factors->batch,
+		                     .capacity = (size_t)window->factors->capacity };
 	input.producers = gather(window, ROLE_PRODUCER, number, logs);
 	input.puts = logs;
 	input.gets = logs + input.producers;

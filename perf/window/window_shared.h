@@ -93,8 +93,9 @@ struct window {
 	size_t clocks; /* by which intervals are kept */
 	size_t intervals_each;
 	struct audit_entry *entries;
-	struct rounds *rounds; /* NULL in a run without faults, like the next two */
+	struct rounds *rounds; /* NULL in a run without faults, like the next three */
 	uint8_t *doubts;
+	uint32_t *deliveries;
 	unsigned char *payloads;
 	void *samples; /* the workers' blocks; see window_samples.h */
 	size_t bytes;

@@ -145,7 +145,7 @@ int player_broadcast(struct player *player)
 	struct tally *tally = player->tally;
 	int64_t due_ns, begin_ns;
 	int failure;
-	while (player_next(player, &due_ns, &begin_ns)) {
+	while (player_next(player, 1, &due_ns, &begin_ns)) {
 		if ((failure = enter(player)) != 0 || (failure = awaken_all(player, group)) != 0 ||
 		    (failure = leave(player)) != 0)
 			return failure;

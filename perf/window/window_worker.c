@@ -27,10 +27,14 @@ void window_worker_name(void *context, size_t index, char *text, size_t room_byt
 	name_seat(workload_seat(window->factors, index), text, room_bytes);
 }
 
-void player_think(struct player *player, int64_t *now_ns)
+void player_think(struct player *player, size_t count, int64_t *now_ns)
 {
 	struct tally *tally = player->tally;
-	int64_t pause_ns = distribution_draw(&player->think, &player->random);
+	int64_t pause_ns = 0;
+	if (distribution_mean_ns(&player->think) == 0)
+		return;
+	for (size_t i = 0; i < count && pause_ns < PLAYER_ENDLESS_NS; i++)
+		pause_ns += distribution_draw(&player->think, &player->random);
 	if (pause_ns <= 0)
 		return;
 	*now_ns = dmonitor_clock_now_ns();
@@ -43,6 +47,16 @@ void player_think(struct player *player, int64_t *now_ns)
 	*now_ns = dmonitor_clock_now_ns();
 }
 
+int64_t player_pending_arrival(struct player *player)
+{
+	const struct rounds *rounds = player->window->rounds;
+	for (; player->drawn <= player->own->rounds.arrivals ||
+	       (rounds != NULL && player->pending_ns < rounds->start_ns);
+	     player->drawn++)
+		player->pending_ns = arrivals_next(&player->arrivals);
+	return player->pending_ns;
+}
+
 /* Wait for the next arrival that is to be begun. */
 static bool arrive(struct player *player, int64_t *due_ns, int64_t *begin_ns)
 {
@@ -50,9 +64,9 @@ static bool arrive(struct player *player, int64_t *due_ns, int64_t *begin_ns)
 	int64_t max_lag_ns = player->window->factors->max_lag_ns;
 	bool was_late;
 	do {
-		if (player->window->rounds == NULL)
-			*due_ns = arrivals_next(&player->arrivals);
-		else if (!rounds_await_arrival(player, due_ns))
+		*due_ns = player_pending_arrival(player);
+		if (player->window->rounds != NULL &&
+		    !rounds_await_arrival(player->window->rounds, *due_ns))
 			return false;
 		if (*due_ns >= tally->end_ns) {
 			/* The time after the last arrival is part of the window. */
@@ -71,16 +85,16 @@ static bool arrive(struct player *player, int64_t *due_ns, int64_t *begin_ns)
 	return true;
 }
 
-bool player_next(struct player *player, int64_t *due_ns, int64_t *begin_ns)
+bool player_next(struct player *player, size_t count, int64_t *due_ns, int64_t *begin_ns)
 {
 	const struct rounds *rounds = player->window->rounds;
 	if (player->left == 0 || (rounds != NULL && rounds_over(rounds)))
 		return false;
-	player->left--;
+	player->left -= count;
 	if (player->tally->open)
 		return arrive(player, due_ns, begin_ns);
 	*begin_ns = dmonitor_clock_now_ns();
-	player_think(player, begin_ns);
+	player_think(player, count, begin_ns);
 	*due_ns = *begin_ns;
 	return *begin_ns < player->tally->end_ns;
 }
@@ -113,6 +127,7 @@ void player_begin(struct player *player, int64_t start_ns, int64_t duration_ns)
 
 int player_run(struct player *player, int64_t start_ns, int64_t duration_ns)
 {
+	player->drawn = player->own->rounds.arrivals = 0;
 	player_begin(player, start_ns, duration_ns);
 	return player_play(player);
 }
@@ -200,7 +215,8 @@ void player_use(struct player *player, const struct engine *engine, void *connec
 	player->engine = engine;
 	player->connection = connection;
 	player->actor.port =
-	    (struct actor_port){ connection, engine->put, engine->get, engine->token };
+	    (struct actor_port){ connection,       engine->put,      engine->get, engine->token,
+		                 engine->put_many, engine->get_many, engine->ack };
 }
 
 /* Play one window at the next common start: until its time is over, or for so many items. */
@@ -247,16 +263,9 @@ static void keep_warmup(struct window_worker *own)
 /* Put, or get, what is not measured of the items. */
 static int work_through_prefill(struct player *player)
 {
-	int failure = 0;
-	for (uint64_t left =
-	         window_prefill(player->window, player->index) + item_gate_left_over(player);
-	     failure == 0 && left > 0; left--) {
-		if (player->seat.role == ROLE_PRODUCER)
-			actor_make(&player->actor);
-		failure = player->seat.role == ROLE_PRODUCER ? actor_put(&player->actor)
-		                                             : actor_get(&player->actor);
-	}
-	return failure;
+	return player_move(
+	    player, window_prefill(player->window, player->index) + item_gate_left_over(player),
+	    false);
 }
 
 /* Half of the buffer is filled, and then everybody looks at it: else those who have not put it
@@ -308,6 +317,32 @@ static int live(struct player *player, const struct window_line *line)
 	return failure != 0 ? failure : close_failure;
 }
 
+/* Prepare the actor of a producer or consumer. Returns its memory, which the caller frees, or NULL.
+ */
+static void *equip(struct player *player)
+{
+	const struct window *window = player->window;
+	const struct factors *factors = window->factors;
+	const size_t batch = (size_t)factors->batch, item_bytes = (size_t)factors->payload_bytes;
+	const size_t made = player->seat.role == ROLE_PRODUCER ? batch : 1;
+	const bool batches = workload_has_batches(factors);
+	struct bounded_buffer_item *items = malloc(batch * sizeof(*items) + made * item_bytes);
+	if (items == NULL)
+		return NULL;
+	player->actor = (struct actor){
+		.number =
+		    (uint32_t)(player->seat.number / workload_monitors(factors, player->seat.role)),
+		.item_bytes = item_bytes,
+		.bytes = window->rounds != NULL && !batches ? window_item(window, player->index)
+		                                            : (unsigned char *)(items + batch),
+		.log = &player->own->log,
+		.unconfirmed = window->rounds != NULL ? rounds_unconfirmed(window) : AUDIT_CERTAIN,
+		.items = batches ? items : NULL,
+		.acks = factors->ack == ACK_YES,
+	};
+	return items;
+}
+
 int window_worker_at(const struct window *window, size_t index, const struct window_line *line)
 {
 	const struct factors *factors = window->factors;
@@ -332,29 +367,16 @@ int window_worker_at(const struct window *window, size_t index, const struct win
 	if (own->rounds.replaced == 0)
 		samples_touch(own->tally.samples);
 	find_place(&player);
-	if (player_has_item(&player)) {
-		size_t buffers = workload_monitors(factors, player.seat.role);
-		player.actor =
-		    (struct actor){ .number = (uint32_t)(player.seat.number / buffers),
-			            .item_bytes = (size_t)factors->payload_bytes,
-			            .bytes = window->rounds != NULL
-			                         ? window_item(window, index)
-			                         : malloc((size_t)factors->payload_bytes),
-			            .log = &own->log };
-		if (player.actor.bytes == NULL)
-			return ENOMEM;
-	}
+	void *memory = NULL;
+	if (player_has_item(&player) && (memory = equip(&player)) == NULL)
+		return ENOMEM;
 	/* So that a run of items meets no page in the timed part that is not there yet. */
 	if (window_of_items(window) && own->log.room > 0) {
 		memset(own->log.entries, 0, own->log.room * sizeof(*own->log.entries));
 		item_traces_clear(window, index, own->log.room);
 	}
-	if (window->rounds != NULL) {
-		player.actor.unconfirmed = rounds_unconfirmed(window);
-		return rounds_live(&player, line);
-	}
-	failure = live(&player, line);
-	free(player.actor.bytes);
+	failure = window->rounds != NULL ? rounds_live(&player, line) : live(&player, line);
+	free(memory);
 	return failure;
 }
 

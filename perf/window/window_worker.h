@@ -46,7 +46,7 @@ struct player {
 	struct distribution think; /* or the work of who puts or gets */
 	struct distribution_random random;
 	struct arrivals arrivals;
-	uint64_t drawn;     /* in a run with faults: the number of arrivals that were drawn */
+	uint64_t drawn;     /* the number of arrivals that were drawn */
 	int64_t pending_ns; /* and the latest of them */
 	bool warming_up;
 	int64_t left_over;  /* items in its buffer after the previous phase; see item_gate.h */
@@ -83,13 +83,26 @@ int player_listen(struct player *player);
 /* How many workers of ${role} belong to this player's buffer. */
 size_t player_companions(const struct player *player, enum workload_role role);
 
-/* Record when the put that has just been logged was due, or when such a get returned. */
-void player_stamp(struct player *player, int64_t at_ns);
+/* Put or get ${count} items, by the player's role, without measuring the calls. Marks that a
+ * consumer gets count as items. If ${stamped}, its gets count for item latency and backlog. */
+int player_move(struct player *player, uint64_t count, bool stamped);
 
-/* Come to the next operation: by thinking, or as it arrives. False: none begins any more. */
-bool player_next(struct player *player, int64_t *due_ns, int64_t *begin_ns);
+/* Put ${count} marks that have ${number}. */
+int player_put_marks(struct player *player, size_t count, uint32_t number);
 
-/* Think for the drawn time, but not longer than the window; then it is *${now_ns}. */
-void player_think(struct player *player, int64_t *now_ns);
+/* Read how many workers of this player's buffer have finished the phase; if ${finished}, add this
+ * player first. */
+int player_rest(struct player *player, bool finished, struct joined_resting *resting);
+
+/* Come to the next call, of ${count} operations: by thinking, or as it arrives. False: none begins
+ * any more. */
+bool player_next(struct player *player, size_t count, int64_t *due_ns, int64_t *begin_ns);
+
+/* The first arrival that neither this worker nor a killed predecessor has dealt with. Arrivals
+ * between two rounds are dropped, because the pause is the harness's and not the system's. */
+int64_t player_pending_arrival(struct player *player);
+
+/* Think for ${count} drawn times, but not longer than the window; then it is *${now_ns}. */
+void player_think(struct player *player, size_t count, int64_t *now_ns);
 
 #endif

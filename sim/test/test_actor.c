@@ -56,11 +56,13 @@ static struct actor actor_of(struct fake *fake, struct audit_log *log)
 {
 	static unsigned char bytes[ITEM_MAX];
 
-	return (struct actor){ .port = { fake, fake_put, fake_get, fake_token },
-		               .number = 3,
-		               .item_bytes = 21,
-		               .bytes = bytes,
-		               .log = log };
+	return (struct actor){
+		.port = { .context = fake, .put = fake_put, .get = fake_get, .token = fake_token },
+		.number = 3,
+		.item_bytes = 21,
+		.bytes = bytes,
+		.log = log
+	};
 }
 
 /* Put, or get, so many. */
