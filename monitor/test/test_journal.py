@@ -458,7 +458,7 @@ def test_items_in_every_state_and_waiting_clients_survive(_):
     def snapshot():
         return [{**queue_status(server, name), "oldest_ms": 0, "holders": 0} for name in ("q", "empty")]
 
-    with Kept() as server, Push(server.ipc.removeprefix(WAY), "ann", lease_ms=60000) as client:
+    with Kept() as server, Push(server.ipc, "ann", lease_ms=60000) as client:
         queue = Queue(client, "q", capacity=3, max_deliveries=1)
         queue.ask("PUT", b"acknowledged", b"failed", b"reserved")
         for action in "ACK", "RELEASE":
@@ -495,7 +495,7 @@ def test_a_backlog_above_a_lowered_limit_can_be_drained(_):
 
 
 def test_a_restored_backup_has_the_items_that_were_reserved(_):
-    with Kept() as server, Push(server.ipc.removeprefix(WAY), "ann", lease_ms=60000) as client:
+    with Kept() as server, Push(server.ipc, "ann", lease_ms=60000) as client:
         queue = Queue(client, "q")
         queue.ask("PUT", b"a", b"b")
         queue.ask("TAKE", reserve=True)
