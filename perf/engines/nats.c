@@ -255,13 +255,9 @@ static int keep(struct nats_buffer *buffer, const struct nats_message *got,
 	return 0;
 }
 
-/* A work queue requires acknowledgements, so this is the same with and without `ack`. */
-static int nats_get_many(void *connection, struct bounded_buffer_item *items, size_t max_count,
-                         size_t *count)
+static int fetch(struct nats_buffer *buffer, struct bounded_buffer_item *items, size_t max_count)
 {
-	struct nats_buffer *buffer = connection;
 	bool unconfirmed = acknowledge(buffer);
-	*count = 0;
 	request_items(buffer, max_count);
 	while (unconfirmed || buffer->reserved < max_count) {
 		struct nats_message got;
@@ -277,8 +273,20 @@ static int nats_get_many(void *connection, struct bounded_buffer_item *items, si
 		if (failure != 0)
 			return failure;
 	}
+	return 0;
+}
+
+/* A work queue requires acknowledgements, so this is the same with and without `ack`. */
+static int nats_get_many(void *connection, struct bounded_buffer_item *items, size_t max_count,
+                         size_t *count)
+{
+	struct nats_buffer *buffer = connection;
+	int failure = fetch(buffer, items, max_count);
+	/* The server rejects no_wait if earlier requests will take all available items. */
+	if (failure == 0 && buffer->reserved == 0)
+		failure = fetch(buffer, items, 1);
 	*count = buffer->reserved;
-	return *count > 0 ? 0 : EPROTO;
+	return failure == 0 && *count == 0 ? EPROTO : failure;
 }
 
 static int nats_ack(void *connection, const struct bounded_buffer_item *items, size_t count)

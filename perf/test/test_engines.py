@@ -72,6 +72,26 @@ duration = 300 ms
     same(ended.returncode, 0)
 
 
+def batches_and_acknowledgements_pass_the_audit():
+    """Several consumers compete for batches that exceed the capacity."""
+    _, rows = measure("batches", """
+[scenario batches]
+engine = redis, valkey, nats, beanstalkd
+poll_interval = 1 ms
+producers = 3
+consumers = 4
+capacity = 5
+items = 300
+batch = 7
+ack = no, yes
+""", quick="no")
+    supported = [row for row in rows if row["status"] != "not supported"]
+    if not supported:
+        raise Skipped(rows[0]["status_reason"])
+    for row in supported:
+        same((row["status"], row["audit"]), ("ok", "ok"), f"{row['engine']}: {row['status_reason']}")
+
+
 def deaths(workload, engines):
     """How many kills nobody got over, how many signals were lost, and the time in s, by engine."""
     _, rows = measure(workload, f"""
@@ -308,7 +328,7 @@ def work_of(engine):
 
 
 check([*(work_of(engine) for engine in ["local", "sysv", "nats", "beanstalkd", *OTHERS]), a_killed_holder_is_as_known,
-       the_key_resume_sets_a_grace_period,
+       the_key_resume_sets_a_grace_period, batches_and_acknowledgements_pass_the_audit,
        a_stopped_holder_costs_its_lease_or_all, a_killed_waiter_is_as_known,
        who_works_for_longer_than_its_lease_keeps_the_lock, a_redis_with_a_password_is_measured,
        servers_take_as_many_workers_as_a_scenario_has, a_server_that_was_slow_at_first_is_kept,
