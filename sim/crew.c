@@ -25,7 +25,12 @@ uint64_t crew_items_of(const struct crew_plan *plan, size_t index)
 int crew_new(const struct crew_plan *plan, struct crew **result)
 {
 	const size_t workers = plan->producers + plan->consumers;
-	const size_t entries = 2 * plan->items * plan->producers;
+	const size_t items = plan->items * plan->producers;
+	/* Kills at most double the consumers' logs, which then have delivery counts and doubts. */
+	const size_t detailed = plan->consumers_die ? 2 * items : 0;
+	const size_t entries = (plan->consumers_die ? 3 : 2) * items;
+	uint32_t *deliveries;
+	uint8_t *doubts;
 	struct audit_entry *next;
 	struct crew *crew;
 	int error;
@@ -34,8 +39,9 @@ int crew_new(const struct crew_plan *plan, struct crew **result)
 		return ENOMEM;
 	crew->plan = *plan;
 	crew->workers = workers;
-	crew->shared_bytes =
-	    workers * (sizeof(*crew->boards) + sizeof(*crew->logs)) + entries * sizeof(*next);
+	crew->shared_bytes = workers * (sizeof(*crew->boards) + sizeof(*crew->logs)) +
+	                     entries * sizeof(*next) +
+	                     detailed * (sizeof(*deliveries) + sizeof(*doubts));
 	crew->shared = mmap(NULL, crew->shared_bytes, PROT_READ | PROT_WRITE,
 	                    MAP_SHARED | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
 	if (crew->shared == MAP_FAILED) {
@@ -43,10 +49,12 @@ int crew_new(const struct crew_plan *plan, struct crew **result)
 		free(crew);
 		return error;
 	}
-	/* The boards come last, as they need no alignment. */
+	/* In order of decreasing alignment. */
 	crew->logs = crew->shared;
 	next = (struct audit_entry *)(void *)(crew->logs + workers);
 	crew->boards = (void *)(next + entries);
+	deliveries = (void *)(crew->boards + workers);
+	doubts = (void *)(deliveries + detailed);
 	crew->histories = calloc(workers, sizeof(*crew->histories));
 	crew->drawn = calloc(workers, sizeof(*crew->drawn));
 	crew->cells = calloc(plan->capacity, sizeof(*crew->cells));
@@ -55,9 +63,17 @@ int crew_new(const struct crew_plan *plan, struct crew **result)
 		return ENOMEM;
 	}
 	for (size_t i = 0; i < workers; i++) {
-		crew->logs[i] =
-		    (struct audit_log){ .entries = next, .room = crew_items_of(plan, i) };
-		next += crew->logs[i].room;
+		struct audit_log *log = &crew->logs[i];
+
+		*log = (struct audit_log){ .entries = next, .room = crew_items_of(plan, i) };
+		if (plan->consumers_die && i >= plan->producers) {
+			log->room *= 2;
+			log->deliveries = deliveries;
+			log->doubts = doubts;
+			deliveries += log->room;
+			doubts += log->room;
+		}
+		next += log->room;
 	}
 	*result = crew;
 	return 0;
@@ -82,35 +98,6 @@ void crew_name(void *context, size_t index, char *text, size_t room_bytes)
 	const struct crew *crew = context;
 
 	gathering_worker_name(crew->plan.producers, index, text, room_bytes);
-}
-
-int crew_act(const struct crew_plan *plan, size_t index, bounded_buffer *buffer,
-             struct audit_log *log, int (*observe)(void *observer, int64_t now_ns), void *observer)
-{
-	const bool producer = index < plan->producers;
-	const struct distribution *work_ns = producer ? &plan->produce : &plan->consume;
-	struct actor actor = { .port = actor_port(buffer),
-		               .number = (uint32_t)(producer ? index : index - plan->producers),
-		               .item_bytes = plan->item_bytes,
-		               .bytes = malloc(plan->item_bytes),
-		               .log = log };
-	struct distribution_random random;
-	int error = actor.bytes == NULL ? ENOMEM : 0;
-
-	distribution_seed(&random, plan->seed, (uint64_t)actor.number << 1 | !producer);
-	for (uint64_t left = crew_items_of(plan, index); error == 0 && left > 0; left--) {
-		if (producer) {
-			actor_work(work_ns, &random);
-			actor_make(&actor);
-		}
-		error = producer ? actor_put(&actor) : actor_get(&actor);
-		if (error == 0 && observe != NULL)
-			error = observe(observer, actor.end_ns);
-		if (error == 0 && !producer)
-			actor_work(work_ns, &random);
-	}
-	free(actor.bytes);
-	return error;
 }
 
 /* Say in ${why} what went wrong, unless it is said already. */
@@ -178,9 +165,13 @@ static int act(void *context, bounded_buffer *buffer)
 {
 	const struct local *local = context;
 	struct crew *crew = local->crew;
+	struct board *board = &crew->boards[local->index];
 
-	worker_ready(local->self);
-	return crew_act(&crew->plan, local->index, buffer, &crew->logs[local->index], NULL, NULL);
+	/* The replacement of a killed consumer starts at once. */
+	if (board->forfeited == 0)
+		worker_ready(local->self);
+	return crew_act(&crew->plan, local->index, buffer, board, &crew->logs[local->index], NULL,
+	                NULL);
 }
 
 int crew_run(void *context, size_t index, struct worker *self)
@@ -208,12 +199,15 @@ void crew_follow(struct crew *crew, struct history *history, struct picture *pic
 		crew->histories[i] = (struct history_log){ .log = &crew->logs[i] };
 		crew->drawn[i] = (struct picture_worker){ .items = crew_items_of(plan, i) };
 	}
-	*history = (struct history){ .capacity = plan->capacity,
+	*history = (struct history){ .queue = plan->storage == BOUNDED_BUFFER_SERVER,
+		                     .capacity = plan->capacity,
 		                     .producers = plan->producers,
 		                     .consumers = plan->consumers,
 		                     .puts = crew->histories,
 		                     .gets = crew->histories + plan->producers };
-	*picture = (struct picture){ .capacity = plan->capacity,
+	*picture = (struct picture){ .queue = history->queue,
+		                     .kills = plan->consumers_die,
+		                     .capacity = plan->capacity,
 		                     .items = crew->cells,
 		                     .producers = plan->producers,
 		                     .producer = crew->drawn,
@@ -221,9 +215,32 @@ void crew_follow(struct crew *crew, struct history *history, struct picture *pic
 		                     .consumer = crew->drawn + plan->producers };
 }
 
+void crew_name_waiters(const struct crew *crew, struct snapshot *snapshot)
+{
+	struct snapshot_queue callers[SNAPSHOT_CONDITIONS] = { { .length = 0 } };
+
+	for (size_t i = 0; i < crew->workers; i++) {
+		struct snapshot_queue *role = &callers[i >= crew->plan.producers];
+
+		if (__atomic_load_n(&crew->boards[i].watch.phase, __ATOMIC_RELAXED) !=
+		    BOUNDED_BUFFER_WAITING)
+			continue;
+		if (role->length < SNAPSHOT_NAMES)
+			gathering_worker_name(crew->plan.producers, i, role->names[role->length],
+			                      SNAPSHOT_NAME_BYTES);
+		role->length++;
+	}
+	for (size_t i = 0; i < SNAPSHOT_CONDITIONS; i++)
+		if (callers[i].length == snapshot->waiters[i].length)
+			snapshot->waiters[i] = callers[i];
+}
+
 int crew_audit(const struct crew *crew, struct audit_result *result)
 {
-	const struct audit_input input = { .capacity = crew->plan.capacity,
+	const struct audit_input input = { .queue = crew->plan.storage == BOUNDED_BUFFER_SERVER,
+		                           .ack = crew->plan.ack,
+		                           .batch = crew->plan.batch,
+		                           .capacity = crew->plan.capacity,
 		                           .producers = crew->plan.producers,
 		                           .consumers = crew->plan.consumers,
 		                           .puts = crew->logs,

@@ -28,6 +28,8 @@ struct crew_plan {
 	size_t capacity;
 	size_t item_bytes;
 	enum bounded_buffer_storage storage;
+	size_t batch; /* the maximum number of items in a put or get; 1 unless it is a queue */
+	bool ack;     /* consumers reserve and acknowledge their items */
 	struct distribution produce;
 	struct distribution consume;
 	uint64_t seed;
@@ -35,6 +37,7 @@ struct crew_plan {
 	int64_t hold_ms;          /* added to the critical section of each put and get */
 	bool lend;                /* the monitor, to each of them */
 	bool server_dies;         /* now and then, and goes on */
+	bool consumers_die;       /* see crew_choose_victim() */
 	/* They join from elsewhere; NULL: they are processes of this machine. Its buffer is this
 	 * one's, and its task is crew_task(). */
 	const struct gathering_plan *gathering;
@@ -53,6 +56,14 @@ void crew_name(void *context, size_t index, char *text, size_t room_bytes);
 
 /* Begin to follow what they do. ${history} and ${picture} are valid as long as the crew. */
 void crew_follow(struct crew *crew, struct history *history, struct picture *picture);
+
+/* The server only counts the waiters of a queue. Add their names to ${snapshot} if just as many
+ * local workers are in a call. */
+void crew_name_waiters(const struct crew *crew, struct snapshot *snapshot);
+
+/* Choose a consumer whose reserved items the history has shown, or return false. The consumer will
+ * not acknowledge them, so the caller must kill and replace it. */
+bool crew_choose_victim(struct crew *crew, struct picture_kill *victim);
 
 /* What workers who join are told to do: text, to be freed. NULL without memory. */
 char *crew_task(const struct crew_plan *plan);
@@ -73,7 +84,7 @@ const char *crew_trouble(const struct crew *crew);
  * They go once the last of those who have is gone. */
 void crew_remove_buffer(const struct crew *crew);
 
-/* Remove the buffer from the variables of a server that goes on, once all who used it are gone.
+/* Remove the buffer from a server that goes on, once all who used it are gone.
  * Errors: those of discard_buffer(). */
 int crew_discard_buffer(const struct crew *crew);
 

@@ -16,6 +16,10 @@
 /* What a task begins with: another version of it has another number. */
 #define TASK "producer_consumer 1"
 
+/* A task with a queue has this line before that one, so that older workers reject it. */
+#define QUEUE "queue, batch "
+#define ACK   ", ack"
+
 /* And ends with; older workers overlook it. */
 #define LEND "lend\n"
 #define HOLD "hold "
@@ -25,22 +29,40 @@ static const int64_t tell_ns = 40 * DMONITOR_NS_PER_MS;
 
 char *crew_task(const struct crew_plan *plan)
 {
-	char produce[64], consume[64], hold[32] = "", *text;
+	char produce[64], consume[64], hold[32] = "", queue[64] = "", *text;
 
 	distribution_describe(&plan->produce, produce, sizeof(produce));
 	distribution_describe(&plan->consume, consume, sizeof(consume));
 	if (plan->hold_ms > 0)
 		snprintf(hold, sizeof(hold), HOLD "%" PRId64 "\n", plan->hold_ms);
-	if (asprintf(&text, TASK "\n%" PRIu64 " %" PRIu64 " %" PRId64 "\n%s\n%s\n%s%s", plan->items,
-	             plan->seed, plan->poll_interval_ms, produce, consume, plan->lend ? LEND : "",
-	             hold) < 0)
+	if (plan->storage == BOUNDED_BUFFER_SERVER)
+		snprintf(queue, sizeof(queue), QUEUE "%zu%s\n", plan->batch, plan->ack ? ACK : "");
+	if (asprintf(&text, "%s" TASK "\n%" PRIu64 " %" PRIu64 " %" PRId64 "\n%s\n%s\n%s%s", queue,
+	             plan->items, plan->seed, plan->poll_interval_ms, produce, consume,
+	             plan->lend ? LEND : "", hold) < 0)
 		return NULL;
 	return text;
 }
 
+/* Read the line about a queue, if ${task} has a valid one, and return the rest. */
+static const char *read_queue(const char *task, struct crew_plan *plan)
+{
+	char *rest;
+
+	if (strncmp(task, QUEUE, strlen(QUEUE)) != 0)
+		return task;
+	plan->storage = BOUNDED_BUFFER_SERVER;
+	plan->batch = strtoul(task + strlen(QUEUE), &rest, 10);
+	plan->ack = strncmp(rest, ACK, strlen(ACK)) == 0;
+	rest += plan->ack ? strlen(ACK) : 0;
+	return *rest == '\n' && plan->batch > 0 && plan->batch <= BOUNDED_BUFFER_BATCH_MAX
+	           ? rest + 1
+	           : task;
+}
+
 static int read_task(const struct gathering_plan *gathering, struct crew_plan *plan, char *error)
 {
-	const char *hold = strstr(gathering->task, "\n" HOLD);
+	const char *hold = strstr(gathering->task, "\n" HOLD), *task;
 	char produce[64], consume[64], ignored[128];
 
 	*plan = (struct crew_plan){ .endpoint = gathering->endpoint,
@@ -50,13 +72,14 @@ static int read_task(const struct gathering_plan *gathering, struct crew_plan *p
 		                    .capacity = gathering->capacity,
 		                    .item_bytes = gathering->item_bytes,
 		                    .storage = BOUNDED_BUFFER_VARIABLES,
+		                    .batch = 1,
 		                    .lend = strstr(gathering->task, "\n" LEND) != NULL };
 	if (hold != NULL)
 		plan->hold_ms = strtoll(hold + strlen("\n" HOLD), NULL, 10);
-	if (strncmp(gathering->task, TASK "\n", sizeof(TASK)) == 0 &&
-	    sscanf(gathering->task + sizeof(TASK),
-	           "%" SCNu64 " %" SCNu64 " %" SCNd64 "\n%63[^\n]\n%63[^\n]\n", &plan->items,
-	           &plan->seed, &plan->poll_interval_ms, produce, consume) == 5 &&
+	task = read_queue(gathering->task, plan);
+	if (strncmp(task, TASK "\n", sizeof(TASK)) == 0 &&
+	    sscanf(task + sizeof(TASK), "%" SCNu64 " %" SCNu64 " %" SCNd64 "\n%63[^\n]\n%63[^\n]\n",
+	           &plan->items, &plan->seed, &plan->poll_interval_ms, produce, consume) == 5 &&
 	    distribution_parse(produce, &plan->produce, ignored, sizeof(ignored)) == 0 &&
 	    distribution_parse(consume, &plan->consume, ignored, sizeof(ignored)) == 0)
 		return 0;
@@ -96,6 +119,7 @@ int crew_stand_in(struct crew *crew, size_t index, struct worker *self, char *wh
 struct joined {
 	const struct crew_plan *plan;
 	struct gathering_place *place;
+	struct board board;
 	struct audit_log log;
 	uint64_t told; /* how many of its entries the organiser knows */
 	int64_t told_ns;
@@ -128,7 +152,8 @@ static int act(void *context, bounded_buffer *buffer)
 	int error = gathering_await_go(joined->place, "ready", joined->why);
 
 	if (error == 0)
-		error = crew_act(joined->plan, index, buffer, &joined->log, observe, joined);
+		error = crew_act(joined->plan, index, buffer, &joined->board, &joined->log, observe,
+		                 joined);
 	return error != 0 ? error : tell(joined);
 }
 
@@ -136,7 +161,6 @@ int crew_join(struct gathering_place *place, const struct gathering_plan *gather
 {
 	struct crew_plan plan;
 	struct joined joined = { .plan = &plan, .place = place, .why = why };
-	struct board board;
 	int error = read_task(gathering, &plan, why);
 
 	if (error != 0)
@@ -147,7 +171,7 @@ int crew_join(struct gathering_place *place, const struct gathering_plan *gather
 		snprintf(why, GATHERING_ERROR_BYTES, "out of memory");
 		return ENOMEM;
 	}
-	error = crew_use_buffer(&plan, place->index, &board, act, &joined, why);
+	error = crew_use_buffer(&plan, place->index, &joined.board, act, &joined, why);
 	free(joined.log.entries);
 	return error != 0 ? error : gathering_tell(place, "done", NULL, 0, why);
 }

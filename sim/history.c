@@ -45,18 +45,19 @@ bool history_next(struct history *history, struct history_event *event)
 		return false;
 	entry = &log->log->entries[log->told];
 	put = worker < history->producers;
-	if (!can_be_told(history, put, entry))
+	if (!history->queue && !can_be_told(history, put, entry))
 		return false;
 	log->told++;
 	history->items = put ? history->items + 1 : history->items - 1;
 	if (entry->token > history->latest)
 		history->latest = entry->token;
-	*event = (struct history_event){ .put = put,
-		                         .worker = put ? worker : worker - history->producers,
-		                         .producer = entry->producer,
-		                         .number = entry->number,
-		                         .items = history->items < history->capacity
-		                                      ? history->items
-		                                      : history->capacity };
+	*event = (struct history_event){
+		.put = put,
+		.worker = put ? worker : worker - history->producers,
+		.producer = entry->producer,
+		.number = entry->number,
+		.again = log->log->deliveries != NULL && log->log->deliveries[log->told - 1] > 1,
+		.items = history->items < history->capacity ? history->items : history->capacity
+	};
 	return true;
 }

@@ -24,6 +24,9 @@ struct history_log {
 };
 
 struct history {
+	/* The first items of a batch can leave a queue before their put returns, so the operations
+	 * on a queue are never held back, and do not determine its length. */
+	bool queue;
 	size_t capacity;
 	size_t producers;
 	size_t consumers;
@@ -39,6 +42,7 @@ struct history_event {
 	uint32_t producer; /* the item */
 	uint32_t number;   /* and its number, both from 0 */
 	uint64_t items;    /* in the buffer afterwards, at most its capacity */
+	bool again;        /* the item was delivered before */
 };
 
 /* Tell the next operation. False: there is none yet, or none that can be told yet. */

@@ -27,7 +27,8 @@ enum { PARENT, CHILD };
 
 struct observer {
 	const char *endpoint;
-	const char *monitor_name;
+	const char *name;
+	bool queue;
 	struct workers *child;
 	int fds[2];
 	uint64_t requests; /* sent so far */
@@ -97,6 +98,27 @@ static void read_status(const cJSON *status, struct snapshot *snapshot)
 	}
 }
 
+static size_t count_field(const cJSON *object, const char *key)
+{
+	const cJSON *number = field(object, key);
+
+	return number != NULL && number->valueint > 0 ? (size_t)number->valueint : 0;
+}
+
+/* ${queue} is NULL once it is empty and all workers have closed it. */
+static void read_queue(const cJSON *queue, struct snapshot *snapshot)
+{
+	const cJSON *holder;
+
+	snapshot->known = true;
+	snapshot->ready = count_field(queue, "ready");
+	snapshot->reserved = count_field(queue, "reserved");
+	snapshot->waiters[0].length = count_field(queue, "producers");
+	snapshot->waiters[1].length = count_field(queue, "consumers");
+	cJSON_ArrayForEach (holder, field(queue, "holders"))
+		append(&snapshot->holders, holder);
+}
+
 void observer_parse(const char *reply, size_t reply_bytes, struct snapshot *snapshot)
 {
 	cJSON *status = cJSON_ParseWithLength(reply, reply_bytes);
@@ -104,6 +126,8 @@ void observer_parse(const char *reply, size_t reply_bytes, struct snapshot *snap
 	memset(snapshot, 0, sizeof(*snapshot));
 	if (strcmp(text_field(status, "status"), "ok") == 0 && field(status, "owner") != NULL)
 		read_status(status, snapshot);
+	else if (cJSON_IsArray(field(status, "queues")))
+		read_queue(cJSON_GetArrayItem(field(status, "queues"), 0), snapshot);
 	cJSON_Delete(status);
 }
 
@@ -172,8 +196,9 @@ static int run_child(void *argument, size_t index, struct worker *self)
 	(void)index;
 	(void)self;
 	close(observer->fds[PARENT]);
-	cJSON_AddStringToObject(envelope, "action", "STATUS");
-	cJSON_AddStringToObject(envelope, "monitor_name", observer->monitor_name);
+	cJSON_AddStringToObject(envelope, "action", observer->queue ? "QUEUES" : "STATUS");
+	cJSON_AddStringToObject(envelope, observer->queue ? "queue_name" : "monitor_name",
+	                        observer->name);
 	if ((request = cJSON_PrintUnformatted(envelope)) == NULL)
 		return ENOMEM;
 	while (recv(fd, &response.request, sizeof(response.request), 0) > 0) {
@@ -189,7 +214,7 @@ static int run_child(void *argument, size_t index, struct worker *self)
 	return 0;
 }
 
-int observer_start(const char *endpoint, const char *monitor_name, struct observer **result)
+int observer_start(const char *endpoint, const char *name, bool queue, struct observer **result)
 {
 	struct observer *observer = calloc(1, sizeof(*observer));
 	const struct workers_plan plan = {
@@ -200,7 +225,8 @@ int observer_start(const char *endpoint, const char *monitor_name, struct observ
 	if (observer == NULL)
 		return ENOMEM;
 	observer->endpoint = endpoint;
-	observer->monitor_name = monitor_name;
+	observer->name = name;
+	observer->queue = queue;
 	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, observer->fds) != 0) {
 		error = errno;
 		free(observer);

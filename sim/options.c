@@ -36,6 +36,8 @@ static const struct row {
 	{ "item-bytes", NUMBER, FIELD(item_bytes), sizeof(struct item),
 	  BOUNDED_BUFFER_ITEM_BYTES_MAX },
 	{ "storage", STORAGE, FIELD(storage), 0, 0 },
+	{ "batch", NUMBER, FIELD(batch), 1, BOUNDED_BUFFER_BATCH_MAX },
+	{ "ack", SWITCH, FIELD(ack), 0, 0 },
 	{ "produce-time", DISTRIBUTION, FIELD(produce), 0, 0 },
 	{ "consume-time", DISTRIBUTION, FIELD(consume), 0, 0 },
 	{ "hold-time", INTERVAL, FIELD(hold_ms), 0, 0 },
@@ -51,6 +53,7 @@ static const struct row {
 	{ "poll-interval", INTERVAL, FIELD(poll_interval_ms), 0, 0 },
 	{ "lend", SWITCH, FIELD(lend), 0, 0 },
 	{ "kill-server", INTERVAL, FIELD(kill_server_ms), 0, 0 },
+	{ "kill-consumer", INTERVAL, FIELD(kill_consumer_ms), 0, 0 },
 	{ "show-monitor", SWITCH, FIELD(show_monitor), 0, 0 },
 	{ "plain", SWITCH, FIELD(plain), 0, 0 },
 	{ "help", SWITCH, FIELD(help), 0, 0 },
@@ -72,9 +75,13 @@ const char *options_help(void)
 	       "  --items N             number of items per producer (20)\n"
 	       "  --capacity N          buffer capacity in items (5)\n"
 	       "  --item-bytes N        item size in bytes (8)\n"
-	       "  --storage shared_memory|variables\n"
-	       "                        store the items in shared memory on this machine, or in\n"
-	       "                        the monitor's variables on the server (shared_memory)\n"
+	       "  --storage shared_memory|variables|server\n"
+	       "                        store the items in shared memory on this machine, in the\n"
+	       "                        monitor's variables, or in a queue in the server, which\n"
+	       "                        needs no monitor (shared_memory)\n"
+	       "  --batch N             with a queue, put and get up to N items at a time (1)\n"
+	       "  --ack                 with a queue, consumers reserve their items and\n"
+	       "                        acknowledge them after the consume time\n"
 	       "  --produce-time TIME   delay before each put (" DEFAULT_PRODUCE ")\n"
 	       "  --consume-time TIME   delay after each get (" DEFAULT_CONSUME ");\n"
 	       "                        both delays take a duration, such as 0 or \"5 ms\", or a\n"
@@ -90,7 +97,7 @@ const char *options_help(void)
 	       "  --bind ENDPOINT       listen address of the private server (tcp://127.0.0.1:*)\n"
 	       "  --gather              act as the coordinator: start no local workers, and wait\n"
 	       "                        for all workers to join from any machine; implies\n"
-	       "                        --storage variables\n"
+	       "                        --storage variables, unless the storage is server\n"
 	       "  --join ENDPOINT       run as one worker for the coordinator that uses the\n"
 	       "                        server at ENDPOINT\n"
 	       "  --role ROLE           role of the joining worker: producer or consumer\n"
@@ -102,6 +109,8 @@ const char *options_help(void)
 	       "                        keeps the monitor until another worker requests it\n"
 	       "  --kill-server TIME    kill the private server at this interval and restart it\n"
 	       "                        from its journal\n"
+	       "  --kill-consumer TIME  with --ack, kill and replace a busy consumer at this\n"
+	       "                        interval; the server delivers its items again\n"
 	       "  --show-monitor        also show the monitor's owner, its entry queue and the\n"
 	       "                        waiters on each condition, as reported by the server\n"
 	       "  --plain               print one line per operation instead of the animation\n"
@@ -176,10 +185,12 @@ static int read_storage(const struct row *row, const char *text,
 		*storage = BOUNDED_BUFFER_VARIABLES;
 	else if (strcmp(text, "shared_memory") == 0)
 		*storage = BOUNDED_BUFFER_SHARED_MEMORY;
+	else if (strcmp(text, "server") == 0)
+		*storage = BOUNDED_BUFFER_SERVER;
 	else {
 		snprintf(error, room_bytes,
-		         "--%s: '%s' is not valid; expected shared_memory or variables", row->name,
-		         text);
+		         "--%s: '%s' is not valid; expected shared_memory, variables or server",
+		         row->name, text);
 		return EINVAL;
 	}
 	return 0;
@@ -233,13 +244,39 @@ static const char *check_gather(struct options *options)
 		return "--gathering requires --gather or --join";
 	if (options->gathering != NULL && !gathering_is_name(options->gathering))
 		return GATHERING_NO_NAME;
-	if (options->gather && options->stored && options->storage != BOUNDED_BUFFER_VARIABLES)
+	if (options->gather && options->stored && options->storage == BOUNDED_BUFFER_SHARED_MEMORY)
 		return "--gather cannot be used with --storage shared_memory: remote workers share "
 		       "no memory";
-	if (options->gather)
+	if (options->gather && !options->stored)
 		options->storage = BOUNDED_BUFFER_VARIABLES;
 	if (join && options->gathering == NULL)
 		options->gathering = OPTIONS_GATHERING;
+	return NULL;
+}
+
+#define NO_MONITOR " cannot be used with --storage server: a queue has no monitor"
+
+static const char *check_queue(const struct options *options)
+{
+	if (options->kill_consumer_ms > 0 && !options->ack)
+		return "--kill-consumer requires --storage server and --ack; otherwise the items "
+		       "of a killed consumer are lost";
+	if (options->kill_consumer_ms > 0 && options->gather)
+		return "--kill-consumer cannot be used with --gather: the coordinator cannot "
+		       "restart remote workers";
+	if (options->storage != BOUNDED_BUFFER_SERVER)
+		return options->ack         ? "--ack requires --storage server"
+		       : options->batch > 1 ? "--batch requires --storage server"
+		                            : NULL;
+	if (options->lend)
+		return "--lend" NO_MONITOR;
+	if (options->hold_ms > 0)
+		return "--hold-time" NO_MONITOR "; use --consume-time";
+	if (options->show_monitor)
+		return "--show-monitor" NO_MONITOR ", and its state is always shown";
+	if (options->poll_interval_ms > 0)
+		return "--poll-interval cannot be used with --storage server: a queue does not "
+		       "support polling";
 	return NULL;
 }
 
@@ -267,6 +304,8 @@ static int check_together(struct options *options, bool others, char *error, siz
 
 	if (wrong == NULL)
 		wrong = check_gather(options);
+	if (wrong == NULL)
+		wrong = check_queue(options);
 	if (wrong != NULL)
 		;
 	else if (options->server != NULL &&
@@ -299,6 +338,7 @@ static void set_defaults(struct options *options)
 		                     .consumers = 5,
 		                     .items = 20,
 		                     .capacity = 5,
+		                     .batch = 1,
 		                     .item_bytes = sizeof(struct item) };
 	distribution_parse(DEFAULT_PRODUCE, &options->produce, ignored, sizeof(ignored));
 	distribution_parse(DEFAULT_CONSUME, &options->consume, ignored, sizeof(ignored));

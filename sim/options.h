@@ -38,7 +38,10 @@ struct options {
 	bool lend;
 	int64_t hold_ms; /* added to the critical section of each put and get */
 	bool show_monitor;
-	int64_t kill_server_ms; /* how often; 0: never */
+	int64_t kill_server_ms;   /* how often; 0: never */
+	int64_t kill_consumer_ms; /* likewise */
+	uint64_t batch;
+	bool ack;
 	bool plain;
 	bool help;
 	bool version;

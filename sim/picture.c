@@ -11,7 +11,8 @@ enum {
 	BAR_COLUMNS = 40, /* of a bar, or of the buffer's cells */
 	CELL_MIN_COLUMNS = 8,
 	QUEUE_COLUMNS = 54, /* of a list of names */
-	MONITOR_LINES = 3 + SNAPSHOT_CONDITIONS
+	MONITOR_LINES = 3 + SNAPSHOT_CONDITIONS,
+	QUEUE_ROWS = 1 + SNAPSHOT_CONDITIONS
 };
 
 #define NO_STATUS "unknown (no status from the server)"
@@ -111,7 +112,6 @@ static void add_buffer(struct page *page, const struct picture *picture)
 	}
 	add(page, "  %zu of %zu", picture->length, picture->capacity);
 	end_line(page);
-	end_line(page);
 }
 
 static void add_owner(struct page *page, const struct snapshot *monitor)
@@ -174,16 +174,88 @@ static void add_monitor(struct page *page, const struct snapshot *monitor)
 	}
 }
 
+static const char *const queue_rows[QUEUE_ROWS] = { "reserved", "waiting to put",
+	                                            "waiting to get" };
+
+static void add_queue_row(struct page *page, const struct snapshot *queue, size_t row)
+{
+	const struct snapshot_queue *clients =
+	    row == 0 ? &queue->holders : &queue->waiters[row - 1];
+
+	if (row == 0 && queue->reserved > 0)
+		add(page, "%zu by ", queue->reserved);
+	if (clients->length > 0 && clients->names[0][0] == '\0')
+		add(page, "%zu %s%s", clients->length, row == 1 ? "producer" : "consumer",
+		    clients->length == 1 ? "" : "s");
+	else
+		add_queue(page, clients, queue->known ? "none" : "unknown");
+}
+
+static void add_server_queue(struct page *page, const struct picture *picture)
+{
+	const struct snapshot *queue = picture->monitor;
+
+	end_line(page);
+	if (queue->known) {
+		add_worker(page, "ready", queue->ready, picture->capacity);
+	} else {
+		add(page, "%*s  " NO_STATUS, NAME_COLUMNS, "ready");
+		end_line(page);
+	}
+	for (size_t row = 0; row < QUEUE_ROWS; row++) {
+		add(page, "%*s  ", NAME_COLUMNS, queue_rows[row]);
+		add_queue_row(page, queue, row);
+		end_line(page);
+	}
+}
+
+static void add_kill(struct page *page, const struct picture_kill *kill)
+{
+	add(page, "consumer %zu, holding item %" PRIu32 ".%" PRIu32, kill->consumer + 1,
+	    kill->first.producer + 1, kill->first.number + 1);
+	if (kill->items > 1)
+		add(page, " and %zu more", kill->items - 1);
+}
+
+static void add_last_kill(struct page *page, const struct picture *picture)
+{
+	const struct history_event *get = &picture->redelivery;
+
+	add(page, "%*s  ", NAME_COLUMNS, "last killed");
+	if (picture->kill.items > 0)
+		add_kill(page, &picture->kill);
+	else
+		add(page, "none");
+	end_line(page);
+	add(page, "%*s  ", NAME_COLUMNS, "redelivered");
+	if (get->again)
+		add(page, "item %" PRIu32 ".%" PRIu32 " to consumer %zu", get->producer + 1,
+		    get->number + 1, get->worker + 1);
+	else
+		add(page, "not yet");
+	end_line(page);
+}
+
+void picture_apply_kill(struct picture *picture, const struct picture_kill *kill)
+{
+	picture->consumer[kill->consumer].done -= kill->items;
+	picture->kill = *kill;
+	picture->redelivery.again = false;
+}
+
 void picture_apply(struct picture *picture, const struct history_event *event)
 {
 	if (event->put) {
 		picture->producer[event->worker].done++;
-		if (picture->length < picture->capacity)
+		if (!picture->queue && picture->length < picture->capacity)
 			picture->items[picture->length++] =
 			    (struct picture_item){ event->producer, event->number };
 		return;
 	}
 	picture->consumer[event->worker].done++;
+	if (event->producer == picture->kill.first.producer &&
+	    event->number == picture->kill.first.number)
+		picture->redelivery = *event;
 	if (picture->length > 0)
 		memmove(picture->items, picture->items + 1,
 		        --picture->length * sizeof(*picture->items));
@@ -193,7 +265,8 @@ size_t picture_render(const struct picture *picture, size_t max_lines, char *tex
                       size_t room_bytes)
 {
 	struct page page = { .text = text, .room_bytes = room_bytes };
-	/* The buffer's part takes three lines. */
+	/* The buffer's part takes three lines. A queue takes no more than a buffer and its monitor.
+	 */
 	const size_t fixed = 3 + (picture->monitor != NULL ? MONITOR_LINES : 0);
 	const size_t left = max_lines < fixed + 4 ? 4 : max_lines - fixed;
 	size_t producers = left / 2, consumers = left - producers;
@@ -205,9 +278,15 @@ size_t picture_render(const struct picture *picture, size_t max_lines, char *tex
 		producers = left - picture->consumers;
 	text[0] = '\0';
 	add_workers(&page, "producer", picture->producer, picture->producers, producers);
-	add_buffer(&page, picture);
+	if (picture->queue)
+		add_server_queue(&page, picture);
+	else
+		add_buffer(&page, picture);
+	if (picture->kills)
+		add_last_kill(&page, picture);
+	end_line(&page);
 	add_workers(&page, "consumer", picture->consumer, picture->consumers, consumers);
-	if (picture->monitor != NULL)
+	if (picture->monitor != NULL && !picture->queue)
 		add_monitor(&page, picture->monitor);
 	return page.lines;
 }
@@ -215,11 +294,39 @@ size_t picture_render(const struct picture *picture, size_t max_lines, char *tex
 void picture_describe(const struct history_event *event, size_t capacity, char *text,
                       size_t room_bytes)
 {
-	snprintf(text, room_bytes,
-	         "%s %zu %s item %" PRIu32 ".%" PRIu32 ", %" PRIu64 " of %zu in the buffer",
-	         event->put ? "producer" : "consumer", event->worker + 1,
-	         event->put ? "put" : "got", event->producer + 1, event->number + 1, event->items,
-	         capacity);
+	struct page page = { .text = text, .room_bytes = room_bytes };
+
+	add(&page, "%s %zu %s item %" PRIu32 ".%" PRIu32 "%s", event->put ? "producer" : "consumer",
+	    event->worker + 1, event->put ? "put" : "got", event->producer + 1, event->number + 1,
+	    event->again ? " again" : "");
+	if (capacity > 0)
+		add(&page, ", %" PRIu64 " of %zu in the buffer", event->items, capacity);
+}
+
+void picture_describe_kill(const struct picture_kill *kill, char *text, size_t room_bytes)
+{
+	struct page page = { .text = text, .room_bytes = room_bytes };
+
+	text[0] = '\0';
+	if (kill->items == 0)
+		return;
+	add(&page, "killed ");
+	add_kill(&page, kill);
+}
+
+void picture_describe_queue(const struct picture *picture, char *text, size_t room_bytes)
+{
+	struct page page = { .text = text, .room_bytes = room_bytes };
+
+	if (!picture->monitor->known) {
+		add(&page, "queue: " NO_STATUS);
+		return;
+	}
+	add(&page, "queue: %zu of %zu ready", picture->monitor->ready, picture->capacity);
+	for (size_t row = 0; row < QUEUE_ROWS; row++) {
+		add(&page, "; %s: ", queue_rows[row]);
+		add_queue_row(&page, picture->monitor, row);
+	}
 }
 
 void picture_describe_monitor(const struct snapshot *monitor, char *text, size_t room_bytes)

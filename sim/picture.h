@@ -24,7 +24,7 @@
 #include "history.h"
 #include "snapshot.h"
 
-/* The smallest ${max_lines} that a picture with a monitor fits into. */
+/* The smallest ${max_lines} that a picture with a monitor or a queue fits into. */
 enum { PICTURE_MONITOR_MIN_LINES = 12 };
 
 /* An item as the picture names it: producer and number, from 0. */
@@ -39,6 +39,13 @@ struct picture_worker {
 	uint64_t items;
 };
 
+/* A killed consumer, and the items that it had reserved. */
+struct picture_kill {
+	size_t consumer;
+	size_t items; /* 0: there was no kill */
+	struct picture_item first;
+};
+
 struct picture {
 	size_t capacity;
 	struct picture_item *items; /* room for ${capacity}; borrowed, as are the next two */
@@ -48,10 +55,15 @@ struct picture {
 	size_t consumers;
 	struct picture_worker *consumer;
 	const struct snapshot *monitor; /* borrowed; NULL: the monitor is not shown */
+	bool queue; /* the snapshot is of a queue, and is drawn in place of the buffer */
+	bool kills; /* the next two are shown */
+	struct picture_kill kill;        /* the latest one */
+	struct history_event redelivery; /* of its first item; again is false until then */
 };
 
 /* Bring the picture up to date with an operation. */
 void picture_apply(struct picture *picture, const struct history_event *event);
+void picture_apply_kill(struct picture *picture, const struct picture_kill *kill);
 
 /**
  * picture_render(picture, max_lines, text, room_bytes):
@@ -62,12 +74,19 @@ size_t picture_render(const struct picture *picture, size_t max_lines, char *tex
                       size_t room_bytes);
 
 /* Write an operation as one line, without a newline: "producer 1 put item 1.4, 3 of 5 in the
- * buffer". People count from 1. */
+ * buffer". People count from 1. A ${capacity} of 0 omits the buffer. */
 void picture_describe(const struct history_event *event, size_t capacity, char *text,
                       size_t room_bytes);
 
 /* Write a snapshot as one line, without a newline: "monitor: owner: producer 1; entry queue: empty;
  * not_full: no waiters; not_empty: consumer 1, consumer 2". */
 void picture_describe_monitor(const struct snapshot *monitor, char *text, size_t room_bytes);
+
+/* Likewise: "queue: 0 of 5 ready; reserved: 1 by consumer 2; waiting to put: none; waiting to get:
+ * consumer 1". */
+void picture_describe_queue(const struct picture *picture, char *text, size_t room_bytes);
+
+/* Likewise: "killed consumer 2, holding item 1.4". Empty if there was no kill. */
+void picture_describe_kill(const struct picture_kill *kill, char *text, size_t room_bytes);
 
 #endif

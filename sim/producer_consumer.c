@@ -21,6 +21,7 @@
 #include "crew.h"
 #include "interrupt.h"
 #include "joiner.h"
+#include "killer.h"
 #include "observer.h"
 #include "options.h"
 #include "own_folder.h"
@@ -67,27 +68,10 @@ static int complain_of_output(void)
 	                      : complain_errno("cannot write to stdout", error);
 }
 
-/* Who kills the server again and again, to show that nothing is lost with it. */
-struct killer {
-	struct server_process *server;
-	int64_t each_ns; /* 0: it is left alone */
-	int64_t next_ns;
-	uint64_t kills;
-	char trouble[512]; /* it did not come back: why */
-};
-
-/* 0, or EHOSTDOWN where the server did not come back. */
-static int kill_if_due(struct killer *killer)
+/* Whether the picture needs snapshots from the server. */
+static bool is_observed(const struct options *options)
 {
-	const int64_t now_ns = dmonitor_clock_now_ns();
-
-	if (killer->each_ns == 0 || now_ns < killer->next_ns)
-		return 0;
-	killer->next_ns = now_ns + killer->each_ns;
-	killer->kills++;
-	return server_process_restart(killer->server, killer->trouble, sizeof(killer->trouble)) == 0
-	           ? 0
-	           : EHOSTDOWN;
+	return options->show_monitor || options->storage == BOUNDED_BUFFER_SERVER;
 }
 
 /* Start the workers at once, and show what they do until all have ended. ${observer} may be NULL.
@@ -107,12 +91,14 @@ static int watch(struct workers *workers, struct crew *crew, struct observer *ob
 	if ((error = screen_init(&screen, plain, &picture)) != 0)
 		return error;
 	workers_go(workers, dmonitor_clock_now_ns());
-	killer->next_ns = dmonitor_clock_now_ns() + killer->each_ns;
+	killer_start(killer);
 	do {
 		if (observer != NULL)
 			observer_fetch(observer, &snapshot);
+		if (picture.queue)
+			crew_name_waiters(crew, &snapshot);
 		if ((error = screen_show(&screen, &history)) != 0 || ended ||
-		    (error = kill_if_due(killer)) != 0)
+		    (error = killer_strike(killer, workers, crew, &screen.picture)) != 0)
 			break;
 		error = workers_await_end(workers, redraw_ns);
 		ended = error == 0;
@@ -131,8 +117,11 @@ static int report(const struct crew *crew, int64_t duration_ns)
 	if ((error = crew_audit(crew, &result)) != 0)
 		return complain_errno("cannot run the audit", error);
 	audit_describe(&result, sentence, sizeof(sentence));
+	if (result.redelivered > 0)
+		printf("items redelivered: %" PRIu64 "\n", result.redelivered);
 	printf("%" PRIu64 " items put and %" PRIu64 " got in %.3f s\naudit: %s\n", result.produced,
-	       result.consumed, (double)duration_ns / (double)DMONITOR_NS_PER_S, sentence);
+	       result.consumed - result.redelivered,
+	       (double)duration_ns / (double)DMONITOR_NS_PER_S, sentence);
 	if (standard_output_flush() != 0)
 		return complain_of_output();
 	return audit_ok(&result) ? 0 : EXIT_WRONG;
@@ -207,15 +196,16 @@ static int run_workers(struct workers *workers, struct crew *crew, const struct 
 		/* All have the buffer open. Without a name it goes with the last of them, however
 		 * they and this process end. */
 		crew_remove_buffer(crew);
-		if (options->show_monitor &&
-		    (error = observer_start(plan->endpoint, plan->buffer_name, &observer)) != 0)
-			return complain_errno("cannot start the process for --show-monitor", error);
+		if (is_observed(options) &&
+		    (error = observer_start(plan->endpoint, plan->buffer_name,
+		                            plan->storage == BOUNDED_BUFFER_SERVER, &observer)) !=
+		        0)
+			return complain_errno("cannot start the observer process", error);
 		begin_ns = dmonitor_clock_now_ns();
 		error = watch(workers, crew, observer, options->plain, killer);
 		observer_stop(&observer);
 		if (error == 0) {
-			if (killer->kills > 0)
-				printf("the server was killed %" PRIu64 " times\n", killer->kills);
+			killer_report(killer);
 			return report(crew, dmonitor_clock_now_ns() - begin_ns);
 		}
 	}
@@ -244,6 +234,7 @@ static int make_gathering(const struct options *options, struct crew_plan *plan,
 		                              .buffer = plan->buffer_name,
 		                              .capacity = plan->capacity,
 		                              .item_bytes = plan->item_bytes,
+		                              .queue = plan->storage == BOUNDED_BUFFER_SERVER,
 		                              .tell = tell,
 		                              .task = crew_task(plan) };
 	if (gathering->task == NULL)
@@ -262,7 +253,7 @@ static int clear(const struct options *options, const struct crew *crew,
 
 	if (options->gather && (!ours || (status != 0 && !server_process_ended(server))))
 		return gathering_sweep(gathering);
-	if (options->storage == BOUNDED_BUFFER_VARIABLES && !ours)
+	if (options->storage != BOUNDED_BUFFER_SHARED_MEMORY && !ours)
 		return crew_discard_buffer(crew);
 	return 0;
 }
@@ -271,7 +262,10 @@ static int run_crew(const struct options *options, const char *endpoint,
                     struct server_process *server, int stop_fd)
 {
 	struct killer killer = { .server = server,
-		                 .each_ns = options->kill_server_ms * DMONITOR_NS_PER_MS };
+		                 .of_consumers.interval_ns =
+		                     options->kill_consumer_ms * DMONITOR_NS_PER_MS,
+		                 .of_server.interval_ns =
+		                     options->kill_server_ms * DMONITOR_NS_PER_MS };
 	char name[64];
 	struct gathering_plan gathering = { .task = NULL };
 	struct crew_plan plan = { .endpoint = endpoint,
@@ -282,6 +276,9 @@ static int run_crew(const struct options *options, const char *endpoint,
 		                  .capacity = options->capacity,
 		                  .item_bytes = options->item_bytes,
 		                  .storage = options->storage,
+		                  .batch = options->batch,
+		                  .ack = options->ack,
+		                  .consumers_die = options->kill_consumer_ms > 0,
 		                  .produce = options->produce,
 		                  .consume = options->consume,
 		                  .seed = options->seed,
@@ -336,6 +333,10 @@ static void print_plan(const struct options *options)
 	       options->seed, produce, consume);
 	if (options->hold_ms > 0)
 		printf("each put and get holds the monitor for %" PRId64 " ms\n", options->hold_ms);
+	if (options->storage == BOUNDED_BUFFER_SERVER)
+		printf("the buffer is a queue in the server; batch size %" PRIu64
+		       ", %s acknowledgements\n",
+		       options->batch, options->ack ? "with" : "without");
 	printf("\n");
 }
 
@@ -348,7 +349,7 @@ static int run(const struct options *options, int stop_fd)
 	struct server_process_options server_options = {
 		.program = options->server_program,
 		.bind = bind,
-		.clients = options->producers + options->consumers + options->show_monitor
+		.clients = options->producers + options->consumers + is_observed(options)
 	};
 	struct server_process *server = NULL;
 	const char *endpoint = options->server;

@@ -64,38 +64,41 @@ static void draw(struct screen *screen)
 	}
 }
 
-/* Returns whether the snapshot differs from the one last shown. */
-static bool update_monitor(struct screen *screen)
+/* Returns whether ${line} differs from the one last ${shown}. Plain output then gets the line. */
+static bool update(const struct screen *screen, char shown[SCREEN_MONITOR_BYTES], const char *line)
 {
-	char line[sizeof(screen->monitor)];
-
-	if (screen->picture.monitor == NULL)
+	if (strcmp(line, shown) == 0)
 		return false;
-	picture_describe_monitor(screen->picture.monitor, line, sizeof(line));
-	if (strcmp(line, screen->monitor) == 0)
-		return false;
-	strcpy(screen->monitor, line);
+	strcpy(shown, line);
+	if (screen->plain)
+		puts(line);
 	return true;
 }
 
 int screen_show(struct screen *screen, struct history *history)
 {
+	struct picture *picture = &screen->picture;
 	struct history_event event;
-	char line[LINE_BYTES];
+	char line[SCREEN_MONITOR_BYTES];
 	bool changed = screen->drawn == 0;
 
+	picture_describe_kill(&picture->kill, line, sizeof(line));
+	changed |= update(screen, screen->kill, line);
 	while (history_next(history, &event)) {
 		changed = true;
-		picture_apply(&screen->picture, &event);
+		picture_apply(picture, &event);
 		if (screen->plain) {
-			picture_describe(&event, history->capacity, line, sizeof(line));
+			picture_describe(&event, history->queue ? 0 : history->capacity, line,
+			                 sizeof(line));
 			puts(line);
 		}
 	}
-	if (update_monitor(screen)) {
-		changed = true;
-		if (screen->plain)
-			puts(screen->monitor);
+	if (picture->monitor != NULL) {
+		if (picture->queue)
+			picture_describe_queue(picture, line, sizeof(line));
+		else
+			picture_describe_monitor(picture->monitor, line, sizeof(line));
+		changed |= update(screen, screen->monitor, line);
 	}
 	if (changed && !screen->plain)
 		draw(screen);

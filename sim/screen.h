@@ -20,6 +20,7 @@ struct screen {
 	char *text; /* scratch for it */
 	size_t text_bytes;
 	char monitor[SCREEN_MONITOR_BYTES]; /* the snapshot last shown, as one line */
+	char kill[SCREEN_MONITOR_BYTES];    /* likewise, the kill */
 };
 
 /* Get ready to show ${picture}, whose arrays stay borrowed. Lines are plain also where stdout is no

@@ -1,6 +1,6 @@
 /*
  * snapshot.h: the state of the buffer's monitor at one instant, as the server reported it: the
- * owner, the entry queue, and the waiters on each condition.
+ * owner, the entry queue, and the waiters on each condition. Or the state of a queue.
  */
 #ifndef SIM_SNAPSHOT_H
 #define SIM_SNAPSHOT_H
@@ -35,6 +35,10 @@ struct snapshot {
 	bool lent;                       /* the owner may only be caching the monitor */
 	struct snapshot_queue entry_queue;
 	struct snapshot_queue waiters[SNAPSHOT_CONDITIONS];
+	/* A queue has these too. Its waiters are in no particular order, and may have no names. */
+	size_t ready;
+	size_t reserved;
+	struct snapshot_queue holders; /* of the reserved items */
 };
 
 #endif

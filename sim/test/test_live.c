@@ -399,6 +399,24 @@ static void terminal_shows_the_monitor(void **state)
 	assert_int_equal(count("monitor: "), 0);
 }
 
+static void terminal_shows_a_redelivery(void **state)
+{
+	const char *const killing[ARGUMENTS_MAX] = { "--storage=server",  "--ack",
+		                                     "--producers=1",     "--consumers=1",
+		                                     "--consume-time=1h", "--kill-consumer=1ms" };
+
+	(void)state;
+	start_on_terminal(killing);
+	read_until("#]  5 of 5\033[K\r\n"
+	           "      reserved  1 by consumer 1\033[K\r\n"
+	           "waiting to put  producer 1\033[K\r\n"
+	           "waiting to get  none\033[K\r\n"
+	           "   last killed  consumer 1, holding item 1.1\033[K\r\n"
+	           "   redelivered  item 1.1 to consumer 1\033[K\r\n");
+	assert_int_equal(write(demo.output_fd, "\003", 1), 1);
+	assert_exit(130);
+}
+
 /* Ctrl-C as a terminal sends it: to the whole foreground process group. */
 static void ctrl_c_gives_the_terminal_back(void **state)
 {
@@ -430,6 +448,7 @@ int main(int argc, char **argv)
 		cmocka_unit_test(reader_that_goes_away_ends_it),
 		cmocka_unit_test(terminal_gets_a_picture_and_its_cursor_back),
 		cmocka_unit_test(terminal_shows_the_monitor),
+		cmocka_unit_test(terminal_shows_a_redelivery),
 		cmocka_unit_test(ctrl_c_gives_the_terminal_back),
 	};
 

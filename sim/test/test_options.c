@@ -106,7 +106,7 @@ static void what_makes_no_sense_is_refused_with_a_sentence(void **state)
 		{ { "--poll-interval", "1.5 ms" },
 		  "--poll-interval: '1.5 ms' is not a positive whole number of milliseconds" },
 		{ { "--storage", "disk" },
-		  "--storage: 'disk' is not valid; expected shared_memory or variables" },
+		  "--storage: 'disk' is not valid; expected shared_memory, variables or server" },
 		{ { "--storage", "variables", "--capacity", "16384" },
 		  "--storage variables holds at most 16383 items of 8 bytes; lower --capacity or "
 		  "--item-bytes" },

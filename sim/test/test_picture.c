@@ -142,7 +142,8 @@ static void picture_is_cut_to_its_room(void **state)
 
 static void operations_have_a_line_each(void **state)
 {
-	const struct history_event put = { true, 1, 1, 6, 3 }, get = { false, 4, 1, 6, 2 };
+	const struct history_event put = { true, 1, 1, 6, 3, false },
+	                           get = { false, 4, 1, 6, 2, false };
 	char text[128];
 
 	(void)state;
