@@ -4,6 +4,7 @@
  * has memory; the other one, which may run out of it and is then asked again, must say the same.
  * After each event the invariants must hold, the reference must expect what is said, and all of
  * that must be possible to write; in the end, when all have gone, nothing is left.
+ * An input that begins with Q also uses queues.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -14,6 +15,7 @@
 
 #include "../core/core_claims.h"
 #include "../check/reference.h"
+#include "../wire/wire_text.h"
 #include "failing_malloc.h"
 #include "messages.h"
 #include "replay.h"
@@ -30,8 +32,10 @@ struct client {
 	char secret[DMONITOR_SECRET_BYTES + 1];
 	int64_t seq;
 	uint64_t token;
-	bool inside; /* by what it was told last */
-	char *last;  /* request in the sequence */
+	bool inside;                    /* by what it was told last */
+	char *last;                     /* request in the sequence */
+	uint64_t handles[2], delivered; /* for each queue; the first token of the last delivery */
+	unsigned queue;                 /* the one that it used last */
 };
 
 struct side {
@@ -52,6 +56,7 @@ struct game {
 	struct dmonitor_core_options options;
 	dmonitor_peer last_peer;
 	uint64_t last_random;
+	bool uses_queues;
 	int64_t now_ns;
 };
 
@@ -73,6 +78,14 @@ static void hear(struct game *game, const struct dmonitor_delivery *delivery)
 			continue;
 		if (reply->token != 0)
 			client->token = reply->token;
+		if (reply->queue.handle != 0 || reply->code == DMONITOR_CODE_NOT_OPEN)
+			client->handles[client->queue] = reply->queue.handle;
+		if (reply->status == DMONITOR_STATUS_DELIVERED)
+			client->delivered = reply->token;
+		if (game->uses_queues && reply->code == DMONITOR_CODE_SESSION_LOST)
+			client->secret[0] = '\0';
+		if (game->uses_queues && reply->code == DMONITOR_CODE_BUSY)
+			client->seq = reply->seq - 1;
 		client->inside = reply->status == DMONITOR_STATUS_GRANTED ||
 		                 reply->status == DMONITOR_STATUS_GRANTED_AFTER_WAIT ||
 		                 (client->inside && reply->status == DMONITOR_STATUS_RECALL);
@@ -196,11 +209,14 @@ static void check_claims(struct dmonitor_core *core, const struct dmonitor_event
 }
 
 /* Let ${event}, which is the arrival of ${text} if that is not NULL, happen on ${side}; again if
- * memory runs out, for that must have changed nothing, except that a tick may be half done. */
-static void happen(struct side *side, struct dmonitor_event event, const char *text, int successes)
+ * memory runs out, for that must have changed nothing, except that a tick may be half done. Return
+ * the number of timers that such a tick served. */
+static uint64_t happen(struct side *side, struct dmonitor_event event, const char *text,
+                       int successes)
 {
 	struct dmonitor_request request = { .timeout_ms = -1 };
 	struct dmonitor_frame values[VALUES_MAX];
+	uint64_t served = 0;
 	int result;
 
 	event.request = &request;
@@ -221,21 +237,28 @@ static void happen(struct side *side, struct dmonitor_event event, const char *t
 	until_failure = -1;
 	if (result == ENOMEM) {
 		MUST(event.kind == DMONITOR_EVENT_TICK || side->outbox.count == 0);
+		served = side->outbox.served;
 		check_side(side, successes);
 		MUST(dmonitor_core_step(side->core, &event, &side->outbox) == 0);
 	}
 	check_side(side, successes);
 	dmonitor_request_fini(&request);
+	return served;
 }
 
 static void step(struct game *game, struct dmonitor_event *event, const char *text)
 {
 	const int successes = game->successes;
+	struct dmonitor_event part = { .kind = DMONITOR_EVENT_TICK, .now_ns = game->now_ns };
 
 	game->successes = -1;
 	event->now_ns = game->now_ns;
+	/* Queues are served after each part of an interrupted tick, so split it as a record does.
+	 */
+	part.limit = happen(&game->poor, *event, text, successes);
+	if (part.limit > 0 && game->uses_queues)
+		happen(&game->rich, part, NULL, -1);
 	happen(&game->rich, *event, text, -1);
-	happen(&game->poor, *event, text, successes);
 	MUST(game->poor.said == game->rich.said);
 	MUST(dmonitor_core_deadline_ns(game->poor.core) ==
 	     dmonitor_core_deadline_ns(game->rich.core));
@@ -328,6 +351,20 @@ static enum dmonitor_action choose_sensibly(struct game *game, const struct clie
 	return client->inside ? inside[choose(game, 3)] : DMONITOR_ACTION_ENTER;
 }
 
+/* Send ${text}, and keep it for a repetition or free it. */
+static void send_text(struct game *game, struct client *client, char *text,
+                      enum dmonitor_action action, bool local)
+{
+	connect_client(game, client);
+	arrive(game, client->peer, text, local);
+	if (dmonitor_action_is_sequenced(action)) {
+		free(client->last);
+		client->last = text;
+	} else {
+		free(text);
+	}
+}
+
 /* A message of ${client}; by some of the choices not quite as it should be. */
 static void speak(struct game *game, struct client *client, const char *id, bool pushes)
 {
@@ -344,7 +381,7 @@ static void speak(struct game *game, struct client *client, const char *id, bool
 	struct dmonitor_variable changes[VARIABLES];
 	char *text;
 
-	request.action = (enum dmonitor_action)(1 + choose(game, DMONITOR_ACTION_COUNT - 1));
+	request.action = (enum dmonitor_action)(1 + choose(game, DMONITOR_ACTION_OPEN - 1));
 	if (oddity >= 8)
 		request.action = of_variables[request.action % 5];
 	if (oddity >= 11)
@@ -412,14 +449,77 @@ static void speak(struct game *game, struct client *client, const char *id, bool
 		client->seq++;
 	text = dmonitor_request_encode(&request);
 	MUST(text != NULL);
-	connect_client(game, client);
-	arrive(game, client->peer, text, oddity != 7);
-	if (dmonitor_action_is_sequenced(request.action)) {
-		free(client->last);
-		client->last = text;
-	} else {
-		free(text);
-	}
+	send_text(game, client, text, request.action, oddity != 7);
+}
+
+static struct dmonitor_queue_request choose_queue_fields(struct game *game,
+                                                         const struct client *client)
+{
+	const unsigned flags = choose(game, 256), numbers = choose(game, 256);
+
+	return (struct dmonitor_queue_request){
+		.name = client->queue == 0 ? "m" : "n",
+		.handle = client->handles[client->queue],
+		.settings = { flags & 1 ? 2 + (numbers > 240) : 0, flags & 2 ? 60 : 0,
+		              flags & 4 ? 1 + (numbers < 64) : 0 },
+		.count = 1 + numbers % 4,
+		.max_bytes = numbers,
+		.reserve = flags & 3,
+		.failed = flags >= 200,
+		.ack_token = flags & 4 ? client->delivered : 0,
+		.ack_count = 1 + numbers / 64,
+		.first_id = flags & 8 ? numbers / 4 : 0,
+		.last_id = flags & 16 ? numbers : 0,
+	};
+}
+
+/* Append an ignored field to the PUT ${text}, from which make_frames() creates ${count} items. */
+static char *add_items(struct game *game, char *text, int64_t count)
+{
+	struct dmonitor_text put = { .length = 0 };
+
+	dmonitor_text_print(&put, "%.*s,\"frames\":[", (int)strlen(text) - 1, text);
+	while (count-- > 0)
+		dmonitor_text_print(&put, "{\"size_bytes\":%u}%s", choose(game, 64),
+		                    count > 0 ? "," : "]}");
+	MUST(!put.failed);
+	free(text);
+	return put.bytes;
+}
+
+static void use_queue(struct game *game, struct client *client, const char *id)
+{
+	static const enum dmonitor_action frequent[] = { DMONITOR_ACTION_PUT, DMONITOR_ACTION_TAKE,
+		                                         DMONITOR_ACTION_RELEASE };
+	static const int64_t timeouts_ms[] = { -1, 0, 0, 1, 60, DMONITOR_INTEGER_MAX };
+	const unsigned action = DMONITOR_ACTION_OPEN + choose(game, 32), how = choose(game, 256);
+	struct dmonitor_request request = { .protocol = DMONITOR_PROTOCOL,
+		                            .timeout_ms = timeouts_ms[how % 6],
+		                            .token = client->delivered + (how < 32) };
+	char *text;
+
+	client->queue ^= how >= 224;
+	request.queue = choose_queue_fields(game, client);
+	request.action =
+	    action <= DMONITOR_ACTION_QUEUES ? (enum dmonitor_action)action : frequent[action % 3];
+	if (client->secret[0] == '\0')
+		request.action = DMONITOR_ACTION_HELLO;
+	else if (request.queue.handle == 0)
+		request.action = DMONITOR_ACTION_OPEN;
+	if (request.action == DMONITOR_ACTION_HELLO)
+		request.process_id = id;
+	else if (request.action != DMONITOR_ACTION_QUEUES)
+		request.session = client->secret;
+	else if (how % 2 == 0)
+		request.queue.name = NULL;
+	request.unanswered = request.action == DMONITOR_ACTION_UNDO && how % 2 == 0;
+	if (dmonitor_action_is_sequenced(request.action))
+		request.seq = ++client->seq;
+	text = dmonitor_request_encode(&request);
+	MUST(text != NULL);
+	if (request.action == DMONITOR_ACTION_PUT)
+		text = add_items(game, text, request.queue.count);
+	send_text(game, client, text, request.action, true);
 }
 
 static void resume(struct game *game, struct client *client, const char *id)
@@ -518,7 +618,7 @@ static void revoke_claim(struct game *game, const char *id, unsigned how)
 
 static void play_event(struct game *game)
 {
-	const unsigned choice = choose(game, 21);
+	const unsigned choice = choose(game, game->uses_queues ? 128 : 21);
 	const unsigned who = choose(game, CLIENTS);
 	struct client *client = &game->clients[who];
 	unsigned peer;
@@ -560,7 +660,10 @@ static void play_event(struct game *game)
 		game->successes = (int)choose(game, 64) / 2;
 		break;
 	default:
-		speak(game, client, ids[who], who < CLIENTS / 2);
+		if (choice >= 21)
+			use_queue(game, client, ids[who]);
+		else
+			speak(game, client, ids[who], who < CLIENTS / 2);
 	}
 }
 
@@ -609,16 +712,21 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 		.options = dmonitor_core_defaults,
 		.now_ns = NS_PER_MS,
 		.successes = -1,
+		.uses_queues = size_bytes > 0 && data[0] == 'Q',
 	};
 	struct dmonitor_event start = { .kind = DMONITOR_EVENT_START,
 		                        .server = "game",
 		                        .token = 9 };
-	const unsigned rules = choose(&game, 16);
+	unsigned rules = choose(&game, 16);
 
+	if (game.uses_queues)
+		rules = choose(&game, 16);
+	/* With so few items, one tick frees all that were discarded. */
+	game.options.limits.queue_bytes = (rules & 1 ? 8 : 100) * DMONITOR_ITEM_COST;
 	cJSON_InitHooks(&hooks);
 	if (rules & 1) {
 		game.options.limits.sessions = 3;
-		game.options.limits.monitors = 2;
+		game.options.limits.monitors = game.uses_queues ? 1 : 2;
 		game.options.limits.conditions = 1;
 		game.options.limits.places = rules & 2 ? 1 : 2;
 		game.options.limits.clients = rules & 2 ? 3 : 2;

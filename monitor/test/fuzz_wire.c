@@ -2,7 +2,7 @@
  * fuzz_wire.c: any bytes as a request and as a reply. What is decoded without error must read the
  * same once it is encoded and decoded again; what is refused must fit into the reply that says so.
  * And all of it once more with memory that runs out at some point. The scanner's tree must equal
- * cJSON's.
+ * cJSON's. Each "size_bytes" in the input adds a frame, so an ignored field can supply queue items.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -35,6 +35,17 @@ static size_t values_for(const char *bytes, size_t size_bytes, struct dmonitor_f
 	return count;
 }
 
+/* The frames of the encoded message ${text}. The envelope does not describe nameless items. */
+static size_t frames_of(const char *text, const struct dmonitor_variable *changes,
+                        struct dmonitor_frame *values)
+{
+	size_t count = 0;
+
+	for (; changes != NULL && changes->name == NULL; changes = changes->next)
+		values[count++] = (struct dmonitor_frame){ changes->bytes, changes->size_bytes };
+	return count > 0 ? count : values_for(text, strlen(text), values);
+}
+
 static bool fits(const char *text, size_t longest)
 {
 	return text == NULL || (text[0] != '\0' && strlen(text) <= longest);
@@ -45,6 +56,7 @@ static void check_sizes(const struct dmonitor_request *request)
 {
 	MUST(fits(request->monitor_name, DMONITOR_NAME_BYTES));
 	MUST(fits(request->condition_name, DMONITOR_NAME_BYTES));
+	MUST(fits(request->queue.name, DMONITOR_NAME_BYTES));
 	MUST(fits(request->ref, DMONITOR_NAME_BYTES));
 	MUST(fits(request->session, DMONITOR_NAME_BYTES));
 	MUST(fits(request->process_id, DMONITOR_ID_BYTES));
@@ -59,7 +71,7 @@ static void check_sizes(const struct dmonitor_request *request)
 		MUST(dmonitor_name_valid(request->broadcast.names[i]));
 	for (const struct dmonitor_variable *change = request->changes; change != NULL;
 	     change = change->next) {
-		MUST(dmonitor_name_valid(change->name));
+		MUST(request->action == DMONITOR_ACTION_PUT || dmonitor_name_valid(change->name));
 		MUST(change->unset == (change->bytes == NULL));
 		MUST(change->size_bytes <= (change->unset ? 0 : 64));
 	}
@@ -75,7 +87,7 @@ static void write_and_read_again(const struct dmonitor_request *request)
 	/* Written out, 1e15 is longer than it was. */
 	if (strlen(text) <= DMONITOR_MESSAGE_BYTES) {
 		MUST(dmonitor_request_decode(text, strlen(text),
-		                             1 + values_for(text, strlen(text), values), values,
+		                             1 + frames_of(text, request->changes, values), values,
 		                             &again) == 0);
 		MUST(request_difference(request, &again) == NULL);
 		dmonitor_request_fini(&again);
@@ -170,7 +182,7 @@ static void try_reply(const char *bytes, size_t size_bytes)
 	text = dmonitor_reply_encode(&reply);
 	MUST(text != NULL);
 	MUST(dmonitor_reply_decode(text, strlen(text), values,
-	                           values_for(text, strlen(text), values), &again) == 0);
+	                           frames_of(text, reply.changes, values), &again) == 0);
 	MUST(reply_difference(&reply, &again) == NULL);
 	dmonitor_reply_fini(&reply);
 	dmonitor_reply_fini(&again);

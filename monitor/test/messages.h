@@ -64,12 +64,33 @@ static inline bool same_changes(const struct dmonitor_variable *a,
 			b = b->next;
 		if (a == NULL || b == NULL)
 			return a == b;
-		if (strcmp(a->name, b->name) != 0 || a->size_bytes != b->size_bytes ||
+		if (!same_text(a->name, b->name) || a->size_bytes != b->size_bytes ||
 		    (a->size_bytes > 0 && memcmp(a->bytes, b->bytes, a->size_bytes) != 0))
 			return false;
 		a = a->next;
 		b = b->next;
 	}
+}
+
+static inline const char *queue_request_difference(const struct dmonitor_queue_request *a,
+                                                   const struct dmonitor_queue_request *b)
+{
+	MUST_READ_ALIKE(name);
+	MUST_EQUAL(handle);
+	MUST_EQUAL(settings.capacity);
+	MUST_EQUAL(settings.item_max_bytes);
+	MUST_EQUAL(settings.max_deliveries);
+	MUST_EQUAL(reserve);
+	MUST_EQUAL(failed);
+	MUST_EQUAL(ack_token);
+	MUST_EQUAL(first_id);
+	MUST_EQUAL(last_id);
+	if (a->name == NULL)
+		return NULL; /* the decoder fills in the remaining fields for any action */
+	MUST_EQUAL(count);
+	MUST_EQUAL(max_bytes);
+	MUST_EQUAL(ack_count);
+	return NULL;
 }
 
 /* NULL, or the name of the first member in which the two differ. The digest is not compared. */
@@ -107,7 +128,7 @@ static inline const char *request_difference(const struct dmonitor_request *a,
 		return "set";
 	if (!same_changes(a->changes, b->changes, true))
 		return "unset";
-	return NULL;
+	return queue_request_difference(&a->queue, &b->queue);
 }
 
 /* The same. What is not decoded of a reply (the limits, the report) is not compared. */
@@ -145,6 +166,19 @@ static inline const char *reply_difference(const struct dmonitor_reply *a,
 	MUST_EQUAL(outage_ms);
 	MUST_READ_ALIKE(session);
 	MUST_READ_ALIKE(server);
+	MUST_EQUAL(namesake);
+	MUST_EQUAL(queue.handle);
+	MUST_EQUAL(queue.id);
+	MUST_EQUAL(queue.count);
+	MUST_EQUAL(queue.settings.capacity);
+	MUST_EQUAL(queue.settings.item_max_bytes);
+	MUST_EQUAL(queue.settings.max_deliveries);
+	MUST_EQUAL(queue.run_count);
+	for (size_t i = 0; i < a->queue.run_count; i++) {
+		MUST_EQUAL(queue.runs[i].id);
+		MUST_EQUAL(queue.runs[i].count);
+		MUST_EQUAL(queue.runs[i].deliveries);
+	}
 	MUST_EQUAL(carried);
 	if (!same_changes(a->changes, b->changes, false))
 		return "set";

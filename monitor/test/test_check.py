@@ -9,6 +9,7 @@ import ctypes
 import errno
 import json
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -17,7 +18,7 @@ import zmq
 
 sys.dont_write_bytecode = True
 
-from clients import Polling, Push, Refused, writing
+from clients import Polling, Push, Queue, Refused, writing
 from serving import has, options, run, same, status, tests_of, until
 
 BUILD = os.path.dirname(os.path.abspath(sys.argv[1])) if len(sys.argv) > 1 else "."
@@ -95,11 +96,32 @@ def play(server):
     return lines
 
 
+def play_queue(server):
+    """Two items: b acknowledges the first and leaves with the second, which c then acknowledges."""
+    with Push(server.tcp, "a", 60000) as a, Push(server.tcp, "b", 60000) as b, Push(server.tcp, "c", 60000) as c:
+        producer, first, second = (Queue(client, "q", capacity=2) for client in (a, b, c))
+        has(producer.ask("PUT", b"", b"\xff", b"late", timeout_ms=0), status="timeout", count=2)
+        token = first.ask("TAKE", count=2, reserve=True)["token"]
+        has(first.ask("ACK", token=token), count=1)
+        first.ask("ACK", token=token, ref="again")
+        second.start("TAKE", reserve=True)
+        has(c.tell("BEAT"), pending=True)
+        a.tell("QUEUES")
+        b.tell("BYE")
+        has(second.ask("ACK", token=c.next()["token"]), count=1)
+        return recorded_lines(server)
+
+
+def as_version(version, text):
+    """The text of a record as a server without queues would have written it."""
+    return re.sub(r'"version":\d+', f'"version":{version}', re.sub(r',"queue_bytes":\d+', "", text))
+
+
 class Record:
     """The lines of a record, one of which is to be changed."""
 
-    def __init__(self, server):
-        self.lines = play(server)
+    def __init__(self, server, scenario=play):
+        self.lines = scenario(server)
         self.folder = server.folder
 
     def find(self, *texts, event=None, nth=0):
@@ -126,12 +148,12 @@ class Record:
         must_say(self.write(), 1, "event ", "expected ", *texts)
 
 
-def change(*texts, event=None, nth=0):
+def change(*texts, event=None, nth=0, scenario=play):
     """A test in which `changing` is given a line with these texts, and its record."""
     def mark(changing):
         @recorded
         def test(server):
-            record = Record(server)
+            record = Record(server, scenario)
             index, line = record.find(*texts, event=event, nth=nth)
             rule = changing(record, index, line)
             if record.lines[index] == json.dumps(line, separators=(",", ":")):
@@ -268,7 +290,7 @@ def must_be_new_in_version_6(server, reply, older_reply):
     with open(os.path.join(server.folder, "record")) as file:
         text = file.read()
     for version, reported in (6, True), (6, False), (5, True), (5, False):
-        changed = text.replace('"version":6', f'"version":{version}')
+        changed = as_version(version, text)
         with open(path, "w") as file:
             file.write(changed if reported else changed.replace(reply, older_reply))
         must_say(path, 0 if reported == (version == 6) else 1)
@@ -380,6 +402,80 @@ def test_a_value_that_was_not_handed_on(record, index, line):
 
 
 @recorded
+def test_the_summary_accounts_for_every_item(server):
+    verdict = "every admitted item was acknowledged exactly once"
+    must_say(Record(server, play_queue).write(), 0, "redeliveries 1;", "2 admitted: 2 acknowledged, 0 taken", verdict)
+    with Push(server.tcp, "d", 60000) as client:
+        queue, discarded = Queue(client, "kept", max_deliveries=1), Queue(client, "discarded")
+        discarded.ask("PUT", *[b"x"] * 5)
+        discarded.ask("DISCARD")
+        queue.ask("PUT", *[b"x"] * 20)
+        queue.ask("TAKE", count=3)
+        queue.ask("TAKE")
+        queue.ask("UNDO")
+        queue.ask("RELEASE", token=queue.ask("TAKE", count=11, reserve=True)["token"], count=5)
+        queue.ask("RETRY")
+        path = Record(server, recorded_lines).write()
+    must_say(path, 0, "queues        3; redeliveries 1; retries of failed items 1\n",
+             "27 admitted: 2 acknowledged, 3 taken without reservation, 4 failed, 5 discarded, "
+             "13 remaining (7 ready, 6 reserved)\n")
+    same(verdict in check(path)[1], False)
+
+
+@change('"status":"delivered"', scenario=play_queue)
+def test_items_in_the_wrong_order(record, index, line):
+    line["said"][0]["values"].reverse()
+    return ["wrong value in the items (I25"]
+
+
+@change('"ref":"again"', scenario=play_queue)
+def test_an_item_acknowledged_twice(record, index, line):
+    said(line, "success")["count"] = 1
+    return ["wrong value in count (I26"]
+
+
+@change('"action":"TAKE"', '"said":[]', scenario=play_queue)
+def test_a_reserved_item_delivered_again(record, index, line):
+    line["said"] = record.find('"deliveries":2')[1]["said"][1:]
+    return ["client c received items although none was ready for it (I26"]
+
+
+@change('"deliveries":2', scenario=play_queue)
+def test_a_redelivery_that_is_not_counted(record, index, line):
+    said(line, "delivered")["runs"][0]["deliveries"] = 1
+    return ["(I27"]
+
+
+@change('"deliveries":2', scenario=play_queue)
+def test_an_item_lost_with_its_consumer(record, index, line):
+    del line["said"][1]
+    return ["client c has the oldest pending TAKE, but did not receive the ready items (I28"]
+
+
+@change('"action":"PUT"', scenario=play_queue)
+def test_an_item_admitted_above_the_capacity(record, index, line):
+    said(line, "timeout").update(status="success", count=3)
+    return ["success instead of timeout (I28"]
+
+
+@change('"action":"QUEUES"', scenario=play_queue)
+def test_a_wrong_list_of_queues(record, index, line):
+    said(line, "ok")["queues"][0]["reserved"] = 0
+    return ["(I19"]
+
+
+@recorded
+def test_an_older_server_did_not_know_queue_actions(server):
+    with Push(server.tcp, "a", 60000) as client:
+        has(client.ask("OPEX", None, queue_name="q"), code="unknown_action")
+        record = Record(server, recorded_lines)
+    record.lines = [line.replace("OPEX", "OPEN") for line in record.lines]
+    must_say(record.write(), 1)
+    record.lines = [as_version(6, line) for line in record.lines]
+    must_say(record.write(), 0)
+
+
+@recorded
 def test_an_event_left_out(server):
     record = Record(server)
     del record.lines[record.find('"action":"EXIT"', '"status":"granted"')[0]]
@@ -398,8 +494,7 @@ def test_time_that_goes_back(server):
 @recorded
 def test_a_record_of_servers_that_ended_no_holds(server):
     record = Record(server)
-    record.lines[0] = record.lines[0].replace('"version":6', '"version":3')
-    record.lines[1] = record.lines[1].replace('"version":6', '"version":3').replace(',"max_hold_ms":0', "")
+    record.lines = [as_version(3, line).replace(',"max_hold_ms":0', "") for line in record.lines]
     must_say(record.write(), 0, "all rules hold")
 
 
@@ -422,8 +517,7 @@ def test_a_record_of_a_server_that_ignored_values_of(server):
     with Polling(server.tcp, "reader") as client:
         client.do("STATUS", unknown__="read")
     record = Record(server)
-    for index in 0, 1:
-        record.put(index, {**json.loads(record.lines[index]), "version": 4})
+    record.lines = [as_version(4, line) for line in record.lines]
     index, line = record.find("unknown__")
     line["envelope"] = line["envelope"].replace("unknown__", "values_of")
     record.put(index, line)

@@ -16,16 +16,18 @@
 static void decode_bytes(const char *text, size_t size, size_t frames,
                          struct dmonitor_request *request)
 {
+	static const struct dmonitor_frame item = { "", 0 };
 	char *copy = malloc(size > 0 ? size : 1);
 
 	memcpy(copy, text, size);
-	assert_int_equal(dmonitor_request_decode(copy, size, frames, NULL, request), 0);
+	assert_int_equal(dmonitor_request_decode(copy, size, frames, &item, request), 0);
 	free(copy);
 }
 
+/* A PUT gets one empty item. */
 static void decode(const char *text, struct dmonitor_request *request)
 {
-	decode_bytes(text, strlen(text), 1, request);
+	decode_bytes(text, strlen(text), strstr(text, "\"PUT\"") != NULL ? 2 : 1, request);
 }
 
 /* Expect ${text} to be answered ${code}; ${sentence}, if any, too. */
@@ -81,6 +83,17 @@ struct row {
 #define REF_ROW(action)       ROW(action, "ref", SHORT_TEXT, OPTIONAL, 0)
 #define RIDER_ROWS(action)                                                                         \
 	ROW(action, "signal", NAMES, OPTIONAL, 0), ROW(action, "broadcast", NAMES, OPTIONAL, 0)
+
+/* test_wire_queue.c has the optional fields of queue requests. */
+#define QUEUE_ROWS(action)                                                                         \
+	ROW(action, "session", SHORT_TEXT, ALWAYS, 0), ROW(action, "process_id", ID, OPTIONAL, 0), \
+	    ROW(action, "queue_name", NAME, ALWAYS, 0)
+#define HANDLE_ROWS(action)                                                                        \
+	QUEUE_ROWS(action), ROW(action, "handle", TOKEN, ALWAYS, 0),                               \
+	    ROW(action, "seq", INTEGER, PUSH, 1)
+#define SETTLE_ROWS(action)                                                                        \
+	QUEUE_ROWS(action), ROW(action, "handle", TOKEN, ALWAYS, 0),                               \
+	    ROW(action, "token", TOKEN, ALWAYS, 0), REF_ROW(action)
 
 static const struct row rows[] = {
 	SEQUENCED_ROWS(ENTER),
@@ -139,15 +152,32 @@ static const struct row rows[] = {
 	ROW(USING, "monitor_name", NAME, ALWAYS, 0),
 	ROW(USING, "process_id", ID, OPTIONAL, 0),
 	ROW(USING, "token", TOKEN, ALWAYS, 0),
+	QUEUE_ROWS(OPEN),
+	ROW(OPEN, "seq", INTEGER, PUSH, 1),
+	HANDLE_ROWS(CLOSE),
+	HANDLE_ROWS(DISCARD),
+	HANDLE_ROWS(LENGTH),
+	HANDLE_ROWS(PUT),
+	TIMEOUT_ROW(PUT),
+	HANDLE_ROWS(TAKE),
+	TIMEOUT_ROW(TAKE),
+	HANDLE_ROWS(UNDO),
+	HANDLE_ROWS(JOIN),
+	TIMEOUT_ROW(JOIN),
+	HANDLE_ROWS(RETRY),
+	SETTLE_ROWS(ACK),
+	SETTLE_ROWS(RELEASE),
+	ROW(QUEUES, "queue_name", NAME, OPTIONAL, 0),
+	REF_ROW(QUEUES),
 };
 
 enum { ROW_COUNT = sizeof(rows) / sizeof(rows[0]) };
 
 /* Any field that any action has. */
 static const char *const all_keys[] = {
-	"session",    "seq",        "ref",    "monitor_name", "condition_name",
-	"process_id", "cancel_seq", "signal", "token",        "broadcast",
-	"timeout_ms", "protocol",   "label",  "lease_ms",     "attempt",
+	"session",    "seq",      "ref",     "monitor_name", "condition_name", "process_id",
+	"cancel_seq", "signal",   "token",   "broadcast",    "timeout_ms",     "protocol",
+	"label",      "lease_ms", "attempt", "queue_name",   "handle",
 };
 
 static const struct row *row_of(enum dmonitor_action action, const char *key)
@@ -165,8 +195,7 @@ static bool can_push(enum dmonitor_action action)
 
 static bool can_poll(enum dmonitor_action action)
 {
-	return action != DMONITOR_ACTION_BEAT && action != DMONITOR_ACTION_BYE &&
-	       action != DMONITOR_ACTION_USING;
+	return !can_push(action) || row_of(action, "session")->need != ALWAYS;
 }
 
 static const char *good_value(const struct row *row)
@@ -883,11 +912,11 @@ static void reply_false_is_for_the_exit_of_a_session(void **state)
 	for (int i = 1; i < DMONITOR_ACTION_COUNT; i++) {
 		const enum dmonitor_action action = (enum dmonitor_action)i;
 
-		if (action == DMONITOR_ACTION_EXIT)
+		if (action == DMONITOR_ACTION_EXIT || action == DMONITOR_ACTION_UNDO)
 			continue;
 		compose(action, can_push(action), "reply", "false", text);
 		expect_sentence(text, DMONITOR_CODE_BAD_FIELD,
-		                "reply: false is valid only in a session's EXIT");
+		                "reply: false is valid only in a session's EXIT or UNDO");
 		compose(action, can_push(action), "reply", "true", text);
 		expect(text, DMONITOR_CODE_NONE);
 	}
@@ -919,6 +948,7 @@ static bool has(enum dmonitor_action action, const char *key)
 static struct dmonitor_request full_request(enum dmonitor_action action, bool push)
 {
 	static const char *names[] = { "c", "d", "c" };
+	static struct dmonitor_variable item;
 	struct dmonitor_request request = { .action = action, .timeout_ms = -1 };
 
 	request.process_id = has(action, "process_id") ? "ann \xc3\xa9 \"%s\"\\" : NULL;
@@ -934,6 +964,11 @@ static struct dmonitor_request full_request(enum dmonitor_action action, bool pu
 	request.attempt = has(action, "attempt") ? 4503599627370499 : 0;
 	request.protocol = has(action, "protocol") ? 2 : 0;
 	request.token = has(action, "token") ? UINT64_MAX : 0;
+	request.queue.name = has(action, "queue_name") ? "jobs" : NULL;
+	request.queue.handle = has(action, "handle") ? UINT64_MAX - 1 : 0;
+	request.queue.count = request.queue.ack_count = 1;
+	request.queue.max_bytes = DMONITOR_BATCH_BYTES;
+	request.changes = action == DMONITOR_ACTION_PUT ? &item : NULL;
 	request.unanswered = push && action == DMONITOR_ACTION_EXIT;
 	request.abandoned = action == DMONITOR_ACTION_EXIT;
 	request.leave = action == DMONITOR_ACTION_EXIT;
