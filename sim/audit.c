@@ -218,7 +218,7 @@ static int audit_buffer(struct audit *audit)
 
 int audit_run(const struct audit_input *input, struct audit_result *result)
 {
-	struct audit audit = { .input = input };
+	struct audit audit = { .input = input, .result.queue = input->queue };
 	int error;
 
 	if ((audit.first = room_for(input->producers, sizeof(*audit.first))) == NULL)
@@ -255,6 +255,7 @@ void audit_add(struct audit_result *sum, const struct audit_result *more)
 	sum->taken += more->taken;
 	sum->stale += more->stale;
 	sum->redelivered += more->redelivered;
+	sum->queue |= more->queue;
 	sum->history_checked |= more->history_checked;
 }
 
@@ -270,7 +271,8 @@ static void list_faults(const struct audit_result *result, char *text, size_t ro
 		{ result->invented, "never produced" },
 		{ result->out_of_order, "out of order" },
 		{ result->out_of_bounds, "buffer overflows or underflows" },
-		{ result->two_owners, "mutual exclusion violations" },
+		{ result->two_owners,
+		  result->queue ? "fencing tokens out of order" : "mutual exclusion violations" },
 	};
 	size_t length = 0;
 
@@ -290,6 +292,11 @@ void audit_describe(const struct audit_result *result, char *text, size_t room_b
 		snprintf(text, room_bytes,
 		         "violated: %" PRIu64 " items produced, %" PRIu64 " consumed; %s",
 		         result->produced, result->consumed, faults);
+	else if (result->queue)
+		snprintf(text, room_bytes,
+		         "all is right: %" PRIu64 " items put and delivered in order, within the "
+		                                  "queue's capacity; redeliveries: %" PRIu64,
+		         result->produced, result->redelivered);
 	else
 		snprintf(text, room_bytes,
 		         "all is right: %" PRIu64 " items put, each got once and in order%s",

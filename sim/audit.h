@@ -104,6 +104,7 @@ struct audit_result {
 	uint64_t stale;   /* operations in doubt without which the history cannot be explained: made
 	                   * by owners that were none any more */
 	uint64_t redelivered; /* deliveries of a queue after the first one of an item */
+	bool queue;           /* as in the input */
 	bool history_checked; /* whether the entries carried tokens */
 };
 

@@ -11,7 +11,8 @@
 /* What the pushing point of a family has in common with its polling points. */
 static const factor_set families_differ_in =
     FACTOR_BIT(FACTOR_WORKLOAD) | FACTOR_BIT(FACTOR_WORKERS) | FACTOR_BIT(FACTOR_CAPACITY) |
-    FACTOR_BIT(FACTOR_PAYLOAD) | FACTOR_BIT(FACTOR_MONITORS) | FACTOR_BIT(FACTOR_BUILD);
+    FACTOR_BIT(FACTOR_PAYLOAD) | FACTOR_BIT(FACTOR_MONITORS) | FACTOR_BIT(FACTOR_BUILD) |
+    FACTOR_BIT(FACTOR_BATCH) | FACTOR_BIT(FACTOR_ACK);
 
 struct latency {
 	const char *operation;

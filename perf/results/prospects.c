@@ -58,6 +58,7 @@ static const struct {
 	{ "items_unknown", TRAIT(FAULT_RUN) },
 	{ "items_taken", TRAIT(FAULT_RUN) },
 	{ "stale_moves", TRAIT(FAULT_RUN) },
+	{ "redeliveries", TRAIT(FAULT_RUN) | TRAIT(ACKED) },
 	{ "signals_passed_on", TRAIT(FAULT_RUN) },
 	{ "sessions_*", TRAIT(FAULT_RUN) },
 	{ "gone_on_median_ns", TRAIT(KILLS) },
@@ -88,11 +89,14 @@ static bool is_performed(enum operation operation, const struct factors *factors
 }
 
 /* The most operations of one kind that a run can time; INT64_MAX if that depends on its speed. */
-static int64_t most_operations(enum operation operation, const struct factors *factors)
+static int64_t most_operations(const struct column *column, const struct factors *factors)
 {
+	const enum operation operation = column->operation;
+	const int64_t batch =
+	    column->print == cells_latency && operation == OPERATION_PUT ? factors->batch : 1;
 	struct profile profile;
 	if (workload_run_kind(factors) == RUN_OF_ITEMS)
-		return factors->items * factors->producers;
+		return (factors->items + batch - 1) / batch * factors->producers;
 	profile_of(factors, &profile);
 	if (profile.count == 0 || operation == OPERATION_WAKE || operation == OPERATION_EXIT)
 		return INT64_MAX;
@@ -104,7 +108,7 @@ static int64_t most_operations(enum operation operation, const struct factors *f
 static bool lacks_latency(const struct column *column, const struct factors *factors,
                           char why[KEYS_SENTENCE_BYTES])
 {
-	const int64_t most = most_operations(column->operation, factors);
+	const int64_t most = most_operations(column, factors);
 	if (!is_performed(column->operation, factors))
 		sentence(why, KEYS_SENTENCE_BYTES, "workload = %s does not time this operation",
 		         workload_names[factors->workload]);

@@ -43,15 +43,20 @@ int run_set_scopes(struct run_set *set)
 	return 0;
 }
 
+/* Unless it is swept, an ${idle} value must not separate points from those without the key. */
+static void omit_idle(struct run_set_point *point, enum factor factor, double idle)
+{
+	if (point->factors[factor].number <= idle &&
+	    (point->planned == NULL ||
+	     scenario_values(point->planned->scenario, factor_key(factor))->value_count < 2))
+		point->factors[factor].number = -1;
+}
+
 /* What passes no items has none of what says how. */
 static void settle(struct run_set_point *point)
 {
-	struct factor_value *jitter = &point->factors[FACTOR_JITTER];
-	/* Unless it is swept, a jitter of 0 must not separate points from those without an rtt. */
-	if (jitter->number <= 0 &&
-	    (point->planned == NULL ||
-	     scenario_values(point->planned->scenario, factor_key(FACTOR_JITTER))->value_count < 2))
-		jitter->number = -1;
+	omit_idle(point, FACTOR_JITTER, 0);
+	omit_idle(point, FACTOR_BATCH, 1);
 	if (point->processes > 0 && point->producers < 0 && point->consumers < 0)
 		point->factors[FACTOR_CAPACITY].number = -1;
 	point->factors[FACTOR_WORKERS].number =

@@ -56,6 +56,7 @@ static const struct wording {
 	                         TRAIT(LOAD) },
 	[TRAIT_INJECTS] = { "`faults`", 0 },
 	[TRAIT_HOLDERS] = { "`holders`", 0 },
+	[TRAIT_ACKED] = { "`ack = yes`", 0 },
 	[TRAIT_OPEN] = { "`mode = open`", TRAIT(LOAD) },
 	[TRAIT_CLOSED] = { "`mode = closed`", 0 },
 	[TRAIT_NO_PROFILE] = { "`rate_profile = none`", 0 },
@@ -126,6 +127,8 @@ static uint64_t of_run(const struct factors *factors)
 	return kinds[kind] | (open ? TRAIT(OPEN) : TRAIT(CLOSED)) |
 	       when(strcmp(factors->faults, "none") != 0, TRAIT(INJECTS)) |
 	       when(!profile_applies(factors), TRAIT(NO_PROFILE)) |
+	       when((of_workload(factors) & TRAIT(BUFFER)) && factors->ack == ACK_YES,
+	            TRAIT(ACKED)) |
 	       when(factors->holders > 0, TRAIT(HOLDERS)) |
 	       when((of_workload(factors) & TRAIT(BUFFER)) && factors->capacity > 1, TRAIT(ROOMY)) |
 	       when(factors->workers == WORKERS_FORKED, TRAIT(FORKED)) |

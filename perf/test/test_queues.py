@@ -7,7 +7,7 @@ import tempfile
 from checking import check, execute, folder, same, true
 
 TIMED = {"duration": "200 ms", "warmup_time": "50 ms", "drain": "30 s"}
-FAULTS = {"duration": "700 ms", "fault_interval": "30 ms", "consume_time": "2 ms", "batch": 3, "record": "yes"}
+FAULTS = {"duration": "500 ms", "fault_interval": "30 ms", "consume_time": "2 ms", "batch": 3, "record": "yes"}
 
 
 def scenario(**keys):
@@ -22,6 +22,7 @@ def run(**keys):
     path = scenario(**keys)
     done = execute("run", "--no-plots", "-o", path.parent, path)
     same(done.returncode, 0, done.stdout + done.stderr)
+    true("batch" in keys or "batch" not in done.stdout, "the default batch size is shown")
     files = {file.name: list(csv.DictReader(file.read_text().splitlines())) for file in path.parent.rglob("*.csv")}
     rows = files.pop("performance_results_distributed.csv")
     for row in rows:
@@ -38,7 +39,7 @@ def count(row, file, operation):
 def throughput_counts_items_and_latency_counts_calls():
     rows = run(items=50, warmup=9, prefill="half", batch="1, 16", ack="no, yes")
     same([(row["batch"], row["ack"]) for row in rows], [("1", "no"), ("1", "yes"), ("16", "no"), ("16", "yes")])
-    for row in rows + run(items=50, batch=16, storage="shared_memory, variables") + run(items=50, batch=16, rtt="1 ms"):
+    for row in rows + run(items=50) + run(items=50, batch=16, storage="shared_memory, variables"):
         same((row["items"], row["operations"], row["redeliveries"]), ("100", "200", ""))
         same(count(row, "operations.csv", "put"), 100 if row["batch"] == "1" else 8)
         same(round(float(row["items_per_second"]) * float(row["total_duration_s"])), 100)
@@ -79,6 +80,8 @@ def settings_that_do_not_apply_are_reported():
         ({"storage": "variables", "ack": "yes"}, "only with storage = server"),
         ({"storage": "variables", **FAULTS}, "only with storage = server"),
         ({"holders": 1, "duration": "1 s"}, "set holders = 0"),
+        ({**FAULTS, "expect": "redeliveries > 0"}, "requires `ack = yes`"),
+        ({"items": 1000, "batch": 100, "expect": "put_p99_ns > 0"}, "at most 20."),
         ({"batch": 1001}, "1000"),
     ):
         said = execute("plan", scenario(**keys)).stderr

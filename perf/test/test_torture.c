@@ -785,6 +785,7 @@ static void the_mark_of_every_round_stops_a_consumer(void **state)
 			                 .left = UINT64_MAX,
 			                 .actor = {
 			                     .port = { .context = &number, .get = get_one_mark },
+			                     .end_mark = (uint32_t)round,
 			                     .bytes = bytes,
 			                     .item_bytes = sizeof(bytes),
 			                     .log = &window.own[1].log } };
