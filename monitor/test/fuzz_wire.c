@@ -269,6 +269,20 @@ static void try_too_long(char filler)
 	free(bytes);
 }
 
+/* The same input also stands for a PUT whose items are too large. */
+static void try_large_put(void)
+{
+	static const char put[] = "{\"action\":\"PUT\",\"session\":\"s\",\"seq\":1,\"queue_name\":"
+	                          "\"q\",\"handle\":\"1\"}";
+	static char bytes[DMONITOR_BATCH_BYTES + 1];
+	const struct dmonitor_frame item = { bytes, sizeof(bytes) };
+	struct dmonitor_request request;
+
+	MUST(dmonitor_request_decode(put, strlen(put), 2, &item, &request) == 0);
+	MUST(request.error == DMONITOR_CODE_BAD_FIELD);
+	dmonitor_request_fini(&request);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 {
 	const char *bytes = (const char *)data;
@@ -277,8 +291,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 	unsigned hash = 0;
 
 	cJSON_InitHooks(&hooks);
-	if (size_bytes == 2 && data[0] == '#')
+	if (size_bytes == 2 && data[0] == '#') {
 		try_too_long(bytes[1]);
+		try_large_put();
+	}
 	try_document(bytes, size_bytes);
 	try_request(bytes, size_bytes);
 	try_over_budget(bytes, size_bytes);

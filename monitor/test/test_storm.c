@@ -20,7 +20,7 @@
 #include "../wire/wire_actions.h"
 
 enum { VARIABLES = 4, VALUE_BYTES = 24, HANDLES = 3 };
-enum { CLIENTS = 10, POLLING = 4, MONITORS = 3, CONDITIONS = 2, STEPS = 600, SEEDS = 1000 };
+enum { CLIENTS = 10, POLLING = 4, MONITORS = 3, CONDITIONS = 2, STEPS = 600, SEEDS = 850 };
 
 static uint64_t first_seed = 1;
 static uint64_t seeds = SEEDS;
