@@ -294,8 +294,9 @@ void audit_describe(const struct audit_result *result, char *text, size_t room_b
 		         result->produced, result->consumed, faults);
 	else if (result->queue)
 		snprintf(text, room_bytes,
-		         "all is right: %" PRIu64 " items put and delivered in order, within the "
-		                                  "queue's capacity; redeliveries: %" PRIu64,
+		         "all is right: %" PRIu64
+		         " items put and delivered in order, within capacity;"
+		         " redeliveries: %" PRIu64,
 		         result->produced, result->redelivered);
 	else
 		snprintf(text, room_bytes,

@@ -27,7 +27,7 @@ int joined_plan(const struct run *run, struct gathering_plan *plan);
 /* For struct run_cast, with a struct window as context: how many have joined. */
 bool joined_missing(const void *context, char text[KEYS_TEXT_BYTES]);
 
-/* Likewise: stand in for a worker; ready as often as window_worker(). */
+/* Likewise: stand in for a worker; ready as often as a remote window_worker_at(). */
 workers_run_function joined_stand_in;
 
 /* For struct joiner_plan: be a worker of a run that is somewhere else. */

@@ -69,7 +69,11 @@ static int play(struct run *run, struct window *window)
 	if (failure != 0)
 		return failure;
 	run_go(run, 0);
-	failure = run_await(run, workers_await_end, "closing");
+	if (window->gathering == NULL &&
+	    (failure = run_await(run, workers_await_ready, "draining the buffer")) == 0)
+		run_go(run, 0);
+	if (failure == 0)
+		failure = run_await(run, workers_await_end, "closing");
 	/* Who has joined tells what it has measured only now. */
 	if (failure == 0 || window->gathering == NULL)
 		window_collect(window, start_ns, run->result);

@@ -310,6 +310,9 @@ static int live(struct player *player, const struct window_line *line)
 	     (failure = joined_gate_drain(player)) != 0))
 		sentence(own->error, sizeof(own->error), "cannot drain the buffer: %s",
 		         engine_strerror(failure));
+	/* Some third-party engines delete the buffer when the first worker closes it. */
+	if (failure == 0 && player->window->remote == NULL)
+		failure = line->ready(line->context, &ignored_ns);
 	int close_failure = player->engine->close(&player->connection);
 	if (failure == 0 && close_failure != 0)
 		sentence(own->error, sizeof(own->error), "cannot close the connection: %s",

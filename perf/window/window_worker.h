@@ -20,8 +20,8 @@ struct window_line {
 
 /*
  * Connect and touch all memory; then, each time at a common start: the warm-up if there is one,
- * filling the buffer and looking at it if it is to be filled, the measured window, and closing. The
- * context of both is a struct window.
+ * filling the buffer and looking at it if it is to be filled, the measured window, draining, and
+ * closing. The context of both is a struct window.
  */
 workers_run_function window_worker;
 workers_name_function window_worker_name;
