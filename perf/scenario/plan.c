@@ -24,6 +24,9 @@
 static int64_t operation_ns(const struct factors *factors)
 {
 	const struct engine *engine = engine_of(factors->engine);
+	/* An engine without a lock polls only while its buffer is full. */
+	if ((engine->traits & ENGINE_POLLS) && engine->enter == NULL)
+		return OPERATION_NS + factors->poll_interval_ns / factors->capacity;
 	if (engine->traits & ENGINE_POLLS)
 		return factors->poll_interval_ns;
 	if (!engine->needs_server)
