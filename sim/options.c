@@ -264,6 +264,9 @@ static const char *check_queue(const struct options *options)
 	if (options->kill_consumer_ms > 0 && options->gather)
 		return "--kill-consumer cannot be used with --gather: the coordinator cannot "
 		       "restart remote workers";
+	if (options->kill_consumer_ms > 0 && options->kill_server_ms > 0)
+		return "--kill-consumer cannot be used with --kill-server: each restart renews the "
+		       "lease of a dead consumer, so its items might never return";
 	if (options->storage != BOUNDED_BUFFER_SERVER)
 		return options->ack         ? "--ack requires --storage server"
 		       : options->batch > 1 ? "--batch requires --storage server"

@@ -79,7 +79,8 @@ def test_options_that_do_not_apply_are_rejected():
         Program(*QUEUE, option).ends(2, f"{option.partition('=')[0]} cannot be used with --storage server: ")
     for option in ("--ack", "--batch=2", "--kill-consumer=1s"):
         Program("producer_consumer", option).ends(2, f"{option.partition('=')[0]} requires --storage server")
-    Program(*QUEUE, "--ack", "--kill-consumer=1s", "--gather").ends(2, "--kill-consumer cannot be used with --gather")
+    for other in (["--gather"], ["--kill-server", "1s"]):
+        Program(*QUEUE, "--ack", "--kill-consumer=1s", *other).ends(2, f"--kill-consumer cannot be used with {other[0]}")
     Program(*QUEUE, "--batch=1001").ends(2, "above the maximum of 1000")
 
 
