@@ -117,8 +117,6 @@ static int report(const struct crew *crew, int64_t duration_ns)
 	if ((error = crew_audit(crew, &result)) != 0)
 		return complain_errno("cannot run the audit", error);
 	audit_describe(&result, sentence, sizeof(sentence));
-	if (result.redelivered > 0)
-		printf("items redelivered: %" PRIu64 "\n", result.redelivered);
 	printf("%" PRIu64 " items put and %" PRIu64 " got in %.3f s\naudit: %s\n", result.produced,
 	       result.consumed - result.redelivered,
 	       (double)duration_ns / (double)DMONITOR_NS_PER_S, sentence);
