@@ -165,6 +165,7 @@ int dmonitor_core_format(const struct dmonitor_core *core);
 void dmonitor_core_keep(struct dmonitor_core *core);
 /* Whether anything has, but time, since the last call of dmonitor_core_written(). */
 bool dmonitor_core_changed(const struct dmonitor_core *core);
+size_t dmonitor_core_change_count(const struct dmonitor_core *core); /* of objects */
 /* Give ${take} each row that has: 0, ENOMEM, or what it returned. All stay changed until it is said
  * that they are written. */
 int dmonitor_core_changes(const struct dmonitor_core *core, dmonitor_row_function *take,

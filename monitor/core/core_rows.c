@@ -266,6 +266,11 @@ bool dmonitor_core_changed(const struct dmonitor_core *core)
 	return core->rows.changed != NULL;
 }
 
+size_t dmonitor_core_change_count(const struct dmonitor_core *core)
+{
+	return core->rows.count;
+}
+
 int dmonitor_core_changes(const struct dmonitor_core *core, dmonitor_row_function *take,
                           void *context)
 {
@@ -313,7 +318,7 @@ void dmonitor_core_written(struct dmonitor_core *core)
 {
 	struct row *row = core->rows.changed;
 
-	core->rows.changed = NULL;
+	core->rows = (struct rows){ .changed = NULL };
 	while (row != NULL) {
 		struct row *next = row->next;
 

@@ -23,6 +23,7 @@ struct row {
 
 struct rows {
 	struct row *changed;
+	size_t count;
 };
 
 static inline void row_changed(struct row *row)
@@ -32,6 +33,7 @@ static inline void row_changed(struct row *row)
 	row->changed = true;
 	row->next = row->rows->changed;
 	row->rows->changed = row;
+	row->rows->count++;
 }
 
 /* An object has come. ${rows} may be NULL. */

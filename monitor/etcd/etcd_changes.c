@@ -4,8 +4,9 @@
 #include <string.h>
 
 /* By default a transaction may have 128 operations, which may be transactions of what is left of
- * those; and 1.5 MiB, also where it is itself a value, in base64. */
-enum { GROUP_ROWS = 60, PIECE_ROWS = 60 * GROUP_ROWS, PIECE_BYTES = 1100000 };
+ * those; and 1.5 MiB, also where it is itself a value, in base64. PIECE_ROWS keeps a transaction
+ * well within the time limit of a request. */
+enum { GROUP_ROWS = 60, PIECE_ROWS = 20 * GROUP_ROWS, PIECE_BYTES = 1100000 };
 
 /* The JSON around a row counts as so many of its bytes. */
 enum { AROUND_BYTES = 48 };

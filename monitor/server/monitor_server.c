@@ -30,6 +30,9 @@
 /* How soon to try again what failed for want of memory. */
 #define RETRY_NS (10 * DMONITOR_NS_PER_MS)
 
+/* The changed objects that end a group commit. One batch of items can change this many. */
+enum { COMMIT_CHANGES = 1000 };
+
 struct server {
 	struct dmonitor_transport *transport;
 	struct dmonitor_core *core;
@@ -303,6 +306,8 @@ static int serve(struct server *server)
 			return EIO;
 		if (server->outbox.stop)
 			return 0;
+		if (dmonitor_core_change_count(server->core) >= COMMIT_CHANGES)
+			dmonitor_transport_flush(server->transport);
 	}
 }
 

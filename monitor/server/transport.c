@@ -326,6 +326,11 @@ void dmonitor_transport_send(struct dmonitor_transport *transport, uint64_t numb
 	transport->batch_full |= dmonitor_bytes_size(&peer->stream.out) >= BATCH_PEER_BYTES;
 }
 
+void dmonitor_transport_flush(struct dmonitor_transport *transport)
+{
+	peers_flush_all(transport);
+}
+
 void dmonitor_transport_charge(struct dmonitor_transport *transport, uint64_t number)
 {
 	struct peer *peer = find(transport, number);

@@ -82,4 +82,7 @@ void dmonitor_transport_charge(struct dmonitor_transport *transport, uint64_t pe
 /* Serve ${peer} no longer: CLOSED is told of it, and its connection ended. */
 void dmonitor_transport_drop(struct dmonitor_transport *transport, uint64_t peer);
 
+/* Commit and send the replies that are held back, without waiting for the end of the input. */
+void dmonitor_transport_flush(struct dmonitor_transport *transport);
+
 #endif
