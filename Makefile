@@ -203,7 +203,7 @@ $(B)/buffer/test/test_killed: TEST_LDFLAGS := $(foreach call,open enter enter_fo
 	broadcast set get latest_token,-Wl,--wrap=dmonitor_$(call))
 
 # The simulation puts a network, a clock and a keeper of its own in the place of the library's.
-$(addprefix $(B)/monitor/test/test_,simulation promptness interruptions): $(call object,$(wildcard monitor/test/simulation/*.c))
+$(addprefix $(B)/monitor/test/test_,simulation promptness interruptions queue_simulation): $(call object,$(wildcard monitor/test/simulation/*.c))
 
 tests: all $(TESTS) $(REPLAYS)
 
@@ -318,6 +318,7 @@ microbench: packages-test ## measure the cost of a single enter, signal and put
 	$(B)/microbenchmark
 	$(B)/performance_test run configs/links.ini
 	$(B)/monitor/test/benchmark_core
+	MONITOR_SERVER=$(B)/monitor_server $(B)/buffer/test/benchmark_backlog
 	$(B)/perf/test/benchmark_instrument
 
 recovery: build-all ## measure the recovery time after a client crash
