@@ -378,6 +378,11 @@ DMONITOR_API int bounded_buffer_join(bounded_buffer *buffer, int64_t timeout_ms)
  */
 DMONITOR_API int bounded_buffer_retry(bounded_buffer *buffer, uint64_t id, size_t *count);
 
+/* Let the queue calls of ${session} wait ${extra_ms} longer for a reply after their timeout, or
+ * until the session is lost if ${extra_ms} is negative. The default is 0. A program that waits in a
+ * loop of short timeouts thus avoids ECONNABORTED while a journaled server restarts. */
+DMONITOR_API void bounded_buffer_extend_reply_timeout(dmonitor_session *session, int64_t extra_ms);
+
 #ifdef __cplusplus
 }
 #endif

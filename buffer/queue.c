@@ -196,6 +196,12 @@ int bounded_buffer_release(bounded_buffer *buffer, const struct bounded_buffer_i
 	return settle(buffer, DMONITOR_ACTION_RELEASE, items, count);
 }
 
+void bounded_buffer_extend_reply_timeout(dmonitor_session *session, int64_t extra_ms)
+{
+	if (session != NULL)
+		dmonitor_queue_extend(session, extra_ms);
+}
+
 int bounded_buffer_unget(bounded_buffer *buffer)
 {
 	const int error = queue_required(buffer, true);

@@ -217,6 +217,8 @@ struct dmonitor_session {
 	sigset_t signals;       /* what it blocked before, while a call holds them back */
 	const sigset_t *let_in; /* those, where a handler is to end the call; else NULL */
 	bool interrupted;       /* one has run, and the call has yet to see to that */
+
+	int64_t extra_reply_ms; /* see bounded_buffer_extend_reply_timeout() */
 	const struct dmonitor_discipline *discipline;
 	char *endpoint;
 	struct dmonitor_address *where;

@@ -150,9 +150,10 @@ int dmonitor_push_queue_call(dmonitor_session *session, struct dmonitor_request 
 	struct dmonitor_reply *reply = &session->conversation.answer;
 	const uint64_t repeats = session->conversation.repeats;
 	const int64_t due_ns =
-	    request->timeout_ms < 0
+	    request->timeout_ms < 0 || session->extra_reply_ms < 0
 	        ? INT64_MAX
-	        : dmonitor_due_ns(dmonitor_clock_now_ns(), request->timeout_ms + GRACE_MS);
+	        : dmonitor_due_ns(dmonitor_clock_now_ns(),
+	                          request->timeout_ms + GRACE_MS + session->extra_reply_ms);
 	struct limit limit = dmonitor_limit_of(session, request->timeout_ms);
 	int result;
 
@@ -211,6 +212,11 @@ int dmonitor_queue_call(dmonitor_session *session, struct dmonitor_request *requ
 		result = session->discipline->queue_call(session, request, outcome);
 	dmonitor_session_end(session);
 	return result;
+}
+
+void dmonitor_queue_extend(dmonitor_session *session, int64_t extra_ms)
+{
+	session->extra_reply_ms = extra_ms > DMONITOR_INTEGER_MAX ? -1 : extra_ms;
 }
 
 bool dmonitor_has_namesake(const dmonitor *monitor)

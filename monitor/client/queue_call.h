@@ -20,6 +20,9 @@ struct dmonitor_queue_outcome {
 int dmonitor_queue_call(dmonitor_session *session, struct dmonitor_request *request,
                         struct dmonitor_queue_outcome *outcome);
 
+/* See bounded_buffer_extend_reply_timeout(). */
+void dmonitor_queue_extend(dmonitor_session *session, int64_t extra_ms);
+
 /* Whether a queue had the name of ${monitor} at its last grant. */
 bool dmonitor_has_namesake(const dmonitor *monitor);
 
