@@ -8,6 +8,7 @@ Lock, RLock, Condition, Semaphore, BoundedSemaphore, Event, Barrier and
 Queue take the same arguments as the classes in the modules threading
 and queue, plus `name` and `server`. DistributedMonitor is the
 underlying primitive: a lock with named conditions and shared variables.
+WorkQueue is a faster queue that redelivers a crashed consumer's items.
 
     from dmonitor import Lock
 
@@ -35,22 +36,24 @@ library's exceptions.
 from queue import Empty, Full
 from threading import BrokenBarrierError
 
-from ._library import AlreadyInside, Error, NoRoom, NoServer, NotConfirmed, NotInside, SessionLost
+from ._library import AlreadyInside, BadItem, Error, NoRoom, NoServer, NotConfirmed, NotInside, SessionLost
 from .events import Barrier, Event
 from .locks import Condition, Lock, RLock
 from .monitor import DistributedMonitor
 from .queues import Queue
 from .semaphores import BoundedSemaphore, Semaphore
+from .work_queue import Reservation, WorkQueue
 
 _ours = (
-    (AlreadyInside, Error, NoRoom, NoServer, NotConfirmed, NotInside, SessionLost)
-    + (Barrier, BoundedSemaphore, Condition, DistributedMonitor, Event, Lock, Queue, RLock, Semaphore)
+    (AlreadyInside, BadItem, Error, NoRoom, NoServer, NotConfirmed, NotInside, SessionLost)
+    + (Barrier, BoundedSemaphore, Condition, DistributedMonitor, Event, Lock, Queue, Reservation, RLock, Semaphore, WorkQueue)
 )
 for _each in _ours:
     _each.__module__ = __name__  # as people import them, and as messages are to name them
 
 __all__ = [
     "AlreadyInside",
+    "BadItem",
     "Barrier",
     "BoundedSemaphore",
     "BrokenBarrierError",
@@ -67,6 +70,8 @@ __all__ = [
     "NotInside",
     "Queue",
     "RLock",
+    "Reservation",
     "Semaphore",
     "SessionLost",
+    "WorkQueue",
 ]

@@ -51,8 +51,28 @@ class NotInside(Error, RuntimeError):
 class AlreadyInside(Error, RuntimeError):
     """The calling thread tried to enter a monitor that it already holds.
 
-    Waiting for the monitor would deadlock.
+    Waiting for the monitor would deadlock. So would WorkQueue.join() inside
+    a reserve() block of the same queue.
     """
+
+
+class BadItem(Error, ValueError):
+    """An item of a WorkQueue cannot be deserialised.
+
+    The attribute `data` holds the item's bytes.
+    """
+
+    data: bytes
+
+
+class Item(ctypes.Structure):
+    """struct bounded_buffer_item"""
+
+    _fields_ = [("bytes", c_char_p), ("size_bytes", c_size_t), ("id", c_uint64), ("token", c_uint64), ("deliveries", c_uint64)]
+
+    def data(self) -> bytes:
+        """A copy of the contents. Reading the field `bytes` would treat them as a NUL-terminated string."""
+        return ctypes.string_at(c_void_p.from_buffer(self), self.size_bytes)
 
 
 class Options(ctypes.Structure):
@@ -106,9 +126,27 @@ _FUNCTIONS: tuple[tuple[Any, ...], ...] = (
     ("error", _TEXT, _HANDLE),
     ("server_id", _TEXT, _HANDLE),
 )
-for _name, _result, *_arguments in _FUNCTIONS:
-    _function = getattr(library, "dmonitor_" + _name)
-    _function.restype, _function.argtypes = _result, _arguments
+_ITEMS, _COUNT = POINTER(Item), POINTER(c_size_t)
+_BUFFER_FUNCTIONS: tuple[tuple[Any, ...], ...] = (
+    ("open_queue", c_int, _HANDLE, _TEXT, c_size_t, c_size_t, c_size_t, POINTER(_HANDLE)),
+    ("close", c_int, POINTER(_HANDLE)),
+    ("discard", c_int, _HANDLE),
+    ("length", c_int, _HANDLE, _COUNT),
+    ("capacity", c_size_t, _HANDLE),
+    ("put_many", c_int, _HANDLE, _ITEMS, c_size_t, _TIME, _COUNT),
+    ("get_many", c_int, _HANDLE, _ITEMS, c_size_t, _TIME, _COUNT),
+    ("reserve", c_int, _HANDLE, _ITEMS, c_size_t, c_uint, _TIME, _COUNT),
+    ("ack", c_int, _HANDLE, _ITEMS, c_size_t),
+    ("release", c_int, _HANDLE, _ITEMS, c_size_t),
+    ("unget", c_int, _HANDLE),
+    ("join", c_int, _HANDLE, _TIME),
+    ("retry", c_int, _HANDLE, c_uint64, _COUNT),
+    ("extend_reply_timeout", None, _HANDLE, _TIME),
+)
+for _prefix, _table in ("dmonitor_", _FUNCTIONS), ("bounded_buffer_", _BUFFER_FUNCTIONS):
+    for _name, _result, *_arguments in _table:
+        _function = getattr(library, _prefix + _name)
+        _function.restype, _function.argtypes = _result, _arguments
 
 _KINDS = {
     errno.EHOSTUNREACH: NoServer,

@@ -36,7 +36,7 @@ def deadline_of(timeout: float | None) -> float | None:
     return None if timeout is None else time.monotonic() + max(0.0, timeout)
 
 
-def _milliseconds(deadline: float | None) -> int:
+def milliseconds(deadline: float | None) -> int:
     left = time_left(deadline)
     return -1 if left is None else math.ceil(left * 1000)
 
@@ -184,7 +184,7 @@ class Monitor:
             visit, nested = None, self.name in session.held
             try:
                 handle = session.handle(self.name)
-                error = library.dmonitor_enter_for(handle, _milliseconds(deadline))
+                error = library.dmonitor_enter_for(handle, milliseconds(deadline))
                 if error == 0:
                     visit = Visit(self, session, handle, self._caller())
                     self._begin(visit)
@@ -235,7 +235,7 @@ class Monitor:
         try:
             self._remove(visit)
             visit.thread = self._caller()
-            error = library.dmonitor_wait_for(visit.handle, condition.encode(), _milliseconds(deadline))
+            error = library.dmonitor_wait_for(visit.handle, condition.encode(), milliseconds(deadline))
             if error not in (0, errno.ETIMEDOUT, errno.EINTR):
                 raise visit.failure(error, lost=not visit.entered())
         finally:

@@ -8,6 +8,7 @@ An object that is garbage-collected before any fork, and whose name was never to
 operation on an unnamed object of the same server. A finaliser cannot safely use a session itself."""
 
 import os
+from collections.abc import Callable
 from contextlib import suppress
 from multiprocessing import util
 
@@ -15,7 +16,9 @@ from . import _session
 from ._library import Error
 from ._monitor import Monitor, new_name
 
-_left: dict[str, str] = {}  # what this process has made, and left variables in: the server for each name
+Remover = Callable[[str, str], bool]  # removes an object, given its name and server; returns whether it succeeded
+
+_left: dict[str, tuple[str, Remover]] = {}  # this process's objects that have state on a server, by name
 _collected: dict[str, list[str]] = {}  # for each server, those of these names that no object has any more
 _forks = 0
 _pipe: tuple[int, int] | None = None
@@ -41,16 +44,18 @@ class Unnamed(Monitor):
                 self._note()
         finally:
             super().exit()
-        with suppress(IndexError, Error):  # another thread took the last one; what fails is tried again at exit
-            while collected := _collected.get(self.server):
-                _remove(collected.pop(), self.server)
+        remove_collected(self.server)
 
     def _note(self) -> None:
         with suppress(Error):  # which exit() gives as well
-            if next(self.variables(), None) is None:
-                _left.pop(self.name, None)
-            else:
-                _left[self.name] = self.server
+            self.remove_with(None if next(self.variables(), None) is None else _clear)
+
+    def remove_with(self, remover: Remover | None) -> None:
+        """Record how to remove the object's state from the server, or that it has none."""
+        if remover is None:
+            _left.pop(self.name, None)
+        elif self._maker is _session.process():
+            _left[self.name] = self.server, remover
 
     def tell(self) -> str:
         """Its name, for whoever may use it later."""
@@ -83,12 +88,25 @@ def _tell_ancestors() -> None:
         os.close(reading)
 
 
-def _remove(name: str, server: str) -> None:
+def _clear(name: str, server: str) -> bool:
     monitor = Monitor(name, server)
-    if monitor.enter(0):
+    if entered := monitor.enter(0):
         with monitor:
             monitor.clear()
-        _left.pop(name, None)
+    return entered
+
+
+def _remove(name: str) -> None:
+    if entry := _left.get(name):
+        server, remover = entry
+        if remover(name, server):
+            _left.pop(name, None)
+
+
+def remove_collected(server: str) -> None:
+    with suppress(IndexError, Error):  # another thread took the last one; what fails is tried again at exit
+        while collected := _collected.get(server):
+            _remove(collected.pop())
 
 
 def _remove_left(reading: int, writing: int) -> None:
@@ -96,8 +114,8 @@ def _remove_left(reading: int, writing: int) -> None:
     with suppress(BlockingIOError, Error):  # a child lives; the server does not
         if os.read(reading, 1):
             return
-        for name, server in list(_left.items()):
-            _remove(name, server)
+        for name in list(_left):
+            _remove(name)
 
 
 def _count_fork() -> None:

@@ -1,6 +1,7 @@
 """A distributed version of queue.Queue."""
 
 import pickle
+from collections.abc import Callable
 from queue import Empty, Full
 from typing import Any, Protocol
 
@@ -17,13 +18,56 @@ class Serializer(Protocol):
     def loads(self, data: Any, /) -> Any: ...
 
 
-def _limit(block: bool, timeout: float | None) -> float | None:
+def time_limit(block: bool, timeout: float | None) -> float | None:
     if block and timeout is not None and timeout < 0:
         raise ValueError("'timeout' must be a non-negative number")
     return timeout if block else 0
 
 
-class Queue(Shared):
+def _unchanged(item: Any, /) -> Any:
+    return item
+
+
+class QueueBase(Shared):
+    """The methods that Queue and WorkQueue have in common."""
+
+    put: Callable[..., None]
+    get: Callable[..., Any]
+    qsize: Callable[..., int]
+
+    def __init__(
+        self, maxsize: int = 0, *, name: str | None = None, server: str = DEFAULT_SERVER, serializer: Serializer | None = pickle
+    ) -> None:
+        if isinstance(maxsize, str):
+            raise TypeError(f"maxsize must be a number; to name the queue, write {type(self).__name__}(name={maxsize!r})")
+        super().__init__(name, server)
+        self.maxsize = maxsize
+        self._dumps, self._loads = (_unchanged, _unchanged) if serializer is None else (serializer.dumps, serializer.loads)
+
+    def _encode(self, item: Any) -> bytes:
+        data = self._dumps(item)
+        return data if isinstance(data, bytes) else data.encode() if isinstance(data, str) else bytes(memoryview(data))
+
+    def put_nowait(self, item: Any) -> None:
+        """Add `item`, or raise Full. Equivalent to put(item, block=False)."""
+        self.put(item, block=False)
+
+    def get_nowait(self) -> Any:
+        """Remove and return the oldest item, or raise Empty.
+
+        Equivalent to get(block=False).
+        """
+        return self.get(block=False)
+
+    def empty(self) -> bool:
+        """Return whether the queue currently has no items."""
+        return self.qsize() == 0
+
+    def __repr__(self) -> str:
+        return self._text(f"maxsize={self.maxsize}")
+
+
+class Queue(QueueBase):
     """A FIFO queue across processes, like queue.Queue.
 
     The queue is full when it contains `maxsize` items, or when the server
@@ -40,17 +84,8 @@ class Queue(Shared):
     converts an item to bytes or str, and loads(), which converts bytes to
     an item. The default is pickle, so any client that can write to the
     queue can make a process that calls get() run arbitrary code. If you do
-    not trust all clients, use serializer=json.
+    not trust all clients, use serializer=json, or None for raw bytes.
     """
-
-    def __init__(
-        self, maxsize: int = 0, *, name: str | None = None, server: str = DEFAULT_SERVER, serializer: Serializer = pickle
-    ) -> None:
-        if isinstance(maxsize, str):
-            raise TypeError(f"maxsize must be a number; to name the queue, write Queue(name={maxsize!r})")
-        super().__init__(name, server)
-        self.maxsize = maxsize
-        self._dumps, self._loads = serializer.dumps, serializer.loads
 
     # "queue" has the numbers of the first item and of the next one to come, and how many are unfinished.
 
@@ -100,13 +135,13 @@ class Queue(Shared):
         Even a non-blocking call, or one with a shorter timeout, waits up to
         100 ms for another client to finish its operation on the queue.
         """
-        timeout = _limit(block, timeout)
+        timeout = time_limit(block, timeout)
         deadline = deadline_of(timeout)
-        data = self._dumps(item)
+        data = self._encode(item)
         if not self._enter(timeout):
             raise Full
         with self._monitor:
-            while not self._put_if_room(data if isinstance(data, bytes) else data.encode()):
+            while not self._put_if_room(data):
                 if time_left(deadline) == 0:
                     raise Full
                 self._monitor.wait("not_full", time_left(deadline))
@@ -122,7 +157,7 @@ class Queue(Shared):
         Even a non-blocking call, or one with a shorter timeout, waits up to
         100 ms for another client to finish its operation on the queue.
         """
-        timeout = _limit(block, timeout)
+        timeout = time_limit(block, timeout)
         deadline = deadline_of(timeout)
         if not self._enter(timeout):
             raise Empty
@@ -134,17 +169,6 @@ class Queue(Shared):
             data = self._get()
             self._monitor.signal("not_full")
         return self._loads(data)
-
-    def put_nowait(self, item: Any) -> None:
-        """Add `item`, or raise Full. Equivalent to put(item, block=False)."""
-        self.put(item, block=False)
-
-    def get_nowait(self) -> Any:
-        """Remove and return the oldest item, or raise Empty.
-
-        Equivalent to get(block=False).
-        """
-        return self.get(block=False)
 
     def task_done(self) -> None:
         """Report that an item returned by get() has been processed.
@@ -171,10 +195,6 @@ class Queue(Shared):
         with self._monitor:
             return self._qsize()
 
-    def empty(self) -> bool:
-        """Return whether the queue currently has no items."""
-        return self.qsize() == 0
-
     def full(self) -> bool:
         """Return whether the queue currently has `maxsize` items or more.
 
@@ -182,6 +202,3 @@ class Queue(Shared):
         space on the server, so put() may still block.
         """
         return 0 < self.maxsize <= self.qsize()
-
-    def __repr__(self) -> str:
-        return self._text(f"maxsize={self.maxsize}")

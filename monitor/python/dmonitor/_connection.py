@@ -1,0 +1,125 @@
+"""The connections of a WorkQueue, and the C calls on them.
+
+A session has one pending request, so each call and each reservation borrows a whole connection. A WorkQueue has its own
+pool: the open handles keep the queue's settings on the server, and closing them needs no other thread's session.
+"""
+
+import atexit
+import errno
+import threading
+import weakref
+from collections.abc import Callable
+from ctypes import byref, c_size_t, c_void_p
+
+from . import _session
+from ._library import failure, library
+from ._monitor import milliseconds
+
+# Python runs signal handlers in the main thread, between C calls. A signal that arrives just before a call, or in another
+# thread, does not interrupt the call. The main thread therefore renews its request at this interval.
+SLICE_MS = 500
+
+
+def _disconnect(session: _session.Session, handle: c_void_p) -> None:
+    if session.process is _session.process():
+        library.bounded_buffer_close(byref(handle))
+        session.end()
+
+
+class Connection:
+    """A session with one handle to a queue. It connects on first use, and disconnects when it is garbage-collected."""
+
+    session: _session.Session
+
+    def __init__(self, name: str, server: str, capacity: int = 0, max_deliveries: int = 0) -> None:
+        self._name, self._server, self._settings = name, server, (capacity, 0, max_deliveries)
+        self._finalizer: Callable[[], object] | None = None
+        self.handle = c_void_p()
+
+    def close(self) -> None:
+        finalizer, self._finalizer, self.handle = self._finalizer, None, c_void_p()
+        if finalizer is not None:
+            finalizer()
+
+    def open(self) -> int:
+        """Replace the handle with one that has the queue's current settings; return an errno value."""
+        if self._finalizer is None:
+            self.session = _session.Session(self._server)
+            finalizer = weakref.finalize(self, _disconnect, self.session, self.handle)
+            finalizer.atexit = False  # a daemon thread may be in a call
+            self._finalizer = finalizer
+        old = c_void_p(self.handle.value)
+        error: int = library.bounded_buffer_open_queue(
+            self.session.pointer, self._name.encode(), *self._settings, byref(self.handle)
+        )
+        if not error:
+            library.bounded_buffer_close(byref(old))
+        return error
+
+    def identity(self) -> tuple[bytes, str]:
+        """A value that identifies the queue, whichever endpoint leads to its server."""
+        return library.dmonitor_server_id(self.session.pointer), self._name
+
+    def call(self, function: Callable[[int], int], deadline: float | None = None, reconnect: bool = True) -> bool:
+        """Repeat function(timeout_ms) until it succeeds, as long as repeating is safe. Return False at the deadline."""
+        sliced = threading.get_ident() == threading.main_thread().ident
+        while True:
+            error = 0 if self.handle else self.open()
+            left_ms = milliseconds(deadline)
+            wait_ms = SLICE_MS if sliced and not 0 <= left_ms <= SLICE_MS else left_ms
+            if not error:
+                library.bounded_buffer_extend_reply_timeout(self.session.pointer, left_ms - wait_ms)
+                error = function(wait_ms)
+            if not error or (error == errno.ETIMEDOUT and wait_ms == left_ms):
+                return not error
+            if error == errno.ENOENT:  # discarded
+                library.bounded_buffer_close(byref(self.handle))
+            elif error == errno.ESTALE and reconnect:
+                self.close()
+            elif error not in (errno.EINTR, errno.ETIMEDOUT):
+                raise failure(self.session.pointer, error)
+
+    def length(self) -> int:
+        length = c_size_t()
+        self.call(lambda _: library.bounded_buffer_length(self.handle, byref(length)))
+        return length.value
+
+
+class Pool:
+    """The idle connections of one WorkQueue. It needs no lock, so signal handlers can use it.
+
+    Return a connection with `pool.idle += [connection]`. Unlike a call, that statement cannot run a signal handler, whose
+    exception would lose the item that the caller is about to return."""
+
+    def __init__(self, name: str, server: str, capacity: int, max_deliveries: int) -> None:
+        self.arguments = name, server, capacity, max_deliveries
+        self.process = _session.process()
+        self.idle: list[Connection] = []
+        _pools[id(self)] = self
+
+    def __reduce__(self) -> tuple[type["Pool"], tuple[str, str, int, int]]:
+        return Pool, self.arguments
+
+    def borrow(self) -> Connection:
+        del self.idle[:-_session.IDLE_MAX]
+        return self.pop() or Connection(*self.arguments)
+
+    def pop(self) -> Connection | None:
+        try:
+            return self.idle.pop()
+        except IndexError:
+            return None
+
+
+_pools: weakref.WeakValueDictionary[int, Pool] = weakref.WeakValueDictionary()
+
+
+@atexit.register
+def _end_all() -> None:
+    """Disconnect without closing the handles, which could wait a long time for an unreachable server."""
+    for reference in _pools.valuerefs():
+        while (pool := reference()) and (connection := pool.pop()):
+            if connection.handle:
+                connection.handle.value = None
+                if connection.session.end() == errno.ETIMEDOUT:
+                    return
