@@ -352,7 +352,7 @@ format: ## format all C files with clang-format
 	clang-format -i $(shell git ls-files '*.c' '*.h')
 
 INSTALLED := $(DESTDIR)$(PREFIX)
-HEADERS   := monitor/dmonitor.h monitor/dmonitor_sync.h monitor/dmonitor.hpp buffer/bounded_buffer.h
+HEADERS   := monitor/dmonitor.h monitor/dmonitor_sync.h monitor/dmonitor.hpp buffer/bounded_buffer.h buffer/dmonitor_queue.hpp
 CMAKE_FILES = $(INSTALLED)/$(LIBDIR)/cmake/dmonitor
 
 # For programs that are built together with the library. CMake and meson ask for the headers first, when they look at
@@ -416,7 +416,7 @@ install-docs:
 install-lib: $(B)/libdmonitor.a $(B)/libdmonitor.so $(LIBRARY_PAGES) ## install only the C library and its headers
 	install -d '$(INSTALLED)/include' '$(INSTALLED)/$(LIBDIR)/pkgconfig' $(OR_SAY_HOW)
 	install -m 644 $(HEADERS) '$(INSTALLED)/include'
-	sed -i 's|"../monitor/dmonitor.h"|"dmonitor.h"|' '$(INSTALLED)/include/bounded_buffer.h'
+	sed -i 's|"../monitor/|"|' '$(INSTALLED)/include/bounded_buffer.h' '$(INSTALLED)/include/dmonitor_queue.hpp'
 	install -m 644 $(B)/libdmonitor.a '$(INSTALLED)/$(LIBDIR)'
 	install -m 755 $(B)/libdmonitor.so '$(INSTALLED)/$(LIBDIR)/libdmonitor.so.$(VERSION)'
 	ln -sf libdmonitor.so.$(VERSION) '$(INSTALLED)/$(LIBDIR)/libdmonitor.so.0'

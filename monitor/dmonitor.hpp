@@ -35,6 +35,7 @@
 struct dmonitor {
 	class monitor;
 	class condition;
+	class queue; /* in dmonitor_queue.hpp */
 
 	/* The exception that a failed call throws. code() holds the errno value of the C function, and what()
 	 * returns the error message, as dmonitor_error() does. */
@@ -64,6 +65,7 @@ struct dmonitor {
 
 	private:
 		friend class monitor;
+		friend class queue;
 		std::shared_ptr<dmonitor_session> handle;
 	};
 
@@ -157,6 +159,7 @@ struct dmonitor {
 
 	private:
 		friend class condition;
+		friend class queue;
 		struct handles {
 			std::shared_ptr<dmonitor_session> session;
 			dmonitor *monitor = nullptr;

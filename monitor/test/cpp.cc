@@ -1,6 +1,7 @@
-// cpp.cc ENDPOINT: each promise of dmonitor.hpp, on a server. For test_install.sh, which builds it by several compilers.
+// cpp.cc ENDPOINT: each promise of the C++ headers, on a server. For test_install.sh, which builds it by several compilers.
 #include <dmonitor.hpp>
 
+#include <dmonitor_queue.hpp>
 #include <dmonitor_sync.h>
 
 #include <cstdio>
@@ -32,6 +33,8 @@ template <class Call> static int code_of(Call call)
 static_assert(!std::is_copy_constructible<monitor>::value && std::is_nothrow_move_constructible<monitor>::value, "");
 static_assert(!std::is_copy_constructible<dmonitor::session>::value, "");
 static_assert(!std::is_copy_constructible<dmonitor::condition>::value, "");
+static_assert(!std::is_copy_constructible<dmonitor::queue>::value, "");
+static_assert(!std::is_copy_assignable<dmonitor::queue::reservation>::value, "");
 
 struct point {
 	int x, y;
@@ -112,6 +115,55 @@ static void lifetimes(const char *endpoint)
 	CHECK(door->get("kept", 0) == 1);
 }
 
+static void queues(const char *endpoint)
+{
+	dmonitor::session session(endpoint);
+	dmonitor::queue jobs(session, "batches", 3, 4);
+	const std::string binary("\0a", 2);
+	std::size_t added;
+
+	CHECK(jobs.get_many(1, -1s).empty() && !jobs.reserve(1ns) && jobs.join());
+	CHECK(jobs.put(binary) && !jobs.put_many({"", "b", "c"}, 1ms, &added) && added == 2);
+	CHECK(!jobs.put("d", 0s) && jobs.size() == 3 && !jobs.join(1ms));
+	CHECK(jobs.get() == binary && jobs.get_many(SIZE_MAX) == std::vector<std::string>{"", "b"});
+	CHECK(code_of([&] { jobs.put("too long"); }) == EMSGSIZE);
+	CHECK(code_of([&] { jobs.get_many(0); }) == EINVAL);
+	CHECK(code_of([&] { dmonitor::queue(session, "batches", 4); }) == EEXIST);
+	jobs.discard();
+	CHECK(code_of([&] { jobs.get(); }) == ENOENT);
+}
+
+static void reservations(const char *endpoint)
+{
+	dmonitor::queue jobs(dmonitor::session(endpoint), "reservations", 0, 0, 2);
+	dmonitor::queue::item first;
+
+	jobs.put_many({"a", "b", "c"});
+	CHECK(code_of([&] {
+		auto batch = jobs.reserve_many(9);
+
+		first = *batch.begin();
+		batch.ack(batch.begin()[1]);
+		CHECK(batch.size() == 3 && code_of([&] { batch.ack(batch.begin()[1]); }) == EPERM);
+		jobs.join();
+	}) == EDEADLK);
+	CHECK(jobs.size() == 2);
+
+	auto job = jobs.reserve();
+	CHECK(job->bytes == "a" && job->id == first.id && job->token > first.token && job->deliveries == 2);
+	job = jobs.reserve();
+	job.release();
+	CHECK(job->bytes == "c" && jobs.join(0s) && jobs.retry(first.id) == 1);
+	jobs.reserve_failed().ack();
+	CHECK(!jobs.reserve_failed() && jobs.retry() == 0);
+
+	// A reservation outlives its queue and session objects.
+	job = dmonitor::queue(dmonitor::session(endpoint), "reservations").reserve();
+	CHECK(job->bytes == "a" && jobs.size() == 0 && !jobs.join(0s));
+	job.ack();
+	CHECK(jobs.join(0s));
+}
+
 enum { ROUNDS = 300 };
 
 // Two take turns, each locking both monitors in an order of its own.
@@ -146,6 +198,8 @@ int main(int, char **argv)
 	errors(argv[1]);
 	times(argv[1]);
 	lifetimes(argv[1]);
+	queues(argv[1]);
+	reservations(argv[1]);
 	std::thread other(take_turns, argv[1], true);
 	take_turns(argv[1], false);
 	other.join();

@@ -134,8 +134,12 @@ if command -v g++ >/dev/null; then
 fi
 
 # The C++ header: each of its promises, and the program of docs/using.md, which waits for itself.
-awk '/^```cpp$/ { on = 1; next } /^```$/ { on = 0 } on' docs/using.md |
-	sed "s|tcp://127.0.0.1:5555|ipc://@install-$$|" >"$folder/page.cc"
+cpp_example()
+{
+	awk -v wanted="$1" '/^```cpp$/ { on = ++n == wanted; next } /^```$/ { on = 0 } on' docs/using.md |
+		sed "s|tcp://127.0.0.1:5555|ipc://@install-$$|"
+}
+cpp_example 1 >"$folder/page.cc"
 for compiler in g++ clang++; do
 	command -v $compiler >/dev/null || continue
 	for standard in c++14 c++20; do
@@ -152,6 +156,27 @@ for compiler in g++ clang++; do
 		check "the page's C++ program does what the page says" [ "$(cat "$folder/said")" = passed ]
 	done
 done
+
+# The manual's C program puts an item, Python replaces it with two, and the C and C++ programs each take one.
+share_a_queue()
+{
+	timeout 20 "$folder/queue" c &&
+		PYTHONPATH="$folder/python" DMONITOR_SERVER="ipc://@install-$$" timeout 20 /usr/bin/python3 -B -c '
+import dmonitor
+queue = dmonitor.WorkQueue(10, name="images", serializer=None)
+with queue.reserve() as item:
+    queue.put_many([item + b"-python"] * 2)' &&
+		timeout 20 "$folder/queue" && timeout 20 "$folder/worker"
+}
+# shellcheck disable=SC2086
+if command -v g++ >/dev/null; then
+	sed 's/BOUNDED_BUFFER_VARIABLES/BOUNDED_BUFFER_SERVER/; s/"jobs"/"images"/' "$folder/page3.c" >"$folder/queue.c"
+	cpp_example 2 >"$folder/worker.cc"
+	check "the C program compiles with the server storage" cc -o "$folder/queue" "$folder/queue.c" $flags
+	check "the C++ worker compiles" g++ -std=c++14 -Wall -Wextra -Werror -o "$folder/worker" "$folder/worker.cc" $flags
+	check "the Python package installs" into install-python PYTHONDIR="$folder/python"
+	check "C, C++ and Python share a queue" [ "$(share_a_queue | xargs)" = "c-python resizing c-python resizing a.png resizing b.png" ]
+fi
 
 cat >"$folder/foreign.py" <<'END'
 import ctypes, sys
