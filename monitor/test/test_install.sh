@@ -157,6 +157,15 @@ for compiler in g++ clang++; do
 	done
 done
 
+# The worker of docs/queues.md.
+awk '/^```c$/ { on = 1; next } /^```$/ { if (on) exit } on' docs/queues.md |
+	sed "s|tcp://127.0.0.1:5555|ipc://@install-$$|; s|\"jobs\"|\"laundry\"|" >"$folder/laundry.c"
+# shellcheck disable=SC2086
+check "the C worker compiles without a warning" cc -Wall -Wextra -Werror -o "$folder/laundry" "$folder/laundry.c" $flags
+check "the shell puts its jobs" "$build/dmonitor" --server "ipc://@install-$$" put laundry wash dry
+check "the C worker processes them" [ "$(timeout 20 "$folder/laundry" | xargs)" = "wash dry" ]
+check "the C worker has acknowledged them" "$build/dmonitor" --server "ipc://@install-$$" join --try laundry
+
 # The manual's C program puts an item, Python replaces it with two, and the C and C++ programs each take one.
 share_a_queue()
 {
