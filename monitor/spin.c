@@ -13,6 +13,11 @@ enum {
 	AVERAGED_WAITS = 8
 };
 
+/* With more clients than CPUs, waits are too long for spinning, but the reply often arrives while
+ * the others run. A thread that waits at least once per BUSY_PERIOD_NS therefore yields once, which
+ * saves about WAKEUP_NS if it need not sleep afterwards. */
+enum { BUSY_PERIOD_NS = 1000000, LONG_PERIOD_NS = 4 * BUSY_PERIOD_NS, WAKEUP_NS = 20000 };
+
 /* A yield to a CPU-bound thread lasts for its whole time slice, whereas a sleeper would preempt it.
  * After an allowance, such delays may take only one part in DELAY_SHARE of the time. A longer delay
  * than DELAY_MAX_NS means that the process was stopped. */
@@ -28,17 +33,23 @@ static int64_t lesser(int64_t a, int64_t b)
 	return a < b ? a : b;
 }
 
-static bool is_worthwhile(const struct dmonitor_spin *spin, int64_t now_ns)
-{
-	return spin->mean_ns < SHORT_WAIT_NS &&
-	       spin->repaid_ns - now_ns < DELAY_ALLOWANCE_NS * DELAY_SHARE;
-}
-
 static void charge_delay(struct dmonitor_spin *spin, int64_t now_ns)
 {
 	if (spin->repaid_ns < now_ns)
 		spin->repaid_ns = now_ns;
 	spin->repaid_ns += lesser(now_ns - spin->begin_ns, DELAY_MAX_NS) * DELAY_SHARE;
+}
+
+static void yield_once(struct dmonitor_spin *spin)
+{
+	int64_t now_ns;
+
+	sched_yield();
+	now_ns = dmonitor_clock_now_ns();
+	if (now_ns - spin->begin_ns >= BUSY_PERIOD_NS)
+		charge_delay(spin, now_ns);
+	else if (now_ns - spin->begin_ns >= DMONITOR_SPIN_NS)
+		spin->repaid_ns -= WAKEUP_NS * DELAY_SHARE;
 }
 
 bool dmonitor_spin_begin(struct dmonitor_spin *spin, int64_t due_ns, dmonitor_spin_poll *has_input,
@@ -49,8 +60,13 @@ bool dmonitor_spin_begin(struct dmonitor_spin *spin, int64_t due_ns, dmonitor_sp
 	if (spin->disabled || due_ns <= now_ns + DMONITOR_SPIN_NS)
 		return false;
 	spin->begin_ns = now_ns;
-	if (!is_worthwhile(spin, now_ns))
+	if (spin->repaid_ns - now_ns >= DELAY_ALLOWANCE_NS * DELAY_SHARE)
 		return false;
+	if (spin->mean_ns >= SHORT_WAIT_NS) {
+		if (spin->period_ns < BUSY_PERIOD_NS)
+			yield_once(spin);
+		return false;
+	}
 	while (now_ns - spin->begin_ns < DMONITOR_SPIN_NS) {
 		if (has_input(context))
 			return true;
@@ -62,13 +78,20 @@ bool dmonitor_spin_begin(struct dmonitor_spin *spin, int64_t due_ns, dmonitor_sp
 	return false;
 }
 
+static void add_to_average(int64_t *average_ns, int64_t sample_ns, int64_t limit_ns)
+{
+	*average_ns += (lesser(sample_ns, limit_ns) - *average_ns) / AVERAGED_WAITS;
+}
+
 void dmonitor_spin_end(struct dmonitor_spin *spin)
 {
-	int64_t wait_ns;
+	int64_t now_ns;
 
 	if (spin->begin_ns == 0)
 		return;
-	wait_ns = lesser(dmonitor_clock_now_ns() - spin->begin_ns, LONG_WAIT_NS);
-	spin->mean_ns += (wait_ns - spin->mean_ns) / AVERAGED_WAITS;
+	now_ns = dmonitor_clock_now_ns();
+	add_to_average(&spin->mean_ns, now_ns - spin->begin_ns, LONG_WAIT_NS);
+	add_to_average(&spin->period_ns, now_ns - spin->end_ns, LONG_PERIOD_NS);
+	spin->end_ns = now_ns;
 	spin->begin_ns = 0;
 }

@@ -73,7 +73,7 @@ static void a_single_pause_costs_one_spin_and_does_not_end_spinning(void **state
 static void spinning_stops_on_a_slow_link_and_resumes_on_a_fast_one(void **state)
 {
 	(void)state;
-	assert_in_range(spun_ns(1000, MS), 0, 150 * US);
+	assert_in_range(spun_ns(1000, 2 * MS), 0, 155 * US);
 	spun_ns(30, 20 * US);
 	assert_int_equal(spun_ns(1, 20 * US), 20 * US);
 }
@@ -83,6 +83,27 @@ static void a_cpu_bound_neighbour_gets_few_time_slices_from_yields(void **state)
 	(void)state;
 	yield_ns = 3 * MS;
 	assert_in_range(spun_ns(500000, 20 * US), 3 * MS, 110 * MS); /* of 10 s */
+}
+
+static void a_busy_thread_with_longer_waits_yields_once(void **state)
+{
+	(void)state;
+	spun_ns(30, 200 * US);
+	assert_int_equal(spun_ns(1000, 200 * US), 1000 * yield_ns);
+	yield_ns = 3 * MS;
+	assert_in_range(spun_ns(50000, 200 * US), 3 * MS, 110 * MS); /* of 10 s */
+}
+
+static void useful_yields_make_up_for_an_occasional_delay(void **state)
+{
+	(void)state;
+	spun_ns(30, 200 * US);
+	for (int i = 0; i < 20; i++) {
+		yield_ns = MS;
+		spun_ns(1, 200 * US);
+		yield_ns = 200 * US;
+		assert_int_equal(spun_ns(100, 200 * US), 100 * yield_ns);
+	}
 }
 
 static void spinning_resumes_soon_after_the_process_was_stopped(void **state)
@@ -113,6 +134,8 @@ int main(void)
 		                       reset),
 		cmocka_unit_test_setup(a_cpu_bound_neighbour_gets_few_time_slices_from_yields,
 		                       reset),
+		cmocka_unit_test_setup(a_busy_thread_with_longer_waits_yields_once, reset),
+		cmocka_unit_test_setup(useful_yields_make_up_for_an_occasional_delay, reset),
 		cmocka_unit_test_setup(spinning_resumes_soon_after_the_process_was_stopped, reset),
 		cmocka_unit_test_setup(spinning_does_not_pass_a_deadline, reset),
 	};

@@ -250,24 +250,16 @@ static bool read_limits(const cJSON *root, struct dmonitor_limits *limits)
 	       read_limit(object, "queue_bytes", &limits->queue_bytes);
 }
 
-static bool read_reply(const cJSON *root, struct dmonitor_reply *reply)
+/* Read the members that are not in the table of fields. */
+static bool read_others(const cJSON *root, struct dmonitor_reply *reply)
 {
 	const cJSON *message = dmonitor_json_item(root, "message");
 	const cJSON *item;
 
-	reply->status = (enum dmonitor_status)word_index(dmonitor_json_item(root, "status"),
-	                                                 DMONITOR_STATUS_COUNT, status_word);
-	if (reply->status == DMONITOR_STATUS_NONE)
-		return false;
 	reply->code = (enum dmonitor_code)word_index(dmonitor_json_item(root, "code"),
 	                                             DMONITOR_CODE_COUNT, code_word);
 	if (cJSON_IsString(message))
 		snprintf(reply->message, sizeof(reply->message), "%s", message->valuestring);
-	for (const struct field *field = fields; field < fields + FIELD_COUNT; field++) {
-		item = dmonitor_json_item(root, field->key);
-		if (item != NULL && !read_field(item, field, reply))
-			return false;
-	}
 	reply->resumed = cJSON_IsTrue(dmonitor_json_item(root, "resumed"));
 	reply->release = (enum dmonitor_release)word_index(dmonitor_json_item(root, "release"),
 	                                                   DMONITOR_RELEASE_COUNT, release_word);
@@ -281,6 +273,30 @@ static bool read_reply(const cJSON *root, struct dmonitor_reply *reply)
 		return false;
 	return read_effects(root, reply) && read_failed(root, reply) &&
 	       read_limits(root, &reply->limits);
+}
+
+static bool read_reply(const cJSON *root, struct dmonitor_reply *reply)
+{
+	const cJSON *status = dmonitor_json_item(root, "status");
+	bool has_others = false;
+
+	reply->status =
+	    (enum dmonitor_status)word_index(status, DMONITOR_STATUS_COUNT, status_word);
+	if (reply->status == DMONITOR_STATUS_NONE)
+		return false;
+	for (const cJSON *item = root->child; item != NULL; item = item->next) {
+		size_t i = 0;
+
+		if (item == status)
+			continue;
+		while (i < FIELD_COUNT && !dmonitor_same_word(item->string, fields[i].key))
+			i++;
+		if (i == FIELD_COUNT)
+			has_others = true;
+		else if (!read_field(item, &fields[i], reply))
+			return false;
+	}
+	return !has_others || read_others(root, reply);
 }
 
 int dmonitor_reply_decode(const char *bytes, size_t size_bytes, const struct dmonitor_frame *values,
