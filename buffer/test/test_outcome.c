@@ -17,6 +17,7 @@
 
 #include "../../monitor/client/explain.h"
 #include "../../monitor/client/ownership.h"
+#include "../../monitor/client/queue_call.h"
 #include "../bounded_buffer.h"
 
 enum { CAPACITY = 1, ITEM_MAX = 8 };
@@ -235,6 +236,25 @@ int dmonitor_unset(dmonitor *of, const char *name)
 	if (variable != NULL)
 		variable->name[0] = '\0';
 	return 0;
+}
+
+bool dmonitor_has_namesake(const dmonitor *of)
+{
+	(void)of;
+	return false;
+}
+
+int dmonitor_queue_call(dmonitor_session *of, struct dmonitor_request *request,
+                        struct dmonitor_queue_outcome *outcome)
+{
+	(void)of, (void)request, (void)outcome;
+	fail_msg("a buffer in a monitor made a queue call");
+	return ENOTSUP;
+}
+
+void dmonitor_queue_extend(dmonitor_session *of, int64_t extra_ms)
+{
+	(void)of, (void)extra_ms;
 }
 
 bool dmonitor_entered(const dmonitor *of)

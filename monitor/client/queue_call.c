@@ -11,6 +11,9 @@
  * so this is longer than for a monitor. */
 enum { GRACE_MS = 1000 };
 
+/* Over a longer timeout, the server's clock could fall behind by much of GRACE_MS. */
+enum { DRIFT_FREE_MS = 10000 };
+
 /* Whether it matters, after the end of the session, if the server executed ${request}. */
 static bool outlasts_session(const struct dmonitor_request *request)
 {
@@ -157,8 +160,9 @@ int dmonitor_push_queue_call(dmonitor_session *session, struct dmonitor_request 
 	struct limit limit = dmonitor_limit_of(session, request->timeout_ms);
 	int result;
 
-	if (!dmonitor_conversation_settled(&session->conversation))
-		limit.links = 0; /* the request will be late, as after a reconnect */
+	if (!dmonitor_conversation_settled(&session->conversation) ||
+	    request->timeout_ms > DRIFT_FREE_MS)
+		limit.links = 0; /* the server's timer may be late, as after a reconnect */
 	if ((session->flags & DMONITOR_INTERRUPTIBLE) != 0 &&
 	    dmonitor_action_has(request->action, ACTION_WAITS))
 		dmonitor_signals_hold(session);

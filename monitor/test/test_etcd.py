@@ -21,9 +21,9 @@ from contextlib import ExitStack
 
 sys.dont_write_bytecode = True
 
-from clients import Copy, Polling, writing
+from clients import Copy, Polling, Push, Queue, writing
 from etcds import commands, free_ports
-from serving import run, same, tests_of, until
+from serving import has, run, same, tests_of, until
 
 BUILD = os.path.dirname(os.path.abspath(sys.argv[1]))
 sys.path.insert(0, os.path.join(BUILD, "python"))
@@ -484,6 +484,56 @@ def test_nothing_is_lost_by_what_can_happen(_):
             thread.join(30)
         same(got, list(range(len(got))))
         same(tokens, sorted(set(tokens)))
+
+
+def test_a_queue_survives_a_failover(_):
+    def journal_format():
+        return base64.b64decode(etcd.ask("kv/range", key="server")["kvs"][0]["value"]).split()[0]
+
+    def snapshot(number):
+        with Polling(etcd.sockets[number], "observer") as observer:
+            return {queue["name"]: {**queue, "oldest_ms": 0, "holders": 0} for queue in observer.ask("QUEUES").get("queues", [])}
+
+    def work_queue(name):
+        return dmonitor.WorkQueue(name=name, server=etcd.all, serializer=None)
+
+    bulk, received = [os.urandom(1 << 20), *(b"%d" % i for i in range(1500))], []
+    with Etcd() as etcd:
+        etcd.start(0)
+        etcd.serves(0)
+        same(journal_format(), b"1")
+        with Push(etcd.sockets[0], "holder", lease_ms=60000) as client:
+            jobs, large, empty = work_queue("jobs"), work_queue("large"), work_queue("empty")
+            large.put_many(bulk)
+            same(journal_format(), b"2")
+            held = Queue(client, "jobs", capacity=3, max_deliveries=1)
+            held.ask("PUT", b"acknowledged", b"failed", b"reserved")
+            for action in "ACK", "RELEASE":
+                held.ask(action, token=held.ask("TAKE", reserve=True)["token"])
+            with jobs.reserve() as item:
+                same(item, b"reserved")
+                threads = [threading.Thread(target=jobs.put_many, args=(bulk[1:6],), daemon=True),
+                           threading.Thread(target=lambda: received.append(empty.get()), daemon=True)]
+                for thread in threads:
+                    thread.start()
+                for name, field in ("jobs", "producers"), ("empty", "consumers"):
+                    until(lambda: snapshot(0).get(name, {}).get(field), field)
+                before = until(lambda: snapshot(0), "the list of queues")
+                has(before["jobs"], ready=3, blocked=2, reserved=1, failed=1)
+                etcd.start(1)
+                etcd.end(0)
+                etcd.serves(1)
+                same(snapshot(1), before)
+        same([jobs.get() for _ in range(5)], bulk[1:6])
+        empty.put(b"late")
+        for thread in threads:
+            thread.join(20)
+        while large.qsize():
+            received += large.get_many(1000)
+        assert received == [b"late", *bulk]
+        has(snapshot(1)["jobs"], ready=0, blocked=0, reserved=0, failed=1)
+        for queue in jobs, large, empty:
+            queue.close()
 
 
 if __name__ == "__main__":

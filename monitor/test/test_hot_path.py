@@ -130,6 +130,24 @@ def test_all_input_shares_one_commit_before_the_first_reply(programs):
     same(trace_burst(programs, 10, 20), ["sync"] + ["granted"] * 10)
 
 
+def test_large_batches_of_items_do_not_share_a_commit(programs):
+    trace, server = Trace(programs), Server(programs, *JOURNAL)
+    puts = {}
+    for name in "abc":
+        client = Client(server, name)
+        fields = {"session": client.session, "queue_name": "q"}
+        client.send(message(action="OPEN", seq=1, **fields))
+        envelope = message(action="PUT", seq=2, handle=client.reply()["handle"], count=1000, **fields)
+        puts[client] = b"\1\0\1" + envelope[3:] + b"\1\0" * 999 + b"\0\0"  # 1,000 empty frames follow
+    with server.paused():
+        trace.clear()
+        for client, put in puts.items():
+            client.send(put)
+    for client in puts:
+        client.expect("success")
+    same(trace.calls(), ["sync", "success"] * 3)
+
+
 def test_continuous_input_does_not_hold_replies_back(programs):
     assert trace_burst(programs, 20, 100).count("sync") >= 4
 
