@@ -50,34 +50,18 @@ size_t chart_systems_place(const struct chart_systems *systems, const struct run
 	return i;
 }
 
-static bool has_storage(const struct run_set_point *point, const char *storage)
+/* Only some engines have a choice of storage; who has none is where their default is. */
+static bool has_default_storage(const struct run_set_point *point)
 {
-	return strcmp(point->factors[FACTOR_STORAGE].text, storage) == 0;
+	const char *storage = point->factors[FACTOR_STORAGE].text;
+
+	return strcmp(storage, "variables") != 0 && strcmp(storage, "server") != 0;
 }
 
-static bool uses_memory(const struct run_set *results, const char *scenario)
-{
-	for (size_t i = 0; i < results->count; i++) {
-		const struct run_set_point *point = &results->points[i];
-
-		if (strcmp(point->scenario, scenario) == 0 && has_storage(point, "shared_memory") &&
-		    strncmp(point->factors[FACTOR_ENGINE].text, "monitor", 7) == 0)
-			return true;
-	}
-	return false;
-}
-
-/* Engines without a choice of storage share the series of shared memory, or else of the queue. */
-static bool is_apart(const struct chart_systems_row *row, const struct run_set_point *point)
-{
-	return has_storage(point, "variables") || (row->in_memory && has_storage(point, "server"));
-}
-
-static bool agree(const struct chart_systems_row *row, const struct run_set_point *a,
-                  const struct run_set_point *b, enum factor factor)
+static bool agree(const struct run_set_point *a, const struct run_set_point *b, enum factor factor)
 {
 	return run_set_same(a, b, factor) ||
-	       (factor == FACTOR_STORAGE && !is_apart(row, a) && !is_apart(row, b));
+	       (factor == FACTOR_STORAGE && has_default_storage(a) && has_default_storage(b));
 }
 
 size_t chart_systems_series(const struct chart_systems_row *row, const struct run_set_point *point)
@@ -88,7 +72,7 @@ size_t chart_systems_series(const struct chart_systems_row *row, const struct ru
 		enum factor factor = 0;
 
 		while (factor < FACTORS && (!(row->varying & FACTOR_BIT(factor)) ||
-		                            agree(row, row->series[i], point, factor)))
+		                            agree(row->series[i], point, factor)))
 			factor++;
 		if (factor == FACTORS)
 			break;
@@ -163,7 +147,6 @@ void chart_systems_find(const struct run_set *results, struct chart_systems *sys
 		if (has_row(systems, point->scenario) || !(varying & FACTOR_BIT(FACTOR_ENGINE)) ||
 		    systems->row_count == CHART_SYSTEMS_ROWS_MAX)
 			continue;
-		row.in_memory = uses_memory(results, point->scenario);
 		row.varying = run_set_telling(results, point->scope, not_telling(results, point));
 		systems->series_omitted |= !find_series(results, &row);
 		if (row.series_count > 0)
@@ -212,7 +195,7 @@ void chart_systems_name(const struct chart_systems_row *row, size_t series,
 {
 	factor_set shown = row->varying;
 
-	if (!is_apart(row, row->series[series]))
+	if (has_default_storage(row->series[series]))
 		shown &= ~FACTOR_BIT(FACTOR_STORAGE);
 	point_name_apart(row->series[series], shown, name);
 }

@@ -18,8 +18,7 @@ struct chart_systems_row {
 	factor_set varying;
 	const struct run_set_point *series[CHART_SERIES_MAX];
 	size_t series_count;
-	bool in_memory; /* dmonitor has a point in shared memory */
-	bool of_kills;  /* no operations, but deaths and what came after them */
+	bool of_kills; /* no operations, but deaths and what came after them */
 };
 
 struct chart_systems {

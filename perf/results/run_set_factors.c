@@ -264,12 +264,31 @@ static void find_varying(struct run_set *set)
 	set->all.telling = run_set_telling(set, &set->all, 0);
 }
 
+/* Other engines have no choice of storage. They keep items in their server, so tables and charts
+ * pair them with dmonitor's queue if the scenario has one. */
+static void pair_with_queue(struct run_set *set, const struct run_set_scope *scope)
+{
+	const size_t *members = set->members + scope->first;
+	bool has_queue = false;
+	for (size_t i = 0; i < scope->count; i++)
+		has_queue |=
+		    strcmp(set->points[members[i]].factors[FACTOR_STORAGE].text, "server") == 0;
+	for (size_t i = 0; i < scope->count && has_queue; i++) {
+		struct factor_value *factors = set->points[members[i]].factors;
+		if (strncmp(factors[FACTOR_ENGINE].text, "monitor", strlen("monitor")) != 0 &&
+		    factors[FACTOR_STORAGE].text[0] != '\0')
+			factors[FACTOR_STORAGE].text = "server";
+	}
+}
+
 int run_set_factors(struct run_set *set, char error[RUN_SET_ERROR_BYTES])
 {
 	for (size_t i = 0; i < set->count; i++) {
 		if (read_point(set, &set->points[i], error) != 0)
 			return EINVAL;
 	}
+	for (size_t i = 0; i < set->scope_count; i++)
+		pair_with_queue(set, &set->scopes[i]);
 	size_t *points = calloc(set->count, sizeof(*points));
 	if (points == NULL)
 		return ENOMEM;

@@ -28,7 +28,7 @@ static const struct wording {
 	[TRAIT_STORES] = { "the engine `monitor` or `monitor-poll`", 0 },
 	[TRAIT_EXITS] = { "the engine `monitor`, `redis`, `redis-lease`, `valkey` or `nats`", 0 },
 	[TRAIT_LENDS] = { "the engine `monitor`", 0 },
-	[TRAIT_NO_QUEUE] = { "a lock or a `storage` other than `server`", 0 },
+	[TRAIT_NO_QUEUE] = { "a lock (a buffer with `storage = server` has none)", 0 },
 	[TRAIT_SINGLE_CALLS] = { "no `batch` or `ack` on a third-party buffer", 0 },
 	[TRAIT_POLLS] = { "the engine `monitor-poll`, `redis-poll` or `nats`", 0 },
 	[TRAIT_POLLS_HERE] = { "an engine that polls (`monitor-poll`, `nats`, or the lock of "
