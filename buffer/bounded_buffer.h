@@ -1,9 +1,10 @@
 /*
- * bounded_buffer.h: a fixed-capacity queue between processes, protected by a monitor.
+ * bounded_buffer.h: a fixed-capacity queue between processes.
  *
- * A put waits on the condition not_full, and a get waits on not_empty. An item is a sequence of 0
- * to item_max_bytes bytes. Items are delivered in FIFO order. All processes that open a buffer must
- * specify the same capacity and item size.
+ * Items are stored in shared memory, in a monitor's variables, or in the server. With the first two
+ * storages a monitor protects the buffer: a put waits on the condition not_full, and a get waits on
+ * not_empty. An item is a sequence of 0 to item_max_bytes bytes. Items are delivered in FIFO order.
+ * All processes that specify a buffer's capacity or item size must specify the same values.
  *
  * The rules in dmonitor.h on results, threads, timeouts and common errors apply, and
  * dmonitor_error() also describes failures of these calls. A handle belongs to the thread that uses
@@ -112,7 +113,8 @@ DMONITOR_API int bounded_buffer_open(dmonitor_session *session, const char *name
  * the last live process to close the buffer removes the items. If all processes that had the buffer
  * open were killed, the items remain until later users have all closed it, or until any buffer is
  * opened by a process that can tell that the server has exited. Closing a queue releases the
- * reserved items of the handle, and takes one round trip.
+ * reserved items of the handle, and takes one round trip. During an outage it waits until the
+ * session resumes or is lost.
  *
  * Blocks   like dmonitor_close(), so rarely. If the handle still has to pass on a wakeup (see
  *          ENOSPC under bounded_buffer_put()), the call blocks until it has entered the monitor.
@@ -155,7 +157,7 @@ DMONITOR_API int bounded_buffer_remove(const char *server_id, const char *name);
  */
 DMONITOR_API int bounded_buffer_length(bounded_buffer *buffer, size_t *length);
 
-/* Return the maximum number of items that the buffer can hold. */
+/* Return the maximum number of items that the buffer can hold, as of the open. */
 DMONITOR_API size_t bounded_buffer_capacity(const bounded_buffer *buffer);
 
 /* Return the fencing token (see dmonitor_token()) of the critical section in which this handle
@@ -290,11 +292,10 @@ DMONITOR_API int bounded_buffer_get_many(bounded_buffer *buffer, struct bounded_
 /**
  * bounded_buffer_open_queue(session, name, capacity, item_max_bytes, max_deliveries, buffer):
  * Open a queue like bounded_buffer_open() with BOUNDED_BUFFER_SERVER, but with optional settings.
- * An item fails when it comes back after ${max_deliveries} deliveries. Pass 0 for a setting to
+ * An item fails after ${max_deliveries} unacknowledged deliveries. Pass 0 for a setting to
  * accept the queue's value. The first client that specifies a setting fixes it, so clients can
  * start in any order. Until then the capacity is 2^31 - 1, items may have 1 MiB, and the delivery
- * limit is
- * 5. The server forgets a queue and its settings when it has neither items nor handles.
+ * limit is five. The server forgets a queue and its settings when it has neither items nor handles.
  *
  * The functions that follow return ENOTSUP for a buffer that is not a queue.
  *
@@ -307,12 +308,12 @@ DMONITOR_API int bounded_buffer_open_queue(dmonitor_session *session, const char
 
 /* The flags of bounded_buffer_reserve(). */
 enum bounded_buffer_reserve_flag {
-	/* first acknowledge the items of the handle's previous successful reserve, as far as they
+	/* first acknowledge those items of the handle's previous successful reserve that
 	 * are still reserved. This saves a round trip. The acknowledgement is certain if the call
 	 * returns 0, ETIMEDOUT or EINTR */
 	BOUNDED_BUFFER_ACK_PREVIOUS = 1 << 0,
 	/* reserve failed items instead of ready ones, without waiting. Acknowledging such an item
-	 * deletes it, and releasing it leaves it failed */
+	 * deletes it, and releasing it leaves it failed. Without one, the call returns ETIMEDOUT */
 	BOUNDED_BUFFER_FAILED = 1 << 1
 };
 
@@ -353,7 +354,7 @@ DMONITOR_API int bounded_buffer_release(bounded_buffer *buffer,
  * Put back the items of the session's last get or reserve, as if they had not been delivered. A
  * worker that shuts down can thus return a batch without using up a delivery. The call skips items
  * that were acknowledged or released, and does nothing if that get or reserve was on another
- * handle.
+ * handle or timed out. Use bounded_buffer_release() for the items of earlier calls.
  *
  * Errors   ESTALE, ECONNABORTED  the session was lost
  */

@@ -90,7 +90,12 @@ int queue_put(struct bounded_buffer *buffer, struct bounded_buffer_item *items, 
 			                        .size_bytes = items[i].size_bytes };
 	request.changes = frames;
 	request.queue.count = (int64_t)sent;
-	error = transfer(buffer, &request, &outcome);
+	/* The server refuses a message as a whole, although a part of it may fit. */
+	while ((error = transfer(buffer, &request, &outcome)) == ENOSPC && sent > 1) {
+		sent /= 2;
+		frames[sent - 1].next = NULL;
+		request.queue.count = (int64_t)sent;
+	}
 	if (frames != &single)
 		free(frames);
 	for (size_t i = 0; i < sent && (int64_t)i < outcome.queue.count; i++) {

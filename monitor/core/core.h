@@ -96,6 +96,7 @@ struct dmonitor_end {
 	char label[DMONITOR_ID_BYTES + 1];
 	size_t held;                                /* monitors that it was inside, */
 	char monitor_name[DMONITOR_NAME_BYTES + 1]; /* and one of them */
+	int64_t reserved;                           /* items of queues */
 };
 
 /* What the caller must now send, in order. Owned by the caller, filled by each step anew. The

@@ -99,6 +99,7 @@ void queues_report(const struct dmonitor_core *core, struct dmonitor_status_repo
 /* The queue on which ${session} waits, and the queue of its handle ${number}; NULL: none. */
 const char *queue_awaited(const struct session *session);
 const char *queue_opened(const struct session *session, size_t number);
+int64_t queues_reserved_by(const struct session *session);
 
 /* core_queue_check.c: as dmonitor_core_check(). */
 const char *queues_check(const struct dmonitor_core *core);

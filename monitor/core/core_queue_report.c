@@ -110,3 +110,13 @@ const char *queue_opened(const struct session *session, size_t number)
 		handle = handle->session_next;
 	return handle == NULL ? NULL : handle->queue->name;
 }
+
+int64_t queues_reserved_by(const struct session *session)
+{
+	const struct handle *handle;
+	int64_t count = 0;
+
+	DL_FOREACH2 (session->queues.handles, handle, session_next)
+		count += handle->reserved_count;
+	return count;
+}

@@ -138,7 +138,7 @@ static void note_end(struct dmonitor_outbox *outbox, const struct session *sessi
 		outbox->end_room += 8;
 	}
 	end = &outbox->ends[outbox->end_count++];
-	*end = (struct dmonitor_end){ .kind = kind };
+	*end = (struct dmonitor_end){ .kind = kind, .reserved = queues_reserved_by(session) };
 	strcpy(end->id, session->id);
 	strcpy(end->label, session->label);
 	for (const struct place *place = session->places; place != NULL; place = place->hh.next)

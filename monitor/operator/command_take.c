@@ -41,6 +41,9 @@ int command_take(const struct command_line *line)
 {
 	const bool executes = line->count > 1;
 
+	if (!executes && line->ends_with_dashes)
+		return refuse_usage(
+		    "missing COMMAND after --; omit -- to print and remove the item");
 	if ((line->items > 0) + line->all + line->follow > 1)
 		return refuse_usage("use only one of --count, --all and --follow");
 	if (line->follow && (line->failed || line->try_only))

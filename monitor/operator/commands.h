@@ -12,6 +12,7 @@ enum { EXIT_NO = 1, EXIT_BAD_USAGE = 2, EXIT_NO_SERVER = 3 };
 struct command_line {
 	const char *subcommand; /* NULL: none was given */
 	unsigned given;         /* one bit for each row of that table */
+	bool ends_with_dashes;  /* the last argument is -- */
 	const char *server;
 	bool json;
 	/* Of some commands: */

@@ -178,6 +178,7 @@ enum options_result options_read(int argc, char **argv, struct command_line *lin
 			result = read_option(&rows[value - FIRST_ROW], optarg, line);
 		else
 			result = refuse_unknown();
+	line->ends_with_dashes = strcmp(argv[argc - 1], "--") == 0;
 	while (optind < argc)
 		line->words[line->count++] = argv[optind++];
 	line->words[line->count] = NULL;

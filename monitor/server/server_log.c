@@ -71,14 +71,17 @@ void server_log_ends(const struct dmonitor_outbox *outbox)
 
 	for (size_t i = 0; i < outbox->end_count; i++) {
 		const struct dmonitor_end *end = &outbox->ends[i];
-		char more[64] = "";
+		char more[64] = "", items[64] = "";
 
-		if (end->held == 0 && end->kind != DMONITOR_END_EVICTED)
+		if (end->held == 0 && end->reserved == 0 && end->kind != DMONITOR_END_EVICTED)
 			continue;
 		if (end->held > 1)
 			snprintf(more, sizeof(more), " and %zu more", end->held - 1);
-		server_log(LOG_WARNS, "%s%s%s %s%s%s%s", end->id, end->label[0] == '\0' ? "" : ", ",
-		           end->label, how[end->kind], end->held == 0 ? "" : "; it held ",
-		           end->monitor_name, more);
+		if (end->reserved > 0)
+			snprintf(items, sizeof(items), "; it had reserved %lld item%s",
+			         (long long)end->reserved, end->reserved == 1 ? "" : "s");
+		server_log(LOG_WARNS, "%s%s%s %s%s%s%s%s", end->id,
+		           end->label[0] == '\0' ? "" : ", ", end->label, how[end->kind],
+		           end->held == 0 ? "" : "; it held ", end->monitor_name, more, items);
 	}
 }

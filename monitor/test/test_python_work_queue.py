@@ -109,6 +109,8 @@ def test_invalid_arguments_are_rejected(server):
     raises(ValueError, queue.get, timeout=-1)
     raises(ValueError, queue.get_many, -1)
     raises(ValueError, queue.retry, 0)
+    raises(ValueError, WorkQueue, name="a\0b")
+    raises(TypeError, jobs, server, serializer="json")
     raises(TypeError, queue.put_many, [b"a", 5])
     raises(dmonitor.NoRoom, queue.put, bytes(2**20 + 1))
     same(queue.qsize(), 0)
@@ -226,6 +228,28 @@ def test_discard_starts_a_new_queue(server):
     queue.discard()
     queue.put("c")
     same(waiting.result(), "c")
+
+
+def test_a_join_does_not_succeed_because_of_a_discard(server):
+    queue = jobs(server)
+    queue.put("a")
+    joining = background(queue.join)
+    reaches(server, joiners=1)
+    jobs(server).discard()
+    same(joining.exception().errno, errno.ENOENT)
+    same(queue.join(), True)
+
+
+def test_a_reservation_has_no_finalizer_that_could_swallow_ctrl_c(server):
+    queue, calls = jobs(server), []
+    queue.put("a")
+    reservation = queue.reserve()
+    with reservation:
+        pass
+    sys.setprofile(lambda frame, event, _: event == "call" and calls.append(frame.f_code.co_name))
+    del reservation
+    sys.setprofile(None)
+    same(calls, [])
 
 
 def test_a_killed_consumer_loses_no_item(server):

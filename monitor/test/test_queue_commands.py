@@ -15,7 +15,7 @@ sys.dont_write_bytecode = True
 
 from clients import Push, Queue
 from serving import has, options, queue_status, run, same, status, tests_of, until
-from test_operator import BUILD, command, relay, said
+from test_operator import BUILD, command, logged, relay, said
 
 MIB = 1 << 20
 
@@ -125,8 +125,7 @@ def test_a_signal_ends_a_blocked_write(server):
 @options("--max-queue-bytes", str(3 * 129))
 def test_a_full_server_refuses_puts_and_can_be_drained(server):
     said(server, "put", "q", "a", "b")
-    fails(server, "put q c d", 1, "--max-queue-bytes", "added 0 items")
-    said(server, "put", "q", "c")
+    fails(server, "put q c d", 1, "--max-queue-bytes", "added 1 item ")
     fails(server, "put other d", 1, "--max-queue-bytes")
     fails(server, "take q false", 1, "delivery 1")
     same(said(server, "take", "q", "--all"), "a\nb\nc\n")
@@ -160,6 +159,16 @@ def test_a_command_gets_the_item_and_decides_its_fate(server):
     said(server, "put", "q", input="x" * MIB)
     same(said(server, "take", "q", "wc", "-c", preexec_fn=lambda: signal.signal(signal.SIGCHLD, signal.SIG_IGN)), f"{MIB}\n")
     same(queue_status(server, "q"), {})
+
+
+@options("--log")
+def test_the_log_names_a_worker_that_crashed(server):
+    said(server, "put", "q", input="x" * MIB)
+    consumer = start(server, "take", "q", "--lines")
+    reaches(server, reserved=1)
+    consumer.kill()
+    finish(consumer, -signal.SIGKILL)
+    assert " disconnected" in logged(server, "; it had reserved 1 item")
 
 
 def test_a_command_that_cannot_start_uses_no_delivery(server):
@@ -296,6 +305,7 @@ def test_mistakes_are_named(server):
     for words, message in (
         ("put a,b x", "invalid queue name"), ("queues a,b", "invalid queue name"), ("put q --lines x", "--lines reads stdin"),
         ("put q --item-max-bytes 1048577 x", "1048576"), ("take q --count 0", "--count must be an integer from 1"),
+        ("take q --try --", "missing COMMAND"),
         ("take q --all --follow", "only one of"), ("take q --peek", "requires --failed"), ("take q --json cat", "with a COMMAND"),
         ("take q --failed --follow", "use --all"), ("take q --lease 0", "--lease must be"), ("retry q 0", "invalid item ID"),
         ("retry q 1x", "invalid item ID"), ("retry q " + "9" * 20, "invalid item ID"),

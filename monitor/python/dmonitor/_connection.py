@@ -35,6 +35,8 @@ class Connection:
         self._name, self._server, self._settings = name, server, (capacity, 0, max_deliveries)
         self._finalizer: Callable[[], object] | None = None
         self.handle = c_void_p()
+        self.holder: object = None  # the thread and the queue of a reservation, for join()
+        connections[id(self)] = self
 
     def close(self) -> None:
         finalizer, self._finalizer, self.handle = self._finalizer, None, c_void_p()
@@ -72,7 +74,7 @@ class Connection:
                 error = function(wait_ms)
             if not error or (error == errno.ETIMEDOUT and wait_ms == left_ms):
                 return not error
-            if error == errno.ENOENT:  # discarded
+            if error == errno.ENOENT and reconnect:  # discarded
                 library.bounded_buffer_close(byref(self.handle))
             elif error == errno.ESTALE and reconnect:
                 self.close()
@@ -111,6 +113,7 @@ class Pool:
             return None
 
 
+connections: weakref.WeakValueDictionary[int, Connection] = weakref.WeakValueDictionary()
 _pools: weakref.WeakValueDictionary[int, Pool] = weakref.WeakValueDictionary()
 
 

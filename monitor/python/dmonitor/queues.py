@@ -40,6 +40,8 @@ class QueueBase(Shared):
     ) -> None:
         if isinstance(maxsize, str):
             raise TypeError(f"maxsize must be a number; to name the queue, write {type(self).__name__}(name={maxsize!r})")
+        if isinstance(serializer, str):
+            raise TypeError(f"serializer must be None or have dumps() and loads(); pass the module, not {serializer!r}")
         super().__init__(name, server)
         self.maxsize = maxsize
         self._dumps, self._loads = (_unchanged, _unchanged) if serializer is None else (serializer.dumps, serializer.loads)

@@ -3,7 +3,6 @@
 import errno
 import operator
 import pickle
-import weakref
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from ctypes import byref, c_size_t
@@ -11,7 +10,7 @@ from queue import Empty, Full
 from typing import Any
 
 from . import _session
-from ._connection import Connection, Pool
+from ._connection import Connection, Pool, connections
 from ._library import AlreadyInside, BadItem, Error, Item, NotInside, failure, library
 from ._monitor import DEFAULT_SERVER, deadline_of
 from ._unnamed import Unnamed, remove_collected
@@ -74,6 +73,8 @@ class WorkQueue(QueueBase):
         max_deliveries: int | None = None,
     ) -> None:
         super().__init__(maxsize, name=name, server=server, serializer=serializer)
+        if name and "\0" in name:
+            raise ValueError(f"invalid queue name {name!r}: it contains a NUL character")
         capacity = _positive("maxsize", maxsize, SETTING_MAX) if maxsize > 0 else 0
         deliveries = 0 if max_deliveries is None else _positive("max_deliveries", max_deliveries, SETTING_MAX)
         self._pool = Pool(self._monitor.name, server, capacity, deliveries)
@@ -234,12 +235,13 @@ class WorkQueue(QueueBase):
         Return False if `timeout` seconds pass first. Raise AlreadyInside if the
         calling thread has reserved an item of this queue, and SessionLost if
         the session is lost meanwhile, because the items may be lost with it.
+        Raise Error if another client discards the queue meanwhile.
         """
         deadline = deadline_of(time_limit(True, timeout))
         with self._connected() as connection:
             connection.length()  # replaces a session that was lost earlier
             holder = _session.thread(), connection.identity()
-            if any((held := reference()) and held._holder == holder for reference in _reservations.valuerefs()):
+            if any((held := reference()) and held.holder == holder for reference in connections.valuerefs()):
                 raise AlreadyInside(
                     errno.EDEADLK, f"cannot join queue {self._monitor.name}: leave this thread's reserve() block first"
                 )
@@ -260,7 +262,8 @@ class WorkQueue(QueueBase):
     def discard(self) -> None:
         """Remove the queue with its items and settings from the server.
 
-        Waiting and later calls from Python continue on a new, empty queue.
+        A waiting join() raises Error. Other waiting and later calls from Python
+        continue on a new, empty queue.
         """
         _discard(self._monitor.name, self._monitor.server)
         self.close()
@@ -293,8 +296,6 @@ class Reservation:
     def __init__(self, queue: WorkQueue, flags: int, timeout: float | None) -> None:
         self._queue, self._flags, self._timeout = queue, flags, timeout
         self._held: tuple[Pool, Connection, Item] | None = None
-        self._holder: object = None  # the thread and the queue, for join()
-        _reservations[id(self)] = self
 
     def __enter__(self) -> Any:
         if self._held is not None:
@@ -310,7 +311,7 @@ class Reservation:
                 raise Empty
             self.id, self.token, self.deliveries = item.id, item.token, item.deliveries
             value = self._queue._decode(item)
-            self._holder = _session.thread(), connection.identity()
+            connection.holder = _session.thread(), connection.identity()
             self._held = pool, connection, item
             return value
         except BadItem:
@@ -337,10 +338,11 @@ class Reservation:
 
     def _finish(self, function: Callable[..., int]) -> None:
         process = _session.process()
-        held, self._held, self._holder = self._held, None, None
+        held, self._held = self._held, None
         if held is None or held[0].process is not process:
             raise NotInside(errno.EPERM, "this reservation holds no item: call release() once, inside its with block")
         pool, connection, item = held
+        connection.holder = None
         try:
             if error := function(connection.handle, item, 1):
                 reason = failure(connection.session.pointer, error)
@@ -353,6 +355,3 @@ class Reservation:
     def release(self) -> None:
         """Release the item now, as an exception in the block would."""
         self._finish(library.bounded_buffer_release)
-
-
-_reservations: weakref.WeakValueDictionary[int, Reservation] = weakref.WeakValueDictionary()
