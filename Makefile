@@ -6,8 +6,9 @@ LIBDIR   ?= lib
 ENGINEDIR ?= share/dmonitor/engines
 DESTDIR  ?=
 CC       := $(if $(filter default,$(origin CC)),gcc,$(CC))
-# With a sanitizer, -O1 -g1 halves the build time, and reports still have line numbers.
-CFLAGS   ?= $(if $(SANITIZE),-O1 -g1,-O2 -g)
+# With a sanitizer, -O1 -g1 halves the build time, and reports still have line numbers. gcc then
+# misjudges the lengths of formatted numbers, so only the normal build checks for truncation.
+CFLAGS   ?= $(if $(SANITIZE),-O1 -g1 $(if $(findstring clang,$(CC)),,-Wno-format-truncation),-O2 -g)
 SANITIZE ?=
 CONFIG   ?= configs/original.ini configs/waiting.ini
 SECONDS  ?= 30

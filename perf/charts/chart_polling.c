@@ -46,9 +46,11 @@ static struct latency latency_of(const struct run_set *results, const struct run
 	return latency;
 }
 
+/* A queue never polls, so an engine that is paired with it has no push mode to compare with. */
 static bool is_shown(const struct run_set *results, const struct run_set_point *point)
 {
 	return point->factors[FACTOR_POLL].number > 0 &&
+	       strcmp(point->factors[FACTOR_STORAGE].text, "server") != 0 &&
 	       latency_of(results, point).p50_ns.count > 0;
 }
 
@@ -217,5 +219,5 @@ const struct chart_kind chart_polling = {
 	.shown = is_shown,
 	.joined = is_same_family,
 	.write = write_chart,
-	.nothing = "needs the latency of a successful run that uses polling",
+	.nothing = "needs the latency of a successful run that uses polling and no queue",
 };
