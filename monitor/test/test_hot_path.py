@@ -149,7 +149,16 @@ def test_large_batches_of_items_do_not_share_a_commit(programs):
 
 
 def test_continuous_input_does_not_hold_replies_back(programs):
-    assert trace_burst(programs, 20, 100).count("sync") >= 4
+    """Signals change few rows, so only the number of requests can end a group commit."""
+    trace, server = Trace(programs), Server(programs, *JOURNAL)
+    clients = {name: Client(server, name) for name in map(str, range(20))}
+    with server.paused():
+        trace.clear()
+        for name, client in clients.items():
+            client.send(client.request("ENTER", name), *(client.request("SIGNAL", name, condition_name="c") for _ in range(200)))
+    for client in clients.values():
+        client.expect("granted", *["success"] * 200)
+    assert trace.calls().count("sync") >= 4
 
 
 def test_replies_that_await_a_commit_do_not_count_as_unread(programs):

@@ -758,6 +758,7 @@ static void sentence_is_cut_to_its_room(void **state)
 	(void)state;
 	memset(&result, 0xff, sizeof(result) - sizeof(uint64_t)); /* but history_checked */
 	result.history_checked = true;
+	result.queue = false;
 	audit_describe(&result, text, sizeof(text));
 	assert_non_null(strstr(text, "mutual exclusion violations"));
 	audit_describe(&result, little, sizeof(little));
