@@ -89,6 +89,14 @@ def settings_that_do_not_apply_are_reported():
     same(execute("plan", scenario(workload="mixed", duration="1 s", lend="yes", exit="async")).stderr, "")
 
 
+def other_engines_are_paired_with_the_queue():
+    results = pathlib.Path(__file__).resolve().parents[2] / "results/reference/queue"
+    table = execute("show", results, "--by", "engine").stdout
+    same(next(line for line in table.splitlines() if line.startswith("loopback, server, 8x8")).count("["), 2, table)
+    true("shared_memory" not in table, table)
+    true("polling: left out" in execute("plot", results, "-o", folder + "/charts").stderr, "NATS is drawn as dmonitor's polling")
+
+
 check([throughput_counts_items_and_latency_counts_calls, window_ends_with_blocked_producers_or_consumers,
        open_loop_batches_the_items_that_are_due, killed_consumers_cause_redeliveries, audit_holds_under_other_faults,
-       settings_that_do_not_apply_are_reported])
+       settings_that_do_not_apply_are_reported, other_engines_are_paired_with_the_queue])
