@@ -209,7 +209,8 @@ static int count_turns(struct etcd_leader *leader)
 
 int etcd_lead(struct etcd_leader *leader)
 {
-	bool is_ours = false, troubled = false;
+	static bool troubled;
+	bool is_ours = false;
 
 	for (;;) {
 		int result = look(leader, &is_ours);
@@ -226,8 +227,10 @@ int etcd_lead(struct etcd_leader *leader)
 			fprintf(stderr, "monitor_server: cannot reach etcd; retrying: %s\n",
 			        etcd_members_fault(leader->members));
 		troubled = troubled || (result != 0 && result != ESTALE);
-		if (result != 0 || leader->created != 0)
+		if (result != 0 || leader->created != 0) {
 			dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + LOOK_NS);
+			return EAGAIN;
+		}
 	}
 }
 

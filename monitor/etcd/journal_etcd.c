@@ -329,24 +329,30 @@ static int open_store(const char *place, const struct journal_wishes *wishes,
 	struct store *made = calloc(1, sizeof(*made));
 	int result;
 
-	(void)wishes; /* etcd always syncs, and who does not lead stands by */
 	if (made == NULL)
 		return server_say(sentence, ENOMEM, "out of memory");
 	made->journal.way = &journal_etcd_way;
+	made->journal.wishes = *wishes;
 	made->journal.is_shared = true;
 	made->leader.page = 1000;
 	result = read_place(made, place, sentence);
 	made->leader.name = made->name;
-	if (result == 0 && etcd_lead(&made->leader) != 0)
-		result = server_say(sentence, EPROTO, "cannot use etcd for journal %s: %s", place,
-		                    etcd_members_fault(made->leader.members));
-	if (result == 0)
-		result = look_at_format(made, sentence);
 	if (result == 0)
 		*journal = &made->journal;
 	else
 		close_store(&made->journal);
 	return result;
+}
+
+static int acquire(struct journal *journal, char *sentence)
+{
+	struct store *store = (struct store *)journal;
+	const int result = etcd_lead(&store->leader);
+
+	if (result != 0 && result != EAGAIN)
+		return server_say(sentence, EPROTO, "cannot use etcd for journal %s: %s",
+		                  store->place, etcd_members_fault(store->leader.members));
+	return result != 0 ? result : look_at_format(store, sentence);
 }
 
 /* Shared memory may live on another machine than the server: nobody can tell that it has ended. */
@@ -357,6 +363,7 @@ static void identify(const struct journal *journal, char *text, size_t room_byte
 
 const struct journal_way journal_etcd_way = { .open = open_store,
 	                                      .close = close_store,
+	                                      .acquire = acquire,
 	                                      .identity = identify,
 	                                      .read = read_rows,
 	                                      .write = write_changes };

@@ -64,6 +64,11 @@ void journal_close(struct journal **journal)
 	*journal = NULL;
 }
 
+int journal_acquire(struct journal *journal, char *sentence)
+{
+	return journal->way->acquire(journal, sentence);
+}
+
 bool journal_is_shared(const struct journal *journal)
 {
 	return journal->is_shared;
@@ -102,4 +107,20 @@ int64_t journal_due_ns(struct journal *journal, const struct dmonitor_core *core
 	if (journal->commit_ns == 0)
 		journal->commit_ns = dmonitor_clock_now_ns() + COMMIT_DELAY_NS;
 	return journal->commit_ns < journal->due_ns ? journal->commit_ns : journal->due_ns;
+}
+
+int journal_dump(struct journal *journal, dmonitor_row_function *take, void *context, int *format,
+                 char *sentence)
+{
+	return journal->way->dump(journal, take, context, format, sentence);
+}
+
+int journal_replace(struct journal *journal, const struct dmonitor_core *core, char *sentence)
+{
+	return journal->way->replace(journal, core, sentence);
+}
+
+int journal_step_down(struct journal *journal, char *sentence)
+{
+	return journal->way->step_down(journal, sentence);
 }

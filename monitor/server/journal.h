@@ -15,20 +15,41 @@
 
 struct journal;
 
+enum journal_state { JOURNAL_AVAILABLE, JOURNAL_UNAVAILABLE, JOURNAL_FULL };
+
+/* The journal keeps this current, also while it blocks the main thread. Any thread may read it. */
+struct journal_health {
+	_Atomic enum journal_state state;
+	_Atomic int64_t size_bytes, quota_bytes; /* of the file or of etcd's database; 0: unknown */
+	_Atomic bool compaction_fails;
+};
+
 struct journal_wishes {
 	bool sync;    /* what is written survives the machine's end too, else only the server's */
 	bool standby; /* where another server has it, wait for its end; in etcd all do */
+	struct journal_health *health; /* must outlive the journal */
+	/* Called when this server can no longer confirm that it is the active one, and when it can
+	 * again. NULL for the commands that serve no clients. */
+	void (*suspend)(void *context, bool suspended);
+	void *context;
 };
 
 /**
  * journal_open(place, wishes, journal, sentence):
- * Open the journal at ${place} for this server alone, or make it: a file, or
- * etcd://HOST:PORT,HOST:PORT/NAME.
+ * Create a handle for the journal at ${place}: a file, or etcd://HOST:PORT,HOST:PORT/NAME. This
+ * neither locks nor changes the journal.
  * Errors   an errno value, and what is wrong and what to do in ${sentence}
  */
 int journal_open(const char *place, const struct journal_wishes *wishes, struct journal **journal,
                  char *sentence);
 void journal_close(struct journal **journal);
+
+/* Try to become the journal's only writer, and create it if necessary. Returns 0, an error with a
+ * ${sentence}, or EAGAIN after a short wait: the caller is a standby and should call again. */
+int journal_acquire(struct journal *journal, char *sentence);
+
+/* Whether a signal that ends the server has come; nobody else looks at those meanwhile. */
+bool journal_is_to_end(void);
 
 /* Whether ${place} is in etcd. */
 bool journal_place_is_shared(const char *place);
@@ -60,5 +81,21 @@ void journal_write(struct journal *journal, struct dmonitor_core *core, int64_t 
 /* When journal_write() is due even if there is no reply to send; INT64_MAX: never. The first call
  * after a change to ${core} starts the delay for that change. */
 int64_t journal_due_ns(struct journal *journal, const struct dmonitor_core *core);
+
+/* ----- Operators' commands. They do not follow journal_acquire(), and fail instead of retrying for
+ * ever. Each returns 0, or an errno value and a ${sentence}. ----- */
+
+/* Pass a consistent snapshot to ${take}, whether or not a server is active, and set its ${format}.
+ * Rows come in any order; a later row replaces or deletes an earlier one with the same key. An
+ * error from ${take} is returned without a sentence. ENOENT: there is no such journal. */
+int journal_dump(struct journal *journal, dmonitor_row_function *take, void *context, int *format,
+                 char *sentence);
+
+/* Replace all rows with dmonitor_core_changes() of ${core}. The journal may be missing or corrupt.
+ * EBUSY: a server is active. No server ever serves the partial result of an interrupted call. */
+int journal_replace(struct journal *journal, const struct dmonitor_core *core, char *sentence);
+
+/* Make the active server of a shared journal hand over, and print the outcome to stdout. */
+int journal_step_down(struct journal *journal, char *sentence);
 
 #endif

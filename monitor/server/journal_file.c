@@ -53,10 +53,8 @@ static bool is_remote(int file)
 
 static int take_file(struct file *file, const char *path, bool standby, char *sentence)
 {
-	file->path = strdup(path);
-	if (file->path == NULL)
-		return server_say(sentence, ENOMEM, "out of memory");
-	file->lock = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+	if (file->lock < 0)
+		file->lock = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
 	if (file->lock < 0)
 		return server_say(sentence, errno,
 		                  "cannot write journal %s: %s; its directory must exist, and this "
@@ -67,9 +65,9 @@ static int take_file(struct file *file, const char *path, bool standby, char *se
 		                  "journal %s is on a network file system, where two servers could "
 		                  "write to it at once; use a local file",
 		                  path);
-	if (flock(file->lock, standby ? LOCK_EX : LOCK_EX | LOCK_NB) != 0)
+	if (flock(file->lock, LOCK_EX | LOCK_NB) != 0)
 		return server_say(
-		    sentence, errno,
+		    sentence, standby && usleep(10000) == 0 ? EAGAIN : EBUSY,
 		    "journal %s is in use by another server; choose a different --journal, stop "
 		    "that server, or pass --standby to wait until it exits",
 		    path);
@@ -264,20 +262,23 @@ static int open_file(const char *path, const struct journal_wishes *wishes,
                      struct journal **journal, char *sentence)
 {
 	struct file *made = calloc(1, sizeof(*made));
-	int result;
 
 	if (made == NULL)
 		return server_say(sentence, ENOMEM, "out of memory");
-	made->journal = (struct journal){ .way = &journal_file_way, .due_ns = INT64_MAX };
+	made->journal =
+	    (struct journal){ .way = &journal_file_way, .wishes = *wishes, .due_ns = INT64_MAX };
 	made->lock = -1;
-	result = take_file(made, path, wishes->standby, sentence);
-	if (result == 0)
-		result = open_database(made, wishes->sync, sentence);
-	if (result == 0)
-		*journal = &made->journal;
-	else
-		close_file(&made->journal);
-	return result;
+	made->path = strdup(path);
+	*journal = &made->journal;
+	return 0;
+}
+
+static int acquire(struct journal *journal, char *sentence)
+{
+	struct file *file = (struct file *)journal;
+	const int result = take_file(file, file->path, journal->wishes.standby, sentence);
+
+	return result != 0 ? result : open_database(file, journal->wishes.sync, sentence);
 }
 
 static void identify(const struct journal *journal, char *text, size_t room_bytes)
@@ -426,6 +427,7 @@ static void write_changes(struct journal *journal, struct dmonitor_core *core, i
 
 const struct journal_way journal_file_way = { .open = open_file,
 	                                      .close = close_file,
+	                                      .acquire = acquire,
 	                                      .identity = identify,
 	                                      .read = read_rows,
 	                                      .write = write_changes };

@@ -12,9 +12,14 @@ struct journal_way {
 	int (*open)(const char *place, const struct journal_wishes *wishes,
 	            struct journal **journal, char *sentence);
 	void (*close)(struct journal *journal);
+	int (*acquire)(struct journal *journal, char *sentence);
 	void (*identity)(const struct journal *journal, char *text, size_t room_bytes);
 	int (*read)(struct journal *journal, struct dmonitor_core *core, char *sentence);
 	void (*write)(struct journal *journal, struct dmonitor_core *core, int64_t record_bytes);
+	int (*dump)(struct journal *journal, dmonitor_row_function *take, void *context,
+	            int *format, char *sentence);
+	int (*replace)(struct journal *journal, const struct dmonitor_core *core, char *sentence);
+	int (*step_down)(struct journal *journal, char *sentence);
 };
 
 extern const struct journal_way journal_file_way; /* journal_file.c */
@@ -22,14 +27,12 @@ extern const struct journal_way journal_file_way; /* journal_file.c */
 /* Each way's own begins with this. */
 struct journal {
 	const struct journal_way *way;
+	struct journal_wishes wishes;
 	int64_t record_bytes;
 	int64_t due_ns;    /* INT64_MAX: never */
 	int64_t commit_ns; /* the deadline for unwritten changes; 0: there are none */
 	bool is_old;
 	bool is_shared;
 };
-
-/* Whether a signal that ends the server has come; nobody else looks at those meanwhile. */
-bool journal_is_to_end(void);
 
 #endif

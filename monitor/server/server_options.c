@@ -12,141 +12,6 @@
 #include "../dmonitor.h"
 #include "journal.h"
 
-static const char help_text[] =
-    "usage: monitor_server [--bind ENDPOINT]... [options]\n"
-    "\n"
-    "Serves named monitors (locks with condition variables and shared data) to\n"
-    "clients until it receives SIGTERM or SIGINT. Prints 'listening ENDPOINT' for\n"
-    "each endpoint when it is ready to accept connections.\n"
-    "\n"
-    "  --bind ENDPOINT       listen on ENDPOINT; may be repeated (default\n"
-    "                        tcp://127.0.0.1:5555). See the endpoint types below\n"
-    "  --allow-plain         allow unauthenticated remote endpoints in addition to\n"
-    "                        encrypted ones\n"
-    "  --lease-ms N          time in ms without a message or heartbeat after which a\n"
-    "                        session expires; a client may request a different lease\n"
-    "                        (200 to 3600000; default 5000)\n"
-    "  --lease-only          keep the session of a disconnected client until its\n"
-    "                        lease expires, even if the client seems to have\n"
-    "                        crashed. Use this behind a transparent proxy\n"
-    "  --resume-ms N         give every disconnected client a reconnect grace period\n"
-    "                        of N ms (1 to 60000) instead of its lease. Without this\n"
-    "                        option, only polling clients and libraries older than\n"
-    "                        0.3.0 get a grace period, of 50 ms. With --lease-only,\n"
-    "                        N applies only to polling clients\n"
-    "  --tenure-us N         time in microseconds that a client may keep using a\n"
-    "                        lent (locally cached) monitor while other clients wait\n"
-    "                        (0 to 1000000; default 100); 'none' disables lending.\n"
-    "                        Clients raise a value above 0 to at least a quarter of\n"
-    "                        their round-trip time\n"
-    "  --max-hold-ms N       terminate the session of a client that holds a monitor\n"
-    "                        for more than N ms, as if it had crashed; a lent\n"
-    "                        monitor that no other client wants is exempt (1 to\n"
-    "                        3600000; default: no limit)\n"
-    "  --record FILE         record every event in FILE, for verification with\n"
-    "                        monitor_check. FILE must not exist, unless the server\n"
-    "                        is recovering from a journal. It contains session\n"
-    "                        secrets\n"
-    "  --metrics FILE        write the server's counters to FILE every 15 s, for the\n"
-    "                        Prometheus node exporter\n"
-    "  --log                 log evictions, refused clients and sessions that end\n"
-    "                        while holding a monitor or items to stderr (always on\n"
-    "                        under journald)\n"
-    "  --no-spin             sleep as soon as there is no request. By default, a\n"
-    "                        busy server first polls for up to 50 microseconds,\n"
-    "                        which lowers latency but can use more CPU time.\n"
-    "                        DMONITOR_NO_SPIN=1 in the environment also sets this\n"
-    "  --allow-stop          accept STOP_SERVER requests from other machines\n"
-    "  --help                print this help\n"
-    "  --version             print the version\n"
-    "\n"
-    "Endpoints: tcp://HOST:PORT listens on TCP; with * as PORT the system chooses a\n"
-    "port. ipc:///path/to/socket serves only this machine. zeromq+tcp:// and\n"
-    "zeromq+ipc:// use libzmq sockets, which are slower and safe only on trusted\n"
-    "networks.\n"
-    "\n"
-    "Authentication: by default, any client that can reach an endpoint can use every\n"
-    "monitor. curve+tcp://HOST:PORT?keys=FILE encrypts connections and authenticates\n"
-    "clients by key; ipc://PATH?keys=FILE authenticates them by user and group. FILE\n"
-    "lists the clients and their permissions, and is reloaded on SIGHUP.\n"
-    "\n"
-    "Persistence and failover:\n"
-    "  --journal FILE        persist the state in FILE, which is created on first\n"
-    "                        start and contains session secrets. After a crash or\n"
-    "                        shutdown the restarted server recovers the state, and\n"
-    "                        clients see only a pause. Fencing tokens are reserved\n"
-    "                        in FILE.tokens unless --state is given\n"
-    "  --journal etcd://HOST:PORT,HOST:PORT,HOST:PORT/NAME\n"
-    "                        persist the state in etcd, for failover between\n"
-    "                        machines: one server is active and the others are\n"
-    "                        standbys. etcds:// uses TLS. Credentials are read from\n"
-    "                        ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY and\n"
-    "                        ETCDCTL_USER, as in etcdctl\n"
-    "  --standby             if another server is using the journal, wait until it\n"
-    "                        exits and then take over\n"
-    "  --sync full           acknowledged changes survive a power failure (default)\n"
-    "  --sync process        faster, but acknowledged changes survive only a crash\n"
-    "                        of the server process. A power failure loses all\n"
-    "                        sessions and possibly the last seconds of variable\n"
-    "                        changes\n"
-    "  --restart-grace-ms N  time in ms that clients have to reconnect after a\n"
-    "                        restart, unless their lease is longer (100 to 3600000;\n"
-    "                        default 3000)\n"
-    "  --outage-ms N         with a journal, time in ms that clients wait for an\n"
-    "                        unreachable server, even if their lease has expired (0\n"
-    "                        to 3600000; default 30000)\n"
-    "\n"
-    "Fencing tokens:\n"
-    "  --state FILE          reserve tokens in FILE before issuing them, so that\n"
-    "                        they increase across restarts regardless of the wall\n"
-    "                        clock. FILE is created on first start\n"
-    "  --state-block N       number of tokens to reserve at a time (1000 to\n"
-    "                        1000000000000; default 1000000000)\n"
-    "Without --state or --journal, tokens start at the wall-clock time in\n"
-    "nanoseconds, so they increase across restarts unless the clock is set back.\n"
-    "\n"
-    "A request that would exceed one of these limits fails with the error 'limit':\n"
-    "  --max-sessions N      maximum concurrent clients (default 10000; lowered,\n"
-    "                        with a warning, if file descriptors are too few)\n"
-    "  --max-monitors N      maximum monitors in use, and maximum queues (default\n"
-    "                        200000)\n"
-    "  --max-conditions N    maximum conditions with waiters per monitor (default\n"
-    "                        10000)\n"
-    "  --max-clients N       maximum clients per monitor, counting the owner, queued\n"
-    "                        clients and waiters (default 10000)\n"
-    "  --max-places N        maximum monitors that one client holds or waits for,\n"
-    "                        and maximum queue handles per client (default 10000)\n"
-    "  --max-ids N           maximum clients per connection (default 64)\n"
-    "  --max-variables N     maximum variables per monitor (1 to 16384; default\n"
-    "                        16384)\n"
-    "  --max-variable-bytes N\n"
-    "                        maximum bytes of variable names and values per monitor\n"
-    "                        (1 to 1048576; default 1048576)\n"
-    "  --max-all-variable-bytes N\n"
-    "                        maximum bytes of variables in all monitors, counting\n"
-    "                        256 extra bytes per variable (default 1073741824, or\n"
-    "                        67108864 with an etcd journal)\n"
-    "  --max-queue-bytes N   maximum bytes of items in all queues, counting 128\n"
-    "                        extra bytes per item (default 1073741824, or 67108864\n"
-    "                        with an etcd journal). Only puts are refused\n"
-    "\n"
-    "The server closes a connection that exceeds one of these limits:\n"
-    "  --max-connections N   maximum concurrent connections (default 5/4 of\n"
-    "                        --max-sessions plus 64, as file descriptors allow). At\n"
-    "                        the limit, the server closes the oldest connection that\n"
-    "                        has sent no valid message, or else the new one. Each\n"
-    "                        connection needs a file descriptor. If there are too\n"
-    "                        few for an explicit --max-connections or\n"
-    "                        --max-sessions, the server reports the highest possible\n"
-    "                        value and exits\n"
-    "  --silent-ms N         time in ms within which a new connection must send a\n"
-    "                        valid message (default 30000)\n"
-    "  --max-refused N       maximum consecutive rejected messages (default 1000)\n"
-    "  --max-unread-kib N    maximum KiB of incomplete messages buffered per\n"
-    "                        connection (default 4096)\n"
-    "\n"
-    "Exit status: 0 normal shutdown, 1 startup or runtime failure, 2 usage error.\n";
-
 enum option_value {
 	BIND = 1,
 	STATE,
@@ -155,6 +20,10 @@ enum option_value {
 	SYNC,
 	RECORD,
 	METRICS,
+	HTTP,
+	BACKUP,
+	RESTORE,
+	STEP_DOWN,
 	ALLOW,
 	LEASE_ONLY,
 	LOG,
@@ -208,6 +77,10 @@ static const struct option word_options[] = {
 	{ "sync", required_argument, NULL, SYNC },
 	{ "record", required_argument, NULL, RECORD },
 	{ "metrics", required_argument, NULL, METRICS },
+	{ "http", required_argument, NULL, HTTP },
+	{ "backup", required_argument, NULL, BACKUP },
+	{ "restore", required_argument, NULL, RESTORE },
+	{ "step-down", no_argument, NULL, STEP_DOWN },
 	{ "allow-stop", no_argument, NULL, ALLOW },
 	{ "lease-only", no_argument, NULL, LEASE_ONLY },
 	{ "log", no_argument, NULL, LOG },
@@ -262,6 +135,19 @@ static int usage(void)
 	return 2;
 }
 
+static int set_command(struct server_options *options, enum server_command command)
+{
+	if (options->command != COMMAND_SERVE) {
+		fprintf(
+		    stderr,
+		    "monitor_server: specify only one of --backup, --restore and --step-down\n");
+		return usage();
+	}
+	options->command = command;
+	options->copy_path = optarg;
+	return -1;
+}
+
 static int read_option(int value, struct server_options *options)
 {
 	switch (value) {
@@ -290,6 +176,15 @@ static int read_option(int value, struct server_options *options)
 	case METRICS:
 		options->metrics_path = optarg;
 		return -1;
+	case HTTP:
+		options->http_address = optarg;
+		return -1;
+	case BACKUP:
+		return set_command(options, COMMAND_BACKUP);
+	case RESTORE:
+		return set_command(options, COMMAND_RESTORE);
+	case STEP_DOWN:
+		return set_command(options, COMMAND_STEP_DOWN);
 	case ALLOW:
 		options->core.allow_stop = true;
 		return -1;
@@ -306,7 +201,7 @@ static int read_option(int value, struct server_options *options)
 		options->no_spin = true;
 		return -1;
 	case HELP:
-		fputs(help_text, stdout);
+		fputs(server_help, stdout);
 		return 0;
 	case VERSION:
 		printf("monitor_server %s, protocol %d\n", DMONITOR_VERSION, DMONITOR_PROTOCOL);

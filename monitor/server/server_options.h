@@ -7,8 +7,14 @@
 #include "../core/core.h"
 #include "gate.h"
 
+enum server_command { COMMAND_SERVE, COMMAND_BACKUP, COMMAND_RESTORE, COMMAND_STEP_DOWN };
+
+extern const char server_help[];
+
 struct server_options {
-	char **endpoints; /* pointing into argv */
+	enum server_command command;
+	const char *copy_path; /* of --backup or --restore */
+	char **endpoints;      /* pointing into argv */
 	size_t endpoint_count;
 	struct dmonitor_core_options core; /* sessions, and the gate's connections: 0: not said */
 	struct gate_limits gate;
@@ -20,6 +26,7 @@ struct server_options {
 	bool unsynced;            /* which need not survive the machine */
 	int64_t grace_ms;         /* how long clients may then take to come back */
 	const char *metrics_path; /* counters for Prometheus; NULL: nowhere */
+	const char *http_address; /* NULL: no HTTP endpoint */
 	bool allow_plain;         /* to other machines, though others need keys */
 	bool no_spin;             /* sleep as soon as there is no input */
 	bool log;                 /* tell of ends, though journald may not read it */

@@ -72,6 +72,11 @@ void dmonitor_transport_before_sending(struct dmonitor_transport *transport,
 	transport->before_context = context;
 }
 
+void dmonitor_transport_suspend(struct dmonitor_transport *transport, bool suspended)
+{
+	(void)transport, (void)suspended;
+}
+
 /* Accept who connects to ${descriptor}, and close it at the end. */
 static int add_listener(struct dmonitor_transport *transport, int descriptor)
 {

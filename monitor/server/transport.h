@@ -44,6 +44,9 @@ int dmonitor_transport_new(const struct gate_limits *limits, bool spins,
 void dmonitor_transport_before_sending(struct dmonitor_transport *transport,
                                        void (*before)(void *context, bool sending), void *context);
 
+/* Refuse new connections while the server is ${suspended}. May be called from ${before}. */
+void dmonitor_transport_suspend(struct dmonitor_transport *transport, bool suspended);
+
 /* Sends what is still to be sent, for half a second at most. */
 void dmonitor_transport_free(struct dmonitor_transport **transport);
 

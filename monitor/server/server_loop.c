@@ -1,0 +1,210 @@
+/*
+ * server_loop.c: the active server's loop around the core. Messages, closed connections and
+ * timeouts become events, and the core's replies become messages.
+ */
+#include "server.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/random.h>
+
+#include "../clock.h"
+#include "access.h"
+#include "server_log.h"
+
+/* How soon to try again what failed for want of memory. */
+#define RETRY_NS (10 * DMONITOR_NS_PER_MS)
+
+/* The changed objects that end a group commit. One batch of items can change this many. */
+enum { COMMIT_CHANGES = 1000 };
+
+/* An error that is the asker's own. A limit may be others' doing. */
+static bool is_fault(const struct dmonitor_reply *reply)
+{
+	return reply->status == DMONITOR_STATUS_ERROR && reply->code != DMONITOR_CODE_LIMIT;
+}
+
+static void send_outbox(struct server *server)
+{
+	for (size_t i = 0; i < server->outbox.count; i++) {
+		const struct dmonitor_delivery *delivery = &server->outbox.deliveries[i];
+		char *text = dmonitor_reply_encode(&delivery->reply);
+
+		/* A reply may not be lost in silence: without memory for it the peer is let go. */
+		if (text == NULL)
+			dmonitor_transport_drop(server->transport, delivery->to);
+		else
+			dmonitor_transport_send(server->transport, delivery->to, text,
+			                        delivery->reply.changes,
+			                        is_fault(&delivery->reply));
+		free(text);
+	}
+}
+
+/* Whether the tokens of the last step may leave the server. */
+static bool tokens_are_reserved(struct server *server)
+{
+	char sentence[SERVER_SENTENCE_BYTES];
+
+	if (server->state == NULL ||
+	    server_state_cover(server->state, dmonitor_core_token(server->core), sentence) == 0)
+		return true;
+	fprintf(stderr, "monitor_server: %s\n", sentence);
+	return false;
+}
+
+static int64_t core_now_ns(const struct server *server)
+{
+	return dmonitor_clock_now_ns() + server->ahead_ns;
+}
+
+static int step_with(struct server *server, struct dmonitor_event *event,
+                     const struct dmonitor_envelope *envelope)
+{
+	int result;
+
+	if (event->now_ns == 0)
+		event->now_ns = core_now_ns(server);
+	result = dmonitor_core_step(server->core, event, &server->outbox);
+	if (!tokens_are_reserved(server)) {
+		server->tokens_ended = true;
+		return result;
+	}
+	/* First recorded, then sent: whatever a client has heard is in the record. */
+	recorder_note(server->recorder, event, envelope, result, &server->outbox);
+	/* The record keeps the whole list, because a replay does not know the permissions. */
+	for (size_t i = 0; i < server->outbox.count && server->asker != NULL; i++)
+		access_trim(&server->keys.list, server->asker, &server->outbox.deliveries[i].reply);
+	send_outbox(server);
+	server_log_ends(&server->outbox);
+	return result;
+}
+
+int server_step(void *server, struct dmonitor_event *event)
+{
+	return step_with(server, event, NULL);
+}
+
+/* A session has a secret. A polling client has only its key to prove who it is. */
+static uint64_t principal_of(const struct server *server, const struct dmonitor_arrival *arrival)
+{
+	if (arrival->request.session != NULL ||
+	    !dmonitor_keys_concern(&server->keys.list, arrival->key))
+		return 0;
+	return dmonitor_digest(0, arrival->key, strlen(arrival->key));
+}
+
+static void serve_message(struct server *server, struct dmonitor_arrival *arrival)
+{
+	struct dmonitor_event event = { .kind = DMONITOR_EVENT_MESSAGE,
+		                        .peer = arrival->peer,
+		                        .local = arrival->local,
+		                        .direct = arrival->direct,
+		                        .principal = principal_of(server, arrival),
+		                        .request = &arrival->request };
+	char room[ACCESS_FAULT_BYTES];
+	const int result = revocation_before_message(&server->revocation, arrival->key, &event);
+	const char *forbidden =
+	    access_fault(&server->keys.list, arrival->key, &event, server->core, room);
+
+	if (forbidden != NULL) {
+		dmonitor_request_refuse(&arrival->request, DMONITOR_CODE_FORBIDDEN, "%s",
+		                        forbidden);
+		arrival->envelope.forbidden = forbidden;
+		server_log(LOG_WARNS, "request refused: %s", forbidden);
+	}
+	server->asker = arrival->key;
+	if (arrival->request.action == DMONITOR_ACTION_HELLO)
+		getrandom(event.random, sizeof(event.random), 0);
+	/* Without memory the request has had no effect, and the client must not wait for it. */
+	if (result != 0 || step_with(server, &event, &arrival->envelope) != 0)
+		dmonitor_transport_drop(server->transport, arrival->peer);
+	else
+		revocation_after_message(&server->revocation, arrival->key, &event);
+	server->asker = NULL;
+	if (arrival->heavy)
+		dmonitor_transport_charge(server->transport, arrival->peer);
+	dmonitor_request_fini(&arrival->request);
+}
+
+static void serve_closed(struct server *server, const struct dmonitor_arrival *arrival)
+{
+	struct dmonitor_event event = { .kind = DMONITOR_EVENT_CLOSED,
+		                        .peer = arrival->peer,
+		                        .cause = arrival->cause };
+
+	server_step(server, &event);
+}
+
+static void notice_standstill(struct server *server)
+{
+	struct dmonitor_event stalled = { .kind = DMONITOR_EVENT_STALLED };
+
+	if (dmonitor_core_stood_still(server->core, core_now_ns(server)))
+		server_step(server, &stalled);
+}
+
+static void serve_time(struct server *server)
+{
+	struct dmonitor_event tick = { .kind = DMONITOR_EVENT_TICK };
+	const int64_t now_ns = core_now_ns(server);
+
+	telemetry_update(server->telemetry, server->core, now_ns);
+	if (dmonitor_core_deadline_ns(server->core) > now_ns)
+		return;
+	server->retry_ns = server_step(server, &tick) == 0 ? 0 : now_ns + RETRY_NS;
+}
+
+static int64_t earlier(int64_t a_ns, int64_t b_ns)
+{
+	return a_ns < b_ns ? a_ns : b_ns;
+}
+
+/* By our clock: when something is to be done though nobody says anything. */
+static int64_t next_look_ns(const struct server *server)
+{
+	const int64_t due_ns =
+	    server->retry_ns != 0 ? server->retry_ns : dmonitor_core_deadline_ns(server->core);
+	const int64_t look_ns = due_ns == INT64_MAX ? due_ns : due_ns - server->ahead_ns;
+	const int64_t journal_ns =
+	    server->journal == NULL ? INT64_MAX : journal_due_ns(server->journal, server->core);
+
+	return earlier(earlier(journal_ns, look_ns), telemetry_due_ns(server->telemetry));
+}
+
+int server_serve(struct server *server)
+{
+	struct dmonitor_arrival arrival;
+
+	for (;;) {
+		/* What found no memory is over; time goes on. */
+		if (dmonitor_transport_next(server->transport, next_look_ns(server), &arrival) != 0)
+			arrival.kind = DMONITOR_ARRIVAL_NONE;
+		notice_standstill(server);
+		switch (arrival.kind) {
+		case DMONITOR_ARRIVAL_MESSAGE:
+			serve_message(server, &arrival);
+			break;
+		case DMONITOR_ARRIVAL_CLOSED:
+			serve_closed(server, &arrival);
+			break;
+		case DMONITOR_ARRIVAL_HANGUP:
+			server_keys_read_again(&server->keys, server->transport);
+			revocation_after_reload(&server->revocation);
+			break;
+		case DMONITOR_ARRIVAL_SIGNAL:
+			return 0;
+		case DMONITOR_ARRIVAL_NONE:
+			serve_time(server);
+			break;
+		}
+		if (server->tokens_ended)
+			return EIO;
+		if (server->outbox.stop)
+			return 0;
+		if (dmonitor_core_change_count(server->core) >= COMMIT_CHANGES)
+			dmonitor_transport_flush(server->transport);
+	}
+}

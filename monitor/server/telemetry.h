@@ -1,0 +1,45 @@
+/* telemetry.h: the server's health and metrics, for --metrics and --http. */
+#ifndef DMONITOR_TELEMETRY_H
+#define DMONITOR_TELEMETRY_H
+
+#include <stdio.h>
+
+#include "journal.h"
+#include "server_options.h"
+#include "transport.h"
+
+enum server_role {
+	SERVER_STARTING, /* includes loading the journal after a takeover */
+	SERVER_STANDBY,
+	SERVER_ACTIVE,
+	SERVER_SUSPENDED, /* it was active, and cannot confirm that it still is */
+	SERVER_STOPPING
+};
+
+/* The main thread writes this, and any thread may read it. */
+struct server_health {
+	_Atomic enum server_role role;
+	struct journal_health journal;
+};
+
+struct telemetry;
+
+/* Returns 0, or an error that has been reported. SIGTERM, SIGINT and SIGHUP are already blocked. */
+int telemetry_open(const struct server_options *options, const struct server_health *health,
+                   struct dmonitor_transport *transport, struct telemetry **telemetry);
+void telemetry_close(struct telemetry **telemetry);
+
+/* When telemetry_update() is due, by the monotonic clock; INT64_MAX: never. */
+int64_t telemetry_due_ns(const struct telemetry *telemetry);
+
+/* Publish the metrics if they are due. A standby calls this repeatedly, with a NULL ${core}. */
+void telemetry_update(struct telemetry *telemetry, const struct dmonitor_core *core,
+                      int64_t core_now_ns);
+
+void telemetry_note_commit(struct telemetry *telemetry, int64_t duration_ns);
+
+/* Print the current metrics in the Prometheus text format. Returns 0 or ENOMEM. */
+int telemetry_print(struct telemetry *telemetry, const struct dmonitor_core *core,
+                    int64_t core_now_ns, FILE *file);
+
+#endif
