@@ -8,6 +8,7 @@
 #ifndef DMONITOR_CORE_H
 #define DMONITOR_CORE_H
 
+#include "../wire/socket_address.h"
 #include "../wire/wire_envelope.h"
 
 /* A connection, as the transport numbers them: never 0, never used again. */
@@ -89,6 +90,14 @@ enum dmonitor_end_kind {
 	DMONITOR_END_HELD     /* it was inside for longer than is allowed */
 };
 
+/* Where a client last connected from; an empty string is unknown or does not apply. The core only
+ * stores it for operators: it affects no reply, and is neither journalled nor recorded. */
+struct dmonitor_origin {
+	char address[DMONITOR_PEER_NAME_BYTES];
+	char key_name[64];
+	char user[64]; /* over ipc */
+};
+
 /* Such an end, for who keeps a log. */
 struct dmonitor_end {
 	enum dmonitor_end_kind kind;
@@ -97,6 +106,7 @@ struct dmonitor_end {
 	size_t held;                                /* monitors that it was inside, */
 	char monitor_name[DMONITOR_NAME_BYTES + 1]; /* and one of them */
 	int64_t reserved;                           /* items of queues */
+	struct dmonitor_origin origin;
 };
 
 /* What the caller must now send, in order. Owned by the caller, filled by each step anew. The

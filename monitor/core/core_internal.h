@@ -8,6 +8,7 @@
 #include <utlist.h>
 
 #include "core.h"
+#include "core_clients.h"
 #include "core_queue.h"
 #include "core_rows.h"
 
@@ -152,6 +153,7 @@ struct session {
 	int64_t failed_seq;          /* a refused `reply: false`, until a later answer tells it */
 	enum dmonitor_code failed_code;
 	struct queue_client queues;
+	struct dmonitor_origin origin;
 };
 
 static inline bool session_is_pending(const struct session *session)
@@ -219,6 +221,8 @@ struct dmonitor_core {
 	uint64_t recalls;
 	const char *limit_of; /* the limit that stood against it last: of what, and how much */
 	int64_t limit_at;
+	dmonitor_origin_function *find_origin; /* may be NULL */
+	void *origin_context;
 };
 
 /* For the checks of invariants. */
@@ -403,6 +407,9 @@ void action_check(struct dmonitor_core *core, const struct dmonitor_event *event
 
 /* core_claims.c: the REVOKE event; returns 0 or ENOMEM. */
 int claim_revoke(struct dmonitor_core *core, const struct dmonitor_event *event);
+
+/* core_clients.c */
+void session_find_origin(const struct dmonitor_core *core, struct session *session);
 
 /* core_status.c */
 /* Attach the variables of the monitor ${name} to ${reply}; they are valid until the next step. */

@@ -38,25 +38,30 @@ static bool append_namespace(char text[TEXT_BYTES])
 	                         (unsigned long long)network.st_ino) > 0;
 }
 
-static bool write_v4(const unsigned char bytes[4], in_port_t port, char text[TEXT_BYTES])
+/* These two write HOST:PORT, and return whether the host is a loopback address. */
+static bool write_v4(const unsigned char bytes[4], in_port_t port,
+                     char text[DMONITOR_PEER_NAME_BYTES])
 {
 	char host[INET_ADDRSTRLEN];
 
-	return inet_ntop(AF_INET, bytes, host, sizeof(host)) != NULL &&
-	       snprintf(text, TEXT_BYTES, "%s:%u", host, ntohs(port)) > 0 &&
-	       (bytes[0] != IN_LOOPBACKNET || append_namespace(text));
+	inet_ntop(AF_INET, bytes, host, sizeof(host));
+	snprintf(text, DMONITOR_PEER_NAME_BYTES, "%s:%u", host, ntohs(port));
+	return bytes[0] == IN_LOOPBACKNET;
 }
 
-static bool write_v6(const struct sockaddr_in6 *address, char text[TEXT_BYTES])
+static bool write_ip(const union address *address, char text[DMONITOR_PEER_NAME_BYTES])
 {
-	const struct in6_addr *ip = &address->sin6_addr;
+	const struct in6_addr *ip = &address->v6.sin6_addr;
 	char host[INET6_ADDRSTRLEN];
 
+	if (address->any.sa_family == AF_INET)
+		return write_v4((const unsigned char *)&address->v4.sin_addr, address->v4.sin_port,
+		                text);
 	if (IN6_IS_ADDR_V4MAPPED(ip))
-		return write_v4(&ip->s6_addr[12], address->sin6_port, text);
-	return inet_ntop(AF_INET6, ip, host, sizeof(host)) != NULL &&
-	       snprintf(text, TEXT_BYTES, "[%s]:%u", host, ntohs(address->sin6_port)) > 0 &&
-	       (!IN6_IS_ADDR_LOOPBACK(ip) || append_namespace(text));
+		return write_v4(&ip->s6_addr[12], address->v6.sin6_port, text);
+	inet_ntop(AF_INET6, ip, host, sizeof(host));
+	snprintf(text, DMONITOR_PEER_NAME_BYTES, "[%s]:%u", host, ntohs(address->v6.sin6_port));
+	return IN6_IS_ADDR_LOOPBACK(ip);
 }
 
 /* Only an abstract name, such as autobind assigns. */
@@ -80,10 +85,8 @@ static bool write_address(int descriptor, bool of_peer, char text[TEXT_BYTES])
 		return false;
 	switch (address.any.sa_family) {
 	case AF_INET:
-		return write_v4((const unsigned char *)&address.v4.sin_addr, address.v4.sin_port,
-		                text);
 	case AF_INET6:
-		return write_v6(&address.v6, text);
+		return !write_ip(&address, text) || append_namespace(text);
 	case AF_UNIX:
 		return write_abstract(&address.path, size_bytes, text);
 	default:
@@ -102,4 +105,19 @@ bool dmonitor_socket_peer_is(int descriptor, const char *text)
 	char seen[TEXT_BYTES];
 
 	return write_address(descriptor, true, seen) && strcmp(seen, text) == 0;
+}
+
+void dmonitor_socket_peer_name(int descriptor, char name[DMONITOR_PEER_NAME_BYTES])
+{
+	union address address = { .any.sa_family = AF_UNSPEC };
+	struct ucred peer;
+
+	name[0] = '\0';
+	if (getpeername(descriptor, &address.any, &(socklen_t){ sizeof(address) }) != 0)
+		return;
+	if (address.any.sa_family != AF_UNIX)
+		write_ip(&address, name);
+	else if (getsockopt(descriptor, SOL_SOCKET, SO_PEERCRED, &peer,
+	                    &(socklen_t){ sizeof(peer) }) == 0)
+		snprintf(name, DMONITOR_PEER_NAME_BYTES, "pid:%d", peer.pid);
 }

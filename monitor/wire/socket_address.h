@@ -19,4 +19,8 @@ void dmonitor_socket_address(int descriptor, char text[DMONITOR_NAME_BYTES + 1])
 /* Whether ${text} is the address of the other end of ${descriptor}. */
 bool dmonitor_socket_peer_is(int descriptor, const char *text);
 
+/* Name the other end of ${descriptor} for operators: HOST:PORT, pid:NUMBER over ipc, or "". */
+enum { DMONITOR_PEER_NAME_BYTES = 56 };
+void dmonitor_socket_peer_name(int descriptor, char name[DMONITOR_PEER_NAME_BYTES]);
+
 #endif

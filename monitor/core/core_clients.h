@@ -1,0 +1,52 @@
+/* core_clients.h: read-only views of the clients, for operators and permission checks. Their
+ * pointers are valid until the next step. */
+#ifndef DMONITOR_CORE_CLIENTS_H
+#define DMONITOR_CORE_CLIENTS_H
+
+#include "core.h"
+
+/* Store the origin of ${peer}, or leave ${origin} unchanged if it is unknown. */
+typedef void dmonitor_origin_function(void *context, dmonitor_peer peer,
+                                      struct dmonitor_origin *origin);
+
+/* Call ${find} for each connected client now, and later for each client that connects. */
+void dmonitor_core_track_origins(struct dmonitor_core *core, dmonitor_origin_function *find,
+                                 void *context);
+
+struct dmonitor_client_view {
+	const char *id, *label;
+	const struct dmonitor_origin *origin;
+	bool connected;
+};
+
+typedef void dmonitor_client_function(void *context, const struct dmonitor_client_view *client);
+
+/* Visit the client ${id} or, if that is NULL, one page of clients from ${cursor} on, which is 0 at
+ * first. Returns the next cursor, or 0 after the last page. Pages can overlap, as those of LIST. */
+int64_t dmonitor_core_clients(const struct dmonitor_core *core, const char *id, int64_t cursor,
+                              dmonitor_client_function *visit, void *context);
+
+enum dmonitor_use_kind { DMONITOR_USE_HOLD, DMONITOR_USE_WAIT, DMONITOR_USE_OPEN };
+
+/* A monitor that a client holds or waits for, or a queue that it has open or waits for. */
+struct dmonitor_use {
+	enum dmonitor_use_kind kind;
+	const char *name;
+	bool is_queue;
+	/* Of a monitor: */
+	bool lent;
+	int64_t since_ms;
+	const char *condition_name; /* NULL unless the client waits on a condition */
+	/* Of a queue: */
+	int64_t reserved;            /* HOLD: the number of items */
+	enum dmonitor_action action; /* WAIT: the pending request */
+};
+
+/* Returns whether to stop. */
+typedef bool dmonitor_use_function(void *context, const struct dmonitor_use *use);
+
+/* Visit the uses of the client ${id}, monitors first. Returns whether ${visit} stopped it. */
+bool dmonitor_core_uses(const struct dmonitor_core *core, const char *id,
+                        dmonitor_use_function *visit, void *context);
+
+#endif
