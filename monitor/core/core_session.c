@@ -43,6 +43,7 @@ static void session_attach(struct dmonitor_core *core, struct session *session,
 {
 	session_detach(core, session);
 	session->peer = connection->peer;
+	session_find_origin(core, session);
 	DL_APPEND(connection->sessions, session);
 	connection->session_count++;
 	if (connection->session_count > core->options.limits.ids)
@@ -141,6 +142,7 @@ static void note_end(struct dmonitor_outbox *outbox, const struct session *sessi
 	*end = (struct dmonitor_end){ .kind = kind, .reserved = queues_reserved_by(session) };
 	strcpy(end->id, session->id);
 	strcpy(end->label, session->label);
+	end->origin = session->origin;
 	for (const struct place *place = session->places; place != NULL; place = place->hh.next)
 		if (place->state == PLACE_INSIDE && end->held++ == 0)
 			strcpy(end->monitor_name, place->name);

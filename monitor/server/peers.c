@@ -215,6 +215,7 @@ struct peer *peers_add(struct dmonitor_transport *transport, int descriptor,
 		goto err0;
 	peer->local = listener_is_local(descriptor);
 	listener_tell_user(descriptor, peer->key, sizeof(peer->key));
+	dmonitor_socket_peer_name(descriptor, peer->address);
 	if (zeromq != NULL)
 		stream_open_zeromq(&peer->stream, descriptor, zeromq);
 	else if (stream_open(&peer->stream, descriptor) != 0 ||

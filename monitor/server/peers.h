@@ -9,6 +9,7 @@
 
 #include "../spin.h"
 #include "../wire/keys.h"
+#include "../wire/socket_address.h"
 #include "intake.h"
 #include "stream.h"
 #include "transport.h"
@@ -42,6 +43,7 @@ struct peer {
 	struct gate_entry gate;
 	struct budget heavy;
 	char key[KEY_TEXT_BYTES]; /* by which it was let in; "": it needed none */
+	char address[DMONITOR_PEER_NAME_BYTES];
 };
 
 struct dmonitor_transport {

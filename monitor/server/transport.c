@@ -315,6 +315,17 @@ static struct peer *find(const struct dmonitor_transport *transport, uint64_t nu
 	return peer == NULL || peer->gone ? NULL : peer;
 }
 
+const char *dmonitor_transport_address(const struct dmonitor_transport *transport, uint64_t number,
+                                       const char **key)
+{
+	const struct peer *peer = find(transport, number);
+
+	if (peer == NULL)
+		return NULL;
+	*key = peer->key;
+	return peer->address;
+}
+
 void dmonitor_transport_send(struct dmonitor_transport *transport, uint64_t number,
                              const char *text, const struct dmonitor_variable *variables,
                              bool fault)

@@ -59,6 +59,10 @@ void dmonitor_transport_each_peer(const struct dmonitor_transport *transport,
                                   void (*visit)(void *context, uint64_t peer, const char *key),
                                   void *context);
 
+/* The address of ${peer}, and the ${key} that it was admitted by; NULL: its connection is gone. */
+const char *dmonitor_transport_address(const struct dmonitor_transport *transport, uint64_t peer,
+                                       const char **key);
+
 /* Listen at ${endpoint}, as listener_open() does. An encrypted one needs the keys before. */
 int dmonitor_transport_bind(struct dmonitor_transport *transport, const char *endpoint, char *bound,
                             size_t room_bytes);
