@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """failover.py BUILD [KILLS]: measure the outage after the leader of three servers on this machine is killed.
 
-The script measures dmonitor with its journal in etcd, a single dmonitor server that restarts from a journal file, etcd
-(through etcdctl) and ZooKeeper (through kazoo). One client writes continuously to whichever server is available.
+The script measures etcd (through etcdctl), ZooKeeper (through kazoo) and a single dmonitor server that restarts from a
+journal file. One client writes continuously to whichever server is available. partitions.py measures dmonitor with etcd.
 """
 import contextlib
 import json
@@ -199,12 +199,6 @@ def main() -> None:
     with group(lambda folder: [[server, "--bind", f"tcp://127.0.0.1:{ports[0]}", "--journal", f"{folder}/journal"]]) as one:
         measure("dmonitor, one server, restarted", one, ports, own_leader, own_write)
     with group(lambda folder: etcds.commands(folder, members)) as etcd:
-        journal = f"etcd://{','.join(f'127.0.0.1:{port}' for port in members)}/failover"
-        own = etcds.free_ports(MEMBERS)
-        with group(lambda _: [[server, "--bind", f"tcp://127.0.0.1:{port}", "--journal", journal] for port in own]) as three:
-            measure("dmonitor, three servers with etcd", three, own, own_leader, own_write)
-            measure("dmonitor, three servers, etcd leader killed", etcd, members, etcd_leader,
-                    lambda _: own_write(own))
         measure("etcd", etcd, members, etcd_leader, etcd_write)
     keepers = etcds.free_ports(MEMBERS)
     with group(lambda folder: zookeeper_commands(folder, keepers)) as zookeeper:

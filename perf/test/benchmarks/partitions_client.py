@@ -1,0 +1,118 @@
+"""partitions_client.py ROLE NAME EPOCH: one client of partitions.py.
+
+The client prints its events as JSON lines, with times relative to EPOCH. It finishes when its standard input is closed.
+"""
+import contextlib
+import itertools
+import json
+import os
+import queue
+import random
+import select
+import sys
+import time
+from typing import Any
+
+import dmonitor
+from dmonitor._library import library
+from partitions_checks import Event
+
+ROLE, NAME, EPOCH = sys.argv[1], sys.argv[2], float(sys.argv[3])
+PAUSE_S, HOLD_S = 0.1, 0.01
+
+monitor = dmonitor.DistributedMonitor(ROLE)
+jobs = dmonitor.WorkQueue(name="jobs", serializer=json, max_deliveries=1000)
+numbers = itertools.count()
+
+
+def now() -> float:
+    return time.monotonic() - EPOCH
+
+
+def record(kind: str, **fields: Any) -> None:
+    os.write(1, json.dumps(Event(kind, NAME, **{"end": now(), **fields})).encode() + b"\n")
+
+
+def record_session(error: int, *_: object) -> int:
+    if error == 0:
+        record("open")
+    return error
+
+
+def should_finish(wait_s: float) -> bool:
+    return bool(select.select([0], [], [], wait_s)[0])
+
+
+def current_token() -> int:
+    """After an outage longer than the lease, the token is 0 until the server confirms the session."""
+    while not (token := monitor.token):
+        confirm()
+    return token
+
+
+def confirm() -> None:
+    with contextlib.suppress(dmonitor.NotConfirmed):
+        monitor.check()
+
+
+def record_ownership(token: int, limit_s: float) -> None:
+    start = now()
+    if remaining := monitor.remaining:
+        record("own", name=ROLE, token=token, start=start, end=start + min(remaining, limit_s))
+
+
+def increment() -> None:
+    start = now()
+    with monitor:
+        token, value = current_token(), monitor.variables.get("count", 0)
+        record("grant", name=ROLE, token=token, start=start)
+        record("read", token=token, value=value)
+        record_ownership(token, HOLD_S)
+        time.sleep(HOLD_S)
+        monitor.variables["count"] = value + 1
+    record("write", token=token)
+
+
+def hold() -> None:
+    """Keep the monitor until the session is lost, so that every fault hits an owner and a queued client."""
+    with monitor:
+        while True:
+            record_ownership(current_token(), float("inf"))
+            time.sleep(2 * PAUSE_S)
+            confirm()
+
+
+def produce() -> None:
+    item = f"{NAME}/{next(numbers)}"
+    jobs.put(item)
+    record("put", item=item)
+
+
+def consume() -> None:
+    start, reservation = now(), jobs.reserve(timeout=1)
+    with reservation as item:
+        record("grant", name="jobs", token=reservation.token, start=start)
+        record("take", item=item, token=reservation.token, value=reservation.deliveries)
+    record("ack", token=reservation.token)
+
+
+def main() -> None:
+    library.dmonitor_connect.errcheck = record_session  # the package replaces some lost sessions without an exception
+    operation = {"counter": increment, "holder": hold, "producer": produce, "consumer": consume}[ROLE]
+    start = now()
+    while True:
+        with contextlib.suppress(dmonitor.SessionLost, dmonitor.NotConfirmed, dmonitor.NoServer):
+            try:
+                operation()
+            except queue.Empty:
+                if should_finish(0) and jobs.join(0):
+                    return
+                continue
+            record("done", name=ROLE, start=start)
+            if ROLE != "consumer" and should_finish(random.uniform(0, 2 * PAUSE_S)):
+                return
+            start = now()
+
+
+if __name__ == "__main__":
+    main()
