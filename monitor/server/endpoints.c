@@ -2,12 +2,17 @@
 #include "endpoints.h"
 
 #include <errno.h>
+#include <libgen.h>
+#include <netinet/in.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include "../clock.h"
 #include "../wire/endpoint.h"
+#include "journal.h"
 #include "listener.h"
 #include "server_log.h"
 
@@ -106,13 +111,14 @@ void server_keys_read_again(struct server_keys *keys, struct dmonitor_transport 
 		return;
 	}
 	/* libzmq fixes the key when it binds, and unbinding would close every connection. */
-	if (keys->encrypts && strcmp(read.secret, before.secret) != 0)
+	if (keys->listening && keys->encrypts && strcmp(read.secret, before.secret) != 0)
 		fprintf(
 		    stderr,
 		    "monitor_server: warning: the server's secret key in %s has changed; restart "
 		    "the server to apply it; until then, clients need the previous server key\n",
 		    keys->path);
-	memcpy(read.secret, before.secret, sizeof(read.secret));
+	if (keys->listening)
+		memcpy(read.secret, before.secret, sizeof(read.secret));
 	/* Removing the last user must not open the ipc endpoints to everyone. */
 	read.names_users = read.names_users || before.names_users;
 	keys->list = read;
@@ -158,8 +164,7 @@ static int note_endpoint(struct server_keys *keys, char *text)
 	return 0;
 }
 
-/* Read the key file once for all endpoints, because it may be a pipe. Prints any error. */
-static int open_keys(const struct server_options *options, struct dmonitor_transport *transport,
+int server_keys_open(const struct server_options *options, struct dmonitor_transport *transport,
                      struct server_keys *keys)
 {
 	char fault[KEY_FAULT_BYTES];
@@ -206,13 +211,86 @@ static int bind_endpoint(const struct server_options *options, struct dmonitor_t
 	return result;
 }
 
+/* Resolve the host by listening on any port. Then bind the real port without listening, which
+ * attracts no clients and does not keep a starting server from using the port. */
+static int try_tcp(const struct endpoint *endpoint, const char *text, char *bound,
+                   size_t room_bytes)
+{
+	struct sockaddr_in6 address = { .sin6_family = AF_UNSPEC };
+	socklen_t size_bytes = sizeof(address);
+	const int on = 1;
+	char any_port[512];
+	int probe, result;
+
+	snprintf(any_port, sizeof(any_port), "%.*s:*", (int)(strrchr(text, ':') - text), text);
+	result = listener_open(any_port, &probe, bound, room_bytes);
+	if (result != 0)
+		return result;
+	getsockname(probe, (struct sockaddr *)&address, &size_bytes);
+	close(probe);
+	snprintf(strrchr(bound, ':'), sizeof(":65535"), "%s", strrchr(text, ':'));
+	address.sin6_port = htons(endpoint->port); /* IPv4 has the port at the same offset */
+	probe = socket(address.sin6_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+	if (probe < 0)
+		return errno;
+	setsockopt(probe, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
+	result = bind(probe, (struct sockaddr *)&address, size_bytes) == 0 ? 0 : errno;
+	close(probe);
+	return result;
+}
+
+static int try_ipc(struct endpoint *endpoint)
+{
+	char *path = endpoint->path.sun_path;
+	struct stat status;
+
+	if (path[0] == '\0')
+		return 0;
+	if (lstat(path, &status) == 0 && !S_ISSOCK(status.st_mode))
+		return EEXIST;
+	return access(dirname(path), W_OK | X_OK) == 0 ? 0 : errno;
+}
+
+int endpoints_check(const struct server_options *options, const struct server_keys *keys)
+{
+	for (size_t i = 0; i < options->endpoint_count; i++) {
+		const char *text = options->endpoints[i];
+		struct endpoint endpoint;
+		char bound[512];
+		int result = EINVAL;
+
+		snprintf(bound, sizeof(bound), "%s", text);
+		if (endpoint_read(text, true, &endpoint) == NULL)
+			result = endpoint.host[0] == '\0'
+			             ? try_ipc(&endpoint)
+			             : try_tcp(&endpoint, text, bound, sizeof(bound));
+		/* A floating address moves to this machine only with the takeover. */
+		if (result == EADDRNOTAVAIL || result == ENODEV ||
+		    (result == EADDRINUSE && journal_place_is_shared(options->journal_path))) {
+			fprintf(stderr,
+			        "monitor_server: warning: cannot listen on %s: %s; the takeover "
+			        "will fail unless that changes\n",
+			        text, listener_error(text, result));
+		} else if (result != 0 && result != EADDRINUSE) {
+			fprintf(stderr, "monitor_server: cannot listen on %s: %s\n", text,
+			        listener_error(text, result));
+			return result;
+		}
+		if (is_left_open(keys, options, bound))
+			return EACCES;
+	}
+	warn_of_open_ipc(keys);
+	warn_of_unused_lines(keys);
+	return 0;
+}
+
 int endpoints_listen(const struct server_options *options, struct dmonitor_transport *transport,
                      struct server_keys *keys)
 {
 	char bound[512], *lines = NULL;
 	size_t size;
 	FILE *told = open_memstream(&lines, &size);
-	int result = told == NULL ? ENOMEM : open_keys(options, transport, keys);
+	int result = told == NULL ? ENOMEM : 0;
 
 	for (size_t i = 0; i < options->endpoint_count && result == 0; i++) {
 		result =
@@ -231,6 +309,7 @@ int endpoints_listen(const struct server_options *options, struct dmonitor_trans
 	if (result == 0) {
 		warn_of_open_ipc(keys);
 		warn_of_unused_lines(keys);
+		keys->listening = true;
 		announce(lines);
 	}
 	free(lines);

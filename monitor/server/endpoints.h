@@ -11,7 +11,15 @@ struct server_keys {
 	struct keys list;
 	bool guards_ipc;        /* an ipc endpoint names the file */
 	bool has_ipc, encrypts; /* the server has an ipc endpoint; an encrypted one */
+	bool listening;         /* the secret key can no longer change */
 };
+
+/* Read the key file once for all endpoints, because it may be a pipe. Prints any error. */
+int server_keys_open(const struct server_options *options, struct dmonitor_transport *transport,
+                     struct server_keys *keys);
+
+/* For a standby: report what would make endpoints_listen() fail. Returns 0 or an errno value. */
+int endpoints_check(const struct server_options *options, const struct server_keys *keys);
 
 /* Listen at all endpoints of ${options}, and tell so on stdout: 0, or what is wrong, which has been
  * said. */

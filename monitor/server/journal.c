@@ -89,6 +89,26 @@ int journal_read(struct journal *journal, struct dmonitor_core *core, char *sent
 	return journal->way->read(journal, core, sentence);
 }
 
+int journal_load_row(void *core, const struct dmonitor_row *row)
+{
+	return dmonitor_core_read(core, row);
+}
+
+const char *journal_end_sessions(struct dmonitor_core *core, uint64_t token)
+{
+	struct dmonitor_event start = { .kind = DMONITOR_EVENT_START,
+		                        .now_ns = dmonitor_core_time_ns(core),
+		                        .server = "",
+		                        .token = token,
+		                        .grace_ms = 1,
+		                        .old = true };
+	struct dmonitor_outbox outbox = { .count = 0 };
+	const int result = dmonitor_core_step(core, &start, &outbox);
+
+	dmonitor_outbox_fini(&outbox);
+	return result == 0 ? dmonitor_core_check(core) : strerror(result);
+}
+
 int64_t journal_record_bytes(const struct journal *journal)
 {
 	return journal->record_bytes;
@@ -98,6 +118,11 @@ void journal_write(struct journal *journal, struct dmonitor_core *core, int64_t 
 {
 	journal->way->write(journal, core, record_bytes);
 	journal->commit_ns = 0;
+}
+
+void journal_check_soon(struct journal *journal)
+{
+	journal->due_ns = 0;
 }
 
 int64_t journal_due_ns(struct journal *journal, const struct dmonitor_core *core)

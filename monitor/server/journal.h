@@ -68,7 +68,15 @@ bool journal_is_old(const struct journal *journal);
 /* Read all rows into ${core}: 0, or an errno value and a sentence. */
 int journal_read(struct journal *journal, struct dmonitor_core *core, char *sentence);
 
-/* How long the record was with which this state goes together; 0: there was none. */
+/* dmonitor_core_read() as a row function. */
+int journal_load_row(void *core, const struct dmonitor_row *row);
+
+/* Start a ${core} that has read a snapshot and will serve no clients: terminate its sessions, and
+ * continue from ${token}. Returns NULL, or why a server could not start from it. */
+const char *journal_end_sessions(struct dmonitor_core *core, uint64_t token);
+
+/* How long the record was with which this state goes together; 0: there was none. A standby
+ * gets -1 while the journal is empty. */
 int64_t journal_record_bytes(const struct journal *journal);
 
 /* Write what has changed, and that the record is ${record_bytes} long then; and see that the
@@ -77,6 +85,9 @@ int64_t journal_record_bytes(const struct journal *journal);
  * written.
  */
 void journal_write(struct journal *journal, struct dmonitor_core *core, int64_t record_bytes);
+
+/* Make the next journal_write() check the journal even if nothing has changed. */
+void journal_check_soon(struct journal *journal);
 
 /* When journal_write() is due even if there is no reply to send; INT64_MAX: never. The first call
  * after a change to ${core} starts the delay for that change. */

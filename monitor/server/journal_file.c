@@ -2,283 +2,190 @@
 #include "journal_way.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
-#include <sqlite3.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/file.h>
-#include <sys/random.h>
 #include <sys/stat.h>
-#include <sys/vfs.h>
 #include <unistd.h>
 
 #include "../clock.h"
-#include "../wire/wire_text.h"
+#include "journal_copy.h"
+#include "journal_guard.h"
+#include "journal_lock.h"
 #include "server_identity.h"
-
-/* By this SQLite's header tells that the file is ours: "dmon". */
-enum { APPLICATION = 0x646d6f6e };
 
 /* How soon to try again where the disk is full. */
 #define AGAIN_NS (100 * DMONITOR_NS_PER_MS)
 
+/* How often an idle server checks its files. */
+#define CHECK_NS DMONITOR_NS_PER_S
+
 struct file {
 	struct journal journal;
-	char *path;
 	int lock; /* the file itself; it stays open, as a close(2) would end SQLite's locks on it */
-	sqlite3 *database;
-	sqlite3_stmt *begin, *put, *take_away, *commit;
-	char number[17]; /* random, of the server */
-	int format;
-	bool is_new, troubled;
+	struct database database;
+	struct guard guard;
+	sqlite3_stmt *begin, *commit, *read_sum;
+	int64_t committed_sum;   /* of the row "core"; -1: there is none yet */
+	char number[NOTE_BYTES]; /* random, of the server */
+	bool stale; /* the file is marked as old until a commit has terminated its sessions */
+	char path[];
 };
 
-/* ----- The file ----- */
+/* ----- Opening ----- */
 
-/* Whether memory that is mapped there is another one on each machine. */
-static bool is_remote(int file)
+/* Whether the file may lack changes that clients have seen. */
+static bool is_old(struct file *file, const char *boot)
 {
-	static const unsigned long kinds[] = { 0x6969, 0x517b, 0xff534d42, 0xfe534d42 };
-	struct statfs status;
+	struct database *database = &file->database;
+	char note[NOTE_BYTES];
 
-	if (fstatfs(file, &status) != 0)
-		return false;
-	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++)
-		if (((unsigned long)status.f_type & 0xffffffff) == kinds[i])
-			return true;
-	return false;
+	return strcmp(database_note(database, "file", note), file->guard.inode) != 0 ||
+	       database_note(database, "stale", note)[0] != '\0' ||
+	       (!guard_is_stamped(&file->guard) && !database_has_old_layout(database)) ||
+	       (database_note(database, "sync", note)[0] != 'f' &&
+	        strcmp(database_note(database, "boot", note), boot) != 0);
 }
 
-static int take_file(struct file *file, const char *path, bool standby, char *sentence)
+/* Read the notes of the previous start, and write those for the next one. */
+static bool exchange_notes(struct file *file, bool is_new)
 {
-	if (file->lock < 0)
-		file->lock = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-	if (file->lock < 0)
-		return server_say(sentence, errno,
-		                  "cannot write journal %s: %s; its directory must exist, and this "
-		                  "user needs write access to both",
-		                  path, strerror(errno));
-	if (is_remote(file->lock))
-		return server_say(sentence, EINVAL,
-		                  "journal %s is on a network file system, where two servers could "
-		                  "write to it at once; use a local file",
-		                  path);
-	if (flock(file->lock, LOCK_EX | LOCK_NB) != 0)
-		return server_say(
-		    sentence, standby && usleep(10000) == 0 ? EAGAIN : EBUSY,
-		    "journal %s is in use by another server; choose a different --journal, stop "
-		    "that server, or pass --standby to wait until it exits",
-		    path);
-	return 0;
-}
-
-/* ----- The database ----- */
-
-static bool run(struct file *file, const char *statement)
-{
-	return sqlite3_exec(file->database, statement, NULL, NULL, NULL) == SQLITE_OK;
-}
-
-/* The number that ${query} gives; -1: it gives none. */
-static int64_t ask_number(struct file *file, const char *query)
-{
-	sqlite3_stmt *statement;
-	int64_t number = -1;
-
-	if (sqlite3_prepare_v2(file->database, query, -1, &statement, NULL) != SQLITE_OK)
-		return -1;
-	if (sqlite3_step(statement) == SQLITE_ROW)
-		number = sqlite3_column_int64(statement, 0);
-	sqlite3_finalize(statement);
-	return number;
-}
-
-/* What the server wrote under ${name} when it started last; "" for nothing. */
-static void ask_note(struct file *file, const char *name, char *text, size_t room_bytes)
-{
-	sqlite3_stmt *statement;
-
-	text[0] = '\0';
-	if (sqlite3_prepare_v2(file->database, "SELECT value FROM server WHERE name = ?", -1,
-	                       &statement, NULL) != SQLITE_OK)
-		return;
-	sqlite3_bind_text(statement, 1, name, -1, SQLITE_STATIC);
-	if (sqlite3_step(statement) == SQLITE_ROW)
-		snprintf(text, room_bytes, "%s", (const char *)sqlite3_column_text(statement, 0));
-	sqlite3_finalize(statement);
-}
-
-static bool note(struct file *file, const char *name, const char *text)
-{
-	sqlite3_stmt *statement;
-	bool done;
-
-	if (sqlite3_prepare_v2(file->database, "REPLACE INTO server VALUES (?, ?)", -1, &statement,
-	                       NULL) != SQLITE_OK)
-		return false;
-	sqlite3_bind_text(statement, 1, name, -1, SQLITE_STATIC);
-	sqlite3_bind_text(statement, 2, text, -1, SQLITE_STATIC);
-	done = sqlite3_step(statement) == SQLITE_DONE;
-	sqlite3_finalize(statement);
-	return done;
-}
-
-static int explain(const struct file *file, char *sentence)
-{
-	const int error = sqlite3_errcode(file->database) & 0xff;
-
-	/* OK: a question had no answer. */
-	if (error == SQLITE_OK || error == SQLITE_CORRUPT || error == SQLITE_NOTADB)
-		return server_say(sentence, EINVAL,
-		                  "%s is corrupt or is not a monitor_server journal; restore it "
-		                  "from a backup or choose a different --journal",
-		                  file->path);
-	return server_say(sentence, EIO, "cannot use journal %s: %s", file->path,
-	                  sqlite3_errmsg(file->database));
-}
-
-/* See that it is ours, and has the tables of this release. */
-static int look_at_format(struct file *file, char *sentence)
-{
-	const int64_t pages = ask_number(file, "PRAGMA page_count");
-	const int64_t application = ask_number(file, "PRAGMA application_id");
-	const int64_t format = ask_number(file, "PRAGMA user_version");
-	char statement[400];
-
-	if (pages < 0 || application < 0 || format < 0)
-		return explain(file, sentence);
-	file->is_new = pages == 0;
-	if (!file->is_new && application != APPLICATION)
-		return server_say(sentence, EINVAL,
-		                  "%s is another program's database; choose a different --journal",
-		                  file->path);
-	if (format > DMONITOR_JOURNAL_FORMAT)
-		return server_say(sentence, EINVAL,
-		                  "journal %s has format version %" PRId64
-		                  ", but this monitor_server supports only versions up to %d; use "
-		                  "a newer release",
-		                  file->path, format, DMONITOR_JOURNAL_FORMAT);
-	file->format = format < 1 ? 1 : (int)format;
-	snprintf(statement, sizeof(statement),
-	         "PRAGMA application_id = %d; PRAGMA user_version = %d;"
-	         "CREATE TABLE IF NOT EXISTS server (name TEXT PRIMARY KEY, value) WITHOUT ROWID;"
-	         "CREATE TABLE IF NOT EXISTS rows (key TEXT PRIMARY KEY, value BLOB, sum INTEGER)"
-	         " WITHOUT ROWID",
-	         APPLICATION, file->format);
-	return run(file, "BEGIN") && run(file, statement) && run(file, "COMMIT")
-	           ? 0
-	           : explain(file, sentence);
-}
-
-/* Whether this is all that was written, and note for the next start by what it can tell. */
-static int look_at_age(struct file *file, bool sync, char *sentence)
-{
-	char boot[64], boot_before[64], inode[64], inode_before[64], sync_before[8], record[24];
-	struct stat status;
-	uint64_t random = 0;
+	struct database *database = &file->database;
+	char boot[NOTE_BYTES], record[NOTE_BYTES];
+	uint64_t random;
 
 	server_boot(boot, sizeof(boot));
-	fstat(file->lock, &status);
-	snprintf(inode, sizeof(inode), "%ju:%ju", (uintmax_t)status.st_dev,
-	         (uintmax_t)status.st_ino);
-	ask_note(file, "boot", boot_before, sizeof(boot_before));
-	ask_note(file, "file", inode_before, sizeof(inode_before));
-	ask_note(file, "sync", sync_before, sizeof(sync_before));
-	ask_note(file, "number", file->number, sizeof(file->number));
-	ask_note(file, "record", record, sizeof(record));
-	file->journal.record_bytes = strtoll(record, NULL, 10);
-	if (file->number[0] == '\0') {
-		getrandom(&random, sizeof(random), 0);
+	file->stale = file->journal.is_old = !is_new && is_old(file, boot);
+	file->journal.record_bytes = strtoll(database_note(database, "record", record), NULL, 10);
+	if (database_note(database, "number", file->number)[0] == '\0') {
+		sqlite3_randomness(sizeof(random), &random);
 		snprintf(file->number, sizeof(file->number), "%016" PRIx64, random);
 	}
-	file->journal.is_old =
-	    !file->is_new && (strcmp(inode, inode_before) != 0 ||
-	                      (sync_before[0] != 'f' && strcmp(boot, boot_before) != 0));
-	return run(file, "BEGIN") && note(file, "boot", boot) && note(file, "file", inode) &&
-	               note(file, "sync", sync ? "full" : "process") &&
-	               note(file, "number", file->number) && run(file, "COMMIT")
-	           ? 0
-	           : explain(file, sentence);
+	return database_run(database,
+	                    "BEGIN; DELETE FROM server WHERE name IN ('backup', 'rows')") &&
+	       database_set_note(database, "boot", boot) &&
+	       database_set_note(database, "file", file->guard.inode) &&
+	       database_set_note(database, "stale", file->stale ? "yes" : "") &&
+	       database_set_note(database, "sync",
+	                         file->journal.wishes.sync ? "full" : "process") &&
+	       database_set_note(database, "number", file->number) &&
+	       (guard_is_stamped(&file->guard) || guard_stamp(database)) &&
+	       database_run(database, "COMMIT");
 }
 
-static int open_database(struct file *file, bool sync, char *sentence)
+/* Returns -1 if the row "core" does not exist, and the last committed sum if it cannot be read. */
+static int64_t read_sum(struct file *file)
 {
-	const struct {
-		sqlite3_stmt **statement;
-		const char *text;
-	} statements[] = {
-		{ &file->begin, "BEGIN IMMEDIATE" },
-		{ &file->put, "REPLACE INTO rows VALUES (?, ?, ?)" },
-		{ &file->take_away, "DELETE FROM rows WHERE key = ?" },
-		{ &file->commit, "COMMIT" },
-	};
-	int result;
+	const int step = sqlite3_step(file->read_sum);
+	const int64_t sum = step == SQLITE_ROW ? sqlite3_column_int64(file->read_sum, 0) : -1;
 
-	if (sqlite3_open_v2(file->path, &file->database,
-	                    SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX, NULL) != SQLITE_OK)
-		return file->database == NULL ? server_say(sentence, ENOMEM, "out of memory")
-		                              : explain(file, sentence);
-	/* Somebody may look into it. */
-	sqlite3_busy_timeout(file->database, 1000);
-	result = look_at_format(file, sentence);
+	sqlite3_reset(file->read_sum);
+	return step == SQLITE_BUSY || step == SQLITE_NOMEM ? file->committed_sum : sum;
+}
+
+static bool prepare(struct file *file, const char *text, sqlite3_stmt **statement)
+{
+	return sqlite3_prepare_v2(file->database.sql, text, -1, statement, NULL) == SQLITE_OK;
+}
+
+static int open_database(struct file *file, char *sentence)
+{
+	struct database *database = &file->database;
+	const int result = database_open(database, file->path, DATABASE_WRITE, sentence);
+	const bool is_new = database->format == 0;
+
 	if (result != 0)
 		return result;
-	/* What a failed sync left in the machine's memory alone is written anew. */
-	if (!run(file, "PRAGMA journal_mode = WAL") || !run(file, "PRAGMA synchronous = FULL") ||
-	    !run(file, "PRAGMA wal_checkpoint(TRUNCATE)"))
-		return explain(file, sentence);
-	result = look_at_age(file, sync, sentence);
-	if (result != 0)
-		return result;
+	guard_init(&file->guard, file->path, file->lock);
+	if (!guard_is_stamped(&file->guard) && !database_has_old_layout(database))
+		fchmod(file->lock, 0600); /* another program may have created the file */
+	/* The checkpoint also rewrites what a failed sync left only in the machine's memory. */
+	if (!database_run(database, "PRAGMA synchronous = FULL") || !database_prepare(database) ||
+	    !exchange_notes(file, is_new) ||
+	    !database_run(database, "PRAGMA journal_mode = WAL; PRAGMA wal_checkpoint(TRUNCATE)") ||
+	    !prepare(file, "BEGIN IMMEDIATE", &file->begin) ||
+	    !prepare(file, "COMMIT", &file->commit) ||
+	    !prepare(file, "SELECT sum FROM rows WHERE key = 'core'", &file->read_sum))
+		return database_explain(database, sentence);
 	/* Without a sync each turn those of the log are felt: it may grow to 40 MB. */
-	if (!sync && !run(file, "PRAGMA synchronous = NORMAL; PRAGMA wal_autocheckpoint = 10000"))
-		return explain(file, sentence);
-	for (size_t i = 0; i < sizeof(statements) / sizeof(statements[0]); i++)
-		if (sqlite3_prepare_v3(file->database, statements[i].text, -1,
-		                       SQLITE_PREPARE_PERSISTENT, statements[i].statement,
-		                       NULL) != SQLITE_OK)
-			return explain(file, sentence);
+	if (!file->journal.wishes.sync &&
+	    !database_run(database,
+	                  "PRAGMA synchronous = NORMAL; PRAGMA wal_autocheckpoint = 10000"))
+		return database_explain(database, sentence);
+	file->committed_sum = read_sum(file);
+	guard_init(&file->guard, file->path, file->lock);
 	return 0;
+}
+
+static void close_database(struct file *file)
+{
+	sqlite3_finalize(file->begin);
+	sqlite3_finalize(file->commit);
+	sqlite3_finalize(file->read_sum);
+	file->begin = file->commit = file->read_sum = NULL;
+	database_close(&file->database);
 }
 
 static void close_file(struct journal *journal)
 {
 	struct file *file = (struct file *)journal;
 
-	sqlite3_finalize(file->begin);
-	sqlite3_finalize(file->put);
-	sqlite3_finalize(file->take_away);
-	sqlite3_finalize(file->commit);
-	sqlite3_close(file->database);
+	if (file->read_sum != NULL && guard_check(&file->guard, &file->database) == NULL)
+		sqlite3_db_config(file->database.sql, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 0, NULL);
+	close_database(file);
 	if (file->lock >= 0)
 		close(file->lock);
-	free(file->path);
 	free(file);
 }
 
 static int open_file(const char *path, const struct journal_wishes *wishes,
                      struct journal **journal, char *sentence)
 {
-	struct file *made = calloc(1, sizeof(*made));
+	const size_t size_bytes = strlen(path) + 1;
+	struct file *made = calloc(1, sizeof(*made) + size_bytes);
 
 	if (made == NULL)
 		return server_say(sentence, ENOMEM, "out of memory");
-	made->journal =
-	    (struct journal){ .way = &journal_file_way, .wishes = *wishes, .due_ns = INT64_MAX };
+	made->journal = (struct journal){ .way = &journal_file_way, .wishes = *wishes };
 	made->lock = -1;
-	made->path = strdup(path);
+	memcpy(made->path, path, size_bytes);
 	*journal = &made->journal;
 	return 0;
+}
+
+/* Read the server's number and the record's length without the lock. Fails only for a file that
+ * this release must not touch. */
+static int peek(struct file *file, char *sentence)
+{
+	struct database database;
+	const int result = database_open(&database, file->path, DATABASE_READ_IDLE, sentence);
+
+	file->journal.record_bytes = -1;
+	if (result == 0)
+		database_note(&database, "number", file->number);
+	if (result == 0 && database_number(&database, "SELECT 1 FROM rows") == 1)
+		file->journal.record_bytes = database_number(
+		    &database, "SELECT total(value) FROM server WHERE name = 'record'");
+	database_close(&database);
+	return result == EEXIST || result == ENOTSUP || result == ESPIPE ? result : 0;
 }
 
 static int acquire(struct journal *journal, char *sentence)
 {
 	struct file *file = (struct file *)journal;
-	const int result = take_file(file, file->path, journal->wishes.standby, sentence);
+	const bool waiting = file->lock >= 0;
+	const int result = journal_lock(file->path, waiting, &file->lock, sentence);
 
-	return result != 0 ? result : open_database(file, journal->wishes.sync, sentence);
+	if (result != EBUSY)
+		return result != 0 ? result : open_database(file, sentence);
+	if (journal->wishes.standby)
+		return waiting || peek(file, sentence) == 0 ? EAGAIN : EINVAL;
+	return server_say(
+	    sentence, EBUSY,
+	    "journal %s is in use by another server; choose a different --journal, stop "
+	    "that server, or pass --standby to wait until it exits",
+	    file->path);
 }
 
 static void identify(const struct journal *journal, char *text, size_t room_bytes)
@@ -290,139 +197,209 @@ static void identify(const struct journal *journal, char *text, size_t room_byte
 	snprintf(text, room_bytes, "kept/%s/%s", boot, ((const struct file *)journal)->number);
 }
 
-/* ----- Rows ----- */
-
-/* SQLite does not see a page that has changed on the disk. */
-static int64_t sum_of(const char *key, const void *value, size_t size_bytes)
-{
-	const uint64_t sum =
-	    dmonitor_digest(dmonitor_digest(0, key, strlen(key)), value, size_bytes);
-
-	return (int64_t)(sum >> 1);
-}
-
-static int read_row(const struct file *file, sqlite3_stmt *statement, struct dmonitor_core *core,
-                    char *sentence)
-{
-	const struct dmonitor_row row = { .key = (const char *)sqlite3_column_text(statement, 0),
-		                          .value = sqlite3_column_blob(statement, 1),
-		                          .value_bytes =
-		                              (size_t)sqlite3_column_bytes(statement, 1) };
-	int result = EINVAL;
-
-	if (row.key != NULL &&
-	    sum_of(row.key, row.value, row.value_bytes) == sqlite3_column_int64(statement, 2))
-		result = dmonitor_core_read(core, &row);
-	if (result == ENOMEM)
-		return server_say(sentence, result, "out of memory while loading journal %s",
-		                  file->path);
-	return result == 0 ? 0
-	                   : server_say(sentence, result,
-	                                "journal %s is corrupt at row \"%s\"; restore it from a "
-	                                "backup or choose a different --journal",
-	                                file->path, row.key == NULL ? "" : row.key);
-}
-
 static int read_rows(struct journal *journal, struct dmonitor_core *core, char *sentence)
 {
 	struct file *file = (struct file *)journal;
-	sqlite3_stmt *statement;
-	int result = 0, step = SQLITE_DONE;
+	const int result = database_read(&file->database, journal_load_row, core, sentence);
 
-	if (sqlite3_prepare_v2(file->database, "SELECT key, value, sum FROM rows ORDER BY key", -1,
-	                       &statement, NULL) != SQLITE_OK)
-		return explain(file, sentence);
-	while (result == 0 && (step = sqlite3_step(statement)) == SQLITE_ROW)
-		result = read_row(file, statement, core, sentence);
-	if (result == 0 && step != SQLITE_DONE)
-		result = explain(file, sentence);
-	sqlite3_finalize(statement);
+	if (result == ENOMEM)
+		return server_say(sentence, result, "out of memory while loading journal %s",
+		                  file->path);
+	/* A reader can delay the stamp, and without it a converted file would pass for a copy. */
+	if (result == 0 && guard_is_stamped(&file->guard) &&
+	    database_has_old_layout(&file->database))
+		database_migrate(&file->database);
 	return result;
 }
 
-/* 0 or EIO. */
-static int carry_out(sqlite3_stmt *statement)
-{
-	const int result = sqlite3_step(statement);
+/* ----- Whole journals ----- */
 
-	sqlite3_reset(statement);
-	return result == SQLITE_DONE ? 0 : EIO;
+static int dump(struct journal *journal, dmonitor_row_function *take, void *context, int *format,
+                char *sentence)
+{
+	const struct file *file = (struct file *)journal;
+	struct database database;
+	int result = database_open(&database, file->path, DATABASE_READ, sentence);
+
+	/* The format and the rows come from one transaction. */
+	if (result == 0 && !database_run(&database, "BEGIN"))
+		result = database_explain(&database, sentence);
+	if (result == 0)
+		result = database_read(&database, take, context, sentence);
+	if (result == 0)
+		*format = (int)database_number(&database, "PRAGMA user_version");
+	database_close(&database);
+	return result;
 }
 
-static int write_row(void *context, const struct dmonitor_row *row)
+/* Replace the file with a new one that holds the changes of ${core}, and keep the new one locked.
+ */
+static int install(struct file *file, const struct dmonitor_core *core, bool keep_wal,
+                   char *sentence)
 {
-	const struct file *file = context;
-	sqlite3_stmt *statement = row->value == NULL ? file->take_away : file->put;
+	struct copy copy;
+	int result = copy_open(&copy, file->path, sentence);
 
-	sqlite3_bind_text(statement, 1, row->key, -1, SQLITE_STATIC);
-	if (row->value != NULL) {
-		sqlite3_bind_blob64(statement, 2, row->value, row->value_bytes, SQLITE_STATIC);
-		sqlite3_bind_int64(statement, 3, sum_of(row->key, row->value, row->value_bytes));
-	}
-	return carry_out(statement);
-}
-
-/* 0; or, with nothing written, ENOMEM, or EIO for an error of SQLite. */
-static int try_to_write(struct file *file, const struct dmonitor_core *core, int64_t record_bytes)
-{
-	int result = carry_out(file->begin);
-	char record[24];
-
-	snprintf(record, sizeof(record), "%" PRId64, record_bytes);
-	if (result == 0 && record_bytes != file->journal.record_bytes &&
-	    !note(file, "record", record))
-		result = EIO;
-	if (result == 0 && dmonitor_core_format(core) > file->format) {
-		char pragma[40];
-
-		snprintf(pragma, sizeof(pragma), "PRAGMA user_version = %d",
-		         dmonitor_core_format(core));
-		result = run(file, pragma) ? 0 : EIO;
+	if (result == 0) {
+		result = dmonitor_core_changes(core, database_put, &copy.database);
+		if (result == ENOMEM)
+			server_say(sentence, result, "out of memory");
+		else if (result != 0 || !database_set_note(&copy.database, "number", file->number))
+			result = database_explain(&copy.database, sentence);
 	}
 	if (result == 0)
-		result = dmonitor_core_changes(core, write_row, file);
-	return result == 0 ? carry_out(file->commit) : result;
+		result = copy_finish(&copy, dmonitor_core_format(core), sentence);
+	if (result == 0)
+		result = copy_keep_previous(&copy, keep_wal, sentence);
+	if (result == 0)
+		result = copy_publish(&copy, sentence);
+	if (result == 0) {
+		const int previous = file->lock;
+
+		file->lock = copy.lock;
+		copy.lock = previous;
+	}
+	copy_close(&copy);
+	return result;
 }
 
-/* Whether it may go well once there is room, or somebody else has done with the file. */
-static bool may_pass(const struct file *file, int result)
+static int replace(struct journal *journal, const struct dmonitor_core *core, char *sentence)
 {
-	const int error = sqlite3_errcode(file->database) & 0xff;
-	const int of_system = sqlite3_system_errno(file->database);
+	struct file *file = (struct file *)journal;
+	const bool existed = access(file->path, F_OK) == 0;
+	int result = journal_lock(file->path, false, &file->lock, sentence);
 
-	return result == ENOMEM || error == SQLITE_FULL || error == SQLITE_BUSY ||
-	       error == SQLITE_NOMEM ||
-	       (error == SQLITE_IOERR && (of_system == ENOSPC || of_system == EDQUOT));
+	if (result == EBUSY)
+		return server_say(sentence, result,
+		                  "journal %s is in use by a server; stop all standbys and then "
+		                  "the active server",
+		                  file->path);
+	if (result != 0)
+		return result;
+	result = peek(file, sentence);
+	if (result == 0 || result == ENOTSUP)
+		result = install(file, core, true, sentence);
+	if (result != 0 && !existed)
+		unlink(file->path);
+	return result;
+}
+
+/* Only the server's memory still has the whole state. Exiting would lose it, and a restarted server
+ * or a standby would serve whatever file is there now. */
+static void rewrite(struct file *file, struct dmonitor_core *core, const char *damage)
+{
+	char sentence[SERVER_SENTENCE_BYTES];
+	int other = -1, result = 0;
+
+	fprintf(stderr,
+	        "monitor_server: journal %s %s while in use; rewriting it from memory. To restore "
+	        "a backup, stop all servers and use --restore\n",
+	        file->path, damage);
+	close_database(file);
+	dmonitor_core_change_all(core);
+	if (!guard_is_same_file(file->path, file->lock) &&
+	    journal_lock(file->path, true, &other, sentence) == EBUSY)
+		result = server_say(sentence, EBUSY, "another process has locked the new file");
+	if (result == 0)
+		result = install(file, core, false, sentence);
+	if (other >= 0)
+		close(other);
+	if (result == 0)
+		result = open_database(file, sentence);
+	if (result != 0) {
+		fprintf(stderr, "monitor_server: cannot rewrite the journal; exiting: %s\n",
+		        sentence);
+		_exit(1);
+	}
+	dmonitor_core_written(core);
+}
+
+/* ----- Commits ----- */
+
+/* 0; or, with nothing written, ENOMEM, EIO for an error of SQLite, or ESTALE if the last commit is
+ * no longer in the file. */
+static int try_to_write(struct file *file, const struct dmonitor_core *core, int64_t record_bytes)
+{
+	struct database *database = &file->database;
+	const int format = dmonitor_core_format(core);
+	char record[24];
+	int result = database_step(file->begin);
+
+	if (result != 0)
+		return result;
+	if (read_sum(file) != file->committed_sum)
+		return ESTALE;
+	snprintf(record, sizeof(record), "%" PRId64, record_bytes);
+	if ((record_bytes != file->journal.record_bytes &&
+	     !database_set_note(database, "record", record)) ||
+	    (file->stale && !database_set_note(database, "stale", "")) ||
+	    (format > database->format &&
+	     !database_run(database, "PRAGMA user_version = %d", format)))
+		return EIO;
+	result = dmonitor_core_changes(core, database_put, database);
+	if (result == 0)
+		result = database_step(file->commit);
+	if (result != 0)
+		return result;
+	database->format = format > database->format ? format : database->format;
+	file->committed_sum = database->core_sum;
+	file->journal.record_bytes = record_bytes;
+	file->stale = false;
+	guard_note_commit(&file->guard);
+	return 0;
+}
+
+/* Pause after a failed write, or exit if a retry cannot succeed. */
+static void await_retry(struct file *file, int result)
+{
+	struct journal_health *health = file->journal.wishes.health;
+	sqlite3 *sql = file->database.sql;
+	const int error = sqlite3_errcode(sql) & 0xff, of_system = sqlite3_system_errno(sql);
+	const bool full = error == SQLITE_FULL ||
+	                  (error == SQLITE_IOERR && (of_system == ENOSPC || of_system == EDQUOT));
+	const bool passes =
+	    full || result == ENOMEM || error == SQLITE_BUSY || error == SQLITE_NOMEM;
+
+	if (health->state == JOURNAL_AVAILABLE || !passes)
+		fprintf(stderr, "monitor_server: cannot write %s: %s; %s\n", file->path,
+		        result == ENOMEM ? strerror(result) : sqlite3_errmsg(sql),
+		        passes
+		            ? "retrying; clients get no replies until the write succeeds"
+		            : "exiting; the unwritten changes were not acknowledged to any client");
+	health->state = full ? JOURNAL_FULL : JOURNAL_UNAVAILABLE;
+	database_run(&file->database, "ROLLBACK");
+	if (!passes || journal_is_to_end())
+		_exit(1);
+	dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + AGAIN_NS);
 }
 
 static void write_changes(struct journal *journal, struct dmonitor_core *core, int64_t record_bytes)
 {
 	struct file *file = (struct file *)journal;
+	const int64_t now_ns = dmonitor_clock_now_ns();
 	int result;
 
-	if (!dmonitor_core_changed(core))
+	if (!dmonitor_core_changed(core) && now_ns < journal->due_ns)
 		return;
-	while ((result = try_to_write(file, core, record_bytes)) != 0) {
-		const bool passes = may_pass(file, result);
+	do {
+		const char *damage = guard_check(&file->guard, &file->database);
 
-		if (!file->troubled || !passes)
-			fprintf(stderr, "monitor_server: cannot write %s: %s; %s\n", file->path,
-			        result == ENOMEM ? strerror(result)
-			                         : sqlite3_errmsg(file->database),
-			        passes ? "retrying; clients get no replies until the write succeeds"
-			               : "exiting; the unwritten changes were not acknowledged to "
-			                 "any client");
-		file->troubled = true;
-		run(file, "ROLLBACK");
-		if (!passes || journal_is_to_end())
-			_exit(1);
-		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + AGAIN_NS);
-	}
-	file->troubled = false;
-	if (dmonitor_core_format(core) > file->format)
-		file->format = dmonitor_core_format(core);
-	file->journal.record_bytes = record_bytes;
+		if (damage != NULL)
+			result = ESTALE;
+		else if (dmonitor_core_changed(core) || file->stale)
+			result = try_to_write(file, core, record_bytes);
+		else
+			result = read_sum(file) == file->committed_sum ? 0 : ESTALE;
+		if (result == ESTALE)
+			rewrite(file, core, damage != NULL ? damage : "was overwritten");
+		else if (result != 0)
+			await_retry(file, result);
+	} while (result != 0);
 	dmonitor_core_written(core);
+	journal->due_ns = now_ns + CHECK_NS;
+	journal->wishes.health->state = JOURNAL_AVAILABLE;
+	journal->wishes.health->size_bytes =
+	    (int64_t)(file->guard.main.size_bytes + file->guard.wal.size_bytes);
 }
 
 const struct journal_way journal_file_way = { .open = open_file,
@@ -430,4 +407,6 @@ const struct journal_way journal_file_way = { .open = open_file,
 	                                      .acquire = acquire,
 	                                      .identity = identify,
 	                                      .read = read_rows,
-	                                      .write = write_changes };
+	                                      .write = write_changes,
+	                                      .dump = dump,
+	                                      .replace = replace };

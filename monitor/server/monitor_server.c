@@ -1,6 +1,5 @@
 /* monitor_server.c: the program: start-up, recovery from the journal, and shutdown. */
 #include <errno.h>
-#include <limits.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -8,6 +7,7 @@
 #include "../clock.h"
 #include "../descriptors.h"
 #include "../standard_output.h"
+#include "backup.h"
 #include "server.h"
 #include "server_descriptors.h"
 #include "server_identity.h"
@@ -101,18 +101,20 @@ static int start(struct server *server, const struct server_options *options)
 /* 0, or what is wrong, which has been said. */
 static int open_state(struct server *server, const struct server_options *options)
 {
-	char sentence[SERVER_SENTENCE_BYTES], beside[PATH_MAX];
 	const char *path = options->state_path;
+	char sentence[SERVER_SENTENCE_BYTES];
+	uint64_t first = (uint64_t)dmonitor_clock_wall_ns(), reserved;
 	int result;
 
-	if (path == NULL && server->journal != NULL && !journal_is_shared(server->journal)) {
-		snprintf(beside, sizeof(beside), "%s.tokens", options->journal_path);
-		path = beside;
-	}
 	if (path == NULL)
 		return 0;
-	result = server_state_open(path, (uint64_t)options->state_block,
-	                           (uint64_t)dmonitor_clock_wall_ns(), &server->state, sentence);
+	/* The journal may have been used without --state before. */
+	if (options->journal_state_path != NULL &&
+	    server_state_read(options->journal_state_path, &reserved, sentence) == 0 &&
+	    reserved > first)
+		first = reserved;
+	result = server_state_open(path, (uint64_t)options->state_block, first, &server->state,
+	                           sentence);
 	if (result != 0)
 		fprintf(stderr, "monitor_server: %s\n", sentence);
 	return result;
@@ -190,12 +192,14 @@ static int run(struct server_options *options)
 	if (result == 0)
 		result = open_core(&server, options);
 	if (result == 0)
+		result = server_keys_open(options, server.transport, &server.keys);
+	if (result == 0)
 		result =
 		    telemetry_open(options, &server.health, server.transport, &server.telemetry);
 	if (result == 0)
 		result = open_journal(&server, options);
 	if (result == 0 && server.journal != NULL)
-		result = standby_await_takeover(&server);
+		result = standby_await_takeover(&server, options);
 	if (result == 0)
 		result = open_state(&server, options);
 	if (result == 0)
@@ -213,6 +217,8 @@ static int run(struct server_options *options)
 		result = server_serve(&server);
 	}
 	server.health.role = SERVER_STOPPING;
+	if (server.journal != NULL)
+		journal_check_soon(server.journal);
 	dmonitor_transport_free(&server.transport);
 	telemetry_close(&server.telemetry);
 	recorder_close(&server.recorder, result == 0, dmonitor_clock_now_ns());
@@ -222,6 +228,28 @@ static int run(struct server_options *options)
 	server_state_close(&server.state);
 	dmonitor_keys_fini(&server.keys.list);
 	return result == 0 || result == ECANCELED ? 0 : 1;
+}
+
+/* Carry out --backup, --restore or --step-down, and return the exit status. */
+static int run_command(const struct server_options *options)
+{
+	struct journal_health health = { .state = JOURNAL_AVAILABLE };
+	const struct journal_wishes wishes = { .sync = true, .health = &health };
+	char sentence[SERVER_SENTENCE_BYTES];
+	struct journal *journal = NULL;
+	int result = journal_open(options->journal_path, &wishes, &journal, sentence);
+
+	signal(SIGXFSZ, SIG_IGN);
+	if (result == 0 && options->command == COMMAND_BACKUP)
+		result = backup_write(journal, options, sentence);
+	else if (result == 0 && options->command == COMMAND_RESTORE)
+		result = backup_restore(journal, options, sentence);
+	else if (result == 0)
+		result = journal_step_down(journal, sentence);
+	journal_close(&journal);
+	if (result != 0)
+		fprintf(stderr, "monitor_server: %s\n", sentence);
+	return result == 0 ? 0 : 1;
 }
 
 int main(int argc, char **argv)
@@ -234,7 +262,7 @@ int main(int argc, char **argv)
 	signal(SIGPIPE, SIG_IGN);
 	status = server_options_read(argc, argv, &options);
 	if (status < 0) {
-		status = run(&options);
+		status = options.command == COMMAND_SERVE ? run(&options) : run_command(&options);
 	} else if (status == 0 && standard_output_flush() != 0) {
 		fprintf(stderr, "monitor_server: cannot write to stdout: %s\n",
 		        strerror(standard_output_flush()));

@@ -235,21 +235,58 @@ static int fit_to_journal(struct server_options *options)
 		    shared ? SHARED_VARIABLE_BYTES : usual->all_variable_bytes;
 	if (limits->queue_bytes == 0)
 		limits->queue_bytes = shared ? SHARED_VARIABLE_BYTES : usual->queue_bytes;
+	if (options->journal_path != NULL && !shared &&
+	    asprintf(&options->journal_state_path, "%s.tokens", options->journal_path) < 0) {
+		options->journal_state_path = NULL;
+		fprintf(stderr, "monitor_server: out of memory\n");
+		return 1;
+	}
+	if (options->state_path == NULL)
+		options->state_path = options->journal_state_path;
 	if (!shared || options->record == NULL)
 		return -1;
 	fprintf(stderr, "monitor_server: --record cannot be used with an etcd journal\n");
 	return usage();
 }
 
-static void warn_of_journal_options(const struct option *all, const bool *given)
+static int check_command(const struct server_options *options)
 {
-	for (size_t i = 0; all[i].name != NULL; i++)
-		if (given[i] && (all[i].val == STANDBY || all[i].val == SYNC ||
-		                 strcmp(all[i].name, "outage-ms") == 0 ||
-		                 strcmp(all[i].name, "restart-grace-ms") == 0))
-			fprintf(stderr,
-			        "monitor_server: warning: --%s has no effect without --journal\n",
-			        all[i].name);
+	const char *copy = options->copy_path, *fault;
+
+	if (options->journal_path == NULL)
+		fault = "--backup, --restore and --step-down need --journal";
+	else if (copy == NULL && !journal_place_is_shared(options->journal_path))
+		fault = "--step-down needs an etcd journal; with a journal file, send SIGTERM to "
+		        "the active server";
+	else if (copy != NULL && (copy[0] == '\0' || copy[0] == '-' || strstr(copy, "://") != NULL))
+		fault = "--backup and --restore need the name of a local file; write ./NAME if it "
+		        "begins with a dash";
+	else
+		return -1;
+	fprintf(stderr, "monitor_server: %s\n", fault);
+	return usage();
+}
+
+/* NULL, or the end of a warning that ${option} has no effect. */
+static const char *why_unused(const struct option *option, const struct server_options *options)
+{
+	const int value = option->val;
+
+	if (options->command != COMMAND_SERVE)
+		return value == JOURNAL || value == BACKUP || value == RESTORE || value == STEP_DOWN
+		           ? NULL
+		           : "with --backup, --restore or --step-down";
+	if (strcmp(option->name, "state-block") == 0 && options->state_path == NULL)
+		return "without --state or a journal file";
+	if (options->journal_path != NULL)
+		return value == SYNC && options->unsynced &&
+		               journal_place_is_shared(options->journal_path)
+		           ? "with an etcd journal"
+		           : NULL;
+	return value == STANDBY || value == SYNC || strcmp(option->name, "outage-ms") == 0 ||
+	               strcmp(option->name, "restart-grace-ms") == 0
+	           ? "without --journal"
+	           : NULL;
 }
 
 /* The server obeys the library's variable, so that one setting covers a whole benchmark. */
@@ -295,14 +332,18 @@ int server_options_read(int argc, char **argv, struct server_options *options)
 	}
 	if (status < 0)
 		status = read_environment(options);
-	if (status < 0 && options->journal_path == NULL)
-		warn_of_journal_options(all, given);
 	if (status < 0 && optind < argc) {
 		fprintf(stderr, "monitor_server: unexpected argument \"%s\"\n", argv[optind]);
 		status = usage();
 	}
 	if (status < 0)
 		status = fit_to_journal(options);
+	if (status < 0 && options->command != COMMAND_SERVE)
+		status = check_command(options);
+	for (size_t i = 0; status < 0 && all[i].name != NULL; i++)
+		if (given[i] && why_unused(&all[i], options) != NULL)
+			fprintf(stderr, "monitor_server: warning: --%s has no effect %s\n",
+			        all[i].name, why_unused(&all[i], options));
 	if (options->journal_path == NULL) /* nobody is to wait for what is gone */
 		options->core.outage_ms = 0;
 	if (options->endpoint_count == 0)
@@ -312,6 +353,7 @@ int server_options_read(int argc, char **argv, struct server_options *options)
 
 void server_options_fini(struct server_options *options)
 {
+	free(options->journal_state_path);
 	free(options->endpoints);
 	options->endpoints = NULL;
 }

@@ -18,7 +18,8 @@ struct server_options {
 	size_t endpoint_count;
 	struct dmonitor_core_options core; /* sessions, and the gate's connections: 0: not said */
 	struct gate_limits gate;
-	const char *state_path;   /* pointing into argv; NULL: tokens are not reserved */
+	const char *state_path;   /* NULL: tokens are not reserved */
+	char *journal_state_path; /* the default for a journal file; otherwise NULL */
 	int64_t state_block;      /* tokens reserved at a time */
 	const char *record;       /* where to write what happens; NULL: nowhere */
 	const char *journal_path; /* what the next start goes on by; NULL: nothing */

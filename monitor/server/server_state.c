@@ -99,8 +99,7 @@ static int reserve(struct server_state *state, uint64_t reserved)
 	return 0;
 }
 
-/* Read the file: 0, ENOENT, or another error and its sentence. */
-static int read_reserved(const char *path, uint64_t *reserved, char *sentence)
+int server_state_read(const char *path, uint64_t *reserved, char *sentence)
 {
 	/* One more than there may be. A pipe must not hold up the start. */
 	char line[LINE_BYTES + 2] = "", expected[LINE_BYTES + 1];
@@ -195,11 +194,11 @@ static int begin(struct server_state *state, const char *path, uint64_t fresh, c
 		result = take_lock(state, sentence);
 	if (result != 0)
 		return result;
-	result = read_reserved(state->path, &state->first, sentence);
-	if (result == ENOENT)
-		state->first = fresh;
-	else if (result != 0)
+	result = server_state_read(state->path, &state->first, sentence);
+	if (result != 0 && result != ENOENT)
 		return result;
+	if (state->first < fresh)
+		state->first = fresh;
 	if (state->first > UINT64_MAX - state->block)
 		return server_say(sentence, ERANGE, "state file %s has run out of fencing tokens",
 		                  state->path);

@@ -17,12 +17,15 @@ struct server_state;
 /**
  * server_state_open(path, block, fresh, state, sentence):
  * Lock ${path} against other servers, read it, and reserve ${block} tokens above what is reserved
- * there; above ${fresh} where there is no such file yet.
+ * there, and above ${fresh}.
  * Errors   an errno value, and what is wrong and what to do in ${sentence}
  */
 int server_state_open(const char *path, uint64_t block, uint64_t fresh, struct server_state **state,
                       char *sentence);
 void server_state_close(struct server_state **state);
+
+/* Read the file without locking it: 0, ENOENT, or another error and its sentence. */
+int server_state_read(const char *path, uint64_t *reserved, char *sentence);
 
 /* Tokens begin above this one. */
 uint64_t server_state_first(const struct server_state *state);

@@ -1,20 +1,145 @@
-/* standby.c: see standby.h. */
+/* standby.c: see standby.h. A standby reports its mistakes at once, while another server still
+ * runs. */
 #include "standby.h"
 
 #include <errno.h>
+#include <libgen.h>
+#include <limits.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
-int standby_await_takeover(struct server *server)
+#include "../core/core_kept.h"
+#include "server_log.h"
+
+/* Whether the server can write the file ${path}${suffix}, and create files in its directory. */
+static int check_writable(const char *what, const char *path, const char *suffix, char *sentence)
+{
+	char real[PATH_MAX], name[PATH_MAX + 8];
+
+	snprintf(name, sizeof(name), "%s%s", realpath(path, real) != NULL ? real : path, suffix);
+	if ((access(name, W_OK) == 0 || errno == ENOENT) && access(dirname(name), W_OK | X_OK) == 0)
+		return 0;
+	return server_say(sentence, errno, "cannot use %s %s: cannot write to %s: %s", what, path,
+	                  name, strerror(errno));
+}
+
+static int check_state(const char *path, char *sentence)
+{
+	uint64_t reserved;
+	const int result = server_state_read(path, &reserved, sentence);
+
+	return result != 0 && result != ENOENT
+	           ? result
+	           : check_writable("state file", path, ".lock", sentence);
+}
+
+/* A record can only continue the active server's record, or begin with an empty journal. */
+static int check_record(const struct server *server, const char *path, char *sentence)
+{
+	const int64_t recorded_bytes = journal_record_bytes(server->journal);
+	struct stat status;
+
+	if (recorded_bytes >= 0 &&
+	    (recorded_bytes == 0 || stat(path, &status) != 0 || status.st_size < recorded_bytes))
+		return server_say(sentence, EINVAL,
+		                  "cannot continue record %s; give the standby the same --record "
+		                  "as the active server, or none",
+		                  path);
+	return access(path, W_OK) == 0 ? 0 : check_writable("record file", path, "", sentence);
+}
+
+/* Only the per-monitor limits on variables can keep a journal from loading. */
+static int check_limits(struct server *server, const struct server_options *options, char *sentence)
+{
+	const struct dmonitor_limits *limits = &options->core.limits;
+	struct dmonitor_kept_row *rows = NULL;
+	struct dmonitor_core *core;
+	const char *fault = NULL;
+	int format;
+
+	if (limits->variables == DMONITOR_VARIABLES &&
+	    limits->variable_bytes == DMONITOR_VARIABLE_BYTES)
+		return 0;
+	core = dmonitor_core_new(&options->core);
+	if (core != NULL &&
+	    journal_dump(server->journal, dmonitor_kept_take, &rows, &format, sentence) == 0 &&
+	    dmonitor_kept_read(&rows, core) == 0)
+		fault = journal_end_sessions(core, dmonitor_core_token(core) + 1);
+	dmonitor_kept_forget(&rows);
+	dmonitor_core_free(&core);
+	return fault == NULL ? 0
+	                     : server_say(sentence, EINVAL,
+	                                  "this standby could not load journal %s: %s; use the "
+	                                  "active server's limits",
+	                                  options->journal_path, fault);
+}
+
+static int check(struct server *server, const struct server_options *options)
 {
 	char sentence[SERVER_SENTENCE_BYTES];
-	int result;
+	int result = endpoints_check(options, &server->keys);
 
-	while ((result = journal_acquire(server->journal, sentence)) == EAGAIN) {
+	if (result != 0)
+		return result;
+	if (!journal_is_shared(server->journal))
+		result = check_writable("journal", options->journal_path, "-wal", sentence);
+	if (result == 0 && options->state_path != NULL)
+		result = check_state(options->state_path, sentence);
+	if (result == 0 && options->record != NULL)
+		result = check_record(server, options->record, sentence);
+	if (result == 0)
+		result = check_limits(server, options, sentence);
+	if (result != 0)
+		fprintf(stderr, "monitor_server: %s\n", sentence);
+	return result;
+}
+
+static bool take_hangup(void)
+{
+	const struct timespec now = { .tv_sec = 0 };
+	sigset_t hangup;
+
+	sigemptyset(&hangup);
+	sigaddset(&hangup, SIGHUP);
+	return sigtimedwait(&hangup, NULL, &now) == SIGHUP;
+}
+
+/* A key may have been revoked with a reload of the active server only. */
+static void take_over(struct server *server)
+{
+	struct stat status;
+
+	server->health.role = SERVER_STARTING;
+	server_log(LOG_NOTES, "taking over");
+	if (server->keys.path != NULL &&
+	    (stat(server->keys.path, &status) != 0 || S_ISREG(status.st_mode)))
+		server_keys_read_again(&server->keys, server->transport);
+}
+
+int standby_await_takeover(struct server *server, const struct server_options *options)
+{
+	char sentence[SERVER_SENTENCE_BYTES];
+	int result = journal_acquire(server->journal, sentence);
+
+	if (result == EAGAIN) {
+		if (check(server, options) != 0)
+			return EINVAL;
 		server->health.role = SERVER_STANDBY;
+		server_log(LOG_NOTES, "standing by for journal %s", options->journal_path);
+	}
+	while (result == EAGAIN) {
+		if (take_hangup())
+			server_keys_read_again(&server->keys, server->transport);
 		telemetry_update(server->telemetry, NULL, 0);
+		result = journal_acquire(server->journal, sentence);
 		if (journal_is_to_end())
 			return ECANCELED;
+		if (result == 0)
+			take_over(server);
 	}
-	server->health.role = SERVER_STARTING;
 	if (result != 0)
 		fprintf(stderr, "monitor_server: %s\n", sentence);
 	return result;

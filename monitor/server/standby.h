@@ -6,6 +6,6 @@
 
 /* Acquire the journal, as a standby if necessary. Returns 0, ECANCELED after SIGTERM or SIGINT, or
  * an error that has been reported. */
-int standby_await_takeover(struct server *server);
+int standby_await_takeover(struct server *server, const struct server_options *options);
 
 #endif

@@ -1,0 +1,208 @@
+/* backup.c: see backup.h. A backup is a journal file with the note "backup", which holds its date.
+ */
+#include "backup.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "../clock.h"
+#include "journal_copy.h"
+#include "journal_guard.h"
+
+#define PROGRESS_NS (2 * DMONITOR_NS_PER_S)
+
+/* A restore skips this many tokens, which the lost server may have issued after the backup. */
+#define TOKEN_MARGIN UINT64_C(1000000000)
+
+/* Rows on their way to ${take}. */
+struct transfer {
+	dmonitor_row_function *take;
+	void *context;
+	int result;
+	int64_t rows, size_bytes, report_ns;
+};
+
+static int transfer_row(void *context, const struct dmonitor_row *row)
+{
+	struct transfer *transfer = context;
+	const int64_t now_ns = dmonitor_clock_now_ns();
+
+	if (now_ns >= transfer->report_ns) {
+		if (transfer->rows > 0)
+			fprintf(stderr,
+			        "monitor_server: read %" PRId64 " rows (%" PRId64 " MB) so far\n",
+			        transfer->rows, transfer->size_bytes / 1000000);
+		transfer->report_ns = now_ns + PROGRESS_NS;
+	}
+	transfer->rows++;
+	transfer->size_bytes += (int64_t)(strlen(row->key) + row->value_bytes);
+	transfer->result = transfer->take(transfer->context, row);
+	return transfer->result;
+}
+
+static bool is_backup(const char *path)
+{
+	char sentence[SERVER_SENTENCE_BYTES], date[NOTE_BYTES] = "";
+	struct database database;
+
+	if (database_open(&database, path, DATABASE_READ_IDLE, sentence) == 0)
+		database_note(&database, "backup", date);
+	database_close(&database);
+	return date[0] != '\0';
+}
+
+/* ----- Backup ----- */
+
+static int check_destination(const char *path, char *sentence)
+{
+	const char *dash = strrchr(path, '-');
+	struct guard existing;
+	const int result = guard_init(&existing, path, -1);
+
+	if (dash != NULL && (strcmp(dash, "-wal") == 0 || strcmp(dash, "-shm") == 0))
+		return server_say(sentence, EINVAL,
+		                  "cannot write %s: SQLite reserves names that end in %s; choose a "
+		                  "different name",
+		                  path, dash);
+	if (result == ENOENT || (result == 0 && (existing.main.size_bytes == 0 || is_backup(path))))
+		return 0;
+	if (result != 0 && result != ESPIPE)
+		return server_say(sentence, result, "cannot write %s: %s", path, strerror(result));
+	return server_say(
+	    sentence, EEXIST,
+	    "%s exists and is not a file written by --backup; choose a different file name", path);
+}
+
+static int fill(struct copy *copy, struct journal *journal, char rows[NOTE_BYTES], char *sentence)
+{
+	struct database *database = &copy->database;
+	struct transfer transfer = { .take = database_put, .context = database };
+	const time_t now = time(NULL);
+	char date[NOTE_BYTES];
+	int format = 1;
+	const int result = journal_dump(journal, transfer_row, &transfer, &format, sentence);
+
+	if (result != 0)
+		return transfer.result == 0 ? result : database_explain(database, sentence);
+	strftime(date, sizeof(date), "%FT%TZ", gmtime(&now));
+	snprintf(rows, NOTE_BYTES, "%" PRId64,
+	         database_number(database, "SELECT count(*) FROM rows"));
+	if (!database_set_note(database, "backup", date) ||
+	    !database_set_note(database, "rows", rows))
+		return database_explain(database, sentence);
+	return copy_finish(copy, format, sentence);
+}
+
+int backup_write(struct journal *journal, const struct server_options *options, char *sentence)
+{
+	char rows[NOTE_BYTES] = "";
+	struct copy copy;
+	int result = check_destination(options->copy_path, sentence);
+
+	if (result != 0)
+		return result;
+	result = copy_open(&copy, options->copy_path, sentence);
+	if (result == 0)
+		result = fill(&copy, journal, rows, sentence);
+	if (result == 0)
+		result = copy_publish(&copy, sentence);
+	copy_close(&copy);
+	if (result == 0)
+		printf("backed up %s rows to %s\n", rows, options->copy_path);
+	return result;
+}
+
+/* ----- Restore ----- */
+
+static int load(const char *path, struct transfer *transfer, char date[NOTE_BYTES], char *sentence)
+{
+	struct database database;
+	char rows[NOTE_BYTES];
+	int result = database_open(&database, path, DATABASE_READ_IDLE, sentence);
+
+	if (result == 0 && database.format == 0)
+		result = server_say(sentence, EINVAL, "%s is empty; use an intact backup", path);
+	if (result == 0)
+		result = database_read(&database, transfer_row, transfer, sentence);
+	if (result == 0 && database_note(&database, "backup", date)[0] != '\0' &&
+	    strtoll(database_note(&database, "rows", rows), NULL, 10) != transfer->rows)
+		result = server_say(sentence, EINVAL,
+		                    "%s is corrupt: it has %" PRId64
+		                    " rows instead of %s; use an intact backup",
+		                    path, transfer->rows, rows);
+	database_close(&database);
+	return result;
+}
+
+static int read_core_row(void *core, const struct dmonitor_row *row)
+{
+	if (strcmp(row->key, "core") != 0)
+		return 0;
+	dmonitor_core_read(core, row);
+	return ECANCELED;
+}
+
+/* The last token in the journal that will be replaced; 0 if it is missing or unreadable. */
+static uint64_t last_token_of(struct journal *journal)
+{
+	struct dmonitor_core *core = dmonitor_core_new(&dmonitor_core_defaults);
+	char sentence[SERVER_SENTENCE_BYTES];
+	uint64_t token;
+	int format;
+
+	if (core == NULL)
+		return 0;
+	journal_dump(journal, read_core_row, core, &format, sentence);
+	token = dmonitor_core_token(core);
+	dmonitor_core_free(&core);
+	return token;
+}
+
+static int restore_core(struct journal *journal, struct dmonitor_core *core, const char *path,
+                        char *sentence)
+{
+	const uint64_t last = last_token_of(journal),
+	               skipped = dmonitor_core_token(core) + TOKEN_MARGIN;
+	const char *fault = journal_end_sessions(core, last > skipped ? last + 1 : skipped);
+
+	if (fault != NULL)
+		return server_say(sentence, EINVAL, "cannot restore %s: %s", path, fault);
+	dmonitor_core_written(core);
+	dmonitor_core_change_all(core);
+	return journal_replace(journal, core, sentence);
+}
+
+int backup_restore(struct journal *journal, const struct server_options *options, char *sentence)
+{
+	struct dmonitor_core_options unlimited = dmonitor_core_defaults;
+	struct transfer transfer = { .take = journal_load_row };
+	struct dmonitor_core *core;
+	char date[NOTE_BYTES] = "";
+	int result = ENOMEM;
+
+	if (!journal_is_shared(journal) && is_backup(options->journal_path))
+		return server_say(
+		    sentence, EINVAL,
+		    "%s is a backup; pass the backup to --restore and the journal to --journal",
+		    options->journal_path);
+	unlimited.limits.monitors = INT32_MAX; /* keep every abandoned flag */
+	transfer.context = core = dmonitor_core_new(&unlimited);
+	if (core != NULL) {
+		dmonitor_core_keep(core);
+		result = load(options->copy_path, &transfer, date, sentence);
+	}
+	if (result == 0)
+		result = restore_core(journal, core, options->copy_path, sentence);
+	dmonitor_core_free(&core);
+	if (result == ENOMEM)
+		return server_say(sentence, result, "out of memory while restoring %s",
+		                  options->copy_path);
+	if (result == 0)
+		printf("restored %" PRId64 " rows from %s%s%s\n", transfer.rows, options->copy_path,
+		       date[0] == '\0' ? "" : ", taken at ", date);
+	return result;
+}

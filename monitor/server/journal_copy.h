@@ -1,0 +1,34 @@
+/*
+ * journal_copy.h: writes a complete journal file, such as a backup. The file is private, and is
+ * named PATH.partial until all of it is on disk. Functions return 0, or an errno value and a
+ * sentence.
+ */
+#ifndef DMONITOR_JOURNAL_COPY_H
+#define DMONITOR_JOURNAL_COPY_H
+
+#include <limits.h>
+
+#include "journal_database.h"
+
+struct copy {
+	struct database database; /* for database_put() and notes */
+	char path[PATH_MAX], partial[PATH_MAX + 16];
+	int lock; /* of the new file, which keeps servers out; -1: none */
+};
+
+/* Call copy_close() even after an error. It deletes a file that was not published. */
+int copy_open(struct copy *copy, const char *path, char *sentence);
+void copy_close(struct copy *copy);
+
+/* Commit the rows, which have the given ${format}. */
+int copy_finish(struct copy *copy, int format, char *sentence);
+
+/* Give the finished file its name, and delete SQLite's auxiliary files of the file that it
+ * replaces. */
+int copy_publish(struct copy *copy, char *sentence);
+
+/* Create a second name for the journal that the copy will replace, if it is not empty, and report
+ * that name on stderr. The new file gets that journal's owner. */
+int copy_keep_previous(struct copy *copy, bool with_wal, char *sentence);
+
+#endif

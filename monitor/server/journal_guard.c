@@ -1,0 +1,140 @@
+/* journal_guard.c: see journal_guard.h. */
+#include "journal_guard.h"
+
+#include <arpa/inet.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+#include <unistd.h>
+
+/* Each schema change, including a VACUUM, adds 1 to the version. The low bits absorb that. */
+enum { STAMP_MIN = 1 << 30, STAMP_STEP = 1 << 16, STAMPS = STAMP_MIN / STAMP_STEP };
+
+/* Asking for timestamps, as stat(2) does, would make the next write update the inode. */
+static struct file_status status_of(const char *path)
+{
+	struct statx status;
+
+	if (statx(AT_FDCWD, path, 0, STATX_INO | STATX_SIZE, &status) != 0)
+		return (struct file_status){ .inode = 0 };
+	return (struct file_status){ makedev(status.stx_dev_major, status.stx_dev_minor),
+		                     status.stx_ino, status.stx_size };
+}
+
+static uint32_t version_of(int descriptor)
+{
+	enum { MODE_OFFSET = 18, WAL_MODE = 2, VERSION_OFFSET = 40 };
+	uint32_t version;
+	unsigned char header[VERSION_OFFSET + sizeof(version)];
+
+	if (pread(descriptor, header, sizeof(header), 0) != sizeof(header) ||
+	    header[MODE_OFFSET] != WAL_MODE)
+		return 0;
+	memcpy(&version, header + VERSION_OFFSET, sizeof(version));
+	return ntohl(version);
+}
+
+int guard_init(struct guard *guard, const char *path, int descriptor)
+{
+	struct stat status;
+
+	*guard = (struct guard){ .path = path, .descriptor = descriptor };
+	if (stat(path, &status) == 0 && !S_ISREG(status.st_mode))
+		return ESPIPE;
+	if (realpath(path, guard->real_path) == NULL)
+		return errno;
+	if (descriptor < 0)
+		descriptor = open(path, O_RDONLY | O_CLOEXEC);
+	if (descriptor < 0)
+		return errno;
+	snprintf(guard->wal_path, sizeof(guard->wal_path), "%s-wal", guard->real_path);
+	guard->main = status_of(path);
+	guard->wal = status_of(guard->wal_path);
+	guard->version = version_of(descriptor);
+	snprintf(guard->inode, sizeof(guard->inode), "%" PRIu64 ":%" PRIu64, guard->main.device,
+	         guard->main.inode);
+	if (guard->descriptor < 0)
+		close(descriptor);
+	return 0;
+}
+
+bool guard_is_stamped(const struct guard *guard)
+{
+	return guard->version >= STAMP_MIN;
+}
+
+bool guard_stamp(struct database *database)
+{
+	unsigned random;
+
+	sqlite3_randomness(sizeof(random), &random);
+	return database_run(database, "PRAGMA schema_version = %u",
+	                    STAMP_MIN + random % STAMPS * STAMP_STEP);
+}
+
+bool guard_has_foreign_wal(const struct guard *guard, struct database *database)
+{
+	char note[NOTE_BYTES];
+
+	if (guard->wal.size_bytes == 0 || guard_is_stamped(guard))
+		return false;
+	if (guard->version == 0)
+		return true;
+	/* Only the first start on a copy writes to the current layout without a stamp. */
+	if (!database_has_old_layout(database))
+		return database_note(database, "stale", note)[0] == '\0' ||
+		       strcmp(database_note(database, "file", note), guard->inode) != 0;
+	/* Release 0.2.0 notes its journal's inode. Version 1 is the result of a .backup. */
+	return guard->version == 1 &&
+	       strcmp(database_note(database, "file", note), guard->inode) != 0;
+}
+
+/* A file also shrinks if another program runs a checkpoint or a VACUUM. */
+static bool is_intact(struct database *database)
+{
+	sqlite3_db_release_memory(database->sql);
+	return database_number(database, "SELECT quick_check = 'ok' FROM pragma_quick_check(1)") ==
+	       1;
+}
+
+const char *guard_check(struct guard *guard, struct database *database)
+{
+	const struct file_status file = status_of(guard->path), wal = status_of(guard->wal_path);
+	const uint32_t version = version_of(guard->descriptor);
+
+	if (file.inode == 0)
+		return "was deleted or moved";
+	if (file.inode != guard->main.inode || file.device != guard->main.device)
+		return "was replaced";
+	if (wal.inode != guard->wal.inode)
+		return "lost its -wal file";
+	if (version == 0 ||
+	    (guard_is_stamped(guard) && version / STAMP_STEP != guard->version / STAMP_STEP))
+		return "was truncated or overwritten";
+	if ((file.size_bytes < guard->main.size_bytes || wal.size_bytes < guard->wal.size_bytes) &&
+	    !is_intact(database))
+		return "or its -wal file was truncated";
+	guard->main = file;
+	guard->wal = wal;
+	guard->version = version;
+	return NULL;
+}
+
+void guard_note_commit(struct guard *guard)
+{
+	if (guard->wal.size_bytes == 0)
+		guard->wal.size_bytes = status_of(guard->wal_path).size_bytes;
+}
+
+bool guard_is_same_file(const char *path, int descriptor)
+{
+	struct stat named, opened;
+
+	return stat(path, &named) == 0 && fstat(descriptor, &opened) == 0 &&
+	       named.st_dev == opened.st_dev && named.st_ino == opened.st_ino;
+}

@@ -1,0 +1,51 @@
+/*
+ * journal_guard.h: detects that a journal's files were replaced, truncated or deleted. SQLite would
+ * keep writing to a deleted file, and would apply a leftover -wal file to any database of that
+ * name.
+ *
+ * A journal in use has a stamp: a large random schema version in the header of a file in WAL mode.
+ * SQLite's own copies lose it, because .backup resets the version and VACUUM INTO the mode.
+ */
+#ifndef DMONITOR_JOURNAL_GUARD_H
+#define DMONITOR_JOURNAL_GUARD_H
+
+#include <limits.h>
+
+#include "journal_database.h"
+
+struct file_status {
+	uint64_t device, inode, size_bytes; /* all 0: the file does not exist */
+};
+
+/* A journal's files as they were last seen. */
+struct guard {
+	const char *path;
+	char real_path[PATH_MAX], wal_path[PATH_MAX + 4];
+	char inode[NOTE_BYTES]; /* as in the note "file" */
+	int descriptor;
+	struct file_status main, wal;
+	uint32_t version; /* of the schema; 0: the file is not in WAL mode */
+};
+
+/* Examine the files. While SQLite has the journal open, pass a ${descriptor} of it instead of -1,
+ * because closing one releases SQLite's locks. Returns 0 or an errno value; ESPIPE: not a regular
+ * file. */
+int guard_init(struct guard *guard, const char *path, int descriptor);
+
+bool guard_is_stamped(const struct guard *guard);
+
+/* The stamp reaches the header with the next checkpoint. */
+bool guard_stamp(struct database *database);
+
+/* Whether the -wal file was written for a different file. */
+bool guard_has_foreign_wal(const struct guard *guard, struct database *database);
+
+/* NULL, or what happened to the files since the last call, such as "was deleted". */
+const char *guard_check(struct guard *guard, struct database *database);
+
+void guard_note_commit(struct guard *guard);
+
+/* Whether ${path} still names the file ${descriptor}. */
+bool guard_is_same_file(const char *path, int descriptor);
+
+#endif
