@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "../clock.h"
+#include "accepting.h"
 
 enum { EVENTS = 256 };
 
@@ -89,7 +90,7 @@ bool events_await(struct dmonitor_transport *transport, int64_t deadline_ns)
 		if (source->kind == SOURCE_SIGNALS)
 			take_signals(transport);
 		else if (source->kind == SOURCE_LISTENER)
-			peers_accept(transport, source->descriptor);
+			accepting_take(transport, source->descriptor);
 		else if (source->kind == SOURCE_PEER)
 			note_peer_event(transport, (struct peer *)source, events[i].events);
 	}

@@ -3,7 +3,9 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <ifaddrs.h>
+#include <linux/filter.h>
 #include <net/if.h>
 #include <netdb.h>
 #include <netinet/in.h>
@@ -12,6 +14,7 @@
 #include <string.h>
 #include <strings.h>
 #include <sys/stat.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 #include "../wire/endpoint.h"
@@ -39,20 +42,31 @@ static void set_options(int descriptor)
 		           sizeof(options[i].value));
 }
 
-static int listen_at(const struct sockaddr *address, socklen_t size_bytes, int *descriptor)
+/* Close ${descriptor} after a failed call, and return that call's error. */
+static int discard(int *descriptor)
 {
-	int result;
+	const int result = errno;
 
+	close(*descriptor);
+	*descriptor = -1;
+	return result;
+}
+
+static int bind_to(const struct sockaddr *address, socklen_t size_bytes, int *descriptor)
+{
 	*descriptor = socket(address->sa_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 	if (*descriptor < 0)
 		return errno;
 	if (address->sa_family != AF_UNIX)
 		set_options(*descriptor);
-	if (bind(*descriptor, address, size_bytes) == 0 && listen(*descriptor, BACKLOG) == 0)
-		return 0;
-	result = errno;
-	close(*descriptor);
-	return result;
+	return bind(*descriptor, address, size_bytes) == 0 ? 0 : discard(descriptor);
+}
+
+static int listen_at(const struct sockaddr *address, socklen_t size_bytes, int *descriptor)
+{
+	const int result = bind_to(address, size_bytes, descriptor);
+
+	return result != 0 || listen(*descriptor, BACKLOG) == 0 ? result : discard(descriptor);
 }
 
 /* An interface's IPv4 address is preferred, then an IPv6 address, then a link-local one. */
@@ -129,10 +143,10 @@ static int listen_tcp(struct endpoint *endpoint, int *descriptor, char *bound, s
 	return 0;
 }
 
-/* Make way at the path of ${endpoint} if what is there is a socket at which nobody listens. */
-static int clear_path(const struct endpoint *endpoint)
+/* Make way at the path of ${address} if what is there is a socket at which nobody listens. */
+static int clear_path(const struct sockaddr_un *address, socklen_t size_bytes)
 {
-	const char *path = endpoint->path.sun_path;
+	const char *path = address->sun_path;
 	struct stat status;
 	bool taken;
 	int probe;
@@ -146,8 +160,7 @@ static int clear_path(const struct endpoint *endpoint)
 		return errno;
 	/* EAGAIN: somebody does, and hangs. */
 	taken =
-	    connect(probe, (const struct sockaddr *)&endpoint->path, endpoint->path_bytes) == 0 ||
-	    errno == EAGAIN;
+	    connect(probe, (const struct sockaddr *)address, size_bytes) == 0 || errno == EAGAIN;
 	close(probe);
 	if (taken)
 		return EADDRINUSE;
@@ -163,13 +176,66 @@ int listener_open(const char *text, int *descriptor, char *bound, size_t room_by
 		return EINVAL;
 	if (endpoint.host[0] != '\0')
 		return listen_tcp(&endpoint, descriptor, bound, room_bytes);
-	result = clear_path(&endpoint);
+	result = clear_path(&endpoint.path, endpoint.path_bytes);
 	if (result == 0)
 		result = listen_at((const struct sockaddr *)&endpoint.path, endpoint.path_bytes,
 		                   descriptor);
 	if (result == 0)
 		snprintf(bound, room_bytes, "%s", text);
 	return result;
+}
+
+struct listener_address listener_address_of(int descriptor)
+{
+	struct listener_address address = { .storage = { 0 },
+		                            .size_bytes = sizeof(address.storage) };
+
+	getsockname(descriptor, &address.any, &address.size_bytes);
+	return address;
+}
+
+int listener_reserve(const struct listener_address *address)
+{
+	int descriptor = -1;
+
+	if (address->any.sa_family != AF_UNIX)
+		bind_to(&address->any, address->size_bytes, &descriptor);
+	return descriptor;
+}
+
+int listener_reopen(const struct listener_address *address, int *descriptor)
+{
+	const char *path = address->path.sun_path;
+	static const char acl_name[] = "system.posix_acl_access";
+	char acl[4096];
+	struct stat old;
+	const bool has_file = address->any.sa_family == AF_UNIX && lstat(path, &old) == 0;
+	const ssize_t acl_bytes = has_file ? lgetxattr(path, acl_name, acl, sizeof(acl)) : 0;
+	int result = has_file ? clear_path(&address->path, address->size_bytes) : 0;
+
+	if (result == 0 && *descriptor < 0)
+		result = bind_to(&address->any, address->size_bytes, descriptor);
+	if (result != 0)
+		return result;
+	if (acl_bytes > 0)
+		lsetxattr(path, acl_name, acl, (size_t)acl_bytes, 0);
+	if (has_file) {
+		/* The permissions of one group must not pass to another. */
+		if (lchown(path, old.st_uid, old.st_gid) != 0 &&
+		    lchown(path, (uid_t)-1, old.st_gid) != 0)
+			old.st_mode &= ~(mode_t)S_IRWXG;
+		fchmodat(AT_FDCWD, path, old.st_mode & ACCESSPERMS, AT_SYMLINK_NOFOLLOW);
+	}
+	return listen(*descriptor, BACKLOG) == 0 ? 0 : discard(descriptor);
+}
+
+void listener_drop_packets(int descriptor, bool drops)
+{
+	static struct sock_filter drop_all = BPF_STMT(BPF_RET | BPF_K, 0);
+	static const struct sock_fprog filter = { .len = 1, .filter = &drop_all };
+
+	setsockopt(descriptor, SOL_SOCKET, drops ? SO_ATTACH_FILTER : SO_DETACH_FILTER, &filter,
+	           sizeof(filter));
 }
 
 const char *listener_error(const char *text, int error)

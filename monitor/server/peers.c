@@ -2,16 +2,15 @@
 #include "peers.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <stddef.h>
 #include <stdlib.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
-#include <unistd.h>
 
 #include <utlist.h>
 
 #include "../clock.h"
+#include "accepting.h"
 #include "listener.h"
 
 /* How often connections are looked at that may have to go, or to go on. */
@@ -33,13 +32,6 @@ enum {
 	KEPT_BYTES = 32 << 20,
 	BLAME_BYTES = DMONITOR_MESSAGE_BYTES + DMONITOR_VARIABLE_BYTES + DMONITOR_FRAMES * 9
 };
-
-/* New connections have a fifth of the time, so that who is there is served while others come. Of
- * each it is counted beforehand what its handshake and its end will take. */
-enum { ACCEPTED_AT_ONCE = 32 };
-#define HANDSHAKE_COST_NS INT64_C(50000)
-static const struct budget_terms terms_of_accepting = { .divisor = 5,
-	                                                .burst_ns = 20 * DMONITOR_NS_PER_MS };
 
 int peers_watch(struct dmonitor_transport *transport, struct source *source, int operation,
                 uint32_t events)
@@ -236,55 +228,6 @@ err0:
 	return NULL;
 }
 
-/* No descriptor is left for who is there: it is let in with the spare one, and out again. */
-static void turn_away(struct dmonitor_transport *transport, int listener)
-{
-	int descriptor;
-
-	close(transport->spare);
-	descriptor = listener_accept(listener);
-	if (descriptor >= 0)
-		close(descriptor);
-	transport->spare = open("/dev/null", O_RDONLY | O_CLOEXEC);
-}
-
-/* Let listeners rest until the next look, or go on. */
-static void rest(struct dmonitor_transport *transport, bool resting)
-{
-	transport->resting = resting;
-	for (size_t i = 0; i < transport->listener_count; i++)
-		peers_watch(transport, &transport->listeners[i], EPOLL_CTL_MOD,
-		            resting ? 0 : EPOLLIN);
-}
-
-void peers_accept(struct dmonitor_transport *transport, int listener)
-{
-	const int64_t begin_ns = dmonitor_clock_now_ns();
-	int64_t now_ns, cost_ns = 0;
-	int error = 0;
-
-	for (int i = 0; i < ACCEPTED_AT_ONCE && error == 0; i++) {
-		const int descriptor = listener_accept(listener);
-
-		if (descriptor < 0)
-			error = errno;
-		else if (peers_add(transport, descriptor, NULL, begin_ns) == NULL)
-			close(descriptor);
-		else
-			cost_ns += HANDSHAKE_COST_NS;
-	}
-	if (error == EMFILE || error == ENFILE)
-		turn_away(transport, listener);
-	now_ns = dmonitor_clock_now_ns();
-	budget_charge(&transport->accepting, terms_of_accepting, now_ns,
-	              now_ns - begin_ns + cost_ns);
-	if (error == ENOMEM || error == ENOBUFS ||
-	    !budget_allows(&transport->accepting, terms_of_accepting, now_ns)) {
-		rest(transport, true);
-		transport->look_ns = now_ns + 10 * DMONITOR_NS_PER_MS;
-	}
-}
-
 /* ----- Looking after them ----- */
 
 /* Read no more of ${peer} for so long; what was read is served when nobody else is to be. */
@@ -360,7 +303,8 @@ static void look_at_silent(struct dmonitor_transport *transport, int64_t now_ns)
 		struct peer *peer = peer_of(entry);
 
 		next = entry->next;
-		if (!peer->stream.ready)
+		/* The handshake may be waiting for the server. */
+		if (!peer->stream.ready && !peer->unsent && stream_waiting(&peer->stream) == 0)
 			peers_let_go(transport, peer);
 	}
 }
@@ -393,9 +337,10 @@ void peers_look(struct dmonitor_transport *transport, int64_t now_ns)
 		if (peer->until_ns <= now_ns)
 			peers_close(transport, peer);
 	if (transport->resting)
-		rest(transport, false);
+		accepting_resume(transport);
 	transport->look_ns = transport->gate.silent != NULL || transport->held_up > 0 ||
-	                             transport->leaving != NULL || transport->expiring
+	                             transport->leaving != NULL || transport->expiring ||
+	                             transport->resting
 	                         ? now_ns + LOOK_NS
 	                         : INT64_MAX;
 }

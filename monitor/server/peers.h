@@ -27,8 +27,10 @@ struct peer {
 	UT_hash_handle hh; /* by number */
 	uint64_t number;
 	bool local;
-	bool readable;             /* epoll has said so */
-	bool waits;                /* for its turn, */
+	bool resumes;  /* its HELLO had an address, so its session outlives the connection */
+	bool polls;    /* it has carried a request of a polling client */
+	bool readable; /* epoll has said so */
+	bool waits;    /* for its turn, */
 	bool waits_for_others;     /* which comes when nobody else has one */
 	bool unsent;               /* it has answers to be written */
 	bool blocked;              /* its socket takes no more for now */
@@ -50,12 +52,12 @@ struct dmonitor_transport {
 	int epoll;
 	int spare; /* a descriptor to be given up where there are no others */
 	struct source signals;
-	struct source *listeners;
-	size_t listener_count;
+	struct listener *listeners;
 	struct zeromq *zeromq;   /* NULL: nobody comes over it */
 	const struct keys *keys; /* NULL: none are wanted */
 	struct budget accepting;
 	bool resting; /* no connection is accepted for a while */
+	bool unthrottled, suspended;
 	struct gate gate;
 	struct intake intake;
 	struct peer *peers;
@@ -106,9 +108,6 @@ void peers_close(struct dmonitor_transport *transport, struct peer *peer);
 /* A connection has come, as in stream_open(): NULL: out of memory. */
 struct peer *peers_add(struct dmonitor_transport *transport, int descriptor,
                        struct zeromq_link *zeromq, int64_t now_ns);
-
-/* Let in who is waiting at the socket ${listener}. */
-void peers_accept(struct dmonitor_transport *transport, int listener);
 
 /* Read no more of ${peer} for a while, if it floods. Go on with it. */
 void peers_hold_up(struct dmonitor_transport *transport, struct peer *peer, int64_t now_ns);

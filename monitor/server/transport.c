@@ -20,10 +20,9 @@
 #include <utlist.h>
 
 #include "../clock.h"
-#include "../wire/endpoint.h"
 #include "../wire/socket_address.h"
+#include "accepting.h"
 #include "events.h"
-#include "listener.h"
 #include "peers.h"
 
 /* Answers that a peer may leave unread. */
@@ -70,47 +69,6 @@ void dmonitor_transport_before_sending(struct dmonitor_transport *transport,
 {
 	transport->before_sending = before;
 	transport->before_context = context;
-}
-
-void dmonitor_transport_suspend(struct dmonitor_transport *transport, bool suspended)
-{
-	(void)transport, (void)suspended;
-}
-
-/* Accept who connects to ${descriptor}, and close it at the end. */
-static int add_listener(struct dmonitor_transport *transport, int descriptor)
-{
-	const size_t count = transport->listener_count;
-	struct source *grown;
-
-	/* epoll knows them by their places, so they are told to it anew. */
-	for (size_t i = 0; i < count; i++)
-		peers_watch(transport, &transport->listeners[i], EPOLL_CTL_DEL, 0);
-	grown = realloc(transport->listeners, (count + 1) * sizeof(*grown));
-	if (grown != NULL) {
-		grown[count] = (struct source){ SOURCE_LISTENER, descriptor };
-		transport->listeners = grown;
-		transport->listener_count++;
-	} else {
-		close(descriptor);
-	}
-	for (size_t i = 0; i < transport->listener_count; i++)
-		peers_watch(transport, &transport->listeners[i], EPOLL_CTL_ADD, EPOLLIN);
-	return grown == NULL ? ENOMEM : 0;
-}
-
-int dmonitor_transport_bind(struct dmonitor_transport *transport, const char *endpoint, char *bound,
-                            size_t room_bytes)
-{
-	const char *over_zeromq = endpoint_over_zeromq(endpoint);
-	int descriptor;
-	const int result = listener_open(endpoint, &descriptor, bound, room_bytes);
-
-	if (result != 0)
-		return result;
-	return over_zeromq != NULL ? zeromq_listen(transport, descriptor, over_zeromq,
-	                                           endpoint_is_encrypted(endpoint))
-	                           : add_listener(transport, descriptor);
 }
 
 /* ----- Reading ----- */
@@ -180,6 +138,10 @@ static int serve(struct dmonitor_transport *transport, struct peer *peer,
 		peers_wait_for_turn(transport, peer);
 	if (look_closer && peer->until_ns == 0)
 		peers_hold_up(transport, peer, dmonitor_clock_now_ns());
+	if (arrival->request.action == DMONITOR_ACTION_HELLO)
+		peer->resumes = arrival->request.address != NULL;
+	else if (arrival->request.session == NULL && arrival->request.process_id != NULL)
+		peer->polls = true;
 	transport->served = peer;
 	transport->messages_unlooked++;
 	arrival->kind = DMONITOR_ARRIVAL_MESSAGE;
@@ -202,8 +164,6 @@ static bool batch_continues(const struct dmonitor_transport *transport)
  * is due by ${deadline_ns}. */
 static bool begin_round(struct dmonitor_transport *transport, int64_t deadline_ns)
 {
-	const int64_t until_ns =
-	    deadline_ns < transport->look_ns ? deadline_ns : transport->look_ns;
 	const bool idle = transport->turns == NULL;
 	const struct peer *peer;
 	bool events = false;
@@ -212,6 +172,9 @@ static bool begin_round(struct dmonitor_transport *transport, int64_t deadline_n
 	if (!batch_continues(transport))
 		peers_flush_all(transport);
 	if (idle || transport->messages_unlooked >= MESSAGES_BEFORE_EVENTS) {
+		const int64_t until_ns =
+		    deadline_ns < transport->look_ns ? deadline_ns : transport->look_ns;
+
 		transport->messages_unlooked = 0;
 		events = events_await(
 		    transport,
@@ -306,6 +269,11 @@ void dmonitor_transport_each_peer(const struct dmonitor_transport *transport,
 		visit(context, peer->number, peer->key);
 }
 
+int64_t dmonitor_transport_connections(const struct dmonitor_transport *transport)
+{
+	return transport->gate.open;
+}
+
 static struct peer *find(const struct dmonitor_transport *transport, uint64_t number)
 {
 	struct peer *peer = transport->served;
@@ -392,9 +360,7 @@ void dmonitor_transport_free(struct dmonitor_transport **address)
 	}
 	DL_FOREACH_SAFE (transport->leaving, peer, next)
 		peers_close(transport, peer);
-	for (size_t i = 0; i < transport->listener_count; i++)
-		close(transport->listeners[i].descriptor);
-	free(transport->listeners);
+	accepting_free(transport);
 	zeromq_free(&transport->zeromq);
 	if (transport->signals.descriptor >= 0)
 		close(transport->signals.descriptor);

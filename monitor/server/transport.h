@@ -44,8 +44,18 @@ int dmonitor_transport_new(const struct gate_limits *limits, bool spins,
 void dmonitor_transport_before_sending(struct dmonitor_transport *transport,
                                        void (*before)(void *context, bool sending), void *context);
 
-/* Refuse new connections while the server is ${suspended}. May be called from ${before}. */
+/* Refuse new connections while the server is ${suspended}, and disconnect the clients that can
+ * resume their sessions. May be called from ${before}. */
 void dmonitor_transport_suspend(struct dmonitor_transport *transport, bool suspended);
+
+/* Whether accepting connections is limited to a share of the server's time, as it is at first. */
+void dmonitor_transport_throttle(struct dmonitor_transport *transport, bool throttled);
+
+/* Whether connections are waiting to be accepted, or an endpoint is closed. */
+bool dmonitor_transport_has_backlog(const struct dmonitor_transport *transport);
+
+/* The number of connections that count towards the limit. */
+int64_t dmonitor_transport_connections(const struct dmonitor_transport *transport);
 
 /* Sends what is still to be sent, for half a second at most. */
 void dmonitor_transport_free(struct dmonitor_transport **transport);

@@ -25,6 +25,7 @@
 #include <utlist.h>
 
 #include "../clock.h"
+#include "../wire/endpoint.h"
 #include "refusal.h"
 #include "server_log.h"
 #include "zeromq_messages.h"
@@ -38,7 +39,7 @@ enum {
 	HANDSHAKE_FAILURES = ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL |
 	                     ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL | ZMQ_EVENT_HANDSHAKE_FAILED_AUTH,
 	WATCHED_EVENTS = ZMQ_EVENT_ACCEPTED | ZMQ_EVENT_DISCONNECTED | ZMQ_EVENT_CONNECT_RETRIED |
-	                 HANDSHAKE_FAILURES
+	                 ZMQ_EVENT_CLOSED | HANDSHAKE_FAILURES
 };
 
 /* The frames of a ZAP request as a ROUTER receives them. The reply repeats those before ZAP_DOMAIN.
@@ -144,6 +145,8 @@ static void take_events(struct dmonitor_transport *transport)
 		if (event.kind == ZMQ_EVENT_ACCEPTED || event.kind == ZMQ_EVENT_DISCONNECTED)
 			note_connection(transport, (int)event.value,
 			                event.kind == ZMQ_EVENT_ACCEPTED);
+		else if (event.kind == ZMQ_EVENT_CLOSED && (int)event.value == zeromq->unbinding)
+			zeromq->unbinding = -1;
 		else if (event.kind == ZMQ_EVENT_CONNECT_RETRIED)
 			zeromq->barrier_passed = true;
 		else if (event.kind == ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL &&
@@ -172,6 +175,14 @@ static void end_unwanted(struct zeromq *zeromq)
 		link->held = -1;
 		move(link, NULL);
 	}
+}
+
+void zeromq_shut_down(struct dmonitor_transport *transport, struct zeromq_link *link)
+{
+	link->held = dup(link->descriptor);
+	move(link, &link->zeromq->unwanted);
+	take_events(transport);
+	end_unwanted(transport->zeromq);
 }
 
 /* One of them has said what it is; those who only connect take nobody's place. What has come over
@@ -367,21 +378,38 @@ static int set_keys(void *router, const struct keys *keys, bool encrypted)
 }
 
 int zeromq_listen(struct dmonitor_transport *transport, int descriptor, const char *endpoint,
-                  bool encrypted)
+                  char name[ZEROMQ_NAME_BYTES])
 {
 	int result = transport->zeromq == NULL ? open_zeromq(transport) : 0;
 	void *router;
 
-	if (result == 0) {
-		router = transport->zeromq->sockets[ROUTER];
-		result = set_keys(router, transport->keys, encrypted);
-		zmq_setsockopt(router, ZMQ_USE_FD, &descriptor, sizeof(descriptor));
-		if (result == 0 && zmq_bind(router, endpoint) != 0)
-			result = zmq_errno();
-	}
 	if (result != 0)
-		close(descriptor);
+		return result;
+	router = transport->zeromq->sockets[ROUTER];
+	result = set_keys(router, transport->keys, endpoint_is_encrypted(endpoint));
+	zmq_setsockopt(router, ZMQ_USE_FD, &descriptor, sizeof(descriptor));
+	if (result == 0 && zmq_bind(router, endpoint_over_zeromq(endpoint)) != 0)
+		result = zmq_errno();
+	if (result == 0)
+		zmq_getsockopt(router, ZMQ_LAST_ENDPOINT, name, &(size_t){ ZEROMQ_NAME_BYTES });
 	return result;
+}
+
+/* libzmq closes the listener's connections without an event, so their links must not remain. */
+bool zeromq_unbind(struct dmonitor_transport *transport, int descriptor, const char *name)
+{
+	struct zeromq *zeromq = transport->zeromq;
+	zmq_pollitem_t events = { .socket = zeromq->sockets[EVENTS], .events = ZMQ_POLLIN };
+	struct zeromq_link *link, *next;
+
+	take_events(transport);
+	if (zmq_unbind(zeromq->sockets[ROUTER], name) != 0)
+		return false;
+	for (zeromq->unbinding = descriptor; zeromq->unbinding >= 0; take_events(transport))
+		zmq_poll(&events, 1, -1);
+	HASH_ITER (hh, zeromq->links, link, next)
+		end(transport, link);
+	return true;
 }
 
 void zeromq_free(struct zeromq **address)

@@ -12,10 +12,18 @@ struct stream;
 struct zeromq;
 struct zeromq_link; /* one connection */
 
-/* Have libzmq accept who connects to the listening socket ${descriptor} of ${endpoint}, and close
- * it: 0 or an errno value. */
+enum { ZEROMQ_NAME_BYTES = 128 };
+
+/* Hand the listening socket ${descriptor} of ${endpoint} over to libzmq, which gives it a ${name}:
+ * 0 or an errno value. */
 int zeromq_listen(struct dmonitor_transport *transport, int descriptor, const char *endpoint,
-                  bool encrypted);
+                  char name[ZEROMQ_NAME_BYTES]);
+
+/* Close that socket, and end the links of all endpoints. False: nothing has changed. */
+bool zeromq_unbind(struct dmonitor_transport *transport, int descriptor, const char *name);
+
+/* Shut the connection of ${link} down now. This may free any link. */
+void zeromq_shut_down(struct dmonitor_transport *transport, struct zeromq_link *link);
 
 /* Take what has come. Whether there may be more. */
 bool zeromq_take(struct dmonitor_transport *transport);

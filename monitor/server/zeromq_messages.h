@@ -36,6 +36,7 @@ struct zeromq {
 	struct zeromq_link *unwanted;  /* to be ended */
 	struct zap_request *arrived;   /* ZAP requests that wait for the next barrier */
 	struct zap_request *held;      /* those that wait for the present one */
+	int unbinding;                 /* the listening socket whose close is awaited */
 	bool barrier_passed;
 	bool handshake_failed; /* the last event reported that */
 };

@@ -1,0 +1,41 @@
+/*
+ * grace.h: the grace period in which clients reconnect after a restart, a takeover or a suspension.
+ * It is extended while the server keeps clients waiting, and while they are still returning. Pure.
+ */
+#ifndef DMONITOR_GRACE_H
+#define DMONITOR_GRACE_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+struct grace {
+	int64_t period_ns;
+	int64_t outage_ns;
+	int64_t due_ns; /* of the next sample; INT64_MAX: no grace period is running */
+	int64_t sampled_ns;
+	int64_t end_ns;
+	int64_t limit_ns;    /* of end_ns */
+	int64_t progress_ns; /* when a client last returned */
+	int64_t delay_ns;    /* caused by the server, and not yet compensated */
+	size_t min_absent;
+	bool resumed; /* a suspension has ended since the last sample */
+};
+
+enum grace_change {
+	GRACE_UNCHANGED,
+	GRACE_EXTENDED, /* end_ns has moved */
+	GRACE_STALLED   /* the same, because of a delay in the server: leases restart too */
+};
+
+/* The core has started at ${now_ns}. */
+void grace_init(struct grace *grace, int64_t period_ms, int64_t outage_ms, int64_t now_ns);
+
+/* A suspension has ended: the next sample is due now, and starts a new grace period. */
+void grace_resume(struct grace *grace);
+
+/* At due_ns or later: ${absent} sessions have no connection, and connections wait in a ${backlog}.
+ */
+enum grace_change grace_sample(struct grace *grace, int64_t now_ns, size_t absent, bool backlog);
+
+#endif
