@@ -30,10 +30,10 @@ def now() -> float:
 
 
 def record(kind: str, **fields: Any) -> None:
-    os.write(1, json.dumps(Event(kind, NAME, **{"end": now(), **fields})).encode() + b"\n")
+    os.write(1, json.dumps(Event(kind, NAME, end=now())._replace(**fields)).encode() + b"\n")
 
 
-def record_session(error: int, *_: object) -> int:
+def record_session(error: Any, *_: object) -> Any:
     if error == 0:
         record("open")
     return error
