@@ -35,6 +35,8 @@ static void suspend(void *context, bool suspended)
 		return;
 	server->health.role = suspended ? SERVER_SUSPENDED : SERVER_ACTIVE;
 	dmonitor_transport_suspend(server->transport, suspended);
+	if (!suspended)
+		grace_resume(&server->grace);
 }
 
 /* Go on by what the journal has: 0, or what is wrong, which has been said. */
@@ -84,6 +86,7 @@ static int start(struct server *server, const struct server_options *options)
 		server->ahead_ns = event.now_ns - dmonitor_clock_now_ns();
 	}
 	result = server_step(server, &event);
+	grace_init(&server->grace, options->grace_ms, options->core.outage_ms, event.now_ns);
 	fault = result == 0 ? dmonitor_core_check(server->core) : NULL;
 	if (fault != NULL) {
 		fprintf(stderr,

@@ -4,6 +4,7 @@
 
 #include "../record/recorder.h"
 #include "endpoints.h"
+#include "grace.h"
 #include "journal.h"
 #include "revocation.h"
 #include "server_state.h"
@@ -19,6 +20,7 @@ struct server {
 	int64_t retry_ns;           /* a tick to be tried again; 0: none */
 	struct journal *journal;    /* NULL: nothing outlives the server */
 	int64_t ahead_ns;           /* of our clock: the core goes on by another machine's */
+	struct grace grace;
 	struct server_keys keys;
 	struct revocation revocation;
 	struct server_health health;
