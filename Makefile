@@ -36,13 +36,14 @@ VERSION := $(shell sed -n 's/^\#define DMONITOR_VERSION "\(.*\)"/\1/p' monitor/d
 PACKAGES_LIB   := gcc libc6-dev make pkg-config libzmq3-dev libcjson-dev uthash-dev
 # Client libraries for the etcd journal and for the engines that measure other systems.
 PACKAGES_CLIENTS := libcurl4-openssl-dev libnghttp2-dev libhiredis-dev libpq-dev libzookeeper-mt-dev python3-dev
-PACKAGES_BUILD := $(PACKAGES_LIB) $(PACKAGES_CLIENTS) libcsv-dev libbsd-dev libgsl-dev libsqlite3-dev sqlite3 gnuplot-nox
+PACKAGES_BUILD := $(PACKAGES_LIB) $(PACKAGES_CLIENTS) libcsv-dev libbsd-dev libgsl-dev libsqlite3-dev sqlite3 \
+                  libmicrohttpd-dev gnuplot-nox
 PACKAGES_TEST  := $(PACKAGES_BUILD) g++ git libcmocka-dev python3 python3-zmq locales iproute2 util-linux mount
 PACKAGES_ENGINES := redis-server postgresql zookeeper etcd-server nats-server beanstalkd
 PACKAGES_DEB   := $(PACKAGES_BUILD) build-essential debhelper dh-python lintian
 PACKAGES_CI    := $(PACKAGES_TEST) $(PACKAGES_ENGINES) clang clang-format libclang-rt-dev llvm spin valgrind binutils \
                   abigail-tools chromium poppler-utils clang-tidy shellcheck flake8 mypy cmake meson ninja-build mandoc \
-                  openmpi-bin openssh-client openssh-server parallel
+                  openmpi-bin openssh-client openssh-server parallel etcd-client
 
 WARNINGS   := -Wall -Wextra -Wshadow -Wconversion -Wstrict-prototypes -Wmissing-prototypes \
               -Wformat=2 -Wvla -Wundef -Wcast-qual -Wwrite-strings
@@ -52,7 +53,7 @@ ALL_CFLAGS := -std=c11 -D_GNU_SOURCE -DHASH_NONFATAL_OOM=1 -DPREFIX='"$(PREFIX)"
               -fno-omit-frame-pointer) $(CPPFLAGS) $(CFLAGS)
 ALL_LDFLAGS := -pthread $(if $(SANITIZE),-fsanitize=$(SANITIZE)) $(LDFLAGS)
 
-LIBS       := -Wl,--as-needed -lzmq -lcjson -lsqlite3 -lcsv -lgsl -lgslcblas -lm -lrt
+LIBS       := -Wl,--as-needed -lzmq -lcjson -lsqlite3 -lmicrohttpd -lcsv -lgsl -lgslcblas -lm -lrt
 
 # The harness's engines over other systems, each a library of its own, built where what it needs is installed.
 package_of_redis       := hiredis
@@ -218,9 +219,11 @@ packages-lib: ## install only those that the C library needs
 packages-test: ## install those that the tests need
 	@.ci/install-packages $(PACKAGES_TEST)
 
+# In Debian 12, promtool is part of the package prometheus.
 packages-ci:
 	@.ci/install-packages $(PACKAGES_CI)
 	@.ci/install-packages lib$$(py3versions -d)-testsuite
+	@command -v promtool >/dev/null || .ci/install-packages $$(apt-cache pkgnames promtool | grep -x promtool || echo prometheus)
 
 # The Makefile detects the installed libraries when it starts, so the build needs a new make.
 build-all: packages
@@ -326,9 +329,13 @@ microbench: packages-test ## measure the cost of a single enter, signal and put
 recovery: build-all ## measure the recovery time after a client crash
 	$(B)/recovery
 
-failover: build-all ## measure the recovery time after a server crash
+failover: build-all ## measure the outage after a server, etcd or ZooKeeper crashes
 	@.ci/install-packages etcd-server etcd-client zookeeper python3-kazoo
 	/usr/bin/python3 perf/test/benchmarks/failover.py $(B)
+
+partitions: build-all ## check and time failover under kills, pauses and partitions
+	@.ci/install-packages python3 etcd-server iproute2 util-linux mount
+	/usr/bin/python3 perf/test/benchmarks/partitions.py $(B) $(OPTIONS)
 
 hostile: packages-test ## measure throughput while other clients attack the server
 	@$(MAKE) $(PARALLEL) all $(B)/monitor/test/benchmark_hostile
@@ -487,10 +494,10 @@ help: ## print this list
 	@echo
 	@echo "Variables: V=1 (show commands), CONFIG (scenario files), B (build directory),"
 	@echo "PREFIX (default /usr/local), DESTDIR, SUITE (Debian release, such as trixie),"
-	@echo "CC, CFLAGS, SANITIZE, SECONDS"
+	@echo "CC, CFLAGS, SANITIZE, SECONDS, OPTIONS (of make partitions; try --help)"
 
 .PHONY: all tests packages packages-lib packages-test packages-ci bench engines quick check check-long check-zeromq check-asan check-tsan check-valgrind \
-	mutants fuzz fuzz-coverage model demo microbench recovery failover hostile plots lint format install install-lib install-python \
+	mutants fuzz fuzz-coverage model demo microbench recovery failover partitions hostile plots lint format install install-lib install-python \
 	docs install-docs uninstall-python build-all build-tests check-extras uninstall library headers clean help
 .DELETE_ON_ERROR:
 .SECONDARY:

@@ -1,143 +1,237 @@
 /* metrics.c: see metrics.h. */
 #include "metrics.h"
 
-#include <errno.h>
 #include <inttypes.h>
-#include <stdlib.h>
-#include <string.h>
-#include <unistd.h>
 
 #include "../clock.h"
+#include "../dmonitor.h"
 
-/* Prometheus asks every 15 s, unless it is told otherwise. */
-#define EACH_NS (15 * DMONITOR_NS_PER_S)
+const char *const server_role_words[] = { "starting", "standby", "active", "suspended",
+	                                  "stopping" };
+
+enum kind { GAUGE, SECONDS, COUNTER, ACTIONS, STATUSES, CODES, ROLE, VERSION, HISTOGRAM };
+
+static const struct {
+	const char *type, *label;
+	int counters;
+} kinds[] = {
+	[GAUGE] = { "gauge", NULL, 0 },
+	[SECONDS] = { "gauge", NULL, 0 },
+	[COUNTER] = { "counter", NULL, 0 },
+	[ACTIONS] = { "counter", "action", DMONITOR_ACTION_COUNT },
+	[STATUSES] = { "counter", "status", DMONITOR_STATUS_COUNT },
+	[CODES] = { "counter", "code", DMONITOR_CODE_COUNT },
+	[ROLE] = { "gauge", "role", 0 },
+	[VERSION] = { "gauge", "version", 0 },
+	[HISTOGRAM] = { "histogram", NULL, 0 },
+};
+
+#define AT(member) offsetof(struct metrics_sample, member)
 
 static const struct metric {
-	const char *field, *name, *type, *help;
+	const char *name;
+	enum kind kind;
+	size_t offset;
+	const char *field; /* in the reply to STATUS; NULL: none */
+	const char *help;
 } metrics[] = {
-	{ "sessions", "sessions", "gauge", "Number of client sessions" },
-	{ "monitors", "monitors", "gauge", "Number of monitors in use" },
-	{ "queues", "queues", "gauge", "Number of queues" },
-	{ "queue_bytes", "queue_bytes", "gauge",
-	  "Bytes in all queues, as --max-queue-bytes counts them" },
-	{ "items_blocked", "items_blocked", "gauge",
-	  "Number of items that wait for space in a queue" },
-	{ "items_ready", "items_ready", "gauge", "Number of items that wait for a consumer" },
-	{ "items_reserved", "items_reserved", "gauge",
-	  "Number of items that were delivered and not yet acknowledged" },
-	{ "items_failed", "items_failed", "gauge",
-	  "Number of items that reached their delivery limit" },
-	{ "grants", "grants_total", "counter",
-	  "Number of times a monitor was granted to a new owner" },
-	{ "abandonments", "abandonments_total", "counter",
-	  "Number of monitors abandoned because the owner's session ended while it held them" },
-	{ "resumed", "resumed_total", "counter",
-	  "Number of times a client reconnected and resumed its session" },
-	{ "loans", "loans_total", "counter",
-	  "Number of times a monitor was lent to a client (client-side lock caching)" },
-	{ "recalls", "recalls_total", "counter", "Number of times a lent monitor was recalled" },
-};
-
-/* Of these, the type is the name of their label. */
-static const struct metric groups[] = {
-	{ "received", "received_total", "action",
+	{ "build_info", VERSION, 0, NULL, "Always 1; the label is the server's version" },
+	{ "role", ROLE, AT(role), NULL,
+	  "1 for the server's current role, and 0 for the other roles" },
+	{ "ready", GAUGE, AT(ready), NULL, "1 if the server is serving clients" },
+	{ "uptime_seconds", SECONDS, AT(uptime_ns), "uptime_ms",
+	  "Time in seconds since the server started" },
+	{ "loop_delay_seconds", SECONDS, AT(loop_delay_ns), NULL,
+	  "Time for which the main loop has been blocked" },
+	{ "received_total", ACTIONS, AT(totals.received), "received",
 	  "Number of messages received from clients, by action" },
-	{ "sent", "sent_total", "status", "Number of replies sent, by status" },
-	{ "errors", "errors_total", "code", "Number of requests rejected, by error code" },
+	{ "sent_total", STATUSES, AT(totals.sent), "sent", "Number of replies sent, by status" },
+	{ "errors_total", CODES, AT(totals.errors), "errors",
+	  "Number of requests rejected, by error code" },
+	{ "resumed_total", COUNTER, AT(totals.resumed), "resumed",
+	  "Number of times a client reconnected and resumed its session" },
+	{ "monitors", GAUGE, AT(totals.monitors), "monitors",
+	  "Number of monitors, including unused ones that keep an abandoned flag" },
+	{ "monitors_held", GAUGE, AT(gauges.held), NULL,
+	  "Number of monitors that are held or lent" },
+	{ "entry_waiters", GAUGE, AT(gauges.entry_waiters), NULL,
+	  "Number of clients in entry queues" },
+	{ "condition_waiters", GAUGE, AT(gauges.condition_waiters), NULL,
+	  "Number of clients that wait on condition variables" },
+	{ "longest_hold_seconds", SECONDS, AT(gauges.longest_hold_ns), NULL,
+	  "Longest time for which a current owner has held its monitor" },
+	{ "longest_wait_seconds", SECONDS, AT(gauges.longest_wait_ns), NULL,
+	  "Longest time for which a queued client has waited to enter" },
+	{ "grants_total", COUNTER, AT(totals.grants), "grants",
+	  "Number of times a monitor was granted to a new owner" },
+	{ "abandonments_total", COUNTER, AT(totals.abandonments), "abandonments",
+	  "Number of monitors abandoned because the owner's session ended while it held them" },
+	{ "loans_total", COUNTER, AT(totals.loans), "loans",
+	  "Number of times a monitor was lent to a client (client-side lock caching)" },
+	{ "recalls_total", COUNTER, AT(totals.recalls), "recalls",
+	  "Number of times a lent monitor was recalled" },
+	{ "items_blocked", GAUGE, AT(totals.items.counts[DMONITOR_ITEM_BLOCKED]), "items_blocked",
+	  "Number of items that wait for space in a queue" },
+	{ "items_ready", GAUGE, AT(totals.items.counts[DMONITOR_ITEM_READY]), "items_ready",
+	  "Number of items that wait for a consumer" },
+	{ "items_reserved", GAUGE, AT(totals.items.counts[DMONITOR_ITEM_RESERVED]),
+	  "items_reserved", "Number of items that were delivered and not yet acknowledged" },
+	{ "items_failed", GAUGE, AT(totals.items.counts[DMONITOR_ITEM_FAILED]), "items_failed",
+	  "Number of items that reached their delivery limit" },
+	{ "largest_backlog_items", GAUGE, AT(gauges.largest_backlog), NULL,
+	  "Largest number of ready items in one queue" },
+	{ "oldest_item_age_seconds", SECONDS, AT(gauges.oldest_item_ns), NULL,
+	  "Age of the oldest item that waits for a consumer" },
+	{ "queue_waiters", GAUGE, AT(totals.queue_waiters), NULL,
+	  "Number of clients that wait in a put, take or join" },
+	{ "sessions", GAUGE, AT(totals.sessions), "sessions", "Number of client sessions" },
+	{ "max_sessions", GAUGE, AT(limits.sessions), NULL, "Limit set by --max-sessions" },
+	{ "connections", GAUGE, AT(connections), NULL, "Number of client connections" },
+	{ "max_connections", GAUGE, AT(max_connections), NULL, "Limit set by --max-connections" },
+	{ "monitors_in_use", GAUGE, AT(totals.monitors_in_use), NULL,
+	  "Number of monitors that have clients or variables" },
+	{ "max_monitors", GAUGE, AT(limits.monitors), NULL, "Limit set by --max-monitors" },
+	{ "queues", GAUGE, AT(totals.queues), "queues", "Number of queues" },
+	{ "max_queues", GAUGE, AT(limits.monitors), NULL, "Limit set by --max-monitors" },
+	{ "variable_bytes", GAUGE, AT(totals.variable_bytes), NULL,
+	  "Bytes of all variables, as --max-all-variable-bytes counts them" },
+	{ "max_all_variable_bytes", GAUGE, AT(limits.all_variable_bytes), NULL,
+	  "Limit set by --max-all-variable-bytes" },
+	{ "queue_bytes", GAUGE, AT(totals.items.bytes), "queue_bytes",
+	  "Bytes in all queues, as --max-queue-bytes counts them" },
+	{ "max_queue_bytes", GAUGE, AT(limits.queue_bytes), NULL,
+	  "Limit set by --max-queue-bytes" },
+	{ "journal_available", GAUGE, AT(journal_available), NULL,
+	  "1 if the journal is reachable and has space" },
+	{ "journal_full", GAUGE, AT(journal_full), NULL,
+	  "1 if the disk or etcd's database is full" },
+	{ "journal_size_bytes", GAUGE, AT(journal_bytes), NULL,
+	  "Size of the journal file or of etcd's database" },
+	{ "journal_quota_bytes", GAUGE, AT(journal_quota_bytes), NULL,
+	  "Size at which the journal is full" },
+	{ "journal_compaction_failing", GAUGE, AT(compaction_fails), NULL,
+	  "1 if the last compaction of etcd failed" },
+	{ "journal_commit_duration_seconds", HISTOGRAM, AT(commits), NULL,
+	  "Latency of completed journal commits" },
 };
+enum { METRICS = sizeof(metrics) / sizeof(*metrics) };
 
-static double number_of(const cJSON *status, const char *field)
+static const double bounds_s[METRICS_BUCKETS - 1] = { 0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005,
+	                                              0.01,   0.025,   0.05,   0.1,   0.25,   0.5,
+	                                              1,      2.5,     5,      10 };
+
+static double seconds(int64_t duration_ns)
 {
-	const cJSON *number = cJSON_GetObjectItemCaseSensitive(status, field);
-
-	return cJSON_IsNumber(number) ? number->valuedouble : 0;
+	return (double)duration_ns / DMONITOR_NS_PER_S;
 }
 
-static void print_head(FILE *file, const struct metric *metric, const char *type)
+void metrics_observe(struct metrics_histogram *histogram, int64_t duration_ns)
+{
+	int bucket = 0;
+
+	while (bucket < METRICS_BUCKETS - 1 && seconds(duration_ns) > bounds_s[bucket])
+		bucket++;
+	histogram->counts[bucket]++;
+	histogram->sum_ns += duration_ns;
+}
+
+static void print_histogram(FILE *file, const char *name, const struct metrics_histogram *histogram)
+{
+	int64_t count = 0;
+
+	for (int i = 0; i < METRICS_BUCKETS; i++) {
+		char bound[16] = "+Inf";
+
+		if (i < METRICS_BUCKETS - 1)
+			snprintf(bound, sizeof(bound), "%g", bounds_s[i]);
+		count += histogram->counts[i];
+		fprintf(file, "dmonitor_%s_bucket{le=\"%s\"} %" PRId64 "\n", name, bound, count);
+	}
+	fprintf(file, "dmonitor_%s_sum %.6f\n", name, seconds(histogram->sum_ns));
+	fprintf(file, "dmonitor_%s_count %" PRId64 "\n", name, count);
+}
+
+static void print_head(FILE *file, const struct metric *metric)
 {
 	fprintf(file, "# HELP dmonitor_%s %s.\n# TYPE dmonitor_%s %s\n", metric->name, metric->help,
-	        metric->name, type);
+	        metric->name, kinds[metric->kind].type);
+}
+
+/* ${word} is the value of the metric's label; NULL: it has no label. */
+static void print_value(FILE *file, const struct metric *metric, const char *word, double value)
+{
+	fprintf(file, "dmonitor_%s", metric->name);
+	if (word != NULL)
+		fprintf(file, "{%s=\"%s\"}", kinds[metric->kind].label, word);
+	fprintf(file, " %.*f\n", metric->kind == SECONDS ? 3 : 0, value);
+}
+
+static const char *counter_word(enum kind kind, int index)
+{
+	if (kind == ACTIONS)
+		return dmonitor_action_word((enum dmonitor_action)index);
+	if (kind == STATUSES)
+		return dmonitor_status_word((enum dmonitor_status)index);
+	return dmonitor_code_word((enum dmonitor_code)index);
+}
+
+static void print_values(FILE *file, const struct metric *metric, const void *member)
+{
+	const int64_t *values = member;
+
+	switch (metric->kind) {
+	case GAUGE:
+	case COUNTER:
+		if (*values != METRICS_ABSENT)
+			print_value(file, metric, NULL, (double)*values);
+		break;
+	case SECONDS:
+		print_value(file, metric, NULL, seconds(*values));
+		break;
+	case ACTIONS:
+	case STATUSES:
+	case CODES:
+		/* Without the zeros, increase() would miss the first event. Index 0 is "none". */
+		for (int i = values[0] > 0 ? 0 : 1; i < kinds[metric->kind].counters; i++)
+			print_value(file, metric, counter_word(metric->kind, i), (double)values[i]);
+		break;
+	case ROLE:
+		for (int role = 0; role <= SERVER_STOPPING; role++)
+			print_value(file, metric, server_role_words[role], role == *values);
+		break;
+	case VERSION:
+		print_value(file, metric, DMONITOR_VERSION, 1);
+		break;
+	case HISTOGRAM:
+		print_histogram(file, metric->name, member);
+		break;
+	}
+}
+
+void metrics_print_sample(FILE *file, const struct metrics_sample *sample)
+{
+	for (const struct metric *metric = metrics; metric < metrics + METRICS; metric++) {
+		print_head(file, metric);
+		print_values(file, metric, (const char *)sample + metric->offset);
+	}
 }
 
 void metrics_print(FILE *file, const cJSON *status)
 {
-	fprintf(file,
-	        "# HELP dmonitor_uptime_seconds Time in seconds since the server started.\n# TYPE "
-	        "dmonitor_uptime_seconds gauge\ndmonitor_uptime_seconds %.3f\n",
-	        number_of(status, "uptime_ms") / 1000);
-	for (size_t i = 0; i < sizeof(metrics) / sizeof(*metrics); i++) {
-		print_head(file, &metrics[i], metrics[i].type);
-		fprintf(file, "dmonitor_%s %.0f\n", metrics[i].name,
-		        number_of(status, metrics[i].field));
+	for (const struct metric *metric = metrics; metric < metrics + METRICS; metric++) {
+		const cJSON *field, *entry;
+		double value;
+
+		if (metric->field == NULL)
+			continue;
+		field = cJSON_GetObjectItemCaseSensitive(status, metric->field);
+		value = cJSON_IsNumber(field) ? field->valuedouble : 0;
+		print_head(file, metric);
+		if (kinds[metric->kind].label == NULL)
+			print_value(file, metric, NULL,
+			            metric->kind == SECONDS ? value / 1000 : value);
+		else
+			cJSON_ArrayForEach (entry, field)
+				print_value(file, metric, entry->string, entry->valuedouble);
 	}
-	for (size_t i = 0; i < sizeof(groups) / sizeof(*groups); i++) {
-		const cJSON *entry;
-
-		print_head(file, &groups[i], "counter");
-		cJSON_ArrayForEach (entry,
-		                    cJSON_GetObjectItemCaseSensitive(status, groups[i].field))
-			fprintf(file, "dmonitor_%s{%s=\"%s\"} %.0f\n", groups[i].name,
-			        groups[i].type, entry->string, entry->valuedouble);
-	}
-}
-
-/* The answer to STATUS; NULL: out of memory. */
-static cJSON *ask(const struct dmonitor_core *core, int64_t now_ns)
-{
-	const struct dmonitor_request request = { .action = DMONITOR_ACTION_STATUS };
-	struct dmonitor_reply reply = { .status = DMONITOR_STATUS_OK };
-	char *text = NULL;
-	cJSON *status;
-
-	if (dmonitor_core_status(core, &request, now_ns, &reply.report) == 0)
-		text = dmonitor_reply_encode(&reply);
-	status = text == NULL ? NULL : cJSON_Parse(text);
-	free(text);
-	free(reply.report);
-	return status;
-}
-
-/* 0 or an errno value. */
-static int write_to(const char *path, const cJSON *status)
-{
-	char aside[4096];
-	FILE *file;
-	int result = 0;
-
-	if (status == NULL)
-		return ENOMEM;
-	if ((size_t)snprintf(aside, sizeof(aside), "%s.new", path) >= sizeof(aside))
-		return ENAMETOOLONG;
-	file = fopen(aside, "we");
-	if (file == NULL)
-		return errno;
-	metrics_print(file, status);
-	if (fclose(file) != 0 || rename(aside, path) != 0) {
-		result = errno;
-		unlink(aside);
-	}
-	return result;
-}
-
-void metrics_file_keep(struct metrics_file *file, const struct dmonitor_core *core, int64_t now_ns)
-{
-	cJSON *status;
-	int result;
-
-	if (file->path == NULL || now_ns < file->due_ns)
-		return;
-	status = ask(core, now_ns);
-	result = write_to(file->path, status);
-	cJSON_Delete(status);
-	if (result != 0 && !file->faulty)
-		fprintf(stderr, "monitor_server: cannot write %s: %s; will retry\n", file->path,
-		        strerror(result));
-	file->faulty = result != 0;
-	file->due_ns = now_ns + EACH_NS;
-}
-
-void metrics_file_remove(const struct metrics_file *file)
-{
-	if (file->due_ns != 0)
-		unlink(file->path);
 }

@@ -1,29 +1,46 @@
-/* metrics.h: the server's counters as Prometheus reads them, also from a file that is kept up to
- * date for its node exporter. */
+/* metrics.h: the server's metrics in the Prometheus text format. docs/monitoring.md lists them. */
 #ifndef DMONITOR_METRICS_H
 #define DMONITOR_METRICS_H
 
-#include <stdbool.h>
-#include <stdint.h>
 #include <stdio.h>
 
 #include <cjson/cJSON.h>
 
-#include "../core/core.h"
+#include "../core/core_gauges.h"
 
-/* Print what the answer ${status} to STATUS counts. */
-void metrics_print(FILE *file, const cJSON *status);
-
-struct metrics_file {
-	const char *path; /* NULL: there is none */
-	int64_t due_ns;   /* when it is to be written again */
-	bool faulty;      /* the last time failed, which has been said */
+enum server_role {
+	SERVER_STARTING, /* includes loading the journal after a takeover */
+	SERVER_STANDBY,
+	SERVER_ACTIVE,
+	SERVER_SUSPENDED, /* it was active, and cannot confirm that it still is */
+	SERVER_STOPPING
 };
 
-/* Write the file, if it is time to. It appears as a whole. */
-void metrics_file_keep(struct metrics_file *file, const struct dmonitor_core *core, int64_t now_ns);
+extern const char *const server_role_words[];
 
-/* Remove it, if it was written: what has ended counts nothing. */
-void metrics_file_remove(const struct metrics_file *file);
+enum { METRICS_ABSENT = -1, METRICS_BUCKETS = 17 };
+
+struct metrics_histogram {
+	int64_t counts[METRICS_BUCKETS];
+	int64_t sum_ns;
+};
+
+void metrics_observe(struct metrics_histogram *histogram, int64_t duration_ns);
+
+/* The values of all metrics. A value of METRICS_ABSENT is not printed. */
+struct metrics_sample {
+	int64_t role, ready, uptime_ns, loop_delay_ns, connections, max_connections;
+	int64_t journal_available, journal_full, journal_bytes, journal_quota_bytes,
+	    compaction_fails;
+	struct metrics_histogram commits;
+	struct dmonitor_limits limits;
+	struct dmonitor_totals totals;
+	struct dmonitor_gauges gauges;
+};
+
+void metrics_print_sample(FILE *file, const struct metrics_sample *sample);
+
+/* Print the metrics that an older server's reply to STATUS contains. */
+void metrics_print(FILE *file, const cJSON *status);
 
 #endif

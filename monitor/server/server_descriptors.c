@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "../descriptors.h"
+#include "http.h"
 
 #define HOW_TO_RAISE "ulimit -n, LimitNOFILE="
 
@@ -15,13 +16,13 @@ static int64_t connections_for(int64_t sessions)
 	return sessions + sessions / 4 + 64;
 }
 
-static int refuse(const char *option, int64_t asked, int64_t most, int64_t limit)
+static int refuse(const char *option, int64_t asked, int64_t most, int64_t limit, int64_t reserved)
 {
 	fprintf(stderr,
 	        "monitor_server: %" PRId64 " connections need %" PRId64
 	        " file descriptors, but the process limit is %" PRId64
 	        "; raise the limit (" HOW_TO_RAISE "), or lower %s to %" PRId64 "\n",
-	        asked, descriptors_needed(asked), limit, option, most);
+	        asked, descriptors_needed(asked) + reserved, limit, option, most);
 	return EMFILE;
 }
 
@@ -52,7 +53,8 @@ static void choose(struct server_options *options, int64_t most, int64_t limit)
 
 int server_descriptors_share(struct server_options *options)
 {
-	const int64_t limit = descriptors_raise(), most = descriptors_connections(limit);
+	const int64_t reserved = options->http_address == NULL ? 0 : HTTP_DESCRIPTORS;
+	const int64_t limit = descriptors_raise(), most = descriptors_connections(limit - reserved);
 
 	if (most == 0) {
 		fprintf(stderr,
@@ -63,9 +65,11 @@ int server_descriptors_share(struct server_options *options)
 		return EMFILE;
 	}
 	if (options->gate.connections > most)
-		return refuse("--max-connections", options->gate.connections, most, limit);
+		return refuse("--max-connections", options->gate.connections, most, limit,
+		              reserved);
 	if (options->gate.connections == 0 && options->core.limits.sessions > most)
-		return refuse("--max-sessions", options->core.limits.sessions, most, limit);
+		return refuse("--max-sessions", options->core.limits.sessions, most, limit,
+		              reserved);
 	choose(options, most, limit);
 	return 0;
 }

@@ -1,52 +1,313 @@
-/* telemetry.c: see telemetry.h. */
+/*
+ * telemetry.c: see telemetry.h. The main loop publishes a sample periodically, which is also its
+ * heartbeat. One thread serves HTTP and another writes the file. They read only that sample and the
+ * server's health, so they keep working while the main loop is blocked, and never block it.
+ */
 #include "telemetry.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <stdlib.h>
+#include <string.h>
+#include <sys/eventfd.h>
+#include <sys/param.h>
+#include <unistd.h>
 
+#include "../client/client_thread.h"
 #include "../clock.h"
-#include "metrics.h"
+#include "http_port.h"
+#include "metrics_file.h"
+#include "peers.h"
+
+#define PERIOD_NS (100 * DMONITOR_NS_PER_MS)
+/* The period during a scan, and while scrapes follow each other closely. */
+#define SHORT_PERIOD_NS (10 * DMONITOR_NS_PER_MS)
+#define STALLED_NS      (3 * DMONITOR_NS_PER_S)
+/* Without periodic samples, a request runs a complete scan at most once in this time. */
+#define FULL_SCAN_NS (5 * DMONITOR_NS_PER_S)
 
 struct telemetry {
+	const struct server_health *health;
+	const struct dmonitor_transport *transport;
+	bool has_journal;
+	int64_t start_ns;
+	int stop; /* becomes readable when the threads must exit */
+	struct http_port port;
 	struct metrics_file file;
-	int64_t ahead_ns;
+	/* Only for the main thread. */
+	pthread_t threads[2];
+	size_t thread_count;
+	struct metrics_sample current;
+	struct dmonitor_scan scan;
+	int64_t due_ns, full_scan_due_ns;
+	/* Shared between the threads. */
+	pthread_mutex_t lock; /* of the published sample */
+	struct metrics_sample published;
+	_Atomic int64_t published_ns, scraped_ns;
+	_Atomic int64_t excused_ns; /* when the main loop last had a known reason to block */
 };
+
+struct verdict {
+	enum server_role role;
+	enum journal_state journal;
+	bool stalled, ready;
+};
+
+static struct verdict judge(struct telemetry *telemetry)
+{
+	const int64_t now_ns = dmonitor_clock_now_ns();
+	struct verdict verdict = { .role = telemetry->health->role,
+		                   .journal = telemetry->health->journal.state };
+
+	if (verdict.journal != JOURNAL_AVAILABLE ||
+	    (verdict.role != SERVER_ACTIVE && verdict.role != SERVER_STANDBY)) {
+		telemetry->excused_ns = now_ns;
+		return verdict;
+	}
+	verdict.stalled = now_ns - MAX(telemetry->published_ns, telemetry->excused_ns) > STALLED_NS;
+	verdict.ready = verdict.role == SERVER_ACTIVE && !verdict.stalled;
+	return verdict;
+}
+
+static int64_t value_if(bool known, int64_t value)
+{
+	return known ? value : METRICS_ABSENT;
+}
+
+/* Set the values that change even while the main loop is blocked. */
+static void add_health(struct telemetry *telemetry, struct metrics_sample *sample)
+{
+	const struct journal_health *journal = &telemetry->health->journal;
+	const struct verdict verdict = judge(telemetry);
+	const int64_t now_ns = dmonitor_clock_now_ns();
+	const int64_t delay_ns = now_ns - telemetry->published_ns - PERIOD_NS;
+
+	sample->role = verdict.role;
+	sample->ready = verdict.ready;
+	sample->uptime_ns = now_ns - telemetry->start_ns;
+	sample->loop_delay_ns = MAX(delay_ns, 0);
+	sample->journal_available =
+	    value_if(telemetry->has_journal, verdict.journal == JOURNAL_AVAILABLE);
+	sample->journal_full = value_if(telemetry->has_journal, verdict.journal == JOURNAL_FULL);
+	sample->compaction_fails = value_if(telemetry->has_journal, journal->compaction_fails);
+	sample->journal_bytes = value_if(journal->size_bytes > 0, journal->size_bytes);
+	sample->journal_quota_bytes = value_if(journal->quota_bytes > 0, journal->quota_bytes);
+}
+
+/* ----- The background threads ----- */
+
+static void read_sample(struct telemetry *telemetry, struct metrics_sample *sample)
+{
+	pthread_mutex_lock(&telemetry->lock);
+	*sample = telemetry->published;
+	pthread_mutex_unlock(&telemetry->lock);
+	add_health(telemetry, sample);
+}
+
+static bool page_is_stale(void *context, const char *path, int64_t arrival_ns)
+{
+	struct telemetry *telemetry = context;
+
+	/* The server prints "listening" just before it becomes active. */
+	if (telemetry->health->role == SERVER_STARTING)
+		return true;
+	if (strcmp(path, "/metrics") != 0)
+		return false;
+	telemetry->scraped_ns = arrival_ns;
+	return judge(telemetry).ready && telemetry->published_ns < arrival_ns;
+}
+
+static unsigned print_page(void *telemetry, const char *path, FILE *body)
+{
+	static const char *const problems[] = { [JOURNAL_AVAILABLE] = "",
+		                                [JOURNAL_UNAVAILABLE] = ": journal unavailable",
+		                                [JOURNAL_FULL] = ": journal full" };
+	const struct verdict verdict = judge(telemetry);
+	const bool asks_ready = strcmp(path, "/ready") == 0;
+	struct metrics_sample sample;
+
+	if (strcmp(path, "/metrics") == 0) {
+		read_sample(telemetry, &sample);
+		metrics_print_sample(body, &sample);
+		return 200;
+	}
+	if (!asks_ready && strcmp(path, "/health") != 0) {
+		fputs("not found; use /metrics, /health or /ready\n", body);
+		return 404;
+	}
+	fprintf(body, "%s%s\n", server_role_words[verdict.role],
+	        verdict.stalled ? ": main loop stalled" : problems[verdict.journal]);
+	return (asks_ready ? verdict.ready : !verdict.stalled) ? 200 : 503;
+}
+
+/* Returns false as soon as the thread must exit. */
+static bool sleep_until(const struct telemetry *telemetry, int64_t due_ns)
+{
+	struct pollfd stop = { .fd = telemetry->stop, .events = POLLIN };
+
+	return poll(&stop, 1, dmonitor_clock_milliseconds_to(due_ns)) <= 0;
+}
+
+static void *run_http(void *context)
+{
+	struct telemetry *telemetry = context;
+	int64_t due_ns = 0;
+
+	while (sleep_until(telemetry, due_ns)) {
+		due_ns = dmonitor_clock_now_ns() + PERIOD_NS;
+		/* Calling judge() in every period also keeps excused_ns current. */
+		http_port_update(&telemetry->port, judge(telemetry).role == SERVER_ACTIVE);
+		if (telemetry->port.http != NULL)
+			http_serve(telemetry->port.http, due_ns, telemetry->stop);
+	}
+	return NULL;
+}
+
+static void *run_file(void *context)
+{
+	struct telemetry *telemetry = context;
+	struct metrics_sample sample;
+
+	while (sleep_until(telemetry, dmonitor_clock_now_ns() + PERIOD_NS)) {
+		read_sample(telemetry, &sample);
+		metrics_file_update(&telemetry->file, &sample);
+	}
+	return NULL;
+}
+
+/* ----- The main thread ----- */
+
+static int start_thread(struct telemetry *telemetry, void *(*run)(void *))
+{
+	int result;
+
+	if (telemetry->stop < 0)
+		telemetry->stop = eventfd(0, EFD_CLOEXEC);
+	result = telemetry->stop < 0
+	             ? errno
+	             : dmonitor_thread_start(&telemetry->threads[telemetry->thread_count], run,
+	                                     telemetry);
+	if (result == 0)
+		telemetry->thread_count++;
+	else
+		fprintf(stderr, "monitor_server: cannot start a thread for metrics: %s\n",
+		        strerror(result));
+	return result;
+}
 
 int telemetry_open(const struct server_options *options, const struct server_health *health,
                    struct dmonitor_transport *transport, struct telemetry **telemetry)
 {
-	(void)health, (void)transport;
-	*telemetry = calloc(1, sizeof(**telemetry));
-	if (*telemetry == NULL)
+	struct telemetry *made = malloc(sizeof(*made));
+	const struct http_pages pages = { page_is_stale, print_page, made };
+	int result = 0;
+
+	if (made == NULL) {
+		fprintf(stderr, "monitor_server: cannot start: %s\n", strerror(ENOMEM));
 		return ENOMEM;
-	(*telemetry)->file.path = options->metrics_path;
-	return 0;
+	}
+	*made = (struct telemetry){
+		.health = health,
+		.transport = transport,
+		.has_journal = options->journal_path != NULL,
+		.start_ns = dmonitor_clock_now_ns(),
+		.stop = -1,
+		.port.claim = -1,
+		.current = { .limits = options->core.limits,
+		             .max_connections = options->gate.connections },
+		.lock = PTHREAD_MUTEX_INITIALIZER,
+	};
+	made->published = made->current;
+	made->published_ns = made->start_ns;
+	if (options->http_address != NULL &&
+	    (result = http_port_init(&made->port, options, &pages)) == 0)
+		result = start_thread(made, run_http);
+	if (result == 0 && options->metrics_path != NULL) {
+		metrics_file_init(&made->file, options->metrics_path);
+		result = start_thread(made, run_file);
+	}
+	if (result == 0)
+		*telemetry = made;
+	else
+		telemetry_close(&made);
+	return result;
 }
 
-void telemetry_close(struct telemetry **telemetry)
+void telemetry_close(struct telemetry **address)
 {
-	if (*telemetry != NULL)
-		metrics_file_remove(&(*telemetry)->file);
-	free(*telemetry);
-	*telemetry = NULL;
+	struct telemetry *telemetry = *address;
+
+	if (telemetry == NULL)
+		return;
+	if (telemetry->stop >= 0) {
+		eventfd_write(telemetry->stop, 1);
+		for (size_t i = 0; i < telemetry->thread_count; i++)
+			pthread_join(telemetry->threads[i], NULL);
+		close(telemetry->stop);
+	}
+	http_port_fini(&telemetry->port);
+	metrics_file_fini(&telemetry->file);
+	free(telemetry);
+	*address = NULL;
 }
 
 int64_t telemetry_due_ns(const struct telemetry *telemetry)
 {
-	return telemetry->file.path == NULL ? INT64_MAX
-	                                    : telemetry->file.due_ns - telemetry->ahead_ns;
+	return telemetry->thread_count == 0 ? INT64_MAX : telemetry->due_ns;
+}
+
+/* Scan one slice and publish a sample. Returns whether the scan is complete. */
+static bool publish(struct telemetry *telemetry, const struct dmonitor_core *core,
+                    int64_t core_now_ns)
+{
+	struct metrics_sample *sample = &telemetry->current;
+	bool complete = true;
+
+	if (core != NULL) {
+		dmonitor_core_totals(core, &sample->totals);
+		complete = dmonitor_core_scan(core, core_now_ns, &telemetry->scan, &sample->gauges);
+		sample->connections = telemetry->transport->gate.open;
+	}
+	if (pthread_mutex_trylock(&telemetry->lock) == 0) {
+		telemetry->published = *sample;
+		telemetry->published_ns = dmonitor_clock_now_ns();
+		pthread_mutex_unlock(&telemetry->lock);
+	}
+	return complete;
 }
 
 void telemetry_update(struct telemetry *telemetry, const struct dmonitor_core *core,
                       int64_t core_now_ns)
 {
-	if (core == NULL)
+	int64_t now_ns;
+
+	if (telemetry->thread_count == 0 || (now_ns = dmonitor_clock_now_ns()) < telemetry->due_ns)
 		return;
-	telemetry->ahead_ns = core_now_ns - dmonitor_clock_now_ns();
-	metrics_file_keep(&telemetry->file, core, core_now_ns);
+	if (publish(telemetry, core, core_now_ns) && now_ns - telemetry->scraped_ns > 2 * PERIOD_NS)
+		telemetry->due_ns = now_ns + PERIOD_NS;
+	else
+		telemetry->due_ns = now_ns + SHORT_PERIOD_NS;
 }
 
 void telemetry_note_commit(struct telemetry *telemetry, int64_t duration_ns)
 {
-	(void)telemetry, (void)duration_ns;
+	metrics_observe(&telemetry->current.commits, duration_ns);
+}
+
+int telemetry_print(struct telemetry *telemetry, const struct dmonitor_core *core,
+                    int64_t core_now_ns, FILE *file)
+{
+	const bool on_demand = telemetry->thread_count == 0;
+
+	if (on_demand)
+		telemetry->scan = (struct dmonitor_scan){ 0 };
+	if (!publish(telemetry, core, core_now_ns) && on_demand &&
+	    dmonitor_clock_now_ns() >= telemetry->full_scan_due_ns) {
+		while (!publish(telemetry, core, core_now_ns))
+			continue;
+		telemetry->full_scan_due_ns = dmonitor_clock_now_ns() + FULL_SCAN_NS;
+	}
+	add_health(telemetry, &telemetry->current);
+	metrics_print_sample(file, &telemetry->current);
+	return ferror(file) ? ENOMEM : 0;
 }

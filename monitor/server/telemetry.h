@@ -5,16 +5,9 @@
 #include <stdio.h>
 
 #include "journal.h"
+#include "metrics.h"
 #include "server_options.h"
 #include "transport.h"
-
-enum server_role {
-	SERVER_STARTING, /* includes loading the journal after a takeover */
-	SERVER_STANDBY,
-	SERVER_ACTIVE,
-	SERVER_SUSPENDED, /* it was active, and cannot confirm that it still is */
-	SERVER_STOPPING
-};
 
 /* The main thread writes this, and any thread may read it. */
 struct server_health {

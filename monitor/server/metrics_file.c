@@ -1,0 +1,140 @@
+/* metrics_file.c: see metrics_file.h. */
+#include "metrics_file.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "../clock.h"
+
+/* The usual scrape interval of Prometheus. */
+#define INTERVAL_NS (15 * DMONITOR_NS_PER_S)
+#define RETRY_NS    DMONITOR_NS_PER_S
+
+static void report(struct metrics_file *file, int error)
+{
+	const char *remedy = "";
+
+	if (error == EROFS)
+		remedy =
+		    "; under systemd, use /run/dmonitor or add the directory to ReadWritePaths=";
+	else if (error == EACCES || error == ENOENT)
+		remedy = "; its directory must exist and be writable by the server's user";
+	else if (error == EBUSY)
+		remedy = "; give each server a separate --metrics file to monitor standbys too";
+	if (error != 0 && error != file->error)
+		fprintf(stderr, "monitor_server: cannot write %s: %s%s; will retry\n", file->path,
+		        error == EBUSY ? "another server is writing it" : strerror(error), remedy);
+	file->error = error;
+}
+
+/* Returns a descriptor, or -1 with errno. */
+static int create_temporary(const char *path, char name[PATH_MAX])
+{
+	if (snprintf(name, PATH_MAX, "%s.XXXXXX", path) < PATH_MAX)
+		return mkostemp(name, O_CLOEXEC);
+	errno = ENAMETOOLONG;
+	return -1;
+}
+
+void metrics_file_init(struct metrics_file *file, const char *path)
+{
+	char name[PATH_MAX];
+	const int descriptor = create_temporary(path, name), error = descriptor < 0 ? errno : 0;
+
+	/* Only a slow start is worth a version with the role "starting". */
+	*file = (struct metrics_file){ .path = path,
+		                       .role = SERVER_STARTING,
+		                       .due_ns = dmonitor_clock_now_ns() + RETRY_NS };
+	report(file, error);
+	if (error == 0) {
+		unlink(name);
+		close(descriptor);
+	}
+}
+
+static bool is_ours(const struct metrics_file *file)
+{
+	struct stat written, named;
+
+	return file->written != NULL && fstat(fileno(file->written), &written) == 0 &&
+	       stat(file->path, &named) == 0 && written.st_dev == named.st_dev &&
+	       written.st_ino == named.st_ino;
+}
+
+static bool is_locked(const char *path)
+{
+	const int descriptor = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+	struct stat status;
+	bool locked;
+
+	if (descriptor < 0)
+		return false;
+	/* A version without a name has just been replaced by its writer. */
+	locked = (flock(descriptor, LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK) ||
+	         (fstat(descriptor, &status) == 0 && status.st_nlink == 0);
+	close(descriptor);
+	return locked;
+}
+
+static int replace(struct metrics_file *file, const struct metrics_sample *sample)
+{
+	char name[PATH_MAX];
+	const int descriptor = create_temporary(file->path, name);
+	FILE *stream;
+	int result;
+
+	if (descriptor < 0)
+		return errno;
+	/* The node exporter runs as another user, and the service's umask would exclude it. */
+	fchmod(descriptor, 0644);
+	flock(descriptor, LOCK_EX | LOCK_NB);
+	stream = fdopen(descriptor, "w");
+	if (stream == NULL) {
+		result = errno;
+		close(descriptor);
+		goto err0;
+	}
+	metrics_print_sample(stream, sample);
+	if (fflush(stream) != 0 || ferror(stream) || rename(name, file->path) != 0) {
+		result = errno;
+		fclose(stream);
+		goto err0;
+	}
+	if (file->written != NULL)
+		fclose(file->written);
+	file->written = stream;
+	return 0;
+
+err0:
+	unlink(name);
+	return result;
+}
+
+void metrics_file_update(struct metrics_file *file, const struct metrics_sample *sample)
+{
+	const int64_t now_ns = dmonitor_clock_now_ns();
+
+	if (now_ns < file->due_ns && sample->role == file->role && sample->ready == file->ready)
+		return;
+	if (sample->role != SERVER_ACTIVE && !is_ours(file) && is_locked(file->path))
+		report(file, EBUSY);
+	else
+		report(file, replace(file, sample));
+	file->role = sample->role;
+	file->ready = sample->ready;
+	file->due_ns = now_ns + (file->error == 0 ? INTERVAL_NS : RETRY_NS);
+}
+
+void metrics_file_fini(struct metrics_file *file)
+{
+	if (is_ours(file))
+		unlink(file->path);
+	if (file->written != NULL)
+		fclose(file->written);
+}

@@ -1,0 +1,24 @@
+/* metrics_file.h: the file of --metrics, for the node exporter's textfile collector. */
+#ifndef DMONITOR_METRICS_FILE_H
+#define DMONITOR_METRICS_FILE_H
+
+#include "metrics.h"
+
+struct metrics_file {
+	const char *path;
+	FILE *written;       /* the last version, locked to show that its writer is running */
+	int64_t due_ns;      /* of the next version, unless one of the following changes */
+	int64_t role, ready; /* at the last attempt */
+	int error;           /* of the last attempt; it has been reported */
+};
+
+/* Report at once if ${path} cannot be written. That is not a reason to stop serving locks. */
+void metrics_file_init(struct metrics_file *file, const char *path);
+
+/* Replace the file atomically, if that is due. */
+void metrics_file_update(struct metrics_file *file, const struct metrics_sample *sample);
+
+/* Remove the file, unless another server has replaced it. */
+void metrics_file_fini(struct metrics_file *file);
+
+#endif
