@@ -2,21 +2,31 @@
 #include "etcd_http.h"
 
 #include <errno.h>
-#include <stdbool.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include <curl/curl.h>
 
-enum { PLACE_BYTES = 512, CONNECT_MS = 5000, FAULT_BYTES = 1024 };
+#include "../clock.h"
+
+enum { PLACE_BYTES = 512, CONNECT_MS = 5000, POLL_MS = 20, FAULT_BYTES = 1024 };
+
+struct login {
+	char *header;  /* with the token; NULL: there is none */
+	bool disabled; /* etcd did not require authentication when last asked */
+};
 
 struct etcd_http {
 	CURL *curl;
-	struct curl_slist *headers;
+	CURLM *multi;
 	char place[PLACE_BYTES]; /* http://HOST:PORT */
-	const char *user;        /* NULL: etcd does not ask who we are */
-	bool signed_in;
+	struct login own_login, *login;
+	etcd_wait_function *wait;
+	void *context;
+	char error[CURL_ERROR_SIZE];
 	char *text; /* of the last answer */
 	size_t length;
 	size_t room;
@@ -101,50 +111,59 @@ static int send_once(void *context, char *to, char *from, int to_port, int from_
 	return CURL_PREREQFUNC_OK;
 }
 
-/* Let requests have ${token} from now on, or none with NULL: 0, ENOMEM. */
-static int set_token(struct etcd_http *http, const char *token)
+/* Keep an upload from disappearing into the socket buffer, where its progress is invisible. */
+static int limit_unsent(void *context, curl_socket_t socket, curlsocktype purpose)
 {
-	char *header;
+	const int unsent_bytes = 64 * 1024;
 
-	curl_slist_free_all(http->headers);
-	/* Without it, large requests wait for a 100 Continue. */
-	http->headers = curl_slist_append(NULL, "Expect:");
-	http->signed_in = false;
-	curl_easy_setopt(http->curl, CURLOPT_HTTPHEADER, http->headers);
-	if (http->headers == NULL)
-		return ENOMEM;
-	if (token == NULL)
-		return 0;
-	if (asprintf(&header, "Authorization: %s", token) < 0)
-		return ENOMEM;
-	http->signed_in = curl_slist_append(http->headers, header) != NULL;
-	free(header);
-	return http->signed_in ? 0 : ENOMEM;
+	(void)context, (void)purpose;
+	setsockopt(socket, IPPROTO_TCP, TCP_NOTSENT_LOWAT, &unsent_bytes, sizeof(unsent_bytes));
+	return CURL_SOCKOPT_OK;
 }
 
-int etcd_http_open(const char *endpoint, int64_t answer_ms, struct etcd_http **http)
+const char *etcd_variable(const char *name)
+{
+	const char *value = getenv(name);
+
+	return value == NULL || value[0] == '\0' ? NULL : value;
+}
+
+static void set_certificates(CURL *curl)
+{
+	if (etcd_variable("ETCDCTL_CACERT") != NULL) {
+		curl_easy_setopt(curl, CURLOPT_CAINFO, etcd_variable("ETCDCTL_CACERT"));
+		curl_easy_setopt(curl, CURLOPT_CAPATH, NULL);
+	} else if (etcd_variable("SSL_CERT_FILE") != NULL) {
+		curl_easy_setopt(curl, CURLOPT_CAINFO, etcd_variable("SSL_CERT_FILE"));
+	}
+	curl_easy_setopt(curl, CURLOPT_SSLCERT, etcd_variable("ETCDCTL_CERT"));
+	curl_easy_setopt(curl, CURLOPT_SSLKEY, etcd_variable("ETCDCTL_KEY"));
+}
+
+int etcd_http_open(const char *endpoint, struct etcd_http **http)
 {
 	struct etcd_http *opened = calloc(1, sizeof(*opened));
 
 	if (opened == NULL)
 		return ENOMEM;
 	opened->curl = curl_easy_init();
-	if (opened->curl == NULL || set_token(opened, NULL) != 0) {
+	opened->multi = curl_multi_init();
+	if (opened->curl == NULL || opened->multi == NULL) {
 		etcd_http_close(opened);
 		return ENOMEM;
 	}
 	snprintf(opened->place, sizeof(opened->place), "%s%s",
 	         strncmp(endpoint, "https://", 8) == 0 ? "https://" : "http://",
 	         strstr(endpoint, "://") == NULL ? endpoint : strstr(endpoint, "://") + 3);
-	opened->user = getenv("ETCDCTL_USER");
-	curl_easy_setopt(opened->curl, CURLOPT_CAINFO, getenv("ETCDCTL_CACERT"));
-	curl_easy_setopt(opened->curl, CURLOPT_SSLCERT, getenv("ETCDCTL_CERT"));
-	curl_easy_setopt(opened->curl, CURLOPT_SSLKEY, getenv("ETCDCTL_KEY"));
+	opened->login = &opened->own_login;
+	set_certificates(opened->curl);
+	/* HTTP/2 would reuse a connection on which a request has timed out. */
+	curl_easy_setopt(opened->curl, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
+	curl_easy_setopt(opened->curl, CURLOPT_ERRORBUFFER, opened->error);
 	curl_easy_setopt(opened->curl, CURLOPT_NOSIGNAL, 1L);
 	curl_easy_setopt(opened->curl, CURLOPT_PROXY, "");
 	curl_easy_setopt(opened->curl, CURLOPT_TCP_NODELAY, 1L);
 	curl_easy_setopt(opened->curl, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_MS);
-	curl_easy_setopt(opened->curl, CURLOPT_TIMEOUT_MS, (long)answer_ms);
 	curl_easy_setopt(opened->curl, CURLOPT_WRITEFUNCTION, take);
 	curl_easy_setopt(opened->curl, CURLOPT_WRITEDATA, opened);
 	curl_easy_setopt(opened->curl, CURLOPT_PREREQFUNCTION, send_once);
@@ -159,36 +178,108 @@ void etcd_http_close(struct etcd_http *http)
 		return;
 	if (http->curl != NULL)
 		curl_easy_cleanup(http->curl);
-	curl_slist_free_all(http->headers);
+	curl_multi_cleanup(http->multi);
+	free(http->own_login.header);
 	free(http->text);
 	free(http);
 }
 
+void etcd_http_join(struct etcd_http *http, struct etcd_http *first, etcd_wait_function *wait,
+                    void *context)
+{
+	http->login = first->login;
+	http->wait = wait;
+	http->context = context;
+	curl_easy_setopt(http->curl, CURLOPT_SOCKOPTFUNCTION, limit_unsent);
+}
+
+bool etcd_http_user_is_ignored(const struct etcd_http *http)
+{
+	return http->login->disabled;
+}
+
+static CURLcode transfer(struct etcd_http *http)
+{
+	curl_off_t moved_bytes = -1, sent_bytes;
+	int64_t progress_ns = 0;
+	const CURLMsg *done;
+	int count;
+
+	while (curl_multi_perform(http->multi, &count) == CURLM_OK && count > 0) {
+		const int64_t now_ns = dmonitor_clock_now_ns();
+
+		curl_easy_getinfo(http->curl, CURLINFO_SIZE_UPLOAD_T, &sent_bytes);
+		if (sent_bytes + (curl_off_t)http->length != moved_bytes)
+			progress_ns = now_ns;
+		moved_bytes = sent_bytes + (curl_off_t)http->length;
+		if (http->wait != NULL && !http->wait(http->context, now_ns - progress_ns))
+			return CURLE_OPERATION_TIMEDOUT;
+		curl_multi_poll(http->multi, NULL, 0, http->wait != NULL ? POLL_MS : CONNECT_MS,
+		                NULL);
+	}
+	done = curl_multi_info_read(http->multi, &count);
+	return done == NULL ? CURLE_OUT_OF_MEMORY : done->data.result;
+}
+
+static CURLcode perform(struct etcd_http *http)
+{
+	/* Without it, large requests wait for a 100 Continue. */
+	struct curl_slist *headers = curl_slist_append(NULL, "Expect:");
+	CURLcode code = CURLE_OUT_OF_MEMORY;
+
+	curl_easy_setopt(http->curl, CURLOPT_HTTPHEADER, headers);
+	if (headers != NULL &&
+	    (http->login->header == NULL || curl_slist_append(headers, http->login->header)) &&
+	    (http->wait == NULL || curl_slist_append(headers, "Grpc-Metadata-hasleader: true")) &&
+	    curl_multi_add_handle(http->multi, http->curl) == CURLM_OK) {
+		code = transfer(http);
+		curl_multi_remove_handle(http->multi, http->curl);
+	}
+	curl_slist_free_all(headers);
+	return code;
+}
+
+static int fail(struct etcd_http *http, int result, const char *message, const char *remedy)
+{
+	snprintf(http->fault, sizeof(http->fault), "%s: %.300s%s%s", http->place, message,
+	         remedy[0] == '\0' ? "" : "; ", remedy);
+	return result;
+}
+
+static const struct {
+	CURLcode code;
+	int result;
+	const char *remedy;
+} curl_errors[] = {
+	{ CURLE_COULDNT_RESOLVE_HOST, EHOSTUNREACH, "" },
+	{ CURLE_COULDNT_CONNECT, ECONNREFUSED, "" },
+	{ CURLE_OPERATION_TIMEDOUT, ETIMEDOUT, "" },
+	{ CURLE_OUT_OF_MEMORY, ENOMEM, "" },
+	{ CURLE_URL_MALFORMAT, EINVAL, "expected HOST:PORT" },
+	{ CURLE_SSL_CERTPROBLEM, EACCES, "check ETCDCTL_CERT and ETCDCTL_KEY" },
+	{ CURLE_SSL_CACERT_BADFILE, EACCES, "check ETCDCTL_CACERT" },
+	{ CURLE_PEER_FAILED_VERIFICATION, ECONNABORTED, "check ETCDCTL_CACERT and the host name" },
+};
+
 static int fetch(struct etcd_http *http, const char *path)
 {
 	char url[2 * PLACE_BYTES];
+	const char *message;
 	CURLcode code;
 
 	http->length = 0;
 	http->sent = false;
+	http->error[0] = '\0';
 	snprintf(url, sizeof(url), "%s/%s", http->place, path);
 	curl_easy_setopt(http->curl, CURLOPT_URL, url);
-	code = curl_easy_perform(http->curl);
-	snprintf(http->fault, sizeof(http->fault), "%s: %s", http->place, curl_easy_strerror(code));
-	switch (code) {
-	case CURLE_OK:
-		return http->length > 0 ? 0 : EPROTO;
-	case CURLE_COULDNT_RESOLVE_HOST:
-		return EHOSTUNREACH;
-	case CURLE_COULDNT_CONNECT:
-		return ECONNREFUSED;
-	case CURLE_OPERATION_TIMEDOUT:
-		return ETIMEDOUT;
-	case CURLE_OUT_OF_MEMORY:
-		return ENOMEM;
-	default:
-		return ECONNABORTED;
-	}
+	code = perform(http);
+	message = http->error[0] != '\0' ? http->error : curl_easy_strerror(code);
+	if (code == CURLE_ABORTED_BY_CALLBACK)
+		message = "the connection was closed";
+	for (size_t i = 0; i < sizeof(curl_errors) / sizeof(*curl_errors); i++)
+		if (code == curl_errors[i].code)
+			return fail(http, curl_errors[i].result, message, curl_errors[i].remedy);
+	return code == CURLE_OK ? 0 : fail(http, ECONNABORTED, message, "");
 }
 
 int etcd_http_get(struct etcd_http *http, const char *path, const char **text)
@@ -198,32 +289,66 @@ int etcd_http_get(struct etcd_http *http, const char *path, const char **text)
 	curl_easy_setopt(http->curl, CURLOPT_HTTPGET, 1L);
 	result = fetch(http, path);
 	*text = http->text;
-	return result;
+	return result == 0 && http->length == 0 ? EPROTO : result;
 }
 
 int etcd_refusal(int code)
 {
-	switch (code) {
-	case 0:
-		return 0;
-	case 3:
-		return EINVAL;
-	case 4: /* its members do not answer each other */
-		return ETIMEDOUT;
-	case 5: /* not found: only leases are looked for by name */
-		return ESTALE;
-	case 8: /* its own limit (--quota-backend-bytes), whatever the disk has left */
-		return EDQUOT;
-	case 9: /* it lets everybody in */
-		return ENOTSUP;
-	case 7:
-	case 16: /* also where we have been let in, and that is over */
-		return EACCES;
-	case 14:
-		return ECONNABORTED;
-	default:
-		return EPROTO;
-	}
+	static const int results[] = {
+		[3] = EINVAL,    /* InvalidArgument */
+		[4] = ETIMEDOUT, /* DeadlineExceeded */
+		[5] = ESTALE,    /* NotFound: only leases are looked up */
+		[7] = EACCES,    /* PermissionDenied */
+		[8] = EDQUOT,    /* ResourceExhausted */
+		[9] = ENOTSUP,   /* FailedPrecondition: authentication is disabled */
+		[11] = ERANGE,   /* OutOfRange */
+		[12] = EPROTO,   /* Unimplemented */
+		[16] = EACCES,   /* Unauthenticated */
+	};
+	const bool listed = (size_t)code < sizeof(results) / sizeof(*results) && results[code] != 0;
+
+	return listed || code == 0 ? results[code] : ECONNABORTED;
+}
+
+/* etcd's codes are ambiguous, so its own client also distinguishes errors by their texts.
+ * EKEYEXPIRED asks for a new token. */
+static const struct {
+	const char *text;
+	int result;
+	const char *remedy;
+} known_errors[] = {
+	{ "too many requests", EBUSY, "" },
+	{ "too many operations", E2BIG, "raise etcd's --max-txn-ops" },
+	{ "request is too large", EMSGSIZE, "raise etcd's --max-request-bytes" },
+	{ "message larger than max", EMSGSIZE, "raise etcd's --max-request-bytes" },
+	{ "invalid auth token", EKEYEXPIRED, "" },
+	{ "revision of auth store is old", EKEYEXPIRED, "" },
+	{ "revision in header is old", EKEYEXPIRED, "" },
+	{ "user name is empty", EKEYEXPIRED, "set ETCDCTL_USER and ETCDCTL_PASSWORD" },
+	{ "authentication failed", EACCES, "check ETCDCTL_USER and ETCDCTL_PASSWORD" },
+	{ "permission denied", EACCES, "check the roles of the etcd user" },
+	{ "Not Found", EPROTO, "" },
+};
+
+/* An error from etcd's HTTP server, from a proxy, or from another program. */
+static int read_http_error(struct etcd_http *http)
+{
+	char message[80];
+	long status = 0;
+
+	if (http->length > 0 && strstr(http->text, "CommonName") != NULL)
+		return fail(
+		    http, EACCES,
+		    "etcd's gateway rejects client certificates that have a common name (CN)",
+		    "use a certificate without one, and set ETCDCTL_USER and ETCDCTL_PASSWORD");
+	curl_easy_getinfo(http->curl, CURLINFO_RESPONSE_CODE, &status);
+	snprintf(message, sizeof(message), "the response (HTTP %ld) is not a valid etcd response",
+	         status);
+	if (status == 413)
+		return fail(http, EMSGSIZE, message, "raise the proxy's request size limit");
+	if (status == 408 || status == 429 || (status >= 500 && status != 501))
+		return fail(http, ECONNABORTED, message, "");
+	return fail(http, EPROTO, message, "check the address and etcd's --enable-grpc-gateway");
 }
 
 /* A stream, as the renewals of a lease are one, has its refusal inside "error". */
@@ -235,9 +360,12 @@ static int read_refusal(struct etcd_http *http, const cJSON *answer)
 	    refusal, cJSON_HasObjectItem(refusal, "code") ? "code" : "grpc_code");
 	const char *message = cJSON_GetStringValue(cJSON_GetObjectItem(refusal, "message"));
 
-	snprintf(http->fault, sizeof(http->fault), "%s: %s", http->place,
-	         message == NULL ? "the response is not a valid etcd response" : message);
-	return code == NULL || code->valueint == 0 ? EPROTO : etcd_refusal(code->valueint);
+	if (code == NULL || code->valueint == 0 || message == NULL)
+		return read_http_error(http);
+	for (size_t i = 0; i < sizeof(known_errors) / sizeof(*known_errors); i++)
+		if (strstr(message, known_errors[i].text) != NULL)
+			return fail(http, known_errors[i].result, message, known_errors[i].remedy);
+	return fail(http, etcd_refusal(code->valueint), message, "");
 }
 
 static int ask(struct etcd_http *http, const char *path, const char *request, cJSON **answer)
@@ -252,10 +380,8 @@ static int ask(struct etcd_http *http, const char *path, const char *request, cJ
 	result = fetch(http, versioned);
 	if (result != 0)
 		return result;
-	parsed = cJSON_Parse(http->text);
-	/* Since etcd 3.6 a refusal has only a code. */
-	if (parsed != NULL && !cJSON_HasObjectItem(parsed, "error") &&
-	    !cJSON_HasObjectItem(parsed, "code")) {
+	parsed = cJSON_ParseWithLength(http->text, http->length);
+	if (cJSON_HasObjectItem(parsed, "header") || cJSON_HasObjectItem(parsed, "result")) {
 		*answer = parsed;
 		return 0;
 	}
@@ -264,46 +390,58 @@ static int ask(struct etcd_http *http, const char *path, const char *request, cJ
 	return result;
 }
 
-/* Say who we are, from now on with each request. */
-static int sign_in(struct etcd_http *http)
+static void forget_token(struct login *login)
 {
-	const size_t length = strcspn(http->user, ":");
-	char name[PLACE_BYTES];
-	cJSON *who = cJSON_CreateObject(), *answer;
-	char *request;
-	int result = ENOMEM;
+	free(login->header);
+	*login = (struct login){ .header = NULL };
+}
 
-	snprintf(name, sizeof(name), "%.*s", (int)length, http->user);
+/* Get a token for ${user}, which is NAME or NAME:PASSWORD. */
+static int sign_in(struct etcd_http *http, const char *user)
+{
+	const size_t length = strcspn(user, ":");
+	const char *password = user[length] == ':' ? user + length + 1 : getenv("ETCDCTL_PASSWORD"),
+	           *token;
+	char name[PLACE_BYTES], *request, *header;
+	cJSON *who = cJSON_CreateObject(), *answer = NULL;
+	int result;
+
+	snprintf(name, sizeof(name), "%.*s", (int)length, user);
 	cJSON_AddStringToObject(who, "name", name);
-	cJSON_AddStringToObject(who, "password", http->user + length + (http->user[length] == ':'));
+	cJSON_AddStringToObject(who, "password", password == NULL ? "" : password);
 	request = cJSON_PrintUnformatted(who);
 	cJSON_Delete(who);
-	/* etcd refuses even the right password beside a token that it has forgotten. */
-	if (request != NULL && set_token(http, NULL) == 0)
-		result = ask(http, "auth/authenticate", request, &answer);
+	result = request == NULL ? ENOMEM : ask(http, "auth/authenticate", request, &answer);
 	free(request);
-	if (result != 0)
-		return result;
-	result = set_token(http, cJSON_GetStringValue(cJSON_GetObjectItem(answer, "token")));
+	token = cJSON_GetStringValue(cJSON_GetObjectItem(answer, "token"));
+	if (token != NULL && asprintf(&header, "Authorization: %s", token) >= 0) {
+		forget_token(http->login); /* another connection may have signed in meanwhile */
+		http->login->header = header;
+	}
 	cJSON_Delete(answer);
-	return result;
+	http->login->disabled = result == ENOTSUP;
+	return result == ENOTSUP ? 0 : result;
 }
 
 int etcd_http_ask(struct etcd_http *http, const char *path, const char *request, cJSON **answer)
 {
-	int result = http->user != NULL && !http->signed_in ? sign_in(http) : 0;
+	const char *user = etcd_variable("ETCDCTL_USER");
 
-	if (result == ENOTSUP)
-		http->user = NULL;
-	if (result == 0 || result == ENOTSUP)
-		result = ask(http, path, request, answer);
-	/* After some minutes it wants to be told again. */
-	if (result == EACCES && http->signed_in) {
-		result = sign_in(http);
+	/* Tokens expire, and each change to etcd's users or roles invalidates a JWT. */
+	for (int attempt = 0; attempt < 3; attempt++) {
+		const bool needs_token =
+		    user != NULL && http->login->header == NULL && !http->login->disabled;
+		int result = needs_token ? sign_in(http, user) : 0;
+
 		if (result == 0)
 			result = ask(http, path, request, answer);
+		if (result != EKEYEXPIRED)
+			return result;
+		if (user == NULL)
+			return EACCES;
+		forget_token(http->login);
 	}
-	return result;
+	return EKEYEXPIRED;
 }
 
 const char *etcd_http_fault(const struct etcd_http *http)

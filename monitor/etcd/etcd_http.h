@@ -2,12 +2,21 @@
  * etcd_http.h: requests to etcd's JSON gateway, over one kept connection. Keys and values are in
  * base64 there, and 64-bit numbers are texts.
  *
- * Result   0, or a positive errno value: ESTALE where a lease is lost, EACCES where etcd does not
- * let us in.
+ * Result   0, or a positive errno value. Those that are not listed are temporary.
+ *          ESTALE    the lease has expired
+ *          EACCES    the credentials are unusable or lack a permission
+ *          EDQUOT    etcd is full
+ *          EBUSY     etcd is overloaded
+ *          EMSGSIZE  the request or its response has too many bytes
+ *          E2BIG     the transaction has too many operations
+ *          ERANGE    the revision has been compacted
+ *          EINVAL    the request is invalid for another reason
+ *          EPROTO    the peer is not etcd's gateway
  */
 #ifndef DMONITOR_ETCD_HTTP_H
 #define DMONITOR_ETCD_HTTP_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -27,14 +36,27 @@ int64_t etcd_number(const cJSON *object, const char *name);
 /* What the code for the end of a call means here. */
 int etcd_refusal(int code);
 
+/* An environment variable; NULL if it is unset or empty. */
+const char *etcd_variable(const char *name);
+
 /* For one thread. */
 struct etcd_http;
 
-/* To ${endpoint}: HOST:PORT, or with http:// or https:// before it. An answer may take
- * ${answer_ms}; 0: for ever. Keys and the user are those that etcdctl takes from the environment:
- * ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY, ETCDCTL_USER as NAME:PASSWORD. */
-int etcd_http_open(const char *endpoint, int64_t answer_ms, struct etcd_http **http);
+/* To ${endpoint}: HOST:PORT, or with http:// or https:// before it. Credentials come from etcdctl's
+ * environment variables. Requests have no time limit. */
+int etcd_http_open(const char *endpoint, struct etcd_http **http);
 void etcd_http_close(struct etcd_http *http); /* may be NULL */
+
+/* Whether to keep waiting for a request that has transferred no byte for ${stalled_ns}. */
+typedef bool etcd_wait_function(void *context, int64_t stalled_ns);
+
+/* Make ${http} one of several connections to a cluster. It shares the authentication token of
+ * ${first}, calls ${wait} regularly during requests, and fails if its member has no leader. */
+void etcd_http_join(struct etcd_http *http, struct etcd_http *first, etcd_wait_function *wait,
+                    void *context);
+
+/* Whether a user is configured but etcd has authentication disabled. */
+bool etcd_http_user_is_ignored(const struct etcd_http *http);
 
 /* What there is at ${path}, until the next call. */
 int etcd_http_get(struct etcd_http *http, const char *path, const char **text);

@@ -6,159 +6,89 @@
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include <unistd.h>
 
 #include "../clock.h"
 
-/* A lease's least, and how often a server that does not lead asks whether it may. */
-enum { LEASE_S = 2 };
-#define LOOK_NS (250 * DMONITOR_NS_PER_MS)
+enum { LEASE_S = 2, PROCESS_BYTES = HOST_NAME_MAX + 32 };
 
-/* ----- Texts ----- */
+static const char *const phases[] = { " starting", " active", " stopped", "" };
 
-/* In base64, with quotes. */
-static void add_value(struct dmonitor_text *text, const void *bytes, size_t size_bytes)
-{
-	enum { PART = 3 * 256 };
-	char part[ETCD_BASE64_BYTES(PART)];
-
-	dmonitor_text_add(text, "\"", 1);
-	for (size_t at = 0; at < size_bytes; at += PART) {
-		const size_t left = size_bytes - at;
-
-		etcd_encode((const char *)bytes + at, left < PART ? left : PART, part);
-		dmonitor_text_add(text, part, strlen(part));
-	}
-	dmonitor_text_add(text, "\"", 1);
-}
-
-/* The key NAME/${prefix}${rest}; or, ${next}, the first one behind it. */
-static void add_key(struct dmonitor_text *text, const struct etcd_leader *leader,
-                    const char *prefix, const char *rest, bool next)
-{
-	struct dmonitor_text key = { .length = 0 };
-
-	dmonitor_text_add(&key, leader->name, strlen(leader->name));
-	dmonitor_text_add(&key, "/", 1);
-	dmonitor_text_add(&key, prefix, strlen(prefix));
-	dmonitor_text_add(&key, rest, strlen(rest));
-	text->failed = text->failed || key.failed;
-	add_value(text, key.bytes, key.failed ? 0 : key.length + next);
-	dmonitor_text_fini(&key);
-}
-
-/* Those that begin with NAME/${prefix}. */
-static void add_range(struct dmonitor_text *text, const struct etcd_leader *leader,
-                      const char *prefix, const char *after)
-{
-	dmonitor_text_print(text, "\"key\":");
-	add_key(text, leader, prefix, after == NULL ? "" : after, after != NULL);
-	dmonitor_text_print(text, ",\"range_end\":");
-	add_key(text, leader, prefix, "\xff", false);
-}
-
-static const char *comma(const struct dmonitor_text *operations)
-{
-	return operations->length > 0 ? "," : "";
-}
-
-void etcd_add_put(struct dmonitor_text *operations, const struct etcd_leader *leader,
-                  const char *prefix, const char *rest, const void *bytes, size_t size_bytes)
-{
-	dmonitor_text_print(operations, "%s{\"request_%s\":{\"key\":", comma(operations),
-	                    bytes == NULL ? "delete_range" : "put");
-	add_key(operations, leader, prefix, rest, false);
-	if (bytes != NULL) {
-		dmonitor_text_print(operations, ",\"value\":");
-		add_value(operations, bytes, size_bytes);
-	}
-	dmonitor_text_print(operations, "}}");
-}
-
-void etcd_add_clearing(struct dmonitor_text *operations, const struct etcd_leader *leader,
-                       const char *prefix)
-{
-	dmonitor_text_print(operations, "%s{\"request_delete_range\":{", comma(operations));
-	add_range(operations, leader, prefix, NULL);
-	dmonitor_text_print(operations, "}}");
-}
-
-void etcd_add_group(struct dmonitor_text *operations, struct dmonitor_text *group)
-{
-	if (group->length > 0) {
-		dmonitor_text_print(operations, "%s{\"request_txn\":{\"success\":[",
-		                    comma(operations));
-		dmonitor_text_add(operations, group->bytes, group->length);
-		dmonitor_text_print(operations, "]}}");
-	}
-	operations->failed = operations->failed || group->failed;
-	group->length = 0;
-}
-
-static const cJSON *first_of(const cJSON *range)
-{
-	return cJSON_GetArrayItem(cJSON_GetObjectItem(range, "kvs"), 0);
-}
-
-/* What the operation ${number} of a transaction has read. */
-static cJSON *range_of(const cJSON *transaction, int number)
-{
-	const cJSON *responses = cJSON_GetObjectItem(transaction, "responses");
-
-	return cJSON_GetObjectItem(cJSON_GetArrayItem(responses, number), "response_range");
-}
-
-/* Have ${text}, which is then freed, be answered at ${path}. */
+/* Have ${text}, which is then freed, be answered at ${path}. ${answer} may be NULL. */
 static int ask(struct etcd_leader *leader, const char *path, struct dmonitor_text *text,
-               cJSON **answer)
+               int64_t work_ms, cJSON **answer)
 {
-	int result =
-	    text->failed ? ENOMEM : etcd_members_ask(leader->members, path, text->bytes, answer);
+	cJSON *unwanted = NULL;
+	const int result = text->failed
+	                       ? ENOMEM
+	                       : etcd_members_ask(leader->members, path, text->bytes, work_ms,
+	                                          answer == NULL ? &unwanted : answer);
 
+	cJSON_Delete(unwanted);
 	dmonitor_text_fini(text);
-	if (result == 0) {
-		const int64_t revision =
-		    etcd_number(cJSON_GetObjectItem(*answer, "header"), "revision");
-
-		leader->revision = revision > leader->revision ? revision : leader->revision;
-	}
 	return result;
 }
 
-/* ----- Leading ----- */
+static void append(struct dmonitor_text *text, const struct dmonitor_text *more)
+{
+	if (more->length > 0)
+		dmonitor_text_add(text, more->bytes, more->length);
+	text->failed = text->failed || more->failed;
+}
 
-/* Note the revision of the claim that stands, which is 0 if nobody leads. It is ours only under our
- * present lease: an earlier one that came late would end unnoticed. */
-static int look(struct etcd_leader *leader, bool *is_ours)
+int etcd_transact(struct etcd_leader *leader, struct dmonitor_text *operations, int64_t work_ms,
+                  cJSON **answer)
 {
 	struct dmonitor_text text = { .length = 0 };
-	cJSON *answer;
-	const cJSON *key;
-	int result;
 
-	dmonitor_text_print(&text, "{\"key\":");
-	add_key(&text, leader, "leader", "", false);
-	dmonitor_text_print(&text, "}");
-	result = ask(leader, "kv/range", &text, &answer);
-	if (result != 0)
-		return result;
-	key = first_of(answer);
-	leader->created = etcd_number(key, "create_revision");
-	*is_ours = leader->lease != 0 && etcd_number(key, "lease") == leader->lease;
-	cJSON_Delete(answer);
-	return 0;
+	dmonitor_text_print(&text, "{\"success\":[");
+	append(&text, operations);
+	dmonitor_text_print(&text, "]}");
+	dmonitor_text_fini(operations);
+	return ask(leader, "kv/txn", &text, work_ms, answer);
 }
+
+/* Begin a transaction that requires the leader key to be as last seen, and ${key} too unless it is
+ * NULL. */
+static struct dmonitor_text begin(const struct etcd_leader *leader, const char *key,
+                                  int64_t revision)
+{
+	struct dmonitor_text text = { .length = 0 };
+
+	dmonitor_text_print(&text, "{\"compare\":[");
+	etcd_add_unchanged(&text, leader->name, "leader", leader->claim.revision);
+	if (key != NULL)
+		etcd_add_unchanged(&text, leader->name, key, revision);
+	dmonitor_text_print(&text, "],\"success\":[");
+	return text;
+}
+
+static int commit(struct etcd_leader *leader, struct dmonitor_text *text, cJSON **answer)
+{
+	dmonitor_text_print(text, "]}");
+	return ask(leader, "kv/txn", text, 0, answer);
+}
+
+/* No key has a negative revision, but etcd checks permissions before conditions. */
+int etcd_check_permission(struct etcd_leader *leader)
+{
+	struct dmonitor_text text = begin(leader, "turn", -1);
+
+	etcd_add_clearing(&text, leader->name, "");
+	return commit(leader, &text, NULL);
+}
+
+/* ----- Leases ----- */
 
 static int grant_lease(struct etcd_leader *leader)
 {
 	struct dmonitor_text text = { .length = 0 };
-	const int64_t now_ns = dmonitor_clock_now_ns();
+	const int64_t now_ns = dmonitor_clock_boot_ns();
 	cJSON *answer;
 	int result;
 
 	dmonitor_text_print(&text, "{\"TTL\":%d}", LEASE_S);
-	result = ask(leader, "lease/grant", &text, &answer);
+	result = ask(leader, "lease/grant", &text, 0, &answer);
 	if (result != 0)
 		return result;
 	leader->lease = etcd_number(answer, "ID");
@@ -167,188 +97,225 @@ static int grant_lease(struct etcd_leader *leader)
 	return 0;
 }
 
-/* Put our claim where there is none. Whether it stands there, the next look tells. */
-static int put_claim(struct etcd_leader *leader)
+static int revoke_lease(struct etcd_leader *leader, int64_t lease)
 {
 	struct dmonitor_text text = { .length = 0 };
-	char host[HOST_NAME_MAX + 1] = ""; /* for operators */
+	int result;
+
+	if (lease == 0)
+		return 0;
+	dmonitor_text_print(&text, "{\"ID\":\"%" PRId64 "\"}", lease);
+	result = ask(leader, "lease/revoke", &text, 0, NULL);
+	return result == ESTALE ? 0 : result;
+}
+
+/* ----- Stepping down ----- */
+
+static const char *this_process(char text[PROCESS_BYTES])
+{
+	char host[HOST_NAME_MAX + 1] = "";
+
+	gethostname(host, sizeof(host));
+	snprintf(text, PROCESS_BYTES, "%s (pid %d)", host, getpid());
+	return text;
+}
+
+int etcd_request_step_down(struct etcd_leader *leader)
+{
+	const int result = grant_lease(leader);
+	struct dmonitor_text text;
+
+	if (result != 0)
+		return result;
+	text = begin(leader, NULL, 0);
+	etcd_add_put(&text, leader->name, "step-down", "", leader->lease);
+	return commit(leader, &text, NULL);
+}
+
+int etcd_volunteer(struct etcd_leader *leader)
+{
+	char process[PROCESS_BYTES];
+	struct dmonitor_text text;
+
+	if (leader->step_down.revision <= leader->claim.revision || etcd_has_successor(leader))
+		return 0;
+	text = begin(leader, "step-down", leader->step_down.revision);
+	etcd_add_put(&text, leader->name, "step-down", this_process(process),
+	             leader->step_down.lease);
+	return commit(leader, &text, NULL);
+}
+
+/* A request that is older than the claim was meant for an earlier leader. */
+bool etcd_has_successor(const struct etcd_leader *leader)
+{
+	return leader->step_down.revision > leader->claim.revision &&
+	       leader->step_down.value[0] != '\0';
+}
+
+/* The successor gets a head start, which is limited because it may have failed. */
+static bool must_yield(const struct etcd_leader *leader)
+{
+	char process[PROCESS_BYTES];
+
+	return etcd_has_successor(leader) &&
+	       strcmp(leader->step_down.value, this_process(process)) != 0 &&
+	       dmonitor_clock_boot_ns() < leader->turn_seen_ns + ETCD_FENCE_NS;
+}
+
+/* ----- Leading ----- */
+
+/* A claim is ours only under our present lease: an earlier one that came late would end unnoticed.
+ */
+static bool claim_is_ours(const struct etcd_leader *leader)
+{
+	return leader->lease != 0 && leader->claim.lease == leader->lease;
+}
+
+int etcd_look(struct etcd_leader *leader)
+{
+	struct dmonitor_text reads = { .length = 0 };
+	const int64_t known_turn = leader->turn.revision;
 	cJSON *answer;
+	char *phase;
+	int result;
+
+	etcd_add_get(&reads, leader->name, "leader");
+	etcd_add_get(&reads, leader->name, "turn");
+	etcd_add_get(&reads, leader->name, "server");
+	etcd_add_get(&reads, leader->name, "step-down");
+	result = etcd_transact(leader, &reads, 0, &answer);
+	if (result != 0)
+		return result;
+	leader->claim = etcd_key_of(answer, 0);
+	leader->turn = etcd_key_of(answer, 1);
+	leader->server = etcd_key_of(answer, 2);
+	leader->step_down = etcd_key_of(answer, 3);
+	cJSON_Delete(answer);
+	if (leader->turn.revision != known_turn)
+		leader->turn_seen_ns = dmonitor_clock_boot_ns();
+	if (leader->claim.lease != 0 && !claim_is_ours(leader))
+		leader->rival = leader->claim;
+	leader->pieces = strtoull(leader->turn.value, &phase, 10);
+	leader->phase = ETCD_STARTING;
+	while (leader->phase != ETCD_NO_PHASE && strcmp(phase, phases[leader->phase]) != 0)
+		leader->phase++;
+	return 0;
+}
+
+static int put_claim(struct etcd_leader *leader)
+{
+	char host[HOST_NAME_MAX + 1] = ""; /* for operators */
+	struct dmonitor_text text;
 	int result = grant_lease(leader);
 
 	if (result != 0)
 		return result;
-	dmonitor_text_print(&text,
-	                    "{\"compare\":[{\"target\":\"CREATE\",\"create_revision\":0,\"key\":");
-	add_key(&text, leader, "leader", "", false);
-	dmonitor_text_print(
-	    &text,
-	    "}],\"success\":[{\"request_put\":{\"lease\":\"%" PRId64 "\",\"key\":", leader->lease);
-	add_key(&text, leader, "leader", "", false);
-	dmonitor_text_print(&text, ",\"value\":");
 	gethostname(host, sizeof(host));
-	add_value(&text, host, strlen(host));
-	dmonitor_text_print(&text, "}}]}");
-	result = ask(leader, "kv/txn", &text, &answer);
-	if (result == 0)
-		cJSON_Delete(answer);
-	return result;
+	text = begin(leader, NULL, 0);
+	etcd_add_put(&text, leader->name, "leader", host, leader->lease);
+	result = commit(leader, &text, NULL);
+	return result != 0 ? result : etcd_look(leader);
 }
 
-/* How many turns there have been. */
-static int count_turns(struct etcd_leader *leader)
+/* A leader key that was overwritten by hand has no lease, and would never expire. */
+static int delete_claim(struct etcd_leader *leader)
 {
-	cJSON *rows;
-	const int result = etcd_read(leader, "turn", NULL, &rows);
+	struct dmonitor_text text = begin(leader, NULL, 0);
 
-	if (result != 0)
-		return result;
-	leader->turns = etcd_number(cJSON_GetArrayItem(rows, 0), "version");
-	cJSON_Delete(rows);
-	return 0;
+	etcd_add_row(&text, leader->name, "", &(struct dmonitor_row){ .key = "leader" });
+	return commit(leader, &text, NULL);
+}
+
+/* The previous leader may not know yet that it has lost the key. */
+static int set_fence(struct etcd_leader *leader)
+{
+	int result = 0;
+
+	if (leader->rival.revision > leader->turn.revision ||
+	    (leader->phase == ETCD_NO_PHASE && leader->server.revision != 0)) {
+		/* It may be of release 0.2.0, which replies for as long as it can renew its lease.
+		 */
+		result = revoke_lease(leader, leader->rival.lease);
+		leader->fence_ns = dmonitor_clock_boot_ns() + ETCD_FENCE_NS;
+	} else if (leader->phase != ETCD_STOPPED && leader->turn.revision != 0) {
+		leader->fence_ns = leader->turn_seen_ns + ETCD_FENCE_NS;
+	}
+	return result;
 }
 
 int etcd_lead(struct etcd_leader *leader)
 {
-	static bool troubled;
-	bool is_ours = false;
+	int result = 0;
 
-	for (;;) {
-		int result = look(leader, &is_ours);
-
-		if (result == 0 && is_ours)
-			result = count_turns(leader);
-		else if (result == 0 && leader->created == 0)
-			result = put_claim(leader);
-		if (result == 0 && is_ours)
-			return 0;
-		if (result == EPROTO || result == EINVAL || result == EACCES || result == ENOMEM)
-			return result;
-		if (result != 0 && result != ESTALE && !troubled)
-			fprintf(stderr, "monitor_server: cannot reach etcd; retrying: %s\n",
-			        etcd_members_fault(leader->members));
-		troubled = troubled || (result != 0 && result != ESTALE);
-		if (result != 0 || leader->created != 0) {
-			dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + LOOK_NS);
-			return EAGAIN;
-		}
+	if (leader->claim.revision != 0 && leader->claim.lease == 0)
+		result = delete_claim(leader);
+	else if (leader->claim.revision == 0 && !must_yield(leader))
+		result = put_claim(leader);
+	if (result == 0)
+		result = claim_is_ours(leader) ? set_fence(leader) : ESTALE;
+	if (result == 0) {
+		leader->leads = true;
+		leader->phase = ETCD_STARTING;
 	}
-}
-
-static int ask_of_lease(struct etcd_leader *leader, const char *path, cJSON **answer)
-{
-	struct dmonitor_text text = { .length = 0 };
-
-	dmonitor_text_print(&text, "{\"ID\":\"%" PRId64 "\"}", leader->lease);
-	return ask(leader, path, &text, answer);
+	return result;
 }
 
 void etcd_lead_no_more(struct etcd_leader *leader)
 {
-	cJSON *answer;
+	const bool led = leader->leads;
 
-	if (leader->lease != 0 && ask_of_lease(leader, "lease/revoke", &answer) == 0)
-		cJSON_Delete(answer);
-}
-
-int etcd_renew(struct etcd_leader *leader)
-{
-	const int64_t now_ns = dmonitor_clock_now_ns();
-	cJSON *answer;
-	int64_t left_s;
-	int result = ask_of_lease(leader, "lease/keepalive", &answer);
-
-	if (result != 0)
-		return result;
-	left_s = etcd_number(cJSON_GetObjectItem(answer, "result"), "TTL");
-	cJSON_Delete(answer);
-	if (left_s <= 0)
-		return ESTALE;
-	leader->renewed_ns = now_ns;
-	return 0;
+	leader->leads = false;
+	leader->phase = ETCD_STOPPED;
+	/* This turn spares the next leader its wait, so our own wait must be over. */
+	if (led && dmonitor_clock_boot_ns() >= leader->fence_ns)
+		etcd_take_turn(leader, &(struct dmonitor_text){ .length = 0 });
+	revoke_lease(leader, leader->lease);
 }
 
 /* ----- Turns ----- */
 
-/* Begin a transaction that only the leader can take. */
-static void begin(struct dmonitor_text *text, const struct etcd_leader *leader)
+static int note_turn(struct etcd_leader *leader, const cJSON *answer, const char *value)
 {
-	dmonitor_text_print(text,
-	                    "{\"compare\":[{\"target\":\"CREATE\",\"create_revision\":\"%" PRId64
-	                    "\",\"key\":",
-	                    leader->created);
-	add_key(text, leader, "leader", "", false);
-	dmonitor_text_print(text, "}");
-}
+	int64_t revision = etcd_number(cJSON_GetObjectItem(answer, "header"), "revision");
 
-static void add_reading(struct dmonitor_text *text, const struct etcd_leader *leader,
-                        const char *key)
-{
-	dmonitor_text_print(text, "{\"request_range\":{\"key\":");
-	add_key(text, leader, key, "", false);
-	dmonitor_text_print(text, "}}");
-}
-
-/* Whether the turn that was refused had been taken before, and its answer lost. */
-static bool was_taken(const struct etcd_leader *leader, const cJSON *answer)
-{
-	return etcd_number(first_of(range_of(answer, 0)), "create_revision") == leader->created &&
-	       etcd_number(first_of(range_of(answer, 1)), "version") == leader->turns + 1;
-}
-
-int etcd_take_turn(struct etcd_leader *leader, const char *value, const char *operations)
-{
-	struct dmonitor_text text = { .length = 0 };
-	cJSON *answer;
-	bool taken;
-	int result;
-
-	begin(&text, leader);
-	dmonitor_text_print(
-	    &text, ",{\"target\":\"VERSION\",\"version\":\"%" PRId64 "\",\"key\":", leader->turns);
-	add_key(&text, leader, "turn", "", false);
-	dmonitor_text_print(&text, "}],\"success\":[{\"request_put\":{\"key\":");
-	add_key(&text, leader, "turn", "", false);
-	dmonitor_text_print(&text, ",\"value\":");
-	add_value(&text, value, strlen(value));
-	dmonitor_text_print(&text, "}}%s", operations[0] == '\0' ? "" : ",");
-	dmonitor_text_add(&text, operations, strlen(operations));
-	dmonitor_text_print(&text, "],\"failure\":[");
-	add_reading(&text, leader, "leader");
-	dmonitor_text_print(&text, ",");
-	add_reading(&text, leader, "turn");
-	dmonitor_text_print(&text, "]}");
-	result = ask(leader, "kv/txn", &text, &answer);
-	if (result != 0)
-		return result;
-	taken = cJSON_IsTrue(cJSON_GetObjectItem(answer, "succeeded")) || was_taken(leader, answer);
-	cJSON_Delete(answer);
-	leader->turns += taken;
-	return taken ? 0 : ESTALE;
-}
-
-int etcd_read(struct etcd_leader *leader, const char *prefix, const char *after, cJSON **rows)
-{
-	struct dmonitor_text text = { .length = 0 };
-	cJSON *answer, *found = NULL;
-	int result;
-
-	begin(&text, leader);
-	dmonitor_text_print(&text, "],\"success\":[{\"request_range\":{\"limit\":\"%" PRId64 "\",",
-	                    leader->page);
-	add_range(&text, leader, prefix, after);
-	dmonitor_text_print(&text, "}}]}");
-	result = ask(leader, "kv/txn", &text, &answer);
-	/* Values may be large. */
-	if (result == ETIMEDOUT && leader->page > 1)
-		leader->page /= 2;
-	if (result != 0)
-		return result;
 	if (cJSON_IsTrue(cJSON_GetObjectItem(answer, "succeeded"))) {
-		found = cJSON_DetachItemFromObject(range_of(answer, 0), "kvs");
-		if (found == NULL)
-			found = cJSON_CreateArray();
+		leader->step_down = etcd_key_of(answer, 0);
+	} else {
+		/* An earlier attempt may have succeeded, and its response been lost. */
+		const struct etcd_key turn = etcd_key_of(answer, 1);
+
+		leader->rolled_back = turn.revision < leader->turn.revision;
+		if (etcd_key_of(answer, 0).revision != leader->claim.revision ||
+		    turn.version != leader->turn.version + 1 || strcmp(turn.value, value) != 0)
+			return ESTALE;
+		revision = turn.revision;
 	}
+	if (revision != leader->turn.revision + 1 && leader->turn.revision > leader->claim.revision)
+		leader->foreign_writes = true;
+	leader->turn.revision = revision;
+	leader->turn.version++;
+	return 0;
+}
+
+int etcd_take_turn(struct etcd_leader *leader, const struct dmonitor_text *operations)
+{
+	struct dmonitor_text text = begin(leader, "turn", leader->turn.revision);
+	cJSON *answer = NULL;
+	char value[48];
+	int result;
+
+	snprintf(value, sizeof(value), "%zu%s", leader->pieces, phases[leader->phase]);
+	etcd_add_get(&text, leader->name, "step-down");
+	etcd_add_put(&text, leader->name, "turn", value, 0);
+	if (operations->length > 0)
+		dmonitor_text_print(&text, ",");
+	append(&text, operations);
+	dmonitor_text_print(&text, "],\"failure\":[");
+	etcd_add_get(&text, leader->name, "leader");
+	etcd_add_get(&text, leader->name, "turn");
+	result = commit(leader, &text, &answer);
+	if (result == 0)
+		result = note_turn(leader, answer, value);
 	cJSON_Delete(answer);
-	*rows = found;
-	return found == NULL ? ESTALE : 0;
+	return result;
 }

@@ -1,54 +1,69 @@
 /*
- * etcd_leader.h: of all servers that share a name in etcd one leads: who has the key NAME/leader,
- * under a lease. What it writes it writes in turns, each one transaction, which only the leader can
- * take, and once, however often it is said.
+ * etcd_leader.h: leader election among the servers that share a name in etcd. The leader writes in
+ * turns: transactions that succeed only for the leader, and only once however often they are sent.
+ *
+ *   NAME/leader     the leader's host, under its lease
+ *   NAME/turn       "PIECES PHASE", rewritten by each turn; release 0.2.0 writes no phase
+ *   NAME/server     "FORMAT IDENTITY"
+ *   NAME/step-down  an operator's request: empty, until a standby enters itself as the successor
+ *
+ * Each function makes one attempt, and returns a result of etcd_http.h. ESTALE means that this
+ * process is not the leader. Times are from dmonitor_clock_boot_ns(), which includes system
+ * suspend.
  */
 #ifndef DMONITOR_ETCD_LEADER_H
 #define DMONITOR_ETCD_LEADER_H
 
-#include "../wire/wire_text.h"
+#include "etcd_json.h"
 #include "etcd_members.h"
+
+/* The leader renews its lease and takes a turn at least every RENEW, and replies to clients only
+ * within TRUSTED of both. The next leader replies no earlier than FENCE after the last turn. */
+#define ETCD_RENEW_NS   INT64_C(600000000)
+#define ETCD_TRUSTED_NS INT64_C(1900000000)
+#define ETCD_FENCE_NS   INT64_C(2000000000)
+
+enum etcd_phase { ETCD_STARTING, ETCD_ACTIVE, ETCD_STOPPED, ETCD_NO_PHASE };
 
 struct etcd_leader {
 	struct etcd_members *members;
 	const char *name;
+	struct etcd_key claim, turn, server, step_down; /* as last seen */
+	struct etcd_key rival;                          /* the last claim of another process */
+	int64_t turn_seen_ns; /* when etcd_look() first saw the latest turn */
+	size_t pieces;        /* committed, but not yet applied to the rows */
+	enum etcd_phase phase;
 	int64_t lease;
-	int64_t created;    /* revision of the leader's key, */
-	int64_t turns;      /* and version of the turn's */
-	int64_t revision;   /* the latest known */
 	int64_t renewed_ns; /* by our clock; the lease began later, by etcd's */
-	int64_t page;       /* how much to read at a time */
+	int64_t fence_ns;   /* the previous leader may reply to clients until then */
+	bool leads;
+	bool foreign_writes; /* another program wrote to etcd between two turns */
+	bool rolled_back;    /* etcd has lost a turn that it had confirmed */
 };
 
-/* After so long the lease is to be renewed, and after so long it may be over. */
-#define ETCD_RENEW_NS   INT64_C(600000000)
-#define ETCD_TRUSTED_NS INT64_C(1900000000)
+/* Run ${operations}, which are then freed, in a transaction. ${answer} may be NULL. */
+int etcd_transact(struct etcd_leader *leader, struct dmonitor_text *operations, int64_t work_ms,
+                  cJSON **answer);
 
-/* Wait until no other server leads, and lead: 0; or an errno value. Tells on stderr what it waits
- * for where that is no server. */
+/* Check that all keys under NAME/ may be written, without changing any. */
+int etcd_check_permission(struct etcd_leader *leader);
+
+/* Read the four keys. Only for a process that does not lead. */
+int etcd_look(struct etcd_leader *leader);
+
+/* After etcd_look(): become the leader if there is none. */
 int etcd_lead(struct etcd_leader *leader);
 
-/* Let the next one lead. */
+/* Let the next server lead. No reply may be sent to a client afterwards. */
 void etcd_lead_no_more(struct etcd_leader *leader);
 
-/* Renew the lease: 0; ESTALE: another server may lead; or why it is not known. */
-int etcd_renew(struct etcd_leader *leader);
+/* Run ${operations} in one turn. After a temporary error the same turn must be repeated. */
+int etcd_take_turn(struct etcd_leader *leader, const struct dmonitor_text *operations);
 
-/* Note ${value}, and do ${operations}, a list as in a transaction, in one turn: 0; ESTALE: another
- * server leads; or why it is not known. Then the same is to be said again. */
-int etcd_take_turn(struct etcd_leader *leader, const char *value, const char *operations);
-
-/* Read as the leader does: the "kvs" in *${rows}, to be deleted, of the keys of NAME/ that begin
- * with ${prefix} and come behind ${after}, which may be NULL. As above. */
-int etcd_read(struct etcd_leader *leader, const char *prefix, const char *after, cJSON **rows);
-
-/* Add an operation to a list of them: that the key NAME/${prefix}${rest} has ${bytes}; or, with
- * NULL, that it is gone; or that all keys are that begin with NAME/${prefix}. */
-void etcd_add_put(struct dmonitor_text *operations, const struct etcd_leader *leader,
-                  const char *prefix, const char *rest, const void *bytes, size_t size_bytes);
-void etcd_add_clearing(struct dmonitor_text *operations, const struct etcd_leader *leader,
-                       const char *prefix);
-/* Move the operations of ${group}, if there are any, to ${operations}, as one. */
-void etcd_add_group(struct dmonitor_text *operations, struct dmonitor_text *group);
+/* The three steps of a handover: the operator's, a standby's after etcd_look(), and the leader's.
+ */
+int etcd_request_step_down(struct etcd_leader *leader);
+int etcd_volunteer(struct etcd_leader *leader);
+bool etcd_has_successor(const struct etcd_leader *leader);
 
 #endif

@@ -2,29 +2,56 @@
 #include "etcd_members.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-enum { ANSWER_MS = 1000, PLACE_BYTES = 300, FAULT_BYTES = 1024 };
+#include "../clock.h"
+
+enum { STALL_MS = 1000, PLACE_BYTES = 300, FAULT_BYTES = 1024 };
+
+/* A proxy can buffer a whole request, which hides its progress. Assume at least this speed. */
+enum { SLOWEST_BYTES_PER_MS = 50 };
+
+/* One connection to each member, for one request at a time. */
+struct channel {
+	struct etcd_members *members;
+	struct etcd_http **connections;
+	size_t timeouts;  /* since the last fast response */
+	int64_t extra_ms; /* added to the time limit of the present request */
+};
 
 struct etcd_members {
 	size_t count, present;
-	struct etcd_http **members;
+	struct channel requests, renewals;
+	void (*meanwhile)(void *context);
+	void *context;
+	bool warned_about_user;
 	char fault[FAULT_BYTES];
 };
 
-int etcd_members_open(const char *list, bool encrypted, struct etcd_members **members)
+static bool keep_waiting(void *context, int64_t stalled_ns)
 {
-	struct etcd_members *made = calloc(1, sizeof(*made));
-	int result = 0;
+	const struct channel *channel = context;
+	const struct etcd_members *members = channel->members;
+	/* If all members keep timing out, the cluster may only be slow. */
+	const int64_t limit_ms = channel->timeouts < 2 * members->count ? STALL_MS : 4 * STALL_MS;
 
-	if (made == NULL)
+	if (stalled_ns / DMONITOR_NS_PER_MS >= limit_ms + channel->extra_ms)
+		return false;
+	members->meanwhile(members->context);
+	return true;
+}
+
+static int open_channel(struct etcd_members *members, struct channel *channel, const char *list,
+                        bool encrypted)
+{
+	channel->members = members;
+	channel->connections = calloc(members->count, sizeof(struct etcd_http *));
+	if (channel->connections == NULL)
 		return ENOMEM;
-	made->members = calloc(strlen(list) + 1, sizeof(*made->members));
-	if (made->members == NULL)
-		result = ENOMEM;
-	while (result == 0 && *list != '\0') {
+	for (size_t i = 0; i < members->count; i++) {
 		const size_t length = strcspn(list, ",");
 		/* The colons inside the brackets of an IPv6 address are not followed by a port. */
 		const bool has_port = memchr(list, ':', length) != NULL && list[length - 1] != ']';
@@ -32,58 +59,122 @@ int etcd_members_open(const char *list, bool encrypted, struct etcd_members **me
 
 		snprintf(place, sizeof(place), "http%s://%.*s%s", encrypted ? "s" : "", (int)length,
 		         list, has_port ? "" : ":2379");
-		result = etcd_http_open(place, ANSWER_MS, &made->members[made->count]);
-		made->count += result == 0;
-		list += length + (list[length] == ',');
+		if (etcd_http_open(place, &channel->connections[i]) != 0)
+			return ENOMEM;
+		etcd_http_join(channel->connections[i], members->requests.connections[0],
+		               keep_waiting, channel);
+		list += length + 1;
 	}
-	if (result != 0) {
+	return 0;
+}
+
+int etcd_members_open(const char *list, bool encrypted, void (*meanwhile)(void *context),
+                      void *context, struct etcd_members **members)
+{
+	struct etcd_members *made = malloc(sizeof(*made));
+
+	if (made == NULL)
+		return ENOMEM;
+	*made = (struct etcd_members){ .count = 1, .meanwhile = meanwhile, .context = context };
+	for (const char *at = list; *at != '\0'; at++)
+		made->count += at[0] == ',' && at[1] != '\0';
+	if (open_channel(made, &made->requests, list, encrypted) != 0 ||
+	    open_channel(made, &made->renewals, list, encrypted) != 0) {
 		etcd_members_close(made);
-		return result;
+		return ENOMEM;
 	}
 	*members = made;
 	return 0;
+}
+
+static void close_channel(struct channel *channel)
+{
+	for (size_t i = 0; channel->connections != NULL && i < channel->members->count; i++)
+		etcd_http_close(channel->connections[i]);
+	free(channel->connections);
 }
 
 void etcd_members_close(struct etcd_members *members)
 {
 	if (members == NULL)
 		return;
-	while (members->count > 0)
-		etcd_http_close(members->members[--members->count]);
-	free(members->members);
+	close_channel(&members->renewals);
+	close_channel(&members->requests);
 	free(members);
 }
 
-int etcd_members_ask(struct etcd_members *members, const char *path, const char *request,
-                     cJSON **answer)
+/* Whether the other members would give the same ${result}. */
+static bool is_cluster_wide(int result)
 {
-	struct etcd_http *member = members->members[members->present];
-	const int result = etcd_http_ask(member, path, request, answer);
+	return result == ESTALE || result == EACCES || result == ERANGE || result == EMSGSIZE ||
+	       result == E2BIG;
+}
 
-	if (result != 0) {
-		snprintf(members->fault, sizeof(members->fault), "%s", etcd_http_fault(member));
-		members->present = (members->present + 1) % members->count;
+static int ask(struct channel *channel, const char *path, const char *request, cJSON **answer)
+{
+	struct etcd_members *members = channel->members;
+	const size_t member = members->present;
+	struct etcd_http *http = channel->connections[member];
+	const int64_t begin_ns = dmonitor_clock_now_ns();
+	const int result = etcd_http_ask(http, path, request, answer);
+
+	if (etcd_http_user_is_ignored(http) && !members->warned_about_user) {
+		fprintf(stderr, "monitor_server: warning: ETCDCTL_USER is ignored because etcd has "
+		                "authentication disabled\n");
+		members->warned_about_user = true;
 	}
+	if (result == 0) {
+		if (dmonitor_clock_now_ns() - begin_ns < STALL_MS * DMONITOR_NS_PER_MS)
+			channel->timeouts = 0;
+		return 0;
+	}
+	snprintf(members->fault, sizeof(members->fault), "%s", etcd_http_fault(http));
+	channel->timeouts += result == ETIMEDOUT;
+	if (members->present == member && !is_cluster_wide(result))
+		members->present = (member + 1) % members->count;
 	return result;
 }
 
-static double gauge(const char *metrics, const char *beginning)
+int etcd_members_ask(struct etcd_members *members, const char *path, const char *request,
+                     int64_t work_ms, cJSON **answer)
+{
+	members->requests.extra_ms = work_ms + (int64_t)strlen(request) / SLOWEST_BYTES_PER_MS;
+	return ask(&members->requests, path, request, answer);
+}
+
+int etcd_members_renew(struct etcd_members *members, int64_t lease)
+{
+	cJSON *answer = NULL;
+	char request[48];
+	int result;
+
+	snprintf(request, sizeof(request), "{\"ID\":\"%" PRId64 "\"}", lease);
+	result = ask(&members->renewals, "lease/keepalive", request, &answer);
+	if (result == 0 && etcd_number(cJSON_GetObjectItem(answer, "result"), "TTL") <= 0)
+		result = ESTALE;
+	cJSON_Delete(answer);
+	if (result != 0) /* a concurrent request is probably lost, not slow */
+		members->requests.extra_ms = 0;
+	return result;
+}
+
+static int64_t gauge(const char *metrics, const char *beginning)
 {
 	const char *line = strstr(metrics, beginning);
 
-	return line == NULL ? 0 : strtod(line + strlen(beginning), NULL);
+	return line == NULL ? 0 : (int64_t)strtod(line + strlen(beginning), NULL);
 }
 
-int etcd_members_percent_full(struct etcd_members *members)
+void etcd_members_usage(struct etcd_members *members, int64_t *size_bytes, int64_t *quota_bytes)
 {
 	const char *metrics;
-	double quota_bytes, size_bytes;
 
-	if (etcd_http_get(members->members[members->present], "metrics", &metrics) != 0)
-		return 0;
-	quota_bytes = gauge(metrics, "\netcd_server_quota_backend_bytes ");
-	size_bytes = gauge(metrics, "\netcd_mvcc_db_total_size_in_bytes ");
-	return quota_bytes > 0 ? (int)(100 * size_bytes / quota_bytes) : 0;
+	members->requests.extra_ms = 0;
+	if (etcd_http_get(members->requests.connections[members->present], "metrics", &metrics) !=
+	    0)
+		metrics = "";
+	*quota_bytes = gauge(metrics, "\netcd_server_quota_backend_bytes ");
+	*size_bytes = gauge(metrics, "\netcd_mvcc_db_total_size_in_bytes ");
 }
 
 const char *etcd_members_fault(const struct etcd_members *members)

@@ -2,24 +2,28 @@
 #ifndef DMONITOR_ETCD_MEMBERS_H
 #define DMONITOR_ETCD_MEMBERS_H
 
-#include <stdbool.h>
-
 #include "etcd_http.h"
 
 struct etcd_members;
 
-/* ${list} has HOST:PORT of each, between commas; over TLS if ${encrypted}. An answer may take a
- * second. 0, ENOMEM. */
-int etcd_members_open(const char *list, bool encrypted, struct etcd_members **members);
+/* ${list} has HOST:PORT of each, between commas; over TLS if ${encrypted}. ${meanwhile} is called
+ * regularly during all requests. 0, ENOMEM. */
+int etcd_members_open(const char *list, bool encrypted, void (*meanwhile)(void *context),
+                      void *context, struct etcd_members **members);
 void etcd_members_close(struct etcd_members *members); /* may be NULL */
 
-/* As etcd_http_ask(), of one member. After an error the next one is asked, and what was asked for
- * may have been done. */
+/* As etcd_http_ask(), of one member. The request times out when it makes no progress for a second
+ * plus ${work_ms}. After a temporary error it may have been executed, and the next member is used.
+ */
 int etcd_members_ask(struct etcd_members *members, const char *path, const char *request,
-                     cJSON **answer);
+                     int64_t work_ms, cJSON **answer);
 
-/* How much of its quota the present member has taken, in percent; 0 where it does not tell. */
-int etcd_members_percent_full(struct etcd_members *members);
+/* Renew a lease over a separate connection, so that ${meanwhile} can do so during a slow request.
+ */
+int etcd_members_renew(struct etcd_members *members, int64_t lease);
+
+/* The database size and quota of the present member; 0 where it does not report them. */
+void etcd_members_usage(struct etcd_members *members, int64_t *size_bytes, int64_t *quota_bytes);
 
 /* Why the last request failed, in words. */
 const char *etcd_members_fault(const struct etcd_members *members);

@@ -4,86 +4,335 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
-#include <string.h>
-#include <unistd.h>
+#include <stdlib.h>
+#include <sys/random.h>
 
 #include "../clock.h"
 
 enum { NEARLY_FULL_PERCENT = 75 };
 
+/* For each page, etcd counts all remaining keys. A fixed number of pages keeps that work linear. */
+enum { PAGES = 16, FIRST_PAGE_ROWS = 1000 };
+
+/* The time that etcd gets to prepare a page. */
+enum { PAGE_MS = 2000, PAGE_ROWS_PER_MS = 10 };
+
 #define AGAIN_NS   (50 * DMONITOR_NS_PER_MS)
+#define POLL_NS    (100 * DMONITOR_NS_PER_MS)
+#define GIVE_UP_NS (10 * DMONITOR_NS_PER_S)
 #define COMPACT_NS (10 * DMONITOR_NS_PER_S)
 
-void store_endure(struct store *store, int result)
-{
-	const char *fault = etcd_members_fault(store->leader.members);
+/* ----- Errors ----- */
 
-	if (result == ESTALE) {
-		fprintf(stderr, "monitor_server: lost leadership in etcd, so another server may "
-		                "have taken over; exiting\n");
-		_exit(1);
-	}
-	if (result == EINVAL) {
-		fprintf(stderr, "monitor_server: etcd rejected a journal write; exiting: %s\n",
-		        fault);
-		_exit(1);
-	}
-	if (!store->troubled && result == EDQUOT)
-		fprintf(stderr,
-		        "monitor_server: etcd is full; clients get no replies until space is freed "
-		        "(etcdctl compact, defrag, alarm disarm): %s\n",
-		        fault);
-	else if (!store->troubled)
-		fprintf(stderr,
-		        "monitor_server: etcd is not responding; clients get no replies until it "
-		        "recovers: %s\n",
-		        result == ENOMEM ? strerror(result) : fault);
-	store->troubled = true;
-	if (journal_is_to_end())
-		_exit(1);
-	dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + AGAIN_NS);
+static bool is_command(const struct store *store)
+{
+	return store->journal.wishes.suspend == NULL;
 }
 
-void store_recover(struct store *store)
+static const char *fault_of(const struct store *store, int result)
 {
-	if (store->troubled)
+	return result == ENOMEM  ? strerror(result)
+	       : result == ETIME ? "writes take longer than the lease"
+	                         : etcd_members_fault(store->leader.members);
+}
+
+int store_explain(const struct store *store, int result, char *sentence)
+{
+	if (result == ESTALE)
+		return server_say(
+		    sentence, result, "lost leadership in etcd, %s",
+		    store->leader.rolled_back
+		        ? "because the journal was deleted or etcd was restored from a snapshot"
+		        : "so another server may have taken over");
+	if (result == EBADMSG)
+		return server_say(
+		    sentence, EINVAL,
+		    "journal %s has a corrupt key under pieces/; restore it from a backup",
+		    store->place);
+	return result == 0 ? 0
+	                   : server_say(sentence, result, "cannot use etcd for journal %s: %s",
+	                                store->place, fault_of(store, result));
+}
+
+void store_report(struct store *store, int result)
+{
+	const int trouble = result == 0 || result == EDQUOT || result == EACCES ? result : EIO;
+	const char *text = store->leader.leads
+	                       ? "etcd is not responding; clients get no replies until it recovers"
+	                       : "cannot reach etcd; retrying";
+
+	if (trouble == store->trouble || is_command(store))
+		return;
+	store->trouble = trouble;
+	store->journal.wishes.health->state = result == 0        ? JOURNAL_AVAILABLE
+	                                      : result == EDQUOT ? JOURNAL_FULL
+	                                                         : JOURNAL_UNAVAILABLE;
+	if (result == EDQUOT)
+		text = "etcd is full; clients get no replies until space is freed (etcdctl "
+		       "compact, defrag, alarm disarm)";
+	if (result == EACCES)
+		text = "etcd denies access; retrying";
+	if (result == 0)
 		fprintf(stderr, "monitor_server: etcd is available again\n");
-	store->troubled = false;
+	else
+		fprintf(stderr, "monitor_server: %s: %s\n", text, fault_of(store, result));
 }
 
-void store_keep_leading(struct store *store)
+/* Access that worked before may be interrupted only briefly, as when an operator edits a role. */
+bool store_is_misconfigured(const struct store *store, int result)
 {
-	struct etcd_leader *leader = &store->leader;
-	int64_t now_ns = dmonitor_clock_now_ns();
-	int result = now_ns - leader->renewed_ns > ETCD_RENEW_NS ? etcd_renew(leader) : 0;
+	return result == EINVAL || result == EMSGSIZE || result == E2BIG ||
+	       (!store->checked && (result == EACCES || result == EPROTO));
+}
 
-	while (result == ESTALE ||
-	       (now_ns = dmonitor_clock_now_ns()) - leader->renewed_ns > ETCD_TRUSTED_NS) {
-		store_endure(store, result == 0 ? ETIMEDOUT : result);
-		result = etcd_renew(leader);
+bool store_retry(struct store *store, int *result)
+{
+	const int64_t now_ns = dmonitor_clock_boot_ns();
+	/* A leader that keeps its lease but cannot write gives up, unless a standby would fail too.
+	 */
+	const bool affects_all =
+	    store->renewal_result != 0 || *result == EDQUOT || *result == EBUSY;
+
+	if (*result != 0 && store->renewal_result == ESTALE)
+		*result = ESTALE;
+	if (*result == 0 || *result == ESTALE || store_is_misconfigured(store, *result)) {
+		store->failing_ns = 0;
+		return false;
 	}
-	store->journal.due_ns =
-	    result == 0 ? leader->renewed_ns + ETCD_RENEW_NS : now_ns + AGAIN_NS;
+	if (store->failing_ns == 0 || (affects_all && !is_command(store)))
+		store->failing_ns = now_ns;
+	store_report(store, *result);
+	if (journal_is_to_end() || now_ns - store->failing_ns > GIVE_UP_NS)
+		return false;
+	dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + AGAIN_NS);
+	store_renew(store);
+	return true;
 }
 
-void store_take_turn(struct store *store, const char *value, const struct dmonitor_text *operations)
+void store_pause(void)
 {
+	dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + POLL_NS);
+}
+
+/* ----- Leading ----- */
+
+static int64_t age_ns(int64_t time_ns)
+{
+	return dmonitor_clock_boot_ns() - time_ns;
+}
+
+static void set_suspended(struct store *store, bool suspended)
+{
+	if (suspended != store->suspended && !is_command(store))
+		store->journal.wishes.suspend(store->journal.wishes.context, suspended);
+	store->suspended = suspended;
+}
+
+void store_renew(void *context)
+{
+	struct store *store = context;
+	struct etcd_leader *leader = &store->leader;
+	const int64_t now_ns = dmonitor_clock_boot_ns();
+
+	if (!leader->leads || now_ns - leader->renewed_ns < ETCD_RENEW_NS)
+		return;
+	if (now_ns - leader->renewed_ns > ETCD_TRUSTED_NS)
+		set_suspended(store, true);
+	if (store->renewing || now_ns < store->renewal_due_ns)
+		return;
+	store->renewing = true;
+	store->renewal_result = etcd_members_renew(leader->members, leader->lease);
+	store->renewing = false;
+	store->renewal_due_ns = now_ns + AGAIN_NS;
+	if (store->renewal_result == 0)
+		leader->renewed_ns = now_ns;
+}
+
+int store_take_turn(struct store *store, struct dmonitor_text *operations)
+{
+	const int64_t begin_ns = dmonitor_clock_boot_ns();
+	struct dmonitor_text none = { .length = 0 };
 	int result;
 
-	store_keep_leading(store); /* many turns take longer than the lease */
-	while ((result = etcd_take_turn(&store->leader, value,
-	                                operations == NULL ? "" : operations->bytes)) != 0) {
-		store_endure(store, result);
-		/* A full etcd lets no other server lead. In other trouble one may do better. */
-		if (result == EDQUOT)
-			store_keep_leading(store);
+	if (operations == NULL)
+		operations = &none;
+	do
+		result = etcd_take_turn(&store->leader, operations);
+	while (!operations->failed && store_retry(store, &result));
+	dmonitor_text_fini(operations);
+	if (result == 0)
+		store->confirmed_ns = begin_ns;
+	return result;
+}
+
+/* The age of the last renewal or the last turn, whichever is greater. */
+static int64_t unconfirmed_ns(const struct store *store)
+{
+	return age_ns(store->confirmed_ns < store->leader.renewed_ns ? store->confirmed_ns
+	                                                             : store->leader.renewed_ns);
+}
+
+int store_keep_leading(struct store *store)
+{
+	int64_t left_ns;
+	int result;
+
+	do {
+		store_renew(store);
+		result =
+		    age_ns(store->confirmed_ns) < ETCD_RENEW_NS ? 0 : store_take_turn(store, NULL);
+		if (result != 0)
+			return result;
+		if (unconfirmed_ns(store) > ETCD_TRUSTED_NS || store->renewal_result == ESTALE)
+			result = store->renewal_result != 0 ? store->renewal_result : ETIME;
+	} while (store_retry(store, &result));
+	if (result != 0)
+		return result;
+	set_suspended(store, false);
+	store_report(store, 0);
+	left_ns = ETCD_RENEW_NS - unconfirmed_ns(store);
+	store->journal.due_ns = dmonitor_clock_now_ns() + (left_ns > 0 ? left_ns : AGAIN_NS);
+	return 0;
+}
+
+/* ----- Reading ----- */
+
+/* Reduces *${limit} if large values make the page too slow or too big. */
+static int read_page(struct store *store, const char *prefix, const char *after, int64_t *limit,
+                     cJSON **answer)
+{
+	for (;;) {
+		struct dmonitor_text range = { .length = 0 };
+		int result;
+
+		etcd_add_range(&range, store->name, prefix, after, *limit);
+		result = etcd_transact(&store->leader, &range, PAGE_MS + *limit / PAGE_ROWS_PER_MS,
+		                       answer);
+		if ((result == ETIMEDOUT || result == EMSGSIZE) && *limit > 1)
+			*limit = (*limit + 7) / 8;
+		else if (!store_retry(store, &result))
+			return result;
 	}
 }
+
+struct cursor {
+	struct store *store;
+	dmonitor_row_function *take;
+	void *context;
+	struct dmonitor_text last_key;
+};
+
+static int advance(void *context, const struct dmonitor_row *row)
+{
+	struct cursor *cursor = context;
+
+	store_renew(cursor->store);
+	cursor->last_key.length = 0;
+	dmonitor_text_add(&cursor->last_key, row->key, strlen(row->key));
+	return cursor->last_key.failed ? ENOMEM : cursor->take(cursor->context, row);
+}
+
+int store_read(struct store *store, const char *prefix, dmonitor_row_function *take, void *context)
+{
+	struct cursor cursor = { .store = store, .take = take, .context = context };
+	int64_t limit = FIRST_PAGE_ROWS;
+	int result = 0;
+
+	for (bool more = true; more && result == 0;) {
+		cJSON *answer = NULL;
+		const cJSON *page;
+
+		result = read_page(store, prefix, cursor.last_key.bytes, &limit, &answer);
+		page = etcd_range_of(answer, 0);
+		if (result == 0)
+			result = etcd_take_range(page, store->name, prefix, advance, &cursor);
+		more = cJSON_IsTrue(cJSON_GetObjectItem(page, "more"));
+		if (limit < etcd_number(page, "count") / PAGES)
+			limit *= 2;
+		cJSON_Delete(answer);
+	}
+	dmonitor_text_fini(&cursor.last_key);
+	return result;
+}
+
+int store_count_rows(struct store *store, int64_t *count)
+{
+	cJSON *answer = NULL;
+	const int result = read_page(store, "rows/", NULL, &(int64_t){ 1 }, &answer);
+
+	*count = etcd_number(etcd_range_of(answer, 0), "count");
+	cJSON_Delete(answer);
+	return result;
+}
+
+/* ----- Format and name ----- */
+
+int store_read_format(struct store *store, const struct etcd_key *server, char *sentence)
+{
+	char *number;
+
+	store->format = (int)strtol(server->value, &number, 10);
+	snprintf(store->number, sizeof(store->number), "%s", number + (*number == ' '));
+	if (store->format == STORE_RESTORING)
+		return server_say(sentence, EINVAL,
+		                  "journal %s is incomplete because a restore has not finished; "
+		                  "run --restore again",
+		                  store->place);
+	if (store->format > DMONITOR_JOURNAL_FORMAT)
+		return server_say(sentence, EINVAL,
+		                  "journal %s has format version %d, but this monitor_server "
+		                  "supports only versions up to %d; use a newer release",
+		                  store->place, store->format, DMONITOR_JOURNAL_FORMAT);
+	return 0;
+}
+
+int store_write_format(struct store *store, int format)
+{
+	struct dmonitor_text put = { .length = 0 };
+	uint64_t random = 0;
+	char server[32];
+	int result;
+
+	if (store->number[0] == '\0') {
+		getrandom(&random, sizeof(random), 0);
+		snprintf(store->number, sizeof(store->number), "%016" PRIx64, random);
+	}
+	snprintf(server, sizeof(server), "%d %s", format, store->number);
+	etcd_add_put(&put, store->name, "server", server, 0);
+	result = store_take_turn(store, &put);
+	if (result == 0)
+		store->format = format;
+	return result;
+}
+
+int store_check_name(const struct store *store, char *sentence)
+{
+	if (store->leader.server.revision != 0)
+		return 0;
+	for (const char *at = strchr(store->name, '/'); at != NULL; at = strchr(at, '/')) {
+		const size_t length = strcspn(++at, "/");
+
+		if ((length == 4 && memcmp(at, "rows", 4) == 0) ||
+		    (length == 6 && memcmp(at, "pieces", 6) == 0))
+			return server_say(sentence, EINVAL,
+			                  "invalid journal name %s: its keys are reserved for the "
+			                  "journal %.*s; choose a different name",
+			                  store->name, (int)(at - 1 - store->name), store->name);
+	}
+	return 0;
+}
+
+/* ----- Space ----- */
 
 static void look_at_quota(struct store *store)
 {
-	const int percent = etcd_members_percent_full(store->leader.members);
+	int64_t size_bytes, quota_bytes;
+	int percent;
 
+	etcd_members_usage(store->leader.members, &size_bytes, &quota_bytes);
+	store->journal.wishes.health->size_bytes = size_bytes;
+	store->journal.wishes.health->quota_bytes = quota_bytes;
+	percent = quota_bytes > 0 ? (int)(100 * size_bytes / quota_bytes) : 0;
 	if (percent >= NEARLY_FULL_PERCENT && !store->nearly_full)
 		fprintf(stderr,
 		        "monitor_server: etcd has used %d %% of its storage quota; run etcdctl "
@@ -94,17 +343,31 @@ static void look_at_quota(struct store *store)
 
 void store_compact(struct store *store)
 {
-	const int64_t now_ns = dmonitor_clock_now_ns();
+	struct journal_health *health = store->journal.wishes.health;
+	const int64_t now_ns = dmonitor_clock_boot_ns();
+	cJSON *answer = NULL;
 	char request[64];
-	cJSON *answer;
+	bool fails;
+	int result;
 
-	if (now_ns - store->compacted_ns < COMPACT_NS)
+	if (now_ns < store->compaction_due_ns)
 		return;
-	store->compacted_ns = now_ns;
+	store->compaction_due_ns = now_ns + COMPACT_NS;
 	snprintf(request, sizeof(request), "{\"revision\":\"%" PRId64 "\"}",
-	         store->leader.revision);
-	if (etcd_members_ask(store->leader.members, "kv/compaction", request, &answer) != 0)
-		return; /* also where nothing has been written since */
+	         store->leader.turn.revision);
+	result = etcd_members_ask(store->leader.members, "kv/compaction", request, 0, &answer);
 	cJSON_Delete(answer);
+	/* ERANGE: another program was faster. A single temporary error deserves no warning. */
+	store->failed_compactions =
+	    result == 0 || result == ERANGE ? 0 : store->failed_compactions + 1;
+	fails = result == EACCES || store->failed_compactions > 1;
+	if (fails && !health->compaction_fails)
+		fprintf(stderr,
+		        "monitor_server: cannot compact etcd, which will fill up unless it runs "
+		        "with --auto-compaction-retention: %s\n",
+		        fault_of(store, result));
+	if (!fails && health->compaction_fails)
+		fprintf(stderr, "monitor_server: etcd compaction works again\n");
+	health->compaction_fails = fails;
 	look_at_quota(store);
 }

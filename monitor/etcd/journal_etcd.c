@@ -1,290 +1,185 @@
-/*
- * journal_etcd.c: a journal in etcd: each row is a key under NAME/rows/. What one transaction
- * cannot take is first put into pieces, which count once the turn's key says how many there are.
- */
+/* journal_etcd.c: a journal in etcd: each row is a key under NAME/rows/. */
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
-#include <sys/random.h>
+#include <unistd.h>
 
+#include "../clock.h"
 #include "etcd_changes.h"
-#include "etcd_store.h"
+#include "etcd_commands.h"
+#include "etcd_environment.h"
 
 /* Found by the server when it loads this. */
 extern const struct journal_way journal_etcd_way __attribute__((visibility("default")));
 
-/* ----- Pieces ----- */
+/* ----- Taking over ----- */
 
-/* Put ${piece} where the next leader finds it. */
-static int put_piece(struct store *store, size_t number, const struct dmonitor_text *piece)
+/* Whether this server could take over: 0, or an errno value and a ${sentence}. */
+static int check_journal(struct store *store, char *sentence)
 {
-	struct dmonitor_text put = { .length = 0 };
-	char name[24];
-	bool failed;
+	const int result = store_read_format(store, &store->leader.server, sentence);
 
-	snprintf(name, sizeof(name), "%08zu", number);
-	etcd_add_put(&put, &store->leader, "pieces/", name, piece->bytes, piece->length);
-	failed = put.failed;
-	if (!failed)
-		store_take_turn(store, "", &put);
-	dmonitor_text_fini(&put);
-	return failed ? ENOMEM : 0;
+	if (store->format == STORE_RESTORING && store->leader.claim.revision != 0 &&
+	    !store->leader.leads)
+		return 0; /* the restore is still running */
+	return result != 0 ? result : store_check_name(store, sentence);
 }
 
-/* The text or bytes that ${row} has as ${field}, with a NUL behind them, to be freed; NULL: out of
- * memory. */
-static char *decode(const cJSON *row, const char *field, size_t *size_bytes)
-{
-	const char *text = cJSON_GetStringValue(cJSON_GetObjectItem(row, field));
-	char *bytes;
-
-	*size_bytes = 0;
-	text = text == NULL ? "" : text;
-	bytes = malloc(strlen(text) + 1);
-	if (bytes == NULL)
-		return NULL;
-	(void)etcd_decode(text, bytes, strlen(text), size_bytes); /* etcd writes nothing else */
-	bytes[*size_bytes] = '\0';
-	return bytes;
-}
-
-/* The key of ${row} behind NAME/${prefix}. */
-static char *decode_key(const struct store *store, const cJSON *row, const char *prefix)
-{
-	const size_t before = strlen(store->name) + 1 + strlen(prefix);
-	size_t size_bytes;
-	char *key = decode(row, "key", &size_bytes);
-
-	if (key != NULL && size_bytes >= before)
-		memmove(key, key + before, size_bytes - before + 1);
-	return key;
-}
-
-/* What is done with a row; its ${value} ends with a NUL that is not counted. */
-typedef int row_function(struct store *store, void *context, const char *key, const char *value,
-                         size_t value_bytes);
-
-static int take_row(struct store *store, const cJSON *row, const char *prefix, row_function *take,
-                    void *context, char **last)
-{
-	size_t value_bytes;
-	char *value = decode(row, "value", &value_bytes);
-	int result = ENOMEM;
-
-	free(*last);
-	*last = decode_key(store, row, prefix);
-	if (*last != NULL && value != NULL)
-		result = take(store, context, *last, value, value_bytes);
-	free(value);
-	return result;
-}
-
-/* Give ${take} all rows whose keys begin with ${prefix}, in their order: 0, or what it returned. */
-static int read_all(struct store *store, const char *prefix, row_function *take, void *context)
-{
-	char *last = NULL;
-	bool more = true;
-	int result = 0;
-
-	while (more && result == 0) {
-		const cJSON *row;
-		cJSON *rows;
-
-		store_keep_leading(store);
-		while ((result = etcd_read(&store->leader, prefix, last, &rows)) != 0) {
-			store_endure(store, result);
-			store_keep_leading(store); /* while pages become small enough */
-		}
-		more = cJSON_GetArraySize(rows) > 0;
-		cJSON_ArrayForEach (row, rows)
-			result = result != 0 ? result
-			                     : take_row(store, row, prefix, take, context, &last);
-		cJSON_Delete(rows);
-	}
-	free(last);
-	return result;
-}
-
-/* The turn's key says how many count; others are left of a turn that came to nothing. */
-static int apply_piece(struct store *store, void *context, const char *key, const char *value,
-                       size_t value_bytes)
-{
-	const struct dmonitor_text piece = { .bytes = (char *)(uintptr_t)value,
-		                             .length = value_bytes };
-
-	if (strtoull(key, NULL, 10) < strtoull(context, NULL, 10))
-		store_take_turn(store, context, &piece);
-	return 0;
-}
-
-/* Put the ${count} pieces that the turn's key tells of where they belong. */
-static int apply_pieces(struct store *store, char *count)
-{
-	struct dmonitor_text clear = { .length = 0 };
-	int result = read_all(store, "pieces/", apply_piece, count);
-
-	etcd_add_clearing(&clear, &store->leader, "pieces/");
-	if (result == 0 && clear.failed)
-		result = ENOMEM;
-	if (result == 0)
-		store_take_turn(store, "", &clear);
-	dmonitor_text_fini(&clear);
-	return result;
-}
-
-/* ----- The journal ----- */
-
-static int write_in_pieces(struct store *store, const struct dmonitor_kept_row *changes)
-{
-	struct dmonitor_text piece = { .length = 0 };
-	char count[24];
-	size_t pieces = 0;
-	int result = 0;
-
-	while (changes != NULL && result == 0) {
-		etcd_changes_cut(&store->leader, &changes, &piece);
-		result = piece.failed ? ENOMEM : put_piece(store, pieces++, &piece);
-	}
-	dmonitor_text_fini(&piece);
-	if (result != 0)
-		return result;
-	snprintf(count, sizeof(count), "%zu", pieces);
-	store_take_turn(store, count, NULL);
-	return apply_pieces(store, count);
-}
-
-/* Returns 0 or ENOMEM. */
-static int write_format(struct store *store, int format)
-{
-	struct dmonitor_text put = { .length = 0 };
-	char server[32];
-
-	snprintf(server, sizeof(server), "%d %s", format, store->number);
-	etcd_add_put(&put, &store->leader, "server", "", server, strlen(server));
-	if (!put.failed) {
-		store_take_turn(store, "", &put);
-		store->format = format;
-	}
-	dmonitor_text_fini(&put);
-	return store->format == format ? 0 : ENOMEM;
-}
-
-static int try_to_write(struct store *store, const struct dmonitor_core *core)
-{
-	struct dmonitor_text piece = { .length = 0 };
-	struct dmonitor_kept_row *changes = NULL;
-	const struct dmonitor_kept_row *rest;
-	int result = dmonitor_core_changes(core, dmonitor_kept_take, &changes);
-
-	if (result == 0 && dmonitor_core_format(core) > store->format)
-		result = write_format(store, dmonitor_core_format(core));
-	rest = changes;
-	if (result == 0)
-		etcd_changes_cut(&store->leader, &rest, &piece);
-	if (piece.failed)
-		result = ENOMEM;
-	if (result == 0 && rest == NULL)
-		store_take_turn(store, "", &piece);
-	else if (result == 0)
-		result = write_in_pieces(store, changes);
-	dmonitor_text_fini(&piece);
-	dmonitor_kept_forget(&changes);
-	return result;
-}
-
-static void write_changes(struct journal *journal, struct dmonitor_core *core, int64_t record_bytes)
+static int acquire(struct journal *journal, char *sentence)
 {
 	struct store *store = (struct store *)journal;
-	int result;
+	struct etcd_leader *leader = &store->leader;
+	int result = etcd_look(leader);
 
-	(void)record_bytes;
-	if (dmonitor_core_changed(core)) {
-		while ((result = try_to_write(store, core)) != 0)
-			store_endure(store, result);
-		dmonitor_core_written(core);
-	}
-	store_compact(store);
-	store_keep_leading(store);
-	store_recover(store);
+	/* Without a leader, the claim tests the permission. */
+	if (result == 0 && !store->checked && leader->claim.revision != 0)
+		result = etcd_check_permission(leader);
+	if (result == 0 && check_journal(store, sentence) != 0)
+		return EINVAL;
+	if (result == 0)
+		result = etcd_volunteer(leader);
+	if (result == 0)
+		result = etcd_lead(leader);
+	if (store_is_misconfigured(store, result))
+		return store_explain(store, result, sentence);
+	store->checked = store->checked || result == 0 || result == ESTALE;
+	store_report(store, result == ESTALE ? 0 : result);
+	if (result == 0)
+		return check_journal(store, sentence); /* it may have changed before the claim */
+	store_pause();
+	return EAGAIN;
 }
 
 struct reading {
+	const struct store *store;
 	struct dmonitor_core *core;
 	char *sentence;
+	int result;
 };
 
-static int read_row(struct store *store, void *context, const char *key, const char *value,
-                    size_t value_bytes)
+static int read_row(void *context, const struct dmonitor_row *row)
 {
-	const struct reading *reading = context;
-	const struct dmonitor_row row = { key, value, value_bytes };
-	const int result = dmonitor_core_read(reading->core, &row);
+	struct reading *reading = context;
 
-	if (result == EINVAL)
-		server_say(reading->sentence, result,
+	reading->result = dmonitor_core_read(reading->core, row);
+	if (reading->result == EINVAL)
+		server_say(reading->sentence, EINVAL,
 		           "journal %s is corrupt at row \"%s\"; restore it from a backup or "
 		           "choose a different --journal",
-		           store->place, key);
-	else if (result != 0)
-		server_say(reading->sentence, result, "out of memory while loading journal %s",
-		           store->place);
-	return result;
-}
-
-static int finish_turn(struct store *store, void *context, const char *key, const char *value,
-                       size_t value_bytes)
-{
-	char *count = value_bytes == 0 ? NULL : strdup(value);
-	const int result = count == NULL ? 0 : apply_pieces(store, count);
-
-	(void)context;
-	(void)key;
-	free(count);
-	return result;
+		           reading->store->place, row->key);
+	else if (reading->result != 0)
+		server_say(reading->sentence, reading->result,
+		           "out of memory while loading journal %s", reading->store->place);
+	return reading->result;
 }
 
 static int read_rows(struct journal *journal, struct dmonitor_core *core, char *sentence)
 {
 	struct store *store = (struct store *)journal;
-	struct reading reading = { core, sentence };
-	int result = read_all(store, "turn", finish_turn, NULL);
+	struct reading reading = { store, core, sentence, 0 };
+	int result = store->format > 0 ? 0 : store_write_format(store, 1);
 
-	if (result != 0)
-		return server_say(sentence, result, "cannot recover from journal %s: %s",
-		                  store->place, strerror(result));
-	return read_all(store, "rows/", read_row, &reading);
+	if (result == 0)
+		result = etcd_changes_recover(store);
+	if (result == 0)
+		result = store_read(store, "rows/", read_row, &reading);
+	/* The clients' leases restart after this wait, when the previous server cannot renew them.
+	 */
+	while (result == 0 && dmonitor_clock_boot_ns() < store->leader.fence_ns) {
+		store_renew(store);
+		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + 10 * DMONITOR_NS_PER_MS);
+	}
+	if (result == 0)
+		result = store_keep_leading(store);
+	/* Take a turn before the first reply, which also shows that no other server changed the
+	 * rows. */
+	store->leader.phase = ETCD_ACTIVE;
+	store->confirmed_ns = journal->due_ns = 0;
+	return reading.result != 0 ? reading.result : store_explain(store, result, sentence);
 }
 
-static int read_number(struct store *store, void *context, const char *key, const char *value,
-                       size_t value_bytes)
+/* ----- Serving ----- */
+
+static int commit(struct store *store, struct dmonitor_core *core)
 {
-	(void)key;
-	(void)value_bytes;
-	(void)sscanf(value, "%d %16s", (int *)context, store->number);
+	struct dmonitor_kept_row *changes = NULL;
+	int result = etcd_changes_collect(store, core, &changes);
+
+	if (result == 0 && dmonitor_core_format(core) > store->format)
+		result = store_write_format(store, dmonitor_core_format(core));
+	if (result == 0)
+		result = etcd_changes_commit(store, changes);
+	if (result == 0)
+		dmonitor_core_written(core);
+	dmonitor_kept_forget(&changes);
+	return result;
+}
+
+static int count_row(void *count, const struct dmonitor_row *row)
+{
+	*(int64_t *)count += row->value != NULL;
 	return 0;
 }
 
-/* See that its format is one that we know, or begin. */
-static int look_at_format(struct store *store, char *sentence)
+/* After another program has written to etcd, write all rows again if some are missing. In a shared
+ * etcd this check recurs, so it is limited to 1% of the time. */
+static int audit(struct store *store, struct dmonitor_core *core)
 {
-	uint64_t random = 0;
-	int format = 0;
-	const int result = read_all(store, "server", read_number, &format);
+	const int64_t begin_ns = dmonitor_clock_boot_ns();
+	int64_t stored, expected = 0;
+	int result;
 
-	if (result != 0 || format > DMONITOR_JOURNAL_FORMAT)
-		return server_say(sentence, result == 0 ? EINVAL : result,
-		                  "journal %s has format version %d, but this monitor_server "
-		                  "supports only versions up to %d; use a newer release",
-		                  store->place, format, DMONITOR_JOURNAL_FORMAT);
-	store->format = format;
-	if (format > 0)
+	if (!store->leader.foreign_writes || begin_ns < store->audit_due_ns)
 		return 0;
-	getrandom(&random, sizeof(random), 0);
-	snprintf(store->number, sizeof(store->number), "%016" PRIx64, random);
-	return write_format(store, 1) == 0 ? 0 : server_say(sentence, ENOMEM, "out of memory");
+	store->leader.foreign_writes = false;
+	result = store_count_rows(store, &stored);
+	dmonitor_core_change_all(core);
+	if (result == 0 && dmonitor_core_changed(core))
+		result = dmonitor_core_changes(core, count_row, &expected);
+	store->audit_due_ns = begin_ns + 100 * (dmonitor_clock_boot_ns() - begin_ns);
+	if (result != 0 || stored >= expected) {
+		dmonitor_core_written(core);
+		return result;
+	}
+	fprintf(stderr,
+	        "monitor_server: another program deleted %" PRId64
+	        " of the rows of journal %s; rewriting the journal from memory\n",
+	        expected - stored, store->place);
+	return commit(store, core);
 }
+
+static void write_changes(struct journal *journal, struct dmonitor_core *core, int64_t record_bytes)
+{
+	struct store *store = (struct store *)journal;
+	char sentence[SERVER_SENTENCE_BYTES];
+	int result;
+
+	(void)record_bytes;
+	do {
+		result = dmonitor_core_changed(core) ? commit(store, core) : 0;
+		if (result == 0)
+			result = audit(store, core);
+	} while (result == ENOMEM && store_retry(store, &result));
+	if (result == 0) {
+		store_compact(store);
+		result = store_keep_leading(store);
+	}
+	if (result != 0)
+		store_explain(store, result, sentence);
+	else if (etcd_has_successor(&store->leader))
+		server_say(sentence, 0,
+		           "handing over to the standby on %s, as requested by --step-down",
+		           store->leader.step_down.value);
+	else
+		return;
+	fprintf(stderr, "monitor_server: %s; exiting\n", sentence);
+	if (result == 0)
+		etcd_lead_no_more(&store->leader);
+	_exit(1);
+}
+
+/* ----- Opening and closing ----- */
 
 static void close_store(struct journal *journal)
 {
@@ -303,6 +198,7 @@ static int read_place(struct store *store, const char *place, char *sentence)
 {
 	char *list = strdup(strstr(place, "://") + 3),
 	     *slash = list == NULL ? NULL : strchr(list, '/');
+	const bool encrypted = strncmp(place, "etcds", 5) == 0;
 	int result = 0;
 
 	store->place = strdup(place);
@@ -316,11 +212,11 @@ static int read_place(struct store *store, const char *place, char *sentence)
 		    sentence, EINVAL,
 		    "invalid journal address %s: expected etcd://HOST:PORT[,HOST:PORT...]/NAME",
 		    place);
-	else if (etcd_members_open(list, strncmp(place, "etcds", 5) == 0, &store->leader.members) !=
+	else if (etcd_members_open(list, encrypted, store_renew, store, &store->leader.members) !=
 	         0)
 		result = server_say(sentence, ENOMEM, "out of memory");
 	free(list);
-	return result;
+	return result != 0 ? result : etcd_environment_check(encrypted, sentence);
 }
 
 static int open_store(const char *place, const struct journal_wishes *wishes,
@@ -334,7 +230,6 @@ static int open_store(const char *place, const struct journal_wishes *wishes,
 	made->journal.way = &journal_etcd_way;
 	made->journal.wishes = *wishes;
 	made->journal.is_shared = true;
-	made->leader.page = 1000;
 	result = read_place(made, place, sentence);
 	made->leader.name = made->name;
 	if (result == 0)
@@ -342,17 +237,6 @@ static int open_store(const char *place, const struct journal_wishes *wishes,
 	else
 		close_store(&made->journal);
 	return result;
-}
-
-static int acquire(struct journal *journal, char *sentence)
-{
-	struct store *store = (struct store *)journal;
-	const int result = etcd_lead(&store->leader);
-
-	if (result != 0 && result != EAGAIN)
-		return server_say(sentence, EPROTO, "cannot use etcd for journal %s: %s",
-		                  store->place, etcd_members_fault(store->leader.members));
-	return result != 0 ? result : look_at_format(store, sentence);
 }
 
 /* Shared memory may live on another machine than the server: nobody can tell that it has ended. */
@@ -366,4 +250,7 @@ const struct journal_way journal_etcd_way = { .open = open_store,
 	                                      .acquire = acquire,
 	                                      .identity = identify,
 	                                      .read = read_rows,
-	                                      .write = write_changes };
+	                                      .write = write_changes,
+	                                      .dump = etcd_dump,
+	                                      .replace = etcd_replace,
+	                                      .step_down = etcd_step_down };

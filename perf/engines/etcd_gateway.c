@@ -31,7 +31,7 @@ int etcd_gateway_open(const char *endpoint, enum etcd_way way, struct etcd_gatew
 	if (opened == NULL)
 		return ENOMEM;
 	int failure = way == ETCD_GRPC ? etcd_grpc_open(endpoint, &opened->grpc)
-	                               : etcd_http_open(endpoint, 0, &opened->http);
+	                               : etcd_http_open(endpoint, &opened->http);
 	if (failure == 0)
 		*gateway = opened;
 	else
@@ -72,7 +72,7 @@ int etcd_messages(const char *endpoint, struct engine_messages *messages)
 {
 	struct etcd_http *http;
 	const char *text;
-	int failure = etcd_http_open(endpoint, 0, &http);
+	int failure = etcd_http_open(endpoint, &http);
 	if (failure != 0)
 		return failure;
 	failure = etcd_http_get(http, "metrics", &text);

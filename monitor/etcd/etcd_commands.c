@@ -1,0 +1,203 @@
+/* etcd_commands.c: see etcd_commands.h. */
+#include "etcd_commands.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "../clock.h"
+#include "etcd_changes.h"
+
+/* Time limits: for etcd to prepare a snapshot, for a crashed server's lease to expire, for a
+ * standby to volunteer, for the active server to resign, and for its successor to load the state.
+ */
+enum { SNAPSHOT_S = 60, EXPIRY_S = 10, VOLUNTEER_S = 3, RESIGN_S = 15, TAKEOVER_S = 120 };
+
+static int64_t seconds_since(int64_t begin_ns)
+{
+	return (dmonitor_clock_now_ns() - begin_ns) / DMONITOR_NS_PER_S;
+}
+
+static int retry(struct store *store, int (*attempt)(struct etcd_leader *leader), char *sentence)
+{
+	int result;
+
+	do
+		result = attempt(&store->leader);
+	while (store_retry(store, &result));
+	return store_explain(store, result, sentence);
+}
+
+/* ----- Backup ----- */
+
+/* One transaction reads everything, because compaction could remove a revision between two pages.
+ */
+static int read_snapshot(struct store *store, cJSON **snapshot)
+{
+	struct dmonitor_text reads = { .length = 0 };
+	/* Check that the member responds before waiting long for it. */
+	const int result = etcd_look(&store->leader);
+
+	if (result != 0)
+		return result;
+	etcd_add_get(&reads, store->name, "server");
+	etcd_add_get(&reads, store->name, "turn");
+	etcd_add_range(&reads, store->name, "rows/", NULL, 0);
+	etcd_add_range(&reads, store->name, "pieces/", NULL, 0);
+	return etcd_transact(&store->leader, &reads, SNAPSHOT_S * INT64_C(1000), snapshot);
+}
+
+int etcd_dump(struct journal *journal, dmonitor_row_function *take, void *context, int *format,
+              char *sentence)
+{
+	struct store *store = (struct store *)journal;
+	struct etcd_pieces pieces = { .name = store->name, .take = take, .context = context };
+	struct etcd_key server, turn;
+	cJSON *snapshot = NULL;
+	int result;
+
+	do
+		result = read_snapshot(store, &snapshot);
+	while (store_retry(store, &result));
+	if (result != 0)
+		return store_explain(store, result, sentence);
+	server = etcd_key_of(snapshot, 0);
+	turn = etcd_key_of(snapshot, 1);
+	pieces.committed = strtoull(turn.value, NULL, 10);
+	result = server.revision == 0
+	             ? server_say(sentence, ENOENT, "journal %s does not exist", store->place)
+	             : store_read_format(store, &server, sentence);
+	*format = store->format;
+	if (result == 0)
+		result = etcd_take_range(etcd_range_of(snapshot, 2), store->name, "rows/", take,
+		                         context);
+	if (result == 0)
+		result = etcd_take_range(etcd_range_of(snapshot, 3), store->name, "pieces/",
+		                         etcd_changes_unpack, &pieces);
+	cJSON_Delete(snapshot);
+	return result == EBADMSG ? store_explain(store, result, sentence) : result;
+}
+
+/* ----- Restore ----- */
+
+static int look_and_lead(struct etcd_leader *leader)
+{
+	const int result = etcd_look(leader);
+
+	return result != 0 ? result : etcd_lead(leader);
+}
+
+/* A running server takes turns, whereas the lease of a crashed one expires. Its last turn may
+ * still be in flight. */
+static int lock_journal(struct store *store, char *sentence)
+{
+	const int64_t begin_ns = dmonitor_clock_now_ns(), turns = store->leader.turn.version;
+	int result;
+
+	while ((result = retry(store, look_and_lead, sentence)) == ESTALE) {
+		if (store->leader.turn.version > turns + 1 || seconds_since(begin_ns) >= EXPIRY_S)
+			return server_say(sentence, EBUSY,
+			                  "journal %s is in use by a server on %s; stop all "
+			                  "servers first, including the standbys",
+			                  store->place, store->leader.rival.value);
+		store_pause();
+	}
+	return result;
+}
+
+static int replace_rows(struct store *store, const struct dmonitor_kept_row *rows, int format)
+{
+	struct dmonitor_text clear = { .length = 0 };
+	int result;
+
+	/* A new identity keeps clients from using shared memory that belongs to the replaced state.
+	 */
+	store->number[0] = '\0';
+	result = store_write_format(store, STORE_RESTORING);
+	if (result != 0)
+		return result;
+	store->leader.pieces = 0;
+	etcd_add_clearing(&clear, store->name, "rows/");
+	etcd_add_clearing(&clear, store->name, "pieces/");
+	result = store_take_turn(store, &clear);
+	if (result == 0)
+		result = etcd_changes_apply(store, rows);
+	return result != 0 ? result : store_write_format(store, format);
+}
+
+int etcd_replace(struct journal *journal, const struct dmonitor_core *core, char *sentence)
+{
+	struct store *store = (struct store *)journal;
+	struct dmonitor_kept_row *rows = NULL;
+	int result = store_explain(store, etcd_changes_collect(store, core, &rows), sentence);
+
+	if (result == 0)
+		result = retry(store, etcd_look, sentence);
+	if (result == 0)
+		result = store_check_name(store, sentence);
+	if (result == 0)
+		result = lock_journal(store, sentence);
+	if (result == 0)
+		result = store_explain(store, replace_rows(store, rows, dmonitor_core_format(core)),
+		                       sentence);
+	dmonitor_kept_forget(&rows);
+	return result;
+}
+
+/* ----- Step-down ----- */
+
+static int await_takeover(struct store *store, const struct etcd_key *old, char *sentence)
+{
+	const struct etcd_leader *leader = &store->leader;
+	const int64_t begin_ns = dmonitor_clock_now_ns();
+	int result;
+
+	while ((result = retry(store, etcd_look, sentence)) == 0) {
+		const bool resigned = leader->claim.revision != old->revision;
+		const int64_t waited_s = seconds_since(begin_ns);
+
+		if (resigned && leader->claim.revision != 0 &&
+		    leader->turn.revision > leader->claim.revision &&
+		    (leader->phase == ETCD_ACTIVE || leader->phase == ETCD_NO_PHASE))
+			return 0;
+		if (!resigned && !etcd_has_successor(leader) && waited_s >= VOLUNTEER_S)
+			return server_say(sentence, ESRCH,
+			                  "no standby offered to take over, so the server on %s "
+			                  "stays active; start a standby that supports --step-down",
+			                  old->value);
+		if (!resigned && waited_s >= RESIGN_S)
+			return server_say(
+			    sentence, ETIMEDOUT,
+			    "the server on %s did not step down within %d s; send it SIGTERM",
+			    old->value, RESIGN_S);
+		if (waited_s >= (leader->claim.revision == 0 ? RESIGN_S : TAKEOVER_S))
+			return server_say(
+			    sentence, ETIMEDOUT,
+			    "the server on %s is no longer active, but no other server has taken "
+			    "over yet; check the logs of the standbys",
+			    old->value);
+		/* The request expires with this command. */
+		etcd_members_renew(leader->members, leader->lease);
+		store_pause();
+	}
+	return result;
+}
+
+int etcd_step_down(struct journal *journal, char *sentence)
+{
+	struct store *store = (struct store *)journal;
+	int result = retry(store, etcd_look, sentence);
+	const struct etcd_key old = store->leader.claim;
+
+	if (result == 0 && old.revision == 0)
+		result =
+		    server_say(sentence, ESRCH, "journal %s has no active server", store->place);
+	if (result == 0)
+		result = retry(store, etcd_request_step_down, sentence);
+	if (result == 0)
+		result = await_takeover(store, &old, sentence);
+	if (result == 0)
+		printf("the server on %s stepped down; a server on %s is now active\n", old.value,
+		       store->leader.claim.value);
+	return result;
+}

@@ -1,0 +1,57 @@
+/*
+ * etcd_json.h: the JSON of etcd's transactions and their responses. All keys are relative to the
+ * journal's ${name}. The etcd_add_ functions append an element to a list, after a comma if needed.
+ */
+#ifndef DMONITOR_ETCD_JSON_H
+#define DMONITOR_ETCD_JSON_H
+
+#include "../core/core.h"
+#include "../wire/wire_text.h"
+#include "etcd_http.h"
+
+/* The condition that ${key} was last modified at ${revision}; 0: it does not exist. */
+void etcd_add_unchanged(struct dmonitor_text *list, const char *name, const char *key,
+                        int64_t revision);
+
+/* Put ${row} under ${prefix}, or delete it if it has no value. */
+void etcd_add_row(struct dmonitor_text *list, const char *name, const char *prefix,
+                  const struct dmonitor_row *row);
+
+/* Put a text, attached to ${lease} unless that is 0. */
+void etcd_add_put(struct dmonitor_text *list, const char *name, const char *key, const char *value,
+                  int64_t lease);
+
+/* Delete all keys that begin with ${prefix}. */
+void etcd_add_clearing(struct dmonitor_text *list, const char *name, const char *prefix);
+
+void etcd_add_get(struct dmonitor_text *list, const char *name, const char *key);
+
+/* Read up to ${limit} keys (0: all) under ${prefix} that follow the key ${after}, which may be
+ * NULL. */
+void etcd_add_range(struct dmonitor_text *list, const char *name, const char *prefix,
+                    const char *after, int64_t limit);
+
+/* Move the operations of ${group}, if there are any, to ${list}, as one. */
+void etcd_add_group(struct dmonitor_text *list, struct dmonitor_text *group);
+
+/* What the operation ${number} of a transaction has read. */
+const cJSON *etcd_range_of(const cJSON *transaction, int number);
+
+/* A key with a short text as its value. All is zero if it does not exist. */
+struct etcd_key {
+	int64_t revision, version, lease;
+	char value[128];
+};
+
+struct etcd_key etcd_key_of(const cJSON *transaction, int number);
+
+/* Pass a key-value ${pair} to ${take}, without NAME/${prefix}, and without a value if it is
+ * ${deleted}. A NUL follows the value. Returns ENOMEM, EINVAL or the result of ${take}. */
+int etcd_take_pair(const cJSON *pair, const char *name, const char *prefix, bool deleted,
+                   dmonitor_row_function *take, void *context);
+
+/* The same for each pair in ${range}. */
+int etcd_take_range(const cJSON *range, const char *name, const char *prefix,
+                    dmonitor_row_function *take, void *context);
+
+#endif
