@@ -142,6 +142,14 @@ void reference_restarted(struct dmonitor_reference *reference, const struct dmon
 	if (reference->place_count > 0)
 		qsort(reference->places, reference->place_count, sizeof(reference->places[0]),
 		      by_monitor);
+	for (size_t i = 0; i < reference->place_count; i++) {
+		struct reference_place *place = &reference->places[i];
+
+		if (place->state == REFERENCE_INSIDE && reference->options.max_hold_ms == 0)
+			place->deadline.due_ns = 0;
+		else if (place->state == REFERENCE_INSIDE)
+			reference_hold_begins(reference, place);
+	}
 	for (int inside = 0; inside < 2; inside++)
 		for (size_t i = 0; i < reference->client_count; i++)
 			if (is_inside(reference, reference->clients[i].number) == inside)

@@ -272,6 +272,9 @@ void place_answer(struct dmonitor_core *core, struct place *place, enum dmonitor
 /* core_monitor.c: the line, conditions, and the passing on of the lock. */
 /* The first place in the entry queue that is not overtaken; NULL if there is none. */
 struct place *line_first(struct monitor *monitor);
+/* From now on the owner ${place} may be inside for as long as the server allows. A loan that nobody
+ * wants may stay. */
+void place_limit_hold(struct dmonitor_core *core, struct place *place);
 /* Grant a free ${monitor} to the next client if possible; recall a lent one that others want. */
 void monitor_hand_over(struct dmonitor_core *core, struct monitor *monitor);
 /* The session of the waiting ${place} has entered ABSENCE_LONG: let the other clients proceed. */

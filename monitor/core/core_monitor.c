@@ -19,9 +19,7 @@ static int line_order(const struct place *a, const struct place *b)
 
 RB_GENERATE(line, place, line_node, line_order)
 
-/* From now on the owner ${place} may be inside for as long as the server allows. A loan that nobody
- * wants may stay. */
-static void limit_hold(struct dmonitor_core *core, struct place *place)
+void place_limit_hold(struct dmonitor_core *core, struct place *place)
 {
 	if (core->options.max_hold_ms > 0 && place->deadline.due_ns == 0 &&
 	    (place->tokens == 0 || place->monitor->line_length > 0))
@@ -53,7 +51,7 @@ static void line_join(struct dmonitor_core *core, struct place *place, enum plac
 	RB_INSERT(line, &monitor->line, place);
 	monitor->line_length++;
 	if (monitor->owner != NULL)
-		limit_hold(core, monitor->owner);
+		place_limit_hold(core, monitor->owner);
 }
 
 static void line_leave(struct place *place)
@@ -113,7 +111,7 @@ void place_take(struct dmonitor_core *core, struct place *place)
 		             place->condition_name[0] != '\0' ? DMONITOR_STATUS_GRANTED_AFTER_WAIT
 		                                              : DMONITOR_STATUS_GRANTED);
 	loan_answer_try(core, place, DMONITOR_STATUS_GRANTED);
-	limit_hold(core, place);
+	place_limit_hold(core, place);
 }
 
 void place_queue(struct dmonitor_core *core, struct place *place, int64_t timeout_ms)

@@ -339,6 +339,19 @@ static void shift_time(struct dmonitor_core *core, int64_t shift_ns)
 		}
 }
 
+/* The previous server may have run with or without --max-hold-ms. */
+static void apply_hold_limit(struct dmonitor_core *core)
+{
+	for (struct monitor *monitor = core->monitors; monitor != NULL;
+	     monitor = monitor->hh.next) {
+		if (monitor->owner == NULL)
+			continue;
+		if (core->options.max_hold_ms == 0)
+			core_timer_clear(core, &monitor->owner->deadline);
+		place_limit_hold(core, monitor->owner);
+	}
+}
+
 /* Clients may know more than this state does: their claims end, and what they hold is void. */
 static void end_all(struct dmonitor_core *core)
 {
@@ -363,6 +376,7 @@ void core_go_on(struct dmonitor_core *core, const struct dmonitor_event *start, 
 	if (shift_ns != 0)
 		shift_time(core, shift_ns);
 	queues_restored(core, shift_ns);
+	apply_hold_limit(core);
 	core->stalled_ns = core->now_ns;
 	/* Who owns nothing ends first, so that no dead client is granted anything. */
 	for (int owning = 0; owning < 2; owning++)

@@ -4,10 +4,13 @@ import pathlib
 import re
 import shutil
 import sqlite3
+import subprocess
 import threading
-from contextlib import closing, contextmanager
+import urllib.request
+from contextlib import closing, contextmanager, suppress
 
 from clients import Copy, Polling, writing
+from etcds import commands, free_ports
 from programs import BUILD, Skip
 from serving import until
 
@@ -19,13 +22,18 @@ def sql(path, statement):
         return database.execute(statement).fetchall()
 
 
-@contextmanager
-def etcd_journal():
+def etcd_journal(programs):
     if shutil.which("etcd") is None or not os.path.exists(BUILD + "/engines/journal_etcd.so"):
         raise Skip("etcd-server or libcurl4-openssl-dev is not installed")
-    from test_etcd import Etcd
-    with Etcd() as etcd:
-        yield etcd.journal
+    port, = free_ports(1)
+    programs.start("/usr/bin/env", *commands(programs.folder, [port], "--unsafe-no-fsync")[0], stdout=subprocess.DEVNULL)
+
+    def is_healthy():
+        with suppress(OSError), urllib.request.urlopen(f"http://127.0.0.1:{port}/health", timeout=10) as reply:
+            return b"true" in reply.read()
+
+    until(is_healthy, "etcd is healthy", 30)
+    return f"etcd://127.0.0.1:{port}/test"
 
 
 class Site:
@@ -36,6 +44,7 @@ class Site:
         self.programs, self.journal = programs, journal
         self.tcp = f"ipc://{programs.folder}/socket"
         self.active = None
+        pathlib.Path("log").touch()
 
     def launch(self, *options):
         with open("log", "a") as log:

@@ -64,27 +64,26 @@ def test_a_file_is_backed_up_under_load_and_restored_after_a_crash(programs):
 
 
 def test_etcd_is_backed_up_under_load_and_restored_after_a_crash(programs):
-    with etcd_journal() as journal:
-        check_procedure(Site(programs, journal))
+    check_procedure(Site(programs, etcd_journal(programs)))
 
 
 def test_a_journal_moves_to_etcd_and_back(programs):
-    with etcd_journal() as journal:
-        site = Site(programs).start()
-        site.use("m", **VALUES)
-        items = [str(number) for number in range(2500)]
-        site.cli("put", "q", *items)
-        for target in journal, "new journal?#%41":
-            with Load(site) as load:
-                pass
-            site.kill()
-            site.follow("Moving a journal", NEW_JOURNAL=target)
-            site = Site(programs, target).start()
-            grant = site.use("z")
-            same((int(grant["found"]["n"]), grant["token"] > load.token), (load.confirmed, True))
-        assert site.use("m")["found"] == VALUES
-        same(site.cli("take", "q", "--all").split(), items)
-        same(sql(site.journal, "PRAGMA user_version"), [(2,)])
+    journal = etcd_journal(programs)
+    site = Site(programs).start()
+    site.use("m", **VALUES)
+    items = [str(number) for number in range(2500)]
+    site.cli("put", "q", *items)
+    for target in journal, "new journal?#%41":
+        with Load(site) as load:
+            pass
+        site.kill()
+        site.follow("Moving a journal", NEW_JOURNAL=target)
+        site = Site(programs, target).start()
+        grant = site.use("z")
+        same((int(grant["found"]["n"]), grant["token"] > load.token), (load.confirmed, True))
+    assert site.use("m")["found"] == VALUES
+    same(site.cli("take", "q", "--all").split(), items)
+    same(sql(site.journal, "PRAGMA user_version"), [(2,)])
 
 
 def test_reserved_items_are_not_given_to_terminated_consumers(programs):

@@ -44,8 +44,8 @@ def test_a_standby_for_a_file_reports_mistakes_at_once(programs):
 
 
 def test_a_standby_for_etcd_reports_mistakes_at_once(programs):
-    with etcd_journal() as journal, socket.create_server(("127.0.0.1", 0)) as taken:
-        site = Site(programs, journal)
+    with socket.create_server(("127.0.0.1", 0)) as taken:
+        site = Site(programs, etcd_journal(programs))
         check_mistakes(site)
         with site.logs("Address already in use; the takeover will fail"):
             site.stop(site.standby("--bind", f"tcp://127.0.0.1:{taken.getsockname()[1]}"))
@@ -77,8 +77,7 @@ def test_a_standby_for_a_file_reloads_its_keys(programs):
 
 
 def test_a_standby_for_etcd_reloads_its_keys(programs):
-    with etcd_journal() as journal:
-        check_reload(Site(programs, journal))
+    check_reload(Site(programs, etcd_journal(programs)))
 
 
 def test_a_takeover_applies_a_revocation(programs):
@@ -95,14 +94,19 @@ def test_a_takeover_applies_a_revocation(programs):
 
 
 def test_a_standby_may_have_other_options(programs):
-    site = Site(programs).start()
+    site = Site(programs).start("--record", "record")
     with Push(site.tcp, "owner", lease_ms=60000) as owner:
         owner.enter("m")
         for options in "--max-hold-ms 600000", "--tenure-us none --lease-only --max-sessions 1", "--resume-ms 60000":
-            standby = site.standby("--restart-grace-ms", "60000", *options.split())
+            standby = site.standby("--restart-grace-ms", "60000", "--record", "record", *options.split())
             site.kill()
             site.await_active(standby)
             same(status(site, "m")["owner"]["id"], "owner")
+        site.kill()
+        site.start("--record", "record", "--restart-grace-ms", "60000", "--max-hold-ms", "100")
+        until(lambda: status(site, "m")["owner"] is None, "the new limit applies to the recovered owner")
+    site.stop()
+    assert "all rules hold" in programs.run("monitor_check", "record")
 
 
 def test_the_manuals_standby_takes_over_under_load(programs):
