@@ -200,10 +200,9 @@ struct dmonitor_core *dmonitor_core_copy(struct dmonitor_core *core,
 /* What the variables of all monitors take, as the limit on them counts. */
 int64_t dmonitor_core_variable_bytes(const struct dmonitor_core *core);
 
-/* The name of a monitor that the client ${process_id} holds or waits for, or of a queue that it has
- * open, from ${number} 0 on; NULL: there are no more. */
-const char *dmonitor_core_held(const struct dmonitor_core *core, const char *process_id,
-                               size_t number);
+/* A list that has only the monitor ${name}, or is empty, for the caller to free(); NULL: out of
+ * memory. */
+struct dmonitor_list *dmonitor_core_list_one(const struct dmonitor_core *core, const char *name);
 
 /**
  * dmonitor_core_status(core, request, now_ns, report):

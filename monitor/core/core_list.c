@@ -71,6 +71,27 @@ static struct dmonitor_report_client *describe(const struct dmonitor_core *core,
 	return clients + status_clients(core, monitor, clients);
 }
 
+/* The clients follow the monitors. */
+static struct dmonitor_list *list_new(size_t count, size_t client_count)
+{
+	return calloc(1, sizeof(struct dmonitor_list) + count * sizeof(struct dmonitor_listed) +
+	                     client_count * sizeof(struct dmonitor_report_client));
+}
+
+struct dmonitor_list *dmonitor_core_list_one(const struct dmonitor_core *core, const char *name)
+{
+	struct dmonitor_list *list;
+	struct monitor *monitor;
+
+	HASH_FIND_STR(core->monitors, name, monitor);
+	if (monitor == NULL)
+		return list_new(0, 0);
+	list = list_new(1, count_clients(monitor));
+	if (list != NULL)
+		describe(core, monitor, &list->monitors[list->count++], (void *)&list->monitors[1]);
+	return list;
+}
+
 struct dmonitor_list *list_page(const struct dmonitor_core *core,
                                 const struct dmonitor_request *request)
 {
@@ -81,8 +102,7 @@ struct dmonitor_list *list_page(const struct dmonitor_core *core,
 
 	if (core->monitors != NULL)
 		next = measure(core->monitors, bucket, most, &count, &client_count);
-	list = calloc(1, sizeof(*list) + count * sizeof(list->monitors[0]) +
-	                     client_count * sizeof(*clients));
+	list = list_new(count, client_count);
 	if (list == NULL)
 		return NULL;
 	list->next = (int64_t)next;

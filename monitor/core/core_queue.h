@@ -96,9 +96,8 @@ int queue_settle(struct dmonitor_core *core, const struct dmonitor_event *event,
 /* core_queue_report.c */
 int queues_list(struct dmonitor_core *core, struct dmonitor_event *event);
 void queues_report(const struct dmonitor_core *core, struct dmonitor_status_report *report);
-/* The queue on which ${session} waits, and the queue of its handle ${number}; NULL: none. */
+/* The queue on which ${session} waits; NULL: none. */
 const char *queue_awaited(const struct session *session);
-const char *queue_opened(const struct session *session, size_t number);
 int64_t queues_reserved_by(const struct session *session);
 
 /* core_queue_check.c: as dmonitor_core_check(). */

@@ -102,15 +102,6 @@ const char *queue_awaited(const struct session *session)
 	return handle == NULL ? NULL : handle->queue->name;
 }
 
-const char *queue_opened(const struct session *session, size_t number)
-{
-	const struct handle *handle = session->queues.handles;
-
-	for (; handle != NULL && number > 0; number--)
-		handle = handle->session_next;
-	return handle == NULL ? NULL : handle->queue->name;
-}
-
 int64_t queues_reserved_by(const struct session *session)
 {
 	const struct handle *handle;

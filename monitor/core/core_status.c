@@ -58,20 +58,6 @@ void status_values(const struct dmonitor_core *core, const char *name, struct dm
 	reply->changes = monitor == NULL ? NULL : monitor->changes;
 }
 
-const char *dmonitor_core_held(const struct dmonitor_core *core, const char *process_id,
-                               size_t number)
-{
-	const struct session *session;
-	const struct place *place;
-
-	HASH_FIND_STR(core->sessions, process_id, session);
-	for (place = session == NULL ? NULL : session->places; place != NULL;
-	     place = place->hh.next)
-		if (place->state != PLACE_OUT && number-- == 0)
-			return place->name;
-	return session == NULL ? NULL : queue_opened(session, number);
-}
-
 int dmonitor_core_status(const struct dmonitor_core *core, const struct dmonitor_request *request,
                          int64_t now_ns, struct dmonitor_status_report **report)
 {

@@ -83,7 +83,8 @@ static bool sort(const struct scene *scene, const char *by)
 	for (size_t i = 0; i < sizeof(orders) / sizeof(*orders); i++)
 		if (strcmp(by, orders[i].name) == 0) {
 			value_of = orders[i].value;
-			qsort(scene->monitors, scene->count, sizeof(*scene->monitors), by_value);
+			qsort(scene->monitors.entries, scene->monitors.count,
+			      sizeof(*scene->monitors.entries), by_value);
 			return true;
 		}
 	fprintf(stderr, "dmonitor: --sort must be name, held, line or waiting, not \"%s\"\n", by);
@@ -100,17 +101,22 @@ static bool is_wanted(const struct command_line *line, const cJSON *monitor)
 	return line->count == 0;
 }
 
-static int list_json(const struct command_line *line, const struct scene *scene)
+static bool has_only_names(const struct command_line *line)
 {
-	cJSON *list = cJSON_CreateArray();
-	int status;
+	for (int i = 0; i < line->count; i++)
+		if (strpbrk(line->words[i], "*?[\\") != NULL)
+			return false;
+	return line->count > 0;
+}
 
-	for (size_t i = 0; i < scene->count; i++)
-		if (is_wanted(line, scene->monitors[i]))
-			cJSON_AddItemReferenceToArray(list, scene->monitors[i]);
-	status = answer_print(list);
-	cJSON_Delete(list);
-	return status;
+static void keep_wanted(const struct command_line *line, struct listing *monitors)
+{
+	size_t kept = 0;
+
+	for (size_t i = 0; i < monitors->count; i++)
+		if (is_wanted(line, monitors->entries[i]))
+			monitors->entries[kept++] = monitors->entries[i];
+	monitors->count = kept;
 }
 
 static void list_one(const cJSON *monitor, int width)
@@ -135,8 +141,11 @@ int command_list(const struct command_line *line)
 	size_t width = strlen("MONITOR");
 	int status = 0;
 
-	if (question == NULL || !scene_look(question, &scene))
+	if (question == NULL || !(has_only_names(line) ? scene_look_at(question, line->words,
+	                                                               (size_t)line->count, &scene)
+	                                               : scene_look(question, &scene)))
 		return question_close(&question);
+	keep_wanted(line, &scene.monitors);
 	if (!line->json && !line->held && question_finds_queue(question, NULL))
 		fputs("dmonitor: the server also has queues; 'dmonitor queues' lists them\n",
 		      stderr);
@@ -144,17 +153,15 @@ int command_list(const struct command_line *line)
 	if (!sort(&scene, line->sort)) {
 		status = EXIT_BAD_USAGE;
 	} else if (line->json) {
-		status = list_json(line, &scene);
+		status = listing_print(&scene.monitors);
 	} else {
-		for (size_t i = 0; i < scene.count; i++)
-			if (is_wanted(line, scene.monitors[i]) &&
-			    strlen(answer_text(scene.monitors[i], "name")) > width)
-				width = strlen(answer_text(scene.monitors[i], "name"));
+		for (size_t i = 0; i < scene.monitors.count; i++)
+			if (strlen(answer_text(scene.monitors.entries[i], "name")) > width)
+				width = strlen(answer_text(scene.monitors.entries[i], "name"));
 		printf("%-*s  %8s  %7s  %7s  %9s  %-16s  %s\n", (int)width, "MONITOR", "HELD FOR",
 		       "IN LINE", "WAITING", "VARIABLES", "BY", "ID");
-		for (size_t i = 0; i < scene.count; i++)
-			if (is_wanted(line, scene.monitors[i]))
-				list_one(scene.monitors[i], (int)width);
+		for (size_t i = 0; i < scene.monitors.count; i++)
+			list_one(scene.monitors.entries[i], (int)width);
 	}
 	scene_fini(&scene);
 	return status;
@@ -181,7 +188,7 @@ static void tell_circle(const cJSON *const *circle, size_t count)
 static int find_circles(const struct command_line *line, const struct scene *scene)
 {
 	struct scene_search search;
-	const cJSON **circle = calloc(scene->count + 1, sizeof(*circle));
+	const cJSON **circle = calloc(scene->monitors.count + 1, sizeof(*circle));
 	cJSON *all = cJSON_CreateArray();
 	size_t count, found = 0;
 

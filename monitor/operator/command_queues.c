@@ -1,34 +1,11 @@
 /* command_queues.c: `dmonitor queues`, which shows all queues or the details of one. */
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
-#include "question.h"
+#include "listing.h"
 #include "show_text.h"
-
-static cJSON *member(const cJSON *object, const char *key)
-{
-	return cJSON_GetObjectItemCaseSensitive(object, key);
-}
-
-/* Append the queue ${name} to ${queues}, or all queues if ${name} is NULL. */
-static void collect(struct question *question, const char *name, cJSON *queues)
-{
-	cJSON *page = question_ask_of(question, "QUEUES", "queue_name", name);
-
-	while (page != NULL) {
-		const char *next_id = answer_text(page, "next_id");
-		cJSON *next = next_id[0] == '\0'
-		                  ? NULL
-		                  : question_ask_of(question, "QUEUES", "first_id", next_id);
-		cJSON *queue;
-
-		while ((queue = cJSON_DetachItemFromArray(member(page, "queues"), 0)) != NULL)
-			cJSON_AddItemToArray(queues, queue);
-		cJSON_Delete(page);
-		page = next;
-	}
-}
 
 static const char *oldest(const cJSON *queue, char span[SHOWN_NUMBER])
 {
@@ -39,8 +16,8 @@ static const char *oldest(const cJSON *queue, char span[SHOWN_NUMBER])
 
 static void print_row(const cJSON *queue, int width)
 {
-	const cJSON *first = cJSON_GetArrayItem(member(queue, "holders"), 0);
-	const int holders = cJSON_GetArraySize(member(queue, "holders"));
+	const cJSON *first = cJSON_GetArrayItem(answer_member(queue, "holders"), 0);
+	const int holders = cJSON_GetArraySize(answer_member(queue, "holders"));
 	char text[256], span[SHOWN_NUMBER];
 
 	printf("%-*s  %7" PRId64 "  %8" PRId64 "  %6" PRId64 "  %8s  %7" PRId64 "  %6" PRId64,
@@ -55,18 +32,17 @@ static void print_row(const cJSON *queue, int width)
 	putchar('\n');
 }
 
-static void print_table(const cJSON *queues)
+static void print_table(const struct listing *queues)
 {
 	size_t width = strlen("QUEUE");
-	const cJSON *queue;
 
-	cJSON_ArrayForEach (queue, queues)
-		if (strlen(answer_text(queue, "name")) > width)
-			width = strlen(answer_text(queue, "name"));
+	for (size_t i = 0; i < queues->count; i++)
+		if (strlen(answer_text(queues->entries[i], "name")) > width)
+			width = strlen(answer_text(queues->entries[i], "name"));
 	printf("%-*s    READY  RESERVED  FAILED    OLDEST  PUTTING  TAKING  RESERVED BY\n",
 	       (int)width, "QUEUE");
-	cJSON_ArrayForEach (queue, queues)
-		print_row(queue, (int)width);
+	for (size_t i = 0; i < queues->count; i++)
+		print_row(queues->entries[i], (int)width);
 }
 
 static void print_details(const cJSON *queue, const char *name)
@@ -77,7 +53,7 @@ static void print_details(const cJSON *queue, const char *name)
 	printf("ready      %" PRId64 "\noldest     %s\nreserved   %" PRId64 "\n",
 	       answer_number(queue, "ready"), oldest(queue, number),
 	       answer_number(queue, "reserved"));
-	cJSON_ArrayForEach (holder, member(queue, "holders"))
+	cJSON_ArrayForEach (holder, answer_member(queue, "holders"))
 		printf("           %" PRId64 " by %s  %s%s\n", answer_number(holder, "reserved"),
 		       show_text(answer_text(holder, "id"), id, sizeof(id)),
 		       show_text(answer_text(holder, "label"), label, sizeof(label)),
@@ -96,9 +72,16 @@ static void print_details(const cJSON *queue, const char *name)
 		printf("To list the failed items: dmonitor take %s --failed --peek\n", name);
 }
 
-static int print(const cJSON *queues, const char *name, bool json)
+/* Numbers in names are compared by value, so that q2 comes before q10. */
+static int by_name(const void *left, const void *right)
 {
-	if (name != NULL && queues->child == NULL) {
+	return strverscmp(answer_text(*(cJSON *const *)left, "name"),
+	                  answer_text(*(cJSON *const *)right, "name"));
+}
+
+static int print(const struct listing *queues, const char *name, bool json)
+{
+	if (name != NULL && queues->count == 0) {
 		if (json)
 			puts("null");
 		else
@@ -106,11 +89,11 @@ static int print(const cJSON *queues, const char *name, bool json)
 		return EXIT_NO;
 	}
 	if (json)
-		return answer_print(name == NULL ? queues : queues->child);
+		return name == NULL ? listing_print(queues) : answer_print(queues->entries[0]);
 	if (name == NULL)
 		print_table(queues);
 	else
-		print_details(queues->child, name);
+		print_details(queues->entries[0], name);
 	return 0;
 }
 
@@ -118,20 +101,19 @@ int command_queues(const struct command_line *line)
 {
 	const char *name = line->words[0];
 	struct question *question;
-	cJSON *queues;
+	struct listing queues = { .array = "queues", .key = "name" };
 	int status;
 
 	if (name != NULL && !is_valid_name("queue", name))
 		return EXIT_BAD_USAGE;
-	queues = cJSON_CreateArray();
-	if (queues == NULL)
-		return EXIT_NO;
 	question = question_open(line);
 	if (question != NULL)
-		collect(question, name, queues);
+		listing_add(&queues, question, question_request("QUEUES", "queue_name", name));
 	status = question_close(&question);
+	if (queues.count > 0)
+		qsort(queues.entries, queues.count, sizeof(cJSON *), by_name);
 	if (status == 0)
-		status = print(queues, name, line->json);
-	cJSON_Delete(queues);
+		status = print(&queues, name, line->json);
+	listing_fini(&queues);
 	return status;
 }

@@ -17,6 +17,9 @@ enum { LONG_HOLD_MS = 1000 };
  * are so are told. */
 enum { NAME_BYTES = 128, WRONG = 2, SIMILAR = 5 };
 
+/* A search for similar names lists all monitors, so it is skipped on a server with more. */
+enum { SEARCHED_MONITORS = 1000 };
+
 /* How a client is named: what operators know it by, and what `evict` wants. */
 static void print_client(const char *before, const cJSON *client)
 {
@@ -42,22 +45,24 @@ static const char *release_rule(const cJSON *owner)
 }
 
 /* Why the owner of a monitor does not leave: from one to the next, until one is met again. */
-static void explain(const struct scene *scene, const cJSON *owner)
+static void explain(struct scene *scene, const cJSON *owner)
 {
 	const char *met[CHAIN] = { answer_text(owner, "id") };
 
 	for (size_t i = 0; i < CHAIN; i++) {
-		const char *condition;
-		const cJSON *monitor = scene_wait(scene, met[i], &condition);
+		char condition[DMONITOR_NAME_BYTES + 1];
+		const cJSON *monitor = scene_wait(scene, met[i], condition);
 		char name[129], of[129], id[256];
 
+		if (question_status(scene->question) == EXIT_NO_SERVER)
+			return;
 		printf("           ");
 		if (monitor == NULL) {
 			puts("which is not waiting for any monitor: it is busy or hung");
 			return;
 		}
 		show_text(answer_text(monitor, "name"), name, sizeof(name));
-		if (condition != NULL) {
+		if (condition[0] != '\0') {
 			printf("which is waiting on condition %s of %s\n",
 			       show_text(condition, of, sizeof(of)), name);
 			return;
@@ -109,7 +114,7 @@ static void print_variables(const cJSON *status)
 	}
 }
 
-static void print_monitor(const struct scene *scene, const cJSON *status)
+static void print_monitor(struct scene *scene, const cJSON *status)
 {
 	const cJSON *owner = cJSON_GetObjectItemCaseSensitive(status, "owner");
 	const bool lent = answer_flag(owner, "lent");
@@ -169,13 +174,15 @@ static size_t distance(const char *left, const char *right)
 	return row[length];
 }
 
-static void tell_unused(const struct scene *scene, const char *name)
+static void tell_unused(struct scene *scene, const char *name, const cJSON *status)
 {
 	int told = 0;
 
 	printf("Monitor %s is not in use.\n", name);
-	for (size_t i = 0; i < scene->count && told < SIMILAR; i++) {
-		const char *other = answer_text(scene->monitors[i], "name");
+	if (answer_number(status, "monitors") <= SEARCHED_MONITORS)
+		scene_add_all(scene);
+	for (size_t i = 0; i < scene->monitors.count && told < SIMILAR; i++) {
+		const char *other = answer_text(scene->monitors.entries[i], "name");
 		char text[NAME_BYTES + 1];
 
 		if (distance(name, other) > WRONG && strstr(other, name) == NULL)
@@ -190,17 +197,11 @@ static void tell_unused(const struct scene *scene, const char *name)
 /* STATUS, with the variables' names. */
 static cJSON *ask(struct question *question, const char *name)
 {
-	cJSON *envelope = cJSON_CreateObject(), *answer = NULL;
-	char *text;
+	cJSON *request = question_request("STATUS", "monitor_name", name), *answer;
 
-	cJSON_AddStringToObject(envelope, "action", "STATUS");
-	cJSON_AddStringToObject(envelope, "monitor_name", name);
-	cJSON_AddTrueToObject(envelope, "names");
-	text = cJSON_PrintUnformatted(envelope);
-	if (text != NULL)
-		answer = question_ask(question, text);
-	free(text);
-	cJSON_Delete(envelope);
+	cJSON_AddTrueToObject(request, "names");
+	answer = question_ask(question, request);
+	cJSON_Delete(request);
 	return answer;
 }
 
@@ -216,7 +217,7 @@ int command_show(const struct command_line *line)
 		return EXIT_BAD_USAGE;
 	question = question_open(line);
 	status = question == NULL ? NULL : ask(question, line->words[0]);
-	if (status == NULL || !scene_look(question, &scene)) {
+	if (status == NULL || !scene_look_at(question, line->words, 1, &scene)) {
 		cJSON_Delete(status);
 		return question_close(&question);
 	}
@@ -225,8 +226,8 @@ int command_show(const struct command_line *line)
 		text = cJSON_PrintUnformatted(status);
 		puts(text == NULL ? "null" : text);
 	} else if (!used) {
-		tell_unused(&scene, line->words[0]);
-	} else if (!show_shared(line, question, &scene, status) || is_held_long(status)) {
+		tell_unused(&scene, line->words[0], status);
+	} else if (!show_shared(line, &scene, status) || is_held_long(status)) {
 		print_monitor(&scene, status);
 	}
 	if (!line->json && answer_flag(status, "abandoned"))
@@ -236,6 +237,7 @@ int command_show(const struct command_line *line)
 	free(text);
 	scene_fini(&scene);
 	cJSON_Delete(status);
-	question_close(&question);
+	if (question_close(&question) == EXIT_NO_SERVER)
+		return EXIT_NO_SERVER;
 	return used ? 0 : EXIT_NO;
 }

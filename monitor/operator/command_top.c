@@ -47,17 +47,19 @@ static void print_longest(const struct scene *scene, const char *title,
                           const cJSON *(*client_of)(const cJSON *monitor))
 {
 	printf("\n%s\n", title);
-	if (scene->count > 0)
-		qsort(scene->monitors, scene->count, sizeof(*scene->monitors), order);
-	for (size_t i = 0; i < scene->count && i < SHOWN; i++) {
-		const cJSON *client = client_of(scene->monitors[i]);
+	if (scene->monitors.count > 0)
+		qsort(scene->monitors.entries, scene->monitors.count,
+		      sizeof(*scene->monitors.entries), order);
+	for (size_t i = 0; i < scene->monitors.count && i < SHOWN; i++) {
+		const cJSON *client = client_of(scene->monitors.entries[i]);
 		char name[41], id[64], span[SHOWN_NUMBER];
 
 		if (!cJSON_IsObject(client))
 			break;
-		printf("%10s  %-40s  %s\n", show_span(since_of(client), span),
-		       show_text(answer_text(scene->monitors[i], "name"), name, sizeof(name)),
-		       show_text(answer_text(client, "id"), id, sizeof(id)));
+		printf(
+		    "%10s  %-40s  %s\n", show_span(since_of(client), span),
+		    show_text(answer_text(scene->monitors.entries[i], "name"), name, sizeof(name)),
+		    show_text(answer_text(client, "id"), id, sizeof(id)));
 	}
 }
 

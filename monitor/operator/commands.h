@@ -46,6 +46,6 @@ typedef int command_function(const struct command_line *line);
 command_function command_ping, command_list, command_show, command_deadlocks, command_evict,
     command_run, command_get, command_set, command_unset, command_top, command_metrics,
     command_keygen, command_queues, command_put, command_take, command_retry, command_join,
-    command_discard;
+    command_discard, command_clients;
 
 #endif

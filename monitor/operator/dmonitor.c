@@ -22,6 +22,8 @@ static const struct command {
 	{ "list", command_list, 0, -1, "[PATTERN...]", "list monitors and their owners" },
 	{ "show", command_show, 1, 1, "MONITOR",
 	  "show the owner, waiters and variables;\nexit status 1 if the monitor is not in use" },
+	{ "clients", command_clients, 0, 1, "[ID]",
+	  "list clients, their addresses and key names,\nand what they hold and wait for" },
 	{ "top", command_top, 0, 0, "", "show the longest holds and waits, every second" },
 	{ "deadlocks", command_deadlocks, 0, 0, "",
 	  "list deadlocked clients;\nexit status 1 if there are any" },
@@ -42,7 +44,7 @@ static const struct command {
 	{ "retry", command_retry, 1, 2, "QUEUE [ID]", "make one or all failed items ready again" },
 	{ "join", command_join, 1, 1, "QUEUE", "wait until no item is ready or reserved" },
 	{ "discard", command_discard, 1, 1, "QUEUE", "delete a queue and its items" },
-	{ "metrics", command_metrics, 0, 0, "", "print the server's counters for Prometheus" },
+	{ "metrics", command_metrics, 0, 0, "", "print the server's metrics for Prometheus" },
 	{ "keygen", command_keygen, 1, -1, "FILE [NAME [PERM...]]",
 	  "create the server's key file; with NAME, create\nand authorise a client key, saved in "
 	  "NAME.keys" },

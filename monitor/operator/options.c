@@ -27,7 +27,7 @@ static const struct row {
 } rows[] = {
 	{ "server", "ENDPOINT", TEXT, MEMBER(server), ALL_BUT "keygen",
 	  "server address (default: $DMONITOR_SERVER if set, otherwise tcp://127.0.0.1:5555)" },
-	{ "json", NULL, FLAG, MEMBER(json), "list, show, deadlocks, ping, queues, take",
+	{ "json", NULL, FLAG, MEMBER(json), "list, show, clients, deadlocks, ping, queues, take",
 	  "print JSON" },
 	{ "sort", "KEY", TEXT, MEMBER(sort), "list",
 	  "sort by name, held (hold time), line (entry queue length) or waiting (number of "

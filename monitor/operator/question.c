@@ -211,7 +211,7 @@ static int exchange(struct question *question, const char *envelope, int64_t due
 	return error;
 }
 
-static void report_failure(struct question *question, int error)
+void question_fail(struct question *question, int error)
 {
 	question->status = error == ENOMEM ? EXIT_NO : EXIT_NO_SERVER;
 	if (error == ETIMEDOUT)
@@ -224,15 +224,17 @@ static void report_failure(struct question *question, int error)
 		        question->server);
 }
 
-static cJSON *ask_once(struct question *question, const char *envelope, int64_t due_ns)
+static cJSON *ask_once(struct question *question, const cJSON *request, int64_t due_ns)
 {
-	const int error = exchange(question, envelope, due_ns);
+	char *envelope = cJSON_PrintUnformatted(request);
+	const int error = envelope == NULL ? ENOMEM : exchange(question, envelope, due_ns);
 	cJSON *answer = error != 0 ? NULL
 	                           : cJSON_ParseWithLength(question->frames[0].bytes,
 	                                                   question->frames[0].size_bytes);
 
+	free(envelope);
 	if (answer == NULL)
-		report_failure(question, error != 0 ? error : EPROTO);
+		question_fail(question, error != 0 ? error : EPROTO);
 	return answer;
 }
 
@@ -244,10 +246,9 @@ static bool is_to_wait(const cJSON *answer, int64_t due_ns)
 }
 
 /* Tell why the server has refused it. */
-static void tell_refusal(struct question *question, const cJSON *answer, const char *envelope)
+static void tell_refusal(struct question *question, const cJSON *answer, const cJSON *asked)
 {
 	const char *code = answer_text(answer, "code");
-	cJSON *asked = cJSON_Parse(envelope);
 	const char *monitor = answer_text(asked, "values_of");
 	char text[256];
 
@@ -268,15 +269,17 @@ static void tell_refusal(struct question *question, const cJSON *answer, const c
 	else
 		fprintf(stderr, "dmonitor: %s\n",
 		        show_text(answer_text(answer, "message"), text, sizeof(text)));
-	cJSON_Delete(asked);
 }
 
-cJSON *question_ask(struct question *question, const char *envelope)
+cJSON *question_ask(struct question *question, const cJSON *request)
 {
 	const int64_t due_ns = time_limit_reply_due_ns(&question->limit);
 	cJSON *answer = NULL;
 	char endpoint[256];
 
+	/* After a lost reply, the socket cannot send again. */
+	if (question->status == EXIT_NO_SERVER)
+		return NULL;
 	if (zmq_getsockopt(question->socket, ZMQ_LAST_ENDPOINT, endpoint,
 	                   &(size_t){ sizeof(endpoint) }) != 0 ||
 	    (endpoint[0] == '\0' && !connect_to_all(question)))
@@ -287,7 +290,7 @@ cJSON *question_ask(struct question *question, const char *envelope)
 			dmonitor_clock_sleep_until(dmonitor_clock_now_ns() +
 			                           AGAIN_MS * DMONITOR_NS_PER_MS);
 		}
-		answer = ask_once(question, envelope, due_ns);
+		answer = ask_once(question, request, due_ns);
 		if (answer == NULL)
 			return NULL;
 	} while (is_to_wait(answer, due_ns));
@@ -296,25 +299,28 @@ cJSON *question_ask(struct question *question, const char *envelope)
 		return answer;
 	}
 	if (!question->hides_refusal)
-		tell_refusal(question, answer, envelope);
+		tell_refusal(question, answer, request);
 	cJSON_Delete(answer);
 	return NULL;
+}
+
+cJSON *question_request(const char *action, const char *key, const char *value)
+{
+	cJSON *request = cJSON_CreateObject();
+
+	cJSON_AddStringToObject(request, "action", action);
+	if (value != NULL)
+		cJSON_AddStringToObject(request, key, value);
+	return request;
 }
 
 cJSON *question_ask_of(struct question *question, const char *action, const char *key,
                        const char *value)
 {
-	cJSON *envelope = cJSON_CreateObject(), *answer = NULL;
-	char *text;
+	cJSON *request = question_request(action, key, value);
+	cJSON *answer = question_ask(question, request);
 
-	cJSON_AddStringToObject(envelope, "action", action);
-	if (value != NULL)
-		cJSON_AddStringToObject(envelope, key, value);
-	text = cJSON_PrintUnformatted(envelope);
-	if (text != NULL)
-		answer = question_ask(question, text);
-	free(text);
-	cJSON_Delete(envelope);
+	cJSON_Delete(request);
 	return answer;
 }
 
@@ -330,7 +336,7 @@ bool question_ask_values(struct question *question, const char *monitor,
 	error = dmonitor_reply_decode(question->frames[0].bytes, question->frames[0].size_bytes,
 	                              question->frames + 1, question->frame_count - 1, reply);
 	if (error != 0)
-		report_failure(question, error);
+		question_fail(question, error);
 	return error == 0;
 }
 
@@ -346,6 +352,11 @@ bool question_finds_queue(struct question *question, const char *name)
 	        answer_text(answer, "next_id")[0] != '\0';
 	cJSON_Delete(answer);
 	return found;
+}
+
+cJSON *answer_member(const cJSON *object, const char *key)
+{
+	return cJSON_GetObjectItemCaseSensitive(object, key);
 }
 
 const char *answer_text(const cJSON *object, const char *key)

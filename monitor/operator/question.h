@@ -20,11 +20,17 @@ struct question *question_open(const struct command_line *line);
 int question_status(const struct question *question);
 int question_close(struct question **question);
 
-/* Ask what ${envelope} says, a JSON object. NULL: no answer, or an error, which has been told on
- * stderr. The answer is the caller's. */
-cJSON *question_ask(struct question *question, const char *envelope);
+/* Print ${error}, which is ENOMEM, ETIMEDOUT or EPROTO, and set the exit status. */
+void question_fail(struct question *question, int error);
 
-/* The same for an envelope of ${action}, and ${key} and ${value} unless that is NULL. */
+/* A new request with ${action}, and with ${key} and ${value} unless the value is NULL. */
+cJSON *question_request(const char *action, const char *key, const char *value);
+
+/* Send ${request}. NULL: no answer, or an error, which has been told on stderr. The answer is the
+ * caller's. */
+cJSON *question_ask(struct question *question, const cJSON *request);
+
+/* Both in one call. */
 cJSON *question_ask_of(struct question *question, const char *action, const char *key,
                        const char *value);
 
@@ -41,7 +47,8 @@ bool question_finds_queue(struct question *question, const char *name);
 /* The time limit that question_open() started. */
 const struct time_limit *question_limit(const struct question *question);
 
-/* What ${object} has under ${key}: "", 0 or false where it has no such thing. */
+/* What ${object} has under ${key}: NULL, "", 0 or false where it has no such thing. */
+cJSON *answer_member(const cJSON *object, const char *key);
 const char *answer_text(const cJSON *object, const char *key);
 int64_t answer_number(const cJSON *object, const char *key);
 bool answer_flag(const cJSON *object, const char *key);

@@ -2,89 +2,64 @@
 #include "scene.h"
 
 #include <errno.h>
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-static const char *name_of(const cJSON *monitor)
+/* This many of the longest names fit in a request. */
+enum { NAMES_PER_REQUEST = 400 };
+
+bool scene_add_all(struct scene *scene)
 {
-	return answer_text(monitor, "name");
+	cJSON *request;
+
+	if (scene->complete)
+		return true;
+	request = question_request("LIST", NULL, NULL);
+	cJSON_AddNumberToObject(request, "most", DMONITOR_REPORT_CLIENTS);
+	scene->complete = listing_add(&scene->monitors, scene->question, request) == 0;
+	return scene->complete;
 }
 
-static int by_name(const void *left, const void *right)
+bool scene_add(struct scene *scene, char *const *names, size_t count)
 {
-	return strcmp(name_of(*(cJSON *const *)left), name_of(*(cJSON *const *)right));
-}
+	int error = 0;
 
-/* Take over the monitors of ${answer}. */
-static bool add_page(struct scene *scene, const cJSON *answer)
-{
-	const cJSON *monitors = cJSON_GetObjectItemCaseSensitive(answer, "monitors");
-	const size_t count = (size_t)cJSON_GetArraySize(monitors);
-	cJSON **grown = realloc(scene->monitors, (scene->count + count + 1) * sizeof(*grown));
-	cJSON *monitor;
+	for (size_t i = 0; i < count && error == 0 && !scene->complete;) {
+		cJSON *request = question_request("STATUS", "view", "monitors");
+		cJSON *array = cJSON_AddArrayToObject(request, "monitor_names");
 
-	if (grown == NULL) {
-		fprintf(stderr, "dmonitor: %s\n", strerror(ENOMEM));
-		return false;
+		for (const size_t end = i + NAMES_PER_REQUEST; i < count && i < end; i++)
+			if (dmonitor_name_valid(names[i]))
+				cJSON_AddItemToArray(array, cJSON_CreateString(names[i]));
+		error = listing_add(&scene->monitors, scene->question, request);
 	}
-	scene->monitors = grown;
-	cJSON_ArrayForEach (monitor, monitors)
-		scene->monitors[scene->count++] = monitor;
-	return true;
+	return error == ENOTSUP ? scene_add_all(scene) : error == 0;
 }
 
-/* A page may tell again of what another one had. */
-static void sort(struct scene *scene)
+bool scene_look_at(struct question *question, char *const *names, size_t count, struct scene *scene)
 {
-	size_t kept = 0;
-
-	if (scene->count > 0)
-		qsort(scene->monitors, scene->count, sizeof(*scene->monitors), by_name);
-	for (size_t i = 0; i < scene->count; i++)
-		if (kept == 0 || by_name(&scene->monitors[kept - 1], &scene->monitors[i]) != 0)
-			scene->monitors[kept++] = scene->monitors[i];
-	scene->count = kept;
+	*scene = (struct scene){ .question = question,
+		                 .monitors = { .array = "monitors", .key = "name" } };
+	if (count == 0 ? scene_add_all(scene) : scene_add(scene, names, count))
+		return true;
+	scene_fini(scene);
+	return false;
 }
 
 bool scene_look(struct question *question, struct scene *scene)
 {
-	int64_t next = 0;
-
-	*scene = (struct scene){ .pages = cJSON_CreateArray() };
-	do {
-		char envelope[80] = "{\"action\":\"LIST\",\"most\":1000}";
-		cJSON *answer;
-
-		if (next != 0)
-			snprintf(envelope, sizeof(envelope),
-			         "{\"action\":\"LIST\",\"most\":1000,\"from\":%" PRId64 "}", next);
-		answer = question_ask(question, envelope);
-		cJSON_AddItemToArray(scene->pages, answer);
-		if (answer == NULL || !add_page(scene, answer)) {
-			scene_fini(scene);
-			return false;
-		}
-		next = answer_number(answer, "next");
-	} while (next != 0);
-	sort(scene);
-	return true;
+	return scene_look_at(question, NULL, 0, scene);
 }
 
 void scene_fini(struct scene *scene)
 {
-	cJSON_Delete(scene->pages);
-	free(scene->monitors);
-	*scene = (struct scene){ .count = 0 };
+	listing_fini(&scene->monitors);
 }
 
 const cJSON *scene_find(const struct scene *scene, const char *name)
 {
-	for (size_t i = 0; i < scene->count; i++)
-		if (strcmp(name_of(scene->monitors[i]), name) == 0)
-			return scene->monitors[i];
-	return NULL;
+	return listing_find(&scene->monitors, name);
 }
 
 static const cJSON *find_client(const cJSON *monitor, const char *list, const char *id)
@@ -97,17 +72,38 @@ static const cJSON *find_client(const cJSON *monitor, const char *list, const ch
 	return NULL;
 }
 
-const cJSON *scene_wait(const struct scene *scene, const char *id, const char **condition)
+/* Search a complete scene. */
+static const cJSON *find_wait(const struct scene *scene, const char *id, const cJSON **waiter)
 {
-	for (size_t i = 0; i < scene->count; i++) {
-		const cJSON *monitor = scene->monitors[i];
-		const cJSON *waiter = find_client(monitor, "waiters", id);
+	for (size_t i = 0; i < scene->monitors.count; i++) {
+		const cJSON *monitor = scene->monitors.entries[i];
 
-		*condition = waiter == NULL ? NULL : answer_text(waiter, "condition_name");
-		if (waiter != NULL || find_client(monitor, "line", id) != NULL)
+		*waiter = find_client(monitor, "waiters", id);
+		if (*waiter != NULL || find_client(monitor, "line", id) != NULL)
 			return monitor;
 	}
 	return NULL;
+}
+
+const cJSON *scene_wait(struct scene *scene, const char *id,
+                        char condition[DMONITOR_NAME_BYTES + 1])
+{
+	struct listing clients = { .count = 0 };
+	const cJSON *monitor = NULL, *wait = NULL;
+
+	if (scene->complete) {
+		monitor = find_wait(scene, id, &wait);
+	} else if (listing_of_clients(&clients, scene->question, id) == 0) {
+		char *name;
+
+		wait = cJSON_GetArrayItem(answer_member(listing_find(&clients, id), "waits"), 0);
+		name = cJSON_GetStringValue(answer_member(wait, "monitor_name"));
+		if (name != NULL && scene_add(scene, &name, 1))
+			monitor = scene_find(scene, name);
+	}
+	snprintf(condition, DMONITOR_NAME_BYTES + 1, "%s", answer_text(wait, "condition_name"));
+	listing_fini(&clients);
+	return monitor;
 }
 
 /* A client in line, and for which monitor. */
@@ -134,21 +130,22 @@ int scene_search_begin(const struct scene *scene, struct scene_search *search)
 {
 	size_t room = 1;
 
-	for (size_t i = 0; i < scene->count; i++)
+	for (size_t i = 0; i < scene->monitors.count; i++)
 		room += (size_t)cJSON_GetArraySize(
-		    cJSON_GetObjectItemCaseSensitive(scene->monitors[i], "line"));
-	*search = (struct scene_search){ .edges = calloc(room, sizeof(*search->edges)),
-		                         .seen = calloc(scene->count + 1, 1),
-		                         .way = calloc(scene->count + 1, sizeof(*search->way)) };
+		    cJSON_GetObjectItemCaseSensitive(scene->monitors.entries[i], "line"));
+	*search =
+	    (struct scene_search){ .edges = calloc(room, sizeof(*search->edges)),
+		                   .seen = calloc(scene->monitors.count + 1, 1),
+		                   .way = calloc(scene->monitors.count + 1, sizeof(*search->way)) };
 	if (search->edges == NULL || search->seen == NULL || search->way == NULL) {
 		scene_search_end(search);
 		return ENOMEM;
 	}
-	for (size_t i = 0; i < scene->count; i++) {
+	for (size_t i = 0; i < scene->monitors.count; i++) {
 		const cJSON *client;
 
-		cJSON_ArrayForEach (client,
-		                    cJSON_GetObjectItemCaseSensitive(scene->monitors[i], "line"))
+		cJSON_ArrayForEach (
+		    client, cJSON_GetObjectItemCaseSensitive(scene->monitors.entries[i], "line"))
 			search->edges[search->edge_count++] =
 			    (struct scene_edge){ answer_text(client, "id"), i };
 	}
@@ -165,8 +162,8 @@ void scene_search_end(struct scene_search *search)
 
 static const char *owner_of(const struct scene *scene, size_t monitor)
 {
-	return answer_text(cJSON_GetObjectItemCaseSensitive(scene->monitors[monitor], "owner"),
-	                   "id");
+	return answer_text(
+	    cJSON_GetObjectItemCaseSensitive(scene->monitors.entries[monitor], "owner"), "id");
 }
 
 /* Go on to ${monitor}, and find the first line that its owner stands in. */
@@ -187,15 +184,15 @@ static void go_to(const struct scene *scene, struct scene_search *search, size_t
 	search->way[search->length++] = (struct scene_step){ monitor, low };
 }
 
-/* The next monitor that the owner of the last one on the way stands in line for; scene->count:
- * there is none. */
+/* The next monitor that the owner of the last one on the way stands in line for;
+ * scene->monitors.count: there is none. */
 static size_t follow(const struct scene *scene, struct scene_search *search)
 {
 	struct scene_step *last = &search->way[search->length - 1];
 
 	if (last->edge == search->edge_count ||
 	    strcmp(search->edges[last->edge].id, owner_of(scene, last->monitor)) != 0)
-		return scene->count;
+		return scene->monitors.count;
 	return search->edges[last->edge++].monitor;
 }
 
@@ -206,14 +203,15 @@ size_t scene_search_next(const struct scene *scene, struct scene_search *search,
 		size_t next, count = 0;
 
 		if (search->length == 0) {
-			while (search->from < scene->count && search->seen[search->from] != UNSEEN)
+			while (search->from < scene->monitors.count &&
+			       search->seen[search->from] != UNSEEN)
 				search->from++;
-			if (search->from == scene->count)
+			if (search->from == scene->monitors.count)
 				return 0;
 			go_to(scene, search, search->from);
 		}
 		next = follow(scene, search);
-		if (next == scene->count) {
+		if (next == scene->monitors.count) {
 			search->seen[search->way[--search->length].monitor] = DONE;
 		} else if (search->seen[next] == UNSEEN) {
 			go_to(scene, search, next);
@@ -223,7 +221,7 @@ size_t scene_search_next(const struct scene *scene, struct scene_search *search,
 			while (search->way[i].monitor != next)
 				i++;
 			for (; i < search->length; i++)
-				circle[count++] = scene->monitors[search->way[i].monitor];
+				circle[count++] = scene->monitors.entries[search->way[i].monitor];
 			return count;
 		}
 	}

@@ -1,25 +1,34 @@
-/* scene.h: all monitors of a server at about one time, and who waits for whom. */
+/* scene.h: some or all monitors of a server at about one time, and who waits for whom. */
 #ifndef DMONITOR_SCENE_H
 #define DMONITOR_SCENE_H
 
-#include "question.h"
+#include "listing.h"
 
 struct scene {
-	cJSON *pages;     /* the answers, to which all else points */
-	cJSON **monitors; /* by name; as LIST tells of each */
-	size_t count;
+	struct question *question;
+	struct listing monitors; /* as LIST tells of each */
+	bool complete;           /* it has all of them */
 };
 
-/* Ask for all of them. False: it has been told why not. */
+/* Start a scene with all monitors, or with those of the ${count} ${names} that are in use. False:
+ * the error has been printed, and there is nothing to free. */
 bool scene_look(struct question *question, struct scene *scene);
+bool scene_look_at(struct question *question, char *const *names, size_t count,
+                   struct scene *scene);
 void scene_fini(struct scene *scene);
 
-/* The monitor ${name}; NULL: nobody uses it. */
+/* Add monitors. A server older than 0.3.0 can only send all of them. False: the error has been
+ * printed. */
+bool scene_add(struct scene *scene, char *const *names, size_t count);
+bool scene_add_all(struct scene *scene);
+
+/* The monitor ${name}; NULL: nobody uses it, or it has not been added. */
 const cJSON *scene_find(const struct scene *scene, const char *name);
 
-/* What keeps the client ${id}: the monitor that it stands in line for, or, in *${condition}, waits
- * at for a signal. NULL: neither; it is busy elsewhere. */
-const cJSON *scene_wait(const struct scene *scene, const char *id, const char **condition);
+/* Add and return a monitor that the client ${id} waits for, with its ${condition}, or "" in the
+ * entry queue. NULL: there is none, or question_status() has an error. */
+const cJSON *scene_wait(struct scene *scene, const char *id,
+                        char condition[DMONITOR_NAME_BYTES + 1]);
 
 /* A search for monitors that wait for each other: each one's owner stands in line for the next.
  * Begin: 0 or ENOMEM. Next: how many there are in the next such circle, and these in ${circle},

@@ -45,6 +45,17 @@ static uint64_t count_seats(const struct variables *variables)
 }
 
 /* Who has the seat ${number} owns the monitor NAME/NUMBER. */
+static bool add_seats(struct scene *scene, const char *name, uint64_t count)
+{
+	static char seats[DMONITOR_VARIABLES][160], *names[DMONITOR_VARIABLES];
+
+	for (uint64_t i = 0; i < count; i++) {
+		names[i] = seats[i];
+		snprintf(seats[i], sizeof(seats[i]), "%s/%" PRIu64, name, i + 1);
+	}
+	return scene_add(scene, names, (size_t)count);
+}
+
 static void print_client(const struct scene *scene, const char *name, uint64_t number)
 {
 	char seat[160], id[256], label[64], span[SHOWN_NUMBER];
@@ -107,8 +118,7 @@ static void show_barrier(const struct variables *variables, const struct scene *
 	       come, parties, taken);
 }
 
-bool show_shared(const struct command_line *line, struct question *question,
-                 const struct scene *scene, const cJSON *status)
+bool show_shared(const struct command_line *line, struct scene *scene, const cJSON *status)
 {
 	const char *name = line->words[0];
 	const bool is_semaphore = strncmp(name, "semaphore:", strlen("semaphore:")) == 0;
@@ -117,9 +127,10 @@ bool show_shared(const struct command_line *line, struct question *question,
 
 	if ((!is_semaphore && strncmp(name, "barrier:", strlen("barrier:")) != 0) ||
 	    answer_number(status, "variables_length") == 0 ||
-	    variables_read(line, question, &variables) != 0)
+	    variables_read(line, scene->question, &variables) != 0)
 		return false;
-	has_seats = variables_find(&variables, "seats") != NULL;
+	has_seats = variables_find(&variables, "seats") != NULL &&
+	            add_seats(scene, name, count_seats(&variables));
 	if (has_seats)
 		(is_semaphore ? show_semaphore : show_barrier)(&variables, scene, name);
 	variables_fini(&variables);

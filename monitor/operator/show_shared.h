@@ -7,7 +7,6 @@
 /* Print the permit holders of "semaphore:NAME" or the parties of "barrier:NAME", whichever ${line}
  * names. ${status} is the reply to STATUS with `names`. False: the monitor is neither, or its
  * variables cannot be read and the error has been printed. */
-bool show_shared(const struct command_line *line, struct question *question,
-                 const struct scene *scene, const cJSON *status);
+bool show_shared(const struct command_line *line, struct scene *scene, const cJSON *status);
 
 #endif

@@ -5,20 +5,22 @@
 #include <string.h>
 
 #include "../core/core_claims.h"
+#include "../core/core_clients.h"
 #include "../wire/wire_actions.h"
+
+static bool prevents_eviction(void *context, const struct dmonitor_use *use)
+{
+	const struct key_client *const *client = context;
+
+	return !dmonitor_key_client_may(*client, KEY_EVICT, use->name);
+}
 
 /* Whether ${client} may evict the client ${id}, and so remove it from all of its monitors. */
 static bool may_evict(const struct key_client *client, const char *id,
                       const struct dmonitor_core *core)
 {
-	const char *monitor;
-
-	if (client->patterns[KEY_EVICT] == NULL)
-		return false;
-	for (size_t i = 0; (monitor = dmonitor_core_held(core, id, i)) != NULL; i++)
-		if (!dmonitor_key_client_may(client, KEY_EVICT, monitor))
-			return false;
-	return true;
+	return client->patterns[KEY_EVICT] != NULL &&
+	       !dmonitor_core_uses(core, id, prevents_eviction, &client);
 }
 
 /* A polling library assumes that it holds the monitor after a refused CHECK_AWAKENED. If it does
@@ -33,6 +35,11 @@ static bool ends_revoked_wait(const struct dmonitor_event *event, const struct d
 static const char *name_of(const struct dmonitor_request *request)
 {
 	return request->queue.name != NULL ? request->queue.name : request->monitor_name;
+}
+
+static bool is_listing(const struct dmonitor_request *request)
+{
+	return request->view != NULL && !dmonitor_request_views(request, "metrics");
 }
 
 static bool may(const struct key_client *client, const struct dmonitor_event *event,
@@ -55,6 +62,8 @@ static bool may(const struct key_client *client, const struct dmonitor_event *ev
 		return dmonitor_key_client_may(client, KEY_USE, monitor) ||
 		       dmonitor_key_client_may(client, KEY_SEE, monitor);
 	case RIGHT_SEE:
+		if (is_listing(request))
+			return client->patterns[KEY_SEE] != NULL;
 		if (request->values_of != NULL)
 			return dmonitor_key_client_may(client, KEY_USE, request->values_of);
 		return monitor == NULL || dmonitor_key_client_may(client, KEY_SEE, monitor);
@@ -95,6 +104,12 @@ const char *access_fault(const struct keys *keys, const char *key,
 	}
 	if (may(client, event, core))
 		return NULL;
+	if (is_listing(request)) {
+		snprintf(fault, ACCESS_FAULT_BYTES,
+		         "Client %s has no permission to list %s, which requires see=",
+		         client->name, request->view);
+		return fault;
+	}
 	snprintf(fault, ACCESS_FAULT_BYTES, "Client %s has no permission for %s%s%.64s",
 	         client->name, dmonitor_action_word(request->action),
 	         name_of(request) == NULL ? "" : " on ",
@@ -102,14 +117,19 @@ const char *access_fault(const struct keys *keys, const char *key,
 	return fault;
 }
 
-bool access_may_use(const struct keys *keys, const char *key, const char *monitor)
+bool access_may(const struct keys *keys, const char *key, enum key_right right, const char *monitor)
 {
 	const struct key_client *client;
 
 	if (!dmonitor_keys_concern(keys, key))
 		return true;
 	client = dmonitor_keys_find(keys, key);
-	return client != NULL && dmonitor_key_client_may(client, KEY_USE, monitor);
+	return client != NULL && dmonitor_key_client_may(client, right, monitor);
+}
+
+bool access_may_use(const struct keys *keys, const char *key, const char *monitor)
+{
+	return access_may(keys, key, KEY_USE, monitor);
 }
 
 static bool may_see(const struct key_client *client, const char *name)

@@ -13,7 +13,10 @@ const char *access_fault(const struct keys *keys, const char *key,
                          const struct dmonitor_event *event, const struct dmonitor_core *core,
                          char fault[ACCESS_FAULT_BYTES]);
 
-/* Whether the client with ${key} may use ${monitor}. */
+/* Whether the client with ${key} has ${right} for ${monitor}, or for all monitors if that is NULL.
+ */
+bool access_may(const struct keys *keys, const char *key, enum key_right right,
+                const char *monitor);
 bool access_may_use(const struct keys *keys, const char *key, const char *monitor);
 
 /* Remove the monitors or queues that the client with ${key} may not see from a list in ${reply}. */

@@ -30,15 +30,13 @@ void server_log_begin(bool wanted)
 	is_wanted = wanted || has_journal;
 }
 
-void server_log(enum log_level level, const char *format, ...)
+/* Count a line against the rate limit. */
+static bool is_suppressed(enum log_level level)
 {
 	static int64_t second_ns;
 	static int lines, left_out;
 	const int64_t now_ns = dmonitor_clock_now_ns();
-	va_list values;
 
-	if (!is_wanted)
-		return;
 	if (now_ns - second_ns >= DMONITOR_NS_PER_S) {
 		const int untold = left_out;
 
@@ -49,18 +47,47 @@ void server_log(enum log_level level, const char *format, ...)
 	}
 	if (level != LOG_NOTES && lines++ >= LINES_A_SECOND) {
 		left_out++;
-		return;
+		return true;
 	}
+	return false;
+}
+
+static void begin_line(enum log_level level)
+{
 	if (has_journal)
 		fprintf(stderr, "<%d>", level);
 	fputs("monitor_server: ", stderr);
+}
+
+void server_log(enum log_level level, const char *format, ...)
+{
+	va_list values;
+
+	if (!is_wanted || is_suppressed(level))
+		return;
+	begin_line(level);
 	va_start(values, format);
 	vfprintf(stderr, format, values);
 	va_end(values);
 	fputc('\n', stderr);
 }
 
-void server_log_ends(const struct dmonitor_outbox *outbox)
+enum { ORIGIN_BYTES = 256 };
+
+static void describe(const char *prefix, const struct dmonitor_origin *origin,
+                     char text[ORIGIN_BYTES])
+{
+	const char *address = origin->address[0] == '\0' ? "an unknown address" : origin->address;
+
+	if (origin->key_name[0] != '\0')
+		snprintf(text, ORIGIN_BYTES, "%s %s (key %s)", prefix, address, origin->key_name);
+	else if (origin->user[0] != '\0')
+		snprintf(text, ORIGIN_BYTES, "%s %s (user %s)", prefix, address, origin->user);
+	else
+		snprintf(text, ORIGIN_BYTES, "%s %s", prefix, address);
+}
+
+static void log_end(const struct dmonitor_end *end, const struct dmonitor_origin *sender)
 {
 	static const char *const how[] = {
 		[DMONITOR_END_GONE] = "disconnected and did not reconnect in time",
@@ -68,20 +95,30 @@ void server_log_ends(const struct dmonitor_outbox *outbox)
 		[DMONITOR_END_EVICTED] = "was evicted",
 		[DMONITOR_END_HELD] = "exceeded --max-hold-ms and was evicted",
 	};
+	const bool evicted = end->kind == DMONITOR_END_EVICTED || end->kind == DMONITOR_END_HELD;
+	char more[64] = "", items[64] = "", by[ORIGIN_BYTES] = "", from[ORIGIN_BYTES] = "";
 
-	for (size_t i = 0; i < outbox->end_count; i++) {
-		const struct dmonitor_end *end = &outbox->ends[i];
-		char more[64] = "", items[64] = "";
+	if (!evicted && ((end->held == 0 && end->reserved == 0) || is_suppressed(LOG_WARNS)))
+		return;
+	if (end->held > 1)
+		snprintf(more, sizeof(more), " and %zu more", end->held - 1);
+	if (end->reserved > 0)
+		snprintf(items, sizeof(items), "; it had reserved %lld item%s",
+		         (long long)end->reserved, end->reserved == 1 ? "" : "s");
+	if (end->kind == DMONITOR_END_EVICTED && sender != NULL)
+		describe(" by", sender, by);
+	else if (end->kind == DMONITOR_END_EVICTED)
+		snprintf(by, sizeof(by), " by the server because it lost a use= permission");
+	if (evicted)
+		describe("; it connected from", &end->origin, from);
+	begin_line(LOG_WARNS);
+	fprintf(stderr, "%s%s%s %s%s%s%s%s%s%s\n", end->id, end->label[0] == '\0' ? "" : ", ",
+	        end->label, how[end->kind], by, end->held == 0 ? "" : "; it held ",
+	        end->monitor_name, more, items, from);
+}
 
-		if (end->held == 0 && end->reserved == 0 && end->kind != DMONITOR_END_EVICTED)
-			continue;
-		if (end->held > 1)
-			snprintf(more, sizeof(more), " and %zu more", end->held - 1);
-		if (end->reserved > 0)
-			snprintf(items, sizeof(items), "; it had reserved %lld item%s",
-			         (long long)end->reserved, end->reserved == 1 ? "" : "s");
-		server_log(LOG_WARNS, "%s%s%s %s%s%s%s%s", end->id,
-		           end->label[0] == '\0' ? "" : ", ", end->label, how[end->kind],
-		           end->held == 0 ? "" : "; it held ", end->monitor_name, more, items);
-	}
+void server_log_ends(const struct dmonitor_outbox *outbox, const struct dmonitor_origin *sender)
+{
+	for (size_t i = 0; i < outbox->end_count && is_wanted; i++)
+		log_end(&outbox->ends[i], sender);
 }

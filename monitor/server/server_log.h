@@ -18,7 +18,8 @@ void server_log_begin(bool wanted);
 __attribute__((format(printf, 2, 3))) void server_log(enum log_level level, const char *format,
                                                       ...);
 
-/* Tell of clients that were inside a monitor when they ended, or were ended. */
-void server_log_ends(const struct dmonitor_outbox *outbox);
+/* Log the clients that ended while they held a monitor or items, and all evictions, which are never
+ * suppressed. ${sender} caused the step; NULL: the server itself did. */
+void server_log_ends(const struct dmonitor_outbox *outbox, const struct dmonitor_origin *sender);
 
 #endif

@@ -12,7 +12,9 @@
 
 #include "../clock.h"
 #include "access.h"
+#include "origin.h"
 #include "server_log.h"
+#include "view.h"
 
 /* How soon to try again what failed for want of memory. */
 #define RETRY_NS (10 * DMONITOR_NS_PER_MS)
@@ -26,11 +28,14 @@ static bool is_fault(const struct dmonitor_reply *reply)
 	return reply->status == DMONITOR_STATUS_ERROR && reply->code != DMONITOR_CODE_LIMIT;
 }
 
-static void send_outbox(struct server *server)
+static void send_outbox(struct server *server, const struct dmonitor_request *request)
 {
 	for (size_t i = 0; i < server->outbox.count; i++) {
 		const struct dmonitor_delivery *delivery = &server->outbox.deliveries[i];
-		char *text = dmonitor_reply_encode(&delivery->reply);
+		const bool is_view =
+		    delivery->reply.report != NULL && request != NULL && request->view != NULL;
+		char *text = is_view ? view_encode(server, request)
+		                     : dmonitor_reply_encode(&delivery->reply);
 
 		/* A reply may not be lost in silence: without memory for it the peer is let go. */
 		if (text == NULL)
@@ -60,6 +65,14 @@ static int64_t core_now_ns(const struct server *server)
 	return dmonitor_clock_now_ns() + server->ahead_ns;
 }
 
+static void log_ends(struct server *server, const struct dmonitor_event *event)
+{
+	struct dmonitor_origin sender = { .address = "" };
+
+	origin_find(server, event->peer, &sender);
+	server_log_ends(&server->outbox, event->kind == DMONITOR_EVENT_MESSAGE ? &sender : NULL);
+}
+
 static int step_with(struct server *server, struct dmonitor_event *event,
                      const struct dmonitor_envelope *envelope)
 {
@@ -77,8 +90,9 @@ static int step_with(struct server *server, struct dmonitor_event *event,
 	/* The record keeps the whole list, because a replay does not know the permissions. */
 	for (size_t i = 0; i < server->outbox.count && server->asker != NULL; i++)
 		access_trim(&server->keys.list, server->asker, &server->outbox.deliveries[i].reply);
-	send_outbox(server);
-	server_log_ends(&server->outbox);
+	if (server->outbox.end_count > 0)
+		log_ends(server, event);
+	send_outbox(server, event->request);
 	return result;
 }
 
@@ -178,6 +192,7 @@ int server_serve(struct server *server)
 {
 	struct dmonitor_arrival arrival;
 
+	dmonitor_core_track_origins(server->core, origin_find, server);
 	for (;;) {
 		/* What found no memory is over; time goes on. */
 		if (dmonitor_transport_next(server->transport, next_look_ns(server), &arrival) != 0)
@@ -192,6 +207,8 @@ int server_serve(struct server *server)
 			break;
 		case DMONITOR_ARRIVAL_HANGUP:
 			server_keys_read_again(&server->keys, server->transport);
+			/* A key may have been renamed. */
+			dmonitor_core_track_origins(server->core, origin_find, server);
 			revocation_after_reload(&server->revocation);
 			break;
 		case DMONITOR_ARRIVAL_SIGNAL:

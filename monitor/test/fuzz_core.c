@@ -14,6 +14,7 @@
 #include <cjson/cJSON.h>
 
 #include "../core/core_claims.h"
+#include "../core/core_clients.h"
 #include "../check/reference.h"
 #include "../wire/wire_text.h"
 #include "failing_malloc.h"
@@ -178,16 +179,35 @@ static void check_side(struct side *side, int successes)
 	}
 }
 
+/* *${name} is NULL for any name. */
+static bool has_name(void *name, const struct dmonitor_use *use)
+{
+	return *(const char **)name == NULL || strcmp(*(const char **)name, use->name) == 0;
+}
+
+static bool uses(const struct dmonitor_core *core, const char *id, const char *name)
+{
+	return dmonitor_core_uses(core, id, has_name, &name);
+}
+
+static bool check_listed(void *core, const struct dmonitor_use *use)
+{
+	struct dmonitor_list *list = dmonitor_core_list_one(core, use->name);
+
+	MUST(use->is_queue || (list->count == 1 && list->monitors[0].client_count > 0));
+	free(list);
+	return false;
+}
+
+static void check_client(void *core, const struct dmonitor_client_view *client)
+{
+	dmonitor_core_uses(core, client->id, check_listed, core);
+}
+
 /* ${context} is the core. Every claim must be one of its client's monitors. */
 static void check_claim(void *context, const struct dmonitor_claim *claim)
 {
-	const char *name;
-	size_t i = 0;
-
-	do
-		name = dmonitor_core_held(context, claim->process_id, i++);
-	while (name != NULL && strcmp(name, claim->monitor_name) != 0);
-	MUST(name != NULL);
+	MUST(uses(context, claim->process_id, claim->monitor_name));
 }
 
 /* Ask what the server's permission checks ask before the message ${event}. */
@@ -266,8 +286,10 @@ static void step(struct game *game, struct dmonitor_event *event, const char *te
 	MUST(dmonitor_core_variable_bytes(game->poor.core) ==
 	     dmonitor_core_variable_bytes(game->rich.core));
 	for (int i = 0; i < CLIENTS; i++)
-		MUST(!dmonitor_core_held(game->poor.core, ids[i], 0) ==
-		     !dmonitor_core_held(game->rich.core, ids[i], 0));
+		MUST(uses(game->poor.core, ids[i], NULL) == uses(game->rich.core, ids[i], NULL));
+	if (event->kind == DMONITOR_EVENT_CLOSED)
+		dmonitor_core_clients(game->rich.core, event->peer % 2 == 0 ? NULL : ids[0], 0,
+		                      check_client, game->rich.core);
 	for (size_t i = 0; i < game->rich.outbox.count; i++)
 		hear(game, &game->rich.outbox.deliveries[i]);
 }

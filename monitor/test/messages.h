@@ -106,6 +106,8 @@ static inline const char *request_difference(const struct dmonitor_request *a,
 	MUST_READ_ALIKE(session);
 	MUST_READ_ALIKE(label);
 	MUST_READ_ALIKE(values_of);
+	MUST_READ_ALIKE(view);
+	MUST_READ_ALIKE(client_id);
 	MUST_READ_ALIKE(ref);
 	MUST_EQUAL(seq);
 	MUST_EQUAL(cancel_seq);
@@ -122,6 +124,8 @@ static inline const char *request_difference(const struct dmonitor_request *a,
 		return "signal";
 	if (!same_names(&a->broadcast, &b->broadcast))
 		return "broadcast";
+	if (!same_names(&a->monitor_names, &b->monitor_names))
+		return "monitor_names";
 	MUST_EQUAL(wants_variables);
 	MUST_EQUAL(variables_since);
 	if (!same_changes(a->changes, b->changes, false))

@@ -513,13 +513,13 @@ def test_wrong_values_in_a_status_reply_are_found(server):
 
 
 @recorded
-def test_a_record_of_a_server_that_ignored_values_of(server):
+def test_a_record_of_a_server_that_ignored_values_of_and_view(server):
     with Polling(server.tcp, "reader") as client:
-        client.do("STATUS", unknown__="read")
+        client.do("STATUS", unknown__="read", vie_="other")
     record = Record(server)
     record.lines = [as_version(4, line) for line in record.lines]
     index, line = record.find("unknown__")
-    line["envelope"] = line["envelope"].replace("unknown__", "values_of")
+    line["envelope"] = line["envelope"].replace("unknown__", "values_of").replace("vie_", "view")
     record.put(index, line)
     must_say(record.write(), 0, "all rules hold")
 

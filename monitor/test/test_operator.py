@@ -232,7 +232,7 @@ def inspect_all(server):
     same(said(server, "get", "unused"), "")
     same("1 of 3 permits are free" in said(server, "show", "semaphore:s"), True)
     same("1 of 2 parties have arrived" in said(server, "show", "barrier:b"), True)
-    for words in ["show", "m"], ["list"], ["deadlocks"], ["metrics"], ["ping"]:
+    for words in ["show", "m"], ["list"], ["list", "m"], ["clients"], ["deadlocks"], ["metrics"], ["ping"]:
         said(server, *words)
 
 
@@ -398,7 +398,7 @@ def test_an_option_without_effect_causes_a_warning(server):
         "unset m x": "server try timeout busy-status", "run m true": "server try timeout busy-status",
         "queues": "server json timeout", "put q": "server try timeout busy-status", "join q": "server try timeout busy-status",
         "take q": "server json try timeout busy-status", "retry q": "server timeout", "discard q": "server timeout",
-        f"keygen {server.folder}/missing/keys": "",
+        f"keygen {server.folder}/missing/keys": "", "clients": "server json timeout",
     }
     given = "--server=invalid --json --sort=name --held --try --timeout=0 --busy-status=7".split()
     for words, names in obeyed.items():

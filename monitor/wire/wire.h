@@ -195,13 +195,16 @@ struct dmonitor_request {
 	const char *address; /* HELLO: the client's own socket address (socket_address.h) */
 	/* STATUS: the monitor whose variables are returned instead of the counters */
 	const char *values_of;
+	/* STATUS: what is returned instead of the counters, and for which client or monitors */
+	const char *view, *client_id;
+	struct dmonitor_names monitor_names;
 	int64_t seq;        /* 0: absent */
 	int64_t cancel_seq; /* 0: absent */
 	int64_t timeout_ms; /* -1: absent */
 	int64_t lease_ms;   /* 0: absent */
 	int64_t protocol;   /* 0: absent */
 	int64_t attempt; /* HELLO: a later connection of its session has a higher one; 0: absent */
-	int64_t from;    /* LIST: where the page before has ended; 0: at the beginning */
+	int64_t from;    /* LIST and views: where the page before has ended; 0: at the beginning */
 	int64_t most;    /* LIST: how many monitors and clients are enough for a page; 0: absent */
 	uint64_t token;
 	bool names;      /* STATUS: tell the variables' names, too */
@@ -374,6 +377,9 @@ struct dmonitor_list {
 int dmonitor_request_decode(const char *bytes, size_t size_bytes, size_t frames,
                             const struct dmonitor_frame *values, struct dmonitor_request *request);
 void dmonitor_request_fini(struct dmonitor_request *request);
+
+/* Whether ${request} asks for this ${view}. */
+bool dmonitor_request_views(const struct dmonitor_request *request, const char *view);
 
 /* Let ${request} own its values, to outlive the frames: 0 or ENOMEM. */
 int dmonitor_request_keep_values(struct dmonitor_request *request);

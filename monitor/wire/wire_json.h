@@ -1,5 +1,5 @@
 /* wire_json.h: what requests and replies both do to write JSON, and with cJSON to read it. For
- * wire_*.c alone. */
+ * wire_*.c and server/view.c alone. */
 #ifndef DMONITOR_WIRE_JSON_H
 #define DMONITOR_WIRE_JSON_H
 
@@ -50,6 +50,7 @@ bool dmonitor_json_token(const cJSON *item, uint64_t *token);
 /* wire_report.c: what operators are told. */
 void dmonitor_json_add_report(struct dmonitor_text *json,
                               const struct dmonitor_status_report *report);
+void dmonitor_json_add_listed(struct dmonitor_text *json, const struct dmonitor_listed *monitor);
 void dmonitor_json_add_list(struct dmonitor_text *json, const struct dmonitor_list *list);
 void dmonitor_json_add_queues(struct dmonitor_text *json, const struct dmonitor_queue_list *list);
 

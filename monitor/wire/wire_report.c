@@ -121,7 +121,7 @@ void dmonitor_json_add_report(struct dmonitor_text *json,
 		add_names(json, report);
 }
 
-static void add_listed(struct dmonitor_text *json, const struct dmonitor_listed *monitor)
+void dmonitor_json_add_listed(struct dmonitor_text *json, const struct dmonitor_listed *monitor)
 {
 	const struct dmonitor_report_client *line = monitor->clients + monitor->has_owner;
 	const size_t waiters = monitor->client_count - monitor->line_count - monitor->has_owner;
@@ -145,7 +145,7 @@ void dmonitor_json_add_list(struct dmonitor_text *json, const struct dmonitor_li
 {
 	dmonitor_json_begin(json, "monitors", "[");
 	for (size_t i = 0; i < list->count; i++)
-		add_listed(json, &list->monitors[i]);
+		dmonitor_json_add_listed(json, &list->monitors[i]);
 	dmonitor_json_end(json, "]");
 	if (list->next != 0)
 		dmonitor_json_add_integer(json, "next", list->next);

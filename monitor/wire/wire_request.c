@@ -161,6 +161,23 @@ static int read_field(const cJSON *item, const struct field *field,
 	}
 }
 
+bool dmonitor_request_views(const struct dmonitor_request *request, const char *view)
+{
+	return request->view != NULL && strcmp(request->view, view) == 0;
+}
+
+static void check_view(struct dmonitor_request *request)
+{
+	if (!dmonitor_request_views(request, "clients") &&
+	    !dmonitor_request_views(request, "monitors") &&
+	    !dmonitor_request_views(request, "metrics"))
+		dmonitor_request_refuse(request, DMONITOR_CODE_BAD_FIELD,
+		                        "view must be clients, monitors or metrics");
+	if (request->monitor_name != NULL || request->values_of != NULL)
+		dmonitor_request_refuse(request, DMONITOR_CODE_BAD_FIELD,
+		                        "view cannot be combined with monitor_name or values_of");
+}
+
 static int read_fields(const cJSON *root, const struct dmonitor_frame *values,
                        struct dmonitor_request *request)
 {
@@ -197,6 +214,8 @@ static int read_fields(const cJSON *root, const struct dmonitor_frame *values,
 		dmonitor_request_refuse(request, DMONITOR_CODE_BAD_FIELD,
 		                        "reply: false is valid only in a session's EXIT or UNDO");
 	}
+	if (request->view != NULL)
+		check_view(request);
 	if (request->action == DMONITOR_ACTION_PUT)
 		return dmonitor_json_read_put(values, request);
 	return dmonitor_json_read_variables(root, values, request);
@@ -267,6 +286,7 @@ void dmonitor_request_fini(struct dmonitor_request *request)
 	if (request->tree != NULL) {
 		free(request->signal.names);
 		free(request->broadcast.names);
+		free(request->monitor_names.names);
 		free(request->changes);
 		dmonitor_strings_free(&request->tree);
 	}

@@ -1,0 +1,29 @@
+/* listing.h: monitors, queues or clients, collected from the pages of a server's replies. */
+#ifndef DMONITOR_LISTING_H
+#define DMONITOR_LISTING_H
+
+#include "question.h"
+
+struct listing {
+	const char *array; /* the field of a reply that has the entries */
+	const char *key;   /* the field of an entry that identifies it */
+	cJSON **entries;   /* sorted by key, without duplicates */
+	size_t count;
+	cJSON *pages; /* owns the entries */
+};
+
+/* Add the entries of all pages of ${request}, which is freed. Returns 0, ENOTSUP if the server is
+ * too old for the request's view, or EIO for an error that has been printed. */
+int listing_add(struct listing *listing, struct question *question, cJSON *request);
+void listing_fini(struct listing *listing);
+
+/* Add the client ${id}, or all clients if it is NULL, to a new ${listing}. Returns as above. */
+int listing_of_clients(struct listing *listing, struct question *question, const char *id);
+
+/* NULL: no entry has this ${key}. */
+const cJSON *listing_find(const struct listing *listing, const char *key);
+
+/* Print the entries as a JSON array, and return the exit status. */
+int listing_print(const struct listing *listing);
+
+#endif

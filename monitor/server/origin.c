@@ -1,0 +1,60 @@
+/* origin.c: see origin.h. */
+#include "origin.h"
+
+#include <pwd.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "server.h"
+
+/* The name of a local user, or else the number. getpwuid(3) could block the server on a directory
+ * service. */
+static const char *user_name(uid_t uid)
+{
+	static char name[KEY_NAME_BYTES];
+	static uid_t cached = (uid_t)-1;
+	const struct passwd *user;
+	FILE *users;
+
+	if (uid == cached)
+		return name;
+	cached = uid;
+	snprintf(name, sizeof(name), "%u", uid);
+	users = fopen("/etc/passwd", "re");
+	if (users == NULL)
+		return name;
+	do
+		user = fgetpwent(users);
+	while (user != NULL && user->pw_uid != uid);
+	if (user != NULL)
+		snprintf(name, sizeof(name), "%s", user->pw_name);
+	fclose(users);
+	return name;
+}
+
+/* JSON must be UTF-8, but the files that have the names may use another encoding. */
+static void copy_name(char to[KEY_NAME_BYTES], const char *name)
+{
+	const bool valid = dmonitor_id_valid(name);
+
+	for (; *name != '\0'; name++)
+		*to++ = (char)(valid || (signed char)*name >= ' ' ? *name : '?');
+	*to = '\0';
+}
+
+void origin_find(void *context, dmonitor_peer peer, struct dmonitor_origin *origin)
+{
+	const struct server *server = context;
+	const struct key_client *client;
+	const char *key, *address = dmonitor_transport_address(server->transport, peer, &key);
+
+	if (address == NULL)
+		return;
+	*origin = (struct dmonitor_origin){ .address = "" };
+	snprintf(origin->address, sizeof(origin->address), "%s", address);
+	/* Over ipc, the key is "user:NUMBER group:NUMBER". */
+	if (strchr(key, ' ') != NULL)
+		copy_name(origin->user, user_name((uid_t)strtoul(key + strlen("user:"), NULL, 10)));
+	else if ((client = dmonitor_keys_find(&server->keys.list, key)) != NULL)
+		copy_name(origin->key_name, client->name);
+}

@@ -1,0 +1,10 @@
+/* origin.h: identifies a connection to operators, by its address, key name and ipc user. */
+#ifndef DMONITOR_ORIGIN_H
+#define DMONITOR_ORIGIN_H
+
+#include "../core/core_clients.h"
+
+/* The context is a struct server. */
+dmonitor_origin_function origin_find;
+
+#endif
