@@ -117,7 +117,7 @@ void reference_restarted(struct dmonitor_reference *reference, const struct dmon
 	memset(reference->sent, 0, sizeof(reference->sent));
 	memset(reference->errors, 0, sizeof(reference->errors));
 	reference->ignored = reference->loans = reference->recalls = 0;
-	reference->stalled_ns = 0;
+	reference->stalled_ns = reference->grace_ns = 0;
 	reference->shift_ns += shift_ns;
 	reference->earlier_grants = reference->counts.grants;
 	while (reference->held_count > 0)
@@ -183,6 +183,11 @@ void reference_stalled(struct dmonitor_reference *reference)
 
 void reference_life_due(struct dmonitor_reference *reference, struct reference_client *client)
 {
+	if (client->peer == 0 && client->life.due_ns < reference->grace_ns &&
+	    (client->absent || reference_rule(reference, client) != DMONITOR_RELEASE_DIRECT)) {
+		reference_timer_set(reference, &client->life, reference->grace_ns);
+		return;
+	}
 	if ((client->peer != 0 || client->absent) && client->lease_end_ns > client->life.due_ns) {
 		reference_timer_set(reference, &client->life, client->lease_end_ns);
 		if (client->absent && !client->overtaken) {

@@ -118,6 +118,7 @@ struct dmonitor_reference {
 	char server[DMONITOR_ID_BYTES + 1];
 	int64_t start_ns;
 	int64_t now_ns;
+	int64_t grace_ns;   /* the end of the last GRACE event's period */
 	int64_t stalled_ns; /* when the server went on last; 0: it has not stood still */
 	int64_t shift_ns;   /* the sum of the clock's jumps at server starts */
 	uint64_t token;

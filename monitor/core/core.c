@@ -316,6 +316,9 @@ static int handle_event(struct dmonitor_core *core, struct dmonitor_event *event
 	case DMONITOR_EVENT_STALLED:
 		session_stalled(core);
 		return 0;
+	case DMONITOR_EVENT_GRACE:
+		core->grace_ns = core_later(core->now_ns, event->grace_ms);
+		return 0;
 	case DMONITOR_EVENT_REVOKE:
 		return claim_revoke(core, event);
 	case DMONITOR_EVENT_TICK:

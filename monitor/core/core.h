@@ -47,7 +47,9 @@ enum dmonitor_event_kind {
 	DMONITOR_EVENT_STALLED, /* the server itself had stood still: lives are counted anew */
 	/* A client has lost its permission to use a monitor: it leaves the monitor's queues, or its
 	 * loan is recalled. Its pending request on a queue of that name fails. */
-	DMONITOR_EVENT_REVOKE
+	DMONITOR_EVENT_REVOKE,
+	/* For grace_ms from now, no disconnected client expires without evidence of a crash. */
+	DMONITOR_EVENT_GRACE
 };
 
 /* One thing that happened. */
@@ -147,6 +149,9 @@ int64_t dmonitor_core_deadline_ns(const struct dmonitor_core *core);
  * so that nobody's life ends for it. That time is served late is no sign of it: messages may have
  * come first. */
 bool dmonitor_core_stood_still(const struct dmonitor_core *core, int64_t now_ns);
+
+/* The number of sessions without a connection. This visits all sessions. */
+size_t dmonitor_core_disconnected(const struct dmonitor_core *core);
 
 /* When the last event was, as far as is known from what was read too. */
 int64_t dmonitor_core_time_ns(const struct dmonitor_core *core);

@@ -69,7 +69,12 @@ int session_life_due(struct dmonitor_core *core, struct session *session)
 {
 	const bool leased = session->peer != 0 || session->absence != ABSENCE_NONE;
 	const bool expired = !leased || session->lease_end_ns <= session->life.due_ns;
+	const bool crashed = !leased && session_release(core, session) == DMONITOR_RELEASE_DIRECT;
 
+	if (session->peer == 0 && !crashed && session->life.due_ns < core->grace_ns) {
+		core_timer_set(core, &session->life, core->grace_ns);
+		return 0;
+	}
 	if ((expired || session->absence == ABSENCE_SHORT) &&
 	    core_reserve(core, session_replies(session)) != 0)
 		return ENOMEM;
@@ -86,6 +91,15 @@ int session_life_due(struct dmonitor_core *core, struct session *session)
 			place_overtake(core, session->pending);
 	}
 	return 0;
+}
+
+size_t dmonitor_core_disconnected(const struct dmonitor_core *core)
+{
+	size_t count = 0;
+
+	for (const struct session *at = core->sessions; at != NULL; at = at->hh.next)
+		count += at->peer == 0;
+	return count;
 }
 
 /* Who may come back for longer than that, after a restart, still may. */

@@ -195,6 +195,7 @@ struct dmonitor_core {
 	uint64_t written; /* variables, so far */
 	struct rows rows;
 	struct rows *kept;  /* these; NULL: nothing is kept over a restart */
+	int64_t grace_ns;   /* the end of the last GRACE event's period */
 	int64_t stalled_ns; /* until then the server had stood still */
 	uint64_t timer_serial;
 	struct timers timers;

@@ -164,8 +164,8 @@ void dmonitor_record_event(struct dmonitor_text *text, const struct dmonitor_eve
                            const struct dmonitor_envelope *envelope,
                            const struct dmonitor_outbox *said)
 {
-	static const char *const words[] = { "START", "MESSAGE", "CLOSED",
-		                             "TICK",  "STALLED", "REVOKE" };
+	static const char *const words[] = { "START",   "MESSAGE", "CLOSED", "TICK",
+		                             "STALLED", "REVOKE",  "GRACE" };
 
 	dmonitor_text_print(text, "{\"event\":\"%s\",\"now_ns\":%" PRId64, words[event->kind],
 	                    event->now_ns);
@@ -186,6 +186,9 @@ void dmonitor_record_event(struct dmonitor_text *text, const struct dmonitor_eve
 		break;
 	case DMONITOR_EVENT_REVOKE:
 		add_revoke(text, event);
+		break;
+	case DMONITOR_EVENT_GRACE:
+		dmonitor_text_print(text, ",\"grace_ms\":%" PRId64, event->grace_ms);
 		break;
 	case DMONITOR_EVENT_STALLED:
 		break;

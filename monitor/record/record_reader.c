@@ -348,8 +348,8 @@ static const char *read_said(struct record_reader *reader, struct record_value s
 
 static const char *read_event(struct record_reader *reader, struct record_value object)
 {
-	static const char *const words[] = { "START", "MESSAGE", "CLOSED",
-		                             "TICK",  "STALLED", "REVOKE" };
+	static const char *const words[] = { "START",   "MESSAGE", "CLOSED", "TICK",
+		                             "STALLED", "REVOKE",  "GRACE" };
 	struct record_line *line = &reader->line;
 	const struct record_value word = record_field(object, "event");
 	const struct record_value said = record_field(object, "said");
@@ -376,6 +376,10 @@ static const char *read_event(struct record_reader *reader, struct record_value 
 		fault = read_cause(line, record_field(object, "cause"));
 	else if (line->event.kind == DMONITOR_EVENT_REVOKE)
 		fault = read_revoke(reader, object);
+	else if (line->event.kind == DMONITOR_EVENT_GRACE &&
+	         (!record_integer(record_field(object, "grace_ms"), &line->event.grace_ms) ||
+	          line->event.grace_ms < 0))
+		fault = "the GRACE event has no valid \"grace_ms\" field";
 	if (fault != NULL)
 		return fault;
 	line->said.stop = record_bool(record_field(object, "stop"));

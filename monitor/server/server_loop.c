@@ -152,11 +152,32 @@ static void serve_closed(struct server *server, const struct dmonitor_arrival *a
 	server_step(server, &event);
 }
 
+/* Extend the grace period if necessary. Returns whether the server has kept clients waiting. */
+static bool sample_grace(struct server *server, int64_t now_ns)
+{
+	const size_t absent = dmonitor_core_disconnected(server->core);
+	const enum grace_change change = grace_sample(
+	    &server->grace, now_ns, absent, dmonitor_transport_has_backlog(server->transport));
+	struct dmonitor_event event = {
+		.kind = DMONITOR_EVENT_GRACE,
+		.now_ns = now_ns,
+		.grace_ms = (server->grace.end_ns - now_ns) / DMONITOR_NS_PER_MS + 1
+	};
+
+	dmonitor_transport_throttle(server->transport,
+	                            absent == 0 || server->grace.due_ns == INT64_MAX);
+	if (change != GRACE_UNCHANGED)
+		server_step(server, &event);
+	return change == GRACE_STALLED;
+}
+
 static void notice_standstill(struct server *server)
 {
 	struct dmonitor_event stalled = { .kind = DMONITOR_EVENT_STALLED };
+	const int64_t now_ns = core_now_ns(server);
+	const bool stood_still = dmonitor_core_stood_still(server->core, now_ns);
 
-	if (dmonitor_core_stood_still(server->core, core_now_ns(server)))
+	if ((now_ns >= server->grace.due_ns && sample_grace(server, now_ns)) || stood_still)
 		server_step(server, &stalled);
 }
 
@@ -179,8 +200,9 @@ static int64_t earlier(int64_t a_ns, int64_t b_ns)
 /* By our clock: when something is to be done though nobody says anything. */
 static int64_t next_look_ns(const struct server *server)
 {
-	const int64_t due_ns =
-	    server->retry_ns != 0 ? server->retry_ns : dmonitor_core_deadline_ns(server->core);
+	const int64_t due_ns = earlier(
+	    server->grace.due_ns,
+	    server->retry_ns != 0 ? server->retry_ns : dmonitor_core_deadline_ns(server->core));
 	const int64_t look_ns = due_ns == INT64_MAX ? due_ns : due_ns - server->ahead_ns;
 	const int64_t journal_ns =
 	    server->journal == NULL ? INT64_MAX : journal_due_ns(server->journal, server->core);
@@ -193,6 +215,8 @@ int server_serve(struct server *server)
 	struct dmonitor_arrival arrival;
 
 	dmonitor_core_track_origins(server->core, origin_find, server);
+	if (dmonitor_core_disconnected(server->core) == 0) /* no session was restored */
+		server->grace.due_ns = INT64_MAX;
 	for (;;) {
 		/* What found no memory is over; time goes on. */
 		if (dmonitor_transport_next(server->transport, next_look_ns(server), &arrival) != 0)

@@ -559,6 +559,9 @@ static void pass_time(struct storm *storm)
 		if (!storm->clients[i].polls && storm->now_ns - before_ns > 0 &&
 		    draw(storm, 4) != 0 && storm->clients[i].peer != 0)
 			beat(storm, &storm->clients[i]);
+	if (tick.kind == DMONITOR_EVENT_STALLED && draw(storm, 2) == 0)
+		step(storm, &(struct dmonitor_event){ .kind = DMONITOR_EVENT_GRACE,
+		                                      .grace_ms = (int64_t)draw(storm, 400) });
 	step(storm, &tick);
 	/* Whose hold may have ended neither. */
 	for (int i = 0; i < MONITORS && storm->ends_holds; i++)
