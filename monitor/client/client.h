@@ -225,6 +225,9 @@ struct dmonitor_session {
 	struct dmonitor_link *link;
 	struct dmonitor_link *spare; /* made beside one that brings no answers; or that one */
 	int64_t spare_ns;            /* when it was made */
+	struct dmonitor_link *slow;  /* an attempt that has outlasted its turn */
+	int64_t slow_ns;             /* when that turn ended */
+	bool replied;                /* polling: the link has brought a reply */
 	struct dmonitor_link *retained[DMONITOR_RETAINED_LINKS]; /* may include link and spare */
 	struct dmonitor_conversation conversation;
 	char process_id[DMONITOR_ID_BYTES + 1];
@@ -305,7 +308,8 @@ void dmonitor_hear_all(dmonitor_session *session);
 /* client_retained.c: keeping the library's own close from looking like a crash. */
 /* Before HELLO is sent on the current connection: retain it, and set the address for HELLO. */
 void dmonitor_retain_link(dmonitor_session *session);
-/* Stop using *${link}, the session's link or spare, and close it unless it is retained. */
+/* Stop using *${link}, the session's link, spare or slow one, and close it unless it is retained.
+ */
 void dmonitor_drop_link(dmonitor_session *session, struct dmonitor_link **link);
 /* After a welcome: close the retained connections that the current one replaces. */
 void dmonitor_close_earlier_links(dmonitor_session *session);

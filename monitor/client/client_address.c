@@ -14,9 +14,6 @@
 /* A resolver that replies in this time does not make the first attempt over libzmq fail. */
 enum { FIRST_LOOKUP_MS = 20 };
 
-/* The time for one of several addresses in the first round, and how often it is doubled. */
-enum { PATIENCE_MS = 250, DOUBLINGS = 4 };
-
 struct dmonitor_address {
 	struct dmonitor_address *next; /* of the same list, in a ring */
 	char *text;
@@ -27,11 +24,12 @@ struct dmonitor_address {
 	struct addrinfo *found; /* of tcp */
 	struct dmonitor_lookup *lookup;
 	bool is_name;
-	int error;         /* of the last connection; 0: none */
-	int no_names;      /* of the last lookup; 0: none */
-	bool cut;          /* see dmonitor_address_was_cut() */
-	unsigned attempts; /* over libzmq; the last one's number selects its address */
-	bool reached;      /* that attempt has succeeded */
+	int error;        /* of the last connection; 0: none */
+	int no_names;     /* of the last lookup; 0: none */
+	bool cut;         /* see dmonitor_address_was_cut() */
+	unsigned count;   /* of the addresses found */
+	unsigned index;   /* of the present one */
+	unsigned untried; /* turns until a rejection by one address counts for all */
 	char refusal[ZMTP_COMMAND_BYTES]; /* the reason of an ERROR; "": none has come */
 };
 
@@ -81,6 +79,7 @@ static int open_one(const char *text, const char *list, struct dmonitor_address 
 	snprintf(made->port, sizeof(made->port), "%u", made->endpoint.port);
 	result = getaddrinfo(made->endpoint.host, made->port, &hints, &made->found);
 	made->is_name = result != 0;
+	made->count = result == 0;
 	return result == EAI_MEMORY ? ENOMEM : 0;
 }
 
@@ -110,20 +109,55 @@ int dmonitor_address_open(const char *text, struct dmonitor_address **address,
 
 unsigned dmonitor_address_count(const struct dmonitor_address *address)
 {
-	const struct dmonitor_address *at = address->next;
-	unsigned count = 1;
+	const struct dmonitor_address *at = address;
+	unsigned count = 0;
 
-	for (; at != address; at = at->next)
-		count++;
+	do
+		count += at->count > 1 ? at->count : 1;
+	while ((at = at->next) != address);
 	return count;
 }
 
 void dmonitor_address_turn(struct dmonitor_address **address)
 {
-	*address = (*address)->next;
+	struct dmonitor_address *present = *address;
+
+	present->untried -= present->untried > 0;
+	if (++present->index < present->count)
+		return;
+	present->index = 0;
+	*address = present->next;
 }
 
-/* Take the outcome of a lookup that is done, or give it up. */
+/* The address at ${index}, or NULL. Over libzmq, those of IPv4 are counted first. */
+static const struct addrinfo *address_at(const struct dmonitor_address *address, unsigned index)
+{
+	for (int later = 0; later < 2; later++)
+		for (const struct addrinfo *at = address->found; at != NULL; at = at->ai_next)
+			if ((at->ai_family == AF_INET6 && address->endpoint.zeromq != NULL) ==
+			        later &&
+			    index-- == 0)
+				return at;
+	return NULL;
+}
+
+/* Whether every address of ${some} is among ${all}. */
+static bool is_subset(const struct addrinfo *some, const struct addrinfo *all)
+{
+	for (; some != NULL; some = some->ai_next) {
+		const struct addrinfo *at = all;
+
+		while (at != NULL && (at->ai_addrlen != some->ai_addrlen ||
+		                      memcmp(at->ai_addr, some->ai_addr, at->ai_addrlen) != 0))
+			at = at->ai_next;
+		if (at == NULL)
+			return false;
+	}
+	return true;
+}
+
+/* Take the outcome of a lookup that is done, or give it up. A mere change of order is ignored,
+ * because round-robin DNS could otherwise make every turn select the same address. */
 static void end_lookup(struct dmonitor_address *address)
 {
 	struct addrinfo *found = NULL;
@@ -131,9 +165,17 @@ static void end_lookup(struct dmonitor_address *address)
 	address->no_names = dmonitor_lookup_end(&address->lookup, &found);
 	if (address->no_names != 0)
 		return;
+	if (is_subset(found, address->found) && is_subset(address->found, found)) {
+		freeaddrinfo(found);
+		return;
+	}
 	if (address->found != NULL)
 		freeaddrinfo(address->found);
 	address->found = found;
+	for (address->count = 0; found != NULL; found = found->ai_next)
+		address->count++;
+	if (address->index >= address->count)
+		address->index = 0;
 }
 
 static void close_one(struct dmonitor_address *closed)
@@ -176,7 +218,7 @@ int dmonitor_address_seek(struct dmonitor_address *address)
 {
 	int result;
 
-	if (address->refusal[0] != '\0')
+	if (address->refusal[0] != '\0' && address->untried == 0)
 		return EKEYREJECTED;
 	if (address->lookup != NULL && dmonitor_lookup_done(address->lookup))
 		end_lookup(address);
@@ -193,7 +235,7 @@ const struct addrinfo *dmonitor_address_found(struct dmonitor_address *address)
 	if (address->found == NULL && address->lookup != NULL &&
 	    dmonitor_lookup_done(address->lookup))
 		end_lookup(address);
-	return address->found;
+	return address_at(address, address->index);
 }
 
 int dmonitor_address_fd(const struct dmonitor_address *address)
@@ -201,49 +243,35 @@ int dmonitor_address_fd(const struct dmonitor_address *address)
 	return address->lookup == NULL ? -1 : dmonitor_lookup_fd(address->lookup);
 }
 
-/* The address at ${index} when those of IPv4 are counted first. */
-static const struct addrinfo *address_at(const struct addrinfo *all, unsigned index)
-{
-	for (int ipv6 = 0; ipv6 < 2; ipv6++)
-		for (const struct addrinfo *at = all; at != NULL; at = at->ai_next)
-			if ((at->ai_family == AF_INET6) == ipv6 && index-- == 0)
-				return at;
-	return NULL;
-}
-
-const struct addrinfo *dmonitor_address_next(struct dmonitor_address *address, int *patience_ms)
+const struct addrinfo *dmonitor_address_resolve(struct dmonitor_address *address)
 {
 	const bool first =
 	    address->found == NULL && address->lookup == NULL && address->no_names == 0;
 	const int result = dmonitor_address_seek(address);
-	unsigned count = 0, round;
 
 	if (result != 0)
 		dmonitor_address_blame(address, result);
 	else if (first)
 		poll(&(struct pollfd){ .fd = dmonitor_address_fd(address), .events = POLLIN }, 1,
 		     FIRST_LOOKUP_MS);
-	for (const struct addrinfo *at = dmonitor_address_found(address); at != NULL;
-	     at = at->ai_next)
-		count++;
-	if (count == 0)
-		return NULL;
-	address->attempts += !address->reached;
-	address->reached = false;
-	round = (address->attempts - 1) / count;
-	*patience_ms = count == 1 ? 0 : PATIENCE_MS << (round < DOUBLINGS ? round : DOUBLINGS);
-	return address_at(address->found, (address->attempts - 1) % count);
+	return dmonitor_address_found(address);
+}
+
+static bool is_rejection(int error)
+{
+	return error == EKEYREJECTED || error == EPROTONOSUPPORT;
 }
 
 void dmonitor_address_reached(struct dmonitor_address *address)
 {
-	address->reached = true;
+	address->error = 0;
+	address->refusal[0] = '\0';
 }
 
 void dmonitor_address_note_error(struct dmonitor_address *address, const struct zmtp_piece *error)
 {
 	zmtp_read_error(error, address->refusal);
-	address->error = EKEYREJECTED;
+	dmonitor_address_blame(address, EKEYREJECTED);
 }
 
 const char *dmonitor_address_refusal(const struct dmonitor_address *address)
@@ -259,18 +287,21 @@ const char *dmonitor_address_refusal(const struct dmonitor_address *address)
 
 void dmonitor_address_blame(struct dmonitor_address *address, int error)
 {
-	const bool several = address->found != NULL && address->found->ai_next != NULL;
+	const bool several = address->count > 1;
 
+	if (several && is_rejection(address->error))
+		return;
 	/* That the machine cannot use one family must not hide what happened in the other. */
 	if (several && address->error != 0 && (error == EADDRNOTAVAIL || error == ENETUNREACH))
 		return;
 	address->cut = error == ENOKEY || (several && address->cut);
 	address->error = error;
+	address->untried = several ? address->count : 0;
 }
 
 static bool refuses(const struct dmonitor_address *address)
 {
-	return address->error == EKEYREJECTED || address->error == EPROTONOSUPPORT;
+	return is_rejection(address->error) && address->untried == 0;
 }
 
 bool dmonitor_address_refuses(const struct dmonitor_address *address)
@@ -286,7 +317,8 @@ bool dmonitor_address_refuses(const struct dmonitor_address *address)
 
 static const char *key_fault(const struct dmonitor_address *address)
 {
-	if (!refuses(address) && (address->endpoint.zeromq == NULL || address->error != ENOKEY))
+	if (!is_rejection(address->error) &&
+	    (address->endpoint.zeromq == NULL || address->error != ENOKEY))
 		return NULL;
 	if (!address->endpoint.encrypted)
 		return "the server requires a key file; use curve+tcp://HOST:PORT?keys=FILE";

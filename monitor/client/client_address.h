@@ -1,7 +1,8 @@
 /*
  * client_address.h: where a session's server is: the addresses of its endpoint, and why none of
  * them could be reached last. Those of a name are looked for anew for each connection; the last
- * ones serve meanwhile. Of several endpoints one is the present one.
+ * ones serve meanwhile. A name counts as the list of its addresses, and one address of one
+ * endpoint is the present one.
  */
 #ifndef DMONITOR_CLIENT_ADDRESS_H
 #define DMONITOR_CLIENT_ADDRESS_H
@@ -19,7 +20,7 @@ int dmonitor_address_open(const char *endpoint, struct dmonitor_address **addres
                           char fault[KEY_FAULT_BYTES]);
 void dmonitor_address_close(struct dmonitor_address **address);
 
-/* How many endpoints there are; and have the next one be the present one, after the last the
+/* How many addresses there are; and have the next one be the present one, after the last the
  * first. */
 unsigned dmonitor_address_count(const struct dmonitor_address *address);
 void dmonitor_address_turn(struct dmonitor_address **address);
@@ -34,17 +35,16 @@ const struct keys *dmonitor_address_keys(const struct dmonitor_address *address)
  * neither look nor knows any; EKEYREJECTED: the endpoint has sent an ERROR. */
 int dmonitor_address_seek(struct dmonitor_address *address);
 
-/* Those that are known, until the next seek; NULL: none. */
+/* The present address, valid until the next seek; NULL: none is known. */
 const struct addrinfo *dmonitor_address_found(struct dmonitor_address *address);
 
 /* Becomes readable when there are more to be found; -1: nobody looks. */
 int dmonitor_address_fd(const struct dmonitor_address *address);
 
-/* For libzmq, which connects to one address at a time: seek, and return the address to try, valid
- * until the next seek; NULL: none is known yet. Each call returns the next address, IPv4 first,
- * unless dmonitor_address_reached() was called since the last one. ${patience_ms} is the time that
- * the attempt may take; 0: there is no other address. */
-const struct addrinfo *dmonitor_address_next(struct dmonitor_address *address, int *patience_ms);
+/* For libzmq: seek, wait briefly for the first lookup, and return what was found. */
+const struct addrinfo *dmonitor_address_resolve(struct dmonitor_address *address);
+
+/* A handshake has succeeded, so earlier failures no longer count. */
 void dmonitor_address_reached(struct dmonitor_address *address);
 
 /* Note the ZMTP ERROR ${error}, after which this endpoint is not tried again; and return the reason

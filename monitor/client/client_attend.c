@@ -7,15 +7,13 @@
 #include <errno.h>
 
 #include "../clock.h"
+#include "client_spare.h"
 
 int64_t dmonitor_lease_now_ns(const dmonitor_session *session)
 {
 	return session->sleeps_alone ? dmonitor_clock_boot_ns() - session->slept_ns
 	                             : dmonitor_clock_now_ns();
 }
-
-/* How often to look after a connection that is being made. */
-#define MAKING_NS (20 * DMONITOR_NS_PER_MS)
 
 static int64_t lesser(int64_t a, int64_t b)
 {
@@ -33,8 +31,9 @@ int64_t dmonitor_look_ns(const dmonitor_session *session)
 	/* What was given up is settled soon, though not every connection tells of data. */
 	if (!dmonitor_conversation_settled(conversation))
 		left_ns = lesser(left_ns, conversation->lease_ns / 12);
-	if (session->spare != NULL || conversation->linked == DMONITOR_GREETING)
-		left_ns = lesser(left_ns, MAKING_NS);
+	if (session->spare != NULL || session->slow != NULL ||
+	    conversation->linked == DMONITOR_GREETING)
+		left_ns = lesser(left_ns, DMONITOR_MAKING_NS);
 	return dmonitor_clock_now_ns() + left_ns;
 }
 
@@ -42,10 +41,9 @@ int64_t dmonitor_look_ns(const dmonitor_session *session)
  * that HELLO has created on the server is useless and should end. */
 static void close_link(dmonitor_session *session, int64_t now_ns)
 {
+	dmonitor_drop_link(session, &session->link);
 	if (session->conversation.session[0] == '\0')
-		dmonitor_close_all_links(session);
-	else
-		dmonitor_drop_link(session, &session->link);
+		dmonitor_close_earlier_links(session);
 	if (session->conversation.linked != DMONITOR_LINKED)
 		dmonitor_address_turn(&session->where);
 	dmonitor_conversation_link_closed(&session->conversation, now_ns);
@@ -54,8 +52,11 @@ static void close_link(dmonitor_session *session, int64_t now_ns)
 /* The connection that is wanted, instead of the present one. */
 static void change_link(dmonitor_session *session, int64_t now_ns)
 {
-	if (session->link != NULL)
+	if (session->link != NULL) {
+		if (session->conversation.endpoints > 1 && session->conversation.hello_sent_ns == 0)
+			dmonitor_slow_keep(session, &session->link, now_ns);
 		close_link(session, now_ns);
+	}
 	if (!dmonitor_conversation_wants_link(&session->conversation, now_ns))
 		return;
 	/* Where not even that can be done, it counts as an attempt. */
@@ -64,42 +65,8 @@ static void change_link(dmonitor_session *session, int64_t now_ns)
 		close_link(session, now_ns);
 }
 
-/* Hear what the spare connection says: whether it is there. */
-static bool has_spare(dmonitor_session *session)
-{
-	struct dmonitor_reply late;
-	int result = 0;
-
-	while (session->spare != NULL && result == 0) {
-		result = dmonitor_link_receive(session->spare, 0, NULL, &late);
-		if (result == 0)
-			dmonitor_reply_fini(&late);
-		else if (result != EAGAIN)
-			dmonitor_drop_link(session, &session->spare);
-	}
-	return session->spare != NULL;
-}
-
 /* One of several endpoints has so long to greet. */
 #define SPARE_NS (250 * DMONITOR_NS_PER_MS)
-
-/* Whether a server has greeted on the spare connection, which is made where there is none. */
-static bool spare_greets(dmonitor_session *session, int64_t now_ns)
-{
-	if (session->spare == NULL) {
-		session->spare_ns = now_ns;
-		if (dmonitor_link_open(session->where, session->flags, &session->spare) != 0)
-			return false;
-	}
-	if (has_spare(session) && dmonitor_link_is_open(session->spare))
-		return true;
-	if (session->conversation.endpoints > 1 &&
-	    (session->spare == NULL || now_ns - session->spare_ns > SPARE_NS)) {
-		dmonitor_drop_link(session, &session->spare);
-		dmonitor_address_turn(&session->where);
-	}
-	return false;
-}
 
 /* The connection brings no answers: make another beside it, and go over to that one once the server
  * has greeted on it. Should the server just be slow, its answers come on the first, and end this.
@@ -109,7 +76,7 @@ static void attend_spare(dmonitor_session *session, int64_t now_ns)
 	struct dmonitor_link *first = session->link;
 
 	if (session->conversation.moving) {
-		if (!has_spare(session))
+		if (!dmonitor_spare_exists(session))
 			dmonitor_conversation_link_left(&session->conversation);
 		return;
 	}
@@ -117,11 +84,25 @@ static void attend_spare(dmonitor_session *session, int64_t now_ns)
 		dmonitor_drop_link(session, &session->spare);
 		return;
 	}
-	if (!spare_greets(session, now_ns))
+	if (!dmonitor_spare_greets(session, now_ns, SPARE_NS))
 		return;
 	session->link = session->spare;
 	session->spare = first;
 	dmonitor_conversation_link_moved(&session->conversation, now_ns);
+}
+
+/* Use a slow attempt that has succeeded after all, unless a later one has come further. */
+static void attend_slow(dmonitor_session *session, int64_t now_ns)
+{
+	struct dmonitor_conversation *conversation = &session->conversation;
+
+	if (conversation->linked == DMONITOR_LINKED) {
+		if (!dmonitor_conversation_doubts(conversation, now_ns))
+			dmonitor_drop_link(session, &session->slow);
+	} else if ((session->link == NULL || conversation->hello_sent_ns == 0) &&
+	           dmonitor_slow_take(session, &session->link, now_ns)) {
+		dmonitor_conversation_link_opened(conversation, now_ns);
+	}
 }
 
 /* Whether there is a connection to send on. HELLO waits until the socket's address is known. */
@@ -147,6 +128,10 @@ void dmonitor_attend(dmonitor_session *session)
 		conversation->lost = true;
 	if (dmonitor_conversation_lost(conversation, now_ns))
 		return;
+	dmonitor_conversation_set_endpoints(conversation, dmonitor_address_count(session->where),
+	                                    now_ns);
+	if (session->slow != NULL)
+		attend_slow(session, now_ns);
 	if (dmonitor_conversation_wants_link(conversation, now_ns))
 		change_link(session, now_ns);
 	attend_spare(session, now_ns);

@@ -8,11 +8,6 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "../clock.h"
-
-/* In each round twice as long. */
-#define PATIENCE_NS (250 * DMONITOR_NS_PER_MS)
-
 /* A port of this machine at which nobody listens may be the one that the socket itself got. */
 static bool is_with_itself(int fd)
 {
@@ -31,6 +26,7 @@ static int connect_to(struct dmonitor_dial *dial, const struct addrinfo *address
 	static const int one = 1;
 	int result = dmonitor_socket_open(&dial->socket, address->ai_family);
 
+	dial->state = DMONITOR_FAILED;
 	if (result != 0)
 		return result;
 	if (address->ai_family != AF_UNIX) {
@@ -44,51 +40,23 @@ static int connect_to(struct dmonitor_dial *dial, const struct addrinfo *address
 		return 0;
 	}
 	result = errno;
-	if (result == EINPROGRESS)
+	if (result == EINPROGRESS) {
+		dial->state = DMONITOR_CONNECTS;
 		return 0;
+	}
 	dmonitor_socket_close(&dial->socket);
 	dmonitor_address_blame(dial->where, result);
 	return result == EACCES || result == EPERM ? result : 0;
 }
 
-/* Once all have been tried, those that were only slow get more time. */
-static int try_next(struct dmonitor_dial *dial)
-{
-	const struct addrinfo *all = dmonitor_address_found(dial->where);
-	int result = 0;
-
-	dial->state = DMONITOR_CONNECTS;
-	while (result == 0 && dial->socket.fd < 0 && (dial->next != NULL || dial->slow)) {
-		const struct addrinfo *address = dial->next;
-
-		if (address == NULL) {
-			address = all;
-			dial->slow = false;
-			dial->patience_ns *= 2;
-		}
-		dial->next = address->ai_next;
-		result = connect_to(dial, address);
-	}
-	if (dial->socket.fd < 0)
-		dial->state = DMONITOR_FAILED;
-	else
-		dial->turn_ns = all->ai_next == NULL || dial->state == DMONITOR_CONNECTED
-		                    ? INT64_MAX
-		                    : dmonitor_clock_now_ns() + dial->patience_ns;
-	return result;
-}
-
 int dmonitor_dial_begin(struct dmonitor_dial *dial, struct dmonitor_address *where)
 {
 	const int result = dmonitor_address_seek(where);
+	const struct addrinfo *address = dmonitor_address_found(where);
 
-	*dial = (struct dmonitor_dial){ .state = DMONITOR_LOOKS_UP,
-		                        .where = where,
-		                        .next = dmonitor_address_found(where),
-		                        .patience_ns = PATIENCE_NS,
-		                        .turn_ns = INT64_MAX,
-		                        .socket.fd = -1 };
-	return result == 0 && dial->next != NULL ? try_next(dial) : result;
+	*dial =
+	    (struct dmonitor_dial){ .state = DMONITOR_LOOKS_UP, .where = where, .socket.fd = -1 };
+	return result == 0 && address != NULL ? connect_to(dial, address) : result;
 }
 
 int dmonitor_dial_fd(const struct dmonitor_dial *dial, short *events)
@@ -98,29 +66,24 @@ int dmonitor_dial_fd(const struct dmonitor_dial *dial, short *events)
 	                                        : dial->socket.fd;
 }
 
-void dmonitor_dial_go_on(struct dmonitor_dial *dial, bool in_time)
+void dmonitor_dial_go_on(struct dmonitor_dial *dial)
 {
 	int error = 0;
 	socklen_t size_bytes = sizeof(error);
 
 	if (dial->state == DMONITOR_LOOKS_UP) {
-		dial->next = dmonitor_address_found(dial->where);
-		(void)try_next(dial);
+		const struct addrinfo *address = dmonitor_address_found(dial->where);
+
+		if (address == NULL || connect_to(dial, address) != 0)
+			dial->state = DMONITOR_FAILED;
 		return;
 	}
-	if (in_time)
-		getsockopt(dial->socket.fd, SOL_SOCKET, SO_ERROR, &error, &size_bytes);
-	else
-		error = ETIMEDOUT;
+	getsockopt(dial->socket.fd, SOL_SOCKET, SO_ERROR, &error, &size_bytes);
 	if (error == 0 && is_with_itself(dial->socket.fd))
 		error = ECONNREFUSED;
-	if (error == 0) {
-		dial->state = DMONITOR_CONNECTED;
-		dial->turn_ns = INT64_MAX;
+	dial->state = error == 0 ? DMONITOR_CONNECTED : DMONITOR_FAILED;
+	if (error == 0)
 		return;
-	}
-	dial->slow = dial->slow || !in_time;
 	dmonitor_address_blame(dial->where, error);
 	dmonitor_socket_close(&dial->socket);
-	(void)try_next(dial);
 }

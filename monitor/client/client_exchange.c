@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "../clock.h"
+#include "client_spare.h"
 
 /* How long a reply may take before it is taken for lost. */
 #define REPLY_MS 5000
@@ -15,27 +16,21 @@ static int64_t reply_due_ns(void)
 }
 
 /* After a lost reply: a new connection, on which no late reply can be taken for another; to the
- * next endpoint, where there are several. */
+ * next address, unless the present one was working. */
 static void reconnect(dmonitor_session *session)
 {
 	dmonitor_link_close(&session->link);
-	dmonitor_address_turn(&session->where);
+	if (!session->replied)
+		dmonitor_address_turn(&session->where);
+	session->replied = false;
 	(void)dmonitor_link_open(session->where, session->flags, &session->link);
 }
 
 /* How soon a connection that could not be made is tried again. */
 #define STEP_NS (20 * DMONITOR_NS_PER_MS)
 
-/* How long one of several endpoints may be silent before it is the next one's turn; never beyond
- * ${due_ns}, which is all that the only one has. */
+/* How long one of several addresses may be silent before the others are tried. */
 #define TURN_NS DMONITOR_NS_PER_S
-
-static int64_t turn_ends_ns(const dmonitor_session *session, int64_t due_ns)
-{
-	const int64_t turn_ns = dmonitor_clock_now_ns() + TURN_NS;
-
-	return dmonitor_address_count(session->where) > 1 && turn_ns < due_ns ? turn_ns : due_ns;
-}
 
 /* As dmonitor_link_receive(). That a signal handler is to end the call is noted: what was asked for
  * is cancelled between two questions. */
@@ -54,11 +49,40 @@ static bool gives_up(const dmonitor_session *session)
 	return session->interrupted && session->conversation.server[0] == '\0';
 }
 
+/* As receive(), but EAGAIN may come early. From ${turn_ns} on, look for a server at the other
+ * addresses. The session depends on its connection, so that is replaced only once a server has
+ * greeted; the result is then ECONNRESET. */
+static int receive_or_move(dmonitor_session *session, int64_t turn_ns, int64_t due_ns,
+                           struct dmonitor_reply *reply)
+{
+	const int64_t now_ns = dmonitor_clock_now_ns();
+	const bool several = dmonitor_address_count(session->where) > 1;
+	const int64_t look_ns = now_ns < turn_ns ? turn_ns : now_ns + DMONITOR_MAKING_NS;
+	/* Until the link is open, a lookup may still find several. */
+	const bool looks = look_ns < due_ns && (several || !dmonitor_link_is_open(session->link));
+	const int result = receive(session, looks ? look_ns : due_ns, reply);
+
+	if (result != EAGAIN || !several || now_ns < turn_ns)
+		return result;
+	if (session->spare_ns < turn_ns && session->spare == NULL)
+		dmonitor_address_turn(&session->where);
+	if (!dmonitor_spare_greets(session, now_ns, TURN_NS))
+		return EAGAIN;
+	dmonitor_link_close(&session->link);
+	session->link = session->spare;
+	session->spare = NULL;
+	session->replied = false;
+	return ECONNRESET;
+}
+
 /* Send ${text} and the values of ${variables}, by ${due_ns}, waiting for a connection if there is
  * none: 0, EAGAIN, or EINTR where that gives up connecting. */
 static int send_by(dmonitor_session *session, const char *text,
                    const struct dmonitor_variable *variables, int64_t due_ns)
 {
+	int64_t turn_ns = dmonitor_clock_now_ns() + TURN_NS / 4;
+	unsigned failures = 0;
+
 	while (session->link == NULL || dmonitor_link_send(session->link, text, variables) != 0) {
 		const int64_t now_ns = dmonitor_clock_now_ns();
 		struct dmonitor_reply ignored;
@@ -68,35 +92,42 @@ static int send_by(dmonitor_session *session, const char *text,
 		if (now_ns >= due_ns || gives_up(session))
 			return now_ns >= due_ns ? EAGAIN : EINTR;
 		if (session->link != NULL) {
-			const int64_t turn_ns = turn_ends_ns(session, due_ns);
-			const int result = receive(session, turn_ns, &ignored);
+			const int result = receive_or_move(session, turn_ns, due_ns, &ignored);
 
 			if (result == 0)
 				dmonitor_reply_fini(&ignored);
 			if (result != ENOTCONN &&
-			    (turn_ns == due_ns || dmonitor_clock_now_ns() < turn_ns))
+			    (result != EPROTO || dmonitor_address_count(session->where) == 1))
 				continue;
 		}
-		dmonitor_clock_sleep_until(now_ns + STEP_NS < due_ns ? now_ns + STEP_NS : due_ns);
+		if (++failures % dmonitor_address_count(session->where) == 0)
+			dmonitor_clock_sleep_until(now_ns + STEP_NS < due_ns ? now_ns + STEP_NS
+			                                                     : due_ns);
 		reconnect(session);
+		turn_ns = now_ns + TURN_NS / 4;
 	}
 	return 0;
 }
 
-/* Send ${text} and values and take the reply to it, by ${due_ns}: 0; EAGAIN or ENOTCONN, where
- * there was none; EINTR as before; EPROTO, ENOMEM. */
+/* Send ${text} and values and take the reply to it, by ${due_ns}: 0; EAGAIN, ENOTCONN or
+ * ECONNRESET, where there was none; EINTR as before; EPROTO, ENOMEM. */
 static int say(dmonitor_session *session, const char *text,
-               const struct dmonitor_variable *variables, int64_t due_ns,
-               struct dmonitor_reply *reply)
+               const struct dmonitor_variable *variables, enum dmonitor_repeatable repeatable,
+               int64_t due_ns, struct dmonitor_reply *reply)
 {
 	int result = send_by(session, text, variables, due_ns);
+	const int64_t turn_ns =
+	    repeatable == DMONITOR_AGAIN ? dmonitor_clock_now_ns() + TURN_NS : INT64_MAX;
 
+	dmonitor_spare_close(session);
 	if (result != 0)
 		return result;
 	do
-		result = receive(session, due_ns, reply);
+		result = receive_or_move(session, turn_ns, due_ns, reply);
 	while ((result == EINTR && !gives_up(session)) ||
 	       (result == EAGAIN && dmonitor_clock_now_ns() < due_ns));
+	dmonitor_spare_close(session);
+	session->replied |= result == 0;
 	return result;
 }
 
@@ -138,15 +169,12 @@ int dmonitor_ask(dmonitor_session *session, const struct dmonitor_request *reque
 		return ENOMEM;
 	*cut = false;
 	do {
-		const int64_t turn_ns =
-		    repeatable == DMONITOR_AGAIN ? turn_ends_ns(session, due_ns) : due_ns;
-
-		result = say(session, text, request->changes, turn_ns, reply);
-		if (result == EAGAIN && turn_ns < due_ns)
-			result = ENOTCONN;
-		*cut = *cut || result == ENOTCONN || result == ENOMEM;
+		result = say(session, text, request->changes, repeatable, due_ns, reply);
 		if (result == ENOTCONN)
 			reconnect(session);
+		else if (result == ECONNRESET)
+			result = ENOTCONN;
+		*cut = *cut || result == ENOTCONN || result == ENOMEM;
 		again = result == 0 ? comes_too_soon(request, reply)
 		                    : repeatable == DMONITOR_AGAIN &&
 		                          (result == ENOTCONN || finds_no_memory(request, result));

@@ -14,7 +14,6 @@ static void begin(dmonitor_session *session, const struct dmonitor_options *opti
 {
 	dmonitor_conversation_init(&session->conversation, session->process_id, options->label,
 	                           options->lease_ms);
-	session->conversation.endpoints = dmonitor_address_count(session->where);
 }
 
 /* How connecting stands: 0, EAGAIN for not yet, or why it failed. */

@@ -185,6 +185,7 @@ static void open_up(struct plain *plain)
 
 	plain->news = plain->phase == GREETING;
 	plain->phase = OPEN;
+	dmonitor_address_reached(plain->dial.where);
 	setsockopt(plain->dial.socket.fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof(limit));
 	fcntl(plain->dial.socket.fd, F_SETFL, 0);
 }
@@ -359,11 +360,11 @@ static int take_news(struct plain *plain, struct dmonitor_reply *reply)
 	return plain->ended ? ENOTCONN : EAGAIN;
 }
 
-/* Handle ${events}. Without any, the connection attempt or a PING has timed out. */
+/* Handle ${events}. Without any, a PING has timed out. */
 static void go_on(struct plain *plain, short events)
 {
 	if (plain->phase == DIALLING) {
-		dmonitor_dial_go_on(&plain->dial, events != 0);
+		dmonitor_dial_go_on(&plain->dial);
 		note_dialled(plain);
 	} else if (events == 0) {
 		plain->ended = true;
@@ -403,8 +404,7 @@ static int receive(struct dmonitor_link *link, int64_t due_ns, const sigset_t *s
 
 	for (;;) {
 		const int result = take_news(plain, reply);
-		const int64_t turn_ns =
-		    plain->expires_ns != 0 ? plain->expires_ns : plain->dial.turn_ns;
+		const int64_t turn_ns = plain->expires_ns != 0 ? plain->expires_ns : INT64_MAX;
 		struct pollfd polled = { .events = 0 };
 		int ready;
 

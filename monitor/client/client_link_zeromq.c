@@ -178,7 +178,7 @@ static int open_zeromq(struct dmonitor_address *where, struct dmonitor_link **li
 	if (result == 0)
 		result = open_events(made, context, number);
 	if (result == 0)
-		result = dmonitor_zeromq_connect_next(made->socket, where);
+		result = dmonitor_zeromq_connect_one(made->socket, where);
 	made->ended = result == EAGAIN;
 	if (result != 0 && !made->ended) {
 		close_zeromq(&made->link);

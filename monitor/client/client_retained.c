@@ -24,7 +24,7 @@ static struct dmonitor_link **slot_of(dmonitor_session *session, const struct dm
 /* Free ${slot}, and close its connection unless the session still uses it. */
 static void release(dmonitor_session *session, struct dmonitor_link **slot)
 {
-	if (*slot != session->link && *slot != session->spare)
+	if (*slot != session->link && *slot != session->spare && *slot != session->slow)
 		dmonitor_link_close(slot);
 	*slot = NULL;
 }
@@ -78,5 +78,6 @@ void dmonitor_close_all_links(dmonitor_session *session)
 {
 	dmonitor_drop_link(session, &session->link);
 	dmonitor_drop_link(session, &session->spare);
+	dmonitor_drop_link(session, &session->slow);
 	dmonitor_close_earlier_links(session);
 }

@@ -115,6 +115,10 @@ void dmonitor_conversation_fini(struct dmonitor_conversation *conversation);
  * then another is to be made beside it, and to take its place once it brings something. */
 bool dmonitor_conversation_doubts(const struct dmonitor_conversation *conversation, int64_t now_ns);
 
+/* There are ${count} addresses to try. That can change whenever a host name has been resolved. */
+void dmonitor_conversation_set_endpoints(struct dmonitor_conversation *conversation, unsigned count,
+                                         int64_t now_ns);
+
 /* Whether a new connection is wanted now, instead of the present one if there is one; where there
  * are several endpoints, to the next one, unless the server was lost that had welcomed us. */
 bool dmonitor_conversation_wants_link(const struct dmonitor_conversation *conversation,

@@ -89,6 +89,14 @@ void dmonitor_conversation_link_opened(struct dmonitor_conversation *conversatio
 		conversation->turn_ns += now_ns;
 }
 
+void dmonitor_conversation_set_endpoints(struct dmonitor_conversation *conversation, unsigned count,
+                                         int64_t now_ns)
+{
+	conversation->endpoints = count;
+	if (count > 1 && conversation->turn_ns == INT64_MAX)
+		conversation->turn_ns = now_ns + dialling_ns(conversation);
+}
+
 void conversation_hello_sent(struct dmonitor_conversation *conversation, int64_t now_ns)
 {
 	conversation->hello_sent_ns = now_ns;

@@ -55,21 +55,16 @@ static bool read_tcp(const char *text, struct endpoint *endpoint)
 	       strpbrk(endpoint->host, "*;/ ") == NULL;
 }
 
-int dmonitor_zeromq_connect_next(void *socket, struct dmonitor_address *where)
+int dmonitor_zeromq_connect_one(void *socket, struct dmonitor_address *where)
 {
 	const char *text = dmonitor_address_of_zeromq(where);
 	const struct addrinfo *address;
 	struct endpoint endpoint;
-	int patience_ms;
 
 	if (!read_tcp(text, &endpoint))
 		return connect_to(socket, text);
-	address = dmonitor_address_next(where, &patience_ms);
-	if (address == NULL)
-		return EAGAIN;
-	if (patience_ms > 0)
-		set_option(socket, ZMQ_CONNECT_TIMEOUT, patience_ms);
-	return connect_to_address(socket, address);
+	address = dmonitor_address_resolve(where);
+	return address == NULL ? EAGAIN : connect_to_address(socket, address);
 }
 
 int dmonitor_zeromq_connect_all(void *socket, const char *text)

@@ -12,9 +12,9 @@ struct keys;
 /* Encrypt the connections that ${socket} makes from now on; NULL ${keys}: do nothing. */
 int dmonitor_zeromq_set_keys(void *socket, const struct keys *keys);
 
-/* Connect to the next address of ${where}, without waiting for a slow resolver. EAGAIN: no address
- * is known yet. */
-int dmonitor_zeromq_connect_next(void *socket, struct dmonitor_address *where);
+/* Connect to the present address of ${where}, without waiting for a slow resolver. EAGAIN: no
+ * address is known yet. */
+int dmonitor_zeromq_connect_one(void *socket, struct dmonitor_address *where);
 
 /* Resolve ${endpoint}, which has no prefix such as curve+, and connect to all its addresses.
  * Requests use whichever connections succeed, so they must not belong to a session. */
