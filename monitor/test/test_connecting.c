@@ -53,6 +53,13 @@ int getaddrinfo(const char *host, const char *port, const struct addrinfo *hints
 		pthread_mutex_unlock(&slow);
 		return EAI_NONAME;
 	}
+	if (strcmp(host, "rotating") == 0) {
+		static atomic_uint lookups;
+		const bool odd = lookups++ % 2 != 0;
+
+		real(odd ? "127.0.0.1" : "127.0.0.4", port, hints, found);
+		return real(odd ? "127.0.0.4" : "127.0.0.1", port, hints, &(*found)->ai_next);
+	}
 	if (strcmp(host, "several") != 0)
 		return real(host, port, hints, found);
 	for (size_t i = 0; i < 3 && several[i] != NULL; i++) {
@@ -175,6 +182,14 @@ static void of_several_servers_the_one_that_serves_is_found(void **state)
 	close(clients[0]);
 	close(clients[1]);
 	close(full);
+	close(mute);
+}
+
+static void round_robin_dns_leads_past_a_mute_address(void **state)
+{
+	const int mute = open_mute(port_of(*state));
+
+	assert_int_equal(connect_by_name("rotating", port_of(*state), 20000), 0);
 	close(mute);
 }
 
@@ -381,6 +396,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(an_address_that_is_silent_is_passed_over,
 		                                live_start_tcp, live_stop),
 		cmocka_unit_test_setup_teardown(of_several_servers_the_one_that_serves_is_found,
+		                                live_start_tcp, live_stop),
+		cmocka_unit_test_setup_teardown(round_robin_dns_leads_past_a_mute_address,
 		                                live_start_tcp, live_stop),
 		cmocka_unit_test_setup_teardown(a_slow_name_holds_up_nobody, live_start_tcp,
 		                                live_stop),
