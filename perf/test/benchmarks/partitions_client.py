@@ -1,16 +1,17 @@
 """partitions_client.py ROLE NAME EPOCH: one client of partitions.py.
 
-The client prints its events as JSON lines, with times relative to EPOCH. It finishes when its standard input is closed.
+The client prints its events as JSON lines, with times relative to EPOCH. A counter or a producer exits when its
+standard input is closed.
 """
 import contextlib
 import itertools
 import json
 import os
-import queue
 import random
 import select
 import sys
 import time
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 import dmonitor
@@ -89,7 +90,7 @@ def produce() -> None:
 
 
 def consume() -> None:
-    start, reservation = now(), jobs.reserve(timeout=1)
+    start, reservation = now(), jobs.reserve()
     with reservation as item:
         record("grant", name="jobs", token=reservation.token, start=start)
         record("take", item=item, token=reservation.token, value=reservation.deliveries)
@@ -102,12 +103,7 @@ def main() -> None:
     start = now()
     while True:
         with contextlib.suppress(dmonitor.SessionLost, dmonitor.NotConfirmed, dmonitor.NoServer):
-            try:
-                operation()
-            except queue.Empty:
-                if should_finish(0) and jobs.join(0):
-                    return
-                continue
+            operation()
             record("done", name=ROLE, start=start)
             if ROLE != "consumer" and should_finish(random.uniform(0, 2 * PAUSE_S)):
                 return
@@ -115,4 +111,5 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    # In the main thread, reserve() waits in slices and undoes a late delivery, which lets the other consumer overtake it.
+    ThreadPoolExecutor().submit(main).result()

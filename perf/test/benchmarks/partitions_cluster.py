@@ -23,7 +23,7 @@ EPOCH = time.monotonic()
 TIMEOUT_S = 90
 RESTART_S = 0.5  # as in debian/dmonitor.service
 PORT = 5555
-WORKERS = "counter", "producer", "consumer"  # the roles that complete operations, in the order in which they finish
+WORKERS = "counter", "producer", "consumer"  # the roles that complete operations
 
 
 class Failure(Exception):
@@ -191,10 +191,21 @@ class Cluster:
         name = next((event.client for event in reversed(self.history) if event.name == "holder"), None)
         return next((host for host in self.client_hosts if name == f"{host.name}-holder"), None)
 
-    def _holders_are_connected(self) -> bool:
-        with contextlib.suppress(Failure):
-            return any(monitor["line_length"] == 1 for monitor in json.loads(self.run("dmonitor", "list", "--json", "holder")))
-        return False
+    def _await_reply(self, what: str, command: str, condition: Callable[[Any], bool]) -> None:
+        """Repeat a subcommand of dmonitor until its JSON output satisfies the condition."""
+        reply = ""
+
+        def satisfied() -> bool:
+            nonlocal reply
+            try:
+                return condition(json.loads(reply := self.run("dmonitor", "--json", *command.split())))
+            except Failure as error:
+                reply = str(error)
+                return False
+        try:
+            self.until(what, satisfied)
+        except Failure as error:
+            raise Failure(f"{error}; the last reply was: {reply}") from None
 
     def move_etcd_leader(self, target: Machine) -> None:
         def moved() -> bool:
@@ -215,11 +226,13 @@ class Cluster:
         for machine in self.machines:
             self.until(machine.etcd.name, lambda: machine.ask_etcd("kv/range", key=self.LEADER_KEY))
         self.await_progress(self.client_hosts)
-        self.until("one holder to queue behind the other", self._holders_are_connected)
+        self._await_reply("a queued holder", "list holder", lambda monitors: any(row["line_length"] for row in monitors))
 
     def finish(self) -> None:
-        """Stop the workers. The consumers empty the queue first."""
+        """Stop the counters and producers, and let the consumers empty the queue."""
         for name, client in self._clients.items():
-            if client.stdin and name.endswith(WORKERS):
+            if client.stdin and name.endswith(("counter", "producer")):
                 client.stdin.close()
                 self.until(f"{name} to finish", lambda: client.returncode == 0)
+        self._await_reply("an empty queue", "queues", lambda queues: not any(row["ready"] + row["reserved"] for row in queues))
+        self.sleep(0)  # collects the last events
