@@ -122,7 +122,8 @@ static void note_connection(struct dmonitor_transport *transport, int descriptor
 
 	HASH_FIND_INT(zeromq->links, &descriptor, link);
 	/* An old version is the one reason for which libzmq ends a handshake without an event. */
-	if (link != NULL && link->list == &zeromq->strangers && !zeromq->handshake_failed)
+	if (link != NULL && link->list == &zeromq->strangers && !zeromq->handshake_failed &&
+	    !transport->suspended)
 		refusal_log(REFUSAL_VERSION, -1);
 	if (link != NULL)
 		end(transport, link);
