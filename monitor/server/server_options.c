@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "../dmonitor.h"
+#include "http_port.h"
 #include "journal.h"
 
 enum option_value {
@@ -148,6 +149,16 @@ static int set_command(struct server_options *options, enum server_command comma
 	return -1;
 }
 
+static int set_http(struct server_options *options)
+{
+	if (options->http_address != NULL) {
+		fprintf(stderr, "monitor_server: specify --http only once\n");
+		return usage();
+	}
+	options->http_address = optarg;
+	return http_port_is_valid(optarg) ? -1 : usage();
+}
+
 static int read_option(int value, struct server_options *options)
 {
 	switch (value) {
@@ -177,8 +188,7 @@ static int read_option(int value, struct server_options *options)
 		options->metrics_path = optarg;
 		return -1;
 	case HTTP:
-		options->http_address = optarg;
-		return -1;
+		return set_http(options);
 	case BACKUP:
 		return set_command(options, COMMAND_BACKUP);
 	case RESTORE:
