@@ -17,7 +17,6 @@
 #include "../clock.h"
 #include "http_port.h"
 #include "metrics_file.h"
-#include "peers.h"
 
 #define PERIOD_NS (100 * DMONITOR_NS_PER_MS)
 /* The period during a scan, and while scrapes follow each other closely. */
@@ -266,7 +265,7 @@ static bool publish(struct telemetry *telemetry, const struct dmonitor_core *cor
 	if (core != NULL) {
 		dmonitor_core_totals(core, &sample->totals);
 		complete = dmonitor_core_scan(core, core_now_ns, &telemetry->scan, &sample->gauges);
-		sample->connections = telemetry->transport->gate.open;
+		sample->connections = dmonitor_transport_connections(telemetry->transport);
 	}
 	if (pthread_mutex_trylock(&telemetry->lock) == 0) {
 		telemetry->published = *sample;

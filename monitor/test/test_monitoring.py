@@ -275,8 +275,8 @@ def test_a_full_disk_is_reported(programs):
 
 
 def test_an_unreachable_etcd_is_reported(programs):
-    if not shutil.which("etcd"):
-        raise Skip("etcd is not installed")
+    if not shutil.which("etcd") or not os.path.exists(BUILD + "/engines/journal_etcd.so"):
+        raise Skip("etcd is not installed, or its journal is not built")
     ports = free_ports(1)
     server = Server(programs, "--journal", f"etcd://127.0.0.1:{ports[0]}/test")
     server.expect("standby: journal unavailable", 200, 503)
