@@ -28,6 +28,7 @@ struct file {
 	struct guard guard;
 	sqlite3_stmt *begin, *commit, *read_sum;
 	int64_t committed_sum;   /* of the row "core"; -1: there is none yet */
+	unsigned data_version;   /* after the last commit */
 	char number[NOTE_BYTES]; /* random, of the server */
 	bool stale; /* the file is marked as old until a commit has terminated its sessions */
 	char path[];
@@ -316,6 +317,15 @@ static void rewrite(struct file *file, struct dmonitor_core *core, const char *d
 
 /* ----- Commits ----- */
 
+/* This changes with every commit of any process. */
+static unsigned data_version(const struct file *file)
+{
+	unsigned version = 0;
+
+	sqlite3_file_control(file->database.sql, NULL, SQLITE_FCNTL_DATA_VERSION, &version);
+	return version;
+}
+
 /* 0; or, with nothing written, ENOMEM, EIO for an error of SQLite, or ESTALE if the last commit is
  * no longer in the file. */
 static int try_to_write(struct file *file, const struct dmonitor_core *core, int64_t record_bytes)
@@ -327,7 +337,7 @@ static int try_to_write(struct file *file, const struct dmonitor_core *core, int
 
 	if (result != 0)
 		return result;
-	if (read_sum(file) != file->committed_sum)
+	if (data_version(file) != file->data_version && read_sum(file) != file->committed_sum)
 		return ESTALE;
 	snprintf(record, sizeof(record), "%" PRId64, record_bytes);
 	if ((record_bytes != file->journal.record_bytes &&
@@ -343,6 +353,7 @@ static int try_to_write(struct file *file, const struct dmonitor_core *core, int
 		return result;
 	database->format = format > database->format ? format : database->format;
 	file->committed_sum = database->core_sum;
+	file->data_version = data_version(file);
 	file->journal.record_bytes = record_bytes;
 	file->stale = false;
 	guard_note_commit(&file->guard);
