@@ -296,7 +296,8 @@ def test_slow_http_clients_exclude_neither_probes_nor_lock_clients(programs):
             stack.enter_context(server.connect()).sendall(b"GET /metrics HTTP/1.1\r\n")
         same(server.get("/ready")[0], 200)
         limits = server.metrics()
-        assert limits["max_connections"] + len(os.listdir(f"/proc/{server.process.pid}/fd")) < 128, limits
+        spare = 128 - limits["max_connections"] - len(os.listdir(f"/proc/{server.process.pid}/fd"))
+        assert spare >= 20, f"only {spare} descriptors remain for the journal and for accepting"
         for number in range(int(limits["max_sessions"])):
             stack.enter_context(Polling(server.endpoint, f"c{number}")).do("ENTER", "m")
         server.process.terminate()
