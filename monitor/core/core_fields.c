@@ -53,8 +53,8 @@ const struct core_field core_core_fields[] = {
 const struct core_field core_client_fields[] = {
 	{ "label", TEXT(session, label) },
 	{ "secret", TEXT(session, secret) },
-	{ "principal", NUMBER(session, principal) },
-	{ "addressed", FLAG(session, addressed) },
+	{ "principal", NUMBER(session, principal), .optional = true },
+	{ "addressed", FLAG(session, addressed), .optional = true },
 	{ "lease_ns", NUMBER(session, lease_ns) },
 	{ "seq", NUMBER(session, seq) },
 	{ "digest", NUMBER(session, digest) },
@@ -78,7 +78,7 @@ const struct core_field core_client_fields[] = {
 const struct core_field core_monitor_fields[] = {
 	{ "abandoned", FLAG(monitor, abandoned) },
 	{ "forgotten", NUMBER(monitor, forgotten) },
-	{ "remnant_since", NUMBER(monitor, remnant_since) },
+	{ "remnant_since", NUMBER(monitor, remnant_since), .optional = true },
 	{ "has_turns", FLAG(monitor, has_turns) },
 	{ .name = NULL },
 };
@@ -86,7 +86,7 @@ const struct core_field core_monitor_fields[] = {
 const struct core_field core_place_fields[] = {
 	{ "state", WORD(place, state, state_word, PLACE_STATES) },
 	{ "outcome", WORD(place, outcome, status_word, DMONITOR_STATUS_COUNT) },
-	{ "reported", FLAG(place, reported) },
+	{ "reported", FLAG(place, reported), .optional = true },
 	{ "ticket", NUMBER(place, ticket) },
 	{ "since_ns", NUMBER(place, since_ns) },
 	{ "due_ns", NUMBER(place, deadline.due_ns) },

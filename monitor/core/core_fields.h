@@ -11,6 +11,7 @@ enum core_field_kind { CORE_TEXT, CORE_NUMBER, CORE_FLAG, CORE_WORD };
 struct core_field {
 	const char *name; /* NULL ends a table */
 	enum core_field_kind kind;
+	bool optional; /* stored after a NUL byte, where release 0.2.0 stops reading */
 	size_t offset;
 	size_t room_bytes;        /* of a TEXT */
 	const char *(*word)(int); /* of a WORD, an enumeration: */

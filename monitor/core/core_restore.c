@@ -259,6 +259,14 @@ static int read_variable(struct dmonitor_core *core, char *monitor_name, char *t
 	return variables_restore(core, monitor, &read);
 }
 
+/* Join the optional fields to the others. */
+static char *all_fields(char *text, size_t size_bytes)
+{
+	if (strlen(text) < size_bytes)
+		text[strlen(text)] = '\t';
+	return text;
+}
+
 int dmonitor_core_read(struct dmonitor_core *core, const struct dmonitor_row *row)
 {
 	char *key = strdup(row->key), *text = malloc(row->value_bytes + 1), *of = NULL;
@@ -274,11 +282,11 @@ int dmonitor_core_read(struct dmonitor_core *core, const struct dmonitor_row *ro
 		if (strcmp(key, "core") == 0)
 			result = read_fields(core, text, core_core_fields, core, NULL);
 		else if (strcmp(key, "client") == 0)
-			result = read_client(core, of, text);
+			result = read_client(core, of, all_fields(text, row->value_bytes));
 		else if (strcmp(key, "monitor") == 0)
-			result = read_monitor(core, of, text);
+			result = read_monitor(core, of, all_fields(text, row->value_bytes));
 		else if (strcmp(key, "place") == 0)
-			result = read_place(core, of, text);
+			result = read_place(core, of, all_fields(text, row->value_bytes));
 		else if (strcmp(key, "queue") == 0)
 			result = queue_read_row(core, of, text, row->value_bytes);
 		else if (strcmp(key, "variable") == 0)

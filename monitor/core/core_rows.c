@@ -55,7 +55,22 @@ static void add_fields(struct dmonitor_text *text, const struct core_field *fiel
                        const void *object)
 {
 	for (; fields->name != NULL; fields++)
-		add_field(text, fields, object);
+		if (!fields->optional)
+			add_field(text, fields, object);
+}
+
+/* These end the row. */
+static void add_optional_fields(struct dmonitor_text *text, const struct core_field *fields,
+                                const void *object)
+{
+	const size_t length = text->length;
+
+	dmonitor_text_add(text, "", 1);
+	for (; fields->name != NULL; fields++)
+		if (fields->optional)
+			add_field(text, fields, object);
+	if (text->length == length + 1)
+		text->length = length;
 }
 
 /* ----- Values ----- */
@@ -170,12 +185,15 @@ static void write_value(struct dmonitor_text *text, struct row *row)
 	switch (row->kind) {
 	case ROW_CLIENT:
 		write_client(text, OBJECT(row, session));
+		add_optional_fields(text, core_client_fields, OBJECT(row, session));
 		break;
 	case ROW_MONITOR:
 		write_monitor(text, OBJECT(row, monitor));
+		add_optional_fields(text, core_monitor_fields, OBJECT(row, monitor));
 		break;
 	case ROW_PLACE:
 		write_place(text, OBJECT(row, place));
+		add_optional_fields(text, core_place_fields, OBJECT(row, place));
 		break;
 	case ROW_VARIABLE:
 		write_variable(text, OBJECT(row, variable));

@@ -114,7 +114,7 @@ static int print(const struct listing *clients, const char *id, bool json)
 
 	if (json)
 		status = listing_print(clients);
-	else
+	else if (id == NULL || clients->count > 0)
 		print_table(clients);
 	if (id == NULL || clients->count > 0)
 		return status;

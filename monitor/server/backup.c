@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <time.h>
 
 #include "../clock.h"
@@ -57,17 +58,34 @@ static bool is_backup(const char *path)
 
 /* ----- Backup ----- */
 
+/* Whether ${path} is the name of an auxiliary file of an existing journal or state file. */
+static bool is_reserved(const char *path)
+{
+	static const char *const suffixes[] = { "-wal", "-shm", "-journal", ".tokens", ".lock" };
+	char base[PATH_MAX];
+	struct stat status;
+
+	for (size_t i = 0; i < sizeof(suffixes) / sizeof(*suffixes); i++) {
+		const int length = (int)strlen(path) - (int)strlen(suffixes[i]);
+
+		if (length > 0 && strcmp(path + length, suffixes[i]) == 0) {
+			snprintf(base, sizeof(base), "%.*s", length, path);
+			return stat(base, &status) == 0 && S_ISREG(status.st_mode);
+		}
+	}
+	return false;
+}
+
 static int check_destination(const char *path, char *sentence)
 {
-	const char *dash = strrchr(path, '-');
 	struct guard existing;
 	const int result = guard_init(&existing, path, -1);
 
-	if (dash != NULL && (strcmp(dash, "-wal") == 0 || strcmp(dash, "-shm") == 0))
-		return server_say(sentence, EINVAL,
-		                  "cannot write %s: SQLite reserves names that end in %s; choose a "
-		                  "different name",
-		                  path, dash);
+	if (is_reserved(path))
+		return server_say(
+		    sentence, EINVAL,
+		    "the name %s is reserved for the server's own files; choose a different one",
+		    path);
 	if (result == ENOENT || (result == 0 && (existing.main.size_bytes == 0 || is_backup(path))))
 		return 0;
 	if (result != 0 && result != ESPIPE)

@@ -47,7 +47,8 @@ int copy_open(struct copy *copy, const char *path, char *sentence)
 	if (copy->lock < 0 || flock(copy->lock, LOCK_EX | LOCK_NB) != 0 ||
 	    !guard_is_same_file(copy->partial, copy->lock))
 		return server_say(sentence, EBUSY,
-		                  "another process is writing %s; wait for it, or delete that file",
+		                  "%s is in use or belongs to another user; wait for the other "
+		                  "command to finish, or delete that file",
 		                  copy->partial);
 	result = database_open(&copy->database, copy->partial, DATABASE_WRITE_ALONE, sentence);
 	if (result != 0)

@@ -149,6 +149,8 @@ int database_open(struct database *database, const char *path, enum database_mod
 		[DATABASE_WRITE] = "mode=rw",
 		[DATABASE_WRITE_ALONE] = "nolock=1",
 		[DATABASE_READ] = "mode=ro",
+		[DATABASE_READ_ALONE] =
+		    files.wal.size_bytes > 0 ? "mode=ro&vfs=unix-none" : "mode=ro&immutable=1",
 		[DATABASE_READ_IDLE] = files.wal.size_bytes > 0 ? "mode=ro" : "mode=ro&immutable=1",
 	};
 
@@ -156,7 +158,9 @@ int database_open(struct database *database, const char *path, enum database_mod
 	if (result != 0)
 		return server_say(sentence, result, "cannot read %s: %s", path,
 		                  result == ESPIPE ? "not a regular file" : strerror(result));
-	if (!connect_to(database, files.real_path, parameters[mode]))
+	if (!connect_to(database, files.real_path, parameters[mode]) ||
+	    (mode == DATABASE_READ_ALONE &&
+	     !database_run(database, "PRAGMA locking_mode = EXCLUSIVE")))
 		return database_explain(database, sentence);
 	if (guard_has_foreign_wal(&files, database))
 		return server_say(

@@ -2,11 +2,14 @@
 #include "journal_way.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include "../clock.h"
@@ -220,8 +223,14 @@ static int dump(struct journal *journal, dmonitor_row_function *take, void *cont
 {
 	const struct file *file = (struct file *)journal;
 	struct database database;
-	int result = database_open(&database, file->path, DATABASE_READ, sentence);
+	int lock = -1, result = database_open(&database, file->path, DATABASE_READ, sentence);
 
+	/* On a full or read-only disk, SQLite cannot create the -shm file of an unused journal. */
+	if (result == EIO && (lock = open(file->path, O_RDONLY | O_CLOEXEC)) >= 0 &&
+	    flock(lock, LOCK_SH | LOCK_NB) == 0) {
+		database_close(&database);
+		result = database_open(&database, file->path, DATABASE_READ_ALONE, sentence);
+	}
 	/* The format and the rows come from one transaction. */
 	if (result == 0 && !database_run(&database, "BEGIN"))
 		result = database_explain(&database, sentence);
@@ -230,6 +239,8 @@ static int dump(struct journal *journal, dmonitor_row_function *take, void *cont
 	if (result == 0)
 		*format = (int)database_number(&database, "PRAGMA user_version");
 	database_close(&database);
+	if (lock >= 0)
+		close(lock);
 	return result;
 }
 
@@ -384,6 +395,22 @@ static void await_retry(struct file *file, int result)
 	dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + AGAIN_NS);
 }
 
+static void note_success(struct file *file, int64_t now_ns)
+{
+	struct journal_health *health = file->journal.wishes.health;
+	struct statvfs disk;
+
+	if (health->state != JOURNAL_AVAILABLE)
+		fprintf(stderr, "monitor_server: journal %s is writable again\n", file->path);
+	health->state = JOURNAL_AVAILABLE;
+	health->size_bytes = (int64_t)(file->guard.main.size_bytes + file->guard.wal.size_bytes);
+	if (now_ns < file->journal.due_ns)
+		return;
+	file->journal.due_ns = now_ns + CHECK_NS;
+	if (fstatvfs(file->lock, &disk) == 0)
+		health->quota_bytes = health->size_bytes + (int64_t)(disk.f_bavail * disk.f_frsize);
+}
+
 static void write_changes(struct journal *journal, struct dmonitor_core *core, int64_t record_bytes)
 {
 	struct file *file = (struct file *)journal;
@@ -407,10 +434,7 @@ static void write_changes(struct journal *journal, struct dmonitor_core *core, i
 			await_retry(file, result);
 	} while (result != 0);
 	dmonitor_core_written(core);
-	journal->due_ns = now_ns + CHECK_NS;
-	journal->wishes.health->state = JOURNAL_AVAILABLE;
-	journal->wishes.health->size_bytes =
-	    (int64_t)(file->guard.main.size_bytes + file->guard.wal.size_bytes);
+	note_success(file, now_ns);
 }
 
 const struct journal_way journal_file_way = { .open = open_file,

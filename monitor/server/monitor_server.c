@@ -1,10 +1,12 @@
 /* monitor_server.c: the program: start-up, recovery from the journal, and shutdown. */
 #include <errno.h>
+#include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "../clock.h"
+#include "../core/core_gauges.h"
 #include "../descriptors.h"
 #include "../standard_output.h"
 #include "backup.h"
@@ -60,6 +62,16 @@ static int read_journal(struct server *server)
 	return result;
 }
 
+static void warn_of_excess(int64_t size_bytes, int64_t limit_bytes, const char *option)
+{
+	if (size_bytes > limit_bytes)
+		fprintf(stderr,
+		        "monitor_server: warning: the journal holds %" PRId64
+		        " bytes, more than %s %" PRId64
+		        "; clients cannot add data until you raise the limit or they remove some\n",
+		        size_bytes, option, limit_bytes);
+}
+
 static int start(struct server *server, const struct server_options *options)
 {
 	char identity[DMONITOR_ID_BYTES + 1];
@@ -67,6 +79,7 @@ static int start(struct server *server, const struct server_options *options)
 		                        .server = identity,
 		                        .token = (uint64_t)dmonitor_clock_wall_ns(),
 		                        .grace_ms = options->grace_ms };
+	struct dmonitor_totals totals;
 	const char *fault;
 	int result;
 
@@ -87,6 +100,10 @@ static int start(struct server *server, const struct server_options *options)
 	}
 	result = server_step(server, &event);
 	grace_init(&server->grace, options->grace_ms, options->core.outage_ms, event.now_ns);
+	dmonitor_core_totals(server->core, &totals);
+	warn_of_excess(totals.variable_bytes, options->core.limits.all_variable_bytes,
+	               "--max-all-variable-bytes");
+	warn_of_excess(totals.items.bytes, options->core.limits.queue_bytes, "--max-queue-bytes");
 	fault = result == 0 ? dmonitor_core_check(server->core) : NULL;
 	if (fault != NULL) {
 		fprintf(stderr,

@@ -15,9 +15,9 @@ sys.dont_write_bytecode = True
 
 from clients import Push, Queue
 from journals import Load, Site, etcd_journal, sql
-from programs import Skip, run
+from programs import BUILD, Skip, run
 from serving import has, queue_status, same, status, until
-from test_state import YEAR_S, clock_shim
+from test_state import YEAR_S, clock_shim, mounted
 
 BACKUP = "dmonitor.backup"
 VALUES = {"empty": b"", "bytes": bytes(range(256)), "large": os.urandom(1000000)}
@@ -179,17 +179,32 @@ def test_a_failed_write_keeps_the_previous_file(programs):
     same(glob.glob("*.partial"), [])
     with open(BACKUP + ".partial", "w") as partial:
         fcntl.flock(partial, fcntl.LOCK_EX)
-        site.refuses("another process is writing", "--backup", BACKUP)
+        site.refuses("is in use", "--backup", BACKUP)
     assert before == {name: Path(name).read_bytes() for name in before}
     site.follow("Backing up")
     same(glob.glob("*.partial"), [], "the file of an interrupted run is removed")
 
 
+def test_a_journal_on_a_full_or_read_only_disk_is_backed_up(programs):
+    site = backed_up(programs)
+    os.mkdir("disk")
+    for end in site.kill, site.stop:
+        for fault in "! cat /dev/zero >disk/ballast", "mount -o remount,ro disk":
+            site.start().use("m", v=fault.encode())
+            end()
+            wrapper = mounted("mount -t tmpfs -o size=1m tmpfs disk; cp journal* disk; " + fault)
+            if wrapper is None:
+                raise Skip("no file system can be mounted here")
+            programs.run("/usr/bin/env", *wrapper, BUILD + "/monitor_server", "--journal", "disk/journal", "--backup", BACKUP)
+            assert fault.encode() in Path(BACKUP).read_bytes()
+
+
 def test_mistaken_commands_are_refused(programs):
     site = backed_up(programs)
-    for name in "journal", "journal.tokens", "keys", ".", "/dev/null":
+    for name in "journal", "keys", ".", "/dev/null":
         site.refuses("is not a file written by --backup", "--backup", name)
-    site.refuses("SQLite reserves", "--backup", "journal-wal")
+    for suffix in "-wal", "-journal", ".tokens", ".tokens.lock":
+        site.refuses("is reserved", "--backup", "journal" + suffix)
     site.refuses("No such file", "--backup", "missing/copy")
     Site(programs, "typo").refuses("cannot read typo", "--backup", "copy")
     same(glob.glob("typo*") + glob.glob("copy*"), [])

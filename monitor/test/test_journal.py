@@ -392,6 +392,7 @@ def test_a_full_disk_is_waited_for(_):
         os.remove(ballast)
         thread.join(20)
         same(written.is_set(), True)
+        same("is writable again" in server.process.stderr.readline(), True)
     os.rmdir(folder)
 
 
@@ -488,6 +489,7 @@ def test_a_backlog_above_a_lowered_limit_can_be_drained(_):
     with Kept() as server:
         output_of(operator(server, "put", "q", *"abc"))
         server.restart("--max-queue-bytes", "129")
+        same("more than --max-queue-bytes 129" in server.process.stderr.readline(), True)
         for item in "abc":
             same("--max-queue-bytes" in output_of(operator(server, "put", "q", "d"), 1), True)
             same(output_of(operator(server, "take", "q")), item)

@@ -142,6 +142,17 @@ def test_a_standby_converts_a_released_journal_after_the_takeover(programs):
         same(sql("journal", query), variables)
 
 
+def test_new_fields_follow_the_nul_byte_at_which_the_released_server_stops(programs):
+    site = Site(programs).start()
+    with Push(site.tcp, "crashed", lease_ms=60000) as client:
+        client.enter("m")
+        site.cli("evict", "crashed")
+    programs.start("dmonitor", "--server", site.tcp, "run", "held", "--", "sh", "-c", "echo; exec sleep 600").stdout.readline()
+    parts = [value.partition(b"\0") for value, in sql("journal", "SELECT value FROM rows")]
+    for field in b"addressed=", b"remnant_since=":
+        same([any(field in part[side] for part in parts) for side in (0, 2)], [False, True], field)
+
+
 def test_a_failed_conversion_keeps_the_old_layout(programs):
     site = released_site(programs)
     sql("journal", "CREATE TABLE converted (obstacle)")
