@@ -129,7 +129,8 @@ int server_state_read(const char *path, uint64_t *reserved, char *sentence)
 	if (size > 0 && strncmp(line, line_begin, strlen("monitor_server state 1:")) != 0)
 		return server_say(sentence, EINVAL,
 		                  "%s is not a state file that this monitor_server can read; "
-		                  "choose a different --state",
+		                  "choose a different --state, or remove the file if it is a "
+		                  "damaged state file and the clock is right",
 		                  path);
 	return server_say(sentence, EINVAL,
 	                  "state file %s is corrupt; restore it from a backup, or remove it to "
