@@ -183,7 +183,7 @@ static int acquire(struct journal *journal, char *sentence)
 
 	if (result != EBUSY)
 		return result != 0 ? result : open_database(file, sentence);
-	if (journal->wishes.standby)
+	if (journal->wishes.standby && file->lock >= 0)
 		return waiting || peek(file, sentence) == 0 ? EAGAIN : EINVAL;
 	return server_say(
 	    sentence, EBUSY,

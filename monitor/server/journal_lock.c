@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/file.h>
 #include <sys/time.h>
@@ -48,8 +49,26 @@ static int lock_with_timeout(int descriptor)
 	return result;
 }
 
+/* Whether a server has not yet noticed that its journal was deleted. It will rewrite the file. */
+static bool is_deleted_but_open(const char *path)
+{
+	struct flock query = { .l_type = F_WRLCK };
+	char name[PATH_MAX];
+	bool locked;
+	int shared;
+
+	snprintf(name, sizeof(name), "%s-shm", path);
+	if (access(path, F_OK) == 0 || (shared = open(name, O_RDONLY | O_CLOEXEC)) < 0)
+		return false;
+	locked = fcntl(shared, F_GETLK, &query) == 0 && query.l_type != F_UNLCK;
+	close(shared);
+	return locked;
+}
+
 int journal_lock(const char *path, bool wait, int *descriptor, char *sentence)
 {
+	if (!wait && is_deleted_but_open(path))
+		return EBUSY;
 	for (;;) {
 		if (*descriptor < 0)
 			*descriptor = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);

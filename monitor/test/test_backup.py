@@ -8,6 +8,7 @@ import gzip
 import os
 import resource
 import shutil
+import signal
 import sys
 from pathlib import Path
 
@@ -116,6 +117,15 @@ def test_copies_made_by_sqlite_are_restored_privately(programs):
             site.stop()
     finally:
         os.umask(umask)
+
+
+def test_deleting_a_journal_in_use_does_not_allow_a_restore(programs):
+    site = backed_up(programs).start()
+    site.active.send_signal(signal.SIGSTOP)
+    os.remove("journal")
+    assert "in use" in site.follow("Restoring", status=1)
+    site.kill()
+    site.follow("Restoring")
 
 
 def test_a_restore_can_be_undone(programs):
