@@ -25,6 +25,8 @@ static void report(struct metrics_file *file, int error)
 		    "; under systemd, use /run/dmonitor or add the directory to ReadWritePaths=";
 	else if (error == EACCES || error == ENOENT)
 		remedy = "; its directory must exist and be writable by the server's user";
+	else if (error == EEXIST)
+		remedy = " and is not a metrics file; remove it or choose a different --metrics";
 	else if (error == EBUSY)
 		remedy = "; give each server a separate --metrics file to monitor standbys too";
 	if (error != 0 && error != file->error)
@@ -42,16 +44,46 @@ static int create_temporary(const char *path, char name[PATH_MAX])
 	return -1;
 }
 
+/* Returns 0 if ${path} may be replaced, EBUSY if a running server wrote it, or EEXIST if it is not
+ * a metrics file. Closing a journal would drop SQLite's locks, so private files are opened only
+ * ${at_start}. */
+static int check_existing(const char *path, bool at_start)
+{
+	static const char head[] = "# HELP ";
+	char found[sizeof(head)] = "";
+	struct stat status;
+	int descriptor, result = 0;
+
+	if (stat(path, &status) != 0)
+		return 0;
+	if (!S_ISREG(status.st_mode) || (!at_start && (status.st_mode & S_IROTH) == 0))
+		return EEXIST;
+	descriptor = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+	if (descriptor < 0)
+		return errno == ENOENT ? 0 : errno;
+	if (read(descriptor, found, sizeof(found) - 1) != 0 && strcmp(found, head) != 0)
+		result = EEXIST;
+	/* A version without a name has just been replaced by its writer. */
+	else if ((flock(descriptor, LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK) ||
+	         (fstat(descriptor, &status) == 0 && status.st_nlink == 0))
+		result = EBUSY;
+	close(descriptor);
+	return result;
+}
+
 void metrics_file_init(struct metrics_file *file, const char *path)
 {
 	char name[PATH_MAX];
 	const int descriptor = create_temporary(path, name), error = descriptor < 0 ? errno : 0;
+	const int existing = check_existing(path, true);
 
 	/* Only a slow start is worth a version with the role "starting". */
 	*file = (struct metrics_file){ .path = path,
 		                       .role = SERVER_STARTING,
 		                       .due_ns = dmonitor_clock_now_ns() + RETRY_NS };
-	report(file, error);
+	report(file, existing == EEXIST ? existing : error);
+	if (existing == 0)
+		unlink(path);
 	if (error == 0) {
 		unlink(name);
 		close(descriptor);
@@ -65,21 +97,6 @@ static bool is_ours(const struct metrics_file *file)
 	return file->written != NULL && fstat(fileno(file->written), &written) == 0 &&
 	       stat(file->path, &named) == 0 && written.st_dev == named.st_dev &&
 	       written.st_ino == named.st_ino;
-}
-
-static bool is_locked(const char *path)
-{
-	const int descriptor = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
-	struct stat status;
-	bool locked;
-
-	if (descriptor < 0)
-		return false;
-	/* A version without a name has just been replaced by its writer. */
-	locked = (flock(descriptor, LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK) ||
-	         (fstat(descriptor, &status) == 0 && status.st_nlink == 0);
-	close(descriptor);
-	return locked;
 }
 
 static int replace(struct metrics_file *file, const struct metrics_sample *sample)
@@ -119,13 +136,17 @@ err0:
 void metrics_file_update(struct metrics_file *file, const struct metrics_sample *sample)
 {
 	const int64_t now_ns = dmonitor_clock_now_ns();
+	int result;
 
 	if (now_ns < file->due_ns && sample->role == file->role && sample->ready == file->ready)
 		return;
-	if (sample->role != SERVER_ACTIVE && !is_ours(file) && is_locked(file->path))
-		report(file, EBUSY);
-	else
-		report(file, replace(file, sample));
+	result = is_ours(file) ? 0 : check_existing(file->path, false);
+	if (result == 0 || (result == EBUSY && sample->role == SERVER_ACTIVE))
+		result = replace(file, sample);
+	/* On a full disk, the previous version would keep reporting that the server is ready. */
+	if (result != 0 && is_ours(file))
+		unlink(file->path);
+	report(file, result);
 	file->role = sample->role;
 	file->ready = sample->ready;
 	file->due_ns = now_ns + (file->error == 0 ? INTERVAL_NS : RETRY_NS);

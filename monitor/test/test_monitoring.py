@@ -31,7 +31,9 @@ def values(text):
 
 
 def values_in(path):
-    return values(path.read_text()) if path.exists() else {}
+    with contextlib.suppress(FileNotFoundError):
+        return values(path.read_text())
+    return {}
 
 
 class Server:
@@ -263,14 +265,18 @@ def test_a_full_disk_is_reported(programs):
     wrapper = [shutil.which("unshare"), "-Urm", "sh", "-ec", 'mount -t tmpfs -o size=1m tmpfs disk; exec "$@"', "sh"]
     if programs.start(*wrapper, "true").wait() != 0:
         raise Skip("cannot mount a file system")
-    server = Server(programs, "--journal", "disk/journal", wrapper=wrapper).listening()
+    server = Server(programs, "--journal", "disk/journal", "--metrics", "disk/m.prom", wrapper=wrapper).listening()
     ballast = Path(f"/proc/{server.process.pid}/cwd/disk/ballast")
+    file = ballast.with_name("m.prom")
+    until(lambda: values_in(file).get("ready"), "the file")
     with contextlib.suppress(OSError):
         ballast.write_bytes(bytes(1 << 20))
     programs.start("dmonitor", "--server", server.endpoint, "set", "m", "x", "x" * 100000)
     server.expect("active: journal full", 200, 503)
     server.metrics(ready=0, journal_available=0, journal_full=1)
+    until(lambda: not values_in(file).get("ready"), "the file no longer reports readiness")
     ballast.unlink()
+    until(lambda: values_in(file).get("ready"), "the file is written again")
     server.expect("active", 200, 200)
 
 
@@ -314,6 +320,18 @@ def test_an_unwritable_file_is_reported_and_retried(programs):
     server.terminate()
     programs.finish(server)
     same(os.listdir(file.parent), [])
+
+
+def test_other_files_are_not_replaced(programs):
+    Path(programs.folder, "notes").write_text("important")
+    for name in "journal", "journal", "keys", "notes":
+        server = Server(programs, "--journal", "journal", "--metrics", name).listening()
+        assert "is not a metrics file" in server.logged("cannot write")
+        server.command("set", "m", "x", "1")
+        server.metrics(ready=1)
+        server.process.terminate()
+        programs.finish(server.process)
+        assert b"# HELP" not in Path(programs.folder, name).read_bytes(), name
 
 
 if __name__ == "__main__":
