@@ -99,7 +99,7 @@ static int fill(struct copy *copy, struct journal *journal, char rows[NOTE_BYTES
 {
 	struct database *database = &copy->database;
 	struct transfer transfer = { .take = database_put, .context = database };
-	const time_t now = time(NULL);
+	const time_t now = (time_t)(dmonitor_clock_wall_ns() / DMONITOR_NS_PER_S);
 	char date[NOTE_BYTES];
 	int format = 1;
 	const int result = journal_dump(journal, transfer_row, &transfer, &format, sentence);
