@@ -61,12 +61,12 @@ void store_report(struct store *store, int result)
 	                       ? "etcd is not responding; clients get no replies until it recovers"
 	                       : "cannot reach etcd; retrying";
 
-	if (trouble == store->trouble || is_command(store))
-		return;
-	store->trouble = trouble;
 	store->journal.wishes.health->state = result == 0        ? JOURNAL_AVAILABLE
 	                                      : result == EDQUOT ? JOURNAL_FULL
 	                                                         : JOURNAL_UNAVAILABLE;
+	if (trouble == store->trouble || is_command(store))
+		return;
+	store->trouble = trouble;
 	if (result == EDQUOT)
 		text = "etcd is full; clients get no replies until space is freed (etcdctl "
 		       "compact, defrag, alarm disarm)";
@@ -138,6 +138,9 @@ void store_renew(void *context)
 		return;
 	if (now_ns - leader->renewed_ns > ETCD_TRUSTED_NS)
 		set_suspended(store, true);
+	if (leader->phase == ETCD_ACTIVE && store->trouble == 0 &&
+	    now_ns - store->confirmed_ns > ETCD_TRUSTED_NS)
+		store->journal.wishes.health->state = JOURNAL_UNAVAILABLE; /* a slow write */
 	if (store->renewing || now_ns < store->renewal_due_ns)
 		return;
 	store->renewing = true;

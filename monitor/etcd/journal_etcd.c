@@ -95,7 +95,8 @@ static int read_rows(struct journal *journal, struct dmonitor_core *core, char *
 	/* Take a turn before the first reply, which also shows that no other server changed the
 	 * rows. */
 	store->leader.phase = ETCD_ACTIVE;
-	store->confirmed_ns = journal->due_ns = 0;
+	store->confirmed_ns -= ETCD_RENEW_NS;
+	journal->due_ns = 0;
 	return reading.result != 0 ? reading.result : store_explain(store, result, sentence);
 }
 

@@ -18,7 +18,7 @@ import threading
 import time
 import urllib.error
 import urllib.request
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 
 sys.dont_write_bytecode = True
 
@@ -56,6 +56,8 @@ class Etcd:
                             "subjectAltName=DNS:localhost", "-keyout", key, "-out", certificate], check=True, capture_output=True)
             also, secrets = f",https://127.0.0.1:{self.encrypted}", ["--cert-file", certificate, "--key-file", key]
         # A busy disk would cost leases; and no machine ends here.
+        if members == 1:  # elects itself sooner
+            options = "--heartbeat-interval", "10", "--election-timeout", "100", *options
         self.commands = commands(self.folder, self.ports, "--unsafe-no-fsync", *options, *secrets, also=also)
         for number in range(members):
             self.start_member(number)
@@ -96,6 +98,21 @@ class Etcd:
     def start(self, number, *options, environment=None):
         self.servers[number] = subprocess.Popen([*self.command(number), *options], stdout=subprocess.PIPE, stderr=subprocess.PIPE,
                                                 text=True, env={**os.environ, **(environment or {})})
+
+    def run(self, *options, environment=None):
+        """The exit status and output of a command, or of a server that does not start."""
+        done = subprocess.run([os.path.join(BUILD, "monitor_server"), "--journal", self.journal, *options], text=True, timeout=40,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, env={**os.environ, **(environment or {})})
+        return done.returncode, done.stdout
+
+    def logs(self, number, text):
+        """Waits for a line with this text, and returns the log up to there."""
+        log = ""
+        while text not in log:
+            line = self.servers[number].stderr.readline()
+            assert line, f"{text!r} is not in {log!r}"
+            log += line
+        return log
 
     def serves(self, number):
         line = self.servers[number].stdout.readline()
@@ -341,12 +358,16 @@ def test_what_cannot_be_a_journal_is_refused(_):
 
 
 def through(answer):
-    """The options of a server whose requests go to `answer(path, fields)`. Where that gives None, the connection ends."""
+    """The options of a server whose requests go to `answer(path, fields)`. That returns the response, an HTTP error
+    status, or None to close the connection."""
     class Gateway(Silent):
         def do_POST(self):
             fields = answer(self.path.removeprefix("/v3/"), json.loads(self.rfile.read(int(self.headers["Content-Length"]))))
-            if fields is not None:
-                self.wfile.write(b"HTTP/1.0 200 OK\r\n\r\n" + json.dumps(fields).encode())
+            if isinstance(fields, int):
+                self.send_error(fields)
+            elif fields is not None:
+                with suppress(ConnectionError):
+                    self.wfile.write(b"HTTP/1.0 200 OK\r\n\r\n" + json.dumps(fields).encode())
 
     gateway = socketserver.ThreadingTCPServer(("127.0.0.1", 0), Gateway)
     threading.Thread(target=gateway.serve_forever, daemon=True).start()
@@ -543,9 +564,13 @@ def test_a_queue_survives_a_failover(_):
             queue.close()
 
 
-if __name__ == "__main__":
+def main():
     if shutil.which("etcd") is None or not os.path.exists(os.path.join(BUILD, "engines", "journal_etcd.so")):
         print("skipped: journals in etcd: etcd-server or libcurl4-openssl-dev is not installed")
         print("0 passed, 0 failed, 1 skipped")
         sys.exit(0)
-    run(tests_of(sys.modules[__name__]))
+    run(tests_of(sys.modules["__main__"]))
+
+
+if __name__ == "__main__":
+    main()
