@@ -2,6 +2,7 @@
 #include "etcd_commands.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -105,6 +106,26 @@ static int lock_journal(struct store *store, char *sentence)
 	return result;
 }
 
+/* The old rows keep their space until the next compaction, and etcd fills its pages only partly. */
+static int check_quota(struct store *store, const struct dmonitor_kept_row *rows, char *sentence)
+{
+	enum { ROW_OVERHEAD_BYTES = 64 };
+	const struct etcd_usage usage = etcd_members_usage(store->leader.members);
+	int64_t needed_bytes = 0;
+
+	for (; rows != NULL; rows = rows->hh.next)
+		needed_bytes += 2 * (int64_t)(strlen(store->name) + strlen(rows->key) +
+		                              rows->value_bytes + ROW_OVERHEAD_BYTES);
+	if (usage.quota_bytes <= 0 || usage.used_bytes + needed_bytes <= usage.quota_bytes)
+		return 0;
+	return server_say(
+	    sentence, EDQUOT,
+	    "the restore needs up to %" PRId64 " bytes, but etcd already uses %" PRId64
+	    " of its %" PRId64
+	    "; the journal is unchanged; compact etcd or raise its --quota-backend-bytes",
+	    needed_bytes, usage.used_bytes, usage.quota_bytes);
+}
+
 static int replace_rows(struct store *store, const struct dmonitor_kept_row *rows, int format)
 {
 	struct dmonitor_text clear = { .length = 0 };
@@ -135,6 +156,8 @@ int etcd_replace(struct journal *journal, const struct dmonitor_core *core, char
 		result = retry(store, etcd_look, sentence);
 	if (result == 0)
 		result = store_check_name(store, sentence);
+	if (result == 0)
+		result = check_quota(store, rows, sentence);
 	if (result == 0)
 		result = lock_journal(store, sentence);
 	if (result == 0)
@@ -197,7 +220,7 @@ int etcd_step_down(struct journal *journal, char *sentence)
 	if (result == 0)
 		result = await_takeover(store, &old, sentence);
 	if (result == 0)
-		printf("the server on %s stepped down; a server on %s is now active\n", old.value,
+		printf("the server on %s stepped down; the server on %s is now active\n", old.value,
 		       store->leader.claim.value);
 	return result;
 }

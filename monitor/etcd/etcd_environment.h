@@ -6,6 +6,6 @@
 
 /* Warn about each variable that has no effect. Returns 0, or an errno value and a ${sentence} if a
  * certificate or key file is unreadable. */
-int etcd_environment_check(bool encrypted, char *sentence);
+int etcd_environment_check(const char *members, bool encrypted, char *sentence);
 
 #endif

@@ -204,15 +204,14 @@ int etcd_look(struct etcd_leader *leader)
 
 static int put_claim(struct etcd_leader *leader)
 {
-	char host[HOST_NAME_MAX + 1] = ""; /* for operators */
+	char process[PROCESS_BYTES];
 	struct dmonitor_text text;
 	int result = grant_lease(leader);
 
 	if (result != 0)
 		return result;
-	gethostname(host, sizeof(host));
 	text = begin(leader, NULL, 0);
-	etcd_add_put(&text, leader->name, "leader", host, leader->lease);
+	etcd_add_put(&text, leader->name, "leader", this_process(process), leader->lease);
 	result = commit(leader, &text, NULL);
 	return result != 0 ? result : etcd_look(leader);
 }

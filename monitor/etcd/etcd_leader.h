@@ -2,7 +2,7 @@
  * etcd_leader.h: leader election among the servers that share a name in etcd. The leader writes in
  * turns: transactions that succeed only for the leader, and only once however often they are sent.
  *
- *   NAME/leader     the leader's host, under its lease
+ *   NAME/leader     the leader's host and pid, under its lease
  *   NAME/turn       "PIECES PHASE", rewritten by each turn; release 0.2.0 writes no phase
  *   NAME/server     "FORMAT IDENTITY"
  *   NAME/step-down  an operator's request: empty, until a standby enters itself as the successor

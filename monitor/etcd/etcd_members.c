@@ -165,7 +165,7 @@ static int64_t gauge(const char *metrics, const char *beginning)
 	return line == NULL ? 0 : (int64_t)strtod(line + strlen(beginning), NULL);
 }
 
-void etcd_members_usage(struct etcd_members *members, int64_t *size_bytes, int64_t *quota_bytes)
+struct etcd_usage etcd_members_usage(struct etcd_members *members)
 {
 	const char *metrics;
 
@@ -173,8 +173,11 @@ void etcd_members_usage(struct etcd_members *members, int64_t *size_bytes, int64
 	if (etcd_http_get(members->requests.connections[members->present], "metrics", &metrics) !=
 	    0)
 		metrics = "";
-	*quota_bytes = gauge(metrics, "\netcd_server_quota_backend_bytes ");
-	*size_bytes = gauge(metrics, "\netcd_mvcc_db_total_size_in_bytes ");
+	return (struct etcd_usage){
+		.size_bytes = gauge(metrics, "\netcd_mvcc_db_total_size_in_bytes "),
+		.used_bytes = gauge(metrics, "\netcd_mvcc_db_total_size_in_use_in_bytes "),
+		.quota_bytes = gauge(metrics, "\netcd_server_quota_backend_bytes "),
+	};
 }
 
 const char *etcd_members_fault(const struct etcd_members *members)

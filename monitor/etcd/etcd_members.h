@@ -22,8 +22,12 @@ int etcd_members_ask(struct etcd_members *members, const char *path, const char 
  */
 int etcd_members_renew(struct etcd_members *members, int64_t lease);
 
-/* The database size and quota of the present member; 0 where it does not report them. */
-void etcd_members_usage(struct etcd_members *members, int64_t *size_bytes, int64_t *quota_bytes);
+/* The database of the present member; 0 where it does not report a figure. */
+struct etcd_usage {
+	int64_t size_bytes, used_bytes, quota_bytes;
+};
+
+struct etcd_usage etcd_members_usage(struct etcd_members *members);
 
 /* Why the last request failed, in words. */
 const char *etcd_members_fault(const struct etcd_members *members);

@@ -44,6 +44,11 @@ int store_explain(const struct store *store, int result, char *sentence)
 		    store->leader.rolled_back
 		        ? "because the journal was deleted or etcd was restored from a snapshot"
 		        : "so another server may have taken over");
+	if (result == EDQUOT)
+		return server_say(sentence, result,
+		                  "etcd is full; free space (etcdctl compact, defrag, alarm "
+		                  "disarm) and try again: %s",
+		                  fault_of(store, result));
 	if (result == EBADMSG)
 		return server_say(
 		    sentence, EINVAL,
@@ -52,6 +57,16 @@ int store_explain(const struct store *store, int result, char *sentence)
 	return result == 0 ? 0
 	                   : server_say(sentence, result, "cannot use etcd for journal %s: %s",
 	                                store->place, fault_of(store, result));
+}
+
+/* Update the journal's health, and return the percentage of etcd's quota that is taken. */
+static int measure_usage(struct store *store)
+{
+	const struct etcd_usage usage = etcd_members_usage(store->leader.members);
+
+	store->journal.wishes.health->size_bytes = usage.size_bytes;
+	store->journal.wishes.health->quota_bytes = usage.quota_bytes;
+	return usage.quota_bytes > 0 ? (int)(100 * usage.size_bytes / usage.quota_bytes) : 0;
 }
 
 void store_report(struct store *store, int result)
@@ -76,13 +91,16 @@ void store_report(struct store *store, int result)
 		fprintf(stderr, "monitor_server: etcd is available again\n");
 	else
 		fprintf(stderr, "monitor_server: %s: %s\n", text, fault_of(store, result));
+	if (result == EDQUOT)
+		measure_usage(store);
 }
 
 /* Access that worked before may be interrupted only briefly, as when an operator edits a role. */
 bool store_is_misconfigured(const struct store *store, int result)
 {
 	return result == EINVAL || result == EMSGSIZE || result == E2BIG ||
-	       (!store->checked && (result == EACCES || result == EPROTO));
+	       (!store->checked && (result == EACCES || result == EPROTO)) ||
+	       (result == EDQUOT && is_command(store));
 }
 
 bool store_retry(struct store *store, int *result)
@@ -329,13 +347,8 @@ int store_check_name(const struct store *store, char *sentence)
 
 static void look_at_quota(struct store *store)
 {
-	int64_t size_bytes, quota_bytes;
-	int percent;
+	const int percent = measure_usage(store);
 
-	etcd_members_usage(store->leader.members, &size_bytes, &quota_bytes);
-	store->journal.wishes.health->size_bytes = size_bytes;
-	store->journal.wishes.health->quota_bytes = quota_bytes;
-	percent = quota_bytes > 0 ? (int)(100 * size_bytes / quota_bytes) : 0;
 	if (percent >= NEARLY_FULL_PERCENT && !store->nearly_full)
 		fprintf(stderr,
 		        "monitor_server: etcd has used %d %% of its storage quota; run etcdctl "

@@ -216,8 +216,10 @@ static int read_place(struct store *store, const char *place, char *sentence)
 	else if (etcd_members_open(list, encrypted, store_renew, store, &store->leader.members) !=
 	         0)
 		result = server_say(sentence, ENOMEM, "out of memory");
+	else
+		result = etcd_environment_check(list, encrypted, sentence);
 	free(list);
-	return result != 0 ? result : etcd_environment_check(encrypted, sentence);
+	return result;
 }
 
 static int open_store(const char *place, const struct journal_wishes *wishes,

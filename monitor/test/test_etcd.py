@@ -3,6 +3,7 @@
     /usr/bin/python3 test_etcd.py SERVER_PROGRAM [TEST]...
 """
 import base64
+import http.client
 import http.server
 import json
 import os
@@ -86,7 +87,7 @@ class Etcd:
                 return json.load(answer)
         except urllib.error.HTTPError as error:
             return json.load(error) if error.headers.get_content_type() == "application/json" else None
-        except OSError:
+        except (OSError, http.client.HTTPException):
             return None
 
     def turns(self):

@@ -105,6 +105,7 @@ def test_no_variable_is_ignored_silently(_):
         log = etcd.run("--step-down", environment={"ETCDCTL_API": "3", **dict.fromkeys(names, "secret")})[1]
         same([line.split()[2] for line in log.splitlines() if "is ignored" in line], names)
         assert "secret" not in log
+        assert "ignored" not in etcd.run("--step-down", environment={"ETCDCTL_ENDPOINTS": f"http://127.0.0.1:{etcd.ports[0]}"})[1]
 
 
 def test_temporary_errors_are_retried_and_a_refused_compaction_is_logged(_):

@@ -239,7 +239,7 @@ def test_the_procedures_in_the_manual(_):
         owner = dmonitor.DistributedMonitor("door", etcd.all)
         owner.enter()
         with counting(etcd) as (tokens, progress):
-            same(follow(etcd, "dmonitor/leader"), socket.gethostname() + "\n")
+            same(follow(etcd, "dmonitor/leader"), f"{socket.gethostname()} (pid {etcd.servers[0].pid})\n")
             assert "stepped down" in follow(etcd, "--step-down")
             same(etcd.servers[0].wait(20), 1)
             etcd.serves(1)
@@ -262,6 +262,24 @@ def test_the_procedures_in_the_manual(_):
             same(client.enter("door")["abandoned"], True)
         with dmonitor.DistributedMonitor("counter", etcd.sockets[0]) as counter:
             assert saved <= counter.variables["n"] < len(tokens) and counter.token > tokens[-1]
+
+
+def test_a_restore_respects_the_quota(_):
+    with Etcd(options=["--quota-backend-bytes", "2500000", "--backend-batch-limit", "1"]) as etcd:
+        small, large = etcd.folder + "/small", etcd.folder + "/large"
+        etcd.start(0)
+        etcd.serves(0)
+        for copy, value in (small, b"1"), (large, bytes(1000000)):
+            write(etcd.sockets[0], {"a": value})
+            same(etcd.run("--backup", copy)[0], 0)
+        etcd.end(0, signal.SIGTERM)
+        turns = etcd.turns()
+        fails(etcd.run("--restore", large), "--quota-backend-bytes")
+        same(etcd.turns(), turns)
+        until(lambda: not etcd.ask("kv/put", key="ballast", value="x" * 100000), "etcd is full")
+        fails(etcd.run("--restore", small), "compact")
+        follow(etcd, "alarm disarm")
+        same(etcd.run("--restore", small)[0], 0)
 
 
 def test_a_server_without_a_standby_does_not_step_down(_):
@@ -291,5 +309,5 @@ def test_a_restarted_server_yields_to_its_successor(_):
 if __name__ == "__main__":
     if shutil.which("etcdctl") is None:
         print("skipped: the procedures in docs/failover.md: etcd-client is not installed")
-        del test_the_procedures_in_the_manual
+        del test_the_procedures_in_the_manual, test_a_restore_respects_the_quota
     main()
