@@ -179,6 +179,7 @@ def test_backlog_limits_and_journal_latency(programs):
     assert buckets == sorted(buckets) and buckets[-2] >= 4 and buckets[-1] == count and total > 0, found
     same(found[f'build_info{{version="{programs.run("monitor_server", "--version").split()[1].rstrip(",")}"}}'], 1)
     until(lambda: server.metrics().get("journal_size_bytes"), "the journal's size")
+    until(lambda: server.metrics().get("journal_quota_bytes", 0) > server.metrics()["journal_size_bytes"], "the free space")
 
 
 def test_a_scan_in_slices_counts_each_monitor_once(programs):
