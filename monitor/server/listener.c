@@ -224,7 +224,8 @@ int listener_reopen(const struct listener_address *address, int *descriptor)
 		if (lchown(path, old.st_uid, old.st_gid) != 0 &&
 		    lchown(path, (uid_t)-1, old.st_gid) != 0)
 			old.st_mode &= ~(mode_t)S_IRWXG;
-		fchmodat(AT_FDCWD, path, old.st_mode & ACCESSPERMS, AT_SYMLINK_NOFOLLOW);
+		if (fchmodat(AT_FDCWD, path, old.st_mode & ACCESSPERMS, AT_SYMLINK_NOFOLLOW) != 0)
+			return discard(descriptor);
 	}
 	return listen(*descriptor, BACKLOG) == 0 ? 0 : discard(descriptor);
 }
