@@ -15,6 +15,7 @@
 
 #include "../core/core_claims.h"
 #include "../core/core_clients.h"
+#include "../core/core_gauges.h"
 #include "../check/reference.h"
 #include "../wire/wire_text.h"
 #include "failing_malloc.h"
@@ -564,6 +565,31 @@ static void resume(struct game *game, struct client *client, const char *id)
 	free(text);
 }
 
+static void find_origin(void *count, dmonitor_peer peer, struct dmonitor_origin *origin)
+{
+	++*(size_t *)count;
+	snprintf(origin->address, sizeof(origin->address), "peer:%u", (unsigned)peer);
+}
+
+static void check_gauges(struct dmonitor_core *core, int64_t now_ns)
+{
+	struct dmonitor_scan scan = { 0 };
+	struct dmonitor_gauges gauges;
+	struct dmonitor_totals totals;
+	size_t connected = 0;
+
+	dmonitor_core_totals(core, &totals);
+	while (!dmonitor_core_scan(core, now_ns, &scan, &gauges))
+		continue;
+	MUST(gauges.held <= totals.monitors_in_use);
+	MUST(gauges.held > 0 || gauges.longest_hold_ns == 0);
+	MUST(gauges.entry_waiters > 0 || gauges.longest_wait_ns == 0);
+	MUST(gauges.largest_backlog <= totals.items.counts[DMONITOR_ITEM_READY]);
+	dmonitor_core_track_origins(core, find_origin, &connected);
+	dmonitor_core_track_origins(core, NULL, NULL);
+	MUST(connected + dmonitor_core_disconnected(core) == (size_t)totals.sessions);
+}
+
 static void pass_time(struct game *game, bool stalled)
 {
 	static const int64_t spans_ms[] = { 0, 1, 10, 49, 50, 51, 100, 1000, 5000, 3600000 };
@@ -571,11 +597,17 @@ static void pass_time(struct game *game, bool stalled)
 	const unsigned choice = choose(game, 11);
 	const int64_t due_ns = dmonitor_core_deadline_ns(game->rich.core);
 
+	check_gauges(game->rich.core, game->now_ns);
 	if (choice < 10)
 		game->now_ns += spans_ms[choice] * NS_PER_MS;
 	else if (due_ns != INT64_MAX && due_ns > game->now_ns)
 		game->now_ns = due_ns; /* to the nanosecond */
 	if (stalled && dmonitor_core_stood_still(game->rich.core, game->now_ns)) {
+		if (choice % 2 == 1)
+			step(game,
+			     &(struct dmonitor_event){ .kind = DMONITOR_EVENT_GRACE,
+			                               .grace_ms = 100 },
+			     NULL);
 		event.kind = DMONITOR_EVENT_STALLED;
 		step(game, &event, NULL);
 		event.kind = DMONITOR_EVENT_TICK;

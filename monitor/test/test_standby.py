@@ -114,8 +114,9 @@ def test_the_manuals_standby_takes_over_under_load(programs):
     section = MANUAL.read_text().split("### Standby servers")[1].split("```")[1].replace("/var/lib/dmonitor/", "")
     first, second = (shlex.split(line) for line in re.findall(r"\$ monitor_server (.*) &", section))
     site.start(*first)
-    counting = programs.start("/bin/sh", "-c", 'i=0; until [ -e done ]; do echo $((i += 1)); sleep .01; done | tee sent | "$@"', "sh",
-                              os.path.dirname(site.active.args[0]) + "/dmonitor", "--server", site.tcp, "put", "q", "--lines")
+    counting = programs.start("/bin/sh", "-c", 'i=0; until [ -e done ]; do echo $((i += 1)); sleep .01; done | tee sent | "$@"',
+                              "sh", os.path.dirname(site.active.args[0]) + "/dmonitor", "--server", site.tcp,
+                              "put", "q", "--lines")
     for end in site.kill, site.stop:
         with site.logs("standing by"):
             standby = site.launch(*second)

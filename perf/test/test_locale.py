@@ -166,6 +166,8 @@ def test_check_in_polish():
 if __name__ == "__main__":
     with tempfile.TemporaryDirectory() as locales:
         if learn_polish(locales):
+            suppressions = os.path.abspath(os.path.join(os.path.dirname(__file__), "../../.ci/lsan.supp"))
+            os.environ["LSAN_OPTIONS"] = f'suppressions="{suppressions}":print_suppressions=0'
             run(sys.modules[__name__])
         else:
             print("skipped: the locale pl_PL.UTF-8 cannot be made here\n0 passed, 0 failed, 2 skipped")
