@@ -269,7 +269,7 @@ int endpoints_check(const struct server_options *options, const struct server_ke
 		    (result == EADDRINUSE && journal_place_is_shared(options->journal_path))) {
 			fprintf(stderr,
 			        "monitor_server: warning: cannot listen on %s: %s; the takeover "
-			        "will fail unless that changes\n",
+			        "will fail unless the address is available by then\n",
 			        text, listener_error(text, result));
 		} else if (result != 0 && result != EADDRINUSE) {
 			fprintf(stderr, "monitor_server: cannot listen on %s: %s\n", text,
