@@ -15,6 +15,7 @@
 enum { PLACE_BYTES = 512, CONNECT_MS = 5000, POLL_MS = 20, FAULT_BYTES = 1024 };
 
 struct login {
+	int timeouts;  /* with this token */
 	char *header;  /* with the token; NULL: there is none */
 	bool disabled; /* etcd did not require authentication when last asked */
 };
@@ -400,8 +401,7 @@ static void forget_token(struct login *login)
 static int sign_in(struct etcd_http *http, const char *user)
 {
 	const size_t length = strcspn(user, ":");
-	const char *password = user[length] == ':' ? user + length + 1 : getenv("ETCDCTL_PASSWORD"),
-	           *token;
+	const char *password = user[length] == ':' ? user + length + 1 : getenv("ETCDCTL_PASSWORD");
 	char name[PLACE_BYTES], *request, *header;
 	cJSON *who = cJSON_CreateObject(), *answer = NULL;
 	int result;
@@ -413,7 +413,7 @@ static int sign_in(struct etcd_http *http, const char *user)
 	cJSON_Delete(who);
 	result = request == NULL ? ENOMEM : ask(http, "auth/authenticate", request, &answer);
 	free(request);
-	token = cJSON_GetStringValue(cJSON_GetObjectItem(answer, "token"));
+	const char *token = cJSON_GetStringValue(cJSON_GetObjectItem(answer, "token"));
 	if (token != NULL && asprintf(&header, "Authorization: %s", token) >= 0) {
 		forget_token(http->login); /* another connection may have signed in meanwhile */
 		http->login->header = header;
@@ -426,20 +426,20 @@ static int sign_in(struct etcd_http *http, const char *user)
 int etcd_http_ask(struct etcd_http *http, const char *path, const char *request, cJSON **answer)
 {
 	const char *user = etcd_variable("ETCDCTL_USER");
+	struct login *login = http->login;
 
 	/* Tokens expire, and each change to etcd's users or roles invalidates a JWT. */
 	for (int attempt = 0; attempt < 3; attempt++) {
-		const bool needs_token =
-		    user != NULL && http->login->header == NULL && !http->login->disabled;
+		const bool needs_token = user != NULL && login->header == NULL && !login->disabled;
 		int result = needs_token ? sign_in(http, user) : 0;
 
 		if (result == 0)
 			result = ask(http, path, request, answer);
-		if (result != EKEYEXPIRED)
-			return result;
-		if (user == NULL)
-			return EACCES;
-		forget_token(http->login);
+		/* A rebuilt etcd blocks requests that carry a token of its predecessor. */
+		if (result == EKEYEXPIRED || (result == ETIMEDOUT && ++login->timeouts > 2))
+			forget_token(login);
+		if (result != EKEYEXPIRED || user == NULL)
+			return result == EKEYEXPIRED ? EACCES : result;
 	}
 	return EKEYEXPIRED;
 }

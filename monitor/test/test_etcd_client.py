@@ -4,6 +4,7 @@
 """
 import json
 import os
+import shutil
 import signal
 import subprocess
 import sys
@@ -77,6 +78,28 @@ def test_a_server_survives_changes_to_users_and_a_standby_checks_its_permissions
             etcd.ask("kv/put", key="server", value="99 later")
             refused(etcd, "has format version 99")
             same(etcd.end(0, signal.SIGTERM)[0], 0)
+
+
+def test_a_standby_signs_in_again_after_etcd_is_rebuilt(_):
+    with Etcd(options=["--bcrypt-cost", "4"]) as etcd:
+        enable_authentication(etcd)
+        user = {"ETCDCTL_USER": "root:secret"}
+        etcd.start(0, environment=user)
+        etcd.serves(0)
+        for _ in range(20):
+            write(etcd.sockets[0], {"a": b"1"})
+        etcd.start(1, "--log", environment=user)
+        etcd.logs(1, "standing by")
+        etcd.members[0].kill()
+        etcd.members[0].wait()
+        etcd.end(0)
+        shutil.rmtree(etcd.folder + "/m0")
+        etcd.servers[1].send_signal(signal.SIGSTOP)
+        etcd.start_member(0)
+        until(lambda: etcd.ask("kv/range", key="turn"), "etcd responds", 30)
+        enable_authentication(etcd)
+        etcd.servers[1].send_signal(signal.SIGCONT)
+        etcd.serves(1)
 
 
 def test_certificates(server):
