@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <sys/resource.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 /* Besides connections: a server's own, and those that are accepted before one is cut for them, of
@@ -43,4 +44,12 @@ int64_t descriptors_connections(int64_t limit)
 	const int64_t most = few > many ? few : many;
 
 	return most > 0 ? most : 0;
+}
+
+bool descriptors_is_same_file(const char *path, int descriptor)
+{
+	struct stat named, opened;
+
+	return stat(path, &named) == 0 && fstat(descriptor, &opened) == 0 &&
+	       named.st_dev == opened.st_dev && named.st_ino == opened.st_ino;
 }

@@ -2,6 +2,7 @@
 #ifndef DMONITOR_DESCRIPTORS_H
 #define DMONITOR_DESCRIPTORS_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 /* See to it that no file or socket opened later becomes standard input, output or error, where
@@ -16,5 +17,8 @@ int64_t descriptors_needed(int64_t connections);
 
 /* The most connections of a server that may have ${limit} descriptors; 0: not one. */
 int64_t descriptors_connections(int64_t limit);
+
+/* Whether ${path} still names the file ${descriptor}. */
+bool descriptors_is_same_file(const char *path, int descriptor);
 
 #endif

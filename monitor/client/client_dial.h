@@ -16,7 +16,7 @@ struct dmonitor_dial {
 /* 0; or why there can be no connection: no descriptor, no thread, no permission. */
 int dmonitor_dial_begin(struct dmonitor_dial *dial, struct dmonitor_address *where);
 
-/* What it waits for, as poll() takes it. Go on when that has come. */
+/* The descriptor and events to poll. Call dmonitor_dial_go_on() when the descriptor is ready. */
 int dmonitor_dial_fd(const struct dmonitor_dial *dial, short *events);
 void dmonitor_dial_go_on(struct dmonitor_dial *dial);
 

@@ -216,9 +216,7 @@ static int bind_endpoint(const struct server_options *options, struct dmonitor_t
 static int try_tcp(const struct endpoint *endpoint, const char *text, char *bound,
                    size_t room_bytes)
 {
-	struct sockaddr_in6 address = { .sin6_family = AF_UNSPEC };
-	socklen_t size_bytes = sizeof(address);
-	const int on = 1;
+	struct listener_address address;
 	char any_port[512];
 	int probe, result;
 
@@ -226,17 +224,16 @@ static int try_tcp(const struct endpoint *endpoint, const char *text, char *boun
 	result = listener_open(any_port, &probe, bound, room_bytes);
 	if (result != 0)
 		return result;
-	getsockname(probe, (struct sockaddr *)&address, &size_bytes);
+	address = listener_address_of(probe);
 	close(probe);
 	snprintf(strrchr(bound, ':'), sizeof(":65535"), "%s", strrchr(text, ':'));
-	address.sin6_port = htons(endpoint->port); /* IPv4 has the port at the same offset */
-	probe = socket(address.sin6_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+	/* IPv4 and IPv6 have the port at the same offset. */
+	((struct sockaddr_in *)&address.storage)->sin_port = htons(endpoint->port);
+	probe = listener_reserve(&address);
 	if (probe < 0)
 		return errno;
-	setsockopt(probe, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
-	result = bind(probe, (struct sockaddr *)&address, size_bytes) == 0 ? 0 : errno;
 	close(probe);
-	return result;
+	return 0;
 }
 
 static int try_ipc(struct endpoint *endpoint)

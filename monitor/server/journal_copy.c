@@ -11,7 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "journal_guard.h"
+#include "../descriptors.h"
 
 enum { NAME_BYTES = PATH_MAX + 32 };
 
@@ -27,7 +27,8 @@ static void remove_leftover(const struct copy *copy)
 
 	if (leftover < 0)
 		return;
-	if (flock(leftover, LOCK_EX | LOCK_NB) == 0 && guard_is_same_file(copy->partial, leftover))
+	if (flock(leftover, LOCK_EX | LOCK_NB) == 0 &&
+	    descriptors_is_same_file(copy->partial, leftover))
 		unlink(copy->partial);
 	close(leftover);
 }
@@ -45,7 +46,7 @@ int copy_open(struct copy *copy, const char *path, char *sentence)
 	if (copy->lock < 0 && errno != EEXIST)
 		return fail(copy, sentence);
 	if (copy->lock < 0 || flock(copy->lock, LOCK_EX | LOCK_NB) != 0 ||
-	    !guard_is_same_file(copy->partial, copy->lock))
+	    !descriptors_is_same_file(copy->partial, copy->lock))
 		return server_say(sentence, EBUSY,
 		                  "%s is in use or belongs to another user; wait for the other "
 		                  "command to finish, or delete that file",
@@ -64,7 +65,7 @@ void copy_close(struct copy *copy)
 	database_close(&copy->database);
 	if (copy->lock < 0)
 		return;
-	if (guard_is_same_file(copy->partial, copy->lock))
+	if (descriptors_is_same_file(copy->partial, copy->lock))
 		unlink(copy->partial);
 	close(copy->lock);
 }

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "../clock.h"
+#include "../descriptors.h"
 #include "journal_copy.h"
 #include "journal_guard.h"
 #include "journal_lock.h"
@@ -309,7 +310,7 @@ static void rewrite(struct file *file, struct dmonitor_core *core, const char *d
 	        file->path, damage);
 	close_database(file);
 	dmonitor_core_change_all(core);
-	if (!guard_is_same_file(file->path, file->lock) &&
+	if (!descriptors_is_same_file(file->path, file->lock) &&
 	    journal_lock(file->path, true, &other, sentence) == EBUSY)
 		result = server_say(sentence, EBUSY, "another process has locked the new file");
 	if (result == 0)

@@ -130,11 +130,3 @@ void guard_note_commit(struct guard *guard)
 	if (guard->wal.size_bytes == 0)
 		guard->wal.size_bytes = status_of(guard->wal_path).size_bytes;
 }
-
-bool guard_is_same_file(const char *path, int descriptor)
-{
-	struct stat named, opened;
-
-	return stat(path, &named) == 0 && fstat(descriptor, &opened) == 0 &&
-	       named.st_dev == opened.st_dev && named.st_ino == opened.st_ino;
-}

@@ -45,7 +45,4 @@ const char *guard_check(struct guard *guard, struct database *database);
 
 void guard_note_commit(struct guard *guard);
 
-/* Whether ${path} still names the file ${descriptor}. */
-bool guard_is_same_file(const char *path, int descriptor);
-
 #endif

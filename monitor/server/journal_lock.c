@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -11,7 +12,8 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
-#include "journal_guard.h"
+#include "../descriptors.h"
+#include "server_sentence.h"
 
 /* Whether memory that is mapped there is another one on each machine. */
 static bool is_remote(int file)
@@ -89,7 +91,7 @@ int journal_lock(const char *path, bool wait, int *descriptor, char *sentence)
 			           : server_say(sentence, errno, "cannot lock journal %s: %s", path,
 			                        strerror(errno));
 		/* The previous holder may have replaced the file. */
-		if (guard_is_same_file(path, *descriptor))
+		if (descriptors_is_same_file(path, *descriptor))
 			return 0;
 		close(*descriptor);
 		*descriptor = -1;

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "../clock.h"
+#include "../descriptors.h"
 
 /* The usual scrape interval of Prometheus. */
 #define INTERVAL_NS (15 * DMONITOR_NS_PER_S)
@@ -92,11 +93,7 @@ void metrics_file_init(struct metrics_file *file, const char *path)
 
 static bool is_ours(const struct metrics_file *file)
 {
-	struct stat written, named;
-
-	return file->written != NULL && fstat(fileno(file->written), &written) == 0 &&
-	       stat(file->path, &named) == 0 && written.st_dev == named.st_dev &&
-	       written.st_ino == named.st_ino;
+	return file->written != NULL && descriptors_is_same_file(file->path, fileno(file->written));
 }
 
 static int replace(struct metrics_file *file, const struct metrics_sample *sample)
