@@ -91,7 +91,7 @@ def test_a_leftover_wal_file_is_not_applied_to_a_copy(programs):
         site.use("m", v=b"new")
         site.kill()
         shell(site, restore + " copy $J")
-        site.refuses("-wal is left over", "--bind", site.tcp)
+        site.refuses("-wal is left over", "--state", ".")  # a server that accepts the journal exits with another message
         assert Path(site.journal).read_bytes() == copy
         os.remove(site.journal + "-wal")
         site.refuses("not a regular file", "--state", ".")  # a failed start must not make the copy look current
