@@ -183,6 +183,9 @@ $(B)/monitor/test/test_faults: TEST_LDFLAGS := -Wl,--wrap=dmonitor_clock_now_ns
 # The test simulates the clock and the scheduler.
 $(B)/monitor/test/test_spin: TEST_LDFLAGS := -Wl,--wrap=dmonitor_clock_now_ns,--wrap=sched_yield
 
+# A signal interrupts the check of a connection.
+$(B)/monitor/test/test_live: TEST_LDFLAGS := -Wl,--wrap=poll
+
 # The process has no thread left.
 $(B)/monitor/test/test_connecting: TEST_LDFLAGS := -Wl,--wrap=dmonitor_thread_start
 

@@ -338,13 +338,12 @@ static int event_fd(const struct dmonitor_link *link, short *events)
 /* Whether the connection is known to be good, or was a moment ago. */
 static bool is_good(struct plain *plain)
 {
-	struct pollfd polled = { .fd = plain->dial.socket.fd, .events = POLLRDHUP };
 	const int64_t now_ns = dmonitor_clock_now_ns();
 
 	if (now_ns - plain->alive_ns <= DMONITOR_TRUSTED_NS)
 		return true;
 	plain->alive_ns = now_ns;
-	plain->ended = plain->ended || poll(&polled, 1, 0) != 0;
+	plain->ended = plain->ended || has_ended(&plain->link);
 	return !plain->ended;
 }
 

@@ -3,6 +3,7 @@
  * them. Each test runs in all four ways; what only one of them promises is in the files beside.
  */
 #include <errno.h>
+#include <poll.h>
 #include <setjmp.h>
 #include <signal.h>
 #include <stdarg.h>
@@ -497,6 +498,37 @@ static void interrupted_calls_leave_no_thread(void **state)
 	live_join(live_fork(*state, do_nothing, NULL));
 }
 
+static _Thread_local bool interrupt_next_poll;
+
+int __real_poll(struct pollfd *descriptors, nfds_t count, int timeout_ms);
+int __wrap_poll(struct pollfd *descriptors, nfds_t count, int timeout_ms);
+
+int __wrap_poll(struct pollfd *descriptors, nfds_t count, int timeout_ms)
+{
+	if (!interrupt_next_poll)
+		return __real_poll(descriptors, count, timeout_ms);
+	interrupt_next_poll = false;
+	errno = EINTR;
+	return -1;
+}
+
+/* The plain transport regularly checks its connection with poll(). A polling client cannot repeat
+ * a SIGNAL, so the call fails if the connection is dropped. */
+static void an_interrupted_check_keeps_the_connection(void **state)
+{
+	const struct dmonitor_options options = { .poll_interval_ms = 1 };
+	dmonitor_session *session;
+	dmonitor *monitor;
+
+	assert_int_equal(dmonitor_connect(*state, &options, &session), 0);
+	monitor = live_open(session, "m", 0);
+	assert_int_equal(dmonitor_enter(monitor), 0);
+	for (interrupt_next_poll = true; interrupt_next_poll;)
+		assert_int_equal(dmonitor_signal(monitor, "c"), 0);
+	assert_int_equal(dmonitor_exit(monitor), 0);
+	assert_int_equal(dmonitor_disconnect(&session), 0);
+}
+
 #define TCP(test) cmocka_unit_test_setup_teardown(test, live_start_tcp, live_stop)
 #define IPC(test) cmocka_unit_test_setup_teardown(test, live_start_ipc, live_stop)
 #define ALL(way)                                                                                   \
@@ -515,7 +547,8 @@ static void interrupted_calls_leave_no_thread(void **state)
 
 int main(void)
 {
-	const struct CMUnitTest tcp[] = { ALL(TCP) };
+	const struct CMUnitTest tcp[] = { ALL(TCP),
+		                          TCP(an_interrupted_check_keeps_the_connection) };
 	const struct CMUnitTest ipc[] = { ALL(IPC), IPC(interrupted_calls_leave_no_thread) };
 	int failed = cmocka_run_group_tests_name("live, push, tcp", tcp, NULL, NULL) +
 	             cmocka_run_group_tests_name("live, push, ipc", ipc, NULL, NULL);
