@@ -168,7 +168,7 @@ $(B)/engines/%.so: $$(call object,$$(wildcard perf/engines/$$*.c perf/engines/$$
 	$(CC) -shared $(ALL_LDFLAGS) -o $@ $(filter %.o,$^) $(ARCHIVES) $(LIBS) \
 		$(if $(package_of_$*),$(shell pkg-config --libs $(package_of_$*)),-l$*_mt)
 
-$(B)/engines/etcd.so: $(call object,monitor/etcd/etcd_http.c)
+$(B)/engines/etcd.so: $(call object,monitor/etcd/etcd_http.c monitor/etcd/etcd_login.c)
 $(B)/engines/journal_etcd.so: $(call object,$(wildcard monitor/etcd/*.c)) $(ARCHIVES)
 	@mkdir -p $(@D)
 	$(CC) -shared $(ALL_LDFLAGS) -o $@ $(filter %.o,$^) $(ARCHIVES) $(LIBS) $(shell pkg-config --libs libcurl)

@@ -18,7 +18,7 @@ int64_t dmonitor_clock_now_ns(void);
 /* The same, but that it goes on while the machine sleeps. */
 int64_t dmonitor_clock_boot_ns(void);
 
-/* Since 1970 (UTC). For stamps that people read, and for nothing else. */
+/* Since 1970 (UTC). For timestamps, never for durations. */
 int64_t dmonitor_clock_wall_ns(void);
 
 /* CPU time that ${process} has used so far in all its threads; -1 if it is gone. */

@@ -11,20 +11,18 @@
 #include <curl/curl.h>
 
 #include "../clock.h"
+#include "etcd_login.h"
 
 enum { PLACE_BYTES = 512, CONNECT_MS = 5000, POLL_MS = 20, FAULT_BYTES = 1024 };
 
-struct login {
-	int timeouts;  /* with this token */
-	char *header;  /* with the token; NULL: there is none */
-	bool disabled; /* etcd did not require authentication when last asked */
-};
+/* A login gets extra time, because etcd checks passwords with bcrypt. */
+#define LOGIN_NS (3 * DMONITOR_NS_PER_S)
 
 struct etcd_http {
 	CURL *curl;
 	CURLM *multi;
 	char place[PLACE_BYTES]; /* http://HOST:PORT */
-	struct login own_login, *login;
+	struct etcd_login own_login, *login;
 	etcd_wait_function *wait;
 	void *context;
 	char error[CURL_ERROR_SIZE];
@@ -211,7 +209,7 @@ static CURLcode transfer(struct etcd_http *http)
 
 		curl_easy_getinfo(http->curl, CURLINFO_SIZE_UPLOAD_T, &sent_bytes);
 		if (sent_bytes + (curl_off_t)http->length != moved_bytes)
-			progress_ns = now_ns;
+			progress_ns = now_ns + (http->login->signer == http ? LOGIN_NS : 0);
 		moved_bytes = sent_bytes + (curl_off_t)http->length;
 		if (http->wait != NULL && !http->wait(http->context, now_ns - progress_ns))
 			return CURLE_OPERATION_TIMEDOUT;
@@ -280,6 +278,10 @@ static int fetch(struct etcd_http *http, const char *path)
 	for (size_t i = 0; i < sizeof(curl_errors) / sizeof(*curl_errors); i++)
 		if (code == curl_errors[i].code)
 			return fail(http, curl_errors[i].result, message, curl_errors[i].remedy);
+	if (code != CURLE_OK && http->text == NULL && strncmp(http->place, "https", 5) == 0)
+		return fail(
+		    http, ECONNABORTED, message,
+		    "if etcd requires a client certificate, check ETCDCTL_CERT and ETCDCTL_KEY");
 	return code == CURLE_OK ? 0 : fail(http, ECONNABORTED, message, "");
 }
 
@@ -391,54 +393,47 @@ static int ask(struct etcd_http *http, const char *path, const char *request, cJ
 	return result;
 }
 
-static void forget_token(struct login *login)
+static int sign_in(struct etcd_http *http)
 {
-	free(login->header);
-	*login = (struct login){ .header = NULL };
-}
-
-/* Get a token for ${user}, which is NAME or NAME:PASSWORD. */
-static int sign_in(struct etcd_http *http, const char *user)
-{
-	const size_t length = strcspn(user, ":");
-	const char *password = user[length] == ':' ? user + length + 1 : getenv("ETCDCTL_PASSWORD");
-	char name[PLACE_BYTES], *request, *header;
-	cJSON *who = cJSON_CreateObject(), *answer = NULL;
+	char *request = etcd_login_request(etcd_variable("ETCDCTL_USER"));
+	cJSON *answer = NULL;
 	int result;
 
-	snprintf(name, sizeof(name), "%.*s", (int)length, user);
-	cJSON_AddStringToObject(who, "name", name);
-	cJSON_AddStringToObject(who, "password", password == NULL ? "" : password);
-	request = cJSON_PrintUnformatted(who);
-	cJSON_Delete(who);
+	http->login->signer = http;
 	result = request == NULL ? ENOMEM : ask(http, "auth/authenticate", request, &answer);
+	http->login->signer = NULL;
 	free(request);
-	const char *token = cJSON_GetStringValue(cJSON_GetObjectItem(answer, "token"));
-	if (token != NULL && asprintf(&header, "Authorization: %s", token) >= 0) {
-		forget_token(http->login); /* another connection may have signed in meanwhile */
-		http->login->header = header;
-	}
+	if (result == 0 || result == ENOTSUP)
+		etcd_login_set(http->login,
+		               cJSON_GetStringValue(cJSON_GetObjectItem(answer, "token")));
 	cJSON_Delete(answer);
 	http->login->disabled = result == ENOTSUP;
 	return result == ENOTSUP ? 0 : result;
 }
 
+int etcd_http_refresh_token(struct etcd_http *http)
+{
+	const int64_t due_ns = http->login->refresh_ns;
+
+	return due_ns != 0 && dmonitor_clock_now_ns() >= due_ns ? sign_in(http) : 0;
+}
+
 int etcd_http_ask(struct etcd_http *http, const char *path, const char *request, cJSON **answer)
 {
-	const char *user = etcd_variable("ETCDCTL_USER");
-	struct login *login = http->login;
+	struct etcd_login *login = http->login;
+	const bool may_sign_in = etcd_variable("ETCDCTL_USER") != NULL && login->signer == NULL;
 
 	/* Tokens expire, and each change to etcd's users or roles invalidates a JWT. */
 	for (int attempt = 0; attempt < 3; attempt++) {
-		const bool needs_token = user != NULL && login->header == NULL && !login->disabled;
-		int result = needs_token ? sign_in(http, user) : 0;
+		const bool needs_token = may_sign_in && login->header == NULL && !login->disabled;
+		int result = needs_token ? sign_in(http) : 0;
 
 		if (result == 0)
 			result = ask(http, path, request, answer);
 		/* A rebuilt etcd blocks requests that carry a token of its predecessor. */
 		if (result == EKEYEXPIRED || (result == ETIMEDOUT && ++login->timeouts > 2))
-			forget_token(login);
-		if (result != EKEYEXPIRED || user == NULL)
+			etcd_login_set(login, NULL);
+		if (result != EKEYEXPIRED || !may_sign_in)
 			return result == EKEYEXPIRED ? EACCES : result;
 	}
 	return EKEYEXPIRED;

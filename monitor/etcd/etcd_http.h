@@ -55,6 +55,9 @@ typedef bool etcd_wait_function(void *context, int64_t stalled_ns);
 void etcd_http_join(struct etcd_http *http, struct etcd_http *first, etcd_wait_function *wait,
                     void *context);
 
+/* Replace a token that will expire soon. Other connections use the old one meanwhile. */
+int etcd_http_refresh_token(struct etcd_http *http);
+
 /* Whether a user is configured but etcd has authentication disabled. */
 bool etcd_http_user_is_ignored(const struct etcd_http *http);
 

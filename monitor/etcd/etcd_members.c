@@ -116,8 +116,11 @@ static int ask(struct channel *channel, const char *path, const char *request, c
 	const size_t member = members->present;
 	struct etcd_http *http = channel->connections[member];
 	const int64_t begin_ns = dmonitor_clock_now_ns();
-	const int result = etcd_http_ask(http, path, request, answer);
+	/* The lease could expire during a login, so renewals never wait for a refresh. */
+	int result = channel == &members->requests ? etcd_http_refresh_token(http) : 0;
 
+	if (result == 0)
+		result = etcd_http_ask(http, path, request, answer);
 	if (etcd_http_user_is_ignored(http) && !members->warned_about_user) {
 		fprintf(stderr, "monitor_server: warning: ETCDCTL_USER is ignored because etcd has "
 		                "authentication disabled\n");

@@ -22,6 +22,11 @@ enum { PAGE_MS = 2000, PAGE_ROWS_PER_MS = 10 };
 #define GIVE_UP_NS (10 * DMONITOR_NS_PER_S)
 #define COMPACT_NS (10 * DMONITOR_NS_PER_S)
 
+static int64_t age_ns(int64_t time_ns)
+{
+	return dmonitor_clock_boot_ns() - time_ns;
+}
+
 /* ----- Errors ----- */
 
 static bool is_command(const struct store *store)
@@ -79,7 +84,13 @@ void store_report(struct store *store, int result)
 	store->journal.wishes.health->state = result == 0        ? JOURNAL_AVAILABLE
 	                                      : result == EDQUOT ? JOURNAL_FULL
 	                                                         : JOURNAL_UNAVAILABLE;
-	if (trouble == store->trouble || is_command(store))
+	if (result == 0)
+		store->denied_ns = 0;
+	if (result == EACCES && store->denied_ns == 0)
+		store->denied_ns = dmonitor_clock_boot_ns();
+	/* A write that was retried is slow for the reason that is already in the log. */
+	if (trouble == store->trouble || (result == ETIME && store->trouble != 0) ||
+	    is_command(store))
 		return;
 	store->trouble = trouble;
 	if (result == EDQUOT)
@@ -95,11 +106,14 @@ void store_report(struct store *store, int result)
 		measure_usage(store);
 }
 
-/* Access that worked before may be interrupted only briefly, as when an operator edits a role. */
+/* Access that worked before may be interrupted only briefly, as when an operator edits a role.
+ * A new password needs a restart. */
 bool store_is_misconfigured(const struct store *store, int result)
 {
 	return result == EINVAL || result == EMSGSIZE || result == E2BIG ||
 	       (!store->checked && (result == EACCES || result == EPROTO)) ||
+	       (result == EACCES && store->denied_ns != 0 &&
+	        age_ns(store->denied_ns) > GIVE_UP_NS) ||
 	       (result == EDQUOT && is_command(store));
 }
 
@@ -133,11 +147,6 @@ void store_pause(void)
 }
 
 /* ----- Leading ----- */
-
-static int64_t age_ns(int64_t time_ns)
-{
-	return dmonitor_clock_boot_ns() - time_ns;
-}
 
 static void set_suspended(struct store *store, bool suspended)
 {

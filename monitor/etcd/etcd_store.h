@@ -22,6 +22,7 @@ struct store {
 	int64_t renewal_due_ns, compaction_due_ns, audit_due_ns;
 	int64_t confirmed_ns; /* when the last successful turn was first sent */
 	int64_t failing_ns;   /* since when a request has been failing; 0: it has not */
+	int64_t denied_ns;    /* since when etcd has been denying access, or 0 */
 	int trouble;          /* the kind of error that was logged last */
 	bool checked;         /* etcd has accepted our credentials for writing */
 	bool renewing, suspended, nearly_full;

@@ -30,8 +30,14 @@ static int acquire(struct journal *journal, char *sentence)
 {
 	struct store *store = (struct store *)journal;
 	struct etcd_leader *leader = &store->leader;
+	const bool existed = leader->server.revision != 0;
 	int result = etcd_look(leader);
 
+	if (existed && leader->server.revision == 0)
+		fprintf(stderr,
+		        "monitor_server: warning: journal %s has disappeared from etcd; the next "
+		        "active server starts with no monitors, variables or queues\n",
+		        store->place);
 	/* Without a leader, the claim tests the permission. */
 	if (result == 0 && !store->checked && leader->claim.revision != 0)
 		result = etcd_check_permission(leader);

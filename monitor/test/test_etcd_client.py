@@ -2,12 +2,14 @@
 
     /usr/bin/python3 test_etcd_client.py SERVER_PROGRAM [TEST]...
 """
+import base64
 import json
 import os
 import shutil
 import signal
 import subprocess
 import sys
+import time
 
 sys.dont_write_bytecode = True
 
@@ -100,6 +102,43 @@ def test_a_standby_signs_in_again_after_etcd_is_rebuilt(_):
         enable_authentication(etcd)
         etcd.servers[1].send_signal(signal.SIGCONT)
         etcd.serves(1)
+        assert "has disappeared from etcd" in etcd.end(1)[1]
+
+
+def test_servers_exit_after_a_password_change(_):
+    with Etcd(options=["--bcrypt-cost", "4"]) as etcd:
+        as_root = enable_authentication(etcd)
+        user = {"ETCDCTL_USER": "root:secret"}
+        etcd.start(0, environment=user)
+        etcd.serves(0)
+        etcd.start(1, "--log", environment=user)
+        etcd.logs(1, "standing by")
+        as_root("auth/user/changepw", name="root", password="new")
+        for server in etcd.servers:
+            log = server.communicate(timeout=40)[1]
+            fails((server.returncode, log), "check ETCDCTL_USER and ETCDCTL_PASSWORD")
+
+
+def test_a_jwt_is_replaced_early_and_the_lease_is_renewed_during_the_login(_):
+    logins, renewals = [], []
+    with Etcd() as etcd:
+        def answer(path, fields):
+            if path == "lease/keepalive":
+                renewals.append(fields)
+            if path != "auth/authenticate":
+                return etcd.forward(path, fields)
+            logins.append(fields)
+            if len(logins) > 1:
+                renewals.clear()
+                until(lambda: len(renewals) >= 4, "the login outlasts an ordinary request's time limit")
+            claims = {"username": "???>>>", "exp": int(time.time()) + (4 if len(logins) == 1 else 3600)}
+            return {"header": {}, "token": f"e30.{base64.urlsafe_b64encode(json.dumps(claims).encode()).decode().rstrip('=')}.x"}
+
+        etcd.start(0, *through(answer), environment={"ETCDCTL_USER": "root:secret"})
+        etcd.serves(0)
+        until(lambda: len(logins) > 1 and len(renewals) >= 5, "the server signs in again", 20)
+        write(etcd.sockets[0], {"a": b"1"})
+        same((len(logins), etcd.end(0, signal.SIGTERM)[0]), (2, 0))
 
 
 def test_certificates(server):
@@ -117,6 +156,8 @@ def test_certificates(server):
         etcd.start(0)
         etcd.serves(0)
         refused(etcd, "common name", **named)
+        etcd.start(1, environment=dict.fromkeys(plain, ""))
+        assert "check ETCDCTL_CERT" in etcd.logs(1, "cannot reach etcd")
         for name in "ETCDCTL_CACERT", "ETCDCTL_CERT", "ETCDCTL_KEY":
             refused(etcd, f"cannot read {name} file missing", **{name: "missing"})
             refused(etcd, name, **{name: os.devnull})

@@ -235,14 +235,17 @@ def test_the_procedures_in_the_manual(_):
         os.environ["ETCDCTL_USER"] = "dmonitor:secret"
         etcd.start(0)
         etcd.serves(0)
-        etcd.start(1)
         owner = dmonitor.DistributedMonitor("door", etcd.all)
         owner.enter()
         with counting(etcd) as (tokens, progress):
+            follow(etcd, "dmonitor2", ETCDCTL_USER="root:secret", PASSWORD="new")
+            os.environ["ETCDCTL_USER"] = "dmonitor2:new"
+            etcd.start(1)
             same(follow(etcd, "dmonitor/leader"), f"{socket.gethostname()} (pid {etcd.servers[0].pid})\n")
             assert "stepped down" in follow(etcd, "--step-down")
             same(etcd.servers[0].wait(20), 1)
             etcd.serves(1)
+            follow(etcd, "user delete", ETCDCTL_USER="root:secret")
             progress()
             owner.check()
             saved = len(tokens)
