@@ -229,7 +229,8 @@ def counting(etcd):
 def test_the_procedures_in_the_manual(_):
     os.environ["PATH"] = BUILD + os.pathsep + os.environ["PATH"]
     with Etcd(members=3, options=["--bcrypt-cost", "4"]) as etcd:
-        etcd.command = lambda number: ["sh", "-c", "exec " + script(etcd, "--bind").replace("tcp://*:5555", etcd.sockets[number])]
+        command = f'exec {script(etcd, "--bind").strip()} "$@"'
+        etcd.command = lambda number: ["sh", "-c", command.replace("tcp://*:5555", etcd.sockets[number]), "sh"]
         follow(etcd, "role add", PASSWORD="secret")
         enable_authentication(etcd)
         os.environ["ETCDCTL_USER"] = "dmonitor:secret"
@@ -240,7 +241,8 @@ def test_the_procedures_in_the_manual(_):
         with counting(etcd) as (tokens, progress):
             follow(etcd, "dmonitor2", ETCDCTL_USER="root:secret", PASSWORD="new")
             os.environ["ETCDCTL_USER"] = "dmonitor2:new"
-            etcd.start(1)
+            etcd.start(1, "--log")
+            etcd.logs(1, "standing by")
             same(follow(etcd, "dmonitor/leader"), f"{socket.gethostname()} (pid {etcd.servers[0].pid})\n")
             assert "stepped down" in follow(etcd, "--step-down")
             same(etcd.servers[0].wait(20), 1)
