@@ -178,7 +178,8 @@ def raw(server, data=b"", receive_bytes=None):
     """A TCP connection on which the bytes were sent.
 
     Behind a greeting it waits for the server's: libzmq 4.3.4 closes a connection, with any program,
-    if the handshake comes with the greeting."""
+    if the handshake comes with the greeting. After a plain READY it waits for the server's READY, which stays
+    unread: libzmq also closes a connection whose first message arrives before the ZAP reply."""
     connection = socket.socket()
     if receive_bytes is not None:
         connection.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, receive_bytes)
@@ -191,6 +192,10 @@ def raw(server, data=b"", receive_bytes=None):
             while left > 0 and (got := connection.recv(left)):
                 left -= len(got)
             data = data[64:]
+            if data.startswith(ready()):
+                connection.sendall(ready())
+                connection.recv(1, socket.MSG_PEEK)
+                data = data.removeprefix(ready())
         connection.sendall(data)
     except OSError:
         pass
