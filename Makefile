@@ -77,7 +77,9 @@ SYNC_SRC   := $(wildcard monitor/sync/*.c)
 CLASSIC_SRC := $(addprefix sim/classics/,dining_philosophers.c readers_writers.c sleeping_barber.c \
               cyclic_barrier.c countdown_latch.c counting_semaphore.c work_queue.c first_steps.c)
 SIM_SRC    := $(filter-out sim/producer_consumer.c $(CLASSIC_SRC),$(wildcard sim/*.c sim/classics/*.c))
-PERF_SRC   := $(filter-out perf/performance_test.c perf/test/% $(ENGINE_SRC),$(wildcard perf/*.c perf/*/*.c))
+# Linked as objects, these replace the clock, the connections and the background thread of libdmonitor.a.
+VIRTUAL_SRC := $(wildcard monitor/virtual/*.c)
+PERF_SRC   := $(filter-out perf/performance_test.c perf/test/% perf/virtual/% $(ENGINE_SRC),$(wildcard perf/*.c perf/*/*.c))
 TEST_SRC   := $(wildcard */test/test_*.c)
 FUZZ_SRC   := $(wildcard */test/fuzz_*.c)
 BENCH_SRC  := $(wildcard */test/benchmark_*.c)
@@ -86,7 +88,7 @@ SUPPORT_SRC := $(filter-out $(TEST_SRC) $(FUZZ_SRC) $(BENCH_SRC),$(wildcard */te
 object    = $(patsubst %.c,$(B)/obj/%.o,$(1))
 ARCHIVES := $(B)/perf.a $(B)/sim.a $(B)/buffer.a $(B)/server.a $(B)/libdmonitor.a
 PROGRAMS := $(B)/monitor_server $(B)/monitor_check $(B)/dmonitor $(B)/producer_consumer $(B)/performance_test \
-            $(B)/microbenchmark $(B)/recovery $(B)/echo_server
+            $(B)/microbenchmark $(B)/recovery $(B)/echo_server $(B)/simulator
 CLASSICS := $(patsubst sim/%.c,$(B)/%,$(CLASSIC_SRC))
 TESTS    := $(patsubst %.c,$(B)/%,$(TEST_SRC))
 REPLAYS  := $(patsubst %.c,$(B)/%,$(FUZZ_SRC))
@@ -144,6 +146,7 @@ $(B)/performance_test: $(call object,perf/performance_test.c)
 $(B)/microbenchmark: $(call object,$(wildcard perf/test/benchmarks/microbenchmark*.c))
 $(B)/recovery: $(call object,$(wildcard perf/test/benchmarks/recovery*.c))
 $(B)/echo_server: $(call object,perf/engines/servers/echo_server.c)
+$(B)/simulator: $(call object,$(VIRTUAL_SRC) $(wildcard perf/virtual/*.c))
 $(PROGRAMS): $(ARCHIVES)
 	$(CC) $(ALL_LDFLAGS) -o $@ $(filter %.o,$^) $(ARCHIVES) $(LIBS)
 
@@ -208,8 +211,8 @@ $(B)/perf/test/test_torture: TEST_LDFLAGS := \
 $(B)/buffer/test/test_killed: TEST_LDFLAGS := $(foreach call,open enter enter_for exit wait_for signal \
 	broadcast set get latest_token,-Wl,--wrap=dmonitor_$(call))
 
-# The simulation puts a network, a clock and a keeper of its own in the place of the library's.
-$(addprefix $(B)/monitor/test/test_,simulation promptness interruptions queue_simulation): $(call object,$(wildcard monitor/test/simulation/*.c))
+# These tests run in virtual time.
+$(addprefix $(B)/monitor/test/test_,simulation promptness interruptions queue_simulation): $(call object,$(VIRTUAL_SRC) $(wildcard monitor/test/simulation/*.c))
 
 tests: all $(TESTS) $(REPLAYS)
 
@@ -407,7 +410,7 @@ install: all ## install programs, library and manual under PREFIX
 	install -d '$(INSTALLED)/bin' $(patsubst %,'$(INSTALLED)/%',share/dmonitor/plots $(ENGINEDIR)) $(OR_SAY_HOW)
 	install -m 755 $(B)/monitor_server $(B)/monitor_check $(B)/dmonitor $(B)/producer_consumer $(B)/performance_test \
 		'$(INSTALLED)/bin'
-	install -m 755 $(B)/echo_server perf/engines/servers/*.py $(wildcard $(B)/engines/*.so) \
+	install -m 755 $(B)/echo_server $(B)/simulator perf/engines/servers/*.py $(wildcard $(B)/engines/*.so) \
 		'$(INSTALLED)/$(ENGINEDIR)'
 	install -m 644 plots/*.gp plots/*.css '$(INSTALLED)/share/dmonitor/plots'
 	install -D -m 644 monitor/operator/dmonitor.completion '$(INSTALLED)/share/bash-completion/completions/dmonitor'
@@ -464,7 +467,7 @@ uninstall-python: ## remove the Python package
 
 uninstall: ## remove the files that make install installed
 	rm -f $(patsubst %,'$(INSTALLED)'/%,bin/monitor_server bin/monitor_check bin/dmonitor bin/producer_consumer bin/performance_test \
-		$(addprefix $(ENGINEDIR)/,echo_server $(notdir $(wildcard perf/engines/servers/*.py)) $(OTHERS:=.so) zookeeper.so journal_etcd.so) \
+		$(addprefix $(ENGINEDIR)/,echo_server simulator $(notdir $(wildcard perf/engines/servers/*.py)) $(OTHERS:=.so) zookeeper.so journal_etcd.so) \
 		$(addprefix include/,$(notdir $(HEADERS))) $(LIBDIR)/libdmonitor.* $(LIBDIR)/pkgconfig/dmonitor.pc \
 		$(foreach page,$(MAN_PAGES),share/man/man$(patsubst .%,%,$(suffix $(page)))/$(notdir $(page))) \
 		$(addprefix share/man/man3/,$(notdir $(LIBRARY_PAGES)) dmonitor_* DMONITOR_* bounded_buffer_*))

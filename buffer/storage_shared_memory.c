@@ -6,7 +6,7 @@
  * monitor, and used under a shared flock; who closes it and can have the exclusive one was the last
  * of the living, and unlinks it. As the lock goes with its process, the killed need no accounts.
  */
-#include "storage.h"
+#include "storage_ring.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -20,19 +20,16 @@
 #include <unistd.h>
 
 #include "../monitor/client/explain.h"
-#include "../monitor/client/ownership.h"
 #include "bounded_buffer.h"
-#include "ring.h"
 #include "segment.h"
 
 /* Of this process. */
 struct shared_memory {
-	dmonitor *monitor;
+	struct storage_ring items;
 	int fd; /* kept open for its lock */
 	char name[SEGMENT_NAME_BYTES];
 	unsigned char *block; /* the identity; the ring at RING_OFFSET */
 	size_t block_bytes;
-	struct ring ring;
 };
 
 enum { RING_OFFSET = sizeof(struct segment_identity) };
@@ -114,7 +111,7 @@ static int attach(struct shared_memory *memory, const struct storage_place *plac
 {
 	struct segment_identity *identity = (void *)memory->block;
 	const int error =
-	    ring_attach(&memory->ring, memory->block + RING_OFFSET,
+	    ring_attach(&memory->items.ring, memory->block + RING_OFFSET,
 	                memory->block_bytes - RING_OFFSET, place->capacity, place->item_max_bytes);
 
 	/* Another buffer may have the same hash. */
@@ -159,7 +156,7 @@ static int storage_open(const struct storage_place *place, void **state)
 
 	if ((memory = calloc(1, sizeof(*memory))) == NULL)
 		return ENOMEM;
-	memory->monitor = place->monitor;
+	memory->items.monitor = place->monitor;
 	segment_clean_if_due(place->server_id);
 	segment_name(place->server_id, place->name, memory->name);
 	while ((error = try_open(memory, place)) == ENODATA)
@@ -223,59 +220,16 @@ static int storage_discard(void *state)
 	return segment_linked(memory->fd) && shm_unlink(memory->name) != 0 ? errno : 0;
 }
 
-static int storage_length(void *state, size_t enough, size_t *length)
-{
-	struct shared_memory *memory = state;
-	int error;
-
-	(void)enough;
-	/* Who has found nothing to do and waits has to keep out former owners too: their signals
-	 * would never come. */
-	if ((error = ring_enter(&memory->ring, dmonitor_latest_token(memory->monitor))) != 0)
-		return error;
-	return ring_length(&memory->ring, length);
-}
-
-/* Full or empty, where the owner had found it not so: somebody else is at it, and we are not the
- * owner any more. */
-static int as_owner(int error)
-{
-	return error == EAGAIN ? ESTALE : error;
-}
-
-static int storage_put(void *state, const void *item, size_t size_bytes)
-{
-	struct shared_memory *memory = state;
-	const uint64_t token = dmonitor_latest_token(memory->monitor);
-
-	return as_owner(ring_put(&memory->ring, token, item, size_bytes));
-}
-
-static int storage_get(void *state, void *item, size_t room_bytes, size_t *size_bytes)
-{
-	struct shared_memory *memory = state;
-	const uint64_t token = dmonitor_latest_token(memory->monitor);
-
-	return as_owner(ring_get(&memory->ring, token, item, room_bytes, size_bytes));
-}
-
-/* What this machine has no memory for is seen when the segment is made. */
-static size_t storage_capacity_max(size_t item_max_bytes)
-{
-	(void)item_max_bytes;
-	return BOUNDED_BUFFER_CAPACITY_MAX;
-}
-
 const struct storage storage_shared_memory = {
-	.capacity_max = storage_capacity_max,
+	.capacity_max = storage_ring_capacity_max,
 	.find = storage_find,
 	.open = storage_open,
 	.close = storage_close,
 	.abandon = storage_abandon,
 	.discard = storage_discard,
-	.length = storage_length,
-	.put = storage_put,
-	.get = storage_get,
+	.length = storage_ring_length,
+	.put = storage_ring_put,
+	.get = storage_ring_get,
 };
 
 static int remove_segment(const char *server_id, const char *buffer_name)

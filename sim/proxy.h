@@ -39,6 +39,11 @@ struct proxy_delay {
 	int64_t jitter_ns;
 };
 
+struct distribution_random;
+
+/* Draw the delay of one direction. */
+int64_t proxy_delay_draw(const struct proxy_delay *delay, struct distribution_random *random);
+
 /* What has been done so far; it can be read at any time. */
 struct proxy_counts {
 	uint64_t connections; /* let in */

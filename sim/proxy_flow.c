@@ -18,14 +18,18 @@ enum {
 
 int64_t proxy_network_due_ns(struct proxy_network *network)
 {
-	const struct proxy_delay *delay = &network->delay;
+	return network->now_ns + proxy_delay_draw(&network->delay, &network->jitter);
+}
+
+int64_t proxy_delay_draw(const struct proxy_delay *delay, struct distribution_random *random)
+{
 	int64_t twice_ns = delay->rtt_ns;
 
 	if (delay->jitter_ns > 0)
-		twice_ns += (int64_t)(distribution_next(&network->jitter) %
-		                      (uint64_t)(2 * delay->jitter_ns + 1)) -
-		            delay->jitter_ns;
-	return network->now_ns + (twice_ns > 0 ? (twice_ns + 1) / 2 : 0);
+		twice_ns +=
+		    (int64_t)(distribution_next(random) % (uint64_t)(2 * delay->jitter_ns + 1)) -
+		    delay->jitter_ns;
+	return twice_ns > 0 ? (twice_ns + 1) / 2 : 0;
 }
 
 enum proxy_order proxy_fault_order(const struct proxy_fault *fault, int64_t now_ns)

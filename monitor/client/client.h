@@ -297,6 +297,9 @@ void dmonitor_read_boot(char *boot, size_t room_bytes);
 /* The time by which the lease is counted; and when, by the monotonic clock, to attend again. */
 int64_t dmonitor_lease_now_ns(const dmonitor_session *session);
 int64_t dmonitor_look_ns(const dmonitor_session *session);
+/* For the keeper: the same, including the loans; and whether it must wake for a message. */
+int64_t dmonitor_next_look_ns(const dmonitor_session *session);
+bool dmonitor_needs_listener(const dmonitor_session *session);
 /* Open or close the link where that is due, and send what is due; never waits. */
 void dmonitor_attend(dmonitor_session *session);
 /* The same, and hear the next reply, if one comes by ${due_ns}. 0, also where none came; ESTALE;

@@ -37,6 +37,17 @@ int64_t dmonitor_look_ns(const dmonitor_session *session)
 	return dmonitor_clock_now_ns() + left_ns;
 }
 
+int64_t dmonitor_next_look_ns(const dmonitor_session *session)
+{
+	return lesser(dmonitor_look_ns(session), dmonitor_loans_look_ns(session));
+}
+
+bool dmonitor_needs_listener(const dmonitor_session *session)
+{
+	return dmonitor_conversation_listens(&session->conversation) ||
+	       dmonitor_loans_await_recall(session);
+}
+
 /* Where nobody has welcomed us, it is the next endpoint's turn. Before the first welcome, a session
  * that HELLO has created on the server is useless and should end. */
 static void close_link(dmonitor_session *session, int64_t now_ns)

@@ -99,8 +99,7 @@ static int watched(const dmonitor_session *session, short *events)
 {
 	const int fd = dmonitor_link_event_fd(session->link, events);
 
-	if (dmonitor_conversation_listens(&session->conversation) ||
-	    dmonitor_loans_await_recall(session))
+	if (dmonitor_needs_listener(session))
 		*events |= EPOLLIN;
 	return fd;
 }
@@ -117,14 +116,6 @@ static void watch(dmonitor_session *session, int fd, short events)
 	if (fd >= 0 && epoll_ctl(kept->keeper->events, EPOLL_CTL_MOD, fd, &event) != 0 &&
 	    errno == ENOENT)
 		epoll_ctl(kept->keeper->events, EPOLL_CTL_ADD, fd, &event);
-}
-
-static int64_t next_look_ns(const dmonitor_session *session)
-{
-	const int64_t look_ns = dmonitor_look_ns(session);
-	const int64_t loans_ns = dmonitor_loans_look_ns(session);
-
-	return look_ns < loans_ns ? look_ns : loans_ns;
 }
 
 /* Hear and say what there is for ${session}, unless a call is doing that. */
@@ -149,7 +140,7 @@ static void attend(dmonitor_session *session)
 	}
 	dmonitor_hear_all(session);
 	dmonitor_loans_look(session);
-	look_ns = next_look_ns(session);
+	look_ns = dmonitor_next_look_ns(session);
 	if (kept->timer_ns != 0 && kept->timer_ns < look_ns)
 		look_ns = kept->timer_ns;
 	/* A session that stays overdue must not stay ahead of the others. */
@@ -318,7 +309,7 @@ int dmonitor_keeper_join(dmonitor_session *session)
 	}
 	fd = watched(session, &events);
 	watch(session, fd, events);
-	if (plan(session, next_look_ns(session), true))
+	if (plan(session, dmonitor_next_look_ns(session), true))
 		wake(session->kept.keeper);
 	session->quiet = true;
 	return 0;
@@ -360,7 +351,7 @@ bool dmonitor_keeper_lacks(dmonitor_session *session)
 	if (session->conversation.links != kept->links || (events & ~kept->events) != 0)
 		watch(session, fd, events);
 	return session->conversation.linked != DMONITOR_LINKED ||
-	       next_look_ns(session) < kept->look.due_ns;
+	       dmonitor_next_look_ns(session) < kept->look.due_ns;
 }
 
 void dmonitor_keeper_stand_back(dmonitor_session *session)

@@ -6,7 +6,6 @@
 #include "client_exchange.h"
 
 #include <errno.h>
-#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -93,11 +92,10 @@ static int pause_between(dmonitor_session *session, int64_t end_ns)
 	const int64_t span_ns =
 	    apart_ns < session->poll_interval_ns ? apart_ns : session->poll_interval_ns;
 	const int64_t due_ns = now_ns + span_ns;
-	const struct timespec span = { .tv_sec = (time_t)(span_ns / DMONITOR_NS_PER_S),
-		                       .tv_nsec = (long)(span_ns % DMONITOR_NS_PER_S) };
 
 	if (session->interrupted ||
-	    (ppoll(NULL, 0, &span, session->let_in) < 0 && session->let_in != NULL)) {
+	    (dmonitor_link_receive(NULL, due_ns, session->let_in, NULL) == EINTR &&
+	     session->let_in != NULL)) {
 		session->interrupted = false;
 		return EINTR;
 	}

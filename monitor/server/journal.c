@@ -9,9 +9,7 @@
 
 #include "../clock.h"
 #include "../own_file.h"
-
-/* A change without a reply, such as an asynchronous exit, waits this long to share a commit. */
-#define COMMIT_DELAY_NS (2 * DMONITOR_NS_PER_MS)
+#include "pacing.h"
 
 bool journal_is_to_end(void)
 {

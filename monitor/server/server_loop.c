@@ -13,14 +13,12 @@
 #include "../clock.h"
 #include "access.h"
 #include "origin.h"
+#include "pacing.h"
 #include "server_log.h"
 #include "view.h"
 
 /* How soon to try again what failed for want of memory. */
 #define RETRY_NS (10 * DMONITOR_NS_PER_MS)
-
-/* The changed objects that end a group commit. One batch of items can change this many. */
-enum { COMMIT_CHANGES = 1000 };
 
 /* An error that is the asker's own. A limit may be others' doing. */
 static bool is_fault(const struct dmonitor_reply *reply)

@@ -12,6 +12,7 @@
 #include "../dmonitor.h"
 #include "http_port.h"
 #include "journal.h"
+#include "pacing.h"
 
 enum option_value {
 	BIND = 1,
@@ -327,7 +328,7 @@ int server_options_read(int argc, char **argv, struct server_options *options)
 	list_options(all);
 	*options = defaults;
 	options->core = dmonitor_core_defaults;
-	options->core.outage_ms = 30000;
+	options->core.outage_ms = JOURNAL_OUTAGE_MS;
 	options->core.limits.sessions = 0;
 	options->core.limits.all_variable_bytes = options->core.limits.queue_bytes = 0;
 	options->endpoints = calloc((size_t)argc + 1, sizeof(*options->endpoints));

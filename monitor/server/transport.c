@@ -23,24 +23,14 @@
 #include "../wire/socket_address.h"
 #include "accepting.h"
 #include "events.h"
+#include "pacing.h"
 #include "peers.h"
-
-/* Answers that a peer may leave unread. */
-enum { UNREAD_ANSWERS = 1000 };
 
 /* How long to go on writing when the server ends. */
 #define LAST_WRITING_NS (500 * DMONITOR_NS_PER_MS)
 
-/* After so many messages in a row, or so late, what is due is done though more are there. */
-enum { MESSAGES_BEFORE_TIME = 1000, MESSAGES_BEFORE_LOOK = 64 };
-#define LATE_NS (100 * DMONITOR_NS_PER_MS)
-
 /* While there is more to be served, epoll is asked for others after so many messages. */
 enum { MESSAGES_BEFORE_EVENTS = 8 };
-
-/* Limits on the replies that wait for one commit. Continuous input must not delay them for ever,
- * and they must stay well below the limits on a peer's unread replies. */
-enum { BATCH_ARRIVALS = UNREAD_ANSWERS / 2, BATCH_PEER_BYTES = 64 << 10 };
 
 int dmonitor_transport_new(const struct gate_limits *limits, bool spins,
                            struct dmonitor_transport **transport)

@@ -11,6 +11,18 @@ enum {
 	KEYS_NAME_BYTES = 64       /* of scenarios, the end included */
 };
 
+/* The cost model of a simulated run. */
+struct costs {
+	int64_t server_message_ns;
+	int64_t server_kib_ns;
+	int64_t client_call_ns;
+	int64_t client_message_ns;
+	int64_t wakeup_ns;
+	int64_t commit_ns;
+	int64_t commit_change_ns;
+	int64_t sync_ns;
+};
+
 /* The value of every scenario key. */
 struct factors {
 	int64_t engine; /* enum engine_kind */
@@ -59,6 +71,8 @@ struct factors {
 	int64_t warmup_ns;
 	int64_t drain_ns;
 	int64_t interval_ns;
+	int64_t clock; /* enum run_clock */
+	struct costs costs;
 	char produce_time[KEYS_TEXT_BYTES]; /* as distribution.h reads them */
 	char consume_time[KEYS_TEXT_BYTES];
 	char hold_time[KEYS_TEXT_BYTES];
@@ -71,6 +85,7 @@ struct factors {
 	char worker_cpus[KEYS_TEXT_BYTES];
 };
 
+enum run_clock { RUN_CLOCK_REAL, RUN_CLOCK_VIRTUAL };
 enum exit_mode { EXIT_ASYNC, EXIT_CONFIRMED };
 enum workers_kind { WORKERS_FORKED, WORKERS_JOINED };
 enum prefill { PREFILL_NONE, PREFILL_HALF };

@@ -1,6 +1,8 @@
 /* campaign_check.c: what is wrong with a campaign before its first run. */
 #include "campaign.h"
 
+#include "../run/simulator.h"
+#include "../scenario/obstacle.h"
 #include "../scenario/plan.h"
 #include "schedule.h"
 #include "../base/sentence.h"
@@ -64,6 +66,21 @@ static int check_total(const struct suite *suite, const struct matrix *matrix,
 	    suite->file, wanted, limit);
 }
 
+static int check_memory(const struct suite *suite, const struct matrix *matrix,
+                        char error[SUITE_ERROR_BYTES])
+{
+	for (size_t i = 0; i < matrix->point_count; i++) {
+		const struct point *point = &matrix->points[i];
+		struct obstacle obstacle;
+		if (point->factors.clock == RUN_CLOCK_VIRTUAL &&
+		    obstacle_find(&point->factors, &obstacle) != OBSTACLE_UNSUPPORTED &&
+		    simulator_check_memory(&point->factors, obstacle.why) != 0)
+			return sentence(error, SUITE_ERROR_BYTES, "%s: scenario %s: %s",
+			                suite->file, point->scenario->name, obstacle.why);
+	}
+	return 0;
+}
+
 int campaign_check(const struct suite *suite, const struct matrix *matrix,
                    const struct campaign_options *options, char error[SUITE_ERROR_BYTES])
 {
@@ -72,6 +89,8 @@ int campaign_check(const struct suite *suite, const struct matrix *matrix,
 		failure = check_baseline(suite, matrix, options, error);
 	if (failure == 0)
 		failure = check_targets(suite, matrix, error);
+	if (failure == 0)
+		failure = check_memory(suite, matrix, error);
 	if (failure == 0)
 		failure = check_total(suite, matrix, options, error);
 	return failure;

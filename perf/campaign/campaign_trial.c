@@ -169,6 +169,8 @@ static int adopt(const struct campaign *campaign, const char *results, const str
 	print_own(row, cells, substitutes);
 	sentence(from, sizeof(from), "%s/" REPORT_RESULTS_NAME, results);
 	int failure = adopt_details(campaign, results, substitutes, error);
+	/* In the results themselves, `clock` is the scenario key. */
+	substitutes[OWN_COLUMNS].text = "real";
 	if (failure == 0)
 		failure = adopt_file(campaign, results, REPORT_RESULTS_NAME, substitutes, error);
 	if (failure == 0 && csv != NULL)

@@ -20,7 +20,7 @@
 #include "../window/joined.h"
 #include "../run/recording.h"
 #include "../run/run_internal.h"
-#include "../scenario/network.h"
+#include "../run/simulator.h"
 #include "../scenario/obstacle.h"
 #include "../scenario/server_key.h"
 #include "../scenario/workload.h"
@@ -261,15 +261,15 @@ void run_once(const struct run_request *request, struct run_result *result)
 	run.engine = engine_of(request->factors->engine);
 	sentence(run.buffer_name, sizeof(run.buffer_name), "performance_test/%ld.%lld",
 	         (long)getpid(), (long long)dmonitor_clock_now_ns());
-	run.deadline_ns = dmonitor_clock_now_ns() + request->factors->timeout_ns +
-	                  network_trips_ns(request->factors, NETWORK_SETUP_TRIPS);
-	if (workload_run_kind(request->factors) == RUN_OF_TIME)
-		run.deadline_ns += request->factors->warmup_ns + request->factors->duration_ns +
-		                   request->factors->drain_ns;
+	run.deadline_ns = dmonitor_clock_now_ns() + run_limit_ns(request->factors);
 	run_result_init(result);
 	char lacks[KEYS_SENTENCE_BYTES];
 	if (is_prevented(&run))
 		return;
+	if (run.factors->clock == RUN_CLOCK_VIRTUAL) {
+		simulator_run(&run);
+		return;
+	}
 	if (begin_recording(&run) == 0 && begin_journal(&run) == 0 && find_server(&run) == 0 &&
 	    open_route(&run) == 0) {
 		enum run_kind kind = workload_run_kind(request->factors);

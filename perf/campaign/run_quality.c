@@ -79,6 +79,7 @@ void run_quality_judge(const struct factors *factors, const struct provenance *p
 	const struct resources *resources = &result->resources;
 	struct quality_facts facts;
 	struct machine machine;
+	const bool real = factors->clock == RUN_CLOCK_REAL; /* else the machine has no influence */
 	if (result->duration_ns < 0)
 		return;
 	quality_facts_init(&facts);
@@ -90,7 +91,7 @@ void run_quality_judge(const struct factors *factors, const struct provenance *p
 	facts.harness_cpu_ratio = resources->harness_cpu_ratio;
 	facts.throttled_ns = resources->throttled_ns;
 	facts.timer_pair_p50_ns = resources->timer_pair_p50_ns;
-	if (factors->workers != WORKERS_JOINED) {
+	if (real && factors->workers != WORKERS_JOINED) {
 		facts.workers = (int64_t)workload_workers(factors);
 		facts.cpus = cpus_of(factors, &machine);
 	}
@@ -101,8 +102,8 @@ void run_quality_judge(const struct factors *factors, const struct provenance *p
 	facts.rate_achieved_ratio = result->window.rate_achieved_ratio;
 	facts.littles_law_ratio = result->window.littles_law_ratio;
 	facts.items = items_of(factors, result);
-	facts.build_warning = build_info_warning();
-	facts.sanitized = provenance->sanitized;
+	facts.build_warning = real ? build_info_warning() : NULL;
+	facts.sanitized = real && provenance->sanitized;
 	quality_judge(&facts, &result->quality);
 	route_result_judge(&result->route, factors, &result->quality);
 }

@@ -43,6 +43,7 @@ enum engine_kind {
 struct engine_setup {
 	const char *endpoint;          /* of the server; "" for engines that need none */
 	const char *label;             /* the worker's name, for operators: "producer 3" */
+	const char *process_id;        /* of a dmonitor session; NULL: a random one */
 	const char *buffer_name;       /* the run's own: others may use the server too */
 	const struct factors *factors; /* of the run; valid until close */
 	char *error;                   /* gets a sentence when open fails */

@@ -77,6 +77,7 @@ static int monitor_open(const struct engine_setup *setup, void **connection)
 {
 	const struct factors *factors = setup->factors;
 	struct dmonitor_options options = { .label = setup->label,
+		                            .process_id = setup->process_id,
 		                            .history_path = setup->history_path,
 		                            .flags = engine_monitor_flags(factors) };
 	if (engine_of(factors->engine)->traits & ENGINE_POLLS)

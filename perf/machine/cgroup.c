@@ -37,14 +37,13 @@ static double read_quota(const char *root, const struct cgroup *cgroup)
 	return quota_us > 0 && period_us > 0 ? (double)quota_us / (double)period_us : NAN;
 }
 
-/* The folder of this process's cgroup for CPUs. */
-static bool find_folder(const char *root, struct cgroup *cgroup)
+/* The folder of this process's cgroup for one of ${controllers}, which NULL ends. */
+static bool find_folder(const char *root, const char *const *controllers, struct cgroup *cgroup)
 {
-	static const char *const controllers[] = { "cpu,cpuacct", "cpuacct,cpu", "cpu" };
 	char line[PATH_MAX];
 	char id[64];
 	for (int hierarchy = 1; hierarchy < 32; hierarchy++) {
-		for (size_t i = 0; i < sizeof(controllers) / sizeof(controllers[0]); i++) {
+		for (size_t i = 0; controllers[i] != NULL; i++) {
 			sentence(id, sizeof(id), "%d:%s:", hierarchy, controllers[i]);
 			if (!kernel_files_line(root, "/proc/self/cgroup", id, line, sizeof(line)))
 				continue;
@@ -62,9 +61,10 @@ static bool find_folder(const char *root, struct cgroup *cgroup)
 
 void cgroup_look(const char *root, struct cgroup *cgroup)
 {
+	static const char *const controllers[] = { "cpu,cpuacct", "cpuacct,cpu", "cpu", NULL };
 	struct cgroup here = { .quota_cpus = NAN };
 	*cgroup = here;
-	if (!find_folder(root, &here))
+	if (!find_folder(root, controllers, &here))
 		return;
 	/* A container may be shown a path that leads out of its own mount: what is not there is
 	 * no limit, and the mount's own folder is always looked at. */
@@ -74,6 +74,23 @@ void cgroup_look(const char *root, struct cgroup *cgroup)
 			*cgroup = here;
 		*strrchr(here.folder, '/') = '\0';
 	}
+}
+
+int64_t cgroup_memory_bytes(const char *root)
+{
+	static const char *const controllers[] = { "memory", NULL };
+	struct cgroup here = { .folder = "" };
+	int64_t lowest = INT64_MAX;
+	(void)find_folder(root, controllers, &here);
+	for (; strlen(here.folder) >= strlen(MOUNTED); *strrchr(here.folder, '/') = '\0') {
+		char path[PATH_MAX + 32];
+		sentence(path, sizeof(path), "%s/memory.%s", here.folder,
+		         here.unified ? "max" : "limit_in_bytes");
+		const int64_t limit = kernel_files_number(root, path, "");
+		if (limit > 0 && limit < lowest)
+			lowest = limit;
+	}
+	return lowest;
 }
 
 int64_t cgroup_throttled_ns(const char *root, const struct cgroup *cgroup)

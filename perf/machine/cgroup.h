@@ -20,4 +20,7 @@ void cgroup_look(const char *root, struct cgroup *cgroup);
  * CPUs; 0 without a quota, -1 where it is not told. */
 int64_t cgroup_throttled_ns(const char *root, const struct cgroup *cgroup);
 
+/* The lowest memory limit of this process's cgroups; INT64_MAX if there is none. */
+int64_t cgroup_memory_bytes(const char *root);
+
 #endif

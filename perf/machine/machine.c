@@ -124,3 +124,16 @@ double machine_cpus(const struct machine *machine)
 		cpus = fmin(cpus, (double)machine->allowed_cpus);
 	return machine->quota_cpus > 0 ? fmin(cpus, machine->quota_cpus) : cpus;
 }
+
+int64_t machine_available_bytes(const char *root)
+{
+	const int64_t free_kib = kernel_files_number(root, "/proc/meminfo", "MemAvailable");
+	int64_t bytes = cgroup_memory_bytes(root);
+	struct rlimit limit;
+	if (free_kib > 0 && free_kib * 1024 < bytes)
+		bytes = free_kib * 1024;
+	if (getrlimit(RLIMIT_RSS, &limit) == 0 && limit.rlim_cur != RLIM_INFINITY &&
+	    limit.rlim_cur < (uint64_t)bytes)
+		bytes = (int64_t)limit.rlim_cur;
+	return bytes / 10 * 9;
+}

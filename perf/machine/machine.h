@@ -43,8 +43,8 @@ void machine_identify(const struct machine *machine, char id[DIGEST_TEXT_BYTES])
  * the quota. At least a part of one. */
 double machine_cpus(const struct machine *machine);
 
-/* A hash of what stays the same from boot to boot: CPU model, CPUs, memory in GiB, virtualisation
- * and label. Neither kernel nor anything measured: those are to be compared, not to forbid it. */
-void machine_identify(const struct machine *machine, char id[DIGEST_TEXT_BYTES]);
+/* The memory that a new process can use: nine tenths of the free memory, of the cgroup's limit or
+ * of `ulimit -m`, whichever is lowest. */
+int64_t machine_available_bytes(const char *root);
 
 #endif

@@ -75,6 +75,8 @@ static void tell_ours(const struct resources_watch *watch, const struct process_
 
 void resources_end(const struct resources_watch *watch, struct resources *resources)
 {
+	if (watch->began_ns == 0)
+		return;
 	struct process_usage ours = { .ran_ns = 0 };
 	int64_t length_ns = dmonitor_clock_now_ns() - watch->began_ns;
 	resources->harness_cpu_ns = dmonitor_clock_cpu_ns(getpid()) - watch->harness_cpu_ns;

@@ -57,7 +57,7 @@ void resources_begin(struct resources_watch *watch, pid_t server, const struct w
 /* In between, every so often: so many operations have been done. */
 void resources_look(struct resources_watch *watch, uint64_t done);
 
-/* The end, while server and workers still live. */
+/* The end, while server and workers still live. It does nothing without resources_begin(). */
 void resources_end(const struct resources_watch *watch, struct resources *resources);
 
 #endif

@@ -248,7 +248,7 @@ void cells_hosts(const struct column *column, const struct row *row, char *cell)
 {
 	const size_t hosts = worker_line_hosts(row->result->lines, row->result->line_count);
 	(void)column;
-	if (measured(row))
+	if (measured(row) && row->point->factors.clock == RUN_CLOCK_REAL)
 		print_integer(hosts > 0 ? (int64_t)hosts : 1, cell);
 }
 

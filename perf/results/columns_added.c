@@ -115,6 +115,30 @@ static const struct column added[] = {
 	  "number of times that an item was delivered again because its consumer was killed or "
 	  "lost its session; empty except in a run with faults and ack = yes",
 	  TORTURE(redeliveries) },
+
+	/* Virtual time */
+	{ "clock", COLUMN_TEXT, "", "real if the run was measured, virtual if it was simulated",
+	  KEY("clock") },
+	{ "server_busy_ratio", COLUMN_REAL, "",
+	  "simulated runs: share of the time in which the server was working; near 1, it is "
+	  "saturated",
+	  RATIO(server_busy_ratio) },
+	{ "cost_server_message_ns", COLUMN_INTEGER, "ns", "simulated runs: server time per message",
+	  KEY("cost_server_message") },
+	{ "cost_server_kib_ns", COLUMN_INTEGER, "ns",
+	  "simulated runs: server time per KiB of a message", KEY("cost_server_kib") },
+	{ "cost_client_call_ns", COLUMN_INTEGER, "ns", "simulated runs: client time per call",
+	  KEY("cost_client_call") },
+	{ "cost_client_message_ns", COLUMN_INTEGER, "ns", "simulated runs: client time per message",
+	  KEY("cost_client_message") },
+	{ "cost_wakeup_ns", COLUMN_INTEGER, "ns",
+	  "simulated runs: time to wake the receiver of a message", KEY("cost_wakeup") },
+	{ "cost_commit_ns", COLUMN_INTEGER, "ns", "simulated runs: server time per journal commit",
+	  KEY("cost_commit") },
+	{ "cost_commit_change_ns", COLUMN_INTEGER, "ns",
+	  "simulated runs: server time per changed object in a commit", KEY("cost_commit_change") },
+	{ "cost_sync_ns", COLUMN_INTEGER, "ns",
+	  "simulated runs: additional time per commit with journal = full", KEY("cost_sync") },
 };
 
 const struct column *columns_all(size_t *count)

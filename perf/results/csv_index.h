@@ -5,7 +5,7 @@
 
 #include "csv_read.h"
 
-enum { CSV_INDEX_COLUMNS_MAX = 64 };
+enum { CSV_INDEX_COLUMNS_MAX = 72 };
 
 struct csv_index {
 	const struct csv_table *table;

@@ -14,6 +14,8 @@
 #include "../../sim/workers.h"
 #include "run_internal.h"
 #include "../base/sentence.h"
+#include "../scenario/network.h"
+#include "../scenario/simulated.h"
 
 /* How often the harness looks up while the workers work. */
 #define LOOK_NS (100 * DMONITOR_NS_PER_MS)
@@ -22,6 +24,16 @@ static bool must_stop(const struct run *run)
 {
 	struct pollfd stop = { .fd = run->request->stop_fd, .events = POLLIN };
 	return poll(&stop, 1, 0) == 1;
+}
+
+int64_t run_limit_ns(const struct factors *factors)
+{
+	const int64_t limit_ns = factors->timeout_ns +
+	                         network_trips_ns(factors, NETWORK_SETUP_TRIPS) +
+	                         simulated_slack_ns(factors);
+	if (workload_run_kind(factors) != RUN_OF_TIME)
+		return limit_ns;
+	return limit_ns + factors->warmup_ns + factors->duration_ns + factors->drain_ns;
 }
 
 int run_fail(struct run *run, const char *format, ...)
@@ -135,7 +147,8 @@ int64_t run_go(struct run *run, int64_t lead_ns)
 /* Whether there is a server of our own to which nobody else talks, as workers who join do. */
 static bool counts_messages(const struct run *run)
 {
-	return run->server != NULL && run->engine->messages != NULL && run->gathering == NULL;
+	return (run->server != NULL || run->simulation != NULL) && run->engine->messages != NULL &&
+	       run->gathering == NULL;
 }
 
 static int count_messages(struct run *run, struct engine_messages *messages)
@@ -162,7 +175,9 @@ static void note_messages(const struct run *run, const struct engine_messages *b
 void run_watch_resources(struct run *run, const struct workers *workers)
 {
 	pid_t server = run->server != NULL ? server_process_pid(run->server) : -1;
-	resources_begin(&run->resources, server, workers, run->cast.count, &run->result->resources);
+	if (run->simulation == NULL)
+		resources_begin(&run->resources, server, workers, run->cast.count,
+		                &run->result->resources);
 }
 
 int run_measure(struct run *run, int64_t *start_ns)

@@ -25,9 +25,10 @@ enum run_audit { RUN_AUDIT_NONE, RUN_AUDIT_OK, RUN_AUDIT_VIOLATED, RUN_AUDIT_UNC
 
 /* What is seen of a run that goes on. */
 struct run_view {
-	const char *round; /* "measuring" */
-	uint64_t done;     /* operations of that round so far */
-	int64_t p99_ns;    /* of those that ended in its last whole interval; -1: not known */
+	const char *round;  /* "measuring" */
+	uint64_t done;      /* operations of that round so far */
+	int64_t p99_ns;     /* of those that ended in its last whole interval; -1: not known */
+	int64_t virtual_ns; /* the clock of a simulated run; otherwise 0 */
 };
 
 /* Called about ten times a second while the workers work. */
@@ -65,6 +66,7 @@ struct run_result {
 	struct histogram latency[OPERATIONS][OPERATION_CLOCKS];
 	uint64_t extra_items[OPERATIONS]; /* of those calls, beyond one per call */
 	int64_t server_cpu_ns;
+	double server_busy_ratio; /* NAN unless the run was simulated */
 	int64_t workers_cpu_ns;
 	int64_t server_messages;   /* received and sent */
 	int64_t loans, recalls;    /* of monitors, by the server */

@@ -5,6 +5,7 @@
 #include "../../sim/gathering.h"
 #include "../../sim/server_process.h"
 #include "../../sim/workers.h"
+#include "../engines/server_status.h"
 #include "recording.h"
 #include "route.h"
 #include "run.h"
@@ -23,6 +24,12 @@ struct run_cast {
 	bool (*missing)(const void *context, char text[KEYS_TEXT_BYTES]);
 };
 
+/* What a simulated run has in place of a server process and a proxy. */
+struct run_simulation {
+	void (*events)(struct server_events *events);
+	void (*cut)(struct workers *workers, size_t index);
+};
+
 struct run {
 	const struct run_request *request;
 	struct run_result *result;
@@ -32,7 +39,8 @@ struct run {
 	struct route *route;              /* how the workers reach it */
 	struct gathering_plan *gathering; /* the workers join; NULL: they are forked */
 	struct run_cast cast;
-	struct server_process *server; /* NULL: somebody else's, or none */
+	struct server_process *server;           /* NULL: somebody else's, or none */
+	const struct run_simulation *simulation; /* NULL in a real run */
 	struct workers *workers;
 	struct recording *recording;   /* NULL: none is wanted */
 	char journal[KEYS_TEXT_BYTES]; /* the folder of the server's; "": none is wanted there */
@@ -41,6 +49,9 @@ struct run {
 	int64_t deadline_ns;
 	char buffer_name[64];
 };
+
+/* How long a run may take before it fails. */
+int64_t run_limit_ns(const struct factors *factors);
 
 /* Note why the run is no good; the first reason counts. Always ECANCELED: the run ends. */
 int run_fail(struct run *run, const char *format, ...) __attribute__((format(printf, 2, 3)));

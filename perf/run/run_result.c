@@ -12,6 +12,7 @@ void run_result_init(struct run_result *result)
 		.duration_ns = -1,
 		.start_skew_ns = -1,
 		.server_cpu_ns = -1,
+		.server_busy_ratio = NAN,
 		.workers_cpu_ns = -1,
 		.server_messages = -1,
 		.loans = -1,

@@ -31,7 +31,7 @@ enum order { ORDER_INTERLEAVED, ORDER_SEQUENTIAL, ORDER_RANDOM };
 
 enum quick { QUICK_NO, QUICK_YES };
 
-enum { KEYS_PER_SECTION_MAX = 64 };
+enum { KEYS_PER_SECTION_MAX = 72 };
 
 enum key_section {
 	KEY_OF_SUITE,
@@ -64,6 +64,7 @@ enum key_type {
  * keys may make one factor; a key needs an entry here only if code refers to it by name. */
 enum factor {
 	FACTOR_NONE,
+	FACTOR_CLOCK,
 	FACTOR_WORKLOAD,
 	FACTOR_ENGINE,
 	FACTOR_POLL,

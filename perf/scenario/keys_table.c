@@ -1,15 +1,13 @@
-/* keys_table.c: the table of keys. */
-#include "keys.h"
+/* keys_table.c: the table of scenario keys. */
+#include "keys_table.h"
 
 #include "../../buffer/bounded_buffer.h"
-#include "../../monitor/clock.h"
 #include "../../sim/actor.h"
 #include "../engines/engine.h"
-#include "../base/units.h"
+#include "simulated.h"
 #include "traits.h"
 #include "workload.h"
 
-static const char *const orders[] = { "interleaved", "sequential", "random", NULL };
 static const char *const transports[] = { "tcp", "ipc", NULL };
 static const char *const links[] = { "plain", "zeromq", "curve", NULL };
 static const char *const lends[] = { "no", "yes", NULL };
@@ -21,71 +19,21 @@ static const char *const workers[] = { "forked", "joined", NULL };
 static const char *const overlaps[] = { "yes", "no", NULL };
 static const char *const records[] = { "no", "yes", NULL };
 static const char *const prefills[] = { "none", "half", NULL };
-static const char *const quicks[] = { "no", "yes", NULL };
 static const char *const exits[] = { "async", "confirmed", NULL };
 static const char *const modes[] = { "closed", "open", NULL };
+static const char *const clocks[] = { "real", "virtual", NULL };
 static const char *const arrivals[] = { "constant", "poisson", NULL };
 
-#define SUITE(field)     KEY_OF_SUITE, .offset = offsetof(struct suite_settings, field)
-#define SCENARIO(field)  KEY_OF_SCENARIO, .offset = offsetof(struct factors, field)
-#define COUNT(low, high) .type = KEY_COUNT, .minimum = (low), .maximum = (high)
-#define TIME(low, high)  .type = KEY_TIME, .minimum = (low), .maximum = (high)
-#define SIZE(low, high)  .type = KEY_SIZE, .minimum = (low), .maximum = (high)
-#define RATE(low, high)  .type = KEY_RATE, .minimum = (low), .maximum = (high)
-#define PERCENT(high)    .type = KEY_PERCENT, .maximum = (high)*UNITS_PPM_PER_PERCENT
-#define WORD(list)       .type = KEY_WORD, .words = (list)
-/* For a key whose value was released as part of the point_id even where it does not apply. */
-#define UNSETTLED(traits) .needs = (traits), .kept_without = (traits)
-
-static const struct key suite_keys[] = {
-	{ "schema", SUITE(schema), COUNT(1, 1), .fallback = "1",
-	  .help = "Version of the scenario file syntax. A program that does not support the given "
-	          "version rejects the file." },
-	{ "name", SUITE(name), .type = KEY_NAME, .fallback = "",
-	  .help = "Name of the suite, used for its run directory and in the results. The default "
-	          "is the file name without `.ini`." },
-	{ "description", SUITE(description), .type = KEY_TEXT, .fallback = "",
-	  .help = "One line that describes what the suite measures." },
-	{ "order", SUITE(order), WORD(orders), .fallback = "interleaved",
-	  .help = "Order of the runs. `interleaved` runs every point once, then every point again, "
-	          "so that changes in the machine's speed affect all points equally. `random` does "
-	          "the same, but shuffles the points in each round, using `seed`. `sequential` "
-	          "runs all repetitions of a point before the next point." },
-	{ "seed", SUITE(seed), COUNT(0, INT64_MAX), .fallback = "1",
-	  .help = "Seed for everything that is chosen at random: work times, arrivals, faults and "
-	          "the `random` order. Each run derives its own seed from this value." },
-	{ "repetitions", SUITE(repetitions), COUNT(1, 1000), .fallback = "3",
-	  .help = "Number of runs of each point, for scenarios that do not set `repetitions` "
-	          "themselves." },
-	{ "max_repetitions", SUITE(max_repetitions), COUNT(0, 1000), .fallback = "0",
-	  .help = "Maximum number of runs of a point that misses its `ci_target`, for scenarios "
-	          "that do not set `max_repetitions` themselves." },
-	{ "ci_target", SUITE(ci_target_ppm), PERCENT(100), .fallback = "0",
-	  .help = "Target precision of each point's median throughput, for scenarios that do not "
-	          "set `ci_target` themselves." },
-	{ "cooldown", SUITE(cooldown_ns), TIME(0, 3600 * DMONITOR_NS_PER_S), .fallback = "0",
-	  .help = "Idle time before each run except the first, for scenarios that do not set "
-	          "`cooldown` themselves." },
-	{ "max_total", SUITE(max_total_ns), TIME(0, 30 * 86400 * DMONITOR_NS_PER_S),
-	  .fallback = "0",
-	  .help = "Time limit for the whole suite; 0 means no limit. The suite does not start if "
-	          "its estimated duration exceeds the limit, and no further run starts once the "
-	          "limit has passed. `run --yes` ignores the limit." },
-	{ "quick", SUITE(quick), WORD(quicks), .fallback = "no",
-	  .help = "`yes` has the same effect as `run --quick`: each point runs once, the runs are "
-	          "shortened, and every result row is marked as quick." },
-};
-
-static const struct key scenario_keys[] = {
+const struct key keys_scenario[] = {
 	{ "engine", SCENARIO(engine), WORD(engine_names), .sweepable = true, .fallback = "monitor",
 	  .factor = FACTOR_ENGINE,
 	  .help = "The implementation to measure: dmonitor (`monitor`), another system or a "
 	          "baseline. `performance_test help engines` describes them." },
-	{ "producers", SCENARIO(producers), COUNT(1, 1024), .sweepable = true, .fallback = "1",
-	  .factor = FACTOR_WORKERS, .title = "p=%", .heading = "PxC", .needs = TRAIT(BUFFER),
-	  .help = "Number of processes that put items into the buffer." },
-	{ "consumers", SCENARIO(consumers), COUNT(1, 1024), .sweepable = true, .fallback = "1",
-	  .factor = FACTOR_WORKERS, .title = "c=%", .needs = TRAIT(BUFFER),
+	{ "producers", SCENARIO(producers), COUNT(1, SIMULATED_MAX), .sweepable = true,
+	  .fallback = "1", .factor = FACTOR_WORKERS, .title = "p=%", .heading = "PxC",
+	  .needs = TRAIT(BUFFER), .help = "Number of processes that put items into the buffer." },
+	{ "consumers", SCENARIO(consumers), COUNT(1, SIMULATED_MAX), .sweepable = true,
+	  .fallback = "1", .factor = FACTOR_WORKERS, .title = "c=%", .needs = TRAIT(BUFFER),
 	  .help = "Number of processes that get items from the buffer. With a fixed number of "
 	          "items, each one gets an equal share. With a `duration`, each one takes the next "
 	          "item whenever it is free." },
@@ -231,12 +179,12 @@ static const struct key scenario_keys[] = {
 	  .not_factor = true, .fallback = "5 min", UNSETTLED(TRAIT(LOAD) | TRAIT(NO_FAULT_RUN)),
 	  .help = "A run fails if it takes longer than this, including start-up and warm-up. For a "
 	          "run with a measured window, the limit is extended by `warmup_time`, `duration` "
-	          "and `drain`." },
+	          "and `drain`. With `clock = virtual`, this is simulated time." },
 	{ "server_cpu", SCENARIO(server_cpu), .type = KEY_CPUS, .fallback = KEYS_ANY_CPU,
-	  .needs = TRAIT(SERVER) | TRAIT(SPAWNED), .idle = KEYS_ANY_CPU,
+	  .needs = TRAIT(SERVER) | TRAIT(SPAWNED) | TRAIT(REAL), .idle = KEYS_ANY_CPU,
 	  .help = "CPUs on which the server may run." },
 	{ "worker_cpus", SCENARIO(worker_cpus), .type = KEY_CPUS, .fallback = KEYS_ANY_CPU,
-	  UNSETTLED(TRAIT(LOAD)), .idle = KEYS_ANY_CPU,
+	  .needs = TRAIT(LOAD) | TRAIT(REAL), .kept_without = TRAIT(LOAD), .idle = KEYS_ANY_CPU,
 	  .help = "CPUs on which the workers may run. All workers share the same set." },
 	{ "duration", SCENARIO(duration_ns), TIME(0, 86400 * DMONITOR_NS_PER_S), .sweepable = true,
 	  .fallback = "0", .needs = TRAIT(LOAD),
@@ -297,15 +245,16 @@ static const struct key scenario_keys[] = {
 	          "`broadcast` and `mixed` require a `duration`. `killed_holder`, `killed_waiter` "
 	          "and `stopped_holder` kill the owner, kill a waiter or stop the owner, and "
 	          "measure the time until another process makes progress." },
-	{ "processes", SCENARIO(processes), COUNT(1, 1024), .sweepable = true, .fallback = "2",
-	  .factor = FACTOR_WORKERS, .needs = TRAIT(PROCESSES),
+	{ "processes", SCENARIO(processes), COUNT(1, SIMULATED_MAX), .sweepable = true,
+	  .fallback = "2", .factor = FACTOR_WORKERS, .needs = TRAIT(PROCESSES),
 	  .help =
 	      "In the workloads `lock` and `mixed`: the number of processes that enter and exit. "
 	      "In `ping_pong`: the number of processes, which must be even. In `broadcast`: the "
 	      "number of waiters; each monitor also has one process that broadcasts." },
-	{ "monitors", SCENARIO(monitors), COUNT(1, 65536), .sweepable = true, .fallback = "1",
-	  .factor = FACTOR_MONITORS, .label = "% monitors", .needs = TRAIT(LOAD) | TRAIT(TIMED),
-	  .kept_without = TRAIT(TIMED), .refused_without = TRAIT(TIMED), .idle = "1",
+	{ "monitors", SCENARIO(monitors), COUNT(1, SIMULATED_MAX), .sweepable = true,
+	  .fallback = "1", .factor = FACTOR_MONITORS, .label = "% monitors",
+	  .needs = TRAIT(LOAD) | TRAIT(TIMED), .kept_without = TRAIT(TIMED),
+	  .refused_without = TRAIT(TIMED), .idle = "1",
 	  .help = "Number of monitors. The processes are distributed among the monitors. If the "
 	          "workload `lock` has more monitors than processes, each process cycles through "
 	          "its own share of them." },
@@ -370,48 +319,36 @@ static const struct key scenario_keys[] = {
 	  .not_factor = true, .fallback = "100 ms", .needs = TRAIT(LOAD) | TRAIT(TIMED),
 	  .help = "The time that one row of `timeseries.csv` covers. A run with faults doubles it "
 	          "until there are at most 4,096 intervals." },
+	{ "clock", SCENARIO(clock), WORD(clocks), .sweepable = true, .fallback = "real",
+	  .later = true, .factor = FACTOR_CLOCK, .default_unsaid = true,
+	  .help = "`real` measures processes on this machine; `producers`, `consumers` and "
+	          "`processes` are then limited to 1,024 each, and `monitors` to 65,536. `virtual` "
+	          "simulates the run: the same workers, library and server core run in virtual "
+	          "time, and the `cost_` keys set how long their work takes. `performance_test "
+	          "calibrate` measures these costs." },
+	{ "cost_server_message", COST(server_message_ns, 0, "5 us"),
+	  .help = "Server time for each message that it receives or sends." },
+	{ "cost_server_kib", COST(server_kib_ns, 0, "300 ns"),
+	  .help = "Additional server time for each KiB of a message, charged by the byte." },
+	{ "cost_client_call", COST(client_call_ns, 1, "100 ns"),
+	  .help = "Client time for each call, such as enter, exit, put or get, even if the call "
+	          "sends no message." },
+	{ "cost_client_message", COST(client_message_ns, 0, "5 us"),
+	  .help = "Client time for each message that it receives or sends." },
+	{ "cost_wakeup", COST(wakeup_ns, 0, "50 us"),
+	  .help = "Time to wake the sleeping receiver of a message. It delays each message unless "
+	          "`rtt = none`, and occupies neither the server nor the client." },
+	{ "cost_commit", COST(commit_ns, 0, "30 us"),
+	  .help = "Server time for each commit to the `journal`. Requests that are waiting "
+	          "together share one commit (group commit)." },
+	{ "cost_commit_change", COST(commit_change_ns, 0, "4 us"),
+	  .help = "Additional server time for each changed object in a commit, such as a session, "
+	          "a monitor or an item." },
+	{ "cost_sync", COST(sync_ns, 0, "1 ms"),
+	  .help = "Additional server time for each commit with `journal = full`." },
 };
 
-static const struct key rule_keys[] = {
-	{ "extends", KEY_OF_RULES, KEY_SCENARIO, .fallback = "",
-	  .help = "Starts this scenario as a copy of the named scenario instead of `[defaults]`. "
-	          "Keys in this section, including `skip` and `expect`, replace the copied values. "
-	          "Allowed only in `[scenario NAME]`." },
-	{ "include", KEY_OF_RULES, KEY_FILES, .fallback = "",
-	  .help =
-	      "Adds the keys in these files to the current section, which may also be `[suite]`. "
-	      "The files must not contain sections. Keys that the section sets itself take "
-	      "precedence. A relative path is resolved from the directory of the scenario file." },
-	{ "skip", KEY_OF_RULES, KEY_SKIPS, .fallback = "none",
-	  .help = "Omits every point that matches all `KEY=VALUE` pairs of a group. Spaces "
-	          "separate the pairs and commas separate the groups. Each pair names one value of "
-	          "an axis. For example, `skip = producers=8 capacity=1, payload=1 KiB` omits the "
-	          "points with 8 producers and capacity 1, and all points with 1 KiB items." },
-	{ "expect", KEY_OF_RULES, KEY_EXPECTATIONS, .fallback = "none",
-	  .help = "Conditions that every run must meet, separated by commas, for example `expect = "
-	          "audit = ok, put_p99_ns <= 50 ms`. Each condition names a result column (see "
-	          "`performance_test help columns`). The name of a text column alone means `COLUMN "
-	          "= ok`. An empty cell fails its condition: a p99 needs 1,000 operations per run, "
-	          "and a p99.9 needs 10,000. `run` prints PASS or FAIL for each condition, and "
-	          "exits with status 3 if any condition fails." },
-};
+const size_t keys_scenario_count = sizeof(keys_scenario) / sizeof(keys_scenario[0]);
 
-enum {
-	RULE_KEYS = sizeof(rule_keys) / sizeof(rule_keys[0]),
-	SUITE_KEYS = sizeof(suite_keys) / sizeof(suite_keys[0]),
-	SCENARIO_KEYS = sizeof(scenario_keys) / sizeof(scenario_keys[0])
-};
-
-_Static_assert((int)SCENARIO_KEYS <= (int)KEYS_PER_SECTION_MAX, "raise KEYS_PER_SECTION_MAX");
-
-const struct key *keys_of(enum key_section section, size_t *count)
-{
-	static const struct {
-		const struct key *keys;
-		size_t count;
-	} tables[] = { [KEY_OF_SUITE] = { suite_keys, SUITE_KEYS },
-		       [KEY_OF_SCENARIO] = { scenario_keys, SCENARIO_KEYS },
-		       [KEY_OF_RULES] = { rule_keys, RULE_KEYS } };
-	*count = tables[section].count;
-	return tables[section].keys;
-}
+_Static_assert(sizeof(keys_scenario) / sizeof(keys_scenario[0]) <= KEYS_PER_SECTION_MAX,
+               "raise KEYS_PER_SECTION_MAX");

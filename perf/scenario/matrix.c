@@ -315,7 +315,7 @@ static bool is_titled(const struct key *key)
 		                              "consumers",     "processes", "monitors",
 		                              "items",         "duration",  "capacity",
 		                              "poll_interval", "faults",    "rate",
-		                              "kills" };
+		                              "kills",         "clock" };
 	for (size_t i = 0; i < sizeof(titled) / sizeof(titled[0]); i++) {
 		if (strcmp(key->name, titled[i]) == 0)
 			return true;
@@ -352,8 +352,9 @@ void matrix_title(const struct point *point, char title[MATRIX_TITLE_BYTES])
 		keys_print(keys_find(KEY_OF_SCENARIO, "poll_interval"), &value, interval);
 	}
 	tell_work(factors, work);
-	sentence(title, MATRIX_TITLE_BYTES, "%s %s%s%s%s", point->scenario->name, work,
-	         engine->name, polls ? " " : "", interval);
+	sentence(title, MATRIX_TITLE_BYTES, "%s %s%s%s%s%s", point->scenario->name,
+	         factors->clock == RUN_CLOCK_VIRTUAL ? "(simulated) " : "", work, engine->name,
+	         polls ? " " : "", interval);
 	append_axes(point, title);
 }
 

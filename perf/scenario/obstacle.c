@@ -12,6 +12,7 @@
 #include "../engines/engine.h"
 #include "network.h"
 #include "server_key.h"
+#include "simulated.h"
 #include "traits.h"
 #include "workload.h"
 
@@ -106,6 +107,9 @@ static bool exceeds_timeout(const struct factors *factors, char why[KEYS_SENTENC
 
 enum obstacle_kind obstacle_find(const struct factors *factors, struct obstacle *obstacle)
 {
+	obstacle->key = simulated_obstacle(factors, obstacle->why);
+	if (obstacle->key != NULL)
+		return OBSTACLE_UNSUPPORTED;
 	obstacle->key = "engine";
 	if (workload_lacks(factors, obstacle->why))
 		return engine_of(factors->engine)->absent != NULL ? OBSTACLE_ABSENT

@@ -7,11 +7,11 @@
 #include <csv.h>
 
 #include "../../monitor/clock.h"
-#include "../../sim/distribution.h"
 #include "../engines/engine.h"
 #include "../base/sentence.h"
 #include "network.h"
 #include "obstacle.h"
+#include "simulated.h"
 #include "workload.h"
 
 /* Server and workers start and meet; the audit, the row, the end. */
@@ -37,15 +37,6 @@ static int64_t operation_ns(const struct factors *factors)
 	       (factors->batch < factors->capacity ? factors->batch : factors->capacity);
 }
 
-static double mean_ns(const char *work_time)
-{
-	struct distribution work;
-	char error[KEYS_SENTENCE_BYTES];
-	if (distribution_parse(work_time, &work, error, sizeof(error)) != 0)
-		return 0;
-	return (double)distribution_mean_ns(&work);
-}
-
 double plan_needed_ns(const struct factors *factors)
 {
 	enum run_kind kind = workload_run_kind(factors);
@@ -57,20 +48,22 @@ double plan_needed_ns(const struct factors *factors)
 		                           (kind == RUN_OF_TIME ? factors->warmup_ns : 0));
 	double own = (double)(factors->items + factors->warmup);
 	double all = own * (double)factors->producers;
-	double put_ns = own * mean_ns(factors->produce_time);
-	double get_ns = all / (double)factors->consumers * mean_ns(factors->consume_time);
+	double put_ns = own * workload_mean_ns(factors->produce_time);
+	double get_ns = all / (double)factors->consumers * workload_mean_ns(factors->consume_time);
 	return start_ns + 2 * all * (double)operation_ns(factors) +
 	       (put_ns > get_ns ? put_ns : get_ns);
 }
 
 bool plan_times_out(const struct factors *factors)
 {
-	return workload_run_kind(factors) == RUN_OF_ITEMS &&
+	return workload_run_kind(factors) == RUN_OF_ITEMS && factors->clock == RUN_CLOCK_REAL &&
 	       plan_needed_ns(factors) > (double)factors->timeout_ns;
 }
 
 int64_t plan_run_ns(const struct factors *factors)
 {
+	if (factors->clock == RUN_CLOCK_VIRTUAL)
+		return (int64_t)simulated_real_ns(factors);
 	return plan_times_out(factors) ? factors->timeout_ns : (int64_t)plan_needed_ns(factors);
 }
 

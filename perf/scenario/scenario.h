@@ -9,7 +9,7 @@
 #include "keys.h"
 #include "skip.h"
 
-enum { SCENARIO_KEYS_MAX = 64 };
+enum { SCENARIO_KEYS_MAX = KEYS_PER_SECTION_MAX };
 
 struct scenario {
 	char name[KEYS_NAME_BYTES];

@@ -45,6 +45,8 @@ static const struct wording {
 	[TRAIT_UNENCRYPTED] = { "a `link` other than `curve`", 0 },
 	[TRAIT_NETWORK] = { "an `rtt`", TRAIT(SERVER) },
 	[TRAIT_LENT] = { "`lend = yes`", TRAIT(LENDS) },
+	[TRAIT_REAL] = { "`clock = real`", 0 },
+	[TRAIT_VIRTUAL] = { "`clock = virtual`", 0 },
 	[TRAIT_COUNTED] = { "a fixed number of items (no `duration`)", TRAIT(LOAD) },
 	[TRAIT_TIMED] = { "a `duration`", TRAIT(LOAD) },
 	[TRAIT_WINDOW] = { "a `duration` without `faults`, `holders` or `record`",
@@ -125,6 +127,7 @@ static uint64_t of_run(const struct factors *factors)
 	const enum run_kind kind = workload_run_kind(factors);
 	const bool open = kind != RUN_OF_KILLS && factors->mode == MODE_OPEN;
 	return kinds[kind] | (open ? TRAIT(OPEN) : TRAIT(CLOSED)) |
+	       (factors->clock == RUN_CLOCK_VIRTUAL ? TRAIT(VIRTUAL) : TRAIT(REAL)) |
 	       when(strcmp(factors->faults, "none") != 0, TRAIT(INJECTS)) |
 	       when(!profile_applies(factors), TRAIT(NO_PROFILE)) |
 	       when((of_workload(factors) & TRAIT(BUFFER)) && factors->ack == ACK_YES,

@@ -42,6 +42,8 @@ enum trait {
 	TRAIT_NETWORK,
 	TRAIT_LENT,
 	/* of the kind of run */
+	TRAIT_REAL,
+	TRAIT_VIRTUAL,
 	TRAIT_COUNTED,
 	TRAIT_TIMED,
 	TRAIT_WINDOW,

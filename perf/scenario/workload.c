@@ -5,9 +5,11 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "../../sim/distribution.h"
 #include "../engines/engine.h"
 #include "../base/sentence.h"
 #include "../statistics/series.h"
+#include "simulated.h"
 #include "traits.h"
 
 const char *const workload_names[] = { "producer_consumer", "lock",           "ping_pong",
@@ -132,6 +134,15 @@ size_t workload_monitors(const struct factors *factors, enum workload_role role)
 	return buffer && factors->workload == WORKLOAD_MIXED ? 1 : (size_t)factors->monitors;
 }
 
+double workload_mean_ns(const char *text)
+{
+	struct distribution distribution;
+	char ignored[KEYS_TEXT_BYTES];
+	if (distribution_parse(text, &distribution, ignored, sizeof(ignored)) != 0)
+		return 0;
+	return (double)distribution_mean_ns(&distribution);
+}
+
 /* Whether each monitor has whom it needs. */
 static int check_monitors(const struct factors *factors, char wrong[KEYS_SENTENCE_BYTES])
 {
@@ -162,7 +173,11 @@ static int check_intervals(const struct factors *factors, char wrong[KEYS_SENTEN
 	int64_t lasts_ns = factors->warmup_ns + factors->duration_ns + factors->drain_ns;
 	int64_t intervals = lasts_ns / factors->interval_ns;
 	int64_t workers = (int64_t)workload_workers(factors);
-	if (intervals <= SERIES_INTERVALS_MAX && intervals * workers <= SERIES_WORKERS_MAX)
+	/* Simulated workers share theirs, and `plan` reports a real run that has too many workers.
+	 */
+	const bool own = factors->clock == RUN_CLOCK_REAL && simulated_only(factors) == NULL;
+	if (intervals <= SERIES_INTERVALS_MAX &&
+	    (!own || intervals * workers <= SERIES_WORKERS_MAX))
 		return 0;
 	return sentence(wrong, KEYS_SENTENCE_BYTES,
 	                "interval is too short: the run would have %" PRId64

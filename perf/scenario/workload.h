@@ -93,4 +93,7 @@ bool workload_lacks(const struct factors *factors, char why[KEYS_SENTENCE_BYTES]
 int workload_check(const struct factors *factors, const char **key,
                    char wrong[KEYS_SENTENCE_BYTES]);
 
+/* The mean of a key such as `hold` or `think`. */
+double workload_mean_ns(const char *text);
+
 #endif

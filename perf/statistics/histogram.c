@@ -6,7 +6,13 @@
 
 void histogram_init(struct histogram *histogram)
 {
-	memset(histogram, 0, sizeof(*histogram));
+	histogram_init_totals(histogram);
+	memset(histogram->buckets, 0, sizeof(histogram->buckets));
+}
+
+void histogram_init_totals(struct histogram *histogram)
+{
+	memset(histogram, 0, offsetof(struct histogram, buckets));
 	histogram->minimum = INT64_MAX;
 	histogram->maximum = -1;
 }
@@ -41,7 +47,7 @@ static void add_to_sum(struct histogram *histogram, int64_t amount)
 		histogram->sum = INT64_MAX;
 }
 
-void histogram_add(struct histogram *histogram, int64_t value_ns)
+void histogram_add_totals(struct histogram *histogram, int64_t value_ns)
 {
 	if (value_ns < 0) {
 		histogram->negative++;
@@ -55,7 +61,12 @@ void histogram_add(struct histogram *histogram, int64_t value_ns)
 		histogram->maximum = value_ns;
 	if (value_ns >> HISTOGRAM_BITS != 0)
 		histogram->overflow++;
-	else
+}
+
+void histogram_add(struct histogram *histogram, int64_t value_ns)
+{
+	histogram_add_totals(histogram, value_ns);
+	if ((uint64_t)value_ns >> HISTOGRAM_BITS == 0)
 		histogram->buckets[histogram_bucket(value_ns)]++;
 }
 

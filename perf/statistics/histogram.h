@@ -35,6 +35,10 @@ void histogram_init(struct histogram *histogram);
 
 void histogram_add(struct histogram *histogram, int64_t value_ns);
 
+/* The same without touching the buckets, which must be zero. Quantiles are then unknown. */
+void histogram_init_totals(struct histogram *histogram);
+void histogram_add_totals(struct histogram *histogram, int64_t value_ns);
+
 /* Add all of ${other}'s values to ${histogram}. */
 void histogram_merge(struct histogram *histogram, const struct histogram *other);
 

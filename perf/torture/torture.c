@@ -8,6 +8,7 @@
 
 #include "../../monitor/clock.h"
 #include "../engines/server_status.h"
+#include "../scenario/simulated.h"
 #include "../window/window.h"
 #include "../window/window_collect.h"
 #include "torture_faults.h"
@@ -22,7 +23,8 @@
 /* Wait until all workers rest, or fail. */
 static int await_rest(struct torment *torment, int64_t limit_ns, const char *what)
 {
-	int64_t deadline_ns = dmonitor_clock_now_ns() + limit_ns;
+	int64_t deadline_ns =
+	    dmonitor_clock_now_ns() + limit_ns + simulated_slack_ns(torment->run->factors);
 	int failure;
 	while ((failure = workers_await_ready(torment->run->workers, LOOK_NS)) == ETIMEDOUT) {
 		failure = torment_look(torment);
@@ -74,9 +76,10 @@ static int play_round(struct torment *torment, int64_t length_ns)
 	struct rounds *rounds = torment->window->rounds;
 	struct run_result *result = torment->run->result;
 	window_begin(torment->window);
+	rounds->planned_end_ns = rounds->start_ns + length_ns;
 	atomic_store(&rounds->phase, ROUNDS_RUN);
 	workers_go(torment->run->workers, rounds->start_ns);
-	int failure = torment_endure(torment, rounds->start_ns + length_ns);
+	int failure = torment_endure(torment, rounds->planned_end_ns);
 	if (failure != 0)
 		return failure;
 	torment_heal(torment);
@@ -136,7 +139,8 @@ static void collect(const struct window *window, struct factors *timed, struct r
 	sums->sessions_lost = 0;
 	for (size_t i = 0; i < window->workers; i++) {
 		struct window_worker *own = &window->own[i];
-		torture_mend(&own->tally);
+		if (window->pools == NULL) /* a simulated kill interrupts no update */
+			torture_mend(&own->tally);
 		/* The log includes operations that a killed worker could not time. That of a queue
 		 * also includes puts that never happened. */
 		if (i < window_loggers(window) && !workload_has_queue(timed))
@@ -164,9 +168,13 @@ static void collect(const struct window *window, struct factors *timed, struct r
 static void ask_server(struct run *run)
 {
 	struct server_events events;
-	if (run->server == NULL)
+	int failure = 0;
+	if (run->simulation != NULL)
+		run->simulation->events(&events);
+	else if (run->server != NULL)
+		failure = server_status_events(run->endpoint, &events);
+	else
 		return;
-	int failure = server_status_events(run->endpoint, &events);
 	if (failure != 0) {
 		run_fail(run, "cannot read the server's counters: %s", strerror(failure));
 		return;
@@ -180,7 +188,8 @@ void torture_time(const struct factors *factors, struct factors *timed)
 {
 	int64_t recovery_ns =
 	    4 * factors->lease_ns < HEALING_NS ? 4 * factors->lease_ns : HEALING_NS;
-	int64_t workers = (int64_t)workload_workers(factors);
+	int64_t workers =
+	    factors->clock == RUN_CLOCK_VIRTUAL ? 1 : (int64_t)workload_workers(factors);
 	*timed = *factors;
 	timed->warmup_ns = 0;
 	/* Room for the pauses between rounds, and for recovery from the last fault. */

@@ -14,10 +14,12 @@
 #include "../../monitor/clock.h"
 #include "../base/sentence.h"
 #include "../run/route.h"
+#include "../scenario/simulated.h"
 #include "../window/window_worker.h"
 #include "torture_holder.h"
 
-#define LOOK_NS (100 * DMONITOR_NS_PER_MS)
+#define LOOK_NS   (100 * DMONITOR_NS_PER_MS)
+#define GLANCE_NS (100 * DMONITOR_NS_PER_US)
 /* Beyond the fault itself, lease and probation: then nobody goes on any more. */
 #define STUCK_NS (10 * DMONITOR_NS_PER_S)
 
@@ -139,6 +141,17 @@ void torment_heal(struct torment *torment)
 			end_bout(torment, i);
 }
 
+/* No descriptor ends a sleep in virtual time, so check for recovery at short intervals. */
+static void sleep_virtually(const struct torment *torment, int64_t due_ns)
+{
+	while (torment->waited_for != NULL && dmonitor_clock_now_ns() + GLANCE_NS < due_ns) {
+		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + GLANCE_NS);
+		if (atomic_load(&torment->window->rounds->gone_on_ns) != 0)
+			return;
+	}
+	dmonitor_clock_sleep_until(due_ns);
+}
+
 /* Sleep until ${due_ns}, until somebody goes on, or until the run is to stop. */
 static void sleep_until(const struct torment *torment, int64_t due_ns)
 {
@@ -147,6 +160,10 @@ static void sleep_until(const struct torment *torment, int64_t due_ns)
 	int64_t left_ns = due_ns - dmonitor_clock_now_ns();
 	if (left_ns <= 0)
 		return;
+	if (torment->run->simulation != NULL) {
+		sleep_virtually(torment, due_ns);
+		return;
+	}
 	struct timespec left = { .tv_sec = left_ns / DMONITOR_NS_PER_S,
 		                 .tv_nsec = left_ns % DMONITOR_NS_PER_S };
 	uint64_t news;
@@ -181,7 +198,7 @@ static int check_stuck(struct torment *torment)
 	const struct torture_fault *fault = torment->waited_for;
 	/* When the server goes on all leases begin anew, those of the dead as well. */
 	int64_t limit_ns = healed_ns(torment) - torment->struck_at_ns + factors->lease_ns +
-	                   factors->resume_ns + STUCK_NS +
+	                   factors->resume_ns + STUCK_NS + simulated_slack_ns(factors) +
 	                   (fault_of_server(fault->kind) ? factors->lease_ns : 0);
 	if (dmonitor_clock_now_ns() < torment->struck_at_ns + limit_ns)
 		return 0;

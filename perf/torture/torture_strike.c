@@ -13,6 +13,7 @@
 /* How long to look for a victim in the wanted place, and how often. */
 #define SEARCH_NS (20 * DMONITOR_NS_PER_MS)
 #define GLANCE_NS (50 * INT64_C(1000))
+enum { GLANCE_WORKERS = 256 }; /* that are scanned in that time */
 
 enum fault_place torment_place_of(const struct torment *torment, size_t index)
 {
@@ -47,7 +48,7 @@ static bool can_be_hit(const struct torment *torment, size_t index, bool lasting
 	if (bout->lasts ||
 	    (lasting && dmonitor_clock_now_ns() < bout->until_ns + torment->run->factors->lease_ns))
 		return false;
-	for (size_t i = 0; i < window->workers; i++) {
+	for (size_t i = 0; lasting && i < window->workers; i++) {
 		bool other = i != index && workload_seat(window->factors, i).role == role;
 		others += other;
 		spared += other && !torment->bouts[i].lasts;
@@ -81,7 +82,8 @@ static bool find_victim(const struct torment *torment, const struct fault *fault
 		}
 		if (now_ns > deadline_ns)
 			return false;
-		dmonitor_clock_sleep_until(now_ns + GLANCE_NS);
+		dmonitor_clock_sleep_until(now_ns +
+		                           GLANCE_NS * (int64_t)(1 + workers / GLANCE_WORKERS));
 	}
 }
 
@@ -175,8 +177,10 @@ static int hit(struct torment *torment, const struct fault *fault, size_t victim
 	case FAULT_SERVER:
 		return restart(torment);
 	default:
-		if (proxy_order(route_proxy(torment->run->route), orders[fault->kind], victim,
-		                fault->length_ns) != 0)
+		if (torment->run->simulation != NULL)
+			torment->run->simulation->cut(torment->run->workers, victim);
+		else if (proxy_order(route_proxy(torment->run->route), orders[fault->kind], victim,
+		                     fault->length_ns) != 0)
 			return run_fail(torment->run, "the fault injection proxy has exited");
 		return 0;
 	}

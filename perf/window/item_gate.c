@@ -14,9 +14,14 @@ bool item_gate_applies(const struct player *player)
 	return window->factors->mode == MODE_CLOSED || player->warming_up;
 }
 
+static enum item_phase phase_of(const struct player *player)
+{
+	return player->warming_up ? ITEM_WARMUP : ITEM_WINDOW;
+}
+
 static uint64_t *gate_of(const struct player *player, size_t index)
 {
-	return &player->window->traces[index].gates[player->warming_up ? ITEM_WARMUP : ITEM_WINDOW];
+	return &player->window->traces[index].gates[phase_of(player)];
 }
 
 bool item_gate_pass(struct player *player, int64_t now_ns)
@@ -35,11 +40,16 @@ static int64_t close_gates(const struct player *player, enum workload_role role)
 {
 	const struct factors *factors = player->window->factors;
 	const size_t first = role == ROLE_CONSUMER ? workload_count(factors, ROLE_PRODUCER) : 0;
-	uint64_t started = 0;
+	/* Every worker would find the same total, so the first one saves the others the scan. */
+	uint64_t *total = &player->window->traces[first + player->monitor].totals[phase_of(player)];
+	uint64_t started = __atomic_load_n(total, __ATOMIC_ACQUIRE);
+	if (started != 0)
+		return (int64_t)(started & ~CLOSED);
 	for (size_t i = player->monitor; i < workload_count(factors, role);
 	     i += workload_monitors(factors, role))
 		started += __atomic_fetch_or(gate_of(player, first + i), CLOSED, __ATOMIC_RELAXED) &
 		           ~CLOSED;
+	__atomic_store_n(total, started | CLOSED, __ATOMIC_RELEASE);
 	return (int64_t)started;
 }
 

@@ -75,6 +75,7 @@ void item_traces_collect(const struct window *window, int64_t start_ns, int64_t 
 	struct item_flow_worker *workers = calloc(count, sizeof(*workers));
 	if (workers == NULL)
 		return;
+	enum workload_role role;
 	const struct item_flow flow = {
 		.workers = workers,
 		.producers = workload_count(factors, ROLE_PRODUCER),
@@ -82,7 +83,8 @@ void item_traces_collect(const struct window *window, int64_t start_ns, int64_t 
 		.buffers = workload_monitors(factors, ROLE_PRODUCER),
 		.open = factors->mode == MODE_OPEN,
 		.prefilled = factors->prefill == PREFILL_HALF && window_of_items(window),
-		.warmup_start_ns = window->own[0].warmup[OPERATION_SERVICE].start_ns,
+		.warmup_start_ns =
+		    window_recorder(window, 0, &role)->warmup[OPERATION_SERVICE].start_ns,
 		.warmup_ns = factors->warmup_ns,
 		.start_ns = start_ns,
 		.window_ns = window_ns,

@@ -13,7 +13,8 @@ struct window;
 /* One producer's or consumer's. */
 struct item_trace {
 	_Alignas(64) uint64_t gates[ITEM_PHASES]; /* see item_gate.h */
-	int64_t *stamps;                          /* see struct item_flow_worker */
+	uint64_t totals[ITEM_PHASES]; /* of the closed gates of its role at its buffer */
+	int64_t *stamps;              /* see struct item_flow_worker */
 	struct arrivals
 	    schedules[ITEM_PHASES]; /* the harness's copies, for an open-loop producer */
 };

@@ -20,6 +20,19 @@ static size_t count_active(const struct player *player, const struct joined_rest
 	return finished < all ? all - finished : 0;
 }
 
+/* The items that the workers of ${role} have moved at this player's buffer. */
+static size_t count_transfers(const struct player *player, enum workload_role role)
+{
+	const struct factors *factors = player->window->factors;
+	const struct window_worker *own =
+	    player->window->own + (role == ROLE_CONSUMER ? factors->producers : 0);
+	size_t count = 0;
+	for (size_t i = player->monitor; i < workload_count(factors, role);
+	     i += workload_monitors(factors, role))
+		count += (size_t)__atomic_load_n(&own[i].log.transfers, __ATOMIC_RELAXED);
+	return count;
+}
+
 /* The number of items in the buffer. Forked workers need not ask the engine, and also count the
  * items of calls in progress. */
 static int measure(const struct player *player, size_t *length)
@@ -27,13 +40,7 @@ static int measure(const struct player *player, size_t *length)
 	const struct window *window = player->window;
 	if (window->remote != NULL)
 		return player->engine->length(player->connection, length);
-	*length = 0;
-	for (size_t i = 0; i < window_loggers(window); i++) {
-		const size_t count =
-		    (size_t)__atomic_load_n(&window->own[i].log.transfers, __ATOMIC_RELAXED);
-		if (window_share_monitor(window, player->index, i))
-			*length += i < (size_t)window->factors->producers ? count : -count;
-	}
+	*length = count_transfers(player, ROLE_PRODUCER) - count_transfers(player, ROLE_CONSUMER);
 	return 0;
 }
 

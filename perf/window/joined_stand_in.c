@@ -79,11 +79,10 @@ static int count_resting(struct stand_in *stand_in)
 	const struct window *window = stand_in->window;
 	const struct workload_seat seat = workload_seat(window->factors, stand_in->place.index);
 	const size_t buffer = seat.number % workload_monitors(window->factors, ROLE_PRODUCER);
-	const uint32_t unit = seat.role == ROLE_PRODUCER ? 1 : JOINED_CONSUMER_UNIT;
+	const struct joined_resting resting =
+	    window_rest(window, buffer, seat.role, has_heard(stand_in, JOINED_RESTING));
 	return say_number(stand_in, JOINED_COUNT,
-	                  __atomic_add_fetch(&window->resting[buffer],
-	                                     has_heard(stand_in, JOINED_RESTING) ? unit : 0,
-	                                     __ATOMIC_ACQ_REL));
+	                  resting.producers + resting.consumers * JOINED_CONSUMER_UNIT);
 }
 
 /* From the first common start, which has come, until the worker begins to send its results. */

@@ -2,12 +2,14 @@
 #include "rounds.h"
 
 #include <errno.h>
+#include <sys/param.h>
 
 #include "../../monitor/clock.h"
 #include "rounds_guard.h"
 
 /* How often a worker that waits for an arrival checks whether the round has ended. */
 #define GLANCE_NS (20 * DMONITOR_NS_PER_MS)
+enum { GLANCING_WORKERS = 1024 };
 
 bool rounds_over(const struct rounds *rounds)
 {
@@ -63,12 +65,16 @@ void rounds_log_lost(const struct window *window, size_t index)
 		doubt_latest(&window->own[index].log, AUDIT_LATE);
 }
 
-bool rounds_await_arrival(const struct rounds *rounds, int64_t due_ns)
+bool rounds_await_arrival(const struct window *window, int64_t due_ns)
 {
-	while (due_ns - dmonitor_clock_now_ns() > 2 * GLANCE_NS) {
+	const struct rounds *rounds = window->rounds;
+	/* A round rarely ends early, so very many workers check for that less often. */
+	const int64_t rare_ns = GLANCE_NS * (int64_t)(window->workers / GLANCING_WORKERS);
+	for (int64_t now_ns; due_ns - (now_ns = dmonitor_clock_now_ns()) > 2 * GLANCE_NS;) {
 		if (rounds_over(rounds))
 			return false;
-		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + GLANCE_NS);
+		const int64_t next_ns = MIN(MIN(now_ns + rare_ns, rounds->planned_end_ns), due_ns);
+		dmonitor_clock_sleep_until(MAX(now_ns + GLANCE_NS, next_ns));
 	}
 	return true;
 }

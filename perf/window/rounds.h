@@ -51,6 +51,7 @@ struct rounds {
 	int news_fd;                  /* an eventfd that reports recovery to the director */
 	int64_t first_start_ns;       /* of the first round: the origin of the run's time */
 	int64_t start_ns;             /* of this round */
+	int64_t planned_end_ns;       /* of this round */
 	int64_t end_ns;               /* of this round, once the phase is ROUNDS_REST */
 	_Atomic uint32_t phase;       /* enum rounds_phase */
 	_Atomic uint32_t round;
@@ -70,9 +71,9 @@ bool rounds_over(const struct rounds *rounds);
 /* The number of entries in the log of a producer or consumer. */
 size_t rounds_log_room(const struct factors *factors);
 
-/* In an open loop: wait until the arrival at ${due_ns} is near. Returns false if the round ends
+/* Wait until the operation at ${due_ns} is near. Returns false if the round ends
  * first. */
-bool rounds_await_arrival(const struct rounds *rounds, int64_t due_ns);
+bool rounds_await_arrival(const struct window *window, int64_t due_ns);
 
 /* Worker ${index} has logged all its operations so far. */
 void rounds_logged(const struct window *window, size_t index);

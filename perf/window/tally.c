@@ -1,6 +1,16 @@
 /* tally.c: which numbers an operation goes into. */
 #include "tally.h"
 
+static struct tally *recorder(struct tally *tally)
+{
+	return tally->pool != NULL ? tally->pool : tally;
+}
+
+static bool has_buckets(const struct tally *tally)
+{
+	return tally->pool == NULL || tally->own_buckets;
+}
+
 void tally_clear(struct tally *tally)
 {
 	/* the harness looks on */
@@ -9,7 +19,12 @@ void tally_clear(struct tally *tally)
 	tally->arrived = tally->late = tally->skipped = 0;
 	tally->longest_ns = 0;
 	tally->busy_ns = 0;
-	histogram_init(&tally->service);
+	if (has_buckets(tally))
+		histogram_init(&tally->service);
+	else
+		histogram_init_totals(&tally->service);
+	if (tally->pool != NULL)
+		return;
 	histogram_init(&tally->second);
 	histogram_init(&tally->response);
 	histogram_init(&tally->lag);
@@ -24,8 +39,8 @@ void tally_begin(struct tally *tally, bool open, int64_t start_ns, int64_t durat
 	tally->end_ns = start_ns + duration_ns;
 	tally->limit_ns = tally->end_ns + drain_ns;
 	tally->open = open;
-	tally->series[OPERATION_SERVICE].start_ns = start_ns;
-	tally->series[OPERATION_RESPONSE].start_ns = start_ns;
+	recorder(tally)->series[OPERATION_SERVICE].start_ns = start_ns;
+	recorder(tally)->series[OPERATION_RESPONSE].start_ns = start_ns;
 	if (tally->samples != NULL && tally->samples->origin_ns == 0)
 		tally->samples->origin_ns = start_ns;
 }
@@ -59,13 +74,13 @@ bool tally_arrive(struct tally *tally, int64_t due_ns, int64_t now_ns, bool was_
 	}
 	if (now_ns >= tally->limit_ns) {
 		tally->unfinished++;
-		histogram_add(&tally->response, tally->limit_ns - due_ns);
+		histogram_add(&recorder(tally)->response, tally->limit_ns - due_ns);
 		take_longest(tally, tally->limit_ns - due_ns);
 		if (tally->samples != NULL)
 			sample(tally, due_ns, tally->limit_ns, tally->limit_ns, SAMPLE_NOT_STARTED);
 		return false;
 	}
-	histogram_add(&tally->lag, now_ns - due_ns);
+	histogram_add(&recorder(tally)->lag, now_ns - due_ns);
 	return true;
 }
 
@@ -89,12 +104,20 @@ void tally_end_batch(struct tally *tally, int64_t due_ns, int64_t begin_ns, int6
 		tally->in_time += end_ns <= tally->end_ns ? items : 0;
 		__atomic_store_n(&tally->done, tally->done + items, __ATOMIC_RELAXED);
 	}
-	histogram_add(&tally->service, end_ns - begin_ns);
-	series_add_batch(&tally->series[OPERATION_SERVICE], end_ns, end_ns - begin_ns, items);
+	if (has_buckets(tally))
+		histogram_add(&tally->service, end_ns - begin_ns);
+	else
+		histogram_add_totals(&tally->service, end_ns - begin_ns);
+	if (tally->pool != NULL) {
+		histogram_add(&tally->pool->service, end_ns - begin_ns);
+		tally->pool->done += unfinished ? 0 : items;
+	}
+	series_add_batch(&recorder(tally)->series[OPERATION_SERVICE], end_ns, end_ns - begin_ns,
+	                 items);
 	if (tally->open) {
-		histogram_add(&tally->response, end_ns - due_ns);
-		series_add_batch(&tally->series[OPERATION_RESPONSE], end_ns, end_ns - due_ns,
-		                 items);
+		histogram_add(&recorder(tally)->response, end_ns - due_ns);
+		series_add_batch(&recorder(tally)->series[OPERATION_RESPONSE], end_ns,
+		                 end_ns - due_ns, items);
 	}
 	take_longest(tally, end_ns - due_ns);
 	tally->busy_ns += end_ns - begin_ns;
@@ -108,7 +131,7 @@ void tally_end_second(struct tally *tally, int64_t due_ns, int64_t begin_ns, int
 {
 	if (due_ns >= tally->end_ns || end_ns > tally->limit_ns)
 		return;
-	histogram_add(&tally->second, end_ns - begin_ns);
+	histogram_add(&recorder(tally)->second, end_ns - begin_ns);
 	tally->busy_ns += end_ns - begin_ns;
 	tally->last_end_ns = end_ns;
 	if (tally->samples != NULL)

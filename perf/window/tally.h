@@ -23,6 +23,12 @@ struct tally {
 	int64_t end_ns;   /* of the window */
 	int64_t limit_ns; /* of what may still end */
 	bool open;
+	/* In a simulated run, the workers of a role record their histograms and series in one
+	 * shared tally, which also sums their `done`. Their own are never touched, and so cost no
+	 * memory. */
+	struct tally *pool;
+	bool own_buckets;        /* with a pool: `service` has buckets, and not just count, sum and
+	                            extremes */
 	struct samples *samples; /* NULL: none are kept. tally_clear() does not reset them */
 	uint64_t done;           /* operations of the window that have ended */
 	uint64_t unfinished;     /* those that had not at the limit */

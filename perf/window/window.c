@@ -22,9 +22,11 @@ static uint64_t done(const void *context)
 {
 	const struct window *window = context;
 	uint64_t sum = 0;
-	for (size_t i = 0; i < window->workers; i++) {
-		if (workload_counts(workload_seat(window->factors, i).role))
-			sum += __atomic_load_n(&window->own[i].tally.done, __ATOMIC_RELAXED);
+	for (size_t i = 0; i < window_recorders(window); i++) {
+		enum workload_role role;
+		const struct window_worker *recorder = window_recorder(window, i, &role);
+		if (workload_counts(role))
+			sum += __atomic_load_n(&recorder->tally.done, __ATOMIC_RELAXED);
 	}
 	return sum;
 }
@@ -37,8 +39,10 @@ static int64_t p99_ns(const void *context)
 	    window->factors->mode == MODE_OPEN ? OPERATION_RESPONSE : OPERATION_SERVICE;
 	int64_t now_ns = dmonitor_clock_now_ns();
 	struct series_interval sum = { .count = 0 };
-	for (size_t i = 0; i < window->workers; i++) {
-		const struct series *series = &window->own[i].tally.series[clock];
+	for (size_t i = 0; i < window_recorders(window); i++) {
+		enum workload_role role;
+		const struct series *series =
+		    &window_recorder(window, i, &role)->tally.series[clock];
 		int64_t start_ns = __atomic_load_n(&series->start_ns, __ATOMIC_RELAXED);
 		int64_t index = start_ns > 0 && now_ns > start_ns
 		                    ? (now_ns - start_ns) / series->interval_ns - 1
@@ -57,6 +61,10 @@ static int play(struct run *run, struct window *window)
 	if (failure == 0 && window_has_warmup(window)) {
 		run_go(run, RUN_START_LEAD_NS);
 		failure = run_await(run, workers_await_ready, "warming up");
+		for (size_t i = 0; window->pools != NULL && i < WORKLOAD_ROLES; i++) {
+			window_keep_warmup(&window->pools[i]);
+			tally_clear(&window->pools[i].tally);
+		}
 		window_begin(window);
 	}
 	static const char *const fills[] = { "filling the buffer", "inspecting the buffer" };

@@ -23,7 +23,6 @@ static void add_latencies(const struct tally *tally, enum workload_role role,
 	histogram_merge(&result->latency[operation][OPERATION_RESPONSE], &tally->response);
 	histogram_merge(&result->latency[OPERATION_EXIT][OPERATION_SERVICE], &tally->second);
 	histogram_merge(&result->window.lag, &tally->lag);
-	result->extra_items[operation] += tally->extra_items;
 }
 
 static void add_worker(const struct window_worker *own, enum workload_role role, int64_t start_ns,
@@ -31,8 +30,7 @@ static void add_worker(const struct window_worker *own, enum workload_role role,
 {
 	const struct tally *tally = &own->tally;
 	struct window_result *window = &result->window;
-	if (role != ROLE_HOLDER)
-		add_latencies(tally, role, result);
+	result->extra_items[workload_operation(role)] += tally->extra_items;
 	result->wakeups += (int64_t)own->waits_of_window;
 	result->futile_wakeups += (int64_t)own->futile_of_window;
 	result->workers_cpu_ns += own->cpu_ns;
@@ -93,12 +91,12 @@ struct strand {
 	bool warmup;
 };
 
-/* The series of worker ${index} that belongs to ${strand}, or NULL. */
+/* The series of recorder ${index} that belongs to ${strand}, or NULL. */
 static const struct series *series_of(const struct window *window, size_t index,
                                       const struct strand *strand)
 {
-	const struct window_worker *own = &window->own[index];
-	enum workload_role role = workload_seat(window->factors, index).role;
+	enum workload_role role;
+	const struct window_worker *own = window_recorder(window, index, &role);
 	if (workload_operation(role) != strand->operation)
 		return NULL;
 	return strand->warmup ? &own->warmup[strand->clock] : &own->tally.series[strand->clock];
@@ -110,7 +108,7 @@ static bool merge_interval(const struct window *window, const struct strand *str
 {
 	bool found = false;
 	*merged = (struct series_interval){ 0 };
-	for (size_t i = 0; i < window->workers; i++) {
+	for (size_t i = 0; i < window_recorders(window); i++) {
 		const struct series *own = series_of(window, i, strand);
 		if (own == NULL || number >= own->count)
 			continue;
@@ -189,6 +187,12 @@ void window_collect(const struct window *window, int64_t start_ns, struct run_re
 	for (size_t i = 0; i < window->workers; i++) {
 		enum workload_role role = workload_seat(window->factors, i).role;
 		add_worker(&window->own[i], role, start_ns, result, &sums);
+	}
+	for (size_t i = 0; i < window_recorders(window); i++) {
+		enum workload_role role;
+		const struct window_worker *recorder = window_recorder(window, i, &role);
+		if (role != ROLE_HOLDER)
+			add_latencies(&recorder->tally, role, result);
 	}
 	write_lines(window, result);
 	if (window->rounds == NULL)

@@ -5,7 +5,6 @@
  */
 #include "../../monitor/clock.h"
 #include "item_gate.h"
-#include "joined_internal.h"
 #include "window_court.h"
 #include "window_worker.h"
 
@@ -19,11 +18,7 @@ int player_rest(struct player *player, bool finished, struct joined_resting *res
 	const struct joined_remote *remote = player->window->remote;
 	if (remote != NULL)
 		return remote->rest(remote->context, finished, resting);
-	const uint32_t unit = player->seat.role == ROLE_PRODUCER ? 1 : JOINED_CONSUMER_UNIT;
-	const uint32_t count = __atomic_add_fetch(&player->window->resting[player->monitor],
-	                                          finished ? unit : 0, __ATOMIC_ACQ_REL);
-	*resting =
-	    (struct joined_resting){ count % JOINED_CONSUMER_UNIT, count / JOINED_CONSUMER_UNIT };
+	*resting = window_rest(player->window, player->monitor, player->seat.role, finished);
 	return 0;
 }
 

@@ -1,8 +1,7 @@
-/* window_shared.c: where everything lies in the mapping, and what it says in the end. */
+/* window_shared.c: where everything lies in the mapping. */
 #include "window_shared.h"
 
 #include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
 
@@ -17,6 +16,28 @@
 #define LOG_ENTRIES_PER_S_LOCAL 1000000 /* without a server, or with a queue */
 #define LOG_ENTRIES_LEAST       65536
 #define LOG_ENTRIES_MOST        (64 << 20)
+#define LOG_ENTRIES_SIMULATED   (256 << 20) /* for each role */
+
+/* A simulated run with more workers has no histogram for each of them. */
+enum { OWN_BUCKETS_MAX = 2048 };
+
+static bool is_simulated(const struct window *window)
+{
+	return window->factors->clock == RUN_CLOCK_VIRTUAL;
+}
+
+size_t window_recorders(const struct window *window)
+{
+	return is_simulated(window) ? WORKLOAD_ROLES : window->workers;
+}
+
+struct window_worker *window_recorder(const struct window *window, size_t index,
+                                      enum workload_role *role)
+{
+	*role = is_simulated(window) ? (enum workload_role)index
+	                             : workload_seat(window->factors, index).role;
+	return is_simulated(window) ? &window->pools[index] : &window->own[index];
+}
 
 static size_t ceiling(int64_t duration_ns, int64_t part_ns)
 {
@@ -63,15 +84,39 @@ static struct series deal_series(const struct window *window, size_t count,
 static void deal_intervals(struct window *window)
 {
 	struct series_interval *next = window->intervals;
-	for (size_t i = 0; i < window->workers; i++) {
-		struct window_worker *own = &window->own[i];
-		bool measured = workload_seat(window->factors, i).role != ROLE_HOLDER;
+	for (size_t i = 0; i < window_recorders(window); i++) {
+		enum workload_role role;
+		struct window_worker *own = window_recorder(window, i, &role);
+		if (workload_count(window->factors, role) == 0)
+			continue;
+		bool measured = role != ROLE_HOLDER;
 		own->joined.batches = window->factors->batch > 1;
 		for (enum operation_clock clock = 0; clock < window->clocks; clock++) {
 			own->warmup[clock] = deal_series(window, warmup_intervals(window), &next);
 			own->tally.series[clock] =
 			    deal_series(window, measured ? intervals_at_once(window) : 0, &next);
 		}
+	}
+}
+
+static void deal_pools(struct window *window)
+{
+	for (enum workload_role role = 0; role < WORKLOAD_ROLES; role++)
+		tally_clear(&window->pools[role].tally);
+	for (size_t i = 0; i < window->workers; i++) {
+		struct tally *tally = &window->own[i].tally;
+		tally->pool = &window->pools[workload_seat(window->factors, i).role].tally;
+		tally->own_buckets = window->workers <= OWN_BUCKETS_MAX;
+	}
+}
+
+void window_keep_warmup(struct window_worker *recorder)
+{
+	for (enum operation_clock clock = 0; clock < OPERATION_CLOCKS; clock++) {
+		struct series *kept = &recorder->warmup[clock];
+		kept->start_ns = recorder->tally.series[clock].start_ns;
+		for (size_t i = 0; i < kept->count; i++)
+			kept->intervals[i] = recorder->tally.series[clock].intervals[i];
 	}
 }
 
@@ -178,6 +223,13 @@ static size_t log_room(const struct window *window, size_t index)
 		logs = window->workers; /* lockers log their fencing tokens */
 	if (!window->engine->audited || index >= logs)
 		return 0;
+	if (is_simulated(window)) {
+		const size_t room = LOG_ENTRIES_SIMULATED /
+		                    workload_count(factors, workload_seat(factors, index).role);
+		return has_rounds(window) && rounds_log_room(factors) < room
+		           ? rounds_log_room(factors)
+		           : room;
+	}
 	if (has_rounds(window))
 		return rounds_log_room(factors);
 	int64_t lasts_ns = factors->warmup_ns + factors->duration_ns + factors->drain_ns;
@@ -214,12 +266,14 @@ static void lay_out(struct window *window)
 		entries += log_room(window, i);
 	window->bytes = 0;
 	take(window, workers * sizeof(*window->own));
+	window->pools =
+	    is_simulated(window) ? take(window, WORKLOAD_ROLES * sizeof(*window->pools)) : NULL;
 	window->courts = take(window, (window->monitors + 1) * sizeof(*window->courts));
 	window->pairs = take(window, workers / 2 * sizeof(*window->pairs));
 	window->groups = take(window, window->monitors * sizeof(*window->groups));
 	window->resting = take(window, window->monitors * sizeof(*window->resting));
-	window->intervals =
-	    take(window, workers * window->intervals_each * sizeof(*window->intervals));
+	window->intervals = take(window, window_recorders(window) * window->intervals_each *
+	                                     sizeof(*window->intervals));
 	window->samples = take(window, window_samples_bytes(window));
 	window->entries = take(window, entries * sizeof(*window->entries));
 	window->traces = take(window, item_traces_bytes(window, entries));
@@ -241,13 +295,17 @@ int window_init(struct window *window)
 	window->intervals_each = window->clocks * intervals_of_clock(window);
 	window->own = NULL;
 	lay_out(window);
-	void *memory = mmap(NULL, window->bytes, PROT_READ | PROT_WRITE,
-	                    MAP_SHARED | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+	void *memory =
+	    mmap(NULL, window->bytes, PROT_READ | PROT_WRITE,
+	         (is_simulated(window) ? MAP_PRIVATE : MAP_SHARED) | MAP_ANONYMOUS | MAP_NORESERVE,
+	         -1, 0);
 	if (memory == MAP_FAILED)
 		return errno;
 	window->own = memory;
 	lay_out(window);
 	deal_intervals(window);
+	if (is_simulated(window))
+		deal_pools(window);
 	deal_logs(window);
 	window_samples_deal(window);
 	item_traces_deal(window);
@@ -271,94 +329,19 @@ void window_begin(struct window *window)
 		window->groups[i % window->monitors].listeners++;
 }
 
+struct joined_resting window_rest(const struct window *window, size_t buffer,
+                                  enum workload_role role, bool finished)
+{
+	const uint64_t unit = role == ROLE_PRODUCER ? 1 : UINT64_C(1) << 32;
+	const uint64_t count =
+	    __atomic_add_fetch(&window->resting[buffer], finished ? unit : 0, __ATOMIC_ACQ_REL);
+	return (struct joined_resting){ (uint32_t)count, (uint32_t)(count >> 32) };
+}
+
 void window_buffer_name(const struct window *window, size_t number, char text[KEYS_TEXT_BYTES])
 {
 	if (workload_monitors(window->factors, ROLE_PRODUCER) == 1)
 		sentence(text, KEYS_TEXT_BYTES, "%s", window->name);
 	else
 		sentence(text, KEYS_TEXT_BYTES, "%s.%zu", window->name, number);
-}
-
-/* The logs of those of ${role} that belong to buffer ${number}; how many there are. */
-static size_t gather(const struct window *window, enum workload_role role, size_t number,
-                     struct audit_log *logs)
-{
-	size_t buffers = workload_monitors(window->factors, role);
-	size_t count = workload_count(window->factors, role);
-	size_t first = role == ROLE_CONSUMER ? workload_count(window->factors, ROLE_PRODUCER) : 0;
-	size_t found = 0;
-	for (size_t i = number; i < count; i += buffers)
-		logs[found++] = window->own[first + i].log;
-	return found;
-}
-
-/* The overlaps that lock holders saw at buffer ${number}, with workers numbered as in its logs. */
-static size_t gather_overlaps(const struct window *window, size_t number,
-                              struct audit_overlap overlaps[ROUNDS_OVERLAPS])
-{
-	size_t buffers = workload_monitors(window->factors, ROLE_PRODUCER);
-	size_t count = atomic_load(&window->rounds->overlap_count);
-	size_t found = 0;
-	for (size_t i = 0; i < count && i < ROUNDS_OVERLAPS; i++) {
-		const struct audit_overlap *seen = &window->rounds->overlaps[i];
-		struct workload_seat seat = workload_seat(window->factors, seen->worker);
-		size_t first =
-		    seat.role == ROLE_CONSUMER ? window_members(window, ROLE_PRODUCER, number) : 0;
-		if (seat.number % buffers == number)
-			overlaps[found++] =
-			    (struct audit_overlap){ first + seat.number / buffers, seen->token };
-	}
-	return found;
-}
-
-static int audit_buffer(const struct window *window, size_t number, struct audit_log *logs,
-                        struct audit_result *sum)
-{
-	struct audit_result result;
-	struct audit_input input = { .queue = workload_has_queue(window->factors),
-		                     .ack = window->factors->ack == ACK_YES,
-		                     .batch = (size_t)window->factors->batch,
-		                     .capacity = (size_t)window->factors->capacity };
-	input.producers = gather(window, ROLE_PRODUCER, number, logs);
-	input.puts = logs;
-	input.gets = logs + input.producers;
-	input.consumers = gather(window, ROLE_CONSUMER, number, logs + input.producers);
-	struct audit_overlap overlaps[ROUNDS_OVERLAPS];
-	if (window->rounds != NULL) {
-		input.strict = window->factors->storage == BOUNDED_BUFFER_VARIABLES;
-		input.overlaps = overlaps;
-		input.overlap_count = gather_overlaps(window, number, overlaps);
-	}
-	int failure = audit_run(&input, &result);
-	if (failure == 0)
-		audit_add(sum, &result);
-	return failure;
-}
-
-int window_audit(const struct window *window, struct audit_result *result, uint64_t *intrusions,
-                 uint64_t *unsignalled)
-{
-	uint64_t entries = 0;
-	uint64_t counted = 0;
-	int failure = 0;
-	*result = (struct audit_result){ 0 };
-	*intrusions = *unsignalled = 0;
-	for (size_t i = 0; i < window->workers; i++) {
-		*intrusions += window->own[i].intrusions;
-		*unsignalled += window->own[i].unsignalled;
-		entries += window->own[i].entries;
-	}
-	for (size_t i = 0; i < window->monitors; i++)
-		counted += window->courts[i].entries;
-	*intrusions += entries > counted ? entries - counted : counted - entries;
-	if (workload_count(window->factors, ROLE_PRODUCER) == 0)
-		return 0;
-	struct audit_log *logs = calloc(window->workers, sizeof(*logs));
-	if (logs == NULL)
-		return ENOMEM;
-	size_t buffers = workload_monitors(window->factors, ROLE_PRODUCER);
-	for (size_t i = 0; i < buffers && failure == 0; i++)
-		failure = audit_buffer(window, i, logs, result);
-	free(logs);
-	return failure;
 }

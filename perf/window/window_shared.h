@@ -84,11 +84,12 @@ struct window {
 	size_t workers;
 	size_t monitors; /* how many courts there are */
 	struct window_worker *own;
-	struct item_trace *traces; /* by worker; NULL: items are not traced */
+	struct window_worker *pools; /* of a simulated run, by role (see tally.h); otherwise NULL */
+	struct item_trace *traces;   /* by worker; NULL: items are not traced */
 	struct window_court *courts;
 	struct window_pair *pairs;
 	struct window_group *groups;
-	uint32_t *resting; /* for each buffer, producers that have done */
+	uint64_t *resting; /* for each buffer; see window_rest() */
 	struct series_interval *intervals;
 	size_t clocks; /* by which intervals are kept */
 	size_t intervals_each;
@@ -110,6 +111,19 @@ void window_fini(struct window *window);
 bool window_of_items(const struct window *window);
 
 bool window_has_warmup(const struct window *window);
+
+/* The owners of the histograms and series: the workers, or else their pools. */
+size_t window_recorders(const struct window *window);
+struct window_worker *window_recorder(const struct window *window, size_t index,
+                                      enum workload_role *role);
+
+/* Copy the intervals of the phase that has ended to those of the warm-up. */
+void window_keep_warmup(struct window_worker *recorder);
+
+/* Count the workers of ${buffer} that have finished the phase; if ${finished}, add one of ${role}.
+ */
+struct joined_resting window_rest(const struct window *window, size_t buffer,
+                                  enum workload_role role, bool finished);
 
 /* The open-loop arrivals of worker ${index} in the warm-up or the window that begins at
  * ${start_ns}. The harness replays them to find the items that were never put. */

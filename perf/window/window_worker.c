@@ -42,6 +42,12 @@ void player_think(struct player *player, size_t count, int64_t *now_ns)
 	if (left_ns <= 0)
 		return;
 	pause_ns = pause_ns < left_ns ? pause_ns : left_ns;
+	/* A long pause before an operation must not prolong the round. */
+	if (player->window->rounds != NULL && player->seat.role != ROLE_CONSUMER &&
+	    !rounds_await_arrival(player->window, *now_ns + pause_ns)) {
+		*now_ns = tally->end_ns;
+		return;
+	}
 	dmonitor_clock_sleep_until(*now_ns + pause_ns);
 	tally_spend(tally, pause_ns);
 	*now_ns = dmonitor_clock_now_ns();
@@ -66,7 +72,7 @@ static bool arrive(struct player *player, int64_t *due_ns, int64_t *begin_ns)
 	do {
 		*due_ns = player_pending_arrival(player);
 		if (player->window->rounds != NULL &&
-		    !rounds_await_arrival(player->window->rounds, *due_ns))
+		    !rounds_await_arrival(player->window, *due_ns))
 			return false;
 		if (*due_ns >= tally->end_ns) {
 			/* The time after the last arrival is part of the window. */
@@ -249,17 +255,6 @@ static int play(struct player *player, const struct window_line *line, int64_t d
 	return failure;
 }
 
-/* Let the intervals of the window that was played be the warm-up's, before the next one begins. */
-static void keep_warmup(struct window_worker *own)
-{
-	for (enum operation_clock clock = 0; clock < OPERATION_CLOCKS; clock++) {
-		struct series *kept = &own->warmup[clock];
-		kept->start_ns = own->tally.series[clock].start_ns;
-		for (size_t i = 0; i < kept->count; i++)
-			kept->intervals[i] = own->tally.series[clock].intervals[i];
-	}
-}
-
 /* Put, or get, what is not measured of the items. */
 static int work_through_prefill(struct player *player)
 {
@@ -294,7 +289,7 @@ static int live(struct player *player, const struct window_line *line)
 		player->warming_up = true;
 		failure = play(player, line, factors->warmup_ns, factors->warmup);
 		player->warming_up = false;
-		keep_warmup(own);
+		window_keep_warmup(own);
 		samples_reset(own->tally.samples);
 	}
 	if (failure == 0 && factors->prefill == PREFILL_HALF && (failure = fill(player, line)) != 0)

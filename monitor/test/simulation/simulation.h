@@ -2,9 +2,7 @@
  * simulation.h: a server's core and clients' libraries in one process and in virtual time, with a
  * network between them that delays, loses, doubles and cuts, by a seed.
  *
- * The core is the real one; so are the sessions and monitors of the library, which call what this
- * folder puts in the place of client_link.c, client_keeper.c and clock.c. A client is a fiber;
- * where it would block, virtual time goes on. Nothing else takes time.
+ * This folder adds the faults and the checks to monitor/virtual/. Only the network takes time.
  */
 #ifndef DMONITOR_TEST_SIMULATION_H
 #define DMONITOR_TEST_SIMULATION_H

@@ -1,6 +1,6 @@
 /* fiber.h: several threads of thought in one thread: each runs until it gives the word back. */
-#ifndef DMONITOR_TEST_FIBER_H
-#define DMONITOR_TEST_FIBER_H
+#ifndef DMONITOR_FIBER_H
+#define DMONITOR_FIBER_H
 
 #include <stdbool.h>
 

@@ -1,0 +1,50 @@
+/* storage_ring.c: see storage_ring.h. */
+#include "storage_ring.h"
+
+#include <errno.h>
+
+#include "../monitor/client/ownership.h"
+#include "bounded_buffer.h"
+
+int storage_ring_length(void *state, size_t enough, size_t *length)
+{
+	struct storage_ring *memory = state;
+	int error;
+
+	(void)enough;
+	/* Who has found nothing to do and waits has to keep out former owners too: their signals
+	 * would never come. */
+	if ((error = ring_enter(&memory->ring, dmonitor_latest_token(memory->monitor))) != 0)
+		return error;
+	return ring_length(&memory->ring, length);
+}
+
+/* Full or empty, where the owner had found it not so: somebody else is at it, and we are not the
+ * owner any more. */
+static int as_owner(int error)
+{
+	return error == EAGAIN ? ESTALE : error;
+}
+
+int storage_ring_put(void *state, const void *item, size_t size_bytes)
+{
+	struct storage_ring *memory = state;
+	const uint64_t token = dmonitor_latest_token(memory->monitor);
+
+	return as_owner(ring_put(&memory->ring, token, item, size_bytes));
+}
+
+int storage_ring_get(void *state, void *item, size_t room_bytes, size_t *size_bytes)
+{
+	struct storage_ring *memory = state;
+	const uint64_t token = dmonitor_latest_token(memory->monitor);
+
+	return as_owner(ring_get(&memory->ring, token, item, room_bytes, size_bytes));
+}
+
+/* What this machine has no memory for is seen when the segment is made. */
+size_t storage_ring_capacity_max(size_t item_max_bytes)
+{
+	(void)item_max_bytes;
+	return BOUNDED_BUFFER_CAPACITY_MAX;
+}

@@ -1,0 +1,136 @@
+/*
+ * virtual.h: the real client library and the real server core in one thread, in virtual time.
+ *
+ * A program that links these files gets them in place of clock.c, client_link.c and
+ * client_keeper.c. Each client is a fiber. Time passes only while the main stack sleeps or calls
+ * virtual_step(), and it jumps from one timer to the next. A process has one simulation at a time,
+ * and aborts if that runs out of memory.
+ */
+#ifndef DMONITOR_VIRTUAL_H
+#define DMONITOR_VIRTUAL_H
+
+#include "../core/core.h"
+#include "../dmonitor.h"
+#include "fiber.h"
+#include "virtual_timer.h"
+
+/* Every valid endpoint leads to the simulated server. */
+#define VIRTUAL_ENDPOINT "ipc://simulated"
+
+/* A process with one thread and at most one live session. */
+struct virtual_client {
+	struct fiber *fiber;
+	struct virtual_timer wakeup;
+	struct virtual_timer keeper; /* stands for the library's background thread */
+	dmonitor_session *session;   /* that the keeper attends to */
+	struct dmonitor_link *links; /* that the client has not closed, newest first */
+	bool receiving;              /* the fiber waits for a message */
+	bool crashed;
+	int64_t busy_until_ns; /* sending its earlier messages */
+	/* Faults, which the owner may set. */
+	int64_t drift_ppm;
+	int64_t slept_ns; /* suspended time, which only the boot clock counts */
+	int64_t stopped_until_ns;
+	int64_t refused_until_ns;
+};
+
+enum virtual_direction { VIRTUAL_TO_SERVER, VIRTUAL_TO_CLIENT, VIRTUAL_DIRECTIONS };
+enum virtual_packet_kind { VIRTUAL_MESSAGE, VIRTUAL_CONNECTED, VIRTUAL_CLOSED };
+
+/* A connection. It stays allocated until virtual_end(). */
+struct dmonitor_link {
+	struct dmonitor_link *next; /* of its client */
+	struct virtual_client *client;
+	dmonitor_peer peer;
+	bool accepted;    /* the server has it open */
+	bool connected;   /* the client has completed the handshake */
+	bool announced;   /* and a receive has reported that */
+	bool ended;       /* the client knows that it is broken */
+	bool closed;      /* by the client */
+	bool close_sent;  /* to the server */
+	bool proxied;     /* the server sees an address other than the client's */
+	bool black_holed; /* every message is lost */
+	enum dmonitor_close cause;
+	int64_t last_arrival_ns[VIRTUAL_DIRECTIONS];
+	struct virtual_packet *inbox; /* of the client */
+};
+
+/* How long the work takes. Everything else takes no time. */
+struct virtual_costs {
+	int64_t server_message_ns; /* received or sent */
+	int64_t server_kib_ns;
+	int64_t client_message_ns;
+	int64_t commit_ns;
+	int64_t commit_change_ns; /* for each object in a commit */
+};
+
+/* The environment. Only delay_ns is required. */
+struct virtual_model {
+	struct virtual_costs costs;
+	int64_t (*delay_ns)(const struct dmonitor_link *link, enum virtual_packet_kind kind);
+	unsigned (*copies)(const struct dmonitor_link *link); /* of a message; 0: it is lost */
+	void (*opened)(struct dmonitor_link *link);
+	void (*closing)(const struct dmonitor_link *link);
+	/* Replaces dmonitor_core_step(), in order to check each step. */
+	int (*step)(struct dmonitor_core *core, struct dmonitor_event *event,
+	            struct dmonitor_outbox *outbox);
+};
+
+/* The clock starts at 1 s. ${model} is borrowed, and the caller may change it at any time. */
+void virtual_begin(const struct virtual_model *model);
+
+/* Free the network, after the server has stopped and all clients and other timers are gone. */
+void virtual_end(void);
+
+/* ----- Clients ----- */
+
+/* Initialise ${client}, which starts to run ${body} at ${start_ns}. */
+void virtual_client_start(struct virtual_client *client, fiber_body *body, void *argument,
+                          int64_t start_ns);
+
+/* Make the clocks of ${client} jump past every deadline, so that all its calls fail at once, and
+ * run its body to the end. The body can free its memory, but sends nothing more. */
+void virtual_client_unwind(struct virtual_client *client);
+
+/* Discard ${client} wherever it is, as SIGKILL does. The server sees its connections close. */
+void virtual_client_kill(struct virtual_client *client);
+
+/* The running client, or NULL. */
+struct virtual_client *virtual_client_self(void);
+
+/* Suspend the running client until it is woken, or its clock reads ${due_ns}. */
+void virtual_client_pause(int64_t due_ns);
+void virtual_client_wake(struct virtual_client *client);
+
+/* Let the running client finish sending, and then work for ${span_ns}. */
+void virtual_client_work(int64_t span_ns);
+
+int64_t virtual_client_boot_ns(const struct virtual_client *client);
+
+/* ----- Connections ----- */
+
+/* NULL unless the server has the connection open. */
+struct dmonitor_link *virtual_link_of(dmonitor_peer peer);
+
+/* Break ${link}. Each end notices that after a delay, and the server sees ${cause}. */
+void virtual_link_cut(struct dmonitor_link *link, enum dmonitor_close cause);
+
+/* ----- The server ----- */
+
+/* ${start} is the core's START event. With ${journal}, replies wait for a commit. */
+void virtual_server_start(struct dmonitor_core_options options, struct dmonitor_event *start,
+                          bool journal);
+
+/* Discard the server's state. It ignores its former connections, but does not cut them. */
+void virtual_server_stop(void);
+
+/* Suspend the server until ${until_ns}; 0 resumes it. */
+void virtual_server_stall(int64_t until_ns);
+
+/* The sum of the server's costs so far. */
+int64_t virtual_server_busy_ns(void);
+
+/* The server's counters, which the caller frees. Reading them takes no time. */
+struct dmonitor_status_report *virtual_server_report(void);
+
+#endif

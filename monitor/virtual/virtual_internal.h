@@ -1,0 +1,77 @@
+/* virtual_internal.h: what the files of this directory share. */
+#ifndef DMONITOR_VIRTUAL_INTERNAL_H
+#define DMONITOR_VIRTUAL_INTERNAL_H
+
+#include "../client/client.h"
+#include "../clock.h"
+#include "virtual.h"
+
+/* The address that the server sees for every connection. */
+#define VIRTUAL_PEER_ADDRESS "direct"
+
+/* One allocation, which includes the text and the values. */
+struct virtual_packet {
+	struct virtual_timer arrival;
+	struct virtual_packet *prev, *next; /* in a queue at either end */
+	struct dmonitor_link *link;
+	enum virtual_packet_kind kind;
+	const char *text;
+	size_t text_bytes;
+	size_t bytes; /* with the values */
+	size_t count;
+	struct dmonitor_frame values[];
+};
+
+/* ----- virtual_network.c ----- */
+
+extern const struct virtual_model *virtual_model;
+
+/* Return ${memory}, or abort if it is NULL. */
+void *virtual_need(void *memory);
+
+struct dmonitor_link *virtual_link_new(struct virtual_client *client);
+
+/* The server has lost all its connections. */
+void virtual_links_forget(void);
+
+/* Append the copies of a message that the network will deliver to ${queue}. */
+void virtual_message_queue(struct virtual_packet **queue, struct dmonitor_link *link,
+                           const char *text, const struct dmonitor_variable *variables);
+
+/* Remove and return the first packet of ${queue}, or NULL. */
+struct virtual_packet *virtual_packet_take(struct virtual_packet **queue);
+void virtual_packets_free(struct virtual_packet **queue);
+
+/* Take over ${packet}, which leaves its sender at ${departure_ns}. */
+void virtual_packet_send(struct virtual_packet *packet, enum virtual_direction direction,
+                         int64_t departure_ns);
+
+/* Send a packet that has no message. */
+void virtual_link_notify(struct dmonitor_link *link, enum virtual_packet_kind kind,
+                         enum virtual_direction direction);
+
+/* Notify the server, once, that ${link} has ended. */
+void virtual_link_hang_up(struct dmonitor_link *link, enum dmonitor_close cause);
+
+/* ----- The receivers, which take over the packet ----- */
+
+void virtual_link_receive(void *packet);
+void virtual_server_receive(void *packet);
+
+/* ----- virtual_client.c ----- */
+
+/* Make ${client}, which may be NULL, the one whose clock the library reads. */
+void virtual_client_enter(struct virtual_client *client);
+
+/* The virtual time at which the clock of ${client} reads about ${due_ns}. */
+int64_t virtual_client_time_ns(const struct virtual_client *client, int64_t due_ns);
+
+/* ----- virtual_keeper.c ----- */
+
+/* The function of a client's keeper timer. */
+void virtual_keeper_attend(void *client);
+
+/* Wake the keeper of ${client} if the real one would wake for the state of its connection. */
+void virtual_keeper_poll(struct virtual_client *client);
+
+#endif

@@ -1,0 +1,154 @@
+/* virtual_network.c: the table of connections, and the packets that travel on them. */
+#include "virtual_internal.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include <utlist.h>
+
+const struct virtual_model *virtual_model;
+
+static struct dmonitor_link **links; /* by peer, from 1 */
+static size_t link_count, link_room;
+
+void *virtual_need(void *memory)
+{
+	if (memory == NULL) {
+		fputs("the simulation ran out of memory\n", stderr);
+		abort();
+	}
+	return memory;
+}
+
+void virtual_begin(const struct virtual_model *model)
+{
+	virtual_model = model;
+}
+
+void virtual_end(void)
+{
+	virtual_timers_reset(free);
+	while (link_count > 0)
+		free(links[--link_count]);
+}
+
+struct dmonitor_link *virtual_link_new(struct virtual_client *client)
+{
+	struct dmonitor_link *link = virtual_need(calloc(1, sizeof(*link)));
+
+	if (link_count == link_room) {
+		link_room = 2 * link_room + 64;
+		links =
+		    virtual_need(reallocarray(links, link_room, sizeof(struct dmonitor_link *)));
+	}
+	links[link_count++] = link;
+	link->client = client;
+	link->peer = link_count;
+	return link;
+}
+
+struct dmonitor_link *virtual_link_of(dmonitor_peer peer)
+{
+	return peer - 1 < link_count && links[peer - 1]->accepted ? links[peer - 1] : NULL;
+}
+
+void virtual_links_forget(void)
+{
+	for (size_t i = 0; i < link_count; i++)
+		links[i]->accepted = false;
+}
+
+static struct virtual_packet *packet_new(struct dmonitor_link *link, enum virtual_packet_kind kind,
+                                         const char *text,
+                                         const struct dmonitor_variable *variables)
+{
+	const size_t text_bytes = strlen(text);
+	const struct dmonitor_variable *value;
+	size_t count = 0, bytes = text_bytes;
+
+	for (value = dmonitor_variable_set(variables); value != NULL;
+	     value = dmonitor_variable_set(value->next)) {
+		count++;
+		bytes += value->size_bytes;
+	}
+	struct virtual_packet *packet =
+	    virtual_need(malloc(sizeof(*packet) + count * sizeof(packet->values[0]) + bytes));
+	char *at = (char *)(packet->values + count);
+
+	*packet = (struct virtual_packet){
+		.link = link, .kind = kind, .text = at, .text_bytes = text_bytes, .bytes = bytes
+	};
+	at = mempcpy(at, text, text_bytes);
+	for (value = dmonitor_variable_set(variables); value != NULL;
+	     value = dmonitor_variable_set(value->next)) {
+		packet->values[packet->count++] = (struct dmonitor_frame){ at, value->size_bytes };
+		at = mempcpy(at, value->bytes, value->size_bytes);
+	}
+	return packet;
+}
+
+void virtual_message_queue(struct virtual_packet **queue, struct dmonitor_link *link,
+                           const char *text, const struct dmonitor_variable *variables)
+{
+	const unsigned copies = virtual_model->copies != NULL ? virtual_model->copies(link) : 1;
+
+	for (unsigned i = 0; i < copies && !link->black_holed; i++) {
+		struct virtual_packet *packet = packet_new(link, VIRTUAL_MESSAGE, text, variables);
+
+		DL_APPEND(*queue, packet);
+	}
+}
+
+struct virtual_packet *virtual_packet_take(struct virtual_packet **queue)
+{
+	struct virtual_packet *first = *queue;
+
+	if (first != NULL)
+		DL_DELETE(*queue, first);
+	return first;
+}
+
+void virtual_packets_free(struct virtual_packet **queue)
+{
+	while (*queue != NULL)
+		free(virtual_packet_take(queue));
+}
+
+void virtual_packet_send(struct virtual_packet *packet, enum virtual_direction direction,
+                         int64_t departure_ns)
+{
+	int64_t *last_ns = &packet->link->last_arrival_ns[direction];
+	const int64_t arrival_ns =
+	    departure_ns + virtual_model->delay_ns(packet->link, packet->kind);
+	/* A connection keeps its order, except that a reset discards the replies in transit. */
+	const bool resets = packet->kind == VIRTUAL_CLOSED && direction == VIRTUAL_TO_CLIENT;
+
+	*last_ns = MAX(*last_ns, arrival_ns);
+	packet->arrival.fire =
+	    direction == VIRTUAL_TO_SERVER ? virtual_server_receive : virtual_link_receive;
+	packet->arrival.context = packet;
+	virtual_timer_set(&packet->arrival, resets ? arrival_ns : *last_ns);
+}
+
+void virtual_link_notify(struct dmonitor_link *link, enum virtual_packet_kind kind,
+                         enum virtual_direction direction)
+{
+	virtual_packet_send(packet_new(link, kind, "", NULL), direction, virtual_now_ns());
+}
+
+void virtual_link_hang_up(struct dmonitor_link *link, enum dmonitor_close cause)
+{
+	if (link->close_sent)
+		return;
+	link->close_sent = true;
+	link->cause = link->black_holed ? DMONITOR_CLOSE_UNCLEAR : cause;
+	virtual_link_notify(link, VIRTUAL_CLOSED, VIRTUAL_TO_SERVER);
+}
+
+void virtual_link_cut(struct dmonitor_link *link, enum dmonitor_close cause)
+{
+	virtual_link_notify(link, VIRTUAL_CLOSED, VIRTUAL_TO_CLIENT);
+	virtual_link_hang_up(link, cause);
+}

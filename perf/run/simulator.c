@@ -1,0 +1,189 @@
+/* simulator.c: the harness's side of simulator.h, and the transfer that both sides use. */
+#include "simulator.h"
+
+#include <errno.h>
+#include <limits.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "../../monitor/clock.h"
+#include "../../monitor/own_file.h"
+#include "../../sim/interrupt.h"
+#include "../base/sentence.h"
+#include "../machine/machine.h"
+#include "../scenario/simulated.h"
+
+#define PROGRAM "simulator"
+#define REMEDY  "reduce the number of workers, the duration or the payload"
+
+enum { LOOK_MS = 100 };
+
+bool simulator_transfer(int socket, enum simulator_direction direction, void *data, size_t bytes)
+{
+	for (size_t done = 0; done < bytes;) {
+		char *at = (char *)data + done;
+		const ssize_t count = direction == SIMULATOR_SEND
+		                          ? send(socket, at, bytes - done, MSG_NOSIGNAL)
+		                          : recv(socket, at, bytes - done, 0);
+		if (count > 0)
+			done += (size_t)count;
+		else if (count == 0 || errno != EINTR)
+			return false;
+	}
+	return true;
+}
+
+struct transfer {
+	int socket;
+	enum simulator_direction direction;
+	bool good;
+};
+
+/* Returns the array. A receiver gets a new one, because ${array} is the sender's address. */
+static void *transfer_array(struct transfer *transfer, void *array, size_t bytes)
+{
+	if (transfer->direction == SIMULATOR_RECEIVE)
+		array = transfer->good && bytes > 0 ? malloc(bytes) : NULL;
+	if (transfer->good && bytes > 0)
+		transfer->good =
+		    array != NULL &&
+		    simulator_transfer(transfer->socket, transfer->direction, array, bytes);
+	return array;
+}
+
+bool simulator_transfer_result(int socket, enum simulator_direction direction,
+                               struct run_result *result)
+{
+	struct transfer transfer = {
+		socket, direction, simulator_transfer(socket, direction, result, sizeof(*result))
+	};
+#define ARRAY(array, count) ((array) = transfer_array(&transfer, array, (count) * sizeof(*(array))))
+	ARRAY(result->lines, result->line_count);
+	ARRAY(result->window.intervals, result->window.interval_count);
+	ARRAY(result->items.intervals, result->items.interval_count);
+	ARRAY(result->samples.rows, result->samples.count);
+	ARRAY(result->torture.faults, result->torture.fault_count);
+#undef ARRAY
+	return transfer.good;
+}
+
+int simulator_check_memory(const struct factors *factors, char why[KEYS_SENTENCE_BYTES])
+{
+	const double needed = simulated_memory_bytes(factors);
+	const double available = (double)machine_available_bytes("");
+	if (needed <= available)
+		return 0;
+	return sentence(why, KEYS_SENTENCE_BYTES,
+	                "simulating %zu workers needs about %.1f GB of memory, but only %.1f GB is "
+	                "available; " REMEDY,
+	                workload_workers(factors), needed / 1e9, available / 1e9);
+}
+
+static pid_t spawn(const char *program, int socket)
+{
+	const pid_t parent = getpid();
+	const pid_t child = fork();
+	if (child != 0)
+		return child;
+	prctl(PR_SET_PDEATHSIG, SIGKILL);
+	interrupt_leave_to_parent();
+	if (getppid() == parent && dup2(socket, STDIN_FILENO) >= 0)
+		execl(program, PROGRAM, (char *)NULL);
+	_exit(127);
+}
+
+/* Relay the child's progress. Returns whether the result follows. */
+static bool follow(struct run *run, pid_t child, int socket)
+{
+	const struct run_request *request = run->request;
+	const int64_t limit_kib = machine_available_bytes("") / 1024;
+	struct simulator_progress progress = { .round = "starting", .p99_ns = -1 };
+	int64_t look_ns = 0;
+	while (progress.round[0] != '\0') {
+		struct pollfd fds[] = { { .fd = request->stop_fd, .events = POLLIN },
+			                { .fd = socket, .events = POLLIN } };
+		if (request->watch != NULL)
+			request->watch(request->watcher,
+			               &(struct run_view){ progress.round, progress.done,
+			                                   progress.p99_ns, progress.virtual_ns });
+		(void)poll(fds, 2, LOOK_MS);
+		if (fds[0].revents != 0 ||
+		    (fds[1].revents != 0 &&
+		     !simulator_transfer(socket, SIMULATOR_RECEIVE, &progress, sizeof(progress))))
+			return false;
+		if (dmonitor_clock_now_ns() < look_ns)
+			continue;
+		look_ns = dmonitor_clock_now_ns() + LOOK_MS * DMONITOR_NS_PER_MS;
+		if (process_usage_max_rss_kib(child) > limit_kib) {
+			run_fail(run,
+			         "the simulation has used the available %.1f GB of memory; " REMEDY,
+			         (double)limit_kib * 1024 / 1e9);
+			return false;
+		}
+	}
+	return true;
+}
+
+static bool converse(struct run *run, pid_t child, int socket)
+{
+	struct simulator_job job = { SIMULATOR_LAYOUT, run->request->seed, *run->factors };
+	const int64_t started_at_ns = run->result->started_at_ns;
+	if (!simulator_transfer(socket, SIMULATOR_SEND, &job, sizeof(job)) ||
+	    !follow(run, child, socket))
+		return false;
+	const bool complete = simulator_transfer_result(socket, SIMULATOR_RECEIVE, run->result);
+	if (!complete) {
+		run_result_fini(run->result);
+		run_result_init(run->result);
+	}
+	run->result->started_at_ns = started_at_ns;
+	return complete;
+}
+
+static void supervise(struct run *run, pid_t child, int socket)
+{
+	const bool complete = converse(run, child, socket);
+	int status = 0;
+	kill(child, SIGKILL);
+	while (waitpid(child, &status, 0) < 0 && errno == EINTR)
+		continue;
+	if (complete)
+		return;
+	if (WIFEXITED(status))
+		run_fail(run, "the simulator exited with status %d", WEXITSTATUS(status));
+	else
+		run_fail(
+		    run,
+		    "the simulator was killed by signal %d (%s); if it ran out of memory, " REMEDY,
+		    WTERMSIG(status), strsignal(WTERMSIG(status)));
+}
+
+void simulator_run(struct run *run)
+{
+	char program[PATH_MAX];
+	int sockets[2];
+	if (own_file_of_engine(PROGRAM, program, sizeof(program)) != 0) {
+		run_fail(run,
+		         "the program `" PROGRAM "` was not found next to this program or in the "
+		         "installation directory; run make, or reinstall");
+		return;
+	}
+	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, sockets) != 0) {
+		run_fail(run, "cannot connect to the simulator: %s", strerror(errno));
+		return;
+	}
+	const pid_t child = spawn(program, sockets[1]);
+	const int failure = errno;
+	close(sockets[1]);
+	if (child < 0)
+		run_fail(run, "cannot start the simulator: %s", strerror(failure));
+	else
+		supervise(run, child, sockets[0]);
+	close(sockets[0]);
+}

@@ -1,0 +1,44 @@
+/*
+ * simulator.h: a run with clock = virtual. It happens in a child, the program of perf/virtual/,
+ * because virtual time replaces the clock at link time.
+ *
+ * The child's standard input is a socket. The harness sends a job. The child sends progress
+ * reports, an empty report, and then the result. Both programs must come from the same build.
+ */
+#ifndef PERF_SIMULATOR_H
+#define PERF_SIMULATOR_H
+
+#include "run_internal.h"
+
+struct simulator_job {
+	uint64_t layout; /* SIMULATOR_LAYOUT */
+	int64_t seed;
+	struct factors factors;
+};
+
+#define SIMULATOR_LAYOUT (sizeof(struct simulator_job) + sizeof(struct run_result))
+
+/* As struct run_view. */
+struct simulator_progress {
+	char round[32]; /* "": the result follows */
+	uint64_t done;
+	int64_t p99_ns;
+	int64_t virtual_ns;
+};
+
+enum simulator_direction { SIMULATOR_SEND, SIMULATOR_RECEIVE };
+
+/* Transfer all of ${data}. Returns false if the other process has gone. */
+bool simulator_transfer(int socket, enum simulator_direction direction, void *data, size_t bytes);
+
+/* The same for a result and its arrays. The receiver owes run_result_fini() even on failure. */
+bool simulator_transfer_result(int socket, enum simulator_direction direction,
+                               struct run_result *result);
+
+/* Whether the estimated memory is available: 0, or EINVAL with a message in ${why}. */
+int simulator_check_memory(const struct factors *factors, char why[KEYS_SENTENCE_BYTES]);
+
+/* Simulate ${run} and fill in its result. Failures are noted with run_fail(). */
+void simulator_run(struct run *run);
+
+#endif

@@ -1,0 +1,180 @@
+/* simulated.c: see simulated.h. */
+#include "simulated.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "../../monitor/clock.h"
+#include "../../sim/fault.h"
+#include "../base/sentence.h"
+#include "../engines/engine.h"
+#include "network.h"
+#include "profile.h"
+#include "workload.h"
+
+enum { REAL_WORKERS_MAX = 1024, REAL_MONITORS_MAX = 65536 };
+
+/* Two turns in each of connecting, the warm-up, the window and the drain. */
+enum { SLACK_TURNS = 8 };
+
+#define YEAR_NS (365 * 86400.0 * DMONITOR_NS_PER_S)
+
+/* What the simulator itself needs. */
+enum { START_NS = 10000000, WORKER_NS = 80000, REQUEST_NS = 12000, LENT_USE_NS = 300 };
+enum {
+	START_BYTES = 32 << 20,
+	WORKER_BYTES = 32 << 10,
+	LOG_BYTES = 12 << 10,
+	MONITOR_BYTES = 1024,
+	ENTRY_BYTES = 64
+};
+
+const char *simulated_only(const struct factors *factors)
+{
+	if (factors->producers > REAL_WORKERS_MAX)
+		return "producers";
+	if (factors->consumers > REAL_WORKERS_MAX)
+		return "consumers";
+	if (factors->processes > REAL_WORKERS_MAX)
+		return "processes";
+	return factors->monitors > REAL_MONITORS_MAX ? "monitors" : NULL;
+}
+
+static bool has_other_faults(const struct factors *factors)
+{
+	const fault_set simulated = 1U << FAULT_CONTROL | 1U << FAULT_KILL | 1U << FAULT_CUT;
+	char ignored[KEYS_TEXT_BYTES];
+	fault_set faults = 0;
+	(void)fault_parse(factors->faults, &faults, ignored, sizeof(ignored));
+	return workload_run_kind(factors) == RUN_WITH_FAULTS && (faults & ~simulated) != 0;
+}
+
+const char *simulated_obstacle(const struct factors *factors, char why[KEYS_SENTENCE_BYTES])
+{
+	if (factors->clock == RUN_CLOCK_REAL) {
+		const char *key = simulated_only(factors);
+		if (key != NULL)
+			sentence(
+			    why, KEYS_SENTENCE_BYTES,
+			    "a real run supports at most %d %s; reduce %s, or set clock = virtual",
+			    strcmp(key, "monitors") == 0 ? REAL_MONITORS_MAX : REAL_WORKERS_MAX,
+			    key, key);
+		return key;
+	}
+	const struct {
+		const char *key;
+		bool unsupported;
+		const char *values;
+	} rules[] = {
+		{ "engine",
+		  factors->engine != ENGINE_MONITOR && factors->engine != ENGINE_MONITOR_POLL,
+		  "monitor or monitor-poll" },
+		{ "workload", workload_run_kind(factors) == RUN_OF_KILLS,
+		  "producer_consumer, lock, ping_pong, broadcast or mixed" },
+		{ "workers", factors->workers != WORKERS_FORKED, "forked" },
+		{ "server", strcmp(factors->server, KEYS_SPAWN) != 0, KEYS_SPAWN },
+		{ "link", factors->link != LINK_PLAIN, "plain" },
+		{ "transport", factors->transport != TRANSPORT_TCP, "tcp" },
+		{ "faults", has_other_faults(factors), "none, control, kill or cut" },
+		{ "journal", factors->journal == JOURNAL_ETCD, "none, process or full" },
+		{ "record", factors->record == RECORD_YES, "no" },
+	};
+	for (size_t i = 0; i < sizeof(rules) / sizeof(rules[0]); i++) {
+		if (!rules[i].unsupported)
+			continue;
+		sentence(why, KEYS_SENTENCE_BYTES, "clock = virtual supports only %s = %s",
+		         rules[i].key, rules[i].values);
+		return rules[i].key;
+	}
+	return NULL;
+}
+
+/* One uncontended request and its reply. */
+static double request_ns(const struct factors *factors)
+{
+	const struct costs *costs = &factors->costs;
+	const int64_t one_way_ns = costs->server_message_ns + costs->client_message_ns +
+	                           (network_simulated(factors) ? costs->wakeup_ns : 0);
+	return (double)(network_trips_ns(factors, 1) + 2 * one_way_ns + costs->client_call_ns +
+	                (factors->journal != JOURNAL_NONE ? costs->commit_ns : 0) +
+	                (factors->journal == JOURNAL_FULL ? costs->sync_ns : 0));
+}
+
+int64_t simulated_slack_ns(const struct factors *factors)
+{
+	if (factors->clock == RUN_CLOCK_REAL)
+		return 0;
+	const double queued =
+	    (double)workload_workers(factors) / (double)workload_monitors(factors, ROLE_PRODUCER);
+	const double turn_ns = request_ns(factors) + workload_mean_ns(factors->hold) +
+	                       (double)factors->poll_interval_ns;
+	return (int64_t)fmin(SLACK_TURNS * queued * turn_ns, YEAR_NS);
+}
+
+/* The operations of a run, if each call takes ${call_ns} and occupies the server for ${server_ns}.
+ */
+static double count_operations(const struct factors *factors, double call_ns, double server_ns)
+{
+	if (workload_run_kind(factors) == RUN_OF_ITEMS)
+		return 2 * (double)((factors->items + factors->warmup) * factors->producers);
+	const bool queue = workload_has_queue(factors);
+	const double batch = queue ? fmin((double)factors->batch, (double)factors->capacity) : 1;
+	const double use_ns = call_ns / batch + workload_mean_ns(factors->hold);
+	const double items =
+	    fmin((double)factors->producers / (use_ns + workload_mean_ns(factors->produce_time)),
+	         (double)factors->consumers / (use_ns + workload_mean_ns(factors->consume_time)));
+	double per_ns =
+	    2 * items + (double)factors->processes / (use_ns + workload_mean_ns(factors->think));
+	if (!queue)
+		per_ns = fmin(per_ns, (double)factors->monitors / use_ns);
+	per_ns = fmin(per_ns, batch / fmax(server_ns, 1));
+	if (factors->mode == MODE_OPEN) {
+		struct profile load;
+		profile_of(factors, &load);
+		per_ns = fmin(per_ns, (factors->producers > 0 ? 2 : 1) *
+		                          profile_arrivals(&load, factors->duration_ns) /
+		                          (double)factors->duration_ns);
+	}
+	return per_ns * (double)(factors->warmup_ns + factors->duration_ns);
+}
+
+static double count_remote_operations(const struct factors *factors)
+{
+	return count_operations(factors, request_ns(factors),
+	                        3 * (double)factors->costs.server_message_ns);
+}
+
+double simulated_real_ns(const struct factors *factors)
+{
+	const double workers = (double)workload_workers(factors);
+	const double span_ns = (double)(factors->warmup_ns + factors->duration_ns);
+	const double heartbeats = workers * 3 * span_ns / (double)factors->lease_ns;
+	const double batch = workload_has_queue(factors) ? sqrt((double)factors->batch) : 1;
+	double real_ns = START_NS + workers * WORKER_NS +
+	                 (count_remote_operations(factors) / batch + heartbeats) * REQUEST_NS;
+	if (factors->lend == LEND_YES && factors->producers == 0)
+		real_ns += count_operations(factors, 2 * (double)factors->costs.client_call_ns, 0) *
+		           LENT_USE_NS;
+	return fmin(real_ns, YEAR_NS);
+}
+
+double simulated_memory_bytes(const struct factors *factors)
+{
+	const double bytes = START_BYTES + (double)workload_workers(factors) * WORKER_BYTES +
+	                     (double)factors->monitors * MONITOR_BYTES;
+	const double users = (double)(factors->producers + factors->consumers);
+	if (users == 0)
+		return bytes;
+	const double operations = count_remote_operations(factors);
+	const double slots =
+	    (double)factors->capacity * (double)workload_monitors(factors, ROLE_PRODUCER);
+	/* Each worker has a batch. A ring uses all its slots in turn; the other storages may stay
+	 * empty. */
+	const double items =
+	    users * (double)factors->batch +
+	    (factors->storage == BOUNDED_BUFFER_SHARED_MEMORY ? fmin(slots, operations / 2) : 0);
+	/* A run with faults empties its logs after each round. */
+	const double entries = workload_run_kind(factors) == RUN_WITH_FAULTS ? 0 : operations;
+	return bytes + users * LOG_BYTES + items * (double)factors->payload_bytes +
+	       entries * ENTRY_BYTES;
+}

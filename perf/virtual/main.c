@@ -1,0 +1,83 @@
+/* main.c: the simulator, which does one run for performance_test. See run/simulator.h. */
+#include <stdlib.h>
+#include <sys/prctl.h>
+#include <unistd.h>
+
+#include "../../monitor/virtual/virtual.h"
+#include "../base/sentence.h"
+#include "../run/simulator.h"
+#include "../torture/torture.h"
+#include "../window/window.h"
+#include "model.h"
+
+static void report_progress(void *unused, const struct run_view *view)
+{
+	struct simulator_progress progress = { .done = view->done,
+		                               .p99_ns = view->p99_ns,
+		                               .virtual_ns = virtual_now_ns() };
+	(void)unused;
+	sentence(progress.round, sizeof(progress.round), "%s", view->round);
+	if (!simulator_transfer(STDIN_FILENO, SIMULATOR_SEND, &progress, sizeof(progress)))
+		_exit(EXIT_FAILURE);
+}
+
+/* The workers have filled in some values that only real processes have. */
+static void clear_real_values(struct run_result *result)
+{
+	result->workers_cpu_ns = result->start_skew_ns = -1;
+	for (size_t i = 0; i < result->line_count; i++) {
+		result->lines[i].cpu_ns = result->lines[i].lateness_ns = -1;
+		result->lines[i].host[0] = '\0';
+	}
+}
+
+static void simulate(const struct simulator_job *job, struct run_result *result)
+{
+	static const struct run_simulation simulation = { model_events, fiber_workers_cut };
+	const struct factors *factors = &job->factors;
+	const struct run_request request = {
+		.factors = factors, .seed = job->seed, .stop_fd = -1, .watch = report_progress
+	};
+	struct run run = { .request = &request,
+		           .result = result,
+		           .factors = factors,
+		           .engine = charged_engine(engine_of(factors->engine)),
+		           .endpoint = "",
+		           .simulation = &simulation,
+		           .deadline_ns = virtual_now_ns() + run_limit_ns(factors),
+		           .buffer_name = "performance_test/simulated" };
+	run_result_init(result);
+	model_begin(&run);
+	if (route_open_direct(factors, VIRTUAL_ENDPOINT, &run.route) != 0)
+		run_fail(&run, "out of memory");
+	else if (workload_run_kind(factors) == RUN_WITH_FAULTS)
+		torture_run(&run);
+	else
+		window_run(&run);
+	clear_real_values(result);
+}
+
+int main(void)
+{
+	static struct simulator_job job;
+	static struct run_result result;
+	if (!simulator_transfer(STDIN_FILENO, SIMULATOR_RECEIVE, &job.layout, sizeof(job.layout)) ||
+	    job.layout != SIMULATOR_LAYOUT ||
+	    !simulator_transfer(STDIN_FILENO, SIMULATOR_RECEIVE, &job.seed,
+	                        sizeof(job) - offsetof(struct simulator_job, seed))) {
+		fputs("simulator: only the performance_test of the same build can start this "
+		      "program;\n"
+		      "set clock = virtual in a scenario\n",
+		      stderr);
+		return 2;
+	}
+	/* The result must not depend on the library's environment variables. */
+	clearenv();
+	/* Stacks and logs are sparse, and huge pages would fill their gaps. */
+	prctl(PR_SET_THP_DISABLE, 1UL, 0UL, 0UL, 0UL);
+	simulate(&job, &result);
+	report_progress(NULL, &(struct run_view){ .round = "" });
+	/* Exiting frees the simulation. */
+	_exit(simulator_transfer_result(STDIN_FILENO, SIMULATOR_SEND, &result) ? EXIT_SUCCESS
+	                                                                       : EXIT_FAILURE);
+}

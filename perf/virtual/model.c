@@ -1,0 +1,139 @@
+/* model.c: see model.h. */
+#include "model.h"
+
+#include <math.h>
+#include <stdlib.h>
+
+#include "../../monitor/clock.h"
+#include "../../monitor/virtual/virtual.h"
+#include "../scenario/network.h"
+
+/* TCP and ZMTP each need a round trip. */
+enum { HANDSHAKE_HOPS = 4 };
+
+/* A real server derives its first token from the time, and the digits count in message sizes. */
+#define FIRST_TOKEN UINT64_C(1000000000000000)
+
+static const struct factors *factors;
+static struct run_result *outcome;
+static struct virtual_model model;
+static struct distribution_random jitter;
+static bool charged;
+static int64_t phase_start_ns, phase_busy_ns;
+
+static int64_t hop_ns(void)
+{
+	const struct proxy_delay delay = network_delay(factors);
+	return proxy_delay_draw(&delay, &jitter) + factors->costs.wakeup_ns;
+}
+
+static int64_t delay_ns(const struct dmonitor_link *link, enum virtual_packet_kind kind)
+{
+	(void)link;
+	/* With lending, the library measures the round-trip time while it connects. */
+	const bool measures_rtt = factors->lend == LEND_YES && phase_start_ns == 0;
+	if (!network_simulated(factors) || !(charged || measures_rtt))
+		return 0;
+	return hop_ns() * (kind == VIRTUAL_CONNECTED ? HANDSHAKE_HOPS : 1);
+}
+
+void model_begin(const struct run *run)
+{
+	struct dmonitor_core_options options = dmonitor_core_defaults;
+	struct dmonitor_event start = { .kind = DMONITOR_EVENT_START,
+		                        .server = "simulated",
+		                        .token = FIRST_TOKEN };
+	factors = run->factors;
+	outcome = run->result;
+	options.limits.sessions = options.limits.clients = options.limits.places = INT32_MAX;
+	options.limits.monitors = options.limits.conditions = INT32_MAX;
+	options.fixed_grace = route_grace_ns(factors) >= 0;
+	if (options.fixed_grace)
+		options.resume_ms = route_grace_ns(factors) / DMONITOR_NS_PER_MS;
+	if (factors->lend == LEND_YES)
+		options.tenure_us = factors->tenure_ns / DMONITOR_NS_PER_US;
+	/* No worker has this stream. */
+	distribution_seed(&jitter, (uint64_t)run->request->seed, UINT64_MAX);
+	model.delay_ns = delay_ns;
+	virtual_begin(&model);
+	virtual_server_start(options, &start, factors->journal != JOURNAL_NONE);
+}
+
+void model_charge(bool on)
+{
+	const struct costs costs = on ? factors->costs : (struct costs){ 0 };
+	charged = on;
+	model.costs = (struct virtual_costs){
+		.server_message_ns = costs.server_message_ns,
+		.server_kib_ns = costs.server_kib_ns,
+		.client_message_ns = costs.client_message_ns,
+		.commit_ns =
+		    costs.commit_ns + (factors->journal == JOURNAL_FULL ? costs.sync_ns : 0),
+		.commit_change_ns = costs.commit_change_ns,
+	};
+}
+
+void model_start_phase(void)
+{
+	/* All rounds of a run with faults are measured. */
+	if (phase_start_ns != 0 && workload_run_kind(factors) == RUN_WITH_FAULTS)
+		return;
+	phase_start_ns = virtual_now_ns();
+	phase_busy_ns = virtual_server_busy_ns();
+}
+
+int model_charge_call(int result)
+{
+	virtual_client_work(factors->costs.client_call_ns);
+	return result;
+}
+
+static void note_busy_ratio(void)
+{
+	if (phase_start_ns != 0 && virtual_now_ns() > phase_start_ns)
+		outcome->server_busy_ratio =
+		    fmin(1, (double)(virtual_server_busy_ns() - phase_busy_ns) /
+		                (double)(virtual_now_ns() - phase_start_ns));
+}
+
+static int64_t sum(const uint64_t *counters, size_t bytes)
+{
+	uint64_t total = 0;
+	for (size_t i = 0; i < bytes / sizeof(*counters); i++)
+		total += counters[i];
+	return (int64_t)total;
+}
+
+int model_messages(const char *endpoint, struct engine_messages *messages)
+{
+	const int64_t deadline_ns = virtual_now_ns() + 2 * DMONITOR_NS_PER_S;
+	struct dmonitor_status_report *report = virtual_server_report();
+	(void)endpoint;
+	note_busy_ratio();
+	/* The last asynchronous exits may still be in transit. */
+	while (report->received[DMONITOR_ACTION_ENTER] > report->received[DMONITOR_ACTION_EXIT] &&
+	       virtual_now_ns() < deadline_ns) {
+		free(report);
+		dmonitor_clock_sleep_until(virtual_now_ns() + DMONITOR_NS_PER_MS);
+		report = virtual_server_report();
+	}
+	report->received[DMONITOR_ACTION_BEAT] = report->received[DMONITOR_ACTION_STATUS] = 0;
+	report->sent[DMONITOR_STATUS_ALIVE] = report->sent[DMONITOR_STATUS_OK] = 0;
+	*messages =
+	    (struct engine_messages){ .received = sum(report->received, sizeof(report->received)),
+		                      .sent = sum(report->sent, sizeof(report->sent)),
+		                      .loans = (int64_t)report->loans,
+		                      .recalls = (int64_t)report->recalls };
+	free(report);
+	return 0;
+}
+
+void model_events(struct server_events *events)
+{
+	struct dmonitor_status_report *report = virtual_server_report();
+	note_busy_ratio();
+	*events = (struct server_events){ .passed_on = (int64_t)report->passed_on,
+		                          .abandonments = (int64_t)report->abandonments,
+		                          .resumed = (int64_t)report->resumed };
+	free(report);
+}

@@ -1,0 +1,31 @@
+/* model.h: the simulated server, network and costs that a run's factors describe. */
+#ifndef PERF_MODEL_H
+#define PERF_MODEL_H
+
+#include "../run/run_internal.h"
+
+/* Start the server. Nothing takes time until model_charge(). ${run} is borrowed. */
+void model_begin(const struct run *run);
+
+/* Switch all costs and delays on or off. Connecting and closing are free, because they are not
+ * measured, and thousands of workers that did either at once would time out. */
+void model_charge(bool on);
+
+/* A phase of the run starts now. */
+void model_start_phase(void);
+
+/* Charge the running worker for a call that has returned ${result}, and return that. */
+int model_charge_call(int result);
+
+/* The server's counters, as in server_status.h. The harness reads them at the end of the measured
+ * phase, so both also set the run's server_busy_ratio. */
+int model_messages(const char *endpoint, struct engine_messages *messages);
+void model_events(struct server_events *events);
+
+/* charged_engine.c: a copy of ${engine} whose calls take time. */
+const struct engine *charged_engine(const struct engine *engine);
+
+/* fiber_workers.c: break the connections of a worker. */
+void fiber_workers_cut(struct workers *workers, size_t index);
+
+#endif
