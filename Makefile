@@ -10,7 +10,7 @@ CC       := $(if $(filter default,$(origin CC)),gcc,$(CC))
 # misjudges the lengths of formatted numbers, so only the normal build checks for truncation.
 CFLAGS   ?= $(if $(SANITIZE),-O1 -g1 $(if $(findstring clang,$(CC)),,-Wno-format-truncation),-O2 -g)
 SANITIZE ?=
-CONFIG   ?= configs/original.ini configs/waiting.ini
+CONFIG   ?= configs/original.ini configs/virtual.ini configs/waiting.ini
 SECONDS  ?= 30
 
 $(if $(word 2,$(B)),$(error the name of the build directory must not contain a space: B=$(B)))
@@ -332,6 +332,10 @@ microbench: packages-test ## measure the cost of a single enter, signal and put
 	MONITOR_SERVER=$(B)/monitor_server $(B)/buffer/test/benchmark_backlog
 	$(B)/perf/test/benchmark_instrument
 
+validate: build-all ## compare simulated runs with real runs and queueing theory
+	@.ci/install-packages python3
+	/usr/bin/python3 perf/test/benchmarks/validate.py $(B)
+
 recovery: build-all ## measure the recovery time after a client crash
 	$(B)/recovery
 
@@ -503,7 +507,7 @@ help: ## print this list
 	@echo "CC, CFLAGS, SANITIZE, SECONDS, OPTIONS (of make partitions; try --help)"
 
 .PHONY: all tests packages packages-lib packages-test packages-ci bench engines quick check check-long check-zeromq check-asan check-tsan check-valgrind \
-	mutants fuzz fuzz-coverage model demo microbench recovery failover partitions hostile plots lint format install install-lib install-python \
+	mutants fuzz fuzz-coverage model demo microbench validate recovery failover partitions hostile plots lint format install install-lib install-python \
 	docs install-docs uninstall-python build-all build-tests check-extras uninstall library headers clean help
 .DELETE_ON_ERROR:
 .SECONDARY:

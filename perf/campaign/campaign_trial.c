@@ -277,8 +277,9 @@ int campaign_trial(struct campaign *campaign, struct trial *trial)
 		           .repetition = planned->repetition,
 		           .order_index = ++campaign->order,
 		           .seed = matrix_seed(campaign->suite, point, planned->repetition) };
-	sentence(row.run_id, sizeof(row.run_id), "%s-%04" PRId64, run_folder_name(campaign->folder),
-	         row.order_index);
+	sentence(row.run_id, sizeof(row.run_id), "%s-%04" PRId64 "%s",
+	         run_folder_name(campaign->folder), row.order_index,
+	         point->factors.clock == RUN_CLOCK_VIRTUAL ? "-simulated" : "");
 	progress_begin(&campaign->progress, trial);
 	char error[REPORT_ERROR_BYTES];
 	int failure = run_trial(campaign, trial, &row, result, error);

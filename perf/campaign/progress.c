@@ -23,10 +23,13 @@
 /* What was done in less time makes no rate. */
 #define RATE_NS (DMONITOR_NS_PER_S / 2)
 
-/* Brief progress has a line after the first run, at each step, and when a minute has passed. */
-#define BRIEF_NS (60 * DMONITOR_NS_PER_S)
+/* Brief progress has a line after the first and the last run, and at this interval. */
+#define BRIEF_NS (30 * DMONITOR_NS_PER_S)
 
-enum { LINE_BYTES = 1024, BRIEF_STEPS = 3 };
+/* A simulation's real duration is not known in advance, so it also reports to a pipe. */
+#define SIMULATION_NS (5 * DMONITOR_NS_PER_S)
+
+enum { LINE_BYTES = 1024 };
 
 /* A line in the making, cut to fit. */
 struct line {
@@ -185,7 +188,9 @@ static void add_round(const struct progress *progress, int64_t now_ns, const str
 	char p99[UNITS_TEXT_BYTES];
 	add(line, "  %s", progress->round);
 	if (window_ns > 0 && strcmp(progress->round, "measuring") == 0)
-		add(line, " %.1f/%.3g s", seconds, (double)window_ns / (double)DMONITOR_NS_PER_S);
+		add(line, " %.1f/%.5g s", seconds, (double)window_ns / (double)DMONITOR_NS_PER_S);
+	else if (view->virtual_ns > 0)
+		add(line, " %.1f s", seconds);
 	if (view->done > progress->round_done && spent_ns >= RATE_NS)
 		add_rate(line, (double)(view->done - progress->round_done) / seconds);
 	if (view->p99_ns >= 0) {
@@ -194,30 +199,48 @@ static void add_round(const struct progress *progress, int64_t now_ns, const str
 	}
 }
 
+static bool is_due(const struct progress *progress, const struct run_view *view, int64_t now_ns)
+{
+	if (progress->redraws)
+		return now_ns - progress->drawn_ns >= REDRAW_NS;
+	const int64_t since_ns = progress->drawn_ns != 0 ? progress->drawn_ns : progress->began_ns;
+	return view->virtual_ns > 0 && progress->mode != PROGRESS_NEVER &&
+	       now_ns - since_ns >= (progress->brief != NULL ? BRIEF_NS : SIMULATION_NS);
+}
+
 void progress_watch(void *watcher, const struct run_view *view)
 {
 	struct progress *progress = watcher;
 	int64_t now_ns = dmonitor_clock_now_ns();
+	const int64_t run_ns = view->virtual_ns > 0 ? view->virtual_ns : now_ns;
 	if (strcmp(progress->round, view->round) != 0) {
 		sentence(progress->round, sizeof(progress->round), "%s", view->round);
-		progress->round_began_ns = now_ns;
+		progress->round_began_ns = run_ns;
 		progress->round_done = view->done;
 	}
-	if (!progress->redraws || now_ns - progress->drawn_ns < REDRAW_NS)
+	if (!is_due(progress, view, now_ns))
 		return;
 	progress->drawn_ns = now_ns;
 	struct line line = { .used = 0 };
 	char left[32];
 	plan_print_time(progress_left_ns(progress, now_ns), left);
-	if (progress->brief != NULL) {
+	if (view->virtual_ns > 0) {
+		/* A terminal would cut off the simulated time behind the point's title. */
+		add(&line, "[%3zu/%zu] simulated:", progress->number, count_runs(progress));
+		add_round(progress, run_ns, view, &line);
+		add(&line, " | left %s", left);
+	} else if (progress->brief != NULL) {
 		add_brief_head(progress, &line);
 		add(&line, ", %s left", left);
 	} else {
 		add_head(progress, &line);
-		add_round(progress, now_ns, view, &line);
+		add_round(progress, run_ns, view, &line);
 		add(&line, " | left %s", left);
 	}
-	redraw(progress, &line);
+	if (progress->redraws)
+		redraw(progress, &line);
+	else
+		fprintf(progress->out, "%s\n", line.text);
 }
 
 static void print_end(const struct progress *progress, const struct run_result *result)
@@ -242,13 +265,11 @@ static void print_end(const struct progress *progress, const struct run_result *
 /* "original: 30 of 120 runs, 12 s left" */
 static void print_step(struct progress *progress, int64_t now_ns)
 {
-	const size_t step = progress->number * BRIEF_STEPS / count_runs(progress);
 	struct line line = { .used = 0 };
 	char left[32];
-	if (progress->step_ns != 0 && step == progress->step &&
+	if (progress->step_ns != 0 && progress->number < count_runs(progress) &&
 	    now_ns - progress->step_ns < BRIEF_NS)
 		return;
-	progress->step = step;
 	progress->step_ns = now_ns;
 	plan_print_time(progress_left_ns(progress, now_ns), left);
 	add_brief_head(progress, &line);

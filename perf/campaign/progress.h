@@ -27,8 +27,7 @@ struct progress {
 	bool redraws;
 	/* The suite's name, if a few lines replace those of the successful runs; else NULL. */
 	const char *brief;
-	size_t step;     /* that the last of these lines reported */
-	int64_t step_ns; /* when it was printed; 0: there is none yet */
+	int64_t step_ns; /* when the last of these lines was printed; 0: there is none yet */
 	const struct schedule *schedule;
 	const struct trial *trial; /* the present one */
 	size_t number;             /* it is the so-many-th */

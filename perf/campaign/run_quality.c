@@ -100,7 +100,13 @@ void run_quality_judge(const struct factors *factors, const struct provenance *p
 		facts.drift_t = resources->drift_t;
 	}
 	facts.rate_achieved_ratio = result->window.rate_achieved_ratio;
-	facts.littles_law_ratio = result->window.littles_law_ratio;
+	if (real)
+		facts.littles_law_ratio = result->window.littles_law_ratio;
+	else if (result->window.littles_law_ratio < 1 - QUALITY_LITTLE_MAX)
+		quality_suspect(&result->quality,
+		                "window: workers were idle for %.3g %% of the time, while the last "
+		                "operations completed (raise duration)",
+		                100 * (1 - result->window.littles_law_ratio));
 	facts.items = items_of(factors, result);
 	facts.build_warning = real ? build_info_warning() : NULL;
 	facts.sanitized = real && provenance->sanitized;

@@ -155,7 +155,7 @@ static void set_common(const struct drawing *drawing, struct chart_page *page)
 	chart_page_number(page, "on_paper", drawing->choice->print);
 	chart_page_number(page, "bare", drawing->visit != NULL);
 	chart_page_number(page, "columns", (double)drawing->columns);
-	chart_page_text(page, "suite", *results->suite ? results->suite : "results");
+	chart_page_text(page, "suite", chart_caption_suite(results, caption));
 	set_characters(page, results->suite);
 	chart_page_number(page, "has_producers", has_producers(results));
 	chart_caption_runs(results, caption);

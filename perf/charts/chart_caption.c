@@ -29,6 +29,13 @@ static void count_runs(const struct run_set *results, size_t *least, size_t *mos
 	}
 }
 
+const char *chart_caption_suite(const struct run_set *results, char text[CHART_CAPTION_BYTES])
+{
+	sentence(text, CHART_CAPTION_BYTES, "%s%s", *results->suite ? results->suite : "results",
+	         run_set_simulated(results));
+	return text;
+}
+
 void chart_caption_runs(const struct run_set *results, char text[CHART_CAPTION_BYTES])
 {
 	size_t least, most, failed = results->runs - results->runs_ok;
@@ -49,8 +56,11 @@ void chart_caption_runs(const struct run_set *results, char text[CHART_CAPTION_B
 		sentence(suspect, sizeof(suspect),
 		         " Includes %zu suspect (possibly distorted) run%s.", results->runs_suspect,
 		         plural(results->runs_suspect));
-	snprintf(text, CHART_CAPTION_BYTES, "%s per point (parameter combination).%s%s", per_point,
-	         bad, suspect);
+	snprintf(text, CHART_CAPTION_BYTES, "%s%s per point (parameter combination).%s%s",
+	         results->simulated == 0               ? ""
+	         : results->simulated < results->count ? "Partly simulated. "
+	                                               : "Simulated in virtual time. ",
+	         per_point, bad, suspect);
 }
 
 void chart_caption_bars(const struct run_set *results, char text[CHART_CAPTION_BYTES])
@@ -80,5 +90,6 @@ void chart_caption_machine(const struct run_set *results, char text[CHART_CAPTIO
 	if (manifest_caption(run_set_beside(results, MANIFEST_NAME, path), text,
 	                     CHART_CAPTION_BYTES) != 0)
 		snprintf(text, CHART_CAPTION_BYTES, "%s%.10s%smachine and commit unknown",
-		         *started ? "Measured on " : "", started, *started ? "; " : "");
+		         *started ? (results->simulated > 0 ? "Run on " : "Measured on ") : "",
+		         started, *started ? "; " : "");
 }

@@ -19,4 +19,7 @@ void chart_caption_bars(const struct run_set *results, char text[CHART_CAPTION_B
 /* Machine, commit and date from the manifest; else the date alone. */
 void chart_caption_machine(const struct run_set *results, char text[CHART_CAPTION_BYTES]);
 
+/* The suite's name for a title, with a mark if it is simulated. Returns ${text}. */
+const char *chart_caption_suite(const struct run_set *results, char text[CHART_CAPTION_BYTES]);
+
 #endif

@@ -181,7 +181,7 @@ static void describe(const struct pairing *pairing, const struct settings_point 
 		         base->point->scenario);
 	for (size_t key = 0; key < settings->key_count; key++) {
 		const struct key *row = &settings->keys[key];
-		if (key == pairing->axis)
+		if (key == pairing->axis || row->factor == FACTOR_CLOCK)
 			continue;
 		const bool differs = differ(base, new, key);
 		const bool of_base = differs && settings_is_fixed(settings, new, key, base);
@@ -227,6 +227,8 @@ static struct pair *add_pair(struct pairing *pairing, const struct settings_poin
 	*pair = (struct pair){ .base = base != NULL ? base->point : NULL, .new = new->point };
 	sentence(pair->base_value, sizeof(pair->base_value), "%s", reference);
 	sentence(pair->new_value, sizeof(pair->new_value), "%s", new->values[pairing->axis]);
+	if (new->point->simulated && pairing->settings.keys[pairing->axis].factor != FACTOR_CLOCK)
+		append(pair->title, sizeof(pair->title), "simulated");
 	describe(pairing, base != NULL ? base : new, new, pair);
 	sentence(text, sizeof(text), "%s=%s vs %s", pairing->settings.keys[pairing->axis].name,
 	         pair->new_value, reference);

@@ -16,7 +16,7 @@
 #include "../machine/provenance.h"
 #include "../run/run.h"
 
-enum { COLUMNS_SCHEMA_VERSION = 10, COLUMNS_RUN_ID_BYTES = 128 };
+enum { COLUMNS_SCHEMA_VERSION = 10, COLUMNS_RUN_ID_BYTES = 144 };
 
 /* One run and all that is said about it. */
 struct row {

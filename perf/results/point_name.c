@@ -118,10 +118,15 @@ void point_name_factors(const struct run_set_point *point, factor_set set,
 	}
 }
 
+factor_set point_name_mark(const struct run_set_point *point)
+{
+	return point->simulated ? FACTOR_BIT(FACTOR_CLOCK) & ~point->scope->varying : 0;
+}
+
 void point_name_apart(const struct run_set_point *point, factor_set set,
                       char text[POINT_NAME_BYTES])
 {
-	point_name_factors(point, set, text);
+	point_name_factors(point, set | point->scope->marked, text);
 	if (text[0] == '\0' && set != 0)
 		sentence(text, POINT_NAME_BYTES, "default settings");
 }
@@ -129,7 +134,7 @@ void point_name_apart(const struct run_set_point *point, factor_set set,
 void point_name(const struct run_set_point *point, char text[POINT_NAME_BYTES])
 {
 	const factor_set size = point->scenario[0] != '\0' ? 0 : POINT_NAME_SIZE;
-	point_name_factors(point, point->scope->telling | size, text);
+	point_name_factors(point, point->scope->telling | size | point_name_mark(point), text);
 }
 
 void point_name_whole(const struct run_set_point *point, char text[POINT_NAME_BYTES])

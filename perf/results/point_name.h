@@ -54,4 +54,7 @@ const char *point_name_heading(enum factor factor);
 /* Whether its values are numbers. */
 bool point_name_is_number(enum factor factor);
 
+/* FACTOR_CLOCK if the whole scenario of ${point} is simulated, so that no axis shows that. */
+factor_set point_name_mark(const struct run_set_point *point);
+
 #endif

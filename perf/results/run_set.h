@@ -45,7 +45,9 @@ struct run_set_scope {
 	factor_set varying;  /* the factors in which they differ */
 	factor_set telling;  /* the first ones that tell them apart */
 	factor_set swept;    /* for which resolved.ini has several values */
-	factor_set listed;   /* the same, without those that are tied to another key */
+	factor_set
+	    marked; /* FACTOR_CLOCK if all are simulated, but other points of the set are not */
+	factor_set listed; /* the same, without those that are tied to another key */
 };
 
 /* All strings live as long as the set; "" where the table does not say. */
@@ -66,6 +68,7 @@ struct run_set_point {
 	const struct point *planned;             /* as resolved.ini has it, or NULL */
 	const struct run_set_scope *scope;       /* its scenario's points */
 	const char *cells[KEYS_PER_SECTION_MAX]; /* see run_set_cell() */
+	bool simulated;
 	const char *transport; /* the whole cell, which includes the link; NULL: unknown */
 
 	/* Only of run_set_load(). */
@@ -100,6 +103,7 @@ struct run_set {
 	const char *suite;            /* of its first run */
 	struct run_set_point *points; /* in the order of their first runs */
 	size_t count;
+	size_t simulated;                                 /* of these points */
 	struct run_set_run *run;                          /* by row */
 	size_t runs, runs_ok, runs_suspect, runs_lacking; /* as of points */
 	struct csv_index by_point, by_run_id;
@@ -137,6 +141,9 @@ int run_set_load(const char *path, bool with_suspect, struct run_set *set,
 int run_set_load_measured(const char *path, struct run_set *set, char error[RUN_SET_ERROR_BYTES]);
 
 void run_set_free(struct run_set *set);
+
+/* For a title: "", " (simulated)" or " (partly simulated)". */
+const char *run_set_simulated(const struct run_set *set);
 
 /* The point of that id and build, or NULL. */
 const struct run_set_point *run_set_find(const struct run_set *set, const char *id,

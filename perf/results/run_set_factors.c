@@ -133,6 +133,8 @@ static int read_point(const struct run_set *set, struct run_set_point *point,
 			                "%s:%zu: column \"%s\" is empty", table->path,
 			                table->lines[point->first + 1], filled[i]);
 	}
+	if (set->simulated > 0)
+		point->factors[FACTOR_CLOCK].text = point->simulated ? "simulated" : "real";
 	point->factors[FACTOR_BUILD].text = point->build;
 	point->factors[FACTOR_OTHER].text = point->others;
 	settle(point);
@@ -258,6 +260,8 @@ static void find_varying(struct run_set *set)
 		scope->varying = find_differing(set, scope) & factor_rest(0);
 		scope->telling = run_set_telling(set, scope, 0);
 		scope->varying &= ~factor_minor() | scope->swept | scope->telling;
+		if (set->simulated < set->count)
+			scope->marked = point_name_mark(&set->points[set->members[scope->first]]);
 		minor |= scope->varying & factor_minor();
 	}
 	set->all.varying = find_differing(set, &set->all) & factor_rest(factor_minor() & ~minor);

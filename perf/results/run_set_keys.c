@@ -139,9 +139,21 @@ int run_set_keys(struct run_set *set)
 				failure = read_swept(set, point->planned, &keys[k], cell);
 		}
 	}
-	for (size_t i = 0; i < set->count && failure == 0; i++)
+	for (size_t i = 0; i < set->count && failure == 0; i++) {
+		const char *clock =
+		    run_set_cell(&set->points[i], keys_find(KEY_OF_SCENARIO, "clock"));
+		set->points[i].simulated = clock != NULL && strcmp(clock, "virtual") == 0;
+		set->simulated += set->points[i].simulated;
 		failure = split_transport(set, &set->points[i]);
+	}
 	return failure;
+}
+
+const char *run_set_simulated(const struct run_set *set)
+{
+	if (set->simulated == 0)
+		return "";
+	return set->simulated == set->count ? " (simulated)" : " (partly simulated)";
 }
 
 const char *run_set_cell(const struct run_set_point *point, const struct key *key)

@@ -7,6 +7,7 @@
 
 #include "../base/decimal.h"
 #include "../base/sentence.h"
+#include "../scenario/traits.h"
 #include "point_name.h"
 
 static const char *cell_of(const struct run_set_point *point, const struct key *key)
@@ -51,10 +52,16 @@ static void add_column(struct run_set *set, const struct run_set_scope *scope,
                        const struct key *key)
 {
 	const size_t *members = set->members + scope->first;
-	const char *first = cell_of(&set->points[members[0]], key);
+	const char *first = NULL;
 	size_t differing = 0;
-	for (size_t i = 1; i < scope->count && differing == 0; i++)
-		differing = strcmp(cell_of(&set->points[members[i]], key), first) != 0;
+	for (size_t i = 0; i < scope->count && differing == 0; i++) {
+		const struct run_set_point *point = &set->points[members[i]];
+		/* That a real run has no costs is not a further difference. */
+		if ((key->needs & TRAIT(VIRTUAL)) && !point->simulated)
+			continue;
+		first = first != NULL ? first : cell_of(point, key);
+		differing = strcmp(cell_of(point, key), first) != 0;
+	}
 	for (size_t i = 0; i < scope->count && differing > 0; i++) {
 		struct run_set_point *point = &set->points[members[i]];
 		const char *cell = cell_of(point, key);
@@ -107,12 +114,15 @@ int run_set_titles(struct run_set *set)
 	size_t *members = calloc(set->count, sizeof(*members));
 	if (members == NULL)
 		return ENOMEM;
+	for (size_t i = 0; i < set->count; i++)
+		add(&set->points[i], set->points[i].simulated ? "simulated" : "");
 	for (size_t i = 0; i < set->scope_count; i++) {
 		const struct run_set_scope *scope = &set->scopes[i];
 		for (size_t told = 0; told < set->told_count; told++) {
 			const struct key *key = new_key(set, told);
 			/* The transport's cell already names the link. */
-			if (key != NULL && strcmp(key->name, "link") != 0)
+			if (key != NULL && strcmp(key->name, "link") != 0 &&
+			    key->factor != FACTOR_CLOCK)
 				add_column(set, scope, key);
 		}
 		memcpy(members, set->members + scope->first, scope->count * sizeof(*members));

@@ -290,7 +290,7 @@ static void tell_work(const struct factors *factors, char text[KEYS_TEXT_BYTES])
 		snprintf(text + used, KEYS_TEXT_BYTES - used, "items=%" PRId64 " ", factors->items);
 		break;
 	case RUN_OF_TIME:
-		snprintf(text + used, KEYS_TEXT_BYTES - used, "%s%.3g s ", rate,
+		snprintf(text + used, KEYS_TEXT_BYTES - used, "%s%.5g s ", rate,
 		         (double)factors->duration_ns / (double)DMONITOR_NS_PER_S);
 		break;
 	case RUN_WITH_FAULTS:

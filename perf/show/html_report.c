@@ -59,7 +59,7 @@ static void write_title(const struct run_set *results, FILE *page)
 
 	fputs("<header>\n<h1>Benchmark report: ", page);
 	text_table_escape(page, *results->suite ? results->suite : "results");
-	fputs("</h1>\n<p>", page);
+	fprintf(page, "%s</h1>\n<p>", run_set_simulated(results));
 	chart_caption_machine(results, caption);
 	text_table_escape(page, caption);
 	if (results->count > 0) {

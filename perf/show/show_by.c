@@ -108,7 +108,7 @@ int show_metrics_by(const struct run_set *results, enum factor factor, const cha
 		scope = point->scope;
 		if (is_told(results, point, across))
 			continue;
-		point_name_factors(point, across, factors);
+		point_name_factors(point, across | point_name_mark(point), factors);
 		point_name_join(point->scenario, factors, name);
 		text_table_cell(table, *name ? name : "all");
 		failure = add_cells(results, factor, across, point, metric, for_people, columns,

@@ -33,6 +33,7 @@ static const struct {
 	{ "item50", "item50", "median time from a put's intended start until its get returns" },
 	{ "item99", "item99", "99th percentile of that time (the item latency)" },
 	{ "msg/op", "msg/op", "messages between client and server per operation" },
+	{ "busy", "busy", "share of the time in which the simulated server was working" },
 	{ "recovery", "recovery", "time from a fault until another worker makes progress" },
 	{ "audit", "audit", "result of the correctness check, such as no item lost or repeated" },
 	{ "runs", "-", "not measured, or fewer than 10 samples above the percentile" },
@@ -57,12 +58,13 @@ void show_notes_heading(const struct run_set *results, FILE *out)
 {
 	char common[POINT_NAME_BYTES];
 
-	show_notes_settings(
-	    &results->points[0],
-	    factor_rest(results->all.varying | factor_minor() | FACTOR_BIT(FACTOR_BUILD)), common);
-	fprintf(out, "%s%s: %zu point%s, %zu of %zu run%s ok\n",
-	        *results->suite ? "suite " : "results", results->suite, results->count,
-	        sentence_s(results->count), results->runs_ok, results->runs,
+	show_notes_settings(&results->points[0],
+	                    factor_rest(results->all.varying | factor_minor() |
+	                                FACTOR_BIT(FACTOR_BUILD) | FACTOR_BIT(FACTOR_CLOCK)),
+	                    common);
+	fprintf(out, "%s%s%s: %zu point%s, %zu of %zu run%s ok\n",
+	        *results->suite ? "suite " : "results", results->suite, run_set_simulated(results),
+	        results->count, sentence_s(results->count), results->runs_ok, results->runs,
 	        sentence_s(results->runs));
 	if (*common)
 		paragraph_print(out, "", 0, "Settings: %s", common);

@@ -28,7 +28,19 @@ void show_time(double duration_ns, char *text, size_t room)
 }
 
 /* Where a column is needed. */
-enum need { ALWAYS, ITEMS, FLOW, FLOW_DETAIL, OTHERS, FAULTS, SUSPECTS, INTERVALS, NEEDS };
+enum need {
+	ALWAYS,
+	ITEMS,
+	FLOW,
+	FLOW_DETAIL,
+	OTHERS,
+	FAULTS,
+	SUSPECTS,
+	INTERVALS,
+	SIMULATED,
+	RANGES,
+	NEEDS
+};
 
 /* Print what ${column} says of ${point}; "" where it has nothing. */
 struct column_shown;
@@ -215,6 +227,15 @@ static void print_gone_on(const struct run_set_point *point, const struct column
 	show_gone_on(point, cell);
 }
 
+static void print_busy(const struct run_set_point *point, const struct column_shown *column,
+                       char cell[POINT_NAME_BYTES])
+{
+	const struct spread busy = run_set_column(column->results, point, "server_busy_ratio");
+
+	if (busy.count > 0)
+		snprintf(cell, POINT_NAME_BYTES, "%.0f%%", 100 * busy.median);
+}
+
 static void print_audit(const struct run_set_point *point, const struct column_shown *column,
                         char cell[POINT_NAME_BYTES])
 {
@@ -228,7 +249,7 @@ static const struct column_shown measures[] = {
 	{ "suspect", .print = print_runs, .need = SUSPECTS },
 	{ "ops/s", .print = print_rate },
 	{ "95 % CI", .print = print_range, .need = INTERVALS },
-	{ "min..max", .print = print_range },
+	{ "min..max", .print = print_range, .need = RANGES },
 	{ "items/s", .print = print_metric, FLOW_DETAIL, .metric = "items_per_second" },
 	{ "backlog", .print = print_metric, FLOW_DETAIL, .metric = "backlog_mean" },
 	{ "item50", .print = print_metric, FLOW, .metric = "item_latency_p50_ns" },
@@ -241,6 +262,7 @@ static const struct column_shown measures[] = {
 	{ "p50", .print = print_other, OTHERS, 0.5 },
 	{ "p99", .print = print_other, OTHERS, 0.99 },
 	{ "msg/op", .print = print_messages },
+	{ "busy", .print = print_busy, .need = SIMULATED },
 	{ "recovery", .print = print_gone_on, .need = FAULTS },
 	{ "audit", true, .print = print_audit },
 };
@@ -268,6 +290,8 @@ static void find_needs(const struct run_set *results, const struct run_set_scope
 		for (size_t k = 0; k < point->pooled.count; k++)
 			*(is_other(point->pooled.operations[k]) ? &needs[OTHERS] : &items) = true;
 		needs[FLOW] |= run_set_column(results, point, "backlog_mean").count > 0;
+		needs[RANGES] |= detail != SHOW_BRIEF || !point->simulated || point->count > 1;
+		needs[SIMULATED] |= point->simulated;
 		producers |= point->producers > 0;
 		needs[FAULTS] |= point->gone_on_ns.count + point->stuck.count > 0;
 	}
@@ -338,6 +362,8 @@ static size_t choose_columns(const struct run_set *results, const struct run_set
 	/* A swept key has a column even if one of its consequences tells the points apart. */
 	for (size_t i = 0; i < scope->count; i++)
 		shown |= member(results, scope, i)->scope->telling;
+	if (results->simulated > 0)
+		shown |= FACTOR_BIT(FACTOR_CLOCK);
 	columns[count++] = (struct column_shown){ "scenario", true, .print = print_scenario };
 	for (enum factor i = FACTOR_NONE + 1; i <= FACTORS; i++) {
 		/* The build is the last one to ask for. */

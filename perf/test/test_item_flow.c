@@ -80,11 +80,13 @@ static const struct item_result *simulate(const char *keys, uint64_t seed, int64
 	const struct factors factors = support_factors(keys);
 	int64_t free_ns = START;
 	begin(1);
-	arrivals_init(&schedule, &factors, 1, 0, seed, START);
+	static struct profile load;
+	profile_of(&factors, &load);
+	arrivals_init(&schedule, &factors, &load, 1, 0, seed, START);
 	struct arrivals arrivals = schedule;
 	run.flow.open = true;
 	run.flow.max_lag_ns = factors.max_lag_ns;
-	run.flow.period_ns = schedule.profile.length_ns;
+	run.flow.period_ns = load.length_ns;
 	run.workers[0].schedules[ITEM_WINDOW] = &schedule;
 	for (int64_t due_ns;
 	     run.logs[0].count < most && (due_ns = arrivals_next(&arrivals)) < START + 1000 * MS;) {

@@ -67,7 +67,9 @@ static void count_arrivals(const struct factors *factors, bool warmup, int64_t c
 	memset(counts, 0, SECONDS * sizeof(*counts));
 	for (uint64_t number = 0; number < SHARERS; number++) {
 		struct arrivals arrivals;
-		arrivals_init(&arrivals, factors, SHARERS, number, 7, 5 * S);
+		struct profile load;
+		profile_of(factors, &load);
+		arrivals_init(&arrivals, factors, &load, SHARERS, number, 7, 5 * S);
 		if (warmup)
 			arrivals_hold(&arrivals, SECONDS * S);
 		for (int64_t last_ns = 0, at_ns;
@@ -147,9 +149,11 @@ static void whole_rates_keep_their_arrival_times(void **state)
 		struct arrivals constant;
 		struct arrivals poisson;
 		int64_t sum_ns = 0;
-		arrivals_init(&constant, &factors, 3, 1, 7, 0);
+		struct profile load;
+		profile_of(&factors, &load);
+		arrivals_init(&constant, &factors, &load, 3, 1, 7, 0);
 		factors.arrival = ARRIVAL_POISSON;
-		arrivals_init(&poisson, &factors, 3, 1, 7, 0);
+		arrivals_init(&poisson, &factors, &load, 3, 1, 7, 0);
 		distribution_seed(&random, 7, 1);
 		for (int64_t n = 0; n < 1000; n++) {
 			sum_ns += distribution_draw(&gap, &random);

@@ -110,7 +110,7 @@ static struct arrivals stream(enum arrival arrival, int64_t rate, uint64_t share
 	struct arrivals made;
 	factors.arrival = arrival;
 	factors.rate = rate * UNITS_RATE_PER_S;
-	arrivals_init(&made, &factors, sharers, number, 7, 5 * S);
+	arrivals_init(&made, &factors, NULL, sharers, number, 7, 5 * S);
 	return made;
 }
 

@@ -25,6 +25,8 @@ const struct verb verbs[] = {
 	{ "report", "write an HTML report of results", verb_report_usage, verb_report, true },
 	{ "check", "check whether this machine is suitable for benchmarking", verb_check_usage,
 	  verb_check, false },
+	{ "calibrate", "measure this machine's costs for simulated runs", verb_calibrate_usage,
+	  verb_calibrate, true },
 	{ "help", "describe a subcommand, keys, columns, metrics, engines or faults",
 	  verb_help_usage, verb_help, false },
 	{ NULL, NULL, NULL, NULL, false },
@@ -55,7 +57,7 @@ void verbs_usage(FILE *out)
 	      "Benchmark the distributed monitor and other systems with scenario files.\n\n",
 	      out);
 	for (size_t i = 0; i < VERBS; i++)
-		fprintf(out, "  %-8s %s\n", verbs[i].name, verbs[i].summary);
+		fprintf(out, "  %-9s %s\n", verbs[i].name, verbs[i].summary);
 	fputs("\n"
 	      "  --help, --version\n\n"
 	      "`performance_test help SUBCOMMAND` describes the options of a subcommand.\n\n"

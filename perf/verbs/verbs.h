@@ -27,6 +27,7 @@ extern const char verb_check_usage[];
 extern const char verb_compare_usage[];
 extern const char verb_noise_usage[];
 extern const char verb_report_usage[];
+extern const char verb_calibrate_usage[];
 extern const char verb_help_usage[];
 
 int verb_run(int argc, char **argv);
@@ -39,6 +40,7 @@ int verb_check(int argc, char **argv);
 int verb_compare(int argc, char **argv);
 int verb_noise(int argc, char **argv);
 int verb_report(int argc, char **argv);
+int verb_calibrate(int argc, char **argv);
 int verb_help(int argc, char **argv);
 
 /* The results that a verb is about, its only operand, or the latest; NULL, with a complaint, if

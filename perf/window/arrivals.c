@@ -21,8 +21,9 @@ static void set_rate(struct arrivals *arrivals, uint64_t rate)
 		arrivals->gap.low_ns = (int64_t)(PERIOD_NS * arrivals->sharers / rate);
 }
 
-void arrivals_init(struct arrivals *arrivals, const struct factors *factors, uint64_t sharers,
-                   uint64_t number, uint64_t seed, int64_t start_ns)
+void arrivals_init(struct arrivals *arrivals, const struct factors *factors,
+                   const struct profile *load, uint64_t sharers, uint64_t number, uint64_t seed,
+                   int64_t start_ns)
 {
 	*arrivals = (struct arrivals){
 		.arrival = (enum arrival)factors->arrival,
@@ -33,15 +34,15 @@ void arrivals_init(struct arrivals *arrivals, const struct factors *factors, uin
 	};
 	arrivals->gap.kind = DISTRIBUTION_EXPONENTIAL;
 	if (profile_applies(factors))
-		profile_of(factors, &arrivals->profile);
+		arrivals->profile = load;
 	set_rate(arrivals, (uint64_t)(profile_applies(factors) ? UNITS_RATE_PER_S : factors->rate));
 	distribution_seed(&arrivals->random, seed, number);
 }
 
 void arrivals_hold(struct arrivals *arrivals, int64_t duration_ns)
 {
-	const struct profile *profile = &arrivals->profile;
-	if (profile->count == 0)
+	const struct profile *profile = arrivals->profile;
+	if (profile == NULL)
 		return;
 	double per_s = profile->steps[0].from_per_s;
 	if (profile_repeats(profile)) {
@@ -51,7 +52,7 @@ void arrivals_hold(struct arrivals *arrivals, int64_t duration_ns)
 		per_s = profile->length_ns < duration_ns ? mean_per_s : fmin(per_s, mean_per_s);
 	}
 	set_rate(arrivals, (uint64_t)llround(per_s * (double)UNITS_RATE_PER_S));
-	arrivals->profile.count = 0;
+	arrivals->profile = NULL;
 }
 
 /* Arrivals at one per second, whose time the profile stretches. This turns a Poisson process into
@@ -64,13 +65,13 @@ static int64_t next_of_profile(struct arrivals *arrivals)
 	else
 		arrivals->position =
 		    (double)(arrivals->arrived++ * arrivals->sharers + arrivals->number) + 0.5;
-	double after_ns = profile_time_ns(&arrivals->profile, arrivals->position);
+	double after_ns = profile_time_ns(arrivals->profile, arrivals->position);
 	return arrivals->start_ns + llround(fmin(after_ns, (double)NEVER_NS));
 }
 
 int64_t arrivals_next(struct arrivals *arrivals)
 {
-	if (arrivals->profile.count > 0)
+	if (arrivals->profile != NULL)
 		return next_of_profile(arrivals);
 	if (arrivals->rate == 0)
 		return arrivals->start_ns + NEVER_NS;

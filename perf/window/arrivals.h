@@ -11,7 +11,7 @@
 #include "../scenario/keys.h"
 #include "../scenario/profile.h"
 
-/* It has no pointers, so a copy in another process gives the same arrivals. */
+/* A copy gives the same arrivals. */
 struct arrivals {
 	enum arrival arrival;
 	uint64_t rate; /* of all sharers, as units.h keeps it */
@@ -23,12 +23,14 @@ struct arrivals {
 	double position; /* of the latest arrival: the number that the profile expects by then */
 	struct distribution gap;
 	struct distribution_random random;
-	struct profile profile; /* has no steps if the rate is constant */
+	const struct profile *profile; /* NULL if the rate is constant */
 };
 
-/* Begin at ${start_ns}; random arrivals are the same ones for the same ${seed}. */
-void arrivals_init(struct arrivals *arrivals, const struct factors *factors, uint64_t sharers,
-                   uint64_t number, uint64_t seed, int64_t start_ns);
+/* Begin at ${start_ns}; random arrivals are the same ones for the same ${seed}. ${load} is from
+ * profile_of(), and is borrowed. */
+void arrivals_init(struct arrivals *arrivals, const struct factors *factors,
+                   const struct profile *load, uint64_t sharers, uint64_t number, uint64_t seed,
+                   int64_t start_ns);
 
 /* After arrivals_init(): replace a profile with the constant rate of the warm-up for a window of
  * ${duration_ns}. */

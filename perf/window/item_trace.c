@@ -49,18 +49,16 @@ static const struct arrivals *replay(const struct window *window, size_t index,
 	return schedule;
 }
 
-static int64_t period_of(const struct factors *factors)
+static int64_t period_of(const struct profile *load)
 {
-	struct profile profile;
-	profile_of(factors, &profile);
-	return profile.count > 0 && profile_repeats(&profile) ? profile.length_ns : 0;
+	return load->count > 0 && profile_repeats(load) ? load->length_ns : 0;
 }
 
 void item_traces_estimate(const struct window *window, const struct window_result *counts,
                           struct item_result *result)
 {
 	const struct item_flow flow = { .window_ns = window->factors->duration_ns,
-		                        .period_ns = period_of(window->factors) };
+		                        .period_ns = period_of(&window->load) };
 	if (window->engine->audited && count_traced(window) == 0)
 		item_backlog_estimate(&flow, counts, result);
 }
@@ -90,7 +88,7 @@ void item_traces_collect(const struct window *window, int64_t start_ns, int64_t 
 		.window_ns = window_ns,
 		.drain_ns = drain_ns,
 		.max_lag_ns = factors->max_lag_ns,
-		.period_ns = period_of(factors),
+		.period_ns = period_of(&window->load),
 		.interval_ns = factors->interval_ns,
 		.offset_ns = window->rounds != NULL ? start_ns - window->rounds->first_start_ns : 0
 	};

@@ -149,7 +149,7 @@ void window_arrivals(const struct window *window, size_t index, bool warmup, int
 	const size_t sharers = producers + workload_count(factors, ROLE_LOCKER) +
 	                       workload_count(factors, ROLE_BROADCASTER);
 	const uint64_t phase_number = !warmup && window_has_warmup(window) ? 2 : 1;
-	arrivals_init(arrivals, factors, sharers,
+	arrivals_init(arrivals, factors, &window->load, sharers,
 	              seat.number + (seat.role == ROLE_PRODUCER ? 0 : producers),
 	              (uint64_t)window->seed + phase_number, start_ns);
 	if (warmup)
@@ -293,6 +293,7 @@ int window_init(struct window *window)
 	window->monitors = (size_t)factors->monitors;
 	window->clocks = factors->mode == MODE_OPEN ? OPERATION_CLOCKS : 1;
 	window->intervals_each = window->clocks * intervals_of_clock(window);
+	profile_of(factors, &window->load);
 	window->own = NULL;
 	lay_out(window);
 	void *memory =

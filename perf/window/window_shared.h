@@ -79,6 +79,7 @@ struct window {
 	const struct recording *recording; /* where workers record their calls; or NULL */
 	const char *name; /* of this run alone: buffers and monitors have it, with numbers */
 	int64_t seed;
+	struct profile load;                /* that the workers' arrivals share */
 	struct gathering_plan *gathering;   /* the workers join (joined.h); NULL: they are forked */
 	const struct joined_remote *remote; /* NULL unless this process is a remote worker */
 	size_t workers;

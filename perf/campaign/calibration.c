@@ -1,0 +1,100 @@
+/* calibration.c: see calibration.h. */
+#include "calibration.h"
+
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "../../monitor/clock.h"
+#include "../base/sentence.h"
+#include "../scenario/matrix.h"
+#include "../results/suite_file.h"
+#include "one_run.h"
+
+/* An operation is then two requests and two replies. */
+#define LOCK "workload = lock\nexit = confirmed\n"
+
+static const char *const scenarios[PROBES] = {
+	[PROBE_SATURATED] = LOCK "processes = 12\nmonitors = 12",
+	[PROBE_LARGE_ITEMS] = "storage = server\nproducers = 6\nconsumers = 6\npayload = 32 KiB",
+	[PROBE_LENT] = LOCK "processes = 1\nlend = yes",
+	[PROBE_DISTANT] = LOCK "processes = 1\nrtt = 2 ms",
+	[PROBE_COMMIT] = LOCK "processes = 1\njournal = process",
+	[PROBE_GROUP_COMMIT] = LOCK "processes = 48\nmonitors = 48\njournal = process",
+	[PROBE_SYNC] = LOCK "processes = 1\njournal = full",
+};
+
+/* Properties of these scenarios. */
+enum {
+	ITEM_KIB = 32,
+	RTT_NS = 2000000,
+	GROUP = 24, /* requests per commit: half of the workers wait while the others are served */
+	CHANGES = 3 /* per request: the session, the monitor and the session's place in it */
+};
+
+static int read_factors(enum probe probe, struct factors *factors, char error[KEYS_SENTENCE_BYTES])
+{
+	char text[KEYS_TEXT_BYTES], wrong[SUITE_ERROR_BYTES];
+	struct suite *suite = NULL;
+	struct matrix *matrix = NULL;
+	sentence(text, sizeof(text),
+	         "[scenario probe]\nduration = 300 ms\nwarmup_time = 50 ms\n%s\n",
+	         scenarios[probe]);
+	const bool good =
+	    suite_parse("calibration", text, strlen(text), NULL, &suite, wrong) == 0 &&
+	    matrix_expand(suite, &matrix, wrong) == 0;
+	if (good)
+		*factors = matrix->points[0].factors;
+	matrix_free(&matrix);
+	suite_free(&suite);
+	return good ? 0 : sentence(error, KEYS_SENTENCE_BYTES, "%s", wrong);
+}
+
+int calibration_probe(enum probe probe, int stop_fd, struct probe_times *times,
+                      char error[KEYS_SENTENCE_BYTES])
+{
+	static struct run_result result; /* too large for the stack */
+	struct factors factors;
+	const int failure = read_factors(probe, &factors, error);
+	if (failure != 0)
+		return failure;
+	run_once(&(struct run_request){ .factors = &factors, .stop_fd = stop_fd }, &result);
+	run_result_fini(&result);
+	if (result.status != RUN_OK)
+		return sentence(error, KEYS_SENTENCE_BYTES, "%s", result.reason);
+	const double operations = (double)result.operations;
+	*times = (struct probe_times){ .elapsed_ns = (double)result.duration_ns / operations,
+		                       .server_ns = (double)result.server_cpu_ns / operations,
+		                       .workers_ns = (double)result.workers_cpu_ns / operations };
+	return 0;
+}
+
+/* Noise can make a difference negative. */
+static int64_t as_cost(double time_ns)
+{
+	return llround(fmin(fmax(time_ns, 0), (double)DMONITOR_NS_PER_S));
+}
+
+struct costs calibration_solve(const struct probe_times times[PROBES])
+{
+	const double server_ns = times[PROBE_SATURATED].server_ns / 4;
+	const double client_ns = times[PROBE_SATURATED].workers_ns / 4;
+	const double request_ns = 2 * (server_ns + client_ns);
+	/* What the journal adds to a request that has its own commit, and to one in a group. */
+	const double alone_ns = times[PROBE_COMMIT].elapsed_ns / 2 - request_ns;
+	const double grouped_ns = times[PROBE_GROUP_COMMIT].server_ns / 2 - 2 * server_ns;
+	const double commit_ns = (alone_ns - grouped_ns) * GROUP / (GROUP - 1);
+	return (struct costs){
+		.server_message_ns = as_cost(server_ns),
+		.server_kib_ns =
+		    as_cost((times[PROBE_LARGE_ITEMS].server_ns - 2 * server_ns) / ITEM_KIB),
+		.client_call_ns = as_cost(fmax(times[PROBE_LENT].elapsed_ns / 2, 1)),
+		.client_message_ns = as_cost(client_ns),
+		.wakeup_ns =
+		    as_cost((times[PROBE_DISTANT].elapsed_ns / 2 - RTT_NS - request_ns) / 2),
+		.commit_ns = as_cost(commit_ns),
+		.commit_change_ns = as_cost((alone_ns - commit_ns) / CHANGES),
+		.sync_ns =
+		    as_cost((times[PROBE_SYNC].elapsed_ns - times[PROBE_COMMIT].elapsed_ns) / 2),
+	};
+}

@@ -1,0 +1,31 @@
+/* calibration.h: derives the cost model of simulated runs from short real runs, the probes. */
+#ifndef PERF_CALIBRATION_H
+#define PERF_CALIBRATION_H
+
+#include "../base/factors.h"
+
+enum probe {
+	PROBE_SATURATED,
+	PROBE_LARGE_ITEMS,
+	PROBE_LENT,
+	PROBE_DISTANT,
+	PROBE_COMMIT,
+	PROBE_GROUP_COMMIT,
+	PROBE_SYNC,
+	PROBES
+};
+
+/* Elapsed time and CPU times, each per operation. */
+struct probe_times {
+	double elapsed_ns;
+	double server_ns;
+	double workers_ns;
+};
+
+/* Run ${probe} once. Returns 0, or EINVAL with a message, also if ${stop_fd} has interrupted it. */
+int calibration_probe(enum probe probe, int stop_fd, struct probe_times *times,
+                      char error[KEYS_SENTENCE_BYTES]);
+
+struct costs calibration_solve(const struct probe_times times[PROBES]);
+
+#endif
