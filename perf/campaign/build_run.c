@@ -78,7 +78,7 @@ static bool is_worth_saying(const struct key *key, const struct key_value *value
 	if (keys_read(key, key->fallback, &fallback, wrong) != 0)
 		return true;
 	if (key->not_factor)
-		return !keys_equal(key, &fallback, value);
+		return !keys_equal(key, &fallback, value) && value->number >= key->minimum;
 	keys_store(key, &fallback, said);
 	if (comes_to(*said, wanted))
 		return false;
@@ -89,6 +89,7 @@ static bool is_worth_saying(const struct key *key, const struct key_value *value
 void build_run_print(const char *suite, const struct point *point, int64_t seed, FILE *out)
 {
 	const char *timeout = keys_find(KEY_OF_SCENARIO, "timeout")->name;
+	const char *interval = keys_find(KEY_OF_SCENARIO, "interval")->name;
 	struct factors said = point->factors;
 	size_t count;
 	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
@@ -100,7 +101,8 @@ void build_run_print(const char *suite, const struct point *point, int64_t seed,
 	for (size_t i = 0; i < count; i++) {
 		struct key_value value;
 		char text[KEYS_TEXT_BYTES];
-		if (keys[i].not_factor && keys[i].name != timeout && keys[i].type != KEY_SAMPLES)
+		if (keys[i].not_factor && keys[i].name != timeout && keys[i].name != interval &&
+		    keys[i].type != KEY_SAMPLES)
 			continue;
 		keys_load(&keys[i], &point->factors, &value);
 		keys_print(&keys[i], &value, text);

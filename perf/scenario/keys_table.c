@@ -333,18 +333,18 @@ const struct key keys_scenario[] = {
 	{ "cost_client_call", COST(client_call_ns, 1, "100 ns"),
 	  .help = "Client time for each call, such as enter, exit, put or get, even if the call "
 	          "sends no message." },
-	{ "cost_client_message", COST(client_message_ns, 0, "5 us"),
+	{ "cost_client_message", COST(client_message_ns, 0, "7 us"),
 	  .help = "Client time for each message that it receives or sends." },
-	{ "cost_wakeup", COST(wakeup_ns, 0, "50 us"),
+	{ "cost_wakeup", COST(wakeup_ns, 0, "60 us"),
 	  .help = "Time to wake the sleeping receiver of a message. It delays each message unless "
 	          "`rtt = none`, and occupies neither the server nor the client." },
-	{ "cost_commit", COST(commit_ns, 0, "30 us"),
+	{ "cost_commit", COST(commit_ns, 0, "45 us"),
 	  .help = "Server time for each commit to the `journal`. Requests that are waiting "
 	          "together share one commit (group commit)." },
-	{ "cost_commit_change", COST(commit_change_ns, 0, "4 us"),
+	{ "cost_commit_change", COST(commit_change_ns, 0, "3 us"),
 	  .help = "Additional server time for each changed object in a commit, such as a session, "
 	          "a monitor or an item." },
-	{ "cost_sync", COST(sync_ns, 0, "1 ms"),
+	{ "cost_sync", COST(sync_ns, 0, "200 us"),
 	  .help = "Additional server time for each commit with `journal = full`." },
 };
 

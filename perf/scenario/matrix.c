@@ -14,6 +14,7 @@
 #include "../base/sentence.h"
 #include "profile.h"
 #include "server_key.h"
+#include "simulated.h"
 #include "traits.h"
 #include "workload.h"
 
@@ -210,6 +211,11 @@ static int add_points(const struct suite *suite, const struct scenario *scenario
 		                     : check_lend(&point, wrong) != 0        ? "lend"
 		                     : check_repetitions(&point, wrong) != 0 ? "max_repetitions"
 		                                                             : NULL;
+		/* With both clocks, a point that is too large to be real is merely not supported.
+		 */
+		if (blamed == NULL && point.factors.clock == RUN_CLOCK_REAL &&
+		    scenario_axis(scenario, "clock")->value_count == 1)
+			blamed = simulated_obstacle(&point.factors, wrong);
 		if (blamed == NULL && workload_check(&point.factors, &blamed, wrong) == 0)
 			blamed = NULL;
 		if (blamed != NULL) {

@@ -23,8 +23,8 @@ enum { SLACK_TURNS = 8 };
 enum { START_NS = 10000000, WORKER_NS = 80000, REQUEST_NS = 12000, LENT_USE_NS = 300 };
 enum {
 	START_BYTES = 32 << 20,
-	WORKER_BYTES = 32 << 10,
-	LOG_BYTES = 12 << 10,
+	WORKER_BYTES = 28 << 10,
+	LOG_BYTES = 10 << 10,
 	MONITOR_BYTES = 1024,
 	ENTRY_BYTES = 64
 };
@@ -140,8 +140,15 @@ static double count_operations(const struct factors *factors, double call_ns, do
 
 static double count_remote_operations(const struct factors *factors)
 {
-	return count_operations(factors, request_ns(factors),
-	                        3 * (double)factors->costs.server_message_ns);
+	const struct costs *costs = &factors->costs;
+	const int64_t items = workload_has_queue(factors)
+	                          ? factors->batch
+	                          : factors->storage == BOUNDED_BUFFER_VARIABLES;
+	const int64_t bytes_ns = costs->server_kib_ns * factors->payload_bytes / 1024;
+	const int64_t change_ns = factors->journal != JOURNAL_NONE ? costs->commit_change_ns : 0;
+	return count_operations(
+	    factors, request_ns(factors),
+	    (double)(3 * (costs->server_message_ns + change_ns) + items * (bytes_ns + change_ns)));
 }
 
 double simulated_real_ns(const struct factors *factors)

@@ -160,6 +160,7 @@ static bool sweep(const struct key *key)
 		"engine = redis\n",
 		"lend = yes\n",
 		"storage = variables\n",
+		"clock = virtual\n",
 		"rtt = 5 ms\n",
 	};
 	static const char *const samples[] = { "2, 4",

@@ -290,15 +290,16 @@ static void a_place_may_be_in_another_file(void **state)
 {
 	(void)state;
 	static const char text[] = "[scenario a]\ninclude = common.ini\nconsumers = @items\n"
-	                           "items = 2000\n";
+	                           "items = 2000000\n";
 	struct suite_sources sources = { no_variables, included, { .ncpus = 1 } };
 	sources.terms.columns.columns = columns_all(&sources.terms.columns.count);
 	struct suite *suite = NULL;
 	char error[SUITE_ERROR_BYTES];
 	assert_int_equal(suite_parse_from(&sources, "dir/f.ini", text, strlen(text), &suite, error),
 	                 EINVAL);
-	assert_string_equal(error, "dir/f.ini:3: consumers is \"2000\"; it must be a whole number "
-	                           "from 1 to 1024");
+	assert_string_equal(error,
+	                    "dir/f.ini:3: consumers is \"2000000\"; it must be a whole number "
+	                    "from 1 to 1000000");
 	suite = parse("[scenario a]\ninclude = stored.ini\ncapacity = 20000\n");
 	struct matrix *matrix = NULL;
 	assert_int_equal(matrix_expand(suite, &matrix, error), EINVAL);

@@ -232,7 +232,7 @@ static void a_rate_is_of_what_was_done_while_one_looked(void **state)
 	assert_true(rate > 950 && rate <= 1000);
 	assert_null(strstr(fixture.said, "p99"));
 	progress->drawn_ns = 0;
-	progress_watch(progress, &(struct run_view){ "measuring", 105000, 4300000 });
+	progress_watch(progress, &(struct run_view){ "measuring", 105000, 4300000, 0 });
 	fflush(fixture.out);
 	assert_non_null(strstr(fixture.said, " op/s p99 4.3 ms | left "));
 	end(&fixture, RUN_OK, "", "");

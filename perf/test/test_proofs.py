@@ -5,7 +5,6 @@
 What can only fail by a machine that was busy elsewhere is looked at up to three times; a promise that is broken is
 broken each time.
 """
-import asyncio
 import contextlib
 import csv
 import io
@@ -18,14 +17,13 @@ import shutil
 import subprocess
 import sys
 import tempfile
-import threading
 import time
 
 sys.dont_write_bytecode = True
 ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..")
 sys.path.insert(0, os.path.join(ROOT, "sim", "test"))
 
-from joining import Program, Server, build, run, until
+from joining import Program, build, run, until
 
 RESULTS = "performance_results_distributed.csv"
 TRIES = 3
@@ -80,80 +78,9 @@ def tried(attempt):
     raise AssertionError(said)
 
 
-# ---- a real slow-down, and none
+# ---- a slowdown, and none
 
-class Line:
-    """A line to a server, on which all takes its time, in either direction."""
-
-    def __init__(self, port):
-        self.server, self.delay_s, self.loop, self.tasks = port, 0.0, asyncio.new_event_loop(), set()
-        ready = threading.Event()
-        self.thread = threading.Thread(target=self.work, args=(ready,))
-        self.thread.start()
-        ready.wait()
-
-    def __enter__(self):
-        return self
-
-    def __exit__(self, *_):
-        self.loop.call_soon_threadsafe(self.loop.stop)
-        self.thread.join()
-
-    def work(self, ready):
-        asyncio.set_event_loop(self.loop)
-        listening = self.loop.run_until_complete(asyncio.start_server(self.join, "127.0.0.1", 0))
-        self.port = listening.sockets[0].getsockname()[1]
-        ready.set()
-        self.loop.run_forever()
-        listening.close()
-        for task in asyncio.all_tasks(self.loop):
-            task.cancel()
-        self.loop.run_until_complete(asyncio.sleep(0))
-        self.loop.close()
-
-    async def join(self, from_client, to_client):
-        from_server, to_server = await asyncio.open_connection("127.0.0.1", self.server)
-        await asyncio.gather(self.carry(from_client, to_server), self.carry(from_server, to_client))
-
-    async def carry(self, source, sink):
-        """What is under way does not hold up what follows."""
-        while data := await source.read(65536):
-            self.loop.call_later(self.delay_s, sink.write, data)
-        self.loop.call_later(self.delay_s, sink.close)
-
-
-SERVED = """[suite]
-repetitions = 7
-[defaults]
-server = tcp://127.0.0.1:{port}
-items = 20
-[scenario a]
-"""
-
-
-def test_a_real_slow_down_is_flagged_and_the_same_again_is_not():
-    """The same program on the same machine, and a network that takes 20 % longer: two folders that differ in nothing
-    that was said, and only one of them is slower."""
-    with Server() as server, Line(int(server.tcp.rsplit(":", 1)[1])) as line:
-        with scenario(SERVED.format(port=line.port)) as (folder, file):
-            def attempt():
-                folders = {}
-                for name, delay_s in (("base", 0.010), ("again", 0.010), ("slower", 0.012)):
-                    line.delay_s = delay_s
-                    folders[name] = results_of(folder, name, file)
-                code, verdicts, said = compare(folders["base"], folders["again"])
-                if code != 0 or any(row["verdict"] == "regressed" for row in verdicts.values()):
-                    return said
-                code, verdicts, said = compare(folders["base"], folders["slower"])
-                flagged = {metric for metric, row in verdicts.items() if row["verdict"] == "regressed"}
-                if code != 3 or not {"ops_per_second", "put_p50_ns", "get_p50_ns"} <= flagged:
-                    return said
-                return None if 1.1 < float(verdicts["put_p50_ns"]["change_ratio"]) < 1.3 else said
-
-            tried(attempt)
-
-
-WORK = "[suite]\nrepetitions = 8\n[defaults]\nengine = null\nitems = 20\nproduce_time = 10 ms\n[scenario a]\n"
+WORK = "[suite]\nrepetitions = 8\n[defaults]\nclock = virtual\nrtt = 1 ms\njitter = 500 us\nproduce_time = 10 ms\nitems = 20\n[scenario a]\n"
 
 # A build that works less: what it is told to work for 10 ms it does in 8.
 QUICKER = """#!/usr/bin/python3
@@ -170,7 +97,7 @@ os.execv(PROGRAM, [PROGRAM, *sys.argv[1:]])
 def another_build(program=None):
     """The same programs but for a byte that none of them reads, and for what ${program} does before."""
     with tempfile.TemporaryDirectory() as folder:
-        for name in ("performance_test", "monitor_server"):
+        for name in ("performance_test", "monitor_server", "simulator"):
             shutil.copy(os.path.join(build, name), folder)
         with open(os.path.join(folder, "monitor_server"), "ab") as file:
             file.write(b"\n")
@@ -183,23 +110,26 @@ def another_build(program=None):
         yield folder
 
 
+def test_a_slower_network_is_flagged_and_another_seed_is_not():
+    with scenario(WORK) as (folder, file):
+        base, again = (results_of(folder, seed, "--set", f"seed={seed}", file) for seed in "12")
+        code, verdicts, said = compare(base, again)
+        assert code == 0 and verdicts["ops_per_second"]["verdict"] == "equivalent", said
+        assert float(verdicts["ops_per_second"]["change_ratio"]) != 1, said
+        _, verdicts, said = compare("--by", "rtt", results_of(folder, "slower", "--set", "rtt=20ms,24ms", file))
+        assert {verdicts[metric]["verdict"] for metric in ("ops_per_second", "put_p50_ns", "get_p50_ns")} == {"regressed"}, said
+        assert 1.18 < float(verdicts["get_p50_ns"]["change_ratio"]) < 1.22, said
+
+
 def test_the_slower_of_two_builds_is_told_in_one_session():
     with scenario(WORK) as (folder, file):
         with another_build(QUICKER) as quicker:
-            def attempt():
-                code, verdicts, said = compare(results_of(folder, "slower", "--baseline-build", quicker, file))
-                row = verdicts["ops_per_second"]
-                fine = code == 3 and row["verdict"] == "regressed" and 0.7 < float(row["change_ratio"]) < 0.9
-                return None if fine else said
-
-            tried(attempt)
+            code, verdicts, said = compare(results_of(folder, "slower", "--baseline-build", quicker, file))
+            row = verdicts["ops_per_second"]
+            assert code == 3 and row["verdict"] == "regressed" and 0.81 < float(row["change_ratio"]) < 0.83, said
         with another_build() as same:
-            def attempt_same():
-                code, verdicts, said = compare(results_of(folder, "same", "--baseline-build", same, file))
-                fine = code == 0 and verdicts["ops_per_second"]["verdict"] in ("equivalent", "inconclusive")
-                return None if fine else said
-
-            tried(attempt_same)
+            code, verdicts, said = compare(results_of(folder, "same", "--baseline-build", same, file))
+            assert code == 0 and verdicts["ops_per_second"]["verdict"] == "equivalent", said
 
 
 # ---- nothing is carried from run to run, nor by the order of rows
@@ -221,7 +151,7 @@ def shuffled(folder, copy, seed):
 
 
 def test_the_order_of_rows_changes_no_number():
-    text = WORK.replace("10 ms", "100 us").replace("[scenario a]", "[scenario a]\nproducers = 1, 2, 3")
+    text = WORK.replace("[scenario a]", "[scenario a]\nproducers = 1, 2, 3")
     with scenario(text) as (folder, file), another_build() as other:
         first = results_of(folder, "first", "--baseline-build", other, file)
         words = ("--noise", "none", "--metric", "all", "--format", "csv")

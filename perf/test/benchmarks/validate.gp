@@ -6,7 +6,7 @@ set datafile separator comma
 array metric[3] = ["throughput", "latency", "wait"]
 array heading[3] = ["Throughput [operations/s]", "Median latency [ms]", "Mean wait [ms]"]
 array tolerance[3] = [10, 15, 5]
-groups(m) = m < 3 ? "'1 ms' '5 ms' '20 ms' loopback 'lent lock'" : "M/M/1 M/D/1 M/M/4"
+groups(m) = m < 3 ? "'1 ms' '5 ms' '20 ms' loopback 'in a loan'" : "M/M/1 M/D/1 M/M/4"
 x_of(m, g) = strcol(1) eq metric[m] && strcol(2) eq word(groups(m), g) ? column(4) : NaN
 
 set for [i = 1:5] linetype i lc rgb word("#0072b2 #e69f00 #009e73 #606060 #d55e00", i) \
@@ -18,7 +18,8 @@ set lmargin 11
 set multiplot layout 2,3 columnsfirst title "Simulated runs against real runs and queueing theory" font ",18"
 do for [m = 1:3] {
 	unset logscale
-	set autoscale
+	set xrange [*:*]
+	set yrange [*:*]
 	set format "%g"
 	if (m < 3) {
 		set logscale xy

@@ -72,12 +72,13 @@ def against_runs(rows: list[Row]) -> list[Prediction]:
         points[row["scenario"], rtt, workers].append(row)
     predictions = []
     for (scenario, rtt, workers), runs in points.items():
-        # On loopback and during a loan, the speed of the CPU decides, which the model only approximates.
-        group = "lent lock" if runs[0]["lend"] == "yes" else rtt
         for metric, column, unit in (("throughput", "ops_per_second", 1), ("latency", "enter_p50_ns", 1e6),
                                      ("latency", "put_p50_ns", 1e6), ("latency", "get_p50_ns", 1e6)):
             if not any(run[column] for run in runs):
                 continue
+            # On loopback and within a loan, CPU time decides, which the model only approximates. The throughput of a lent
+            # buffer depends on its handovers.
+            group = "in a loan" if runs[0]["lend"] == "yes" and (runs[0]["workload"] == "lock" or metric == "latency") else rtt
             real, simulated = (statistics.median(float(run[column]) / unit for run in runs
                                                  if run["clock"] == clock and run[column])
                                for clock in ("real", "virtual"))
