@@ -83,6 +83,9 @@ static int prepare(struct campaign *campaign, char error[ERROR_BYTES])
 		    options->baseline);
 	sentence(error, ERROR_BYTES, "out of memory");
 	campaign->scenario_text = resolve(campaign->suite);
+	facts.simulated = true;
+	for (size_t i = 0; i < campaign->matrix->point_count; i++)
+		facts.simulated &= campaign->matrix->points[i].factors.clock == RUN_CLOCK_VIRTUAL;
 	facts.scenario_text = campaign->scenario_text;
 	int failure = campaign->scenario_text != NULL ? 0 : ENOMEM;
 	if (failure == 0)

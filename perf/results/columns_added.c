@@ -120,8 +120,7 @@ static const struct column added[] = {
 	{ "clock", COLUMN_TEXT, "", "real if the run was measured, virtual if it was simulated",
 	  KEY("clock") },
 	{ "server_busy_ratio", COLUMN_REAL, "",
-	  "simulated runs: share of the time in which the server was working; near 1, it is "
-	  "saturated",
+	  "simulated runs: share of the time in which the server was working",
 	  RATIO(server_busy_ratio) },
 	{ "cost_server_message_ns", COLUMN_INTEGER, "ns", "simulated runs: server time per message",
 	  KEY("cost_server_message") },

@@ -178,7 +178,9 @@ int manifest_new(const struct manifest_facts *facts, FILE *warnings, struct mani
 	            add_machine(root, &machine, facts->provenance->machine_id) &&
 	            add_process(root, &machine) && add_timer(root, &timer) &&
 	            add_build(root, facts->provenance) && add_versions(root) &&
-	            add_warnings(root, &machine, &timer, facts->provenance, warnings) &&
+	            (facts->simulated
+	                 ? cJSON_AddArrayToObject(root, "warnings") != NULL
+	                 : add_warnings(root, &machine, &timer, facts->provenance, warnings)) &&
 	            add_text(root, "scenario", facts->scenario_text);
 	if (!good) {
 		cJSON_Delete(root);

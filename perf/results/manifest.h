@@ -28,6 +28,7 @@ struct manifest_facts {
 	const char *const *command; /* the program's arguments, ended by NULL */
 	int64_t started_at_ns;      /* wall clock */
 	const struct provenance *provenance;
+	bool simulated; /* all runs are, so the state of the machine needs no warning */
 };
 
 /* How a suite went, for the end of its manifest. */

@@ -117,7 +117,7 @@ def test_a_slower_network_is_flagged_and_another_seed_is_not():
         assert code == 0 and verdicts["ops_per_second"]["verdict"] == "equivalent", said
         assert float(verdicts["ops_per_second"]["change_ratio"]) != 1, said
         _, verdicts, said = compare("--by", "rtt", results_of(folder, "slower", "--set", "rtt=20ms,24ms", file))
-        assert {verdicts[metric]["verdict"] for metric in ("ops_per_second", "put_p50_ns", "get_p50_ns")} == {"regressed"}, said
+        assert {verdicts[metric]["verdict"] for metric in ("ops_per_second", "put_p50_ns", "get_p50_ns")} == {"cost"}, said
         assert 1.18 < float(verdicts["get_p50_ns"]["change_ratio"]) < 1.22, said
 
 

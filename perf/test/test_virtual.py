@@ -87,6 +87,13 @@ def test_a_long_think_time_does_not_prolong_a_round():
     near(row, "ops_per_second", 220, 0.05)
 
 
+def test_the_time_to_stop_many_consumers_is_not_measured():
+    for row in simulate("storage = server; producers = 20; consumers = 600; rtt = 20 ms; mode = open; rate = 100/s; "
+                        "duration = 20 s; lease = 1 h; faults = none, control; cost_server_message = 1 ms"):
+        near(row, "operations", 4000, 0.03)
+        near(row, "server_busy_ratio", 0.44, 0.06)  # four messages per item, and the first get of each consumer
+
+
 def test_plan_reports_what_is_not_supported():
     for setting in ("engine = local", "workload = killed_holder", "workers = joined; storage = server", "link = curve",
                     "server = tcp://127.0.0.1:1", "transport = ipc", "faults = kill+pause", "journal = etcd", "record = yes"):

@@ -20,6 +20,9 @@
 /* How long healing may take beyond two leases: a worker may be in the midst of connecting. */
 #define HEALING_NS (30 * DMONITOR_NS_PER_S)
 
+/* The shared series of a simulated run get the intervals that this many workers would. */
+enum { SIMULATED_SERIES = 16 };
+
 /* Wait until all workers rest, or fail. */
 static int await_rest(struct torment *torment, int64_t limit_ns, const char *what)
 {
@@ -112,7 +115,10 @@ static int play(struct torment *torment)
 		if (rounds->first_start_ns == 0)
 			rounds->first_start_ns = rounds->start_ns;
 		failure = play_round(torment, left_ns < ROUND_NS ? left_ns : ROUND_NS);
-		left_ns -= dmonitor_clock_now_ns() - rounds->start_ns;
+		/* Thousands of simulated workers may need longer to end a round than to play it. */
+		left_ns -=
+		    (torment->run->simulation != NULL ? rounds->end_ns : dmonitor_clock_now_ns()) -
+		    rounds->start_ns;
 	}
 	for (size_t i = 0; i < torment->window->workers; i++)
 		torment_count_cpu(torment, i);
@@ -188,12 +194,15 @@ void torture_time(const struct factors *factors, struct factors *timed)
 {
 	int64_t recovery_ns =
 	    4 * factors->lease_ns < HEALING_NS ? 4 * factors->lease_ns : HEALING_NS;
-	int64_t workers =
-	    factors->clock == RUN_CLOCK_VIRTUAL ? 1 : (int64_t)workload_workers(factors);
+	int64_t workers = factors->clock == RUN_CLOCK_VIRTUAL ? SIMULATED_SERIES
+	                                                      : (int64_t)workload_workers(factors);
 	*timed = *factors;
 	timed->warmup_ns = 0;
 	/* Room for the pauses between rounds, and for recovery from the last fault. */
 	timed->drain_ns = factors->duration_ns + recovery_ns + ROUND_NS;
+	timed->drain_ns += (int64_t)fmin((double)simulated_slack_ns(factors) *
+	                                     (double)factors->duration_ns / (double)ROUND_NS,
+	                                 (double)DISTRIBUTION_MAX_NS);
 	int64_t span_ns = timed->duration_ns + timed->drain_ns;
 	if (timed->interval_ns < DMONITOR_NS_PER_MS)
 		timed->interval_ns = DMONITOR_NS_PER_MS;

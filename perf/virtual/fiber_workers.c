@@ -64,7 +64,13 @@ static void work(void *context)
 static void start_phase(void *context)
 {
 	struct workers *workers = context;
-	model_start_phase();
+	const struct window *window = workers->plan.context;
+	if (window->rounds != NULL)
+		model_start_phase(window->rounds->planned_end_ns);
+	else
+		model_start_phase(window_of_items(window)
+		                      ? PLAYER_ENDLESS_NS
+		                      : virtual_now_ns() + window->factors->duration_ns);
 	for (size_t i = 0; i < workers->plan.count; i++)
 		virtual_client_wake(&workers->each[i].client);
 }

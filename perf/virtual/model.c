@@ -19,7 +19,14 @@ static struct run_result *outcome;
 static struct virtual_model model;
 static struct distribution_random jitter;
 static bool charged;
-static int64_t phase_start_ns, phase_busy_ns;
+
+/* The server's utilisation under load, without the time in which the workers end a phase. */
+static struct {
+	struct virtual_timer end;
+	bool running;
+	int64_t start_ns, busy_before_ns; /* of the current phase */
+	int64_t span_ns, busy_ns;
+} load;
 
 static int64_t hop_ns(void)
 {
@@ -31,7 +38,7 @@ static int64_t delay_ns(const struct dmonitor_link *link, enum virtual_packet_ki
 {
 	(void)link;
 	/* With lending, the library measures the round-trip time while it connects. */
-	const bool measures_rtt = factors->lend == LEND_YES && phase_start_ns == 0;
+	const bool measures_rtt = factors->lend == LEND_YES && load.start_ns == 0;
 	if (!network_simulated(factors) || !(charged || measures_rtt))
 		return 0;
 	return hop_ns() * (kind == VIRTUAL_CONNECTED ? HANDSHAKE_HOPS : 1);
@@ -73,13 +80,27 @@ void model_charge(bool on)
 	};
 }
 
-void model_start_phase(void)
+static void end_load(void *unused)
 {
-	/* All rounds of a run with faults are measured. */
-	if (phase_start_ns != 0 && workload_run_kind(factors) == RUN_WITH_FAULTS)
+	(void)unused;
+	if (!load.running)
 		return;
-	phase_start_ns = virtual_now_ns();
-	phase_busy_ns = virtual_server_busy_ns();
+	load.running = false;
+	load.span_ns += virtual_now_ns() - load.start_ns;
+	load.busy_ns += virtual_server_busy_ns() - load.busy_before_ns;
+}
+
+void model_start_phase(int64_t end_ns)
+{
+	end_load(NULL);
+	/* All rounds of a run with faults are measured. */
+	if (workload_run_kind(factors) != RUN_WITH_FAULTS)
+		load.span_ns = load.busy_ns = 0;
+	load.running = true;
+	load.start_ns = virtual_now_ns();
+	load.busy_before_ns = virtual_server_busy_ns();
+	load.end.fire = end_load;
+	virtual_timer_set(&load.end, end_ns);
 }
 
 int model_charge_call(int result)
@@ -90,10 +111,9 @@ int model_charge_call(int result)
 
 static void note_busy_ratio(void)
 {
-	if (phase_start_ns != 0 && virtual_now_ns() > phase_start_ns)
-		outcome->server_busy_ratio =
-		    fmin(1, (double)(virtual_server_busy_ns() - phase_busy_ns) /
-		                (double)(virtual_now_ns() - phase_start_ns));
+	end_load(NULL);
+	if (load.span_ns > 0)
+		outcome->server_busy_ratio = fmin(1, (double)load.busy_ns / (double)load.span_ns);
 }
 
 static int64_t sum(const uint64_t *counters, size_t bytes)

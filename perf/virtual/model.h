@@ -11,8 +11,8 @@ void model_begin(const struct run *run);
  * measured, and thousands of workers that did either at once would time out. */
 void model_charge(bool on);
 
-/* A phase of the run starts now. */
-void model_start_phase(void);
+/* A phase of the run starts now. Its load ends by ${end_ns}. */
+void model_start_phase(int64_t end_ns);
 
 /* Charge the running worker for a call that has returned ${result}, and return that. */
 int model_charge_call(int result);

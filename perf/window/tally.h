@@ -41,11 +41,11 @@ struct tally {
 	int64_t last_end_ns;
 	int64_t longest_ns; /* that an operation took from when it was meant to begin */
 	int64_t busy_ns;    /* time that is accounted for: operations, holding, drawn thinking */
+	struct series series[OPERATION_CLOCKS]; /* may have no intervals */
 	struct histogram service;
 	struct histogram second;   /* of another operation that belongs to each: exits */
 	struct histogram response; /* of an open window */
 	struct histogram lag;      /* likewise: from the intended begin to the begin */
-	struct series series[OPERATION_CLOCKS]; /* may have no intervals */
 };
 
 /* Empty it. Writes every byte, so that the timed part meets no page that is not there yet. */

@@ -22,7 +22,6 @@
 
 /* One worker's. Written by that worker alone; read by the harness while it rests, but for done. */
 struct window_worker {
-	struct tally tally;
 	struct series warmup[OPERATION_CLOCKS]; /* the intervals of the warm-up */
 	int64_t lateness_ns;                    /* how long after the common start it began */
 	int64_t cpu_ns;                         /* that its process used in the window */
@@ -43,6 +42,8 @@ struct window_worker {
 	struct rounds_worker rounds;     /* in a run with faults */
 	char error[KEYS_SENTENCE_BYTES]; /* why it failed; "" */
 	char trace[KEYS_SENTENCE_BYTES]; /* for engine.remove, once it is dead; "" */
+	/* Last, so that all that a simulated worker touches fits in one page. */
+	_Alignas(64) struct tally tally;
 };
 
 /* What a monitor guards. */
