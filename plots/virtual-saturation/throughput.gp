@@ -1,0 +1,135 @@
+# To redraw the throughput chart from throughput.dat, run: gnuplot throughput.gp
+# The values taken from the results come first, followed by the script.
+name = 'throughput'
+formats = 'svg png'
+on_paper = 0
+bare = 0
+columns = 0
+suite = 'virtual-saturation (simulated)'
+suite_characters = ''
+has_producers = 0
+runs = 'Simulated in virtual time. 1 run per point (parameter combination).'
+bar = 'Error bar: minimum to maximum.'
+machine = 'AMD EPYC, 2 CPUs; commit 494a7674; 2026-12-28'
+logarithmic = 1
+y_low = 0.004901960784
+y_high = 102
+y_ticks = 5
+x_label = 'processes'
+x_name = 'number of workers'
+ticks = 7
+x_slanted = 0
+x_low = 2.821928095
+x_high = 17.10964047
+joined = 1
+series = 2
+panels = 1
+per_panel = 2
+untold = ''
+y_unit = 'thousand operations/s'
+unsteady = 0
+longest = 23
+left_out = ''
+array y_tick[5]
+array tick_at[7]
+array tick_name[7]
+array series_name[2]
+array series_colour[2]
+array series_mark[2]
+array series_dash[2]
+y_tick[1] = 0.01
+y_tick[2] = 0.1
+y_tick[3] = 1
+y_tick[4] = 10
+y_tick[5] = 100
+tick_at[1] = 3.321928095
+tick_name[1] = '10'
+tick_at[2] = 6.64385619
+tick_name[2] = '100'
+tick_at[3] = 9.965784285
+tick_name[3] = '1000'
+tick_at[4] = 13.28771238
+tick_name[4] = '10000'
+tick_at[5] = 14.28771238
+tick_name[5] = '20000'
+tick_at[6] = 15.60964047
+tick_name[6] = '50000'
+tick_at[7] = 16.60964047
+tick_name[7] = '100000'
+series_name[1] = 'locks, default settings'
+series_colour[1] = 1
+series_mark[1] = 1
+series_dash[1] = 1
+series_name[2] = 'locks, journal=full'
+series_colour[2] = 2
+series_mark[2] = 2
+series_dash[2] = 1
+# Throughput against the number of workers or another parameter.
+
+load "style.gp"
+
+title = "Throughput".(name eq "throughput" ? "" : " by ".x_name).": ".suite
+question = "Operations per second by ".x_name." (higher is better)"
+bars = "Marker: median of the runs. ".bar \
+	.(unsteady ? " A ring marks a rate that is not sustained: a run is suspect because of its backlog." : "") \
+	.(untold eq "" ? "" : " The confidence intervals overlap for all values of: ".untold.".")
+# Room for slanted tick labels, of which the longest has x_slanted characters.
+slant_height = as_text ? 0 : 6 * x_slanted
+panel_height = 520 + slant_height
+legend = series > 1 ? legend_width : 30
+height = head + foot + panels * panel_height
+
+set xrange [x_low:x_high]
+set yrange [y_low:y_high]
+if (logarithmic) { set logscale y }
+set key Left reverse samplen 1.5 width 1
+# As text, marks beside each other take a character each.
+apart(i, n) = as_text && n > 1 ? 0.6 * ((i + 0.5) / n - 0.5) : 0
+ringed = !unsteady ? '' : 'name.".dat" index int(series) \
+	using (column("x") + apart(column("series") - first, last - first + 1)) \
+	:(column("series") >= first && column("series") <= last ? column("median") : NaN) \
+	with points lc rgb quiet pt 6 ps marker(3.5) lw 2 notitle,'
+
+do for [format in formats] {
+	@start
+	letters = fitting(18, longest, 46)
+	do for [panel = 1:panels] {
+		first = (panel - 1) * per_panel + 1
+		last = panel * per_panel < series ? panel * per_panel : series
+		top = head + (panel - 1) * panel_height
+		eval series_styles
+		set lmargin at screen along(110)
+		set rmargin at screen along(width - legend)
+		set tmargin at screen below(top + 40)
+		set bmargin at screen below(top + panel_height - 80 - slant_height)
+		if (series > 1) {
+			set key at screen along(width - legend + 10), screen below(top + 40) left top font letters
+		} else {
+			unset key
+		}
+		if (logarithmic) {
+			set ytics ()
+			set for [i = 1:y_ticks] ytics add (tick(y_tick[i]) y_tick[i])
+		}
+		set label 5 "throughput [".y_unit.(logarithmic ? ", log scale]" : "]") at screen along(50), screen below(top + 14) left font relative(18)
+		set xtics ()
+		set for [i = 1:ticks] xtics add (tick_name[i] tick_at[i])
+		if (slant_height > 0) { set xtics rotate by 35 right font "".relative(15) }
+		set xlabel x_label
+		if (joined) {
+			plot for [i = first:last] name.".dat" index i - 1 \
+				using (column("x") + apart(i - first, last - first + 1)):(column("median")):(column("low")):(column("high")) \
+				with yerrorlines lt i - first + 1 title barred(series_name[i]), \
+				@ringed \
+				for [i = first:last] NaN with points lt i - first + 1 title unbarred(series_name[i])
+		} else {
+			plot for [i = first:last] name.".dat" index i - 1 \
+				using (column("x") + apart(i - first, last - first + 1)):(column("median")):(column("low")):(column("high")) \
+				with yerrorbars lt i - first + 1 title barred(series_name[i]), \
+				@ringed \
+				for [i = first:last] NaN with points lt i - first + 1 title unbarred(series_name[i])
+		}
+		@framed
+	}
+	@finish
+}
