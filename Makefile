@@ -267,14 +267,18 @@ check-long: build-tests ## run long randomised tests, and tests in a Polish loca
 check-zeromq: build-tests ## test the server and the library over the libzmq transport
 	@WAY=zeromq+ .ci/run-tests $(B) @zeromq
 
-# The scenario covers the timed workloads, whose statistical tests do not run here.
-check-asan: packages-test ## test with the address and undefined-behaviour sanitizers
+programs-asan: packages-test
 	@$(MAKE) $(PARALLEL) B=build-asan SANITIZE=address,undefined tests
+
+programs-tsan: packages-test
+	@$(MAKE) $(PARALLEL) B=build-tsan SANITIZE=thread build-tsan/monitor_server $(call tagged,tsan,build-tsan)
+
+# The scenario covers the timed workloads, whose statistical tests do not run here.
+check-asan: programs-asan ## test with the address and undefined-behaviour sanitizers
 	build-asan/performance_test run --no-plots -o build-asan/results configs/smoke-windows.ini
 	@B=build-asan JOBS=2 .ci/check @asan
 
-check-tsan: packages-test ## test the library and the server with the thread sanitizer
-	@$(MAKE) $(PARALLEL) B=build-tsan SANITIZE=thread build-tsan/monitor_server $(call tagged,tsan,build-tsan)
+check-tsan: programs-tsan ## test the library and the server with the thread sanitizer
 	@TSAN_OPTIONS="suppressions=$(CURDIR)/.ci/tsan.supp halt_on_error=1 die_after_fork=0" .ci/run-tests build-tsan @tsan
 
 check-valgrind: build-tests ## test the library and the buffer under valgrind
@@ -508,7 +512,7 @@ help: ## print this list
 
 .PHONY: all tests packages packages-lib packages-test packages-ci bench engines quick check check-long check-zeromq check-asan check-tsan check-valgrind \
 	mutants fuzz fuzz-coverage model demo microbench validate recovery failover partitions hostile plots lint format install install-lib install-python \
-	docs install-docs uninstall-python build-all build-tests check-extras uninstall library headers clean help
+	docs install-docs uninstall-python build-all build-tests programs-asan programs-tsan check-extras uninstall library headers clean help
 .DELETE_ON_ERROR:
 .SECONDARY:
 
