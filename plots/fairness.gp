@@ -12,8 +12,6 @@ panel_rows = (panels + 1) / 2
 height = head + foot + panel_rows * panel_height
 array left_edge[2] = [110, 690]
 
-set style fill solid 0.8 border rgb "#ffffff"
-set boxwidth 0.9
 unset xtics
 
 do for [format in formats] {
@@ -24,6 +22,13 @@ do for [format in formats] {
 		set lmargin at screen along(left_edge[side])
 		set rmargin at screen along(left_edge[side] + 480)
 		set xrange [0.3:workers[panel] + 0.7]
+		# White borders would cover narrow bars.
+		if (workers[panel] > 64) {
+			set style fill solid 1 border
+		} else {
+			set style fill solid 0.8 border rgb "#ffffff"
+		}
+		set boxwidth 0.9 * per_bar[panel]
 
 		set tmargin at screen below(top + 75)
 		set bmargin at screen below(top + 225)
@@ -48,7 +53,7 @@ do for [format in formats] {
 		set yrange [wait_low:wait_high]
 		set ytics ()
 		set for [i = 1:wait_ticks] ytics add (tick(wait_tick[i]) wait_tick[i])
-		set xlabel panel_roles[panel] offset 0, 0.2
+		set xlabel panel_roles[panel].(per_bar[panel] > 1 ? sprintf(" (%d per mark)", per_bar[panel]) : "") offset 0, 0.2
 		plot for [role = 1:roles] "fairness.dat" index roles * (panel - 1) + role - 1 \
 			using (column("place")):(column("wait")) with points lt role == 1 ? 5 : role == 2 ? 2 : role pt 7 notitle
 	}

@@ -105,6 +105,9 @@ void virtual_client_wake(struct virtual_client *client);
 /* Let the running client finish sending, and then work for ${span_ns}. */
 void virtual_client_work(int64_t span_ns);
 
+/* Replace the round-trip time that the library has measured, after a change of the network. */
+void virtual_client_set_rtt(struct virtual_client *client, int64_t rtt_ns);
+
 int64_t virtual_client_boot_ns(const struct virtual_client *client);
 
 /* ----- Connections ----- */

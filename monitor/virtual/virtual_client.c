@@ -102,6 +102,12 @@ void virtual_client_work(int64_t span_ns)
 	                           MAX(self->busy_until_ns - virtual_now_ns(), 0) + span_ns);
 }
 
+void virtual_client_set_rtt(struct virtual_client *client, int64_t rtt_ns)
+{
+	if (client->session != NULL)
+		client->session->rtt.min_ns = rtt_ns;
+}
+
 int64_t dmonitor_clock_boot_ns(void)
 {
 	return self != NULL ? virtual_client_boot_ns(self) : virtual_now_ns();

@@ -24,7 +24,8 @@ static void schedule(struct virtual_client *client)
 	if (session->kept.timer_ns != 0)
 		due_ns = MIN(due_ns, session->kept.timer_ns);
 	/* A thread always wakes a little late, so time passes even if the session stays overdue. */
-	due_ns = MAX(due_ns, dmonitor_clock_now_ns()) + DMONITOR_NS_PER_US;
+	if (due_ns != INT64_MAX)
+		due_ns = MAX(due_ns, dmonitor_clock_now_ns()) + DMONITOR_NS_PER_US;
 	virtual_timer_advance(&client->keeper, virtual_client_time_ns(client, due_ns));
 	virtual_keeper_poll(client);
 }

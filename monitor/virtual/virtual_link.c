@@ -90,6 +90,9 @@ int dmonitor_link_receive(struct dmonitor_link *link, int64_t due_ns, const sigs
 	struct virtual_client *client = virtual_client_self();
 
 	(void)signals;
+	/* A caller that keeps waiting for a past deadline must not stop the clock. 0 only polls. */
+	if (due_ns != 0 && due_ns <= dmonitor_clock_now_ns())
+		due_ns = dmonitor_clock_now_ns() + DMONITOR_NS_PER_US;
 	while (!client->crashed) {
 		if (link != NULL && link->ended)
 			return ENOTCONN;

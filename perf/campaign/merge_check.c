@@ -84,8 +84,16 @@ static int compare_runs(const void *left, const void *right)
 	return strcmp(((const struct known_run *)left)->id, ((const struct known_run *)right)->id);
 }
 
-/* A run that is there twice would count twice. */
-static int check_runs(const struct csv_table *results, size_t count, char error[MERGE_ERROR_BYTES])
+static bool is_simulated(const struct csv_table *results, size_t row)
+{
+	return strcmp(text(results, row, "clock"), "virtual") == 0 &&
+	       strcmp(text(results, row, "status"), "ok") == 0;
+}
+
+/* A run that is there twice would count twice. So would two simulations with the same seed, which
+ * are checked ${by_seed}. */
+static int check_runs(const struct csv_table *results, size_t count, bool by_seed,
+                      char error[MERGE_ERROR_BYTES])
 {
 	size_t total = 0;
 	for (size_t i = 0; i < count; i++)
@@ -96,16 +104,23 @@ static int check_runs(const struct csv_table *results, size_t count, char error[
 	size_t used = 0;
 	for (size_t i = 0; i < count; i++) {
 		for (size_t row = 0; row < results[i].rows; row++)
-			runs[used++] =
-			    (struct known_run){ text(&results[i], row, "run_id"), results[i].path };
+			if (!by_seed || is_simulated(&results[i], row))
+				runs[used++] =
+				    (struct known_run){ text(&results[i], row,
+					                     by_seed ? "seed" : "run_id"),
+					                results[i].path };
 	}
 	qsort(runs, used, sizeof(*runs), compare_runs);
 	int failure = 0;
 	for (size_t i = 1; i < used && failure == 0; i++) {
-		if (strcmp(runs[i].id, runs[i - 1].id) == 0)
-			failure =
-			    sentence(error, MERGE_ERROR_BYTES, "run %s appears in both %s and %s",
-			             runs[i].id, runs[i - 1].path, runs[i].path);
+		if (strcmp(runs[i].id, runs[i - 1].id) == 0 &&
+		    (!by_seed || runs[i].path != runs[i - 1].path))
+			failure = sentence(
+			    error, MERGE_ERROR_BYTES,
+			    by_seed ? "the simulated run with seed %s is identical in %s and %s; "
+			              "for further repetitions, run the suite with another seed"
+			            : "run %s appears in both %s and %s",
+			    runs[i].id, runs[i - 1].path, runs[i].path);
 	}
 	free(runs);
 	return failure;
@@ -127,5 +142,7 @@ int merge_check(const struct csv_table *results, size_t count, char error[MERGE_
 		if (failure == 0)
 			failure = check_builds(&results[i], first, error);
 	}
-	return failure == 0 ? check_runs(results, count, error) : failure;
+	if (failure == 0)
+		failure = check_runs(results, count, false, error);
+	return failure == 0 ? check_runs(results, count, true, error) : failure;
 }

@@ -199,6 +199,23 @@ static void add_round(const struct progress *progress, int64_t now_ns, const str
 	}
 }
 
+/* The real time until a simulation reaches the end of its window, at its speed so far. */
+static void add_simulation_left(const struct progress *progress, int64_t now_ns, int64_t virtual_ns,
+                                struct line *line)
+{
+	const size_t point = run_of(progress, progress->trial)->point;
+	const int64_t done_ns = virtual_ns - progress->round_began_ns;
+	const int64_t rest_ns =
+	    progress->schedule->matrix->points[point].factors.duration_ns - done_ns;
+	char left[32];
+	if (strcmp(progress->round, "measuring") != 0 || done_ns <= 0 || rest_ns <= 0)
+		return;
+	plan_print_time((int64_t)((double)(now_ns - progress->round_seen_ns) * (double)rest_ns /
+	                          (double)done_ns),
+	                left);
+	add(line, " | left %s", left);
+}
+
 static bool is_due(const struct progress *progress, const struct run_view *view, int64_t now_ns)
 {
 	if (progress->redraws)
@@ -216,6 +233,7 @@ void progress_watch(void *watcher, const struct run_view *view)
 	if (strcmp(progress->round, view->round) != 0) {
 		sentence(progress->round, sizeof(progress->round), "%s", view->round);
 		progress->round_began_ns = run_ns;
+		progress->round_seen_ns = now_ns;
 		progress->round_done = view->done;
 	}
 	if (!is_due(progress, view, now_ns))
@@ -228,7 +246,7 @@ void progress_watch(void *watcher, const struct run_view *view)
 		/* A terminal would cut off the simulated time behind the point's title. */
 		add(&line, "[%3zu/%zu] simulated:", progress->number, count_runs(progress));
 		add_round(progress, run_ns, view, &line);
-		add(&line, " | left %s", left);
+		add_simulation_left(progress, now_ns, run_ns, &line);
 	} else if (progress->brief != NULL) {
 		add_brief_head(progress, &line);
 		add(&line, ", %s left", left);

@@ -36,8 +36,9 @@ struct progress {
 	char round[PROGRESS_ROUND_BYTES];
 	int64_t round_began_ns; /* when it was first seen; that much was done by then: */
 	uint64_t round_done;
-	int64_t *spent_ns; /* by point: all its ended runs */
-	int64_t *ended;    /* by point: how many those are */
+	int64_t round_seen_ns; /* the same instant in real time, also in a simulated run */
+	int64_t *spent_ns;     /* by point: all its ended runs */
+	int64_t *ended;        /* by point: how many those are */
 };
 
 /* Begin to show the trials of ${schedule}, which must outlive ${progress}, on ${out}. ENOMEM. */

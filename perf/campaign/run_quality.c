@@ -12,6 +12,9 @@
 #include "../scenario/profile.h"
 #include "../scenario/workload.h"
 
+/* Per completed operation. More would reach the 99th percentile. */
+#define UNFINISHED_MAX 0.01
+
 /* CPUs that the workers can use. */
 static double cpus_of(const struct factors *factors, const struct machine *machine)
 {
@@ -111,5 +114,13 @@ void run_quality_judge(const struct factors *factors, const struct provenance *p
 	facts.build_warning = real ? build_info_warning() : NULL;
 	facts.sanitized = real && provenance->sanitized;
 	quality_judge(&facts, &result->quality);
+	/* An open loop reports this as a missed rate. */
+	if (factors->mode == MODE_CLOSED &&
+	    (double)result->window.unfinished > UNFINISHED_MAX * (double)result->operations)
+		quality_suspect(
+		    &result->quality,
+		    "unfinished: %lld operations outlasted the drain, so latencies are too low and "
+		    "messages per operation too high (raise duration and drain)",
+		    (long long)result->window.unfinished);
 	route_result_judge(&result->route, factors, &result->quality);
 }

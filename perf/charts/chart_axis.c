@@ -180,6 +180,18 @@ static void place_categories(const struct chart_against *chart)
 		chart->marks[i].x = i == 0 ? 0 : chart->marks[i - 1].x + begins_tick(chart, i);
 }
 
+/* "20000 processes" becomes "20k". The axis says what they are. */
+static void shorten_workers(char *name)
+{
+	name[strcspn(name, " ")] = '\0';
+	for (char *zeros = name; (zeros = strstr(zeros, "000")) != NULL; zeros++) {
+		if (zeros[3] != '\0' && zeros[3] != 'x')
+			continue;
+		zeros[0] = 'k';
+		memmove(zeros + 1, zeros + 3, strlen(zeros + 3) + 1);
+	}
+}
+
 /* A number that would overlap its neighbour loses its label; categories are slanted instead. */
 static void write_ticks(const struct chart_against *chart, bool numeric)
 {
@@ -200,7 +212,7 @@ static void write_ticks(const struct chart_against *chart, bool numeric)
 
 		longest = strlen(name) > longest ? strlen(name) : longest;
 		if (chart->axis == FACTOR_WORKERS)
-			name[strcspn(name, " ")] = '\0'; /* the axis says what they are */
+			shorten_workers(name);
 		else if (!fits && numeric)
 			name[0] = '\0';
 		else

@@ -132,18 +132,33 @@ static void write_note(struct fairness *chart, const struct worker *workers, siz
 	chart_page_entry(chart->page, "note", panel, strlen(note) > empty ? note : "");
 }
 
+/* The number of neighbouring workers that share a bar. */
+static size_t workers_per_bar(size_t count)
+{
+	enum { BARS_MAX = 400 };
+
+	return count / (BARS_MAX + 1) + 1;
+}
+
 /* A block for each role: its workers, and the share that each would have if all had the same. */
 static void write_workers(struct fairness *chart, const struct worker *workers, size_t count)
 {
 	for (size_t role = 0; role < chart->role_count; role++) {
+		double longest_ns = NAN;
+
 		chart_page_block(chart->page, chart->roles[role], "place,operations,wait");
 		for (size_t i = 0; i < count; i++) {
 			const struct worker *worker = &workers[i];
 
 			if (strcmp(worker->role, chart->roles[role]) != 0)
 				continue;
-			fprintf(chart->page->data, "%zu,%.0f,%.6g\n", i + 1, worker->operations,
-			        worker->longest_wait_ns / 1e6);
+			longest_ns = fmax(longest_ns, worker->longest_wait_ns);
+			if (i % workers_per_bar(count) == 0 || i + 1 == count ||
+			    strcmp(worker[1].role, worker->role) != 0) {
+				fprintf(chart->page->data, "%zu,%.0f,%.6g\n", i + 1,
+				        worker->operations, longest_ns / 1e6);
+				longest_ns = NAN;
+			}
 			if (worker->longest_wait_ns > 0) {
 				chart->wait_low_ns =
 				    fmin(chart->wait_low_ns, worker->longest_wait_ns);
@@ -166,6 +181,7 @@ static void write_panel(void *context, size_t run, const char *name, size_t pane
 		most = fmax(most, workers[i].operations);
 	chart->operations_high[panel - 1] = most;
 	chart_page_element(chart->page, "workers", panel, (double)count);
+	chart_page_element(chart->page, "per_bar", panel, (double)workers_per_bar(count));
 	write_note(chart, workers, count, panel);
 	write_roles(chart, workers, count, panel);
 	write_workers(chart, workers, count);

@@ -10,6 +10,7 @@
 
 #include "../base/sentence.h"
 #include "../base/units.h"
+#include "../scenario/traits.h"
 #include "columns.h"
 #include "run_set.h"
 
@@ -94,7 +95,7 @@ static int read_swept(struct run_set *set, const struct point *planned, const st
 	keys_load(key, &planned->factors, &value);
 	for (size_t i = 0; i < axis->value_count && axis->value_count > 1; i++)
 		listed |= keys_equal(key, &value, &axis->values[i]);
-	if (!listed)
+	if (!listed || (key->needs & TRAIT(VIRTUAL)))
 		return 0;
 	keys_print(key, &value, text);
 	if ((key->type == KEY_TIME || key->type == KEY_SIZE) && text[0] >= '0' && text[0] <= '9')

@@ -20,7 +20,7 @@
 #include "../scenario/simulated.h"
 
 #define PROGRAM "simulator"
-#define REMEDY  "reduce the number of workers, the duration or the payload"
+#define REMEDY  "reduce the number of workers, duration, payload or batch"
 
 enum { LOOK_MS = 100 };
 
@@ -80,9 +80,9 @@ int simulator_check_memory(const struct factors *factors, char why[KEYS_SENTENCE
 	if (needed <= available)
 		return 0;
 	return sentence(why, KEYS_SENTENCE_BYTES,
-	                "simulating %zu workers needs about %.1f GB of memory, but only %.1f GB is "
+	                "simulating %zu workers needs about %.0f MB of memory, but only %.0f MB is "
 	                "available; " REMEDY,
-	                workload_workers(factors), needed / 1e9, available / 1e9);
+	                workload_workers(factors), needed / 1e6, available / 1e6);
 }
 
 static pid_t spawn(const char *program, int socket)
@@ -103,7 +103,7 @@ static bool follow(struct run *run, pid_t child, int socket)
 {
 	const struct run_request *request = run->request;
 	const int64_t limit_kib = machine_available_bytes("") / 1024;
-	struct simulator_progress progress = { .round = "starting", .p99_ns = -1 };
+	struct simulator_progress progress = { .round = "starting", .p99_ns = -1, .virtual_ns = 1 };
 	int64_t look_ns = 0;
 	while (progress.round[0] != '\0') {
 		struct pollfd fds[] = { { .fd = request->stop_fd, .events = POLLIN },
@@ -122,8 +122,8 @@ static bool follow(struct run *run, pid_t child, int socket)
 		look_ns = dmonitor_clock_now_ns() + LOOK_MS * DMONITOR_NS_PER_MS;
 		if (process_usage_max_rss_kib(child) > limit_kib) {
 			run_fail(run,
-			         "the simulation has used the available %.1f GB of memory; " REMEDY,
-			         (double)limit_kib * 1024 / 1e9);
+			         "the simulation has used the available %.0f MB of memory; " REMEDY,
+			         (double)limit_kib * 1024 / 1e6);
 			return false;
 		}
 	}

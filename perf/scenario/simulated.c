@@ -89,8 +89,7 @@ const char *simulated_obstacle(const struct factors *factors, char why[KEYS_SENT
 	return NULL;
 }
 
-/* One uncontended request and its reply. */
-static double request_ns(const struct factors *factors)
+double simulated_request_ns(const struct factors *factors)
 {
 	const struct costs *costs = &factors->costs;
 	const int64_t one_way_ns = costs->server_message_ns + costs->client_message_ns +
@@ -106,7 +105,7 @@ int64_t simulated_slack_ns(const struct factors *factors)
 		return 0;
 	const double queued =
 	    (double)workload_workers(factors) / (double)workload_monitors(factors, ROLE_PRODUCER);
-	const double turn_ns = request_ns(factors) + workload_mean_ns(factors->hold) +
+	const double turn_ns = simulated_request_ns(factors) + workload_mean_ns(factors->hold) +
 	                       (double)factors->poll_interval_ns;
 	return (int64_t)fmin(SLACK_TURNS * queued * turn_ns, YEAR_NS);
 }
@@ -147,18 +146,35 @@ static double count_remote_operations(const struct factors *factors)
 	const int64_t bytes_ns = costs->server_kib_ns * factors->payload_bytes / 1024;
 	const int64_t change_ns = factors->journal != JOURNAL_NONE ? costs->commit_change_ns : 0;
 	return count_operations(
-	    factors, request_ns(factors),
+	    factors, simulated_request_ns(factors),
 	    (double)(3 * (costs->server_message_ns + change_ns) + items * (bytes_ns + change_ns)));
+}
+
+/* Heartbeats, or the polls of the workers that queue at saturated monitors. Those continue to poll
+ * until each has had its turn. */
+static double count_idle_requests(const struct factors *factors)
+{
+	const double workers = (double)workload_workers(factors),
+	             monitors = (double)factors->monitors;
+	const double span_ns = (double)(factors->warmup_ns + factors->duration_ns);
+	const double interval_ns = (double)factors->poll_interval_ns;
+	if (interval_ns == 0)
+		return workers * 3 * span_ns / (double)factors->lease_ns;
+	const double thinking =
+	    2 * (workload_mean_ns(factors->think) + workload_mean_ns(factors->produce_time)) /
+	    interval_ns;
+	const double queued =
+	    factors->mode == MODE_OPEN ? 0 : fmax(workers / monitors - thinking, 0);
+	return monitors * queued * (span_ns / interval_ns + queued);
 }
 
 double simulated_real_ns(const struct factors *factors)
 {
 	const double workers = (double)workload_workers(factors);
-	const double span_ns = (double)(factors->warmup_ns + factors->duration_ns);
-	const double heartbeats = workers * 3 * span_ns / (double)factors->lease_ns;
 	const double batch = workload_has_queue(factors) ? sqrt((double)factors->batch) : 1;
-	double real_ns = START_NS + workers * WORKER_NS +
-	                 (count_remote_operations(factors) / batch + heartbeats) * REQUEST_NS;
+	double real_ns =
+	    START_NS + workers * WORKER_NS +
+	    (count_remote_operations(factors) / batch + count_idle_requests(factors)) * REQUEST_NS;
 	if (factors->lend == LEND_YES && factors->producers == 0)
 		real_ns += count_operations(factors, 2 * (double)factors->costs.client_call_ns, 0) *
 		           LENT_USE_NS;

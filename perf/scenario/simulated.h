@@ -13,6 +13,9 @@ const char *simulated_only(const struct factors *factors);
 /* The key whose value the run's clock does not support, with the reason in ${why}; or NULL. */
 const char *simulated_obstacle(const struct factors *factors, char why[KEYS_SENTENCE_BYTES]);
 
+/* The approximate simulated time of one uncontended request and its reply. */
+double simulated_request_ns(const struct factors *factors);
+
 /* What a simulated run adds to its timeouts; 0 for a real run. A phase ends only when every queued
  * worker has had its turn, which takes long if thousands share a monitor. */
 int64_t simulated_slack_ns(const struct factors *factors);

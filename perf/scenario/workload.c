@@ -179,6 +179,12 @@ static int check_intervals(const struct factors *factors, char wrong[KEYS_SENTEN
 	if (intervals <= SERIES_INTERVALS_MAX &&
 	    (!own || intervals * workers <= SERIES_WORKERS_MAX))
 		return 0;
+	if (!own)
+		return sentence(
+		    wrong, KEYS_SENTENCE_BYTES,
+		    "interval is too short: the run would have %" PRId64
+		    " intervals, but the limit is %d; set interval to at least %" PRId64 " ms",
+		    intervals, SERIES_INTERVALS_MAX, lasts_ns / SERIES_INTERVALS_MAX / 1000000 + 1);
 	return sentence(wrong, KEYS_SENTENCE_BYTES,
 	                "interval is too short: the run would have %" PRId64
 	                " intervals for each of %" PRId64

@@ -201,7 +201,9 @@ static void print_messages(const struct run_set_point *point, const struct colum
                            char cell[POINT_NAME_BYTES])
 {
 	(void)column;
-	if (point->messages.count > 0)
+	if (point->messages.count > 0 && point->messages.median >= 999)
+		units_print_thousands(point->messages.median, cell);
+	else if (point->messages.count > 0)
 		snprintf(cell, POINT_NAME_BYTES, "%.3g", point->messages.median);
 }
 

@@ -47,7 +47,8 @@ static void a_manifest_tells_what_one_must_know(void **state)
 	(void)state;
 	static const char *const command[] = { "performance_test", "a \"b\".ini", NULL };
 	struct manifest_facts facts = { "suite", "a.ini", "[suite]\nname = x\n",
-		                        command, NOON_NS, &provenance };
+		                        command, NOON_NS, &provenance,
+		                        false };
 	struct manifest_end end = { NOON_NS + 1500000000, 3, 2, 1, 7 };
 	char error[MANIFEST_ERROR_BYTES];
 	struct manifest *manifest = NULL;
@@ -125,7 +126,9 @@ static void a_server_with_a_sanitizer_is_warned_of(void **state)
 	(void)state;
 	static const char *const command[] = { "x", NULL };
 	static const struct provenance sanitized = { .sanitized = true };
-	struct manifest_facts facts = { "suite", "a.ini", "x", command, NOON_NS, &sanitized };
+	struct manifest_facts facts = {
+		"suite", "a.ini", "x", command, NOON_NS, &sanitized, false
+	};
 	struct manifest *manifest = NULL;
 	char *said = NULL;
 	size_t length;
@@ -142,7 +145,9 @@ static void a_manifest_that_cannot_be_written_is_an_error(void **state)
 {
 	(void)state;
 	static const char *const command[] = { "x", NULL };
-	struct manifest_facts facts = { "suite", "a.ini", "x", command, NOON_NS, &provenance };
+	struct manifest_facts facts = {
+		"suite", "a.ini", "x", command, NOON_NS, &provenance, false
+	};
 	struct manifest *manifest = NULL;
 	char error[MANIFEST_ERROR_BYTES];
 	FILE *nowhere = fopen("/dev/null", "we");

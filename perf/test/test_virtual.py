@@ -94,6 +94,41 @@ def test_the_time_to_stop_many_consumers_is_not_measured():
         near(row, "server_busy_ratio", 0.44, 0.06)  # four messages per item, and the first get of each consumer
 
 
+def test_expired_leases_do_not_stop_the_clock():
+    row, = simulate("workload = lock; processes = 4; rtt = 40 ms; lease = 200 ms; duration = 5 s; faults = cut")
+    assert int(row["sessions_lost"]) > 0, row
+    with scenario("workload = lock; duration = 10 s; cost_server_message = 1 s") as file:
+        assert "session" in read(results_of(file, code=1))[0]["status_reason"]
+
+
+def test_a_queue_that_outlasts_the_drain_is_suspect():
+    row, = simulate("workload = lock; processes = 3000; rtt = 800 ms; duration = 10 s")
+    assert row["quality_reasons"].startswith("unfinished: 2998 operations"), row["quality_reasons"]
+
+
+def test_a_loan_lasts_a_quarter_of_a_round_trip():
+    row, = simulate("workload = lock; lend = yes; rtt = 40 ms; hold = 100 us; duration = 20 s")
+    near(row, "ops_per_second", 100 / 0.05, 0.03)
+
+
+def test_merge_refuses_the_same_simulation_twice():
+    with scenario("items = 5") as file:
+        first, same, other = (results_of(file, "--set", f"seed={seed}") for seed in (1, 1, 2))
+        assert "with another seed" in tool("merge", "-o", file.parent, first, same, code=2)
+        tool("merge", "--no-plots", "-o", file.parent, first, other)
+
+
+def test_charts_of_many_workers_stay_readable():
+    with scenario("workload = lock; processes = 10, 2000; think = exp(1 s); duration = 2 s") as file:
+        folder = results_of(file)
+        tool("plot", folder)
+        assert ">2k<" in (folder / "charts/throughput.svg").read_text()
+        lines = (folder / "charts/fairness.dat").read_text().splitlines()
+        waits_ms = [float(line.split(",")[2]) for line in lines if line[:1].isdigit()]
+        assert len(waits_ms) < 420
+        near(read(folder)[1], "longest_wait_ns", max(waits_ms) * 1e6, 1e-5)
+
+
 def test_plan_reports_what_is_not_supported():
     for setting in ("engine = local", "workload = killed_holder", "workers = joined; storage = server", "link = curve",
                     "server = tcp://127.0.0.1:1", "transport = ipc", "faults = kill+pause", "journal = etcd", "record = yes"):
@@ -212,7 +247,7 @@ def test_a_run_that_cannot_fit_is_refused_or_stopped():
         assert os.listdir(file.parent) == ["a.ini"]
     # The estimate cannot know how much faster a lent buffer is.
     with scenario("lend = yes; rtt = 20 ms; capacity = 50000; duration = 1 h; interval = 1 min") as file:
-        assert "has used the available 0.2 GB" in tool("run", "-o", file.parent, file, code=1, within=small)
+        assert "has used the available 189 MB" in tool("run", "-o", file.parent, file, code=1, within=small)
 
 
 def test_calibrate_writes_a_file_to_include():

@@ -306,8 +306,8 @@ static void a_window_in_which_nothing_happens_is_no_result(void **state)
 	struct run_result *result = run("workload = lock\nprocesses = 1\nthink = 10 s\n"
 	                                "duration = 100 ms\nwarmup_time = 0\n");
 	assert_int_equal(result->status, RUN_FAILED);
-	assert_string_equal(result->reason,
-	                    "no operation that started in the measurement window completed");
+	assert_string_equal(result->reason, "no operation that started in the measurement window "
+	                                    "completed; raise duration or drain");
 	free_result(result);
 }
 

@@ -35,7 +35,7 @@ int torment_stuck(struct torment *torment, const char *what)
 
 int torment_look(struct torment *torment)
 {
-	int failure = run_look(torment->run, "torturing");
+	int failure = run_look(torment->run, "measuring");
 	if (failure == 0 && workers_check(torment->run->workers) != 0)
 		failure = run_fail_by_worker(torment->run);
 	return failure;

@@ -56,6 +56,13 @@ static bool may_replace(const char *path)
 
 static int measure(struct calibration *calibration, int stop_fd, char error[KEYS_SENTENCE_BYTES])
 {
+	struct machine machine;
+	machine_look("", &machine);
+	if (machine.load_average_1min > (double)machine.logical_cpus / 2)
+		fprintf(
+		    stderr,
+		    "calibrate: warning: the load average is %.2f, so the costs may be too high\n",
+		    machine.load_average_1min);
 	for (size_t round = 0; round < calibration->count; round++) {
 		struct probe_times times[PROBES];
 		fprintf(stderr, "calibrate: round %zu of %zu\n", round + 1, calibration->count);

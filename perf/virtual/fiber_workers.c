@@ -11,6 +11,7 @@
 #include "../../monitor/clock.h"
 #include "../../monitor/virtual/virtual.h"
 #include "../base/sentence.h"
+#include "../scenario/simulated.h"
 #include "../window/window_worker.h"
 
 /* Workers start one after another, as forked ones do, which also spreads their heartbeats. */
@@ -27,7 +28,8 @@ struct fiber_worker {
 struct workers {
 	struct workers_plan plan;
 	size_t in_state[STATES];
-	struct virtual_timer start; /* of the next phase */
+	struct virtual_timer start, started; /* before and after the workers wake for a phase */
+	bool closing;
 	int64_t start_ns;
 	char error[KEYS_TEXT_BYTES];
 	struct fiber_worker each[];
@@ -61,18 +63,26 @@ static void work(void *context)
 	set_state(worker, failure == 0 ? ENDED : FAILED);
 }
 
+/* The workers have set the times of the phase in their tallies. */
+static void follow_phase(void *context)
+{
+	const struct window *window = context;
+	const struct tally *tally = &window->own[0].tally;
+	model_start_phase(window->rounds != NULL ? window->rounds->planned_end_ns : tally->end_ns);
+	model_charge_until(tally->limit_ns + 1);
+}
+
 static void start_phase(void *context)
 {
 	struct workers *workers = context;
 	const struct window *window = workers->plan.context;
-	if (window->rounds != NULL)
-		model_start_phase(window->rounds->planned_end_ns);
-	else
-		model_start_phase(window_of_items(window)
-		                      ? PLAYER_ENDLESS_NS
-		                      : virtual_now_ns() + window->factors->duration_ns);
-	for (size_t i = 0; i < workers->plan.count; i++)
+	const int64_t rtt_ns = (int64_t)simulated_request_ns(window->factors);
+	for (size_t i = 0; i < workers->plan.count; i++) {
+		virtual_client_set_rtt(&workers->each[i].client, rtt_ns);
 		virtual_client_wake(&workers->each[i].client);
+	}
+	if (!workers->closing)
+		virtual_timer_set(&workers->started, virtual_now_ns());
 }
 
 int workers_start(const struct workers_plan *plan, struct workers **workers)
@@ -83,6 +93,7 @@ int workers_start(const struct workers_plan *plan, struct workers **workers)
 	all->plan = *plan;
 	all->in_state[WORKING] = plan->count;
 	all->start = (struct virtual_timer){ .fire = start_phase, .context = all };
+	all->started = (struct virtual_timer){ .fire = follow_phase, .context = plan->context };
 	sentence(all->error, sizeof(all->error), "a worker did not finish in time");
 	for (size_t i = 0; i < plan->count; i++) {
 		all->each[i].all = all;
@@ -95,7 +106,7 @@ int workers_start(const struct workers_plan *plan, struct workers **workers)
 
 void workers_go(struct workers *workers, int64_t start_ns)
 {
-	model_charge(true);
+	model_charge_until(INT64_MAX);
 	for (size_t i = 0; i < workers->plan.count; i++)
 		set_state(&workers->each[i], WORKING);
 	workers->start_ns = start_ns;
@@ -119,7 +130,8 @@ int workers_await_ready(struct workers *workers, int64_t timeout_ns)
 
 int workers_await_end(struct workers *workers, int64_t timeout_ns)
 {
-	model_charge(false);
+	workers->closing = true;
+	model_charge_until(0);
 	const int failure = workers_await_ready(workers, timeout_ns);
 	/* The audit can use the memory of the stacks. */
 	for (size_t i = 0; failure == 0 && i < workers->plan.count; i++)

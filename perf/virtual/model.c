@@ -19,6 +19,7 @@ static struct run_result *outcome;
 static struct virtual_model model;
 static struct distribution_random jitter;
 static bool charged;
+static struct virtual_timer charge_end;
 
 /* The server's utilisation under load, without the time in which the workers end a phase. */
 static struct {
@@ -37,9 +38,7 @@ static int64_t hop_ns(void)
 static int64_t delay_ns(const struct dmonitor_link *link, enum virtual_packet_kind kind)
 {
 	(void)link;
-	/* With lending, the library measures the round-trip time while it connects. */
-	const bool measures_rtt = factors->lend == LEND_YES && load.start_ns == 0;
-	if (!network_simulated(factors) || !(charged || measures_rtt))
+	if (!network_simulated(factors) || !charged)
 		return 0;
 	return hop_ns() * (kind == VIRTUAL_CONNECTED ? HANDSHAKE_HOPS : 1);
 }
@@ -66,7 +65,7 @@ void model_begin(const struct run *run)
 	virtual_server_start(options, &start, factors->journal != JOURNAL_NONE);
 }
 
-void model_charge(bool on)
+static void charge(bool on)
 {
 	const struct costs costs = on ? factors->costs : (struct costs){ 0 };
 	charged = on;
@@ -88,6 +87,19 @@ static void end_load(void *unused)
 	load.running = false;
 	load.span_ns += virtual_now_ns() - load.start_ns;
 	load.busy_ns += virtual_server_busy_ns() - load.busy_before_ns;
+}
+
+static void end_charge(void *unused)
+{
+	(void)unused;
+	charge(false);
+}
+
+void model_charge_until(int64_t until_ns)
+{
+	charge(until_ns > virtual_now_ns());
+	charge_end.fire = end_charge;
+	virtual_timer_set(&charge_end, until_ns);
 }
 
 void model_start_phase(int64_t end_ns)

@@ -4,12 +4,13 @@
 
 #include "../run/run_internal.h"
 
-/* Start the server. Nothing takes time until model_charge(). ${run} is borrowed. */
+/* Start the server. Nothing takes time until model_charge_until(). ${run} is borrowed. */
 void model_begin(const struct run *run);
 
-/* Switch all costs and delays on or off. Connecting and closing are free, because they are not
- * measured, and thousands of workers that did either at once would time out. */
-void model_charge(bool on);
+/* Apply costs and delays from now until ${until_ns}. What is not measured is free: thousands of
+ * workers that connected or closed at once would time out, and emptying a long entry queue after
+ * the drain would take a quadratic number of heartbeats. */
+void model_charge_until(int64_t until_ns);
 
 /* A phase of the run starts now. Its load ends by ${end_ns}. */
 void model_start_phase(int64_t end_ns);

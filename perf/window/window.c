@@ -140,7 +140,8 @@ static void check(struct run *run)
 			run_fail(run, "the clock ran backwards");
 	}
 	if (result->operations == 0)
-		run_fail(run, "no operation that started in the measurement window completed");
+		run_fail(run, "no operation that started in the measurement window completed; "
+		              "raise duration or drain");
 }
 
 /* By which an engine finds what the dead have left: what any worker has told. */
