@@ -126,15 +126,17 @@ static void write_files(const struct campaign *campaign, FILE *out)
 	sentence(report, sizeof(report), "%s/report.html", campaign->folder);
 	const bool wanted = options->plots && schedule_count(campaign->schedule, TRIAL_GOOD) > 0 &&
 	                    interrupt_pending() == 0;
-	const bool drawn =
-	    wanted && chart_draw(campaign->folder, charts, &(struct chart_choice){ .terse = true },
-	                         stderr) == 0;
+	const bool brief = options->closing != NULL;
+	const struct chart_choice choice = { .terse = true, .unlisted = brief };
+	const bool drawn = wanted && chart_draw(campaign->folder, charts, &choice, stderr) == 0;
 	const bool reported =
 	    drawn && interrupt_pending() == 0 && html_report(campaign->folder, report, stderr) == 0;
 	if (wanted && !reported)
 		campaign_complain(
 		    "report.html was not completed; retry with `performance_test report`");
-	fprintf(out, "\nresults  %s/" REPORT_RESULTS_NAME "\n", campaign->folder);
+	if (!brief || ftell(out) == 0)
+		fputc('\n', out);
+	fprintf(out, "results  %s/" REPORT_RESULTS_NAME "\n", campaign->folder);
 	if (options->csv != NULL)
 		fprintf(out, "also in  %s\n", options->csv);
 	if (drawn)

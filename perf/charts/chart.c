@@ -22,7 +22,6 @@
 #include "../results/run_set.h"
 #include "../base/files.h"
 #include "../base/sentence.h"
-#include "../base/utf8.h"
 
 enum { SENTENCE_BYTES = 1024, WORDS = 6, WORDS_BYTES = 2048 };
 
@@ -116,22 +115,6 @@ static const char *formats_of(const struct drawing *drawing)
 	return svg && png ? "svg png" : svg ? "svg" : "png";
 }
 
-/* Tell the script which characters of ${text} are beyond what the font of charts has: their
- * numbers, as fc-list wants them. Another font may have them, or none. */
-static void set_characters(struct chart_page *page, const char *text)
-{
-	enum { FIRST_BEYOND = 0x0530 };
-	char numbers[1024] = "";
-	size_t used = 0, bytes;
-	uint32_t character;
-
-	for (; (bytes = utf8_character(text, strlen(text), &character)) > 0; text += bytes) {
-		if (character >= FIRST_BEYOND && used < sizeof(numbers) - 8)
-			used += (size_t)sprintf(numbers + used, " %x", character);
-	}
-	chart_page_text(page, "suite_characters", numbers);
-}
-
 static bool has_producers(const struct run_set *results)
 {
 	for (size_t i = 0; i < results->count; i++) {
@@ -156,7 +139,7 @@ static void set_common(const struct drawing *drawing, struct chart_page *page)
 	chart_page_number(page, "bare", drawing->visit != NULL);
 	chart_page_number(page, "columns", (double)drawing->columns);
 	chart_page_text(page, "suite", chart_caption_suite(results, caption));
-	set_characters(page, results->suite);
+	chart_page_characters(page, results->suite);
 	chart_page_number(page, "has_producers", has_producers(results));
 	chart_caption_runs(results, caption);
 	chart_page_text(page, "runs", caption);
@@ -216,6 +199,8 @@ static void report_drawn(struct drawing *drawing, const struct chart_page *page)
 {
 	const char *formats = formats_of(drawing), *second = strchr(formats, ' ');
 
+	if (drawing->choice->unlisted)
+		return;
 	if (drawing->choice->terse) {
 		fprintf(drawing->report, "%s%s", drawing->listing ? ", " : "charts: ", page->name);
 		drawing->listing = true;

@@ -19,6 +19,7 @@ struct chart_choice {
 	const char *x;       /* the key on the x axis; NULL: the one that is swept */
 	bool print;          /* for paper: greys and dashes instead of colours */
 	bool terse;          /* say only which were drawn, in one line, and what went wrong */
+	bool unlisted;       /* with terse: omit that line too */
 };
 
 /* Whether there are such charts, formats and axes. Returns 0, or EINVAL with a sentence. */

@@ -267,3 +267,17 @@ void chart_page_linear_axes(struct chart_page *page, const char *name, const dou
 		chart_page_element(page, variable, i + 1, chart_page_step(high));
 	}
 }
+
+void chart_page_characters(struct chart_page *page, const char *text)
+{
+	enum { FIRST_BEYOND = 0x0530 };
+	char numbers[1024] = "";
+	size_t used = 0, bytes;
+	uint32_t character;
+
+	for (; (bytes = utf8_character(text, strlen(text), &character)) > 0; text += bytes) {
+		if (character >= FIRST_BEYOND && used < sizeof(numbers) - 8)
+			used += (size_t)sprintf(numbers + used, " %x", character);
+	}
+	chart_page_text(page, "suite_characters", numbers);
+}

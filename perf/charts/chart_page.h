@@ -121,4 +121,8 @@ void chart_page_spread(struct chart_page *page, double x, const struct spread *s
 /* The same in a low panel, where there is less room for ticks. */
 void chart_page_low_log_axis(struct chart_page *page, const char *name, double low, double high);
 
+/* Tell the script which characters of ${text} are beyond what the font of charts has: their
+ * numbers, as fc-list wants them. Another font may have them, or none. */
+void chart_page_characters(struct chart_page *page, const char *text);
+
 #endif

@@ -98,8 +98,10 @@ static int print_chosen(const struct run_set *results, const struct show_choice 
 	else
 		failure = fill_metrics(results, choice, &table, error);
 	if (!failure) {
-		if (as_text && results->count > 0)
+		if (as_text && results->count > 0) {
 			show_notes_heading(results, out);
+			fputc('\n', out);
+		}
 		if (as_text && results->count > 0 && choice->by)
 			fprintf(out, "%s by %s:\n", metric_by(results, choice), choice->by);
 		failure = choice->systems && results->count > 0 && for_people
@@ -165,6 +167,7 @@ static int print_points(const struct run_set *suites, size_t count, enum show_de
 	for (size_t i = 0; i < count && !failure; i++) {
 		fputs(i > 0 ? "\n" : "", out);
 		show_notes_heading(&suites[i], out);
+		fputs(detail == SHOW_BRIEF ? "" : "\n", out);
 		failure = print_suite(&suites[i], detail, &entries, out);
 		show_notes_influence(&suites[i], out);
 	}

@@ -68,7 +68,6 @@ void show_notes_heading(const struct run_set *results, FILE *out)
 	        sentence_s(results->runs));
 	if (*common)
 		paragraph_print(out, "", 0, "Settings: %s", common);
-	fputc('\n', out);
 }
 
 void show_notes_bad_runs(const struct run_set *results, FILE *out)

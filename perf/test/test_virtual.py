@@ -180,8 +180,9 @@ def test_one_seed_gives_identical_measurements():
         return {name: [{column: cell for column, cell in row.items() if column not in ("run_id", "started_at_utc")}
                        for row in read(folder, name)] for name in os.listdir(folder) if name.endswith(".csv")}
 
-    with scenario("duration = 3 s; workload = mixed; consumers = 3; rtt = 2 ms; jitter = 2 ms; hold = exp(1 ms); samples = 500; "
-                  "faults = none, kill+cut; fault_interval = 10 ms; mode = closed, open; arrival = poisson") as file:
+    with scenario("duration = 20 s; workload = mixed; consumers = 3; rtt = 40 ms; jitter = 20 ms; hold = exp(1 ms); "
+                  "storage = variables, server; faults = none, kill+cut; fault_interval = 1 ms; "
+                  "samples = 500; mode = closed, open; arrival = poisson") as file:
         first = measurements(results_of(file))
         assert {"samples.csv", "faults.csv", "timeseries.csv", "workers.csv"} <= {name for name in first if first[name]}
         assert first == measurements(results_of(file, within=("env", "DMONITOR_LEASE_ONLY=1")))
