@@ -87,6 +87,11 @@ def test_a_long_think_time_does_not_prolong_a_round():
     near(row, "ops_per_second", 220, 0.05)
 
 
+def test_thinking_workers_are_not_taken_for_stuck():
+    row, = simulate("workload = lock; processes = 20; monitors = 20; think = exp(1 min); duration = 2 min; faults = kill")
+    assert int(row["faults_done"]) >= 10, row
+
+
 def test_the_time_to_stop_many_consumers_is_not_measured():
     for row in simulate("storage = server; producers = 20; consumers = 600; rtt = 20 ms; mode = open; rate = 100/s; "
                         "duration = 20 s; lease = 1 h; faults = none, control; cost_server_message = 1 ms"):

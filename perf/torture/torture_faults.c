@@ -172,14 +172,23 @@ static void sleep_until(const struct torment *torment, int64_t due_ns)
 		return;
 }
 
-/* Whether an open loop is merely waiting for its next arrivals. */
+/* Whether the workers that could show recovery merely wait for their next arrivals, or think for so
+ * long that they could look stuck. */
 static bool is_idle(const struct torment *torment)
 {
 	const struct window *window = torment->window;
-	for (size_t i = 0; i < window->workers; i++)
-		if (window->own[i].tally.open && torment_place_of(torment, i) != FAULT_OUTSIDE)
+	const struct factors *factors = window->factors;
+	const size_t victim = torment->waited_for->victim;
+	for (size_t i = 0; i < window->workers; i++) {
+		const enum workload_role role = workload_seat(factors, i).role;
+		if ((role == ROLE_PRODUCER || role == ROLE_LOCKER) &&
+		    torment_place_of(torment, i) != FAULT_OUTSIDE &&
+		    (victim == window->workers || window_share_monitor(window, victim, i)))
 			return false;
-	return window->factors->mode == MODE_OPEN;
+	}
+	return factors->mode == MODE_OPEN ||
+	       workload_mean_ns(factors->think) + workload_mean_ns(factors->produce_time) >
+	           (double)STUCK_NS / 20;
 }
 
 /* When the latest fault of all ended, or will end. */
