@@ -36,19 +36,19 @@ array series_colour[3]
 array series_mark[3]
 array series_dash[3]
 tick_at[1] = 9.965784285
-tick_name[1] = '1000'
+tick_name[1] = '1k'
 tick_at[2] = 10.96578428
-tick_name[2] = '2000'
+tick_name[2] = '2k'
 tick_at[3] = 12.28771238
-tick_name[3] = '5000'
+tick_name[3] = '5k'
 tick_at[4] = 13.28771238
-tick_name[4] = '10000'
+tick_name[4] = '10k'
 tick_at[5] = 14.28771238
-tick_name[5] = '20000'
+tick_name[5] = '20k'
 tick_at[6] = 14.87267488
-tick_name[6] = '30000'
+tick_name[6] = '30k'
 tick_at[7] = 15.28771238
-tick_name[7] = '40000'
+tick_name[7] = '40k'
 series_name[1] = 'locks, monitor'
 series_colour[1] = 1
 series_mark[1] = 1
