@@ -328,6 +328,24 @@ DMONITOR_API int dmonitor_unset(dmonitor *monitor, const char *variable);
 DMONITOR_API int dmonitor_next(dmonitor *monitor, const char *variable, const char **next);
 
 /**
+ * dmonitor_locked(monitor, locked):
+ * dmonitor_peek(monitor, variable, value, room_bytes, size_bytes):
+ * Query a monitor without entering it, so without any effect on other clients. dmonitor_locked()
+ * reports whether any client holds the monitor or has it on loan. dmonitor_peek() copies the last
+ * written value of ${variable} to ${value}; it does not see changes that the owner has not sent.
+ *
+ * Blocks   for one round trip.
+ * Errors   EACCES    the client does not have permission to use this monitor
+ *          EINTR     only with DMONITOR_INTERRUPTIBLE
+ *          ENOENT    (peek) the variable does not exist
+ *          EMSGSIZE  (peek) the value is larger than ${room_bytes}, or than 4 KiB
+ *          ENOTSUP   the session polls, or (peek) the server is older than 0.3.0
+ */
+DMONITOR_API int dmonitor_locked(dmonitor *monitor, bool *locked);
+DMONITOR_API int dmonitor_peek(dmonitor *monitor, const char *variable, void *value,
+                               size_t room_bytes, size_t *size_bytes);
+
+/**
  * dmonitor_check(monitor):
  * Ask the server whether the caller still holds the monitor under its current fencing token. Use
  * this call before a side effect that a fencing token cannot protect.
