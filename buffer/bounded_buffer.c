@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "../monitor/client/explain.h"
+#include "../monitor/client/name_map.h"
 #include "../monitor/client/ownership.h"
 #include "explain.h"
 
@@ -124,8 +125,9 @@ int bounded_buffer_open(dmonitor_session *session, const char *name, size_t capa
                         size_t item_max_bytes, enum bounded_buffer_storage storage,
                         bounded_buffer **result)
 {
+	char mapped[DMONITOR_NAME_BYTES + 1];
 	struct storage_place place = { .session = session,
-		                       .name = name,
+		                       .name = dmonitor_name_map(name, mapped),
 		                       .capacity = capacity,
 		                       .item_max_bytes = item_max_bytes };
 	int error, cancelling;

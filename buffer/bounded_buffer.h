@@ -85,9 +85,9 @@ DMONITOR_API size_t bounded_buffer_capacity_max(size_t item_max_bytes,
  * this machine, if it is certain that no process can need them; while the server has 16 or more
  * buffers here, only some calls do so. With variables, the call completes an interrupted discard.
  *
- * A name identifies one buffer, in one storage. Shared memory is visible only to one user on one
- * machine: a process on another machine cannot detect such a buffer and must not wait for its
- * items.
+ * A name is any non-empty string, and identifies one buffer, in one storage. Shared memory is
+ * visible only to one user on one machine: a process on another machine cannot detect such a buffer
+ * and must not wait for its items.
  *
  * Owns     on success the caller owns *${buffer} until bounded_buffer_close(), which must be called
  *          before the session is disconnected.

@@ -102,6 +102,8 @@ public:
 	queue(const session &on, const std::string &name, std::size_t capacity = 0, std::size_t item_max_bytes = 0,
 	      std::size_t max_deliveries = 0)
 	    : opened(std::make_shared<handles>()) {
+		if (name.find('\0') != std::string::npos)
+			throw error(EINVAL, "invalid queue name: it contains a NUL character");
 		opened->session = on.handle;
 		opened->check(bounded_buffer_open_queue(on.native_handle(), name.c_str(), capacity, item_max_bytes,
 		                                        max_deliveries, &opened->buffer));

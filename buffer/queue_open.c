@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "../monitor/client/explain.h"
+#include "../monitor/client/name_map.h"
 #include "../monitor/client/ownership.h"
 
 /* A test that substitutes its own monitor need not define it. */
@@ -70,9 +71,10 @@ static int open_handle(struct bounded_buffer *buffer, struct dmonitor_request *r
 int bounded_buffer_open_queue(dmonitor_session *session, const char *name, size_t capacity,
                               size_t item_max_bytes, size_t max_deliveries, bounded_buffer **buffer)
 {
+	char mapped[DMONITOR_NAME_BYTES + 1];
 	struct dmonitor_request request = { .action = DMONITOR_ACTION_OPEN,
 		                            .timeout_ms = -1,
-		                            .queue = { .name = name,
+		                            .queue = { .name = dmonitor_name_map(name, mapped),
 		                                       .settings = { (int64_t)capacity,
 		                                                     (int64_t)item_max_bytes,
 		                                                     (int64_t)max_deliveries } } };

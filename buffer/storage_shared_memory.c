@@ -20,6 +20,7 @@
 #include <unistd.h>
 
 #include "../monitor/client/explain.h"
+#include "../monitor/client/name_map.h"
 #include "bounded_buffer.h"
 #include "segment.h"
 
@@ -244,12 +245,14 @@ static int remove_segment(const char *server_id, const char *buffer_name)
 
 int bounded_buffer_remove(const char *server_id, const char *buffer_name)
 {
+	char mapped[DMONITOR_NAME_BYTES + 1];
 	int error, cancelling;
 
 	if (server_id == NULL || buffer_name == NULL)
 		return dmonitor_explain(
 		    NULL, EINVAL,
 		    "bounded_buffer_remove: the server ID or the buffer name is NULL");
+	buffer_name = dmonitor_name_map(buffer_name, mapped);
 	pthread_setcancelstate(PTHREAD_CANCEL_DISABLE, &cancelling);
 	error = remove_segment(server_id, buffer_name);
 	pthread_setcancelstate(cancelling, NULL);

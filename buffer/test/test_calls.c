@@ -6,6 +6,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/resource.h>
 #include <unistd.h>
@@ -25,6 +26,25 @@ static void explained(const dmonitor_session *session, int result, int expected,
 		fail_msg("\"%s\" says nothing of \"%s\"", text, words);
 }
 
+static void any_text_names_a_buffer(void **state)
+{
+	dmonitor_session *session = live_connect();
+	char text[300];
+	bounded_buffer *buffer, *other;
+
+	(void)state;
+	snprintf(text, sizeof(text), "my%290s", "jobs");
+	buffer = live_open(session, text, 2, 8);
+	assert_int_equal(bounded_buffer_open(session, "my_jobs@@9fed349a8c11ba043b3a61c775caddea",
+	                                     3, 8, live_storage(), &other),
+	                 EEXIST);
+	assert_int_equal(bounded_buffer_open_queue(session, text, 0, 0, 0, &other), EEXIST);
+	if (live_storage() == BOUNDED_BUFFER_SHARED_MEMORY)
+		assert_int_equal(bounded_buffer_remove(dmonitor_server_id(session), text), 0);
+	assert_int_equal(bounded_buffer_close(&buffer), 0);
+	assert_int_equal(dmonitor_disconnect(&session), 0);
+}
+
 static void refused_opens_are_explained(void **state)
 {
 	const enum bounded_buffer_storage here = live_storage();
@@ -37,8 +57,7 @@ static void refused_opens_are_explained(void **state)
 	(void)state;
 	explained(NULL, bounded_buffer_open(NULL, "queue", 2, 8, here, &other), EINVAL, "session");
 	explained(session, bounded_buffer_open(session, NULL, 2, 8, here, &other), EINVAL, "name");
-	explained(session, bounded_buffer_open(session, "my queue", 2, 8, here, &other), EINVAL,
-	          "my queue");
+	explained(session, bounded_buffer_open(session, "", 2, 8, here, &other), EINVAL, "empty");
 	explained(session, bounded_buffer_open(session, "queue", 0, 8, here, &other), EINVAL,
 	          "capacity 0 or item size 8: expected 1 to");
 	explained(session, bounded_buffer_open(session, "queue", 2, 8, 7, &other), ENOTSUP, "7");
@@ -194,6 +213,8 @@ static struct live_place variables = { "ipc", BOUNDED_BUFFER_VARIABLES, NULL };
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		TEST(any_text_names_a_buffer, memory),
+		TEST(any_text_names_a_buffer, variables),
 		TEST(refused_opens_are_explained, memory),
 		TEST(refused_opens_are_explained, variables),
 		TEST(missing_descriptors_are_explained, memory),

@@ -326,7 +326,7 @@ static void arguments_are_checked(void **state)
 	assert_int_equal(bounded_buffer_open(user.session, "x", 1,
 	                                     BOUNDED_BUFFER_ITEM_BYTES_MAX + 1, here, &none),
 	                 EINVAL);
-	assert_int_equal(bounded_buffer_open(user.session, "no blanks", 1, 1, here, &none), EINVAL);
+	assert_int_equal(bounded_buffer_open(user.session, "", 1, 1, here, &none), EINVAL);
 	assert_int_equal(bounded_buffer_open(NULL, "x", 1, 1, here, &none), EINVAL);
 	assert_int_equal(bounded_buffer_open(user.session, "x", 1, 1, 77, &none), ENOTSUP);
 	assert_null(none);

@@ -268,7 +268,7 @@ static void bad_arguments_are_explained(void **state)
 	(void)state;
 	FAILS(bounded_buffer_open_queue(session, "q", 4, 0, 0, &other), EEXIST,
 	      "capacity is 3, not 4");
-	FAILS(bounded_buffer_open_queue(session, "a b", 0, 0, 0, &other), EINVAL, "queue name");
+	FAILS(bounded_buffer_open_queue(session, "", 0, 0, 0, &other), EINVAL, "queue name");
 	FAILS(bounded_buffer_open_queue(session, "r", SIZE_MAX, 0, 0, &other), EINVAL, "capacity");
 	FAILS(bounded_buffer_reserve(queue, items, 0, 0, 0, &count), EINVAL, "max_count");
 	FAILS(bounded_buffer_reserve(queue, items, 1, 8, 0, &count), EINVAL, "flags 0x8");

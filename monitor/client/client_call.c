@@ -13,18 +13,17 @@
 
 int dmonitor_name_fault(dmonitor_session *session, const char *kind, const char *name)
 {
-	const bool shown = name != NULL && dmonitor_id_valid(name);
-	const char *quote = shown ? "\"" : "";
+	bool shown;
 
-	if (name != NULL && dmonitor_name_valid(name))
+	if (name == NULL || name[0] == '\0')
+		return dmonitor_fail(session, EINVAL, "invalid %s name: it is NULL or empty", kind);
+	if (dmonitor_name_valid(name))
 		return 0;
+	shown = dmonitor_id_valid(name);
 	return dmonitor_fail(
-	    session,
-	    name == NULL || strnlen(name, DMONITOR_NAME_BYTES + 1) <= DMONITOR_NAME_BYTES
-	        ? EINVAL
-	        : ENAMETOOLONG,
+	    session, strlen(name) <= DMONITOR_NAME_BYTES ? EINVAL : ENAMETOOLONG,
 	    "invalid %s name %s%s%s: expected 1 to %d characters from A-Z a-z 0-9 . _ : / @ -",
-	    kind, quote, shown ? name : "(NULL, empty, too long or unprintable)", quote,
+	    kind, shown ? "\"" : "", shown ? name : "(too long or unprintable)", shown ? "\"" : "",
 	    DMONITOR_NAME_BYTES);
 }
 

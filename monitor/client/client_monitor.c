@@ -4,6 +4,7 @@
  */
 #include "client_flags.h"
 #include "client_history.h"
+#include "name_map.h"
 #include "ownership.h"
 
 #include <errno.h>
@@ -70,11 +71,13 @@ static dmonitor *make_monitor(dmonitor_session *session, const char *name, unsig
 
 int dmonitor_open(dmonitor_session *session, const char *name, unsigned flags, dmonitor **monitor)
 {
+	char mapped[DMONITOR_NAME_BYTES + 1];
 	dmonitor *found;
 	int result = dmonitor_session_begin(session);
 
 	if (result != 0)
 		return result;
+	name = dmonitor_name_map(name, mapped);
 	result = dmonitor_name_fault(session, "monitor", name);
 	if (monitor == NULL)
 		result =
@@ -200,16 +203,17 @@ int dmonitor_exit(dmonitor *monitor)
 
 int dmonitor_wait_for(dmonitor *monitor, const char *condition, int64_t timeout_ms)
 {
-	int result = begin_waiting(monitor, "wait", condition, timeout_ms);
+	char mapped[DMONITOR_NAME_BYTES + 1];
+	const char *name = dmonitor_name_map(condition, mapped);
+	int result = begin_waiting(monitor, "wait", name, timeout_ms);
 
 	if (result != 0)
 		return result;
-	result = dmonitor_name_fault(monitor->session, "condition", condition);
+	result = dmonitor_name_fault(monitor->session, "condition", name);
 	if (result == 0)
 		result = dmonitor_not_inside(monitor);
 	if (result == 0)
-		result =
-		    monitor->session->discipline->wait(monitor, condition, time_limit(timeout_ms));
+		result = monitor->session->discipline->wait(monitor, name, time_limit(timeout_ms));
 	return end(monitor, result);
 }
 
@@ -220,15 +224,17 @@ int dmonitor_wait(dmonitor *monitor, const char *condition)
 
 static int awaken(dmonitor *monitor, const char *condition, bool all)
 {
-	int result = begin(monitor, all ? "broadcast" : "signal", condition, -1);
+	char mapped[DMONITOR_NAME_BYTES + 1];
+	const char *name = dmonitor_name_map(condition, mapped);
+	int result = begin(monitor, all ? "broadcast" : "signal", name, -1);
 
 	if (result != 0)
 		return result;
-	result = dmonitor_name_fault(monitor->session, "condition", condition);
+	result = dmonitor_name_fault(monitor->session, "condition", name);
 	if (result == 0)
 		result = dmonitor_not_inside(monitor);
 	if (result == 0)
-		result = monitor->session->discipline->signal(monitor, condition, all);
+		result = monitor->session->discipline->signal(monitor, name, all);
 	return end(monitor, result);
 }
 

@@ -13,16 +13,15 @@ enum { LEAST_MS = 100, NUMBER_BYTES = 8 };
 int shared_open(struct shared *shared, dmonitor_session *session, const char *kind,
                 const char *name)
 {
+	char mapped[DMONITOR_SYNC_NAME_BYTES + 1];
+
 	if (session == NULL || name == NULL || name[0] == '\0')
 		return dmonitor_explain(session, EINVAL, "dmonitor_%s_open: %s", kind,
 		                        session == NULL ? "the session argument is NULL"
 		                                        : "the name is NULL or empty");
-	if (strnlen(name, SHARED_OWN_BYTES + 1) > SHARED_OWN_BYTES)
-		return dmonitor_explain(session, ENAMETOOLONG,
-		                        "the %s name is too long: the maximum is %d bytes", kind,
-		                        SHARED_OWN_BYTES);
+	dmonitor_name_fit(name, DMONITOR_SYNC_NAME_BYTES, mapped);
 	shared->session = session;
-	snprintf(shared->name, sizeof(shared->name), "%s:%s", kind, name);
+	snprintf(shared->name, sizeof(shared->name), "%s:%s", kind, mapped);
 	return dmonitor_open(session, shared->name, 0, &shared->monitor);
 }
 

@@ -13,11 +13,11 @@
 #include <stdint.h>
 
 #include "../client/explain.h"
+#include "../client/name_map.h"
 #include "../dmonitor.h"
 
 enum {
-	SHARED_OWN_BYTES = 96, /* of the name that the program gives */
-	SHARED_NAME_BYTES = SHARED_OWN_BYTES + sizeof("semaphore"),
+	SHARED_NAME_BYTES = DMONITOR_SYNC_NAME_BYTES + sizeof("semaphore"),
 	SHARED_NUMBER_ROOM = sizeof("18446744073709551615"),
 	SHARED_NUMBERS_MAX = 4
 };

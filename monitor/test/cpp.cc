@@ -66,7 +66,7 @@ static void errors(const char *endpoint)
 
 	options.connect_timeout_ms = 1;
 	CHECK(code_of([&] { dmonitor::session("ipc://@nobody-listens-here", options); }) == EHOSTUNREACH);
-	CHECK(code_of([&] { monitor(session, "my door"); }) == EINVAL);
+	CHECK(code_of([&] { monitor(session, ""); }) == EINVAL);
 	try {
 		door.set("x", 1);
 		CHECK(false);
@@ -129,6 +129,7 @@ static void queues(const char *endpoint)
 	CHECK(code_of([&] { jobs.put("too long"); }) == EMSGSIZE);
 	CHECK(code_of([&] { jobs.get_many(0); }) == EINVAL);
 	CHECK(code_of([&] { dmonitor::queue(session, "batches", 4); }) == EEXIST);
+	CHECK(code_of([&] { dmonitor::queue(session, std::string("a\0b", 3)); }) == EINVAL);
 	jobs.discard();
 	CHECK(code_of([&] { jobs.get(); }) == ENOENT);
 }

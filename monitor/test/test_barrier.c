@@ -224,7 +224,7 @@ static void wrong_uses_are_explained(void **state)
 	assert_non_null(strstr(dmonitor_error(session), "all of its 1 parties"));
 	assert_int_equal(dmonitor_barrier_open(session, "b", 0, &other), EINVAL);
 	assert_int_equal(dmonitor_barrier_open(session, "b", 1001, &other), EINVAL);
-	assert_int_equal(dmonitor_barrier_open(session, "a b", 1, &other), EINVAL);
+	assert_int_equal(dmonitor_barrier_open(session, "", 1, &other), EINVAL);
 	assert_null(other);
 	assert_int_equal(dmonitor_barrier_wait(NULL), EINVAL);
 	assert_int_equal(dmonitor_barrier_reset(NULL), EINVAL);

@@ -36,22 +36,18 @@ static void refused_names_are_explained(dmonitor_session *session)
 	const void *value;
 	size_t size_bytes;
 
-	explained(session, dmonitor_open(session, "my door", 0, &other), EINVAL,
-	          "invalid monitor name \"my door\"");
 	explained(session, dmonitor_open(session, "", 0, &other), EINVAL,
-	          "name (NULL, empty, too long or unprintable):");
-	explained(session, dmonitor_open(session, "\033[2J", 0, &other), EINVAL,
-	          "name (NULL, empty, too long or unprintable):");
-	explained(session, dmonitor_open(session, too_long, 0, &other), ENAMETOOLONG, too_long);
+	          "name: it is NULL or empty");
 	explained(session, dmonitor_open(session, NULL, 0, &other), EINVAL, "invalid monitor name");
 	explained(session, dmonitor_open(session, "new", 1u << 30, &other), EINVAL, "flag");
 	explained(session, dmonitor_open(session, "new", 0, NULL), EINVAL, "output pointer");
 	explained(session, dmonitor_open(session, "door", DMONITOR_RECURSIVE, &other), EINVAL,
 	          "different flags");
 	assert_int_equal(dmonitor_enter(door), 0);
-	explained(session, dmonitor_wait_for(door, "not full", 0), EINVAL,
-	          "invalid condition name \"not full\"");
-	explained(session, dmonitor_signal(door, "a,b"), EINVAL, "\"a,b\"");
+	explained(session, dmonitor_wait_for(door, "", 0), EINVAL, "invalid condition name");
+	explained(session, dmonitor_unset(door, "\033[2J"), EINVAL,
+	          "name (too long or unprintable):");
+	explained(session, dmonitor_unset(door, too_long), ENAMETOOLONG, too_long);
 	explained(session, dmonitor_broadcast(door, NULL), EINVAL, "invalid condition name");
 	explained(session, dmonitor_get(door, "x", &value, &size_bytes), ENOENT, "no variable x");
 	explained(session, dmonitor_get(door, "my value", &value, &size_bytes), EINVAL,

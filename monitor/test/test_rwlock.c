@@ -217,7 +217,7 @@ static void wrong_uses_are_explained(void **state)
 		assert_int_equal(dmonitor_rwlock_write(other), EDEADLK);
 		assert_non_null(strstr(dmonitor_error(session), "already"));
 		assert_int_equal(dmonitor_rwlock_close(&lock), 0);
-		assert_int_equal(dmonitor_rwlock_open(session, "a b", &lock), EINVAL);
+		assert_int_equal(dmonitor_rwlock_open(session, "", &lock), EINVAL);
 		assert_int_equal(dmonitor_rwlock_open(session, "l", NULL), EINVAL);
 		assert_int_equal(dmonitor_rwlock_read(NULL), EINVAL);
 		assert_int_equal(dmonitor_rwlock_write(NULL), EINVAL);

@@ -233,7 +233,6 @@ static void wrong_uses_are_explained(void **state)
 	assert_non_null(
 	    strstr(dmonitor_error(session), "open with 3 permits; this call specified 4"));
 	assert_int_equal(dmonitor_semaphore_open(session, "s", 0, &other), EINVAL);
-	assert_int_equal(dmonitor_semaphore_open(session, "a b", 1, &other), EINVAL);
 	assert_int_equal(dmonitor_semaphore_open(session, "", 1, &other), EINVAL);
 	assert_int_equal(dmonitor_semaphore_open(NULL, "s", 1, &other), EINVAL);
 	assert_null(other);
