@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "../client/name_map.h"
 #include "../clock.h"
 #include "commands.h"
 #include "scene.h"
@@ -91,12 +92,37 @@ static bool sort(const struct scene *scene, const char *by)
 	return false;
 }
 
+static bool has_wildcards(const char *word)
+{
+	return strpbrk(word, "*?[\\") != NULL;
+}
+
+/* A mapped ${name} also matches its original text, and patterns for its readable part. */
+static bool matches(const char *word, const char *name)
+{
+	const int length = (int)strlen(name) - DMONITOR_NAME_SUFFIX_BYTES;
+	char text[DMONITOR_NAME_BYTES + 1], pattern[1024];
+
+	if (fnmatch(word, name, 0) == 0)
+		return true;
+	if (length <= 0 ||
+	    strncmp(name + length, DMONITOR_NAME_MARKER, strlen(DMONITOR_NAME_MARKER)) != 0)
+		return false;
+	if (strcmp(dmonitor_name_map(word, text), name) == 0 ||
+	    (dmonitor_name_map_sync(word, text) && strcmp(text, name) == 0))
+		return true;
+	snprintf(text, sizeof(text), "%.*s", length, name);
+	dmonitor_name_readable(word, strchr(word, '[') == NULL ? "*?" : "*?[]!^",
+	                       sizeof(pattern) - 1, pattern);
+	return has_wildcards(word) && fnmatch(pattern, text, 0) == 0;
+}
+
 static bool is_wanted(const struct command_line *line, const cJSON *monitor)
 {
 	if (line->held && !cJSON_IsObject(owner_of(monitor)))
 		return false;
 	for (int i = 0; i < line->count; i++)
-		if (fnmatch(line->words[i], answer_text(monitor, "name"), 0) == 0)
+		if (matches(line->words[i], answer_text(monitor, "name")))
 			return true;
 	return line->count == 0;
 }
@@ -104,7 +130,7 @@ static bool is_wanted(const struct command_line *line, const cJSON *monitor)
 static bool has_only_names(const struct command_line *line)
 {
 	for (int i = 0; i < line->count; i++)
-		if (strpbrk(line->words[i], "*?[\\") != NULL)
+		if (has_wildcards(line->words[i]))
 			return false;
 	return line->count > 0;
 }

@@ -104,8 +104,6 @@ int command_queues(const struct command_line *line)
 	struct listing queues = { .array = "queues", .key = "name" };
 	int status;
 
-	if (name != NULL && !is_valid_name("queue", name))
-		return EXIT_BAD_USAGE;
 	question = question_open(line);
 	if (question != NULL)
 		listing_add(&queues, question, question_request("QUEUES", "queue_name", name));

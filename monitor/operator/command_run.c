@@ -79,7 +79,7 @@ int command_run(const struct command_line *line)
 	struct run_job *job;
 	int status;
 
-	if (!has_valid_names(line, 1) || !run_has_valid_lease(line))
+	if (!run_has_valid_lease(line))
 		return EXIT_BAD_USAGE;
 	job = run_job_new(line);
 	if (job == NULL)

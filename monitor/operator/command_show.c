@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "../client/name_map.h"
 #include "commands.h"
 #include "scene.h"
 #include "show_shared.h"
@@ -205,6 +206,24 @@ static cJSON *ask(struct question *question, const char *name)
 	return answer;
 }
 
+/* The objects of dmonitor_sync.h have a lower length limit, so KIND:NAME can be a wire name
+ * although NAME is mapped. Replace *${name} if only that object is in use. False: the error has
+ * been printed. */
+static bool resolve(struct question *question, char **name)
+{
+	static char mapped[DMONITOR_NAME_BYTES + 1];
+	struct scene scene;
+
+	if (!dmonitor_name_map_sync(*name, mapped) || strcmp(*name, mapped) == 0)
+		return true;
+	if (!scene_look_at(question, name, 1, &scene))
+		return false;
+	if (scene_find(&scene, *name) == NULL && scene_find(&scene, mapped) != NULL)
+		*name = mapped;
+	scene_fini(&scene);
+	return true;
+}
+
 int command_show(const struct command_line *line)
 {
 	struct question *question;
@@ -213,10 +232,10 @@ int command_show(const struct command_line *line)
 	char *text = NULL;
 	bool used;
 
-	if (!has_valid_names(line, 1))
-		return EXIT_BAD_USAGE;
 	question = question_open(line);
-	status = question == NULL ? NULL : ask(question, line->words[0]);
+	status = question == NULL || !resolve(question, line->words)
+	             ? NULL
+	             : ask(question, line->words[0]);
 	if (status == NULL || !scene_look_at(question, line->words, 1, &scene)) {
 		cJSON_Delete(status);
 		return question_close(&question);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "show_text.h"
 #include "variables.h"
 
 static int print(const struct variables *variables, const struct command_line *line)
@@ -23,6 +24,24 @@ static int print(const struct variables *variables, const struct command_line *l
 	}
 	fwrite(variable->bytes, 1, variable->size_bytes, stdout);
 	return 0;
+}
+
+/* Check the variable names among the first ${count} words of ${line}, so that a mistake is not
+ * reported after a wait. False: the error has been printed. */
+static bool has_valid_names(const struct command_line *line, int count)
+{
+	char shown[DMONITOR_NAME_BYTES + 8];
+
+	for (int i = 1; i < count; i++)
+		if (!dmonitor_name_valid(line->words[i])) {
+			fprintf(stderr,
+			        "dmonitor: invalid variable name \"%s\": expected 1 to %d "
+			        "characters from A-Z a-z 0-9 . _ : / @ -\n",
+			        show_text(line->words[i], shown, sizeof(shown)),
+			        DMONITOR_NAME_BYTES);
+			return false;
+		}
+	return true;
 }
 
 int command_get(const struct command_line *line)

@@ -33,11 +33,6 @@ struct command_line {
 /* The exit status for what a call of the library has returned, which is not 0. */
 int exit_status_of(int error);
 
-/* Check that the first ${count} words of ${line} are names of a monitor and its variables, so that
- * a mistake is not reported after a wait. False: the error has been printed. */
-bool has_valid_names(const struct command_line *line, int count);
-bool is_valid_name(const char *kind, const char *name);
-
 /* Print ${message}, and return EXIT_BAD_USAGE. */
 int refuse_usage(const char *message);
 

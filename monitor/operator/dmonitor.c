@@ -4,13 +4,12 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "../client/name_map.h"
 #include "../descriptors.h"
 #include "../dmonitor.h"
 #include "../standard_output.h"
 #include "commands.h"
-#include "../wire/wire.h"
 #include "options.h"
-#include "show_text.h"
 
 static const struct command {
 	const char *name;
@@ -61,6 +60,10 @@ static const char purpose_text[] =
     "\n";
 
 static const char notes_text[] =
+    "\n"
+    "MONITOR and QUEUE can be any non-empty text. A name with more than 128 bytes, or\n"
+    "with characters other than A-Z a-z 0-9 . _ : / @ -, is printed in a simplified\n"
+    "form that ends with @@ and a digest. Both forms name the same object.\n"
     "\n"
     "'run' passes the fencing token to COMMAND in the environment variable\n"
     "DMONITOR_TOKEN, and exits with the status of COMMAND. It sets DMONITOR_ABANDONED\n"
@@ -129,24 +132,22 @@ int refuse_usage(const char *message)
 	return EXIT_BAD_USAGE;
 }
 
-bool is_valid_name(const char *kind, const char *name)
+/* If the first argument names a monitor or queue, replace it with its wire name. False: the error
+ * has been printed. */
+static bool map_name(const struct command *command, struct command_line *line)
 {
-	char shown[DMONITOR_NAME_BYTES + 8];
+	static char mapped[DMONITOR_NAME_BYTES + 1];
+	const bool is_queue = strstr(command->words, "QUEUE") != NULL;
 
-	if (dmonitor_name_valid(name))
+	if (line->count == 0 || (!is_queue && strstr(command->words, "MONITOR") == NULL))
 		return true;
-	fprintf(stderr,
-	        "dmonitor: invalid %s name \"%s\": expected 1 to %d characters from "
-	        "A-Z a-z 0-9 . _ : / @ -\n",
-	        kind, show_text(name, shown, sizeof(shown)), DMONITOR_NAME_BYTES);
-	return false;
-}
-
-bool has_valid_names(const struct command_line *line, int count)
-{
-	for (int i = 0; i < count; i++)
-		if (!is_valid_name(i == 0 ? "monitor" : "variable", line->words[i]))
-			return false;
+	if (line->words[0][0] == '\0') {
+		fprintf(stderr, "dmonitor: invalid %s name \"\": it must not be empty\n",
+		        is_queue ? "queue" : "monitor");
+		return false;
+	}
+	if (dmonitor_name_map(line->words[0], mapped) == mapped)
+		line->words[0] = mapped;
 	return true;
 }
 
@@ -158,7 +159,7 @@ static int run(const struct command *command, struct command_line *line)
 		                    "take them, as in 'dmonitor take QUEUE --failed --all'");
 	if (line->count >= command->least && (command->most < 0 || line->count <= command->most)) {
 		options_drop_inapplicable(line);
-		return command->does(line);
+		return map_name(command, line) ? command->does(line) : EXIT_BAD_USAGE;
 	}
 	fprintf(stderr, "usage: dmonitor %s%s%s\n", command->name,
 	        command->words[0] == '\0' ? "" : " ", command->words);

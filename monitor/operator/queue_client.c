@@ -41,8 +41,6 @@ int queue_client_run(const struct command_line *line, const char *label,
 	struct queue_client client = { .line = line, .limit = time_limit_start(line) };
 	int error, status;
 
-	if (!is_valid_name("queue", line->words[0]))
-		return EXIT_BAD_USAGE;
 	error = open_queue(&client, label);
 	status = error == 0 ? use(&client) : queue_client_status(&client, error);
 	if (standard_output_flush() != 0 && status == 0)

@@ -6,8 +6,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* This many of the longest names fit in a request. */
-enum { NAMES_PER_REQUEST = 400 };
+#include "../client/name_map.h"
+
+/* This many of the longest names fit in a request, with two wire names each. */
+enum { NAMES_PER_REQUEST = 200 };
 
 bool scene_add_all(struct scene *scene)
 {
@@ -21,6 +23,18 @@ bool scene_add_all(struct scene *scene)
 	return scene->complete;
 }
 
+static void add_wire_names(cJSON *array, const char *text)
+{
+	char mapped[DMONITOR_NAME_BYTES + 1];
+	const char *name = dmonitor_name_map(text, mapped);
+
+	if (name[0] != '\0')
+		cJSON_AddItemToArray(array, cJSON_CreateString(name));
+	/* KIND:NAME can be a wire name although dmonitor_sync.h maps NAME for its length. */
+	if (name == text && dmonitor_name_map_sync(text, mapped) && strcmp(text, mapped) != 0)
+		cJSON_AddItemToArray(array, cJSON_CreateString(mapped));
+}
+
 bool scene_add(struct scene *scene, char *const *names, size_t count)
 {
 	int error = 0;
@@ -30,8 +44,7 @@ bool scene_add(struct scene *scene, char *const *names, size_t count)
 		cJSON *array = cJSON_AddArrayToObject(request, "monitor_names");
 
 		for (const size_t end = i + NAMES_PER_REQUEST; i < count && i < end; i++)
-			if (dmonitor_name_valid(names[i]))
-				cJSON_AddItemToArray(array, cJSON_CreateString(names[i]));
+			add_wire_names(array, names[i]);
 		error = listing_add(&scene->monitors, scene->question, request);
 	}
 	return error == ENOTSUP ? scene_add_all(scene) : error == 0;

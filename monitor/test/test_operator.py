@@ -2,6 +2,8 @@
 
     /usr/bin/python3 test_operator.py SERVER_PROGRAM [TEST]...
 """
+import ctypes
+import hashlib
 import json
 import os
 import re
@@ -12,6 +14,7 @@ import subprocess
 import sys
 import threading
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
 from types import SimpleNamespace
 
 sys.dont_write_bytecode = True
@@ -97,6 +100,90 @@ assert library.dmonitor_semaphore_acquire(shared, 2) == 0"""
     for program in programs:
         program.kill()
         program.communicate()
+
+
+def wire_name(text, limit=128):
+    """The mapping in docs/concepts.md."""
+    data = os.fsencode(text)
+    readable = re.sub(rb"[^A-Za-z0-9._:/@-]+", b"_", data)
+    if readable == data and len(data) <= limit:
+        return text
+    return f"{readable[:limit - 34].decode()}@@{hashlib.sha256(data).hexdigest()[:32]}"
+
+
+LIBRARY = ctypes.CDLL(os.path.join(BUILD, "libdmonitor.so"))
+
+
+@contextmanager
+def c_session(server):
+    """Yields a function that opens a name with the C library."""
+    def opened(function, text, *arguments):
+        handle = ctypes.c_void_p()
+        same(function(session, os.fsencode(text), *arguments, ctypes.byref(handle)), 0)
+        return handle
+
+    session = ctypes.c_void_p()
+    same(LIBRARY.dmonitor_connect(server.ipc.encode(), None, ctypes.byref(session)), 0)
+    yield opened
+    LIBRARY.dmonitor_disconnect(ctypes.byref(session))
+
+
+def listed_names(server, *patterns):
+    return [monitor["name"] for monitor in json.loads(said(server, "list", "--json", *patterns))]
+
+
+def test_any_text_names_the_same_monitor_in_c_and_the_shell(server):
+    texts = ["app/my file.txt", "app/my_file.txt", "a+b@example.org", "\u00e9", "e\u0301", "a[1]\\", "\n\x1b\udcff",
+             "x" * 128, "x" * 129, "x" * 100000]
+    with c_session(server) as opened:
+        for text in texts + [" " * length for length in range(1, 131)]:
+            monitor = opened(LIBRARY.dmonitor_open, text, 0)
+            same(opened(LIBRARY.dmonitor_open, wire_name(text), 0).value, monitor.value, ascii(text))
+            if text in texts:
+                same(LIBRARY.dmonitor_enter(monitor), 0)
+        for text in texts:
+            same(listed_names(server, text), [wire_name(text)])
+            said(server, "show", text)
+        same(listed_names(server, "*/my f*.txt"), [wire_name(texts[0])])
+        same(listed_names(server, "app/my,file.txt", "none*"), [])
+    said(server, "set", "a, b", "x", "1")
+    same((said(server, "get", "a, b", "x"), said(server, "get", wire_name("a, b"), "x")), ("1", "1"))
+    nested = ["--", os.path.join(BUILD, "dmonitor"), "--server", server.tcp, "unset"]
+    said(server, "run", "a, b", *nested, "b", "x")
+    for name in "a, b", wire_name("a, b"):
+        same("already holds" in command(server, "run", "a, b", *nested, name, "x").stderr, True)
+
+
+def test_any_text_names_a_condition(server):
+    with c_session(server) as opened, Polling(server.tcp, "a") as other, ThreadPoolExecutor() as pool:
+        monitor = opened(LIBRARY.dmonitor_open, "m", 0)
+        other.enter("m")
+        other.do("WAIT", "m", wire_name("not full"))
+        same((LIBRARY.dmonitor_enter(monitor), LIBRARY.dmonitor_signal(monitor, b"not full")), (0, 0))
+        waited = pool.submit(LIBRARY.dmonitor_wait_for, monitor, b"not empty", ctypes.c_int64(20000))
+        until(lambda: [each["condition_name"] for each in status(server, "m")["waiters"]] == [wire_name("not empty")], "a waiter")
+        other.do("CHECK_AWAKENED", "m", wire_name("not full"))
+        other.exit("m", signal=[wire_name("not empty")])
+        same(waited.result(), 0)
+
+
+def test_any_text_names_a_queue(server):
+    said(server, "put", "my jobs", "1", "2")
+    same(json.loads(said(server, "queues", "--json", "my jobs"))["name"], wire_name("my jobs"))
+    same(said(server, "take", "my jobs").strip(), "1")
+    for subcommand in "discard", "join":
+        said(server, subcommand, "my jobs")
+
+
+def test_any_text_names_a_semaphore_barrier_or_rwlock(server):
+    with c_session(server) as opened:
+        for text in "my jobs", "x" * 96, "x" * 97, "x" * 300:
+            opened(LIBRARY.dmonitor_semaphore_open, text, 3)
+            opened(LIBRARY.dmonitor_barrier_open, text, 3)
+            same(LIBRARY.dmonitor_rwlock_write(opened(LIBRARY.dmonitor_rwlock_open, text)), 0)
+            for kind, shown in ("semaphore:", "3 of 3 permits"), ("barrier:", "0 of 3 parties"), ("rwlock:", "held by"):
+                same(listed_names(server, kind + text), [kind + wire_name(text, 96)])
+                same(shown in said(server, "show", kind + text), True)
 
 
 def test_an_unused_monitor_is_told_from_a_free_one(server):
@@ -537,14 +624,14 @@ def test_mistakes_are_named(server):
         (["lst"], "unknown subcommand lst"),
         (["show"], "usage: dmonitor show MONITOR\n"),
         (["ping", "it"], "usage: dmonitor ping\n"),
-        (["run", "no name", "true"], "invalid monitor name"),
-        (["show", "no name"], 'invalid monitor name "no name"'),
+        (["put", "", "x"], "invalid queue name"),
+        (["show", ""], 'invalid monitor name ""'),
         (["run", "", "true"], 'invalid monitor name ""'),
         (["set", "v", "n", "-5"], 'put "--" before'),
         (["keygen", f"{server.folder}/keys", "no name"], "'keygen' ignores --server\n"),
         (["--server", "tcp://127.0.0.1:1?keys=a", "ping"],
          "?keys= requires an encrypted endpoint; use curve+tcp://127.0.0.1:1?keys=a"),
-        (["get", "no name"], "invalid monitor name"),
+        (["get", ""], "invalid monitor name"),
         (["get", "m", "no name"], "invalid variable name"),
         (["set", "--busy-status", "1.5", "m", "x", "1"], "--busy-status must be an integer from 0 to 255, not 1.5"),
         (["list", "--sort", "age"], "--sort must be name, held, line or waiting"),

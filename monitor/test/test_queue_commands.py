@@ -303,7 +303,7 @@ def test_timeout_limits_every_wait(server):
 
 def test_mistakes_are_named(server):
     for words, message in (
-        ("put a,b x", "invalid queue name"), ("queues a,b", "invalid queue name"), ("put q --lines x", "--lines reads stdin"),
+        ("put q --lines x", "--lines reads stdin"),
         ("put q --item-max-bytes 1048577 x", "1048576"), ("take q --count 0", "--count must be an integer from 1"),
         ("take q --try --", "missing COMMAND"),
         ("take q --all --follow", "only one of"), ("take q --peek", "requires --failed"), ("take q --json cat", "with a COMMAND"),
