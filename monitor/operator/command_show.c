@@ -18,7 +18,8 @@ enum { LONG_HOLD_MS = 1000 };
  * are so are told. */
 enum { NAME_BYTES = 128, WRONG = 2, SIMILAR = 5 };
 
-/* A search for similar names lists all monitors, so it is skipped on a server with more. */
+/* A search for similar names or for a thread's other sessions lists all monitors, so it is skipped
+ * on a server with more. */
 enum { SEARCHED_MONITORS = 1000 };
 
 /* How a client is named: what operators know it by, and what `evict` wants. */
@@ -46,7 +47,7 @@ static const char *release_rule(const cJSON *owner)
 }
 
 /* Why the owner of a monitor does not leave: from one to the next, until one is met again. */
-static void explain(struct scene *scene, const cJSON *owner)
+static void explain(struct scene *scene, const cJSON *owner, bool may_search)
 {
 	const char *met[CHAIN] = { answer_text(owner, "id") };
 
@@ -55,6 +56,9 @@ static void explain(struct scene *scene, const cJSON *owner)
 		const cJSON *monitor = scene_wait(scene, met[i], condition);
 		char name[129], of[129], id[256];
 
+		if (monitor == NULL && may_search && scene_is_thread(met[i]) &&
+		    question_status(scene->question) != EXIT_NO_SERVER && scene_add_all(scene))
+			monitor = scene_wait(scene, met[i], condition);
 		if (question_status(scene->question) == EXIT_NO_SERVER)
 			return;
 		printf("           ");
@@ -72,7 +76,7 @@ static void explain(struct scene *scene, const cJSON *owner)
 		printf("which is waiting for %s, held by %s\n", name,
 		       show_text(answer_text(owner, "id"), id, sizeof(id)));
 		for (size_t k = 0; k <= i; k++)
-			if (strcmp(met[k], answer_text(owner, "id")) == 0) {
+			if (scene_compare_actors(met[k], answer_text(owner, "id")) == 0) {
 				puts("           deadlock: these clients are waiting for each "
 				     "other");
 				return;
@@ -126,7 +130,8 @@ static void print_monitor(struct scene *scene, const cJSON *status)
 			puts("           lent: the client caches the lock until another client "
 			     "requests it");
 		else if (!answer_flag(owner, "disconnected"))
-			explain(scene, owner);
+			explain(scene, owner,
+			        answer_number(status, "monitors") <= SEARCHED_MONITORS);
 		printf("release    %s\n", release_rule(owner));
 	} else {
 		puts("held by    no client");

@@ -11,6 +11,8 @@
 /* This many of the longest names fit in a request, with two wire names each. */
 enum { NAMES_PER_REQUEST = 200 };
 
+enum { THREAD_DIGITS = 16 };
+
 bool scene_add_all(struct scene *scene)
 {
 	cJSON *request;
@@ -75,12 +77,44 @@ const cJSON *scene_find(const struct scene *scene, const char *name)
 	return listing_find(&scene->monitors, name);
 }
 
+/* The length of a thread's ${id} without any +N; 0 if the ID has another form. */
+static size_t thread_length(const char *id)
+{
+	const char *dash = strrchr(id, '-'), *end;
+	size_t digits;
+
+	if (dash == NULL || strspn(dash + 1, "0123456789abcdef") != THREAD_DIGITS)
+		return 0;
+	end = dash + 1 + THREAD_DIGITS;
+	digits = *end == '+' ? strspn(end + 1, "0123456789") : 0;
+	return end[digits == 0 ? 0 : 1 + digits] == '\0' ? (size_t)(end - id) : 0;
+}
+
+bool scene_is_thread(const char *id)
+{
+	return thread_length(id) > 0;
+}
+
+static size_t actor_length(const char *id)
+{
+	const size_t length = thread_length(id);
+
+	return length > 0 ? length : strlen(id);
+}
+
+int scene_compare_actors(const char *left_id, const char *right_id)
+{
+	const size_t a = actor_length(left_id), b = actor_length(right_id);
+
+	return a == b ? memcmp(left_id, right_id, a) : (a > b) - (a < b);
+}
+
 static const cJSON *find_client(const cJSON *monitor, const char *list, const char *id)
 {
 	const cJSON *client;
 
 	cJSON_ArrayForEach (client, cJSON_GetObjectItemCaseSensitive(monitor, list))
-		if (strcmp(answer_text(client, "id"), id) == 0)
+		if (scene_compare_actors(answer_text(client, "id"), id) == 0)
 			return client;
 	return NULL;
 }
@@ -127,8 +161,8 @@ struct scene_edge {
 
 static int by_id(const void *left, const void *right)
 {
-	return strcmp(((const struct scene_edge *)left)->id,
-	              ((const struct scene_edge *)right)->id);
+	return scene_compare_actors(((const struct scene_edge *)left)->id,
+	                            ((const struct scene_edge *)right)->id);
 }
 
 /* A monitor on the way, and which of its owner's lines are still to be followed. */
@@ -188,7 +222,7 @@ static void go_to(const struct scene *scene, struct scene_search *search, size_t
 	while (low < high) {
 		const size_t middle = low + (high - low) / 2;
 
-		if (strcmp(search->edges[middle].id, owner) < 0)
+		if (scene_compare_actors(search->edges[middle].id, owner) < 0)
 			low = middle + 1;
 		else
 			high = middle;
@@ -204,7 +238,7 @@ static size_t follow(const struct scene *scene, struct scene_search *search)
 	struct scene_step *last = &search->way[search->length - 1];
 
 	if (last->edge == search->edge_count ||
-	    strcmp(search->edges[last->edge].id, owner_of(scene, last->monitor)) != 0)
+	    scene_compare_actors(search->edges[last->edge].id, owner_of(scene, last->monitor)) != 0)
 		return scene->monitors.count;
 	return search->edges[last->edge++].monitor;
 }

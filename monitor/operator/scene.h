@@ -25,8 +25,14 @@ bool scene_add_all(struct scene *scene);
 /* The monitor ${name}; NULL: nobody uses it, or it has not been added. */
 const cJSON *scene_find(const struct scene *scene, const char *name);
 
+/* An actor is a client, or a thread whose sessions have the IDs X-HEX and X-HEX+N, where HEX is 16
+ * hexadecimal digits and N is a decimal number. */
+bool scene_is_thread(const char *id);
+int scene_compare_actors(const char *left_id, const char *right_id);
+
 /* Add and return a monitor that the client ${id} waits for, with its ${condition}, or "" in the
- * entry queue. NULL: there is none, or question_status() has an error. */
+ * entry queue. NULL: there is none, or question_status() has an error. Only a complete scene
+ * includes the waits of the actor's other sessions. */
 const cJSON *scene_wait(struct scene *scene, const char *id,
                         char condition[DMONITOR_NAME_BYTES + 1]);
 

@@ -238,6 +238,23 @@ with mine:
     same(said(server, "deadlocks"), "No deadlocks found.\n")
 
 
+def test_the_sessions_of_one_thread_are_one_actor(server):
+    thread = "host-7-0123456789abcdef"
+    for number, (holder, waiter, deadlocked) in enumerate((
+        (thread, thread + "+1", True), (thread + "+12", thread, True), (thread + "+2", thread + "+3", True),
+        ("worker", "worker+1", False), (thread, thread + "+", False), (thread, thread + "+1x", False),
+        (thread + "0", thread + "0+1", False), (thread[:-1] + "g", thread[:-1] + "g+1", False),
+        (thread, thread[:-1] + "0+1", False), (thread + "0", thread + "+1", False),
+    )):
+        ids = [f"{number}{each}" for each in (holder, waiter, thread + "!")]  # "!" sorts before "+"
+        with Polling(server.tcp, ids[0]) as a, Polling(server.tcp, ids[1]) as b, Polling(server.tcp, ids[2]) as other:
+            for client, monitor in (a, "1"), (other, "2"), (b, "2"), (other, "1"):
+                client.ask("ENTER", monitor)
+            same(f"  {ids[0]} " in said(server, "deadlocks", exit_status=int(deadlocked)), deadlocked, ids)
+            same("deadlock: " in said(server, "show", "1"), deadlocked, ids)
+            said(server, "evict", *ids)
+
+
 def test_who_stands_in_several_lines_is_followed_in_all(server):
     """Polling clients can."""
     with Polling(server.tcp, "a") as a, Polling(server.tcp, "b") as b, Polling(server.tcp, "c") as c:
