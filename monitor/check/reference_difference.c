@@ -261,6 +261,8 @@ struct difference reference_difference(const struct dmonitor_reference *referenc
 	READS_OTHERWISE(server, "the server ID does not change");
 	if (!reference->allows_rewording || !dmonitor_reference_is_rewording(said, due))
 		READS_OTHERWISE(message, "see the error replies in docs/protocol.md");
+	DIFFERS(locked, "I13: checks report the current state and change nothing");
+	DIFFERS(oversized, "I13: checks report the current state and change nothing");
 	DIFFERS(carried, handed_on);
 	if (!same_variables(said, due))
 		return due->status == DMONITOR_STATUS_DELIVERED

@@ -263,6 +263,8 @@ void reference_tell(struct dmonitor_reference *reference, const struct reference
 /* The same for all variables of ${monitor}, which need not exist. */
 void reference_tell_all(struct dmonitor_reference *reference, const char *monitor,
                         struct dmonitor_reply *reply);
+/* Reply to a CHECK with `query` or `peek`. */
+void reference_query(struct dmonitor_reference *reference, const struct dmonitor_event *event);
 /* A copy in one block; NULL also of none. */
 struct dmonitor_variable *reference_copy_changes(struct dmonitor_reference *reference,
                                                  const struct dmonitor_variable *from);

@@ -133,7 +133,9 @@ static void check(struct dmonitor_reference *reference, const struct dmonitor_ev
 	const struct reference_place *owner =
 	    reference_owner(reference, event->request->monitor_name);
 
-	if (owner == NULL || (client != NULL && owner->client != client->number))
+	if (event->request->query || event->request->peek != NULL)
+		reference_query(reference, event);
+	else if (owner == NULL || (client != NULL && owner->client != client->number))
 		reference_say_error(reference, event, DMONITOR_CODE_NOT_OWNER);
 	else if (event->request->token < owner->token ||
 	         event->request->token > owner->token + (owner->tokens > 0 ? owner->tokens - 1 : 0))

@@ -264,3 +264,24 @@ void reference_tell_all(struct dmonitor_reference *reference, const char *monito
 {
 	tell(reference, monitor, 0, reply);
 }
+
+void reference_query(struct dmonitor_reference *reference, const struct dmonitor_event *event)
+{
+	const struct dmonitor_request *request = event->request;
+	const struct reference_variable *variable =
+	    request->peek == NULL ? NULL : find(reference, request->monitor_name, request->peek);
+	struct dmonitor_reply reply = reference_reply_to(request, DMONITOR_STATUS_OK);
+
+	reply.locked = reference_owner(reference, request->monitor_name) != NULL;
+	if (variable != NULL && variable->size_bytes > DMONITOR_PEEK_BYTES) {
+		reply.oversized = true;
+	} else if (variable != NULL && !variable->unset) {
+		const struct dmonitor_variable value = { .name = variable->name,
+			                                 .bytes = variable->bytes,
+			                                 .size_bytes = variable->size_bytes };
+
+		reply.carried = DMONITOR_CARRIED_ALL;
+		reply.changes = reply.memory = reference_copy_changes(reference, &value);
+	}
+	reference_say(reference, event->peer, &reply);
+}

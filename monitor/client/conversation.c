@@ -95,11 +95,14 @@ int dmonitor_conversation_say(struct dmonitor_conversation *conversation,
 
 	if (said == NULL)
 		return ENOMEM;
-	request->session = conversation->session;
+	request->session = request->anonymous ? NULL : conversation->session;
 	if (dmonitor_action_is_sequenced(request->action)) {
 		request->seq = conversation->seq + 1;
 	} else {
 		write_ref(conversation, ref, now_ns);
+		/* An anonymous request renews no lease. A negative time confirms nothing. */
+		if (request->anonymous)
+			snprintf(ref, sizeof(ref), "%" PRId64, -conversation->ref_ns);
 		request->ref = ref;
 	}
 	said->text = dmonitor_request_encode(request);
@@ -265,6 +268,18 @@ void dmonitor_conversation_cancel(struct dmonitor_conversation *conversation)
 {
 	conversation->cancel_seq = conversation->awaited_seq;
 	conversation->cancel_due = true;
+}
+
+void dmonitor_conversation_drop_query(struct dmonitor_conversation *conversation)
+{
+	struct dmonitor_said *said, *query = NULL;
+
+	LL_FOREACH (conversation->said, said)
+		if (said->seq == 0)
+			query = said;
+	if (query != NULL)
+		conversation_forget(conversation, query);
+	conversation->awaited_ref[0] = '\0';
 }
 
 void dmonitor_conversation_use(struct dmonitor_conversation *conversation, const char *name,

@@ -155,6 +155,9 @@ enum dmonitor_heard dmonitor_conversation_hear(struct dmonitor_conversation *con
 /* Have the awaited request end early; its answer tells whether it did. */
 void dmonitor_conversation_cancel(struct dmonitor_conversation *conversation);
 
+/* Stop resending the awaited unsequenced request, and ignore its reply. */
+void dmonitor_conversation_drop_query(struct dmonitor_conversation *conversation);
+
 /* Send the next heartbeat at ${now_ns} instead of when it is due. */
 void dmonitor_conversation_beat_now(struct dmonitor_conversation *conversation, int64_t now_ns);
 

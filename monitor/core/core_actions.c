@@ -300,8 +300,10 @@ void action_check(struct dmonitor_core *core, const struct dmonitor_event *event
 	const struct monitor *monitor;
 
 	HASH_FIND_STR(core->monitors, request->monitor_name, monitor);
-	if (monitor == NULL || monitor->owner == NULL ||
-	    (session != NULL && monitor->owner->session != session))
+	if (request->query || request->peek != NULL)
+		status_query(core, monitor, request->peek, &reply);
+	else if (monitor == NULL || monitor->owner == NULL ||
+	         (session != NULL && monitor->owner->session != session))
 		reply_refuse(&reply, request, DMONITOR_CODE_NOT_OWNER);
 	else if (!loan_covers(monitor->owner, request->token))
 		reply_refuse(&reply, request, DMONITOR_CODE_STALE_TOKEN);

@@ -209,7 +209,9 @@ struct dmonitor_core {
 	struct dmonitor_outbox *outbox; /* during a step */
 	int64_t variable_bytes;         /* of all monitors, as the limit counts them, */
 	int64_t unset_bytes;            /* and of these what those without a value take */
-	struct variable *unset;         /* those of all monitors, the latest last */
+
+	struct dmonitor_variable peeked; /* the one-element list in the reply to a query */
+	struct variable *unset;          /* those of all monitors, the latest last */
 	uint64_t grants;
 	uint64_t received[DMONITOR_ACTION_COUNT];
 	uint64_t sent[DMONITOR_STATUS_COUNT];
@@ -419,6 +421,9 @@ void session_find_origin(const struct dmonitor_core *core, struct session *sessi
 /* Attach the variables of the monitor ${name} to ${reply}; they are valid until the next step. */
 void status_values(const struct dmonitor_core *core, const char *name,
                    struct dmonitor_reply *reply);
+/* Fill in the reply to a query. ${monitor} and ${peek} may be NULL. */
+void status_query(struct dmonitor_core *core, const struct monitor *monitor, const char *peek,
+                  struct dmonitor_reply *reply);
 /* Of ${count} clients so many are told. */
 size_t status_most(size_t count);
 void status_describe(const struct dmonitor_core *core, const struct place *place,

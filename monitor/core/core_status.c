@@ -58,6 +58,26 @@ void status_values(const struct dmonitor_core *core, const char *name, struct dm
 	reply->changes = monitor == NULL ? NULL : monitor->changes;
 }
 
+void status_query(struct dmonitor_core *core, const struct monitor *monitor, const char *peek,
+                  struct dmonitor_reply *reply)
+{
+	const struct variable *variable = NULL;
+
+	reply->status = DMONITOR_STATUS_OK;
+	reply->locked = monitor != NULL && monitor->owner != NULL;
+	if (monitor != NULL && peek != NULL)
+		HASH_FIND_STR(monitor->variables, peek, variable);
+	if (variable == NULL || variable->change.unset)
+		return;
+	reply->oversized = variable->change.size_bytes > DMONITOR_PEEK_BYTES;
+	if (reply->oversized)
+		return;
+	core->peeked = variable->change;
+	core->peeked.next = NULL;
+	reply->carried = DMONITOR_CARRIED_ALL;
+	reply->changes = &core->peeked;
+}
+
 int dmonitor_core_status(const struct dmonitor_core *core, const struct dmonitor_request *request,
                          int64_t now_ns, struct dmonitor_status_report **report)
 {

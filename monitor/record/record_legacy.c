@@ -19,9 +19,11 @@ static const struct addition actions[] = {
 };
 
 static const struct addition fields[] = {
-	{ "lend", 3 },      { "in_turn", 3 },       { "names", 3 },     { "from", 3 },
-	{ "most", 3 },      { "address", 6 },       { "values_of", 6 }, { "view", 7 },
-	{ "client_id", 7 }, { "monitor_names", 7 }, { "cursor", 7 },    { NULL, 0 },
+	{ "lend", 3 },          { "in_turn", 3 }, { "names", 3 },
+	{ "from", 3 },          { "most", 3 },    { "address", 6 },
+	{ "values_of", 6 },     { "view", 7 },    { "client_id", 7 },
+	{ "monitor_names", 7 }, { "cursor", 7 },  { "query", 7 },
+	{ "peek", 7 },          { NULL, 0 },
 };
 
 /* These cannot match inside a JSON string, where quotes are escaped. */

@@ -59,6 +59,8 @@ static bool may(const struct key_client *client, const struct dmonitor_event *ev
 		        request->signal.count + request->broadcast.count == 0) ||
 		       dmonitor_key_client_may(client, KEY_USE, monitor);
 	case RIGHT_INSPECT:
+		if (request->peek != NULL)
+			return dmonitor_key_client_may(client, KEY_USE, monitor);
 		return dmonitor_key_client_may(client, KEY_USE, monitor) ||
 		       dmonitor_key_client_may(client, KEY_SEE, monitor);
 	case RIGHT_SEE:

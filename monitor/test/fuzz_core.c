@@ -435,6 +435,8 @@ static void speak(struct game *game, struct client *client, const char *id, bool
 		request.values_of = how >= 2 ? request.monitor_name : NULL;
 		request.monitor_name = how >= 2 ? NULL : request.monitor_name;
 	}
+	if (request.action == DMONITOR_ACTION_CHECK && client->token % 3 == 2)
+		request.peek = "v";
 	if (request.action == DMONITOR_ACTION_LIST)
 		request.most = choose(game, 3);
 	if (request.action == DMONITOR_ACTION_HELLO) {

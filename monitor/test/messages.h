@@ -106,6 +106,8 @@ static inline const char *request_difference(const struct dmonitor_request *a,
 	MUST_READ_ALIKE(session);
 	MUST_READ_ALIKE(label);
 	MUST_READ_ALIKE(values_of);
+	MUST_READ_ALIKE(peek);
+	MUST_EQUAL(query);
 	MUST_READ_ALIKE(view);
 	MUST_READ_ALIKE(client_id);
 	MUST_READ_ALIKE(ref);
@@ -171,6 +173,8 @@ static inline const char *reply_difference(const struct dmonitor_reply *a,
 	MUST_READ_ALIKE(session);
 	MUST_READ_ALIKE(server);
 	MUST_EQUAL(namesake);
+	MUST_EQUAL(locked);
+	MUST_EQUAL(oversized);
 	MUST_EQUAL(queue.handle);
 	MUST_EQUAL(queue.id);
 	MUST_EQUAL(queue.count);

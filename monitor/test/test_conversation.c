@@ -411,6 +411,21 @@ static void outside_the_sequence_a_ref_says_when_it_was_said_and_is_never_used_t
 	assert_int_equal(sends(DMONITOR_ACTION_ENTER, 1300), 1);
 }
 
+static void the_reply_to_an_anonymous_request_does_not_renew_the_lease(void **state)
+{
+	struct dmonitor_request check = request_of(DMONITOR_ACTION_CHECK);
+	struct dmonitor_reply reply = { .status = DMONITOR_STATUS_OK };
+	const int64_t end_ns = dmonitor_conversation_lease_end_ns(&conversation);
+
+	(void)state;
+	check.anonymous = true;
+	says(&check, 1234);
+	assert_null(check.session);
+	strcpy(reply.ref, conversation.awaited_ref);
+	assert_int_equal(hears_reply(reply), DMONITOR_HEARD_ANSWER);
+	assert_int_equal(dmonitor_conversation_lease_end_ns(&conversation), end_ns);
+}
+
 /* ----- Answers ----- */
 
 static void an_answer_is_known_by_its_number(void **state)
@@ -1268,6 +1283,7 @@ int main(void)
 		TALK(numbers_begin_at_one_and_rise_by_one),
 		TALK(what_could_not_be_sent_is_given_out_again),
 		TALK(outside_the_sequence_a_ref_says_when_it_was_said_and_is_never_used_twice),
+		TALK(the_reply_to_an_anonymous_request_does_not_renew_the_lease),
 		TALK(an_answer_is_known_by_its_number),
 		TALK(answers_to_others_are_ignored),
 		TALK(a_check_is_answered_by_its_ref_and_not_by_a_beat),

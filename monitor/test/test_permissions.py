@@ -199,6 +199,8 @@ ROWS = [
     ("ENTER", "m/free", VALUES, BOTH, {"use"}),
     ("CHECK_GRANT", "m/1", VALUES, POLLING, {"use"}),
     ("CHECK", "m/1", {"token": "1"}, BOTH, {"use", "see"}),
+    ("CHECK", "m/1", {"token": "0", "query": True}, BOTH, {"use", "see"}),
+    ("CHECK", "m/1", {"token": "0", "peek": "v"}, BOTH, {"use"}),
     ("WRITE", "m/1", writing({"v": b"1"}), BOTH, {"use"}),
     ("SIGNAL", "m/1", CONDITION, BOTH, {"use"}),
     ("BROADCAST", "m/1", CONDITION, BOTH, {"use"}),

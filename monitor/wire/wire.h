@@ -18,6 +18,7 @@ enum {
 	DMONITOR_PROTOCOL = 2,
 	DMONITOR_MESSAGE_BYTES = 65536, /* the longest message that a client may send */
 	DMONITOR_FRAME_BYTES = 2 << 20, /* a longer frame closes the connection */
+	DMONITOR_PEEK_BYTES = 4096,     /* the largest value that a query returns */
 	DMONITOR_NAME_BYTES = 128,
 	DMONITOR_ID_BYTES = 255,
 	DMONITOR_SECRET_BYTES = 32, /* a session's secret: 128 random bits in hexadecimal */
@@ -198,6 +199,7 @@ struct dmonitor_request {
 	/* STATUS: what is returned instead of the counters, and for which client or monitors */
 	const char *view, *client_id;
 	struct dmonitor_names monitor_names;
+	const char *peek;   /* CHECK: a query that also returns this variable */
 	int64_t seq;        /* 0: absent */
 	int64_t cancel_seq; /* 0: absent */
 	int64_t timeout_ms; /* -1: absent */
@@ -208,6 +210,8 @@ struct dmonitor_request {
 	int64_t most;    /* LIST: how many monitors and clients are enough for a page; 0: absent */
 	uint64_t token;
 	bool names;      /* STATUS: tell the variables' names, too */
+	bool query;      /* CHECK: report whether the monitor has an owner */
+	bool anonymous;  /* not on the wire: the library omits its session */
 	bool unanswered; /* reply: false */
 	bool abandoned;  /* EXIT: pass the flag on to the next owner; BYE: set it */
 	bool leave;      /* EXIT: where what it sets is beyond a limit, leave without it */
@@ -272,6 +276,8 @@ struct dmonitor_reply {
 	bool abandoned;
 	bool timed_out;
 	bool cancelled;
+	bool locked;     /* query: the monitor has an owner */
+	bool oversized;  /* query: the value exceeds DMONITOR_PEEK_BYTES */
 	bool tells_next; /* next_granted_to is there: an id, or empty for null */
 	char next_granted_to[DMONITOR_ID_BYTES + 1];
 	bool tells_woken; /* woken_processes is there */

@@ -71,6 +71,8 @@ const struct field dmonitor_request_fields[] = {
 	  .offset = AT(token),
 	  .actions = BIT(CHECK) | BIT(USING) | BIT(ACK) | BIT(RELEASE),
 	  .always = BIT(CHECK) | BIT(USING) | BIT(ACK) | BIT(RELEASE) },
+	{ .key = "query", .kind = FLAG, .offset = AT(query), .actions = BIT(CHECK) },
+	{ .key = "peek", .kind = NAME, .offset = AT(peek), .actions = BIT(CHECK) },
 	{ .key = "protocol",
 	  .kind = INTEGER,
 	  .offset = AT(protocol),

@@ -44,6 +44,8 @@ static const struct field {
 	{ "capacity", INTEGER, AT(queue.settings.capacity), 0 },
 	{ "item_max_bytes", INTEGER, AT(queue.settings.item_max_bytes), 0 },
 	{ "max_deliveries", INTEGER, AT(queue.settings.max_deliveries), 0 },
+	{ "locked", FLAG, AT(locked), 0 },
+	{ "oversized", FLAG, AT(oversized), 0 },
 };
 
 enum { FIELD_COUNT = sizeof(fields) / sizeof(fields[0]) };

@@ -1,0 +1,144 @@
+/* client_query.c: queries that do not enter the monitor. */
+#include "client_await.h"
+
+#include <errno.h>
+#include <string.h>
+
+/* Queries and queues both appeared in 0.3.0. */
+static bool has_queries(const dmonitor_session *session)
+{
+	return session->conversation.limits.queue_bytes != 0;
+}
+
+/* An older server treats a query as a CHECK of token 0, which no owner has. */
+static bool is_legacy_reply(const struct dmonitor_reply *reply)
+{
+	return reply->code == DMONITOR_CODE_NOT_OWNER || reply->code == DMONITOR_CODE_STALE_TOKEN;
+}
+
+/* Send one query and wait for its reply. ${variable} may be NULL. */
+static int exchange(dmonitor *monitor, const char *variable, bool anonymous)
+{
+	dmonitor_session *session = monitor->session;
+	struct dmonitor_request request = { .action = DMONITOR_ACTION_CHECK,
+		                            .monitor_name = monitor->name,
+		                            .query = true,
+		                            .peek = variable,
+		                            .anonymous = anonymous,
+		                            .timeout_ms = -1 };
+	int result;
+
+	/* The heartbeat detects a lost session, and resets the count of consecutive errors. */
+	if (anonymous) {
+		dmonitor_conversation_beat_now(&session->conversation,
+		                               dmonitor_lease_now_ns(session));
+		dmonitor_attend(session);
+	}
+	result = dmonitor_say(session, &request);
+	if (result == 0)
+		result = dmonitor_await(session, INT64_MAX);
+	if (result == EINTR)
+		dmonitor_conversation_drop_query(&session->conversation);
+	return result;
+}
+
+/* On 0, the conversation has the reply. An older server reports on other owners only if the request
+ * has no session. A failover can lead to such a server during the call. */
+static int query(dmonitor *monitor, const char *variable)
+{
+	dmonitor_session *session = monitor->session;
+	const struct dmonitor_reply *reply = &session->conversation.answer;
+	bool legacy = !has_queries(session);
+	int result;
+
+	if (session->discipline != &dmonitor_push)
+		return dmonitor_fail(session, ENOTSUP, "a polling session cannot query monitor %s",
+		                     monitor->name);
+	if ((monitor->flags & DMONITOR_INTERRUPTIBLE) != 0)
+		dmonitor_signals_hold(session);
+	result = dmonitor_settle(session, INT64_MAX);
+	if (result == 0 && !legacy) {
+		result = exchange(monitor, variable, false);
+		legacy = is_legacy_reply(reply);
+	}
+	if (result == 0 && legacy && variable != NULL)
+		return dmonitor_fail(session, ENOTSUP,
+		                     "dmonitor_peek requires a server of version 0.3.0 or later");
+	if (result == 0 && legacy)
+		result = exchange(monitor, NULL, true);
+	if (result == EINTR)
+		return dmonitor_fail(session, EINTR,
+		                     "interrupted by a signal handler while querying monitor %s",
+		                     monitor->name);
+	if (result != 0 || reply->status == DMONITOR_STATUS_OK || is_legacy_reply(reply))
+		return result;
+	return dmonitor_refused(session, reply);
+}
+
+static int end(dmonitor *monitor, int result)
+{
+	monitor->last_result = dmonitor_explained(monitor, result);
+	dmonitor_session_end(monitor->session);
+	return result;
+}
+
+int dmonitor_locked(dmonitor *monitor, bool *locked)
+{
+	const struct dmonitor_reply *reply;
+	int result = dmonitor_monitor_begin(monitor);
+
+	if (result != 0)
+		return result;
+	if (locked == NULL)
+		return end(monitor, dmonitor_fail(monitor->session, EINVAL,
+		                                  "dmonitor_locked: the output pointer is NULL"));
+	result = query(monitor, NULL);
+	reply = &monitor->session->conversation.answer;
+	if (result == 0)
+		*locked = reply->locked || reply->code == DMONITOR_CODE_STALE_TOKEN;
+	return end(monitor, result);
+}
+
+static int copy_value(dmonitor *monitor, const char *variable, void *value, size_t room_bytes,
+                      size_t *size_bytes)
+{
+	dmonitor_session *session = monitor->session;
+	const struct dmonitor_reply *reply = &session->conversation.answer;
+	const struct dmonitor_variable *found = dmonitor_variable_set(reply->changes);
+
+	if (reply->oversized)
+		return dmonitor_fail(session, EMSGSIZE,
+		                     "variable %s of monitor %s is larger than %d bytes: enter the "
+		                     "monitor to read it",
+		                     variable, monitor->name, DMONITOR_PEEK_BYTES);
+	if (found == NULL)
+		return dmonitor_fail(session, ENOENT, "monitor %s has no variable %s",
+		                     monitor->name, variable);
+	if (found->size_bytes > room_bytes)
+		return dmonitor_fail(
+		    session, EMSGSIZE,
+		    "variable %s of monitor %s has %zu bytes, but the buffer has %zu", variable,
+		    monitor->name, found->size_bytes, room_bytes);
+	if (value != NULL)
+		memcpy(value, found->bytes, found->size_bytes);
+	*size_bytes = found->size_bytes;
+	return 0;
+}
+
+int dmonitor_peek(dmonitor *monitor, const char *variable, void *value, size_t room_bytes,
+                  size_t *size_bytes)
+{
+	int result = dmonitor_monitor_begin(monitor);
+
+	if (result != 0)
+		return result;
+	if (size_bytes == NULL || (value == NULL && room_bytes > 0))
+		return end(monitor, dmonitor_fail(monitor->session, EINVAL,
+		                                  "dmonitor_peek: an output pointer is NULL"));
+	result = dmonitor_name_fault(monitor->session, "variable", variable);
+	if (result == 0)
+		result = query(monitor, variable);
+	if (result == 0)
+		result = copy_value(monitor, variable, value, room_bytes, size_bytes);
+	return end(monitor, result);
+}

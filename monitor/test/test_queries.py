@@ -1,0 +1,193 @@
+"""Tests of dmonitor_locked() and dmonitor_peek().
+
+    /usr/bin/python3 test_queries.py SERVER_PROGRAM [TEST]...
+"""
+import contextlib
+import ctypes
+import errno
+import os
+import signal
+import socket
+import subprocess
+import sys
+import threading
+
+sys.dont_write_bytecode = True
+
+from clients import Polling, writing
+from serving import has, options, run, same, status, tests_of
+
+BUILD = os.path.dirname(os.path.abspath(sys.argv[1]))
+LIBRARY = ctypes.CDLL(os.path.join(BUILD, "libdmonitor.so"))
+ASYNC_EXIT, INTERRUPTIBLE, LEND = 2, 4, 8
+CALLS = 2500  # more than --max-refused
+RESUMES = options("--resume-ms", "60000")
+
+
+class Options(ctypes.Structure):
+    _fields_ = [("process_id", ctypes.c_char_p), ("label", ctypes.c_char_p), ("connect_timeout_ms", ctypes.c_int64),
+                ("lease_ms", ctypes.c_int64), ("poll_interval_ms", ctypes.c_int64), ("others", ctypes.c_char * 256)]
+
+
+class Monitor:
+    """The monitor m in a new session, whose lease needs no heartbeat. A call that fails returns the name of its error."""
+
+    def __init__(self, endpoint, flags=0, **settings):
+        session, self.handle = ctypes.c_void_p(), ctypes.c_void_p()
+        settings = Options(lease_ms=600000, **settings)
+        same(LIBRARY.dmonitor_connect(endpoint.encode(), ctypes.byref(settings), ctypes.byref(session)), 0)
+        same(LIBRARY.dmonitor_open(session, b"m", flags, ctypes.byref(self.handle)), 0)
+
+    def call(self, name, *arguments):
+        return errno.errorcode.get(getattr(LIBRARY, "dmonitor_" + name)(self.handle, *arguments))
+
+    def locked(self):
+        locked = ctypes.c_bool()
+        return self.call("locked", ctypes.byref(locked)) or locked.value
+
+    def peek(self, name=b"v", room=8192):
+        value, size = ctypes.create_string_buffer(room), ctypes.c_size_t()
+        return self.call("peek", name, value, ctypes.c_size_t(room), ctypes.byref(size)) or value.raw[:size.value]
+
+
+class Relay:
+    """Counts the bytes of replies. With `legacy`, it hides the fields that servers before 0.3.0 do not have.
+    If `fault` is set, the relay calls it with the client's socket instead of forwarding the next query."""
+
+    def __init__(self, server, legacy=False):
+        self.listener = socket.create_server(("127.0.0.1", 0))
+        self.endpoint = f"tcp://127.0.0.1:{self.listener.getsockname()[1]}"
+        self.legacy, self.fault, self.reply_bytes = legacy, None, 0
+        threading.Thread(target=self.accept, args=(server.port,), daemon=True).start()
+
+    def accept(self, port):
+        with contextlib.suppress(ConnectionError):
+            while True:
+                self.client = self.listener.accept()[0]
+                server = socket.create_connection(("127.0.0.1", port))
+                for ends in (self.client, server), (server, self.client):
+                    threading.Thread(target=self.copy, args=ends, daemon=True).start()
+
+    def copy(self, source, target):
+        with contextlib.suppress(OSError):
+            target.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            while data := source.recv(65536):
+                if self.fault and b'"query"' in data:
+                    fault, self.fault = self.fault, None
+                    fault(source)
+                    continue
+                for key in (b'"query"', b'"peek"', b'"queue_bytes"') * self.legacy:
+                    data = data.replace(key, key.upper())
+                self.reply_bytes += len(data) * (target is self.client)
+                target.sendall(data)
+            target.shutdown(socket.SHUT_RDWR)
+
+
+def cut(connection):
+    connection.shutdown(socket.SHUT_RDWR)
+
+
+def hold(server, **values):
+    owner = Polling(server.tcp, "owner")
+    has(owner.ask("ENTER", monitor_name="m"), status="granted")
+    has(owner.ask("WRITE", monitor_name="m", **writing(values)), status="success")
+    return owner
+
+
+def evict(server, name):
+    with Polling(server.tcp, name) as operator:
+        has(operator.ask("EVICT"), status="success")
+
+
+def test_locked_reports_any_owner(server):
+    monitors = [Monitor(Relay(server, legacy).endpoint, ASYNC_EXIT) for legacy in (False, True)]
+    for owner in monitors:
+        same([monitor.locked() for monitor in monitors], [False, False])
+        same(owner.call("enter"), None)
+        same([monitor.locked() for monitor in monitors], [True, True])
+        same((owner.call("exit"), owner.locked()), (None, False))
+
+
+@options("--record", "FOLDER/record")
+def test_peek_returns_only_the_written_value(server):
+    relay = Relay(server)
+    monitor = Monitor(relay.endpoint)
+    same(monitor.peek(), "ENOENT")
+    owner = hold(server, v=b"a\0b", empty=b"", largest=b"x" * 4096, larger=b"x" * 4097, deleted=b"1")
+    same([monitor.peek(name) for name in (b"v", b"empty", b"larger", b"other")], [b"a\0b", b"", "EMSGSIZE", "ENOENT"])
+    same(relay.reply_bytes < 4096, True, "no large value was transferred")
+    same((monitor.peek(b"largest"), monitor.peek(room=3), monitor.peek(room=2)), (b"x" * 4096, b"a\0b", "EMSGSIZE"))
+    owner.ask("EXIT", monitor_name="m", unset=["deleted"])
+    same(monitor.peek(b"deleted"), "ENOENT")
+    same((monitor.call("enter"), monitor.call("set", b"v", b"new", ctypes.c_size_t(3))), (None, None))
+    same((monitor.peek(), monitor.call("exit"), monitor.peek()), (b"a\0b", None, b"new"))
+    owner.ask("STOP_SERVER")
+    server.process.stdout.read()
+    subprocess.run([BUILD + "/monitor_check", server.folder + "/record"], check=True, stdout=subprocess.DEVNULL)
+
+
+test_peek_returns_only_the_written_value.ends_the_server = True
+
+
+def test_queries_are_unlimited_and_change_nothing(server):
+    with hold(server, v=b"1"):
+        evict(server, "owner")
+    monitor = Monitor(server.tcp)
+    for _ in range(CALLS):
+        same((monitor.locked(), monitor.peek(), monitor.peek(b"other")), (False, b"1", "ENOENT"))
+    has(status(server, "m"), errors={}, resumed=0, grants=1, abandoned=True)
+
+
+def test_a_loan_is_not_recalled(server):
+    borrower = Monitor(server.tcp, LEND)
+    same((borrower.call("enter"), borrower.call("exit"), Monitor(server.tcp).locked()), (None, None, True))
+    has(status(server), loans=1, recalls=0)
+
+
+def test_an_older_server_keeps_the_connection(server):
+    monitor = Monitor(Relay(server, legacy=True).endpoint)
+    for _ in range(CALLS):
+        same((monitor.locked(), monitor.peek()), (False, "ENOTSUP"))
+    has(status(server)["received"], HELLO=1, CHECK=CALLS)
+
+
+@RESUMES
+def test_a_query_survives_a_reconnect_to_any_version(server):
+    relay = Relay(server)
+    monitor = Monitor(relay.endpoint)
+    with hold(server, v=b"1"):
+        for legacy, query, expected in ((False, monitor.peek, b"1"), (True, monitor.locked, True), (True, monitor.locked, True),
+                                        (False, monitor.locked, True), (True, monitor.peek, "ENOTSUP")):
+            relay.legacy, relay.fault = legacy, cut
+            same(query(), expected)
+    has(status(server), resumed=5)
+
+
+def test_a_lost_session_is_reported(server):
+    for legacy, query in (False, Monitor.locked), (False, Monitor.peek), (True, Monitor.locked):
+        monitor = Monitor(Relay(server, legacy).endpoint, process_id=b"ann")
+        evict(server, "ann")
+        same((query(monitor), monitor.peek(), monitor.call("last_result")), ("ESTALE",) * 3)
+
+
+@RESUMES
+def test_an_interrupted_query_is_not_resent(server):
+    signal.signal(signal.SIGUSR1, lambda *_: None)
+    relay = Relay(server)
+    monitor = Monitor(relay.endpoint, INTERRUPTIBLE)
+    relay.fault = lambda _: signal.pthread_kill(threading.main_thread().ident, signal.SIGUSR1)
+    same(monitor.locked(), "EINTR")
+    cut(relay.client)
+    same((monitor.call("enter"), monitor.locked()), (None, True))
+    has(status(server)["received"], CHECK=1)
+
+
+def test_invalid_calls(server):
+    monitor, polling = Monitor(server.tcp), Monitor(server.tcp, poll_interval_ms=1)
+    same((polling.locked(), polling.peek()), ("ENOTSUP",) * 2)
+    same({monitor.call("locked", None), monitor.call("peek", b"v", None, ctypes.c_size_t(1), None), monitor.peek(None),
+          monitor.peek(b"a b")}, {"EINVAL"})
+
+
+if __name__ == "__main__":
+    run(tests_of(sys.modules[__name__]))
