@@ -34,6 +34,11 @@ static bool tells_much(const struct dmonitor_request *request)
 	return dmonitor_action_has(request->action, ACTION_COSTLY);
 }
 
+static bool wants_variables(const struct dmonitor_request *request)
+{
+	return request->wants_variables || request->peek != NULL;
+}
+
 static int refuse(struct dmonitor_envelope *envelope, struct dmonitor_request *request)
 {
 	envelope->over_budget = true;
@@ -67,7 +72,7 @@ int intake_read(struct intake *intake, struct stream *stream, const struct budge
 	if (stream_is_routed(stream))
 		refuse_session_behind_others(request);
 	if (!tells_much(request) &&
-	    !((request->wants_variables || request->action == DMONITOR_ACTION_TAKE) &&
+	    !((wants_variables(request) || request->action == DMONITOR_ACTION_TAKE) &&
 	      stream_owes(stream, UNREAD_BYTES)))
 		return 0;
 	if (tells_much(request)) {

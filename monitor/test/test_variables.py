@@ -310,5 +310,20 @@ def test_who_does_not_take_its_values_is_told_no_more(server):
             ask_much(lambda: client.send(ask), f"c{number}")
 
 
+def test_unread_replies_limit_peeks(server):
+    with Reluctant(server.ipc, "a") as client:
+        client.enter("m")
+        client.exit("m", **writing({"v": b"x" * 4096}))
+
+        def is_refused():
+            for _ in range(10):
+                client.send({"action": "CHECK", "monitor_name": "m", "token": "0", "peek": "v"})
+            counters = status(server)
+            same(counters["received"].get("CHECK", 0) < 900, True, "peeks without a refusal")
+            return "limit" in counters["errors"]
+
+        until(is_refused, "a peek is refused")
+
+
 if __name__ == "__main__":
     run(tests_of(sys.modules[__name__]))
