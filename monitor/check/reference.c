@@ -226,6 +226,7 @@ int dmonitor_reference_expect(struct dmonitor_reference *reference,
 		reference->start_ns = event->now_ns;
 		reference->token = reference->first_token = event->token;
 		snprintf(reference->server, sizeof(reference->server), "%s", event->server);
+		reference_forget_spares(reference);
 		reference_restarted(reference, event, event->now_ns - before_ns);
 		break;
 	case DMONITOR_EVENT_MESSAGE:

@@ -86,6 +86,7 @@ struct reference_monitor {
 	bool is_remnant;        /* nothing but owes_abandoned keeps it, */
 	uint64_t remnant_since; /* since this token */
 	uint64_t forgotten;     /* what was unset by this token, or before, may be unknown */
+	uint64_t spare_version; /* of the latest deletion that became spare */
 };
 
 /* A variable of a monitor, or that there is none any more. */
@@ -93,6 +94,7 @@ struct reference_variable {
 	char monitor[DMONITOR_NAME_BYTES + 1];
 	char name[DMONITOR_NAME_BYTES + 1];
 	uint64_t version; /* the token by which it was written */
+	uint64_t spare;   /* the order in which deletions became spare; 0: this is not one */
 	bool unset;
 	void *bytes;
 	size_t size_bytes;
@@ -140,6 +142,7 @@ struct dmonitor_reference {
 	size_t monitor_count, monitor_room;
 	struct reference_variable *variables;
 	size_t variable_count, variable_room;
+	uint64_t last_spare;
 	struct reference_held *held;
 	size_t held_count, held_room;
 	struct reference_queue *queues;
@@ -263,6 +266,8 @@ void reference_tell(struct dmonitor_reference *reference, const struct reference
 /* The same for all variables of ${monitor}, which need not exist. */
 void reference_tell_all(struct dmonitor_reference *reference, const char *monitor,
                         struct dmonitor_reply *reply);
+/* Spare deletions do not survive a restart. */
+void reference_forget_spares(struct dmonitor_reference *reference);
 /* Reply to a CHECK with `query` or `peek`. */
 void reference_query(struct dmonitor_reference *reference, const struct dmonitor_event *event);
 /* A copy in one block; NULL also of none. */

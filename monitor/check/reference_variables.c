@@ -36,7 +36,7 @@ static struct reference_sum sum_of(const struct dmonitor_reference *reference, c
 		const struct reference_variable *variable = &reference->variables[i];
 
 		if ((monitor != NULL && strcmp(variable->monitor, monitor) != 0) ||
-		    (variable->unset && !unset_too))
+		    (variable->unset && !unset_too) || variable->spare != 0)
 			continue;
 		sum.count++;
 		sum.bytes += (int64_t)(strlen(variable->name) + variable->size_bytes);
@@ -138,18 +138,57 @@ static void write_one(struct dmonitor_reference *reference, const char *monitor,
 	strcpy(variable->name, change->name);
 }
 
-/* Forget what ${monitor}, or any one (NULL), had unset first; false: there is nothing. */
-static bool forget_one(struct dmonitor_reference *reference, const char *monitor)
+/* Forget the first spare deletion of ${monitor}, or of all (NULL), if there are more than ${limit}.
+ */
+static void limit_spares(struct dmonitor_reference *reference, const char *monitor, int64_t limit)
 {
-	for (size_t i = 0; i < reference->variable_count; i++)
-		if (reference->variables[i].unset &&
-		    (monitor == NULL || strcmp(reference->variables[i].monitor, monitor) == 0)) {
-			reference_monitor(reference, reference->variables[i].monitor)->forgotten =
-			    reference->variables[i].version;
-			drop(reference, &reference->variables[i]);
-			return true;
-		}
+	struct reference_variable *first = NULL;
+	int64_t count = 0;
+
+	for (size_t i = 0; i < reference->variable_count; i++) {
+		struct reference_variable *variable = &reference->variables[i];
+
+		if (variable->spare == 0 ||
+		    (monitor != NULL && strcmp(variable->monitor, monitor) != 0))
+			continue;
+		count++;
+		if (first == NULL || variable->spare < first->spare)
+			first = variable;
+	}
+	if (first != NULL && count > limit) {
+		reference_monitor(reference, first->monitor)->forgotten = first->version;
+		drop(reference, first);
+	}
+}
+
+/* Make the oldest deletion of ${monitor}, or of all (NULL), spare; false: there is none. */
+static bool make_spare(struct dmonitor_reference *reference, const char *monitor)
+{
+	const int64_t limit = reference->options.limits.spare_deletions;
+
+	for (size_t i = 0; i < reference->variable_count; i++) {
+		struct reference_variable *variable = &reference->variables[i];
+
+		if (!variable->unset || variable->spare != 0 ||
+		    (monitor != NULL && strcmp(variable->monitor, monitor) != 0))
+			continue;
+		variable->spare = ++reference->last_spare;
+		reference_monitor(reference, variable->monitor)->spare_version = variable->version;
+		limit_spares(reference, variable->monitor, limit);
+		limit_spares(reference, NULL, limit * DMONITOR_SPARE_FACTOR);
+		return true;
+	}
 	return false;
+}
+
+void reference_forget_spares(struct dmonitor_reference *reference)
+{
+	for (size_t i = reference->variable_count; i-- > 0;)
+		if (reference->variables[i].spare != 0)
+			drop(reference, &reference->variables[i]);
+	for (size_t i = 0; i < reference->monitor_count; i++)
+		if (reference->monitors[i].forgotten < reference->monitors[i].spare_version)
+			reference->monitors[i].forgotten = reference->monitors[i].spare_version;
 }
 
 void reference_write(struct dmonitor_reference *reference, const char *monitor, uint64_t version,
@@ -163,9 +202,9 @@ void reference_write(struct dmonitor_reference *reference, const char *monitor, 
 	do
 		sum = sum_of(reference, monitor, true);
 	while ((sum.count > limits->variables || sum.bytes > limits->variable_bytes) &&
-	       forget_one(reference, monitor));
+	       make_spare(reference, monitor));
 	while (cost_of(sum_of(reference, NULL, true)) > limits->all_variable_bytes &&
-	       forget_one(reference, NULL))
+	       make_spare(reference, NULL))
 		continue;
 }
 

@@ -19,7 +19,8 @@ const struct dmonitor_core_options dmonitor_core_defaults = {
 	            .all_variable_bytes = INT64_C(1) << 30,
 	            .places = 10000,
 	            .clients = 10000,
-	            .ids = 64 },
+	            .ids = 64,
+	            .spare_deletions = DMONITOR_SPARE_DELETIONS },
 };
 
 /* Long against what a busy machine keeps a process waiting, short against any lease worth having.

@@ -63,15 +63,16 @@ static const char *check_conditions(const struct monitor *monitor)
 struct sums {
 	int64_t count, bytes;             /* of variables with a value */
 	int64_t unset_count, unset_bytes; /* and without */
+	int64_t spare_count;
 };
 
 static const char *check_variables(const struct dmonitor_core *core, const struct monitor *monitor,
                                    struct sums *all)
 {
 	const struct dmonitor_limits *limits = &core->options.limits;
-	const struct variable *found, *unset = monitor->unset;
+	const struct variable *found, *unset = monitor->unset, *spare = monitor->spare;
 	const struct dmonitor_variable *change;
-	struct sums sums = { 0, 0, 0, 0 };
+	struct sums sums = { 0 };
 	uint64_t version = 0;
 
 	DL_FOREACH (monitor->changes, change) {
@@ -86,20 +87,32 @@ static const char *check_variables(const struct dmonitor_core *core, const struc
 		     "a variable's version is a fencing token that has not been issued");
 		MUST(change->unset == (variable->bytes == NULL) && change->bytes == variable->bytes,
 		     "a variable's unset flag does not match its value");
+		MUST(variable->monitor == monitor, "a monitor lists a variable of another monitor");
+		version = variable->version;
+		if (variable->row.omitted) {
+			MUST(change->unset && spare == variable &&
+			         version <= monitor->spare_version,
+			     "a monitor's list of spare deletions does not match its variables");
+			spare = spare->next;
+			sums.spare_count++;
+			continue;
+		}
 		MUST(!change->unset || unset == variable,
 		     "a monitor's list of unset variables does not match its variables");
 		unset = change->unset ? unset->next : unset;
-		version = variable->version;
 		*(change->unset ? &sums.unset_count : &sums.count) += 1;
 		*(change->unset ? &sums.unset_bytes : &sums.bytes) += bytes;
-		MUST(variable->monitor == monitor, "a monitor lists a variable of another monitor");
 	}
 	all->count += sums.count;
 	all->bytes += sums.bytes + sums.count * DMONITOR_VARIABLE_COST;
 	all->unset_count += sums.unset_count;
 	all->unset_bytes += sums.unset_bytes + sums.unset_count * DMONITOR_VARIABLE_COST;
+	all->spare_count += sums.spare_count;
+	MUST(spare == NULL && sums.spare_count == monitor->spare_count &&
+	         sums.spare_count <= limits->spare_deletions,
+	     "a monitor's number of spare deletions is wrong or exceeds the limit");
 	MUST(unset == NULL, "a monitor's list of unset variables has extra entries");
-	MUST(sums.count + sums.unset_count == HASH_COUNT(monitor->variables),
+	MUST(sums.count + sums.unset_count + sums.spare_count == HASH_COUNT(monitor->variables),
 	     "a variable is missing from its monitor's variable list");
 	MUST(sums.count == monitor->variable_count && sums.bytes == monitor->variable_bytes &&
 	         sums.unset_count == monitor->unset_count &&
@@ -118,7 +131,7 @@ static const char *check_variables(const struct dmonitor_core *core, const struc
 static const char *check_all_variables(const struct dmonitor_core *core, const struct sums *sums)
 {
 	const struct variable *unset;
-	int64_t unset_count = 0;
+	int64_t unset_count = 0, spare_count = 0;
 
 	MUST(sums->bytes + sums->unset_bytes == core->variable_bytes &&
 	         sums->unset_bytes == core->unset_bytes,
@@ -127,12 +140,17 @@ static const char *check_all_variables(const struct dmonitor_core *core, const s
 		unset_count += unset->bytes == NULL;
 	MUST(unset_count == sums->unset_count,
 	     "the global list of unset variables does not match the monitors' lists");
+	DL_FOREACH2 (core->spare, unset, all_next)
+		spare_count += unset->row.omitted;
+	MUST(spare_count == sums->spare_count && spare_count == core->spare_count &&
+	         spare_count <= core->options.limits.spare_deletions * DMONITOR_SPARE_FACTOR,
+	     "the total number of spare deletions is wrong or exceeds the limit");
 	return NULL;
 }
 
 static const char *check_monitors(const struct dmonitor_core *core)
 {
-	struct sums sums = { 0, 0, 0, 0 };
+	struct sums sums = { 0 };
 
 	for (struct monitor *monitor = core->monitors; monitor != NULL;
 	     monitor = monitor->hh.next) {

@@ -108,6 +108,9 @@ struct monitor {
 	int64_t variable_bytes;            /* their names and values */
 	int64_t unset_count, unset_bytes;  /* the same of the others */
 	uint64_t forgotten;                /* what was unset up to this version may be unknown */
+	struct variable *spare; /* deletions that no longer fit in unset, the latest last */
+	int64_t spare_count;
+	uint64_t spare_version; /* the journal lacks deletions up to this version */
 	/* A remnant is a monitor that exists only for its abandoned flag. */
 	bool is_remnant;
 	uint64_t remnant_since; /* the token counter when it became one */
@@ -209,6 +212,8 @@ struct dmonitor_core {
 	struct dmonitor_outbox *outbox; /* during a step */
 	int64_t variable_bytes;         /* of all monitors, as the limit counts them, */
 	int64_t unset_bytes;            /* and of these what those without a value take */
+	struct variable *spare;         /* the spare deletions of all monitors */
+	int64_t spare_count;
 
 	struct dmonitor_variable peeked; /* the one-element list in the reply to a query */
 	struct variable *unset;          /* those of all monitors, the latest last */

@@ -93,7 +93,11 @@ static void write_client(struct dmonitor_text *text, const struct session *sessi
 /* With the conditions that have turns. */
 static void write_monitor(struct dmonitor_text *text, const struct monitor *monitor)
 {
-	add_fields(text, core_monitor_fields, monitor);
+	struct monitor stored = *monitor;
+
+	if (stored.forgotten < monitor->spare_version)
+		stored.forgotten = monitor->spare_version;
+	add_fields(text, core_monitor_fields, &stored);
 	for (const struct condition *condition = monitor->conditions;
 	     monitor->has_turns && condition != NULL; condition = condition->hh.next)
 		if (condition->turns_to != 0)
@@ -246,7 +250,7 @@ static int give_rows(const struct dmonitor_core *core, struct taker *taker, bool
 	int result = 0;
 
 	for (struct row *row = core->rows.changed; row != NULL && result == 0; row = row->next) {
-		if (row->gone != gone || (gone && !row->written))
+		if ((row->gone || row->omitted) != gone || (gone && !row->written))
 			continue;
 		write_key(&taker->key, row);
 		if (gone) {
@@ -341,7 +345,7 @@ void dmonitor_core_written(struct dmonitor_core *core)
 		struct row *next = row->next;
 
 		row->changed = false;
-		row->written = true;
+		row->written = !row->omitted;
 		if (row->kind == ROW_ITEM) {
 			OBJECT(row, item)->bytes_written = true;
 			OBJECT(row, item)->state_written = OBJECT(row, item)->delivered;

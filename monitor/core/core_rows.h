@@ -19,6 +19,7 @@ struct row {
 	bool changed; /* since it was written */
 	bool written; /* ever */
 	bool gone;    /* freed, but for this */
+	bool omitted; /* the object exists only in memory, and its row is deleted */
 };
 
 struct rows {

@@ -5,12 +5,22 @@
  * has changed since a token is the end of that list, and a grant costs what changed. Those that
  * were unset stay in it, as they must be told of too, until they would bring the monitor above its
  * limits. What is written is staged before anything changes, so that writing cannot fail.
+ *
+ * A deletion that exceeds the limits becomes a spare deletion, so that a full monitor can still
+ * report changes. Spare deletions have separate limits. They are omitted from the journal, because
+ * release 0.2.0 refuses a journal whose deleted names exceed the variable limits.
  */
 #include "core_internal.h"
 
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+
+/* JSON adds at most 27 bytes to a variable's name and value, and 3 to a deleted name. */
+_Static_assert(DMONITOR_VARIABLE_BYTES + DMONITOR_VARIABLES * 27 +
+                       DMONITOR_SPARE_DELETIONS * (DMONITOR_NAME_BYTES + 3) + 4096 <=
+                   DMONITOR_FRAME_BYTES,
+               "the envelope of a grant must fit in one frame");
 
 struct staged_value {
 	struct variable *variable;
@@ -41,6 +51,11 @@ static void count(struct dmonitor_core *core, struct monitor *monitor,
 {
 	const int64_t bytes = sign * bytes_of(variable);
 
+	if (variable->row.omitted) {
+		monitor->spare_count += sign;
+		core->spare_count += sign;
+		return;
+	}
 	if (variable->bytes != NULL) {
 		monitor->variable_count += sign;
 		monitor->variable_bytes += bytes;
@@ -166,6 +181,11 @@ void variables_discard(struct monitor *monitor, struct staged *staged)
 
 static void unlink_unset(struct dmonitor_core *core, struct variable *variable)
 {
+	if (variable->row.omitted) {
+		DL_DELETE(variable->monitor->spare, variable);
+		DL_DELETE2(core->spare, variable, all_prev, all_next);
+		return;
+	}
 	DL_DELETE(variable->monitor->unset, variable);
 	DL_DELETE2(core->unset, variable, all_prev, all_next);
 }
@@ -191,6 +211,7 @@ static void write_value(struct dmonitor_core *core, struct monitor *monitor,
 		if (variable->bytes == NULL)
 			unlink_unset(core, variable);
 		row_changed(&variable->row);
+		variable->row.omitted = false;
 	} else {
 		row_init(&variable->row, core->kept, ROW_VARIABLE);
 	}
@@ -217,8 +238,27 @@ static void forget_unset_one(struct dmonitor_core *core, struct variable *variab
 	forget(core, variable->monitor, variable);
 }
 
-/* What was unset longest ago is forgotten while with it there would be too much to tell, or to keep
- * of all monitors together. */
+static void make_spare(struct dmonitor_core *core, struct variable *variable)
+{
+	const int64_t limit = core->options.limits.spare_deletions;
+	struct monitor *monitor = variable->monitor;
+
+	count(core, monitor, variable, -1);
+	unlink_unset(core, variable);
+	variable->row.omitted = true;
+	count(core, monitor, variable, 1);
+	DL_APPEND(monitor->spare, variable);
+	DL_APPEND2(core->spare, variable, all_prev, all_next);
+	monitor->spare_version = variable->version;
+	row_changed(&variable->row);
+	row_changed(&monitor->row);
+	if (monitor->spare_count > limit)
+		forget_unset_one(core, monitor->spare);
+	else if (core->spare_count > limit * DMONITOR_SPARE_FACTOR)
+		forget_unset_one(core, core->spare);
+}
+
+/* Make the oldest deletions spare until the others fit the per-monitor and server-wide limits. */
 static void forget_unset(struct dmonitor_core *core, struct monitor *monitor)
 {
 	const struct dmonitor_limits *limits = &core->options.limits;
@@ -226,9 +266,9 @@ static void forget_unset(struct dmonitor_core *core, struct monitor *monitor)
 	while (monitor->unset != NULL &&
 	       (monitor->variable_count + monitor->unset_count > limits->variables ||
 	        monitor->variable_bytes + monitor->unset_bytes > limits->variable_bytes))
-		forget_unset_one(core, monitor->unset);
+		make_spare(core, monitor->unset);
 	while (core->unset != NULL && core->variable_bytes > limits->all_variable_bytes)
-		forget_unset_one(core, core->unset);
+		make_spare(core, core->unset);
 }
 
 void variables_commit(struct dmonitor_core *core, struct monitor *monitor,

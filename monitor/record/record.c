@@ -25,6 +25,7 @@ const struct dmonitor_record_option dmonitor_record_options[] = {
 	{ "max_hold_ms", AT(max_hold_ms), 4 },
 	{ "outage_ms", AT(outage_ms), 5 },
 	{ "queue_bytes", AT(limits.queue_bytes), 7 },
+	{ "spare_deletions", AT(limits.spare_deletions), 7 },
 	{ NULL, 0, 0 },
 };
 

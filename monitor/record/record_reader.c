@@ -134,6 +134,7 @@ static const char *read_start(struct record_reader *reader, struct record_value 
 	line->options.lease_only = record_bool(record_field(object, "lease_only"));
 	line->options.tenure_us = -1;
 	line->options.limits.queue_bytes = 0;
+	line->options.limits.spare_deletions = 0;
 	line->options.allow_stop = record_bool(record_field(object, "allow_stop"));
 	line->options.forgets = record_bool(record_field(object, "forgets"));
 	line->options.legacy_try_replies = line->version < 6;

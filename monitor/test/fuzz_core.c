@@ -788,6 +788,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 		game.options.limits.clients = rules & 2 ? 3 : 2;
 		game.options.limits.ids = 2;
 		game.options.limits.variables = 2;
+		game.options.limits.spare_deletions = 1;
 		game.options.limits.variable_bytes = 100;
 		game.options.limits.all_variable_bytes = rules & 2 ? 1000 : 700;
 	}

@@ -677,16 +677,18 @@ static struct dmonitor_core_options options_of(uint64_t seed)
 	if (seed % 7 == 0)
 		options.max_hold_ms = 50 + (int64_t)(seed % 200);
 	if (seed % 8 == 0)
-		options.limits = (struct dmonitor_limits){ .sessions = CLIENTS - 1,
-			                                   .monitors = MONITORS - 1,
-			                                   .conditions = CONDITIONS - 1,
-			                                   .places = MONITORS - 1,
-			                                   .clients = CLIENTS / 2,
-			                                   .ids = 1,
-			                                   .variables = VARIABLES - 1,
-			                                   .variable_bytes = 3 * VALUE_BYTES,
-			                                   .queue_bytes = 1000,
-			                                   .all_variable_bytes = 1800 };
+		options.limits =
+		    (struct dmonitor_limits){ .sessions = CLIENTS - 1,
+			                      .monitors = MONITORS - 1,
+			                      .conditions = CONDITIONS - 1,
+			                      .places = MONITORS - 1,
+			                      .clients = CLIENTS / 2,
+			                      .ids = 1,
+			                      .variables = VARIABLES - 1,
+			                      .variable_bytes = 3 * VALUE_BYTES,
+			                      .queue_bytes = 1000,
+			                      .spare_deletions = (int64_t)(seed / 7 % 3),
+			                      .all_variable_bytes = 1800 };
 	return options;
 }
 

@@ -6,6 +6,8 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
 
 #include <cmocka.h>
 
@@ -494,6 +496,64 @@ static void what_was_lent_to_a_grant_does_not_go_under_it(void **state)
 	            "[  266] ~q success m next=-\n");
 }
 
+static void a_full_monitor_reports_recent_deletions(void **state)
+{
+	struct dmonitor_limits full[3];
+
+	(void)state;
+	full[0] = dmonitor_core_defaults.limits;
+	full[0].spare_deletions = 1;
+	full[2] = full[1] = full[0];
+	full[0].variables = 2;
+	full[1].variable_bytes = 4;
+	full[2].all_variable_bytes = 4 + 2 * DMONITOR_VARIABLE_COST;
+	for (int i = 0; i < 3; i++)
+		world_story_limited(&full[i],
+		                    "0 a HELLO\n"
+		                    "10 a ENTER m\n"
+		                    "20 a WAIT m c timeout=0 set=k:1,x:1\n"
+		                    "30 a WAIT m c timeout=0 set=y:1 unset=x since=1\n"
+		                    "40 a WAIT m c timeout=0 set=x:1 unset=y since=1\n"
+		                    "50 a WAIT m c timeout=0 set=z:1 unset=x since=3\n"
+		                    "60 a WAIT m c timeout=0 since=2\n",
+		                    "[    2] a welcome\n"
+		                    "[   12] a granted m #1\n"
+		                    "[   22] a granted_after_wait m c #2 timed_out\n"
+		                    "[   32] a granted_after_wait m c #3 timed_out changes y:1 -x\n"
+		                    "[   42] a granted_after_wait m c #4 timed_out changes x:1 -y\n"
+		                    "[   52] a granted_after_wait m c #5 timed_out changes z:1 -x\n"
+		                    "[   62] a granted_after_wait m c #6 timed_out all k:1 z:1\n");
+}
+
+static void spare_deletions_have_a_server_wide_limit(void **state)
+{
+	struct dmonitor_limits limits = dmonitor_core_defaults.limits;
+	char *script, *trace;
+	size_t script_bytes, trace_bytes;
+	FILE *in = open_memstream(&script, &script_bytes),
+	     *out = open_memstream(&trace, &trace_bytes);
+
+	(void)state;
+	limits.variables = limits.spare_deletions = 1;
+	for (int i = 0; i <= DMONITOR_SPARE_FACTOR; i++) {
+		for (int step = 0; step < 2; step++) {
+			const int token = 2 * i + step + 1, ms = 10 * token;
+
+			fprintf(in, "%d ~p ENTER m%d\n%d ~p EXIT m%d %s\n", ms, i, ms + 5, i,
+			        step == 0 ? "set=x:1" : "set=y:1 unset=x");
+			fprintf(out, "[%5d] ~p granted m%d #%d\n[%5d] ~p success m%d next=-\n",
+			        ms + 2, i, token, ms + 7, i);
+		}
+	}
+	fputs("400 ~p ENTER m0 since=1\n410 ~p ENTER m1 since=3\n", in);
+	fputs("[  402] ~p granted m0 #35 all y:1\n[  412] ~p granted m1 #36 changes y:1 -x\n", out);
+	fclose(in);
+	fclose(out);
+	world_story_limited(&limits, script, trace);
+	free(script);
+	free(trace);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -507,6 +567,8 @@ int main(void)
 		cmocka_unit_test(what_was_unset_at_one_monitor_leaves_the_others_their_room),
 		cmocka_unit_test(a_repeated_request_is_answered_with_its_values_and_done_once),
 		cmocka_unit_test(who_polls_asks_for_variables_with_each_check),
+		cmocka_unit_test(a_full_monitor_reports_recent_deletions),
+		cmocka_unit_test(spare_deletions_have_a_server_wide_limit),
 		cmocka_unit_test(a_monitor_with_variables_stays),
 		cmocka_unit_test(an_exit_that_was_held_writes_too),
 		cmocka_unit_test(what_was_lent_to_a_grant_is_not_changed_under_it),

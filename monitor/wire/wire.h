@@ -246,10 +246,14 @@ struct dmonitor_limits {
 	int64_t places;             /* monitors that one id may be in at a time */
 	int64_t clients;            /* of one monitor: inside, in line and waiting */
 	int64_t ids;                /* sessions and polling clients of one connection */
+	int64_t spare_deletions;    /* deleted names that a monitor keeps beyond the limits above */
 };
 
 /* What a variable costs the server besides its name and value, as all_variable_bytes counts. */
 enum { DMONITOR_VARIABLE_COST = 256 };
+
+/* The spare deletions of one monitor, and the factor by which all monitors together have more. */
+enum { DMONITOR_SPARE_DELETIONS = 4096, DMONITOR_SPARE_FACTOR = 16 };
 
 /* Which variables a grant carries. */
 enum dmonitor_carried {
