@@ -311,7 +311,7 @@ def test_who_does_not_take_its_values_is_told_no_more(server):
 
 
 def test_unread_replies_limit_peeks(server):
-    with Reluctant(server.ipc, "a") as client:
+    with Reluctant(server.tcp, "a") as client:
         client.enter("m")
         client.exit("m", **writing({"v": b"x" * 4096}))
 
