@@ -435,6 +435,8 @@ static void speak(struct game *game, struct client *client, const char *id, bool
 		request.values_of = how >= 2 ? request.monitor_name : NULL;
 		request.monitor_name = how >= 2 ? NULL : request.monitor_name;
 	}
+	if (request.action == DMONITOR_ACTION_CHECK && client->token % 3 == 2)
+		request.peek = "v";
 	if (request.action == DMONITOR_ACTION_LIST)
 		request.most = choose(game, 3);
 	if (request.action == DMONITOR_ACTION_HELLO) {
@@ -786,6 +788,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 		game.options.limits.clients = rules & 2 ? 3 : 2;
 		game.options.limits.ids = 2;
 		game.options.limits.variables = 2;
+		game.options.limits.spare_deletions = 1;
 		game.options.limits.variable_bytes = 100;
 		game.options.limits.all_variable_bytes = rules & 2 ? 1000 : 700;
 	}

@@ -18,6 +18,7 @@ enum {
 	DMONITOR_PROTOCOL = 2,
 	DMONITOR_MESSAGE_BYTES = 65536, /* the longest message that a client may send */
 	DMONITOR_FRAME_BYTES = 2 << 20, /* a longer frame closes the connection */
+	DMONITOR_PEEK_BYTES = 4096,     /* the largest value that a query returns */
 	DMONITOR_NAME_BYTES = 128,
 	DMONITOR_ID_BYTES = 255,
 	DMONITOR_SECRET_BYTES = 32, /* a session's secret: 128 random bits in hexadecimal */
@@ -198,6 +199,7 @@ struct dmonitor_request {
 	/* STATUS: what is returned instead of the counters, and for which client or monitors */
 	const char *view, *client_id;
 	struct dmonitor_names monitor_names;
+	const char *peek;   /* CHECK: a query that also returns this variable */
 	int64_t seq;        /* 0: absent */
 	int64_t cancel_seq; /* 0: absent */
 	int64_t timeout_ms; /* -1: absent */
@@ -208,6 +210,8 @@ struct dmonitor_request {
 	int64_t most;    /* LIST: how many monitors and clients are enough for a page; 0: absent */
 	uint64_t token;
 	bool names;      /* STATUS: tell the variables' names, too */
+	bool query;      /* CHECK: report whether the monitor has an owner */
+	bool anonymous;  /* not on the wire: the library omits its session */
 	bool unanswered; /* reply: false */
 	bool abandoned;  /* EXIT: pass the flag on to the next owner; BYE: set it */
 	bool leave;      /* EXIT: where what it sets is beyond a limit, leave without it */
@@ -242,10 +246,14 @@ struct dmonitor_limits {
 	int64_t places;             /* monitors that one id may be in at a time */
 	int64_t clients;            /* of one monitor: inside, in line and waiting */
 	int64_t ids;                /* sessions and polling clients of one connection */
+	int64_t spare_deletions;    /* deleted names that a monitor keeps beyond the limits above */
 };
 
 /* What a variable costs the server besides its name and value, as all_variable_bytes counts. */
 enum { DMONITOR_VARIABLE_COST = 256 };
+
+/* The spare deletions of one monitor, and the factor by which all monitors together have more. */
+enum { DMONITOR_SPARE_DELETIONS = 4096, DMONITOR_SPARE_FACTOR = 16 };
 
 /* Which variables a grant carries. */
 enum dmonitor_carried {
@@ -272,6 +280,8 @@ struct dmonitor_reply {
 	bool abandoned;
 	bool timed_out;
 	bool cancelled;
+	bool locked;     /* query: the monitor has an owner */
+	bool oversized;  /* query: the value exceeds DMONITOR_PEEK_BYTES */
 	bool tells_next; /* next_granted_to is there: an id, or empty for null */
 	char next_granted_to[DMONITOR_ID_BYTES + 1];
 	bool tells_woken; /* woken_processes is there */
