@@ -22,8 +22,9 @@
  *                     whichever is longer
  *          EPROTO     the library cannot interpret the server's reply
  *          ENOSPC     the request would exceed one of the server's limits
- * Names    monitor, condition and variable names consist of 1 to 128 characters from A-Z a-z 0-9 .
- *          _ : / @ - (a longer name causes ENAMETOOLONG, any other invalid name EINVAL).
+ * Names    a monitor or condition name is any non-empty string, of any length. A variable name
+ *          consists of 1 to 128 characters from A-Z a-z 0-9 . _ : / @ - (a longer one causes
+ *          ENAMETOOLONG). Any other invalid name causes EINVAL.
  * Time     timeouts are in milliseconds; a negative timeout means no limit.
  *
  * Data from the network never makes the library print, exit or abort. Each session uses one socket.
@@ -326,6 +327,19 @@ DMONITOR_API int dmonitor_unset(dmonitor *monitor, const char *variable);
  *          ENOENT  there are no more variables, or ${variable} has never existed
  */
 DMONITOR_API int dmonitor_next(dmonitor *monitor, const char *variable, const char **next);
+
+/**
+ * dmonitor_rollback(monitor):
+ * Discard the variable changes and deferred signals since the caller acquired ${monitor} by its
+ * outermost enter or its last wait. The caller keeps the monitor, and the call sends no message.
+ * Signals that were already sent, as in a polling session, still take effect. For partial
+ * rollbacks, see dmonitor_savepoint() in dmonitor_binding.h.
+ *
+ * Owns     the call invalidates the results of dmonitor_get() and dmonitor_next().
+ * Blocks   never.
+ * Errors   EPERM  the caller is not the owner
+ */
+DMONITOR_API int dmonitor_rollback(dmonitor *monitor);
 
 /**
  * dmonitor_locked(monitor, locked):

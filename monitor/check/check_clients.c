@@ -270,6 +270,19 @@ static void signalled(struct check_history *history, const struct client *client
 	hold->perhaps_signalled += line->phase == HISTORY_INFO;
 }
 
+/* A rollback has discarded a deferred signal. */
+static void signal_undone(struct check_history *history, const struct client *client)
+{
+	struct hold *hold = check_hold_of(history, client, client->call.token);
+	struct signals undone = { 0, 0 };
+
+	if (hold == NULL || hold->signalled.count == 0)
+		return;
+	signals_add(&undone, client->call.op == HISTORY_UNDO_BROADCAST, client->call.condition);
+	hold->signalled.count--;
+	hold->signalled.sum -= undone.sum;
+}
+
 static const char *checked(struct check_history *history, const struct client *client,
                            const struct history_line *line)
 {
@@ -316,6 +329,10 @@ static const char *call_returns(struct check_history *history, struct client *cl
 	case HISTORY_SIGNAL:
 	case HISTORY_BROADCAST:
 		signalled(history, client, line);
+		return NULL;
+	case HISTORY_UNDO_SIGNAL:
+	case HISTORY_UNDO_BROADCAST:
+		signal_undone(history, client);
 		return NULL;
 	case HISTORY_CHECK:
 		return checked(history, client, line);

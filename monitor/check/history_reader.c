@@ -42,10 +42,11 @@ static int word_of(struct record_value value, const char *const *words, int coun
 static const char *read_line(struct record_value object, struct history_line *line)
 {
 	static const char *const phases[] = { "invoke", "ok", "fail", "info" };
-	static const char *const ops[] = { "connect", "disconnect", "enter", "exit", "wait",
-		                           "signal",  "broadcast",  "check", "close" };
+	static const char *const ops[] = { "connect", "disconnect",  "enter",         "exit",
+		                           "wait",    "signal",      "broadcast",     "check",
+		                           "close",   "undo_signal", "undo_broadcast" };
 	const int phase = word_of(record_field(object, "phase"), phases, 4);
-	const int op = word_of(record_field(object, "op"), ops, 9);
+	const int op = word_of(record_field(object, "op"), ops, sizeof(ops) / sizeof(*ops));
 
 	*line =
 	    (struct history_line){ .phase = (enum history_phase)phase, .op = (enum history_op)op };

@@ -22,7 +22,9 @@ enum history_op {
 	HISTORY_SIGNAL,
 	HISTORY_BROADCAST,
 	HISTORY_CHECK,
-	HISTORY_CLOSE
+	HISTORY_CLOSE,
+	HISTORY_UNDO_SIGNAL,
+	HISTORY_UNDO_BROADCAST
 };
 
 /* One line. What it does not tell is empty or 0. */

@@ -100,6 +100,10 @@ struct dmonitor_held_names {
 	size_t room;
 };
 
+struct dmonitor_signal_counts {
+	size_t signals, broadcasts;
+};
+
 /* A variable as this session knows it: what the last grant brought, and what was done to it since,
  * which the server is told at exit or wait. */
 struct dmonitor_value {
@@ -109,6 +113,7 @@ struct dmonitor_value {
 	void *bytes; /* NULL: it has no value */
 	size_t size_bytes;
 	bool staged;
+	bool saved; /* the staged bytes belong to a savepoint */
 	bool owes;
 	char name[];
 };
@@ -121,6 +126,8 @@ struct dmonitor_values {
 	size_t changes_bytes;           /* that they take in the envelope */
 	struct dmonitor_variable *owed; /* what earlier uses of a loan wrote, and nobody was told */
 	size_t owed_bytes;
+	struct dmonitor_savepoint *savepoints; /* the deepest first */
+
 	int64_t count;  /* of those that have a value, with what is staged */
 	int64_t bytes;  /* their names and values */
 	uint64_t token; /* of the grant whose values these are; 0: of none */
@@ -187,6 +194,8 @@ struct dmonitor {
 	bool unconfirmed;        /* nobody confirms the last exit */
 	int exit_result;         /* why it was refused, until told */
 	struct dmonitor_loan loan;
+	uint64_t tracked_token;                  /* see dmonitor_section_track() */
+	struct dmonitor_signal_counts inherited; /* deferred by earlier critical sections */
 };
 
 struct dmonitor_history; /* client_history.h */

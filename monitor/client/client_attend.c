@@ -199,7 +199,9 @@ static void hear(dmonitor_session *session, struct dmonitor_reply *reply)
 static int receive(dmonitor_session *session, int64_t due_ns)
 {
 	struct dmonitor_reply reply;
-	const int result = dmonitor_link_receive(session->link, due_ns, session->let_in, &reply);
+	/* dmonitor_hear_all() cannot report an interruption, so it must not consume one. */
+	const sigset_t *signals = due_ns == 0 ? NULL : session->let_in;
+	const int result = dmonitor_link_receive(session->link, due_ns, signals, &reply);
 
 	if (result == 0) {
 		hear(session, &reply);

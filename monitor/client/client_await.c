@@ -40,7 +40,8 @@ struct limit dmonitor_limit_of(const dmonitor_session *session, int64_t timeout_
 int dmonitor_await_or_cancel(dmonitor_session *session, struct limit *limit, int64_t due_ns,
                              int64_t grace_ms)
 {
-	int result = dmonitor_await(session, limit->end_ns < due_ns ? limit->end_ns : due_ns);
+	const int64_t first_ns = limit->end_ns < due_ns ? limit->end_ns : due_ns;
+	int result = limit->interrupted ? EINTR : dmonitor_await(session, first_ns);
 
 	if (result == ETIMEDOUT) {
 		limit->cancelled = limit->end_ns != INT64_MAX &&

@@ -10,6 +10,7 @@ struct limit {
 	int64_t end_ns; /* INT64_MAX: the library does not cancel */
 	int64_t links;  /* identifies the connection at the start of the call; 0: there was none */
 	bool cancelled;
+	bool interrupted; /* before the request was sent */
 };
 
 struct limit dmonitor_limit_of(const dmonitor_session *session, int64_t timeout_ms);

@@ -31,15 +31,6 @@ int dmonitor_link_send(struct dmonitor_link *link, const char *text,
 	return link->way->send(link, text, variables);
 }
 
-int dmonitor_poll_until(struct pollfd *fds, unsigned count, int64_t due_ns, const sigset_t *signals)
-{
-	const int64_t left_ns = due_ns - dmonitor_clock_now_ns();
-	const struct timespec limit = { .tv_sec = left_ns > 0 ? left_ns / DMONITOR_NS_PER_S : 0,
-		                        .tv_nsec = left_ns > 0 ? left_ns % DMONITOR_NS_PER_S : 0 };
-
-	return ppoll(fds, count, due_ns == INT64_MAX ? NULL : &limit, signals);
-}
-
 int dmonitor_link_receive(struct dmonitor_link *link, int64_t due_ns, const sigset_t *signals,
                           struct dmonitor_reply *reply)
 {

@@ -48,7 +48,10 @@ int dmonitor_context_take(void **context, uint64_t *number);
 /* Release that room, after closing the link's sockets. The last link terminates the context. */
 void dmonitor_context_give_back(void *context);
 
-/* As ppoll(2), until ${due_ns}. */
+enum { DMONITOR_POLL_FDS = 2 };
+
+/* client_interrupt.c: like ppoll(2) until ${due_ns}, for at most DMONITOR_POLL_FDS descriptors.
+ * With ${signals}, the eventfd of dmonitor_interrupt_on() also causes EINTR. */
 int dmonitor_poll_until(struct pollfd *fds, unsigned count, int64_t due_ns,
                         const sigset_t *signals);
 

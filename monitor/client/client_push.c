@@ -7,6 +7,7 @@
 #include <errno.h>
 
 #include "../clock.h"
+#include "client_rollback.h"
 
 /* How long after the caller's own deadline the server's word is still waited for. */
 #define GRACE_MS 250
@@ -258,9 +259,9 @@ static int wait_on(dmonitor *monitor, const char *condition, int64_t timeout_ms)
 	request.condition_name = condition;
 	request.timeout_ms = timeout_ms;
 	request.lend = dmonitor_loan_asks(monitor);
-	do
-		result = dmonitor_settle(session, INT64_MAX);
-	while (result == EINTR);
+	/* Even an interrupted wait commits the changes and gets a new token. */
+	while ((result = dmonitor_settle(session, INT64_MAX)) == EINTR)
+		limit.interrupted = true;
 	if (result == 0)
 		result = dmonitor_loans_return(session, false);
 	if (result == 0)
@@ -301,6 +302,7 @@ static int signal_condition(dmonitor *monitor, const char *condition, bool all)
 	/* Nobody can have begun to wait since the monitor was lent. */
 	if (monitor->loan.tokens > 0 && !monitor->loan.waiting)
 		return 0;
+	dmonitor_section_track(monitor);
 	if (all)
 		monitor->in_turn = false;
 	/* Whom a signal awakens does not depend on the order of the signals: the line has its own.

@@ -3,7 +3,7 @@
  * what this program changes is staged beside it until an exit or a wait has written it, so that it
  * can be taken back.
  */
-#include "client.h"
+#include "client_rollback.h"
 
 #include <errno.h>
 #include <stddef.h>
@@ -141,13 +141,22 @@ static void take_back(struct dmonitor_values *values, struct dmonitor_value *val
 	count(values, value, 1);
 }
 
-/* What is staged will not be written. */
-static void roll_back(struct dmonitor_values *values)
+/* The staged bytes of ${value}, unless a savepoint owns them. */
+static void *unsaved_bytes(const struct dmonitor_value *value)
 {
-	while (values->changes != NULL) {
-		struct dmonitor_value *value = (struct dmonitor_value *)values->changes;
-		void *staged = (void *)(uintptr_t)value->change.bytes;
+	return value->staged && !value->saved ? (void *)(uintptr_t)value->change.bytes : NULL;
+}
 
+static void discard_unsaved(struct dmonitor_values *values)
+{
+	struct dmonitor_variable *change, *next;
+
+	DL_FOREACH_SAFE (values->changes, change, next) {
+		struct dmonitor_value *value = (struct dmonitor_value *)change;
+		void *staged = unsaved_bytes(value);
+
+		if (value->saved)
+			continue;
 		take_back(values, value);
 		free(staged);
 		drop_if_void(values, value);
@@ -158,7 +167,7 @@ void dmonitor_values_forget(struct dmonitor_values *values)
 {
 	struct dmonitor_value *value, *next;
 
-	roll_back(values);
+	dmonitor_values_restore(values, NULL);
 	HASH_ITER (hh, values->all, value, next) {
 		HASH_DEL(values->all, value);
 		free(value->bytes);
@@ -221,7 +230,7 @@ int dmonitor_values_stage(struct dmonitor_values *values, const struct dmonitor_
 	struct dmonitor_variable change = { .size_bytes = size_bytes, .unset = bytes == NULL };
 	struct dmonitor_variable before;
 	struct dmonitor_value *value;
-	void *copied = NULL;
+	void *copied = NULL, *replaced;
 	bool was_staged;
 	int result;
 
@@ -242,13 +251,16 @@ int dmonitor_values_stage(struct dmonitor_values *values, const struct dmonitor_
 	change.bytes = copied;
 	was_staged = value->staged;
 	before = value->change;
+	replaced = unsaved_bytes(value);
 	put(values, value, change);
 	result = fault_of(values, limits, riders_bytes);
 	if (result != 0 && was_staged)
 		put(values, value, before);
 	else if (result != 0)
 		take_back(values, value);
-	free(result != 0 ? copied : was_staged ? (void *)(uintptr_t)before.bytes : NULL);
+	else
+		value->saved = false;
+	free(result != 0 ? copied : replaced);
 	drop_if_void(values, value);
 	return result;
 }
@@ -279,6 +291,7 @@ static void owe(struct dmonitor_values *values, struct dmonitor_value *value)
 /* What is staged is the value now, which is to be written later or not. */
 static void take_over(struct dmonitor_values *values, bool later)
 {
+	dmonitor_values_drop_savepoints(values, 0);
 	while (values->changes != NULL) {
 		struct dmonitor_value *value = (struct dmonitor_value *)values->changes;
 
@@ -321,8 +334,12 @@ struct dmonitor_variable *dmonitor_values_join(struct dmonitor_values *values)
 	struct dmonitor_variable *change;
 
 	/* Each is written once: as it is last. */
-	DL_FOREACH (values->changes, change)
-		release(values, (struct dmonitor_value *)change);
+	DL_FOREACH (values->changes, change) {
+		struct dmonitor_value *value = (struct dmonitor_value *)change;
+
+		if (value->owes)
+			DL_DELETE(values->owed, &value->owed);
+	}
 	if (values->owed == NULL)
 		return values->changes;
 	values->owed->prev->next = values->changes;
@@ -331,6 +348,80 @@ struct dmonitor_variable *dmonitor_values_join(struct dmonitor_values *values)
 
 void dmonitor_values_part(struct dmonitor_values *values)
 {
+	struct dmonitor_variable *change;
+
 	if (values->owed != NULL)
 		values->owed->prev->next = NULL;
+	/* The request may fail, and a rollback then needs the superseded writes. */
+	DL_FOREACH (values->changes, change) {
+		struct dmonitor_value *value = (struct dmonitor_value *)change;
+
+		if (value->owes)
+			DL_APPEND(values->owed, &value->owed);
+	}
+}
+
+/* ----- Savepoints ----- */
+
+static void drop_deepest_savepoint(struct dmonitor_values *values)
+{
+	struct dmonitor_savepoint *savepoint = values->savepoints;
+
+	for (size_t i = 0; i < savepoint->count; i++) {
+		const struct dmonitor_saved_change *saved = &savepoint->changes[i];
+
+		if (!saved->owns_bytes)
+			continue;
+		if (saved->value->change.bytes == saved->change.bytes)
+			saved->value->saved = false;
+		else
+			free((void *)(uintptr_t)saved->change.bytes);
+	}
+	values->savepoints = savepoint->next;
+	free(savepoint);
+}
+
+void dmonitor_values_drop_savepoints(struct dmonitor_values *values, unsigned level)
+{
+	while (values->savepoints != NULL && values->savepoints->level >= level)
+		drop_deepest_savepoint(values);
+}
+
+struct dmonitor_savepoint *dmonitor_values_save(struct dmonitor_values *values, unsigned level)
+{
+	struct dmonitor_savepoint *savepoint;
+	struct dmonitor_variable *change;
+	size_t staged;
+
+	DL_COUNT(values->changes, change, staged);
+	savepoint = calloc(1, sizeof(*savepoint) + staged * sizeof(savepoint->changes[0]));
+	if (savepoint == NULL)
+		return NULL;
+	dmonitor_values_drop_savepoints(values, level);
+	DL_FOREACH (values->changes, change) {
+		struct dmonitor_value *value = (struct dmonitor_value *)change;
+
+		savepoint->changes[savepoint->count++] =
+		    (struct dmonitor_saved_change){ value, *change, !value->saved };
+		value->saved = true;
+	}
+	savepoint->level = level;
+	LL_PREPEND(values->savepoints, savepoint);
+	return savepoint;
+}
+
+void dmonitor_values_restore(struct dmonitor_values *values,
+                             const struct dmonitor_savepoint *savepoint)
+{
+	while (values->savepoints != savepoint)
+		drop_deepest_savepoint(values);
+	for (size_t i = 0; savepoint != NULL && i < savepoint->count; i++) {
+		struct dmonitor_value *value = savepoint->changes[i].value;
+		void *replaced = unsaved_bytes(value);
+
+		put(values, value, savepoint->changes[i].change);
+		value->saved = true;
+		free(replaced);
+	}
+	discard_unsaved(values);
 }

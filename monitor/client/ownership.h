@@ -2,11 +2,7 @@
 #ifndef DMONITOR_OWNERSHIP_H
 #define DMONITOR_OWNERSHIP_H
 
-#include "../dmonitor.h"
-
-/* As dmonitor_token(), but also while the connection is away, and nothing may be claimed, though
- * the monitor may well be ours. */
-uint64_t dmonitor_latest_token(const dmonitor *monitor);
+#include "../dmonitor_binding.h"
 
 /* In the place of all signals since the monitor was lent: when it goes back, awaken those who wait
  * on the ${count} conditions ${names}, one after the other as each of them leaves. Who is awakened
@@ -17,9 +13,5 @@ int dmonitor_give_turns(dmonitor *monitor, const char *const *names, size_t coun
 /* What entering has not confirmed, as the monitor is lent: that earlier uses of it were ours, and
  * what they wrote. As dmonitor_check(), or 0. */
 int dmonitor_confirm(dmonitor *monitor);
-
-/* With ${keep}, every exit of this handle passes `abandoned` on to the next owner, because the
- * caller repairs nothing. Return the previous setting. It has no effect in a polling session. */
-bool dmonitor_keep_abandoned(dmonitor *monitor, bool keep);
 
 #endif

@@ -79,6 +79,7 @@ check "they do what the page says" diff "$folder/wanted" "$folder/said"
 # The bounded buffer and the semaphore come with the library, and leave all other names to the program.
 cat >"$folder/buffer.c" <<'END'
 #include <bounded_buffer.h>
+#include <dmonitor_binding.h>
 #include <dmonitor_sync.h>
 int ring_put = 7, seats_take = 1;
 int main(int count, char **arguments)
@@ -241,7 +242,7 @@ refused()
 check "who may not write there is told what to do" refused
 
 # In a checkout, nothing but its folder need be named.
-for header in monitor/dmonitor.h monitor/dmonitor_sync.h buffer/bounded_buffer.h; do
+for header in monitor/dmonitor.h monitor/dmonitor_binding.h monitor/dmonitor_sync.h buffer/bounded_buffer.h; do
 	echo "#include <$header>" >"$folder/checkout.c"
 	check "$header needs no installation" cc -I. -Wall -Wextra -Werror -fsyntax-only "$folder/checkout.c"
 done

@@ -1,0 +1,102 @@
+/* client_rollback.c: rollback and savepoints. client_values.c handles their variables. */
+#include "client_rollback.h"
+
+#include <errno.h>
+
+#include <utlist.h>
+
+#include "../dmonitor_binding.h"
+#include "client_history.h"
+
+static struct dmonitor_signal_counts count_deferred(const dmonitor *monitor)
+{
+	return (struct dmonitor_signal_counts){ monitor->signals.count, monitor->broadcasts.count };
+}
+
+void dmonitor_section_track(dmonitor *monitor)
+{
+	if (monitor->tracked_token == monitor->token)
+		return;
+	monitor->tracked_token = monitor->token;
+	monitor->inherited = count_deferred(monitor);
+	dmonitor_values_drop_savepoints(&monitor->values, 0);
+}
+
+/* Shorten ${list} to ${count}. The history already contains the signals, so it records ${op}. */
+static void withdraw(dmonitor *monitor, struct dmonitor_held_names *list, size_t count,
+                     const char *op)
+{
+	while (list->count > count) {
+		list->count--;
+		dmonitor_history_invoke(monitor->session, monitor, op, list->names[list->count],
+		                        -1);
+		dmonitor_history_return(monitor->session, monitor, 0);
+	}
+}
+
+static void restore(dmonitor *monitor, const struct dmonitor_savepoint *savepoint)
+{
+	const struct dmonitor_signal_counts kept =
+	    savepoint != NULL ? savepoint->deferred : monitor->inherited;
+
+	withdraw(monitor, &monitor->signals, kept.signals, "undo_signal");
+	withdraw(monitor, &monitor->broadcasts, kept.broadcasts, "undo_broadcast");
+	dmonitor_values_restore(&monitor->values, savepoint);
+}
+
+static int end(dmonitor *monitor, int result)
+{
+	monitor->last_result = dmonitor_explained(monitor, result);
+	dmonitor_session_end(monitor->session);
+	return result;
+}
+
+/* The session stays locked only on success. */
+static int begin(dmonitor *monitor)
+{
+	int result = dmonitor_monitor_begin(monitor);
+
+	if (result != 0)
+		return result;
+	result = dmonitor_not_inside(monitor);
+	if (result != 0)
+		return end(monitor, result);
+	dmonitor_section_track(monitor);
+	return 0;
+}
+
+int dmonitor_rollback(dmonitor *monitor)
+{
+	const int result = begin(monitor);
+
+	if (result != 0)
+		return result;
+	restore(monitor, NULL);
+	return end(monitor, 0);
+}
+
+int dmonitor_savepoint(dmonitor *monitor, unsigned level)
+{
+	struct dmonitor_savepoint *savepoint;
+	const int result = begin(monitor);
+
+	if (result != 0)
+		return result;
+	savepoint = dmonitor_values_save(&monitor->values, level);
+	if (savepoint == NULL)
+		return end(monitor, ENOMEM);
+	savepoint->deferred = count_deferred(monitor);
+	return end(monitor, 0);
+}
+
+int dmonitor_rollback_to(dmonitor *monitor, unsigned level)
+{
+	const struct dmonitor_savepoint *savepoint;
+	const int result = begin(monitor);
+
+	if (result != 0)
+		return result;
+	LL_SEARCH_SCALAR(monitor->values.savepoints, savepoint, level, level);
+	restore(monitor, savepoint);
+	return end(monitor, 0);
+}
