@@ -333,6 +333,29 @@ static void two_who_believe_to_own_are_told_of(void **state)
 	must_hold(run, true, "overlaps      1 time a client whose session had ended");
 }
 
+static void a_history_with_rollbacks_is_valid(void **state)
+{
+	struct run *run = *state;
+
+	start_server(run);
+	for (int polls = 0; polls < 2; polls++) {
+		const struct dmonitor_options options = { .poll_interval_ms = polls,
+			                                  .history_path = run->history };
+		dmonitor_session *session = live_connect(run->ipc, &options);
+		dmonitor *monitor = live_open(session, "m", 0);
+
+		assert_int_equal(dmonitor_enter(monitor), 0);
+		assert_int_equal(dmonitor_signal(monitor, "a"), 0);
+		assert_int_equal(dmonitor_broadcast(monitor, "b"), 0);
+		assert_int_equal(dmonitor_rollback(monitor), 0);
+		assert_int_equal(dmonitor_signal(monitor, "c"), 0);
+		assert_int_equal(dmonitor_exit(monitor), 0);
+		assert_int_equal(dmonitor_disconnect(&session), 0);
+	}
+	stop_server(run);
+	must_hold(run, true, "");
+}
+
 /* No more than so many bytes for the server's files. */
 static void a_full_disk_ends_the_record_and_not_the_server(void **state)
 {
@@ -405,6 +428,7 @@ int main(void)
 		TEST(a_run_in_which_clients_are_killed_is_right),
 		TEST(a_server_that_is_killed_leaves_a_record),
 		TEST(two_who_believe_to_own_are_told_of),
+		TEST(a_history_with_rollbacks_is_valid),
 		TEST(a_full_disk_ends_the_record_and_not_the_server),
 		TEST(a_history_that_cannot_be_written_fails_the_connect),
 		TEST(what_a_step_without_memory_did_is_recorded),
