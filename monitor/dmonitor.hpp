@@ -9,6 +9,7 @@
  * `using monitor = dmonitor::monitor;` instead of `using namespace dmonitor;`.
  *
  * Errors    a call that fails throws dmonitor::error. Destructors and unlock() never throw.
+ * Names     a name that contains a NUL character causes EINVAL.
  * Threads   only one thread at a time may use a session and its monitors and conditions, so give each thread its own
  *           session.
  * Lifetime  sessions, monitors and conditions can be moved but not copied, and can be destroyed in any order. A session
@@ -29,8 +30,10 @@
 #include <string>
 #include <system_error>
 #include <type_traits>
+#include <utility>
 
 #include "dmonitor.h"
+#include "dmonitor_binding.h"
 
 struct dmonitor {
 	class monitor;
@@ -67,6 +70,8 @@ struct dmonitor {
 		friend class monitor;
 		friend class queue;
 		std::shared_ptr<dmonitor_session> handle;
+		/* The number of open transactions. It is per session, because monitors of one name share savepoints. */
+		std::shared_ptr<unsigned> depth = std::make_shared<unsigned>(0U);
 	};
 
 	/* A handle to a named monitor: a lock with condition variables and shared variables. All clients that open
@@ -82,7 +87,8 @@ struct dmonitor {
 		monitor(const session &on, const std::string &name, unsigned flags = 0)
 		    : opened(std::make_shared<handles>()) {
 			opened->session = on.handle;
-			check(dmonitor_open(on.native_handle(), name.c_str(), flags, &opened->monitor));
+			opened->depth = on.depth;
+			check(dmonitor_open(on.native_handle(), c_name(name), flags, &opened->monitor));
 		}
 		monitor(monitor &&) = default;
 		monitor &operator=(monitor &&) = default;
@@ -145,14 +151,27 @@ struct dmonitor {
 		/* Set ${variable} to the bytes of the string ${value}. The server applies all changes of a critical
 		 * section atomically, at the next unlock or wait. See dmonitor_set() for the limits. */
 		void set(const std::string &variable, const std::string &value) {
-			check(dmonitor_set(native_handle(), variable.c_str(), value.data(), value.size()));
+			check(dmonitor_set(native_handle(), c_name(variable), value.data(), value.size()));
 		}
 		/* Set ${variable} to the raw bytes of ${value}. T has the same requirements as in get(). */
 		template <class T, class = if_bytes<T>> void set(const std::string &variable, const T &value) {
-			check(dmonitor_set(native_handle(), variable.c_str(), &value, sizeof(value)));
+			check(dmonitor_set(native_handle(), c_name(variable), &value, sizeof(value)));
 		}
 		/* Remove ${variable}. It is not an error if the variable does not exist. */
-		void unset(const std::string &variable) { check(dmonitor_unset(native_handle(), variable.c_str())); }
+		void unset(const std::string &variable) { check(dmonitor_unset(native_handle(), c_name(variable))); }
+
+		/* Run ${block} with the monitor held, and return its result. If it throws, discard its variable
+		 * changes and deferred notifications, and propagate the exception. Transactions nest, and a wait
+		 * commits all changes so far. If the caller does not hold the monitor, the call locks and unlocks it,
+		 * and throws if the write fails (but see unlock() on DMONITOR_ASYNC_EXIT). */
+		template <class Block> auto transaction(Block &&block) -> decltype(block()) {
+			transaction_scope scope(*this);
+
+			return scope.run(block, std::is_void<decltype(block())>());
+		}
+		/* Discard all variable changes and deferred notifications since the monitor was locked or a wait
+		 * returned, and keep the monitor. See dmonitor_rollback(). */
+		void rollback() { check(dmonitor_rollback(native_handle())); }
 
 		/* Return the C handle, for the functions of dmonitor.h. Do not close it. */
 		dmonitor *native_handle() const noexcept { return opened->monitor; }
@@ -162,6 +181,7 @@ struct dmonitor {
 		friend class queue;
 		struct handles {
 			std::shared_ptr<dmonitor_session> session;
+			std::shared_ptr<unsigned> depth;
 			dmonitor *monitor = nullptr;
 			~handles() { dmonitor_close(&monitor); }
 		};
@@ -169,6 +189,53 @@ struct dmonitor {
 
 		monitor(const monitor &) = default; /* the same handle, for conditions */
 
+		/* Rolls back unless run() completes. */
+		class transaction_scope {
+		public:
+			explicit transaction_scope(const monitor &of)
+			    : on(of), level(*of.opened->depth), locks(dmonitor_latest_token(of.native_handle()) == 0) {
+				on.check(locks ? dmonitor_enter(on.native_handle())
+				               : dmonitor_savepoint(on.native_handle(), level));
+				++*on.opened->depth;
+			}
+			transaction_scope(const transaction_scope &) = delete;
+			~transaction_scope() {
+				--*on.opened->depth;
+				if (!finished && dmonitor_rollback_to(on.native_handle(), level) == 0 && locks)
+					dmonitor_exit(on.native_handle());
+			}
+			template <class Block> void run(Block &block, std::true_type) {
+				block();
+				finish();
+			}
+			template <class Block> auto run(Block &block, std::false_type) -> decltype(block()) {
+				auto &&result = block();
+
+				finish();
+				return std::forward<decltype(result)>(result);
+			}
+
+		private:
+			const monitor &on;
+			const unsigned level;
+			const bool locks;
+			bool finished = false;
+
+			void finish() {
+				const int code = locks ? dmonitor_exit(on.native_handle()) : 0;
+
+				finished = code != ENOMEM; /* the only failure that leaves the monitor held */
+				on.check(code);
+			}
+		};
+
+		/* The C functions would silently truncate a name at a NUL. */
+		static const char *c_name(const std::string &name) {
+			if (name.find('\0') != std::string::npos)
+				throw error(EINVAL, "invalid name: it contains a NUL character after \"" +
+				                        name.substr(0, name.find('\0')) + '"');
+			return name.c_str();
+		}
 		void check(int code) const {
 			if (code != 0)
 				throw error(code, dmonitor_error(opened->session.get()));
@@ -185,7 +252,7 @@ struct dmonitor {
 		}
 		const void *find(const std::string &variable, std::size_t &size) const {
 			const void *value = nullptr;
-			const int code = dmonitor_get(native_handle(), variable.c_str(), &value, &size);
+			const int code = dmonitor_get(native_handle(), c_name(variable), &value, &size);
 
 			if (code != ENOENT)
 				check(code);
@@ -198,7 +265,7 @@ struct dmonitor {
 	class condition {
 	public:
 		/* Refer to the condition named ${called} in the monitor ${of}. The call sends no message. */
-		condition(const monitor &of, const std::string &called) : on(of), name(called) {}
+		condition(const monitor &of, const std::string &called) : on(of), name(monitor::c_name(called)) {}
 		condition(condition &&) = default;
 		condition &operator=(condition &&) = default;
 

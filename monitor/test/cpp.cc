@@ -4,9 +4,13 @@
 #include <dmonitor_queue.hpp>
 #include <dmonitor_sync.h>
 
+#include <csignal>
 #include <cstdio>
 #include <cstdlib>
 #include <thread>
+
+#include <sys/socket.h>
+#include <sys/un.h>
 
 using namespace std::chrono_literals;
 using monitor = dmonitor::monitor;
@@ -66,7 +70,12 @@ static void errors(const char *endpoint)
 
 	options.connect_timeout_ms = 1;
 	CHECK(code_of([&] { dmonitor::session("ipc://@nobody-listens-here", options); }) == EHOSTUNREACH);
-	CHECK(code_of([&] { monitor(session, "my door"); }) == EINVAL);
+	CHECK(code_of([&] { monitor(session, ""); }) == EINVAL);
+	const std::string nul("a\0b", 3);
+	CHECK(code_of([&] { monitor(session, nul); }) == EINVAL);
+	CHECK(code_of([&] { dmonitor::condition(door, nul); }) == EINVAL);
+	CHECK(code_of([&] { door.set(nul, 1); }) == EINVAL && code_of([&] { door.set(nul, ""); }) == EINVAL);
+	CHECK(code_of([&] { door.get(nul, 1); }) == EINVAL && code_of([&] { door.unset(nul); }) == EINVAL);
 	try {
 		door.set("x", 1);
 		CHECK(false);
@@ -75,6 +84,83 @@ static void errors(const char *endpoint)
 	}
 	door.unlock();
 	CHECK(door.last_result() == EPERM);
+}
+
+// Run a transaction that throws after ${block}.
+template <class Block> static void aborted(monitor &on, Block block)
+{
+	CHECK(code_of([&] {
+		on.transaction([&] {
+			block();
+			throw dmonitor::error(EDOM, "aborted");
+		});
+	}) == EDOM);
+}
+
+static void transactions(const char *endpoint)
+{
+	dmonitor::session session(endpoint);
+	monitor bank(session, "bank"), alias(session, "bank");
+	int referred = 0;
+
+	bank.transaction([&] { bank.set("a", 1); });
+	aborted(bank, [&] { bank.set("a", 2); });
+	CHECK(bank.token() == 0 && code_of([&] { bank.rollback(); }) == EPERM);
+	CHECK(*bank.transaction([&] { return std::make_unique<int>(bank.get("a", 0)); }) == 1);
+	CHECK(&bank.transaction([&]() -> int & { return referred; }) == &referred);
+	CHECK(code_of([&] { bank.transaction([&] { bank.unlock(); }); }) == EPERM); // a failed exit throws
+
+	std::unique_lock<monitor> lock(bank);
+	bank.set("a", 3);
+	aborted(bank, [&] {
+		alias.transaction([&] { bank.set("a", 4); });
+		aborted(alias, [&] { bank.unset("a"); });
+		CHECK(bank.get("a", 0) == 4);
+	});
+	CHECK(bank.get("a", 0) == 3);
+	bank.rollback();
+	CHECK(bank.get("a", 0) == 1);
+	aborted(bank, [&] {
+		bank.set("a", 5);
+		dmonitor::condition(bank, "never").wait_for(lock, 0s);
+		bank.set("a", 6);
+	});
+	CHECK(bank.get("a", 0) == 5);
+}
+
+// Stop the server at ${endpoint}, which is ipc://@NAME, and break the connection to it. Return its pid.
+static pid_t stop_server(const std::string &endpoint)
+{
+	for (int fd = 0;; fd++) {
+		sockaddr_un address = {};
+		ucred peer = {};
+		socklen_t size = sizeof(address);
+
+		CHECK(fd < 1024);
+		getpeername(fd, reinterpret_cast<sockaddr *>(&address), &size);
+		if (endpoint != "ipc://@" + std::string(address.sun_path + 1))
+			continue;
+		size = sizeof(peer);
+		CHECK(getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &size) == 0 && peer.pid > 0);
+		kill(peer.pid, SIGSTOP);
+		shutdown(fd, SHUT_RDWR);
+		return peer.pid;
+	}
+}
+
+static void transaction_during_reconnect(const char *endpoint)
+{
+	dmonitor_options options = {};
+	options.flags = DMONITOR_LEASE_ONLY;
+	monitor bank(dmonitor::session(endpoint, options), "bank");
+	std::lock_guard<monitor> inside(bank);
+	const pid_t server = stop_server(endpoint);
+
+	while (bank.token() != 0)
+		std::this_thread::yield();
+	const int code = code_of([&] { bank.transaction([&] { bank.unset("a"); }); });
+	kill(server, SIGCONT);
+	CHECK(code == 0);
 }
 
 static void times(const char *endpoint)
@@ -196,6 +282,8 @@ int main(int, char **argv)
 {
 	variables(argv[1]);
 	errors(argv[1]);
+	transactions(argv[1]);
+	transaction_during_reconnect(argv[1]);
 	times(argv[1]);
 	lifetimes(argv[1]);
 	queues(argv[1]);
