@@ -117,6 +117,11 @@ void machine_identify(const struct machine *machine, char id[DIGEST_TEXT_BYTES])
 	digest_print(digest_text(digest, machine->label), id);
 }
 
+bool machine_is_busy(const struct machine *machine)
+{
+	return machine->load_average_1min > (double)machine->logical_cpus / 2;
+}
+
 double machine_cpus(const struct machine *machine)
 {
 	double cpus = (double)machine->logical_cpus;

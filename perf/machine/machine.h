@@ -2,6 +2,7 @@
 #ifndef PERF_MACHINE_H
 #define PERF_MACHINE_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 #include "../base/digest.h"
@@ -34,6 +35,9 @@ void machine_look(const char *root, struct machine *machine);
 
 /* Its load average over a minute, by now; NAN where it is not told. */
 double machine_load_average(const char *root);
+
+/* Whether the load average is too high for undisturbed measurements. */
+bool machine_is_busy(const struct machine *machine);
 
 /* A hash of what stays the same from boot to boot: CPU model, CPUs, memory in GiB, virtualisation
  * and label. Neither kernel nor anything measured: those are to be compared, not to forbid it. */

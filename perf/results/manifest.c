@@ -19,9 +19,6 @@
 #include "../base/sentence.h"
 #include "../machine/timer.h"
 
-/* A machine busier than this at the start cannot be quiet. */
-static const double busy_load = 0.5; /* per CPU */
-
 /* Each returns whether there was memory for it. Without a value it is null. */
 static bool add_text(cJSON *object, const char *name, const char *text)
 {
@@ -153,7 +150,7 @@ static bool add_warnings(cJSON *root, const struct machine *machine, const struc
 		         (int)timer->pair_p50_ns, machine->clock_source);
 		good = good && add_warning(array, text, warnings);
 	}
-	if (machine->load_average_1min > busy_load * (double)machine->logical_cpus) {
+	if (machine_is_busy(machine)) {
 		sentence(text, sizeof(text), "recent load average is %.2f on %d CPUs",
 		         machine->load_average_1min, (int)machine->logical_cpus);
 		good = good && add_warning(array, text, warnings);

@@ -45,9 +45,8 @@ struct run_set_scope {
 	factor_set varying;  /* the factors in which they differ */
 	factor_set telling;  /* the first ones that tell them apart */
 	factor_set swept;    /* for which resolved.ini has several values */
-	factor_set
-	    marked; /* FACTOR_CLOCK if all are simulated, but other points of the set are not */
-	factor_set listed; /* the same, without those that are tied to another key */
+	factor_set listed;   /* the same, without those that are tied to another key */
+	factor_set marked;   /* FACTOR_CLOCK if all are simulated, unlike the rest of the set */
 };
 
 /* All strings live as long as the set; "" where the table does not say. */

@@ -58,8 +58,8 @@ static void write_title(const struct run_set *results, FILE *page)
 	char caption[CHART_CAPTION_BYTES];
 
 	fputs("<header>\n<h1>Benchmark report: ", page);
-	text_table_escape(page, *results->suite ? results->suite : "results");
-	fprintf(page, "%s</h1>\n<p>", run_set_simulated(results));
+	text_table_escape(page, chart_caption_suite(results, caption));
+	fputs("</h1>\n<p>", page);
 	chart_caption_machine(results, caption);
 	text_table_escape(page, caption);
 	if (results->count > 0) {

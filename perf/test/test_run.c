@@ -17,31 +17,11 @@
 #include "../scenario/matrix.h"
 #include "../campaign/one_run.h"
 #include "../window/window_shared.h"
-#include "support.h"
-
-static void free_result(struct run_result *result)
-{
-	run_result_fini(result);
-	free(result);
-}
-
-/* Run ${keys}; whatever comes of it, nobody is left. */
-static struct run_result *run_with(const char *keys, int stop_fd, run_watch *watch)
-{
-	struct factors factors = support_factors(keys);
-	struct run_request request = {
-		.factors = &factors, .seed = 1, .stop_fd = stop_fd, .watch = watch
-	};
-	struct run_result *result = malloc(sizeof(*result));
-	assert_non_null(result);
-	run_once(&request, result);
-	assert_true(support_has_no_child());
-	return result;
-}
+#include "runs.h"
 
 static struct run_result *run(const char *keys)
 {
-	return run_with(keys, -1, NULL);
+	return run_with(keys, NULL);
 }
 
 static void assert_ok(const struct run_result *result)
@@ -196,19 +176,6 @@ static void stop_server(struct server_process *server)
 	assert_true(support_has_no_child());
 }
 
-/* Run ${keys} on a server that is there already, and is there afterwards. */
-static struct run_result *run_beside(const char *keys, run_watch *watch)
-{
-	struct factors factors = support_factors(keys);
-	struct run_request request = {
-		.factors = &factors, .seed = 1, .stop_fd = -1, .watch = watch
-	};
-	struct run_result *result = malloc(sizeof(*result));
-	assert_non_null(result);
-	run_once(&request, result);
-	return result;
-}
-
 static void nothing_stays_in_the_variables_of_a_server_that_goes_on(void **state)
 {
 	(void)state;
@@ -216,7 +183,7 @@ static void nothing_stays_in_the_variables_of_a_server_that_goes_on(void **state
 	struct server_process *server = start_server(
 	    keys, sizeof(keys), "producers = 2\nconsumers = 2\nitems = 50\ncapacity = 3000\n");
 	for (int i = 0; i < 2; i++) {
-		struct run_result *result = run_beside(keys, NULL);
+		struct run_result *result = run_keys(keys, -1, NULL);
 		assert_ok(result);
 		assert_int_equal(result->audit, RUN_AUDIT_OK);
 		assert_int_equal(support_count_monitors(server_process_endpoint(server)), 0);
@@ -239,7 +206,7 @@ static void failed_run_leaves_nothing_to_the_next_one(void **state)
 	char long_keys[512], keys[512];
 	struct server_process *server = start_server(
 	    long_keys, sizeof(long_keys), "producers = 2\nconsumers = 2\nitems = 1000000\n");
-	struct run_result *result = run_beside(long_keys, kill_one);
+	struct run_result *result = run_keys(long_keys, -1, kill_one);
 	assert_failed(result, "was killed by signal 9");
 	support_await_no_monitors(server_process_endpoint(server));
 	free_result(result);
@@ -247,7 +214,7 @@ static void failed_run_leaves_nothing_to_the_next_one(void **state)
 	         "server = %s\nstorage = variables\ncapacity = 2\n"
 	         "payload = 8 B\n",
 	         server_process_endpoint(server));
-	result = run_beside(keys, NULL);
+	result = run_keys(keys, -1, NULL);
 	assert_ok(result);
 	assert_int_equal(result->audit, RUN_AUDIT_OK);
 	free_result(result);
@@ -314,7 +281,7 @@ static void kill_server(void *watcher, const struct run_view *view)
 static void a_worker_that_dies_fails_the_run(void **state)
 {
 	(void)state;
-	struct run_result *result = run_with(LONG, -1, kill_worker);
+	struct run_result *result = run_with(LONG, kill_worker);
 	assert_failed(result, "was killed by signal 9");
 	assert_int_equal(result->audit, RUN_AUDIT_NONE);
 	assert_int_equal(result->duration_ns, -1);
@@ -327,7 +294,7 @@ static void a_worker_that_dies_fails_the_run(void **state)
 static void a_server_that_dies_fails_the_run(void **state)
 {
 	(void)state;
-	struct run_result *result = run_with(LONG, -1, kill_server);
+	struct run_result *result = run_with(LONG, kill_server);
 	assert_failed(result, "the server was killed by signal 9");
 	free_result(result);
 }
@@ -363,7 +330,8 @@ static void a_run_can_be_interrupted(void **state)
 	int ends[2];
 	assert_int_equal(pipe(ends), 0);
 	assert_int_equal(write(ends[1], "x", 1), 1);
-	struct run_result *result = run_with(LONG, ends[0], NULL);
+	struct run_result *result = run_keys(LONG, ends[0], NULL);
+	assert_true(support_has_no_child());
 	assert_int_equal(result->status, RUN_INTERRUPTED);
 	close(ends[0]);
 	close(ends[1]);

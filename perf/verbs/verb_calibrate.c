@@ -58,7 +58,7 @@ static int measure(struct calibration *calibration, int stop_fd, char error[KEYS
 {
 	struct machine machine;
 	machine_look("", &machine);
-	if (machine.load_average_1min > (double)machine.logical_cpus / 2)
+	if (machine_is_busy(&machine))
 		fprintf(
 		    stderr,
 		    "calibrate: warning: the load average is %.2f, so the costs may be too high\n",

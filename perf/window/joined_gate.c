@@ -40,7 +40,9 @@ static int measure(const struct player *player, size_t *length)
 	const struct window *window = player->window;
 	if (window->remote != NULL)
 		return player->engine->length(player->connection, length);
-	*length = count_transfers(player, ROLE_PRODUCER) - count_transfers(player, ROLE_CONSUMER);
+	/* Read the producers first, so that concurrent transfers cannot inflate the length. */
+	const size_t produced = count_transfers(player, ROLE_PRODUCER);
+	*length = produced - count_transfers(player, ROLE_CONSUMER);
 	return 0;
 }
 

@@ -111,9 +111,8 @@ static int finish_producing(struct player *player)
 	const struct window *window = player->window;
 	bool lost;
 	int failure = guard_confirm(player, &lost);
-	if (failure != 0 ||
-	    __atomic_add_fetch(&window->resting[player->monitor], 1, __ATOMIC_ACQ_REL) <
-	        player_companions(player, ROLE_PRODUCER))
+	if (failure != 0 || window_rest(window, player->monitor, ROLE_PRODUCER, true).producers <
+	                        player_companions(player, ROLE_PRODUCER))
 		return failure;
 	size_t consumers = player_companions(player, ROLE_CONSUMER);
 	for (size_t i = 0; failure == 0 && i < consumers; i++)
