@@ -70,8 +70,6 @@ struct dmonitor {
 		friend class monitor;
 		friend class queue;
 		std::shared_ptr<dmonitor_session> handle;
-		/* The number of open transactions. It is per session, because monitors of one name share savepoints. */
-		std::shared_ptr<unsigned> depth = std::make_shared<unsigned>(0U);
 	};
 
 	/* A handle to a named monitor: a lock with condition variables and shared variables. All clients that open
@@ -87,7 +85,6 @@ struct dmonitor {
 		monitor(const session &on, const std::string &name, unsigned flags = 0)
 		    : opened(std::make_shared<handles>()) {
 			opened->session = on.handle;
-			opened->depth = on.depth;
 			check(dmonitor_open(on.native_handle(), c_name(name), flags, &opened->monitor));
 		}
 		monitor(monitor &&) = default;
@@ -181,7 +178,6 @@ struct dmonitor {
 		friend class queue;
 		struct handles {
 			std::shared_ptr<dmonitor_session> session;
-			std::shared_ptr<unsigned> depth;
 			dmonitor *monitor = nullptr;
 			~handles() { dmonitor_close(&monitor); }
 		};
@@ -193,14 +189,14 @@ struct dmonitor {
 		class transaction_scope {
 		public:
 			explicit transaction_scope(const monitor &of)
-			    : on(of), level(*of.opened->depth), locks(dmonitor_latest_token(of.native_handle()) == 0) {
+			    : on(of), level(depth()), locks(dmonitor_latest_token(of.native_handle()) == 0) {
 				on.check(locks ? dmonitor_enter(on.native_handle())
 				               : dmonitor_savepoint(on.native_handle(), level));
-				++*on.opened->depth;
+				++depth();
 			}
 			transaction_scope(const transaction_scope &) = delete;
 			~transaction_scope() {
-				--*on.opened->depth;
+				--depth();
 				if (!finished && dmonitor_rollback_to(on.native_handle(), level) == 0 && locks)
 					dmonitor_exit(on.native_handle());
 			}
@@ -221,6 +217,12 @@ struct dmonitor {
 			const bool locks;
 			bool finished = false;
 
+			/* The number of open transactions, which all objects of one name must share. */
+			static unsigned &depth() {
+				static thread_local unsigned open = 0;
+
+				return open;
+			}
 			void finish() {
 				const int code = locks ? dmonitor_exit(on.native_handle()) : 0;
 

@@ -185,13 +185,14 @@ int dmonitor_exit(dmonitor *monitor)
 	if (result != 0)
 		return result;
 	result = dmonitor_not_inside(monitor);
-	if (result == 0 && monitor->levels > 1) {
+	if (result != 0)
+		return end(monitor, result);
+	if (monitor->levels > 1) {
 		monitor->levels--;
 		return end(monitor, 0);
 	}
-	if (result == 0)
-		result = monitor->session->discipline->exit(
-		    monitor, !(monitor->flags & DMONITOR_ASYNC_EXIT));
+	result =
+	    monitor->session->discipline->exit(monitor, !(monitor->flags & DMONITOR_ASYNC_EXIT));
 	/* Only where nothing could be sent is the caller still inside. */
 	if (result != ENOMEM)
 		monitor->levels = 0;

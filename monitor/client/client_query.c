@@ -4,6 +4,10 @@
 #include <errno.h>
 #include <string.h>
 
+#include "../clock.h"
+
+enum { GRACE_MS = 250 };
+
 /* Queries and queues both appeared in 0.3.0. */
 static bool has_queries(const dmonitor_session *session)
 {
@@ -14,6 +18,18 @@ static bool has_queries(const dmonitor_session *session)
 static bool is_legacy_reply(const struct dmonitor_reply *reply)
 {
 	return reply->code == DMONITOR_CODE_NOT_OWNER || reply->code == DMONITOR_CODE_STALE_TOKEN;
+}
+
+/* After a signal, the reply still has a moment. Otherwise a frequent signal, such as a profiler's,
+ * would end every query on a slow network. */
+static int await_reply(dmonitor_session *session)
+{
+	int result = dmonitor_await(session, INT64_MAX);
+	const int64_t due_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), GRACE_MS);
+
+	while (result == EINTR && dmonitor_clock_now_ns() < due_ns)
+		result = dmonitor_await(session, due_ns);
+	return result == ETIMEDOUT ? EINTR : result;
 }
 
 /* Send one query and wait for its reply. ${variable} may be NULL. */
@@ -36,7 +52,7 @@ static int exchange(dmonitor *monitor, const char *variable, bool anonymous)
 	}
 	result = dmonitor_say(session, &request);
 	if (result == 0)
-		result = dmonitor_await(session, INT64_MAX);
+		result = await_reply(session);
 	if (result == EINTR)
 		dmonitor_conversation_drop_query(&session->conversation);
 	return result;
