@@ -43,7 +43,7 @@ PACKAGES_ENGINES := redis-server postgresql zookeeper etcd-server nats-server be
 PACKAGES_DEB   := $(PACKAGES_BUILD) build-essential debhelper dh-python lintian
 PACKAGES_CI    := $(PACKAGES_TEST) $(PACKAGES_ENGINES) clang clang-format libclang-rt-dev llvm spin valgrind binutils \
                   abigail-tools chromium poppler-utils clang-tidy shellcheck flake8 mypy cmake meson ninja-build mandoc \
-                  openmpi-bin openssh-client openssh-server parallel etcd-client
+                  openmpi-bin openssh-client openssh-server parallel etcd-client python3-gevent gunicorn
 
 WARNINGS   := -Wall -Wextra -Wshadow -Wconversion -Wstrict-prototypes -Wmissing-prototypes \
               -Wformat=2 -Wvla -Wundef -Wcast-qual -Wwrite-strings
@@ -347,6 +347,10 @@ failover: build-all ## measure the outage after a server, etcd or ZooKeeper cras
 	@.ci/install-packages etcd-server etcd-client zookeeper python3-kazoo
 	/usr/bin/python3 perf/test/benchmarks/failover.py $(B)
 
+bench-python: build-all ## compare the client CPU time of the Python package and redis-py
+	@.ci/install-packages python3-redis python3-hiredis redis-server
+	/usr/bin/python3 perf/test/benchmarks/python_clients.py $(B)
+
 partitions: build-all ## check and time failover under kills, pauses and partitions
 	@.ci/install-packages python3 etcd-server iproute2 util-linux mount
 	/usr/bin/python3 perf/test/benchmarks/partitions.py $(B) $(OPTIONS)
@@ -375,7 +379,8 @@ format: ## format all C files with clang-format
 	clang-format -i $(shell git ls-files '*.c' '*.h')
 
 INSTALLED := $(DESTDIR)$(PREFIX)
-HEADERS   := monitor/dmonitor.h monitor/dmonitor_sync.h monitor/dmonitor.hpp buffer/bounded_buffer.h buffer/dmonitor_queue.hpp
+HEADERS   := monitor/dmonitor.h monitor/dmonitor_binding.h monitor/dmonitor_sync.h monitor/dmonitor.hpp \
+             buffer/bounded_buffer.h buffer/dmonitor_queue.hpp
 CMAKE_FILES = $(INSTALLED)/$(LIBDIR)/cmake/dmonitor
 
 # For programs that are built together with the library. CMake and meson ask for the headers first, when they look at
@@ -511,7 +516,7 @@ help: ## print this list
 	@echo "CC, CFLAGS, SANITIZE, SECONDS, OPTIONS (of make partitions; try --help)"
 
 .PHONY: all tests packages packages-lib packages-test packages-ci bench engines quick check check-long check-zeromq check-asan check-tsan check-valgrind \
-	mutants fuzz fuzz-coverage model demo microbench validate recovery failover partitions hostile plots lint format install install-lib install-python \
+	mutants fuzz fuzz-coverage model demo microbench validate recovery failover bench-python partitions hostile plots lint format install install-lib install-python \
 	docs install-docs uninstall-python build-all build-tests programs-asan programs-tsan check-extras uninstall library headers clean help
 .DELETE_ON_ERROR:
 .SECONDARY:

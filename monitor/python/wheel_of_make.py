@@ -7,13 +7,13 @@ import hashlib
 import re
 import subprocess
 import sysconfig
-import tomllib
 import zipfile
 from pathlib import Path
 
 
 def _metadata() -> dict[str, str]:
-    project = tomllib.loads(Path("pyproject.toml").read_text())["project"]
+    # Python 3.10 has no tomllib.
+    project = dict(re.findall(r'^([\w-]+) = "(.*)"$', Path("pyproject.toml").read_text(), re.MULTILINE))
     version = re.search(r'#define DMONITOR_VERSION "(.*)"', Path("monitor/dmonitor.h").read_text())
     assert version is not None
     return {

@@ -7,8 +7,8 @@ build=$1
 . "$(dirname "$0")/check.sh"
 export MAKEFLAGS='' PIP_NO_INDEX=1 PIP_DISABLE_PIP_VERSION_CHECK=1 # what pip would look up it may not
 
-if ! /usr/bin/python3 -c 'import ensurepip, tomllib' 2>/dev/null; then
-	echo "skipped: pip, which needs python3-venv and Python 3.11"
+if ! /usr/bin/python3 -c 'import ensurepip' 2>/dev/null; then
+	echo "skipped: pip, which needs python3-venv"
 	echo "0 passed, 0 failed, 1 skipped"
 	exit 0
 fi

@@ -84,7 +84,7 @@ def test_programs_of_the_manual_say_what_it_says(server):
     with open("docs/python.md", encoding="utf-8") as page, open("README.md", encoding="utf-8") as readme:
         programs = re.findall(r"```python\n(.*?)```\n\n```\n(.*?)```", page.read(), re.DOTALL)
         programs += [(program, "visit 2\n") for program in re.findall(r"```python\n(.*?)```", readme.read(), re.DOTALL)]
-    same(len(programs), 6)
+    same(len(programs), 10)
     for program, said in programs:
         path = os.path.join(server.folder, "program.py")
         with open(path, "w", encoding="utf-8") as file:
@@ -116,12 +116,12 @@ def test_faults_say_what_happened(server):
     same(raises(RuntimeError, door.exit), "[Errno 1] this thread does not hold monitor door")
     with door:
         raises(dmonitor.AlreadyInside, door.enter)
-        raises(ValueError, door.wait, "no such name")
+        raises(ValueError, door.wait, "")
         other = DistributedMonitor("door", server.tcp)
         thread = threading.Thread(target=lambda: same(other.enter(timeout=0), False))
         thread.start()
         thread.join()
-    raises(ValueError, DistributedMonitor("ä b", server.tcp).enter)
+    raises(ValueError, DistributedMonitor, "a\0b")
     if "ipc://@nobody-there" not in raises(ConnectionError, DistributedMonitor("door", "ipc://@nobody-there").enter):
         raise AssertionError("it is not told where no server answers")
 
@@ -562,7 +562,7 @@ def test_the_next_user_removes_what_a_crash_left(server):
             until(lambda: not held(server, "m/0") and not held(server, "m/1"), "the server notices the crash")
             use()
         same(status(server)["monitors"], 0)
-    for use in barrier.wait, barrier.reset, barrier.discard:
+    for use in lambda: (raises(threading.BrokenBarrierError, barrier.wait), barrier.reset()), barrier.reset, barrier.discard:
         party = start(server, "import dmonitor\ndmonitor.events.LOOK_EVERY = 60\nprint(flush=True)\nBarrier(2, name='m').wait()")
         waits(server, "m")
         with killed(party):

@@ -105,7 +105,7 @@ def test_invalid_arguments_are_rejected(server):
     raises(TypeError, WorkQueue, "jobs")
     raises(ValueError, jobs, server, 2**64)
     raises(ValueError, jobs, server, max_deliveries=0)
-    raises(ValueError, WorkQueue(name="a b", server=server.ipc).qsize)
+    raises(ValueError, WorkQueue, name="")
     raises(ValueError, queue.get, timeout=-1)
     raises(ValueError, queue.get_many, -1)
     raises(ValueError, queue.retry, 0)
@@ -269,7 +269,8 @@ def test_a_job_may_hold_the_gil_for_longer_than_a_lease(server):
 
 def test_child_processes_share_the_queue_but_no_reservation(server):
     code = """
-import json, multiprocessing, os
+import json, multiprocessing, os, warnings
+warnings.filterwarnings("ignore", ".*multi-threaded")
 queue = WorkQueue(5, serializer=json)
 queue.put("first")
 with queue.reserve():
@@ -410,11 +411,10 @@ def test_a_restart_without_a_journal(server):
     reaches(server, consumers=2)
     with restarted(server):
         raises(dmonitor.NotConfirmed, put.result)
-        raises(dmonitor.NotConfirmed, get.result)
         raises(dmonitor.SessionLost, join.result)
         same(idle.qsize(), 0)
-        idle.put("job")
-        same((reserve.result(), full.join()), ("job", True))
+        idle.put_many(["job", "job"])
+        same((get.result(), reserve.result(), full.join()), ("job", "job", True))
         for queue in idle, empty, full:
             queue.close()
 

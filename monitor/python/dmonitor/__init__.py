@@ -9,6 +9,8 @@ Queue take the same arguments as the classes in the modules threading
 and queue, plus `name` and `server`. DistributedMonitor is the
 underlying primitive: a lock with named conditions and shared variables.
 WorkQueue is a faster queue that redelivers a crashed consumer's items.
+ReadWriteLock admits many readers or one writer. The classes also work
+with gevent, and dmonitor.aio has classes for asyncio.
 
     from dmonitor import Lock
 
@@ -16,18 +18,17 @@ WorkQueue is a faster queue that redelivers a crashed consumer's items.
         print("working")
 
 The default server endpoint is the value of the environment variable
-DMONITOR_SERVER when the package is imported, or otherwise
-tcp://localhost:5555. The package connects when an object is first used,
-not when it is created. With DMONITOR_LEASE_ONLY=1 in the environment,
-the server releases a crashed process's locks only when its lease expires.
+DMONITOR_SERVER, or otherwise tcp://localhost:5555. An object reads it and
+connects when it is first used, not when it is created. With
+DMONITOR_LEASE_ONLY=1 in the environment, the server releases a crashed
+process's locks only when its lease expires.
 
 Threads can share the objects, and you can pass them to forked or
 spawned processes. A forked child does not inherit the locks or permits
 that its parent holds. Timeouts are in seconds, and Ctrl-C interrupts
 any call that is waiting.
 
-A name consists of 1 to 128 characters from A-Z a-z 0-9 . _ : / @ - and
-an invalid name raises ValueError when it is first used. A call that
+A name is any non-empty text, a path or a UUID. A call that
 fails in the C library or on the server raises Error or one of its
 subclasses. Empty, Full and BrokenBarrierError are the standard
 library's exceptions.
@@ -36,20 +37,14 @@ library's exceptions.
 from queue import Empty, Full
 from threading import BrokenBarrierError
 
-from ._library import AlreadyInside, BadItem, Error, NoRoom, NoServer, NotConfirmed, NotInside, SessionLost
+from ._library import AlreadyInside, BadItem, Error, NoRoom, NoServer, NotConfirmed, NotInside, SessionLost, Timeout
 from .events import Barrier, Event
 from .locks import Condition, Lock, RLock
 from .monitor import DistributedMonitor
-from .queues import Queue
+from .queues import Queue, ShutDown
+from .rwlock import ReadWriteLock
 from .semaphores import BoundedSemaphore, Semaphore
 from .work_queue import Reservation, WorkQueue
-
-_ours = (
-    (AlreadyInside, BadItem, Error, NoRoom, NoServer, NotConfirmed, NotInside, SessionLost)
-    + (Barrier, BoundedSemaphore, Condition, DistributedMonitor, Event, Lock, Queue, Reservation, RLock, Semaphore, WorkQueue)
-)
-for _each in _ours:
-    _each.__module__ = __name__  # as people import them, and as messages are to name them
 
 __all__ = [
     "AlreadyInside",
@@ -70,8 +65,15 @@ __all__ = [
     "NotInside",
     "Queue",
     "RLock",
+    "ReadWriteLock",
     "Reservation",
     "Semaphore",
     "SessionLost",
+    "ShutDown",
+    "Timeout",
     "WorkQueue",
 ]
+
+for _each in map(globals().__getitem__, __all__):
+    if _each.__module__.startswith(__name__):
+        _each.__module__ = __name__  # as people import them, and as messages are to name them

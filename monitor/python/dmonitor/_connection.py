@@ -6,14 +6,17 @@ pool: the open handles keep the queue's settings on the server, and closing them
 
 import atexit
 import errno
-import threading
+import logging
+import sys
 import weakref
 from collections.abc import Callable
 from ctypes import byref, c_size_t, c_void_p
 
-from . import _session
+from . import _caller, _session
+from ._arguments import encode, final, milliseconds
+from ._caller import blocking
 from ._library import failure, library
-from ._monitor import milliseconds
+from ._workers import Job, checkpoint, get_ident, thread
 
 # Python runs signal handlers in the main thread, between C calls. A signal that arrives just before a call, or in another
 # thread, does not interrupt the call. The main thread therefore renews its request at this interval.
@@ -21,9 +24,17 @@ SLICE_MS = 500
 
 
 def _disconnect(session: _session.Session, handle: c_void_p) -> None:
-    if session.process is _session.process():
+    def disconnect() -> None:
         library.bounded_buffer_close(byref(handle))
         session.end()
+
+    if session.process is not _caller.process:
+        return
+    asyncio = sys.modules.get("asyncio")
+    if _caller.hub() is not None or (asyncio and asyncio._get_running_loop()):
+        Job(disconnect).start()  # garbage collection must not block an event loop
+    else:
+        disconnect()
 
 
 class Connection:
@@ -35,6 +46,8 @@ class Connection:
         self._name, self._server, self._settings = name, server, (capacity, 0, max_deliveries)
         self._finalizer: Callable[[], object] | None = None
         self.handle = c_void_p()
+        self.count = c_size_t()  # the number of items in the latest transfer
+        self.count_pointer = byref(self.count)
         self.holder: object = None  # the thread and the queue of a reservation, for join()
         connections[id(self)] = self
 
@@ -52,7 +65,7 @@ class Connection:
             self._finalizer = finalizer
         old = c_void_p(self.handle.value)
         error: int = library.bounded_buffer_open_queue(
-            self.session.pointer, self._name.encode(), *self._settings, byref(self.handle)
+            self.session.pointer, encode(self._name), *self._settings, byref(self.handle)
         )
         if not error:
             library.bounded_buffer_close(byref(old))
@@ -62,16 +75,24 @@ class Connection:
         """A value that identifies the queue, whichever endpoint leads to its server."""
         return library.dmonitor_server_id(self.session.pointer), self._name
 
-    def call(self, function: Callable[[int], int], deadline: float | None = None, reconnect: bool = True) -> bool:
-        """Repeat function(timeout_ms) until it succeeds, as long as repeating is safe. Return False at the deadline."""
-        sliced = threading.get_ident() == threading.main_thread().ident
+    def call(
+        self, function: Callable[["Connection", int], int], deadline: float | None = None,
+        reconnect: bool = True, gets: bool = False,
+    ) -> bool:
+        """Repeat function(self, timeout_ms) until it succeeds, as long as repeating is safe. Return False at the deadline."""
+        sliced = get_ident() == _caller.process.main_thread
         while True:
             error = 0 if self.handle else self.open()
             left_ms = milliseconds(deadline)
             wait_ms = SLICE_MS if sliced and not 0 <= left_ms <= SLICE_MS else left_ms
             if not error:
-                library.bounded_buffer_extend_reply_timeout(self.session.pointer, left_ms - wait_ms)
-                error = function(wait_ms)
+                checkpoint()
+                extra_ms = -1 if (end := final(deadline)) is None else max(0, milliseconds(end) - wait_ms)
+                if self.session.extra_reply_ms != extra_ms:
+                    self.session.extra_reply_ms = None
+                    library.bounded_buffer_extend_reply_timeout(self.session.pointer, extra_ms)
+                    self.session.extra_reply_ms = extra_ms
+                error = function(self, wait_ms)
             if not error or (error == errno.ETIMEDOUT and wait_ms == left_ms):
                 return not error
             if error == errno.ENOENT and reconnect:  # discarded
@@ -79,11 +100,32 @@ class Connection:
             elif error == errno.ESTALE and reconnect:
                 self.close()
             elif error not in (errno.EINTR, errno.ETIMEDOUT):
-                raise failure(self.session.pointer, error)
+                reason = failure(self.session.pointer, error)
+                if not (error == errno.ECONNABORTED and gets and milliseconds(final(deadline)) and self._has_restarted()):
+                    raise reason
+
+    def _has_restarted(self) -> bool:
+        """Whether the server has lost its items. It then does not matter whether it executed a get."""
+        if thread.job is not None and thread.job.cancelled:  # no caller will get NotConfirmed
+            logging.getLogger("dmonitor").warning(
+                "the server has not confirmed a cancelled get on queue %s: if the session expires, an item may be lost", self._name
+            )
+        checkpoint()
+        other = _session.Session(self._server)
+        try:
+            return other.storage_id() != self.session.storage_id()
+        finally:
+            other.end()
+
+    def unget(self) -> int:
+        """Return the items of the latest transfer to the queue; return an errno value."""
+        error = blocking(lambda: library.bounded_buffer_unget(self.handle)) if self.count.value else 0
+        self.count.value = 0
+        return int(error)
 
     def length(self) -> int:
         length = c_size_t()
-        self.call(lambda _: library.bounded_buffer_length(self.handle, byref(length)))
+        self.call(lambda *_: library.bounded_buffer_length(self.handle, byref(length)))
         return length.value
 
 
@@ -95,16 +137,15 @@ class Pool:
 
     def __init__(self, name: str, server: str, capacity: int, max_deliveries: int) -> None:
         self.arguments = name, server, capacity, max_deliveries
-        self.process = _session.process()
+        self.process = _caller.process
         self.idle: list[Connection] = []
         _pools[id(self)] = self
 
-    def __reduce__(self) -> tuple[type["Pool"], tuple[str, str, int, int]]:
-        return Pool, self.arguments
-
     def borrow(self) -> Connection:
         del self.idle[:-_session.IDLE_MAX]
-        return self.pop() or Connection(*self.arguments)
+        connection = self.pop() or Connection(*self.arguments)
+        connection.count.value = 0
+        return connection
 
     def pop(self) -> Connection | None:
         try:

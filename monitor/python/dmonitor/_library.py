@@ -5,12 +5,16 @@ ctypes calls them: it comes with Python, lets other threads run during a call, a
 
 import ctypes
 import errno
+import itertools
 import os
-from ctypes import POINTER, c_bool, c_char_p, c_int, c_int64, c_size_t, c_uint, c_uint64, c_void_p
+import struct
+from ctypes import POINTER, c_bool, c_char, c_char_p, c_int, c_int64, c_size_t, c_uint, c_uint64, c_void_p
 from pathlib import Path
 from typing import Any
 
 INTERRUPTIBLE = 1 << 2  # DMONITOR_INTERRUPTIBLE
+NO_SPIN = 1 << 5  # DMONITOR_NO_SPIN
+Bytes = POINTER(c_char)  # a slice of it is a copy
 
 
 class Error(OSError):
@@ -38,6 +42,10 @@ class SessionLost(Error, ConnectionError):
 
 class NotConfirmed(Error):
     """The server did not reply in time; the call's outcome is unknown."""
+
+
+class Timeout(Error, TimeoutError):
+    """A `with` statement did not acquire its lock within the lock's timeout."""
 
 
 class NoRoom(Error):
@@ -70,9 +78,27 @@ class Item(ctypes.Structure):
 
     _fields_ = [("bytes", c_char_p), ("size_bytes", c_size_t), ("id", c_uint64), ("token", c_uint64), ("deliveries", c_uint64)]
 
-    def data(self) -> bytes:
-        """A copy of the contents. Reading the field `bytes` would treat them as a NUL-terminated string."""
-        return ctypes.string_at(c_void_p.from_buffer(self), self.size_bytes)
+
+# The address and the size in an Item. The module struct converts a batch several times as fast as ctypes does.
+_ITEM = struct.Struct("PN24x")
+_MEMORY: Any = ctypes.cast(1, Bytes)  # starts at address 1, because it must not be NULL
+
+
+def pack_items(data: bytes, sizes: list[int]) -> Any:
+    """An array of Item for consecutive parts of `data`."""
+    contents = c_char_p(data)
+    addresses = itertools.accumulate(sizes, initial=c_void_p.from_buffer(contents).value)
+    items: Any = (Item * len(sizes)).from_buffer_copy(b"".join(map(_ITEM.pack, addresses, sizes)))
+    items.contents = contents  # keeps the addresses valid
+    return items
+
+
+def unpack_items(items: Any, count: int) -> list[bytes]:
+    """Copies of the contents of the first `count` items."""
+    if count == 1:
+        address, size = _ITEM.unpack_from(items)
+        return [_MEMORY[address - 1:address - 1 + size]]
+    return [_MEMORY[address - 1:address - 1 + size] for address, size in itertools.islice(_ITEM.iter_unpack(items), count)]
 
 
 class Options(ctypes.Structure):
@@ -115,7 +141,7 @@ _FUNCTIONS: tuple[tuple[Any, ...], ...] = (
     ("signal", c_int, _HANDLE, _TEXT),
     ("broadcast", c_int, _HANDLE, _TEXT),
     ("set", c_int, _HANDLE, _TEXT, c_void_p, c_size_t),
-    ("get", c_int, _HANDLE, _TEXT, POINTER(c_void_p), POINTER(c_size_t)),
+    ("get", c_int, _HANDLE, _TEXT, POINTER(Bytes), POINTER(c_size_t)),
     ("unset", c_int, _HANDLE, _TEXT),
     ("next", c_int, _HANDLE, _TEXT, POINTER(c_char_p)),
     ("check", c_int, _HANDLE),
@@ -123,6 +149,20 @@ _FUNCTIONS: tuple[tuple[Any, ...], ...] = (
     ("abandoned", c_bool, _HANDLE),
     ("remaining_ms", c_int64, _HANDLE),
     ("token", c_uint64, _HANDLE),
+    ("latest_token", c_uint64, _HANDLE),
+    ("keep_abandoned", c_bool, _HANDLE, c_bool),
+    ("rollback", c_int, _HANDLE),
+    ("savepoint", c_int, _HANDLE, c_uint),
+    ("rollback_to", c_int, _HANDLE, c_uint),
+    ("locked", c_int, _HANDLE, POINTER(c_bool)),
+    ("peek", c_int, _HANDLE, _TEXT, c_void_p, c_size_t, POINTER(c_size_t)),
+    ("interrupt_on", None, c_int),
+    ("rwlock_open", c_int, _HANDLE, _TEXT, POINTER(_HANDLE)),
+    ("rwlock_close", c_int, POINTER(_HANDLE)),
+    ("rwlock_read_for", c_int, _HANDLE, _TIME),
+    ("rwlock_write_for", c_int, _HANDLE, _TIME),
+    ("rwlock_unlock", c_int, _HANDLE),
+    ("rwlock_abandoned", c_bool, _HANDLE),
     ("error", _TEXT, _HANDLE),
     ("server_id", _TEXT, _HANDLE),
 )

@@ -1,144 +1,200 @@
-"""Sessions, of which the library wants one for each thread that is at work.
+"""The pool of sessions. The C library allows one call per session at a time.
 
-A session is borrowed to enter a monitor and given back after leaving it. As long as a thread has one it enters other
-monitors through the same, so that the server sees who waits for what while it holds what.
+A caller uses one shared session for everything that only it can release, and a dedicated session for each lock that another
+thread may release. All of these belong to one group, whose client IDs differ only in the suffix +N. The command
+`dmonitor deadlocks` treats a group as one client.
 """
 
-import atexit
 import errno
 import os
 import sys
-import threading
 from ctypes import byref, c_void_p
+from multiprocessing import util
 
-from ._library import INTERRUPTIBLE, Options, failure, library
+from . import _caller
+from ._arguments import encode
+from ._library import INTERRUPTIBLE, NO_SPIN, Options, failure, library
+from ._workers import checkpoint, thread
 
-# Those that nobody uses, and the handles of one: beyond so many the oldest are closed.
-IDLE_MAX = 64
-HANDLES_MAX = 256
+IDLE_MAX = 64  # idle sessions per server
+HANDLES_MAX = 256  # cached handles per session
+
+
+def _printable(text: str) -> bytes:
+    return "".join(filter(str.isprintable, text))[:60].encode()
 
 
 class Session:
-    """A connection to the server, which one thread uses at a time."""
+    """A connection to the server. A session of a group connects on first use."""
 
-    def __init__(self, server: str) -> None:
+    extra_reply_ms: int | None = 0  # the argument of the latest bounded_buffer_extend_reply_timeout()
+
+    def __init__(self, server: str, group: "Group | None" = None) -> None:
         self.server = server
-        self.process = _process
-        self.uses = 0
-        self.held: set[str] = set()  # monitors whose handles are in use, even if the session is lost
-        self._handles: dict[str, c_void_p] = {}
+        self.process = _caller.process
+        self.uses: dict[Use, None] = {}
+        self.lost = False
         self.pointer = c_void_p()
-        name = "".join(character for character in os.path.basename(sys.argv[0]) if character.isprintable())
-        options = Options(label=name[:60].encode(errors="replace") or None, flags=INTERRUPTIBLE)
-        while (error := library.dmonitor_connect(server.encode(), byref(options), byref(self.pointer))) == errno.EINTR:
-            pass  # here Python runs the signal's handler
-        if error:
-            raise failure(None, error)
+        self._handles: dict[str, c_void_p] = {}
+        self._rwlock, self._rwlock_name = c_void_p(), ""
+        if group is None:
+            self.connect(None)
+
+    def connect(self, group: "Group | None") -> None:
+        while not self.pointer:
+            checkpoint()
+            label = _printable(os.path.basename("".join(sys.argv[:1]))) or None
+            flags = INTERRUPTIBLE | (NO_SPIN if thread.job else 0)  # a spinning worker would compete with its event loop
+            options = Options(process_id=group and group.next_id(), label=label, flags=flags)
+            error = library.dmonitor_connect(self.server.encode(), byref(options), byref(self.pointer))
+            if error not in (0, errno.EINTR):
+                raise failure(None, error)
 
     def handle(self, name: str) -> c_void_p:
-        """The monitor ${name}. Its variables are kept with the handle: a grant brings only what has changed."""
+        """The monitor `name`. The handle caches its variables, so that a grant carries only the changes."""
         handle = self._handles.get(name)
-        if handle is None:
-            self._close_unused()
-            handle = c_void_p()
-            error = library.dmonitor_open(self.pointer, name.encode(), 0, byref(handle))
-            if error:
+        if not handle:
+            if len(self._handles) >= HANDLES_MAX:
+                for unused in self._handles.keys() - {use.name for use in list(self.uses)}:
+                    library.dmonitor_close(byref(self._handles.pop(unused, c_void_p())))
+            handle = self._handles[name] = c_void_p()
+            if error := library.dmonitor_open(self.pointer, encode(name), 0, byref(handle)):
                 raise failure(self.pointer, error)
-            self._handles[name] = handle
         return handle
 
-    def leave(self, name: str) -> None:
-        """Be outside the monitor ${name}, if we are not."""
-        handle = self._handles.get(name)
-        if handle is not None:
-            library.dmonitor_exit(handle)
-        self.held.discard(name)
+    def rwlock(self, name: str) -> c_void_p:
+        """The read-write lock `name`. Only the latest handle is cached, because it keeps the lock on the server."""
+        if name != self._rwlock_name or not self._rwlock:
+            library.dmonitor_rwlock_close(byref(self._rwlock))
+            self._rwlock_name = name
+            if error := library.dmonitor_rwlock_open(self.pointer, encode(name), byref(self._rwlock)):
+                raise failure(self.pointer, error)
+        return self._rwlock
 
-    def _close_unused(self) -> None:
-        if len(self._handles) < HANDLES_MAX:
-            return
-        for name, handle in list(self._handles.items()):
-            if name not in self.held:
-                del self._handles[name]
-                library.dmonitor_close(byref(handle))
+    def storage_id(self) -> bytes:
+        """A value that changes when the server loses its state. A journal keeps the state across reboots too."""
+        server_id: bytes = library.dmonitor_server_id(self.pointer)
+        return b"kept" if server_id.startswith(b"kept/") else server_id
 
     def end(self) -> int:
-        """Say goodbye, and give up what is still held; gives an error number."""
-        result: int = library.dmonitor_disconnect(byref(self.pointer))
-        return result
+        """Disconnect, and return an errno value."""
+        library.dmonitor_rwlock_close(byref(self._rwlock))
+        return int(library.dmonitor_disconnect(byref(self.pointer)))
 
 
-class _Thread(threading.local):
+class Group:
+    """Sessions that one caller uses at a time."""
+
+    owner: object = None
+    shared: Session | None = None
+    uses = connects = 0
+
     def __init__(self) -> None:
-        self.sessions: dict[str, Session] = {}
-        self.identity = object()
+        self.idle: list[Session] = []
+        self._id = b"%s-%d-%s" % (_printable(os.uname().nodename), os.getpid(), os.urandom(8).hex().encode())
+
+    def next_id(self) -> bytes:
+        with _caller.process.lock:
+            number, self.connects = self.connects, self.connects + 1
+        return b"%s+%d" % (self._id, number) if number else self._id
 
 
-_process = object()  # another one after each fork(): what the parent has is not the child's
-_idle: dict[str, list[Session]] = {}
-_used: set[Session] = set()  # so what was entered stays so, though nobody has kept the lock's object
-_thread = _Thread()
+class Pool:
+    def __init__(self) -> None:
+        self.groups: list[Group] = []  # without an owner, oldest first
+        self.idle_sessions = 0
+        util.Finalize(None, self._end, exitpriority=-2)  # unlike atexit, this also runs in the children of multiprocessing
+
+    def _end(self) -> None:
+        with _caller.process.lock:
+            groups, self.groups = self.groups, []
+        for session in [session for group in groups for session in group.idle]:
+            if session.end() == errno.ETIMEDOUT:
+                break
 
 
-def process() -> object:
-    """What tells this process from its parent."""
-    return _process
+class Use:
+    """One use of a session, for the monitor `name`. give_back() is idempotent, and is correct wherever borrow() stopped."""
 
+    session: Session | None = None
+    _group: Group | None = None
 
-def thread() -> object:
-    """The calling thread's identity. Unlike threading.get_ident(), it is never reused for a later thread."""
-    return _thread.identity
+    def __init__(self, name: str, server: str) -> None:
+        self.name, self.server = name, server
+        self.process = _caller.process
+        self._pool: Pool = self.process.pools.get(server) or self.process.pools.setdefault(server, Pool())
+        self._surplus: list[Session] = []
 
+    def borrow(self, caller: _caller.Caller, dedicated: bool) -> Session:
+        group = self._join_group(caller)
+        shared = caller.shares_sessions and not dedicated
+        with self.process.lock:
+            session = group.shared if shared and group.shared and not group.shared.lost else None
+            if session is not None:
+                self.session, session.uses[self] = session, None
+            elif group.idle:
+                session = group.idle[-1]
+                del group.idle[-1]
+                self._pool.idle_sessions -= 1
+                self.session, session.uses[self] = session, None
+        if session is None:
+            session = Session(self.server, group)
+            self.session, session.uses[self] = session, None
+        if shared:
+            group.shared = session
+        session.connect(group)
+        return session
 
-def _take_idle(server: str) -> Session | None:
-    try:
-        return _idle.setdefault(server, []).pop()
-    except IndexError:
-        return None
+    def _join_group(self, caller: _caller.Caller) -> Group:
+        pool = self._pool
+        while True:
+            with self.process.lock:
+                group: Group | None = caller.groups[self.server] if self.server in caller.groups else None
+                if group is not None and group.owner is caller.identity:
+                    self._group, group.uses = group, group.uses + 1
+                    return group
+                if pool.groups:
+                    group = caller.groups[self.server] = pool.groups[-1]
+                    del pool.groups[-1]
+                    self._group, group.owner, group.uses = group, caller.identity, 1
+                    return group
+            new = Group()
+            with self.process.lock:
+                pool.groups += [new]
 
+    def share(self, other: "Use") -> bool:
+        """Keep the session of `other` from being closed or reused. Return False if it has none."""
+        with self.process.lock:
+            if other.session is not None and other._group is not None:
+                self.session, self._group, other.session.uses[self] = other.session, other._group, None
+                other._group.uses += 1
+        return self.session is not None
 
-def borrow(server: str, alone: bool) -> Session:
-    """The session through which this thread is inside somewhere, or else an idle one, or a new one. ${alone}: one that
-    nobody else uses, so that any thread may go on with it."""
-    session = None if alone else _thread.sessions.get(server)
-    if session is None:
-        session = _take_idle(server) or Session(server)
-        if not alone:
-            _thread.sessions[server] = session
-    session.uses += 1
-    _used.add(session)
-    return session
-
-
-def give_back(session: Session, lost: bool = False) -> None:
-    """The end of one use of ${session}."""
-    if session.process is not _process:
-        return
-    session.uses -= 1
-    if (session.uses == 0 or lost) and _thread.sessions.get(session.server) is session:
-        del _thread.sessions[session.server]
-    if session.uses > 0:
-        return
-    _used.discard(session)
-    idle = _idle.setdefault(session.server, [])
-    if lost or len(idle) >= IDLE_MAX:
-        session.end()
-    else:
-        idle.append(session)
-
-
-def _end_all() -> None:
-    for idle in _idle.values():
-        while idle and idle.pop().end() != errno.ETIMEDOUT:
-            pass
-
-
-def _begin_anew() -> None:
-    global _process, _thread
-    _process, _thread = object(), _Thread()
-    _idle.clear()
-    _used.clear()
-
-
-atexit.register(_end_all)
-os.register_at_fork(after_in_child=_begin_anew)
+    def give_back(self) -> None:
+        """Each branch tests first and then changes the state without a jump."""
+        pool = self._pool
+        with self.process.lock:
+            session, group = self.session, self._group
+            if session is not None and group is not None:
+                if pool.idle_sessions >= IDLE_MAX and pool.groups:  # the oldest group makes room
+                    while pool.groups[0].idle:
+                        self._surplus += pool.groups[0].idle[:1]
+                        del pool.groups[0].idle[0]
+                        pool.idle_sessions -= 1
+                    del pool.groups[0]
+                if session.uses == {self: None}:
+                    if group.shared is session:
+                        group.shared = None
+                    keep = not session.lost and pool.idle_sessions < IDLE_MAX
+                    destination = group.idle if keep else self._surplus
+                    destination += [session]
+                    pool.idle_sessions += keep
+                self.session = None
+                del session.uses[self]
+            if group is not None and group.uses > 1:
+                self._group, group.uses = None, group.uses - 1
+            elif group is not None:
+                pool.groups += [group] if group.idle else []
+                self._group, group.owner, group.uses = None, None, 0
+        for surplus in self._surplus:
+            surplus.end()

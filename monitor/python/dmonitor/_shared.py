@@ -1,21 +1,22 @@
-"""What semaphores, events, barriers and queues have in common: a monitor, and variables that are gone while nothing is
-out of the ordinary, so that the server forgets them."""
+"""The base of semaphores, events, barriers and queues. An object in its initial state has no variables, so the server
+forgets it."""
 
 import json
 from typing import Any
 
+from ._arguments import Name, text_of
+from ._interruption import complete
 from ._monitor import Monitor
-from ._unnamed import Unnamed
+from ._operation import Operation, Section
+from ._unnamed import Unnamed, clear_some
 
-# A try waits so long for who is just inside: it fails because of what it asks for, and not because somebody looks.
-PATIENCE = 0.1
-# So often who waits looks whether those have died whom nobody else would miss.
+# The interval, in seconds, at which a waiter looks for crashed permit holders or parties.
 LOOK_EVERY = 0.25
 
 
 class Shared:
-    def __init__(self, name: str | None, server: str) -> None:
-        self._monitor = Monitor(name, server) if name else Unnamed(server)
+    def __init__(self, name: Name | None, server: str | None) -> None:
+        self._monitor = Unnamed(server) if name is None else Monitor(text_of(name), server)
 
     @property
     def name(self) -> str:
@@ -33,29 +34,28 @@ class Shared:
 
         The server stores the state for as long as it differs from the initial
         state, such as an event that is set or a queue that has items. Call this
-        method when all processes have finished using the object. If a process
-        uses the object again, it starts from its initial state. The call does
-        not wake waiters or release BoundedSemaphore permits that are held.
+        method when all processes have finished using the object. Waiting and
+        later calls continue from the initial state, except that the waiters at
+        a Barrier get BrokenBarrierError. BoundedSemaphore permits stay held.
         """
-        with self._monitor:
-            self._clear_crashed()
-            self._monitor.clear()
+        complete(self._discard)
 
-    def _clear_crashed(self) -> None:
-        """Enter the auxiliary monitors that crashed processes may have held, so that the server forgets them."""
+    def _discard(self) -> None:
+        while not Operation(self._monitor, self._discard_some).run():
+            pass
 
-    def _enter(self, timeout: float | None) -> bool:
-        return self._monitor.enter(None if timeout is None else max(timeout, PATIENCE))
+    def _discard_some(self, section: Section) -> bool:
+        """Remove as much as one message allows, and leave a consistent state. Return True when nothing is left."""
+        return clear_some(section)
 
-    def _read(self, variable: str, default: Any) -> Any:
-        value = self._monitor.get(variable)
+    def _peek(self, variable: str, default: Any) -> Any:
+        """Read a variable without delaying other clients, if the server supports that."""
+        self._monitor.before_use()
+        try:
+            value = self._monitor.peek(variable)
+        except NotImplementedError:
+            value = Operation(self._monitor, lambda section: section.get(variable)).run()
         return default if value is None else json.loads(value)
-
-    def _write(self, variable: str, value: Any, default: Any) -> None:
-        if value == default:
-            self._monitor.unset(variable)
-        else:
-            self._monitor.set(variable, json.dumps(value, separators=(",", ":")).encode())
 
     def _text(self, state: str) -> str:
         return f"<{type(self).__module__}.{type(self).__name__} at {id(self):#x}, {self._monitor.name!r}: {state}>"

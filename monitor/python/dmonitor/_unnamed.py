@@ -12,9 +12,14 @@ from collections.abc import Callable
 from contextlib import suppress
 from multiprocessing import util
 
-from . import _session
+from . import _caller
+from ._arguments import new_name
 from ._library import Error
-from ._monitor import Monitor, new_name
+from ._monitor import Monitor
+from ._operation import Operation
+from ._visit import Visit
+
+UNSETS_MAX = 400  # this many of the longest names fit into one message
 
 Remover = Callable[[str, str], bool]  # removes an object, given its name and server; returns whether it succeeded
 
@@ -28,9 +33,11 @@ _pipes_of_ancestors: list[tuple[int, int]] = []
 class Unnamed(Monitor):
     """A monitor of which others know by being handed it."""
 
-    def __init__(self, server: str) -> None:
+    _forks = -1
+
+    def __init__(self, server: str | None) -> None:
         super().__init__(new_name(), server)
-        self._maker: object = _session.process()
+        self._maker: object = _caller.process
         self._forks = _forks
         _open_pipe()
 
@@ -38,28 +45,22 @@ class Unnamed(Monitor):
         if self._forks == _forks and self.name in _left:
             _collected.setdefault(self.server, []).append(self.name)
 
-    def exit(self) -> None:
-        try:
-            if self._maker is _session.process() and self.inside():
-                self._note()
-        finally:
-            super().exit()
+    def before_use(self) -> None:
         remove_collected(self.server)
 
-    def _note(self) -> None:
-        with suppress(Error):  # which exit() gives as well
-            self.remove_with(None if next(self.variables(), None) is None else _clear)
+    def before_commit(self, visit: Visit) -> None:
+        self.remove_with(None if visit.variable_after(None) is None else _clear)
 
     def remove_with(self, remover: Remover | None) -> None:
         """Record how to remove the object's state from the server, or that it has none."""
         if remover is None:
             _left.pop(self.name, None)
-        elif self._maker is _session.process():
+        elif self._maker is _caller.process:
             _left[self.name] = self.server, remover
 
     def tell(self) -> str:
         """Its name, for whoever may use it later."""
-        if self._maker not in (None, _session.process()):
+        if self._maker not in (None, _caller.process):
             _tell_ancestors()
         self._maker = None
         _left.pop(self.name, None)
@@ -88,12 +89,20 @@ def _tell_ancestors() -> None:
         os.close(reading)
 
 
+def clear_some(visit: Visit) -> bool:
+    """Unset as many variables as fit into one message. Return True if none is left."""
+    variable = None
+    for _ in range(UNSETS_MAX):
+        if (variable := visit.variable_after(variable)) is None:
+            return True
+        visit.unset(variable)
+    return False
+
+
 def _clear(name: str, server: str) -> bool:
-    monitor = Monitor(name, server)
-    if entered := monitor.enter(0):
-        with monitor:
-            monitor.clear()
-    return entered
+    while (cleared := Operation(Monitor(name, server), clear_some, deadline=0).run()) is False:
+        pass
+    return bool(cleared)
 
 
 def _remove(name: str) -> None:

@@ -1,11 +1,21 @@
 """Distributed versions of threading.Event and threading.Barrier."""
 
 from collections.abc import Callable
+from contextlib import suppress
 from threading import BrokenBarrierError
 from typing import Any
 
-from ._monitor import DEFAULT_SERVER, Monitor, deadline_of, time_left
+from ._arguments import Name, deadline_of, sooner, time_left
+from ._caller import blocking
+from ._interruption import complete
+from ._library import Error
+from ._monitor import Monitor
+from ._operation import Operation, Section
 from ._shared import LOOK_EVERY, Shared
+from ._visit import Visit
+
+# With more waiters than this at a barrier, each one looks for crashes less often, so that the total rate stays the same.
+LOOKERS_MAX = 16
 
 
 class Event(Shared):
@@ -17,28 +27,36 @@ class Event(Shared):
     pass it to.
     """
 
-    def __init__(self, name: str | None = None, server: str = DEFAULT_SERVER) -> None:
+    def __init__(self, name: Name | None = None, server: str | None = None) -> None:
         super().__init__(name, server)
         self._seen = False
 
     def is_set(self) -> bool:
         """Return whether the flag is true."""
-        with self._monitor:
-            self._seen = self._read("set", False)
+        self._seen = self._peek("set", False)
         return self._seen
+
+    isSet = is_set
 
     def set(self) -> None:
         """Set the flag to true and wake all waiters."""
-        with self._monitor:
-            self._write("set", True, False)
-            self._monitor.broadcast("set")
-        self._seen = True
+        self._change(True)
 
     def clear(self) -> None:
         """Reset the flag to false."""
-        with self._monitor:
-            self._write("set", False, False)
-        self._seen = False
+        self._change(False)
+
+    def _change(self, flag: bool) -> int:
+        """Return the fencing token of the change."""
+        def change(section: Section) -> int:
+            section.write("set", flag, False)
+            if flag:
+                section.broadcast("set")
+            return section.token
+
+        token: int = Operation(self._monitor, change).run()
+        self._seen = flag
+        return token
 
     def wait(self, timeout: float | None = None) -> bool:
         """Wait until the flag is true.
@@ -46,24 +64,51 @@ class Event(Shared):
         Wait for at most `timeout` seconds; None means no limit. Return False on
         timeout. Otherwise return True, even if another thread has already
         cleared the flag again.
-
-        Even with a shorter timeout, the call waits up to 100 ms for another
-        client to finish its operation on the event.
         """
         deadline = deadline_of(timeout)
-        if not self._enter(timeout):
-            return False
-        with self._monitor:
-            while not self._read("set", False):
-                left = time_left(deadline)
-                if left == 0:
-                    return False
-                if self._monitor.wait("set", left):
-                    break
-            return True
+        if time_left(deadline) == 0:
+            return self.is_set()
+        return self._wait(deadline) is not None
+
+    def _wait(self, deadline: float | None) -> int | None:
+        """Return the fencing token under which the event was seen to be set (0 if unknown), or None on timeout."""
+        woken = False
+
+        def wait(section: Section) -> int | None:
+            nonlocal woken
+            while not (woken or section.read("set", False)):
+                if time_left(deadline) == 0:
+                    return None
+                woken = section.wait("set", deadline, relay=False) is True
+            return section.token
+
+        operation = Operation(self._monitor, wait, deadline)
+        token: int | None = blocking(operation.run_here)
+        return token if operation.committed else 0 if woken or self.is_set() else None
 
     def __repr__(self) -> str:
         return self._text("set" if self._seen else "unset")
+
+
+class _Party:
+    """The progress of one call of Barrier.wait(), which survives a restart of its operation."""
+
+    round = place = 0
+    arrival: Section | None = None
+    presence: Visit | None = None
+
+    def has_arrived(self) -> bool:
+        return self.arrival is not None and (self.arrival.written or self.arrival.hosting)
+
+    def occupy(self, monitor: Monitor) -> bool:
+        """Return False if the monitor's last owner crashed."""
+        presence = self.presence = monitor.new_visit()
+        presence.commit = True
+        return blocking(lambda: presence.enter(None)) and not presence.abandoned
+
+    def leave(self) -> None:
+        if self.presence is not None:
+            blocking(self.presence.close)
 
 
 class Barrier(Shared):
@@ -74,8 +119,9 @@ class Barrier(Shared):
     arrive calls it before the threads are released. `timeout` is the
     default timeout of wait(), in seconds.
 
-    The barrier breaks if a wait times out, `action` raises an exception, a
-    thread calls abort(), or a process dies while waiting.
+    The barrier breaks if a wait times out or is ended by an exception,
+    `action` raises an exception, a thread calls abort(), or a process dies
+    while waiting.
 
     All processes that use the same `name` share one barrier, which is
     stored on the server at the endpoint `server`. Without a name, the
@@ -89,8 +135,8 @@ class Barrier(Shared):
         action: Callable[[], Any] | None = None,
         timeout: float | None = None,
         *,
-        name: str | None = None,
-        server: str = DEFAULT_SERVER,
+        name: Name | None = None,
+        server: str | None = None,
     ) -> None:
         if parties < 1:
             raise ValueError("parties must be >= 1")
@@ -112,66 +158,100 @@ class Barrier(Shared):
         broken, or if it breaks or is reset during the wait.
         """
         deadline = deadline_of(self._timeout if timeout is None else timeout)
-        with self._monitor:
-            current, place = self._read("round", [self._monitor.token, 0])
-            self._insist(not self._read("broken", False))
-            if place + 1 == self._parties:
-                self._clear_crashed()
-                self._open()
-            else:
-                self._write("round", [current, place + 1], None)
-                self._note(place + 1)
-                with self._presence(current, place):
-                    self._await(current, place, deadline)
-            return int(place)
+        party = _Party()
+        operation = Operation(self._monitor, lambda section: self._take_part(section, party, deadline), repeatable=False)
+        try:
+            passed = operation.run_here() if self._action else blocking(operation.run_here)
+        except BaseException:
+            party.leave()
+            if party.has_arrived() and not operation.committed:
+                with suppress(Error):
+                    Operation(self._monitor, lambda section: self._give_up(section, party)).run()
+            raise
+        if not passed:
+            raise BrokenBarrierError(f"the barrier {self._monitor.name} is broken")
+        return party.place
+
+    def _take_part(self, section: Section, party: _Party, deadline: float | None) -> bool:
+        if not party.has_arrived():
+            party.leave()
+            party.round, party.place = section.read("round", [section.token, 0])
+            party.arrival = section
+            if section.read("broken", False):
+                return False
+            if party.place + 1 >= self._parties:
+                opened = self._open(section, party)
+                party.leave()
+                return opened
+            section.write("round", [party.round, party.place + 1], None)
+            self._note(party.place + 1)
+            party.occupy(self._presence(party.round, party.place))
+        self._await(section, party, deadline)
+        passed = section.read("round", [0])[0] != party.round and section.read("reset", 0) != party.round
+        party.leave()
+        return bool(passed)
 
     def _note(self, waiters: int) -> None:
         """What repr() tells: how this process has left the barrier."""
         self._seen = f"waiters={waiters}/{self._parties}"
 
-    def _insist(self, whole: bool) -> None:
-        if not whole:
-            raise BrokenBarrierError(f"the barrier {self._monitor.name} is broken")
-
     def _presence(self, current: int, place: int) -> Monitor:
         """A monitor that is owned by who waits at ${place}, for as long as it lives."""
         return Monitor(f"{self._monitor.name}/{current}/{place}", self._monitor.server)
 
-    def _next_has_gone(self, current: int, place: int) -> bool:
-        now, arrived = self._read("round", [0, 1])
-        other = (place + 1) % arrived
-        return now == current and other != place and self._presence(current, other).probe()
-
-    def _all_have_left(self, current: int, arrived: int) -> bool:
+    def _absences(self, current: int, arrived: int) -> list[bool]:
         """Probe every place, because that also removes those of crashed parties from the server."""
-        return all([self._presence(current, place).probe() for place in range(arrived)])
+        return [self._presence(current, place).probe() for place in range(arrived)]
 
-    def _clear_crashed(self) -> None:
-        self._all_have_left(*self._read("round", [0, 0]))
+    def _is_filling(self, section: Section, party: _Party) -> bool:
+        return not section.read("broken", False) and section.read("round", [0])[0] == party.round
 
-    def _await(self, current: int, place: int, deadline: float | None) -> None:
-        while not self._read("broken", False) and self._read("round", [0])[0] == current:
-            left = time_left(deadline)
-            woken = left != 0 and self._monitor.wait("open", LOOK_EVERY if left is None else min(left, LOOK_EVERY))
-            if left == 0 or (not woken and self._next_has_gone(current, place)):
-                self._break()
-        self._insist(not self._read("broken", False) and self._read("reset", 0) != current)
+    def _give_up(self, section: Section, party: _Party) -> None:
+        if self._is_filling(section, party):
+            self._break(section)
 
-    def _open(self) -> None:
+    def _await(self, section: Section, party: _Party, deadline: float | None) -> None:
+        look = False
+        while self._is_filling(section, party):
+            arrived = section.read("round", None)[1]
+            if time_left(deadline) == 0 or (look and self._presence(party.round, (party.place + 1) % arrived).probe()):
+                return self._break(section)
+            if section.abandoned and self._action_has_crashed(party.round):
+                return self._break(section)
+            until = sooner(deadline, LOOK_EVERY * max(1, arrived / LOOKERS_MAX))
+            look = not blocking(lambda: section.wait("open", until, relay=False))
+
+    def _action_has_crashed(self, current: int) -> bool:
+        """The last party occupies its place while it runs the action."""
+        last = _Party()
+        try:
+            return not last.occupy(self._presence(current, self._parties - 1))
+        finally:
+            last.leave()
+
+    def _open(self, section: Section, party: _Party) -> bool:
+        place = self._presence(party.round, party.place)
+        if any(self._absences(party.round, party.place)) or (self._action and not party.occupy(place)):
+            self._break(section)
+            return False
         if self._action:
+            section.hosting = section.result is None
+            section.get("round")  # restarts the operation now if a signal handler has rolled it back
             try:
                 self._action()
             except BaseException:
-                self._break()
+                self._break(section)
+                section.commit = True
                 raise
-        self._monitor.unset("round")
-        self._monitor.broadcast("open")
+        section.unset("round")
+        section.broadcast("open")
         self._note(0)
+        return True
 
-    def _break(self) -> None:
+    def _break(self, section: Section) -> None:
         self._seen = "broken"
-        self._write("broken", True, False)
-        self._monitor.broadcast("open")
+        section.write("broken", True, False)
+        section.broadcast("open")
 
     def abort(self) -> None:
         """Break the barrier.
@@ -179,25 +259,42 @@ class Barrier(Shared):
         Current and future calls of wait() raise BrokenBarrierError until the
         barrier is reset.
         """
-        with self._monitor:
-            self._break()
+        Operation(self._monitor, self._break).run()
 
     def reset(self) -> None:
         """Return the barrier to its empty, unbroken state.
 
         Threads that are currently waiting get BrokenBarrierError.
         """
-        with self._monitor:
-            current, arrived = self._read("round", [0, 0])
-            self._write("reset", current, 0)
-            self._monitor.unset("round")
-            self._monitor.unset("broken")
-            self._monitor.broadcast("open")
-            self._note(0)
-            if arrived:
-                self._monitor.wait("reset", 0)  # the woken parties go first
-                if self._all_have_left(current, arrived) and self._read("reset", 0) == current:
-                    self._monitor.unset("reset")
+        def reset(section: Section) -> Any:
+            ended = section.read("round", [0, 0])
+            section.write("reset", ended[0], 0)
+            section.unset("round")
+            section.unset("broken")
+            section.broadcast("open")
+            return ended
+
+        def forget(section: Section) -> None:
+            if all(self._absences(current, arrived)) and section.read("reset", 0) == current:
+                section.unset("reset")
+
+        current, arrived = Operation(self._monitor, reset).run()
+        self._note(0)
+        if arrived:
+            complete(Operation(self._monitor, forget).run)  # the woken parties go first
+
+    def _discard(self) -> None:
+        self.reset()
+
+    def _waiting(self) -> int | None:
+        """The number of waiters, or None if the barrier is broken or one of them has crashed."""
+        while not self._peek("broken", False):
+            current, arrived = self._peek("round", [0, 0])
+            if all(self._presence(current, place).locked() for place in range(arrived)):
+                return int(arrived)
+            if self._peek("round", [0])[0] == current:
+                break
+        return None
 
     @property
     def parties(self) -> int:
@@ -207,14 +304,12 @@ class Barrier(Shared):
     @property
     def n_waiting(self) -> int:
         """The number of threads waiting in all processes; 0 if broken."""
-        with self._monitor:
-            return 0 if self._read("broken", False) else int(self._read("round", [0, 0])[1])
+        return self._waiting() or 0
 
     @property
     def broken(self) -> bool:
         """Whether the barrier is broken."""
-        with self._monitor:
-            return bool(self._read("broken", False))
+        return self._waiting() is None
 
     def __repr__(self) -> str:
         return self._text(self._seen)

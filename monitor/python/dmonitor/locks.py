@@ -1,94 +1,113 @@
 """Distributed versions of threading.Lock, RLock and Condition."""
 
+import errno
+import inspect
 from collections.abc import Callable
 from typing import Any
 
-from ._monitor import DEFAULT_SERVER, Monitor, deadline_of, new_name, time_left
+from ._arguments import Name, deadline_of, new_name, seconds_to_wait, text_of, time_left
+from ._interruption import Block, complete
+from ._library import Timeout
+from ._monitor import Monitor
+from ._visit import Visit
+from .monitor import Ownership
 
 
-def seconds_to_wait(blocking: bool, timeout: float | None) -> float | None:
-    """What acquire() was asked for, as threading understands it: None is without a limit."""
-    if not blocking and timeout not in (None, -1):
-        raise ValueError("can't specify a timeout for a non-blocking call")
-    if timeout is not None and timeout < 0 and timeout != -1:
-        raise ValueError("timeout value must be a non-negative number")
-    return 0 if not blocking else None if timeout == -1 else timeout
+def timed_out(name: str, timeout: float | None) -> Timeout:
+    return Timeout(errno.ETIMEDOUT, f"lock {name} was not acquired within {timeout} s")
 
 
-class Lock:
+def check_on_lost(on_lost: Callable[[], object] | None) -> None:
+    """Reject a callback now that would otherwise fail when the lock is lost."""
+    try:  # the signatures of compiled functions are unreliable
+        if on_lost is not None and (not callable(on_lost) or inspect.isfunction(getattr(on_lost, "__func__", on_lost))):
+            inspect.signature(on_lost, follow_wrapped=False).bind()
+    except TypeError:
+        raise TypeError(f"on_lost must be callable without arguments, and {on_lost!r} is not") from None
+
+
+class Lock(Ownership, Block[bool]):
     """A mutual exclusion lock across processes, like threading.Lock.
 
     All processes that use the same `name` share one lock, which is stored
     on the server at the endpoint `server`. Without a name, the lock is
     shared only with the processes that you pass it to. Waiting threads
     acquire the lock in FIFO order. A `with` statement acquires and releases
-    it.
+    it, and raises Timeout if it has waited for `timeout` seconds.
 
-    Any thread of the process that holds the lock may release it, through
-    the Lock object that acquired it. The server releases the lock if that
-    process exits or crashes. Garbage collection of the object does not
-    release the lock.
+    Any thread of the process that holds the lock may release it. The server
+    releases the lock if that process exits or crashes. Garbage collection
+    of the object does not release the lock.
 
     If a thread loses the lock with its session, its release raises
     SessionLost and does not affect a thread that has acquired the lock
-    since.
+    since. A background thread calls `on_lost`, without arguments, as soon
+    as the lock is known to be lost or its lease is about to expire.
     """
 
     _any_thread = True
+    # Defaults for objects that version 0.2 has pickled.
+    _timeout: float | None = None
+    _on_lost: Callable[[], object] | None = None
 
-    def __init__(self, name: str | None = None, server: str = DEFAULT_SERVER) -> None:
-        self._monitor = Monitor(name or new_name(), server, self._any_thread)
+    def __init__(
+        self, name: Name | None = None, server: str | None = None, *,
+        timeout: float | None = None, on_lost: Callable[[], object] | None = None,
+    ) -> None:
+        check_on_lost(on_lost)
+        if on_lost is not None and inspect.iscoroutinefunction(on_lost):
+            raise TypeError("on_lost is a coroutine function: use dmonitor.aio.Lock")
+        self._monitor = Monitor(new_name() if name is None else text_of(name), server, self._any_thread)
+        self._timeout, self._on_lost = seconds_to_wait(True, timeout), on_lost
         self._conditions = 0
 
     @property
     def name(self) -> str:
-        """The lock's name on the server; generated if none was given."""
+        """The lock's name; generated if none was given."""
         return self._monitor.name
 
-    def acquire(self, blocking: bool = True, timeout: float = -1) -> bool:
+    def acquire(self, blocking: bool = True, timeout: float | None = None) -> bool:
         """Acquire the lock, and return True on success.
 
         If the lock is held, wait for at most `timeout` seconds; -1 means no
-        limit. With blocking=False, do not wait for the lock; a timeout is then
-        not allowed. Return False if the lock was not acquired.
+        limit, and None selects the constructor's timeout. With blocking=False,
+        do not wait for the lock; a timeout is then not allowed. Return False if
+        the lock was not acquired.
         """
-        return self._monitor.enter(seconds_to_wait(blocking, timeout))
+        seconds = self._timeout if blocking and timeout is None else seconds_to_wait(blocking, timeout)
+        return self._monitor.enter(seconds, not self._any_thread, self._on_lost)
 
     def release(self) -> None:
         """Release the lock.
 
-        Raise NotInside, a RuntimeError, if this process does not hold the lock
-        through this object, and SessionLost if the lock was lost after it was
-        acquired.
+        Raise NotInside, a RuntimeError, if the caller does not hold the lock,
+        and SessionLost if the lock was lost after it was acquired.
         """
-        self._monitor.exit()
+        complete(self._monitor.exit, [])
 
     def locked(self) -> bool:
-        """Return whether any thread of any process holds the lock.
-
-        If the lock is free, the test acquires it briefly.
-        """
-        return self._monitor.inside() or not self._monitor.probe()
-
-    @property
-    def remaining(self) -> float:
-        """The seconds for which the lock is still certain to be held; needs no round trip.
-
-        Raise NotInside if the lock is not held through this object.
-        """
-        return self._monitor.remaining
+        """Return whether any thread of any process holds the lock."""
+        return self._monitor.locked()
 
     def wait(self, condition: str, timeout: float | None) -> bool:
         """Implement Condition.wait(); call that method instead."""
-        return self._monitor.wait(condition, timeout) is not False
+        return self._monitor.wait(condition, timeout)
 
-    def __enter__(self) -> bool:
-        acquired = self.acquire()
-        self._monitor.pin()
-        return acquired
+    def _visit(self) -> Visit:
+        return self._monitor.visit()
 
-    def __exit__(self, kind: object, error: object, trace: object) -> None:
-        if kind is None or self._monitor.unwind():
+    def _depth(self) -> int:
+        return self._monitor.depth()
+
+    def _enter(self) -> bool:
+        if self.acquire() is False:
+            raise timed_out(self.name, self._timeout)
+        for visit in self._monitor.own()[-1:]:
+            visit.pinned = True
+        return True
+
+    def _leave(self, failed: bool) -> None:
+        if not failed or self._monitor.unwind():
             self.release()
 
     def __repr__(self) -> str:
@@ -99,44 +118,16 @@ class Lock:
 class RLock(Lock):
     """A reentrant lock across processes, like threading.RLock.
 
-    The thread that holds the lock may acquire it again through the same
-    RLock object. Only that thread may release the lock, and it must call
-    release() once for each acquisition. In all other respects an RLock
-    behaves like a Lock.
+    The thread that holds the lock may acquire it again, through any RLock
+    object of that name; this raises SessionLost if it has lost the lock.
+    Only that thread may release the lock, and it must call release() once
+    for each acquisition. In all other respects an RLock behaves like a Lock.
     """
 
     _any_thread = False
 
-    def acquire(self, blocking: bool = True, timeout: float = -1) -> bool:
-        """Acquire the lock, and return True on success.
 
-        If the calling thread already holds the lock, increment the recursion
-        level and return immediately. Otherwise behave like Lock.acquire(),
-        which describes the arguments. Raise SessionLost if the calling thread
-        has lost the lock.
-        """
-        if not self._monitor.inside():
-            return super().acquire(blocking, timeout)
-        visit = self._monitor.visit()
-        if not visit.entered():
-            self._monitor.check()  # waits for a reconnect, or reports the loss
-        visit.again += 1
-        return True
-
-    def release(self) -> None:
-        """Decrement the recursion level, and release the lock at zero.
-
-        Raise NotInside, a RuntimeError, if the calling thread does not hold the
-        lock.
-        """
-        visit = self._monitor.visit()
-        if visit.again == 0:
-            super().release()
-        else:
-            visit.again -= 1
-
-
-class Condition:
+class Condition(Block[bool]):
     """A condition variable across processes, like threading.Condition.
 
     `lock` must be a dmonitor.Lock or a dmonitor.RLock. Without `lock`, the
@@ -149,7 +140,7 @@ class Condition:
     lock object, so every process must create them in the same order.
     """
 
-    def __init__(self, lock: Lock | None = None, *, name: str | None = None, server: str = DEFAULT_SERVER) -> None:
+    def __init__(self, lock: Lock | None = None, *, name: Name | None = None, server: str | None = None) -> None:
         if lock is None:
             lock = RLock(name=name, server=server)
             name = None
@@ -157,15 +148,22 @@ class Condition:
             raise TypeError(f"a Condition requires a dmonitor.Lock or dmonitor.RLock, not {lock!r}")
         self._lock = lock
         lock._conditions += 1
-        self._name = name or f"condition/{lock._conditions}"
+        self._name = f"condition/{lock._conditions}" if name is None else text_of(name)
         self.acquire = lock.acquire
         self.release = lock.release
 
-    def __enter__(self) -> bool:
+    def locked(self) -> bool:
+        """Return whether any thread of any process holds the lock."""
+        return self._lock.locked()
+
+    def _depth(self) -> int:
+        return self._lock._depth()
+
+    def _enter(self) -> bool:
         return self._lock.__enter__()
 
-    def __exit__(self, kind: object, error: object, trace: object) -> None:
-        self._lock.__exit__(kind, error, trace)
+    def _leave(self, failed: bool) -> None:
+        self._lock._leave(failed)
 
     def wait(self, timeout: float | None = None) -> bool:
         """Release the lock, wait for a notification, and reacquire the lock.
@@ -189,8 +187,12 @@ class Condition:
         timeout.
         """
         deadline = deadline_of(timeout)
-        while not (result := predicate()) and time_left(deadline) != 0:
+        result = predicate()
+        while not result:
             self.wait(time_left(deadline))
+            result = predicate()
+            if time_left(deadline) == 0:
+                break
         return result
 
     def notify(self, n: int = 1) -> None:
@@ -199,11 +201,13 @@ class Condition:
         The caller must hold the lock. The waiters continue only after the
         caller releases it.
         """
-        self._lock._monitor.signal(self._name, n)
+        self._lock._visit().signal(self._name, n)
 
     def notify_all(self) -> None:
         """Wake all current waiters. The caller must hold the lock."""
-        self._lock._monitor.broadcast(self._name)
+        self._lock._visit().broadcast(self._name)
+
+    notifyAll = notify_all
 
     def __getstate__(self) -> tuple[Lock, str]:
         return self._lock, self._name

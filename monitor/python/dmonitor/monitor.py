@@ -4,7 +4,12 @@ import json
 from collections.abc import Callable, Iterator, MutableMapping
 from typing import Any
 
-from ._monitor import DEFAULT_SERVER, Monitor
+from ._arguments import Name, text_of
+from ._caller import blocking
+from ._interruption import Block, complete
+from ._library import Error
+from ._monitor import Monitor
+from ._visit import Visit
 
 
 class _Variables(MutableMapping[str, Any]):
@@ -13,36 +18,45 @@ class _Variables(MutableMapping[str, Any]):
     The caller must hold the monitor.
     """
 
-    def __init__(self, monitor: Monitor, write: Callable[[Any], bytes], read: Callable[[bytes], Any]) -> None:
-        self._monitor = monitor
+    def __init__(self, visit: Callable[[], Visit], write: Callable[[Any], bytes], read: Callable[[bytes], Any]) -> None:
+        self._visit = visit
         self._write = write
         self._read = read
 
     def __getitem__(self, name: str) -> Any:
-        value = self._monitor.get(name)
+        value = self._visit().get(name)
         if value is None:
             raise KeyError(name)
         return self._read(value)
 
+    def __contains__(self, name: object) -> bool:
+        return isinstance(name, str) and self._visit().get(name) is not None
+
     def __setitem__(self, name: str, value: Any) -> None:
-        self._monitor.set(name, self._write(value))
+        self._visit().set(name, self._write(value))
 
     def __delitem__(self, name: str) -> None:
-        if self._monitor.get(name) is None:
+        if name not in self:
             raise KeyError(name)
-        self._monitor.unset(name)
+        self._visit().unset(name)
 
     def clear(self) -> None:
-        self._monitor.clear()
+        for name in self:
+            self._visit().unset(name)
 
     def __iter__(self) -> Iterator[str]:
-        return self._monitor.variables()
+        name = None
+        while (name := self._visit().variable_after(name)) is not None:
+            yield name
 
     def __len__(self) -> int:
         return sum(1 for _ in self)
 
     def __repr__(self) -> str:
-        return repr(dict(self)) if self._monitor.inside() else f"<variables of {self._monitor.name}, which is not entered>"
+        try:
+            return repr(dict(self))
+        except Error:
+            return "<variables of a monitor that is not entered>"
 
 
 def _to_json(value: Any) -> bytes:
@@ -56,7 +70,48 @@ def _from_json(value: bytes) -> Any:
         raise ValueError(f"the variable is not valid JSON (it starts with {value[:40]!r}): read it through .raw") from None
 
 
-class DistributedMonitor:
+def variables_of(visit: Callable[[], Visit]) -> tuple[MutableMapping[str, Any], MutableMapping[str, bytes]]:
+    """The attributes `variables` and `raw`."""
+    return _Variables(visit, _to_json, _from_json), _Variables(visit, bytes, bytes)
+
+
+class Ownership:
+    """What the holder of a monitor or lock can read. Other callers get NotInside."""
+
+    def _visit(self) -> Visit:
+        raise NotImplementedError
+
+    @property
+    def token(self) -> int:
+        """The fencing token of the current critical section.
+
+        Tokens increase with every change of owner, across all monitors of the
+        server. An external resource can reject a stale owner by refusing tokens
+        lower than the highest one that it has seen.
+        """
+        return self._visit().token
+
+    @property
+    def remaining(self) -> float:
+        """The seconds for which the caller's ownership is still certain.
+
+        This is the time until the lease expires unless a heartbeat renews it,
+        or 0 if it has expired. Reading it does not contact the server, and also
+        works while the library reconnects.
+        """
+        return self._visit().remaining
+
+    @property
+    def abandoned(self) -> bool:
+        """Whether the previous owner failed while holding the monitor.
+
+        If so, external resources that the monitor protects may be partly
+        updated.
+        """
+        return self._visit().abandoned
+
+
+class DistributedMonitor(Ownership, Block["DistributedMonitor"]):
     """A named lock with condition variables and shared variables.
 
     All processes that use the same `monitor_name` on the server at
@@ -74,20 +129,17 @@ class DistributedMonitor:
     them.
 
     The server applies the owner's changes atomically at the next exit or
-    wait, even if an exception ends the `with` block. If the owner crashes
-    first, the server applies none of them.
+    wait, even if an exception ends the `with` block; transaction() undoes
+    them instead. If the owner crashes first, the server applies none.
 
     Only the owner may access the variables, read `token`, `remaining` and
     `abandoned`, or call any method other than enter(). Other threads get
     NotInside.
     """
 
-    def __init__(self, monitor_name: str, server_address: str = DEFAULT_SERVER) -> None:
-        self._monitor = Monitor(monitor_name, server_address)
-        #: The variables as JSON values: numbers, strings, lists, dictionaries, None. Only an assignment writes a variable.
-        self.variables: MutableMapping[str, Any] = _Variables(self._monitor, _to_json, _from_json)
-        #: The same variables as bytes, as C programs see them.
-        self.raw: MutableMapping[str, bytes] = _Variables(self._monitor, bytes, bytes)
+    def __init__(self, monitor_name: Name, server_address: str | None = None) -> None:
+        self._monitor = Monitor(text_of(monitor_name), server_address)
+        self.variables, self.raw = variables_of(self._monitor.visit)
 
     @property
     def monitor_name(self) -> str:
@@ -97,7 +149,7 @@ class DistributedMonitor:
     @property
     def server_address(self) -> str:
         """The server's endpoint, such as tcp://localhost:5555."""
-        return self._monitor.server
+        return self._monitor.endpoint
 
     def enter(self, timeout: float | None = None) -> bool:
         """Acquire the monitor, and return True on success.
@@ -117,14 +169,30 @@ class DistributedMonitor:
         no signal was delivered) or NotConfirmed (the variables may or may not
         have been written).
         """
-        self._monitor.exit()
+        complete(self._monitor.exit, [])
 
-    def __enter__(self) -> "DistributedMonitor":
+    def transaction(self) -> "Block[DistributedMonitor]":
+        """Return a context manager that undoes its block after an exception.
+
+        The `with` statement enters the monitor, unless the caller already holds
+        it. An exception discards the variable changes and the signals of the
+        block. Transactions can be nested. wait() writes all earlier changes, so
+        they can no longer be undone.
+        """
+        return _Transaction(self)
+
+    def _visit(self) -> Visit:
+        return self._monitor.visit()
+
+    def _depth(self) -> int:
+        return self._monitor.depth()
+
+    def _enter(self) -> "DistributedMonitor":
         self._monitor.enter()
         return self
 
-    def __exit__(self, kind: object, error: object, trace: object) -> None:
-        self._monitor.__exit__(kind, error, trace)
+    def _leave(self, failed: bool) -> None:
+        self._monitor.leave_block(failed)
 
     def wait(self, condition_name: str, timeout: float | None = None) -> bool:
         """Release the monitor, wait for a signal, and reacquire the monitor.
@@ -140,7 +208,7 @@ class DistributedMonitor:
         between, and a wait also returns True when an owner fails or a POSIX
         signal handler interrupts the wait.
         """
-        return self._monitor.wait(condition_name, timeout) is not False
+        return self._monitor.wait(text_of(condition_name), timeout)
 
     def signal(self, condition_name: str) -> None:
         """Wake the client that has waited longest on the condition.
@@ -148,7 +216,7 @@ class DistributedMonitor:
         The caller keeps the monitor, and the signal takes effect at the
         caller's next exit or wait. A signal without a waiter has no effect.
         """
-        self._monitor.signal(condition_name)
+        self._visit().signal(text_of(condition_name))
 
     def broadcast(self, condition_name: str) -> None:
         """Wake all current waiters on the condition.
@@ -156,7 +224,7 @@ class DistributedMonitor:
         The caller keeps the monitor, and the broadcast takes effect at the
         caller's next exit or wait.
         """
-        self._monitor.broadcast(condition_name)
+        self._visit().broadcast(text_of(condition_name))
 
     def check(self) -> None:
         """Ask the server whether the caller still holds the monitor.
@@ -165,39 +233,30 @@ class DistributedMonitor:
         session was lost. The call costs one round trip. Use it just before you
         access a resource that cannot check fencing tokens.
         """
-        self._monitor.check()
-
-    @property
-    def token(self) -> int:
-        """The fencing token of the current critical section.
-
-        Tokens increase with every change of owner, across all monitors of the
-        server. An external resource can reject a stale owner by refusing tokens
-        lower than the highest one that it has seen.
-        """
-        return self._monitor.token
-
-    @property
-    def remaining(self) -> float:
-        """The seconds for which the caller's ownership is still certain.
-
-        This is the time until the lease expires unless a heartbeat renews it,
-        or 0 if it has expired. Reading it does not contact the server, and also
-        works while the library reconnects.
-        """
-        return self._monitor.remaining
-
-    @property
-    def abandoned(self) -> bool:
-        """Whether the previous owner failed while holding the monitor.
-
-        If so, external resources that the monitor protects may be partly
-        updated.
-        """
-        return self._monitor.abandoned
+        blocking(self._visit().check)
 
     def __reduce__(self) -> tuple[Any, ...]:
         return type(self), (self.monitor_name, self.server_address)
 
     def __repr__(self) -> str:
         return f"{type(self).__name__}({self.monitor_name!r}, {self.server_address!r})"
+
+
+class _Transaction(Block[DistributedMonitor]):
+    def __init__(self, owner: DistributedMonitor) -> None:
+        self._owner, self._monitor = owner, owner._monitor
+
+    def _depth(self) -> int:
+        return self._monitor.depth()
+
+    def _enter(self) -> DistributedMonitor:
+        if self._monitor.inside():
+            self._monitor.visit().begin_nested()
+        else:
+            self._monitor.enter()
+        return self._owner
+
+    def _leave(self, failed: bool) -> None:
+        if failed and (own := self._monitor.own()):
+            own[-1].undo_transaction()
+        self._monitor.leave_block(failed)

@@ -1,13 +1,27 @@
 """A distributed version of queue.Queue."""
 
+import errno
 import pickle
-from collections.abc import Callable
+import queue
+from collections.abc import Callable, Iterable
+from contextlib import suppress
 from queue import Empty, Full
-from typing import Any, Protocol
+from typing import Any, Generic, Protocol, TypeVar
 
-from ._library import NoRoom
-from ._monitor import DEFAULT_SERVER, deadline_of, time_left
+from . import _caller
+from ._arguments import Name, deadline_of, time_left, time_limit
+from ._interruption import complete
+from ._library import Error, NoRoom, SessionLost, library
+from ._operation import Operation, Section
 from ._shared import Shared
+from ._unnamed import UNSETS_MAX
+
+T = TypeVar("T")
+
+# Python 3.13 has added this exception.
+ShutDown: type[Exception] = getattr(queue, "ShutDown", None) or type(
+    "ShutDown", (Exception,), {"__module__": "dmonitor", "__doc__": "Raised by put() and get() after Queue.shutdown()."}
+)
 
 
 class Serializer(Protocol):
@@ -18,25 +32,19 @@ class Serializer(Protocol):
     def loads(self, data: Any, /) -> Any: ...
 
 
-def time_limit(block: bool, timeout: float | None) -> float | None:
-    if block and timeout is not None and timeout < 0:
-        raise ValueError("'timeout' must be a non-negative number")
-    return timeout if block else 0
-
-
 def _unchanged(item: Any, /) -> Any:
     return item
 
 
-class QueueBase(Shared):
+class QueueBase(Shared, Generic[T]):
     """The methods that Queue and WorkQueue have in common."""
 
     put: Callable[..., None]
-    get: Callable[..., Any]
+    get: Callable[..., T]
     qsize: Callable[..., int]
 
     def __init__(
-        self, maxsize: int = 0, *, name: str | None = None, server: str = DEFAULT_SERVER, serializer: Serializer | None = pickle
+        self, maxsize: int = 0, *, name: Name | None = None, server: str | None = None, serializer: Serializer | None = pickle
     ) -> None:
         if isinstance(maxsize, str):
             raise TypeError(f"maxsize must be a number; to name the queue, write {type(self).__name__}(name={maxsize!r})")
@@ -46,15 +54,24 @@ class QueueBase(Shared):
         self.maxsize = maxsize
         self._dumps, self._loads = (_unchanged, _unchanged) if serializer is None else (serializer.dumps, serializer.loads)
 
-    def _encode(self, item: Any) -> bytes:
-        data = self._dumps(item)
-        return data if isinstance(data, bytes) else data.encode() if isinstance(data, str) else bytes(memoryview(data))
+    def _encode_all(self, items: Iterable[Any]) -> list[bytes]:
+        return [
+            data if isinstance(data, bytes) else data.encode() if isinstance(data, str) else bytes(memoryview(data))
+            for data in map(self._dumps, items)
+        ]
 
-    def put_nowait(self, item: Any) -> None:
+    def _is_readable(self, data: bytes) -> bool:
+        """If so, an exception during loads() came from elsewhere, such as a signal handler."""
+        with suppress(Exception):
+            self._loads(data)
+            return True
+        return False
+
+    def put_nowait(self, item: T) -> None:
         """Add `item`, or raise Full. Equivalent to put(item, block=False)."""
         self.put(item, block=False)
 
-    def get_nowait(self) -> Any:
+    def get_nowait(self) -> T:
         """Remove and return the oldest item, or raise Empty.
 
         Equivalent to get(block=False).
@@ -69,7 +86,7 @@ class QueueBase(Shared):
         return self._text(f"maxsize={self.maxsize}")
 
 
-class Queue(QueueBase):
+class Queue(QueueBase[T]):
     """A FIFO queue across processes, like queue.Queue.
 
     The queue is full when it contains `maxsize` items, or when the server
@@ -91,86 +108,131 @@ class Queue(QueueBase):
 
     # "queue" has the numbers of the first item and of the next one to come, and how many are unfinished.
 
-    def _state(self) -> list[int]:
-        state: list[int] = self._read("queue", [0, 0, 0])
+    def _state(self, section: Section) -> list[int]:
+        state: list[int] = section.read("queue", [0, 0, 0])
         return state
 
-    def _change(self, first: int, following: int, unfinished: int) -> None:
+    def _change(self, section: Section, first: int, following: int, unfinished: int) -> None:
         at_rest = first == following and unfinished == 0
-        self._write("queue", [0, 0, 0] if at_rest else [first, following, unfinished], [0, 0, 0])
+        section.write("queue", [0, 0, 0] if at_rest else [first, following, unfinished], [0, 0, 0])
 
-    def _qsize(self) -> int:
-        first, following, _ = self._state()
+    def _length(self, section: Section) -> int:
+        first, following, _ = self._state(section)
         return following - first
 
     def _put(self, data: bytes) -> None:
-        first, following, unfinished = self._state()
-        self._monitor.set(f"item/{following}", data)
-        self._change(first, following + 1, unfinished + 1)
+        section = _caller.current().section
+        first, following, unfinished = self._state(section)
+        section.set(f"item/{following}", data)
+        self._change(section, first, following + 1, unfinished + 1)
 
     def _get(self) -> bytes:
-        first, following, unfinished = self._state()
-        data = self._monitor.get(f"item/{first}") or b""
-        self._monitor.unset(f"item/{first}")
-        self._change(first + 1, following, unfinished)
+        section = _caller.current().section
+        first, following, unfinished = self._state(section)
+        data = section.get(f"item/{first}") or b""
+        section.unset(f"item/{first}")
+        self._change(section, first + 1, following, unfinished)
         return data
 
-    def _put_if_room(self, data: bytes) -> bool:
-        if 0 < self.maxsize <= self._qsize():
-            return False
+    def _put_if_room(self, section: Section, data: bytes) -> bool:
+        length = self._length(section)
         try:
-            self._put(data)
+            if not 0 < self.maxsize <= length:
+                self._put(data)
+                return True
         except NoRoom:
-            if self._qsize() == 0:
+            if length == 0:
                 raise
-            return False
-        return True
+        try:  # EMSGSIZE means that the item would not fit into an empty queue either
+            section.set("item/0", data + b"queue[0,1,1]")
+        except NoRoom as error:
+            if error.errno == errno.EMSGSIZE:
+                raise NoRoom(error.errno, f"an item of {len(data)} bytes can never fit into queue {section.name}") from None
+        section.call(library.dmonitor_rollback)
+        return False
 
-    def put(self, item: Any, block: bool = True, timeout: float | None = None) -> None:
+    @property
+    def is_shutdown(self) -> bool:
+        """Whether shutdown() has been called."""
+        return bool(self._peek("shutdown", False))
+
+    def put(self, item: T, block: bool = True, timeout: float | None = None) -> None:
         """Add `item` to the end of the queue.
 
         If the queue is full, wait for at most `timeout` seconds and then raise
         Full; None means no limit. With block=False, ignore `timeout` and do not
-        wait for space. Raise NoRoom if the server has no space for the item
-        although the queue is empty.
-
-        Even a non-blocking call, or one with a shorter timeout, waits up to
-        100 ms for another client to finish its operation on the queue.
+        wait for space. Raise NoRoom if the item would not even fit into an
+        empty queue.
         """
-        timeout = time_limit(block, timeout)
-        deadline = deadline_of(timeout)
-        data = self._encode(item)
-        if not self._enter(timeout):
-            raise Full
-        with self._monitor:
-            while not self._put_if_room(data):
+        def add(section: Section) -> bool:
+            while not section.read("shutdown", False):
+                if self._put_if_room(section, data):
+                    section.signal("not_empty")
+                    if section.written and not 0 < self.maxsize <= self._length(section):
+                        section.signal("not_full")  # one large item may have made room for several small ones
+                    return True
                 if time_left(deadline) == 0:
-                    raise Full
-                self._monitor.wait("not_full", time_left(deadline))
-            self._monitor.signal("not_empty")
+                    return False
+                section.wait("not_full", deadline)
+            raise ShutDown
 
-    def get(self, block: bool = True, timeout: float | None = None) -> Any:
+        deadline = deadline_of(time_limit(block, timeout))
+        (data,) = self._encode_all([item])
+        if not Operation(self._monitor, add, deadline, lambda: not self.full() or self.is_shutdown, repeatable=False).run():
+            raise Full
+
+    def get(self, block: bool = True, timeout: float | None = None) -> T:
         """Remove and return the oldest item.
 
         If the queue is empty, wait for at most `timeout` seconds and then raise
         Empty; None means no limit. With block=False, ignore `timeout` and do
         not wait for an item.
-
-        Even a non-blocking call, or one with a shorter timeout, waits up to
-        100 ms for another client to finish its operation on the queue.
         """
-        timeout = time_limit(block, timeout)
-        deadline = deadline_of(timeout)
-        if not self._enter(timeout):
-            raise Empty
-        with self._monitor:
-            while self._qsize() == 0:
+        def take(section: Section) -> bytes | None:
+            while self._length(section) == 0:
+                if section.read("shutdown", False):
+                    raise ShutDown
                 if time_left(deadline) == 0:
-                    raise Empty
-                self._monitor.wait("not_empty", time_left(deadline))
-            data = self._get()
-            self._monitor.signal("not_full")
-        return self._loads(data)
+                    return None
+                section.wait("not_empty", deadline)
+            section.signal("not_full")
+            return self._get()
+
+        deadline = deadline_of(time_limit(block, timeout))
+        operation = Operation(self._monitor, take, deadline, lambda: self.qsize() or self.is_shutdown)
+        kept, data = self._kept(), None
+        try:
+            with _caller.process.lock:
+                if kept:
+                    data = kept[0]
+                    del kept[0]
+            if data is None:
+                data = operation.run()
+            if data is not None:
+                item: T = self._loads(data)
+                return item
+        except BaseException:
+            data = operation.value if operation.committed else data
+            if data is not None and self._is_readable(data):
+                self._put_back(data)
+            raise
+        raise Empty
+
+    def _kept(self) -> list[bytes]:
+        """The items of interrupted gets that the server could not take back."""
+        return _caller.process.kept_items.get((self._monitor.server, self._monitor.name), [])
+
+    def _put_back(self, data: bytes) -> None:
+        def prepend(section: Section) -> None:
+            first, following, unfinished = self._state(section)
+            section.set(f"item/{first - 1}", data)
+            self._change(section, first - 1, following, max(unfinished, following - first + 1))
+            section.signal("not_empty")
+
+        try:
+            Operation(self._monitor, prepend).run()
+        except Error:
+            _caller.process.kept_items.setdefault((self._monitor.server, self._monitor.name), []).append(data)
 
     def task_done(self) -> None:
         """Report that an item returned by get() has been processed.
@@ -178,24 +240,79 @@ class Queue(QueueBase):
         Raise ValueError if the method is called more times than items were
         added to the queue.
         """
-        with self._monitor:
-            first, following, unfinished = self._state()
-            if unfinished == 0:
-                raise ValueError("task_done() called too many times")
-            self._change(first, following, unfinished - 1)
+        complete(self._task_done, [])
+
+    def _task_done(self, progress: list[Operation]) -> None:
+        def count(section: Section) -> bool:
+            first, following, unfinished = self._state(section)
+            self._change(section, first, following, max(0, unfinished - 1))
             if unfinished == 1:
-                self._monitor.broadcast("all_done")
+                section.broadcast("all_done")
+            return unfinished > 0
+
+        if not progress:
+            progress += [Operation(self._monitor, count, repeatable=False)]
+        if not progress[0].run():
+            raise ValueError("task_done() called too many times")
 
     def join(self) -> None:
-        """Wait until task_done() has been called for every item added."""
-        with self._monitor:
-            while self._state()[2] > 0:
-                self._monitor.wait("all_done")
+        """Wait until task_done() has been called for every item added.
+
+        Raise SessionLost if the server loses the items meanwhile.
+        """
+        storages = set()
+
+        def wait(section: Section) -> None:
+            storages.add(section.storage_id)
+            while len(storages) == 1 and self._state(section)[2] > 0:
+                section.wait("all_done", None, relay=False)
+
+        Operation(self._monitor, wait).run()
+        if len(storages) > 1:
+            raise SessionLost(errno.ESTALE, f"the items of queue {self._monitor.name} were lost: the server has restarted")
+
+    def shutdown(self, immediate: bool = False) -> None:
+        """Make put() raise ShutDown, and get() too once the queue is empty.
+
+        This includes waiting calls. With `immediate`, remove the items and
+        count them as done. The queue stays shut down until discard().
+        """
+        def shut_down(section: Section) -> bool:
+            finished = not immediate or self._drop_some(section)
+            section.write("shutdown", True, False)
+            for condition in "not_empty", "not_full", "all_done":
+                section.broadcast(condition)
+            return finished
+
+        while not Operation(self._monitor, shut_down).run():
+            pass
+
+    def _drop_some(self, section: Section) -> bool:
+        """Remove the oldest items. Return True if none is left."""
+        first, following, unfinished = self._state(section)
+        count = min(following - first, UNSETS_MAX)
+        for number in range(first, first + count):
+            section.unset(f"item/{number}")
+        self._change(section, first + count, following, max(0, unfinished - count))
+        return count == following - first
+
+    def _discard_some(self, section: Section) -> bool:
+        self._kept().clear()
+        if not (self._drop_some(section) and super()._discard_some(section)):
+            return False
+        section.broadcast("not_full")
+        section.broadcast("all_done")
+        return True
+
+    @property
+    def unfinished_tasks(self) -> int:
+        """The number of task_done() calls that join() would wait for."""
+        return int(self._peek("queue", [0, 0, 0])[2])
 
     def qsize(self) -> int:
         """Return the number of items; other clients may change it at any time."""
-        with self._monitor:
-            return self._qsize()
+        first, following, _ = self._peek("queue", [0, 0, 0])
+        return int(following - first) + len(self._kept())
 
     def full(self) -> bool:
         """Return whether the queue currently has `maxsize` items or more.

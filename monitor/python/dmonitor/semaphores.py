@@ -1,28 +1,36 @@
 """Distributed versions of threading.Semaphore and BoundedSemaphore."""
 
 import errno
-import threading
-from collections import deque
+import itertools
+from collections.abc import Iterable
 from contextlib import ExitStack, suppress
-from weakref import WeakKeyDictionary
+from typing import Any, NamedTuple
 
-from . import _session
-from ._library import Error, SessionLost
-from ._monitor import DEFAULT_SERVER, Monitor, Visit, deadline_of, handed_over, time_left
+from ._arguments import Name, deadline_of, final, seconds_to_wait, sooner, time_left
+from ._caller import Caller, blocking, current
+from ._interruption import Block, complete
+from ._library import AlreadyInside, Error, SessionLost
+from ._monitor import Monitor, handed_over, lazy
+from ._operation import Operation, Section
 from ._shared import LOOK_EVERY, Shared
-from .locks import seconds_to_wait
+from ._visit import Visit
+
+RECORDS_MAX = 1000  # the number of plain semaphores whose unreleased permits a thread remembers
+LOOK_PERMITS, LOOK_SECONDS = 64, 0.05  # the limits of one look for crashed holders by a waiter
 
 
-class _Thread(threading.local):
-    def __init__(self) -> None:
-        # For each Semaphore, the storage IDs at this thread's latest unreleased acquisitions.
-        self.acquired: WeakKeyDictionary[Monitor, deque[bytes]] = WeakKeyDictionary()
+class _Record(NamedTuple):
+    """A thread's unreleased permits of a plain semaphore. It acquired `valid` of them from the storage `storage_id`."""
+
+    held: int = 0
+    valid: int = 0
+    storage_id: bytes = b""
+
+    def valid_in(self, section: Section) -> int:
+        return self.valid if self.storage_id == section.storage_id else 0
 
 
-_thread = _Thread()
-
-
-class Semaphore(Shared):
+class Semaphore(Shared, Block[bool]):
     """A counting semaphore across processes, like threading.Semaphore.
 
     The counter of available permits starts at `value`. acquire() decrements
@@ -40,16 +48,12 @@ class Semaphore(Shared):
     processes must pass the same `value`; the package does not check this.
     """
 
-    def __init__(self, value: int = 1, *, name: str | None = None, server: str = DEFAULT_SERVER) -> None:
+    def __init__(self, value: int = 1, *, name: Name | None = None, server: str | None = None) -> None:
         if value < 0:
             raise ValueError("semaphore initial value must be >= 0")
         super().__init__(name, server)
         self._initial = value
         self._seen = value  # when this process has last changed it
-
-    def _change(self, value: int) -> None:
-        self._write("value", value, self._initial)
-        self._seen = value
 
     def acquire(self, blocking: bool = True, timeout: float | None = None) -> bool:
         """Acquire one permit, and return True on success.
@@ -57,57 +61,100 @@ class Semaphore(Shared):
         If no permit is available, wait for at most `timeout` seconds; None
         means no limit. With blocking=False, do not wait for a permit. Return
         False if no permit was acquired.
-
-        Even a non-blocking call, or one with a shorter timeout, waits up to
-        100 ms for another client to finish its operation on the semaphore.
         """
-        timeout = seconds_to_wait(blocking, timeout)
-        deadline = deadline_of(timeout)
-        if not self._enter(timeout):
-            return False
-        with self._monitor:
-            while (value := self._read("value", self._initial)) == 0:
+        if blocking and timeout is not None and timeout != -1:
+            timeout = max(timeout, 0)
+        return self._acquire(deadline_of(seconds_to_wait(blocking, timeout)))
+
+    def _acquire(self, deadline: float | None) -> bool:
+        def take(section: Section) -> _Record | None:
+            while (value := section.read("value", self._initial)) == 0:
                 if time_left(deadline) == 0:
-                    return False
-                self._monitor.wait("released", time_left(deadline))
-            self._change(value - 1)
-            storage_id = self._monitor.storage_id
-        _thread.acquired.setdefault(self._monitor, deque(maxlen=self._initial)).append(storage_id)
-        return True
+                    return None
+                section.wait("released", deadline)
+            self._change(section, value - 1)
+            record = self._record()
+            return _Record(record.held + 1, record.valid_in(section) + 1, section.storage_id)
+
+        operation = Operation(self._monitor, take, deadline, self._is_available)
+        try:
+            if operation.run() is None:
+                return False
+            self._remember(operation.value)
+            return True
+        except BaseException:
+            if operation.committed and operation.value is not None:
+                self._remember(operation.value)
+                with suppress(Error):
+                    self._release(1, [])
+            raise
 
     def release(self, n: int = 1) -> None:
-        """Add `n` permits and wake up to `n` waiters.
+        """Release `n` permits and wake up to `n` waiters.
 
-        Raise ValueError if `n` is less than 1. A server that restarts without a
-        journal resets the counter. Permits that the calling thread acquired
-        before such a restart are therefore not added again, and the call raises
-        SessionLost.
+        Raise ValueError if `n` is less than 1, or for a BoundedSemaphore if the
+        process holds fewer permits. Raise SessionLost if one of the permits was
+        lost after it was acquired; the others are released anyway.
         """
+        complete(self._release, n, [])
+
+    def _claim(self, n: int, caller: Caller, progress: list[Any]) -> None:
+        """The part of a release that needs no message."""
         if n < 1:
             raise ValueError("n must be one or more")
-        acquired = _thread.acquired.get(self._monitor, deque())
-        with self._monitor:
-            lost = sum(acquired.pop() != self._monitor.storage_id for _ in range(min(n, len(acquired))))
-            self._change(self._read("value", self._initial) + n - lost)
-            self._monitor.signal("released", n - lost)
+
+    def _release(self, n: int, progress: list[Any]) -> None:
+        def add(section: Section) -> tuple[int, _Record]:
+            # A restart without a journal has reset the counter, which has already returned the earlier permits.
+            record = self._record()
+            valid = record.valid_in(section)
+            lost = max(0, min(n, record.held, self._initial) - valid)
+            self._change(section, section.read("value", self._initial) + n - lost)
+            section.signal("released", n - lost)
+            held = min(record.held, self._initial) if lost else record.held
+            return lost, _Record(held - n, max(0, valid - n), section.storage_id)
+
+        if not progress:
+            self._claim(n, current(), progress)
+            progress += [Operation(self._monitor, add)]
+        lost, record = progress[0].run()
+        self._remember(record)
         if lost:
             raise SessionLost(errno.ESTALE, f"a permit of semaphore {self._monitor.name} was lost: the server has restarted")
 
-    def __enter__(self) -> bool:
+    def _is_available(self) -> bool:
+        return bool(self._peek("value", self._initial))
+
+    def _change(self, section: Section, value: int) -> None:
+        section.write("value", value, self._initial)
+        self._seen = value
+
+    def _record(self) -> _Record:
+        return current().permits.get((self._monitor.server, self._monitor.name)) or _Record()
+
+    def _remember(self, record: _Record) -> None:
+        records, key = current().permits, (self._monitor.server, self._monitor.name)
+        records.pop(key, None)
+        if record.held > 0:
+            records[key] = record
+        if len(records) > RECORDS_MAX:
+            del records[next(iter(records))]
+
+    def _discard_some(self, section: Section) -> bool:
+        section.broadcast("released")
+        return super()._discard_some(section)
+
+    def _depth(self) -> int:
+        return self._record().held
+
+    def _enter(self) -> bool:
         return self.acquire()
 
-    def __exit__(self, kind: object, error: object, trace: object) -> None:
+    def _leave(self, failed: bool) -> None:
         self.release()
 
     def __repr__(self) -> str:
         return self._text(f"value={self._seen}")
-
-
-def _exit_all(permits: list[Visit]) -> None:
-    """Release all of them, even if some raise an exception."""
-    with ExitStack() as stack:
-        for permit in permits:
-            stack.callback(permit.monitor.exit)
 
 
 class BoundedSemaphore(Semaphore):
@@ -119,7 +166,7 @@ class BoundedSemaphore(Semaphore):
 
     The interface is that of threading.BoundedSemaphore, but a process can
     release only the permits that it acquired itself. Any of its threads may
-    release them, through the object that acquired them. A `with` statement
+    release them; a thread's own permits go first. A `with` statement
     acquires and releases one permit.
 
     All processes that use the same `name` share one semaphore, which is
@@ -128,113 +175,166 @@ class BoundedSemaphore(Semaphore):
     processes must pass the same `value`; the package does not check this.
     """
 
-    def __init__(self, value: int = 1, *, name: str | None = None, server: str = DEFAULT_SERVER) -> None:
-        super().__init__(value, name=name, server=server)
-        self._permits = [Monitor(f"{self._monitor.name}/{number}", server, any_thread=True) for number in range(value)]
+    # The variable "taken" lists the permits that are probably held. Only ownership of a permit's monitor counts.
 
-    def _take(self, taken: list[int], after_long: bool) -> int | None:
-        """A permit that nobody has, or whose owner has died."""
-        for number, permit in enumerate(self._permits):
-            if (after_long or number not in taken) and not permit.visits() and permit.enter(0):
-                return number
-        return None
+    @lazy
+    def _permits(self) -> list[Monitor]:
+        return [self._numbered(number) for number in range(self._initial)]
 
-    def acquire(self, blocking: bool = True, timeout: float | None = None) -> bool:
-        """Acquire one permit, and return True on success.
+    def _numbered(self, number: int) -> Monitor:
+        return Monitor(f"{self._monitor.name}/{number}", self._monitor.server, any_thread=number >= 0)
 
-        If no permit is available, wait for at most `timeout` seconds; None
-        means no limit. With blocking=False, do not wait for a permit. Return
-        False if no permit was acquired.
+    def __getstate__(self) -> dict[str, Any]:
+        return {**vars(self), "_permits": self._permits}  # version 0.2 needs them
 
-        Even a non-blocking call, or one with a shorter timeout, waits up to
-        100 ms for another client to finish its operation on the semaphore.
-        """
-        timeout = seconds_to_wait(blocking, timeout)
-        deadline = deadline_of(timeout)
-        if not self._enter(timeout):
-            return False
-        number = None
+    def _acquire(self, deadline: float | None) -> bool:
+        attempt: list[Visit] = []  # the permit that was requested last
         try:
-            with self._monitor:
-                look = False
-                while (number := self._take(taken := self._read("taken", []), look)) is None:
-                    left = time_left(deadline)
-                    if look and left == 0:
-                        return False
-                    look = left == 0 or not self._monitor.wait("released", LOOK_EVERY if left is None else min(left, LOOK_EVERY))
-                self._change_taken(sorted({*taken, number}))
+            if not blocking(lambda: self._obtain(attempt, deadline), (self._monitor.server, self._monitor.name), deadline):
+                return False
+            attempt[0].waiting = False
+            return True
         except BaseException:
-            if number is not None:
+            if attempt and attempt[0].entry == 0:
                 with suppress(Error):
-                    self._permits[number].exit()
+                    self._release(1, attempt)
+            elif attempt:
+                attempt[0].close()
             raise
-        return True
 
-    def __enter__(self) -> bool:
+    def _obtain(self, attempt: list[Visit], deadline: float | None) -> bool:
+        if self._take(attempt, [], sooner(deadline, 0)):
+            return True
+        numbers = range(self._initial)
+        if time_left(deadline) == 0:
+            if time_left(final(deadline)) != 0:
+                return False  # a later step waits, and looks for crashed holders
+            return bool(crashed := self._find_free(numbers)) and self._take(attempt, crashed, sooner(deadline, 0))
+        # Only the first waiter watches the permits. The others queue for the monitor NAME/-1, which costs no messages.
+        rotation = itertools.cycle(numbers)
+        while True:
+            first, session = self._numbered(-1).new_visit(), None
+            first.commit = True
+            try:
+                with suppress(AlreadyInside):  # a signal handler has interrupted the first waiter
+                    if not first.enter(deadline):
+                        first.close()
+                        return self._take(attempt, [], 0)
+                session, crashed = first.session, []
+                while not (taken := self._take(attempt, crashed, sooner(deadline, LOOK_EVERY))):
+                    some = itertools.islice(rotation, min(self._initial, LOOK_PERMITS))
+                    overdue, crashed = bool(crashed), self._find_free(some, deadline_of(LOOK_SECONDS))
+                    if time_left(deadline) == 0 and (overdue or not crashed):
+                        break
+                first.close()
+                return taken
+            except SessionLost:
+                first.close()
+                if session is None or session.uses:
+                    raise
+            finally:
+                first.close()
+
+    def _find_free(self, numbers: Iterable[int], deadline: float | None = None) -> list[int]:
+        """The first of these permits that has no owner, if there is one."""
+        for number in numbers:
+            if self._is_candidate(number) and not self._permits[number].locked():
+                return [number]
+            if time_left(deadline) == 0:
+                break
+        return []
+
+    def _is_candidate(self, number: int) -> bool:
+        """A lost permit counts against its object until it is released."""
+        return not any(visit.source is self._permits[number] for visit in self._permits[number].granted())
+
+    def _is_available(self) -> bool:
+        return bool(self._find_free(range(self._initial)))
+
+    def _take(self, attempt: list[Visit], crashed: list[int], deadline: float) -> bool:
+        def take(section: Section) -> bool:
+            while True:
+                for earlier in attempt:  # the operation has restarted
+                    earlier.close()
+                attempt.clear()
+                taken = set(section.read("taken", []))
+                for number, permit in enumerate(self._permits):
+                    if (number not in taken or number in crashed) and self._is_candidate(number):
+                        attempt[:] = [permit.new_visit()]
+                        attempt[0].waiting = True
+                        if permit.acquire(attempt[0], sooner(deadline, 0)):
+                            self._change_taken(section, sorted({*taken, number}))
+                            return True
+                if time_left(deadline) == 0:
+                    return False
+                section.wait("released", deadline)
+
+        return bool(Operation(self._monitor, take, deadline, lambda: attempt or self._is_available()).run())
+
+    def _own(self, caller: Caller) -> list[Visit]:
+        """The caller's permits, latest first."""
+        own = [visit for permit in self._permits for visit in permit.own(caller) if not visit.waiting]
+        return sorted(own, key=lambda visit: -visit.order)
+
+    def _depth(self) -> int:
+        return len(self._own(current()))
+
+    def _enter(self) -> bool:
         acquired = self.acquire()
-        for visit in self._own()[:1]:
+        for visit in self._own(current())[:1]:
             visit.pinned = True
         return acquired
 
-    def _visits(self) -> list[Visit]:
-        return [visit for permit in self._permits for visit in permit.visits()]
+    def _claim(self, n: int, caller: Caller, progress: list[Any]) -> None:
+        """Among other threads' permits the lost ones go first, so that a thread that is still working keeps a valid one."""
+        super()._claim(n, caller, progress)
+        while missing := n - len(progress):
+            chosen = self._own(caller)
+            if len(chosen) < missing:
+                others = [visit for permit in self._permits for visit in permit.releasable() if visit not in chosen]
+                chosen += handed_over(sorted(others, key=lambda visit: visit.remaining_elsewhere() > 0))
+            if len(chosen) < missing:
+                while progress:
+                    progress.pop().commit = False
+                raise ValueError(f"semaphore {self._monitor.name} was released more times than this process acquired it")
+            for visit in chosen[:missing]:
+                with visit.process.lock:
+                    if not visit.commit:
+                        visit.commit = True
+                        progress += [visit]
 
-    def _own(self) -> list[Visit]:
-        """The calling thread's permits, latest first."""
-        thread = _session.thread()
-        return sorted((visit for visit in self._visits() if visit.thread is thread), key=lambda visit: -visit.order)
+    def _release(self, n: int, progress: list[Any]) -> None:
+        def announce(section: Section) -> None:
+            released = [int(visit.name.rpartition("/")[2]) for visit in progress]
+            for visit in progress:
+                visit.commit = True
+                visit.close()
+            taken = [number for number in section.read("taken", []) if number not in released]
+            # The last live holder removes the permits of crashed ones.
+            while taken and not any(map(Monitor.granted, self._permits)) and self._is_free(taken[-1]):
+                released.append(taken.pop())
+            self._change_taken(section, taken)
+            section.signal("released", len(released))
 
-    def _choose(self, n: int) -> list[Visit]:
-        """The permits to release. Among other threads' permits the lost ones go first, so that a thread that is still
-        working keeps a valid one."""
-        chosen = self._own()
-        if len(chosen) < n:
-            chosen += handed_over(sorted((visit for visit in self._visits() if visit not in chosen), key=Visit.entered))
-        if len(chosen) < n:
-            raise ValueError(f"semaphore {self._monitor.name} was released more times than this object acquired it")
-        return chosen[:n]
-
-    def release(self, n: int = 1) -> None:
-        """Release `n` permits and wake up to `n` waiters.
-
-        Raise ValueError if `n` is less than 1, or if this process holds fewer
-        than `n` permits through this object. The calling thread's own permits
-        are released first. Raise SessionLost if one of the permits was lost
-        after it was acquired; the others are released anyway.
-        """
-        if n < 1:
-            raise ValueError("n must be one or more")
-        try:
-            self._monitor.enter()
-        except Error:
-            if len(own := self._own()) < n:
-                raise
-            _exit_all(own[:n])  # waiters find these permits without a signal
-            return
-        with self._monitor:
-            chosen = self._choose(n)
-            released = [self._permits.index(visit.monitor) for visit in chosen]
-            try:
-                _exit_all(chosen)
-            finally:
-                taken = [number for number in self._read("taken", []) if number not in released]
-                # The last live holder removes the permits of crashed ones.
-                while taken and not self._visits() and self._is_free(taken[-1]):
-                    released.append(taken.pop())
-                self._change_taken(taken)
-                self._monitor.signal("released", len(released))
+        self._claim(n, current(), progress)
+        with suppress(Error):  # waiters also find the permits without a signal
+            Operation(self._monitor, announce).run()
+        with ExitStack() as stack:
+            for visit in progress:
+                stack.callback(visit.release)
 
     def _is_free(self, number: int) -> bool:
         with suppress(Error):
-            return number < len(self._permits) and self._permits[number].probe()
+            return self._numbered(number).probe()
         return False
 
-    def _clear_crashed(self) -> None:
-        for number in self._read("taken", []):
+    def _discard_some(self, section: Section) -> bool:
+        for number in -1, *section.read("taken", []):
             self._is_free(number)
+        return super()._discard_some(section)
 
-    def _change_taken(self, taken: list[int]) -> None:
-        self._write("taken", taken, [])
+    def _change_taken(self, section: Section, taken: list[int]) -> None:
+        section.write("taken", taken, [])
         self._seen = self._initial - len(taken)
 
     def __repr__(self) -> str:

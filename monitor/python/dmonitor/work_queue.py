@@ -1,50 +1,62 @@
 """A queue in the server, with batches and acknowledgements."""
 
+import bisect
 import errno
+import itertools
+import logging
 import operator
 import pickle
-from collections.abc import Callable, Iterable, Iterator
-from contextlib import contextmanager
-from ctypes import byref, c_size_t
+from collections.abc import Callable, Iterable
+from ctypes import c_size_t
 from queue import Empty, Full
-from typing import Any
+from typing import Any, TypeVar
 
-from . import _session
+from . import _caller
+from ._arguments import Name, deadline_of, time_limit
+from ._caller import blocking, current
 from ._connection import Connection, Pool, connections
-from ._library import AlreadyInside, BadItem, Error, Item, NotInside, failure, library
-from ._monitor import DEFAULT_SERVER, deadline_of
-from ._unnamed import Unnamed, remove_collected
-from .queues import QueueBase, Serializer, time_limit
+from ._interruption import Block, complete
+from ._library import AlreadyInside, BadItem, Error, Item, NotInside, failure, library, pack_items, unpack_items
+from ._unnamed import Unnamed
+from .queues import QueueBase, Serializer
+
+T = TypeVar("T")
+R = TypeVar("R")
+Borrowed = list[tuple[Pool, Connection]]  # empty until the call has its connection
 
 BATCH_ITEMS, BATCH_BYTES = 1000, 1 << 20  # the limits of one message
 SETTING_MAX = 2**31 - 1
 FAILED = 1 << 1  # BOUNDED_BUFFER_FAILED
 
 
-def _positive(name: str, value: int, maximum: int = 2**63 - 1) -> int:
+def positive(name: str, value: int, maximum: int = 2**63 - 1) -> int:
     if not 1 <= operator.index(value) <= maximum:
         raise ValueError(f"invalid {name} {value}: expected 1 to {maximum}")
     return value
 
 
-def _message(payloads: list[bytes], first: int) -> list[Item]:
-    """As many items from the index `first` as fit into one message. Signal handlers can then run between messages."""
-    items: list[Item] = []
-    size = 0
-    for payload in payloads[first:first + BATCH_ITEMS]:
-        size += len(payload)
-        if items and size > BATCH_BYTES:
-            break
-        items.append(Item(payload, len(payload)))
-    return items
+def _message(payloads: list[bytes], first: int) -> tuple[object, int]:
+    """As many items from the index `first` as fit into one message, and their number. Signal handlers can then run between
+    messages."""
+    if len(payloads) == first + 1:
+        return Item(payloads[first], len(payloads[first])), 1
+    sizes = [*map(len, payloads[first:first + BATCH_ITEMS])]
+    if sum(sizes) > BATCH_BYTES:
+        del sizes[max(1, bisect.bisect([*itertools.accumulate(sizes)], BATCH_BYTES)):]
+    return pack_items(b"".join(payloads[first:first + len(sizes)]), sizes), len(sizes)
+
+
+def _add_note(error: BaseException, note: str) -> None:
+    """BaseException.add_note(), which Python 3.10 lacks."""
+    vars(error).setdefault("__notes__", []).append(note)
 
 
 def _discard(name: str, server: str) -> bool:
     connection = Connection(name, server)  # without settings, which might conflict with the queue's
-    return connection.call(lambda _: library.bounded_buffer_discard(connection.handle))
+    return connection.call(lambda *_: library.bounded_buffer_discard(connection.handle))
 
 
-class WorkQueue(QueueBase):
+class WorkQueue(QueueBase[T]):
     """A FIFO queue whose puts and gets take one round trip to the server.
 
     reserve() processes an item safely: if the consumer raises an exception
@@ -67,53 +79,59 @@ class WorkQueue(QueueBase):
         self,
         maxsize: int = 0,
         *,
-        name: str | None = None,
-        server: str = DEFAULT_SERVER,
+        name: Name | None = None,
+        server: str | None = None,
         serializer: Serializer | None = pickle,
         max_deliveries: int | None = None,
     ) -> None:
         super().__init__(maxsize, name=name, server=server, serializer=serializer)
-        if name and "\0" in name:
-            raise ValueError(f"invalid queue name {name!r}: it contains a NUL character")
-        capacity = _positive("maxsize", maxsize, SETTING_MAX) if maxsize > 0 else 0
-        deliveries = 0 if max_deliveries is None else _positive("max_deliveries", max_deliveries, SETTING_MAX)
-        self._pool = Pool(self._monitor.name, server, capacity, deliveries)
+        capacity = positive("maxsize", maxsize, SETTING_MAX) if maxsize > 0 else 0
+        deliveries = 0 if max_deliveries is None else positive("max_deliveries", max_deliveries, SETTING_MAX)
+        self._settings = capacity, deliveries
+        self._pool: Pool | None = None
+
+    def __getstate__(self) -> dict[str, Any]:
+        return {**vars(self), "_pool": None}
 
     def _borrow(self) -> tuple[Pool, Connection]:
         if isinstance(self._monitor, Unnamed):
             self._monitor.remove_with(_discard)
-            remove_collected(self._monitor.server)
-        if self._pool.process is not _session.process():
-            self.close()
+            self._monitor.before_use()
         pool = self._pool
+        if pool is None or pool.process is not _caller.process:
+            pool = self._pool = Pool(self._monitor.name, self._monitor.server, *self._settings)
         return pool, pool.borrow()
 
-    @contextmanager
-    def _connected(self) -> Iterator[Connection]:
-        pool, connection = self._borrow()
-        try:
-            yield connection
-        finally:
-            pool.idle += [connection]
-
-    def _decode(self, item: Item) -> Any:
-        data = item.data()
-        try:
-            return self._loads(data)
-        except Exception:
+    def _use(self, function: Callable[[Connection], R], call: str = "query", deadline: float | None = None) -> R:
+        def use() -> R:
+            pool, connection = self._borrow()
             try:
-                self._loads(data)
-            except Exception as cause:
-                error = BadItem(
-                    errno.EBADMSG,
-                    f"cannot deserialise the item that starts with {data[:40]!r} in queue {self._monitor.name}: {cause};"
-                    " use the same serializer as its producer",
-                )
-                error.data = data
-                raise error from cause
-            raise  # the item is valid, so the exception came from elsewhere, such as a signal handler
+                return function(connection)
+            finally:
+                pool.idle += [connection]
 
-    def put(self, item: Any, block: bool = True, timeout: float | None = None) -> None:
+        return blocking(use, self._kind(call), deadline)
+
+    def _decode(self, batch: object, count: int, items: list[T]) -> list[T]:
+        """Deserialise into the empty list `items`, up to the first bad item."""
+        payloads = unpack_items(batch, count)
+        try:
+            for data in payloads:
+                items.append(self._loads(data))
+            return items
+        except Exception as cause:
+            data = payloads[min(len(items), count - 1)]
+            if self._is_readable(data):
+                raise
+            error = BadItem(
+                errno.EBADMSG,
+                f"cannot deserialise the item that starts with {data[:40]!r} in queue {self._monitor.name}: {cause};"
+                " use the same serializer as its producer",
+            )
+            error.data = data
+            raise error from cause
+
+    def put(self, item: T, block: bool = True, timeout: float | None = None) -> None:
         """Add `item` to the end of the queue.
 
         If the queue is full, wait for at most `timeout` seconds and then raise
@@ -123,37 +141,44 @@ class WorkQueue(QueueBase):
         """
         self.put_many([item], block, timeout)
 
-    def put_many(self, items: Iterable[Any], block: bool = True, timeout: float | None = None) -> None:
+    def put_many(self, items: Iterable[T], block: bool = True, timeout: float | None = None) -> None:
         """Add `items` in order, like put(); `timeout` limits the whole call.
 
         The call takes one round trip per 1,000 items or 1 MiB, and is not
         atomic. An exception that ends it, including KeyboardInterrupt, has the
         attribute `added`: the number of items that were certainly added.
         """
-        added, latest = 0, c_size_t()
-
-        def send(timeout_ms: int) -> int:
-            nonlocal added
-            message = _message(payloads, added)
-            batch = (Item * len(message))(*message)
-            latest.value = 0
-            try:
-                return int(library.bounded_buffer_put_many(connection.handle, batch, len(batch), timeout_ms, byref(latest)))
-            finally:
-                added += latest.value
-
+        added = [0]
         try:
             deadline = deadline_of(time_limit(block, timeout))
-            payloads = [self._encode(item) for item in items]
-            with self._connected() as connection:
-                while added < len(payloads):
-                    if not connection.call(send, deadline):
-                        raise Full
+            if not self._send(self._encode_all(items), added, deadline):
+                raise Full
         except BaseException as error:
-            vars(error)["added"] = added
+            vars(error)["added"] = added[0]
             raise
 
-    def get(self, block: bool = True, timeout: float | None = None) -> Any:
+    def _send(self, payloads: list[bytes], added: list[int], deadline: float | None) -> bool:
+        """Add the items from the index added[0] on, and count them there. Return False at the deadline."""
+        def send(connection: Connection, timeout_ms: int) -> int:
+            batch, length = _message(payloads, added[0])
+            connection.count.value = 0
+            try:
+                return int(library.bounded_buffer_put_many(connection.handle, batch, length, timeout_ms, connection.count_pointer))
+            finally:
+                added[0] += connection.count.value
+
+        def send_all(connection: Connection) -> bool:
+            while added[0] < len(payloads):
+                if not connection.call(send, deadline):
+                    return False
+            return True
+
+        return self._use(send_all, "put", deadline)
+
+    def _kind(self, call: str) -> tuple[str, ...]:
+        return self._monitor.server, self._monitor.name, call
+
+    def get(self, block: bool = True, timeout: float | None = None) -> T:
         """Remove and return the oldest item. It is lost if the caller crashes.
 
         If the queue is empty, wait for at most `timeout` seconds and then raise
@@ -161,46 +186,69 @@ class WorkQueue(QueueBase):
         not wait. If the item cannot be deserialised, remove it and raise
         BadItem, which holds its bytes.
         """
-        return self.get_many(1, block, timeout)[0]
+        borrowed: Borrowed = []
+        try:  # not in a common function: Python 3.10 runs signal handlers when that returns
+            item = self._get(borrowed, 1, block, timeout)[0]
+            borrowed[0][0].idle += [borrowed[0][1]]
+            return item
+        except BaseException as error:
+            self._undo(borrowed, error)
+            raise
 
-    def get_many(self, max_count: int, block: bool = True, timeout: float | None = None) -> list[Any]:
+    def get_many(self, max_count: int, block: bool = True, timeout: float | None = None) -> list[T]:
         """Wait for one item like get(), and return up to `max_count` items.
 
         A batch has at most 1,000 items and 1 MiB. It ends before an item that
         cannot be deserialised; the next call raises BadItem for that item.
         """
-        deadline = deadline_of(time_limit(block, timeout))
-        max_count = min(_positive("max_count", max_count), BATCH_ITEMS)
-        batch, count = (Item * max_count)(), c_size_t()
-        pool, connection = self._borrow()
-
-        def take(timeout_ms: int) -> int:
-            return int(library.bounded_buffer_get_many(connection.handle, batch, max_count, timeout_ms, byref(count)))
-
+        borrowed: Borrowed = []
         try:
-            while connection.call(take, deadline):
-                items = []
-                try:
-                    for index in range(count.value):
-                        items.append(self._decode(batch[index]))
-                    return items
-                except BadItem:
-                    if count.value == 1:
-                        count.value = 0
-                        raise
-                    max_count = len(items) or 1
-                count.value = 0
-                if error := library.bounded_buffer_unget(connection.handle):
-                    raise failure(connection.session.pointer, error)
-            raise Empty
-        except BaseException as interruption:
-            if count.value and library.bounded_buffer_unget(connection.handle):
-                interruption.add_note(f"the session was lost: {count.value} items of queue {self._monitor.name} may be lost")
+            items = self._get(borrowed, positive("max_count", max_count), block, timeout)
+            borrowed[0][0].idle += [borrowed[0][1]]
+            return items
+        except BaseException as error:
+            self._undo(borrowed, error)
             raise
-        finally:
+
+    def _get(self, borrowed: Borrowed, max_count: int, block: bool, timeout: float | None) -> list[T]:
+        deadline = deadline_of(time_limit(block, timeout))
+        if items := blocking(lambda: self._receive(borrowed, max_count, deadline), self._kind("get"), deadline):
+            return items
+        raise Empty
+
+    def _undo(self, borrowed: Borrowed, error: BaseException | None = None) -> None:
+        for pool, connection in borrowed:
+            if connection.unget():
+                note = f"the session was lost: items of queue {self._monitor.name} may be lost"
+                if error is None:
+                    logging.getLogger("dmonitor").warning(note)
+                else:
+                    _add_note(error, note)
             pool.idle += [connection]
 
-    def reserve(self, block: bool = True, timeout: float | None = None) -> "Reservation":
+    def _receive(self, borrowed: Borrowed, max_count: int, deadline: float | None) -> list[T]:
+        """Take items through a connection that stays in `borrowed`, so that the caller can still return them."""
+        def take(connection: Connection, timeout_ms: int) -> int:
+            return int(library.bounded_buffer_get_many(connection.handle, batch, max_count, timeout_ms, connection.count_pointer))
+
+        if not borrowed:
+            borrowed += [self._borrow()]
+        connection, max_count = borrowed[0][1], min(max_count, BATCH_ITEMS)
+        batch = (Item * max_count)()
+        while connection.call(take, deadline, gets=True):
+            items: list[T] = []
+            try:
+                return self._decode(batch, connection.count.value, items)
+            except BadItem:
+                if connection.count.value == 1:
+                    connection.count.value = 0
+                    raise
+                max_count = len(items) or 1
+            if error := connection.unget():
+                raise failure(connection.session.pointer, error)
+        return []
+
+    def reserve(self, block: bool = True, timeout: float | None = None) -> "Reservation[T]":
         """Return a context manager that waits like get() and yields the item.
 
             with jobs.reserve() as job:
@@ -212,7 +260,7 @@ class WorkQueue(QueueBase):
         """
         return Reservation(self, 0, time_limit(block, timeout))
 
-    def reserve_failed(self) -> "Reservation":
+    def reserve_failed(self) -> "Reservation[T]":
         """Like reserve(block=False), for the oldest failed item.
 
         Acknowledging the item deletes it, and releasing it leaves it failed.
@@ -224,9 +272,8 @@ class WorkQueue(QueueBase):
 
         Reset their delivery counts, and return the number of these items.
         """
-        wanted, count = 0 if id is None else _positive("id", id), c_size_t()
-        with self._connected() as connection:
-            connection.call(lambda _: library.bounded_buffer_retry(connection.handle, wanted, byref(count)))
+        wanted, count = 0 if id is None else positive("id", id), c_size_t()
+        self._use(lambda connection: connection.call(lambda *_: library.bounded_buffer_retry(connection.handle, wanted, count)))
         return count.value
 
     def join(self, timeout: float | None = None) -> bool:
@@ -237,27 +284,32 @@ class WorkQueue(QueueBase):
         the session is lost meanwhile, because the items may be lost with it.
         Raise Error if another client discards the queue meanwhile.
         """
-        deadline = deadline_of(time_limit(True, timeout))
-        with self._connected() as connection:
+        return self._join(deadline_of(time_limit(True, timeout)))
+
+    def _join(self, deadline: float | None) -> bool:
+        def join(connection: Connection) -> bool:
             connection.length()  # replaces a session that was lost earlier
-            holder = _session.thread(), connection.identity()
+            holder = current().identity, connection.identity()
             if any((held := reference()) and held.holder == holder for reference in connections.valuerefs()):
                 raise AlreadyInside(
                     errno.EDEADLK, f"cannot join queue {self._monitor.name}: leave this thread's reserve() block first"
                 )
-            return connection.call(lambda ms: library.bounded_buffer_join(connection.handle, ms), deadline, reconnect=False)
+            return connection.call(lambda _, ms: library.bounded_buffer_join(connection.handle, ms), deadline, reconnect=False)
+
+        return self._use(join, "join", deadline)
 
     def qsize(self) -> int:
         """Return the number of ready items; reserved and failed ones do not count."""
-        with self._connected() as connection:
-            return connection.length()
+        return self._use(Connection.length)
 
     def full(self) -> bool:
         """Return whether the ready items currently fill the queue's capacity."""
-        with self._connected() as connection:
+        def full(connection: Connection) -> bool:
             if self.maxsize <= 0:  # another client may have set the capacity since the handle was opened
-                connection.call(lambda _: connection.open())
+                connection.call(lambda *_: connection.open())
             return connection.length() >= int(library.bounded_buffer_capacity(connection.handle))
+
+        return self._use(full)
 
     def discard(self) -> None:
         """Remove the queue with its items and settings from the server.
@@ -265,7 +317,7 @@ class WorkQueue(QueueBase):
         A waiting join() raises Error. Other waiting and later calls from Python
         continue on a new, empty queue.
         """
-        _discard(self._monitor.name, self._monitor.server)
+        blocking(lambda: _discard(self._monitor.name, self._monitor.server))
         self.close()
         if isinstance(self._monitor, Unnamed):
             self._monitor.remove_with(None)
@@ -276,12 +328,12 @@ class WorkQueue(QueueBase):
         The items stay on the server. Calls and reservations that are in
         progress finish normally, and a later call connects again.
         """
-        pool, self._pool = self._pool, Pool(*self._pool.arguments)
-        while connection := pool.pop():
-            connection.close()
+        pool, self._pool = self._pool, None
+        while pool and (connection := pool.pop()):
+            blocking(connection.close)
 
 
-class Reservation:
+class Reservation(Block[T]):
     """The context manager that WorkQueue.reserve() returns.
 
     Entering it reserves an item and sets three attributes: `id` is the same
@@ -293,65 +345,82 @@ class Reservation:
     token: int
     deliveries: int
 
-    def __init__(self, queue: WorkQueue, flags: int, timeout: float | None) -> None:
+    def __init__(self, queue: WorkQueue[T], flags: int, timeout: float | None) -> None:
         self._queue, self._flags, self._timeout = queue, flags, timeout
-        self._held: tuple[Pool, Connection, Item] | None = None
+        self._held: tuple[Pool, Connection] | None = None
+        self._item = Item()
 
-    def __enter__(self) -> Any:
+    def _depth(self) -> int:
+        return self._held is not None and self._held[0].process is _caller.process
+
+    def _check_unused(self) -> None:
         if self._held is not None:
             raise AlreadyInside(errno.EDEADLK, "this reservation already holds an item: call reserve() again")
-        item, count = Item(), c_size_t()
-        pool, connection = self._queue._borrow()
 
-        def take(timeout_ms: int) -> int:
-            return int(library.bounded_buffer_reserve(connection.handle, item, 1, self._flags, timeout_ms, byref(count)))
-
+    def _enter(self) -> T:
+        self._check_unused()
+        deadline = deadline_of(self._timeout)
         try:
-            if not connection.call(take, deadline_of(self._timeout)):
-                raise Empty
-            self.id, self.token, self.deliveries = item.id, item.token, item.deliveries
-            value = self._queue._decode(item)
-            connection.holder = _session.thread(), connection.identity()
-            self._held = pool, connection, item
-            return value
-        except BadItem:
-            if count.value:
-                library.bounded_buffer_release(connection.handle, item, 1)
-            raise
+            if items := blocking(lambda: self._receive(deadline), self._queue._kind("reserve"), deadline):
+                return items[0]
+            raise Empty
         except BaseException:
-            if count.value:
-                library.bounded_buffer_unget(connection.handle)
+            self._undo()
             raise
-        finally:
-            if self._held is None:
-                pool.idle += [connection]
 
-    def __exit__(self, kind: object, error: object, trace: object) -> None:
+    def _receive(self, deadline: float | None) -> list[T]:
+        """Return the item, or nothing at the deadline. The caller must call _undo() unless it uses the item."""
+        def take(connection: Connection, timeout_ms: int) -> int:
+            return int(library.bounded_buffer_reserve(connection.handle, item, 1, flags, timeout_ms, connection.count_pointer))
+
+        self._held = self._held or self._queue._borrow()
+        connection, item, flags = self._held[1], self._item, self._flags
+        if not connection.call(take, deadline):
+            return []
+        self.id, self.token, self.deliveries = item.id, item.token, item.deliveries
+        connection.holder = current().identity, connection.identity()
+        try:
+            return self._queue._decode(item, 1, [])
+        except BadItem:
+            self._leave(True)
+            raise
+
+    def _undo(self) -> None:
+        """Return the item, if there is one, without counting a delivery."""
+        if self._held is not None:
+            pool, connection = self._held
+            connection.unget()
+            self._held = connection.holder = None
+            pool.idle += [connection]
+
+    def _leave(self, failed: bool) -> None:
         # The server releases the item of a lost session, so that failure need not hide the block's exception.
         try:
-            self._finish(library.bounded_buffer_ack if kind is None else library.bounded_buffer_release)
-        except NotInside:
-            pass
+            self._finish(library.bounded_buffer_release if failed else library.bounded_buffer_ack)
         except Error:
-            if kind is None:
+            if not failed:
                 raise
 
     def _finish(self, function: Callable[..., int]) -> None:
-        process = _session.process()
-        held, self._held = self._held, None
-        if held is None or held[0].process is not process:
-            raise NotInside(errno.EPERM, "this reservation holds no item: call release() once, inside its with block")
-        pool, connection, item = held
-        connection.holder = None
+        if self._held is None or not self._depth():
+            return
+        pool, connection = self._held
+        results: list[int] = []
+        sending = map(function, [connection.handle], [self._item], [1])  # makes the call only once
         try:
-            if error := function(connection.handle, item, 1):
-                reason = failure(connection.session.pointer, error)
-                reason.add_note(f"item {item.id} may be delivered again")
+            complete(blocking, lambda: results.extend(sending), self._queue._kind("finish"))
+            if results[0]:
+                reason = failure(connection.session.pointer, results[0])
+                _add_note(reason, f"item {self.id} may be delivered again")
                 connection.close()
                 raise reason
         finally:
-            pool.idle += [connection]
+            if results:
+                self._held = connection.holder = None
+                pool.idle += [connection]
 
     def release(self) -> None:
         """Release the item now, as an exception in the block would."""
+        if not self._depth():
+            raise NotInside(errno.EPERM, "this reservation holds no item: call release() once, inside its with block")
         self._finish(library.bounded_buffer_release)

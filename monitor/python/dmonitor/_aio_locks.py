@@ -1,0 +1,394 @@
+"""Lock, Condition and DistributedMonitor for asyncio."""
+
+import asyncio
+import copy
+import errno
+import inspect
+from collections import OrderedDict
+from collections.abc import AsyncIterator, Awaitable, Callable
+from contextlib import asynccontextmanager
+from typing import Any
+from weakref import WeakSet
+
+from ._aio_channel import (
+    Channel, Done, Gate, Named, finish, finish_block, in_loop, optional, outcome, resolve, start_in_background, task_caller,
+    until, was_granted,
+)
+from ._arguments import Name, deadline_of, new_name, seconds_to_wait, text_of, time_left
+from ._library import AlreadyInside, Error, NotInside
+from ._monitor import Monitor
+from ._visit import Visit
+from ._workers import Cancelled, Job
+from .locks import check_on_lost, timed_out
+from .monitor import Ownership, variables_of
+
+_held: "set[_LockChannel]" = set()  # a lock stays held even if its objects are garbage-collected
+_callbacks: "set[asyncio.Future[Any]]" = set()
+
+
+class _Waiters:
+    """The tasks that wait on one condition. The visit of the first one waits on the server for all of them.
+
+    The server's wakeup does not show how many waiters were meant, so it wakes all of these tasks."""
+
+    closing: Job | None = None
+
+    def __init__(self, channel: "_LockChannel", condition: str, visit: Visit) -> None:
+        self.futures: "OrderedDict[asyncio.Future[bool], None]" = OrderedDict()
+        self._table, self._condition, self._visit = channel.conditions, condition, visit
+        self._table[condition] = self
+        self._open = {self: True}  # pop() lets only one thread end it
+        visit.commit = True  # on_lost no longer applies
+        self._job = channel.start(lambda: visit.wait(condition, None))
+        self._job.then(in_loop(self._woken, self.end))
+
+    def wake(self, count: int, error: BaseException | None = None) -> int:
+        """Return the number of tasks woken."""
+        woken = 0
+        while self.futures and woken < count:
+            woken += resolve(self.futures.popitem(last=False)[0], True, copy.copy(error))
+        self.end_if_empty()
+        return woken
+
+    def _woken(self) -> None:
+        if not all(future.done() for future in self.futures):
+            self._visit.relay = None
+        self.wake(len(self.futures), self._job.error)
+
+    def end_if_empty(self) -> None:
+        if not self.futures:
+            self.end()
+
+    def end(self) -> None:
+        if self._open.pop(self, False):
+            del self._table[self._condition]
+            self._job.cancel()
+            self.closing = start_in_background(self._close, self._job)
+
+    def _close(self) -> None:
+        """Pass `abandoned` on, and also a signal that no task has received. A wait that never began must still write."""
+        self._visit.commit = isinstance(self._job.error, Cancelled)
+        if isinstance(self._job.error, Error):
+            self._visit.error = self._job.error  # for a waiter that has already timed out
+        self._visit.close()
+
+
+class _LockChannel(Channel):
+    visit: Visit | None = None
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.gate = Gate(1, blocked=1)
+        self.conditions: dict[str, _Waiters] = {}
+        self.losers: "WeakSet[Any]" = WeakSet()  # tasks whose wait ended without the lock
+
+    def _forget_tasks(self) -> None:
+        conditions, self.conditions, self.gate = self.conditions, {}, Gate(int(self.visit is None), blocked=1)
+        for waiters in list(conditions.values()):
+            waiters.end()
+
+
+class _Lockable(Named, Ownership):
+    _destroyed = 0  # tasks of a closed loop that were garbage-collected during a wait, so their blocks hold nothing
+    _on_lost: Callable[[], object] | None = None
+
+    @property
+    def _channel(self) -> _LockChannel:
+        return self._channel_of(_LockChannel)
+
+    def _visit(self) -> Visit:
+        if (visit := self._channel.visit) is None:
+            raise NotInside(errno.EPERM, f"no task holds monitor {self._monitor.name}")
+        return visit
+
+    def _is_own(self) -> bool:
+        visit = self._channel.visit
+        return visit is not None and visit.caller.identity is task_caller().identity
+
+    async def _acquire(self, deadline: float | None) -> bool:
+        def enter() -> bool:
+            if not (entered := visit.enter(deadline)):
+                visit.close()
+            elif report is not None:
+                visit.watch(report)
+            return entered
+
+        channel, report = self._channel, in_loop(self._report_loss) if self._on_lost else None
+        visit, gate = Visit(self._monitor.name, self._monitor.server, task_caller()), channel.gate
+        if not await gate.enter(deadline):
+            return False
+        try:
+            if await channel.call(enter, lambda _: visit.close()):
+                channel.visit = visit
+                channel.losers.discard(asyncio.current_task())
+                _held.add(channel)
+        except Error as error:
+            gate.share_failure(error)
+            raise
+        finally:
+            if channel.visit is not visit:
+                gate.leave()
+        return channel.visit is visit
+
+    def _report_loss(self) -> None:
+        if self._on_lost and inspect.iscoroutine(result := self._on_lost()):
+            _callbacks.add(task := asyncio.ensure_future(result))
+            task.add_done_callback(_callbacks.discard)
+
+    def _detach(self) -> Visit:
+        channel, visit = self._channel, self._visit()
+        channel.visit = None
+        _held.discard(channel)
+        channel.gate.leave()
+        return visit
+
+    def _has_lost(self) -> bool:
+        losers = self._channel.losers
+        return bool(losers and asyncio._get_running_loop()) and asyncio.current_task() in losers
+
+    def _release(self) -> Awaitable[None]:
+        return Done() if self._has_lost() else optional(self._send_exit())
+
+    def _send_exit(self) -> Job:
+        visit = self._detach()
+        visit.commit = True
+        return self._channel.send(visit.release)
+
+    async def __aexit__(self, kind: object, error: object, trace: object) -> None:
+        if kind is GeneratorExit and self._destroyed:
+            self._destroyed -= 1
+        elif not self._has_lost() and (kind is None or self._channel.visit is not None):
+            await finish_block(self._send_exit(), error)
+
+    async def _wait(self, condition: str, timeout: float | None) -> bool:
+        try:
+            return await self._wait_and_reacquire(condition, timeout)
+        except GeneratorExit:
+            self._destroyed += 1
+            raise
+
+    async def _wait_and_reacquire(self, condition: str, timeout: float | None) -> bool:
+        channel, deadline, held = self._channel, deadline_of(timeout), self._visit()
+        future: "asyncio.Future[bool]" = asyncio.get_running_loop().create_future()
+        if waiters := channel.conditions.get(condition):
+            job = self._send_exit()
+            job.then(in_loop(lambda: job.error and resolve(future, error=job.error)))
+        else:
+            waiters = _Waiters(channel, condition, self._detach())
+        waiters.futures[future] = None
+        channel.losers.add(asyncio.current_task())
+        interruption: BaseException | None = None
+        try:
+            await until(future, deadline)
+        except (asyncio.CancelledError, Exception) as error:
+            interruption = error
+        finally:
+            waiters.futures.pop(future, None)
+            waiters.end_if_empty()
+        interruption = await self._reacquire(waiters.closing) or interruption
+        channel.losers.discard(asyncio.current_task())
+        self._visit().again, self._visit().caller = held.again, held.caller
+        if interruption := interruption or copy.copy(held.loss or held.error):
+            if was_granted(future):
+                self._notify(condition, 1)
+            raise interruption
+        return future.result()
+
+    async def _reacquire(self, closing: Job | None) -> BaseException | None:
+        """As in asyncio, even a cancelled wait ends with the lock. Return the cancellation that was postponed."""
+        async def reacquire() -> None:
+            if closing is not None:
+                await outcome(closing)  # it records whether the variables were written
+            await self._acquire(None)
+
+        task, cancellation = None, None
+        while task is None or task.cancelled():
+            task = asyncio.ensure_future(reacquire())
+            while not task.done():
+                try:
+                    await asyncio.wait([task])
+                except asyncio.CancelledError as error:
+                    cancellation = error
+        if cancellation and task.exception():
+            raise cancellation
+        task.result()
+        return cancellation
+
+    def _notify(self, condition: str, count: int) -> None:
+        visit, waiters = self._visit(), self._channel.conditions.get(condition)
+        visit.signal(condition, count - (waiters.wake(count) if waiters else 0))
+
+    def _notify_all(self, condition: str) -> None:
+        self._visit().broadcast(condition)
+        if waiters := self._channel.conditions.get(condition):
+            waiters.wake(len(waiters.futures))
+
+    def _state(self) -> str:
+        return "locked" if getattr(self, "_used", None) in _held else "unlocked"
+
+    def __repr__(self) -> str:
+        return self._text(self._state())
+
+
+class Lock(_Lockable):
+    """A lock across processes, like asyncio.Lock.
+
+    The arguments and attributes are those of dmonitor.Lock, with which it
+    shares the lock of the same name. The event loop calls `on_lost`, which
+    may be a coroutine function.
+    """
+
+    def __init__(
+        self, name: Name | None = None, server: str | None = None, *,
+        timeout: float | None = None, on_lost: Callable[[], object] | None = None,
+    ) -> None:
+        check_on_lost(on_lost)
+        self._monitor = Monitor(new_name() if name is None else text_of(name), server)
+        self._timeout, self._on_lost = seconds_to_wait(True, timeout), on_lost
+        self._conditions = 0
+
+    @property
+    def name(self) -> str:
+        """The lock's name; generated if none was given."""
+        return self._monitor.name
+
+    async def acquire(self, blocking: bool = True, timeout: float | None = None) -> bool:
+        """Acquire the lock, like dmonitor.Lock.acquire()."""
+        seconds = self._timeout if blocking and timeout is None else seconds_to_wait(blocking, timeout)
+        return await self._acquire(deadline_of(seconds))
+
+    def release(self) -> Awaitable[None]:
+        """Release the lock in the background. Await the result to get the confirmation, or SessionLost."""
+        return self._release()
+
+    def locked(self) -> bool:
+        """Return whether any client holds the lock. This may block the loop for one round trip."""
+        channel = self._channel
+        if channel.visit is not None and channel.visit.entered():
+            return True
+        return channel.ask(self._monitor.locked)
+
+    async def __aenter__(self) -> None:
+        if not await self.acquire():
+            raise timed_out(self.name, self._timeout)
+
+
+class Condition:
+    """A condition variable across processes, like asyncio.Condition.
+
+    The arguments are those of dmonitor.Condition, except that `lock` is a
+    dmonitor.aio.Lock. A notification from another process or thread wakes
+    all waiting tasks of an event loop, so test the predicate in a loop.
+    """
+
+    def __init__(self, lock: Lock | None = None, *, name: Name | None = None, server: str | None = None) -> None:
+        if lock is None:
+            lock, name = Lock(name, server), None
+        elif not isinstance(lock, Lock):
+            raise TypeError(f"a Condition requires a dmonitor.aio.Lock, not {lock!r}")
+        elif server not in (None, lock._monitor.endpoint):
+            raise ValueError(f"the condition's server {server} differs from that of its lock: omit it")
+        lock._conditions += 1
+        self._lock, self._name = lock, f"condition/{lock._conditions}" if name is None else text_of(name)
+        self.acquire, self.release, self.locked = lock.acquire, lock.release, lock.locked
+
+    async def __aenter__(self) -> None:
+        await self._lock.__aenter__()
+
+    async def __aexit__(self, kind: object, error: object, trace: object) -> None:
+        await self._lock.__aexit__(kind, error, trace)
+
+    async def wait(self, timeout: float | None = None) -> bool:
+        """Release the lock, wait for a notification, and reacquire the lock, even if cancelled. Return False on timeout."""
+        return await self._lock._wait(self._name, timeout)
+
+    async def wait_for(self, predicate: Callable[[], Any], timeout: float | None = None) -> Any:
+        """Wait until predicate() is true or `timeout` seconds have passed, and return its last result."""
+        deadline = deadline_of(timeout)
+        while not (result := predicate()) and time_left(deadline) != 0:
+            await self.wait(time_left(deadline))
+        return result
+
+    def notify(self, n: int = 1) -> None:
+        """Wake `n` waiters, those of this event loop first. The caller must hold the lock."""
+        self._lock._notify(self._name, n)
+
+    def notify_all(self) -> None:
+        """Wake all current waiters. The caller must hold the lock."""
+        self._lock._notify_all(self._name)
+
+    def __repr__(self) -> str:
+        return f"<{type(self).__module__}.{type(self).__name__} {self._name!r} object at {id(self):#x} [{self._lock._state()}]>"
+
+
+class DistributedMonitor(_Lockable):
+    """dmonitor.DistributedMonitor for asyncio.
+
+        async with DistributedMonitor("door") as door:
+            door.variables["visits"] = door.variables.get("visits", 0) + 1
+
+    Await enter(), exit(), wait() and check(). The other members send no
+    message, so they are not coroutines.
+    """
+
+    def __init__(self, monitor_name: Name, server_address: str | None = None) -> None:
+        self._monitor = Monitor(text_of(monitor_name), server_address)
+        self.variables, self.raw = variables_of(self._visit)
+
+    @property
+    def monitor_name(self) -> str:
+        """The name that identifies the monitor."""
+        return self._monitor.name
+
+    @property
+    def server_address(self) -> str:
+        """The server's endpoint."""
+        return self._monitor.endpoint
+
+    async def enter(self, timeout: float | None = None) -> bool:
+        """Acquire the monitor. Return False on timeout, and raise AlreadyInside if this task holds it."""
+        if self._is_own():
+            raise AlreadyInside(errno.EDEADLK, f"this task already holds monitor {self.monitor_name}")
+        return await self._acquire(deadline_of(timeout))
+
+    def exit(self) -> Awaitable[None]:
+        """Write the changed variables and release the monitor. Await the result to get the confirmation."""
+        return self._release()
+
+    async def __aenter__(self) -> "DistributedMonitor":
+        await self.enter()
+        return self
+
+    @asynccontextmanager
+    async def transaction(self) -> AsyncIterator["DistributedMonitor"]:
+        """Like dmonitor.DistributedMonitor.transaction(). A cancellation inside the block also undoes it."""
+        if not self._is_own():
+            async with self, self.transaction():
+                yield self
+            return
+        self._visit().begin_nested()
+        try:
+            yield self
+        except BaseException:
+            if self._is_own():
+                self._visit().undo_transaction()
+            raise
+        finally:
+            if self._is_own():
+                self._visit().again -= 1
+
+    async def wait(self, condition_name: str, timeout: float | None = None) -> bool:
+        """Write the changed variables, and wait like Condition.wait()."""
+        return await self._wait(text_of(condition_name), timeout)
+
+    def signal(self, condition_name: str) -> None:
+        """Wake one waiter, like Condition.notify()."""
+        self._notify(text_of(condition_name), 1)
+
+    def broadcast(self, condition_name: str) -> None:
+        """Wake all current waiters on the condition."""
+        self._notify_all(text_of(condition_name))
+
+    async def check(self) -> None:
+        """Ask the server whether the monitor is still held, and raise an exception if it is not."""
+        await finish(self._channel.send(self._visit().check))

@@ -1,0 +1,347 @@
+"""Event, the semaphores and WorkQueue for asyncio. Each wraps the blocking class of the same name."""
+
+import asyncio
+import copy
+import pickle
+from collections.abc import Awaitable, Iterable
+from functools import partial
+from queue import Empty, Full
+from typing import Any, Generic, TypeVar
+
+from . import events, semaphores, work_queue
+from ._aio_channel import (
+    WIDTH, Channel, Named, finish, finish_block, in_loop, optional, resolve, start_in_background, task_caller, until,
+)
+from ._arguments import Name, deadline_of, seconds_to_wait, sooner, time_left, time_limit
+from ._connection import Pool
+from ._library import Item
+from ._shared import Shared
+from ._workers import Job
+from .queues import Serializer
+
+T = TypeVar("T")
+S = TypeVar("S", bound=Shared)
+
+
+class QueueEmpty(Empty, asyncio.QueueEmpty):
+    """Both queue.Empty and asyncio.QueueEmpty."""
+
+
+class QueueFull(Full, asyncio.QueueFull):
+    """Both queue.Full and asyncio.QueueFull."""
+
+
+class _Wrapper(Named, Generic[S]):
+    def __init__(self, blocking: S) -> None:
+        self._blocking, self._monitor = blocking, blocking._monitor
+
+    @property
+    def _channel(self) -> Channel:
+        return self._channel_of(Channel)
+
+    @property
+    def name(self) -> str:
+        """The object's name, as in the blocking class."""
+        return self._blocking.name
+
+    async def discard(self) -> None:
+        """Remove the object's state from the server, as in the blocking class."""
+        await finish(self._channel.send(self._blocking.discard))
+
+
+class _EventChannel(Channel):
+    """One job waits on the server for all waiting tasks."""
+
+    watcher: Job | None = None
+    unset = False  # the watcher has seen that
+    just_set = False  # in this iteration of the loop
+    clearing: Job | None = None  # the latest clear()
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.waiters: "dict[asyncio.Future[bool], Job | None]" = {}  # each with the clear() that preceded it
+
+    def _forget_tasks(self) -> None:
+        super()._forget_tasks()
+        if self.watcher is not None:
+            self.watcher.cancel()
+        self.waiters, self.watcher, self.just_set = {}, None, False
+
+    def watch(self, event: events.Event) -> None:
+        def wait() -> int | None:
+            token = event._wait(sooner(None, 0))
+            self.unset = token is None
+            return event._wait(None) if token is None else token
+
+        def ended() -> None:
+            if self.watcher is not job:
+                return
+            self.watcher = None
+            for future, clearing in list(self.waiters.items()):
+                if job.error or clearing is None or (clearing.done and (clearing.value or 0) < job.value):
+                    resolve(future, True, copy.copy(job.error))
+                    del self.waiters[future]
+            self.waiters = dict.fromkeys(self.waiters)  # the next watcher starts after their clear()
+            self.watch(event)
+
+        if self.waiters and self.watcher is None:
+            self.unset = False
+            job = self.watcher = self.start(wait)
+            job.then(in_loop(ended))
+        elif not self.waiters and self.watcher is not None:
+            self.watcher.cancel()
+            self.watcher = None
+
+
+class Event(_Wrapper[events.Event]):
+    """A flag that processes can wait for, like asyncio.Event. The arguments are those of dmonitor.Event."""
+
+    def __init__(self, name: Name | None = None, server: str | None = None) -> None:
+        super().__init__(events.Event(name, server))
+
+    @property
+    def _channel(self) -> _EventChannel:
+        return self._channel_of(_EventChannel)
+
+    def is_set(self) -> bool:
+        """Return whether the flag is true. This blocks the loop for one round trip; `await wait(0)` does not."""
+        return self._channel.ask(self._blocking.is_set)
+
+    def set(self) -> Awaitable[Any]:
+        """Set the flag in the background, and wake all waiters. Await the result to get the confirmation."""
+        channel = self._channel
+        for future in channel.waiters:
+            resolve(future, True)
+            future.get_loop().call_soon_threadsafe(bool)  # wakes the loop if a signal handler is calling
+        channel.waiters.clear()
+        channel.watch(self._blocking)
+        if loop := asyncio._get_running_loop():
+            channel.just_set = True
+            loop.call_soon(setattr, channel, "just_set", False)
+        return optional(channel.send(self._blocking.set))
+
+    def clear(self) -> Awaitable[Any]:
+        """Reset the flag in the background. Await the result to get the confirmation."""
+        channel, event = self._channel, self._blocking
+        channel.just_set, channel.clearing = False, channel.send(lambda: event._change(False))
+        return optional(channel.clearing)
+
+    async def wait(self, timeout: float | None = None) -> bool:
+        """Wait until the flag is true. Return False if `timeout` seconds pass first."""
+        channel, deadline = self._channel, deadline_of(timeout)
+        if channel.just_set:
+            return True
+        if time_left(deadline) != 0:
+            future: "asyncio.Future[bool]" = asyncio.get_running_loop().create_future()
+            try:
+                channel.waiters[future] = channel.clearing
+                channel.watch(self._blocking)
+                if await until(future, deadline) or channel.unset:
+                    return future.result()
+            finally:
+                if future in channel.waiters:
+                    del channel.waiters[future]
+                    if not channel.waiters:
+                        channel.watch(self._blocking)
+        return await channel.query(self._blocking.is_set)
+
+    def __repr__(self) -> str:
+        return self._text("set" if self._blocking._seen else "unset")
+
+
+class Semaphore(_Wrapper[semaphores.Semaphore]):
+    """A counting semaphore across processes, like asyncio.Semaphore.
+
+    It shares its counter with the dmonitor.Semaphore of the same name. The
+    permits of a process that crashes are not restored; see BoundedSemaphore.
+    """
+
+    _class = semaphores.Semaphore
+
+    def __init__(self, value: int = 1, *, name: Name | None = None, server: str | None = None) -> None:
+        super().__init__(self._class(value, name=name, server=server))
+
+    async def acquire(self, blocking: bool = True, timeout: float | None = None) -> bool:
+        """Acquire one permit, like dmonitor.Semaphore.acquire()."""
+        def undo(job: Job) -> None:
+            if job.value:
+                self._blocking.release()
+
+        deadline = deadline_of(seconds_to_wait(blocking, timeout))
+        return bool(await self._channel.take_turn("acquire", self._blocking._acquire, deadline, undo))
+
+    def _send_release(self, n: int) -> Job:
+        progress: list[Any] = []
+        self._blocking._claim(n, task_caller(), progress)
+        return self._channel.send(lambda: self._blocking._release(n, progress))
+
+    def release(self, n: int = 1) -> Awaitable[None]:
+        """Release `n` permits in the background. Await the result to get the confirmation, or SessionLost."""
+        return optional(self._send_release(n))
+
+    def locked(self) -> bool:
+        """Return whether no permit is available. This blocks the loop while it asks the server."""
+        return not self._channel.ask(self._blocking._is_available)
+
+    async def __aenter__(self) -> None:
+        await self.acquire()
+
+    async def __aexit__(self, kind: object, error: object, trace: object) -> None:
+        await finish_block(self._send_release(1), error)
+
+    def __repr__(self) -> str:
+        value = self._blocking._seen
+        return self._text(f"unlocked, value:{value}" if value else "locked")
+
+
+class BoundedSemaphore(Semaphore):
+    """dmonitor.BoundedSemaphore for asyncio: the server releases the permits of a process that exits or crashes."""
+
+    _class = semaphores.BoundedSemaphore
+
+    def __init__(self, value: int = 1, *, name: Name | None = None, server: str | None = None) -> None:
+        super().__init__(value, name=name, server=server)
+
+
+class _QueueChannel(Channel):
+    width = WIDTH
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.pools: dict[tuple[int, int], Pool] = {}  # by settings
+
+
+class WorkQueue(_Wrapper[work_queue.WorkQueue[T]]):
+    """dmonitor.WorkQueue for asyncio, with the same arguments and methods.
+
+        async with jobs.reserve() as job:
+            await process(job)
+
+    All other methods are coroutines. A cancelled get or reserve leaves its
+    items in the queue. A cancelled put may already have added its items.
+    """
+
+    def __init__(
+        self, maxsize: int = 0, *, name: Name | None = None, server: str | None = None,
+        serializer: Serializer | None = pickle, max_deliveries: int | None = None,
+    ) -> None:
+        super().__init__(
+            work_queue.WorkQueue(maxsize, name=name, server=server, serializer=serializer, max_deliveries=max_deliveries)
+        )
+        self.maxsize = maxsize
+
+    @property
+    def _channel(self) -> _QueueChannel:
+        channel, settings = self._channel_of(_QueueChannel), self._blocking._settings
+        if settings not in channel.pools:
+            channel.pools[settings] = Pool(self._monitor.name, self._monitor.server, *settings)
+        self._blocking._pool = channel.pools[settings]
+        return channel
+
+    async def put(self, item: T, block: bool = True, timeout: float | None = None) -> None:
+        """Add `item`, or raise QueueFull."""
+        await self.put_many([item], block, timeout)
+
+    async def put_nowait(self, item: T) -> None:
+        """Equivalent to put(item, block=False)."""
+        await self.put(item, False)
+
+    async def put_many(self, items: Iterable[T], block: bool = True, timeout: float | None = None) -> None:
+        """Add `items` in order. Any exception, including CancelledError, has the attribute `added`."""
+        added = [0]
+        try:
+            deadline, payloads = deadline_of(time_limit(block, timeout)), self._blocking._encode_all(items)
+            if not await self._channel.take_turn("put", lambda until: self._blocking._send(payloads, added, until), deadline):
+                raise QueueFull
+        except BaseException as error:
+            vars(error)["added"] = added[0]
+            raise
+
+    async def get(self, block: bool = True, timeout: float | None = None) -> T:
+        """Remove and return the oldest item, or raise QueueEmpty."""
+        return (await self.get_many(1, block, timeout))[0]
+
+    async def get_nowait(self) -> T:
+        """Equivalent to get(block=False)."""
+        return await self.get(False)
+
+    async def get_many(self, max_count: int, block: bool = True, timeout: float | None = None) -> list[T]:
+        """Wait for one item, and return up to `max_count` items."""
+        borrowed: work_queue.Borrowed = []
+        deadline, count = deadline_of(time_limit(block, timeout)), work_queue.positive("max_count", max_count)
+        receive = partial(self._blocking._receive, borrowed, count)
+        items = await self._channel.take_turn("get", receive, deadline, lambda _: self._blocking._undo(borrowed))
+        for pool, connection in borrowed:
+            pool.idle += [connection]
+        if not items:
+            raise QueueEmpty
+        return items
+
+    def reserve(self, block: bool = True, timeout: float | None = None) -> "Reservation[T]":
+        """Return an asynchronous context manager. An exception or a cancellation in its block releases the item."""
+        return Reservation(self, self._blocking.reserve(block, timeout))
+
+    def reserve_failed(self) -> "Reservation[T]":
+        """Like reserve(block=False), for the oldest failed item."""
+        return Reservation(self, self._blocking.reserve_failed())
+
+    async def retry(self, id: int | None = None) -> int:
+        """Make the failed item `id`, or all failed items, ready again, and return their number."""
+        return await self._channel.query(lambda: self._blocking.retry(id))
+
+    async def join(self, timeout: float | None = None) -> bool:
+        """Wait until no item is ready or reserved. Return False on timeout."""
+        deadline = deadline_of(time_limit(True, timeout))
+        return bool(await self._channel.take_turn("join", self._blocking._join, deadline))
+
+    async def qsize(self) -> int:
+        """Return the number of ready items."""
+        return await self._channel.query(self._blocking.qsize)
+
+    async def empty(self) -> bool:
+        """Return whether no item is ready."""
+        return await self.qsize() == 0
+
+    async def full(self) -> bool:
+        """Return whether the ready items fill the queue's capacity."""
+        return await self._channel.query(self._blocking.full)
+
+    async def close(self) -> None:
+        """Close the idle connections. A later call connects again."""
+        await self._channel.query(self._blocking.close)
+
+    def __repr__(self) -> str:
+        return self._text(f"maxsize={self.maxsize}")
+
+
+class Reservation(Generic[T]):
+    """dmonitor.Reservation for `async with`."""
+
+    id: int
+    token: int
+    deliveries: int
+    _releasing: Job | None = None
+
+    def __init__(self, queue: WorkQueue[T], blocking: work_queue.Reservation[T]) -> None:
+        self._queue, self._blocking = queue, blocking
+
+    async def __aenter__(self) -> T:
+        self._blocking._check_unused()
+        held = copy.copy(self._blocking)  # its clean-up may outlast this call
+        held._item = Item()
+        kind, deadline = "failed" if held._flags else "get", deadline_of(held._timeout)
+        items = await self._queue._channel.take_turn(kind, held._receive, deadline, lambda _: held._undo())
+        if not items:
+            held._undo()
+            raise QueueEmpty
+        self._blocking, self._releasing = held, None
+        self.id, self.token, self.deliveries = held.id, held.token, held.deliveries
+        return items[0]
+
+    async def __aexit__(self, kind: object, error: object, trace: object) -> None:
+        await finish_block(start_in_background(partial(self._blocking._leave, kind is not None), self._releasing), error)
+
+    def release(self) -> Awaitable[None]:
+        """Release the item in the background, as an exception in the block would. Await the result for the confirmation."""
+        self._releasing = start_in_background(self._blocking.release, self._releasing)
+        return optional(self._releasing)

@@ -1,0 +1,88 @@
+"""Validation and conversion of names, endpoints and timeouts."""
+
+import math
+import os
+import threading
+import time
+from typing import Any, Union
+from uuid import UUID
+
+Name = Union[str, bytes, "os.PathLike[Any]", UUID]
+
+
+def text_of(name: Name) -> str:
+    """The text of a name. The C library maps it to a name that the server accepts."""
+    if not isinstance(name, (str, bytes, os.PathLike, UUID)):
+        raise TypeError(f"a name must be a str, bytes, a path or a UUID, not {name!r}")
+    text = str(name) if isinstance(name, UUID) else os.fspath(name)
+    if not text:
+        raise ValueError("the name is empty: pass a name that all users of the object share")
+    return encode(text).decode(errors="surrogateescape")
+
+
+def encode(name: str | bytes) -> bytes:
+    data = name if isinstance(name, bytes) else name.encode(errors="surrogateescape")
+    if 0 in data:
+        raise ValueError(f"invalid name {name!r}: it contains a NUL character")
+    return data
+
+
+def new_name() -> str:
+    """A unique name, for an object that is shared by passing it to other processes."""
+    return "python/" + os.urandom(12).hex()
+
+
+def default_server() -> str:
+    return os.environ.get("DMONITOR_SERVER") or "tcp://localhost:5555"
+
+
+def seconds_to_wait(blocking: bool, timeout: float | None) -> float | None:
+    """The arguments of acquire(), with the meaning that they have in threading. None means no limit."""
+    if not blocking and timeout not in (None, -1):
+        raise ValueError("can't specify a timeout for a non-blocking call")
+    if timeout is not None and not timeout >= 0 and timeout != -1:
+        raise ValueError("timeout value must be a non-negative number")
+    return 0 if not blocking else None if timeout == -1 else timeout
+
+
+def time_limit(block: bool, timeout: float | None) -> float | None:
+    """The arguments of put() and get(), with the meaning that they have in queue."""
+    if block and timeout is not None and timeout < 0:
+        raise ValueError("'timeout' must be a non-negative number")
+    return timeout if block else 0
+
+
+def deadline_of(timeout: float | None) -> float | None:
+    if timeout is not None and timeout > threading.TIMEOUT_MAX:
+        raise OverflowError("timeout value is too large")
+    return None if timeout is None else time.monotonic() + max(0.0, timeout)
+
+
+def time_left(deadline: float | None) -> float | None:
+    return None if deadline is None else max(0.0, deadline - time.monotonic())
+
+
+class _Step(float):
+    """The deadline for one step of a call. It limits the wait for other clients, but not the wait for the server."""
+
+    final: float | None
+
+
+def final(deadline: float | None) -> float | None:
+    """The deadline of the whole call."""
+    return deadline.final if isinstance(deadline, _Step) else deadline
+
+
+def step(deadline: float | None, end: float) -> float:
+    result = _Step(end)
+    result.final = final(deadline)
+    return result
+
+
+def sooner(deadline: float | None, seconds: float) -> float:
+    """A step that ends after `seconds`, or at `deadline` if that is earlier."""
+    return step(deadline, min(math.inf if deadline is None else deadline, time.monotonic() + seconds))
+
+
+def milliseconds(deadline: float | None) -> int:
+    return -1 if deadline is None else max(0, math.ceil((deadline - time.monotonic()) * 1000))

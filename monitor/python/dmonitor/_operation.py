@@ -1,0 +1,137 @@
+"""The operations of semaphores, events, barriers and queues, as transactions on their monitors.
+
+An exception rolls an operation back. A signal handler that starts an operation first rolls back the one that it has
+interrupted, which then starts again. So does an operation whose session is lost before it commits."""
+
+import errno
+import json
+import time
+from collections.abc import Callable, Iterator
+from typing import Any
+
+from ._arguments import final, step, time_left
+from ._caller import blocking, current
+from ._library import Error, SessionLost, library
+from ._monitor import Monitor
+from ._visit import WAIT_RESULTS, Visit
+
+# An operation waits at least this long for the monitor before it asks whether waiting longer would be of any use.
+PATIENCE = 0.1
+# After its deadline, an operation that can succeed waits this much longer for the monitor.
+CONGESTION_MAX = 60
+
+
+class _Restart(BaseException):
+    """The monitor was released for a signal handler."""
+
+
+class Section(Visit):
+    """One attempt of an operation. Variables hold JSON, and are absent while they have their default value."""
+
+    hosting = False  # it runs the user's code, whose operations on the same object become part of it
+    written = False  # a wait has written the earlier changes
+    storage_id = b""
+
+    def read(self, variable: str, default: Any) -> Any:
+        value = self.get(variable)
+        return default if value is None else json.loads(value)
+
+    def write(self, variable: str, value: Any, default: Any) -> None:
+        if value == default:
+            self.unset(variable)
+        else:
+            self.set(variable, json.dumps(value).replace(" ", "").encode())
+
+    def _sleep(self, waiting: Iterator[int]) -> None:
+        """Exit before a signal handler runs, because it may take long or wait for other users of the object."""
+        leaving = map(library.dmonitor_exit, [self.handle])
+        (self.wakeup,) = waiting
+        self.written |= self.wakeup in WAIT_RESULTS
+        if self.wakeup == errno.EINTR:
+            (self.result,) = leaving
+            raise _Restart
+
+    def _failure(self, error: int, lost: bool = False) -> BaseException:
+        return _Restart() if self.result is not None else super()._failure(error, lost)
+
+
+class Operation:
+    """Runs body(section) until it has committed once, so run() is idempotent.
+
+    If the monitor is still busy at `deadline`, the operation gives up with the value None unless possible() is true.
+    `repeatable` means that an unconfirmed commit may be repeated on a server that has lost its state."""
+
+    section: Section | None = None
+    value: Any = None
+
+    def __init__(
+        self, monitor: Monitor, body: Callable[[Section], Any], deadline: float | None = None,
+        possible: Callable[[], object] = bool, repeatable: bool = True,
+    ) -> None:
+        self._monitor, self._body, self._deadline, self._possible = monitor, body, deadline, possible
+        self._repeatable = repeatable
+
+    @property
+    def committed(self) -> bool:
+        return self.section is not None and self.section.committed
+
+    def run(self) -> Any:
+        return blocking(self.run_here, (self._monitor.server, self._monitor.name, self._body.__code__), self._deadline)
+
+    def run_here(self) -> Any:
+        """Run the body in the calling thread or greenlet."""
+        monitor, caller = self._monitor, current()
+        outer: Section | None = caller.section
+        if outer is not None and not outer.hosting:
+            outer.leave()
+        elif outer is not None and outer.result is None and (outer.name, outer.server) == (monitor.name, monitor.server):
+            return self._body(outer)
+        monitor.before_use()
+        while not self.committed:
+            earlier, section = self.section, Section(monitor.name, monitor.server, caller)
+            try:
+                caller.section = self.section = section
+                if not self._attempt(section, earlier):
+                    return None
+            except BaseException:
+                blocking(section.close)
+                raise
+            finally:
+                caller.section = outer
+        return self.value
+
+    def _attempt(self, section: Section, earlier: Section | None) -> bool:
+        """Return False if the operation gives up."""
+        session = None
+        try:
+            if not blocking(lambda: self._enter(section)):
+                return False
+            assert section.session is not None
+            section.storage_id = section.session.storage_id()
+            if earlier is not None and earlier.commit and earlier.error and earlier.storage_id == section.storage_id:
+                raise earlier.error  # the earlier commit may have succeeded
+            session = section.session
+            self.value = self._body(section)
+            self._monitor.before_commit(section)
+            blocking(section.release)
+        except _Restart:
+            pass
+        except SessionLost:
+            # The caller must learn of the loss if the session also held one of its locks.
+            if session is None or session.uses or section.hosting or (section.commit and not self._repeatable):
+                raise
+        finally:
+            if not section.committed:
+                blocking(section.close)
+        return True
+
+    def _enter(self, section: Section) -> bool:
+        deadline = self._deadline
+        if section.enter(None if deadline is None else step(deadline, max(deadline, time.monotonic() + PATIENCE))):
+            return True
+        if not self._possible():
+            return False
+        left = time_left(final(deadline))
+        if section.enter(None if left is None else time.monotonic() + left + CONGESTION_MAX):
+            return True
+        raise Error(errno.EBUSY, f"monitor {section.name} has been busy for {CONGESTION_MAX} s: see `dmonitor show`")

@@ -1,0 +1,226 @@
+"""One acquisition of a monitor, and the C calls on it. _interruption.py explains the idioms."""
+
+import copy
+import errno
+import itertools
+import threading
+import time
+from collections.abc import Callable, Hashable, Iterator
+from ctypes import byref, c_char_p, c_size_t, c_void_p
+from typing import cast
+
+from ._arguments import encode, final, milliseconds, time_left
+from ._caller import Caller, blocking
+from ._library import Bytes, SessionLost, failure, library
+from ._session import Session, Use
+from ._workers import checkpoint
+
+SIGNALS_MAX = 400  # one message carries this many signals; more become a broadcast
+WATCH_SECONDS = 0.05  # the interval at which on_lost looks at the lease
+WATCH_MARGIN = 0.02  # it reports a lease that has less time than this left
+WAIT_RESULTS = 0, errno.ETIMEDOUT, errno.EINTR  # the variables were written, and the caller holds the monitor again
+
+_order = itertools.count()
+
+
+class Visit(Use):
+    """It lasts until its own release, even if the monitor is lost earlier: otherwise that release would apply to the next
+    holder. close() is correct wherever another method was interrupted."""
+
+    handle: c_void_p
+    key: Hashable = None  # in Process.visits
+    source: object = None  # the Monitor object that made it
+    entry: int | None = None  # the results of the C functions: enter,
+    wakeup: int | None = None  # the latest wait,
+    result: int | None = None  # and exit
+    again = 0  # further acquisitions by recursion or nested transactions
+    pinned = False  # no other thread is expected to release it
+    waiting = False  # other threads must not regard it as held
+    reentered = False  # by a signal handler, during a wait
+    commit = False  # it is being released; otherwise close() rolls back
+    committed = False
+    relay: str | None = None  # a condition whose signal must be passed on if it is not acted upon
+    loss: Exception | None = None  # the reported loss, after which the session and the handle are no longer used
+    error: Exception | None = None  # what the release must report
+    on_lost: object = None  # of the outermost acquisition
+    _keeps_abandoned = False
+    _exit_function = library.dmonitor_exit
+
+    def __init__(self, name: str, server: str, caller: Caller, dedicated: bool = False) -> None:
+        Use.__init__(self, name, server)
+        self.caller, self._dedicated, self.order = caller, dedicated, next(_order)
+
+    def _request(self, session: Session, timeout_ms: int) -> None:
+        self.handle = session.handle(self.name)
+        (self.entry,) = map(library.dmonitor_enter_for, [self.handle], [timeout_ms])
+
+    def enter(self, deadline: float | None) -> bool:
+        while True:
+            session = self.session or self.borrow(self.caller, self._dedicated)
+            checkpoint()
+            self._request(session, milliseconds(deadline))
+            error = self.entry
+            if not error or error in (errno.EBUSY, errno.ETIMEDOUT):
+                return not error
+            if error == errno.ESTALE and len(session.uses) == 1:  # the session held nothing
+                session.lost = True
+                self.give_back()
+            elif not (error == errno.EINTR or (error == errno.ECONNABORTED and time_left(final(deadline)) != 0)):
+                raise self._failure(error)
+
+    def leave(self) -> None:
+        """Exit the monitor if it is still held. A signal handler may call this in the middle of any other method."""
+        if self.entry != 0 or self.session is None:
+            return
+        commit, leaving = self.commit, map(self._exit_function, [self.handle])
+        if not commit and self.result is None:
+            self._roll_back()
+        if self.result is None:
+            (self.result,) = leaving
+            self.committed = commit & (self.result == 0)
+        if self._keeps_abandoned:
+            library.dmonitor_keep_abandoned(self.handle, False)
+        if self.result and self.error is None:
+            self.session.lost |= self.result == errno.ESTALE
+            self.error = failure(self.session.pointer, self.result)
+
+    def _roll_back(self) -> None:
+        library.dmonitor_rollback(self.handle)
+        self.pass_signal_on()
+        self._keeps_abandoned = True
+        library.dmonitor_keep_abandoned(self.handle, True)
+
+    def pass_signal_on(self) -> None:
+        if self.relay is not None and self.wakeup == 0 and self.session is not None:
+            library.dmonitor_signal(self.handle, encode(self.relay))
+
+    def close(self) -> None:
+        self.leave()
+        self.give_back()
+        if self.key is not None:
+            visits = self.process.visits
+            with self.process.lock:
+                if self in visits[self.key]:
+                    del visits[self.key][self]
+                if not visits[self.key]:
+                    del visits[self.key]
+
+    def release(self) -> None:
+        """Write the variables, close, and report any failure."""
+        self.commit = True
+        self.close()
+        if error := self.loss or self.error:
+            raise copy.copy(error)  # a traceback in the original would keep the caller's frames alive
+
+    def _failure(self, error: int, lost: bool = False) -> BaseException:
+        """The exception for a failed call on the handle."""
+        assert self.session is not None
+        reason = failure(self.session.pointer, error)
+        if lost or error == errno.ESTALE:
+            self.session.lost, self.loss = True, copy.copy(reason)
+            self.leave()
+            self.give_back()
+        return reason
+
+    def _usable(self) -> c_void_p:
+        if self.loss is not None:
+            raise copy.copy(self.loss)
+        return self.handle
+
+    def call(self, function: Callable[..., int], *arguments: object) -> None:
+        if error := function(self._usable(), *arguments):
+            raise self._failure(error)
+
+    def _sleep(self, waiting: Iterator[int]) -> None:
+        if not self.reentered:
+            (self.wakeup,) = waiting
+
+    def wait(self, condition: str, deadline: float | None, relay: bool = True) -> bool | None:
+        """Return True after a signal, False on timeout, and None after a signal handler or an owner's crash."""
+        self.wakeup, self.relay = None, condition if relay else None
+        checkpoint()
+        self._sleep(map(library.dmonitor_wait_for, [self._usable()], [encode(condition)], [milliseconds(deadline)]))
+        abandoned = self.abandoned  # this call also lets a pending signal handler run as part of the wait
+        if self.wakeup is not None and self.wakeup not in WAIT_RESULTS:
+            raise self._failure(self.wakeup, lost=not self.token)
+        return False if self.wakeup == errno.ETIMEDOUT else True if self.wakeup == 0 and not abandoned else None
+
+    def signal(self, condition: str, count: int = 1) -> None:
+        if count > SIGNALS_MAX:
+            return self.broadcast(condition)
+        for _ in range(count):
+            self.call(library.dmonitor_signal, encode(condition))
+
+    def broadcast(self, condition: str) -> None:
+        self.call(library.dmonitor_broadcast, encode(condition))
+
+    def check(self) -> None:
+        self.call(library.dmonitor_check)
+
+    def entered(self) -> bool:
+        return self.session is not None and bool(library.dmonitor_entered(self.handle))
+
+    @property
+    def token(self) -> int:
+        return int(library.dmonitor_latest_token(self.handle)) if self.session else 0
+
+    @property
+    def remaining(self) -> float:
+        return int(library.dmonitor_remaining_ms(self.handle)) / 1000 if self.session else 0.0
+
+    @property
+    def abandoned(self) -> bool:
+        return self.session is not None and bool(library.dmonitor_abandoned(self.handle))
+
+    def get(self, variable: str) -> bytes | None:
+        value, size = Bytes(), c_size_t()
+        (error,) = map(library.dmonitor_get, [self._usable()], [encode(variable)], [value], [size])
+        data = value[:size.value]  # before a signal handler can invalidate the pointer
+        if error not in (0, errno.ENOENT):
+            raise self._failure(error)
+        return None if error else cast(bytes, data)
+
+    def set(self, variable: str, value: bytes) -> None:
+        self.call(library.dmonitor_set, encode(variable), value, len(value))
+
+    def unset(self, variable: str) -> None:
+        self.call(library.dmonitor_unset, encode(variable))
+
+    def variable_after(self, variable: str | None) -> str | None:
+        following = c_char_p()
+        (error,) = map(library.dmonitor_next, [self._usable()], [variable and variable.encode()], [byref(following)])
+        name = following.value
+        if error not in (0, errno.ENOENT):
+            raise self._failure(error)
+        return None if name is None else name.decode()
+
+    def begin_nested(self) -> None:
+        """Start a transaction inside the critical section."""
+        self.call(library.dmonitor_savepoint, self.again + 1)
+        self.again += 1
+
+    def undo_transaction(self) -> None:
+        if self.session is not None:
+            library.dmonitor_rollback_to(self.handle, self.again)  # level 0 has no savepoint
+
+    def remaining_elsewhere(self) -> float:
+        """`remaining`, for a thread other than the holder, which may close the visit at any time."""
+        use = Use(self.name, self.server)
+        try:
+            return self.remaining if use.share(self) else 0
+        finally:
+            use.give_back()
+
+    def watch(self, on_lost: Callable[[], object]) -> None:
+        """Call `on_lost` in a new thread if ownership becomes uncertain before the release."""
+        def run() -> None:
+            while (seconds := blocking(self.remaining_elsewhere) - WATCH_MARGIN) > 0:
+                time.sleep(min(seconds, WATCH_SECONDS))
+                if self.again < level:
+                    return
+            if self.loss or (self.result is None and not self.commit and not self._keeps_abandoned):
+                self.error = SessionLost(errno.ESTALE, f"lock {self.name} was lost: its session ended or its lease expired")
+                on_lost()
+
+        level, self.on_lost = self.again, self.on_lost if self.again else on_lost
+        threading.Thread(target=run, name=f"on_lost of {self.name}", daemon=True).start()

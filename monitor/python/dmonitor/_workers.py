@@ -1,0 +1,168 @@
+"""Native threads that make the blocking calls of greenlets and asyncio tasks. They start on demand and exit when idle."""
+
+import _thread
+import ctypes
+import os
+import posix  # gevent patches the same functions in os, and would create a hub in each worker
+import sys
+from collections.abc import Callable
+from contextlib import suppress
+from typing import Any
+
+from ._library import Error, library
+
+IDLE_SECONDS = 2
+
+_libc = ctypes.CDLL(None, use_errno=True)
+
+
+def _native(name: str) -> Any:
+    """A member of the module _thread, even if gevent has replaced it."""
+    monkey = sys.modules.get("gevent.monkey")
+    return monkey.get_original("_thread", name) if monkey else getattr(_thread, name)
+
+
+_allocate_lock, _start_new_thread = _native("allocate_lock"), _native("start_new_thread")
+NativeRLock, NativeLocal, get_ident = _native("RLock"), _native("_local"), _native("get_ident")
+
+
+if sys.version_info >= (3, 14):
+    class _RLock(NativeRLock):
+        """Python 3.14 can run a signal handler between a C __enter__ and its block, which would leave the lock held."""
+
+        def __enter__(self) -> None:
+            (_,) = map(self.acquire, [True])
+
+    NativeRLock = _RLock
+
+
+class _Thread(NativeLocal):  # type: ignore[misc,valid-type]
+    job: "Job | None" = None
+    caller: Any = None
+
+
+thread = _Thread()
+
+
+class Cancelled(BaseException):
+    """Ends a cancelled job, in the way that KeyboardInterrupt ends a call in the main thread."""
+
+
+def checkpoint() -> None:
+    """Call this before each wait for other clients. It raises Cancelled only once, so that clean-up can wait again."""
+    job = thread.job
+    if job is not None and job.cancelled:
+        job.cancelled = False
+        raise Cancelled
+
+
+class Job:
+    """One call of `function` in a worker thread, on behalf of `caller`."""
+
+    value: Any = None
+    error: BaseException | None = None
+    started = cancelled = done = False
+    _worker: "_Worker | None" = None
+
+    def __init__(self, function: Callable[[], Any], caller: Any = None) -> None:
+        self._function, self.caller = function, caller
+        self._callbacks: list[Callable[[], object]] = []
+        self._lock = NativeRLock()
+
+    def start(self) -> None:
+        try:
+            worker = _take_idle() or _Worker()
+        except (OSError, RuntimeError) as error:  # no file descriptor or no thread
+            self.error = error
+            self._finish()
+            return
+        worker.job, self.started = self, True
+        worker.wake.release()
+
+    def cancel(self) -> None:
+        """Interrupt the job's current or next wait. The job may still succeed."""
+        with self._lock:
+            self.cancelled = True
+            if self._worker is not None:
+                posix.write(self._worker.interrupts, (1).to_bytes(8, sys.byteorder))
+
+    def then(self, callback: Callable[[], object]) -> None:
+        """Call `callback` when the job is done, in any thread."""
+        with self._lock:
+            if not self.done:
+                self._callbacks.append(callback)
+                return
+        callback()
+
+    def join(self, seconds: float = -1) -> bool:
+        done = _allocate_lock()
+        done.acquire()
+        self.then(done.release)
+        return bool(done.acquire(timeout=seconds))
+
+    def result(self) -> Any:
+        if self.error is not None:
+            raise self.error
+        return self.value
+
+    def _run(self, worker: "_Worker") -> None:
+        thread.job, thread.caller, self._worker = self, self.caller, worker
+        try:
+            self.value = self._function()
+        except BaseException as error:
+            self.error = error
+        with self._lock:
+            thread.job = thread.caller = self._worker = None
+        with suppress(BlockingIOError):
+            if self.cancelled or self.error:
+                posix.read(worker.interrupts, 8)
+
+    def _finish(self) -> None:
+        del self._function
+        with self._lock:
+            self.done = True
+        while self._callbacks:
+            self._callbacks.pop(0)()
+
+
+class _Worker:
+    job: Job
+
+    def __init__(self) -> None:
+        self.wake = _allocate_lock()
+        self.wake.acquire()
+        self.interrupts = _libc.eventfd(0, os.O_CLOEXEC | os.O_NONBLOCK)  # some Python builds lack os.eventfd
+        if self.interrupts < 0:
+            raise Error(ctypes.get_errno(), "cannot start a worker thread: raise the limit of file descriptors (ulimit -n)")
+        try:
+            _start_new_thread(self._serve, ())
+        except RuntimeError:
+            posix.close(self.interrupts)
+            raise
+
+    def _serve(self) -> None:
+        library.dmonitor_interrupt_on(self.interrupts)
+        while True:
+            if self.wake.acquire(timeout=IDLE_SECONDS):
+                self._work()
+            elif _idle.pop(self, False):
+                posix.close(self.interrupts)
+                return
+
+    def _work(self) -> None:
+        job = self.job
+        del self.job
+        job._run(self)
+        _idle[self] = True  # first, so that the caller's next job needs no new thread
+        job._finish()
+
+
+def _take_idle() -> _Worker | None:
+    try:
+        return _idle.popitem()[0]
+    except KeyError:
+        return None
+
+
+_idle: dict[_Worker, bool] = {}
+os.register_at_fork(after_in_child=_idle.clear)

@@ -1,0 +1,291 @@
+"""Tests of exceptions and signal handlers that interrupt the Python package at arbitrary points.
+
+    /usr/bin/python3 test_python_interruptions.py SERVER_PROGRAM [TEST]...
+"""
+import contextlib
+import ctypes
+import itertools
+import os
+import random
+import signal
+import sys
+import threading
+import time
+
+sys.dont_write_bytecode = True
+
+from slow_relay import Relay
+from serving import options, run, same, status, tests_of, until
+from test_python import dmonitor, held, waits
+from test_python_work_queue import background, raises
+
+
+class TimeLimit(Exception):
+    pass
+
+
+def time_limit(*_):
+    raise TimeLimit
+
+
+def at(server, name):
+    return {"name": name, "server": server.ipc}
+
+
+def is_free(server, name):
+    """Ask the server, so that the objects under test cannot hide a leak."""
+    return not dmonitor.Lock(name, server.ipc).locked()
+
+
+def workloads(server):
+    """Yields a name, a function that may be interrupted, and the invariant that must hold afterwards."""
+    def block(make):
+        def work():
+            with make():
+                pass
+        return work
+
+    def nested():
+        with rlock, lock, rlock:
+            pass
+
+    def wait():
+        with condition:
+            condition.wait(0)
+
+    def transfer():
+        with bank.transaction():
+            bank.variables["a"] = bank.variables.get("a", 0) + 1
+            with bank.transaction():
+                bank.variables["b"] = bank.variables.get("b", 0) - 1
+
+    def is_balanced():
+        with bank:
+            return sum(bank.variables.values()) == 0
+
+    def has_one_permit(semaphore):
+        results = [semaphore.acquire(False), semaphore.acquire(False)]
+        semaphore.release()
+        return results == [True, False]
+
+    def cycle(queue):
+        """An interrupted put may or may not add its item. An interrupted get loses none."""
+        numbers, sent, received = itertools.count(), [], []
+
+        def work():
+            nonlocal sent, received
+            queue.put(number := next(numbers))
+            sent += [number]
+            received += map(queue.get, [False])  # Python 3.10 can raise an exception between a call and an assignment
+
+        def is_complete():
+            received.extend(queue.get_nowait() for _ in range(queue.qsize()))
+            complete = received[:len(sent)] == sent and len(set(received)) == len(received) <= len(sent) + 1
+            del sent[:], received[:]
+            return complete
+
+        return work, is_complete
+
+    def reserve():
+        with jobs.reserve(block=False):
+            pass
+        jobs.put(1)
+
+    def has_no_reservation():
+        with contextlib.suppress(dmonitor.Empty):
+            jobs.get_many(9, block=False)
+        return jobs.join(0) and not jobs.put(1)
+
+    lock, rlock = dmonitor.Lock(**at(server, "lock")), dmonitor.RLock(**at(server, "rlock"))
+    condition, bank = dmonitor.Condition(lock), dmonitor.DistributedMonitor("bank", server.ipc)
+    plain, bounded = dmonitor.Semaphore(**at(server, "plain")), dmonitor.BoundedSemaphore(**at(server, "bounded"))
+    shared, event = dmonitor.ReadWriteLock(**at(server, "rw")), dmonitor.Event(**at(server, "event"))
+    barrier, jobs = dmonitor.Barrier(1, **at(server, "barrier")), dmonitor.WorkQueue(**at(server, "jobs"))
+    jobs.put(1)
+    yield "lock", block(lambda: lock), lambda: "unlocked" in repr(lock)
+    yield "rlock", nested, lambda: is_free(server, "lock")
+    yield "lock", wait, lambda: "unlocked" in repr(lock)
+    yield "bank", transfer, is_balanced
+    yield "plain", block(lambda: plain), lambda: has_one_permit(plain)
+    yield "bounded", block(lambda: bounded), lambda: has_one_permit(bounded)
+    yield "rwlock:rw", lambda: (block(shared.read)(), block(shared.write)()), lambda: is_free(server, "rwlock:rw/1")
+    yield "event", lambda: (event.set(), event.wait(), event.is_set(), event.clear()), lambda: not event.set() and event.is_set()
+    yield "barrier", barrier.wait, lambda: not barrier.broken
+    yield "queue", *cycle(dmonitor.Queue(**at(server, "queue")))
+    yield "work", *cycle(dmonitor.WorkQueue(**at(server, "work")))
+    yield "jobs", reserve, has_no_reservation
+
+
+def at_point(number, work, handler):
+    """Call the handler at the given one of the points where CPython runs signal handlers. False: there are fewer."""
+    def profile(frame, event, _):
+        nonlocal number
+        # Unlike a signal, an exception from a profiler bypasses the `try` of a resumed generator.
+        if event == "c_return" or (event == "call" and frame.f_code.co_name not in ("_exits", "<genexpr>", "remove")):
+            number -= 1
+            if number == -1:
+                handler()
+
+    try:
+        sys.setprofile(profile)
+        work()
+        sys.setprofile(None)
+    except TimeLimit:
+        pass
+    return number < 0
+
+
+def test_an_exception_at_every_point(server):
+    for name, work, invariant in workloads(server):
+        work()
+        for number in itertools.takewhile(lambda number: at_point(number, work, time_limit), itertools.count()):
+            assert is_free(server, name) and invariant(), (name, number)
+        assert number > 20
+
+
+def test_twelve_thousand_signals_at_random_times(server):
+    signal.signal(signal.SIGALRM, time_limit)
+    for name, work, invariant in workloads(server):
+        work()
+        began = time.monotonic()
+        work()
+        duration = min(time.monotonic() - began, 0.0005)
+        for number in range(1000):
+            with contextlib.suppress(TimeLimit):
+                signal.setitimer(signal.ITIMER_REAL, 1e-6 + random.uniform(0, 2 * duration))
+                while True:
+                    work()
+            assert is_free(server, name) and invariant(), (name, number)
+    assert background(is_free, server, "lock").result(15) and status(server)["sessions"] < 30
+
+
+def test_a_signal_that_is_pending_at_the_end_of_a_block(server):
+    signal.signal(signal.SIGUSR1, time_limit)
+    for kind in dmonitor.Lock, dmonitor.RLock, dmonitor.Semaphore, dmonitor.BoundedSemaphore:
+        sending = map(ctypes.CDLL(None)["raise"], [int(signal.SIGUSR1)])
+        with raises(TimeLimit), kind(**at(server, "m")):
+            (_,) = sending
+        same(status(server)["monitors"], 0, kind)
+
+
+def test_a_handler_may_use_the_object_at_every_point(server):
+    def recurse():
+        with rlock:
+            assert not is_free(server, "rlock")
+
+    def hold():
+        with permits:
+            pass
+
+    def write():
+        with shared.write(15):
+            pass
+
+    def drain():
+        return sorted(queue.get_nowait() for _ in range(queue.qsize()))
+
+    event, queue = dmonitor.Event(**at(server, "event")), dmonitor.Queue(**at(server, "queue"))
+    plain, rlock = dmonitor.Semaphore(0, **at(server, "plain")), dmonitor.RLock(**at(server, "rlock"))
+    permits, shared = dmonitor.BoundedSemaphore(2, **at(server, "permits")), dmonitor.ReadWriteLock(**at(server, "rw"))
+    for work, handler, invariant in (
+        (lambda: event.wait(0.001), dmonitor.Event(**at(server, "event")).set, lambda: event.is_set() and not event.clear()),
+        (lambda: (queue.put(1), queue.put(queue.get())), lambda: queue.put(2), lambda: drain() == [1, 2]),
+        (lambda: (plain.release(), plain.acquire()), plain.release, lambda: plain.acquire(False) and not plain.acquire(False)),
+        (recurse, recurse, lambda: is_free(server, "rlock")),
+        (write, write, lambda: is_free(server, "rwlock:rw")),
+        (dmonitor.Barrier(1, lambda: queue.put(1), server=server.ipc).wait, event.set, lambda: drain()[-1:] == [1]),
+        (hold, hold, lambda: is_free(server, "permits/0") and is_free(server, "permits/1")),
+    ):
+        for number in itertools.takewhile(lambda number: at_point(number, work, handler), itertools.count()):
+            assert invariant(), (handler, number)
+
+
+def test_frequent_signals_do_not_starve_calls_on_a_slow_network(server):
+    event = dmonitor.Event("m", Relay(server.tcp, 20).endpoint)
+    event.set()
+    signal.signal(signal.SIGALRM, lambda *_: None)
+    signal.setitimer(signal.ITIMER_REAL, 0.002, 0.002)
+    same([event.is_set(), event.wait(), event.clear(), event.wait(0.1)], [True, True, None, False])
+
+
+def signal_when(condition, handler):
+    signal.signal(signal.SIGUSR1, lambda *_: handler())
+    background(lambda: (condition(), signal.pthread_kill(threading.main_thread().ident, signal.SIGUSR1)))
+
+
+def test_a_handler_ends_the_wait_that_it_interrupts(server):
+    def locked(method):
+        with method.__self__:
+            return method()
+
+    def broken():
+        with raises(dmonitor.BrokenBarrierError):
+            barrier.wait()
+        return True
+
+    m = at(server, "m")
+    event, queue, permits = dmonitor.Event(**m), dmonitor.Queue(**m), dmonitor.Semaphore(0, **m)
+    barrier, condition = dmonitor.Barrier(2, **m), dmonitor.Condition(dmonitor.Lock(**m))
+    for wait, handler in (
+        (event.wait, event.set), (event.wait, lambda: background(event.set).result()), (queue.get, lambda: queue.put(True)),
+        (permits.acquire, permits.release), (broken, barrier.abort),
+        (lambda: barrier.wait() == 0, lambda: background(barrier.wait).result()),
+        (lambda: locked(condition.wait), lambda: locked(condition.notify)),
+    ):
+        signal_when(lambda: waits(server, "m"), handler)
+        same((wait(), held(server)), (True, False))
+        event.discard()
+
+
+def test_an_interrupted_waiter_passes_its_wakeup_on(server):
+    class Interrupted(dmonitor.Queue):
+        _get = time_limit
+
+    queue = dmonitor.Queue(**at(server, "m"))
+    first = background(Interrupted(**at(server, "m")).get)
+    waits(server, "m")
+    second = background(queue.get)
+    waits(server, "m", 2)
+    queue.put("item")
+    same((type(first.exception()), second.result(15)), (TimeLimit, "item"))
+
+
+def test_an_interrupted_party_breaks_the_barrier(server):
+    barrier = dmonitor.Barrier(3, **at(server, "m"))
+    other = background(barrier.wait)
+    signal_when(lambda: waits(server, "m", 2), time_limit)
+    raises(TimeLimit, barrier.wait)
+    raises(dmonitor.BrokenBarrierError, other.result)
+
+
+def test_an_interrupted_acquisition_leaves_abandoned_for_the_next(server):
+    lock = dmonitor.Lock(**at(server, "m"))
+    if (child := os.fork()) == 0:
+        os._exit(lock.acquire())
+    os.waitpid(child, 0)
+    until(lambda: not lock.locked(), "the server notices the crash")
+    dmonitor._visit.Visit.watch = time_limit
+    raises(TimeLimit, dmonitor.Lock(**at(server, "m"), on_lost=print).acquire)
+    with lock:
+        assert lock.abandoned
+
+
+@options("--max-variable-bytes", "1000")
+def test_an_interrupted_get_keeps_an_item_whose_space_was_taken(server):
+    class Serializer:
+        dumps, calls = bytes, itertools.count()
+
+        def loads(self, data):
+            if next(self.calls) == 0:
+                queue.put(b"b" * 600)
+                raise TimeLimit
+            return data[:1]
+
+    queue = dmonitor.Queue(**at(server, "m"), serializer=Serializer())
+    queue.put(b"a" * 600)
+    raises(TimeLimit, queue.get)
+    same([queue.qsize(), queue.get(), queue.get()], [2, b"a", b"b"])
+
+
+if __name__ == "__main__":
+    run(tests_of(sys.modules[__name__]))
