@@ -8,6 +8,7 @@ An object that is garbage-collected before any fork, and whose name was never to
 operation on an unnamed object of the same server. A finaliser cannot safely use a session itself."""
 
 import os
+import posix
 from collections.abc import Callable
 from contextlib import suppress
 from multiprocessing import util
@@ -119,9 +120,9 @@ def remove_collected(server: str) -> None:
 
 
 def _remove_left(reading: int, writing: int) -> None:
-    os.close(writing)
+    posix.close(writing)  # gevent's os.close() would defer this
     with suppress(BlockingIOError, Error):  # a child lives; the server does not
-        if os.read(reading, 1):
+        if posix.read(reading, 1):
             return
         for name in list(_left):
             _remove(name)

@@ -87,9 +87,11 @@ class Ownership:
 
         Tokens increase with every change of owner, across all monitors of the
         server. An external resource can reject a stale owner by refusing tokens
-        lower than the highest one that it has seen.
+        lower than the highest one that it has seen. The value is 0 while the
+        lease is expired.
         """
-        return self._visit().token
+        visit = self._visit()
+        return visit.token if visit.remaining else 0
 
     @property
     def remaining(self) -> float:
