@@ -98,15 +98,15 @@ def test_several_buffers_end_and_leave_nothing_on_the_server():
 
 def test_the_window_starts_with_the_items_of_the_warm_up():
     """If it started empty, filling the buffer would count as throughput."""
-    keys = "duration = 200 ms\nwarmup_time = 300 ms\ndrain = 10 s\ncapacity = 5\nconsume_time = 1 min\n"
+    keys = "duration = 200 ms\nwarmup_time = 300 ms\ndrain = 10 s\ncapacity = 200\nconsume_time = 1 min\n"
     with Harness(keys, "--no-plots") as harness:
         workers = join_all(harness.program.endpoint(), 1)
         harness.program.until("results")
         for worker in workers:
             worker.ends(0)
         row, = harness.rows()
-        # The consumer gets one item in each phase, and one more for a producer that is blocked at its end.
-        assert row["audit"] == "ok" and int(row["items"]) <= 3, row
+        # A few puts succeed at the end: the consumer makes room until the producer has also stopped, by its own clock.
+        assert row["audit"] == "ok" and int(row["items"]) < 200, row
 
 
 def test_a_run_of_items_has_a_task_that_released_workers_accept():
