@@ -361,7 +361,7 @@ def test_signals_at_any_moment_lose_no_item(server):
         try:
             armed = True
             signal.setitimer(signal.ITIMER_REAL, (1 + attempt % 200) / 1e6)
-            taken += [queue.get()]
+            taken += map(queue.get, [True])  # Python 3.10 can raise an exception between a call and an assignment
             armed = False
         except KeyboardInterrupt:
             armed = False
