@@ -161,10 +161,10 @@ static void rollback_to_succeeds_at_the_size_limit(void **state)
 
 static void only_later_signals_are_discarded(void **state)
 {
-	pid_t waiters[3];
+	pid_t waiters[4];
 	dmonitor *monitor;
 
-	for (int i = 0; i < 3; i++) {
+	for (int i = 0; i < 4; i++) {
 		waiters[i] = live_fork(*state, live_wait, NULL);
 		live_await_waiters(*state, "m", i + 1);
 	}
@@ -178,15 +178,21 @@ static void only_later_signals_are_discarded(void **state)
 	enters(monitor);
 	OK(dmonitor_broadcast(monitor, "c"));
 	OK(dmonitor_rollback(monitor));
+	/* This exit takes the fast path, which must also invalidate the savepoint. */
+	OK(dmonitor_savepoint(monitor, 0));
+	OK(dmonitor_signal(monitor, "c"));
+	exits(monitor);
+	enters(monitor);
+	OK(dmonitor_rollback_to(monitor, 0));
 	OK(dmonitor_signal(monitor, "c"));
 	OK(dmonitor_savepoint(monitor, 0));
 	OK(dmonitor_signal(monitor, "c"));
 	OK(dmonitor_rollback_to(monitor, 0));
 	OK(dmonitor_disconnect(&session));
 	assert_int_equal(live_length(*state, "m", "waiters_length"), 1);
-	live_join(waiters[0]);
-	live_join(waiters[1]);
-	live_kill(waiters[2]);
+	for (int i = 0; i < 3; i++)
+		live_join(waiters[i]);
+	live_kill(waiters[3]);
 }
 
 static void deferred_writes_survive_a_rejected_wait(void **state)
