@@ -40,6 +40,9 @@ PACKAGES_BUILD := $(PACKAGES_LIB) $(PACKAGES_CLIENTS) libcsv-dev libbsd-dev libg
                   libmicrohttpd-dev gnuplot-nox
 PACKAGES_TEST  := $(PACKAGES_BUILD) g++ git libcmocka-dev python3 python3-zmq locales iproute2 util-linux mount
 PACKAGES_ENGINES := redis-server postgresql zookeeper etcd-server nats-server beanstalkd
+PACKAGES_REFERENCE = $(PACKAGES_ENGINES) $(VALKEY) etcd-client python3-kazoo python3-redis python3-hiredis iproute2 util-linux mount
+# Debian 12 has no Valkey.
+VALKEY = $(shell apt-cache pkgnames valkey-server 2>/dev/null | grep -x valkey-server)
 PACKAGES_DEB   := $(PACKAGES_BUILD) build-essential debhelper dh-python lintian
 PACKAGES_CI    := $(PACKAGES_TEST) $(PACKAGES_ENGINES) clang clang-format libclang-rt-dev llvm spin valgrind binutils \
                   abigail-tools chromium poppler-utils clang-tidy shellcheck flake8 mypy cmake meson ninja-build mandoc \
@@ -241,7 +244,7 @@ bench: build-all ## run the scenarios in CONFIG; write CSV, charts and a report
 	$(B)/performance_test run --brief $(CONFIG)
 
 engines: build-all ## benchmark against Redis, PostgreSQL, ZooKeeper, etcd and more
-	@.ci/install-packages $(PACKAGES_ENGINES) $(shell apt-cache pkgnames valkey-server 2>/dev/null | grep -x valkey-server)
+	@.ci/install-packages $(PACKAGES_ENGINES) $(VALKEY)
 	$(B)/performance_test run configs/engines.ini
 
 # .ci/tests.txt lists the tests that each of these targets runs.
@@ -359,11 +362,14 @@ hostile: packages-test ## measure throughput while other clients attack the serv
 	@$(MAKE) $(PARALLEL) all $(B)/monitor/test/benchmark_hostile
 	$(B)/monitor/test/benchmark_hostile
 
-plots: build-all ## redraw the chart gallery from results/reference
-	@for suite in results/reference/*/; do \
-		$(B)/performance_test plot "$$suite" -o plots/$$(basename $$suite) || exit 1; \
-	done
-	@$(B)/performance_test show --systems --format md results/reference/engines | .ci/insert-block docs/systems.md systems
+reference: build-all ## measure all published figures again (about an hour; needs root)
+	@.ci/install-packages $(PACKAGES_REFERENCE)
+	/usr/bin/python3 perf/reference/measure.py $(B) $(STEPS)
+	/usr/bin/python3 perf/reference/publish.py $(B)
+
+plots: build-all ## regenerate the manual's tables and charts from results/reference
+	@.ci/install-packages python3
+	/usr/bin/python3 perf/reference/publish.py $(B)
 
 docs: build-all ## regenerate the tables in docs/scenarios.md and docs/columns.md
 	@$(B)/performance_test help keys --markdown | .ci/insert-block docs/scenarios.md keys
@@ -434,7 +440,7 @@ install: all ## install programs, library and manual under PREFIX
 PAGES := $(wildcard *.md docs/*.md */DESIGN.md monitor/proof/*.md)
 install-docs:
 	for file in $(PAGES) $$(grep -oP '\]\(\K[^)#:]+(?=[)#])' $(PAGES) | sed 's|[^/]*\.md:||' | \
-			xargs realpath -m --relative-to=. | grep -vE '^(configs|results)/' | sort -u); do \
+			xargs realpath -m --relative-to=. | grep -vE '^configs/' | sort -u); do \
 		[ ! -f $$file ] || install -D -m 644 $$file "$(INSTALLED)/share/doc/dmonitor/$$file" || exit 1; done
 	install -D -m 644 -t '$(INSTALLED)/share/dmonitor/configs' configs/*.ini
 	ln -sfn ../../dmonitor/configs '$(INSTALLED)/share/doc/dmonitor/configs'
@@ -513,10 +519,11 @@ help: ## print this list
 	@echo
 	@echo "Variables: V=1 (show commands), CONFIG (scenario files), B (build directory),"
 	@echo "PREFIX (default /usr/local), DESTDIR, SUITE (Debian release, such as trixie),"
-	@echo "CC, CFLAGS, SANITIZE, SECONDS, OPTIONS (of make partitions; try --help)"
+	@echo "CC, CFLAGS, SANITIZE, SECONDS, OPTIONS (of make partitions; try --help),"
+	@echo "STEPS (of make reference; default: all)"
 
 .PHONY: all tests packages packages-lib packages-test packages-ci bench engines quick check check-long check-zeromq check-asan check-tsan check-valgrind \
-	mutants fuzz fuzz-coverage model demo microbench validate recovery failover bench-python partitions hostile plots lint format install install-lib install-python \
+	mutants fuzz fuzz-coverage model demo microbench validate recovery failover bench-python partitions hostile reference plots lint format install install-lib install-python \
 	docs install-docs uninstall-python build-all build-tests programs-asan programs-tsan check-extras uninstall library headers clean help
 .DELETE_ON_ERROR:
 .SECONDARY:

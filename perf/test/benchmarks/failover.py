@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""failover.py BUILD [KILLS]: measure the outage after the leader of three servers on this machine is killed.
+"""failover.py BUILD [KILLS [CSV]]: measure the outage after the leader of three servers on this machine is killed.
 
 The script measures etcd (through etcdctl), ZooKeeper (through kazoo) and a single dmonitor server that restarts from a
 journal file. One client writes continuously to whichever server is available. partitions.py measures dmonitor with etcd.
@@ -22,8 +22,10 @@ from typing import Callable, Iterator
 
 BUILD = os.path.abspath(sys.argv[1] if len(sys.argv) > 1 else "build")
 DEATHS = int(sys.argv[2]) if len(sys.argv) > 2 else 10
+sys.dont_write_bytecode = True
 sys.path[:0] = [os.path.join(BUILD, "python"), os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../monitor/test")]
 import etcds
+import samples
 
 MEMBERS = 3
 
@@ -165,7 +167,7 @@ def until(true: Callable[[], bool]) -> None:
 
 
 def measure(name: str, servers: Group, ports: list[int], leader: Callable[[list[int]], int | None],
-            make_write: Callable[[list[int]], Callable[[], None]]) -> None:
+            make_write: Callable[[list[int]], Callable[[], None]]) -> list[dict[str, object]]:
     until(lambda: leader(ports) is not None)
     writer = Writer(make_write(ports))
     writer.start()
@@ -187,6 +189,7 @@ def measure(name: str, servers: Group, ports: list[int], leader: Callable[[list[
     writer.ends = True
     writer.join(30)
     print(f"| {name} | {statistics.median(pauses):.2f} | {min(pauses):.2f} .. {max(pauses):.2f} |", flush=True)
+    return [{"system": name, "outage_s": round(pause, 4)} for pause in pauses]
 
 
 def main() -> None:
@@ -197,12 +200,13 @@ def main() -> None:
           flush=True)
     ports, members = etcds.free_ports(1), etcds.free_ports(MEMBERS)
     with group(lambda folder: [[server, "--bind", f"tcp://127.0.0.1:{ports[0]}", "--journal", f"{folder}/journal"]]) as one:
-        measure("dmonitor, one server, restarted", one, ports, own_leader, own_write)
+        rows = measure("dmonitor, one server, restarted", one, ports, own_leader, own_write)
     with group(lambda folder: etcds.commands(folder, members)) as etcd:
-        measure("etcd", etcd, members, etcd_leader, etcd_write)
+        rows += measure("etcd", etcd, members, etcd_leader, etcd_write)
     keepers = etcds.free_ports(MEMBERS)
     with group(lambda folder: zookeeper_commands(folder, keepers)) as zookeeper:
-        measure("ZooKeeper", zookeeper, keepers, zookeeper_leader, zookeeper_write)
+        rows += measure("ZooKeeper", zookeeper, keepers, zookeeper_leader, zookeeper_write)
+    samples.write(sys.argv[3] if sys.argv[3:] else None, rows)
 
 
 if __name__ == "__main__":

@@ -17,6 +17,7 @@ from typing import NamedTuple
 
 sys.dont_write_bytecode = True
 
+import samples
 from partitions_checks import CHECKS, queue, select
 from partitions_cluster import Cluster, Failure, now
 from partitions_network import isolate, missing_requirement
@@ -146,7 +147,7 @@ def print_table(results: dict[str, list[Result]]) -> None:
               f"| {sum(trial.lost_sessions for trial in trials)} |")
 
 
-def run(cluster: Cluster, names: list[str]) -> bool:
+def run(cluster: Cluster, names: list[str], csv_path: str | None) -> bool:
     """Inject the faults, check the history and print the report. Return whether everything passed."""
     results: dict[str, list[Result]] = {}
     verdicts, checks = [], CHECKS
@@ -164,6 +165,8 @@ def run(cluster: Cluster, names: list[str]) -> bool:
         verdicts.append(False)
         checks = [check for check in CHECKS if check is not queue]  # which needs an empty queue
     print_table(results)
+    samples.write(csv_path, [{"fault": name, "description": FAULTS[name].description, **trial._asdict()}
+                             for name, trials in results.items() for trial in trials])
     print(f"\nChecking {len(select(cluster.history, 'write'))} increments and {len(select(cluster.history, 'put'))} items")
     for check in checks:
         violations = list(check(cluster.history))
@@ -183,6 +186,7 @@ def parse_options() -> argparse.Namespace:
                         help="inject only these faults")
     parser.add_argument("--latency-ms", type=float, default=0, metavar="N", help="add N ms to each round trip between hosts")
     parser.add_argument("--keys", action="store_true", help="authenticate and encrypt the clients' connections (curve+tcp)")
+    parser.add_argument("--csv", metavar="FILE", help="also write the result of each trial to FILE")
     parser.add_argument("--verbose", action="store_true", help="show the servers' messages and etcd's elections")
     options = parser.parse_args()
     if options.repetitions < 1:
@@ -212,7 +216,7 @@ def main() -> None:
     print(f"Starting three servers and etcd {version}, with {options.latency_ms:g} ms of added latency"
           + (" and keys" if options.keys else ""))
     cluster = Cluster(options.build.resolve(), options.latency_ms / 1000, options.keys, options.verbose)
-    sys.exit(0 if run(cluster, (options.faults or list(FAULTS)) * options.repetitions) else 1)
+    sys.exit(0 if run(cluster, (options.faults or list(FAULTS)) * options.repetitions, options.csv) else 1)
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""python_clients.py BUILD: the client CPU time of the Python package and of redis-py, over loopback TCP.
+"""python_clients.py BUILD [CSV]: the client CPU time of the Python package and of redis-py, over loopback TCP.
 
 The cases alternate within each repetition. Both queues pickle their items."""
 import asyncio
@@ -16,6 +16,7 @@ import redis.asyncio
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.join(sys.argv[1], "python"))
 import dmonitor
+import samples
 from dmonitor import aio
 
 REPETITIONS, CALLS, BATCH = 9, 1500, 100
@@ -75,10 +76,14 @@ def cpu_us(call, items):
 def measure(port):
     print(f"Client CPU time per item in us: median (min-max) of {REPETITIONS} repetitions; redis-py {redis.__version__}")
     print(f"{'':42}{'dmonitor':>24}{'redis-py':>24}")
+    rows = []
     for name, (items, *calls) in cases(port).items():
-        columns = zip(*([cpu_us(call, items) for call in calls] for _ in range(REPETITIONS)))
+        columns = list(zip(*([cpu_us(call, items) for call in calls] for _ in range(REPETITIONS))))
         cells = [f"{statistics.median(times):.1f} ({min(times):.1f}-{max(times):.1f})" for times in columns]
         print(f"{name:42}{cells[0]:>24}{cells[1]:>24}", flush=True)
+        rows += [{"case": name, "client": client, "cpu_us": round(value, 3)}
+                 for client, times in zip(("dmonitor", "redis-py"), columns) for value in times]
+    samples.write(sys.argv[2] if sys.argv[2:] else None, rows)
 
 
 def main():

@@ -1,0 +1,104 @@
+"""A published figure: the median and the range of one column over some rows of the reference results."""
+import csv
+import json
+import math
+import statistics
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from measure import PROVENANCE, RUNS, SAMPLES
+
+Row = dict[str, str]
+RATE = "operations/s"
+SCALES = {"ns": 1, "µs": 1e-3, "ms": 1e-6, "s": 1e-9}  # from a column whose name ends in _ns
+# The columns that describe the mode of a run.
+SETTINGS = ("engine", "workload", "storage", "exit_mode", "lend", "journal", "transport", "link", "durability", "clock")
+
+
+class BadData(Exception):
+    """The reference results cannot be published."""
+
+
+def rounded(value: float) -> str:
+    """Return three significant digits, without an exponent."""
+    value = float(f"{value:.3g}")
+    decimals = max(0, 2 - math.floor(math.log10(abs(value)))) if value else 0
+    return f"{value:,.{decimals}f}"
+
+
+@dataclass(frozen=True)
+class Figure:
+    step: str
+    file: str
+    column: str
+    lines: tuple[int, ...]  # of the file, from 1
+    unit: str = field(compare=False)
+    settings: str = field(compare=False)
+    values: tuple[float, ...] = field(compare=False)
+    suspect: int = field(compare=False)
+
+    @property
+    def median(self) -> str:
+        return rounded(statistics.median(self.values))
+
+    @property
+    def minimum(self) -> str:
+        return rounded(min(self.values))
+
+    @property
+    def maximum(self) -> str:
+        return rounded(max(self.values))
+
+    def __str__(self) -> str:
+        if len(self.values) == 1:
+            return self.median
+        return f"{self.median} ({self.minimum}{' to ' if min(self.values) < 0 else '–'}{self.maximum})"
+
+
+class Step:
+    """One CSV file of results/reference/NAME."""
+
+    def __init__(self, reference: Path, name: str, file: str = "") -> None:
+        self.name = name
+        self.file = file or (SAMPLES if (reference / name / SAMPLES).exists() else RUNS)
+        try:
+            self.provenance: dict[str, str] = json.loads((reference / name / PROVENANCE).read_text(encoding="utf-8"))
+            with open(reference / name / self.file, newline="", encoding="utf-8") as stream:
+                reader = csv.DictReader(stream)
+                self.rows = {reader.line_num: row for row in reader}
+        except (OSError, ValueError, csv.Error) as error:
+            raise BadData(f"cannot read {reference / name}: {error}; run `make reference STEPS={name}`") from None
+        for line, row in self.rows.items():
+            if row.get("status", "ok") not in ("ok", "not supported"):
+                raise BadData(f"{reference / name / self.file}:{line}: the run failed ({row['status_reason']}); "
+                              f"run `make reference STEPS={name}`")
+
+    def select(self, **where: object) -> dict[int, Row]:
+        """Return the rows that have these values, by line number. It is an error if there are none."""
+        rows = {line: row for line, row in self.rows.items()
+                if all(row.get(column) == str(value) for column, value in where.items())}
+        if not rows:
+            raise BadData(f"{self.name}/{self.file} has no row with {where}; run `make reference STEPS={self.name}`")
+        if len({row.get("point_id") for row in rows.values()}) > 1:
+            raise BadData(f"{self.name}/{self.file}: {where} selects more than one point")
+        return rows
+
+    def total(self, column: str, **where: object) -> int:
+        return sum(int(row[column] or 0) for row in self.select(**where).values())
+
+    def figure(self, column: str, unit: str, scale: float = 1, /, **where: object) -> Figure | str:
+        """Return the figure, or the text of a cell that has none."""
+        selected = self.select(**where)
+        first = next(iter(selected.values()))
+        rows = {line: row for line, row in selected.items() if row[column]}
+        if not rows:
+            return "not installed" if first.get("status") == "not supported" else "–"
+        scale *= SCALES[unit] if column.endswith("_ns") else 1
+        mode = {key: first[key] for key in SETTINGS if first.get(key) and (key != "storage" or "monitor" in first["engine"])}
+        return Figure(self.name, self.file, column, tuple(rows), unit,
+                      " ".join(f"{key}={value}" for key, value in {**where, **mode}.items()),
+                      tuple(float(row[column]) * scale for row in rows.values()),
+                      sum(row.get("quality") == "suspect" for row in rows.values()))
+
+    def rate(self, scenario: str, **where: object) -> Figure | str:
+        return self.figure("ops_per_second", RATE, scenario=scenario, **where)

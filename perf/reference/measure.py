@@ -1,0 +1,140 @@
+"""Measure the reference results and replace results/reference with them. `make reference` runs this program.
+
+A completed step is kept in results/next, so an interrupted measurement continues where it stopped.
+"""
+import argparse
+import datetime
+import json
+import os
+import platform
+import re
+import shlex
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+from typing import NamedTuple
+
+ROOT = Path(__file__).resolve().parents[2]
+RUNS, SAMPLES, PROVENANCE = "performance_results_distributed.csv", "samples.csv", "provenance.json"
+SUITE = (RUNS, "manifest.json")
+RUN = "{build}/performance_test run --brief --no-plots"
+BENCHMARKS = "/usr/bin/python3 perf/test/benchmarks"
+PACKAGES = {"Redis": "redis-server", "PostgreSQL": "postgresql", "ZooKeeper": "zookeeper", "etcd": "etcd-server",
+            "NATS": "nats-server", "beanstalkd": "beanstalkd", "Python": "python3", "redis-py": "python3-redis",
+            "libzmq": "libzmq5", "glibc": "libc6"}
+
+
+class Step(NamedTuple):
+    minutes: float
+    command: str
+    files: tuple[str, ...] = ()  # copied from the run directory; a benchmark writes {samples} itself
+
+
+# The step that needs privileges comes first, so that their absence is noticed at once.
+STEPS = {
+    "partitions": Step(4, f"{BENCHMARKS}/partitions.py {{build}} --csv {{samples}}"),
+    "main": Step(30, f"{RUN} configs/reference.ini", (*SUITE, "summary.csv")),
+    "no-spin": Step(0.5, f"env DMONITOR_NO_SPIN=1 {RUN} configs/spinning.ini", SUITE),
+    "original": Step(0.2, f"{RUN} --repetitions 10 configs/original.ini", (*SUITE, "histograms.csv")),
+    "polling": Step(3, f"{RUN} configs/polling.ini", (*SUITE, "histograms.csv")),
+    "faults": Step(1, f"{RUN} -s by-kind --set duration=5s configs/torture.ini", (*SUITE, "faults.csv")),
+    "restarts": Step(2, f"{RUN} --set duration=1min configs/restarts.ini", (*SUITE, "faults.csv")),
+    "failover": Step(2, f"{BENCHMARKS}/failover.py {{build}} 10 {{samples}}"),
+    "python": Step(0.5, f"{BENCHMARKS}/python_clients.py {{build}} {{samples}}"),
+    "validation": Step(10, f"{BENCHMARKS}/validate.py {{build}}", ("validation.csv", "costs.ini")),
+    "scale": Step(2.5, f"{BENCHMARKS}/scale.py {{build}} {{samples}}"),
+    "virtual-saturation": Step(3, f"{RUN} configs/virtual-saturation.ini", SUITE),
+    "virtual-distance": Step(1, f"{RUN} configs/virtual-distance.ini", SUITE),
+    "virtual-polling": Step(3, f"{RUN} configs/virtual-polling.ini", SUITE),
+}
+
+
+def output(*command: str) -> str:
+    """Return what the command prints, or nothing if it is not installed."""
+    return subprocess.run(command, capture_output=True, text=True).stdout.strip() if shutil.which(command[0]) else ""
+
+
+def search(pattern: str, text: str) -> str:
+    found = re.search(pattern, text, re.MULTILINE)
+    return found[1] if found else ""
+
+
+def describe_machine() -> str:
+    model = search(r"^model name\s*: (.*)", Path("/proc/cpuinfo").read_text()) or platform.machine()
+    memory_gb = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") / 1e9
+    kind = "virtual " if re.search(r"\bhypervisor\b", Path("/proc/cpuinfo").read_text()) else ""
+    system = platform.freedesktop_os_release()["PRETTY_NAME"]
+    kernel = search(r"^(\d+\.\d+)", platform.release())
+    return f"{len(os.sched_getaffinity(0))} {kind}CPUs ({model}), {memory_gb:.0f} GB, {system}, Linux {kernel}"
+
+
+def describe_software() -> str:
+    versions = {name: output("dpkg-query", "-W", "-f=${source:Upstream-Version}", package) for name, package in PACKAGES.items()}
+    versions["Valkey"] = search(r"v=(\S+)", output("valkey-server", "--version"))
+    return ", ".join(f"{name} {search(r'^([0-9.]+)', version)}" for name, version in versions.items() if version)
+
+
+def is_complete(directory: Path, build_info: dict[str, str]) -> bool:
+    """Whether this build has already measured the step on this machine."""
+    path = directory / PROVENANCE
+    return path.exists() and build_info.items() <= json.loads(path.read_text()).items()
+
+
+def measure(name: str, build: str, directory: Path, build_info: dict[str, str]) -> None:
+    step = STEPS[name]
+    shutil.rmtree(directory, ignore_errors=True)
+    directory.mkdir(parents=True)
+    command = step.command.format(build=shlex.quote(build), samples=directory / SAMPLES)
+    if status := subprocess.call(shlex.split(command)):
+        sys.exit(f"measure: step {name} failed with status {status}: {command}\n"
+                 "results/reference is unchanged. Run the same command again to continue with this step.")
+    for file in step.files:
+        lines = Path("results/latest", file).read_bytes().splitlines(keepends=True)
+        if file == "summary.csv":  # the charts need only the percentiles that the omitted histograms.csv would give
+            lines[1:] = [line for line in lines if b'_p99_ns"' in line]
+        (directory / file).write_bytes(b"".join(lines))
+    provenance = {"command": step.command.format(build="build", samples=SAMPLES), "date": str(datetime.date.today()),
+                  **build_info}
+    (directory / PROVENANCE).write_text(json.dumps(provenance, indent="\t") + "\n")
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("build", help="the build directory, relative to the top of the source tree")
+    parser.add_argument("steps", nargs="*", metavar="STEP", help=f"measure only these steps: {', '.join(STEPS)}")
+    options = parser.parse_args()
+    for name in options.steps:
+        if name not in STEPS:
+            parser.error(f'unknown step "{name}": expected one of {", ".join(STEPS)}')
+    names = [name for name in STEPS if name in options.steps or not options.steps]
+
+    os.chdir(ROOT)
+    version = output(f"{options.build}/performance_test", "--version")
+    if not version:
+        parser.error(f"cannot run {options.build}/performance_test; run `make reference`, which builds it")
+    commit = search(r"^commit (\w{7})", version) + (" with uncommitted changes" if "uncommitted" in version else "")
+    build_info = {"commit": commit or "unknown", "machine": describe_machine(), "software": describe_software()}
+    if subprocess.call([f"{options.build}/performance_test", "check"]):
+        sys.exit("measure: nothing was measured. Correct the failed checks above, and run the command again.")
+
+    staging, reference = Path("results/next"), Path("results/reference")
+    pending = [name for name in names if not is_complete(staging / name, build_info)]
+    for number, name in enumerate(pending):
+        minutes = sum(STEPS[later].minutes for later in pending[number:])
+        print(f"\n== Step {number + 1} of {len(pending)}: {name} (about {max(minutes, 1):.0f} min to go)", flush=True)
+        measure(name, options.build, staging / name, build_info)
+    reference.mkdir(exist_ok=True)
+    for name in names:
+        shutil.rmtree(reference / name, ignore_errors=True)
+        (staging / name).rename(reference / name)
+    if not any(staging.iterdir()):
+        staging.rmdir()
+
+
+if __name__ == "__main__":
+    try:
+        main()
+    except KeyboardInterrupt:
+        print("\nmeasure: interrupted. Run the same command again to continue.", file=sys.stderr)
+        sys.exit(130)

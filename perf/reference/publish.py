@@ -1,0 +1,207 @@
+"""Generate results/reference/figures.csv, the manual's tables and its charts from results/reference.
+
+`make plots` runs this program. It replaces each block from "<!-- NAME -->" to "<!-- end of NAME -->" that it knows, and
+draws each chart plots/STEP/NAME.png that a page shows.
+"""
+import argparse
+import csv
+import io
+import os
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+from collections.abc import Callable, Iterable, Sequence
+from pathlib import Path
+
+sys.dont_write_bytecode = True
+
+from figures import BadData, Figure, Step
+from measure import ROOT, RUNS, STEPS
+from tables import Cell, Table, all_tables, headlines
+
+REFERENCE = Path("results/reference")
+FIGURES = REFERENCE / "figures.csv"
+HEADLINE_CHART = Path("plots/producers-consumers.png")
+BLOCK = re.compile(r"^(<!-- ([^\n]+) -->\n)(.*?)(^<!-- end of \2 -->)", re.DOTALL | re.MULTILINE)
+
+
+def markdown(headings: Sequence[str], rows: Iterable[Sequence[str]], alignment: str = "---:") -> str:
+    lines = [headings, ["---", *[alignment] * (len(headings) - 1)], *rows]
+    return "\n".join(f"| {' | '.join(line)} |" for line in lines)
+
+
+def cells(table: Table) -> list[tuple[str, str, Figure]]:
+    return [(label, heading, cell) for label, row in table.rows.items()
+            for heading, cell in zip(table.headings[1:], row) if isinstance(cell, Figure)]
+
+
+class Publication:
+    def __init__(self, program: Path) -> None:
+        self.program = program
+        self.steps = {name: Step(REFERENCE, name, "validation.csv" if name == "validation" else "") for name in STEPS}
+        self.tables = all_tables(REFERENCE)
+        self.lines: dict[Figure, int] = {}  # in figures.csv
+        for table in self.tables.values():
+            for label, heading, figure in cells(table):
+                if figure in self.lines:
+                    raise BadData(f'table "{table.name}" repeats a figure in row "{label}", column "{heading}"')
+                self.lines[figure] = len(self.lines) + 2
+
+    def harness(self, *arguments: object) -> str:
+        return subprocess.run([self.program, *map(str, arguments)], stdout=subprocess.PIPE, text=True, check=True,
+                              env={**os.environ, "COLUMNS": "80"}).stdout.strip("\n")
+
+    def figures_csv(self) -> str:
+        text = io.StringIO()
+        writer = csv.writer(text, lineterminator="\n")
+        writer.writerow(["table", "row", "column", "median", "minimum", "maximum", "unit", "runs", "suspect_runs", "settings",
+                         "command", "machine", "commit", "date", "source", "source_column", "source_lines"])
+        for table in self.tables.values():
+            for label, heading, figure in cells(table):
+                provenance = self.steps[figure.step].provenance
+                writer.writerow([table.name, label.replace("`", ""), heading.replace("`", ""),
+                                 *(value.replace(",", "") for value in (figure.median, figure.minimum, figure.maximum)),
+                                 figure.unit, len(figure.values), figure.suspect, figure.settings,
+                                 *(provenance[key] for key in ("command", "machine", "commit", "date")),
+                                 f"{figure.step}/{figure.file}", figure.column, " ".join(map(str, figure.lines))])
+        return text.getvalue()
+
+    def table(self, table: Table, show: Callable[[Cell], str] = str) -> str:
+        return markdown(table.headings, ([label, *map(show, row)] for label, row in table.rows.items()))
+
+    def table_with_source(self, table: Table) -> str:
+        figures = [figure for _, _, figure in cells(table)]
+        counts = sorted({len(figure.values) for figure in figures})
+        spread = "One run" if counts == [1] else f"Median (min–max) of {counts[0]}{f' to {counts[-1]}' * (len(counts) > 1)} values"
+        return (f"{self.table(table)}\n\n{spread} per cell, from `make reference STEPS={figures[0].step}` "
+                f"([data](../{FIGURES}#L{self.lines[figures[0]]}-L{self.lines[figures[-1]]})).")
+
+    def link(self, cell: Cell, text: str = "") -> str:
+        """Return a cell of the README, linked to its row in figures.csv."""
+        return f"[{text or cell}]({FIGURES}#L{self.lines[cell]})" if isinstance(cell, Figure) else cell
+
+    def method(self) -> str:
+        """Return each combination of date, commit and machine. There are several after a partial measurement."""
+        groups: dict[tuple[str, ...], list[str]] = {}
+        for name, step in self.steps.items():
+            groups.setdefault(tuple(step.provenance[key] for key in ("commit", "machine", "software")), []).append(name)
+        return "\n\n".join(markdown(["Measured", "All steps" if len(groups) == 1 else ", ".join(f"`{name}`" for name in names)], [
+            ["Date", " and ".join(sorted({self.steps[name].provenance["date"] for name in names}))],
+            ["Commit", commit], ["Machine", machine], ["Software", software]], "---")
+            for (commit, machine, software), names in groups.items())
+
+    def suspect_runs(self) -> str:
+        rows = self.steps["main"].rows.values()
+        reasons = [reason for row in rows for reason in set(re.findall(r"(?:^|; )([a-z ]+):", row["quality_reasons"]))]
+        counts = ", ".join(f"`{reason}` {reasons.count(reason)}"
+                           for reason in sorted(set(reasons), key=lambda reason: (-reasons.count(reason), reason)))
+        return (f"The harness marked {sum(row['quality'] == 'suspect' for row in rows):,} of the {len(rows):,} runs of step `main` "
+                f"as suspect.\nRuns per reason: {counts or 'none'}.")
+
+    def tutorial(self) -> dict[str, str]:
+        original = REFERENCE / "original"
+        shown = self.harness("show", original)
+        first_rows = shown[shown.index("\nscenario "):].split("\n")[1:5]
+        links = ", ".join(self.link(figure, label) for label, _, figure in cells(self.tables["original"]))
+        intervals = self.harness("show", "--metric", "ops_per_second,put_p50_ns", original)
+        head = (",".join(line.split(",")[:7]) for line in (original / RUNS).read_text(encoding="utf-8").split("\n")[:4])
+        return {"original": f"```text\n{shown}\n```",
+                "first rows": "\n".join(["```text", *first_rows, "```", "", f"The data of these rows: {links}."]),
+                "intervals": f"```text\n{intervals}\n```",
+                "csv rows": "\n".join(["```text", *head, "```"])}
+
+    def blocks(self) -> dict[str, str]:
+        return {
+            **{name: self.table_with_source(table) for name, table in self.tables.items()},
+            **self.tutorial(),
+            "headlines": self.table(headlines(self.tables), self.link),
+            "method": self.method(),
+            "suspect runs": self.suspect_runs(),
+            "steps": markdown(["Step", "Command"], ([f"`{name}`", f"`{step.provenance['command']}`"]
+                                                    for name, step in self.steps.items()), "---"),
+            "features": self.harness("show", "--systems", "--format", "md", REFERENCE / "main").split("\n\n")[0],
+        }
+
+    def files(self) -> dict[Path, str]:
+        """Return the text that figures.csv and each page should have."""
+        blocks, texts = self.blocks(), {page: page.read_text(encoding="utf-8") for page in pages()}
+        found = [block[2] for text in texts.values() for block in BLOCK.finditer(text)]
+        for name in blocks:
+            if found.count(name) != 1:
+                raise BadData(f'the manual must have the block "<!-- {name} -->" once, but has it {found.count(name)} times')
+        return {FIGURES: self.figures_csv(), **{
+            page: BLOCK.sub(lambda block: f"{block[1]}{blocks[block[2]]}\n{block[4]}" if block[2] in blocks else block[0], text)
+            for page, text in texts.items()}}
+
+    def draw_headline(self, directory: Path) -> None:
+        loopback, distant = self.tables["producers and consumers"].rows, self.tables["network queues"].rows
+        with open(directory / "headline.dat", "w", encoding="utf-8") as data:
+            for label in "dmonitor queue", "Redis list", "dmonitor buffer in variables":
+                for figure in loopback[label][1], *distant[label]:
+                    if not isinstance(figure, Figure):
+                        raise BadData(f"the README's chart needs results for {label}; run `make reference STEPS=main`")
+                    print(*(value.replace(",", "") for value in (figure.median, figure.minimum, figure.maximum)), file=data)
+                data.write("\n\n")
+        machine = "{machine}; commit {commit}; {date}".format(**self.steps["main"].provenance).replace("'", "''")
+        subprocess.run(["gnuplot", "-e", f"machine = '{machine}'", Path(__file__).resolve().with_name("headline.gp")],
+                       cwd=directory, check=True)
+
+    def draw(self) -> None:
+        """Replace the gallery with the charts that the pages show."""
+        with tempfile.TemporaryDirectory() as name:
+            drawn, charts = Path(name), shown_charts()
+            self.draw_headline(drawn)
+            for step in sorted({chart.parent.name for chart in charts - {HEADLINE_CHART}}):
+                print(f"Drawing the charts of {REFERENCE / step}", flush=True)
+                if step == "validation":
+                    shutil.copytree(REFERENCE / step, drawn / step)
+                    subprocess.run(["gnuplot", ROOT / "perf/test/benchmarks/validate.gp"], cwd=drawn / step, check=True)
+                else:
+                    self.harness("plot", "--format", "png", "-o", drawn / step, REFERENCE / step)
+            for chart in charts:
+                if not (drawn / chart.relative_to("plots")).exists():
+                    raise BadData(f"a page shows {chart}, but {REFERENCE / chart.parent.name} gives no such chart")
+            for old in Path("plots").glob("*/"):
+                if old.is_dir():
+                    shutil.rmtree(old)
+            for chart in charts:
+                chart.parent.mkdir(exist_ok=True)
+                shutil.copyfile(drawn / chart.relative_to("plots"), chart)
+
+
+def pages() -> list[Path]:
+    return [Path("README.md"), *sorted(Path("docs").glob("*.md"))]
+
+
+def shown_charts() -> set[Path]:
+    return {Path(path) for page in pages() for path in re.findall(r"!\[[^]]*\]\((?:\.\./)?(plots/[^)]+)\)", page.read_text("utf-8"))}
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("build", type=Path, help="the build directory")
+    parser.add_argument("--check", action="store_true", help="change nothing, and fail if a table differs from the data")
+    options = parser.parse_args()
+    program = options.build.resolve() / "performance_test"
+    os.chdir(ROOT)
+    publication = Publication(program)
+    stale = {path: text for path, text in publication.files().items() if not path.exists() or path.read_text("utf-8") != text}
+    if options.check:
+        if stale:
+            raise BadData(f"not generated from {REFERENCE}: {', '.join(map(str, stale))}; run `make plots`")
+        return
+    publication.draw()
+    for path, text in stale.items():
+        path.write_text(text, encoding="utf-8")
+        print(f"Updated {path}")
+    if stale:
+        print("The text around the tables is not generated. Check that its conclusions still hold.")
+
+
+if __name__ == "__main__":
+    try:
+        main()
+    except (BadData, OSError, subprocess.CalledProcessError) as error:
+        sys.exit(f"publish: {error}")
