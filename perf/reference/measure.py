@@ -70,9 +70,9 @@ def describe_machine() -> str:
 
 
 def describe_software() -> str:
-    versions = {name: output("dpkg-query", "-W", "-f=${source:Upstream-Version}", package) for name, package in PACKAGES.items()}
+    versions = {name: output("dpkg-query", "-W", "-f=${Version}", package) for name, package in PACKAGES.items()}
     versions["Valkey"] = search(r"v=(\S+)", output("valkey-server", "--version"))
-    return ", ".join(f"{name} {search(r'^([0-9.]+)', version)}" for name, version in versions.items() if version)
+    return ", ".join(f"{name} {search(r'^(?:[0-9]+:)?([0-9.]+)', version)}" for name, version in versions.items() if version)
 
 
 def is_complete(directory: Path, build_info: dict[str, str]) -> bool:
