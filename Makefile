@@ -40,13 +40,14 @@ PACKAGES_BUILD := $(PACKAGES_LIB) $(PACKAGES_CLIENTS) libcsv-dev libbsd-dev libg
                   libmicrohttpd-dev gnuplot-nox
 PACKAGES_TEST  := $(PACKAGES_BUILD) g++ git libcmocka-dev python3 python3-zmq locales iproute2 util-linux mount
 PACKAGES_ENGINES := redis-server postgresql zookeeper etcd-server nats-server beanstalkd
-PACKAGES_REFERENCE = $(PACKAGES_ENGINES) $(VALKEY) etcd-client python3-kazoo python3-redis python3-hiredis iproute2 util-linux mount
+PACKAGES_REFERENCE = $(PACKAGES_ENGINES) $(VALKEY) etcd-client python3-kazoo python3-redis python3-hiredis iproute2 util-linux \
+                  mount pngquant
 # Debian 12 has no Valkey.
 VALKEY = $(shell apt-cache pkgnames valkey-server 2>/dev/null | grep -x valkey-server)
 PACKAGES_DEB   := $(PACKAGES_BUILD) build-essential debhelper dh-python lintian
 PACKAGES_CI    := $(PACKAGES_TEST) $(PACKAGES_ENGINES) clang clang-format libclang-rt-dev llvm spin valgrind binutils \
                   abigail-tools chromium poppler-utils clang-tidy shellcheck flake8 mypy cmake meson ninja-build mandoc \
-                  openmpi-bin openssh-client openssh-server parallel etcd-client python3-gevent gunicorn
+                  openmpi-bin openssh-client openssh-server parallel etcd-client python3-gevent gunicorn pngquant
 
 WARNINGS   := -Wall -Wextra -Wshadow -Wconversion -Wstrict-prototypes -Wmissing-prototypes \
               -Wformat=2 -Wvla -Wundef -Wcast-qual -Wwrite-strings
@@ -368,7 +369,7 @@ reference: build-all ## measure all published figures again (about an hour; need
 	/usr/bin/python3 perf/reference/publish.py $(B)
 
 plots: build-all ## regenerate the manual's tables and charts from results/reference
-	@.ci/install-packages python3
+	@.ci/install-packages python3 pngquant
 	/usr/bin/python3 perf/reference/publish.py $(B)
 
 docs: build-all ## regenerate the tables in docs/scenarios.md and docs/columns.md

@@ -25,6 +25,7 @@ REFERENCE = Path("results/reference")
 FIGURES = REFERENCE / "figures.csv"
 HEADLINE_CHART = Path("plots/producers-consumers.png")
 BLOCK = re.compile(r"^(<!-- ([^\n]+) -->\n)(.*?)(^<!-- end of \2 -->)", re.DOTALL | re.MULTILINE)
+IMAGE = re.compile(r"!\[[^]]*\]\((?:\.\./)?(plots/[^)]+)\)")
 
 
 def markdown(headings: Sequence[str], rows: Iterable[Sequence[str]], alignment: str = "---:") -> str:
@@ -50,8 +51,11 @@ class Publication:
                 self.lines[figure] = len(self.lines) + 2
 
     def harness(self, *arguments: object) -> str:
-        return subprocess.run([self.program, *map(str, arguments)], stdout=subprocess.PIPE, text=True, check=True,
-                              env={**os.environ, "COLUMNS": "80"}).stdout.strip("\n")
+        result = subprocess.run([self.program, *map(str, arguments)], capture_output=True, text=True,
+                                env={**os.environ, "COLUMNS": "80"})
+        if result.returncode:
+            raise BadData(f"performance_test {arguments[0]} failed: {result.stderr.strip()}")
+        return result.stdout.strip("\n")
 
     def figures_csv(self) -> str:
         text = io.StringIO()
@@ -159,10 +163,14 @@ class Publication:
                     shutil.copytree(REFERENCE / step, drawn / step)
                     subprocess.run(["gnuplot", ROOT / "perf/test/benchmarks/validate.gp"], cwd=drawn / step, check=True)
                 else:
-                    self.harness("plot", "--format", "png", "-o", drawn / step, REFERENCE / step)
+                    kinds = ",".join({chart.stem.split("-")[0] for chart in charts if chart.parent.name == step})
+                    self.harness("plot", "--chart", kinds, "--format", "png", "-o", drawn / step, REFERENCE / step)
             for chart in charts:
                 if not (drawn / chart.relative_to("plots")).exists():
                     raise BadData(f"a page shows {chart}, but {REFERENCE / chart.parent.name} gives no such chart")
+            # A palette makes the files three times smaller.
+            subprocess.run(["pngquant", "--nofs", "--force", "--ext", ".png",
+                            *(drawn / chart.relative_to("plots") for chart in charts)], check=True)
             for old in Path("plots").glob("*/"):
                 if old.is_dir():
                     shutil.rmtree(old)
@@ -176,7 +184,7 @@ def pages() -> list[Path]:
 
 
 def shown_charts() -> set[Path]:
-    return {Path(path) for page in pages() for path in re.findall(r"!\[[^]]*\]\((?:\.\./)?(plots/[^)]+)\)", page.read_text("utf-8"))}
+    return {Path(path) for page in pages() for path in IMAGE.findall(page.read_text("utf-8"))}
 
 
 def main() -> None:

@@ -1,12 +1,12 @@
 """The manual's tables of measured figures. Each table replaces the block of the same name in a page."""
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from figures import Figure, Step
 
 Cell = Figure | str
-Where = Mapping[str, object]
+Where = Mapping[str, Any]
 MS = 1_000_000
 RTTS_MS = (1, 5, 20)
 SIGNALS_PER_KILL = 4
@@ -17,8 +17,8 @@ QUEUES = {"redis": "Redis list", "valkey": "Valkey list", "nats": "NATS JetStrea
           "postgresql": "PostgreSQL", "etcd-grpc": "etcd", "zookeeper": "ZooKeeper"}
 STORAGES = {"server": "dmonitor queue", "variables": "dmonitor buffer in variables",
             "shared_memory": "dmonitor buffer in shared memory"}
-PROCESSES = {"1 process": {"processes": 1}, "8 processes": {"processes": 8}}
-PAIRS = {"1 × 1": {"producers": 1}, "8 × 8": {"producers": 8}}
+PROCESSES: dict[str, Where] = {"1 process": {"processes": 1}, "8 processes": {"processes": 8}}
+PAIRS: dict[str, Where] = {"1 × 1": {"producers": 1}, "8 × 8": {"producers": 8}}
 NETWORKS = {f"RTT {rtt} ms": {"rtt_ns": rtt * MS} for rtt in RTTS_MS}
 
 
@@ -94,7 +94,7 @@ def networks(main: Step) -> Iterator[Table]:
 
 
 def lending(main: Step) -> Iterator[Table]:
-    lent = {"lend": "yes", "tenure_ns": 100_000}
+    lent: Where = {"lend": "yes", "tenure_ns": 100_000}
     yield rates(main, "lending", "Asynchronous exits", {
         **{f"Lock, {label}": point("lent-lock", **where) for label, where in PROCESSES.items()},
         **{f"Buffer in variables, {label}": point("lent-buffer", capacity=10, **where) for label, where in PAIRS.items()},
