@@ -44,11 +44,6 @@ void actor_make_many(struct actor *actor, size_t count)
 	make(actor, actor->number, actor->log->first_number + actor->log->count, count);
 }
 
-void actor_make(struct actor *actor)
-{
-	actor_make_many(actor, 1);
-}
-
 void actor_make_mark(struct actor *actor, uint32_t number)
 {
 	make(actor, ITEM_MARK, number, 1);
@@ -86,11 +81,6 @@ int actor_put(struct actor *actor)
 
 	actor->end_ns = dmonitor_clock_now_ns();
 	return counts(actor, error) ? note(actor, error) : error;
-}
-
-int actor_get(struct actor *actor)
-{
-	return actor_get_many(actor, 1);
 }
 
 int actor_get_many(struct actor *actor, size_t max_count)

@@ -14,8 +14,6 @@
 #include "distribution.h"
 #include "item.h"
 
-enum actor_role { ACTOR_PRODUCER, ACTOR_CONSUMER };
-
 /* The buffer as an actor sees it. put and get return 0 or an errno value, as bounded_buffer.h. */
 struct actor_port {
 	void *context;
@@ -54,8 +52,7 @@ struct actor {
 /* The port of ${buffer}. */
 struct actor_port actor_port(bounded_buffer *buffer);
 
-/* Make the next item of this producer; or the mark ${number}, which is not logged. */
-void actor_make(struct actor *actor);
+/* Make the mark ${number}, which is not logged. */
 void actor_make_mark(struct actor *actor, uint32_t number);
 
 /* Make the next ${count} items. Without batches, ${count} is 1. */
@@ -64,12 +61,9 @@ void actor_make_many(struct actor *actor, size_t count);
 /* Put what was made. Errors: those of the port; EOVERFLOW: the log is full. */
 int actor_put(struct actor *actor);
 
-/* Get an item, or a mark. Errors: likewise; EPROTO: its bytes are not those that a producer wrote.
- */
-int actor_get(struct actor *actor);
-
 /* Get up to ${max_count} items and marks. If the log has doubts, a lost session is not an error for
- * an actor with batches, and the call then gets nothing. */
+ * an actor with batches, and the call then gets nothing. Errors: those of actor_put(); EPROTO: the
+ * bytes are not those that a producer wrote. */
 int actor_get_many(struct actor *actor, size_t max_count);
 
 /* Acknowledge the latest batch, if that is still to be done. Errors: those of the port. */

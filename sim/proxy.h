@@ -27,7 +27,6 @@ enum proxy_order {
 	PROXY_DUPLICATE, /* for a time, send about every second message twice */
 	PROXY_DELAY,     /* for a time, let each message wait, at most a twentieth of that time */
 	PROXY_HEAL,      /* forward as usual from now on */
-	PROXY_ORDERS
 };
 
 #define PROXY_ALL SIZE_MAX /* as a link: all of them */

@@ -262,15 +262,6 @@ const char *dmonitor_reference_compare(struct dmonitor_reference *reference,
 	return reference_judge(reference, said);
 }
 
-const char *dmonitor_reference_step(struct dmonitor_reference *reference,
-                                    const struct dmonitor_event *event,
-                                    const struct dmonitor_outbox *said)
-{
-	if (dmonitor_reference_expect(reference, event) != 0)
-		return "out of memory in the reference model";
-	return dmonitor_reference_compare(reference, said);
-}
-
 const struct dmonitor_outbox *dmonitor_reference_expected(
     const struct dmonitor_reference *reference)
 {

@@ -97,11 +97,6 @@ int dmonitor_reference_expect(struct dmonitor_reference *reference,
 const char *dmonitor_reference_compare(struct dmonitor_reference *reference,
                                        const struct dmonitor_outbox *said);
 
-/* Both, where the event is still whole; out of memory is a sentence too. */
-const char *dmonitor_reference_step(struct dmonitor_reference *reference,
-                                    const struct dmonitor_event *event,
-                                    const struct dmonitor_outbox *said);
-
 /* What the last event expected should make the core say; valid until the next. */
 const struct dmonitor_outbox *dmonitor_reference_expected(
     const struct dmonitor_reference *reference);

@@ -42,7 +42,6 @@ struct reference_client {
 	struct reference_timer life; /* looked at then: a lease may have been renewed meanwhile */
 	int64_t last_seq;
 	uint64_t last_digest;
-	enum dmonitor_action last_action;
 	bool pending;                 /* the last request is to be answered */
 	struct dmonitor_reply answer; /* to the last request; status NONE: there is none */
 	int64_t failed_seq;           /* a refused `reply: false` not yet told again; 0: none */

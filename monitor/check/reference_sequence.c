@@ -26,7 +26,6 @@ static void obey(struct dmonitor_reference *reference, struct reference_client *
 
 	client->last_seq = request->seq;
 	client->last_digest = request->digest;
-	client->last_action = request->action;
 	client->answer.status = DMONITOR_STATUS_NONE;
 	if (code == DMONITOR_CODE_NONE && request->queue.name != NULL) {
 		client->pending = true;

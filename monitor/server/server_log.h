@@ -8,7 +8,7 @@
 #include "../core/core.h"
 
 /* As syslog(3) has them. */
-enum log_level { LOG_WRONG = 3, LOG_WARNS = 4, LOG_NOTES = 5, LOG_TELLS = 6 };
+enum log_level { LOG_WARNS = 4, LOG_NOTES = 5 };
 
 /* Whether there is to be a log where journald does not read it. */
 void server_log_begin(bool wanted);

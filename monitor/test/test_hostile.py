@@ -623,12 +623,6 @@ PUSH_FIELDS = {
 VALUES = {"process_id": "fields", "monitor_name": "fields", "condition_name": "c", "token": "1", "protocol": 2, "seq": 1, "cancel_seq": 1}
 
 
-def expect_refused(peer, message, codes, seq=None):
-    reply = peer.refused(message, *codes)
-    if seq is not None:
-        has(reply, f"{message!r}", seq=seq)
-
-
 @attacked
 @options("--max-refused", "100000")
 def test_fields_of_polling(server, honest, peer):

@@ -4,7 +4,6 @@
 """
 import itertools
 import os
-import shutil
 import signal
 import subprocess
 import sys

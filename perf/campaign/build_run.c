@@ -31,7 +31,7 @@
 /* How often the harness looks up while the child works. */
 #define LOOK_MS 100
 
-enum { ARGUMENTS_MAX = 9, OUTPUT_BYTES = 4096 };
+enum { ARGUMENTS_MAX = 9 };
 
 int build_run_find(const char *path, char **program)
 {

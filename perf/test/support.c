@@ -40,11 +40,6 @@ const char *support_program(const char *name)
 	return path;
 }
 
-bool support_has_program(const char *name)
-{
-	return access(support_program(name), X_OK) == 0;
-}
-
 char *support_make_folder(void)
 {
 	const char *parent = getenv("TMPDIR");

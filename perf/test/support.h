@@ -14,8 +14,6 @@
 /* The path of program ${name} of this build; valid until the next call. */
 const char *support_program(const char *name);
 
-bool support_has_program(const char *name);
-
 /* A new empty folder, which the caller removes by support_remove_folder() and frees. */
 char *support_make_folder(void);
 void support_remove_folder(char *folder);

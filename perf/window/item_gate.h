@@ -23,7 +23,7 @@ bool item_gate_applies(const struct player *player);
 /* Count an operation that starts at ${now_ns}. False: the phase is over, and it must not start. */
 bool item_gate_pass(struct player *player, int64_t now_ns);
 
-/* End the phase. Errors: those of actor_put() and actor_get(). */
+/* End the phase. Errors: those of actor_put() and actor_get_many(). */
 int item_gate_close(struct player *player);
 
 /* How many of the items that are left in the buffer this consumer must get after the last phase. */

@@ -71,7 +71,7 @@ static int put(struct actor *actor, int items)
 	int error = 0;
 
 	for (; error == 0 && items > 0; items--) {
-		actor_make(actor);
+		actor_make_many(actor, 1);
 		error = actor_put(actor);
 	}
 	return error;
@@ -82,7 +82,7 @@ static int get(struct actor *actor, int items)
 	int error = 0;
 
 	for (; error == 0 && items > 0; items--)
-		error = actor_get(actor);
+		error = actor_get_many(actor, 1);
 	return error;
 }
 
@@ -173,7 +173,7 @@ static void a_mark_is_counted_and_not_logged(void **state)
 	assert_int_equal(actor_put(&actor), 0);
 	assert_int_equal(put(&actor, 1), 0);
 	assert_false(actor_marked(&actor));
-	assert_int_equal(actor_get(&actor), 0);
+	assert_int_equal(actor_get_many(&actor, 1), 0);
 	assert_true(actor_marked(&actor));
 	assert_int_equal(actor.item.number, 7);
 	assert_int_equal(log.count, 1);

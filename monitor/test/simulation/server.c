@@ -77,11 +77,6 @@ void server_stop(struct simulation *simulation)
 	dmonitor_reference_free(&simulation->reference);
 }
 
-uint64_t simulation_steps(const struct simulation *simulation)
-{
-	return simulation->steps;
-}
-
 uint64_t simulation_sessions(struct simulation *simulation)
 {
 	struct dmonitor_status_report *report = virtual_server_report();

@@ -76,10 +76,9 @@ bool simulation_owes(const dmonitor *monitor);
 /* Whether ${token} was given by the server that runs now: what an earlier one kept is gone. */
 bool simulation_is_current(const struct simulation *simulation, uint64_t token);
 
-/* How many sessions and monitors the server has, and how many steps it has done. */
+/* How many sessions and monitors the server has. */
 uint64_t simulation_sessions(struct simulation *simulation);
 uint64_t simulation_monitors(struct simulation *simulation);
-uint64_t simulation_steps(const struct simulation *simulation);
 
 /* How often each kind of fault has struck, in words. */
 void simulation_describe(const struct simulation *simulation, char *text, unsigned room_bytes);
