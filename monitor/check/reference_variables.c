@@ -156,7 +156,8 @@ static void limit_spares(struct dmonitor_reference *reference, const char *monit
 			first = variable;
 	}
 	if (first != NULL && count > limit) {
-		reference_monitor(reference, first->monitor)->forgotten = first->version;
+		if (reference_monitor(reference, first->monitor)->forgotten < first->version)
+			reference_monitor(reference, first->monitor)->forgotten = first->version;
 		drop(reference, first);
 	}
 }

@@ -233,7 +233,9 @@ static void write_value(struct dmonitor_core *core, struct monitor *monitor,
 /* Nobody can be told any more that ${variable} was unset: who has not seen it is told all. */
 static void forget_unset_one(struct dmonitor_core *core, struct variable *variable)
 {
-	variable->monitor->forgotten = variable->version;
+	/* Restoring an outdated state raises it above the versions of all restored deletions. */
+	if (variable->monitor->forgotten < variable->version)
+		variable->monitor->forgotten = variable->version;
 	row_changed(&variable->monitor->row);
 	forget(core, variable->monitor, variable);
 }

@@ -554,6 +554,71 @@ static void spare_deletions_have_a_server_wide_limit(void **state)
 	free(trace);
 }
 
+/* Let a polling client enter m and exit with ${changes}; return what its grant carried. */
+static int visit(struct dmonitor_core *core, uint64_t since, struct dmonitor_variable *changes)
+{
+	struct dmonitor_request enter = { .action = DMONITOR_ACTION_ENTER,
+		                          .process_id = "p",
+		                          .monitor_name = "m",
+		                          .timeout_ms = -1 };
+	struct dmonitor_request leave = enter;
+	struct dmonitor_event event = { .kind = DMONITOR_EVENT_MESSAGE, .now_ns = 1, .peer = 1 };
+	struct dmonitor_outbox outbox = { .count = 0 };
+	int carried;
+
+	enter.wants_variables = true;
+	enter.variables_since = since;
+	event.request = &enter;
+	assert_int_equal(dmonitor_core_step(core, &event, &outbox), 0);
+	assert_int_equal(outbox.count, 1);
+	carried = (int)outbox.deliveries[0].reply.carried;
+	leave.action = DMONITOR_ACTION_EXIT;
+	leave.changes = changes;
+	event.request = &leave;
+	assert_int_equal(dmonitor_core_step(core, &event, &outbox), 0);
+	dmonitor_outbox_fini(&outbox);
+	return carried;
+}
+
+/* A client may have cached values that the restored state lacks. Forgetting a deletion from before
+ * the restore must not make that cache valid again. */
+static void a_cache_from_before_an_outdated_restore_stays_invalid(void **state)
+{
+	struct dmonitor_core_options options = dmonitor_core_defaults;
+	struct dmonitor_variable x = { .name = "x", .bytes = "1", .size_bytes = 1 };
+	struct dmonitor_variable y = { .name = "y", .bytes = "1", .size_bytes = 1 };
+	struct dmonitor_variable z = { .name = "z", .bytes = "1", .size_bytes = 1 };
+	struct dmonitor_variable no_x = { .name = "x", .unset = true };
+	struct dmonitor_event start = { .kind = DMONITOR_EVENT_START, .now_ns = 1, .server = "s" };
+	struct dmonitor_outbox outbox = { .count = 0 };
+	struct dmonitor_core *core, *restored;
+	uint64_t cached;
+
+	(void)state;
+	options.limits.variables = 2;
+	options.limits.spare_deletions = 0;
+	core = dmonitor_core_new(&options);
+	dmonitor_core_keep(core);
+	assert_int_equal(dmonitor_core_step(core, &start, &outbox), 0);
+	x.next = &y;
+	visit(core, 0, &x);
+	visit(core, 0, &no_x);
+	restored = dmonitor_core_copy(core, &options);
+	assert_non_null(restored);
+	y.bytes = "2";
+	visit(core, 0, &y);
+	cached = dmonitor_core_token(core);
+
+	start.token = cached + 100;
+	start.old = true;
+	assert_int_equal(dmonitor_core_step(restored, &start, &outbox), 0);
+	assert_int_equal(visit(restored, cached, &z), DMONITOR_CARRIED_ALL);
+	assert_int_equal(visit(restored, cached, NULL), DMONITOR_CARRIED_ALL);
+	dmonitor_outbox_fini(&outbox);
+	dmonitor_core_free(&restored);
+	dmonitor_core_free(&core);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -569,6 +634,7 @@ int main(void)
 		cmocka_unit_test(who_polls_asks_for_variables_with_each_check),
 		cmocka_unit_test(a_full_monitor_reports_recent_deletions),
 		cmocka_unit_test(spare_deletions_have_a_server_wide_limit),
+		cmocka_unit_test(a_cache_from_before_an_outdated_restore_stays_invalid),
 		cmocka_unit_test(a_monitor_with_variables_stays),
 		cmocka_unit_test(an_exit_that_was_held_writes_too),
 		cmocka_unit_test(what_was_lent_to_a_grant_is_not_changed_under_it),
