@@ -270,6 +270,22 @@ def test_an_interrupted_acquisition_leaves_abandoned_for_the_next(server):
         assert lock.abandoned
 
 
+def test_an_exception_from_another_thread_while_the_watcher_starts(server):
+    """Before Python 3.12, a thread that has not run yet receives the exceptions that are meant for its creator."""
+    def profile(frame, event, function):
+        if event == "c_return" and function.__name__ in ("start_new_thread", "start_joinable_thread"):
+            ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(threading.get_ident()), ctypes.py_object(TimeLimit))
+
+    os.sched_setaffinity(0, [min(os.sched_getaffinity(0))])  # so that the new thread usually runs later
+    lock = dmonitor.Lock(**at(server, "m"), on_lost=print)
+    for _ in range(100):
+        with raises(TimeLimit):
+            sys.setprofile(profile)
+            lock.acquire()
+        sys.setprofile(None)
+        assert is_free(server, "m")
+
+
 @options("--max-variable-bytes", "1000")
 def test_an_interrupted_get_keeps_an_item_whose_space_was_taken(server):
     class Serializer:

@@ -330,7 +330,7 @@ def test_on_lost_reports_evictions_and_expired_leases_only(server):
     with lock:
         Condition(lock).wait(0.1)
     for lose in lambda: evict(server, "m"), lambda: os.kill(server.pid, signal.SIGSTOP):
-        until(lambda: threading.active_count() == 1, "the watcher exits")
+        until(lambda: len(sys._current_frames()) == 1, "the watcher exits")
         assert losses.empty()
         with raises(dmonitor.SessionLost), lock:
             try:

@@ -8,6 +8,7 @@ The package relies on three rules:
 - `(result,) = map(function, [argument])` stores the result of a C function before a handler can run. A plain call does not.
 """
 
+import _thread
 from collections.abc import Callable, Generator
 from contextlib import suppress
 from functools import partial
@@ -29,6 +30,30 @@ def complete(step: Callable[..., object], *arguments: object) -> None:
         with suppress(Error, ValueError):
             step(*arguments)
         raise
+
+
+def start_thread(function: Callable[[], object]) -> None:
+    """Call `function` in a new daemon thread, or in a greenlet if gevent has patched the module _thread.
+
+    Before Python 3.12, a thread has its creator's ID until it first runs, so PyThreadState_SetAsyncExc can hit it instead of
+    the creator. Thread.start() then hangs. Here the thread begins inside a `try`, and hands the exception to its creator."""
+    def run() -> Generator[None, None, None]:
+        try:
+            yield
+        except BaseException as error:
+            misdirected.append(error)
+        started.release()
+        if not misdirected:
+            function()
+
+    misdirected: list[BaseException] = []
+    started, steps = _thread.allocate_lock(), run()
+    started.acquire()
+    next(steps)
+    _thread.start_new_thread(next, (steps, None))
+    started.acquire()
+    if misdirected:
+        raise misdirected.pop()
 
 
 def _exits(block: "Block[Any]") -> Generator[int, object, None]:

@@ -11,6 +11,7 @@ from typing import cast
 
 from ._arguments import encode, final, milliseconds, time_left
 from ._caller import Caller, blocking
+from ._interruption import start_thread
 from ._library import Bytes, SessionLost, failure, library
 from ._session import Session, Use
 from ._workers import checkpoint
@@ -220,7 +221,7 @@ class Visit(Use):
                     return
             if self.loss or (self.result is None and not self.commit and not self._keeps_abandoned):
                 self.error = SessionLost(errno.ESTALE, f"lock {self.name} was lost: its session ended or its lease expired")
-                on_lost()
+                threading.Thread(target=on_lost, name=f"on_lost of {self.name}", daemon=True).start()
 
         level, self.on_lost = self.again, self.on_lost if self.again else on_lost
-        threading.Thread(target=run, name=f"on_lost of {self.name}", daemon=True).start()
+        start_thread(run)
