@@ -364,6 +364,32 @@ async def test_a_cancelled_block_does_not_wait_for_a_silent_server(server):
     assert not aio.Lock("m").locked()
 
 
+@options("--lease-ms", "60000")
+@asynchronous
+async def test_repeated_cancellation_waits_for_the_clean_up(server):
+    """anyio's cancel scopes cancel a task again in each iteration of the loop."""
+    async def work():
+        async with jobs.reserve():
+            reserved.set()
+            await asyncio.Future()
+
+    dmonitor._aio_channel.CLEANUP_SECONDS = 50
+    jobs, reserved = aio.WorkQueue(name="jobs"), asyncio.Event()
+    await jobs.put(1)
+    task = spawn(work())
+    await reserved.wait()
+    os.kill(server.pid, signal.SIGSTOP)
+    try:
+        until(lambda: process_state(server.pid) == "T", "the server has stopped")
+        for _ in range(20):
+            assert task.cancel()
+            await asyncio.sleep(0)
+    finally:
+        os.kill(server.pid, signal.SIGCONT)
+    await asyncio.wait([task])
+    same((task.cancelled(), await jobs.get_nowait()), (True, 1))
+
+
 def test_background_changes_finish_before_a_process_exits(server):
     code = """
 import asyncio, multiprocessing

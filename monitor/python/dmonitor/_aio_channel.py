@@ -6,7 +6,6 @@ import os
 import time
 from collections import OrderedDict
 from collections.abc import Awaitable, Callable, Generator, Hashable
-from contextlib import suppress
 from multiprocessing import util
 from typing import Any, TypeVar
 from weakref import WeakKeyDictionary, WeakValueDictionary
@@ -122,8 +121,17 @@ def _finish_background() -> None:
 
 
 async def _linger(job: Job) -> None:
-    with suppress(Exception):
-        await until(outcome(job), time.monotonic() + CLEANUP_SECONDS)
+    """Wait briefly for a clean-up. Postpone cancellations, which anyio repeats in each iteration of the loop."""
+    deadline, cancellation = time.monotonic() + CLEANUP_SECONDS, None
+    ended = asyncio.get_running_loop().create_future()
+    job.then(in_loop(lambda: resolve(ended)))
+    while not ended.done() and time_left(deadline):
+        try:
+            await asyncio.wait([ended], timeout=time_left(deadline))
+        except asyncio.CancelledError as error:
+            cancellation = cancellation or error
+    if cancellation:
+        raise cancellation
 
 
 async def finish(job: Job) -> None:
