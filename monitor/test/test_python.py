@@ -72,7 +72,7 @@ def work(number):
 
 import multiprocessing
 open("PATH", "w").close()
-workers = [multiprocessing.Process(target=work, args=(number % 2,)) for number in range(4)]
+workers = [multiprocessing.get_context("fork").Process(target=work, args=(number % 2,)) for number in range(4)]
 [worker.start() for worker in workers]
 [worker.join() for worker in workers]
 print([worker.exitcode for worker in workers], repr(open("PATH").read()))
@@ -90,7 +90,9 @@ def test_programs_of_the_manual_say_what_it_says(server):
         with open(path, "w", encoding="utf-8") as file:
             file.write(program)
         environment = {**os.environ, "PYTHONPATH": PACKAGE, "DMONITOR_SERVER": server.ipc}
-        same(subprocess.run([sys.executable, path], env=environment, capture_output=True, text=True, timeout=40).stdout, said)
+        # Python 3.14's default start method leaves a fork server that outlives the program.
+        code = f"import multiprocessing as m, runpy; m.set_start_method('fork'); runpy.run_path({path!r}, None, '__main__')"
+        same(subprocess.check_output([sys.executable, "-c", code], env=environment, text=True, timeout=40), said)
 
 
 def test_variables_are_a_mapping(server):
@@ -218,7 +220,7 @@ def work():
 jobs.put(1)
 jobs.put(2)
 permits.acquire()
-multiprocessing.Process(target=work).start()
+multiprocessing.get_context("fork").Process(target=work).start()
 done.wait()
 """
     same(start(server, code).wait(20), 0)
