@@ -69,6 +69,17 @@ def old_results_open_everywhere():
     has(succeed("plot", "--chart", "throughput,fairness", "--format", "svg", old), "fairness: left out: the scenario fixes")
 
 
+def files_written_in_schemas_6_and_7_open():
+    for schema, name, point in ((6, "schema6", "redis"), (7, "scaling", "16x16")):
+        path = OLD.parent / "measured" / name
+        header, *rows = read(path / RESULTS)
+        same((len(header), {row[header.index("schema_version")] for row in rows}), (COLUMNS[schema], {str(schema)}))
+        shown = succeed("show", path)
+        has(shown, f"{len(rows)} of {len(rows)} runs ok")
+        has(shown, point)
+        has(succeed("plot", "--chart", "throughput", "--format", "svg", "-o", f"charts{schema}", path), "throughput.svg")
+
+
 def an_unrecorded_key_is_explained():
     old = stored("bare", 8)
     (old / "resolved.ini").unlink()
@@ -106,4 +117,4 @@ def each_swept_key_gets_a_page():
 
 
 check([a_new_run_keeps_the_columns_and_waives_fairness, old_results_open_everywhere, an_unrecorded_key_is_explained,
-       resuming_old_results_changes_nothing, each_swept_key_gets_a_page])
+       files_written_in_schemas_6_and_7_open, resuming_old_results_changes_nothing, each_swept_key_gets_a_page])

@@ -13,7 +13,7 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 
 from checking import check, execute, folder, same, true
 
-REFERENCE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../results/reference")
+MEASURED = os.path.join(os.path.dirname(os.path.abspath(__file__)), "corpus/csv/measured")
 RESULTS = "performance_results_distributed.csv"
 STEADY = [1000, 1003, 996, 1001, 999, 1004]
 
@@ -92,7 +92,7 @@ def only_the_axis_and_its_consequences_may_differ():
 
 def shipped_suites_are_paired_naturally():
     def names(key, suite):
-        rows = by(key, os.path.join(REFERENCE, suite))
+        rows = by(key, os.path.join(MEASURED, suite))
         same([row for row in rows if row["verdict"] == "missing"], [], f"{key} in {suite}")
         return cells(rows, "scenario", "point")
 
@@ -103,7 +103,7 @@ def shipped_suites_are_paired_naturally():
     true(("waiting", "tenure 1 ms, processes=4, lend=yes vs no") in lending, lending)
     same(names("tenure=1ms", "lending")[0], ("lock", "processes=8, tenure=100 us vs 1 ms"))
     same(len(names("producers", "scaling")), 8, "tied consumers")
-    engines = by("lend", os.path.join(REFERENCE, "engines"))
+    engines = by("lend", os.path.join(MEASURED, "engines"))
     same(cells(engines, "scenario", "verdict"), 4 * [("lock-lent", "gain")] + 4 * [("buffer-lent", "missing")])
     true(engines[4]["reason"].endswith("in scenario buffer, also differs in exit"), engines[4]["reason"])
 

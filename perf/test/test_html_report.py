@@ -131,8 +131,8 @@ def test_expectations_are_told_as_pass_and_fail(folder):
 
 
 def test_manifest_and_scenarios_are_there(folder):
-    page = report(os.path.join(ROOT, "results/reference/scaling"), folder)
-    with open(os.path.join(ROOT, "results/reference/scaling/manifest.json"), encoding="utf-8") as file:
+    page = report(os.path.join(CORPUS, "measured/scaling"), folder)
+    with open(os.path.join(CORPUS, "measured/scaling/manifest.json"), encoding="utf-8") as file:
         manifest = json.load(file)
     for words in ("machine.cpu_model", "AMD EPYC", manifest["build"]["commit"], "libraries.libzmq",
                   "producers = 1, 2, 4, 8, 16", *manifest["warnings"]):
@@ -156,13 +156,13 @@ def points_table(page):
 
 
 def test_the_table_gives_workers_items_and_capacity(folder):
-    rows = points_table(report(os.path.join(ROOT, "results/reference/original"), folder))
+    rows = points_table(report(os.path.join(CORPUS, "measured/original"), folder))
     assert [[row.get(name) for name in ("point", "producers x consumers", "items per producer", "capacity")]
             for row in rows] == [["1x1", "1x1", "100", "10"], ["2x2", "2x2", "100", "10"], ["4x4", "4x4", "100", "10"],
                                  ["more-items", "2x2", "500", "10"], ["small-buffer", "2x2", "100", "5"],
                                  ["8x8", "8x8", "50", "20"]], rows
     assert "put p50" in rows[0] and "operations/s" in rows[0], rows[0]
-    page = report(os.path.join(ROOT, "results/reference/scaling"), folder)
+    page = report(os.path.join(CORPUS, "measured/scaling"), folder)
     assert "capacity" not in points_table(page)[0]  # it does not vary, so the page states it once
     assert re.search("<p>Parameters common to all points: [^<]*500 items, capacity 10", page.text)
 
@@ -236,7 +236,7 @@ onload = () => { const page = document.querySelector('iframe').contentDocument, 
 
 def test_a_phone_shows_it_without_scrolling_sideways(folder):
     for suite in (*(os.path.join(CORPUS, name) for name in ("open", "original", "polling")),
-                  os.path.join(ROOT, "results/reference/engines")):
+                  os.path.join(CORPUS, "measured/engines")):
         page = report(suite, folder)
         for width in (360, 1400):
             probe = os.path.join(folder, "probe.html")
@@ -252,11 +252,11 @@ def test_a_phone_shows_it_without_scrolling_sideways(folder):
 def test_on_paper_what_was_folded_is_unfolded(folder):
     if not shutil.which("pdftotext"):
         raise Skip("there is no pdftotext")
-    report(os.path.join(ROOT, "results/reference/scaling"), folder)
+    report(os.path.join(CORPUS, "measured/scaling"), folder)
     pdf = os.path.join(folder, "page.pdf")
     browser(f"--print-to-pdf={pdf}", f"file://{folder}/page.html")
     text = subprocess.run(["pdftotext", "-layout", pdf, "-"], capture_output=True, text=True, check=True).stdout
-    with open(os.path.join(ROOT, "results/reference/scaling/performance_results_distributed.csv"), encoding="utf-8") as file:
+    with open(os.path.join(CORPUS, "measured/scaling/performance_results_distributed.csv"), encoding="utf-8") as file:
         started = next(csv.DictReader(file))["started_at_utc"].rpartition("-")[2]  # a line may end at a dash
     assert "producers = 1, 2, 4, 8, 16" in text and started in text
 

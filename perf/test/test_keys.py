@@ -154,7 +154,7 @@ def test_options_without_effect_warn():
 
 def test_shipped_files_and_resolved_files_are_quiet():
     files = glob.glob(os.path.join(HERE, "..", "..", "configs", "*.ini"))
-    files += glob.glob(os.path.join(HERE, "..", "..", "results", "reference", "*", "resolved.ini"))
+    files += glob.glob(os.path.join(HERE, "corpus", "csv", "measured", "*", "resolved.ini"))
     done = subprocess.run([PROGRAM, "plan", *files], capture_output=True, text=True, timeout=120)
     same(warned(done), [], done.stderr)
 

@@ -90,7 +90,7 @@ def settings_that_do_not_apply_are_reported():
 
 
 def other_engines_are_paired_with_the_queue():
-    results = pathlib.Path(__file__).resolve().parents[2] / "results/reference/queue"
+    results = pathlib.Path(__file__).resolve().parent / "corpus/csv/measured/queue"
     table = execute("show", results, "--by", "engine").stdout
     same(next(line for line in table.splitlines() if line.startswith("loopback, server, 8x8")).count("["), 2, table)
     true("shared_memory" not in table, table)

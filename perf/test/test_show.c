@@ -410,8 +410,8 @@ static void what_cannot_be_read_is_told(void **state)
 static void tables_of_many_parameters_fit_a_terminal(void **state)
 {
 	static char shown[TEXT_BYTES];
-	static const char *const suites[] = { "results/reference/engines",
-		                              "results/reference/lending" };
+	static const char *const suites[] = { CORPUS "measured/engines",
+		                              CORPUS "measured/lending" };
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(suites) / sizeof(*suites); i++) {

@@ -44,7 +44,9 @@ static int read_pool(void **state)
 	struct run_set set;
 	char error[RUN_SET_ERROR_BYTES];
 	(void)state;
-	assert_int_equal(run_set_load("results/reference/original", true, &set, error), 0);
+	assert_int_equal(
+	    run_set_load("perf/test/corpus/csv/measured/original/latencies.csv", true, &set, error),
+	    0);
 	for (size_t i = 0; i < sizeof(pool) / sizeof(pool[0]); i++) {
 		size_t count;
 		assert_int_equal(set.points[i].count, POOL_RUNS);
