@@ -1,73 +1,97 @@
-# The same workload on several systems: a row of panels per scenario, and a line per system.
+# One scenario on several systems: a large panel for the main measure, up to three small panels below it, and a line
+# per system in each.
 
 load "style.gp"
 
-title = "Systems compared: ".suite
-question = "Performance of each system on the same workload, best system first"
+title = "Systems compared".(scenario eq "" ? "" : " in scenario ".scenario).": ".suite
+drawable(text) = nameless && format eq "png" ? "Systems compared (no font can display the name)" : text
+settings = settings eq "" ? "" : "Settings: ".settings
+if (bare && settings ne "") { question = question." ".settings }
 bars = "Marker: median of the runs. ".bar." Overlapping error bars do not establish a difference." \
-	." Each panel has a separate scale, which is logarithmic except for percentages."
-text_line = as_text ? 2.1 * width / columns : 0 # in pixels
-line_height = as_text ? 2 * text_line : 25
-# A legend stands beside its row's name, or where its own names are long, below that in columns.
-legend_below = as_text || longest > 14
-legend_columns = as_text && 3 * (longest + 5) > columns ? (2 * (longest + 5) > columns ? 1 : 2) : 3
-legend_line = as_text ? text_line : 24
-legend_height = legend_below ? legend_line * (series_most > legend_columns ? int((series_most - 1) / legend_columns) + 1 : 1) : 0
-row_height = 112 + legend_height
-height = head + foot + rows * row_height + lines * line_height
-left_edge = as_text ? (name_width + 4) * width / columns : 40 + 9.5 * name_width
-panel_width = (width - left_edge - 20) / 4.0
-legend_step = legend_below ? (width - 24) / legend_columns : 130
-legend_left(row, i) = legend_below ? 24 + legend_step * ((i - 1) % legend_columns) : width - legend_step * (row_series[row] - i + 1)
-legend_top(i) = legend_below ? 46 + legend_line * ((i - 1) / legend_columns) : 20
-name_room(row) = (width - 24 - (legend_below ? 0 : legend_step * row_series[row])) / 12
+	." Systems are ordered by their best median in the first panel.".workers_note
 
-set grid xtics noytics
+text_line = as_text ? 2.1 * width / columns : 0 # in pixels
+legend_step = as_text ? (longest + 6.0) * width / columns : 50 + 10 * (longest > 50 ? 50 : longest)
+legend_columns = legend_step > width - 48 ? 1 : int((width - 48) / legend_step)
+legend_line = as_text ? text_line : 28
+legend_top = head + (bare ? 10 : 32)
+legend_height = series > 1 ? legend_line * ((int(series) - 1) / legend_columns + 1) : 0
+
+title_height = as_text ? 2 * text_line : 36
+axis_height = as_text ? 3 * text_line : 56
+line_height(panel) = as_text ? text_line * (panel == 1 ? ceil(1.25 * series) : 2) \
+	: panel == 1 ? (series == 1 ? 40 : 12 + 17 * series) : 20 + 5 * series
+panel_top(panel) = legend_top + legend_height + title_height \
+	+ (panel == 1 ? 0 : lines * line_height(1) + axis_height + title_height)
+panel_bottom(panel) = panel_top(panel) + lines * line_height(panel)
+height = panel_bottom(panels) + axis_height - 20 + foot
+left_edge = as_text ? (name_width + 4.0) * width / columns : 44 + 11 * name_width
+gap = 50
+panel_width(panel) = (width - left_edge + 10.0) / (panel == 1 ? 1 : panels - 1) - gap
+panel_left(panel) = left_edge + (panel == 1 ? 0 : (panel - 2) * (panel_width(panel) + gap))
+
+# Three significant digits and an SI prefix.
+digits(value) = real(gprintf("%s", value)) < 10 ? "%.2s" : real(gprintf("%s", value)) < 100 ? "%.1s" : "%.0s"
+trimmed(text) = text[strlen(text):*] eq " " ? text[1:strlen(text) - 1] : text
+value_text(value) = value == 0 ? "0" : is_time[1] ? gprintf(digits(value)." %cs", value) : gprintf(digits(value)."%c", value)
+tick_text(panel, value) = value == 0 ? "0" : panel_ticks[panel] eq "%g" ? sprintf("%g", value) \
+	: gprintf("%s", value)[1:strstrt(gprintf("%s", value), ".") + (is_whole(real(gprintf("%s", value))) ? -1 : 1)] \
+	.trimmed(gprintf("%c", value)).(is_time[panel] ? "s" : "")
+is_whole(number) = abs(number - floor(number + 0.5)) < 0.01
+
+if (as_text) { set bars small } else { set grid xtics noytics }
 unset key
 do for [format in formats] {
 	@start
-	small = relative(15)
-	set xtics font small
-	set ytics font small
-	block = 0
+	if (!bare) {
+		set label 5 settings at screen along(24), screen below(98) left font fitting(17, strlen(settings), 125) tc rgb quiet
+	}
+	if (series > 1) {
+		set for [i = 1:series] label 20 + i series_name[i] \
+			at screen along(34 + legend_step * ((i - 1) % legend_columns)), \
+			screen below(legend_top + legend_line * ((i - 1) / legend_columns)) \
+			left font fitting(17, longest, 50) point lt i ps marker(1.3) offset 1, 0
+	}
 	do for [panel = 1:panels] {
-		row = panel_row[panel]
-		top = head + (row - 1) * row_height + lines_before[row] * line_height
-		left = left_edge + (panel_place[panel] - 1) * panel_width
-		set lmargin at screen along(left)
-		set rmargin at screen along(left + panel_width - 60)
-		set tmargin at screen below(top + legend_height + 66)
-		set bmargin at screen below(top + legend_height + 66 + line_height * row_lines[row])
-		set yrange [row_lines[row] + 0.5:0.5]
-		set ytics ()
-		if (panel_place[panel] == 1) {
-			set for [i = 1:row_lines[row]] ytics add (line_name[lines_before[row] + i] i)
-			set label 5 row_name[row] at screen along(24), screen below(top + 20) left font fitting(20, strlen(row_name[row]), name_room(row))
-			if (row_series[row] > 1) {
-				set for [i = 1:row_series[row]] label 20 + i series_name[series_max * (row - 1) + i] \
-					at screen along(legend_left(row, i)), screen below(top + legend_top(i)) \
-					left font fitting(15, longest, legend_below ? 42 : 14) point lt i ps marker(1) offset 1, 0
-			}
-		} else {
-			set for [i = 1:row_lines[row]] ytics add ("" i)
-		}
-		set label 6 panel_title[panel] at screen along(left), screen below(top + legend_height + 50) left font relative(15)
-		set xtics format panel_ticks[panel]
-		if (linear[panel]) {
-			unset logscale x
-			set xtics 0, 50, 100
-		} else {
-			set logscale x
-			set xtics autofreq 10 ** ceil(log10(x_high[panel] / x_low[panel]) / 4.0)
-		}
+		letters = relative(panel == 1 ? 18 : 15)
+		set lmargin at screen along(panel_left(panel))
+		set rmargin at screen along(panel_left(panel) + panel_width(panel))
+		set tmargin at screen below(panel_top(panel))
+		set bmargin at screen below(panel_bottom(panel))
+		set label 6 panel_title[panel].(logarithmic[panel] ? (as_text && panel > 1 ? "" : ", log scale") : "") \
+			at screen along(panel_left(panel)), screen below(panel_top(panel) - title_height / 2) \
+			left font relative(panel == 1 ? 20 : 15)
+		set yrange [lines + 0.5:0.5]
+		set ytics () scale 0 font letters
+		set for [i = 1:lines] ytics add ((panel <= 2 ? line_name[i] : "") i)
+		unset logscale x
 		set xrange [x_low[panel]:x_high[panel]]
-		plot for [i = 1:row_series[row]] "engines.dat" index block + i - 1 \
+		if (logarithmic[panel]) { set logscale x }
+		set xtics () font letters
+		do for [i = 1:ticks[panel]] {
+			at = tick_at[(panel - 1) * ticks_max + i]
+			set xtics add (tick_text(panel, at) at)
+		}
+		do for [i = 1:lines] {
+			if (!as_text && is_dmonitor[i]) {
+				set object i rectangle from graph 0, first i - 0.5 to graph 1, first i + 0.5 behind \
+					fc rgb (on_paper ? "#ececec" : "#fdf6d8") fs solid noborder
+			}
+			if (!as_text && i > 1) {
+				set arrow i from graph 0, first i - 0.5 to graph 1, first i - 0.5 nohead back lw 1 lc rgb "#e4e4e4"
+			}
+			if (panel == 1 && is_time[1] && never_recovered[i]) {
+				set label 30 + i "no recovery observed" at graph 0.02, first i left font relative(16) tc rgb quiet
+			}
+		}
+		block = int((panel - 1) * series)
+		plot for [i = 1:series] name.".dat" index block + i - 1 \
 			using (column("median")):(column("y")):(column("low")):(column("high")) \
-			with xerrorbars lt i ps marker(1) lw 1.8 notitle
-		block = block + row_series[row]
-		@framed
-		unset label 5
-		do for [i = 21:20 + series_max] { unset label i }
+			with xerrorbars lt i dt 1 ps marker(panel == 1 ? 1.4 : 1) lw 1.8 notitle, \
+			for [i = 1:(panel == 1 ? series : 0)] name.".dat" index i - 1 \
+			using (column("high")):(column("y")):(column("median") >= 0 ? value_text(column("median")) : "") \
+			with labels left offset (as_text ? 2 : 1), 0 font relative(series == 1 ? 17 : 15) notitle
+		unset label
 	}
 	@finish
 }

@@ -89,7 +89,7 @@ line_break(text) = strlen(text) > caption_room ? sentence_end(text, caption_room
 upper_line(text) = line_break(text) ? text[1:line_break(text)] : ""
 lower_line(text) = line_break(text) ? text[line_break(text) + 2:*] : text
 
-frame = 'set label 1 drawable(title) at screen along(24), screen below(30) left font relative(26); \
+frame = 'set label 1 drawable(title) at screen along(24), screen below(30) left font fitting(26, strlen(title), 80); \
 	set label 2 question at screen along(24), screen below(66) left font relative(20); \
 	set label 11 upper_line(bars) at screen along(24), screen below(height - foot + 39) left font relative(15) tc rgb quiet; \
 	set label 3 lower_line(bars) at screen along(24), screen below(height - foot + 65) left \

@@ -18,6 +18,7 @@
 #include "chart_list.h"
 #include "chart_page.h"
 #include "chart_series.h"
+#include "chart_systems.h"
 #include "../../sim/own_folder.h"
 #include "../results/run_set.h"
 #include "../base/files.h"
@@ -31,9 +32,10 @@ static const struct chart {
 	chart_writer *write;
 	const struct chart_kind *against; /* or a factor */
 	const char *script;               /* NULL: the script has the name of the chart */
+	bool per_scenario;                /* a page for each scenario that ran on several engines */
 } charts[] = {
 	{ "comparison", .write = chart_comparison },
-	{ "engines", .write = chart_engines },
+	{ "engines", .write = chart_engines, .per_scenario = true },
 	{ "throughput", .against = &chart_throughput },
 	{ "network", .against = &chart_network, .script = "measures" },
 	{ "load", .against = &chart_load },
@@ -129,10 +131,7 @@ static void set_common(const struct drawing *drawing, struct chart_page *page)
 	const struct run_set *results = &drawing->results;
 	char caption[CHART_CAPTION_BYTES];
 
-	fprintf(page->variables,
-	        "# To redraw the %s chart from %s.dat, run: gnuplot %s.gp\n"
-	        "# The values taken from the results come first, followed by the script.\n",
-	        page->name, page->name, page->name);
+	chart_files_write_heading(page->variables, page->name);
 	chart_page_text(page, "name", page->name);
 	chart_page_text(page, "formats", formats_of(drawing));
 	chart_page_number(page, "on_paper", drawing->choice->print);
@@ -295,29 +294,42 @@ static void draw_page(struct drawing *drawing, const struct chart *chart, struct
 	}
 }
 
-/* Draw the main page, and a page NAME-KEY for each key that other scenarios sweep instead. */
+/* Draw the main page, and then a page NAME-KEY for each key that other scenarios sweep instead,
+ * or a page NAME-SCENARIO for each further scenario. */
 static void draw_chart(struct drawing *drawing, const struct chart *chart)
 {
+	const struct run_set *results = &drawing->results;
 	const bool paged = has_any_axis(chart) && !drawing->choice->x;
-	const factor_set further = paged ? chart_axis_further(&drawing->results, drawing->axis) : 0;
+	const factor_set further = paged ? chart_axis_further(results, drawing->axis) : 0;
+	const struct run_set_point *scenario =
+	    chart->per_scenario ? chart_systems_next(results, NULL) : NULL;
+	char name[CHART_FILES_NAME_BYTES];
 	struct chart_page page = { .name = chart->name,
 		                   .series = drawing->series,
-		                   .axis = drawing->axis };
+		                   .axis = drawing->axis,
+		                   .scenario = scenario };
 
+	if (has_any_axis(chart) || chart->per_scenario)
+		chart_files_remove_pages(drawing->folder, chart->name);
 	if (paged && drawing->axis != FACTOR_WORKERS)
 		page.main = drawing->axis;
 	draw_page(drawing, chart, &page);
-	for (enum factor axis = FACTOR_NONE + 1; axis < FACTORS && has_any_axis(chart); axis++) {
-		char name[2 * KEYS_NAME_BYTES];
-
-		sentence(name, sizeof(name), "%s-%s", chart->name, point_name_axis(axis));
+	for (enum factor axis = FACTOR_NONE + 1; axis < FACTORS && !drawing->full; axis++) {
+		if (!(further & FACTOR_BIT(axis)))
+			continue;
+		chart_files_name_page(chart->name, point_name_axis(axis), axis, name);
 		page = (struct chart_page){
 			.name = name, .series = drawing->series, .axis = axis, .main = drawing->axis
 		};
-		if (further & FACTOR_BIT(axis) && !drawing->full)
-			draw_page(drawing, chart, &page);
-		else if (factor_key(axis) && factor_parts(axis) == 0)
-			chart_files_remove(drawing->folder, name);
+		draw_page(drawing, chart, &page);
+	}
+	for (size_t number = 2; scenario && !drawing->full; number++) {
+		scenario = chart_systems_next(results, scenario);
+		if (!scenario)
+			break;
+		chart_files_name_page(chart->name, scenario->scenario, number, name);
+		page = (struct chart_page){ .name = name, .scenario = scenario };
+		draw_page(drawing, chart, &page);
 	}
 }
 

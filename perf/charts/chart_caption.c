@@ -4,6 +4,8 @@
 #include <limits.h>
 #include <stdint.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 
 #include "../results/manifest.h"
 #include "../statistics/statistics.h"
@@ -78,6 +80,27 @@ void chart_caption_bars(const struct run_set *results, char text[CHART_CAPTION_B
 		         "Error bar: 95 %% confidence interval (minimum to maximum with fewer than "
 		         "%d runs).",
 		         STATISTICS_RUNS_MIN);
+}
+
+void chart_caption_scenario(const struct run_set *results, const struct run_set_point *point,
+                            char runs[CHART_CAPTION_BYTES], char bars[CHART_CAPTION_BYTES])
+{
+	struct run_set part = { .points = calloc(results->count, sizeof(*results->points)) };
+
+	for (size_t i = 0; part.points && i < results->count; i++) {
+		const struct run_set_point *member = &results->points[i];
+
+		if (strcmp(member->scenario, point->scenario) != 0)
+			continue;
+		part.points[part.count++] = *member;
+		part.runs += member->runs;
+		part.runs_ok += member->count;
+		part.runs_suspect += member->suspect;
+		part.simulated += member->simulated;
+	}
+	chart_caption_runs(part.points ? &part : results, runs);
+	chart_caption_bars(part.points ? &part : results, bars);
+	free(part.points);
 }
 
 void chart_caption_machine(const struct run_set *results, char text[CHART_CAPTION_BYTES])

@@ -22,4 +22,9 @@ void chart_caption_machine(const struct run_set *results, char text[CHART_CAPTIO
 /* The suite's name for a title, with a mark if it is simulated. Returns ${text}. */
 const char *chart_caption_suite(const struct run_set *results, char text[CHART_CAPTION_BYTES]);
 
+/* The captions about runs and error bars, for the scenario of ${point} only. Without memory they
+ * describe all of ${results}. */
+void chart_caption_scenario(const struct run_set *results, const struct run_set_point *point,
+                            char runs[CHART_CAPTION_BYTES], char bars[CHART_CAPTION_BYTES]);
+
 #endif

@@ -1,7 +1,7 @@
 /*
- * chart_engines.c: the data of plots/engines.gp: the same work on several systems. A row of panels
- * for each scenario, a panel for each measure, a line for each system that has played it, the best
- * one first; what else differs, such as how many contend, are the series.
+ * chart_engines.c: the data of plots/engines.gp: one scenario on several systems. Each measure has
+ * a panel, the main measure first, and each system a line, the best system first. Other parameters
+ * that vary, such as the number of workers, form the series.
  */
 #include "chart_systems.h"
 
@@ -9,16 +9,24 @@
 #include <math.h>
 #include <string.h>
 
+#include "chart_caption.h"
+#include "chart_question.h"
 #include "../recovery/recovery_attempt.h"
+#include "../base/sentence.h"
 #include "../base/utf8.h"
 
 enum measure { RATE, P99, CPU, MESSAGES, GONE_ON, STUCK, LOST, MEASURES };
+
+enum {
+	TICKS_MAX = 8,     /* in the main panel; the others have room for half as many */
+	LINEAR_RATIO = 20, /* a wider range of values gets a logarithmic axis */
+};
 
 static const struct title {
 	const char *text;
 	double unit;
 	const char *ticks; /* as gnuplot formats them */
-	bool linear;       /* a share, from 0 to 100 % */
+	bool share;        /* a share, from 0 to 100 % */
 } titles[MEASURES] = {
 	[RATE] = { "throughput [operations/s]", 1, "%.0s%c", false },
 	[P99] = { "p99 latency", 1e9, "%.0s%cs", false },
@@ -33,7 +41,8 @@ struct engines {
 	const struct run_set *results;
 	struct chart_page *page;
 	struct chart_systems systems;
-	size_t lines[CHART_SYSTEMS_MAX]; /* of each system in the present row, from 1; 0: none */
+	struct chart_systems_row row;
+	size_t lines[CHART_SYSTEMS_MAX]; /* of each system, from 1; 0: none */
 	size_t panels;
 };
 
@@ -90,10 +99,10 @@ static bool mark_of(const struct engines *chart, const struct chart_systems_row 
 		return false;
 	mark->series = chart_systems_series(row, point);
 	mark->y = (double)chart->lines[system] +
-	          0.7 * (((double)mark->series + 0.5) / (double)row->series_count - 0.5);
+	          0.8 * (((double)mark->series + 0.5) / (double)row->series_count - 0.5);
 	mark->spread = spread_of(chart, index, measure);
 	return mark->series < row->series_count && mark->spread.count > 0 &&
-	       (titles[measure].linear || mark->spread.median > 0);
+	       (titles[measure].share || mark->spread.median > 0);
 }
 
 /* From the least to the greatest of a panel; false: there is nothing in it. */
@@ -138,29 +147,78 @@ static bool is_of_locks(const struct chart_systems_row *row)
 	return strcmp(row->series[0]->factors[FACTOR_WORKLOAD].text, "lock") == 0;
 }
 
-/* Returns whether there is one. */
-static bool write_panel(struct engines *chart, size_t row, size_t place, enum measure measure)
+static void add_tick(const struct engines *chart, size_t *count, double value)
+{
+	chart_page_element(chart->page, "tick_at", (chart->panels - 1) * TICKS_MAX + ++*count,
+	                   value);
+}
+
+/* Ticks at 1, 2 and 5 times a power of ten; if those are too many, at 1 and 3, or at powers only.
+ * Returns their number. */
+static size_t write_log_ticks(const struct engines *chart, double low, double high, size_t most)
+{
+	static const double multiples[][3] = { { 1 }, { 1, 3 }, { 1, 2, 5 } };
+	const double decades = log10(high / low), room = ((double)most - 0.5) / decades;
+	const size_t per_decade = (size_t)fmax(1, fmin(3, room));
+	const int stride = (int)ceil(decades / (double)most);
+	size_t count = 0;
+
+	for (int power = (int)floor(log10(low)); power <= (int)log10(high); power++) {
+		for (size_t i = 0; i < per_decade && power % stride == 0; i++) {
+			const double value = multiples[per_decade - 1][i] * pow(10, power);
+
+			if (value >= low && value <= high && count < TICKS_MAX)
+				add_tick(chart, &count, value);
+		}
+	}
+	return count;
+}
+
+/* Fit the axis of the current panel to the values from ${low} to ${high}. */
+static void write_axis(const struct engines *chart, bool share, double low, double high)
+{
+	const bool is_main = chart->panels == 1;
+	const bool logarithmic =
+	    !share && low > 0 && high > LINEAR_RATIO * low && isfinite(high / low);
+	const double label_room = is_main ? 0.11 : 0.05; /* the main panel prints the values */
+	size_t ticks = 0;
+
+	if (logarithmic) {
+		const double ratio = high / low;
+
+		low /= pow(ratio, 0.05);
+		high *= pow(ratio, label_room);
+		ticks = write_log_ticks(chart, low, high, is_main ? TICKS_MAX : TICKS_MAX / 2);
+	} else {
+		high = (share ? 100 : high) * (1 + label_room);
+		low = share ? -5 : 0;
+		const double step = chart_page_step(is_main ? high * 0.6 : high);
+
+		while (ticks < TICKS_MAX && (double)ticks * step <= high)
+			add_tick(chart, &ticks, (double)ticks * step);
+	}
+	chart_page_element(chart->page, "logarithmic", chart->panels, logarithmic);
+	chart_page_element(chart->page, "ticks", chart->panels, (double)ticks);
+	chart_page_element(chart->page, "x_low", chart->panels, low);
+	chart_page_element(chart->page, "x_high", chart->panels, high);
+}
+
+/* A measure without values has no panel. */
+static void write_panel(struct engines *chart, enum measure measure)
 {
 	const struct title *title = &titles[measure];
 	double low, high;
 
-	if (!find_range(chart, &chart->systems.rows[row], measure, &low, &high))
-		return false;
-	write_marks(chart, &chart->systems.rows[row], measure);
+	if (!find_range(chart, &chart->row, measure, &low, &high))
+		return;
+	write_marks(chart, &chart->row, measure);
 	chart->panels++;
-	chart_page_element(chart->page, "panel_row", chart->panels, (double)row + 1);
-	chart_page_element(chart->page, "panel_place", chart->panels, (double)place);
 	chart_page_entry(chart->page, "panel_title", chart->panels,
-	                 measure == P99 && is_of_locks(&chart->systems.rows[row])
-	                     ? "p99 latency of enter"
-	                     : title->text);
+	                 measure == P99 && is_of_locks(&chart->row) ? "p99 latency of enter"
+	                                                            : title->text);
 	chart_page_entry(chart->page, "panel_ticks", chart->panels, title->ticks);
-	chart_page_element(chart->page, "linear", chart->panels, title->linear);
-	chart_page_element(chart->page, "x_low", chart->panels,
-	                   title->linear ? 0 : pow(10, floor(log10(low * 0.95))));
-	chart_page_element(chart->page, "x_high", chart->panels,
-	                   title->linear ? 105 : pow(10, ceil(log10(high * 1.05))));
-	return true;
+	chart_page_element(chart->page, "is_time", chart->panels, title->unit == 1e9);
+	write_axis(chart, title->share, low, high);
 }
 
 /* How good system ${place} is at best in ${row}: the more, the better. -INFINITY: it is not there.
@@ -201,84 +259,76 @@ static size_t rank(struct engines *chart, const struct chart_systems_row *row)
 	return count;
 }
 
-/* ${before} lines are in the rows above. */
-static void name_row(const struct engines *chart, size_t index, size_t lines, size_t before)
-{
-	chart_page_entry(chart->page, "row_name", index + 1, chart->systems.rows[index].scenario);
-	chart_page_element(chart->page, "row_lines", index + 1, (double)lines);
-	chart_page_element(chart->page, "lines_before", index + 1, (double)before);
-	for (size_t line = 1; line <= lines; line++) {
-		size_t system = 0;
-
-		while (chart->lines[system] != line)
-			system++;
-		chart_page_entry(chart->page, "line_name", before + line,
-		                 chart->systems.engines[system]);
-	}
-}
-
-/* Returns how many lines it has. */
-static size_t write_row(struct engines *chart, size_t index, size_t before)
-{
-	const struct chart_systems_row *row = &chart->systems.rows[index];
-	const size_t lines = rank(chart, row);
-	const enum measure first = row->of_kills ? GONE_ON : RATE;
-	const enum measure last = row->of_kills ? LOST : MESSAGES;
-	size_t place = 1;
-
-	name_row(chart, index, lines, before);
-	chart_page_element(chart->page, "row_series", index + 1, (double)row->series_count);
-	for (size_t i = 0; i < row->series_count; i++) {
-		char name[POINT_NAME_BYTES];
-
-		chart_systems_name(row, i, name);
-		chart_page_series(chart->page, index * CHART_SERIES_MAX + i + 1, name, i + 1,
-		                  i + 1);
-	}
-	for (enum measure measure = first; measure <= last; measure++)
-		place += write_panel(chart, index, place, measure);
-	return lines;
-}
-
-static size_t longest_name(const struct chart_systems *systems)
+static void name_lines(const struct engines *chart, size_t lines)
 {
 	size_t longest = 0;
 
-	for (size_t i = 0; i < systems->count; i++) {
-		if (utf8_width(systems->engines[i]) > longest)
-			longest = utf8_width(systems->engines[i]);
+	for (size_t i = 0; i < chart->systems.count; i++) {
+		const char *engine = chart->systems.engines[i];
+		const size_t line = chart->lines[i];
+		const bool own = chart_question_is_dmonitor(engine);
+		char name[POINT_NAME_BYTES];
+
+		if (line == 0)
+			continue;
+		sentence(name, sizeof(name), "%s%s", own ? "d" : "", engine);
+		chart_page_entry(chart->page, "line_name", line, name);
+		chart_page_element(chart->page, "is_dmonitor", line, own);
+		chart_page_element(chart->page, "never_recovered", line,
+		                   rate(chart, &chart->row, i) == -DBL_MAX);
+		if (utf8_width(name) > longest)
+			longest = utf8_width(name);
 	}
-	return longest;
+	chart_page_number(chart->page, "lines", (double)lines);
+	chart_page_number(chart->page, "name_width", (double)longest);
+}
+
+static void write_texts(const struct engines *chart)
+{
+	const struct chart_systems_row *row = &chart->row;
+	struct chart_page *page = chart->page;
+	char text[POINT_NAME_BYTES], runs[CHART_CAPTION_BYTES], bars[CHART_CAPTION_BYTES];
+
+	chart_page_text(page, "scenario", row->scenario);
+	sentence(text, sizeof(text), "%s%s", row->scenario, chart->results->suite);
+	chart_page_characters(page, text);
+	chart_page_text(page, "question", chart_question(row));
+	chart_question_settings(chart->results, row, text);
+	chart_page_text(page, "settings", text);
+	chart_caption_scenario(chart->results, page->scenario, runs, bars);
+	chart_page_text(page, "runs", runs);
+	chart_page_text(page, "bar", bars);
+	chart_page_number(page, "has_producers", row->series[0]->producers > 0);
+	chart_page_number(page, "series", (double)row->series_count);
+	for (size_t i = 0; i < row->series_count; i++) {
+		chart_systems_name(row, i, text);
+		chart_page_series(page, i + 1, text, i + 1, i + 1);
+	}
+	if (row->series_omitted)
+		snprintf(page->reason, sizeof(page->reason),
+		         "only the first %d series of a scenario are shown", CHART_SERIES_MAX);
+	chart_page_crop(page, chart->systems.count, chart->systems.all, "systems");
 }
 
 bool chart_engines(const struct run_set *results, struct chart_page *page)
 {
 	struct engines chart = { .results = results, .page = page };
-	size_t lines = 0, most = 0;
 
 	if (!(results->all.varying & FACTOR_BIT(FACTOR_ENGINE)))
 		return chart_page_skip(page, "the results have only one engine");
-	chart_systems_find(results, &chart.systems);
-	if (chart.systems.row_count == 0) {
-		chart_systems_free(&chart.systems);
+	if (!page->scenario)
 		return chart_page_skip(page, "no scenario was run on more than one engine");
-	}
-	if (chart.systems.series_omitted)
-		snprintf(page->reason, sizeof(page->reason),
-		         "only the first %d series of a scenario are shown", CHART_SERIES_MAX);
-	chart_page_crop(page, chart.systems.count, chart.systems.all, "systems");
-	chart_page_number(page, "name_width", (double)longest_name(&chart.systems));
-	chart_page_number(page, "rows", (double)chart.systems.row_count);
-	chart_page_number(page, "series_max", CHART_SERIES_MAX);
-	for (size_t row = 0; row < chart.systems.row_count; row++) {
-		if (chart.systems.rows[row].series_count > most)
-			most = chart.systems.rows[row].series_count;
-	}
-	chart_page_number(page, "series_most", (double)most);
-	for (size_t row = 0; row < chart.systems.row_count; row++)
-		lines += write_row(&chart, row, lines);
-	chart_page_number(page, "lines", (double)lines);
+	chart_systems_find(results, &chart.systems);
+	chart.row = chart_systems_row_of(results, page->scenario);
+	name_lines(&chart, rank(&chart, &chart.row));
+	write_texts(&chart);
+	const enum measure last = chart.row.of_kills ? LOST : MESSAGES;
+
+	for (enum measure measure = chart.row.of_kills ? GONE_ON : RATE; measure <= last; measure++)
+		write_panel(&chart, measure);
 	chart_systems_free(&chart.systems);
 	chart_page_number(page, "panels", (double)chart.panels);
-	return true;
+	chart_page_number(page, "ticks_max", TICKS_MAX);
+	return chart.panels > 0 ||
+	       chart_page_skip(page, "the scenario has no successful run with a measurement");
 }

@@ -1,10 +1,81 @@
 /* chart_files.c: see chart_files.h. */
 #include "chart_files.h"
 
+#include <dirent.h>
 #include <limits.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
+
+#include "../base/sentence.h"
+
+#define HEADING_START "# To redraw the %s chart "
+
+enum { SUBJECT_MAX = 64 };
+
+void chart_files_name_page(const char *chart, const char *subject, size_t number,
+                           char name[CHART_FILES_NAME_BYTES])
+{
+	static const char safe[] =
+	    "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_";
+	char simple[SUBJECT_MAX + 1];
+
+	sentence(simple, sizeof(simple), "%s", subject);
+	for (char *at = simple; *at; at++) {
+		if (!strchr(safe, *at))
+			*at = '_';
+	}
+	if (strcmp(simple, subject) == 0)
+		sentence(name, CHART_FILES_NAME_BYTES, "%s-%s", chart, simple);
+	else
+		sentence(name, CHART_FILES_NAME_BYTES, "%s-%s.%zu", chart, simple, number);
+}
+
+void chart_files_write_heading(FILE *script, const char *name)
+{
+	fprintf(script,
+	        HEADING_START
+	        "from %s.dat, run: gnuplot %s.gp\n"
+	        "# The values taken from the results come first, followed by the script.\n",
+	        name, name, name);
+}
+
+static bool is_generated(const char *folder, const char *name)
+{
+	char expected[2 * CHART_FILES_NAME_BYTES], line[sizeof(expected)];
+	FILE *script = chart_files_open(folder, name, ".gp", "re");
+	bool generated;
+
+	if (!script)
+		return false;
+	sentence(expected, sizeof(expected), HEADING_START, name);
+	generated =
+	    fgets(line, sizeof(line), script) && strncmp(line, expected, strlen(expected)) == 0;
+	fclose(script);
+	return generated;
+}
+
+void chart_files_remove_pages(const char *folder, const char *chart)
+{
+	const size_t length = strlen(chart);
+	DIR *directory = opendir(folder);
+
+	if (!directory)
+		return;
+	for (const struct dirent *entry; (entry = readdir(directory));) {
+		const char *file = entry->d_name, *ending = strrchr(file, '.');
+		char name[CHART_FILES_NAME_BYTES];
+
+		if (strncmp(file, chart, length) != 0 || file[length] != '-' || !ending ||
+		    strcmp(ending, ".gp") != 0)
+			continue;
+		sentence(name, sizeof(name), "%.*s", (int)(ending - file), file);
+		if (is_generated(folder, name))
+			chart_files_remove(folder, name);
+	}
+	closedir(directory);
+}
 
 FILE *chart_files_open(const char *folder, const char *name, const char *ending, const char *mode)
 {

@@ -5,6 +5,21 @@
 #include <stdbool.h>
 #include <stdio.h>
 
+enum { CHART_FILES_NAME_BYTES = 128 };
+
+/* Name a further page of ${chart}: CHART-SUBJECT. If ${subject} is too long, or is not safe in a
+ * file name and an HTML id, it is simplified and gets the suffix .NUMBER. Pages with different
+ * subjects and numbers therefore have different names. */
+void chart_files_name_page(const char *chart, const char *subject, size_t number,
+                           char name[CHART_FILES_NAME_BYTES]);
+
+/* Write the opening comment of ${name}.gp, which identifies the file as generated. */
+void chart_files_write_heading(FILE *script, const char *name);
+
+/* Remove the further pages of ${chart} from ${folder}. A page is recognised by the heading of its
+ * script, so the user's own files and renamed copies are kept. */
+void chart_files_remove_pages(const char *folder, const char *chart);
+
 /* Open ${folder}/${name}${ending}; NULL on error. */
 FILE *chart_files_open(const char *folder, const char *name, const char *ending, const char *mode);
 

@@ -41,7 +41,8 @@ struct chart_page {
 	enum factor axis;               /* for a chart that can have any x axis; see chart_axis.h */
 	enum factor
 	    main; /* unless FACTOR_NONE, only scenarios whose chart_axis_of() is axis are shown */
-	char legend[CHART_LEGEND_BYTES]; /* as in struct chart_bare */
+	const struct run_set_point *scenario; /* on a page per scenario: one of its points */
+	char legend[CHART_LEGEND_BYTES];      /* as in struct chart_bare */
 };
 
 /* Make one chart's data and variables. Returns whether the chart applies to these results; if not,

@@ -119,13 +119,59 @@ void chart_systems_free(struct chart_systems *systems)
 	csv_read_free(&systems->summary);
 }
 
-static bool has_row(const struct chart_systems *systems, const char *scenario)
+struct chart_systems_row chart_systems_row_of(const struct run_set *results,
+                                              const struct run_set_point *point)
 {
-	for (size_t i = 0; i < systems->row_count; i++) {
-		if (strcmp(systems->rows[i].scenario, scenario) == 0)
+	struct chart_systems_row row = { .scenario = point->scenario,
+		                         .of_kills = is_of_kills(point) };
+
+	row.varying = run_set_telling(results, point->scope, not_telling(results, point));
+	row.series_omitted = !find_series(results, &row);
+	return row;
+}
+
+static bool starts_scenario(const struct run_set *results, const struct run_set_point *point)
+{
+	for (const struct run_set_point *earlier = results->points; earlier < point; earlier++) {
+		if (strcmp(earlier->scenario, point->scenario) == 0)
+			return false;
+	}
+	return true;
+}
+
+static const struct run_set_point *next_scenario(const struct run_set *results,
+                                                 const struct run_set_point *previous)
+{
+	for (size_t i = previous ? (size_t)(previous - results->points) + 1 : 0; i < results->count;
+	     i++) {
+		const struct run_set_point *point = &results->points[i];
+
+		if (point->scope->varying & FACTOR_BIT(FACTOR_ENGINE) &&
+		    starts_scenario(results, point) &&
+		    chart_systems_row_of(results, point).series_count > 0)
+			return point;
+	}
+	return NULL;
+}
+
+static bool has_successful_run(const struct run_set *results, const char *scenario)
+{
+	for (size_t i = 0; i < results->count; i++) {
+		if (results->points[i].count > 0 &&
+		    strcmp(results->points[i].scenario, scenario) == 0)
 			return true;
 	}
 	return false;
+}
+
+const struct run_set_point *chart_systems_next(const struct run_set *results,
+                                               const struct run_set_point *previous)
+{
+	const struct run_set_point *point = next_scenario(results, previous);
+
+	while (point && !has_successful_run(results, point->scenario))
+		point = next_scenario(results, point);
+	return point;
 }
 
 void chart_systems_find(const struct run_set *results, struct chart_systems *systems)
@@ -134,9 +180,6 @@ void chart_systems_find(const struct run_set *results, struct chart_systems *sys
 	read_summary(results, &systems->summary);
 	for (size_t i = 0; i < results->count; i++) {
 		const struct run_set_point *point = &results->points[i];
-		const factor_set varying = point->scope->varying;
-		struct chart_systems_row row = { .scenario = point->scenario,
-			                         .of_kills = is_of_kills(point) };
 
 		if (point->count > 0 && chart_systems_place(systems, point) == systems->count) {
 			systems->all++;
@@ -144,14 +187,11 @@ void chart_systems_find(const struct run_set *results, struct chart_systems *sys
 				systems->engines[systems->count++] =
 				    point->factors[FACTOR_ENGINE].text;
 		}
-		if (has_row(systems, point->scenario) || !(varying & FACTOR_BIT(FACTOR_ENGINE)) ||
-		    systems->row_count == CHART_SYSTEMS_ROWS_MAX)
-			continue;
-		row.varying = run_set_telling(results, point->scope, not_telling(results, point));
-		systems->series_omitted |= !find_series(results, &row);
-		if (row.series_count > 0)
-			systems->rows[systems->row_count++] = row;
 	}
+	for (const struct run_set_point *point = next_scenario(results, NULL);
+	     point && systems->row_count < CHART_SYSTEMS_ROWS_MAX;
+	     point = next_scenario(results, point))
+		systems->rows[systems->row_count++] = chart_systems_row_of(results, point);
 }
 
 /* What summary.csv says of all operations of the point together; -1: nothing. */

@@ -18,11 +18,11 @@ struct chart_systems_row {
 	factor_set varying;
 	const struct run_set_point *series[CHART_SERIES_MAX];
 	size_t series_count;
-	bool of_kills; /* no operations, but deaths and what came after them */
+	bool series_omitted; /* the scenario has more than CHART_SERIES_MAX */
+	bool of_kills;       /* no operations, but deaths and what came after them */
 };
 
 struct chart_systems {
-	bool series_omitted; /* a scenario has more than CHART_SERIES_MAX */
 	const char *engines[CHART_SYSTEMS_MAX];
 	size_t count, all; /* that have room, and that there are */
 	struct chart_systems_row rows[CHART_SYSTEMS_ROWS_MAX];
@@ -34,6 +34,16 @@ struct chart_systems {
  * there is no row. chart_systems_free(${systems}) releases them. */
 void chart_systems_find(const struct run_set *results, struct chart_systems *systems);
 void chart_systems_free(struct chart_systems *systems);
+
+/* Iterate over the scenarios that ran on several engines and have a successful run: returns the
+ * first point of the scenario after that of ${previous} (NULL: of the first scenario), or NULL at
+ * the end. */
+const struct run_set_point *chart_systems_next(const struct run_set *results,
+                                               const struct run_set_point *previous);
+
+/* Find the series of the scenario of ${point}. */
+struct chart_systems_row chart_systems_row_of(const struct run_set *results,
+                                              const struct run_set_point *point);
 
 /* The place of the point's engine among those found, or their count; the same of the series. */
 size_t chart_systems_place(const struct chart_systems *systems, const struct run_set_point *point);

@@ -38,10 +38,10 @@ static void print_inline(FILE *page, const char *svg, const char *name)
 	for (const char *at = described ? described + 7 : rest + 1; *at; at++) {
 		fputc(*at, page);
 		if (*at == '#' && strncmp(at, "#gp", 3) == 0)
-			fprintf(page, "%s-", name);
+			fprintf(page, "%s:", name);
 		else if ((*at == '\'' || *at == '"') && at - svg > 3 &&
 		         strncmp(at - 3, "id=", 3) == 0) {
-			fprintf(page, "%s-", name);
+			fprintf(page, "%s:", name);
 			if (strncmp(at + 1, "gnuplot_plot", 12) == 0)
 				fprintf(page, "%zu-", ++lines);
 		}

@@ -244,7 +244,7 @@ static void the_longest_wait_is_shown_for_each_tenure(void **state)
 }
 
 /* Without resolved.ini the points keep the order of the runs, in which scenarios alternate. */
-static void a_scenario_has_one_row_of_engines(void **state)
+static void a_scenario_has_one_chart_of_engines(void **state)
 {
 	(void)state;
 	support_write_file(
@@ -253,7 +253,9 @@ static void a_scenario_has_one_row_of_engines(void **state)
 	    "s,9,p1,r1,ok,lock,monitor,2\nt,9,p2,r2,ok,lock,monitor,2\n"
 	    "s,9,p3,r3,ok,lock,local,2\nt,9,p4,r4,ok,lock,local,2\n");
 	assert_int_equal(draw(input, "engines", "svg"), 0);
-	assert_true(has("engines.gp", "\nrows = 2\n"));
+	assert_true(has("engines.gp", "\nscenario = 's'\n"));
+	assert_true(has("engines-t.gp", "\nscenario = 't'\n"));
+	assert_int_equal(access(support_path(output, "engines-s.gp"), F_OK), -1);
 }
 
 static void service_and_response_time_are_apart(void **state)
@@ -626,7 +628,7 @@ int main(void)
 		TEST(the_first_and_the_last_bucket_are_in_the_histogram),
 		TEST(a_single_point_has_percentiles),
 		TEST(the_longest_wait_is_shown_for_each_tenure),
-		TEST(a_scenario_has_one_row_of_engines),
+		TEST(a_scenario_has_one_chart_of_engines),
 		TEST(service_and_response_time_are_apart),
 		TEST(what_is_expected_of_a_percentile_is_a_line_in_its_panel),
 		TEST(a_terse_report_is_a_list_of_what_was_drawn),

@@ -6,14 +6,16 @@ import functools
 import glob
 import os
 import re
+import shutil
 import struct
 import zlib
 
 from checking import check, execute, folder, same, true
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-REFERENCE = os.path.join(ROOT, "results/reference")
-OPEN = os.path.join(ROOT, "perf/test/corpus/csv/open")
+CORPUS = os.path.join(ROOT, "perf/test/corpus/csv")
+MEASURED = os.path.join(CORPUS, "measured")
+OPEN = os.path.join(CORPUS, "open")
 COLUMNS = "scenario,point_id,run_id,status,producers,consumers,items_per_producer,capacity,ops_per_second\n"
 ORANGE = re.compile(b"[\xe5\xe6][\x9e\x9f]\x00")  # #e69f00, which cairo may round down
 
@@ -89,7 +91,7 @@ def an_svg_marker_is_as_large_as_a_png_marker():
 def every_script_converts_its_marker_sizes():
     for script in glob.glob(os.path.join(ROOT, "plots/*.gp")):
         same(re.findall(r"\b(?:ps|pointsize) (?!marker\()\S+", read(script)), [], script)
-    for results in (OPEN, *(os.path.join(REFERENCE, name) for name in ("engines", "lending", "storage", "torture"))):
+    for results in (os.path.join(CORPUS, name) for name in ("open", "measured/engines", "measured/lending", "storage", "torture")):
         for path in glob.glob(os.path.join(draw(results), "*.svg")):
             # gnuplot clears a white disc behind the marker of an error bar, which would hide its neighbours.
             discs = re.findall(r"scale\(([\d.]+)\)' color='#FFFFFF'", read(path))
@@ -115,7 +117,7 @@ def without_workers(name):
 
 def a_series_has_one_colour_in_all_charts():
     for suite in ("original", "waiting", "scaling", "polling"):
-        results = os.path.join(REFERENCE, suite)
+        results = os.path.join(MEASURED, suite)
         colours = {name: colour for name, (colour, _) in legend(results, "throughput").items()}
         true(len(set(colours.values())) == len(colours) > 1, f"{suite}: {colours}")
         same({name: colour for name, (colour, _) in legend(results, "repetitions").items()}, colours, suite)
@@ -128,7 +130,7 @@ def a_series_has_one_colour_in_all_charts():
 
 
 def the_lending_chart_uses_the_same_colours():
-    results = os.path.join(REFERENCE, "lending")
+    results = os.path.join(MEASURED, "lending")
     throughput, loans = legend(results, "throughput"), legend(results, "loans")
     same(len(loans), 6)
     for name, style in loans.items():
@@ -136,7 +138,7 @@ def the_lending_chart_uses_the_same_colours():
 
 
 def curves_of_one_colour_have_different_markers():
-    styles = legend(os.path.join(REFERENCE, "waiting"), "percentiles")
+    styles = legend(os.path.join(MEASURED, "waiting"), "percentiles")
     same(styles["take-turns, 1x1"][0], styles["take-turns, 4x4"][0])
     same(len({marker for _, marker in styles.values()}), 6)
 
@@ -150,7 +152,7 @@ def tick_labels(results, chart):
 
 
 def histogram_panels_share_both_scales():
-    for results in (OPEN, *(os.path.join(REFERENCE, name) for name in ("original", "polling"))):
+    for results in (OPEN, *(os.path.join(MEASURED, name) for name in ("original", "polling"))):
         panels = tick_labels(results, "histogram")
         true(len(panels) >= 12 and len(panels[0][0]) > 1 and len(panels[0][1]) > 1, panels)
         for panel in panels:
@@ -171,7 +173,75 @@ def linear_panels_share_a_scale_unless_that_would_flatten_one():
             same("different scales" in " ".join(re.findall(r">([^<\n]+)<", svg(results, chart))), not shared, chart)
 
 
+def engine_results(name, scenarios, rates=(100, 200)):
+    """Write results in which each scenario ran on dmonitor, with lending, and on Redis."""
+    quoted = ('"' + scenario.replace('"', '""') + '"' for scenario in scenarios)
+    return make_results(name, runs="scenario,point_id,status,workload,processes,exit_mode,engine,lend,ops_per_second\n" + "".join(
+        f"{scenario},m{i},ok,lock,2,async,monitor,yes,{rates[0]}\n{scenario},r{i},ok,lock,2,async,redis,,{rates[1]}\n"
+        for i, scenario in enumerate(quoted)))
+
+
+def draw_engines(results, output):
+    """Draw the engines charts, and return the names of all SVG files in the directory."""
+    done = execute("plot", "--chart", "engines", "--format", "svg", "-o", output, results)
+    same(done.returncode, 0, done.stderr)
+    return sorted(os.path.basename(path)[:-4] for path in glob.glob(os.path.join(folder, output, "*.svg")))
+
+
+def each_scenario_has_an_engines_chart_of_at_most_four_panels():
+    scripts = glob.glob(os.path.join(draw(os.path.join(MEASURED, "engines")), "engines*.gp"))
+    same(len(scripts), 12)
+    for script in scripts:
+        true(re.search(r"^panels = [1-4]$", read(script), re.M), script)
+    killed = svg(os.path.join(MEASURED, "engines"), "engines-killed-holder")
+    for text in ("after its owner is killed?", "recovery time", "no recovery observed", ">dmonitor<", "1 run per point"):
+        true(text in killed, text)
+    same(len(draw_engines(engine_results("many", [f"s{i}" for i in range(18)]), "many-charts")), 18)
+
+
+def an_engines_chart_states_its_settings_and_fits_its_axis():
+    for rates, logarithmic in (((1100, 1200), 0), ((90, 110000), 1)):
+        results = engine_results(f"fit{logarithmic}", ["s"], rates)
+        true("lock, async exit, 2 processes; dmonitor: lend=yes" in svg(results, "engines"), "the settings")
+        values = dict(re.findall(r"^(\w+)\[1\] = (.*)$", read(os.path.join(draw(results), "engines.gp")), re.M))
+        same((values["line_name"], int(values["logarithmic"])), ("'redis'", logarithmic))
+        true(logarithmic * rates[0] / 2 <= float(values["x_low"]) < rates[0], values)
+        true(rates[1] < float(values["x_high"]) < rates[1] * (3 if logarithmic else 1.2), values)
+
+
+def any_scenario_name_gets_a_separate_chart():
+    names = ["first", "a/b", "a b", "a_b", "a_b.2", "../up", "'`echo x`\"<b>@start", "x" * 70 + "1", "x" * 70 + "2", "gpPt0"]
+    results = engine_results("names", names)
+    charts = draw_engines(results, "name-charts")
+    true(all(re.fullmatch(r"engines(-[\w-]+(\.\d+)?)?", chart, re.A) for chart in charts), charts)
+    same(len(charts), len(names))
+    shown = execute("show", "--chart", "engines", results)
+    same(re.findall(r"^Systems compared in scenario (.*): results$", shown.stdout, re.M), names, shown.stderr)
+    same(execute("report", "-o", "names.html", results).returncode, 0)
+    page = read(os.path.join(folder, "names.html"))
+    ids = re.findall(r""" id=["']([^"']*)""", page)
+    true(len(ids) == len(set(ids)) and set(charts) <= set(ids) and "<b>" not in page, ids)
+
+
+def a_failed_scenario_does_not_take_the_name_engines():
+    results = make_results("failed", runs="workload,processes,scenario,point_id,status,engine,ops_per_second\n"
+                                          "lock,2,a,1,failed,monitor,\nlock,2,a,2,failed,redis,\n"
+                                          "lock,2,b,3,ok,monitor,5\nlock,2,b,4,ok,redis,6\n")
+    same(draw_engines(results, "failed-charts"), ["engines"])
+
+
+def stale_engines_charts_are_removed_and_other_files_are_kept():
+    same(draw_engines(engine_results("three", "abc"), "stale"), ["engines", "engines-b", "engines-c"])
+    for ending in (".svg", ".gp"):
+        shutil.copy(os.path.join(folder, "stale/engines-b" + ending), os.path.join(folder, "stale/engines-copy" + ending))
+    same(draw_engines(engine_results("fewer", "ac"), "stale"), ["engines", "engines-c", "engines-copy"])
+    execute("plot", "--chart", "engines", "-o", "stale", OPEN)
+    same(sorted(os.listdir(os.path.join(folder, "stale"))), ["engines-copy.gp", "engines-copy.svg", "style.gp"])
+
+
 check([an_svg_marker_is_as_large_as_a_png_marker, every_script_converts_its_marker_sizes,
        a_series_has_one_colour_in_all_charts, the_lending_chart_uses_the_same_colours,
        curves_of_one_colour_have_different_markers, histogram_panels_share_both_scales,
-       linear_panels_share_a_scale_unless_that_would_flatten_one])
+       linear_panels_share_a_scale_unless_that_would_flatten_one, each_scenario_has_an_engines_chart_of_at_most_four_panels,
+       an_engines_chart_states_its_settings_and_fits_its_axis, any_scenario_name_gets_a_separate_chart,
+       a_failed_scenario_does_not_take_the_name_engines, stale_engines_charts_are_removed_and_other_files_are_kept])

@@ -240,8 +240,10 @@ kills = 2
     same(cells["from any machine"]["local"], "no")
     drawn = execute("plot", "--chart", "engines", "--format", "svg", "-o", os.path.join(folder, "charts"), results)
     same(drawn.returncode, 0, drawn.stdout)
-    with open(os.path.join(folder, "charts", "engines.dat"), encoding="utf-8") as file:
-        marks = [float(line.split(",")[1]) for line in file if line[:1].isdigit()]
+    marks = {}
+    for scenario, chart in (("lock", "engines"), ("death", "engines-death")):
+        with open(os.path.join(folder, "charts", chart + ".dat"), encoding="utf-8") as file:
+            marks[scenario] = [float(line.split(",")[1]) for line in file if line[:1].isdigit()]
     with open(os.path.join(folder, "charts", "engines.gp"), encoding="utf-8") as file:
         true("line_name[1] = 'local'\n" in file.read(), "the fastest is first")
     for row in rows:
@@ -251,7 +253,7 @@ kills = 2
             name = f"lock, {row['processes']} process" + ("es" if row["processes"] == "2" else "")
             told, value = cells[name][row["engine"]].partition("/s")[0], float(row["ops_per_second"])
         true(abs(in_units(told) / value - 1) < 0.01, f"{told} is not {value}")
-        true(any(abs(mark / value - 1) < 1e-4 for mark in marks), f"{value} is not in the chart")
+        true(any(abs(mark / value - 1) < 1e-4 for mark in marks[row["scenario"]]), f"{value} is not in the chart")
 
 
 def in_units(text):
