@@ -58,7 +58,7 @@ void chart_caption_runs(const struct run_set *results, char text[CHART_CAPTION_B
 		sentence(suspect, sizeof(suspect),
 		         " Includes %zu suspect (possibly distorted) run%s.", results->runs_suspect,
 		         plural(results->runs_suspect));
-	snprintf(text, CHART_CAPTION_BYTES, "%s%s per point (parameter combination).%s%s",
+	sentence(text, CHART_CAPTION_BYTES, "%s%s per point (parameter combination).%s%s",
 	         results->simulated == 0               ? ""
 	         : results->simulated < results->count ? "Partly simulated. "
 	                                               : "Simulated in virtual time. ",
