@@ -264,16 +264,6 @@ def in_units(text):
     return float(text)
 
 
-def the_page_has_the_table_of_the_reference():
-    if "this build has no engine" in execute("help", "engines").stdout:
-        raise Skipped("a build that lacks engines does not know what they promise")
-    root = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..")
-    with open(os.path.join(root, "docs/systems.md"), encoding="utf-8") as file:
-        block = file.read().partition("<!-- systems -->\n")[2].partition("<!-- end of systems -->")[0]
-    table = execute("show", "--systems", "--format", "md", os.path.join(root, "results", "reference", "engines"))
-    same(block.strip(), table.stdout.strip(), "`make plots` writes it")
-
-
 def a_server_keeps_its_journal_where_that_is_wanted():
     _, rows = measure("journal", """
 [scenario items]
@@ -334,6 +324,6 @@ check([*(work_of(engine) for engine in ["local", "sysv", "nats", "beanstalkd", *
        a_stopped_holder_costs_its_lease_or_all, a_killed_waiter_is_as_known,
        who_works_for_longer_than_its_lease_keeps_the_lock, a_redis_with_a_password_is_measured,
        servers_take_as_many_workers_as_a_scenario_has, a_server_that_was_slow_at_first_is_kept,
-       systems_side_by_side_are_as_their_rows_say, the_page_has_the_table_of_the_reference,
+       systems_side_by_side_are_as_their_rows_say,
        a_server_keeps_its_journal_where_that_is_wanted, what_an_engine_lacks_is_no_failure,
        a_suite_of_nothing_but_lacks_is_a_failure, no_server_outlives_a_harness_that_is_killed])

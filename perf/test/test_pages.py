@@ -39,9 +39,16 @@ def anchors(page):
     return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings}
 
 
+def has_anchor(path, anchor):
+    if lines := path.endswith(".csv") and re.fullmatch(r"L\d+(-L\d+)?", anchor):
+        with open(path, encoding="utf-8") as file:
+            return int(lines[0].rpartition("L")[2]) <= len(file.readlines())
+    return anchor in anchors(path)
+
+
 def broken(root):
     return [(page, path, anchor) for page in pages(root) for path, anchor in links(page)
-            if not os.path.exists(path) or (anchor and anchor not in anchors(path))]
+            if not os.path.exists(path) or (anchor and not has_anchor(path, anchor))]
 
 
 def test_every_link_has_a_target():
@@ -62,8 +69,7 @@ def test_the_installed_manual_has_its_pages_charts_and_scenarios():
         make("install-docs")
         manual = os.path.join(prefix, "share", "doc", "dmonitor")
         assert sorted(os.listdir(f"{manual}/docs")) == sorted(glob.glob("*.md", root_dir=f"{ROOT}/docs"))
-        missing = [path for _, path, _ in broken(manual)
-                   if os.path.isfile(path.replace(manual, ROOT)) and not path.startswith(f"{manual}/results/")]
+        missing = [path for _, path, _ in broken(manual) if os.path.isfile(path.replace(manual, ROOT))]
         assert not missing and os.path.exists(f"{manual}/configs/demo.ini"), missing
         make("install-python")
         assert glob.glob("lib/python3*/site-packages/dmonitor/__init__.py", root_dir=prefix)
