@@ -12,7 +12,8 @@ Row = dict[str, str]
 RATE = "operations/s"
 SCALES = {"ns": 1, "µs": 1e-3, "ms": 1e-6, "s": 1e-9}  # from a column whose name ends in _ns
 # The columns that describe the mode of a run.
-SETTINGS = ("engine", "workload", "storage", "exit_mode", "lend", "journal", "transport", "link", "durability", "clock")
+SETTINGS = ("engine", "workload", "processes", "producers", "consumers", "storage", "capacity", "payload_bytes", "batch", "ack",
+            "exit_mode", "lend", "tenure_ns", "lease_ns", "journal", "transport", "link", "rtt_ns", "durability", "clock")
 
 
 class BadData(Exception):
@@ -94,7 +95,8 @@ class Step:
         if not rows:
             return "not installed" if first.get("status") == "not supported" else "–"
         scale *= SCALES[unit] if column.endswith("_ns") else 1
-        mode = {key: first[key] for key in SETTINGS if first.get(key) and (key != "storage" or "monitor" in first["engine"])}
+        mode = {key: first[key] for key in SETTINGS
+                if first.get(key, "") not in ("", "0") and (key != "storage" or "monitor" in first["engine"])}
         return Figure(self.name, self.file, column, tuple(rows), unit,
                       " ".join(f"{key}={value}" for key, value in {**where, **mode}.items()),
                       tuple(float(row[column]) * scale for row in rows.values()),

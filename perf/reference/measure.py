@@ -3,6 +3,7 @@
 A completed step is kept in results/next, so an interrupted measurement continues where it stopped.
 """
 import argparse
+import csv
 import datetime
 import json
 import os
@@ -65,8 +66,9 @@ def describe_machine() -> str:
     memory_gb = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") / 1e9
     kind = "virtual " if re.search(r"\bhypervisor\b", Path("/proc/cpuinfo").read_text()) else ""
     system = platform.freedesktop_os_release()["PRETTY_NAME"]
+    disk = output("findmnt", "--noheadings", "--output", "FSTYPE", "--target", "/var/tmp")  # where journals are written
     kernel = search(r"^(\d+\.\d+)", platform.release())
-    return f"{len(os.sched_getaffinity(0))} {kind}CPUs ({model}), {memory_gb:.0f} GB, {system}, Linux {kernel}"
+    return f"{len(os.sched_getaffinity(0))} {kind}CPUs ({model}), {memory_gb:.0f} GB, {disk}, {system}, Linux {kernel}"
 
 
 def describe_software() -> str:
@@ -81,14 +83,23 @@ def is_complete(directory: Path, build_info: dict[str, str]) -> bool:
     return path.exists() and build_info.items() <= json.loads(path.read_text()).items()
 
 
+def is_disturbed(runs: Path) -> bool:
+    """Whether other programs competed with more than a tenth of the runs."""
+    with open(runs, newline="", encoding="utf-8") as file:
+        loaded = [re.search(r"(^|; )load:", row["quality_reasons"]) is not None for row in csv.DictReader(file)]
+    return sum(loaded) > len(loaded) / 10
+
+
 def measure(name: str, build: str, directory: Path, build_info: dict[str, str]) -> None:
     step = STEPS[name]
     shutil.rmtree(directory, ignore_errors=True)
     directory.mkdir(parents=True)
     command = step.command.format(build=shlex.quote(build), samples=directory / SAMPLES)
+    advice = "results/reference is unchanged. Run the same command again to continue with this step."
     if status := subprocess.call(shlex.split(command)):
-        sys.exit(f"measure: step {name} failed with status {status}: {command}\n"
-                 "results/reference is unchanged. Run the same command again to continue with this step.")
+        sys.exit(f"measure: step {name} failed with status {status}: {command}\n{advice}")
+    if step.files and is_disturbed(Path("results/latest", RUNS)):
+        sys.exit(f"measure: other programs used the CPUs during step {name}; stop them.\n{advice}")
     for file in step.files:
         lines = Path("results/latest", file).read_bytes().splitlines(keepends=True)
         if file == "summary.csv":  # the charts need only the percentiles that the omitted histograms.csv would give

@@ -115,7 +115,8 @@ def options(main: Step, no_spin: Step) -> Iterator[Table]:
         **{f"Queue, {label}": point("journal-queue", **where) for label, where in PAIRS.items()},
         "Queue, 4 × 4, acknowledged batches of 100": point("journal-batches"),
         "Lock, 8 processes, asynchronous exits and lending": point("journal-lent-lock"),
-    }, {"`--sync process`": {"journal": "process"}, "`--sync full`": {"journal": "full"}, "etcd": {"journal": "etcd"}})
+    }, {"`--sync process`": {"journal": "process"}, "`--sync full` (default)": {"journal": "full"},
+        "etcd": {"journal": "etcd"}})
     yield rates(main, "transports", "Workload", {
         **{f"Lock, {label}": point("link-lock", **where) for label, where in PROCESSES.items()},
         "Queue, 8 × 8": point("link-queue"),
@@ -150,8 +151,8 @@ def client_failures(main: Step) -> Iterator[Table]:
 def server_failures(reference: Path) -> Iterator[Table]:
     restarts = Step(reference, "restarts", "faults.csv")
     failover, partitions = Step(reference, "failover"), Step(reference, "partitions")
-    yield Table("restarts", ["Buffer and journal", "Recovery time (ms)"], {
-        label: [restarts.figure("gone_on_ns", "ms", scenario=scenario, fault="server")]
+    yield Table("restarts", ["Buffer and journal", "Recovery time (s)"], {
+        label: [restarts.figure("gone_on_ns", "s", scenario=scenario, fault="server")]
         for scenario, label in (("memory", "Shared memory, `--sync process`"), ("variables", "Variables, `--sync full`"))})
     yield Table("crashes", ["System", "Outage (s)"], {
         label: [failover.figure("outage_s", "s", system=system)] for system, label in (
@@ -183,8 +184,8 @@ def simulation(reference: Path) -> Iterator[Table]:
         f"{int(row['clients']):,}": [scale.figure("real_time_s", "s", clients=row["clients"]),
                                      scale.figure("max_rss_kib", "GB", 1024e-9, clients=row["clients"])]
         for row in scale.rows.values()})
-    yield rates(Step(reference, "virtual-saturation"), "saturation", "Clients",
-                {f"{clients:,}": point("locks", processes=clients) for clients in (20_000, 50_000, 100_000)},
+    yield rates(Step(reference, "virtual-saturation"), "saturation", "Throughput",
+                {f"{clients:,} clients": point("locks", processes=clients) for clients in (20_000, 50_000, 100_000)},
                 {"No journal": {"journal": "none"}, "`journal = full`": {"journal": "full"}})
 
 
@@ -204,17 +205,19 @@ def headlines(tables: Mapping[str, Table]) -> Table:
 
     items = "producers and consumers"
     return Table("headlines", ["Operations per second, default settings", "dmonitor", "Redis"], {
-        "Lock, 1 process": pair("lock", "dmonitor", "Redis, list"),
-        "Lock, 8 processes": pair("lock", "dmonitor", "Redis, list", 1),
+        "Lock, 1 process (Redis: list lock)": pair("lock", "dmonitor", "Redis, list"),
+        "Lock, 8 processes (Redis: list lock)": pair("lock", "dmonitor", "Redis, list", 1),
         "Queue, 1 producer and 1 consumer": pair(items, STORAGES["server"], "Redis list"),
         "Queue, 8 producers and 8 consumers": pair(items, STORAGES["server"], "Redis list", 1),
-        "The same with a 20 ms round trip": pair("network queues", STORAGES["server"], "Redis list", 2),
-        "Queue, 4 producers and 4 consumers, batches of 100":
+        "Queue, 8 producers and 8 consumers, 20 ms round trip":
+            pair("network queues", STORAGES["server"], "Redis list", 2),
+        "Queue, 4 producers and 4 consumers, batches of 100, capacity 1,000":
             pair("queues", "dmonitor, batches of 100", "Redis list, batches of 100"),
         "**Other settings**": ["", ""],
         "Lock, 8 processes, asynchronous exits and lending (client-side lock caching)":
             [tables["lending"].rows["Lock, 8 processes"][1], "no lending"],
-        "Lock, 8 processes, with a journal (`--sync process`)": [tables["journal"].rows["Lock, 8 processes"][0], "not measured"],
+        "Lock, 8 processes, with a journal synced to disk": [tables["journal"].rows["Lock, 8 processes"][1], "not measured"],
         "**Recovery time in ms**": ["", ""],
-        "Lock owner killed; direct connection, lease of 2 s": pair("client failures", "dmonitor", "Redis, lease"),
+        "Lock owner killed, direct connection (Redis: lock with a lease of 2 s)":
+            pair("client failures", "dmonitor", "Redis, lease"),
     })

@@ -26,7 +26,7 @@ echo "${last##*/}" >>calls
 [ ! -e "fail-${last##*/}" ] || exit 3
 case $1 in
 --version) echo "commit $(cat commit)" ;;
-run) mkdir -p results/latest && cd results/latest && echo new | tee manifest.json histograms.csv >%s ;;
+run) mkdir -p results/latest && touch results/latest/manifest.json results/latest/histograms.csv && cp runs results/latest/%s ;;
 esac
 """ % RUNS
 
@@ -81,13 +81,13 @@ def an_edited_table_or_changed_data_fails_the_check():
 
 
 def each_figure_is_the_median_and_range_of_its_source_lines():
-    scales = {"µs": 1e-3, "ms": 1e-6, "%": 100, "GB": 1024e-9}
+    scales = {"µs": 1e-3, "ms": 1e-6, "s": 1e-9, "%": 100, "GB": 1024e-9}
     figures = read(ROOT / "results/reference/figures.csv").values()
     sources = {source: read(ROOT / "results/reference" / source) for source in {figure["source"] for figure in figures}}
     true(len(figures) > 200, "too few figures")
     for figure in figures:
         column = figure["source_column"]
-        scale = 1 if column == "cpu_us" else scales.get(figure["unit"], 1)
+        scale = 1 if column in ("cpu_us", "outage_s", "real_time_s") else scales.get(figure["unit"], 1)
         values = [float(sources[figure["source"]][int(line)][column]) * scale for line in figure["source_lines"].split()]
         for name, value in ("median", statistics.median(values)), ("minimum", min(values)), ("maximum", max(values)):
             true(math.isclose(float(figure[name]), value, rel_tol=0.0051), f"{name} {value}: {figure}")
@@ -136,7 +136,7 @@ def tables_and_charts_are_regenerated_from_the_stored_data():
     for path in *charts, "results/reference/figures.csv":
         (tree / path).unlink()
     (tree / "plots/main/unused.png").touch()
-    replace(tree / "README.md", "| Lock, 1 process | [", "| Lock, 1 process | [9")
+    replace(tree / "README.md", "lock) | [", "lock) | [9")
     result = publish(tree)
     same(result.returncode, 0, result.stderr)
     same({path.relative_to(tree) for path in tree.glob("plots/**/*.png") if path.stat().st_size > 5000}, charts)
@@ -163,6 +163,22 @@ def bad_data_is_explained_and_changes_nothing():
         true(before == {path: path.read_bytes() for path in tree.rglob("*") if path.is_file()}, f"files changed: {words}")
 
 
+def a_system_that_is_not_installed_is_named():
+    if not shutil.which("pngquant"):
+        raise Skipped("pngquant is not installed")
+    tree = copy_tree()
+    runs = tree / "results/reference/main" / RUNS
+    rows = [{**row, "status": "not supported", "ops_per_second": ""} if row["engine"] == "valkey" else row
+            for row in read(runs).values()]
+    with open(runs, "w", newline="", encoding="utf-8") as file:
+        writer = csv.DictWriter(file, rows[0])
+        writer.writeheader()
+        writer.writerows(rows)
+    result = publish(tree)
+    same(result.returncode, 0, result.stderr)
+    true("| Valkey list | not installed | not installed |" in (tree / "docs/results.md").read_text("utf-8"), "no such row")
+
+
 def a_figure_cannot_be_published_twice():
     tree = copy_tree()
     replace(tree / "perf/reference/tables.py", 'point("batches", ack="yes")', 'point("batches", ack="no")')
@@ -176,7 +192,8 @@ def a_failed_measurement_keeps_the_old_results_and_is_continued():
     (tree / "fake/performance_test").chmod(0o755)
     original = tree / "results/reference/original"
 
-    def measure(commit, fail=None):
+    def measure(commit, fail=None, reasons="generator: the harness was slow"):
+        (tree / "runs").write_text(f"quality_reasons\n{reasons}\n")
         (tree / "commit").write_text(commit)
         (tree / "calls").write_text("")
         if fail:
@@ -188,6 +205,7 @@ def a_failed_measurement_keeps_the_old_results_and_is_continued():
     result, suites = measure("1111111", fail="check")
     refused(result, "nothing was measured")
     same(suites, [])
+    refused(measure("1111111", reasons="steal: 3 %; load: 90 %")[0], "other programs", "step original", "unchanged")
     for commit in "1111111", "2222222":  # another commit starts again
         result, suites = measure(commit, fail="polling.ini")
         refused(result, "step polling failed", "unchanged")
@@ -195,7 +213,7 @@ def a_failed_measurement_keeps_the_old_results_and_is_continued():
     same((original / RUNS).read_bytes(), (ROOT / "results/reference/original" / RUNS).read_bytes())
     result, suites = measure("2222222")
     same((result.returncode, suites), (0, ["polling.ini"]), result.stderr)
-    same((original / RUNS).read_text(), "new\n")
+    same((original / RUNS).read_text(), (tree / "runs").read_text())
     same(json.loads((original / "provenance.json").read_text())["commit"], "2222222")
     true((tree / "results/reference/main" / RUNS).exists() and not (tree / "results/next").exists(), "other steps must stay")
     refused(run(tree, "measure.py", "fake", "pyton"), '"pyton"', "python")
@@ -205,4 +223,5 @@ check([the_tables_match_the_data, an_edited_table_or_changed_data_fails_the_chec
        each_figure_is_the_median_and_range_of_its_source_lines, each_figure_of_the_readme_links_to_its_row,
        no_page_has_a_throughput_outside_the_generated_tables, only_the_charts_that_a_page_shows_are_kept_and_all_fits_in_5_mb,
        tables_and_charts_are_regenerated_from_the_stored_data, bad_data_is_explained_and_changes_nothing,
-       a_figure_cannot_be_published_twice, a_failed_measurement_keeps_the_old_results_and_is_continued])
+       a_system_that_is_not_installed_is_named, a_figure_cannot_be_published_twice,
+       a_failed_measurement_keeps_the_old_results_and_is_continued])
