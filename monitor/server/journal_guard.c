@@ -94,12 +94,12 @@ bool guard_has_foreign_wal(const struct guard *guard, struct database *database)
 	       strcmp(database_note(database, "file", note), guard->inode) != 0;
 }
 
-/* A file also shrinks if another program runs a checkpoint or a VACUUM. */
+/* A file also shrinks if another program runs a checkpoint or a VACUUM. The check gets no error
+ * limit, because SQLite 3.46 takes that argument for a table name. */
 static bool is_intact(struct database *database)
 {
 	sqlite3_db_release_memory(database->sql);
-	return database_number(database, "SELECT quick_check = 'ok' FROM pragma_quick_check(1)") ==
-	       1;
+	return database_number(database, "SELECT quick_check = 'ok' FROM pragma_quick_check") == 1;
 }
 
 const char *guard_check(struct guard *guard, struct database *database)
