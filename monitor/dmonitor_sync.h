@@ -2,13 +2,8 @@
  * dmonitor_sync.h: a distributed semaphore, barrier and read-write lock that tolerate crashes.
  *
  * Processes on any machine that open the same name on the same server share the same object. A name
-<<<<<<< HEAD
- * is any non-empty string. Semaphores, barriers, read-write locks and monitors have separate
- * namespaces.
-=======
  * is any non-empty string, of any length. Semaphores, barriers, read-write locks and monitors have
  * separate namespaces.
->>>>>>> hc
  *
  * The rules in dmonitor.h on results, threads, timeouts and common errors apply, and
  * dmonitor_error() also describes failures of these calls. A handle belongs to the thread that uses
