@@ -3,7 +3,7 @@
 
 #include <errno.h>
 
-#include "../monitor/clock.h"
+#include "monitor/base/clock.h"
 
 int64_t access_deadline_of(int64_t timeout_ms)
 {

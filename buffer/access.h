@@ -9,7 +9,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "../monitor/dmonitor.h"
+#include "monitor/dmonitor.h"
 
 /* The conditions on which a put and a get wait. */
 #define NOT_FULL  "not_full"

@@ -4,7 +4,7 @@
 #include <errno.h>
 #include <stdlib.h>
 
-#include "../monitor/client/explain.h"
+#include "monitor/client/explain.h"
 
 static int put_one(struct bounded_buffer *buffer, struct bounded_buffer_item *item,
                    int64_t timeout_ms, size_t *added)

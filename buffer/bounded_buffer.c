@@ -8,9 +8,9 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "../monitor/client/explain.h"
-#include "../monitor/client/name_map.h"
-#include "../monitor/client/ownership.h"
+#include "monitor/client/explain.h"
+#include "monitor/client/name_map.h"
+#include "monitor/client/ownership.h"
 #include "explain.h"
 
 /* Who tries the buffer with a monitor of its own need not have it. */

@@ -4,7 +4,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "../monitor/client/explain.h"
+#include "monitor/client/explain.h"
 #include "ring.h"
 #include "room.h"
 

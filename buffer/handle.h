@@ -7,7 +7,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#include "../monitor/wire/wire.h"
+#include "monitor/wire/wire.h"
 #include "access.h"
 #include "bounded_buffer.h"
 #include "storage.h"

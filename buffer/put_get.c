@@ -19,8 +19,8 @@
 
 #include <errno.h>
 
-#include "../monitor/client/explain.h"
-#include "../monitor/client/ownership.h"
+#include "monitor/client/explain.h"
+#include "monitor/client/ownership.h"
 #include "explain.h"
 
 /* Who tries the buffer with a monitor of its own need not have it. */

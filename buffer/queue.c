@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../monitor/client/explain.h"
+#include "monitor/client/explain.h"
 
 static int call(struct bounded_buffer *buffer, struct dmonitor_request *request,
                 struct dmonitor_queue_outcome *outcome)

@@ -2,7 +2,7 @@
 #ifndef BUFFER_QUEUE_H
 #define BUFFER_QUEUE_H
 
-#include "../monitor/client/queue_call.h"
+#include "monitor/client/queue_call.h"
 #include "handle.h"
 
 /* A test that substitutes its own monitor need not define these. */

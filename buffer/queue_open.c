@@ -7,9 +7,9 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "../monitor/client/explain.h"
-#include "../monitor/client/name_map.h"
-#include "../monitor/client/ownership.h"
+#include "monitor/client/explain.h"
+#include "monitor/client/name_map.h"
+#include "monitor/client/ownership.h"
 
 /* A test that substitutes its own monitor need not define it. */
 #pragma weak dmonitor_keep_abandoned

@@ -15,7 +15,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "../monitor/dmonitor.h"
+#include "monitor/dmonitor.h"
 
 /* What identifies a buffer, and how large it is. Borrowed for the call. */
 struct storage_place {

@@ -3,7 +3,7 @@
 
 #include <errno.h>
 
-#include "../monitor/client/ownership.h"
+#include "monitor/client/ownership.h"
 #include "bounded_buffer.h"
 
 int storage_ring_length(void *state, size_t enough, size_t *length)

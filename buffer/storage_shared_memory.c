@@ -19,8 +19,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "../monitor/client/explain.h"
-#include "../monitor/client/name_map.h"
+#include "monitor/client/explain.h"
+#include "monitor/client/name_map.h"
 #include "bounded_buffer.h"
 #include "segment.h"
 

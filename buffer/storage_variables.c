@@ -22,7 +22,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../monitor/client/ownership.h"
+#include "monitor/client/ownership.h"
 
 #define BUFFER "buffer"
 

@@ -4,13 +4,13 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../monitor/descriptors.h"
-#include "../monitor/dmonitor.h"
-#include "../monitor/standard_output.h"
-#include "machine/build_info.h"
-#include "campaign/campaign.h"
-#include "results/columns.h"
-#include "verbs/verbs.h"
+#include "monitor/base/descriptors.h"
+#include "monitor/dmonitor.h"
+#include "monitor/base/standard_output.h"
+#include "perf/machine/build_info.h"
+#include "perf/campaign/campaign.h"
+#include "perf/results/columns.h"
+#include "perf/cli/verbs.h"
 
 static void go_on(int signal_number)
 {

@@ -13,8 +13,8 @@
 
 #include <cmocka.h>
 
-#include "../bounded_buffer.h"
-#include "live.h"
+#include "buffer/bounded_buffer.h"
+#include "buffer/test/support/live.h"
 
 /* ${result} is ${expected}, and ${session} explains it by ${words}. */
 static void explained(const dmonitor_session *session, int result, int expected, const char *words)

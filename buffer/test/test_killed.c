@@ -21,11 +21,11 @@
 
 #include <cmocka.h>
 
-#include "../../monitor/client/ownership.h"
-#include "../../monitor/clock.h"
-#include "../../sim/workers.h"
-#include "../bounded_buffer.h"
-#include "live.h"
+#include "monitor/client/ownership.h"
+#include "monitor/base/clock.h"
+#include "sim/process/workers.h"
+#include "buffer/bounded_buffer.h"
+#include "buffer/test/support/live.h"
 
 enum { CAPACITY = 3, LARGE = 6000, ITEM_MAX = 8, MOMENTS_MAX = 200 };
 

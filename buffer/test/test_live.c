@@ -18,10 +18,10 @@
 
 #include <cmocka.h>
 
-#include "../../monitor/clock.h"
-#include "../bounded_buffer.h"
-#include "../segment.h"
-#include "live.h"
+#include "monitor/base/clock.h"
+#include "buffer/bounded_buffer.h"
+#include "buffer/segment.h"
+#include "buffer/test/support/live.h"
 
 enum { CAPACITY = 2, ITEM_MAX = 8 };
 

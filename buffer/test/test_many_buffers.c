@@ -9,7 +9,7 @@
 #include <cmocka.h>
 #include <dirent.h>
 
-#include "live.h"
+#include "buffer/test/support/live.h"
 
 enum { BUFFERS = 400 };
 

@@ -17,9 +17,9 @@
 
 #include <cmocka.h>
 
-#include "../../monitor/test/failing_malloc.h"
-#include "../bounded_buffer.h"
-#include "live.h"
+#include "monitor/test/support/failing_malloc.h"
+#include "buffer/bounded_buffer.h"
+#include "buffer/test/support/live.h"
 
 enum { CAPACITY = 4, ITEM_MAX = 8, SWEEP_MAX = 200 };
 

@@ -22,10 +22,10 @@
 
 #include <cmocka.h>
 
-#include "../../sim/server_process.h"
-#include "../bounded_buffer.h"
-#include "../segment.h"
-#include "live.h"
+#include "sim/process/server_process.h"
+#include "buffer/bounded_buffer.h"
+#include "buffer/segment.h"
+#include "buffer/test/support/live.h"
 
 enum { CAPACITY = 2, ITEM_MAX = 8, NOBODY = 65534, NOT_ALLOWED = 100 };
 

@@ -15,10 +15,10 @@
 
 #include <cmocka.h>
 
-#include "../../monitor/client/explain.h"
-#include "../../monitor/client/ownership.h"
-#include "../../monitor/client/queue_call.h"
-#include "../bounded_buffer.h"
+#include "monitor/client/explain.h"
+#include "monitor/client/ownership.h"
+#include "monitor/client/queue_call.h"
+#include "buffer/bounded_buffer.h"
 
 enum { CAPACITY = 1, ITEM_MAX = 8 };
 

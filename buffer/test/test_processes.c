@@ -15,11 +15,11 @@
 
 #include <cmocka.h>
 
-#include "../../monitor/clock.h"
-#include "../../sim/distribution.h"
-#include "../../sim/workers.h"
-#include "../bounded_buffer.h"
-#include "live.h"
+#include "monitor/base/clock.h"
+#include "sim/distribution.h"
+#include "sim/process/workers.h"
+#include "buffer/bounded_buffer.h"
+#include "buffer/test/support/live.h"
 
 enum { CAPACITY = 3, ROUNDS = 15, WORDS = 4096, ITEM_MAX = WORDS * sizeof(uint64_t) };
 

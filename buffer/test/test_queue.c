@@ -12,8 +12,8 @@
 
 #include <cmocka.h>
 
-#include "../../monitor/test/failing_malloc.h"
-#include "live.h"
+#include "monitor/test/support/failing_malloc.h"
+#include "buffer/test/support/live.h"
 
 #define OK(call) assert_int_equal(call, 0)
 #define FAILS(call, error, text)                                                                   \

@@ -14,10 +14,10 @@
 
 #include <cmocka.h>
 
-#include "../../monitor/clock.h"
-#include "../../sim/workers.h"
-#include "../bounded_buffer.h"
-#include "live.h"
+#include "monitor/base/clock.h"
+#include "sim/process/workers.h"
+#include "buffer/bounded_buffer.h"
+#include "buffer/test/support/live.h"
 
 enum { CAPACITY = 1, ITEM_MAX = 800 };
 

@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "../ring.h"
+#include "buffer/ring.h"
 
 enum { CAPACITY = 3, ITEM_MAX = 10 };
 

@@ -17,8 +17,8 @@
 
 #include <cmocka.h>
 
-#include "../bounded_buffer.h"
-#include "../segment.h"
+#include "buffer/bounded_buffer.h"
+#include "buffer/segment.h"
 
 #define ANOTHER_BOOT "00000000-0000-0000-0000-000000000000"
 

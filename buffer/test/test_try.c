@@ -13,8 +13,8 @@
 
 #include <cmocka.h>
 
-#include "../bounded_buffer.h"
-#include "live.h"
+#include "buffer/bounded_buffer.h"
+#include "buffer/test/support/live.h"
 
 #define NAME "tried"
 

@@ -13,7 +13,7 @@
 #ifndef DMONITOR_CHECK_HISTORY_H
 #define DMONITOR_CHECK_HISTORY_H
 
-#include "reference.h"
+#include "monitor/reference/reference.h"
 
 struct check_history;
 

@@ -8,7 +8,7 @@
 #include <uthash.h>
 
 #include "check_history.h"
-#include "reference.h"
+#include "monitor/reference/reference.h"
 
 /* So many signals, in whatever order: equal sums mean the same ones. */
 struct signals {

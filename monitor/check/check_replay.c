@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../record/record_legacy.h"
+#include "monitor/record/record_legacy.h"
 
 static const char no_memory[] = "out of memory during the replay";
 

@@ -6,8 +6,8 @@
 #ifndef DMONITOR_CHECK_REPLAY_H
 #define DMONITOR_CHECK_REPLAY_H
 
-#include "reference.h"
-#include "../record/record_reader.h"
+#include "monitor/reference/reference.h"
+#include "monitor/record/record_reader.h"
 
 struct replay {
 	struct dmonitor_core *core;

@@ -6,7 +6,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "../record/record_fields.h"
+#include "monitor/record/record_fields.h"
 
 int history_reader_open(struct history_reader *reader, const char *path)
 {

@@ -9,7 +9,7 @@
 #include <stdint.h>
 #include <stdio.h>
 
-#include "../wire/wire.h"
+#include "monitor/wire/wire.h"
 
 enum history_phase { HISTORY_INVOKE, HISTORY_OK, HISTORY_FAIL, HISTORY_INFO };
 

@@ -13,10 +13,10 @@
 
 #include "check_history.h"
 #include "check_replay.h"
-#include "../clock.h"
-#include "../descriptors.h"
-#include "../dmonitor.h"
-#include "../standard_output.h"
+#include "monitor/base/clock.h"
+#include "monitor/base/descriptors.h"
+#include "monitor/dmonitor.h"
+#include "monitor/base/standard_output.h"
 
 static const char help_text[] =
     "usage: monitor_check RECORD [--history FILE]...\n"

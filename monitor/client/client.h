@@ -15,7 +15,7 @@
 #include "client_socket.h"
 #include "conversation.h"
 #include "queue_call.h"
-#include "../dmonitor.h"
+#include "monitor/dmonitor.h"
 
 /* client_link.c: one connection to one server. */
 struct dmonitor_link;

@@ -7,8 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../wire/endpoint.h"
-#include "../wire/zmtp.h"
+#include "monitor/wire/endpoint.h"
+#include "monitor/wire/zmtp.h"
 #include "client_lookup.h"
 
 /* A resolver that replies in this time does not make the first attempt over libzmq fail. */

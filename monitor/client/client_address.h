@@ -9,7 +9,7 @@
 
 #include <netdb.h>
 
-#include "../wire/keys.h"
+#include "monitor/wire/keys.h"
 
 struct dmonitor_address;
 struct zmtp_piece;

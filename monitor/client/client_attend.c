@@ -6,7 +6,7 @@
 
 #include <errno.h>
 
-#include "../clock.h"
+#include "monitor/base/clock.h"
 #include "client_spare.h"
 
 int64_t dmonitor_lease_now_ns(const dmonitor_session *session)

@@ -3,7 +3,7 @@
 
 #include <errno.h>
 
-#include "../clock.h"
+#include "monitor/base/clock.h"
 
 /* Hear on until ${due_ns}: 0; ETIMEDOUT then; EINTR: a signal handler ends the call. */
 static int hear_on(dmonitor_session *session, int64_t due_ns)

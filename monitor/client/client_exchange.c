@@ -4,7 +4,7 @@
 #include <errno.h>
 #include <stdlib.h>
 
-#include "../clock.h"
+#include "monitor/base/clock.h"
 #include "client_spare.h"
 
 /* How long a reply may take before it is taken for lost. */

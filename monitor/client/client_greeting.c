@@ -4,7 +4,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "../clock.h"
+#include "monitor/base/clock.h"
 
 /* How often to ask again for a process_id that a disconnected session still has. That session may
  * resume, or be evicted, long before its lease expires. */

@@ -8,8 +8,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "../clock.h"
-#include "../wire/wire_text.h"
+#include "monitor/base/clock.h"
+#include "monitor/wire/wire_text.h"
 
 struct dmonitor_history {
 	int file; /* -1: something could not be written */

@@ -4,7 +4,7 @@
 #include <errno.h>
 #include <sys/eventfd.h>
 
-#include "../dmonitor_binding.h"
+#include "monitor/dmonitor_binding.h"
 
 static _Thread_local int interrupt_fd = -1;
 

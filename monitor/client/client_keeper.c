@@ -14,7 +14,7 @@
 #include <sys/timerfd.h>
 #include <unistd.h>
 
-#include "../clock.h"
+#include "monitor/base/clock.h"
 #include "client_thread.h"
 
 /* The keeper alternates between this many events and this many due sessions, so that neither kind

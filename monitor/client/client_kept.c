@@ -12,7 +12,7 @@
  */
 #include "client.h"
 
-#include "../clock.h"
+#include "monitor/base/clock.h"
 
 bool dmonitor_kept_enter(dmonitor *monitor)
 {

@@ -11,7 +11,7 @@
 
 #include <utlist.h>
 
-#include "../clock.h"
+#include "monitor/base/clock.h"
 
 /* A session is believed in for so long without a look at what the server says. */
 #define LOOK_NS INT64_C(100000)

@@ -3,7 +3,7 @@
 
 #include <errno.h>
 
-#include "../clock.h"
+#include "monitor/base/clock.h"
 
 int dmonitor_link_open(struct dmonitor_address *where, unsigned session_flags,
                        struct dmonitor_link **link)

@@ -8,8 +8,8 @@
 
 #include <poll.h>
 
-#include "../clock.h"
-#include "../spin.h"
+#include "monitor/base/clock.h"
+#include "monitor/base/spin.h"
 #include "client.h"
 
 /* Each as its function in client.h. */

@@ -11,10 +11,10 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "../clock.h"
-#include "../wire/bytes.h"
-#include "../wire/socket_address.h"
-#include "../wire/zmtp.h"
+#include "monitor/base/clock.h"
+#include "monitor/wire/bytes.h"
+#include "monitor/wire/socket_address.h"
+#include "monitor/wire/zmtp.h"
 #include "client_dial.h"
 
 enum phase { DIALLING, GREETING, OPEN };

@@ -14,8 +14,8 @@
 #include <unistd.h>
 #include <zmq.h>
 
-#include "../clock.h"
-#include "../wire/socket_address.h"
+#include "monitor/base/clock.h"
+#include "monitor/wire/socket_address.h"
 #include "zeromq_socket.h"
 
 struct zeromq {

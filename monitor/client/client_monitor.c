@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../clock.h"
+#include "monitor/base/clock.h"
 
 /* The beginning of each call on ${monitor}, which is noted where the session has a history. */
 static int begin(dmonitor *monitor, const char *op, const char *condition, int64_t timeout_ms)

@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../clock.h"
+#include "monitor/base/clock.h"
 
 static bool lost(dmonitor_session *session)
 {

@@ -6,7 +6,7 @@
 
 #include <errno.h>
 
-#include "../clock.h"
+#include "monitor/base/clock.h"
 #include "client_rollback.h"
 
 /* How long after the caller's own deadline the server's word is still waited for. */

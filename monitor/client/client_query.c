@@ -4,7 +4,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "../clock.h"
+#include "monitor/base/clock.h"
 
 enum { GRACE_MS = 250 };
 

@@ -10,7 +10,7 @@
 
 #include <string.h>
 
-#include "../wire/socket_address.h"
+#include "monitor/wire/socket_address.h"
 
 /* The slot that holds ${link}, or a free slot if ${link} is NULL; NULL: there is none. */
 static struct dmonitor_link **slot_of(dmonitor_session *session, const struct dmonitor_link *link)

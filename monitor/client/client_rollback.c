@@ -5,7 +5,7 @@
 
 #include <utlist.h>
 
-#include "../dmonitor_binding.h"
+#include "monitor/dmonitor_binding.h"
 #include "client_history.h"
 
 static struct dmonitor_signal_counts count_deferred(const dmonitor *monitor)

@@ -11,7 +11,7 @@
 
 #include "client_flags.h"
 #include "client_history.h"
-#include "../clock.h"
+#include "monitor/base/clock.h"
 
 enum { GOODBYE_MS = 1000 };
 

@@ -6,7 +6,7 @@
 #ifndef DMONITOR_CLIENT_SPARE_H
 #define DMONITOR_CLIENT_SPARE_H
 
-#include "../clock.h"
+#include "monitor/base/clock.h"
 #include "client.h"
 
 /* How often to look after a connection that is being made. */

@@ -9,7 +9,7 @@
  */
 #include "client.h"
 
-#include "../clock.h"
+#include "monitor/base/clock.h"
 
 /* On loopback, a program that re-enters within this time is faster than a handover. */
 #define SOON_MIN_NS INT64_C(20000)

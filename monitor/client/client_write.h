@@ -2,7 +2,7 @@
 #ifndef DMONITOR_CLIENT_WRITE_H
 #define DMONITOR_CLIENT_WRITE_H
 
-#include "../dmonitor.h"
+#include "monitor/dmonitor.h"
 
 /* Have the server store the changed variables now; the caller keeps the monitor. A server that is
  * not known to support WRITE receives them with the next exit instead. The result is then ENOTSUP

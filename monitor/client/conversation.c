@@ -9,7 +9,7 @@
 
 #include <utlist.h>
 
-#include "../wire/socket_address.h"
+#include "monitor/wire/socket_address.h"
 
 void dmonitor_conversation_init(struct dmonitor_conversation *conversation, const char *process_id,
                                 const char *label, int64_t lease_ms)

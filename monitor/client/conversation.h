@@ -9,7 +9,7 @@
 #ifndef DMONITOR_CONVERSATION_H
 #define DMONITOR_CONVERSATION_H
 
-#include "../wire/wire.h"
+#include "monitor/wire/wire.h"
 
 /* A request that was said and is not known to be done: it may have to be said again. */
 struct dmonitor_said {

@@ -2,7 +2,7 @@
 #ifndef DMONITOR_EXPLAIN_H
 #define DMONITOR_EXPLAIN_H
 
-#include "../dmonitor.h"
+#include "monitor/dmonitor.h"
 
 /* Note why a call failed, and return ${result}. ${session} may be NULL, as in dmonitor_error(). */
 __attribute__((format(printf, 3, 4))) int dmonitor_explain(dmonitor_session *session, int result,

@@ -3,7 +3,7 @@
 #ifndef DMONITOR_NAME_MAP_H
 #define DMONITOR_NAME_MAP_H
 
-#include "../wire/wire.h"
+#include "monitor/wire/wire.h"
 
 /* A mapped name ends with this marker and a digest. */
 #define DMONITOR_NAME_MARKER "@@"

@@ -2,7 +2,7 @@
 #ifndef DMONITOR_OWNERSHIP_H
 #define DMONITOR_OWNERSHIP_H
 
-#include "../dmonitor_binding.h"
+#include "monitor/dmonitor_binding.h"
 
 /* In the place of all signals since the monitor was lent: when it goes back, awaken those who wait
  * on the ${count} conditions ${names}, one after the other as each of them leaves. Who is awakened

@@ -3,8 +3,8 @@
 
 #include <errno.h>
 
-#include "../clock.h"
-#include "../wire/wire_actions.h"
+#include "monitor/base/clock.h"
+#include "monitor/wire/wire_actions.h"
 #include "client_await.h"
 
 /* How long to wait for the reply after a timeout or a signal. Giving up makes the outcome unknown,

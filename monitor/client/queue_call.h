@@ -2,8 +2,8 @@
 #ifndef DMONITOR_QUEUE_CALL_H
 #define DMONITOR_QUEUE_CALL_H
 
-#include "../dmonitor.h"
-#include "../wire/wire.h"
+#include "monitor/dmonitor.h"
+#include "monitor/wire/wire.h"
 
 /* The outcome of a request. It is empty if no reply arrived. */
 struct dmonitor_queue_outcome {

@@ -2,7 +2,7 @@
 #ifndef DMONITOR_SUPERVISION_H
 #define DMONITOR_SUPERVISION_H
 
-#include "../dmonitor.h"
+#include "monitor/dmonitor.h"
 
 struct dmonitor_grant {
 	uint64_t token;

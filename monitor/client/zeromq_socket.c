@@ -6,7 +6,7 @@
 #include <string.h>
 #include <zmq.h>
 
-#include "../wire/endpoint.h"
+#include "monitor/wire/endpoint.h"
 #include "client_address.h"
 #include "client_lookup.h"
 

@@ -8,8 +8,8 @@
 #ifndef DMONITOR_CORE_H
 #define DMONITOR_CORE_H
 
-#include "../wire/socket_address.h"
-#include "../wire/wire_envelope.h"
+#include "monitor/wire/socket_address.h"
+#include "monitor/wire/wire_envelope.h"
 
 /* A connection, as the transport numbers them: never 0, never used again. */
 typedef uint64_t dmonitor_peer;

@@ -3,7 +3,7 @@
 #ifndef DMONITOR_CORE_FIELDS_H
 #define DMONITOR_CORE_FIELDS_H
 
-#include "../wire/wire_text.h"
+#include "monitor/wire/wire_text.h"
 #include "core_queue_internal.h"
 
 enum core_field_kind { CORE_TEXT, CORE_NUMBER, CORE_FLAG, CORE_WORD };

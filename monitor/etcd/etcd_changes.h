@@ -6,7 +6,7 @@
 #ifndef DMONITOR_ETCD_CHANGES_H
 #define DMONITOR_ETCD_CHANGES_H
 
-#include "../core/core_kept.h"
+#include "monitor/core/core_kept.h"
 #include "etcd_store.h"
 
 /* Copy the changed rows of ${core} into the table *${rows}, while keeping the lease. */

@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "../clock.h"
+#include "monitor/base/clock.h"
 #include "etcd_changes.h"
 
 /* Time limits: for etcd to prepare a snapshot, for a crashed server's lease to expire, for a

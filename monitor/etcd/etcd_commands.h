@@ -2,7 +2,7 @@
 #ifndef DMONITOR_ETCD_COMMANDS_H
 #define DMONITOR_ETCD_COMMANDS_H
 
-#include "../server/journal.h"
+#include "monitor/journal/journal.h"
 
 int etcd_dump(struct journal *journal, dmonitor_row_function *take, void *context, int *format,
               char *sentence);

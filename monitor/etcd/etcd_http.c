@@ -10,7 +10,7 @@
 
 #include <curl/curl.h>
 
-#include "../clock.h"
+#include "monitor/base/clock.h"
 #include "etcd_login.h"
 
 enum { PLACE_BYTES = 512, CONNECT_MS = 5000, POLL_MS = 20, FAULT_BYTES = 1024 };

@@ -5,8 +5,8 @@
 #ifndef DMONITOR_ETCD_JSON_H
 #define DMONITOR_ETCD_JSON_H
 
-#include "../core/core.h"
-#include "../wire/wire_text.h"
+#include "monitor/core/core.h"
+#include "monitor/wire/wire_text.h"
 #include "etcd_http.h"
 
 /* The condition that ${key} was last modified at ${revision}; 0: it does not exist. */

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "../clock.h"
+#include "monitor/base/clock.h"
 
 enum { LEASE_S = 2, PROCESS_BYTES = HOST_NAME_MAX + 32 };
 

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../clock.h"
+#include "monitor/base/clock.h"
 #include "etcd_http.h"
 
 enum { NAME_BYTES = 512, CLAIMS_BYTES = 1024 };

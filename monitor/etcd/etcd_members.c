@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../clock.h"
+#include "monitor/base/clock.h"
 
 enum { STALL_MS = 1000, PLACE_BYTES = 300, FAULT_BYTES = 1024 };
 

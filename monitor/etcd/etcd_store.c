@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <sys/random.h>
 
-#include "../clock.h"
+#include "monitor/base/clock.h"
 
 enum { NEARLY_FULL_PERCENT = 75 };
 

@@ -5,7 +5,7 @@
 #ifndef DMONITOR_ETCD_STORE_H
 #define DMONITOR_ETCD_STORE_H
 
-#include "../server/journal_way.h"
+#include "monitor/journal/journal_way.h"
 #include "etcd_leader.h"
 
 /* The format of a journal during a restore. Every release refuses it. */

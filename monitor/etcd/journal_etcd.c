@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "../clock.h"
+#include "monitor/base/clock.h"
 #include "etcd_changes.h"
 #include "etcd_commands.h"
 #include "etcd_environment.h"

@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../client/name_map.h"
-#include "../clock.h"
+#include "monitor/client/name_map.h"
+#include "monitor/base/clock.h"
 #include "commands.h"
 #include "scene.h"
 #include "show_text.h"

@@ -1,5 +1,5 @@
 /* command_metrics.c: the server's metrics as Prometheus reads them. */
-#include "../server/metrics.h"
+#include "monitor/server/metrics.h"
 #include "commands.h"
 #include "question.h"
 

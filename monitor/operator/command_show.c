@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../client/name_map.h"
+#include "monitor/client/name_map.h"
 #include "commands.h"
 #include "scene.h"
 #include "show_shared.h"

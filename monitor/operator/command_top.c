@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "../clock.h"
+#include "monitor/base/clock.h"
 #include "commands.h"
 #include "scene.h"
 #include "show_text.h"

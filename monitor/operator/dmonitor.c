@@ -4,10 +4,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../client/name_map.h"
-#include "../descriptors.h"
-#include "../dmonitor.h"
-#include "../standard_output.h"
+#include "monitor/client/name_map.h"
+#include "monitor/base/descriptors.h"
+#include "monitor/dmonitor.h"
+#include "monitor/base/standard_output.h"
 #include "commands.h"
 #include "options.h"
 

@@ -2,7 +2,7 @@
 #ifndef DMONITOR_NESTING_H
 #define DMONITOR_NESTING_H
 
-#include "../dmonitor.h"
+#include "monitor/dmonitor.h"
 
 /* In the command's environment: each monitor as " NAME,SERVER,PID", with the server's ID and the
  * holder's process ID. */

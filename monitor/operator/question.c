@@ -8,11 +8,11 @@
 #include <string.h>
 #include <zmq.h>
 
-#include "../client/zeromq_socket.h"
-#include "../clock.h"
-#include "../dmonitor.h"
-#include "../wire/endpoint.h"
-#include "../wire/keys.h"
+#include "monitor/client/zeromq_socket.h"
+#include "monitor/base/clock.h"
+#include "monitor/dmonitor.h"
+#include "monitor/wire/endpoint.h"
+#include "monitor/wire/keys.h"
 #include "commands.h"
 #include "show_text.h"
 

@@ -8,7 +8,7 @@
 
 #include <cjson/cJSON.h>
 
-#include "../wire/wire.h"
+#include "monitor/wire/wire.h"
 #include "time_limit.h"
 
 struct question;

@@ -5,9 +5,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../clock.h"
-#include "../standard_output.h"
-#include "../wire/wire.h"
+#include "monitor/base/clock.h"
+#include "monitor/base/standard_output.h"
+#include "monitor/wire/wire.h"
 #include "show_text.h"
 #include "stop_signal.h"
 

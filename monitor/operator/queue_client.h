@@ -2,7 +2,7 @@
 #ifndef DMONITOR_QUEUE_CLIENT_H
 #define DMONITOR_QUEUE_CLIENT_H
 
-#include "../../buffer/bounded_buffer.h"
+#include "buffer/bounded_buffer.h"
 #include "time_limit.h"
 
 struct queue_client {

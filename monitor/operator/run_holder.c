@@ -15,7 +15,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "../clock.h"
+#include "monitor/base/clock.h"
 #include "nesting.h"
 #include "time_limit.h"
 

@@ -12,7 +12,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "../clock.h"
+#include "monitor/base/clock.h"
 #include "descendants.h"
 
 /* The period of the timer, and of SIGKILL: a process may have forked just before it. */

@@ -18,8 +18,8 @@
 #include <stdatomic.h>
 #include <time.h>
 
-#include "../client/supervision.h"
-#include "../wire/wire.h"
+#include "monitor/client/supervision.h"
+#include "monitor/wire/wire.h"
 #include "commands.h"
 
 enum run_role { RUN_GUARD, RUN_HOLDER, RUN_STARTER, RUN_ROLES };

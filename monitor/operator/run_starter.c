@@ -10,7 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "../clock.h"
+#include "monitor/base/clock.h"
 #include "nesting.h"
 
 /* One kill(1) or pkill(1) can reach several of our processes, and the starter waits so long for the

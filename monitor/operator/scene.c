@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../client/name_map.h"
+#include "monitor/client/name_map.h"
 
 /* This many of the longest names fit in a request, with two wire names each. */
 enum { NAMES_PER_REQUEST = 200 };

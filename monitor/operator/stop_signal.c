@@ -5,7 +5,7 @@
 #include <stdbool.h>
 #include <time.h>
 
-#include "../clock.h"
+#include "monitor/base/clock.h"
 
 static volatile sig_atomic_t count, last;
 static timer_t interrupter;

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "../wire/wire_text.h"
+#include "monitor/wire/wire_text.h"
 #include "show_text.h"
 
 enum { PREVIEW_BYTES = 200 };

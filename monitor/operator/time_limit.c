@@ -5,7 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "../clock.h"
+#include "monitor/base/clock.h"
 
 /* The minimum lets even "--timeout 0" reach a distant server and take a free monitor. */
 enum { DEFAULT_SERVER_MS = 5000, MIN_SERVER_MS = 1000 };

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../client/ownership.h"
+#include "monitor/client/ownership.h"
 #include "nesting.h"
 
 /* Connect to the server and enter the monitor. The caller disconnects in any case. EDEADLK: the

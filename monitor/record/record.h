@@ -6,9 +6,9 @@
 #ifndef DMONITOR_RECORD_H
 #define DMONITOR_RECORD_H
 
-#include "../core/core.h"
-#include "../wire/wire_envelope.h"
-#include "../wire/wire_text.h"
+#include "monitor/core/core.h"
+#include "monitor/wire/wire_envelope.h"
+#include "monitor/wire/wire_text.h"
 
 enum { DMONITOR_RECORD_VERSION = 7 };
 

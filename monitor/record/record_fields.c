@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../wire/wire.h"
+#include "monitor/wire/wire.h"
 
 static const char *skip_space(const char *at)
 {

@@ -5,7 +5,7 @@
 #ifndef DMONITOR_RECORD_LEGACY_H
 #define DMONITOR_RECORD_LEGACY_H
 
-#include "../wire/wire_text.h"
+#include "monitor/wire/wire_text.h"
 
 /* Rename, in place, the actions and fields of ${request} that a server writing record ${version}
  * did not know. The decoder then refuses or ignores them, as that server did. */

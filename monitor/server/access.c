@@ -4,9 +4,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../core/core_claims.h"
-#include "../core/core_clients.h"
-#include "../wire/wire_actions.h"
+#include "monitor/core/core_claims.h"
+#include "monitor/core/core_clients.h"
+#include "monitor/wire/wire_actions.h"
 
 static bool prevents_eviction(void *context, const struct dmonitor_use *use)
 {

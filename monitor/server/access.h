@@ -2,8 +2,8 @@
 #ifndef DMONITOR_ACCESS_H
 #define DMONITOR_ACCESS_H
 
-#include "../core/core.h"
-#include "../wire/keys.h"
+#include "monitor/core/core.h"
+#include "monitor/wire/keys.h"
 
 enum { ACCESS_FAULT_BYTES = 160 };
 

@@ -10,9 +10,9 @@
 #include <sys/stat.h>
 #include <time.h>
 
-#include "../clock.h"
-#include "journal_copy.h"
-#include "journal_guard.h"
+#include "monitor/base/clock.h"
+#include "monitor/journal/journal_copy.h"
+#include "monitor/journal/journal_guard.h"
 
 #define PROGRESS_NS (2 * DMONITOR_NS_PER_S)
 

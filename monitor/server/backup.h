@@ -3,7 +3,7 @@
 #ifndef DMONITOR_BACKUP_H
 #define DMONITOR_BACKUP_H
 
-#include "journal.h"
+#include "monitor/journal/journal.h"
 #include "server_options.h"
 
 int backup_write(struct journal *journal, const struct server_options *options, char *sentence);

@@ -10,11 +10,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "../clock.h"
-#include "../wire/endpoint.h"
-#include "journal.h"
-#include "listener.h"
-#include "server_log.h"
+#include "monitor/base/clock.h"
+#include "monitor/wire/endpoint.h"
+#include "monitor/journal/journal.h"
+#include "monitor/transport/listener.h"
+#include "monitor/transport/server_log.h"
 
 static int read_keys(const struct server_keys *keys, bool reload, struct keys *list,
                      char fault[KEY_FAULT_BYTES])

@@ -2,9 +2,9 @@
 #ifndef DMONITOR_ENDPOINTS_H
 #define DMONITOR_ENDPOINTS_H
 
-#include "../wire/keys.h"
+#include "monitor/wire/keys.h"
 #include "server_options.h"
-#include "transport.h"
+#include "monitor/transport/transport.h"
 
 struct server_keys {
 	const char *path; /* NULL: no endpoint wants any */

@@ -10,7 +10,7 @@
 
 #include <microhttpd.h>
 
-#include "../clock.h"
+#include "monitor/base/clock.h"
 
 /* The remaining connections are those that have been shut down and are not closed yet. */
 enum { SLOTS = HTTP_CONNECTIONS - 12 };

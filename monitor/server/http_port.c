@@ -6,10 +6,10 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "../wire/endpoint.h"
-#include "../wire/wire_text.h"
-#include "journal.h"
-#include "listener.h"
+#include "monitor/wire/endpoint.h"
+#include "monitor/wire/wire_text.h"
+#include "monitor/journal/journal.h"
+#include "monitor/transport/listener.h"
 
 enum { TEXT_BYTES = 512 };
 

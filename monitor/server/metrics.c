@@ -3,8 +3,8 @@
 
 #include <inttypes.h>
 
-#include "../clock.h"
-#include "../dmonitor.h"
+#include "monitor/base/clock.h"
+#include "monitor/dmonitor.h"
 
 const char *const server_role_words[] = { "starting", "standby", "active", "suspended",
 	                                  "stopping" };

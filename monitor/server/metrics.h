@@ -6,7 +6,7 @@
 
 #include <cjson/cJSON.h>
 
-#include "../core/core_gauges.h"
+#include "monitor/core/core_gauges.h"
 
 enum server_role {
 	SERVER_STARTING, /* includes loading the journal after a takeover */

@@ -10,8 +10,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "../clock.h"
-#include "../descriptors.h"
+#include "monitor/base/clock.h"
+#include "monitor/base/descriptors.h"
 
 /* The usual scrape interval of Prometheus. */
 #define INTERVAL_NS (15 * DMONITOR_NS_PER_S)

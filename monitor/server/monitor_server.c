@@ -5,15 +5,15 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../clock.h"
-#include "../core/core_gauges.h"
-#include "../descriptors.h"
-#include "../standard_output.h"
+#include "monitor/base/clock.h"
+#include "monitor/core/core_gauges.h"
+#include "monitor/base/descriptors.h"
+#include "monitor/base/standard_output.h"
 #include "backup.h"
 #include "server.h"
 #include "server_descriptors.h"
-#include "server_identity.h"
-#include "server_log.h"
+#include "monitor/journal/server_identity.h"
+#include "monitor/transport/server_log.h"
 #include "standby.h"
 
 static void write_journal(void *context, bool sending)

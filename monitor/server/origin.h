@@ -2,7 +2,7 @@
 #ifndef DMONITOR_ORIGIN_H
 #define DMONITOR_ORIGIN_H
 
-#include "../core/core_clients.h"
+#include "monitor/core/core_clients.h"
 
 /* The context is a struct server. */
 dmonitor_origin_function origin_find;

@@ -5,9 +5,9 @@
 
 #include <utlist.h>
 
-#include "../core/core_claims.h"
+#include "monitor/core/core_claims.h"
 #include "access.h"
-#include "server_log.h"
+#include "monitor/transport/server_log.h"
 
 /* A claim that its client has no permission for. */
 struct finding {

@@ -6,9 +6,9 @@
 #ifndef DMONITOR_REVOCATION_H
 #define DMONITOR_REVOCATION_H
 
-#include "../core/core.h"
-#include "../wire/keys.h"
-#include "transport.h"
+#include "monitor/core/core.h"
+#include "monitor/wire/keys.h"
+#include "monitor/transport/transport.h"
 
 struct revocation {
 	const struct keys *keys;

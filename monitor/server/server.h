@@ -2,10 +2,10 @@
 #ifndef DMONITOR_SERVER_H
 #define DMONITOR_SERVER_H
 
-#include "../record/recorder.h"
+#include "monitor/record/recorder.h"
 #include "endpoints.h"
 #include "grace.h"
-#include "journal.h"
+#include "monitor/journal/journal.h"
 #include "revocation.h"
 #include "server_state.h"
 #include "telemetry.h"

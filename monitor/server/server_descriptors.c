@@ -5,7 +5,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "../descriptors.h"
+#include "monitor/base/descriptors.h"
 #include "http.h"
 
 #define HOW_TO_RAISE "ulimit -n, LimitNOFILE="

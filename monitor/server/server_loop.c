@@ -10,11 +10,11 @@
 #include <string.h>
 #include <sys/random.h>
 
-#include "../clock.h"
+#include "monitor/base/clock.h"
 #include "access.h"
 #include "origin.h"
-#include "pacing.h"
-#include "server_log.h"
+#include "monitor/core/pacing.h"
+#include "monitor/transport/server_log.h"
 #include "view.h"
 
 /* How soon to try again what failed for want of memory. */

@@ -9,10 +9,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../dmonitor.h"
+#include "monitor/dmonitor.h"
 #include "http_port.h"
-#include "journal.h"
-#include "pacing.h"
+#include "monitor/journal/journal.h"
+#include "monitor/core/pacing.h"
 
 enum option_value {
 	BIND = 1,

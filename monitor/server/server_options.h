@@ -4,8 +4,8 @@
 
 #include <stddef.h>
 
-#include "../core/core.h"
-#include "gate.h"
+#include "monitor/core/core.h"
+#include "monitor/transport/gate.h"
 
 enum server_command { COMMAND_SERVE, COMMAND_BACKUP, COMMAND_RESTORE, COMMAND_STEP_DOWN };
 

@@ -11,8 +11,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "../core/core_kept.h"
-#include "server_log.h"
+#include "monitor/core/core_kept.h"
+#include "monitor/transport/server_log.h"
 
 /* Whether the server can write the file ${path}${suffix}, and create files in its directory. */
 static int check_writable(const char *what, const char *path, const char *suffix, char *sentence)

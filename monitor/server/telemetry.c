@@ -13,8 +13,8 @@
 #include <sys/param.h>
 #include <unistd.h>
 
-#include "../client/client_thread.h"
-#include "../clock.h"
+#include "monitor/client/client_thread.h"
+#include "monitor/base/clock.h"
 #include "http_port.h"
 #include "metrics_file.h"
 

@@ -4,10 +4,10 @@
 
 #include <stdio.h>
 
-#include "journal.h"
+#include "monitor/journal/journal.h"
 #include "metrics.h"
 #include "server_options.h"
-#include "transport.h"
+#include "monitor/transport/transport.h"
 
 /* The main thread writes this, and any thread may read it. */
 struct server_health {

@@ -3,8 +3,8 @@
 
 #include <stdlib.h>
 
-#include "../core/core_clients.h"
-#include "../wire/wire_json.h"
+#include "monitor/core/core_clients.h"
+#include "monitor/wire/wire_json.h"
 #include "access.h"
 
 struct view {

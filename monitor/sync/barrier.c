@@ -9,7 +9,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#include "../dmonitor_sync.h"
+#include "monitor/dmonitor_sync.h"
 #include "seats.h"
 
 enum { PARTIES_MAX = 1000 };

@@ -14,8 +14,8 @@
 #include <errno.h>
 #include <stdlib.h>
 
-#include "../client/client_write.h"
-#include "../dmonitor_sync.h"
+#include "monitor/client/client_write.h"
+#include "monitor/dmonitor_sync.h"
 #include "shared.h"
 
 /* The numbers of "readers". */

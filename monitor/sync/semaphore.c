@@ -13,7 +13,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "../dmonitor_sync.h"
+#include "monitor/dmonitor_sync.h"
 #include "seats.h"
 
 /* The numbers of a seat. */

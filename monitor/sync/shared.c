@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../clock.h"
+#include "monitor/base/clock.h"
 
 enum { LEAST_MS = 100, NUMBER_BYTES = 8 };
 

@@ -12,9 +12,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "../client/explain.h"
-#include "../client/name_map.h"
-#include "../dmonitor.h"
+#include "monitor/client/explain.h"
+#include "monitor/client/name_map.h"
+#include "monitor/dmonitor.h"
 
 enum {
 	SHARED_NAME_BYTES = DMONITOR_SYNC_NAME_BYTES + sizeof("semaphore"),

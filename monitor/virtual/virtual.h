@@ -9,8 +9,8 @@
 #ifndef DMONITOR_VIRTUAL_H
 #define DMONITOR_VIRTUAL_H
 
-#include "../core/core.h"
-#include "../dmonitor.h"
+#include "monitor/core/core.h"
+#include "monitor/dmonitor.h"
 #include "fiber.h"
 #include "virtual_timer.h"
 

@@ -2,8 +2,8 @@
 #ifndef DMONITOR_VIRTUAL_INTERNAL_H
 #define DMONITOR_VIRTUAL_INTERNAL_H
 
-#include "../client/client.h"
-#include "../clock.h"
+#include "monitor/client/client.h"
+#include "monitor/base/clock.h"
 #include "virtual.h"
 
 /* The address that the server sees for every connection. */

@@ -10,7 +10,7 @@
 
 #include <utlist.h>
 
-#include "../server/pacing.h"
+#include "monitor/core/pacing.h"
 
 static struct virtual_server {
 	struct dmonitor_core *core;

@@ -3,7 +3,7 @@
 
 #include <stddef.h>
 
-#include "../clock.h"
+#include "monitor/base/clock.h"
 
 /* The library and the harness use the time 0 for "not set". */
 #define START_NS DMONITOR_NS_PER_S

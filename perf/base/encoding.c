@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "utf8.h"
+#include "monitor/base/utf8.h"
 
 /* The longer marks first: UTF-32's begins as UTF-16's. */
 static const struct mark {

@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "paragraph.h"
-#include "utf8.h"
+#include "monitor/base/paragraph.h"
+#include "monitor/base/utf8.h"
 
 const char *const text_table_formats[] = { "text", "csv", "json", "md", NULL };
 

@@ -15,13 +15,13 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "../../monitor/clock.h"
-#include "../../sim/interrupt.h"
-#include "../results/columns.h"
-#include "../results/csv_read.h"
-#include "../engines/engine.h"
-#include "../results/report.h"
-#include "../base/sentence.h"
+#include "monitor/base/clock.h"
+#include "sim/process/interrupt.h"
+#include "perf/results/columns.h"
+#include "perf/results/csv_read.h"
+#include "perf/engines/engine.h"
+#include "perf/results/report.h"
+#include "monitor/base/sentence.h"
 
 #define PROGRAM_NAME  "performance_test"
 #define SCENARIO_NAME "run.ini"

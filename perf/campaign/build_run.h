@@ -6,8 +6,8 @@
 #ifndef PERF_BUILD_RUN_H
 #define PERF_BUILD_RUN_H
 
-#include "../scenario/matrix.h"
-#include "../run/run.h"
+#include "perf/scenario/matrix.h"
+#include "perf/run/run.h"
 
 struct build_run_request {
 	const char *program;        /* performance_test of the build */

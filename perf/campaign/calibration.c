@@ -5,10 +5,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../../monitor/clock.h"
-#include "../base/sentence.h"
-#include "../scenario/matrix.h"
-#include "../results/suite_file.h"
+#include "monitor/base/clock.h"
+#include "monitor/base/sentence.h"
+#include "perf/scenario/matrix.h"
+#include "perf/results/suite_file.h"
 #include "one_run.h"
 
 /* An operation is then two requests and two replies. */

@@ -2,7 +2,7 @@
 #ifndef PERF_CALIBRATION_H
 #define PERF_CALIBRATION_H
 
-#include "../base/factors.h"
+#include "perf/base/factors.h"
 
 enum probe {
 	PROBE_SATURATED,

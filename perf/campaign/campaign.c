@@ -7,13 +7,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../../monitor/clock.h"
-#include "../../sim/interrupt.h"
-#include "../scenario/plan.h"
-#include "../machine/provenance.h"
+#include "monitor/base/clock.h"
+#include "sim/process/interrupt.h"
+#include "perf/scenario/plan.h"
+#include "perf/machine/provenance.h"
 #include "resume.h"
 #include "run_folder.h"
-#include "../base/sentence.h"
+#include "monitor/base/sentence.h"
 
 enum { ERROR_BYTES = 1024 };
 

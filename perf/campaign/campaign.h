@@ -4,9 +4,9 @@
 
 #include <stdbool.h>
 
-#include "../base/exit_code.h"
-#include "../run/invitation.h"
-#include "../scenario/matrix.h"
+#include "perf/base/exit_code.h"
+#include "perf/run/invitation.h"
+#include "perf/scenario/matrix.h"
 #include "closing.h"
 #include "progress.h"
 

@@ -1,11 +1,11 @@
 /* campaign_check.c: what is wrong with a campaign before its first run. */
 #include "campaign.h"
 
-#include "../run/simulator.h"
-#include "../scenario/obstacle.h"
-#include "../scenario/plan.h"
+#include "perf/run/simulator.h"
+#include "perf/scenario/obstacle.h"
+#include "perf/scenario/plan.h"
 #include "schedule.h"
-#include "../base/sentence.h"
+#include "monitor/base/sentence.h"
 
 static int check_invitation(const struct suite *suite, const struct matrix *matrix,
                             const struct campaign_options *options, char error[SUITE_ERROR_BYTES])

@@ -5,16 +5,16 @@
 #include <inttypes.h>
 #include <math.h>
 
-#include "../../monitor/clock.h"
-#include "../../sim/interrupt.h"
-#include "../charts/chart.h"
-#include "../compare/compare.h"
+#include "monitor/base/clock.h"
+#include "sim/process/interrupt.h"
+#include "perf/charts/chart.h"
+#include "perf/compare/compare.h"
 #include "go_on.h"
-#include "../show/expect_table.h"
-#include "../base/sentence.h"
-#include "../show/html_report.h"
-#include "../show/show.h"
-#include "../compare/summary.h"
+#include "perf/show/expect_table.h"
+#include "monitor/base/sentence.h"
+#include "perf/show/html_report.h"
+#include "perf/show/show.h"
+#include "perf/compare/summary.h"
 
 int campaign_end_manifest(struct campaign *campaign)
 {

@@ -5,9 +5,9 @@
 #include <stdint.h>
 
 #include "campaign.h"
-#include "../results/manifest.h"
+#include "perf/results/manifest.h"
 #include "progress.h"
-#include "../results/report.h"
+#include "perf/results/report.h"
 #include "schedule.h"
 #include "warm_server.h"
 

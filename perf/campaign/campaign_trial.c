@@ -10,14 +10,14 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "../../monitor/clock.h"
+#include "monitor/base/clock.h"
 #include "build_run.h"
-#include "../results/csv_edit.h"
-#include "../results/samples_file.h"
+#include "perf/results/csv_edit.h"
+#include "perf/results/samples_file.h"
 #include "one_run.h"
 #include "run_folder.h"
 #include "run_quality.h"
-#include "../base/sentence.h"
+#include "monitor/base/sentence.h"
 
 #define OWN_PROGRAM "/proc/self/exe"
 

@@ -4,7 +4,7 @@
 #include <errno.h>
 #include <stdlib.h>
 
-#include "../show/show.h"
+#include "perf/show/show.h"
 
 static void release(struct closing_text *held, FILE *out)
 {

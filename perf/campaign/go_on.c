@@ -3,8 +3,8 @@
 
 #include <stdbool.h>
 
-#include "../../sim/shell_word.h"
-#include "../base/sentence.h"
+#include "sim/process/shell_word.h"
+#include "monitor/base/sentence.h"
 
 static void print_values(const struct campaign_options *options, FILE *out)
 {

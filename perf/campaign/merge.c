@@ -9,16 +9,16 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "../base/files.h"
-#include "../../monitor/clock.h"
-#include "../results/csv_edit.h"
-#include "../results/manifest.h"
+#include "monitor/base/files.h"
+#include "monitor/base/clock.h"
+#include "perf/results/csv_edit.h"
+#include "perf/results/manifest.h"
 #include "merge_check.h"
-#include "../results/report.h"
-#include "../results/samples_file.h"
+#include "perf/results/report.h"
+#include "perf/results/samples_file.h"
 #include "resume.h"
 #include "run_folder.h"
-#include "../base/sentence.h"
+#include "monitor/base/sentence.h"
 
 enum { PATH_BYTES = 4096 };
 

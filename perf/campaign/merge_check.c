@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../base/sentence.h"
+#include "monitor/base/sentence.h"
 
 /* The columns in which all rows of all folders agree. */
 static const struct {

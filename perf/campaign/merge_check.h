@@ -4,7 +4,7 @@
 
 #include <stddef.h>
 
-#include "../results/csv_read.h"
+#include "perf/results/csv_read.h"
 #include "merge.h"
 
 /* ${results}: of each folder. Errors: EINVAL with a sentence that names the first difference in

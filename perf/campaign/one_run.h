@@ -2,7 +2,7 @@
 #ifndef PERF_ONE_RUN_H
 #define PERF_ONE_RUN_H
 
-#include "../run/run.h"
+#include "perf/run/run.h"
 
 /**
  * run_once(request, result):

@@ -9,13 +9,13 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
-#include "../../monitor/clock.h"
-#include "../results/point_name.h"
-#include "../results/columns.h"
-#include "../scenario/plan.h"
-#include "../scenario/workload.h"
-#include "../base/sentence.h"
-#include "../base/units.h"
+#include "monitor/base/clock.h"
+#include "perf/analysis/point_name.h"
+#include "perf/results/columns.h"
+#include "perf/scenario/plan.h"
+#include "perf/scenario/workload.h"
+#include "monitor/base/sentence.h"
+#include "perf/base/units.h"
 
 /* More often nobody can read it. */
 #define REDRAW_NS (DMONITOR_NS_PER_S / 4)

@@ -10,7 +10,7 @@
 #include <stdint.h>
 #include <stdio.h>
 
-#include "../run/run.h"
+#include "perf/run/run.h"
 #include "schedule.h"
 
 enum progress_mode {

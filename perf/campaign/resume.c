@@ -7,11 +7,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../base/files.h"
-#include "../results/csv_read.h"
-#include "../scenario/ini.h"
-#include "../results/report.h"
-#include "../base/sentence.h"
+#include "monitor/base/files.h"
+#include "perf/results/csv_read.h"
+#include "perf/scenario/ini.h"
+#include "perf/results/report.h"
+#include "monitor/base/sentence.h"
 
 /* Facts of the manifest that tell machines and builds apart, the most telling first. */
 static const char *const machine_facts[] = { "cpu_model", "logical_cpus", "virtualisation",

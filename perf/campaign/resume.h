@@ -8,7 +8,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "../results/manifest.h"
+#include "perf/results/manifest.h"
 #include "schedule.h"
 
 enum { RESUME_ERROR_BYTES = 1024 };

@@ -7,10 +7,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../results/csv_edit.h"
-#include "../results/report.h"
-#include "../results/samples_file.h"
-#include "../base/sentence.h"
+#include "perf/results/csv_edit.h"
+#include "perf/results/report.h"
+#include "perf/results/samples_file.h"
+#include "monitor/base/sentence.h"
 
 /* The runs that have a row among the results. */
 struct known_runs {

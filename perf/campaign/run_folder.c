@@ -10,9 +10,9 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "../../monitor/clock.h"
-#include "../base/files.h"
-#include "../base/sentence.h"
+#include "monitor/base/clock.h"
+#include "monitor/base/files.h"
+#include "monitor/base/sentence.h"
 
 enum { NAMESAKES_MAX = 1000 };
 

@@ -4,13 +4,13 @@
 #include <math.h>
 #include <string.h>
 
-#include "../../monitor/clock.h"
-#include "../machine/build_info.h"
-#include "../base/cpus.h"
-#include "../engines/engine.h"
-#include "../machine/machine.h"
-#include "../scenario/profile.h"
-#include "../scenario/workload.h"
+#include "monitor/base/clock.h"
+#include "perf/machine/build_info.h"
+#include "perf/base/cpus.h"
+#include "perf/engines/engine.h"
+#include "perf/machine/machine.h"
+#include "perf/scenario/profile.h"
+#include "perf/scenario/workload.h"
 
 /* Per completed operation. More would reach the 99th percentile. */
 #define UNFINISHED_MAX 0.01

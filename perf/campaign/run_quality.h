@@ -2,8 +2,8 @@
 #ifndef PERF_RUN_QUALITY_H
 #define PERF_RUN_QUALITY_H
 
-#include "../machine/provenance.h"
-#include "../run/run.h"
+#include "perf/machine/provenance.h"
+#include "perf/run/run.h"
 
 /* Judge a run of ${factors} that has ended, into ${result}->quality. Of one that was not measured
  * there is nothing to say. */

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../statistics/statistics.h"
+#include "perf/statistics/statistics.h"
 
 static const double interval_level = 0.95;
 

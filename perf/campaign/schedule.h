@@ -8,7 +8,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "../scenario/matrix.h"
+#include "perf/scenario/matrix.h"
 
 /* So many runs carry a 95 % interval of their median. */
 enum { SCHEDULE_RUNS_MIN = 6 };

@@ -4,10 +4,10 @@
 #include <errno.h>
 #include <string.h>
 
-#include "../base/sentence.h"
-#include "../scenario/traits.h"
-#include "../scenario/workload.h"
-#include "../window/window.h"
+#include "monitor/base/sentence.h"
+#include "perf/scenario/traits.h"
+#include "perf/scenario/workload.h"
+#include "perf/worker/window.h"
 
 enum { PROCESSES = 8 };
 

@@ -6,7 +6,7 @@
 #ifndef PERF_CAMPAIGN_WARM_SERVER_H
 #define PERF_CAMPAIGN_WARM_SERVER_H
 
-#include "../run/run_internal.h"
+#include "perf/run/run_internal.h"
 
 enum { WARM_SERVERS = 2 }; /* durability has so many values */
 

@@ -19,10 +19,10 @@
 #include "chart_page.h"
 #include "chart_series.h"
 #include "chart_systems.h"
-#include "../../sim/own_folder.h"
-#include "../results/run_set.h"
-#include "../base/files.h"
-#include "../base/sentence.h"
+#include "sim/process/own_folder.h"
+#include "perf/analysis/run_set.h"
+#include "monitor/base/files.h"
+#include "monitor/base/sentence.h"
 
 enum { SENTENCE_BYTES = 1024, WORDS = 6, WORDS_BYTES = 2048 };
 

@@ -6,7 +6,7 @@
 #ifndef PERF_CHART_AGAINST_H
 #define PERF_CHART_AGAINST_H
 
-#include "../results/point_name.h"
+#include "perf/analysis/point_name.h"
 #include "chart_page.h"
 
 struct chart_mark {

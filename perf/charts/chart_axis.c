@@ -4,7 +4,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "../base/sentence.h"
+#include "monitor/base/sentence.h"
 
 enum { AXIS_CHARACTERS = 62 }; /* that fit along the axis of a chart with a legend */
 

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "../results/cells.h"
+#include "perf/results/cells.h"
 
 /* Whether ${expectation} says how long something may take at most. */
 static bool is_bound(const struct expectation *expectation)

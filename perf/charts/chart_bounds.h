@@ -2,8 +2,8 @@
 #ifndef PERF_CHART_BOUNDS_H
 #define PERF_CHART_BOUNDS_H
 
-#include "../results/run_set.h"
-#include "../scenario/expect.h"
+#include "perf/analysis/run_set.h"
+#include "perf/scenario/expect.h"
 
 enum { CHART_BOUNDS_MAX = 32 };
 

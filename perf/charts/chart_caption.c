@@ -7,9 +7,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../results/manifest.h"
-#include "../statistics/statistics.h"
-#include "../base/sentence.h"
+#include "perf/results/manifest.h"
+#include "perf/statistics/statistics.h"
+#include "monitor/base/sentence.h"
 
 static const char *plural(size_t count)
 {

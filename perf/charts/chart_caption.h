@@ -6,7 +6,7 @@
 #ifndef PERF_CHART_CAPTION_H
 #define PERF_CHART_CAPTION_H
 
-#include "../results/run_set.h"
+#include "perf/analysis/run_set.h"
 
 enum { CHART_CAPTION_BYTES = 256 };
 

@@ -15,9 +15,9 @@
 #include <unistd.h>
 
 #include "chart_fit.h"
-#include "../results/metrics.h"
-#include "../base/sentence.h"
-#include "../base/utf8.h"
+#include "perf/analysis/metrics.h"
+#include "monitor/base/sentence.h"
+#include "monitor/base/utf8.h"
 
 enum { ROWS_MAX = 40, ROW_NAME_MAX = 52 };
 

@@ -11,9 +11,9 @@
 
 #include "chart_caption.h"
 #include "chart_question.h"
-#include "../recovery/recovery_attempt.h"
-#include "../base/sentence.h"
-#include "../base/utf8.h"
+#include "perf/recovery/recovery_attempt.h"
+#include "monitor/base/sentence.h"
+#include "monitor/base/utf8.h"
 
 enum measure { RATE, P99, CPU, MESSAGES, GONE_ON, STUCK, LOST, MEASURES };
 

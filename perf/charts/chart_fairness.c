@@ -9,8 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../base/sentence.h"
-#include "../results/quota.h"
+#include "monitor/base/sentence.h"
+#include "perf/results/quota.h"
 #include "chart_fit.h"
 #include "chart_rows.h"
 

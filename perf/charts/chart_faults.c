@@ -11,10 +11,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../../sim/fault.h"
-#include "../run/route.h"
+#include "sim/fault.h"
+#include "perf/run/route.h"
 #include "chart_fit.h"
-#include "../base/units.h"
+#include "perf/base/units.h"
 
 enum { ROWS_MAX = 30 };
 

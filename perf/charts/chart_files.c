@@ -8,7 +8,7 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
-#include "../base/sentence.h"
+#include "monitor/base/sentence.h"
 
 #define HEADING_START "# To redraw the %s chart "
 

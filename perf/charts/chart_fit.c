@@ -1,7 +1,7 @@
 /* chart_fit.c: see chart_fit.h. */
 #include "chart_fit.h"
 
-#include "../base/utf8.h"
+#include "monitor/base/utf8.h"
 #include "chart_page.h"
 
 #include <stdbool.h>

@@ -7,7 +7,7 @@
 
 #include <stddef.h>
 
-#include "../results/point_name.h"
+#include "perf/analysis/point_name.h"
 
 /* Join a scenario's name and ${factors} as point_name_join() does, in ${characters} if that is
  * enough. In a name that is too long "..." stands for its end, or for a part before its end where

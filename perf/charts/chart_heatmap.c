@@ -10,8 +10,8 @@
 #include <string.h>
 
 #include "chart_fit.h"
-#include "../base/units.h"
-#include "../base/utf8.h"
+#include "perf/base/units.h"
+#include "monitor/base/utf8.h"
 
 enum { GRIDS_MAX = 8, SIDE_MAX = 16, DARK_PERCENT = 55 };
 

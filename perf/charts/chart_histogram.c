@@ -12,7 +12,7 @@
 #include "chart_fit.h"
 #include "chart_pairs.h"
 #include "chart_series.h"
-#include "../base/units.h"
+#include "perf/base/units.h"
 
 enum {
 	BINS_PER_OCTAVE = 8,

@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-#include "../base/sentence.h"
-#include "../base/suggest.h"
+#include "monitor/base/sentence.h"
+#include "monitor/base/suggest.h"
 
 bool chart_list_has(const char *name, const char *list)
 {

@@ -7,8 +7,8 @@
 
 #include <math.h>
 
-#include "../base/sentence.h"
-#include "../results/item_bound.h"
+#include "monitor/base/sentence.h"
+#include "perf/analysis/item_bound.h"
 #include "chart_fit.h"
 
 enum { GROUPS_MAX = 8, MEASURES_MAX = 3 };

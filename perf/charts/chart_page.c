@@ -6,9 +6,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../base/sentence.h"
-#include "../results/point_name.h"
-#include "../base/utf8.h"
+#include "monitor/base/sentence.h"
+#include "perf/analysis/point_name.h"
+#include "monitor/base/utf8.h"
 
 /* In single quotes, where gnuplot takes everything literally but the quote itself. A quote is
  * concatenated rather than doubled, because gnuplot misreads a doubled quote at the start of a

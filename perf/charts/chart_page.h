@@ -9,7 +9,7 @@
 #include <stdbool.h>
 #include <stdio.h>
 
-#include "../results/run_set.h"
+#include "perf/analysis/run_set.h"
 
 enum {
 	CHART_REASON_BYTES = 256,

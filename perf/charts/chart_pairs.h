@@ -6,7 +6,7 @@
 #ifndef PERF_CHART_PAIRS_H
 #define PERF_CHART_PAIRS_H
 
-#include "../results/run_set.h"
+#include "perf/analysis/run_set.h"
 
 enum { CHART_PAIRS_MAX = 12, CHART_SIDES = 2 };
 

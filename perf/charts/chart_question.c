@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "../base/sentence.h"
+#include "monitor/base/sentence.h"
 
 static const struct question {
 	const char *workload, *text;

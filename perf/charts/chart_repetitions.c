@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../statistics/statistics.h"
+#include "perf/statistics/statistics.h"
 
 enum { RUNS_TO_TELL = 3, STEPS = 10, STEP_RUNS = 5 };
 

@@ -9,8 +9,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "../base/decimal.h"
-#include "../base/sentence.h"
+#include "perf/base/decimal.h"
+#include "monitor/base/sentence.h"
 #include "chart_fit.h"
 
 static int check_columns(const struct csv_table *table, const char *const *columns, char *error,

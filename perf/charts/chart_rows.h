@@ -8,7 +8,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "../results/run_set.h"
+#include "perf/analysis/run_set.h"
 #include "chart_page.h"
 
 enum { CHART_ROWS_PANELS_MAX = 12 };

@@ -6,7 +6,7 @@
 #ifndef PERF_CHART_SERIES_H
 #define PERF_CHART_SERIES_H
 
-#include "../results/point_name.h"
+#include "perf/analysis/point_name.h"
 #include "chart_page.h"
 
 /* Return the series number, from 0, of each point of ${results}, or NULL if out of memory. The

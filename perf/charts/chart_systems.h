@@ -6,9 +6,9 @@
 #ifndef PERF_CHART_SYSTEMS_H
 #define PERF_CHART_SYSTEMS_H
 
-#include "../results/point_name.h"
+#include "perf/analysis/point_name.h"
 #include "chart_page.h"
-#include "../results/run_set.h"
+#include "perf/analysis/run_set.h"
 
 enum { CHART_SYSTEMS_MAX = 24, CHART_SYSTEMS_ROWS_MAX = 16 };
 

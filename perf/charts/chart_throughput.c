@@ -6,7 +6,7 @@
 
 #include <math.h>
 
-#include "../results/influence.h"
+#include "perf/analysis/influence.h"
 
 /* Where the fastest is so many times as fast as the slowest, a linear axis would hide the slow
  * ones. */

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../run/item_result.h"
+#include "perf/run/item_result.h"
 #include "chart_fit.h"
 #include "chart_rows.h"
 

@@ -8,11 +8,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "../charts/chart.h"
-#include "../results/csv_write.h"
-#include "../base/exit_code.h"
-#include "../results/manifest.h"
-#include "../base/sentence.h"
+#include "perf/charts/chart.h"
+#include "perf/results/csv_write.h"
+#include "perf/base/exit_code.h"
+#include "perf/results/manifest.h"
+#include "monitor/base/sentence.h"
 
 enum { BUILD_ID_BYTES = 128 };
 

@@ -9,8 +9,8 @@
 #include "comparison_pairs.h"
 #include "failures.h"
 #include "significance.h"
-#include "../base/sentence.h"
-#include "../statistics/statistics.h"
+#include "monitor/base/sentence.h"
+#include "perf/statistics/statistics.h"
 
 /* A difference below this many pairs of clock readings is not told from their cost. */
 enum { CLOCK_PAIRS = 5 };

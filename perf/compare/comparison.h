@@ -8,8 +8,8 @@
 #include <stdint.h>
 
 #include "noise.h"
-#include "../results/file_names.h"
-#include "../results/run_set.h"
+#include "perf/results/file_names.h"
+#include "perf/analysis/run_set.h"
 #include "verdict.h"
 
 /* One side: the runs of one build. */

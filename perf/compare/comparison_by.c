@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../base/sentence.h"
-#include "../results/point_name.h"
+#include "monitor/base/sentence.h"
+#include "perf/analysis/point_name.h"
 #include "comparison_pairs.h"
 #include "settings.h"
 

@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../base/sentence.h"
-#include "../results/columns.h"
+#include "monitor/base/sentence.h"
+#include "perf/results/columns.h"
 
 struct pairing {
 	const struct comparison_side *base, *new;

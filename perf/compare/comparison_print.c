@@ -4,14 +4,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../results/point_name.h"
+#include "perf/analysis/point_name.h"
 #include "comparison.h"
-#include "../results/columns.h"
-#include "../results/csv_write.h"
-#include "../base/paragraph.h"
-#include "../base/sentence.h"
-#include "../base/text_table.h"
-#include "../base/units.h"
+#include "perf/results/columns.h"
+#include "perf/results/csv_write.h"
+#include "monitor/base/paragraph.h"
+#include "monitor/base/sentence.h"
+#include "perf/base/text_table.h"
+#include "perf/base/units.h"
 
 enum { SHORT_ID = 12, NOTES_MAX = 32, NAMED_MAX = 10 };
 

@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-#include "../base/sentence.h"
-#include "../results/columns.h"
+#include "monitor/base/sentence.h"
+#include "perf/results/columns.h"
 
 struct failures failures_count(const struct run_set *set, const struct run_set_point *point)
 {

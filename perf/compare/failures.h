@@ -3,7 +3,7 @@
 #ifndef PERF_FAILURES_H
 #define PERF_FAILURES_H
 
-#include "../results/run_set.h"
+#include "perf/analysis/run_set.h"
 
 /* Runs that were interrupted, not supported or repeated by --resume count for nothing. */
 struct failures {

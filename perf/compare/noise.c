@@ -8,11 +8,11 @@
 
 #include <gsl/gsl_statistics_double.h>
 
-#include "../../sim/distribution.h"
-#include "../results/columns.h"
-#include "../results/csv_write.h"
-#include "../base/sentence.h"
-#include "../statistics/statistics.h"
+#include "sim/distribution.h"
+#include "perf/results/columns.h"
+#include "perf/results/csv_write.h"
+#include "monitor/base/sentence.h"
+#include "perf/statistics/statistics.h"
 
 enum { SEED = 1 };
 

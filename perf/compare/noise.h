@@ -8,8 +8,8 @@
 
 #include <stdint.h>
 
-#include "../results/file_names.h"
-#include "../results/run_set.h"
+#include "perf/results/file_names.h"
+#include "perf/analysis/run_set.h"
 
 /* As many runs as make two sides that can be compared. */
 enum { NOISE_RUNS_MIN = 12, NOISE_DEALS = 2000 };

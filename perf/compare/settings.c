@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../base/sentence.h"
-#include "../scenario/traits.h"
+#include "monitor/base/sentence.h"
+#include "perf/scenario/traits.h"
 
 /* Cells have no units, so try each unit that a column can have. */
 static bool read_cell(const struct key *key, const char *cell, struct key_value *value)

@@ -5,10 +5,10 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "../results/columns.h"
-#include "../results/csv_write.h"
-#include "../base/sentence.h"
-#include "../statistics/statistics.h"
+#include "perf/results/columns.h"
+#include "perf/results/csv_write.h"
+#include "monitor/base/sentence.h"
+#include "perf/statistics/statistics.h"
 
 struct writer {
 	const struct run_set *set;

@@ -2,8 +2,8 @@
 #ifndef PERF_SUMMARY_H
 #define PERF_SUMMARY_H
 
-#include "../results/file_names.h"
-#include "../results/run_set.h"
+#include "perf/results/file_names.h"
+#include "perf/analysis/run_set.h"
 
 /**
  * summary_write(folder, error):

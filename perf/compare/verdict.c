@@ -4,8 +4,8 @@
 #include <math.h>
 #include <stdbool.h>
 
-#include "../base/sentence.h"
-#include "../statistics/statistics.h"
+#include "monitor/base/sentence.h"
+#include "perf/statistics/statistics.h"
 
 /* Nobody makes more runs than this. */
 enum { RUNS_MAX = 1000 };

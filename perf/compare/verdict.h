@@ -4,8 +4,8 @@
 
 #include <stddef.h>
 
-#include "../results/metrics.h"
-#include "../statistics/statistics.h"
+#include "perf/analysis/metrics.h"
+#include "perf/statistics/statistics.h"
 
 enum verdict {
 	VERDICT_REGRESSED,

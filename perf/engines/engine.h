@@ -14,8 +14,8 @@
 #include <stdint.h>
 #include <stdio.h>
 
-#include "../../buffer/bounded_buffer.h"
-#include "../base/factors.h"
+#include "buffer/bounded_buffer.h"
+#include "perf/base/factors.h"
 
 enum engine_kind {
 	ENGINE_MONITOR,

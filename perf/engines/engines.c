@@ -10,9 +10,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../base/paragraph.h"
-#include "../base/sentence.h"
-#include "../../monitor/own_file.h"
+#include "monitor/base/paragraph.h"
+#include "monitor/base/sentence.h"
+#include "monitor/base/own_file.h"
 
 const char *const engine_names[] = { [ENGINE_MONITOR] = "monitor",
 	                             [ENGINE_MONITOR_POLL] = "monitor-poll",

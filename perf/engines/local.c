@@ -16,9 +16,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "../../buffer/room.h"
-#include "../../monitor/clock.h"
-#include "../base/sentence.h"
+#include "buffer/room.h"
+#include "monitor/base/clock.h"
+#include "monitor/base/sentence.h"
 
 #define FOLDER "/dev/shm"
 

@@ -9,10 +9,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../../buffer/bounded_buffer.h"
-#include "../../monitor/clock.h"
-#include "../../monitor/dmonitor.h"
-#include "../base/sentence.h"
+#include "buffer/bounded_buffer.h"
+#include "monitor/base/clock.h"
+#include "monitor/dmonitor.h"
+#include "monitor/base/sentence.h"
 #include "server_status.h"
 
 struct monitor_connection {

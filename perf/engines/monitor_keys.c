@@ -11,8 +11,8 @@
 
 #include <zmq.h>
 
-#include "../../monitor/wire/keys.h"
-#include "../base/sentence.h"
+#include "monitor/wire/keys.h"
+#include "monitor/base/sentence.h"
 
 #define VARIABLE "DMONITOR_KEYS"
 

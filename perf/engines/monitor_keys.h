@@ -2,7 +2,7 @@
 #ifndef PERF_ENGINES_MONITOR_KEYS_H
 #define PERF_ENGINES_MONITOR_KEYS_H
 
-#include "../base/factors.h"
+#include "perf/base/factors.h"
 
 /* Let the library, and each server that is started from now on, find keys by themselves: 0 or an
  * errno value. They last as long as this process. */

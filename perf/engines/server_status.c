@@ -8,9 +8,9 @@
 #include <cjson/cJSON.h>
 #include <zmq.h>
 
-#include "../../monitor/client/zeromq_socket.h"
-#include "../../monitor/clock.h"
-#include "../../sim/errand.h"
+#include "monitor/client/zeromq_socket.h"
+#include "monitor/base/clock.h"
+#include "monitor/base/errand.h"
 #include "monitor_keys.h"
 
 static const char encrypted[] = "curve+";

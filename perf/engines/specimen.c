@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../../sim/item.h"
-#include "../base/sentence.h"
+#include "sim/audit/item.h"
+#include "monitor/base/sentence.h"
 
 int specimen_new(const struct engine_setup *setup, unsigned char **item, size_t *size_bytes)
 {

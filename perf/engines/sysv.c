@@ -14,8 +14,8 @@
 #include <sys/shm.h>
 #include <unistd.h>
 
-#include "../base/digest.h"
-#include "../base/sentence.h"
+#include "perf/base/digest.h"
+#include "monitor/base/sentence.h"
 
 enum { SEMAPHORE_MAX = 32767 };
 

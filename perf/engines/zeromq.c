@@ -11,8 +11,8 @@
 
 #include <zmq.h>
 
-#include "../../monitor/client/zeromq_socket.h"
-#include "../base/sentence.h"
+#include "monitor/client/zeromq_socket.h"
+#include "monitor/base/sentence.h"
 #include "specimen.h"
 
 struct zeromq_connection {

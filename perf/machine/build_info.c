@@ -9,8 +9,8 @@
 
 #include <zmq.h>
 
-#include "../base/command.h"
-#include "../base/sentence.h"
+#include "monitor/base/command.h"
+#include "monitor/base/sentence.h"
 
 #ifndef BUILD_FLAGS
 #define BUILD_FLAGS ""

@@ -7,9 +7,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../../monitor/clock.h"
+#include "monitor/base/clock.h"
 #include "kernel_files.h"
-#include "../base/sentence.h"
+#include "monitor/base/sentence.h"
 
 #define MOUNTED "/sys/fs/cgroup"
 

@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "../../monitor/clock.h"
+#include "monitor/base/clock.h"
 #include "kernel_files.h"
 
 int64_t cpu_times_tick_ns(void)

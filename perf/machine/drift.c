@@ -3,7 +3,7 @@
 
 #include <math.h>
 
-#include "../../monitor/clock.h"
+#include "monitor/base/clock.h"
 
 void drift_add(struct drift *drift, int64_t now_ns, uint64_t done)
 {

@@ -13,9 +13,9 @@
 #include <unistd.h>
 
 #include "cgroup.h"
-#include "../base/cpus.h"
+#include "perf/base/cpus.h"
 #include "kernel_files.h"
-#include "../base/sentence.h"
+#include "monitor/base/sentence.h"
 
 #define BYTES_PER_GIB (INT64_C(1) << 30)
 #define CPUS          "/sys/devices/system/cpu/"

@@ -5,7 +5,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "../base/digest.h"
+#include "perf/base/digest.h"
 
 /* Names this machine among others that look alike. */
 #define MACHINE_LABEL_VARIABLE "PERFORMANCE_TEST_MACHINE"

@@ -8,8 +8,8 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "../../monitor/clock.h"
-#include "../../sim/process_tree.h"
+#include "monitor/base/clock.h"
+#include "sim/process/process_tree.h"
 #include "cpu_times.h"
 
 #define WINDOW_NS (DMONITOR_NS_PER_S / 2)

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 
 #include "kernel_files.h"
-#include "../base/sentence.h"
+#include "monitor/base/sentence.h"
 
 enum { PATH_BYTES = 320 };
 

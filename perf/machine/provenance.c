@@ -12,9 +12,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "../../sim/server_process.h"
+#include "sim/process/server_process.h"
 #include "machine.h"
-#include "../base/sentence.h"
+#include "monitor/base/sentence.h"
 
 #define OWN_PROGRAM "/proc/self/exe"
 

@@ -8,7 +8,7 @@
 #include <stdbool.h>
 
 #include "build_info.h"
-#include "../base/digest.h"
+#include "perf/base/digest.h"
 
 /* "" where it is not known. */
 struct provenance {

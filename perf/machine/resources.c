@@ -4,7 +4,7 @@
 #include <math.h>
 #include <unistd.h>
 
-#include "../../monitor/clock.h"
+#include "monitor/base/clock.h"
 #include "machine.h"
 #include "neighbours.h"
 #include "timer.h"

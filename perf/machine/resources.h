@@ -8,7 +8,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#include "../../sim/workers.h"
+#include "sim/process/workers.h"
 #include "cgroup.h"
 #include "drift.h"
 #include "process_usage.h"

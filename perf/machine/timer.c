@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <sys/prctl.h>
 
-#include "../../monitor/clock.h"
-#include "../statistics/histogram.h"
+#include "monitor/base/clock.h"
+#include "perf/statistics/histogram.h"
 
 enum { PAIRS = 5000 };
 

@@ -5,11 +5,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../../monitor/clock.h"
-#include "../scenario/network.h"
-#include "../scenario/workload.h"
-#include "../base/sentence.h"
-#include "../statistics/statistics.h"
+#include "monitor/base/clock.h"
+#include "perf/scenario/network.h"
+#include "perf/scenario/workload.h"
+#include "monitor/base/sentence.h"
+#include "perf/statistics/statistics.h"
 #include "recovery_attempt.h"
 #include "recovery_engine.h"
 

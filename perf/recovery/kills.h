@@ -5,7 +5,7 @@
 #ifndef PERF_KILLS_H
 #define PERF_KILLS_H
 
-#include "../run/run_internal.h"
+#include "perf/run/run_internal.h"
 
 /* On a server that is there. What did not go on in time, and signals that nobody got, are results
  * and no failures: that is how some systems are. */

@@ -9,7 +9,7 @@
 #include <string.h>
 #include <sys/mman.h>
 
-#include "../../monitor/clock.h"
+#include "monitor/base/clock.h"
 #include "recovery_play.h"
 
 /* How long processes may take to come where they are wanted. */

@@ -6,7 +6,7 @@
 
 #include <unistd.h>
 
-#include "../../monitor/clock.h"
+#include "monitor/base/clock.h"
 
 /* How often flags and stands are looked at. */
 #define LOOK_NS (100 * DMONITOR_NS_PER_US)

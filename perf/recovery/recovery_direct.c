@@ -8,7 +8,7 @@
 #include <errno.h>
 #include <signal.h>
 
-#include "../../monitor/clock.h"
+#include "monitor/base/clock.h"
 
 void recovery_begin_step(struct attempt *attempt, enum step step)
 {

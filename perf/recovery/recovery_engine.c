@@ -10,9 +10,9 @@
 #include <string.h>
 #include <sys/mman.h>
 
-#include "../../monitor/clock.h"
-#include "../base/sentence.h"
-#include "../scenario/network.h"
+#include "monitor/base/clock.h"
+#include "monitor/base/sentence.h"
+#include "perf/scenario/network.h"
 
 /* Who has begun to enter is taken to be in line after so long. It need not be: then it comes there
  * a little after the fault, and is not served earlier for it. */

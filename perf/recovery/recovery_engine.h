@@ -4,8 +4,8 @@
 #ifndef PERF_RECOVERY_ENGINE_H
 #define PERF_RECOVERY_ENGINE_H
 
-#include "../engines/engine.h"
-#include "../run/route.h"
+#include "perf/engines/engine.h"
+#include "perf/run/route.h"
 #include "recovery_system.h"
 
 extern const struct recovery_system recovery_engine;

@@ -7,7 +7,7 @@
 
 #include <stdatomic.h>
 
-#include "../../sim/workers.h"
+#include "sim/process/workers.h"
 #include "recovery_attempt.h"
 
 enum { VICTIM, SURVIVOR, CAST, DIRECTOR = CAST };

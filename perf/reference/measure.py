@@ -20,7 +20,7 @@ ROOT = Path(__file__).resolve().parents[2]
 RUNS, SAMPLES, PROVENANCE = "performance_results_distributed.csv", "samples.csv", "provenance.json"
 SUITE = (RUNS, "manifest.json")
 RUN = "{build}/performance_test run --brief --no-plots"
-BENCHMARKS = "/usr/bin/python3 perf/test/benchmarks"
+BENCHMARKS = "/usr/bin/python3 perf/bench"
 PACKAGES = {"Redis": "redis-server", "PostgreSQL": "postgresql", "ZooKeeper": "zookeeper", "etcd": "etcd-server",
             "NATS": "nats-server", "beanstalkd": "beanstalkd", "Python": "python3", "redis-py": "python3-redis",
             "libzmq": "libzmq5", "glibc": "libc6"}

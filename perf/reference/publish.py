@@ -161,7 +161,7 @@ class Publication:
                 print(f"Drawing the charts of {REFERENCE / step}", flush=True)
                 if step == "validation":
                     shutil.copytree(REFERENCE / step, drawn / step)
-                    subprocess.run(["gnuplot", ROOT / "perf/test/benchmarks/validate.gp"], cwd=drawn / step, check=True)
+                    subprocess.run(["gnuplot", ROOT / "perf/bench/validate.gp"], cwd=drawn / step, check=True)
                 else:
                     kinds = ",".join({chart.stem.split("-")[0] for chart in charts if chart.parent.name == step})
                     self.harness("plot", "--chart", kinds, "--format", "png", "-o", drawn / step, REFERENCE / step)

@@ -5,13 +5,13 @@
 #include <math.h>
 #include <string.h>
 
-#include "../../monitor/clock.h"
-#include "../../sim/distribution.h"
-#include "../base/sentence.h"
-#include "../base/units.h"
-#include "../statistics/statistics.h"
-#include "../scenario/server_key.h"
-#include "../scenario/workload.h"
+#include "monitor/base/clock.h"
+#include "sim/distribution.h"
+#include "monitor/base/sentence.h"
+#include "perf/base/units.h"
+#include "perf/statistics/statistics.h"
+#include "perf/scenario/server_key.h"
+#include "perf/scenario/workload.h"
 #include "quota.h"
 
 /* A number that a run may lack is negative then. */

@@ -3,7 +3,7 @@
 #ifndef PERF_CELLS_H
 #define PERF_CELLS_H
 
-#include "../scenario/traits.h"
+#include "perf/scenario/traits.h"
 #include "columns.h"
 
 /* What a latency column tells if it is no quantile below 1. */

@@ -7,10 +7,10 @@
 #include <string.h>
 #include <time.h>
 
-#include "../../monitor/clock.h"
+#include "monitor/base/clock.h"
 #include "csv_write.h"
-#include "../base/paragraph.h"
-#include "../base/sentence.h"
+#include "monitor/base/paragraph.h"
+#include "monitor/base/sentence.h"
 
 const struct column *columns_find(const char *name)
 {

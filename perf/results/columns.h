@@ -11,10 +11,10 @@
 #include <stdint.h>
 #include <stdio.h>
 
-#include "../scenario/column.h"
-#include "../scenario/matrix.h"
-#include "../machine/provenance.h"
-#include "../run/run.h"
+#include "perf/scenario/column.h"
+#include "perf/scenario/matrix.h"
+#include "perf/machine/provenance.h"
+#include "perf/run/run.h"
 
 enum { COLUMNS_SCHEMA_VERSION = 10, COLUMNS_RUN_ID_BYTES = 144 };
 

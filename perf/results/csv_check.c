@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "../base/decimal.h"
+#include "perf/base/decimal.h"
 #include "csv_value.h"
 
 /* A row without one of them is of no run. The first may be empty in all rows: it only joins files.

@@ -4,7 +4,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "../base/sentence.h"
+#include "monitor/base/sentence.h"
 #include "csv_write.h"
 
 /* What stands in column ${to} of a row. */

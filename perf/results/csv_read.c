@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../base/decimal.h"
+#include "perf/base/decimal.h"
 #include "csv_check.h"
 #include "csv_copies.h"
 #include "csv_dialect.h"

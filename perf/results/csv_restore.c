@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../base/decimal.h"
+#include "perf/base/decimal.h"
 #include "csv_value.h"
 
 /* Texts of people's own: a scenario may be called NA. */

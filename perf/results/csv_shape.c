@@ -7,7 +7,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "../base/sentence.h"
+#include "monitor/base/sentence.h"
 #include "csv_value.h"
 
 /* Excel writes no separators behind the last cell that is filled in any of so many lines. */

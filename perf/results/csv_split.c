@@ -9,8 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../base/utf8.h"
-#include "../base/sentence.h"
+#include "monitor/base/utf8.h"
+#include "monitor/base/sentence.h"
 
 enum { SHOWN_BYTES = 40 };
 

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../base/encoding.h"
+#include "perf/base/encoding.h"
 
 enum { FIRST_BYTES = 1 << 16 };
 

@@ -7,8 +7,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../base/decimal.h"
-#include "../base/sentence.h"
+#include "perf/base/decimal.h"
+#include "monitor/base/sentence.h"
 
 /* What the last point or comma of a number is. */
 enum mark { NO_MARK, POINT, COMMA, POINT_OR_THOUSANDS, COMMA_OR_THOUSANDS, NO_NUMBER };

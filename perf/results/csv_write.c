@@ -10,7 +10,7 @@
 
 #include <csv.h>
 
-#include "../base/sentence.h"
+#include "monitor/base/sentence.h"
 
 enum { NUMBER_BYTES = 32 };
 

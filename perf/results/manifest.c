@@ -10,14 +10,14 @@
 #include <cjson/cJSON.h>
 #include <csv.h>
 
-#include "../../monitor/dmonitor.h"
-#include "../machine/build_info.h"
+#include "monitor/dmonitor.h"
+#include "perf/machine/build_info.h"
 #include "columns.h"
-#include "../base/command.h"
-#include "../machine/machine.h"
-#include "../machine/quality.h"
-#include "../base/sentence.h"
-#include "../machine/timer.h"
+#include "monitor/base/command.h"
+#include "perf/machine/machine.h"
+#include "perf/machine/quality.h"
+#include "monitor/base/sentence.h"
+#include "perf/machine/timer.h"
 
 /* Each returns whether there was memory for it. Without a value it is null. */
 static bool add_text(cJSON *object, const char *name, const char *text)

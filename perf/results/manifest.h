@@ -9,7 +9,7 @@
 #include <stdint.h>
 #include <stdio.h>
 
-#include "../machine/provenance.h"
+#include "perf/machine/provenance.h"
 
 #define MANIFEST_NAME "manifest.json"
 

@@ -7,8 +7,8 @@
 #include <cjson/cJSON.h>
 
 #include "manifest.h"
-#include "../base/files.h"
-#include "../base/sentence.h"
+#include "monitor/base/files.h"
+#include "monitor/base/sentence.h"
 
 int manifest_read(const char *path, struct cJSON **root)
 {

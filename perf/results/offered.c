@@ -3,8 +3,8 @@
 
 #include <math.h>
 
-#include "../base/sentence.h"
-#include "../scenario/workload.h"
+#include "monitor/base/sentence.h"
+#include "perf/scenario/workload.h"
 
 #define NS_PER_S 1e9
 

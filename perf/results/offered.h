@@ -2,7 +2,7 @@
 #ifndef PERF_OFFERED_H
 #define PERF_OFFERED_H
 
-#include "../scenario/profile.h"
+#include "perf/scenario/profile.h"
 #include "columns.h"
 
 column_print offered_mean_cell;

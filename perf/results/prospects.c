@@ -6,13 +6,13 @@
 #include <math.h>
 #include <string.h>
 
-#include "../base/sentence.h"
-#include "../scenario/obstacle.h"
-#include "../scenario/profile.h"
-#include "../scenario/traits.h"
-#include "../scenario/warning.h"
-#include "../scenario/workload.h"
-#include "../statistics/statistics.h"
+#include "monitor/base/sentence.h"
+#include "perf/scenario/obstacle.h"
+#include "perf/scenario/profile.h"
+#include "perf/scenario/traits.h"
+#include "perf/scenario/warning.h"
+#include "perf/scenario/workload.h"
+#include "perf/statistics/statistics.h"
 #include "cells.h"
 #include "quota.h"
 

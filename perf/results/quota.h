@@ -5,7 +5,7 @@
 #ifndef PERF_QUOTA_H
 #define PERF_QUOTA_H
 
-#include "../scenario/workload.h"
+#include "perf/scenario/workload.h"
 #include "csv_read.h"
 
 #define QUOTA_COLUMN "jain_index"

@@ -13,7 +13,7 @@
 #include "csv_read.h"
 #include "csv_write.h"
 #include "report_tables.h"
-#include "../base/sentence.h"
+#include "monitor/base/sentence.h"
 
 /* What the results of the first release have. */
 enum { RELEASED_COLUMNS = 172 };

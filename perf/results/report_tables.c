@@ -8,8 +8,8 @@
 #include "offered.h"
 #include "report.h"
 #include "samples_file.h"
-#include "../base/sentence.h"
-#include "../statistics/statistics.h"
+#include "monitor/base/sentence.h"
+#include "perf/statistics/statistics.h"
 
 static void begin_row(FILE *file, const struct row *row, bool with_point)
 {

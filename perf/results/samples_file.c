@@ -7,8 +7,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "../base/sentence.h"
-#include "../scenario/workload.h"
+#include "monitor/base/sentence.h"
+#include "perf/scenario/workload.h"
 #include "csv_write.h"
 #include "file_names.h"
 

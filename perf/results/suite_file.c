@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../base/cpus.h"
+#include "perf/base/cpus.h"
 #include "columns.h"
 
 enum { FILE_BYTES_MAX = 1 << 20 };

@@ -4,15 +4,15 @@
 #include <stdbool.h>
 #include <string.h>
 
-#include "../../monitor/wire/endpoint.h"
-#include "../../monitor/wire/keys.h"
-#include "../../sim/gathering.h"
-#include "../../sim/shell_word.h"
-#include "../engines/engine.h"
-#include "../engines/monitor_keys.h"
-#include "../base/sentence.h"
-#include "../scenario/server_key.h"
-#include "../scenario/workload.h"
+#include "monitor/wire/endpoint.h"
+#include "monitor/wire/keys.h"
+#include "sim/rendezvous/gathering.h"
+#include "sim/process/shell_word.h"
+#include "perf/engines/engine.h"
+#include "perf/engines/monitor_keys.h"
+#include "monitor/base/sentence.h"
+#include "perf/scenario/server_key.h"
+#include "perf/scenario/workload.h"
 
 static bool spawns(const struct factors *factors)
 {

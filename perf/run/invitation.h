@@ -7,7 +7,7 @@
 
 #include <stdio.h>
 
-#include "../scenario/matrix.h"
+#include "perf/scenario/matrix.h"
 
 enum { INVITATION_ENDPOINT_BYTES = 256 };
 

@@ -5,7 +5,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "../statistics/histogram.h"
+#include "perf/statistics/histogram.h"
 #include "window_result.h"
 
 /* The `operation` of item latencies in histograms.csv and timeseries.csv. */

@@ -12,10 +12,10 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "../../sim/interrupt.h"
-#include "../../sim/own_folder.h"
-#include "../../sim/server_process.h"
-#include "../base/sentence.h"
+#include "sim/process/interrupt.h"
+#include "sim/process/own_folder.h"
+#include "sim/process/server_process.h"
+#include "monitor/base/sentence.h"
 
 #define CHECKER "monitor_check"
 #define RECORD  "record"

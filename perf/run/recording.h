@@ -8,7 +8,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "../scenario/keys.h"
+#include "perf/scenario/keys.h"
 
 struct recording; /* a folder of its own below TMPDIR, or /tmp */
 

@@ -6,13 +6,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../../monitor/clock.h"
-#include "../../monitor/wire/endpoint.h"
-#include "../../sim/fault.h"
-#include "../base/sentence.h"
-#include "../scenario/network.h"
-#include "../scenario/server_key.h"
-#include "../scenario/workload.h"
+#include "monitor/base/clock.h"
+#include "monitor/wire/endpoint.h"
+#include "sim/fault.h"
+#include "monitor/base/sentence.h"
+#include "perf/scenario/network.h"
+#include "perf/scenario/server_key.h"
+#include "perf/scenario/workload.h"
 
 #define DEFAULT_RESUME_NS (50 * DMONITOR_NS_PER_MS)
 

@@ -7,8 +7,8 @@
 
 #include <stdbool.h>
 
-#include "../../sim/proxy.h"
-#include "../base/factors.h"
+#include "sim/proxy/proxy.h"
+#include "perf/base/factors.h"
 #include "route_result.h"
 
 struct route;

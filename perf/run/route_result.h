@@ -2,8 +2,8 @@
 #ifndef PERF_ROUTE_RESULT_H
 #define PERF_ROUTE_RESULT_H
 
-#include "../base/factors.h"
-#include "../machine/quality.h"
+#include "perf/base/factors.h"
+#include "perf/machine/quality.h"
 
 /* -1 or NAN where a value is not known. */
 struct route_result {

@@ -7,15 +7,15 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../../monitor/clock.h"
-#include "../../sim/discard.h"
-#include "../../sim/interrupt.h"
-#include "../../sim/server_process.h"
-#include "../../sim/workers.h"
+#include "monitor/base/clock.h"
+#include "sim/audit/discard.h"
+#include "sim/process/interrupt.h"
+#include "sim/process/server_process.h"
+#include "sim/process/workers.h"
 #include "run_internal.h"
-#include "../base/sentence.h"
-#include "../scenario/network.h"
-#include "../scenario/simulated.h"
+#include "monitor/base/sentence.h"
+#include "perf/scenario/network.h"
+#include "perf/scenario/simulated.h"
 
 /* How often the harness looks up while the workers work. */
 #define LOOK_NS (100 * DMONITOR_NS_PER_MS)

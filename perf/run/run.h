@@ -5,13 +5,13 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "../../sim/audit.h"
-#include "../engines/engine.h"
-#include "../statistics/histogram.h"
-#include "../scenario/keys.h"
-#include "../scenario/operation.h"
-#include "../machine/quality.h"
-#include "../machine/resources.h"
+#include "sim/audit/audit.h"
+#include "perf/engines/engine.h"
+#include "perf/statistics/histogram.h"
+#include "perf/scenario/keys.h"
+#include "perf/scenario/operation.h"
+#include "perf/machine/quality.h"
+#include "perf/machine/resources.h"
 #include "route_result.h"
 #include "item_result.h"
 #include "sample.h"

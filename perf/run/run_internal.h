@@ -2,10 +2,10 @@
 #ifndef PERF_RUN_INTERNAL_H
 #define PERF_RUN_INTERNAL_H
 
-#include "../../sim/gathering.h"
-#include "../../sim/server_process.h"
-#include "../../sim/workers.h"
-#include "../engines/server_status.h"
+#include "sim/rendezvous/gathering.h"
+#include "sim/process/server_process.h"
+#include "sim/process/workers.h"
+#include "perf/engines/server_status.h"
 #include "recording.h"
 #include "route.h"
 #include "run.h"

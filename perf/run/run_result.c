@@ -2,7 +2,7 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "../../monitor/clock.h"
+#include "monitor/base/clock.h"
 #include "run.h"
 
 void run_result_init(struct run_result *result)

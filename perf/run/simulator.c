@@ -12,12 +12,12 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "../../monitor/clock.h"
-#include "../../monitor/own_file.h"
-#include "../../sim/interrupt.h"
-#include "../base/sentence.h"
-#include "../machine/machine.h"
-#include "../scenario/simulated.h"
+#include "monitor/base/clock.h"
+#include "monitor/base/own_file.h"
+#include "sim/process/interrupt.h"
+#include "monitor/base/sentence.h"
+#include "perf/machine/machine.h"
+#include "perf/scenario/simulated.h"
 
 #define PROGRAM "simulator"
 #define REMEDY  "reduce the number of workers, duration, payload or batch"

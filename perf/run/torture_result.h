@@ -2,8 +2,8 @@
 #ifndef PERF_TORTURE_RESULT_H
 #define PERF_TORTURE_RESULT_H
 
-#include "../../sim/fault.h"
-#include "../statistics/histogram.h"
+#include "sim/fault.h"
+#include "perf/statistics/histogram.h"
 
 /* One fault, as it happened. */
 struct torture_fault {

@@ -5,8 +5,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "../statistics/histogram.h"
-#include "../scenario/operation.h"
+#include "perf/statistics/histogram.h"
+#include "perf/scenario/operation.h"
 
 enum window_phase { PHASE_WARMUP, PHASE_MEASURED, PHASE_DRAIN };
 

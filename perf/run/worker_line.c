@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../statistics/statistics.h"
+#include "perf/statistics/statistics.h"
 
 void worker_line_measure(struct worker_line *line, const struct histogram *service)
 {

@@ -6,8 +6,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "../statistics/histogram.h"
-#include "../scenario/workload.h"
+#include "perf/statistics/histogram.h"
+#include "perf/scenario/workload.h"
 
 /* Room for a host name of 64 bytes, all of them escaped. */
 enum { WORKER_LINE_HOST_BYTES = 3 * 64 + 1 };

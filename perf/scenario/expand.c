@@ -4,8 +4,8 @@
 #include <stdbool.h>
 #include <string.h>
 
-#include "../base/sentence.h"
-#include "../base/utf8.h"
+#include "monitor/base/sentence.h"
+#include "monitor/base/utf8.h"
 
 static bool is_variable_name(const char *name)
 {

@@ -5,12 +5,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../../sim/distribution.h"
-#include "../base/decimal.h"
-#include "../base/list.h"
-#include "../base/sentence.h"
-#include "../base/suggest.h"
-#include "../base/units.h"
+#include "sim/distribution.h"
+#include "perf/base/decimal.h"
+#include "perf/base/list.h"
+#include "monitor/base/sentence.h"
+#include "monitor/base/suggest.h"
+#include "perf/base/units.h"
 
 static const struct {
 	const char *sign;

@@ -5,10 +5,10 @@
 #include <stdarg.h>
 #include <string.h>
 
-#include "../../sim/distribution.h"
-#include "../../sim/fault.h"
-#include "../base/sentence.h"
-#include "../base/units.h"
+#include "sim/distribution.h"
+#include "sim/fault.h"
+#include "monitor/base/sentence.h"
+#include "perf/base/units.h"
 #include "obstacle.h"
 #include "plan.h"
 #include "profile.h"

@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../base/list.h"
-#include "../base/sentence.h"
+#include "perf/base/list.h"
+#include "monitor/base/sentence.h"
 
 /* All that stays the same while the files of one text are merged. */
 struct merger {

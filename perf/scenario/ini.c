@@ -8,10 +8,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../base/encoding.h"
+#include "perf/base/encoding.h"
 #include "lookalike.h"
 #include "span.h"
-#include "../base/utf8.h"
+#include "monitor/base/utf8.h"
 
 int ini_complain(struct ini_error *error, size_t line, const char *format, ...)
 {

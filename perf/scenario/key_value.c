@@ -4,16 +4,16 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "../../monitor/clock.h"
-#include "../../sim/distribution.h"
-#include "../../sim/fault.h"
-#include "../base/cpus.h"
-#include "../base/sentence.h"
-#include "../base/suggest.h"
+#include "monitor/base/clock.h"
+#include "sim/distribution.h"
+#include "sim/fault.h"
+#include "perf/base/cpus.h"
+#include "monitor/base/sentence.h"
+#include "monitor/base/suggest.h"
 #include "profile.h"
 #include "server_key.h"
 #include "suite_name.h"
-#include "../base/units.h"
+#include "perf/base/units.h"
 
 static void print_time(int64_t value_ns, char text[KEYS_TEXT_BYTES])
 {

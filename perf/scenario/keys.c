@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "../base/suggest.h"
+#include "monitor/base/suggest.h"
 
 const struct key *keys_find(enum key_section section, const char *name)
 {

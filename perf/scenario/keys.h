@@ -10,7 +10,7 @@
 #include <stdint.h>
 #include <stdio.h>
 
-#include "../base/factors.h"
+#include "perf/base/factors.h"
 
 /* What [suite] says. */
 struct suite_settings {

@@ -4,8 +4,8 @@
 
 #include <string.h>
 
-#include "../base/paragraph.h"
-#include "../base/sentence.h"
+#include "monitor/base/paragraph.h"
+#include "monitor/base/sentence.h"
 #include "range.h"
 #include "traits.h"
 

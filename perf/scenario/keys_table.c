@@ -1,9 +1,9 @@
 /* keys_table.c: the table of scenario keys. */
 #include "keys_table.h"
 
-#include "../../buffer/bounded_buffer.h"
-#include "../../sim/actor.h"
-#include "../engines/engine.h"
+#include "buffer/bounded_buffer.h"
+#include "sim/audit/actor.h"
+#include "perf/engines/engine.h"
 #include "simulated.h"
 #include "traits.h"
 #include "workload.h"

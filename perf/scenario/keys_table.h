@@ -2,8 +2,8 @@
 #ifndef PERF_KEYS_TABLE_H
 #define PERF_KEYS_TABLE_H
 
-#include "../../monitor/clock.h"
-#include "../base/units.h"
+#include "monitor/base/clock.h"
+#include "perf/base/units.h"
 #include "keys.h"
 
 #define SUITE(field)     KEY_OF_SUITE, .offset = offsetof(struct suite_settings, field)

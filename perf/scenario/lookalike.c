@@ -5,7 +5,7 @@
 #include <stdint.h>
 #include <string.h>
 
-#include "../base/utf8.h"
+#include "monitor/base/utf8.h"
 
 enum { FULL_WIDTH = 0xFF01, FULL_WIDTH_LAST = 0xFF5E }; /* ! to ~ again, in their order */
 

@@ -6,12 +6,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../../buffer/bounded_buffer.h"
-#include "../../monitor/clock.h"
-#include "../../sim/fault.h"
-#include "../base/digest.h"
-#include "../engines/engine.h"
-#include "../base/sentence.h"
+#include "buffer/bounded_buffer.h"
+#include "monitor/base/clock.h"
+#include "sim/fault.h"
+#include "perf/base/digest.h"
+#include "perf/engines/engine.h"
+#include "monitor/base/sentence.h"
 #include "profile.h"
 #include "server_key.h"
 #include "simulated.h"

@@ -4,7 +4,7 @@
 #include <errno.h>
 #include <stdlib.h>
 
-#include "../../sim/distribution.h"
+#include "sim/distribution.h"
 
 static void add_run(struct matrix *matrix, size_t point, int64_t repetition)
 {

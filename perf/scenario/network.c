@@ -3,10 +3,10 @@
 
 #include <math.h>
 
-#include "../../monitor/clock.h"
-#include "../../sim/proxy_probe.h"
-#include "../base/sentence.h"
-#include "../engines/engine.h"
+#include "monitor/base/clock.h"
+#include "sim/proxy/proxy_probe.h"
+#include "monitor/base/sentence.h"
+#include "perf/engines/engine.h"
 #include "workload.h"
 
 /* Round trips for connecting and closing, and for one attempt of a crash recovery run. */

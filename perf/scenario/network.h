@@ -4,8 +4,8 @@
 
 #include <stdbool.h>
 
-#include "../../sim/proxy.h"
-#include "../base/factors.h"
+#include "sim/proxy/proxy.h"
+#include "perf/base/factors.h"
 
 /* Round trips for connecting and closing, by which a network extends a run's timeout. */
 enum { NETWORK_SETUP_TRIPS = 50 };

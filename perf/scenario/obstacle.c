@@ -5,11 +5,11 @@
 #include <math.h>
 #include <string.h>
 
-#include "../../monitor/clock.h"
-#include "../../sim/distribution.h"
-#include "../base/cpus.h"
-#include "../base/sentence.h"
-#include "../engines/engine.h"
+#include "monitor/base/clock.h"
+#include "sim/distribution.h"
+#include "perf/base/cpus.h"
+#include "monitor/base/sentence.h"
+#include "perf/engines/engine.h"
 #include "network.h"
 #include "server_key.h"
 #include "simulated.h"

@@ -6,9 +6,9 @@
 
 #include <csv.h>
 
-#include "../../monitor/clock.h"
-#include "../engines/engine.h"
-#include "../base/sentence.h"
+#include "monitor/base/clock.h"
+#include "perf/engines/engine.h"
+#include "monitor/base/sentence.h"
 #include "network.h"
 #include "obstacle.h"
 #include "simulated.h"

@@ -4,8 +4,8 @@
 #include <math.h>
 #include <string.h>
 
-#include "../base/sentence.h"
-#include "../base/units.h"
+#include "monitor/base/sentence.h"
+#include "perf/base/units.h"
 
 #define NS_PER_S 1e9
 

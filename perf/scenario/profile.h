@@ -12,7 +12,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "../base/factors.h"
+#include "perf/base/factors.h"
 
 #define PROFILE_NONE "none"
 

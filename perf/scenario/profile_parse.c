@@ -14,9 +14,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../../sim/distribution.h"
-#include "../base/sentence.h"
-#include "../base/units.h"
+#include "sim/distribution.h"
+#include "monitor/base/sentence.h"
+#include "perf/base/units.h"
 
 enum { DEPTH_MAX = 4, WORD_BYTES = 64, STEP_LEAST_NS = 1000 };
 

@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-#include "../../monitor/clock.h"
-#include "../base/units.h"
+#include "monitor/base/clock.h"
+#include "perf/base/units.h"
 #include "profile.h"
 #include "suite_name.h"
 

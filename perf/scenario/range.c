@@ -7,9 +7,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../../sim/distribution.h"
-#include "../base/sentence.h"
-#include "../base/units.h"
+#include "sim/distribution.h"
+#include "monitor/base/sentence.h"
+#include "perf/base/units.h"
 
 static const char *skip_blanks(const char *text)
 {

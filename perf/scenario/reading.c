@@ -4,7 +4,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "../base/sentence.h"
+#include "monitor/base/sentence.h"
 #include "lookalike.h"
 #include "separator.h"
 #include "span.h"

@@ -3,7 +3,7 @@
 
 #include <errno.h>
 
-#include "../base/sentence.h"
+#include "monitor/base/sentence.h"
 
 static int say_axis(struct axis *said, const struct key *key, const char *text, int64_t ncpus,
                     struct place place, char wrong[KEYS_SENTENCE_BYTES])

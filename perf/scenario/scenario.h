@@ -1,4 +1,4 @@
-/* scenario.h: one scenario: a name, and what it says for each key. Pure. */
+/* scenario.h: one scenario: a name, and what it says for each key. */
 #ifndef PERF_SCENARIO_H
 #define PERF_SCENARIO_H
 

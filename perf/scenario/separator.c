@@ -4,8 +4,8 @@
 #include <regex.h>
 #include <string.h>
 
-#include "../base/sentence.h"
-#include "../base/units.h"
+#include "monitor/base/sentence.h"
+#include "perf/base/units.h"
 
 enum { NUMBER_BYTES = 32 };
 

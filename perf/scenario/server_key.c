@@ -5,8 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../../monitor/wire/endpoint.h"
-#include "../engines/engine.h"
+#include "monitor/wire/endpoint.h"
+#include "perf/engines/engine.h"
 
 static bool copy_list(const char *list, char copy[SERVER_KEY_LINKED_BYTES])
 {

@@ -9,7 +9,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "../base/factors.h"
+#include "perf/base/factors.h"
 
 /* NULL if a client can connect to ${list}, one or more endpoints; otherwise what is wrong. */
 const char *server_key_fault(const char *list);

@@ -4,10 +4,10 @@
 #include <math.h>
 #include <string.h>
 
-#include "../../monitor/clock.h"
-#include "../../sim/fault.h"
-#include "../base/sentence.h"
-#include "../engines/engine.h"
+#include "monitor/base/clock.h"
+#include "sim/fault.h"
+#include "monitor/base/sentence.h"
+#include "perf/engines/engine.h"
 #include "network.h"
 #include "profile.h"
 #include "workload.h"

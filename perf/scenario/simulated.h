@@ -2,7 +2,7 @@
 #ifndef PERF_SIMULATED_H
 #define PERF_SIMULATED_H
 
-#include "../base/factors.h"
+#include "perf/base/factors.h"
 
 /* The limit on the workers of each role, and on the monitors. */
 enum { SIMULATED_MAX = 1000000 };

@@ -5,9 +5,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../base/list.h"
+#include "perf/base/list.h"
 #include "range.h"
-#include "../base/sentence.h"
+#include "monitor/base/sentence.h"
 
 static bool is_blank(char c)
 {

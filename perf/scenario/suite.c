@@ -6,8 +6,8 @@
 #include <string.h>
 
 #include "reading.h"
-#include "../base/sentence.h"
-#include "../base/suggest.h"
+#include "monitor/base/sentence.h"
+#include "monitor/base/suggest.h"
 #include "suite_reader.h"
 
 /* The row of a key that the command line can set, or NULL. */

@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../base/utf8.h"
+#include "monitor/base/utf8.h"
 
 enum { TEXT_BYTES = 1024 }; /* more than the name of a file has */
 

@@ -5,7 +5,7 @@
 
 #include "ini.h"
 #include "reading.h"
-#include "../base/suggest.h"
+#include "monitor/base/suggest.h"
 #include "suite.h"
 #include "suite_reader.h"
 

@@ -8,7 +8,7 @@
 
 #include "reading.h"
 #include "separator.h"
-#include "../base/sentence.h"
+#include "monitor/base/sentence.h"
 #include "suite_name.h"
 
 int suite_complain(const struct suite_reader *reader, struct place place, const char *format, ...)

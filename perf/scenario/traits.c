@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-#include "../base/sentence.h"
-#include "../engines/engine.h"
+#include "monitor/base/sentence.h"
+#include "perf/engines/engine.h"
 #include "profile.h"
 #include "workload.h"
 

@@ -3,7 +3,7 @@
 
 #include <stdarg.h>
 
-#include "../base/paragraph.h"
+#include "monitor/base/paragraph.h"
 
 enum { ADVICE_INDENT = 4 };
 

@@ -5,10 +5,10 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "../../sim/distribution.h"
-#include "../engines/engine.h"
-#include "../base/sentence.h"
-#include "../statistics/series.h"
+#include "sim/distribution.h"
+#include "perf/engines/engine.h"
+#include "monitor/base/sentence.h"
+#include "perf/statistics/series.h"
 #include "simulated.h"
 #include "traits.h"
 

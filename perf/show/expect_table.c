@@ -1,22 +1,22 @@
 /* expect_table.c: resolved.ini says what is expected of which points, the CSV what came of it. */
-#include "../results/suite_file.h"
+#include "perf/results/suite_file.h"
 #include "expect_table.h"
 
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "../results/point_name.h"
-#include "../results/columns.h"
-#include "../results/csv_index.h"
-#include "../base/decimal.h"
-#include "../results/item_bound.h"
-#include "../run/item_result.h"
-#include "../results/quota.h"
-#include "../results/report.h"
-#include "../base/sentence.h"
-#include "../results/superseded.h"
-#include "../base/units.h"
+#include "perf/analysis/point_name.h"
+#include "perf/results/columns.h"
+#include "perf/results/csv_index.h"
+#include "perf/base/decimal.h"
+#include "perf/analysis/item_bound.h"
+#include "perf/run/item_result.h"
+#include "perf/results/quota.h"
+#include "perf/results/report.h"
+#include "monitor/base/sentence.h"
+#include "perf/analysis/superseded.h"
+#include "perf/base/units.h"
 
 enum { PATH_BYTES = 4096 };
 

@@ -6,9 +6,9 @@
 #include <stddef.h>
 #include <stdio.h>
 
-#include "../results/histogram_rows.h"
-#include "../scenario/expect.h"
-#include "../scenario/matrix.h"
+#include "perf/analysis/histogram_rows.h"
+#include "perf/scenario/expect.h"
+#include "perf/scenario/matrix.h"
 
 enum { EXPECT_TABLE_ERROR_BYTES = 1024 };
 

@@ -4,11 +4,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../base/files.h"
-#include "../charts/chart.h"
-#include "../results/point_name.h"
+#include "monitor/base/files.h"
+#include "perf/charts/chart.h"
+#include "perf/analysis/point_name.h"
 #include "html_internal.h"
-#include "../base/text_table.h"
+#include "perf/base/text_table.h"
 
 /* Charts on their way onto the page. */
 struct gallery {

@@ -1,13 +1,13 @@
 /* html_expect.c: what the scenarios expected, in a report's page. */
 #include <unistd.h>
 
-#include "../results/columns.h"
-#include "../results/quota.h"
+#include "perf/results/columns.h"
+#include "perf/results/quota.h"
 #include "expect_table.h"
 #include "html_internal.h"
-#include "../base/sentence.h"
-#include "../scenario/suite.h"
-#include "../base/text_table.h"
+#include "monitor/base/sentence.h"
+#include "perf/scenario/suite.h"
+#include "perf/base/text_table.h"
 
 enum { PATH_BYTES = 4096 };
 

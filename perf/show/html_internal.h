@@ -4,8 +4,8 @@
 
 #include <stdio.h>
 
-#include "../base/text_table.h"
-#include "../results/run_set.h"
+#include "perf/base/text_table.h"
+#include "perf/analysis/run_set.h"
 
 /* How it went: runs that failed, suspect ones with their reasons, warnings of the manifest. */
 void html_verdict(const struct run_set *results, FILE *page);

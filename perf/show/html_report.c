@@ -10,14 +10,14 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "../../monitor/dmonitor.h"
-#include "../charts/chart_caption.h"
-#include "../charts/chart_files.h"
-#include "../charts/chart_gnuplot.h"
-#include "../results/run_set.h"
+#include "monitor/dmonitor.h"
+#include "perf/charts/chart_caption.h"
+#include "perf/charts/chart_files.h"
+#include "perf/charts/chart_gnuplot.h"
+#include "perf/analysis/run_set.h"
 #include "html_internal.h"
-#include "../results/manifest.h"
-#include "../base/text_table.h"
+#include "perf/results/manifest.h"
+#include "perf/base/text_table.h"
 
 enum { SENTENCE_BYTES = 1024 };
 

@@ -3,13 +3,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../results/point_name.h"
+#include "perf/analysis/point_name.h"
 #include "html_internal.h"
-#include "../results/manifest.h"
+#include "perf/results/manifest.h"
 #include "show_comparison.h"
 #include "suspects.h"
-#include "../base/sentence.h"
-#include "../base/text_table.h"
+#include "monitor/base/sentence.h"
+#include "perf/base/text_table.h"
 
 enum { SENTENCE_BYTES = 1024 };
 

@@ -7,11 +7,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../charts/chart.h"
-#include "../results/point_name.h"
-#include "../results/run_set.h"
-#include "../results/columns.h"
-#include "../base/paragraph.h"
+#include "perf/charts/chart.h"
+#include "perf/analysis/point_name.h"
+#include "perf/analysis/run_set.h"
+#include "perf/results/columns.h"
+#include "monitor/base/paragraph.h"
 #include "show_comparison.h"
 #include "show_metrics.h"
 #include "show_notes.h"

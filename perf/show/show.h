@@ -14,8 +14,8 @@
 #include <stddef.h>
 #include <stdio.h>
 
-#include "../base/text_table.h"
-#include "../results/run_set.h"
+#include "perf/base/text_table.h"
+#include "perf/analysis/run_set.h"
 
 /* What is shown. All zero: the table of points. */
 struct show_choice {

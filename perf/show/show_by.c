@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../base/sentence.h"
+#include "monitor/base/sentence.h"
 #include "show_metrics.h"
 
 /* The cell of one point: its median and, for people, the interval behind it. */

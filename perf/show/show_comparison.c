@@ -8,11 +8,11 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "../results/point_name.h"
-#include "../results/metrics.h"
-#include "../base/sentence.h"
+#include "perf/analysis/point_name.h"
+#include "perf/analysis/metrics.h"
+#include "monitor/base/sentence.h"
 #include "show_points.h"
-#include "../base/units.h"
+#include "perf/base/units.h"
 
 /* A ratio, where 1 is no change, in percent. */
 static double percent(const struct csv_table *table, size_t row, const char *column)

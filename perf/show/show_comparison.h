@@ -4,8 +4,8 @@
 
 #include <stddef.h>
 
-#include "../results/run_set.h"
-#include "../base/text_table.h"
+#include "perf/analysis/run_set.h"
+#include "perf/base/text_table.h"
 
 /* Fill ${table} with a row for each point and metric of the comparison beside the results. Errors:
  * as csv_read, with a sentence in ${error}; ENOENT where there is none. */

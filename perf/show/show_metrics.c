@@ -6,12 +6,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../results/item_bound.h"
-#include "../results/metrics.h"
-#include "../base/sentence.h"
+#include "perf/analysis/item_bound.h"
+#include "perf/analysis/metrics.h"
+#include "monitor/base/sentence.h"
 #include "show_points.h"
-#include "../base/suggest.h"
-#include "../base/units.h"
+#include "monitor/base/suggest.h"
+#include "perf/base/units.h"
 
 enum { METRIC_BYTES = 64 };
 

@@ -8,9 +8,9 @@
 
 #include <stdbool.h>
 
-#include "../results/point_name.h"
-#include "../results/run_set.h"
-#include "../base/text_table.h"
+#include "perf/analysis/point_name.h"
+#include "perf/analysis/run_set.h"
+#include "perf/base/text_table.h"
 
 enum { SHOW_METRICS_CELL_BYTES = 96 };
 

@@ -5,10 +5,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../base/paragraph.h"
-#include "../base/sentence.h"
-#include "../results/influence.h"
-#include "../results/point_name.h"
+#include "monitor/base/paragraph.h"
+#include "monitor/base/sentence.h"
+#include "perf/analysis/influence.h"
+#include "perf/analysis/point_name.h"
 #include "suspects.h"
 
 enum { LEGEND_INDENT = 14, SUSPECT_INDENT = 7 };

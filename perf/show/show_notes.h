@@ -5,8 +5,8 @@
 #include <stdint.h>
 #include <stdio.h>
 
-#include "../base/text_table.h"
-#include "../results/point_name.h"
+#include "perf/base/text_table.h"
+#include "perf/analysis/point_name.h"
 
 /* Above the table: the number of runs, and the settings that all points share. */
 void show_notes_heading(const struct run_set *results, FILE *out);

@@ -5,8 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../base/sentence.h"
-#include "../base/units.h"
+#include "monitor/base/sentence.h"
+#include "perf/base/units.h"
 #include "show_metrics.h"
 
 /* "10 ms" as "10ms". */

@@ -5,8 +5,8 @@
 #ifndef PERF_SHOW_POINTS_H
 #define PERF_SHOW_POINTS_H
 
-#include "../results/point_name.h"
-#include "../base/text_table.h"
+#include "perf/analysis/point_name.h"
+#include "perf/base/text_table.h"
 
 /* A duration without the space before its unit, for a table is wide enough; "-" below 0. */
 void show_time(double duration_ns, char *text, size_t room);

@@ -3,12 +3,12 @@
 
 #include <string.h>
 
-#include "../charts/chart_systems.h"
-#include "../engines/engine.h"
-#include "../recovery/recovery_attempt.h"
-#include "../base/sentence.h"
+#include "perf/charts/chart_systems.h"
+#include "perf/engines/engine.h"
+#include "perf/recovery/recovery_attempt.h"
+#include "monitor/base/sentence.h"
 #include "show_points.h"
-#include "../base/units.h"
+#include "perf/base/units.h"
 
 /* The engine called ${name}; NULL for one that this program does not know. */
 static const struct engine *engine_called(const char *name)

@@ -5,8 +5,8 @@
 #ifndef PERF_SHOW_SYSTEMS_H
 #define PERF_SHOW_SYSTEMS_H
 
-#include "../results/run_set.h"
-#include "../base/text_table.h"
+#include "perf/analysis/run_set.h"
+#include "perf/base/text_table.h"
 
 /* Fill ${table}, for programs: features down, systems across. Engines through which nothing passes
  * are no systems. Returns whether there is anything to compare. */

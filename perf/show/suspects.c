@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../base/sentence.h"
+#include "monitor/base/sentence.h"
 
 /* Count one reason. Returns how many kinds there are then. */
 static size_t add(struct suspect suspects[SUSPECTS_MAX], size_t count, const char *reason)

@@ -2,7 +2,7 @@
 #ifndef PERF_SUSPECTS_H
 #define PERF_SUSPECTS_H
 
-#include "../results/run_set.h"
+#include "perf/analysis/run_set.h"
 
 enum { SUSPECTS_MAX = 16, SUSPECTS_KIND_BYTES = 32 };
 

@@ -6,7 +6,7 @@
 
 #include <gsl/gsl_statistics_double.h>
 
-#include "../../sim/distribution.h"
+#include "sim/distribution.h"
 #include "statistics.h"
 
 /* Any of 0..below-1, all alike but for 2^-32: the high half of a product with 32 random bits. */

@@ -1,7 +1,7 @@
 /* charged_engine.c: wraps an engine, and charges the client's time for each measured call. */
 #include "model.h"
 
-#include "../base/sentence.h"
+#include "monitor/base/sentence.h"
 
 static const struct engine *real;
 

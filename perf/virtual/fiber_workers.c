@@ -1,6 +1,6 @@
 /*
- * fiber_workers.c: the workers of a window as simulated clients. Replaces sim/workers.c. Virtual
- * time passes while the harness waits for them.
+ * fiber_workers.c: the workers of a window as simulated clients. Replaces sim/process/workers.c.
+ * Virtual time passes while the harness waits for them.
  */
 #include "model.h"
 
@@ -8,11 +8,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../../monitor/clock.h"
-#include "../../monitor/virtual/virtual.h"
-#include "../base/sentence.h"
-#include "../scenario/simulated.h"
-#include "../window/window_worker.h"
+#include "monitor/base/clock.h"
+#include "monitor/virtual/virtual.h"
+#include "monitor/base/sentence.h"
+#include "perf/scenario/simulated.h"
+#include "perf/worker/window_worker.h"
 
 /* Workers start one after another, as forked ones do, which also spreads their heartbeats. */
 #define FORK_NS (20 * DMONITOR_NS_PER_US)

@@ -9,10 +9,10 @@
 
 #include <uthash.h>
 
-#include "../../buffer/bounded_buffer.h"
-#include "../../buffer/storage_ring.h"
-#include "../base/factors.h"
-#include "../base/sentence.h"
+#include "buffer/bounded_buffer.h"
+#include "buffer/storage_ring.h"
+#include "perf/base/factors.h"
+#include "monitor/base/sentence.h"
 
 struct block {
 	UT_hash_handle hh;

@@ -3,11 +3,11 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
-#include "../../monitor/virtual/virtual.h"
-#include "../base/sentence.h"
-#include "../run/simulator.h"
-#include "../torture/torture.h"
-#include "../window/window.h"
+#include "monitor/virtual/virtual.h"
+#include "monitor/base/sentence.h"
+#include "perf/run/simulator.h"
+#include "perf/faults/torture.h"
+#include "perf/worker/window.h"
 #include "model.h"
 
 static void report_progress(void *unused, const struct run_view *view)

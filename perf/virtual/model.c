@@ -4,9 +4,9 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "../../monitor/clock.h"
-#include "../../monitor/virtual/virtual.h"
-#include "../scenario/network.h"
+#include "monitor/base/clock.h"
+#include "monitor/virtual/virtual.h"
+#include "perf/scenario/network.h"
 
 /* TCP and ZMTP each need a round trip. */
 enum { HANDSHAKE_HOPS = 4 };

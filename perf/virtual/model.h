@@ -2,7 +2,7 @@
 #ifndef PERF_MODEL_H
 #define PERF_MODEL_H
 
-#include "../run/run_internal.h"
+#include "perf/run/run_internal.h"
 
 /* Start the server. Nothing takes time until model_charge_until(). ${run} is borrowed. */
 void model_begin(const struct run *run);

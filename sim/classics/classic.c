@@ -10,12 +10,12 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "../../monitor/clock.h"
-#include "../../monitor/descriptors.h"
-#include "../interrupt.h"
-#include "../server_process.h"
-#include "../../monitor/standard_output.h"
-#include "../workers.h"
+#include "monitor/base/clock.h"
+#include "monitor/base/descriptors.h"
+#include "sim/process/interrupt.h"
+#include "sim/process/server_process.h"
+#include "monitor/base/standard_output.h"
+#include "sim/process/workers.h"
 #include "classic_options.h"
 #include "participant.h"
 

@@ -7,8 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../../monitor/clock.h"
-#include "../distribution.h"
+#include "monitor/base/clock.h"
+#include "sim/distribution.h"
 
 enum {
 	HELP_COLUMN = 20,

@@ -12,7 +12,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "../../monitor/dmonitor.h"
+#include "monitor/dmonitor.h"
 
 /* A variable, or the elements of an array, which are variables each: "name/0", "name/1"... */
 struct guarded {

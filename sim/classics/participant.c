@@ -8,8 +8,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "../../monitor/clock.h"
-#include "../distribution.h"
+#include "monitor/base/clock.h"
+#include "sim/distribution.h"
 #include "classic_options.h"
 
 enum {

@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "../distribution.h"
+#include "sim/distribution.h"
 
 #define MS INT64_C(1000000)
 

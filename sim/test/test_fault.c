@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "../fault.h"
+#include "sim/fault.h"
 
 enum { VICTIMS = 7, FAULTS = 4000 };
 

@@ -1,0 +1,112 @@
+/*
+ * journal.h: the server's state, kept by which the next start goes on where this one ended, however
+ * it did: in a file, or in etcd, where a server on another machine can take over. Its rows are
+ * those of core.h.
+ */
+#ifndef DMONITOR_JOURNAL_H
+#define DMONITOR_JOURNAL_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "monitor/core/core.h"
+#include "monitor/base/server_sentence.h"
+
+struct journal;
+
+enum journal_state { JOURNAL_AVAILABLE, JOURNAL_UNAVAILABLE, JOURNAL_FULL };
+
+/* The journal keeps this current, also while it blocks the main thread. Any thread may read it. */
+struct journal_health {
+	_Atomic enum journal_state state;
+	_Atomic int64_t size_bytes, quota_bytes; /* of the file or of etcd's database; 0: unknown */
+	_Atomic bool compaction_fails;
+};
+
+struct journal_wishes {
+	bool sync;    /* what is written survives the machine's end too, else only the server's */
+	bool standby; /* where another server has it, wait for its end; in etcd all do */
+	struct journal_health *health; /* must outlive the journal */
+	/* Called when this server can no longer confirm that it is the active one, and when it can
+	 * again. NULL for the commands that serve no clients. */
+	void (*suspend)(void *context, bool suspended);
+	void *context;
+};
+
+/**
+ * journal_open(place, wishes, journal, sentence):
+ * Create a handle for the journal at ${place}: a file, or etcd://HOST:PORT,HOST:PORT/NAME. This
+ * neither locks nor changes the journal.
+ * Errors   an errno value, and what is wrong and what to do in ${sentence}
+ */
+int journal_open(const char *place, const struct journal_wishes *wishes, struct journal **journal,
+                 char *sentence);
+void journal_close(struct journal **journal);
+
+/* Try to become the journal's only writer, and create it if necessary. Returns 0, an error with a
+ * ${sentence}, or EAGAIN after a short wait: the caller is a standby and should call again. */
+int journal_acquire(struct journal *journal, char *sentence);
+
+/* Whether a signal that ends the server has come; nobody else looks at those meanwhile. */
+bool journal_is_to_end(void);
+
+/* Whether ${place} is in etcd. */
+bool journal_place_is_shared(const char *place);
+
+/* Whether servers on several machines have it in turn. Then each reads a clock of its own, and a
+ * client that does not reach this one may still be told things by the one before. */
+bool journal_is_shared(const struct journal *journal);
+
+/* Write who the server is, the same at each start until shared memory ends. */
+void journal_identity(const struct journal *journal, char *text, size_t room_bytes);
+
+/* Whether it may lack what clients were told: a file was brought back, or the machine ended before
+ * all was on disk. */
+bool journal_is_old(const struct journal *journal);
+
+/* Read all rows into ${core}: 0, or an errno value and a sentence. */
+int journal_read(struct journal *journal, struct dmonitor_core *core, char *sentence);
+
+/* dmonitor_core_read() as a row function. */
+int journal_load_row(void *core, const struct dmonitor_row *row);
+
+/* Start a ${core} that has read a snapshot and will serve no clients: terminate its sessions, and
+ * continue from ${token}. Returns NULL, or why a server could not start from it. */
+const char *journal_end_sessions(struct dmonitor_core *core, uint64_t token);
+
+/* How long the record was with which this state goes together; 0: there was none. A standby
+ * gets -1 while the journal is empty. */
+int64_t journal_record_bytes(const struct journal *journal);
+
+/* Write what has changed, and that the record is ${record_bytes} long then; and see that the
+ * journal is still this server's. Where there is no room, or etcd does not answer, wait until there
+ * is, or it does. After any other error the process ends at once: nothing may be said that is not
+ * written.
+ */
+void journal_write(struct journal *journal, struct dmonitor_core *core, int64_t record_bytes);
+
+/* Make the next journal_write() check the journal even if nothing has changed. */
+void journal_check_soon(struct journal *journal);
+
+/* When journal_write() is due even if there is no reply to send; INT64_MAX: never. The first call
+ * after a change to ${core} starts the delay for that change. */
+int64_t journal_due_ns(struct journal *journal, const struct dmonitor_core *core);
+
+/* ----- Operators' commands. They do not follow journal_acquire(), and fail instead of retrying for
+ * ever. Each returns 0, or an errno value and a ${sentence}. ----- */
+
+/* Pass a consistent snapshot to ${take}, whether or not a server is active, and set its ${format}.
+ * Rows come in any order; a later row replaces or deletes an earlier one with the same key. An
+ * error from ${take} is returned without a sentence. ENOENT: there is no such journal. */
+int journal_dump(struct journal *journal, dmonitor_row_function *take, void *context, int *format,
+                 char *sentence);
+
+/* Replace all rows with dmonitor_core_changes() of ${core}. The journal may be missing or corrupt.
+ * EBUSY: a server is active. No server ever serves the partial result of an interrupted call. */
+int journal_replace(struct journal *journal, const struct dmonitor_core *core, char *sentence);
+
+/* Make the active server of a shared journal hand over, and print the outcome to stdout. */
+int journal_step_down(struct journal *journal, char *sentence);
+
+#endif

@@ -1,0 +1,78 @@
+/*
+ * journal_database.h: the SQLite format of journal files and backups. The table `rows` holds the
+ * state, and the table `server` holds notes about the file.
+ */
+#ifndef DMONITOR_JOURNAL_DATABASE_H
+#define DMONITOR_JOURNAL_DATABASE_H
+
+#include <sqlite3.h>
+
+#include "monitor/core/core.h"
+#include "monitor/base/server_sentence.h"
+
+struct database {
+	const char *path; /* for messages */
+	sqlite3 *sql;
+	sqlite3_stmt *put, *remove;
+	int format;       /* 0: the file is empty */
+	int64_t core_sum; /* of the row "core" as last put; it differs for every commit */
+};
+
+enum database_mode {
+	DATABASE_WRITE,
+	DATABASE_WRITE_ALONE, /* without SQLite's locks, which conflict with flock(2) on NFS */
+	DATABASE_READ,
+	DATABASE_READ_ALONE, /* the caller excludes servers, so the -wal file is indexed in memory
+	                      */
+	DATABASE_READ_IDLE /* nothing writes to the file, so no -wal or -shm file need be created */
+};
+
+/**
+ * database_open(database, path, mode, sentence):
+ * Open an existing file without changing it. Call database_close() even after an error.
+ * Errors   EINVAL   the file is corrupt, or its -wal file belongs to a different file
+ *          EEXIST   it is another program's database
+ *          ENOTSUP  its format is too new
+ *          others   it cannot be read
+ */
+int database_open(struct database *database, const char *path, enum database_mode mode,
+                  char *sentence);
+void database_close(struct database *database);
+
+/* Describe SQLite's last error. Returns EINVAL if the file is corrupt, and EIO otherwise. */
+int database_explain(const struct database *database, char *sentence);
+
+__attribute__((format(printf, 2, 3))) bool database_run(struct database *database,
+                                                        const char *format, ...);
+
+/* The number that ${query} returns; -1 if it fails or returns no row. */
+int64_t database_number(struct database *database, const char *query);
+
+/* Run a prepared statement. Returns 0 or EIO. */
+int database_step(sqlite3_stmt *statement);
+
+enum { NOTE_BYTES = 64 };
+
+/* Read a note into ${text} and return ${text}, which is empty if the note does not exist. */
+const char *database_note(struct database *database, const char *name, char text[NOTE_BYTES]);
+bool database_set_note(struct database *database, const char *name, const char *text);
+
+/* Create the tables if the file is empty, and prepare for database_put(). */
+bool database_prepare(struct database *database);
+
+/* Write or delete a row in the database ${context}. Returns 0 or EIO. */
+int database_put(void *context, const struct dmonitor_row *row);
+
+/* Pass all rows to ${take} in the order of their keys. If ${take} returns EINVAL, the row is
+ * reported as corrupt; its other errors are returned without a sentence. */
+int database_read(struct database *database, dmonitor_row_function *take, void *context,
+                  char *sentence);
+
+/* Whether the values are stored in the index of the keys, as release 0.2.0 did. SQLite then reads a
+ * whole value for every comparison with its key. */
+bool database_has_old_layout(struct database *database);
+
+/* Convert the old layout, or roll back and print a warning. All releases can use both layouts. */
+void database_migrate(struct database *database);
+
+#endif

@@ -1,0 +1,144 @@
+/* test_spin.c: the spinning policy, with a simulated clock and scheduler. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "monitor/base/clock.h"
+#include "monitor/base/spin.h"
+
+#define US DMONITOR_NS_PER_US
+#define MS DMONITOR_NS_PER_MS
+
+static int64_t now_ns, yield_ns;
+static struct dmonitor_spin spin;
+
+int64_t __wrap_dmonitor_clock_now_ns(void);
+int __wrap_sched_yield(void);
+
+int64_t __wrap_dmonitor_clock_now_ns(void)
+{
+	return now_ns;
+}
+
+int __wrap_sched_yield(void)
+{
+	now_ns += yield_ns;
+	return 0;
+}
+
+static int reset(void **state)
+{
+	(void)state;
+	now_ns = DMONITOR_NS_PER_S;
+	yield_ns = US;
+	spin = (struct dmonitor_spin){ .disabled = false };
+	return 0;
+}
+
+static bool has_arrived(void *arrival_ns)
+{
+	return now_ns >= *(int64_t *)arrival_ns;
+}
+
+/* Wait ${count} times for input that takes ${delay_ns}, and return the time spent spinning. */
+static int64_t spun_ns(int count, int64_t delay_ns)
+{
+	int64_t total_ns = 0;
+
+	while (count-- > 0) {
+		const int64_t begin_ns = now_ns;
+		int64_t arrival_ns = now_ns + delay_ns;
+
+		if (dmonitor_spin_begin(&spin, INT64_MAX, has_arrived, &arrival_ns))
+			assert_true(has_arrived(&arrival_ns));
+		total_ns += now_ns - begin_ns;
+		if (now_ns < arrival_ns)
+			now_ns = arrival_ns;
+		dmonitor_spin_end(&spin);
+	}
+	return total_ns;
+}
+
+static void a_single_pause_costs_one_spin_and_does_not_end_spinning(void **state)
+{
+	(void)state;
+	assert_int_equal(spun_ns(100, 20 * US), 2000 * US);
+	assert_int_equal(spun_ns(1, 1000 * MS), 50 * US);
+	assert_int_equal(spun_ns(1, 20 * US), 20 * US);
+}
+
+static void spinning_stops_on_a_slow_link_and_resumes_on_a_fast_one(void **state)
+{
+	(void)state;
+	assert_in_range(spun_ns(1000, 2 * MS), 0, 155 * US);
+	spun_ns(30, 20 * US);
+	assert_int_equal(spun_ns(1, 20 * US), 20 * US);
+}
+
+static void a_cpu_bound_neighbour_gets_few_time_slices_from_yields(void **state)
+{
+	(void)state;
+	yield_ns = 3 * MS;
+	assert_in_range(spun_ns(500000, 20 * US), 3 * MS, 110 * MS); /* of 10 s */
+}
+
+static void a_busy_thread_with_longer_waits_yields_once(void **state)
+{
+	(void)state;
+	spun_ns(30, 200 * US);
+	assert_int_equal(spun_ns(1000, 200 * US), 1000 * yield_ns);
+	yield_ns = 3 * MS;
+	assert_in_range(spun_ns(50000, 200 * US), 3 * MS, 110 * MS); /* of 10 s */
+}
+
+static void useful_yields_make_up_for_an_occasional_delay(void **state)
+{
+	(void)state;
+	spun_ns(30, 200 * US);
+	for (int i = 0; i < 20; i++) {
+		yield_ns = MS;
+		spun_ns(1, 200 * US);
+		yield_ns = 200 * US;
+		assert_int_equal(spun_ns(100, 200 * US), 100 * yield_ns);
+	}
+}
+
+static void spinning_resumes_soon_after_the_process_was_stopped(void **state)
+{
+	(void)state;
+	yield_ns = 60000 * MS;
+	spun_ns(1, 20 * US);
+	yield_ns = US;
+	spun_ns(50000, 20 * US);
+	assert_int_equal(spun_ns(1, 20 * US), 20 * US);
+}
+
+static void spinning_does_not_pass_a_deadline(void **state)
+{
+	const int64_t due_ns = now_ns + 10 * US;
+
+	(void)state;
+	assert_false(dmonitor_spin_begin(&spin, due_ns, has_arrived, &(int64_t){ INT64_MAX }));
+	assert_true(now_ns <= due_ns);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup(a_single_pause_costs_one_spin_and_does_not_end_spinning,
+		                       reset),
+		cmocka_unit_test_setup(spinning_stops_on_a_slow_link_and_resumes_on_a_fast_one,
+		                       reset),
+		cmocka_unit_test_setup(a_cpu_bound_neighbour_gets_few_time_slices_from_yields,
+		                       reset),
+		cmocka_unit_test_setup(a_busy_thread_with_longer_waits_yields_once, reset),
+		cmocka_unit_test_setup(useful_yields_make_up_for_an_occasional_delay, reset),
+		cmocka_unit_test_setup(spinning_resumes_soon_after_the_process_was_stopped, reset),
+		cmocka_unit_test_setup(spinning_does_not_pass_a_deadline, reset),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

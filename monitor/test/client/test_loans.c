@@ -1,0 +1,693 @@
+/* test_loans.c: DMONITOR_LEND, as programs see it: what is kept costs nothing, and is there for
+ * whoever wants it. */
+#include <errno.h>
+#include <setjmp.h>
+#include <signal.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <cmocka.h>
+
+#include "monitor/client/client.h"
+#include "monitor/base/clock.h"
+#include "monitor/test/support/live.h"
+
+enum { TIMES = 1000 };
+
+static void use(dmonitor *monitor)
+{
+	assert_int_equal(dmonitor_enter(monitor), 0);
+	assert_int_equal(dmonitor_exit(monitor), 0);
+}
+
+/* Take the session's lock at a moment when ${monitor} is lent and not in use. */
+static void lock_with_loan(dmonitor_session *session, dmonitor *monitor)
+{
+	for (;;) {
+		use(monitor);
+		pthread_mutex_lock(&session->lock);
+		if ((monitor->loan.word & DMONITOR_LOAN_STATE) == DMONITOR_LOAN_KEPT)
+			return;
+		pthread_mutex_unlock(&session->lock);
+	}
+}
+
+/* Use ${monitor} until it is kept: then another use costs no message. */
+static void borrow(dmonitor *monitor)
+{
+	lock_with_loan(monitor->session, monitor);
+	pthread_mutex_unlock(&monitor->session->lock);
+}
+
+static void what_is_kept_costs_no_messages(void **state)
+{
+	dmonitor_session *session = live_connect(*state, NULL);
+	dmonitor *monitor = live_open(session, "m", DMONITOR_LEND);
+	uint64_t token = 0;
+	int64_t enters;
+
+	for (int i = 0; i < TIMES; i++) {
+		assert_int_equal(dmonitor_enter(monitor), 0);
+		assert_true(dmonitor_entered(monitor));
+		assert_true(dmonitor_token(monitor) > token);
+		token = dmonitor_token(monitor);
+		/* Nobody waits for that. */
+		assert_int_equal(dmonitor_signal(monitor, "c"), 0);
+		assert_int_equal(dmonitor_exit(monitor), 0);
+		assert_false(dmonitor_entered(monitor));
+	}
+	/* It goes back where this process is held up for long. */
+	enters = live_received(*state, "ENTER");
+	assert_true(enters < TIMES / 2);
+	assert_int_equal(dmonitor_disconnect(&session), 0);
+}
+
+static void *use_once(void *monitor)
+{
+	use(monitor);
+	return NULL;
+}
+
+/* A thread uses it while another one has the lock that all other calls take. */
+static void what_is_kept_takes_no_lock(void **state)
+{
+	dmonitor_session *session = live_connect(*state, NULL);
+	dmonitor *monitor = live_open(session, "m", DMONITOR_LEND);
+	struct timespec limit;
+	pthread_t user;
+	int result;
+
+	lock_with_loan(session, monitor);
+	/* Nor has it to look now whether the server says something. */
+	session->sound_ns = INT64_MAX;
+	assert_int_equal(pthread_create(&user, NULL, use_once, monitor), 0);
+	clock_gettime(CLOCK_REALTIME, &limit);
+	limit.tv_sec += 20;
+	result = pthread_timedjoin_np(user, NULL, &limit);
+	session->sound_ns = 0;
+	pthread_mutex_unlock(&session->lock);
+	assert_int_equal(result, 0);
+	assert_int_equal(dmonitor_disconnect(&session), 0);
+}
+
+/* Holding the session's lock keeps the background thread from returning the loan meanwhile. */
+static void a_cached_lock_is_not_used_once_the_session_check_is_stale(void **state)
+{
+	dmonitor_session *session = live_connect(*state, NULL);
+	dmonitor *monitor = live_open(session, "m", DMONITOR_LEND);
+	bool entered;
+
+	lock_with_loan(session, monitor);
+	session->sound_ns = 0;
+	entered = dmonitor_kept_enter(monitor);
+	pthread_mutex_unlock(&session->lock);
+	assert_false(entered);
+	assert_int_equal(dmonitor_disconnect(&session), 0);
+}
+
+static void each_use_has_a_token_and_all_have_that_of_the_loan(void **state)
+{
+	dmonitor_session *session = live_connect(*state, NULL);
+	dmonitor *monitor = live_open(session, "m", DMONITOR_LEND);
+	uint64_t first;
+
+	assert_int_equal(dmonitor_loan(monitor), 0);
+	assert_int_equal(dmonitor_enter(monitor), 0);
+	first = dmonitor_token(monitor);
+	assert_true(first > 0 && dmonitor_loan(monitor) == first);
+	assert_int_equal(dmonitor_exit(monitor), 0);
+	assert_int_equal(dmonitor_enter(monitor), 0);
+	/* Unless the monitor went back between, as nobody used it for a while. */
+	assert_true(dmonitor_token(monitor) > first);
+	assert_true(dmonitor_loan(monitor) == first ||
+	            dmonitor_loan(monitor) == dmonitor_token(monitor));
+	assert_int_equal(dmonitor_disconnect(&session), 0);
+}
+
+static void without_the_flag_nothing_is_kept(void **state)
+{
+	dmonitor_session *session = live_connect(*state, NULL);
+	dmonitor *monitor = live_open(session, "m", DMONITOR_ASYNC_EXIT);
+
+	for (int i = 0; i < 20; i++)
+		use(monitor);
+	assert_int_equal(live_received(*state, "ENTER"), 20);
+	assert_int_equal(dmonitor_disconnect(&session), 0);
+}
+
+static void another_gets_what_is_kept(void **state)
+{
+	dmonitor_session *session = live_connect(*state, NULL), *other = live_connect(*state, NULL);
+	dmonitor *monitor = live_open(session, "m", DMONITOR_LEND);
+	dmonitor *wanted = live_open(other, "m", 0);
+
+	for (int i = 0; i < 20; i++) {
+		borrow(monitor);
+		assert_int_equal(dmonitor_enter(wanted), 0);
+		assert_false(dmonitor_abandoned(wanted));
+		assert_int_equal(dmonitor_enter_for(monitor, 0), EBUSY);
+		assert_int_equal(dmonitor_exit(wanted), 0);
+	}
+	assert_int_equal(dmonitor_disconnect(&session), 0);
+	assert_int_equal(dmonitor_disconnect(&other), 0);
+}
+
+static void a_try_gets_what_is_kept_and_not_what_is_in_use(void **state)
+{
+	dmonitor_session *session = live_connect(*state, NULL), *other = live_connect(*state, NULL);
+	dmonitor *monitor = live_open(session, "m", DMONITOR_LEND);
+	dmonitor *wanted = live_open(other, "m", 0);
+
+	borrow(monitor);
+	while (dmonitor_enter_for(wanted, 0) != 0)
+		continue; /* it may take longer than a try does where this process is held up */
+	assert_int_equal(dmonitor_exit(wanted), 0);
+	borrow(monitor);
+	assert_int_equal(dmonitor_enter(monitor), 0);
+	assert_int_equal(dmonitor_enter_for(wanted, 0), EBUSY);
+	assert_int_equal(dmonitor_exit(monitor), 0);
+	assert_int_equal(dmonitor_disconnect(&session), 0);
+	assert_int_equal(dmonitor_disconnect(&other), 0);
+}
+
+/* Each keeps one monitor, and enters the other's. */
+static int cross(const char *endpoint, void *argument)
+{
+	const char *const *names = argument;
+	dmonitor_session *session = live_connect(endpoint, NULL);
+	dmonitor *mine = live_open(session, names[0], DMONITOR_LEND);
+	dmonitor *others = live_open(session, names[1], DMONITOR_LEND);
+
+	for (int i = 0; i < TIMES; i++)
+		if (dmonitor_enter(mine) != 0 || dmonitor_exit(mine) != 0 ||
+		    dmonitor_enter(others) != 0 || dmonitor_exit(others) != 0)
+			return 1;
+	return dmonitor_disconnect(&session);
+}
+
+static void two_who_want_each_others_do_not_wait_for_ever(void **state)
+{
+	static const char *const names[] = { "m", "n", "m" };
+	const pid_t one = live_fork(*state, cross, (void *)(uintptr_t)names);
+	const pid_t other = live_fork(*state, cross, (void *)(uintptr_t)(names + 1));
+
+	live_join(one);
+	live_join(other);
+}
+
+struct counted {
+	volatile long inside, uses, fault;
+};
+
+static int count_up(const char *endpoint, void *argument)
+{
+	struct counted *counted = argument;
+	dmonitor_session *session = live_connect(endpoint, NULL);
+	dmonitor *monitor = live_open(session, "m", DMONITOR_LEND | DMONITOR_ASYNC_EXIT);
+
+	for (int i = 0; i < 20 * TIMES; i++) {
+		if (dmonitor_enter(monitor) != 0)
+			return 1;
+		counted->fault += counted->inside++ != 0;
+		counted->uses++;
+		counted->inside--;
+		if (dmonitor_exit(monitor) != 0)
+			return 1;
+	}
+	return dmonitor_disconnect(&session);
+}
+
+static void one_is_inside_at_a_time(void **state)
+{
+	struct counted *counted = live_shared(sizeof(*counted));
+
+	live_run(*state, count_up, counted, 6);
+	assert_int_equal(counted->fault, 0);
+	assert_int_equal(counted->uses, 6 * 20 * TIMES);
+}
+
+static void who_waits_is_awakened_by_a_borrower(void **state)
+{
+	static const unsigned flags[] = { DMONITOR_LEND, DMONITOR_LEND | DMONITOR_ASYNC_EXIT };
+
+	for (size_t i = 0; i < 2; i++) {
+		const pid_t waiter = live_fork(*state, live_wait, NULL);
+		dmonitor_session *session;
+		dmonitor *monitor;
+
+		live_await_waiters(*state, "m", 1);
+		session = live_connect(*state, NULL);
+		monitor = live_open(session, "m", flags[i]);
+		borrow(monitor);
+		assert_int_equal(dmonitor_enter(monitor), 0);
+		assert_int_equal(dmonitor_signal(monitor, "c"), 0);
+		assert_int_equal(dmonitor_exit(monitor), 0);
+		live_join(waiter);
+		assert_int_equal(dmonitor_disconnect(&session), 0);
+	}
+}
+
+static void who_disconnects_abandons_nothing_that_it_keeps(void **state)
+{
+	dmonitor_session *session, *other = live_connect(*state, NULL);
+	dmonitor *wanted = live_open(other, "m", 0);
+
+	for (int i = 0; i < 20; i++) {
+		session = live_connect(*state, NULL);
+		borrow(live_open(session, "m", DMONITOR_LEND));
+		assert_int_equal(dmonitor_disconnect(&session), 0);
+		assert_int_equal(dmonitor_enter_for(wanted, 0), 0);
+		assert_false(dmonitor_abandoned(wanted));
+		assert_int_equal(dmonitor_exit(wanted), 0);
+	}
+	assert_int_equal(dmonitor_disconnect(&other), 0);
+}
+
+static int keep_and_be_idle(const char *endpoint, void *argument)
+{
+	dmonitor_session *session = live_connect(endpoint, NULL);
+
+	borrow(live_open(session, "m", DMONITOR_LEND));
+	*(volatile bool *)argument = true;
+	while (pause() != 0)
+		continue;
+	return 0;
+}
+
+/* What is not used goes back by itself, so that its borrower may stop or die unnoticed. */
+static void an_idle_borrower_keeps_nobody_out(void **state)
+{
+	volatile bool *kept = live_shared(sizeof(*kept));
+	const pid_t process = live_fork(*state, keep_and_be_idle, (void *)(uintptr_t)kept);
+	dmonitor_session *session;
+	dmonitor *monitor;
+
+	while (!*kept || live_received(*state, "EXIT") < live_received(*state, "ENTER"))
+		continue;
+	assert_int_equal(kill(process, SIGSTOP), 0);
+	session = live_connect(*state, NULL);
+	monitor = live_open(session, "m", 0);
+	assert_int_equal(dmonitor_enter_for(monitor, 0), 0);
+	assert_false(dmonitor_abandoned(monitor));
+	assert_int_equal(dmonitor_exit(monitor), 0);
+	assert_int_equal(dmonitor_disconnect(&session), 0);
+	assert_int_equal(kill(process, SIGKILL), 0);
+	assert_int_equal(waitpid(process, NULL, 0), process);
+}
+
+static int keep_and_end(const char *endpoint, void *argument)
+{
+	const int *signal = argument;
+	const struct dmonitor_options options = { .lease_ms = *signal == SIGSTOP ? 300 : 3600000 };
+	dmonitor_session *session = live_connect(endpoint, &options);
+	dmonitor *monitor = live_open(session, "m", DMONITOR_LEND);
+
+	borrow(monitor);
+	use(monitor);
+	return raise(*signal);
+}
+
+static int64_t not_given_back(const char *endpoint)
+{
+	return live_received(endpoint, "ENTER") - live_received(endpoint, "EXIT");
+}
+
+/* Who is killed is out at once, whatever its lease; who is stopped when that is over. */
+static void who_ends_with_what_it_keeps_keeps_nobody_out(void **state)
+{
+	static int signals[] = { SIGKILL, SIGSTOP };
+	dmonitor_session *session;
+	dmonitor *monitor;
+	int64_t before;
+	bool kept;
+
+	for (size_t i = 0; i < 2; i++) {
+		/* It may have been held up, and have given the monitor back. */
+		do {
+			before = not_given_back(*state);
+			const pid_t process = live_fork(*state, keep_and_end, &signals[i]);
+
+			assert_int_equal(waitpid(process, NULL, WUNTRACED), process);
+			kept = not_given_back(*state) > before;
+			session = live_connect(*state, NULL);
+			monitor = live_open(session, "m", 0);
+			assert_int_equal(dmonitor_enter_for(monitor, 60000), 0);
+			assert_int_equal(dmonitor_exit(monitor), 0);
+			assert_int_equal(dmonitor_disconnect(&session), 0);
+			if (signals[i] == SIGSTOP) {
+				assert_int_equal(kill(process, SIGKILL), 0);
+				assert_int_equal(waitpid(process, NULL, 0), process);
+			}
+		} while (!kept);
+	}
+}
+
+/* The number that ${variable} is; 0: it has no value. */
+static int number(dmonitor *monitor, const char *variable)
+{
+	const void *value;
+	size_t size_bytes;
+	int found = 0;
+
+	if (dmonitor_get(monitor, variable, &value, &size_bytes) == 0)
+		memcpy(&found, value, sizeof(found));
+	return found;
+}
+
+static int set(dmonitor *monitor, const char *variable, int value)
+{
+	return dmonitor_set(monitor, variable, &value, sizeof(value));
+}
+
+static void what_was_written_is_there_for_the_next(void **state)
+{
+	static const unsigned flags[] = { DMONITOR_LEND, DMONITOR_LEND | DMONITOR_ASYNC_EXIT };
+	dmonitor_session *other = live_connect(*state, NULL);
+	dmonitor *wanted = live_open(other, "m", DMONITOR_LEND);
+
+	for (int i = 1; i < 50; i++) {
+		dmonitor_session *session = live_connect(*state, NULL);
+		dmonitor *monitor = live_open(session, "m", flags[i % 2]);
+
+		borrow(monitor);
+		assert_int_equal(dmonitor_enter(monitor), 0);
+		assert_int_equal(set(monitor, "x", i), 0);
+		assert_int_equal(dmonitor_exit(monitor), 0);
+		/* Half of them are gone, and have said goodbye. */
+		if (i % 4 < 2)
+			assert_int_equal(dmonitor_disconnect(&session), 0);
+		assert_int_equal(dmonitor_enter(wanted), 0);
+		assert_int_equal(number(wanted, "x"), i);
+		assert_int_equal(dmonitor_exit(wanted), 0);
+		assert_int_equal(dmonitor_disconnect(&session), 0);
+	}
+	assert_int_equal(dmonitor_disconnect(&other), 0);
+}
+
+static int write_pairs(const char *endpoint, void *argument)
+{
+	dmonitor_session *session = live_connect(endpoint, NULL);
+	dmonitor *monitor = live_open(session, "m", DMONITOR_LEND | DMONITOR_ASYNC_EXIT);
+
+	(void)argument;
+	while (dmonitor_enter(monitor) == 0 && set(monitor, "a", number(monitor, "a") + 1) == 0 &&
+	       set(monitor, "b", number(monitor, "b") + 1) == 0 && dmonitor_exit(monitor) == 0)
+		continue;
+	return 1;
+}
+
+/* What many uses have written goes with the monitor, or is lost with the process: of each use all
+ * or nothing. */
+static void each_use_is_whole(void **state)
+{
+	int last = 0;
+
+	for (int i = 0; i < 20; i++) {
+		const pid_t writer = live_fork(*state, write_pairs, NULL);
+		dmonitor_session *session = live_connect(*state, NULL);
+		dmonitor *monitor = live_open(session, "m", 0);
+
+		for (int before = last, reads = 0; last == before || reads < i; reads++) {
+			assert_int_equal(dmonitor_enter(monitor), 0);
+			assert_int_equal(number(monitor, "a"), number(monitor, "b"));
+			assert_true(number(monitor, "a") >= last);
+			last = number(monitor, "a");
+			assert_int_equal(dmonitor_exit(monitor), 0);
+		}
+		assert_int_equal(kill(writer, SIGKILL), 0);
+		assert_int_equal(waitpid(writer, NULL, 0), writer);
+		assert_int_equal(dmonitor_enter(monitor), 0);
+		assert_int_equal(number(monitor, "a"), number(monitor, "b"));
+		assert_true(number(monitor, "a") >= last);
+		assert_int_equal(dmonitor_disconnect(&session), 0);
+	}
+}
+
+/* Die as soon as it is confirmed that x is 1. */
+static int write_and_die(const char *endpoint, void *argument)
+{
+	const unsigned *flags = argument;
+	dmonitor_session *session = live_connect(endpoint, NULL);
+	dmonitor *monitor = live_open(session, "m", DMONITOR_LEND | *flags);
+
+	borrow(monitor);
+	if (dmonitor_enter(monitor) != 0 || set(monitor, "x", 1) != 0 ||
+	    dmonitor_exit(monitor) != 0)
+		return 1;
+	if (*flags == DMONITOR_ASYNC_EXIT &&
+	    (dmonitor_enter(monitor) != 0 || set(monitor, "x", 2) != 0 ||
+	     dmonitor_check(monitor) != 0))
+		return 1;
+	return raise(SIGKILL);
+}
+
+static void what_was_confirmed_outlives_its_writer(void **state)
+{
+	unsigned flags[] = { 0, DMONITOR_ASYNC_EXIT };
+
+	for (size_t i = 0; i < 2; i++) {
+		const pid_t writer = live_fork(*state, write_and_die, &flags[i]);
+		dmonitor_session *session;
+		dmonitor *monitor;
+
+		assert_int_equal(waitpid(writer, NULL, 0), writer);
+		session = live_connect(*state, NULL);
+		monitor = live_open(session, "m", 0);
+		assert_int_equal(dmonitor_enter(monitor), 0);
+		assert_int_equal(number(monitor, "x"), 1);
+		assert_int_equal(dmonitor_unset(monitor, "x"), 0);
+		assert_int_equal(dmonitor_disconnect(&session), 0);
+	}
+}
+
+static void who_writes_alone_need_not_enter_again(void **state)
+{
+	dmonitor_session *session = live_connect(*state, NULL);
+	dmonitor *monitor = live_open(session, "m", DMONITOR_LEND);
+
+	for (int i = 1; i <= TIMES; i++) {
+		assert_int_equal(dmonitor_enter(monitor), 0);
+		assert_int_equal(set(monitor, "x", i), 0);
+		assert_int_equal(dmonitor_exit(monitor), 0);
+	}
+	assert_true(live_received(*state, "ENTER") < TIMES / 2);
+	assert_true(live_received(*state, "WRITE") > TIMES / 2);
+	assert_int_equal(dmonitor_disconnect(&session), 0);
+}
+
+/* A use may write as much as without a loan, whatever the one before has written. */
+static void many_names_fit_use_after_use(void **state)
+{
+	dmonitor_session *session = live_connect(*state, NULL);
+	dmonitor *monitor = live_open(session, "m", DMONITOR_LEND | DMONITOR_ASYNC_EXIT);
+	char name[32];
+
+	for (int use = 1; use <= 20; use++) {
+		borrow(monitor);
+		for (int few = 0; few < 2; few++) {
+			assert_int_equal(dmonitor_enter(monitor), 0);
+			for (int i = few * 990; i < 1000; i++) {
+				snprintf(name, sizeof(name), "a.rather.long.name.%04d", i);
+				assert_int_equal(set(monitor, name, use), 0);
+			}
+			assert_int_equal(dmonitor_exit(monitor), 0);
+		}
+	}
+	assert_int_equal(dmonitor_disconnect(&session), 0);
+	session = live_connect(*state, NULL);
+	monitor = live_open(session, "m", 0);
+	assert_int_equal(dmonitor_enter(monitor), 0);
+	assert_int_equal(number(monitor, name), 20);
+	assert_int_equal(dmonitor_disconnect(&session), 0);
+}
+
+static int start_with_a_long_tenure(void **state)
+{
+	static const char *const arguments[] = { "--tenure-us", "100000", NULL };
+
+	return live_start_with(state, arguments);
+}
+
+/* The keeper has a timer for what is kept though others wait. Calls must not wake by that. */
+static void who_awaits_a_silent_server_uses_no_processor(void **state)
+{
+	const struct dmonitor_options options = { .lease_ms = 1000 };
+	const pid_t waiter = live_fork(*state, live_wait, NULL);
+	dmonitor_session *session;
+	dmonitor *monitor;
+	int64_t before_ns;
+
+	live_await_waiters(*state, "m", 1);
+	session = live_connect(*state, &options);
+	monitor = live_open(session, "m", DMONITOR_LEND | DMONITOR_ASYNC_EXIT);
+	for (int i = 0; i < 100; i++)
+		use(monitor);
+	assert_int_equal(dmonitor_enter(monitor), 0);
+	assert_int_equal(dmonitor_signal(monitor, "c"), 0);
+	assert_int_equal(dmonitor_exit(monitor), 0);
+	assert_int_equal(dmonitor_enter(monitor), 0);
+	assert_int_equal(kill(live_server(), SIGSTOP), 0);
+	before_ns = dmonitor_clock_cpu_ns(getpid());
+	assert_int_equal(dmonitor_check(monitor), ESTALE);
+	assert_true(dmonitor_clock_cpu_ns(getpid()) - before_ns < 100 * DMONITOR_NS_PER_MS);
+	assert_int_equal(kill(live_server(), SIGCONT), 0);
+	dmonitor_disconnect(&session);
+	live_join(waiter);
+}
+
+/* It asks nobody, but does not go on for longer than it would without a loan. */
+static void who_keeps_a_monitor_loses_it_with_the_session(void **state)
+{
+	const struct dmonitor_options options = { .lease_ms = 300 };
+	dmonitor_session *session = live_connect(*state, &options);
+	dmonitor *monitor = live_open(session, "m", DMONITOR_LEND);
+	int result;
+
+	borrow(monitor);
+	assert_int_equal(kill(live_server(), SIGSTOP), 0);
+	/* Not so often that the loan has no more tokens before. */
+	while ((result = dmonitor_enter(monitor)) == 0) {
+		(void)dmonitor_exit(monitor);
+		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + DMONITOR_NS_PER_MS);
+	}
+	assert_int_equal(result, ESTALE);
+	assert_int_equal(kill(live_server(), SIGCONT), 0);
+	dmonitor_disconnect(&session);
+}
+
+static void a_child_has_none_of_its_parents_loans(void **state)
+{
+	dmonitor_session *session = live_connect(*state, NULL);
+	dmonitor *monitor = live_open(session, "m", DMONITOR_LEND);
+	pid_t child;
+	int status;
+
+	borrow(monitor);
+	child = fork();
+	if (child == 0)
+		_exit(dmonitor_enter(monitor) != EINVAL);
+	assert_int_equal(waitpid(child, &status, 0), child);
+	assert_int_equal(status, 0);
+	use(monitor);
+	assert_int_equal(dmonitor_disconnect(&session), 0);
+}
+
+static void the_limits_of_a_loan_grow_with_the_round_trip_time(void **state)
+{
+	static const struct {
+		int64_t rtt_us, configured_us, age_us, period_us;
+		bool kept;
+	} cases[] = {
+		{ 50, 100, 99, 19, true },          { 50, 100, 100, 19, false },
+		{ 50, 100, 99, 20, false },         { 20000, 100, 4999, 1249, true },
+		{ 20000, 100, 5000, 1249, false },  { 20000, 100, 4999, 1250, false },
+		{ 20000, 50000, 49999, 100, true }, { 20000, 0, 0, 0, false },
+	};
+	static dmonitor_session session;
+	dmonitor monitor = { .session = &session };
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		session.rtt.min_ns = cases[i].rtt_us * 1000;
+		session.conversation.tenure_ns = cases[i].configured_us * 1000;
+		dmonitor_tenure_begin(&monitor, false);
+		monitor.loan.period_ns = cases[i].period_us * 1000;
+		if (dmonitor_loan_is_worth_keeping(&monitor, cases[i].age_us * 1000) !=
+		    cases[i].kept)
+			fail_msg("case %zu", i);
+	}
+}
+
+/* A turn at a contended monitor can take seconds there, so an average would adapt too slowly. */
+static void on_a_slow_network_one_quick_reentry_restores_lending(void **state)
+{
+	static dmonitor_session session = { .rtt.min_ns = 20 * DMONITOR_NS_PER_MS,
+		                            .conversation.tenure_ns = 100000 };
+	dmonitor monitor = { .session = &session, .flags = DMONITOR_LEND, .loan.shy_for = 3 };
+
+	(void)state;
+	dmonitor_tenure_begin(&monitor, false);
+	dmonitor_loan_used(&monitor, DMONITOR_NS_PER_S);
+	assert_true(dmonitor_loan_is_worth_keeping(&monitor, 0));
+	for (int64_t second = 2; second <= 5; second++)
+		dmonitor_loan_used(&monitor, second * DMONITOR_NS_PER_S);
+	assert_false(dmonitor_loan_is_worth_keeping(&monitor, 0));
+	assert_false(dmonitor_loan_asks(&monitor));
+	dmonitor_loan_used(&monitor, 5 * DMONITOR_NS_PER_S + 100000);
+	assert_true(dmonitor_loan_is_worth_keeping(&monitor, 0));
+	assert_true(dmonitor_loan_asks(&monitor));
+}
+
+/* Read the replies that have arrived, as the next call would, and return the estimate. */
+static int64_t rtt_ns(dmonitor_session *session)
+{
+	pthread_mutex_lock(&session->lock);
+	dmonitor_hear_all(session);
+	const int64_t min_ns = session->rtt.min_ns;
+	pthread_mutex_unlock(&session->lock);
+	return min_ns;
+}
+
+/* The client does not enter the monitor, so only a heartbeat can correct the estimate. With a
+ * lease of an hour, no regular heartbeat is due. */
+static void a_contended_loan_measures_the_round_trip_time(void **state)
+{
+	const struct dmonitor_options options = { .lease_ms = 3600000 };
+	const int64_t wrong_ns = 100 * DMONITOR_NS_PER_S;
+	dmonitor_session *session = live_connect(*state, &options);
+	dmonitor *monitor = live_open(session, "m", DMONITOR_LEND);
+
+	assert_true(rtt_ns(session) > 0);
+	pthread_mutex_lock(&session->lock);
+	session->rtt.min_ns = wrong_ns;
+	monitor->loan.begin_ns = dmonitor_clock_now_ns();
+	dmonitor_tenure_begin(monitor, true);
+	dmonitor_attend(session);
+	pthread_mutex_unlock(&session->lock);
+	const int64_t due_ns = dmonitor_clock_now_ns() + 20 * DMONITOR_NS_PER_S;
+	while (rtt_ns(session) == wrong_ns && dmonitor_clock_now_ns() < due_ns)
+		usleep(1000);
+	assert_true(rtt_ns(session) < wrong_ns);
+	assert_int_equal(dmonitor_disconnect(&session), 0);
+}
+
+#define LIVE(test) cmocka_unit_test_setup_teardown(test, live_start_tcp, live_stop)
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		LIVE(what_is_kept_costs_no_messages),
+		LIVE(what_is_kept_takes_no_lock),
+		LIVE(a_cached_lock_is_not_used_once_the_session_check_is_stale),
+		LIVE(each_use_has_a_token_and_all_have_that_of_the_loan),
+		LIVE(without_the_flag_nothing_is_kept),
+		LIVE(another_gets_what_is_kept),
+		LIVE(a_try_gets_what_is_kept_and_not_what_is_in_use),
+		LIVE(two_who_want_each_others_do_not_wait_for_ever),
+		LIVE(one_is_inside_at_a_time),
+		LIVE(who_waits_is_awakened_by_a_borrower),
+		LIVE(who_disconnects_abandons_nothing_that_it_keeps),
+		LIVE(an_idle_borrower_keeps_nobody_out),
+		LIVE(who_ends_with_what_it_keeps_keeps_nobody_out),
+		LIVE(what_was_written_is_there_for_the_next),
+		LIVE(each_use_is_whole),
+		LIVE(what_was_confirmed_outlives_its_writer),
+		LIVE(who_writes_alone_need_not_enter_again),
+		LIVE(many_names_fit_use_after_use),
+		cmocka_unit_test_setup_teardown(who_awaits_a_silent_server_uses_no_processor,
+		                                start_with_a_long_tenure, live_stop),
+		LIVE(who_keeps_a_monitor_loses_it_with_the_session),
+		LIVE(a_child_has_none_of_its_parents_loans),
+		cmocka_unit_test(the_limits_of_a_loan_grow_with_the_round_trip_time),
+		cmocka_unit_test(on_a_slow_network_one_quick_reentry_restores_lending),
+		LIVE(a_contended_loan_measures_the_round_trip_time),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,97 @@
+/*
+ * fuzz_zmtp.c: any bytes as what the other end of a connection says, with its greeting and behind
+ * it. A piece lies within them, is no other one when less has come, and reads the same when it is
+ * written.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "monitor/wire/zmtp.h"
+#include "replay.h"
+
+enum { FRAME_MAX = 1000 };
+
+static void check_frame(const struct zmtp_piece *frame)
+{
+	unsigned char again[ZMTP_HEAD_BYTES + FRAME_MAX];
+	const size_t head_bytes = zmtp_write_head(again, frame->body_bytes, frame->more);
+	struct zmtp_piece piece;
+
+	memcpy(again + head_bytes, frame->body, frame->body_bytes);
+	piece = zmtp_cut(again, head_bytes + frame->body_bytes, true, FRAME_MAX);
+	MUST(piece.kind == ZMTP_FRAME && piece.more == frame->more);
+	MUST(piece.body_bytes == frame->body_bytes);
+	MUST(memcmp(piece.body, frame->body, frame->body_bytes) == 0);
+}
+
+static void check_pong(const struct zmtp_piece *ping)
+{
+	unsigned char pong[ZMTP_PONG_BYTES];
+	const size_t size_bytes = zmtp_write_pong(pong, ping);
+
+	MUST(size_bytes <= sizeof(pong));
+	MUST(zmtp_ping_ttl_ns(ping) >= 0);
+	MUST(zmtp_cut(pong, size_bytes, true, 0).kind == ZMTP_COMMAND);
+}
+
+static void check_error(const struct zmtp_piece *error)
+{
+	char reason[ZMTP_COMMAND_BYTES];
+
+	zmtp_read_error(error, reason);
+	MUST(reason[0] != '\0');
+	for (const char *at = reason; *at != '\0'; at++)
+		MUST(*at >= ' ' && *at <= '~');
+}
+
+static void check_piece(const struct zmtp_piece *piece, const unsigned char *bytes, bool greeted)
+{
+	const struct zmtp_piece cut = zmtp_cut(bytes, piece->length - 1, greeted, FRAME_MAX);
+
+	MUST(cut.kind == ZMTP_NONE);
+	MUST(piece->kind == ZMTP_GREETING ||
+	     (piece->body > bytes && piece->body + piece->body_bytes == bytes + piece->length));
+	if (piece->kind == ZMTP_FRAME)
+		check_frame(piece);
+	if (piece->kind == ZMTP_PING)
+		check_pong(piece);
+	if (piece->kind == ZMTP_READY)
+		MUST(!zmtp_is_socket(piece, "DEALER") ||
+		     zmtp_is_socket(piece, "ROUTER") == zmtp_is_socket(piece, "REQ"));
+	if (piece->kind == ZMTP_ERROR)
+		check_error(piece);
+}
+
+static void hear(const unsigned char *bytes, size_t size_bytes, bool greeted)
+{
+	for (;;) {
+		const struct zmtp_piece piece = zmtp_cut(bytes, size_bytes, greeted, FRAME_MAX);
+
+		if (piece.kind == ZMTP_NONE || piece.kind == ZMTP_JUNK)
+			return;
+		MUST(piece.length > 0 && piece.length <= size_bytes);
+		check_piece(&piece, bytes, greeted);
+		greeted = true;
+		bytes += piece.length;
+		size_bytes -= piece.length;
+	}
+}
+
+static void hear_what_is_written(void)
+{
+	unsigned char bytes[ZMTP_GREETING_BYTES + 2 * ZMTP_COMMAND_BYTES];
+	size_t size_bytes = zmtp_write_greeting(bytes);
+
+	size_bytes += zmtp_write_ready(bytes + size_bytes, "DEALER");
+	size_bytes += zmtp_write_error(bytes + size_bytes, "no");
+	hear(bytes, size_bytes, false);
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
+{
+	if (size_bytes == 0)
+		hear_what_is_written();
+	hear(data, size_bytes, false);
+	hear(data, size_bytes, true);
+	return 0;
+}

@@ -1,0 +1,534 @@
+"""Tests of monitor_server --journal FILE: started again, however it ended, the server goes on where it was.
+
+    /usr/bin/python3 test_journal.py SERVER_PROGRAM [TEST]...
+"""
+import os
+import shutil
+import signal
+import socket
+import sqlite3
+import subprocess
+import sys
+import tempfile
+import threading
+from ctypes import byref, c_void_p
+
+sys.dont_write_bytecode = True
+
+from clients import Polling, Push, Queue
+from serving import WAY, has, own_sockets, queue_status, run, same, status, tests_of, until
+
+BUILD = os.path.dirname(os.path.abspath(sys.argv[1]))
+sys.path.insert(0, os.path.join(BUILD, "python"))
+import dmonitor
+from dmonitor._library import library
+from dmonitor._session import Session
+
+ASYNC_EXIT = 2  # DMONITOR_ASYNC_EXIT
+
+
+class Kept:
+    """A server with a journal, that can be killed and started again."""
+
+    def __init__(self, *options, wrapper=()):
+        self.folder = tempfile.mkdtemp(prefix="monitor-journal-")
+        self.journal = os.path.join(self.folder, "journal")
+        self.ipc = self.tcp = f"{WAY}ipc://{self.folder}/socket"
+        self.options = [option.replace("RECORD", self.folder + "/record") for option in options]
+        self.start(wrapper=wrapper)
+
+    def command(self):
+        return [os.path.join(BUILD, "monitor_server"), "--bind", self.ipc, "--journal", self.journal, *self.options]
+
+    def start(self, *options, wrapper=()):
+        self.process = subprocess.Popen([*wrapper, *self.command(), *options], stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+                                        text=True)
+        line = self.process.stdout.readline()
+        same(line, f"listening {self.ipc}\n", line or self.process.stderr.read())
+
+    def kill(self, how=signal.SIGKILL):
+        self.process.send_signal(how)
+        self.said = self.process.communicate(timeout=20)[1]
+
+    def restart(self, *options):
+        self.kill()
+        self.start(*options)
+
+    def refused(self, *needles, options=()):
+        """It must not start, and say why in one line."""
+        done = subprocess.run([*self.command(), *options], capture_output=True, text=True, timeout=20)
+        same((done.returncode, done.stderr.count("\n"), [needle for needle in needles if needle not in done.stderr]), (1, 1, []),
+             done.stderr)
+
+    def change(self, statement, *values):
+        with sqlite3.connect(self.journal) as database:
+            same(database.execute(statement, values).rowcount, 1, statement)
+        database.close()
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        if self.process.poll() is None:
+            self.kill(signal.SIGTERM)
+        shutil.rmtree(self.folder)
+
+
+def test_whatever_there_is_goes_on(_):
+    """An owner, one in line, a waiter, a variable; and who was told something finds that it is so."""
+    with Kept() as server:
+        monitor = dmonitor.DistributedMonitor("stock", server.ipc)
+        with monitor:
+            monitor.variables["items"] = [1, 2]
+        happened = []
+
+        def wait():
+            with dmonitor.DistributedMonitor("stock", server.ipc) as waiter:
+                waiter.wait("more")
+                happened.append(("woken", waiter.variables["items"]))
+
+        def enter():
+            with dmonitor.Lock("held", server.ipc):
+                happened.append(("entered",))
+
+        held = dmonitor.Lock("held", server.ipc)
+        held.acquire()
+        threads = [threading.Thread(target=wait), threading.Thread(target=enter)]
+        for thread in threads:
+            thread.start()
+        until(lambda: len(status(server, "stock")["waiters"]) == 1, "somebody waits")
+        until(lambda: status(server, "held")["line_length"] == 1, "somebody stands in line")
+        token = int(status(server, "held")["grants"])
+        for _ in range(3):
+            server.restart()
+            same(held.locked(), True)
+        same(happened, [], "nobody goes on by itself")
+        with monitor:
+            monitor.variables["items"] += [token]
+            monitor.signal("more")
+        held.release()
+        for thread in threads:
+            thread.join(20)
+        same(sorted(happened), [("entered",), ("woken", [1, 2, token])])
+
+
+def test_a_server_that_is_away_for_longer_than_a_lease_is_waited_for(_):
+    with Kept("--lease-ms", "300") as server:
+        door = dmonitor.DistributedMonitor("door", server.ipc)
+        door.enter()
+        token = door.token
+        server.kill()
+        until(lambda: door.token == 0, "nobody claims to own what another may have")
+        entered = []
+
+        def enter():
+            with dmonitor.Lock("other", server.ipc):
+                entered.append(True)
+
+        thread = threading.Thread(target=enter)
+        thread.start()
+        thread.join(0.6)
+        same(entered, [], "a call waits")
+        server.start()
+        thread.join(20)
+        same(entered, [True])
+        until(lambda: door.token == token, "it is ours again")
+        door.exit()
+
+
+def test_a_standby_takes_over(_):
+    with Kept() as server:
+        with dmonitor.DistributedMonitor("door", server.ipc) as door:
+            for how in signal.SIGKILL, signal.SIGTERM:
+                other = subprocess.Popen([*server.command(), "--standby"], stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+                                         text=True)
+                until(lambda: waits_for_lock(other.pid), "it waits for the journal")
+                same(status(server, "door")["owner"] is not None, True)
+                server.kill(how)
+                server.process = other
+                same(other.stdout.readline(), f"listening {server.ipc}\n")
+                same(status(server, "door")["owner"] is not None, True)
+                until(lambda: door.token, "we are back")
+
+
+def test_a_standby_may_have_an_endpoint_of_its_own(_):
+    """Who names both goes on at the other one."""
+    with Kept() as server:
+        places = [server.ipc, server.ipc + "2"]
+        with dmonitor.DistributedMonitor("door", ",".join(places)) as door:
+            token = door.token
+            for place in places[::-1]:
+                server.kill()
+                server.ipc = place
+                server.start()
+                until(lambda: door.token == token, "we are back")
+
+
+def waits_for_lock(pid):
+    with open("/proc/locks", encoding="utf-8") as locks:
+        return any("->" in line and f" {pid} " in line for line in locks)
+
+
+class Swallow:
+    """A way to a server that kills it when it says goodbye, and does not tell."""
+
+    def __init__(self, server):
+        self.server, self.path = server, server.ipc.removeprefix(WAY).removeprefix("ipc://")
+        self.socket = socket.socket(socket.AF_UNIX)
+        self.socket.bind(self.path + "-way")
+        self.socket.listen()
+        self.place = f"{server.ipc}-way"
+        self.swallowed = 0
+        threading.Thread(target=self.accept, daemon=True).start()
+
+    def accept(self):
+        while True:
+            near, far = self.socket.accept()[0], socket.socket(socket.AF_UNIX)
+            far.connect(self.path)
+            threading.Thread(target=self.forward, args=(near, far), daemon=True).start()
+            threading.Thread(target=self.forward, args=(far, near), daemon=True).start()
+
+    def forward(self, come_from, to):
+        while data := come_from.recv(65536):
+            if b'"bye"' in data:
+                self.swallowed += 1
+                self.server.restart()
+                break
+            to.sendall(data)
+        to.shutdown(socket.SHUT_RDWR)
+
+
+@own_sockets
+def test_a_goodbye_may_be_lost_with_the_server(_):
+    """All exits are confirmed before it, so nothing is left to be told."""
+    with Kept() as server:
+        way = Swallow(server)
+        session, door = Session(way.place), c_void_p()
+        library.dmonitor_open(session.pointer, b"door", ASYNC_EXIT, byref(door))
+        same([library.dmonitor_enter(door), library.dmonitor_exit(door), session.end(), way.swallowed], [0, 0, 0, 1])
+
+
+def test_who_does_not_come_back_is_dead(_):
+    """The next in line is told so; who died there too is granted nothing."""
+    code = "from dmonitor import *\nimport sys\nlock = Lock('door')\n%sprint(flush=True)\n%sEvent().wait()"
+    with Kept("--restart-grace-ms", "300", "--resume-ms", "50") as server:
+        environment = {**os.environ, "PYTHONPATH": os.path.join(BUILD, "python"), "DMONITOR_SERVER": server.ipc}
+        clients = []
+        for lines in ("lock.acquire()\n", ""), ("", "lock.acquire()\n"):
+            clients.append(subprocess.Popen([sys.executable, "-c", code % lines], stdout=subprocess.PIPE, env=environment))
+            clients[-1].stdout.readline()
+        until(lambda: status(server, "door")["line_length"] == 1, "somebody stands in line")
+        server.kill()
+        for client in clients:
+            client.kill()
+            client.communicate()
+        server.start()
+        with dmonitor.DistributedMonitor("door", server.ipc) as door:
+            same(door.abandoned, True)
+            same(status(server)["grants"], 1, "the dead were granted something")
+
+
+def test_polling_clients_go_on(_):
+    with Kept() as server:
+        with Polling(server.ipc.removeprefix(WAY), "ann") as ann:
+            token = ann.enter("door")["token"]
+            server.restart()
+            same(ann.do("CHECK_GRANT", "door")["token"], token)
+            ann.exit("door")
+            same(int(ann.enter("door")["token"]) > int(token), True, "tokens rise")
+
+
+def test_an_old_state_ends_all_clients(_):
+    """The machine has ended before all was on disk, or the file is a copy that was brought back."""
+    def boot(server):
+        server.change("UPDATE server SET value = 'another' WHERE name = 'boot'")
+
+    def bring_back(server):
+        shutil.copy(server.journal, server.journal + ".copy")
+        os.rename(server.journal + ".copy", server.journal)
+
+    for options, age, lost in ((["--sync", "process"], boot, True), ([], boot, False), ([], bring_back, True)):
+        with Kept(*options) as server:
+            monitor = dmonitor.DistributedMonitor("stock", server.ipc)
+            with monitor:
+                monitor.variables["items"] = 5
+            held = dmonitor.Lock("held", server.ipc)
+            held.acquire()
+            server.kill(signal.SIGTERM)
+            age(server)
+            server.start()
+            try:
+                held.release()
+                same(lost, False, "it was not told that it had lost the lock")
+            except dmonitor.SessionLost:
+                same(lost, True)
+            with dmonitor.DistributedMonitor("held", server.ipc) as door:
+                same(door.abandoned, lost)
+            with dmonitor.DistributedMonitor("stock", server.ipc) as again:
+                same(again.variables["items"], 5)
+
+
+def test_files_that_are_no_journal_are_left_alone(_):
+    with Kept() as server:
+        with dmonitor.DistributedMonitor("stock", server.ipc) as monitor:
+            monitor.variables["items"] = "x" * 100
+        server.refused("is in use by another server", options=("--state", server.folder + "/other"))
+        server.kill(signal.SIGTERM)
+        shutil.copy(server.journal, server.journal + ".whole")
+        server.refused("cannot start a record from a journal that already contains state",
+                       options=("--record", server.folder + "/record"))
+        server.change("UPDATE rows SET value = value || 'y' WHERE key LIKE 'variable%'")
+        server.refused("is corrupt at row \"variable\tstock\titems\"")
+        shutil.copy(server.journal + ".whole", server.journal)
+        server.change("DELETE FROM rows WHERE key LIKE 'monitor%'")
+        server.refused("is corrupt at row \"variable\tstock\titems\"")
+        shutil.copy(server.journal + ".whole", server.journal)
+        with open(server.journal, "r+b") as file:
+            file.seek(100)
+            file.write(b"\xff" * 3000)
+        server.refused("is corrupt or is not a monitor_server journal")
+        with open(server.journal, "w", encoding="utf-8") as file:
+            file.write("Dear diary, " * 100)
+        server.refused("is corrupt or is not a monitor_server journal")
+        os.remove(server.journal)
+        sqlite3.connect(server.journal).execute("CREATE TABLE mine (a)").connection.close()
+        server.refused("is another program's database")
+        shutil.copy(server.journal + ".whole", server.journal)
+        with sqlite3.connect(server.journal) as database:
+            database.execute("PRAGMA user_version = 9")
+        database.close()
+        server.refused("has format version 9", "use a newer release")
+        shutil.copy(server.journal + ".whole", server.journal)
+        server.refused("configured limits: a monitor exceeds --max-variables or --max-variable-bytes",
+                       options=("--max-variable-bytes", "50"))
+        server.refused("cannot write journal /none/x: No such file", options=("--journal", "/none/x"))
+
+
+def test_a_journal_of_the_first_format_goes_on(_):
+    """ann is inside, bob in line, cid waits, and dan, who polls, is elsewhere; as a released server has written it."""
+    with Kept("--restart-grace-ms", "2000") as server:
+        server.kill(signal.SIGTERM)
+        os.remove(server.journal)
+        with open(os.path.join(os.path.dirname(__file__), "../corpus/journal-1.sql"), encoding="utf-8") as script, \
+                open("/proc/sys/kernel/random/boot_id", encoding="utf-8") as boot, sqlite3.connect(server.journal) as database:
+            database.executescript(f"PRAGMA application_id = {0x646d6f6e}; PRAGMA user_version = 1;" + script.read())
+            about = os.stat(server.journal)
+            for name, value in ("boot", boot.read().strip()), ("file", f"{about.st_dev}:{about.st_ino}"):
+                database.execute("UPDATE server SET value = ? WHERE name = ?", (value, name))
+        database.close()
+        server.start()
+        stock = status(server, "stock")
+        same([stock["owner"]["id"], stock["line"][0]["id"], stock["waiters"][0]["id"], stock["waiters"][0]["condition_name"]],
+             ["ann", "bob", "cid", "more"])
+        same(status(server, "door")["owner"]["id"], "dan")
+        with Push(server.ipc.removeprefix(WAY), "eve") as eve:
+            grant = eve.enter("stock", variables_since="0")
+            same((grant["abandoned"], grant["set"], grant["values"]),
+                 (True, [{"name": "items", "size_bytes": 3}], [b"\0\1\xff"]))
+
+
+def test_a_torn_end_is_cut_off(_):
+    """Wherever the last writes end, what is there is a state that was: all of a turn or nothing of it."""
+    # Many of these states have an owner. --resume-ms spares the wait for its lease.
+    with Kept("--restart-grace-ms", "100", "--resume-ms", "50") as server:
+        with dmonitor.DistributedMonitor("stock", server.ipc) as monitor:
+            monitor.variables["one"] = monitor.variables["other"] = 0
+        for number in range(1, 9):
+            with monitor:
+                monitor.variables["one"] = monitor.variables["other"] = number
+        server.kill()
+        log = server.journal + "-wal"
+        with open(log, "rb") as file:
+            whole = file.read()
+        shutil.copy(server.journal, server.journal + ".whole")
+        seen = set()
+        for cut in range(0, len(whole) + 1, len(whole) // 24):
+            shutil.copy(server.journal + ".whole", server.journal)
+            with open(log, "wb") as file:
+                file.write(whole[:cut])
+            if os.path.exists(server.journal + "-shm"):
+                os.remove(server.journal + "-shm")
+            server.start()
+            with dmonitor.DistributedMonitor("stock", server.ipc) as again:
+                one, other = again.variables.get("one"), again.variables.get("other")
+            same(one, other, f"cut at {cut}")
+            seen.add(one)
+            server.kill()
+        same(len(seen) > 5, True, f"cuts made no difference: {seen}")
+
+
+def test_a_full_disk_is_waited_for(_):
+    wrapper = ["unshare", "--user", "--map-root-user", "--mount", "sh", "-ec",
+               'mount -t tmpfs -o size=400k tmpfs "$0"\nexec "$@"']
+    folder = tempfile.mkdtemp(prefix="monitor-full-")
+    if subprocess.run([*wrapper, folder, "true"], stderr=subprocess.DEVNULL, check=False).returncode != 0:
+        print("    not tried: no file system can be mounted here")
+        os.rmdir(folder)
+        return
+    with Kept() as server:
+        server.kill(signal.SIGTERM)
+        server.start("--journal", folder + "/journal", wrapper=[*wrapper, folder])
+        ballast = f"/proc/{server.process.pid}/root{folder}/ballast"
+        monitor = dmonitor.DistributedMonitor("stock", server.ipc)
+        with monitor:
+            monitor.variables["items"] = 1
+        with open(ballast, "wb", buffering=0) as file:
+            try:
+                while True:
+                    file.write(bytes(1024))
+            except OSError:
+                pass
+        written = threading.Event()
+
+        def write():
+            with monitor:
+                monitor.variables["items"] = "x" * 50000
+            written.set()
+
+        thread = threading.Thread(target=write)
+        thread.start()
+        same("clients get no replies until the write succeeds" in server.process.stderr.readline(), True)
+        same(written.is_set(), False)
+        os.remove(ballast)
+        thread.join(20)
+        same(written.is_set(), True)
+        same("is writable again" in server.process.stderr.readline(), True)
+    os.rmdir(folder)
+
+
+def test_a_record_goes_on_too(_):
+    """And the rules hold over all of it: who was told something finds that it is so."""
+    with Kept("--record", "RECORD") as server:
+        lock = dmonitor.Lock("door", server.ipc)
+        for _ in range(4):
+            with lock:
+                server.restart()
+            for _ in range(20):
+                with lock:
+                    pass
+        server.kill(signal.SIGTERM)
+        record = os.path.join(server.folder, "record")
+        with open(record, encoding="utf-8") as file:
+            same(sum('"event":"START"' in line for line in file), 5)
+        done = subprocess.run([os.path.join(BUILD, "monitor_check"), record], capture_output=True, text=True, timeout=60,
+                              check=False)
+        same((done.returncode, "all rules hold" in done.stdout), (0, True), done.stdout + done.stderr)
+        os.truncate(record, 100)
+        server.refused("cannot open record file")
+
+
+def test_a_server_that_is_killed_again_and_again_loses_nothing(_):
+    """Each item of a queue comes once, in order, though the server dies in between."""
+    with Kept() as server:
+        items, got = 600, []
+        queue = dmonitor.Queue(5, name="items", server=server.ipc)
+
+        def put():
+            for item in range(items):
+                queue.put(item)
+
+        def get():
+            while len(got) < items:
+                got.append(queue.get())
+
+        threads = [threading.Thread(target=put), threading.Thread(target=get)]
+        for thread in threads:
+            thread.start()
+        for kill in range(1, 7):
+            until(lambda: len(got) >= kill * items // 8, "items come", 60)
+            server.restart()
+        for thread in threads:
+            thread.join(60)
+        same(got, list(range(items)))
+
+
+# ----- Queues -----
+
+def operator(server, *words, **how):
+    return subprocess.Popen([os.path.join(BUILD, "dmonitor"), "--server", server.ipc, *words], stdout=subprocess.PIPE,
+                            stderr=subprocess.STDOUT, text=True, **how)
+
+
+def output_of(process, exit_status=0):
+    output = process.communicate(timeout=30)[0]
+    same(process.returncode, exit_status, output)
+    return output
+
+
+def test_items_in_every_state_and_waiting_clients_survive(_):
+    def snapshot():
+        return [{**queue_status(server, name), "oldest_ms": 0, "holders": 0} for name in ("q", "empty")]
+
+    with Kept() as server, Push(server.ipc, "ann", lease_ms=60000) as client:
+        queue = Queue(client, "q", capacity=3, max_deliveries=1)
+        queue.ask("PUT", b"acknowledged", b"failed", b"reserved")
+        for action in "ACK", "RELEASE":
+            queue.ask(action, token=queue.ask("TAKE", reserve=True)["token"])
+        delivery = queue.ask("TAKE", reserve=True)
+        waiting = [operator(server, *words.split()) for words in ("put q 1 2 3 4 5", "join q", "take empty")]
+        for name, field in ("q", "producers"), ("q", "joiners"), ("empty", "consumers"):
+            until(lambda: queue_status(server, name).get(field), field)
+        before = snapshot()
+        has(before[0], ready=3, blocked=2, reserved=1, failed=1)
+        for _ in range(2):
+            server.restart()
+            same(snapshot(), before)
+        client.resume()
+        client.repeat()
+        same(client.next(), delivery)
+        has(queue.ask("ACK", token=delivery["token"]), count=1)
+        same(output_of(operator(server, "take", "q", "--count", "5")), "1\n2\n3\n4\n5\n")
+        output_of(operator(server, "put", "empty", "late"))
+        same([output_of(process) for process in waiting], ["", "", "late"])
+        same(output_of(operator(server, "take", "q", "--failed")), "failed")
+        server.restart()
+        has(queue_status(server, "q"), bytes=0)
+
+
+def test_a_backlog_above_a_lowered_limit_can_be_drained(_):
+    with Kept() as server:
+        output_of(operator(server, "put", "q", *"abc"))
+        server.restart("--max-queue-bytes", "129")
+        same("more than --max-queue-bytes 129" in server.process.stderr.readline(), True)
+        for item in "abc":
+            same("--max-queue-bytes" in output_of(operator(server, "put", "q", "d"), 1), True)
+            same(output_of(operator(server, "take", "q")), item)
+        output_of(operator(server, "put", "q", "d"))
+
+
+def test_a_restored_backup_has_the_items_that_were_reserved(_):
+    with Kept() as server, Push(server.ipc, "ann", lease_ms=60000) as client:
+        queue = Queue(client, "q")
+        queue.ask("PUT", b"a", b"b")
+        queue.ask("TAKE", reserve=True)
+        sqlite3.connect(server.journal).execute("VACUUM INTO ?", (server.journal + ".copy",)).connection.close()
+        server.journal += ".copy"
+        server.restart()
+        same(output_of(operator(server, "take", "q", "--all")), "a\nb\n")
+
+
+def test_a_put_during_an_outage_does_not_report_a_full_queue(_):
+    with Kept() as server:
+        producer = operator(server, "put", "q", "--lines", "--try", stdin=subprocess.PIPE)
+        print("a", file=producer.stdin, flush=True)
+        same(output_of(operator(server, "take", "q")), "a")
+        server.kill()
+        os.remove(server.folder + "/socket")
+        with socket.create_server(server.folder + "/socket", family=socket.AF_UNIX) as silent:
+            silent.accept()[0].close()  # the client has noticed the outage
+        print("b", file=producer.stdin, flush=True)
+        same("added 1 item to q" in output_of(producer, 3), True)
+
+
+def test_the_format_version_changes_with_the_first_queue(_):
+    with Kept() as server:
+        for words, version in ("set m x 1", 1), ("queues", 1), ("put q a", 2), ("discard q", 2):
+            output_of(operator(server, *words.split()))
+            server.restart()
+            database = sqlite3.connect(server.journal)
+            same(database.execute("PRAGMA user_version").fetchone(), (version,), words)
+            database.close()
+
+
+if __name__ == "__main__":
+    run(tests_of(sys.modules[__name__]))

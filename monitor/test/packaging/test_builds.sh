@@ -1,0 +1,173 @@
+#!/bin/sh
+# test_builds.sh BUILD: projects of others build the library along, or find the installed one, as docs/using.md says:
+# with CMake, meson and make, from a git URL and as a submodule. The URL is that of a copy of this folder.
+set -u
+
+build=$1
+. "$(dirname "$0")/../support/check.sh"
+export MAKEFLAGS= # not those of the `make check` around this
+# Where a hook of git's runs the tests, these lead every git to the repository around.
+# shellcheck disable=SC2046 # names are words
+unset $(git rev-parse --local-env-vars)
+skipped=0
+
+# have PROGRAM...: whether all are here; what is not, is named.
+have()
+{
+	for program in "$@"; do
+		command -v "$program" >/dev/null && continue
+		echo "skipped: building with $program, which is not here"
+		skipped=$((skipped + 1))
+		return 1
+	done
+}
+
+# What git is told here alone. It takes submodules from URLs of files only if asked to.
+git()
+{
+	command git -c user.name=test -c user.email=test@localhost -c init.defaultBranch=main -c protocol.file.allow=always "$@"
+}
+
+# snippet LANGUAGE: what docs/using.md has in it, with the URL of the copy.
+snippet()
+{
+	awk -v begin="\`\`\`$1" '$0 == begin { on = 1; next } /^```$/ { on = 0 } on' docs/using.md |
+		sed "s|https://example.org/dmonitor.git|file://$folder/dmonitor|"
+}
+
+# project NAME: a folder with a program, the README's first. make takes no spaces in names; people do.
+project()
+{
+	project="$folder/projects of mine/$1"
+	mkdir -p "$project"
+	cp "$folder/program.c" "$project"
+}
+
+# with_cmake LINES [OPTION...]: configure and build $project, in whose CMakeLists.txt are LINES.
+with_cmake()
+{
+	printf 'cmake_minimum_required(VERSION 3.21)\nproject(program C)\n%s\n' "$1" >"$project/CMakeLists.txt"
+	shift
+	cmake -S "$project" -B "$project/build" -DCMAKE_C_FLAGS=-O0 "$@" && cmake --build "$project/build"
+}
+
+runs()
+{
+	timeout 20 "$1" | grep -x 'visit [0-9]*'
+}
+
+: >"$folder/listening"
+"$build/monitor_server" --bind "ipc://@builds-$$" >"$folder/listening" &
+server=$!
+pids=$server
+until grep -q listening "$folder/listening"; do kill -0 "$server" || exit 1; done
+awk '/^```c$/ { on = 1; next } /^```$/ { if (on) exit } on' README.md |
+	sed "s|tcp://127.0.0.1:5555|ipc://@builds-$$|" >"$folder/program.c"
+
+# What is not committed yet is tested, too.
+mkdir "$folder/dmonitor"
+tar -c --exclude='./build*' --exclude=./results --exclude=./plots --exclude=./.git . |
+	tar --no-same-owner -xC "$folder/dmonitor"
+{
+	git -C "$folder/dmonitor" init -q
+	git -C "$folder/dmonitor" add .
+	git -C "$folder/dmonitor" commit -qm "as it is"
+}
+
+# Where Debian has libraries: further from the headers. DESTDIR takes all from the place that it was told.
+libdir=lib/$(cc -dumpmachine)
+check "make installs the library" make B="$build" install-lib DESTDIR="$folder/make" PREFIX=/opt/dm LIBDIR="$libdir"
+
+# installed BY: the files are those that make installs.
+installed()
+{
+	(cd "$folder/make" && find . | sort) >"$folder/wanted"
+	(cd "$folder/$1" && find . | sort) | diff "$folder/wanted" -
+}
+
+# The library by itself: SOURCE in BUILD, where much of it is built already.
+cmake_installs()
+{
+	cmake -S "$1" -B "$2" -DCMAKE_C_FLAGS=-O0 -DCMAKE_INSTALL_PREFIX=/opt/dm -DCMAKE_INSTALL_LIBDIR="$libdir" &&
+		cmake --build "$2" && DESTDIR="$folder/cmake" cmake --install "$2" && installed cmake
+}
+meson_installs()
+{
+	meson setup -Dc_args=-O0 --prefix /opt/dm --libdir "$libdir" "$2" "$1" &&
+		meson install -C "$2" --destdir "$folder/meson" && installed meson
+}
+
+if have cmake ninja; then
+	project fetched
+	check "CMake fetches the library and builds it along" with_cmake "$(snippet cmake)" -G Ninja
+	check "the program runs" runs "$project/build/program"
+	echo 'int dmonitor_is_new = 1;' >>"$project/build/_deps/dmonitor-src/monitor/base/clock.c"
+	check "the library's source has changed" cmake --build "$project/build"
+	check "and with it the program" grep -q dmonitor_is_new "$project/build/program"
+	check "CMake installs the library as make does" \
+		cmake_installs "$project/build/_deps/dmonitor-src" "$project/build/_deps/dmonitor-build"
+	for library in dmonitor static; do
+		project "installed $library"
+		check "CMake finds what is installed: $library" \
+			with_cmake "$(snippet cmake | sed "1,/MakeAvailable/c find_package(dmonitor 0.1 REQUIRED)
+				s/::dmonitor/::$library/")" -DCMAKE_PREFIX_PATH="$folder/cmake/opt/dm"
+		check "the program runs" runs "$project/build/program"
+	done
+fi
+
+project submodule
+git -C "$project" init -q
+check "the library is a submodule" git -C "$project" submodule add -q "file://$folder/dmonitor"
+if have cmake; then
+	check "CMake builds the submodule along" \
+		with_cmake "$(snippet cmake | sed '1,/MakeAvailable/c add_subdirectory(dmonitor)')" -G "Unix Makefiles"
+	check "the program runs" runs "$project/build/program"
+fi
+snippet make >"$project/Makefile"
+check "make builds it along" make -C "$project" CFLAGS=-O0
+check "the program runs" runs "$project/program"
+
+if have meson ninja; then
+	project wrapped
+	mkdir "$project/subprojects"
+	snippet ini >"$project/subprojects/dmonitor.wrap"
+	{
+		echo "project('program', 'c')"
+		snippet meson
+	} >"$project/meson.build"
+	check "meson fetches the library" \
+		meson setup -Dc_args=-O0 --force-fallback-for=dmonitor "$project/build" "$project"
+	check "and builds it along" ninja -C "$project/build"
+	check "the program runs" runs "$project/build/program"
+	check "meson installs the library as make does" \
+		meson_installs "$project/subprojects/dmonitor" "$project/build/subprojects/dmonitor"
+fi
+
+# Without the system's folders nothing is found that the library needs.
+missing()
+{
+	make headers B="$folder/missing" CFLAGS=-nostdinc 2>&1 | tee "$folder/said"
+	grep -q 'sudo apt install libzmq3-dev libcjson-dev uthash-dev' "$folder/said"
+}
+check "what is missing is named, and how to get it" missing
+
+tilde_is_refused()
+{
+	# shellcheck disable=SC2088 # the tilde must reach make unexpanded
+	! make -n install-python PREFIX='~/local' >"$folder/said" 2>&1 && grep -q 'did not expand the ~' "$folder/said"
+}
+check "a PREFIX with an unexpanded ~ is refused" tilde_is_refused
+
+# -q runs no recipe, and -p prints the rules.
+is_serial()
+{
+	make -qp B="$folder/serial" "$@" 2>/dev/null | grep -q '^\.NOTPARALLEL:'
+}
+only_clean_is_serial()
+{
+	is_serial clean help && ! is_serial help
+}
+check "make -j runs nothing in parallel with clean" only_clean_is_serial
+
+echo "$passed passed, $failed failed, $skipped skipped"
+[ "$failed" -eq 0 ]

@@ -1,0 +1,18 @@
+#!/bin/sh
+# test_interface.sh BUILD: programs that were built with the first release go on with libdmonitor.so
+# as it is: interface.abi describes the library that they know, the buffer as it was then, and what came later as it came, by
+#     abidw --suppr interface.suppr --exported-interfaces-only --no-comp-dir-path --no-corpus-path \
+#         --no-show-locs --no-elf-needed --type-id-style hash --out-file interface.abi libdmonitor.so
+set -u
+
+here=$(dirname "$0")/..
+. "$here/support/check.sh"
+
+if ! command -v abidiff >/dev/null || [ "$(uname -m)" != x86_64 ]; then
+	echo "skipped: comparing interfaces, which needs abigail-tools and an x86-64 machine"
+	echo "0 passed, 0 failed, 1 skipped"
+	exit 0
+fi
+check "functions and options are those that released programs know" \
+	abidiff --suppressions "$here/interface.suppr" --no-added-syms "$here/interface.abi" "$1/libdmonitor.so"
+finish

@@ -1,0 +1,562 @@
+/*
+ * test_rwlock.c: each promise of the read-write lock in dmonitor_sync.h, with processes on a real
+ * server, some of which are killed. What is awaited are conditions.
+ */
+#include <errno.h>
+#include <sched.h>
+#include <setjmp.h>
+#include <signal.h>
+#include <stdarg.h>
+#include <stdatomic.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <cmocka.h>
+
+#include "monitor/dmonitor_sync.h"
+#include "monitor/test/support/live.h"
+
+#define MONITOR "rwlock:l"
+
+enum { USERS = 6, ROUNDS = 600 };
+
+/* A process that reads or writes until it may end. */
+struct user {
+	bool writes;
+	volatile bool begun, abandoned, may_end;
+	pid_t process;
+};
+
+static dmonitor_rwlock *open_l(dmonitor_session *session)
+{
+	dmonitor_rwlock *lock = NULL;
+
+	if (dmonitor_rwlock_open(session, "l", &lock) != 0)
+		fail_msg("%s", dmonitor_error(session));
+	return lock;
+}
+
+static int use(const char *endpoint, void *argument)
+{
+	struct user *user = argument;
+	dmonitor_session *session = live_connect(endpoint, NULL);
+	dmonitor_rwlock *lock = open_l(session);
+
+	if ((user->writes ? dmonitor_rwlock_write(lock) : dmonitor_rwlock_read(lock)) != 0)
+		return 1;
+	user->abandoned = dmonitor_rwlock_abandoned(lock);
+	user->begun = true;
+	while (!user->may_end)
+		sched_yield();
+	return dmonitor_rwlock_unlock(lock) != 0 || dmonitor_rwlock_close(&lock) != 0 ||
+	       dmonitor_disconnect(&session) != 0;
+}
+
+static int stop_and_use(const char *endpoint, void *argument)
+{
+	raise(SIGSTOP);
+	return use(endpoint, argument);
+}
+
+static void start(const char *endpoint, struct user *user, bool writes)
+{
+	*user = (struct user){ .writes = writes };
+	user->process = live_fork(endpoint, use, user);
+}
+
+static void await(const struct user *user)
+{
+	while (!user->begun)
+		sched_yield();
+}
+
+static void end(struct user *user)
+{
+	user->may_end = true;
+	live_join(user->process);
+}
+
+/* All in the order of asking; those who read one after the other do it together. */
+static void nobody_is_overtaken(void **state)
+{
+	struct user *users = live_shared(5 * sizeof(*users));
+
+	start(*state, &users[0], false);
+	await(&users[0]);
+	start(*state, &users[1], false);
+	await(&users[1]);
+	/* It is inside, waiting for the two. */
+	start(*state, &users[2], true);
+	live_await_line(*state, MONITOR "/2", 1);
+	start(*state, &users[3], false);
+	live_await_line(*state, MONITOR, 1);
+	start(*state, &users[4], false);
+	live_await_line(*state, MONITOR, 2);
+	end(&users[0]);
+	assert_false(users[2].begun || users[3].begun);
+	end(&users[1]);
+	await(&users[2]);
+	assert_false(users[3].begun || users[4].begun);
+	end(&users[2]);
+	await(&users[3]);
+	await(&users[4]);
+	end(&users[3]);
+	end(&users[4]);
+}
+
+static void who_dies_reading_is_over_with_it(void **state)
+{
+	struct user *users = live_shared(2 * sizeof(*users));
+
+	start(*state, &users[0], false);
+	await(&users[0]);
+	start(*state, &users[1], true);
+	live_await_line(*state, MONITOR "/1", 1);
+	live_kill(users[0].process);
+	await(&users[1]);
+	assert_false(users[1].abandoned);
+	end(&users[1]);
+}
+
+/* Who comes next is told, and nobody after it. */
+static void the_death_of_a_writer_is_told_once(void **state)
+{
+	for (int writes = 0; writes < 2; writes++) {
+		struct user *users = live_shared(3 * sizeof(*users));
+
+		start(*state, &users[0], true);
+		await(&users[0]);
+		start(*state, &users[1], writes);
+		live_await_line(*state, MONITOR, 1);
+		live_kill(users[0].process);
+		await(&users[1]);
+		assert_true(users[1].abandoned);
+		end(&users[1]);
+		start(*state, &users[2], false);
+		await(&users[2]);
+		assert_false(users[2].abandoned);
+		end(&users[2]);
+	}
+}
+
+/* Who was told, but then gave up, leaves it to the next. */
+static void who_gives_up_was_not_told(void **state)
+{
+	struct user *users = live_shared(2 * sizeof(*users));
+	dmonitor_session *session;
+	dmonitor_rwlock *lock;
+
+	start(*state, &users[0], false);
+	await(&users[0]);
+	/* It waits for who reads. */
+	start(*state, &users[1], true);
+	live_await_line(*state, MONITOR "/1", 1);
+	live_kill(users[1].process);
+	session = live_connect(*state, NULL);
+	lock = open_l(session);
+	while (dmonitor_rwlock_write_for(lock, 0) != EBUSY ||
+	       live_length(*state, MONITOR "/1", "line_length") != 0)
+		sched_yield();
+	assert_false(dmonitor_rwlock_abandoned(lock));
+	assert_int_equal(dmonitor_rwlock_read(lock), 0);
+	assert_true(dmonitor_rwlock_abandoned(lock));
+	assert_int_equal(dmonitor_rwlock_unlock(lock), 0);
+	assert_int_equal(dmonitor_rwlock_read(lock), 0);
+	assert_false(dmonitor_rwlock_abandoned(lock));
+	assert_int_equal(dmonitor_rwlock_close(&lock), 0);
+	assert_int_equal(dmonitor_disconnect(&session), 0);
+	end(&users[0]);
+}
+
+static void times_and_tries(void **state)
+{
+	dmonitor_session *sessions[] = { live_connect(*state, NULL), live_connect(*state, NULL) };
+	dmonitor_rwlock *first = open_l(sessions[0]), *second = open_l(sessions[1]);
+
+	assert_int_equal(dmonitor_rwlock_read_for(first, 0), 0);
+	assert_int_equal(dmonitor_rwlock_read_for(second, 0), 0);
+	assert_int_equal(dmonitor_rwlock_unlock(second), 0);
+	assert_int_equal(dmonitor_rwlock_write_for(second, 0), EBUSY);
+	assert_non_null(strstr(dmonitor_error(sessions[1]), "l is not available"));
+	assert_int_equal(dmonitor_rwlock_write_for(second, 1), ETIMEDOUT);
+	assert_int_equal(dmonitor_rwlock_unlock(first), 0);
+	assert_int_equal(dmonitor_rwlock_write_for(second, 0), 0);
+	assert_int_equal(dmonitor_rwlock_read_for(first, 0), EBUSY);
+	assert_int_equal(dmonitor_rwlock_read_for(first, 1), ETIMEDOUT);
+	assert_int_equal(dmonitor_rwlock_write_for(first, 0), EBUSY);
+	/* To close it unlocks. */
+	assert_int_equal(dmonitor_rwlock_close(&second), 0);
+	assert_int_equal(dmonitor_rwlock_write_for(first, 0), 0);
+	assert_int_equal(dmonitor_rwlock_close(&first), 0);
+	for (int i = 0; i < 2; i++)
+		assert_int_equal(dmonitor_disconnect(&sessions[i]), 0);
+}
+
+/* Whether entering twice is allowed makes no difference. */
+static void wrong_uses_are_explained(void **state)
+{
+	for (unsigned flags = 0; flags <= DMONITOR_RECURSIVE; flags += DMONITOR_RECURSIVE) {
+		const struct dmonitor_options options = { .flags = flags };
+		dmonitor_session *session = live_connect(*state, &options);
+		dmonitor_rwlock *lock = open_l(session), *other = open_l(session);
+
+		assert_int_equal(dmonitor_rwlock_unlock(lock), EPERM);
+		assert_int_equal(dmonitor_rwlock_read(lock), 0);
+		assert_int_equal(dmonitor_rwlock_read(lock), EDEADLK);
+		assert_int_equal(dmonitor_rwlock_write(lock), EDEADLK);
+		assert_int_equal(dmonitor_rwlock_write(other), EDEADLK);
+		assert_int_equal(dmonitor_rwlock_read(other), 0);
+		assert_int_equal(dmonitor_rwlock_unlock(other), 0);
+		assert_int_equal(dmonitor_rwlock_unlock(lock), 0);
+		assert_int_equal(dmonitor_rwlock_write(lock), 0);
+		assert_int_equal(dmonitor_rwlock_read(other), EDEADLK);
+		assert_int_equal(dmonitor_rwlock_write(other), EDEADLK);
+		assert_non_null(strstr(dmonitor_error(session), "already"));
+		assert_int_equal(dmonitor_rwlock_close(&lock), 0);
+		assert_int_equal(dmonitor_rwlock_open(session, "", &lock), EINVAL);
+		assert_int_equal(dmonitor_rwlock_open(session, "l", NULL), EINVAL);
+		assert_int_equal(dmonitor_rwlock_read(NULL), EINVAL);
+		assert_int_equal(dmonitor_rwlock_write(NULL), EINVAL);
+		assert_int_equal(dmonitor_rwlock_unlock(NULL), EINVAL);
+		assert_int_equal(dmonitor_rwlock_close(NULL), EINVAL);
+		assert_int_equal(dmonitor_rwlock_close(&lock), 0);
+		assert_int_equal(dmonitor_rwlock_close(&other), 0);
+		assert_int_equal(dmonitor_disconnect(&session), 0);
+	}
+}
+
+static int64_t messages(const char *endpoint)
+{
+	return live_received(endpoint, NULL) + live_sent(endpoint, NULL);
+}
+
+/* The header says what it costs; and readers that come and go cost a writer no more than one. */
+static void costs_are_as_said(void **state)
+{
+	dmonitor_session *session = live_connect(*state, NULL), *other;
+	dmonitor_rwlock *lock = open_l(session), *reader;
+	int64_t before;
+
+	assert_int_equal(dmonitor_rwlock_write(lock), 0);
+	assert_int_equal(dmonitor_rwlock_unlock(lock), 0);
+	before = messages(*state);
+	assert_int_equal(dmonitor_rwlock_write(lock), 0);
+	assert_int_equal(dmonitor_rwlock_unlock(lock), 0);
+	assert_int_equal(messages(*state) - before, 4);
+	before = messages(*state);
+	assert_int_equal(dmonitor_rwlock_read(lock), 0);
+	assert_int_equal(dmonitor_rwlock_unlock(lock), 0);
+	assert_int_equal(messages(*state) - before, 8);
+	for (int i = 0; i < 10; i++) {
+		other = live_connect(*state, NULL);
+		reader = open_l(other);
+		assert_int_equal(dmonitor_rwlock_read(reader), 0);
+		assert_int_equal(dmonitor_rwlock_close(&reader), 0);
+		assert_int_equal(dmonitor_disconnect(&other), 0);
+	}
+	before = messages(*state);
+	assert_int_equal(dmonitor_rwlock_write(lock), 0);
+	assert_int_equal(dmonitor_rwlock_unlock(lock), 0);
+	/* The readers removed the lock when they closed it, so this is a first use. */
+	assert_int_equal(messages(*state) - before, 6);
+	assert_int_equal(dmonitor_rwlock_close(&lock), 0);
+	assert_int_equal(dmonitor_disconnect(&session), 0);
+}
+
+/* STATUS for any monitor also has the server's counters. */
+static int64_t monitors(const char *endpoint)
+{
+	return live_length(endpoint, MONITOR, "monitors");
+}
+
+static int use_inherited(const char *endpoint, void *argument)
+{
+	dmonitor_rwlock *lock = *(dmonitor_rwlock **)argument;
+
+	(void)endpoint;
+	return dmonitor_rwlock_write(lock) != EINVAL || dmonitor_rwlock_unlock(lock) != EINVAL ||
+	       dmonitor_rwlock_read(lock) != EINVAL || dmonitor_rwlock_close(&lock) != 0;
+}
+
+static void a_child_has_nothing_of_its_parents(void **state)
+{
+	dmonitor_session *session = live_connect(*state, NULL);
+	dmonitor_rwlock *lock = open_l(session);
+
+	assert_int_equal(dmonitor_rwlock_write(lock), 0);
+	live_join(live_fork_beside_threads(*state, use_inherited, &lock));
+	assert_int_equal(dmonitor_rwlock_unlock(lock), 0);
+	assert_int_equal(dmonitor_rwlock_close(&lock), 0);
+	assert_int_equal(dmonitor_disconnect(&session), 0);
+}
+
+/* Sessions of all kinds together. */
+static const struct dmonitor_options kinds[USERS] = {
+	{ .flags = 0 },
+	{ .flags = DMONITOR_ASYNC_EXIT },
+	{ .flags = DMONITOR_LEND },
+	{ .flags = DMONITOR_LEND | DMONITOR_ASYNC_EXIT },
+	{ .flags = DMONITOR_RECURSIVE },
+	{ .poll_interval_ms = 1 },
+};
+
+struct crowd {
+	atomic_int comers, readers, most_readers;
+	volatile int left, right; /* the same, but while somebody writes */
+};
+
+static int use_often(const char *endpoint, void *argument)
+{
+	struct crowd *crowd = argument;
+	const int self = atomic_fetch_add(&crowd->comers, 1);
+	dmonitor_session *session = live_connect(endpoint, &kinds[self]);
+	dmonitor_rwlock *lock = open_l(session);
+
+	for (int i = 0; i < ROUNDS; i++) {
+		const bool writes = (i + self) % 4 == 0;
+
+		if ((writes ? dmonitor_rwlock_write(lock) : dmonitor_rwlock_read(lock)) != 0)
+			return 1;
+		if (writes) {
+			crowd->left++;
+			sched_yield();
+			crowd->right++;
+		} else {
+			const int left = crowd->left,
+			          readers = atomic_fetch_add(&crowd->readers, 1) + 1;
+
+			if (readers > crowd->most_readers)
+				crowd->most_readers = readers;
+			sched_yield();
+			if (crowd->right != left || crowd->left != left)
+				return 2;
+			atomic_fetch_sub(&crowd->readers, 1);
+		}
+		if (dmonitor_rwlock_unlock(lock) != 0)
+			return 3;
+		/* Closing removes the lock whenever it happens to be idle. */
+		if (i % 3 == 0 && dmonitor_rwlock_close(&lock) != 0)
+			return 4;
+		if (lock == NULL)
+			lock = open_l(session);
+	}
+	return dmonitor_rwlock_close(&lock) != 0 || dmonitor_disconnect(&session) != 0;
+}
+
+static void who_writes_is_alone(void **state)
+{
+	struct crowd *crowd = live_shared(sizeof(*crowd));
+
+	live_run(*state, use_often, crowd, USERS);
+	assert_int_equal(crowd->left, USERS * ROUNDS / 4);
+	assert_int_equal(crowd->right, USERS * ROUNDS / 4);
+	assert_true(crowd->most_readers > 1);
+	assert_int_equal(monitors(*state), 0);
+}
+
+/* A signal ends it in the midst of whatever it does. */
+static int use_until_death(const char *endpoint, void *argument)
+{
+	struct crowd *crowd = argument;
+	const int self = atomic_fetch_add(&crowd->comers, 1);
+	dmonitor_session *session = live_connect(endpoint, &kinds[self % USERS]);
+	dmonitor_rwlock *lock = open_l(session);
+
+	ualarm(1000 + 7919 * (unsigned)self % 20000, 0);
+	for (int i = self;; i++)
+		if ((i % 4 == 0 ? dmonitor_rwlock_write(lock) : dmonitor_rwlock_read(lock)) != 0 ||
+		    dmonitor_rwlock_unlock(lock) != 0)
+			return 1;
+}
+
+static void whoever_dies_the_others_go_on(void **state)
+{
+	struct crowd *crowd = live_shared(sizeof(*crowd));
+	struct user *user = live_shared(sizeof(*user));
+
+	for (int i = 0; i < 5; i++) {
+		pid_t processes[USERS];
+		int status;
+
+		for (int j = 0; j < USERS; j++)
+			processes[j] = live_fork(*state, use_until_death, crowd);
+		for (int j = 0; j < USERS; j++) {
+			assert_int_equal(waitpid(processes[j], &status, 0), processes[j]);
+			assert_true(WIFSIGNALED(status) && WTERMSIG(status) == SIGALRM);
+		}
+	}
+	start(*state, user, true);
+	await(user);
+	end(user);
+}
+
+static void one_lock_per_row_leaves_nothing(void **state)
+{
+	for (int kind = 0; kind < USERS; kind++) {
+		dmonitor_session *session = live_connect(*state, &kinds[kind]);
+
+		for (int row = 0; row < 20; row++) {
+			dmonitor_rwlock *lock;
+			char name[32];
+
+			snprintf(name, sizeof(name), "row%d", row);
+			assert_int_equal(dmonitor_rwlock_open(session, name, &lock), 0);
+			assert_int_equal(
+			    row % 2 ? dmonitor_rwlock_read(lock) : dmonitor_rwlock_write(lock), 0);
+			if (row % 3)
+				assert_int_equal(dmonitor_rwlock_unlock(lock), 0);
+			assert_int_equal(dmonitor_rwlock_close(&lock), 0);
+		}
+		assert_int_equal(dmonitor_disconnect(&session), 0);
+		assert_int_equal(monitors(*state), 0);
+	}
+}
+
+/* Open, read and close; returns whether the lock was abandoned. */
+static bool read_once(const char *endpoint)
+{
+	dmonitor_session *session = live_connect(endpoint, NULL);
+	dmonitor_rwlock *lock = open_l(session);
+	bool abandoned;
+
+	assert_int_equal(dmonitor_rwlock_read(lock), 0);
+	abandoned = dmonitor_rwlock_abandoned(lock);
+	assert_int_equal(dmonitor_rwlock_close(&lock), 0);
+	assert_int_equal(dmonitor_disconnect(&session), 0);
+	return abandoned;
+}
+
+static void await_no_session(const char *endpoint)
+{
+	while (live_length(endpoint, MONITOR, "sessions") != 0)
+		sched_yield();
+}
+
+static void the_next_user_removes_what_a_crash_left(void **state)
+{
+	struct user *users = live_shared(3 * sizeof(*users));
+
+	for (int writes = 0; writes < 2; writes++) {
+		const int count = writes ? 1 : 3;
+
+		for (int i = 0; i < count; i++) {
+			start(*state, &users[i], writes);
+			await(&users[i]);
+		}
+		for (int i = 0; i < count; i++)
+			live_kill(users[i].process);
+		await_no_session(*state);
+		assert_int_equal(read_once(*state), writes);
+		assert_int_equal(monitors(*state), 0);
+	}
+}
+
+static int fail_to_read_and_close_later(const char *endpoint, void *argument)
+{
+	struct user *user = argument;
+	dmonitor_session *session = live_connect(endpoint, NULL);
+	dmonitor_rwlock *lock = open_l(session);
+
+	if (dmonitor_rwlock_read_for(lock, 0) != EBUSY)
+		return 1;
+	user->begun = true;
+	while (!user->may_end)
+		sched_yield();
+	return dmonitor_rwlock_close(&lock) != 0 || dmonitor_disconnect(&session) != 0;
+}
+
+static void closing_does_not_hide_the_death_of_a_writer(void **state)
+{
+	struct user *users = live_shared(2 * sizeof(*users));
+
+	start(*state, &users[0], true);
+	await(&users[0]);
+	users[1].process = live_fork(*state, fail_to_read_and_close_later, &users[1]);
+	await(&users[1]);
+	live_kill(users[0].process);
+	while (live_length(*state, MONITOR, "abandonments") == 0)
+		sched_yield();
+	end(&users[1]);
+	assert_true(read_once(*state));
+	assert_int_equal(monitors(*state), 0);
+}
+
+/* Creating the variable must not release the shared monitor, or the second client would overtake.
+ */
+static void the_first_users_keep_their_order(void **state)
+{
+	struct user *users = live_shared(2 * sizeof(*users));
+	dmonitor_session *session;
+	dmonitor *monitor;
+
+	/* Children can only be forked while this process has no session, so they start stopped. */
+	for (int i = 0; i < 2; i++) {
+		users[i] = (struct user){ .writes = true };
+		users[i].process = live_fork(*state, stop_and_use, &users[i]);
+		assert_int_equal(waitpid(users[i].process, NULL, WUNTRACED), users[i].process);
+	}
+	session = live_connect(*state, NULL);
+	monitor = live_open(session, MONITOR, 0);
+	assert_int_equal(dmonitor_enter(monitor), 0);
+	for (int i = 0; i < 2; i++) {
+		assert_int_equal(kill(users[i].process, SIGCONT), 0);
+		live_await_line(*state, MONITOR, i + 1);
+	}
+	assert_int_equal(dmonitor_disconnect(&session), 0);
+	while (!users[0].begun && !users[1].begun)
+		sched_yield();
+	assert_false(users[1].begun);
+	end(&users[0]);
+	end(&users[1]);
+}
+
+static int start_full(void **state)
+{
+	static const char *const arguments[] = { "--max-all-variable-bytes", "1", NULL };
+
+	return live_start_with(state, arguments);
+}
+
+/* A reader that the server has not recorded would be invisible to writers. */
+static void a_full_server_refuses_the_lock(void **state)
+{
+	for (int kind = 0; kind < USERS; kind++) {
+		dmonitor_session *session = live_connect(*state, &kinds[kind]);
+		dmonitor_rwlock *lock = open_l(session);
+
+		assert_int_equal(dmonitor_rwlock_read(lock), ENOSPC);
+		dmonitor_rwlock_close(&lock);
+		dmonitor_disconnect(&session);
+		assert_int_equal(monitors(*state), 0);
+	}
+}
+
+#define TEST(name) cmocka_unit_test_setup_teardown(name, live_start_tcp, live_stop)
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		TEST(nobody_is_overtaken),
+		TEST(who_dies_reading_is_over_with_it),
+		TEST(the_death_of_a_writer_is_told_once),
+		TEST(who_gives_up_was_not_told),
+		TEST(times_and_tries),
+		TEST(wrong_uses_are_explained),
+		TEST(costs_are_as_said),
+		TEST(a_child_has_nothing_of_its_parents),
+		TEST(who_writes_is_alone),
+		TEST(whoever_dies_the_others_go_on),
+		TEST(one_lock_per_row_leaves_nothing),
+		TEST(the_next_user_removes_what_a_crash_left),
+		TEST(closing_does_not_hide_the_death_of_a_writer),
+		TEST(the_first_users_keep_their_order),
+		cmocka_unit_test_setup_teardown(a_full_server_refuses_the_lock, start_full,
+		                                live_stop),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,235 @@
+/* accepting.c: see accepting.h. */
+#include "accepting.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/epoll.h>
+#include <unistd.h>
+
+#include <utlist.h>
+
+#include "monitor/base/clock.h"
+#include "monitor/wire/endpoint.h"
+#include "listener.h"
+#include "server_log.h"
+
+/* New connections have a fifth of the time, so that who is there is served while others come. Of
+ * each it is counted beforehand what its handshake and its end will take. */
+enum { ACCEPTED_AT_ONCE = 32, ACCEPTED_UNTHROTTLED = 1024 };
+#define HANDSHAKE_COST_NS INT64_C(50000)
+static const struct budget_terms terms_of_accepting = { .divisor = 5,
+	                                                .burst_ns = 20 * DMONITOR_NS_PER_MS };
+
+struct listener {
+	struct source source; /* while not listening: a socket that reserves the port, or -1 */
+	struct listener *next;
+	bool listening;
+	int error; /* of the last attempt to reopen it */
+	struct listener_address address;
+	char zeromq_name[ZEROMQ_NAME_BYTES]; /* "": libzmq does not own the socket */
+	char endpoint[];
+};
+
+/* Start to accept connections at the socket of ${listener}. A failure closes the socket. */
+static int attach(struct dmonitor_transport *transport, struct listener *listener)
+{
+	const int result = endpoint_over_zeromq(listener->endpoint) != NULL
+	                       ? zeromq_listen(transport, listener->source.descriptor,
+	                                       listener->endpoint, listener->zeromq_name)
+	                       : peers_watch(transport, &listener->source, EPOLL_CTL_ADD, EPOLLIN);
+
+	listener->listening = result == 0;
+	if (result != 0) {
+		close(listener->source.descriptor);
+		listener->source.descriptor = -1;
+	}
+	return result;
+}
+
+int dmonitor_transport_bind(struct dmonitor_transport *transport, const char *endpoint, char *bound,
+                            size_t room_bytes)
+{
+	const size_t endpoint_bytes = strlen(endpoint) + 1;
+	struct listener *made = calloc(1, sizeof(*made) + endpoint_bytes);
+	int result;
+
+	if (made == NULL)
+		return ENOMEM;
+	memcpy(made->endpoint, endpoint, endpoint_bytes);
+	made->source.kind = SOURCE_LISTENER;
+	result = listener_open(endpoint, &made->source.descriptor, bound, room_bytes);
+	if (result == 0)
+		result = attach(transport, made);
+	if (result != 0) {
+		free(made);
+		return result;
+	}
+	made->address = listener_address_of(made->source.descriptor);
+	LL_PREPEND(transport->listeners, made);
+	return 0;
+}
+
+void accepting_free(struct dmonitor_transport *transport)
+{
+	struct listener *listener, *next;
+
+	LL_FOREACH_SAFE (transport->listeners, listener, next) {
+		if (listener->zeromq_name[0] == '\0' && listener->source.descriptor >= 0)
+			close(listener->source.descriptor);
+		free(listener);
+	}
+}
+
+/* ----- Accepting ----- */
+
+/* No descriptor is left for who is there: it is let in with the spare one, and out again. */
+static void turn_away(struct dmonitor_transport *transport, int listener)
+{
+	int descriptor;
+
+	close(transport->spare);
+	descriptor = listener_accept(listener);
+	if (descriptor >= 0)
+		close(descriptor);
+	transport->spare = open("/dev/null", O_RDONLY | O_CLOEXEC);
+}
+
+/* Let listeners rest until the next look, or go on. */
+static void rest(struct dmonitor_transport *transport, bool resting)
+{
+	transport->resting = resting;
+	for (struct listener *at = transport->listeners; at != NULL; at = at->next)
+		if (at->listening && at->zeromq_name[0] == '\0')
+			peers_watch(transport, &at->source, EPOLL_CTL_MOD, resting ? 0 : EPOLLIN);
+}
+
+/* The budget is charged in CPU time: a busy machine must not make accepting look expensive. */
+void accepting_take(struct dmonitor_transport *transport, int listener)
+{
+	const int64_t now_ns = dmonitor_clock_now_ns(), begin_cpu_ns = dmonitor_clock_cpu_ns(0);
+	const int limit = transport->unthrottled ? ACCEPTED_UNTHROTTLED : ACCEPTED_AT_ONCE;
+	int64_t cost_ns = 0;
+	int error = 0;
+
+	for (int i = 0; i < limit && error == 0; i++) {
+		const int descriptor = listener_accept(listener);
+
+		if (descriptor < 0)
+			error = errno;
+		else if (peers_add(transport, descriptor, NULL, now_ns) == NULL)
+			close(descriptor);
+		else
+			cost_ns += HANDSHAKE_COST_NS;
+	}
+	if (error == EMFILE || error == ENFILE)
+		turn_away(transport, listener);
+	if (!transport->unthrottled)
+		budget_charge(&transport->accepting, terms_of_accepting, now_ns,
+		              dmonitor_clock_cpu_ns(0) - begin_cpu_ns + cost_ns);
+	if (error == ENOMEM || error == ENOBUFS ||
+	    !budget_allows(&transport->accepting, terms_of_accepting, now_ns)) {
+		rest(transport, true);
+		transport->look_ns = dmonitor_clock_now_ns() + 10 * DMONITOR_NS_PER_MS;
+	}
+}
+
+void dmonitor_transport_throttle(struct dmonitor_transport *transport, bool throttled)
+{
+	transport->unthrottled = !throttled;
+}
+
+bool dmonitor_transport_has_backlog(const struct dmonitor_transport *transport)
+{
+	for (const struct listener *at = transport->listeners; at != NULL; at = at->next)
+		if (!at->listening ||
+		    poll(&(struct pollfd){ .fd = at->source.descriptor, .events = POLLIN }, 1, 0) >
+		        0)
+			return true;
+	return false;
+}
+
+/* ----- Suspension ----- */
+
+static void reopen(struct dmonitor_transport *transport, struct listener *listener)
+{
+	int result = listener_reopen(&listener->address, &listener->source.descriptor);
+
+	if (result == 0)
+		result = attach(transport, listener);
+	if (result != 0 && result != listener->error)
+		server_log(LOG_WARNS, "cannot listen on %s again: %s; retrying", listener->endpoint,
+		           listener_error(listener->endpoint, result));
+	listener->error = result;
+	transport->resting |= result != 0;
+}
+
+void accepting_resume(struct dmonitor_transport *transport)
+{
+	rest(transport, false);
+	for (struct listener *at = transport->listeners; at != NULL; at = at->next)
+		if (!at->listening && !transport->suspended)
+			reopen(transport, at);
+}
+
+/* libzmq closes a listener only together with its connections, which would end the sessions of
+ * polling clients. With ${keeps_zeromq}, its listeners drop connection attempts instead. */
+static void stop_listening(struct dmonitor_transport *transport, struct listener *listener,
+                           bool keeps_zeromq)
+{
+	if (listener->zeromq_name[0] == '\0') {
+		peers_watch(transport, &listener->source, EPOLL_CTL_DEL, 0);
+		close(listener->source.descriptor);
+	} else if (keeps_zeromq ||
+	           !zeromq_unbind(transport, listener->source.descriptor, listener->zeromq_name)) {
+		listener_drop_packets(listener->source.descriptor, true);
+		return;
+	}
+	listener->listening = false;
+	listener->zeromq_name[0] = '\0';
+	listener->source.descriptor = listener_reserve(&listener->address);
+}
+
+/* End the connection now, so that the client looks for another server. The loop notices the end
+ * later, and the error keeps it from counting as evidence of a crash. */
+static void disconnect(struct dmonitor_transport *transport, struct peer *peer)
+{
+	peer->stream.error = ECONNABORTED;
+	if (peer->stream.zeromq != NULL)
+		zeromq_shut_down(transport, peer->stream.zeromq);
+	else
+		shutdown(peer->stream.descriptor, SHUT_RDWR);
+}
+
+static void suspend(struct dmonitor_transport *transport)
+{
+	bool keeps_zeromq = false;
+
+	for (const struct peer *peer = transport->peers; peer != NULL; peer = peer->hh.next)
+		keeps_zeromq |= peer->polls && peer->stream.zeromq != NULL;
+	for (struct peer *peer = transport->peers; peer != NULL; peer = peer->hh.next)
+		if (!peer->stream.ended && ((peer->resumes && !peer->polls) ||
+		                            (peer->stream.zeromq != NULL && !keeps_zeromq)))
+			disconnect(transport, peer);
+	for (struct listener *at = transport->listeners; at != NULL; at = at->next)
+		if (at->listening)
+			stop_listening(transport, at, keeps_zeromq);
+}
+
+void dmonitor_transport_suspend(struct dmonitor_transport *transport, bool suspended)
+{
+	if (suspended == transport->suspended)
+		return;
+	transport->suspended = suspended;
+	if (suspended) {
+		suspend(transport);
+		return;
+	}
+	for (const struct listener *at = transport->listeners; at != NULL; at = at->next)
+		if (at->listening)
+			listener_drop_packets(at->source.descriptor, false);
+	accepting_resume(transport);
+	transport->look_ns = dmonitor_clock_now_ns();
+}

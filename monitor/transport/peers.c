@@ -1,0 +1,368 @@
+/* peers.c: see peers.h. */
+#include "peers.h"
+
+#include <errno.h>
+#include <stddef.h>
+#include <stdlib.h>
+#include <sys/epoll.h>
+#include <sys/socket.h>
+
+#include <utlist.h>
+
+#include "monitor/base/clock.h"
+#include "accepting.h"
+#include "listener.h"
+
+/* How often connections are looked at that may have to go, or to go on. */
+#define LOOK_NS (100 * DMONITOR_NS_PER_MS)
+
+/* What may take so long: to say hello; to read our last words. */
+#define HANDSHAKE_NS (2 * DMONITOR_NS_PER_S)
+#define FAREWELL_NS  (500 * DMONITOR_NS_PER_MS)
+
+/* How long who makes no sense waits for its end. */
+#define PUT_OFF_NS (400 * DMONITOR_NS_PER_MS)
+
+/* Bytes that a peer may leave unread while it is held up. */
+enum { UNREAD_BYTES = 4096 };
+
+/* Of all connections together so much may be kept that is no whole message. Beyond, the one with
+ * most goes, if that is more than the longest honest message. */
+enum {
+	KEPT_BYTES = 32 << 20,
+	BLAME_BYTES = DMONITOR_MESSAGE_BYTES + DMONITOR_VARIABLE_BYTES + DMONITOR_FRAMES * 9
+};
+
+int peers_watch(struct dmonitor_transport *transport, struct source *source, int operation,
+                uint32_t events)
+{
+	struct epoll_event event = { .events = events, .data.ptr = source };
+
+	if (source->descriptor < 0)
+		return 0;
+	return epoll_ctl(transport->epoll, operation, source->descriptor, &event) == 0 ? 0 : errno;
+}
+
+/* A peer that is held up is only asked whether it has gone. */
+static void watch_peer(struct dmonitor_transport *transport, struct peer *peer)
+{
+	const uint32_t in = peer->until_ns != 0 && !peer->gone ? EPOLLRDHUP : EPOLLIN;
+
+	peers_watch(transport, &peer->source, EPOLL_CTL_MOD, in | (peer->blocked ? EPOLLOUT : 0));
+}
+
+static struct peer *peer_of(struct gate_entry *entry)
+{
+	return (struct peer *)((char *)entry - offsetof(struct peer, gate));
+}
+
+/* ----- Turns ----- */
+
+void peers_wait_for_turn(struct dmonitor_transport *transport, struct peer *peer)
+{
+	if (peer->waits || peer->gone)
+		return;
+	peer->waits = true;
+	peer->waits_for_others = peer->until_ns != 0;
+	if (peer->waits_for_others)
+		DL_APPEND(transport->later, peer);
+	else
+		DL_APPEND(transport->turns, peer);
+}
+
+void peers_leave_turns(struct dmonitor_transport *transport, struct peer *peer)
+{
+	if (!peer->waits)
+		return;
+	peer->waits = false;
+	if (peer->waits_for_others)
+		DL_DELETE(transport->later, peer);
+	else
+		DL_DELETE(transport->turns, peer);
+}
+
+void peers_turn_to_floods(struct dmonitor_transport *transport)
+{
+	struct peer *peer = transport->later;
+
+	if (transport->turns != NULL || peer == NULL)
+		return;
+	peers_leave_turns(transport, peer);
+	peer->waits = true;
+	peer->waits_for_others = false;
+	DL_APPEND(transport->turns, peer);
+}
+
+/* ----- Writing ----- */
+
+static void flush(struct dmonitor_transport *transport, struct peer *peer)
+{
+	const int result = stream_flush(&peer->stream);
+
+	peer->writable = false;
+	if (result != 0 && result != EAGAIN) {
+		/* What it has sent before is served all the same. */
+		peer->readable = true;
+		peers_wait_for_turn(transport, peer);
+	}
+	if (peer->blocked == (result == EAGAIN))
+		return;
+	peer->blocked = result == EAGAIN;
+	watch_peer(transport, peer);
+}
+
+void peers_flush_all(struct dmonitor_transport *transport)
+{
+	if (transport->before_sending != NULL)
+		transport->before_sending(transport->before_context, transport->unsent != NULL);
+	transport->batch_arrivals = 0;
+	transport->batch_full = false;
+	while (transport->unsent != NULL) {
+		struct peer *peer = transport->unsent;
+
+		DL_DELETE2(transport->unsent, peer, prev_unsent, next_unsent);
+		peer->unsent = false;
+		if (!peer->gone && (!peer->blocked || peer->writable))
+			flush(transport, peer);
+	}
+}
+
+void peers_note_unsent(struct dmonitor_transport *transport, struct peer *peer)
+{
+	if (peer->unsent)
+		return;
+	peer->unsent = true;
+	DL_APPEND2(transport->unsent, peer, prev_unsent, next_unsent);
+}
+
+/* ----- Ends ----- */
+
+/* Nothing more is served of ${peer}; that is told next. */
+void peers_let_go(struct dmonitor_transport *transport, struct peer *peer)
+{
+	if (peer->gone)
+		return;
+	peers_leave_turns(transport, peer);
+	gate_close(&transport->gate, &peer->gate);
+	transport->held_up -= peer->until_ns != 0;
+	transport->kept_bytes -= stream_kept(&peer->stream);
+	peer->until_ns = 0;
+	peer->gone = true;
+	peer->cause = stream_close_cause(&peer->stream, peer->local);
+	DL_APPEND(transport->gone, peer);
+}
+
+void peers_close(struct dmonitor_transport *transport, struct peer *peer)
+{
+	DL_DELETE(transport->leaving, peer);
+	stream_close(&peer->stream);
+	free(peer);
+}
+
+/* A close with bytes unread would reset the connection, and could destroy the last answer. So the
+ * other end is told, and what it still sends is read for a moment. */
+void peers_say_farewell(struct dmonitor_transport *transport, struct peer *peer)
+{
+	if (peer->unsent)
+		peers_flush_all(transport);
+	HASH_DELETE(hh, transport->peers, peer);
+	DL_APPEND(transport->leaving, peer);
+	if (peer->stream.ended) {
+		peers_close(transport, peer);
+		return;
+	}
+	stream_flush(&peer->stream);
+	stream_stop(&peer->stream);
+	shutdown(peer->source.descriptor, SHUT_WR);
+	peer->until_ns = dmonitor_clock_now_ns() + FAREWELL_NS;
+	peer->blocked = false;
+	watch_peer(transport, peer);
+	if (transport->look_ns == INT64_MAX)
+		transport->look_ns = peer->until_ns;
+}
+
+void peers_hear_out(struct dmonitor_transport *transport, struct peer *peer)
+{
+	char bytes[4096];
+	const ssize_t length = recv(peer->source.descriptor, bytes, sizeof(bytes), 0);
+
+	if (length == 0 || (length < 0 && errno != EAGAIN && errno != EINTR))
+		peers_close(transport, peer);
+}
+
+/* ----- Coming ----- */
+
+struct peer *peers_add(struct dmonitor_transport *transport, int descriptor,
+                       struct zeromq_link *zeromq, int64_t now_ns)
+{
+	struct peer *peer = calloc(1, sizeof(*peer));
+	struct gate_entry *surplus;
+
+	if (peer == NULL)
+		return NULL;
+	peer->source = (struct source){ SOURCE_PEER, zeromq == NULL ? descriptor : -1 };
+	peer->number = ++transport->last_number;
+	HASH_ADD(hh, transport->peers, number, sizeof(peer->number), peer);
+	if (peer->hh.tbl == NULL)
+		goto err0;
+	peer->local = listener_is_local(descriptor);
+	listener_tell_user(descriptor, peer->key, sizeof(peer->key));
+	dmonitor_socket_peer_name(descriptor, peer->address);
+	if (zeromq != NULL)
+		stream_open_zeromq(&peer->stream, descriptor, zeromq);
+	else if (stream_open(&peer->stream, descriptor) != 0 ||
+	         peers_watch(transport, &peer->source, EPOLL_CTL_ADD, EPOLLIN) != 0)
+		goto err1;
+	peers_note_unsent(transport, peer);
+	surplus = gate_open(&transport->gate, &peer->gate, now_ns);
+	if (surplus != NULL)
+		peers_let_go(transport, peer_of(surplus));
+	if (transport->look_ns > now_ns + LOOK_NS)
+		transport->look_ns = now_ns + LOOK_NS;
+	return peer;
+err1:
+	HASH_DELETE(hh, transport->peers, peer);
+	free(peer->stream.out.bytes);
+err0:
+	free(peer);
+	return NULL;
+}
+
+/* ----- Looking after them ----- */
+
+/* Read no more of ${peer} for so long; what was read is served when nobody else is to be. */
+static void pause_peer(struct dmonitor_transport *transport, struct peer *peer, int64_t now_ns,
+                       int64_t pause_ns)
+{
+	const bool waits = peer->waits;
+
+	peers_leave_turns(transport, peer);
+	peer->until_ns = now_ns + pause_ns;
+	transport->held_up++;
+	if (waits)
+		peers_wait_for_turn(transport, peer);
+	watch_peer(transport, peer);
+	if (transport->look_ns > now_ns + LOOK_NS)
+		transport->look_ns = now_ns + LOOK_NS;
+}
+
+void peers_hold_up(struct dmonitor_transport *transport, struct peer *peer, int64_t now_ns)
+{
+	const size_t backlog_bytes = peer->stream.drained ? 0 : stream_waiting(&peer->stream);
+	const int64_t pause_ns = gate_pause_ns(&peer->gate, backlog_bytes, now_ns);
+
+	if (pause_ns != 0)
+		pause_peer(transport, peer, now_ns, pause_ns);
+}
+
+void peers_put_off(struct dmonitor_transport *transport, struct peer *peer)
+{
+	if (peer->put_off || peer->stream.ended) {
+		peers_let_go(transport, peer);
+		return;
+	}
+	peer->put_off = true;
+	transport->kept_bytes -= stream_kept(&peer->stream);
+	stream_stop(&peer->stream);
+	pause_peer(transport, peer, dmonitor_clock_now_ns(), PUT_OFF_NS);
+}
+
+void peers_go_on(struct dmonitor_transport *transport, struct peer *peer)
+{
+	peers_leave_turns(transport, peer);
+	peer->until_ns = 0;
+	transport->held_up--;
+	peer->readable = true;
+	watch_peer(transport, peer);
+	peers_wait_for_turn(transport, peer);
+}
+
+static void look_at_held_up(struct dmonitor_transport *transport, int64_t now_ns)
+{
+	for (struct peer *peer = transport->peers; transport->held_up > 0 && peer != NULL;
+	     peer = peer->hh.next) {
+		if (peer->gone || peer->until_ns == 0 || peer->until_ns > now_ns)
+			continue;
+		/* Who floods and reads no answers meanwhile has no use for any. */
+		if (stream_owes(&peer->stream, UNREAD_BYTES))
+			peers_let_go(transport, peer);
+		else
+			peers_go_on(transport, peer);
+	}
+}
+
+/* Who has said nothing valid for long goes, and who has not even greeted much earlier. */
+static void look_at_silent(struct dmonitor_transport *transport, int64_t now_ns)
+{
+	struct gate_entry *entry, *next;
+
+	while ((entry = gate_silent_too_long(&transport->gate, now_ns)) != NULL)
+		peers_let_go(transport, peer_of(entry));
+	for (entry = transport->gate.silent;
+	     entry != NULL && now_ns - entry->since_ns >= HANDSHAKE_NS; entry = next) {
+		struct peer *peer = peer_of(entry);
+
+		next = entry->next;
+		/* The handshake may be waiting for the server. */
+		if (!peer->stream.ready && !peer->unsent && stream_waiting(&peer->stream) == 0)
+			peers_let_go(transport, peer);
+	}
+}
+
+/* Close connections that stay silent beyond a PING's time to live. Unread bytes are not silence. */
+static void look_at_expiring(struct dmonitor_transport *transport, int64_t now_ns)
+{
+	transport->expiring = false;
+	for (struct peer *peer = transport->peers; peer != NULL; peer = peer->hh.next) {
+		if (peer->gone || peer->stream.expires_ns == 0)
+			continue;
+		if (peer->stream.expires_ns <= now_ns && stream_waiting(&peer->stream) == 0)
+			peers_let_go(transport, peer);
+		else
+			transport->expiring = true;
+	}
+}
+
+void peers_look(struct dmonitor_transport *transport, int64_t now_ns)
+{
+	struct peer *peer, *next;
+
+	if (transport->held_up > 0) /* replies that were held back must not count as unread */
+		peers_flush_all(transport);
+	look_at_silent(transport, now_ns);
+	look_at_held_up(transport, now_ns);
+	if (transport->expiring)
+		look_at_expiring(transport, now_ns);
+	DL_FOREACH_SAFE (transport->leaving, peer, next)
+		if (peer->until_ns <= now_ns)
+			peers_close(transport, peer);
+	if (transport->resting)
+		accepting_resume(transport);
+	transport->look_ns = transport->gate.silent != NULL || transport->held_up > 0 ||
+	                             transport->leaving != NULL || transport->expiring ||
+	                             transport->resting
+	                         ? now_ns + LOOK_NS
+	                         : INT64_MAX;
+}
+
+bool peers_keeps_too_much(const struct dmonitor_transport *transport, const struct peer *peer)
+{
+	return stream_kept(&peer->stream) > (size_t)transport->gate.limits.unread_kib * 1024;
+}
+
+/* Too much is kept of messages that are not complete: the one with most goes. */
+void peers_look_at_kept(struct dmonitor_transport *transport)
+{
+	size_t most = BLAME_BYTES;
+	struct peer *holder = NULL;
+
+	if (transport->kept_bytes <= KEPT_BYTES)
+		return;
+	for (struct peer *peer = transport->peers; peer != NULL; peer = peer->hh.next)
+		if (!peer->gone && stream_kept(&peer->stream) > most) {
+			most = stream_kept(&peer->stream);
+			holder = peer;
+		}
+	if (holder != NULL)
+		peers_let_go(transport, holder);
+}

@@ -1,0 +1,378 @@
+/* stream.c: see stream.h. */
+#include "stream.h"
+
+#include <errno.h>
+#include <linux/sockios.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+#include <sys/uio.h>
+#include <unistd.h>
+
+#include "monitor/base/clock.h"
+#include "monitor/wire/zmtp.h"
+#include "refusal.h"
+
+/* Room for most messages, and what is read at a time: memory is taken for what comes alone. */
+enum { ROOM_BYTES = 1024, READ_BYTES = 32 << 10 };
+
+/* What a way may have. */
+enum { WAY_FRAMES_MAX = 8, WAY_BYTES_MAX = 1024 };
+
+static unsigned char empty_frame[] = { 1, 0 }; /* with more to come */
+
+int stream_open(struct stream *stream, int descriptor)
+{
+	stream->descriptor = stream->queues = descriptor;
+	stream->answers = true;
+	if (!dmonitor_bytes_make_room(&stream->out, ZMTP_GREETING_BYTES))
+		return ENOMEM;
+	stream->out.end = zmtp_write_greeting(stream->out.bytes);
+	stream->left = stream->out.end;
+	return 0;
+}
+
+void stream_open_zeromq(struct stream *stream, int descriptor, struct zeromq_link *zeromq)
+{
+	stream->descriptor = -1;
+	stream->queues = descriptor;
+	stream->zeromq = zeromq;
+	stream->greeted = stream->ready = stream->answers = true;
+}
+
+void stream_close(struct stream *stream)
+{
+	if (stream->zeromq != NULL)
+		zeromq_hang_up(stream->zeromq);
+	else if (stream->descriptor >= 0)
+		close(stream->descriptor);
+	dmonitor_bytes_forget(&stream->in);
+	dmonitor_bytes_forget(&stream->out);
+	free(stream->way.bytes);
+	free(stream->earlier_way.bytes);
+}
+
+/* Whether errno means that the connection has failed. The kernel reports a reset only once, and
+ * later reads see EOF, so the stream keeps the first error. */
+static bool note_error(struct stream *stream)
+{
+	if (errno == EAGAIN || errno == EINTR)
+		return false;
+	if (stream->error == 0)
+		stream->error = errno;
+	return true;
+}
+
+enum dmonitor_close stream_close_cause(const struct stream *stream, bool local)
+{
+	if (!stream->ended)
+		return DMONITOR_CLOSE_UNCLEAR;
+	if (stream->error == 0 && stream->descriptor >= 0)
+		return DMONITOR_CLOSE_EOF;
+	return local &&
+	               (stream->error == 0 || stream->error == ECONNRESET || stream->error == EPIPE)
+	           ? DMONITOR_CLOSE_LOCAL
+	           : DMONITOR_CLOSE_UNCLEAR;
+}
+
+int stream_read(struct stream *stream)
+{
+	static unsigned char behind[READ_BYTES];
+	struct iovec room[2];
+	size_t there, more;
+	ssize_t length;
+
+	if (stream->zeromq != NULL) /* what there is has been taken */
+		return 0;
+	if (!dmonitor_bytes_make_room(&stream->in, ROOM_BYTES))
+		return ENOMEM;
+	there = stream->in.room - stream->in.end;
+	room[0] = (struct iovec){ stream->in.bytes + stream->in.end, there };
+	room[1] = (struct iovec){ behind, sizeof(behind) };
+	length = readv(stream->descriptor, room, 2);
+	if (length == 0 || (length < 0 && note_error(stream)))
+		stream->ended = true;
+	if (length <= 0)
+		return 0;
+	stream->expires_ns = 0;
+	stream->drained = length < ROOM_BYTES;
+	if ((size_t)length <= there) {
+		stream->in.end += (size_t)length;
+		return 0;
+	}
+	more = (size_t)length - there;
+	stream->in.end += there;
+	if (!dmonitor_bytes_make_room(&stream->in, more))
+		return ENOMEM;
+	dmonitor_bytes_put(&stream->in, behind, more);
+	return 0;
+}
+
+/* Append a command of ours. */
+static bool say(struct stream *stream, const unsigned char *bytes, size_t size_bytes)
+{
+	if (!dmonitor_bytes_make_room(&stream->out, size_bytes))
+		return false;
+	dmonitor_bytes_put(&stream->out, bytes, size_bytes);
+	return true;
+}
+
+/* The other end has told what it is. */
+static bool shake_hands(struct stream *stream, const struct zmtp_piece *ready)
+{
+	static const char *const types[] = { "DEALER", "REQ", "ROUTER" };
+	unsigned char bytes[ZMTP_COMMAND_BYTES];
+	bool known = false;
+
+	for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++)
+		known = known || zmtp_is_socket(ready, types[i]);
+	if (stream->ready)
+		return false;
+	stream->ready = known;
+	if (!known) {
+		refusal_log(REFUSAL_SOCKET_TYPE, stream->descriptor);
+		say(stream, bytes, zmtp_write_error(bytes, "Invalid-Socket-Type"));
+	}
+	return known && say(stream, bytes, zmtp_write_ready(bytes, "ROUTER"));
+}
+
+/* What is no frame is done at once. */
+static bool obey(struct stream *stream, const struct zmtp_piece *piece)
+{
+	unsigned char pong[ZMTP_PONG_BYTES];
+
+	switch (piece->kind) {
+	case ZMTP_GREETING:
+		stream->greeted = true;
+		return true;
+	case ZMTP_READY:
+		return shake_hands(stream, piece);
+	case ZMTP_PING:
+		if (zmtp_ping_ttl_ns(piece) > 0 &&
+		    stream->scanned + piece->length == stream_kept(stream))
+			stream->expires_ns = dmonitor_clock_now_ns() + zmtp_ping_ttl_ns(piece);
+		return stream->ready && say(stream, pong, zmtp_write_pong(pong, piece));
+	case ZMTP_ERROR:
+		return false;
+	default:
+		return stream->ready;
+	}
+}
+
+/* Remember the way of a request, for its answer. That of one which is still to be answered stays
+ * as the earlier one. */
+static bool note_way(struct stream *stream, const unsigned char *bytes, size_t size_bytes)
+{
+	struct stream_way *way = &stream->way;
+
+	if (!stream->answers) {
+		free(stream->earlier_way.bytes);
+		stream->earlier_way = *way;
+		*way = (struct stream_way){ .bytes = NULL };
+	}
+	free(way->bytes);
+	*way = (struct stream_way){ .size_bytes = size_bytes };
+	if (size_bytes <= sizeof(empty_frame))
+		return true;
+	way->bytes = malloc(size_bytes);
+	if (way->bytes == NULL)
+		return false;
+	memcpy(way->bytes, bytes, size_bytes);
+	return true;
+}
+
+/* The frames of the message that begins at ${message} and is complete. */
+static bool collect(struct stream *stream, const unsigned char *message, size_t size_bytes,
+                    struct dmonitor_frame *values, struct dmonitor_envelope *envelope)
+{
+	unsigned char way[WAY_BYTES_MAX];
+	size_t way_bytes = 0, before = 0;
+	bool behind = false; /* the empty frame */
+
+	*envelope = (struct dmonitor_envelope){ .values = values };
+	for (size_t at = 0; at < size_bytes;) {
+		const struct zmtp_piece piece =
+		    zmtp_cut(message + at, size_bytes - at, true, DMONITOR_FRAME_BYTES);
+
+		at += piece.length;
+		if (piece.kind != ZMTP_FRAME)
+			continue;
+		if (!behind) {
+			if (++before > WAY_FRAMES_MAX || way_bytes + piece.length > sizeof(way))
+				break;
+			memcpy(way + way_bytes, message + at - piece.length, piece.length);
+			way_bytes += piece.length;
+			behind = piece.body_bytes == 0;
+		} else if (envelope->frames++ == 0) {
+			envelope->bytes = (const char *)piece.body;
+			envelope->size_bytes = piece.body_bytes;
+		} else if (envelope->frames - 2 < DMONITOR_FRAMES) {
+			values[envelope->frames - 2] =
+			    (struct dmonitor_frame){ piece.body, piece.body_bytes };
+		}
+	}
+	return note_way(stream, way, envelope->frames > 0 ? way_bytes : 0);
+}
+
+enum stream_piece stream_take(struct stream *stream, struct dmonitor_frame values[DMONITOR_FRAMES],
+                              struct dmonitor_envelope *envelope)
+{
+	for (;;) {
+		const unsigned char *message = stream->in.bytes + stream->in.at;
+		const struct zmtp_piece piece = zmtp_cut(
+		    message + stream->scanned, dmonitor_bytes_size(&stream->in) - stream->scanned,
+		    stream->greeted, DMONITOR_FRAME_BYTES);
+
+		if (piece.kind == ZMTP_NONE)
+			return STREAM_NOTHING;
+		if (piece.kind == ZMTP_JUNK && !stream->greeted)
+			refusal_log(zmtp_version_fits(message, stream_kept(stream))
+			                ? REFUSAL_MECHANISM
+			                : REFUSAL_VERSION,
+			            stream->descriptor);
+		if (piece.kind == ZMTP_JUNK || (piece.kind == ZMTP_FRAME && !stream->ready) ||
+		    (piece.kind != ZMTP_FRAME && !obey(stream, &piece)))
+			return STREAM_BROKEN;
+		stream->scanned += piece.length;
+		/* What comes between messages is no part of one. */
+		if (piece.kind != ZMTP_FRAME && stream->scanned == piece.length) {
+			stream->in.at += piece.length;
+			stream->scanned = 0;
+		}
+		if (piece.kind != ZMTP_FRAME || piece.more)
+			continue;
+		stream->in.at += stream->scanned;
+		if (!collect(stream, message, stream->scanned, values, envelope))
+			return STREAM_BROKEN;
+		stream->message_bytes = stream->scanned;
+		stream->scanned = 0;
+		stream->answers = false;
+		return STREAM_MESSAGE;
+	}
+}
+
+void stream_tidy(struct stream *stream)
+{
+	if (dmonitor_bytes_size(&stream->in) == 0)
+		dmonitor_bytes_forget(&stream->in);
+}
+
+void stream_stop(struct stream *stream)
+{
+	const int least_bytes = 1;
+
+	/* Else the kernel would take megabytes more. */
+	setsockopt(stream->descriptor, SOL_SOCKET, SO_RCVBUF, &least_bytes, sizeof(least_bytes));
+	dmonitor_bytes_forget(&stream->in);
+	stream->scanned = 0;
+}
+
+bool stream_is_routed(const struct stream *stream)
+{
+	return stream->way.bytes != NULL;
+}
+
+/* The way back of an answer: that of the last request, or, as it has been answered, of the one
+ * before it that had to wait. */
+static struct stream_way way_back(struct stream *stream)
+{
+	const struct stream_way trivial = { empty_frame, sizeof(empty_frame) };
+	const struct stream_way way = stream->answers ? stream->earlier_way : stream->way;
+
+	stream->answers = true;
+	return way.bytes == NULL ? trivial : way;
+}
+
+int stream_send(struct stream *stream, const char *text, const struct dmonitor_variable *variables)
+{
+	const struct dmonitor_variable *value = dmonitor_variable_set(variables);
+	const struct stream_way way = way_back(stream);
+	const size_t text_bytes = strlen(text);
+	size_t size_bytes = way.size_bytes + ZMTP_HEAD_BYTES + text_bytes;
+	unsigned char head[ZMTP_HEAD_BYTES];
+
+	for (const struct dmonitor_variable *at = value; at != NULL;
+	     at = dmonitor_variable_set(at->next))
+		size_bytes += ZMTP_HEAD_BYTES + at->size_bytes;
+	if (!dmonitor_bytes_make_room(&stream->out, size_bytes))
+		return ENOMEM;
+	dmonitor_bytes_put(&stream->out, way.bytes, way.size_bytes);
+	dmonitor_bytes_put(&stream->out, head, zmtp_write_head(head, text_bytes, value != NULL));
+	dmonitor_bytes_put(&stream->out, text, text_bytes);
+	while (value != NULL) {
+		const struct dmonitor_variable *next = dmonitor_variable_set(value->next);
+
+		dmonitor_bytes_put(&stream->out, head,
+		                   zmtp_write_head(head, value->size_bytes, next != NULL));
+		dmonitor_bytes_put(&stream->out, value->bytes, value->size_bytes);
+		value = next;
+	}
+	stream->unsent++;
+	return 0;
+}
+
+/* ${size_bytes} more were written: see which answers that ends. */
+static void note_written(struct stream *stream, size_t size_bytes)
+{
+	stream->written += size_bytes;
+	while (size_bytes > 0) {
+		size_t step;
+
+		if (stream->left == 0) {
+			const struct zmtp_piece piece =
+			    zmtp_cut(stream->out.bytes + stream->out.at,
+			             dmonitor_bytes_size(&stream->out), true, SIZE_MAX);
+
+			stream->left = piece.length;
+			stream->is_last = piece.kind == ZMTP_FRAME && !piece.more;
+		}
+		step = size_bytes < stream->left ? size_bytes : stream->left;
+		stream->out.at += step;
+		stream->left -= step;
+		size_bytes -= step;
+		stream->unsent -= stream->left == 0 && stream->is_last;
+	}
+}
+
+int stream_flush(struct stream *stream)
+{
+	if (stream->zeromq != NULL)
+		return zeromq_flush(stream);
+	while (dmonitor_bytes_size(&stream->out) > 0) {
+		const ssize_t length = send(stream->descriptor, stream->out.bytes + stream->out.at,
+		                            dmonitor_bytes_size(&stream->out), MSG_NOSIGNAL);
+
+		if (length < 0 && (note_error(stream) || errno == EAGAIN))
+			return errno;
+		if (length > 0)
+			note_written(stream, (size_t)length);
+	}
+	dmonitor_bytes_forget(&stream->out);
+	return 0;
+}
+
+bool stream_owes(struct stream *stream, size_t size_bytes)
+{
+	const size_t unsent = dmonitor_bytes_size(&stream->out);
+	int kept = 0;
+
+	/* The kernel has no more than was written since it was asked, and then. */
+	if (unsent + stream->written <= size_bytes)
+		return false;
+	stream->written = ioctl(stream->queues, SIOCOUTQ, &kept) == 0 ? (size_t)kept : 0;
+	return unsent + stream->written > size_bytes;
+}
+
+size_t stream_kept(const struct stream *stream)
+{
+	return dmonitor_bytes_size(&stream->in);
+}
+
+size_t stream_waiting(const struct stream *stream)
+{
+	int waiting = 0;
+
+	ioctl(stream->queues, FIONREAD, &waiting);
+	return (size_t)waiting;
+}

@@ -1,0 +1,87 @@
+/*
+ * stream.h: one connection: what has come of it is cut into messages, and what is to be sent waits
+ * until its socket takes it.
+ */
+#ifndef DMONITOR_STREAM_H
+#define DMONITOR_STREAM_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "monitor/wire/bytes.h"
+#include "monitor/wire/wire_envelope.h"
+#include "zeromq.h"
+
+/* The frames before a request's own, as they came, which its answer repeats; the last is empty. */
+struct stream_way {
+	unsigned char *bytes; /* NULL: that one alone */
+	size_t size_bytes;
+};
+
+/* All zero but for its descriptor before it is greeted. */
+struct stream {
+	int descriptor;             /* -1: it has no socket of ours, */
+	struct zeromq_link *zeromq; /* but this, which is greeted; NULL: that has ended */
+	int queues;                 /* the socket that the kernel is asked about */
+	bool greeted, ready;        /* the other end has said hello, and what it is */
+	bool ended;                 /* nothing more will come */
+	bool drained;               /* the last read was short, so the socket had no backlog */
+	int error;                  /* the first failure of a read or write; 0: none */
+	int64_t expires_ns; /* the last thing received was a PING that lives until then; or 0 */
+	struct dmonitor_bytes in, out;
+	size_t scanned;                     /* bytes of a message that is not complete */
+	size_t message_bytes;               /* of the last one that was */
+	size_t unsent;                      /* answers that are not all written */
+	size_t left;                        /* bytes of the frame that is being written, */
+	bool is_last;                       /* which is the last one of its answer */
+	size_t written;                     /* bytes since the kernel was asked what it still has */
+	struct stream_way way, earlier_way; /* of the last request; of the last without an answer */
+	bool answers;                       /* the last request has been answered, or is none */
+};
+
+enum stream_piece { STREAM_NOTHING, STREAM_MESSAGE, STREAM_BROKEN };
+
+/* Begin, over our socket ${descriptor}: 0 or ENOMEM. */
+int stream_open(struct stream *stream, int descriptor);
+
+/* Begin, over ${zeromq}, whose socket is ${descriptor}. */
+void stream_open_zeromq(struct stream *stream, int descriptor, struct zeromq_link *zeromq);
+
+/* Close it, and free what it holds. */
+void stream_close(struct stream *stream);
+
+/* Read what has come: 0; ENOMEM. */
+int stream_read(struct stream *stream);
+
+/* Take the next message out of what was read. ${envelope} lends from it, and from ${values}, until
+ * stream_tidy(). BROKEN: the other end speaks no ZMTP, or memory has run out. */
+enum stream_piece stream_take(struct stream *stream, struct dmonitor_frame values[DMONITOR_FRAMES],
+                              struct dmonitor_envelope *envelope);
+
+/* The message that was taken last has been served. */
+void stream_tidy(struct stream *stream);
+
+/* Take no more of it, and forget what was read. */
+void stream_stop(struct stream *stream);
+
+/* What the end of the connection shows; ${local}: the peer is on loopback or ipc. */
+enum dmonitor_close stream_close_cause(const struct stream *stream, bool local);
+
+/* Whether requests come from behind a way of their own, so that only answers find back. */
+bool stream_is_routed(const struct stream *stream);
+
+/* Put an answer behind what is to be sent: 0 or ENOMEM. */
+int stream_send(struct stream *stream, const char *text, const struct dmonitor_variable *variables);
+
+/* Write what the socket takes: 0; EAGAIN where something is left; others: it is gone. */
+int stream_flush(struct stream *stream);
+
+/* Whether more than ${size_bytes} were sent and not taken by the other end. */
+bool stream_owes(struct stream *stream, size_t size_bytes);
+
+/* Bytes that were read and not taken; and that have come and were not read. */
+size_t stream_kept(const struct stream *stream);
+size_t stream_waiting(const struct stream *stream);
+
+#endif

@@ -1,0 +1,105 @@
+/*
+ * transport.h: the server's sockets: messages in and out, and word of closed connections, in the
+ * order in which they are to be served. Functions return 0 or an errno value. Single-threaded.
+ */
+#ifndef DMONITOR_TRANSPORT_H
+#define DMONITOR_TRANSPORT_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "monitor/wire/wire_envelope.h"
+#include "gate.h"
+
+struct dmonitor_transport;
+struct keys;
+
+enum dmonitor_arrival_kind {
+	DMONITOR_ARRIVAL_NONE,    /* the time is over */
+	DMONITOR_ARRIVAL_MESSAGE, /* request of peer, to be freed with dmonitor_request_fini() */
+	DMONITOR_ARRIVAL_CLOSED,  /* peer's connection is gone, or can no longer be served */
+	DMONITOR_ARRIVAL_HANGUP,  /* SIGHUP: files are to be read again */
+	DMONITOR_ARRIVAL_SIGNAL   /* SIGTERM or SIGINT */
+};
+
+struct dmonitor_arrival {
+	enum dmonitor_arrival_kind kind;
+	uint64_t peer;   /* a number for a connection: never 0, never used again */
+	bool local;      /* the peer is on this machine */
+	const char *key; /* by which it was let in; "": it needed none */
+	bool heavy;  /* it may cost much: dmonitor_transport_charge() is wanted once it is served */
+	bool direct; /* of a HELLO: no proxy hides how the client's own connection ends */
+	enum dmonitor_close cause; /* of CLOSED */
+	struct dmonitor_request request;
+	struct dmonitor_envelope envelope; /* of MESSAGE; lent until the next arrival */
+};
+
+/* SIGTERM, SIGINT and SIGHUP are blocked and become arrivals. ${spins}: see spin.h. */
+int dmonitor_transport_new(const struct gate_limits *limits, bool spins,
+                           struct dmonitor_transport **transport);
+
+/* Call ${before} with ${context} before replies are sent (${sending}), and before each wait. The
+ * transport then holds replies back while it has more input, so that they share one call. */
+void dmonitor_transport_before_sending(struct dmonitor_transport *transport,
+                                       void (*before)(void *context, bool sending), void *context);
+
+/* Refuse new connections while the server is ${suspended}, and disconnect the clients that can
+ * resume their sessions. May be called from ${before}. */
+void dmonitor_transport_suspend(struct dmonitor_transport *transport, bool suspended);
+
+/* Whether accepting connections is limited to a share of the server's time, as it is at first. */
+void dmonitor_transport_throttle(struct dmonitor_transport *transport, bool throttled);
+
+/* Whether connections are waiting to be accepted, or an endpoint is closed. */
+bool dmonitor_transport_has_backlog(const struct dmonitor_transport *transport);
+
+/* The number of connections that count towards the limit. */
+int64_t dmonitor_transport_connections(const struct dmonitor_transport *transport);
+
+/* Sends what is still to be sent, for half a second at most. */
+void dmonitor_transport_free(struct dmonitor_transport **transport);
+
+/* From now on ${keys} say who may connect to encrypted endpoints, and those that are connected and
+ * no longer on the list are let go. They must stay. */
+void dmonitor_transport_set_keys(struct dmonitor_transport *transport, const struct keys *keys);
+
+/* Call ${visit} for each connection, with the key that it was admitted by. */
+void dmonitor_transport_each_peer(const struct dmonitor_transport *transport,
+                                  void (*visit)(void *context, uint64_t peer, const char *key),
+                                  void *context);
+
+/* The address of ${peer}, and the ${key} that it was admitted by; NULL: its connection is gone. */
+const char *dmonitor_transport_address(const struct dmonitor_transport *transport, uint64_t peer,
+                                       const char **key);
+
+/* Listen at ${endpoint}, as listener_open() does. An encrypted one needs the keys before. */
+int dmonitor_transport_bind(struct dmonitor_transport *transport, const char *endpoint, char *bound,
+                            size_t room_bytes);
+
+/**
+ * dmonitor_transport_next(transport, deadline_ns, arrival):
+ * What comes next, until the monotonic clock reads ${deadline_ns}. Whatever a connection has sent
+ * comes before word of its end. NONE comes late where messages keep coming, but it comes.
+ * Errors   ENOMEM
+ */
+int dmonitor_transport_next(struct dmonitor_transport *transport, int64_t deadline_ns,
+                            struct dmonitor_arrival *arrival);
+
+/* Send ${text} and the values of ${variables} to ${peer}; ${fault}: it is an error of its own. A
+ * peer that takes nothing, or gets nothing but errors, is then told CLOSED, and its connection
+ * ended. */
+void dmonitor_transport_send(struct dmonitor_transport *transport, uint64_t peer, const char *text,
+                             const struct dmonitor_variable *variables, bool fault);
+
+/* What ${peer} asked for last has been served now: its time is put down to it. Who takes too much
+ * of it so, and all who do together, are refused heavy requests for a while. */
+void dmonitor_transport_charge(struct dmonitor_transport *transport, uint64_t peer);
+
+/* Serve ${peer} no longer: CLOSED is told of it, and its connection ended. */
+void dmonitor_transport_drop(struct dmonitor_transport *transport, uint64_t peer);
+
+/* Commit and send the replies that are held back, without waiting for the end of the input. */
+void dmonitor_transport_flush(struct dmonitor_transport *transport);
+
+#endif

@@ -1,0 +1,439 @@
+/*
+ * zeromq.c: see zeromq.h.
+ *
+ * libzmq tells of which descriptor a message came, and, by a socket monitor, which descriptor was
+ * accepted and which has gone. A descriptor is used again once its connection has gone. So that the
+ * next one's messages are not taken for the last one's, nobody is let in before all that was told
+ * until then has been served: libzmq asks by ZAP, and waits for the answer.
+ *
+ * A ROUTER ignores a peer that announces the routing id of another one. The ZAP reply therefore
+ * sets an empty Identity, which makes libzmq generate an id. The property that libzmq parses last
+ * wins, and it looks for the reply once before it parses a CURVE client's properties. So the reply
+ * waits for a barrier: an event which proves that libzmq's only I/O thread has moved on.
+ */
+#include "zeromq.h"
+
+#include <errno.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/epoll.h>
+#include <sys/socket.h>
+#include <unistd.h>
+#include <zmq.h>
+
+#include <utlist.h>
+
+#include "monitor/base/clock.h"
+#include "monitor/wire/endpoint.h"
+#include "refusal.h"
+#include "server_log.h"
+#include "zeromq_messages.h"
+
+static const char door_endpoint[] = "inproc://zeromq.zap.01";
+static const char events_endpoint[] = "inproc://events";
+/* This path cannot exist, so the I/O thread fails to connect and reports that it will retry. */
+static const char barrier_endpoint[] = "ipc:///dev/null/barrier";
+
+enum {
+	HANDSHAKE_FAILURES = ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL |
+	                     ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL | ZMQ_EVENT_HANDSHAKE_FAILED_AUTH,
+	WATCHED_EVENTS = ZMQ_EVENT_ACCEPTED | ZMQ_EVENT_DISCONNECTED | ZMQ_EVENT_CONNECT_RETRIED |
+	                 ZMQ_EVENT_CLOSED | HANDSHAKE_FAILURES
+};
+
+/* The frames of a ZAP request as a ROUTER receives them. The reply repeats those before ZAP_DOMAIN.
+ */
+enum {
+	ZAP_ROUTE,
+	ZAP_DELIMITER,
+	ZAP_VERSION,
+	ZAP_ID,
+	ZAP_DOMAIN,
+	ZAP_ADDRESS,
+	ZAP_IDENTITY,
+	ZAP_MECHANISM,
+	ZAP_KEY
+};
+enum { PUBLIC_KEY_BYTES = 32 };
+
+struct zap_request {
+	struct zap_request *prev, *next;
+	struct {
+		size_t size_bytes;
+		unsigned char bytes[PUBLIC_KEY_BYTES]; /* libzmq's ids are shorter */
+	} frames[ZAP_KEY + 1];
+};
+
+/* Let ${link} stand in ${list}, or in none. */
+static void move(struct zeromq_link *link, struct zeromq_link **list)
+{
+	if (link->list != NULL)
+		DL_DELETE(*link->list, link);
+	link->list = list;
+	if (list != NULL)
+		DL_APPEND(*list, link);
+}
+
+static void forget(struct zeromq_link *link)
+{
+	HASH_DEL(link->zeromq->links, link);
+	move(link, NULL);
+	if (link->held >= 0)
+		close(link->held);
+	free(link);
+}
+
+static void begin(struct zeromq *zeromq, int descriptor)
+{
+	struct zeromq_link *link = calloc(1, sizeof(*link));
+
+	/* Without memory it is not served, and gives up by itself. */
+	if (link == NULL)
+		return;
+	link->descriptor = descriptor;
+	link->held = -1;
+	link->zeromq = zeromq;
+	HASH_ADD_INT(zeromq->links, descriptor, link);
+	if (link->hh.tbl == NULL)
+		free(link);
+	else
+		move(link, &zeromq->strangers);
+}
+
+static void end(struct dmonitor_transport *transport, struct zeromq_link *link)
+{
+	struct peer *peer = link->peer;
+
+	if (peer != NULL) {
+		zeromq_take_last_messages(transport, link);
+		peer->stream.zeromq = NULL;
+		peer->stream.queues = -1;
+		peer->stream.ended = true;
+		peers_wait_for_turn(transport, peer);
+	}
+	forget(link);
+}
+
+static void note_connection(struct dmonitor_transport *transport, int descriptor, bool accepted)
+{
+	struct zeromq *zeromq = transport->zeromq;
+	struct zeromq_link *link;
+
+	HASH_FIND_INT(zeromq->links, &descriptor, link);
+	/* An old version is the one reason for which libzmq ends a handshake without an event. */
+	if (link != NULL && link->list == &zeromq->strangers && !zeromq->handshake_failed &&
+	    !transport->suspended)
+		refusal_log(REFUSAL_VERSION, -1);
+	if (link != NULL)
+		end(transport, link);
+	if (accepted)
+		begin(zeromq, descriptor);
+}
+
+/* Serve what libzmq tells of its connections. */
+static void take_events(struct dmonitor_transport *transport)
+{
+	struct zeromq *zeromq = transport->zeromq;
+	struct {
+		uint16_t kind;
+		uint32_t value;
+	} __attribute__((packed)) event;
+
+	while (zmq_recv(zeromq->sockets[EVENTS], &event, sizeof(event), ZMQ_DONTWAIT) >= 0) {
+		/* The second frame names the endpoint. */
+		zmq_recv(zeromq->sockets[EVENTS], NULL, 0, ZMQ_DONTWAIT);
+		if (event.kind == ZMQ_EVENT_ACCEPTED || event.kind == ZMQ_EVENT_DISCONNECTED)
+			note_connection(transport, (int)event.value,
+			                event.kind == ZMQ_EVENT_ACCEPTED);
+		else if (event.kind == ZMQ_EVENT_CLOSED && (int)event.value == zeromq->unbinding)
+			zeromq->unbinding = -1;
+		else if (event.kind == ZMQ_EVENT_CONNECT_RETRIED)
+			zeromq->barrier_passed = true;
+		else if (event.kind == ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL &&
+		         event.value == ZMQ_PROTOCOL_ERROR_ZMTP_MECHANISM_MISMATCH)
+			refusal_log(REFUSAL_MECHANISM, -1);
+		zeromq->handshake_failed = (event.kind & HANDSHAKE_FAILURES) != 0;
+	}
+}
+
+void zeromq_hang_up(struct zeromq_link *link)
+{
+	link->peer = NULL;
+	link->held = dup(link->descriptor);
+	move(link, &link->zeromq->unwanted);
+}
+
+/* libzmq has no function for that. What is held may be another's socket, if the link had ended
+ * before; then that has been told by now, and the link is no longer here. */
+static void end_unwanted(struct zeromq *zeromq)
+{
+	struct zeromq_link *link, *next;
+
+	DL_FOREACH_SAFE (zeromq->unwanted, link, next) {
+		shutdown(link->held, SHUT_RDWR);
+		close(link->held);
+		link->held = -1;
+		move(link, NULL);
+	}
+}
+
+void zeromq_shut_down(struct dmonitor_transport *transport, struct zeromq_link *link)
+{
+	link->held = dup(link->descriptor);
+	move(link, &link->zeromq->unwanted);
+	take_events(transport);
+	end_unwanted(transport->zeromq);
+}
+
+/* One of them has said what it is; those who only connect take nobody's place. What has come over
+ * their descriptors is of who had them before, and is nobody's. */
+static void count_strangers(struct dmonitor_transport *transport)
+{
+	struct zeromq_link *link, *next;
+
+	DL_FOREACH_SAFE (transport->zeromq->strangers, link, next) {
+		zeromq_take_last_messages(transport, link);
+		move(link, NULL);
+		link->peer = peers_add(transport, link->descriptor, link, dmonitor_clock_now_ns());
+		if (link->peer == NULL)
+			zeromq_hang_up(link);
+	}
+}
+
+/* Receive the next ZAP request. False: there is none. */
+static bool read_request(void *door, struct zap_request *request)
+{
+	int more = 1;
+
+	memset(request, 0, sizeof(*request));
+	for (int i = 0; more && i <= ZAP_KEY; i++) {
+		const int size =
+		    zmq_recv(door, request->frames[i].bytes, PUBLIC_KEY_BYTES, ZMQ_DONTWAIT);
+
+		if (size < 0)
+			return false;
+		request->frames[i].size_bytes =
+		    size < PUBLIC_KEY_BYTES ? (size_t)size : PUBLIC_KEY_BYTES;
+		zmq_getsockopt(door, ZMQ_RCVMORE, &more, &(size_t){ sizeof(more) });
+	}
+	return true;
+}
+
+static bool has_key(const struct zap_request *request)
+{
+	return request->frames[ZAP_KEY].size_bytes == PUBLIC_KEY_BYTES;
+}
+
+/* Admit the peer if it needs no key, or has one that is on the list. Only a reply that admits it
+ * may have a user id and metadata (RFC 27). */
+static void reply_to(struct dmonitor_transport *transport, const struct zap_request *request)
+{
+	static const char no_identity[] = "\x08Identity\0\0\0\0";
+	void *door = transport->zeromq->sockets[DOOR];
+	char key[KEY_TEXT_BYTES] = "";
+	bool admitted = true;
+
+	if (has_key(request)) {
+		zmq_z85_encode(key, request->frames[ZAP_KEY].bytes, PUBLIC_KEY_BYTES);
+		admitted =
+		    transport->keys != NULL && dmonitor_keys_find(transport->keys, key) != NULL;
+	}
+	if (!admitted)
+		server_log(LOG_WARNS, "connection refused: client key %s is not in the key file",
+		           key);
+	take_events(transport);
+	count_strangers(transport);
+	for (int i = 0; i < ZAP_DOMAIN; i++)
+		zmq_send(door, request->frames[i].bytes, request->frames[i].size_bytes,
+		         ZMQ_SNDMORE);
+	zmq_send(door, admitted ? "200" : "400", 3, ZMQ_SNDMORE);
+	zmq_send(door, "", 0, ZMQ_SNDMORE);
+	zmq_send(door, key, admitted ? strlen(key) : 0, ZMQ_SNDMORE);
+	zmq_send(door, no_identity, admitted ? sizeof(no_identity) - 1 : 0, 0);
+}
+
+/* Reply to ZAP requests: to those of CURVE after a barrier, which many can share. */
+static void open_door(struct dmonitor_transport *transport)
+{
+	struct zeromq *zeromq = transport->zeromq;
+	struct zap_request request, *kept, *next;
+
+	if (zeromq->barrier_passed) {
+		zeromq->barrier_passed = false;
+		zmq_disconnect(zeromq->sockets[ROUTER], barrier_endpoint);
+		DL_FOREACH_SAFE (zeromq->held, kept, next) {
+			reply_to(transport, kept);
+			free(kept);
+		}
+		zeromq->held = NULL;
+	}
+	while (read_request(zeromq->sockets[DOOR], &request)) {
+		kept = has_key(&request) ? malloc(sizeof(*kept)) : NULL;
+		if (kept == NULL) {
+			reply_to(transport, &request);
+			continue;
+		}
+		*kept = request;
+		DL_APPEND(zeromq->arrived, kept);
+	}
+	if (zeromq->held != NULL || zeromq->arrived == NULL)
+		return;
+	zeromq->held = zeromq->arrived;
+	zeromq->arrived = NULL;
+	zeromq->barrier_passed = zmq_connect(zeromq->sockets[ROUTER], barrier_endpoint) != 0;
+}
+
+bool zeromq_take(struct dmonitor_transport *transport)
+{
+	if (transport->zeromq == NULL)
+		return false;
+	open_door(transport);
+	take_events(transport);
+	end_unwanted(transport->zeromq);
+	return zeromq_take_messages(transport) || transport->zeromq->barrier_passed;
+}
+
+/* ----- All together ----- */
+
+static int set_options(void *router)
+{
+	static const struct {
+		int option, value;
+	} options[] = {
+		{ ZMQ_LINGER, 500 },
+		{ ZMQ_ROUTER_MANDATORY, 1 },
+		{ ZMQ_HANDSHAKE_IVL, 2000 },
+		/* For the barrier: it gets no message queue, and is not really retried. */
+		{ ZMQ_IMMEDIATE, 1 },
+		{ ZMQ_RECONNECT_IVL, 24 * 3600 * 1000 },
+	};
+	const int64_t frame_bytes = DMONITOR_FRAME_BYTES;
+
+	for (size_t i = 0; i < sizeof(options) / sizeof(options[0]); i++)
+		if (zmq_setsockopt(router, options[i].option, &options[i].value,
+		                   sizeof(options[i].value)) != 0)
+			return zmq_errno();
+	/* Without a domain nobody would be asked about who has no key. */
+	return zmq_setsockopt(router, ZMQ_MAXMSGSIZE, &frame_bytes, sizeof(frame_bytes)) == 0 &&
+	               zmq_setsockopt(router, ZMQ_ZAP_DOMAIN, "dmonitor", 8) == 0 &&
+	               zmq_socket_monitor(router, events_endpoint, WATCHED_EVENTS) == 0
+	           ? 0
+	           : zmq_errno();
+}
+
+static int watch(struct dmonitor_transport *transport, int which)
+{
+	struct zeromq *zeromq = transport->zeromq;
+	size_t size = sizeof(zeromq->sources[which].descriptor);
+
+	zeromq->sources[which].kind = SOURCE_ZEROMQ;
+	if (zmq_getsockopt(zeromq->sockets[which], ZMQ_FD, &zeromq->sources[which].descriptor,
+	                   &size) != 0)
+		return zmq_errno();
+	return peers_watch(transport, &zeromq->sources[which], EPOLL_CTL_ADD, EPOLLIN);
+}
+
+static int open_zeromq(struct dmonitor_transport *transport)
+{
+	static const int types[SOCKETS] = { ZMQ_ROUTER, ZMQ_PAIR, ZMQ_ROUTER };
+	const int none = 0;
+	struct zeromq *made = calloc(1, sizeof(*made));
+	int result = 0;
+
+	if (made == NULL)
+		return ENOMEM;
+	transport->zeromq = made;
+	made->context = zmq_ctx_new();
+	for (int i = 0; i < SOCKETS && result == 0; i++) {
+		made->sockets[i] =
+		    made->context == NULL ? NULL : zmq_socket(made->context, types[i]);
+		if (made->sockets[i] == NULL)
+			result = zmq_errno();
+	}
+	if (result == 0)
+		result = set_options(made->sockets[ROUTER]);
+	/* Events are lost to nobody: without a limit libzmq's thread never waits for us. */
+	if (result == 0 &&
+	    (zmq_setsockopt(made->sockets[EVENTS], ZMQ_RCVHWM, &none, sizeof(none)) != 0 ||
+	     zmq_connect(made->sockets[EVENTS], events_endpoint) != 0 ||
+	     zmq_bind(made->sockets[DOOR], door_endpoint) != 0))
+		result = zmq_errno();
+	for (int i = 0; i < SOCKETS && result == 0; i++)
+		result = watch(transport, i);
+	return result;
+}
+
+/* What holds for those that connect to the endpoint that is bound next. */
+static int set_keys(void *router, const struct keys *keys, bool encrypted)
+{
+	const int server = encrypted;
+
+	if (encrypted && keys == NULL)
+		return EACCES;
+	if (zmq_setsockopt(router, ZMQ_CURVE_SERVER, &server, sizeof(server)) != 0 ||
+	    (encrypted &&
+	     zmq_setsockopt(router, ZMQ_CURVE_SECRETKEY, keys->secret, sizeof(keys->secret)) != 0))
+		return zmq_errno();
+	return 0;
+}
+
+int zeromq_listen(struct dmonitor_transport *transport, int descriptor, const char *endpoint,
+                  char name[ZEROMQ_NAME_BYTES])
+{
+	int result = transport->zeromq == NULL ? open_zeromq(transport) : 0;
+	void *router;
+
+	if (result != 0)
+		return result;
+	router = transport->zeromq->sockets[ROUTER];
+	result = set_keys(router, transport->keys, endpoint_is_encrypted(endpoint));
+	zmq_setsockopt(router, ZMQ_USE_FD, &descriptor, sizeof(descriptor));
+	if (result == 0 && zmq_bind(router, endpoint_over_zeromq(endpoint)) != 0)
+		result = zmq_errno();
+	if (result == 0)
+		zmq_getsockopt(router, ZMQ_LAST_ENDPOINT, name, &(size_t){ ZEROMQ_NAME_BYTES });
+	return result;
+}
+
+/* libzmq closes the listener's connections without an event, so their links must not remain. */
+bool zeromq_unbind(struct dmonitor_transport *transport, int descriptor, const char *name)
+{
+	struct zeromq *zeromq = transport->zeromq;
+	zmq_pollitem_t events = { .socket = zeromq->sockets[EVENTS], .events = ZMQ_POLLIN };
+	struct zeromq_link *link, *next;
+
+	take_events(transport);
+	if (zmq_unbind(zeromq->sockets[ROUTER], name) != 0)
+		return false;
+	for (zeromq->unbinding = descriptor; zeromq->unbinding >= 0; take_events(transport))
+		zmq_poll(&events, 1, -1);
+	HASH_ITER (hh, zeromq->links, link, next)
+		end(transport, link);
+	return true;
+}
+
+void zeromq_free(struct zeromq **address)
+{
+	struct zeromq *zeromq = *address;
+	struct zeromq_link *link, *next;
+	struct zap_request *request, *later;
+
+	*address = NULL;
+	if (zeromq == NULL)
+		return;
+	HASH_ITER (hh, zeromq->links, link, next)
+		forget(link);
+	DL_CONCAT(zeromq->held, zeromq->arrived);
+	DL_FOREACH_SAFE (zeromq->held, request, later)
+		free(request);
+	/* First of all: libzmq's thread would wait for somebody to take an event. */
+	if (zeromq->sockets[ROUTER] != NULL)
+		zmq_socket_monitor(zeromq->sockets[ROUTER], NULL, 0);
+	for (int i = 0; i < SOCKETS; i++)
+		if (zeromq->sockets[i] != NULL)
+			zmq_close(zeromq->sockets[i]);
+	if (zeromq->context != NULL)
+		zmq_ctx_term(zeromq->context);
+	free(zeromq);
+}

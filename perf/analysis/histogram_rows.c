@@ -1,0 +1,71 @@
+/* histogram_rows.c: see histogram_rows.h. */
+#include "histogram_rows.h"
+
+#include <errno.h>
+#include <math.h>
+
+#include "monitor/base/sentence.h"
+
+static int find_columns(struct histogram_rows *rows, char *error, size_t room)
+{
+	const struct {
+		const char *name;
+		int *index;
+	} columns[] = { { "run_id", &rows->run_id },
+		        { "operation", &rows->operation },
+		        { "low_ns", &rows->low },
+		        { "high_ns", &rows->high },
+		        { "count", &rows->count } };
+	for (size_t i = 0; i < sizeof(columns) / sizeof(columns[0]); i++) {
+		*columns[i].index = csv_read_column(&rows->table, columns[i].name);
+		if (*columns[i].index < 0)
+			return sentence(error, room, "%s:1: missing column \"%s\"",
+			                rows->table.path, columns[i].name);
+	}
+	rows->clock = csv_read_column(&rows->table, "clock");
+	return 0;
+}
+
+int histogram_rows_read(const char *path, struct histogram_rows *rows, char *error, size_t room)
+{
+	struct histogram_rows read;
+	int failure = csv_read(path, &read.table, error, room);
+	if (failure != 0)
+		return failure;
+	failure = find_columns(&read, error, room);
+	if (failure != 0)
+		csv_read_free(&read.table);
+	else
+		*rows = read;
+	return failure;
+}
+
+const char *histogram_rows_clock(const struct histogram_rows *rows, size_t row)
+{
+	return rows->clock >= 0 ? csv_read_text(&rows->table, row, rows->clock) : "service";
+}
+
+int histogram_rows_add(const struct histogram_rows *rows, size_t row, struct histogram *histogram,
+                       char *error, size_t room)
+{
+	const struct csv_table *table = &rows->table;
+	double low;
+	double high;
+	double count;
+	if (csv_read_number(table, row, rows->low, &low, error, room) != 0 ||
+	    csv_read_number(table, row, rows->high, &high, error, room) != 0 ||
+	    csv_read_number(table, row, rows->count, &count, error, room) != 0)
+		return EINVAL;
+	size_t bucket =
+	    low >= 0 && low < 0x1p42 ? histogram_bucket((int64_t)low) : HISTOGRAM_BUCKETS;
+	if (bucket == HISTOGRAM_BUCKETS || low != (double)histogram_low_ns(bucket) ||
+	    high != (double)histogram_high_ns(bucket) ||
+	    !(count >= 1 && count < 0x1p53 && count == floor(count)))
+		return sentence(error, room,
+		                "%s:%zu: invalid histogram bucket: low_ns and high_ns must match a "
+		                "bucket of performance_test, and count must be a positive integer",
+		                table->path, table->lines[row + 1]);
+	histogram->buckets[bucket] += (uint64_t)count;
+	histogram->count += (uint64_t)count;
+	return 0;
+}

@@ -1,0 +1,124 @@
+/* metrics.c: the table of metrics. The usual ones are few: every further one makes it harder to be
+ * sure of any, as the tests are corrected for their number. */
+#include "metrics.h"
+
+#include <string.h>
+
+#include "monitor/base/suggest.h"
+
+#define LATENCY(prefix, words, of, by, statistic, word, is_usual, q)                               \
+	{                                                                                          \
+		.name = prefix "_" statistic "_ns", .label = words " " word, .unit = "ns",         \
+		.column = prefix "_" statistic "_ns", .better = METRIC_LESS, .usual = is_usual,    \
+		.operation = of, .clock = by, .quantile = q                                        \
+	}
+
+/* All that a row says of how long an operation took. */
+#define LATENCIES(prefix, words, operation, clock, usual)                                          \
+	LATENCY(prefix, words, NULL, NULL, "mean", "mean", false, 0),                              \
+	    LATENCY(prefix, words, operation, clock, "p50", "p50", usual, 0.5),                    \
+	    LATENCY(prefix, words, operation, clock, "p90", "p90", false, 0.9),                    \
+	    LATENCY(prefix, words, operation, clock, "p99", "p99", usual, 0.99),                   \
+	    LATENCY(prefix, words, operation, clock, "p99_9", "p99.9", false, 0.999),              \
+	    LATENCY(prefix, words, NULL, NULL, "max", "max", false, 0)
+
+/* A number of each run that stands in a column of its own. */
+#define COLUMN(column_name, words, unit_name, which_is)                                            \
+	{                                                                                          \
+		.name = column_name, .label = words, .unit = unit_name, .column = column_name,     \
+		.better = which_is                                                                 \
+	}
+
+static const struct metric metrics[] = {
+	{ .name = "ops_per_second",
+	  .label = "throughput",
+	  .unit = "1/s",
+	  .column = "ops_per_second",
+	  .better = METRIC_MORE,
+	  .usual = true },
+	LATENCIES("put", "put", "put", "service", true),
+	LATENCIES("get", "get", "get", "service", true),
+	LATENCIES("enter", "enter", "enter", "service", true),
+	LATENCIES("exit", "exit", "exit", "service", false),
+	LATENCIES("wake", "wake", "wake", "service", true),
+	LATENCIES("broadcast", "broadcast", "broadcast", "service", true),
+	LATENCIES("put_response", "put response", "put", "response", true),
+	LATENCIES("enter_response", "enter response", "enter", "response", true),
+	LATENCIES("broadcast_response", "broadcast response", "broadcast", "response", true),
+	{ .name = "items_per_second",
+	  .label = "item rate",
+	  .unit = "1/s",
+	  .column = "items_per_second",
+	  .better = METRIC_MORE,
+	  .usual = true },
+	LATENCY("item_latency", "item latency", NULL, NULL, "mean", "mean", false, 0),
+	LATENCY("item_latency", "item latency", "item", "response", "p50", "p50", true, 0.5),
+	LATENCY("item_latency", "item latency", "item", "response", "p90", "p90", false, 0.9),
+	LATENCY("item_latency", "item latency", "item", "response", "p99", "p99", true, 0.99),
+	LATENCY("item_latency", "item latency", NULL, NULL, "max", "max", false, 0),
+	COLUMN("backlog_mean", "backlog mean", "", METRIC_LESS),
+	COLUMN("backlog_max", "backlog max", "", METRIC_LESS),
+	{ .name = "gone_on_median_ns",
+	  .label = "recovery",
+	  .unit = "ns",
+	  .column = "gone_on_median_ns",
+	  .better = METRIC_LESS,
+	  .usual = true },
+	COLUMN("lag_p99_ns", "lag p99", "ns", METRIC_LESS),
+	COLUMN("jain_index", "Jain index", "", METRIC_MORE),
+	COLUMN("longest_wait_ns", "longest wait", "ns", METRIC_LESS),
+	COLUMN("futile_wakeups_per_operation", "futile/op", "", METRIC_LESS),
+	COLUMN("messages_per_operation", "messages/op", "", METRIC_LESS),
+	{ .name = "server_cpu_per_operation_ns",
+	  .label = "server CPU/op",
+	  .unit = "ns",
+	  .column = "server_cpu_ns",
+	  .over = "operations",
+	  .better = METRIC_LESS },
+	{ .name = "workers_cpu_per_operation_ns",
+	  .label = "workers CPU/op",
+	  .unit = "ns",
+	  .column = "workers_cpu_ns",
+	  .over = "operations",
+	  .better = METRIC_LESS },
+};
+
+enum { METRICS = sizeof(metrics) / sizeof(metrics[0]) };
+
+const struct metric *metrics_all(size_t *count)
+{
+	*count = METRICS;
+	return metrics;
+}
+
+const struct metric *metrics_find(const char *name)
+{
+	for (size_t i = 0; i < METRICS; i++) {
+		if (strcmp(metrics[i].name, name) == 0)
+			return &metrics[i];
+	}
+	return NULL;
+}
+
+const char *metrics_suggest(const char *name)
+{
+	const char *names[METRICS + 1] = { NULL };
+	for (size_t i = 0; i < METRICS; i++)
+		names[i] = metrics[i].name;
+	return suggest(name, names);
+}
+
+const char *metrics_better(const struct metric *metric)
+{
+	return metric->better == METRIC_MORE ? "more" : "less";
+}
+
+void metrics_help(FILE *out)
+{
+	for (size_t i = 0; i < METRICS; i++) {
+		const struct metric *metric = &metrics[i];
+		fprintf(out, "  %c %-29s %-4s %s is better: %s\n", metric->usual ? '*' : ' ',
+		        metric->name, metric->unit,
+		        metric->better == METRIC_MORE ? "higher" : "lower", metric->label);
+	}
+}

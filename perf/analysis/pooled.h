@@ -1,0 +1,54 @@
+/* pooled.h: the durations of all operations of a point's good runs together, from their merged
+ * histograms: percentiles are never averaged. */
+#ifndef PERF_POOLED_H
+#define PERF_POOLED_H
+
+#include <stdbool.h>
+
+#include "perf/scenario/operation.h"
+#include "perf/statistics/histogram.h"
+
+struct metric;
+struct run_set;
+struct run_set_point;
+
+enum { POOLED_OPERATION_BYTES = 24 };
+
+/* Those of one kind of operation by one clock. */
+struct pooled_operation {
+	char operation[POOLED_OPERATION_BYTES];
+	enum operation_clock clock;
+	struct histogram histogram;
+};
+
+struct pooled {
+	struct pooled_operation **operations; /* in the order in which they come */
+	size_t count;
+	struct pooled_operation *item; /* item latency, which is not an operation; may be NULL */
+};
+
+/**
+ * pooled_load(set, error):
+ * Merge what lies in histograms.csv beside the table of ${set} into its points, which release it.
+ * Where there is no such file no percentile is known.
+ *
+ * Errors   as csv_read(), ENOMEM; a sentence is in ${error}
+ */
+int pooled_load(struct run_set *set, char *error);
+
+void pooled_free(struct pooled *pooled);
+
+/* The durations of ${operation} by ${clock}; NULL if there are none. */
+const struct histogram *pooled_find(const struct run_set_point *point, const char *operation,
+                                    enum operation_clock clock);
+
+/* A quantile, a maximum for 1; -1 if ${histogram} is NULL, or if too few operations lie beyond it
+ * to say. */
+double pooled_ns(const struct histogram *histogram, double quantile);
+
+/* The percentile that ${metric} is, in ns. NAN if it is none, if it is not known, or if some
+ * operations were too long for a histogram. */
+double pooled_metric_ns(const struct run_set *set, const struct run_set_point *point,
+                        const struct metric *metric);
+
+#endif

@@ -1,0 +1,259 @@
+/* run_set.c: see run_set.h. From a path to points, and from names to what they call. */
+#include "run_set.h"
+
+#include <errno.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "monitor/base/sentence.h"
+#include "perf/results/columns.h"
+#include "perf/results/quota.h"
+
+/* The columns that say what was run, whether they are there or not. */
+static void find_told(struct run_set *set)
+{
+	size_t count;
+	const struct column *columns = columns_all(&count);
+	for (size_t i = 0; i < count && set->told_count < RUN_SET_TOLD_MAX; i++) {
+		if (columns[i].key == NULL ||
+		    keys_find(KEY_OF_SCENARIO, columns[i].key)->not_factor)
+			continue;
+		set->told[set->told_count].column = &columns[i];
+		set->told[set->told_count].key = keys_find(KEY_OF_SCENARIO, columns[i].key);
+		set->told[set->told_count++].index = csv_read_column(&set->table, columns[i].name);
+	}
+}
+
+static int compare_ids(const struct run_set_point *a, const char *id, const char *build)
+{
+	int order = strcmp(a->id, id);
+	return order != 0 ? order : strcmp(a->build, build);
+}
+
+static int by_id(const void *left, const void *right, void *context)
+{
+	const struct run_set_point *points = context;
+	const size_t a = *(const size_t *)left;
+	const size_t b = *(const size_t *)right;
+	int order = compare_ids(&points[a], points[b].id, points[b].build);
+	return order != 0 ? order : (a > b) - (a < b);
+}
+
+static int check(const struct csv_table *table, bool named, char error[RUN_SET_ERROR_BYTES])
+{
+	if (named && csv_read_column(table, "point_id") < 0)
+		return sentence(error, RUN_SET_ERROR_BYTES, "%s:1: missing column \"point_id\"",
+		                table->path);
+	if (table->rows == 0)
+		return sentence(error, RUN_SET_ERROR_BYTES, "%s: the file contains no runs",
+		                table->path);
+	return 0;
+}
+
+/* The table that ${path} means, and where it lies. */
+static int find_table(const char *path, struct run_set *set, char **table)
+{
+	struct stat status;
+	const char *slash = strrchr(path, '/');
+	const bool folder = stat(path, &status) == 0 && S_ISDIR(status.st_mode);
+	set->path = strdup(path);
+	set->folder = folder          ? strdup(path)
+	              : slash != NULL ? strndup(path, (size_t)(slash - path))
+	                              : strdup(".");
+	if (asprintf(table, "%s%s", path, folder ? "/" REPORT_RESULTS_NAME : "") < 0)
+		*table = NULL;
+	return set->path != NULL && set->folder != NULL && *table != NULL ? 0 : ENOMEM;
+}
+
+/* Columns without which nothing can be shown, and one suite only. */
+static int check_shown(const struct run_set *set, char error[RUN_SET_ERROR_BYTES])
+{
+	static const char *const required[] = { "producers", "consumers", "items_per_producer",
+		                                "capacity", "ops_per_second" };
+	const size_t count = sizeof(required) / sizeof(required[0]);
+	const struct csv_table *table = &set->table;
+	const int suite = csv_read_column(table, "suite");
+	/* Where processes do something else, pandas' dropna() takes away columns that no run fills.
+	 */
+	const bool itemless = csv_read_column(table, "processes") >= 0;
+	for (size_t i = itemless ? count - 1 : 0; i < count; i++) {
+		if (csv_read_column(table, required[i]) < 0)
+			return sentence(error, RUN_SET_ERROR_BYTES, "%s:1: missing column \"%s\"",
+			                table->path, required[i]);
+	}
+	for (size_t row = 1; row < table->rows; row++) {
+		if (strcmp(csv_read_text(table, row, suite), csv_read_text(table, 0, suite)) != 0)
+			return sentence(error, RUN_SET_ERROR_BYTES,
+			                "%s:%zu: the file contains a second suite, \"%s\"; only "
+			                "one suite can be shown at a time",
+			                table->path, table->lines[row + 1],
+			                csv_read_text(table, row, suite));
+	}
+	return 0;
+}
+
+/* Whether there is only a comparison of other results. */
+static bool is_comparison(const char *table, const struct run_set *set)
+{
+	const char *slash = strrchr(table, '/');
+	char *beside;
+	if (strcmp(slash != NULL ? slash + 1 : table, COMPARISON_NAME) == 0)
+		return access(table, F_OK) == 0;
+	if (access(table, F_OK) == 0 || asprintf(&beside, "%s/" COMPARISON_NAME, set->folder) < 0)
+		return false;
+	const bool there = access(beside, F_OK) == 0;
+	free(beside);
+	return there;
+}
+
+static int read_runs(const char *table, bool with_suspect, bool measured, struct run_set *set,
+                     char error[RUN_SET_ERROR_BYTES])
+{
+	int failure = csv_read(table, &set->table, error, RUN_SET_ERROR_BYTES);
+	if (failure == 0 && measured)
+		failure = check_shown(set, error);
+	if (failure == 0)
+		failure = check(&set->table, !measured, error);
+	if (failure != 0)
+		return failure;
+	find_told(set);
+	quota_clear_stored(&set->table);
+	set->suite = csv_read_cell(&set->table, 0, "suite");
+	set->legacy = csv_read_column(&set->table, "status") < 0;
+	failure = run_set_gather(set, with_suspect);
+	if (failure == 0)
+		failure = run_set_plan(set);
+	if (failure == 0 && measured)
+		run_set_order(set);
+	if (failure == 0)
+		failure = run_set_keys(set);
+	if (failure == 0)
+		failure = run_set_scopes(set);
+	for (size_t i = 0; i < set->count && failure == 0; i++) {
+		set->by_id[i] = i;
+		for (size_t k = 0; k < set->points[i].all; k++)
+			set->run[set->points[i].rows[k]].point = i;
+	}
+	if (failure == 0)
+		qsort_r(set->by_id, set->count, sizeof(*set->by_id), by_id, set->points);
+	return failure;
+}
+
+/* What tables and charts show of each point. */
+static int measure(struct run_set *set, char error[RUN_SET_ERROR_BYTES])
+{
+	static const struct measure {
+		struct metric metric;
+		size_t offset;
+	} measures[] = {
+		{ { .column = "ops_per_second" }, offsetof(struct run_set_point, throughput) },
+		{ { .column = "messages_per_operation" },
+		  offsetof(struct run_set_point, messages) },
+		{ { .column = "workers_cpu_ns", .more = "server_cpu_ns", .over = "operations" },
+		  offsetof(struct run_set_point, cpu_ns) },
+		{ { .column = "gone_on_median_ns" }, offsetof(struct run_set_point, gone_on_ns) },
+		{ { .column = "kills_stuck", .over = "faults_done" },
+		  offsetof(struct run_set_point, stuck) },
+		{ { .column = "put_p50_ns" }, offsetof(struct run_set_point, put_ns[0]) },
+		{ { .column = "put_p99_ns" }, offsetof(struct run_set_point, put_ns[1]) },
+		{ { .column = "get_p50_ns" }, offsetof(struct run_set_point, get_ns[0]) },
+		{ { .column = "get_p99_ns" }, offsetof(struct run_set_point, get_ns[1]) },
+	};
+	int failure = run_set_factors(set, error);
+	for (size_t i = 0; i < set->count && failure == 0; i++) {
+		for (size_t k = 0; k < sizeof(measures) / sizeof(measures[0]) && failure == 0; k++)
+			failure = run_set_spread(
+			    set, &set->points[i], &measures[k].metric,
+			    (struct spread *)(void *)((char *)&set->points[i] + measures[k].offset),
+			    error);
+	}
+	return failure != 0 ? failure : pooled_load(set, error);
+}
+
+static int load(const char *path, bool with_suspect, bool measured, struct run_set *set,
+                char error[RUN_SET_ERROR_BYTES])
+{
+	struct run_set loaded = { .suite = "" };
+	char *table = NULL;
+	int failure = find_table(path, &loaded, &table);
+	if (failure == 0 && !(measured && is_comparison(table, &loaded))) {
+		failure = read_runs(table, with_suspect, measured, &loaded, error);
+		if (failure == 0 && measured)
+			failure = measure(&loaded, error);
+		else if (failure == 0)
+			failure = run_set_titles(&loaded);
+	}
+	free(table);
+	if (failure == ENOMEM)
+		sentence(error, RUN_SET_ERROR_BYTES, "%s: out of memory", path);
+	if (failure != 0)
+		run_set_free(&loaded);
+	else
+		*set = loaded;
+	if (failure == 0)
+		set->by_point.table = set->by_run_id.table = &set->table;
+	return failure;
+}
+
+int run_set_load(const char *path, bool with_suspect, struct run_set *set,
+                 char error[RUN_SET_ERROR_BYTES])
+{
+	return load(path, with_suspect, false, set, error);
+}
+
+int run_set_load_measured(const char *path, struct run_set *set, char error[RUN_SET_ERROR_BYTES])
+{
+	return load(path, true, true, set, error);
+}
+
+void run_set_free(struct run_set *set)
+{
+	for (size_t i = 0; i < set->count && set->points != NULL; i++)
+		pooled_free(&set->points[i].pooled);
+	free(set->path);
+	free(set->folder);
+	free(set->points);
+	free(set->run);
+	free(set->by_point.rows);
+	free(set->by_run_id.rows);
+	free(set->by_id);
+	free(set->members);
+	free(set->scopes);
+	run_set_keys_free(set);
+	matrix_free(&set->matrix);
+	suite_free(&set->plan);
+	csv_read_free(&set->table);
+	*set = (struct run_set){ .path = NULL };
+}
+
+const struct run_set_point *run_set_find(const struct run_set *set, const char *id,
+                                         const char *build)
+{
+	size_t low = 0;
+	for (size_t high = set->count; low < high;) {
+		const size_t middle = low + (high - low) / 2;
+		if (compare_ids(&set->points[set->by_id[middle]], id, build) < 0)
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	const struct run_set_point *found = low < set->count ? &set->points[set->by_id[low]] : NULL;
+	return found != NULL && compare_ids(found, id, build) == 0 ? found : NULL;
+}
+
+const char *run_set_beside(const struct run_set *set, const char *name, char path[PATH_MAX])
+{
+	sentence(path, PATH_MAX, "%s/%s", set->folder, name);
+	return path;
+}
+
+size_t run_set_row(const struct run_set *set, const char *run_id)
+{
+	size_t *rows;
+	if (set->by_run_id.columns[0] < 0 || csv_index_find(&set->by_run_id, run_id, &rows) == 0)
+		return SIZE_MAX;
+	return set->run[rows[0]].good ? rows[0] : SIZE_MAX;
+}

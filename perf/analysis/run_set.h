@@ -1,0 +1,255 @@
+/*
+ * run_set.h: results read again: the runs of a folder, or of a CSV file, gathered into points, the
+ * repetitions of one point_id with one build_id. Summaries, comparisons, tables and charts all draw
+ * from it. A run that is not ok is counted and gives no value; if it was done again it is not even
+ * counted.
+ */
+#ifndef PERF_RUN_SET_H
+#define PERF_RUN_SET_H
+
+#include <limits.h>
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "perf/scenario/matrix.h"
+#include "perf/results/csv_index.h"
+#include "factor.h"
+#include "perf/results/file_names.h"
+#include "metrics.h"
+#include "pooled.h"
+
+enum {
+	RUN_SET_TITLE_BYTES = 256,
+	RUN_SET_ERROR_BYTES = 1024,
+	RUN_SET_TOLD_MAX = CSV_INDEX_COLUMNS_MAX
+};
+
+/* One number a run, over the good runs of a point. count is 0 where no run has a value. */
+struct spread {
+	size_t count;
+	double median, low, high;
+	bool interval;            /* there are runs enough for one */
+	double bar_low, bar_high; /* the median's 95 % interval; without one: low and high */
+};
+
+/* What a point has of one factor. */
+struct factor_value {
+	const char *text, *more; /* words, of up to two keys; "" where there are none */
+	double number;           /* by which values are in order: -1 without one, 0 of words */
+	size_t same;             /* alike where points of a set have the same value */
+};
+
+/* Points among which names are to tell one from another: of one scenario, or all. */
+struct run_set_scope {
+	size_t first, count; /* of run_set.members */
+	factor_set varying;  /* the factors in which they differ */
+	factor_set telling;  /* the first ones that tell them apart */
+	factor_set swept;    /* for which resolved.ini has several values */
+	factor_set listed;   /* the same, without those that are tied to another key */
+	factor_set marked;   /* FACTOR_CLOCK if all are simulated, unlike the rest of the set */
+};
+
+/* All strings live as long as the set; "" where the table does not say. */
+struct run_set_point {
+	const char *id, *build, *commit;
+	const char *suite, *scenario;
+	const char *machine, *schema;
+	const char *mixed; /* a column that ought to be alike in all its runs and is not, or NULL */
+	const size_t *rows; /* of the table: its good runs, in their order, then the others */
+	size_t count, all;  /* good ones, and others too */
+	size_t first;       /* row */
+	size_t runs;        /* good or not, but those that were done again or are lacking */
+	size_t lacking;     /* besides: its engine has no such thing, or is not there */
+	size_t excluded;    /* that are in no number: not ok, lacking, or unwanted */
+	size_t suspect;     /* of the good ones that count */
+	size_t unwanted;    /* suspect ones that nobody wants, and that do not count */
+	const char *audit;  /* the worst of all its runs: "violated", ... */
+	const struct point *planned;             /* as resolved.ini has it, or NULL */
+	const struct run_set_scope *scope;       /* its scenario's points */
+	const char *cells[KEYS_PER_SECTION_MAX]; /* see run_set_cell() */
+	bool simulated;
+	const char *transport; /* the whole cell, which includes the link; NULL: unknown */
+
+	/* Only of run_set_load(). */
+	char title[RUN_SET_TITLE_BYTES]; /* what tells it from its scenario's others, or "" */
+
+	/* Only of run_set_load_measured(). Numbers without a value are -1. */
+	struct factor_value factors[FACTORS];
+	long long producers, consumers, processes;
+	struct spread throughput; /* operations a second */
+	struct spread messages;   /* an operation */
+	struct spread cpu_ns;     /* an operation: of the server and all workers together */
+	struct spread gone_on_ns; /* from a fault until somebody else had gone on, median */
+	struct spread stuck;      /* of all kills those after which nobody did */
+	struct spread put_ns[2], get_ns[2]; /* each run's own p50, and p99 */
+	char others[RUN_SET_TITLE_BYTES];   /* the text of FACTOR_OTHER */
+	struct pooled pooled;
+};
+
+/* A row of the table. */
+struct run_set_run {
+	size_t point;
+	bool good;       /* its numbers count */
+	bool superseded; /* it was not good, and was done again */
+	bool lacking;    /* its engine has no such thing, or is not there */
+};
+
+struct run_set {
+	char *path;   /* as given */
+	char *folder; /* in which the table lies, and other files beside it */
+	struct csv_table table;
+	bool legacy; /* without a column "status", such as the original program's: all are good */
+	const char *suite;            /* of its first run */
+	struct run_set_point *points; /* in the order of their first runs */
+	size_t count;
+	size_t simulated;                                 /* of these points */
+	struct run_set_run *run;                          /* by row */
+	size_t runs, runs_ok, runs_suspect, runs_lacking; /* as of points */
+	struct csv_index by_point, by_run_id;
+	size_t *by_id;      /* points, by id and build */
+	struct suite *plan; /* resolved.ini, if it is there */
+	struct matrix *matrix;
+	struct {
+		const struct column *column;
+		const struct key *key;
+		int index;        /* in the table; -1: not there */
+	} told[RUN_SET_TOLD_MAX]; /* the columns that say what was run */
+	size_t told_count;
+	struct run_set_text *texts; /* cells that the table does not have */
+
+	size_t *members; /* points, scenario by scenario; then again, in their own order */
+	struct run_set_scope *scopes, all;
+	size_t scope_count;
+	bool histograms; /* there are some, and they are in the points */
+};
+
+/**
+ * run_set_load(path, with_suspect, set, error):
+ * Load ${path}, a run's folder or a CSV file. Runs of quality "suspect" count only
+ * ${with_suspect}. run_set_free(${set}) releases it.
+ *
+ * Errors   EINVAL  it is no table of runs; else as csv_read
+ * On error ${set} needs no release, and ${error} holds a sentence.
+ */
+int run_set_load(const char *path, bool with_suspect, struct run_set *set,
+                 char error[RUN_SET_ERROR_BYTES]);
+
+/* The same with all that tables and charts show: of one suite, which need not name its points, and
+ * in the order of its scenarios, if that is known. Where ${path} is a comparison.csv, or a folder
+ * that has nothing else, there are no runs and no points. */
+int run_set_load_measured(const char *path, struct run_set *set, char error[RUN_SET_ERROR_BYTES]);
+
+void run_set_free(struct run_set *set);
+
+/* For a title: "", " (simulated)" or " (partly simulated)". */
+const char *run_set_simulated(const struct run_set *set);
+
+/* The point of that id and build, or NULL. */
+const struct run_set_point *run_set_find(const struct run_set *set, const char *id,
+                                         const char *build);
+
+/* Print the path of the file called ${name} beside the table, and return it. */
+const char *run_set_beside(const struct run_set *set, const char *name, char path[PATH_MAX]);
+
+/* The row of the run called ${run_id}; SIZE_MAX if there is none, or if it is not a good one. */
+size_t run_set_row(const struct run_set *set, const char *run_id);
+
+/**
+ * run_set_values(set, point, metric, values, count, error):
+ * Write the value that ${metric} has in each run of ${point} to ${values}, which has room for
+ * ${point}->count, in the order of the runs; *${count} gets how many have one.
+ *
+ * Errors   EINVAL  there is something else than a number; a sentence is in ${error}
+ */
+int run_set_values(const struct run_set *set, const struct run_set_point *point,
+                   const struct metric *metric, double *values, size_t *count,
+                   char error[RUN_SET_ERROR_BYTES]);
+
+/* Their spread: of count 0 where there is no such column. Errors as above, and ENOMEM. */
+int run_set_spread(const struct run_set *set, const struct run_set_point *point,
+                   const struct metric *metric, struct spread *spread,
+                   char error[RUN_SET_ERROR_BYTES]);
+
+/* The spread of one column, or without a value where that is no number. */
+struct spread run_set_column(const struct run_set *set, const struct run_set_point *point,
+                             const char *column);
+
+/* Whether a good run of ${point} is suspect because of its backlog: the buffer was not in a steady
+ * state, so the operation rate cannot be sustained. */
+bool run_set_unsteady(const struct run_set *set, const struct run_set_point *point);
+
+/**
+ * run_set_differences(a, of_a, b, of_b, text, room_bytes):
+ * In how many factors, as far as there are columns for them, two points differ; the first one is
+ * told in ${text}: "capacity: 10 in base, 16 in new".
+ */
+size_t run_set_differences(const struct run_set *a, const struct run_set_point *of_a,
+                           const struct run_set *b, const struct run_set_point *of_b, char *text,
+                           size_t room_bytes);
+
+/* The value of ${key} at ${point}, in the form of the key's column: "" if the key
+ * does not apply, NULL if neither a column nor resolved.ini has it. */
+const char *run_set_cell(const struct run_set_point *point, const struct key *key);
+
+/* The factor that --by and --x call ${name}. Returns FACTOR_NONE, with a message in ${error}, if
+ * there is none or if these results do not record it. */
+enum factor run_set_find_axis(const struct run_set *set, const char *name,
+                              char error[RUN_SET_ERROR_BYTES]);
+
+/* The best x axis among the factors that ${scope} sweeps: the workers, otherwise the numeric key
+ * with the most values, otherwise another key. FACTOR_NONE if it sweeps nothing. */
+enum factor run_set_swept(const struct run_set *set, const struct run_set_scope *scope);
+
+/* The part of the compound ${factor} that has the most values in ${scope}. The workers, and factors
+ * that have no parts, are returned unchanged. */
+enum factor run_set_narrow(const struct run_set *set, const struct run_set_scope *scope,
+                           enum factor factor);
+
+/**
+ * run_set_across(set, scope, axis):
+ * The factors that divide ${scope} into the rows of a table, or the lines of a chart, along
+ * ${axis}. Together with ${axis} they identify each point. Factors that merely follow the axis are
+ * omitted: tied keys, and keys that apply to only some of its values.
+ */
+factor_set run_set_across(const struct run_set *set, const struct run_set_scope *scope,
+                          enum factor axis);
+
+/* Whether two points of a set agree in all of ${factors}. */
+bool run_set_agree(const struct run_set_point *a, const struct run_set_point *b,
+                   factor_set factors);
+
+/* Whether both points of a set agree in ${factor}. */
+bool run_set_same(const struct run_set_point *a, const struct run_set_point *b, enum factor factor);
+
+/* Whether they agree in all factors but those of ${except}. */
+bool run_set_alike(const struct run_set_point *a, const struct run_set_point *b, factor_set except);
+
+/* The first factors, ${except} apart, that tell the points of ${scope} from each other: of those
+ * that vary together only one. */
+factor_set run_set_telling(const struct run_set *set, const struct run_set_scope *scope,
+                           factor_set except);
+
+/**
+ * run_set_axis(set, scope, factor, values, room):
+ * Let a point stand in ${values} for each value that points of ${scope} have of ${factor}: numbers
+ * in their order, words as they come. Returns how many there are: more than ${room} are cut.
+ */
+size_t run_set_axis(const struct run_set *set, const struct run_set_scope *scope,
+                    enum factor factor, const struct run_set_point **values, size_t room);
+
+/* The place among ${count} ${values} of the one that ${point} has; ${count} if it is not there. */
+size_t run_set_place(const struct run_set_point *const *values, size_t count,
+                     const struct run_set_point *point, enum factor factor);
+
+/* For run_set_load() and run_set_load_measured(): make points of rows; read resolved.ini, put the
+ * points in its order; find their scopes; give them titles, or read their factors. */
+int run_set_gather(struct run_set *set, bool with_suspect);
+int run_set_plan(struct run_set *set);
+void run_set_order(struct run_set *set);
+int run_set_keys(struct run_set *set);
+void run_set_keys_free(struct run_set *set);
+int run_set_scopes(struct run_set *set);
+int run_set_titles(struct run_set *set);
+int run_set_factors(struct run_set *set, char error[RUN_SET_ERROR_BYTES]);
+
+#endif

@@ -1,0 +1,84 @@
+/* run_set_axes.c: choosing the factor that is the axis of a table or chart. */
+#include "monitor/base/sentence.h"
+#include "point_name.h"
+
+enum { VALUES_MAX = 64 };
+
+enum factor run_set_find_axis(const struct run_set *set, const char *name,
+                              char error[RUN_SET_ERROR_BYTES])
+{
+	const enum factor factor = point_name_find(name, error);
+	const struct key *key = factor_key(factor);
+	if (factor == FACTOR_WORKERS) {
+		/* "workers" is both the worker counts and the key that selects forked or joined. */
+		const enum factor kind = factor_of_key(keys_find(KEY_OF_SCENARIO, "workers"));
+		const factor_set both = FACTOR_BIT(factor) | FACTOR_BIT(kind);
+		return (set->all.varying & both) == FACTOR_BIT(kind) ? kind : factor;
+	}
+	for (size_t i = 0; i < set->count && key != NULL; i++) {
+		if (run_set_cell(&set->points[i], key) != NULL)
+			return factor;
+	}
+	if (key == NULL || set->count == 0)
+		return factor;
+	sentence(error, RUN_SET_ERROR_BYTES,
+	         "%s: the results have no column for %s, and no " SUITE_RESOLVED_NAME
+	         " in the same directory describes their points; restore that file or run the "
+	         "scenario again",
+	         set->table.path, key->name);
+	return FACTOR_NONE;
+}
+
+static size_t count_values(const struct run_set *set, const struct run_set_scope *scope,
+                           enum factor factor)
+{
+	const struct run_set_point *values[VALUES_MAX];
+	return run_set_axis(set, scope, factor, values, VALUES_MAX);
+}
+
+enum factor run_set_narrow(const struct run_set *set, const struct run_set_scope *scope,
+                           enum factor factor)
+{
+	enum factor best = factor;
+	size_t most = 0;
+	for (enum factor part = FACTOR_OF_KEYS; part < FACTORS && factor != FACTOR_WORKERS;
+	     part++) {
+		if (!(factor_parts(factor) & FACTOR_BIT(part)))
+			continue;
+		const size_t count = count_values(set, scope, part);
+		if (count > most) {
+			best = part;
+			most = count;
+		}
+	}
+	return best;
+}
+
+/* Numbers make the best axis, and the engine the best series. */
+static size_t rank(const struct run_set *set, const struct run_set_scope *scope, enum factor factor)
+{
+	return factor == FACTOR_ENGINE ? 1
+	                               : count_values(set, scope, factor) +
+	                                     (point_name_is_number(factor) ? 2 * VALUES_MAX : 0);
+}
+
+enum factor run_set_swept(const struct run_set *set, const struct run_set_scope *scope)
+{
+	const factor_set swept =
+	    scope->telling & ~FACTOR_BIT(FACTOR_BUILD) & ~FACTOR_BIT(FACTOR_OTHER);
+	enum factor best = FACTOR_NONE;
+	size_t best_rank = 0;
+	if (swept & FACTOR_BIT(FACTOR_WORKERS))
+		return FACTOR_WORKERS;
+	for (enum factor factor = FACTOR_NONE + 1; factor < FACTORS; factor++) {
+		if (!(swept & FACTOR_BIT(factor)))
+			continue;
+		const enum factor axis = run_set_narrow(set, scope, factor);
+		const size_t own = rank(set, scope, axis);
+		if (own > best_rank) {
+			best = axis;
+			best_rank = own;
+		}
+	}
+	return best;
+}

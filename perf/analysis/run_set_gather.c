@@ -1,0 +1,168 @@
+/* run_set_gather.c: rows are sorted by point, so that the runs of each lie side by side. */
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "perf/results/columns.h"
+#include "run_set.h"
+#include "superseded.h"
+
+/* Two builds that were measured in turn are two points. Where no column names points, they are what
+ * was run. */
+static struct csv_index identity_of(const struct run_set *set)
+{
+	struct csv_index index = { .table = &set->table,
+		                   .columns = { csv_read_column(&set->table, "point_id"),
+		                                csv_read_column(&set->table, "build_id") },
+		                   .count = 2 };
+	if (index.columns[0] >= 0)
+		return index;
+	index.count = 0;
+	for (size_t i = 0; i < set->told_count; i++)
+		index.columns[index.count++] = set->told[i].index;
+	return index;
+}
+
+/* In which of two columns runs of one point differ, whose numbers then are of two things; or NULL.
+ */
+static const char *find_mixed(const struct csv_table *table, const size_t *rows, size_t count)
+{
+	const int machine = csv_read_column(table, "machine_id");
+	const int schema = csv_read_column(table, "schema_version");
+	for (size_t k = 1; k < count; k++) {
+		if (strcmp(csv_read_text(table, rows[k], machine),
+		           csv_read_text(table, rows[0], machine)) != 0)
+			return "machine_id";
+		if (!columns_schemas_agree(csv_read_text(table, rows[k], schema),
+		                           csv_read_text(table, rows[0], schema)))
+			return "schema_version";
+	}
+	return NULL;
+}
+
+/* The worse of two audits; "" is of a file that knows none. */
+static const char *worse_audit(const char *a, const char *b)
+{
+	static const char *const worst_first[] = { "violated", "unchecked", "ok" };
+	for (size_t i = 0; i < sizeof(worst_first) / sizeof(worst_first[0]); i++) {
+		if (strcmp(a, worst_first[i]) == 0 || strcmp(b, worst_first[i]) == 0)
+			return worst_first[i];
+	}
+	return b;
+}
+
+/* Where the words on a run's fate stand. */
+struct fate {
+	int status, audit, quality;
+	bool with_suspect;
+};
+
+/* Count the run of ${row} for its point. Returns whether it is in its numbers. */
+static bool count_run(struct run_set *set, const struct fate *fate, const size_t *rows,
+                      size_t count, size_t row, struct run_set_point *point)
+{
+	const struct csv_table *table = &set->table;
+	struct run_set_run *run = &set->run[row];
+	const char *status = csv_read_text(table, row, fate->status);
+	const char *audit = csv_read_text(table, row, fate->audit);
+	run->good = set->legacy || (strcmp(status, "ok") == 0 && strcmp(audit, "violated") != 0);
+	run->superseded = !run->good && superseded(table, rows, count, row);
+	if (run->superseded)
+		return false;
+	run->lacking = strcmp(status, columns_status(RUN_NOT_SUPPORTED)) == 0;
+	if (run->lacking) {
+		point->lacking++;
+		return false;
+	}
+	point->runs++;
+	point->audit = point->audit != NULL ? worse_audit(point->audit, audit) : audit;
+	if (run->good && strcmp(csv_read_text(table, row, fate->quality), "suspect") == 0) {
+		run->good = fate->with_suspect;
+		point->suspect += fate->with_suspect ? 1 : 0;
+		point->unwanted += fate->with_suspect ? 0 : 1;
+	}
+	return run->good;
+}
+
+/* Comparisons treat the nth runs of all points as one round, whatever the order of the file. */
+static int by_repetition(const void *left, const void *right, void *table)
+{
+	const size_t a = *(const size_t *)left;
+	const size_t b = *(const size_t *)right;
+	const double difference =
+	    csv_read_value(table, a, "repetition") - csv_read_value(table, b, "repetition");
+	return difference < 0 ? -1 : difference > 0 ? 1 : (a > b) - (a < b);
+}
+
+/* Make a point of ${count} rows. Those that count come first; then ${rows} tells how many. */
+static void describe(struct run_set *set, const struct fate *fate, size_t *rows, size_t count,
+                     struct run_set_point *point)
+{
+	const struct csv_table *table = &set->table;
+	const struct {
+		const char *column;
+		const char **text;
+	} texts[] = { { "point_id", &point->id },          { "build_id", &point->build },
+		      { "git_commit", &point->commit },    { "suite", &point->suite },
+		      { "scenario", &point->scenario },    { "machine_id", &point->machine },
+		      { "schema_version", &point->schema } };
+	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
+		*texts[i].text = csv_read_cell(table, rows[0], texts[i].column);
+	point->mixed = find_mixed(table, rows, count);
+	point->rows = rows;
+	point->all = count;
+	point->first = rows[0];
+	for (size_t i = 0; i < count; i++)
+		count_run(set, fate, rows, count, rows[i], point);
+	for (size_t i = 0; i < count; i++) {
+		const size_t row = rows[i];
+		if (!set->run[row].good)
+			continue;
+		rows[i] = rows[point->count];
+		rows[point->count++] = row;
+	}
+	qsort_r(rows, point->count, sizeof(*rows), by_repetition, &set->table);
+	point->excluded = point->runs + point->lacking - point->count;
+	set->runs += point->runs;
+	set->runs_ok += point->count;
+	set->runs_suspect += point->suspect;
+	set->runs_lacking += point->lacking;
+}
+
+static int compare_first_rows(const void *left, const void *right)
+{
+	const struct run_set_point *a = left;
+	const struct run_set_point *b = right;
+	return (a->rows[0] > b->rows[0]) - (a->rows[0] < b->rows[0]);
+}
+
+int run_set_gather(struct run_set *set, bool with_suspect)
+{
+	const struct fate fate = { csv_read_column(&set->table, "status"),
+		                   csv_read_column(&set->table, "audit"),
+		                   csv_read_column(&set->table, "quality"), with_suspect };
+	const size_t rows = set->table.rows;
+	struct csv_index *index = &set->by_point;
+	*index = identity_of(set);
+	set->by_run_id = (struct csv_index){ .table = &set->table,
+		                             .columns = { csv_read_column(&set->table, "run_id") },
+		                             .count = 1 };
+	set->run = calloc(rows, sizeof(*set->run));
+	if (csv_index_make(index) != 0 || csv_index_make(&set->by_run_id) != 0 || set->run == NULL)
+		return ENOMEM;
+	size_t count = 1;
+	for (size_t i = 1; i < rows; i++)
+		count += !csv_index_same(index, index->rows[i - 1], index->rows[i]);
+	set->points = calloc(count, sizeof(*set->points));
+	set->by_id = calloc(count, sizeof(*set->by_id));
+	if (set->points == NULL || set->by_id == NULL)
+		return ENOMEM;
+	for (size_t first = 0, next; first < rows; first = next) {
+		for (next = first + 1;
+		     next < rows && csv_index_same(index, index->rows[first], index->rows[next]);)
+			next++;
+		describe(set, &fate, index->rows + first, next - first, &set->points[set->count++]);
+	}
+	qsort(set->points, set->count, sizeof(*set->points), compare_first_rows);
+	return 0;
+}

@@ -1,0 +1,164 @@
+/*
+ * run_set_keys.c: the value of each scenario key at each point. It comes from the key's column or,
+ * if the results are older than that column, from resolved.ini.
+ */
+#include <errno.h>
+#include <inttypes.h>
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "monitor/base/sentence.h"
+#include "perf/base/units.h"
+#include "perf/scenario/traits.h"
+#include "perf/results/columns.h"
+#include "run_set.h"
+
+struct run_set_text {
+	struct run_set_text *next;
+	char text[];
+};
+
+/* Store a copy of ${text}, which ${set} owns, in *${cell}. Returns 0 or ENOMEM. */
+static int keep(struct run_set *set, const char *text, const char **cell)
+{
+	const size_t bytes = strlen(text) + 1;
+	struct run_set_text *kept = malloc(sizeof(*kept) + bytes);
+	if (kept == NULL)
+		return ENOMEM;
+	memcpy(kept->text, text, bytes);
+	kept->next = set->texts;
+	set->texts = kept;
+	*cell = kept->text;
+	return 0;
+}
+
+void run_set_keys_free(struct run_set *set)
+{
+	while (set->texts != NULL) {
+		struct run_set_text *next = set->texts->next;
+		free(set->texts);
+		set->texts = next;
+	}
+}
+
+/* The entry of ${set}->told for ${key}, or SIZE_MAX. A distribution may also have a column for its
+ * ${mean}. */
+static size_t find_column(const struct run_set *set, const struct key *key, bool mean)
+{
+	for (size_t i = 0; i < set->told_count; i++) {
+		if (set->told[i].key == key && mean == (key->type == KEY_DISTRIBUTION &&
+		                                        set->told[i].column->type != COLUMN_TEXT))
+			return i;
+	}
+	return SIZE_MAX;
+}
+
+static int index_of(const struct run_set *set, size_t told)
+{
+	return told != SIZE_MAX ? set->told[told].index : -1;
+}
+
+static int read_cell(struct run_set *set, const struct run_set_point *point, size_t told,
+                     size_t mean, const char **cell)
+{
+	static const struct run_result no_result;
+	char text[COLUMNS_CELL_BYTES] = "";
+	double mean_ns;
+	if (index_of(set, told) >= 0) {
+		*cell = csv_read_text(&set->table, point->first, index_of(set, told));
+		return 0;
+	}
+	if (point->planned != NULL && told != SIZE_MAX) {
+		const struct row row = { set->plan, point->planned, .result = &no_result };
+		columns_print(set->told[told].column, &row, text);
+		return keep(set, text, cell);
+	}
+	if (index_of(set, mean) < 0)
+		return 0;
+	if (csv_read_number(&set->table, point->first, index_of(set, mean), &mean_ns, text, 1) ==
+	        0 &&
+	    !isnan(mean_ns))
+		units_print_set_time(mean_ns, text);
+	return keep(set, text, cell);
+}
+
+/* A cell is empty for a value such as `none`, and older versions left the cells of some keys empty
+ * although they had an effect. If the scenario sweeps the key, take its value from the plan. */
+static int read_swept(struct run_set *set, const struct point *planned, const struct key *key,
+                      const char **cell)
+{
+	const struct axis *axis = scenario_values(planned->scenario, key);
+	struct key_value value;
+	char text[KEYS_TEXT_BYTES];
+	bool listed = false;
+	keys_load(key, &planned->factors, &value);
+	for (size_t i = 0; i < axis->value_count && axis->value_count > 1; i++)
+		listed |= keys_equal(key, &value, &axis->values[i]);
+	if (!listed || (key->needs & TRAIT(VIRTUAL)))
+		return 0;
+	keys_print(key, &value, text);
+	if ((key->type == KEY_TIME || key->type == KEY_SIZE) && text[0] >= '0' && text[0] <= '9')
+		sentence(text, sizeof(text), "%" PRId64, value.number);
+	return keep(set, text, cell);
+}
+
+/* The transport column also names the link, as in "zeromq+tcp". */
+static int split_transport(struct run_set *set, struct run_set_point *point)
+{
+	size_t count;
+	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
+	const struct key *link = keys_find(KEY_OF_SCENARIO, "link");
+	const char **transport = &point->cells[keys_find(KEY_OF_SCENARIO, "transport") - keys];
+	char text[KEYS_TEXT_BYTES];
+	if (*transport == NULL)
+		return 0;
+	const char *plus = strchr(*transport, '+');
+	if (plus != NULL)
+		sentence(text, sizeof(text), "%.*s", (int)(plus - *transport), *transport);
+	else
+		sentence(text, sizeof(text), "%s", **transport != '\0' ? link->fallback : "");
+	point->transport = *transport;
+	*transport = plus != NULL ? plus + 1 : *transport;
+	return point->cells[link - keys] == NULL ? keep(set, text, &point->cells[link - keys]) : 0;
+}
+
+int run_set_keys(struct run_set *set)
+{
+	size_t count;
+	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
+	int failure = 0;
+	for (size_t k = 0; k < count; k++) {
+		const size_t told = find_column(set, &keys[k], false);
+		const size_t mean = find_column(set, &keys[k], true);
+		for (size_t i = 0; i < set->count && failure == 0; i++) {
+			struct run_set_point *point = &set->points[i];
+			const char **cell = &point->cells[k];
+			failure = read_cell(set, point, told, mean, cell);
+			if (failure == 0 && point->planned != NULL &&
+			    keys[k].factor == FACTOR_NONE && (*cell == NULL || **cell == '\0'))
+				failure = read_swept(set, point->planned, &keys[k], cell);
+		}
+	}
+	for (size_t i = 0; i < set->count && failure == 0; i++) {
+		const char *clock =
+		    run_set_cell(&set->points[i], keys_find(KEY_OF_SCENARIO, "clock"));
+		set->points[i].simulated = clock != NULL && strcmp(clock, "virtual") == 0;
+		set->simulated += set->points[i].simulated;
+		failure = split_transport(set, &set->points[i]);
+	}
+	return failure;
+}
+
+const char *run_set_simulated(const struct run_set *set)
+{
+	if (set->simulated == 0)
+		return "";
+	return set->simulated == set->count ? " (simulated)" : " (partly simulated)";
+}
+
+const char *run_set_cell(const struct run_set_point *point, const struct key *key)
+{
+	size_t count;
+	return point->cells[key - keys_of(KEY_OF_SCENARIO, &count)];
+}

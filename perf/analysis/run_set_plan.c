@@ -1,0 +1,69 @@
+/*
+ * run_set_plan.c: resolved.ini lies beside the results of a campaign and knows all keys of their
+ * points, those without a column too. And their order: runs may have been done in any, and that of
+ * their points is to tell nothing of it.
+ */
+#include <errno.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "run_set.h"
+#include "perf/results/suite_file.h"
+
+static int compare_points(const void *left, const void *right)
+{
+	const struct point *const *a = left;
+	const struct point *const *b = right;
+	return strcmp((*a)->id, (*b)->id);
+}
+
+/* A file that is not there, or of another time, is no failure: then less is known. */
+int run_set_plan(struct run_set *set)
+{
+	char *path;
+	char ignored[SUITE_ERROR_BYTES];
+	if (asprintf(&path, "%s/" SUITE_RESOLVED_NAME, set->folder) < 0)
+		return ENOMEM;
+	int failure = suite_read(path, &set->plan, ignored);
+	free(path);
+	if (failure != 0 || matrix_expand(set->plan, &set->matrix, ignored) != 0)
+		return 0;
+	const size_t count = set->matrix->point_count;
+	const struct point **planned = calloc(count + 1, sizeof(struct point *));
+	if (planned == NULL)
+		return ENOMEM;
+	for (size_t i = 0; i < count; i++)
+		planned[i] = &set->matrix->points[i];
+	qsort(planned, count, sizeof(struct point *), compare_points);
+	for (size_t i = 0; i < set->count; i++) {
+		struct point wanted;
+		const struct point *key = &wanted;
+		const struct point **found = NULL;
+		if (strlen(set->points[i].id) < sizeof(wanted.id)) {
+			strcpy(wanted.id, set->points[i].id);
+			found =
+			    bsearch(&key, planned, count, sizeof(struct point *), compare_points);
+		}
+		set->points[i].planned = found != NULL ? *found : NULL;
+	}
+	free(planned);
+	return 0;
+}
+
+/* Points that are not planned stand behind the others. */
+static int compare_plans(const void *left, const void *right)
+{
+	const struct run_set_point *a = left;
+	const struct run_set_point *b = right;
+	const uintptr_t first = a->planned != NULL ? (uintptr_t)a->planned : UINTPTR_MAX;
+	const uintptr_t second = b->planned != NULL ? (uintptr_t)b->planned : UINTPTR_MAX;
+	if (first != second)
+		return first < second ? -1 : 1;
+	return (a->first > b->first) - (a->first < b->first);
+}
+
+void run_set_order(struct run_set *set)
+{
+	qsort(set->points, set->count, sizeof(*set->points), compare_plans);
+}

@@ -1,0 +1,161 @@
+/* run_set_titles.c: what points were run with, as far as columns say: by it summaries and
+ * comparisons tell them apart. */
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "perf/base/decimal.h"
+#include "monitor/base/sentence.h"
+#include "perf/scenario/traits.h"
+#include "point_name.h"
+
+static const char *cell_of(const struct run_set_point *point, const struct key *key)
+{
+	const char *cell =
+	    strcmp(key->name, "transport") == 0 ? point->transport : run_set_cell(point, key);
+	return cell != NULL ? cell : "";
+}
+
+/* A factor as one would write it in a scenario: cells have no units. */
+static void print_value(const struct key *key, const char *cell, char text[KEYS_TEXT_BYTES])
+{
+	double number;
+	if (!keys_is_quantity(key) || decimal_read(cell, &number) != 0)
+		sentence(text, KEYS_TEXT_BYTES, "%s", cell);
+	else if (key->type == KEY_RATE)
+		sentence(text, KEYS_TEXT_BYTES, "%s/s", cell);
+	else
+		keys_print(key, &(struct key_value){ .number = (int64_t)number }, text);
+}
+
+/* The key of a column of ${set}->told; NULL if it is not sweepable or has an earlier column. */
+static const struct key *new_key(const struct run_set *set, size_t told)
+{
+	for (size_t i = 0; i < told; i++) {
+		if (set->told[i].key == set->told[told].key)
+			return NULL;
+	}
+	return set->told[told].key->sweepable ? set->told[told].key : NULL;
+}
+
+static void add(struct run_set_point *point, const char *text)
+{
+	const size_t used = strlen(point->title);
+	if (text[0] != '\0')
+		sentence(point->title + used, sizeof(point->title) - used, "%s%s",
+		         used > 0 ? ", " : "", text);
+}
+
+/* Tell the points of ${scope} apart by a column, if they differ in it. */
+static void add_column(struct run_set *set, const struct run_set_scope *scope,
+                       const struct key *key)
+{
+	const size_t *members = set->members + scope->first;
+	const char *first = NULL;
+	size_t differing = 0;
+	for (size_t i = 0; i < scope->count && differing == 0; i++) {
+		const struct run_set_point *point = &set->points[members[i]];
+		/* That a real run has no costs is not a further difference. */
+		if ((key->needs & TRAIT(VIRTUAL)) && !point->simulated)
+			continue;
+		first = first != NULL ? first : cell_of(point, key);
+		differing = strcmp(cell_of(point, key), first) != 0;
+	}
+	for (size_t i = 0; i < scope->count && differing > 0; i++) {
+		struct run_set_point *point = &set->points[members[i]];
+		const char *cell = cell_of(point, key);
+		char value[KEYS_TEXT_BYTES];
+		char name[POINT_NAME_BYTES] = "";
+		print_value(key, cell, value);
+		if (cell[0] != '\0')
+			point_name_key(key, value, name);
+		add(point, name);
+	}
+}
+
+static int by_title(const void *left, const void *right, void *context)
+{
+	const struct run_set_point *points = context;
+	const size_t a = *(const size_t *)left;
+	const size_t b = *(const size_t *)right;
+	int order = strcmp(points[a].title, points[b].title);
+	return order != 0 ? order : (a > b) - (a < b);
+}
+
+/* Points of one title that are not one point are told by what has no column; and, if nobody knows
+ * that, all but the first by their ids. */
+static void tell_namesakes(struct run_set *set, size_t *members, size_t count, bool by_id)
+{
+	qsort_r(members, count, sizeof(*members), by_title, set->points);
+	for (size_t first = 0, next; first < count; first = next) {
+		const struct run_set_point *named = &set->points[members[first]];
+		const char *const id = named->id;
+		char title[RUN_SET_TITLE_BYTES];
+		bool several = false;
+		memcpy(title, named->title, sizeof(title));
+		for (next = first;
+		     next < count && strcmp(set->points[members[next]].title, title) == 0; next++)
+			several |= strcmp(set->points[members[next]].id, id) != 0;
+		for (size_t i = first; i < next && several; i++) {
+			struct run_set_point *point = &set->points[members[i]];
+			char text[RUN_SET_TITLE_BYTES] = "";
+			if (!by_id)
+				point_name_others(point, text);
+			else if (strcmp(point->id, id) != 0)
+				sentence(text, sizeof(text), "%.8s", point->id);
+			add(point, text);
+		}
+	}
+}
+
+int run_set_titles(struct run_set *set)
+{
+	size_t *members = calloc(set->count, sizeof(*members));
+	if (members == NULL)
+		return ENOMEM;
+	for (size_t i = 0; i < set->count; i++)
+		add(&set->points[i], set->points[i].simulated ? "simulated" : "");
+	for (size_t i = 0; i < set->scope_count; i++) {
+		const struct run_set_scope *scope = &set->scopes[i];
+		for (size_t told = 0; told < set->told_count; told++) {
+			const struct key *key = new_key(set, told);
+			/* The transport's cell already names the link. */
+			if (key != NULL && strcmp(key->name, "link") != 0 &&
+			    key->factor != FACTOR_CLOCK)
+				add_column(set, scope, key);
+		}
+		memcpy(members, set->members + scope->first, scope->count * sizeof(*members));
+		tell_namesakes(set, members, scope->count, false);
+		tell_namesakes(set, members, scope->count, true);
+	}
+	free(members);
+	return 0;
+}
+
+size_t run_set_differences(const struct run_set *a, const struct run_set_point *of_a,
+                           const struct run_set *b, const struct run_set_point *of_b, char *text,
+                           size_t room_bytes)
+{
+	size_t differences = 0;
+	(void)b;
+	for (size_t i = 0; i < a->told_count; i++) {
+		const struct key *key = new_key(a, i);
+		const char *const cell_a = key != NULL ? run_set_cell(of_a, key) : NULL;
+		const char *const cell_b = key != NULL ? run_set_cell(of_b, key) : NULL;
+		char text_a[KEYS_TEXT_BYTES];
+		char text_b[KEYS_TEXT_BYTES];
+		if (cell_a == NULL || cell_b == NULL || strcmp(cell_a, cell_b) == 0)
+			continue;
+		/* Versions differ in which cells they leave empty. */
+		if (strcmp(of_a->schema, of_b->schema) != 0 && (*cell_a == '\0' || *cell_b == '\0'))
+			continue;
+		if (differences++ > 0)
+			continue;
+		print_value(key, cell_a, text_a);
+		print_value(key, cell_b, text_b);
+		sentence(text, room_bytes, "%s: %s in base, %s in new", key->name,
+		         text_a[0] != '\0' ? text_a : "none", text_b[0] != '\0' ? text_b : "none");
+	}
+	return differences;
+}

@@ -1,0 +1,63 @@
+# The targets that measure, other than `make bench`. Included by the Makefile.
+
+PACKAGES_ENGINES := redis-server postgresql zookeeper etcd-server nats-server beanstalkd
+PACKAGES_REFERENCE = $(PACKAGES_ENGINES) $(VALKEY) etcd-client python3-kazoo python3-redis python3-hiredis iproute2 util-linux \
+                  mount pngquant
+# Debian 12 has no Valkey.
+VALKEY = $(shell apt-cache pkgnames valkey-server 2>/dev/null | grep -x valkey-server)
+
+BENCHMARKS := $(addprefix $(B)/,monitor/test/benchmark_core monitor/test/benchmark_hostile buffer/test/benchmark_backlog \
+              perf/test/benchmark_instrument)
+$(B)/monitor/test/benchmark_hostile: $(call object,perf/bench/attackers.c)
+$(B)/perf/test/benchmark_instrument: $(call object,perf/test/support/support.c)
+$(B)/perf/test/benchmark_instrument: LIBS += -lcmocka
+$(BENCHMARKS): $(B)/obj/perf/bench/$$(@F).o $(ARCHIVES)
+	@mkdir -p $(@D)
+	$(CC) $(ALL_LDFLAGS) -o $@ $(LINKED)
+
+engines: build-all ## benchmark against Redis, PostgreSQL, ZooKeeper, etcd and more
+	@.ci/install-packages $(PACKAGES_ENGINES) $(VALKEY)
+	$(B)/performance_test run configs/engines.ini
+
+microbench: packages-test ## measure the cost of a single enter, signal and put
+	@.ci/install-packages redis-server
+	@$(MAKE) $(PARALLEL) all $(BENCHMARKS)
+	$(B)/microbenchmark
+	$(B)/performance_test run configs/links.ini
+	$(B)/monitor/test/benchmark_core
+	MONITOR_SERVER=$(B)/monitor_server $(B)/buffer/test/benchmark_backlog
+	$(B)/perf/test/benchmark_instrument
+
+validate: build-all ## compare simulated runs with real runs and queueing theory
+	@.ci/install-packages python3
+	/usr/bin/python3 perf/bench/validate.py $(B)
+
+recovery: build-all ## measure the recovery time after a client crash
+	$(B)/recovery
+
+failover: build-all ## measure the outage after a server, etcd or ZooKeeper crashes
+	@.ci/install-packages etcd-server etcd-client zookeeper python3-kazoo
+	/usr/bin/python3 perf/bench/failover.py $(B)
+
+bench-python: build-all ## compare the client CPU time of the Python package and redis-py
+	@.ci/install-packages python3-redis python3-hiredis redis-server
+	/usr/bin/python3 perf/bench/python_clients.py $(B)
+
+partitions: build-all ## check and time failover under kills, pauses and partitions
+	@.ci/install-packages python3 etcd-server iproute2 util-linux mount
+	/usr/bin/python3 perf/bench/partitions.py $(B) $(OPTIONS)
+
+hostile: packages ## measure throughput while other clients attack the server
+	@$(MAKE) $(PARALLEL) all $(B)/monitor/test/benchmark_hostile
+	$(B)/monitor/test/benchmark_hostile
+
+reference: build-all ## measure all published figures again (about an hour; needs root)
+	@.ci/install-packages $(PACKAGES_REFERENCE)
+	/usr/bin/python3 perf/reference/measure.py $(B) $(STEPS)
+	/usr/bin/python3 perf/reference/publish.py $(B)
+
+plots: build-all ## regenerate the manual's tables and charts from results/reference
+	@.ci/install-packages python3 pngquant
+	/usr/bin/python3 perf/reference/publish.py $(B)
+
+.PHONY: engines microbench validate recovery failover bench-python partitions hostile reference plots

@@ -1,0 +1,54 @@
+/* ignored_options.c: see ignored_options.h. */
+#include "ignored_options.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "perf/scenario/traits.h"
+
+void ignored_options_print(const char *option, const char *value, const char *why,
+                           const char *remedy)
+{
+	fprintf(stderr, "performance_test: warning: %s%s%s is ignored: %s\n    %s\n", option,
+	        value[0] != '\0' ? " " : "", value, why, remedy);
+}
+
+void ignored_options_note(struct option_uses *uses, const struct suite *suite,
+                          const struct matrix *matrix)
+{
+	const uint64_t own_server = TRAIT(DMONITOR) | TRAIT(SPAWNED);
+	uses->limited |= suite->settings.max_total_ns > 0;
+	for (size_t i = 0; i < matrix->point_count; i++)
+		uses->spawns |= (own_server & ~traits_of(&matrix->points[i].factors)) == 0;
+}
+
+void ignored_options_warn(const struct campaign_options *options, const struct option_uses *uses)
+{
+	if (options->server_program != NULL && !uses->spawns)
+		ignored_options_print("--server-program", options->server_program,
+		                      "no run starts a monitor_server", "Remove the option.");
+	if (options->yes && !uses->limited)
+		ignored_options_print("--yes", "", "no suite sets max_total", "Remove the option.");
+	if (options->resume != NULL && options->parent != NULL)
+		ignored_options_print("--output", options->parent,
+		                      "--resume continues in its own directory",
+		                      "Remove the option.");
+}
+
+void ignored_options_warn_repeated(char *const *overrides, const bool *by_own_option, size_t count)
+{
+	for (size_t i = 0; i < count; i++) {
+		const size_t key_bytes = strcspn(overrides[i], "=") + 1;
+		size_t later = i + 1;
+		while (later < count && strncmp(overrides[i], overrides[later], key_bytes) != 0)
+			later++;
+		if (later < count && by_own_option[i])
+			ignored_options_print("--repetitions", overrides[i] + key_bytes,
+			                      "a later option sets the same key",
+			                      "Remove one of them.");
+		else if (later < count)
+			ignored_options_print("--set", overrides[i],
+			                      "a later option sets the same key",
+			                      "For several values, give one list with commas.");
+	}
+}

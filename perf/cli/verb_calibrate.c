@@ -1,0 +1,172 @@
+/* verb_calibrate.c: calibrate: measure the cost model, and write it as a file of scenario keys. */
+#include "verb_options.h"
+#include "verbs.h"
+
+#include <errno.h>
+#include <getopt.h>
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <gsl/gsl_sort_double.h>
+
+#include "sim/process/interrupt.h"
+#include "perf/base/exit_code.h"
+#include "monitor/base/files.h"
+#include "monitor/base/sentence.h"
+#include "perf/base/units.h"
+#include "perf/campaign/calibration.h"
+#include "perf/machine/machine.h"
+#include "perf/scenario/traits.h"
+
+#define HEADER "; Written by performance_test calibrate"
+
+enum { ROUNDS = 7 };
+
+const char verb_calibrate_usage[] =
+    "Usage: performance_test calibrate [OPTION]...\n"
+    "Measure the cost_ keys of simulated runs (clock = virtual) on this machine, and\n"
+    "write them to a file for a scenario's include key. This takes about 25 seconds.\n"
+    "Keep the machine idle meanwhile. The journal is measured in /var/tmp.\n\n"
+    "  -o, --output FILE     write to FILE (default: costs.ini). An existing file is\n"
+    "                        replaced only if calibrate wrote it\n"
+    "      --quick           measure once instead of taking the median of 7 rounds\n\n"
+    "Exit status: 0 written; 1 a run failed, or FILE could not be written; 2 invalid\n"
+    "command line.\n";
+
+struct calibration {
+	size_t count;
+	struct factors rounds[ROUNDS]; /* only their costs */
+};
+
+static bool may_replace(const char *path)
+{
+	struct stat status;
+	if (stat(path, &status) != 0)
+		return true;
+	if (!S_ISREG(status.st_mode))
+		return false;
+	char *text = files_read(path);
+	const bool ours = text != NULL && strncmp(text, HEADER, strlen(HEADER)) == 0;
+	free(text);
+	return ours || status.st_size == 0;
+}
+
+static int measure(struct calibration *calibration, int stop_fd, char error[KEYS_SENTENCE_BYTES])
+{
+	struct machine machine;
+	machine_look("", &machine);
+	if (machine_is_busy(&machine))
+		fprintf(
+		    stderr,
+		    "calibrate: warning: the load average is %.2f, so the costs may be too high\n",
+		    machine.load_average_1min);
+	for (size_t round = 0; round < calibration->count; round++) {
+		struct probe_times times[PROBES];
+		fprintf(stderr, "calibrate: round %zu of %zu\n", round + 1, calibration->count);
+		for (enum probe probe = 0; probe < PROBES; probe++) {
+			if (calibration_probe(probe, stop_fd, &times[probe], error) != 0)
+				return EINVAL;
+		}
+		calibration->rounds[round].costs = calibration_solve(times);
+	}
+	return 0;
+}
+
+static void print_cost(const struct calibration *calibration, const struct key *key, FILE *out)
+{
+	const size_t count = calibration->count;
+	double values[ROUNDS] = { 0 };
+	char median[UNITS_TEXT_BYTES], low[UNITS_TEXT_BYTES], high[UNITS_TEXT_BYTES];
+	for (size_t i = 0; i < count; i++) {
+		struct key_value value;
+		keys_load(key, &calibration->rounds[i], &value);
+		values[i] = (double)value.number;
+	}
+	gsl_sort(values, 1, count);
+	units_print_time(values[count / 2], median);
+	units_print_time(values[0], low);
+	units_print_time(values[count - 1], high);
+	fprintf(out, "%-19s = %-9s ; %s to %s\n", key->name, median, low, high);
+}
+
+static void print_costs(const struct calibration *calibration, FILE *out)
+{
+	size_t count;
+	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
+	struct machine machine;
+	machine_look("", &machine);
+	fprintf(out, HEADER "\n; %s, %lld CPUs\n; Median and range of %zu round%s\n",
+	        machine.cpu_model, (long long)machine.logical_cpus, calibration->count,
+	        sentence_s(calibration->count));
+	for (size_t i = 0; i < count; i++) {
+		if (keys[i].needs & TRAIT(VIRTUAL))
+			print_cost(calibration, &keys[i], out);
+	}
+}
+
+static int cannot_write(const char *path, char error[KEYS_SENTENCE_BYTES])
+{
+	return sentence(error, KEYS_SENTENCE_BYTES, "cannot write %s: %s", path, strerror(errno));
+}
+
+/* The file is opened first, so that a wrong path costs no time, and is renamed when it is whole. */
+static int calibrate(struct calibration *calibration, const char *path,
+                     char error[KEYS_SENTENCE_BYTES])
+{
+	char partial[PATH_MAX + 32];
+	int stop_fd = -1;
+	(void)interrupt_open(&stop_fd);
+	sentence(partial, sizeof(partial), "%s.%ld", path, (long)getpid());
+	FILE *file = fopen(partial, "wxe");
+	if (file == NULL)
+		return cannot_write(path, error);
+	int failure = measure(calibration, stop_fd, error);
+	if (failure == 0)
+		print_costs(calibration, file);
+	const bool written = fclose(file) == 0;
+	if (failure == 0 && (!written || rename(partial, path) != 0))
+		failure = cannot_write(path, error);
+	if (failure != 0)
+		unlink(partial);
+	return failure;
+}
+
+int verb_calibrate(int argc, char **argv)
+{
+	const char *path = "costs.ini";
+	bool quick = false;
+	char error[KEYS_SENTENCE_BYTES];
+	const struct verb_option options[] = { { "output", 'o', .text = &path },
+		                               { "quick", .on = &quick },
+		                               { .name = NULL } };
+	const int code = verb_options_read(argc, argv, options, verb_calibrate_usage, NULL);
+	if (code >= 0)
+		return code;
+	if (optind < argc || path[0] == '\0') {
+		fprintf(stderr, "%s: specify the output file as -o FILE\n", argv[0]);
+		return EXIT_CODE_USAGE;
+	}
+	if (!may_replace(path)) {
+		fprintf(
+		    stderr,
+		    "%s: %s exists and is not a calibration file; choose another file with -o\n",
+		    argv[0], path);
+		return EXIT_CODE_USAGE;
+	}
+	struct calibration calibration = { .count = quick ? 1 : ROUNDS };
+	if (calibrate(&calibration, path, error) != 0) {
+		fprintf(stderr, "%s: %s\n", argv[0], error);
+		return interrupt_pending() != 0 ? EXIT_CODE_SIGNALLED + interrupt_pending()
+		                                : EXIT_CODE_FAILED;
+	}
+	print_costs(&calibration, stdout);
+	char *absolute = realpath(path, NULL);
+	printf(
+	    "\nTo use these costs, add this line to [defaults] or to a scenario:\ninclude = %s\n",
+	    absolute != NULL ? absolute : path);
+	free(absolute);
+	return EXIT_CODE_GOOD;
+}

@@ -1,0 +1,175 @@
+/* verb_join.c: a worker of a harness on another machine, from its first run to its last. */
+#include "verb_options.h"
+#include "verbs.h"
+
+#include <errno.h>
+#include <getopt.h>
+#include <poll.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "monitor/base/clock.h"
+#include "sim/distribution.h"
+#include "sim/process/interrupt.h"
+#include "perf/campaign/campaign.h"
+#include "perf/worker/joined.h"
+
+#define PATIENCE "10 s"
+
+const char verb_join_usage[] =
+    "Usage: performance_test join ENDPOINT --role producer|consumer|locker [OPTION]...\n"
+    "Act as one remote worker for a `performance_test run` command whose scenario\n"
+    "sets `workers = joined` and whose server listens at ENDPOINT. The worker takes\n"
+    "part from the next run until the last. The run command prints how many workers\n"
+    "it needs. ENDPOINT may be any endpoint that the library accepts, such as\n"
+    "tcp://HOST:PORT, curve+tcp://HOST:PORT?keys=FILE or a failover list.\n\n"
+    "      --role ROLE       producer or consumer; or locker, for the workloads lock\n"
+    "                        and mixed\n"
+    "      --gathering NAME  name of the rendezvous to join, if several run commands\n"
+    "                        share the server\n"
+    "      --patience TIME   how long to wait for the next run after a run finishes\n"
+    "                        (default: " PATIENCE ")\n\n"
+    "A worker that a run does not need waits until the last run has ended.\n\n"
+    "Exit status: 0 all runs that this worker took part in completed; 1 one of them\n"
+    "failed, the worker could not join, or --patience expired; 2 invalid command\n"
+    "line; 130 or 143 interrupted by SIGINT or SIGTERM.\n";
+
+/* How soon a server that is not there yet is looked for again. */
+#define AGAIN_MS 100
+
+static void say_that_we_wait(void)
+{
+	fputs("performance_test join: waiting for a coordinator to start a run\n", stderr);
+}
+
+static void say_unneeded(void)
+{
+	fputs("performance_test join: the last run does not need this worker\n", stderr);
+}
+
+static int read_role(const char *text, struct joiner_plan *plan)
+{
+	for (plan->role = 0; text != NULL && plan->role < GATHERING_ROLES; plan->role++) {
+		if (strcmp(text, gathering_role_name(plan->role)) == 0)
+			return 0;
+	}
+	return EINVAL;
+}
+
+static int read_patience(void *patience_ns, char *text)
+{
+	char wrong[128];
+	if (distribution_parse_duration(text, patience_ns, wrong, sizeof(wrong)) == 0)
+		return -1;
+	fprintf(stderr, "performance_test join: --patience: %s\n", wrong);
+	return EXIT_CODE_USAGE;
+}
+
+/* Returns -1 to go on, else the exit code. */
+static int read_arguments(int argc, char **argv, struct joiner_plan *plan, int64_t *patience_ns)
+{
+	const char *role = NULL;
+	char wrong[128];
+	const struct verb_option options[] = { { "role", .text = &role },
+		                               { "gathering", .text = &plan->gathering },
+		                               { "patience", .read = read_patience },
+		                               { .name = NULL } };
+	(void)distribution_parse_duration(PATIENCE, patience_ns, wrong, sizeof(wrong));
+	int code = verb_options_read(argc, argv, options, verb_join_usage, patience_ns);
+	if (code >= 0)
+		return code;
+	if (argc - optind != 1 || read_role(role, plan) != 0) {
+		fprintf(stderr, "%s: expected ENDPOINT and --role producer, consumer or locker\n",
+		        argv[0]);
+		return EXIT_CODE_USAGE;
+	}
+	if (!gathering_is_name(plan->gathering)) {
+		fprintf(stderr, "%s: " GATHERING_NO_NAME "\n", argv[0]);
+		return EXIT_CODE_USAGE;
+	}
+	plan->endpoint = argv[optind];
+	return -1;
+}
+
+/* Whether a server was there, and has gone with an answer that was awaited; or another one is in
+ * its place already, which does not know us. */
+static bool has_gone(int error)
+{
+	return error == ECONNABORTED || error == ESTALE;
+}
+
+/* Whether a harness was there, or a server at least. */
+static bool was_met(int error, const struct joiner_result *result)
+{
+	return result->joined || result->full || has_gone(error);
+}
+
+/* Whether there may be another run: one was promised, and this one has ended well, or by somebody
+ * else's end; or one is under way with all places taken; or a server has gone, and that of the next
+ * run is not there yet. */
+static bool may_come(int error, const struct joiner_result *result, bool was_there)
+{
+	bool absent = has_gone(error) || error == EHOSTUNREACH;
+	if (result->joined)
+		return result->more && (error == 0 || error == EOWNERDEAD || absent);
+	if (error == ETIMEDOUT)
+		return result->full;
+	return absent && (was_there || was_met(error, result));
+}
+
+/* From run to run. Returns the exit code. */
+static int join_all(struct joiner_plan *plan, int64_t patience_ns)
+{
+	struct pollfd stop = { .fd = plan->stop_fd, .events = POLLIN };
+	int64_t deadline_ns = INT64_MAX; /* after the first run: for the next one to come */
+	int code = EXIT_CODE_GOOD;
+	for (;;) {
+		struct joiner_result result;
+		bool was_there = deadline_ns < INT64_MAX;
+		int64_t left_ns = deadline_ns - dmonitor_clock_now_ns();
+		plan->patience_ns = !was_there ? -1 : left_ns > 0 ? left_ns : 0;
+		plan->has_met = was_there;
+		int error = joiner_run(plan, &result);
+		if (interrupt_pending() != 0)
+			return EXIT_CODE_SIGNALLED + interrupt_pending();
+		bool met = was_met(error, &result);
+		bool again = may_come(error, &result, was_there) &&
+		             (met || dmonitor_clock_now_ns() < deadline_ns);
+		bool unneeded = error == EUSERS && result.full;
+		if (error != 0 && (result.joined || (!again && !unneeded))) {
+			fprintf(stderr, "performance_test join: %s\n",
+			        error == ETIMEDOUT
+			            ? "timed out waiting for the next run (see --patience)"
+			            : result.error);
+			code = EXIT_CODE_FAILED;
+		}
+		if (!again)
+			return code;
+		if (met)
+			deadline_ns = dmonitor_clock_now_ns() + patience_ns;
+		if (!result.joined && !result.full)
+			poll(&stop, 1, AGAIN_MS);
+		plan->waiting = NULL;
+	}
+}
+
+int verb_join(int argc, char **argv)
+{
+	struct joiner_plan plan = { .gathering = JOINED_GATHERING,
+		                    .work = joined_work,
+		                    .waiting = say_that_we_wait,
+		                    .unneeded = say_unneeded };
+	int64_t patience_ns;
+	int code = read_arguments(argc, argv, &plan, &patience_ns);
+	if (code >= 0)
+		return code;
+	int failure = interrupt_open(&plan.stop_fd);
+	if (failure != 0) {
+		fprintf(stderr, "%s: cannot set up signal handling: %s\n", argv[0],
+		        strerror(failure));
+		return EXIT_CODE_FAILED;
+	}
+	code = join_all(&plan, patience_ns);
+	close(plan.stop_fd);
+	return code;
+}

@@ -1,0 +1,411 @@
+/* verb_run.c: run and plan: both read all scenario files before anything else happens. */
+#include "ignored_options.h"
+#include "verb_options.h"
+#include "verbs.h"
+
+#include <getopt.h>
+#include <limits.h>
+#include <stdbool.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "sim/process/interrupt.h"
+#include "perf/campaign/build_run.h"
+#include "perf/campaign/campaign.h"
+#include "perf/campaign/go_on.h"
+#include "monitor/base/own_file.h"
+#include "perf/scenario/heed.h"
+#include "perf/scenario/matrix.h"
+#include "perf/scenario/plan.h"
+#include "perf/scenario/quick.h"
+#include "perf/results/prospects.h"
+#include "perf/results/report.h"
+#include "perf/campaign/resume.h"
+#include "perf/results/suite_file.h"
+
+#define CHOICE_HELP                                                                                \
+	"  -s, --scenario NAME   select only this scenario\n"                                      \
+	"      --set KEY=VALUE   override a key in every scenario; can be repeated\n"              \
+	"      --repetitions N   the same as --set repetitions=N\n"
+
+const char verb_run_usage[] =
+    "Usage: performance_test run [OPTION]... FILE...\n"
+    "Run the scenarios in each FILE (see configs/*.ini). Each FILE gets a new run\n"
+    "directory with CSV results, a manifest, charts and an HTML report.\n\n" CHOICE_HELP
+    "  -o, --output DIR      create the run directories in DIR (default: results)\n"
+    "      --csv FILE        also append all rows to FILE; its columns must match\n"
+    "      --no-plots        write no charts and no report\n"
+    "      --brief           print a few progress lines instead of one per run, and\n"
+    "                        all tables and paths together at the end\n"
+    "      --progress WHEN   update a progress line in place: auto (on a terminal),\n"
+    "                        always, or never (print no progress at all)\n\n"
+    "      --quick           run each point once, shortened; the suite, its rows and\n"
+    "                        its directory are marked as quick\n"
+    "      --dry-run         check everything and list the runs, but start none\n"
+    "      --yes             ignore the max_total time limit\n"
+    "      --fail-fast       stop after the first failed run\n"
+    "      --resume DIR      do the missing runs of run directory DIR and repeat the\n"
+    "                        failed ones. FILE is optional. The scenario, the\n"
+    "                        programs and the machine must be unchanged\n"
+    "      --baseline-build PATH\n"
+    "                        compare with another performance_test (the program or\n"
+    "                        its directory). Both builds do every run, alternating\n"
+    "                        which goes first; see performance_test compare --help\n\n"
+    "      --server-program FILE\n"
+    "                        the monitor_server to start\n"
+    "      --bind ENDPOINT   where the spawned servers listen. Remote workers\n"
+    "                        (workers = joined) must be able to reach it; for them,\n"
+    "                        all runs reuse the first run's port, even if it was\n"
+    "                        chosen automatically (tcp://ADDRESS:*). With\n"
+    "                        link = curve, curve+tcp://ADDRESS:PORT?keys=FILE names\n"
+    "                        the server's key file\n"
+    "      --gathering NAME  name of the rendezvous that remote workers join; needed\n"
+    "                        when several harnesses share one server\n\n"
+    "Exit status: 0 all runs succeeded and met their expectations; 1 a run failed,\n"
+    "nothing was measured, or there were too few runs to compare with the baseline;\n"
+    "2 invalid command line or scenario, and nothing was run;\n"
+    "3 an expectation was not met, or a result regressed from the baseline;\n"
+    "130 or 143 interrupted by SIGINT or SIGTERM. The first signal keeps the results\n"
+    "so far; a second one exits immediately.\n";
+
+const char verb_plan_usage[] =
+    "Usage: performance_test plan [OPTION]... FILE...\n"
+    "Check each FILE and print its points, the order of its runs and their estimated\n"
+    "duration. Points that can never run are marked with the reason.\n\n" CHOICE_HELP
+    "      --format FORMAT   text (default), or csv: one row per run, with every key\n\n"
+    "For runs with a fixed number of items, the estimate uses the work times and an\n"
+    "average cost per operation.\n\n"
+    "Exit status: 0 success; 1 nothing would be measured; 2 invalid command line or\n"
+    "scenario.\n";
+
+enum { OVERRIDES_MAX = 64 };
+
+struct arguments {
+	const char *scenario; /* NULL: all */
+	char *overrides[OVERRIDES_MAX];
+	bool by_own_option[OVERRIDES_MAX]; /* typed as --KEY VALUE */
+	size_t override_count;
+	bool csv; /* of a plan */
+	struct campaign_options campaign;
+	bool quick;
+	bool brief;
+	char *baseline; /* of campaign */
+	char *resumed;  /* the scenario file in campaign's folder */
+	char **files;
+	size_t file_count;
+};
+
+struct job {
+	struct suite *suite;
+	struct matrix *matrix;
+};
+
+static int add_override(struct arguments *arguments, const char *key, const char *value)
+{
+	if (arguments->override_count == OVERRIDES_MAX) {
+		fprintf(stderr, "performance_test: --set can be given at most %d times\n",
+		        OVERRIDES_MAX);
+		return -1;
+	}
+	char **place = &arguments->overrides[arguments->override_count];
+	if (asprintf(place, "%s%s%s", key, key[0] != '\0' ? "=" : "", value) < 0) {
+		*place = NULL;
+		return -1;
+	}
+	arguments->by_own_option[arguments->override_count++] = key[0] != '\0';
+	return 0;
+}
+
+static int read_progress(void *context, char *word)
+{
+	struct arguments *arguments = context;
+	static const char *const words[] = {
+		[PROGRESS_AUTO] = "auto", [PROGRESS_ALWAYS] = "always", [PROGRESS_NEVER] = "never"
+	};
+	for (enum progress_mode mode = PROGRESS_AUTO; mode <= PROGRESS_NEVER; mode++) {
+		if (strcmp(words[mode], word) == 0) {
+			arguments->campaign.progress = mode;
+			return -1;
+		}
+	}
+	fprintf(stderr, "performance_test run: --progress must be auto, always or never, not %s\n",
+	        word);
+	return EXIT_CODE_USAGE;
+}
+
+static int find_baseline(void *context, char *path)
+{
+	struct arguments *arguments = context;
+	free(arguments->baseline);
+	arguments->baseline = NULL;
+	int failure = build_run_find(path, &arguments->baseline);
+	arguments->campaign.baseline = arguments->baseline;
+	if (failure == 0)
+		return -1;
+	fprintf(stderr, "performance_test run: cannot find a baseline performance_test at %s: %s\n",
+	        path, strerror(failure));
+	return EXIT_CODE_USAGE;
+}
+
+static int read_format(void *context, char *format)
+{
+	struct arguments *arguments = context;
+	arguments->csv = strcmp(format, "csv") == 0;
+	if (arguments->csv || strcmp(format, "text") == 0)
+		return -1;
+	fprintf(stderr, "performance_test plan: --format must be text or csv, not %s\n", format);
+	return EXIT_CODE_USAGE;
+}
+
+static int set(void *arguments, char *text)
+{
+	return add_override(arguments, "", text) == 0 ? -1 : EXIT_CODE_USAGE;
+}
+
+static int set_repetitions(void *arguments, char *text)
+{
+	return add_override(arguments, "repetitions", text) == 0 ? -1 : EXIT_CODE_USAGE;
+}
+
+/* A run folder goes on with the scenario that lies in it, which the command line may name too. */
+static int read_resumed(const char *program, struct arguments *arguments)
+{
+	if (arguments->file_count > 1) {
+		fprintf(stderr, "%s: --resume accepts at most one scenario file\n", program);
+		return EXIT_CODE_USAGE;
+	}
+	if (arguments->file_count == 1)
+		return -1;
+	if (asprintf(&arguments->resumed, "%s/" SUITE_RESOLVED_NAME, arguments->campaign.resume) <
+	    0) {
+		arguments->resumed = NULL;
+		return EXIT_CODE_FAILED;
+	}
+	arguments->files = &arguments->resumed;
+	arguments->file_count = 1;
+	return -1;
+}
+
+/* Returns -1 to go on, else the exit code. */
+static int read_arguments(int argc, char **argv, const struct verb_option *options,
+                          const char *usage, struct arguments *arguments)
+{
+	int code = verb_options_read(argc, argv, options, usage, arguments);
+	if (code >= 0)
+		return code;
+	arguments->files = argv + optind;
+	arguments->file_count = (size_t)(argc - optind);
+	if (arguments->campaign.resume != NULL)
+		return read_resumed(argv[0], arguments);
+	if (arguments->file_count > 0)
+		return -1;
+	fprintf(stderr, "%s: no scenario file given; try configs/demo.ini\n", argv[0]);
+	return EXIT_CODE_USAGE;
+}
+
+/* Read one scenario file, as the arguments want it. Complains itself. */
+static int load(const char *file, const struct arguments *arguments, struct job *job)
+{
+	char error[SUITE_ERROR_BYTES];
+	char own[PATH_MAX];
+	if (access(file, F_OK) != 0 && own_file_of_scenarios(file, own, sizeof(own)) == 0)
+		file = own;
+	int failure = suite_read(file, &job->suite, error);
+	if (failure == 0 && arguments->scenario != NULL)
+		failure = suite_select(job->suite, arguments->scenario, error);
+	for (size_t i = 0; i < arguments->override_count && failure == 0; i++)
+		failure = suite_override(job->suite, arguments->overrides[i], error);
+	if (failure == 0 && (arguments->quick || job->suite->settings.quick == QUICK_YES))
+		quick_shorten(job->suite);
+	if (failure == 0)
+		failure = matrix_expand(job->suite, &job->matrix, error);
+	if (failure == 0)
+		failure = campaign_check(job->suite, job->matrix, &arguments->campaign, error);
+	if (failure != 0) {
+		fprintf(stderr, "%s\n", error);
+		return failure;
+	}
+	heed_warn(job->suite, job->matrix, stderr);
+	prospects_warn(job->suite, job->matrix, stderr);
+	return 0;
+}
+
+static int select_scenario(void *context, char *name)
+{
+	struct arguments *arguments = context;
+	if (arguments->scenario != NULL && strcmp(arguments->scenario, name) != 0)
+		ignored_options_print("--scenario", arguments->scenario, "only the last one counts",
+		                      "Run the scenarios one at a time.");
+	arguments->scenario = name;
+	return -1;
+}
+
+static int load_all(const struct arguments *arguments, struct job *jobs)
+{
+	struct option_uses uses = { .spawns = false };
+	for (size_t i = 0; i < arguments->file_count; i++) {
+		if (load(arguments->files[i], arguments, &jobs[i]) != 0)
+			return EXIT_CODE_USAGE;
+		ignored_options_note(&uses, jobs[i].suite, jobs[i].matrix);
+	}
+	ignored_options_warn_repeated(arguments->overrides, arguments->by_own_option,
+	                              arguments->override_count);
+	ignored_options_warn(&arguments->campaign, &uses);
+	return EXIT_CODE_GOOD;
+}
+
+static void complain_of_nothing(const struct job *job)
+{
+	fprintf(stderr, "%s: nothing to measure: %s\n", job->suite->file,
+	        job->matrix->run_count == 0 ? "the skip rules exclude every point"
+	                                    : "no point can run");
+}
+
+static int run_all(const struct arguments *arguments, const struct job *jobs)
+{
+	struct campaign_options options = arguments->campaign;
+	char error[REPORT_ERROR_BYTES];
+	if (options.parent == NULL)
+		options.parent = "results";
+	if (options.csv != NULL && report_check_csv(options.csv, error) != 0) {
+		fprintf(stderr, "performance_test: %s\n", error);
+		return EXIT_CODE_USAGE;
+	}
+	int failure = interrupt_open(&options.stop_fd);
+	if (failure != 0) {
+		fprintf(stderr, "performance_test: cannot watch for signals: %s\n",
+		        strerror(failure));
+		return EXIT_CODE_FAILED;
+	}
+	struct closing closing;
+	if (arguments->brief && closing_init(&closing, arguments->file_count) != 0) {
+		fputs("performance_test: out of memory\n", stderr);
+		close(options.stop_fd);
+		return EXIT_CODE_FAILED;
+	}
+	options.closing = arguments->brief ? &closing : NULL;
+	int worst = EXIT_CODE_GOOD;
+	size_t begun = 0;
+	while (begun < arguments->file_count && worst < EXIT_CODE_SIGNALLED) {
+		const struct job *job = &jobs[begun++];
+		if (job->matrix->run_count == 0) {
+			complain_of_nothing(job);
+			worst = exit_code_worse(worst, EXIT_CODE_FAILED);
+			continue;
+		}
+		int code = campaign_run(job->suite, job->matrix, &options);
+		worst = exit_code_worse(code, worst);
+		if (options.fail_fast && code != EXIT_CODE_GOOD)
+			break;
+	}
+	if (arguments->brief)
+		closing_print(&closing, stdout, stderr);
+	fflush(stdout);
+	if (begun < arguments->file_count && !options.dry_run)
+		go_on_print_files(&options, arguments->files, arguments->file_count, begun, stderr);
+	close(options.stop_fd);
+	return worst;
+}
+
+static int plan_all(const struct arguments *arguments, const struct job *jobs)
+{
+	int code = EXIT_CODE_GOOD;
+	for (size_t i = 0; i < arguments->file_count; i++) {
+		const struct job *job = &jobs[i];
+		if (arguments->csv)
+			plan_print_csv(job->suite, job->matrix, i == 0, stdout);
+		else
+			plan_print(job->suite, job->matrix, stdout);
+		if (plan_measures(job->matrix))
+			continue;
+		complain_of_nothing(job);
+		code = EXIT_CODE_FAILED;
+	}
+	return code;
+}
+
+/* Load all files, and do ${with_all} to them if they are good. */
+static int with_jobs(struct arguments *arguments,
+                     int (*with_all)(const struct arguments *arguments, const struct job *jobs))
+{
+	struct job *jobs = calloc(arguments->file_count, sizeof(*jobs));
+	if (jobs == NULL) {
+		fputs("performance_test: out of memory\n", stderr);
+		return EXIT_CODE_FAILED;
+	}
+	int code = load_all(arguments, jobs);
+	if (code == EXIT_CODE_GOOD)
+		code = with_all(arguments, jobs);
+	for (size_t i = 0; i < arguments->file_count; i++) {
+		matrix_free(&jobs[i].matrix);
+		suite_free(&jobs[i].suite);
+	}
+	free(jobs);
+	return code;
+}
+
+static void free_arguments(struct arguments *arguments)
+{
+	free(arguments->baseline);
+	free(arguments->resumed);
+	for (size_t i = 0; i < arguments->override_count; i++)
+		free(arguments->overrides[i]);
+}
+
+int verb_run(int argc, char **argv)
+{
+	struct arguments arguments = { .campaign = { .plots = true } };
+	struct campaign_options *campaign = &arguments.campaign;
+	const struct verb_option options[] = {
+		{ "scenario", 's', .read = select_scenario },
+		{ "set", .read = set },
+		{ "repetitions", .read = set_repetitions },
+		{ "output", 'o', .text = &campaign->parent },
+		{ "csv", .text = &campaign->csv },
+		{ "no-plots", .off = &campaign->plots },
+		{ "server-program", .text = &campaign->server_program },
+		{ "bind", .text = &campaign->invitation.bind },
+		{ "gathering", .text = &campaign->invitation.gathering },
+		{ "progress", .read = read_progress },
+		{ "brief", .on = &arguments.brief },
+		{ "quick", .on = &arguments.quick },
+		{ "dry-run", .on = &campaign->dry_run },
+		{ "yes", .on = &campaign->yes },
+		{ "fail-fast", .on = &campaign->fail_fast },
+		{ "resume", .text = &campaign->resume },
+		{ "baseline-build", .read = find_baseline },
+		{ .name = NULL }
+	};
+	/* getopt_long orders argv anew; the manifest wants it as a shell would be given it, and
+	 * argv[0] is program and verb in one */
+	const char **command = calloc((size_t)argc + 2, sizeof(*command));
+	if (command == NULL)
+		return EXIT_CODE_FAILED;
+	command[0] = "performance_test";
+	command[1] = "run";
+	for (int i = 1; i < argc; i++)
+		command[i + 1] = argv[i];
+	arguments.campaign.command = command;
+	int code = read_arguments(argc, argv, options, verb_run_usage, &arguments);
+	if (code < 0)
+		code = with_jobs(&arguments, run_all);
+	free_arguments(&arguments);
+	free(command);
+	return code;
+}
+
+int verb_plan(int argc, char **argv)
+{
+	struct arguments arguments = { .files = NULL };
+	const struct verb_option options[] = { { "scenario", 's', .read = select_scenario },
+		                               { "set", .read = set },
+		                               { "repetitions", .read = set_repetitions },
+		                               { "format", .read = read_format },
+		                               { .name = NULL } };
+	int code = read_arguments(argc, argv, options, verb_plan_usage, &arguments);
+	if (code < 0)
+		code = with_jobs(&arguments, plan_all);
+	free_arguments(&arguments);
+	return code;
+}

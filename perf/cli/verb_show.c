@@ -1,0 +1,111 @@
+/* verb_show.c: show: results that are there as tables, and as charts in a terminal. */
+#include "verb_options.h"
+#include "verbs.h"
+
+#include <getopt.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+#include "perf/campaign/campaign.h"
+#include "perf/charts/chart.h"
+#include "perf/campaign/run_folder.h"
+#include "perf/show/show.h"
+
+enum { COLUMNS_LEAST = 60, COLUMNS_MOST = 160, COLUMNS_DEFAULT = 100 };
+
+const char verb_show_usage[] =
+    "Usage: performance_test show [OPTION]... [RESULTS]...\n"
+    "Print RESULTS as tables. Each RESULTS is a run directory or a CSV file "
+    "(default:\n" RUN_FOLDER_LATEST ").\n\n"
+    "      --metric LIST     print each point's median, 95 % confidence interval,\n"
+    "                        minimum and maximum for these comma-separated CSV\n"
+    "                        columns or metrics (see `performance_test help\n"
+    "                        metrics`); the default for csv and json is throughput,\n"
+    "                        messages and the latencies that the runs measured\n"
+    "      --by AXIS         print one metric, with a column for each value of AXIS:\n"
+    "                        any scenario key that can be swept, workers (the\n"
+    "                        numbers of workers) or build\n"
+    "      --systems         compare the engines' guarantees and their results on\n"
+    "                        the same workloads; csv and json have a row for each\n"
+    "                        feature and a column for each engine\n"
+    "      --format FORMAT   text, csv, json or md (default: text)\n"
+    "      --chart LIST      draw these charts as text (comma-separated; see\n"
+    "                        `performance_test help plot` for the names)\n\n"
+    "Exit status: 0 success; 1 some results could not be shown; 2 invalid command\n"
+    "line.\n";
+
+/* What the command line asks for. */
+struct wish {
+	struct show_choice table;
+	const char *charts;
+	const char *format;
+};
+
+/* Whether the wish can be granted: 0, or EXIT_CODE_USAGE with a sentence. */
+static int check(const char *program, struct wish *wish)
+{
+	struct chart_choice charts = { .charts = wish->charts };
+	char error[RUN_SET_ERROR_BYTES] = "";
+	size_t format = 0;
+
+	while (wish->format && text_table_formats[format] &&
+	       strcmp(wish->format, text_table_formats[format]) != 0)
+		format++;
+	wish->table.format = (enum text_table_format)format;
+	if (!text_table_formats[format])
+		snprintf(error, sizeof(error), "--format takes text, csv, json or md, not \"%s\"",
+		         wish->format);
+	else if (wish->charts && (wish->format || wish->table.by || wish->table.metrics))
+		snprintf(error, sizeof(error), "--chart cannot be combined with other options");
+	else if (wish->table.systems && (wish->charts || wish->table.by || wish->table.metrics))
+		snprintf(error, sizeof(error), "--systems can be combined only with --format");
+	else if (wish->table.by && wish->table.metrics && strchr(wish->table.metrics, ','))
+		snprintf(error, sizeof(error), "--by accepts only one metric in --metric");
+	else if (!wish->charts || chart_check(&charts, error, sizeof(error)) == 0)
+		show_check(&wish->table, error);
+	if (*error == '\0')
+		return 0;
+	fprintf(stderr, "%s: %s\n", program, error);
+	return EXIT_CODE_USAGE;
+}
+
+/* How wide a chart may be: as the terminal, within reason. */
+static size_t columns_of_terminal(void)
+{
+	struct winsize size;
+	size_t columns = COLUMNS_DEFAULT;
+
+	if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0)
+		columns = size.ws_col;
+	return columns < COLUMNS_LEAST  ? COLUMNS_LEAST
+	       : columns > COLUMNS_MOST ? COLUMNS_MOST
+	                                : columns;
+}
+
+int verb_show(int argc, char **argv)
+{
+	struct wish wish = { .charts = NULL };
+	const struct verb_option options[] = {
+		{ "metric", .text = &wish.table.metrics }, { "by", .text = &wish.table.by },
+		{ "format", .text = &wish.format },        { "chart", .text = &wish.charts },
+		{ "systems", .on = &wish.table.systems },  { .name = NULL }
+	};
+	int worst = verb_options_read(argc, argv, options, verb_show_usage, NULL);
+
+	if (worst >= 0)
+		return worst;
+	if (check(argv[0], &wish) != 0)
+		return EXIT_CODE_USAGE;
+	worst = EXIT_CODE_GOOD;
+	int i = optind;
+	do {
+		const char *results = i < argc ? argv[i] : RUN_FOLDER_LATEST;
+		int code = wish.charts ? show_charts(results, wish.charts, columns_of_terminal(),
+		                                     stdout, stderr)
+		                       : show_chosen(results, &wish.table, stdout, stderr);
+		worst = code > worst ? code : worst;
+	} while (++i < argc);
+	return worst;
+}

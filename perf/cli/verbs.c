@@ -1,0 +1,92 @@
+/* verbs.c: the table of verbs. */
+#include "verbs.h"
+
+#include <getopt.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "monitor/base/suggest.h"
+#include "perf/campaign/run_folder.h"
+
+const struct verb verbs[] = {
+	{ "run", "run scenario files", verb_run_usage, verb_run, true },
+	{ "join", "act as a remote worker for a run on another machine", verb_join_usage, verb_join,
+	  true },
+	{ "plan", "validate scenario files and print the planned runs", verb_plan_usage, verb_plan,
+	  false },
+	{ "show", "print results as a table", verb_show_usage, verb_show, false },
+	{ "plot", "draw results as charts", verb_plot_usage, verb_plot, true },
+	{ "merge", "combine run directories of the same suite", verb_merge_usage, verb_merge,
+	  true },
+	{ "compare", "report regressions and improvements against a baseline", verb_compare_usage,
+	  verb_compare, true },
+	{ "noise", "measure the noise floor (variation between identical runs)", verb_noise_usage,
+	  verb_noise, true },
+	{ "report", "write an HTML report of results", verb_report_usage, verb_report, true },
+	{ "check", "check whether this machine is suitable for benchmarking", verb_check_usage,
+	  verb_check, false },
+	{ "calibrate", "measure this machine's costs for simulated runs", verb_calibrate_usage,
+	  verb_calibrate, true },
+	{ "help", "describe a subcommand, keys, columns, metrics, engines or faults",
+	  verb_help_usage, verb_help, false },
+	{ NULL, NULL, NULL, NULL, false },
+};
+
+enum { VERBS = sizeof(verbs) / sizeof(verbs[0]) - 1 };
+
+const struct verb *verbs_find(const char *name)
+{
+	for (size_t i = 0; i < VERBS; i++) {
+		if (strcmp(verbs[i].name, name) == 0)
+			return &verbs[i];
+	}
+	return NULL;
+}
+
+const char *verbs_suggest(const char *name)
+{
+	const char *names[VERBS + 1] = { NULL };
+	for (size_t i = 0; i < VERBS; i++)
+		names[i] = verbs[i].name;
+	return suggest(name, names);
+}
+
+void verbs_usage(FILE *out)
+{
+	fputs("Usage: performance_test SUBCOMMAND [OPTION]... [OPERAND]...\n"
+	      "Benchmark the distributed monitor and other systems with scenario files.\n\n",
+	      out);
+	for (size_t i = 0; i < VERBS; i++)
+		fprintf(out, "  %-9s %s\n", verbs[i].name, verbs[i].summary);
+	fputs("\n"
+	      "  --help, --version\n\n"
+	      "`performance_test help SUBCOMMAND` describes the options of a subcommand.\n\n"
+	      "Exit status: 0 success; 1 a run failed, nothing was measured, or a file could\n"
+	      "not be read or written; 2 invalid command line or scenario; 3 an expectation\n"
+	      "was not met (run), a metric regressed (compare), or the machine is unsuitable\n"
+	      "(check); 4 with --strict: a comparison was undecided, or a check warned;\n"
+	      "130 or 143 interrupted by SIGINT or SIGTERM.\n",
+	      out);
+}
+
+const char *verbs_results(int argc, char **argv)
+{
+	if (argc - optind <= 1)
+		return optind < argc ? argv[optind] : RUN_FOLDER_LATEST;
+	fprintf(stderr, "%s: too many arguments: expected one run directory or CSV file\n",
+	        argv[0]);
+	return NULL;
+}
+
+char *verbs_beside(const char *results, const char *name)
+{
+	struct stat status;
+	char *path;
+	const char *slash = strrchr(results, '/');
+	const bool folder = stat(results, &status) == 0 && S_ISDIR(status.st_mode);
+	const int length = folder          ? (int)strlen(results)
+	                   : slash != NULL ? (int)(slash + 1 - results)
+	                                   : 0;
+	const int written = asprintf(&path, "%.*s%s%s", length, results, folder ? "/" : "", name);
+	return written >= 0 ? path : NULL;
+}

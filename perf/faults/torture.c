@@ -1,0 +1,241 @@
+/* torture.c: the director of the rounds. What is done to the workers in between is in
+ * torture_faults.c. */
+#include "torture.h"
+
+#include <errno.h>
+#include <math.h>
+#include <string.h>
+
+#include "monitor/base/clock.h"
+#include "perf/engines/server_status.h"
+#include "perf/scenario/simulated.h"
+#include "perf/worker/window.h"
+#include "perf/worker/window_collect.h"
+#include "torture_faults.h"
+#include "torture_log.h"
+
+#define LOOK_NS (100 * DMONITOR_NS_PER_MS)
+/* A round is no longer, so that its logs, and what they need, have a bound. */
+#define ROUND_NS (10 * DMONITOR_NS_PER_S)
+/* How long healing may take beyond two leases: a worker may be in the midst of connecting. */
+#define HEALING_NS (30 * DMONITOR_NS_PER_S)
+
+/* The shared series of a simulated run get the intervals that this many workers would. */
+enum { SIMULATED_SERIES = 16 };
+
+/* Wait until all workers rest, or fail. */
+static int await_rest(struct torment *torment, int64_t limit_ns, const char *what)
+{
+	int64_t deadline_ns =
+	    dmonitor_clock_now_ns() + limit_ns + simulated_slack_ns(torment->run->factors);
+	int failure;
+	while ((failure = workers_await_ready(torment->run->workers, LOOK_NS)) == ETIMEDOUT) {
+		failure = torment_look(torment);
+		if (failure != 0)
+			return failure;
+		if (dmonitor_clock_now_ns() >= deadline_ns)
+			return torment_stuck(torment, what);
+	}
+	return failure == 0 ? 0 : run_fail_by_worker(torment->run);
+}
+
+static int audit_round(struct torment *torment)
+{
+	struct run_result *result = torment->run->result;
+	const struct rounds *rounds = torment->window->rounds;
+	struct audit_result round;
+	uint64_t intrusions, unsignalled;
+	char what[KEYS_TEXT_BYTES];
+	int failure = window_audit(torment->window, &round, &intrusions, &unsignalled);
+	if (failure != 0)
+		return run_fail(torment->run, "cannot audit the run: %s", strerror(failure));
+	item_traces_collect(torment->window, rounds->start_ns, rounds->end_ns - rounds->start_ns,
+	                    dmonitor_clock_now_ns() - rounds->end_ns, &result->items);
+	torture_empty_logs(torment->window);
+	result->window.intrusions = (int64_t)intrusions;
+	round.two_owners += intrusions;
+	audit_add(&result->audited, &round);
+	result->audit = audit_ok(&round) ? RUN_AUDIT_OK : RUN_AUDIT_VIOLATED;
+	if (audit_ok(&round))
+		return 0;
+	round.two_owners -= intrusions;
+	window_describe(&round, &result->window, what);
+	return run_fail(torment->run, "audit of round %lld failed: %s",
+	                (long long)result->torture.rounds + 1, what);
+}
+
+static int64_t last_end(const struct window *window)
+{
+	int64_t latest_ns = 0;
+	for (size_t i = 0; i < window->workers; i++)
+		if (window->own[i].tally.last_end_ns > latest_ns)
+			latest_ns = window->own[i].tally.last_end_ns;
+	return latest_ns;
+}
+
+/* One round, from all at rest to all at rest again. */
+static int play_round(struct torment *torment, int64_t length_ns)
+{
+	struct rounds *rounds = torment->window->rounds;
+	struct run_result *result = torment->run->result;
+	window_begin(torment->window);
+	rounds->planned_end_ns = rounds->start_ns + length_ns;
+	atomic_store(&rounds->phase, ROUNDS_RUN);
+	workers_go(torment->run->workers, rounds->start_ns);
+	int failure = torment_endure(torment, rounds->planned_end_ns);
+	if (failure != 0)
+		return failure;
+	torment_heal(torment);
+	rounds->end_ns = dmonitor_clock_now_ns();
+	atomic_store(&rounds->phase, ROUNDS_REST);
+	failure = await_rest(torment, 2 * torment->run->factors->lease_ns + HEALING_NS,
+	                     "timeout while waiting for the round to finish");
+	if (failure != 0)
+		return failure;
+	/* At a low arrival rate, the last operation may end long before the round does. */
+	int64_t end_ns = last_end(torment->window);
+	if (torment->run->factors->mode == MODE_OPEN && end_ns < rounds->end_ns)
+		end_ns = rounds->end_ns;
+	result->duration_ns = (result->duration_ns > 0 ? result->duration_ns : 0) +
+	                      (end_ns > rounds->start_ns ? end_ns - rounds->start_ns : 0);
+	atomic_fetch_add(&rounds->round, 1);
+	failure = audit_round(torment);
+	result->torture.rounds++;
+	return failure;
+}
+
+static int play(struct torment *torment)
+{
+	struct rounds *rounds = torment->window->rounds;
+	int64_t left_ns = torment->run->factors->duration_ns;
+	int failure =
+	    await_rest(torment, HEALING_NS, "timeout while waiting for all workers to connect");
+	while (failure == 0 && left_ns > 0) {
+		rounds->start_ns = dmonitor_clock_now_ns() + RUN_START_LEAD_NS;
+		if (rounds->first_start_ns == 0)
+			rounds->first_start_ns = rounds->start_ns;
+		failure = play_round(torment, left_ns < ROUND_NS ? left_ns : ROUND_NS);
+		/* Thousands of simulated workers may need longer to end a round than to play it. */
+		left_ns -=
+		    (torment->run->simulation != NULL ? rounds->end_ns : dmonitor_clock_now_ns()) -
+		    rounds->start_ns;
+	}
+	for (size_t i = 0; i < torment->window->workers; i++)
+		torment_count_cpu(torment, i);
+	if (failure != 0)
+		return failure;
+	atomic_store(&rounds->phase, ROUNDS_END);
+	run_go(torment->run, 0);
+	failure = workers_await_end(torment->run->workers, HEALING_NS);
+	return failure == 0 ? 0 : run_fail_by_worker(torment->run);
+}
+
+/* Collect the results as for a window from the first start to the last operation, and then correct
+ * what differs under faults. ${timed} is the window's factors. No worker is running. */
+static void collect(const struct window *window, struct factors *timed, struct run_result *result)
+{
+	struct torture_result *sums = &result->torture;
+	const struct rounds *rounds = window->rounds;
+	int64_t duration_ns = result->duration_ns;
+	int64_t end_ns = rounds->end_ns > rounds->start_ns ? rounds->end_ns : rounds->start_ns;
+	if (rounds->first_start_ns == 0)
+		return;
+	if (last_end(window) > end_ns)
+		end_ns = last_end(window);
+	sums->sessions_lost = 0;
+	for (size_t i = 0; i < window->workers; i++) {
+		struct window_worker *own = &window->own[i];
+		if (window->pools == NULL) /* a simulated kill interrupts no update */
+			torture_mend(&own->tally);
+		/* The log includes operations that a killed worker could not time. That of a queue
+		 * also includes puts that never happened. */
+		if (i < window_loggers(window) && !workload_has_queue(timed))
+			own->tally.done = own->rounds.earlier + own->log.count;
+		own->waits_of_window = own->watch.waits;
+		own->futile_of_window = own->watch.futile;
+		sums->sessions_lost += (int64_t)own->rounds.sessions_lost;
+	}
+	/* Whole intervals, because a very short last one would show as a spike. */
+	timed->duration_ns =
+	    ((end_ns - rounds->first_start_ns) / timed->interval_ns + 1) * timed->interval_ns;
+	timed->drain_ns = 0;
+	window_collect(window, rounds->first_start_ns, result);
+	result->duration_ns = duration_ns;      /* without the pauses between rounds */
+	result->window.unfinished = -1;         /* waits have no limit */
+	result->window.littles_law_ratio = NAN; /* a killed worker's time is not accounted for */
+	sums->unknown = (int64_t)result->audited.unknown;
+	sums->taken = (int64_t)result->audited.taken;
+	sums->stale = (int64_t)result->audited.stale;
+	if (timed->ack == ACK_YES)
+		sums->redeliveries = (int64_t)result->audited.redelivered;
+}
+
+/* What the server tells; somebody else's has more to tell than is ours. */
+static void ask_server(struct run *run)
+{
+	struct server_events events;
+	int failure = 0;
+	if (run->simulation != NULL)
+		run->simulation->events(&events);
+	else if (run->server != NULL)
+		failure = server_status_events(run->endpoint, &events);
+	else
+		return;
+	if (failure != 0) {
+		run_fail(run, "cannot read the server's counters: %s", strerror(failure));
+		return;
+	}
+	run->result->torture.passed_on = events.passed_on;
+	run->result->torture.abandonments = events.abandonments;
+	run->result->torture.sessions_resumed = events.resumed;
+}
+
+void torture_time(const struct factors *factors, struct factors *timed)
+{
+	int64_t recovery_ns =
+	    4 * factors->lease_ns < HEALING_NS ? 4 * factors->lease_ns : HEALING_NS;
+	int64_t workers = factors->clock == RUN_CLOCK_VIRTUAL ? SIMULATED_SERIES
+	                                                      : (int64_t)workload_workers(factors);
+	*timed = *factors;
+	timed->warmup_ns = 0;
+	/* Room for the pauses between rounds, and for recovery from the last fault. */
+	timed->drain_ns = factors->duration_ns + recovery_ns + ROUND_NS;
+	timed->drain_ns += (int64_t)fmin((double)simulated_slack_ns(factors) *
+	                                     (double)factors->duration_ns / (double)ROUND_NS,
+	                                 (double)DISTRIBUTION_MAX_NS);
+	int64_t span_ns = timed->duration_ns + timed->drain_ns;
+	if (timed->interval_ns < DMONITOR_NS_PER_MS)
+		timed->interval_ns = DMONITOR_NS_PER_MS;
+	while (factors->duration_ns / timed->interval_ns > SERIES_INTERVALS_MAX ||
+	       span_ns / timed->interval_ns * workers > SERIES_WORKERS_MAX)
+		timed->interval_ns *= 2;
+}
+
+void torture_run(struct run *run)
+{
+	struct factors timed;
+	struct window window;
+	struct torment torment = { .run = run, .window = &window };
+	int64_t cpu_before = run->server != NULL ? server_process_cpu_ns(run->server) : -1;
+	torture_time(run->factors, &timed);
+	run_watch_resources(run, NULL); /* who is killed takes its account along */
+	run->result->torture.rounds = run->result->torture.fault_total = 0;
+	if (window_open(run, &timed, &window) != 0)
+		return;
+	int failure = torment_init(&torment);
+	if (failure == 0)
+		failure = run_start_workers(run);
+	if (failure == 0)
+		failure = play(&torment);
+	if (failure == 0)
+		ask_server(run);
+	torment_fini(&torment);
+	collect(&window, &timed, run->result);
+	resources_end(&run->resources, &run->result->resources);
+	if (run->server != NULL && cpu_before >= 0 &&
+	    run->result->torture.by_kind[FAULT_SERVER] == 0)
+		run->result->server_cpu_ns = server_process_cpu_ns(run->server) - cpu_before;
+	if (run->result->operations == 0)
+		run_fail(run, "no operation completed");
+	window_close(run, &window);
+}

@@ -1,0 +1,271 @@
+/* torture_faults.c: when faults come and when they end. One at a time is waited for until somebody
+ * has gone on; those that last go on beside it. */
+#include "torture_faults.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/eventfd.h>
+#include <unistd.h>
+
+#include "monitor/base/clock.h"
+#include "monitor/base/sentence.h"
+#include "perf/run/route.h"
+#include "perf/scenario/simulated.h"
+#include "perf/worker/window_worker.h"
+#include "torture_holder.h"
+
+#define LOOK_NS   (100 * DMONITOR_NS_PER_MS)
+#define GLANCE_NS (100 * DMONITOR_NS_PER_US)
+/* Beyond the fault itself, lease and probation: then nobody goes on any more. */
+#define STUCK_NS (10 * DMONITOR_NS_PER_S)
+
+int torment_stuck(struct torment *torment, const char *what)
+{
+	char places[KEYS_SENTENCE_BYTES / 2] = "";
+	size_t length = 0;
+	for (size_t i = 0; i < torment->window->workers && length < sizeof(places); i++)
+		length += (size_t)snprintf(places + length, sizeof(places) - length, " %s",
+		                           fault_place_name(torment_place_of(torment, i)));
+	return run_fail(torment->run, "%s; worker states:%s", what, places);
+}
+
+int torment_look(struct torment *torment)
+{
+	int failure = run_look(torment->run, "measuring");
+	if (failure == 0 && workers_check(torment->run->workers) != 0)
+		failure = run_fail_by_worker(torment->run);
+	return failure;
+}
+
+int torment_init(struct torment *torment)
+{
+	const struct factors *factors = torment->run->factors;
+	struct rounds *rounds = torment->window->rounds;
+	size_t workers = torment->window->workers;
+	char ignored[KEYS_TEXT_BYTES]; /* the text was checked when the scenario was read */
+	fault_set faults = 0;
+	(void)fault_parse(factors->faults, &faults, ignored, sizeof(ignored));
+	fault_plan_init(&torment->plan, (uint64_t)torment->run->request->seed, faults, workers,
+	                factors->fault_interval_ns, factors->lease_ns);
+	rounds->hold = torture_hold_and_rest;
+	rounds->news_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+	if (rounds->news_fd != -1)
+		torment->bouts =
+		    calloc(workers + 1, sizeof(*torment->bouts)); /* and the server's */
+	if (torment->bouts == NULL)
+		return run_fail(torment->run, "cannot set up the workers: %s", strerror(errno));
+	return 0;
+}
+
+void torment_fini(struct torment *torment)
+{
+	if (torment->bouts != NULL)
+		torment_heal(torment); /* a server that is stopped does not stop */
+	workers_free(&torment->run->workers);
+	free(torment->bouts);
+	if (torment->window->rounds->news_fd != -1)
+		close(torment->window->rounds->news_fd);
+}
+
+/* Whether the next one may come now. */
+static bool may_strike(const struct torment *torment)
+{
+	return torment->run->factors->overlap == OVERLAP_YES || torment_lasting(torment) == 0;
+}
+
+static void stop_waiting(struct torment *torment)
+{
+	atomic_store(&torment->window->rounds->armed, 0);
+	torment->waited_for = NULL;
+}
+
+/* Whether somebody has gone on after the last fault. */
+static bool has_gone_on(struct torment *torment)
+{
+	struct rounds *shared = torment->window->rounds;
+	struct torture_fault *fault = torment->waited_for;
+	if (fault == NULL)
+		return true;
+	int64_t gone_on_ns = atomic_load(&shared->gone_on_ns);
+	if (gone_on_ns == 0) {
+		/* Nobody puts any more, so perhaps nobody can go on: it is not known when. */
+		if (atomic_load(&shared->full) == 0)
+			return false;
+		stop_waiting(torment);
+		return true;
+	}
+	if (gone_on_ns < torment->struck_at_ns) { /* by who had looked before it was armed */
+		atomic_store(&shared->gone_on_ns, 0);
+		return false;
+	}
+	fault->gone_on_ns = gone_on_ns - torment->struck_at_ns;
+	if (fault->kind != FAULT_CONTROL)
+		histogram_add(&torment->run->result->torture.gone_on, fault->gone_on_ns);
+	stop_waiting(torment);
+	return true;
+}
+
+static void end_bout(struct torment *torment, size_t index)
+{
+	struct bout *bout = &torment->bouts[index];
+	bout->lasts = false;
+	if (bout->kind == FAULT_PAUSE || bout->kind == FAULT_FREEZE)
+		workers_kill(torment->run->workers, index, SIGCONT);
+	else if (bout->kind != FAULT_STALL)
+		(void)proxy_order(route_proxy(torment->run->route), PROXY_HEAL, index, 0);
+	else if (torment->run->server != NULL) /* it has not ended meanwhile */
+		kill(server_process_pid(torment->run->server), SIGCONT);
+}
+
+/* End what has lasted long enough; *${due_ns} becomes when to look again at the latest. */
+static void end_bouts(struct torment *torment, int64_t *due_ns)
+{
+	int64_t now_ns = dmonitor_clock_now_ns();
+	for (size_t i = 0; i <= torment->window->workers; i++) {
+		struct bout *bout = &torment->bouts[i];
+		if (bout->lasts && bout->until_ns <= now_ns)
+			end_bout(torment, i);
+		else if (bout->lasts && bout->until_ns < *due_ns)
+			*due_ns = bout->until_ns;
+	}
+}
+
+void torment_heal(struct torment *torment)
+{
+	for (size_t i = 0; i <= torment->window->workers; i++)
+		if (torment->bouts[i].lasts)
+			end_bout(torment, i);
+}
+
+/* No descriptor ends a sleep in virtual time, so check for recovery at short intervals. */
+static void sleep_virtually(const struct torment *torment, int64_t due_ns)
+{
+	while (torment->waited_for != NULL && dmonitor_clock_now_ns() + GLANCE_NS < due_ns) {
+		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + GLANCE_NS);
+		if (atomic_load(&torment->window->rounds->gone_on_ns) != 0)
+			return;
+	}
+	dmonitor_clock_sleep_until(due_ns);
+}
+
+/* Sleep until ${due_ns}, until somebody goes on, or until the run is to stop. */
+static void sleep_until(const struct torment *torment, int64_t due_ns)
+{
+	struct pollfd polled[] = { { .fd = torment->window->rounds->news_fd, .events = POLLIN },
+		                   { .fd = torment->run->request->stop_fd, .events = POLLIN } };
+	int64_t left_ns = due_ns - dmonitor_clock_now_ns();
+	if (left_ns <= 0)
+		return;
+	if (torment->run->simulation != NULL) {
+		sleep_virtually(torment, due_ns);
+		return;
+	}
+	struct timespec left = { .tv_sec = left_ns / DMONITOR_NS_PER_S,
+		                 .tv_nsec = left_ns % DMONITOR_NS_PER_S };
+	uint64_t news;
+	if (ppoll(polled, 2, &left, NULL) > 0 && polled[0].revents != 0 &&
+	    read(torment->window->rounds->news_fd, &news, sizeof(news)) < 0)
+		return;
+}
+
+/* Whether the workers that could show recovery merely wait for their next arrivals, or think for so
+ * long that they could look stuck. */
+static bool is_idle(const struct torment *torment)
+{
+	const struct window *window = torment->window;
+	const struct factors *factors = window->factors;
+	const size_t victim = torment->waited_for->victim;
+	for (size_t i = 0; i < window->workers; i++) {
+		const enum workload_role role = workload_seat(factors, i).role;
+		if ((role == ROLE_PRODUCER || role == ROLE_LOCKER) &&
+		    torment_place_of(torment, i) != FAULT_OUTSIDE &&
+		    (victim == window->workers || window_share_monitor(window, victim, i)))
+			return false;
+	}
+	return factors->mode == MODE_OPEN ||
+	       workload_mean_ns(factors->think) + workload_mean_ns(factors->produce_time) >
+	           (double)STUCK_NS / 20;
+}
+
+/* When the latest fault of all ended, or will end. */
+static int64_t healed_ns(const struct torment *torment)
+{
+	int64_t latest_ns = torment->struck_at_ns;
+	for (size_t i = 0; i <= torment->window->workers; i++)
+		if (torment->bouts[i].until_ns > latest_ns)
+			latest_ns = torment->bouts[i].until_ns;
+	return latest_ns;
+}
+
+static int check_stuck(struct torment *torment)
+{
+	const struct factors *factors = torment->run->factors;
+	const struct torture_fault *fault = torment->waited_for;
+	/* When the server goes on all leases begin anew, those of the dead as well. */
+	int64_t limit_ns = healed_ns(torment) - torment->struck_at_ns + factors->lease_ns +
+	                   factors->resume_ns + STUCK_NS + simulated_slack_ns(factors) +
+	                   (fault_of_server(fault->kind) ? factors->lease_ns : 0);
+	if (dmonitor_clock_now_ns() < torment->struck_at_ns + limit_ns)
+		return 0;
+	if (is_idle(torment)) {
+		stop_waiting(torment);
+		return 0;
+	}
+	char victim[64] = "the server";
+	char what[KEYS_TEXT_BYTES];
+	if (!fault_of_server(fault->kind))
+		window_worker_name(torment->window, fault->victim, victim, sizeof(victim));
+	sentence(what, sizeof(what),
+	         "no worker made progress for %lld ms after the %s fault on %s (state: %s)",
+	         (long long)(limit_ns / DMONITOR_NS_PER_MS), fault_name(fault->kind), victim,
+	         fault_place_name(fault->place));
+	return torment_stuck(torment, what);
+}
+
+int torment_endure(struct torment *torment, int64_t end_ns)
+{
+	bool planned = torment->plan.kind_count > 0;
+	struct fault next;
+	int64_t strike_ns = INT64_MAX;
+	int64_t look_ns = 0;
+	int failure = 0;
+	if (planned) {
+		fault_next(&torment->plan, &next);
+		/* Not before the start, or a replacement would begin early. */
+		strike_ns = torment->window->rounds->start_ns + next.pause_ns;
+	}
+	while (failure == 0) {
+		int64_t now_ns = dmonitor_clock_now_ns();
+		bool gone_on = has_gone_on(torment);
+		bool over = now_ns >= end_ns || atomic_load(&torment->window->rounds->full) != 0;
+		if (over && gone_on)
+			return 0;
+		/* At a low rate, the arrival that would show recovery may come long after the
+		 * round. */
+		if (now_ns >= end_ns + 2 * LOOK_NS && is_idle(torment)) {
+			stop_waiting(torment);
+			return 0;
+		}
+		int64_t due_ns = now_ns + LOOK_NS;
+		end_bouts(torment, &due_ns);
+		if (!gone_on) {
+			failure = check_stuck(torment);
+		} else if (now_ns >= strike_ns && may_strike(torment)) {
+			failure = torment_strike(torment, &next);
+			fault_next(&torment->plan, &next);
+			strike_ns = dmonitor_clock_now_ns() + next.pause_ns;
+		}
+		if (failure == 0 && now_ns >= look_ns) {
+			failure = torment_look(torment);
+			look_ns = now_ns + LOOK_NS;
+		}
+		if (gone_on && strike_ns < due_ns && may_strike(torment))
+			due_ns = strike_ns;
+		sleep_until(torment, end_ns < due_ns && gone_on ? end_ns : due_ns);
+	}
+	return failure;
+}

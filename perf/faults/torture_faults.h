@@ -1,0 +1,59 @@
+/* torture_faults.h: who is tormented, and how: the plan's faults, done to the workers of a run. */
+#ifndef PERF_TORTURE_FAULTS_H
+#define PERF_TORTURE_FAULTS_H
+
+#include "sim/proxy/proxy.h"
+#include "sim/process/server_process.h"
+#include "sim/process/workers.h"
+#include "perf/run/run_internal.h"
+#include "perf/worker/window_shared.h"
+
+/* What still goes on at one worker. */
+struct bout {
+	bool lasts;
+	enum fault_kind kind;
+	int64_t until_ns;
+};
+
+/* A run with faults, in the harness. */
+struct torment {
+	struct run *run;
+	struct window *window;
+	struct fault_plan plan;
+	struct bout *bouts; /* one for each worker, and one for the server */
+	size_t fault_room;
+	struct torture_fault *waited_for; /* the one that nobody has gone on after; or NULL */
+	int64_t struck_at_ns;             /* when it was */
+};
+
+/* Prepare the plan. On failure, too, torment_fini() is owed. Errors: ECANCELED. */
+int torment_init(struct torment *torment);
+
+/* End all faults and all workers. */
+void torment_fini(struct torment *torment);
+
+/* Do what the plan says until ${end_ns}, or until a log is full. Errors: ECANCELED. */
+int torment_endure(struct torment *torment, int64_t end_ns);
+
+/* End whatever lasts. */
+void torment_heal(struct torment *torment);
+
+/* Look whether anything has ended that should not have. Errors: ECANCELED. */
+int torment_look(struct torment *torment);
+
+/* Do ${fault} to somebody, if there is anybody to do it to. Errors: ECANCELED. */
+int torment_strike(struct torment *torment, const struct fault *fault);
+
+/* Add the CPU time of the process of worker ${index}, which is about to end, to the worker's. */
+void torment_count_cpu(const struct torment *torment, size_t index);
+
+/* How many faults last. */
+size_t torment_lasting(const struct torment *torment);
+
+/* What worker ${index} does just now. */
+enum fault_place torment_place_of(const struct torment *torment, size_t index);
+
+/* Fail by ${what}, and say where everybody is. */
+int torment_stuck(struct torment *torment, const char *what);
+
+#endif

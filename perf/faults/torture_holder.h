@@ -1,0 +1,11 @@
+/* torture_holder.h: the role of a lock holder, which holds a monitor, checks that no item moves
+ * meanwhile, and causes spurious wakeups. */
+#ifndef PERF_TORTURE_HOLDER_H
+#define PERF_TORTURE_HOLDER_H
+
+#include "perf/worker/window_worker.h"
+
+/* Hold the monitor and pause, in turn, until the round ends. */
+int torture_hold_and_rest(struct player *player);
+
+#endif

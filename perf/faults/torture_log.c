@@ -1,0 +1,117 @@
+/* torture_log.c: logs that survive their writers. */
+#include "torture_log.h"
+
+#include <errno.h>
+
+#include "sim/audit/item.h"
+
+/* The next entry of a producer; of a consumer nothing is known but the token. */
+static struct audit_entry next_entry(const struct window *window, size_t index)
+{
+	const struct window_worker *own = &window->own[index];
+	size_t producer = index / workload_monitors(window->factors, ROLE_PRODUCER);
+	return (struct audit_entry){ own->watch.token, (uint32_t)producer,
+		                     own->log.first_number + (uint32_t)own->log.count };
+}
+
+/* The item that worker ${index} has moved, or may have moved, without logging it. */
+static int settle_ended(const struct window *window, size_t index)
+{
+	struct window_worker *own = &window->own[index];
+	struct audit_entry entry = next_entry(window, index);
+	/* In shared memory the watch counts a move before the exit, so it confirms nothing. */
+	bool confirmed = window->factors->storage == BOUNDED_BUFFER_VARIABLES &&
+	                 own->watch.unknown == own->rounds.unknown;
+	if (workload_seat(window->factors, index).role == ROLE_CONSUMER) {
+		struct item item;
+		if (item_read(window_item(window, index), (size_t)window->factors->payload_bytes,
+		              &item) != 0)
+			return EPROTO;
+		if (item.producer == ITEM_MARK) {
+			own->log.marks++;
+			return 0;
+		}
+		entry.producer = item.producer;
+		entry.number = item.number;
+	}
+	return audit_log_add(&own->log, &entry,
+	                     confirmed ? AUDIT_CERTAIN : rounds_unconfirmed(window));
+}
+
+/* A killed producer's latest put is either in its log, perhaps without a timestamp, or had no
+ * effect. In that case its replacement repeats the arrival. */
+static void settle_due(const struct window *window, size_t index)
+{
+	struct window_worker *own = &window->own[index];
+	const int64_t due_ns = own->rounds.due_ns;
+	own->rounds.due_ns = 0;
+	if (due_ns == 0)
+		return;
+	int64_t *end = window->traces[index].stamps + own->log.count;
+	if (own->log.count > 0 && (end[-1] == 0 || end[-1] == due_ns)) {
+		end[-1] = due_ns;
+	} else if (own->tally.open) {
+		own->rounds.arrivals--;
+		own->tally.arrived--;
+	}
+}
+
+int torture_settle(const struct window *window, size_t index)
+{
+	struct window_worker *own = &window->own[index];
+	struct bounded_buffer_watch *watch = &own->watch;
+	int failure = 0;
+	if (index >= window_loggers(window) || workload_has_queue(window->factors))
+		return 0;
+	if (watch->moved + watch->unknown > own->rounds.earlier + own->log.count + own->log.marks)
+		failure = settle_ended(window, index);
+	if (failure == 0)
+		rounds_doubt_open_exit(window, index);
+	if (failure == 0 && watch->begun > watch->moved + watch->unknown) {
+		struct audit_entry entry = next_entry(window, index);
+		failure = audit_log_add(&own->log, &entry, AUDIT_UNKNOWN);
+		watch->unknown++;
+	}
+	settle_due(window, index);
+	rounds_logged(window, index);
+	return failure;
+}
+
+void torture_empty_logs(const struct window *window)
+{
+	for (size_t i = 0; i < window->workers; i++) {
+		struct window_worker *own = &window->own[i];
+		item_traces_clear(window, i, own->log.count);
+		own->rounds.due_ns = 0;
+		own->rounds.earlier += own->log.count;
+		own->log.first_number = (uint32_t)own->rounds.earlier;
+		own->log.count = 0;
+		own->log.open_gets = 0;
+	}
+	atomic_store(&window->rounds->overlap_count, 0);
+	atomic_store(&window->rounds->full, 0);
+}
+
+static void mend_histogram(struct histogram *histogram)
+{
+	histogram->count = histogram->overflow;
+	for (size_t i = 0; i < HISTOGRAM_BUCKETS; i++)
+		histogram->count += histogram->buckets[i];
+}
+
+void torture_mend(struct tally *tally)
+{
+	mend_histogram(&tally->service);
+	mend_histogram(&tally->second);
+	mend_histogram(&tally->response);
+	mend_histogram(&tally->lag);
+	for (enum operation_clock clock = 0; clock < OPERATION_CLOCKS; clock++) {
+		const struct series *series = &tally->series[clock];
+		for (size_t i = 0; i < series->count; i++) {
+			struct series_interval seen = { .count = 0 };
+			series_peek(series, i, &seen);
+			if (series->intervals[i].count != seen.count)
+				series->intervals[i].count = seen.count;
+		}
+	}
+}

@@ -1,0 +1,235 @@
+/* torture_strike.c: one fault: who is hit, how, and what is noted of it. */
+#include "torture_faults.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "monitor/base/clock.h"
+#include "perf/run/route.h"
+#include "torture_log.h"
+
+/* How long to look for a victim in the wanted place, and how often. */
+#define SEARCH_NS (20 * DMONITOR_NS_PER_MS)
+#define GLANCE_NS (50 * INT64_C(1000))
+enum { GLANCE_WORKERS = 256 }; /* that are scanned in that time */
+
+enum fault_place torment_place_of(const struct torment *torment, size_t index)
+{
+	switch (__atomic_load_n(&torment->window->own[index].watch.phase, __ATOMIC_ACQUIRE)) {
+	case BOUNDED_BUFFER_ENTERING:
+		return FAULT_QUEUED;
+	case BOUNDED_BUFFER_INSIDE:
+		return FAULT_HOLDING;
+	case BOUNDED_BUFFER_WAITING:
+		return FAULT_WAITING;
+	default:
+		return FAULT_OUTSIDE;
+	}
+}
+
+size_t torment_lasting(const struct torment *torment)
+{
+	size_t count = 0;
+	for (size_t i = 0; i <= torment->window->workers; i++)
+		count += torment->bouts[i].lasts;
+	return count;
+}
+
+/* Whether it can be hit. What lasts spares one worker of each role but the lock holders; and
+ * for a lease whom it had hit before, as two short ones in a row are a long one. */
+static bool can_be_hit(const struct torment *torment, size_t index, bool lasting)
+{
+	const struct window *window = torment->window;
+	enum workload_role role = workload_seat(window->factors, index).role;
+	size_t others = 0, spared = 0;
+	const struct bout *bout = &torment->bouts[index];
+	if (bout->lasts ||
+	    (lasting && dmonitor_clock_now_ns() < bout->until_ns + torment->run->factors->lease_ns))
+		return false;
+	for (size_t i = 0; lasting && i < window->workers; i++) {
+		bool other = i != index && workload_seat(window->factors, i).role == role;
+		others += other;
+		spared += other && !torment->bouts[i].lasts;
+	}
+	return !lasting || role == ROLE_HOLDER || others == 0 || spared > 0;
+}
+
+/* The server's number among victims. */
+static size_t server_of(const struct torment *torment)
+{
+	return torment->window->workers;
+}
+
+/* Find a victim in the place that the fault wants, or else any. False: there is none. */
+static bool find_victim(const struct torment *torment, const struct fault *fault, size_t *victim)
+{
+	size_t workers = torment->window->workers;
+	int64_t deadline_ns = dmonitor_clock_now_ns() + SEARCH_NS;
+	if (fault_of_server(fault->kind)) {
+		*victim = server_of(torment);
+		return torment->run->server != NULL && !torment->bouts[*victim].lasts;
+	}
+	for (;;) {
+		int64_t now_ns = dmonitor_clock_now_ns();
+		for (size_t i = 0; i < workers; i++) {
+			*victim = (fault->victim + i) % workers;
+			if (can_be_hit(torment, *victim, fault->length_ns > 0) &&
+			    (torment_place_of(torment, *victim) == fault->place ||
+			     now_ns > deadline_ns))
+				return true;
+		}
+		if (now_ns > deadline_ns)
+			return false;
+		dmonitor_clock_sleep_until(now_ns +
+		                           GLANCE_NS * (int64_t)(1 + workers / GLANCE_WORKERS));
+	}
+}
+
+/* Make workers report their next completed operation. Only the other workers at the victim's
+ * monitor count, or the victim itself if it is alone there. */
+static void arm(struct torment *torment, size_t victim)
+{
+	const struct window *window = torment->window;
+	struct rounds *shared = window->rounds;
+	uint64_t latest = 0;
+	size_t affected = 0;
+	for (size_t i = 0; i < window->workers; i++) {
+		if (victim != server_of(torment) && !window_share_monitor(window, victim, i))
+			continue;
+		uint64_t token = __atomic_load_n(&window->own[i].watch.token, __ATOMIC_ACQUIRE);
+		latest = token > latest ? token : latest;
+		affected++;
+	}
+	atomic_store(&shared->gone_on_ns, 0);
+	for (size_t i = 0; i < window->workers; i++) {
+		bool counts = i == victim ? affected == 1
+		                          : victim == server_of(torment) ||
+		                                window_share_monitor(window, victim, i);
+		atomic_store(&window->own[i].rounds.awaited_token, counts ? latest : UINT64_MAX);
+	}
+	torment->struck_at_ns = dmonitor_clock_now_ns();
+	atomic_store(&shared->armed, (uint32_t)torment->run->result->torture.fault_count);
+}
+
+void torment_count_cpu(const struct torment *torment, size_t index)
+{
+	int wait_status;
+	if (workers_ended(torment->run->workers, index, &wait_status))
+		return;
+	int64_t cpu_ns = dmonitor_clock_cpu_ns(workers_pid(torment->run->workers, index));
+	torment->window->own[index].cpu_ns += cpu_ns > 0 ? cpu_ns : 0;
+}
+
+/* Kill a worker; a new one takes its place. */
+static int replace(struct torment *torment, size_t victim, enum fault_place *place)
+{
+	struct window_worker *own = &torment->window->own[victim];
+	if (workers_end(torment->run->workers, victim) != 0) /* it was faster */
+		return run_fail_by_worker(torment->run);
+	*place = torment_place_of(torment, victim); /* where it died */
+	int failure = torture_settle(torment->window, victim);
+	if (failure != 0)
+		return run_fail(torment->run, "cannot log a killed worker's last operation: %s",
+		                failure == EPROTO ? "the item is corrupt" : strerror(failure));
+	own->rounds.replaced++;
+	own->watch.phase = BOUNDED_BUFFER_OUTSIDE;
+	failure = workers_replace(torment->run->workers, victim);
+	if (failure != 0)
+		return run_fail(torment->run, "cannot replace a killed worker: %s",
+		                strerror(failure));
+	return 0;
+}
+
+static const enum proxy_order orders[FAULT_KINDS] = {
+	[FAULT_CUT] = PROXY_CUT,         [FAULT_REFUSE] = PROXY_REFUSE,
+	[FAULT_SILENCE] = PROXY_SILENCE, [FAULT_BLACKOUT] = PROXY_SILENCE,
+	[FAULT_DROP] = PROXY_DROP,       [FAULT_DUPLICATE] = PROXY_DUPLICATE,
+	[FAULT_DELAY] = PROXY_DELAY,
+};
+
+static int restart(struct torment *torment)
+{
+	char error[KEYS_SENTENCE_BYTES];
+	if (server_process_restart(torment->run->server, error, sizeof(error)) != 0)
+		return run_fail(torment->run, "%s", error);
+	return 0;
+}
+
+/* Do it. */
+static int hit(struct torment *torment, const struct fault *fault, size_t victim,
+               enum fault_place *place)
+{
+	switch (fault->kind) {
+	case FAULT_CONTROL:
+		return 0;
+	case FAULT_KILL:
+		return replace(torment, victim, place);
+	case FAULT_PAUSE:
+	case FAULT_FREEZE:
+		workers_kill(torment->run->workers, victim, SIGSTOP);
+		*place = torment_place_of(torment, victim);
+		return 0;
+	case FAULT_STALL:
+		kill(server_process_pid(torment->run->server), SIGSTOP);
+		return 0;
+	case FAULT_SERVER:
+		return restart(torment);
+	default:
+		if (torment->run->simulation != NULL)
+			torment->run->simulation->cut(torment->run->workers, victim);
+		else if (proxy_order(route_proxy(torment->run->route), orders[fault->kind], victim,
+		                     fault->length_ns) != 0)
+			return run_fail(torment->run, "the fault injection proxy has exited");
+		return 0;
+	}
+}
+
+/* Room for one more fault. */
+static struct torture_fault *new_fault(struct torment *torment)
+{
+	struct torture_result *result = &torment->run->result->torture;
+	if (result->fault_count == torment->fault_room) {
+		size_t room = torment->fault_room == 0 ? 256 : 2 * torment->fault_room;
+		struct torture_fault *more =
+		    reallocarray(result->faults, room, sizeof(*result->faults));
+		if (more == NULL)
+			return NULL;
+		result->faults = more;
+		torment->fault_room = room;
+	}
+	return &result->faults[result->fault_count++];
+}
+
+int torment_strike(struct torment *torment, const struct fault *fault)
+{
+	size_t victim;
+	if (!find_victim(torment, fault, &victim))
+		return 0;
+	struct torture_fault *told = new_fault(torment);
+	if (told == NULL)
+		return run_fail(torment->run, "cannot record the fault: out of memory");
+	size_t others = torment_lasting(torment);
+	enum fault_place place =
+	    victim == server_of(torment) ? FAULT_OUTSIDE : torment_place_of(torment, victim);
+	if (fault->kind == FAULT_KILL)
+		torment_count_cpu(torment, victim);
+	arm(torment, victim);
+	int failure = hit(torment, fault, victim, &place);
+	*told = (struct torture_fault){ .kind = fault->kind,
+		                        .place = place,
+		                        .victim = victim,
+		                        .others = others,
+		                        .at_ns = torment->struck_at_ns -
+		                                 torment->window->rounds->first_start_ns,
+		                        .length_ns = fault->length_ns,
+		                        .gone_on_ns = -1 };
+	torment->waited_for = told;
+	torment->run->result->torture.by_kind[fault->kind]++;
+	torment->run->result->torture.fault_total += fault->kind != FAULT_CONTROL;
+	if (fault->length_ns > 0)
+		torment->bouts[victim] =
+		    (struct bout){ true, fault->kind, torment->struck_at_ns + fault->length_ns };
+	return failure;
+}

@@ -1,0 +1,161 @@
+/* test_encoding.c: one scenario, saved in all the ways that people's editors have, is one suite. */
+#include <errno.h>
+#include <iconv.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "perf/base/encoding.h"
+#include "perf/results/suite_file.h"
+
+/* With 上, which has the byte of a line feed in UTF-16, and 一, which has a zero. */
+static const char scenario[] = "; 上一\n[suite]\ndescription = größe 上一 €, 5 µs\n"
+                               "[scenario a]\nitems = 20 ; ж\nhold = 5 µs\n";
+
+static const char *no_variables(const char *name)
+{
+	(void)name;
+	return NULL;
+}
+
+/* The suite of ${text} with all that it says, to be freed. */
+static char *understood(const char *text, size_t length)
+{
+	struct suite *suite = NULL;
+	char error[SUITE_ERROR_BYTES];
+	char *printed = NULL;
+	size_t printed_bytes;
+	if (suite_parse("f", text, length, no_variables, &suite, error) != 0)
+		fail_msg("%s", error);
+	FILE *out = open_memstream(&printed, &printed_bytes);
+	suite_print(suite, out);
+	fclose(out);
+	suite_free(&suite);
+	return printed;
+}
+
+/* ${text} behind ${mark} in ${encoding}; returns its bytes. */
+static size_t save(const char *text, const char *mark, size_t mark_bytes, const char *encoding,
+                   char saved[1024])
+{
+	iconv_t conversion = iconv_open(encoding, "UTF-8");
+	char *from = (char *)(uintptr_t)text;
+	char *to = saved + mark_bytes;
+	size_t length = strlen(text);
+	size_t room = 1024 - mark_bytes;
+	memcpy(saved, mark, mark_bytes);
+	assert_true(conversion != (iconv_t)-1);
+	assert_int_equal(iconv(conversion, &from, &length, &to, &room), 0);
+	iconv_close(conversion);
+	return (size_t)(to - saved);
+}
+
+static void a_scenario_is_the_same_in_each_encoding(void **state)
+{
+	(void)state;
+	static const struct {
+		const char *mark;
+		size_t mark_bytes;
+		const char *encoding;
+	} cases[] = {
+		{ "", 0, "UTF-8" },
+		{ "\xEF\xBB\xBF", 3, "UTF-8" },
+		{ "\xFF\xFE", 2, "UTF-16LE" },
+		{ "\xFE\xFF", 2, "UTF-16BE" },
+		{ "", 0, "UTF-16LE" },
+		{ "", 0, "UTF-16BE" },
+		{ "\xFF\xFE\0\0", 4, "UTF-32LE" },
+		{ "\0\0\xFE\xFF", 4, "UTF-32BE" },
+	};
+	char *expected = understood(scenario, strlen(scenario));
+	assert_non_null(strstr(expected, "description = größe 上一 €, 5 µs\n"));
+	assert_non_null(strstr(expected, "items = 20\n"));
+	assert_non_null(strstr(expected, "hold = 5 us\n"));
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		char saved[1024];
+		size_t length =
+		    save(scenario, cases[i].mark, cases[i].mark_bytes, cases[i].encoding, saved);
+		char *printed = understood(saved, length);
+		assert_string_equal(printed, expected);
+		free(printed);
+	}
+	free(expected);
+}
+
+/* CR alone, and an end of the last line that is missing, too. */
+static void a_scenario_is_the_same_with_each_end_of_line(void **state)
+{
+	(void)state;
+	static const char *const texts[] = {
+		"[scenario a]\nitems = 20\n\ncapacity = 5\n",
+		"[scenario a]\r\nitems = 20\r\n\r\ncapacity = 5",
+		"[scenario a]\ritems = 20\r\rcapacity = 5\r",
+	};
+	char *expected = understood(texts[0], strlen(texts[0]));
+	assert_non_null(strstr(expected, "items = 20\n"));
+	assert_non_null(strstr(expected, "capacity = 5\n"));
+	for (size_t i = 1; i < sizeof(texts) / sizeof(texts[0]); i++) {
+		char *printed = understood(texts[i], strlen(texts[i]));
+		assert_string_equal(printed, expected);
+		free(printed);
+	}
+	free(expected);
+}
+
+/* A code page is not known from its bytes; but µs is a unit, and has one byte in most. */
+static void the_micro_sign_of_a_code_page_is_understood(void **state)
+{
+	(void)state;
+	static const char text[] = "; caf\xE9\n[suite]\ndescription = 5 \xB5s\n"
+	                           "[scenario a]\nhold = 5\xB5s\n";
+	char *printed = understood(text, strlen(text));
+	assert_non_null(strstr(printed, "description = 5 µs\n"));
+	assert_non_null(strstr(printed, "hold = 5 us\n"));
+	free(printed);
+}
+
+static void what_is_no_text_stays_as_it_is_or_is_refused(void **state)
+{
+	(void)state;
+	static const struct {
+		const char *bytes;
+		size_t length;
+		int failure;
+	} cases[] = {
+		{ "", 0, 0 },
+		{ "\0", 1, 0 },
+		{ "a stray \0 zero", 14, 0 },
+		{ "\0[scenario a]\n", 14, 0 },
+		{ "caf\xE9", 4, 0 },
+		{ "\xFF\xFE[\0s", 5, EILSEQ },      /* half a character */
+		{ "\xFF\xFE\0\xD8[\0", 6, EILSEQ }, /* half a pair */
+	};
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		char *text = NULL;
+		size_t length = 0;
+		assert_int_equal(encoding_to_utf8(cases[i].bytes, cases[i].length, &text, &length),
+		                 cases[i].failure);
+		if (cases[i].failure == 0) {
+			assert_int_equal(length, cases[i].length);
+			assert_memory_equal(text, cases[i].bytes, length + 1);
+		}
+		free(text);
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_scenario_is_the_same_in_each_encoding),
+		cmocka_unit_test(a_scenario_is_the_same_with_each_end_of_line),
+		cmocka_unit_test(the_micro_sign_of_a_code_page_is_understood),
+		cmocka_unit_test(what_is_no_text_stays_as_it_is_or_is_refused),
+	};
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,131 @@
+/* test_build_run.c: the scenario of one run, and the program of a build. */
+#include <errno.h>
+#include <glob.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include <cmocka.h>
+
+#include "perf/results/suite_file.h"
+#include "perf/campaign/build_run.h"
+#include "perf/test/support/support.h"
+
+/* Print a run of ${point} and read it again: it is that point, and no other. */
+static void print_and_read(const struct point *point)
+{
+	char error[SUITE_ERROR_BYTES];
+	char *text = NULL;
+	size_t length = 0;
+	struct suite *suite = NULL;
+	struct matrix *matrix = NULL;
+	FILE *out = open_memstream(&text, &length);
+	build_run_print("again", point, 77, out);
+	assert_int_equal(fclose(out), 0);
+	if (suite_parse("again.ini", text, length, NULL, &suite, error) != 0 ||
+	    matrix_expand(suite, &matrix, error) != 0)
+		fail_msg("%s\n%s", error, text);
+	assert_string_equal(suite->settings.name, "again");
+	assert_int_equal(suite->settings.seed, 77);
+	assert_int_equal(matrix->run_count, 1);
+	assert_string_equal(matrix->points[0].id, point->id);
+	assert_int_equal(matrix->points[0].factors.timeout_ns, point->factors.timeout_ns);
+	matrix_free(&matrix);
+	suite_free(&suite);
+	free(text);
+}
+
+static void a_run_of_any_point_can_be_told_in_a_file(void **state)
+{
+	(void)state;
+	glob_t files;
+	size_t points = 0;
+	assert_int_equal(glob("configs/*.ini", 0, NULL, &files), 0);
+	for (size_t i = 0; i < files.gl_pathc; i++) {
+		char error[SUITE_ERROR_BYTES];
+		struct suite *suite = NULL;
+		struct matrix *matrix = NULL;
+		if (suite_read(files.gl_pathv[i], &suite, error) != 0 ||
+		    matrix_expand(suite, &matrix, error) != 0)
+			fail_msg("%s", error);
+		for (size_t j = 0; j < matrix->point_count; j++)
+			print_and_read(&matrix->points[j]);
+		points += matrix->point_count;
+		matrix_free(&matrix);
+		suite_free(&suite);
+	}
+	globfree(&files);
+	assert_true(points > 50);
+}
+
+/* Older programs know fewer keys. */
+static void what_goes_without_saying_is_not_said(void **state)
+{
+	(void)state;
+	static const char scenario[] = "[scenario a]\nitems = 7\npayload = 64 B\nrate = 7/s\n";
+	char error[SUITE_ERROR_BYTES];
+	char *text = NULL;
+	size_t length;
+	struct suite *suite = NULL;
+	struct matrix *matrix = NULL;
+	assert_int_equal(suite_parse("f", scenario, strlen(scenario), NULL, &suite, error), 0);
+	assert_int_equal(matrix_expand(suite, &matrix, error), 0);
+	FILE *out = open_memstream(&text, &length);
+	build_run_print("b", &matrix->points[0], 5, out);
+	fclose(out);
+	assert_string_equal(
+	    text, "[suite]\nname = b\nseed = 5\nrepetitions = 1\n\n[scenario a]\nitems = 7\n");
+	free(text);
+	matrix_free(&matrix);
+	suite_free(&suite);
+}
+
+/* The other build may be one that takes ASCII only. */
+static void an_older_build_is_told_no_name_that_it_refuses(void **state)
+{
+	(void)state;
+	struct scenario scenario = { .name = "a" };
+	struct point point = { .scenario = &scenario, .factors = support_factors("") };
+	char *text = NULL;
+	size_t length = 0;
+	FILE *out = open_memstream(&text, &length);
+	build_run_print("тест", &point, 77, out);
+	assert_int_equal(fclose(out), 0);
+	assert_null(strstr(text, "name"));
+	assert_non_null(strstr(text, "[suite]\nseed = 77\n"));
+	free(text);
+}
+
+static void a_build_is_a_program_or_the_folder_that_it_lies_in(void **state)
+{
+	(void)state;
+	char *folder = support_make_folder();
+	char *program = NULL;
+	const char *inside = support_path(folder, "performance_test");
+	assert_int_equal(build_run_find(folder, &program), ENOENT);
+	support_write_file(inside, "");
+	assert_int_equal(chmod(inside, 0700), 0);
+	assert_int_equal(build_run_find(folder, &program), 0);
+	assert_string_equal(program, inside);
+	free(program);
+	assert_int_equal(build_run_find(inside, &program), 0);
+	assert_string_equal(program, inside);
+	free(program);
+	support_remove_folder(folder);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_run_of_any_point_can_be_told_in_a_file),
+		cmocka_unit_test(what_goes_without_saying_is_not_said),
+		cmocka_unit_test(an_older_build_is_told_no_name_that_it_refuses),
+		cmocka_unit_test(a_build_is_a_program_or_the_folder_that_it_lies_in),
+	};
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

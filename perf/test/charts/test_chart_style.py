@@ -1,0 +1,247 @@
+"""Tests of how the charts look, made on the SVG and PNG files: marker sizes, series colours and shared scales.
+
+    /usr/bin/python3 test_chart_style.py SERVER_PROGRAM
+"""
+import functools
+import glob
+import os
+import re
+import shutil
+import struct
+import zlib
+
+from checking import check, execute, folder, same, true
+
+ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "../../.."))
+CORPUS = os.path.join(ROOT, "perf/test/corpus/csv")
+MEASURED = os.path.join(CORPUS, "measured")
+OPEN = os.path.join(CORPUS, "open")
+COLUMNS = "scenario,point_id,run_id,status,producers,consumers,items_per_producer,capacity,ops_per_second\n"
+ORANGE = re.compile(b"[\xe5\xe6][\x9e\x9f]\x00")  # #e69f00, which cairo may round down
+
+
+def read(path):
+    with open(path, encoding="utf-8") as file:
+        return file.read()
+
+
+def make_results(name, **files):
+    """Write a results directory. The keyword `runs` is the main CSV file."""
+    path = os.path.join(folder, name)
+    os.mkdir(path)
+    for stem, text in files.items():
+        stem = "performance_results_distributed" if stem == "runs" else stem
+        with open(os.path.join(path, stem + ".csv"), "w", encoding="utf-8") as file:
+            file.write(text)
+    return path
+
+
+@functools.cache
+def draw(results, formats="svg"):
+    """Draw all charts once, and return their directory."""
+    output = os.path.join(folder, "charts-" + os.path.basename(results))
+    done = execute("plot", "--format", formats, "-o", output, results)
+    same(done.returncode, 0, done.stderr)
+    return output
+
+
+def svg(results, chart):
+    return read(os.path.join(draw(results), chart + ".svg"))
+
+
+def png_rows(path):
+    """Decode a PNG file with 8-bit RGB or RGBA pixels. Returns its rows."""
+    with open(path, "rb") as file:
+        data = file.read()
+    width, height, depth, kind = struct.unpack(">IIBB", data[16:26])
+    true(depth == 8 and kind in (2, 6), f"unexpected PNG depth {depth} or colour type {kind}")
+    step, packed, at = 3 if kind == 2 else 4, b"", 8
+    while at < len(data):
+        length, name = struct.unpack(">I4s", data[at:at + 8])
+        packed += data[at + 8:at + 8 + length] if name == b"IDAT" else b""
+        at += length + 12
+    raw, size = zlib.decompress(packed), width * step
+    rows, above = [], bytearray(size + step)
+    for start in range(0, height * (size + 1), size + 1):
+        method, row = raw[start], bytearray(step) + raw[start + 1:start + 1 + size]
+        for i in range(step, size + step if method else 0):
+            left, up, corner = row[i - step], above[i], above[i - step]
+            if method == 4 and not left == up == corner:
+                guess = min((left, up, corner), key=lambda near, aim=left + up - corner: abs(aim - near))
+            else:
+                guess = left if method == 1 else (left + up) // 2 if method == 3 else up
+            row[i] = (row[i] + guess) & 255
+        rows.append(bytes(row[step:]))
+        above = row
+    return rows
+
+
+def an_svg_marker_is_as_large_as_a_png_marker():
+    charts = draw(make_results("two", runs=COLUMNS + "a,p1,r1,ok,1,1,9,1,50\nb,p2,r2,ok,2,2,9,2,60\n"), "svg,png")
+    rows = png_rows(os.path.join(charts, "throughput.png"))
+    # The second series is an orange square. Its median row excludes the error bar of the legend.
+    widths = sorted(len(ORANGE.findall(row)) for row in rows if ORANGE.search(row))
+    png_width = widths[len(widths) // 2] + 1  # the edge pixels are blended
+    radii = re.findall(r"scale\(([\d.]+)\)' color='rgb\(230, 159,   0\)'", read(os.path.join(charts, "throughput.svg")))
+    true(radii, "the SVG has no orange marker")
+    for radius in radii:
+        true(0.8 < 2 * float(radius) / png_width < 1.25, f"SVG radius {radius}, PNG width {png_width}")
+
+
+def every_script_converts_its_marker_sizes():
+    for script in glob.glob(os.path.join(ROOT, "plots/*.gp")):
+        same(re.findall(r"\b(?:ps|pointsize) (?!marker\()\S+", read(script)), [], script)
+    for results in (os.path.join(CORPUS, name) for name in ("open", "measured/engines", "measured/lending", "storage", "torture")):
+        for path in glob.glob(os.path.join(draw(results), "*.svg")):
+            # gnuplot clears a white disc behind the marker of an error bar, which would hide its neighbours.
+            discs = re.findall(r"scale\(([\d.]+)\)' color='#FFFFFF'", read(path))
+            true(all(float(radius) < 1 for radius in discs), f"{path} has white discs")
+            largest = max(map(float, re.findall(r"<use [^>]*scale\(([\d.]+)\)", read(path))), default=0)
+            true(largest < 7, f"{path} has a marker with a radius of {largest} pixels")
+
+
+def legend(results, chart):
+    """Map each legend entry to its (colour, marker)."""
+    entries = {}
+    for plot in re.split(r'<g id="gnuplot_plot_', svg(results, chart))[1:]:
+        name = re.search(r"<text>(?:<tspan[^>]*>)?([^<]+)", plot)
+        marker = re.search(r"<use xlink:href='#(gpPt\d+)'[^>]* color='(rgb[^']+)'", plot)
+        if name and marker and name.start() < marker.start():
+            entries[name.group(1)] = (marker.group(2), marker.group(1))
+    return entries
+
+
+def without_workers(name):
+    return re.sub(r", \d+x\d+$", "", name)
+
+
+def a_series_has_one_colour_in_all_charts():
+    for suite in ("original", "waiting", "scaling", "polling"):
+        results = os.path.join(MEASURED, suite)
+        colours = {name: colour for name, (colour, _) in legend(results, "throughput").items()}
+        true(len(set(colours.values())) == len(colours) > 1, f"{suite}: {colours}")
+        same({name: colour for name, (colour, _) in legend(results, "repetitions").items()}, colours, suite)
+        curves = [(without_workers(name), colour) for name, (colour, _) in legend(results, "percentiles").items()]
+        same(set(curves), set(colours.items()), suite)
+        # The histogram has a row of two panels for each curve, in the same order.
+        panels = re.split(r'<g id="gnuplot_plot_', svg(results, "histogram"))[1:]
+        fills = [re.search(r"<polygon fill = '([^']+)'", panel).group(1) for panel in panels]
+        same(fills, [colour for _, colour in curves for _ in range(2)], suite)
+
+
+def the_lending_chart_uses_the_same_colours():
+    results = os.path.join(MEASURED, "lending")
+    throughput, loans = legend(results, "throughput"), legend(results, "loans")
+    same(len(loans), 6)
+    for name, style in loans.items():
+        same(style, throughput["waiting, " + name], name)
+
+
+def curves_of_one_colour_have_different_markers():
+    styles = legend(os.path.join(MEASURED, "waiting"), "percentiles")
+    same(styles["take-turns, 1x1"][0], styles["take-turns, 4x4"][0])
+    same(len({marker for _, marker in styles.values()}), 6)
+
+
+def tick_labels(results, chart):
+    """Return the numeric tick labels of each panel: those of the y axis, and those of the x axis."""
+    text = svg(results, chart)
+    panels = [[re.findall(f'text-anchor="{anchor}">\\s*<text>(?:<tspan[^>]*>)? *([\\d.]+[kM]?) ?<', part)
+               for anchor in ("end", "middle")] for part in text.split('<g id="gnuplot_plot_')]
+    return [panel for panel in panels if panel[0]]
+
+
+def histogram_panels_share_both_scales():
+    for results in (OPEN, *(os.path.join(MEASURED, name) for name in ("original", "polling"))):
+        panels = tick_labels(results, "histogram")
+        true(len(panels) >= 12 and len(panels[0][0]) > 1 and len(panels[0][1]) > 1, panels)
+        for panel in panels:
+            same(panel, panels[0], results)
+
+
+def linear_panels_share_a_scale_unless_that_would_flatten_one():
+    for count, shared in ((400, True), (4000, False)):
+        results = make_results(
+            f"linear-{count}", runs=COLUMNS + "a,p1,r1,ok,2,2,,1,50\nb,p2,r2,ok,4,4,,1,60\n",
+            workers=f"run_id,role,operations,longest_wait_ns\nr1,producer,100,1000\nr2,producer,{count},1000\n",
+            timeseries="run_id,phase,start_ns,length_ns,operation,clock,count,p50_ns,p99_ns,max_ns\n"
+                       "r1,measured,0,1000000000,put,service,100,1000,2000,3000\n"
+                       f"r2,measured,0,1000000000,put,service,{count},1000,2000,3000\n")
+        for chart in ("timeline", "fairness"):
+            first, _, second, _ = tick_labels(results, chart)
+            same(first[0] == second[0], shared, f"{chart}: {first} and {second}")
+            same("different scales" in " ".join(re.findall(r">([^<\n]+)<", svg(results, chart))), not shared, chart)
+
+
+def engine_results(name, scenarios, rates=(100, 200)):
+    """Write results in which each scenario ran on dmonitor, with lending, and on Redis."""
+    quoted = ('"' + scenario.replace('"', '""') + '"' for scenario in scenarios)
+    return make_results(name, runs="scenario,point_id,status,workload,processes,exit_mode,engine,lend,ops_per_second\n" + "".join(
+        f"{scenario},m{i},ok,lock,2,async,monitor,yes,{rates[0]}\n{scenario},r{i},ok,lock,2,async,redis,,{rates[1]}\n"
+        for i, scenario in enumerate(quoted)))
+
+
+def draw_engines(results, output):
+    """Draw the engines charts, and return the names of all SVG files in the directory."""
+    done = execute("plot", "--chart", "engines", "--format", "svg", "-o", output, results)
+    same(done.returncode, 0, done.stderr)
+    return sorted(os.path.basename(path)[:-4] for path in glob.glob(os.path.join(folder, output, "*.svg")))
+
+
+def each_scenario_has_an_engines_chart_of_at_most_four_panels():
+    scripts = glob.glob(os.path.join(draw(os.path.join(MEASURED, "engines")), "engines*.gp"))
+    same(len(scripts), 12)
+    for script in scripts:
+        true(re.search(r"^panels = [1-4]$", read(script), re.M), script)
+    killed = svg(os.path.join(MEASURED, "engines"), "engines-killed-holder")
+    for text in ("after its owner is killed?", "recovery time", "no recovery observed", ">dmonitor<", "1 run per point"):
+        true(text in killed, text)
+    same(len(draw_engines(engine_results("many", [f"s{i}" for i in range(18)]), "many-charts")), 18)
+
+
+def an_engines_chart_states_its_settings_and_fits_its_axis():
+    for rates, logarithmic in (((1100, 1200), 0), ((90, 110000), 1)):
+        results = engine_results(f"fit{logarithmic}", ["s"], rates)
+        true("lock, async exit, 2 processes; dmonitor: lend=yes" in svg(results, "engines"), "the settings")
+        values = dict(re.findall(r"^(\w+)\[1\] = (.*)$", read(os.path.join(draw(results), "engines.gp")), re.M))
+        same((values["line_name"], int(values["logarithmic"])), ("'redis'", logarithmic))
+        true(logarithmic * rates[0] / 2 <= float(values["x_low"]) < rates[0], values)
+        true(rates[1] < float(values["x_high"]) < rates[1] * (3 if logarithmic else 1.2), values)
+
+
+def any_scenario_name_gets_a_separate_chart():
+    names = ["first", "a/b", "a b", "a_b", "a_b.2", "../up", "'`echo x`\"<b>@start", "x" * 70 + "1", "x" * 70 + "2", "gpPt0"]
+    results = engine_results("names", names)
+    charts = draw_engines(results, "name-charts")
+    true(all(re.fullmatch(r"engines(-[\w-]+(\.\d+)?)?", chart, re.A) for chart in charts), charts)
+    same(len(charts), len(names))
+    shown = execute("show", "--chart", "engines", results)
+    same(re.findall(r"^Systems compared in scenario (.*): results$", shown.stdout, re.M), names, shown.stderr)
+    same(execute("report", "-o", "names.html", results).returncode, 0)
+    page = read(os.path.join(folder, "names.html"))
+    ids = re.findall(r""" id=["']([^"']*)""", page)
+    true(len(ids) == len(set(ids)) and set(charts) <= set(ids) and "<b>" not in page, ids)
+
+
+def a_failed_scenario_does_not_take_the_name_engines():
+    results = make_results("failed", runs="workload,processes,scenario,point_id,status,engine,ops_per_second\n"
+                                          "lock,2,a,1,failed,monitor,\nlock,2,a,2,failed,redis,\n"
+                                          "lock,2,b,3,ok,monitor,5\nlock,2,b,4,ok,redis,6\n")
+    same(draw_engines(results, "failed-charts"), ["engines"])
+
+
+def stale_engines_charts_are_removed_and_other_files_are_kept():
+    same(draw_engines(engine_results("three", "abc"), "stale"), ["engines", "engines-b", "engines-c"])
+    for ending in (".svg", ".gp"):
+        shutil.copy(os.path.join(folder, "stale/engines-b" + ending), os.path.join(folder, "stale/engines-copy" + ending))
+    same(draw_engines(engine_results("fewer", "ac"), "stale"), ["engines", "engines-c", "engines-copy"])
+    execute("plot", "--chart", "engines", "-o", "stale", OPEN)
+    same(sorted(os.listdir(os.path.join(folder, "stale"))), ["engines-copy.gp", "engines-copy.svg", "style.gp"])
+
+
+check([an_svg_marker_is_as_large_as_a_png_marker, every_script_converts_its_marker_sizes,
+       a_series_has_one_colour_in_all_charts, the_lending_chart_uses_the_same_colours,
+       curves_of_one_colour_have_different_markers, histogram_panels_share_both_scales,
+       linear_panels_share_a_scale_unless_that_would_flatten_one, each_scenario_has_an_engines_chart_of_at_most_four_panels,
+       an_engines_chart_states_its_settings_and_fits_its_axis, any_scenario_name_gets_a_separate_chart,
+       a_failed_scenario_does_not_take_the_name_engines, stale_engines_charts_are_removed_and_other_files_are_kept])

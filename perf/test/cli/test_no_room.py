@@ -1,0 +1,112 @@
+"""Tests of what is told where shared memory or a disk has no room. Each is a small file system in a namespace of the
+test's own; where there cannot be one, they are skipped.
+
+    /usr/bin/python3 test_no_room.py SERVER_PROGRAM [TEST]...
+"""
+import contextlib
+import csv
+import os
+import re
+import subprocess
+import sys
+import tempfile
+
+sys.dont_write_bytecode = True
+
+from joining import Program, ip, run
+
+RESULTS = "performance_results_distributed.csv"
+FULL = "No space left on device"
+LARGE = "[defaults]\npayload = 64 KiB\ncapacity = 100\n"  # 6.25 MiB
+WINDOW = "duration = 100 ms\nwarmup_time = 0\n"
+
+
+@contextlib.contextmanager
+def small(size, folder=None):
+    """A file system of ${size}, at ${folder} or at a new one."""
+    with tempfile.TemporaryDirectory() as place:
+        where = folder or place
+        subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={size}", "tmpfs", where], check=True)
+        try:
+            yield where
+        finally:
+            subprocess.run(["umount", "--lazy", where], check=True)
+
+
+def write(folder, text):
+    path = os.path.join(folder, "a.ini")
+    with open(path, "w") as file:
+        file.write(text)
+    return path
+
+
+def good_rows(path):
+    with open(path, newline="") as file:
+        return [row["run_id"] for row in csv.DictReader(file) if row["status"] == "ok"]
+
+
+def test_a_small_shared_memory_is_no_full_disk():
+    scenarios = {"items": "", "window": WINDOW, "alone": "engine = local\n", "alone_in_time": "engine = local\n" + WINDOW}
+    text = "[suite]\nrepetitions = 1\n" + LARGE + "".join(f"[scenario {name}]\n{keys}" for name, keys in scenarios.items())
+    ip("link", "set", "lo", "up")  # for the servers
+    with tempfile.TemporaryDirectory() as folder, small("64k", "/dev/shm"):
+        program = Program("performance_test", "run", "--no-plots", "-o", folder + "/results", write(folder, text))
+        program.ends(1, "4 runs failed")
+        told = re.findall(r"rep 1/1  failed: .*: /dev/shm is too small: (6\.\d+ MiB) needed, \d+ KiB of 64 KiB "
+                          r"free; enlarge it \(in a container: docker run --shm-size=64m\) ", program.said)
+        assert len(told) == 4 and FULL not in program.said, program.said
+        program = Program("producer_consumer", "--capacity", "9", "--item-bytes", "100000")
+        program.ends(1, "cannot open the buffer: /dev/shm is too small: 879 KiB needed, ")
+        assert FULL not in program.said, program.said
+        # Who was killed while it made a buffer has left an empty one, until somebody opens another.
+        Program("producer_consumer", "--capacity", "9").ends(0)
+        assert not os.listdir("/dev/shm"), os.listdir("/dev/shm")
+
+
+def fill(folder, left_kib):
+    """Leave so much of what is free there."""
+    disk = os.statvfs(folder)
+    with open(os.path.join(folder, "ballast"), "wb") as file:
+        file.write(bytes(disk.f_bavail * disk.f_bsize - left_kib * 1024))
+
+
+def test_a_full_disk_is_told_with_the_path_and_takes_no_run_that_was_kept():
+    text = "[suite]\nrepetitions = 30\n[scenario a]\nengine = null\n"
+    complaint = re.compile(r"performance_test: (/\S+): " + FULL)
+    ends = set()
+    with tempfile.TemporaryDirectory() as place:
+        file = write(place, text)
+        for left_kib in range(0, 64, 4):
+            with small("1m") as disk:
+                fill(disk, left_kib)
+                rows = disk + "/all.csv"
+                program = Program("performance_test", "run", "--no-plots", "-o", disk + "/results", "--csv", rows, file)
+                program.ends(1)
+                assert complaint.search(program.said), (left_kib, program.said)
+                assert not re.search("out of memory|Input/output|is truncated", program.said), (left_kib, program.said)
+                ends.add(os.path.basename(complaint.search(program.said).group(1)))
+                if "to resume: " not in program.said:
+                    continue
+                # What was kept is whole; and with more room the rest follows.
+                kept = good_rows(disk + "/results/latest/" + RESULTS)
+                assert f"{30 - len(kept)} run" in program.said and good_rows(rows) == kept, (left_kib, program.said)
+                os.unlink(disk + "/ballast")
+                Program("performance_test", "run", "--resume", disk + "/results/latest", "--csv", rows).ends(0)
+                assert len(good_rows(rows)) == 30 and good_rows(rows)[:len(kept)] == kept, left_kib
+    assert {"resolved.ini", "manifest.json", "all.csv", RESULTS} <= ends, ends
+
+
+def test_charts_tell_of_a_full_disk_once():
+    results = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../corpus", "csv", "original")
+    for left_kib in (0, 8, 40):
+        with small("1m") as disk:
+            fill(disk, left_kib)
+            program = Program("performance_test", "plot", "-o", disk + "/charts", results)
+            program.ends(1)
+            assert program.said.count(FULL) == 1 and "produced no output" not in program.said, program.said
+            program = Program("performance_test", "report", "-o", disk + "/report.html", results)
+            program.ends(1, f"{disk}/report.html: cannot be written: {FULL}")
+
+
+if __name__ == "__main__":
+    run(sys.modules[__name__], namespaces=True)

@@ -1,0 +1,226 @@
+/* test_engine_batches.c: batches, acknowledgements and capacity in each engine, on a real server.
+ */
+#include <errno.h>
+#include <limits.h>
+#include <pthread.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include <cmocka.h>
+
+#include "monitor/base/clock.h"
+#include "monitor/base/own_file.h"
+#include "sim/process/server_process.h"
+#include "perf/engines/engine.h"
+#include "perf/engines/external/text_link.h"
+
+enum { CAPACITY = 6, BATCH = 4 };
+
+static struct server_process *server;
+static const struct engine *engine;
+static struct factors factors;
+static char name[32];
+static void *producer, *consumer;
+static struct bounded_buffer_item received[BATCH];
+static uint64_t put_count, got_count;
+
+static void *open_engine(void)
+{
+	char error[256] = "", trace[256];
+	const struct engine_setup setup = { .endpoint = server_process_endpoint(server),
+		                            .label = "test",
+		                            .buffer_name = name,
+		                            .factors = &factors,
+		                            .error = error,
+		                            .error_bytes = sizeof(error),
+		                            .trace = trace,
+		                            .trace_bytes = sizeof(trace) };
+	void *connection = NULL;
+	if (engine->open(&setup, &connection) != 0)
+		fail_msg("%s", error);
+	return connection;
+}
+
+/* Items contain their number, a CRLF and NULs. */
+static uint64_t contents(uint64_t number)
+{
+	return number << 32 | 0x0a0d;
+}
+
+static void put(size_t count)
+{
+	struct bounded_buffer_item items[BATCH];
+	uint64_t bodies[BATCH];
+	size_t added;
+	for (size_t i = 0; i < count; i++) {
+		bodies[i] = contents(put_count + i);
+		items[i] = (struct bounded_buffer_item){ .bytes = &bodies[i],
+			                                 .size_bytes = sizeof(bodies[i]) };
+	}
+	if (engine->put_many(producer, items, count, &added) != 0 || added != count)
+		abort(); /* cmocka's assertions do not work in a second thread */
+	__atomic_add_fetch(&put_count, count, __ATOMIC_SEQ_CST);
+}
+
+static size_t get(size_t max_count)
+{
+	size_t count;
+	assert_int_equal(engine->get_many(consumer, received, max_count, &count), 0);
+	assert_in_range(count, 1, max_count);
+	for (size_t i = 0; i < count; i++) {
+		const uint64_t expected = contents(got_count++);
+		assert_int_equal(received[i].size_bytes, sizeof(expected));
+		assert_memory_equal(received[i].bytes, &expected, sizeof(expected));
+	}
+	return count;
+}
+
+/* Send a request about the buffer, and return the number after ${key} in the reply. */
+static long ask(const char *before_name, const char *after_name, const char *key)
+{
+	struct text_link *link;
+	char line[TEXT_LINK_LINE_BYTES];
+	const char *found;
+	assert_int_equal(text_link_open(server_process_endpoint(server), &link), 0);
+	text_link_print(link, "%s%s%s", before_name, name, after_name);
+	do
+		assert_int_equal(text_link_read_line(link, line), 0);
+	while ((found = strstr(line, key)) == NULL);
+	text_link_close(link);
+	return strtol(found + strlen(key), NULL, 10);
+}
+
+static long reserved_in_server(void)
+{
+	if (factors.engine == ENGINE_NATS)
+		return ask("CONNECT {}\r\nSUB in 1\r\nPUB $JS.API.CONSUMER.INFO.", ".all in 0\r\n",
+		           "\"num_ack_pending\":");
+	if (factors.engine == ENGINE_BEANSTALKD)
+		return ask("stats-tube ", "", "current-jobs-reserved:");
+	return ask("XPENDING ", ".items all", ":");
+}
+
+static void check_reservations(void)
+{
+	for (int round = 0; round < 2; round++) {
+		put(1);
+		get((size_t)factors.batch);
+		assert_int_equal(reserved_in_server(), 1);
+	}
+	assert_int_equal(engine->ack(consumer, received, 1), 0);
+	assert_int_equal(reserved_in_server(), 0);
+}
+
+static void *put_until(void *total)
+{
+	while (put_count < *(uint64_t *)total)
+		put((size_t)factors.batch);
+	return NULL;
+}
+
+/* The producer fills the buffer without the consumer's help, and never gets further ahead. */
+static void check_capacity(void)
+{
+	static uint64_t total;
+	const uint64_t batch = (uint64_t)factors.batch;
+	const uint64_t limit = (uint64_t)CAPACITY + (factors.engine == ENGINE_NATS && batch == 1);
+	pthread_t thread;
+	total = put_count + 20 * batch;
+	assert_int_equal(pthread_create(&thread, NULL, put_until, &total), 0);
+	while (got_count < total) {
+		const uint64_t done = __atomic_load_n(&put_count, __ATOMIC_SEQ_CST);
+		assert_true(done <= got_count + limit || (engine->traits & ENGINE_UNBOUNDED));
+		if (done == total || done + batch > got_count + CAPACITY)
+			get(1);
+		usleep(200);
+	}
+	pthread_join(thread, NULL);
+}
+
+static void check_trimming(void)
+{
+	while (got_count < 1100) {
+		put(BATCH);
+		assert_int_equal(get(BATCH), BATCH);
+	}
+	assert_in_range(ask("XLEN ", ".items", ":"), BATCH, 300);
+}
+
+static void check_mode(int64_t batch, enum ack ack)
+{
+	factors.batch = batch;
+	factors.ack = ack;
+	put_count = got_count = 0;
+	snprintf(name, sizeof(name), "jobs%d%d", (int)batch, (int)ack);
+	producer = open_engine();
+	consumer = open_engine();
+	/* A get takes what is available, without waiting for a full batch. NATS passes confirmed
+	 * items to its consumer asynchronously. */
+	if (batch > 1) {
+		put(BATCH - 1);
+		assert_true(get(BATCH) == BATCH - 1 || factors.engine == ENGINE_NATS);
+	}
+	if (batch > 1 && ack == ACK_YES && factors.engine == ENGINE_REDIS)
+		check_trimming();
+	check_capacity();
+	if (ack == ACK_YES && factors.engine != ENGINE_MONITOR)
+		check_reservations();
+	assert_int_equal(engine->close(&consumer), 0);
+	if (factors.engine == ENGINE_MONITOR) {
+		size_t released;
+		assert_int_equal(engine->length(producer, &released), 0);
+		assert_int_equal(released, ack == ACK_YES);
+	}
+	assert_int_equal(engine->close(&producer), 0);
+}
+
+static void check_engine(void **state)
+{
+	char program[PATH_MAX], error[512];
+	struct server_process_options options = { .timeout_ns = 60 * DMONITOR_NS_PER_S };
+	factors = (struct factors){ .engine = *(int *)*state,
+		                    .consumers = 1,
+		                    .capacity = CAPACITY,
+		                    .payload_bytes = sizeof(uint64_t),
+		                    .exit_mode = EXIT_CONFIRMED,
+		                    .storage = BOUNDED_BUFFER_SERVER,
+		                    .poll_interval_ns = DMONITOR_NS_PER_MS };
+	engine = engine_of(factors.engine);
+	if (engine->server != NULL) {
+		assert_int_equal(own_file_of_engine(engine->server, program, sizeof(program)), 0);
+		options.program = program;
+	}
+	const int failure = engine->absent != NULL
+	                        ? ENOPKG
+	                        : server_process_start(&options, &server, error, sizeof(error));
+	if (failure == ENOPKG) {
+		print_message("%s\n", engine->absent != NULL ? engine->absent : error);
+		skip();
+	}
+	assert_int_equal(failure, 0);
+	check_mode(BATCH, ACK_NO);
+	check_mode(BATCH, ACK_YES);
+	check_mode(1, ACK_YES);
+	assert_int_equal(server_process_stop(&server, error, sizeof(error)), 0);
+}
+
+#define TEST(kind)                                                                                 \
+	{                                                                                          \
+		.name = engine_names[kind], .test_func = check_engine, .initial_state = &(int)     \
+		{                                                                                  \
+			kind                                                                       \
+		}                                                                                  \
+	}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = { TEST(ENGINE_REDIS), TEST(ENGINE_VALKEY),
+		                            TEST(ENGINE_NATS), TEST(ENGINE_BEANSTALKD),
+		                            TEST(ENGINE_MONITOR) };
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

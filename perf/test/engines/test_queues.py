@@ -1,0 +1,102 @@
+#!/usr/bin/python3
+"""Queues, batches and acknowledgements in real runs."""
+import csv
+import pathlib
+import tempfile
+
+from checking import check, execute, folder, same, true
+
+TIMED = {"duration": "200 ms", "warmup_time": "50 ms", "drain": "30 s"}
+FAULTS = {"duration": "500 ms", "fault_interval": "30 ms", "consume_time": "2 ms", "batch": 3, "record": "yes"}
+
+
+def scenario(**keys):
+    path = pathlib.Path(tempfile.mkdtemp(dir=folder)) / "queue.ini"
+    keys = {"storage": "server", "producers": 2, "consumers": 3, "repetitions": 1, **keys}
+    path.write_text("[scenario queue]\n" + "".join(f"{key} = {value}\n" for key, value in keys.items()))
+    return path
+
+
+def run(**keys):
+    """Return the result rows. Each has its rows of the other files under their names."""
+    path = scenario(**keys)
+    done = execute("run", "--no-plots", "-o", path.parent, path)
+    same(done.returncode, 0, done.stdout + done.stderr)
+    true("batch" in keys or "batch" not in done.stdout, "the default batch size is shown")
+    files = {file.name: list(csv.DictReader(file.read_text().splitlines())) for file in path.parent.rglob("*.csv")}
+    rows = files.pop("performance_results_distributed.csv")
+    for row in rows:
+        same((row["status"], row["audit"]), ("ok", "ok"), row["status_reason"])
+        row.update({name: [line for line in lines if line.get("run_id") == row["run_id"]] for name, lines in files.items()})
+    return rows
+
+
+def count(row, file, operation):
+    return sum(int(line["count"]) for line in row[file]
+               if (line["operation"], line["clock"]) == (operation, "service") and line.get("phase") != "warmup")
+
+
+def throughput_counts_items_and_latency_counts_calls():
+    rows = run(items=50, warmup=9, prefill="half", batch="1, 16", ack="no, yes")
+    same([(row["batch"], row["ack"]) for row in rows], [("1", "no"), ("1", "yes"), ("16", "no"), ("16", "yes")])
+    for row in rows + run(items=50) + run(items=50, batch=16, storage="shared_memory, variables"):
+        same((row["items"], row["operations"], row["redeliveries"]), ("100", "200", ""))
+        same(count(row, "operations.csv", "put"), 100 if row["batch"] == "1" else 8)
+        same(round(float(row["items_per_second"]) * float(row["total_duration_s"])), 100)
+
+
+def window_ends_with_blocked_producers_or_consumers():
+    for row in run(**TIMED, batch=16, consume_time="1 ms", ack="yes") + run(**TIMED, batch=16, produce_time="100 us", monitors=2):
+        puts, gets = (count(row, "timeseries.csv", operation) for operation in ("put", "get"))
+        same((puts, puts + gets), (int(row["items"]), int(row["operations"])))
+        same(puts, 16 * count(row, "operations.csv", "put"))
+        true(gets <= puts + 20, "more gets than the puts and the buffers can supply")
+
+
+def open_loop_batches_the_items_that_are_due():
+    for row in run(**TIMED, mode="open", rate="2000/s", max_lag="30 s", batch=8, rtt="4 ms", capacity=100, ack="no, yes"):
+        same((row["items"], row["items_unfinished"], count(row, "histograms.csv", "put") < 400), ("400", "0", True))
+        same(sum(int(line["count"]) for line in row["histograms.csv"] if line["operation"] == "item"), 400)
+
+
+def killed_consumers_cause_redeliveries():
+    # A starved run may end before a consumer is killed.
+    true(any(int(run(**FAULTS, faults="kill", ack="yes", consumers=4 + attempt)[0]["redeliveries"]) for attempt in range(10)),
+         "no item was delivered again")
+
+
+def audit_holds_under_other_faults():
+    run(**FAULTS, faults="kill+server, all", lease="400 ms", ack="no, yes")
+
+
+def settings_that_do_not_apply_are_reported():
+    for keys, text in (
+        ({"exit": "async"}, "exit is ignored"),
+        ({"lend": "yes"}, "lend is ignored"),
+        ({"workload": "lock", "duration": "1 s", "batch": 2}, "batch is ignored"),
+        ({"engine": "monitor-poll"}, "requires engine = monitor"),
+        ({"engine": "local", "batch": 2}, "set batch = 1"),
+        ({"engine": "local", "ack": "yes"}, "set ack = no"),
+        ({"storage": "variables", "ack": "yes"}, "only with storage = server"),
+        ({"storage": "variables", **FAULTS}, "only with storage = server"),
+        ({"holders": 1, "duration": "1 s"}, "set holders = 0"),
+        ({**FAULTS, "expect": "redeliveries > 0"}, "requires `ack = yes`"),
+        ({"items": 1000, "batch": 100, "expect": "put_p99_ns > 0"}, "at most 20."),
+        ({"batch": 1001}, "1000"),
+    ):
+        said = execute("plan", scenario(**keys)).stderr
+        true(text in " ".join(said.split()), f"{keys}: {said}")
+    same(execute("plan", scenario(workload="mixed", duration="1 s", lend="yes", exit="async")).stderr, "")
+
+
+def other_engines_are_paired_with_the_queue():
+    results = pathlib.Path(__file__).resolve().parents[1] / "corpus/csv/measured/queue"
+    table = execute("show", results, "--by", "engine").stdout
+    same(next(line for line in table.splitlines() if line.startswith("loopback, server, 8x8")).count("["), 2, table)
+    true("shared_memory" not in table, table)
+    true("polling: left out" in execute("plot", results, "-o", folder + "/charts").stderr, "NATS is drawn as dmonitor's polling")
+
+
+check([throughput_counts_items_and_latency_counts_calls, window_ends_with_blocked_producers_or_consumers,
+       open_loop_batches_the_items_that_are_due, killed_consumers_cause_redeliveries, audit_holds_under_other_faults,
+       settings_that_do_not_apply_are_reported, other_engines_are_paired_with_the_queue])

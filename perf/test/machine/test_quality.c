@@ -1,0 +1,137 @@
+/* test_quality.c: reasons, and each rule on both sides of its threshold. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "perf/machine/quality.h"
+
+static void reasons_are_told_apart_by_semicolons(void **state)
+{
+	(void)state;
+	struct quality quality = { .reasons = "" };
+	assert_false(quality_is_suspect(&quality));
+	quality_suspect(&quality, "steal %.1f %%; much", 3.25);
+	assert_true(quality_is_suspect(&quality));
+	assert_string_equal(quality.reasons, "steal 3.2 %, much");
+	quality_suspect(&quality, "drift");
+	assert_string_equal(quality.reasons, "steal 3.2 %, much; drift");
+}
+
+static void a_reason_is_kept_whole_or_not_at_all(void **state)
+{
+	(void)state;
+	struct quality quality = { .reasons = "" };
+	char length[QUALITY_REASONS_BYTES];
+	for (int i = 0; i < 100; i++)
+		quality_suspect(&quality, "%049d", i);
+	/* 49 and "; " each */
+	assert_int_equal((strlen(quality.reasons) + 2) % 51, 0);
+	memset(length, 'x', sizeof(length) - 1);
+	length[sizeof(length) - 1] = '\0';
+	struct quality full = { .reasons = "" };
+	quality_suspect(&full, "%s", length);
+	assert_true(strlen(full.reasons) < sizeof(full.reasons));
+}
+
+static void nothing_is_held_against_what_is_not_known(void **state)
+{
+	(void)state;
+	struct quality quality = { .reasons = "" };
+	struct quality_facts facts;
+	quality_facts_init(&facts);
+	quality_judge(&facts, &quality);
+	assert_string_equal(quality.reasons, "");
+}
+
+#define FACT(field) offsetof(struct quality_facts, field)
+
+/* Numbers just within a limit, and just beyond it. */
+static void each_limit_has_two_sides(void **state)
+{
+	(void)state;
+	static const struct {
+		size_t offset;
+		double good;
+		double bad;
+		const char *reason;
+	} cases[] = {
+		{ FACT(host_steal_ratio), 0.019, 0.021,
+		  "steal: the hypervisor took 2.1 % of the CPU time" },
+		{ FACT(others_cpu_ratio), 0.06, 0.5,
+		  "load: other programs used 50 % of the CPU time" },
+		{ FACT(harness_cpu_ratio), 0.04, 0.06,
+		  "harness: the harness process used 6 % of one CPU" },
+		{ FACT(rate_achieved_ratio), 0.96, 0.94,
+		  "rate: only 94 % of the target rate was achieved" },
+		{ FACT(littles_law_ratio), 1.04, 1.06,
+		  "generator: operations, hold time and think time account for 106 % of the "
+		  "workers' time" },
+		{ FACT(littles_law_ratio), 0.96, 0.9,
+		  "generator: operations, hold time and think time account for 90 % of the "
+		  "workers' time" },
+		{ FACT(cpus), 2, 1, "oversubscription: 4 workers on 1 CPUs" },
+		{ FACT(drift_change), -0.19, -0.25,
+		  "drift: throughput changed by -25 % during the measurement" },
+		{ FACT(drift_t), 3.9, 4.1,
+		  "drift: throughput changed by +50 % during the measurement" },
+	};
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct quality good = { .reasons = "" };
+		struct quality bad = { .reasons = "" };
+		struct quality_facts facts;
+		quality_facts_init(&facts);
+		facts.workers = 4;
+		facts.online_cpus = 8; /* of which half of one may be others' */
+		if (cases[i].offset == FACT(drift_change))
+			facts.drift_t = -5;
+		if (cases[i].offset == FACT(drift_t))
+			facts.drift_change = 0.5;
+		memcpy((char *)&facts + cases[i].offset, &cases[i].good, sizeof(double));
+		quality_judge(&facts, &good);
+		assert_string_equal(good.reasons, "");
+		memcpy((char *)&facts + cases[i].offset, &cases[i].bad, sizeof(double));
+		quality_judge(&facts, &bad);
+		assert_string_equal(bad.reasons, cases[i].reason);
+	}
+}
+
+static void builds_clocks_and_quotas_are_judged(void **state)
+{
+	(void)state;
+	struct quality quality = { .reasons = "" };
+	struct quality_facts facts;
+	quality_facts_init(&facts);
+	facts.timer_pair_p50_ns = 100;
+	facts.throttled_ns = 1000000;
+	quality_judge(&facts, &quality);
+	assert_string_equal(quality.reasons, "");
+	facts.timer_pair_p50_ns = 800;
+	facts.throttled_ns = 2500000;
+	facts.sanitized = true;
+	quality_judge(&facts, &quality);
+	assert_string_equal(
+	    quality.reasons,
+	    "build: the server was built with a sanitizer; quota: the cgroup CPU quota throttled "
+	    "processes for 2.5 ms; clock: two consecutive clock reads take 800 ns");
+	struct quality own = { .reasons = "" };
+	facts.build_warning = "built without optimisation";
+	facts.timer_pair_p50_ns = facts.throttled_ns = -1;
+	quality_judge(&facts, &own);
+	assert_string_equal(own.reasons, "build: built without optimisation");
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(reasons_are_told_apart_by_semicolons),
+		cmocka_unit_test(a_reason_is_kept_whole_or_not_at_all),
+		cmocka_unit_test(nothing_is_held_against_what_is_not_known),
+		cmocka_unit_test(each_limit_has_two_sides),
+		cmocka_unit_test(builds_clocks_and_quotas_are_judged),
+	};
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

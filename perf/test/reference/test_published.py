@@ -1,0 +1,227 @@
+"""The published figures: that the manual matches results/reference, and that `make reference` and `make plots` work."""
+import csv
+import json
+import math
+import pathlib
+import re
+import shutil
+import statistics
+import subprocess
+import sys
+import tempfile
+
+sys.dont_write_bytecode = True
+
+from checking import PROGRAM, Skipped, check, execute, folder, same, true
+
+ROOT = pathlib.Path(__file__).resolve().parents[3]
+BUILD = pathlib.Path(PROGRAM).parent
+RUNS = "performance_results_distributed.csv"
+PAGES = [ROOT / "README.md", *ROOT.glob("docs/*.md")]
+
+# Stands in for the harness. It logs each call, and fails if a file named after the subcommand or the suite exists.
+HARNESS = """#!/bin/sh
+for last; do :; done
+echo "${last##*/}" >>calls
+[ ! -e "fail-${last##*/}" ] || exit 3
+case $1 in
+--version) echo "commit $(cat commit)" ;;
+run) mkdir -p results/latest && touch results/latest/manifest.json results/latest/histograms.csv && cp runs results/latest/%s ;;
+esac
+""" % RUNS
+
+
+def copy_tree():
+    tree = pathlib.Path(tempfile.mkdtemp(dir=folder))
+    for name in "docs", "plots", "results/reference", "perf/reference", "perf/bench":
+        shutil.copytree(ROOT / name, tree / name)
+    shutil.copy(ROOT / "README.md", tree)
+    return tree
+
+
+def run(tree, script, *arguments):
+    return subprocess.run([sys.executable, "-B", tree / "perf/reference" / script, *arguments], capture_output=True, text=True)
+
+
+def publish(tree, *options):
+    if "this build has no engine" in execute("help", "engines").stdout:
+        raise Skipped("a build that lacks engines does not know their features")
+    return run(tree, "publish.py", BUILD, *options)
+
+
+def refused(result, *words):
+    true(result.returncode != 0 and all(word in result.stderr for word in words) and "Traceback" not in result.stderr,
+         f"status {result.returncode}, expected {words}: {result.stderr}")
+
+
+def replace(path, old, new):
+    text = path.read_text("utf-8")
+    true(old in text, f"{path} does not contain {old}")
+    path.write_text(text.replace(old, new, 1), "utf-8")
+
+
+def read(path):
+    with open(path, newline="", encoding="utf-8") as file:
+        return dict(enumerate(csv.DictReader(file), 2))
+
+
+def the_tables_match_the_data():
+    result = publish(ROOT, "--check")
+    same(result.returncode, 0, result.stderr)
+
+
+def an_edited_table_or_changed_data_fails_the_check():
+    tree = copy_tree()
+    replace(tree / "docs/results.md", "| Redis, lease | ", "| Redis, lease | 1")
+    refused(publish(tree, "--check"), "docs/results.md", "make plots")
+    tree = copy_tree()
+    samples = tree / "results/reference/failover/samples.csv"
+    samples.write_text(samples.read_text() + "etcd,99\n")
+    refused(publish(tree, "--check"), "docs/results.md", "figures.csv")
+
+
+def each_figure_is_the_median_and_range_of_its_source_lines():
+    scales = {"µs": 1e-3, "ms": 1e-6, "s": 1e-9, "%": 100, "GB": 1024e-9}
+    figures = read(ROOT / "results/reference/figures.csv").values()
+    sources = {source: read(ROOT / "results/reference" / source) for source in {figure["source"] for figure in figures}}
+    true(len(figures) > 200, "too few figures")
+    for figure in figures:
+        column = figure["source_column"]
+        scale = 1 if column in ("cpu_us", "outage_s", "real_time_s") else scales.get(figure["unit"], 1)
+        values = [float(sources[figure["source"]][int(line)][column]) * scale for line in figure["source_lines"].split()]
+        for name, value in ("median", statistics.median(values)), ("minimum", min(values)), ("maximum", max(values)):
+            true(math.isclose(float(figure[name]), value, rel_tol=0.0051), f"{name} {value}: {figure}")
+        true(all(figure[name] for name in ("settings", "command", "machine", "commit", "date")), figure)
+    same(len({(figure["source"], figure["source_column"], figure["source_lines"]) for figure in figures}), len(figures))
+
+
+def each_figure_of_the_readme_links_to_its_row():
+    figures, readme = read(ROOT / "results/reference/figures.csv"), (ROOT / "README.md").read_text("utf-8")
+    table = readme.partition("<!-- headlines -->")[2].partition("<!-- end")[0]
+    cells = [(system, cell.strip()) for line in table.strip().splitlines()[2:]
+             for system, cell in zip(("dmonitor", "redis"), line.split("|")[2:4]) if re.search(r"\d", cell)]
+    true(len(cells) >= 12, table)
+    for system, cell in cells:
+        text, line = re.fullmatch(r"\[(.*)\]\(results/reference/figures\.csv#L(\d+)\)", cell).groups()
+        figure = figures[int(line)]
+        same(text.replace(",", ""), "{median} ({minimum}–{maximum})".format(**figure))
+        same("engine=redis" in figure["settings"], system == "redis", cell)
+    rows = re.findall(r"^(\dx\d) .* ([\d.]+)k +\S+$", readme, re.MULTILINE)
+    same(len(rows), 3)
+    for name, thousands in rows:
+        line = re.search(rf"\[{name}\]\(results/reference/figures\.csv#L(\d+)\)", readme)[1]
+        true(math.isclose(float(figures[int(line)]["median"]), float(thousands) * 1000), name)
+
+
+def no_page_has_a_throughput_outside_the_generated_tables():
+    figure = re.compile(r"\d[\d,.]*k? (?:million )?(?:operations|items|pairs) per second|[\d.]+ times as (?:fast|slow)")
+    for page in *PAGES, ROOT / "CHANGELOG.md":
+        prose = re.sub(r"^<!-- (.+?) -->$.*?^<!-- end of \1 -->|^```.*?^```", "", page.read_text("utf-8"),
+                       flags=re.MULTILINE | re.DOTALL)
+        same(figure.findall(" ".join(prose.split())), [], page.name)
+
+
+def only_the_charts_that_a_page_shows_are_kept_and_all_fits_in_5_mb():
+    shown = {path for page in PAGES for path in re.findall(r"!\[.*?\]\((?:\.\./)?(plots/.*?)\)", page.read_text("utf-8"))}
+    same({str(path.relative_to(ROOT)) for pattern in ("plots/*/*", "plots/*.png") for path in ROOT.glob(pattern)}, shown)
+    size = sum(path.stat().st_size for name in ("plots", "results/reference") for path in (ROOT / name).rglob("*"))
+    true(size < 5_000_000, f"{size} bytes")
+
+
+def tables_and_charts_are_regenerated_from_the_stored_data():
+    if not shutil.which("pngquant"):
+        raise Skipped("pngquant is not installed")
+    tree = copy_tree()
+    charts = {path.relative_to(tree) for path in tree.glob("plots/**/*.png")}
+    for path in *charts, "results/reference/figures.csv":
+        (tree / path).unlink()
+    (tree / "plots/main/unused.png").touch()
+    replace(tree / "README.md", "lock) | [", "lock) | [9")
+    result = publish(tree)
+    same(result.returncode, 0, result.stderr)
+    same({path.relative_to(tree) for path in tree.glob("plots/**/*.png") if path.stat().st_size > 5000}, charts)
+    true(not (tree / "plots/main/unused.png").exists(), "a chart that no page shows was kept")
+    for path in "README.md", "results/reference/figures.csv":
+        same((tree / path).read_bytes(), (ROOT / path).read_bytes(), path)
+
+
+def bad_data_is_explained_and_changes_nothing():
+    def failed_run(tree):
+        replace(tree / "results/reference/no-spin" / RUNS, '"ok","","ok"', '"failed","a worker crashed","ok"')
+
+    for damage, words in (
+            (failed_run, (f"no-spin/{RUNS}:2", "a worker crashed", "STEPS=no-spin")),
+            (lambda tree: shutil.rmtree(tree / "results/reference/python"), ("STEPS=python",)),
+            (lambda tree: replace(tree / "docs/results.md", "<!-- journal -->", ""), ("<!-- journal -->",)),
+            (lambda tree: replace(tree / "docs/charts.md", "main/loans.png", "main/loans-2.png"), ("main/loans-2.png",)),
+            (lambda tree: replace(tree / "perf/reference/tables.py", 'point("link-queue")', 'point("queue", producers=8)'),
+             ("has no row", "STEPS=main"))):
+        tree = copy_tree()
+        damage(tree)
+        before = {path: path.read_bytes() for path in tree.rglob("*") if path.is_file()}
+        refused(publish(tree), *words)
+        true(before == {path: path.read_bytes() for path in tree.rglob("*") if path.is_file()}, f"files changed: {words}")
+
+
+def a_system_that_is_not_installed_is_named():
+    if not shutil.which("pngquant"):
+        raise Skipped("pngquant is not installed")
+    tree = copy_tree()
+    runs = tree / "results/reference/main" / RUNS
+    rows = [{**row, "status": "not supported", "ops_per_second": ""} if row["engine"] == "valkey" else row
+            for row in read(runs).values()]
+    with open(runs, "w", newline="", encoding="utf-8") as file:
+        writer = csv.DictWriter(file, rows[0])
+        writer.writeheader()
+        writer.writerows(rows)
+    result = publish(tree)
+    same(result.returncode, 0, result.stderr)
+    true("| Valkey list | not installed | not installed |" in (tree / "docs/results.md").read_text("utf-8"), "no such row")
+
+
+def a_figure_cannot_be_published_twice():
+    tree = copy_tree()
+    replace(tree / "perf/reference/tables.py", 'point("batches", ack="yes")', 'point("batches", ack="no")')
+    refused(publish(tree, "--check"), "repeats a figure", "acknowledged batches")
+
+
+def a_failed_measurement_keeps_the_old_results_and_is_continued():
+    tree = copy_tree()
+    (tree / "fake").mkdir()
+    (tree / "fake/performance_test").write_text(HARNESS)
+    (tree / "fake/performance_test").chmod(0o755)
+    original = tree / "results/reference/original"
+
+    def measure(commit, fail=None, reasons="generator: the harness was slow"):
+        (tree / "runs").write_text(f"quality_reasons\n{reasons}\n")
+        (tree / "commit").write_text(commit)
+        (tree / "calls").write_text("")
+        if fail:
+            (tree / f"fail-{fail}").touch()
+        result = run(tree, "measure.py", "fake", "polling", "original")
+        (tree / f"fail-{fail}").unlink(missing_ok=True)
+        return result, [call for call in (tree / "calls").read_text().split() if call.endswith(".ini")]
+
+    result, suites = measure("1111111", fail="check")
+    refused(result, "nothing was measured")
+    same(suites, [])
+    refused(measure("1111111", reasons="steal: 3 %; load: 90 %")[0], "other programs", "step original", "unchanged")
+    for commit in "1111111", "2222222":  # another commit starts again
+        result, suites = measure(commit, fail="polling.ini")
+        refused(result, "step polling failed", "unchanged")
+        same(suites, ["original.ini", "polling.ini"])
+    same((original / RUNS).read_bytes(), (ROOT / "results/reference/original" / RUNS).read_bytes())
+    result, suites = measure("2222222")
+    same((result.returncode, suites), (0, ["polling.ini"]), result.stderr)
+    same((original / RUNS).read_text(), (tree / "runs").read_text())
+    same(json.loads((original / "provenance.json").read_text())["commit"], "2222222")
+    true((tree / "results/reference/main" / RUNS).exists() and not (tree / "results/next").exists(), "other steps must stay")
+    refused(run(tree, "measure.py", "fake", "pyton"), '"pyton"', "python")
+
+
+check([the_tables_match_the_data, an_edited_table_or_changed_data_fails_the_check,
+       each_figure_is_the_median_and_range_of_its_source_lines, each_figure_of_the_readme_links_to_its_row,
+       no_page_has_a_throughput_outside_the_generated_tables, only_the_charts_that_a_page_shows_are_kept_and_all_fits_in_5_mb,
+       tables_and_charts_are_regenerated_from_the_stored_data, bad_data_is_explained_and_changes_nothing,
+       a_system_that_is_not_installed_is_named, a_figure_cannot_be_published_twice,
+       a_failed_measurement_keeps_the_old_results_and_is_continued])

@@ -1,0 +1,82 @@
+/* test_link.c: what is between the workers of a run and its server: sockets, and loans. */
+#include <dirent.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdio.h>
+
+#include <cmocka.h>
+
+#include "perf/campaign/one_run.h"
+#include "perf/test/support/support.h"
+
+/* Of the server, during the run. libzmq has some of its own. */
+static int threads;
+
+static void count_threads(void *watcher, const struct run_view *view)
+{
+	char path[64];
+	DIR *folder;
+	(void)watcher;
+	(void)view;
+	snprintf(path, sizeof(path), "/proc/%ld/task", (long)support_find_child("monitor_server"));
+	folder = opendir(path);
+	if (folder == NULL)
+		return;
+	threads = -2; /* . and .. */
+	while (readdir(folder) != NULL)
+		threads++;
+	closedir(folder);
+}
+
+static int threads_with(const char *keys)
+{
+	struct factors factors = support_factors(keys);
+	const struct run_request request = {
+		.factors = &factors, .seed = 1, .stop_fd = -1, .watch = count_threads
+	};
+	struct run_result result;
+	threads = 0;
+	run_once(&request, &result);
+	assert_int_equal(result.status, RUN_OK);
+	run_result_fini(&result);
+	return threads;
+}
+
+/* Long enough to be watched. */
+#define KEYS "items = 20\nproduce_time = 20 ms\n"
+
+static void both_ends_of_a_run_have_the_link_s_sockets(void **state)
+{
+	(void)state;
+	assert_int_equal(threads_with(KEYS), 1);
+	assert_true(threads_with(KEYS "link = zeromq\n") > 1);
+}
+
+static void a_run_tells_what_was_lent(void **state)
+{
+	(void)state;
+	struct factors factors = support_factors("items = 1000\nlend = yes\ntenure = 1 ms\n");
+	const struct run_request request = { .factors = &factors, .seed = 1, .stop_fd = -1 };
+	struct run_result result;
+	run_once(&request, &result);
+	assert_int_equal(result.status, RUN_OK);
+	assert_int_equal(result.audit, RUN_AUDIT_OK);
+	assert_true(result.loans > 0 && result.recalls >= 0);
+	/* Without loans each operation takes three. */
+	assert_true(result.server_messages < 3 * (int64_t)result.operations);
+	run_result_fini(&result);
+	factors.lend = LEND_NO;
+	run_once(&request, &result);
+	assert_int_equal(result.loans, -1);
+	run_result_fini(&result);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(both_ends_of_a_run_have_the_link_s_sockets),
+		cmocka_unit_test(a_run_tells_what_was_lent),
+	};
+	return cmocka_run_group_tests_name("link", tests, NULL, NULL);
+}

@@ -1,0 +1,307 @@
+/* test_expect.c: what is expected of runs, read, judged cell by cell, and shown point by point. */
+#include <errno.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "perf/results/columns.h"
+#include "perf/scenario/expect.h"
+#include "perf/show/expect_table.h"
+#include "perf/results/suite_file.h"
+#include "perf/test/support/support.h"
+
+static struct expectations read_all(const char *text)
+{
+	struct expectations expectations = { 0 };
+	char wrong[KEYS_SENTENCE_BYTES];
+	struct column_table columns;
+	columns.columns = columns_all(&columns.count);
+	if (expect_read(text, &columns, &expectations, wrong) != 0)
+		fail_msg("%s", wrong);
+	return expectations;
+}
+
+static void bounds_are_in_the_unit_of_their_column(void **state)
+{
+	(void)state;
+	static const struct {
+		const char *text;
+		double bound;
+	} cases[] = {
+		{ "put_p99_ns <= 50 ms", 50e6 },
+		{ "put_p99_ns <= 50000000", 50e6 },
+		{ "put_p99_ns<=1.5us", 1500 },
+		{ "total_duration_s < 2 min", 120 },
+		{ "total_duration_s < 2.5", 2.5 },
+		{ "avg_latency_ms > 250 us", 0.25 },
+		{ "ops_per_second >= 500", 500 },
+		{ "ops_per_second >= 500/s", 500 },
+		{ "ops_per_second >= 1e3 /s", 1e3 },
+		{ "payload_bytes = 1 KiB", 1024 },
+		{ "lost_items = 0", 0 },
+		{ "messages_per_operation <= 4.5", 4.5 },
+		{ "messages_per_operation <= 5 %", 0.05 },
+	};
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct expectations one = read_all(cases[i].text);
+		assert_int_equal(one.count, 1);
+		assert_true(one.all[0].bound > cases[i].bound * 0.999999999 - 1e-12 &&
+		            one.all[0].bound < cases[i].bound * 1.000000001 + 1e-12);
+		expect_fini(&one);
+	}
+}
+
+static void a_cell_meets_it_or_does_not(void **state)
+{
+	(void)state;
+	static const struct {
+		const char *text;
+		const char *cell;
+		bool holds;
+	} cases[] = {
+		{ "put_p99_ns <= 50 ms", "50000000", true },
+		{ "put_p99_ns <= 50 ms", "50000001", false },
+		{ "put_p99_ns < 50 ms", "50000000", false },
+		{ "put_p99_ns < 50 ms", "49999999", true },
+		{ "put_p99_ns >= 50 ms", "50000000", true },
+		{ "put_p99_ns >= 50 ms", "49999999", false },
+		{ "put_p99_ns > 50 ms", "50000000", false },
+		{ "put_p99_ns > 50 ms", "50000001", true },
+		{ "put_p99_ns <= 50 ms", "", false }, /* not measured is not met */
+		{ "put_p99_ns >= 0", "", false },
+		{ "put_p99_ns != 0", "", false },
+		{ "lost_items = 0", "0", true },
+		{ "lost_items = 0", "1", false },
+		{ "lost_items != 0", "1", true },
+		{ "lost_items == 0", "0", true },
+		{ "ops_per_second >= 1000000", "1.23457e+06", true },
+		{ "ops_per_second >= 1000000", "999999", false },
+		{ "ops_per_second <= 5", "nan", false },
+		{ "audit", "ok", true },
+		{ "audit", "violated", false },
+		{ "audit", "", false },
+		{ "audit = unchecked", "unchecked", true },
+		{ "audit != violated", "unchecked", true },
+		{ "audit != violated", "violated", false },
+		{ "audit != violated", "", false },
+		{ "faults = kill+cut", "kill+cut", true },
+	};
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct expectations one = read_all(cases[i].text);
+		if (expect_holds(&one.all[0], cases[i].cell) != cases[i].holds)
+			fail_msg("%s: \"%s\"", cases[i].text, cases[i].cell);
+		expect_fini(&one);
+	}
+}
+
+static void several_are_read_in_order_and_print_alike(void **state)
+{
+	(void)state;
+	struct expectations all =
+	    read_all("audit; ops_per_second>=500/s, put_p99_ns <= 50 ms;engine != null");
+	char *text = NULL;
+	size_t length;
+	FILE *out = open_memstream(&text, &length);
+	expect_print(&all, out);
+	fclose(out);
+	assert_string_equal(text, "audit = ok, ops_per_second >= 500/s, put_p99_ns <= 50 ms, "
+	                          "engine != null");
+	struct expectations again = read_all(text);
+	assert_int_equal(again.count, 4);
+	assert_int_equal(again.all[1].relation, EXPECT_GE);
+	expect_fini(&again);
+	expect_fini(&all);
+	free(text);
+	all = read_all("none");
+	assert_int_equal(all.count, 0);
+	expect_fini(&all);
+}
+
+/* A folder with the rows of one scenario at two points, cells as "producers,repetition,status,
+ * ops_per_second,build_id". */
+struct folder {
+	char *path;
+	char *points[2]; /* ids */
+};
+
+static void make_folder(struct folder *folder, const char *expect)
+{
+	char text[512];
+	struct suite *suite = NULL;
+	struct matrix *matrix = NULL;
+	char error[SUITE_ERROR_BYTES];
+	folder->path = support_make_folder();
+	snprintf(text, sizeof(text),
+	         "[scenario a]\nproducers = 1, 2\nrepetitions = 2\nexpect = %s\n", expect);
+	if (suite_parse("t", text, strlen(text), NULL, &suite, error) != 0 ||
+	    matrix_expand(suite, &matrix, error) != 0)
+		fail_msg("%s", error);
+	char *resolved = NULL;
+	size_t length;
+	FILE *out = open_memstream(&resolved, &length);
+	suite_print(suite, out);
+	fclose(out);
+	support_write_file(support_path(folder->path, SUITE_RESOLVED_NAME), resolved);
+	for (size_t i = 0; i < 2; i++)
+		folder->points[i] = strdup(matrix->points[i].id);
+	free(resolved);
+	matrix_free(&matrix);
+	suite_free(&suite);
+}
+
+static void write_rows(const struct folder *folder, const char *const *rows)
+{
+	char *text = NULL;
+	size_t length;
+	FILE *out = open_memstream(&text, &length);
+	fputs("point_id,repetition,status,ops_per_second,build_id\n", out);
+	for (; *rows != NULL; rows++)
+		fprintf(out, "%s,%s\n", folder->points[(*rows)[0] == '2'], *rows + 2);
+	fclose(out);
+	support_write_file(support_path(folder->path, "performance_results_distributed.csv"), text);
+	free(text);
+}
+
+static void remove_folder(struct folder *folder)
+{
+	for (size_t i = 0; i < 2; i++)
+		free(folder->points[i]);
+	support_remove_folder(folder->path);
+}
+
+static char *print_table(const struct expect_table *table)
+{
+	char *text = NULL;
+	size_t length;
+	FILE *out = open_memstream(&text, &length);
+	expect_table_print(table, out);
+	fclose(out);
+	return text;
+}
+
+#define ROWS(...) ((const char *const[]){ __VA_ARGS__, NULL })
+
+/* ${failed} of the two points do not meet ${expect}, and the table has ${part}. */
+static void assert_judged(const char *expect, const char *const *rows, size_t failed,
+                          const char *part)
+{
+	struct folder folder;
+	struct expect_table *table = NULL;
+	char error[EXPECT_TABLE_ERROR_BYTES];
+	make_folder(&folder, expect);
+	write_rows(&folder, rows);
+	if (expect_table_read(folder.path, &table, error) != 0)
+		fail_msg("%s", error);
+	char *text = print_table(table);
+	assert_int_equal(table->count, 2);
+	if (table->failed != failed || strstr(text, part) == NULL)
+		fail_msg("%s", text);
+	free(text);
+	expect_table_free(&table);
+	remove_folder(&folder);
+}
+
+static void assert_failed(const char *const *rows, size_t failed, const char *part)
+{
+	assert_judged("ops_per_second >= 500", rows, failed, part);
+}
+
+/* The one that is furthest from what is wanted, whatever that is. */
+static void the_worst_is_told(void **state)
+{
+	(void)state;
+	const char *const *rows =
+	    ROWS("1,1,ok,600,b", "2,1,ok,700,b", "1,2,ok,500,b", "2,2,ok,650,b");
+	assert_judged("ops_per_second <= 1000", rows, 0, "2 of 2 points, worst 700/s\n");
+	assert_judged("ops_per_second < 1000", rows, 0, "2 of 2 points, worst 700/s\n");
+	assert_judged("ops_per_second > 100", rows, 0, "2 of 2 points, worst 500/s\n");
+	assert_judged("ops_per_second != 650", rows, 1, "1 of 2 points, worst 650/s\n");
+	assert_judged("ops_per_second <= 620", rows, 1, "      0/2 runs, worst 700/s ");
+	assert_judged("status", rows, 0, "2 of 2 points, worst ok\n");
+	rows = ROWS("1,1,ok,15994.9,b", "2,1,ok,9999.4,b");
+	assert_judged("ops_per_second >= 9000", rows, 0, "2 of 2 points, worst 9999/s\n");
+	assert_judged("ops_per_second <= 99000", rows, 0, "2 of 2 points, worst 15.99k/s\n");
+}
+
+static void every_run_of_a_point_must_meet_it(void **state)
+{
+	(void)state;
+	assert_failed(ROWS("1,1,ok,500,b", "2,1,ok,700,b", "1,2,ok,501,b", "2,2,ok,800,b"), 0,
+	              "PASS  ops_per_second >= 500  a: 2 of 2 points, worst 500/s\n"
+	              "expectations: 1 passed, 0 failed\n");
+	assert_failed(ROWS("1,1,ok,499,b", "2,1,ok,700,b", "1,2,ok,501,b", "2,2,ok,800,b"), 1,
+	              "FAIL  ops_per_second >= 500  a: 1 of 2 points, worst 499/s\n"
+	              "      1/2 runs, worst 499/s     a p=1 c=1 items=100 cap=10 monitor\n"
+	              "expectations: 0 passed, 1 failed\n");
+	assert_failed(ROWS("1,1,ok,600,b", "2,1,ok,700,b", "1,2,ok,501,b", "2,2,ok,,b"), 1,
+	              "1/2 runs, worst no value  a p=2 c=1 items=100 cap=10 monitor\n"
+	              "expectations: 0 passed, 1 failed\nno value: not measured; p99 needs");
+}
+
+static void a_failed_run_meets_nothing(void **state)
+{
+	(void)state;
+	assert_failed(ROWS("1,1,ok,600,b", "2,1,ok,700,b", "1,2,failed,900,b", "2,2,ok,800,b"), 1,
+	              "\n      1/2 runs, worst 600/s");
+	/* unless it was done again; another build's run is no repetition of it */
+	assert_failed(ROWS("1,1,failed,600,b", "2,1,ok,700,b", "1,1,ok,900,b"), 0,
+	              "PASS  ops_per_second >= 500  a: 2 of 2 points");
+	assert_failed(ROWS("1,1,failed,600,b", "2,1,ok,700,b", "1,1,ok,900,c"), 1,
+	              "\n      1/2 runs, worst 600/s");
+}
+
+static void a_point_without_runs_has_not_passed(void **state)
+{
+	(void)state;
+	assert_failed(ROWS("1,1,ok,600,b"), 1, "\n      0/0 runs, worst no run    a p=2");
+	assert_failed(ROWS("1,1,ok,600,b", "2,1,interrupted,600,b"), 1, "0/0 runs, worst no run");
+}
+
+static void without_expectations_there_is_nothing_to_print(void **state)
+{
+	(void)state;
+	struct folder folder;
+	struct expect_table *table = NULL;
+	char error[EXPECT_TABLE_ERROR_BYTES];
+	make_folder(&folder, "none");
+	write_rows(&folder, ROWS("1,1,ok,600,b"));
+	assert_int_equal(expect_table_read(folder.path, &table, error), 0);
+	char *text = print_table(table);
+	assert_string_equal(text, "");
+	free(text);
+	assert_int_equal(table->failed, 0);
+	expect_table_free(&table);
+	remove_folder(&folder);
+}
+
+static void a_folder_without_its_scenarios_is_refused(void **state)
+{
+	(void)state;
+	struct expect_table *table = NULL;
+	char error[EXPECT_TABLE_ERROR_BYTES];
+	assert_int_equal(expect_table_read("/nonexistent", &table, error), ENOENT);
+	assert_string_equal(error, "/nonexistent/resolved.ini: No such file or directory");
+	assert_null(table);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(bounds_are_in_the_unit_of_their_column),
+		cmocka_unit_test(a_cell_meets_it_or_does_not),
+		cmocka_unit_test(several_are_read_in_order_and_print_alike),
+		cmocka_unit_test(the_worst_is_told),
+		cmocka_unit_test(every_run_of_a_point_must_meet_it),
+		cmocka_unit_test(a_failed_run_meets_nothing),
+		cmocka_unit_test(a_point_without_runs_has_not_passed),
+		cmocka_unit_test(without_expectations_there_is_nothing_to_print),
+		cmocka_unit_test(a_folder_without_its_scenarios_is_refused),
+	};
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

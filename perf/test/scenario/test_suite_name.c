@@ -1,0 +1,124 @@
+/* test_suite_name.c: files of any alphabet make suites that one can tell apart, also in charts. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "perf/charts/chart.h"
+#include "perf/charts/chart_gnuplot.h"
+#include "perf/scenario/suite_name.h"
+#include "perf/test/support/support.h"
+
+static void a_suite_is_called_as_its_file(void **state)
+{
+	(void)state;
+	static const struct {
+		const char *file;
+		const char *name;
+	} cases[] = {
+		{ "configs/smoke.ini", "smoke" },
+		{ "my suite.ini", "my-suite" },
+		{ "тест-1.ini", "тест-1" },
+		{ "缓冲区.ini", "缓冲区" },
+		{ "größe.ini", "größe" },
+		{ "a\u00A0b\u200E.ini", "a-b-" },
+		{ "_a.ini", "a" },
+		{ "＝1+2.ini", "1-2" },
+		{ "caf\xE9.ini", "cafE9" },
+		{ "!!!.ini", "suite" },
+		{ "a.txt", "a.txt" },
+		{ "сравнение-движков-при-большой-нагрузке-на-одной-машине-1.ini",
+		  "сравнение-движков-при-бо...агрузке-на-одной-машине-1" },
+		{ "a-file-whose-name-has-more-letters-than-one-would-want-to-type-twice-2.ini",
+		  "a-file-whose-name-has-more-let...one-would-want-to-type-twice-2" },
+	};
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		char name[SUITE_NAME_BYTES + 1];
+		suite_name_of_file(cases[i].file, name);
+		assert_string_equal(name, cases[i].name);
+		assert_true(suite_name_is_good(name));
+	}
+}
+
+static void what_cannot_be_seen_or_is_no_text_names_no_suite(void **state)
+{
+	(void)state;
+	static const char *const bad[] = { "",        ".a",       "-a",      "a b",      "a/b",
+		                           "a\u00A0", "a\u202Eb", "a\xE9",   "a,b",      "\uFEFFa",
+		                           "a\n",     "＝a",      "a\u3000", "a\xC2\x85" };
+	char longest[SUITE_NAME_CHARACTERS + 2] = "";
+	for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++)
+		assert_false(suite_name_is_good(bad[i]));
+	memset(longest, 'a', SUITE_NAME_CHARACTERS);
+	assert_true(suite_name_is_good(longest));
+	longest[SUITE_NAME_CHARACTERS] = 'a';
+	assert_false(suite_name_is_good(longest));
+}
+
+static void a_suffix_is_never_cut(void **state)
+{
+	(void)state;
+	char name[SUITE_NAME_BYTES + 1] = "тест";
+	suite_name_append(name, "-quick");
+	assert_string_equal(name, "тест-quick");
+	memset(name, 'a', SUITE_NAME_CHARACTERS);
+	name[SUITE_NAME_CHARACTERS] = '\0';
+	suite_name_append(name, "-quick");
+	assert_int_equal(strlen(name), SUITE_NAME_CHARACTERS);
+	assert_string_equal(name + SUITE_NAME_CHARACTERS - 8, "aa-quick");
+}
+
+/* Whether a chart of ${suite} has ${png} as its title in PNG, and the whole name in SVG. */
+static void check_title(const char *suite, const char *png)
+{
+	char *folder = support_make_folder();
+	char text[512];
+	char said[1024];
+	char expected[128];
+	snprintf(text, sizeof(text),
+	         "producers,consumers,items_per_producer,capacity,ops_per_second,suite,scenario,"
+	         "point_id\n1,1,9,9,5,%s,a,1\n1,1,9,8,6,%s,b,2\n",
+	         suite, suite);
+	support_write_file(support_path(folder, "results.csv"), text);
+	setenv("DMONITOR_PLOTS", "plots", 0);
+	FILE *report = tmpfile();
+	assert_non_null(report);
+	assert_int_equal(chart_draw(support_path(folder, "results.csv"), folder, NULL, report), 0);
+	fclose(report);
+	support_write_file(support_path(folder, "ask.gp"),
+	                   "load 'throughput.gp'\nformat = 'png'\nprint drawable(title)\n"
+	                   "format = 'svg'\nprint drawable(title)\nexit status 1\n");
+	assert_int_not_equal(chart_gnuplot_run(folder, "ask.gp", said, sizeof(said)), 0);
+	snprintf(expected, sizeof(expected), "Throughput: %s", png);
+	assert_non_null(strstr(said, expected));
+	snprintf(expected, sizeof(expected), "Throughput: %s", suite);
+	assert_non_null(strstr(said, expected));
+	char *svg = support_read_file(support_path(folder, "throughput.svg"), NULL);
+	assert_non_null(strstr(svg, expected));
+	free(svg);
+	support_remove_folder(folder);
+}
+
+/* The last character that there can be is in no font. */
+static void a_png_goes_without_a_name_that_no_font_has(void **state)
+{
+	(void)state;
+	check_title("a\U0010FFFD", "(no font can display the suite name)");
+	check_title("größe-тест", "größe-тест");
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_suite_is_called_as_its_file),
+		cmocka_unit_test(what_cannot_be_seen_or_is_no_text_names_no_suite),
+		cmocka_unit_test(a_suffix_is_never_cut),
+		cmocka_unit_test(a_png_goes_without_a_name_that_no_font_has),
+	};
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,284 @@
+"""Tests of the page that `performance_test report` writes: that it is whole, needs nothing else, says what it must,
+and is readable in a real browser, on a phone and on paper. Without a browser those last are skipped.
+
+    /usr/bin/python3 test_html_report.py SERVER_PROGRAM [TEST]...
+"""
+import csv
+import html.parser
+import json
+import os
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+
+BUILD = os.path.dirname(os.path.abspath(sys.argv[1]))
+ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "../../.."))
+CORPUS = os.path.join(ROOT, "perf/test/corpus/csv")
+VOID = {"meta", "br", "link", "img", "hr", "input"}
+
+
+class Skip(Exception):
+    pass
+
+
+class Page(html.parser.HTMLParser):
+    """A page taken apart; an element that is not closed, or twice the same id, is a fault."""
+
+    def __init__(self, text):
+        super().__init__()
+        self.text, self.open, self.ids, self.tags, self.words, self.references = text, [], [], [], [], []
+        self.feed(text)
+        self.close()
+        assert not self.open, f"not closed: {self.open}"
+        assert len(self.ids) == len(set(self.ids)), "an id is there twice"
+
+    def handle_starttag(self, tag, attrs):
+        self.note(tag, attrs)
+        if tag not in VOID:
+            self.open.append(tag)
+
+    def handle_startendtag(self, tag, attrs):
+        self.note(tag, attrs)
+
+    def note(self, tag, attrs):
+        self.tags.append(tag)
+        for name, value in attrs:
+            if name == "id":
+                self.ids.append(value)
+            if name in ("src", "href", "xlink:href", "data", "action"):
+                self.references.append(value)
+
+    def handle_endtag(self, tag):
+        assert self.open and self.open[-1] == tag, f"</{tag}> in {self.open[-3:]}"
+        self.open.pop()
+
+    def handle_data(self, data):
+        if self.open and self.open[-1] != "style":
+            self.words.append(data)
+
+    def says(self, words):
+        return words in re.sub(r"\s+", " ", " ".join(self.words))
+
+
+def program(*arguments, code=0, env=None):
+    done = subprocess.run([os.path.join(BUILD, "performance_test"), *arguments], capture_output=True, text=True,
+                          cwd=ROOT, env=dict(os.environ, **(env or {})), timeout=120)
+    assert done.returncode == code, (done.returncode, done.stdout, done.stderr)
+    return done
+
+
+def report(results, folder, **more):
+    path = os.path.join(folder, "page.html")
+    program("report", results, "-o", path, **more)
+    with open(path, encoding="utf-8") as file:
+        return Page(file.read())
+
+
+def test_the_page_is_whole_and_needs_nothing_else(folder):
+    for suite in ("open", "original", "polling", "seven_columns.csv"):
+        page = report(os.path.join(CORPUS, suite), folder)
+        assert page.text.startswith("<!DOCTYPE html>")
+        assert all(reference.startswith("#") for reference in page.references), page.references
+        assert "url(" not in page.text and "@import" not in page.text and "<script" not in page.text
+        for reference in page.references:
+            assert reference[1:] in page.ids, reference
+        assert "svg" in page.tags
+        assert "Gnuplot" not in page.text  # the title of its pictures, which a browser shows as a hint
+
+
+def test_every_chart_is_there_with_its_question_and_caption(folder):
+    page = report(os.path.join(CORPUS, "open"), folder)
+    for chart in ("comparison", "throughput", "load", "percentiles", "histogram", "timeline", "fairness",
+                  "breakdown", "repetitions"):
+        assert chart in page.ids, chart
+    assert page.tags.count("figure") == page.tags.count("svg") == 9
+    assert page.says("Operations completed and longest wait per worker") and page.says("6 runs per point")
+    assert page.says("polling: needs the latency of a successful run that uses polling")
+
+
+def test_failed_and_suspect_runs_are_named_with_their_reasons(folder):
+    page = report(os.path.join(CORPUS, "original"), folder)
+    assert page.says("36 of 38 runs are ok")
+    assert page.says("audit: 1 item lost") and page.says("not done after 60 s")
+    page = report(os.path.join(CORPUS, "open"), folder)
+    assert page.says("36 of 36 runs are ok") and page.says("suspect 7 runs may have been distorted")
+    assert page.says("suspect 7 runs, for example: rate not reached")
+
+
+def test_verdicts_of_a_comparison_are_words(folder):
+    page = report(os.path.join(CORPUS, "open"), folder)
+    for words in ("regressed", "+14.8 %", "[+11.0, +19.5]", "missing", "only in the base", "4.21ms", "5.1k"):
+        assert page.says(words), words
+    page = report(os.path.join(CORPUS, "open/comparison.csv"), folder)
+    assert page.says("regressed") and page.tags.count("svg") == 1
+
+
+def test_expectations_are_told_as_pass_and_fail(folder):
+    results = os.path.join(folder, "results")
+    shutil.copytree(os.path.join(CORPUS, "original"), results)
+    with open(os.path.join(results, "resolved.ini"), "w", encoding="utf-8") as file:
+        file.write("[scenario 1x1]\nexpect = audit = ok, ops_per_second >= 1\n")
+    page = report(results, folder)
+    assert page.says("fail 1x1: audit = ok holds at 0 of 1 point; worst value: no run")
+    assert page.says("Summary failed 36 of 38 runs are ok") and page.says("; 2 expectations are not met")
+    os.remove(os.path.join(results, "resolved.ini"))
+    assert not report(results, folder).says("1x1: audit")
+    with open(os.path.join(results, "resolved.ini"), "w", encoding="utf-8") as file:
+        file.write("[scenario 1x1]\nexpect = nonsense\n")
+    assert report(results, folder).says("warning Cannot evaluate the expectations")
+
+
+def test_manifest_and_scenarios_are_there(folder):
+    page = report(os.path.join(CORPUS, "measured/scaling"), folder)
+    with open(os.path.join(CORPUS, "measured/scaling/manifest.json"), encoding="utf-8") as file:
+        manifest = json.load(file)
+    for words in ("machine.cpu_model", "AMD EPYC", manifest["build"]["commit"], "libraries.libzmq",
+                  "producers = 1, 2, 4, 8, 16", *manifest["warnings"]):
+        assert page.says(words), words
+    assert not page.says('"scenario"')
+
+
+def test_every_run_and_every_point_has_a_row(folder):
+    page = report(os.path.join(CORPUS, "original"), folder)
+    with open(os.path.join(CORPUS, "original/performance_results_distributed.csv"), encoding="utf-8") as file:
+        rows = list(csv.DictReader(file))
+    assert all(page.says(row["started_at_utc"]) for row in rows)
+    assert all(page.says(row["scenario"]) for row in rows)
+
+
+def points_table(page):
+    """The rows of the results table, each as a dictionary from heading to cell."""
+    table = page.text[page.text.index('<section id="points">'):].partition("</table>")[0]
+    headings, *rows = (re.findall(r"<t[hd][^>]*>([^<]*)</t[hd]>", row) for row in table.split("<tr>")[1:])
+    return [dict(zip(headings, row)) for row in rows]
+
+
+def test_the_table_gives_workers_items_and_capacity(folder):
+    rows = points_table(report(os.path.join(CORPUS, "measured/original"), folder))
+    assert [[row.get(name) for name in ("point", "producers x consumers", "items per producer", "capacity")]
+            for row in rows] == [["1x1", "1x1", "100", "10"], ["2x2", "2x2", "100", "10"], ["4x4", "4x4", "100", "10"],
+                                 ["more-items", "2x2", "500", "10"], ["small-buffer", "2x2", "100", "5"],
+                                 ["8x8", "8x8", "50", "20"]], rows
+    assert "put p50" in rows[0] and "operations/s" in rows[0], rows[0]
+    page = report(os.path.join(CORPUS, "measured/scaling"), folder)
+    assert "capacity" not in points_table(page)[0]  # it does not vary, so the page states it once
+    assert re.search("<p>Parameters common to all points: [^<]*500 items, capacity 10", page.text)
+
+
+def test_names_are_no_markup(folder):
+    source = os.path.join(folder, "in.csv")
+    with open(source, "w", encoding="utf-8") as file:
+        file.write("producers,consumers,items_per_producer,capacity,ops_per_second,suite,scenario,point_id\n"
+                   '1,1,9,9,5,<b>bold & "quoted",<script>alert(1)</script>,1\n'
+                   .replace('<b>bold & "quoted"', '"<b>bold & ""quoted"""'))
+    page = report(source, folder)
+    assert "b" not in page.tags and "script" not in page.tags
+    assert page.says('<b>bold & "quoted"') and page.says("<script>alert(1)</script>")
+
+
+def test_without_gnuplot_there_is_a_page_without_charts(folder):
+    path = os.path.join(folder, "page.html")
+    done = program("report", os.path.join(CORPUS, "polling"), "-o", path, code=1, env={"PATH": ""})
+    assert "gnuplot cannot be started" in done.stderr
+    with open(path, encoding="utf-8") as file:
+        page = Page(file.read())
+    assert page.says("Some charts could not be drawn") and page.says("poll-1x1") and "svg" not in page.tags
+
+
+def test_what_cannot_be_read_or_written_is_told_and_leaves_nothing(folder):
+    done = program("report", "/nonexistent", code=1)
+    assert "/nonexistent" in done.stderr
+    done = program("report", os.path.join(CORPUS, "polling"), "-o", os.path.join(folder, "no/page.html"), code=1)
+    assert "cannot be written: No such file or directory" in done.stderr
+    program("report", "a", "b", code=2)
+    program("report", "--frobnicate", code=2)
+    assert os.listdir(folder) == []
+
+
+def test_what_is_no_file_is_written_to_and_stays(folder):
+    out = os.path.join(folder, "out")
+    os.symlink("/dev/stdout", out)
+    assert "</html>" in program("report", os.path.join(CORPUS, "polling"), "-o", out).stdout
+    assert os.path.islink(out)
+    done = program("report", os.path.join(CORPUS, "polling"), "-o", folder + "/", code=1)
+    assert "cannot be written: Is a directory" in done.stderr
+
+
+def test_in_every_locale_the_same(folder):
+    one = report(os.path.join(CORPUS, "open"), folder, env={"LC_ALL": "C"}).text
+    assert report(os.path.join(CORPUS, "open"), folder, env={"LC_ALL": "pl_PL.UTF-8"}).text == one
+
+
+def browser(*arguments):
+    name = next((name for name in ("chromium", "google-chrome") if shutil.which(name)), None)
+    if not name:
+        raise Skip("there is no chromium")
+    with tempfile.TemporaryDirectory() as profile:
+        done = subprocess.run([name, "--headless", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage",
+                               "--hide-scrollbars", f"--user-data-dir={profile}", *arguments],
+                              capture_output=True, text=True, timeout=120)
+    assert done.returncode == 0, done.stderr[-2000:]
+    return done.stdout
+
+
+PROBE = """<!DOCTYPE html><body><iframe style="border:0;width:%dpx;height:800px" srcdoc="%s"></iframe><script>
+onload = () => { const page = document.querySelector('iframe').contentDocument, root = page.documentElement;
+  const small = [...page.querySelectorAll('p, li, td, th, h1, h2, h3')].filter(
+    e => e.innerText && parseFloat(getComputedStyle(e).fontSize) < 11).length;
+  const seen = e => e.getClientRects().length > 0;
+  const cut = [...page.querySelectorAll('.wide')].filter(e => seen(e) && e.scrollWidth > e.clientWidth).length;
+  const legends = [...page.querySelectorAll('.legend')].some(seen);
+  document.title = [cut, legends, root.scrollWidth, root.clientWidth, small,
+    [...page.querySelectorAll('svg')].every(s => s.getBoundingClientRect().height > 100)].join(' '); };</script>"""
+
+
+def test_a_phone_shows_it_without_scrolling_sideways(folder):
+    for suite in (*(os.path.join(CORPUS, name) for name in ("open", "original", "polling")),
+                  os.path.join(CORPUS, "measured/engines")):
+        page = report(suite, folder)
+        for width in (360, 1400):
+            probe = os.path.join(folder, "probe.html")
+            with open(probe, "w", encoding="utf-8") as file:
+                file.write(PROBE % (width, page.text.replace("&", "&amp;").replace('"', "&quot;")))
+            title = re.search("<title>(.*?)</title>", browser("--dump-dom", f"file://{probe}")).group(1)
+            cut, legends, scroll, client, small, drawn = title.split()
+            assert cut == "0" and legends == ("true" if width == 360 else "false"), (suite, width, title)
+            assert int(scroll) <= int(client) == width, (suite, width, title)
+            assert small == "0" and drawn == "true", (suite, width, title)
+
+
+def test_on_paper_what_was_folded_is_unfolded(folder):
+    if not shutil.which("pdftotext"):
+        raise Skip("there is no pdftotext")
+    report(os.path.join(CORPUS, "measured/scaling"), folder)
+    pdf = os.path.join(folder, "page.pdf")
+    browser(f"--print-to-pdf={pdf}", f"file://{folder}/page.html")
+    text = subprocess.run(["pdftotext", "-layout", pdf, "-"], capture_output=True, text=True, check=True).stdout
+    with open(os.path.join(CORPUS, "measured/scaling/performance_results_distributed.csv"), encoding="utf-8") as file:
+        started = next(csv.DictReader(file))["started_at_utc"].rpartition("-")[2]  # a line may end at a dash
+    assert "producers = 1, 2, 4, 8, 16" in text and started in text
+
+
+def main():
+    tests = [(name, test) for name, test in globals().items()
+             if name.startswith("test_") and (len(sys.argv) < 3 or name in sys.argv[2:])]
+    failed = skipped = 0
+    for name, test in tests:
+        with tempfile.TemporaryDirectory() as folder:
+            try:
+                test(folder)
+                print(f"ok      {name}")
+            except Skip as reason:
+                skipped += 1
+                print(f"skipped {name}: {reason}")
+            except Exception as error:  # a test that stops says why, and the others go on
+                failed += 1
+                print(f"FAILED  {name}: {type(error).__name__}: {error}")
+    print(f"{len(tests) - failed - skipped} passed, {failed} failed, {skipped} skipped")
+    sys.exit(1 if failed else 0)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,348 @@
+/* test_item_flow.c: item latency, backlog and the rules on them, for histories with known results.
+ */
+#include <math.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "monitor/base/clock.h"
+#include "perf/machine/quality.h"
+#include "perf/worker/item_flow.h"
+#include "perf/test/support/support.h"
+
+#define MS    DMONITOR_NS_PER_MS
+#define START (100000 * MS)
+
+enum { WORKERS = 4, ROOM = 4096, NEVER = INT32_MAX };
+
+static struct {
+	struct audit_entry entries[WORKERS][ROOM];
+	int64_t stamps[WORKERS][ROOM];
+	struct audit_log logs[WORKERS];
+	struct item_flow_worker workers[WORKERS];
+	struct item_flow flow;
+	struct item_result result;
+} run;
+
+/* A window of 1 s, with a drain of 1 s, and one producer and one consumer for each buffer. */
+static void begin(size_t buffers)
+{
+	free(run.result.intervals);
+	memset(&run, 0, sizeof(run));
+	for (size_t i = 0; i < WORKERS; i++) {
+		run.logs[i] = (struct audit_log){ .entries = run.entries[i], .room = ROOM };
+		run.workers[i] =
+		    (struct item_flow_worker){ .log = &run.logs[i], .stamps = run.stamps[i] };
+	}
+	run.flow = (struct item_flow){ .workers = run.workers,
+		                       .producers = buffers,
+		                       .consumers = buffers,
+		                       .buffers = buffers,
+		                       .start_ns = START,
+		                       .window_ns = 1000 * MS,
+		                       .drain_ns = 1000 * MS,
+		                       .max_lag_ns = 10000 * MS,
+		                       .interval_ns = 100 * MS };
+	histogram_init(&run.result.latency);
+}
+
+static void pass_ns(size_t buffer, int64_t due_ns, int64_t got_ns)
+{
+	const size_t consumer = run.flow.buffers + buffer;
+	const size_t number = run.logs[buffer].count++;
+	run.stamps[buffer][number] = due_ns;
+	run.stamps[consumer][number] = got_ns;
+	run.entries[consumer][run.logs[consumer].count++].number = (uint32_t)number;
+}
+
+static void pass(size_t buffer, int64_t due_ms, int64_t got_ms)
+{
+	pass_ns(buffer, START + due_ms * MS, got_ms == NEVER ? 0 : START + got_ms * MS);
+}
+
+static const struct item_result *finish(void)
+{
+	assert_int_equal(item_flow_add(&run.flow, &run.result), 0);
+	return &run.result;
+}
+
+/* An open loop with a consumer that needs ${work_ms} for an item and stalls from 300 to 300 +
+ * ${stall_ms}. Arrivals beyond the first ${most} are skipped. */
+static const struct item_result *simulate(const char *keys, uint64_t seed, int64_t work_ms,
+                                          int64_t stall_ms, size_t most)
+{
+	static struct arrivals schedule;
+	const struct factors factors = support_factors(keys);
+	int64_t free_ns = START;
+	begin(1);
+	static struct profile load;
+	profile_of(&factors, &load);
+	arrivals_init(&schedule, &factors, &load, 1, 0, seed, START);
+	struct arrivals arrivals = schedule;
+	run.flow.open = true;
+	run.flow.max_lag_ns = factors.max_lag_ns;
+	run.flow.period_ns = load.length_ns;
+	run.workers[0].schedules[ITEM_WINDOW] = &schedule;
+	for (int64_t due_ns;
+	     run.logs[0].count < most && (due_ns = arrivals_next(&arrivals)) < START + 1000 * MS;) {
+		int64_t got_ns = (due_ns > free_ns ? due_ns : free_ns) + work_ms * MS;
+		if (got_ns >= START + 300 * MS && got_ns < START + (300 + stall_ms) * MS)
+			got_ns = START + (300 + stall_ms) * MS;
+		pass_ns(0, due_ns, free_ns = got_ns);
+	}
+	return finish();
+}
+
+#define OPEN "mode = open\nduration = 1 s\n"
+
+static struct quality judge(struct quality_items items)
+{
+	struct quality quality = { .reasons = "" };
+	struct quality_facts facts;
+	quality_facts_init(&facts);
+	facts.items = items;
+	quality_judge(&facts, &quality);
+	return quality;
+}
+
+static struct quality judge_open(const struct item_result *result)
+{
+	return judge((struct quality_items){ .open = true,
+	                                     .window_s = 1,
+	                                     .arrived = (double)result->arrived,
+	                                     .delivered = (double)result->delivered,
+	                                     .first = (double)result->backlog_first,
+	                                     .middle = (double)result->backlog_middle,
+	                                     .last = (double)result->backlog_last,
+	                                     .low_rise = (double)result->backlog_low_rise,
+	                                     .fall = (double)result->backlog_fall });
+}
+
+static void buffers_are_paired_separately_and_summed(void **state)
+{
+	(void)state;
+	begin(2);
+	pass(0, 100, 150);
+	pass(1, 120, 420);
+	const struct item_result *result = finish();
+	assert_int_equal(result->delivered, 2);
+	assert_int_equal(result->latency.minimum, 50 * MS);
+	assert_int_equal(result->latency.maximum, 300 * MS);
+	assert_int_equal(llround(result->backlog_ns), 350 * MS);
+	assert_int_equal(result->backlog_max, 2);
+	assert_int_equal(result->interval_count, 10);
+	assert_int_equal(llround(100 * result->intervals[1].backlog_mean), 130);
+	assert_int_equal(result->intervals[4].latency.max_ns, 300 * MS);
+	assert_int_equal(result->intervals[5].backlog_max, 0);
+}
+
+static void the_pause_after_the_warm_up_is_in_no_latency(void **state)
+{
+	(void)state;
+	begin(1);
+	run.flow.warmup_start_ns = START - 5000 * MS;
+	run.flow.warmup_ns = 1000 * MS;
+	pass(0, -4500, -3990); /* delivered during the pause */
+	pass(0, -4020, 30);
+	const struct item_result *result = finish();
+	assert_int_equal(result->delivered, 1);
+	assert_int_equal(result->backlog_first, 1);
+	assert_int_equal(result->latency.count, 1);
+	assert_int_equal(result->latency.maximum, 50 * MS);
+	assert_int_equal(result->intervals[0].latency.start_ns, -5000 * MS);
+
+	/* With enough items of its own, the window does without those of the warm-up. */
+	begin(1);
+	run.flow.warmup_start_ns = START - 5000 * MS;
+	run.flow.warmup_ns = 1000 * MS;
+	pass(0, -4020, 30);
+	pass(0, 0, 100);
+	pass(0, 100, 200);
+	assert_int_equal(finish()->latency.sum, 200 * MS);
+}
+
+static void a_closed_loop_counts_stalled_items_but_not_young_ones(void **state)
+{
+	(void)state;
+	begin(1);
+	pass_ns(0, 0, START + 10 * MS); /* prefilled */
+	pass(0, 100, 200);
+	pass(0, 300, NEVER);
+	pass(0, 990, NEVER);
+	const struct item_result *result = finish();
+	assert_int_equal(result->delivered, 2);
+	assert_int_equal(result->latency.sum, (100 + 700) * MS);
+	assert_int_equal(result->unfinished, 1);
+	assert_int_equal(result->backlog_first, 1);
+	assert_int_equal(result->backlog_last, 2);
+}
+
+static void an_overload_keeps_its_worst_items(void **state)
+{
+	(void)state;
+	const struct item_result *result = simulate(OPEN "rate = 400/s\n", 1, 10, 0, ROOM);
+	assert_int_equal(result->latency.count, 400);
+	assert_int_equal(result->unfinished, 201);
+	assert_in_range(result->latency.maximum, 1490 * MS, 1510 * MS);
+	assert_int_equal(result->backlog_max, 301);
+	assert_string_equal(judge_open(result).reasons,
+	                    "backlog: grew by 301 items, because 400 items/s arrived and 99 "
+	                    "items/s were delivered (add consumers or lower the rate)");
+}
+
+static void skipped_items_count_until_they_are_dropped(void **state)
+{
+	(void)state;
+	const struct item_result *result =
+	    simulate(OPEN "rate = 100/s\nmax_lag = 45 ms\n", 1, 1, 0, 50);
+	assert_int_equal(result->latency.count, 100);
+	assert_int_equal(result->unfinished, 50);
+	assert_int_equal(result->latency.maximum, 45 * MS);
+	assert_int_equal(result->latency.sum, (50 * 1 + 50 * 45) * MS);
+	assert_int_equal(result->arrived, 100);
+	assert_int_equal(result->backlog_max, 5);
+}
+
+static void steady_load_obeys_littles_law_and_is_not_flagged(void **state)
+{
+	(void)state;
+	for (uint64_t seed = 1; seed <= 100; seed++) {
+		const struct item_result *result =
+		    simulate(OPEN "rate = 700/s\narrival = poisson\n", seed, 1, 0, ROOM);
+		const double ratio = (double)result->delivered * histogram_mean(&result->latency) /
+		                     result->backlog_ns;
+		assert_true(fabs(ratio - 1) < 0.05);
+		assert_string_equal(judge_open(result).reasons, "");
+	}
+}
+
+static void a_backlog_that_drains_is_not_flagged(void **state)
+{
+	(void)state;
+	const struct item_result *result = simulate(OPEN "rate = 500/s\n", 1, 1, 400, ROOM);
+	assert_true(result->backlog_max >= 200 && result->backlog_last >= 40);
+	assert_string_equal(judge_open(result).reasons, "");
+}
+
+static void bursts_are_flagged_only_if_each_leaves_more_behind(void **state)
+{
+	static const char *const loads[] = {
+		OPEN "rate_profile = 3000/s for 100 ms then 0/s for 400 ms\n",
+		OPEN "rate_profile = 0/s for 400 ms then 3000/s for 100 ms\n",
+	};
+	(void)state;
+	for (size_t i = 0; i < sizeof(loads) / sizeof(*loads); i++) {
+		assert_true(quality_is_suspect(
+		    (struct quality[]){ judge_open(simulate(loads[i], 1, 2, 0, ROOM)) }));
+		assert_string_equal(judge_open(simulate(loads[i], 1, 1, 0, ROOM)).reasons, "");
+	}
+}
+
+static void latency_is_discarded_if_the_prefill_dominates(void **state)
+{
+	(void)state;
+	for (int64_t prefilled = 2; prefilled <= 200; prefilled *= 10) {
+		begin(1);
+		run.flow.prefilled = true;
+		for (int64_t i = 0; i < prefilled + 100; i++)
+			pass_ns(0, i < prefilled ? 0 : START + (i - prefilled) * 10 * MS,
+			        i < 100 ? START + (i * 10 + 5) * MS : 0);
+		assert_int_equal(finish()->latency.count > 0, prefilled < 100);
+	}
+}
+
+static void each_rule_has_two_sides(void **state)
+{
+	static const struct {
+		struct quality_items items;
+		const char *reason;
+	} cases[] = {
+		{ { .window_s = 1, .arrived = 300, .middle = 100, .last = 100 }, "still filling" },
+		{ { .window_s = 1, .arrived = 300, .middle = 15, .last = 15 }, NULL },
+		{ { .window_s = 1, .arrived = 1e5, .middle = 1000, .last = 2000 },
+		  "backlog: grew" },
+		{ { .window_s = 1, .arrived = 1e5, .middle = 0, .last = 2000 }, NULL },
+		{ { .puts = 120, .gets = 100, .operations = 220 }, "filling (120 puts, 100 gets)" },
+		{ { .puts = 110, .gets = 100, .operations = 210 }, NULL },
+		{ { .open = true, .puts = 120, .gets = 100, .operations = 220 }, NULL },
+		{ { .open = true, .puts = 100, .gets = 120, .operations = 220 }, "emptying" },
+		{ { .window_s = 1,
+		    .warmup_s = 2,
+		    .delivered = 100,
+		    .backlog_mean = 300,
+		    .latency_mean_s = 2.5 },
+		  "raise warmup_time" },
+		{ { .window_s = 1,
+		    .warmup_s = 2,
+		    .delivered = 100,
+		    .backlog_mean = 300,
+		    .latency_mean_s = 2.9 },
+		  NULL },
+		{ { .window_s = 2,
+		    .warmup_s = 2,
+		    .delivered = 20,
+		    .backlog_mean = 10,
+		    .latency_mean_s = 0.8 },
+		  "(raise duration)" },
+		{ { .window_s = 1, .delivered = 465, .backlog_mean = 601, .latency_mean_s = 1.2 },
+		  "is 92.8 %" },
+		{ { .open = true,
+		    .window_s = 1,
+		    .backlog_mean = 3,
+		    .latency_mean_s = 1,
+		    .unfinished = 3 },
+		  "add consumers" },
+	};
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+		const struct quality quality = judge(cases[i].items);
+		if (cases[i].reason ? !strstr(quality.reasons, cases[i].reason)
+		                    : quality_is_suspect(&quality))
+			fail_msg("case %zu: \"%s\"", i, quality.reasons);
+	}
+}
+
+static void doubtful_items_count_once_or_not_at_all(void **state)
+{
+	(void)state;
+	static uint8_t doubts[] = { AUDIT_UNCONFIRMED, AUDIT_UNKNOWN, AUDIT_CERTAIN,
+		                    AUDIT_CERTAIN };
+	begin(1);
+	pass(0, 100, 110);   /* this get had no effect */
+	pass(0, 200, NEVER); /* its consumer was killed */
+	pass(0, 300, 350);
+	pass(0, 400, 500); /* this put had no effect, and the get repeats the first one */
+	run.entries[1][1].number = run.entries[1][3].number = 0;
+	run.logs[1].doubts = doubts;
+	run.flow.offset_ns = 7 * MS;
+	item_flow_exclude_doubtful(&run.flow);
+	const struct item_result *result = finish();
+	assert_int_equal(result->latency.count, 2);
+	assert_int_equal(result->latency.sum, 450 * MS);
+	assert_int_equal(llround(result->backlog_ns), 450 * MS);
+	assert_int_equal(result->backlog_last, 0);
+	assert_int_equal(result->intervals[1].latency.start_ns, 107 * MS);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(buffers_are_paired_separately_and_summed),
+		cmocka_unit_test(the_pause_after_the_warm_up_is_in_no_latency),
+		cmocka_unit_test(a_closed_loop_counts_stalled_items_but_not_young_ones),
+		cmocka_unit_test(an_overload_keeps_its_worst_items),
+		cmocka_unit_test(skipped_items_count_until_they_are_dropped),
+		cmocka_unit_test(steady_load_obeys_littles_law_and_is_not_flagged),
+		cmocka_unit_test(a_backlog_that_drains_is_not_flagged),
+		cmocka_unit_test(doubtful_items_count_once_or_not_at_all),
+		cmocka_unit_test(bursts_are_flagged_only_if_each_leaves_more_behind),
+		cmocka_unit_test(latency_is_discarded_if_the_prefill_dominates),
+		cmocka_unit_test(each_rule_has_two_sides),
+	};
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,318 @@
+/* test_window_arithmetic.c: what the harness counts and times in each workload. The runs are
+ * simulated, so the bounds are tight and no test needs a second try. */
+#include <math.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdio.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "perf/test/support/window_runs.h"
+
+static struct run_result *run(const char *keys)
+{
+	char all[768];
+	snprintf(all, sizeof(all), "clock = virtual\n%s", keys);
+	return run_with(all, NULL);
+}
+
+/* To the end of the last that began in it; and who waits longest goes first, so none does less. */
+static bool is_a_window_of_a_second(const struct run_result *result)
+{
+	struct fairness fairness;
+	worker_line_fairness(result->lines, result->line_count, &fairness);
+	return result->duration_ns >= S && result->duration_ns < 1001 * MS &&
+	       result->operations > 100 && fairness.jain_index > 0.9999;
+}
+
+static void a_lock_is_measured_for_a_time(void **state)
+{
+	(void)state;
+	struct run_result *result =
+	    run("workload = lock\nprocesses = 3\nduration = 1 s\nwarmup_time = 200 ms\n"
+	        "hold = exp(100 us)\n");
+	assert_true(is_a_window_of_a_second(result));
+	assert_ok(result);
+	assert_int_equal(service(result, OPERATION_ENTER)->count, result->operations);
+	assert_int_equal(service(result, OPERATION_EXIT)->count, result->operations);
+	assert_int_equal(service(result, OPERATION_PUT)->count, 0);
+	assert_int_equal(response(result, OPERATION_ENTER)->count, 0);
+	assert_int_equal(result->server_messages, 3 * (int64_t)result->operations);
+	assert_true(isnan(result->window.rate_achieved_ratio));
+	assert_int_equal(result->window.late, -1);
+	assert_int_equal(result->window.unfinished, 0);
+	/* a line a worker, together all there is */
+	struct fairness fairness;
+	uint64_t operations = 0;
+	assert_int_equal(result->line_count, 3);
+	for (size_t i = 0; i < 3; i++) {
+		assert_int_equal(result->lines[i].seat.role, ROLE_LOCKER);
+		operations += result->lines[i].operations;
+	}
+	assert_int_equal(operations, result->operations);
+	worker_line_fairness(result->lines, 3, &fairness);
+	assert_int_equal(fairness.longest_wait_ns, service(result, OPERATION_ENTER)->maximum);
+	free_result(result);
+}
+
+static bool keeps_littles_law(const struct run_result *result)
+{
+	return fabs(result->window.littles_law_ratio - 1) <= 0.002;
+}
+
+/* Closed loop: what operations, holding and thinking take is all that there is. */
+static void littles_law_holds(void **state)
+{
+	static const char *const loads[] = {
+		"workload = lock\nprocesses = 4\nthink = 1 ms\n",
+		"workload = lock\nprocesses = 2\nhold = 1 ms\n",
+		"workload = ping_pong\nprocesses = 2\n",
+		"workload = broadcast\nprocesses = 3\nthink = 1 ms\n",
+		"producers = 2\nconsumers = 2\ncapacity = 4\n",
+		"producers = 1\nconsumers = 2\nproduce_time = 1 ms\n",
+	};
+	(void)state;
+	for (size_t i = 0; i < sizeof(loads) / sizeof(loads[0]); i++) {
+		char keys[256];
+		snprintf(keys, sizeof(keys), "duration = 1500 ms\nwarmup_time = 100 ms\n%s",
+		         loads[i]);
+		struct run_result *result = run(keys);
+		assert_true(keeps_littles_law(result));
+		assert_ok(result);
+		free_result(result);
+	}
+}
+
+static bool had_to_wait(const struct run_result *result)
+{
+	/* the warm-up's are audited too, and no numbers */
+	return result->wakeups > 0 &&
+	       result->audited.produced > service(result, OPERATION_PUT)->count;
+}
+
+static void items_pass_for_a_time_and_are_audited(void **state)
+{
+	static const char *const kinds[] = {
+		"storage = shared_memory\n",
+		"storage = variables\npayload = 200 B\n",
+		"engine = monitor-poll\npoll_interval = 1 ms\n",
+		"monitors = 2\nproducers = 3\n",
+		"exit = confirmed\n",
+	};
+	(void)state;
+	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
+		char keys[256];
+		snprintf(keys, sizeof(keys),
+		         "producers = 2\nconsumers = 2\ncapacity = 1\nduration = 500 ms\n"
+		         "warmup_time = 100 ms\n");
+		char *at =
+		    strstr(kinds[i], "producers") != NULL ? keys + strlen("producers = 2\n") : keys;
+		char all[512];
+		snprintf(all, sizeof(all), "%s%s", at, kinds[i]);
+		struct run_result *result = run(all);
+		assert_true(had_to_wait(result));
+		assert_ok(result);
+		const struct histogram *puts = service(result, OPERATION_PUT);
+		const struct histogram *gets = service(result, OPERATION_GET);
+		assert_true(result->audited.history_checked);
+		assert_int_equal(result->audited.produced, result->audited.consumed);
+		assert_int_equal(result->operations, puts->count + gets->count);
+		assert_true(result->futile_wakeups <= result->wakeups);
+		free_result(result);
+	}
+}
+
+static void each_wake_up_is_timed_from_its_signal(void **state)
+{
+	(void)state;
+	struct run_result *result = run("workload = ping_pong\nprocesses = 4\nmonitors = 2\n"
+	                                "duration = 500 ms\nwarmup_time = 100 ms\n");
+	assert_ok(result);
+	assert_int_equal(service(result, OPERATION_WAKE)->count, result->operations);
+	assert_true(result->wakeups >= (int64_t)result->operations);
+	assert_int_equal(result->futile_wakeups, 0);
+	/* a signal goes to the server and comes back as a grant: less than this there cannot be */
+	assert_true(service(result, OPERATION_WAKE)->minimum > 1000);
+	free_result(result);
+}
+
+static bool wakes_quickly(const struct run_result *result)
+{
+	return quantile(service(result, OPERATION_WAKE), 1) < MS / 10;
+}
+
+/* A player holds the ball for a while: that is in no wake-up, and in the pace. */
+static void holding_the_ball_is_no_waking(void **state)
+{
+	(void)state;
+	struct run_result *result = run("workload = ping_pong\nprocesses = 2\nhold = 20 ms\n"
+	                                "duration = 1 s\nwarmup_time = 0\n");
+	assert_true(wakes_quickly(result));
+	assert_ok(result);
+	/* 50 turns, of which each player's first needs no wakeup */
+	assert_int_equal(result->operations, 48);
+	free_result(result);
+}
+
+static void a_broadcast_is_over_when_the_last_one_is_awake(void **state)
+{
+	(void)state;
+	struct run_result *result = run("workload = broadcast\nprocesses = 5\nmonitors = 2\n"
+	                                "duration = 500 ms\nwarmup_time = 100 ms\n");
+	assert_ok(result);
+	const struct histogram *broadcasts = service(result, OPERATION_BROADCAST);
+	const struct histogram *wakes = service(result, OPERATION_WAKE);
+	assert_int_equal(broadcasts->count, result->operations);
+	/* three listeners at one monitor, two at the other */
+	assert_in_range(wakes->count, 2 * broadcasts->count, 3 * broadcasts->count);
+	assert_true(histogram_mean(broadcasts) > histogram_mean(wakes));
+	assert_int_equal(broadcasts->maximum, wakes->maximum);
+	assert_int_equal(result->line_count, 7);
+	free_result(result);
+}
+
+static bool did_all(const struct run_result *result)
+{
+	return service(result, OPERATION_PUT)->count > 0 &&
+	       service(result, OPERATION_GET)->count > 0 &&
+	       service(result, OPERATION_ENTER)->count > 0;
+}
+
+static void buffer_and_locks_can_be_mixed(void **state)
+{
+	(void)state;
+	struct run_result *result =
+	    run("workload = mixed\nproducers = 1\nconsumers = 2\nprocesses = 2\nmonitors = 100\n"
+	        "think = 1 ms\nduration = 500 ms\nwarmup_time = 100 ms\n");
+	assert_true(did_all(result));
+	assert_ok(result);
+	assert_int_equal(result->operations, service(result, OPERATION_PUT)->count +
+	                                         service(result, OPERATION_GET)->count +
+	                                         service(result, OPERATION_ENTER)->count);
+	assert_int_equal(result->line_count, 5);
+	free_result(result);
+}
+
+/* Each goes round its own, so nobody meets anybody. */
+static void many_monitors_are_no_contention(void **state)
+{
+	(void)state;
+	struct run_result *result = run("workload = lock\nprocesses = 2\nmonitors = 1001\n"
+	                                "duration = 500 ms\nwarmup_time = 0\n");
+	assert_ok(result);
+	/* an enter and its answer, and the exit */
+	assert_int_equal(result->server_messages, 3 * (int64_t)result->operations);
+	free_result(result);
+}
+
+/* Intervals hold all that ended, empty ones included, and nothing twice. */
+static void intervals_hold_every_operation(void **state)
+{
+	(void)state;
+	struct run_result *result =
+	    run("workload = lock\nprocesses = 2\nmode = open\nrate = 200/s\nduration = 1 s\n"
+	        "warmup_time = 300 ms\ninterval = 100 ms\n");
+	assert_ok(result);
+	uint64_t counts[2] = { 0 };
+	size_t warmups = 0, measured = 0;
+	for (size_t i = 0; i < result->window.interval_count; i++) {
+		const struct window_interval *interval = &result->window.intervals[i];
+		assert_int_equal(interval->length_ns, 100 * MS);
+		assert_int_equal(interval->operation, OPERATION_ENTER);
+		if (interval->phase == PHASE_WARMUP) {
+			assert_true(interval->start_ns < 0);
+			warmups += interval->clock == OPERATION_SERVICE;
+			continue;
+		}
+		counts[interval->clock] += interval->count;
+		if (interval->phase == PHASE_MEASURED && interval->clock == OPERATION_SERVICE)
+			assert_int_equal(interval->start_ns, (int64_t)measured++ * 100 * MS);
+	}
+	assert_int_equal(warmups, 3);
+	assert_int_equal(measured, 10);
+	assert_int_equal(counts[OPERATION_SERVICE], result->operations);
+	assert_int_equal(counts[OPERATION_RESPONSE], result->operations);
+	free_result(result);
+}
+
+static bool reaches_its_rate(const struct run_result *result)
+{
+	return result->window.rate_achieved_ratio > 0.99;
+}
+
+static void open_arrivals_keep_their_rate(void **state)
+{
+	static const char *const kinds[] = {
+		"workload = lock\nprocesses = 2\narrival = constant\n",
+		"workload = lock\nprocesses = 2\narrival = poisson\n",
+		"workload = broadcast\nprocesses = 2\n",
+		"producers = 2\nconsumers = 1\n",
+		"workload = mixed\nproducers = 1\nconsumers = 1\nprocesses = 1\n",
+	};
+	(void)state;
+	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
+		char keys[256];
+		snprintf(keys, sizeof(keys),
+		         "mode = open\nrate = 200/s\nduration = 1 s\nwarmup_time = 100 ms\n%s",
+		         kinds[i]);
+		struct run_result *result = run(keys);
+		assert_true(reaches_its_rate(result));
+		assert_ok(result);
+		uint64_t arrived = 0;
+		for (enum operation operation = 0; operation < OPERATIONS; operation++)
+			arrived += response(result, operation)->count;
+		if (strstr(kinds[i], "poisson") == NULL)
+			assert_int_equal(arrived, 200);
+		else
+			assert_in_range(arrived, 140, 260);
+		assert_int_equal(result->window.skipped, 0);
+		assert_int_equal(result->window.unfinished, 0);
+		assert_int_equal(result->window.lag.count, arrived);
+		assert_true(isnan(result->window.littles_law_ratio));
+		free_result(result);
+	}
+}
+
+/* A tenth of the arrivals can be served. */
+static void a_rate_that_is_not_reached_is_told(void **state)
+{
+	(void)state;
+	struct run_result *result =
+	    run("workload = lock\nprocesses = 1\nhold = 10 ms\nmode = open\nrate = 1000/s\n"
+	        "duration = 1 s\nwarmup_time = 0\nmax_lag = 10 s\ndrain = 500 ms\n");
+	assert_ok(result);
+	assert_true(fabs(result->window.rate_achieved_ratio - 0.1) < 0.002);
+	assert_int_equal(result->window.unfinished, 850);
+	/* the age of what never began is in the response times */
+	assert_int_equal(response(result, OPERATION_ENTER)->count, 1000);
+	assert_true(quantile(response(result, OPERATION_ENTER), 0.5) > 500 * MS);
+	free_result(result);
+	result = run("workload = lock\nprocesses = 1\nhold = 10 ms\nmode = open\nrate = 1000/s\n"
+	             "duration = 1 s\nwarmup_time = 0\nmax_lag = 50 ms\n");
+	assert_ok(result);
+	assert_true(fabs(result->window.rate_achieved_ratio - 0.1) < 0.002);
+	assert_true(result->window.skipped > 800);
+	assert_int_equal(result->window.unfinished, 0);
+	assert_true(result->window.lag.maximum <= 50 * MS);
+	free_result(result);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_lock_is_measured_for_a_time),
+		cmocka_unit_test(littles_law_holds),
+		cmocka_unit_test(items_pass_for_a_time_and_are_audited),
+		cmocka_unit_test(each_wake_up_is_timed_from_its_signal),
+		cmocka_unit_test(holding_the_ball_is_no_waking),
+		cmocka_unit_test(a_broadcast_is_over_when_the_last_one_is_awake),
+		cmocka_unit_test(buffer_and_locks_can_be_mixed),
+		cmocka_unit_test(many_monitors_are_no_contention),
+		cmocka_unit_test(intervals_hold_every_operation),
+		cmocka_unit_test(open_arrivals_keep_their_rate),
+		cmocka_unit_test(a_rate_that_is_not_reached_is_told),
+	};
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

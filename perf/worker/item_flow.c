@@ -1,0 +1,250 @@
+/* item_flow.c: item latency and the time series. The backlog is in item_backlog.c. */
+#include "item_flow.h"
+
+#include <errno.h>
+#include <math.h>
+#include <stdlib.h>
+
+#include "perf/machine/quality.h"
+#include "perf/statistics/series.h"
+#include "item_timeline.h"
+
+struct latencies {
+	const struct item_flow *flow;
+	struct item_result *result;
+	struct series series[ITEM_PHASES]; /* by the time of delivery */
+	int64_t longest_ns;                /* of the items delivered in the window */
+	int64_t own;     /* closed loop: items that were both due and delivered in the window */
+	int64_t carried; /* items of the warm-up that were delivered in it */
+};
+
+/* ${got_ns} is ITEM_UNTIMED for an item that was only removed to empty the buffer. In a log with
+ * doubts, an untimed get is excluded instead. */
+typedef void item_visitor(struct latencies *latencies, int64_t due_ns, int64_t got_ns);
+
+/* The stamp of the put that matches entry ${k} of consumer ${i}. NULL if there is none, which the
+ * audit reports. */
+static int64_t *stamp_of_put(const struct item_flow *flow, size_t i, size_t k)
+{
+	const struct audit_entry *item = &flow->workers[flow->producers + i].log->entries[k];
+	const size_t index = item->producer * flow->buffers + i % flow->buffers;
+	if (index >= flow->producers)
+		return NULL;
+	const struct item_flow_worker *producer = &flow->workers[index];
+	const uint32_t number = item->number - producer->log->first_number;
+	return number < producer->log->count ? &producer->stamps[number] : NULL;
+}
+
+static void visit_gets(struct latencies *latencies, item_visitor *visit)
+{
+	const struct item_flow *flow = latencies->flow;
+	for (size_t i = 0; i < flow->consumers; i++) {
+		const struct item_flow_worker *consumer = &flow->workers[flow->producers + i];
+		for (size_t k = 0; k < consumer->log->count; k++) {
+			const int64_t *put = stamp_of_put(flow, i, k);
+			const int64_t due_ns =
+			    put != NULL ? item_timeline_at(flow, *put) : ITEM_UNTIMED;
+			if (due_ns != ITEM_UNTIMED &&
+			    (consumer->stamps[k] != 0 || consumer->log->doubts == NULL))
+				visit(latencies, due_ns,
+				      item_timeline_at(flow, consumer->stamps[k]));
+		}
+	}
+}
+
+/* Include the item of each timed get that is ${certain}, or is not. Exclude repeated gets. */
+static void include_items(const struct item_flow *flow, bool certain)
+{
+	for (size_t i = 0; i < flow->consumers; i++) {
+		const struct item_flow_worker *consumer = &flow->workers[flow->producers + i];
+		for (size_t k = 0; k < consumer->log->count; k++) {
+			if (consumer->stamps[k] == 0 ||
+			    (consumer->log->doubts[k] == AUDIT_CERTAIN) != certain)
+				continue;
+			int64_t *put = stamp_of_put(flow, i, k);
+			if (put != NULL && *put < 0)
+				*put = -*put;
+			else
+				consumer->stamps[k] = 0;
+		}
+	}
+}
+
+void item_flow_exclude_doubtful(const struct item_flow *flow)
+{
+	for (size_t i = 0; i < flow->producers; i++) {
+		for (size_t k = 0; k < flow->workers[i].log->count; k++)
+			flow->workers[i].stamps[k] *= -1;
+	}
+	include_items(flow, true);
+	include_items(flow, false);
+}
+
+static void add_latency(struct latencies *latencies, int64_t latency_ns, bool finished)
+{
+	histogram_add(&latencies->result->latency, latency_ns);
+	latencies->result->unfinished += !finished;
+}
+
+static void count_delivery(struct latencies *latencies, int64_t due_ns, int64_t got_ns)
+{
+	if (got_ns >= 0 && got_ns <= latencies->flow->window_ns)
+		++*(due_ns >= 0 ? &latencies->own : &latencies->carried);
+}
+
+static void add_delivery(struct latencies *latencies, int64_t due_ns, int64_t got_ns)
+{
+	const struct item_flow *flow = latencies->flow;
+	const int64_t limit_ns = flow->window_ns + flow->drain_ns;
+	const bool finished = got_ns != ITEM_UNTIMED && got_ns <= limit_ns;
+	if (finished)
+		series_add(&latencies->series[got_ns < 0 ? ITEM_WARMUP : ITEM_WINDOW], got_ns,
+		           got_ns - due_ns);
+	if (flow->open && due_ns >= 0) {
+		add_latency(latencies, (finished ? got_ns : limit_ns) - due_ns, finished);
+	} else if (!flow->open && got_ns >= 0 && got_ns <= flow->window_ns) {
+		/* Releasing the blocked producers after the warm-up moved its items forward. */
+		if (due_ns < 0 && latencies->own >= latencies->carried)
+			return;
+		add_latency(latencies, got_ns - due_ns, true);
+		if (got_ns - due_ns > latencies->longest_ns)
+			latencies->longest_ns = got_ns - due_ns;
+	}
+}
+
+/* A closed loop ends with young items in the buffer, which would lower every statistic. Items that
+ * were held up, for example by a stall at the end of the window, must still count. */
+static void add_straggler(struct latencies *latencies, int64_t due_ns, int64_t got_ns)
+{
+	const struct item_flow *flow = latencies->flow;
+	const int64_t limit_ns = flow->window_ns + flow->drain_ns;
+	if (got_ns != ITEM_UNTIMED && got_ns <= flow->window_ns)
+		return;
+	int64_t seen_ns = got_ns == ITEM_UNTIMED ? flow->window_ns : got_ns;
+	seen_ns = seen_ns < limit_ns ? seen_ns : limit_ns;
+	if (seen_ns - due_ns > latencies->longest_ns)
+		add_latency(latencies, seen_ns - due_ns, seen_ns == got_ns);
+}
+
+static void add_skipped(struct latencies *latencies)
+{
+	const struct item_flow *flow = latencies->flow;
+	for (size_t i = 0; i < flow->producers; i++) {
+		struct item_skips skips;
+		int64_t due_ns;
+		item_skips_init(&skips, &flow->workers[i]);
+		while (item_skips_next(&skips, flow, &due_ns)) {
+			if (due_ns >= 0)
+				add_latency(latencies, item_skips_dropped_ns(flow, due_ns) - due_ns,
+				            false);
+		}
+	}
+}
+
+/* Only an open loop has a drain that says something about the load. */
+static int64_t phase_end_ns(const struct item_flow *flow, enum item_phase phase)
+{
+	return phase == ITEM_WARMUP ? 0 : flow->window_ns + (flow->open ? flow->drain_ns : 0);
+}
+
+static struct series plan_series(const struct item_flow *flow, enum item_phase phase)
+{
+	struct series series = { .start_ns = phase == ITEM_WARMUP ? -flow->warmup_ns : 0,
+		                 .interval_ns = flow->interval_ns };
+	const int64_t length_ns = phase_end_ns(flow, phase) - series.start_ns;
+	if (flow->interval_ns > 0)
+		series.count = (size_t)((length_ns + flow->interval_ns - 1) / flow->interval_ns);
+	return series;
+}
+
+static void lay_out(const struct latencies *latencies, struct item_interval *interval)
+{
+	const struct item_flow *flow = latencies->flow;
+	for (enum item_phase phase = 0; phase < ITEM_PHASES; phase++) {
+		const struct series *series = &latencies->series[phase];
+		for (size_t i = 0; i < series->count; i++) {
+			const int64_t at_ns = series->start_ns + (int64_t)i * series->interval_ns;
+			const int64_t left_ns = phase_end_ns(flow, phase) - at_ns;
+			*interval++ = (struct item_interval){
+				.latency = { .phase = at_ns < 0                 ? PHASE_WARMUP
+				                      : at_ns < flow->window_ns ? PHASE_MEASURED
+				                                                : PHASE_DRAIN,
+				             .start_ns = at_ns,
+				             .length_ns = left_ns < series->interval_ns
+				                              ? left_ns
+				                              : series->interval_ns,
+				             .clock = OPERATION_RESPONSE }
+			};
+		}
+	}
+}
+
+/* Complete the ${count} intervals that follow those of the result, and append those of interest. */
+static void append_intervals(const struct item_flow *flow, const struct series_interval *delivered,
+                             size_t count, struct item_result *result)
+{
+	const struct item_interval *added = result->intervals + result->interval_count;
+	for (size_t i = 0; i < count; i++) {
+		struct item_interval interval = added[i];
+		struct window_interval *latency = &interval.latency;
+		latency->count = delivered[i].count;
+		latency->p50_ns = series_known_quantile(&delivered[i], 0.5);
+		latency->p99_ns = series_known_quantile(&delivered[i], 0.99);
+		latency->max_ns = latency->count > 0 ? delivered[i].maximum : -1;
+		/* The warm-up's rows have the same times as its rows of operations. */
+		latency->start_ns += latency->phase == PHASE_WARMUP
+		                         ? flow->warmup_start_ns + flow->warmup_ns - flow->start_ns
+		                         : flow->offset_ns;
+		if (latency->phase != PHASE_DRAIN || interval.backlog_max > 0)
+			result->intervals[result->interval_count++] = interval;
+	}
+}
+
+/* Consumers get the prefilled items first and leave as many measured ones behind. In a short run,
+ * the latency then only reflects the length of the run. */
+static void discard_artefact(struct item_result *result)
+{
+	const double implied_ns = (double)result->delivered * histogram_mean(&result->latency);
+	if ((int64_t)result->latency.count > result->unfinished &&
+	    fabs(implied_ns - result->backlog_ns) <= QUALITY_LITTLE_ERROR_MAX * result->backlog_ns)
+		return;
+	histogram_init(&result->latency);
+	result->unfinished = 0;
+}
+
+int item_flow_add(const struct item_flow *flow, struct item_result *result)
+{
+	struct latencies latencies = { .flow = flow,
+		                       .result = result,
+		                       .series = { plan_series(flow, ITEM_WARMUP),
+		                                   plan_series(flow, ITEM_WINDOW) } };
+	const size_t warmup_count = latencies.series[ITEM_WARMUP].count;
+	const size_t count = warmup_count + latencies.series[ITEM_WINDOW].count;
+	struct item_interval *intervals =
+	    reallocarray(result->intervals, result->interval_count + count + 1, sizeof(*intervals));
+	if (intervals == NULL)
+		return ENOMEM;
+	result->intervals = intervals;
+	struct series_interval *delivered = calloc(count + 1, sizeof(*delivered));
+	if (delivered == NULL)
+		return ENOMEM;
+	latencies.series[ITEM_WARMUP].intervals = delivered;
+	latencies.series[ITEM_WINDOW].intervals = delivered + warmup_count;
+	lay_out(&latencies, intervals + result->interval_count);
+	int failure = item_backlog_add(flow, intervals + result->interval_count, count, result);
+	if (failure == 0) {
+		if (!flow->open && flow->warmup_ns > 0)
+			visit_gets(&latencies, count_delivery);
+		visit_gets(&latencies, add_delivery);
+		if (flow->open)
+			add_skipped(&latencies);
+		else
+			visit_gets(&latencies, add_straggler);
+		append_intervals(flow, delivered, count, result);
+		result->window_ns += flow->window_ns;
+		if (flow->prefilled)
+			discard_artefact(result);
+	}
+	free(delivered);
+	return failure;
+}

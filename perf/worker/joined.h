@@ -1,0 +1,36 @@
+/*
+ * joined.h: runs whose workers join from other machines (sim/rendezvous/gathering.h). For each of
+ * them a process of the harness stands in, which is ready, starts and ends as the worker itself
+ * would, and leaves what that one has measured where it would; so a run differs in little else.
+ */
+#ifndef PERF_JOINED_H
+#define PERF_JOINED_H
+
+#include <stdbool.h>
+
+#include "sim/rendezvous/joiner.h"
+#include "sim/process/workers.h"
+#include "perf/run/run_internal.h"
+
+/* Where harness and workers meet unless they are told otherwise. */
+#define JOINED_GATHERING "performance_test"
+
+/**
+ * joined_plan(run, plan):
+ * Plan the gathering that ${run} asks for, or the usual one; its strings are borrowed from ${run}.
+ *
+ * Owns     on 0 the caller owns ${plan}->task, to be freed.
+ * Errors   ENOMEM, EIO, ENAMETOOLONG
+ */
+int joined_plan(const struct run *run, struct gathering_plan *plan);
+
+/* For struct run_cast, with a struct window as context: how many have joined. */
+bool joined_missing(const void *context, char text[KEYS_TEXT_BYTES]);
+
+/* Likewise: stand in for a worker; ready as often as a remote window_worker_at(). */
+workers_run_function joined_stand_in;
+
+/* For struct joiner_plan: be a worker of a run that is somewhere else. */
+joiner_work_function joined_work;
+
+#endif

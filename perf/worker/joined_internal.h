@@ -1,0 +1,37 @@
+/* joined_internal.h: the words between a joined worker and who stands in for it. */
+#ifndef PERF_JOINED_INTERNAL_H
+#define PERF_JOINED_INTERNAL_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "perf/base/factors.h"
+
+/* The first line of a task names its protocol. Most runs of items keep the released one.
+ * Released workers refuse the other one, whose number must change whenever its messages do. */
+#define JOINED_TASK       "performance_test 2"
+#define JOINED_TIMED_TASK "performance_test 3"
+
+/* Whether a run uses JOINED_TIMED_TASK. The released protocol cannot carry samples or batches. */
+static inline bool joined_is_timed(const struct factors *factors)
+{
+	return factors->duration_ns > 0 || factors->samples > 0 || factors->batch > 1;
+}
+
+/* From the worker */
+#define JOINED_READY   "ready"   /* for the next common start */
+#define JOINED_RESTING "resting" /* this producer or consumer has finished the phase */
+#define JOINED_PEEK    "peek"    /* asks for the counts again */
+#define JOINED_RESULT  "result"  /* with joined_result_write() */
+#define JOINED_PART    "part"    /* with the next bytes of joined_timed_write() */
+#define JOINED_LOG     "log"     /* by gathering_tell_log() */
+#define JOINED_DONE    "done"    /* that was all */
+
+/* From the stand-in. In a timed run, each has one big-endian 64-bit number. */
+#define JOINED_GO    "go"    /* nanoseconds from the arrival of this message to the common start */
+#define JOINED_COUNT "count" /* the workers of this buffer that have finished */
+
+/* What a consumer adds to that count; a producer adds 1. */
+#define JOINED_CONSUMER_UNIT UINT32_C(65536)
+
+#endif

@@ -1,0 +1,217 @@
+/* joined_worker.c: a worker of a run that is somewhere else: what it is told to do it does as a
+ * worker of this machine would; then it tells what it has measured. */
+#include <endian.h>
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "monitor/base/clock.h"
+#include "joined.h"
+#include "joined_internal.h"
+#include "joined_result.h"
+#include "joined_timed.h"
+#include "window_worker.h"
+#include "perf/scenario/server_key.h"
+#include "monitor/base/sentence.h"
+#include "perf/run/route.h"
+
+/* Read one line of the task, "key = value", into ${factors}. */
+static int read_line(char *line, struct factors *factors)
+{
+	char wrong[KEYS_SENTENCE_BYTES];
+	struct key_value value;
+	char *equals = strstr(line, " = ");
+	if (equals == NULL)
+		return EPROTO;
+	*equals = '\0';
+	const struct key *key = keys_find(KEY_OF_SCENARIO, line);
+	if (key == NULL || keys_read(key, equals + 3, &value, wrong) != 0)
+		return EPROTO;
+	keys_store(key, &value, factors);
+	return 0;
+}
+
+/* The keys that a task omits if they have their default. */
+static void set_defaults(struct factors *factors)
+{
+	size_t count;
+	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
+	memset(factors, 0, sizeof(*factors));
+	for (size_t i = 0; i < count; i++) {
+		char ignored[KEYS_SENTENCE_BYTES];
+		struct key_value value;
+		if ((keys[i].later || keys[i].not_factor) &&
+		    keys_read(&keys[i], keys[i].fallback, &value, ignored) == 0)
+			keys_store(&keys[i], &value, factors);
+	}
+}
+
+/* EPROTO: another program's task, or another version's. */
+static int read_task(const char *task, struct factors *factors, int64_t *seed)
+{
+	size_t named = strlen(JOINED_TASK "\n");
+	int used = 0, failure = 0;
+	set_defaults(factors);
+	if ((strncmp(task, JOINED_TASK "\n", named) != 0 &&
+	     strncmp(task, JOINED_TIMED_TASK "\n", named) != 0) ||
+	    sscanf(task + named, "%" SCNd64 "\n%n", seed, &used) != 1 || used == 0)
+		return EPROTO;
+	char *text = strdup(task + named + used);
+	char *rest = text;
+	char *line;
+	if (text == NULL)
+		return ENOMEM;
+	while (failure == 0 && (line = strsep(&rest, "\n")) != NULL && line[0] != '\0')
+		failure = read_line(line, factors);
+	free(text);
+	return failure;
+}
+
+/* Where a joined worker waits for the common starts. */
+struct line {
+	struct gathering_place *place;
+	char *error;
+	bool failed;
+	bool timed;
+	struct joined_remote remote;
+	int64_t start_ns;          /* the latest common start, on this machine's clock */
+	int64_t measured_start_ns; /* the one before it; the last one is for closing */
+};
+
+/* Send ${word} and wait for the reply, which has a number in a timed run. */
+static int ask(struct line *line, const char *word, int64_t *number)
+{
+	struct turn heard = { .size_bytes = 0 };
+	uint64_t packed = 0;
+	int failure = gathering_await_reply(line->place, word, &heard, line->error);
+	if (failure == 0 && heard.size_bytes == sizeof(packed)) {
+		memcpy(&packed, heard.bytes, sizeof(packed));
+	} else if (failure == 0 && line->timed) {
+		sentence(line->error, GATHERING_ERROR_BYTES,
+		         "the coordinator sent a malformed reply");
+		failure = EPROTO;
+	}
+	*number = (int64_t)be64toh(packed);
+	line->failed = failure != 0;
+	return failure;
+}
+
+static int ready(void *context, int64_t *start_ns)
+{
+	struct line *line = context;
+	int64_t delay_ns;
+	int failure = ask(line, JOINED_READY, &delay_ns);
+	line->measured_start_ns = line->start_ns;
+	*start_ns = line->start_ns = dmonitor_clock_now_ns() + delay_ns;
+	if (delay_ns > 0)
+		dmonitor_clock_sleep_until(*start_ns);
+	return failure;
+}
+
+static int rest(void *context, bool finished, struct joined_resting *resting)
+{
+	int64_t count;
+	int failure = ask(context, finished ? JOINED_RESTING : JOINED_PEEK, &count);
+	*resting = (struct joined_resting){ .producers = (uint32_t)count % JOINED_CONSUMER_UNIT,
+		                            .consumers = (uint32_t)count / JOINED_CONSUMER_UNIT };
+	return failure;
+}
+
+/* In messages that stay within the server's limits, however long the run was. */
+static int send_result(struct window_worker *own, const struct line *line)
+{
+	size_t size = line->timed ? joined_timed_write(own, 0, NULL) : JOINED_RESULT_BYTES_MAX;
+	unsigned char *bytes = malloc(size);
+	int failure = 0;
+	if (bytes == NULL) {
+		sentence(line->error, GATHERING_ERROR_BYTES, "out of memory for the results");
+		return ENOMEM;
+	}
+	size = line->timed ? joined_timed_write(own, line->measured_start_ns, bytes)
+	                   : joined_result_write(own, bytes);
+	for (size_t at = 0; failure == 0 && at < size; at += TURNS_BYTES_MAX)
+		failure = gathering_tell(
+		    line->place, line->timed ? JOINED_PART : JOINED_RESULT, bytes + at,
+		    size - at < TURNS_BYTES_MAX ? size - at : TURNS_BYTES_MAX, line->error);
+	free(bytes);
+	return failure;
+}
+
+static int tell(const struct window *window, const struct line *line)
+{
+	struct window_worker *own = &window->own[line->place->index];
+	uint64_t told = 0;
+	if (workload_seat(window->factors, line->place->index).role == ROLE_LOCKER &&
+	    own->log.marks > 0) {
+		sentence(line->error, GATHERING_ERROR_BYTES,
+		         "the audit log is full after %zu entries; use a shorter duration",
+		         own->log.room);
+		return EOVERFLOW;
+	}
+	int failure = send_result(own, line);
+	if (failure == 0)
+		failure = gathering_tell_log(line->place, &own->log, &told, line->error);
+	if (failure == 0)
+		failure = gathering_tell(line->place, JOINED_DONE, NULL, 0, line->error);
+	return failure;
+}
+
+/* The results name the scenario's link, so the measured connection must use it. */
+static int find_endpoint(const char *joined, const struct factors *factors,
+                         char endpoint[SERVER_KEY_LINKED_BYTES], char *error)
+{
+	int failure = server_key_with_link(joined, factors->link, endpoint);
+	if (failure == EINVAL)
+		sentence(
+		    error, GATHERING_ERROR_BYTES,
+		    "the scenario's link is %sencrypted; join at an endpoint %s the prefix curve+",
+		    factors->link == LINK_CURVE ? "" : "not ",
+		    factors->link == LINK_CURVE ? "with" : "without");
+	else if (failure != 0)
+		sentence(error, GATHERING_ERROR_BYTES, "the endpoint is too long");
+	return failure;
+}
+
+int joined_work(struct gathering_place *place, const struct gathering_plan *plan, char *error)
+{
+	struct factors factors;
+	char endpoint[SERVER_KEY_LINKED_BYTES];
+	struct line line = { .place = place,
+		             .error = error,
+		             .remote = { .rest = rest, .context = &line } };
+	const struct window_line at = { .ready = ready, .context = &line };
+	struct window window = { .factors = &factors,
+		                 .name = plan->buffer,
+		                 .remote = &line.remote };
+	int failure = read_task(plan->task, &factors, &window.seed);
+	if (failure != 0 || place->index >= workload_workers(&factors)) {
+		sentence(error, GATHERING_ERROR_BYTES,
+		         "the coordinator is a different program or an incompatible version");
+		return EPROTO;
+	}
+	if ((failure = find_endpoint(plan->endpoint, &factors, endpoint, error)) != 0)
+		return failure;
+	window.engine = engine_of(factors.engine);
+	line.timed = joined_is_timed(&factors);
+	struct route *route = NULL;
+	failure = route_open_direct(&factors, endpoint, &route);
+	window.route = route;
+	if (failure == 0)
+		failure = window_init(&window);
+	if (failure != 0) {
+		route_close(&route);
+		sentence(error, GATHERING_ERROR_BYTES, "cannot allocate memory for the results: %s",
+		         strerror(failure));
+		return failure;
+	}
+	failure = window_worker_at(&window, place->index, &at);
+	if (failure != 0 && !line.failed)
+		sentence(error, GATHERING_ERROR_BYTES, "%s", window.own[place->index].error);
+	if (failure == 0)
+		failure = tell(&window, &line);
+	window_fini(&window);
+	route_close(&route);
+	return failure;
+}

@@ -1,0 +1,191 @@
+/* rounds.c: a worker's life in a run with faults, and how it ends a round. */
+#include "rounds.h"
+
+#include <errno.h>
+#include <sys/param.h>
+
+#include "monitor/base/clock.h"
+#include "rounds_guard.h"
+
+/* How often a worker that waits for an arrival checks whether the round has ended. */
+#define GLANCE_NS (20 * DMONITOR_NS_PER_MS)
+enum { GLANCING_WORKERS = 1024 };
+
+bool rounds_over(const struct rounds *rounds)
+{
+	return atomic_load(&rounds->phase) != ROUNDS_RUN || atomic_load(&rounds->full) != 0;
+}
+
+size_t rounds_log_room(const struct factors *factors)
+{
+	if (!workload_has_queue(factors))
+		return ROUNDS_LOG_ENTRIES;
+	/* Batches fill a log faster, and its second half must hold the backlog. */
+	const int64_t speedup = factors->batch < 16 ? factors->batch : 16;
+	return (size_t)(speedup * ROUNDS_LOG_ENTRIES + 2 * factors->capacity);
+}
+
+void rounds_logged(const struct window *window, size_t index)
+{
+	struct window_worker *own = &window->own[index];
+	if (own->log.count > own->log.room / 2)
+		atomic_store(&window->rounds->full, 1);
+	own->rounds.unknown = own->watch.unknown;
+}
+
+static bool in_variables(const struct window *window)
+{
+	return window->factors->storage == BOUNDED_BUFFER_VARIABLES;
+}
+
+enum audit_doubt rounds_unconfirmed(const struct window *window)
+{
+	return in_variables(window) ? AUDIT_UNCONFIRMED : AUDIT_LATE;
+}
+
+static void doubt_latest(struct audit_log *log, enum audit_doubt doubt)
+{
+	if (log->count > 0 && log->doubts[log->count - 1] == AUDIT_CERTAIN)
+		log->doubts[log->count - 1] = (uint8_t)doubt;
+}
+
+void rounds_doubt_open_exit(const struct window *window, size_t index)
+{
+	struct window_worker *own = &window->own[index];
+	if (own->log.count > 0 && window->factors->exit_mode == EXIT_ASYNC &&
+	    own->log.entries[own->log.count - 1].token == own->watch.owned)
+		doubt_latest(&own->log, rounds_unconfirmed(window));
+}
+
+void rounds_log_lost(const struct window *window, size_t index)
+{
+	if (in_variables(window))
+		rounds_doubt_open_exit(window, index);
+	else if (!workload_has_queue(window->factors))
+		doubt_latest(&window->own[index].log, AUDIT_LATE);
+}
+
+bool rounds_await_arrival(const struct window *window, int64_t due_ns)
+{
+	const struct rounds *rounds = window->rounds;
+	/* A round rarely ends early, so very many workers check for that less often. */
+	const int64_t rare_ns = GLANCE_NS * (int64_t)(window->workers / GLANCING_WORKERS);
+	for (int64_t now_ns; due_ns - (now_ns = dmonitor_clock_now_ns()) > 2 * GLANCE_NS;) {
+		if (rounds_over(rounds))
+			return false;
+		const int64_t next_ns = MIN(MIN(now_ns + rare_ns, rounds->planned_end_ns), due_ns);
+		dmonitor_clock_sleep_until(MAX(now_ns + GLANCE_NS, next_ns));
+	}
+	return true;
+}
+
+/* Count the arrivals of this round that the worker never started as skipped. */
+static void skip_overdue(struct player *player)
+{
+	int64_t end_ns = player->window->rounds->end_ns;
+	while (player_pending_arrival(player) < end_ns) {
+		player->own->rounds.arrivals = player->drawn;
+		(void)tally_arrive(player->tally, player->pending_ns, end_ns, true, 0);
+	}
+}
+
+/* Put a mark, and repeat that until one is certain to be in the buffer. */
+static int put_mark(struct player *player)
+{
+	struct window_worker *own = player->own;
+	actor_make_mark(&player->actor, atomic_load(&player->window->rounds->round));
+	for (;;) {
+		uint64_t unknown = own->watch.unknown;
+		bool lost = false;
+		int failure = actor_put(&player->actor);
+		if (failure == 0 && in_variables(player->window))
+			failure = guard_confirm(player, &lost);
+		if (failure != 0 || (!lost && own->watch.unknown == unknown))
+			return failure;
+	}
+}
+
+/* The last producer of a buffer to finish gives each of its consumers a mark. */
+static int finish_producing(struct player *player)
+{
+	const struct window *window = player->window;
+	bool lost;
+	int failure = guard_confirm(player, &lost);
+	if (failure != 0 || window_rest(window, player->monitor, ROLE_PRODUCER, true).producers <
+	                        player_companions(player, ROLE_PRODUCER))
+		return failure;
+	size_t consumers = player_companions(player, ROLE_CONSUMER);
+	for (size_t i = 0; failure == 0 && i < consumers; i++)
+		failure = put_mark(player);
+	return failure;
+}
+
+/* The last producer of a queue waits for the items of failed consumers to come back and be
+ * acknowledged. A mark may be lost with a session, so it puts marks until all consumers have
+ * finished. */
+static int finish_queue(struct player *player)
+{
+	struct joined_resting resting;
+	(void)player_rest(player, true, &resting);
+	if (player->seat.role != ROLE_PRODUCER ||
+	    resting.producers < player_companions(player, ROLE_PRODUCER))
+		return 0;
+	int failure = player->engine->join(player->connection);
+	while (failure == 0 && resting.consumers < player_companions(player, ROLE_CONSUMER)) {
+		size_t length;
+		failure = player->engine->length(player->connection, &length);
+		if (failure == 0 && length == 0)
+			failure = player_put_marks(player, 1, player->actor.end_mark);
+		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + DMONITOR_NS_PER_MS);
+		(void)player_rest(player, false, &resting);
+	}
+	return failure;
+}
+
+static int play_round(struct player *player)
+{
+	const struct rounds *rounds = player->window->rounds;
+	player->left = UINT64_MAX;
+	/* A consumer ignores duplicated marks of earlier rounds. */
+	player->actor.end_mark = atomic_load(&rounds->round);
+	int failure = player_play(player);
+	if (failure != 0)
+		return failure;
+	/* After a full log there may still be faults, which must not hit the marks. */
+	while (atomic_load(&rounds->phase) == ROUNDS_RUN)
+		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + DMONITOR_NS_PER_MS);
+	if (player->tally->open)
+		skip_overdue(player);
+	if (player_has_item(player) && workload_has_queue(player->window->factors))
+		return finish_queue(player);
+	return player->seat.role == ROLE_PRODUCER ? finish_producing(player) : 0;
+}
+
+int rounds_live(struct player *player, const struct window_line *line)
+{
+	const struct rounds *rounds = player->window->rounds;
+	struct window_worker *own = player->own;
+	struct guard guard;
+	int64_t start_ns;
+	int failure = guard_open(&guard, player);
+	/* A replacement joins a round that is in progress. */
+	if (failure == 0 && own->rounds.replaced == 0) {
+		tally_clear(player->tally);
+		failure = line->ready(line->context, &start_ns);
+		own->lateness_ns = dmonitor_clock_now_ns() - rounds->first_start_ns;
+	}
+	if (failure == 0)
+		player_begin(player, rounds->first_start_ns, PLAYER_ENDLESS_NS);
+	while (failure == 0 && atomic_load(&rounds->phase) != ROUNDS_END) {
+		failure = play_round(player);
+		if (failure == 0)
+			failure = line->ready(line->context, &start_ns);
+	}
+	if (failure == EPROTO)
+		(void)guard_fail(player, failure,
+		                 "get returned a corrupt item that no producer wrote");
+	else if (failure != 0)
+		(void)guard_fail(player, failure, "cannot continue the round");
+	guard_close(&guard);
+	return failure;
+}

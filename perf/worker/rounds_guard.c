@@ -1,0 +1,292 @@
+/* rounds_guard.c: see rounds_guard.h. */
+#include "rounds_guard.h"
+
+#include <errno.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "monitor/base/clock.h"
+#include "monitor/base/sentence.h"
+#include "window_court.h"
+
+/* How long to try for a new session: longer than any server or proxy refuses one. */
+#define PATIENCE_S 30
+
+int guard_fail(struct player *player, int failure, const char *what)
+{
+	struct window_worker *own = player->own;
+	if (own->error[0] == '\0')
+		sentence(own->error, sizeof(own->error), "%s: %s", what, engine_strerror(failure));
+	return failure;
+}
+
+/* Publish the worker's state, by which the director chooses victims. */
+static void set_phase(const struct guard *guard, enum bounded_buffer_phase phase)
+{
+	__atomic_store_n(&guard->player->own->watch.phase, phase, __ATOMIC_RELEASE);
+}
+
+static int connect_patiently(struct guard *guard)
+{
+	struct window_worker *own = guard->player->own;
+	int64_t deadline_ns = dmonitor_clock_now_ns() + PATIENCE_S * DMONITOR_NS_PER_S;
+	char why[KEYS_SENTENCE_BYTES];
+	int failure;
+	while ((failure = player_open(guard->player, &guard->connection)) != 0 &&
+	       dmonitor_clock_now_ns() < deadline_ns)
+		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + DMONITOR_NS_PER_MS);
+	memcpy(why, own->error, sizeof(why));
+	own->error[0] = '\0';
+	if (failure != 0)
+		sentence(own->error, sizeof(own->error),
+		         "cannot open a session after retrying for %d s: %s", PATIENCE_S, why);
+	return failure;
+}
+
+/* Replace a lost session. The new one is opened first: if all workers lost their sessions at once,
+ * the last close would remove the buffer's items. */
+static int reconnect(struct guard *guard)
+{
+	struct player *player = guard->player;
+	void *lost = guard->connection;
+	int again = player_has_item(player) ? guard->real->look(lost) : guard->real->enter(lost, 0);
+	if (again != ESTALE)
+		return guard_fail(
+		    player, ENOTCONN,
+		    "the client library reported a lost session, but the session is still valid");
+	player->own->rounds.sessions_lost++;
+	rounds_log_lost(player->window, player->index);
+	guard->connection = NULL;
+	set_phase(guard, BOUNDED_BUFFER_OUTSIDE);
+	int failure = connect_patiently(guard);
+	(void)guard->real->close(&lost);
+	return failure;
+}
+
+static void note_start(struct guard *guard)
+{
+	guard->fault = atomic_load(&guard->player->window->rounds->armed);
+}
+
+/* An operation has ended under ${token}. Report that if the director waits for it. An operation
+ * that started before the fault shows nothing, because its grant may already have been in transit.
+ */
+static void note_progress(const struct guard *guard, uint64_t token)
+{
+	struct rounds *rounds = guard->player->window->rounds;
+	if (guard->fault == 0 || guard->fault != atomic_load(&rounds->armed) ||
+	    token <= atomic_load(&guard->player->own->rounds.awaited_token))
+		return;
+	int64_t none = 0;
+	const uint64_t one = 1;
+	if (atomic_compare_exchange_strong(&rounds->gone_on_ns, &none, dmonitor_clock_now_ns()) &&
+	    write(rounds->news_fd, &one, sizeof(one)) < 0)
+		return; /* the counter is full, so the director wakes anyway */
+}
+
+/* Whether the call that returned *${failure} had no effect and must be repeated. */
+static bool must_repeat(struct guard *guard, int *failure)
+{
+	if (*failure == ESTALE)
+		return (*failure = reconnect(guard)) == 0;
+	return *failure == ETIMEDOUT;
+}
+
+/* The actor logs a transfer that ended with ECONNABORTED as unconfirmed. */
+static int end_transfer(struct guard *guard, int failure, const char *what)
+{
+	if (failure != 0 && failure != ECONNABORTED)
+		return guard_fail(guard->player, failure, what);
+	note_progress(guard, guard->real->token(guard->connection));
+	return failure;
+}
+
+static int guard_put(void *context, const void *item, size_t size_bytes)
+{
+	struct guard *guard = context;
+	int failure;
+	rounds_logged(guard->player->window, guard->player->index);
+	do {
+		note_start(guard);
+		failure = guard->real->put(guard->connection, item, size_bytes);
+	} while (must_repeat(guard, &failure));
+	return end_transfer(guard, failure, "put failed");
+}
+
+static int guard_get(void *context, void *item, size_t room_bytes, size_t *size_bytes)
+{
+	struct guard *guard = context;
+	int failure;
+	rounds_logged(guard->player->window, guard->player->index);
+	do {
+		note_start(guard);
+		failure = guard->real->get(guard->connection, item, room_bytes, size_bytes);
+	} while (must_repeat(guard, &failure));
+	return end_transfer(guard, failure, "get failed");
+}
+
+static int guard_put_many(void *context, struct bounded_buffer_item *items, size_t count,
+                          size_t *added)
+{
+	struct guard *guard = context;
+	int failure;
+	rounds_logged(guard->player->window, guard->player->index);
+	*added = 0;
+	do {
+		size_t more = 0;
+		note_start(guard);
+		failure =
+		    guard->real->put_many(guard->connection, items + *added, count - *added, &more);
+		*added += more;
+	} while (must_repeat(guard, &failure));
+	return end_transfer(guard, failure, "put failed");
+}
+
+/* Returns ESTALE after replacing a lost session, because the actor has lost its reservations. */
+static int guard_get_many(void *context, struct bounded_buffer_item *items, size_t max_count,
+                          size_t *count)
+{
+	struct guard *guard = context;
+	int failure;
+	rounds_logged(guard->player->window, guard->player->index);
+	note_start(guard);
+	failure = guard->real->get_many(guard->connection, items, max_count, count);
+	if (failure == ESTALE)
+		return reconnect(guard) == 0 ? ESTALE : ENOTCONN;
+	return failure == ETIMEDOUT ? 0 : end_transfer(guard, failure, "get failed");
+}
+
+/* The next get deals with a lost session. */
+static int guard_ack(void *context, const struct bounded_buffer_item *items, size_t count)
+{
+	const struct guard *guard = context;
+	return guard->real->ack(guard->connection, items, count);
+}
+
+static int guard_join(void *context)
+{
+	struct guard *guard = context;
+	int failure;
+	do
+		failure = guard->real->join(guard->connection);
+	while (failure == ECONNABORTED || must_repeat(guard, &failure));
+	return failure;
+}
+
+static int guard_length(void *context, size_t *length)
+{
+	struct guard *guard = context;
+	int failure;
+	do
+		failure = guard->real->length(guard->connection, length);
+	while (failure == ECONNABORTED || must_repeat(guard, &failure));
+	return failure;
+}
+
+static uint64_t guard_token(void *context)
+{
+	const struct guard *guard = context;
+	return guard->real->token(guard->connection);
+}
+
+int guard_confirm(struct player *player, bool *lost)
+{
+	struct guard *guard = player->connection;
+	int failure;
+	*lost = false;
+	if (player->window->factors->exit_mode != EXIT_ASYNC)
+		return 0;
+	do
+		failure = guard->real->look(guard->connection);
+	while (failure == ECONNABORTED || failure == ETIMEDOUT);
+	*lost = failure == ESTALE;
+	if (*lost)
+		return reconnect(guard);
+	return failure == 0
+	           ? 0
+	           : guard_fail(player, failure, "cannot confirm the preceding asynchronous exits");
+}
+
+static int guard_enter(void *context, size_t monitor)
+{
+	struct guard *guard = context;
+	int failure;
+	do {
+		note_start(guard);
+		set_phase(guard, BOUNDED_BUFFER_ENTERING);
+		failure = guard->real->enter(guard->connection, monitor);
+	} while (failure == ECONNABORTED || must_repeat(guard, &failure));
+	if (failure != 0)
+		return guard_fail(guard->player, failure, "enter failed");
+	/* The token is 0 if the library is reconnecting. */
+	guard->token = guard->real->owner_token(guard->connection, monitor);
+	if (guard->token != 0) {
+		__atomic_store_n(&guard->player->own->watch.token, guard->token, __ATOMIC_RELEASE);
+		court_claim(guard->player, monitor, guard->token);
+	}
+	set_phase(guard, BOUNDED_BUFFER_INSIDE);
+	return 0;
+}
+
+static int guard_exit(void *context, size_t monitor)
+{
+	struct guard *guard = context;
+	if (guard->token != 0)
+		court_verify(guard->player, monitor, guard->token);
+	int failure = guard->real->exit(guard->connection, monitor);
+	set_phase(guard, BOUNDED_BUFFER_OUTSIDE);
+	if (failure == 0)
+		note_progress(guard, guard->token);
+	if (failure == ESTALE)
+		return reconnect(guard);
+	/* The monitor is released even if the server has not confirmed the exit. */
+	return failure == 0 || failure == ECONNABORTED
+	           ? 0
+	           : guard_fail(guard->player, failure, "exit failed");
+}
+
+static int guard_signal(void *context, size_t monitor, const char *condition)
+{
+	struct guard *guard = context;
+	int failure = guard->real->signal(guard->connection, monitor, condition);
+	/* The exit that follows deals with a lost session. */
+	return failure == 0 || failure == ESTALE || failure == ECONNABORTED
+	           ? 0
+	           : guard_fail(guard->player, failure, "signal failed");
+}
+
+static int guard_check(void *context, size_t monitor)
+{
+	const struct guard *guard = context;
+	return guard->real->check(guard->connection, monitor);
+}
+
+int guard_open(struct guard *guard, struct player *player)
+{
+	/* Not "audited": the roles' own checks and marks assume that no worker fails. */
+	*guard = (struct guard){ .engine = { .name = player->engine->name,
+		                             .put = guard_put,
+		                             .get = guard_get,
+		                             .put_many = guard_put_many,
+		                             .get_many = guard_get_many,
+		                             .ack = guard_ack,
+		                             .join = guard_join,
+		                             .length = guard_length,
+		                             .token = guard_token,
+		                             .enter = guard_enter,
+		                             .exit = guard_exit,
+		                             .signal = guard_signal,
+		                             .check = guard_check },
+		                 .real = player->engine,
+		                 .player = player };
+	player_use(player, &guard->engine, guard);
+	return connect_patiently(guard);
+}
+
+void guard_close(struct guard *guard)
+{
+	/* The session may have been lost after the last operation. */
+	(void)guard->real->close(&guard->connection);
+	set_phase(guard, BOUNDED_BUFFER_OUTSIDE);
+	player_use(guard->player, guard->real, NULL);
+}

@@ -1,0 +1,54 @@
+/*
+ * samples.h: one worker's records of operations: all of them while there is room, and from then on
+ * a uniform random sample of all of them (reservoir sampling). A block has no pointers, so it can
+ * lie in shared memory or be copied to another process. Adding allocates nothing. Pure.
+ */
+#ifndef PERF_SAMPLES_H
+#define PERF_SAMPLES_H
+
+#include <stddef.h>
+#include <stdint.h>
+
+#include "sim/distribution.h"
+#include "perf/run/sample.h"
+#include "perf/scenario/operation.h"
+
+struct samples {
+	uint64_t room;
+	uint64_t seen;     /* operations so far; the first samples_kept() rows are valid */
+	int64_t origin_ns; /* the start of the first window since the last reset; 0: none yet */
+	uint32_t worker;
+	uint32_t operation; /* the worker's main one */
+	struct distribution_random random;
+	struct sample rows[];
+};
+
+/* The size of a block with room for ${room} rows. */
+size_t samples_bytes(uint64_t room);
+
+/* The block draws from a random stream that nothing else with this ${seed} uses. */
+void samples_init(struct samples *samples, uint64_t room, uint64_t seed, size_t worker,
+                  enum operation operation);
+
+/* Write to every page without changing it, so that adding causes no page fault in this process.
+ * ${samples} may be NULL, as in samples_reset(). */
+void samples_touch(struct samples *samples);
+
+/* Forget all operations, such as those of the warm-up. */
+void samples_reset(struct samples *samples);
+
+/* Offer an operation. Its times are readings of the clock; its worker is filled in. */
+void samples_add(struct samples *samples, struct sample sample);
+
+uint64_t samples_kept(const struct samples *samples);
+
+/**
+ * samples_choose(blocks, count, most, seed, rows):
+ * Copy up to ${most} rows of ${count} blocks to ${rows}, ordered by start, so that every operation
+ * that any block has seen is equally likely to be among them. Returns their number, which is less
+ * than ${most} if there were fewer operations, or if a block had no room for its share.
+ */
+size_t samples_choose(const struct samples *const *blocks, size_t count, uint64_t most,
+                      uint64_t seed, struct sample *rows);
+
+#endif

@@ -1,0 +1,218 @@
+/* window.c: the harness's side of a measured window. */
+#include "window.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "monitor/base/clock.h"
+#include "monitor/base/sentence.h"
+#include "perf/scenario/server_key.h"
+#include "joined.h"
+#include "joined_audit.h"
+#include "window_collect.h"
+#include "window_worker.h"
+
+static const char *error_of(const void *context, size_t index)
+{
+	const struct window *window = context;
+	return window->own[index].error;
+}
+
+static uint64_t done(const void *context)
+{
+	const struct window *window = context;
+	uint64_t sum = 0;
+	for (size_t i = 0; i < window_recorders(window); i++) {
+		enum workload_role role;
+		const struct window_worker *recorder = window_recorder(window, i, &role);
+		if (workload_counts(role))
+			sum += __atomic_load_n(&recorder->tally.done, __ATOMIC_RELAXED);
+	}
+	return sum;
+}
+
+/* Of the interval before the present one: in that nothing ends any more. */
+static int64_t p99_ns(const void *context)
+{
+	const struct window *window = context;
+	enum operation_clock clock =
+	    window->factors->mode == MODE_OPEN ? OPERATION_RESPONSE : OPERATION_SERVICE;
+	int64_t now_ns = dmonitor_clock_now_ns();
+	struct series_interval sum = { .count = 0 };
+	for (size_t i = 0; i < window_recorders(window); i++) {
+		enum workload_role role;
+		const struct series *series =
+		    &window_recorder(window, i, &role)->tally.series[clock];
+		int64_t start_ns = __atomic_load_n(&series->start_ns, __ATOMIC_RELAXED);
+		int64_t index = start_ns > 0 && now_ns > start_ns
+		                    ? (now_ns - start_ns) / series->interval_ns - 1
+		                    : -1;
+		if (index >= 0 && (size_t)index < series->count)
+			series_peek(series, (size_t)index, &sum);
+	}
+	return series_quantile(&sum, 0.99);
+}
+
+static int play(struct run *run, struct window *window)
+{
+	int64_t start_ns;
+	int failure = run_await(run, workers_await_ready, "connecting");
+	window_begin(window);
+	if (failure == 0 && window_has_warmup(window)) {
+		run_go(run, RUN_START_LEAD_NS);
+		failure = run_await(run, workers_await_ready, "warming up");
+		for (size_t i = 0; window->pools != NULL && i < WORKLOAD_ROLES; i++) {
+			window_keep_warmup(&window->pools[i]);
+			tally_clear(&window->pools[i].tally);
+		}
+		window_begin(window);
+	}
+	static const char *const fills[] = { "filling the buffer", "inspecting the buffer" };
+	for (int i = 0; window->factors->prefill == PREFILL_HALF && failure == 0 && i < 2; i++) {
+		run_go(run, 0);
+		failure = run_await(run, workers_await_ready, fills[i]);
+	}
+	if (failure == 0)
+		failure = run_measure(run, &start_ns);
+	if (failure != 0)
+		return failure;
+	run_go(run, 0);
+	if (window->gathering == NULL &&
+	    (failure = run_await(run, workers_await_ready, "draining the buffer")) == 0)
+		run_go(run, 0);
+	if (failure == 0)
+		failure = run_await(run, workers_await_end, "closing");
+	/* Who has joined tells what it has measured only now. */
+	if (failure == 0 || window->gathering == NULL)
+		window_collect(window, start_ns, run->result);
+	return failure;
+}
+
+void window_describe(const struct audit_result *audited, const struct window_result *seen,
+                     char text[KEYS_TEXT_BYTES])
+{
+	if (!audit_ok(audited))
+		audit_describe(audited, text, KEYS_TEXT_BYTES);
+	else if (seen->intrusions > 0)
+		sentence(text, KEYS_TEXT_BYTES,
+		         "%lld violations of mutual exclusion or fencing token order",
+		         (long long)seen->intrusions);
+	else
+		sentence(text, KEYS_TEXT_BYTES, "%lld wakeups without a signal",
+		         (long long)seen->unsignalled);
+}
+
+static void audit(struct run *run, const struct window *window)
+{
+	struct run_result *result = run->result;
+	uint64_t intrusions, unsignalled;
+	char what[KEYS_TEXT_BYTES];
+	if (!window->engine->audited) {
+		result->audit = RUN_AUDIT_UNCHECKED;
+		return;
+	}
+	int failure = window_audit(window, &result->audited, &intrusions, &unsignalled);
+	if (failure == 0 && window->gathering != NULL)
+		failure = joined_audit(window, &intrusions);
+	if (failure != 0) {
+		run_fail(run, "cannot audit the run: %s", strerror(failure));
+		return;
+	}
+	if (!window_of_items(window)) {
+		result->window.intrusions = (int64_t)intrusions;
+		result->window.unsignalled = (int64_t)unsignalled;
+	}
+	bool good = audit_ok(&result->audited) && intrusions + unsignalled == 0;
+	result->audit = good ? RUN_AUDIT_OK : RUN_AUDIT_VIOLATED;
+	if (good)
+		return;
+	window_describe(&result->audited, &result->window, what);
+	run_fail(run, "audit: %s", what);
+}
+
+/* What is wrong with the numbers. */
+static void check(struct run *run)
+{
+	const struct run_result *result = run->result;
+	for (enum operation operation = 0; operation < OPERATIONS; operation++) {
+		if (result->latency[operation][OPERATION_SERVICE].negative > 0 ||
+		    result->latency[operation][OPERATION_RESPONSE].negative > 0)
+			run_fail(run, "the clock ran backwards");
+	}
+	if (result->operations == 0)
+		run_fail(run, "no operation that started in the measurement window completed; "
+		              "raise duration or drain");
+}
+
+/* By which an engine finds what the dead have left: what any worker has told. */
+static const char *find_trace(const struct window *window)
+{
+	size_t i = 0;
+	while (i + 1 < window->workers && window->own[i].trace[0] == '\0')
+		i++;
+	return window->own[i].trace;
+}
+
+/* Who was killed could not close, and a server that is not ours keeps variables. */
+static void clean_up(struct run *run, const struct window *window)
+{
+	const char *trace = find_trace(window);
+	bool killed = run->result->status != RUN_OK || window->rounds != NULL;
+	bool remains = killed && trace[0] != '\0' && window->engine->remove != NULL;
+	char name[KEYS_TEXT_BYTES];
+	size_t producers = workload_count(window->factors, ROLE_PRODUCER);
+	size_t buffers = producers > 0 ? workload_monitors(window->factors, ROLE_PRODUCER) : 0;
+	for (size_t i = 0; i < buffers; i++) {
+		window_buffer_name(window, i, name);
+		if (remains)
+			window->engine->remove(trace, name);
+		run_discard_buffer(run, name);
+	}
+	sentence(name, sizeof(name), "%s/monitor", window->name);
+	if (remains)
+		window->engine->remove(trace, name);
+}
+
+int window_open(struct run *run, const struct factors *factors, struct window *window)
+{
+	*window = (struct window){ .factors = factors,
+		                   .engine = run->engine,
+		                   .route = run->route,
+		                   .recording = run->recording,
+		                   .name = run->buffer_name,
+		                   .seed = run->request->seed,
+		                   .gathering = run->gathering };
+	bool joins = run->gathering != NULL;
+	int failure = window_init(window);
+	if (failure != 0)
+		return run_fail(run, "cannot allocate shared memory for the workers: %s",
+		                strerror(failure));
+	run->cast = (struct run_cast){ .count = window->workers,
+		                       .work = joins ? joined_stand_in : window_worker,
+		                       .name = window_worker_name,
+		                       .context = window,
+		                       .error = error_of,
+		                       .done = done,
+		                       .p99_ns = window_of_items(window) ? NULL : p99_ns,
+		                       .missing = joins ? joined_missing : NULL };
+	return 0;
+}
+
+void window_close(struct run *run, struct window *window)
+{
+	workers_free(&run->workers);
+	clean_up(run, window);
+	window_fini(window);
+}
+
+void window_run(struct run *run)
+{
+	struct window window;
+	if (window_open(run, run->factors, &window) != 0)
+		return;
+	if (run_start_workers(run) == 0 && play(run, &window) == 0) {
+		audit(run, &window);
+		check(run);
+	}
+	window_close(run, &window);
+}

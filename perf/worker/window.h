@@ -1,0 +1,29 @@
+/*
+ * window.h: a run without faults: its workers do what their workload asks of them while a measured
+ * window lasts, and what began in it is timed. A run of so many items is a window that ends when
+ * all are through.
+ *
+ * A warm-up is a window too, which counts nowhere. All meet behind each: so the measured one begins
+ * at one instant for all. Only the items in the buffers carry over (item_gate.h).
+ */
+#ifndef PERF_WINDOW_H
+#define PERF_WINDOW_H
+
+#include "perf/run/run_internal.h"
+#include "window_shared.h"
+
+/* Do the run ${run}, whose server is there, and fill in its result, but for what is said of any
+ * run. What goes wrong is noted by run_fail(). */
+void window_run(struct run *run);
+
+/* The first and the last step of window_run(), for a caller that directs the workers itself.
+ * window_open() maps a window with ${factors} and sets the run's cast; on failure it fails the run.
+ * window_close() ends the workers and removes what they left behind. */
+int window_open(struct run *run, const struct factors *factors, struct window *window);
+void window_close(struct run *run, struct window *window);
+
+/* Describe the violation that the audit of the items, or else of the monitors, has found. */
+void window_describe(const struct audit_result *audited, const struct window_result *seen,
+                     char text[KEYS_TEXT_BYTES]);
+
+#endif

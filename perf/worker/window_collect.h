@@ -1,0 +1,12 @@
+/* window_collect.h: from what each worker has measured to what is known of the run. */
+#ifndef PERF_WINDOW_COLLECT_H
+#define PERF_WINDOW_COLLECT_H
+
+#include "perf/run/run.h"
+#include "window_shared.h"
+
+/* Fill in *${result} for a window that began at ${start_ns}. All workers rest. Without memory it
+ * has no intervals, or no lines on workers. */
+void window_collect(const struct window *window, int64_t start_ns, struct run_result *result);
+
+#endif

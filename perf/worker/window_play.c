@@ -1,0 +1,214 @@
+/*
+ * window_play.c: those whose operations stand by themselves: who puts, who gets, who enters and
+ * exits. Nothing here allocates, prints or locks, but for what the engine does: that is what is
+ * measured.
+ */
+#include "monitor/base/clock.h"
+#include "item_gate.h"
+#include "window_court.h"
+#include "window_worker.h"
+
+size_t player_companions(const struct player *player, enum workload_role role)
+{
+	return window_members(player->window, role, player->monitor);
+}
+
+int player_rest(struct player *player, bool finished, struct joined_resting *resting)
+{
+	const struct joined_remote *remote = player->window->remote;
+	if (remote != NULL)
+		return remote->rest(remote->context, finished, resting);
+	*resting = window_rest(player->window, player->monitor, player->seat.role, finished);
+	return 0;
+}
+
+int player_put_marks(struct player *player, size_t count, uint32_t number)
+{
+	int failure = 0;
+	for (size_t i = 0; i < count && failure == 0; i++) {
+		actor_make_mark(&player->actor, number);
+		failure = actor_put(&player->actor);
+	}
+	return failure;
+}
+
+/* Where nobody knows how many items there will be, the last producer of a buffer gives each of its
+ * consumers a mark, behind all items. */
+static int rest(struct player *player)
+{
+	struct joined_resting resting;
+	if (!player->engine->audited || window_of_items(player->window))
+		return 0;
+	int failure = player_rest(player, true, &resting);
+	if (failure != 0 || resting.producers < player_companions(player, ROLE_PRODUCER))
+		return failure;
+	return player_put_marks(player, player_companions(player, ROLE_CONSUMER), 0);
+}
+
+/* Set the timestamps of ${count} log entries from ${first} on. */
+static void stamp(struct player *player, size_t first, size_t count, int64_t at_ns)
+{
+	struct item_trace *traces = player->window->traces;
+	if (traces == NULL || first + count > player->own->log.room)
+		return;
+	for (size_t i = first; i < first + count; i++)
+		traces[player->index].stamps[i] = at_ns;
+}
+
+static void stamp_get(struct player *player)
+{
+	const struct actor *actor = &player->actor;
+	stamp(player, actor->log->count - actor->count, actor->count, actor->end_ns);
+}
+
+/* How many of ${items} fit into one call. */
+static size_t batch_of(const struct player *player, uint64_t items)
+{
+	const uint64_t batch = (uint64_t)player->window->factors->batch;
+	return (size_t)(items < batch ? items : batch);
+}
+
+int player_move(struct player *player, uint64_t count, bool stamped)
+{
+	struct actor *actor = &player->actor;
+	const struct audit_log *log = actor->log;
+	const uint64_t goal = log->count + log->marks + count;
+	int failure = 0;
+	while (failure == 0 && log->count + log->marks < goal) {
+		const size_t batch = batch_of(player, goal - log->count - log->marks);
+		if (player->seat.role == ROLE_PRODUCER) {
+			actor_make_many(actor, batch);
+			failure = actor_put(actor);
+		} else if ((failure = actor_get_many(actor, batch)) == 0 && stamped) {
+			stamp_get(player);
+		}
+	}
+	return failure != 0 ? failure : actor_ack(actor);
+}
+
+/* In an open loop, add the other items that are due at *${begin_ns} to the next put. */
+static void fill_batch(struct player *player, int64_t *begin_ns)
+{
+	const struct factors *factors = player->window->factors;
+	size_t count = 1;
+	while (count < (size_t)factors->batch) {
+		const int64_t due_ns = player_pending_arrival(player);
+		if (due_ns > *begin_ns || due_ns >= player->tally->end_ns)
+			break;
+		player->own->rounds.arrivals = player->drawn;
+		if (tally_arrive(player->tally, due_ns, *begin_ns, due_ns < player->actor.end_ns,
+		                 factors->max_lag_ns))
+			stamp(player, player->own->log.count + count++, 1, due_ns);
+	}
+	if (count > 1) {
+		actor_make_many(&player->actor, count);
+		*begin_ns = dmonitor_clock_now_ns();
+	}
+}
+
+int player_produce(struct player *player)
+{
+	struct actor *actor = &player->actor;
+	const bool gated = item_gate_applies(player);
+	const bool open = player->tally->open;
+	int64_t due_ns, begin_ns;
+	for (;;) {
+		const size_t first = actor->log->count;
+		const size_t count = open ? 1 : batch_of(player, player->left);
+		actor_make_many(actor, count);
+		if (!player_next(player, count, &due_ns, &begin_ns) ||
+		    (gated && !item_gate_pass(player, begin_ns)))
+			return gated ? item_gate_close(player) : rest(player);
+		/* If this worker is killed, the put is logged or the director has it repeated. */
+		if (player->window->rounds != NULL) {
+			player->own->rounds.due_ns = due_ns;
+			stamp(player, first, count, due_ns);
+		}
+		if (open)
+			fill_batch(player, &begin_ns);
+		int failure = actor_put(actor);
+		if (failure != 0)
+			return failure;
+		stamp(player, first, count, due_ns);
+		player->own->operations += actor->count;
+		tally_end_batch(player->tally, due_ns, begin_ns, actor->end_ns, actor->count);
+	}
+}
+
+/* Whether a producer of this player's buffer still has arrivals of the window to put. */
+static bool producers_are_behind(const struct player *player)
+{
+	return __atomic_load_n(&player->window->resting[player->monitor], __ATOMIC_RELAXED) <
+	       player_companions(player, ROLE_PRODUCER);
+}
+
+/* A batch may have included the end marks of other consumers. In a run with faults, the last
+ * producer replaces them. */
+static int finish_consuming(struct player *player, bool gated)
+{
+	const size_t ends = player->actor.ends;
+	int failure = actor_ack(&player->actor);
+	if (failure == 0 && ends > 1 && player->window->rounds == NULL)
+		failure = player_put_marks(player, ends - 1, 0);
+	return failure == 0 && gated ? item_gate_close(player) : failure;
+}
+
+int player_consume(struct player *player)
+{
+	struct actor *actor = &player->actor;
+	const struct window *window = player->window;
+	const bool gated = item_gate_applies(player);
+	const int64_t end_ns = player->tally->end_ns;
+	/* In an open loop, consumers keep their pace during the drain, or late items would look
+	 * faster than they are. Their gets count for as long as the late puts extend the run. */
+	const bool paced =
+	    window->traces != NULL && workload_run_kind(window->factors) == RUN_OF_TIME && !gated;
+	if (paced)
+		player->tally->end_ns = player->tally->limit_ns;
+	for (actor->ends = 0; player->left > 0 && actor->ends == 0; player->left -= actor->count) {
+		int64_t begin_ns = dmonitor_clock_now_ns();
+		/* An engine through which nothing passes brings no mark either. */
+		if (!player->engine->audited && begin_ns >= end_ns)
+			return 0;
+		if (gated && !item_gate_pass(player, begin_ns))
+			break;
+		const bool counts = !paced || begin_ns < end_ns || producers_are_behind(player);
+		int failure = actor_get_many(actor, batch_of(player, player->left));
+		if (failure != 0)
+			return failure;
+		stamp_get(player);
+		player->own->operations += actor->count;
+		if (counts)
+			tally_end_batch(player->tally, begin_ns, begin_ns, actor->end_ns,
+			                actor->count);
+		player_think(player, actor->count, &begin_ns);
+	}
+	return finish_consuming(player, gated);
+}
+
+int player_lock(struct player *player)
+{
+	const struct engine *engine = player->engine;
+	size_t at = 0;
+	int64_t due_ns, begin_ns;
+	while (player_next(player, 1, &due_ns, &begin_ns)) {
+		int failure = engine->enter(player->connection, at);
+		if (failure != 0)
+			return failure;
+		int64_t entered_ns = dmonitor_clock_now_ns();
+		int64_t leaving_ns = entered_ns;
+		court_take(player, at);
+		court_hold(player, &leaving_ns);
+		court_leave(player, at);
+		failure = engine->exit(player->connection, at);
+		if (failure != 0)
+			return failure;
+		int64_t left_ns = dmonitor_clock_now_ns();
+		player->own->operations++;
+		tally_end(player->tally, due_ns, begin_ns, entered_ns);
+		tally_end_second(player->tally, due_ns, leaving_ns, left_ns);
+		tally_spend(player->tally, leaving_ns - entered_ns);
+		at = at + 1 < player->monitors ? at + 1 : 0;
+	}
+	return 0;
+}

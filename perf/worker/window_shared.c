@@ -1,0 +1,348 @@
+/* window_shared.c: where everything lies in the mapping. */
+#include "window_shared.h"
+
+#include <errno.h>
+#include <string.h>
+#include <sys/mman.h>
+
+#include "monitor/base/clock.h"
+#include "sim/audit/actor.h"
+#include "monitor/base/sentence.h"
+#include "window_samples.h"
+
+/* More operations than a worker can do in a second with a server; and more than all may do in a
+ * run, which then fails: 1 GiB. Room in a log costs no memory until it is written. */
+#define LOG_ENTRIES_PER_S       100000
+#define LOG_ENTRIES_PER_S_LOCAL 1000000 /* without a server, or with a queue */
+#define LOG_ENTRIES_LEAST       65536
+#define LOG_ENTRIES_MOST        (64 << 20)
+#define LOG_ENTRIES_SIMULATED   (256 << 20) /* for each role */
+
+/* A simulated run with more workers has no histogram for each of them. */
+enum { OWN_BUCKETS_MAX = 2048 };
+
+static bool is_simulated(const struct window *window)
+{
+	return window->factors->clock == RUN_CLOCK_VIRTUAL;
+}
+
+size_t window_recorders(const struct window *window)
+{
+	return is_simulated(window) ? WORKLOAD_ROLES : window->workers;
+}
+
+struct window_worker *window_recorder(const struct window *window, size_t index,
+                                      enum workload_role *role)
+{
+	*role = is_simulated(window) ? (enum workload_role)index
+	                             : workload_seat(window->factors, index).role;
+	return is_simulated(window) ? &window->pools[index] : &window->own[index];
+}
+
+static size_t ceiling(int64_t duration_ns, int64_t part_ns)
+{
+	return part_ns > 0 ? (size_t)((duration_ns + part_ns - 1) / part_ns) : 0;
+}
+
+/* How many intervals the warm-up has, and the window with what may end after it; and both of them
+ * in turn. */
+static size_t warmup_intervals(const struct window *window)
+{
+	const struct factors *factors = window->factors;
+	return ceiling(factors->warmup_ns, factors->interval_ns);
+}
+
+static size_t window_intervals(const struct window *window)
+{
+	const struct factors *factors = window->factors;
+	return ceiling(factors->duration_ns + factors->drain_ns, factors->interval_ns);
+}
+
+static size_t intervals_at_once(const struct window *window)
+{
+	size_t warmup = warmup_intervals(window);
+	size_t measured = window_intervals(window);
+	return warmup > measured ? warmup : measured;
+}
+
+static size_t intervals_of_clock(const struct window *window)
+{
+	return warmup_intervals(window) + intervals_at_once(window);
+}
+
+static struct series deal_series(const struct window *window, size_t count,
+                                 struct series_interval **next)
+{
+	struct series series = { .interval_ns = window->factors->interval_ns,
+		                 .count = count,
+		                 .intervals = *next };
+	*next += count;
+	return series;
+}
+
+/* Give each worker its intervals: of service times, and in mode open of response times. */
+static void deal_intervals(struct window *window)
+{
+	struct series_interval *next = window->intervals;
+	for (size_t i = 0; i < window_recorders(window); i++) {
+		enum workload_role role;
+		struct window_worker *own = window_recorder(window, i, &role);
+		if (workload_count(window->factors, role) == 0)
+			continue;
+		bool measured = role != ROLE_HOLDER;
+		own->joined.batches = window->factors->batch > 1;
+		for (enum operation_clock clock = 0; clock < window->clocks; clock++) {
+			own->warmup[clock] = deal_series(window, warmup_intervals(window), &next);
+			own->tally.series[clock] =
+			    deal_series(window, measured ? intervals_at_once(window) : 0, &next);
+		}
+	}
+}
+
+static void deal_pools(struct window *window)
+{
+	for (enum workload_role role = 0; role < WORKLOAD_ROLES; role++)
+		tally_clear(&window->pools[role].tally);
+	for (size_t i = 0; i < window->workers; i++) {
+		struct tally *tally = &window->own[i].tally;
+		tally->pool = &window->pools[workload_seat(window->factors, i).role].tally;
+		tally->own_buckets = window->workers <= OWN_BUCKETS_MAX;
+	}
+}
+
+void window_keep_warmup(struct window_worker *recorder)
+{
+	for (enum operation_clock clock = 0; clock < OPERATION_CLOCKS; clock++) {
+		struct series *kept = &recorder->warmup[clock];
+		kept->start_ns = recorder->tally.series[clock].start_ns;
+		for (size_t i = 0; i < kept->count; i++)
+			kept->intervals[i] = recorder->tally.series[clock].intervals[i];
+	}
+}
+
+/* The next ${bytes} of the mapping, as far as that is there. */
+static void *take(struct window *window, size_t bytes)
+{
+	char *memory = (char *)window->own;
+	size_t at = window->bytes;
+	window->bytes += (bytes + 63) / 64 * 64;
+	return memory != NULL ? memory + at : NULL;
+}
+
+bool window_of_items(const struct window *window)
+{
+	return window->factors->duration_ns == 0;
+}
+
+bool window_has_warmup(const struct window *window)
+{
+	return window_of_items(window) ? window->factors->warmup > 0
+	                               : window->factors->warmup_ns > 0;
+}
+
+void window_arrivals(const struct window *window, size_t index, bool warmup, int64_t start_ns,
+                     struct arrivals *arrivals)
+{
+	const struct factors *factors = window->factors;
+	const struct workload_seat seat = workload_seat(factors, index);
+	const size_t producers = workload_count(factors, ROLE_PRODUCER);
+	const size_t sharers = producers + workload_count(factors, ROLE_LOCKER) +
+	                       workload_count(factors, ROLE_BROADCASTER);
+	const uint64_t phase_number = !warmup && window_has_warmup(window) ? 2 : 1;
+	arrivals_init(arrivals, factors, &window->load, sharers,
+	              seat.number + (seat.role == ROLE_PRODUCER ? 0 : producers),
+	              (uint64_t)window->seed + phase_number, start_ns);
+	if (warmup)
+		arrivals_hold(arrivals, factors->duration_ns);
+}
+
+static uint64_t share(const struct window *window, uint64_t items, size_t index)
+{
+	struct workload_seat seat = workload_seat(window->factors, index);
+	return actor_share(items, workload_count(window->factors, seat.role), seat.number);
+}
+
+uint64_t window_share(const struct window *window, int64_t items, size_t index)
+{
+	return share(window, (uint64_t)(items * window->factors->producers), index);
+}
+
+uint64_t window_prefill(const struct window *window, size_t index)
+{
+	bool half = window->factors->prefill == PREFILL_HALF;
+	return half ? share(window, (uint64_t)window->factors->capacity / 2, index) : 0;
+}
+
+size_t window_loggers(const struct window *window)
+{
+	return workload_count(window->factors, ROLE_PRODUCER) +
+	       workload_count(window->factors, ROLE_CONSUMER);
+}
+
+size_t window_members(const struct window *window, enum workload_role role, size_t number)
+{
+	size_t monitors = workload_monitors(window->factors, role);
+	return (workload_count(window->factors, role) + monitors - 1 - number) / monitors;
+}
+
+bool window_at_buffer(const struct window *window, enum workload_role role)
+{
+	return role == ROLE_PRODUCER || role == ROLE_CONSUMER ||
+	       (role == ROLE_HOLDER && window_loggers(window) > 0);
+}
+
+bool window_share_monitor(const struct window *window, size_t one, size_t other)
+{
+	struct workload_seat a = workload_seat(window->factors, one);
+	struct workload_seat b = workload_seat(window->factors, other);
+	size_t monitors = workload_monitors(window->factors, a.role);
+	return window_at_buffer(window, a.role) == window_at_buffer(window, b.role) &&
+	       a.number % monitors == b.number % monitors;
+}
+
+unsigned char *window_item(const struct window *window, size_t index)
+{
+	return window->payloads + index * (size_t)window->factors->payload_bytes;
+}
+
+static bool has_rounds(const struct window *window)
+{
+	return workload_run_kind(window->factors) == RUN_WITH_FAULTS;
+}
+
+/* How many entries the log of worker ${index} can have. */
+static size_t log_room(const struct window *window, size_t index)
+{
+	const struct factors *factors = window->factors;
+	if (window_of_items(window))
+		return (size_t)(window_share(window, factors->warmup, index) +
+		                window_share(window, factors->items, index) +
+		                window_prefill(window, index));
+	size_t logs = window_loggers(window);
+	if (factors->workers == WORKERS_JOINED)
+		logs = window->workers; /* lockers log their fencing tokens */
+	if (!window->engine->audited || index >= logs)
+		return 0;
+	if (is_simulated(window)) {
+		const size_t room = LOG_ENTRIES_SIMULATED /
+		                    workload_count(factors, workload_seat(factors, index).role);
+		return has_rounds(window) && rounds_log_room(factors) < room
+		           ? rounds_log_room(factors)
+		           : room;
+	}
+	if (has_rounds(window))
+		return rounds_log_room(factors);
+	int64_t lasts_ns = factors->warmup_ns + factors->duration_ns + factors->drain_ns;
+	bool fast = !window->engine->needs_server || workload_has_queue(factors);
+	size_t per_s =
+	    (size_t)factors->batch * (fast ? LOG_ENTRIES_PER_S_LOCAL : LOG_ENTRIES_PER_S);
+	size_t wanted = LOG_ENTRIES_LEAST + ceiling(lasts_ns, DMONITOR_NS_PER_S) * per_s;
+	size_t most = LOG_ENTRIES_MOST / logs;
+	return wanted < most ? wanted : most;
+}
+
+/* Give each worker its log. */
+static void deal_logs(struct window *window)
+{
+	struct audit_entry *next = window->entries;
+	for (size_t i = 0; i < window->workers; i++) {
+		size_t room = log_room(window, i);
+		window->own[i].log =
+		    (struct audit_log){ .entries = room > 0 ? next : NULL, .room = room };
+		if (window->doubts != NULL) {
+			window->own[i].log.doubts = window->doubts + (next - window->entries);
+			window->own[i].log.deliveries =
+			    window->deliveries + (next - window->entries);
+		}
+		next += room;
+	}
+}
+
+static void lay_out(struct window *window)
+{
+	size_t workers = window->workers;
+	size_t entries = 0;
+	for (size_t i = 0; i < workers; i++)
+		entries += log_room(window, i);
+	window->bytes = 0;
+	take(window, workers * sizeof(*window->own));
+	window->pools =
+	    is_simulated(window) ? take(window, WORKLOAD_ROLES * sizeof(*window->pools)) : NULL;
+	window->courts = take(window, (window->monitors + 1) * sizeof(*window->courts));
+	window->pairs = take(window, workers / 2 * sizeof(*window->pairs));
+	window->groups = take(window, window->monitors * sizeof(*window->groups));
+	window->resting = take(window, window->monitors * sizeof(*window->resting));
+	window->intervals = take(window, window_recorders(window) * window->intervals_each *
+	                                     sizeof(*window->intervals));
+	window->samples = take(window, window_samples_bytes(window));
+	window->entries = take(window, entries * sizeof(*window->entries));
+	window->traces = take(window, item_traces_bytes(window, entries));
+	if (!has_rounds(window))
+		return;
+	window->rounds = take(window, sizeof(*window->rounds));
+	window->doubts = take(window, entries * sizeof(*window->doubts));
+	window->deliveries = take(window, entries * sizeof(*window->deliveries));
+	window->payloads =
+	    take(window, window_loggers(window) * (size_t)window->factors->payload_bytes);
+}
+
+int window_init(struct window *window)
+{
+	const struct factors *factors = window->factors;
+	window->workers = workload_workers(factors);
+	window->monitors = (size_t)factors->monitors;
+	window->clocks = factors->mode == MODE_OPEN ? OPERATION_CLOCKS : 1;
+	window->intervals_each = window->clocks * intervals_of_clock(window);
+	profile_of(factors, &window->load);
+	window->own = NULL;
+	lay_out(window);
+	void *memory =
+	    mmap(NULL, window->bytes, PROT_READ | PROT_WRITE,
+	         (is_simulated(window) ? MAP_PRIVATE : MAP_SHARED) | MAP_ANONYMOUS | MAP_NORESERVE,
+	         -1, 0);
+	if (memory == MAP_FAILED)
+		return errno;
+	window->own = memory;
+	lay_out(window);
+	deal_intervals(window);
+	if (is_simulated(window))
+		deal_pools(window);
+	deal_logs(window);
+	window_samples_deal(window);
+	item_traces_deal(window);
+	return 0;
+}
+
+void window_fini(struct window *window)
+{
+	munmap(window->own, window->bytes);
+	window->own = NULL;
+}
+
+void window_begin(struct window *window)
+{
+	const struct factors *factors = window->factors;
+	size_t listeners = workload_count(factors, ROLE_LISTENER);
+	memset(window->pairs, 0, window->workers / 2 * sizeof(*window->pairs));
+	memset(window->groups, 0, window->monitors * sizeof(*window->groups));
+	memset(window->resting, 0, window->monitors * sizeof(*window->resting));
+	for (size_t i = 0; i < listeners; i++)
+		window->groups[i % window->monitors].listeners++;
+}
+
+struct joined_resting window_rest(const struct window *window, size_t buffer,
+                                  enum workload_role role, bool finished)
+{
+	const uint64_t unit = role == ROLE_PRODUCER ? 1 : UINT64_C(1) << 32;
+	const uint64_t count =
+	    __atomic_add_fetch(&window->resting[buffer], finished ? unit : 0, __ATOMIC_ACQ_REL);
+	return (struct joined_resting){ (uint32_t)count, (uint32_t)(count >> 32) };
+}
+
+void window_buffer_name(const struct window *window, size_t number, char text[KEYS_TEXT_BYTES])
+{
+	if (workload_monitors(window->factors, ROLE_PRODUCER) == 1)
+		sentence(text, KEYS_TEXT_BYTES, "%s", window->name);
+	else
+		sentence(text, KEYS_TEXT_BYTES, "%s.%zu", window->name, number);
+}

@@ -1,0 +1,391 @@
+/* window_worker.c: a worker's life around its windows, and how it comes to its next operation. */
+#include "window_worker.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <unistd.h>
+
+#include "monitor/base/clock.h"
+#include "perf/base/cpus.h"
+#include "monitor/base/sentence.h"
+#include "perf/run/recording.h"
+#include "perf/run/route.h"
+#include "item_gate.h"
+#include "joined_gate.h"
+
+static void name_seat(struct workload_seat seat, char *text, size_t room_bytes)
+{
+	sentence(text, room_bytes, "%s %zu", workload_role_name(seat.role), seat.number + 1);
+}
+
+void window_worker_name(void *context, size_t index, char *text, size_t room_bytes)
+{
+	const struct window *window = context;
+	name_seat(workload_seat(window->factors, index), text, room_bytes);
+}
+
+void player_think(struct player *player, size_t count, int64_t *now_ns)
+{
+	struct tally *tally = player->tally;
+	int64_t pause_ns = 0;
+	if (distribution_mean_ns(&player->think) == 0)
+		return;
+	for (size_t i = 0; i < count && pause_ns < PLAYER_ENDLESS_NS; i++)
+		pause_ns += distribution_draw(&player->think, &player->random);
+	if (pause_ns <= 0)
+		return;
+	*now_ns = dmonitor_clock_now_ns();
+	int64_t left_ns = tally->end_ns - *now_ns;
+	if (left_ns <= 0)
+		return;
+	pause_ns = pause_ns < left_ns ? pause_ns : left_ns;
+	/* A long pause before an operation must not prolong the round. */
+	if (player->window->rounds != NULL && player->seat.role != ROLE_CONSUMER &&
+	    !rounds_await_arrival(player->window, *now_ns + pause_ns)) {
+		*now_ns = tally->end_ns;
+		return;
+	}
+	dmonitor_clock_sleep_until(*now_ns + pause_ns);
+	tally_spend(tally, pause_ns);
+	*now_ns = dmonitor_clock_now_ns();
+}
+
+int64_t player_pending_arrival(struct player *player)
+{
+	const struct rounds *rounds = player->window->rounds;
+	for (; player->drawn <= player->own->rounds.arrivals ||
+	       (rounds != NULL && player->pending_ns < rounds->start_ns);
+	     player->drawn++)
+		player->pending_ns = arrivals_next(&player->arrivals);
+	return player->pending_ns;
+}
+
+/* Wait for the next arrival that is to be begun. */
+static bool arrive(struct player *player, int64_t *due_ns, int64_t *begin_ns)
+{
+	struct tally *tally = player->tally;
+	int64_t max_lag_ns = player->window->factors->max_lag_ns;
+	bool was_late;
+	do {
+		*due_ns = player_pending_arrival(player);
+		if (player->window->rounds != NULL &&
+		    !rounds_await_arrival(player->window, *due_ns))
+			return false;
+		if (*due_ns >= tally->end_ns) {
+			/* The time after the last arrival is part of the window. */
+			dmonitor_clock_sleep_until(tally->end_ns);
+			tally_extend(tally);
+			return false;
+		}
+		*begin_ns = dmonitor_clock_now_ns();
+		was_late = *begin_ns > *due_ns;
+		if (!was_late) {
+			dmonitor_clock_sleep_until(*due_ns);
+			*begin_ns = dmonitor_clock_now_ns();
+		}
+		player->own->rounds.arrivals = player->drawn;
+	} while (!tally_arrive(tally, *due_ns, *begin_ns, was_late, max_lag_ns));
+	return true;
+}
+
+bool player_next(struct player *player, size_t count, int64_t *due_ns, int64_t *begin_ns)
+{
+	const struct rounds *rounds = player->window->rounds;
+	if (player->left == 0 || (rounds != NULL && rounds_over(rounds)))
+		return false;
+	player->left -= count;
+	if (player->tally->open)
+		return arrive(player, due_ns, begin_ns);
+	*begin_ns = dmonitor_clock_now_ns();
+	player_think(player, count, begin_ns);
+	*due_ns = *begin_ns;
+	return *begin_ns < player->tally->end_ns;
+}
+
+int player_play(struct player *player)
+{
+	static int (*const parts[])(struct player *) = {
+		[ROLE_PRODUCER] = player_produce,      [ROLE_CONSUMER] = player_consume,
+		[ROLE_LOCKER] = player_lock,           [ROLE_PLAYER] = player_pass_ball,
+		[ROLE_BROADCASTER] = player_broadcast, [ROLE_LISTENER] = player_listen,
+	};
+	if (player->seat.role == ROLE_HOLDER)
+		return player->window->rounds->hold(player);
+	return parts[player->seat.role](player);
+}
+
+void player_begin(struct player *player, int64_t start_ns, int64_t duration_ns)
+{
+	const struct window *window = player->window;
+	const struct factors *factors = window->factors;
+	/* Only who begins operations by itself has any that arrive. */
+	bool open = factors->mode == MODE_OPEN &&
+	            (player->seat.role == ROLE_PRODUCER || player->seat.role == ROLE_LOCKER ||
+	             player->seat.role == ROLE_BROADCASTER);
+	tally_begin(player->tally, open, start_ns, duration_ns, factors->drain_ns);
+	if (open)
+		window_arrivals(window, player->index, player->warming_up, start_ns,
+		                &player->arrivals);
+}
+
+int player_run(struct player *player, int64_t start_ns, int64_t duration_ns)
+{
+	player->drawn = player->own->rounds.arrivals = 0;
+	player_begin(player, start_ns, duration_ns);
+	return player_play(player);
+}
+
+/* What it thinks, or works, and how long it holds; the texts were checked when they were read. */
+static void read_times(struct player *player)
+{
+	const struct factors *factors = player->window->factors;
+	char ignored[KEYS_TEXT_BYTES];
+	const char *think = player->seat.role == ROLE_PRODUCER   ? factors->produce_time
+	                    : player->seat.role == ROLE_CONSUMER ? factors->consume_time
+	                    : player->seat.role == ROLE_HOLDER   ? factors->hold_time
+	                                                         : factors->think;
+	(void)distribution_parse(think, &player->think, ignored, sizeof(ignored));
+	(void)distribution_parse(factors->hold, &player->hold, ignored, sizeof(ignored));
+	/* In a run with faults, each replacement of a killed worker has a new stream. */
+	uint64_t stream = player->window->rounds == NULL
+	                      ? player->index
+	                      : (uint64_t)player->index << 32 | player->own->rounds.replaced;
+	distribution_seed(&player->random, (uint64_t)player->window->seed, stream);
+}
+
+bool player_has_item(const struct player *player)
+{
+	return player->seat.role == ROLE_PRODUCER || player->seat.role == ROLE_CONSUMER;
+}
+
+/* Find its place: pairs and listeners belong to one monitor, who only enters may go round some. */
+static void find_place(struct player *player)
+{
+	const struct factors *factors = player->window->factors;
+	size_t monitors = workload_monitors(factors, player->seat.role);
+	size_t unit =
+	    player->seat.role == ROLE_PLAYER ? player->seat.number / 2 : player->seat.number;
+	player->monitor = unit % monitors;
+	player->monitors = 1;
+	if (player->seat.role == ROLE_LOCKER) {
+		size_t lockers = workload_count(factors, ROLE_LOCKER);
+		while (player->monitor + player->monitors * lockers < monitors)
+			player->monitors++;
+	}
+}
+
+int player_open(const struct player *player, void **connection)
+{
+	const struct window *window = player->window;
+	const struct engine *engine = window->engine;
+	char label[64];
+	char name[KEYS_TEXT_BYTES];
+	char history[KEYS_TEXT_BYTES];
+	struct window_worker *own = player->own;
+	name_seat(player->seat, label, sizeof(label));
+	struct engine_setup setup = { .endpoint = route_endpoint(window->route, player->index),
+		                      .label = label,
+		                      .buffer_name = name,
+		                      .factors = window->factors,
+		                      .error = own->error,
+		                      .error_bytes = sizeof(own->error),
+		                      .trace = own->trace,
+		                      .trace_bytes = sizeof(own->trace) };
+	if (window->recording != NULL) {
+		recording_history_file(window->recording, player->index, (size_t)getpid(), history);
+		setup.history_path = history;
+	}
+	if (player_has_item(player)) {
+		window_buffer_name(window, player->monitor, name);
+		setup.watch = window_of_items(window) ? NULL : &own->watch;
+	} else if (window_at_buffer(window, player->seat.role)) {
+		window_buffer_name(window, player->monitor, name);
+		setup.monitors =
+		    (struct engine_monitors){ .step = 1, .count = 1, .of_buffer = true };
+	} else {
+		size_t step = workload_count(window->factors, ROLE_LOCKER);
+		bool round = player->monitors > 1;
+		sentence(name, sizeof(name), "%s/monitor", window->name);
+		setup.monitors.first = player->monitor;
+		setup.monitors.step = round ? step : 1;
+		setup.monitors.count = round ? window->monitors : player->monitor + 1;
+	}
+	return engine->open(&setup, connection);
+}
+
+void player_use(struct player *player, const struct engine *engine, void *connection)
+{
+	player->engine = engine;
+	player->connection = connection;
+	player->actor.port =
+	    (struct actor_port){ connection,       engine->put,      engine->get, engine->token,
+		                 engine->put_many, engine->get_many, engine->ack };
+}
+
+/* Play one window at the next common start: until its time is over, or for so many items. */
+static int play(struct player *player, const struct window_line *line, int64_t duration_ns,
+                int64_t items)
+{
+	struct window_worker *own = player->own;
+	bool counted = window_of_items(player->window);
+	int64_t start_ns;
+	player->left = counted ? window_share(player->window, items, player->index) : UINT64_MAX;
+	tally_clear(player->tally);
+	int failure = line->ready(line->context, &start_ns);
+	if (failure != 0)
+		return failure;
+	int64_t cpu_ns = dmonitor_clock_cpu_ns(getpid());
+	uint64_t waits = own->waits + own->watch.waits;
+	uint64_t futile = own->futile + own->watch.futile;
+	own->lateness_ns = dmonitor_clock_now_ns() - start_ns;
+	failure = player_run(player, start_ns, counted ? PLAYER_ENDLESS_NS : duration_ns);
+	own->cpu_ns = dmonitor_clock_cpu_ns(getpid()) - cpu_ns;
+	own->waits_of_window = own->waits + own->watch.waits - waits;
+	own->futile_of_window = own->futile + own->watch.futile - futile;
+	if (failure == EOVERFLOW)
+		sentence(own->error, sizeof(own->error),
+		         "the audit log is full after %zu operations; use a shorter duration",
+		         own->log.room);
+	else if (failure != 0)
+		sentence(own->error, sizeof(own->error), "failed after %" PRIu64 " operation%s: %s",
+		         own->operations, sentence_s(own->operations), engine_strerror(failure));
+	return failure;
+}
+
+/* Put, or get, what is not measured of the items. */
+static int work_through_prefill(struct player *player)
+{
+	return player_move(
+	    player, window_prefill(player->window, player->index) + item_gate_left_over(player),
+	    false);
+}
+
+/* Half of the buffer is filled, and then everybody looks at it: else those who have not put it
+ * there would first be told of it in the measured part. */
+static int fill(struct player *player, const struct window_line *line)
+{
+	int64_t ignored_ns;
+	int failure = line->ready(line->context, &ignored_ns);
+	if (failure == 0 && player->seat.role == ROLE_PRODUCER)
+		failure = work_through_prefill(player);
+	if (failure == 0)
+		failure = line->ready(line->context, &ignored_ns);
+	return failure != 0 ? failure : player->engine->look(player->connection);
+}
+
+static int live(struct player *player, const struct window_line *line)
+{
+	const struct factors *factors = player->window->factors;
+	struct window_worker *own = player->own;
+	int64_t ignored_ns;
+	int failure = player_open(player, &player->connection);
+	if (failure != 0)
+		return failure;
+	player_use(player, player->engine, player->connection);
+	if (window_has_warmup(player->window)) {
+		player->warming_up = true;
+		failure = play(player, line, factors->warmup_ns, factors->warmup);
+		player->warming_up = false;
+		window_keep_warmup(own);
+		samples_reset(own->tally.samples);
+	}
+	if (failure == 0 && factors->prefill == PREFILL_HALF && (failure = fill(player, line)) != 0)
+		sentence(own->error, sizeof(own->error), "cannot prefill the buffer: %s",
+		         engine_strerror(failure));
+	if (failure == 0)
+		failure = play(player, line, factors->duration_ns, factors->items);
+	/* Whoever closes early would disturb those who still measure. */
+	if (failure == 0)
+		failure = line->ready(line->context, &ignored_ns);
+	if (failure == 0 && player->seat.role == ROLE_CONSUMER &&
+	    ((failure = work_through_prefill(player)) != 0 ||
+	     (failure = joined_gate_drain(player)) != 0))
+		sentence(own->error, sizeof(own->error), "cannot drain the buffer: %s",
+		         engine_strerror(failure));
+	/* Some third-party engines delete the buffer when the first worker closes it. */
+	if (failure == 0 && player->window->remote == NULL)
+		failure = line->ready(line->context, &ignored_ns);
+	int close_failure = player->engine->close(&player->connection);
+	if (failure == 0 && close_failure != 0)
+		sentence(own->error, sizeof(own->error), "cannot close the connection: %s",
+		         engine_strerror(close_failure));
+	return failure != 0 ? failure : close_failure;
+}
+
+/* Prepare the actor of a producer or consumer. Returns its memory, which the caller frees, or NULL.
+ */
+static void *equip(struct player *player)
+{
+	const struct window *window = player->window;
+	const struct factors *factors = window->factors;
+	const size_t batch = (size_t)factors->batch, item_bytes = (size_t)factors->payload_bytes;
+	const size_t made = player->seat.role == ROLE_PRODUCER ? batch : 1;
+	const bool batches = workload_has_batches(factors);
+	struct bounded_buffer_item *items = malloc(batch * sizeof(*items) + made * item_bytes);
+	if (items == NULL)
+		return NULL;
+	player->actor = (struct actor){
+		.number =
+		    (uint32_t)(player->seat.number / workload_monitors(factors, player->seat.role)),
+		.item_bytes = item_bytes,
+		.bytes = window->rounds != NULL && !batches ? window_item(window, player->index)
+		                                            : (unsigned char *)(items + batch),
+		.log = &player->own->log,
+		.unconfirmed = window->rounds != NULL ? rounds_unconfirmed(window) : AUDIT_CERTAIN,
+		.items = batches ? items : NULL,
+		.acks = factors->ack == ACK_YES,
+	};
+	return items;
+}
+
+int window_worker_at(const struct window *window, size_t index, const struct window_line *line)
+{
+	const struct factors *factors = window->factors;
+	struct window_worker *own = &window->own[index];
+	struct player player = { .window = window,
+		                 .engine = window->engine,
+		                 .index = index,
+		                 .seat = workload_seat(factors, index),
+		                 .own = own,
+		                 .tally = &own->tally };
+	/* A worker's sleeps are part of the load; by default the kernel may stretch each by 50 us.
+	 */
+	prctl(PR_SET_TIMERSLACK, 1UL);
+	int failure = cpus_stay_on(factors->worker_cpus, NULL);
+	if (failure != 0) {
+		sentence(own->error, sizeof(own->error), "cannot set the CPU affinity to %s: %s",
+		         factors->worker_cpus, strerror(failure));
+		return failure;
+	}
+	read_times(&player);
+	/* A replacement must not prolong the outage. */
+	if (own->rounds.replaced == 0)
+		samples_touch(own->tally.samples);
+	find_place(&player);
+	void *memory = NULL;
+	if (player_has_item(&player) && (memory = equip(&player)) == NULL)
+		return ENOMEM;
+	/* So that a run of items meets no page in the timed part that is not there yet. */
+	if (window_of_items(window) && own->log.room > 0) {
+		memset(own->log.entries, 0, own->log.room * sizeof(*own->log.entries));
+		item_traces_clear(window, index, own->log.room);
+	}
+	failure = window->rounds != NULL ? rounds_live(&player, line) : live(&player, line);
+	free(memory);
+	return failure;
+}
+
+static int ready_here(void *context, int64_t *start_ns)
+{
+	*start_ns = worker_ready(context);
+	return 0;
+}
+
+int window_worker(void *context, size_t index, struct worker *self)
+{
+	const struct window_line line = { .ready = ready_here, .context = self };
+	return window_worker_at(context, index, &line);
+}

@@ -1,0 +1,44 @@
+/*
+ * snapshot.h: the state of the buffer's monitor at one instant, as the server reported it: the
+ * owner, the entry queue, and the waiters on each condition. Or the state of a queue.
+ */
+#ifndef SIM_SNAPSHOT_H
+#define SIM_SNAPSHOT_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "buffer/access.h"
+
+enum {
+	SNAPSHOT_NAME_BYTES = 24,
+	SNAPSHOT_NAMES = 5, /* more do not fit on a line */
+	SNAPSHOT_CONDITIONS = 2
+};
+
+/* The name on the server of each of the buffer's conditions. */
+static inline const char *snapshot_condition_name(size_t index)
+{
+	return index == 0 ? NOT_FULL : NOT_EMPTY;
+}
+
+/* Clients in FIFO order. Only the first SNAPSHOT_NAMES are named. */
+struct snapshot_queue {
+	size_t length;
+	bool incomplete; /* the server truncated its list, so length is a lower bound */
+	char names[SNAPSHOT_NAMES][SNAPSHOT_NAME_BYTES];
+};
+
+struct snapshot {
+	bool known;                      /* false: no usable reply; the other fields are zero */
+	char owner[SNAPSHOT_NAME_BYTES]; /* empty: the monitor is free */
+	bool lent;                       /* the owner may only be caching the monitor */
+	struct snapshot_queue entry_queue;
+	struct snapshot_queue waiters[SNAPSHOT_CONDITIONS];
+	/* A queue has these too. Its waiters are in no particular order, and may have no names. */
+	size_t ready;
+	size_t reserved;
+	struct snapshot_queue holders; /* of the reserved items */
+};
+
+#endif
