@@ -1,4 +1,4 @@
-/* name_map.h: maps any text to a wire name, as "Names" in docs/concepts.md specifies. Stored data
+/* name_map.h: maps any text to a wire name, as section 1 of docs/protocol.md specifies. Stored data
  * and other clients depend on the mapping, so it must never change. */
 #ifndef DMONITOR_NAME_MAP_H
 #define DMONITOR_NAME_MAP_H

@@ -103,7 +103,7 @@ assert library.dmonitor_semaphore_acquire(shared, 2) == 0"""
 
 
 def wire_name(text, limit=128):
-    """The mapping in docs/concepts.md."""
+    """The mapping in docs/protocol.md."""
     data = os.fsencode(text)
     readable = re.sub(rb"[^A-Za-z0-9._:/@-]+", b"_", data)
     if readable == data and len(data) <= limit:
