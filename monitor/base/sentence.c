@@ -14,6 +14,15 @@ int sentence(char *text, size_t room_bytes, const char *format, ...)
 	return EINVAL;
 }
 
+int server_say(char *text, int error, const char *format, ...)
+{
+	va_list arguments;
+	va_start(arguments, format);
+	vsnprintf(text, SERVER_SENTENCE_BYTES, format, arguments);
+	va_end(arguments);
+	return error;
+}
+
 const char *sentence_s(size_t count)
 {
 	return count == 1 ? "" : "s";

@@ -9,6 +9,12 @@
 int sentence(char *text, size_t room_bytes, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
+enum { SERVER_SENTENCE_BYTES = 1024 };
+
+/* The same for a buffer of SERVER_SENTENCE_BYTES, but returns ${error}. */
+int server_say(char *text, int error, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+
 /* The ending of a noun behind ${count}: "s", or "" behind 1. */
 const char *sentence_s(size_t count);
 

@@ -6,7 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "monitor/base/server_sentence.h"
+#include "monitor/base/sentence.h"
 #include "etcd_http.h"
 
 static bool names_a_file(const char *name)

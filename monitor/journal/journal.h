@@ -11,7 +11,7 @@
 #include <stdint.h>
 
 #include "monitor/core/core.h"
-#include "monitor/base/server_sentence.h"
+#include "monitor/base/sentence.h"
 
 struct journal;
 

@@ -8,7 +8,7 @@
 #include <sqlite3.h>
 
 #include "monitor/core/core.h"
-#include "monitor/base/server_sentence.h"
+#include "monitor/base/sentence.h"
 
 struct database {
 	const char *path; /* for messages */

@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #include "monitor/base/descriptors.h"
-#include "monitor/base/server_sentence.h"
+#include "monitor/base/sentence.h"
 
 /* Whether memory that is mapped there is another one on each machine. */
 static bool is_remote(int file)

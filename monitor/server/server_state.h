@@ -10,7 +10,7 @@
 
 #include <stdint.h>
 
-#include "monitor/base/server_sentence.h"
+#include "monitor/base/sentence.h"
 
 struct server_state;
 
