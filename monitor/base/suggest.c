@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { WORD_MAX = 63, PART_MIN = 4 };
+enum { WORD_MAX = 128, PART_MIN = 4 };
 
 static size_t least(size_t a, size_t b)
 {

@@ -5,7 +5,7 @@
 #include <stddef.h>
 
 /* How many insertions, deletions, replacements and swaps of neighbours make ${a} into ${b}. Words
- * longer than 63 bytes are as far apart as can be: SIZE_MAX. */
+ * longer than 128 bytes are as far apart as can be: SIZE_MAX. */
 size_t suggest_distance(const char *a, const char *b);
 
 /* The nearest of ${words} (NULL ends them) to ${word}, if it is near enough that somebody may have

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "monitor/base/suggest.h"
 #include "monitor/client/name_map.h"
 #include "commands.h"
 #include "scene.h"
@@ -158,28 +159,6 @@ static bool is_held_long(const cJSON *status)
 	return answer_number(owner, "since_ms") >= LONG_HOLD_MS && !answer_flag(owner, "lent");
 }
 
-/* How many letters have to be put in, taken out or changed to make one name of the other. */
-static size_t distance(const char *left, const char *right)
-{
-	size_t row[NAME_BYTES + 1];
-	const size_t length = strnlen(right, NAME_BYTES);
-
-	for (size_t i = 0; i <= length; i++)
-		row[i] = i;
-	for (; *left != '\0'; left++) {
-		size_t before = row[0]++;
-
-		for (size_t i = 1; i <= length; i++) {
-			const size_t changed = before + (*left != right[i - 1]);
-			const size_t least = row[i - 1] < row[i] ? row[i - 1] : row[i];
-
-			before = row[i];
-			row[i] = changed < least + 1 ? changed : least + 1;
-		}
-	}
-	return row[length];
-}
-
 static void tell_unused(struct scene *scene, const char *name, const cJSON *status)
 {
 	int told = 0;
@@ -191,7 +170,7 @@ static void tell_unused(struct scene *scene, const char *name, const cJSON *stat
 		const char *other = answer_text(scene->monitors.entries[i], "name");
 		char text[NAME_BYTES + 1];
 
-		if (distance(name, other) > WRONG && strstr(other, name) == NULL)
+		if (suggest_distance(name, other) > WRONG && strstr(other, name) == NULL)
 			continue;
 		printf("%s%s", told++ == 0 ? "Similar names: " : ", ",
 		       show_text(other, text, sizeof(text)));
