@@ -167,7 +167,11 @@ demo: build-all ## watch producers and consumers share a bounded buffer
 	$(B)/producer_consumer --show-monitor --hold-time 400ms --producers 3 --consumers 3 --items 6 --capacity 4 \
 		--produce-time 'uniform(1.5s, 2s)' --consume-time 'uniform(3s, 3.5s)'
 
-docs: build-all ## regenerate the tables in docs/scenarios.md and docs/columns.md
+docs: build-all ## regenerate the manual's reference tables
+	@for part in monitor buffer sim perf; do \
+		.ci/components --markdown $$part | .ci/insert-block $$part/DESIGN.md directories || exit; \
+	done
+	@table=$$(.ci/scenario-table) && echo "$$table" | .ci/insert-block docs/measuring.md 'shipped scenarios'
 	@$(B)/performance_test help keys --markdown | .ci/insert-block docs/scenarios.md keys
 	@for file in $$(sed -n 's/^## \(.*\.csv\)$$/\1/p' docs/columns.md); do \
 		$(B)/performance_test help columns $$file --markdown | .ci/insert-block docs/columns.md $$file || exit; \
@@ -226,7 +230,7 @@ install: all ## install programs, library and manual under PREFIX
 	@$(MAKE) --no-print-directory install-lib install-docs
 
 # The pages keep their relative paths and come with the charts and sources that they link to, so that the links work.
-PAGES := $(wildcard *.md docs/*.md */DESIGN.md monitor/proof/*.md)
+PAGES := $(wildcard *.md docs/*.md */DESIGN.md monitor/proof/*.md perf/bench/*.md)
 install-docs:
 	for file in $(PAGES) $$(grep -oP '\]\(\K[^)#:]+(?=[)#])' $(PAGES) | sed 's|[^/]*\.md:||' | \
 			xargs realpath -m --relative-to=. | grep -vE '^configs/' | sort -u); do \

@@ -3,7 +3,7 @@
  * sockets and over libzmq, on one processor and on all.
  *
  * Each repetition takes its own REQ/REP round trip R as its unit, because machines differ.
- * docs/metrics.md says what the figures mean.
+ * perf/bench/README.md says what the figures mean.
  */
 #include <errno.h>
 #include <getopt.h>

@@ -2,7 +2,7 @@
  * recovery.c: a benchmark of dying: how long until the others go on after a process is killed while
  * it holds, queues, waits, or has been signalled; our monitors over tcp and ipc next to a robust
  * pthread mutex with its condition variable in shared memory, interleaved in one run.
- * docs/metrics.md has the formulas.
+ * perf/bench/README.md has the formulas.
  */
 #include <errno.h>
 #include <getopt.h>

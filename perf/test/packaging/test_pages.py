@@ -1,7 +1,8 @@
-"""Tests of the manual's links, in the source tree and as installed.
+"""Tests of the manual's links, source paths and generated tables, in the source tree and as installed.
 
     /usr/bin/python3 test_pages.py SERVER_PROGRAM [TEST]...
 """
+import fnmatch
 import glob
 import os
 import re
@@ -13,6 +14,10 @@ sys.dont_write_bytecode = True
 ROOT = os.path.normpath(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", ".."))
 
 from joining import run
+
+SOURCE_DIRECTORIES = ("monitor/", "buffer/", "sim/", "perf/", "configs/", "docs/", "plots/", "debian/", ".ci/", "test/")
+SOURCE_SUFFIXES = (".c", ".h", ".cc", ".hpp", ".py", ".sh", ".pml", ".gp", ".mk", ".awk")
+NOT_IN_THE_TREE = {"visit.c", "worker.c", "bridge.cc", "sys/tree.h"}  # examples that the reader saves; a system header
 
 
 def pages(root):
@@ -48,6 +53,38 @@ def has_anchor(path, anchor):
 def broken(root):
     return [(page, path, anchor) for page in pages(root) for path, anchor in links(page)
             if not os.path.exists(path) or (anchor and not has_anchor(path, anchor))]
+
+
+def source_paths(page):
+    """The source paths that the page names in backticks, as patterns: the placeholders NAME and STEP match any name."""
+    is_for_developers = os.path.relpath(page, ROOT).startswith(("monitor/", "buffer/", "sim/", "perf/", "CONTRIBUTING"))
+    for text in re.findall(r"`([^`]*)`", prose(page)):
+        for word in filter(re.compile(r"(\.ci/)?\w[\w.*/-]*").fullmatch, text.split()):
+            is_source = word.startswith(SOURCE_DIRECTORIES) or word.endswith(SOURCE_SUFFIXES)
+            if (is_source or (is_for_developers and word.endswith("/"))) and word not in NOT_IN_THE_TREE:
+                yield re.sub("NAME|STEP", "*", word)
+
+
+def test_every_source_path_exists():
+    """A path starts at the top of the tree or at the page's directory. A file name without a directory may be anywhere."""
+    names = {name for directory in SOURCE_DIRECTORIES for _, _, files in os.walk(f"{ROOT}/{directory}") for name in files}
+
+    def exists(path, page):
+        if "/" not in path:
+            return fnmatch.filter(names, path)
+        return glob.glob(path, root_dir=ROOT) or glob.glob(path, root_dir=os.path.dirname(page))
+
+    named = [(page, path) for page in pages(ROOT) if not page.endswith("CHANGELOG.md") for path in source_paths(page)]
+    missing = [f"{os.path.relpath(page, ROOT)}: {path}" for page, path in named if not exists(path, page)]
+    assert len(named) > 100 and not missing, missing
+
+
+def test_the_tables_of_directories_and_scenarios_are_current():
+    tables = [(f"{part}/DESIGN.md", "directories", [".ci/components", "--markdown", part])
+              for part in ("monitor", "buffer", "sim", "perf")]
+    for page, name, command in *tables, ("docs/measuring.md", "shipped scenarios", [".ci/scenario-table"]):
+        table = subprocess.check_output(command, cwd=ROOT, encoding="utf-8")
+        assert f"<!-- {name} -->\n{table}<!-- end of {name} -->" in prose(f"{ROOT}/{page}"), f"{page} is stale; run `make docs`"
 
 
 def test_every_link_has_a_target():
