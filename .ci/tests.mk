@@ -21,7 +21,7 @@ $(foreach top,monitor buffer sim perf,$(eval $(filter $(B)/$(top)/%,$(TESTS)): $
 $(filter $(B)/perf/%,$(TESTS)): $(B)/perf.a
 $(call test_program,$(wildcard monitor/test/virtual/test_*.c),$(B)): \
 	$(call objects,virtual) $(call object,$(wildcard monitor/test/virtual/simulation/*.c))
-$(TESTS): $(SIM_ARCHIVES)
+$(TESTS): $(call object,monitor/test/support/cases.c) $(SIM_ARCHIVES)
 	@mkdir -p $(@D)
 	$(CC) $(ALL_LDFLAGS) $(WRAPS) -o $@ $(LINKED) -lcmocka
 

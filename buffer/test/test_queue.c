@@ -335,7 +335,7 @@ static void a_failed_allocation_moves_nothing(void **state)
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, start, stop)
 
-int main(int argc, char **argv)
+int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(batches_work_in_every_storage),
@@ -351,7 +351,5 @@ int main(int argc, char **argv)
 		TEST(a_failed_allocation_moves_nothing),
 	};
 
-	if (argc > 1)
-		cmocka_set_test_filter(argv[1]);
 	return cmocka_run_group_tests_name("queue", tests, NULL, NULL);
 }

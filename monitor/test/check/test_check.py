@@ -1,7 +1,5 @@
 """Tests of monitor_check: good records and histories, and such in which one thing was changed.
 
-    /usr/bin/python3 test_check.py SERVER_PROGRAM [TEST]...
-
 Each test records a short run of its own. For each rule one thing in it is changed, and monitor_check must
 name that rule.
 """
@@ -19,9 +17,9 @@ import zmq
 sys.dont_write_bytecode = True
 
 from clients import Polling, Push, Queue, Refused, writing
-from serving import has, options, run, same, status, tests_of, until
+from runner import BUILD, main, same, until
+from serving import has, options, status, with_server
 
-BUILD = os.path.dirname(os.path.abspath(sys.argv[1])) if len(sys.argv) > 1 else "."
 CHECK = os.path.join(BUILD, "monitor_check")
 USE_LIBRARY, SET_TOO_MUCH, BORROW = "--use-library", "--set-too-much", "--borrow"
 recorded = options("--record", "FOLDER/record")
@@ -599,7 +597,7 @@ def test_a_record_is_not_overwritten(server):
     before = os.stat(path)
     same(before.st_mode & 0o777, 0o600)
     for target, sentence in ((path, "already exists"), ("/nowhere/record", "No such file")):
-        done = subprocess.run([sys.argv[1], "--bind", "tcp://127.0.0.1:*", "--record", target], capture_output=True,
+        done = subprocess.run([server.program, "--bind", "tcp://127.0.0.1:*", "--record", target], capture_output=True,
                               timeout=20)
         same((done.returncode, done.stdout, sentence in done.stderr.decode()), (1, b"", True), done.stderr)
     same(os.stat(path).st_size, before.st_size)
@@ -608,7 +606,7 @@ def test_a_record_is_not_overwritten(server):
 @recorded
 def test_a_server_that_cannot_listen_leaves_no_record(server):
     path = os.path.join(server.folder, "second")
-    done = subprocess.run([sys.argv[1], "--bind", server.tcp, "--record", path], capture_output=True, timeout=20)
+    done = subprocess.run([server.program, "--bind", server.tcp, "--record", path], capture_output=True, timeout=20)
     same((done.returncode, os.path.exists(path)), (1, False), done.stderr)
 
 
@@ -885,4 +883,4 @@ if __name__ == "__main__":
         sys.exit(set_too_much(*sys.argv[2:]))
     if sys.argv[1:2] == [BORROW]:
         sys.exit(borrow(*sys.argv[2:]))
-    run(tests_of(sys.modules[__name__]))
+    main(with_server)

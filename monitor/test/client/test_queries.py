@@ -1,7 +1,4 @@
-"""Tests of dmonitor_locked() and dmonitor_peek().
-
-    /usr/bin/python3 test_queries.py SERVER_PROGRAM [TEST]...
-"""
+"""Tests of dmonitor_locked() and dmonitor_peek()."""
 import contextlib
 import ctypes
 import errno
@@ -15,9 +12,9 @@ import threading
 sys.dont_write_bytecode = True
 
 from clients import Polling, writing
-from serving import has, options, run, same, status, tests_of
+from runner import BUILD, main, same
+from serving import has, options, status, with_server
 
-BUILD = os.path.dirname(os.path.abspath(sys.argv[1]))
 LIBRARY = ctypes.CDLL(os.path.join(BUILD, "libdmonitor.so"))
 ASYNC_EXIT, INTERRUPTIBLE, LEND = 2, 4, 8
 CALLS = 2500  # more than --max-refused
@@ -190,4 +187,4 @@ def test_invalid_calls(server):
 
 
 if __name__ == "__main__":
-    run(tests_of(sys.modules[__name__]))
+    main(with_server)

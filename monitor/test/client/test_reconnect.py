@@ -1,7 +1,5 @@
 """The library and a server with default settings: a broken connection keeps a lock, and a crash releases it.
 
-    /usr/bin/python3 test_reconnect.py SERVER_PROGRAM [TEST]...
-
 A lease of one hour stands for "never": whatever happens under it did not wait for the lease.
 """
 import contextlib
@@ -22,9 +20,9 @@ from ctypes import byref, c_void_p
 
 sys.dont_write_bytecode = True
 
-from serving import WAY, own_sockets, run, same, status, tests_of, until
+from runner import BUILD, Skip, main, same, until
+from serving import WAY, Kept, own_sockets, status, with_server
 from slow_relay import Relay
-from test_journal import BUILD, Kept
 
 from dmonitor._library import Options, library
 
@@ -162,13 +160,13 @@ def test_a_reset_between_namespaces_keeps_the_lock_and_a_crash_releases_it(_):
 
     clone_newnet = 0x40000000
     if not all(map(shutil.which, ("ip", "ss", "nsenter", "unshare"))) or ctypes.CDLL(None).unshare(clone_newnet) != 0:
-        return print("skipped: a reset between network namespaces needs root and iproute2")
+        raise Skip("a reset between network namespaces needs root and iproute2")
     with serve("tcp://0.0.0.0:*", ("unshare", "--net")) as (process, endpoint):
         endpoint = "tcp://192.0.2.1:" + endpoint.rsplit(":", 1)[1]
         try:
             command(f"ip link add near type veth peer name far netns {process.pid}")
         except subprocess.CalledProcessError:
-            return print("skipped: a reset between network namespaces needs veth devices")
+            raise Skip("a reset between network namespaces needs veth devices")
         for where, device, host in ("", "near", 2), (f"nsenter --net --target {process.pid}", "far", 1):
             command(f"{where} ip address add 192.0.2.{host}/24 dev {device}")
             command(f"{where} ip link set {device} up")
@@ -177,7 +175,7 @@ def test_a_reset_between_namespaces_keeps_the_lock_and_a_crash_releases_it(_):
             holder.stop()
             command("ss --kill --tcp dst 192.0.2.1")
             if command("ss --no-header --tcp state established"):
-                return print("skipped: a reset between network namespaces needs a kernel that supports ss --kill")
+                raise Skip("a reset between network namespaces needs a kernel that supports ss --kill")
             rival = Client(endpoint)
             same(rival.enter_for(BEYOND_GRACE_MS), errno.ETIMEDOUT)
             holder.resume()
@@ -392,4 +390,4 @@ def test_remaining_time_runs_out_during_an_outage_and_returns_after_it(_):
 
 
 if __name__ == "__main__":
-    run(tests_of(sys.modules[__name__]))
+    main(with_server)

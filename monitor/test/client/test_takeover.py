@@ -1,7 +1,4 @@
-"""Clients find the active server, and keep their sessions while a server makes them wait.
-
-    /usr/bin/python3 test_takeover.py SERVER_PROGRAM [TEST]...
-"""
+"""Clients find the active server, and keep their sessions while a server makes them wait."""
 import ctypes
 import errno
 import os
@@ -21,12 +18,11 @@ sys.dont_write_bytecode = True
 
 import etcds
 from clients import Polling, Push
-from programs import BUILD, Skip, run
-from serving import has, same, until
+from programs import WAYS, at, need_ipv6, with_programs
+from runner import BUILD, main, same, until
+from serving import has
 from slow_relay import Relay
-from test_ipv6 import WAYS, at, need_ipv6
 
-sys.path.insert(0, BUILD + "/python")
 from dmonitor._library import Options
 
 LIBRARY = ctypes.CDLL(BUILD + "/libdmonitor.so")
@@ -140,8 +136,7 @@ def test_a_rejected_key_ends_the_search_only_after_all_addresses(programs):
 
 
 def test_a_suspended_server_refuses_connections_and_keeps_sessions(programs):
-    if not shutil.which("etcd") or not os.path.exists(BUILD + "/engines/journal_etcd.so"):
-        raise Skip("etcd or the etcd journal is not installed")
+    etcds.need_etcd()
     ports, path = etcds.free_ports(1), programs.folder + "/socket"
     (_, *words), = etcds.commands(programs.folder, ports, "--heartbeat-interval", "20", "--election-timeout", "200")
 
@@ -179,4 +174,4 @@ def test_a_suspended_server_refuses_connections_and_keeps_sessions(programs):
 
 
 if __name__ == "__main__":
-    run(sys.modules[__name__])
+    main(with_programs)

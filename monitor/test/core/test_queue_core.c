@@ -621,7 +621,7 @@ static void queues_are_listed_in_pages_with_holders_and_ages(void **state)
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, start, stop)
 
-int main(int argc, char **argv)
+int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(the_first_open_that_specifies_a_setting_fixes_it),
@@ -649,7 +649,5 @@ int main(int argc, char **argv)
 		TEST(queues_are_listed_in_pages_with_holders_and_ages),
 	};
 
-	if (argc > 1)
-		cmocka_set_test_filter(argv[1]);
 	return cmocka_run_group_tests_name("queue core", tests, NULL, NULL);
 }

@@ -1,140 +1,32 @@
-"""Tests of monitor_server --journal etcd://...: when the server that leads ends, hangs or is cut off, another one goes on.
-
-    /usr/bin/python3 test_etcd.py SERVER_PROGRAM [TEST]...
-"""
+"""Tests of monitor_server --journal etcd://...: when the server that leads ends, hangs or is cut off, another one goes on."""
 import base64
 import http.client
 import http.server
 import json
 import os
 import select
-import shutil
 import signal
 import socket
 import socketserver
-import subprocess
 import sys
-import tempfile
 import threading
 import time
-import urllib.error
-import urllib.request
 from contextlib import ExitStack, suppress
 
 sys.dont_write_bytecode = True
 
 from clients import Copy, Polling, Push, Queue, writing
-from etcds import commands, free_ports
-from serving import has, run, same, tests_of, until
+from etcds import Etcd, encode, need_etcd
+from runner import main, same, until
+from serving import has, with_server
 
-BUILD = os.path.dirname(os.path.abspath(sys.argv[1]))
-sys.path.insert(0, os.path.join(BUILD, "python"))
 import dmonitor
-
-
-def encode(text):
-    return base64.b64encode(text.encode()).decode()
 
 
 def line_of(place, monitor):
     """How many stand in line."""
     with Polling(place, "observer") as observer:
         return observer.do("STATUS", monitor)["line_length"]
-
-
-class Etcd:
-    """An etcd of so many members, and servers that have their journal there, each with a socket of its own."""
-
-    def __init__(self, members=1, servers=2, encrypted=False, options=()):
-        self.folder = tempfile.mkdtemp(prefix="monitor-etcd-")
-        self.ports = free_ports(members)
-        self.members = [None] * members
-        self.servers = [None] * servers
-        self.encrypted, also, secrets = None, "", []
-        if encrypted:
-            key, certificate, self.encrypted = self.folder + "/key", self.folder + "/cert", free_ports(1)[0]
-            subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=localhost", "-addext",
-                            "subjectAltName=DNS:localhost", "-keyout", key, "-out", certificate], check=True, capture_output=True)
-            also, secrets = f",https://127.0.0.1:{self.encrypted}", ["--cert-file", certificate, "--key-file", key]
-        # A busy disk would cost leases; and no machine ends here.
-        if members == 1:  # elects itself sooner
-            options = "--heartbeat-interval", "10", "--election-timeout", "100", *options
-        self.commands = commands(self.folder, self.ports, "--unsafe-no-fsync", *options, *secrets, also=also)
-        for number in range(members):
-            self.start_member(number)
-        self.journal = f"etcd://{','.join(f'127.0.0.1:{port}' for port in self.ports)}/test"
-        self.sockets = [f"ipc://{self.folder}/socket{number}" for number in range(servers)]
-        self.all = ",".join(self.sockets)
-        until(lambda: self.ask("kv/range", key="turn") is not None, "etcd answers", 30)
-
-    def start_member(self, number):
-        with open(f"{self.folder}/etcd{number}", "a", encoding="utf-8") as log:
-            self.members[number] = subprocess.Popen(self.commands[number], stdout=log, stderr=log)
-
-    def ask(self, path, **fields):
-        """What etcd answers; keys and values are given as texts. None: it does not."""
-        return self.post(path, {name: encode(value if name == "value" else f"test/{value}") for name, value in fields.items()})
-
-    def post(self, path, fields, **headers):
-        answer = self.forward(path, fields, **headers)
-        return None if answer is None or "code" in answer else answer
-
-    def forward(self, path, fields, **headers):
-        """Like post(), but returns etcd's errors too."""
-        request = urllib.request.Request(f"http://127.0.0.1:{self.ports[0]}/v3/{path}", json.dumps(fields).encode(), headers)
-        try:
-            with urllib.request.urlopen(request, timeout=10) as answer:
-                return json.load(answer)
-        except urllib.error.HTTPError as error:
-            return json.load(error) if error.headers.get_content_type() == "application/json" else None
-        except (OSError, http.client.HTTPException):
-            return None
-
-    def turns(self):
-        return int(self.ask("kv/range", key="turn")["kvs"][0]["version"])
-
-    def command(self, number):
-        return [os.path.join(BUILD, "monitor_server"), "--bind", self.sockets[number], "--journal", self.journal]
-
-    def start(self, number, *options, environment=None):
-        self.servers[number] = subprocess.Popen([*self.command(number), *options], stdout=subprocess.PIPE, stderr=subprocess.PIPE,
-                                                text=True, env={**os.environ, **(environment or {})})
-
-    def run(self, *options, environment=None):
-        """The exit status and output of a command, or of a server that does not start."""
-        done = subprocess.run([os.path.join(BUILD, "monitor_server"), "--journal", self.journal, *options], text=True, timeout=40,
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, env={**os.environ, **(environment or {})})
-        return done.returncode, done.stdout
-
-    def logs(self, number, text):
-        """Waits for a line with this text, and returns the log up to there."""
-        log = ""
-        while text not in log:
-            line = self.servers[number].stderr.readline()
-            assert line, f"{text!r} is not in {log!r}"
-            log += line
-        return log
-
-    def serves(self, number):
-        line = self.servers[number].stdout.readline()
-        same(line, f"listening {self.sockets[number]}\n", line or self.servers[number].stderr.read())
-
-    def end(self, number, how=signal.SIGKILL):
-        """Its exit status, and what it has said."""
-        server = self.servers[number]
-        server.send_signal(how)
-        said = server.communicate(timeout=20)[1]
-        return server.returncode, said
-
-    def __enter__(self):
-        return self
-
-    def __exit__(self, *_):
-        for process in (*self.servers, *self.members):
-            if process is not None and process.poll() is None:
-                process.kill()
-                process.communicate()
-        shutil.rmtree(self.folder)
 
 
 def test_another_server_takes_over(_):
@@ -565,13 +457,5 @@ def test_a_queue_survives_a_failover(_):
             queue.close()
 
 
-def main():
-    if shutil.which("etcd") is None or not os.path.exists(os.path.join(BUILD, "engines", "journal_etcd.so")):
-        print("skipped: journals in etcd: etcd-server or libcurl4-openssl-dev is not installed")
-        print("0 passed, 0 failed, 1 skipped")
-        sys.exit(0)
-    run(tests_of(sys.modules["__main__"]))
-
-
 if __name__ == "__main__":
-    main()
+    main(with_server, setup=need_etcd)

@@ -1,7 +1,4 @@
-"""Tests of the server as a client of etcd: credentials, errors, limits and slow requests.
-
-    /usr/bin/python3 test_etcd_client.py SERVER_PROGRAM [TEST]...
-"""
+"""Tests of the server as a client of etcd: credentials, errors, limits and slow requests."""
 import base64
 import json
 import os
@@ -14,8 +11,10 @@ import time
 sys.dont_write_bytecode = True
 
 from clients import Copy, Polling, writing
-from serving import same, until
-from test_etcd import Etcd, dmonitor, encode, main, through
+from etcds import Etcd, encode, need_etcd
+from runner import main, same, until
+from serving import with_server
+from test_etcd import dmonitor, through
 
 
 def write(endpoint, values, monitor="door"):
@@ -252,4 +251,4 @@ def test_pages_grow_with_the_journal(_):
 
 
 if __name__ == "__main__":
-    main()
+    main(with_server, setup=need_etcd)

@@ -1,10 +1,6 @@
-"""Tests of what operators do to an etcd journal: the procedures in docs/failover.md, interrupted commands, and edited keys.
-
-    /usr/bin/python3 test_etcd_operations.py SERVER_PROGRAM [TEST]...
-"""
+"""Tests of what operators do to an etcd journal: the procedures in docs/failover.md, interrupted commands, and edited keys."""
 import json
 import os
-import pathlib
 import re
 import shutil
 import signal
@@ -19,11 +15,13 @@ from contextlib import closing, contextmanager
 sys.dont_write_bytecode = True
 
 from clients import Polling
-from serving import same, until
-from test_etcd import BUILD, Etcd, dmonitor, encode, main, through
+from etcds import Etcd, encode, need_etcd
+from runner import BUILD, ROOT, Skip, main, same, until
+from serving import with_server
+from test_etcd import dmonitor, through
 from test_etcd_client import enable_authentication, fails, read, refused, write
 
-PAGE = (pathlib.Path(__file__).resolve().parents[3] / "docs/failover.md").read_text()
+PAGE = (ROOT / "docs/failover.md").read_text()
 TRUSTED_S = 1.9  # a server may reply for this long after it has sent a successful turn
 MANY = {f"v{i}": b"new" for i in range(1300)}  # more rows than one transaction takes
 
@@ -63,6 +61,11 @@ def check_deposition(depose, *, cut_off):
         connected.set()
         etcd.logs(0, "lost leadership")
         same((etcd.servers[0].wait(20), read(etcd.sockets[1])), (1, {"a": b"1"}))
+
+
+def need_etcdctl():
+    if shutil.which("etcdctl") is None:
+        raise Skip("etcd-client is not installed")
 
 
 def test_the_leader_key_is_deleted(_):
@@ -227,6 +230,7 @@ def counting(etcd):
 
 
 def test_the_procedures_in_the_manual(_):
+    need_etcdctl()
     os.environ["PATH"] = BUILD + os.pathsep + os.environ["PATH"]
     with Etcd(members=3, options=["--bcrypt-cost", "4"]) as etcd:
         command = f'exec {script(etcd, "--bind").strip()} "$@"'
@@ -270,6 +274,7 @@ def test_the_procedures_in_the_manual(_):
 
 
 def test_a_restore_respects_the_quota(_):
+    need_etcdctl()
     with Etcd(options=["--quota-backend-bytes", "2500000", "--backend-batch-limit", "1"]) as etcd:
         small, large = etcd.folder + "/small", etcd.folder + "/large"
         etcd.start(0)
@@ -312,7 +317,4 @@ def test_a_restarted_server_yields_to_its_successor(_):
 
 
 if __name__ == "__main__":
-    if shutil.which("etcdctl") is None:
-        print("skipped: the procedures in docs/failover.md: etcd-client is not installed")
-        del test_the_procedures_in_the_manual, test_a_restore_respects_the_quota
-    main()
+    main(with_server, setup=need_etcd)

@@ -1,7 +1,4 @@
-"""Tests of monitor_server --journal FILE: started again, however it ended, the server goes on where it was.
-
-    /usr/bin/python3 test_journal.py SERVER_PROGRAM [TEST]...
-"""
+"""Tests of monitor_server --journal FILE: started again, however it ended, the server goes on where it was."""
 import os
 import shutil
 import signal
@@ -16,62 +13,14 @@ from ctypes import byref, c_void_p
 sys.dont_write_bytecode = True
 
 from clients import Polling, Push, Queue
-from serving import WAY, has, own_sockets, queue_status, run, same, status, tests_of, until
+from runner import BUILD, ROOT, main, same, until
+from serving import WAY, Kept, has, own_sockets, queue_status, status, with_server
 
-BUILD = os.path.dirname(os.path.abspath(sys.argv[1]))
-sys.path.insert(0, os.path.join(BUILD, "python"))
 import dmonitor
 from dmonitor._library import library
 from dmonitor._session import Session
 
 ASYNC_EXIT = 2  # DMONITOR_ASYNC_EXIT
-
-
-class Kept:
-    """A server with a journal, that can be killed and started again."""
-
-    def __init__(self, *options, wrapper=()):
-        self.folder = tempfile.mkdtemp(prefix="monitor-journal-")
-        self.journal = os.path.join(self.folder, "journal")
-        self.ipc = self.tcp = f"{WAY}ipc://{self.folder}/socket"
-        self.options = [option.replace("RECORD", self.folder + "/record") for option in options]
-        self.start(wrapper=wrapper)
-
-    def command(self):
-        return [os.path.join(BUILD, "monitor_server"), "--bind", self.ipc, "--journal", self.journal, *self.options]
-
-    def start(self, *options, wrapper=()):
-        self.process = subprocess.Popen([*wrapper, *self.command(), *options], stdout=subprocess.PIPE, stderr=subprocess.PIPE,
-                                        text=True)
-        line = self.process.stdout.readline()
-        same(line, f"listening {self.ipc}\n", line or self.process.stderr.read())
-
-    def kill(self, how=signal.SIGKILL):
-        self.process.send_signal(how)
-        self.said = self.process.communicate(timeout=20)[1]
-
-    def restart(self, *options):
-        self.kill()
-        self.start(*options)
-
-    def refused(self, *needles, options=()):
-        """It must not start, and say why in one line."""
-        done = subprocess.run([*self.command(), *options], capture_output=True, text=True, timeout=20)
-        same((done.returncode, done.stderr.count("\n"), [needle for needle in needles if needle not in done.stderr]), (1, 1, []),
-             done.stderr)
-
-    def change(self, statement, *values):
-        with sqlite3.connect(self.journal) as database:
-            same(database.execute(statement, values).rowcount, 1, statement)
-        database.close()
-
-    def __enter__(self):
-        return self
-
-    def __exit__(self, *_):
-        if self.process.poll() is None:
-            self.kill(signal.SIGTERM)
-        shutil.rmtree(self.folder)
 
 
 def test_whatever_there_is_goes_on(_):
@@ -309,7 +258,7 @@ def test_a_journal_of_the_first_format_goes_on(_):
     with Kept("--restart-grace-ms", "2000") as server:
         server.kill(signal.SIGTERM)
         os.remove(server.journal)
-        with open(os.path.join(os.path.dirname(__file__), "../corpus/journal-1.sql"), encoding="utf-8") as script, \
+        with open(f"{ROOT}/monitor/test/corpus/journal-1.sql", encoding="utf-8") as script, \
                 open("/proc/sys/kernel/random/boot_id", encoding="utf-8") as boot, sqlite3.connect(server.journal) as database:
             database.executescript(f"PRAGMA application_id = {0x646d6f6e}; PRAGMA user_version = 1;" + script.read())
             about = os.stat(server.journal)
@@ -531,4 +480,4 @@ def test_the_format_version_changes_with_the_first_queue(_):
 
 
 if __name__ == "__main__":
-    run(tests_of(sys.modules[__name__]))
+    main(with_server)

@@ -1,7 +1,4 @@
-"""Tests of a journal file that other programs replace or damage, and of the conversion of its layout.
-
-    /usr/bin/python3 test_journal_files.py SERVER_PROGRAM [TEST]...
-"""
+"""Tests of a journal file that other programs replace or damage, and of the conversion of its layout."""
 import gzip
 import os
 import sys
@@ -11,10 +8,11 @@ sys.dont_write_bytecode = True
 
 from clients import Push
 from journals import Load, Site, sql
-from programs import BUILD, run
-from serving import same, status
+from programs import with_programs
+from runner import BUILD, ROOT, main, same
+from serving import status
 
-RELEASED = gzip.decompress((Path(__file__).resolve().parents[1] / "released/0.2.0/journal.gz").read_bytes())
+RELEASED = gzip.decompress((ROOT / "monitor/test/released/0.2.0/journal.gz").read_bytes())
 COPIES = (f"'{BUILD}/monitor_server' --journal $J --backup copy", "sqlite3 $J '.backup copy'",
           """sqlite3 $J "VACUUM INTO 'copy'" """)
 REWRITES = "rewriting it from memory"
@@ -177,4 +175,4 @@ def test_large_values_are_not_read_for_other_monitors(programs):
 
 
 if __name__ == "__main__":
-    run(sys.modules[__name__])
+    main(with_programs)

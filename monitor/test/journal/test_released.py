@@ -1,7 +1,4 @@
-"""Tests that files written by earlier releases open without loss. released/write.py produced them.
-
-    /usr/bin/python3 test_released.py SERVER_PROGRAM [TEST]...
-"""
+"""Tests that files written by earlier releases open without loss. released/write.py produced them."""
 import csv
 import ctypes
 import errno
@@ -11,7 +8,6 @@ import json
 import os
 import pathlib
 import re
-import shutil
 import subprocess
 import sys
 from contextlib import contextmanager
@@ -19,10 +15,13 @@ from contextlib import contextmanager
 sys.dont_write_bytecode = True
 
 from clients import Polling, writing
-from serving import Server, run, same, status, tests_of
-from test_etcd import BUILD, Etcd, dmonitor
+from etcds import Etcd
+from runner import BUILD, ROOT, main, same
+from serving import Server, status, with_server
 
-RELEASED = pathlib.Path(__file__).resolve().parents[1] / "released"
+import dmonitor
+
+RELEASED = ROOT / "monitor/test/released"
 VERSIONS = sorted(path.name for path in RELEASED.glob("*.*.*"))
 WITH_JOURNAL = VERSIONS[VERSIONS.index("0.2.0"):]
 RESULTS = "results/performance_results_distributed.csv"
@@ -187,7 +186,4 @@ def test_results_are_shown_reported_and_extended(server):
 
 
 if __name__ == "__main__":
-    if shutil.which("etcd") is None:
-        print("skipped: the etcd journal of an earlier release: etcd-server is not installed")
-        del test_an_etcd_journal_keeps_its_clients_and_variables
-    run(tests_of(sys.modules[__name__]))
+    main(with_server)

@@ -1,7 +1,4 @@
-"""Tests of the views of STATUS: dmonitor clients and metrics, and single monitors on a large server. Also the log of evictions.
-
-    /usr/bin/python3 test_inspection.py SERVER_PROGRAM [TEST]...
-"""
+"""Tests of the views of STATUS: dmonitor clients and metrics, and single monitors on a large server. Also the log of evictions."""
 import json
 import os
 import re
@@ -14,9 +11,10 @@ from types import SimpleNamespace
 sys.dont_write_bytecode = True
 
 from clients import Polling, writing
-from serving import has, run, same, tests_of, until
-from test_operator import BUILD, command, numbers, relay, said
-from test_permissions import ALL, USER, Guarded, reply_to
+from guarded import ALL, USER, Guarded, reply_to
+from runner import BUILD, main, same, until
+from serving import has, with_server
+from test_operator import command, numbers, relay, said
 
 ADDRESS = r"127\.0\.0\.1:\d+"
 PATIENT = "--resume-ms", "60000"
@@ -223,4 +221,4 @@ eval "printf '%s\\n' ${COMPREPLY[*]}"
 
 
 if __name__ == "__main__":
-    run(tests_of(sys.modules[__name__]))
+    main(with_server)

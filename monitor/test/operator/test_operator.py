@@ -1,7 +1,4 @@
-"""Tests of the program dmonitor: what operators see, and whom they can free; a lock for shell scripts.
-
-    /usr/bin/python3 test_operator.py SERVER_PROGRAM [TEST]...
-"""
+"""Tests of the program dmonitor: what operators see, and whom they can free; a lock for shell scripts."""
 import ctypes
 import hashlib
 import json
@@ -20,10 +17,9 @@ from types import SimpleNamespace
 sys.dont_write_bytecode = True
 
 from clients import Polling, Push, writing
-from serving import has, options, run, same, status, tests_of, until
+from runner import BUILD, main, same, until
+from serving import has, options, status, with_server
 
-BUILD = os.path.dirname(os.path.abspath(sys.argv[1]))
-sys.path.insert(0, os.path.join(BUILD, "python"))
 import dmonitor
 
 
@@ -662,4 +658,4 @@ def test_mistakes_are_named(server):
 
 
 if __name__ == "__main__":
-    run(tests_of(sys.modules[__name__]))
+    main(with_server)

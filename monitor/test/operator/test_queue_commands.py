@@ -1,7 +1,4 @@
-"""Tests of the queue subcommands of dmonitor, against a real server.
-
-    /usr/bin/python3 test_queue_commands.py SERVER_PROGRAM [TEST]...
-"""
+"""Tests of the queue subcommands of dmonitor, against a real server."""
 import json
 import os
 import resource
@@ -14,8 +11,9 @@ from subprocess import PIPE
 sys.dont_write_bytecode = True
 
 from clients import Push, Queue
-from serving import has, options, queue_status, run, same, status, tests_of, until
-from test_operator import BUILD, command, logged, relay, said
+from runner import BUILD, main, same, until
+from serving import has, options, queue_status, status, with_server
+from test_operator import command, logged, relay, said
 
 MIB = 1 << 20
 
@@ -316,4 +314,4 @@ def test_mistakes_are_named(server):
 
 
 if __name__ == "__main__":
-    run(tests_of(sys.modules[__name__]))
+    main(with_server)

@@ -1,7 +1,4 @@
-"""Tests of `dmonitor run`, the lock for shell scripts.
-
-    /usr/bin/python3 test_run.py SERVER_PROGRAM [TEST]...
-"""
+"""Tests of `dmonitor run`, the lock for shell scripts."""
 import contextlib
 import fcntl
 import os
@@ -18,11 +15,10 @@ from types import SimpleNamespace
 
 sys.dont_write_bytecode = True
 
-from serving import options, run, same, status, tests_of, until
+from runner import BUILD, Skip, main, same, until
+from serving import options, status, with_server
 
-BUILD = os.path.dirname(os.path.abspath(sys.argv[1]))
 TOOL = os.path.join(BUILD, "dmonitor")
-sys.path.insert(0, os.path.join(BUILD, "python"))
 import dmonitor
 
 
@@ -148,8 +144,7 @@ def test_the_command_is_gone_before_the_lease_expires(server):
 def test_without_a_usable_proc_the_command_is_still_gone_before_the_lease_expires(server):
     """The shell is process 1 of the new PID namespace, so that the namespace outlives the run."""
     if subprocess.run(["unshare", "-Urmpf", "mount", "-t", "tmpfs", "none", "/proc"], capture_output=True).returncode != 0:
-        print("skipped: a run without /proc needs user namespaces")
-        return
+        raise Skip("a run without /proc needs user namespaces")
     setups = {"missing": "mount -t tmpfs none /proc", "foreign": "true"}
     script = """import fcntl, signal, sys
 fcntl.flock(file := open(sys.argv[1], "w"), fcntl.LOCK_EX)
@@ -470,4 +465,4 @@ def test_run_is_known_by_its_command(server):
 
 
 if __name__ == "__main__":
-    run(tests_of(sys.modules[__name__]))
+    main(with_server)

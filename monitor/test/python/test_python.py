@@ -1,8 +1,5 @@
 """Tests of the package dmonitor for Python: what its own faces promise, and what happens when processes die, are
-interrupted, or lose the server. What threads and processes do with them otherwise is in test_python_suites.py.
-
-    /usr/bin/python3 test_python.py SERVER_PROGRAM [TEST]...
-"""
+interrupted, or lose the server. What threads and processes do with them otherwise is in test_python_suites.py."""
 import contextlib
 import errno
 import gc
@@ -18,10 +15,10 @@ from concurrent.futures import ThreadPoolExecutor
 
 sys.dont_write_bytecode = True
 
-from serving import options, run, same, status, tests_of, until
+from runner import BUILD, main, same, until
+from serving import options, status, with_server
 
-PACKAGE = os.path.join(os.path.dirname(os.path.abspath(sys.argv[1])), "python")
-sys.path.insert(0, PACKAGE)
+PACKAGE = BUILD + "/python"
 import dmonitor
 from dmonitor import DistributedMonitor
 
@@ -607,4 +604,4 @@ def test_without_the_library_the_import_says_what_to_install(server):
 
 
 if __name__ == "__main__":
-    run(tests_of(sys.modules[__name__]))
+    main(with_server)

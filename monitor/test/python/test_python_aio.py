@@ -1,7 +1,4 @@
-"""Tests of dmonitor.aio.
-
-    /usr/bin/python3 test_python_aio.py SERVER_PROGRAM [TEST]...
-"""
+"""Tests of dmonitor.aio."""
 import asyncio
 import contextlib
 import functools
@@ -13,10 +10,11 @@ import time
 
 sys.dont_write_bytecode = True
 
-from serving import has, options, process_state, run, same, status, tests_of, until
+from runner import main, process_state, same, until
+from serving import ends_the_server, has, options, status, with_server
 from test_python import dmonitor, evict, held, killed, start, waits
 from test_python_primitives import FOREVER, command, queued, use
-from test_python_work_queue import ends_the_server, queues, raises, reaches, restarted
+from test_python_work_queue import queues, raises, reaches, restarted
 from dmonitor import aio
 
 in_thread, spawn = asyncio.to_thread, asyncio.ensure_future
@@ -408,4 +406,4 @@ asyncio.run(main())
 
 
 if __name__ == "__main__":
-    run(tests_of(sys.modules[__name__]))
+    main(with_server)

@@ -1,13 +1,11 @@
 """CPython's tests of the locks in asyncio, with the classes of dmonitor.aio in their place.
 
-    /usr/bin/python3 test_python_aio_suite.py SERVER_PROGRAM
-
 The tests are adapted in two ways. Statements that read private attributes are removed. sleep(0), which lets other tasks react,
 also waits for their round trips; so does awaiting a cancelled task."""
 import ast
 import asyncio
+import functools
 import inspect
-import os
 import re
 import sys
 import types
@@ -15,11 +13,14 @@ import unittest
 
 sys.dont_write_bytecode = True
 
+import cpython
 from clients import Polling
-from serving import Server
+from runner import main
+from serving import with_server
 from test_python import dmonitor
 from dmonitor import aio
 
+CLASSES = "LockTests", "EventTests", "ConditionTests", "SemaphoreTests"
 EXCEPT = {
     "test_repr": "changes private attributes",
     "test_ambiguous_loops": "changes private attributes",
@@ -71,26 +72,22 @@ def adapted_tests(source):
     exec(compile(ast.fix_missing_locations(WithoutPrivate().visit(ast.parse(inspect.getsource(source)))),
                  source.__file__, "exec"), names)
     names["asyncio"] = types.SimpleNamespace(**{**vars(asyncio), **vars(aio), "sleep": sleep})
-    for case in "LockTests", "EventTests", "ConditionTests", "SemaphoreTests":
+    for case in CLASSES:
         for test in unittest.defaultTestLoader.loadTestsFromTestCase(names[case]):
             if test._testMethodName not in EXCEPT:
                 yield test
+
+
+def run(test, server):
+    global observer
+    dmonitor._aio_channel.Job = CountedJob
+    with Polling(server.ipc, "observer") as observer:
+        cpython.run(test, server)
 
 
 if __name__ == "__main__":
     try:
         from test.test_asyncio import test_locks
     except ImportError:
-        print(f"skipped: CPython's tests (package libpython3.{sys.version_info.minor}-testsuite)\n0 passed, 0 failed, 1 skipped")
-        sys.exit(0)
-    dmonitor._aio_channel.Job = CountedJob
-    server = Server(sys.argv[1])
-    os.environ["DMONITOR_SERVER"] = server.ipc
-    try:
-        with Polling(server.ipc, "observer") as observer:
-            result = unittest.TextTestRunner(stream=sys.stdout).run(unittest.TestSuite(adapted_tests(test_locks)))
-    finally:
-        server.end()
-    bad = len(result.failures) + len(result.errors)
-    print(f"{result.testsRun - bad} passed, {bad} failed")
-    sys.exit(bad > 0)
+        cpython.skip_all(*(f"{name}.*" for name in CLASSES))
+    main(with_server, {cpython.name_of(test): functools.partial(run, test) for test in adapted_tests(test_locks)})

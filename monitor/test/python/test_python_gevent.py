@@ -1,7 +1,4 @@
-"""Tests of the Python package under gevent and gunicorn.
-
-    /usr/bin/python3 test_python_gevent.py SERVER_PROGRAM [TEST]...
-"""
+"""Tests of the Python package under gevent and gunicorn."""
 import http.client
 import importlib.util
 import os
@@ -13,7 +10,8 @@ from concurrent.futures import ThreadPoolExecutor
 
 sys.dont_write_bytecode = True
 
-from serving import run, same, status, tests_of
+from runner import Skip, main, same
+from serving import status, with_server
 from test_python import PACKAGE, dmonitor
 
 PATCH, IMPORT = "from gevent import monkey; monkey.patch_all()\n", "from dmonitor import *\n"
@@ -155,8 +153,10 @@ def test_gunicorn_with_each_kind_of_worker(server):
             same((statuses, sorted(numbers), "Traceback" in log), ({200}, list(range(60)), False), log)
 
 
-if __name__ == "__main__":
+def need_gevent():
     if not all(map(importlib.util.find_spec, ["gevent", "gunicorn"])):
-        print("skipped: gevent and gunicorn (packages python3-gevent, gunicorn)\n0 passed, 0 failed, 1 skipped")
-        sys.exit(0)
-    run(tests_of(sys.modules[__name__]))
+        raise Skip("python3-gevent or gunicorn is not installed")
+
+
+if __name__ == "__main__":
+    main(with_server, setup=need_gevent)

@@ -1,7 +1,4 @@
-"""Tests of exceptions and signal handlers that interrupt the Python package at arbitrary points.
-
-    /usr/bin/python3 test_python_interruptions.py SERVER_PROGRAM [TEST]...
-"""
+"""Tests of exceptions and signal handlers that interrupt the Python package at arbitrary points."""
 import contextlib
 import ctypes
 import itertools
@@ -14,8 +11,9 @@ import time
 
 sys.dont_write_bytecode = True
 
+from runner import main, same, until
 from slow_relay import Relay
-from serving import options, run, same, status, tests_of, until
+from serving import options, status, with_server
 from test_python import dmonitor, held, waits
 from test_python_work_queue import background, raises
 
@@ -304,4 +302,4 @@ def test_an_interrupted_get_keeps_an_item_whose_space_was_taken(server):
 
 
 if __name__ == "__main__":
-    run(tests_of(sys.modules[__name__]))
+    main(with_server)

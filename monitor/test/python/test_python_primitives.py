@@ -1,7 +1,4 @@
-"""Tests of the Python classes under load, with several objects of one name, and beyond the standard library's features.
-
-    /usr/bin/python3 test_python_primitives.py SERVER_PROGRAM [TEST]...
-"""
+"""Tests of the Python classes under load, with several objects of one name, and beyond the standard library's features."""
 import contextlib
 import ctypes
 import errno
@@ -18,9 +15,10 @@ import uuid
 
 sys.dont_write_bytecode = True
 
-from serving import options, run, same, status, tests_of, until
+from runner import main, same, until
+from serving import ends_the_server, options, status, with_server
 from test_python import PACKAGE, dmonitor, evict, held, killed, start, waits
-from test_python_work_queue import background, ends_the_server, library, raises, restarted
+from test_python_work_queue import background, library, raises, restarted
 from dmonitor import Barrier, BoundedSemaphore, Condition, DistributedMonitor, Event, Lock, Queue, ReadWriteLock, RLock, Semaphore
 
 CLASSES = Lock, RLock, ReadWriteLock, Condition, Event, Semaphore, BoundedSemaphore, Queue, dmonitor.WorkQueue
@@ -383,4 +381,4 @@ def test_real_names_reach_the_same_monitor_as_in_the_shell(server):
 
 
 if __name__ == "__main__":
-    run(tests_of(sys.modules[__name__]))
+    main(with_server)

@@ -1,18 +1,16 @@
-"""Tests of the Python package together with the package and the server of 0.2.0, built from the history.
-
-    /usr/bin/python3 test_python_released.py SERVER_PROGRAM [TEST]...
-"""
+"""Tests of the Python package together with the package and the server of 0.2.0, built from the history."""
 import os
 import subprocess
 import sys
-import tempfile
 
 sys.dont_write_bytecode = True
 
-from serving import Server, run, same, tests_of, until
+from runner import SCRATCH, Skip, main, same, until
+from serving import Server, with_server
 from test_python import dmonitor
 
 RELEASE = "4650036"
+RELEASED = SCRATCH + "/released"
 
 # Both versions run this at the same time, on objects that the other version has pickled.
 WORK = """
@@ -47,7 +45,7 @@ work(False, {marker!r}, *Queue(name="new").get())
 Lock("held").acquire()
 Event("done").wait()
 """
-    old = subprocess.Popen([sys.executable, "-c", code], env={**os.environ, "PYTHONPATH": f"{released}/build/python"})
+    old = subprocess.Popen([sys.executable, "-c", code], env={**os.environ, "PYTHONPATH": f"{RELEASED}/build/python"})
     ours["work"](False, marker, *dmonitor.Queue(name="old").get())
     dmonitor.Queue(name="new").put(made := ours["objects"]())
     ours["work"](True, marker, *made)
@@ -62,20 +60,21 @@ def test_old_and_new_programs_share_objects(server):
 
 
 def test_they_also_do_on_an_old_server(_):
-    server = Server(f"{released}/build/monitor_server")
+    server = Server(f"{RELEASED}/build/monitor_server")
     try:
         cooperate(server)
     finally:
         same(server.end(), [])
 
 
-if __name__ == "__main__":
+def build_release():
     archive = subprocess.run(["git", "archive", RELEASE, "Makefile", "monitor", "buffer"], capture_output=True)
     if archive.returncode != 0:
-        print(f"skipped: the history does not have commit {RELEASE}\n0 passed, 0 failed, 1 skipped")
-        sys.exit(0)
-    directory = tempfile.TemporaryDirectory()
-    released = directory.name
-    subprocess.run(["tar", "x", "-C", released], input=archive.stdout, check=True)
-    subprocess.run(["make", "-s", "-C", released, "B=build", "CFLAGS=-O0 -w", "build/python", "build/monitor_server"], check=True)
-    run(tests_of(sys.modules[__name__]))
+        raise Skip(f"the history does not have commit {RELEASE}")
+    os.mkdir(RELEASED)
+    subprocess.run(["tar", "x", "-C", RELEASED], input=archive.stdout, check=True)
+    subprocess.run(["make", "-s", "-C", RELEASED, "B=build", "CFLAGS=-O0 -w", "build/python", "build/monitor_server"], check=True)
+
+
+if __name__ == "__main__":
+    main(with_server, setup=build_release)

@@ -1,11 +1,11 @@
 #!/usr/bin/python3
-"""test_python_suites.py SERVER: the tests that CPython has for the locks, conditions, semaphores, events, barriers and
+"""The tests that CPython has for the locks, conditions, semaphores, events, barriers and
 queues of threads and of processes, with those of the package dmonitor in their place. Where Debian has split them off,
 they are in libpython3.N-testsuite."""
 
-import multiprocessing
-import os
-import signal
+import functools
+import multiprocessing.resource_tracker
+import multiprocessing.util
 import sys
 import threading
 import types
@@ -13,22 +13,17 @@ import unittest
 
 sys.dont_write_bytecode = True
 
-from serving import Server
+import cpython
+from runner import main
+from serving import with_server
+
+import dmonitor
 
 try:
     from test import _test_multiprocessing as processes
-    from test import lock_tests, test_queue
+    from test import lock_tests, test_queue as queue_tests
 except ImportError:
-    print(f"skipped: the tests that CPython has of its own (package libpython3.{sys.version_info.minor}-testsuite)")
-    print("0 passed, 0 failed, 1 skipped")
-    sys.exit(0)
-
-# Processes that are spawned import this file again, and have the path from their parent.
-if __name__ == "__main__":
-    server = Server(sys.argv[1])
-    os.environ["DMONITOR_SERVER"] = server.ipc
-    sys.path.insert(0, os.path.join(os.path.dirname(sys.argv[1]), "python"))
-import dmonitor
+    cpython.skip_all("fork.*", "spawn.*")
 
 # What these tests want that cannot hold, or is not meant to.
 EXCEPT = {
@@ -73,11 +68,11 @@ class Barrier(lock_tests.BarrierTests):
     barriertype = dmonitor.Barrier
 
 
-class Queue(test_queue.QueueTest, unittest.TestCase):
+class Queue(queue_tests.QueueTest, unittest.TestCase):
     queue = dmonitor
 
 
-class FailingQueue(test_queue.FailingQueueTest, unittest.TestCase):
+class FailingQueue(queue_tests.FailingQueueTest, unittest.TestCase):
     queue = dmonitor
 
 
@@ -115,30 +110,25 @@ class Queues(processes._TestQueue, Ours, unittest.TestCase):
     pass
 
 
-def wanted(suite, word):
-    for test in suite:
-        if isinstance(test, unittest.TestSuite):
-            yield from wanted(test, word)
-        elif word in test.id() and not {test._testMethodName, test.id().removeprefix("__main__.")} & EXCEPT.keys():
-            yield test
-
-
-def run(method, word):
-    """Run the tests whose names have ${word}, processes being started by ${method}."""
-    print(f"{method}:", flush=True)
+def run(method, test, server):
     multiprocessing.set_start_method(method, force=True)
-    tests = unittest.defaultTestLoader.loadTestsFromModule(sys.modules[__name__])
-    if method == "spawn":
-        tests = [test for test in wanted(tests, word) if isinstance(test, Ours)]
-    return unittest.TextTestRunner(stream=sys.stdout).run(unittest.TestSuite(wanted(tests, word)))
+    try:
+        cpython.run(test, server)
+    finally:
+        # What the interpreter does at a normal exit.
+        multiprocessing.util._exit_function()
+        multiprocessing.resource_tracker._resource_tracker._stop()
+
+
+def cases():
+    """All tests, and those with processes again for the start method "spawn"."""
+    for method in "fork", "spawn":
+        for suite in unittest.defaultTestLoader.loadTestsFromModule(sys.modules[__name__]):
+            for test in suite:
+                excepted = {test._testMethodName, test.id().removeprefix("__main__.")} & EXCEPT.keys()
+                if not excepted and (method == "fork" or isinstance(test, Ours)):
+                    yield f"{method}.{cpython.name_of(test)}", functools.partial(run, method, test)
 
 
 if __name__ == "__main__":
-    signal.signal(signal.SIGINT, signal.default_int_handler)  # who started us may have it ignored
-    results = [run(method, "".join(sys.argv[2:])) for method in ("fork", "spawn")]
-    server.end()
-    bad = sum(len(result.failures) + len(result.errors) for result in results)
-    over = sum(len(result.skipped) for result in results)
-    good = sum(result.testsRun for result in results) - bad - over
-    print(f"{good} passed, {bad} failed" + (f", {over} skipped" if over else ""))
-    sys.exit(bad > 0)
+    main(with_server, cases())

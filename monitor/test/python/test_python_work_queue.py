@@ -1,7 +1,4 @@
-"""Tests of dmonitor.WorkQueue.
-
-    /usr/bin/python3 test_python_work_queue.py SERVER_PROGRAM [TEST]...
-"""
+"""Tests of dmonitor.WorkQueue."""
 import contextlib
 import ctypes
 import errno
@@ -19,7 +16,8 @@ from unittest import TestCase, mock
 sys.dont_write_bytecode = True
 
 from clients import Polling, encode
-from serving import has, options, process_state, run, same, status, tests_of, until
+from runner import main, process_state, same, until
+from serving import ends_the_server, has, options, status, with_server
 from test_python import dmonitor, killed, start
 from dmonitor import BadItem, Empty, Full, WorkQueue
 from dmonitor._library import library
@@ -58,11 +56,6 @@ def fail(queue):
     with raises(KeyError), reservation:
         raise KeyError
     return reservation
-
-
-def ends_the_server(test):
-    test.ends_the_server = True
-    return test
 
 
 @contextlib.contextmanager
@@ -432,4 +425,4 @@ def test_a_restart_with_a_journal_goes_unnoticed(server):
 
 
 if __name__ == "__main__":
-    run(tests_of(sys.modules[__name__]))
+    main(with_server)

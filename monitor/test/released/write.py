@@ -17,7 +17,8 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(HERE) + "/support")
 
 from clients import Polling, Push, writing
-from serving import Server, status, until
+from runner import until
+from serving import Server, status
 
 BUILD, VERSION = os.path.abspath(sys.argv[1]), sys.argv[2]
 SERVER = f"{BUILD}/monitor_server"
@@ -112,8 +113,8 @@ subprocess.run(["performance_test", "run", "--no-plots", "-o", "out", "pairs.ini
 shutil.copytree(os.path.dirname(glob.glob("out/**/manifest.json", recursive=True)[0]), "kept/results")
 
 if VERSION != "0.1.0":
-    sys.argv[1] = SERVER
-    from test_etcd import Etcd, dmonitor
+    from etcds import Etcd
+    import dmonitor
 
     fill_journal("kept/journal")
     with Etcd() as etcd, open("kept/etcd.json", "w") as rows:

@@ -1,7 +1,4 @@
-"""Tests of monitor_server --backup and --restore. The procedures are read from docs/operating.md.
-
-    /usr/bin/python3 test_backup.py SERVER_PROGRAM [TEST]...
-"""
+"""Tests of monitor_server --backup and --restore. The procedures are read from docs/operating.md."""
 import fcntl
 import glob
 import gzip
@@ -16,8 +13,9 @@ sys.dont_write_bytecode = True
 
 from clients import Push, Queue
 from journals import Load, Site, etcd_journal, sql
-from programs import BUILD, Skip, run
-from serving import has, queue_status, same, status, until
+from programs import with_programs
+from runner import BUILD, Skip, main, same, until
+from serving import has, queue_status, status
 from test_state import YEAR_S, clock_shim, mounted
 
 BACKUP = "dmonitor.backup"
@@ -203,8 +201,6 @@ def test_a_journal_on_a_full_or_read_only_disk_is_backed_up(programs):
             site.start().use("m", v=fault.encode())
             end()
             wrapper = mounted("mount -t tmpfs -o size=1m tmpfs disk; cp journal* disk; " + fault)
-            if wrapper is None:
-                raise Skip("no file system can be mounted here")
             programs.run("/usr/bin/env", *wrapper, BUILD + "/monitor_server", "--journal", "disk/journal", "--backup", BACKUP)
             assert fault.encode() in Path(BACKUP).read_bytes()
 
@@ -261,4 +257,4 @@ def test_tokens_start_above_every_source(programs):
 
 
 if __name__ == "__main__":
-    run(sys.modules[__name__])
+    main(with_programs)

@@ -1,7 +1,4 @@
-"""Tests of monitor_server as clients see it: what docs/protocol.md promises, by polling and by push.
-
-    /usr/bin/python3 test_clients.py SERVER_PROGRAM [TEST]...
-"""
+"""Tests of monitor_server as clients see it: what docs/protocol.md promises, by polling and by push."""
 import mmap
 import os
 import re
@@ -16,7 +13,8 @@ import zmq
 sys.dont_write_bytecode = True
 
 from clients import Polling, Push, Refused, Silent, encode
-from serving import Server, has, options, run, same, status, tests_of, until, workers
+from runner import main, same, until
+from serving import Server, has, options, status, with_server, workers
 
 TOKEN = re.compile(r"(0|[1-9][0-9]*)\Z")
 
@@ -1365,4 +1363,4 @@ def test_a_connection_that_never_speaks_harms_nobody(server):
 
 
 if __name__ == "__main__":
-    run(tests_of(sys.modules[__name__]))
+    main(with_server)

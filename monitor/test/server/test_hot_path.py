@@ -1,7 +1,4 @@
-"""The order of replies, group commit and spinning, as seen in a trace of system calls.
-
-    /usr/bin/python3 test_hot_path.py SERVER_PROGRAM [TEST]...
-"""
+"""The order of replies, group commit and spinning, as seen in a trace of system calls."""
 import contextlib
 import json
 import os
@@ -14,8 +11,8 @@ from pathlib import Path
 
 sys.dont_write_bytecode = True
 
-from programs import run
-from serving import process_state, same, until
+from programs import with_programs
+from runner import ROOT, main, process_state, same, until
 
 HANDSHAKE = b"\xff\0\0\0\0\0\0\0\0\x7f\x03\x01NULL".ljust(64, b"\0") + b"\x04\x06\x05READY"
 JOURNAL = ("--journal", "journal", "--no-spin")
@@ -26,7 +23,7 @@ class Trace:
 
     def __init__(self, programs):
         self.path, library = Path(programs.folder, "trace"), programs.folder + "/tracer.so"
-        subprocess.run(["cc", "-D_GNU_SOURCE", "-shared", "-fPIC", "-o", library, Path(__file__).parents[1] / "support/tracer/tracer.c"],
+        subprocess.run(["cc", "-D_GNU_SOURCE", "-shared", "-fPIC", "-o", library, ROOT / "monitor/test/support/tracer/tracer.c"],
                        check=True)
         self.clear()
         programs.environment.update(LD_PRELOAD=library, TRACE=str(self.path))
@@ -238,4 +235,4 @@ def test_a_client_spins_unless_the_environment_forbids_it(programs):
 
 
 if __name__ == "__main__":
-    run(sys.modules[__name__])
+    main(with_programs)

@@ -1,7 +1,4 @@
-"""Tests of encrypted endpoints: who has no key, or one that is not on the list, is told why; rights; a list that changes.
-
-    /usr/bin/python3 test_keys.py SERVER_PROGRAM [TEST]...
-"""
+"""Tests of encrypted endpoints: who has no key, or one that is not on the list, is told why; rights; a list that changes."""
 import errno
 import grp
 import os
@@ -17,10 +14,9 @@ import zmq
 
 sys.dont_write_bytecode = True
 
-from serving import run, same, tests_of, until
+from runner import BUILD, main, same, until
+from serving import with_server
 
-BUILD = os.path.dirname(os.path.abspath(sys.argv[1]))
-sys.path.insert(0, os.path.join(BUILD, "python"))
 import dmonitor
 
 
@@ -545,4 +541,4 @@ def test_concurrent_keygens_lose_nothing(_):
 
 
 if __name__ == "__main__":
-    run(tests_of(sys.modules[__name__]))
+    main(with_server)

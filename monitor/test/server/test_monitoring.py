@@ -1,7 +1,4 @@
-"""--http and --metrics behave as docs/monitoring.md describes.
-
-    /usr/bin/python3 test_monitoring.py SERVER_PROGRAM [TEST]...
-"""
+"""--http and --metrics behave as docs/monitoring.md describes."""
 import contextlib
 import fcntl
 import http.client
@@ -18,11 +15,12 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 
 from clients import Polling, Push
-from etcds import commands, free_ports
-from programs import BUILD, Skip, run
-from serving import has, same, until
+from etcds import commands, free_ports, need_etcd
+from programs import with_programs
+from runner import BUILD, ROOT, Skip, main, same, until
+from serving import has
 
-MANUAL = (Path(__file__).resolve().parents[3] / "docs/monitoring.md").read_text()
+MANUAL = (ROOT / "docs/monitoring.md").read_text()
 STANDBY = ("--journal", "journal", "--standby")
 
 
@@ -282,8 +280,7 @@ def test_a_full_disk_is_reported(programs):
 
 
 def test_an_unreachable_etcd_is_reported(programs):
-    if not shutil.which("etcd") or not os.path.exists(BUILD + "/engines/journal_etcd.so"):
-        raise Skip("etcd is not installed, or its journal is not built")
+    need_etcd()
     ports = free_ports(1)
     server = Server(programs, "--journal", f"etcd://127.0.0.1:{ports[0]}/test")
     server.expect("standby: journal unavailable", 200, 503)
@@ -336,4 +333,4 @@ def test_other_files_are_not_replaced(programs):
 
 
 if __name__ == "__main__":
-    run(sys.modules[__name__])
+    main(with_programs)

@@ -1,7 +1,4 @@
-"""Tests of a server while it is a standby: its checks at start-up, and signals.
-
-    /usr/bin/python3 test_standby.py SERVER_PROGRAM [TEST]...
-"""
+"""Tests of a server while it is a standby: its checks at start-up, and signals."""
 import os
 import re
 import shlex
@@ -13,8 +10,9 @@ sys.dont_write_bytecode = True
 
 from clients import Push
 from journals import MANUAL, Site, etcd_journal, sql
-from programs import run
-from serving import same, status, until
+from programs import with_programs
+from runner import main, same, until
+from serving import status
 
 ENCRYPTED = "curve+tcp://127.0.0.1:*?keys=keys"
 
@@ -131,4 +129,4 @@ def test_the_manuals_standby_takes_over_under_load(programs):
 
 
 if __name__ == "__main__":
-    run(sys.modules[__name__])
+    main(with_programs)

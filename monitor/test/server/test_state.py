@@ -1,7 +1,4 @@
-"""Tests of monitor_server --state FILE: tokens rise over every restart, or nobody is given one.
-
-    /usr/bin/python3 test_state.py SERVER_PROGRAM [TEST]...
-"""
+"""Tests of monitor_server --state FILE: tokens rise over every restart, or nobody is given one."""
 import itertools
 import os
 import signal
@@ -11,7 +8,8 @@ import sys
 sys.dont_write_bytecode = True
 
 from clients import Polling, Silent
-from serving import Server, run, same, tests_of, until
+from runner import Skip, main, same, until
+from serving import Server, with_server
 
 CLOCK_SHIM = r"""
 #include <stdlib.h>
@@ -94,12 +92,11 @@ def clock_shim(folder):
 
 
 def mounted(what):
-    """A command that mounts a small file system of its own and becomes what follows; None: cannot be had here."""
+    """A command that mounts a small file system of its own and becomes what follows."""
     wrapper = ["unshare", "--user", "--map-root-user", "--mount", "sh", "-ec", what + '\nexec "$@"', "sh"]
     if subprocess.run([*wrapper, "true"], capture_output=True).returncode == 0:
         return wrapper
-    print("skipped: no mount namespaces here")
-    return None
+    raise Skip("no mount namespaces here")
 
 
 def test_tokens_rise_over_restarts_and_kills(server):
@@ -225,24 +222,19 @@ def test_places_that_cannot_be_written(server):
     place.refused("No such file or directory", path=os.path.join(place.folder, "none", "tokens"))
     place.refused("state", path="/proc/self/tokens")
     readonly = mounted(f"mount -t tmpfs -o ro tmpfs {place.folder}")
-    if readonly is not None:
-        place.refused("Read-only file system", "can write to", wrapper=readonly)
+    place.refused("Read-only file system", "can write to", wrapper=readonly)
     # Read-only only after a first server was there.
     place.token()
     again = mounted(f"mount --bind {place.folder} {place.folder}\nmount -o remount,bind,ro {place.folder}")
-    if again is not None:
-        place.refused("Read-only file system", wrapper=again)
+    place.refused("Read-only file system", wrapper=again)
     full = mounted(f"mount -t tmpfs -o size=4k tmpfs {place.folder}\nhead -c 4096 /dev/zero >{place.folder}/ballast")
-    if full is not None:
-        place.refused("No space left on device", "free some disk space", wrapper=full)
+    place.refused("No space left on device", "free some disk space", wrapper=full)
 
 
 def test_a_disk_that_is_full_ends_the_service_before_a_token_is_given_out(server):
     """It goes on while reserved tokens are left, and comes back when there is room."""
     place = Place(server)
     small = mounted(f"mount -t tmpfs -o size=64k tmpfs {place.folder}")
-    if small is None:
-        return
     running = place.start("--state-block", "1000", wrapper=small)
     inside = f"/proc/{running.pid}/root{place.folder}"
     fill = os.path.join(inside, "ballast")
@@ -296,4 +288,4 @@ def test_a_leftover_temporary_file_is_no_obstacle(server):
 
 
 if __name__ == "__main__":
-    run(tests_of(sys.modules[__name__]))
+    main(with_server)

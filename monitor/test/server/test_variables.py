@@ -1,7 +1,4 @@
-"""Tests of variables as clients see them: section 8 of docs/protocol.md, by polling and by push.
-
-    /usr/bin/python3 test_variables.py SERVER_PROGRAM [TEST]...
-"""
+"""Tests of variables as clients see them: section 8 of docs/protocol.md, by polling and by push."""
 import os
 import random
 import signal
@@ -10,7 +7,8 @@ import sys
 sys.dont_write_bytecode = True
 
 from clients import Copy, Polling, Push, Refused, writing
-from serving import has, options, run, same, status, tests_of, until, workers
+from runner import main, same, until
+from serving import has, options, status, with_server, workers
 
 KINDS = (Push, Polling)
 
@@ -326,4 +324,4 @@ def test_unread_replies_limit_peeks(server):
 
 
 if __name__ == "__main__":
-    run(tests_of(sys.modules[__name__]))
+    main(with_server)

@@ -2,7 +2,6 @@
 import os
 import pathlib
 import re
-import shutil
 import sqlite3
 import subprocess
 import threading
@@ -10,11 +9,10 @@ import urllib.request
 from contextlib import closing, contextmanager, suppress
 
 from clients import Copy, Polling, writing
-from etcds import commands, free_ports
-from programs import BUILD, Skip
-from serving import until
+from etcds import commands, free_ports, need_etcd
+from runner import BUILD, ROOT, until
 
-MANUAL = pathlib.Path(__file__).resolve().parents[3] / "docs/operating.md"
+MANUAL = ROOT / "docs/operating.md"
 
 
 def sql(path, statement):
@@ -23,8 +21,7 @@ def sql(path, statement):
 
 
 def etcd_journal(programs):
-    if shutil.which("etcd") is None or not os.path.exists(BUILD + "/engines/journal_etcd.so"):
-        raise Skip("etcd-server or libcurl4-openssl-dev is not installed")
+    need_etcd()
     port, = free_ports(1)
     programs.start("/usr/bin/env", *commands(programs.folder, [port], "--unsafe-no-fsync")[0], stdout=subprocess.DEVNULL)
 

@@ -1,17 +1,14 @@
-"""A scratch directory in which a test starts the built programs, and a runner for such tests."""
+"""A scratch directory in which a test starts the built programs."""
 import os
+import re
 import signal
+import socket
 import subprocess
-import sys
 import tempfile
-import time
-import traceback
 
-BUILD = os.path.dirname(os.path.abspath(sys.argv[1]))
+from runner import BUILD, Skip
 
-
-class Skip(Exception):
-    """This machine cannot run the test."""
+WAYS = "", "zeromq+", "curve+"
 
 
 class Programs:
@@ -61,27 +58,22 @@ class Programs:
                     process.wait()
 
 
-def run(module):
-    """Run the module's tests, or those named after the server program on the command line."""
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
-    passed = failed = skipped = 0
-    for name, test in list(vars(module).items()):
-        if not name.startswith("test_") or (sys.argv[2:] and name[5:] not in sys.argv[2:]):
-            continue
-        began = time.monotonic()
-        with tempfile.TemporaryDirectory() as folder:
-            programs = Programs(folder)
-            try:
-                test(programs)
-                print(f"ok   {name[5:]} ({time.monotonic() - began:.2f} s)", flush=True)
-                passed += 1
-            except Skip as reason:
-                print(f"skipped: {name[5:]}: {reason}", flush=True)
-                skipped += 1
-            except Exception:
-                print(f"FAIL {name[5:]}\n{traceback.format_exc()}", flush=True)
-                failed += 1
-            finally:
-                programs.end()
-    print(f"{passed} passed, {failed} failed, {skipped} skipped")
-    sys.exit(1 if failed else 0)
+def with_programs(test):
+    """The fixture that passes a Programs, and stops what the test has started."""
+    with tempfile.TemporaryDirectory() as folder:
+        programs = Programs(folder)
+        try:
+            test(programs)
+        finally:
+            programs.end()
+
+
+def need_ipv6():
+    try:
+        socket.create_server(("::1", 0), family=socket.AF_INET6).close()
+    except OSError:
+        raise Skip("this machine has no address ::1") from None
+
+
+def at(endpoint, host):
+    return re.sub("//.*:", f"//{host}:", endpoint)

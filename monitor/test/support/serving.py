@@ -1,10 +1,10 @@
-"""What both test programs share: a server per test, and a runner that gives every test its own process.
+"""A server for each test, and requests that inspect it.
 
-The runner itself never makes a ZeroMQ context, so that a test may fork workers before it makes one."""
+The fixture makes no ZeroMQ context, so a test can fork workers before it makes one."""
 import os
-import select
 import shutil
 import signal
+import sqlite3
 import subprocess
 import sys
 import tempfile
@@ -14,16 +14,12 @@ import traceback
 import zmq
 
 from clients import Polling, Refused, encode
+from runner import BUILD, Failure, Skip, in_child, living_processes, process_state, same, until
 
 TEST_SECONDS = 60
 
 # What endpoints begin with where the server's end goes over libzmq.
 WAY = os.environ.get("WAY", "")
-
-
-def process_state(pid):
-    with open(f"/proc/{pid}/stat") as stat:
-        return stat.read().rsplit(")", 1)[1].split()[0]
 
 
 class Server:
@@ -92,6 +88,53 @@ class Server:
         return wrong
 
 
+class Kept:
+    """A server with a journal, that can be killed and started again."""
+
+    def __init__(self, *options, wrapper=()):
+        self.folder = tempfile.mkdtemp(prefix="monitor-journal-")
+        self.journal = os.path.join(self.folder, "journal")
+        self.ipc = self.tcp = f"{WAY}ipc://{self.folder}/socket"
+        self.options = [option.replace("RECORD", self.folder + "/record") for option in options]
+        self.start(wrapper=wrapper)
+
+    def command(self):
+        return [os.path.join(BUILD, "monitor_server"), "--bind", self.ipc, "--journal", self.journal, *self.options]
+
+    def start(self, *options, wrapper=()):
+        self.process = subprocess.Popen([*wrapper, *self.command(), *options], stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+                                        text=True)
+        line = self.process.stdout.readline()
+        same(line, f"listening {self.ipc}\n", line or self.process.stderr.read())
+
+    def kill(self, how=signal.SIGKILL):
+        self.process.send_signal(how)
+        self.said = self.process.communicate(timeout=20)[1]
+
+    def restart(self, *options):
+        self.kill()
+        self.start(*options)
+
+    def refused(self, *needles, options=()):
+        """It must not start, and say why in one line."""
+        done = subprocess.run([*self.command(), *options], capture_output=True, text=True, timeout=20)
+        same((done.returncode, done.stderr.count("\n"), [needle for needle in needles if needle not in done.stderr]), (1, 1, []),
+             done.stderr)
+
+    def change(self, statement, *values):
+        with sqlite3.connect(self.journal) as database:
+            same(database.execute(statement, values).rowcount, 1, statement)
+        database.close()
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        if self.process.poll() is None:
+            self.kill(signal.SIGTERM)
+        shutil.rmtree(self.folder)
+
+
 def status(server, monitor=None, **fields):
     """STATUS, asked on a connection of its own."""
     message = {"action": "STATUS", **fields}
@@ -112,23 +155,6 @@ def queue_status(server, name):
     return (reply["queues"] or [{}])[0]
 
 
-def until(true, what, seconds=15):
-    """Wait for a condition; gives its value."""
-    deadline = time.monotonic() + seconds
-    while True:
-        value = true()
-        if value:
-            return value
-        if time.monotonic() > deadline:
-            raise AssertionError(f"never came true: {what}")
-        time.sleep(0.002)
-
-
-def same(got, expected, about=""):
-    if got != expected:
-        raise AssertionError(f"{about}\n      got      {got!r}\n      expected {expected!r}")
-
-
 def has(reply, about="", **fields):
     """The reply carries these fields with these values."""
     for name, value in fields.items():
@@ -146,103 +172,37 @@ def options(*words):
 
 def own_sockets(test):
     """libzmq does this otherwise: it is shown over the server's own sockets alone."""
-    test.own_sockets = True
+    return None if WAY else test
+
+
+def ends_the_server(test):
+    test.ends_the_server = True
     return test
 
 
-def in_child(test, server):
-    """Run a test in a process group of its own; gives what was wrong with it."""
-    reading, writing = os.pipe()
-    child = os.fork()
-    if child == 0:
-        code = 1
+def with_server(test):
+    """The fixture that passes a Server. The server must survive the test, print no errors, and exit with 0 on SIGTERM."""
+    def has_members(group):
         try:
-            os.close(reading)
-            os.setpgid(0, 0)
-            signal.signal(signal.SIGTERM, signal.SIG_DFL)
-            test(server)
-            code = 0
-        except BaseException:
-            os.write(writing, traceback.format_exc()[-4000:].encode())
-        finally:
-            sys.stdout.flush()
-            os._exit(code)
-    os.close(writing)
-    try:
-        os.setpgid(child, child)
-    except OSError:
-        pass
-    wrong = []
-    done = 0
-    try:
-        deadline = time.monotonic() + TEST_SECONDS
-        while done == 0 and time.monotonic() < deadline:
-            done, how = os.waitpid(child, os.WNOHANG)
-            if done == 0:
-                time.sleep(0.005)
-        if done == 0:
-            wrong.append(f"not done after {TEST_SECONDS} s")
-        elif how != 0:
-            wrong.append(f"the test ended with {how}")
-    finally:
-        # The group is gone when the test left no process behind.
-        try:
-            os.killpg(child, signal.SIGKILL)
-            if done != 0 and not wrong:
-                wrong.append("the test left processes behind")
+            os.killpg(group, 0)
         except ProcessLookupError:
-            pass
-        if done == 0:
-            os.waitpid(child, 0)
-        os.set_blocking(reading, False)
-        # One that was ended has said nothing.
-        said = wrong and select.select([reading], [], [], 0)[0]
-        text = os.read(reading, 8192) if said else b""
-        os.close(reading)
-    return wrong + ([text.decode(errors="replace").strip()] if text else [])
+            return False
+        return any(found == group for _, _, found in living_processes())
 
-
-def run_one(program, test):
-    server = None
-    wrong = []
+    server, wrong, skip = Server(BUILD + "/monitor_server", *getattr(test, "server_options", ())), [], None
     try:
-        server = Server(program, *getattr(test, "server_options", ()))
-        wrong = in_child(test, server)
+        group = in_child(lambda: test(server), TEST_SECONDS)
+        until(lambda: not has_members(group), "the test leaves no process behind", 0.05)
+    except Skip as reason:
+        skip = reason
+    except (Failure, AssertionError) as failure:
+        wrong.append(str(failure))
+    finally:
         if not server.alive() and not getattr(test, "ends_the_server", False):
             wrong.append("the server died")
-    except Exception:
-        wrong.append(traceback.format_exc())
-    finally:
-        if server is not None:
-            wrong += server.end()
-    return wrong
-
-
-def run(tests):
-    """Run the tests against the program named by argv[1] (only those named by further words)."""
-    if len(sys.argv) < 2:
-        sys.exit(f"usage: {sys.argv[0]} SERVER_PROGRAM [TEST]...")
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
-    program = os.path.abspath(sys.argv[1])
-    wanted = sys.argv[2:]
-    passed = failed = 0
-    for test in tests:
-        name = test.__name__.removeprefix("test_")
-        if (wanted and name not in wanted) or (WAY and getattr(test, "own_sockets", False)):
-            continue
-        began = time.monotonic()
-        wrong = run_one(program, test)
-        print(f"{'FAIL' if wrong else 'ok  '} {name} ({time.monotonic() - began:.2f} s)", flush=True)
-        for line in wrong:
-            print("    " + line.replace("\n", "\n    "), flush=True)
-        failed += bool(wrong)
-        passed += not wrong
-    print(f"{passed} passed, {failed} failed")
-    sys.exit(1 if failed else 0)
-
-
-def tests_of(module):
-    return [value for name, value in vars(module).items() if name.startswith("test_") and callable(value)]
+        wrong += server.end()
+    if wrong or skip:
+        raise Failure("\n".join(wrong)) if wrong else skip
 
 
 def workers(jobs, seconds=50):

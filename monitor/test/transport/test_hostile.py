@@ -1,7 +1,5 @@
 """Tests of monitor_server against peers that are hostile or clumsy.
 
-    /usr/bin/python3 test_hostile.py SERVER_PROGRAM [TEST]...      (SEED=n repeats a random run)
-
 While each test attacks, honest clients hold a lock, stand in line and wait; nothing of that may change.
 """
 import os
@@ -17,7 +15,8 @@ import zmq
 sys.dont_write_bytecode = True
 
 from clients import Link, Polling, Push, Silent, decode, encode, writing
-from serving import WAY, has, options, own_sockets, run, same, status, tests_of, until
+from runner import main, same, until
+from serving import WAY, has, options, own_sockets, status, with_server
 
 SEED = int(os.environ.get("SEED", random.SystemRandom().randrange(2 ** 32)))
 CODES = {"bad_json", "too_large", "missing_field", "bad_field", "bad_name", "unknown_action", "limit",
@@ -1331,4 +1330,4 @@ def test_a_peer_that_never_reads(server, honest, peer):
 
 
 if __name__ == "__main__":
-    run(tests_of(sys.modules[__name__]))
+    main(with_server)

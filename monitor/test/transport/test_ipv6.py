@@ -1,44 +1,29 @@
 """Every program and transport over IPv6.
 
-Where the system allows it, the tests run in their own network and mount namespaces, with their own host names.
-
-    /usr/bin/python3 test_ipv6.py SERVER_PROGRAM [TEST]...
-"""
+Where the system allows it, the tests run in their own network and mount namespaces, with their own host names."""
 import csv
 import glob
 import os
+import pathlib
 import re
 import shutil
 import socket
 import subprocess
 import sys
-import tempfile
 
 sys.dont_write_bytecode = True
 
-from programs import BUILD, Skip, run
+from programs import WAYS, at, need_ipv6, with_programs
+from runner import BUILD, SCRATCH, WRAPPED, Skip, main, rerun_under
 
-WAYS = "", "zeromq+", "curve+"
-ISOLATED = "DMONITOR_TEST_ISOLATED"
 HOSTS = "::1 six\n::1 both\n127.0.0.1 both\n2001:db8::9 absent-first\n127.0.0.1 absent-first\n"
 UNSHARE = ["unshare", "--net", "--mount", *(["--map-root-user"] if os.geteuid() != 0 else [])]
 SET_UP = 'ip link set lo up && ip address add fe80::1/64 dev lo nodad && mount --bind "$0" /etc/hosts'
 
 
-def need_ipv6():
-    try:
-        socket.create_server(("::1", 0), family=socket.AF_INET6).close()
-    except OSError:
-        raise Skip("this machine has no address ::1") from None
-
-
 def need_namespaces():
-    if ISOLATED not in os.environ:
+    if WRAPPED not in os.environ:
         raise Skip("cannot create a network namespace with IPv6")
-
-
-def at(endpoint, host):
-    return re.sub("//.*:", f"//{host}:", endpoint)
 
 
 def reaches(programs, endpoint):
@@ -161,11 +146,13 @@ def test_etcd_address_has_a_default_port(programs):
         assert b"Host: [::1]:2379" in etcd.accept()[0].recv(4096)
 
 
+def isolate():
+    hosts = pathlib.Path(SCRATCH, "hosts")
+    hosts.write_text(HOSTS)
+    if WRAPPED not in os.environ and shutil.which("unshare"):
+        if subprocess.run([*UNSHARE, "sh", "-c", SET_UP, hosts], capture_output=True).returncode == 0:
+            rerun_under(*UNSHARE, "sh", "-c", SET_UP + ' && exec "$@"', hosts)
+
+
 if __name__ == "__main__":
-    if ISOLATED not in os.environ and shutil.which("unshare"):
-        with tempfile.NamedTemporaryFile("w") as hosts:
-            print(HOSTS, file=hosts, flush=True)
-            if subprocess.run([*UNSHARE, "sh", "-c", SET_UP, hosts.name], capture_output=True).returncode == 0:
-                sys.exit(subprocess.run([*UNSHARE, "sh", "-c", SET_UP + ' && exec "$@"', hosts.name, sys.executable, *sys.argv],
-                                        env={**os.environ, ISOLATED: "1"}).returncode)
-    run(sys.modules[__name__])
+    main(with_programs, setup=isolate)

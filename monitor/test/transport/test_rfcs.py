@@ -1,7 +1,4 @@
-"""The server and the library follow ZMTP 3.1 (RFC 37) and ZAP (RFC 27).
-
-    /usr/bin/python3 test_rfcs.py SERVER_PROGRAM [TEST]...
-"""
+"""The server and the library follow ZMTP 3.1 (RFC 37) and ZAP (RFC 27)."""
 import errno
 import select
 import socket
@@ -12,8 +9,8 @@ import zmq
 
 sys.dont_write_bytecode = True
 
-from programs import run
-from serving import same, until
+from programs import with_programs
+from runner import main, same, until
 
 GREETING = b"\xff" + bytes(8) + b"\x7f\x03\x01" + b"NULL".ljust(52, b"\0")
 STATUS = b'\x01\x00\x00\x13{"action":"STATUS"}'
@@ -178,4 +175,4 @@ def test_library_accepts_a_large_ready_and_obeys_the_time_to_live(programs):
 
 
 if __name__ == "__main__":
-    run(sys.modules[__name__])
+    main(with_programs)

@@ -8,9 +8,10 @@ import os
 import pathlib
 import shutil
 
-from checking import check, execute, folder, same, true
+from checking import execute, folder, in_folder
+from runner import ROOT, main, same, true
 
-OLD = pathlib.Path(__file__).resolve().parents[1] / "corpus/csv/schema8"
+OLD = ROOT / "perf/test/corpus/csv/schema8"
 RESULTS = "performance_results_distributed.csv"
 COLUMNS = {6: 172, 7: 176, 8: 178}
 
@@ -41,7 +42,7 @@ def has(text, part):
     true(part in text, f"{part!r} is missing from {text}")
 
 
-def a_new_run_keeps_the_columns_and_waives_fairness():
+def test_a_new_run_keeps_the_columns_and_waives_fairness():
     said = succeed("run", "-o", "new", "--no-plots", OLD / "resolved.ini")
     has(said, "warning: expect: jain_index is not reported at 2 points of scenario a")
     has(said, "PASS  jain_index >= 0.9")
@@ -51,7 +52,7 @@ def a_new_run_keeps_the_columns_and_waives_fairness():
     same({row[header.index("consume_time")] for row in rows}, {"0", "20 us"})
 
 
-def old_results_open_everywhere():
+def test_old_results_open_everywhere():
     for schema in COLUMNS:
         old = stored(f"all{schema}", schema)
         has(succeed("show", "--by", "consume_time", old), "consume_time=20 us")
@@ -69,7 +70,7 @@ def old_results_open_everywhere():
     has(succeed("plot", "--chart", "throughput,fairness", "--format", "svg", old), "fairness: left out: the scenario fixes")
 
 
-def files_written_in_schemas_6_and_7_open():
+def test_files_written_in_schemas_6_and_7_open():
     for schema, name, point in ((6, "schema6", "redis"), (7, "scaling", "16x16")):
         path = OLD.parent / "measured" / name
         header, *rows = read(path / RESULTS)
@@ -80,7 +81,7 @@ def files_written_in_schemas_6_and_7_open():
         has(succeed("plot", "--chart", "throughput", "--format", "svg", "-o", f"charts{schema}", path), "throughput.svg")
 
 
-def an_unrecorded_key_is_explained():
+def test_an_unrecorded_key_is_explained():
     old = stored("bare", 8)
     (old / "resolved.ini").unlink()
     for arguments in (("show", "--by"), ("plot", "--x")):
@@ -91,7 +92,7 @@ def an_unrecorded_key_is_explained():
     same(len(set(names)), 3, "a heading and two different labels")
 
 
-def resuming_old_results_changes_nothing():
+def test_resuming_old_results_changes_nothing():
     old = stored("resumed", 8, slice(5))
     before = {path.name: path.read_bytes() for path in old.iterdir()}
     done = execute("run", "--resume", str(old))
@@ -100,7 +101,7 @@ def resuming_old_results_changes_nothing():
     same({path.name: path.read_bytes() for path in old.iterdir()}, before)
 
 
-def each_swept_key_gets_a_page():
+def test_each_swept_key_gets_a_page():
     pathlib.Path(folder, "two.ini").write_text(
         "[suite]\nrepetitions = 1\n[defaults]\nengine = local\nitems = 10\n[scenario a]\ncapacity = 1, 2, 4\n"
         "[scenario b]\nconsume_time = uniform(10 us, 20 us), uniform(10 us, 30 us), uniform(10 us, 40 us)\n")
@@ -116,5 +117,5 @@ def each_swept_key_gets_a_page():
         same(execute(*plot, *options).returncode, 2, str(options))
 
 
-check([a_new_run_keeps_the_columns_and_waives_fairness, old_results_open_everywhere, an_unrecorded_key_is_explained,
-       files_written_in_schemas_6_and_7_open, resuming_old_results_changes_nothing, each_swept_key_gets_a_page])
+if __name__ == "__main__":
+    main(in_folder)

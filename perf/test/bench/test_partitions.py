@@ -10,15 +10,14 @@ import sys
 sys.dont_write_bytecode = True
 
 import partitions
-from checking import Skipped, check, same, true
+from runner import BUILD, Skip, main, same, true
 
-BUILD = pathlib.Path(sys.argv[1]).parent
 COMMAND = [sys.executable, partitions.__file__, BUILD]
 
 
 def require_namespaces():
-    if reason := partitions.obstacle(BUILD):
-        raise Skipped(reason)
+    if reason := partitions.obstacle(pathlib.Path(BUILD)):
+        raise Skip(reason)
 
 
 def descendants(ancestor):
@@ -32,7 +31,7 @@ def descendants(ancestor):
     return found
 
 
-def guarantees_hold_under_faults():
+def test_guarantees_hold_under_faults():
     require_namespaces()
     # Not "split", which waits for a lease to expire: a starved server keeps extending its clients' leases.
     result = subprocess.run([*COMMAND, "--repetitions", "1", "--faults", "both-leaders,cut-etcd,delete-key"],
@@ -40,7 +39,7 @@ def guarantees_hold_under_faults():
     true(result.returncode == 0 and result.stdout.endswith("\n7 passed, 0 failed\n"), result.stdout)
 
 
-def an_interrupted_run_leaves_nothing():
+def test_an_interrupted_run_leaves_nothing():
     require_namespaces()
     for number in signal.SIGINT, signal.SIGKILL:
         with subprocess.Popen([*COMMAND, "--verbose"], stdout=subprocess.PIPE, text=True) as run:
@@ -59,22 +58,22 @@ def an_interrupted_run_leaves_nothing():
                 true(select.select([process], [], [], 60)[0], f"a process survived {number.name}")
 
 
-def missing_privileges_are_explained():
+def test_missing_privileges_are_explained():
     require_namespaces()
     unprivileged = ["unshare", "--user"]  # a user without a mapping cannot create namespaces
     if subprocess.run([*unprivileged, "test", "-r", partitions.__file__], capture_output=True).returncode:
-        raise Skipped("cannot run in a user namespace")
+        raise Skip("cannot run in a user namespace")
     result = subprocess.run([*unprivileged, *COMMAND], capture_output=True, text=True)
     same(result.returncode, 1)
     true("run as root" in result.stderr, result.stderr)
 
 
-def invalid_options_are_refused():
+def test_invalid_options_are_refused():
     for option, value in ("--faults", "flood"), ("--repetitions", "0"), ("--latency-ms", "nan"):
         result = subprocess.run([*COMMAND, option, value], capture_output=True, text=True)
         same(result.returncode, 2)
         true(value in result.stderr and "expected" in result.stderr, result.stderr)
 
 
-check([guarantees_hold_under_faults, an_interrupted_run_leaves_nothing, missing_privileges_are_explained,
-       invalid_options_are_refused])
+if __name__ == "__main__":
+    main()

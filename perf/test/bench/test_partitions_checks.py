@@ -1,11 +1,10 @@
 """Each check of `make partitions` accepts a correct history and detects its violations."""
-import os
 import sys
 
 sys.dont_write_bytecode = True
 
-from checking import check, same
 from partitions_checks import CHECKS, Event
+from runner import main, same
 
 
 def expect(failing, *parts):
@@ -29,32 +28,32 @@ def take(item, token, delivery=1, confirmed=True):
     return [Event("take", item=item, token=token, value=delivery)] + [Event("ack", token=token)] * confirmed
 
 
-def lost_and_duplicated_increments():
+def test_lost_and_duplicated_increments():
     for read, if_confirmed, if_not in (0, "counter", ""), (1, "", ""), (2, "counter", "counter"):
         expect(if_confirmed, increment(1, 0), increment(2, read))
         expect(if_not, increment(1, 0, confirmed=False), increment(2, read))
 
 
-def two_owners():
+def test_two_owners():
     renewed = span("own", "a", 0, 5, 1) + span("own", "a", 1, 6, 1)
     expect("", renewed, span("own", "b", 6, 7, 2), span("own", "c", 2, 3, 3, "other"))
     expect("exclusion", renewed, span("own", "b", 5.5, 7, 2))
 
 
-def lost_and_duplicated_items():
+def test_lost_and_duplicated_items():
     expect("", put("a"), take("a", 1, confirmed=False), take("a", 2, delivery=2), take("unconfirmed put", 3))
     expect("queue", put("ab"), take("a", 1))
     expect("queue", put("a"), take("a", 1), take("a", 2, delivery=2))
     expect("queue", put("a"), take("a", 1, confirmed=False), take("a", 2))
 
 
-def reordered_items():
+def test_reordered_items():
     expect("", put("a"), put("b", "other"), take("b", 1), take("a", 2))
     expect("", put("ab"), take("b", 2), take("a", 3, delivery=2))
     expect("queue", put("ab"), take("b", 1), take("a", 2))
 
 
-def falling_and_repeated_tokens():
+def test_falling_and_repeated_tokens():
     expect("", span("grant", "a", 0, 2, 8), span("grant", "b", 1, 3, 7))
     expect("tokens", span("grant", "a", 0, 2, 7), span("grant", "b", 1, 3, 7))
     expect("tokens", span("grant", "a", 0, 1, 8), span("grant", "b", 2, 3, 7))
@@ -62,4 +61,5 @@ def falling_and_repeated_tokens():
     expect("tokens", span("own", "a", 0, 1, 7), span("own", "b", 2, 3, 7))
 
 
-check([lost_and_duplicated_increments, two_owners, lost_and_duplicated_items, reordered_items, falling_and_repeated_tokens])
+if __name__ == "__main__":
+    main()

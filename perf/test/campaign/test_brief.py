@@ -1,7 +1,4 @@
-"""Tests of `performance_test run --brief`, which `make bench` uses, and of the report that a run writes.
-
-    /usr/bin/python3 test_brief.py SERVER_PROGRAM [TEST]...
-"""
+"""Tests of `performance_test run --brief`, which `make bench` uses, and of the report that a run writes."""
 import os
 import re
 import signal
@@ -9,7 +6,8 @@ import sys
 
 sys.dont_write_bytecode = True
 
-from joining import Program, run
+from joining import Program, no_program_left
+from runner import main
 from test_campaign import Place
 
 # More workers than CPUs, so that every run is suspect.
@@ -84,4 +82,4 @@ def test_an_interrupt_still_shows_the_finished_suites():
 
 
 if __name__ == "__main__":
-    run(sys.modules[__name__])
+    main(no_program_left)

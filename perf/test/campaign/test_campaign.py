@@ -1,7 +1,4 @@
-"""Tests of what is around the runs: campaigns that are interrupted and gone on with, limited, compared, merged.
-
-    /usr/bin/python3 test_campaign.py SERVER_PROGRAM [TEST]...
-"""
+"""Tests of what is around the runs: campaigns that are interrupted and gone on with, limited, compared, merged."""
 import contextlib
 import csv
 import datetime
@@ -18,7 +15,8 @@ import termios
 
 sys.dont_write_bytecode = True
 
-from joining import Program, build, run, state_of, until
+from joining import Program, no_program_left, until
+from runner import BUILD, main, process_state
 
 RESULTS = "performance_results_distributed.csv"
 # Runs of some tenths of a second, that need no server.
@@ -139,7 +137,7 @@ def other_build():
     """The same programs, but for a byte that none of them reads."""
     with tempfile.TemporaryDirectory() as folder:
         for name in ("performance_test", "monitor_server"):
-            shutil.copy(os.path.join(build, name), folder)
+            shutil.copy(os.path.join(BUILD, name), folder)
         with open(os.path.join(folder, "monitor_server"), "ab") as file:
             file.write(b"\n")
         yield folder
@@ -194,7 +192,7 @@ def blocks(pid, number):
 
 def is_stopped(pid):
     try:
-        return state_of(pid) == "T"
+        return process_state(pid) == "T"
     except OSError:
         return False
 
@@ -243,7 +241,7 @@ def test_what_failed_is_done_again():
     with Place("[suite]\nrepetitions = 2\n[defaults]\nitems = 10\n[scenario a]\n") as place:
         server, ill = os.path.join(place.folder.name, "server"), os.path.join(place.folder.name, "ill")
         with open(server, "w") as out:
-            out.write(f'#!/bin/sh\n[ -e {ill} ] && exit 1\nexec {build}/monitor_server "$@"\n')
+            out.write(f'#!/bin/sh\n[ -e {ill} ] && exit 1\nexec {BUILD}/monitor_server "$@"\n')
         os.chmod(server, 0o755)
         os.mkdir(ill)
         place.run(1, "2 runs failed; to resume: performance_test run --resume", options=("--server-program", server))
@@ -319,7 +317,7 @@ def test_no_run_begins_when_the_time_is_over():
     with Place("[suite]\nrepetitions = 12\nmax_total = 2 s\n[defaults]\nitems = 1\n[scenario a]\n") as place:
         server = os.path.join(place.folder.name, "server")
         with open(server, "w") as out:
-            out.write(f'#!/bin/sh\nsleep 0.4\nexec {build}/monitor_server "$@"\n')
+            out.write(f'#!/bin/sh\nsleep 0.4\nexec {BUILD}/monitor_server "$@"\n')
         os.chmod(server, 0o755)
         place.run(1, "max_total (2.0 s) has elapsed", " runs are left; to resume: performance_test run --resume ",
                   options=("--server-program", server))
@@ -432,7 +430,7 @@ def test_two_builds_are_compared_in_one_session():
             assert json.load(file)["build"]["build_id"] == base
         assert not [name for name in os.listdir(place.latest()) if name.startswith("run-")]
         # Rows alone do not tell which of two same builds they are of.
-        place.run(2, "the baseline is the same build as this program", options=("--baseline-build", build))
+        place.run(2, "the baseline is the same build as this program", options=("--baseline-build", BUILD))
         place.run(2, "cannot find a baseline performance_test at /nowhere", options=("--baseline-build", "/nowhere"))
 
 
@@ -580,4 +578,4 @@ def test_folders_that_do_not_belong_together_stay_apart():
 
 
 if __name__ == "__main__":
-    run(sys.modules[__name__])
+    main(no_program_left)

@@ -1,8 +1,5 @@
 """Tests of the commands that performance_test prints for people to paste into a shell: they go on with all that the first
-one was told, and whatever stands in a path stays one word.
-
-    /usr/bin/python3 test_go_on.py SERVER_PROGRAM [TEST]...
-"""
+one was told, and whatever stands in a path stays one word."""
 import csv
 import os
 import re
@@ -11,7 +8,8 @@ import sys
 
 sys.dont_write_bytecode = True
 
-from joining import Program, build, run, until
+from joining import Program, no_program_left, until
+from runner import BUILD, main
 from test_campaign import SLOW, Place, complete, rows_so_far
 
 # As unlike a word of a shell as a name can be.
@@ -28,7 +26,7 @@ class OddPlace(Place):
 
 def paste(line):
     """What a shell makes of it."""
-    return Program("/bin/sh", "-c", f'PATH={build}:$PATH\n{line}')
+    return Program("/bin/sh", "-c", f'PATH={BUILD}:$PATH\n{line}')
 
 
 def printed(program, begin):
@@ -66,7 +64,7 @@ def test_the_printed_command_goes_on_with_all_that_was_told():
 def test_the_servers_of_the_first_command_are_those_of_the_next():
     with OddPlace("[suite]\nrepetitions = 3\n[scenario a]\nitems = 20\nproduce_time = 10 ms\nproducers = 1, 2, 3\n") as place:
         server = os.path.join(place.folder.name, ODD + "server")
-        os.symlink(os.path.join(build, "monitor_server"), server)
+        os.symlink(os.path.join(BUILD, "monitor_server"), server)
         program = interrupted(place, "--server-program", server, "--bind", "tcp://127.0.0.1:*")
         line = printed(program, "performance_test run --resume ")
         assert " --bind 'tcp://127.0.0.1:*' " in line, line
@@ -114,4 +112,4 @@ def test_who_is_invited_can_paste_the_endpoint():
 
 
 if __name__ == "__main__":
-    run(sys.modules[__name__])
+    main(no_program_left)

@@ -1,7 +1,4 @@
-"""Tests of how the charts look, made on the SVG and PNG files: marker sizes, series colours and shared scales.
-
-    /usr/bin/python3 test_chart_style.py SERVER_PROGRAM
-"""
+"""Tests of how the charts look, made on the SVG and PNG files: marker sizes, series colours and shared scales."""
 import functools
 import glob
 import os
@@ -10,9 +7,9 @@ import shutil
 import struct
 import zlib
 
-from checking import check, execute, folder, same, true
+from checking import execute, folder, in_folder
+from runner import ROOT, main, same, true
 
-ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "../../.."))
 CORPUS = os.path.join(ROOT, "perf/test/corpus/csv")
 MEASURED = os.path.join(CORPUS, "measured")
 OPEN = os.path.join(CORPUS, "open")
@@ -76,7 +73,7 @@ def png_rows(path):
     return rows
 
 
-def an_svg_marker_is_as_large_as_a_png_marker():
+def test_an_svg_marker_is_as_large_as_a_png_marker():
     charts = draw(make_results("two", runs=COLUMNS + "a,p1,r1,ok,1,1,9,1,50\nb,p2,r2,ok,2,2,9,2,60\n"), "svg,png")
     rows = png_rows(os.path.join(charts, "throughput.png"))
     # The second series is an orange square. Its median row excludes the error bar of the legend.
@@ -88,7 +85,7 @@ def an_svg_marker_is_as_large_as_a_png_marker():
         true(0.8 < 2 * float(radius) / png_width < 1.25, f"SVG radius {radius}, PNG width {png_width}")
 
 
-def every_script_converts_its_marker_sizes():
+def test_every_script_converts_its_marker_sizes():
     for script in glob.glob(os.path.join(ROOT, "plots/*.gp")):
         same(re.findall(r"\b(?:ps|pointsize) (?!marker\()\S+", read(script)), [], script)
     for results in (os.path.join(CORPUS, name) for name in ("open", "measured/engines", "measured/lending", "storage", "torture")):
@@ -115,7 +112,7 @@ def without_workers(name):
     return re.sub(r", \d+x\d+$", "", name)
 
 
-def a_series_has_one_colour_in_all_charts():
+def test_a_series_has_one_colour_in_all_charts():
     for suite in ("original", "waiting", "scaling", "polling"):
         results = os.path.join(MEASURED, suite)
         colours = {name: colour for name, (colour, _) in legend(results, "throughput").items()}
@@ -129,7 +126,7 @@ def a_series_has_one_colour_in_all_charts():
         same(fills, [colour for _, colour in curves for _ in range(2)], suite)
 
 
-def the_lending_chart_uses_the_same_colours():
+def test_the_lending_chart_uses_the_same_colours():
     results = os.path.join(MEASURED, "lending")
     throughput, loans = legend(results, "throughput"), legend(results, "loans")
     same(len(loans), 6)
@@ -137,7 +134,7 @@ def the_lending_chart_uses_the_same_colours():
         same(style, throughput["waiting, " + name], name)
 
 
-def curves_of_one_colour_have_different_markers():
+def test_curves_of_one_colour_have_different_markers():
     styles = legend(os.path.join(MEASURED, "waiting"), "percentiles")
     same(styles["take-turns, 1x1"][0], styles["take-turns, 4x4"][0])
     same(len({marker for _, marker in styles.values()}), 6)
@@ -151,7 +148,7 @@ def tick_labels(results, chart):
     return [panel for panel in panels if panel[0]]
 
 
-def histogram_panels_share_both_scales():
+def test_histogram_panels_share_both_scales():
     for results in (OPEN, *(os.path.join(MEASURED, name) for name in ("original", "polling"))):
         panels = tick_labels(results, "histogram")
         true(len(panels) >= 12 and len(panels[0][0]) > 1 and len(panels[0][1]) > 1, panels)
@@ -159,7 +156,7 @@ def histogram_panels_share_both_scales():
             same(panel, panels[0], results)
 
 
-def linear_panels_share_a_scale_unless_that_would_flatten_one():
+def test_linear_panels_share_a_scale_unless_that_would_flatten_one():
     for count, shared in ((400, True), (4000, False)):
         results = make_results(
             f"linear-{count}", runs=COLUMNS + "a,p1,r1,ok,2,2,,1,50\nb,p2,r2,ok,4,4,,1,60\n",
@@ -188,7 +185,7 @@ def draw_engines(results, output):
     return sorted(os.path.basename(path)[:-4] for path in glob.glob(os.path.join(folder, output, "*.svg")))
 
 
-def each_scenario_has_an_engines_chart_of_at_most_four_panels():
+def test_each_scenario_has_an_engines_chart_of_at_most_four_panels():
     scripts = glob.glob(os.path.join(draw(os.path.join(MEASURED, "engines")), "engines*.gp"))
     same(len(scripts), 12)
     for script in scripts:
@@ -199,7 +196,7 @@ def each_scenario_has_an_engines_chart_of_at_most_four_panels():
     same(len(draw_engines(engine_results("many", [f"s{i}" for i in range(18)]), "many-charts")), 18)
 
 
-def an_engines_chart_states_its_settings_and_fits_its_axis():
+def test_an_engines_chart_states_its_settings_and_fits_its_axis():
     for rates, logarithmic in (((1100, 1200), 0), ((90, 110000), 1)):
         results = engine_results(f"fit{logarithmic}", ["s"], rates)
         true("lock, async exit, 2 processes; dmonitor: lend=yes" in svg(results, "engines"), "the settings")
@@ -209,7 +206,7 @@ def an_engines_chart_states_its_settings_and_fits_its_axis():
         true(rates[1] < float(values["x_high"]) < rates[1] * (3 if logarithmic else 1.2), values)
 
 
-def any_scenario_name_gets_a_separate_chart():
+def test_any_scenario_name_gets_a_separate_chart():
     names = ["first", "a/b", "a b", "a_b", "a_b.2", "../up", "'`echo x`\"<b>@start", "x" * 70 + "1", "x" * 70 + "2", "gpPt0"]
     results = engine_results("names", names)
     charts = draw_engines(results, "name-charts")
@@ -223,14 +220,14 @@ def any_scenario_name_gets_a_separate_chart():
     true(len(ids) == len(set(ids)) and set(charts) <= set(ids) and "<b>" not in page, ids)
 
 
-def a_failed_scenario_does_not_take_the_name_engines():
+def test_a_failed_scenario_does_not_take_the_name_engines():
     results = make_results("failed", runs="workload,processes,scenario,point_id,status,engine,ops_per_second\n"
                                           "lock,2,a,1,failed,monitor,\nlock,2,a,2,failed,redis,\n"
                                           "lock,2,b,3,ok,monitor,5\nlock,2,b,4,ok,redis,6\n")
     same(draw_engines(results, "failed-charts"), ["engines"])
 
 
-def stale_engines_charts_are_removed_and_other_files_are_kept():
+def test_stale_engines_charts_are_removed_and_other_files_are_kept():
     same(draw_engines(engine_results("three", "abc"), "stale"), ["engines", "engines-b", "engines-c"])
     for ending in (".svg", ".gp"):
         shutil.copy(os.path.join(folder, "stale/engines-b" + ending), os.path.join(folder, "stale/engines-copy" + ending))
@@ -239,9 +236,5 @@ def stale_engines_charts_are_removed_and_other_files_are_kept():
     same(sorted(os.listdir(os.path.join(folder, "stale"))), ["engines-copy.gp", "engines-copy.svg", "style.gp"])
 
 
-check([an_svg_marker_is_as_large_as_a_png_marker, every_script_converts_its_marker_sizes,
-       a_series_has_one_colour_in_all_charts, the_lending_chart_uses_the_same_colours,
-       curves_of_one_colour_have_different_markers, histogram_panels_share_both_scales,
-       linear_panels_share_a_scale_unless_that_would_flatten_one, each_scenario_has_an_engines_chart_of_at_most_four_panels,
-       an_engines_chart_states_its_settings_and_fits_its_axis, any_scenario_name_gets_a_separate_chart,
-       a_failed_scenario_does_not_take_the_name_engines, stale_engines_charts_are_removed_and_other_files_are_kept])
+if __name__ == "__main__":
+    main(in_folder)

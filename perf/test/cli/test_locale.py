@@ -1,8 +1,5 @@
 """What is written is the same wherever it is written: the whole harness under pl_PL.UTF-8, whose decimal point is a
-comma; and each cell of each CSV file is of the type that its column says.
-
-    /usr/bin/python3 test_locale.py SERVER_PROGRAM [TEST]...
-"""
+comma; and each cell of each CSV file is of the type that its column says."""
 import csv
 import glob
 import json
@@ -14,7 +11,8 @@ import tempfile
 
 sys.dont_write_bytecode = True
 
-from joining import build, run
+from joining import no_program_left
+from runner import BUILD, ROOT, SCRATCH, Skip, main
 
 SCENARIOS = """
 [suite]
@@ -67,7 +65,7 @@ def performance_test(*words, code=0, **variables):
     """What it prints; under the Polish locale."""
     environment = {**os.environ, "LC_ALL": "pl_PL.UTF-8", **variables}
     environment.pop("LANGUAGE", None)
-    done = subprocess.run([os.path.join(build, "performance_test"), *words], env=environment, capture_output=True, timeout=120,
+    done = subprocess.run([os.path.join(BUILD, "performance_test"), *words], env=environment, capture_output=True, timeout=120,
                           stdin=subprocess.DEVNULL)
     assert done.returncode == code, (words, done.returncode, done.stdout, done.stderr)
     return done.stdout.decode("utf-8")
@@ -79,13 +77,14 @@ def speaks_polish():
     return said.stdout == b"1,5"
 
 
-def learn_polish(folder):
-    """Let this process and its children have the locale, made in ${folder} if this machine has none; whether they do."""
+def learn_polish():
+    """Let this process and its children have the locale, which is generated if this machine has none."""
     if not speaks_polish():
-        os.environ["LOCPATH"] = folder
-        subprocess.run(["localedef", "-i", "pl_PL", "-f", "UTF-8", os.path.join(folder, "pl_PL.UTF-8")],
+        os.environ["LOCPATH"] = SCRATCH
+        subprocess.run(["localedef", "-i", "pl_PL", "-f", "UTF-8", os.path.join(SCRATCH, "pl_PL.UTF-8")],
                        capture_output=True)
-    return speaks_polish()
+    if not speaks_polish():
+        raise Skip("the locale pl_PL.UTF-8 cannot be made here")
 
 
 def dictionary():
@@ -155,7 +154,7 @@ def test_the_whole_harness_in_polish():
 
 
 def test_check_in_polish():
-    done = subprocess.run([os.path.join(build, "performance_test"), "check"], capture_output=True, timeout=60,
+    done = subprocess.run([os.path.join(BUILD, "performance_test"), "check"], capture_output=True, timeout=60,
                           env={**os.environ, "LC_ALL": "pl_PL.UTF-8"})
     said = done.stdout.decode("utf-8")
     assert done.returncode in (0, 3) and "ops/s" in said, (done.returncode, said, done.stderr)
@@ -163,10 +162,5 @@ def test_check_in_polish():
 
 
 if __name__ == "__main__":
-    with tempfile.TemporaryDirectory() as locales:
-        if learn_polish(locales):
-            suppressions = os.path.abspath(os.path.join(os.path.dirname(__file__), "../../../.ci/lsan.supp"))
-            os.environ["LSAN_OPTIONS"] = f'suppressions="{suppressions}":print_suppressions=0'
-            run(sys.modules[__name__])
-        else:
-            print("skipped: the locale pl_PL.UTF-8 cannot be made here\n0 passed, 0 failed, 2 skipped")
+    os.environ["LSAN_OPTIONS"] = f'suppressions="{ROOT}/.ci/lsan.supp":print_suppressions=0'
+    main(no_program_left, setup=learn_polish)

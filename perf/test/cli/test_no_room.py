@@ -1,8 +1,5 @@
 """Tests of what is told where shared memory or a disk has no room. Each is a small file system in a namespace of the
-test's own; where there cannot be one, they are skipped.
-
-    /usr/bin/python3 test_no_room.py SERVER_PROGRAM [TEST]...
-"""
+test's own; where there cannot be one, they are skipped."""
 import contextlib
 import csv
 import os
@@ -13,7 +10,8 @@ import tempfile
 
 sys.dont_write_bytecode = True
 
-from joining import Program, ip, run
+from joining import Program, ip, need_namespaces, no_program_left
+from runner import ROOT, main
 
 RESULTS = "performance_results_distributed.csv"
 FULL = "No space left on device"
@@ -97,7 +95,7 @@ def test_a_full_disk_is_told_with_the_path_and_takes_no_run_that_was_kept():
 
 
 def test_charts_tell_of_a_full_disk_once():
-    results = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../corpus", "csv", "original")
+    results = f"{ROOT}/perf/test/corpus/csv/original"
     for left_kib in (0, 8, 40):
         with small("1m") as disk:
             fill(disk, left_kib)
@@ -109,4 +107,4 @@ def test_charts_tell_of_a_full_disk_once():
 
 
 if __name__ == "__main__":
-    run(sys.modules[__name__], namespaces=True)
+    main(no_program_left, setup=need_namespaces)

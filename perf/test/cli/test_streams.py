@@ -1,8 +1,5 @@
 """Tests of what programs say where: results on standard output, which one can pipe, and all else on standard error; and
-of what they do when standard output takes nothing, or nobody reads it.
-
-    /usr/bin/python3 test_streams.py SERVER_PROGRAM [TEST]...
-"""
+of what they do when standard output takes nothing, or nobody reads it."""
 import csv
 import os
 import signal
@@ -12,13 +9,14 @@ import tempfile
 
 sys.dont_write_bytecode = True
 
-from joining import build, run
+from joining import no_program_left
+from runner import BUILD, ROOT, main
 
-RESULTS = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../corpus", "csv", "original")
+RESULTS = f"{ROOT}/perf/test/corpus/csv/original"
 
 
 def execute(folder, *words, **options):
-    return subprocess.run([os.path.join(build, words[0]), *words[1:]], capture_output=True, text=True, check=False,
+    return subprocess.run([os.path.join(BUILD, words[0]), *words[1:]], capture_output=True, text=True, check=False,
                           cwd=folder, stdin=subprocess.DEVNULL, **options)
 
 
@@ -52,7 +50,7 @@ def test_who_pipes_a_verb_gets_no_complaint_of_it():
 
 def say_into(output, folder, words, **options):
     """Status and standard error of a program with that standard output."""
-    ended = subprocess.run([os.path.join(build, words[0]), *words[1:]], stdout=output, stderr=subprocess.PIPE, text=True,
+    ended = subprocess.run([os.path.join(BUILD, words[0]), *words[1:]], stdout=output, stderr=subprocess.PIPE, text=True,
                            check=False, cwd=folder, stdin=subprocess.DEVNULL, **options)
     return ended.returncode, ended.stderr
 
@@ -137,4 +135,4 @@ def test_no_file_takes_the_place_of_a_closed_output():
 
 
 if __name__ == "__main__":
-    run(sys.modules[__name__])
+    main(no_program_left)

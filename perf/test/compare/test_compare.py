@@ -15,7 +15,8 @@ import sys
 
 sys.dont_write_bytecode = True
 
-from checking import check, execute, folder, same, true
+from checking import execute, folder, in_folder
+from runner import ROOT, main, same, true
 
 RESAMPLES, DEALS = 10000, 2000
 UNIT = {"ops_per_second": "1/s", "put_p50_ns": "ns", "put_p99_ns": "ns"}
@@ -179,7 +180,7 @@ def values_of(rows, point, metric):
 
 # ---- the tests
 
-def numbers_are_right():
+def test_numbers_are_right():
     base, new = some_runs(4)
     rows = compare(base, new)
     same(len(rows), 12, "rows")
@@ -202,14 +203,14 @@ def numbers_are_right():
         near(number(rows[key]["p_corrected"]), corrected, key)
 
 
-def many_runs_are_ranked_by_the_approximation():
+def test_many_runs_are_ranked_by_the_approximation():
     generator = random.Random(5)
     a, b = ([float(round(generator.gauss(centre, 9))) for _ in range(40)] for centre in (100, 105))
     row = compare(runs("a1", a), runs("a1", b))["a1", "ops_per_second"]
     near(number(row["p_value"]), approximate_rank_test(a, b), "p", 1e-7)
 
 
-def verdicts_are_right():
+def test_verdicts_are_right():
     seen = set()
     for seed in range(12):
         base, new = some_runs(100 + seed)
@@ -236,7 +237,7 @@ def scaled(factor):
     return [value * factor for value in STEADY]
 
 
-def a_slow_down_is_flagged_and_exits_3():
+def test_a_slow_down_is_flagged_and_exits_3():
     slow = compare(runs("a1", STEADY), runs("a1", scaled(1 / 1.2)), code=3)
     same(slow["a1", "ops_per_second"]["verdict"], "regressed")
     slow = compare(runs("a1", STEADY, "put_p99_ns"), runs("a1", scaled(1.2), "put_p99_ns"), code=3)
@@ -247,7 +248,7 @@ def a_slow_down_is_flagged_and_exits_3():
     same(alike["a1", "ops_per_second"]["verdict"], "equivalent")
 
 
-def inconclusive_exits_4_only_if_strict():
+def test_inconclusive_exits_4_only_if_strict():
     base, new = runs("a1", [100, 120, 140, 160, 180, 200]), runs("a1", [110, 125, 145, 165, 175, 205])
     same(compare(base, new, code=0)["a1", "ops_per_second"]["verdict"], "inconclusive")
     compare(base, new, "--strict", code=4)
@@ -261,7 +262,7 @@ def t_tail(t, degrees):
     return 1 - math.sqrt(1 - x) * sum(math.comb(2 * k, k) * (x / 4) ** k for k in range(degrees // 2))
 
 
-def many_tests_hide_only_small_changes():
+def test_many_tests_hide_only_small_changes():
     def slowed(factor):
         return [row for i in range(24) for row in runs(f"a{i}", scaled(factor if i == 5 else 1)[:6])]
 
@@ -277,7 +278,7 @@ def many_tests_hide_only_small_changes():
     same(rows["a4", "ops_per_second"]["p_separated"], "", "overlapping sides")
 
 
-def a_stray_run_hides_no_large_regression():
+def test_a_stray_run_hides_no_large_regression():
     def side(factor, stray, points):
         return [row for i in range(6) for row in runs(
             f"a{i}", [1000 * stray] + scaled(factor)[:5] if i < points else STEADY[:6], "put_p50_ns")]
@@ -288,7 +289,7 @@ def a_stray_run_hides_no_large_regression():
     compare(side(1, 100, 6), side(1, 0.1, 6), code=0)
 
 
-def a_slowdown_of_all_points_is_found_unless_the_machine_may_explain_it():
+def test_a_slowdown_of_all_points_is_found_unless_the_machine_may_explain_it():
     def side(factor):
         noise = (0.7, 0.8, 0.95, 1.05, 1.2, 1.4)
         return [row for i in range(24) for row in runs(f"a{i}", [1000 * factor * noise[(i + k) % 6] for k in range(6)])]
@@ -298,7 +299,7 @@ def a_slowdown_of_all_points_is_found_unless_the_machine_may_explain_it():
     same(compare(side(1), side(0.85), code=0)["a0", "ops_per_second"]["p_suite"], "")
 
 
-def what_was_not_checked_is_said():
+def test_what_was_not_checked_is_said():
     base = runs("a1", STEADY) + runs("a2", STEADY) + runs("a3", STEADY)
     compare(base, runs("a1", STEADY) + runs("a2", scaled(0.5)[:3]), code=0)
     text = " ".join(execute("compare", "base.csv", "new.csv").stdout.split())
@@ -314,13 +315,13 @@ def what_was_not_checked_is_said():
     true("did you mean parent/latest?" in execute("compare", "parent", "parent").stderr, "latest")
 
 
-def item_latency_replaces_get_in_an_open_loop():
+def test_item_latency_replaces_get_in_an_open_loop():
     for mode, items, expected in (("open", "7", False), ("closed", "7", True), ("open", "", True)):
         rows = runs("a1", STEADY, "get_p50_ns", mode=mode, item_latency_p50_ns=items)
         same(("a1", "get_p50_ns") in compare(rows, rows), expected, mode)
 
 
-def too_few_runs_never_pass():
+def test_too_few_runs_never_pass():
     for count, factor, code in ((1, 1, 1), (1, 0.01, 1), (2, 1, 1), (5, 1, 1), (5, 100, 1), (3, 0.06, 3), (5, 0.3, 3)):
         compare(runs("a1", STEADY[:count]), runs("a1", scaled(factor)[:count]), code=code)
         said = execute("compare", "base.csv", "new.csv").stderr
@@ -336,7 +337,7 @@ def too_few_runs_never_pass():
     true("needs 7 valid runs" in execute("compare", "base.csv", "new.csv").stderr, "runs for the rank test")
 
 
-def newly_failed_runs_are_a_regression():
+def test_newly_failed_runs_are_a_regression():
     good = runs("a1", STEADY) + runs("a2", STEADY)
     failed = runs("a1", [1], status="failed", status_reason="a worker crashed")
     many = runs("a1", [1, 2, 3], status="failed")
@@ -359,7 +360,7 @@ def newly_failed_runs_are_a_regression():
     compare(good, [{**row, "machine_id": "m2"} for row in good + failed], code=1)
 
 
-def too_few_runs_are_not_comparable():
+def test_too_few_runs_are_not_comparable():
     for count, word in ((3, "not comparable"), (4, "not comparable"), (5, "regressed"), (6, "regressed")):
         rows = compare(runs("a1", STEADY[:count]), runs("a1", scaled(0.5)), code=1 if count < 5 else 3)
         row = rows["a1", "ops_per_second"]
@@ -369,7 +370,7 @@ def too_few_runs_are_not_comparable():
          "8 base and 3 new runs are valid; a verdict needs 6 of each")
 
 
-def a_changed_factor_is_refused():
+def test_a_changed_factor_is_refused():
     other = [{**row, "point_id": "id-other", "capacity": "16"} for row in runs("a1", scaled(0.5))]
     rows = compare(runs("a1", STEADY) + runs("a9", STEADY), other + runs("a9", STEADY), "--strict", code=4)
     same(rows["a1", ""]["verdict"], "not comparable")
@@ -386,7 +387,7 @@ def a_changed_factor_is_refused():
     true(compare(runs("a1", STEADY), hidden, code=1)["a1", ""]["reason"].startswith("point_id differs"), "hidden")
 
 
-def a_point_without_a_run_that_counts_is_listed():
+def test_a_point_without_a_run_that_counts_is_listed():
     suspect = runs("a1", STEADY[:7], quality="suspect")
     both = runs("a9", STEADY)
     row = compare(suspect + both, suspect[:6] + both, "--exclude-suspect", "--strict", code=4)["a1", ""]
@@ -404,7 +405,7 @@ def a_point_without_a_run_that_counts_is_listed():
     same((row["verdict"], row["reason"]), ("not comparable", "neither side has a value for this metric"))
 
 
-def a_missing_point_is_listed():
+def test_a_missing_point_is_listed():
     rows = compare(runs("a1", STEADY) + runs("b2", STEADY), runs("a1", STEADY) + runs("c3", STEADY), code=0)
     same({key: row["verdict"] for key, row in rows.items()},
          {("a1", "ops_per_second"): "equivalent", ("b2", ""): "missing", ("c3", ""): "missing"})
@@ -412,7 +413,7 @@ def a_missing_point_is_listed():
     same((rows["a1", "put_p50_ns"]["verdict"], rows["a1", "put_p50_ns"]["reason"]), ("missing", "no value in the new runs"))
 
 
-def other_machines_and_schemas_are_refused():
+def test_other_machines_and_schemas_are_refused():
     base = runs("a1", STEADY)
     for column in ("machine_id", "schema_version"):
         rows = compare(base, runs("a1", scaled(0.5), **{column: "7"}), code=1)
@@ -428,7 +429,7 @@ def other_machines_and_schemas_are_refused():
     same(compare(base, runs("a1", STEADY, schema_version="7"), "--cross-machine")["a1", ""]["verdict"], "not comparable")
 
 
-def runs_that_do_not_count_are_told():
+def test_runs_that_do_not_count_are_told():
     bad = runs("a1", [1] * 9, status="failed") + runs("a1", [2] * 9, status="interrupted")
     rows = compare(bad + runs("a1", STEADY), bad + runs("a1", STEADY), code=0)
     same(rows["a1", "ops_per_second"]["base_n"], "8")
@@ -443,14 +444,14 @@ def runs_that_do_not_count_are_told():
     true("build b1 of commit 2f1c9ab  8 runs\n" in text, text)
 
 
-def changes_within_the_clock_are_none():
+def test_changes_within_the_clock_are_none():
     for cost, word in (("1", "regressed"), ("40", "regressed"), ("41", "inconclusive")):
         base = runs("a1", STEADY, "put_p50_ns", timer_pair_p50_ns=cost)
         row = compare(base, runs("a1", scaled(1.2), "put_p50_ns", timer_pair_p50_ns="1"))["a1", "put_p50_ns"]
         same(row["verdict"], word, f"at {cost} ns")
 
 
-def the_noise_floor_is_right_and_counts():
+def test_the_noise_floor_is_right_and_counts():
     generator = random.Random(9)
     values = [float(round(1000 * math.exp(generator.gauss(0, 0.2)))) for _ in range(12)]
     rows = runs("a1", values) + runs("a2", STEADY + STEADY[:4]) + runs("a3", STEADY)
@@ -483,7 +484,7 @@ def the_noise_floor_is_right_and_counts():
     true("measured on a different machine" in done.stderr and "not measured" in done.stdout, done.stderr)
 
 
-def two_builds_of_one_folder_are_compared():
+def test_two_builds_of_one_folder_are_compared():
     pairs = itertools.chain(*zip(runs("a1", STEADY, build_id="new"), runs("a1", scaled(1.4), build_id="old")))
     place = os.path.join(folder, "two")
     os.mkdir(place)
@@ -504,7 +505,7 @@ def two_builds_of_one_folder_are_compared():
     same(execute("compare", "--base-build", "b1", one).returncode, 2, "one build only")
 
 
-def it_is_written_beside_the_new_runs():
+def test_it_is_written_beside_the_new_runs():
     place = os.path.join(folder, "results")
     os.mkdir(place)
     shutil.move(write("new.csv", runs("a1", scaled(0.5))), os.path.join(place, "performance_results_distributed.csv"))
@@ -531,7 +532,7 @@ def words_of(page):
         return " ".join(html.unescape(re.sub("<[^>]*>", " ", file.read())).split())
 
 
-def table_show_chart_and_report_tell_the_same_change():
+def test_table_show_chart_and_report_tell_the_same_change():
     place = os.path.join(folder, "told")
     os.mkdir(place)
     new = runs("a1", scaled(0.9)) + runs("b1", STEADY) + runs("c1", [value + (i == 0) for i, value in enumerate(STEADY)])
@@ -553,7 +554,7 @@ def table_show_chart_and_report_tell_the_same_change():
     true("+100.0 %" not in chart.stdout, chart.stdout)
 
 
-def points_are_named_as_in_charts():
+def test_points_are_named_as_in_charts():
     base = runs("a1", STEADY, rate_target_per_s="500", poll_interval_ns="1000000")
     base += runs("a2", STEADY, rate_target_per_s="900", poll_interval_ns="") + runs("b1", STEADY)
     rows = compare(base, base)
@@ -562,13 +563,13 @@ def points_are_named_as_in_charts():
     true("\na, capacity 2, 900/s " in text and "\nb  " in text, text)
 
 
-def the_dictionary_names_the_columns():
+def test_the_dictionary_names_the_columns():
     base = write("base.csv", runs("a1", STEADY + STEADY))
     execute("noise", "-o", folder, base)
     headers = {"comparison": execute("compare", "--format", "csv", base, base).stdout.splitlines()[0]}
     with open(os.path.join(folder, "noise.csv"), encoding="utf-8") as file:
         headers["noise"] = file.readline().rstrip("\n")
-    with open(os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../docs/columns.md"), encoding="utf-8") as file:
+    with open(f"{ROOT}/docs/columns.md", encoding="utf-8") as file:
         document = file.read()
     for name, header in headers.items():
         section = document.split(f"## {name}.csv\n")[1].split("\n## ")[0]
@@ -576,7 +577,7 @@ def the_dictionary_names_the_columns():
              next(csv.reader([header])), f"{name}.csv in docs/columns.md")
 
 
-def items_and_recovery_are_gated_by_default():
+def test_items_and_recovery_are_gated_by_default():
     for metric, factor in (("items_per_second", 0.1), ("item_latency_p50_ns", 10),
                            ("item_latency_p99_ns", 10), ("gone_on_median_ns", 10)):
         base = runs("a1", STEADY, metric)
@@ -590,7 +591,7 @@ def items_and_recovery_are_gated_by_default():
     same(compare(old, new, "--metric", "items_per_second")["a1", "items_per_second"]["verdict"], "missing")
 
 
-def metrics_can_be_chosen():
+def test_metrics_can_be_chosen():
     rows = [run("a1", i, {"ops_per_second": value, "put_p90_ns": value, "server_cpu_ns": 2 * value, "operations": 4})
             for i, value in enumerate(STEADY)]
     same({metric for _, metric in compare(rows, rows)}, {"ops_per_second"}, "usual")
@@ -601,7 +602,7 @@ def metrics_can_be_chosen():
     near(number(every["a1", "server_cpu_per_operation_ns"]["base_median"]), statistics.median(STEADY) / 2)
 
 
-def zero_has_no_ratio():
+def test_zero_has_no_ratio():
     rows = compare(runs("a1", [0] * 8), runs("a1", [0] * 8), code=0)
     same(rows["a1", "ops_per_second"]["verdict"], "equivalent", "nothing changed")
     rows = compare(runs("a1", [0] * 8), runs("a1", [1] * 8), code=1)
@@ -610,7 +611,7 @@ def zero_has_no_ratio():
     same((row["ci_high"], row["verdict"] in ("improved", "inconclusive")), ("", True), "an infinite bound")
 
 
-def wrong_use_exits_2_and_what_cannot_be_read_1():
+def test_wrong_use_exits_2_and_what_cannot_be_read_1():
     good = write("good.csv", runs("a1", STEADY))
     for arguments in ([], [good] * 3, ["--threshold", "5", good, good], ["--threshold", "nan%", good, good],
                       ["--alpha", "2", good, good], ["--alpha", "-1", good, good], ["--metric", "speed", good, good],
@@ -638,7 +639,7 @@ def wrong_use_exits_2_and_what_cannot_be_read_1():
     true(not os.path.exists(os.path.join(folder, "noise.csv.new")), "a draft is left")
 
 
-def the_same_seed_says_the_same():
+def test_the_same_seed_says_the_same():
     base, new = some_runs(7)
     first = compare(base, new)
     same(compare(base, new), first, "again")
@@ -650,18 +651,5 @@ def the_same_seed_says_the_same():
             same((alone[key]["ci_low"], alone[key]["ci_high"]), (row["ci_low"], row["ci_high"]), "without another point")
 
 
-TESTS = (
-    numbers_are_right, many_runs_are_ranked_by_the_approximation, verdicts_are_right,
-    a_slow_down_is_flagged_and_exits_3, inconclusive_exits_4_only_if_strict, many_tests_hide_only_small_changes,
-    a_stray_run_hides_no_large_regression, a_slowdown_of_all_points_is_found_unless_the_machine_may_explain_it,
-    what_was_not_checked_is_said, item_latency_replaces_get_in_an_open_loop,
-    too_few_runs_never_pass, newly_failed_runs_are_a_regression,
-    too_few_runs_are_not_comparable, a_changed_factor_is_refused, a_point_without_a_run_that_counts_is_listed,
-    a_missing_point_is_listed,
-    other_machines_and_schemas_are_refused, runs_that_do_not_count_are_told, changes_within_the_clock_are_none,
-    the_noise_floor_is_right_and_counts, two_builds_of_one_folder_are_compared,
-    it_is_written_beside_the_new_runs, table_show_chart_and_report_tell_the_same_change, points_are_named_as_in_charts,
-    the_dictionary_names_the_columns, metrics_can_be_chosen, items_and_recovery_are_gated_by_default,
-    zero_has_no_ratio, wrong_use_exits_2_and_what_cannot_be_read_1, the_same_seed_says_the_same)
-
-check(TESTS)
+if __name__ == "__main__":
+    main(in_folder)

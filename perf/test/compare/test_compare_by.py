@@ -10,9 +10,10 @@ import sys
 
 sys.dont_write_bytecode = True
 
-from checking import check, execute, folder, same, true
+from checking import execute, folder, in_folder
+from runner import ROOT, main, same, true
 
-MEASURED = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../corpus/csv/measured")
+MEASURED = f"{ROOT}/perf/test/corpus/csv/measured"
 RESULTS = "performance_results_distributed.csv"
 STEADY = [1000, 1003, 996, 1001, 999, 1004]
 
@@ -50,7 +51,7 @@ def sweep(count=6):
             for row in point(factor * processes, count, processes=processes, capacity=capacity)]
 
 
-def each_value_is_compared_with_the_reference():
+def test_each_value_is_compared_with_the_reference():
     place = write(sweep())
     rows = by("capacity", place, "--strict")
     same(cells(rows, "by_key", "base_value", "new_value", "change_ratio", "verdict"),
@@ -62,7 +63,7 @@ def each_value_is_compared_with_the_reference():
     same({row["verdict"] for row in by("capacity", place, "--threshold", "200%")}, {"equivalent"})
 
 
-def few_runs_give_students_interval():
+def test_few_runs_give_students_interval():
     row = by("capacity", write(sweep(3)))[0]
     margin = 2.776445 * statistics.stdev(map(math.log, STEADY[:3])) * math.sqrt(2 / 3)
     for column, bound in (("ci_low", 0.25 * math.exp(-margin)), ("ci_high", 0.25 * math.exp(margin))):
@@ -71,7 +72,7 @@ def few_runs_give_students_interval():
     same(cells(by("capacity", write(sweep(1)), code=1), "change_ratio", "ci_low")[0], ("0.25", ""))
 
 
-def only_the_axis_and_its_consequences_may_differ():
+def test_only_the_axis_and_its_consequences_may_differ():
     place = write(point(processes=1, capacity=10) + point(processes=1, capacity=1) + point(processes=8, capacity=1))
     rows = by("capacity", place)
     same(cells(rows, "verdict"), [("equivalent",), ("missing",)])
@@ -89,7 +90,7 @@ def only_the_axis_and_its_consequences_may_differ():
     true("has no column" in by("capacity", write(twins), code=1)[0]["reason"], "ambiguous points")
 
 
-def shipped_suites_are_paired_naturally():
+def test_shipped_suites_are_paired_naturally():
     def names(key, suite):
         rows = by(key, os.path.join(MEASURED, suite))
         same([row for row in rows if row["verdict"] == "missing"], [], f"{key} in {suite}")
@@ -107,7 +108,7 @@ def shipped_suites_are_paired_naturally():
     true(engines[4]["reason"].endswith("in scenario buffer, also differs in exit"), engines[4]["reason"])
 
 
-def failures_and_builds_are_kept_apart():
+def test_failures_and_builds_are_kept_apart():
     rows = by("capacity", write(sweep() + point(count=1, processes=1, capacity=1, status="failed")), "--strict", code=4)
     same(cells(rows, "verdict", "reason")[0], ("not comparable", "1 of 7 runs failed (reference: 0 of 6)"))
     place = write(point(capacity=10) + point(2, capacity=1) + point(3, capacity=10, build_id="b2") +
@@ -118,7 +119,7 @@ def failures_and_builds_are_kept_apart():
         same(cells(by("capacity", place, option, "b2"), "change_ratio"), [("3",)])
 
 
-def the_output_speaks_of_costs_and_fits_a_terminal():
+def test_the_output_speaks_of_costs_and_fits_a_terminal():
     place = write(sweep() + point(scenario="other", processes=3, capacity=7))
     done = execute("compare", "--by", "capacity", "made")
     same(done.returncode, 0, done.stderr)
@@ -131,7 +132,7 @@ def the_output_speaks_of_costs_and_fits_a_terminal():
             true("cost" in text and "regress" not in text.lower(), text)
 
 
-def workloads_are_paired_without_resolved_ini():
+def test_workloads_are_paired_without_resolved_ini():
     place = write(point(workload="lock", producers=0, consumers=0, processes=4) +
                   point(100, workload="producer_consumer", producers=1, consumers=1, processes=2))
     same(cells(by("workload", place), "verdict"), [("gain",)])
@@ -140,7 +141,7 @@ def workloads_are_paired_without_resolved_ini():
         true(">10x<" in file.read(), "the axis is not logarithmic")
 
 
-def mistakes_are_explained():
+def test_mistakes_are_explained():
     place = write(sweep())
     for arguments, words in (
             (["capcity"], "did you mean capacity?"), (["zzz"], "help keys"),
@@ -152,8 +153,5 @@ def mistakes_are_explained():
         true(words in done.stderr, done.stderr)
 
 
-check((each_value_is_compared_with_the_reference, few_runs_give_students_interval,
-       only_the_axis_and_its_consequences_may_differ, shipped_suites_are_paired_naturally,
-       failures_and_builds_are_kept_apart, the_output_speaks_of_costs_and_fits_a_terminal,
-       workloads_are_paired_without_resolved_ini,
-       mistakes_are_explained))
+if __name__ == "__main__":
+    main(in_folder)

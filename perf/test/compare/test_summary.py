@@ -11,7 +11,8 @@ import sys
 
 sys.dont_write_bytecode = True
 
-from checking import check, execute, folder, same
+from checking import execute, folder, in_folder
+from runner import ROOT, main, same
 
 SCENARIOS = """
 [suite]
@@ -71,7 +72,7 @@ def value_of(row, metric):
     return float(row[column]) / float(row["operations"]) if row[column] else None
 
 
-def a_summary_is_what_the_runs_say():
+def test_a_summary_is_what_the_runs_say():
     with open(os.path.join(folder, "made.ini"), "w", encoding="utf-8") as file:
         file.write(SCENARIOS)
     done = execute("run", "--no-plots", "made.ini")
@@ -107,12 +108,12 @@ def a_summary_is_what_the_runs_say():
     for wanted in (("ops_per_second", True, False), ("ops_per_second", False, False), ("put_p99_ns", True, True),
                    ("put_p99_9_ns", False, True), ("put_p50_ns", False, True)):
         same((wanted, wanted in seen), (wanted, True), "not all that is to be seen")
-    with open(os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../docs/columns.md"), encoding="utf-8") as file:
+    with open(f"{ROOT}/docs/columns.md", encoding="utf-8") as file:
         section = file.read().split("## summary.csv\n")[1].split("\n## ")[0]
     same([line.split("`")[1] for line in section.splitlines() if line.startswith("| `")], list(summary[0]), "dictionary")
 
 
-def noise_runs_the_scenarios_and_stores_the_floor():
+def test_noise_runs_the_scenarios_and_stores_the_floor():
     """As many runs as are wanted, whatever else limits them; and the latest results stay what they are."""
     latest = os.readlink(f"{folder}/results/latest")
     words = ("noise", "--pairs", "6", "--scenario", "three", "--set", "items=1500", "--set", "max_repetitions=30",
@@ -135,7 +136,7 @@ def noise_runs_the_scenarios_and_stores_the_floor():
     same("not measured" in execute("compare", "--noise", "none", "results/noise/latest", "results/noise/latest").stdout, True)
 
 
-def noise_of_what_cannot_be_run_fails():
+def test_noise_of_what_cannot_be_run_fails():
     for arguments, code in ((["not-there.ini"], 2), (["--set", "items=x", "made.ini"], 2), (["not-there"], 2), (["not-there.csv"], 1)):
         done = execute("noise", *arguments)
         same((done.returncode, done.stdout), (code, ""), arguments)
@@ -144,4 +145,5 @@ def noise_of_what_cannot_be_run_fails():
     same(len(glob.glob(f"{folder}/results/*")), before, "nothing was run")
 
 
-check((a_summary_is_what_the_runs_say, noise_runs_the_scenarios_and_stores_the_floor, noise_of_what_cannot_be_run_fails))
+if __name__ == "__main__":
+    main(in_folder)

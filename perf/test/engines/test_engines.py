@@ -1,9 +1,7 @@
 """The engines over other systems: each does the same work, and is audited; what each lacks, and what a death does to
-the others, is as it is known of that system; what makes a comparison unfair is not there; and no server outlives its run.
-
-    /usr/bin/python3 test_engines.py SERVER_PROGRAM
-"""
+the others, is as it is known of that system; what makes a comparison unfair is not there; and no server outlives its run."""
 import csv
+import functools
 import glob
 import os
 import shutil
@@ -15,7 +13,8 @@ import time
 
 sys.dont_write_bytecode = True
 
-from checking import PROGRAM, Skipped, check, execute, folder, same, true
+from checking import PROGRAM, execute, folder, in_folder
+from runner import ROOT, Skip, main, same, true
 
 OTHERS = ["redis", "redis-poll", "redis-lease", "valkey", "postgresql", "zookeeper", "etcd", "etcd-grpc", "etcd-lock",
           "syncmanager"]
@@ -25,7 +24,7 @@ LOCK = """[scenario lock]
 workload = lock
 processes = 3
 duration = 1 s"""
-SERVERS = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "engines", "servers")
+SERVERS = f"{ROOT}/perf/engines/servers"
 
 
 def measure(name, text, quick="yes", **environment):
@@ -64,14 +63,14 @@ payload = 2 KiB
 duration = 300 ms
 """)
     if all(row["status"] == "not supported" for row in rows):
-        raise Skipped(rows[0]["status_reason"])
+        raise Skip(rows[0]["status_reason"])
     for row in rows:
         same(row["status"], "ok", f"{row['scenario']}: {row['status_reason']}")
         same(row["audit"], "ok", row["scenario"])
     same(ended.returncode, 0)
 
 
-def batches_and_acknowledgements_pass_the_audit():
+def test_batches_and_acknowledgements_pass_the_audit():
     """Several consumers compete for batches that exceed the capacity."""
     _, rows = measure("batches", """
 [scenario batches]
@@ -86,7 +85,7 @@ ack = no, yes
 """, quick="no")
     supported = [row for row in rows if row["status"] != "not supported"]
     if not supported:
-        raise Skipped(rows[0]["status_reason"])
+        raise Skip(rows[0]["status_reason"])
     for row in supported:
         same((row["status"], row["audit"]), ("ok", "ok"), f"{row['engine']}: {row['status_reason']}")
 
@@ -112,7 +111,7 @@ kills = 1
     return known
 
 
-def a_killed_holder_is_as_known():
+def test_a_killed_holder_is_as_known():
     known = deaths("killed_holder", ["monitor", "local", "sysv", *OTHERS])
     for engine, (stuck, _, after_s) in known.items():
         # the token is gone with who held it; the manager's thread waits for a client that is no more
@@ -121,19 +120,19 @@ def a_killed_holder_is_as_known():
             true(after_s > LEASE_S / 4, f"{engine} went on after {after_s} s, which no lease explains")
 
 
-def the_key_resume_sets_a_grace_period():
+def test_the_key_resume_sets_a_grace_period():
     _, rows = measure("grace", "[scenario death]\nworkload = killed_holder\nkills = 1\nresume = 200 ms\n")
     true(int(rows[0]["gone_on_median_ns"]) >= 200e6, "the server did not wait for the grace period")
 
 
-def a_stopped_holder_costs_its_lease_or_all():
+def test_a_stopped_holder_costs_its_lease_or_all():
     known = deaths("stopped_holder", ["monitor", "sysv", "postgresql", "redis-lease", "etcd-grpc"])
     for engine, (stuck, _, after_s) in known.items():
         same(stuck, 0 if engine in ["monitor", *LEASED] else 1, engine)
         true(stuck or after_s > LEASE_S / 4, f"{engine} went on after {after_s} s, which no lease explains")
 
 
-def a_killed_waiter_is_as_known():
+def test_a_killed_waiter_is_as_known():
     known = deaths("killed_waiter", ["monitor", "monitor-poll", "local", "redis-lease"])
     for engine in ("monitor", "monitor-poll"):
         same(known[engine][:2], (0, 0), engine)
@@ -142,7 +141,7 @@ def a_killed_waiter_is_as_known():
     true(sum(known["local"][:2]) > 0, "a pthread condition swallows what is meant for the living")
 
 
-def who_works_for_longer_than_its_lease_keeps_the_lock():
+def test_who_works_for_longer_than_its_lease_keeps_the_lock():
     _, rows = measure("long", """
 [scenario long]
 workload = lock
@@ -157,7 +156,7 @@ duration = 1 s
         true(row["status"] in ("ok", "not supported"), f"{row['engine']}: {row['status_reason']}")
 
 
-def a_redis_with_a_password_is_measured():
+def test_a_redis_with_a_password_is_measured():
     with socket.socket() as probe:
         probe.bind(("127.0.0.1", 0))
         port = probe.getsockname()[1]
@@ -165,7 +164,7 @@ def a_redis_with_a_password_is_measured():
         server = subprocess.Popen(["redis-server", "--port", str(port), "--bind", "127.0.0.1", "--save", "",
                                    "--requirepass", "open sesame"], stdout=subprocess.DEVNULL, cwd=folder)
     except FileNotFoundError as reason:
-        raise Skipped("redis-server is not installed") from reason
+        raise Skip("redis-server is not installed") from reason
     scenario = f"[scenario a]\nworkload = lock\nengine = redis\nserver = tcp://127.0.0.1:{port}\nduration = 100 ms\n"
     with server:
         try:
@@ -180,13 +179,13 @@ def a_redis_with_a_password_is_measured():
             server.terminate()
 
 
-def servers_take_as_many_workers_as_a_scenario_has():
+def test_servers_take_as_many_workers_as_a_scenario_has():
     command = [os.path.join(SERVERS, "postgresql.py"), "--clients", "1200"]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as server:
         said = server.stdout.readline().split()
         try:
             if said[0] == "absent":
-                raise Skipped(" ".join(said[1:]))
+                raise Skip(" ".join(said[1:]))
             port = said[1].rpartition(":")[2]
             most = subprocess.run(["psql", "-h", "127.0.0.1", "-p", port, "-U", os.environ.get("PGUSER", "postgres"),
                                    "-Atc", "SHOW max_connections", "postgres"], capture_output=True, text=True, check=True)
@@ -195,10 +194,10 @@ def servers_take_as_many_workers_as_a_scenario_has():
             server.terminate()
 
 
-def a_server_that_was_slow_at_first_is_kept():
+def test_a_server_that_was_slow_at_first_is_kept():
     java = shutil.which("java")
     if java is None:
-        raise Skipped("java is not installed")
+        raise Skip("java is not installed")
     starts = os.path.join(folder, "starts")
     programs = os.path.join(folder, "programs")
     os.mkdir(programs)
@@ -215,12 +214,12 @@ duration = 200 ms
 processes = 3
 """, quick="no", PATH=f"{programs}:{os.environ['PATH']}")
     if rows[0]["status"] == "not supported":
-        raise Skipped(rows[0]["status_reason"])
+        raise Skip(rows[0]["status_reason"])
     same([row["status"] for row in rows], ["ok", "ok"])
     same(os.path.getsize(starts), 1, "so many servers were started")
 
 
-def systems_side_by_side_are_as_their_rows_say():
+def test_systems_side_by_side_are_as_their_rows_say():
     _, rows = measure("beside", """
 [defaults]
 engine = local, monitor
@@ -263,7 +262,7 @@ def in_units(text):
     return float(text)
 
 
-def a_server_keeps_its_journal_where_that_is_wanted():
+def test_a_server_keeps_its_journal_where_that_is_wanted():
     _, rows = measure("journal", """
 [scenario items]
 journal = none, process, full, etcd
@@ -276,7 +275,7 @@ record = yes, no
     same([row["journal"] for row in rows if "record = yes cannot be used with journal = etcd" in row["status_reason"]], ["etcd"])
 
 
-def what_an_engine_lacks_is_no_failure():
+def test_what_an_engine_lacks_is_no_failure():
     ended, rows = measure("lacks", """
 [scenario ball]
 workload = ping_pong
@@ -290,12 +289,12 @@ engine = null, monitor
     true("Not supported:" in ended.stdout, ended.stdout)
 
 
-def a_suite_of_nothing_but_lacks_is_a_failure():
+def test_a_suite_of_nothing_but_lacks_is_a_failure():
     ended, _ = measure("nothing", "[scenario ball]\nworkload = ping_pong\nduration = 200 ms\nengine = null\n")
     same(ended.returncode, 1)
 
 
-def no_server_outlives_a_harness_that_is_killed():
+def test_no_server_outlives_a_harness_that_is_killed():
     path = os.path.join(folder, "killed.ini")
     with open(path, "w", encoding="utf-8") as file:
         file.write("[scenario a]\nengine = redis\nworkload = lock\nduration = 60 s\n")
@@ -311,18 +310,6 @@ def no_server_outlives_a_harness_that_is_killed():
     same(left_behind(), [])
 
 
-def work_of(engine):
-    def test():
-        work_is_right(engine)
-    test.__name__ = f"{engine.replace('-', '_')}_does_the_work"
-    return test
-
-
-check([*(work_of(engine) for engine in ["local", "sysv", "nats", "beanstalkd", *OTHERS]), a_killed_holder_is_as_known,
-       the_key_resume_sets_a_grace_period, batches_and_acknowledgements_pass_the_audit,
-       a_stopped_holder_costs_its_lease_or_all, a_killed_waiter_is_as_known,
-       who_works_for_longer_than_its_lease_keeps_the_lock, a_redis_with_a_password_is_measured,
-       servers_take_as_many_workers_as_a_scenario_has, a_server_that_was_slow_at_first_is_kept,
-       systems_side_by_side_are_as_their_rows_say,
-       a_server_keeps_its_journal_where_that_is_wanted, what_an_engine_lacks_is_no_failure,
-       a_suite_of_nothing_but_lacks_is_a_failure, no_server_outlives_a_harness_that_is_killed])
+if __name__ == "__main__":
+    main(in_folder, {f"{engine.replace('-', '_')}_does_the_work": functools.partial(work_is_right, engine)
+                     for engine in ["local", "sysv", "nats", "beanstalkd", *OTHERS]})

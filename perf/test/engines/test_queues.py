@@ -4,7 +4,8 @@ import csv
 import pathlib
 import tempfile
 
-from checking import check, execute, folder, same, true
+from checking import execute, folder, in_folder
+from runner import ROOT, main, same, true
 
 TIMED = {"duration": "200 ms", "warmup_time": "50 ms", "drain": "30 s"}
 FAULTS = {"duration": "500 ms", "fault_interval": "30 ms", "consume_time": "2 ms", "batch": 3, "record": "yes"}
@@ -36,7 +37,7 @@ def count(row, file, operation):
                if (line["operation"], line["clock"]) == (operation, "service") and line.get("phase") != "warmup")
 
 
-def throughput_counts_items_and_latency_counts_calls():
+def test_throughput_counts_items_and_latency_counts_calls():
     rows = run(items=50, warmup=9, prefill="half", batch="1, 16", ack="no, yes")
     same([(row["batch"], row["ack"]) for row in rows], [("1", "no"), ("1", "yes"), ("16", "no"), ("16", "yes")])
     for row in rows + run(items=50) + run(items=50, batch=16, storage="shared_memory, variables"):
@@ -45,7 +46,7 @@ def throughput_counts_items_and_latency_counts_calls():
         same(round(float(row["items_per_second"]) * float(row["total_duration_s"])), 100)
 
 
-def window_ends_with_blocked_producers_or_consumers():
+def test_window_ends_with_blocked_producers_or_consumers():
     for row in run(**TIMED, batch=16, consume_time="1 ms", ack="yes") + run(**TIMED, batch=16, produce_time="100 us", monitors=2):
         puts, gets = (count(row, "timeseries.csv", operation) for operation in ("put", "get"))
         same((puts, puts + gets), (int(row["items"]), int(row["operations"])))
@@ -53,23 +54,23 @@ def window_ends_with_blocked_producers_or_consumers():
         true(gets <= puts + 20, "more gets than the puts and the buffers can supply")
 
 
-def open_loop_batches_the_items_that_are_due():
+def test_open_loop_batches_the_items_that_are_due():
     for row in run(**TIMED, mode="open", rate="2000/s", max_lag="30 s", batch=8, rtt="4 ms", capacity=100, ack="no, yes"):
         same((row["items"], row["items_unfinished"], count(row, "histograms.csv", "put") < 400), ("400", "0", True))
         same(sum(int(line["count"]) for line in row["histograms.csv"] if line["operation"] == "item"), 400)
 
 
-def killed_consumers_cause_redeliveries():
+def test_killed_consumers_cause_redeliveries():
     # A starved run may end before a consumer is killed.
     true(any(int(run(**FAULTS, faults="kill", ack="yes", consumers=4 + attempt)[0]["redeliveries"]) for attempt in range(10)),
          "no item was delivered again")
 
 
-def audit_holds_under_other_faults():
+def test_audit_holds_under_other_faults():
     run(**FAULTS, faults="kill+server, all", lease="400 ms", ack="no, yes")
 
 
-def settings_that_do_not_apply_are_reported():
+def test_settings_that_do_not_apply_are_reported():
     for keys, text in (
         ({"exit": "async"}, "exit is ignored"),
         ({"lend": "yes"}, "lend is ignored"),
@@ -89,14 +90,13 @@ def settings_that_do_not_apply_are_reported():
     same(execute("plan", scenario(workload="mixed", duration="1 s", lend="yes", exit="async")).stderr, "")
 
 
-def other_engines_are_paired_with_the_queue():
-    results = pathlib.Path(__file__).resolve().parents[1] / "corpus/csv/measured/queue"
+def test_other_engines_are_paired_with_the_queue():
+    results = ROOT / "perf/test/corpus/csv/measured/queue"
     table = execute("show", results, "--by", "engine").stdout
     same(next(line for line in table.splitlines() if line.startswith("loopback, server, 8x8")).count("["), 2, table)
     true("shared_memory" not in table, table)
     true("polling: left out" in execute("plot", results, "-o", folder + "/charts").stderr, "NATS is drawn as dmonitor's polling")
 
 
-check([throughput_counts_items_and_latency_counts_calls, window_ends_with_blocked_producers_or_consumers,
-       open_loop_batches_the_items_that_are_due, killed_consumers_cause_redeliveries, audit_holds_under_other_faults,
-       settings_that_do_not_apply_are_reported, other_engines_are_paired_with_the_queue])
+if __name__ == "__main__":
+    main(in_folder)

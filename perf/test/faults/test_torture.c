@@ -942,10 +942,8 @@ static void lock_holder_that_reconnects_is_not_a_second_owner(void **state)
 	window_fini(&fixture.window);
 }
 
-int main(int count, char **arguments)
+int main(void)
 {
-	if (count > 1)
-		cmocka_set_test_filter(arguments[1]);
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(who_dies_before_moving_has_done_nothing),
 		cmocka_unit_test(who_dies_after_moving_has_moved),

@@ -1,7 +1,4 @@
-"""Tests of the manual's links, source paths and generated tables, in the source tree and as installed.
-
-    /usr/bin/python3 test_pages.py SERVER_PROGRAM [TEST]...
-"""
+"""Tests of the manual's links, source paths and generated tables, in the source tree and as installed."""
 import fnmatch
 import glob
 import os
@@ -11,9 +8,8 @@ import sys
 import tempfile
 
 sys.dont_write_bytecode = True
-ROOT = os.path.normpath(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", ".."))
 
-from joining import run
+from runner import ROOT, main
 
 SOURCE_DIRECTORIES = ("monitor/", "buffer/", "sim/", "perf/", "configs/", "docs/", "plots/", "debian/", ".ci/", "test/")
 SOURCE_SUFFIXES = (".c", ".h", ".cc", ".hpp", ".py", ".sh", ".pml", ".gp", ".mk", ".awk")
@@ -115,4 +111,4 @@ def test_the_installed_manual_has_its_pages_charts_and_scenarios():
 
 
 if __name__ == "__main__":
-    run(sys.modules[__name__])
+    main()

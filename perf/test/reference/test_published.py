@@ -12,10 +12,9 @@ import tempfile
 
 sys.dont_write_bytecode = True
 
-from checking import PROGRAM, Skipped, check, execute, folder, same, true
+from checking import execute, folder, in_folder
+from runner import BUILD, ROOT, Skip, main, same, true
 
-ROOT = pathlib.Path(__file__).resolve().parents[3]
-BUILD = pathlib.Path(PROGRAM).parent
 RUNS = "performance_results_distributed.csv"
 PAGES = [ROOT / "README.md", *ROOT.glob("docs/*.md")]
 
@@ -45,7 +44,7 @@ def run(tree, script, *arguments):
 
 def publish(tree, *options):
     if "this build has no engine" in execute("help", "engines").stdout:
-        raise Skipped("a build that lacks engines does not know their features")
+        raise Skip("a build that lacks engines does not know their features")
     return run(tree, "publish.py", BUILD, *options)
 
 
@@ -65,12 +64,12 @@ def read(path):
         return dict(enumerate(csv.DictReader(file), 2))
 
 
-def the_tables_match_the_data():
+def test_the_tables_match_the_data():
     result = publish(ROOT, "--check")
     same(result.returncode, 0, result.stderr)
 
 
-def an_edited_table_or_changed_data_fails_the_check():
+def test_an_edited_table_or_changed_data_fails_the_check():
     tree = copy_tree()
     replace(tree / "docs/results.md", "| Redis, lease | ", "| Redis, lease | 1")
     refused(publish(tree, "--check"), "docs/results.md", "make plots")
@@ -80,7 +79,7 @@ def an_edited_table_or_changed_data_fails_the_check():
     refused(publish(tree, "--check"), "docs/results.md", "figures.csv")
 
 
-def each_figure_is_the_median_and_range_of_its_source_lines():
+def test_each_figure_is_the_median_and_range_of_its_source_lines():
     scales = {"µs": 1e-3, "ms": 1e-6, "s": 1e-9, "%": 100, "GB": 1024e-9}
     figures = read(ROOT / "results/reference/figures.csv").values()
     sources = {source: read(ROOT / "results/reference" / source) for source in {figure["source"] for figure in figures}}
@@ -95,7 +94,7 @@ def each_figure_is_the_median_and_range_of_its_source_lines():
     same(len({(figure["source"], figure["source_column"], figure["source_lines"]) for figure in figures}), len(figures))
 
 
-def each_figure_of_the_readme_links_to_its_row():
+def test_each_figure_of_the_readme_links_to_its_row():
     figures, readme = read(ROOT / "results/reference/figures.csv"), (ROOT / "README.md").read_text("utf-8")
     table = readme.partition("<!-- headlines -->")[2].partition("<!-- end")[0]
     cells = [(system, cell.strip()) for line in table.strip().splitlines()[2:]
@@ -113,7 +112,7 @@ def each_figure_of_the_readme_links_to_its_row():
         true(math.isclose(float(figures[int(line)]["median"]), float(thousands) * 1000), name)
 
 
-def no_page_has_a_throughput_outside_the_generated_tables():
+def test_no_page_has_a_throughput_outside_the_generated_tables():
     figure = re.compile(r"\d[\d,.]*k? (?:million )?(?:operations|items|pairs) per second|[\d.]+ times as (?:fast|slow)")
     for page in *PAGES, ROOT / "CHANGELOG.md":
         prose = re.sub(r"^<!-- (.+?) -->$.*?^<!-- end of \1 -->|^```.*?^```", "", page.read_text("utf-8"),
@@ -121,16 +120,16 @@ def no_page_has_a_throughput_outside_the_generated_tables():
         same(figure.findall(" ".join(prose.split())), [], page.name)
 
 
-def only_the_charts_that_a_page_shows_are_kept_and_all_fits_in_5_mb():
+def test_only_the_charts_that_a_page_shows_are_kept_and_all_fits_in_5_mb():
     shown = {path for page in PAGES for path in re.findall(r"!\[.*?\]\((?:\.\./)?(plots/.*?)\)", page.read_text("utf-8"))}
     same({str(path.relative_to(ROOT)) for pattern in ("plots/*/*", "plots/*.png") for path in ROOT.glob(pattern)}, shown)
     size = sum(path.stat().st_size for name in ("plots", "results/reference") for path in (ROOT / name).rglob("*"))
     true(size < 5_000_000, f"{size} bytes")
 
 
-def tables_and_charts_are_regenerated_from_the_stored_data():
+def test_tables_and_charts_are_regenerated_from_the_stored_data():
     if not shutil.which("pngquant"):
-        raise Skipped("pngquant is not installed")
+        raise Skip("pngquant is not installed")
     tree = copy_tree()
     charts = {path.relative_to(tree) for path in tree.glob("plots/**/*.png")}
     for path in *charts, "results/reference/figures.csv":
@@ -145,7 +144,7 @@ def tables_and_charts_are_regenerated_from_the_stored_data():
         same((tree / path).read_bytes(), (ROOT / path).read_bytes(), path)
 
 
-def bad_data_is_explained_and_changes_nothing():
+def test_bad_data_is_explained_and_changes_nothing():
     def failed_run(tree):
         replace(tree / "results/reference/no-spin" / RUNS, '"ok","","ok"', '"failed","a worker crashed","ok"')
 
@@ -163,9 +162,9 @@ def bad_data_is_explained_and_changes_nothing():
         true(before == {path: path.read_bytes() for path in tree.rglob("*") if path.is_file()}, f"files changed: {words}")
 
 
-def a_system_that_is_not_installed_is_named():
+def test_a_system_that_is_not_installed_is_named():
     if not shutil.which("pngquant"):
-        raise Skipped("pngquant is not installed")
+        raise Skip("pngquant is not installed")
     tree = copy_tree()
     runs = tree / "results/reference/main" / RUNS
     rows = [{**row, "status": "not supported", "ops_per_second": ""} if row["engine"] == "valkey" else row
@@ -179,13 +178,13 @@ def a_system_that_is_not_installed_is_named():
     true("| Valkey list | not installed | not installed |" in (tree / "docs/results.md").read_text("utf-8"), "no such row")
 
 
-def a_figure_cannot_be_published_twice():
+def test_a_figure_cannot_be_published_twice():
     tree = copy_tree()
     replace(tree / "perf/reference/tables.py", 'point("batches", ack="yes")', 'point("batches", ack="no")')
     refused(publish(tree, "--check"), "repeats a figure", "acknowledged batches")
 
 
-def a_failed_measurement_keeps_the_old_results_and_is_continued():
+def test_a_failed_measurement_keeps_the_old_results_and_is_continued():
     tree = copy_tree()
     (tree / "fake").mkdir()
     (tree / "fake/performance_test").write_text(HARNESS)
@@ -219,9 +218,5 @@ def a_failed_measurement_keeps_the_old_results_and_is_continued():
     refused(run(tree, "measure.py", "fake", "pyton"), '"pyton"', "python")
 
 
-check([the_tables_match_the_data, an_edited_table_or_changed_data_fails_the_check,
-       each_figure_is_the_median_and_range_of_its_source_lines, each_figure_of_the_readme_links_to_its_row,
-       no_page_has_a_throughput_outside_the_generated_tables, only_the_charts_that_a_page_shows_are_kept_and_all_fits_in_5_mb,
-       tables_and_charts_are_regenerated_from_the_stored_data, bad_data_is_explained_and_changes_nothing,
-       a_system_that_is_not_installed_is_named, a_figure_cannot_be_published_twice,
-       a_failed_measurement_keeps_the_old_results_and_is_continued])
+if __name__ == "__main__":
+    main(in_folder)

@@ -5,7 +5,8 @@ import os
 import socket
 import subprocess
 
-from checking import PROGRAM, check, execute, folder, same, true
+from checking import PROGRAM, execute, folder, in_folder
+from runner import main, same, true
 
 MS = 1000000
 
@@ -118,4 +119,5 @@ def test_impossible_networks_are_refused():
     same([row["status"] for row in run("partly", "rtt = 0, 900 ms\nitems = 2\n")], ["ok", "not supported"])
 
 
-check([function for name, function in list(globals().items()) if name.startswith("test_")])
+if __name__ == "__main__":
+    main(in_folder)

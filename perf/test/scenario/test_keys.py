@@ -1,7 +1,4 @@
-"""Where keys apply: released point_ids, warnings about settings without effect, points that can never run, empty cells.
-
-    /usr/bin/python3 test_keys.py SERVER_PROGRAM [TEST]...
-"""
+"""Where keys apply: released point_ids, warnings about settings without effect, points that can never run, empty cells."""
 import csv
 import glob
 import io
@@ -13,9 +10,10 @@ import tempfile
 
 sys.dont_write_bytecode = True
 
-from checking import PROGRAM, check, same, true
+from checking import PROGRAM
+from runner import ROOT, main, same, true
 
-HERE = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
+CORPUS = ROOT / "perf/test/corpus"
 TIMED = "duration = 1 s; "
 EXISTING = "server = tcp://127.0.0.1:9; "  # only planned, never connected to
 
@@ -46,7 +44,7 @@ def rows(folder):
 
 
 def test_released_point_ids_stay_the_same():
-    with open(os.path.join(HERE, "corpus", "point-ids.txt")) as file:
+    with open(os.path.join(CORPUS, "point-ids.txt")) as file:
         pins = [line.split() for line in file if not line.startswith("#")]
     with tempfile.TemporaryDirectory() as folder:
         for number, (_, *keys) in enumerate(pins):
@@ -153,8 +151,8 @@ def test_options_without_effect_warn():
 
 
 def test_shipped_files_and_resolved_files_are_quiet():
-    files = glob.glob(os.path.join(HERE, "..", "..", "configs", "*.ini"))
-    files += glob.glob(os.path.join(HERE, "corpus", "csv", "measured", "*", "resolved.ini"))
+    files = glob.glob(os.path.join(ROOT, "configs", "*.ini"))
+    files += glob.glob(os.path.join(CORPUS, "csv", "measured", "*", "resolved.ini"))
     done = subprocess.run([PROGRAM, "plan", *files], capture_output=True, text=True, timeout=120)
     same(warned(done), [], done.stderr)
 
@@ -238,5 +236,5 @@ def test_help_says_where_a_key_applies():
          in " ".join(done.stdout.split()), done.stdout)
 
 
-check([function for name, function in list(globals().items())
-       if name.startswith("test_") and (name in sys.argv[2:] or len(sys.argv) == 2)])
+if __name__ == "__main__":
+    main()

@@ -1,8 +1,5 @@
 """What scenario files come to, against a second understanding of the language, written from `help keys` alone: the points
-of random files and the order of their runs, and which expectations the rows of a run meet.
-
-    /usr/bin/python3 test_plan.py SERVER_PROGRAM [TEST]...
-"""
+of random files and the order of their runs, and which expectations the rows of a run meet."""
 import collections
 import csv
 import io
@@ -17,7 +14,8 @@ import tempfile
 
 sys.dont_write_bytecode = True
 
-from joining import Program, run
+from joining import Program, no_program_left
+from runner import main
 
 FILES = 150
 NCPUS = len(os.sched_getaffinity(0))
@@ -228,4 +226,4 @@ def test_expectations_are_judged_as_the_rows_say():
 
 
 if __name__ == "__main__":
-    run(sys.modules[__name__])
+    main(no_program_left)

@@ -1,8 +1,5 @@
 """Tests of the page that `performance_test report` writes: that it is whole, needs nothing else, says what it must,
-and is readable in a real browser, on a phone and on paper. Without a browser those last are skipped.
-
-    /usr/bin/python3 test_html_report.py SERVER_PROGRAM [TEST]...
-"""
+and is readable in a real browser, on a phone and on paper. Without a browser those last are skipped."""
 import csv
 import html.parser
 import json
@@ -10,17 +7,12 @@ import os
 import re
 import shutil
 import subprocess
-import sys
 import tempfile
 
-BUILD = os.path.dirname(os.path.abspath(sys.argv[1]))
-ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "../../.."))
+from runner import BUILD, ROOT, Skip, main
+
 CORPUS = os.path.join(ROOT, "perf/test/corpus/csv")
 VOID = {"meta", "br", "link", "img", "hr", "input"}
-
-
-class Skip(Exception):
-    pass
 
 
 class Page(html.parser.HTMLParser):
@@ -261,24 +253,10 @@ def test_on_paper_what_was_folded_is_unfolded(folder):
     assert "producers = 1, 2, 4, 8, 16" in text and started in text
 
 
-def main():
-    tests = [(name, test) for name, test in globals().items()
-             if name.startswith("test_") and (len(sys.argv) < 3 or name in sys.argv[2:])]
-    failed = skipped = 0
-    for name, test in tests:
-        with tempfile.TemporaryDirectory() as folder:
-            try:
-                test(folder)
-                print(f"ok      {name}")
-            except Skip as reason:
-                skipped += 1
-                print(f"skipped {name}: {reason}")
-            except Exception as error:  # a test that stops says why, and the others go on
-                failed += 1
-                print(f"FAILED  {name}: {type(error).__name__}: {error}")
-    print(f"{len(tests) - failed - skipped} passed, {failed} failed, {skipped} skipped")
-    sys.exit(1 if failed else 0)
+def with_folder(test):
+    with tempfile.TemporaryDirectory() as folder:
+        test(folder)
 
 
 if __name__ == "__main__":
-    main()
+    main(with_folder)

@@ -3,10 +3,12 @@
 
 The tests rewrite the cells of one tiny run, so that no verdict depends on the speed of the machine."""
 import csv
+import functools
 import pathlib
 import shutil
 
-from checking import check, execute, folder, same, true
+from checking import execute, folder, in_folder
+from runner import main, same, true
 
 RESULTS = "performance_results_distributed.csv"
 GREW = {"quality": "suspect", "quality_reasons": "backlog: grew from 0 to 500 items"}
@@ -31,11 +33,21 @@ def rewrite(path, change):
         writer.writerows(rows)
 
 
+@functools.cache
+def base():
+    path = run("base", "engine = local\nmode = open\nrate = 1000/s\nduration = 50 ms\nwarmup_time = 0")
+    resolved = path / "resolved.ini"
+    resolved.write_text(resolved.read_text().replace(
+        "expect = none", "expect = item_latency_p50_ns < 50 ms, item_latency_p99_ns <= 50 ms, "
+        "item_latency_max_ns < 5 s, item_latency_p99_ns > 1 us"))
+    return path
+
+
 def edited(slow, **cells):
     """A run of 2,000 items that took 1 ms, except for `slow` of them, which took 1 s."""
     path = pathlib.Path(folder, "edited")
     shutil.rmtree(path, ignore_errors=True)
-    shutil.copytree(BASE, path)
+    shutil.copytree(base(), path)
     common = {"quality": "ok", "quality_reasons": "", "rate_achieved_ratio": 1, "ops_skipped": 0, "drain_ns": 0}
     latencies = {f"item_latency_{name}_ns": FAST for name in ("p50", "p99", "max")}
     rewrite(path / RESULTS, lambda rows: [rows[0] | common | latencies | cells])
@@ -105,10 +117,5 @@ def test_one_rtt_gives_no_network_chart_and_unused_settings_are_omitted():
     true(" 0 ns" not in said("show", path), said("show", path))
 
 
-BASE = run("base", "engine = local\nmode = open\nrate = 1000/s\nduration = 50 ms\nwarmup_time = 0")
-RESOLVED = BASE / "resolved.ini"
-RESOLVED.write_text(RESOLVED.read_text().replace(
-    "expect = none", "expect = item_latency_p50_ns < 50 ms, item_latency_p99_ns <= 50 ms, "
-    "item_latency_max_ns < 5 s, item_latency_p99_ns > 1 us"))
-
-check([function for name, function in list(globals().items()) if name.startswith("test_")])
+if __name__ == "__main__":
+    main(in_folder)

@@ -1,7 +1,4 @@
-"""Tests of simulated runs (clock = virtual): coverage, the cost model, determinism, labels, limits and calibration.
-
-    /usr/bin/python3 test_virtual.py SERVER_PROGRAM [TEST]...
-"""
+"""Tests of simulated runs (clock = virtual): coverage, the cost model, determinism, labels, limits and calibration."""
 import contextlib
 import csv
 import os
@@ -13,7 +10,8 @@ import tempfile
 
 sys.dont_write_bytecode = True
 
-from joining import Program, run
+from joining import Program, no_program_left
+from runner import main
 
 RESULTS = "performance_results_distributed.csv"
 HEAD = "[suite]\nrepetitions = 1\n[defaults]\nclock = virtual\n"
@@ -275,4 +273,4 @@ def test_calibrate_writes_a_file_to_include():
 
 
 if __name__ == "__main__":
-    run(sys.modules[__name__])
+    main(no_program_left)

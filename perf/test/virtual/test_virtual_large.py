@@ -1,7 +1,4 @@
-"""Long and large simulated runs: queueing theory, the evaluation of `make validate`, and memory per client.
-
-    /usr/bin/python3 test_virtual_large.py SERVER_PROGRAM [TEST]...
-"""
+"""Long and large simulated runs: queueing theory, the evaluation of `make validate`, and memory per client."""
 import os
 import pathlib
 import subprocess
@@ -9,16 +6,16 @@ import sys
 import tempfile
 
 sys.dont_write_bytecode = True
-ROOT = pathlib.Path(__file__).resolve().parents[3]
 
 import validate
-from joining import build, run
+from joining import no_program_left
+from runner import BUILD, ROOT, main
 from test_virtual import near, read, scenario, simulate
 
 
 def peak_kib(file, folder):
     """Run without the time limit of a short test, and return the largest resident size."""
-    process = subprocess.Popen([f"{build}/performance_test", "run", "--no-plots", "-o", folder, file], stdout=subprocess.DEVNULL)
+    process = subprocess.Popen([f"{BUILD}/performance_test", "run", "--no-plots", "-o", folder, file], stdout=subprocess.DEVNULL)
     _, process.returncode, usage = os.wait4(process.pid, 0)
     assert process.returncode == 0
     return usage.ru_maxrss
@@ -61,4 +58,4 @@ def test_more_clients_than_a_server_admits_need_under_40_kb_each():
 
 
 if __name__ == "__main__":
-    run(sys.modules[__name__])
+    main(no_program_left)

@@ -1,9 +1,11 @@
 #!/usr/bin/python3
 """Item latency and backlog in real runs: in the result files, the tables and the charts."""
 import csv
+import functools
 import os
 
-from checking import check, execute, folder, same, true
+from checking import execute, folder
+from runner import main, same, true
 
 SUITE = """
 [suite]
@@ -85,10 +87,17 @@ def rows(name="performance_results_distributed", **wanted):
         return [row for row in csv.DictReader(file) if wanted.items() <= row.items()]
 
 
-def test_all_runs_pass_their_audit():
+@functools.cache
+def measure():
+    """Run the suite whose results all tests read."""
+    os.mkdir(folder)
     with open(f"{folder}/items.ini", "w", encoding="utf-8") as file:
         file.write(SUITE)
-    done = execute("run", "-o", "out", "--no-plots", "items.ini")
+    return execute("run", "-o", "out", "--no-plots", "items.ini")
+
+
+def test_all_runs_pass_their_audit():
+    done = measure()
     same(done.returncode, 0, done.stdout + done.stderr)
     for heading in ("items/s", "backlog", "item50", "item99"):
         true(heading in done.stdout, f"the table has no {heading}")
@@ -168,4 +177,5 @@ def test_the_charts_are_drawn():
         true(os.path.exists(f"{folder}/out/latest/charts/{chart}.svg"), done.stdout + done.stderr)
 
 
-check([function for name, function in list(globals().items()) if name.startswith("test_")])
+if __name__ == "__main__":
+    main(setup=measure)

@@ -1,7 +1,4 @@
-"""Tests of runs whose workers join: harness and workers share nothing but the server's address.
-
-    /usr/bin/python3 test_joined.py SERVER_PROGRAM [TEST]...
-"""
+"""Tests of runs whose workers join: harness and workers share nothing but the server's address."""
 import csv
 import os
 import signal
@@ -10,7 +7,8 @@ import tempfile
 
 sys.dont_write_bytecode = True
 
-from joining import Program, Server, build, run, status, until
+from joining import Program, Server, no_program_left, status, until
+from runner import BUILD, main
 
 JOINED = "workers = joined\nstorage = variables\nrepetitions = 1\ntimeout = 50 s\n"
 
@@ -117,7 +115,7 @@ def stay(options, pairs, repetitions):
     with tempfile.TemporaryDirectory() as folder:
         program = os.path.join(folder, "slow_server")
         with open(program, "w") as out:
-            out.write(f"#!/bin/sh\nsleep 0.3\nexec {build}/monitor_server \"$@\"\n")
+            out.write(f"#!/bin/sh\nsleep 0.3\nexec {BUILD}/monitor_server \"$@\"\n")
         os.chmod(program, 0o755)
         with Harness(f"items = 20\nproducers = 1, {pairs}\nconsumers = @producers\nrepetitions = {repetitions}\n",
                      "--no-plots", "--server-program", program, *options) as harness:
@@ -238,4 +236,4 @@ def test_a_worker_of_another_program_is_told_so():
 
 
 if __name__ == "__main__":
-    run(sys.modules[__name__])
+    main(no_program_left)

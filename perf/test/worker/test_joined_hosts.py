@@ -1,7 +1,4 @@
-"""A test of the harness across three hosts, each a network namespace: the server with the harness, producers, consumers.
-
-    /usr/bin/python3 test_joined_hosts.py SERVER_PROGRAM [TEST]...
-"""
+"""A test of the harness across three hosts, each a network namespace: the server with the harness, producers, consumers."""
 import os
 import sys
 
@@ -9,7 +6,8 @@ sys.dont_write_bytecode = True
 
 import test_joined as joined  # which knows where joining is
 
-from joining import LEASE, Hosts, run
+from joining import LEASE, Hosts, need_namespaces, no_program_left
+from runner import main
 
 
 def test_a_suite_across_three_hosts_with_rows_and_charts():
@@ -70,4 +68,4 @@ def test_a_host_that_vanishes_fails_its_run_and_the_next_one_goes_on():
 
 
 if __name__ == "__main__":
-    run(sys.modules[__name__], namespaces=True)
+    main(no_program_left, setup=need_namespaces)

@@ -1,9 +1,5 @@
-"""Tests of timed runs with remote workers, and of the endpoints that the harness accepts.
-
-    /usr/bin/python3 test_joined_timed.py SERVER_PROGRAM [TEST]...
-"""
+"""Tests of timed runs with remote workers, and of the endpoints that the harness accepts."""
 import glob
-import os
 import signal
 import socket
 import subprocess
@@ -13,7 +9,8 @@ import types
 
 sys.dont_write_bytecode = True
 
-from joining import Program, Server, build, run, until
+from joining import Program, Server, no_program_left, until
+from runner import BUILD, Skip, main
 from slow_relay import Relay
 from test_joined import Harness, at_work, join, join_all
 
@@ -43,8 +40,7 @@ def finish(harness, workers):
 
 def test_other_clocks_and_hosts_distort_nothing():
     if subprocess.run([*elsewhere("a", DAY), "/bin/true"], capture_output=True).returncode != 0:
-        print("skipped: test_other_clocks_and_hosts_distort_nothing (no time namespaces here)")
-        return
+        raise Skip("no time namespaces here")
     places = (("producer", "a", DAY), ("consumer", "=b,\n", 9 * DAY), ("locker", "a", 0), ("locker", "c", 99 * DAY))
     keys = SHORT + "workload = mixed\nprocesses = 2\nmode = open\nrate = 300/s\nmax_lag = 10 s\n"
     with Harness(keys, "--no-plots") as harness:
@@ -186,7 +182,7 @@ def test_keys_and_failover_lists():
     with tempfile.TemporaryDirectory() as folder, socket.socket() as closed:
         closed.bind(("127.0.0.1", 0))
         for words in (["server"], ["server", "ann"]):
-            subprocess.run([f"{build}/dmonitor", "keygen", *words], cwd=folder, check=True, capture_output=True)
+            subprocess.run([f"{BUILD}/dmonitor", "keygen", *words], cwd=folder, check=True, capture_output=True)
         secrets = [line.split()[1] for name in glob.glob(f"{folder}/*") for line in open(name) if line.startswith("secret")]
         bind, client = f"curve+tcp://127.0.0.1:*?keys={folder}/server", f"?keys={folder}/ann.keys"
 
@@ -215,4 +211,4 @@ def test_queue_with_batches_counts_items():
 
 
 if __name__ == "__main__":
-    run(sys.modules[__name__])
+    main(no_program_left)

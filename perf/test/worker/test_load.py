@@ -12,7 +12,8 @@ import sys
 
 sys.dont_write_bytecode = True
 
-from checking import PROGRAM, check, execute, folder, same, true
+from checking import PROGRAM, execute, folder, in_folder
+from runner import main, same, true
 
 RESULTS = "performance_results_distributed.csv"
 TIMED = "duration = 100 ms\nwarmup_time = 10 ms\n"
@@ -48,7 +49,7 @@ def rows_match_results(directory, runs):
     same(len(counts), runs)
 
 
-def all_samples_give_the_reported_percentiles():
+def test_all_samples_give_the_reported_percentiles():
     directory, said = run("all", f"""[defaults]\nsamples = all
         [scenario items]\nproducers = 2\nconsumers = 3\nitems = 600\nwarmup = 20\nprefill = half\nengine = local
         [scenario mixed]\n{TIMED}workload = mixed\nprocesses = 1\nmode = open\nrate = 1000/s
@@ -86,7 +87,7 @@ def all_samples_give_the_reported_percentiles():
         same(completed[row["run_id"], row["role"], row["worker"]], int(row["operations"]))
 
 
-def a_number_samples_the_whole_run_and_changes_no_identity():
+def test_a_number_samples_the_whole_run_and_changes_no_identity():
     text = TIMED + "engine = null\nworkload = lock\nprocesses = 1\nmode = open\nrate = 50000/s\narrival = poisson\n"
     off, _ = run("off", "[scenario a]\n" + text)
     on, _ = run("on", "[scenario a]\nsamples = 300\n" + text)
@@ -99,7 +100,7 @@ def a_number_samples_the_whole_run_and_changes_no_identity():
     same(quarters, {0, 1, 2, 3})
 
 
-def the_limit_is_reported():
+def test_the_limit_is_reported():
     directory, said = run("limit", "[scenario a]\nengine = null\nitems = 500010\nsamples = all\n")
     row = read(directory, RESULTS)[0]
     same((row["samples_written"], row["samples_dropped"]), ("1000000", "20"))
@@ -110,7 +111,7 @@ def the_limit_is_reported():
 SMALL = "[scenario a]\nengine = null\nitems = 1000\nsamples = all\nrepetitions = 3\n"
 
 
-def a_full_disk_keeps_whole_runs_and_resume_repairs():
+def test_a_full_disk_keeps_whole_runs_and_resume_repairs():
     def limit_files():
         signal.signal(signal.SIGXFSZ, signal.SIG_IGN)
         resource.setrlimit(resource.RLIMIT_FSIZE, (400000, 400000))
@@ -131,7 +132,7 @@ def a_full_disk_keeps_whole_runs_and_resume_repairs():
         rows_match_results(directory, 3)
 
 
-def two_builds_and_merge_keep_the_samples():
+def test_two_builds_and_merge_keep_the_samples():
     baseline = os.path.join(folder, "baseline")
     with open(baseline, "w", encoding="utf-8") as file:
         file.write(f'#!/bin/sh\nexec "{PROGRAM}" "$@"\n')
@@ -145,7 +146,7 @@ def two_builds_and_merge_keep_the_samples():
     rows_match_results(os.path.join(folder, "merged", "latest"), 4)
 
 
-def a_run_follows_its_profile():
+def test_a_run_follows_its_profile():
     profile = "100/s for 100 ms then 0/s to 2000/s over 100 ms then 0/s"
     directory, said = run("profile", f"""[scenario a]\nengine = local\nmode = open\nproducers = 2\nsamples = 1000
         duration = 300 ms\nwarmup_time = 200 ms\nrate_profile = {profile}\n""")
@@ -162,7 +163,7 @@ def a_run_follows_its_profile():
     true(sum(int(row["count"]) for row in series if row["phase"] == "warmup") <= 20, "no burst in the warm-up")
 
 
-def plans_expand_shorten_and_warn():
+def test_plans_expand_shorten_and_warn():
     timed = "mode = open\nduration = 20 s\n"
     rows, said = plan(timed + "rate = 6/min, 0.25/s .. 1/s * 2, 2/s .. 3/s + 30/min\n")
     same(([row["rate"] for row in rows], said), (["0.1/s", "0.25/s", "0.5/s", "1/s", "2/s", "2.5/s", "3/s"], ""))
@@ -179,6 +180,5 @@ def plans_expand_shorten_and_warn():
         true(warning in said, said)
 
 
-check([all_samples_give_the_reported_percentiles, a_number_samples_the_whole_run_and_changes_no_identity,
-       the_limit_is_reported, a_full_disk_keeps_whole_runs_and_resume_repairs, two_builds_and_merge_keep_the_samples,
-       a_run_follows_its_profile, plans_expand_shorten_and_warn])
+if __name__ == "__main__":
+    main(in_folder)

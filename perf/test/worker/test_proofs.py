@@ -1,7 +1,5 @@
 """What the instrument promises, shown end to end: real runs, real folders, and what is said of them.
 
-    /usr/bin/python3 test_proofs.py SERVER_PROGRAM [TEST]...
-
 What can only fail by a machine that was busy elsewhere is looked at up to three times; a promise that is broken is
 broken each time.
 """
@@ -21,9 +19,9 @@ import tempfile
 import time
 
 sys.dont_write_bytecode = True
-ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "..")
 
-from joining import Program, build, run, until
+from joining import Program, no_program_left, until
+from runner import BUILD, ROOT, Skip, main
 
 RESULTS = "performance_results_distributed.csv"
 TRIES = 3
@@ -60,7 +58,7 @@ def results_of(folder, name, *words):
 
 def compare(*folders):
     """What the exit code is, and the verdicts by metric; of one point."""
-    done = subprocess.run([os.path.join(build, "performance_test"), "compare", "--noise", "none", "--format", "csv", *folders],
+    done = subprocess.run([os.path.join(BUILD, "performance_test"), "compare", "--noise", "none", "--format", "csv", *folders],
                           capture_output=True, text=True)
     assert done.returncode in (0, 3), done.stderr
     rows = list(csv.DictReader(io.StringIO(done.stdout)))
@@ -98,7 +96,7 @@ def another_build(program=None):
     """The same programs but for a byte that none of them reads, and for what ${program} does before."""
     with tempfile.TemporaryDirectory() as folder:
         for name in ("performance_test", "monitor_server", "simulator"):
-            shutil.copy(os.path.join(build, name), folder)
+            shutil.copy(os.path.join(BUILD, name), folder)
         with open(os.path.join(folder, "monitor_server"), "ab") as file:
             file.write(b"\n")
         if program is not None:
@@ -157,7 +155,7 @@ def test_the_order_of_rows_changes_no_number():
         words = ("--noise", "none", "--metric", "all", "--format", "csv")
 
         def said(place):
-            done = subprocess.run([os.path.join(build, "performance_test"), "compare", *words, place],
+            done = subprocess.run([os.path.join(BUILD, "performance_test"), "compare", *words, place],
                                   capture_output=True, text=True)
             assert done.returncode in (0, 3), done.stderr
             return sorted(done.stdout.splitlines())
@@ -259,7 +257,6 @@ def test_no_sleep_is_stretched_and_lag_is_small():
         if os.geteuid() == 0:
             until(lambda: workers() == [1, 1], lambda: f"workers whose slack is 1 ns: {workers()} {program.ending}")
         else:
-            print("skipped: the workers' timer slack: only root can read it")
             until(program.children, "the start of the run")
         program.process.terminate()
         program.ends(143)
@@ -269,11 +266,14 @@ def test_no_sleep_is_stretched_and_lag_is_small():
             return None if int(row["lag_p50_ns"]) < 1_000_000 else row["lag_p50_ns"]
 
         tried(attempt)
+    if os.geteuid() != 0:
+        raise Skip("only root can read the workers' timer slack")
 
 
 # ---- documents
 
 PAGES = ["README.md"] + sorted(f"docs/{name}" for name in os.listdir(os.path.join(ROOT, "docs")) if name.endswith(".md"))
+
 
 def commands(name):
     """Those that a document shows to be typed: in its blocks of code, and between `` in its text."""
@@ -292,7 +292,7 @@ def test_commands_of_the_documents_are_understood():
     shown = [command for name in PAGES for command in commands(name)]
     assert len(shown) >= 12, shown
     for name, (verb, *words) in shown:
-        told = subprocess.run([os.path.join(build, "performance_test"), "help" if verb == "help" else verb,
+        told = subprocess.run([os.path.join(BUILD, "performance_test"), "help" if verb == "help" else verb,
                                *(words if verb == "help" else ["--help"])], capture_output=True, text=True)
         assert told.returncode == 0 and told.stdout, (name, verb, words, told.stderr)
         for word in words if verb != "help" else ():
@@ -317,4 +317,4 @@ def test_proofs_that_are_named_exist():
 
 
 if __name__ == "__main__":
-    run(sys.modules[__name__])
+    main(no_program_left)

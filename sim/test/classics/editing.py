@@ -4,6 +4,7 @@ import os
 import tempfile
 
 import tries
+from runner import Failure
 
 DIE = "raise(SIGKILL);"
 DIE_OUTSIDE = "participant_exit(self); raise(SIGKILL);"
@@ -19,12 +20,12 @@ def edited(name, edits):
     source = source_of(name)
     for old, new in edits:
         if source.count(old) != 1:
-            raise tries.Failed(f"this stands {source.count(old)} times in {name}.c, not once: {old}")
+            raise Failure(f"this stands {source.count(old)} times in {name}.c, not once: {old}")
         source = source.replace(old, new)
     return "#include <signal.h>\n" + source
 
 
-async def build_edited(folder, archives, name, edits):
+async def build_edited(folder, name, edits):
     """Build the program with the edits of each source that has some, by its name: the program's path."""
     here = tempfile.mkdtemp(dir=folder)
     sources = []
@@ -33,13 +34,13 @@ async def build_edited(folder, archives, name, edits):
         with open(sources[-1], "w", encoding="utf-8") as file:
             file.write(edited(source, changes))
     path = os.path.join(here, name)
-    await tries.compile_to(path, "-iquote", ".", "-iquote", "sim/classics", *sources, *archives)
+    await tries.compile_to(path, "-iquote", ".", "-iquote", "sim/classics", *sources, *tries.ARCHIVES)
     return path
 
 
-async def run_edited(folder, archives, name, options, edits):
+async def run_edited(folder, name, options, edits):
     """Run the program with those edits of it: the exit status, and what it says."""
-    return await tries.run([await build_edited(folder, archives, name, {name: edits}), *options.split()])
+    return await tries.run([await build_edited(folder, name, {name: edits}), *options.split()])
 
 
 def dying(line, when, how):
@@ -49,4 +50,4 @@ def dying(line, when, how):
 
 def must(status, sentences, said):
     if said[0] != status or any(sentence not in said[1] for sentence in sentences):
-        raise tries.Failed(f"exit status {said[0]}, not {status} and {sentences}: {said[1]}")
+        raise Failure(f"exit status {said[0]}, not {status} and {sentences}: {said[1]}")

@@ -1,16 +1,14 @@
 #!/usr/bin/python3
-"""test_classics_edited.py PATH/monitor_server: the classic problems with a line of their source edited.
+"""test_classics_edited.py: the classic problems with a line of their source edited.
 
 Broken, one rule at a time, they notice it while they run: they say which part of the invariant does not
 hold, and their exit status is 1. With a participant that kills itself at a chosen line, the living go on,
 or are told. Nothing in the programs themselves can break or kill them. That each wake-up is needed is
 test_classics_patient.py's."""
-import os
-import sys
-import tempfile
 
 import tries
 from editing import DIE, DIE_OUTSIDE, dying, must, run_edited
+from runner import main
 
 # Broken: program, options, what stands in its source, what in its place, what it must say.
 BREAKS = [
@@ -234,34 +232,25 @@ UNREPAIRED = [
 ]
 
 
-async def try_break(folder, archives, row):
+async def try_break(folder, row):
     _, _, old, new, sentence = row
-    said = await run_edited(folder, archives, *row[:2], [(old, new)])
+    said = await run_edited(folder, *row[:2], [(old, new)])
     must(1, ["invariant violated: " + sentence + "\n"], said)
 
 
-async def try_unrepaired(folder, archives, row):
+async def try_unrepaired(folder, row):
     _, _, line, when, how, old, new, sentence = row
-    said = await run_edited(folder, archives, *row[:2], [dying(line, when, how), (old, new)])
+    said = await run_edited(folder, *row[:2], [dying(line, when, how), (old, new)])
     must(1, ["invariant violated: " + sentence + "\n"], said)
 
 
-async def try_death(folder, archives, row):
+async def try_death(folder, row):
     _, _, line, when, how, status, sentences = row
-    said = await run_edited(folder, archives, *row[:2], [dying(line, when, how)])
+    said = await run_edited(folder, *row[:2], [dying(line, when, how)])
     must(status, [*sentences, "the invariant held at all "], said)
 
 
-def main():
-    built = os.path.dirname(sys.argv[1])
-    archives = [f"{built}/sim.a", f"{built}/server.a", f"{built}/libdmonitor.a"]
-    # Where the programs find monitor_server: two folders above them.
-    with tempfile.TemporaryDirectory(prefix="edited-", dir=built) as folder:
-        return tries.main([(row, attempt, folder, archives, row)
-                           for attempt, rows in ((try_break, BREAKS), (try_death, DEATHS),
-                                              (try_unrepaired, UNREPAIRED))
-                           for row in rows])
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    CASES = [(attempt, row) for attempt, rows in ((try_break, BREAKS), (try_death, DEATHS), (try_unrepaired, UNREPAIRED))
+             for row in rows]
+    main(tries.in_build, tries.named(CASES), jobs=tries.AT_ONCE)

@@ -1,29 +1,27 @@
 #!/usr/bin/python3
-"""test_classics_killed.py PATH/monitor_server: the classic problems while participants are killed at random.
+"""test_classics_killed.py: the classic problems while participants are killed at random.
 
 killer/killer.c draws from a seed who dies, and at which call of the library's; of each role at least one
 lives on. The invariant must hold to the end, and all who live must have come to theirs. A seed is played
-again by: KILLER_SEED=N SECONDS=60 test_classics_killed.py PATH/monitor_server."""
+again by: KILLER_SEED=N in the environment."""
 import os
 import re
-import sys
 import tempfile
 
 import tries
+from runner import BUILD, Failure, main, true
 
 SEEDS = [os.environ["KILLER_SEED"]] if "KILLER_SEED" in os.environ else [str(n) for n in range(1, 7)]
 
 CALLS = ["participant_open", "dmonitor_enter", "dmonitor_exit", "dmonitor_wait_for", "dmonitor_signal",
          "dmonitor_broadcast", "dmonitor_set", "dmonitor_enter_for"]
 
-deaths = 0
-
 
 def number(pattern, said):
     """The number that stands in what it says, as the pattern's group."""
     found = re.search(pattern, said)
     if not found:
-        raise tries.Failed(f"it does not say '{pattern}': {said}")
+        raise Failure(f"it does not say '{pattern}': {said}")
     return int(found.group(1))
 
 
@@ -31,12 +29,12 @@ def numbers(living, pattern, expected, said):
     """Each of those who live has done all."""
     for who in living:
         if number(pattern.format(who), said) != expected:
-            raise tries.Failed(f"{who} lives and has not done all: {said}")
+            raise Failure(f"{who} lives and has not done all: {said}")
 
 
 def between(lowest, value, highest, said):
     if not lowest <= value <= highest:
-        raise tries.Failed(f"{value} is not from {lowest} to {highest}: {said}")
+        raise Failure(f"{value} is not from {lowest} to {highest}: {said}")
 
 
 # What must be true at the end, by how many there were at first, and who of each role lives.
@@ -57,7 +55,7 @@ def visits_have_ended(said, _barbers, customers):
 def latch_was_passed(said, workers, waiters):
     between(2 * len(waiters), number(r"waiters passed the latch (\d+) times", said), 2 * 3, said)
     if len(workers) < 4 and sum(map(int, re.findall(r"completed (\d+) tasks", said))) != 4 * 20:
-        raise tries.Failed("not all tasks were done: " + said)
+        raise Failure("not all tasks were done: " + said)
 
 
 def permits_were_given(said, takers):
@@ -81,38 +79,30 @@ PROGRAMS = [
 
 
 async def try_seed(path, options, roles, rule, seed):
-    global deaths
+    """Returns the number of deaths."""
     status, said = await tries.run([path, *options.split()], KILLER_SEED=seed)
     living = [[who for who in range(1, count + 1) if f"{role} {who} died\n" not in said]
               for role, count in roles.items()]
     if status != 0 or "the invariant held at all " not in said:
-        raise tries.Failed(f"exit status {status}: {said}")
-    deaths += said.count(" died\n")
+        raise Failure(f"exit status {status}: {said}")
     rule(said, *living)
+    return said.count(" died\n")
 
 
-async def try_program(folder, built, name, options, roles, rule):
+async def try_killing(folder, row):
     """All its seeds, one after the other."""
+    name, options, roles, rule = row
     path = os.path.join(tempfile.mkdtemp(dir=folder), name)
-    await tries.compile_to(path, "-iquote", ".", *(f"-Wl,--wrap={call}" for call in CALLS), f"{built}/obj/sim/classics/{name}.o",
-                           "sim/test/classics/killer/killer.c", f"{built}/sim.a", f"{built}/server.a", f"{built}/libdmonitor.a")
+    await tries.compile_to(path, "-iquote", ".", *(f"-Wl,--wrap={call}" for call in CALLS), f"{BUILD}/obj/sim/classics/{name}.o",
+                           "sim/test/classics/killer/killer.c", *tries.ARCHIVES)
+    deaths = 0
     for seed in SEEDS:
         try:
-            await try_seed(path, options, roles, rule, seed)
-        except tries.Failed as error:
-            raise tries.Failed(f"KILLER_SEED={seed}: {error}") from error
-
-
-def main():
-    built = os.path.dirname(sys.argv[1])
-    # Where the programs find monitor_server: two folders above them.
-    with tempfile.TemporaryDirectory(prefix="killed-", dir=built) as folder:
-        status = tries.main([(row[:2], try_program, folder, built, *row) for row in PROGRAMS])
-    if status == 0 and deaths < len(SEEDS):
-        print(f"only {deaths} have died: nothing was tried")
-        return 1
-    return status
+            deaths += await try_seed(path, options, roles, rule, seed)
+        except Failure as error:
+            raise Failure(f"KILLER_SEED={seed}: {error}") from error
+    true(deaths > 0 or "KILLER_SEED" in os.environ, "no participant was killed")
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main(tries.in_build, tries.named((try_killing, row) for row in PROGRAMS), jobs=tries.AT_ONCE)

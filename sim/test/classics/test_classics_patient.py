@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""test_classics_patient.py PATH/monitor_server: nobody waits in vain in the classic problems, and each wake-up in
+"""test_classics_patient.py: nobody waits in vain in the classic problems, and each wake-up in
 them is needed.
 
 As they are, who waits for long looks who has died; so a wake-up that is missing would only make them slow. Here
@@ -13,8 +13,6 @@ import asyncio
 import json
 import os
 import re
-import sys
-import tempfile
 
 import zmq
 import zmq.asyncio
@@ -22,6 +20,7 @@ import zmq.asyncio
 import tries
 from editing import DIE, build_edited, dying, must, source_of
 from joining import Server
+from runner import Failure, main
 
 CALL = re.compile(r'participant_(?:signal|broadcast)\(self, "[^;]*;')
 LOOK_AGAIN_SECONDS = 0.02
@@ -115,15 +114,12 @@ ABANDONED = [
 
 
 class Run:
-    """One run on the server that all share."""
+    """One run on the server of the case."""
     server = None
     context = None
-    runs = 0
 
     def __init__(self, name, participants):
-        Run.runs += 1
-        self.run = f"r{Run.runs}"
-        self.name = f"{name}/{self.run}"
+        self.name = f"{name}/run"
         self.participants = participants
         roles = re.findall(r"\{ \"(\w+)\", &\w+, \w+, \w+ \}", source_of(name))
         self.presences = [f"{self.name}/{role}/{i + 1}" for role in roles for i in range(participants)]
@@ -158,12 +154,12 @@ class Run:
                     waiter["condition_name"] != "all-have-come" for waiter in now["waiters"])
 
 
-async def run(folder, archives, row, **edits):
+async def run(folder, row, **edits):
     """The exit status, None if it gets stuck, and what it says."""
     name, options, participants = row[:3]
     one = Run(name, participants)
-    return await tries.run([await build_edited(folder, archives, name, edits), *options.split(),
-                            "--server", Run.server.tcp, "--run", one.run], until=one.stuck())
+    return await tries.run([await build_edited(folder, name, edits), *options.split(),
+                            "--server", Run.server.tcp, "--run", "run"], until=one.stuck())
 
 
 def without(name, place):
@@ -171,7 +167,7 @@ def without(name, place):
     source = source_of(name)
     calls = list(CALL.finditer(source))
     if place >= len(calls):
-        raise tries.Failed("there is no such wake-up")
+        raise Failure("there is no such wake-up")
     call = calls[place]
     begin = call.start()
     # With what is before it, so far that it is found once.
@@ -180,20 +176,20 @@ def without(name, place):
     return source[begin:call.end()], source[begin:call.start()] + ";"
 
 
-async def try_run(folder, archives, row):
+async def try_run(folder, row):
     must(0, ["the invariant held at all "],
-         await run(folder, archives, row, participant=PATIENT + LOOK_NEVER))
+         await run(folder, row, participant=PATIENT + LOOK_NEVER))
 
 
-async def try_without(folder, archives, row, place):
-    must(None, [], await run(folder, archives, row, **{row[0]: [without(row[0], place)]},
+async def try_without(folder, row, place):
+    must(None, [], await run(folder, row, **{row[0]: [without(row[0], place)]},
                              participant=PATIENT + LOOK_NEVER))
 
 
-async def try_without_start(folder, archives, row):
+async def try_without_start(folder, row):
     """Who comes last goes on, but not without the parent, who waits for the others."""
     must(1, [" was not ready in time"],
-         await run(folder, archives, row, participant=PATIENT + LOOK_NEVER + [without("participant", 0)],
+         await run(folder, row, participant=PATIENT + LOOK_NEVER + [without("participant", 0)],
                    classic=[("ready_ns = 10 *", "ready_ns = 1 *")]))
 
 
@@ -205,48 +201,39 @@ def deadly(row):
              '#include "participant.h"\nvoid await_death(struct participant *self, size_t role, size_t number);')]
 
 
-async def try_death(folder, archives, row):
-    must(*row[-2:], await run(folder, archives, row, **{row[0]: deadly(row)}, participant=PATIENT + LOOK_ALWAYS))
+async def try_death(folder, row):
+    must(*row[-2:], await run(folder, row, **{row[0]: deadly(row)}, participant=PATIENT + LOOK_ALWAYS))
 
 
-async def try_death_without(folder, archives, row):
-    must(None, [], await run(folder, archives, row, **{row[0]: [without(row[0], row[3]), *deadly(row)]},
+async def try_death_without(folder, row):
+    must(None, [], await run(folder, row, **{row[0]: [without(row[0], row[3]), *deadly(row)]},
                              participant=PATIENT + LOOK_ALWAYS))
 
 
-async def try_abandoned(folder, archives, row):
+async def try_abandoned(folder, row):
     name, _, _, line, when, status, sentences = row
-    must(status, sentences, await run(folder, archives, row, **{name: [dying(line, when, DIE)]},
+    must(status, sentences, await run(folder, row, **{name: [dying(line, when, DIE)]},
                                       participant=PATIENT + LOOK_NEVER))
 
 
-async def try_all_have_rows():
+async def try_all_have_rows(_folder):
     """Each wake-up has a row."""
     for name in {row[0] for row in RUNS}:
         tried = {place for row in RUNS if row[0] == name for place in row[3]}
         tried |= {row[3] for row in DEATHS if row[0] == name}
         if tried != set(range(len(CALL.findall(source_of(name))))):
-            raise tries.Failed(f"{name} has {len(CALL.findall(source_of(name)))} wake-ups; needed are {tried}")
+            raise Failure(f"{name} has {len(CALL.findall(source_of(name)))} wake-ups; needed are {tried}")
 
 
-def main():
-    built = os.path.dirname(sys.argv[1])
-    archives = [f"{built}/sim.a", f"{built}/server.a", f"{built}/libdmonitor.a"]
-    rows = [(try_run, row) for row in RUNS]
-    rows += [(try_without, row, place) for row in RUNS for place in row[3]]
-    rows += [(try_without_start, RUNS[0])]
-    rows += [(attempt, row) for attempt in (try_death, try_death_without) for row in DEATHS]
-    rows += [(try_abandoned, row) for row in ABANDONED]
-    with tempfile.TemporaryDirectory(prefix="patient-", dir=built) as folder, \
-            Server(f"ipc://@patient-{os.getpid()}") as server:
-        Run.server, Run.context = server, zmq.asyncio.Context()
-        try:
-            return tries.main([("every wake-up has a row", try_all_have_rows)] +
-                              [((attempt.__name__, *row), attempt, folder, archives, *row)
-                               for attempt, *row in rows])
-        finally:
-            Run.context.destroy(linger=0)
+def with_own_server(case):
+    with Server(f"ipc://@patient-{os.getpid()}") as Run.server, zmq.asyncio.Context() as Run.context:
+        tries.in_build(case)
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    CASES = [(try_run, row) for row in RUNS]
+    CASES += [(try_without, row, place) for row in RUNS for place in row[3]]
+    CASES += [(try_without_start, RUNS[0])]
+    CASES += [(attempt, row) for attempt in (try_death, try_death_without) for row in DEATHS]
+    CASES += [(try_abandoned, row) for row in ABANDONED]
+    main(with_own_server, {"every_wake_up_has_a_row": (try_all_have_rows,), **tries.named(CASES)}, jobs=tries.AT_ONCE)

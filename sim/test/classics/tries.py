@@ -1,20 +1,15 @@
-"""tries.py: programs that are built and run for a test, some at a time; nothing of them outlives it."""
+"""tries.py: programs that are built and run for a test; nothing of them outlives it."""
 import asyncio
-import ctypes
+import collections
 import os
 import signal
 import tempfile
 
+from runner import BUILD, Failure, die_with_parent
+
 SECONDS = int(os.environ.get("SECONDS", 60))  # after which a program is said to hang
 AT_ONCE = 1 + (os.cpu_count() or 1)
-
-
-class Failed(Exception):
-    """Something is not as the test wants it; the reason is its sentence."""
-
-
-def die_with_parent():
-    ctypes.CDLL(None).prctl(1, signal.SIGTERM)
+ARCHIVES = [f"{BUILD}/sim.a", f"{BUILD}/server.a", f"{BUILD}/libdmonitor.a"]
 
 
 async def run(command, until=None, **environment):
@@ -23,7 +18,7 @@ async def run(command, until=None, **environment):
     with tempfile.TemporaryFile("w+", errors="replace") as said:
         process = await asyncio.create_subprocess_exec(
             *command, stdout=said, stderr=said, env={**os.environ, **environment},
-            preexec_fn=die_with_parent)
+            preexec_fn=lambda: die_with_parent(signal.SIGTERM))
         awaited = {asyncio.ensure_future(each) for each in (process.wait(), until) if each is not None}
         try:
             over, _ = await asyncio.wait(awaited, timeout=SECONDS, return_when=asyncio.FIRST_COMPLETED)
@@ -39,7 +34,7 @@ async def run(command, until=None, **environment):
             each.result()
         said.seek(0)
         if not over:
-            raise Failed("it hangs: " + said.read())
+            raise Failure("it hangs: " + said.read())
         return status, said.read()
 
 
@@ -48,34 +43,22 @@ async def compile_to(path, *arguments):
     status, said = await run([os.environ.get("CC", "cc"), "-std=c11", "-D_GNU_SOURCE", "-w", "-pthread",
                               "-o", path, *arguments, "-lzmq", "-lcjson", "-lm", "-lrt"])
     if status != 0:
-        raise Failed("it does not compile: " + said)
+        raise Failure("it does not compile: " + said)
 
 
-async def attempt_all(tries):
-    """Attempt each: (title, asynchronous function, its arguments...). How many have failed."""
-    gate = asyncio.Semaphore(AT_ONCE)
-
-    async def attempt(title, function, *arguments):
-        async with gate:
-            try:
-                await function(*arguments)
-                return 0
-            except Failed as error:
-                print(f"FAILED: {title}: {error}", flush=True)
-                return 1
-
-    for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
-        asyncio.get_running_loop().add_signal_handler(number, asyncio.current_task().cancel)
-    async with asyncio.TaskGroup() as group:
-        attempts = [group.create_task(attempt(*each)) for each in tries]
-    return sum(each.result() for each in attempts)
+def in_build(case):
+    """The fixture for a case (coroutine function, arguments...). Its first argument is a directory for programs."""
+    function, *arguments = case
+    # The programs look for monitor_server two directories above their own.
+    with tempfile.TemporaryDirectory(prefix="classics-", dir=BUILD) as folder:
+        asyncio.run(function(folder, *arguments))
 
 
-def main(tries):
-    """Attempt them, and tell as .ci/run-tests wants it. The exit status."""
-    try:
-        failed = asyncio.run(attempt_all(tries))
-    except asyncio.CancelledError:
-        return 128 + signal.SIGINT
-    print(f"{len(tries) - failed} passed, {failed} failed")
-    return int(failed > 0)
+def named(cases):
+    """Name each case (try_KIND, row, ...) as KIND_PROGRAM_NUMBER."""
+    counts, names = collections.Counter(), {}
+    for function, row, *more in cases:
+        name = f"{function.__name__.removeprefix('try_')}_{row[0]}"
+        counts[name] += 1
+        names[f"{name}_{counts[name]}"] = function, row, *more
+    return names

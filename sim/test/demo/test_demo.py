@@ -1,9 +1,5 @@
-"""Tests of `make demo` and of --show-monitor, whose output must match the server's own state.
-
-    /usr/bin/python3 test_demo.py SERVER_PROGRAM [TEST]...
-"""
+"""Tests of `make demo` and of --show-monitor, whose output must match the server's own state."""
 import json
-import os
 import re
 import shlex
 import signal
@@ -11,7 +7,8 @@ import sys
 
 sys.dont_write_bytecode = True
 
-from joining import Program, Server, run, until
+from joining import Program, Server, no_program_left, until
+from runner import ROOT, main
 
 SHOW = ("producer_consumer", "--show-monitor")
 IDLE = "monitor: owner: none; entry queue: empty; not_full: no waiters; not_empty: no waiters"
@@ -112,7 +109,7 @@ def test_no_snapshots_without_the_option():
 
 
 def test_make_demo_is_watchable_and_shows_both_conditions():
-    with open(os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../Makefile")) as file:
+    with open(f"{ROOT}/Makefile") as file:
         command = re.search(r"^demo:.*\n\t\$\(B\)/(.*)", file.read().replace("\\\n", " "), re.M).group(1)
     demo = Program(*shlex.split(command))
     demo.ends(0, "audit: all is right: ")
@@ -124,4 +121,4 @@ def test_make_demo_is_watchable_and_shows_both_conditions():
 
 
 if __name__ == "__main__":
-    run(sys.modules[__name__])
+    main(no_program_left)

@@ -1,14 +1,12 @@
-"""Tests of producer_consumer --storage server.
-
-    /usr/bin/python3 test_demo_queue.py SERVER_PROGRAM [TEST]...
-"""
+"""Tests of producer_consumer --storage server."""
 import re
 import signal
 import sys
 
 sys.dont_write_bytecode = True
 
-from joining import Program, Server, run, status
+from joining import Program, Server, no_program_left, status
+from runner import main
 
 QUEUE = ("producer_consumer", "--storage", "server")
 FAST = ("--produce-time", "0", "--consume-time", "0")
@@ -85,4 +83,4 @@ def test_options_that_do_not_apply_are_rejected():
 
 
 if __name__ == "__main__":
-    run(sys.modules[__name__])
+    main(no_program_left)

@@ -431,7 +431,7 @@ static void ctrl_c_gives_the_terminal_back(void **state)
 	assert_null(strstr(strstr(demo.output, "\033[?25h"), "\033[?25l"));
 }
 
-int main(int argc, char **argv)
+int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(demo_shows_every_operation_and_all_is_right),
@@ -452,8 +452,6 @@ int main(int argc, char **argv)
 		cmocka_unit_test(ctrl_c_gives_the_terminal_back),
 	};
 
-	if (argc > 1)
-		cmocka_set_test_filter(argv[1]);
 	orphan_adopt();
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

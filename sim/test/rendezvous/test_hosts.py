@@ -1,14 +1,12 @@
 """Tests of the demo across three hosts, each a network namespace: a server, producers, consumers. A link that goes down
-and comes up again; a host that vanishes.
-
-    /usr/bin/python3 test_hosts.py SERVER_PROGRAM [TEST]...
-"""
+and comes up again; a host that vanishes."""
 import signal
 import sys
 
 sys.dont_write_bytecode = True
 
-from joining import LEASE, Hosts, Server, run
+from joining import LEASE, Hosts, Server, need_namespaces, no_program_left
+from runner import main
 
 QUICKLY = ("--produce-time", "0", "--consume-time", "0")
 STEADILY = ("--produce-time", "5 ms", "--consume-time", "5 ms")
@@ -132,4 +130,4 @@ def test_a_host_that_vanishes_before_the_start_leaves_its_places_to_others():
 
 
 if __name__ == "__main__":
-    run(sys.modules[__name__], namespaces=True)
+    main(no_program_left, setup=need_namespaces)

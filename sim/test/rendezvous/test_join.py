@@ -1,7 +1,4 @@
-"""Tests of the demo with workers that join: processes that share nothing but the server's address.
-
-    /usr/bin/python3 test_join.py SERVER_PROGRAM [TEST]...
-"""
+"""Tests of the demo with workers that join: processes that share nothing but the server's address."""
 import contextlib
 import os
 import signal
@@ -9,7 +6,8 @@ import sys
 
 sys.dont_write_bytecode = True
 
-from joining import Program, Server, run, state_of, until
+from joining import Program, Server, no_program_left, until
+from runner import main, process_state
 
 QUICKLY = ("--produce-time", "0", "--consume-time", "0")
 SLOWLY = ("--produce-time", "20 ms", "--items", "100000")
@@ -131,10 +129,10 @@ def test_a_killed_worker_is_not_reported_as_a_lost_coordinator():
     victim = workers[0]
     worker, watcher = victim.children()
     victim.signal(signal.SIGSTOP)
-    until(lambda: state_of(victim.process.pid) == "T", "the parent to stop")
+    until(lambda: process_state(victim.process.pid) == "T", "the parent to stop")
     os.kill(worker, signal.SIGKILL)
     organiser.ends(1)
-    until(lambda: state_of(watcher) == "Z", "the watcher to exit")
+    until(lambda: process_state(watcher) == "Z", "the watcher to exit")
     victim.signal(signal.SIGCONT)
     victim.ends(1, "the worker was killed by signal 9")
 
@@ -313,4 +311,4 @@ def test_more_items_than_a_monitor_keeps():
 
 
 if __name__ == "__main__":
-    run(sys.modules[__name__])
+    main(no_program_left)

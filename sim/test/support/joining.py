@@ -1,38 +1,21 @@
 """What tests of workers that join share: programs of the build, each ended with its test; and hosts, each a network
 namespace of its own, joined by veth to a bridge. All of it lives in namespaces of the test's own, so it vanishes with
 the test, however that ends."""
-import ctypes
+import functools
 import json
 import os
 import re
-import signal
 import subprocess
-import sys
 import tempfile
 import time
-import traceback
 
-import zmq
+import runner
+from runner import BUILD, Skip, die_with_parent, rerun_under
 
-PR_SET_PDEATHSIG, PR_SET_CHILD_SUBREAPER = 1, 36
 SECONDS = 60  # that anything may take which comes at all
-libc = ctypes.CDLL(None)
 LEASE = 5  # seconds
-build = os.path.dirname(os.path.abspath(sys.argv[1])) if len(sys.argv) > 1 else ""
 started = []
-
-
-def until(condition, what):
-    deadline = time.monotonic() + SECONDS
-    while not condition():
-        if time.monotonic() > deadline:
-            raise AssertionError(f"in vain: {what() if callable(what) else what}")
-        time.sleep(0.01)
-
-
-def state_of(pid):
-    with open(f"/proc/{pid}/stat") as file:
-        return file.read().rpartition(")")[2].split()[0]
+until = functools.partial(runner.until, seconds=SECONDS)
 
 
 class Program:
@@ -41,9 +24,9 @@ class Program:
     def __init__(self, *words, within=(), stderr=subprocess.STDOUT):
         self.file = tempfile.TemporaryFile()
         self.name = " ".join(words)
-        self.process = subprocess.Popen([*within, os.path.join(build, words[0]), *words[1:]], stdout=self.file,
+        self.process = subprocess.Popen([*within, os.path.join(BUILD, words[0]), *words[1:]], stdout=self.file,
                                         stderr=stderr, stdin=subprocess.DEVNULL, start_new_session=True,
-                                        preexec_fn=lambda: libc.prctl(PR_SET_PDEATHSIG, signal.SIGKILL))
+                                        preexec_fn=die_with_parent)
         started.append(self)
 
     @property
@@ -84,6 +67,7 @@ class Program:
 
 def status(endpoint):
     """What the server there tells of itself; while it is not there, nothing."""
+    import zmq  # slow to import, and most tests do not need it
     with zmq.Context() as context, context.socket(zmq.REQ) as socket:
         socket.linger = 0
         socket.rcvtimeo = 2000
@@ -99,6 +83,7 @@ class Client:
     """A client that asks, and keeps the variables that its last grant brought."""
 
     def __init__(self, endpoint):
+        import zmq
         self.context = zmq.Context()
         self.socket = self.context.socket(zmq.REQ)
         self.socket.connect(endpoint)
@@ -216,60 +201,18 @@ def end_all():
     started.clear()
 
 
-def nobody_left():
-    """Whether all that a test has started is gone; who lost its parent has become ours."""
-    try:
-        while os.waitpid(-1, os.WNOHANG)[0] != 0:
-            pass
-        return False
-    except ChildProcessError:
-        return True
+def no_program_left(test):
+    """The fixture that waits until each Program has exited by itself. They would otherwise be killed with the test."""
+    test()
+    until(lambda: all(program.process.poll() is not None for program in started), "the end of all programs")
 
 
-def run(module, namespaces=False):
-    """Run the tests of a module; with namespaces of their own, or not at all where there cannot be any."""
-    wanted = sys.argv[2:]
-    tests = [(name, test) for name, test in vars(module).items()
-             if name.startswith("test_") and (not wanted or name in wanted)]
-    if namespaces and "JOINING_INSIDE" not in os.environ:
-        within = ["unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"]
-        trial = subprocess.run([*within, "sh", "-c", "ip link add trial type bridge && ip link delete trial && unshare --net --uts true"],
-                               capture_output=True, text=True)
+def need_namespaces():
+    """The setup that moves the cases into their own network, mount and PID namespaces."""
+    within = ["unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"]
+    script = "ip link add trial type bridge && ip link delete trial && unshare --net --uts true"
+    if runner.WRAPPED not in os.environ:
+        trial = subprocess.run([*within, "sh", "-c", script], capture_output=True, text=True)
         if trial.returncode != 0:
-            for name, _ in tests:
-                print(f"skipped: {name} (no network namespaces here: {trial.stderr.strip()})")
-            print(f"0 passed, 0 failed, {len(tests)} skipped")
-            return
-        inside = subprocess.Popen([*within, sys.executable, *sys.argv], env={**os.environ, "JOINING_INSIDE": "1"},
-                                  preexec_fn=lambda: libc.prctl(PR_SET_PDEATHSIG, signal.SIGKILL))
-        for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
-            signal.signal(number, lambda *_: (inside.kill(), sys.exit(1)))
-        sys.exit(inside.wait())
-    for number in (signal.SIGTERM, signal.SIGHUP):
-        signal.signal(number, lambda *_: sys.exit(1))
-    libc.prctl(PR_SET_CHILD_SUBREAPER, 1)
-    with tempfile.TemporaryDirectory() as place:
-        os.environ["TMPDIR"] = tempfile.tempdir = place
-        failed = run_each(tests, place)
-    print(f"{len(tests) - failed} passed, {failed} failed")
-    sys.exit(failed > 0)
-
-
-def run_each(tests, place):
-    """How many fail. None may leave a process behind, nor a file where temporary ones go."""
-    failed = 0
-    for name, test in tests:
-        begin = time.monotonic()
-        try:
-            test()
-            until(lambda: all(program.process.poll() is not None for program in started), "the end of all programs")
-            until(nobody_left, "the end of what they had started")
-            assert not os.listdir(place), os.listdir(place)
-        except Exception:
-            failed += 1
-            print(f"FAILED {name}")
-            traceback.print_exc(file=sys.stdout)
-        finally:
-            end_all()
-        print(f"{time.monotonic() - begin:6.1f} s  {name}", flush=True)
-    return failed
+            raise Skip(f"no network namespaces here: {trial.stderr}")
+        rerun_under(*within)
