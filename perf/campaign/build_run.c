@@ -10,11 +10,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/pidfd.h>
-#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "monitor/base/child.h"
 #include "monitor/base/clock.h"
 #include "sim/process/interrupt.h"
 #include "perf/results/columns.h"
@@ -131,24 +131,11 @@ static int write_scenario(const struct build_run_request *request, const char *p
 	return fclose(out) == 0 || failure != 0 ? failure : errno;
 }
 
-/* In the child: become the program. A process group of its own keeps Ctrl-C from it: it is told by
- * its parent, and by the parent's death. */
-static _Noreturn void be_program(const char *const *arguments, int output, pid_t parent)
+/* A separate process group keeps Ctrl-C from the child. Its parent sends it SIGTERM instead. */
+static void leave_process_group(void)
 {
-	char *const *argv;
-	prctl(PR_SET_PDEATHSIG, SIGTERM);
-	if (getppid() != parent)
-		_exit(EOWNERDEAD);
 	setpgid(0, 0);
 	interrupt_release();
-	/* exec promises not to write to them, but was declared before there was const */
-	memcpy(&argv, &arguments, sizeof(argv));
-	int input = open("/dev/null", O_RDONLY | O_CLOEXEC);
-	if (input >= 0 && dup2(input, STDIN_FILENO) >= 0 && dup2(output, STDOUT_FILENO) >= 0 &&
-	    dup2(output, STDERR_FILENO) >= 0)
-		execv(arguments[0], argv);
-	dprintf(output, "%s: %s\n", arguments[0], strerror(errno));
-	_exit(127);
 }
 
 static int start(const struct build_run_request *request, const char *scenario, const char *output,
@@ -160,15 +147,13 @@ static int start(const struct build_run_request *request, const char *scenario, 
 		arguments[6] = "--server-program";
 		arguments[7] = request->server_program;
 	}
-	pid_t parent = getpid();
+	const struct child_program program = { arguments, SIGTERM, .prepare = leave_process_group };
 	int fd = open(output, O_WRONLY | O_CREAT | O_CLOEXEC, 0666);
 	if (fd < 0)
 		return errno;
 	fflush(NULL);
-	*child = fork();
+	*child = child_start(&program, CHILD_NULL, fd, fd);
 	int failure = *child < 0 ? errno : 0;
-	if (*child == 0)
-		be_program(arguments, fd, parent);
 	close(fd);
 	return failure;
 }

@@ -2,7 +2,6 @@
 #include "chart_gnuplot.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <limits.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -11,7 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-enum { NOT_FOUND = 127 }; /* the exit status of a child that could not become gnuplot */
+#include "monitor/base/child.h"
 
 static bool has_scripts(const char *folder)
 {
@@ -52,75 +51,43 @@ int chart_gnuplot_scripts(char *folder, size_t room, char *error, size_t error_r
 	return ENOENT;
 }
 
-/* The child: become gnuplot in ${folder}, with nothing to read and all output into ${output}. */
-static void __attribute__((noreturn))
-become_gnuplot(const char *folder, const char *argument, int output)
+static void set_environment(void)
 {
-	int nothing = open("/dev/null", O_RDONLY);
-
-	if (chdir(folder) == 0 && setenv("LC_ALL", "C.UTF-8", 1) == 0 && nothing >= 0 &&
-	    dup2(nothing, STDIN_FILENO) >= 0 && dup2(output, STDOUT_FILENO) >= 0 &&
-	    dup2(output, STDERR_FILENO) >= 0) {
-		/* Both would change what is drawn, or wait for a window. */
-		unsetenv("GNUTERM");
-		unsetenv("GNUPLOT_LIB");
-		/* gnuplot 6 warns about a terminal that it does not know. */
-		setenv("TERM", "dumb", 1);
-		execlp("gnuplot", "gnuplot", "-d", argument, (char *)NULL);
-	}
-	_exit(NOT_FOUND);
+	setenv("LC_ALL", "C.UTF-8", 1);
+	/* Both would change what is drawn, or wait for a window. */
+	unsetenv("GNUTERM");
+	unsetenv("GNUPLOT_LIB");
+	/* gnuplot 6 warns about a terminal that it does not know. */
+	setenv("TERM", "dumb", 1);
 }
 
-/* Read all that comes, and keep the beginning in ${text} as one line. */
-static void read_all(int input, char *text, size_t room)
+/* Join the words of ${output} into one line, truncated to fit. */
+static void join_words(char *output, char *line, size_t room)
 {
-	char chunk[512];
-	size_t kept = 0;
-	ssize_t count;
+	size_t used = 0;
 
-	while ((count = read(input, chunk, sizeof(chunk))) > 0 || (count < 0 && errno == EINTR)) {
-		for (ssize_t i = 0; i < count; i++) {
-			bool space = strchr(" \n", chunk[i]) != NULL;
-
-			if (kept + 1 < room && !(space && (kept == 0 || text[kept - 1] == ' ')))
-				text[kept++] = space ? ' ' : chunk[i];
-		}
-	}
-	while (kept > 0 && text[kept - 1] == ' ')
-		kept--;
-	text[kept] = '\0';
-}
-
-/* Wait for ${child}. Returns its exit status, or -1 if it did not exit by itself. */
-static int wait_for(pid_t child)
-{
-	int status;
-
-	while (waitpid(child, &status, 0) < 0) {
-		if (errno != EINTR)
-			return -1;
-	}
-	return WIFEXITED(status) ? WEXITSTATUS(status) : -1;
+	line[0] = '\0';
+	for (char *word; used < room && (word = strtok_r(output, " \n", &output)) != NULL;)
+		used += (size_t)snprintf(line + used, room - used, "%s%s", used ? " " : "", word);
 }
 
 int chart_gnuplot_run(const char *folder, const char *argument, char *said, size_t room)
 {
-	char text[512];
-	int ends[2], status;
-	pid_t child;
+	const char *const arguments[] = { "gnuplot", "-d", argument, NULL };
+	const struct child_program gnuplot = { arguments, .prepare = set_environment,
+		                               .directory = folder };
+	char text[512], *output;
+	int status = child_capture(&gnuplot, true, &output);
 
-	if (pipe2(ends, O_CLOEXEC) != 0) {
-		snprintf(said, room, "cannot create a pipe to gnuplot: %s", strerror(errno));
-		return errno;
+	if (status < 0) {
+		status = errno;
+		snprintf(said, room, "cannot run gnuplot: %s", strerror(status));
+		return status;
 	}
-	child = fork();
-	if (child == 0)
-		become_gnuplot(folder, argument, ends[1]);
-	close(ends[1]);
-	read_all(ends[0], text, sizeof(text));
-	close(ends[0]);
-	status = child < 0 ? NOT_FOUND : wait_for(child);
-	if (status == NOT_FOUND) {
+	join_words(output, text, sizeof(text));
+	free(output);
+	status = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
+	if (status == CHILD_NOT_STARTED) {
 		snprintf(said, room,
 		         "gnuplot cannot be started; install it (Debian package: gnuplot-nox)");
 		return ENOENT;

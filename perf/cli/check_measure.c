@@ -11,7 +11,7 @@
 
 #include "monitor/base/clock.h"
 #include "monitor/dmonitor.h"
-#include "monitor/base/errand.h"
+#include "monitor/base/child.h"
 #include "sim/process/server_process.h"
 #include "perf/machine/build_info.h"
 #include "perf/machine/cgroup.h"
@@ -107,7 +107,7 @@ static void measure_round_trips(const struct check_plan *plan, struct check_fact
 	if (server_process_start(&options, &server, failure, CHECK_TEXT_BYTES) != 0)
 		return;
 	struct round_trips trips = { .endpoint = server_process_endpoint(server) };
-	int error = errand_run(make_round_trips, &trips, sizeof(trips));
+	int error = child_call(make_round_trips, &trips, sizeof(trips));
 	if (error != 0)
 		sentence(failure, CHECK_TEXT_BYTES, "a client failed: %s", strerror(error));
 	else if (server_process_stop(&server, failure, CHECK_TEXT_BYTES) == 0) {

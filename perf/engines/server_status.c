@@ -10,7 +10,7 @@
 
 #include "monitor/client/zeromq_socket.h"
 #include "monitor/base/clock.h"
-#include "monitor/base/errand.h"
+#include "monitor/base/child.h"
 #include "monitor_keys.h"
 
 static const char encrypted[] = "curve+";
@@ -116,7 +116,7 @@ static int ask_until_found(void *wanted)
 int server_status_messages(const char *endpoint, struct engine_messages *messages)
 {
 	struct findings findings = { .endpoint = endpoint, .complete = true };
-	int failure = errand_run(ask_until_found, &findings, sizeof(findings));
+	int failure = child_call(ask_until_found, &findings, sizeof(findings));
 	if (failure == 0)
 		*messages = findings.messages;
 	return failure;
@@ -125,7 +125,7 @@ int server_status_messages(const char *endpoint, struct engine_messages *message
 int server_status_events(const char *endpoint, struct server_events *events)
 {
 	struct findings findings = { .endpoint = endpoint };
-	int failure = errand_run(ask_until_found, &findings, sizeof(findings));
+	int failure = child_call(ask_until_found, &findings, sizeof(findings));
 	if (failure == 0)
 		*events = findings.events;
 	return failure;

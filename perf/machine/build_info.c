@@ -9,7 +9,7 @@
 
 #include <zmq.h>
 
-#include "monitor/base/command.h"
+#include "monitor/base/child.h"
 #include "monitor/base/sentence.h"
 
 #ifndef BUILD_FLAGS
@@ -99,7 +99,7 @@ void build_info_commit(const char *program, char commit[BUILD_INFO_COMMIT_BYTES]
 	if (!find_folder(program, folder))
 		return;
 	const char *ask_top[] = { "git", "-C", folder, "rev-parse", "--show-toplevel", NULL };
-	if (command_first_line(ask_top, top, sizeof(top)) != 0)
+	if (child_first_line(ask_top, top, sizeof(top)) != 0)
 		return;
 	sentence(header, sizeof(header), "%s/monitor/dmonitor.h", top);
 	if (access(header, F_OK) != 0)
@@ -108,8 +108,8 @@ void build_info_commit(const char *program, char commit[BUILD_INFO_COMMIT_BYTES]
 	const char *ask_commit[] = { "git", "-C", folder, "rev-parse", "HEAD", NULL };
 	const char *ask_changes[] = { "git",    "--no-optional-locks", "-C", top,
 		                      "status", "--porcelain",         NULL };
-	if (command_first_line(ask_commit, found, sizeof(found)) != 0 ||
-	    command_first_line(ask_changes, change, sizeof(change)) != 0)
+	if (child_first_line(ask_commit, found, sizeof(found)) != 0 ||
+	    child_first_line(ask_changes, change, sizeof(change)) != 0)
 		return;
 	sentence(commit, BUILD_INFO_COMMIT_BYTES, "%s", found);
 	*dirty = change[0] != '\0';

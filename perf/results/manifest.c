@@ -13,7 +13,7 @@
 #include "monitor/dmonitor.h"
 #include "perf/machine/build_info.h"
 #include "columns.h"
-#include "monitor/base/command.h"
+#include "monitor/base/child.h"
 #include "perf/machine/machine.h"
 #include "perf/machine/quality.h"
 #include "monitor/base/sentence.h"
@@ -105,7 +105,7 @@ static bool add_versions(cJSON *root)
 	const char *ask_gnuplot[] = { "gnuplot", "--version", NULL };
 	build_info_libzmq(zmq);
 	sentence(csv, sizeof(csv), "%d.%d.%d", CSV_MAJOR, CSV_MINOR, CSV_RELEASE);
-	if (command_first_line(ask_gnuplot, gnuplot, sizeof(gnuplot)) != 0)
+	if (child_first_line(ask_gnuplot, gnuplot, sizeof(gnuplot)) != 0)
 		gnuplot[0] = '\0';
 	cJSON *object = cJSON_AddObjectToObject(root, "libraries");
 	return object != NULL && add_text(object, "libzmq", zmq) &&

@@ -3,18 +3,15 @@
 
 #include <dirent.h>
 #include <errno.h>
-#include <fcntl.h>
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/prctl.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "sim/process/interrupt.h"
 #include "sim/process/own_folder.h"
 #include "sim/process/server_process.h"
+#include "monitor/base/child.h"
 #include "monitor/base/sentence.h"
 
 #define CHECKER "monitor_check"
@@ -87,57 +84,18 @@ static char **arguments_of(const struct recording *recording, size_t *count)
 	return NULL;
 }
 
-/* The child's life: become the checker, with ${output} for stdout and stderr. */
-static _Noreturn void be_checker(char **arguments, int output, pid_t parent)
+/* Run the checker, and store the last line that it prints. Returns its wait status, or -1. */
+static int run_checker(char **arguments, char last[KEYS_SENTENCE_BYTES])
 {
-	prctl(PR_SET_PDEATHSIG, SIGKILL);
-	if (getppid() != parent)
-		_exit(126);
-	interrupt_release();
-	if (dup2(output, STDOUT_FILENO) != -1 && dup2(output, STDERR_FILENO) != -1)
-		execv(arguments[0], arguments);
-	_exit(127);
-}
-
-/* The last line that comes from ${input} until it ends. */
-static void read_last_line(int input, char line[KEYS_SENTENCE_BYTES])
-{
-	FILE *said = fdopen(input, "r");
-	char next[KEYS_SENTENCE_BYTES];
-	line[0] = '\0';
-	if (said == NULL) {
-		close(input);
-		return;
-	}
-	while (fgets(next, sizeof(next), said) != NULL) {
-		next[strcspn(next, "\n")] = '\0';
-		if (next[0] != '\0')
-			strcpy(line, next);
-	}
-	fclose(said);
-}
-
-/* Run it and read what it says. Returns its wait status, or -1 with errno. */
-static int ask(char **arguments, char said[KEYS_SENTENCE_BYTES])
-{
-	int ends[2];
-	int status;
-	if (pipe2(ends, O_CLOEXEC) != 0)
-		return -1;
-	pid_t parent = getpid();
+	const struct child_program checker = { (const char *const *)arguments,
+		                               .prepare = interrupt_release };
+	char *output;
 	fflush(NULL);
-	pid_t child = fork();
-	if (child == 0)
-		be_checker(arguments, ends[1], parent);
-	close(ends[1]);
-	if (child == -1) {
-		close(ends[0]);
-		return -1;
-	}
-	read_last_line(ends[0], said);
-	while (waitpid(child, &status, 0) == -1)
-		if (errno != EINTR)
-			return -1;
+	const int status = child_capture(&checker, true, &output);
+	for (char *rest = output, *line; (line = strsep(&rest, "\n")) != NULL;)
+		if (line[0] != '\0')
+			sentence(last, KEYS_SENTENCE_BYTES, "%s", line);
+	free(output);
 	return status;
 }
 
@@ -177,7 +135,7 @@ int recording_check(const struct recording *recording, const char *server_progra
 	strcpy(server_file, recording->server_file);
 	arguments[0] = program;
 	arguments[1] = server_file;
-	int status = ask(arguments, said);
+	int status = run_checker(arguments, said);
 	for (size_t i = 2; i < count; i++)
 		free(arguments[i]);
 	free(arguments);

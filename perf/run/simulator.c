@@ -4,14 +4,13 @@
 #include <errno.h>
 #include <limits.h>
 #include <poll.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "monitor/base/child.h"
 #include "monitor/base/clock.h"
 #include "monitor/base/own_file.h"
 #include "sim/process/interrupt.h"
@@ -85,19 +84,6 @@ int simulator_check_memory(const struct factors *factors, char why[KEYS_SENTENCE
 	                workload_workers(factors), needed / 1e6, available / 1e6);
 }
 
-static pid_t spawn(const char *program, int socket)
-{
-	const pid_t parent = getpid();
-	const pid_t child = fork();
-	if (child != 0)
-		return child;
-	prctl(PR_SET_PDEATHSIG, SIGKILL);
-	interrupt_leave_to_parent();
-	if (getppid() == parent && dup2(socket, STDIN_FILENO) >= 0)
-		execl(program, PROGRAM, (char *)NULL);
-	_exit(127);
-}
-
 /* Relay the child's progress. Returns whether the result follows. */
 static bool follow(struct run *run, pid_t child, int socket)
 {
@@ -149,10 +135,7 @@ static bool converse(struct run *run, pid_t child, int socket)
 static void supervise(struct run *run, pid_t child, int socket)
 {
 	const bool complete = converse(run, child, socket);
-	int status = 0;
-	kill(child, SIGKILL);
-	while (waitpid(child, &status, 0) < 0 && errno == EINTR)
-		continue;
+	const int status = child_stop(child);
 	if (complete)
 		return;
 	if (WIFEXITED(status))
@@ -178,7 +161,9 @@ void simulator_run(struct run *run)
 		run_fail(run, "cannot connect to the simulator: %s", strerror(errno));
 		return;
 	}
-	const pid_t child = spawn(program, sockets[1]);
+	const struct child_program simulator = { (const char *[]){ program, NULL },
+		                                 .prepare = interrupt_leave_to_parent };
+	const pid_t child = child_start(&simulator, sockets[1], STDOUT_FILENO, STDERR_FILENO);
 	const int failure = errno;
 	close(sockets[1]);
 	if (child < 0)

@@ -3,7 +3,7 @@
 
 #include <errno.h>
 
-#include "monitor/base/errand.h"
+#include "monitor/base/child.h"
 
 struct remains {
 	const char *endpoint;
@@ -39,5 +39,5 @@ int discard_buffer(const char *endpoint, const char *buffer_name, size_t capacit
 {
 	struct remains remains = { endpoint, buffer_name, capacity, item_bytes, storage };
 
-	return errand_run(discard, &remains, sizeof(remains));
+	return child_call(discard, &remains, sizeof(remains));
 }

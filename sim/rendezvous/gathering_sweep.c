@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "buffer/bounded_buffer.h"
-#include "monitor/base/errand.h"
+#include "monitor/base/child.h"
 #include "gathering.h"
 #include "gathering_internal.h"
 
@@ -168,5 +168,5 @@ int gathering_sweep(const struct gathering_plan *plan)
 {
 	struct gathering_plan copy = *plan;
 
-	return errand_run(run_sweeper, &copy, sizeof(copy));
+	return child_call(run_sweeper, &copy, sizeof(copy));
 }

@@ -10,7 +10,7 @@
 
 #include <cmocka.h>
 
-#include "monitor/base/command.h"
+#include "monitor/base/child.h"
 #include "perf/scenario/keys.h"
 #include "perf/cli/verbs.h"
 #include "perf/test/support/support.h"
@@ -86,9 +86,9 @@ static void the_page_can_be_set(void **state)
 	const char *set[] = { "sh", "-c",
 		              "LC_ALL=C nroff -mdoc -ww " PAGE " 2>&1 >/dev/null; echo .", NULL };
 	(void)state;
-	if (command_first_line(there, line, sizeof(line)) != 0)
+	if (child_first_line(there, line, sizeof(line)) != 0)
 		skip();
-	assert_int_equal(command_first_line(set, line, sizeof(line)), 0);
+	assert_int_equal(child_first_line(set, line, sizeof(line)), 0);
 	assert_string_equal(line, ".");
 }
 

@@ -14,7 +14,7 @@
 #include <cmocka.h>
 
 #include "perf/machine/build_info.h"
-#include "monitor/base/command.h"
+#include "monitor/base/child.h"
 #include "perf/results/manifest.h"
 #include "perf/campaign/run_folder.h"
 #include "perf/test/support/support.h"
@@ -206,12 +206,12 @@ static void programs_tell_their_first_line(void **state)
 	const char *long_line[] = { "printf", "%01000d", "7", NULL };
 	const char *bad[] = { "false", NULL };
 	const char *none[] = { "no-such-program-anywhere", NULL };
-	assert_int_equal(command_first_line(two_lines, line, sizeof(line)), 0);
+	assert_int_equal(child_first_line(two_lines, line, sizeof(line)), 0);
 	assert_string_equal(line, "one");
-	assert_int_equal(command_first_line(long_line, line, sizeof(line)), 0);
+	assert_int_equal(child_first_line(long_line, line, sizeof(line)), 0);
 	assert_int_equal(strlen(line), sizeof(line) - 1);
-	assert_int_equal(command_first_line(bad, line, sizeof(line)), EIO);
-	assert_int_equal(command_first_line(none, line, sizeof(line)), ENOENT);
+	assert_int_equal(child_first_line(bad, line, sizeof(line)), EIO);
+	assert_int_equal(child_first_line(none, line, sizeof(line)), ENOENT);
 }
 
 int main(void)

@@ -21,7 +21,7 @@
 #include <zmq.h>
 
 #include "monitor/base/clock.h"
-#include "monitor/base/errand.h"
+#include "monitor/base/child.h"
 #include "perf/scenario/matrix.h"
 
 enum { PATIENCE_S = 60, PATHS = 8 };
@@ -288,7 +288,7 @@ static int ask_for_monitors(void *context)
 long support_count_monitors(const char *endpoint)
 {
 	struct question question = { endpoint, -1 };
-	assert_int_equal(errand_run(ask_for_monitors, &question, sizeof(question)), 0);
+	assert_int_equal(child_call(ask_for_monitors, &question, sizeof(question)), 0);
 	return question.monitors;
 }
 

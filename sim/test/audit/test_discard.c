@@ -11,7 +11,7 @@
 
 #include "buffer/bounded_buffer.h"
 #include "sim/audit/discard.h"
-#include "monitor/base/errand.h"
+#include "monitor/base/child.h"
 #include "sim/process/server_process.h"
 
 static int add_one(void *context)
@@ -28,16 +28,16 @@ static int die(void *context)
 	return kill(getpid(), SIGKILL);
 }
 
-static void errand_brings_back_what_it_has_done(void **state)
+static void child_call_returns_its_context(void **state)
 {
 	int number = 42;
 
 	(void)state;
-	assert_int_equal(errand_run(add_one, &number, sizeof(number)), 0);
+	assert_int_equal(child_call(add_one, &number, sizeof(number)), 0);
 	assert_int_equal(number, 43);
-	assert_int_equal(errand_run(add_one, &number, sizeof(number)), ERANGE);
+	assert_int_equal(child_call(add_one, &number, sizeof(number)), ERANGE);
 	assert_int_equal(number, 43);
-	assert_int_equal(errand_run(die, &number, sizeof(number)), ECHILD);
+	assert_int_equal(child_call(die, &number, sizeof(number)), ECHILD);
 }
 
 struct visit {
@@ -75,23 +75,23 @@ static void buffer_in_variables_stays_until_it_is_discarded(void **state)
 	if (server_process_start(NULL, &server, sentence, sizeof(sentence)) != 0)
 		fail_msg("%s", sentence);
 	five.endpoint = six.endpoint = server_process_endpoint(server);
-	assert_int_equal(errand_run(put_one, &five, sizeof(five)), 0);
-	assert_int_equal(errand_run(put_one, &six, sizeof(six)), EEXIST);
+	assert_int_equal(child_call(put_one, &five, sizeof(five)), 0);
+	assert_int_equal(child_call(put_one, &six, sizeof(six)), EEXIST);
 	assert_int_equal(discard_buffer(five.endpoint, "items", 6, 8, BOUNDED_BUFFER_VARIABLES),
 	                 EEXIST);
 	assert_int_equal(discard_buffer(five.endpoint, "items", 5, 8, BOUNDED_BUFFER_VARIABLES), 0);
-	assert_int_equal(errand_run(put_one, &six, sizeof(six)), 0);
+	assert_int_equal(child_call(put_one, &six, sizeof(six)), 0);
 	/* That there is none is no fault, and leaves none. */
 	assert_int_equal(discard_buffer(five.endpoint, "items", 6, 8, BOUNDED_BUFFER_VARIABLES), 0);
 	assert_int_equal(discard_buffer(five.endpoint, "items", 6, 8, BOUNDED_BUFFER_VARIABLES), 0);
-	assert_int_equal(errand_run(put_one, &five, sizeof(five)), 0);
+	assert_int_equal(child_call(put_one, &five, sizeof(five)), 0);
 	assert_int_equal(server_process_stop(&server, sentence, sizeof(sentence)), 0);
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(errand_brings_back_what_it_has_done),
+		cmocka_unit_test(child_call_returns_its_context),
 		cmocka_unit_test(buffer_in_variables_stays_until_it_is_discarded),
 	};
 

@@ -1,0 +1,54 @@
+/*
+ * child.h: running a function or another program in a child process. Every child receives a signal
+ * when the thread that started it exits, so none outlives its parent.
+ */
+#ifndef DMONITOR_CHILD_H
+#define DMONITOR_CHILD_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <sys/types.h>
+
+enum {
+	CHILD_NULL = -1,        /* instead of a descriptor: /dev/null */
+	CHILD_NOT_STARTED = 127 /* the exit status if the program could not be executed */
+};
+
+struct child_program {
+	/* NULL-terminated. A name without a slash is looked up in PATH. No shell is involved. */
+	const char *const *arguments;
+	int death_signal;      /* sent when the parent exits; 0: SIGKILL */
+	void (*prepare)(void); /* called in the child before exec; may be NULL */
+	const char *directory; /* NULL: the parent's working directory */
+};
+
+/* Start ${program} with these standard descriptors. Returns its pid, or -1 with errno. If exec
+ * fails, the child writes the reason to ${errors} and exits with CHILD_NOT_STARTED. */
+pid_t child_start(const struct child_program *program, int input, int output, int errors);
+
+/* Wait for ${child} to exit. Returns its wait status, or -1 with errno. */
+int child_wait(pid_t child);
+
+/* Kill ${child} if it is still running, and then as child_wait(). */
+int child_stop(pid_t child);
+
+/* Run ${program} without input, and collect its standard output, ${with_errors} or without.
+ * Returns its wait status, and the caller frees *${output}; or -1 with errno and NULL. */
+int child_capture(const struct child_program *program, bool with_errors, char **output);
+
+/* Run a program and store the first line of its standard output, truncated to fit. Returns 0,
+ * ENOENT if it cannot be executed, EIO if it fails, or an error of child_capture(). */
+int child_first_line(const char *const *arguments, char *line, size_t room_bytes);
+
+/**
+ * child_call(function, context, context_bytes):
+ * Call ${function} in a child with a copy of ${context}, which is copied back if it returns 0. This
+ * is for processes that fork workers, and so must never hold a ZeroMQ context. The child leaves by
+ * _exit(), so ${function} need not free anything.
+ *
+ * Errors   ECHILD  the child was killed
+ *          others  the errno value that ${function} returned, and those of fork(2) and mmap(2)
+ */
+int child_call(int (*function)(void *context), void *context, size_t context_bytes);
+
+#endif
