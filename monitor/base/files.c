@@ -2,11 +2,10 @@
 #include "files.h"
 
 #include <errno.h>
-#include <limits.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 char *files_read(const char *path)
 {
@@ -42,4 +41,43 @@ int files_make_folder(const char *path)
 	if (stat(part, &status) != 0)
 		return errno;
 	return S_ISDIR(status.st_mode) ? 0 : ENOTDIR;
+}
+
+int files_close(FILE *file)
+{
+	int failure = 0;
+
+	errno = 0;
+	/* A pipe or a terminal cannot be synced, and need not be. */
+	if (fflush(file) != 0 || ferror(file) ||
+	    (fsync(fileno(file)) != 0 && errno != EINVAL && errno != EROFS))
+		failure = errno != 0 ? errno : EIO;
+	return fclose(file) != 0 && failure == 0 ? errno : failure;
+}
+
+int files_open_draft(struct files_draft *draft, const char *target, const char *suffix,
+                     const char *mode)
+{
+	draft->target = target;
+	if (snprintf(draft->path, PATH_MAX, "%s%s", target, suffix) >= PATH_MAX)
+		return ENAMETOOLONG;
+	draft->file = fopen(draft->path, mode);
+	return draft->file != NULL ? 0 : errno;
+}
+
+int files_commit_draft(struct files_draft *draft)
+{
+	int failure = files_close(draft->file);
+
+	if (failure == 0 && rename(draft->path, draft->target) != 0)
+		failure = errno;
+	if (failure != 0)
+		unlink(draft->path);
+	return failure;
+}
+
+void files_discard_draft(struct files_draft *draft)
+{
+	fclose(draft->file);
+	unlink(draft->path);
 }

@@ -9,9 +9,34 @@
  * over-long forms, no surrogates, nothing beyond U+10FFFF): ${length} if all are. */
 size_t utf8_valid_bytes(const char *text, size_t length);
 
-/* How many bytes the character at the front of ${text} has, whose number goes to *${character}; 0
- * if none is there that is well-formed. */
-size_t utf8_character(const char *text, size_t length, uint32_t *character);
+/* Decode the first character of ${text} into *${character}. Returns its size in bytes, or 0 if it
+ * is ill-formed or truncated. Inline, because the JSON scanner calls it for every character. */
+static inline size_t utf8_character(const char *text, size_t length, uint32_t *character)
+{
+	static const uint32_t minimum[] = { 0, 0, 0x80, 0x800, 0x10000 };
+	const unsigned char *p = (const unsigned char *)text;
+
+	*character = 0xfffd; /* the replacement character */
+	if (length == 0)
+		return 0;
+	const size_t size = p[0] < 0x80   ? 1
+	                    : p[0] < 0xc0 ? 0
+	                    : p[0] < 0xe0 ? 2
+	                    : p[0] < 0xf0 ? 3
+	                                  : 4;
+	if (size == 0 || size > length || p[0] > 0xf4)
+		return 0;
+	uint32_t code = size == 1 ? p[0] : p[0] & (0x7fu >> size);
+	for (size_t i = 1; i < size; i++) {
+		if ((p[i] & 0xc0) != 0x80)
+			return 0;
+		code = code << 6 | (p[i] & 0x3f);
+	}
+	if (code < minimum[size] || code > 0x10ffff || (code >= 0xd800 && code <= 0xdfff))
+		return 0;
+	*character = code;
+	return size;
+}
 
 /* How many characters there are in ${text}. */
 size_t utf8_width(const char *text);

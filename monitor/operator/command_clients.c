@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "monitor/base/utf8.h"
 #include "listing.h"
 #include "show_text.h"
 
@@ -61,20 +62,10 @@ static struct row describe(const cJSON *client)
 	return row;
 }
 
-/* The number of UTF-8 characters. */
-static int width_of(const char *cell)
-{
-	int width = 0;
-
-	for (; *cell != '\0'; cell++)
-		width += (*cell & 0xc0) != 0x80;
-	return width;
-}
-
 static void measure_row(struct row row, int widths[COLUMNS])
 {
 	for (int i = 0; i < COLUMNS; i++) {
-		const int width = width_of(row.cells[i]);
+		const int width = (int)utf8_width(row.cells[i]);
 
 		if (width > widths[i] && width <= MAX_WIDTH)
 			widths[i] = width;
@@ -86,7 +77,7 @@ static void print_row(struct row row, const int widths[COLUMNS])
 	char text[CELL_BYTES];
 
 	for (int i = 0; i < COLUMNS - 1; i++) {
-		const int padding = widths[i] - width_of(row.cells[i]);
+		const int padding = widths[i] - (int)utf8_width(row.cells[i]);
 
 		printf("%s%*s  ", show_text(row.cells[i], text, sizeof(text)),
 		       padding > 0 ? padding : 0, "");

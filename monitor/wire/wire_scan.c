@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "monitor/base/utf8.h"
 #include "wire.h"
 #include "wire_text.h"
 
@@ -57,30 +58,6 @@ static bool accept(struct scan *s, int byte)
 		return false;
 	s->at++;
 	return true;
-}
-
-/* How many bytes the well-formed UTF-8 sequence at ${p} has, its code point in *${point}; 0: it is
- * ill-formed (overlong, a surrogate, beyond U+10FFFF, cut). */
-static size_t utf8_length(const unsigned char *p, size_t room, uint32_t *point)
-{
-	static const uint32_t least[] = { 0, 0, 0x80, 0x800, 0x10000 };
-	const size_t length = p[0] < 0x80   ? 1
-	                      : p[0] < 0xc0 ? 0
-	                      : p[0] < 0xe0 ? 2
-	                      : p[0] < 0xf0 ? 3
-	                                    : 4;
-
-	if (length == 0 || length > room || p[0] > 0xf4)
-		return 0;
-	*point = length == 1 ? p[0] : p[0] & (0x7fu >> length);
-	for (size_t i = 1; i < length; i++) {
-		if ((p[i] & 0xc0) != 0x80)
-			return 0;
-		*point = *point << 6 | (p[i] & 0x3f);
-	}
-	if (*point < least[length] || *point > 0x10ffff || (*point >= 0xd800 && *point <= 0xdfff))
-		return 0;
-	return length;
 }
 
 static int hex_digit(int byte)
@@ -171,7 +148,7 @@ static bool scan_characters(struct scan *s)
 				return false;
 			continue;
 		}
-		length = utf8_length(s->text + s->at, s->size - s->at, &point);
+		length = utf8_character((const char *)s->text + s->at, s->size - s->at, &point);
 		if (length == 0)
 			return fail(s, "invalid UTF-8 in a string");
 		s->at += length;
@@ -399,7 +376,7 @@ bool dmonitor_id_valid(const char *id)
 		return false;
 	while (room > 0) {
 		const bool is_ascii = *p >= ' ' && *p <= '~'; /* as mostly */
-		const size_t length = is_ascii ? 1 : utf8_length(p, room, &point);
+		const size_t length = is_ascii ? 1 : utf8_character((const char *)p, room, &point);
 
 		if (length == 0 || (!is_ascii && !printable(point)))
 			return false;

@@ -107,31 +107,31 @@ static void print_costs(const struct calibration *calibration, FILE *out)
 	}
 }
 
-static int cannot_write(const char *path, char error[KEYS_SENTENCE_BYTES])
+static int cannot_write(const char *path, int failure, char error[KEYS_SENTENCE_BYTES])
 {
-	return sentence(error, KEYS_SENTENCE_BYTES, "cannot write %s: %s", path, strerror(errno));
+	return sentence(error, KEYS_SENTENCE_BYTES, "cannot write %s: %s", path, strerror(failure));
 }
 
 /* The file is opened first, so that a wrong path costs no time, and is renamed when it is whole. */
 static int calibrate(struct calibration *calibration, const char *path,
                      char error[KEYS_SENTENCE_BYTES])
 {
-	char partial[PATH_MAX + 32];
+	struct files_draft draft;
+	char suffix[32];
 	int stop_fd = -1;
 	(void)interrupt_open(&stop_fd);
-	sentence(partial, sizeof(partial), "%s.%ld", path, (long)getpid());
-	FILE *file = fopen(partial, "wxe");
-	if (file == NULL)
-		return cannot_write(path, error);
-	int failure = measure(calibration, stop_fd, error);
-	if (failure == 0)
-		print_costs(calibration, file);
-	const bool written = fclose(file) == 0;
-	if (failure == 0 && (!written || rename(partial, path) != 0))
-		failure = cannot_write(path, error);
+	sentence(suffix, sizeof(suffix), ".%ld", (long)getpid());
+	int failure = files_open_draft(&draft, path, suffix, "wxe");
 	if (failure != 0)
-		unlink(partial);
-	return failure;
+		return cannot_write(path, failure, error);
+	failure = measure(calibration, stop_fd, error);
+	if (failure != 0) {
+		files_discard_draft(&draft);
+		return failure;
+	}
+	print_costs(calibration, draft.file);
+	failure = files_commit_draft(&draft);
+	return failure == 0 ? 0 : cannot_write(path, failure, error);
 }
 
 int verb_calibrate(int argc, char **argv)

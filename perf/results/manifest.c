@@ -16,6 +16,7 @@
 #include "monitor/base/child.h"
 #include "perf/machine/machine.h"
 #include "perf/machine/quality.h"
+#include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
 #include "perf/machine/timer.h"
 
@@ -204,42 +205,23 @@ int manifest_finish(struct manifest *manifest, const struct manifest_end *end)
 	return good ? 0 : ENOMEM;
 }
 
-/* Write ${text} to ${file} and on the disk. */
-static int write_file(const char *file, const char *text)
-{
-	FILE *out = fopen(file, "we");
-	if (out == NULL)
-		return errno;
-	errno = 0;
-	bool good = fprintf(out, "%s\n", text) >= 0 && fflush(out) == 0 && fsync(fileno(out)) == 0;
-	int failure = good ? 0 : errno != 0 ? errno : EIO;
-	if (fclose(out) != 0 && failure == 0)
-		failure = errno;
-	return failure;
-}
-
 int manifest_write(const struct manifest *manifest, const char *folder,
                    char error[MANIFEST_ERROR_BYTES])
 {
 	char *text = cJSON_Print(manifest->root);
 	char *file = NULL;
-	char *draft = NULL;
+	struct files_draft draft;
 	int failure = ENOMEM;
 	if (text != NULL && asprintf(&file, "%s/" MANIFEST_NAME, folder) >= 0 &&
-	    asprintf(&draft, "%s.new", file) >= 0) {
-		failure = write_file(draft, text);
-		if (failure == 0 && rename(draft, file) != 0)
-			failure = errno;
+	    (failure = files_open_draft(&draft, file, ".new", "we")) == 0) {
+		fprintf(draft.file, "%s\n", text);
+		failure = files_commit_draft(&draft);
 	}
-	if (failure != 0) {
+	if (failure != 0)
 		sentence(error, MANIFEST_ERROR_BYTES, "%s/" MANIFEST_NAME ": %s", folder,
 		         strerror(failure));
-		if (draft != NULL)
-			unlink(draft);
-	}
 	cJSON_free(text);
 	free(file);
-	free(draft);
 	return failure;
 }
 

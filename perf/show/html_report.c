@@ -2,14 +2,13 @@
  */
 #include "html_report.h"
 
-#include <errno.h>
 #include <limits.h>
 #include <locale.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
+#include "monitor/base/files.h"
 #include "monitor/dmonitor.h"
 #include "perf/charts/chart_caption.h"
 #include "perf/charts/chart_files.h"
@@ -88,34 +87,22 @@ static int write_page(const struct run_set *results, const char *path, FILE *pag
 	return drawn;
 }
 
-/* Write to a file beside it, which takes its name when it is whole; but into what is there and no
- * file, such as a pipe or a device, which would be gone. */
+/* Replace a regular file atomically. A pipe or a device is written to directly. */
 static int write_file(const struct run_set *results, const char *from, const char *path,
                       FILE *errors)
 {
 	struct stat status;
-	const bool stays = stat(path, &status) == 0 && !S_ISREG(status.st_mode);
-	char *unfinished = NULL;
-	FILE *page = NULL;
-	int drawn = 1, written = -1;
+	const bool direct = stat(path, &status) == 0 && !S_ISREG(status.st_mode);
+	struct files_draft draft;
+	int drawn = 1, failure = files_open_draft(&draft, path, direct ? "" : ".part", "we");
 
-	if (asprintf(&unfinished, "%s%s", path, stays ? "" : ".part") < 0)
-		unfinished = NULL;
-	else
-		page = fopen(unfinished, "we");
-	if (page) {
-		drawn = write_page(results, from, page, errors);
-		written = ferror(page);
-		if (fclose(page) != 0 || written != 0 || (!stays && rename(unfinished, path) != 0))
-			written = -1;
+	if (failure == 0) {
+		drawn = write_page(results, from, draft.file, errors);
+		failure = direct ? files_close(draft.file) : files_commit_draft(&draft);
 	}
-	if (written != 0) {
-		fprintf(errors, "%s: cannot be written: %s\n", path, strerror(errno));
-		if (page && !stays)
-			unlink(unfinished);
-	}
-	free(unfinished);
-	return written == 0 ? drawn : 1;
+	if (failure != 0)
+		fprintf(errors, "%s: cannot be written: %s\n", path, strerror(failure));
+	return failure == 0 ? drawn : 1;
 }
 
 int html_report(const char *results, const char *path, FILE *errors)
