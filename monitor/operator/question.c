@@ -2,26 +2,20 @@
 #include "question.h"
 
 #include <errno.h>
-#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <zmq.h>
 
-#include "monitor/client/zeromq_socket.h"
+#include "monitor/client/requester.h"
 #include "monitor/base/clock.h"
 #include "monitor/dmonitor.h"
-#include "monitor/wire/endpoint.h"
-#include "monitor/wire/keys.h"
 #include "commands.h"
 #include "show_text.h"
 
 enum { AGAIN_MS = 20 };
 
 struct question {
-	const char *server;
-	void *context;
-	void *socket;
+	struct requester requester;
 	int status; /* as question_close() returns it */
 	bool hides_refusal;
 	struct time_limit limit;
@@ -33,20 +27,11 @@ struct question {
 struct question *question_open(const struct command_line *line)
 {
 	struct question *question = calloc(1, sizeof(*question));
-	const int no_time = 0;
 
 	if (question == NULL)
 		return NULL;
-	question->server = line->server;
+	question->requester.endpoints = line->server;
 	question->limit = time_limit_start(line);
-	question->context = zmq_ctx_new();
-	question->socket =
-	    question->context == NULL ? NULL : zmq_socket(question->context, ZMQ_REQ);
-	if (question->socket == NULL) {
-		question_close(&question);
-		return NULL;
-	}
-	zmq_setsockopt(question->socket, ZMQ_LINGER, &no_time, sizeof(no_time));
 	return question;
 }
 
@@ -73,10 +58,7 @@ int question_close(struct question **question)
 	if (*question == NULL)
 		return EXIT_NO;
 	status = (*question)->status;
-	if ((*question)->socket != NULL)
-		zmq_close((*question)->socket);
-	if ((*question)->context != NULL)
-		zmq_ctx_term((*question)->context);
+	requester_close(&(*question)->requester);
 	drop_frames(*question);
 	free((*question)->frames);
 	free(*question);
@@ -84,74 +66,12 @@ int question_close(struct question **question)
 	return status;
 }
 
-/* Cut the file of keys off ${address}, and have what is said encrypted, if it asks for that. */
-static bool set_keys(struct question *question, char *address)
-{
-	const char *path = dmonitor_keys_of(address, question->server);
-	char fault[KEY_FAULT_BYTES];
-	struct keys keys;
-
-	if (!endpoint_is_encrypted(address))
-		return true;
-	if (path == NULL) {
-		fprintf(stderr,
-		        "dmonitor: %s needs a key file; append ?keys=FILE or set DMONITOR_KEYS\n",
-		        question->server);
-		return false;
-	}
-	if (dmonitor_keys_read(path, &keys, fault) != 0) {
-		fprintf(stderr, "dmonitor: %s\n", fault);
-		return false;
-	}
-	dmonitor_zeromq_set_keys(question->socket, &keys);
-	dmonitor_keys_fini(&keys);
-	return true;
-}
-
-/* Whether it could be connected to ${address}, if only later. */
-static bool connect_to(struct question *question, char *address)
-{
-	const char *over_zeromq = endpoint_over_zeromq(address);
-	int error;
-
-	question->status = EXIT_NO;
-	if (!set_keys(question, address))
-		return false;
-	error = dmonitor_zeromq_connect_all(question->socket,
-	                                    over_zeromq == NULL ? address : over_zeromq);
-	if (error == 0)
-		return true;
-	question->status = EXIT_BAD_USAGE;
-	if (strncmp(address, "tcp://", 6) == 0 && strstr(address, "?keys="))
-		fprintf(stderr, "dmonitor: ?keys= requires an encrypted endpoint; use curve+%s\n",
-		        address);
-	else
-		fprintf(stderr,
-		        "dmonitor: invalid endpoint \"%s\": %s; expected, for example, "
-		        "tcp://HOST:5555\n",
-		        address, zmq_strerror(error));
-	return false;
-}
-
-/* Connect with the first question: so a wrong address is told by who asks. Of several servers only
- * one listens, and it is asked. */
-static bool connect_to_all(struct question *question)
-{
-	char *list = strdup(question->server), *rest = list, *address;
-	bool result = list != NULL;
-
-	while (result && (address = endpoint_cut(&rest)) != NULL)
-		result = connect_to(question, address);
-	free(list);
-	return result;
-}
-
 /* Nobody has answered. The library finds out why. */
 static void explain(struct question *question)
 {
 	const struct dmonitor_options options = { .connect_timeout_ms = 300 };
 	dmonitor_session *session;
-	const int error = dmonitor_connect(question->server, &options, &session);
+	const int error = dmonitor_connect(question->requester.endpoints, &options, &session);
 
 	if (error != 0) {
 		fprintf(stderr, "dmonitor: %s\n", dmonitor_error(NULL));
@@ -159,17 +79,8 @@ static void explain(struct question *question)
 		return;
 	}
 	dmonitor_disconnect(&session);
-	fprintf(stderr, "dmonitor: %s did not reply within %g s\n", question->server,
+	fprintf(stderr, "dmonitor: %s did not reply within %g s\n", question->requester.endpoints,
 	        (double)time_limit_server_ms(&question->limit) / 1000);
-}
-
-/* Limit the socket's next send or receive, as selected by ${option}, to end at ${due_ns}. */
-static void set_deadline(struct question *question, int option, int64_t due_ns)
-{
-	const int64_t left_ms = time_limit_ms_until(due_ns);
-	const int wait_ms = left_ms < INT_MAX ? (int)left_ms : INT_MAX;
-
-	zmq_setsockopt(question->socket, option, &wait_ms, sizeof(wait_ms));
 }
 
 /* Returns 0, ENOMEM, or EPROTO if the reply has more frames than a server ever sends. */
@@ -190,23 +101,19 @@ static int keep_frame(struct question *question, zmq_msg_t *message)
 	return 0;
 }
 
-/* Send ${envelope} and receive the frames of its reply: 0, ETIMEDOUT, or as keep_frame(). */
+/* Send ${envelope} and store the frames of its reply. Errors: of requester_ask() and keep_frame().
+ */
 static int exchange(struct question *question, const char *envelope, int64_t due_ns)
 {
 	zmq_msg_t message;
 	int error;
 
 	drop_frames(question);
-	set_deadline(question, ZMQ_SNDTIMEO, due_ns);
-	if (zmq_send(question->socket, envelope, strlen(envelope), 0) < 0)
-		return ETIMEDOUT;
-	set_deadline(question, ZMQ_RCVTIMEO, due_ns);
 	zmq_msg_init(&message);
-	do
-		error = zmq_msg_recv(&message, question->socket, 0) < 0
-		            ? ETIMEDOUT
-		            : keep_frame(question, &message);
-	while (error == 0 && zmq_msg_more(&message));
+	error = requester_ask(&question->requester, envelope, due_ns, &message);
+	while (error == 0 && (error = keep_frame(question, &message)) == 0 &&
+	       zmq_msg_more(&message))
+		error = zmq_msg_recv(&message, question->requester.socket, 0) < 0 ? ETIMEDOUT : 0;
 	zmq_msg_close(&message);
 	return error;
 }
@@ -221,7 +128,7 @@ void question_fail(struct question *question, int error)
 	else
 		fprintf(stderr,
 		        "dmonitor: invalid reply from %s; the endpoint is not a monitor_server\n",
-		        question->server);
+		        question->requester.endpoints);
 }
 
 static cJSON *ask_once(struct question *question, const cJSON *request, int64_t due_ns)
@@ -233,8 +140,12 @@ static cJSON *ask_once(struct question *question, const cJSON *request, int64_t 
 	                                                   question->frames[0].size_bytes);
 
 	free(envelope);
-	if (answer == NULL)
+	if (error == EINVAL || error == ENOKEY) {
+		fprintf(stderr, "dmonitor: %s\n", question->requester.fault);
+		question->status = error == EINVAL ? EXIT_BAD_USAGE : EXIT_NO;
+	} else if (answer == NULL) {
 		question_fail(question, error != 0 ? error : EPROTO);
+	}
 	return answer;
 }
 
@@ -275,14 +186,9 @@ cJSON *question_ask(struct question *question, const cJSON *request)
 {
 	const int64_t due_ns = time_limit_reply_due_ns(&question->limit);
 	cJSON *answer = NULL;
-	char endpoint[256];
 
-	/* After a lost reply, the socket cannot send again. */
+	/* Report an unreachable server only once. */
 	if (question->status == EXIT_NO_SERVER)
-		return NULL;
-	if (zmq_getsockopt(question->socket, ZMQ_LAST_ENDPOINT, endpoint,
-	                   &(size_t){ sizeof(endpoint) }) != 0 ||
-	    (endpoint[0] == '\0' && !connect_to_all(question)))
 		return NULL;
 	do {
 		if (answer != NULL) {

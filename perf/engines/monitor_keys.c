@@ -21,13 +21,6 @@ static char own_path[64]; /* of the file that holds them; "": there is none yet 
 static char *users_path;  /* the value of VARIABLE that own_path replaces; NULL: it was unset */
 static bool replaced;
 
-void monitor_keys_use(void *socket)
-{
-	zmq_setsockopt(socket, ZMQ_CURVE_SERVERKEY, public_key, sizeof(public_key));
-	zmq_setsockopt(socket, ZMQ_CURVE_PUBLICKEY, public_key, sizeof(public_key));
-	zmq_setsockopt(socket, ZMQ_CURVE_SECRETKEY, secret, sizeof(secret));
-}
-
 /* A file without a name, which children find through this process, and which goes with it. It
  * holds ${text}, and lets the harness connect with the server's own pair. */
 static int write_keys(const char *text)

@@ -15,7 +15,4 @@ int monitor_keys_adopt(const char *path, char error[KEYS_SENTENCE_BYTES]);
 /* Give DMONITOR_KEYS the user's value again, until the next monitor_keys_make(). */
 void monitor_keys_restore(void);
 
-/* Have a socket of libzmq's use them, which has not yet connected. */
-void monitor_keys_use(void *socket);
-
 #endif

@@ -2,23 +2,17 @@
 #include "server_status.h"
 
 #include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include <cjson/cJSON.h>
-#include <zmq.h>
 
-#include "monitor/client/zeromq_socket.h"
+#include "monitor/client/requester.h"
 #include "monitor/base/clock.h"
 #include "monitor/base/child.h"
-#include "monitor_keys.h"
-
-static const char encrypted[] = "curve+";
 
 #define REQUEST "{\"action\":\"STATUS\"}"
 
 enum {
-	ANSWER_BYTES_MAX = 1 << 20,
 	ANSWER_TIMEOUT_MS = 2000, /* for one answer */
 	PATIENCE_MS = 2000        /* for the last exits to arrive */
 };
@@ -71,40 +65,26 @@ static int read_answer(const char *answer, size_t length, struct findings *findi
 	return failure;
 }
 
-static int ask(void *socket, char *answer, struct findings *findings)
+static int ask(struct requester *requester, struct findings *findings)
 {
-	if (zmq_send(socket, REQUEST, strlen(REQUEST), 0) < 0)
-		return ETIMEDOUT;
-	int length = zmq_recv(socket, answer, ANSWER_BYTES_MAX, 0);
-	if (length < 0)
-		return ETIMEDOUT;
-	if (length > ANSWER_BYTES_MAX)
-		return EPROTO;
-	return read_answer(answer, (size_t)length, findings);
+	const int64_t due_ns = dmonitor_clock_now_ns() + ANSWER_TIMEOUT_MS * DMONITOR_NS_PER_MS;
+	zmq_msg_t reply;
+	zmq_msg_init(&reply);
+	int failure = requester_ask(requester, REQUEST, due_ns, &reply);
+	if (failure == 0)
+		failure = read_answer(zmq_msg_data(&reply), zmq_msg_size(&reply), findings);
+	zmq_msg_close(&reply);
+	return failure;
 }
 
-/* The child's life. It leaves by _exit, so nothing here is given back. */
+/* Runs in the child. An encrypted server's keys are in DMONITOR_KEYS, as for the workers. */
 static int ask_until_found(void *wanted)
 {
 	struct findings *findings = wanted;
-	void *context = zmq_ctx_new();
-	void *socket = context != NULL ? zmq_socket(context, ZMQ_REQ) : NULL;
-	char *answer = malloc(ANSWER_BYTES_MAX);
-	int timeout_ms = ANSWER_TIMEOUT_MS;
-	if (socket == NULL || answer == NULL)
-		return ENOMEM;
-	zmq_setsockopt(socket, ZMQ_RCVTIMEO, &timeout_ms, sizeof(timeout_ms));
-	zmq_setsockopt(socket, ZMQ_SNDTIMEO, &timeout_ms, sizeof(timeout_ms));
-	const char *endpoint = findings->endpoint;
-	if (strncmp(endpoint, encrypted, strlen(encrypted)) == 0) {
-		monitor_keys_use(socket);
-		endpoint += strlen(encrypted);
-	}
-	int failure = dmonitor_zeromq_connect_all(socket, endpoint);
-	if (failure != 0)
-		return failure;
+	struct requester requester = { .endpoints = findings->endpoint };
+	int failure;
 	int64_t deadline_ns = dmonitor_clock_now_ns() + PATIENCE_MS * DMONITOR_NS_PER_MS;
-	while ((failure = ask(socket, answer, findings)) == EAGAIN) {
+	while ((failure = ask(&requester, findings)) == EAGAIN) {
 		int64_t now_ns = dmonitor_clock_now_ns();
 		if (now_ns > deadline_ns)
 			return ETIMEDOUT;

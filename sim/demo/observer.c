@@ -9,12 +9,9 @@
 #include <unistd.h>
 
 #include <cjson/cJSON.h>
-#include <zmq.h>
 
-#include "monitor/client/zeromq_socket.h"
+#include "monitor/client/requester.h"
 #include "monitor/base/clock.h"
-#include "monitor/wire/endpoint.h"
-#include "monitor/wire/keys.h"
 #include "sim/process/workers.h"
 
 enum {
@@ -131,64 +128,24 @@ void observer_parse(const char *reply, size_t reply_bytes, struct snapshot *snap
 	cJSON_Delete(status);
 }
 
-/* Connect to one ${address} of the list ${endpoint}, with keys if the address is encrypted. */
-static void connect_to(void *socket, char *address, const char *endpoint)
-{
-	const char *path = dmonitor_keys_of(address, endpoint);
-	const char *over_zeromq = endpoint_over_zeromq(address);
-	char fault[KEY_FAULT_BYTES];
-	struct keys keys;
-
-	if (endpoint_is_encrypted(address)) {
-		if (path == NULL || dmonitor_keys_read(path, &keys, fault) != 0)
-			return;
-		dmonitor_zeromq_set_keys(socket, &keys);
-		dmonitor_keys_fini(&keys);
-	}
-	dmonitor_zeromq_connect_all(socket, over_zeromq != NULL ? over_zeromq : address);
-}
-
-static void set_option(void *socket, int option, int value)
-{
-	zmq_setsockopt(socket, option, &value, sizeof(value));
-}
-
-/* A socket for all addresses of ${endpoint}, of which only the active server listens. Failures
- * are not reported here: the workers report a bad endpoint, and snapshots stay unknown. */
-static void *open_socket(void *context, const char *endpoint)
-{
-	void *socket = zmq_socket(context, ZMQ_REQ);
-	char *list = strdup(endpoint), *rest = list, *address;
-
-	set_option(socket, ZMQ_RCVTIMEO, REPLY_MS);
-	set_option(socket, ZMQ_SNDTIMEO, REPLY_MS);
-	set_option(socket, ZMQ_RECONNECT_IVL, RECONNECT_MS);
-	set_option(socket, ZMQ_LINGER, 0);
-	while (list != NULL && (address = endpoint_cut(&rest)) != NULL)
-		connect_to(socket, address, endpoint);
-	free(list);
-	return socket;
-}
-
-/* Returns false if no reply arrived. A REQ socket cannot be used again after that. */
-static bool request_status(void *socket, const char *request, struct snapshot *snapshot)
+/* Failures are not reported: the workers report a bad endpoint, and the snapshot stays unknown. */
+static void request_status(struct requester *requester, const char *request,
+                           struct snapshot *snapshot)
 {
 	zmq_msg_t reply;
-	bool replied;
 
 	zmq_msg_init(&reply);
-	replied = zmq_send(socket, request, strlen(request), 0) >= 0 &&
-	          zmq_msg_recv(&reply, socket, 0) >= 0;
+	requester_ask(requester, request, dmonitor_clock_now_ns() + REPLY_MS * DMONITOR_NS_PER_MS,
+	              &reply);
 	observer_parse(zmq_msg_data(&reply), zmq_msg_size(&reply), snapshot);
 	zmq_msg_close(&reply);
-	return replied;
 }
 
 static int run_child(void *argument, size_t index, struct worker *self)
 {
 	const struct observer *observer = argument;
 	const int fd = observer->fds[CHILD];
-	void *context = zmq_ctx_new(), *socket = open_socket(context, observer->endpoint);
+	struct requester requester = { observer->endpoint, .reconnect_ms = RECONNECT_MS };
 	cJSON *envelope = cJSON_CreateObject();
 	struct response response;
 	char *request;
@@ -205,10 +162,7 @@ static int run_child(void *argument, size_t index, struct worker *self)
 		/* The parent has given up on all but its latest request. */
 		while (recv(fd, &response.request, sizeof(response.request), MSG_DONTWAIT) > 0)
 			continue;
-		if (!request_status(socket, request, &response.snapshot)) {
-			zmq_close(socket);
-			socket = open_socket(context, observer->endpoint);
-		}
+		request_status(&requester, request, &response.snapshot);
 		send(fd, &response, sizeof(response), MSG_NOSIGNAL);
 	}
 	return 0;

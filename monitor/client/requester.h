@@ -1,0 +1,38 @@
+/*
+ * requester.h: requests that need no session, such as STATUS, over a libzmq REQ socket. This is for
+ * the project's programs, and is not part of the library. A process that has made a request holds a
+ * ZeroMQ context until requester_close(), and must not fork workers.
+ */
+#ifndef DMONITOR_REQUESTER_H
+#define DMONITOR_REQUESTER_H
+
+#include <stdint.h>
+#include <zmq.h>
+
+#include "monitor/wire/keys.h"
+
+/* The caller sets the first two members, and zeroes the others. */
+struct requester {
+	const char *endpoints; /* a list, of which only the active server listens */
+	int reconnect_ms;      /* interval between connection attempts; 0: libzmq's default */
+	void *context;
+	void *socket;
+	char fault[2 * KEY_FAULT_BYTES];
+};
+
+/**
+ * requester_ask(requester, request, due_ns, reply):
+ * Connect if necessary, send ${request}, and receive the first frame of the reply into the
+ * initialised message ${reply}. Any further frames can be read from the socket.
+ *
+ * Errors   ETIMEDOUT  no reply by ${due_ns}; the next call reconnects
+ *          EINVAL     an endpoint is invalid, as described in ${requester}->fault
+ *          ENOKEY     an endpoint has no usable key file, likewise
+ *          ENOMEM
+ */
+int requester_ask(struct requester *requester, const char *request, int64_t due_ns,
+                  zmq_msg_t *reply);
+
+void requester_close(struct requester *requester);
+
+#endif
