@@ -10,14 +10,23 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "perf/recovery/recovery_attempt.h"
+#include "sim/process/server_process.h"
+#include "recovery_observe.h"
 #include "recovery_report.h"
 
-static const struct recovery_system *const systems[] = { &recovery_monitor_tcp,
-	                                                 &recovery_monitor_ipc, &recovery_pthread };
+static struct recovery_system systems[] = {
+	{ .name = "monitor, tcp", .verifies_lease = true, .observe = recovery_observe_server },
+	{ .name = "monitor, ipc", .verifies_lease = true, .observe = recovery_observe_server },
+	{ .name = "pthread", .observe = recovery_observe_futex },
+};
 
 enum { SYSTEMS = sizeof(systems) / sizeof(systems[0]) };
+
+/* Of each system's server. NULL: the system is the engine `local`. */
+static const char *const transports[SYSTEMS] = { "tcp", "ipc", NULL };
 
 struct options {
 	size_t kills;
@@ -27,7 +36,10 @@ struct options {
 
 struct campaign {
 	const struct options *options;
-	void *sites[SYSTEMS];
+	char prefix[64];
+	struct factors factors[SYSTEMS];
+	struct server_process *servers[SYSTEMS];
+	struct route *routes[SYSTEMS];
 	FILE *csv;
 	struct recovery_cell cells[RECOVERY_FAULTS][SYSTEMS];
 };
@@ -35,17 +47,43 @@ struct campaign {
 /* Without a lease a stopped holder holds as long as it is stopped; there is nothing to time. */
 static bool applies(const struct recovery_system *system, enum recovery_fault fault)
 {
-	return fault != RECOVERY_HOLDER_STOPPED || system->has_lease;
+	return fault != RECOVERY_HOLDER_STOPPED || system->verifies_lease;
+}
+
+static int open_system(struct campaign *campaign, size_t s, char *error, size_t room_bytes)
+{
+	struct factors *factors = &campaign->factors[s];
+	char bind[128];
+	int result;
+
+	factors->engine = transports[s] != NULL ? ENGINE_MONITOR : ENGINE_LOCAL;
+	factors->exit_mode = EXIT_CONFIRMED;
+	systems[s].engine = engine_of(factors->engine);
+	systems[s].factors = factors;
+	systems[s].prefix = campaign->prefix;
+	if (transports[s] == NULL)
+		return 0;
+	result = server_process_endpoint_for(transports[s], bind, sizeof(bind));
+	if (result == 0 && server_process_start(&(struct server_process_options){ .bind = bind },
+	                                        &campaign->servers[s], error, room_bytes) != 0)
+		return 1;
+	if (result == 0)
+		result = route_open_direct(factors, server_process_endpoint(campaign->servers[s]),
+		                           &campaign->routes[s]);
+	systems[s].route = campaign->routes[s];
+	snprintf(error, room_bytes, "%s", strerror(result));
+	return result;
 }
 
 static int open_all(struct campaign *campaign)
 {
 	char error[512];
 
+	snprintf(campaign->prefix, sizeof(campaign->prefix), "recovery-%ld-bench", (long)getpid());
 	for (size_t s = 0; s < SYSTEMS; s++) {
-		if (systems[s]->open(systems[s], &campaign->sites[s], error, sizeof(error)) == 0)
+		if (open_system(campaign, s, error, sizeof(error)) == 0)
 			continue;
-		fprintf(stderr, "recovery: %s: %s\n", systems[s]->name, error);
+		fprintf(stderr, "recovery: %s: %s\n", systems[s].name, error);
 		return 1;
 	}
 	if (campaign->options->csv == NULL)
@@ -64,12 +102,16 @@ static int close_all(struct campaign *campaign)
 {
 	const bool faulty = campaign->csv != NULL && ferror(campaign->csv) != 0;
 	const bool unclosed = campaign->csv != NULL && fclose(campaign->csv) != 0;
-
 	int result = faulty || unclosed;
+	char error[256];
 
-	for (size_t s = 0; s < SYSTEMS; s++)
-		if (systems[s]->close(&campaign->sites[s]) != 0)
+	for (size_t s = 0; s < SYSTEMS; s++) {
+		route_close(&campaign->routes[s]);
+		if (server_process_stop(&campaign->servers[s], error, sizeof(error)) != 0) {
+			fprintf(stderr, "recovery: %s\n", error);
 			result = 1;
+		}
+	}
 	if (faulty || unclosed)
 		fprintf(stderr, "recovery: cannot write %s\n", campaign->options->csv);
 	return result;
@@ -77,22 +119,23 @@ static int close_all(struct campaign *campaign)
 
 static int attempt(struct campaign *campaign, enum recovery_fault fault, size_t s, size_t round)
 {
-	const struct recovery_request request = { .system = systems[s],
-		                                  .site = campaign->sites[s],
+	const struct recovery_request request = { .system = &systems[s],
 		                                  .fault = fault,
 		                                  .limit_ms = campaign->options->limit_ms,
 		                                  .stop_fd = -1 };
 	struct recovery_outcome outcome;
 	char error[512];
+	const int result = recovery_attempt(&request, &outcome, error, sizeof(error));
 
-	if (recovery_attempt(&request, &outcome, error, sizeof(error)) != 0) {
+	recovery_clean_up(request.system);
+	if (result != 0) {
 		fprintf(stderr, "recovery: %s, %s: %s\n", recovery_fault_name(fault),
-		        systems[s]->name, error);
+		        systems[s].name, error);
 		return 1;
 	}
 	recovery_cell_add(&campaign->cells[fault][s], &outcome);
 	if (campaign->csv != NULL)
-		recovery_csv_row(campaign->csv, systems[s], fault, round + 1, &outcome);
+		recovery_csv_row(campaign->csv, &systems[s], fault, round + 1, &outcome);
 	return 0;
 }
 
@@ -102,7 +145,7 @@ static int attempt_all(struct campaign *campaign)
 	for (size_t round = 0; round < campaign->options->kills; round++) {
 		for (enum recovery_fault fault = 0; fault < RECOVERY_FAULTS; fault++)
 			for (size_t s = 0; s < SYSTEMS; s++)
-				if (applies(systems[s], fault) &&
+				if (applies(&systems[s], fault) &&
 				    attempt(campaign, fault, s, round) != 0)
 					return 1;
 		fprintf(stderr, "round %zu of %zu done\n", round + 1, campaign->options->kills);
@@ -118,10 +161,10 @@ static bool print_all(struct campaign *campaign)
 	recovery_print_head(stdout);
 	for (enum recovery_fault fault = 0; fault < RECOVERY_FAULTS; fault++)
 		for (size_t s = 0; s < SYSTEMS; s++) {
-			if (!applies(systems[s], fault))
+			if (!applies(&systems[s], fault))
 				continue;
-			recovery_print_row(stdout, systems[s], fault, &campaign->cells[fault][s]);
-			kept = kept && (!systems[s]->has_lease ||
+			recovery_print_row(stdout, &systems[s], fault, &campaign->cells[fault][s]);
+			kept = kept && (!systems[s].verifies_lease ||
 			                recovery_cell_kept(&campaign->cells[fault][s]));
 		}
 	return kept;

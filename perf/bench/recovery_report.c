@@ -66,7 +66,7 @@ void recovery_print_row(FILE *file, const struct recovery_system *system, enum r
 		fprintf(file, " %8s %5s %8s", "-", "-", "-");
 	else
 		fprintf(file, " %8zu %5zu %8zu", cell->signals, cell->lost, cell->blocked);
-	if (system->has_lease)
+	if (system->verifies_lease)
 		fputs(verdict(fault, cell, median_ms, worst_ms), file);
 	fputc('\n', file);
 	if (cell->early + cell->unnoticed + cell->disturbed > 0)

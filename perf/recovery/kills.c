@@ -11,7 +11,6 @@
 #include "monitor/base/sentence.h"
 #include "perf/statistics/statistics.h"
 #include "recovery_attempt.h"
-#include "recovery_engine.h"
 
 /* What comes by itself comes so soon; what a lease, an expiry or a session's time-out frees, so
  * long after that. */
@@ -37,14 +36,14 @@ static void note(struct torture_result *deaths, enum fault_kind kind,
 		deaths->signals_lost += RECOVERY_SIGNALS - outcome->awakened;
 }
 
-static int kill_once(struct run *run, void *site, struct recovery_outcome *outcome)
+static int kill_once(struct run *run, struct recovery_system *system,
+                     struct recovery_outcome *outcome)
 {
 	const struct factors *factors = run->factors;
 	bool holds = factors->workload != WORKLOAD_KILLED_WAITER;
 	bool stopped = factors->workload == WORKLOAD_STOPPED_HOLDER;
 	char error[KEYS_SENTENCE_BYTES];
-	struct recovery_request request = { .system = &recovery_engine,
-		                            .site = site,
+	struct recovery_request request = { .system = system,
 		                            .fault = stopped ? RECOVERY_HOLDER_STOPPED
 		                                     : holds ? RECOVERY_HOLDER_KILLED
 		                                             : RECOVERY_WAITER_KILLED,
@@ -54,14 +53,11 @@ static int kill_once(struct run *run, void *site, struct recovery_outcome *outco
 		                                DMONITOR_NS_PER_MS,
 		                            .stop_fd = run->request->stop_fd };
 	int failure = recovery_attempt(&request, outcome, error, sizeof(error));
-	if (failure == 0)
-		return 0;
-	const char *why = recovery_engine_error(site);
-	return run_fail(run, "%s", why[0] != '\0' ? why : error);
+	return failure == 0 ? 0 : run_fail(run, "%s", error);
 }
 
 /* One after the other, until all are done or one cannot be. */
-static void kill_all(struct run *run, void *site, double *times_ns)
+static void kill_all(struct run *run, struct recovery_system *system, double *times_ns)
 {
 	struct torture_result *deaths = &run->result->torture;
 	int64_t kills = run->factors->kills;
@@ -75,7 +71,7 @@ static void kill_all(struct run *run, void *site, double *times_ns)
 			                 .p99_ns = -1 };
 		if (run->request->watch != NULL)
 			run->request->watch(run->request->watcher, &view);
-		if (kill_once(run, site, &outcome) != 0)
+		if (kill_once(run, system, &outcome) != 0)
 			return;
 		note(deaths, kind, &outcome, times_ns);
 	}
@@ -88,21 +84,20 @@ void kills_run(struct run *run)
 {
 	struct run_result *result = run->result;
 	const struct factors *factors = run->factors;
-	const struct engine *engine = run->engine;
 	double *times_ns = calloc((size_t)factors->kills, sizeof(*times_ns));
-	void *site = NULL;
-	int failure = times_ns == NULL ? ENOMEM
-	                               : recovery_engine_open(engine, factors, run->route,
-	                                                      run->buffer_name, &site);
-	if (failure != 0) {
-		run_fail(run, "%s", strerror(failure));
+	struct recovery_system system = { .engine = run->engine,
+		                          .factors = factors,
+		                          .route = run->route,
+		                          .prefix = run->buffer_name };
+	if (times_ns == NULL) {
+		run_fail(run, "%s", strerror(ENOMEM));
 	} else {
 		int64_t start_ns = dmonitor_clock_now_ns();
-		kill_all(run, site, times_ns);
+		kill_all(run, &system, times_ns);
 		result->operations = (uint64_t)result->torture.fault_total;
 		result->duration_ns = dmonitor_clock_now_ns() - start_ns;
 		result->audit = RUN_AUDIT_UNCHECKED;
-		recovery_engine.close(&site);
+		recovery_clean_up(&system);
 	}
 	free(times_ns);
 }

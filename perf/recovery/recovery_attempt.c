@@ -10,6 +10,7 @@
 #include <sys/mman.h>
 
 #include "monitor/base/clock.h"
+#include "monitor/base/sentence.h"
 #include "recovery_play.h"
 
 /* How long processes may take to come where they are wanted. */
@@ -111,27 +112,33 @@ int recovery_attempt(const struct recovery_request *request, struct recovery_out
                      char *error, size_t room_bytes)
 {
 	const int64_t lease_ms = request->fault == RECOVERY_HOLDER_STOPPED ? RECOVERY_LEASE_MS : 0;
-	struct attempt attempt = { .system = request->system,
-		                   .site = request->site,
+	struct recovery_system *system = request->system;
+	struct board *board =
+	    mmap(NULL, sizeof(*board), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	struct attempt attempt = { .system = system,
 		                   .fault = request->fault,
-		                   .limit_ns =
-		                       (lease_ms + request->limit_ms) * DMONITOR_NS_PER_MS };
-	int result = request->system->freshen(request->site);
+		                   .limit_ns = (lease_ms + request->limit_ms) * DMONITOR_NS_PER_MS,
+		                   .board = board };
+	int result;
 
-	attempt.board = mmap(NULL, sizeof(*attempt.board), PROT_READ | PROT_WRITE,
-	                     MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-	if (result == 0 && attempt.board == MAP_FAILED)
-		result = ENOMEM;
-	if (result != 0) {
-		snprintf(error, room_bytes, "%s", strerror(result));
-		goto end;
+	if (board == MAP_FAILED) {
+		snprintf(error, room_bytes, "%s", strerror(ENOMEM));
+		return ENOMEM;
 	}
-	attempt.board->outcome.first_ns = -1;
+	sentence(attempt.name, sizeof(attempt.name), "%s.%u", system->prefix, ++system->attempts);
+	board->outcome.first_ns = -1;
 	recovery_begin_step(&attempt, SETTING_UP);
 	result = run(&attempt, request->stop_fd, error, room_bytes);
-	*outcome = attempt.board->outcome;
-end:
-	if (attempt.board != MAP_FAILED)
-		munmap(attempt.board, sizeof(*attempt.board));
+	if (result != 0 && board->error[0] != '\0')
+		sentence(error, room_bytes, "%s", board->error);
+	*outcome = board->outcome;
+	memcpy(system->trace, board->trace, sizeof(system->trace));
+	munmap(board, sizeof(*board));
 	return result;
+}
+
+void recovery_clean_up(const struct recovery_system *system)
+{
+	if (system->engine->remove != NULL && system->trace[0] != '\0')
+		system->engine->remove(system->trace, system->prefix);
 }

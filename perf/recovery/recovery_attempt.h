@@ -7,8 +7,10 @@
 
 #include <stdbool.h>
 #include <stdint.h>
+#include <sys/types.h>
 
-#include "recovery_system.h"
+#include "perf/engines/engine.h"
+#include "perf/run/route.h"
 
 enum recovery_fault {
 	RECOVERY_HOLDER_KILLED,
@@ -40,9 +42,40 @@ struct recovery_outcome {
 	bool disturbed; /* and took the monitor from its new owner */
 };
 
+enum recovery_stand {
+	RECOVERY_IN_LINE, /* queued for the monitor: to enter it, or after a signal */
+	RECOVERY_WAITING  /* on the condition */
+};
+
+enum { RECOVERY_NAME_BYTES = 128 };
+
+/* A process of an attempt, as the server and the kernel know it. */
+struct recovery_process {
+	const char *endpoint;
+	const char *monitor;
+	const char *id; /* of its dmonitor session */
+	pid_t pid;
+};
+
+/* The engine under test and its configuration. */
+struct recovery_system {
+	const char *name; /* in reports */
+	const struct engine *engine;
+	const struct factors *factors;
+	const struct route *route;
+	const char *prefix; /* of the monitors' names; each attempt uses a new monitor */
+	/* Give a stopped holder a lease of RECOVERY_LEASE_MS, and verify it with engine->check. */
+	bool verifies_lease;
+	/* Whether ${process} is in the state ${where}. NULL: infer that from its calls, which is
+	 * not sufficient for RECOVERY_SIGNALLED_KILLED. */
+	bool (*observe)(const struct recovery_process *process, enum recovery_stand where);
+	/* Set by recovery_attempt(): */
+	unsigned attempts;
+	char trace[RECOVERY_NAME_BYTES]; /* for engine->remove */
+};
+
 struct recovery_request {
-	const struct recovery_system *system;
-	void *site;
+	struct recovery_system *system;
 	enum recovery_fault fault;
 	int64_t limit_ms; /* what has not come so long after it was due counts as never coming */
 	int stop_fd;      /* the attempt is given up when it can be read; -1: never */
@@ -58,5 +91,8 @@ struct recovery_request {
  */
 int recovery_attempt(const struct recovery_request *request, struct recovery_outcome *outcome,
                      char *error, size_t room_bytes);
+
+/* Remove what the killed processes have left behind. */
+void recovery_clean_up(const struct recovery_system *system);
 
 #endif

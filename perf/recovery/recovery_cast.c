@@ -7,9 +7,15 @@
 #include <unistd.h>
 
 #include "monitor/base/clock.h"
+#include "monitor/base/sentence.h"
+#include "perf/scenario/network.h"
 
 /* How often flags and stands are looked at. */
 #define LOOK_NS (100 * DMONITOR_NS_PER_US)
+
+/* Without an observer, a process counts as queued this long after it has called enter. If it is
+ * not, it arrives shortly after the fault, and is not served any earlier. */
+#define ENTRY_NS (20 * DMONITOR_NS_PER_MS)
 
 bool recovery_has_waiters(enum recovery_fault fault)
 {
@@ -28,16 +34,80 @@ void recovery_await(_Atomic bool *flag)
 		recovery_look_again();
 }
 
+static void write_id(const struct attempt *attempt, int index, char id[KEYS_TEXT_BYTES])
+{
+	sentence(id, KEYS_TEXT_BYTES, "%s-%d", attempt->name, index);
+}
+
 int recovery_join(struct attempt *attempt, int index)
 {
-	const bool stopped = attempt->fault == RECOVERY_HOLDER_STOPPED && index == VICTIM;
-	const struct recovery_role role = {
-		.index = index,
-		.lease_ms = stopped ? RECOVERY_LEASE_MS : 0,
-		.signals_soon = attempt->fault == RECOVERY_SIGNALLED_KILLED && index == DIRECTOR
-	};
+	const struct recovery_system *system = attempt->system;
+	struct board *board = attempt->board;
+	char label[32], id[KEYS_TEXT_BYTES];
+	const struct engine_setup setup = { .endpoint =
+		                                route_endpoint(system->route, (size_t)index),
+		                            .label = label,
+		                            .process_id = system->observe != NULL ? id : NULL,
+		                            .buffer_name = attempt->name,
+		                            .factors = &attempt->factors,
+		                            .error = board->error,
+		                            .error_bytes = sizeof(board->error),
+		                            .monitors = { .first = 0, .step = 1, .count = 1 },
+		                            .trace = board->trace,
+		                            .trace_bytes = sizeof(board->trace) };
 
-	return attempt->system->join(attempt->site, &role, &attempt->member);
+	sentence(label, sizeof(label), "process %d", index);
+	write_id(attempt, index, id);
+	attempt->index = index;
+	attempt->factors = *system->factors;
+	attempt->engine = system->engine;
+	if (attempt->fault == RECOVERY_HOLDER_STOPPED && index == VICTIM && system->verifies_lease)
+		attempt->factors.lease_ns = RECOVERY_LEASE_MS * DMONITOR_NS_PER_MS;
+	/* This signal must arrive before the exit. Only a polling session sends it separately. */
+	if (attempt->fault == RECOVERY_SIGNALLED_KILLED && index == DIRECTOR &&
+	    attempt->factors.engine == ENGINE_MONITOR) {
+		attempt->factors.engine = ENGINE_MONITOR_POLL;
+		attempt->factors.poll_interval_ns = DMONITOR_NS_PER_MS;
+		attempt->engine = engine_of(ENGINE_MONITOR_POLL);
+	}
+	return attempt->engine->open(&setup, &attempt->connection);
+}
+
+int recovery_enter(struct attempt *attempt)
+{
+	attempt->board->entering_since_ns[attempt->index] = dmonitor_clock_now_ns();
+	const int result = attempt->engine->enter(attempt->connection, 0);
+	attempt->board->entering_since_ns[attempt->index] = 0;
+	return result;
+}
+
+int recovery_exit(struct attempt *attempt)
+{
+	return attempt->engine->exit(attempt->connection, 0);
+}
+
+bool recovery_stands(struct attempt *attempt, int index, enum recovery_stand where)
+{
+	const struct recovery_system *system = attempt->system;
+	const int64_t since_ns = attempt->board->entering_since_ns[index];
+	char monitor[KEYS_TEXT_BYTES], id[KEYS_TEXT_BYTES];
+
+	if (system->observe != NULL) {
+		const struct recovery_process process = {
+			route_endpoint(system->route, DIRECTOR), monitor, id,
+			workers_pid(attempt->cast, (size_t)index)
+		};
+
+		sentence(monitor, sizeof(monitor), "%s.0", attempt->name);
+		write_id(attempt, index, id);
+		return system->observe(&process, where);
+	}
+	if (where == RECOVERY_IN_LINE)
+		return since_ns > 0 && dmonitor_clock_now_ns() - since_ns >=
+		                           ENTRY_NS + network_trips_ns(system->factors, 2);
+	/* A process that waits on the condition has released the monitor. */
+	return attempt->board->waits[index] && recovery_enter(attempt) == 0 &&
+	       recovery_exit(attempt) == 0;
 }
 
 /* Wait for an item and take it. */
@@ -45,14 +115,17 @@ static int take_item(struct attempt *attempt)
 {
 	int result = 0;
 
-	while (result == 0 && attempt->board->items == 0)
-		result = attempt->system->wait(attempt->member);
+	while (result == 0 && attempt->board->items == 0) {
+		attempt->board->waits[attempt->index] = true;
+		result = attempt->engine->wait(attempt->connection, 0, RECOVERY_CONDITION);
+		attempt->board->waits[attempt->index] = false;
+	}
 	return result;
 }
 
 static int check(const struct attempt *attempt)
 {
-	return attempt->system->check != NULL ? attempt->system->check(attempt->member) : 0;
+	return attempt->system->verifies_lease ? attempt->engine->check(attempt->connection, 0) : 0;
 }
 
 /* The lease of one who is stopped runs from its last message, which is not earlier than this one.
@@ -67,14 +140,14 @@ static int be_stopped(struct attempt *attempt)
 	result = check(attempt);
 	board->spoke = true;
 	recovery_await(&board->goes_on);
-	board->exit_result = attempt->system->exit(attempt->member);
+	board->exit_result = recovery_exit(attempt);
 	board->tried = true;
 	return result;
 }
 
 static int be_victim(struct attempt *attempt)
 {
-	int result = attempt->system->enter(attempt->member);
+	int result = recovery_enter(attempt);
 
 	if (result == 0 && recovery_has_waiters(attempt->fault))
 		result = take_item(attempt);
@@ -93,7 +166,7 @@ static int be_survivor(struct attempt *attempt)
 	int result;
 
 	do {
-		result = attempt->system->enter(attempt->member);
+		result = recovery_enter(attempt);
 		if (result == 0 && recovery_has_waiters(attempt->fault))
 			result = take_item(attempt);
 		if (result != 0)
@@ -106,7 +179,7 @@ static int be_survivor(struct attempt *attempt)
 			board->outcome.disturbed = check(attempt) != 0;
 			board->checked = true;
 		}
-		result = attempt->system->exit(attempt->member);
+		result = recovery_exit(attempt);
 	} while (result == 0 && recovery_has_waiters(attempt->fault));
 	if (result != 0)
 		return result;

@@ -19,10 +19,8 @@ void recovery_begin_step(struct attempt *attempt, enum step step)
 /* Let ${who} go, and wait until it stands ${where}. */
 static int bring(struct attempt *attempt, int who, enum recovery_stand where)
 {
-	const pid_t pid = workers_pid(attempt->cast, (size_t)who);
-
 	attempt->board->cues[who] = true;
-	while (!attempt->system->stands(attempt->member, pid, who, where)) {
+	while (!recovery_stands(attempt, who, where)) {
 		if (attempt->board->failure != 0)
 			return attempt->board->failure;
 		recovery_look_again();
@@ -101,7 +99,7 @@ static int direct_stopped(struct attempt *attempt)
 static int direct_queued(struct attempt *attempt)
 {
 	int64_t struck_ns;
-	int result = attempt->system->enter(attempt->member);
+	int result = recovery_enter(attempt);
 
 	if (result == 0)
 		result = bring(attempt, VICTIM, RECOVERY_IN_LINE);
@@ -110,7 +108,7 @@ static int direct_queued(struct attempt *attempt)
 	if (result != 0)
 		return result;
 	struck_ns = strike(attempt, SIGKILL);
-	result = attempt->system->exit(attempt->member);
+	result = recovery_exit(attempt);
 	note_first(attempt, struck_ns);
 	return result;
 }
@@ -121,8 +119,8 @@ static int give(struct attempt *attempt)
 	attempt->board->items = 1;
 	attempt->board->outcome.signals++;
 	return attempt->fault == RECOVERY_WAITER_KILLED_ALL
-	           ? attempt->system->broadcast(attempt->member)
-	           : attempt->system->signal(attempt->member);
+	           ? attempt->engine->broadcast(attempt->connection, 0, RECOVERY_CONDITION)
+	           : attempt->engine->signal(attempt->connection, 0, RECOVERY_CONDITION);
 }
 
 /* The signal that goes with the fault, and the fault before it or, where the signalled one is to be
@@ -130,7 +128,7 @@ static int give(struct attempt *attempt)
 static int strike_waiter(struct attempt *attempt, int64_t *struck_ns)
 {
 	const bool signalled = attempt->fault == RECOVERY_SIGNALLED_KILLED;
-	int result = attempt->system->enter(attempt->member);
+	int result = recovery_enter(attempt);
 
 	if (result == 0 && signalled)
 		result = give(attempt);
@@ -142,7 +140,7 @@ static int strike_waiter(struct attempt *attempt, int64_t *struck_ns)
 	recovery_begin_step(attempt, SIGNALLING);
 	if (!signalled)
 		result = give(attempt);
-	return result != 0 ? result : attempt->system->exit(attempt->member);
+	return result != 0 ? result : recovery_exit(attempt);
 }
 
 static int signal_once_more(struct attempt *attempt)
@@ -150,10 +148,10 @@ static int signal_once_more(struct attempt *attempt)
 	int result;
 
 	recovery_begin_step(attempt, SIGNALLING);
-	result = attempt->system->enter(attempt->member);
+	result = recovery_enter(attempt);
 	if (result == 0)
 		result = give(attempt);
-	return result != 0 ? result : attempt->system->exit(attempt->member);
+	return result != 0 ? result : recovery_exit(attempt);
 }
 
 static int direct_waiters(struct attempt *attempt)

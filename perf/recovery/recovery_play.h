@@ -12,6 +12,8 @@
 
 enum { VICTIM, SURVIVOR, CAST, DIRECTOR = CAST };
 
+#define RECOVERY_CONDITION "item"
+
 /* What the director is at, so that it is known where it is stuck. */
 enum step { SETTING_UP, SIGNALLING, AWAITING };
 
@@ -32,28 +34,39 @@ struct board {
 	_Atomic int64_t last_message_ns; /* not later than the victim's last one */
 	_Atomic int64_t progress_ns;     /* when the survivor was last inside */
 	_Atomic int64_t progresses;
-	_Atomic int failure; /* of the victim or the survivor */
+	_Atomic int failure;                         /* of the victim or the survivor */
+	_Atomic int64_t entering_since_ns[CAST + 1]; /* 0: not in a call of enter */
+	_Atomic bool waits[CAST];                    /* in a call of wait, or about to be */
+	char error[KEYS_SENTENCE_BYTES];             /* why a process could not join */
+	char trace[RECOVERY_NAME_BYTES];
 	int exit_result;
 	struct recovery_outcome outcome;
 };
 
 struct attempt {
 	const struct recovery_system *system;
-	void *site;
+	char name[RECOVERY_NAME_BYTES];
 	enum recovery_fault fault;
 	int64_t limit_ns;
 	struct board *board;
 	struct workers *cast; /* in the director */
-	void *member;         /* of the process that runs */
+	/* Of the calling process: */
+	int index;
+	const struct engine *engine;
+	struct factors factors;
+	void *connection;
 };
 
 /* Whether ${fault} is about the condition. */
 bool recovery_has_waiters(enum recovery_fault fault);
 
 /* recovery_cast.c: joining, and the parts of victim and survivor, who go when they get their cue.
- * The last is a workers_run_function; what it returns stands on the board too. */
+ * recovery_play() is a workers_run_function; what it returns stands on the board too. */
 int recovery_join(struct attempt *attempt, int index);
 int recovery_play(void *context, size_t index, struct worker *self);
+int recovery_enter(struct attempt *attempt);
+int recovery_exit(struct attempt *attempt);
+bool recovery_stands(struct attempt *attempt, int index, enum recovery_stand where);
 void recovery_look_again(void); /* a short pause; nothing that is timed depends on it */
 void recovery_await(_Atomic bool *flag);
 
