@@ -15,10 +15,10 @@
 
 #include <cjson/cJSON.h>
 #include <cmocka.h>
-#include <zmq.h>
 
 #include "sim/process/server_process.h"
 #include "buffer/segment.h"
+#include "monitor/test/support/status.h"
 
 static struct server_process *server;
 static enum bounded_buffer_storage storage;
@@ -83,68 +83,22 @@ bounded_buffer *live_open(dmonitor_session *session, const char *name, size_t ca
 	return buffer;
 }
 
-/* Ask the server and get its answer, to be deleted. */
-static cJSON *ask(const char *request)
-{
-	static char answer[1 << 20];
-	void *context = zmq_ctx_new(), *socket = zmq_socket(context, ZMQ_REQ);
-	const int linger = 0, timeout_ms = 10000;
-	cJSON *decoded;
-	int length;
-
-	zmq_setsockopt(socket, ZMQ_LINGER, &linger, sizeof(linger));
-	zmq_setsockopt(socket, ZMQ_RCVTIMEO, &timeout_ms, sizeof(timeout_ms));
-	assert_int_equal(zmq_connect(socket, live_endpoint()), 0);
-	assert_true(zmq_send(socket, request, strlen(request), 0) > 0);
-	length = zmq_recv(socket, answer, sizeof(answer), 0);
-	zmq_close(socket);
-	zmq_ctx_term(context);
-	assert_true(length > 0);
-	decoded = cJSON_ParseWithLength(answer, (size_t)length);
-	assert_non_null(decoded);
-	return decoded;
-}
-
-/* Of the server's counters ${which} the one called ${name}; NULL: all but ${own} and ${beat}. */
-static long count(const char *which, const char *name, const char *own, const char *beat)
-{
-	cJSON *status = ask("{\"action\":\"STATUS\",\"process_id\":\"counter\"}");
-	const cJSON *counters = cJSON_GetObjectItemCaseSensitive(status, which);
-	const cJSON *counter;
-	long result = 0;
-
-	assert_non_null(counters);
-	for (counter = counters->child; counter != NULL; counter = counter->next)
-		if (name != NULL
-		        ? strcmp(counter->string, name) == 0
-		        : strcmp(counter->string, own) != 0 && strcmp(counter->string, beat) != 0)
-			result += (long)counter->valuedouble;
-	cJSON_Delete(status);
-	return result;
-}
-
 long live_received(const char *action)
 {
-	return count("received", action, "STATUS", "BEAT");
+	return counted(live_endpoint(), "received", action, "STATUS", "BEAT");
 }
 
 long live_sent(const char *status)
 {
-	return count("sent", status, "ok", "alive");
+	return counted(live_endpoint(), "sent", status, "ok", "alive");
 }
 
 /* How many clients ${which} of the monitor's lists names. */
 static int count_clients(const char *monitor, const char *which)
 {
-	char request[256];
-	cJSON *status;
-	int clients;
+	cJSON *status = ask_status(live_endpoint(), monitor);
+	const int clients = cJSON_GetArraySize(cJSON_GetObjectItemCaseSensitive(status, which));
 
-	snprintf(request, sizeof(request),
-	         "{\"action\":\"STATUS\",\"process_id\":\"counter\",\"monitor_name\":\"%s\"}",
-	         monitor);
-	status = ask(request);
-	clients = cJSON_GetArraySize(cJSON_GetObjectItemCaseSensitive(status, which));
 	cJSON_Delete(status);
 	return clients;
 }

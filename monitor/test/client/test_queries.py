@@ -1,10 +1,8 @@
 """Tests of dmonitor_locked() and dmonitor_peek()."""
-import contextlib
 import ctypes
 import errno
 import os
 import signal
-import socket
 import subprocess
 import sys
 import threading
@@ -12,6 +10,7 @@ import threading
 sys.dont_write_bytecode = True
 
 from clients import Polling, writing
+from relay import Relay
 from runner import BUILD, main, same
 from serving import has, options, status, with_server
 
@@ -47,41 +46,28 @@ class Monitor:
         return self.call("peek", name, value, ctypes.c_size_t(room), ctypes.byref(size)) or value.raw[:size.value]
 
 
-class Relay:
+class Tap(Relay):
     """Counts the bytes of replies. With `legacy`, it hides the fields that servers before 0.3.0 do not have.
-    If `fault` is set, the relay calls it with the client's socket instead of forwarding the next query."""
+    If `fault` is set, its result replaces the next query."""
 
     def __init__(self, server, legacy=False):
-        self.listener = socket.create_server(("127.0.0.1", 0))
-        self.endpoint = f"tcp://127.0.0.1:{self.listener.getsockname()[1]}"
         self.legacy, self.fault, self.reply_bytes = legacy, None, 0
-        threading.Thread(target=self.accept, args=(server.port,), daemon=True).start()
+        super().__init__(server.tcp, requests=self.request, replies=self.reply)
 
-    def accept(self, port):
-        with contextlib.suppress(ConnectionError):
-            while True:
-                self.client = self.listener.accept()[0]
-                server = socket.create_connection(("127.0.0.1", port))
-                for ends in (self.client, server), (server, self.client):
-                    threading.Thread(target=self.copy, args=ends, daemon=True).start()
+    def hide(self, data):
+        for key in (b'"query"', b'"peek"', b'"queue_bytes"') * self.legacy:
+            data = data.replace(key, key.upper())
+        return data
 
-    def copy(self, source, target):
-        with contextlib.suppress(OSError):
-            target.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-            while data := source.recv(65536):
-                if self.fault and b'"query"' in data:
-                    fault, self.fault = self.fault, None
-                    fault(source)
-                    continue
-                for key in (b'"query"', b'"peek"', b'"queue_bytes"') * self.legacy:
-                    data = data.replace(key, key.upper())
-                self.reply_bytes += len(data) * (target is self.client)
-                target.sendall(data)
-            target.shutdown(socket.SHUT_RDWR)
+    def request(self, data):
+        if self.fault and b'"query"' in data:
+            fault, self.fault = self.fault, None
+            return fault()
+        return self.hide(data)
 
-
-def cut(connection):
-    connection.shutdown(socket.SHUT_RDWR)
+    def reply(self, data):
+        self.reply_bytes += len(data)
+        return self.hide(data)
 
 
 def hold(server, **values):
@@ -97,7 +83,7 @@ def evict(server, name):
 
 
 def test_locked_reports_any_owner(server):
-    monitors = [Monitor(Relay(server, legacy).endpoint, ASYNC_EXIT) for legacy in (False, True)]
+    monitors = [Monitor(Tap(server, legacy).endpoint, ASYNC_EXIT) for legacy in (False, True)]
     for owner in monitors:
         same([monitor.locked() for monitor in monitors], [False, False])
         same(owner.call("enter"), None)
@@ -107,7 +93,7 @@ def test_locked_reports_any_owner(server):
 
 @options("--record", "FOLDER/record")
 def test_peek_returns_only_the_written_value(server):
-    relay = Relay(server)
+    relay = Tap(server)
     monitor = Monitor(relay.endpoint)
     same(monitor.peek(), "ENOENT")
     owner = hold(server, v=b"a\0b", empty=b"", largest=b"x" * 4096, larger=b"x" * 4097, deleted=b"1")
@@ -142,7 +128,7 @@ def test_a_loan_is_not_recalled(server):
 
 
 def test_an_older_server_keeps_the_connection(server):
-    monitor = Monitor(Relay(server, legacy=True).endpoint)
+    monitor = Monitor(Tap(server, legacy=True).endpoint)
     for _ in range(CALLS):
         same((monitor.locked(), monitor.peek()), (False, "ENOTSUP"))
     has(status(server)["received"], HELLO=1, CHECK=CALLS)
@@ -150,19 +136,19 @@ def test_an_older_server_keeps_the_connection(server):
 
 @RESUMES
 def test_a_query_survives_a_reconnect_to_any_version(server):
-    relay = Relay(server)
+    relay = Tap(server)
     monitor = Monitor(relay.endpoint)
     with hold(server, v=b"1"):
         for legacy, query, expected in ((False, monitor.peek, b"1"), (True, monitor.locked, True), (True, monitor.locked, True),
                                         (False, monitor.locked, True), (True, monitor.peek, "ENOTSUP")):
-            relay.legacy, relay.fault = legacy, cut
+            relay.legacy, relay.fault = legacy, lambda: None  # closes the connection
             same(query(), expected)
     has(status(server), resumed=5)
 
 
 def test_a_lost_session_is_reported(server):
     for legacy, query in (False, Monitor.locked), (False, Monitor.peek), (True, Monitor.locked):
-        monitor = Monitor(Relay(server, legacy).endpoint, process_id=b"ann")
+        monitor = Monitor(Tap(server, legacy).endpoint, process_id=b"ann")
         evict(server, "ann")
         same((query(monitor), monitor.peek(), monitor.call("last_result")), ("ESTALE",) * 3)
 
@@ -170,11 +156,11 @@ def test_a_lost_session_is_reported(server):
 @RESUMES
 def test_an_interrupted_query_is_not_resent(server):
     signal.signal(signal.SIGUSR1, lambda *_: None)
-    relay = Relay(server)
+    relay = Tap(server)
     monitor = Monitor(relay.endpoint, INTERRUPTIBLE)
-    relay.fault = lambda _: signal.pthread_kill(threading.main_thread().ident, signal.SIGUSR1)
+    relay.fault = lambda: signal.pthread_kill(threading.main_thread().ident, signal.SIGUSR1) or b""
     same(monitor.locked(), "EINTR")
-    cut(relay.client)
+    relay.disconnect()
     same((monitor.call("enter"), monitor.locked()), (None, True))
     has(status(server)["received"], CHECK=1)
 

@@ -20,9 +20,9 @@ from ctypes import byref, c_void_p
 
 sys.dont_write_bytecode = True
 
+from relay import Relay
 from runner import BUILD, Skip, main, same, until
 from serving import WAY, Kept, own_sockets, status, with_server
-from slow_relay import Relay
 
 from dmonitor._library import Options, library
 

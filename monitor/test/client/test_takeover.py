@@ -19,9 +19,9 @@ sys.dont_write_bytecode = True
 import etcds
 from clients import Polling, Push
 from programs import WAYS, at, need_ipv6, with_programs
+from relay import Relay
 from runner import BUILD, main, same, until
 from serving import has
-from slow_relay import Relay
 
 from dmonitor._library import Options
 

@@ -6,7 +6,6 @@ import json
 import os
 import select
 import signal
-import socket
 import socketserver
 import sys
 import threading
@@ -17,6 +16,7 @@ sys.dont_write_bytecode = True
 
 from clients import Copy, Polling, Push, Queue, writing
 from etcds import Etcd, encode, need_etcd
+from relay import Relay
 from runner import main, same, until
 from serving import has, with_server
 
@@ -329,33 +329,11 @@ def test_a_refused_renewal_is_told_in_etcds_words(_):
         same(etcd.servers[0].stderr.readline().endswith("etcdserver: no leader\n"), True)
 
 
-class Cut:
-    """A way to a port that can be cut: connections stay, and nothing comes through any more."""
-
-    def __init__(self, port):
-        self.port, self.open = port, True
-        self.socket = socket.create_server(("127.0.0.1", 0))
-        threading.Thread(target=self.accept, daemon=True).start()
-
-    def accept(self):
-        while True:
-            near = self.socket.accept()[0]
-            far = socket.create_connection(("127.0.0.1", self.port))
-            for pair in (near, far), (far, near):
-                threading.Thread(target=self.forward, args=pair, daemon=True).start()
-
-    def forward(self, come_from, to):
-        while data := come_from.recv(65536):
-            if self.open:
-                to.sendall(data)
-        to.close()
-
-
 def test_nothing_is_lost_by_what_can_happen(_):
     """Three members and three servers. Each item comes once, in order, and tokens rise, whoever ends, hangs or is cut off."""
     with Etcd(members=3, servers=3) as etcd:
-        cut = Cut(etcd.ports[1])
-        etcd.start(0, "--journal", f"etcd://127.0.0.1:{cut.socket.getsockname()[1]}/test")
+        relay = Relay(f"tcp://127.0.0.1:{etcd.ports[1]}")
+        etcd.start(0, "--journal", f"etcd://127.0.0.1:{relay.port}/test")
         etcd.serves(0)
         for number in 1, 2:
             etcd.start(number)
@@ -389,10 +367,10 @@ def test_nothing_is_lost_by_what_can_happen(_):
             return next((number for number, server in enumerate(etcd.servers) if server.stdout in says), None)
 
         goes_on()
-        cut.open = False
+        relay.silent = True
         same("clients get no replies" in etcd.servers[0].stderr.readline(), True)
         goes_on()
-        cut.open = True
+        relay.silent = False
         same(etcd.servers[0].wait(20), 1, "who was cut off leads no more")
         etcd.start(0)
         until(lambda: leader() is not None, "one leads")

@@ -12,9 +12,10 @@ sys.dont_write_bytecode = True
 
 from clients import Polling, writing
 from guarded import ALL, USER, Guarded, reply_to
+from relay import Relay
 from runner import BUILD, main, same, until
 from serving import has, with_server
-from test_operator import command, numbers, relay, said
+from test_operator import command, numbers, said
 
 ADDRESS = r"127\.0\.0\.1:\d+"
 PATIENT = "--resume-ms", "60000"
@@ -151,7 +152,7 @@ def test_one_monitor_is_inspected_without_listing_all(server):
     client.do("WAIT", "c", "ready")
     client.enter("semaphore:s")
     client.exit("semaphore:s", **writing({"permits": numbers(3), "seats": numbers(1000), "1000": numbers(1, 2)}))
-    strict = relay(server, lambda data: data.replace(b'"LIST"', b'"LOST"'))
+    strict = Relay(server.tcp, requests=lambda data: data.replace(b'"LIST"', b'"LOST"'))
     same(re.findall("which is waiting (.*)", said(strict, "show", "a")), ["for b, held by c0002", "on condition ready of c"])
     same("holds 2, waits for 0  c0000" in said(strict, "show", "semaphore:s"), True)
     same(said(strict, "show", "unused", exit_status=1), "Monitor unused is not in use.\n")
@@ -163,7 +164,7 @@ def test_one_monitor_is_inspected_without_listing_all(server):
 
 def test_a_server_without_views(server):
     connections = enter_all(server, [(1, "a"), (2, "b"), (1, "b")])
-    old = relay(server, lambda data: data.replace(b'"view"', b'"vie_"'))
+    old = Relay(server.tcp, requests=lambda data: data.replace(b'"view"', b'"vie_"'))
     done = command(old, "clients")
     same((done.returncode, done.stdout, "upgrade it to 0.3.0" in done.stderr), (1, "", True))
     same("which is waiting for b, held by c0002" in said(old, "show", "a"), True)

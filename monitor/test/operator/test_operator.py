@@ -4,19 +4,16 @@ import hashlib
 import json
 import os
 import re
-import select
 import signal
-import socket
 import subprocess
 import sys
-import threading
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
-from types import SimpleNamespace
 
 sys.dont_write_bytecode = True
 
 from clients import Polling, Push, writing
+from relay import Relay
 from runner import BUILD, main, same, until
 from serving import has, options, status, with_server
 
@@ -280,30 +277,6 @@ def test_variables_are_read_and_written(server):
     same((none.returncode, none.stderr), (1, "dmonitor: m has no variable none\n"))
 
 
-def relay(server, edit):
-    """Returns a stand-in for the server that forwards edit(data) for the data that clients send."""
-    listener = socket.create_server(("127.0.0.1", 0))
-
-    def forward(client):
-        with client, socket.create_connection(("127.0.0.1", server.port)) as upstream:
-            try:
-                while True:
-                    source = select.select([client, upstream], [], [])[0][0]
-                    data = source.recv(1 << 16)
-                    if not data:
-                        return
-                    (upstream if source is client else client).sendall(edit(data) if source is client else data)
-            except ConnectionError:
-                pass
-
-    def accept():
-        while True:
-            threading.Thread(target=forward, args=(listener.accept()[0],), daemon=True).start()
-
-    threading.Thread(target=accept, daemon=True).start()
-    return SimpleNamespace(tcp=f"tcp://127.0.0.1:{listener.getsockname()[1]}")
-
-
 def abandon(server, monitor, values):
     with Polling(server.tcp, "crashed") as client:
         client.enter(monitor)
@@ -443,7 +416,7 @@ def test_set_and_unset_leave_abandoned_for_the_next_owner(server):
 
 
 def test_variables_are_read_from_an_older_server(server):
-    older = relay(server, lambda data: data.replace(b'"values_of"', b'"unknown__"'))
+    older = Relay(server.tcp, requests=lambda data: data.replace(b'"values_of"', b'"unknown__"'))
     for monitor, values in INSPECTED.items():
         abandon(server, monitor, values)
     inspect_all(older)
@@ -475,7 +448,7 @@ def test_set_and_unset_give_up_on_a_held_monitor(server):
 def test_timeout_limits_the_wait_for_a_silent_server(server):
     """Each relay forwards nothing that contains its text. Without --timeout, `set` would wait for the whole lease."""
     def without(text):
-        return relay(server, lambda data: b"" if text in data else data)
+        return Relay(server.tcp, requests=lambda data: b"" if text in data else data)
 
     deaf = without(b"STATUS"), without(b"LIST"), without(b"EVICT"), without(b"EXIT")
     cases = [(deaf[0], words, "did not reply within 1 s") for words in (["ping"], ["metrics"], ["get", "m"], ["show", "m"])]

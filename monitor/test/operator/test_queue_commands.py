@@ -11,9 +11,10 @@ from subprocess import PIPE
 sys.dont_write_bytecode = True
 
 from clients import Push, Queue
+from relay import Relay
 from runner import BUILD, main, same, until
 from serving import has, options, queue_status, status, with_server
-from test_operator import command, logged, relay, said
+from test_operator import command, logged, said
 
 MIB = 1 << 20
 
@@ -281,7 +282,7 @@ def test_all_of_many_queues_are_listed(server):
 
 
 def test_an_older_server_is_reported(server):
-    older = relay(server, lambda data: data.replace(b'"QUEUES"', b'"ABSENT"'))
+    older = Relay(server.tcp, requests=lambda data: data.replace(b'"QUEUES"', b'"ABSENT"'))
     fails(older, "queues", 1, "does not support queues")
     said(older, "list")
 
@@ -289,7 +290,8 @@ def test_an_older_server_is_reported(server):
 def test_timeout_limits_every_wait(server):
     """Each relay drops one action. Only a starved machine fails to reach the server in time in the last two cases."""
     def exit_status(action, words):
-        return command(relay(server, lambda data: b"" if action in data else data), "--timeout", "0.05", *words.split()).returncode
+        relay = Relay(server.tcp, requests=lambda data: b"" if action in data else data)
+        return command(relay, "--timeout", "0.05", *words.split()).returncode
 
     cases = {b"OPEN": "put q a", b"PUT": "put q a", b"TAKE": "take q --follow", b"RETRY": "retry q", b"DISCARD": "discard other",
              b"JOIN": "join q", b"failed": "take q --failed --peek"}

@@ -1,20 +1,18 @@
 """Tests of `dmonitor run`, the lock for shell scripts."""
-import contextlib
 import fcntl
 import os
 import pty
 import select
 import signal
-import socket
 import subprocess
 import sys
 import termios
-import threading
 from concurrent.futures import ThreadPoolExecutor
 from types import SimpleNamespace
 
 sys.dont_write_bytecode = True
 
+from relay import Relay
 from runner import BUILD, Skip, main, same, until
 from serving import options, status, with_server
 
@@ -34,42 +32,6 @@ def said(server, *words, exit_status=0, **how):
 
 def in_line(server, monitor, count=1):
     until(lambda: status(server, monitor)["line_length"] == count, f"{count} in line for {monitor}")
-
-
-class Relay:
-    """A TCP proxy that can drop all data (`silent`) or all connections (`cut`, `down`)."""
-
-    def __init__(self, server):
-        self.port, self.silent, self.down, self.sockets, self.refused = server.port, False, False, [], 0
-        self.listener = socket.create_server(("127.0.0.1", 0))
-        self.tcp = f"tcp://127.0.0.1:{self.listener.getsockname()[1]}"
-        threading.Thread(target=self.accept, daemon=True).start()
-
-    def accept(self):
-        while True:
-            near = self.listener.accept()[0]
-            if self.down:
-                near.close()
-                self.refused += 1
-                continue
-            far = socket.create_connection(("127.0.0.1", self.port))
-            self.sockets += [near, far]
-            for ends in (near, far), (far, near):
-                threading.Thread(target=self.copy, args=ends, daemon=True).start()
-
-    def copy(self, source, target):
-        with contextlib.suppress(OSError):
-            while data := source.recv(65536):
-                if not self.silent:
-                    target.sendall(data)
-            if not self.silent:
-                target.shutdown(socket.SHUT_RDWR)
-
-    def cut(self):
-        self.down = True
-        for each in self.sockets:
-            with contextlib.suppress(OSError):
-                each.shutdown(socket.SHUT_RDWR)
 
 
 class Job:
@@ -123,12 +85,13 @@ def test_the_command_is_gone_before_the_lease_expires(server):
     stops = {"holder": ["holder"], "group": ["group"], "all": ["guard", "holder", "starter"]}
 
     def scenario(fault):
-        relay = Relay(server)
+        relay = Relay(server.tcp)
         job = stubborn(server, fault, "--lease", "2", "--kill-after", "60" if fault == "patient" else "0.5", via=relay)
         if fault in stops:
             job.send(signal.SIGSTOP, *stops[fault])
         elif fault == "tunnel":
-            relay.cut()
+            relay.down = True
+            relay.disconnect()
         else:
             relay.silent = True
         same(successor(server, fault), ["1"], fault)
@@ -153,7 +116,7 @@ print("ready", flush=True)
 sys.stdin.read()"""
 
     def scenario(name):
-        relay = Relay(server)
+        relay = Relay(server.tcp)
         with subprocess.Popen(["unshare", "-Urmpf", "sh", "-c", setups[name] + '; "$@"; exit $?', "-", TOOL, "--server", relay.tcp,
                                "run", "--lease", "2", name, sys.executable, "-S", "-c", script, os.path.join(server.folder, name)],
                               stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as process:
@@ -193,7 +156,7 @@ def test_a_run_that_is_stopped_in_the_entry_queue_passes_the_monitor_on(server):
 
 
 def test_an_unconfirmed_release_causes_a_warning(server):
-    relay = Relay(server)
+    relay = Relay(server.tcp)
     job = Job(relay, "--lease", "2", "m", "sh", "-c", "echo $PPID; exec cat")
     relay.silent = True
     code, _, errors = job.finish()
@@ -222,9 +185,10 @@ def test_a_revoked_key_is_named_as_the_cause_of_a_loss(server):
 
 
 def test_a_short_outage_disturbs_neither_the_command_nor_its_release(server):
-    relay = Relay(server)
+    relay = Relay(server.tcp)
     job = Job(relay, "m", "sh", "-c", "echo $PPID; read line; echo $line")
-    relay.cut()
+    relay.down = True
+    relay.disconnect()
     until(lambda: relay.refused >= 3, "dmonitor tries to reconnect")
     same(said(server, "run", "--try", "m", "true", exit_status=1), "")
     print("alive", file=job.process.stdin, flush=True)
@@ -255,7 +219,7 @@ def test_the_command_does_not_outlive_all_processes_of_run(server):
 
 
 def test_behind_a_proxy_a_crash_is_reported_without_waiting_for_the_lease(server):
-    job = stubborn(server, "m", "--lease", "3600", "--kill-after", "0", via=Relay(server))
+    job = stubborn(server, "m", "--lease", "3600", "--kill-after", "0", via=Relay(server.tcp))
     job.send(signal.SIGKILL, "guard")
     same(successor(server, "m"), ["1"])
     job.finish()

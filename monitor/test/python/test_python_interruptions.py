@@ -11,8 +11,8 @@ import time
 
 sys.dont_write_bytecode = True
 
+from relay import Relay
 from runner import main, same, until
-from slow_relay import Relay
 from serving import options, status, with_server
 from test_python import dmonitor, held, waits
 from test_python_work_queue import background, raises

@@ -18,10 +18,10 @@
 
 #include <cjson/cJSON.h>
 #include <cmocka.h>
-#include <zmq.h>
 
 #include "sim/process/server_process.h"
 #include "monitor/base/clock.h"
+#include "status.h"
 
 static struct server_process *server;
 
@@ -91,58 +91,6 @@ dmonitor *live_open(dmonitor_session *session, const char *name, unsigned flags)
 
 	assert_int_equal(dmonitor_open(session, name, flags, &monitor), 0);
 	return monitor;
-}
-
-/* Ask STATUS, on ${monitor} unless that is NULL; the answer is to be deleted. */
-static cJSON *ask_status(const char *endpoint, const char *monitor)
-{
-	void *context = zmq_ctx_new();
-	void *socket = zmq_socket(context, ZMQ_REQ);
-	const int linger = 0, limit_ms = 10000;
-	char request[256];
-	zmq_msg_t answer;
-	cJSON *decoded;
-	sigset_t alarm, before;
-
-	/* A test's timer would make any of these calls fail with EINTR, and an interrupted
-	 * zmq_ctx_term() leaves libzmq's threads running. */
-	sigemptyset(&alarm);
-	sigaddset(&alarm, SIGALRM);
-	pthread_sigmask(SIG_BLOCK, &alarm, &before);
-	snprintf(request, sizeof(request), "{\"action\":\"STATUS\"%s%s%s}",
-	         monitor == NULL ? "" : ",\"monitor_name\":\"", monitor == NULL ? "" : monitor,
-	         monitor == NULL ? "" : "\"");
-	zmq_setsockopt(socket, ZMQ_LINGER, &linger, sizeof(linger));
-	zmq_setsockopt(socket, ZMQ_RCVTIMEO, &limit_ms, sizeof(limit_ms));
-	assert_int_equal(zmq_connect(socket, endpoint), 0);
-	assert_true(zmq_send(socket, request, strlen(request), 0) > 0);
-	zmq_msg_init(&answer);
-	assert_true(zmq_msg_recv(&answer, socket, 0) > 0);
-	decoded = cJSON_ParseWithLength(zmq_msg_data(&answer), zmq_msg_size(&answer));
-	zmq_msg_close(&answer);
-	zmq_close(socket);
-	zmq_ctx_term(context);
-	pthread_sigmask(SIG_SETMASK, &before, NULL);
-	assert_non_null(decoded);
-	return decoded;
-}
-
-/* The counter ${word} of ${group}; without a word all of them, less ${left_out} and ${and_out}. */
-static int64_t counted(const char *endpoint, const char *group, const char *word,
-                       const char *left_out, const char *and_out)
-{
-	cJSON *status = ask_status(endpoint, NULL);
-	const cJSON *counter;
-	int64_t sum = 0;
-
-	cJSON_ArrayForEach (counter, cJSON_GetObjectItemCaseSensitive(status, group)) {
-		if (word == NULL ? strcmp(counter->string, left_out) != 0 &&
-		                       strcmp(counter->string, and_out) != 0
-		                 : strcmp(counter->string, word) == 0)
-			sum += (int64_t)counter->valuedouble;
-	}
-	cJSON_Delete(status);
-	return sum;
 }
 
 int64_t live_received(const char *endpoint, const char *action)

@@ -5,13 +5,12 @@ import socket
 import subprocess
 import sys
 import tempfile
-import types
 
 sys.dont_write_bytecode = True
 
 from joining import Program, Server, no_program_left, until
+from relay import Relay
 from runner import BUILD, Skip, main
-from slow_relay import Relay
 from test_joined import Harness, at_work, join, join_all
 
 SHORT = "duration = 200 ms\nwarmup_time = 100 ms\ninterval = 50 ms\ndrain = 10 s\n"
@@ -117,17 +116,11 @@ def test_a_run_of_items_has_a_task_that_released_workers_accept():
         assert version == "performance_test 2" and {line.split(" = ")[0] for line in lines} <= released, lines
 
 
-class Misdirection(Relay):
-    """Lets a locker enter another monitor than it asks for, as if the lock excluded nobody."""
-
-    def __init__(self, endpoint, number):
-        self.name = b"/monitor.%d" % number
-        super().__init__(endpoint)
-
-    async def _forward(self, reader, writer):
-        async def read(size):
-            return (await reader.read(size)).replace(b"/monitor.0", self.name)
-        await super()._forward(types.SimpleNamespace(read=read), writer)
+def misdirect(endpoint, number):
+    """A relay through which a locker enters another monitor than it asks for, as if the lock excluded nobody."""
+    def rename(data):
+        return data.replace(b"/monitor.0", b"/monitor.%d" % number)
+    return Relay(endpoint, requests=rename, replies=rename)
 
 
 def test_a_lock_that_excludes_nobody_fails_the_audit():
@@ -135,7 +128,7 @@ def test_a_lock_that_excludes_nobody_fails_the_audit():
     # Without `resume`, the server would wait for the leases of the workers behind the relays.
     with Harness(keys + "resume = 100 ms\n", "--no-plots") as harness:
         endpoint = lockers_endpoint(harness)
-        workers = [join(Misdirection(endpoint, number).endpoint, "locker") for number in range(9)]
+        workers = [join(misdirect(endpoint, number).endpoint, "locker") for number in range(9)]
         harness.program.ends(1, "violations of mutual exclusion")
         assert harness.rows()[0]["audit"] == "violated"
         for worker in workers:

@@ -1,0 +1,70 @@
+/* status.h: STATUS requests, for the server fixtures of the library's and the buffer's tests. */
+#ifndef DMONITOR_TEST_STATUS_H
+#define DMONITOR_TEST_STATUS_H
+
+#include <setjmp.h>
+#include <signal.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <string.h>
+
+#include <cjson/cJSON.h>
+#include <cmocka.h>
+#include <zmq.h>
+
+/* Request STATUS, of ${monitor} unless it is NULL. The caller deletes the reply. */
+static inline cJSON *ask_status(const char *endpoint, const char *monitor)
+{
+	void *context = zmq_ctx_new();
+	void *socket = zmq_socket(context, ZMQ_REQ);
+	const int linger = 0, limit_ms = 10000;
+	char request[256];
+	zmq_msg_t answer;
+	cJSON *decoded;
+	sigset_t alarm, before;
+
+	/* A test's timer would make any of these calls fail with EINTR, and an interrupted
+	 * zmq_ctx_term() leaves libzmq's threads running. */
+	sigemptyset(&alarm);
+	sigaddset(&alarm, SIGALRM);
+	pthread_sigmask(SIG_BLOCK, &alarm, &before);
+	snprintf(request, sizeof(request), "{\"action\":\"STATUS\"%s%s%s}",
+	         monitor == NULL ? "" : ",\"monitor_name\":\"", monitor == NULL ? "" : monitor,
+	         monitor == NULL ? "" : "\"");
+	zmq_setsockopt(socket, ZMQ_LINGER, &linger, sizeof(linger));
+	zmq_setsockopt(socket, ZMQ_RCVTIMEO, &limit_ms, sizeof(limit_ms));
+	assert_int_equal(zmq_connect(socket, endpoint), 0);
+	assert_true(zmq_send(socket, request, strlen(request), 0) > 0);
+	zmq_msg_init(&answer);
+	assert_true(zmq_msg_recv(&answer, socket, 0) > 0);
+	decoded = cJSON_ParseWithLength(zmq_msg_data(&answer), zmq_msg_size(&answer));
+	zmq_msg_close(&answer);
+	zmq_close(socket);
+	zmq_ctx_term(context);
+	pthread_sigmask(SIG_SETMASK, &before, NULL);
+	assert_non_null(decoded);
+	return decoded;
+}
+
+/* The counter ${word} of ${group}. If ${word} is NULL, the sum of all but two counters. */
+static inline int64_t counted(const char *endpoint, const char *group, const char *word,
+                              const char *left_out, const char *and_out)
+{
+	cJSON *status = ask_status(endpoint, NULL);
+	const cJSON *counters = cJSON_GetObjectItemCaseSensitive(status, group), *counter;
+	int64_t sum = 0;
+
+	assert_non_null(counters);
+	cJSON_ArrayForEach (counter, counters) {
+		if (word == NULL ? strcmp(counter->string, left_out) != 0 &&
+		                       strcmp(counter->string, and_out) != 0
+		                 : strcmp(counter->string, word) == 0)
+			sum += (int64_t)counter->valuedouble;
+	}
+	cJSON_Delete(status);
+	return sum;
+}
+
+#endif
