@@ -6,6 +6,8 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
@@ -15,14 +17,23 @@
 #include "monitor/wire/bytes.h"
 #include "monitor/wire/socket_address.h"
 #include "monitor/wire/zmtp.h"
-#include "client_dial.h"
+#include "client_address.h"
+#include "client_socket.h"
+
+enum dial_state { DIAL_LOOKS_UP, DIAL_CONNECTS, DIAL_CONNECTED, DIAL_FAILED };
+
+struct dial {
+	enum dial_state state;
+	struct dmonitor_address *where;
+	struct dmonitor_socket socket;
+};
 
 enum phase { DIALLING, GREETING, OPEN };
 
 struct plain {
 	struct dmonitor_link link;
 	enum phase phase;
-	struct dmonitor_dial dial; /* whose socket is the connection's */
+	struct dial dial; /* whose socket is the connection's */
 	bool greeted;
 	bool careful;       /* it has not said all of its greeting until then */
 	bool news;          /* the connection has been made: what could not be sent now can */
@@ -48,6 +59,86 @@ enum { WAIT_S = 1 };
  * end has greeted. */
 enum { VERSION_BYTES = 11 };
 
+/* A port of this machine at which nobody listens may be the one that the socket itself got. */
+static bool is_with_itself(int fd)
+{
+	struct sockaddr_storage near = { .ss_family = AF_UNSPEC }, far = { .ss_family = AF_UNSPEC };
+	socklen_t near_bytes = sizeof(near), far_bytes = sizeof(far);
+
+	return getsockname(fd, (struct sockaddr *)&near, &near_bytes) == 0 &&
+	       getpeername(fd, (struct sockaddr *)&far, &far_bytes) == 0 &&
+	       near.ss_family != AF_UNIX && near_bytes == far_bytes &&
+	       memcmp(&near, &far, near_bytes) == 0;
+}
+
+/* Begin to connect to ${address}: 0; or why that cannot be, and could not be a moment later. */
+static int connect_to(struct dial *dial, const struct addrinfo *address)
+{
+	static const int one = 1;
+	int result = dmonitor_socket_open(&dial->socket, address->ai_family);
+
+	dial->state = DIAL_FAILED;
+	if (result != 0)
+		return result;
+	if (address->ai_family != AF_UNIX) {
+		setsockopt(dial->socket.fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof(one));
+		setsockopt(dial->socket.fd, SOL_SOCKET, SO_KEEPALIVE, &one, sizeof(one));
+	} else {
+		dmonitor_socket_autobind(dial->socket.fd);
+	}
+	if (connect(dial->socket.fd, address->ai_addr, address->ai_addrlen) == 0) {
+		dial->state = DIAL_CONNECTED;
+		return 0;
+	}
+	result = errno;
+	if (result == EINPROGRESS) {
+		dial->state = DIAL_CONNECTS;
+		return 0;
+	}
+	dmonitor_socket_close(&dial->socket);
+	dmonitor_address_blame(dial->where, result);
+	return result == EACCES || result == EPERM ? result : 0;
+}
+
+/* 0; or why there can be no connection: no descriptor, no thread, no permission. */
+static int dial_begin(struct dial *dial, struct dmonitor_address *where)
+{
+	const int result = dmonitor_address_seek(where);
+	const struct addrinfo *address = dmonitor_address_found(where);
+
+	*dial = (struct dial){ .state = DIAL_LOOKS_UP, .where = where, .socket.fd = -1 };
+	return result == 0 && address != NULL ? connect_to(dial, address) : result;
+}
+
+/* The descriptor and events to poll. Call dial_go_on() when the descriptor is ready. */
+static int dial_fd(const struct dial *dial, short *events)
+{
+	*events = dial->state == DIAL_LOOKS_UP ? POLLIN : POLLOUT;
+	return dial->state == DIAL_LOOKS_UP ? dmonitor_address_fd(dial->where) : dial->socket.fd;
+}
+
+static void dial_go_on(struct dial *dial)
+{
+	int error = 0;
+	socklen_t size_bytes = sizeof(error);
+
+	if (dial->state == DIAL_LOOKS_UP) {
+		const struct addrinfo *address = dmonitor_address_found(dial->where);
+
+		if (address == NULL || connect_to(dial, address) != 0)
+			dial->state = DIAL_FAILED;
+		return;
+	}
+	getsockopt(dial->socket.fd, SOL_SOCKET, SO_ERROR, &error, &size_bytes);
+	if (error == 0 && is_with_itself(dial->socket.fd))
+		error = ECONNREFUSED;
+	dial->state = error == 0 ? DIAL_CONNECTED : DIAL_FAILED;
+	if (error == 0)
+		return;
+	dmonitor_address_blame(dial->where, error);
+	dmonitor_socket_close(&dial->socket);
+}
+
 /* Say the greeting's bytes from ${from} to ${to}, and what we are if that is its end. */
 static void greet(struct plain *plain, size_t from, size_t to)
 {
@@ -65,11 +156,11 @@ static void greet(struct plain *plain, size_t from, size_t to)
 /* Dialling has come this far. */
 static void note_dialled(struct plain *plain)
 {
-	if (plain->dial.state == DMONITOR_CONNECTED) {
+	if (plain->dial.state == DIAL_CONNECTED) {
 		plain->careful = dmonitor_address_was_cut(plain->dial.where);
 		greet(plain, 0, plain->careful ? VERSION_BYTES : ZMTP_GREETING_BYTES);
 	} else {
-		plain->ended = plain->dial.state == DMONITOR_FAILED;
+		plain->ended = plain->dial.state == DIAL_FAILED;
 	}
 }
 
@@ -95,7 +186,7 @@ static int open_plain(struct dmonitor_address *where, struct dmonitor_link **lin
 		return ENOMEM;
 	made->link.way = &dmonitor_way_plain;
 	made->alive_ns = dmonitor_clock_now_ns();
-	result = dmonitor_dial_begin(&made->dial, where);
+	result = dial_begin(&made->dial, where);
 	if (result != 0) {
 		close_plain(&made->link);
 		return result;
@@ -326,7 +417,7 @@ static int event_fd(const struct dmonitor_link *link, short *events)
 	if (plain->ended)
 		return -1;
 	if (plain->phase == DIALLING)
-		return dmonitor_dial_fd(&plain->dial, events);
+		return dial_fd(&plain->dial, events);
 	*events = POLLRDHUP;
 	if (plain->phase == GREETING)
 		*events |= POLLIN;
@@ -363,7 +454,7 @@ static int take_news(struct plain *plain, struct dmonitor_reply *reply)
 static void go_on(struct plain *plain, short events)
 {
 	if (plain->phase == DIALLING) {
-		dmonitor_dial_go_on(&plain->dial);
+		dial_go_on(&plain->dial);
 		note_dialled(plain);
 	} else if (events == 0) {
 		plain->ended = true;

@@ -5,7 +5,7 @@
  *
  * A worker may be killed between any two stores, and its replacement continues with what it finds
  * in the shared memory. An operation is logged by one store, and the buffer's watch shows how far
- * the next one got. With a queue, a call is logged before it starts (sim/audit/actor_batch.c).
+ * the next one got. With a queue, a call is logged before it starts (sim/audit/actor.c).
  */
 #ifndef PERF_ROUNDS_H
 #define PERF_ROUNDS_H

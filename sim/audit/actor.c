@@ -1,11 +1,138 @@
 /* actor.c: one operation. Nothing here allocates, prints or locks, but for what the port does: that
- * is what is measured. */
+ * is what is measured. In a log with doubts, a batch call is recorded as uncertain before it
+ * starts, so the log is valid whenever the process is killed. */
 #include "actor.h"
 
 #include <errno.h>
+#include <string.h>
 
 #include "monitor/base/clock.h"
-#include "actor_batch.h"
+
+static void set_doubts(struct audit_log *log, size_t first, size_t count, enum audit_doubt doubt)
+{
+	if (log->doubts != NULL)
+		memset(log->doubts + first, (int)doubt, count);
+}
+
+static void count_transfers(struct audit_log *log, size_t count)
+{
+	__atomic_store_n(&log->transfers, log->transfers + count, __ATOMIC_RELAXED);
+}
+
+/* A lost session is expected where the log can describe its consequences. */
+static int tolerate(const struct actor *actor, int error)
+{
+	return actor->log->doubts != NULL && (error == ECONNABORTED || error == ESTALE) ? 0 : error;
+}
+
+/* Log the first ${count} items of the batch, from entry ${first} on. */
+static void log_puts(struct actor *actor, size_t first, size_t count, enum audit_doubt doubt)
+{
+	struct audit_log *log = actor->log;
+
+	for (size_t i = 0; log->entries != NULL && i < count; i++)
+		log->entries[first + i] =
+		    (struct audit_entry){ actor->items[i].token, actor->number,
+			                  log->first_number + (uint32_t)(first + i) };
+	set_doubts(log, first, count, doubt);
+	if (first + count > log->count)
+		__atomic_store_n(&log->count, first + count, __ATOMIC_RELEASE);
+}
+
+static int actor_batch_put(struct actor *actor)
+{
+	struct audit_log *log = actor->log;
+	const size_t first = log->count, count = actor->count;
+	const bool mark = actor_marked(actor);
+
+	if (!mark && log->entries != NULL && count > log->room - first)
+		return EOVERFLOW;
+	for (size_t i = 0; i < count; i++)
+		actor->items[i] =
+		    (struct bounded_buffer_item){ .bytes = actor->bytes + i * actor->item_bytes,
+			                          .size_bytes = actor->item_bytes };
+	if (!mark && log->doubts != NULL)
+		log_puts(actor, first, count, AUDIT_UNKNOWN);
+	count_transfers(log, count);
+	actor->count = 0;
+	const int error =
+	    actor->port.put_many(actor->port.context, actor->items, count, &actor->count);
+
+	actor->end_ns = dmonitor_clock_now_ns();
+	if (mark)
+		log->marks++;
+	else
+		log_puts(actor, first, actor->count, AUDIT_CERTAIN);
+	return tolerate(actor, error);
+}
+
+static void doubt_held(struct actor *actor, enum audit_doubt doubt)
+{
+	if (actor->held > 0)
+		set_doubts(actor->log, actor->held_from, actor->log->count - actor->held_from,
+		           doubt);
+}
+
+/* The call that carried the acknowledgement has returned ${error}. */
+static void end_ack(struct actor *actor, int error)
+{
+	if (error == 0 || error == ESTALE)
+		doubt_held(actor, error == 0 ? AUDIT_CERTAIN : AUDIT_RESERVED);
+	actor->held = 0;
+}
+
+int actor_ack(struct actor *actor)
+{
+	if (actor->held == 0)
+		return 0;
+	doubt_held(actor, AUDIT_UNCONFIRMED);
+	const int error = actor->port.ack(actor->port.context, actor->items, actor->held);
+
+	end_ack(actor, error);
+	return tolerate(actor, error);
+}
+
+static int log_get(struct actor *actor, const struct bounded_buffer_item *got)
+{
+	struct audit_log *log = actor->log;
+
+	if (got->size_bytes != actor->item_bytes ||
+	    item_read(got->bytes, got->size_bytes, &actor->item) != 0)
+		return EPROTO;
+	if (actor->item.producer == ITEM_MARK) {
+		log->marks++;
+		actor->ends += actor->item.number == actor->end_mark;
+		return 0;
+	}
+	const struct audit_entry entry = { got->token, actor->item.producer, actor->item.number };
+
+	if (log->deliveries != NULL && log->count < log->room)
+		log->deliveries[log->count] = (uint32_t)got->deliveries;
+	actor->count++;
+	return audit_log_add(log, &entry, actor->acks ? AUDIT_RESERVED : AUDIT_CERTAIN);
+}
+
+static int actor_batch_get(struct actor *actor, size_t max_count)
+{
+	struct audit_log *log = actor->log;
+	size_t count = 0;
+
+	doubt_held(actor, AUDIT_UNCONFIRMED);
+	log->open_gets++;
+	int error = actor->port.get_many(actor->port.context, actor->items, max_count, &count);
+
+	actor->end_ns = dmonitor_clock_now_ns();
+	end_ack(actor, error);
+	actor->held = actor->acks ? count : 0;
+	actor->held_from = log->count;
+	actor->count = actor->ends = 0;
+	for (size_t i = 0; error == 0 && i < count; i++)
+		error = log_get(actor, &actor->items[i]);
+	count_transfers(log, count);
+	if (error != ECONNABORTED)
+		__atomic_store_n(&log->open_gets, log->open_gets - 1, __ATOMIC_RELEASE);
+	return tolerate(actor, error);
+}
 
 static int port_put(void *context, const void *item, size_t size_bytes)
 {
