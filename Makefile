@@ -196,16 +196,17 @@ $(B)/include/%: Makefile
 	@mkdir -p $(@D)
 	@echo "#include \"$$(realpath --relative-to=$(@D) $(filter %/$*,$(HEADERS)))\"" >$@
 
-# Manual pages. One is written by hand, the other programs' are filled in with what --help says, and a header's is made
-# of its comments. When installed, the names of its functions lead to it.
+# Manual pages. A program's page is filled in from its --help, and a header's is made of its comments.
+# When installed, the names of its functions lead to it.
 PROGRAM_PAGES := $(patsubst docs/man/%,$(B)/man/%,$(wildcard docs/man/*.[18]))
 LIBRARY_PAGES := $(sort $(patsubst %.h,$(B)/man/%.3,$(patsubst dmonitor.h,libdmonitor.h,$(notdir $(filter %.h,$(HEADERS))))))
-MAN_PAGES     := perf/performance_test.1 $(PROGRAM_PAGES)
 all: $(PROGRAM_PAGES) $(LIBRARY_PAGES)
 
+$(B)/man/performance_test.1: MORE_HELP = $(B)/performance_test --help | awk '/^  [a-z]/ { print $$1 }' | \
+	xargs -n 1 $(B)/performance_test help;
 $(PROGRAM_PAGES): $(B)/man/%: docs/man/% docs/man/mdoc.awk docs/man/help.awk $(B)/$$(basename $$*)
 	@mkdir -p $(@D)
-	$(B)/$(basename $*) --help | awk -f docs/man/mdoc.awk -f docs/man/help.awk - $< >$@
+	{ $(B)/$(basename $*) --help; $(MORE_HELP) } | awk -f docs/man/mdoc.awk -f docs/man/help.awk - $< >$@
 
 header_of = $(filter %/$(patsubst lib%,%,$(1)).h,$(HEADERS))
 $(LIBRARY_PAGES): $(B)/man/%.3: $$(call header_of,$$*) docs/man/mdoc.awk docs/man/header.awk README.md docs/using.md
@@ -226,7 +227,7 @@ install: all ## install programs, library and manual under PREFIX
 		'$(INSTALLED)/$(ENGINEDIR)'
 	install -m 644 plots/*.gp plots/*.css '$(INSTALLED)/share/dmonitor/plots'
 	install -D -m 644 monitor/operator/dmonitor.completion '$(INSTALLED)/share/bash-completion/completions/dmonitor'
-	for page in $(MAN_PAGES); do install -D -m 644 $$page "$(INSTALLED)/share/man/man$${page##*.}/$${page##*/}" || exit 1; done
+	for page in $(PROGRAM_PAGES); do install -D -m 644 $$page "$(INSTALLED)/share/man/man$${page##*.}/$${page##*/}" || exit 1; done
 	@$(MAKE) --no-print-directory install-lib install-docs
 
 # The pages keep their relative paths and come with the charts and sources that they link to, so that the links work.
@@ -281,7 +282,7 @@ uninstall: ## remove the files that make install installed
 	rm -f $(patsubst %,'$(INSTALLED)'/%,bin/monitor_server bin/monitor_check bin/dmonitor bin/producer_consumer bin/performance_test \
 		$(addprefix $(ENGINEDIR)/,echo_server simulator $(notdir $(wildcard perf/engines/servers/*.py)) $(OTHERS:=.so) zookeeper.so journal_etcd.so) \
 		$(addprefix include/,$(notdir $(HEADERS))) $(LIBDIR)/libdmonitor.* $(LIBDIR)/pkgconfig/dmonitor.pc \
-		$(foreach page,$(MAN_PAGES),share/man/man$(patsubst .%,%,$(suffix $(page)))/$(notdir $(page))) \
+		$(foreach page,$(PROGRAM_PAGES),share/man/man$(patsubst .%,%,$(suffix $(page)))/$(notdir $(page))) \
 		$(addprefix share/man/man3/,$(notdir $(LIBRARY_PAGES)) dmonitor_* DMONITOR_* bounded_buffer_*))
 	rm -f '$(INSTALLED)/share/bash-completion/completions/dmonitor'
 	rm -rf '$(INSTALLED)/share/dmonitor' '$(INSTALLED)/share/doc/dmonitor' '$(CMAKE_FILES)'

@@ -44,7 +44,7 @@ packages-ci:
 
 # .ci/tests.txt lists the tests that each of these targets runs.
 quick: packages-test ## run the fastest tests (seconds)
-	@$(MAKE) -s $(PARALLEL) $(call tagged,quick,$(B)) $(B)/monitor_server $(B)/producer_consumer
+	@$(MAKE) -s $(PARALLEL) $(call tagged,quick,$(B)) $(B)/monitor_server $(B)/producer_consumer $(B)/man/performance_test.1
 	@.ci/run-tests $(B) @quick
 
 build-tests: packages-test

@@ -1,5 +1,5 @@
-# help.awk: a manual page with what its program says of itself. Where PAGE has @HELP@ come its synopsis, description,
-# options and exit status:
+# help.awk: fill in a man page from its program's help. The synopsis, description and options replace the line @HELP@ in
+# PAGE, and the exit status goes before the examples. The help of subcommands may follow that of the program.
 #
 #     PROGRAM --help | awk -f mdoc.awk -f help.awk - PAGE
 
@@ -8,7 +8,7 @@ function words(text,    word, count, i, macros)
 {
 	count = split(text, word, " ")
 	for (i = 1; i <= count; i++) {
-		macros = macros (word[i] ~ /^--/ ? " Fl " substr(word[i], 2) : " Ar " word[i])
+		macros = macros (word[i] ~ /^-/ ? " Fl " substr(word[i], 2) : " Ar " word[i])
 		sub(/,$/, " ,", macros)
 	}
 	return macros
@@ -18,7 +18,7 @@ function words(text,    word, count, i, macros)
 function synopsis(usage)
 {
 	print ".Sh SYNOPSIS\n.Nm"
-	sub(/^usage: [^ ]+ */, "", usage)
+	sub(/^[Uu]sage: [^ ]+ */, "", usage)
 	while (match(usage, /^(\[[^]]*\](\.\.\.)?|[^ ]+) */)) {
 		word = substr(usage, 1, RLENGTH)
 		usage = substr(usage, RLENGTH + 1)
@@ -30,16 +30,16 @@ function synopsis(usage)
 	}
 }
 
-# "Exit status: 0 all is right, 1 it is not, 129, 130 or 143 interrupted."
+# "Exit status: 0 all is right, 1 it is not; 129, 130 or 143 interrupted."
 function exit_status(text)
 {
 	print ".Sh EXIT STATUS\n.Bl -tag -width Ds -compact"
-	sub(/^Exit status: /, "", text)
+	sub(/^ *Exit status: /, "", text)
 	sub(/\.$/, "", text)
 	while (match(text, /^[0-9]+((,| or) [0-9]+)*/)) {
 		print ".It " substr(text, 1, RLENGTH)
 		text = substr(text, RLENGTH + 2)
-		end = match(text, /, [0-9]/) ? RSTART : length(text) + 1
+		end = match(text, /[,;] [0-9]/) ? RSTART : length(text) + 1
 		say(substr(text, 1, end - 1))
 		paragraph()
 		text = substr(text, end + 2)
@@ -47,79 +47,82 @@ function exit_status(text)
 	print ".El"
 }
 
-# "  show MONITOR    who has it", as an option is
-function command(line,    name)
+function end_list()
 {
-	name = substr(line, 1, column)
-	gsub(/^ +| +$/, "", name)
+	paragraph()
+	if (listing)
+		print ".El"
+	listing = 0
+}
+
+# "  --bind ENDPOINT   text" or "  show MONITOR   text". Two spaces end the label.
+function item(line,    label)
+{
+	paragraph()
+	parted = 0
+	sub(/^ +/, "", line)
+	label = match(line, /  /) ? substr(line, 1, RSTART - 1) : line
+	say(substr(line, length(label) + 1))
 	if (!listing)
 		print ".Bl -tag -width Ds"
 	listing = 1
-	print ".It Cm " (sub(/ /, " Ar ", name) ? name : name)
-	say(substr(line, column + 1))
+	if (label ~ /^-/)
+		print ".It" words(label)
+	else
+		print ".It Cm " (label ~ / [^a-z]/ && sub(/ /, " Ar ", label) ? label : label)
 }
 
-function option(line)
+# Print the help from line ${i} to the next usage line, or to the program's exit status. Returns the line at which it stopped.
+function body(i, is_program,    has_options)
 {
-	if (!listing)
-		print ".Bl -tag -width Ds"
-	listing = 1
-	if (substr(line, column, 1) == " ") {
-		print ".It" words(substr(line, 1, column))
-		say(substr(line, column + 1))
-	} else {
-		print ".It" words(line)
-	}
-}
-
-function sections(    i, text)
-{
-	synopsis(help[1])
-	print ".Sh DESCRIPTION"
-	for (i = help[2] == "" ? 3 : 2; i <= lines && help[i] !~ /^Exit status/; i++) {
-		if (help[i] ~ /^  --/) {
-			paragraph()
-			if (!options++) {
-				if (listing)
-					print ".El"
-				listing = 0
-				print ".Sh OPTIONS"
-			}
-			parted = 0
-			option(help[i])
-		} else if (help[i] ~ /^  [a-z]/ && substr(help[i], column - 1, 2) == "  ") {
-			paragraph()
-			parted = 0
-			command(help[i])
+	for (; i <= lines && help[i] !~ /^Usage: / && !(is_program && help[i] ~ /^Exit status/); i++) {
+		if (is_program && help[i] ~ /^  -/ && !has_options++) {
+			end_list()
+			print ".Sh OPTIONS"
+		}
+		if (help[i] ~ /^(  [^ ]|      --)/) {
+			item(help[i])
 		} else if (help[i] == "") {
 			paragraph()
 			parted = 1
 		} else {
 			if (listing && help[i] !~ /^ /) {
-				paragraph()
-				print ".El"
-				listing = 0
+				end_list()
 				parted = 1
 			}
 			say(help[i])
 		}
 	}
-	paragraph()
-	if (listing)
-		print ".El"
+	end_list()
 	parted = 0
-	for (text = help[i++]; i <= lines; i++)
-		text = text " " help[i]
-	exit_status(text)
+	return i
 }
 
-# Where the options' texts begin is where they go on.
-NR == FNR {
-	help[++lines] = $0
-	if (column == 0 && match($0, /^     +/))
-		column = RLENGTH
-	next
+# "Usage: performance_test run [OPTION]... FILE...", further forms of it, and the description.
+function subcommand(i,    word, first)
+{
+	split(help[i], word, " ")
+	print ".Ss " word[3]
+	for (first = i; i == first || help[i] ~ /^ /; i++)
+		print (i == first ? "" : ".br\n") ".Li " substr(help[i], length("Usage: ") + 1)
+	parted = 1
+	return body(i, 0)
 }
-$0 == "@HELP@" { sections(); filled = 1; next }
+
+function sections(    i)
+{
+	synopsis(help[1])
+	print ".Sh DESCRIPTION"
+	for (i = body(help[2] == "" ? 3 : 2, 1); i <= lines && help[i] !~ /^Usage: /; i++)
+		statuses = statuses " " help[i]
+	if (i <= lines)
+		print ".Sh SUBCOMMANDS"
+	while (i <= lines)
+		i = subcommand(i)
+}
+
+NR == FNR { help[++lines] = $0; next }
+$0 == "@HELP@" { sections(); next }
+$0 == ".Sh EXAMPLES" && statuses != "" { exit_status(statuses); filled = 1 }
 { print }
 END { exit !filled }

@@ -4,7 +4,6 @@
  * words.
  */
 #include <errno.h>
-#include <getopt.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -15,30 +14,9 @@
 #include "check_replay.h"
 #include "monitor/base/clock.h"
 #include "monitor/base/descriptors.h"
+#include "monitor/base/options.h"
 #include "monitor/dmonitor.h"
 #include "monitor/base/standard_output.h"
-
-static const char help_text[] =
-    "usage: monitor_check RECORD [--history FILE]...\n"
-    "\n"
-    "Verifies that a run of monitor_server was correct. RECORD is a file written by\n"
-    "'monitor_server --record FILE'. Each event is replayed through the server's\n"
-    "state machine and through an independent reference model; both must produce the\n"
-    "recorded replies.\n"
-    "\n"
-    "  --history FILE  also check a history of client calls (see history_path in\n"
-    "                  struct dmonitor_options): each call that returned must have\n"
-    "                  taken effect exactly once, between its start and its return;\n"
-    "                  may be repeated\n"
-    "  --help          print this help\n"
-    "  --version       print the version\n"
-    "\n"
-    "On success, prints a summary of the run and 'all rules hold'. Otherwise prints\n"
-    "the violated rule, the event and the expected replies. The rules (I2, I4 and so\n"
-    "on) are listed in monitor/DESIGN.md in the source tree.\n"
-    "\n"
-    "Exit status: 0 all rules hold, 1 a rule is violated, 2 usage error or\n"
-    "unreadable file.\n";
 
 enum { HOLDS = 0, BROKEN = 1, UNREADABLE = 2 };
 
@@ -304,49 +282,58 @@ static int open_all(struct check *check)
 	return HOLDS;
 }
 
-static int usage(const char *sentence, const char *word)
+static int add_history(struct option_parser *parser)
 {
-	if (sentence != NULL)
-		fprintf(stderr, "monitor_check: %s%s\n", sentence, word);
-	fprintf(stderr, "Try 'monitor_check --help' for more information.\n");
-	return UNREADABLE;
+	struct check *check = parser->target;
+
+	check->history_paths[check->history_count++] = parser->value;
+	return OPTIONS_CONTINUE;
 }
 
-/* -1 to go on, or the status to exit with. */
+static int print_version(struct option_parser *parser)
+{
+	printf("%s %s, records of version %d\n", parser->program, DMONITOR_VERSION,
+	       DMONITOR_RECORD_VERSION);
+	return 0;
+}
+
+static const struct option_row rows[] = {
+	{ .help =
+	      "usage: monitor_check RECORD [--history FILE]...\n\n"
+	      "Verifies that a run of monitor_server was correct. RECORD is a file written by\n"
+	      "'monitor_server --record FILE'. Each event is replayed through the server's\n"
+	      "state machine and through an independent reference model; both must produce the\n"
+	      "recorded replies.\n\n" },
+	{ "--history", "FILE", add_history,
+	  .help = "also check a history of client calls (see history_path in struct "
+	          "dmonitor_options): each call that returned must have taken effect exactly once, "
+	          "between its start and its return; may be repeated" },
+	{ "--help", NULL, option_help, .help = "print this help" },
+	{ "--version", NULL, print_version, .help = "print the version" },
+	{ .help =
+	      "\nOn success, prints a summary of the run and 'all rules hold'. Otherwise prints\n"
+	      "the violated rule, the event and the expected replies. The rules (I2, I4 and so\n"
+	      "on) are listed in monitor/DESIGN.md in the source tree.\n\n"
+	      "Exit status: 0 all rules hold, 1 a rule is violated, 2 usage error or\n"
+	      "unreadable file.\n" },
+	{ .help = NULL },
+};
+
 static int read_options(int argc, char **argv, struct check *check)
 {
-	enum { HISTORY = 1, HELP, VERSION };
-	static const struct option options[] = {
-		{ "history", required_argument, NULL, HISTORY },
-		{ "help", no_argument, NULL, HELP },
-		{ "version", no_argument, NULL, VERSION },
-		{ NULL, 0, NULL, 0 },
-	};
-	int value;
+	struct option_parser parser = { "monitor_check", rows, check, .has_operands = true };
+	const int status = options_read(&parser, argc, argv);
 
-	while ((value = getopt_long(argc, argv, "", options, NULL)) != -1) {
-		switch (value) {
-		case HISTORY:
-			check->history_paths[check->history_count++] = optarg;
-			break;
-		case HELP:
-			fputs(help_text, stdout);
-			return 0;
-		case VERSION:
-			printf("monitor_check %s, records of version %d\n", DMONITOR_VERSION,
-			       DMONITOR_RECORD_VERSION);
-			return 0;
-		default:
-			return usage(NULL, "");
-		}
-	}
-	if (optind == argc)
-		return usage("missing RECORD argument", "");
-	if (optind + 1 < argc)
-		return usage("only one record can be checked; unexpected argument ",
-		             argv[optind + 1]);
-	check->record_path = argv[optind];
-	return -1;
+	if (status >= 0)
+		return status;
+	if (parser.operand_count == 0)
+		return options_refuse(&parser, "missing RECORD argument");
+	if (parser.operand_count > 1)
+		return options_refuse(&parser,
+		                      "only one record can be checked; unexpected argument %s",
+		                      parser.operands[1]);
+	check->record_path = parser.operands[0];
+	return OPTIONS_CONTINUE;
 }
 
 int main(int argc, char **argv)

@@ -6,12 +6,14 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "monitor/base/options.h"
+
 enum { EXIT_NO = 1, EXIT_BAD_USAGE = 2, EXIT_NO_SERVER = 3 };
 
 /* The table in options.c defines the options and the subcommands that they apply to. */
 struct command_line {
+	struct option_parser parser;
 	const char *subcommand; /* NULL: none was given */
-	unsigned given;         /* one bit for each row of that table */
 	bool ends_with_dashes;  /* the last argument is -- */
 	const char *server;
 	bool json;

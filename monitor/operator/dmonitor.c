@@ -6,6 +6,7 @@
 
 #include "monitor/client/name_map.h"
 #include "monitor/base/descriptors.h"
+#include "monitor/base/paragraph.h"
 #include "monitor/dmonitor.h"
 #include "monitor/base/standard_output.h"
 #include "commands.h"
@@ -20,14 +21,14 @@ static const struct command {
 	{ "ping", command_ping, 0, 0, "", "check that the server responds, and how fast" },
 	{ "list", command_list, 0, -1, "[PATTERN...]", "list monitors and their owners" },
 	{ "show", command_show, 1, 1, "MONITOR",
-	  "show the owner, waiters and variables;\nexit status 1 if the monitor is not in use" },
+	  "show the owner, waiters and variables; exit status 1 if the monitor is not in use" },
 	{ "clients", command_clients, 0, 1, "[ID]",
-	  "list clients, their addresses and key names,\nand what they hold and wait for" },
+	  "list clients, their addresses and key names, and what they hold and wait for" },
 	{ "top", command_top, 0, 0, "", "show the longest holds and waits, every second" },
 	{ "deadlocks", command_deadlocks, 0, 0, "",
-	  "list deadlocked clients;\nexit status 1 if there are any" },
+	  "list deadlocked clients; exit status 1 if there are any" },
 	{ "evict", command_evict, 1, -1, "ID...",
-	  "terminate client sessions and release their\nmonitors, as after a client crash" },
+	  "terminate client sessions and release their monitors, as after a client crash" },
 	{ "run", command_run, 2, -1, "MONITOR -- COMMAND...",
 	  "run COMMAND while holding the monitor" },
 	{ "get", command_get, 1, 2, "MONITOR [VARIABLE]",
@@ -36,16 +37,16 @@ static const struct command {
 	  "set a variable to VALUE (default: read stdin)" },
 	{ "unset", command_unset, 2, -1, "MONITOR VARIABLE...", "delete variables" },
 	{ "queues", command_queues, 0, 1, "[QUEUE]",
-	  "list queues, or show one in detail;\nexit status 1 if QUEUE is not in use" },
+	  "list queues, or show one in detail; exit status 1 if QUEUE is not in use" },
 	{ "put", command_put, 1, -1, "QUEUE [ITEM...]", "add items (default: stdin as one item)" },
 	{ "take", command_take, 1, -1, "QUEUE [-- COMMAND...]",
-	  "print an item or pass it to COMMAND, and then\nremove it" },
+	  "print an item or pass it to COMMAND, and then remove it" },
 	{ "retry", command_retry, 1, 2, "QUEUE [ID]", "make one or all failed items ready again" },
 	{ "join", command_join, 1, 1, "QUEUE", "wait until no item is ready or reserved" },
 	{ "discard", command_discard, 1, 1, "QUEUE", "delete a queue and its items" },
 	{ "metrics", command_metrics, 0, 0, "", "print the server's metrics for Prometheus" },
 	{ "keygen", command_keygen, 1, -1, "FILE [NAME [PERM...]]",
-	  "create the server's key file; with NAME, create\nand authorise a client key, saved in "
+	  "create the server's key file; with NAME, create and authorise a client key, saved in "
 	  "NAME.keys" },
 };
 
@@ -87,25 +88,19 @@ static const char notes_text[] =
     "Exit status: 0 success, 1 request refused or negative result, 2 usage error, 3\n"
     "server unreachable.\n";
 
-static const char try_help_text[] = "Try 'dmonitor --help' for more information.\n";
-
-static int help(void)
+int print_help(struct option_parser *parser)
 {
+	enum { COLUMN = 33 };
+
 	fputs(purpose_text, stdout);
 	for (int i = 0; i < COMMANDS; i++) {
 		char usage[64];
 
-		snprintf(usage, sizeof(usage), "%s %s", commands[i].name, commands[i].words);
-		printf("  %-30s ", usage);
-		for (const char *at = commands[i].help; *at != '\0'; at++)
-			if (*at == '\n')
-				printf("\n%33s", "");
-			else
-				putchar(*at);
-		putchar('\n');
+		snprintf(usage, sizeof(usage), "  %s %s", commands[i].name, commands[i].words);
+		paragraph_print(stdout, usage, COLUMN, "%s", commands[i].help);
 	}
 	putchar('\n');
-	options_print_help();
+	options_print_help(parser->rows, COLUMN);
 	fputs(notes_text, stdout);
 	return 0;
 }
@@ -169,26 +164,16 @@ static int run(const struct command *command, struct command_line *line)
 static int run_words(int argc, char **argv)
 {
 	struct command_line line;
+	const int status = options_read_line(argc, argv, &line);
 
-	switch (options_read(argc, argv, &line)) {
-	case OPTIONS_INVALID:
-		fputs(try_help_text, stderr);
-		return EXIT_BAD_USAGE;
-	case OPTIONS_HELP:
-		return help();
-	case OPTIONS_VERSION:
-		printf("dmonitor %s\n", DMONITOR_VERSION);
-		return 0;
-	case OPTIONS_VALID:
-		break;
-	}
+	if (status >= 0)
+		return status;
 	if (line.subcommand == NULL)
-		return help() + EXIT_BAD_USAGE;
+		return print_help(&line.parser) + EXIT_BAD_USAGE;
 	for (int i = 0; i < COMMANDS; i++)
 		if (strcmp(line.subcommand, commands[i].name) == 0)
 			return run(&commands[i], &line);
-	fprintf(stderr, "dmonitor: unknown subcommand %s\n%s", line.subcommand, try_help_text);
-	return EXIT_BAD_USAGE;
+	return options_refuse(&line.parser, "unknown subcommand %s", line.subcommand);
 }
 
 int main(int argc, char **argv)

@@ -4,14 +4,13 @@
 
 #include "commands.h"
 
-enum options_result { OPTIONS_VALID, OPTIONS_INVALID, OPTIONS_HELP, OPTIONS_VERSION };
-
-/* Parse ${argv}, which is reordered, into ${line}. Prints the error for OPTIONS_INVALID. */
-enum options_result options_read(int argc, char **argv, struct command_line *line);
+/* Parse ${argv}, which is reordered, into ${line}. Returns a status, as options_read() does. */
+int options_read_line(int argc, char **argv, struct command_line *line);
 
 /* Warn about each option that has no effect on the subcommand, and restore its default. */
 void options_drop_inapplicable(struct command_line *line);
 
-void options_print_help(void);
+/* The reader of --help, in dmonitor.c. */
+option_reader print_help;
 
 #endif

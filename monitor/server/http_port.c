@@ -30,13 +30,7 @@ bool http_port_is_valid(const char *address)
 {
 	char endpoint[TEXT_BYTES];
 
-	if (to_endpoint(address, endpoint) >= 0)
-		return true;
-	fprintf(stderr,
-	        "monitor_server: invalid --http address \"%s\": expected HOST:PORT with a port up "
-	        "to 65535, such as 127.0.0.1:9555, [::1]:9555 or *:9555\n",
-	        address);
-	return false;
+	return to_endpoint(address, endpoint) >= 0;
 }
 
 static int start_listening(struct http_port *port, bool is_retry)

@@ -1,240 +1,232 @@
-/* server_options.c: the command line of monitor_server. */
+/* server_options.c: the command line of monitor_server. After a change, run `make docs`. */
 #include "server_options.h"
 
-#include <errno.h>
-#include <getopt.h>
-#include <stdbool.h>
-#include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "monitor/base/options.h"
 #include "monitor/dmonitor.h"
-#include "http_port.h"
 #include "monitor/journal/journal.h"
-#include "monitor/core/pacing.h"
+#include "http_port.h"
 
-enum option_value {
-	BIND = 1,
-	STATE,
-	JOURNAL,
-	STANDBY,
-	SYNC,
-	RECORD,
-	METRICS,
-	HTTP,
-	BACKUP,
-	RESTORE,
-	STEP_DOWN,
-	ALLOW,
-	LEASE_ONLY,
-	LOG,
-	NO_SPIN,
-	PLAIN,
-	HELP,
-	VERSION,
-	NUMBERS
-};
-
-/* The options that are numbers: where each goes and what it may be. */
-static const struct number_option {
-	const char *name;
-	size_t offset;
-	int64_t low, high;
-} number_options[] = {
-#define NUMBER(name, field, low, high)                                                             \
-	{                                                                                          \
-		name, offsetof(struct server_options, field), low, high                            \
-	}
-	NUMBER("lease-ms", core.lease_ms, 200, 3600000),
-	NUMBER("resume-ms", core.resume_ms, 1, 60000),
-	NUMBER("tenure-us", core.tenure_us, 0, 1000000),
-	NUMBER("max-hold-ms", core.max_hold_ms, 1, 3600000),
-	NUMBER("max-sessions", core.limits.sessions, 1, 1000000),
-	NUMBER("max-monitors", core.limits.monitors, 1, 10000000),
-	NUMBER("max-conditions", core.limits.conditions, 1, 1000000),
-	NUMBER("max-clients", core.limits.clients, 1, 1000000),
-	NUMBER("max-places", core.limits.places, 1, 1000000),
-	NUMBER("max-ids", core.limits.ids, 1, 1000000),
-	NUMBER("max-variables", core.limits.variables, 1, DMONITOR_VARIABLES),
-	NUMBER("max-variable-bytes", core.limits.variable_bytes, 1, DMONITOR_VARIABLE_BYTES),
-	NUMBER("max-queue-bytes", core.limits.queue_bytes, 1, INT64_C(1) << 50),
-	NUMBER("max-all-variable-bytes", core.limits.all_variable_bytes, 1, INT64_C(1) << 50),
-	NUMBER("max-connections", gate.connections, 1, 2000000),
-	NUMBER("silent-ms", gate.silent_ms, 100, 3600000),
-	NUMBER("max-refused", gate.refused, 1, 1000000000),
-	NUMBER("max-unread-kib", gate.unread_kib, 64, 1048576),
-	NUMBER("restart-grace-ms", grace_ms, 100, 3600000),
-	NUMBER("outage-ms", core.outage_ms, 0, 3600000),
-	NUMBER("state-block", state_block, 1000, 1000000000000),
-#undef NUMBER
-};
-enum { NUMBER_OPTIONS = sizeof(number_options) / sizeof(number_options[0]) };
-
-static const struct option word_options[] = {
-	{ "bind", required_argument, NULL, BIND },
-	{ "state", required_argument, NULL, STATE },
-	{ "journal", required_argument, NULL, JOURNAL },
-	{ "standby", no_argument, NULL, STANDBY },
-	{ "sync", required_argument, NULL, SYNC },
-	{ "record", required_argument, NULL, RECORD },
-	{ "metrics", required_argument, NULL, METRICS },
-	{ "http", required_argument, NULL, HTTP },
-	{ "backup", required_argument, NULL, BACKUP },
-	{ "restore", required_argument, NULL, RESTORE },
-	{ "step-down", no_argument, NULL, STEP_DOWN },
-	{ "allow-stop", no_argument, NULL, ALLOW },
-	{ "lease-only", no_argument, NULL, LEASE_ONLY },
-	{ "log", no_argument, NULL, LOG },
-	{ "no-spin", no_argument, NULL, NO_SPIN },
-	{ "allow-plain", no_argument, NULL, PLAIN },
-	{ "help", no_argument, NULL, HELP },
-	{ "version", no_argument, NULL, VERSION },
-};
-enum { WORD_OPTIONS = sizeof(word_options) / sizeof(word_options[0]) };
-
-/* All of them, as getopt_long() wants them. */
-static void list_options(struct option *all)
-{
-	memcpy(all, word_options, sizeof(word_options));
-	for (int i = 0; i < NUMBER_OPTIONS; i++)
-		all[WORD_OPTIONS + i] = (struct option){ .name = number_options[i].name,
-			                                 .has_arg = required_argument,
-			                                 .val = NUMBERS + i };
-	all[WORD_OPTIONS + NUMBER_OPTIONS] = (struct option){ .name = NULL };
-}
-
-static bool read_number(const struct number_option *option, const char *text,
-                        struct server_options *options)
-{
-	const bool may_be_none = option->offset == offsetof(struct server_options, core.tenure_us);
-	char *end;
-	long long value;
-
-	if (may_be_none && strcmp(text, "none") == 0) {
-		options->core.tenure_us = -1;
-		return true;
-	}
-	errno = 0;
-	value = strtoll(text, &end, 10);
-	if (text[0] >= '0' && text[0] <= '9' && *end == '\0' && errno == 0 &&
-	    value >= option->low && value <= option->high) {
-		*(int64_t *)(void *)((char *)options + option->offset) = value;
-		return true;
-	}
-	fprintf(stderr, "monitor_server: --%s: \"%s\" is not a number from %lld to %lld%s\n",
-	        option->name, text, (long long)option->low, (long long)option->high,
-	        may_be_none ? " or \"none\"" : "");
-	return false;
-}
+static char default_endpoint[] = "tcp://127.0.0.1:5555";
 
 /* Of variables in etcd, which keeps all changes of the last seconds, and 2 GiB by default. */
 #define SHARED_VARIABLE_BYTES (INT64_C(64) << 20)
+#define DEFAULT_BYTES_HELP    "1073741824, or 67108864 with an etcd journal"
 
-static int usage(void)
+static int add_endpoint(struct option_parser *parser)
 {
-	fprintf(stderr, "Try 'monitor_server --help' for more information.\n");
-	return 2;
+	struct server_options *options = parser->target;
+
+	options->endpoints[options->endpoint_count++] = parser->value;
+	return OPTIONS_CONTINUE;
 }
 
-static int set_command(struct server_options *options, enum server_command command)
+static int read_tenure(struct option_parser *parser)
 {
-	if (options->command != COMMAND_SERVE) {
-		fprintf(
-		    stderr,
-		    "monitor_server: specify only one of --backup, --restore and --step-down\n");
-		return usage();
-	}
-	options->command = command;
-	options->copy_path = optarg;
-	return -1;
+	return strcmp(parser->value, "none") == 0 ? options_store(parser, (uint64_t)-1)
+	                                          : option_integer(parser);
 }
 
-static int set_http(struct server_options *options)
+static int read_http(struct option_parser *parser)
 {
-	if (options->http_address != NULL) {
-		fprintf(stderr, "monitor_server: specify --http only once\n");
-		return usage();
-	}
-	options->http_address = optarg;
-	return http_port_is_valid(optarg) ? -1 : usage();
+	if (*(const char **)parser->member != NULL)
+		return options_refuse(parser, "specify --http only once");
+	if (!http_port_is_valid(parser->value))
+		return options_expect(parser, "HOST:PORT with a port up to 65535, such as "
+		                              "127.0.0.1:9555, [::1]:9555 or *:9555");
+	return option_text(parser);
 }
 
-static int read_option(int value, struct server_options *options)
+static int read_command(struct option_parser *parser)
 {
-	switch (value) {
-	case BIND:
-		options->endpoints[options->endpoint_count++] = optarg;
-		return -1;
-	case STATE:
-		options->state_path = optarg;
-		return -1;
-	case JOURNAL:
-		options->journal_path = optarg;
-		return -1;
-	case STANDBY:
-		options->standby = true;
-		return -1;
-	case SYNC:
-		options->unsynced = strcmp(optarg, "process") == 0;
-		if (options->unsynced || strcmp(optarg, "full") == 0)
-			return -1;
-		fprintf(stderr, "monitor_server: --sync must be full or process, not \"%s\"\n",
-		        optarg);
-		return usage();
-	case RECORD:
-		options->record = optarg;
-		return -1;
-	case METRICS:
-		options->metrics_path = optarg;
-		return -1;
-	case HTTP:
-		return set_http(options);
-	case BACKUP:
-		return set_command(options, COMMAND_BACKUP);
-	case RESTORE:
-		return set_command(options, COMMAND_RESTORE);
-	case STEP_DOWN:
-		return set_command(options, COMMAND_STEP_DOWN);
-	case ALLOW:
-		options->core.allow_stop = true;
-		return -1;
-	case LEASE_ONLY:
-		options->core.lease_only = true;
-		return -1;
-	case PLAIN:
-		options->allow_plain = true;
-		return -1;
-	case LOG:
-		options->log = true;
-		return -1;
-	case NO_SPIN:
-		options->no_spin = true;
-		return -1;
-	case HELP:
-		fputs(server_help, stdout);
-		return 0;
-	case VERSION:
-		printf("monitor_server %s, protocol %d\n", DMONITOR_VERSION, DMONITOR_PROTOCOL);
-		return 0;
-	case '?':
-		return usage();
-	default:
-		return read_number(&number_options[value - NUMBERS], optarg, options) ? -1
-		                                                                      : usage();
-	}
+	struct server_options *options = parser->target;
+
+	if (options->command != COMMAND_SERVE)
+		return options_refuse(parser,
+		                      "specify only one of --backup, --restore and --step-down");
+	options->command = options_given(parser, "--backup")    ? COMMAND_BACKUP
+	                   : options_given(parser, "--restore") ? COMMAND_RESTORE
+	                                                        : COMMAND_STEP_DOWN;
+	options->copy_path = parser->value;
+	return OPTIONS_CONTINUE;
 }
 
-/* What holds unless it is said otherwise. */
-static const struct server_options defaults = {
-	.gate = { .silent_ms = 30000, .refused = 1000, .unread_kib = 4096 },
-	.state_block = 1000000000,
-	.grace_ms = 3000,
+static int print_version(struct option_parser *parser)
+{
+	printf("%s %s, protocol %d\n", parser->program, DMONITOR_VERSION, DMONITOR_PROTOCOL);
+	return 0;
+}
+
+#define MEMBER(name)            OPTION_MEMBER(struct server_options, name)
+#define INTEGER(name, min, max) "N", option_integer, MEMBER(name), min, max
+
+/* The scope of options that draw a warning without a journal. */
+static const char with_journal[] = "with --journal";
+
+static const struct option_row rows[] = {
+	{ .help = "usage: monitor_server [--bind ENDPOINT]... [options]\n\n"
+	          "Serves named monitors (locks with condition variables and shared data) to\n"
+	          "clients until it receives SIGTERM or SIGINT. Prints 'listening ENDPOINT' for\n"
+	          "each endpoint when it is ready to accept connections.\n\n" },
+	{ "--bind", "ENDPOINT", add_endpoint, .default_help = default_endpoint,
+	  .help = "listen on ENDPOINT; may be repeated" },
+	{ "--allow-plain", NULL, option_on, MEMBER(allow_plain),
+	  .help = "let a server that uses a key file also listen on unauthenticated, non-loopback "
+	          "TCP endpoints" },
+	{ "--lease-ms", INTEGER(core.lease_ms, 200, 3600000), .initial = "5000",
+	  .help = "time in ms without a message or heartbeat after which a session expires, unless "
+	          "its client requests a different lease" },
+	{ "--lease-only", NULL, option_on, MEMBER(core.lease_only),
+	  .help = "keep the session of a disconnected client until its lease expires, even if the "
+	          "client seems to have crashed. Use this behind a transparent proxy" },
+	{ "--resume-ms", INTEGER(core.resume_ms, 1, 60000),
+	  .default_help = "not set; only polling clients and libraries older than 0.3.0 then get a "
+	                  "grace period, of 50 ms",
+	  .help = "give every disconnected client a reconnect grace period of N ms instead of its "
+	          "lease. With --lease-only, N applies only to polling clients" },
+	{ "--tenure-us", "N", read_tenure, MEMBER(core.tenure_us), 0, 1000000, OPTION_WORDS("none"),
+	  .initial = "100",
+	  .help = "time in microseconds that a client may keep using a lent (locally cached) "
+	          "monitor while other clients wait. Clients raise a value above 0 to at least a "
+	          "quarter of their round-trip time; 'none' disables lending" },
+	{ "--max-hold-ms", INTEGER(core.max_hold_ms, 1, 3600000), .default_help = "no limit",
+	  .help = "evict a client that holds a monitor for more than N ms, as if it had crashed; a "
+	          "lent monitor that no other client is queued for is exempt" },
+	{ "--record", "FILE", option_text, MEMBER(record),
+	  .help = "record every event in FILE, for verification with monitor_check. FILE must not "
+	          "exist, unless the server is recovering from a journal. It contains session "
+	          "secrets" },
+	{ "--metrics", "FILE", option_text, MEMBER(metrics_path),
+	  .help = "write the server's metrics to FILE every 15 s, for the textfile collector of "
+	          "the Prometheus node exporter" },
+	{ "--http", "HOST:PORT", read_http, MEMBER(http_address),
+	  .help = "serve /metrics, /health and /ready over HTTP, even as a standby. The pages have "
+	          "no authentication" },
+	{ "--log", NULL, option_on, MEMBER(log),
+	  .default_help = "off, but always on under journald",
+	  .help = "log evictions, refused clients and sessions that end while holding a monitor or "
+	          "reserved items to stderr" },
+	{ "--no-spin", NULL, option_on, MEMBER(no_spin),
+	  .help = "sleep as soon as there is no request. By default, a busy server first polls for "
+	          "up to 50 microseconds, which lowers latency but can use more CPU time. "
+	          "DMONITOR_NO_SPIN=1 in the environment also sets this" },
+	{ "--allow-stop", NULL, option_on, MEMBER(core.allow_stop),
+	  .help = "accept STOP_SERVER requests from other machines" },
+	{ "--help", NULL, option_help, .help = "print this help" },
+	{ "--version", NULL, print_version, .help = "print the version" },
+
+	{ .help =
+	      "\nEndpoints: tcp://HOST:PORT listens on TCP; with * as PORT the system chooses a\n"
+	      "port. ipc:///path/to/socket serves only this machine. zeromq+tcp:// and\n"
+	      "zeromq+ipc:// use libzmq sockets, which are slower and safe only on trusted\n"
+	      "networks.\n\n"
+	      "Authentication: by default, any client that can reach an endpoint can use every\n"
+	      "monitor. curve+tcp://HOST:PORT?keys=FILE encrypts connections and authenticates\n"
+	      "clients by key; ipc://PATH?keys=FILE authenticates them by user and group. FILE\n"
+	      "lists the clients and their permissions, and is reloaded on SIGHUP.\n\n"
+	      "Persistence and failover:\n" },
+	{ "--journal", "FILE", option_text, MEMBER(journal_path),
+	  .help = "persist the state in FILE, which is created on first start and contains session "
+	          "secrets. After a crash or shutdown the restarted server recovers the state, and "
+	          "clients see only a pause. Fencing tokens are reserved in FILE.tokens unless "
+	          "--state is given" },
+	{ "--journal", "etcd://HOST:PORT,HOST:PORT,HOST:PORT/NAME",
+	  .help = "persist the state in etcd, for failover between machines: one server is active "
+	          "and the others are standbys. etcds:// uses TLS. Credentials are read from "
+	          "ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY, ETCDCTL_USER and ETCDCTL_PASSWORD, "
+	          "as in etcdctl" },
+	{ "--standby", NULL, option_on, MEMBER(standby), .scope = with_journal,
+	  .help = "if another server is using the journal file, wait until it exits and then take "
+	          "over" },
+	{ "--sync", "MODE", option_word, MEMBER(unsynced), OPTION_WORDS("full", "process"),
+	  .initial = "full", .scope = with_journal,
+	  .help = "durability of a journal file. With 'full', acknowledged changes survive a power "
+	          "failure. 'process' is faster, but they survive only a crash of the server "
+	          "process: a power failure loses all sessions and possibly the last seconds of "
+	          "variable changes" },
+	{ "--restart-grace-ms", INTEGER(grace_ms, 100, 3600000), .initial = "3000",
+	  .scope = with_journal,
+	  .help = "time in ms that clients have to reconnect after a restart, unless their lease "
+	          "is longer" },
+	{ "--outage-ms", INTEGER(core.outage_ms, 0, 3600000), .initial = "30000",
+	  .scope = with_journal,
+	  .help = "time in ms for which clients keep retrying an unreachable server, even if their "
+	          "lease has expired" },
+
+	{ .help = "\nCommands, which act on the journal given with --journal and then exit:\n" },
+	{ "--backup", "COPY", read_command,
+	  .help = "write a consistent snapshot of the journal to the file COPY, whether or not a "
+	          "server is running" },
+	{ "--restore", "COPY", read_command,
+	  .help = "replace the journal with the variables and queues in COPY; all servers must be "
+	          "stopped. A backup of a file can be restored to etcd, and vice versa" },
+	{ "--step-down", NULL, read_command,
+	  .help = "make the active server of an etcd journal hand over to a standby" },
+
+	{ .help = "\nFencing tokens:\n" },
+	{ "--state", "FILE", option_text, MEMBER(state_path),
+	  .help = "reserve fencing tokens in FILE before issuing them, so that they increase "
+	          "across restarts regardless of the wall clock. FILE is created on first start" },
+	{ "--state-block", INTEGER(state_block, 1000, 1000000000000), .initial = "1000000000",
+	  .help = "number of fencing tokens to reserve at a time, from 1000 to 10^12" },
+
+	{ .help =
+	      "Tokens start above the last one in the state file or the journal, and above the\n"
+	      "wall-clock time in nanoseconds.\n\n"
+	      "A request that would exceed one of these limits fails with the error 'limit':\n" },
+	{ "--max-sessions", INTEGER(core.limits.sessions, 1, 1000000),
+	  .default_help = "10000, or fewer with a warning if file descriptors are too few",
+	  .help = "maximum concurrent clients" },
+	{ "--max-monitors", INTEGER(core.limits.monitors, 1, 10000000), .initial = "200000",
+	  .help = "maximum monitors in use; separately, 'abandoned' flags of unused monitors; "
+	          "separately, queues" },
+	{ "--max-conditions", INTEGER(core.limits.conditions, 1, 1000000), .initial = "10000",
+	  .help = "maximum conditions with waiters per monitor" },
+	{ "--max-clients", INTEGER(core.limits.clients, 1, 1000000), .initial = "10000",
+	  .help = "maximum clients per monitor, counting the owner, queued clients and waiters" },
+	{ "--max-places", INTEGER(core.limits.places, 1, 1000000), .initial = "10000",
+	  .help = "maximum monitors that one client holds, is queued for or waits in; separately, "
+	          "its queue handles" },
+	{ "--max-ids", INTEGER(core.limits.ids, 1, 1000000), .initial = "64",
+	  .help = "maximum clients per connection" },
+	{ "--max-variables", INTEGER(core.limits.variables, 1, DMONITOR_VARIABLES),
+	  .initial = "16384", .help = "maximum variables per monitor" },
+	{ "--max-variable-bytes", INTEGER(core.limits.variable_bytes, 1, DMONITOR_VARIABLE_BYTES),
+	  .initial = "1048576", .help = "maximum bytes of variable names and values per monitor" },
+	{ "--max-all-variable-bytes", INTEGER(core.limits.all_variable_bytes, 1, INT64_C(1) << 50),
+	  .default_help = DEFAULT_BYTES_HELP,
+	  .help =
+	      "maximum bytes of variables in all monitors, counting 256 extra bytes per variable" },
+	{ "--max-queue-bytes", INTEGER(core.limits.queue_bytes, 1, INT64_C(1) << 50),
+	  .default_help = DEFAULT_BYTES_HELP,
+	  .help = "maximum bytes of items in all queues, including blocked, reserved and failed "
+	          "items, counting 128 extra bytes per item. Only puts are refused" },
+
+	{ .help = "\nThe server closes a connection that exceeds one of these limits:\n" },
+	{ "--max-connections", INTEGER(gate.connections, 1, 2000000),
+	  .default_help = "5/4 of --max-sessions plus 64, as file descriptors allow",
+	  .help = "maximum concurrent connections. At the limit, the server closes the oldest "
+	          "connection that has sent no valid message, or else the new one. Each connection "
+	          "needs a file descriptor. If there are too few for an explicit --max-connections "
+	          "or --max-sessions, the server reports the highest possible value and exits" },
+	{ "--silent-ms", INTEGER(gate.silent_ms, 100, 3600000), .initial = "30000",
+	  .help = "time in ms within which a new connection must send a valid message" },
+	{ "--max-refused", INTEGER(gate.refused, 1, 1000000000), .initial = "1000",
+	  .help = "maximum consecutive refused messages on one connection" },
+	{ "--max-unread-kib", INTEGER(gate.unread_kib, 64, 1048576), .initial = "4096",
+	  .help = "maximum KiB of incomplete messages buffered per connection" },
+
+	{ .help =
+	      "\nExit status: 0 normal shutdown, 1 startup or runtime failure, 2 usage error.\n" },
+	{ .help = NULL },
 };
 
 /* An etcd journal lowers the default size limits, and rules out a record, which covers one machine.
  */
-static int fit_to_journal(struct server_options *options)
+static int fit_to_journal(const struct option_parser *parser, struct server_options *options)
 {
 	const bool shared =
 	    options->journal_path != NULL && journal_place_is_shared(options->journal_path);
@@ -255,80 +247,63 @@ static int fit_to_journal(struct server_options *options)
 	if (options->state_path == NULL)
 		options->state_path = options->journal_state_path;
 	if (!shared || options->record == NULL)
-		return -1;
-	fprintf(stderr, "monitor_server: --record cannot be used with an etcd journal\n");
-	return usage();
+		return OPTIONS_CONTINUE;
+	return options_refuse(parser, "--record cannot be used with an etcd journal");
 }
 
-static int check_command(const struct server_options *options)
+static int check_command(const struct option_parser *parser, const struct server_options *options)
 {
-	const char *copy = options->copy_path, *fault;
+	const char *copy = options->copy_path;
 
 	if (options->journal_path == NULL)
-		fault = "--backup, --restore and --step-down need --journal";
-	else if (copy == NULL && !journal_place_is_shared(options->journal_path))
-		fault = "--step-down needs an etcd journal; with a journal file, send SIGTERM to "
-		        "the active server";
-	else if (copy != NULL && (copy[0] == '\0' || copy[0] == '-' || strstr(copy, "://") != NULL))
-		fault = "--backup and --restore need the name of a local file; write ./NAME if it "
-		        "begins with a dash";
-	else
-		return -1;
-	fprintf(stderr, "monitor_server: %s\n", fault);
-	return usage();
+		return options_refuse(parser, "--backup, --restore and --step-down need --journal");
+	if (copy == NULL && !journal_place_is_shared(options->journal_path))
+		return options_refuse(parser, "--step-down needs an etcd journal; with a journal "
+		                              "file, send SIGTERM to the active server");
+	if (copy != NULL && (copy[0] == '\0' || copy[0] == '-' || strstr(copy, "://") != NULL))
+		return options_refuse(parser, "--backup and --restore need the name of a local "
+		                              "file; write ./NAME if it begins with a dash");
+	return OPTIONS_CONTINUE;
 }
 
-/* NULL, or the end of a warning that ${option} has no effect. */
-static const char *why_unused(const struct option *option, const struct server_options *options)
+/* NULL, or the end of a warning that the option in ${row} has no effect. */
+static const char *why_unused(const struct option_row *row, const struct server_options *options)
 {
-	const int value = option->val;
-
 	if (options->command != COMMAND_SERVE)
-		return value == JOURNAL || value == BACKUP || value == RESTORE || value == STEP_DOWN
+		return row->read == read_command || strcmp(row->name, "--journal") == 0
 		           ? NULL
 		           : "with --backup, --restore or --step-down";
-	if (strcmp(option->name, "state-block") == 0 && options->state_path == NULL)
+	if (strcmp(row->name, "--state-block") == 0 && options->state_path == NULL)
 		return "without --state or a journal file";
-	if (options->journal_path != NULL)
-		return value == SYNC && options->unsynced &&
-		               journal_place_is_shared(options->journal_path)
-		           ? "with an etcd journal"
-		           : NULL;
-	return value == STANDBY || value == SYNC || strcmp(option->name, "outage-ms") == 0 ||
-	               strcmp(option->name, "restart-grace-ms") == 0
-	           ? "without --journal"
-	           : NULL;
+	if (options->journal_path == NULL)
+		return row->scope == with_journal ? "without --journal" : NULL;
+	if (strcmp(row->name, "--sync") == 0 && options->unsynced &&
+	    journal_place_is_shared(options->journal_path))
+		return "with an etcd journal";
+	return NULL;
 }
 
 /* The server obeys the library's variable, so that one setting covers a whole benchmark. */
-static int read_environment(struct server_options *options)
+static int read_environment(const struct option_parser *parser, struct server_options *options)
 {
 	const char *value = getenv("DMONITOR_NO_SPIN");
 
 	if (value == NULL || value[0] == '\0' || strcmp(value, "0") == 0)
-		return -1;
+		return OPTIONS_CONTINUE;
 	options->no_spin = true;
 	if (strcmp(value, "1") == 0)
-		return -1;
-	fprintf(stderr,
-	        "monitor_server: invalid DMONITOR_NO_SPIN \"%.32s\" in the environment: expected 0 "
-	        "or 1\n",
-	        value);
-	return usage();
+		return OPTIONS_CONTINUE;
+	return options_refuse(
+	    parser, "invalid DMONITOR_NO_SPIN \"%.32s\" in the environment: expected 0 or 1",
+	    value);
 }
 
 int server_options_read(int argc, char **argv, struct server_options *options)
 {
-	static char default_endpoint[] = "tcp://127.0.0.1:5555";
-	int status = -1;
-	struct option all[WORD_OPTIONS + NUMBER_OPTIONS + 1];
-	bool given[WORD_OPTIONS + NUMBER_OPTIONS] = { false };
-	int value, index = 0;
+	struct option_parser parser = { "monitor_server", rows, .target = options };
+	int status;
 
-	list_options(all);
-	*options = defaults;
-	options->core = dmonitor_core_defaults;
-	options->core.outage_ms = JOURNAL_OUTAGE_MS;
+	*options = (struct server_options){ .core = dmonitor_core_defaults };
 	options->core.limits.sessions = 0;
 	options->core.limits.all_variable_bytes = options->core.limits.queue_bytes = 0;
 	options->endpoints = calloc((size_t)argc + 1, sizeof(*options->endpoints));
@@ -336,25 +311,18 @@ int server_options_read(int argc, char **argv, struct server_options *options)
 		fprintf(stderr, "monitor_server: out of memory\n");
 		return 1;
 	}
-	while (status < 0 && (value = getopt_long(argc, argv, "", all, &index)) != -1) {
-		status = read_option(value, options);
-		given[index] = true;
-		options->core.fixed_grace |= strcmp(all[index].name, "resume-ms") == 0;
-	}
+	status = options_read(&parser, argc, argv);
+	options->core.fixed_grace = options_given(&parser, "--resume-ms");
 	if (status < 0)
-		status = read_environment(options);
-	if (status < 0 && optind < argc) {
-		fprintf(stderr, "monitor_server: unexpected argument \"%s\"\n", argv[optind]);
-		status = usage();
-	}
+		status = read_environment(&parser, options);
 	if (status < 0)
-		status = fit_to_journal(options);
+		status = fit_to_journal(&parser, options);
 	if (status < 0 && options->command != COMMAND_SERVE)
-		status = check_command(options);
-	for (size_t i = 0; status < 0 && all[i].name != NULL; i++)
-		if (given[i] && why_unused(&all[i], options) != NULL)
-			fprintf(stderr, "monitor_server: warning: --%s has no effect %s\n",
-			        all[i].name, why_unused(&all[i], options));
+		status = check_command(&parser, options);
+	for (size_t i = 0; status < 0 && rows[i].help != NULL; i++)
+		if (parser.given[i] && why_unused(&rows[i], options) != NULL)
+			fprintf(stderr, "monitor_server: warning: %s has no effect %s\n",
+			        rows[i].name, why_unused(&rows[i], options));
 	if (options->journal_path == NULL) /* nobody is to wait for what is gone */
 		options->core.outage_ms = 0;
 	if (options->endpoint_count == 0)

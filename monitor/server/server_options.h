@@ -9,8 +9,6 @@
 
 enum server_command { COMMAND_SERVE, COMMAND_BACKUP, COMMAND_RESTORE, COMMAND_STEP_DOWN };
 
-extern const char server_help[];
-
 struct server_options {
 	enum server_command command;
 	const char *copy_path; /* of --backup or --restore */

@@ -1,9 +1,7 @@
 /* verb_calibrate.c: calibrate: measure the cost model, and write it as a file of scenario keys. */
-#include "verb_options.h"
 #include "verbs.h"
 
 #include <errno.h>
-#include <getopt.h>
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
@@ -24,17 +22,6 @@
 #define HEADER "; Written by performance_test calibrate"
 
 enum { ROUNDS = 7 };
-
-const char verb_calibrate_usage[] =
-    "Usage: performance_test calibrate [OPTION]...\n"
-    "Measure the cost_ keys of simulated runs (clock = virtual) on this machine, and\n"
-    "write them to a file for a scenario's include key. This takes about 25 seconds.\n"
-    "Keep the machine idle meanwhile. The journal is measured in /var/tmp.\n\n"
-    "  -o, --output FILE     write to FILE (default: costs.ini). An existing file is\n"
-    "                        replaced only if calibrate wrote it\n"
-    "      --quick           measure once instead of taking the median of 7 rounds\n\n"
-    "Exit status: 0 written; 1 a run failed, or FILE could not be written; 2 invalid\n"
-    "command line.\n";
 
 struct calibration {
 	size_t count;
@@ -134,29 +121,47 @@ static int calibrate(struct calibration *calibration, const char *path,
 	return failure == 0 ? 0 : cannot_write(path, failure, error);
 }
 
+struct request {
+	const char *path;
+	bool quick;
+};
+
+#define MEMBER(name) OPTION_MEMBER(struct request, name)
+
+const struct option_row verb_calibrate_options[] = {
+	{ .help =
+	      "Usage: performance_test calibrate [OPTION]...\n"
+	      "Measure the cost_ keys of simulated runs (clock = virtual) on this machine, and\n"
+	      "write them to a file for a scenario's include key. This takes about 25 seconds.\n"
+	      "Keep the machine idle meanwhile. The journal is measured in /var/tmp.\n\n" },
+	{ "--output", "FILE", option_text, MEMBER(path), .letter = 'o', .initial = "costs.ini",
+	  .help = "write to FILE, which is replaced only if calibrate wrote it" },
+	{ "--quick", NULL, option_on, MEMBER(quick),
+	  .help = "measure once instead of taking the median of 7 rounds" },
+	{ VERB_HELP_OPTION },
+	{ .help =
+	      "\nExit status: 0 written; 1 a run failed, or FILE could not be written; 2 invalid\n"
+	      "command line.\n" },
+	{ .help = NULL },
+};
+
 int verb_calibrate(int argc, char **argv)
 {
-	const char *path = "costs.ini";
-	bool quick = false;
+	struct request request = { .quick = false };
+	struct option_parser parser = { argv[0], verb_calibrate_options, &request,
+		                        .has_operands = true };
 	char error[KEYS_SENTENCE_BYTES];
-	const struct verb_option options[] = { { "output", 'o', .text = &path },
-		                               { "quick", .on = &quick },
-		                               { .name = NULL } };
-	const int code = verb_options_read(argc, argv, options, verb_calibrate_usage, NULL);
+	const int code = options_read(&parser, argc, argv);
 	if (code >= 0)
 		return code;
-	if (optind < argc || path[0] == '\0') {
-		fprintf(stderr, "%s: specify the output file as -o FILE\n", argv[0]);
-		return EXIT_CODE_USAGE;
-	}
-	if (!may_replace(path)) {
-		fprintf(
-		    stderr,
-		    "%s: %s exists and is not a calibration file; choose another file with -o\n",
-		    argv[0], path);
-		return EXIT_CODE_USAGE;
-	}
-	struct calibration calibration = { .count = quick ? 1 : ROUNDS };
+	const char *path = request.path;
+	if (parser.operand_count > 0 || path[0] == '\0')
+		return options_refuse(&parser, "specify the output file as -o FILE");
+	if (!may_replace(path))
+		return options_refuse(
+		    &parser, "%s exists and is not a calibration file; choose another file with -o",
+		    path);
+	struct calibration calibration = { .count = request.quick ? 1 : ROUNDS };
 	if (calibrate(&calibration, path, error) != 0) {
 		fprintf(stderr, "%s: %s\n", argv[0], error);
 		return interrupt_pending() != 0 ? EXIT_CODE_SIGNALLED + interrupt_pending()

@@ -1,8 +1,6 @@
 /* verb_check.c: check: whether this machine is fit to measure. */
-#include "verb_options.h"
 #include "verbs.h"
 
-#include <getopt.h>
 #include <stdbool.h>
 #include <string.h>
 #include <unistd.h>
@@ -12,39 +10,16 @@
 #include "check.h"
 #include "check_measure.h"
 
-const char verb_check_usage[] =
-    "Usage: performance_test check [OPTION]...\n"
-    "Check whether this machine is suitable for benchmarking. The checks cover the\n"
-    "build, the clock, wake-up delays, load from other processes, CPU limits, one\n"
-    "client's round trips to a server, and a few short test runs. Each check prints\n"
-    "PASS, WARN or FAIL and the limits that it applied. This takes a few seconds.\n\n"
-    "      --load s|m|l           size of the test runs: 1, 4 or 16 producers and as\n"
-    "                             many consumers (default: s)\n"
-    "      --server-program FILE  the monitor_server executable to start\n"
-    "      --strict               exit with status 4 if any check prints WARN\n\n"
-    "Exit status: 0 suitable; 2 invalid command line; 3 a check failed; 4 a check\n"
-    "warned (only with --strict); 130 or 143 interrupted by SIGINT or SIGTERM.\n";
-
 struct load {
-	const char *word;
 	const char *name;
 	int64_t pairs;
 };
 
 static const struct load loads[] = {
-	{ "s", "test runs, 1 x 1", 1 },
-	{ "m", "test runs, 4 x 4", 4 },
-	{ "l", "test runs, 16 x 16", 16 },
+	{ "test runs, 1 x 1", 1 },
+	{ "test runs, 4 x 4", 4 },
+	{ "test runs, 16 x 16", 16 },
 };
-
-static const struct load *find_load(const char *word)
-{
-	for (size_t i = 0; i < sizeof(loads) / sizeof(loads[0]); i++) {
-		if (strcmp(loads[i].word, word) == 0)
-			return &loads[i];
-	}
-	return NULL;
-}
 
 static int check(struct check_plan *plan, const struct load *load, bool strict)
 {
@@ -69,32 +44,37 @@ static int check(struct check_plan *plan, const struct load *load, bool strict)
 	return worst == CHECK_WARN && strict ? EXIT_CODE_INCONCLUSIVE : EXIT_CODE_GOOD;
 }
 
-static int read_load(void *load, char *word)
-{
-	*(const struct load **)load = find_load(word);
-	if (find_load(word) != NULL)
-		return -1;
-	fprintf(stderr, "performance_test check: --load takes s, m or l, not \"%s\"\n", word);
-	return EXIT_CODE_USAGE;
-}
+struct request {
+	struct check_plan plan;
+	size_t load; /* index in loads */
+	bool strict;
+};
+
+#define MEMBER(name) OPTION_MEMBER(struct request, name)
+
+const struct option_row verb_check_options[] = {
+	{ .help =
+	      "Usage: performance_test check [OPTION]...\n"
+	      "Check whether this machine is suitable for benchmarking. The checks cover the\n"
+	      "build, the clock, wake-up delays, load from other processes, CPU limits, one\n"
+	      "client's round trips to a server, and a few short test runs. Each check prints\n"
+	      "PASS, WARN or FAIL and the limits that it applied. This takes a few seconds.\n\n" },
+	{ "--load", "s|m|l", option_word, MEMBER(load), OPTION_WORDS("s", "m", "l"), .initial = "s",
+	  .help = "size of the test runs: 1, 4 or 16 producers and as many consumers" },
+	{ "--server-program", "FILE", option_text, MEMBER(plan.server_program),
+	  .help = "the monitor_server executable to start" },
+	{ "--strict", NULL, option_on, MEMBER(strict),
+	  .help = "exit with status 4 if any check prints WARN" },
+	{ VERB_HELP_OPTION },
+	{ .help = "\nExit status: 0 suitable; 2 invalid command line; 3 a check failed; 4 a check\n"
+	          "warned (only with --strict); 130 or 143 interrupted by SIGINT or SIGTERM.\n" },
+	{ .help = NULL },
+};
 
 int verb_check(int argc, char **argv)
 {
-	struct check_plan plan = { .stop_fd = -1 };
-	const struct load *load = &loads[0];
-	bool strict = false;
-	const struct verb_option options[] = { { "load", .read = read_load },
-		                               { "server-program", .text = &plan.server_program },
-		                               { "strict", .on = &strict },
-		                               { .name = NULL } };
-	int code = verb_options_read(argc, argv, options, verb_check_usage, &load);
-	if (code >= 0)
-		return code;
-	if (optind < argc) {
-		fprintf(stderr,
-		        "%s: unexpected argument \"%s\": this subcommand takes only options\n",
-		        argv[0], argv[optind]);
-		return EXIT_CODE_USAGE;
-	}
-	return check(&plan, load, strict);
+	struct request request = { .plan = { .stop_fd = -1 } };
+	struct option_parser parser = { argv[0], verb_check_options, .target = &request };
+	int code = options_read(&parser, argc, argv);
+	return code >= 0 ? code : check(&request.plan, &loads[request.load], request.strict);
 }

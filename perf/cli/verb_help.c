@@ -11,7 +11,7 @@
 #include "perf/analysis/metrics.h"
 #include "perf/results/report.h"
 
-const char verb_help_usage[] =
+static const char usage[] =
     "Usage: performance_test help [TOPIC]\n"
     "Print the help on TOPIC, which is one of:\n\n"
     "  keys [--markdown]            the scenario file syntax and every key\n"
@@ -25,6 +25,8 @@ const char verb_help_usage[] =
     "  SUBCOMMAND                   the options of a subcommand, such as run\n"
     "  KEY                          one scenario key, such as capacity\n\n"
     "--markdown prints only the reference tables, formatted as Markdown.\n";
+
+const struct option_row verb_help_options[] = { { .help = usage }, { .help = NULL } };
 
 static void help_faults(void)
 {
@@ -67,7 +69,7 @@ int verb_help(int argc, char **argv)
 	if (topic[0] == '\0')
 		verbs_usage(stdout);
 	else if (verb != NULL)
-		fputs(verb->usage, stdout);
+		options_print_help(verb->options, OPTIONS_HELP_COLUMN);
 	else if (strcmp(topic, "keys") == 0)
 		keys_help(stdout);
 	else if (strcmp(topic, "metrics") == 0)
@@ -79,12 +81,12 @@ int verb_help(int argc, char **argv)
 	else if (keys_help_one(topic, stdout))
 		return EXIT_CODE_GOOD;
 	else if (strcmp(topic, "--help") == 0 || strcmp(topic, "-h") == 0)
-		fputs(verb_help_usage, stdout);
+		fputs(usage, stdout);
 	else {
 		fprintf(stderr,
 		        "%s: unknown topic \"%s\"\n"
 		        "%s",
-		        argv[0], topic, verb_help_usage);
+		        argv[0], topic, usage);
 		return EXIT_CODE_USAGE;
 	}
 	return EXIT_CODE_GOOD;

@@ -1,9 +1,7 @@
 /* verb_join.c: a worker of a harness on another machine, from its first run to its last. */
-#include "verb_options.h"
 #include "verbs.h"
 
 #include <errno.h>
-#include <getopt.h>
 #include <poll.h>
 #include <string.h>
 #include <unistd.h>
@@ -13,26 +11,6 @@
 #include "sim/process/interrupt.h"
 #include "perf/campaign/campaign.h"
 #include "perf/worker/joined.h"
-
-#define PATIENCE "10 s"
-
-const char verb_join_usage[] =
-    "Usage: performance_test join ENDPOINT --role producer|consumer|locker [OPTION]...\n"
-    "Act as one remote worker for a `performance_test run` command whose scenario\n"
-    "sets `workers = joined` and whose server listens at ENDPOINT. The worker takes\n"
-    "part from the next run until the last. The run command prints how many workers\n"
-    "it needs. ENDPOINT may be any endpoint that the library accepts, such as\n"
-    "tcp://HOST:PORT, curve+tcp://HOST:PORT?keys=FILE or a failover list.\n\n"
-    "      --role ROLE       producer or consumer; or locker, for the workloads lock\n"
-    "                        and mixed\n"
-    "      --gathering NAME  name of the rendezvous to join, if several run commands\n"
-    "                        share the server\n"
-    "      --patience TIME   how long to wait for the next run after a run finishes\n"
-    "                        (default: " PATIENCE ")\n\n"
-    "A worker that a run does not need waits until the last run has ended.\n\n"
-    "Exit status: 0 all runs that this worker took part in completed; 1 one of them\n"
-    "failed, the worker could not join, or --patience expired; 2 invalid command\n"
-    "line; 130 or 143 interrupted by SIGINT or SIGTERM.\n";
 
 /* How soon a server that is not there yet is looked for again. */
 #define AGAIN_MS 100
@@ -56,39 +34,58 @@ static int read_role(const char *text, struct joiner_plan *plan)
 	return EINVAL;
 }
 
-static int read_patience(void *patience_ns, char *text)
+struct request {
+	struct joiner_plan plan;
+	const char *role;
+	int64_t patience_ns;
+};
+
+static int read_patience(struct option_parser *parser)
 {
 	char wrong[128];
-	if (distribution_parse_duration(text, patience_ns, wrong, sizeof(wrong)) == 0)
-		return -1;
-	fprintf(stderr, "performance_test join: --patience: %s\n", wrong);
-	return EXIT_CODE_USAGE;
+	if (distribution_parse_duration(parser->value, parser->member, wrong, sizeof(wrong)) != 0)
+		return options_refuse(parser, "--patience: %s", wrong);
+	return OPTIONS_CONTINUE;
 }
 
+#define MEMBER(name) OPTION_MEMBER(struct request, name)
+
+const struct option_row verb_join_options[] = {
+	{ .help =
+	      "Usage: performance_test join ENDPOINT --role producer|consumer|locker [OPTION]...\n"
+	      "Act as one remote worker for a `performance_test run` command whose scenario\n"
+	      "sets `workers = joined` and whose server listens at ENDPOINT. The worker takes\n"
+	      "part from the next run until the last. The run command prints how many workers\n"
+	      "it needs. ENDPOINT may be any endpoint that the library accepts, such as\n"
+	      "tcp://HOST:PORT, curve+tcp://HOST:PORT?keys=FILE or a failover list.\n\n" },
+	{ "--role", "ROLE", option_text, MEMBER(role),
+	  .help = "producer or consumer; or locker, for the workloads lock and mixed" },
+	{ "--gathering", "NAME", option_text, MEMBER(plan.gathering), .initial = JOINED_GATHERING,
+	  .help = "name of the rendezvous to join, if several run commands share the server" },
+	{ "--patience", "TIME", read_patience, MEMBER(patience_ns), .initial = "10 s",
+	  .help = "how long to wait for the next run after a run finishes" },
+	{ VERB_HELP_OPTION },
+	{ .help = "\nA worker that a run does not need waits until the last run has ended.\n\n"
+	          "Exit status: 0 all runs that this worker took part in completed; 1 one of them\n"
+	          "failed, the worker could not join, or --patience expired; 2 invalid command\n"
+	          "line; 130 or 143 interrupted by SIGINT or SIGTERM.\n" },
+	{ .help = NULL },
+};
+
 /* Returns -1 to go on, else the exit code. */
-static int read_arguments(int argc, char **argv, struct joiner_plan *plan, int64_t *patience_ns)
+static int read_arguments(int argc, char **argv, struct request *request)
 {
-	const char *role = NULL;
-	char wrong[128];
-	const struct verb_option options[] = { { "role", .text = &role },
-		                               { "gathering", .text = &plan->gathering },
-		                               { "patience", .read = read_patience },
-		                               { .name = NULL } };
-	(void)distribution_parse_duration(PATIENCE, patience_ns, wrong, sizeof(wrong));
-	int code = verb_options_read(argc, argv, options, verb_join_usage, patience_ns);
+	struct option_parser parser = { argv[0], verb_join_options, request, .has_operands = true };
+	int code = options_read(&parser, argc, argv);
 	if (code >= 0)
 		return code;
-	if (argc - optind != 1 || read_role(role, plan) != 0) {
-		fprintf(stderr, "%s: expected ENDPOINT and --role producer, consumer or locker\n",
-		        argv[0]);
-		return EXIT_CODE_USAGE;
-	}
-	if (!gathering_is_name(plan->gathering)) {
-		fprintf(stderr, "%s: " GATHERING_NO_NAME "\n", argv[0]);
-		return EXIT_CODE_USAGE;
-	}
-	plan->endpoint = argv[optind];
-	return -1;
+	if (parser.operand_count != 1 || read_role(request->role, &request->plan) != 0)
+		return options_refuse(&parser,
+		                      "expected ENDPOINT and --role producer, consumer or locker");
+	if (!gathering_is_name(request->plan.gathering))
+		return options_refuse(&parser, GATHERING_NO_NAME);
+	request->plan.endpoint = parser.operands[0];
+	return OPTIONS_CONTINUE;
 }
 
 /* Whether a server was there, and has gone with an answer that was awaited; or another one is in
@@ -155,21 +152,19 @@ static int join_all(struct joiner_plan *plan, int64_t patience_ns)
 
 int verb_join(int argc, char **argv)
 {
-	struct joiner_plan plan = { .gathering = JOINED_GATHERING,
-		                    .work = joined_work,
-		                    .waiting = say_that_we_wait,
-		                    .unneeded = say_unneeded };
-	int64_t patience_ns;
-	int code = read_arguments(argc, argv, &plan, &patience_ns);
+	struct request request = { .plan = { .work = joined_work,
+		                             .waiting = say_that_we_wait,
+		                             .unneeded = say_unneeded } };
+	int code = read_arguments(argc, argv, &request);
 	if (code >= 0)
 		return code;
-	int failure = interrupt_open(&plan.stop_fd);
+	int failure = interrupt_open(&request.plan.stop_fd);
 	if (failure != 0) {
 		fprintf(stderr, "%s: cannot set up signal handling: %s\n", argv[0],
 		        strerror(failure));
 		return EXIT_CODE_FAILED;
 	}
-	code = join_all(&plan, patience_ns);
-	close(plan.stop_fd);
+	code = join_all(&request.plan, request.patience_ns);
+	close(request.plan.stop_fd);
 	return code;
 }

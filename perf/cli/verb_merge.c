@@ -1,9 +1,7 @@
 /* verb_merge.c: merge: run folders of one suite become one. */
-#include "verb_options.h"
 #include "verbs.h"
 
 #include <errno.h>
-#include <getopt.h>
 #include <stdbool.h>
 #include <stdlib.h>
 
@@ -13,16 +11,6 @@
 #include "perf/results/report.h"
 #include "perf/show/show.h"
 #include "perf/compare/summary.h"
-
-const char verb_merge_usage[] =
-    "Usage: performance_test merge [OPTION]... DIR...\n"
-    "Combine the runs of several run directories into a new run directory. All DIRs\n"
-    "must have the same suite, machine, programs and columns. If they do not, merge\n"
-    "reports the difference and creates nothing.\n\n"
-    "  -o, --output DIR      create the new directory in DIR (default: results)\n"
-    "      --no-plots        do not draw charts\n\n"
-    "Exit status: 0 merged; 1 a file could not be read or written; 2 invalid command\n"
-    "line, or the directories are incompatible.\n";
 
 static void present(const char *folder, bool plots)
 {
@@ -52,19 +40,38 @@ static int merge(const char *const *folders, size_t count, const char *parent, b
 	return EXIT_CODE_GOOD;
 }
 
+struct request {
+	const char *parent;
+	bool plots;
+};
+
+#define MEMBER(name) OPTION_MEMBER(struct request, name)
+
+const struct option_row verb_merge_options[] = {
+	{ .help = "Usage: performance_test merge [OPTION]... DIR...\n"
+	          "Combine the runs of several run directories into a new run directory. All DIRs\n"
+	          "must have the same suite, machine, programs and columns. If they do not, merge\n"
+	          "reports the difference and creates nothing.\n\n" },
+	{ "--output", "DIR", option_text, MEMBER(parent), .letter = 'o', .initial = "results",
+	  .help = "create the new directory in DIR" },
+	{ "--no-plots", NULL, option_off, MEMBER(plots), .help = "do not draw charts" },
+	{ VERB_HELP_OPTION },
+	{ .help =
+	      "\nExit status: 0 merged; 1 a file could not be read or written; 2 invalid command\n"
+	      "line, or the directories are incompatible.\n" },
+	{ .help = NULL },
+};
+
 int verb_merge(int argc, char **argv)
 {
-	const char *parent = "results";
-	bool plots = true;
-	const struct verb_option options[] = { { "output", 'o', .text = &parent },
-		                               { "no-plots", .off = &plots },
-		                               { .name = NULL } };
-	int code = verb_options_read(argc, argv, options, verb_merge_usage, NULL);
+	struct request request = { .plots = true };
+	struct option_parser parser = { argv[0], verb_merge_options, &request,
+		                        .has_operands = true };
+	int code = options_read(&parser, argc, argv);
 	if (code >= 0)
 		return code;
-	if (optind == argc) {
-		fprintf(stderr, "%s: expected the run directories to merge\n", argv[0]);
-		return EXIT_CODE_USAGE;
-	}
-	return merge((const char *const *)argv + optind, (size_t)(argc - optind), parent, plots);
+	if (parser.operand_count == 0)
+		return options_refuse(&parser, "expected the run directories to merge");
+	return merge((const char *const *)parser.operands, (size_t)parser.operand_count,
+	             request.parent, request.plots);
 }

@@ -1,9 +1,7 @@
 /* verb_noise.c: noise: an A/A run, which is a run of one build with twice the repetitions, and what
  * its halves differ by. */
-#include "verb_options.h"
 #include "verbs.h"
 
-#include <getopt.h>
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,28 +12,9 @@
 #include "perf/compare/noise.h"
 #include "perf/analysis/run_set.h"
 #include "monitor/base/sentence.h"
-#include "perf/base/units.h"
 
-#define PARENT       "results"
+#define AS_FOR_RUN   "as for `performance_test run`"
 #define NOISE_FOLDER "noise" /* for runs that nobody wants to find as the latest ones */
-
-const char verb_noise_usage[] =
-    "Usage: performance_test noise [OPTION]... FILE\n"
-    "       performance_test noise [OPTION]... RESULTS\n"
-    "Measure the noise floor: how much the medians of two sets of runs differ when\n"
-    "nothing has changed. The command runs the scenarios in FILE, or reads existing\n"
-    "runs from RESULTS. It then splits each point's runs at random into two halves,\n"
-    "2,000 times. A metric's noise floor is the 95th percentile of the change between\n"
-    "the halves. The floors are saved in DIR/" NOISE_NAME "; `performance_test compare`\n"
-    "does not report a smaller change as a regression or an improvement.\n\n"
-    "      --pairs N         runs per half (default: 10, minimum: 6); each point runs\n"
-    "                        2*N times, regardless of ci_target\n"
-    "  -o, --output DIR      write " NOISE_NAME " to DIR (default: " PARENT ") and create the\n"
-    "                        run directory in DIR/" NOISE_FOLDER "; DIR/latest is not changed\n"
-    "  -s, --scenario NAME, --set KEY=VALUE, --server-program FILE, --yes\n"
-    "                        as for `performance_test run`\n\n"
-    "Exit status: 0 measured; 1 a run failed, or there are too few runs; 2 invalid\n"
-    "command line or scenario; 130 or 143 interrupted by SIGINT or SIGTERM.\n";
 
 enum { FORWARDED_MAX = 128, PAIRS_MIN = NOISE_RUNS_MIN / 2, PAIRS_MAX = 500 };
 
@@ -57,44 +36,41 @@ static void forward(struct request *request, const char *word)
 		memcpy(&request->run[request->run_count++], &word, sizeof(word));
 }
 
-static int read_pairs(void *context, char *text)
+static int forward_option(struct option_parser *parser)
 {
-	struct request *request = context;
-	if (units_read_count(text, &request->pairs) == 0 && request->pairs >= PAIRS_MIN &&
-	    request->pairs <= PAIRS_MAX)
-		return -1;
-	fprintf(stderr, "%s: --pairs takes a number from %d to %d, not %s\n", request->program,
-	        PAIRS_MIN, PAIRS_MAX, text);
-	return EXIT_CODE_USAGE;
+	forward(parser->target, parser->row->name);
+	if (parser->row->argument != NULL)
+		forward(parser->target, parser->value);
+	return OPTIONS_CONTINUE;
 }
 
-static int forward_scenario(void *request, char *text)
-{
-	forward(request, "--scenario");
-	forward(request, text);
-	return -1;
-}
+#define MEMBER(name) OPTION_MEMBER(struct request, name)
 
-static int forward_set(void *request, char *text)
-{
-	forward(request, "--set");
-	forward(request, text);
-	return -1;
-}
-
-static int forward_program(void *request, char *text)
-{
-	forward(request, "--server-program");
-	forward(request, text);
-	return -1;
-}
-
-static int forward_yes(void *request, char *text)
-{
-	(void)text;
-	forward(request, "--yes");
-	return -1;
-}
+const struct option_row verb_noise_options[] = {
+	{ .help =
+	      "Usage: performance_test noise [OPTION]... FILE\n"
+	      "       performance_test noise [OPTION]... RESULTS\n"
+	      "Measure the noise floor: how much the medians of two sets of runs differ when\n"
+	      "nothing has changed. The command runs the scenarios in FILE, or reads existing\n"
+	      "runs from RESULTS. It then splits each point's runs at random into two halves,\n"
+	      "2,000 times. A metric's noise floor is the 95th percentile of the change between\n"
+	      "the halves. The floors are saved in DIR/" NOISE_NAME "; `performance_test compare`\n"
+	      "does not report a smaller change as a regression or an improvement.\n\n" },
+	{ "--pairs", "N", option_integer, MEMBER(pairs), PAIRS_MIN, PAIRS_MAX, .initial = "10",
+	  .help = "runs per half; each point runs 2*N times, regardless of ci_target" },
+	{ "--output", "DIR", option_text, MEMBER(parent), .letter = 'o', .initial = "results",
+	  .help = "write " NOISE_NAME " to DIR and create the run directory in DIR/" NOISE_FOLDER
+	          "; DIR/latest is not changed" },
+	{ "--scenario", "NAME", forward_option, .letter = 's', .help = AS_FOR_RUN },
+	{ "--set", "KEY=VALUE", forward_option, .help = AS_FOR_RUN },
+	{ "--server-program", "FILE", forward_option, .help = AS_FOR_RUN },
+	{ "--yes", NULL, forward_option, .help = AS_FOR_RUN },
+	{ VERB_HELP_OPTION },
+	{ .help =
+	      "\nExit status: 0 measured; 1 a run failed, or there are too few runs; 2 invalid\n"
+	      "command line or scenario; 130 or 143 interrupted by SIGINT or SIGTERM.\n" },
+	{ .help = NULL },
+};
 
 static int complain(const struct request *request, const char *error)
 {
@@ -181,7 +157,6 @@ static int run_and_measure(struct request *request)
 	sentence(latest, sizeof(latest), "%s/latest", parent);
 	if (realpath(latest, before) == NULL)
 		before[0] = '\0';
-	optind = 0; /* getopt_long begins anew */
 	int code = verb_run(request->run_count, request->run);
 	const bool there = realpath(latest, folder) != NULL && strcmp(folder, before) != 0;
 	if (code != EXIT_CODE_GOOD && code != EXIT_CODE_UNMET) {
@@ -205,23 +180,16 @@ static bool is_results(const char *path)
 
 int verb_noise(int argc, char **argv)
 {
-	struct request request = { .program = argv[0], .parent = PARENT, .pairs = 10 };
-	const struct verb_option options[] = { { "pairs", .read = read_pairs },
-		                               { "output", 'o', .text = &request.parent },
-		                               { "scenario", 's', .read = forward_scenario },
-		                               { "set", .read = forward_set },
-		                               { "server-program", .read = forward_program },
-		                               { "yes", .read = forward_yes, .bare = true },
-		                               { .name = NULL } };
+	struct request request = { .program = argv[0] };
+	struct option_parser parser = { argv[0], verb_noise_options, &request,
+		                        .has_operands = true };
 	forward(&request, argv[0]);
-	int code = verb_options_read(argc, argv, options, verb_noise_usage, &request);
+	int code = options_read(&parser, argc, argv);
 	if (code >= 0)
 		return code;
-	if (argc - optind != 1) {
-		fprintf(stderr, "%s: expected one scenario file or one set of results\n", argv[0]);
-		return EXIT_CODE_USAGE;
-	}
-	request.operand = argv[optind];
+	if (parser.operand_count != 1)
+		return options_refuse(&parser, "expected one scenario file or one set of results");
+	request.operand = parser.operands[0];
 	return is_results(request.operand) ? measure(&request, request.operand)
 	                                   : run_and_measure(&request);
 }

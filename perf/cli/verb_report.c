@@ -1,5 +1,4 @@
 /* verb_report.c: report: one page on results that are there. */
-#include "verb_options.h"
 #include "verbs.h"
 
 #include <stdlib.h>
@@ -8,25 +7,33 @@
 #include "perf/show/html_report.h"
 #include "perf/campaign/run_folder.h"
 
-const char verb_report_usage[] =
-    "Usage: performance_test report [OPTION]... [RESULTS]\n"
-    "Write an HTML report with the tables, verdicts, charts and manifest of RESULTS,\n"
-    "a run directory or a CSV file (default: " RUN_FOLDER_LATEST "). The report is a single\n"
-    "self-contained file that needs no network access.\n\n"
-    "  -o, --output FILE     write the report to FILE (default: report.html in the\n"
-    "                        directory of the CSV file)\n\n"
-    "Exit status: 0 report written; 1 the report could not be written, or was written\n"
-    "without charts; 2 invalid command line.\n";
+/* The target is the output path itself. */
+const struct option_row verb_report_options[] = {
+	{ .help =
+	      "Usage: performance_test report [OPTION]... [RESULTS]\n"
+	      "Write an HTML report with the tables, verdicts, charts and manifest of RESULTS,\n"
+	      "a run directory or a CSV file (default: " RUN_FOLDER_LATEST
+	      "). The report is a single\n"
+	      "self-contained file that needs no network access.\n\n" },
+	{ "--output", "FILE", option_text, .letter = 'o',
+	  .help =
+	      "write the report to FILE (default: report.html in the directory of the CSV file)" },
+	{ VERB_HELP_OPTION },
+	{ .help =
+	      "\nExit status: 0 report written; 1 the report could not be written, or was written\n"
+	      "without charts; 2 invalid command line.\n" },
+	{ .help = NULL },
+};
 
 int verb_report(int argc, char **argv)
 {
 	const char *output = NULL;
-	const struct verb_option options[] = { { "output", 'o', .text = &output },
-		                               { .name = NULL } };
-	int code = verb_options_read(argc, argv, options, verb_report_usage, NULL);
+	struct option_parser parser = { argv[0], verb_report_options, &output,
+		                        .has_operands = true };
+	int code = options_read(&parser, argc, argv);
 	if (code >= 0)
 		return code;
-	const char *results = verbs_results(argc, argv);
+	const char *results = verbs_results(&parser);
 	if (results == NULL)
 		return EXIT_CODE_USAGE;
 	char *beside = verbs_beside(results, "report.html");

@@ -1,9 +1,7 @@
 /* verb_run.c: run and plan: both read all scenario files before anything else happens. */
 #include "ignored_options.h"
-#include "verb_options.h"
 #include "verbs.h"
 
-#include <getopt.h>
 #include <limits.h>
 #include <stdbool.h>
 #include <stdlib.h>
@@ -23,61 +21,6 @@
 #include "perf/results/report.h"
 #include "perf/campaign/resume.h"
 #include "perf/results/suite_file.h"
-
-#define CHOICE_HELP                                                                                \
-	"  -s, --scenario NAME   select only this scenario\n"                                      \
-	"      --set KEY=VALUE   override a key in every scenario; can be repeated\n"              \
-	"      --repetitions N   the same as --set repetitions=N\n"
-
-const char verb_run_usage[] =
-    "Usage: performance_test run [OPTION]... FILE...\n"
-    "Run the scenarios in each FILE (see configs/*.ini). Each FILE gets a new run\n"
-    "directory with CSV results, a manifest, charts and an HTML report.\n\n" CHOICE_HELP
-    "  -o, --output DIR      create the run directories in DIR (default: results)\n"
-    "      --csv FILE        also append all rows to FILE; its columns must match\n"
-    "      --no-plots        write no charts and no report\n"
-    "      --brief           print a few progress lines instead of one per run, and\n"
-    "                        all tables and paths together at the end\n"
-    "      --progress WHEN   update a progress line in place: auto (on a terminal),\n"
-    "                        always, or never (print no progress at all)\n\n"
-    "      --quick           run each point once, shortened; the suite, its rows and\n"
-    "                        its directory are marked as quick\n"
-    "      --dry-run         check everything and list the runs, but start none\n"
-    "      --yes             ignore the max_total time limit\n"
-    "      --fail-fast       stop after the first failed run\n"
-    "      --resume DIR      do the missing runs of run directory DIR and repeat the\n"
-    "                        failed ones. FILE is optional. The scenario, the\n"
-    "                        programs and the machine must be unchanged\n"
-    "      --baseline-build PATH\n"
-    "                        compare with another performance_test (the program or\n"
-    "                        its directory). Both builds do every run, alternating\n"
-    "                        which goes first; see performance_test compare --help\n\n"
-    "      --server-program FILE\n"
-    "                        the monitor_server to start\n"
-    "      --bind ENDPOINT   where the spawned servers listen. Remote workers\n"
-    "                        (workers = joined) must be able to reach it; for them,\n"
-    "                        all runs reuse the first run's port, even if it was\n"
-    "                        chosen automatically (tcp://ADDRESS:*). With\n"
-    "                        link = curve, curve+tcp://ADDRESS:PORT?keys=FILE names\n"
-    "                        the server's key file\n"
-    "      --gathering NAME  name of the rendezvous that remote workers join; needed\n"
-    "                        when several harnesses share one server\n\n"
-    "Exit status: 0 all runs succeeded and met their expectations; 1 a run failed,\n"
-    "nothing was measured, or there were too few runs to compare with the baseline;\n"
-    "2 invalid command line or scenario, and nothing was run;\n"
-    "3 an expectation was not met, or a result regressed from the baseline;\n"
-    "130 or 143 interrupted by SIGINT or SIGTERM. The first signal keeps the results\n"
-    "so far; a second one exits immediately.\n";
-
-const char verb_plan_usage[] =
-    "Usage: performance_test plan [OPTION]... FILE...\n"
-    "Check each FILE and print its points, the order of its runs and their estimated\n"
-    "duration. Points that can never run are marked with the reason.\n\n" CHOICE_HELP
-    "      --format FORMAT   text (default), or csv: one row per run, with every key\n\n"
-    "For runs with a fixed number of items, the estimate uses the work times and an\n"
-    "average cost per operation.\n\n"
-    "Exit status: 0 success; 1 nothing would be measured; 2 invalid command line or\n"
-    "scenario.\n";
 
 enum { OVERRIDES_MAX = 64 };
 
@@ -101,72 +44,129 @@ struct job {
 	struct matrix *matrix;
 };
 
-static int add_override(struct arguments *arguments, const char *key, const char *value)
+/* --set KEY=VALUE, or --KEY VALUE */
+static int add_override(struct option_parser *parser)
 {
-	if (arguments->override_count == OVERRIDES_MAX) {
-		fprintf(stderr, "performance_test: --set can be given at most %d times\n",
-		        OVERRIDES_MAX);
-		return -1;
-	}
-	char **place = &arguments->overrides[arguments->override_count];
-	if (asprintf(place, "%s%s%s", key, key[0] != '\0' ? "=" : "", value) < 0) {
-		*place = NULL;
-		return -1;
-	}
-	arguments->by_own_option[arguments->override_count++] = key[0] != '\0';
-	return 0;
+	struct arguments *arguments = parser->target;
+	const bool own = strcmp(parser->row->name, "--set") != 0;
+	if (arguments->override_count == OVERRIDES_MAX)
+		return options_refuse(parser, "--set can be given at most %d times", OVERRIDES_MAX);
+	if (asprintf(&arguments->overrides[arguments->override_count], "%s%s%s",
+	             own ? parser->row->name + 2 : "", own ? "=" : "", parser->value) < 0)
+		return options_refuse(parser, "out of memory");
+	arguments->by_own_option[arguments->override_count++] = own;
+	return OPTIONS_CONTINUE;
 }
 
-static int read_progress(void *context, char *word)
+static int select_scenario(struct option_parser *parser)
 {
-	struct arguments *arguments = context;
-	static const char *const words[] = {
-		[PROGRESS_AUTO] = "auto", [PROGRESS_ALWAYS] = "always", [PROGRESS_NEVER] = "never"
-	};
-	for (enum progress_mode mode = PROGRESS_AUTO; mode <= PROGRESS_NEVER; mode++) {
-		if (strcmp(words[mode], word) == 0) {
-			arguments->campaign.progress = mode;
-			return -1;
-		}
-	}
-	fprintf(stderr, "performance_test run: --progress must be auto, always or never, not %s\n",
-	        word);
-	return EXIT_CODE_USAGE;
+	const struct arguments *arguments = parser->target;
+	if (arguments->scenario != NULL && strcmp(arguments->scenario, parser->value) != 0)
+		ignored_options_print("--scenario", arguments->scenario, "only the last one counts",
+		                      "Run the scenarios one at a time.");
+	return option_text(parser);
 }
 
-static int find_baseline(void *context, char *path)
+static int find_baseline(struct option_parser *parser)
 {
-	struct arguments *arguments = context;
+	struct arguments *arguments = parser->target;
 	free(arguments->baseline);
 	arguments->baseline = NULL;
-	int failure = build_run_find(path, &arguments->baseline);
+	int failure = build_run_find(parser->value, &arguments->baseline);
 	arguments->campaign.baseline = arguments->baseline;
 	if (failure == 0)
-		return -1;
-	fprintf(stderr, "performance_test run: cannot find a baseline performance_test at %s: %s\n",
-	        path, strerror(failure));
-	return EXIT_CODE_USAGE;
+		return OPTIONS_CONTINUE;
+	return options_refuse(parser, "cannot find a baseline performance_test at %s: %s",
+	                      parser->value, strerror(failure));
 }
 
-static int read_format(void *context, char *format)
-{
-	struct arguments *arguments = context;
-	arguments->csv = strcmp(format, "csv") == 0;
-	if (arguments->csv || strcmp(format, "text") == 0)
-		return -1;
-	fprintf(stderr, "performance_test plan: --format must be text or csv, not %s\n", format);
-	return EXIT_CODE_USAGE;
-}
+#define MEMBER(name) OPTION_MEMBER(struct arguments, name)
 
-static int set(void *arguments, char *text)
-{
-	return add_override(arguments, "", text) == 0 ? -1 : EXIT_CODE_USAGE;
-}
+/* The options that run and plan share. */
+#define SCENARIO_OPTION                                                                            \
+	"--scenario", "NAME", select_scenario, MEMBER(scenario),                                   \
+	    .letter = 's', .help = "select only this scenario"
+#define SET_OPTION                                                                                 \
+	"--set", "KEY=VALUE", add_override,                                                        \
+	    .help = "override a key in every scenario; can be repeated"
+#define REPETITIONS_OPTION                                                                         \
+	"--repetitions", "N", add_override, .help = "the same as --set repetitions=N"
 
-static int set_repetitions(void *arguments, char *text)
-{
-	return add_override(arguments, "repetitions", text) == 0 ? -1 : EXIT_CODE_USAGE;
-}
+const struct option_row verb_run_options[] = {
+	{ .help = "Usage: performance_test run [OPTION]... FILE...\n"
+	          "Run the scenarios in each FILE (see configs/*.ini). Each FILE gets a new run\n"
+	          "directory with CSV results, a manifest, charts and an HTML report.\n\n" },
+	{ SCENARIO_OPTION },
+	{ SET_OPTION },
+	{ REPETITIONS_OPTION },
+	{ "--output", "DIR", option_text, MEMBER(campaign.parent), .letter = 'o',
+	  .help = "create the run directories in DIR (default: results)" },
+	{ "--csv", "FILE", option_text, MEMBER(campaign.csv),
+	  .help = "also append all rows to FILE; its columns must match" },
+	{ "--no-plots", NULL, option_off, MEMBER(campaign.plots),
+	  .help = "write no charts and no report" },
+	{ "--brief", NULL, option_on, MEMBER(brief),
+	  .help = "print a few progress lines instead of one per run, and all tables and paths "
+	          "together at the end" },
+	{ "--progress", "WHEN", option_word, MEMBER(campaign.progress),
+	  OPTION_WORDS("auto", "always", "never"),
+	  .help = "update a progress line in place: auto (on a terminal), always, or never (print "
+	          "no progress at all)" },
+	{ "--quick", NULL, option_on, MEMBER(quick),
+	  .help = "run each point once, shortened; the suite, its rows and its directory are "
+	          "marked as quick" },
+	{ "--dry-run", NULL, option_on, MEMBER(campaign.dry_run),
+	  .help = "check everything and list the runs, but start none" },
+	{ "--yes", NULL, option_on, MEMBER(campaign.yes),
+	  .help = "ignore the max_total time limit" },
+	{ "--fail-fast", NULL, option_on, MEMBER(campaign.fail_fast),
+	  .help = "stop after the first failed run" },
+	{ "--resume", "DIR", option_text, MEMBER(campaign.resume),
+	  .help = "do the missing runs of run directory DIR and repeat the failed ones. FILE is "
+	          "optional. The scenario, the programs and the machine must be unchanged" },
+	{ "--baseline-build", "PATH", find_baseline,
+	  .help =
+	      "compare with another performance_test (the program or its directory). Both builds "
+	      "do every run, alternating which goes first; see performance_test compare --help" },
+	{ "--server-program", "FILE", option_text, MEMBER(campaign.server_program),
+	  .help = "the monitor_server to start" },
+	{ "--bind", "ENDPOINT", option_text, MEMBER(campaign.invitation.bind),
+	  .help = "where the spawned servers listen. Remote workers (workers = joined) must be "
+	          "able to reach it; for them, all runs reuse the first run's port, even if it was "
+	          "chosen automatically (tcp://ADDRESS:*). With link = curve, "
+	          "curve+tcp://ADDRESS:PORT?keys=FILE names the server's key file" },
+	{ "--gathering", "NAME", option_text, MEMBER(campaign.invitation.gathering),
+	  .help = "name of the rendezvous that remote workers join; needed when several harnesses "
+	          "share one server" },
+	{ VERB_HELP_OPTION },
+	{ .help =
+	      "\nExit status: 0 all runs succeeded and met their expectations; 1 a run failed,\n"
+	      "nothing was measured, or there were too few runs to compare with the baseline;\n"
+	      "2 invalid command line or scenario, and nothing was run;\n"
+	      "3 an expectation was not met, or a result regressed from the baseline;\n"
+	      "130 or 143 interrupted by SIGINT or SIGTERM. The first signal keeps the results\n"
+	      "so far, and --resume continues the suite; a second one exits immediately.\n" },
+	{ .help = NULL },
+};
+
+const struct option_row verb_plan_options[] = {
+	{ .help =
+	      "Usage: performance_test plan [OPTION]... FILE...\n"
+	      "Check each FILE and print its points, the order of its runs and their estimated\n"
+	      "duration. Points that can never run are marked with the reason.\n\n" },
+	{ SCENARIO_OPTION },
+	{ SET_OPTION },
+	{ REPETITIONS_OPTION },
+	{ "--format", "FORMAT", option_word, MEMBER(csv), OPTION_WORDS("text", "csv"),
+	  .help = "text (default), or csv: one row per run, with every key" },
+	{ VERB_HELP_OPTION },
+	{ .help =
+	      "\nFor runs with a fixed number of items, the estimate uses the work times and an\n"
+	      "average cost per operation.\n\n"
+	      "Exit status: 0 success; 1 nothing would be measured; 2 invalid command line or\n"
+	      "scenario.\n" },
+	{ .help = NULL },
+};
 
 /* A run folder goes on with the scenario that lies in it, which the command line may name too. */
 static int read_resumed(const char *program, struct arguments *arguments)
@@ -188,14 +188,15 @@ static int read_resumed(const char *program, struct arguments *arguments)
 }
 
 /* Returns -1 to go on, else the exit code. */
-static int read_arguments(int argc, char **argv, const struct verb_option *options,
-                          const char *usage, struct arguments *arguments)
+static int read_arguments(int argc, char **argv, const struct option_row *rows,
+                          struct arguments *arguments)
 {
-	int code = verb_options_read(argc, argv, options, usage, arguments);
+	struct option_parser parser = { argv[0], rows, arguments, .has_operands = true };
+	int code = options_read(&parser, argc, argv);
 	if (code >= 0)
 		return code;
-	arguments->files = argv + optind;
-	arguments->file_count = (size_t)(argc - optind);
+	arguments->files = parser.operands;
+	arguments->file_count = (size_t)parser.operand_count;
 	if (arguments->campaign.resume != NULL)
 		return read_resumed(argv[0], arguments);
 	if (arguments->file_count > 0)
@@ -229,16 +230,6 @@ static int load(const char *file, const struct arguments *arguments, struct job 
 	heed_warn(job->suite, job->matrix, stderr);
 	prospects_warn(job->suite, job->matrix, stderr);
 	return 0;
-}
-
-static int select_scenario(void *context, char *name)
-{
-	struct arguments *arguments = context;
-	if (arguments->scenario != NULL && strcmp(arguments->scenario, name) != 0)
-		ignored_options_print("--scenario", arguments->scenario, "only the last one counts",
-		                      "Run the scenarios one at a time.");
-	arguments->scenario = name;
-	return -1;
 }
 
 static int load_all(const struct arguments *arguments, struct job *jobs)
@@ -356,27 +347,6 @@ static void free_arguments(struct arguments *arguments)
 int verb_run(int argc, char **argv)
 {
 	struct arguments arguments = { .campaign = { .plots = true } };
-	struct campaign_options *campaign = &arguments.campaign;
-	const struct verb_option options[] = {
-		{ "scenario", 's', .read = select_scenario },
-		{ "set", .read = set },
-		{ "repetitions", .read = set_repetitions },
-		{ "output", 'o', .text = &campaign->parent },
-		{ "csv", .text = &campaign->csv },
-		{ "no-plots", .off = &campaign->plots },
-		{ "server-program", .text = &campaign->server_program },
-		{ "bind", .text = &campaign->invitation.bind },
-		{ "gathering", .text = &campaign->invitation.gathering },
-		{ "progress", .read = read_progress },
-		{ "brief", .on = &arguments.brief },
-		{ "quick", .on = &arguments.quick },
-		{ "dry-run", .on = &campaign->dry_run },
-		{ "yes", .on = &campaign->yes },
-		{ "fail-fast", .on = &campaign->fail_fast },
-		{ "resume", .text = &campaign->resume },
-		{ "baseline-build", .read = find_baseline },
-		{ .name = NULL }
-	};
 	/* getopt_long orders argv anew; the manifest wants it as a shell would be given it, and
 	 * argv[0] is program and verb in one */
 	const char **command = calloc((size_t)argc + 2, sizeof(*command));
@@ -387,7 +357,7 @@ int verb_run(int argc, char **argv)
 	for (int i = 1; i < argc; i++)
 		command[i + 1] = argv[i];
 	arguments.campaign.command = command;
-	int code = read_arguments(argc, argv, options, verb_run_usage, &arguments);
+	int code = read_arguments(argc, argv, verb_run_options, &arguments);
 	if (code < 0)
 		code = with_jobs(&arguments, run_all);
 	free_arguments(&arguments);
@@ -398,12 +368,7 @@ int verb_run(int argc, char **argv)
 int verb_plan(int argc, char **argv)
 {
 	struct arguments arguments = { .files = NULL };
-	const struct verb_option options[] = { { "scenario", 's', .read = select_scenario },
-		                               { "set", .read = set },
-		                               { "repetitions", .read = set_repetitions },
-		                               { "format", .read = read_format },
-		                               { .name = NULL } };
-	int code = read_arguments(argc, argv, options, verb_plan_usage, &arguments);
+	int code = read_arguments(argc, argv, verb_plan_options, &arguments);
 	if (code < 0)
 		code = with_jobs(&arguments, plan_all);
 	free_arguments(&arguments);

@@ -1,8 +1,6 @@
 /* verb_show.c: show: results that are there as tables, and as charts in a terminal. */
-#include "verb_options.h"
 #include "verbs.h"
 
-#include <getopt.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
@@ -15,32 +13,39 @@
 
 enum { COLUMNS_LEAST = 60, COLUMNS_MOST = 160, COLUMNS_DEFAULT = 100 };
 
-const char verb_show_usage[] =
-    "Usage: performance_test show [OPTION]... [RESULTS]...\n"
-    "Print RESULTS as tables. Each RESULTS is a run directory or a CSV file "
-    "(default:\n" RUN_FOLDER_LATEST ").\n\n"
-    "      --metric LIST     print each point's median, 95 % confidence interval,\n"
-    "                        minimum and maximum for these comma-separated CSV\n"
-    "                        columns or metrics (see `performance_test help\n"
-    "                        metrics`); the default for csv and json is throughput,\n"
-    "                        messages and the latencies that the runs measured\n"
-    "      --by AXIS         print one metric, with a column for each value of AXIS:\n"
-    "                        any scenario key that can be swept, workers (the\n"
-    "                        numbers of workers) or build\n"
-    "      --systems         compare the engines' guarantees and their results on\n"
-    "                        the same workloads; csv and json have a row for each\n"
-    "                        feature and a column for each engine\n"
-    "      --format FORMAT   text, csv, json or md (default: text)\n"
-    "      --chart LIST      draw these charts as text (comma-separated; see\n"
-    "                        `performance_test help plot` for the names)\n\n"
-    "Exit status: 0 success; 1 some results could not be shown; 2 invalid command\n"
-    "line.\n";
-
 /* What the command line asks for. */
 struct wish {
 	struct show_choice table;
 	const char *charts;
 	const char *format;
+};
+
+#define MEMBER(name) OPTION_MEMBER(struct wish, name)
+
+const struct option_row verb_show_options[] = {
+	{ .help = "Usage: performance_test show [OPTION]... [RESULTS]...\n"
+	          "Print RESULTS as tables. Each RESULTS is a run directory or a CSV file "
+	          "(default:\n" RUN_FOLDER_LATEST ").\n\n" },
+	{ "--metric", "LIST", option_text, MEMBER(table.metrics),
+	  .help = "print each point's median, 95 % confidence interval, minimum and maximum for "
+	          "these comma-separated CSV columns or metrics (see `performance_test help "
+	          "metrics`); the default for csv and json is throughput, messages and the "
+	          "latencies that the runs measured" },
+	{ "--by", "AXIS", option_text, MEMBER(table.by),
+	  .help = "print one metric, with a column for each value of AXIS: any scenario key that "
+	          "can be swept, workers (the numbers of workers) or build" },
+	{ "--systems", NULL, option_on, MEMBER(table.systems),
+	  .help = "compare the engines' guarantees and their results on the same workloads; csv "
+	          "and json have a row for each feature and a column for each engine" },
+	{ "--format", "FORMAT", option_text, MEMBER(format),
+	  .help = "text, csv, json or md (default: text)" },
+	{ "--chart", "LIST", option_text, MEMBER(charts),
+	  .help = "draw these charts as text (comma-separated; see `performance_test help plot` "
+	          "for the names)" },
+	{ VERB_HELP_OPTION },
+	{ .help = "\nExit status: 0 success; 1 some results could not be shown; 2 invalid command\n"
+	          "line.\n" },
+	{ .help = NULL },
 };
 
 /* Whether the wish can be granted: 0, or EXIT_CODE_USAGE with a sentence. */
@@ -87,25 +92,22 @@ static size_t columns_of_terminal(void)
 int verb_show(int argc, char **argv)
 {
 	struct wish wish = { .charts = NULL };
-	const struct verb_option options[] = {
-		{ "metric", .text = &wish.table.metrics }, { "by", .text = &wish.table.by },
-		{ "format", .text = &wish.format },        { "chart", .text = &wish.charts },
-		{ "systems", .on = &wish.table.systems },  { .name = NULL }
-	};
-	int worst = verb_options_read(argc, argv, options, verb_show_usage, NULL);
+	struct option_parser parser = { argv[0], verb_show_options, &wish, .has_operands = true };
+	int worst = options_read(&parser, argc, argv);
 
 	if (worst >= 0)
 		return worst;
 	if (check(argv[0], &wish) != 0)
 		return EXIT_CODE_USAGE;
 	worst = EXIT_CODE_GOOD;
-	int i = optind;
+	int i = 0;
 	do {
-		const char *results = i < argc ? argv[i] : RUN_FOLDER_LATEST;
+		const char *results =
+		    i < parser.operand_count ? parser.operands[i] : RUN_FOLDER_LATEST;
 		int code = wish.charts ? show_charts(results, wish.charts, columns_of_terminal(),
 		                                     stdout, stderr)
 		                       : show_chosen(results, &wish.table, stdout, stderr);
 		worst = code > worst ? code : worst;
-	} while (++i < argc);
+	} while (++i < parser.operand_count);
 	return worst;
 }

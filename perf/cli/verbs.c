@@ -1,7 +1,6 @@
 /* verbs.c: the table of verbs. */
 #include "verbs.h"
 
-#include <getopt.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -9,26 +8,26 @@
 #include "perf/campaign/run_folder.h"
 
 const struct verb verbs[] = {
-	{ "run", "run scenario files", verb_run_usage, verb_run, true },
-	{ "join", "act as a remote worker for a run on another machine", verb_join_usage, verb_join,
+	{ "run", "run scenario files", verb_run_options, verb_run, true },
+	{ "join", "act as a remote worker for a run on another machine", verb_join_options,
+	  verb_join, true },
+	{ "plan", "validate scenario files and print the planned runs", verb_plan_options,
+	  verb_plan, false },
+	{ "show", "print results as a table", verb_show_options, verb_show, false },
+	{ "plot", "draw results as charts", verb_plot_options, verb_plot, true },
+	{ "merge", "combine run directories of the same suite", verb_merge_options, verb_merge,
 	  true },
-	{ "plan", "validate scenario files and print the planned runs", verb_plan_usage, verb_plan,
-	  false },
-	{ "show", "print results as a table", verb_show_usage, verb_show, false },
-	{ "plot", "draw results as charts", verb_plot_usage, verb_plot, true },
-	{ "merge", "combine run directories of the same suite", verb_merge_usage, verb_merge,
-	  true },
-	{ "compare", "report regressions and improvements against a baseline", verb_compare_usage,
+	{ "compare", "report regressions and improvements against a baseline", verb_compare_options,
 	  verb_compare, true },
-	{ "noise", "measure the noise floor (variation between identical runs)", verb_noise_usage,
+	{ "noise", "measure the noise floor (variation between identical runs)", verb_noise_options,
 	  verb_noise, true },
-	{ "report", "write an HTML report of results", verb_report_usage, verb_report, true },
-	{ "check", "check whether this machine is suitable for benchmarking", verb_check_usage,
+	{ "report", "write an HTML report of results", verb_report_options, verb_report, true },
+	{ "check", "check whether this machine is suitable for benchmarking", verb_check_options,
 	  verb_check, false },
-	{ "calibrate", "measure this machine's costs for simulated runs", verb_calibrate_usage,
+	{ "calibrate", "measure this machine's costs for simulated runs", verb_calibrate_options,
 	  verb_calibrate, true },
 	{ "help", "describe a subcommand, keys, columns, metrics, engines or faults",
-	  verb_help_usage, verb_help, false },
+	  verb_help_options, verb_help, false },
 	{ NULL, NULL, NULL, NULL, false },
 };
 
@@ -57,24 +56,25 @@ void verbs_usage(FILE *out)
 	      "Benchmark the distributed monitor and other systems with scenario files.\n\n",
 	      out);
 	for (size_t i = 0; i < VERBS; i++)
-		fprintf(out, "  %-9s %s\n", verbs[i].name, verbs[i].summary);
+		fprintf(out, "  %-9s  %s\n", verbs[i].name, verbs[i].summary);
 	fputs("\n"
-	      "  --help, --version\n\n"
+	      "  -h, --help  print this help\n"
+	      "  --version   print the version and how the program was built\n\n"
 	      "`performance_test help SUBCOMMAND` describes the options of a subcommand.\n\n"
-	      "Exit status: 0 success; 1 a run failed, nothing was measured, or a file could\n"
-	      "not be read or written; 2 invalid command line or scenario; 3 an expectation\n"
+	      "Exit status: 0 success; 1 a run failed, nothing was measured, a comparison had\n"
+	      "too few runs, a file could not be read or written, or a chart could not be\n"
+	      "drawn; 2 invalid command line or scenario, and nothing was run; 3 an expectation\n"
 	      "was not met (run), a metric regressed (compare), or the machine is unsuitable\n"
 	      "(check); 4 with --strict: a comparison was undecided, or a check warned;\n"
-	      "130 or 143 interrupted by SIGINT or SIGTERM.\n",
+	      "130 interrupted by SIGINT; 143 interrupted by SIGTERM.\n",
 	      out);
 }
 
-const char *verbs_results(int argc, char **argv)
+const char *verbs_results(const struct option_parser *parser)
 {
-	if (argc - optind <= 1)
-		return optind < argc ? argv[optind] : RUN_FOLDER_LATEST;
-	fprintf(stderr, "%s: too many arguments: expected one run directory or CSV file\n",
-	        argv[0]);
+	if (parser->operand_count <= 1)
+		return parser->operand_count == 1 ? parser->operands[0] : RUN_FOLDER_LATEST;
+	options_refuse(parser, "too many arguments: expected one run directory or CSV file");
 	return NULL;
 }
 

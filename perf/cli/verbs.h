@@ -5,10 +5,12 @@
 #include <stdbool.h>
 #include <stdio.h>
 
+#include "monitor/base/options.h"
+
 struct verb {
 	const char *name;
-	const char *summary; /* for the list of verbs */
-	const char *usage;   /* all about it */
+	const char *summary;              /* for the list of verbs */
+	const struct option_row *options; /* and its help */
 	/* Do it. argv[0] is "performance_test VERB", for complaints. Returns the exit code. */
 	int (*run)(int argc, char **argv);
 	bool leaves_files; /* which are wanted even if nobody reads what it prints */
@@ -17,18 +19,12 @@ struct verb {
 /* The verbs, in the order in which one needs them; name NULL ends them. */
 extern const struct verb verbs[];
 
-extern const char verb_run_usage[];
-extern const char verb_join_usage[];
-extern const char verb_plan_usage[];
-extern const char verb_merge_usage[];
-extern const char verb_plot_usage[];
-extern const char verb_show_usage[];
-extern const char verb_check_usage[];
-extern const char verb_compare_usage[];
-extern const char verb_noise_usage[];
-extern const char verb_report_usage[];
-extern const char verb_calibrate_usage[];
-extern const char verb_help_usage[];
+extern const struct option_row verb_run_options[], verb_join_options[], verb_plan_options[],
+    verb_merge_options[], verb_plot_options[], verb_show_options[], verb_check_options[],
+    verb_compare_options[], verb_noise_options[], verb_report_options[], verb_calibrate_options[],
+    verb_help_options[];
+
+#define VERB_HELP_OPTION "--help", NULL, option_help, .letter = 'h', .help = "print this help"
 
 int verb_run(int argc, char **argv);
 int verb_join(int argc, char **argv);
@@ -45,7 +41,7 @@ int verb_help(int argc, char **argv);
 
 /* The results that a verb is about, its only operand, or the latest; NULL, with a complaint, if
  * there are more. */
-const char *verbs_results(int argc, char **argv);
+const char *verbs_results(const struct option_parser *parser);
 
 /* The path of ${name} beside ${results}, a folder or a file; to be freed; NULL without memory. */
 char *verbs_beside(const char *results, const char *name);

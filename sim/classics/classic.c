@@ -267,21 +267,12 @@ static int run(const struct classic *classic, const struct classic_options *opti
 int classic_main(const struct classic *classic, int argc, char *argv[])
 {
 	struct classic_options options;
-	char sentence[256];
+	int status;
 
 	descriptors_keep_standard();
 	descriptors_raise();      /* each participant takes one */
 	signal(SIGCHLD, SIG_DFL); /* where it is ignored no child can be waited for */
-	if (classic_options_parse(classic, argc, argv, &options, sentence, sizeof(sentence)) != 0) {
-		fprintf(stderr, "%s: %s\nTry %s --help\n", classic->name, sentence, classic->name);
-		return EXIT_USAGE;
-	}
-	if (options.help || options.version) {
-		if (options.help)
-			classic_options_help(classic, stdout);
-		else
-			printf("%s " DMONITOR_VERSION "\n", classic->name);
-		return standard_output_flush() == 0 ? 0 : complain_of_output(classic);
-	}
+	if ((status = classic_options_parse(classic, argc, argv, &options)) >= 0)
+		return standard_output_flush() == 0 ? status : complain_of_output(classic);
 	return run(classic, &options);
 }

@@ -1,6 +1,6 @@
 /*
  * classic_options.h: what a classic problem can be told on its command line: its own options, and
- * those that all have. Prints nothing, but for the help.
+ * those that all have.
  */
 #ifndef SIM_CLASSICS_CLASSIC_OPTIONS_H
 #define SIM_CLASSICS_CLASSIC_OPTIONS_H
@@ -8,7 +8,6 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include <stdio.h>
 
 #include "classic.h"
 
@@ -20,18 +19,16 @@ struct classic_options {
 	const char *part;   /* "philosopher/3": be only that one; NULL: all */
 	bool help;
 	bool version;
+	uint64_t own[CLASSIC_OPTIONS_MAX]; /* the values of the problem's own options */
 };
 
-/* Fill in ${options}, and the values of ${classic}'s own. Errors: EINVAL, with a sentence in
- * ${error}. */
+/* Fill in ${options}, and the values of ${classic}'s own. Returns -1 to continue, or the exit
+ * status after printing the help, the version or a usage error. */
 int classic_options_parse(const struct classic *classic, int argc, char *argv[],
-                          struct classic_options *options, char *error, size_t room_bytes);
+                          struct classic_options *options);
 
 /* The value as the command line has it: a word, or a number written into ${room}. */
 enum { CLASSIC_OPTION_ROOM = 24 };
 const char *classic_option_text(const struct classic_option *option, uint64_t value, char *room);
-
-/* Print the help, which names every option and its value. */
-void classic_options_help(const struct classic *classic, FILE *out);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * options.h: what producer_consumer can be told on its command line. Prints nothing.
+ * options.h: what producer_consumer can be told on its command line.
  */
 #ifndef SIM_OPTIONS_H
 #define SIM_OPTIONS_H
@@ -47,15 +47,8 @@ struct options {
 	bool version;
 };
 
-/**
- * options_parse(argc, argv, options, error, room_bytes):
- * Fill in ${options}, with what was not given at its default.
- *
- * Errors   EINVAL  with a sentence in ${error}
- */
-int options_parse(int argc, char *argv[], struct options *options, char *error, size_t room_bytes);
-
-/* The help text, which names every option and its default. */
-const char *options_help(void);
+/* Fill in ${options}. Returns -1 to continue, or the exit status after printing the help, the
+ * version or a usage error. */
+int options_parse(int argc, char *argv[], struct options *options);
 
 #endif

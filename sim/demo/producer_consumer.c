@@ -411,21 +411,13 @@ static int join(const struct options *options, int stop_fd)
 int main(int argc, char *argv[])
 {
 	struct options options;
-	char sentence[256];
-	int stop_fd, error;
+	int stop_fd, error, status;
 
 	descriptors_keep_standard();
 	descriptors_raise();      /* each worker takes one */
 	signal(SIGCHLD, SIG_DFL); /* where it is ignored no child can be waited for */
-	if (options_parse(argc, argv, &options, sentence, sizeof(sentence)) != 0) {
-		fprintf(stderr, "producer_consumer: %s\nTry producer_consumer --help\n", sentence);
-		return EXIT_USAGE;
-	}
-	if (options.help || options.version) {
-		fputs(options.help ? options_help() : "producer_consumer " DMONITOR_VERSION "\n",
-		      stdout);
-		return standard_output_flush() == 0 ? 0 : complain_of_output();
-	}
+	if ((status = options_parse(argc, argv, &options)) >= 0)
+		return standard_output_flush() == 0 ? status : complain_of_output();
 	if (options.join == NULL && !options.seeded &&
 	    getrandom(&options.seed, sizeof(options.seed), 0) != sizeof(options.seed))
 		return complain_errno("cannot generate a random seed", errno);

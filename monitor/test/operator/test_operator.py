@@ -619,9 +619,9 @@ def test_mistakes_are_named(server):
          "?keys= requires an encrypted endpoint; use curve+tcp://127.0.0.1:1?keys=a"),
         (["get", ""], "invalid monitor name"),
         (["get", "m", "no name"], "invalid variable name"),
-        (["set", "--busy-status", "1.5", "m", "x", "1"], "--busy-status must be an integer from 0 to 255, not 1.5"),
+        (["set", "--busy-status", "1.5", "m", "x", "1"], '--busy-status must be an integer from 0 to 255, not "1.5"'),
         (["list", "--sort", "age"], "--sort must be name, held, line or waiting"),
-        (["run", "--timeout", "soon", "m", "--", "true"], "--timeout must be a number of seconds, not soon"),
+        (["run", "--timeout", "soon", "m", "--", "true"], '--timeout must be a number of seconds, not "soon"'),
     ):
         done = command(server, *words)
         same((done.returncode, wanted in done.stderr), (2, True), done.stderr)

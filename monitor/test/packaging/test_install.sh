@@ -206,7 +206,7 @@ check "a foreign-function interface uses the shared library" \
 
 check "the installed checker runs" timeout 20 "$root/bin/monitor_check" --version
 check "the installed demo runs" timeout 60 "$root/bin/producer_consumer" --produce-time 0 --consume-time 0
-check "the manual page is installed" cmp perf/performance_test.1 "$root/share/man/man1/performance_test.1"
+check "the manual page is installed" cmp "$build/man/performance_test.1" "$root/share/man/man1/performance_test.1"
 for name in $(nm -D --defined-only "$root/lib/libdmonitor.so" | sed -n 's/.* \([a-z_]*[a-z]\)$/\1/p') DMONITOR_WITH; do
 	check "man $name tells how it is called" grep -q "^\.Fo $name\$" "$root/share/man/man3/$name.3"
 done

@@ -105,7 +105,7 @@ def test_unusable_addresses_are_reported(programs):
     command = "monitor_server", "--bind", "tcp://127.0.0.1:*", "--http"
     assert "already in use" in programs.run(*command, Server(programs).address, status=1)
     for address in "9555", ":9555", "127.0.0.1", "127.0.0.1:65536", "https://127.0.0.1:*", "[::1:*", "x" * 600 + ":1":
-        assert "expected HOST:PORT" in programs.run(*command, address, status=2), address
+        assert "must be HOST:PORT" in programs.run(*command, address, status=2), address
 
 
 def outputs(programs):

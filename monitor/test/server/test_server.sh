@@ -37,9 +37,9 @@ check "--help suffices and exits 0" says 0 "--lease-ms N" --help
 check "--version" says 0 "protocol 2" --version
 check "an unknown option" says 2 "--help" --nonsense
 check "an option without its value" says 2 "--help" --bind
-check "a number that is none" says 2 "--lease-ms: \"5s\" is not a number from 200 to 3600000" --lease-ms 5s
-check "a tenure that is none, but not none" says 2 "is not a number from 0 to 1000000 or \"none\"" --tenure-us never
-check "a number out of range" says 2 "not a number from 200" --lease-ms 199
+check "a number that is none" says 2 "--lease-ms must be an integer from 200 to 3600000, not \"5s\"" --lease-ms 5s
+check "a tenure that is none, but not none" says 2 "must be an integer from 0 to 1000000 or \"none\"" --tenure-us never
+check "a number out of range" says 2 "must be an integer from 200" --lease-ms 199
 for option in --standby --sync=process --outage-ms=5 --restart-grace-ms=100; do
 	check "$option without a journal draws a warning" says 1 "warning: ${option%=*} has no effect" "$option" --bind nonsense
 	check "$option also among other such options" says 1 "warning: ${option%=*} has no effect" \

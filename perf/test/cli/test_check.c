@@ -246,9 +246,9 @@ static void its_command_line_is_checked(void **state)
 		int code;
 		const char *says;
 	} cases[] = {
-		{ { "--load", "xl", NULL }, 2, "--load takes s, m or l, not \"xl\"" },
+		{ { "--load", "xl", NULL }, 2, "--load must be s, m or l, not \"xl\"" },
 		{ { "--fast", NULL }, 2, "unrecognized option" },
-		{ { "configs/smoke.ini", NULL }, 2, "this subcommand takes only options" },
+		{ { "configs/smoke.ini", NULL }, 2, "unexpected argument \"configs/smoke.ini\"" },
 		{ { "--help", NULL }, 0, "suitable for benchmarking" },
 	};
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {

@@ -15,7 +15,7 @@
 #include "perf/cli/verbs.h"
 #include "perf/test/support/support.h"
 
-#define PAGE      "perf/performance_test.1"
+#define PAGE      "man/performance_test.1" /* in the build directory */
 #define REFERENCE "docs/scenarios.md"
 
 /* Whether a line of the page begins with ${item}, and that is all of the word. */
@@ -32,11 +32,14 @@ static bool has_item(const char *page, const char *item)
 
 static void every_verb_is_explained(void **state)
 {
-	char *page = support_read_file(PAGE, NULL);
+	char *page = support_read_file(support_program(PAGE), NULL);
 	(void)state;
 	for (size_t i = 0; verbs[i].name != NULL; i++) {
 		char item[64];
 		snprintf(item, sizeof(item), ".It Cm %s", verbs[i].name);
+		if (!has_item(page, item))
+			fail_msg("%s: %s is missing", PAGE, item);
+		snprintf(item, sizeof(item), ".Ss %s", verbs[i].name);
 		if (!has_item(page, item))
 			fail_msg("%s: %s is missing", PAGE, item);
 	}
@@ -62,7 +65,7 @@ static size_t check_codes(const char *page, const char *usage)
 
 static void every_exit_code_is_explained(void **state)
 {
-	char *page = support_read_file(PAGE, NULL);
+	char *page = support_read_file(support_program(PAGE), NULL);
 	char *usage = NULL;
 	size_t length;
 	FILE *out = open_memstream(&usage, &length);
@@ -71,8 +74,11 @@ static void every_exit_code_is_explained(void **state)
 	fclose(out);
 	assert_int_equal(check_codes(page, usage), 7);
 	for (size_t i = 0; verbs[i].name != NULL; i++) {
+		size_t count = 0;
+		for (const struct option_row *row = verbs[i].options; row->help != NULL; row++)
+			count += check_codes(page, row->help);
 		if (strcmp(verbs[i].name, "help") != 0)
-			assert_true(check_codes(page, verbs[i].usage) >= 3);
+			assert_true(count >= 3);
 	}
 	free(usage);
 	free(page);
@@ -83,8 +89,8 @@ static void the_page_can_be_set(void **state)
 {
 	char line[256];
 	const char *there[] = { "nroff", "--version", NULL };
-	const char *set[] = { "sh", "-c",
-		              "LC_ALL=C nroff -mdoc -ww " PAGE " 2>&1 >/dev/null; echo .", NULL };
+	const char *set[] = { "sh", "-c", "LC_ALL=C nroff -mdoc -ww \"$0\" 2>&1 >/dev/null; echo .",
+		              support_program(PAGE), NULL };
 	(void)state;
 	if (child_first_line(there, line, sizeof(line)) != 0)
 		skip();

@@ -140,7 +140,7 @@ static void the_command_line_is_checked(void **state)
 		{ { "plan", "configs/smoke.ini", "--format", "tabs", NULL },
 		  2,
 		  "",
-		  "--format must be text or csv, not tabs" },
+		  "--format must be text or csv, not \"tabs\"" },
 		{ { "help", NULL }, 0, "Usage: performance_test SUBCOMMAND", "" },
 		{ { "help", "run", NULL }, 0, "Usage: performance_test run", "" },
 		{ { "help", "keys", NULL }, 0, "poll_interval", "" },

@@ -371,8 +371,9 @@ static void help_names_every_option_and_its_default(void **state)
 	}
 	program_start(&program, "classics/readers_writers", help, false);
 	program_assert_exit(&program, 0);
-	tells("  --readers N           number of readers (5)\n");
-	tells("  --prefer WORD         role that has priority: readers or writers (readers)\n");
+	tells("  --readers N           number of readers (1 to 32; default: 5)\n");
+	tells("  --prefer WORD         role that has priority: readers or writers (default:\n"
+	      "                        readers)\n");
 }
 
 #define RUN_NAMES "--run: the name must be 1 to 64 characters from A-Z a-z 0-9 . _ : @ -\n"
@@ -387,15 +388,16 @@ static void wrong_usage_is_exit_2_with_a_sentence(void **state)
 		{ { "--run", "first try" }, RUN_NAMES },
 		{ { "--run", "a/b" }, RUN_NAMES },
 		{ { "--run", TEN TEN TEN TEN TEN TEN "12345" }, RUN_NAMES },
-		{ { "--readers", "0" }, "--readers: 0 is outside the range 1 to 32\n" },
-		{ { "--readers", "33" }, "--readers: 33 is outside the range 1 to 32\n" },
-		{ { "--rounds", "many" }, "--rounds: 'many' is not a whole number\n" },
-		{ { "--prefer", "both" },
-		  "--prefer: 'both' is not valid; expected readers or writers\n" },
+		{ { "--readers", "0" }, "--readers must be an integer from 1 to 32, not \"0\"\n" },
+		{ { "--readers", "33" },
+		  "--readers must be an integer from 1 to 32, not \"33\"\n" },
+		{ { "--rounds", "many" },
+		  "--rounds must be an integer from 1 to 1000000, not \"many\"\n" },
+		{ { "--prefer", "both" }, "--prefer must be readers or writers, not \"both\"\n" },
 		{ { "--pace", "3" }, "--pace: " },
-		{ { "--rounds" }, "--rounds: this option requires a value\n" },
-		{ { "--forks", "3" }, "--forks: unknown option\n" },
-		{ { "forks" }, "forks: unexpected argument; options begin with --\n" },
+		{ { "--rounds" }, "option '--rounds' requires an argument\n" },
+		{ { "--forks", "3" }, "unrecognized option '--forks'\n" },
+		{ { "forks" }, "unexpected argument \"forks\"; options begin with --\n" },
 		{ { "--part", "reader/1" }, "--part requires --server and --run\n" },
 	};
 
@@ -404,7 +406,7 @@ static void wrong_usage_is_exit_2_with_a_sentence(void **state)
 		program_start(&program, "classics/readers_writers", rows[i].arguments, false);
 		program_assert_exit(&program, 2);
 		tells(rows[i].sentence);
-		tells("Try readers_writers --help\n");
+		tells("Try 'readers_writers --help' for more information.\n");
 	}
 }
 

@@ -236,9 +236,10 @@ static void wrong_usage_is_exit_2_with_a_sentence(void **state)
 	(void)state;
 	start(wrong);
 	assert_exit(2);
-	assert_string_equal(demo.output,
-	                    "producer_consumer: --capacity: 0 is below the minimum of 1\n"
-	                    "Try producer_consumer --help\n");
+	assert_string_equal(
+	    demo.output,
+	    "producer_consumer: --capacity must be an integer from 1 to 1048576, not \"0\"\n"
+	    "Try 'producer_consumer --help' for more information.\n");
 }
 
 static void help_and_version_are_exit_0(void **state)

@@ -1,9 +1,9 @@
 /* test_options.c: what the command line may say, and the sentences about what it may not. */
-#include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -13,9 +13,12 @@
 
 enum { WORDS = 5 };
 
-/* Parse a command line of at most that many. */
-static int parse(const char *const words[WORDS], struct options *options, char sentence[256])
+static char printed[8192];
+
+/* Parse a command line of at most that many, and capture stdout and stderr in printed. */
+static int parse(const char *const words[WORDS], struct options *options)
 {
+	FILE *const real_out = stdout, *const real_err = stderr;
 	static char copies[WORDS + 1][64];
 	char *arguments[WORDS + 2] = { copies[0] };
 	int count = 1;
@@ -25,17 +28,21 @@ static int parse(const char *const words[WORDS], struct options *options, char s
 		strcpy(copies[count], words[count - 1]);
 		arguments[count] = copies[count];
 	}
-	return options_parse(count, arguments, options, sentence, 256);
+	stdout = stderr = fmemopen(printed, sizeof(printed), "w");
+	const int status = options_parse(count, arguments, options);
+	fclose(stdout);
+	stdout = real_out;
+	stderr = real_err;
+	return status;
 }
 
 static void nothing_said_is_the_demo(void **state)
 {
 	static const char *const nothing[WORDS] = { NULL };
 	struct options options;
-	char sentence[256];
 
 	(void)state;
-	assert_int_equal(parse(nothing, &options, sentence), 0);
+	assert_int_equal(parse(nothing, &options), -1);
 	assert_int_equal(options.producers, 2);
 	assert_int_equal(options.consumers, 5);
 	assert_int_equal(options.items, 20);
@@ -60,22 +67,21 @@ static void what_is_said_is_taken(void **state)
 	static const char *const stored[WORDS] = { "--storage", "variables", "--capacity",
 		                                   "16383" };
 	struct options options;
-	char sentence[256];
 
 	(void)state;
-	assert_int_equal(parse(stored, &options, sentence), 0);
+	assert_int_equal(parse(stored, &options), -1);
 	assert_int_equal(options.storage, BOUNDED_BUFFER_VARIABLES);
 	assert_int_equal(options.capacity, 16383);
-	assert_int_equal(parse(gathering, &options, sentence), 0);
+	assert_int_equal(parse(gathering, &options), -1);
 	assert_int_equal(options.storage, BOUNDED_BUFFER_VARIABLES);
 	assert_string_equal(options.gathering, OPTIONS_GATHERING);
-	assert_int_equal(parse(numbers, &options, sentence), 0);
+	assert_int_equal(parse(numbers, &options), -1);
 	assert_int_equal(options.producers, 3);
 	assert_true(options.seeded && options.seed == 0 && options.plain);
-	assert_int_equal(parse(others, &options, sentence), 0);
+	assert_int_equal(parse(others, &options), -1);
 	assert_int_equal(options.produce.kind, DISTRIBUTION_EXPONENTIAL);
 	assert_string_equal(options.transport, "ipc");
-	assert_int_equal(parse(polling, &options, sentence), 0);
+	assert_int_equal(parse(polling, &options), -1);
 	assert_int_equal(options.poll_interval_ms, 100);
 	assert_string_equal(options.server, "tcp://x:1");
 }
@@ -86,27 +92,37 @@ static void what_makes_no_sense_is_refused_with_a_sentence(void **state)
 		const char *words[WORDS];
 		const char *sentence;
 	} rows[] = {
-		{ { "--capacity", "0" }, "--capacity: 0 is below the minimum of 1" },
+		{ { "--capacity", "0" },
+		  "--capacity must be an integer from 1 to 1048576, not \"0\"" },
 		{ { "--capacity", "1048577" },
-		  "--capacity: 1048577 is above the maximum of 1048576" },
+		  "--capacity must be an integer from 1 to 1048576, not \"1048577\"" },
 		{ { "--items", "99999999999999999999999" },
-		  "--items: 99999999999999999999999 is above the maximum of 10000000" },
-		{ { "--producers", "-1" }, "--producers: '-1' is not a whole number" },
-		{ { "--producers", "two" }, "--producers: 'two' is not a whole number" },
-		{ { "--producers", "2x" }, "--producers: '2x' is not a whole number" },
-		{ { "--producers", "" }, "--producers: '' is not a whole number" },
-		{ { "--producers", " 2" }, "--producers: ' 2' is not a whole number" },
-		{ { "--item-bytes", "7" }, "--item-bytes: 7 is below the minimum of 8" },
+		  "--items must be an integer from 1 to 10000000, not "
+		  "\"99999999999999999999999\"" },
+		{ { "--producers", "-1" },
+		  "--producers must be an integer from 1 to 1000, not \"-1\"" },
+		{ { "--producers", "two" },
+		  "--producers must be an integer from 1 to 1000, not \"two\"" },
+		{ { "--producers", "2x" },
+		  "--producers must be an integer from 1 to 1000, not \"2x\"" },
+		{ { "--producers", "" },
+		  "--producers must be an integer from 1 to 1000, not \"\"" },
+		{ { "--producers", " 2" },
+		  "--producers must be an integer from 1 to 1000, not \" 2\"" },
+		{ { "--item-bytes", "7" },
+		  "--item-bytes must be an integer from 8 to 1048576, not \"7\"" },
 		{ { "--seed", "18446744073709551616" },
-		  "--seed: 18446744073709551616 is above the maximum of 18446744073709551615" },
+		  "--seed must be an integer from 0 to 18446744073709551615, not "
+		  "\"18446744073709551616\"" },
 		{ { "--produce-time", "5" },
 		  "--produce-time: '5' has no unit; use ns, us, ms, s, min or h" },
 		{ { "--poll-interval", "0" },
-		  "--poll-interval: '0' is not a positive whole number of milliseconds" },
+		  "--poll-interval must be a positive whole number of milliseconds, not \"0\"" },
 		{ { "--poll-interval", "1.5 ms" },
-		  "--poll-interval: '1.5 ms' is not a positive whole number of milliseconds" },
+		  "--poll-interval must be a positive whole number of milliseconds, not \"1.5 "
+		  "ms\"" },
 		{ { "--storage", "disk" },
-		  "--storage: 'disk' is not valid; expected shared_memory, variables or server" },
+		  "--storage must be shared_memory, variables or server, not \"disk\"" },
 		{ { "--storage", "variables", "--capacity", "16384" },
 		  "--storage variables holds at most 16383 items of 8 bytes; lower --capacity or "
 		  "--item-bytes" },
@@ -132,21 +148,25 @@ static void what_makes_no_sense_is_refused_with_a_sentence(void **state)
 		  "--gather cannot be used with --storage shared_memory: remote workers share no "
 		  "memory" },
 		{ { "--gathering", "there" }, "--gathering requires --gather or --join" },
-		{ { "--nonsense" }, "--nonsense: unknown option" },
-		{ { "-x" }, "-x: unknown option" },
-		{ { "-xy" }, "-x: unknown option" },
-		{ { "--plain=1" }, "--plain=1: this option takes no value" },
-		{ { "--items" }, "--items: this option requires a value" },
-		{ { "more" }, "more: unexpected argument; options begin with --" },
+		{ { "--nonsense" }, "unrecognized option '--nonsense'" },
+		{ { "-x" }, "invalid option -- 'x'" },
+		{ { "-xy" }, "invalid option -- 'x'" },
+		{ { "--plain=1" }, "option '--plain' doesn't allow an argument" },
+		{ { "--items" }, "option '--items' requires an argument" },
+		{ { "more" }, "unexpected argument \"more\"; options begin with --" },
 	};
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
 		struct options options;
-		char sentence[256] = "";
+		char expected[512];
 
-		assert_int_equal(parse(rows[i].words, &options, sentence), EINVAL);
-		assert_string_equal(sentence, rows[i].sentence);
+		snprintf(
+		    expected, sizeof(expected),
+		    "producer_consumer: %s\nTry 'producer_consumer --help' for more information.\n",
+		    rows[i].sentence);
+		assert_int_equal(parse(rows[i].words, &options), 2);
+		assert_string_equal(printed, expected);
 	}
 }
 
@@ -160,10 +180,12 @@ static void help_names_the_options(void **state)
 		"--gather ",       "--join",      "--role",           "--gathering",
 		"--version",       "--lend ",     "--hold-time",      "--show-monitor"
 	};
+	struct options options;
 
 	(void)state;
+	assert_int_equal(parse((const char *const[WORDS]){ "--help" }, &options), 0);
 	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
-		assert_non_null(strstr(options_help(), names[i]));
+		assert_non_null(strstr(printed, names[i]));
 }
 
 int main(void)

@@ -1,0 +1,236 @@
+/* options.c: see options.h. */
+#include "options.h"
+
+#include <assert.h>
+#include <errno.h>
+#include <getopt.h>
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "paragraph.h"
+
+enum { OPERAND = 1, FIRST_ROW = 256 }; /* results of getopt_long() */
+enum { TEXT_BYTES = 256 };
+
+/* Add to the string in ${text}, as far as it fits. */
+__attribute__((format(printf, 2, 3))) static void append(char text[TEXT_BYTES], const char *format,
+                                                         ...)
+{
+	const size_t used = strlen(text);
+	va_list arguments;
+
+	va_start(arguments, format);
+	vsnprintf(text + used, TEXT_BYTES - used, format, arguments);
+	va_end(arguments);
+}
+
+/* ----- Errors ----- */
+
+static int suggest_help(const struct option_parser *parser)
+{
+	fprintf(stderr, "Try '%s --help' for more information.\n", parser->program);
+	return OPTIONS_USAGE_ERROR;
+}
+
+int options_refuse(const struct option_parser *parser, const char *format, ...)
+{
+	va_list arguments;
+
+	fprintf(stderr, "%s: ", parser->program);
+	va_start(arguments, format);
+	vfprintf(stderr, format, arguments);
+	va_end(arguments);
+	fputc('\n', stderr);
+	return suggest_help(parser);
+}
+
+int options_expect(const struct option_parser *parser, const char *expected)
+{
+	return options_refuse(parser, "%s must be %s, not \"%s\"", parser->row->name, expected,
+	                      parser->value);
+}
+
+/* ----- Readers ----- */
+
+int options_store(const struct option_parser *parser, uint64_t value)
+{
+	if (parser->row->size_bytes == sizeof(bool))
+		*(bool *)parser->member = value != 0;
+	else if (parser->row->size_bytes == sizeof(uint32_t))
+		*(uint32_t *)parser->member = (uint32_t)value;
+	else
+		*(uint64_t *)parser->member = value;
+	return OPTIONS_CONTINUE;
+}
+
+int option_on(struct option_parser *parser)
+{
+	return options_store(parser, true);
+}
+
+int option_off(struct option_parser *parser)
+{
+	return options_store(parser, false);
+}
+
+int option_text(struct option_parser *parser)
+{
+	*(const char **)parser->member = parser->value;
+	return OPTIONS_CONTINUE;
+}
+
+int option_integer(struct option_parser *parser)
+{
+	const struct option_row *row = parser->row;
+	char expected[TEXT_BYTES] = "", *end;
+
+	errno = 0;
+	const uint64_t value = strtoull(parser->value, &end, 10);
+	if (parser->value[0] >= '0' && parser->value[0] <= '9' && *end == '\0' && errno == 0 &&
+	    value >= row->min && value <= row->max)
+		return options_store(parser, value);
+	append(expected, "an integer from %" PRIu64 " to %" PRIu64, row->min, row->max);
+	if (row->words != NULL) /* the caller has checked for this alternative */
+		append(expected, " or \"%s\"", row->words[0]);
+	return options_expect(parser, expected);
+}
+
+int option_word(struct option_parser *parser)
+{
+	const char *const *words = parser->row->words;
+	char expected[TEXT_BYTES] = "";
+
+	for (size_t i = 0; words[i] != NULL; i++) {
+		if (strcmp(words[i], parser->value) == 0)
+			return options_store(parser, i);
+		append(expected, "%s%s", i == 0 ? "" : words[i + 1] ? ", " : " or ", words[i]);
+	}
+	return options_expect(parser, expected);
+}
+
+int option_help(struct option_parser *parser)
+{
+	options_print_help(parser->rows, OPTIONS_HELP_COLUMN);
+	return 0;
+}
+
+/* ----- Parsing ----- */
+
+static int read_row(struct option_parser *parser, const struct option_row *row, char *value)
+{
+	parser->row = row;
+	parser->value = value;
+	parser->member = (char *)parser->target + row->offset;
+	return row->read(parser);
+}
+
+void options_set_defaults(struct option_parser *parser)
+{
+	for (const struct option_row *row = parser->rows; row->help != NULL; row++)
+		if (row->initial != NULL &&
+		    read_row(parser, row, (char *)(uintptr_t)row->initial) != OPTIONS_CONTINUE)
+			abort(); /* the table is wrong */
+}
+
+/* Translate the table for getopt_long(). */
+static void list_options(const struct option_row *rows, struct option *longs, char *shorts)
+{
+	for (int i = 0; rows[i].help != NULL; i++) {
+		const bool has_value = rows[i].argument != NULL;
+
+		assert(i < OPTIONS_ROWS_MAX);
+		if (rows[i].read != NULL)
+			*longs++ = (struct option){ rows[i].name + 2,
+				                    has_value ? required_argument : no_argument,
+				                    NULL, FIRST_ROW + i };
+		if (rows[i].letter != '\0')
+			append(shorts, "%c%s", rows[i].letter, has_value ? ":" : "");
+	}
+}
+
+static int read_option(struct option_parser *parser, int found)
+{
+	for (int i = 0; parser->rows[i].help != NULL; i++)
+		if (found == FIRST_ROW + i || found == parser->rows[i].letter) {
+			parser->given[i] = true;
+			return read_row(parser, &parser->rows[i], optarg);
+		}
+	/* getopt_long() has printed the error. A word such as -5 may be meant as an operand. */
+	if (parser->take_operand != NULL && optopt != 0 && optopt < FIRST_ROW)
+		return options_refuse(parser,
+		                      "put \"--\" before an argument that starts with \"-\"");
+	return suggest_help(parser);
+}
+
+int options_read(struct option_parser *parser, int argc, char **argv)
+{
+	struct option longs[OPTIONS_ROWS_MAX + 1] = { { .name = NULL } };
+	char shorts[TEXT_BYTES] = { parser->take_operand != NULL ? '-' : '\0' };
+	int found, status = OPTIONS_CONTINUE;
+
+	if (parser->program == NULL)
+		parser->program = argv[0];
+	list_options(parser->rows, longs, shorts);
+	options_set_defaults(parser);
+	optind = 0; /* discard the state of an earlier parse */
+	while (status < 0 && (found = getopt_long(argc, argv, shorts, longs, NULL)) != -1)
+		if (found != OPERAND)
+			status = read_option(parser, found);
+		else if (!parser->take_operand(parser->target, optarg))
+			break;
+	parser->operands = argv + optind;
+	parser->operand_count = argc - optind;
+	if (status < 0 && parser->operand_count > 0 && !parser->has_operands)
+		return options_refuse(parser, "unexpected argument \"%s\"; options begin with --",
+		                      argv[optind]);
+	return status;
+}
+
+bool options_given(const struct option_parser *parser, const char *name)
+{
+	for (int i = 0; parser->rows[i].help != NULL; i++)
+		if (parser->given[i] && strcmp(parser->rows[i].name, name) == 0)
+			return true;
+	return false;
+}
+
+/* ----- Help ----- */
+
+static void print_option(const struct option_row *row, int indent, int column)
+{
+	const char *initial = row->initial != NULL ? row->initial : row->default_help;
+	char label[TEXT_BYTES] = "", notes[TEXT_BYTES] = "";
+
+	if (row->letter != '\0')
+		append(label, "  -%c, ", row->letter);
+	append(label, "%*s%s", row->letter != '\0' ? 0 : indent, "", row->name);
+	if (row->argument != NULL)
+		append(label, " %s", row->argument);
+	if ((int)strlen(label) + 2 > column) {
+		puts(label);
+		label[0] = '\0';
+	}
+	if (row->max != 0 && row->max < INT32_MAX)
+		append(notes, " (%" PRIu64 " to %" PRIu64, row->min, row->max);
+	if (initial != NULL)
+		append(notes, "%sdefault: %s", notes[0] == '\0' ? " (" : "; ", initial);
+	paragraph_print(stdout, label, column, "%s%s%s%s%s", row->scope ? row->scope : "",
+	                row->scope ? ": " : "", row->help, notes, notes[0] == '\0' ? "" : ")");
+}
+
+void options_print_help(const struct option_row *rows, int column)
+{
+	int indent = 2;
+
+	for (const struct option_row *row = rows; row->help != NULL; row++)
+		if (row->letter != '\0')
+			indent = (int)strlen("  -x, ");
+	for (const struct option_row *row = rows; row->help != NULL; row++)
+		if (row->name == NULL)
+			fputs(row->help, stdout);
+		else
+			print_option(row, indent, column);
+}

@@ -1,0 +1,91 @@
+/*
+ * options.h: the command-line parser of all programs, on top of getopt_long(3). A program has one
+ * table. Each row defines an option's syntax, default and help; the scripts in docs/man/ generate
+ * the man pages and the manual's tables from that help.
+ */
+#ifndef DMONITOR_BASE_OPTIONS_H
+#define DMONITOR_BASE_OPTIONS_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+/* Functions that return a status return OPTIONS_CONTINUE, or the status to exit with after they
+ * have printed the help or an error. */
+enum { OPTIONS_CONTINUE = -1, OPTIONS_USAGE_ERROR = 2 };
+
+enum { OPTIONS_ROWS_MAX = 128, OPTIONS_HELP_COLUMN = 24 };
+
+struct option_parser;
+
+/* Check parser->value and store it, usually in parser->member. Returns a status. */
+typedef int option_reader(struct option_parser *parser);
+
+/* A row without a name is text that the help prints as it is. A row without help ends the table. */
+struct option_row {
+	const char *name;          /* "--lease-ms" */
+	const char *argument;      /* "N"; NULL: the option takes no value */
+	option_reader *read;       /* NULL: the row appears only in the help */
+	size_t offset, size_bytes; /* of the member: OPTION_MEMBER() */
+	uint64_t min, max;         /* of an integer; the help shows them if max < INT32_MAX */
+	const char *const *words;  /* the choices of option_word, ended by NULL */
+	char letter;               /* the short option, if any */
+	const char *initial;       /* the default, which is read before the command line */
+	const char *default_help;  /* or a description of a default that the program computes */
+	const char *scope;         /* when the option applies; precedes the help */
+	const char *help;
+};
+
+#define OPTION_MEMBER(type, member) offsetof(type, member), sizeof(((type *)NULL)->member)
+#define OPTION_WORDS(...)           .words = ((const char *const[]){ __VA_ARGS__, NULL })
+
+struct option_parser {
+	/* Set by the caller: */
+	const char *program; /* for messages; NULL: argv[0] */
+	const struct option_row *rows;
+	void *target; /* the structure that has the rows' members */
+	bool has_operands;
+	/* If set, gets each operand in order, until "--" or until it returns false. The remaining
+	 * arguments are not parsed, and are left in ${operands}. */
+	bool (*take_operand)(void *target, char *operand);
+
+	/* Set for a reader: */
+	const struct option_row *row;
+	char *value; /* NULL if the option takes none; writable unless the row has ${initial} */
+	void *member;
+
+	/* Results: */
+	bool given[OPTIONS_ROWS_MAX]; /* by row */
+	char **operands;
+	int operand_count;
+};
+
+option_reader option_on, option_off; /* set a bool */
+option_reader option_text;           /* sets a const char * */
+option_reader option_integer;        /* decimal, from min to max; sets any integer member */
+option_reader option_word;           /* sets an integer, enum or bool to the index in words */
+option_reader option_help;           /* prints the help, and returns 0 */
+
+/* Store the rows' initial values in the target. options_read() starts with this. */
+void options_set_defaults(struct option_parser *parser);
+
+/* Parse ${argv}, which may be reordered, into the target. Returns a status. */
+int options_read(struct option_parser *parser, int argc, char **argv);
+
+/* Whether the option called ${name}, such as "--seed", was on the command line. */
+bool options_given(const struct option_parser *parser, const char *name);
+
+/* Print a usage error and a pointer to --help. Returns OPTIONS_USAGE_ERROR. */
+int options_refuse(const struct option_parser *parser, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+
+/* For a reader: refuse the value with "--OPTION must be ${expected}, not VALUE". */
+int options_expect(const struct option_parser *parser, const char *expected);
+
+/* For a reader: store ${value} in the member. Returns OPTIONS_CONTINUE. */
+int options_store(const struct option_parser *parser, uint64_t value);
+
+/* Print ${rows} on stdout, with the descriptions starting at ${column}. */
+void options_print_help(const struct option_row *rows, int column);
+
+#endif
