@@ -172,6 +172,9 @@ docs: build-all ## regenerate the manual's reference tables
 		.ci/components --markdown $$part | .ci/insert-block $$part/DESIGN.md directories || exit; \
 	done
 	@table=$$(.ci/scenario-table) && echo "$$table" | .ci/insert-block docs/measuring.md 'shipped scenarios'
+	@for table in options request-limits connection-limits; do \
+		$(B)/monitor_server --help | awk -v table=$$table -f docs/man/table.awk | .ci/insert-block docs/operating.md $$table || exit; \
+	done
 	@$(B)/performance_test help keys --markdown | .ci/insert-block docs/scenarios.md keys
 	@for file in $$(sed -n 's/^## \(.*\.csv\)$$/\1/p' docs/columns.md); do \
 		$(B)/performance_test help columns $$file --markdown | .ci/insert-block docs/columns.md $$file || exit; \

@@ -63,6 +63,19 @@ check "and no harm is done" ends TERM
 check "each limit is told by --help" sh -c "for o in sessions monitors conditions clients places ids connections refused unread-kib; do
 	'$server' --help | grep -q -- \"--max-\$o N\" || exit 1; done"
 
+# documented: the manual's tables match the help, and have a row for each option in it.
+documented()
+{
+	root=$(dirname "$0")/../../..
+	"$server" --help >"$folder/help"
+	for table in options request-limits connection-limits; do
+		sed -n "/^<!-- $table -->/,/^<!-- end of $table -->/{/^<!--/!p}" "$root/docs/operating.md" >"$folder/$table.md"
+		awk -v table=$table -f "$root/docs/man/table.awk" "$folder/help" | diff "$folder/$table.md" - || return 1
+	done
+	[ "$(cat "$folder"/*.md | grep -c '^| .--[a-z]')" -eq "$(grep -c '^  --' "$folder/help")" ]
+}
+check "the option tables in docs/operating.md are current (make docs)" documented
+
 check "two endpoints, and a port of the system's choice" start --bind 'tcp://127.0.0.1:*' --bind "ipc://$folder/socket"
 check "each is told with its port" grep -qE '^listening tcp://127.0.0.1:[0-9]+$' "$folder/listening"
 endpoint=$(sed -n 's/^listening \(tcp.*\)/\1/p' "$folder/listening")
