@@ -1,4 +1,6 @@
-"""Tests that files written by earlier releases open without loss. released/write.py produced them."""
+"""Tests that files written by earlier releases open without loss. released/write.py produced them.
+
+The directories record-6 and schema-9 have formats that existed only between 0.2.0 and 0.3.0, from commits 5b339ba and e0347e2."""
 import csv
 import ctypes
 import errno
@@ -14,21 +16,25 @@ from contextlib import contextmanager
 
 sys.dont_write_bytecode = True
 
-from clients import Polling, writing
+from clients import Polling, Push, Queue, writing
 from etcds import Etcd
 from runner import BUILD, ROOT, main, same
-from serving import Server, status, with_server
+from serving import Server, has, queue_status, status, with_server
 
 import dmonitor
 
 RELEASED = ROOT / "monitor/test/released"
 VERSIONS = sorted(path.name for path in RELEASED.glob("*.*.*"))
 WITH_JOURNAL = VERSIONS[VERSIONS.index("0.2.0"):]
+WITH_QUEUE = VERSIONS[VERSIONS.index("0.3.0"):]
+WITH_RECORD = [*VERSIONS, "record-6"]
+WITH_RESULTS = [*VERSIONS, "schema-9"]
+WITH_FAULTS = {"schema-9": ["real"], **dict.fromkeys(WITH_QUEUE, ["real", "simulated"])}  # the further suites of each
 RESULTS = "results/performance_results_distributed.csv"
 LIBRARY = ctypes.CDLL(f"{BUILD}/libdmonitor.so")
 
 
-def unpacked(server, versions=VERSIONS):
+def unpacked(server, versions):
     """Yields each version while the working directory holds a copy of its files."""
     os.umask(0o077)
     for version in versions:
@@ -42,6 +48,10 @@ def unpacked(server, versions=VERSIONS):
 
 def read(path):
     return pathlib.Path(path).read_text()
+
+
+def rows(path):
+    return list(csv.DictReader(io.StringIO(read(path))))
 
 
 def output(program, *words, expected=0):
@@ -66,13 +76,17 @@ def connect(server):
 
 
 def test_records_with_every_action_pass_the_check(server):
-    for _ in unpacked(server):
-        assert len(set(re.findall(r'action\\": ?\\"([A-Z_]+)', read("record.jsonl")))) >= 18
-        assert "all rules hold" in output("monitor_check", "record.jsonl")
+    for version in unpacked(server, WITH_RECORD):
+        record, verdict = read("record.jsonl"), output("monitor_check", "record.jsonl")
+        assert len(set(re.findall(r'action\\": ?\\"([A-Z_]+)', record))) >= (30 if version in WITH_QUEUE else 18)
+        assert "all rules hold" in verdict
+        same(int(verdict.split()[1]), record.count('{"event":'), f"{version}: events")
+        if version not in ("0.1.0", "0.2.0"):
+            same(verdict, read("verdict"), f"{version}: the verdict of its own checker")
 
 
 def test_a_wrong_status_reply_in_an_old_record_is_still_found(server):
-    for version in unpacked(server):
+    for version in unpacked(server, WITH_RECORD):
         lending = (',"received"', ',"loans":0,"recalls":0,"received"') if version == "0.1.0" else (r',"loans":\d+', "")
         for old, new in ('"ignored":', '"ignored":1'), (r'"passed_on":\d+,', ""), lending:
             pathlib.Path("wrong.jsonl").write_text(re.sub(old, new, read("record.jsonl")))
@@ -105,7 +119,7 @@ def test_only_an_old_record_may_leave_an_evicted_try_lock_unanswered(server):
 
 
 def test_tokens_continue_above_a_state_file(server):
-    for _ in unpacked(server):
+    for _ in unpacked(server, WITH_RECORD):
         reserved = int(re.search(r"\d{20}", read("state"))[0])
         with serving("--state", "state") as restarted, Polling(restarted.tcp, "new") as client:
             assert int(client.enter("m")["token"]) >= reserved
@@ -113,7 +127,7 @@ def test_tokens_continue_above_a_state_file(server):
 
 def test_a_buffer_in_variables_returns_its_items(server):
     session, in_variables = connect(server), 1
-    for version in unpacked(server):
+    for version in unpacked(server, WITH_RECORD):
         values = {name: bytes.fromhex(value) for name, value in json.loads(read("buffer.json")).items()}
         with Polling(server.tcp, version) as client:
             client.enter(version)
@@ -137,32 +151,116 @@ def check_variables(server):
         same((dict(door.raw), door.abandoned), ({"text": b"kept", "bytes": bytes(range(256))}, True))
 
 
-def test_a_journal_file_keeps_its_variables(server):
-    """The server treats a copied journal as a restored backup, so it closes the sessions."""
-    for _ in unpacked(server, WITH_JOURNAL):
-        with serving("--journal", "journal") as restarted:
-            check_variables(restarted)
-            semaphore = ctypes.c_void_p()
-            same(LIBRARY.dmonitor_semaphore_open(connect(restarted), b"permits", 3, ctypes.byref(semaphore)), 0)
+def take_all(queue, **fields):
+    """Takes and acknowledges items. Returns the id, bytes and delivery count of each."""
+    items = []
+    while (reply := queue.ask("TAKE", reserve=True, timeout_ms=0, **fields))["status"] == "delivered":
+        items.append((int(reply["runs"][0]["id"]), reply["values"][0], reply["runs"][0]["deliveries"]))
+        has(queue.ask("ACK", token=reply["token"]), count=1)
+    has(reply, status="timeout")
+    return items
+
+
+def resumed(server, name, session, seq, queue_name, handle):
+    """Returns the queue handle of a session that the journal has stored."""
+    queue = Queue.__new__(Queue)
+    queue.client, queue.fields = Push(server.tcp, name, hello=False), {"queue_name": queue_name, "handle": handle}
+    has(queue.client.hello(session=session), resumed=True, last_seq=seq)
+    queue.client.seq = seq
+    return queue
+
+
+def check_queue(server, facts, with_sessions):
+    """Compares every item with what the release told its clients. Without sessions, reserved items have come back."""
+    ready, failed, limit = [], [], 3
+    for item in facts["items"]:
+        identity, value, deliveries = int(item["id"]), bytes.fromhex(item["hex"]), item["deliveries"]
+        if deliveries == limit:
+            failed.append((identity, value, deliveries))
+        elif item["state"] != "gone":
+            ready.append((identity, value, deliveries + 1))
+    found = queue_status(server, "work")
+    has(found, capacity=8, item_max_bytes=5000, max_deliveries=limit)
+    if with_sessions:
+        states = [item["state"] for item in facts["items"]]
+        has(found, blocked=1, **{state: states.count(state) for state in ("ready", "reserved", "failed")})
+        producer, worker = (resumed(server, name, **facts[name]) for name in ("producer", "worker"))
+        for token in facts["tokens"]:
+            has(worker.ask("RELEASE", token=token), count=1)
+    else:
+        has(found, blocked=0, ready=len(ready), reserved=0, failed=len(failed), handles=0)
+    reader = Queue(Push(server.tcp, "reader"), "work")
+    taken = take_all(reader)
+    if with_sessions:
+        ready.append((int(producer.client.next()["id"]), b"blocked", 1))
+    same((taken, take_all(reader, failed=True)), (ready, failed), os.getcwd())
+    assert int(reader.ask("PUT", b"new")["id"]) > ready[-1][0]
+
+
+def check_journal(journal, facts_path, with_sessions):
+    """`facts_path` describes the journal's queue, and is None if the release had no queues."""
+    with serving("--journal", journal, "--restart-grace-ms", "60000") as server:
+        semaphore = ctypes.c_void_p()
+        same(LIBRARY.dmonitor_semaphore_open(connect(server), b"permits", 3, ctypes.byref(semaphore)), 0)
+        if with_sessions:
+            same(LIBRARY.dmonitor_semaphore_acquire_for(semaphore, 3, ctypes.c_int64(1)), errno.ETIMEDOUT)
+            door = status(server, "door")
+            clients = [client["id"] for client in (*door["waiters"], *door["line"], door["owner"])]
+            same(clients, ["waiter", "queued", "owner"])
+            for client in clients:
+                with Polling(server.tcp, client) as operator:
+                    operator.do("EVICT")
+        else:
             same(LIBRARY.dmonitor_semaphore_acquire(semaphore, 3), 0, "the failed holder's permit is returned")
+        check_variables(server)
+        if facts_path:
+            check_queue(server, json.loads(read(facts_path)), with_sessions)
 
 
-def test_an_etcd_journal_keeps_its_clients_and_variables(server):
-    for _ in unpacked(server, WITH_JOURNAL):
+def adopt(journal):
+    """Makes a copy pass for the original, whose inode the journal stores. Changes in the -wal file stay there."""
+    about = os.stat(journal)
+    subprocess.run(["sqlite3", journal, ".dbconfig no_ckpt_on_close on",
+                    f"UPDATE server SET value = '{about.st_dev}:{about.st_ino}' WHERE name = 'file'"],
+                   check=True, stdout=subprocess.DEVNULL)
+
+
+def test_a_copied_journal_file_keeps_its_variables_and_items(server):
+    """The server treats a copied journal as a restored backup, so it closes the sessions."""
+    for version in unpacked(server, WITH_JOURNAL):
+        check_journal("journal", "queue.json" if version in WITH_QUEUE else None, with_sessions=False)
+
+
+def test_a_journal_file_in_its_place_also_keeps_its_clients(server):
+    for _ in unpacked(server, WITH_QUEUE):
+        adopt("journal")
+        check_journal("journal", "queue.json", with_sessions=True)
+
+
+def test_a_copied_journal_of_a_killed_server_keeps_its_variables_and_items(server):
+    for _ in unpacked(server, WITH_QUEUE):
+        check_journal("killed/journal", "killed/queue.json", with_sessions=False)
+
+
+def test_the_journal_of_a_killed_server_in_its_place_also_keeps_its_clients(server):
+    for _ in unpacked(server, WITH_QUEUE):
+        adopt("killed/journal")
+        assert b"last delivery" not in pathlib.Path("killed/journal").read_bytes(), "the items are only in the -wal file"
+        check_journal("killed/journal", "killed/queue.json", with_sessions=True)
+
+
+def test_a_backup_restores_its_variables_and_items(server):
+    for _ in unpacked(server, WITH_QUEUE):
+        output("monitor_server", "--journal", "restored", "--restore", "backup")
+        check_journal("restored", "queue.json", with_sessions=False)
+
+
+def test_an_etcd_journal_keeps_its_clients_variables_and_items(server):
+    for version in unpacked(server, WITH_JOURNAL):
         with Etcd() as etcd:
             for row in json.loads(read("etcd.json")):
                 assert etcd.post("kv/put", row)
-            with serving("--journal", etcd.journal, "--restart-grace-ms", "60000") as restarted:
-                semaphore = ctypes.c_void_p()
-                same(LIBRARY.dmonitor_semaphore_open(connect(restarted), b"permits", 3, ctypes.byref(semaphore)), 0)
-                same(LIBRARY.dmonitor_semaphore_acquire_for(semaphore, 3, ctypes.c_int64(1)), errno.ETIMEDOUT)
-                door = status(restarted, "door")
-                clients = [client["id"] for client in (*door["waiters"], *door["line"], door["owner"])]
-                same(clients, ["waiter", "queued", "owner"])
-                for client in clients:
-                    with Polling(restarted.tcp, client) as operator:
-                        operator.do("EVICT")
-                check_variables(restarted)
+            check_journal(etcd.journal, "etcd-queue.json" if version in WITH_QUEUE else None, with_sessions=True)
 
 
 def test_key_files_still_authenticate(server):
@@ -173,16 +271,48 @@ def test_key_files_still_authenticate(server):
 
 
 def test_results_are_shown_reported_and_extended(server):
-    for _ in unpacked(server):
+    for _ in unpacked(server, WITH_RESULTS):
         assert "6 of 6" in output("performance_test", "show", "results")
         output("performance_test", "report", "results", "-o", "report.html")
         assert "<svg" in read("report.html")
-        before = list(csv.DictReader(io.StringIO(read(RESULTS))))
+        before = rows(RESULTS)
         output("performance_test", "run", "--no-plots", "-o", "new", "--csv", RESULTS, "results/resolved.ini")
-        after = list(csv.DictReader(io.StringIO(read(RESULTS))))
+        after = rows(RESULTS)
         same(len(after), 12)
         same([{name: row[name] for name in before[0]} for row in after[:6]], before)
         same({row["point_id"] for row in after}, {row["point_id"] for row in before})
+
+
+def test_merge_reproduces_every_file_of_the_results(server):
+    """It copies the rows of the runs, and calculates summary.csv again from their values."""
+    for version in unpacked(server, WITH_FAULTS):
+        for suite in map(pathlib.Path, ("results", *WITH_FAULTS[version])):
+            output("performance_test", "merge", "--no-plots", "-o", "merged", suite)
+            same(sorted(os.listdir("merged/latest")), sorted(os.listdir(suite)))
+            for path in suite.iterdir():
+                merged = read(f"merged/latest/{path.name}")
+                if path.name == "manifest.json":
+                    same(json.loads(merged)["merged"][0]["manifest"], json.loads(read(path)))
+                else:
+                    same(merged, read(path), f"{version}/{path}")
+
+
+def test_results_with_faults_and_samples_are_shown_and_drawn(server):
+    charts = "histogram", "timeline", "fairness", "breakdown", "faults"  # one for each file of details
+    for version in unpacked(server, WITH_FAULTS):
+        for suite in WITH_FAULTS[version]:
+            runs = rows(f"{suite}/performance_results_distributed.csv")
+            same([run.get("clock") == "virtual" for run in runs], [suite == "simulated"] * 3)
+            same(len(rows(f"{suite}/samples.csv")), 10)
+            shown = csv.DictReader(io.StringIO(output("performance_test", "show", "--format=csv", "--metric=operations", suite)))
+            same({row["point_id"]: float(row["median"]) for row in shown},
+                 {run["point_id"]: float(run["operations"]) for run in runs})
+            output("performance_test", "plot", "--format=svg", "--chart", ",".join(charts), suite)
+            for chart in charts:
+                assert "<svg" in read(f"{suite}/charts/{chart}.svg")
+            drawn = set(re.findall(r"^[\d.e-]+(?=,)", read(f"{suite}/charts/faults.dat"), re.MULTILINE))
+            recoveries = {f"{int(fault['gone_on_ns']) / 1e6:g}" for fault in rows(f"{suite}/faults.csv") if fault["gone_on_ns"]}
+            assert recoveries and recoveries <= drawn, (recoveries, drawn)
 
 
 if __name__ == "__main__":

@@ -1,12 +1,17 @@
 """Write the files of one release, with that release's programs, for test_released.py to open.
 
-    /usr/bin/python3 write.py BUILD_DIRECTORY_OF_THE_RELEASE VERSION
+    /usr/bin/python3 write.py BUILD_DIRECTORY_OF_THE_RELEASE NAME [record] [results] [journals]
+
+NAME is the version, or the format of a commit between two releases. The default is all parts. The programs get only
+relative paths, so that the files do not name a directory of this machine. The files of 0.1.0 and 0.2.0 were written by
+an earlier version of this script.
 """
 import ctypes
 import glob
 import gzip
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -16,14 +21,50 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(HERE) + "/support")
 
-from clients import Polling, Push, writing
-from runner import until
-from serving import Server, status
+from clients import Polling, Push, Queue, writing
+from etcds import Etcd
+from runner import BUILD, same, until
+from serving import Server, has, queue_status, status
 
-BUILD, VERSION = os.path.abspath(sys.argv[1]), sys.argv[2]
+import dmonitor
+
+NAME, PARTS = sys.argv[2], sys.argv[3:]
 SERVER = f"{BUILD}/monitor_server"
 HOUR_MS = 3_600_000
-SCENARIO = "[suite]\nrepetitions = 3\n[scenario pairs]\nproducers = 1, 2\nconsumers = @producers\nitems = 10\n"
+FAULTS = "[scenario faults]\nproducers = 1\nconsumers = 2\nfaults = kill, cut\nduration = 400 ms\nproduce_time = 20 ms\n"
+TIMED = ("[scenario timed]\nworkload = lock\nprocesses = 2\nthink = exp(10 ms)\nwarmup_time = 0\nduration = 300 ms\n"
+         "samples = 10\n")
+SUITES = {
+    "results": "repetitions = 3\n[scenario pairs]\nproducers = 1, 2\nconsumers = @producers\nitems = 10\n",
+    "real": f"repetitions = 1\n{FAULTS}{TIMED}",
+    "simulated": f"repetitions = 1\n[defaults]\nclock = virtual\n{FAULTS}{TIMED}",
+}
+
+
+def keep_output(path, program, *words):
+    with open(path, "w") as file:
+        subprocess.run([f"{BUILD}/{program}", *words], stdout=file, check=True)
+
+
+def send_queue_actions(server):
+    with Push(server.tcp, "dan", HOUR_MS) as dan:
+        if "queue_bytes" not in dan.welcome["limits"]:
+            for action in "OPEN CLOSE DISCARD LENGTH PUT TAKE ACK RELEASE UNDO JOIN RETRY QUEUES".split():
+                has(dan.tell(action, queue_name="q"), code="unknown_action")
+            return
+        queue = Queue(dan, "q", capacity=2, max_deliveries=1)
+        has(queue.ask("PUT", b"wash", b"\0\xff", b"fold", timeout_ms=0), status="timeout", count=2)
+        has(queue.ask("RELEASE", token=queue.ask("TAKE", reserve=True)["token"]), count=1)
+        has(dan.tell("QUEUES"), status="ok")
+        has(queue.ask("RETRY"), count=1)
+        has(queue.ask("TAKE", count=10), count=2)
+        has(queue.ask("UNDO"), count=2)
+        has(queue.ask("LENGTH"), count=2)
+        has(queue.ask("ACK", token=queue.ask("TAKE", count=10, reserve=True)["token"], count=2), count=2)
+        for action in "JOIN", "DISCARD", "CLOSE":
+            has(queue.ask(action), status="success")
+        has(queue.ask("LENGTH"), code="not_open")
+        dan.tell("BYE", abandoned=True)
 
 
 def send_every_action(server):
@@ -39,6 +80,9 @@ def send_every_action(server):
         ann.ask("ENTER", "m")
         token = cid.enter("m", lend=True, variables_since="0")["token"]
         status(server, "m", names=True)
+        status(server, values_of="m")
+        status(server, view="clients")
+        bob.ask("CHECK", "m", token="0", query=True, peek="v")
         for action in "SIGNAL", "BROADCAST":
             cid.start(action, "m", "c")
         cid.start("WRITE", "m", **writing({"w": b"1"}))
@@ -63,7 +107,6 @@ def send_every_action(server):
 
 
 def fill_buffer(server):
-    # The first release's shared library has no buffer, so link its archives.
     with open("put.c", "w") as file:
         file.write('#include <buffer/bounded_buffer.h>\nint main(int n, char **word) { dmonitor_session *s; bounded_buffer *b;'
                    'return dmonitor_connect(word[1], 0, &s) || bounded_buffer_open(s, "jobs", 3, 8, BOUNDED_BUFFER_VARIABLES, &b)'
@@ -77,8 +120,33 @@ def fill_buffer(server):
         reader.exit("jobs")
 
 
-def fill_journal(journal):
-    """Leaves variables, primitives, an owner, a queued client and a waiter."""
+def fill_queue(server):
+    """Leaves items in every state. Returns the items, and what their clients need to continue."""
+    producer, worker = (Queue(Push(server.tcp, name, HOUR_MS), "work", capacity=8, item_max_bytes=5000, max_deliveries=3)
+                        for name in ("producer", "worker"))
+    items = [(b"acknowledged", "gone", 1), (b"failed \0\xff", "failed", 3), (b"last delivery", "reserved", 3),
+             (b"first delivery", "reserved", 1), (b"released twice", "ready", 2), (b"", "ready", 0),
+             (bytes(range(256)) * 19, "ready", 0), *((b"item %d" % number, "ready", 0) for number in range(5))]
+    facts = {"items": [], "tokens": []}
+    for value, state, deliveries in items:
+        identity = producer.ask("PUT", value)["id"]
+        facts["items"].append({"id": identity, "hex": value.hex(), "state": state, "deliveries": deliveries})
+        for delivery in range(1, deliveries + 1):
+            token = worker.ask("TAKE", reserve=True)["token"]
+            if state == "reserved" and delivery == deliveries:
+                facts["tokens"].append(token)
+            else:
+                has(worker.ask("ACK" if state == "gone" else "RELEASE", token=token), count=1)
+    producer.start("PUT", b"blocked")
+    until(lambda: queue_status(server, "work")["blocked"], "the queue is full")
+    has(queue_status(server, "work"), blocked=1, ready=8, reserved=2, failed=1)
+    for queue in producer, worker:
+        facts[queue.client.process_id] = {"session": queue.client.session, "seq": queue.client.seq, **queue.fields}
+    return facts, [producer.client, worker.client]
+
+
+def fill_journal(journal, facts_path):
+    """Leaves variables, primitives, an owner, a queued client, a waiter and a queue. Returns the running server."""
     server = Server(SERVER, "--journal", journal)
     queue = dmonitor.Queue(name="queue", server=server.tcp)
     queue.put({"job": 1})
@@ -95,38 +163,61 @@ def fill_journal(journal):
     owner.enter("door")
     queued.start("ENTER", "door")
     until(lambda: status(server, "door")["line_length"] == 1, "the client is queued")
+    facts, clients = fill_queue(server)
+    server.clients = waiter, owner, queued, *clients  # their connections must stay open
+    with open(facts_path, "w") as file:
+        json.dump(facts, file)
+    return server
+
+
+def record():
+    server = Server(SERVER, "--record", "kept/record.jsonl", "--state", "kept/state")
+    fill_buffer(server)
+    send_queue_actions(server)
+    send_every_action(server)
+    assert not server.end()
+    with open(f"{BUILD}/../docs/protocol.md") as protocol, open("kept/record.jsonl") as file:
+        documented = set(re.findall(r"\*\*([A-Z_]+)\*\*", protocol.read()))
+        same(documented - set(re.findall(r'action\\": ?\\"([A-Z_]+)', file.read())), set(), "actions that are missing")
+    keep_output("kept/verdict", "monitor_check", "kept/record.jsonl")
+
+
+def results():
+    for name, suite in SUITES.items():
+        if name == "simulated" and not os.path.exists(f"{BUILD}/simulator"):
+            continue
+        with open(f"{name}.ini", "w") as file:
+            file.write(f"[suite]\n{suite}")
+        subprocess.run(["performance_test", "run", "--no-plots", "-o", "out", f"{name}.ini"], check=True,
+                       env={"PATH": f"{BUILD}:/usr/bin"})
+        shutil.copytree("out/latest", f"kept/{name}")
+
+
+def journals():
+    server = fill_journal("kept/journal", "kept/queue.json")
+    subprocess.run([SERVER, "--journal", "kept/journal", "--backup", "kept/backup"], check=True)
     assert not server.end()
 
+    os.mkdir("kept/killed")
+    server = fill_journal("kept/killed/journal", "kept/killed/queue.json")
+    server.process.kill()
+    same(server.end(), ["the server ended with -9"])
 
-os.chdir(scratch := tempfile.mkdtemp())
-os.mkdir("kept")
-recording = Server(SERVER, "--record", "kept/record.jsonl", "--state", "kept/state")
-fill_buffer(recording)
-send_every_action(recording)
-assert not recording.end()
-subprocess.run([f"{BUILD}/monitor_check", "kept/record.jsonl"], check=True)
-
-with open("pairs.ini", "w") as scenario:
-    scenario.write(SCENARIO)
-subprocess.run(["performance_test", "run", "--no-plots", "-o", "out", "pairs.ini"], check=True,
-               env={"PATH": f"{BUILD}:/usr/bin"})
-shutil.copytree(os.path.dirname(glob.glob("out/**/manifest.json", recursive=True)[0]), "kept/results")
-
-if VERSION != "0.1.0":
-    from etcds import Etcd
-    import dmonitor
-
-    fill_journal("kept/journal")
     with Etcd() as etcd, open("kept/etcd.json", "w") as rows:
-        fill_journal(etcd.journal)
+        assert not fill_journal(etcd.journal, "kept/etcd-queue.json").end()
         json.dump([{"key": row["key"], "value": row.get("value", "")}
                    for row in etcd.ask("kv/range", key="", range_end="\U0010ffff")["kvs"] if "lease" not in row], rows)
     for name in [], ["ann"]:
         subprocess.run([f"{BUILD}/dmonitor", "keygen", "server.keys", *name], cwd="kept", check=True)
 
+
+os.chdir(scratch := tempfile.mkdtemp())
+os.mkdir("kept")
+for part in PARTS or ("record", "results", "journals"):
+    {"record": record, "results": results, "journals": journals}[part]()
 for name in glob.glob("**", root_dir="kept", recursive=True):
     if os.path.isfile(f"kept/{name}") and not name.endswith(".lock"):
-        os.makedirs(os.path.dirname(path := f"{HERE}/{VERSION}/{name}.gz"), exist_ok=True)
+        os.makedirs(os.path.dirname(path := f"{HERE}/{NAME}/{name}.gz"), exist_ok=True)
         with open(f"kept/{name}", "rb") as plain, open(path, "wb") as packed:
             packed.write(gzip.compress(plain.read(), mtime=0))
 shutil.rmtree(scratch)
