@@ -18,7 +18,7 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 
 from figures import BadData, Figure, Step
-from measure import ROOT, RUNS, STEPS
+from measure import ROOT, RUNS, SAMPLES, STEPS
 from tables import Cell, Table, all_tables, headlines
 
 REFERENCE = Path("results/reference")
@@ -123,8 +123,8 @@ class Publication:
             "headlines": self.table(headlines(self.tables), self.link),
             "method": self.method(),
             "suspect runs": self.suspect_runs(),
-            "steps": markdown(["Step", "Command"], ([f"`{name}`", f"`{step.provenance['command']}`"]
-                                                    for name, step in self.steps.items()), "---"),
+            "steps": markdown(["Step", "Command"], ([f"`{name}`", f"`{step.command.format(build='build', samples=SAMPLES)}`"]
+                                                    for name, step in STEPS.items()), "---"),
             "features": self.harness("show", "--systems", "--format", "md", REFERENCE / "main").split("\n\n")[0],
         }
 
