@@ -80,6 +80,7 @@ def test_maintenance_with_sqlite_is_not_damage(programs):
 
 
 def test_a_leftover_wal_file_is_not_applied_to_a_copy(programs):
+    os.mkdir(directory := programs.folder + "/directory")
     for number, (backup, restore) in enumerate((backup, restore) for backup in COPIES for restore in ("mv", "cp")):
         site = Site(programs, f"journal{number}").start()
         site.use("m", v=b"old")
@@ -89,10 +90,10 @@ def test_a_leftover_wal_file_is_not_applied_to_a_copy(programs):
         site.use("m", v=b"new")
         site.kill()
         shell(site, restore + " copy $J")
-        site.refuses("-wal is left over", "--state", ".")  # a server that accepts the journal exits with another message
+        site.refuses("-wal is left over", "--state", directory)  # a server that accepts the journal prints another error
         assert Path(site.journal).read_bytes() == copy
         os.remove(site.journal + "-wal")
-        site.refuses("not a regular file", "--state", ".")  # a failed start must not make the copy look current
+        site.refuses("not a regular file", "--state", directory)  # a failed start must not make the copy look current
         site.start("--restart-grace-ms", "60000")
         same((status(site)["sessions"], site.use("m")["found"]), (0, {"v": b"old"}), backup)
         site.stop()

@@ -53,6 +53,7 @@ def test_a_new_run_keeps_the_columns_and_waives_fairness():
 
 
 def test_old_results_open_everywhere():
+    succeed("run", "-o", "new", "--no-plots", OLD / "resolved.ini")
     for schema in COLUMNS:
         old = stored(f"all{schema}", schema)
         has(succeed("show", "--by", "consume_time", old), "consume_time=20 us")

@@ -630,6 +630,7 @@ def test_wrong_use_exits_2_and_what_cannot_be_read_1():
     same(execute("compare", good, write("letters.csv", letters)).returncode, 1)
     for arguments in (["--pairs", "5", good], [], [good, good]):
         same(execute("noise", *arguments).returncode, 2, arguments)
+    same(execute("noise", "-o", folder, write("many.csv", runs("a1", list(STEADY) * 4))).returncode, 0)
     with open(os.path.join(folder, "noise.csv"), "rb") as file:
         before = file.read()
     done = execute("noise", "-o", folder, good)

@@ -72,9 +72,13 @@ def value_of(row, metric):
     return float(row[column]) / float(row["operations"]) if row[column] else None
 
 
-def test_a_summary_is_what_the_runs_say():
+def write_scenarios():
     with open(os.path.join(folder, "made.ini"), "w", encoding="utf-8") as file:
         file.write(SCENARIOS)
+
+
+def test_a_summary_is_what_the_runs_say():
+    write_scenarios()
     done = execute("run", "--no-plots", "made.ini")
     same(done.returncode, 0, done.stderr)
     place = os.path.join(folder, "results/latest")
@@ -115,6 +119,8 @@ def test_a_summary_is_what_the_runs_say():
 
 def test_noise_runs_the_scenarios_and_stores_the_floor():
     """As many runs as are wanted, whatever else limits them; and the latest results stay what they are."""
+    write_scenarios()
+    same(execute("run", "--no-plots", "--scenario", "three", "made.ini").returncode, 0)
     latest = os.readlink(f"{folder}/results/latest")
     words = ("noise", "--pairs", "6", "--scenario", "three", "--set", "items=1500", "--set", "max_repetitions=30",
              "--set", "ci_target=100 %", "--set", "max_total=1 ms")
@@ -137,6 +143,7 @@ def test_noise_runs_the_scenarios_and_stores_the_floor():
 
 
 def test_noise_of_what_cannot_be_run_fails():
+    write_scenarios()
     for arguments, code in ((["not-there.ini"], 2), (["--set", "items=x", "made.ini"], 2), (["not-there"], 2), (["not-there.csv"], 1)):
         done = execute("noise", *arguments)
         same((done.returncode, done.stdout), (code, ""), arguments)
