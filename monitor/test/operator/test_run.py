@@ -319,7 +319,8 @@ def test_invalid_times_are_refused(server):
     for option, value, wanted in (("--lease", "0.1", "from 0.2 to 3600 seconds"), ("--lease", "20000", "from 0.2 to 3600 seconds"),
                                   ("--lease", "nan", "a number of seconds"), ("--kill-after", "-1", "a number of seconds")):
         done = command(server, "run", option, value, "m", "echo", "no")
-        same((done.returncode, done.stdout, f"{option} must be {wanted}, not {value}" in done.stderr), (2, "", True), done.stderr)
+        shown = value if wanted.startswith("from") else f'"{value}"'
+        same((done.returncode, done.stdout, f"{option} must be {wanted}, not {shown}" in done.stderr), (2, "", True), done.stderr)
 
 
 def test_run_is_a_lock_for_scripts(server):

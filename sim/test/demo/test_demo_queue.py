@@ -79,7 +79,7 @@ def test_options_that_do_not_apply_are_rejected():
         Program("producer_consumer", option).ends(2, f"{option.partition('=')[0]} requires --storage server")
     for other in (["--gather"], ["--kill-server", "1s"]):
         Program(*QUEUE, "--ack", "--kill-consumer=1s", *other).ends(2, f"--kill-consumer cannot be used with {other[0]}")
-    Program(*QUEUE, "--batch=1001").ends(2, "above the maximum of 1000")
+    Program(*QUEUE, "--batch=1001").ends(2, '--batch must be an integer from 1 to 1000, not "1001"')
 
 
 if __name__ == "__main__":
