@@ -5,7 +5,6 @@
  * perf/bench/README.md has the formulas.
  */
 #include <errno.h>
-#include <getopt.h>
 #include <inttypes.h>
 #include <signal.h>
 #include <stdbool.h>
@@ -16,8 +15,10 @@
 #include <unistd.h>
 
 #include "monitor/base/clock.h"
+#include "monitor/base/options.h"
 #include "perf/recovery/recovery_attempt.h"
 #include "perf/statistics/statistics.h"
+#include "sim/process/interrupt.h"
 #include "sim/process/server_process.h"
 #include "recovery_observe.h"
 
@@ -54,6 +55,7 @@ struct options {
 };
 
 struct campaign {
+	int stop_fd; /* readable after Ctrl-C; the attempt then removes its shared memory */
 	const struct options *options;
 	char prefix[64];
 	struct factors factors[SYSTEMS];
@@ -229,12 +231,14 @@ static int attempt(struct campaign *campaign, enum recovery_fault fault, size_t 
 	const struct recovery_request request = { .system = &systems[s],
 		                                  .fault = fault,
 		                                  .limit_ms = campaign->options->limit_ms,
-		                                  .stop_fd = -1 };
+		                                  .stop_fd = campaign->stop_fd };
 	struct recovery_outcome outcome;
 	char error[512];
 	const int result = recovery_attempt(&request, &outcome, error, sizeof(error));
 
 	recovery_clean_up(request.system);
+	if (interrupt_pending() != 0)
+		return 1;
 	if (result != 0) {
 		fprintf(stderr, "recovery: %s, %s: %s\n", recovery_fault_name(fault),
 		        systems[s].name, error);
@@ -277,77 +281,49 @@ static bool print_all(struct campaign *campaign)
 	return kept;
 }
 
-static const char help_text[] =
-    "usage: recovery [--kills N] [--limit-ms N] [--csv FILE]\n\n"
-    "Kills a process that holds a lock, is queued for it, waits on its condition or\n"
-    "has just been signalled, and measures the time until a dependent process makes\n"
-    "progress. It compares dmonitor over tcp and ipc with a robust pthread mutex and\n"
-    "a condition variable in shared memory. After killing a waiter, it sends 4\n"
-    "signals (or broadcasts), each while a surviving process is waiting.\n\n"
-    "  --kills N     attempts per fault and system, 1 to 1000 (default 50)\n"
-    "  --limit-ms N  time in ms after which a process counts as stuck, 100 to 60000\n"
-    "                (default 1000)\n"
-    "  --csv FILE    write one row per attempt to FILE\n"
-    "  --help        print this help\n\n"
-    "Exit status: 0 on success; 1 if dmonitor lost a signal, was stuck or could not\n"
-    "be measured; 2 for a usage error.\n";
+#define MEMBER(name) OPTION_MEMBER(struct options, name)
 
-static bool read_number(const char *text, int64_t low, int64_t high, int64_t *value)
-{
-	char *end;
-	const long long read = strtoll(text, &end, 10);
-
-	if (end == text || *end != '\0' || read < low || read > high)
-		return false;
-	*value = read;
-	return true;
-}
-
-/* -1: go on; else the exit status. */
-static int read_options(int argc, char **argv, struct options *options)
-{
-	static const struct option known[] = { { "kills", required_argument, NULL, 'k' },
-		                               { "limit-ms", required_argument, NULL, 'l' },
-		                               { "csv", required_argument, NULL, 'c' },
-		                               { "help", no_argument, NULL, 'h' },
-		                               { NULL, 0, NULL, 0 } };
-	int64_t kills = 50;
-	bool good = true;
-	int option;
-
-	while (good && (option = getopt_long(argc, argv, "", known, NULL)) != -1) {
-		if (option == 'h')
-			return fputs(help_text, stdout) < 0;
-		if (option == 'k')
-			good = read_number(optarg, 1, RECOVERY_KILLS_MAX, &kills);
-		else if (option == 'l')
-			good = read_number(optarg, 100, 60000, &options->limit_ms);
-		else if (option == 'c')
-			options->csv = optarg;
-		else
-			good = false;
-	}
-	options->kills = (size_t)kills;
-	if (good && optind == argc)
-		return -1;
-	fprintf(stderr, "recovery: invalid arguments; see `recovery --help`\n");
-	return 2;
-}
+static const struct option_row rows[] = {
+	{ .help =
+	      "usage: recovery [--kills N] [--limit-ms N] [--csv FILE]\n\n"
+	      "Kills a process that holds a lock, is queued for it, waits on its condition or\n"
+	      "has just been signalled, and measures the time until a dependent process makes\n"
+	      "progress. It compares dmonitor over tcp and ipc with a robust pthread mutex and\n"
+	      "a condition variable in shared memory. After killing a waiter, it sends 4\n"
+	      "signals (or broadcasts), each while a surviving process is waiting.\n\n" },
+	{ "--kills", "N", option_integer, MEMBER(kills), 1, RECOVERY_KILLS_MAX, .initial = "50",
+	  .help = "attempts per fault and system" },
+	{ "--limit-ms", "N", option_integer, MEMBER(limit_ms), 100, 60000, .initial = "1000",
+	  .help = "time in ms after which a process counts as stuck" },
+	{ "--csv", "FILE", option_text, MEMBER(csv), .help = "write one row per attempt to FILE" },
+	{ "--help", NULL, option_help, .help = "print this help" },
+	{ .help =
+	      "\nExit status: 0 on success; 1 if dmonitor lost a signal, was stuck or could not\n"
+	      "be measured; 2 for a usage error.\n" },
+	{ .help = NULL },
+};
 
 int main(int argc, char **argv)
 {
 	static struct campaign campaign;
-	struct options options = { .limit_ms = 1000 };
-	int status = read_options(argc, argv, &options);
+	struct options options = { .csv = NULL };
+	struct option_parser parser = { "recovery", rows, .target = &options };
+	int status = options_read(&parser, argc, argv);
 
 	signal(SIGCHLD, SIG_DFL); /* where it is ignored no child can be waited for */
 	if (status >= 0)
 		return status;
 	campaign.options = &options;
+	if ((status = interrupt_open(&campaign.stop_fd)) != 0) {
+		fprintf(stderr, "recovery: cannot handle signals: %s\n", strerror(status));
+		return 1;
+	}
 	status = open_all(&campaign);
 	if (status == 0)
 		status = attempt_all(&campaign);
 	if (status == 0)
 		status = print_all(&campaign) ? 0 : 1;
-	return close_all(&campaign) != 0 ? 1 : status;
+	if (close_all(&campaign) != 0)
+		status = 1;
+	return interrupt_pending() != 0 ? 128 + interrupt_pending() : status;
 }

@@ -20,6 +20,17 @@ rows()
 	[ "$(grep -cE "$2" "$folder/csv")" -eq "$1" ]
 }
 
+# SIGTERM during a pthread attempt, which has a file in /dev/shm.
+cleans_up()
+{
+	"$recovery" &
+	pids=$!
+	until ls /dev/shm/*"recovery-$pids-"* 2>/dev/null; do kill -0 "$pids" && sleep 0.05 || return 1; done
+	kill "$pids"
+	wait "$pids"
+	[ $? -eq 143 ] && ! ls /dev/shm/*"recovery-$pids-"*
+}
+
 check "help" sh -c "'$recovery' --help | grep -q -e --limit-ms"
 check "a bad number" refused --kills 0
 check "no number" refused --limit-ms soon
@@ -32,4 +43,6 @@ check "neither with waiters" rows 6 '^"(waiter|signalled) .*","monitor, ...",1,[
 check "a lease was kept" rows 2 '^"holder stopped","monitor, ...",1,[0-9]+,0,0,0,0,0,0$'
 # What the pthread side shows is glibc's; that a signalled one's signal is gone holds everywhere.
 check "a pthread waiter took its signal along" rows 1 '^"signalled killed","pthread",1,,4,1,'
+check "an interrupted run removes its shared memory" cleans_up
+pids=
 finish
