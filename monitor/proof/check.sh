@@ -7,6 +7,8 @@ set -u
 models=$(cd "$(dirname "$0")" && pwd)
 model=$models/monitor.pml
 mkdir -p "$1" && cd "$1" || exit 1
+# Storing whole state vectors halves the search time, for a quarter more memory. -O2 costs more compile time than it saves.
+safety="-DSAFETY -DNOCOMP -DSFH"
 passed=0
 failed=0
 
@@ -41,7 +43,7 @@ figure()
 # its depth or by memory, has not seen all.
 complete()
 {
-	checker "$2" "-O2 $3" && ./pan -m1000000 $4 >report 2>&1
+	checker "$2" "-O1 $3" && ./pan -m1000000 $4 >report 2>&1
 	grep -q 'errors: 0$' report && ! grep -qE 'max search depth|out of memory|reached -DMEMLIM|truncated' report
 	judge $?
 	printf '%-6s %-46s %10s states, depth %3s, %5s s, %4s MB, errors: %s\n' $verdict "$1" \
@@ -71,17 +73,17 @@ sharp()
 
 complete "2 clients, 2 faults, no endless run" "-DCLIENTS=2" "-DNP" "-l"
 complete "3 clients, 1 fault, no endless run" "-DFAULTS=1" "-DNP" "-l"
-complete "2 clients, 3 requests, tokens counted" "-DCLIENTS=2 -DREQUESTS=3 -DTOKENS_ARE_COUNTED" "-DSAFETY" ""
-complete "3 clients, no fault, 3 requests" "-DFAULTS=0 -DREQUESTS=3" "-DSAFETY" ""
-complete "3 clients, 2 conditions, 1 death, 2 faults" "" "-DSAFETY" ""
-complete "lease rule: 3 clients, 1 death, 1 fault" "-DLEASE_RULE -DFAULTS=1" "-DSAFETY" ""
+complete "2 clients, 3 requests, tokens counted" "-DCLIENTS=2 -DREQUESTS=3 -DTOKENS_ARE_COUNTED" "$safety" ""
+complete "3 clients, no fault, 3 requests" "-DFAULTS=0 -DREQUESTS=3" "$safety" ""
+complete "3 clients, 2 conditions, 1 death, 2 faults" "" "$safety" "-w25"
+complete "lease rule: 3 clients, 1 death, 1 fault" "-DLEASE_RULE -DFAULTS=1" "$safety" ""
 complete "lease rule: 2 clients, no endless run" "-DLEASE_RULE -DCLIENTS=2" "-DNP" "-l"
 sharp
 model=$models/lending.pml
-complete "loans of 2 monitors to 2 clients, 1 cut" "-DUSES=3" "-DSAFETY" ""
+complete "loans of 2 monitors to 2 clients, 1 cut" "-DUSES=3" "$safety" ""
 sharp
 model=$models/loan.pml
-complete "a loan's word, 6 uses" "-DUSES=6" "-DSAFETY" ""
+complete "a loan's word, 6 uses" "-DUSES=6" "$safety" ""
 sharp
 echo "$passed passed, $failed failed"
 [ $failed -eq 0 ]

@@ -105,7 +105,7 @@ static int be_owner(const char *endpoint, void *argument)
 		return 1;
 	shared->owned = true;
 	while (!shared->may_leave)
-		sched_yield();
+		usleep(500);
 	if (dmonitor_exit(monitor) != 0)
 		return 2;
 	return dmonitor_disconnect(&session);
@@ -150,7 +150,7 @@ static void add_owner(struct scene *scene)
 {
 	scene->owner = live_fork(scene->endpoint, be_owner, scene->shared);
 	while (!scene->shared->owned)
-		sched_yield();
+		usleep(500);
 }
 
 static void let_owner_leave(const struct scene *scene)
@@ -171,13 +171,13 @@ static void kill_victim(const struct scene *scene)
 static void await_held(const struct scene *scene)
 {
 	while (!scene->shared->held)
-		sched_yield();
+		usleep(500);
 }
 
 static void await_entered(const struct scene *scene, int count)
 {
 	while (scene->shared->entered < count)
-		sched_yield();
+		usleep(500);
 }
 
 /* All others get what they want, in the order of ${order}, a string of their numbers; only those
@@ -455,7 +455,7 @@ static void *own_and_read_no_more(const char *endpoint, void *context)
 	assert_int_equal(zmq_connect(socket, endpoint), 0);
 	while (
 	    !say(socket, "{\"action\":\"ENTER\",\"monitor_name\":\"m\",\"process_id\":\"deaf\"}"))
-		sched_yield();
+		usleep(500);
 	assert_int_equal(zmq_recv(socket, bytes, sizeof(bytes), 0), 0);
 	assert_true(zmq_recv(socket, bytes, sizeof(bytes), 0) > 0);
 	return socket;
