@@ -46,7 +46,7 @@ WARNINGS   := -Wall -Wextra -Wshadow -Wconversion -Wstrict-prototypes -Wmissing-
 ALL_CFLAGS := -std=c11 -iquote . -D_GNU_SOURCE -DHASH_NONFATAL_OOM=1 -DPREFIX='"$(PREFIX)"' $(WARNINGS) -fPIC -fvisibility=hidden \
               -pthread -MMD -MP $(if $(CI),-Werror) \
               $(if $(SANITIZE),-fsanitize=$(SANITIZE) -fno-sanitize-recover=all -fno-omit-frame-pointer) $(CPPFLAGS) $(CFLAGS)
-ALL_LDFLAGS := -pthread $(if $(SANITIZE),-fsanitize=$(SANITIZE)) $(LDFLAGS)
+ALL_LDFLAGS  = -pthread $(if $(SANITIZE),-fsanitize=$(SANITIZE)) $(LDFLAGS)
 
 LIBS       := -Wl,--as-needed -lzmq -lcjson -lsqlite3 -lmicrohttpd -lcsv -lgsl -lgslcblas -lm -lrt
 
@@ -137,7 +137,8 @@ $(B)/classics/%: $(B)/obj/sim/classics/%.o $(SIM_ARCHIVES)
 	$(CC) $(ALL_LDFLAGS) -o $@ $(LINKED)
 
 ENGINE_PACKAGES := $(foreach engine,$(ENGINES),$(package_of_$(engine)))
-$(call objects,$(OTHERS:=.so) journal_etcd.so): ALL_CFLAGS += $(if $(strip $(ENGINE_PACKAGES)),$(shell pkg-config --cflags $(ENGINE_PACKAGES)))
+ENGINE_CFLAGS    = $(if $(strip $(ENGINE_PACKAGES)),$(shell pkg-config --cflags $(ENGINE_PACKAGES)))
+$(call objects,$(OTHERS:=.so) journal_etcd.so): ALL_CFLAGS += $(ENGINE_CFLAGS)
 $(B)/engines/%.so: $$(call objects,$$*.so) $(ARCHIVES)
 	@mkdir -p $(@D)
 	$(CC) -shared $(ALL_LDFLAGS) -o $@ $(LINKED) \
@@ -291,7 +292,7 @@ uninstall: ## remove the files that make install installed
 	rm -rf '$(INSTALLED)/share/dmonitor' '$(INSTALLED)/share/doc/dmonitor' '$(CMAKE_FILES)'
 
 clean: ## remove the build directories
-	rm -rf build build-asan build-clang build-fuzz build-tsan
+	rm -rf build build-asan build-ci build-fuzz build-tsan
 
 deb: ## build Debian packages into build/deb/
 	@.ci/install-packages $(PACKAGES_DEB)
@@ -308,12 +309,15 @@ help: ## print this list
 	@echo "Variables: V=1 (show commands), CONFIG (scenario files), B (build directory),"
 	@echo "PREFIX (default /usr/local), DESTDIR, SUITE (Debian release, such as trixie),"
 	@echo "CC, CFLAGS, SANITIZE, SECONDS, OPTIONS (of make partitions; try --help),"
-	@echo "STEPS (of make reference; default: all)"
+	@echo "STEPS (of make reference; default: all), TESTS (of make check and its variants:"
+	@echo "a directory such as monitor/core, a test such as test_list, or TEST:CASE)"
 
 include perf/bench/benchmarks.mk .ci/tests.mk
 
 .PHONY: all packages packages-lib build-all bench demo docs library headers install install-docs install-lib install-python \
 	uninstall uninstall-python clean deb help
+# Without this, make spends most of its start-up looking for built-in rules for each dependency file.
+.SUFFIXES:
 .DELETE_ON_ERROR:
 .SECONDARY:
 

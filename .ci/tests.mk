@@ -1,6 +1,8 @@
 # The targets that test. Included by the Makefile.
 
 SECONDS ?= 30
+TESTS   :=
+COMMA   := ,
 
 PACKAGES_TEST  := $(PACKAGES_BUILD) g++ git libcmocka-dev python3 python3-zmq locales iproute2 util-linux mount
 PACKAGES_CI    := $(PACKAGES_TEST) $(PACKAGES_ENGINES) clang clang-format libclang-rt-dev llvm spin valgrind binutils \
@@ -11,19 +13,20 @@ TEST_SRC := $(wildcard */test/test_*.c */test/*/test_*.c)
 FUZZ_SRC := $(wildcard */test/fuzz/fuzz_*.c)
 # $(call test_program,SOURCES,BUILD): monitor/test/core/test_list.c becomes BUILD/monitor/test/test_list.
 test_program = $(foreach source,$(1),$(2)/$(firstword $(subst /, ,$(source)))/test/$(basename $(notdir $(source))))
-# $(call tagged,TAG,BUILD): the test programs that have this tag in tests.txt.
-tagged   = $(call test_program,$(filter %.c,$(shell .ci/tagged $(1))),$(2))
-TESTS    := $(call test_program,$(TEST_SRC) $(FUZZ_SRC),$(B))
+TEST_PROGRAMS := $(call test_program,$(TEST_SRC) $(FUZZ_SRC),$(B))
+
+# gold links a test in half the time.
+FAST_LINKER := $(if $(wildcard /usr/bin/ld.gold),-fuse-ld=gold)
 
 # A test program is linked with the support/ sources of its top-level directory. Only the harness's tests need perf.a.
 $(foreach source,$(TEST_SRC) $(FUZZ_SRC),$(eval $(call test_program,$(source),$(B)): $(call object,$(source))))
-$(foreach top,monitor buffer sim perf,$(eval $(filter $(B)/$(top)/%,$(TESTS)): $(call object,$(wildcard $(top)/test/support/*.c))))
-$(filter $(B)/perf/%,$(TESTS)): $(B)/perf.a
+$(foreach top,monitor buffer sim perf,$(eval $(filter $(B)/$(top)/%,$(TEST_PROGRAMS)): $(call object,$(wildcard $(top)/test/support/*.c))))
+$(filter $(B)/perf/%,$(TEST_PROGRAMS)): $(B)/perf.a
 $(call test_program,$(wildcard monitor/test/virtual/test_*.c),$(B)): \
 	$(call objects,virtual) $(call object,$(wildcard monitor/test/virtual/simulation/*.c))
-$(TESTS): $(call object,monitor/test/support/cases.c) $(SIM_ARCHIVES)
+$(TEST_PROGRAMS): $(call object,monitor/test/support/cases.c) $(SIM_ARCHIVES)
 	@mkdir -p $(@D)
-	$(CC) $(ALL_LDFLAGS) $(WRAPS) -o $@ $(LINKED) -lcmocka
+	$(CC) $(FAST_LINKER) $(ALL_LDFLAGS) $(WRAPS) -o $@ $(LINKED) -lcmocka
 
 # The linker replaces the functions that a row of tests.txt lists as wrap=NAME,...
 FAILING_MALLOC := -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=strdup
@@ -31,7 +34,7 @@ $(call test_program,$(shell grep -l failing_malloc.h $(TEST_SRC) $(FUZZ_SRC)),$(
 $(foreach row,$(shell sed -n 's/^\([a-z][^: ]*\):.* wrap=/\1@,/; T; s/,/,--wrap=/g; s/@/@-Wl/p' .ci/tests.txt), \
 	$(eval $(call test_program,$(firstword $(subst @, ,$(row))),$(B)): WRAPS := $(lastword $(subst @, ,$(row)))))
 
-tests: all $(TESTS)
+tests: all $(TEST_PROGRAMS)
 
 packages-test: ## install those that the tests need
 	@.ci/install-packages $(PACKAGES_TEST)
@@ -42,76 +45,88 @@ packages-ci:
 	@.ci/install-packages lib$$(py3versions -d)-testsuite
 	@command -v promtool >/dev/null || .ci/install-packages $$(apt-cache pkgnames promtool | grep -x promtool || echo prometheus)
 
-# .ci/tests.txt lists the tests that each of these targets runs.
+# A locale with a decimal comma.
+locale:
+	@.ci/make-locale $(B)/locale || { echo "cannot generate the locale pl_PL.UTF-8; install the package locales"; exit 1; }
+optional-locale:
+	@.ci/make-locale $(B)/locale || true
+
+# Every run of the harness calls git status, which reads all files of a fresh clone until the index has been refreshed.
+git-index:
+	@git update-index -q --refresh 2>/dev/null || true
+
+# tests.txt lists the tests that each of these targets builds and runs. TESTS selects some of them; see .ci/run-tests.
+run_tests = B=$(B) .ci/run-tests $(1) $(foreach test,$(TESTS),'$(test)')
+
 quick: packages-test ## run the fastest tests (seconds)
-	@$(MAKE) -s $(PARALLEL) $(call tagged,quick,$(B)) $(B)/monitor_server $(B)/producer_consumer $(B)/man/performance_test.1
-	@.ci/run-tests $(B) @quick
+	@$(call run_tests,quick)
 
-build-tests: packages-test
-	@$(PROGRESS) "Building the programs and the tests (V=1 shows the commands)"
-	@$(MAKE) $(PARALLEL) tests
-
-check: build-tests ## run all tests (minutes)
-	@B=$(B) .ci/check @check
+check: packages-test ## run all tests (minutes), or those in TESTS
+	@$(call run_tests,check)
 
 check-extras: packages-ci ## install the optional packages and run the tests that use them
+	@$(call run_tests,extras)
+
+check-long: packages-test ## run long randomised tests, and tests in a Polish locale
+	@$(call run_tests,long$(COMMA)locale)
+
+check-zeromq: packages-test ## test the server and the library over the libzmq transport
+	@$(call run_tests,zeromq)
+
+check-asan: packages-test ## test with the address and undefined-behaviour sanitizers
+	@$(call run_tests,asan)
+
+check-tsan: packages-test ## test the library and the server with the thread sanitizer
+	@$(call run_tests,tsan)
+
+check-valgrind: packages-test ## test the library and the buffer under valgrind
+	@.ci/install-packages valgrind
+	@$(call run_tests,valgrind)
+
+build-tests: packages-test
 	@$(MAKE) $(PARALLEL) tests
-	@.ci/run-tests $(B) @extras
-
-check-long: build-tests ## run long randomised tests, and tests in a Polish locale
-	@.ci/make-locale $(B)/locale || { echo "cannot generate the locale pl_PL.UTF-8; install the package locales"; exit 1; }
-	@LOCPATH=$(abspath $(B)/locale) LC_ALL=pl_PL.UTF-8 .ci/run-tests $(B) @long @locale
-
-check-zeromq: build-tests ## test the server and the library over the libzmq transport
-	@WAY=zeromq+ .ci/run-tests $(B) @zeromq
-
 programs-asan: packages-test
 	@$(MAKE) $(PARALLEL) B=build-asan SANITIZE=address,undefined tests
-
 programs-tsan: packages-test
-	@$(MAKE) $(PARALLEL) B=build-tsan SANITIZE=thread build-tsan/monitor_server $(call tagged,tsan,build-tsan)
-
-# The scenario covers the timed workloads, whose statistical tests do not run here.
-check-asan: programs-asan ## test with the address and undefined-behaviour sanitizers
-	build-asan/performance_test run --no-plots -o build-asan/results configs/smoke-windows.ini
-	@B=build-asan JOBS=2 .ci/check @asan
-
-check-tsan: programs-tsan ## test the library and the server with the thread sanitizer
-	@TSAN_OPTIONS="suppressions=$(CURDIR)/.ci/tsan.supp halt_on_error=1 die_after_fork=0" .ci/run-tests build-tsan @tsan
-
-check-valgrind: build-tests ## test the library and the buffer under valgrind
-	@.ci/install-packages valgrind
-	@WRAPPER="valgrind -q --error-exitcode=99 --leak-check=full --errors-for-leak-kinds=definite \
-		--child-silent-after-fork=yes --suppressions=.ci/valgrind.supp" .ci/run-tests $(B) @valgrind
+	@$(MAKE) $(PARALLEL) B=build-tsan SANITIZE=thread tests
 
 mutants: packages-test ## check that the tests detect each deliberately injected bug
 	@.ci/mutants
 
-# Fuzzers are built by clang, and all of the code with them, because it must be instrumented.
-FUZZERS := $(call test_program,$(FUZZ_SRC),build-fuzz)
-fuzz: packages-ci ## run each fuzzer for SECONDS
-	@$(MAKE) $(PARALLEL) B=build-fuzz CC=clang CFLAGS="-g -O1 -DDMONITOR_LIBFUZZER" \
-		SANITIZE=fuzzer-no-link,address,undefined LDFLAGS=-fsanitize=fuzzer $(FUZZERS)
-	@for target in $(FUZZ_SRC); do \
-		name=$${target##*/fuzz_}; name=$${name%.c}; corpus=$${target%/*}/corpus/$$name; \
-		mkdir -p $(B)/fuzz/$$name; echo "fuzz: $$name"; \
-		.ci/run-fuzzer $(B)/fuzz_$$name.log build-fuzz/$${target%.c} \
-			$$(ls $${target%.c}.dict 2>/dev/null | sed s/^/-dict=/) \
-			-max_total_time=$(SECONDS) -artifact_prefix=$(B)/ $(B)/fuzz/$$name $$corpus || exit 1; \
-	done
+check-clang: packages-ci ## check all C files for clang's warnings
+	@git ls-files '*.c' ':!*/tracer/*' ':!*/killer/*' | xargs -n 40 -P $$(nproc) clang -fsyntax-only -Werror -Imonitor \
+		$(filter-out -MMD -MP,$(ALL_CFLAGS)) $(ENGINE_CFLAGS)
 
-# How much of wire and core the fuzzers reach: with the kept corpora, and what `make fuzz` found.
-# NDEBUG: utlist.h's assertions would leave the lines behind them uncounted.
-# Neither endpoint.c, nor keys*.c, nor socket_address.c, nor bytes.c reads what a peer sends.
-COVERED := $(filter-out %/endpoint.c monitor/wire/keys% %/socket_address.c %/bytes.c,$(wildcard monitor/wire/*.c monitor/core/*.c))
-fuzz-coverage: packages-ci ## report the fuzzers' line coverage; fails below 95 %
-	@mkdir -p $(B)/coverage
-	@for target in $(wildcard monitor/test/fuzz_*.c); do \
-		name=$${target##*/fuzz_}; name=$${name%.c}; \
-		clang -std=c11 -D_GNU_SOURCE -DHASH_NONFATAL_OOM=1 -g -O1 -DDMONITOR_LIBFUZZER -DNDEBUG -fsanitize=fuzzer \
-			-fprofile-instr-generate -fcoverage-mapping -o $(B)/coverage/fuzz_$$name $$target \
-			$$(! grep -q failing_malloc.h $$target || echo $(FAILING_MALLOC)) \
-			$(COVERED) monitor/check/reference*.c $(LIBS) -pthread && \
+# clang builds the fuzzers, and all code that they test, with instrumentation.
+FUZZ_NAMES := $(patsubst fuzz_%.c,%,$(notdir $(FUZZ_SRC)))
+fuzz_source = $(filter %/fuzz_$(1).c,$(FUZZ_SRC))
+fuzz_corpus = $(subst /fuzz/fuzz_$(1).c,/corpus/$(1),$(call fuzz_source,$(1)))
+fuzzers: packages-ci
+	@$(MAKE) $(PARALLEL) B=build-fuzz CC=clang CFLAGS="-g1 -O1 -DDMONITOR_LIBFUZZER" \
+		SANITIZE=fuzzer-no-link,address,undefined LDFLAGS=-fsanitize=fuzzer $(call test_program,$(FUZZ_SRC),build-fuzz)
+
+fuzz: $(FUZZ_NAMES:%=fuzz-%) ## run each fuzzer for SECONDS
+$(FUZZ_NAMES:%=fuzz-%): fuzz-%: fuzzers
+	@mkdir -p $(B)/fuzz/$*; echo "fuzz: $*"
+	@.ci/run-fuzzer $(B)/fuzz_$*.log $(call test_program,$(call fuzz_source,$*),build-fuzz) \
+		$(addprefix -dict=,$(wildcard $(patsubst %.c,%.dict,$(call fuzz_source,$*)))) \
+		-max_total_time=$(SECONDS) -artifact_prefix=$(B)/ $(B)/fuzz/$* $(call fuzz_corpus,$*)
+
+# The lines of wire and core that the stored corpora and the findings of `make fuzz` reach. endpoint.c, keys*.c,
+# socket_address.c and bytes.c do not parse what a peer sends. Without NDEBUG, utlist.h's assertions would hide lines.
+COVERED  := $(filter-out %/endpoint.c monitor/wire/keys% %/socket_address.c %/bytes.c,$(wildcard monitor/wire/*.c monitor/core/*.c))
+COVERING := $(filter monitor/%,$(FUZZ_SRC))
+COVERAGE := clang -std=c11 -iquote . -D_GNU_SOURCE -DHASH_NONFATAL_OOM=1 -DDMONITOR_LIBFUZZER -DNDEBUG -pthread \
+            -fprofile-instr-generate -fcoverage-mapping
+$(B)/obj/coverage/%.o: %.c $(wildcard monitor/*/*.h monitor/test/*/*.h) | packages-ci
+	@mkdir -p $(@D)
+	$(COVERAGE) -c -o $@ $<
+$(B)/coverage/fuzz_%: $(B)/obj/coverage/monitor/test/fuzz/fuzz_%.o \
+		$(patsubst %.c,$(B)/obj/coverage/%.o,$(COVERED) $(wildcard monitor/reference/*.c) monitor/base/utf8.c)
+	@mkdir -p $(@D)
+	$(COVERAGE) -fsanitize=fuzzer $(if $(shell grep -l failing_malloc.h $(call fuzz_source,$*)),$(FAILING_MALLOC)) -o $@ $^ $(LIBS)
+fuzz-coverage: $(patsubst %.c,$(B)/coverage/%,$(notdir $(COVERING))) ## report the fuzzers' line coverage; fails below 95 %
+	@for name in $(patsubst fuzz_%,%,$(^F)); do \
 		LLVM_PROFILE_FILE=$(B)/coverage/$$name.profraw $(B)/coverage/fuzz_$$name -runs=0 \
 			monitor/test/corpus/$$name $$(ls -d $(B)/fuzz/$$name 2>/dev/null) \
 			>$(B)/coverage/$$name.log 2>&1 || { tail -n 40 $(B)/coverage/$$name.log; exit 1; }; \
@@ -129,12 +144,15 @@ format: ## format all C files with clang-format
 	clang-format -i $(shell git ls-files '*.c' '*.h')
 
 SUITE ?=
-check-deb: $(if $(SUITE),,deb) ## test the Debian packages on a bare system
-	@.ci/install-packages mmdebstrap iproute2
+packages-deb:
+	@.ci/install-packages $(PACKAGES_DEB) mmdebstrap iproute2
+
+check-deb: packages-deb $(if $(SUITE),,deb) ## test the Debian packages on a bare system
 	@.ci/try-packages $(B)/deb $(SUITE)
 
 check-fresh: ## run make bench and make check on a bare system
 	@.ci/try-fresh $(SUITE)
 
 .PHONY: tests packages-test packages-ci quick build-tests check check-extras check-long check-zeromq programs-asan programs-tsan \
-	check-asan check-tsan check-valgrind mutants fuzz fuzz-coverage model lint format check-deb check-fresh
+	check-asan check-tsan check-valgrind check-clang mutants fuzzers fuzz $(FUZZ_NAMES:%=fuzz-%) fuzz-coverage model \
+	locale optional-locale git-index packages-deb lint format check-deb check-fresh

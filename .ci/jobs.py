@@ -1,0 +1,197 @@
+"""The job queue behind `make check` and continuous integration: it runs commands in parallel, and reports their cost."""
+import dataclasses
+import enum
+import os
+import queue
+import re
+import signal
+import subprocess
+import sys
+import threading
+import time
+from collections.abc import Iterable
+from contextlib import suppress
+
+CPUS = len(os.sched_getaffinity(0))
+SHOWN_LINES = 60
+# A failure report omits passed cases, so that they cannot displace the failed one.
+PASSED_CASE = re.compile(r"(ok|run) +\S|\[ +OK \]")
+# The line that reports a job. Jobs that run other jobs print such lines too.
+REPORT_LINE = re.compile(r"^(?:ok|FAILED) +\d+ +([\d.]+) s +([\d.]+) s CPU  (.*)", re.M)
+# With autogroup scheduling, a nice value counts only within a session.
+LOW_PRIORITY = ["sh", "-c", 'echo 19 2>/dev/null >/proc/self/autogroup; exec nice -n 19 "$@"', "sh"]
+
+
+class Lane(enum.Enum):
+    ALONE = "depends on real time or on CPU shares, so only background jobs run beside it"
+    SHARED = "runs beside other shared jobs"
+    BACKGROUND = "only computes, and uses the CPU time that the other lanes leave idle"
+
+
+@dataclasses.dataclass(eq=False)
+class Job:
+    name: str
+    command: list[str]
+    lane: Lane = Lane.SHARED
+    after: Iterable["Job"] = ()  # these must succeed first
+    environment: dict[str, str] = dataclasses.field(default_factory=dict)
+    limit_seconds: int = 2700
+    waits_for: Iterable["Job"] = ()  # these must finish first, but may fail
+    has_cases: bool = False  # it fails unless it reports at least one test case
+
+
+@dataclasses.dataclass
+class Result:
+    status: int
+    output: str
+    seconds: float = 0
+    cpu_seconds: float = 0
+    passed: int = 0
+    failed: int = 0
+    skipped: int = 0
+
+
+def count_cases(job: Job, result: Result) -> Result:
+    """Take the counts from the closing line, or from cmocka's summaries. Any other job counts as one case."""
+    if lines := re.findall(r"^(\d+) passed, (\d+) failed(?:, (\d+) skipped)?", result.output, re.M):
+        counts = [int(number or 0) for number in lines[-1]]
+    else:
+        counts = [sum(map(int, re.findall(rf"^\[  {word} *\] (?:.*: )?(\d+) test", result.output, re.M)))
+                  for word in ("PASSED", "FAILED", "SKIPPED")]
+    result.passed, result.failed, result.skipped = counts
+    if result.status != 0 or (job.has_cases and not any(counts)):
+        result.failed = result.failed or 1
+    elif not any(counts):
+        result.passed = 1
+    return result
+
+
+def signal_group(pid: int, number: int) -> None:
+    with suppress(ProcessLookupError):
+        os.killpg(pid, number)
+
+
+class Process:
+    """A running job, in its own session. It has finished when no process has its output open."""
+
+    def __init__(self, job: Job, finished: queue.SimpleQueue[tuple[Job, Result]]) -> None:
+        self.job, self.finished, self.began, self.note = job, finished, time.monotonic(), ""
+        self.child = subprocess.Popen([*(LOW_PRIORITY if job.lane is Lane.BACKGROUND else ["env"]), *job.command],
+                                      stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                                      env=os.environ | job.environment, start_new_session=True)
+        self.deadline = self.began + job.limit_seconds
+        threading.Thread(target=self.collect, daemon=True).start()
+
+    def collect(self) -> None:
+        assert self.child.stdout
+        with self.child.stdout as pipe:
+            output = pipe.read().decode(errors="replace")
+        _, status, usage = os.wait4(self.child.pid, 0)
+        self.child.returncode = os.waitstatus_to_exitcode(status)
+        self.finished.put((self.job, Result(self.child.returncode or int(bool(self.note)), output + self.note,
+                                            time.monotonic() - self.began, usage.ru_utime + usage.ru_stime)))
+
+    def stop(self, reason: str) -> None:
+        """The first call lets the job clean up, and the second kills it."""
+        signal_group(self.child.pid, signal.SIGKILL if self.note else signal.SIGTERM)
+        self.note = self.note or f"\n{reason}\n"
+        self.deadline = time.monotonic() + 10
+
+
+class IdleMeter:
+    """Reports once per half second whether a quarter of a CPU or more was idle."""
+
+    def __init__(self) -> None:
+        self.since, self.idle_seconds = time.monotonic(), self.read()
+
+    @staticmethod
+    def read() -> float:
+        with open("/proc/stat") as file:
+            rows = {words[0]: words for words in map(str.split, file)}
+        return sum(int(rows[f"cpu{cpu}"][4]) for cpu in os.sched_getaffinity(0) if f"cpu{cpu}" in rows) / os.sysconf("SC_CLK_TCK")
+
+    def saw_idle(self) -> bool:
+        elapsed, before = time.monotonic() - self.since, self.idle_seconds
+        if elapsed < 0.5:
+            return False
+        self.since, self.idle_seconds = time.monotonic(), self.read()
+        return self.idle_seconds - before >= elapsed / 4
+
+
+def next_job(ready: list[Job], running: list[Job], idle: bool) -> Job | None:
+    """The job to start now. Jobs start in the order of the list, but those that must run alone go first."""
+    first = {job.lane: job for job in reversed(ready)}
+    busy = {lane: sum(job.lane is lane for job in running) for lane in Lane}
+    if Lane.BACKGROUND in first and busy[Lane.BACKGROUND] < CPUS:
+        return first[Lane.BACKGROUND]
+    if busy[Lane.ALONE]:
+        return None
+    if Lane.ALONE in first:
+        return None if busy[Lane.SHARED] else first[Lane.ALONE]
+    # Many tests wait most of the time, so more of them start while a CPU is idle.
+    slots = int(os.environ.get("JOBS") or (2 * CPUS + 1 if idle else CPUS + 1))
+    return first.get(Lane.SHARED) if busy[Lane.SHARED] < slots else None
+
+
+def report_line(name: str, result: Result) -> str:
+    return (f"{'FAILED' if result.failed else 'ok':6} {result.passed:4d} {result.seconds:6.1f} s "
+            f"{result.cpu_seconds:6.1f} s CPU  {name}")
+
+
+def report(job: Job, result: Result) -> None:
+    print(report_line(job.name, result))
+    if result.failed:
+        lines = [line for line in result.output.splitlines() if not PASSED_CASE.match(line) and not line.startswith("skipped: ")]
+        # Indented, so that its counts are not mistaken for ours.
+        print(f"--- status {result.status}; its output ends:", *("  " + line for line in lines[-SHOWN_LINES:]), "---", sep="\n")
+    for reason in sorted(set(re.findall(r"^(?:\[  SKIPPED \] (?=\w+$)|skipped: )(.*)$", result.output, re.M))):
+        print("skipped:", reason)
+    sys.stdout.flush()
+
+
+def run(jobs: list[Job]) -> dict[Job, Result]:
+    """Run all jobs. A job whose prerequisite has failed fails without running. SIGINT, SIGTERM and SIGHUP stop them and exit."""
+    waiting, meter = list(jobs), IdleMeter()
+    running: dict[Job, Process] = {}
+    results: dict[Job, Result] = {}
+    finished: queue.SimpleQueue[tuple[Job, Result]] = queue.SimpleQueue()
+    signals: list[int] = []
+    for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
+        signal.signal(number, lambda number, _: signals.append(number))
+
+    while running or (waiting and not signals):
+        idle = meter.saw_idle()
+        while not signals and (job := next_job([job for job in waiting if results.keys() >= {*job.after, *job.waits_for}],
+                                               list(running), idle)):
+            waiting.remove(job)
+            idle = False
+            if any(results[other].failed for other in job.after):
+                results[job] = Result(1, "", failed=1)
+            else:
+                running[job] = Process(job, finished)
+        for process in running.values():
+            if time.monotonic() > process.deadline or (signals and not process.note):
+                process.stop(f"stopped after {time.monotonic() - process.began:.0f} s")
+        with suppress(queue.Empty):
+            job, result = finished.get(timeout=0.25)
+            del running[job]
+            results[job] = count_cases(job, result)
+            if not signals:
+                report(job, result)
+    if signals:
+        sys.exit(128 + signals[0])
+    return results
+
+
+def finish(results: dict[Job, Result]) -> int:
+    """Name the failures again, because a long log may be truncated, and print the totals. Returns the exit status."""
+    for job, result in results.items():
+        if result.failed and result.seconds:
+            print("FAILED:", job.name)
+            for line in re.findall(r"^ *((?:FAIL|\[  FAILED).*)", result.output, re.M)[:10]:
+                print("  " + line)
+    if blocked := sum(not result.seconds for result in results.values()):
+        print(f"FAILED: {blocked} jobs did not run, because a job that they need has failed")
+    passed, failed, skipped = map(sum, zip(*((result.passed, result.failed, result.skipped) for result in results.values())))
+    print(f"{passed} passed, {failed} failed" + (f", {skipped} skipped" if skipped else ""))
+    return 1 if failed else 0

@@ -1,0 +1,78 @@
+"""All jobs of continuous integration, in one queue. Start it through .ci/run.
+
+It prints one line per job, and the 20 jobs that used the most CPU time. build/ci-times.csv gets the times of all jobs, including
+the bare system's tests and the mutants."""
+import csv
+import glob
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+import jobs
+import suite
+from jobs import Job, Lane, Result
+
+
+def make(name: str, *words: str, after: list[Job]) -> Job:
+    """These jobs have their own directory, so that make never reads the dependency files of a running build."""
+    return suite.make(name, "B=build-ci", *words, after=after)
+
+
+def all_jobs(bare_status: str) -> list[Job]:
+    """Within a lane, jobs start in this order: first those that others wait for, then long ones."""
+    bare = Job("make bench and make check on a bare system", ["make", "check-fresh"], Lane.ALONE)
+    if bare_status:
+        bare.command = ["sh", "-c", f"exit {bare_status}"]
+    elif not subprocess.check_output(["git", "status", "--porcelain"]):
+        # The bare system builds the same commit with the same compiler, so the other tests can use its build.
+        bare.environment = {"COPY_BUILD_TO": "build"}
+    packages = make("packages", "-j1", "packages-ci", "packages-deb", after=[])
+    tests = suite.test_jobs(["asan", "extras", "long", "locale", "valgrind", "zeromq", "tsan"], [], [packages])
+    built = {job.name: job for job in tests}
+    built["build: programs"].waits_for = [bare]
+    programs = [built["build: programs"]]
+    deb = make("Debian packages: build", "deb", after=[packages])
+    fuzzers = make("fuzzers: build", "fuzzers", after=[packages])
+    fuzzing = [make(f"fuzzers: {Path(source).stem}", "fuzz-" + Path(source).stem.removeprefix("fuzz_"), after=[fuzzers])
+               for source in sorted(glob.glob("*/test/fuzz/fuzz_*.c"))]
+    return [
+        bare, packages, *(job for job in tests if job.command[0] == "make"), deb, fuzzers, *fuzzing,
+        *(Job(f"configs/{name}.ini", ["build/performance_test", "run", f"configs/{name}.ini"], Lane.ALONE, programs)
+          for name in ("smoke", "smoke-windows", "smoke-torture")),
+        make("model", "model", after=[packages]),
+        Job("linters", [".ci/lint-new"], Lane.BACKGROUND, [packages]),
+        Job("Debian packages: test", [".ci/try-packages", "build-ci/deb"], after=[deb]),
+        *(job for job in tests if job.command[0] != "make"),
+        make("fuzzers: coverage", "fuzz-coverage", after=fuzzing),
+        make("clang's warnings", "check-clang", after=[packages]),
+        Job("lint", [".ci/lint", "build"], Lane.BACKGROUND, programs),
+        # These fill both CPUs with short steps, so they go last.
+        Job("mutants", [".ci/mutants"], after=programs),
+    ]
+
+
+def record_times(results: dict[Job, Result], seconds: float) -> None:
+    rows = [(result.cpu_seconds, result.seconds, job.name, "") for job, result in results.items()]
+    rows += [(float(cpu), float(wall), name, job.name) for job, result in results.items()
+             for wall, cpu, name in jobs.REPORT_LINE.findall(result.output)]
+    rows.sort(reverse=True)
+    Path("build").mkdir(exist_ok=True)
+    with open("build/ci-times.csv", "w", newline="") as file:
+        csv.writer(file).writerows([("cpu_seconds", "seconds", "job", "part_of"),
+                                    *((f"{cpu:.1f}", f"{wall:.1f}", *names) for cpu, wall, *names in rows)])
+    print(f"\n{seconds:.0f} s, {sum(result.cpu_seconds for result in results.values()):.0f} s CPU. "
+          "The largest jobs (all are in build/ci-times.csv):")
+    for cpu, wall, name, part_of in rows[:20]:
+        print(f"{wall:7.1f} s {cpu:7.1f} s CPU  {name}" + (f" (in: {part_of})" if part_of else ""))
+
+
+def main() -> int:
+    began = time.monotonic()
+    results = jobs.run(all_jobs("".join(sys.argv[1:]).removeprefix("--bare-system-status=")))
+    results |= jobs.run([Job("a clean tree", ["sh", "-c", "! git status --short | grep ."])])
+    record_times(results, time.monotonic() - began)
+    return jobs.finish(results)
+
+
+sys.exit(main())

@@ -1,0 +1,139 @@
+"""The rows of tests.txt, and the jobs that build and run them in each configuration."""
+import dataclasses
+import glob
+import os
+import re
+import sys
+from pathlib import Path
+
+from jobs import CPUS, Job, Lane
+
+TEST_LIMIT_SECONDS = 400  # the slowest test needs half of that, beside others
+BUILD = os.environ.get("B", "build")
+
+
+@dataclasses.dataclass
+class Test:
+    source: str
+    arguments: list[str]
+    tags: list[str]
+    case: str = ""  # a pattern; empty for all cases
+
+    @property
+    def name(self) -> str:
+        return " ".join([self.source + (f":{self.case}" if self.case else ""), *self.arguments])
+
+    @property
+    def needs_only_the_server(self) -> bool:
+        return self.source.startswith("monitor/") and self.source.endswith(".c") and "/record/" not in self.source
+
+    def program(self, build: str) -> str:
+        """The program of a C test; its path has no component."""
+        return f"{build}/{self.source.split('/')[0]}/test/{Path(self.source).stem}"
+
+    def command(self, build: str) -> list[str]:
+        if self.source.endswith(".py"):
+            return ["/usr/bin/python3", self.source, f"{build}/monitor_server", *self.case.split()]
+        if self.source.endswith(".sh"):
+            return ["sh", self.source, build]
+        return [self.program(build), *(path for word in self.arguments for path in sorted(glob.glob(word)) or [word])]
+
+    def environment(self, tree: Path = Path.cwd()) -> dict[str, str]:
+        return {"PYTHONPATH": ":".join(map(str, [*tree.glob("*/test/support"), tree / "perf/bench"])), "CASES": self.case}
+
+    def is_named(self, word: str) -> bool:
+        """Whether the word is this test's file, with or without its directory and suffix, or a directory that it tests."""
+        stem = self.source.rpartition(".")[0]
+        return (any(f"/{path}".endswith(f"/{word}") for path in (self.source, stem))
+                or any(path.startswith(word.rstrip("/") + "/") for path in (self.source, self.source.replace("/test/", "/"))))
+
+
+def read_tests() -> list[Test]:
+    rows = re.findall(r"^(\w[^\s:]*)(?::(\S+))?([^:\n]*): +(.*)", Path(".ci/tests.txt").read_text(), re.M)
+    return [Test(source, arguments.split(), tags.split(), case) for source, case, arguments, tags in rows]
+
+
+def select(tag: str, words: list[str]) -> list[Test]:
+    """The tests that have the tag, slow ones first. Words of the form NAME or NAME:CASE narrow the selection."""
+    tests = sorted((test for test in read_tests() if tag in test.tags), key=lambda test: "slow" not in test.tags)
+    selected = []
+    for word in words:
+        name, _, case = word.partition(":")
+        selected += [dataclasses.replace(test, case=case or test.case) for test in tests if test.is_named(name)]
+    return selected if words else tests
+
+
+@dataclasses.dataclass
+class Configuration:
+    sanitizer: str = ""
+    build: str = BUILD
+    environment: dict[str, str] = dataclasses.field(default_factory=dict)
+    wrapper: str = ""
+    targets: tuple[str, ...] = ()  # for make
+
+
+LOCALES = {"LOCPATH": os.path.abspath(f"{BUILD}/locale")}
+POLISH = Configuration(environment=LOCALES | {"LC_ALL": "pl_PL.UTF-8"}, targets=("locale",))
+# Each name is a tag in tests.txt. The address sanitizer gets no LOCPATH, because it takes the C library's copy for a leak.
+CONFIGURATIONS = {
+    "check": Configuration(environment=LOCALES, targets=("optional-locale",)),
+    "quick": Configuration(),
+    "extras": Configuration(),
+    "long": POLISH,
+    "locale": POLISH,
+    "zeromq": Configuration(environment={"WAY": "zeromq+"}),
+    "valgrind": Configuration(wrapper="valgrind -q --error-exitcode=99 --leak-check=full --errors-for-leak-kinds=definite "
+                                      "--child-silent-after-fork=yes --suppressions=.ci/valgrind.supp"),
+    "asan": Configuration("address,undefined", "build-asan"),
+    "tsan": Configuration("thread", "build-tsan",
+                          {"TSAN_OPTIONS": f"suppressions={os.path.abspath('.ci/tsan.supp')} halt_on_error=1 die_after_fork=0"}),
+}
+
+
+def make(name: str, *words: str, lane: Lane = Lane.BACKGROUND, after: list[Job] | None = None) -> Job:
+    # The variables of a surrounding make still apply, but its job server is not reachable from here.
+    flags = re.sub(r"(^| )(-j\d*|--jobserver\S*)", "", os.environ.get("MAKEFLAGS", ""))
+    return Job(name, ["make", "-s", f"-j{CPUS}", *words], lane, after or [], {"MAKEFLAGS": flags})
+
+
+def build_jobs(configuration: Configuration, targets: list[str], tests: list[Test], after: list[Job]) -> tuple[Job, Job]:
+    """The builds of the programs and of these tests. Python tests that run alone need only the first, and overlap the second."""
+    build = configuration.build
+    variables = [f"B={build}", *([f"SANITIZE={configuration.sanitizer}"] if configuration.sanitizer else [])]
+    programs = [f"{build}/monitor_server"] if all(test.needs_only_the_server for test in tests) else ["all"]
+    first = make(f"{build}: programs", *variables, *programs, *targets, "git-index", after=after)
+    programs += [test.program(build) for test in tests if test.source.endswith(".c")]
+    return first, make(f"{build}: tests", *variables, *programs, after=[first])
+
+
+def test_jobs(names: list[str], words: list[str], after: list[Job]) -> list[Job]:
+    """The builds and tests of these configurations, narrowed by `words`. The builds wait for the jobs in `after`."""
+    selected = {name: select(name, words) for name in names}
+    for word in words:
+        if not any(select(name, [word]) for name in names):
+            others = sorted({tag for tag in CONFIGURATIONS if select(tag, [word])})
+            sys.exit(f"run-tests: \"{word}\" is not a test or directory with the tag {' or '.join(names)} in .ci/tests.txt"
+                     + (f"; it has the tags {', '.join(others)}" if others else ""))
+    builds: dict[str, tuple[Job, Job]] = {}
+    slow: list[Job] = []
+    fast: list[Job] = []
+    for name, tests in selected.items():
+        configuration = CONFIGURATIONS[name]
+        build = configuration.build
+        if build not in builds:
+            sharing = [other for other in names if CONFIGURATIONS[other].build == build]
+            builds[build] = build_jobs(configuration, [target for other in sharing for target in CONFIGURATIONS[other].targets],
+                                       [test for other in sharing for test in selected[other]], after)
+        for test in tests:
+            lane = Lane.ALONE if "alone" in test.tags else Lane.BACKGROUND if "computes" in test.tags else Lane.SHARED
+            early = lane is Lane.ALONE and test.source.endswith(".py")
+            (slow if "slow" in test.tags else fast).append(Job(
+                test.name if len(names) == 1 else f"{name}: {test.name}", [*configuration.wrapper.split(), *test.command(build)],
+                lane, [builds[build][0 if early else 1]], test.environment() | configuration.environment,
+                Job.limit_seconds if lane is Lane.BACKGROUND else TEST_LIMIT_SECONDS, has_cases="/fuzz_" not in test.source))
+    if "asan" in names and not words:
+        # This covers the timed workloads, whose statistical tests do not run under the sanitizer.
+        slow.append(Job("asan: configs/smoke-windows.ini",
+                        "build-asan/performance_test run --no-plots -o build-asan/results configs/smoke-windows.ini".split(),
+                        Lane.ALONE, [builds["build-asan"][0]], limit_seconds=TEST_LIMIT_SECONDS))
+    return [*(job for pair in builds.values() for job in pair), *slow, *fast]

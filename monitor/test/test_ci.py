@@ -1,0 +1,125 @@
+"""The job queue, the selection of tests, and the lint's rules for components, from .ci/."""
+import contextlib
+import io
+import os
+import pathlib
+import shutil
+import subprocess
+import sys
+import tempfile
+
+sys.dont_write_bytecode = True
+
+from runner import ROOT, main, same
+
+sys.path.insert(0, str(ROOT / ".ci"))
+
+import jobs
+import suite
+from jobs import Job, Lane
+
+
+def shell(script, **fields):
+    return Job(script, ["sh", "-c", script], **fields)
+
+
+def run(*queue):
+    with contextlib.redirect_stdout(io.StringIO()) as output:
+        status = jobs.finish(jobs.run(list(queue)))
+    return status, output.getvalue()
+
+
+def test_only_background_jobs_run_beside_one_that_must_be_alone():
+    alone, other, shared, background = (shell("", lane=lane) for lane in (Lane.ALONE, Lane.ALONE, Lane.SHARED, Lane.BACKGROUND))
+    same(jobs.next_job([other, shared], [alone], True), None)
+    same(jobs.next_job([other, shared, background], [alone], True), background)
+    same(jobs.next_job([shared, alone], [shell("")], True), None)
+    same(jobs.next_job([shared, alone, other], [background], True), alone)
+
+
+def test_more_tests_start_while_a_cpu_is_idle():
+    os.environ.pop("JOBS", None)
+    job = shell("")
+    same([jobs.next_job([job], [job] * running, idle) for running, idle in
+          ((jobs.CPUS, False), (jobs.CPUS + 1, False), (jobs.CPUS + 1, True), (2 * jobs.CPUS + 1, True))], [job, None, job, None])
+
+
+def test_cases_are_counted_and_skips_are_named():
+    status, output = run(shell("echo 'skipped: b: no etcd'; echo '2 passed, 0 failed, 1 skipped'"),
+                         shell("echo '[  PASSED  ] 3 test(s).'"), shell("true"))
+    assert status == 0 and "\nskipped: b: no etcd\n" in output and output.endswith("\n6 passed, 0 failed, 1 skipped\n"), output
+
+
+def test_a_job_fails_by_its_status_its_count_or_by_running_nothing():
+    for job in (shell("exit 3"), shell("echo '0 passed, 1 failed'"), shell("echo '0 passed, 0 failed'", has_cases=True),
+                shell("kill -SEGV $$"), Job("absent", ["./no-such-program"])):
+        status, output = run(job)
+        assert status == 1 and output.endswith("\n0 passed, 1 failed\n"), output
+
+
+def test_a_job_that_hangs_or_leaves_a_process_is_stopped():
+    for script in "exec sleep 600", "sleep 600 &":
+        status, output = run(shell(script, limit_seconds=0))
+        assert status == 1 and "stopped after" in output, output
+
+
+def test_a_failure_blocks_only_the_jobs_that_need_its_success():
+    broken = shell("false")
+    status, output = run(shell("echo '5 passed, 0 failed'", after=[broken]), shell("echo '7 passed, 0 failed'", waits_for=[broken]),
+                         broken)
+    assert status == 1 and output.startswith("FAILED") and output.endswith("\n7 passed, 2 failed\n"), output
+
+
+def test_tests_are_selected_by_directory_file_and_case():
+    def selected(*words):
+        return [test.name for test in suite.select("check", list(words))]
+
+    for word in "monitor/sync", "monitor/sync/", "monitor/test/sync":
+        same(sorted(selected(word)), sorted(map(str, pathlib.Path("monitor/test/sync").glob("test_*"))))
+    same(selected("test_list", "test_state.py:a_*"), ["monitor/test/core/test_list.c", "monitor/test/server/test_state.py:a_*"])
+    same(selected("list"), [])
+    done = subprocess.run([".ci/run-tests", "check", "test_lsit"], capture_output=True, text=True)
+    assert done.returncode == 1 and '"test_lsit" is not a test' in done.stderr, done
+
+
+def test_the_lint_enforces_the_table_of_components():
+    table = "monitor/base - a\nmonitor/core - b\n\tpure core.c\nsim - c\n\tinclude monitor/core/open.h\n\tinclude zmq.h z*.c\n"
+    sources = {
+        "monitor/base/up.h": '#include "monitor/core/core.h"\n',
+        "monitor/base/claim.c": "/* Pure. */\nint close(int); int f(void) { return close(0); }\n",
+        "monitor/core/core.c": "int fork(void); int f(void) { return fork(); }\n",
+        "sim/zeromq.c": '#include <zmq.h>\n#include "monitor/base/up.h"\n#include "monitor/core/open.h"\n',
+        "sim/bad.c": '#include <zmq.h>\n#include "monitor/core/core.h"\n#include "../monitor/base/up.h"\n',
+        "sim/new/new.c": "",
+    }
+    with tempfile.TemporaryDirectory() as tree, contextlib.chdir(tree):
+        subprocess.run([shutil.which("git"), "init", "-q"], env={}, check=True)
+        for path, text in {**sources, ".ci/components.txt": table}.items():
+            os.makedirs(os.path.dirname(path), exist_ok=True)
+            pathlib.Path(path).write_text(text)
+        for name in "monitor/base/claim", "monitor/core/core":
+            os.makedirs(f"build/obj/{os.path.dirname(name)}")
+            subprocess.run(["cc", "-c", "-o", f"build/obj/{name}.o", f"{name}.c"], check=True)
+        done = subprocess.run([ROOT / ".ci/components", "build"], env={"PATH": os.environ["PATH"]}, capture_output=True, text=True)
+    same((done.returncode, done.stdout.splitlines()), (1, [
+        "monitor/base/claim.c must be pure, but calls close",
+        "monitor/base/up.h includes monitor/core/core.h, which is not in an earlier row",
+        "monitor/core/core.c must be pure, but calls fork",
+        "sim/bad.c includes zmq.h, which its row does not allow",
+        "sim/bad.c includes monitor/core/core.h, which is private to monitor/",
+        "sim/bad.c includes ../monitor/base/up.h; use the path from the top of the tree",
+        "sim/new/new.c: its directory has no row in .ci/components.txt"]))
+
+
+def test_the_lint_rejects_merge_conflict_markers():
+    with tempfile.TemporaryDirectory() as tree, contextlib.chdir(tree):
+        subprocess.run([shutil.which("git"), "init", "-q"], env={}, check=True)
+        pathlib.Path("empty.c").touch()
+        pathlib.Path("notes.txt").write_text("<" * 7 + " HEAD\n" + "=" * 8 + "\n")
+        output = subprocess.run([ROOT / ".ci/lint", "build"], env={"PATH": os.environ["PATH"]}, stdin=subprocess.DEVNULL,
+                                capture_output=True, text=True).stdout
+    assert f"notes.txt:1:{'<' * 7} HEAD\nlint: remove these merge conflict markers" in output, output
+
+
+if __name__ == "__main__":
+    main()
