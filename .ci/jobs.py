@@ -59,8 +59,11 @@ def count_cases(job: Job, result: Result) -> Result:
         counts = [sum(map(int, re.findall(rf"^\[  {word} *\] (?:.*: )?(\d+) test", result.output, re.M)))
                   for word in ("PASSED", "FAILED", "SKIPPED")]
     result.passed, result.failed, result.skipped = counts
-    if result.status != 0 or (job.has_cases and not any(counts)):
+    if result.status != 0:
         result.failed = result.failed or 1
+    elif job.has_cases and not any(counts):
+        result.failed = 1
+        result.output += "FAILED: no case ran\n"
     elif not any(counts):
         result.passed = 1
     return result

@@ -59,7 +59,10 @@ def select(tag: str, words: list[str]) -> list[Test]:
     selected = []
     for word in words:
         name, _, case = word.partition(":")
-        selected += [dataclasses.replace(test, case=case or test.case) for test in tests if test.is_named(name)]
+        for test in (test for test in tests if test.is_named(name)):
+            if case and test.source.endswith(".sh"):
+                sys.exit(f"run-tests: {test.source} has no cases to select; omit \":{case}\"")
+            selected.append(dataclasses.replace(test, case=case or test.case))
     return selected if words else tests
 
 
