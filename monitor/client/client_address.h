@@ -9,7 +9,7 @@
 
 #include <netdb.h>
 
-#include "monitor/wire/keys.h"
+#include "monitor/keys/keys.h"
 
 struct dmonitor_address;
 struct zmtp_piece;

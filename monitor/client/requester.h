@@ -9,7 +9,7 @@
 #include <stdint.h>
 #include <zmq.h>
 
-#include "monitor/wire/keys.h"
+#include "monitor/keys/keys.h"
 
 /* The caller sets the first two members, and zeroes the others. */
 struct requester {

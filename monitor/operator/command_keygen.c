@@ -10,7 +10,7 @@
 #include <unistd.h>
 #include <zmq.h>
 
-#include "monitor/wire/keys.h"
+#include "monitor/keys/keys.h"
 #include "commands.h"
 #include "edited_file.h"
 

@@ -3,7 +3,7 @@
 #define DMONITOR_ACCESS_H
 
 #include "monitor/core/core.h"
-#include "monitor/wire/keys.h"
+#include "monitor/keys/keys.h"
 
 enum { ACCESS_FAULT_BYTES = 160 };
 

@@ -2,7 +2,7 @@
 #ifndef DMONITOR_ENDPOINTS_H
 #define DMONITOR_ENDPOINTS_H
 
-#include "monitor/wire/keys.h"
+#include "monitor/keys/keys.h"
 #include "server_options.h"
 #include "monitor/transport/transport.h"
 

@@ -7,7 +7,7 @@
 #define DMONITOR_REVOCATION_H
 
 #include "monitor/core/core.h"
-#include "monitor/wire/keys.h"
+#include "monitor/keys/keys.h"
 #include "monitor/transport/transport.h"
 
 struct revocation {

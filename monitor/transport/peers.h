@@ -8,7 +8,7 @@
 #include <uthash.h>
 
 #include "monitor/base/spin.h"
-#include "monitor/wire/keys.h"
+#include "monitor/keys/keys.h"
 #include "monitor/wire/socket_address.h"
 #include "intake.h"
 #include "stream.h"

@@ -11,7 +11,7 @@
 
 #include <zmq.h>
 
-#include "monitor/wire/keys.h"
+#include "monitor/keys/keys.h"
 #include "monitor/base/sentence.h"
 
 #define VARIABLE "DMONITOR_KEYS"

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "monitor/wire/endpoint.h"
-#include "monitor/wire/keys.h"
+#include "monitor/keys/keys.h"
 #include "sim/rendezvous/gathering.h"
 #include "sim/process/shell_word.h"
 #include "perf/engines/engine.h"

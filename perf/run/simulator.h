@@ -1,5 +1,5 @@
 /*
- * simulator.h: a run with clock = virtual. It happens in a child, the program of perf/virtual/,
+ * simulator.h: a run with clock = virtual. It happens in a child, the program of perf/simulator/,
  * because virtual time replaces the clock at link time.
  *
  * The child's standard input is a socket. The harness sends a job. The child sends progress

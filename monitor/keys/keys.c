@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "endpoint.h"
+#include "monitor/wire/endpoint.h"
 
 const char *dmonitor_keys_of(char *endpoint, const char *list)
 {

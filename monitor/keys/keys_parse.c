@@ -12,7 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "wire.h"
+#include "monitor/wire/wire.h"
 
 static const char blanks[] = " \t\f\v", byte_order_mark[] = "\xef\xbb\xbf";
 static const char *const rights[KEY_RIGHTS] = { "use=", "see=", "evict=" };
