@@ -443,7 +443,7 @@ with open(path, newline="") as file:
 with open(path, "w", newline="") as file:
     out = csv.DictWriter(file, rows[0], lineterminator="\\n")
     out.writeheader()
-    out.writerows({**row, "ops_per_second": str(1000 * float(row["ops_per_second"]))} for row in rows)
+    out.writerows(row | {name: str(1000 * float(row[name])) for name in ("ops_per_second", "items_per_second")} for row in rows)
 sys.exit(code)
 """
 
@@ -463,7 +463,7 @@ def other_program(text):
 def test_two_builds_end_with_verdicts():
     with Place("[suite]\nrepetitions = 6\n[defaults]\nitems = 10\n[scenario a]\n") as place, other_program(FASTER) as faster:
         program = Program("performance_test", "run", "-o", place.results, place.file, "--baseline-build", faster)
-        program.ends(3, "REGRESSED", "\n1 regressed, ", "charts: comparison")
+        program.ends(3, "REGRESSED", "\n2 regressed, ", "charts: comparison")
         rows = place.rows("comparison.csv")
         assert rows[0]["metric"] == "ops_per_second" and rows[0]["verdict"] == "regressed"
         assert 0 < float(rows[0]["change_ratio"]) < 0.1, rows[0]
