@@ -57,8 +57,10 @@ int options_expect(const struct option_parser *parser, const char *expected)
 
 int options_store(const struct option_parser *parser, uint64_t value)
 {
-	if (parser->row->size_bytes == sizeof(bool))
-		*(bool *)parser->member = value != 0;
+	if (parser->row->size_bytes == sizeof(uint8_t)) /* or a bool, whose values are 0 and 1 */
+		*(uint8_t *)parser->member = (uint8_t)value;
+	else if (parser->row->size_bytes == sizeof(uint16_t))
+		*(uint16_t *)parser->member = (uint16_t)value;
 	else if (parser->row->size_bytes == sizeof(uint32_t))
 		*(uint32_t *)parser->member = (uint32_t)value;
 	else

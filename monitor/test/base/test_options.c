@@ -200,9 +200,31 @@ static void the_server_has_the_defaults_of_the_core(void **state)
 	server_options_fini(&options);
 }
 
+static void a_narrow_member_leaves_its_neighbours_alone(void **state)
+{
+	struct narrow {
+		uint8_t byte, after_byte;
+		uint16_t port, after_port;
+		uint64_t padding;
+	} target = { .after_byte = 1, .after_port = 2 };
+	const struct option_row narrow_rows[] = {
+		{ "--port", "N", option_integer, OPTION_MEMBER(struct narrow, port), 0, 65535,
+		  .initial = "5555", .help = "" },
+		{ "--byte", "N", option_integer, OPTION_MEMBER(struct narrow, byte), 0, 255,
+		  .initial = "200", .help = "" },
+		{ .help = NULL },
+	};
+
+	(void)state;
+	options_set_defaults(&(struct option_parser){ .rows = narrow_rows, .target = &target });
+	assert_true(target.byte == 200 && target.after_byte == 1);
+	assert_true(target.port == 5555 && target.after_port == 2);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_narrow_member_leaves_its_neighbours_alone),
 		cmocka_unit_test(defaults_do_not_count_as_given),
 		cmocka_unit_test(values_reach_their_members),
 		cmocka_unit_test(errors_name_the_fault_and_point_to_the_help),
