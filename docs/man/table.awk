@@ -33,6 +33,7 @@ function print_row(    initial, range)
 		}
 	}
 	text = markdown(text)
+	gsub(/\|/, "\\|", text)
 	if (label != "" && current == table)
 		printf "| `%s` | %s | %s | %s. |\n", label, markdown(initial), markdown(range), toupper(substr(text, 1, 1)) substr(text, 2)
 	label = text = ""

@@ -181,8 +181,8 @@ static const struct option_row rows[] = {
 	  .default_help = "10000, or fewer with a warning if file descriptors are too few",
 	  .help = "maximum concurrent clients" },
 	{ "--max-monitors", INTEGER(core.limits.monitors, 1, 10000000), .initial = "200000",
-	  .help = "maximum monitors in use; separately, 'abandoned' flags of unused monitors; "
-	          "separately, queues" },
+	  .help = "maximum monitors in use. The same limit applies separately to queues, and to "
+	          "the 'abandoned' flags of unused monitors" },
 	{ "--max-conditions", INTEGER(core.limits.conditions, 1, 1000000), .initial = "10000",
 	  .help = "maximum conditions with waiters per monitor" },
 	{ "--max-clients", INTEGER(core.limits.clients, 1, 1000000), .initial = "10000",
@@ -198,12 +198,12 @@ static const struct option_row rows[] = {
 	  .initial = "1048576", .help = "maximum bytes of variable names and values per monitor" },
 	{ "--max-all-variable-bytes", INTEGER(core.limits.all_variable_bytes, 1, INT64_C(1) << 50),
 	  .default_help = DEFAULT_BYTES_HELP,
-	  .help =
-	      "maximum bytes of variables in all monitors, counting 256 extra bytes per variable" },
+	  .help = "maximum bytes of variables in all monitors, counting 256 extra bytes per "
+	          "variable; up to 2^50" },
 	{ "--max-queue-bytes", INTEGER(core.limits.queue_bytes, 1, INT64_C(1) << 50),
 	  .default_help = DEFAULT_BYTES_HELP,
 	  .help = "maximum bytes of items in all queues, including blocked, reserved and failed "
-	          "items, counting 128 extra bytes per item. Only puts are refused" },
+	          "items, counting 128 extra bytes per item; up to 2^50. Only puts are refused" },
 
 	{ .help = "\nThe server closes a connection that exceeds one of these limits:\n" },
 	{ "--max-connections", INTEGER(gate.connections, 1, 2000000),
