@@ -209,7 +209,8 @@ def browser(*arguments):
         raise Skip("there is no chromium")
     with tempfile.TemporaryDirectory() as profile:
         done = subprocess.run([name, "--headless", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage",
-                               "--hide-scrollbars", f"--user-data-dir={profile}", *arguments],
+                               "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync",
+                               "--disable-quic", "--hide-scrollbars", f"--user-data-dir={profile}", *arguments],
                               capture_output=True, text=True, timeout=120)
     assert done.returncode == 0, done.stderr[-2000:]
     return done.stdout
