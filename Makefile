@@ -63,11 +63,12 @@ ENGINES    := $(foreach engine,$(OTHERS),$(if $(shell pkg-config --exists $(pack
 JOURNALS   := $(shell pkg-config --exists libcurl 2>/dev/null && echo journal_etcd)
 
 # $(call sources,TARGET): the C files that .ci/components.txt assigns to TARGET. A "build" line overrides the row.
+# A build that does not need some directories lists them in OMITTED.
 ROWS      := $(shell awk '/^[a-z]/ { folder = $$1; print "row:" $$2 "=" folder "/*.c" } \
              $$1 == "build" { for (i = 3; i <= NF; i++) print "build:" $$2 "=" folder "/" $$i }' .ci/components.txt)
 assigned   = $(wildcard $(foreach word,$(filter $(1),$(ROWS)),$(lastword $(subst =, ,$(word)))))
 OVERRIDDEN := $(call assigned,build:%)
-sources    = $(filter-out $(OVERRIDDEN),$(call assigned,row:$(1)=%)) $(call assigned,build:$(1)=%)
+sources    = $(filter-out $(OMITTED:=/%),$(filter-out $(OVERRIDDEN),$(call assigned,row:$(1)=%)) $(call assigned,build:$(1)=%))
 object     = $(patsubst %.c,$(B)/obj/%.o,$(1))
 objects    = $(call object,$(foreach target,$(1),$(call sources,$(target))))
 

@@ -19,7 +19,7 @@ PASSED_CASE = re.compile(r"(ok|run) +\S|\[ +OK \]")
 # The line that reports a job. Jobs that run other jobs print such lines too.
 REPORT_LINE = re.compile(r"^(?:ok|FAILED) +\d+ +([\d.]+) s +([\d.]+) s CPU  (.*)", re.M)
 # With autogroup scheduling, a nice value counts only within a session.
-LOW_PRIORITY = ["sh", "-c", 'echo 19 2>/dev/null >/proc/self/autogroup; exec nice -n 19 "$@"', "sh"]
+WITH_NICE = ["sh", "-c", 'echo "$0" 2>/dev/null >/proc/self/autogroup; exec nice -n "$0" "$@"']
 
 
 class Lane(enum.Enum):
@@ -37,7 +37,9 @@ class Job:
     environment: dict[str, str] = dataclasses.field(default_factory=dict)
     limit_seconds: int = 2700
     waits_for: Iterable["Job"] = ()  # these must finish first, but may fail
-    has_cases: bool = False  # it fails unless it reports at least one test case
+    nice: int = 10  # of a background job
+    silent_cases: int = 1  # how many cases pass if it succeeds without reporting any
+    has_cases: bool = False  # it must report at least one
 
 
 @dataclasses.dataclass
@@ -52,7 +54,7 @@ class Result:
 
 
 def count_cases(job: Job, result: Result) -> Result:
-    """Take the counts from the closing line, or from cmocka's summaries. Any other job counts as one case."""
+    """Take the counts from the closing line, or from cmocka's summaries."""
     if lines := re.findall(r"^(\d+) passed, (\d+) failed(?:, (\d+) skipped)?", result.output, re.M):
         counts = [int(number or 0) for number in lines[-1]]
     else:
@@ -65,13 +67,16 @@ def count_cases(job: Job, result: Result) -> Result:
         result.failed = 1
         result.output += "FAILED: no case ran\n"
     elif not any(counts):
-        result.passed = 1
+        result.passed = job.silent_cases
     return result
 
 
-def signal_group(pid: int, number: int) -> None:
-    with suppress(ProcessLookupError):
-        os.killpg(pid, number)
+def signal_session(leader: int, number: int) -> None:
+    """A session can have several process groups; timeout(1), for example, creates one."""
+    for pid in map(int, filter(str.isdigit, os.listdir("/proc"))):
+        with suppress(OSError):
+            if os.getsid(pid) == leader:
+                os.kill(pid, number)
 
 
 class Process:
@@ -79,7 +84,7 @@ class Process:
 
     def __init__(self, job: Job, finished: queue.SimpleQueue[tuple[Job, Result]]) -> None:
         self.job, self.finished, self.began, self.note = job, finished, time.monotonic(), ""
-        self.child = subprocess.Popen([*(LOW_PRIORITY if job.lane is Lane.BACKGROUND else ["env"]), *job.command],
+        self.child = subprocess.Popen([*([*WITH_NICE, str(job.nice)] if job.lane is Lane.BACKGROUND else ["env"]), *job.command],
                                       stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                                       env=os.environ | job.environment, start_new_session=True)
         self.deadline = self.began + job.limit_seconds
@@ -96,7 +101,7 @@ class Process:
 
     def stop(self, reason: str) -> None:
         """The first call lets the job clean up, and the second kills it."""
-        signal_group(self.child.pid, signal.SIGKILL if self.note else signal.SIGTERM)
+        signal_session(self.child.pid, signal.SIGKILL if self.note else signal.SIGTERM)
         self.note = self.note or f"\n{reason}\n"
         self.deadline = time.monotonic() + 10
 

@@ -69,7 +69,10 @@ def record_times(results: dict[Job, Result], seconds: float) -> None:
 
 def main() -> int:
     began = time.monotonic()
-    results = jobs.run(all_jobs("".join(sys.argv[1:]).removeprefix("--bare-system-status=")))
+    queue = all_jobs("".join(sys.argv[1:]).removeprefix("--bare-system-status="))
+    for job in queue:
+        job.nice = 19  # below the builds in the bare system, which the other tests wait for
+    results = jobs.run(queue)
     results |= jobs.run([Job("a clean tree", ["sh", "-c", "! git status --short | grep ."])])
     record_times(results, time.monotonic() - began)
     return jobs.finish(results)

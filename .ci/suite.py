@@ -33,7 +33,7 @@ class Test:
 
     def command(self, build: str) -> list[str]:
         if self.source.endswith(".py"):
-            return ["/usr/bin/python3", self.source, f"{build}/monitor_server", *self.case.split()]
+            return ["/usr/bin/python3", self.source, f"{build}/monitor_server", *self.case.removeprefix("test_").split()]
         if self.source.endswith(".sh"):
             return ["sh", self.source, build]
         return [self.program(build), *(path for word in self.arguments for path in sorted(glob.glob(word)) or [word])]
@@ -58,7 +58,7 @@ def select(tag: str, words: list[str]) -> list[Test]:
     tests = sorted((test for test in read_tests() if tag in test.tags), key=lambda test: "slow" not in test.tags)
     selected = []
     for word in words:
-        name, _, case = word.partition(":")
+        name, _, case = word.removeprefix("./").partition(":")
         for test in (test for test in tests if test.is_named(name)):
             if case and test.source.endswith(".sh"):
                 sys.exit(f"run-tests: {test.source} has no cases to select; omit \":{case}\"")
@@ -106,7 +106,9 @@ def build_jobs(configuration: Configuration, targets: list[str], tests: list[Tes
     programs = [f"{build}/monitor_server"] if all(test.needs_only_the_server for test in tests) else ["all"]
     first = make(f"{build}: programs", *variables, *programs, *targets, "git-index", after=after)
     programs += [test.program(build) for test in tests if test.source.endswith(".c")]
-    return first, make(f"{build}: tests", *variables, *programs, after=[first])
+    second = make(f"{build}: tests", *variables, *programs, after=[first])
+    first.silent_cases = second.silent_cases = 0
+    return first, second
 
 
 def test_jobs(names: list[str], words: list[str], after: list[Job]) -> list[Job]:

@@ -15,12 +15,13 @@ FUZZ_SRC := $(wildcard */test/fuzz/fuzz_*.c)
 test_program = $(foreach source,$(1),$(2)/$(firstword $(subst /, ,$(source)))/test/$(basename $(notdir $(source))))
 TEST_PROGRAMS := $(call test_program,$(TEST_SRC) $(FUZZ_SRC),$(B))
 
-# gold links a test in half the time.
-FAST_LINKER := $(if $(wildcard /usr/bin/ld.gold),-fuse-ld=gold)
+# gold links a test in half the time, but warns about clang's sanitizer libraries.
+FAST_LINKER := $(if $(findstring clang,$(CC)),,$(if $(wildcard /usr/bin/ld.gold),-fuse-ld=gold))
 
 # A test program is linked with the support/ sources of its top-level directory. Only the harness's tests need perf.a.
 $(foreach source,$(TEST_SRC) $(FUZZ_SRC),$(eval $(call test_program,$(source),$(B)): $(call object,$(source))))
-$(foreach top,monitor buffer sim perf,$(eval $(filter $(B)/$(top)/%,$(TEST_PROGRAMS)): $(call object,$(wildcard $(top)/test/support/*.c))))
+$(foreach top,monitor buffer sim perf, \
+	$(eval $(filter $(B)/$(top)/test/test_%,$(TEST_PROGRAMS)): $(call object,$(wildcard $(top)/test/support/*.c))))
 $(filter $(B)/perf/%,$(TEST_PROGRAMS)): $(B)/perf.a
 $(call test_program,$(wildcard monitor/test/virtual/test_*.c),$(B)): \
 	$(call objects,virtual) $(call object,$(wildcard monitor/test/virtual/simulation/*.c))
@@ -33,6 +34,9 @@ FAILING_MALLOC := -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=strdup
 $(call test_program,$(shell grep -l failing_malloc.h $(TEST_SRC) $(FUZZ_SRC)),$(B)): WRAPS := $(FAILING_MALLOC)
 $(foreach row,$(shell sed -n 's/^\([a-z][^: ]*\):.* wrap=/\1@,/; T; s/,/,--wrap=/g; s/@/@-Wl/p' .ci/tests.txt), \
 	$(eval $(call test_program,$(firstword $(subst @, ,$(row))),$(B)): WRAPS := $(lastword $(subst @, ,$(row)))))
+
+# With a sanitizer, optimising the tests' own code takes longer than it saves.
+$(call object,$(TEST_SRC)): ALL_CFLAGS += $(if $(SANITIZE),-O0)
 
 tests: all $(TEST_PROGRAMS)
 
@@ -97,12 +101,14 @@ check-clang: packages-ci ## check all C files for clang's warnings
 	@git ls-files '*.c' ':!*/tracer/*' ':!*/killer/*' | xargs -n 40 -P $$(nproc) clang -fsyntax-only -Werror -Imonitor \
 		$(filter-out -MMD -MP,$(ALL_CFLAGS)) $(ENGINE_CFLAGS)
 
-# clang builds the fuzzers, and all code that they test, with instrumentation.
+# clang builds the fuzzers, and all code that they can reach, with instrumentation.
 FUZZ_NAMES := $(patsubst fuzz_%.c,%,$(notdir $(FUZZ_SRC)))
 fuzz_source = $(filter %/fuzz_$(1).c,$(FUZZ_SRC))
 fuzz_corpus = $(subst /fuzz/fuzz_$(1).c,/corpus/$(1),$(call fuzz_source,$(1)))
+UNFUZZED := $(addprefix monitor/,record transport journal server check) sim/demo sim/rendezvous sim/classics \
+            $(addprefix perf/,worker faults recovery analysis charts compare show campaign cli)
 fuzzers: packages-ci
-	@$(MAKE) $(PARALLEL) B=build-fuzz CC=clang CFLAGS="-g1 -O1 -DDMONITOR_LIBFUZZER" \
+	@$(MAKE) $(PARALLEL) B=build-fuzz OMITTED='$(UNFUZZED)' CC=clang CFLAGS="-g1 -O1 -DDMONITOR_LIBFUZZER" \
 		SANITIZE=fuzzer-no-link,address,undefined LDFLAGS=-fsanitize=fuzzer $(call test_program,$(FUZZ_SRC),build-fuzz)
 
 fuzz: $(FUZZ_NAMES:%=fuzz-%) ## run each fuzzer for SECONDS
@@ -141,7 +147,7 @@ lint: ## check dependencies, exported symbols, man pages and format
 	@.ci/lint $(B)
 
 format: ## format all C files with clang-format
-	clang-format -i $(shell git ls-files '*.c' '*.h')
+	clang-format -i $(wildcard $(shell git ls-files --cached --others --exclude-standard '*.c' '*.h'))
 
 SUITE ?=
 packages-deb:

@@ -43,7 +43,7 @@ figure()
 # its depth or by memory, has not seen all.
 complete()
 {
-	checker "$2" "-O1 $3" && ./pan -m1000000 $4 >report 2>&1
+	checker "$2" "-O1 $3" && GLIBC_TUNABLES=glibc.malloc.hugetlb=1 ./pan -m1000000 $4 >report 2>&1
 	grep -q 'errors: 0$' report && ! grep -qE 'max search depth|out of memory|reached -DMEMLIM|truncated' report
 	judge $?
 	printf '%-6s %-46s %10s states, depth %3s, %5s s, %4s MB, errors: %s\n' $verdict "$1" \
@@ -71,13 +71,13 @@ sharp()
 	done
 }
 
-complete "2 clients, 2 faults, no endless run" "-DCLIENTS=2" "-DNP" "-l"
-complete "3 clients, 1 fault, no endless run" "-DFAULTS=1" "-DNP" "-l"
+complete "2 clients, 2 faults, no endless run" "-DCLIENTS=2" "-DNP -DSFH" "-l"
+complete "3 clients, 1 fault, no endless run" "-DFAULTS=1" "-DNP -DSFH" "-l"
 complete "2 clients, 3 requests, tokens counted" "-DCLIENTS=2 -DREQUESTS=3 -DTOKENS_ARE_COUNTED" "$safety" ""
 complete "3 clients, no fault, 3 requests" "-DFAULTS=0 -DREQUESTS=3" "$safety" ""
 complete "3 clients, 2 conditions, 1 death, 2 faults" "" "$safety" "-w25"
 complete "lease rule: 3 clients, 1 death, 1 fault" "-DLEASE_RULE -DFAULTS=1" "$safety" ""
-complete "lease rule: 2 clients, no endless run" "-DLEASE_RULE -DCLIENTS=2" "-DNP" "-l"
+complete "lease rule: 2 clients, no endless run" "-DLEASE_RULE -DCLIENTS=2" "-DNP -DSFH" "-l"
 sharp
 model=$models/lending.pml
 complete "loans of 2 monitors to 2 clients, 1 cut" "-DUSES=3" "$safety" ""

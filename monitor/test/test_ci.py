@@ -58,7 +58,7 @@ def test_a_job_fails_by_its_status_its_count_or_by_running_nothing():
 
 
 def test_a_job_that_hangs_or_leaves_a_process_is_stopped():
-    for script in "exec sleep 600", "sleep 600 &":
+    for script in "exec sleep 600", "sleep 600 &", "timeout 600 sleep 600 &":
         status, output = run(shell(script, limit_seconds=0))
         assert status == 1 and "stopped after" in output, output
 
@@ -78,6 +78,8 @@ def test_tests_are_selected_by_directory_file_and_case():
         same(sorted(selected(word)), sorted(map(str, pathlib.Path("monitor/test/sync").glob("test_*"))))
     same(selected("test_list", "test_state.py:a_*"), ["monitor/test/core/test_list.c", "monitor/test/server/test_state.py:a_*"])
     same(selected("list"), [])
+    done = subprocess.run([".ci/run-tests", "check", "test_descriptors:one"], capture_output=True, text=True)
+    assert done.returncode == 1 and "has no cases to select" in done.stderr, done
     done = subprocess.run([".ci/run-tests", "check", "test_lsit"], capture_output=True, text=True)
     assert done.returncode == 1 and '"test_lsit" is not a test' in done.stderr, done
 

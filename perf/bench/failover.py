@@ -23,7 +23,8 @@ from typing import Callable, Iterator
 BUILD = os.path.abspath(sys.argv[1] if len(sys.argv) > 1 else "build")
 DEATHS = int(sys.argv[2]) if len(sys.argv) > 2 else 10
 sys.dont_write_bytecode = True
-sys.path[:0] = [os.path.join(BUILD, "python"), os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../monitor/test/support")]
+sys.path[:0] = [os.path.join(BUILD, "python"),
+                os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../monitor/test/support")]
 import etcds
 import samples
 

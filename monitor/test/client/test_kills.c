@@ -473,7 +473,10 @@ static void who_reads_no_answers_has_ended(void **state)
 	/* One by one, as it is no flood, until no buffer on the way of the answers has room. On
 	 * a busy machine an attempt may get its reply too late, and is then repeated. */
 	for (int said = 0; said < 100000 && (result == EBUSY || result == ECONNABORTED);) {
-		said += say(deaf, "{\"action\":\"STATUS\"}");
+		if (say(deaf, "{\"action\":\"STATUS\"}"))
+			said++;
+		else
+			usleep(1000);
 		result = dmonitor_enter_for(monitor, 0);
 	}
 	assert_int_equal(result, 0);

@@ -6,7 +6,7 @@
 set -u
 
 here=$(dirname "$0")/..
-. "$here/support/check.sh"
+. "$(dirname "$0")/../support/check.sh"
 
 if ! command -v abidiff >/dev/null || [ "$(uname -m)" != x86_64 ]; then
 	echo "skipped: comparing interfaces, which needs abigail-tools and an x86-64 machine"

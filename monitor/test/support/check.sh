@@ -3,6 +3,7 @@ folder=$(mktemp -d)
 passed=0 failed=0
 pids= # of what was started in the background; ended with the script
 trap '[ -z "$pids" ] || kill $pids 2>/dev/null; rm -rf "$folder"' EXIT
+trap 'exit 1' HUP INT TERM
 
 # check WHAT COMMAND...: the command must succeed; its output is shown if it does not.
 check()

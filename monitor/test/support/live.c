@@ -116,13 +116,13 @@ int64_t live_length(const char *endpoint, const char *monitor, const char *which
 void live_await_line(const char *endpoint, const char *monitor, int64_t length)
 {
 	while (live_length(endpoint, monitor, "line_length") != length)
-		sched_yield();
+		usleep(1000);
 }
 
 void live_await_waiters(const char *endpoint, const char *monitor, int64_t length)
 {
 	while (live_length(endpoint, monitor, "waiters_length") != length)
-		sched_yield();
+		usleep(1000);
 }
 
 pid_t live_fork_beside_threads(const char *endpoint, live_body *body, void *argument)

@@ -238,7 +238,7 @@ def run_cases(cases, jobs):
 def select(names, patterns):
     for pattern in patterns:
         if not fnmatch.filter(names, pattern):
-            sys.exit(f"{sys.argv[0]}: no case matches {pattern!r}; --list prints the names")
+            sys.exit(f"{sys.argv[0]}: no case matches {pattern!r}; its cases are:\n  " + "\n  ".join(names))
     return [name for name in names if not patterns or any(fnmatch.fnmatch(name, pattern) for pattern in patterns)]
 
 
