@@ -36,6 +36,8 @@ def all_jobs(bare_status: str) -> list[Job]:
     fuzzers = make("fuzzers: build", "fuzzers", after=[packages])
     fuzzing = [make(f"fuzzers: {Path(source).stem}", "fuzz-" + Path(source).stem.removeprefix("fuzz_"), after=[fuzzers])
                for source in sorted(glob.glob("*/test/fuzz/fuzz_*.c"))]
+    for job in fuzzing:
+        job.waits_for = [bare]  # their limit is wall time, and the bare system leaves little CPU time idle
     return [
         bare, packages, *(job for job in tests if job.command[0] == "make"), deb, fuzzers, *fuzzing,
         *(Job(f"configs/{name}.ini", ["build/performance_test", "run", f"configs/{name}.ini"], Lane.ALONE, programs)

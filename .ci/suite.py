@@ -93,10 +93,10 @@ CONFIGURATIONS = {
 }
 
 
-def make(name: str, *words: str, lane: Lane = Lane.BACKGROUND, after: list[Job] | None = None) -> Job:
+def make(name: str, *words: str, after: list[Job]) -> Job:
     # The variables of a surrounding make still apply, but its job server is not reachable from here.
     flags = re.sub(r"(^| )(-j\d*|--jobserver\S*)", "", os.environ.get("MAKEFLAGS", ""))
-    return Job(name, ["make", "-s", f"-j{CPUS}", *words], lane, after or [], {"MAKEFLAGS": flags})
+    return Job(name, ["make", "-s", f"-j{CPUS}", *words], Lane.BACKGROUND, after, {"MAKEFLAGS": flags})
 
 
 def build_jobs(configuration: Configuration, targets: list[str], tests: list[Test], after: list[Job]) -> tuple[Job, Job]:
