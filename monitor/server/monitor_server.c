@@ -9,7 +9,7 @@
 #include "monitor/core/core_gauges.h"
 #include "monitor/base/descriptors.h"
 #include "monitor/base/standard_output.h"
-#include "backup.h"
+#include "monitor/journal/backup.h"
 #include "http.h"
 #include "server.h"
 #include "monitor/journal/server_identity.h"
@@ -331,9 +331,10 @@ static int run_command(const struct server_options *options)
 
 	signal(SIGXFSZ, SIG_IGN);
 	if (result == 0 && options->command == COMMAND_BACKUP)
-		result = backup_write(journal, options, sentence);
+		result = backup_write(journal, options->copy_path, sentence);
 	else if (result == 0 && options->command == COMMAND_RESTORE)
-		result = backup_restore(journal, options, sentence);
+		result =
+		    backup_restore(journal, options->journal_path, options->copy_path, sentence);
 	else if (result == 0)
 		result = journal_step_down(journal, sentence);
 	journal_close(&journal);

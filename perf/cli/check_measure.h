@@ -2,7 +2,7 @@
 #ifndef PERF_CHECK_MEASURE_H
 #define PERF_CHECK_MEASURE_H
 
-#include "check.h"
+#include "perf/quality/check.h"
 
 struct check_plan {
 	const char *server_program; /* NULL: where it is found */

@@ -7,7 +7,7 @@
 
 #include "sim/process/interrupt.h"
 #include "perf/campaign/campaign.h"
-#include "check.h"
+#include "perf/quality/check.h"
 #include "check_measure.h"
 
 struct load {

@@ -10,7 +10,7 @@
 
 #include "sim/process/workers.h"
 #include "cgroup.h"
-#include "drift.h"
+#include "perf/statistics/drift.h"
 #include "process_usage.h"
 
 /* NAN or -1 where it is not known. Ratios of CPU time are of the time of all CPUs. */

@@ -15,7 +15,7 @@
 #include "columns.h"
 #include "monitor/base/child.h"
 #include "perf/machine/machine.h"
-#include "perf/machine/quality.h"
+#include "perf/quality/quality.h"
 #include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
 #include "perf/machine/timer.h"

@@ -3,7 +3,7 @@
 #define PERF_ROUTE_RESULT_H
 
 #include "perf/base/factors.h"
-#include "perf/machine/quality.h"
+#include "perf/quality/quality.h"
 
 /* -1 or NAN where a value is not known. */
 struct route_result {

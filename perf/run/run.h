@@ -10,7 +10,7 @@
 #include "perf/statistics/histogram.h"
 #include "perf/scenario/keys.h"
 #include "perf/scenario/operation.h"
-#include "perf/machine/quality.h"
+#include "perf/quality/quality.h"
 #include "perf/machine/resources.h"
 #include "route_result.h"
 #include "item_result.h"

@@ -5,7 +5,7 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "perf/machine/quality.h"
+#include "perf/quality/quality.h"
 #include "perf/statistics/series.h"
 #include "item_timeline.h"
 

@@ -11,7 +11,7 @@
 #include <cmocka.h>
 
 #include "monitor/base/clock.h"
-#include "perf/machine/quality.h"
+#include "perf/quality/quality.h"
 #include "perf/worker/item_flow.h"
 #include "perf/test/support/support.h"
 

@@ -10,7 +10,7 @@
 
 #include <cmocka.h>
 
-#include "perf/cli/check.h"
+#include "perf/quality/check.h"
 #include "perf/test/support/support.h"
 
 /* A machine without a fault. */

@@ -4,7 +4,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "perf/machine/quality.h"
+#include "quality.h"
 #include "monitor/base/sentence.h"
 
 /* A number, better the less it is (or, with at_least, the more). */

@@ -9,7 +9,7 @@
 #include <cmocka.h>
 
 #include "monitor/base/clock.h"
-#include "perf/machine/drift.h"
+#include "perf/statistics/drift.h"
 
 #define INTERVAL_NS (100 * DMONITOR_NS_PER_MS)
 

@@ -11,8 +11,8 @@
 #include <time.h>
 
 #include "monitor/base/clock.h"
-#include "monitor/journal/journal_copy.h"
-#include "monitor/journal/journal_guard.h"
+#include "journal_copy.h"
+#include "journal_guard.h"
 
 #define PROGRESS_NS (2 * DMONITOR_NS_PER_S)
 
@@ -115,22 +115,22 @@ static int fill(struct copy *copy, struct journal *journal, char rows[NOTE_BYTES
 	return copy_finish(copy, format, sentence);
 }
 
-int backup_write(struct journal *journal, const struct server_options *options, char *sentence)
+int backup_write(struct journal *journal, const char *path, char *sentence)
 {
 	char rows[NOTE_BYTES] = "";
 	struct copy copy;
-	int result = check_destination(options->copy_path, sentence);
+	int result = check_destination(path, sentence);
 
 	if (result != 0)
 		return result;
-	result = copy_open(&copy, options->copy_path, sentence);
+	result = copy_open(&copy, path, sentence);
 	if (result == 0)
 		result = fill(&copy, journal, rows, sentence);
 	if (result == 0)
 		result = copy_publish(&copy, sentence);
 	copy_close(&copy);
 	if (result == 0)
-		printf("backed up %s rows to %s\n", rows, options->copy_path);
+		printf("backed up %s rows to %s\n", rows, path);
 	return result;
 }
 
@@ -194,7 +194,8 @@ static int restore_core(struct journal *journal, struct dmonitor_core *core, con
 	return journal_replace(journal, core, sentence);
 }
 
-int backup_restore(struct journal *journal, const struct server_options *options, char *sentence)
+int backup_restore(struct journal *journal, const char *journal_path, const char *path,
+                   char *sentence)
 {
 	struct dmonitor_core_options unlimited = dmonitor_core_defaults;
 	struct transfer transfer = { .take = journal_load_row };
@@ -202,25 +203,24 @@ int backup_restore(struct journal *journal, const struct server_options *options
 	char date[NOTE_BYTES] = "";
 	int result = ENOMEM;
 
-	if (!journal_is_shared(journal) && is_backup(options->journal_path))
+	if (!journal_is_shared(journal) && is_backup(journal_path))
 		return server_say(
 		    sentence, EINVAL,
 		    "%s is a backup; pass the backup to --restore and the journal to --journal",
-		    options->journal_path);
+		    journal_path);
 	unlimited.limits.monitors = INT32_MAX; /* keep every abandoned flag */
 	transfer.context = core = dmonitor_core_new(&unlimited);
 	if (core != NULL) {
 		dmonitor_core_keep(core);
-		result = load(options->copy_path, &transfer, date, sentence);
+		result = load(path, &transfer, date, sentence);
 	}
 	if (result == 0)
-		result = restore_core(journal, core, options->copy_path, sentence);
+		result = restore_core(journal, core, path, sentence);
 	dmonitor_core_free(&core);
 	if (result == ENOMEM)
-		return server_say(sentence, result, "out of memory while restoring %s",
-		                  options->copy_path);
+		return server_say(sentence, result, "out of memory while restoring %s", path);
 	if (result == 0)
-		printf("restored %" PRId64 " rows from %s%s%s\n", transfer.rows, options->copy_path,
+		printf("restored %" PRId64 " rows from %s%s%s\n", transfer.rows, path,
 		       date[0] == '\0' ? "" : ", taken at ", date);
 	return result;
 }
