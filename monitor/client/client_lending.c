@@ -158,7 +158,9 @@ bool dmonitor_loan_keeps(dmonitor *monitor)
 	uint64_t word = word_of(monitor);
 	int64_t now_ns;
 
-	if (word / DMONITOR_LOAN_USE >= loan->tokens || session->conversation.lost)
+	/* Only a new grant brings variables for which there was no memory. */
+	if (word / DMONITOR_LOAN_USE >= loan->tokens || session->conversation.lost ||
+	    monitor->values.fault != 0)
 		return false;
 	if (monitor->signals.count + monitor->broadcasts.count > 0)
 		word |= DMONITOR_LOAN_WANTED;

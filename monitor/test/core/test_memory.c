@@ -380,6 +380,9 @@ static void values_that_found_no_memory_come_with_the_next_grant(void **state)
 			size_t size;
 			int result;
 
+			/* A new handle always asks for a loan. */
+			assert_int_equal(dmonitor_close(&monitor), 0);
+			monitor = live_open(session, "next", 0);
 			write_number(writer, successes + 1);
 			until_failure = successes;
 			result = dmonitor_enter(monitor);
