@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <getopt.h>
 #include <inttypes.h>
+#include <limits.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -144,6 +145,8 @@ static void list_options(const struct option_row *rows, struct option *longs, ch
 		const bool has_value = rows[i].argument != NULL;
 
 		assert(i < OPTIONS_ROWS_MAX);
+		assert(rows[i].read != option_integer || rows[i].size_bytes == sizeof(uint64_t) ||
+		       rows[i].max >> CHAR_BIT * rows[i].size_bytes == 0);
 		if (rows[i].read != NULL)
 			*longs++ = (struct option){ rows[i].name + 2,
 				                    has_value ? required_argument : no_argument,
