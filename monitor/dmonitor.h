@@ -408,6 +408,10 @@ DMONITOR_API uint64_t dmonitor_loan(const dmonitor *monitor);
  */
 DMONITOR_API const char *dmonitor_error(const dmonitor_session *session);
 
+/* After ETIMEDOUT from a call on a queue, return whether the server was unreachable. The queue may
+ * then be neither empty nor full. */
+DMONITOR_API bool dmonitor_unreachable(const dmonitor_session *session);
+
 /* Return the server's ID, which clients of the same server can use to name resources that they
  * share elsewhere. Without a journal the ID is HOST/BOOTID/PID/STARTTIME/RANDOM and changes
  * whenever the server starts. With a journal file it is kept/BOOTID/NUMBER and changes when the

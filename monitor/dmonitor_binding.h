@@ -41,6 +41,45 @@ DMONITOR_API int dmonitor_rollback_to(dmonitor *monitor, unsigned level);
  */
 DMONITOR_API void dmonitor_interrupt_on(int eventfd);
 
+/**
+ * dmonitor_suspend_after(session, slice_ms), dmonitor_withdraw(session):
+ * Let an interpreter run its signal handlers while a request keeps its queue position. With a
+ * positive ${slice_ms}, an enter, a wait, or a put, get, reserve or join on a server queue returns
+ * EINPROGRESS after that time, and where a signal handler would otherwise cancel it. The call is
+ * then suspended. Repeat it, without the items that it has added, to continue it with the original
+ * timeout. After dmonitor_withdraw(), the repeated call behaves as if a signal handler had
+ * interrupted it. A call with a timeout of 0 is never suspended, nor is one in a session that polls
+ * or has a history.
+ *
+ * If the turn of a call comes while it has been suspended for ${slice_ms} or more, the library
+ * releases the monitor or returns the items, and the repeated call returns EINTR. Only
+ * dmonitor_wait_for() keeps the monitor.
+ *
+ * Until the call ends, other calls that would send a request in this session return EALREADY.
+ */
+DMONITOR_API void dmonitor_suspend_after(dmonitor_session *session, int64_t slice_ms);
+DMONITOR_API void dmonitor_withdraw(dmonitor_session *session);
+
+/**
+ * dmonitor_wait_or_leave(monitor, condition, timeout_ms, forward):
+ * Like dmonitor_wait_for(), for a caller that can start again without the monitor. With ${forward},
+ * a wakeup that the caller does not receive is passed on to the next waiter on ${condition}.
+ *
+ * Errors   after these two, the caller does not hold the monitor:
+ *          ECONNABORTED  the server has been silent for half a second after the timeout or a signal
+ *                        handler. A wait that writes variables or signals waits for the server
+ *          ECANCELED     the call was suspended when its turn came; the variables were written
+ */
+DMONITOR_API int dmonitor_wait_or_leave(dmonitor *monitor, const char *condition,
+                                        int64_t timeout_ms, bool forward);
+
+/* Like dmonitor_exit() with DMONITOR_ASYNC_EXIT, whatever the handle's flags. */
+DMONITOR_API int dmonitor_exit_async(dmonitor *monitor);
+
+/* Like dmonitor_peek(), but return ECONNABORTED if no reply arrives within ${timeout_ms}. */
+DMONITOR_API int dmonitor_peek_for(dmonitor *monitor, const char *variable, void *value,
+                                   size_t room_bytes, size_t *size_bytes, int64_t timeout_ms);
+
 /* Like dmonitor_token(), but also return the token while the library reconnects and ownership is
  * unconfirmed. The result is 0 if the caller has not entered the monitor or the session is lost. */
 DMONITOR_API uint64_t dmonitor_latest_token(const dmonitor *monitor);

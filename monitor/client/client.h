@@ -173,6 +173,9 @@ struct dmonitor_loan {
 	dmonitor *prev, *next;     /* among those lent to the session */
 };
 
+/* What a wait may do instead of reacquiring the monitor; see dmonitor_wait_or_leave(). */
+enum dmonitor_wait_mode { DMONITOR_WAIT_RETURNS, DMONITOR_WAIT_LEAVES, DMONITOR_WAIT_FORWARDS };
+
 struct dmonitor {
 	UT_hash_handle hh; /* among the session's, by name */
 	dmonitor_session *session;
@@ -184,6 +187,7 @@ struct dmonitor {
 	bool abandoned;
 	bool keeps_abandoned; /* see dmonitor_keep_abandoned() */
 	bool namesake;        /* see dmonitor_has_namesake() */
+	enum dmonitor_wait_mode wait_mode;
 	int last_result;
 	struct dmonitor_condition_name *condition_names;
 	struct dmonitor_held_names signals;
@@ -213,6 +217,30 @@ struct dmonitor_kept {
 	int64_t timer_ns;             /* 0: it is not set */
 };
 
+/* The timeout of a request. The server counts it from the arrival of the request, which a reconnect
+ * delays. In that case the library cancels the request when the time is up. */
+struct limit {
+	enum dmonitor_action action;
+	int64_t count;  /* of the items in the request */
+	int64_t end_ns; /* INT64_MAX: the library does not cancel */
+	int64_t due_ns; /* for the reply */
+	int64_t links;  /* identifies the connection at the start of the call; 0: there was none */
+	bool keeps_place; /* the request can wait behind others, so the call may be suspended */
+	bool may_leave;   /* a WAIT need not end with the monitor */
+	bool cancelled;
+	bool interrupted; /* before the request was sent, or while the call was suspended */
+};
+
+/* A call that has returned EINPROGRESS. See dmonitor_suspend() for the last three members. */
+struct dmonitor_suspension {
+	bool active;
+	struct limit limit;
+	int64_t check_ns; /* when the keeper next checks whether the call's turn has come */
+	uint64_t handle;
+	char name[DMONITOR_NAME_BYTES + 1];
+	char condition[DMONITOR_NAME_BYTES + 1];
+};
+
 /* A sentence with an endpoint or two names in it. */
 enum { DMONITOR_ERROR_BYTES = 512 };
 
@@ -228,6 +256,9 @@ struct dmonitor_session {
 	bool interrupted;       /* one has run, and the call has yet to see to that */
 
 	int64_t extra_reply_ms; /* see bounded_buffer_extend_reply_timeout() */
+	bool unreachable;       /* see dmonitor_unreachable() */
+	int64_t slice_ms;       /* see dmonitor_suspend_after() */
+	struct dmonitor_suspension suspension;
 	const struct dmonitor_discipline *discipline;
 	char *endpoint;
 	struct dmonitor_address *where;

@@ -2,7 +2,7 @@
  * client_attend.c: keeping up a session that is told of outcomes: its connection, its lease, and
  * what was said but not heard. What is wanted the conversation knows; here it is done.
  */
-#include "client.h"
+#include "client_await.h"
 
 #include <errno.h>
 
@@ -34,6 +34,8 @@ int64_t dmonitor_look_ns(const dmonitor_session *session)
 	if (session->spare != NULL || session->slow != NULL ||
 	    conversation->linked == DMONITOR_GREETING)
 		left_ns = lesser(left_ns, DMONITOR_MAKING_NS);
+	if (session->suspension.active)
+		left_ns = lesser(left_ns, session->suspension.check_ns - dmonitor_clock_now_ns());
 	return dmonitor_clock_now_ns() + left_ns;
 }
 
@@ -236,5 +238,6 @@ void dmonitor_hear_all(dmonitor_session *session)
 {
 	while (session->link != NULL && receive(session, 0) == 0)
 		continue;
+	dmonitor_pass_turn_on(session);
 	dmonitor_attend(session);
 }

@@ -4,6 +4,7 @@
 #include <errno.h>
 
 #include "monitor/base/clock.h"
+#include "monitor/wire/wire_actions.h"
 
 /* Hear on until ${due_ns}: 0; ETIMEDOUT then; EINTR: a signal handler ends the call. */
 static int hear_on(dmonitor_session *session, int64_t due_ns)
@@ -29,30 +30,55 @@ static int64_t current_link(const dmonitor_session *session)
 	return session->conversation.linked == DMONITOR_LINKED ? session->conversation.links : 0;
 }
 
-struct limit dmonitor_limit_of(const dmonitor_session *session, int64_t timeout_ms)
+struct limit dmonitor_limit_of(const dmonitor_session *session,
+                               const struct dmonitor_request *request, int64_t grace_ms)
 {
-	return (struct limit){ .end_ns = timeout_ms <= 0
-		                             ? INT64_MAX
-		                             : dmonitor_due_ns(dmonitor_clock_now_ns(), timeout_ms),
-		               .links = current_link(session) };
+	const int64_t timeout_ms = request->timeout_ms;
+	struct limit limit = { .action = request->action,
+		               .count = request->queue.count,
+		               .end_ns = INT64_MAX,
+		               .due_ns = INT64_MAX,
+		               .links = current_link(session),
+		               .keeps_place = timeout_ms != 0 &&
+		                              dmonitor_action_has(request->action, ACTION_WAITS) };
+
+	if (timeout_ms >= 0) {
+		const int64_t end_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), timeout_ms);
+
+		limit.end_ns = timeout_ms == 0 ? INT64_MAX : end_ns;
+		limit.due_ns = end_ns == INT64_MAX ? INT64_MAX : dmonitor_due_ns(end_ns, grace_ms);
+	}
+	return limit;
 }
 
-int dmonitor_await_or_cancel(dmonitor_session *session, struct limit *limit, int64_t due_ns,
-                             int64_t grace_ms)
+/* Like dmonitor_await(), but a call that can be suspended gets EINPROGRESS instead of EINTR, and
+ * at the end of its slice. */
+static int await_slice(dmonitor_session *session, const struct limit *limit, int64_t due_ns)
 {
-	const int64_t first_ns = limit->end_ns < due_ns ? limit->end_ns : due_ns;
-	int result = limit->interrupted ? EINTR : dmonitor_await(session, first_ns);
+	if (session->slice_ms <= 0 || !limit->keeps_place)
+		return dmonitor_await(session, due_ns);
+	const int64_t end_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), session->slice_ms);
+	const int result = dmonitor_await(session, end_ns < due_ns ? end_ns : due_ns);
+
+	return result == EINTR || (result == ETIMEDOUT && end_ns < due_ns) ? EINPROGRESS : result;
+}
+
+int dmonitor_await_or_cancel(dmonitor_session *session, struct limit *limit, int64_t grace_ms)
+{
+	int64_t due_ns = limit->end_ns < limit->due_ns ? limit->end_ns : limit->due_ns;
+	int result = limit->interrupted ? EINTR : await_slice(session, limit, due_ns);
 
 	if (result == ETIMEDOUT) {
 		limit->cancelled = limit->end_ns != INT64_MAX &&
 		                   (limit->links == 0 || limit->links != current_link(session));
 		if (limit->cancelled)
 			dmonitor_conversation_cancel(&session->conversation);
-		result = dmonitor_await(session, due_ns);
+		result = await_slice(session, limit, limit->due_ns);
 	}
 	if (result != EINTR)
 		return result;
-	dmonitor_conversation_cancel(&session->conversation);
+	if (!session->conversation.answered)
+		dmonitor_conversation_cancel(&session->conversation);
 	due_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), grace_ms);
 	do
 		result = dmonitor_await(session, due_ns);
@@ -62,7 +88,8 @@ int dmonitor_await_or_cancel(dmonitor_session *session, struct limit *limit, int
 
 int dmonitor_settle(dmonitor_session *session, int64_t due_ns)
 {
-	int result = session->discipline->lost(session) ? ESTALE : 0;
+	int result =
+	    session->discipline->lost(session) ? ESTALE : dmonitor_check_not_suspended(session);
 
 	while (result == 0 && !dmonitor_conversation_settled(&session->conversation))
 		result = hear_on(session, due_ns);

@@ -4,16 +4,9 @@
 
 #include "client.h"
 
-/* The timeout of a request. The server counts it from the arrival of the request, which a reconnect
- * delays. In that case the library cancels the request when the time is up. */
-struct limit {
-	int64_t end_ns; /* INT64_MAX: the library does not cancel */
-	int64_t links;  /* identifies the connection at the start of the call; 0: there was none */
-	bool cancelled;
-	bool interrupted; /* before the request was sent */
-};
-
-struct limit dmonitor_limit_of(const dmonitor_session *session, int64_t timeout_ms);
+/* The limit of ${request}, whose reply has ${grace_ms} after its timeout; negative: any time. */
+struct limit dmonitor_limit_of(const dmonitor_session *session,
+                               const struct dmonitor_request *request, int64_t grace_ms);
 
 /* Send ${request} as soon as possible: 0, ESTALE or ENOMEM. */
 int dmonitor_say(dmonitor_session *session, struct dmonitor_request *request);
@@ -26,8 +19,21 @@ int dmonitor_settle(dmonitor_session *session, int64_t due_ns);
 int dmonitor_await_link(dmonitor_session *session, int64_t due_ns);
 int dmonitor_await(dmonitor_session *session, int64_t due_ns);
 /* Wait for the reply to a request that a signal handler or ${limit} can cancel. After a handler,
- * the reply has ${grace_ms}. */
-int dmonitor_await_or_cancel(dmonitor_session *session, struct limit *limit, int64_t due_ns,
-                             int64_t grace_ms);
+ * the reply has ${grace_ms}. EINPROGRESS: the caller must call dmonitor_suspend(). */
+int dmonitor_await_or_cancel(dmonitor_session *session, struct limit *limit, int64_t grace_ms);
+
+/* client_suspend.c */
+
+/* Leave the awaited request on the monitor or queue ${name} pending, and return EINPROGRESS. If the
+ * turn is passed on, a delivery to ${handle} is undone, or ${condition} is signalled unless it is
+ * empty. The reply then reads as "cancelled". */
+int dmonitor_suspend(dmonitor_session *session, const struct limit *limit, const char *name,
+                     uint64_t handle, const char *condition);
+/* If the request of *${limit} on ${name} is suspended, continue it with its original limit. */
+bool dmonitor_resume(dmonitor_session *session, const char *name, struct limit *limit);
+/* 0, or EALREADY. */
+int dmonitor_check_not_suspended(dmonitor_session *session);
+/* Give back what a call has been granted, if it has been suspended for too long. */
+void dmonitor_pass_turn_on(dmonitor_session *session);
 
 #endif

@@ -175,7 +175,7 @@ int dmonitor_enter(dmonitor *monitor)
 	return dmonitor_enter_for(monitor, -1);
 }
 
-int dmonitor_exit(dmonitor *monitor)
+static int exit_monitor(dmonitor *monitor, bool may_wait)
 {
 	int result;
 
@@ -191,18 +191,30 @@ int dmonitor_exit(dmonitor *monitor)
 		monitor->levels--;
 		return end(monitor, 0);
 	}
-	result =
-	    monitor->session->discipline->exit(monitor, !(monitor->flags & DMONITOR_ASYNC_EXIT));
+	result = monitor->session->discipline->exit(
+	    monitor, may_wait && !(monitor->flags & DMONITOR_ASYNC_EXIT));
 	/* Only where nothing could be sent is the caller still inside. */
-	if (result != ENOMEM)
-		monitor->levels = 0;
+	if (result == ENOMEM || result == EALREADY)
+		return end(monitor, result);
+	monitor->levels = 0;
 	/* Whether what it wrote has been written is then not known, or has not. */
-	if (result != ENOMEM && result != 0)
+	if (result != 0)
 		dmonitor_values_forget(&monitor->values);
 	return end(monitor, result);
 }
 
-int dmonitor_wait_for(dmonitor *monitor, const char *condition, int64_t timeout_ms)
+int dmonitor_exit(dmonitor *monitor)
+{
+	return exit_monitor(monitor, true);
+}
+
+int dmonitor_exit_async(dmonitor *monitor)
+{
+	return exit_monitor(monitor, false);
+}
+
+static int wait_in_mode(dmonitor *monitor, const char *condition, int64_t timeout_ms,
+                        enum dmonitor_wait_mode mode)
 {
 	char mapped[DMONITOR_NAME_BYTES + 1];
 	const char *name = dmonitor_name_map(condition, mapped);
@@ -213,9 +225,22 @@ int dmonitor_wait_for(dmonitor *monitor, const char *condition, int64_t timeout_
 	result = dmonitor_name_fault(monitor->session, "condition", name);
 	if (result == 0)
 		result = dmonitor_not_inside(monitor);
+	monitor->wait_mode = mode;
 	if (result == 0)
 		result = monitor->session->discipline->wait(monitor, name, time_limit(timeout_ms));
 	return end(monitor, result);
+}
+
+int dmonitor_wait_for(dmonitor *monitor, const char *condition, int64_t timeout_ms)
+{
+	return wait_in_mode(monitor, condition, timeout_ms, DMONITOR_WAIT_RETURNS);
+}
+
+int dmonitor_wait_or_leave(dmonitor *monitor, const char *condition, int64_t timeout_ms,
+                           bool forward)
+{
+	return wait_in_mode(monitor, condition, timeout_ms,
+	                    forward ? DMONITOR_WAIT_FORWARDS : DMONITOR_WAIT_LEAVES);
 }
 
 int dmonitor_wait(dmonitor *monitor, const char *condition)

@@ -5,6 +5,7 @@
 #include "client_await.h"
 
 #include <errno.h>
+#include <string.h>
 
 #include "monitor/base/clock.h"
 #include "client_rollback.h"
@@ -131,27 +132,28 @@ static int enter(dmonitor *monitor, int64_t timeout_ms)
 {
 	dmonitor_session *session = monitor->session;
 	struct dmonitor_request request = request_for(monitor, DMONITOR_ACTION_ENTER);
-	const int64_t due_ns =
-	    timeout_ms < 0 ? INT64_MAX
-	                   : dmonitor_due_ns(dmonitor_clock_now_ns(), timeout_ms + GRACE_MS);
-	struct limit limit = dmonitor_limit_of(session, timeout_ms);
-	int result = dmonitor_tell_exit(monitor);
+	struct limit limit;
+	int result = 0;
 
-	if (result != 0)
-		return result;
-	if (dmonitor_loan_enters(monitor))
-		return 0;
 	request.timeout_ms = timeout_ms;
-	request.lend = dmonitor_loan_asks(monitor);
-	ask_values(monitor, &request);
-	result = dmonitor_settle(session, due_ns);
-	if (result != 0)
-		return not_in_time(monitor, result);
-	result = dmonitor_loans_return(session, false);
+	limit = dmonitor_limit_of(session, &request, GRACE_MS);
+	if (!dmonitor_resume(session, monitor->name, &limit)) {
+		result = dmonitor_tell_exit(monitor);
+		if (result != 0 || dmonitor_loan_enters(monitor))
+			return result;
+		request.lend = dmonitor_loan_asks(monitor);
+		ask_values(monitor, &request);
+		result = dmonitor_settle(session, limit.due_ns);
+		if (result != 0)
+			return not_in_time(monitor, result);
+		result = dmonitor_loans_return(session, false);
+		if (result == 0)
+			result = dmonitor_say(session, &request);
+	}
 	if (result == 0)
-		result = dmonitor_say(session, &request);
-	if (result == 0)
-		result = dmonitor_await_or_cancel(session, &limit, due_ns, GRACE_MS);
+		result = dmonitor_await_or_cancel(session, &limit, GRACE_MS);
+	if (result == EINPROGRESS)
+		return dmonitor_suspend(session, &limit, monitor->name, 0, "");
 	if (result == ETIMEDOUT || result == EINTR) {
 		dmonitor_conversation_give_up(&session->conversation, monitor->name);
 		dmonitor_attend(session);
@@ -184,8 +186,11 @@ static int enter(dmonitor *monitor, int64_t timeout_ms)
 /* Say ${request}, an EXIT or a WAIT, with all that goes with it. */
 static int say_with_riders(dmonitor *monitor, struct dmonitor_request *request)
 {
-	const int result = lost(monitor->session) ? ESTALE : dmonitor_riders_say(monitor, request);
+	int result =
+	    lost(monitor->session) ? ESTALE : dmonitor_check_not_suspended(monitor->session);
 
+	if (result == 0)
+		result = dmonitor_riders_say(monitor, request);
 	if (result == 0)
 		dmonitor_attend(monitor->session);
 	return result;
@@ -248,26 +253,80 @@ static int exit_monitor(dmonitor *monitor, bool confirmed)
 	return result;
 }
 
+static int send_wait(dmonitor *monitor, struct dmonitor_request *request, struct limit *limit)
+{
+	int result;
+
+	ask_values(monitor, request);
+	request->lend = dmonitor_loan_asks(monitor);
+	/* Even an interrupted wait commits the changes and gets a new token. */
+	while ((result = dmonitor_settle(monitor->session, INT64_MAX)) == EINTR)
+		limit->interrupted = true;
+	if (result == 0)
+		result = dmonitor_loans_return(monitor->session, false);
+	return result == 0 ? say_with_riders(monitor, request) : result;
+}
+
+/* Wait for an overdue grant as long as the server confirms heartbeats: the monitor is then merely
+ * busy. Return ETIMEDOUT when it does not. */
+static int await_while_reachable(dmonitor_session *session)
+{
+	int64_t sent_ns;
+	int result;
+
+	do {
+		const int64_t due_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), GRACE_MS);
+
+		sent_ns = dmonitor_lease_now_ns(session);
+		dmonitor_conversation_beat_now(&session->conversation, sent_ns);
+		while ((result = dmonitor_await(session, due_ns)) == EINTR)
+			continue;
+	} while (result == ETIMEDOUT && session->conversation.confirmed_ns >= sent_ns);
+	return result;
+}
+
+/* End a wait without the monitor. */
+static int leave_wait(dmonitor *monitor, int result, const char *reason)
+{
+	dmonitor_riders_heard(monitor);
+	dmonitor_loan_end(monitor);
+	monitor->levels = 0;
+	dmonitor_attend(monitor->session);
+	return dmonitor_fail(monitor->session, result, "%s while waiting in monitor %s", reason,
+	                     monitor->name);
+}
+
 static int wait_on(dmonitor *monitor, const char *condition, int64_t timeout_ms)
 {
 	dmonitor_session *session = monitor->session;
 	struct dmonitor_request request = request_for(monitor, DMONITOR_ACTION_WAIT);
-	struct limit limit = dmonitor_limit_of(session, timeout_ms);
-	int result;
+	const bool may_leave = monitor->wait_mode != DMONITOR_WAIT_RETURNS;
+	const char *forwarded = monitor->wait_mode == DMONITOR_WAIT_FORWARDS ? condition : "";
+	/* Only the reply shows whether the server has accepted variables and signals. */
+	const int64_t grace_ms = may_leave && !dmonitor_riders_wait(monitor) ? GRACE_MS : -1;
+	struct limit limit;
+	int result = 0;
 
-	ask_values(monitor, &request);
 	request.condition_name = condition;
 	request.timeout_ms = timeout_ms;
-	request.lend = dmonitor_loan_asks(monitor);
-	/* Even an interrupted wait commits the changes and gets a new token. */
-	while ((result = dmonitor_settle(session, INT64_MAX)) == EINTR)
-		limit.interrupted = true;
+	limit = dmonitor_limit_of(session, &request, grace_ms);
+	limit.may_leave = may_leave;
+	if (!dmonitor_resume(session, monitor->name, &limit))
+		result = send_wait(monitor, &request, &limit);
 	if (result == 0)
-		result = dmonitor_loans_return(session, false);
-	if (result == 0)
-		result = say_with_riders(monitor, &request);
-	if (result == 0)
-		result = dmonitor_await_or_cancel(session, &limit, INT64_MAX, -1);
+		result = dmonitor_await_or_cancel(session, &limit, grace_ms);
+	if (result == EINPROGRESS)
+		return dmonitor_suspend(session, &limit, monitor->name, 0, forwarded);
+	if (result == ETIMEDOUT || result == EINTR)
+		result = await_while_reachable(session);
+	if (result == ETIMEDOUT) {
+		dmonitor_conversation_give_up(&session->conversation, monitor->name);
+		strcpy(session->conversation.given_up_condition, forwarded);
+		return leave_wait(monitor, ECONNABORTED, "the server did not reply in time");
+	}
+	if (result == 0 && session->conversation.answer.status == DMONITOR_STATUS_CANCELLED &&
+	    may_leave)
+		return leave_wait(monitor, ECANCELED, "the call was suspended for too long");
 	if (result == 0)
 		result = result_of(monitor, DMONITOR_STATUS_GRANTED_AFTER_WAIT);
 	if (result != 0)

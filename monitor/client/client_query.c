@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "monitor/base/clock.h"
+#include "monitor/dmonitor_binding.h"
 
 enum { GRACE_MS = 250 };
 
@@ -22,18 +23,20 @@ static bool is_legacy_reply(const struct dmonitor_reply *reply)
 
 /* After a signal, the reply still has a moment. Otherwise a frequent signal, such as a profiler's,
  * would end every query on a slow network. */
-static int await_reply(dmonitor_session *session)
+static int await_reply(dmonitor_session *session, int64_t due_ns)
 {
-	int result = dmonitor_await(session, INT64_MAX);
-	const int64_t due_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), GRACE_MS);
+	int result = dmonitor_await(session, due_ns);
 
+	if (result != EINTR)
+		return result;
+	due_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), GRACE_MS);
 	while (result == EINTR && dmonitor_clock_now_ns() < due_ns)
 		result = dmonitor_await(session, due_ns);
 	return result == ETIMEDOUT ? EINTR : result;
 }
 
 /* Send one query and wait for its reply. ${variable} may be NULL. */
-static int exchange(dmonitor *monitor, const char *variable, bool anonymous)
+static int exchange(dmonitor *monitor, const char *variable, bool anonymous, int64_t due_ns)
 {
 	dmonitor_session *session = monitor->session;
 	struct dmonitor_request request = { .action = DMONITOR_ACTION_CHECK,
@@ -52,18 +55,19 @@ static int exchange(dmonitor *monitor, const char *variable, bool anonymous)
 	}
 	result = dmonitor_say(session, &request);
 	if (result == 0)
-		result = await_reply(session);
-	if (result == EINTR)
+		result = await_reply(session, due_ns);
+	if (result == EINTR || result == ETIMEDOUT)
 		dmonitor_conversation_drop_query(&session->conversation);
 	return result;
 }
 
 /* On 0, the conversation has the reply. An older server reports on other owners only if the request
  * has no session. A failover can lead to such a server during the call. */
-static int query(dmonitor *monitor, const char *variable)
+static int query(dmonitor *monitor, const char *variable, int64_t timeout_ms)
 {
 	dmonitor_session *session = monitor->session;
 	const struct dmonitor_reply *reply = &session->conversation.answer;
+	const int64_t due_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), timeout_ms);
 	bool legacy = !has_queries(session);
 	int result;
 
@@ -72,16 +76,20 @@ static int query(dmonitor *monitor, const char *variable)
 		                     monitor->name);
 	if ((monitor->flags & DMONITOR_INTERRUPTIBLE) != 0)
 		dmonitor_signals_hold(session);
-	result = dmonitor_settle(session, INT64_MAX);
+	result = dmonitor_settle(session, due_ns);
 	if (result == 0 && !legacy) {
-		result = exchange(monitor, variable, false);
+		result = exchange(monitor, variable, false, due_ns);
 		legacy = is_legacy_reply(reply);
 	}
 	if (result == 0 && legacy && variable != NULL)
 		return dmonitor_fail(session, ENOTSUP,
 		                     "dmonitor_peek requires a server of version 0.3.0 or later");
 	if (result == 0 && legacy)
-		result = exchange(monitor, NULL, true);
+		result = exchange(monitor, NULL, true, due_ns);
+	if (result == ETIMEDOUT)
+		return dmonitor_fail(session, ECONNABORTED,
+		                     "the server did not reply in time to a query of monitor %s",
+		                     monitor->name);
 	if (result == EINTR)
 		return dmonitor_fail(session, EINTR,
 		                     "interrupted by a signal handler while querying monitor %s",
@@ -108,7 +116,7 @@ int dmonitor_locked(dmonitor *monitor, bool *locked)
 	if (locked == NULL)
 		return end(monitor, dmonitor_fail(monitor->session, EINVAL,
 		                                  "dmonitor_locked: the output pointer is NULL"));
-	result = query(monitor, NULL);
+	result = query(monitor, NULL, -1);
 	reply = &monitor->session->conversation.answer;
 	if (result == 0)
 		*locked = reply->locked || reply->code == DMONITOR_CODE_STALE_TOKEN;
@@ -144,6 +152,12 @@ static int copy_value(dmonitor *monitor, const char *variable, void *value, size
 int dmonitor_peek(dmonitor *monitor, const char *variable, void *value, size_t room_bytes,
                   size_t *size_bytes)
 {
+	return dmonitor_peek_for(monitor, variable, value, room_bytes, size_bytes, -1);
+}
+
+int dmonitor_peek_for(dmonitor *monitor, const char *variable, void *value, size_t room_bytes,
+                      size_t *size_bytes, int64_t timeout_ms)
+{
 	int result = dmonitor_monitor_begin(monitor);
 
 	if (result != 0)
@@ -153,7 +167,7 @@ int dmonitor_peek(dmonitor *monitor, const char *variable, void *value, size_t r
 		                                  "dmonitor_peek: an output pointer is NULL"));
 	result = dmonitor_name_fault(monitor->session, "variable", variable);
 	if (result == 0)
-		result = query(monitor, variable);
+		result = query(monitor, variable, timeout_ms);
 	if (result == 0)
 		result = copy_value(monitor, variable, value, room_bytes, size_bytes);
 	return end(monitor, result);

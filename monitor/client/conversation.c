@@ -184,7 +184,10 @@ static void exit_given_up(struct dmonitor_conversation *conversation, int64_t no
 		                            .abandoned = conversation->was_abandoned,
 		                            .monitor_name = conversation->given_up_name,
 		                            .timeout_ms = -1 };
+	const char *condition = conversation->given_up_condition;
 
+	if (condition[0] != '\0')
+		request.signal = (struct dmonitor_names){ .names = &condition, .count = 1 };
 	if (conversation->given_up_handle != 0) {
 		request.action = DMONITOR_ACTION_UNDO;
 		request.queue.name = conversation->given_up_name;
@@ -292,6 +295,7 @@ void dmonitor_conversation_use(struct dmonitor_conversation *conversation, const
 void dmonitor_conversation_give_up(struct dmonitor_conversation *conversation, const char *name)
 {
 	conversation->given_up_handle = 0;
+	conversation->given_up_condition[0] = '\0';
 	dmonitor_conversation_cancel(conversation);
 	conversation->given_up_seq = conversation->awaited_seq;
 	conversation->awaited_seq = 0;
@@ -301,6 +305,7 @@ void dmonitor_conversation_give_up(struct dmonitor_conversation *conversation, c
 void dmonitor_conversation_give_back(struct dmonitor_conversation *conversation, const char *name)
 {
 	conversation->given_up_handle = 0;
+	conversation->given_up_condition[0] = '\0';
 	conversation->wants_exit = true;
 	conversation->was_abandoned = conversation->answer.abandoned;
 	strcpy(conversation->given_up_name, name);

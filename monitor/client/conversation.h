@@ -76,10 +76,11 @@ struct dmonitor_conversation {
 	int64_t cancel_sent_ns;
 
 	/* An ENTER nobody waits for any more: cancelled, and if it was granted all the same,
-	 * exited. The same for a request on a queue, whose delivery is undone. */
+	 * exited. The same for a WAIT, and for a request on a queue, whose delivery is undone. */
 	uint64_t given_up_handle; /* 0: the request is an ENTER */
 	int64_t given_up_seq;
 	char given_up_name[DMONITOR_NAME_BYTES + 1];
+	char given_up_condition[DMONITOR_NAME_BYTES + 1]; /* the EXIT signals it; may be empty */
 	bool wants_exit;
 	bool was_abandoned; /* the ENTER given up was told so, and nobody heard it */
 

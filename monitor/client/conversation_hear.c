@@ -172,6 +172,7 @@ static enum dmonitor_heard hear_numbered(struct dmonitor_conversation *conversat
 		done(conversation, reply->seq);
 		conversation->given_up_seq = 0;
 		conversation->wants_exit = reply->status == DMONITOR_STATUS_GRANTED ||
+		                           reply->status == DMONITOR_STATUS_GRANTED_AFTER_WAIT ||
 		                           reply->status == DMONITOR_STATUS_DELIVERED;
 		conversation->was_abandoned = reply->abandoned;
 		return DMONITOR_HEARD_NOTHING;

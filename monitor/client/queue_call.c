@@ -36,6 +36,9 @@ static int explain_no_reply(dmonitor_session *session, const struct dmonitor_req
 	                                      : sent || request->queue.ack_token != 0;
 	const char *suffix = unknown ? "; the call may or may not have had its effect" : "";
 
+	session->unreachable = result == ETIMEDOUT;
+	if (result == EALREADY)
+		return result;
 	if (result == ENOMEM)
 		return dmonitor_fail(session, ENOMEM, "out of memory while using queue %s", name);
 	if (result == ESTALE)
@@ -123,10 +126,9 @@ static int result_of(dmonitor_session *session, const struct dmonitor_request *r
 	                         : "still has unfinished items");
 }
 
-/* Return 0 if the reply has arrived. A request is not queued while the session is disconnected, so
- * a call that times out in that state certainly had no effect. */
-static int exchange(dmonitor_session *session, struct dmonitor_request *request,
-                    struct limit *limit, int64_t due_ns)
+/* A request is not queued while the session is disconnected, so a call that times out in that state
+ * certainly had no effect. */
+static int send_request(dmonitor_session *session, struct dmonitor_request *request, int64_t due_ns)
 {
 	int result = dmonitor_settle(session, due_ns);
 
@@ -136,9 +138,24 @@ static int exchange(dmonitor_session *session, struct dmonitor_request *request,
 		result = dmonitor_loans_return(session, false);
 	if (result == 0)
 		result = dmonitor_say(session, request);
+	return result == 0 ? 0 : explain_no_reply(session, request, result, false);
+}
+
+/* Return 0 if the reply has arrived. */
+static int exchange(dmonitor_session *session, struct dmonitor_request *request,
+                    struct limit *limit)
+{
+	int result = dmonitor_resume(session, request->queue.name, limit)
+	                 ? 0
+	                 : send_request(session, request, limit->due_ns);
+
 	if (result != 0)
-		return explain_no_reply(session, request, result, false);
-	result = dmonitor_await_or_cancel(session, limit, due_ns, GRACE_MS);
+		return result;
+	request->queue.count = limit->count; /* the suspended request may be a part of the batch */
+	result = dmonitor_await_or_cancel(session, limit, GRACE_MS);
+	if (result == EINPROGRESS)
+		return dmonitor_suspend(session, limit, request->queue.name, request->queue.handle,
+		                        "");
 	if (result == ETIMEDOUT || result == EINTR) {
 		dmonitor_conversation_give_up(&session->conversation, request->queue.name);
 		session->conversation.given_up_handle = request->queue.handle;
@@ -152,12 +169,9 @@ int dmonitor_push_queue_call(dmonitor_session *session, struct dmonitor_request 
 {
 	struct dmonitor_reply *reply = &session->conversation.answer;
 	const uint64_t repeats = session->conversation.repeats;
-	const int64_t due_ns =
-	    request->timeout_ms < 0 || session->extra_reply_ms < 0
-	        ? INT64_MAX
-	        : dmonitor_due_ns(dmonitor_clock_now_ns(),
-	                          request->timeout_ms + GRACE_MS + session->extra_reply_ms);
-	struct limit limit = dmonitor_limit_of(session, request->timeout_ms);
+	struct limit limit = dmonitor_limit_of(
+	    session, request,
+	    session->extra_reply_ms < 0 ? -1 : GRACE_MS + session->extra_reply_ms);
 	int result;
 
 	if (!dmonitor_conversation_settled(&session->conversation) ||
@@ -168,7 +182,7 @@ int dmonitor_push_queue_call(dmonitor_session *session, struct dmonitor_request 
 		dmonitor_signals_hold(session);
 	/* The only limit on a TAKE is that on unread replies, and those have now been read. */
 	do
-		result = exchange(session, request, &limit, due_ns);
+		result = exchange(session, request, &limit);
 	while (result == 0 && request->action == DMONITOR_ACTION_TAKE &&
 	       reply->code == DMONITOR_CODE_LIMIT);
 	if (result != 0)
@@ -208,6 +222,7 @@ int dmonitor_queue_call(dmonitor_session *session, struct dmonitor_request *requ
 	*outcome = (struct dmonitor_queue_outcome){ .memory = NULL };
 	if (result != 0)
 		return result;
+	session->unreachable = false;
 	if (request->timeout_ms < 0 || request->timeout_ms > DMONITOR_INTEGER_MAX)
 		request->timeout_ms = -1;
 	if (request->action == DMONITOR_ACTION_OPEN)
@@ -221,6 +236,11 @@ int dmonitor_queue_call(dmonitor_session *session, struct dmonitor_request *requ
 void dmonitor_queue_extend(dmonitor_session *session, int64_t extra_ms)
 {
 	session->extra_reply_ms = extra_ms > DMONITOR_INTEGER_MAX ? -1 : extra_ms;
+}
+
+bool dmonitor_unreachable(const dmonitor_session *session)
+{
+	return session != NULL && session->unreachable;
 }
 
 bool dmonitor_has_namesake(const dmonitor *monitor)

@@ -1,0 +1,84 @@
+/* client_suspend.c: calls that return to the program while their request stays in the server's
+ * queue. See dmonitor_suspend_after() in dmonitor_binding.h. */
+#include "client_await.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "monitor/base/clock.h"
+#include "monitor/dmonitor_binding.h"
+
+void dmonitor_suspend_after(dmonitor_session *session, int64_t slice_ms)
+{
+	if (dmonitor_session_begin(session) != 0)
+		return;
+	/* A history has no line for a call that is continued. */
+	session->slice_ms = session->history == NULL ? slice_ms : 0;
+	dmonitor_session_end(session);
+}
+
+void dmonitor_withdraw(dmonitor_session *session)
+{
+	if (dmonitor_session_begin(session) != 0)
+		return;
+	session->suspension.limit.interrupted = true;
+	dmonitor_session_end(session);
+}
+
+int dmonitor_suspend(dmonitor_session *session, const struct limit *limit, const char *name,
+                     uint64_t handle, const char *condition)
+{
+	struct dmonitor_suspension *suspension = &session->suspension;
+
+	suspension->active = true;
+	suspension->limit = *limit;
+	suspension->check_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), session->slice_ms);
+	suspension->handle = handle;
+	strcpy(suspension->name, name);
+	strcpy(suspension->condition, condition);
+	return dmonitor_fail(session, EINPROGRESS, "the request for %s is still pending", name);
+}
+
+bool dmonitor_resume(dmonitor_session *session, const char *name, struct limit *limit)
+{
+	struct dmonitor_suspension *suspension = &session->suspension;
+
+	if (!suspension->active || suspension->limit.action != limit->action ||
+	    strcmp(suspension->name, name) != 0)
+		return false;
+	suspension->active = false;
+	*limit = suspension->limit;
+	/* The reply may have arrived before a deadline that has now passed. */
+	dmonitor_hear_all(session);
+	return true;
+}
+
+int dmonitor_check_not_suspended(dmonitor_session *session)
+{
+	return session->suspension.active
+	           ? dmonitor_fail(session, EALREADY,
+	                           "a call on %s is suspended in this session: repeat it first",
+	                           session->suspension.name)
+	           : 0;
+}
+
+void dmonitor_pass_turn_on(dmonitor_session *session)
+{
+	struct dmonitor_suspension *suspension = &session->suspension;
+	struct dmonitor_conversation *conversation = &session->conversation;
+	const enum dmonitor_status status = conversation->answer.status;
+
+	if (!suspension->active || dmonitor_clock_now_ns() < suspension->check_ns)
+		return;
+	suspension->check_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), session->slice_ms);
+	if (!conversation->answered ||
+	    !(status == DMONITOR_STATUS_GRANTED || status == DMONITOR_STATUS_DELIVERED ||
+	      (status == DMONITOR_STATUS_GRANTED_AFTER_WAIT && suspension->limit.may_leave)))
+		return;
+	dmonitor_conversation_give_back(conversation, suspension->name);
+	conversation->given_up_handle = suspension->handle;
+	if (!conversation->answer.timed_out)
+		strcpy(conversation->given_up_condition, suspension->condition);
+	dmonitor_reply_fini(&conversation->answer);
+	conversation->answer = (struct dmonitor_reply){ .status = DMONITOR_STATUS_CANCELLED };
+}
