@@ -17,6 +17,17 @@
 /* A buffer holds its monitor briefly. One that stays busy for this long is some other lock. */
 enum { ENTRY_MS = 1000 };
 
+/* Opening a queue is never suspended. */
+static int enter_briefly(dmonitor *monitor)
+{
+	int error;
+
+	do
+		error = dmonitor_enter_for(monitor, ENTRY_MS);
+	while (error == EINPROGRESS);
+	return error;
+}
+
 /* The queue exists by now, so a buffer that is created later sees it. An earlier buffer in
  * variables, or one that is being created, has a monitor: the ${namesake}. */
 static int check_name(struct bounded_buffer *buffer, bool namesake)
@@ -28,7 +39,7 @@ static int check_name(struct bounded_buffer *buffer, bool namesake)
 	int error = 0;
 
 	if (namesake && dmonitor_open(buffer->session, buffer->name, 0, &access.monitor) == 0 &&
-	    dmonitor_enter_for(access.monitor, ENTRY_MS) == 0) {
+	    enter_briefly(access.monitor) == 0) {
 		const bool kept = dmonitor_keep_abandoned(access.monitor, true);
 
 		place.monitor = access.monitor;

@@ -55,6 +55,10 @@ DMONITOR_API void dmonitor_interrupt_on(int eventfd);
  * releases the monitor or returns the items, and the repeated call returns EINTR. Only
  * dmonitor_wait_for() keeps the monitor.
  *
+ * Acquiring a read-write lock can be suspended too. A writer that is suspended while it waits for
+ * readers keeps later clients waiting until its call is repeated. A session with a positive
+ * ${slice_ms} must not use semaphores, barriers, or buffers other than queues.
+ *
  * Until the call ends, other calls that would send a request in this session return EALREADY.
  */
 DMONITOR_API void dmonitor_suspend_after(dmonitor_session *session, int64_t slice_ms);
@@ -79,6 +83,12 @@ DMONITOR_API int dmonitor_exit_async(dmonitor *monitor);
 /* Like dmonitor_peek(), but return ECONNABORTED if no reply arrives within ${timeout_ms}. */
 DMONITOR_API int dmonitor_peek_for(dmonitor *monitor, const char *variable, void *value,
                                    size_t room_bytes, size_t *size_bytes, int64_t timeout_ms);
+
+/* Return the monitor by which the handle holds ${lock}, or NULL if it has not acquired the lock.
+ * Use it only for queries such as dmonitor_entered() and dmonitor_check(), and only until the
+ * unlock. */
+struct dmonitor_rwlock;
+DMONITOR_API dmonitor *dmonitor_rwlock_monitor(const struct dmonitor_rwlock *lock);
 
 /* Like dmonitor_token(), but also return the token while the library reconnects and ownership is
  * unconfirmed. The result is 0 if the caller has not entered the monitor or the session is lost. */

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "monitor/base/clock.h"
-#include "monitor/dmonitor_binding.h"
+#include "ownership.h"
 
 void dmonitor_suspend_after(dmonitor_session *session, int64_t slice_ms)
 {
@@ -23,6 +23,11 @@ void dmonitor_withdraw(dmonitor_session *session)
 		return;
 	session->suspension.limit.interrupted = true;
 	dmonitor_session_end(session);
+}
+
+bool dmonitor_is_withdrawn(dmonitor_session *session)
+{
+	return session->suspension.limit.interrupted;
 }
 
 int dmonitor_suspend(dmonitor_session *session, const struct limit *limit, const char *name,

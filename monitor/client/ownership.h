@@ -14,4 +14,7 @@ int dmonitor_give_turns(dmonitor *monitor, const char *const *names, size_t coun
  * what they wrote. As dmonitor_check(), or 0. */
 int dmonitor_confirm(dmonitor *monitor);
 
+/* Whether dmonitor_withdraw() has been called for the session's suspended call. */
+bool dmonitor_is_withdrawn(dmonitor_session *session);
+
 #endif

@@ -13,8 +13,10 @@
  */
 #include <errno.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "monitor/client/client_write.h"
+#include "monitor/client/ownership.h"
 #include "monitor/dmonitor_sync.h"
 #include "shared.h"
 
@@ -23,6 +25,16 @@ enum { COUNT, WRITER_DIED, LENGTH };
 
 enum use { NONE, READING, WRITING };
 
+/* An acquisition in progress. It outlives a call that is suspended. */
+struct attempt {
+	enum use use; /* NONE: there is none */
+	int64_t timeout_ms, deadline_ns;
+	bool withdrawn; /* it may start no further wait */
+	bool entered;   /* it holds the shared monitor */
+	uint64_t stored[LENGTH], count;
+	dmonitor *awaited; /* the monitor of the reader that a suspended writer waits for */
+};
+
 struct dmonitor_rwlock {
 	struct shared shared;
 	dmonitor *reader; /* ours while we read, and tried first the next time */
@@ -30,6 +42,7 @@ struct dmonitor_rwlock {
 	enum use use;
 	bool abandoned;
 	bool requested; /* the lock, at least once: closing must clean up */
+	struct attempt attempt;
 };
 
 /* Read "readers", and create it if it is missing. shared_write() is the last resort, because other
@@ -61,7 +74,7 @@ static uint64_t highest_reader(const dmonitor_rwlock *lock, const uint64_t *read
 
 /* Become the owner of the reader's monitor ${number}. EBUSY: somebody else reads by it, or another
  * handle of this session. */
-static int read_by(dmonitor_rwlock *lock, uint64_t number, int64_t timeout_ms)
+static int read_by(dmonitor_rwlock *lock, uint64_t number)
 {
 	int error = 0;
 
@@ -72,7 +85,7 @@ static int read_by(dmonitor_rwlock *lock, uint64_t number, int64_t timeout_ms)
 	if (error != 0)
 		return error;
 	lock->number = number;
-	error = dmonitor_enter_for(lock->reader, timeout_ms);
+	error = dmonitor_enter_for(lock->reader, 0);
 	return error == EDEADLK ? EBUSY : error;
 }
 
@@ -85,8 +98,10 @@ static int begin_to_read(dmonitor_rwlock *lock, uint64_t *count)
 	if (number == 0 && *count > 0)
 		number = 1 + dmonitor_token(lock->shared.monitor) % *count;
 	if (number > 0 && number <= *count)
-		error = read_by(lock, number, 0);
-	return error == EBUSY ? read_by(lock, ++*count, -1) : error;
+		error = read_by(lock, number);
+	while (error == EBUSY)
+		error = read_by(lock, ++*count);
+	return error;
 }
 
 /* See that this session has not entered ${monitor}: it would wait for itself. Outside, a check
@@ -103,22 +118,23 @@ static int check_outside(const dmonitor_rwlock *lock, dmonitor *monitor)
 }
 
 /* Wait until nobody reads by the monitor ${number}. */
-static int outlast(const dmonitor_rwlock *lock, uint64_t number, int64_t deadline_ns)
+static int outlast(dmonitor_rwlock *lock, uint64_t number, int64_t deadline_ns)
 {
-	dmonitor *reader;
-	int error = shared_open_numbered(&lock->shared, number, &reader);
+	dmonitor **reader = &lock->attempt.awaited;
+	int error = *reader != NULL ? 0 : shared_open_numbered(&lock->shared, number, reader);
 
 	if (error != 0)
 		return error;
-	if ((error = check_outside(lock, reader)) == 0 &&
-	    (error = dmonitor_enter_for(reader, shared_left_ms(deadline_ns))) == 0)
-		error = shared_leave(reader);
-	dmonitor_close(&reader);
+	if ((error = check_outside(lock, *reader)) == 0 &&
+	    (error = dmonitor_enter_for(*reader, shared_left_ms(deadline_ns))) == 0)
+		error = shared_leave(*reader);
+	if (error != EINPROGRESS)
+		dmonitor_close(reader);
 	return error;
 }
 
 /* Wait until nobody reads any more. */
-static int begin_to_write(const dmonitor_rwlock *lock, uint64_t *count, int64_t deadline_ns)
+static int begin_to_write(dmonitor_rwlock *lock, uint64_t *count, int64_t deadline_ns)
 {
 	int error = 0;
 
@@ -127,50 +143,109 @@ static int begin_to_write(const dmonitor_rwlock *lock, uint64_t *count, int64_t 
 	return error;
 }
 
-/* Begin, inside. Who fails leaves it to the next to be told that a writer died. */
-static int begin(dmonitor_rwlock *lock, enum use use, int64_t deadline_ns)
+/* Enter the shared monitor, and read its state. */
+static int enter(dmonitor_rwlock *lock)
 {
-	uint64_t before[LENGTH], now[LENGTH];
-	int error = get_readers(lock, before), set = 0;
+	struct attempt *attempt = &lock->attempt;
+	int error = shared_enter(&lock->shared, attempt->deadline_ns);
 
 	if (error != 0)
 		return error;
-	now[COUNT] = highest_reader(lock, before);
-	lock->abandoned = before[WRITER_DIED] != 0 || dmonitor_abandoned(lock->shared.monitor);
-	error = use == READING ? begin_to_read(lock, &now[COUNT])
-	                       : begin_to_write(lock, &now[COUNT], deadline_ns);
+	if ((error = get_readers(lock, attempt->stored)) != 0)
+		return shared_exit(&lock->shared, error);
+	attempt->entered = true;
+	attempt->count = highest_reader(lock, attempt->stored);
+	lock->abandoned =
+	    attempt->stored[WRITER_DIED] != 0 || dmonitor_abandoned(lock->shared.monitor);
+	return 0;
+}
+
+/* Record an attempt that has ended with ${error}, and exit the shared monitor unless the caller now
+ * writes. After a failure, the next holder is notified that a writer died. */
+static int finish(dmonitor_rwlock *lock, int error)
+{
+	const struct attempt *attempt = &lock->attempt;
+	const bool reads = error == 0 && attempt->use == READING;
+	uint64_t now[LENGTH] = { [COUNT] = attempt->count };
+	int set = 0;
+
 	now[WRITER_DIED] = error != 0 && lock->abandoned;
-	if (now[COUNT] != before[COUNT] || now[WRITER_DIED] != before[WRITER_DIED])
+	if (memcmp(now, attempt->stored, sizeof(now)) != 0)
 		set = shared_set(&lock->shared, "readers", now, LENGTH);
-	if (error == 0 && set != 0 && use == READING)
+	error = error != 0 ? error : set;
+	if (error != 0 || reads)
+		error = shared_exit(&lock->shared, error);
+	if (error != 0 && reads) /* writers may not know of this reader */
 		shared_leave(lock->reader);
-	return error != 0 ? error : set;
+	return error;
+}
+
+/* Start or continue the attempt. */
+static int advance(dmonitor_rwlock *lock)
+{
+	struct attempt *attempt = &lock->attempt;
+	int error = attempt->entered ? 0 : enter(lock);
+
+	if (error != 0)
+		return error;
+	error = attempt->use == READING
+	            ? begin_to_read(lock, &attempt->count)
+	            : begin_to_write(lock, &attempt->count,
+	                             attempt->withdrawn ? 0 : attempt->deadline_ns);
+	return error == EINPROGRESS ? error : finish(lock, error);
+}
+
+/* 0 if the handle may start an attempt. */
+static int check_unused(const dmonitor_rwlock *lock)
+{
+	dmonitor *held = dmonitor_rwlock_monitor(lock);
+	const int error = check_outside(lock, held != NULL ? held : lock->shared.monitor);
+
+	if (error != 0 || held == NULL)
+		return error;
+	return dmonitor_explain(lock->shared.session, ESTALE, "this handle has lost %s",
+	                        lock->shared.name);
 }
 
 static int use_for(dmonitor_rwlock *lock, enum use use, int64_t timeout_ms)
 {
-	const int64_t deadline_ns = shared_deadline(timeout_ms);
+	struct attempt *attempt;
 	int error;
 
 	if (lock == NULL)
 		return dmonitor_explain(NULL, EINVAL, "the read-write lock argument is NULL");
-	error = check_outside(lock, lock->use == READING ? lock->reader : lock->shared.monitor);
-	if (error != 0)
-		return error;
-	lock->requested = true;
-	if ((error = shared_enter(&lock->shared, deadline_ns)) == 0) {
-		error = begin(lock, use, deadline_ns);
-		if (error != 0) {
-			shared_exit(&lock->shared, error);
-		} else if (use == READING && (error = shared_exit(&lock->shared, 0)) != 0) {
-			/* Who writes may not know of us. */
-			shared_leave(lock->reader);
-		}
+	attempt = &lock->attempt;
+	if (attempt->use == NONE) {
+		const int64_t deadline_ns = shared_deadline(timeout_ms);
+
+		if ((error = check_unused(lock)) != 0)
+			return error;
+		*attempt = (struct attempt){ .use = use,
+			                     .timeout_ms = timeout_ms,
+			                     .deadline_ns = deadline_ns };
+		lock->requested = true;
+	} else if (attempt->use == use) {
+		attempt->withdrawn = dmonitor_is_withdrawn(lock->shared.session);
+	} else {
+		return dmonitor_explain(lock->shared.session, EALREADY,
+		                        "another call on %s is suspended: repeat it first",
+		                        lock->shared.name);
 	}
+	do
+		error = advance(lock);
+	while (error == EINPROGRESS && attempt->timeout_ms == 0);
+	if (error == EINPROGRESS)
+		return error;
+	attempt->use = NONE;
 	if (error == 0)
 		lock->use = use;
-	return error == EBUSY || error == ETIMEDOUT ? shared_late(&lock->shared, timeout_ms)
-	                                            : error;
+	if (error == EBUSY && attempt->withdrawn)
+		return dmonitor_explain(lock->shared.session, EINTR,
+		                        "interrupted by a signal handler while waiting for %s",
+		                        lock->shared.name);
+	return error == EBUSY || error == ETIMEDOUT
+	           ? shared_late(&lock->shared, attempt->timeout_ms)
+	           : error;
 }
 
 int dmonitor_rwlock_open(dmonitor_session *session, const char *name, dmonitor_rwlock **result)
@@ -218,25 +293,33 @@ bool dmonitor_rwlock_abandoned(const dmonitor_rwlock *lock)
 	return lock != NULL && lock->use != NONE && lock->abandoned;
 }
 
+dmonitor *dmonitor_rwlock_monitor(const dmonitor_rwlock *lock)
+{
+	if (lock == NULL || lock->use == NONE)
+		return NULL;
+	return lock->use == READING ? lock->reader : lock->shared.monitor;
+}
+
 int dmonitor_rwlock_unlock(dmonitor_rwlock *lock)
 {
-	enum use use;
+	int error;
 
 	if (lock == NULL)
 		return dmonitor_explain(NULL, EINVAL, "the read-write lock argument is NULL");
-	use = lock->use;
-	lock->use = NONE;
-	if (use == NONE)
+	if (lock->use == NONE)
 		return dmonitor_explain(lock->shared.session, EPERM,
 		                        "cannot unlock %s: this handle does not hold it",
 		                        lock->shared.name);
-	return shared_leave(use == READING ? lock->reader : lock->shared.monitor);
+	error = shared_leave(dmonitor_rwlock_monitor(lock));
+	if (error != EALREADY)
+		lock->use = NONE;
+	return error;
 }
 
 /* Inside the shared monitor, drop the readers that have finished or crashed, and remove "readers"
  * if it has nothing left to report. Returns the number of a reader that still holds the lock, or 0.
  */
-static uint64_t drop_readers(const dmonitor_rwlock *lock)
+static uint64_t drop_readers(dmonitor_rwlock *lock)
 {
 	const struct shared *shared = &lock->shared;
 	uint64_t readers[LENGTH] = { 0 };
@@ -259,7 +342,7 @@ static uint64_t drop_readers(const dmonitor_rwlock *lock)
 /* Remove an idle lock from the server, without queuing. If a monitor is busy, its owner cleans up
  * when it closes. A reader that closed while this handle was inside has relied on that rule, so
  * the reader is checked again afterwards. */
-static void clean_up(const dmonitor_rwlock *lock)
+static void clean_up(dmonitor_rwlock *lock)
 {
 	uint64_t reader;
 	int error;
@@ -288,6 +371,10 @@ int dmonitor_rwlock_close(dmonitor_rwlock **address)
 	*address = NULL;
 	if (lock == NULL)
 		return 0;
+	if (lock->attempt.use != NONE) {
+		dmonitor_withdraw(lock->shared.session);
+		use_for(lock, lock->attempt.use, 0);
+	}
 	error = lock->use == NONE ? 0 : dmonitor_rwlock_unlock(lock);
 	dmonitor_close(&lock->reader);
 	if (error == 0 && lock->requested)
