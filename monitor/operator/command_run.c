@@ -58,6 +58,7 @@ static int guard(struct run_job *job)
 		      stderr);
 	run_take_signals(job);
 	descendants_adopt();
+	descendants_reserve();
 	holder = run_spawn(job, RUN_HOLDER);
 	if (holder < 0) {
 		fprintf(stderr, "dmonitor: cannot create a process: %s\n", strerror(errno));

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "descendants.h"
 #include "run_job.h"
 #include "stop_signal.h"
 #include "take.h"
@@ -56,6 +57,8 @@ int command_take(const struct command_line *line)
 		return EXIT_BAD_USAGE;
 	if (!executes && line->kill_after_s >= 0)
 		fputs("dmonitor: warning: --kill-after has no effect without a COMMAND\n", stderr);
+	if (executes)
+		descendants_reserve();
 	return queue_client_run(line, executes ? basename(line->words[1]) : NULL,
 	                        line->peek ? take_peek : take);
 }

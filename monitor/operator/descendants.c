@@ -6,8 +6,25 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/eventfd.h>
 #include <sys/prctl.h>
 #include <unistd.h>
+
+/* Placeholders for /proc and for one of its files. */
+static int reserved[2] = { -1, -1 };
+
+void descendants_reserve(void)
+{
+	for (size_t i = 0; i < sizeof(reserved) / sizeof(*reserved); i++)
+		reserved[i] = eventfd(0, EFD_CLOEXEC);
+}
+
+static void free_reserved(void)
+{
+	for (size_t i = 0; i < sizeof(reserved) / sizeof(*reserved); i++)
+		if (reserved[i] >= 0)
+			close(reserved[i]);
+}
 
 void descendants_adopt(void)
 {
@@ -79,11 +96,13 @@ void descendants_signal(int number, pid_t first, const pid_t *spared, size_t spa
 {
 	enum { BATCH = 4096 };
 	const pid_t self = getpid();
-	DIR *processes = descendants_are_visible() ? opendir("/proc") : NULL;
+	DIR *processes;
 	const struct dirent *entry = NULL;
 	pid_t found[BATCH];
 	size_t count = 0;
 
+	free_reserved();
+	processes = descendants_are_visible() ? opendir("/proc") : NULL;
 	if (first != 0)
 		found[count++] = first;
 	do {
@@ -100,4 +119,5 @@ void descendants_signal(int number, pid_t first, const pid_t *spared, size_t spa
 	} while (entry != NULL);
 	if (processes != NULL)
 		closedir(processes);
+	descendants_reserve();
 }

@@ -8,6 +8,10 @@
 /* Have orphans among them become this process's own children: so none gets away. */
 void descendants_adopt(void);
 
+/* Set aside the descriptors that descendants_signal() needs. A child that shares its parent's
+ * descriptor table must call this again. */
+void descendants_reserve(void);
+
 /* Whether /proc exists and shows this process's PID namespace. */
 bool descendants_are_visible(void);
 

@@ -124,6 +124,7 @@ pid_t run_spawn(struct run_job *job, enum run_role role)
 	}
 	if (child == 0) {
 		descendants_adopt();
+		descendants_reserve();
 		prctl(PR_SET_PDEATHSIG, SIGCHLD);
 	}
 	if (child >= 0)

@@ -210,6 +210,16 @@ def test_a_killed_run_frees_the_monitor_after_its_command_and_counts_as_a_crash(
     side_by_side(scenario, [["guard"], ["holder"], ["starter"], ["group"], ["holder", "guard"], ["starter", "holder"]])
 
 
+def test_a_run_without_spare_descriptors_still_terminates_descendants(server):
+    """The lowest limit with which a run starts leaves it no free descriptor. The output ends when `sleep` is gone."""
+    for limit in range(4, 32):
+        done = subprocess.run(["prlimit", f"--nofile={limit}", TOOL, "--server", server.tcp, "run", "m", "sh", "-c",
+                               "setsid -f sleep 40; kill -9 $$"], capture_output=True, timeout=30)
+        if done.returncode == 128 + signal.SIGKILL:
+            return
+    same(done.stderr, b"", "no limit was sufficient")
+
+
 def test_the_command_does_not_outlive_all_processes_of_run(server):
     job = Job(server, "m", "sh", "-c", "trap '' TERM HUP; echo $PPID; exec cat")
     job.send(signal.SIGSTOP, "guard", "holder", "starter")
