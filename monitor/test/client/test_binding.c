@@ -1,4 +1,4 @@
-/* test_binding.c: rollback, savepoints and interruption by an eventfd, with a real server. */
+/* test_binding.c: the functions of dmonitor_binding.h, with a real server. */
 #include <limits.h>
 #include <poll.h>
 #include <sched.h>
@@ -288,20 +288,188 @@ static void *resume_server_after_interruption(void *unused)
 	return unused;
 }
 
+static void stop_server(void)
+{
+	kill(live_server(), SIGSTOP);
+	assert_int_equal(waitpid(live_server(), NULL, WUNTRACED), live_server());
+}
+
 static void a_wait_behind_an_abandoned_request_is_interrupted(void **state)
 {
 	dmonitor *monitor = hold(*state, NULL, DMONITOR_INTERRUPTIBLE);
 	const uint64_t token = dmonitor_latest_token(monitor);
 	pthread_t thread;
 
-	kill(live_server(), SIGSTOP);
-	assert_int_equal(waitpid(live_server(), NULL, WUNTRACED), live_server());
+	stop_server();
 	assert_int_equal(dmonitor_enter_for(live_open(session, "late", 0), 0), ECONNABORTED);
 	OK(eventfd_write(event, 1));
 	OK(pthread_create(&thread, NULL, resume_server_after_interruption, NULL));
 	assert_int_equal(dmonitor_wait_for(monitor, "c", PATIENCE_MS), EINTR);
 	OK(pthread_join(thread, NULL));
 	assert_true(dmonitor_latest_token(monitor) > token);
+}
+
+/* ----- Suspended calls ----- */
+
+/* With a long slice, only the eventfd suspends a call, and its turn is never passed on. */
+#define SUSPENDS(call)                                                                             \
+	do {                                                                                       \
+		OK(eventfd_write(event, 1));                                                       \
+		assert_int_equal(call, EINPROGRESS);                                               \
+	} while (0)
+
+/* Connect both sessions, and return the other's handle of "m". */
+static dmonitor *connect_both(const char *endpoint, int64_t slice_ms)
+{
+	const struct dmonitor_options options = { .flags = DMONITOR_INTERRUPTIBLE };
+
+	session = live_connect(endpoint, &options);
+	other = live_connect(endpoint, NULL);
+	dmonitor_suspend_after(session, slice_ms);
+	return live_open(other, "m", 0);
+}
+
+static void a_suspended_enter_keeps_its_place_until_it_withdraws(void **state)
+{
+	dmonitor *theirs = connect_both(*state, PATIENCE_MS), *mine = live_open(session, "m", 0);
+	dmonitor *held = live_open(session, "held", 0);
+
+	enters(held);
+	enters(theirs);
+	SUSPENDS(dmonitor_enter(mine));
+	live_await_line(*state, "m", 1);
+	assert_int_equal(dmonitor_enter(live_open(session, "free", 0)), EALREADY);
+	assert_int_equal(dmonitor_exit(held), EALREADY);
+	dmonitor_withdraw(session);
+	assert_int_equal(dmonitor_enter(mine), EINTR);
+	assert_int_equal(live_length(*state, "m", "line_length"), 0);
+	exits(held);
+
+	const int64_t requests = live_received(*state, "ENTER");
+
+	for (int i = 0; i < 3; i++)
+		SUSPENDS(dmonitor_enter(mine));
+	live_await_line(*state, "m", 1);
+	exits(theirs);
+	enters(mine);
+	assert_int_equal(live_received(*state, "ENTER"), requests + 1);
+}
+
+static void a_repeated_call_has_its_original_timeout(void **state)
+{
+	dmonitor *theirs = connect_both(*state, 1), *mine = live_open(session, "m", 0);
+	int result;
+
+	enters(theirs);
+	assert_int_equal(dmonitor_enter_for(mine, 0), EBUSY);
+	while ((result = dmonitor_enter_for(mine, 20)) == EINPROGRESS)
+		continue;
+	assert_int_equal(result, ETIMEDOUT);
+}
+
+static void a_long_suspension_passes_a_grant_on(void **state)
+{
+	dmonitor *theirs = connect_both(*state, 1), *mine = live_open(session, "m", 0);
+
+	enters(theirs);
+	assert_int_equal(dmonitor_enter(mine), EINPROGRESS);
+	live_await_line(*state, "m", 1);
+	exits(theirs);
+	OK(dmonitor_enter_for(theirs, PATIENCE_MS));
+	assert_false(dmonitor_abandoned(theirs));
+	assert_int_equal(dmonitor_enter(mine), EINTR);
+	assert_false(dmonitor_entered(mine));
+}
+
+static void a_long_suspension_passes_a_wakeup_on(void **state)
+{
+	dmonitor *theirs = connect_both(*state, 0), *mine = live_open(session, "m", 0);
+
+	enters(mine);
+	sets(mine, "v", "written");
+	dmonitor_suspend_after(session, 1);
+	assert_int_equal(dmonitor_wait_or_leave(mine, "c", -1, true), EINPROGRESS);
+	enters(theirs);
+	OK(dmonitor_signal(theirs, "c"));
+	OK(dmonitor_wait_for(theirs, "c", PATIENCE_MS));
+	holds(theirs, "v", "written");
+	assert_int_equal(dmonitor_wait_or_leave(mine, "c", -1, true), ECANCELED);
+	assert_false(dmonitor_entered(mine));
+}
+
+/* Open the queue "q" with a capacity of 2 in both sessions. */
+static void open_queues(bounded_buffer **mine, bounded_buffer **theirs)
+{
+	OK(bounded_buffer_open_queue(session, "q", 2, 0, 0, mine));
+	OK(bounded_buffer_open_queue(other, "q", 2, 0, 0, theirs));
+}
+
+static void a_long_suspension_returns_an_item(void **state)
+{
+	bounded_buffer *mine, *theirs;
+	struct bounded_buffer_item item;
+	size_t count;
+
+	connect_both(*state, 1);
+	open_queues(&mine, &theirs);
+	assert_int_equal(bounded_buffer_reserve(mine, &item, 1, 0, -1, &count), EINPROGRESS);
+	while (live_received(*state, "TAKE") == 0)
+		sched_yield();
+	OK(bounded_buffer_put(theirs, "a", 1));
+	OK(bounded_buffer_reserve(theirs, &item, 1, 0, PATIENCE_MS, &count));
+	assert_int_equal(item.deliveries, 1);
+	assert_int_equal(bounded_buffer_reserve(mine, &item, 1, 0, -1, &count), EINTR);
+	OK(bounded_buffer_close(&mine));
+	OK(bounded_buffer_close(&theirs));
+}
+
+static void a_suspended_batch_adds_each_item_once(void **state)
+{
+	struct bounded_buffer_item items[5];
+	bounded_buffer *mine, *theirs;
+	size_t added, size_bytes;
+	char got[4] = "";
+
+	connect_both(*state, PATIENCE_MS);
+	open_queues(&mine, &theirs);
+	for (int i = 0; i < 5; i++)
+		items[i] = (struct bounded_buffer_item){ .bytes = &"abcde"[i], .size_bytes = 1 };
+	SUSPENDS(bounded_buffer_put_many(mine, items, 5, -1, &added));
+	assert_int_equal(added, 0);
+	OK(bounded_buffer_get(theirs, &got[0], 1, &size_bytes));
+	SUSPENDS(bounded_buffer_put_many(mine, items, 5, -1, &added));
+	dmonitor_withdraw(session);
+	assert_int_equal(bounded_buffer_put_many(mine, items, 5, -1, &added), EINTR);
+	assert_int_equal(added, 3);
+	for (int i = 1; i < 3; i++)
+		OK(bounded_buffer_get(theirs, &got[i], 1, &size_bytes));
+	assert_string_equal(got, "abc");
+	assert_int_equal(bounded_buffer_get_for(theirs, got, 1, &size_bytes, 0), ETIMEDOUT);
+	OK(bounded_buffer_close(&mine));
+	OK(bounded_buffer_close(&theirs));
+}
+
+/* ----- Calls that end during an outage ----- */
+
+static void a_silent_server_delays_no_wait_exit_or_peek(void **state)
+{
+	dmonitor *theirs = connect_both(*state, 0), *mine = live_open(session, "m", 0);
+	dmonitor *held = live_open(session, "held", 0);
+	size_t size_bytes;
+
+	enters(mine);
+	enters(held);
+	sets(held, "v", "");
+	assert_int_equal(dmonitor_wait_or_leave(mine, "c", 1, false), ETIMEDOUT);
+	stop_server();
+	OK(dmonitor_exit_async(held));
+	assert_int_equal(dmonitor_peek_for(held, "v", NULL, 0, &size_bytes, 1), ECONNABORTED);
+	assert_int_equal(dmonitor_wait_or_leave(mine, "c", 1, false), ECONNABORTED);
+	assert_int_equal(dmonitor_latest_token(mine), 0);
+	kill(live_server(), SIGCONT);
+	OK(dmonitor_peek_for(held, "v", NULL, 0, &size_bytes, PATIENCE_MS));
+	OK(dmonitor_enter_for(theirs, PATIENCE_MS));
+	assert_false(dmonitor_abandoned(theirs));
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, start, stop)
@@ -317,6 +485,13 @@ int main(void)
 		TEST(an_eventfd_interrupts_each_kind_of_wait),
 		TEST(other_waits_leave_the_eventfd_unread),
 		TEST(a_wait_behind_an_abandoned_request_is_interrupted),
+		TEST(a_suspended_enter_keeps_its_place_until_it_withdraws),
+		TEST(a_repeated_call_has_its_original_timeout),
+		TEST(a_long_suspension_passes_a_grant_on),
+		TEST(a_long_suspension_passes_a_wakeup_on),
+		TEST(a_long_suspension_returns_an_item),
+		TEST(a_suspended_batch_adds_each_item_once),
+		TEST(a_silent_server_delays_no_wait_exit_or_peek),
 	};
 
 	return cmocka_run_group_tests_name("binding", tests, NULL, NULL);
