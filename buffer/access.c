@@ -4,6 +4,7 @@
 #include <errno.h>
 
 #include "monitor/base/clock.h"
+#include "monitor/client/ownership.h"
 
 int64_t access_deadline_of(int64_t timeout_ms)
 {
@@ -45,9 +46,9 @@ static void pay(struct access *access, int64_t deadline_ns)
 {
 	int error, left;
 
-	do
-		error = dmonitor_enter_for(access->monitor, access_left_ms(deadline_ns));
-	while (error == EINTR);
+	dmonitor_ignore_signals(access->monitor, true);
+	error = dmonitor_enter_for(access->monitor, access_left_ms(deadline_ns));
+	dmonitor_ignore_signals(access->monitor, false);
 	if (error != 0)
 		return;
 	error = access_awaken_all(access);

@@ -26,6 +26,11 @@
  * call. In the second case that data (the item of a put, or the buffer created by an open) is lost
  * although the previous call returned 0.
  *
+ * After ETIMEDOUT, dmonitor_unreachable() tells an outage from a full or empty buffer. During an
+ * outage, a call ends about a second after its timeout at the latest. A buffer that is not a queue
+ * has two exceptions. A call that has already transferred its item waits for the confirmation until
+ * the session resumes or is lost. A call that has waited must also reacquire the monitor.
+ *
  * With DMONITOR_INTERRUPTIBLE, put and get may return EINTR; no item was transferred in that case.
  *
  * A buffer in the server storage is called a queue. Its puts and gets run in the server and use no

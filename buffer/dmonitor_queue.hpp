@@ -3,6 +3,9 @@
  *
  * An item is a std::string, which may contain any bytes. The rules in dmonitor.hpp on errors, threads, lifetime and time
  * apply to queues and reservations. See bounded_buffer.h for the errors of each underlying C function.
+ *
+ * A result of false or an empty result means that the server reported the timeout. If the server does not reply in time,
+ * the call throws ETIMEDOUT if it had no effect, and ECONNABORTED if its outcome is unknown.
  */
 #ifndef DMONITOR_QUEUE_HPP
 #define DMONITOR_QUEUE_HPP
@@ -26,9 +29,9 @@ class dmonitor::queue {
 		bounded_buffer *buffer = nullptr;
 		~handles() { bounded_buffer_close(&buffer); }
 
-		/* Return false after a timeout, and throw any other error. */
+		/* Return false if the server has timed out a wait, and throw any other error. */
 		bool check(int code) const {
-			if (code != 0 && code != ETIMEDOUT)
+			if (code != 0 && (code != ETIMEDOUT || dmonitor_unreachable(session.get())))
 				throw error(code, dmonitor_error(session.get()));
 			return code == 0;
 		}

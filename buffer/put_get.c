@@ -25,6 +25,7 @@
 
 /* Who tries the buffer with a monitor of its own need not have it. */
 #pragma weak dmonitor_give_turns
+#pragma weak dmonitor_set_deadline
 
 /* How long a put or get waits for the monitor at least, if it must. */
 enum { ENTRY_MS_MIN = 100 };
@@ -207,6 +208,12 @@ static int outcome(struct bounded_buffer *buffer, struct operation *operation, i
 	                        dmonitor_error(buffer->session));
 }
 
+static void set_deadline(const struct bounded_buffer *buffer, int64_t deadline_ns)
+{
+	if (dmonitor_set_deadline != NULL)
+		dmonitor_set_deadline(buffer->session, deadline_ns);
+}
+
 /* All of a put or get. */
 static int operate(struct bounded_buffer *buffer, struct operation *operation, int64_t timeout_ms)
 {
@@ -215,6 +222,7 @@ static int operate(struct bounded_buffer *buffer, struct operation *operation, i
 	const int64_t entry_deadline_ns = access_deadline_of(entry_ms);
 	int error, left;
 
+	set_deadline(buffer, deadline_ns);
 	tell(&buffer->watch->phase, BOUNDED_BUFFER_ENTERING);
 	if ((error = access_enter(&buffer->access, entry_ms, entry_deadline_ns)) != 0)
 		return not_entered(error, timeout_ms);
@@ -224,6 +232,9 @@ static int operate(struct bounded_buffer *buffer, struct operation *operation, i
 	/* Whatever awakened us may still be good for somebody else. */
 	if (error != 0 && error != ETIMEDOUT)
 		dmonitor_signal(buffer->access.monitor, awaited_by(operation));
+	/* A transfer waits for its confirmation: giving up would make its outcome unknown. */
+	if (operation->done)
+		set_deadline(buffer, 0);
 	left = access_leave(&buffer->access);
 	return operation->done ? outcome(buffer, operation, left, entry_deadline_ns)
 	                       : nothing_moved(error);
@@ -233,6 +244,7 @@ static int perform(struct bounded_buffer *buffer, struct operation *operation, i
 {
 	const int error = operate(buffer, operation, timeout_ms);
 
+	set_deadline(buffer, 0);
 	tell(&buffer->watch->phase, BOUNDED_BUFFER_OUTSIDE);
 	return error;
 }

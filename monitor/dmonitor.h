@@ -408,8 +408,8 @@ DMONITOR_API uint64_t dmonitor_loan(const dmonitor *monitor);
  */
 DMONITOR_API const char *dmonitor_error(const dmonitor_session *session);
 
-/* After ETIMEDOUT from a call on a queue, return whether the server was unreachable. The queue may
- * then be neither empty nor full. */
+/* After ETIMEDOUT from a call on a buffer or queue, return whether the server did not reply in
+ * time. The buffer may then be neither empty nor full. Ask before the next call on the session. */
 DMONITOR_API bool dmonitor_unreachable(const dmonitor_session *session);
 
 /* Return the server's ID, which clients of the same server can use to name resources that they

@@ -217,12 +217,9 @@ struct dmonitor {
 			const bool locks;
 			bool finished = false;
 
-			/* The number of open transactions, which all objects of one name must share. */
-			static unsigned &depth() {
-				static thread_local unsigned open = 0;
-
-				return open;
-			}
+			/* The number of open transactions, which all objects of one name must share. A count per
+			 * thread would be wrong for fibers. */
+			unsigned &depth() const { return *dmonitor_nesting(on.native_handle()); }
 			void finish() {
 				const int code = locks ? dmonitor_exit(on.native_handle()) : 0;
 

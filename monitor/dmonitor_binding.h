@@ -29,6 +29,10 @@ extern "C" {
 DMONITOR_API int dmonitor_savepoint(dmonitor *monitor, unsigned level);
 DMONITOR_API int dmonitor_rollback_to(dmonitor *monitor, unsigned level);
 
+/* Return a counter, initially 0, in which a binding can keep the nesting depth of the transactions
+ * on ${monitor}. The library does not use it. ${monitor} must not be NULL. */
+DMONITOR_API unsigned *dmonitor_nesting(dmonitor *monitor);
+
 /**
  * dmonitor_interrupt_on(eventfd):
  * Let other threads interrupt the calling thread through the non-blocking ${eventfd}; -1 turns this

@@ -16,8 +16,8 @@
  * stopped process, an unreachable machine or a crash behind a proxy when the lease expires.
  *
  * Closing the last handle removes the object from the server, including what failed participants
- * left, so a program can use one name per database row. Each object also uses the names NAME/1,
- * NAME/2 and so on: do not give these to other objects of the same kind.
+ * left, so a program can use one name per database row. A semaphore or barrier also uses the
+ * names NAME/1, NAME/2 and so on: do not give these to other objects of the same kind.
  *
  * A timeout of 0 requests a non-blocking attempt. Each object is built on a monitor, which other
  * clients hold briefly during their calls. Even with a timeout below 100 ms, a call waits up to 100
@@ -25,8 +25,11 @@
  *
  * Any call that waits may also fail with these errors, and then has no effect:
  *          EINTR         only with DMONITOR_INTERRUPTIBLE
- *          ECONNABORTED  the server did not reply in time. If it executed the request, the next
- *                        call on the handle, or closing the handle, rolls the request back
+ *          ECONNABORTED  the server did not reply in time; the call ends at most about a second
+ *                        after its timeout. If the server executed the request, the library rolls
+ *                        it back, at the latest in the next call on the handle or in its close
+ * Calls without a timeout, including release, unlock and close, wait until an outage ends or the
+ * session is lost.
  */
 #ifndef DMONITOR_SYNC_H
 #define DMONITOR_SYNC_H
@@ -143,7 +146,7 @@ DMONITOR_API int dmonitor_barrier_open(dmonitor_session *session, const char *na
  *          EBUSY         ${timeout_ms} was 0 and some parties have not arrived
  *          ETIMEDOUT     some parties did not arrive in time
  *          ECONNABORTED  the server did not reply in time: this party may or may not count as
- *                        arrived
+ *                        arrived. If the round was completed, its next wait returns 0 at once
  */
 DMONITOR_API int dmonitor_barrier_wait(dmonitor_barrier *barrier);
 DMONITOR_API int dmonitor_barrier_wait_for(dmonitor_barrier *barrier, int64_t timeout_ms);
@@ -175,7 +178,12 @@ DMONITOR_API int dmonitor_barrier_close(dmonitor_barrier **barrier);
  * When a reader or writer fails, its lock is released. Waiters do not poll for failures, because
  * the server notifies them. A write lock costs one enter and exit of a monitor, plus one for each
  * client that has read since the last writer. A read lock costs two enters and two exits. The first
- * use of a lock that the server does not store yet costs one more round trip.
+ * use of a lock that the server does not store yet costs one more round trip, as does writing a
+ * lock whose name ends in a slash and a number.
+ *
+ * Each reader of NAME holds a monitor that the lock NAME/1, NAME/2 or so on also uses. Readers
+ * avoid the numbers of locks that are in use, but a lock that comes into use later can wait for a
+ * reader of NAME. Timeouts apply to that wait.
  */
 
 /**
@@ -198,6 +206,7 @@ DMONITOR_API int dmonitor_rwlock_open(dmonitor_session *session, const char *nam
  *          ETIMEDOUT  the lock was not granted in time
  *          EDEADLK    this handle already holds the lock, or another handle in this session holds a
  *                     conflicting lock
+ *          ESTALE     in addition to the common cause: this handle held the lock and has lost it
  */
 DMONITOR_API int dmonitor_rwlock_read(dmonitor_rwlock *lock);
 DMONITOR_API int dmonitor_rwlock_read_for(dmonitor_rwlock *lock, int64_t timeout_ms);

@@ -28,6 +28,7 @@ struct dmonitor_session {
 
 struct dmonitor {
 	bool entered;
+	bool ignores_signals;
 	uint64_t token;
 	int enter_results[3]; /* of the next ones; further ones succeed */
 	int exit_results[2];  /* of the first exit, and of further ones */
@@ -111,9 +112,15 @@ int dmonitor_close(dmonitor **address)
 	return 0;
 }
 
+void dmonitor_ignore_signals(dmonitor *of, bool ignore)
+{
+	of->ignores_signals = ignore;
+}
+
 static int enter(const char *how)
 {
-	const int result = monitor.enter_results[0];
+	const int scripted = monitor.enter_results[0];
+	const int result = scripted == EINTR && monitor.ignores_signals ? 0 : scripted;
 
 	trace(how, "");
 	memmove(monitor.enter_results, monitor.enter_results + 1, 2 * sizeof(int));
@@ -597,7 +604,7 @@ static void wake_up_that_is_owed_is_given_as_soon_as_can_be(void **state)
 	monitor.exit_results[0] = ENOSPC;
 	monitor.enter_results[1] = EINTR;
 	assert_int_equal(put(), ENOSPC);
-	assert_trace("enter signal:not_empty exit enter enter " AWAKEN " exit");
+	assert_trace("enter signal:not_empty exit enter " AWAKEN " exit");
 	monitor.exit_results[0] = ENOSPC;
 	monitor.enter_results[1] = EBUSY;
 	assert_int_equal(bounded_buffer_put_for(buffer, "mine", 4, 0), ENOSPC);

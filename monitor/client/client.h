@@ -187,6 +187,8 @@ struct dmonitor {
 	bool abandoned;
 	bool keeps_abandoned; /* see dmonitor_keep_abandoned() */
 	bool namesake;        /* see dmonitor_has_namesake() */
+	bool ignores_signals; /* see dmonitor_ignore_signals() */
+	unsigned nesting;     /* see dmonitor_nesting() */
 	enum dmonitor_wait_mode wait_mode;
 	int last_result;
 	struct dmonitor_condition_name *condition_names;
@@ -257,6 +259,7 @@ struct dmonitor_session {
 
 	int64_t extra_reply_ms; /* see bounded_buffer_extend_reply_timeout() */
 	bool unreachable;       /* see dmonitor_unreachable() */
+	int64_t deadline_ns;    /* see dmonitor_set_deadline() */
 	int64_t slice_ms;       /* see dmonitor_suspend_after() */
 	struct dmonitor_suspension suspension;
 	const struct dmonitor_discipline *discipline;

@@ -29,9 +29,22 @@ static int begin_waiting(dmonitor *monitor, const char *op, const char *conditio
 {
 	const int result = begin(monitor, op, condition, timeout_ms);
 
-	if (result == 0 && (monitor->flags & DMONITOR_INTERRUPTIBLE) != 0)
+	if (result == 0 && (monitor->flags & DMONITOR_INTERRUPTIBLE) != 0 &&
+	    !monitor->ignores_signals)
 		dmonitor_signals_hold(monitor->session);
 	return result;
+}
+
+void dmonitor_ignore_signals(dmonitor *monitor, bool ignore)
+{
+	monitor->ignores_signals = ignore;
+}
+
+void dmonitor_set_deadline(dmonitor_session *session, int64_t deadline_ns)
+{
+	session->deadline_ns = deadline_ns;
+	if (deadline_ns != 0)
+		session->unreachable = false;
 }
 
 /* The end of each call on ${monitor}: what it gives back is remembered. */
@@ -165,6 +178,7 @@ int dmonitor_enter_for(dmonitor *monitor, int64_t timeout_ms)
 		                         monitor->name));
 	if (monitor->levels == 0)
 		result = session->discipline->enter(monitor, time_limit(timeout_ms));
+	session->unreachable = result == ECONNABORTED;
 	if (result == 0)
 		monitor->levels++;
 	return end(monitor, result);
@@ -365,6 +379,11 @@ uint64_t dmonitor_loan(const dmonitor *monitor)
 uint64_t dmonitor_latest_token(const dmonitor *monitor)
 {
 	return is_inside(monitor, lives) ? monitor->token : 0;
+}
+
+unsigned *dmonitor_nesting(dmonitor *monitor)
+{
+	return &monitor->nesting;
 }
 
 dmonitor *dmonitor_with_enter_(dmonitor *monitor)

@@ -13,6 +13,9 @@
 /* How long after the caller's own deadline the server's word is still waited for. */
 #define GRACE_MS 250
 
+/* The same where giving up leaves a request in flight whose effect matters. */
+enum { OVERDUE_MS = 1000 };
+
 static bool lost(dmonitor_session *session)
 {
 	return dmonitor_conversation_lost(&session->conversation, dmonitor_lease_now_ns(session));
@@ -23,14 +26,40 @@ static bool claims(dmonitor_session *session)
 	return dmonitor_conversation_claims(&session->conversation, dmonitor_lease_now_ns(session));
 }
 
-/* Say ${request} and await its answer for as long as the session lives. */
+/* When to stop waiting for a reply that has no timeout. See dmonitor_set_deadline(). */
+static int64_t reply_due_ns(const dmonitor_session *session)
+{
+	if (session->deadline_ns == 0 || session->deadline_ns == INT64_MAX)
+		return INT64_MAX;
+	const int64_t now_ns = dmonitor_clock_now_ns();
+
+	return session->unreachable
+	           ? now_ns
+	           : dmonitor_due_ns(session->deadline_ns > now_ns ? session->deadline_ns : now_ns,
+	                             OVERDUE_MS);
+}
+
+/* Stop waiting for a reply. The request stays in the conversation. */
+static int stop_awaiting(dmonitor_session *session)
+{
+	if (session->conversation.awaited_ref[0] != '\0')
+		dmonitor_conversation_drop_query(&session->conversation);
+	session->conversation.awaited_seq = 0;
+	session->unreachable = true;
+	return dmonitor_fail(session, ECONNABORTED, "the server did not reply in time");
+}
+
+/* Send ${request} and await its reply, normally for as long as the session lives. */
 static int ask(dmonitor_session *session, struct dmonitor_request *request)
 {
-	int result = dmonitor_settle(session, INT64_MAX);
+	const int64_t due_ns = reply_due_ns(session);
+	int result = dmonitor_settle(session, due_ns);
 
 	if (result == 0)
 		result = dmonitor_say(session, request);
-	return result == 0 ? dmonitor_await(session, INT64_MAX) : result;
+	if (result == 0)
+		result = dmonitor_await(session, due_ns);
+	return result == ETIMEDOUT ? stop_awaiting(session) : result;
 }
 
 static struct dmonitor_request request_for(const dmonitor *monitor, enum dmonitor_action action)
@@ -137,6 +166,8 @@ static int enter(dmonitor *monitor, int64_t timeout_ms)
 
 	request.timeout_ms = timeout_ms;
 	limit = dmonitor_limit_of(session, &request, GRACE_MS);
+	if (limit.due_ns < session->deadline_ns)
+		limit.due_ns = session->deadline_ns;
 	if (!dmonitor_resume(session, monitor->name, &limit)) {
 		result = dmonitor_tell_exit(monitor);
 		if (result != 0 || dmonitor_loan_enters(monitor))
@@ -211,7 +242,15 @@ static int say_exit(dmonitor *monitor, bool confirmed)
 		monitor->unconfirmed_seq = request.seq;
 		return 0;
 	}
-	result = dmonitor_await(monitor->session, INT64_MAX);
+	/* Behind an interrupted enter, the server is already known to be silent. */
+	result = monitor->session->deadline_ns != 0 &&
+	                 !dmonitor_conversation_settled(&monitor->session->conversation)
+	             ? ETIMEDOUT
+	             : dmonitor_await(monitor->session, reply_due_ns(monitor->session));
+	if (result == ETIMEDOUT) {
+		monitor->unconfirmed_seq = request.seq;
+		return stop_awaiting(monitor->session);
+	}
 	return result != 0 ? result : result_of(monitor, DMONITOR_STATUS_SUCCESS);
 }
 
@@ -267,16 +306,17 @@ static int send_wait(dmonitor *monitor, struct dmonitor_request *request, struct
 	return result == 0 ? say_with_riders(monitor, request) : result;
 }
 
-/* Wait for an overdue grant as long as the server confirms heartbeats: the monitor is then merely
- * busy. Return ETIMEDOUT when it does not. */
-static int await_while_reachable(dmonitor_session *session)
+/* Wait for an overdue grant until ${first_ns}, and then as long as the server confirms heartbeats:
+ * the monitor is then merely busy. Return ETIMEDOUT when it does not. */
+static int await_while_reachable(dmonitor_session *session, int64_t first_ns)
 {
 	int64_t sent_ns;
 	int result;
 
 	do {
-		const int64_t due_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), GRACE_MS);
+		int64_t due_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), GRACE_MS);
 
+		due_ns = due_ns > first_ns ? due_ns : first_ns;
 		sent_ns = dmonitor_lease_now_ns(session);
 		dmonitor_conversation_beat_now(&session->conversation, sent_ns);
 		while ((result = dmonitor_await(session, due_ns)) == EINTR)
@@ -296,14 +336,27 @@ static int leave_wait(dmonitor *monitor, int result, const char *reason)
 	                     monitor->name);
 }
 
+/* End a wait at the session's deadline. The caller's exit is sent after the grant. */
+static int pass_deadline(dmonitor *monitor)
+{
+	dmonitor_conversation_give_up(&monitor->session->conversation, monitor->name);
+	monitor->session->conversation.given_up_exits = true;
+	dmonitor_riders_heard(monitor);
+	dmonitor_loan_end(monitor);
+	dmonitor_attend(monitor->session);
+	return stop_awaiting(monitor->session);
+}
+
 static int wait_on(dmonitor *monitor, const char *condition, int64_t timeout_ms)
 {
 	dmonitor_session *session = monitor->session;
 	struct dmonitor_request request = request_for(monitor, DMONITOR_ACTION_WAIT);
 	const bool may_leave = monitor->wait_mode != DMONITOR_WAIT_RETURNS;
 	const char *forwarded = monitor->wait_mode == DMONITOR_WAIT_FORWARDS ? condition : "";
+	const int64_t due_ns = reply_due_ns(session);
 	/* Only the reply shows whether the server has accepted variables and signals. */
-	const int64_t grace_ms = may_leave && !dmonitor_riders_wait(monitor) ? GRACE_MS : -1;
+	const int64_t grace_ms =
+	    due_ns != INT64_MAX || (may_leave && !dmonitor_riders_wait(monitor)) ? GRACE_MS : -1;
 	struct limit limit;
 	int result = 0;
 
@@ -318,7 +371,9 @@ static int wait_on(dmonitor *monitor, const char *condition, int64_t timeout_ms)
 	if (result == EINPROGRESS)
 		return dmonitor_suspend(session, &limit, monitor->name, 0, forwarded);
 	if (result == ETIMEDOUT || result == EINTR)
-		result = await_while_reachable(session);
+		result = await_while_reachable(session, may_leave ? 0 : due_ns);
+	if (result == ETIMEDOUT && !may_leave)
+		return pass_deadline(monitor);
 	if (result == ETIMEDOUT) {
 		dmonitor_conversation_give_up(&session->conversation, monitor->name);
 		strcpy(session->conversation.given_up_condition, forwarded);

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "monitor/base/clock.h"
-#include "monitor/dmonitor_binding.h"
+#include "ownership.h"
 
 enum { GRACE_MS = 250 };
 
@@ -35,13 +35,16 @@ static int await_reply(dmonitor_session *session, int64_t due_ns)
 	return result == ETIMEDOUT ? EINTR : result;
 }
 
-/* Send one query and wait for its reply. ${variable} may be NULL. */
-static int exchange(dmonitor *monitor, const char *variable, bool anonymous, int64_t due_ns)
+/* Send one query and wait for its reply. ${variable} may be NULL. With a ${token}, check that token
+ * instead. */
+static int exchange(dmonitor *monitor, const char *variable, uint64_t token, bool anonymous,
+                    int64_t due_ns)
 {
 	dmonitor_session *session = monitor->session;
 	struct dmonitor_request request = { .action = DMONITOR_ACTION_CHECK,
 		                            .monitor_name = monitor->name,
-		                            .query = true,
+		                            .query = token == 0,
+		                            .token = token,
 		                            .peek = variable,
 		                            .anonymous = anonymous,
 		                            .timeout_ms = -1 };
@@ -61,6 +64,14 @@ static int exchange(dmonitor *monitor, const char *variable, bool anonymous, int
 	return result;
 }
 
+static int no_reply(const dmonitor *monitor)
+{
+	monitor->session->unreachable = true;
+	return dmonitor_fail(monitor->session, ECONNABORTED,
+	                     "the server did not reply in time to a query of monitor %s",
+	                     monitor->name);
+}
+
 /* On 0, the conversation has the reply. An older server reports on other owners only if the request
  * has no session. A failover can lead to such a server during the call. */
 static int query(dmonitor *monitor, const char *variable, int64_t timeout_ms)
@@ -78,18 +89,16 @@ static int query(dmonitor *monitor, const char *variable, int64_t timeout_ms)
 		dmonitor_signals_hold(session);
 	result = dmonitor_settle(session, due_ns);
 	if (result == 0 && !legacy) {
-		result = exchange(monitor, variable, false, due_ns);
+		result = exchange(monitor, variable, 0, false, due_ns);
 		legacy = is_legacy_reply(reply);
 	}
 	if (result == 0 && legacy && variable != NULL)
 		return dmonitor_fail(session, ENOTSUP,
 		                     "dmonitor_peek requires a server of version 0.3.0 or later");
 	if (result == 0 && legacy)
-		result = exchange(monitor, NULL, true, due_ns);
+		result = exchange(monitor, NULL, 0, true, due_ns);
 	if (result == ETIMEDOUT)
-		return dmonitor_fail(session, ECONNABORTED,
-		                     "the server did not reply in time to a query of monitor %s",
-		                     monitor->name);
+		return no_reply(monitor);
 	if (result == EINTR)
 		return dmonitor_fail(session, EINTR,
 		                     "interrupted by a signal handler while querying monitor %s",
@@ -120,6 +129,22 @@ int dmonitor_locked(dmonitor *monitor, bool *locked)
 	reply = &monitor->session->conversation.answer;
 	if (result == 0)
 		*locked = reply->locked || reply->code == DMONITOR_CODE_STALE_TOKEN;
+	return end(monitor, result);
+}
+
+int dmonitor_check_token(dmonitor *monitor, uint64_t token, int64_t timeout_ms)
+{
+	const int64_t due_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), timeout_ms);
+	int result = dmonitor_monitor_begin(monitor);
+
+	if (result != 0)
+		return result;
+	if ((result = dmonitor_settle(monitor->session, due_ns)) == 0)
+		result = exchange(monitor, NULL, token, true, due_ns);
+	if (result == ETIMEDOUT)
+		result = no_reply(monitor);
+	if (result == 0 && monitor->session->conversation.answer.status != DMONITOR_STATUS_OWNER)
+		result = EPERM;
 	return end(monitor, result);
 }
 

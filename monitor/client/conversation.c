@@ -296,6 +296,7 @@ void dmonitor_conversation_give_up(struct dmonitor_conversation *conversation, c
 {
 	conversation->given_up_handle = 0;
 	conversation->given_up_condition[0] = '\0';
+	conversation->given_up_exits = false;
 	dmonitor_conversation_cancel(conversation);
 	conversation->given_up_seq = conversation->awaited_seq;
 	conversation->awaited_seq = 0;

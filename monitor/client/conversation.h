@@ -81,6 +81,7 @@ struct dmonitor_conversation {
 	int64_t given_up_seq;
 	char given_up_name[DMONITOR_NAME_BYTES + 1];
 	char given_up_condition[DMONITOR_NAME_BYTES + 1]; /* the EXIT signals it; may be empty */
+	bool given_up_exits;                              /* the caller sends that EXIT itself */
 	bool wants_exit;
 	bool was_abandoned; /* the ENTER given up was told so, and nobody heard it */
 

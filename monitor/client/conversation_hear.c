@@ -171,6 +171,9 @@ static enum dmonitor_heard hear_numbered(struct dmonitor_conversation *conversat
 	if (reply->seq == conversation->given_up_seq) {
 		done(conversation, reply->seq);
 		conversation->given_up_seq = 0;
+		if (conversation->given_up_exits)
+			return reply->status == DMONITOR_STATUS_ERROR ? DMONITOR_HEARD_FAILURE
+			                                              : DMONITOR_HEARD_NOTHING;
 		conversation->wants_exit = reply->status == DMONITOR_STATUS_GRANTED ||
 		                           reply->status == DMONITOR_STATUS_GRANTED_AFTER_WAIT ||
 		                           reply->status == DMONITOR_STATUS_DELIVERED;

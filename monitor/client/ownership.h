@@ -17,4 +17,19 @@ int dmonitor_confirm(dmonitor *monitor);
 /* Whether dmonitor_withdraw() has been called for the session's suspended call. */
 bool dmonitor_is_withdrawn(dmonitor_session *session);
 
+/* Make the following calls part of one operation that must end by ${deadline_ns} (INT64_MAX: never)
+ * even if the server is silent; 0 ends the operation. An enter awaits its reply until the deadline.
+ * An exit, write, check or wait returns ECONNABORTED a second after it, and still takes effect
+ * later. After such a wait the caller must exit, and its view of the variables is out of date. A
+ * polling session ignores the deadline. */
+void dmonitor_set_deadline(dmonitor_session *session, int64_t deadline_ns);
+
+/* Override DMONITOR_INTERRUPTIBLE for enter and wait. Repeating an interrupted call instead would
+ * lose its queue position. */
+void dmonitor_ignore_signals(dmonitor *monitor, bool ignore);
+
+/* Ask whether ${token} belongs to the current owner, which may be any client: 0, EPERM, or an error
+ * of dmonitor_peek_for(). The session must not poll. */
+int dmonitor_check_token(dmonitor *monitor, uint64_t token, int64_t timeout_ms);
+
 #endif

@@ -3,7 +3,7 @@
 
 #include <errno.h>
 #include <stdio.h>
-#include <string.h>
+#include <unistd.h>
 
 #include "monitor/base/clock.h"
 #include "monitor/base/standard_output.h"
@@ -47,6 +47,8 @@ int queue_client_run(const struct command_line *line, const char *label,
 		status = EXIT_NO;
 	/* The close cannot change the outcome, so it must not wait for the end of an outage. */
 	if (stop_signal_count() == 0) {
+		if (dmonitor_unreachable(client.session))
+			_exit(status);
 		time_limit_arm(&(struct time_limit){ .timeout_ms = 0 }, "", status);
 		bounded_buffer_close(&client.queue);
 		time_limit_disarm();
@@ -55,11 +57,9 @@ int queue_client_run(const struct command_line *line, const char *label,
 	return stop_signal_obey(status);
 }
 
-/* The library returns ETIMEDOUT in both cases, and only its message differs. */
 bool queue_client_is_busy(const struct queue_client *client, int error)
 {
-	return error == ETIMEDOUT &&
-	       strstr(dmonitor_error(client->session), "waiting for the server") == NULL;
+	return error == ETIMEDOUT && !dmonitor_unreachable(client->session);
 }
 
 int queue_client_status(const struct queue_client *client, int error)

@@ -23,6 +23,7 @@ enum { ROUND, MET, BROKEN, ROUND_LENGTH };
 struct dmonitor_barrier {
 	struct seats seats;
 	uint64_t parties;
+	uint64_t unsure; /* the round of a wait that ended with ECONNABORTED; otherwise 0 */
 };
 
 static int get_round(const dmonitor_barrier *barrier, uint64_t *round)
@@ -114,16 +115,18 @@ static int await(const dmonitor_barrier *barrier, uint64_t number, uint64_t plac
 }
 
 /* Come, and wait for the others, inside. Where they are late, *${present} is how many have come. */
-static int meet(const dmonitor_barrier *barrier, int64_t deadline_ns, uint64_t *present)
+static int meet(dmonitor_barrier *barrier, int64_t deadline_ns, uint64_t *present)
 {
 	uint64_t round[ROUND_LENGTH], number, place;
 	int error = get_round(barrier, round);
 
 	if (error != 0)
 		return error;
+	if (barrier->unsure != 0 && barrier->unsure == round[MET])
+		return 0;
 	if (round[BROKEN])
 		return EOWNERDEAD;
-	number = round[ROUND];
+	number = barrier->unsure = round[ROUND];
 	if ((error = come(barrier, number)) != 0 ||
 	    (error = count_come(barrier, number, &place)) != 0)
 		return error;
@@ -259,9 +262,14 @@ int dmonitor_barrier_wait_for(dmonitor_barrier *barrier, int64_t timeout_ms)
 
 	if (barrier == NULL)
 		return dmonitor_explain(NULL, EINVAL, "the barrier argument is NULL");
+	shared_begin(&barrier->seats.shared, deadline_ns);
 	error = shared_enter(&barrier->seats.shared, deadline_ns);
-	if (error == 0)
+	if (error == 0) {
 		error = shared_exit(&barrier->seats.shared, meet(barrier, deadline_ns, &present));
+		if (error != ECONNABORTED)
+			barrier->unsure = 0;
+	}
+	shared_end(&barrier->seats.shared);
 	return explain(barrier, error, timeout_ms, present);
 }
 

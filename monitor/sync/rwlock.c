@@ -10,18 +10,27 @@
  * still to be told that a writer died. It keeps the monitor on the server, so a handle that closes
  * removes it if the lock is idle. It exists whenever the lock is held: a client of 0.2.0 that has
  * to create it overlooks that a writer died.
+ *
+ * NAME/NUMBER is also the shared monitor of the lock of that name, here called a row. The names
+ * cannot change, because released programs rely on them. A reader therefore skips a number that is
+ * busy or has "readers". A writer may skip a number only if no reader holds it, and a released
+ * reader can hold any number. So a row's writer stores its fencing token in the variable "writer":
+ * while that token is current, the owner is not a reader.
  */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "monitor/base/clock.h"
 #include "monitor/client/client_write.h"
-#include "monitor/client/ownership.h"
 #include "monitor/dmonitor_sync.h"
 #include "shared.h"
 
 /* The numbers of "readers". */
 enum { COUNT, WRITER_DIED, LENGTH };
+
+/* How long a query waits for its reply after the deadline. */
+enum { QUERY_GRACE_MS = 250 };
 
 enum use { NONE, READING, WRITING };
 
@@ -31,6 +40,8 @@ struct attempt {
 	int64_t timeout_ms, deadline_ns;
 	bool withdrawn; /* it may start no further wait */
 	bool entered;   /* it holds the shared monitor */
+	bool met_row;
+	int64_t skip_ns; /* it may skip rows until then */
 	uint64_t stored[LENGTH], count;
 	dmonitor *awaited; /* the monitor of the reader that a suspended writer waits for */
 };
@@ -41,13 +52,35 @@ struct dmonitor_rwlock {
 	uint64_t number;  /* its number; 0: we have not read yet */
 	enum use use;
 	bool abandoned;
+	bool is_row;    /* its name ends in a slash and a number */
+	bool marked;    /* this handle has set "writer" */
 	bool requested; /* the lock, at least once: closing must clean up */
 	struct attempt attempt;
 };
 
+/* If the caller is about to write a row, set "writer", and return whether this call has done so.
+ * Entering a lent monitor again must stay free of messages. */
+static bool mark(dmonitor_rwlock *lock)
+{
+	if (!lock->is_row || lock->attempt.use != WRITING || lock->marked)
+		return false;
+	const uint64_t token = dmonitor_token(lock->shared.monitor);
+
+	lock->marked = token != 0 && token == dmonitor_loan(lock->shared.monitor) &&
+	               shared_set(&lock->shared, "writer", &token, 1) == 0;
+	return lock->marked;
+}
+
+static void unmark(dmonitor_rwlock *lock)
+{
+	if (lock->marked)
+		dmonitor_unset(lock->shared.monitor, "writer");
+	lock->marked = false;
+}
+
 /* Read "readers", and create it if it is missing. shared_write() is the last resort, because other
  * clients can overtake the caller during it. */
-static int get_readers(const dmonitor_rwlock *lock, uint64_t *readers)
+static int get_readers(dmonitor_rwlock *lock, uint64_t *readers)
 {
 	const struct shared *shared = &lock->shared;
 	int error;
@@ -56,13 +89,61 @@ static int get_readers(const dmonitor_rwlock *lock, uint64_t *readers)
 		const uint64_t first[LENGTH] = { [WRITER_DIED] =
 			                             dmonitor_abandoned(shared->monitor) };
 
-		if ((error = shared_set(shared, "readers", first, LENGTH)) == 0 &&
-		    (error = dmonitor_write_now(shared->monitor)) == ENOTSUP)
+		if ((error = shared_set(shared, "readers", first, LENGTH)) != 0)
+			break;
+		mark(lock); /* in the same message */
+		if ((error = dmonitor_write_now(shared->monitor)) == ENOTSUP)
 			error = shared_write(shared);
 		if (error != 0)
 			break;
 	}
+	if (error != 0 || !mark(lock) || (error = dmonitor_write_now(shared->monitor)) == 0)
+		return error;
+	unmark(lock);
+	return error == ENOSPC || error == ENOTSUP ? 0 : error;
+}
+
+/* Whether ${monitor}, which the caller holds, belongs to a row. */
+static bool is_row(dmonitor *monitor)
+{
+	const void *value;
+	size_t size_bytes;
+
+	return dmonitor_get(monitor, "readers", &value, &size_bytes) == 0;
+}
+
+/* Exit a numbered monitor. A row's next holder must still learn that its writer died. */
+static int pass(dmonitor_rwlock *lock, dmonitor *monitor)
+{
+	const bool row = is_row(monitor), kept = dmonitor_keep_abandoned(monitor, row);
+	const int error = shared_leave(monitor);
+
+	dmonitor_keep_abandoned(monitor, kept);
+	lock->attempt.met_row |= row;
 	return error;
+}
+
+/* 0 if a row's writer holds ${monitor}, and EBUSY if a reader may hold it. */
+static int check_row_writer(dmonitor_rwlock *lock, dmonitor *monitor, int64_t deadline_ns)
+{
+	const int64_t left_ms = shared_left_ms(deadline_ns);
+	const int64_t timeout_ms = left_ms < 0 ? -1 : left_ms + QUERY_GRACE_MS;
+	unsigned char token[sizeof(uint64_t)] = { 0 };
+	size_t size_bytes;
+	int error =
+	    dmonitor_peek_for(monitor, "writer", token, sizeof(token), &size_bytes, timeout_ms);
+
+	if (error == 0)
+		error = dmonitor_check_token(monitor, shared_number(token), timeout_ms);
+	lock->attempt.met_row |= error == 0;
+	return error == 0 || error == EINTR || error == ECONNABORTED || error == ESTALE ? error
+	                                                                                : EBUSY;
+}
+
+/* Skipping takes time too, and a table can have any number of rows. */
+static bool is_late(const dmonitor_rwlock *lock)
+{
+	return lock->attempt.met_row && dmonitor_clock_now_ns() > lock->attempt.skip_ns;
 }
 
 /* The highest reader's monitor that may exist. A client that crashed in the shared monitor may have
@@ -73,7 +154,7 @@ static uint64_t highest_reader(const dmonitor_rwlock *lock, const uint64_t *read
 }
 
 /* Become the owner of the reader's monitor ${number}. EBUSY: somebody else reads by it, or another
- * handle of this session. */
+ * handle of this session, or it belongs to a row. */
 static int read_by(dmonitor_rwlock *lock, uint64_t number)
 {
 	int error = 0;
@@ -86,6 +167,8 @@ static int read_by(dmonitor_rwlock *lock, uint64_t number)
 		return error;
 	lock->number = number;
 	error = dmonitor_enter_for(lock->reader, 0);
+	if (error == 0 && is_row(lock->reader) && (error = pass(lock, lock->reader)) == 0)
+		return EBUSY;
 	return error == EDEADLK ? EBUSY : error;
 }
 
@@ -99,8 +182,10 @@ static int begin_to_read(dmonitor_rwlock *lock, uint64_t *count)
 		number = 1 + dmonitor_token(lock->shared.monitor) % *count;
 	if (number > 0 && number <= *count)
 		error = read_by(lock, number);
-	while (error == EBUSY)
+	while (error == EBUSY && !is_late(lock)) {
 		error = read_by(lock, ++*count);
+		lock->attempt.met_row = true; /* no reader has a new number */
+	}
 	return error;
 }
 
@@ -117,17 +202,31 @@ static int check_outside(const dmonitor_rwlock *lock, dmonitor *monitor)
 	return error == EPERM ? 0 : error;
 }
 
+/* 0 if no reader holds the numbered ${monitor}, otherwise EBUSY or EDEADLK. */
+static int probe(dmonitor_rwlock *lock, dmonitor *monitor, int64_t deadline_ns)
+{
+	int error = check_outside(lock, monitor);
+
+	if (error != 0)
+		return error == EDEADLK && is_row(monitor) ? 0 : error;
+	error = dmonitor_enter_for(monitor, 0);
+	if (error == EBUSY)
+		return check_row_writer(lock, monitor, deadline_ns);
+	return error != 0 ? error : pass(lock, monitor);
+}
+
 /* Wait until nobody reads by the monitor ${number}. */
 static int outlast(dmonitor_rwlock *lock, uint64_t number, int64_t deadline_ns)
 {
 	dmonitor **reader = &lock->attempt.awaited;
-	int error = *reader != NULL ? 0 : shared_open_numbered(&lock->shared, number, reader);
+	const bool resumes = *reader != NULL;
+	int error = resumes ? EBUSY : shared_open_numbered(&lock->shared, number, reader);
 
-	if (error != 0)
-		return error;
-	if ((error = check_outside(lock, *reader)) == 0 &&
+	if (error == 0)
+		error = probe(lock, *reader, deadline_ns);
+	if (error == EBUSY && (resumes || shared_left_ms(deadline_ns) != 0) &&
 	    (error = dmonitor_enter_for(*reader, shared_left_ms(deadline_ns))) == 0)
-		error = shared_leave(*reader);
+		error = pass(lock, *reader);
 	if (error != EINPROGRESS)
 		dmonitor_close(reader);
 	return error;
@@ -139,7 +238,8 @@ static int begin_to_write(dmonitor_rwlock *lock, uint64_t *count, int64_t deadli
 	int error = 0;
 
 	while (*count > 0 && (error = outlast(lock, *count, deadline_ns)) == 0)
-		--*count;
+		if (--*count > 0 && is_late(lock))
+			return EBUSY;
 	return error;
 }
 
@@ -151,9 +251,14 @@ static int enter(dmonitor_rwlock *lock)
 
 	if (error != 0)
 		return error;
-	if ((error = get_readers(lock, attempt->stored)) != 0)
+	if ((error = get_readers(lock, attempt->stored)) != 0) {
+		unmark(lock);
 		return shared_exit(&lock->shared, error);
+	}
 	attempt->entered = true;
+	attempt->skip_ns = shared_deadline(SHARED_LEAST_MS);
+	if (attempt->skip_ns < attempt->deadline_ns)
+		attempt->skip_ns = attempt->deadline_ns;
 	attempt->count = highest_reader(lock, attempt->stored);
 	lock->abandoned =
 	    attempt->stored[WRITER_DIED] != 0 || dmonitor_abandoned(lock->shared.monitor);
@@ -173,6 +278,8 @@ static int finish(dmonitor_rwlock *lock, int error)
 	if (memcmp(now, attempt->stored, sizeof(now)) != 0)
 		set = shared_set(&lock->shared, "readers", now, LENGTH);
 	error = error != 0 ? error : set;
+	if (error != 0)
+		unmark(lock);
 	if (error != 0 || reads)
 		error = shared_exit(&lock->shared, error);
 	if (error != 0 && reads) /* writers may not know of this reader */
@@ -207,33 +314,42 @@ static int check_unused(const dmonitor_rwlock *lock)
 	                        lock->shared.name);
 }
 
-static int use_for(dmonitor_rwlock *lock, enum use use, int64_t timeout_ms)
+/* Run a new or a suspended attempt until it ends or is suspended. */
+static int run(dmonitor_rwlock *lock, bool is_new)
 {
-	struct attempt *attempt;
+	struct attempt *attempt = &lock->attempt;
 	int error;
 
+	shared_begin(&lock->shared, attempt->deadline_ns);
+	if ((error = is_new ? check_unused(lock) : 0) == 0) {
+		lock->requested = true;
+		do
+			error = advance(lock);
+		while (error == EINPROGRESS && attempt->timeout_ms == 0);
+	}
+	shared_end(&lock->shared);
+	return error;
+}
+
+static int use_for(dmonitor_rwlock *lock, enum use use, int64_t timeout_ms)
+{
 	if (lock == NULL)
 		return dmonitor_explain(NULL, EINVAL, "the read-write lock argument is NULL");
-	attempt = &lock->attempt;
-	if (attempt->use == NONE) {
-		const int64_t deadline_ns = shared_deadline(timeout_ms);
+	struct attempt *attempt = &lock->attempt;
+	const bool is_new = attempt->use == NONE;
 
-		if ((error = check_unused(lock)) != 0)
-			return error;
+	if (is_new)
 		*attempt = (struct attempt){ .use = use,
 			                     .timeout_ms = timeout_ms,
-			                     .deadline_ns = deadline_ns };
-		lock->requested = true;
-	} else if (attempt->use == use) {
+			                     .deadline_ns = shared_deadline(timeout_ms) };
+	else if (attempt->use == use)
 		attempt->withdrawn = dmonitor_is_withdrawn(lock->shared.session);
-	} else {
+	else
 		return dmonitor_explain(lock->shared.session, EALREADY,
 		                        "another call on %s is suspended: repeat it first",
 		                        lock->shared.name);
-	}
-	do
-		error = advance(lock);
-	while (error == EINPROGRESS && attempt->timeout_ms == 0);
+	const int error = run(lock, is_new);
+
 	if (error == EINPROGRESS)
 		return error;
 	attempt->use = NONE;
@@ -246,6 +362,14 @@ static int use_for(dmonitor_rwlock *lock, enum use use, int64_t timeout_ms)
 	return error == EBUSY || error == ETIMEDOUT
 	           ? shared_late(&lock->shared, attempt->timeout_ms)
 	           : error;
+}
+
+static bool ends_in_number(const char *name)
+{
+	const char *slash = strrchr(name, '/');
+
+	return slash != NULL && slash[1] >= '1' &&
+	       slash[strspn(slash + 1, "0123456789") + 1] == '\0';
 }
 
 int dmonitor_rwlock_open(dmonitor_session *session, const char *name, dmonitor_rwlock **result)
@@ -261,6 +385,7 @@ int dmonitor_rwlock_open(dmonitor_session *session, const char *name, dmonitor_r
 		return dmonitor_explain(session, ENOMEM,
 		                        "out of memory while opening a read-write lock");
 	error = shared_open(&lock->shared, session, "rwlock", name);
+	lock->is_row = ends_in_number(lock->shared.name);
 	if (error != 0)
 		free(lock);
 	else
@@ -310,6 +435,7 @@ int dmonitor_rwlock_unlock(dmonitor_rwlock *lock)
 		return dmonitor_explain(lock->shared.session, EPERM,
 		                        "cannot unlock %s: this handle does not hold it",
 		                        lock->shared.name);
+	unmark(lock);
 	error = shared_leave(dmonitor_rwlock_monitor(lock));
 	if (error != EALREADY)
 		lock->use = NONE;
@@ -332,6 +458,11 @@ static uint64_t drop_readers(dmonitor_rwlock *lock)
 	do
 		error = begin_to_write(lock, &readers[COUNT], 0);
 	while (error == EINTR);
+	/* Remove a crashed writer's mark. On a loan, the removal of this session's own mark must
+	 * reach the server before a reader of the session can take this number. */
+	if (lock->is_row && (dmonitor_unset(shared->monitor, "writer") != 0 ||
+	                     dmonitor_confirm(shared->monitor) != 0))
+		return 0;
 	if (readers[COUNT] == 0 && readers[WRITER_DIED] == 0)
 		dmonitor_unset(shared->monitor, "readers");
 	else
@@ -349,6 +480,7 @@ static void clean_up(dmonitor_rwlock *lock)
 
 	if (check_outside(lock, lock->shared.monitor) != 0)
 		return;
+	lock->attempt.skip_ns = INT64_MAX;
 	do {
 		do
 			error = dmonitor_enter_for(lock->shared.monitor, 0);

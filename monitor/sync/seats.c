@@ -196,13 +196,15 @@ bool seats_died(const struct seats *seats, uint64_t number)
 	bool died = false;
 	int error;
 
-	if (number == seats->number || shared_open_numbered(&seats->shared, number, &monitor) != 0)
+	if (number == seats->number || shared_has_given_up(&seats->shared) ||
+	    shared_open_numbered(&seats->shared, number, &monitor) != 0)
 		return false;
 	/* Another handle of this session may have it; where none does, this asks nobody. */
 	if (dmonitor_check(monitor) == EPERM) {
 		do
 			error = dmonitor_enter_for(monitor, 0);
-		while (error == EINTR || error == ECONNABORTED);
+		while ((error == EINTR || error == ECONNABORTED) &&
+		       !shared_has_given_up(&seats->shared));
 		died = error == 0;
 	}
 	if (died)

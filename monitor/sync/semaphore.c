@@ -101,7 +101,8 @@ static int be(const dmonitor_semaphore *semaphore, uint64_t held, uint64_t asked
 	seat[TICKET] = line.last + 1;
 	if (error == 0)
 		error = seats_set(&semaphore->seats, semaphore->seats.number, seat);
-	if (error == 0)
+	/* After a wait without a reply, the other seats are out of date. */
+	if (error == 0 && !dmonitor_unreachable(semaphore->seats.shared.session))
 		hand_out(semaphore);
 	return error;
 }
@@ -224,11 +225,31 @@ int dmonitor_semaphore_open(dmonitor_session *session, const char *name, unsigne
 	return error;
 }
 
+/* Request ${permits}, wait for them, and exit the shared monitor. */
+static int request(const dmonitor_semaphore *semaphore, unsigned permits, int64_t deadline_ns)
+{
+	const struct seats *seats = &semaphore->seats;
+	int error = be(semaphore, semaphore->held, permits);
+
+	if (error == 0)
+		error = await(semaphore, deadline_ns);
+	if (error != 0) {
+		be(semaphore, semaphore->held, 0);
+		return shared_exit(&seats->shared, error);
+	}
+	error = shared_exit(&seats->shared, 0);
+	/* An exit that is still in flight cannot be taken back, and the lease protects the permits.
+	 */
+	return shared_has_given_up(&seats->shared) && dmonitor_remaining_ms(seats->monitor) > 0
+	           ? 0
+	           : error;
+}
+
 int dmonitor_semaphore_acquire_for(dmonitor_semaphore *semaphore, unsigned permits,
                                    int64_t timeout_ms)
 {
 	const int64_t deadline_ns = shared_deadline(timeout_ms);
-	const struct shared *shared;
+	struct shared *shared;
 	int error;
 
 	if (semaphore == NULL)
@@ -243,15 +264,11 @@ int dmonitor_semaphore_acquire_for(dmonitor_semaphore *semaphore, unsigned permi
 		                        "acquiring %u more permits of %s would deadlock: this "
 		                        "handle already holds %" PRIu64 " of %" PRIu64,
 		                        permits, shared->name, semaphore->held, semaphore->permits);
+	shared_begin(shared, deadline_ns);
 	error = shared_enter(shared, deadline_ns);
-	if (error == 0) {
-		error = be(semaphore, semaphore->held, permits);
-		if (error == 0)
-			error = await(semaphore, deadline_ns);
-		if (error != 0)
-			be(semaphore, semaphore->held, 0);
-		error = shared_exit(shared, error);
-	}
+	if (error == 0)
+		error = request(semaphore, permits, deadline_ns);
+	shared_end(shared);
 	if (error == 0)
 		semaphore->held += permits;
 	return error == ETIMEDOUT ? shared_late(shared, timeout_ms) : error;

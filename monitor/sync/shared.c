@@ -8,7 +8,7 @@
 
 #include "monitor/base/clock.h"
 
-enum { LEAST_MS = 100, NUMBER_BYTES = 8 };
+enum { NUMBER_BYTES = 8 };
 
 int shared_open(struct shared *shared, dmonitor_session *session, const char *kind,
                 const char *name)
@@ -47,21 +47,40 @@ int64_t shared_left_ms(int64_t deadline_ns)
 	return dmonitor_clock_milliseconds_to(deadline_ns);
 }
 
+void shared_begin(struct shared *shared, int64_t deadline_ns)
+{
+	shared->deadline_ns = deadline_ns;
+	dmonitor_set_deadline(shared->session, deadline_ns);
+}
+
+void shared_end(struct shared *shared)
+{
+	shared_begin(shared, 0);
+}
+
+bool shared_has_given_up(const struct shared *shared)
+{
+	return shared->deadline_ns != 0 && dmonitor_unreachable(shared->session) &&
+	       shared_left_ms(shared->deadline_ns) == 0;
+}
+
 int shared_enter(const struct shared *shared, int64_t deadline_ns)
 {
 	const int64_t left_ms = shared_left_ms(deadline_ns);
 
-	return dmonitor_enter_for(shared->monitor,
-	                          left_ms >= 0 && left_ms < LEAST_MS ? LEAST_MS : left_ms);
+	return dmonitor_enter_for(
+	    shared->monitor, left_ms >= 0 && left_ms < SHARED_LEAST_MS ? SHARED_LEAST_MS : left_ms);
 }
 
 int shared_return(const struct shared *shared)
 {
 	int error;
 
+	dmonitor_ignore_signals(shared->monitor, true);
 	do
 		error = dmonitor_enter(shared->monitor);
-	while (error == EINTR || error == ECONNABORTED);
+	while (error == ECONNABORTED);
+	dmonitor_ignore_signals(shared->monitor, false);
 	return error;
 }
 
@@ -79,6 +98,15 @@ int shared_exit(const struct shared *shared, int error)
 	return error != 0 ? error : left;
 }
 
+uint64_t shared_number(const unsigned char *bytes)
+{
+	uint64_t number = 0;
+
+	for (size_t i = NUMBER_BYTES; i-- > 0;)
+		number = number << 8 | bytes[i];
+	return number;
+}
+
 int shared_get(const struct shared *shared, const char *name, uint64_t *numbers, size_t count)
 {
 	const void *value;
@@ -93,11 +121,8 @@ int shared_get(const struct shared *shared, const char *name, uint64_t *numbers,
 		                        "variable %s of %s has an unexpected size: another program "
 		                        "may be writing to that monitor",
 		                        name, shared->name);
-	for (size_t i = 0; i < count; i++) {
-		numbers[i] = 0;
-		for (size_t j = NUMBER_BYTES; j-- > 0;)
-			numbers[i] = numbers[i] << 8 | bytes[i * NUMBER_BYTES + j];
-	}
+	for (size_t i = 0; i < count; i++)
+		numbers[i] = shared_number(bytes + i * NUMBER_BYTES);
 	return 0;
 }
 
@@ -114,9 +139,9 @@ int shared_write(const struct shared *shared)
 {
 	int error;
 
-	do
-		error = dmonitor_wait_for(shared->monitor, "written", 0);
-	while (error == EINTR);
+	dmonitor_ignore_signals(shared->monitor, true);
+	error = dmonitor_wait_for(shared->monitor, "written", 0);
+	dmonitor_ignore_signals(shared->monitor, false);
 	return error == ETIMEDOUT ? 0 : error;
 }
 

@@ -14,18 +14,20 @@
 
 #include "monitor/client/explain.h"
 #include "monitor/client/name_map.h"
-#include "monitor/dmonitor.h"
+#include "monitor/client/ownership.h"
 
 enum {
 	SHARED_NAME_BYTES = DMONITOR_SYNC_NAME_BYTES + sizeof("semaphore"),
 	SHARED_NUMBER_ROOM = sizeof("18446744073709551615"),
-	SHARED_NUMBERS_MAX = 4
+	SHARED_NUMBERS_MAX = 4,
+	SHARED_LEAST_MS = 100
 };
 
 struct shared {
 	dmonitor_session *session;
 	dmonitor *monitor;
 	char name[SHARED_NAME_BYTES + 1]; /* the monitor's: "semaphore:jobs" */
+	int64_t deadline_ns;              /* see shared_begin(); otherwise 0 */
 };
 
 /* Open the monitor of the ${kind} ${name}; all else is dmonitor_open()'s. */
@@ -41,6 +43,14 @@ int64_t shared_deadline(int64_t timeout_ms);
 /* Milliseconds until then, as time-outs are given: -1 for never. */
 int64_t shared_left_ms(int64_t deadline_ns);
 
+/* Enclose a call that has a timeout, so that it also ends during an outage. See
+ * dmonitor_set_deadline(). */
+void shared_begin(struct shared *shared, int64_t deadline_ns);
+void shared_end(struct shared *shared);
+
+/* Whether that call has run out of time while the server is silent. */
+bool shared_has_given_up(const struct shared *shared);
+
 /* Enter by the deadline, but wait 100 ms at least: others are inside for a moment only. */
 int shared_enter(const struct shared *shared, int64_t deadline_ns);
 
@@ -54,6 +64,9 @@ int shared_leave(dmonitor *monitor);
 
 /* Leave the shared monitor, and return ${error}, or, where that is 0, how it went. */
 int shared_exit(const struct shared *shared, int error);
+
+/* Decode one number of a variable. */
+uint64_t shared_number(const unsigned char *bytes);
 
 /* Read and write the variable ${name}, inside. Errors are those of dmonitor_get() and
  * dmonitor_set(), and EPROTO: it is something else. */

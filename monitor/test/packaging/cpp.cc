@@ -163,6 +163,42 @@ static void transaction_during_reconnect(const char *endpoint)
 	CHECK(code == 0);
 }
 
+// An outage is not an empty queue, although the C call returns ETIMEDOUT for both.
+static void queue_during_outage(const char *endpoint)
+{
+	dmonitor_options options = {};
+	options.flags = DMONITOR_LEASE_ONLY;
+	dmonitor::session session(endpoint, options);
+	dmonitor::queue jobs(session, "outage");
+	monitor witness(session, "witness");
+	std::lock_guard<monitor> inside(witness);
+	const pid_t server = stop_server(endpoint);
+
+	while (witness.token() != 0)
+		std::this_thread::yield();
+	const int code = code_of([&] { jobs.reserve(0s); });
+	kill(server, SIGCONT);
+	CHECK(code == ETIMEDOUT && jobs.size() == 0 && !jobs.reserve(0s));
+}
+
+// A fiber can resume in another thread, or after other transactions of its thread have ended. Each leaves a block, a
+// guard or a reservation in a different place from where it began.
+static void other_threads(const char *endpoint)
+{
+	dmonitor::session session(endpoint);
+	monitor bank(session, "fibers");
+	dmonitor::queue jobs(session, "fibers' jobs");
+
+	aborted(bank, [&] {
+		bank.set("half", 1);
+		std::thread([&] { bank.transaction([] {}); }).join();
+	});
+	std::unique_lock<monitor> lock(bank);
+	CHECK(bank.get("half", 0) == 0 && jobs.put("a"));
+	std::thread([](std::unique_lock<monitor>, dmonitor::queue::reservation) {}, std::move(lock), jobs.reserve()).join();
+	CHECK(bank.token() == 0 && bank.last_result() == 0 && jobs.get() == "a");
+}
+
 static void times(const char *endpoint)
 {
 	dmonitor::session session(endpoint), other(endpoint);
@@ -285,6 +321,8 @@ int main(int, char **argv)
 	errors(argv[1]);
 	transactions(argv[1]);
 	transaction_during_reconnect(argv[1]);
+	queue_during_outage(argv[1]);
+	other_threads(argv[1]);
 	times(argv[1]);
 	lifetimes(argv[1]);
 	queues(argv[1]);

@@ -74,6 +74,14 @@ pid_t live_server(void)
 	return server_process_pid(server);
 }
 
+void live_restart(void)
+{
+	char error[512];
+
+	if (server_process_restart(server, error, sizeof(error)) != 0)
+		fail_msg("%s", error);
+}
+
 dmonitor_session *live_connect(const char *endpoint, const struct dmonitor_options *options)
 {
 	dmonitor_session *session = NULL;

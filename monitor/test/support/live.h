@@ -21,6 +21,9 @@ int live_start_with(void **state, const char *const *arguments);
 
 pid_t live_server(void);
 
+/* Kill the server, and start it again at the same endpoint. */
+void live_restart(void);
+
 /* Open a session with ${options}, which may be NULL, and a monitor; failures fail the test. The
  * environment may say WAY=zeromq+: then servers and sessions go over libzmq. */
 dmonitor_session *live_connect(const char *endpoint, const struct dmonitor_options *options);

@@ -12,17 +12,21 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/eventfd.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <cmocka.h>
 
+#include "monitor/dmonitor_binding.h"
 #include "monitor/dmonitor_sync.h"
 #include "monitor/test/support/live.h"
 
 #define MONITOR "rwlock:l"
 
-enum { USERS = 6, ROUNDS = 600 };
+#define OK(call) assert_int_equal(call, 0)
+
+enum { USERS = 6, ROUNDS = 600, ROWS = 50, PATIENCE_MS = 10000 };
 
 /* A process that reads or writes until it may end. */
 struct user {
@@ -535,6 +539,171 @@ static void a_full_server_refuses_the_lock(void **state)
 	}
 }
 
+/* ----- A table "l" and its rows "l/N" ----- */
+
+static dmonitor_rwlock *open_row(dmonitor_session *session, int number)
+{
+	dmonitor_rwlock *lock = NULL;
+	char name[16];
+
+	snprintf(name, sizeof(name), "l/%d", number);
+	OK(dmonitor_rwlock_open(session, name, &lock));
+	return lock;
+}
+
+/* The rows are written for the first time, written again, read or idle, in any session. */
+static void a_table_does_not_wait_for_its_rows(void **state)
+{
+	for (int shared = 0; shared < 2; shared++) {
+		dmonitor_session *session = live_connect(*state, NULL);
+		dmonitor_session *other = live_connect(*state, NULL);
+		dmonitor_rwlock *table = open_l(shared ? session : other), *rows[ROWS];
+
+		for (int i = 0; i < ROWS; i++) {
+			rows[i] = open_row(session, i + 1);
+			OK(dmonitor_rwlock_write(rows[i]));
+			if (i % 4 > 0)
+				OK(dmonitor_rwlock_unlock(rows[i]));
+			if (i % 4 == 1 || i % 4 == 2)
+				OK(i % 4 == 1 ? dmonitor_rwlock_write(rows[i])
+				              : dmonitor_rwlock_read(rows[i]));
+		}
+		OK(dmonitor_rwlock_read_for(table, PATIENCE_MS));
+		for (int i = 3; i < ROWS; i += 4)
+			OK(dmonitor_rwlock_write_for(rows[i], 0));
+		OK(dmonitor_rwlock_unlock(table));
+		OK(dmonitor_rwlock_write_for(table, PATIENCE_MS));
+		OK(dmonitor_rwlock_close(&table));
+		for (int i = 0; i < ROWS; i++)
+			OK(dmonitor_rwlock_close(&rows[i]));
+		OK(dmonitor_disconnect(&session));
+		OK(dmonitor_disconnect(&other));
+		assert_int_equal(monitors(*state), 0);
+	}
+}
+
+static void a_new_row_times_out_behind_a_reader_of_its_table(void **state)
+{
+	dmonitor_session *session = live_connect(*state, NULL), *other = live_connect(*state, NULL);
+	dmonitor_rwlock *table = open_l(session), *row = open_row(other, 1);
+
+	OK(dmonitor_rwlock_read(table));
+	assert_int_equal(dmonitor_rwlock_write_for(row, 1), ETIMEDOUT);
+	assert_int_equal(dmonitor_rwlock_read_for(row, 0), EBUSY);
+	OK(dmonitor_rwlock_close(&table));
+	OK(dmonitor_rwlock_write_for(row, 0));
+	OK(dmonitor_rwlock_close(&row));
+	OK(dmonitor_disconnect(&session));
+	OK(dmonitor_disconnect(&other));
+}
+
+static int write_row_and_crash(const char *endpoint, void *argument)
+{
+	(void)argument;
+	return dmonitor_rwlock_write(open_row(live_connect(endpoint, NULL), 1));
+}
+
+/* The crash leaves a stale "writer". A reader of release 0.3.0 enters any free number. */
+static void a_crashed_row_writer_is_reported_and_hides_no_reader(void **state)
+{
+	live_run(*state, write_row_and_crash, NULL, 1);
+	await_no_session(*state);
+	dmonitor_session *session = live_connect(*state, NULL), *other = live_connect(*state, NULL);
+	dmonitor_rwlock *table = open_l(session), *row = open_row(other, 1);
+	dmonitor *old_reader = live_open(other, MONITOR "/1", 0);
+
+	OK(dmonitor_rwlock_read(table));
+	OK(dmonitor_rwlock_unlock(table));
+	OK(dmonitor_enter(old_reader));
+	assert_true(dmonitor_abandoned(old_reader));
+	assert_int_equal(dmonitor_rwlock_write_for(table, 1), ETIMEDOUT);
+	dmonitor_keep_abandoned(old_reader, true);
+	OK(dmonitor_close(&old_reader));
+	OK(dmonitor_rwlock_write(table));
+	OK(dmonitor_rwlock_read(row));
+	assert_true(dmonitor_rwlock_abandoned(row));
+	OK(dmonitor_rwlock_close(&row));
+	OK(dmonitor_rwlock_close(&table));
+	OK(dmonitor_disconnect(&session));
+	OK(dmonitor_disconnect(&other));
+	assert_int_equal(monitors(*state), 0);
+}
+
+/* ----- Lost and suspended ----- */
+
+static void a_lost_lock_is_not_acquired_again(void **state)
+{
+	const struct dmonitor_options options[] = { { .flags = DMONITOR_RECURSIVE },
+		                                    { .flags = DMONITOR_RECURSIVE,
+		                                      .poll_interval_ms = 1 } };
+
+	for (int i = 0; i < 4; i++) {
+		dmonitor_session *session = live_connect(*state, &options[i / 2]);
+		dmonitor_rwlock *lock = open_l(session);
+		int (*acquire)(dmonitor_rwlock *) =
+		    i % 2 ? dmonitor_rwlock_read : dmonitor_rwlock_write;
+
+		assert_null(dmonitor_rwlock_monitor(lock));
+		OK(acquire(lock));
+		OK(dmonitor_check(dmonitor_rwlock_monitor(lock)));
+		live_restart();
+		assert_int_equal(acquire(lock), ESTALE);
+		assert_int_equal(acquire(lock), ESTALE);
+		dmonitor_rwlock_close(&lock);
+		dmonitor_disconnect(&session);
+	}
+}
+
+/* A writer waits for the shared monitor, or for a reader. The slice is long, and an eventfd
+ * suspends the call, so that its turn is never passed on. */
+static void a_suspended_writer_keeps_its_place_until_it_withdraws(void **state)
+{
+	const struct dmonitor_options options = { .flags = DMONITOR_INTERRUPTIBLE };
+	dmonitor_session *session = live_connect(*state, &options);
+	dmonitor_session *other = live_connect(*state, NULL);
+	dmonitor_rwlock *holder = open_l(other);
+	const int event = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
+
+	for (int i = 0; i < 6; i++) {
+		const char *awaited = i % 2 ? MONITOR "/1" : MONITOR;
+		dmonitor_rwlock *lock = open_l(session);
+
+		OK(i % 2 ? dmonitor_rwlock_read(holder) : dmonitor_rwlock_write(holder));
+		dmonitor_suspend_after(session, 1);
+		assert_int_equal(dmonitor_rwlock_write_for(lock, 0), EBUSY);
+		do
+			assert_int_equal(dmonitor_rwlock_write(lock), EINPROGRESS);
+		while (live_length(*state, awaited, "line_length") != 1);
+		const int64_t requests = live_received(*state, "ENTER");
+
+		dmonitor_suspend_after(session, PATIENCE_MS);
+		dmonitor_interrupt_on(event);
+		OK(eventfd_write(event, 1));
+		assert_int_equal(dmonitor_rwlock_write(lock), EINPROGRESS);
+		dmonitor_interrupt_on(-1);
+		assert_int_equal(dmonitor_rwlock_read(lock), EALREADY);
+		if (i / 2 == 0) {
+			OK(dmonitor_rwlock_unlock(holder));
+			OK(dmonitor_rwlock_write(lock));
+		} else if (i / 2 == 1) {
+			dmonitor_withdraw(session);
+			assert_int_equal(dmonitor_rwlock_write(lock), EINTR);
+			assert_null(dmonitor_rwlock_monitor(lock));
+			assert_int_equal(live_length(*state, awaited, "line_length"), 0);
+		}
+		assert_int_equal(live_received(*state, "ENTER"), requests);
+		OK(dmonitor_rwlock_close(&lock));
+		if (i / 2 != 0)
+			OK(dmonitor_rwlock_unlock(holder));
+		OK(dmonitor_rwlock_write_for(holder, 0));
+		OK(dmonitor_rwlock_unlock(holder));
+	}
+	close(event);
+	OK(dmonitor_rwlock_close(&holder));
+	OK(dmonitor_disconnect(&session));
+	OK(dmonitor_disconnect(&other));
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, live_start_tcp, live_stop)
 
 int main(void)
@@ -554,6 +723,11 @@ int main(void)
 		TEST(the_next_user_removes_what_a_crash_left),
 		TEST(closing_does_not_hide_the_death_of_a_writer),
 		TEST(the_first_users_keep_their_order),
+		TEST(a_table_does_not_wait_for_its_rows),
+		TEST(a_new_row_times_out_behind_a_reader_of_its_table),
+		TEST(a_crashed_row_writer_is_reported_and_hides_no_reader),
+		TEST(a_lost_lock_is_not_acquired_again),
+		TEST(a_suspended_writer_keeps_its_place_until_it_withdraws),
 		cmocka_unit_test_setup_teardown(a_full_server_refuses_the_lock, start_full,
 		                                live_stop),
 	};

@@ -3,6 +3,7 @@
  * server, some of which are killed. What is awaited are conditions.
  */
 #include <errno.h>
+#include <pthread.h>
 #include <sched.h>
 #include <setjmp.h>
 #include <signal.h>
@@ -11,11 +12,13 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>
+#include <sys/eventfd.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <cmocka.h>
 
+#include "monitor/dmonitor_binding.h"
 #include "monitor/dmonitor_sync.h"
 #include "monitor/test/support/live.h"
 
@@ -392,6 +395,40 @@ static void a_signal_handler_ends_asking(void **state)
 	end(&takers[1], asker);
 }
 
+static void *exit_when_awaited(void *argument)
+{
+	void **arguments = argument;
+
+	live_await_line(arguments[0], MONITOR, 1);
+	dmonitor_exit(arguments[1]);
+	return NULL;
+}
+
+/* A readable eventfd acts like a signal handler. */
+static void a_signal_does_not_cost_a_release_its_place(void **state)
+{
+	const struct dmonitor_options options = { .flags = DMONITOR_INTERRUPTIBLE };
+	dmonitor_session *session = live_connect(*state, &options);
+	dmonitor_session *other = live_connect(*state, NULL);
+	dmonitor_semaphore *semaphore = open_s(session, PERMITS);
+	void *arguments[] = { *state, live_open(other, MONITOR, 0) };
+	const int event = eventfd(1, EFD_NONBLOCK | EFD_CLOEXEC);
+	pthread_t thread;
+
+	assert_int_equal(dmonitor_semaphore_acquire(semaphore, 1), 0);
+	assert_int_equal(dmonitor_enter(arguments[1]), 0);
+	assert_int_equal(pthread_create(&thread, NULL, exit_when_awaited, arguments), 0);
+	dmonitor_interrupt_on(event);
+	assert_int_equal(dmonitor_semaphore_release(semaphore, 1), 0);
+	dmonitor_interrupt_on(-1);
+	assert_int_equal(pthread_join(thread, NULL), 0);
+	assert_int_equal(live_received(*state, "CANCEL"), 0);
+	close(event);
+	assert_int_equal(dmonitor_semaphore_close(&semaphore), 0);
+	assert_int_equal(dmonitor_disconnect(&session), 0);
+	assert_int_equal(dmonitor_disconnect(&other), 0);
+}
+
 static int use_inherited(const char *endpoint, void *argument)
 {
 	dmonitor_semaphore *semaphore = *(dmonitor_semaphore **)argument;
@@ -609,6 +646,7 @@ int main(void)
 		TEST(a_session_may_have_two_handles),
 		TEST(the_dead_do_not_pile_up),
 		TEST(a_signal_handler_ends_asking),
+		TEST(a_signal_does_not_cost_a_release_its_place),
 		TEST(a_child_has_nothing_of_its_parents),
 		TEST(what_was_not_confirmed_is_put_right),
 		TEST(a_lost_session_is_told),
