@@ -119,8 +119,9 @@ $(FUZZ_NAMES:%=fuzz-%): fuzz-%: fuzzers
 		-max_total_time=$(SECONDS) -artifact_prefix=$(B)/ $(B)/fuzz/$* $(call fuzz_corpus,$*)
 
 # The lines of wire and core that the stored corpora and the findings of `make fuzz` reach. endpoint.c,
-# socket_address.c and bytes.c do not parse what a peer sends. Without NDEBUG, utlist.h's assertions would hide lines.
-COVERED  := $(filter-out %/endpoint.c %/socket_address.c %/bytes.c,$(wildcard monitor/wire/*.c monitor/core/*.c))
+# socket_address.c and bytes.c do not parse what a peer sends, and test_parts.c gives parts.c random input. Without NDEBUG,
+# utlist.h's assertions would hide lines.
+COVERED  := $(filter-out %/endpoint.c %/socket_address.c %/bytes.c %/parts.c,$(wildcard monitor/wire/*.c monitor/core/*.c))
 COVERING := $(filter monitor/%,$(FUZZ_SRC))
 COVERAGE := clang -std=c11 -iquote . -D_GNU_SOURCE -DHASH_NONFATAL_OOM=1 -DDMONITOR_LIBFUZZER -DNDEBUG -pthread \
             -fprofile-instr-generate -fcoverage-mapping

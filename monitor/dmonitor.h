@@ -234,7 +234,8 @@ DMONITOR_API int dmonitor_enter_for(dmonitor *monitor, int64_t timeout_ms);
  * Release the monitor. The first client in the entry queue becomes the next owner. The exit message
  * also carries the caller's deferred signals and changed variables.
  *
- * Blocks   until the server confirms the exit; never with DMONITOR_ASYNC_EXIT.
+ * Blocks   until the server confirms the exit. With DMONITOR_ASYNC_EXIT never, or for at most 20 ms
+ *          if it writes several KiB of variables.
  * Errors   EPERM         the caller is not the owner
  *          ENOSPC        the changed variables would exceed a server limit; the monitor is
  *                        released, but no variable is written and no signal is delivered

@@ -28,10 +28,19 @@ void dmonitor_link_close(struct dmonitor_link **link);
 /* Hand ${text} and the values of ${variables} over: 0, or EAGAIN where that cannot be done now. */
 int dmonitor_link_send(struct dmonitor_link *link, const char *text,
                        const struct dmonitor_variable *variables);
-/* The next reply, by ${due_ns}: 0; EAGAIN, also where the connection has been made meanwhile;
- * ENOTCONN: the connection is over, and what it brought last is not to be believed; EINTR; EPROTO
- * (a reply that makes no sense); ENOMEM (it is lost). Without a ${link} the time just passes. While
- * it waits the mask of signals is ${signals}; NULL: as it is. */
+/* The same for a heartbeat, which overtakes messages that are being sent in parts. */
+int dmonitor_link_send_ahead(struct dmonitor_link *link, const char *text);
+/* The state of the messages that travel in parts; all zero without a ${link}. */
+struct dmonitor_transfer {
+	bool sending, receiving; /* parts are left to be sent, or to be received */
+	int64_t progress_ns;     /* when a part last arrived at either end; 0: never */
+};
+struct dmonitor_transfer dmonitor_link_transfer(const struct dmonitor_link *link);
+/* The next reply, by ${due_ns}: 0; EAGAIN, which comes early if the connection has been made, or if
+ * a transfer has made progress and ${due_ns} is not 0; ENOTCONN: the connection is over, and what
+ * it brought last is not to be believed; EINTR; EPROTO (a reply that makes no sense); ENOMEM (it is
+ * lost). Without a ${link} the time just passes. While it waits the mask of signals is ${signals};
+ * NULL: as it is. */
 int dmonitor_link_receive(struct dmonitor_link *link, int64_t due_ns, const sigset_t *signals,
                           struct dmonitor_reply *reply);
 /* Whether the server has greeted on it: so both ends live, and all that lies between. */
@@ -46,6 +55,9 @@ int dmonitor_link_event_fd(const struct dmonitor_link *link, short *events);
 
 /* The default of connect_timeout_ms. */
 enum { DMONITOR_CONNECT_MS = 5000 };
+
+/* The reply timeout of dmonitor_disconnect(). */
+enum { DMONITOR_GOODBYE_MS = 1000 };
 
 /* Give ${session} the ID ${given}, or a new random ID if that is NULL. */
 void dmonitor_set_process_id(dmonitor_session *session, const char *given);
@@ -223,12 +235,14 @@ struct dmonitor_kept {
  * delays. In that case the library cancels the request when the time is up. */
 struct limit {
 	enum dmonitor_action action;
-	int64_t count;  /* of the items in the request */
-	int64_t end_ns; /* INT64_MAX: the library does not cancel */
-	int64_t due_ns; /* for the reply */
-	int64_t links;  /* identifies the connection at the start of the call; 0: there was none */
-	bool keeps_place; /* the request can wait behind others, so the call may be suspended */
-	bool may_leave;   /* a WAIT need not end with the monitor */
+	int64_t count;    /* of the items in the request */
+	int64_t end_ns;   /* INT64_MAX: the library does not cancel */
+	int64_t due_ns;   /* for the reply */
+	int64_t grace_ms; /* the reply also has this time after any progress of a transfer */
+	int64_t links; /* identifies the connection at the start of the call; 0: there was none */
+	int64_t progress_ns; /* the session's, at the start of the call */
+	bool keeps_place;    /* the request can wait behind others, so the call may be suspended */
+	bool may_leave;      /* a WAIT need not end with the monitor */
 	bool cancelled;
 	bool interrupted; /* before the request was sent, or while the call was suspended */
 };
@@ -262,6 +276,8 @@ struct dmonitor_session {
 	int64_t deadline_ns;    /* see dmonitor_set_deadline() */
 	int64_t slice_ms;       /* see dmonitor_suspend_after() */
 	struct dmonitor_suspension suspension;
+	int64_t progress_ns;       /* the last progress that extends reply timeouts; 0: none */
+	void (*on_progress)(void); /* see dmonitor_on_progress() */
 	const struct dmonitor_discipline *discipline;
 	char *endpoint;
 	struct dmonitor_address *where;

@@ -8,6 +8,7 @@
 
 #include "monitor/base/clock.h"
 #include "client_spare.h"
+#include "supervision.h"
 
 int64_t dmonitor_lease_now_ns(const dmonitor_session *session)
 {
@@ -39,21 +40,41 @@ int64_t dmonitor_look_ns(const dmonitor_session *session)
 	return dmonitor_clock_now_ns() + left_ns;
 }
 
+static bool is_transferring(const dmonitor_session *session)
+{
+	const struct dmonitor_transfer transfer = dmonitor_link_transfer(session->link);
+
+	return (transfer.sending || transfer.receiving) && !session->conversation.lost;
+}
+
+/* Each acknowledgement lets a transfer continue, and libzmq does not wake the keeper for it. */
+#define TRANSFER_LOOK_NS (5 * DMONITOR_NS_PER_MS)
+
 int64_t dmonitor_next_look_ns(const dmonitor_session *session)
 {
-	return lesser(dmonitor_look_ns(session), dmonitor_loans_look_ns(session));
+	const int64_t look_ns = lesser(dmonitor_look_ns(session), dmonitor_loans_look_ns(session));
+
+	return is_transferring(session)
+	           ? lesser(look_ns, dmonitor_clock_now_ns() + TRANSFER_LOOK_NS)
+	           : look_ns;
 }
 
 bool dmonitor_needs_listener(const dmonitor_session *session)
 {
 	return dmonitor_conversation_listens(&session->conversation) ||
-	       dmonitor_loans_await_recall(session);
+	       dmonitor_loans_await_recall(session) || is_transferring(session);
+}
+
+static bool has_carried_parts(const dmonitor_session *session)
+{
+	return dmonitor_link_transfer(session->link).progress_ns != 0;
 }
 
 /* Where nobody has welcomed us, it is the next endpoint's turn. Before the first welcome, a session
  * that HELLO has created on the server is useless and should end. */
 static void close_link(dmonitor_session *session, int64_t now_ns)
 {
+	session->conversation.restarts += has_carried_parts(session);
 	dmonitor_drop_link(session, &session->link);
 	if (session->conversation.session[0] == '\0')
 		dmonitor_close_earlier_links(session);
@@ -99,6 +120,7 @@ static void attend_spare(dmonitor_session *session, int64_t now_ns)
 	}
 	if (!dmonitor_spare_greets(session, now_ns, SPARE_NS))
 		return;
+	session->conversation.restarts += has_carried_parts(session);
 	session->link = session->spare;
 	session->spare = first;
 	dmonitor_conversation_link_moved(&session->conversation, now_ns);
@@ -131,6 +153,18 @@ static bool prepare_to_send(dmonitor_session *session)
 	return true;
 }
 
+static int send_next(dmonitor_session *session, const char *text)
+{
+	struct dmonitor_conversation *conversation = &session->conversation;
+
+	if (!dmonitor_conversation_beats(conversation))
+		return dmonitor_link_send(session->link, text,
+		                          dmonitor_conversation_values(conversation));
+	if (dmonitor_link_transfer(session->link).sending)
+		dmonitor_conversation_overtaken(conversation);
+	return dmonitor_link_send_ahead(session->link, text);
+}
+
 void dmonitor_attend(dmonitor_session *session)
 {
 	struct dmonitor_conversation *conversation = &session->conversation;
@@ -150,8 +184,7 @@ void dmonitor_attend(dmonitor_session *session)
 	attend_spare(session, now_ns);
 	while (prepare_to_send(session) &&
 	       (text = dmonitor_conversation_next(conversation, now_ns)) != NULL &&
-	       dmonitor_link_send(session->link, text,
-	                          dmonitor_conversation_values(conversation)) == 0)
+	       send_next(session, text) == 0)
 		dmonitor_conversation_sent(conversation, now_ns);
 }
 
@@ -183,8 +216,14 @@ static void hear(dmonitor_session *session, struct dmonitor_reply *reply)
 {
 	const bool greeting = session->conversation.linked == DMONITOR_GREETING;
 	const int64_t confirmed_ns = session->conversation.confirmed_ns;
-	const enum dmonitor_heard heard = dmonitor_conversation_hear(&session->conversation, reply);
+	enum dmonitor_heard heard;
 
+	if (session->conversation.progress_ns > confirmed_ns)
+		dmonitor_conversation_delayed(&session->conversation, reply,
+		                              dmonitor_lease_now_ns(session));
+	if (dmonitor_link_transfer(session->link).receiving)
+		dmonitor_conversation_overtaken(&session->conversation);
+	heard = dmonitor_conversation_hear(&session->conversation, reply);
 	if (greeting && session->conversation.linked == DMONITOR_LINKED)
 		dmonitor_close_earlier_links(session);
 	if (session->conversation.confirmed_ns != confirmed_ns)
@@ -197,14 +236,42 @@ static void hear(dmonitor_session *session, struct dmonitor_reply *reply)
 		dmonitor_loan_recalled(session, reply);
 }
 
+/* A timed call must end even if every connection breaks in mid-transfer. */
+enum { RESTARTS_MAX = 3 };
+
+static void note_progress(dmonitor_session *session, int64_t at_ns)
+{
+	const int64_t age_ns = dmonitor_clock_now_ns() - at_ns;
+
+	dmonitor_conversation_progress(&session->conversation,
+	                               dmonitor_lease_now_ns(session) - age_ns);
+	if (session->conversation.restarts > RESTARTS_MAX)
+		return;
+	session->progress_ns = at_ns;
+	if (session->on_progress != NULL)
+		session->on_progress();
+}
+
+void dmonitor_on_progress(dmonitor_session *session, void (*callback)(void))
+{
+	if (dmonitor_session_begin(session) != 0)
+		return;
+	session->on_progress = callback;
+	dmonitor_session_end(session);
+}
+
 /* Receive by ${due_ns} and see what that means for the session; as dmonitor_link_receive(). */
 static int receive(dmonitor_session *session, int64_t due_ns)
 {
 	struct dmonitor_reply reply;
 	/* dmonitor_hear_all() cannot report an interruption, so it must not consume one. */
 	const sigset_t *signals = due_ns == 0 ? NULL : session->let_in;
+	const int64_t before_ns = dmonitor_link_transfer(session->link).progress_ns;
 	const int result = dmonitor_link_receive(session->link, due_ns, signals, &reply);
+	const int64_t progress_ns = dmonitor_link_transfer(session->link).progress_ns;
 
+	if (progress_ns != before_ns)
+		note_progress(session, progress_ns);
 	if (result == 0) {
 		hear(session, &reply);
 		dmonitor_reply_fini(&reply);

@@ -2,27 +2,82 @@
 #include "client_await.h"
 
 #include <errno.h>
+#include <sys/param.h>
 
 #include "monitor/base/clock.h"
 #include "monitor/wire/wire_actions.h"
 
-/* Hear on until ${due_ns}: 0; ETIMEDOUT then; EINTR: a signal handler ends the call. */
-static int hear_on(dmonitor_session *session, int64_t due_ns)
+/* ${due_ns}, or ${grace_ms} after the last progress of a transfer if that is later. */
+static int64_t extended_ns(const dmonitor_session *session, int64_t due_ns, int64_t grace_ms)
 {
-	const int result = dmonitor_hear_next(session, due_ns);
+	return session->progress_ns == 0 || grace_ms == 0
+	           ? due_ns
+	           : MAX(due_ns, dmonitor_due_ns(session->progress_ns, grace_ms));
+}
+
+/* Receive once: 0; ETIMEDOUT at the extended ${due_ns}; EINPROGRESS at an earlier ${pause_ns};
+ * EINTR: a signal handler ends the call. */
+static int hear_on(dmonitor_session *session, int64_t due_ns, int64_t grace_ms, int64_t pause_ns)
+{
+	const int64_t until_ns = extended_ns(session, due_ns, grace_ms);
+	const int result = dmonitor_hear_next(session, MIN(until_ns, pause_ns));
+	int64_t now_ns;
 
 	if (result != 0 && (result != EINTR || session->let_in != NULL))
 		return result;
-	return dmonitor_clock_now_ns() >= due_ns ? ETIMEDOUT : 0;
+	now_ns = dmonitor_clock_now_ns();
+	if (now_ns >= extended_ns(session, due_ns, grace_ms))
+		return ETIMEDOUT;
+	return now_ns >= pause_ns ? EINPROGRESS : 0;
 }
 
-int dmonitor_await(dmonitor_session *session, int64_t due_ns)
+/* If the lease has lapsed behind a transfer, the reply may grant what the server has already taken
+ * back. It counts only once a heartbeat has confirmed the session: 0 or ESTALE. */
+static int await_confirmation(dmonitor_session *session)
+{
+	struct dmonitor_conversation *conversation = &session->conversation;
+
+	while (conversation->flowing_ns > conversation->confirmed_ns) {
+		const int64_t now_ns = dmonitor_lease_now_ns(session);
+
+		if (dmonitor_conversation_lost(conversation, now_ns))
+			return ESTALE;
+		if (!dmonitor_conversation_lags(conversation, now_ns))
+			break;
+		(void)dmonitor_hear_next(session, INT64_MAX);
+	}
+	return 0;
+}
+
+static int await_until(dmonitor_session *session, int64_t due_ns, int64_t grace_ms,
+                       int64_t pause_ns)
 {
 	int result = 0;
 
 	while (result == 0 && !session->conversation.answered)
-		result = hear_on(session, due_ns);
-	return session->conversation.answered && result != ESTALE ? 0 : result;
+		result = hear_on(session, due_ns, grace_ms, pause_ns);
+	return session->conversation.answered && result != ESTALE ? await_confirmation(session)
+	                                                          : result;
+}
+
+int dmonitor_await(dmonitor_session *session, int64_t due_ns, int64_t grace_ms)
+{
+	return await_until(session, due_ns, grace_ms, INT64_MAX);
+}
+
+/* On a fast network this hands the whole request to the kernel, which delivers it even if the
+ * process exits next. */
+void dmonitor_await_sent(dmonitor_session *session)
+{
+	enum { PATIENCE_MS = 20 };
+
+	if (!dmonitor_link_transfer(session->link).sending)
+		return;
+	const int64_t due_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), PATIENCE_MS);
+
+	while (dmonitor_link_transfer(session->link).sending &&
+	       hear_on(session, due_ns, 0, INT64_MAX) == 0)
+		continue;
 }
 
 static int64_t current_link(const dmonitor_session *session)
@@ -38,7 +93,9 @@ struct limit dmonitor_limit_of(const dmonitor_session *session,
 		               .count = request->queue.count,
 		               .end_ns = INT64_MAX,
 		               .due_ns = INT64_MAX,
+		               .grace_ms = grace_ms,
 		               .links = current_link(session),
+		               .progress_ns = session->progress_ns,
 		               .keeps_place = timeout_ms != 0 &&
 		                              dmonitor_action_has(request->action, ACTION_WAITS) };
 
@@ -53,46 +110,61 @@ struct limit dmonitor_limit_of(const dmonitor_session *session,
 
 /* Like dmonitor_await(), but a call that can be suspended gets EINPROGRESS instead of EINTR, and
  * at the end of its slice. */
-static int await_slice(dmonitor_session *session, const struct limit *limit, int64_t due_ns)
+static int await_slice(dmonitor_session *session, const struct limit *limit, int64_t due_ns,
+                       int64_t grace_ms)
 {
 	if (session->slice_ms <= 0 || !limit->keeps_place)
-		return dmonitor_await(session, due_ns);
-	const int64_t end_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), session->slice_ms);
-	const int result = dmonitor_await(session, end_ns < due_ns ? end_ns : due_ns);
+		return dmonitor_await(session, due_ns, grace_ms);
+	const int result = await_until(session, due_ns, grace_ms,
+	                               dmonitor_due_ns(dmonitor_clock_now_ns(), session->slice_ms));
 
-	return result == EINTR || (result == ETIMEDOUT && end_ns < due_ns) ? EINPROGRESS : result;
+	return result == EINTR ? EINPROGRESS : result;
+}
+
+/* Whether a reconnect or a transfer may have made the server's timer for the request late. */
+static bool is_delayed(const dmonitor_session *session, const struct limit *limit)
+{
+	return limit->links == 0 || limit->links != current_link(session) ||
+	       limit->progress_ns != session->progress_ns ||
+	       dmonitor_link_transfer(session->link).sending;
 }
 
 int dmonitor_await_or_cancel(dmonitor_session *session, struct limit *limit, int64_t grace_ms)
 {
-	int64_t due_ns = limit->end_ns < limit->due_ns ? limit->end_ns : limit->due_ns;
-	int result = limit->interrupted ? EINTR : await_slice(session, limit, due_ns);
+	int64_t due_ns;
+	int result = limit->interrupted ? EINTR : ETIMEDOUT;
 
-	if (result == ETIMEDOUT) {
-		limit->cancelled = limit->end_ns != INT64_MAX &&
-		                   (limit->links == 0 || limit->links != current_link(session));
+	if (result == ETIMEDOUT && limit->end_ns != INT64_MAX && !limit->cancelled) {
+		result = await_slice(session, limit, limit->end_ns, 0);
+		limit->cancelled = result == ETIMEDOUT && is_delayed(session, limit);
 		if (limit->cancelled)
 			dmonitor_conversation_cancel(&session->conversation);
-		result = await_slice(session, limit, limit->due_ns);
+		/* The call may have been suspended for all of its grace. */
+		if (limit->cancelled && session->slice_ms > 0)
+			limit->due_ns = MAX(limit->due_ns, dmonitor_due_ns(dmonitor_clock_now_ns(),
+			                                                   limit->grace_ms));
 	}
+	if (result == ETIMEDOUT)
+		result = await_slice(session, limit, limit->due_ns, limit->grace_ms);
 	if (result != EINTR)
 		return result;
 	if (!session->conversation.answered)
 		dmonitor_conversation_cancel(&session->conversation);
+	/* An interrupted call does not wait for a transfer. */
 	due_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), grace_ms);
 	do
-		result = dmonitor_await(session, due_ns);
+		result = dmonitor_await(session, due_ns, 0);
 	while (result == EINTR);
 	return result == ETIMEDOUT ? EINTR : result;
 }
 
-int dmonitor_settle(dmonitor_session *session, int64_t due_ns)
+int dmonitor_settle(dmonitor_session *session, int64_t due_ns, int64_t grace_ms)
 {
 	int result =
 	    session->discipline->lost(session) ? ESTALE : dmonitor_check_not_suspended(session);
 
 	while (result == 0 && !dmonitor_conversation_settled(&session->conversation))
-		result = hear_on(session, due_ns);
+		result = hear_on(session, due_ns, grace_ms, INT64_MAX);
 	return result;
 }
 
@@ -113,6 +185,6 @@ int dmonitor_await_link(dmonitor_session *session, int64_t due_ns)
 	int result = 0;
 
 	while (result == 0 && current_link(session) == 0)
-		result = hear_on(session, due_ns);
+		result = hear_on(session, due_ns, 0, INT64_MAX);
 	return result;
 }

@@ -11,13 +11,16 @@ struct limit dmonitor_limit_of(const dmonitor_session *session,
 /* Send ${request} as soon as possible: 0, ESTALE or ENOMEM. */
 int dmonitor_say(dmonitor_session *session, struct dmonitor_request *request);
 
-/* The following functions return 0, ESTALE, ETIMEDOUT at ${due_ns}, or EINTR. */
+/* The following functions return 0, ESTALE, ETIMEDOUT at ${due_ns}, or EINTR. While a long message
+ * is in transit, they time out no earlier than ${grace_ms} after its last progress. */
 
 /* Wait until an abandoned request is resolved. No reply in the sequence can be awaited before. */
-int dmonitor_settle(dmonitor_session *session, int64_t due_ns);
+int dmonitor_settle(dmonitor_session *session, int64_t due_ns, int64_t grace_ms);
 /* Wait until the session is connected. */
 int dmonitor_await_link(dmonitor_session *session, int64_t due_ns);
-int dmonitor_await(dmonitor_session *session, int64_t due_ns);
+int dmonitor_await(dmonitor_session *session, int64_t due_ns, int64_t grace_ms);
+/* Give the link a moment to send a long request whose reply is not awaited. */
+void dmonitor_await_sent(dmonitor_session *session);
 /* Wait for the reply to a request that a signal handler or ${limit} can cancel. After a handler,
  * the reply has ${grace_ms}. EINPROGRESS: the caller must call dmonitor_suspend(). */
 int dmonitor_await_or_cancel(dmonitor_session *session, struct limit *limit, int64_t grace_ms);

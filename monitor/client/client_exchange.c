@@ -3,16 +3,18 @@
 
 #include <errno.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "monitor/base/clock.h"
+#include "monitor/wire/parts.h"
 #include "client_spare.h"
 
 /* How long a reply may take before it is taken for lost. */
-#define REPLY_MS 5000
+#define REPLY_NS (5 * DMONITOR_NS_PER_S)
 
 static int64_t reply_due_ns(void)
 {
-	return dmonitor_clock_now_ns() + REPLY_MS * DMONITOR_NS_PER_MS;
+	return dmonitor_clock_now_ns() + REPLY_NS;
 }
 
 /* After a lost reply: a new connection, on which no late reply can be taken for another; to the
@@ -109,6 +111,14 @@ static int send_by(dmonitor_session *session, const char *text,
 	return 0;
 }
 
+/* ${due_ns}, or ${span_ns} after the last progress of a transfer if that is later. */
+static int64_t extended_ns(const dmonitor_session *session, int64_t due_ns, int64_t span_ns)
+{
+	const int64_t progress_ns = dmonitor_link_transfer(session->link).progress_ns;
+
+	return progress_ns == 0 ? due_ns : MAX(due_ns, progress_ns + span_ns);
+}
+
 /* Send ${text} and values and take the reply to it, by ${due_ns}: 0; EAGAIN, ENOTCONN or
  * ECONNRESET, where there was none; EINTR as before; EPROTO, ENOMEM. */
 static int say(dmonitor_session *session, const char *text,
@@ -123,12 +133,38 @@ static int say(dmonitor_session *session, const char *text,
 	if (result != 0)
 		return result;
 	do
-		result = receive_or_move(session, turn_ns, due_ns, reply);
-	while ((result == EINTR && !gives_up(session)) ||
-	       (result == EAGAIN && dmonitor_clock_now_ns() < due_ns));
+		result = receive_or_move(session, extended_ns(session, turn_ns, TURN_NS),
+		                         extended_ns(session, due_ns, REPLY_NS), reply);
+	while (
+	    (result == EINTR && !gives_up(session)) ||
+	    (result == EAGAIN && dmonitor_clock_now_ns() < extended_ns(session, due_ns, REPLY_NS)));
 	dmonitor_spare_close(session);
 	session->replied |= result == 0;
 	return result;
+}
+
+/* Only a reply shows whether the server accepts parts. On a new connection, a request with values
+ * therefore follows a short one, which also ends the reconnect grace period. As say(). */
+static int introduce(dmonitor_session *session, const struct dmonitor_request *request,
+                     int64_t due_ns)
+{
+	const struct dmonitor_request check = { .action = DMONITOR_ACTION_CHECK_GRANT,
+		                                .process_id = request->process_id,
+		                                .monitor_name = request->monitor_name,
+		                                .timeout_ms = -1 };
+	struct dmonitor_reply reply;
+	char *text;
+	int result;
+
+	if (dmonitor_message_bytes("", request->changes) <= WHOLE_BYTES ||
+	    (session->replied && dmonitor_link_is_open(session->link)))
+		return 0;
+	text = dmonitor_request_encode(&check);
+	result = text == NULL ? ENOMEM : say(session, text, NULL, DMONITOR_AGAIN, due_ns, &reply);
+	free(text);
+	if (result == 0)
+		dmonitor_reply_fini(&reply);
+	return result == ENOMEM ? 0 : result;
 }
 
 /* Whether ${request} was too long to be read now: then nothing of it is repeated. */
@@ -169,7 +205,9 @@ int dmonitor_ask(dmonitor_session *session, const struct dmonitor_request *reque
 		return ENOMEM;
 	*cut = false;
 	do {
-		result = say(session, text, request->changes, repeatable, due_ns, reply);
+		result = introduce(session, request, due_ns);
+		if (result == 0)
+			result = say(session, text, request->changes, repeatable, due_ns, reply);
 		if (result == ENOTCONN)
 			reconnect(session);
 		else if (result == ECONNRESET)

@@ -2,8 +2,10 @@
 #include "client_link.h"
 
 #include <errno.h>
+#include <stdlib.h>
 
 #include "monitor/base/clock.h"
+#include "monitor/wire/zmtp.h"
 
 int dmonitor_link_open(struct dmonitor_address *where, unsigned session_flags,
                        struct dmonitor_link **link)
@@ -20,15 +22,159 @@ int dmonitor_link_open(struct dmonitor_address *where, unsigned session_flags,
 
 void dmonitor_link_close(struct dmonitor_link **link)
 {
-	if (*link != NULL)
-		(*link)->way->close(*link);
+	if (*link == NULL)
+		return;
+	dmonitor_parts_fini(&(*link)->parts);
+	free((*link)->frames);
+	(*link)->way->close(*link);
 	*link = NULL;
+}
+
+/* ----- Sending ----- */
+
+static void flush(struct dmonitor_link *link)
+{
+	if (link->way->flush != NULL)
+		link->way->flush(link);
+}
+
+/* Send the parts and the acknowledgement that are due. */
+static void send_parts(struct dmonitor_link *link)
+{
+	const int64_t now_ns = dmonitor_clock_now_ns();
+	struct dmonitor_part part;
+
+	while (!link->broken && dmonitor_parts_next(&link->parts, now_ns, &part))
+		link->broken = link->way->send(link, part.text, part.values) != 0;
+	flush(link);
 }
 
 int dmonitor_link_send(struct dmonitor_link *link, const char *text,
                        const struct dmonitor_variable *variables)
 {
-	return link->way->send(link, text, variables);
+	char offer[OFFER_BYTES];
+	const bool offers = !link->offered && dmonitor_parts_offer(text, offer, sizeof(offer));
+
+	if (link->broken)
+		return EAGAIN;
+	if (dmonitor_parts_needed(&link->parts, dmonitor_message_bytes(text, variables))) {
+		if (!dmonitor_link_is_open(link) ||
+		    !dmonitor_parts_queue(&link->parts, text, variables, dmonitor_clock_now_ns()))
+			return EAGAIN;
+		send_parts(link);
+		return 0;
+	}
+	if (link->way->send(link, offers ? offer : text, variables) != 0)
+		return EAGAIN;
+	link->offered |= offers;
+	flush(link);
+	return 0;
+}
+
+int dmonitor_link_send_ahead(struct dmonitor_link *link, const char *text)
+{
+	struct dmonitor_part mark;
+	int result;
+
+	if (link->parts.sender.messages == 0)
+		return dmonitor_link_send(link, text, NULL);
+	dmonitor_parts_mark(&link->parts, &mark);
+	result = link->way->send(link, mark.text, mark.values);
+	if (result == 0)
+		result = link->way->send(link, text, NULL);
+	flush(link);
+	return result;
+}
+
+struct dmonitor_transfer dmonitor_link_transfer(const struct dmonitor_link *link)
+{
+	if (link == NULL)
+		return (struct dmonitor_transfer){ .progress_ns = 0 };
+	return (struct dmonitor_transfer){ .sending = link->parts.sender.messages > 0,
+		                           .receiving = link->parts.receiver.incomplete,
+		                           .progress_ns = link->parts.progress_ns };
+}
+
+/* ----- Receiving ----- */
+
+/* Find the frames of a complete message, and their ${count}: 0, ENOMEM, or EPROTO unless there are
+ * a delimiter and an envelope. */
+static int split(struct dmonitor_link *link, const unsigned char *bytes, size_t size_bytes,
+                 size_t *count)
+{
+	for (size_t at = 0; at < size_bytes;) {
+		const struct zmtp_piece piece =
+		    zmtp_cut(bytes + at, size_bytes - at, true, DMONITOR_FRAME_BYTES);
+
+		at += piece.length;
+		if (piece.kind != ZMTP_FRAME)
+			continue;
+		if (*count == link->frame_room) {
+			const size_t room = link->frame_room * 2 + 8;
+			struct dmonitor_frame *grown = realloc(link->frames, room * sizeof(*grown));
+
+			if (grown == NULL)
+				return ENOMEM;
+			link->frames = grown;
+			link->frame_room = room;
+		}
+		link->frames[(*count)++] = (struct dmonitor_frame){ piece.body, piece.body_bytes };
+	}
+	return *count < 2 ? EPROTO : 0;
+}
+
+static int decode_reply(struct dmonitor_link *link, struct dmonitor_frame envelope,
+                        const struct dmonitor_frame *values, size_t count,
+                        struct dmonitor_reply *reply)
+{
+	link->parts.useless = 0;
+	if (!link->parts.enabled)
+		link->parts.enabled = dmonitor_parts_offered(envelope);
+	return dmonitor_reply_decode(envelope.bytes, envelope.size_bytes, values, count, reply);
+}
+
+static int decode_assembled(struct dmonitor_link *link, struct dmonitor_reply *reply)
+{
+	const struct dmonitor_bytes *message = &link->parts.receiver.message;
+	size_t count = 0;
+	const int result = split(link, message->bytes, message->end, &count);
+
+	return result != 0
+	           ? result
+	           : decode_reply(link, link->frames[1], link->frames + 2, count - 2, reply);
+}
+
+int dmonitor_link_decode(struct dmonitor_link *link, struct dmonitor_frame envelope,
+                         const struct dmonitor_frame *values, size_t count,
+                         struct dmonitor_reply *reply)
+{
+	switch (dmonitor_parts_concern(envelope)
+	            ? dmonitor_parts_take(&link->parts, envelope, values, count,
+	                                  dmonitor_clock_now_ns())
+	            : PARTS_OTHER) {
+	case PARTS_OTHER:
+		return decode_reply(link, envelope, values, count, reply);
+	case PARTS_COMPLETE:
+		return decode_assembled(link, reply);
+	case PARTS_NO_MEMORY:
+		return ENOMEM;
+	case PARTS_BROKEN:
+		link->broken = true;
+		return EINPROGRESS;
+	default:
+		return EINPROGRESS;
+	}
+}
+
+int dmonitor_link_decode_frames(struct dmonitor_link *link, const unsigned char *bytes,
+                                size_t size_bytes, struct dmonitor_reply *reply)
+{
+	size_t count = 0;
+	const int result = split(link, bytes, size_bytes, &count);
+
+	return result != 0 ? result
+	                   : dmonitor_link_decode(link, link->frames[1], link->frames + 2,
+	                                          count - 2, reply);
 }
 
 int dmonitor_link_receive(struct dmonitor_link *link, int64_t due_ns, const sigset_t *signals,
@@ -38,11 +184,19 @@ int dmonitor_link_receive(struct dmonitor_link *link, int64_t due_ns, const sigs
 
 	if (link == NULL)
 		return dmonitor_poll_until(NULL, 0, due_ns, signals) < 0 ? EINTR : EAGAIN;
-	dmonitor_spin_begin(&link->spin, due_ns, link->way->has_input, link);
-	result = link->way->receive(link, due_ns, signals, reply);
-	dmonitor_spin_end(&link->spin);
-	return result;
+	do {
+		if (link->broken)
+			return ENOTCONN;
+		dmonitor_spin_begin(&link->spin, due_ns, link->way->has_input, link);
+		result = link->way->receive(link, due_ns, signals, reply);
+		dmonitor_spin_end(&link->spin);
+		if (link->parts.receiver.ack_due || link->parts.sender.messages > 0)
+			send_parts(link);
+	} while (result == EINPROGRESS && due_ns == 0);
+	return result == EINPROGRESS ? EAGAIN : result;
 }
+
+/* ----- The connection ----- */
 
 bool dmonitor_link_is_open(const struct dmonitor_link *link)
 {

@@ -10,6 +10,7 @@
 
 #include "monitor/base/clock.h"
 #include "monitor/base/spin.h"
+#include "monitor/wire/parts.h"
 #include "client.h"
 
 /* Each as its function in client.h. */
@@ -18,6 +19,9 @@ struct dmonitor_way {
 	void (*close)(struct dmonitor_link *link);
 	int (*send)(struct dmonitor_link *link, const char *text,
 	            const struct dmonitor_variable *variables);
+	/* Write what send has collected. NULL: send does that itself. */
+	void (*flush)(struct dmonitor_link *link);
+	/* Also returns the EINPROGRESS of dmonitor_link_decode(). */
 	int (*receive)(struct dmonitor_link *link, int64_t due_ns, const sigset_t *signals,
 	               struct dmonitor_reply *reply);
 	bool (*is_open)(const struct dmonitor_link *link);
@@ -35,7 +39,21 @@ extern const struct dmonitor_way dmonitor_way_zeromq; /* client_link_zeromq.c */
 struct dmonitor_link {
 	const struct dmonitor_way *way;
 	struct dmonitor_spin spin;
+	struct dmonitor_parts parts;
+	bool offered;                  /* a request has carried DMONITOR_PARTS_OFFER */
+	bool broken;                   /* a part was lost, so the connection is useless */
+	struct dmonitor_frame *frames; /* space for dmonitor_link_decode_frames() */
+	size_t frame_room;
 };
+
+/* Decode a received message with ${count} ${values}: 0, EPROTO, ENOMEM, or EINPROGRESS if it is a
+ * part or an acknowledgement that completes no reply. */
+int dmonitor_link_decode(struct dmonitor_link *link, struct dmonitor_frame envelope,
+                         const struct dmonitor_frame *values, size_t count,
+                         struct dmonitor_reply *reply);
+/* The same for the ZMTP frames of one complete message. */
+int dmonitor_link_decode_frames(struct dmonitor_link *link, const unsigned char *bytes,
+                                size_t size_bytes, struct dmonitor_reply *reply);
 
 /* A reply is not to be believed if the connection that brought it has ended so long ago that the
  * session may have ended too, and this process stood still meanwhile. */

@@ -41,13 +41,11 @@ struct plain {
 	int64_t alive_ns;   /* when it was last known not to be */
 	int64_t expires_ns; /* the last thing received was a PING that lives until then; or 0 */
 	struct dmonitor_bytes in, out;
-	size_t scanned;                /* bytes of a reply that is not complete */
-	struct dmonitor_frame *values; /* of the reply that is being taken */
-	size_t value_room;
+	size_t scanned; /* bytes of a reply that is not complete */
 };
 
-/* Read at a time. */
-enum { READ_BYTES = 4096 };
+/* Read at a time; and while parts are arriving. */
+enum { READ_BYTES = 4096, PARTS_READ_BYTES = 128 << 10 };
 
 /* How long recv(2) itself waits. */
 enum { WAIT_S = 1 };
@@ -173,7 +171,6 @@ static void close_plain(struct dmonitor_link *link)
 	dmonitor_socket_close(&plain->dial.socket);
 	dmonitor_bytes_forget(&plain->in);
 	dmonitor_bytes_forget(&plain->out);
-	free(plain->values);
 	free(plain);
 }
 
@@ -214,37 +211,23 @@ static void write_out(struct plain *plain)
 	}
 }
 
-static void put_frame(struct plain *plain, const void *bytes, size_t size_bytes, bool more)
-{
-	unsigned char head[ZMTP_HEAD_BYTES];
-
-	dmonitor_bytes_put(&plain->out, head, zmtp_write_head(head, size_bytes, more));
-	dmonitor_bytes_put(&plain->out, bytes, size_bytes);
-}
-
 static int send_plain(struct dmonitor_link *link, const char *text,
                       const struct dmonitor_variable *variables)
 {
 	struct plain *plain = (struct plain *)link;
-	const struct dmonitor_variable *value = dmonitor_variable_set(variables);
-	size_t size_bytes = 2 * ZMTP_HEAD_BYTES + strlen(text);
+	unsigned char delimiter[ZMTP_HEAD_BYTES];
 
-	for (const struct dmonitor_variable *at = value; at != NULL;
-	     at = dmonitor_variable_set(at->next))
-		size_bytes += ZMTP_HEAD_BYTES + at->size_bytes;
 	if (plain->phase != OPEN || plain->ended ||
-	    !dmonitor_bytes_make_room(&plain->out, size_bytes))
+	    !dmonitor_bytes_make_room(&plain->out, dmonitor_message_bytes(text, variables)))
 		return EAGAIN;
-	put_frame(plain, NULL, 0, true);
-	put_frame(plain, text, strlen(text), value != NULL);
-	while (value != NULL) {
-		const struct dmonitor_variable *next = dmonitor_variable_set(value->next);
-
-		put_frame(plain, value->bytes, value->size_bytes, next != NULL);
-		value = next;
-	}
-	write_out(plain);
+	dmonitor_bytes_put(&plain->out, delimiter, zmtp_write_head(delimiter, 0, true));
+	dmonitor_message_put(&plain->out, text, variables);
 	return 0;
+}
+
+static void flush(struct dmonitor_link *link)
+{
+	write_out((struct plain *)link);
 }
 
 /* ----- Receiving ----- */
@@ -254,6 +237,8 @@ static bool read_in(struct plain *plain, int flags)
 {
 	ssize_t length;
 
+	if (plain->link.parts.receiver.incomplete)
+		(void)dmonitor_bytes_make_room(&plain->in, PARTS_READ_BYTES);
 	if (!dmonitor_bytes_make_room(&plain->in, READ_BYTES)) {
 		plain->ended = true; /* what is lost is said again on the next connection */
 		return true;
@@ -308,52 +293,7 @@ static bool obey(struct plain *plain, const struct zmtp_piece *piece)
 	}
 }
 
-/* Room for one more value; false: out of memory. */
-static bool make_value_room(struct plain *plain, size_t count)
-{
-	const size_t room = plain->value_room * 2 + 4;
-	struct dmonitor_frame *grown;
-
-	if (count < plain->value_room)
-		return true;
-	grown = realloc(plain->values, room * sizeof(*grown));
-	if (grown == NULL)
-		return false;
-	plain->values = grown;
-	plain->value_room = room;
-	return true;
-}
-
-/* The reply whose frames are the ${size_bytes} from ${bytes} on: an empty one, the envelope,
- * values. 0, EPROTO, ENOMEM. */
-static int decode(struct plain *plain, const unsigned char *bytes, size_t size_bytes,
-                  struct dmonitor_reply *reply)
-{
-	struct dmonitor_frame envelope = { .size_bytes = 0 };
-	size_t frames = 0;
-
-	for (size_t at = 0; at < size_bytes;) {
-		const struct zmtp_piece piece =
-		    zmtp_cut(bytes + at, size_bytes - at, true, DMONITOR_FRAME_BYTES);
-
-		at += piece.length;
-		if (piece.kind != ZMTP_FRAME)
-			continue;
-		if (frames == 1)
-			envelope = (struct dmonitor_frame){ piece.body, piece.body_bytes };
-		else if (frames > 1 && !make_value_room(plain, frames - 2))
-			return ENOMEM;
-		else if (frames > 1)
-			plain->values[frames - 2] =
-			    (struct dmonitor_frame){ piece.body, piece.body_bytes };
-		frames++;
-	}
-	return frames < 2 ? EPROTO
-	                  : dmonitor_reply_decode(envelope.bytes, envelope.size_bytes,
-	                                          plain->values, frames - 2, reply);
-}
-
-/* The next reply of what has been read: 0, EAGAIN, EPROTO, ENOMEM. */
+/* The next reply of what has been read: EAGAIN, or as dmonitor_link_decode(). */
 static int take_reply(struct plain *plain, struct dmonitor_reply *reply)
 {
 	for (;;) {
@@ -381,7 +321,9 @@ static int take_reply(struct plain *plain, struct dmonitor_reply *reply)
 		if (piece.kind != ZMTP_FRAME && plain->scanned > piece.length)
 			continue; /* between the frames of a reply */
 		result =
-		    piece.kind == ZMTP_FRAME ? decode(plain, bytes, plain->scanned, reply) : EAGAIN;
+		    piece.kind == ZMTP_FRAME
+		        ? dmonitor_link_decode_frames(&plain->link, bytes, plain->scanned, reply)
+		        : EAGAIN;
 		plain->in.at += plain->scanned;
 		plain->scanned = 0;
 		if (piece.kind == ZMTP_FRAME)
@@ -524,6 +466,7 @@ static int receive(struct dmonitor_link *link, int64_t due_ns, const sigset_t *s
 const struct dmonitor_way dmonitor_way_plain = { .open = open_plain,
 	                                         .close = close_plain,
 	                                         .send = send_plain,
+	                                         .flush = flush,
 	                                         .receive = receive,
 	                                         .is_open = is_open,
 	                                         .has_ended = has_ended,

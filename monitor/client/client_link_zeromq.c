@@ -303,7 +303,7 @@ static int take_values(struct zeromq *zeromq, bool more, size_t *count)
 	return result;
 }
 
-/* The next reply that is there: 0, EAGAIN, EPROTO, ENOMEM. */
+/* The next reply that is there: EAGAIN, or as dmonitor_link_decode(). */
 static int take_reply(struct zeromq *zeromq, struct dmonitor_reply *reply)
 {
 	zmq_msg_t delimiter, envelope;
@@ -327,8 +327,10 @@ static int take_reply(struct zeromq *zeromq, struct dmonitor_reply *reply)
 		zeromq->frames[i] = (struct dmonitor_frame){ zmq_msg_data(&zeromq->values[i]),
 			                                     zmq_msg_size(&zeromq->values[i]) };
 	if (result == 0)
-		result = dmonitor_reply_decode(zmq_msg_data(&envelope), zmq_msg_size(&envelope),
-		                               zeromq->frames, count, reply);
+		result = dmonitor_link_decode(
+		    &zeromq->link,
+		    (struct dmonitor_frame){ zmq_msg_data(&envelope), zmq_msg_size(&envelope) },
+		    zeromq->frames, count, reply);
 	while (count > 0)
 		zmq_msg_close(&zeromq->values[--count]);
 	zmq_msg_close(&envelope);

@@ -6,6 +6,7 @@
 
 #include <errno.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "monitor/base/clock.h"
 #include "client_rollback.h"
@@ -53,12 +54,12 @@ static int stop_awaiting(dmonitor_session *session)
 static int ask(dmonitor_session *session, struct dmonitor_request *request)
 {
 	const int64_t due_ns = reply_due_ns(session);
-	int result = dmonitor_settle(session, due_ns);
+	int result = dmonitor_settle(session, due_ns, OVERDUE_MS);
 
 	if (result == 0)
 		result = dmonitor_say(session, request);
 	if (result == 0)
-		result = dmonitor_await(session, due_ns);
+		result = dmonitor_await(session, due_ns, OVERDUE_MS);
 	return result == ETIMEDOUT ? stop_awaiting(session) : result;
 }
 
@@ -104,7 +105,7 @@ static int result_of(dmonitor *monitor, enum dmonitor_status good)
 }
 
 /* See that all exits have arrived: what is answered now is answered after them. */
-static int confirm_exits(dmonitor_session *session, int64_t due_ns)
+static int confirm_exits(dmonitor_session *session, int64_t due_ns, int64_t grace_ms)
 {
 	struct dmonitor_request request = { .action = DMONITOR_ACTION_CHECK, .timeout_ms = -1 };
 	int result;
@@ -114,7 +115,17 @@ static int confirm_exits(dmonitor_session *session, int64_t due_ns)
 	request.monitor_name = session->monitors->name;
 	request.token = session->monitors->token;
 	result = dmonitor_say(session, &request);
-	return result == 0 ? dmonitor_await(session, due_ns) : result;
+	return result == 0 ? dmonitor_await(session, due_ns, grace_ms) : result;
+}
+
+/* Whether a disconnect has to wait for a transfer. It need not if that only serves a call that has
+ * given up, unless items would be lost. */
+static bool needs_transfer(const struct dmonitor_conversation *conversation)
+{
+	const struct dmonitor_said *said = conversation->said;
+
+	return conversation->given_up_seq == 0 || conversation->given_up_removes ||
+	       (said != NULL && (said->seq != conversation->given_up_seq || said->next != NULL));
 }
 
 /* The goodbye is answered after all that was sent before it. A server that is silent hears it when
@@ -125,17 +136,18 @@ static int disconnect(dmonitor_session *session, int64_t due_ns)
 		                        .abandoned = session->abandons,
 		                        .timeout_ms = -1 };
 	const bool is_kept = session->conversation.outage_ns > 0;
-	int result = dmonitor_settle(session, due_ns);
+	const int64_t grace_ms = needs_transfer(&session->conversation) ? DMONITOR_GOODBYE_MS : 0;
+	int result = dmonitor_settle(session, due_ns, grace_ms);
 
 	if (result == 0 || result == ETIMEDOUT)
 		result = dmonitor_loans_return(session, true);
 	if (result == 0 && is_kept)
-		result = confirm_exits(session, due_ns);
+		result = confirm_exits(session, due_ns, grace_ms);
 	if (result == 0)
 		result = dmonitor_say(session, &bye);
 	if (result != 0)
 		return result;
-	result = dmonitor_await(session, due_ns);
+	result = dmonitor_await(session, due_ns, grace_ms);
 	/* Whether it ended by this goodbye, or as one that had died, nobody can tell any more. It
 	 * is all one where nothing else was to be told, as before a server that may be killed and
 	 * go on. */
@@ -174,7 +186,7 @@ static int enter(dmonitor *monitor, int64_t timeout_ms)
 			return result;
 		request.lend = dmonitor_loan_asks(monitor);
 		ask_values(monitor, &request);
-		result = dmonitor_settle(session, limit.due_ns);
+		result = dmonitor_settle(session, limit.due_ns, GRACE_MS);
 		if (result != 0)
 			return not_in_time(monitor, result);
 		result = dmonitor_loans_return(session, false);
@@ -240,13 +252,14 @@ static int say_exit(dmonitor *monitor, bool confirmed)
 	dmonitor_loan_end(monitor);
 	if (!confirmed) {
 		monitor->unconfirmed_seq = request.seq;
+		dmonitor_await_sent(monitor->session);
 		return 0;
 	}
 	/* Behind an interrupted enter, the server is already known to be silent. */
 	result = monitor->session->deadline_ns != 0 &&
 	                 !dmonitor_conversation_settled(&monitor->session->conversation)
 	             ? ETIMEDOUT
-	             : dmonitor_await(monitor->session, reply_due_ns(monitor->session));
+	             : dmonitor_await(monitor->session, reply_due_ns(monitor->session), OVERDUE_MS);
 	if (result == ETIMEDOUT) {
 		monitor->unconfirmed_seq = request.seq;
 		return stop_awaiting(monitor->session);
@@ -299,7 +312,7 @@ static int send_wait(dmonitor *monitor, struct dmonitor_request *request, struct
 	ask_values(monitor, request);
 	request->lend = dmonitor_loan_asks(monitor);
 	/* Even an interrupted wait commits the changes and gets a new token. */
-	while ((result = dmonitor_settle(monitor->session, INT64_MAX)) == EINTR)
+	while ((result = dmonitor_settle(monitor->session, INT64_MAX, 0)) == EINTR)
 		limit->interrupted = true;
 	if (result == 0)
 		result = dmonitor_loans_return(monitor->session, false);
@@ -307,22 +320,28 @@ static int send_wait(dmonitor *monitor, struct dmonitor_request *request, struct
 }
 
 /* Wait for an overdue grant until ${first_ns}, and then as long as the server confirms heartbeats:
- * the monitor is then merely busy. Return ETIMEDOUT when it does not. */
-static int await_while_reachable(dmonitor_session *session, int64_t first_ns)
+ * or a transfer moves: the monitor is then merely busy. Return ETIMEDOUT when it does not, and
+ * EINPROGRESS if a call that ${suspends} is to be suspended. */
+static int await_while_reachable(dmonitor_session *session, int64_t first_ns, bool suspends)
 {
-	int64_t sent_ns;
-	int result;
+	const int64_t pause_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), session->slice_ms);
+	bool signalled = false;
 
-	do {
-		int64_t due_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), GRACE_MS);
+	for (;;) {
+		const int64_t now_ns = dmonitor_clock_now_ns();
+		const int64_t due_ns = MAX(dmonitor_due_ns(now_ns, GRACE_MS), first_ns);
+		const int64_t sent_ns = dmonitor_lease_now_ns(session);
+		int result;
 
-		due_ns = due_ns > first_ns ? due_ns : first_ns;
-		sent_ns = dmonitor_lease_now_ns(session);
 		dmonitor_conversation_beat_now(&session->conversation, sent_ns);
-		while ((result = dmonitor_await(session, due_ns)) == EINTR)
-			continue;
-	} while (result == ETIMEDOUT && session->conversation.confirmed_ns >= sent_ns);
-	return result;
+		while ((result = dmonitor_await(session, due_ns, 0)) == EINTR)
+			signalled = true;
+		if (result != ETIMEDOUT ||
+		    (session->conversation.confirmed_ns < sent_ns && session->progress_ns < now_ns))
+			return result;
+		if (suspends && (signalled || due_ns >= pause_ns))
+			return EINPROGRESS;
+	}
 }
 
 /* End a wait without the monitor. */
@@ -368,10 +387,12 @@ static int wait_on(dmonitor *monitor, const char *condition, int64_t timeout_ms)
 		result = send_wait(monitor, &request, &limit);
 	if (result == 0)
 		result = dmonitor_await_or_cancel(session, &limit, grace_ms);
+	if (result == ETIMEDOUT || result == EINTR)
+		result = await_while_reachable(session, may_leave ? 0 : due_ns,
+		                               result == ETIMEDOUT && session->slice_ms > 0 &&
+		                                   limit.keeps_place);
 	if (result == EINPROGRESS)
 		return dmonitor_suspend(session, &limit, monitor->name, 0, forwarded);
-	if (result == ETIMEDOUT || result == EINTR)
-		result = await_while_reachable(session, may_leave ? 0 : due_ns);
 	if (result == ETIMEDOUT && !may_leave)
 		return pass_deadline(monitor);
 	if (result == ETIMEDOUT) {

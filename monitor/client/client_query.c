@@ -25,13 +25,13 @@ static bool is_legacy_reply(const struct dmonitor_reply *reply)
  * would end every query on a slow network. */
 static int await_reply(dmonitor_session *session, int64_t due_ns)
 {
-	int result = dmonitor_await(session, due_ns);
+	int result = dmonitor_await(session, due_ns, GRACE_MS);
 
 	if (result != EINTR)
 		return result;
 	due_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), GRACE_MS);
 	while (result == EINTR && dmonitor_clock_now_ns() < due_ns)
-		result = dmonitor_await(session, due_ns);
+		result = dmonitor_await(session, due_ns, 0);
 	return result == ETIMEDOUT ? EINTR : result;
 }
 
@@ -87,7 +87,7 @@ static int query(dmonitor *monitor, const char *variable, int64_t timeout_ms)
 		                     monitor->name);
 	if ((monitor->flags & DMONITOR_INTERRUPTIBLE) != 0)
 		dmonitor_signals_hold(session);
-	result = dmonitor_settle(session, due_ns);
+	result = dmonitor_settle(session, due_ns, GRACE_MS);
 	if (result == 0 && !legacy) {
 		result = exchange(monitor, variable, 0, false, due_ns);
 		legacy = is_legacy_reply(reply);
@@ -139,7 +139,7 @@ int dmonitor_check_token(dmonitor *monitor, uint64_t token, int64_t timeout_ms)
 
 	if (result != 0)
 		return result;
-	if ((result = dmonitor_settle(monitor->session, due_ns)) == 0)
+	if ((result = dmonitor_settle(monitor->session, due_ns, GRACE_MS)) == 0)
 		result = exchange(monitor, NULL, token, true, due_ns);
 	if (result == ETIMEDOUT)
 		result = no_reply(monitor);

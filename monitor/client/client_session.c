@@ -13,8 +13,6 @@
 #include "client_history.h"
 #include "monitor/base/clock.h"
 
-enum { GOODBYE_MS = 1000 };
-
 /* Of this thread's last call that failed and had no session, or left none. */
 static _Thread_local char error_without_session[DMONITOR_ERROR_BYTES];
 
@@ -384,11 +382,11 @@ static int end_session(dmonitor_session *ended)
 	int result, goodbye = 0;
 
 	dmonitor_keeper_leave(ended);
-	dmonitor_history_invoke(ended, NULL, "disconnect", NULL, GOODBYE_MS);
+	dmonitor_history_invoke(ended, NULL, "disconnect", NULL, DMONITOR_GOODBYE_MS);
 	result = exit_all(ended);
 	if (result == 0 || result == ENOSPC)
 		goodbye = ended->discipline->disconnect(
-		    ended, dmonitor_due_ns(dmonitor_clock_now_ns(), GOODBYE_MS));
+		    ended, dmonitor_due_ns(dmonitor_clock_now_ns(), DMONITOR_GOODBYE_MS));
 	if (goodbye != 0)
 		result = goodbye;
 	else if (result == 0)

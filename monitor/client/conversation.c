@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include <utlist.h>
 
@@ -265,6 +266,48 @@ void dmonitor_conversation_sent(struct dmonitor_conversation *conversation, int6
 	forget_made(conversation);
 }
 
+/* ----- Transfers ----- */
+
+bool dmonitor_conversation_beats(const struct dmonitor_conversation *conversation)
+{
+	return conversation->made != NULL && conversation->sending_action == DMONITOR_ACTION_BEAT;
+}
+
+void dmonitor_conversation_overtaken(struct dmonitor_conversation *conversation)
+{
+	conversation->overtaken_ns = conversation->ref_ns;
+}
+
+void dmonitor_conversation_progress(struct dmonitor_conversation *conversation, int64_t at_ns)
+{
+	conversation->progress_ns = at_ns;
+	if (at_ns > conversation->flowing_ns)
+		conversation->flowing_ns = at_ns;
+}
+
+void dmonitor_conversation_delayed(struct dmonitor_conversation *conversation,
+                                   const struct dmonitor_reply *reply, int64_t now_ns)
+{
+	if (reply->status == DMONITOR_STATUS_ALIVE &&
+	    strtoll(reply->ref, NULL, 10) < conversation->progress_ns)
+		conversation->flowing_ns = now_ns;
+}
+
+/* Until when a transfer keeps the session from being given up. A tenth of the lease is left for the
+ * bytes that are in transit when the server fails. */
+static int64_t transfer_end_ns(const struct dmonitor_conversation *conversation)
+{
+	return conversation->flowing_ns == 0
+	           ? 0
+	           : conversation->flowing_ns + conversation->lease_ns * 9 / 10;
+}
+
+bool dmonitor_conversation_lags(const struct dmonitor_conversation *conversation, int64_t now_ns)
+{
+	return now_ns >= dmonitor_conversation_lease_end_ns(conversation) &&
+	       now_ns < transfer_end_ns(conversation);
+}
+
 /* ----- Ending early ----- */
 
 void dmonitor_conversation_cancel(struct dmonitor_conversation *conversation)
@@ -297,6 +340,7 @@ void dmonitor_conversation_give_up(struct dmonitor_conversation *conversation, c
 	conversation->given_up_handle = 0;
 	conversation->given_up_condition[0] = '\0';
 	conversation->given_up_exits = false;
+	conversation->given_up_removes = false;
 	dmonitor_conversation_cancel(conversation);
 	conversation->given_up_seq = conversation->awaited_seq;
 	conversation->awaited_seq = 0;
@@ -333,6 +377,7 @@ bool dmonitor_conversation_listens(const struct dmonitor_conversation *conversat
 bool dmonitor_conversation_doubts(const struct dmonitor_conversation *conversation, int64_t now_ns)
 {
 	return is_unheard(conversation) &&
+	       now_ns >= transfer_end_ns(conversation) - conversation->lease_ns / 5 &&
 	       now_ns >= conversation->confirmed_ns + conversation->lease_ns / 2 &&
 	       now_ns >= conversation->unheard_ns + conversation->lease_ns / 3;
 }
@@ -355,7 +400,7 @@ static int64_t lost_at_ns(const struct dmonitor_conversation *conversation)
 	const int64_t end_ns = dmonitor_conversation_lease_end_ns(conversation);
 	const int64_t outage_end_ns = conversation->confirmed_ns + conversation->outage_ns;
 
-	return end_ns > outage_end_ns ? end_ns : outage_end_ns;
+	return MAX(MAX(end_ns, outage_end_ns), transfer_end_ns(conversation));
 }
 
 bool dmonitor_conversation_lost(struct dmonitor_conversation *conversation, int64_t now_ns)

@@ -82,6 +82,7 @@ struct dmonitor_conversation {
 	char given_up_name[DMONITOR_NAME_BYTES + 1];
 	char given_up_condition[DMONITOR_NAME_BYTES + 1]; /* the EXIT signals it; may be empty */
 	bool given_up_exits;                              /* the caller sends that EXIT itself */
+	bool given_up_removes; /* it is a TAKE whose items are lost unless it is undone */
 	bool wants_exit;
 	bool was_abandoned; /* the ENTER given up was told so, and nobody heard it */
 
@@ -92,6 +93,13 @@ struct dmonitor_conversation {
 	int64_t unheard_ns; /* when the first one was sent since the last that was confirmed */
 	int64_t put_off_ns; /* when to send an early heartbeat; 0: none is wanted */
 	int64_t ref_ns;     /* the latest time that was written as a ref */
+
+	/* Transfers of long messages. They keep the session from being given up, but confirm
+	 * nothing. */
+	int64_t progress_ns;  /* when a part last arrived at either end; 0: never */
+	int64_t flowing_ns;   /* the same, or when a reply arrived that parts had delayed */
+	int64_t overtaken_ns; /* heartbeats up to this ref, or their replies, overtook a message */
+	unsigned restarts;    /* connections with transfers that ended since the last reply */
 
 	/* What dmonitor_conversation_next() gave out last: one that was said, or made for once. */
 	struct dmonitor_said *sending;
@@ -149,6 +157,19 @@ const char *dmonitor_conversation_next(struct dmonitor_conversation *conversatio
 const struct dmonitor_variable *dmonitor_conversation_values(
     const struct dmonitor_conversation *conversation);
 void dmonitor_conversation_sent(struct dmonitor_conversation *conversation, int64_t now_ns);
+
+/* Whether dmonitor_conversation_next() has returned a heartbeat. */
+bool dmonitor_conversation_beats(const struct dmonitor_conversation *conversation);
+/* The heartbeats so far, or their replies, may have overtaken a message. Their replies therefore do
+ * not show that anything was lost. */
+void dmonitor_conversation_overtaken(struct dmonitor_conversation *conversation);
+/* A part of a message arrived at either end at ${at_ns}. */
+void dmonitor_conversation_progress(struct dmonitor_conversation *conversation, int64_t at_ns);
+/* Call this before hearing a ${reply}. It counts like progress if parts have delayed it. */
+void dmonitor_conversation_delayed(struct dmonitor_conversation *conversation,
+                                   const struct dmonitor_reply *reply, int64_t now_ns);
+/* Whether the lease has lapsed behind a transfer, and a confirmation can still arrive. */
+bool dmonitor_conversation_lags(const struct dmonitor_conversation *conversation, int64_t now_ns);
 
 /* A reply came. What it carries is taken, or stays with it. */
 enum dmonitor_heard dmonitor_conversation_hear(struct dmonitor_conversation *conversation,

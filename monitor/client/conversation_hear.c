@@ -91,6 +91,8 @@ static void hear_alive(struct dmonitor_conversation *conversation,
 {
 	struct dmonitor_said *said;
 
+	if (beat_ns <= conversation->overtaken_ns)
+		return;
 	LL_FOREACH (conversation->said, said) {
 		const bool unseen = said->seq > reply->last_seq;
 		const bool unanswered = said->seq == reply->last_seq && !reply->pending &&
@@ -121,6 +123,7 @@ static void done(struct dmonitor_conversation *conversation, int64_t seq)
 {
 	struct dmonitor_said *said, *next;
 
+	conversation->restarts = 0;
 	if (seq > conversation->answered_seq)
 		conversation->answered_seq = seq;
 	LL_FOREACH_SAFE (conversation->said, said, next) {

@@ -128,12 +128,14 @@ static int result_of(dmonitor_session *session, const struct dmonitor_request *r
 
 /* A request is not queued while the session is disconnected, so a call that times out in that state
  * certainly had no effect. */
-static int send_request(dmonitor_session *session, struct dmonitor_request *request, int64_t due_ns)
+static int send_request(dmonitor_session *session, struct dmonitor_request *request,
+                        struct limit *limit)
 {
-	int result = dmonitor_settle(session, due_ns);
+	int result = dmonitor_settle(session, limit->due_ns, limit->grace_ms);
 
+	limit->cancelled = false; /* a repeated request needs its own CANCEL */
 	if (result == 0)
-		result = dmonitor_await_link(session, due_ns);
+		result = dmonitor_await_link(session, limit->due_ns);
 	if (result == 0 && dmonitor_action_has(request->action, ACTION_WAITS))
 		result = dmonitor_loans_return(session, false);
 	if (result == 0)
@@ -147,7 +149,7 @@ static int exchange(dmonitor_session *session, struct dmonitor_request *request,
 {
 	int result = dmonitor_resume(session, request->queue.name, limit)
 	                 ? 0
-	                 : send_request(session, request, limit->due_ns);
+	                 : send_request(session, request, limit);
 
 	if (result != 0)
 		return result;
@@ -159,6 +161,8 @@ static int exchange(dmonitor_session *session, struct dmonitor_request *request,
 	if (result == ETIMEDOUT || result == EINTR) {
 		dmonitor_conversation_give_up(&session->conversation, request->queue.name);
 		session->conversation.given_up_handle = request->queue.handle;
+		session->conversation.given_up_removes =
+		    request->action == DMONITOR_ACTION_TAKE && !request->queue.reserve;
 		dmonitor_attend(session);
 	}
 	return result == 0 ? 0 : explain_no_reply(session, request, result, true);

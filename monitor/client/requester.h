@@ -17,13 +17,17 @@ struct requester {
 	int reconnect_ms;      /* interval between connection attempts; 0: libzmq's default */
 	void *context;
 	void *socket;
+	void *events;       /* of the socket's monitor; NULL: there is none */
+	int connections[8]; /* libzmq's descriptors of the latest connections */
+	size_t connected;   /* the number of connections so far */
 	char fault[2 * KEY_FAULT_BYTES];
 };
 
 /**
  * requester_ask(requester, request, due_ns, reply):
  * Connect if necessary, send ${request}, and receive the first frame of the reply into the
- * initialised message ${reply}. Any further frames can be read from the socket.
+ * initialised message ${reply}. Any further frames can be read from the socket. While the reply is
+ * arriving over TCP, the time that was left until ${due_ns} starts again with each byte.
  *
  * Errors   ETIMEDOUT  no reply by ${due_ns}; the next call reconnects
  *          EINVAL     an endpoint is invalid, as described in ${requester}->fault

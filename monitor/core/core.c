@@ -314,6 +314,9 @@ static int handle_event(struct dmonitor_core *core, struct dmonitor_event *event
 	case DMONITOR_EVENT_CLOSED:
 		connection_closed(core, event->peer, event->cause);
 		return 0;
+	case DMONITOR_EVENT_PROGRESS:
+		connection_renew(core, event->peer);
+		return 0;
 	case DMONITOR_EVENT_STALLED:
 		session_stalled(core);
 		return 0;

@@ -49,14 +49,16 @@ enum dmonitor_event_kind {
 	 * loan is recalled. Its pending request on a queue of that name fails. */
 	DMONITOR_EVENT_REVOKE,
 	/* For grace_ms from now, no disconnected client expires without evidence of a crash. */
-	DMONITOR_EVENT_GRACE
+	DMONITOR_EVENT_GRACE,
+	/* Parts of a request have arrived from a peer: the leases of its sessions are renewed. */
+	DMONITOR_EVENT_PROGRESS
 };
 
 /* One thing that happened. */
 struct dmonitor_event {
 	enum dmonitor_event_kind kind;
 	int64_t now_ns;     /* monotonic; never earlier than the last event's */
-	dmonitor_peer peer; /* of MESSAGE and CLOSED */
+	dmonitor_peer peer; /* of MESSAGE, CLOSED and PROGRESS */
 	bool local;         /* MESSAGE: the peer is on the server's own machine */
 	bool direct;        /* HELLO: the connection's end will be evidence about the client */
 	uint64_t principal; /* MESSAGE without a session: a digest of the sender's key; 0: no key */

@@ -115,6 +115,16 @@ int held_due(struct dmonitor_core *core, struct held *held)
 	return 0;
 }
 
+void connection_renew(struct dmonitor_core *core, dmonitor_peer peer)
+{
+	const struct connection *connection = connection_find(core, peer);
+	struct session *session;
+
+	if (connection != NULL)
+		DL_FOREACH (connection->sessions, session)
+			session_renew(core, session);
+}
+
 void connection_closed(struct dmonitor_core *core, dmonitor_peer peer, enum dmonitor_close cause)
 {
 	struct connection *connection = connection_find(core, peer);

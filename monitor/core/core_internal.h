@@ -375,6 +375,8 @@ struct connection *connection_find(struct dmonitor_core *core, dmonitor_peer pee
 struct connection *connection_make(struct dmonitor_core *core,
                                    dmonitor_peer peer); /* NULL: memory */
 void connection_closed(struct dmonitor_core *core, dmonitor_peer peer, enum dmonitor_close cause);
+/* Renew the leases of all sessions on the connection of ${peer}. */
+void connection_renew(struct dmonitor_core *core, dmonitor_peer peer);
 void connection_forget_if_idle(struct dmonitor_core *core, dmonitor_peer peer);
 /* The id belongs to ${owner}, which may be about to end: look again when a probation that began
  * now would be over, or when one that has begun is. A connection can have one request held. */

@@ -7,6 +7,7 @@
 
 #include "monitor/base/clock.h"
 #include "monitor/base/standard_output.h"
+#include "monitor/client/supervision.h"
 #include "monitor/wire/wire.h"
 #include "show_text.h"
 #include "stop_signal.h"
@@ -25,6 +26,7 @@ static int open_queue(struct queue_client *client, const char *label)
 
 	if (error != 0)
 		return error;
+	dmonitor_on_progress(client->session, time_limit_extend);
 	limit.start_ns += DMONITOR_NS_PER_S; /* the open may wait for a monitor of the same name */
 	time_limit_arm(&limit, "dmonitor: the server did not open the queue within --timeout\n",
 	               EXIT_NO_SERVER);

@@ -1,8 +1,10 @@
 /* time_limit.c: see time_limit.h. */
 #include "time_limit.h"
 
+#include <pthread.h>
 #include <signal.h>
 #include <string.h>
+#include <sys/time.h>
 #include <unistd.h>
 
 #include "monitor/base/clock.h"
@@ -55,6 +57,8 @@ int64_t time_limit_ms_until(int64_t due_ns)
 	return left_ns <= 0 ? 0 : (left_ns + DMONITOR_NS_PER_MS - 1) / DMONITOR_NS_PER_MS;
 }
 
+/* The library's thread must not extend an alarm that is being cancelled. */
+static pthread_mutex_t alarm_lock = PTHREAD_MUTEX_INITIALIZER;
 static const char *volatile alarm_message;
 static volatile sig_atomic_t alarm_status;
 
@@ -82,7 +86,21 @@ void time_limit_arm(const struct time_limit *limit, const char *message, int sta
 	alarm((unsigned)(time_limit_ms_until(time_limit_reply_due_ns(limit)) / 1000) + 1);
 }
 
+void time_limit_extend(void)
+{
+	static const struct itimerval second = { .it_value.tv_sec = 1 };
+	struct itimerval left;
+
+	pthread_mutex_lock(&alarm_lock);
+	if (getitimer(ITIMER_REAL, &left) == 0 && left.it_value.tv_sec == 0 &&
+	    left.it_value.tv_usec > 0)
+		setitimer(ITIMER_REAL, &second, NULL);
+	pthread_mutex_unlock(&alarm_lock);
+}
+
 void time_limit_disarm(void)
 {
+	pthread_mutex_lock(&alarm_lock);
 	alarm(0);
+	pthread_mutex_unlock(&alarm_lock);
 }

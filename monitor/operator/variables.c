@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "monitor/client/ownership.h"
+#include "monitor/client/supervision.h"
 #include "nesting.h"
 
 /* Connect to the server and enter the monitor. The caller disconnects in any case. EDEADLK: the
@@ -24,6 +25,7 @@ static int enter(const struct command_line *line, const struct time_limit *limit
 		return error;
 	if (time_limit_enter_ms(limit) < 0 && nesting_refuse(*session, line->words[0]))
 		return EDEADLK;
+	dmonitor_on_progress(*session, time_limit_extend);
 	dmonitor_keep_abandoned(*monitor, true);
 	return dmonitor_enter_for(*monitor, time_limit_enter_ms(limit));
 }

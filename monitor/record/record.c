@@ -166,7 +166,7 @@ void dmonitor_record_event(struct dmonitor_text *text, const struct dmonitor_eve
                            const struct dmonitor_outbox *said)
 {
 	static const char *const words[] = { "START",   "MESSAGE", "CLOSED", "TICK",
-		                             "STALLED", "REVOKE",  "GRACE" };
+		                             "STALLED", "REVOKE",  "GRACE",  "PROGRESS" };
 
 	dmonitor_text_print(text, "{\"event\":\"%s\",\"now_ns\":%" PRId64, words[event->kind],
 	                    event->now_ns);
@@ -190,6 +190,9 @@ void dmonitor_record_event(struct dmonitor_text *text, const struct dmonitor_eve
 		break;
 	case DMONITOR_EVENT_GRACE:
 		dmonitor_text_print(text, ",\"grace_ms\":%" PRId64, event->grace_ms);
+		break;
+	case DMONITOR_EVENT_PROGRESS:
+		dmonitor_text_print(text, ",\"peer\":%" PRIu64, event->peer);
 		break;
 	case DMONITOR_EVENT_STALLED:
 		break;

@@ -350,7 +350,7 @@ static const char *read_said(struct record_reader *reader, struct record_value s
 static const char *read_event(struct record_reader *reader, struct record_value object)
 {
 	static const char *const words[] = { "START",   "MESSAGE", "CLOSED", "TICK",
-		                             "STALLED", "REVOKE",  "GRACE" };
+		                             "STALLED", "REVOKE",  "GRACE",  "PROGRESS" };
 	struct record_line *line = &reader->line;
 	const struct record_value word = record_field(object, "event");
 	const struct record_value said = record_field(object, "said");

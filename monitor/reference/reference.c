@@ -246,6 +246,9 @@ int dmonitor_reference_expect(struct dmonitor_reference *reference,
 	case DMONITOR_EVENT_GRACE:
 		reference->grace_ns = reference_later(reference, event->grace_ms);
 		break;
+	case DMONITOR_EVENT_PROGRESS:
+		reference_progress(reference, event->peer);
+		break;
 	case DMONITOR_EVENT_REVOKE:
 		reference_revoke(reference, event);
 		break;

@@ -73,6 +73,13 @@ void reference_closed(struct dmonitor_reference *reference, dmonitor_peer peer,
 		disconnect(reference, client, cause);
 }
 
+void reference_progress(struct dmonitor_reference *reference, dmonitor_peer peer)
+{
+	for (size_t i = 0; i < reference->client_count && peer != 0; i++)
+		if (reference->clients[i].peer == peer && reference->clients[i].session[0] != '\0')
+			reference_renew(reference, &reference->clients[i]);
+}
+
 static int by_id(const void *a, const void *b)
 {
 	return strcmp(((const struct reference_client *)a)->id,

@@ -301,6 +301,7 @@ struct reference_place *reference_pending_place(struct dmonitor_reference *refer
                                                 const struct reference_client *client);
 void reference_closed(struct dmonitor_reference *reference, dmonitor_peer peer,
                       enum dmonitor_close cause);
+void reference_progress(struct dmonitor_reference *reference, dmonitor_peer peer);
 void reference_stalled(struct dmonitor_reference *reference);
 /* Another server goes on, with nobody connected, ${shift_ns} later by the clock. */
 void reference_restarted(struct dmonitor_reference *reference, const struct dmonitor_event *start,

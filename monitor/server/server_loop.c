@@ -26,6 +26,14 @@ static bool is_fault(const struct dmonitor_reply *reply)
 	return reply->status == DMONITOR_STATUS_ERROR && reply->code != DMONITOR_CODE_LIMIT;
 }
 
+/* Whether ${reply} is caused by a heartbeat, so that it need not wait for earlier replies. */
+static bool may_overtake(const struct dmonitor_request *request, const struct dmonitor_reply *reply)
+{
+	return request != NULL && request->action == DMONITOR_ACTION_BEAT &&
+	       (reply->status == DMONITOR_STATUS_ALIVE || reply->status == DMONITOR_STATUS_RECALL ||
+	        reply->code == DMONITOR_CODE_SESSION_LOST);
+}
+
 static void send_outbox(struct server *server, const struct dmonitor_request *request)
 {
 	for (size_t i = 0; i < server->outbox.count; i++) {
@@ -38,6 +46,9 @@ static void send_outbox(struct server *server, const struct dmonitor_request *re
 		/* A reply may not be lost in silence: without memory for it the peer is let go. */
 		if (text == NULL)
 			dmonitor_transport_drop(server->transport, delivery->to);
+		else if (may_overtake(request, &delivery->reply))
+			dmonitor_transport_send_ahead(server->transport, delivery->to, text,
+			                              is_fault(&delivery->reply));
 		else
 			dmonitor_transport_send(server->transport, delivery->to, text,
 			                        delivery->reply.changes,
@@ -223,6 +234,11 @@ int server_serve(struct server *server)
 		switch (arrival.kind) {
 		case DMONITOR_ARRIVAL_MESSAGE:
 			serve_message(server, &arrival);
+			break;
+		case DMONITOR_ARRIVAL_PROGRESS:
+			server_step(server,
+			            &(struct dmonitor_event){ .kind = DMONITOR_EVENT_PROGRESS,
+			                                      .peer = arrival.peer });
 			break;
 		case DMONITOR_ARRIVAL_CLOSED:
 			serve_closed(server, &arrival);

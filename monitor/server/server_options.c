@@ -213,7 +213,8 @@ static const struct option_row rows[] = {
 	          "needs a file descriptor. If there are too few for an explicit --max-connections "
 	          "or --max-sessions, the server reports the highest possible value and exits" },
 	{ "--silent-ms", INTEGER(gate.silent_ms, 100, 3600000), .initial = "30000",
-	  .help = "time in ms within which a new connection must send a valid message" },
+	  .help = "time in ms within which a new connection must send a valid message, and an "
+	          "incomplete message must grow" },
 	{ "--max-refused", INTEGER(gate.refused, 1, 1000000000), .initial = "1000",
 	  .help = "maximum consecutive refused messages on one connection" },
 	{ "--max-unread-kib", INTEGER(gate.unread_kib, 64, 1048576), .initial = "4096",

@@ -33,6 +33,10 @@ enum {
 	BLAME_BYTES = DMONITOR_MESSAGE_BYTES + DMONITOR_VARIABLE_BYTES + DMONITOR_FRAMES * 9
 };
 
+/* In each period of --silent-ms, an incomplete message must grow at this rate. Beyond KEPT_BYTES it
+ * must also grow by this fraction of its size. */
+enum { TRICKLE_BYTES_PER_S = 32, TRICKLE_DIVISOR = 16 };
+
 int peers_watch(struct dmonitor_transport *transport, struct source *source, int operation,
                 uint32_t events)
 {
@@ -171,6 +175,7 @@ void peers_say_farewell(struct dmonitor_transport *transport, struct peer *peer)
 		peers_close(transport, peer);
 		return;
 	}
+	dmonitor_parts_release(&peer->stream.parts);
 	stream_flush(&peer->stream);
 	stream_stop(&peer->stream);
 	shutdown(peer->source.descriptor, SHUT_WR);
@@ -248,9 +253,15 @@ static void pause_peer(struct dmonitor_transport *transport, struct peer *peer, 
 
 void peers_hold_up(struct dmonitor_transport *transport, struct peer *peer, int64_t now_ns)
 {
-	const size_t backlog_bytes = peer->stream.drained ? 0 : stream_waiting(&peer->stream);
+	/* The backlog behind an occasional heartbeat is the rest of the message that it overtook.
+	 */
+	const bool overtook =
+	    peer->stream.parts.receiver.incomplete && now_ns - peer->looked_ns > LOOK_NS;
+	const size_t backlog_bytes =
+	    peer->stream.drained || overtook ? 0 : stream_waiting(&peer->stream);
 	const int64_t pause_ns = gate_pause_ns(&peer->gate, backlog_bytes, now_ns);
 
+	peer->looked_ns = now_ns;
 	if (pause_ns != 0)
 		pause_peer(transport, peer, now_ns, pause_ns);
 }
@@ -323,6 +334,48 @@ static void look_at_expiring(struct dmonitor_transport *transport, int64_t now_n
 	}
 }
 
+void peers_note_incomplete(struct dmonitor_transport *transport, struct peer *peer)
+{
+	if (peer->incomplete_ns != 0)
+		return;
+	peer->incomplete_ns = dmonitor_clock_now_ns();
+	peer->incomplete_bytes = stream_kept(&peer->stream);
+	transport->incomplete = true;
+	if (transport->look_ns > peer->incomplete_ns + LOOK_NS)
+		transport->look_ns = peer->incomplete_ns + LOOK_NS;
+}
+
+/* Whether the incomplete message of ${peer} has grown enough. Unread bytes count, because the
+ * server may have been stalled. */
+static bool has_grown(const struct dmonitor_transport *transport, const struct peer *peer)
+{
+	size_t needed_bytes = (size_t)transport->gate.limits.silent_ms * TRICKLE_BYTES_PER_S / 1000;
+
+	if (transport->kept_bytes > KEPT_BYTES)
+		needed_bytes += peer->incomplete_bytes / TRICKLE_DIVISOR;
+	return stream_kept(&peer->stream) + stream_waiting(&peer->stream) >=
+	       peer->incomplete_bytes + needed_bytes;
+}
+
+/* Close connections that occupy memory with a message that hardly grows. */
+static void look_at_incomplete(struct dmonitor_transport *transport, int64_t now_ns)
+{
+	const int64_t period_ns = transport->gate.limits.silent_ms * DMONITOR_NS_PER_MS;
+
+	transport->incomplete = false;
+	for (struct peer *peer = transport->peers; peer != NULL; peer = peer->hh.next) {
+		if (peer->gone || peer->incomplete_ns == 0)
+			continue;
+		transport->incomplete = true;
+		if (now_ns - peer->incomplete_ns < period_ns)
+			continue;
+		if (!has_grown(transport, peer))
+			peers_let_go(transport, peer);
+		peer->incomplete_ns = now_ns;
+		peer->incomplete_bytes = stream_kept(&peer->stream);
+	}
+}
+
 void peers_look(struct dmonitor_transport *transport, int64_t now_ns)
 {
 	struct peer *peer, *next;
@@ -333,6 +386,8 @@ void peers_look(struct dmonitor_transport *transport, int64_t now_ns)
 	look_at_held_up(transport, now_ns);
 	if (transport->expiring)
 		look_at_expiring(transport, now_ns);
+	if (transport->incomplete)
+		look_at_incomplete(transport, now_ns);
 	DL_FOREACH_SAFE (transport->leaving, peer, next)
 		if (peer->until_ns <= now_ns)
 			peers_close(transport, peer);
@@ -340,7 +395,7 @@ void peers_look(struct dmonitor_transport *transport, int64_t now_ns)
 		accepting_resume(transport);
 	transport->look_ns = transport->gate.silent != NULL || transport->held_up > 0 ||
 	                             transport->leaving != NULL || transport->expiring ||
-	                             transport->resting
+	                             transport->incomplete || transport->resting
 	                         ? now_ns + LOOK_NS
 	                         : INT64_MAX;
 }

@@ -39,6 +39,9 @@ struct peer {
 	bool gone;                 /* it is to be told, or has been */
 	enum dmonitor_close cause; /* of its end, once it is gone */
 	int64_t until_ns;          /* held up, or let go, until then; 0: neither */
+	int64_t looked_ns;         /* when its backlog was last examined */
+	int64_t incomplete_ns;     /* since then it has an incomplete message; 0: it has none */
+	size_t incomplete_bytes;   /* the size of that message at that time */
 	struct peer *prev, *next;  /* among those that wait for their turn, or have gone */
 	struct peer *prev_unsent, *next_unsent;
 	struct stream stream;
@@ -69,6 +72,7 @@ struct dmonitor_transport {
 	struct peer *served;  /* whose message came last */
 	size_t held_up;
 	bool expiring;            /* the stream of some peer may have an expires_ns */
+	bool incomplete;          /* some peer may have an incomplete_ns */
 	size_t kept_bytes;        /* of all peers, and no whole message */
 	size_t left_in_round;     /* turns */
 	size_t messages_in_row;   /* since time was told to pass */
@@ -116,6 +120,9 @@ void peers_go_on(struct dmonitor_transport *transport, struct peer *peer);
 /* Let ${peer} go, whose words make no sense, or no end: after a while, as it would just come again.
  */
 void peers_put_off(struct dmonitor_transport *transport, struct peer *peer);
+
+/* ${peer} has an incomplete message, which must keep growing. */
+void peers_note_incomplete(struct dmonitor_transport *transport, struct peer *peer);
 
 /* Look at who may have to go, or to go on. */
 void peers_look(struct dmonitor_transport *transport, int64_t now_ns);

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/param.h>
 #include <sys/socket.h>
 #include <sys/uio.h>
 #include <unistd.h>
@@ -15,7 +16,7 @@
 #include "refusal.h"
 
 /* Room for most messages, and what is read at a time: memory is taken for what comes alone. */
-enum { ROOM_BYTES = 1024, READ_BYTES = 32 << 10 };
+enum { ROOM_BYTES = 1024, READ_BYTES = 32 << 10, PARTS_READ_BYTES = 256 << 10 };
 
 /* What a way may have. */
 enum { WAY_FRAMES_MAX = 8, WAY_BYTES_MAX = 1024 };
@@ -49,6 +50,7 @@ void stream_close(struct stream *stream)
 		close(stream->descriptor);
 	dmonitor_bytes_forget(&stream->in);
 	dmonitor_bytes_forget(&stream->out);
+	dmonitor_parts_fini(&stream->parts);
 	free(stream->way.bytes);
 	free(stream->earlier_way.bytes);
 }
@@ -76,6 +78,12 @@ enum dmonitor_close stream_close_cause(const struct stream *stream, bool local)
 	           : DMONITOR_CLOSE_UNCLEAR;
 }
 
+/* The size of the message that is arriving in parts, so far. */
+static size_t assembled_bytes(const struct stream *stream)
+{
+	return stream->parts.receiver.incomplete ? stream->parts.receiver.message.end : 0;
+}
+
 int stream_read(struct stream *stream)
 {
 	static unsigned char behind[READ_BYTES];
@@ -85,7 +93,8 @@ int stream_read(struct stream *stream)
 
 	if (stream->zeromq != NULL) /* what there is has been taken */
 		return 0;
-	if (!dmonitor_bytes_make_room(&stream->in, ROOM_BYTES))
+	if (!dmonitor_bytes_make_room(&stream->in,
+	                              ROOM_BYTES + MIN(assembled_bytes(stream), PARTS_READ_BYTES)))
 		return ENOMEM;
 	there = stream->in.room - stream->in.end;
 	room[0] = (struct iovec){ stream->in.bytes + stream->in.end, there };
@@ -150,7 +159,7 @@ static bool obey(struct stream *stream, const struct zmtp_piece *piece)
 		return shake_hands(stream, piece);
 	case ZMTP_PING:
 		if (zmtp_ping_ttl_ns(piece) > 0 &&
-		    stream->scanned + piece->length == stream_kept(stream))
+		    stream->scanned + piece->length == dmonitor_bytes_size(&stream->in))
 			stream->expires_ns = dmonitor_clock_now_ns() + zmtp_ping_ttl_ns(piece);
 		return stream->ready && say(stream, pong, zmtp_write_pong(pong, piece));
 	case ZMTP_ERROR:
@@ -215,8 +224,8 @@ static bool collect(struct stream *stream, const unsigned char *message, size_t 
 	return note_way(stream, way, envelope->frames > 0 ? way_bytes : 0);
 }
 
-enum stream_piece stream_take(struct stream *stream, struct dmonitor_frame values[DMONITOR_FRAMES],
-                              struct dmonitor_envelope *envelope)
+static enum stream_piece take_message(struct stream *stream, struct dmonitor_frame *values,
+                                      struct dmonitor_envelope *envelope)
 {
 	for (;;) {
 		const unsigned char *message = stream->in.bytes + stream->in.at;
@@ -252,8 +261,54 @@ enum stream_piece stream_take(struct stream *stream, struct dmonitor_frame value
 	}
 }
 
+static enum dmonitor_parts_result take_part(struct stream *stream,
+                                            const struct dmonitor_envelope *envelope)
+{
+	const struct dmonitor_frame text = { envelope->bytes, envelope->size_bytes };
+
+	if (stream_is_routed(stream))
+		return PARTS_OTHER;
+	if (!stream->parts.enabled) {
+		stream->parts.enabled = stream->offers_parts = dmonitor_parts_offered(text);
+		return PARTS_OTHER;
+	}
+	return dmonitor_parts_concern(text)
+	           ? dmonitor_parts_take(&stream->parts, text, envelope->values,
+	                                 envelope->frames - 1, dmonitor_clock_now_ns())
+	           : PARTS_OTHER;
+}
+
+enum stream_piece stream_take(struct stream *stream, struct dmonitor_frame values[DMONITOR_FRAMES],
+                              struct dmonitor_envelope *envelope)
+{
+	const struct dmonitor_bytes *whole = &stream->parts.receiver.message;
+	enum stream_piece piece;
+
+	while ((piece = take_message(stream, values, envelope)) == STREAM_MESSAGE) {
+		switch (take_part(stream, envelope)) {
+		case PARTS_OTHER:
+			stream->parts.useless = 0;
+			return STREAM_MESSAGE;
+		case PARTS_TAKEN:
+			break;
+		case PARTS_SLOW:
+			return STREAM_PROGRESS;
+		case PARTS_COMPLETE:
+			stream->parts.useless = 0;
+			stream->message_bytes = whole->end;
+			return collect(stream, whole->bytes, whole->end, values, envelope)
+			           ? STREAM_MESSAGE
+			           : STREAM_BROKEN;
+		default:
+			return STREAM_BROKEN;
+		}
+	}
+	return piece;
+}
+
 void stream_tidy(struct stream *stream)
 {
+	dmonitor_parts_tidy(&stream->parts);
 	if (dmonitor_bytes_size(&stream->in) == 0)
 		dmonitor_bytes_forget(&stream->in);
 }
@@ -265,6 +320,7 @@ void stream_stop(struct stream *stream)
 	/* Else the kernel would take megabytes more. */
 	setsockopt(stream->descriptor, SOL_SOCKET, SO_RCVBUF, &least_bytes, sizeof(least_bytes));
 	dmonitor_bytes_forget(&stream->in);
+	dmonitor_parts_fini(&stream->parts);
 	stream->scanned = 0;
 }
 
@@ -284,32 +340,79 @@ static struct stream_way way_back(struct stream *stream)
 	return way.bytes == NULL ? trivial : way;
 }
 
+static bool put_message(struct stream *stream, struct stream_way way, const char *text,
+                        const struct dmonitor_variable *variables, size_t size_bytes)
+{
+	if (!dmonitor_bytes_make_room(&stream->out, way.size_bytes + size_bytes))
+		return false;
+	dmonitor_bytes_put(&stream->out, way.bytes, way.size_bytes);
+	dmonitor_message_put(&stream->out, text, variables);
+	stream->unsent++;
+	return true;
+}
+
+static bool put_unrouted(struct stream *stream, const char *text,
+                         const struct dmonitor_variable *variables)
+{
+	return put_message(stream, (struct stream_way){ empty_frame, sizeof(empty_frame) }, text,
+	                   variables, dmonitor_message_bytes(text, variables));
+}
+
 int stream_send(struct stream *stream, const char *text, const struct dmonitor_variable *variables)
 {
-	const struct dmonitor_variable *value = dmonitor_variable_set(variables);
 	const struct stream_way way = way_back(stream);
-	const size_t text_bytes = strlen(text);
-	size_t size_bytes = way.size_bytes + ZMTP_HEAD_BYTES + text_bytes;
-	unsigned char head[ZMTP_HEAD_BYTES];
+	char offer[OFFER_BYTES];
 
-	for (const struct dmonitor_variable *at = value; at != NULL;
-	     at = dmonitor_variable_set(at->next))
-		size_bytes += ZMTP_HEAD_BYTES + at->size_bytes;
-	if (!dmonitor_bytes_make_room(&stream->out, size_bytes))
-		return ENOMEM;
-	dmonitor_bytes_put(&stream->out, way.bytes, way.size_bytes);
-	dmonitor_bytes_put(&stream->out, head, zmtp_write_head(head, text_bytes, value != NULL));
-	dmonitor_bytes_put(&stream->out, text, text_bytes);
-	while (value != NULL) {
-		const struct dmonitor_variable *next = dmonitor_variable_set(value->next);
-
-		dmonitor_bytes_put(&stream->out, head,
-		                   zmtp_write_head(head, value->size_bytes, next != NULL));
-		dmonitor_bytes_put(&stream->out, value->bytes, value->size_bytes);
-		value = next;
+	if (stream->offers_parts && dmonitor_parts_offer(text, offer, sizeof(offer))) {
+		stream->offers_parts = false;
+		text = offer;
 	}
-	stream->unsent++;
-	return 0;
+	const size_t size_bytes = dmonitor_message_bytes(text, variables);
+	const bool queued =
+	    way.bytes == empty_frame && dmonitor_parts_needed(&stream->parts, size_bytes)
+	        ? dmonitor_parts_queue(&stream->parts, text, variables, dmonitor_clock_now_ns())
+	        : put_message(stream, way, text, variables, size_bytes);
+
+	return queued ? 0 : ENOMEM;
+}
+
+int stream_send_ahead(struct stream *stream, const char *text)
+{
+	struct dmonitor_part mark;
+
+	if (stream->parts.sender.messages == 0)
+		return stream_send(stream, text, NULL);
+	dmonitor_parts_mark(&stream->parts, &mark);
+	return put_unrouted(stream, mark.text, mark.values) && put_unrouted(stream, text, NULL)
+	           ? 0
+	           : ENOMEM;
+}
+
+static bool has_parts(const struct stream *stream)
+{
+	return stream->parts.sender.messages > 0 || stream->parts.receiver.ack_due;
+}
+
+bool stream_has_output(const struct stream *stream)
+{
+	return dmonitor_bytes_size(&stream->out) > 0 || has_parts(stream);
+}
+
+/* Append the parts that may be sent now. Without one of them, the connection is useless. */
+static bool put_parts(struct stream *stream)
+{
+	const int64_t now_ns = dmonitor_clock_now_ns();
+	struct dmonitor_part part;
+
+	while (dmonitor_parts_next(&stream->parts, now_ns, &part))
+		if (!put_unrouted(stream, part.text, part.values)) {
+			stream->ended = true;
+			stream->error = ENOMEM;
+			return false;
+		}
+	if (stream->parts.sender.messages == 0)
+		dmonitor_bytes_forget(&stream->parts.sender.queue);
+	return true;
 }
 
 /* ${size_bytes} more were written: see which answers that ends. */
@@ -337,6 +440,8 @@ static void note_written(struct stream *stream, size_t size_bytes)
 
 int stream_flush(struct stream *stream)
 {
+	if (has_parts(stream) && !put_parts(stream))
+		return ENOMEM;
 	if (stream->zeromq != NULL)
 		return zeromq_flush(stream);
 	while (dmonitor_bytes_size(&stream->out) > 0) {
@@ -354,7 +459,8 @@ int stream_flush(struct stream *stream)
 
 bool stream_owes(struct stream *stream, size_t size_bytes)
 {
-	const size_t unsent = dmonitor_bytes_size(&stream->out);
+	const size_t unsent =
+	    dmonitor_bytes_size(&stream->out) + dmonitor_bytes_size(&stream->parts.sender.queue);
 	int kept = 0;
 
 	/* The kernel has no more than was written since it was asked, and then. */
@@ -366,7 +472,7 @@ bool stream_owes(struct stream *stream, size_t size_bytes)
 
 size_t stream_kept(const struct stream *stream)
 {
-	return dmonitor_bytes_size(&stream->in);
+	return dmonitor_bytes_size(&stream->in) + assembled_bytes(stream);
 }
 
 size_t stream_waiting(const struct stream *stream)

@@ -9,7 +9,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "monitor/wire/bytes.h"
+#include "monitor/wire/parts.h"
 #include "monitor/wire/wire_envelope.h"
 #include "zeromq.h"
 
@@ -38,9 +38,12 @@ struct stream {
 	size_t written;                     /* bytes since the kernel was asked what it still has */
 	struct stream_way way, earlier_way; /* of the last request; of the last without an answer */
 	bool answers;                       /* the last request has been answered, or is none */
+	struct dmonitor_parts parts;
+	bool offers_parts; /* the next reply accepts the client's offer */
 };
 
-enum stream_piece { STREAM_NOTHING, STREAM_MESSAGE, STREAM_BROKEN };
+/* PROGRESS: more parts of a slow message have arrived. */
+enum stream_piece { STREAM_NOTHING, STREAM_MESSAGE, STREAM_PROGRESS, STREAM_BROKEN };
 
 /* Begin, over our socket ${descriptor}: 0 or ENOMEM. */
 int stream_open(struct stream *stream, int descriptor);
@@ -73,6 +76,12 @@ bool stream_is_routed(const struct stream *stream);
 
 /* Put an answer behind what is to be sent: 0 or ENOMEM. */
 int stream_send(struct stream *stream, const char *text, const struct dmonitor_variable *variables);
+
+/* The same for a short reply that may overtake those which wait to be sent in parts. */
+int stream_send_ahead(struct stream *stream, const char *text);
+
+/* Whether stream_flush() may have something to write. */
+bool stream_has_output(const struct stream *stream);
 
 /* Write what the socket takes: 0; EAGAIN where something is left; others: it is gone. */
 int stream_flush(struct stream *stream);

@@ -174,8 +174,15 @@ static enum stream_piece take_piece(struct dmonitor_transport *transport, struct
 			transport->look_ns = stream->expires_ns;
 	}
 	/* Of the handshake, perhaps. */
-	if (stream->out.end > stream->out.at)
+	if (stream_has_output(stream))
 		peers_note_unsent(transport, peer);
+	if (stream->parts.receiver.incomplete && peers_keeps_too_much(transport, peer))
+		return STREAM_BROKEN;
+	if (stream->parts.receiver.incomplete ||
+	    (piece == STREAM_NOTHING && stream_kept(stream) > 0))
+		peers_note_incomplete(transport, peer);
+	else
+		peer->incomplete_ns = 0;
 	return piece;
 }
 
@@ -199,6 +206,13 @@ static int serve(struct dmonitor_transport *transport, struct peer *peer,
 	    !peers_keeps_too_much(transport, peer)) {
 		stream_tidy(&peer->stream);
 		peers_look_at_kept(transport);
+		return 0;
+	}
+	if (piece == STREAM_PROGRESS) {
+		peers_wait_for_turn(transport, peer);
+		peers_look_at_kept(transport);
+		arrival->kind = DMONITOR_ARRIVAL_PROGRESS;
+		arrival->peer = peer->number;
 		return 0;
 	}
 	if (piece != STREAM_MESSAGE) {
@@ -375,20 +389,39 @@ const char *dmonitor_transport_address(const struct dmonitor_transport *transpor
 	return peer->address;
 }
 
+/* A reply was added to the stream of ${peer}, with ${result}. */
+static void note_reply(struct dmonitor_transport *transport, struct peer *peer, int result,
+                       bool fault)
+{
+	const struct stream *stream = &peer->stream;
+	const struct dmonitor_parts_sender *sender = &stream->parts.sender;
+
+	if (result != 0 || stream->unsent + sender->messages > UNREAD_ANSWERS ||
+	    gate_answered(&transport->gate, &peer->gate, fault))
+		peers_let_go(transport, peer);
+	peers_note_unsent(transport, peer);
+	transport->batch_full |=
+	    dmonitor_bytes_size(&stream->out) + dmonitor_bytes_size(&sender->queue) >=
+	    BATCH_PEER_BYTES;
+}
+
 void dmonitor_transport_send(struct dmonitor_transport *transport, uint64_t number,
                              const char *text, const struct dmonitor_variable *variables,
                              bool fault)
 {
 	struct peer *peer = find(transport, number);
 
-	if (peer == NULL)
-		return;
-	if (stream_send(&peer->stream, text, variables) != 0 ||
-	    peer->stream.unsent > UNREAD_ANSWERS ||
-	    gate_answered(&transport->gate, &peer->gate, fault))
-		peers_let_go(transport, peer);
-	peers_note_unsent(transport, peer);
-	transport->batch_full |= dmonitor_bytes_size(&peer->stream.out) >= BATCH_PEER_BYTES;
+	if (peer != NULL)
+		note_reply(transport, peer, stream_send(&peer->stream, text, variables), fault);
+}
+
+void dmonitor_transport_send_ahead(struct dmonitor_transport *transport, uint64_t number,
+                                   const char *text, bool fault)
+{
+	struct peer *peer = find(transport, number);
+
+	if (peer != NULL)
+		note_reply(transport, peer, stream_send_ahead(&peer->stream, text), fault);
 }
 
 void dmonitor_transport_flush(struct dmonitor_transport *transport)
@@ -416,8 +449,10 @@ static bool is_writing(struct dmonitor_transport *transport)
 {
 	bool writes = false;
 
-	for (struct peer *peer = transport->peers; peer != NULL; peer = peer->hh.next)
+	for (struct peer *peer = transport->peers; peer != NULL; peer = peer->hh.next) {
+		dmonitor_parts_release(&peer->stream.parts);
 		writes |= !peer->stream.ended && stream_flush(&peer->stream) == EAGAIN;
+	}
 	return writes;
 }
 

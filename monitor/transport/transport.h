@@ -16,11 +16,12 @@ struct dmonitor_transport;
 struct keys;
 
 enum dmonitor_arrival_kind {
-	DMONITOR_ARRIVAL_NONE,    /* the time is over */
-	DMONITOR_ARRIVAL_MESSAGE, /* request of peer, to be freed with dmonitor_request_fini() */
-	DMONITOR_ARRIVAL_CLOSED,  /* peer's connection is gone, or can no longer be served */
-	DMONITOR_ARRIVAL_HANGUP,  /* SIGHUP: files are to be read again */
-	DMONITOR_ARRIVAL_SIGNAL   /* SIGTERM or SIGINT */
+	DMONITOR_ARRIVAL_NONE,     /* the time is over */
+	DMONITOR_ARRIVAL_MESSAGE,  /* request of peer, to be freed with dmonitor_request_fini() */
+	DMONITOR_ARRIVAL_PROGRESS, /* more parts of a slow request of peer have arrived */
+	DMONITOR_ARRIVAL_CLOSED,   /* peer's connection is gone, or can no longer be served */
+	DMONITOR_ARRIVAL_HANGUP,   /* SIGHUP: files are to be read again */
+	DMONITOR_ARRIVAL_SIGNAL    /* SIGTERM or SIGINT */
 };
 
 struct dmonitor_arrival {
@@ -91,6 +92,10 @@ int dmonitor_transport_next(struct dmonitor_transport *transport, int64_t deadli
  * ended. */
 void dmonitor_transport_send(struct dmonitor_transport *transport, uint64_t peer, const char *text,
                              const struct dmonitor_variable *variables, bool fault);
+
+/* Send ${text}, a reply to a heartbeat, ahead of any replies that are being sent in parts. */
+void dmonitor_transport_send_ahead(struct dmonitor_transport *transport, uint64_t peer,
+                                   const char *text, bool fault);
 
 /* What ${peer} asked for last has been served now: its time is put down to it. Who takes too much
  * of it so, and all who do together, are refused heavy requests for a while. */

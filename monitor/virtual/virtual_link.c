@@ -74,6 +74,18 @@ int dmonitor_link_send(struct dmonitor_link *link, const char *text,
 	return 0;
 }
 
+/* The simulated network delivers each message whole, so there is nothing to overtake. */
+int dmonitor_link_send_ahead(struct dmonitor_link *link, const char *text)
+{
+	return dmonitor_link_send(link, text, NULL);
+}
+
+struct dmonitor_transfer dmonitor_link_transfer(const struct dmonitor_link *link)
+{
+	(void)link;
+	return (struct dmonitor_transfer){ .progress_ns = 0 };
+}
+
 static int read_reply(struct dmonitor_link *link, struct dmonitor_reply *reply)
 {
 	struct virtual_packet *packet = virtual_packet_take(&link->inbox);

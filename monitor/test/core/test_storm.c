@@ -562,6 +562,11 @@ static void pass_time(struct storm *storm)
 	if (tick.kind == DMONITOR_EVENT_STALLED && draw(storm, 2) == 0)
 		step(storm, &(struct dmonitor_event){ .kind = DMONITOR_EVENT_GRACE,
 		                                      .grace_ms = (int64_t)draw(storm, 400) });
+	/* No draw, so that known seeds keep their schedules. */
+	if (storm->now_ns / 1000000 % 7 == 0)
+		step(storm, &(struct dmonitor_event){
+		                .kind = DMONITOR_EVENT_PROGRESS,
+		                .peer = storm->clients[storm->now_ns / 7000000 % CLIENTS].peer });
 	step(storm, &tick);
 	/* Whose hold may have ended neither. */
 	for (int i = 0; i < MONITORS && storm->ends_holds; i++)

@@ -604,6 +604,11 @@ static void pass_time(struct game *game, bool stalled)
 		game->now_ns += spans_ms[choice] * NS_PER_MS;
 	else if (due_ns != INT64_MAX && due_ns > game->now_ns)
 		game->now_ns = due_ns; /* to the nanosecond */
+	if (stalled && choice < 5)
+		step(game,
+		     &(struct dmonitor_event){ .kind = DMONITOR_EVENT_PROGRESS,
+		                               .peer = game->last_peer },
+		     NULL);
 	if (stalled && dmonitor_core_stood_still(game->rich.core, game->now_ns)) {
 		if (choice % 2 == 1)
 			step(game,

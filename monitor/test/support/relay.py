@@ -1,17 +1,23 @@
-"""A TCP relay on loopback that can delay, edit and drop data, and break connections."""
+"""A TCP relay on loopback that can delay, throttle, edit and drop data, and break connections."""
 import asyncio
 import socket
 import struct
 import threading
+
+UP, DOWN = 0, 1
+PACKET_BYTES = 2900
 
 
 class Relay:
     """Forwards connections to `endpoint`. Connecting takes one round trip, as in TCP.
 
     The functions `requests` and `replies` return what to forward in place of the data, or None to close the connection.
-    While `silent` is set, nothing passes, not even a close. While `down` is set, new connections are closed at once."""
+    While `silent` is set, nothing passes, not even a close. While `down` is set, new connections are closed at once.
+    With `bytes_per_second`, all connections share that bandwidth in each direction, behind one unlimited FIFO buffer.
+    `carried` counts the bytes that have been delivered UP, to the server, and DOWN."""
 
-    def __init__(self, endpoint, rtt_ms=0, requests=bytes, replies=bytes):
+    def __init__(self, endpoint, rtt_ms=0, requests=bytes, replies=bytes, bytes_per_second=None):
+        self.bytes_per_second, self.carried, self.busy_until = bytes_per_second, [0, 0], [0, 0]
         self.requests, self.replies, self.silent, self.down, self.refused = requests, replies, False, False, 0
         prefix, port = endpoint.rsplit(":", 1)
         self.target, self.delay, self.writers, self.tasks, self.accepted = int(port), rtt_ms / 2000, set(), set(), 0
@@ -63,15 +69,28 @@ class Relay:
         await asyncio.sleep(2 * self.delay)
         far_reader, far_writer = await asyncio.open_connection("127.0.0.1", self.target)
         self.writers.add(far_writer)
-        await asyncio.gather(self._forward(near_reader, far_writer, self.requests),
-                             self._forward(far_reader, near_writer, self.replies))
+        await asyncio.gather(self._forward(near_reader, far_writer, self.requests, UP),
+                             self._forward(far_reader, near_writer, self.replies, DOWN))
 
-    async def _forward(self, reader, writer, edit):
+    def _arrival(self, direction, size):
+        """The time at which `size` more bytes leave the relay. The loop keeps the order only of different times."""
+        duration = size / self.bytes_per_second if self.bytes_per_second else 0
+        self.busy_until[direction] = max(self.busy_until[direction] + 1e-6, self.loop.time()) + duration
+        return self.busy_until[direction] + self.delay
+
+    def _deliver(self, writer, direction, data):
+        if not writer.is_closing():
+            self.carried[direction] += len(data)
+            writer.write(data)
+
+    async def _forward(self, reader, writer, edit, direction):
         try:
             while (data := await reader.read(65536)) and (data := edit(data)) is not None:
-                if not self.silent:
-                    self.loop.call_later(self.delay, lambda data=data: writer.is_closing() or writer.write(data))
+                step = PACKET_BYTES if self.bytes_per_second else len(data) + 1
+                for at in range(0, 0 if self.silent else len(data), step):
+                    packet = data[at:at + step]
+                    self.loop.call_at(self._arrival(direction, len(packet)), self._deliver, writer, direction, packet)
         except OSError:
             pass
         if not self.silent:
-            self.loop.call_later(self.delay, writer.close)
+            self.loop.call_at(self._arrival(direction, 0), writer.close)

@@ -1,0 +1,248 @@
+/* test_parts.c: messages in parts, over a link in virtual time. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include <cmocka.h>
+
+#include "monitor/wire/parts.h"
+
+#define MS INT64_C(1000000)
+
+enum { VALUE_BYTES = 1 << 20, PACKETS = 1024, PACKET_BYTES = 8 << 10 };
+
+/* One direction, with a FIFO buffer that never drops anything. */
+struct wire {
+	struct {
+		int64_t at_ns;
+		char text[sizeof(((struct dmonitor_part *)NULL)->text)];
+		unsigned char body[PACKET_BYTES];
+		size_t body_bytes, count;
+	} packets[PACKETS];
+	size_t first, end;
+	int64_t free_ns;
+};
+
+static struct net {
+	struct dmonitor_parts ends[2];
+	struct wire wires[2]; /* from each end */
+	int64_t now_ns, bytes_per_s, rtt_ns;
+	int64_t longest_wait_ns; /* in a buffer */
+} net;
+
+static void transmit(int from)
+{
+	struct wire *wire = &net.wires[from];
+	struct dmonitor_part part;
+
+	while (dmonitor_parts_next(&net.ends[from], net.now_ns, &part)) {
+		const size_t at = wire->end++ % PACKETS;
+		const size_t body_bytes = part.values == NULL ? 0 : part.body.size_bytes;
+
+		assert_true(wire->end - wire->first < 1000 && body_bytes <= PACKET_BYTES);
+		net.longest_wait_ns = MAX(net.longest_wait_ns, wire->free_ns - net.now_ns);
+		wire->free_ns = MAX(wire->free_ns, net.now_ns) +
+		                (int64_t)(body_bytes + 20) * 1000 * MS / net.bytes_per_s;
+		wire->packets[at].at_ns = wire->free_ns + net.rtt_ns / 2;
+		memcpy(wire->packets[at].text, part.text, sizeof(part.text));
+		if (body_bytes > 0)
+			memcpy(wire->packets[at].body, part.body.bytes, body_bytes);
+		wire->packets[at].body_bytes = body_bytes;
+		wire->packets[at].count = part.values != NULL;
+	}
+}
+
+static int64_t next_arrival_ns(int from)
+{
+	const struct wire *wire = &net.wires[from];
+
+	return wire->first == wire->end ? INT64_MAX : wire->packets[wire->first % PACKETS].at_ns;
+}
+
+static enum dmonitor_parts_result deliver_next(void)
+{
+	const int from = next_arrival_ns(1) < next_arrival_ns(0);
+	struct wire *wire = &net.wires[from];
+	const size_t at = wire->first % PACKETS;
+	const char *text = wire->packets[at].text;
+
+	assert_true(wire->first++ < wire->end); /* otherwise the transfer is stuck */
+	net.now_ns = wire->packets[at].at_ns;
+	return dmonitor_parts_take(
+	    &net.ends[!from], (struct dmonitor_frame){ text, strlen(text) },
+	    &(struct dmonitor_frame){ wire->packets[at].body, wire->packets[at].body_bytes },
+	    wire->packets[at].count, net.now_ns);
+}
+
+/* Transfer a message with ${size_bytes} of values, and return the time that it took. */
+static int64_t transfer(size_t size_bytes)
+{
+	static unsigned char bytes[VALUE_BYTES];
+	const struct dmonitor_variable value = { .bytes = bytes, .size_bytes = size_bytes };
+	const struct dmonitor_bytes *message = &net.ends[1].receiver.message;
+	const int64_t begin_ns = net.now_ns;
+	enum dmonitor_parts_result result;
+
+	for (size_t i = 0; i < size_bytes; i++)
+		bytes[i] = (unsigned char)(i % 251);
+	assert_true(dmonitor_parts_queue(&net.ends[0], "{}", &value, net.now_ns));
+	do {
+		transmit(0);
+		transmit(1);
+		result = deliver_next();
+		assert_in_range(result, PARTS_TAKEN, PARTS_COMPLETE);
+	} while (result != PARTS_COMPLETE);
+	assert_true(memcmp(message->bytes + message->end - size_bytes, bytes, size_bytes) == 0);
+	return net.now_ns - begin_ns;
+}
+
+static void begin(int64_t bytes_per_s, int64_t rtt_ms)
+{
+	for (int i = 0; i < 2; i++) {
+		dmonitor_parts_fini(&net.ends[i]);
+		net.wires[i].first = net.wires[i].end = 0;
+		net.wires[i].free_ns = 0;
+	}
+	net.now_ns = 1;
+	net.longest_wait_ns = 0;
+	net.bytes_per_s = bytes_per_s;
+	net.rtt_ns = rtt_ms * MS;
+}
+
+static void the_window_fills_the_link_but_not_its_buffer(void **state)
+{
+	static const int64_t rates[] = { 8000, 125000, 2500000, 125000000 },
+	                     rtts_ms[] = { 0, 30, 300 };
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(rates) / sizeof(rates[0]); i++)
+		for (size_t j = 0; j < sizeof(rtts_ms) / sizeof(rtts_ms[0]); j++) {
+			const int64_t byte_ns = 1000 * MS / rates[i];
+
+			begin(rates[i], rtts_ms[j]);
+			assert_in_range(transfer(VALUE_BYTES), 0,
+			                VALUE_BYTES * byte_ns * 11 / 10 + 12 * net.rtt_ns);
+			assert_in_range(net.longest_wait_ns, 0,
+			                MAX(200 * MS + net.rtt_ns, 16000 * byte_ns));
+		}
+}
+
+static void a_pause_makes_the_sender_measure_again(void **state)
+{
+	(void)state;
+	begin(125000000, 1);
+	transfer(VALUE_BYTES);
+	transfer(VALUE_BYTES);
+	transmit(1);
+	while (next_arrival_ns(1) != INT64_MAX)
+		deliver_next();
+	net.now_ns += 1000 * MS;
+	net.bytes_per_s = 125000;
+	transfer(VALUE_BYTES);
+	assert_in_range(net.longest_wait_ns, 0, 200 * MS);
+}
+
+static uint64_t draw(uint64_t below)
+{
+	static uint64_t seed = 1;
+
+	seed = seed * 6364136223846793005U + 1442695040888963407U;
+	return (seed >> 33) % below;
+}
+
+static void transfers_end_whatever_the_link_does(void **state)
+{
+	(void)state;
+	begin(125000, 10);
+	for (int i = 0; i < 300; i++) {
+		net.bytes_per_s = INT64_C(1000) << draw(20);
+		transfer(1 + draw(UINT64_C(1024) << draw(9)));
+	}
+}
+
+static enum dmonitor_parts_result take(const char *text, const void *body, size_t body_bytes)
+{
+	return dmonitor_parts_take(&net.ends[1], (struct dmonitor_frame){ text, strlen(text) },
+	                           &(struct dmonitor_frame){ body, body_bytes }, body != NULL, 1);
+}
+
+static void invalid_parts_break_the_connection(void **state)
+{
+	static const struct {
+		const char *text, *body;
+		size_t body_bytes;
+		enum dmonitor_parts_result result;
+	} cases[] = {
+		/* Each follows a part that holds the delimiter. */
+		{ "LAST 2 ACK", "\0\2{}", 4, PARTS_COMPLETE },
+		{ "PART 0", "\1\0", 2, PARTS_TAKEN },
+		{ "GOT 0", NULL, 0, PARTS_TAKEN },
+		{ "PARTY", NULL, 0, PARTS_OTHER },
+		{ "GOT 1", NULL, 0, PARTS_BROKEN },
+		{ "GOT 0", "x", 1, PARTS_BROKEN },
+		{ "PART 3", "x", 1, PARTS_BROKEN },
+		{ "PART 2", NULL, 0, PARTS_BROKEN },
+		{ "PART ", "x", 1, PARTS_BROKEN },
+		{ "PART 2x", "x", 1, PARTS_BROKEN },
+		{ "PART 18446744073709551618", "x", 1, PARTS_BROKEN },
+		{ "LAST 2", "", 0, PARTS_BROKEN },
+		{ "LAST 2", "\0\3{}", 4, PARTS_BROKEN },
+		{ "LAST 2", "\1\2{}", 4, PARTS_BROKEN },
+		{ "LAST 2", "\0\2{}\0\0", 6, PARTS_BROKEN },
+		{ "LAST 2", "\4\5\4PING", 7, PARTS_BROKEN },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		begin(1, 0);
+		assert_int_equal(take("PART 0", "\1\0", 2), PARTS_TAKEN);
+		if (take(cases[i].text, cases[i].body, cases[i].body_bytes) != cases[i].result)
+			fail_msg("case %zu: %s", i, cases[i].text);
+	}
+}
+
+static void a_flood_without_news_breaks_the_connection(void **state)
+{
+	int count = 0;
+
+	(void)state;
+	begin(1, 0);
+	while (count <= 1000 && take("PART 0", "", 0) == PARTS_TAKEN)
+		count++;
+	assert_int_equal(count, 1000);
+}
+
+static void random_bytes_are_one_message_or_none(void **state)
+{
+	(void)state;
+	for (int i = 0; i < 100000; i++) {
+		unsigned char body[12];
+		const size_t size_bytes = 1 + draw(sizeof(body));
+
+		for (size_t j = 0; j < size_bytes; j++)
+			body[j] = (unsigned char)(draw(2) * draw(8));
+		begin(1, 0);
+		const enum dmonitor_parts_result result = take("LAST 0", body, size_bytes);
+
+		assert_true(result == PARTS_COMPLETE || result == PARTS_BROKEN);
+	}
+	begin(1, 0);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(the_window_fills_the_link_but_not_its_buffer),
+		cmocka_unit_test(a_pause_makes_the_sender_measure_again),
+		cmocka_unit_test(transfers_end_whatever_the_link_does),
+		cmocka_unit_test(invalid_parts_break_the_connection),
+		cmocka_unit_test(a_flood_without_news_breaks_the_connection),
+		cmocka_unit_test(random_bytes_are_one_message_or_none),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
