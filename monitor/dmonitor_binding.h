@@ -64,9 +64,10 @@ DMONITOR_API void dmonitor_interrupt_on(int eventfd);
  * ${slice_ms} must not use semaphores, barriers, or buffers other than queues.
  *
  * Until the call ends, other calls that would send a request in this session return EALREADY.
+ * dmonitor_withdraw() returns whether the session has a suspended call.
  */
 DMONITOR_API void dmonitor_suspend_after(dmonitor_session *session, int64_t slice_ms);
-DMONITOR_API void dmonitor_withdraw(dmonitor_session *session);
+DMONITOR_API bool dmonitor_withdraw(dmonitor_session *session);
 
 /**
  * dmonitor_wait_or_leave(monitor, condition, timeout_ms, forward):

@@ -17,12 +17,15 @@ void dmonitor_suspend_after(dmonitor_session *session, int64_t slice_ms)
 	dmonitor_session_end(session);
 }
 
-void dmonitor_withdraw(dmonitor_session *session)
+bool dmonitor_withdraw(dmonitor_session *session)
 {
 	if (dmonitor_session_begin(session) != 0)
-		return;
+		return false;
+	const bool suspended = session->suspension.active && !session->conversation.lost;
+
 	session->suspension.limit.interrupted = true;
 	dmonitor_session_end(session);
+	return suspended;
 }
 
 bool dmonitor_is_withdrawn(dmonitor_session *session)

@@ -46,6 +46,8 @@ from .rwlock import ReadWriteLock
 from .semaphores import BoundedSemaphore, Semaphore
 from .work_queue import Reservation, WorkQueue
 
+__version__ = "0.4.0"
+
 __all__ = [
     "AlreadyInside",
     "BadItem",

@@ -1,44 +1,61 @@
 """How asyncio tasks use one name: they queue in the event loop, and worker threads make the calls of the first ones."""
 
 import asyncio
+import contextvars
 import copy
+import errno
+import itertools
 import os
 import time
 from collections import OrderedDict
 from collections.abc import Awaitable, Callable, Generator, Hashable
+from functools import partial
 from multiprocessing import util
 from typing import Any, TypeVar
-from weakref import WeakKeyDictionary, WeakValueDictionary
+from weakref import WeakKeyDictionary, WeakSet, WeakValueDictionary, finalize
 
 from . import _caller
-from ._arguments import sooner, time_left
+from ._arguments import time_left
 from ._caller import Caller
-from ._library import Error, NoServer
+from ._library import Error, NoServer, NotConfirmed
 from ._monitor import Monitor
-from ._workers import Job
+from ._workers import Job, new_eventfd
 
 T = TypeVar("T")
 
 WIDTH = 8  # concurrent requests of one kind on one name, where the server can overlap them
 CLEANUP_SECONDS = 1  # a cancelled call waits this long for its clean-up, which then continues in the background
 EXIT_SECONDS = 6  # a process that exits waits this long for background jobs
+GRACE_SECONDS, STALL_SECONDS = 0.25, 1  # a call gives up behind earlier changes when it is this late, and they are this slow
+SHARED_MAX = 256  # the number of overdue calls that one failed attempt can end
 
 _callers: "WeakKeyDictionary[asyncio.Task[Any], Caller]" = WeakKeyDictionary()
 _channels: "WeakValueDictionary[Hashable, Channel]" = WeakValueDictionary()
 _background: set[Job] = set()
-_undelivered: dict[Job, Callable[[], object]] = {}  # how to undo each call whose task does not have the result yet
+# For each call whose task does not have the result yet: its loop, and how to undo it.
+_undelivered: dict[Job, tuple[asyncio.AbstractEventLoop, Callable[[], object]]] = {}
 _finalizers: list[object] = []
+_watched: "WeakSet[asyncio.AbstractEventLoop]" = WeakSet()
+_never_readable: list[int] = []
+on_close: list[Callable[[], None]] = []  # these run whenever a loop has been closed
 
 
-def task_caller() -> Caller:
-    """The current task as a caller. Each job needs its own copy, because a task can have several jobs."""
+def task_owner() -> Caller:
+    """The current task as the owner of locks and permits."""
     task = asyncio.current_task() if asyncio._get_running_loop() else None
-    caller = Caller()
-    if task is not None:
-        first = _callers.setdefault(task, caller)
-        caller.identity, caller.groups, caller.permits = first.identity, first.groups, first.permits
-    caller.shares_sessions = False
-    return caller
+    return Caller() if task is None else _callers.get(task) or _callers.setdefault(task, Caller())
+
+
+class _JobCaller(Caller):
+    shares_sessions = False
+
+    def __init__(self, owner: Caller) -> None:
+        self.process, self.identity, self.groups, self.permits = owner.process, owner.identity, owner.groups, owner.permits
+
+
+def task_caller(owner: Caller | None = None) -> Caller:
+    """The caller for a job of the current task, or of `owner`. A task can have several jobs, and each needs its own."""
+    return _JobCaller(owner or task_owner())
 
 
 def in_loop(function: Callable[[], object], if_closed: Callable[[], object] = bool) -> Callable[[], None]:
@@ -65,8 +82,15 @@ def resolve(future: "asyncio.Future[Any]", value: object = None, error: BaseExce
 
 def outcome(job: Job) -> "asyncio.Future[Any]":
     """The job's result. Cancelling the future does not cancel the job."""
-    future = asyncio.get_running_loop().create_future()
-    job.then(in_loop(lambda: resolve(future, job.value, job.error), lambda: _abandon(job)))
+    def deliver() -> None:
+        try:
+            loop.call_soon_threadsafe(resolve, future, job.value, job.error)
+        except RuntimeError:  # the loop is closed
+            _abandon(job)
+
+    loop = asyncio.get_running_loop()
+    future = loop.create_future()
+    job.then(deliver)
     return future
 
 
@@ -85,10 +109,13 @@ def was_granted(future: "asyncio.Future[Any]") -> bool:
     return future.done() and not future.cancelled() and future.exception() is None and bool(future.result())
 
 
-def start(function: Callable[[], Any], after: Job | None = None, caller: Caller | None = None) -> Job:
+def start(function: Callable[[], Any], after: Job | None = None, caller: Caller | None = None, releases: bool = False) -> Job:
     if not _finalizers:  # unlike atexit, this also runs in the children of multiprocessing
         _finalizers.append(util.Finalize(None, _finish_background, exitpriority=0))
-    job = Job(function, caller or task_caller())
+    job = Job(function, caller or task_caller(), releases)
+    if releases:
+        _background.add(job)
+        job.callbacks.append(partial(_background.discard, job))
     if after is None:
         job.start()
     else:
@@ -98,18 +125,39 @@ def start(function: Callable[[], Any], after: Job | None = None, caller: Caller 
 
 def start_in_background(function: Callable[[], Any], after: Job | None = None, caller: Caller | None = None) -> Job:
     """Start a job that runs to its end even if its task is cancelled or the loop is closed."""
-    job = start(function, after, caller)
-    _background.add(job)
-    job.then(lambda: _background.discard(job))
-    return job
+    return start(function, after, caller, True)
 
 
 def _abandon(job: Job) -> Job:
     """Cancel and undo a call, unless that has been done. Return the job to wait for."""
-    if (undo := _undelivered.pop(job, None)) is None:
+    if (entry := _undelivered.pop(job, None)) is None:
         return job
     job.cancel()
-    return start_in_background(undo, job, job.caller)
+    return start_in_background(entry[1], job, job.caller)
+
+
+def _watch(loop: asyncio.AbstractEventLoop) -> None:
+    """A loop has no hook for close(), but it then drops its readers. A timer would slow down each iteration."""
+    def never() -> None:
+        pass
+
+    if loop not in _watched:
+        if not _never_readable:
+            _never_readable.append(new_eventfd())
+        contextvars.Context().run(loop.add_reader, _never_readable[0], never)  # keeps no variable of the task alive
+        _watched.add(loop)
+        finalize(never, _clean_up_after_loops).atexit = False
+
+
+def _clean_up_after_loops() -> None:
+    for job, (loop, _) in _undelivered.copy().items():
+        if loop.is_closed():
+            _abandon(job)
+    for function in on_close:
+        function()
+    for reference in _channels.valuerefs():
+        if channel := reference():
+            channel.forget_closed_loop()
 
 
 def _finish_background() -> None:
@@ -172,15 +220,11 @@ def optional(job: Job) -> Awaitable[Any]:
 
 
 class Gate:
-    """Admits `width` tasks at a time, in FIFO order.
+    """Admits `width` tasks at a time, in FIFO order."""
 
-    A timeout ends a task's wait only while an admitted task has found the object unavailable. A busy queue thus does not
-    seem empty."""
-
-    def __init__(self, width: int, blocked: int = 0) -> None:
-        self.free, self.blocked = width, blocked
+    def __init__(self, width: int) -> None:
+        self.free = width
         self.waiters: "OrderedDict[asyncio.Future[bool], None]" = OrderedDict()
-        self._overdue: "set[asyncio.Future[bool]]" = set()
 
     async def enter(self, deadline: float | None) -> bool:
         if self.free:
@@ -189,14 +233,13 @@ class Gate:
         future: "asyncio.Future[bool]" = asyncio.get_running_loop().create_future()
         self.waiters[future] = None
         try:
-            return await until(future, deadline, lambda: resolve(future, False) if self.blocked else self._overdue.add(future))
+            return await until(future, deadline)
         except asyncio.CancelledError:
             if was_granted(future):
                 self.leave()
             raise
         finally:
             self.waiters.pop(future, None)
-            self._overdue.discard(future)
 
     def leave(self) -> None:
         while self.waiters:
@@ -204,42 +247,51 @@ class Gate:
                 return
         self.free += 1
 
-    def expire(self) -> None:
-        for future in self._overdue:
-            resolve(future, False)
-
     def share_failure(self, error: BaseException) -> None:
         """Spare each waiter its own attempt to reach a server that is down."""
-        if isinstance(error, NoServer):
-            for future in self.waiters:
-                resolve(future, error=copy.copy(error))
+        for future in self.waiters:
+            resolve(future, error=copy.copy(error))
 
 
 class Channel:
     """What all objects of one class and name share within a thread."""
 
     width = 1
+    key: Hashable = None
+    loop: asyncio.AbstractEventLoop | None = None
     _latest: Job | None = None
-    _loop: asyncio.AbstractEventLoop | None = None
+    _progress = 0.0  # when the latest change began
 
     def __init__(self) -> None:
-        self.gates: dict[str, Gate] = {}
+        self.gates: dict[Hashable, Gate] = {}
 
     def attach(self) -> None:
-        """Forget the pending tasks of an earlier loop, which will never give up their turns."""
-        if self._loop is not None and self._loop.is_closed():
+        loop = asyncio._get_running_loop()
+        if loop is not self.loop:
+            self.forget_closed_loop()
+            if loop is not None:
+                _watch(loop)
+                self.loop = loop
+
+    def forget_closed_loop(self) -> None:
+        """Its pending tasks will never give up their turns."""
+        if self.loop is not None and self.loop.is_closed():
+            self.loop = None
             self._forget_tasks()
-            self._loop = None
-        self._loop = asyncio._get_running_loop() or self._loop
 
     def _forget_tasks(self) -> None:
         self.gates = {}
 
-    def send(self, function: Callable[[], Any]) -> Job:
+    def send(self, function: Callable[[], Any], caller: Caller | None = None) -> Job:
         """Make a change in the background. All later calls on the name wait for it."""
-        self._latest = start_in_background(function, self._latest)
-        self._latest.then(lambda: self)  # keeps the channel alive
-        return self._latest
+        if self._latest is None or self._latest.done:
+            self._latest, self._progress = None, time.monotonic()
+        job = self._latest = start_in_background(function, self._latest, caller)
+        job.then(self._note_progress)  # also keeps the channel alive
+        return job
+
+    def _note_progress(self) -> None:
+        self._progress = time.monotonic()
 
     def start(self, function: Callable[[], Any]) -> Job:
         return start(function, self._latest)
@@ -250,10 +302,21 @@ class Channel:
             self._latest.join()
         return function()
 
-    async def call(self, function: Callable[[], T], undo: Callable[[Job], object] | None = None) -> T:
+    async def _follow(self, change: Job, deadline: float) -> None:
+        ended = asyncio.get_running_loop().create_future()
+        change.then(in_loop(lambda: resolve(ended)))
+        while not change.done:
+            if not (seconds := time_left(max(deadline + GRACE_SECONDS, self._progress + STALL_SECONDS))):
+                raise NotConfirmed(errno.ECONNABORTED, "the server has not confirmed an earlier change; the call had no effect")
+            await asyncio.wait([ended], timeout=seconds)
+
+    async def call(self, function: Callable[[], T], deadline: float | None, undo: Callable[[Job], object] | None) -> T:
         """Call `function` in a worker thread. If the task does not receive the result, call undo(job) there afterwards."""
-        job = self.start(function)
-        _undelivered[job] = lambda: undo and undo(job)
+        earlier = self._latest
+        if deadline is not None and earlier is not None and not earlier.done:
+            await self._follow(earlier, deadline)
+        job = start(function, None if earlier is None or earlier.done else earlier)
+        _undelivered[job] = asyncio.get_running_loop(), lambda: undo and undo(job)
         try:
             result: T = await outcome(job)
             if _undelivered.pop(job, None) is None:  # the process is exiting
@@ -265,34 +328,38 @@ class Channel:
                 await _linger(cleanup)
             raise
 
+    def _gate(self, key: Hashable, kind: str) -> Gate:
+        return self.gates.get(key) or self.gates.setdefault(key, Gate(WIDTH if kind == "query" else self.width))
+
     async def take_turn(
         self, kind: str, attempt: Callable[[float | None], T], deadline: float | None,
         undo: Callable[[Job], object] | None = None,
     ) -> T | None:
-        """Wait behind the other calls of `kind`, and then call attempt(deadline), whose result is false on timeout."""
-        gate = self.gates.get(kind) or self.gates.setdefault(kind, Gate(WIDTH if kind == "query" else self.width))
-        if not await gate.enter(deadline):
-            return None
+        """Wait behind the other calls of `kind`, and then call attempt(deadline), whose result is false on timeout.
+
+        Only the server can tell that an object is unavailable. A call whose time runs out in the loop therefore still makes
+        an attempt, and a failed attempt also ends the overdue calls that were waiting when it began."""
+        gate = self._gate(kind, kind)
+        if overdue := not await gate.enter(deadline):
+            gate = self._gate((kind, "overdue"), kind)
+            if not await gate.enter(None):
+                return None
         try:
-            if result := await self.call(lambda: attempt(sooner(deadline, 0)), undo):
-                return result
-            gate.expire()
-            if time_left(deadline) == 0:
-                return result
-            gate.blocked += 1
-            try:
-                return await self.call(lambda: attempt(deadline), undo)
-            finally:
-                gate.blocked -= 1
-        except NoServer as error:
-            gate.share_failure(error)
+            others = list(itertools.islice(gate.waiters, SHARED_MAX)) if overdue else []
+            if not (result := await self.call(lambda: attempt(deadline), deadline, undo)):
+                for other in others:
+                    resolve(other, False)
+            return result
+        except (NoServer, NotConfirmed) as error:
+            if overdue or isinstance(error, NoServer):
+                gate.share_failure(error)
             raise
         finally:
             gate.leave()
 
-    async def query(self, function: Callable[[], T]) -> T:
+    async def query(self, function: Callable[[], T], deadline: float | None = None) -> T:
         """Make a call that does not wait for other clients."""
-        results = await self.take_turn("query", lambda _: [function()], None)
+        results = await self.take_turn("query", lambda _: [function()], deadline)
         assert results is not None
         return results[0]
 
@@ -304,10 +371,14 @@ class Named:
     """The base of the asyncio classes."""
 
     _monitor: Monitor
+    _used: Channel | None = None
 
     def _channel_of(self, kind: type[C]) -> C:
         key = _caller.current().identity, kind, self._monitor.server, self._monitor.name
-        channel = self._used = _channels.get(key) or _channels.setdefault(key, kind())
+        channel = self._used
+        if channel is None or channel.key != key:
+            channel = self._used = _channels.get(key) or _channels.setdefault(key, kind())
+            channel.key = key
         assert isinstance(channel, kind)
         channel.attach()
         return channel
@@ -324,6 +395,8 @@ def _after_fork() -> None:
     _background.clear()
     _undelivered.clear()
     _finalizers.clear()
+    _channels.clear()
+    _never_readable.clear()
 
 
 os.register_at_fork(after_in_child=_after_fork)

@@ -5,18 +5,20 @@ import copy
 import errno
 import inspect
 from collections import OrderedDict
-from collections.abc import AsyncIterator, Awaitable, Callable
-from contextlib import asynccontextmanager
+from collections.abc import Awaitable, Callable
+from contextlib import AsyncContextDecorator, suppress
 from typing import Any
 from weakref import WeakSet
 
+from ._aio_block import AsyncBlock
 from ._aio_channel import (
-    Channel, Done, Gate, Named, finish, finish_block, in_loop, optional, outcome, resolve, start_in_background, task_caller,
-    until, was_granted,
+    Channel, Done, Gate, Named, finish, in_loop, optional, outcome, resolve, start_in_background, task_caller, task_owner, until,
+    was_granted,
 )
 from ._arguments import Name, deadline_of, new_name, seconds_to_wait, text_of, time_left
-from ._library import AlreadyInside, Error, NotInside
-from ._monitor import Monitor
+from ._caller import Hold
+from ._library import AlreadyInside, Error, NoServer, NotInside
+from ._monitor import Monitor, owned
 from ._visit import Visit
 from ._workers import Cancelled, Job
 from .locks import check_on_lost, timed_out
@@ -78,18 +80,40 @@ class _LockChannel(Channel):
 
     def __init__(self) -> None:
         super().__init__()
-        self.gate = Gate(1, blocked=1)
+        self.gate = Gate(1)
         self.conditions: dict[str, _Waiters] = {}
         self.losers: "WeakSet[Any]" = WeakSet()  # tasks whose wait ended without the lock
+        self._vacated: list[Gate] = []
+
+    def attach(self) -> None:
+        super().attach()
+        while self._vacated:
+            self._vacated.pop().leave()
+
+    def detach(self, collecting: bool = False) -> None:
+        """Admit the next task. Another thread, or the garbage collector, must leave that to the loop."""
+        gate, loop, self.visit = self.gate, self.loop, None
+        _held.discard(self)
+        if loop is not None and loop is asyncio._get_running_loop() and not collecting:
+            return gate.leave()
+        self._vacated.append(gate)
+        if loop is not None:
+            with suppress(RuntimeError):  # it is closed
+                loop.call_soon_threadsafe(self.attach)
+
+    def send_exit(self, visit: Visit, collecting: bool = False) -> Job:
+        visit.commit = True
+        job = self.send(visit.release, visit.caller)
+        self.detach(collecting)
+        return job
 
     def _forget_tasks(self) -> None:
-        conditions, self.conditions, self.gate = self.conditions, {}, Gate(int(self.visit is None), blocked=1)
+        conditions, self.conditions, self.gate = self.conditions, {}, Gate(int(self.visit is None))
         for waiters in list(conditions.values()):
             waiters.end()
 
 
 class _Lockable(Named, Ownership):
-    _destroyed = 0  # tasks of a closed loop that were garbage-collected during a wait, so their blocks hold nothing
     _on_lost: Callable[[], object] | None = None
 
     @property
@@ -98,12 +122,15 @@ class _Lockable(Named, Ownership):
 
     def _visit(self) -> Visit:
         if (visit := self._channel.visit) is None:
-            raise NotInside(errno.EPERM, f"no task holds monitor {self._monitor.name}")
+            raise self._not_inside()
         return visit
+
+    def _not_inside(self) -> NotInside:
+        return NotInside(errno.EPERM, f"no task holds monitor {self._monitor.name}")
 
     def _is_own(self) -> bool:
         visit = self._channel.visit
-        return visit is not None and visit.caller.identity is task_caller().identity
+        return visit is not None and bool(owned([visit], task_owner()))
 
     async def _acquire(self, deadline: float | None) -> bool:
         def enter() -> bool:
@@ -118,11 +145,11 @@ class _Lockable(Named, Ownership):
         if not await gate.enter(deadline):
             return False
         try:
-            if await channel.call(enter, lambda _: visit.close()):
+            if await channel.call(enter, deadline, lambda _: visit.close()):
                 channel.visit = visit
                 channel.losers.discard(asyncio.current_task())
                 _held.add(channel)
-        except Error as error:
+        except NoServer as error:
             gate.share_failure(error)
             raise
         finally:
@@ -136,10 +163,8 @@ class _Lockable(Named, Ownership):
             task.add_done_callback(_callbacks.discard)
 
     def _detach(self) -> Visit:
-        channel, visit = self._channel, self._visit()
-        channel.visit = None
-        _held.discard(channel)
-        channel.gate.leave()
+        visit = self._visit()
+        self._channel.detach()
         return visit
 
     def _has_lost(self) -> bool:
@@ -150,26 +175,35 @@ class _Lockable(Named, Ownership):
         return Done() if self._has_lost() else optional(self._send_exit())
 
     def _send_exit(self) -> Job:
-        visit = self._detach()
-        visit.commit = True
-        return self._channel.send(visit.release)
+        return self._channel.send_exit(self._visit())
 
-    async def __aexit__(self, kind: object, error: object, trace: object) -> None:
-        if kind is GeneratorExit and self._destroyed:
-            self._destroyed -= 1
-        elif not self._has_lost() and (kind is None or self._channel.visit is not None):
-            await finish_block(self._send_exit(), error)
+    def _join(self, hold: Hold) -> None:
+        channel = self._channel
+        hold.channel, hold.visit = channel, channel.visit
+
+    def _is_taken(self, visit: Visit, hold: Hold) -> bool:
+        """Whether `visit` is not for this block to end, after its own was released or lost."""
+        if hold.caller is None:
+            return self._has_lost()
+        return any(other.caller for other in visit.holds) or (hold.waiting and visit.caller.identity is not hold.caller.identity)
+
+    def _leave(self, hold: Hold, kind: object) -> Job | None:
+        channel: _LockChannel = hold.channel or self._channel
+        visit = channel.visit
+        if visit is None or (visit is not hold.visit and self._is_taken(visit, hold)):
+            if kind is None and not hold.waiting and not self._has_lost():
+                raise self._not_inside()
+            return None
+        for unfinished in visit.transactions[:1]:
+            visit.end_transaction(unfinished, True)
+            hold.aborted = unfinished.aborted = True
+        return channel.send_exit(visit, kind is GeneratorExit)
 
     async def _wait(self, condition: str, timeout: float | None) -> bool:
-        try:
-            return await self._wait_and_reacquire(condition, timeout)
-        except GeneratorExit:
-            self._destroyed += 1
-            raise
-
-    async def _wait_and_reacquire(self, condition: str, timeout: float | None) -> bool:
         channel, deadline, held = self._channel, deadline_of(timeout), self._visit()
         future: "asyncio.Future[bool]" = asyncio.get_running_loop().create_future()
+        for hold in held.holds:
+            hold.waiting = True
         if waiters := channel.conditions.get(condition):
             job = self._send_exit()
             job.then(in_loop(lambda: job.error and resolve(future, error=job.error)))
@@ -185,21 +219,24 @@ class _Lockable(Named, Ownership):
         finally:
             waiters.futures.pop(future, None)
             waiters.end_if_empty()
-        interruption = await self._reacquire(waiters.closing) or interruption
+        interruption = await self._reacquire(held, waiters.closing) or interruption
         channel.losers.discard(asyncio.current_task())
-        self._visit().again, self._visit().caller = held.again, held.caller
         if interruption := interruption or copy.copy(held.loss or held.error):
             if was_granted(future):
                 self._notify(condition, 1)
             raise interruption
         return future.result()
 
-    async def _reacquire(self, closing: Job | None) -> BaseException | None:
+    async def _reacquire(self, held: Visit, closing: Job | None) -> BaseException | None:
         """As in asyncio, even a cancelled wait ends with the lock. Return the cancellation that was postponed."""
         async def reacquire() -> None:
             if closing is not None:
                 await outcome(closing)  # it records whether the variables were written
             await self._acquire(None)
+            visit = self._visit()
+            visit.caller, visit.holds, visit.transactions = held.caller, held.holds, held.transactions
+            for hold in held.holds:
+                hold.visit, hold.waiting = hold.caller and visit, False
 
         task, cancellation = None, None
         while task is None or task.cancelled():
@@ -224,13 +261,13 @@ class _Lockable(Named, Ownership):
             waiters.wake(len(waiters.futures))
 
     def _state(self) -> str:
-        return "locked" if getattr(self, "_used", None) in _held else "unlocked"
+        return "locked" if self._used in _held else "unlocked"
 
     def __repr__(self) -> str:
         return self._text(self._state())
 
 
-class Lock(_Lockable):
+class Lock(_Lockable, AsyncBlock[None]):
     """A lock across processes, like asyncio.Lock.
 
     The arguments and attributes are those of dmonitor.Lock, with which it
@@ -268,12 +305,13 @@ class Lock(_Lockable):
             return True
         return channel.ask(self._monitor.locked)
 
-    async def __aenter__(self) -> None:
+    async def _enter(self, hold: Hold) -> None:
         if not await self.acquire():
             raise timed_out(self.name, self._timeout)
+        self._join(hold)
 
 
-class Condition:
+class Condition(AsyncBlock[None]):
     """A condition variable across processes, like asyncio.Condition.
 
     The arguments are those of dmonitor.Condition, except that `lock` is a
@@ -292,11 +330,15 @@ class Condition:
         self._lock, self._name = lock, f"condition/{lock._conditions}" if name is None else text_of(name)
         self.acquire, self.release, self.locked = lock.acquire, lock.release, lock.locked
 
-    async def __aenter__(self) -> None:
-        await self._lock.__aenter__()
+    @property
+    def _monitor(self) -> Monitor:  # type: ignore[override]
+        return self._lock._monitor
 
-    async def __aexit__(self, kind: object, error: object, trace: object) -> None:
-        await self._lock.__aexit__(kind, error, trace)
+    async def _enter(self, hold: Hold) -> None:
+        await self._lock._enter(hold)
+
+    def _leave(self, hold: Hold, kind: object) -> Job | None:
+        return self._lock._leave(hold, kind)
 
     async def wait(self, timeout: float | None = None) -> bool:
         """Release the lock, wait for a notification, and reacquire the lock, even if cancelled. Return False on timeout."""
@@ -321,7 +363,7 @@ class Condition:
         return f"<{type(self).__module__}.{type(self).__name__} {self._name!r} object at {id(self):#x} [{self._lock._state()}]>"
 
 
-class DistributedMonitor(_Lockable):
+class DistributedMonitor(_Lockable, AsyncBlock["DistributedMonitor"]):
     """dmonitor.DistributedMonitor for asyncio.
 
         async with DistributedMonitor("door") as door:
@@ -355,27 +397,14 @@ class DistributedMonitor(_Lockable):
         """Write the changed variables and release the monitor. Await the result to get the confirmation."""
         return self._release()
 
-    async def __aenter__(self) -> "DistributedMonitor":
+    async def _enter(self, hold: Hold) -> "DistributedMonitor":
         await self.enter()
+        self._join(hold)
         return self
 
-    @asynccontextmanager
-    async def transaction(self) -> AsyncIterator["DistributedMonitor"]:
+    def transaction(self) -> "_Transaction":
         """Like dmonitor.DistributedMonitor.transaction(). A cancellation inside the block also undoes it."""
-        if not self._is_own():
-            async with self, self.transaction():
-                yield self
-            return
-        self._visit().begin_nested()
-        try:
-            yield self
-        except BaseException:
-            if self._is_own():
-                self._visit().undo_transaction()
-            raise
-        finally:
-            if self._is_own():
-                self._visit().again -= 1
+        return _Transaction(self)
 
     async def wait(self, condition_name: str, timeout: float | None = None) -> bool:
         """Write the changed variables, and wait like Condition.wait()."""
@@ -392,3 +421,22 @@ class DistributedMonitor(_Lockable):
     async def check(self) -> None:
         """Ask the server whether the monitor is still held, and raise an exception if it is not."""
         await finish(self._channel.send(self._visit().check))
+
+
+class _Transaction(AsyncBlock[DistributedMonitor], AsyncContextDecorator):
+    def __init__(self, owner: DistributedMonitor) -> None:
+        self._owner, self._monitor = owner, owner._monitor
+
+    async def _enter(self, hold: Hold) -> DistributedMonitor:
+        hold.nested = self._owner._is_own()
+        if not hold.nested:
+            await self._owner.enter()
+        self._owner._join(hold)
+        hold.visit.begin_transaction(hold)
+        return self._owner
+
+    def _leave(self, hold: Hold, kind: object) -> Job | None:
+        visit = hold.channel and hold.channel.visit
+        if visit and (visit is hold.visit or not (hold.nested or self._owner._is_taken(visit, hold))):
+            visit.end_transaction(hold, kind is not None)
+        return None if hold.nested else self._owner._leave(hold, kind)

@@ -9,10 +9,12 @@ from queue import Empty, Full
 from typing import Any, Generic, TypeVar
 
 from . import events, semaphores, work_queue
+from ._aio_block import AsyncBlock
 from ._aio_channel import (
-    WIDTH, Channel, Named, finish, finish_block, in_loop, optional, resolve, start_in_background, task_caller, until,
+    WIDTH, Channel, Named, finish, in_loop, optional, resolve, start_in_background, task_caller, task_owner, until,
 )
 from ._arguments import Name, deadline_of, seconds_to_wait, sooner, time_left, time_limit
+from ._caller import Hold
 from ._connection import Pool
 from ._library import Item
 from ._shared import Shared
@@ -143,13 +145,13 @@ class Event(_Wrapper[events.Event]):
                     del channel.waiters[future]
                     if not channel.waiters:
                         channel.watch(self._blocking)
-        return await channel.query(self._blocking.is_set)
+        return await channel.query(lambda: self._blocking._look(deadline), deadline)
 
     def __repr__(self) -> str:
         return self._text("set" if self._blocking._seen else "unset")
 
 
-class Semaphore(_Wrapper[semaphores.Semaphore]):
+class Semaphore(_Wrapper[semaphores.Semaphore], AsyncBlock[None]):
     """A counting semaphore across processes, like asyncio.Semaphore.
 
     It shares its counter with the dmonitor.Semaphore of the same name. The
@@ -170,24 +172,28 @@ class Semaphore(_Wrapper[semaphores.Semaphore]):
         deadline = deadline_of(seconds_to_wait(blocking, timeout))
         return bool(await self._channel.take_turn("acquire", self._blocking._acquire, deadline, undo))
 
-    def _send_release(self, n: int) -> Job:
+    def _send_release(self, n: int, hold: Hold) -> Job:
         progress: list[Any] = []
-        self._blocking._claim(n, task_caller(), progress)
-        return self._channel.send(lambda: self._blocking._release(n, progress))
+        caller = task_caller(hold.caller)
+        caller.hold = hold
+        self._blocking._claim(n, caller, progress)
+        caller.hold = None
+        return (hold.channel or self._channel).send(lambda: self._blocking._release(n, progress), caller)
 
     def release(self, n: int = 1) -> Awaitable[None]:
         """Release `n` permits in the background. Await the result to get the confirmation, or SessionLost."""
-        return optional(self._send_release(n))
+        return optional(self._send_release(n, Hold()))
 
     def locked(self) -> bool:
         """Return whether no permit is available. This blocks the loop while it asks the server."""
         return not self._channel.ask(self._blocking._is_available)
 
-    async def __aenter__(self) -> None:
+    async def _enter(self, hold: Hold) -> None:
         await self.acquire()
+        hold.channel, hold.visit = self._channel, self._blocking._latest(task_owner())
 
-    async def __aexit__(self, kind: object, error: object, trace: object) -> None:
-        await finish_block(self._send_release(1), error)
+    def _leave(self, hold: Hold, kind: object) -> Job:
+        return self._send_release(1, hold)
 
     def __repr__(self) -> str:
         value = self._blocking._seen
@@ -314,7 +320,7 @@ class WorkQueue(_Wrapper[work_queue.WorkQueue[T]]):
         return self._text(f"maxsize={self.maxsize}")
 
 
-class Reservation(Generic[T]):
+class Reservation(AsyncBlock[T]):
     """dmonitor.Reservation for `async with`."""
 
     id: int
@@ -323,9 +329,9 @@ class Reservation(Generic[T]):
     _releasing: Job | None = None
 
     def __init__(self, queue: WorkQueue[T], blocking: work_queue.Reservation[T]) -> None:
-        self._queue, self._blocking = queue, blocking
+        self._queue, self._blocking, self._monitor = queue, blocking, queue._monitor
 
-    async def __aenter__(self) -> T:
+    async def _enter(self, hold: Hold) -> T:
         self._blocking._check_unused()
         held = copy.copy(self._blocking)  # its clean-up may outlast this call
         held._item = Item()
@@ -338,8 +344,8 @@ class Reservation(Generic[T]):
         self.id, self.token, self.deliveries = held.id, held.token, held.deliveries
         return items[0]
 
-    async def __aexit__(self, kind: object, error: object, trace: object) -> None:
-        await finish_block(start_in_background(partial(self._blocking._leave, kind is not None), self._releasing), error)
+    def _leave(self, hold: Hold, kind: object) -> Job:
+        return start_in_background(partial(self._blocking._leave, kind is not None), self._releasing)
 
     def release(self) -> Awaitable[None]:
         """Release the item in the background, as an exception in the block would. Await the result for the confirmation."""

@@ -5,36 +5,85 @@ import os
 import sys
 import threading
 from collections import defaultdict
-from collections.abc import Callable, Hashable
+from collections.abc import Callable, Hashable, Iterable
 from typing import Any, TypeVar
 
 from ._arguments import time_left
-from ._library import NoServer
-from ._workers import Job, NativeRLock, thread
+from ._library import NoServer, NotConfirmed
+from ._workers import Job, NativeRLock, get_ident, thread
 
 T = TypeVar("T")
 
 # The number of greenlets that may make the same call on one name at a time. The others need no thread and no connection.
 GREENLETS_PER_CALL = 8
+_OVERDUE = object()
 
 
 class Process:
     """The state that a forked child must not inherit."""
 
-    def __init__(self) -> None:
+    def __init__(self, main_thread: int | None) -> None:
         # Protects the session pools and the visits. Its holder makes no calls, so signal handlers do not run meanwhile.
         self.lock = NativeRLock()
-        self.main_thread = threading.main_thread().ident
+        self.main_thread = main_thread
         self.pools: dict[str, Any] = {}
         self.visits: defaultdict[Hashable, dict[Any, None]] = defaultdict(dict)
         self.kept_items: dict[Hashable, list[bytes]] = {}
         self.turns: dict[Hashable, list[Any]] = {}
+        self.holds: dict[Hold, Any] = {}  # open blocks whose frames can be garbage-collected; asyncio adds object and loop
 
 
-process = Process()
+# gevent replaces the ID of the main thread with that of a greenlet.
+process = Process(get_ident() if threading.get_native_id() == os.getpid() else threading.main_thread().ident)
+
+
+class Hold:
+    """One execution of a `with` statement, and what it has acquired."""
+
+    block: int | None = None  # the id() of the context manager
+    caller: "Caller | None" = None  # it entered the block, which is still open
+    monitor: object = None  # while it is entered: Monitor.acquire() on this one sets `visit`
+    visit: Any = None
+    movable = False  # another thread may end the block
+    frame = 0  # the id() of the generator frame that contains the statement
+    streams = False  # that generator is not a context manager
+    keeps: object = None  # it ends the block if the frame is garbage-collected
+    explicit = False  # __enter__() was called without a `with` statement
+    match: "Hold | None" = None  # the entry that an explicit __exit__() ends
+    depth: int | None = None  # when the block began to end
+
+    # Of a transaction:
+    level = 0  # its savepoint
+    nested = False  # it did not enter the monitor
+    inherited = False  # it includes the changes of a transaction that has ended
+    aborted = False  # another block has undone its changes
+
+    # With asyncio:
+    channel: Any = None
+    waiting = False  # a wait on a condition has released the lock
+    loop_closed = False  # that has ended the block
+
+    def close(self) -> None:
+        self.depth = -1
+        self.block = self.caller = self.monitor = self.visit = None
+        if self.movable:
+            self.keeps = self.channel = None
+            process.holds.pop(self, None)
+        if self.match is not None:
+            self.match.close()
+
+
+def is_running(holds: Iterable[Hold]) -> bool:
+    """Whether the calling code runs inside the generator of one of these open blocks, whichever thread has resumed it."""
+    wanted = {hold.frame for hold in holds if hold.frame and hold.caller}
+    frame = sys._getframe(1) if wanted else None
+    while frame is not None and id(frame) not in wanted:
+        frame = frame.f_back
+    return frame is not None
 
 
 class Caller:
+    hold: Hold | None = None  # of the block that it is entering or leaving
     section: Any = None  # the visit of the operation in progress
     shares_sessions = True
     delegating = False  # a worker thread is acting for it
@@ -45,6 +94,11 @@ class Caller:
         self.groups: dict[str, Any] = {}  # its latest session group for each server
         self.permits: dict[Hashable, Any] = {}  # of plain semaphores
 
+    @property
+    def holder(self) -> "Caller":
+        """The caller that entered the block that this one is leaving, or else this one."""
+        return self.hold and self.hold.caller or self
+
 
 def hub() -> Any:
     """The gevent hub of this thread, or None if the thread runs no greenlets."""
@@ -53,25 +107,28 @@ def hub() -> Any:
 
 
 def current() -> Caller:
+    caller: Caller | None = thread.caller
+    if caller is not None and caller.process is process and "gevent" not in sys.modules:
+        return caller
     owner, attribute = thread, "caller"
     if "gevent" in sys.modules and hub() is not None:
         if (greenlet := sys.modules["gevent"].getcurrent()).parent is not None:
             owner, attribute = greenlet, "_dmonitor_caller"
-    caller: Caller | None = getattr(owner, attribute, None)
+    caller = getattr(owner, attribute, None)
     if caller is None or caller.process is not process:
         setattr(owner, attribute, caller := Caller())
     return Caller() if caller.delegating and not thread.job else caller  # a signal handler must not disturb the worker
 
 
-def blocking(function: Callable[[], T], kind: Hashable = None, deadline: float | None = None) -> T:
+def blocking(function: Callable[[], T], kind: Hashable = None, deadline: float | None = None, releases: bool = False) -> T:
     """Call `function`, which waits for the server, and let other greenlets run meanwhile.
 
     Calls of one `kind` take turns. After its `deadline` a call no longer waits for other clients, so it then takes turns
-    only with other such calls."""
+    only with other such calls. A call that `releases` something needs no new thread."""
     if "gevent" not in sys.modules or hub() in (None, sys.modules["greenlet"].getcurrent()):
         return function()
     if kind is None:
-        return _delegate(function)
+        return _delegate(function, releases)
     key, turn = (hub(), kind), _new_event()
     turns = process.turns.setdefault(key, [])
     try:
@@ -79,9 +136,10 @@ def blocking(function: Callable[[], T], kind: Hashable = None, deadline: float |
         if len(turns) <= GREENLETS_PER_CALL or turn.wait(time_left(deadline)):
             if turn.ready() and turn.value is not True:
                 raise copy.copy(turn.value)
-            return _delegate(function)
-    except NoServer as error:  # spare each waiter its own attempt to connect
-        if not turn.ready() or turn.value is True:
+            return _delegate(function, releases)
+    except (NoServer, NotConfirmed) as error:  # spare each waiter its own attempt to reach the server
+        overdue = isinstance(kind, tuple) and kind[-1] is _OVERDUE
+        if (overdue or isinstance(error, NoServer)) and (not turn.ready() or turn.value is True):
             for waiter in turns[GREENLETS_PER_CALL:]:
                 waiter.set(error)
         raise
@@ -91,7 +149,11 @@ def blocking(function: Callable[[], T], kind: Hashable = None, deadline: float |
             following.set(following.value or True)
         if not turns:
             process.turns.pop(key, None)
-    return blocking(function, (kind, "overdue"))
+    return blocking(function, (kind, _OVERDUE))
+
+
+def releasing(function: Callable[[], T]) -> T:
+    return blocking(function, None, None, True) if "gevent" in sys.modules else function()
 
 
 def _new_event() -> Any:
@@ -100,9 +162,9 @@ def _new_event() -> Any:
     return AsyncResult()
 
 
-def _delegate(function: Callable[[], T]) -> T:
+def _delegate(function: Callable[[], T], releases: bool) -> T:
     caller, done, watcher = current(), _new_event(), hub().loop.async_()
-    job = Job(function, caller)
+    job = Job(function, caller, releases)
     try:
         watcher.start(done.set)
         job.then(watcher.send)
@@ -126,7 +188,7 @@ def _delegate(function: Callable[[], T]) -> T:
 
 def _after_fork() -> None:
     global process
-    process = Process()
+    process = Process(get_ident())
 
 
 os.register_at_fork(after_in_child=_after_fork)

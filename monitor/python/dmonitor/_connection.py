@@ -14,13 +14,9 @@ from ctypes import byref, c_size_t, c_void_p
 
 from . import _caller, _session
 from ._arguments import encode, final, milliseconds
-from ._caller import blocking
-from ._library import failure, library
-from ._workers import Job, checkpoint, get_ident, thread
-
-# Python runs signal handlers in the main thread, between C calls. A signal that arrives just before a call, or in another
-# thread, does not interrupt the call. The main thread therefore renews its request at this interval.
-SLICE_MS = 500
+from ._caller import releasing
+from ._library import NotConfirmed, failure, library
+from ._workers import Job, checkpoint, thread
 
 
 def _disconnect(session: _session.Session, handle: c_void_p) -> None:
@@ -32,7 +28,7 @@ def _disconnect(session: _session.Session, handle: c_void_p) -> None:
         return
     asyncio = sys.modules.get("asyncio")
     if _caller.hub() is not None or (asyncio and asyncio._get_running_loop()):
-        Job(disconnect).start()  # garbage collection must not block an event loop
+        Job(disconnect, releases=True).start()  # garbage collection must not block an event loop
     else:
         disconnect()
 
@@ -41,6 +37,7 @@ class Connection:
     """A session with one handle to a queue. It connects on first use, and disconnects when it is garbage-collected."""
 
     session: _session.Session
+    identity: tuple[bytes, str]  # of the queue, whichever endpoint leads to its server
 
     def __init__(self, name: str, server: str, capacity: int = 0, max_deliveries: int = 0) -> None:
         self._name, self._server, self._settings = name, server, (capacity, 0, max_deliveries)
@@ -63,6 +60,8 @@ class Connection:
             finalizer = weakref.finalize(self, _disconnect, self.session, self.handle)
             finalizer.atexit = False  # a daemon thread may be in a call
             self._finalizer = finalizer
+            self.identity = library.dmonitor_server_id(self.session.pointer), self._name
+        self.session.prepare_wait(False)
         old = c_void_p(self.handle.value)
         error: int = library.bounded_buffer_open_queue(
             self.session.pointer, encode(self._name), *self._settings, byref(self.handle)
@@ -71,38 +70,44 @@ class Connection:
             library.bounded_buffer_close(byref(old))
         return error
 
-    def identity(self) -> tuple[bytes, str]:
-        """A value that identifies the queue, whichever endpoint leads to its server."""
-        return library.dmonitor_server_id(self.session.pointer), self._name
-
     def call(
         self, function: Callable[["Connection", int], int], deadline: float | None = None,
         reconnect: bool = True, gets: bool = False,
     ) -> bool:
         """Repeat function(self, timeout_ms) until it succeeds, as long as repeating is safe. Return False at the deadline."""
-        sliced = get_ident() == _caller.process.main_thread
         while True:
-            error = 0 if self.handle else self.open()
-            left_ms = milliseconds(deadline)
-            wait_ms = SLICE_MS if sliced and not 0 <= left_ms <= SLICE_MS else left_ms
+            error = (0 if self.handle else self.open()) or self._request(function, deadline)
             if not error:
-                checkpoint()
-                extra_ms = -1 if (end := final(deadline)) is None else max(0, milliseconds(end) - wait_ms)
-                if self.session.extra_reply_ms != extra_ms:
-                    self.session.extra_reply_ms = None
-                    library.bounded_buffer_extend_reply_timeout(self.session.pointer, extra_ms)
-                    self.session.extra_reply_ms = extra_ms
-                error = function(self, wait_ms)
-            if not error or (error == errno.ETIMEDOUT and wait_ms == left_ms):
-                return not error
+                return True
+            if error == errno.ETIMEDOUT:
+                if library.dmonitor_unreachable(self.session.pointer):
+                    raise NotConfirmed(errno.ECONNABORTED, f"the server of queue {self._name} is unreachable; nothing was changed")
+                return False
             if error == errno.ENOENT and reconnect:  # discarded
                 library.bounded_buffer_close(byref(self.handle))
             elif error == errno.ESTALE and reconnect:
                 self.close()
-            elif error not in (errno.EINTR, errno.ETIMEDOUT):
+            elif error != errno.EINTR:
                 reason = failure(self.session.pointer, error)
                 if not (error == errno.ECONNABORTED and gets and milliseconds(final(deadline)) and self._has_restarted()):
                     raise reason
+
+    def _request(self, function: Callable[["Connection", int], int], deadline: float | None) -> int:
+        session, timeout_ms = self.session, -1 if deadline is None else milliseconds(deadline)
+        session.prepare_wait()
+        extra_ms = -1 if deadline is None or (end := final(deadline)) is None else max(0, milliseconds(end) - timeout_ms)
+        if session.extra_reply_ms != extra_ms:
+            session.extra_reply_ms = None
+            library.bounded_buffer_extend_reply_timeout(session.pointer, extra_ms)
+            session.extra_reply_ms = extra_ms
+        try:
+            while (error := function(self, timeout_ms)) == errno.EINPROGRESS:
+                timeout_ms = milliseconds(deadline)
+            return error
+        except BaseException:
+            if library.dmonitor_withdraw(session.pointer):
+                function(self, 0)
+            raise
 
     def _has_restarted(self) -> bool:
         """Whether the server has lost its items. It then does not matter whether it executed a get."""
@@ -119,7 +124,7 @@ class Connection:
 
     def unget(self) -> int:
         """Return the items of the latest transfer to the queue; return an errno value."""
-        error = blocking(lambda: library.bounded_buffer_unget(self.handle)) if self.count.value else 0
+        error = releasing(lambda: library.bounded_buffer_unget(self.handle)) if self.count.value else 0
         self.count.value = 0
         return int(error)
 
@@ -143,7 +148,10 @@ class Pool:
 
     def borrow(self) -> Connection:
         del self.idle[:-_session.IDLE_MAX]
-        connection = self.pop() or Connection(*self.arguments)
+        try:
+            connection = self.idle.pop()
+        except IndexError:
+            connection = Connection(*self.arguments)
         connection.count.value = 0
         return connection
 

@@ -6,8 +6,8 @@ from ctypes import c_bool, c_size_t, create_string_buffer
 from typing import Any, Generic, TypeVar, cast
 
 from . import _caller
-from ._arguments import deadline_of, default_server, sooner
-from ._caller import Caller, blocking, current
+from ._arguments import deadline_of, default_server, sooner, time_left
+from ._caller import Caller, Hold, blocking, current, is_running, releasing
 from ._interruption import complete
 from ._library import AlreadyInside, NotInside, failure, library
 from ._session import Use
@@ -19,11 +19,25 @@ T = TypeVar("T")
 # The maximum number of reported losses that are remembered, per name, for threads that may never release them.
 LOSSES_MAX = 1000
 PEEK_BYTES = 128
+QUERY_SECONDS = 1  # after the deadline of a call, its query has this long for the reply
+_REPEAT = errno.EINTR, errno.ESTALE, errno.EALREADY  # these results of a query
 
 
 def handed_over(visits: Iterable[Visit]) -> list[Visit]:
     """The order in which a thread without a visit of its own releases `visits`: unpinned ones first."""
     return sorted(visits, key=lambda visit: visit.pinned)
+
+
+def owned(visits: Iterable[Visit], caller: Caller) -> list[Visit]:
+    """The granted ones of `visits` that the caller has not begun to release. That of a block that it is leaving comes last."""
+    own, last, ending = [], None, caller.hold and caller.hold.visit
+    for visit in visits:
+        if visit.entry == 0 and not visit.commit:
+            if visit is ending:
+                last = [visit]
+            elif visit.caller.identity is caller.identity or (visit.holds and is_running(visit.holds)):
+                own.append(visit)
+    return own + last if last else own
 
 
 class lazy(Generic[T]):
@@ -54,8 +68,13 @@ class Monitor:
         return self._server
 
     @lazy
-    def _key(self) -> tuple[object, ...]:
+    def key(self) -> tuple[object, ...]:
         return self.server, self.name, self._any_thread, type(self)
+
+    @lazy
+    def entered(self) -> list[Hold]:
+        """The open blocks that were entered without a `with` statement."""
+        return []
 
     @property
     def endpoint(self) -> str:
@@ -70,18 +89,12 @@ class Monitor:
 
     def granted(self) -> list[Visit]:
         """The granted visits, oldest request first, including those that are lost or are being released."""
-        visits = _caller.process.visits.get(self._key)
+        visits = _caller.process.visits.get(self.key)
         return [visit for visit in [*visits] if visit.entry == 0] if visits else []
 
     def own(self, caller: Caller | None = None) -> list[Visit]:
-        """The granted visits that the caller has not begun to release."""
-        own = []
-        if visits := _caller.process.visits.get(self._key):
-            identity = (caller or current()).identity
-            for visit in [*visits]:
-                if visit.caller.identity is identity and visit.entry == 0 and not visit.commit:
-                    own.append(visit)
-        return own
+        visits = _caller.process.visits.get(self.key)
+        return owned([*visits], caller or current()) if visits else []
 
     def releasable(self) -> list[Visit]:
         """The visits that any thread may release through this object."""
@@ -90,16 +103,10 @@ class Monitor:
             if not (visit.commit or visit.waiting or (visit.pinned and (visit.loss or visit.source is not self)))
         ]
 
-    def depth(self) -> int:
-        depth = 0
-        for visit in self.own():
-            depth += 1 + visit.again
-        return depth
-
-    def visit(self) -> Visit:
+    def visit(self, caller: Caller | None = None) -> Visit:
         """The visit that the caller's calls refer to, which may be lost. If that is ambiguous, a lost visit is preferred
         to its successor, so that the monitor is never released too early."""
-        if own := self.own():
+        if own := self.own(caller):
             return own[-1]
         if self._any_thread and (others := handed_over(self.releasable())):
             return others[0]
@@ -111,16 +118,16 @@ class Monitor:
             return False  # repr() must not fix the endpoint
         return any(visit.loss is None for visit in (self.releasable() if self._any_thread else self.own()[-1:]))
 
-    def new_visit(self, dedicated: bool = False) -> Visit:
-        return Visit(self.name, self.server, current(), dedicated or self._any_thread)
+    def new_visit(self) -> Visit:
+        return Visit(self.name, self.server, current(), self._any_thread)
 
-    def _reenter(self, caller: Caller, recursive: bool, on_lost: Callable[[], object] | None) -> bool:
+    def reenter(self, caller: Caller, recursive: bool, on_lost: Callable[[], object] | None = None) -> bool:
         """Take the caller's earlier visits into account. Return True if it already holds the monitor and may go ahead."""
         visits = self.granted()
         if len(visits) > LOSSES_MAX and visits[0].loss:
             visits[0].close()
         for visit in visits:
-            if visit.caller is not caller:
+            if visit.caller is not caller and (self._any_thread or visit.commit or not is_running(visit.holds)):
                 continue
             if visit.loss:
                 visit.pinned = True  # the caller may never release it
@@ -128,6 +135,7 @@ class Monitor:
                 if not self._any_thread:
                     visit.leave()  # a signal handler has interrupted the release
             elif recursive or visit.waiting:  # only a signal handler can call during its thread's wait
+                visit.withdraw()
                 if not visit.entered():
                     blocking(visit.check)  # waits for a reconnect, or reports the loss
                 visit.again, visit.reentered = visit.again + 1, True
@@ -139,23 +147,34 @@ class Monitor:
         return False
 
     def enter(self, timeout: float | None = None, recursive: bool = False, on_lost: Callable[[], object] | None = None) -> bool:
-        deadline = deadline_of(timeout)
-        visit = self.new_visit(dedicated=on_lost is not None)
-        return self._reenter(visit.caller, recursive, on_lost) or self.acquire(visit, deadline, on_lost)
+        caller, deadline = current(), None if timeout is None else deadline_of(timeout)
+        if self.key in caller.process.visits and self.reenter(caller, recursive, on_lost):
+            return True
+        visit = Visit(self.name, self.server, caller, self._any_thread or on_lost is not None)
+        return self.acquire(visit, deadline, on_lost)
 
     def acquire(self, visit: Visit, deadline: float | None, on_lost: Callable[[], object] | None = None) -> bool:
         def enter() -> bool:
             with visit.process.lock:
-                visit.process.visits[visit.key][visit] = None
+                others = visit.process.visits[visit.key]
+                others[visit] = None
+            if len(others) > 1 and time_left(deadline) != 0:
+                for other in [*others]:
+                    if other.entry == errno.EINPROGRESS and other.caller is visit.caller:
+                        other.withdraw()  # a signal handler would wait behind its own thread
             return visit.enter(deadline)
 
-        visit.key, visit.source = self._key, self
+        visit.key, visit.source, hold = self.key, self, visit.caller.hold
+        if hold is not None and hold.movable and hold.monitor is self:
+            visit.movable = True
         try:
             if not blocking(enter, visit.key, deadline):
                 visit.close()
                 return False
             if on_lost is not None:
                 visit.watch(on_lost)
+            if hold is not None and hold.monitor is self:
+                hold.visit = visit
             return True
         except BaseException:
             with visit.process.lock:
@@ -163,13 +182,16 @@ class Monitor:
             if visit.entry != 0:
                 visit.close()
             elif ours:
-                blocking(visit.close)
+                releasing(visit.close)
             raise
 
     def exit(self, claimed: list[Visit | None]) -> None:
         """Release one acquisition. This is a step for complete(), which starts with an empty list."""
         while not claimed:
-            visit, caller = self.visit(), current()
+            caller = current()
+            visit = caller.hold.visit if caller.hold else None
+            if visit is None or visit.source is not self or visit.commit:
+                visit = self.visit(caller)
             with visit.process.lock:
                 if visit.again:
                     visit.again -= 1
@@ -178,7 +200,7 @@ class Monitor:
                     visit.commit = True
                     claimed += [visit]
         if claimed[0] is not None:
-            blocking(claimed[0].release)
+            releasing(claimed[0].release)
 
     def unwind(self) -> bool:
         """Whether a `with` block that an exception ends must still exit. A loss is not reported a second time."""
@@ -199,6 +221,7 @@ class Monitor:
             visit.caller, visit.waiting, visit.reentered, visit.wakeup = caller, True, False, None
             return blocking(lambda: visit.wait(condition, deadline)) is not False
         except BaseException:
+            visit.withdraw()
             visit.pass_signal_on()
             raise
         finally:
@@ -211,14 +234,14 @@ class Monitor:
         visit.commit = True
         try:
             free = blocking(lambda: visit.enter(sooner(None, 0)))
-            blocking(visit.close)
+            releasing(visit.close)
             return free
         except AlreadyInside:
             return False
         finally:
             visit.close()
 
-    def _query(self, function: Callable[..., int], *arguments: object) -> int:
+    def _query(self, function: Callable[[object], int], deadline: float | None = None) -> int:
         """Call a function that does not enter the monitor. Return 0, ENOENT or ENOTSUP."""
         def ask() -> int:
             while True:
@@ -226,27 +249,30 @@ class Monitor:
                 try:
                     session = use.borrow(current(), dedicated=False)
                     checkpoint()
-                    error = function(session.handle(self.name), *arguments)
+                    error = function(session.handle(self.name))
                     session.lost |= error == errno.ESTALE
-                    if error not in (0, errno.ENOENT, errno.ENOTSUP, errno.EINTR, errno.ESTALE):
+                    if error not in (0, errno.ENOENT, errno.ENOTSUP, *_REPEAT):
                         raise failure(session.pointer, error)
                     use.give_back()
                 except BaseException:
                     use.give_back()
                     raise
-                if error not in (errno.EINTR, errno.ESTALE):
+                if error not in _REPEAT:
                     return error
 
-        return blocking(ask, (self.server, self.name, "query"))
+        return blocking(ask, (self.server, self.name, "query"), deadline)
 
     def locked(self) -> bool:
         locked = c_bool()
-        return not self.probe() if self._query(library.dmonitor_locked, locked) else locked.value
+        return not self.probe() if self._query(lambda handle: library.dmonitor_locked(handle, locked)) else locked.value
 
-    def peek(self, variable: str) -> bytes | None:
-        """The written value of a small variable. Raise NotImplementedError if the server is too old."""
+    def peek(self, variable: str, deadline: float | None = None) -> bytes | None:
+        """The written value of a small variable. Raise NotImplementedError if the server is too old.
+
+        `deadline` is that of the whole call, and has passed."""
         value, size = create_string_buffer(PEEK_BYTES), c_size_t()
-        error = self._query(library.dmonitor_peek, variable.encode(), value, PEEK_BYTES, size)
+        name, timeout_ms = variable.encode(), -1 if deadline is None else QUERY_SECONDS * 1000
+        error = self._query(lambda handle: library.dmonitor_peek_for(handle, name, value, PEEK_BYTES, size, timeout_ms), deadline)
         if error == errno.ENOTSUP:
             raise NotImplementedError
         return None if error else value.raw[:size.value]

@@ -1,7 +1,8 @@
 """The operations of semaphores, events, barriers and queues, as transactions on their monitors.
 
 An exception rolls an operation back. A signal handler that starts an operation first rolls back the one that it has
-interrupted, which then starts again. So does an operation whose session is lost before it commits."""
+interrupted, unless that is waiting on a condition. The interrupted operation then starts again. So does an operation whose
+session is lost before it commits."""
 
 import errno
 import json
@@ -10,9 +11,10 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 from ._arguments import final, step, time_left
-from ._caller import blocking, current
+from ._caller import blocking, current, releasing
 from ._library import Error, SessionLost, library
 from ._monitor import Monitor
+from ._session import Session
 from ._visit import WAIT_RESULTS, Visit
 
 # An operation waits at least this long for the monitor before it asks whether waiting longer would be of any use.
@@ -20,36 +22,49 @@ PATIENCE = 0.1
 # After its deadline, an operation that can succeed waits this much longer for the monitor.
 CONGESTION_MAX = 60
 
+_to_json = json.JSONEncoder(separators=(",", ":"), check_circular=False).encode
+
 
 class _Restart(BaseException):
-    """The monitor was released for a signal handler."""
+    """The monitor was released for a signal handler, or because the server is silent."""
 
 
 class Section(Visit):
     """One attempt of an operation. Variables hold JSON, and are absent while they have their default value."""
 
     hosting = False  # it runs the user's code, whose operations on the same object become part of it
-    written = False  # a wait has written the earlier changes
     storage_id = b""
+    _written = False
 
     def read(self, variable: str, default: Any) -> Any:
         value = self.get(variable)
-        return default if value is None else json.loads(value)
+        return default if value is None else json.loads(value.decode())
 
     def write(self, variable: str, value: Any, default: Any) -> None:
         if value == default:
             self.unset(variable)
         else:
-            self.set(variable, json.dumps(value).replace(" ", "").encode())
+            self.set(variable, b"%d" % value if type(value) is int else _to_json(value).encode())
 
-    def _sleep(self, waiting: Iterator[int]) -> None:
-        """Exit before a signal handler runs, because it may take long or wait for other users of the object."""
-        leaving = map(library.dmonitor_exit, [self.handle])
-        (self.wakeup,) = waiting
-        self.written |= self.wakeup in WAIT_RESULTS
-        if self.wakeup == errno.EINTR:
-            (self.result,) = leaving
+    @property
+    def written(self) -> bool:
+        """Whether a wait has written the earlier changes."""
+        return self._written or self.wakeup in WAIT_RESULTS or self.wakeup == errno.ECANCELED
+
+    def wait(self, condition: str, deadline: float | None, relay: bool = True) -> bool | None:
+        self._written = self.written
+        return super().wait(condition, deadline, relay)
+
+    def _waiting(self, timeout_ms: int) -> Iterator[int]:
+        return map(library.dmonitor_wait_or_leave, [self.handle], [self._condition], [timeout_ms], [self.relay is not None])
+
+    def _sleep(self, session: Session, waiting: Iterator[int]) -> None:
+        super()._sleep(session, waiting)
+        if self.wakeup in (errno.ECANCELED, errno.ECONNABORTED):  # the monitor is no longer held
             raise _Restart
+
+    def make_way(self) -> None:
+        self.leave()
 
     def _failure(self, error: int, lost: bool = False) -> BaseException:
         return _Restart() if self.result is not None else super()._failure(error, lost)
@@ -59,42 +74,44 @@ class Operation:
     """Runs body(section) until it has committed once, so run() is idempotent.
 
     If the monitor is still busy at `deadline`, the operation gives up with the value None unless possible() is true.
-    `repeatable` means that an unconfirmed commit may be repeated on a server that has lost its state."""
+    `repeatable` means that an unconfirmed commit may be repeated on a server that has lost its state. An operation that
+    `releases` something needs no new thread or connection."""
 
     section: Section | None = None
     value: Any = None
 
     def __init__(
         self, monitor: Monitor, body: Callable[[Section], Any], deadline: float | None = None,
-        possible: Callable[[], object] = bool, repeatable: bool = True,
+        possible: Callable[[], object] = bool, repeatable: bool = True, releases: bool = False,
     ) -> None:
         self._monitor, self._body, self._deadline, self._possible = monitor, body, deadline, possible
-        self._repeatable = repeatable
+        self._repeatable, self._releases = repeatable, releases
 
     @property
     def committed(self) -> bool:
         return self.section is not None and self.section.committed
 
     def run(self) -> Any:
-        return blocking(self.run_here, (self._monitor.server, self._monitor.name, self._body.__code__), self._deadline)
+        return blocking(self.run_here, (self._monitor.key, self._body.__code__), self._deadline, self._releases)
 
     def run_here(self) -> Any:
         """Run the body in the calling thread or greenlet."""
         monitor, caller = self._monitor, current()
         outer: Section | None = caller.section
         if outer is not None and not outer.hosting:
-            outer.leave()
+            if outer.wakeup != errno.EINPROGRESS:
+                outer.leave()
         elif outer is not None and outer.result is None and (outer.name, outer.server) == (monitor.name, monitor.server):
             return self._body(outer)
         monitor.before_use()
-        while not self.committed:
+        while self.section is None or not self.section.committed:
             earlier, section = self.section, Section(monitor.name, monitor.server, caller)
             try:
-                caller.section = self.section = section
+                caller.section, self.section, section.releases = section, section, self._releases
                 if not self._attempt(section, earlier):
                     return None
             except BaseException:
-                blocking(section.close)
+                releasing(section.close)
                 raise
             finally:
                 caller.section = outer
@@ -113,7 +130,7 @@ class Operation:
             session = section.session
             self.value = self._body(section)
             self._monitor.before_commit(section)
-            blocking(section.release)
+            releasing(section.release)
         except _Restart:
             pass
         except SessionLost:
@@ -122,7 +139,7 @@ class Operation:
                 raise
         finally:
             if not section.committed:
-                blocking(section.close)
+                releasing(section.close)
         return True
 
     def _enter(self, section: Section) -> bool:

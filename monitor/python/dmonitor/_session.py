@@ -8,16 +8,24 @@ thread may release. All of these belong to one group, whose client IDs differ on
 import errno
 import os
 import sys
+import time
 from ctypes import byref, c_void_p
 from multiprocessing import util
+from typing import Any
 
 from . import _caller
 from ._arguments import encode
-from ._library import INTERRUPTIBLE, NO_SPIN, Options, failure, library
-from ._workers import checkpoint, thread
+from ._library import INTERRUPTIBLE, NO_SPIN, Error, Options, failure, library
+from ._workers import checkpoint, get_ident, thread
 
 IDLE_MAX = 64  # idle sessions per server
 HANDLES_MAX = 256  # cached handles per session
+MOVABLE_MAX = 16  # up to this many of a caller's blocks get a dedicated session because another thread may end them
+RETRY_SECONDS = 0.01
+
+# Python runs signal handlers in the main thread, between C calls. The C library therefore suspends a waiting call of that
+# thread after each signal, and at this interval for signals that arrive in another thread or just before the call.
+SLICE_MS = 500
 
 
 def _printable(text: str) -> bytes:
@@ -28,6 +36,9 @@ class Session:
     """A connection to the server. A session of a group connects on first use."""
 
     extra_reply_ms: int | None = 0  # the argument of the latest bounded_buffer_extend_reply_timeout()
+    waiter: Any = None  # the visit that made the latest suspended call
+    _suspends: bool | None = False
+    _storage_id = b""
 
     def __init__(self, server: str, group: "Group | None" = None) -> None:
         self.server = server
@@ -49,6 +60,23 @@ class Session:
             error = library.dmonitor_connect(self.server.encode(), byref(options), byref(self.pointer))
             if error not in (0, errno.EINTR):
                 raise failure(None, error)
+
+    def prepare_wait(self, may_suspend: bool = True) -> None:
+        """Call this before a C function that can wait for other clients. In the main thread, that may return EINPROGRESS."""
+        suspends = may_suspend and get_ident() == self.process.main_thread
+        if not suspends:
+            checkpoint()
+        if suspends is not self._suspends:
+            self._suspends = None
+            library.dmonitor_suspend_after(self.pointer, SLICE_MS * suspends)
+            self._suspends = suspends
+
+    def make_way(self) -> None:
+        """Call this after EALREADY, which means that another call is suspended in the session."""
+        if get_ident() == self.process.main_thread:
+            self.waiter.make_way()
+        else:
+            time.sleep(RETRY_SECONDS)
 
     def handle(self, name: str) -> c_void_p:
         """The monitor `name`. The handle caches its variables, so that a grant carries only the changes."""
@@ -73,8 +101,10 @@ class Session:
 
     def storage_id(self) -> bytes:
         """A value that changes when the server loses its state. A journal keeps the state across reboots too."""
-        server_id: bytes = library.dmonitor_server_id(self.pointer)
-        return b"kept" if server_id.startswith(b"kept/") else server_id
+        if not self._storage_id:
+            server_id: bytes = library.dmonitor_server_id(self.pointer)
+            self._storage_id = b"kept" if server_id.startswith(b"kept/") else server_id
+        return self._storage_id
 
     def end(self) -> int:
         """Disconnect, and return an errno value."""
@@ -100,14 +130,25 @@ class Group:
 
 
 class Pool:
+    spare: Session | None = None  # for releases that cannot connect
+    spare_is_stale = False  # another session was lost since it connected
+
     def __init__(self) -> None:
         self.groups: list[Group] = []  # without an owner, oldest first
         self.idle_sessions = 0
         util.Finalize(None, self._end, exitpriority=-2)  # unlike atexit, this also runs in the children of multiprocessing
 
+    def replace_spare(self, new: Session | None) -> None:
+        with _caller.process.lock:
+            old = self.spare if self.spare is not None and not self.spare.uses else None
+            self.spare, self.spare_is_stale = new, False
+        if old is not None:
+            old.end()
+
     def _end(self) -> None:
         with _caller.process.lock:
             groups, self.groups = self.groups, []
+        self.replace_spare(None)
         for session in [session for group in groups for session in group.idle]:
             if session.end() == errno.ETIMEDOUT:
                 break
@@ -117,6 +158,8 @@ class Use:
     """One use of a session, for the monitor `name`. give_back() is idempotent, and is correct wherever borrow() stopped."""
 
     session: Session | None = None
+    movable = False  # another thread may have to use the session while the caller waits for something else
+    releases = False  # it may use the spare session
     _group: Group | None = None
 
     def __init__(self, name: str, server: str) -> None:
@@ -127,7 +170,9 @@ class Use:
 
     def borrow(self, caller: _caller.Caller, dedicated: bool) -> Session:
         group = self._join_group(caller)
-        shared = caller.shares_sessions and not dedicated
+        shared = not dedicated and caller.shares_sessions and not (self.movable and group.uses <= MOVABLE_MAX)
+        if shared and group.shared and group.shared.waiter and group.shared.waiter.suspended:
+            shared = False  # a signal handler must not disturb the waiting call
         with self.process.lock:
             session = group.shared if shared and group.shared and not group.shared.lost else None
             if session is not None:
@@ -142,8 +187,27 @@ class Use:
             self.session, session.uses[self] = session, None
         if shared:
             group.shared = session
-        session.connect(group)
-        return session
+        return session if session.pointer else self._connect(session, group)
+
+    def _connect(self, session: Session, group: Group) -> Session:
+        while True:
+            try:
+                session.connect(group)
+                return session
+            except Error:
+                with self.process.lock:
+                    spare = self._pool.spare if self.releases else None
+                    if spare is None:
+                        raise
+                    if not spare.uses:
+                        self.session, spare.uses[self], session.lost = spare, None, True
+                        return spare
+            time.sleep(RETRY_SECONDS)
+
+    def provide_spare(self) -> None:
+        """Call this before acquiring something whose release needs a session that the caller does not keep."""
+        if self._pool.spare is None or self._pool.spare_is_stale:
+            self._pool.replace_spare(Session(self.server))
 
     def _join_group(self, caller: _caller.Caller) -> Group:
         pool = self._pool
@@ -185,10 +249,13 @@ class Use:
                 if session.uses == {self: None}:
                     if group.shared is session:
                         group.shared = None
+                    if session.lost:
+                        pool.spare, pool.spare_is_stale = None if session is pool.spare else pool.spare, True
                     keep = not session.lost and pool.idle_sessions < IDLE_MAX
-                    destination = group.idle if keep else self._surplus
-                    destination += [session]
-                    pool.idle_sessions += keep
+                    if session is not pool.spare:
+                        destination = group.idle if keep else self._surplus
+                        destination += [session]
+                        pool.idle_sessions += keep
                 self.session = None
                 del session.uses[self]
             if group is not None and group.uses > 1:

@@ -48,11 +48,11 @@ class Shared:
         """Remove as much as one message allows, and leave a consistent state. Return True when nothing is left."""
         return clear_some(section)
 
-    def _peek(self, variable: str, default: Any) -> Any:
+    def _peek(self, variable: str, default: Any, deadline: float | None = None) -> Any:
         """Read a variable without delaying other clients, if the server supports that."""
         self._monitor.before_use()
         try:
-            value = self._monitor.peek(variable)
+            value = self._monitor.peek(variable, deadline)
         except NotImplementedError:
             value = Operation(self._monitor, lambda section: section.get(variable)).run()
         return default if value is None else json.loads(value)

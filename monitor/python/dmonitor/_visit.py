@@ -3,6 +3,7 @@
 import copy
 import errno
 import itertools
+import logging
 import threading
 import time
 from collections.abc import Callable, Hashable, Iterator
@@ -10,17 +11,17 @@ from ctypes import byref, c_char_p, c_size_t, c_void_p
 from typing import cast
 
 from ._arguments import encode, final, milliseconds, time_left
-from ._caller import Caller, blocking
+from ._caller import Caller, Hold, blocking, is_running
 from ._interruption import start_thread
 from ._library import Bytes, SessionLost, failure, library
 from ._session import Session, Use
-from ._workers import checkpoint
 
 SIGNALS_MAX = 400  # one message carries this many signals; more become a broadcast
 WATCH_SECONDS = 0.05  # the interval at which on_lost looks at the lease
 WATCH_MARGIN = 0.02  # it reports a lease that has less time than this left
 WAIT_RESULTS = 0, errno.ETIMEDOUT, errno.EINTR  # the variables were written, and the caller holds the monitor again
 
+UNFINISHED = None, errno.EINPROGRESS, errno.EALREADY  # a wait must make its call, or repeat it
 _order = itertools.count()
 
 
@@ -44,6 +45,9 @@ class Visit(Use):
     loss: Exception | None = None  # the reported loss, after which the session and the handle are no longer used
     error: Exception | None = None  # what the release must report
     on_lost: object = None  # of the outermost acquisition
+    holds: tuple[Hold, ...] = ()  # blocks that another thread may continue or end
+    transactions: tuple[Hold, ...] = ()  # the open ones, outermost first
+    _condition = b""
     _keeps_abandoned = False
     _exit_function = library.dmonitor_exit
 
@@ -54,24 +58,51 @@ class Visit(Use):
     def _request(self, session: Session, timeout_ms: int) -> None:
         self.handle = session.handle(self.name)
         (self.entry,) = map(library.dmonitor_enter_for, [self.handle], [timeout_ms])
+        if self.entry == errno.EINPROGRESS:
+            session.waiter = self
 
     def enter(self, deadline: float | None) -> bool:
         while True:
             session = self.session or self.borrow(self.caller, self._dedicated)
-            checkpoint()
-            self._request(session, milliseconds(deadline))
+            session.prepare_wait()
+            self._request(session, -1 if deadline is None else milliseconds(deadline))
             error = self.entry
             if not error or error in (errno.EBUSY, errno.ETIMEDOUT):
                 return not error
             if error == errno.ESTALE and len(session.uses) == 1:  # the session held nothing
                 session.lost = True
                 self.give_back()
-            elif not (error == errno.EINTR or (error == errno.ECONNABORTED and time_left(final(deadline)) != 0)):
+            elif error == errno.EALREADY:
+                session.make_way()
+            elif error not in (errno.EINTR, errno.EINPROGRESS) and (error != errno.ECONNABORTED or time_left(final(deadline)) == 0):
                 raise self._failure(error)
+
+    @property
+    def suspended(self) -> bool:
+        """Whether the request is waiting in the server while Python code, such as a signal handler, runs."""
+        return self.entry == errno.EINPROGRESS or self.wakeup == errno.EINPROGRESS
+
+    def withdraw(self) -> None:
+        """End a suspended call. An enter then holds nothing and starts again. A wait returns, with the monitor."""
+        while self.session is not None and self.suspended:
+            library.dmonitor_withdraw(self.session.pointer)
+            if self.wakeup == errno.EINPROGRESS:
+                (self.wakeup,) = self._waiting(0)
+                continue
+            self._request(self.session, 0)
+            self.leave()
+            if not self.suspended:
+                self.entry, self.result, self.error, self.committed = errno.EINTR, None, None, False
+
+    def make_way(self) -> None:
+        """Let a signal handler use the session."""
+        self.withdraw()
 
     def leave(self) -> None:
         """Exit the monitor if it is still held. A signal handler may call this in the middle of any other method."""
-        if self.entry != 0 or self.session is None:
+        if (session := self.session) is not None and session.waiter is self:
+            self.withdraw()
+        if self.entry != 0 or session is None:
             return
         commit, leaving = self.commit, map(self._exit_function, [self.handle])
         if not commit and self.result is None:
@@ -79,11 +110,17 @@ class Visit(Use):
         if self.result is None:
             (self.result,) = leaving
             self.committed = commit & (self.result == 0)
+        while self.result == errno.EALREADY:
+            session.make_way()
+            leaving = map(self._exit_function, [self.handle])
+            if self.result == errno.EALREADY:
+                (self.result,) = leaving
+                self.committed = commit & (self.result == 0)
         if self._keeps_abandoned:
             library.dmonitor_keep_abandoned(self.handle, False)
         if self.result and self.error is None:
-            self.session.lost |= self.result == errno.ESTALE
-            self.error = failure(self.session.pointer, self.result)
+            session.lost |= self.result == errno.ESTALE
+            self.error = failure(session.pointer, self.result)
 
     def _roll_back(self) -> None:
         library.dmonitor_rollback(self.handle)
@@ -99,12 +136,12 @@ class Visit(Use):
         self.leave()
         self.give_back()
         if self.key is not None:
-            visits = self.process.visits
             with self.process.lock:
-                if self in visits[self.key]:
-                    del visits[self.key][self]
-                if not visits[self.key]:
-                    del visits[self.key]
+                visits = self.process.visits[self.key]
+                if self in visits:
+                    del visits[self]
+                if not visits:
+                    del self.process.visits[self.key]
 
     def release(self) -> None:
         """Write the variables, close, and report any failure."""
@@ -126,22 +163,38 @@ class Visit(Use):
     def _usable(self) -> c_void_p:
         if self.loss is not None:
             raise copy.copy(self.loss)
+        if self.wakeup == errno.EINPROGRESS:  # a signal handler expects its thread to hold the monitor
+            self.withdraw()
         return self.handle
 
     def call(self, function: Callable[..., int], *arguments: object) -> None:
-        if error := function(self._usable(), *arguments):
-            raise self._failure(error)
+        while error := function(self._usable(), *arguments):
+            if error != errno.EALREADY or self.session is None:
+                raise self._failure(error)
+            self.session.make_way()
 
-    def _sleep(self, waiting: Iterator[int]) -> None:
-        if not self.reentered:
+    def _waiting(self, timeout_ms: int) -> Iterator[int]:
+        return map(library.dmonitor_wait_for, [self.handle], [self._condition], [timeout_ms])
+
+    def _sleep(self, session: Session, waiting: Iterator[int]) -> None:
+        if not self.reentered and self.wakeup in UNFINISHED:
             (self.wakeup,) = waiting
+            if self.wakeup == errno.EINPROGRESS:
+                session.waiter = self
 
     def wait(self, condition: str, deadline: float | None, relay: bool = True) -> bool | None:
         """Return True after a signal, False on timeout, and None after a signal handler or an owner's crash."""
-        self.wakeup, self.relay = None, condition if relay else None
-        checkpoint()
-        self._sleep(map(library.dmonitor_wait_for, [self._usable()], [encode(condition)], [milliseconds(deadline)]))
+        self._usable()
+        self.wakeup, self.relay, self._condition = None, condition if relay else None, encode(condition)
+        while (session := self.session) is not None:
+            session.prepare_wait()
+            if self.wakeup == errno.EALREADY:
+                session.make_way()
+            self._sleep(session, self._waiting(milliseconds(deadline)))
+            if self.wakeup not in (errno.EINPROGRESS, errno.EALREADY):
+                break
         abandoned = self.abandoned  # this call also lets a pending signal handler run as part of the wait
+        self._usable()
         if self.wakeup is not None and self.wakeup not in WAIT_RESULTS:
             raise self._failure(self.wakeup, lost=not self.token)
         return False if self.wakeup == errno.ETIMEDOUT else True if self.wakeup == 0 and not abandoned else None
@@ -195,14 +248,31 @@ class Visit(Use):
             raise self._failure(error)
         return None if name is None else name.decode()
 
-    def begin_nested(self) -> None:
-        """Start a transaction inside the critical section."""
-        self.call(library.dmonitor_savepoint, self.again + 1)
-        self.again += 1
+    def begin_transaction(self, hold: Hold) -> None:
+        outer = self.transactions[-1] if self.transactions else None
+        if outer and outer.streams and hold.streams and not is_running([outer]):
+            hold.level = outer.level  # the changes of two generators can interleave, so they succeed or fail together
+        elif hold.nested:
+            hold.level = outer.level + 1 if outer else 1
+            self.call(library.dmonitor_savepoint, hold.level)
+        self.again, self.transactions = self.again + hold.nested, self.transactions + (hold,)
 
-    def undo_transaction(self) -> None:
-        if self.session is not None:
-            library.dmonitor_rollback_to(self.handle, self.again)  # level 0 has no savepoint
+    def end_transaction(self, hold: Hold, failed: bool) -> None:
+        """A transaction that began later may still be open. A failure of either then undoes both."""
+        undo = failed or hold.aborted
+        if undo and self.session is not None:
+            library.dmonitor_rollback_to(self.handle, hold.level)  # 0 has no savepoint
+        if undo and hold.inherited:
+            logging.getLogger("dmonitor").warning(
+                "a transaction on monitor %s failed, which also undid an overlapping one that had already ended", self.name
+            )
+        others: tuple[Hold, ...] = ()
+        for other in self.transactions:
+            if other is not hold:
+                others += (other,)
+                if other.level >= hold.level:
+                    other.level, other.aborted, other.inherited = hold.level, other.aborted or undo, not undo
+        self.transactions = others
 
     def remaining_elsewhere(self) -> float:
         """`remaining`, for a thread other than the holder, which may close the visit at any time."""

@@ -1,10 +1,13 @@
-"""Native threads that make the blocking calls of greenlets and asyncio tasks. They start on demand and exit when idle."""
+"""Native threads that make the blocking calls of greenlets and asyncio tasks. They start on demand and exit when idle.
+
+One more thread stays in reserve, for releases when the process can get no thread or file descriptor."""
 
 import _thread
 import ctypes
 import os
 import posix  # gevent patches the same functions in os, and would create a hub in each worker
 import sys
+from _queue import SimpleQueue  # type: ignore[import]  # gevent patches the one in queue
 from collections.abc import Callable
 from contextlib import suppress
 from typing import Any
@@ -39,6 +42,7 @@ if sys.version_info >= (3, 14):
 class _Thread(NativeLocal):  # type: ignore[misc,valid-type]
     job: "Job | None" = None
     caller: Any = None
+    announced: Any = None  # the hold of the `with` statement that is about to enter
 
 
 thread = _Thread()
@@ -57,23 +61,33 @@ def checkpoint() -> None:
 
 
 class Job:
-    """One call of `function` in a worker thread, on behalf of `caller`."""
+    """One call of `function` in a worker thread, on behalf of `caller`. A job that `releases` something always runs."""
 
     value: Any = None
     error: BaseException | None = None
     started = cancelled = done = False
     _worker: "_Worker | None" = None
 
-    def __init__(self, function: Callable[[], Any], caller: Any = None) -> None:
-        self._function, self.caller = function, caller
-        self._callbacks: list[Callable[[], object]] = []
+    def __init__(self, function: Callable[[], Any], caller: Any = None, releases: bool = False) -> None:
+        self._function, self.caller, self._releases = function, caller, releases
+        self.callbacks: list[Callable[[], object]] = []  # once the job has started, use then()
         self._lock = NativeRLock()
 
     def start(self) -> None:
         try:
+            if not _reserve:
+                _start_new_thread(_serve_in_reserve, (jobs := SimpleQueue(),))
+                _reserve.append(jobs)
             worker = _take_idle() or _Worker()
         except (OSError, RuntimeError) as error:  # no file descriptor or no thread
-            self.error = error
+            if self._releases and _reserve:
+                self.started = True
+                _reserve[0].put(self)
+                return
+            if self._releases:
+                self._run(None)
+            else:
+                self.error = error
             self._finish()
             return
         worker.job, self.started = self, True
@@ -90,7 +104,7 @@ class Job:
         """Call `callback` when the job is done, in any thread."""
         with self._lock:
             if not self.done:
-                self._callbacks.append(callback)
+                self.callbacks.append(callback)
                 return
         callback()
 
@@ -105,24 +119,33 @@ class Job:
             raise self.error
         return self.value
 
-    def _run(self, worker: "_Worker") -> None:
+    def _run(self, worker: "_Worker | None") -> None:
+        outer = thread.job, thread.caller
         thread.job, thread.caller, self._worker = self, self.caller, worker
         try:
             self.value = self._function()
         except BaseException as error:
             self.error = error
         with self._lock:
-            thread.job = thread.caller = self._worker = None
-        with suppress(BlockingIOError):
-            if self.cancelled or self.error:
+            (thread.job, thread.caller), self._worker = outer, None
+        if worker is not None and (self.cancelled or self.error):
+            with suppress(BlockingIOError):
                 posix.read(worker.interrupts, 8)
 
     def _finish(self) -> None:
         del self._function
         with self._lock:
             self.done = True
-        while self._callbacks:
-            self._callbacks.pop(0)()
+        while self.callbacks:
+            self.callbacks.pop(0)()
+
+
+def new_eventfd() -> int:
+    """Some Python builds lack os.eventfd()."""
+    descriptor: int = _libc.eventfd(0, os.O_CLOEXEC | os.O_NONBLOCK)
+    if descriptor < 0:
+        raise Error(ctypes.get_errno(), "no free file descriptor: raise the limit (ulimit -n)")
+    return descriptor
 
 
 class _Worker:
@@ -131,9 +154,7 @@ class _Worker:
     def __init__(self) -> None:
         self.wake = _allocate_lock()
         self.wake.acquire()
-        self.interrupts = _libc.eventfd(0, os.O_CLOEXEC | os.O_NONBLOCK)  # some Python builds lack os.eventfd
-        if self.interrupts < 0:
-            raise Error(ctypes.get_errno(), "cannot start a worker thread: raise the limit of file descriptors (ulimit -n)")
+        self.interrupts = new_eventfd()
         try:
             _start_new_thread(self._serve, ())
         except RuntimeError:
@@ -157,6 +178,14 @@ class _Worker:
         job._finish()
 
 
+def _serve_in_reserve(jobs: Any) -> None:
+    while True:
+        job = jobs.get()
+        job._run(None)
+        job._finish()
+        del job
+
+
 def _take_idle() -> _Worker | None:
     try:
         return _idle.popitem()[0]
@@ -165,4 +194,6 @@ def _take_idle() -> _Worker | None:
 
 
 _idle: dict[_Worker, bool] = {}
+_reserve: list[Any] = []  # the reserve thread's queue, once it has started
 os.register_at_fork(after_in_child=_idle.clear)
+os.register_at_fork(after_in_child=_reserve.clear)

@@ -6,7 +6,7 @@ from threading import BrokenBarrierError
 from typing import Any
 
 from ._arguments import Name, deadline_of, sooner, time_left
-from ._caller import blocking
+from ._caller import blocking, releasing
 from ._interruption import complete
 from ._library import Error
 from ._monitor import Monitor
@@ -33,10 +33,13 @@ class Event(Shared):
 
     def is_set(self) -> bool:
         """Return whether the flag is true."""
-        self._seen = self._peek("set", False)
-        return self._seen
+        return self._look(None)
 
     isSet = is_set
+
+    def _look(self, deadline: float | None) -> bool:
+        self._seen = self._peek("set", False, deadline)
+        return self._seen
 
     def set(self) -> None:
         """Set the flag to true and wake all waiters."""
@@ -67,7 +70,7 @@ class Event(Shared):
         """
         deadline = deadline_of(timeout)
         if time_left(deadline) == 0:
-            return self.is_set()
+            return self._look(deadline)
         return self._wait(deadline) is not None
 
     def _wait(self, deadline: float | None) -> int | None:
@@ -108,7 +111,7 @@ class _Party:
 
     def leave(self) -> None:
         if self.presence is not None:
-            blocking(self.presence.close)
+            releasing(self.presence.close)
 
 
 class Barrier(Shared):

@@ -6,7 +6,8 @@ from collections.abc import Callable
 from typing import Any
 
 from ._arguments import Name, deadline_of, new_name, seconds_to_wait, text_of, time_left
-from ._interruption import Block, complete
+from ._block import Block
+from ._interruption import complete
 from ._library import Timeout
 from ._monitor import Monitor
 from ._visit import Visit
@@ -96,14 +97,9 @@ class Lock(Ownership, Block[bool]):
     def _visit(self) -> Visit:
         return self._monitor.visit()
 
-    def _depth(self) -> int:
-        return self._monitor.depth()
-
     def _enter(self) -> bool:
         if self.acquire() is False:
             raise timed_out(self.name, self._timeout)
-        for visit in self._monitor.own()[-1:]:
-            visit.pinned = True
         return True
 
     def _leave(self, failed: bool) -> None:
@@ -146,7 +142,7 @@ class Condition(Block[bool]):
             name = None
         elif not isinstance(lock, Lock):
             raise TypeError(f"a Condition requires a dmonitor.Lock or dmonitor.RLock, not {lock!r}")
-        self._lock = lock
+        self._lock, self._monitor = lock, lock._monitor
         lock._conditions += 1
         self._name = f"condition/{lock._conditions}" if name is None else text_of(name)
         self.acquire = lock.acquire
@@ -156,11 +152,8 @@ class Condition(Block[bool]):
         """Return whether any thread of any process holds the lock."""
         return self._lock.locked()
 
-    def _depth(self) -> int:
-        return self._lock._depth()
-
     def _enter(self) -> bool:
-        return self._lock.__enter__()
+        return self._lock._enter()
 
     def _leave(self, failed: bool) -> None:
         self._lock._leave(failed)
@@ -214,6 +207,7 @@ class Condition(Block[bool]):
 
     def __setstate__(self, state: tuple[Lock, str]) -> None:
         self._lock, self._name = state
+        self._monitor = self._lock._monitor
         self.acquire = self._lock.acquire
         self.release = self._lock.release
 

@@ -1,12 +1,14 @@
 """DistributedMonitor: a named lock with conditions and shared variables."""
 
 import json
+import operator
 from collections.abc import Callable, Iterator, MutableMapping
 from typing import Any
 
 from ._arguments import Name, text_of
-from ._caller import blocking
-from ._interruption import Block, complete
+from ._block import Block
+from ._caller import Hold, blocking, current
+from ._interruption import complete
 from ._library import Error
 from ._monitor import Monitor
 from ._visit import Visit
@@ -70,9 +72,17 @@ def _from_json(value: bytes) -> Any:
         raise ValueError(f"the variable is not valid JSON (it starts with {value[:40]!r}): read it through .raw") from None
 
 
+def _to_bytes(value: Any) -> bytes:
+    try:
+        operator.index(value)  # bytes() would turn a number into that many zeros
+    except TypeError:
+        return bytes(value)
+    raise TypeError(f"a raw variable takes bytes, not the number {value!r}: convert it, or assign it through .variables")
+
+
 def variables_of(visit: Callable[[], Visit]) -> tuple[MutableMapping[str, Any], MutableMapping[str, bytes]]:
     """The attributes `variables` and `raw`."""
-    return _Variables(visit, _to_json, _from_json), _Variables(visit, bytes, bytes)
+    return _Variables(visit, _to_json, _from_json), _Variables(visit, _to_bytes, bytes)
 
 
 class Ownership:
@@ -186,15 +196,9 @@ class DistributedMonitor(Ownership, Block["DistributedMonitor"]):
     def _visit(self) -> Visit:
         return self._monitor.visit()
 
-    def _depth(self) -> int:
-        return self._monitor.depth()
-
     def _enter(self) -> "DistributedMonitor":
         self._monitor.enter()
         return self
-
-    def _leave(self, failed: bool) -> None:
-        self._monitor.leave_block(failed)
 
     def wait(self, condition_name: str, timeout: float | None = None) -> bool:
         """Release the monitor, wait for a signal, and reacquire the monitor.
@@ -248,17 +252,20 @@ class _Transaction(Block[DistributedMonitor]):
     def __init__(self, owner: DistributedMonitor) -> None:
         self._owner, self._monitor = owner, owner._monitor
 
-    def _depth(self) -> int:
-        return self._monitor.depth()
-
     def _enter(self) -> DistributedMonitor:
-        if self._monitor.inside():
-            self._monitor.visit().begin_nested()
+        caller = current()
+        hold = caller.hold or Hold()
+        if self._monitor.key in caller.process.visits and (own := self._monitor.own(caller)) and own[-1].loss is None:
+            hold.nested, hold.visit = True, own[-1]
         else:
             self._monitor.enter()
+        if hold.nested or hold.movable:  # otherwise it is the last one to end, and needs no savepoint
+            (hold.visit or self._monitor.visit()).begin_transaction(hold)
         return self._owner
 
     def _leave(self, failed: bool) -> None:
-        if failed and (own := self._monitor.own()):
-            own[-1].undo_transaction()
+        hold = current().hold or Hold()
+        for visit in [hold.visit] if hold.visit else self._monitor.own()[-1:]:
+            if failed or visit.transactions:
+                visit.end_transaction(hold, failed)
         self._monitor.leave_block(failed)

@@ -1,10 +1,12 @@
 """ReadWriteLock: the read-write lock of dmonitor_sync.h."""
 
 import errno
+from ctypes import c_void_p
 
 from ._arguments import Name, deadline_of, new_name, seconds_to_wait, text_of
+from ._block import Block
 from ._caller import current
-from ._interruption import Block, complete
+from ._interruption import complete
 from ._library import AlreadyInside, library
 from ._monitor import Monitor
 from ._session import Session
@@ -20,6 +22,15 @@ class _Visit(Visit):
         function = library.dmonitor_rwlock_write_for if self.writes else library.dmonitor_rwlock_read_for
         self.handle = session.rwlock(self.name)
         (self.entry,) = map(function, [self.handle], [timeout_ms])
+        if self.entry == errno.EINPROGRESS:
+            session.waiter = self
+
+    def _usable(self) -> c_void_p:
+        """The monitor by which the lock is held."""
+        return c_void_p(library.dmonitor_rwlock_monitor(super()._usable()))
+
+    def entered(self) -> bool:
+        return bool(library.dmonitor_entered(self._usable()))
 
     def _roll_back(self) -> None:
         """The holder has no variables."""
@@ -42,7 +53,8 @@ class ReadWriteLock:
 
     Only the thread that acquired the lock may release it. That thread may
     acquire it again, except that a reader cannot become a writer: two such
-    readers would deadlock, so the attempt raises AlreadyInside.
+    readers would deadlock, so the attempt raises AlreadyInside. If the thread
+    has lost the lock, acquiring it again raises SessionLost.
     """
 
     def __init__(self, name: Name | None = None, server: str | None = None, *, timeout: float | None = None) -> None:
@@ -72,18 +84,15 @@ class ReadWriteLock:
 
     def _acquire(self, writes: bool, blocking: bool, timeout: float | None) -> bool:
         deadline = deadline_of(self._timeout if blocking and timeout is None else seconds_to_wait(blocking, timeout))
-        if own := self._monitor.own():
-            assert isinstance(own[-1], _Visit)
-            if writes and not own[-1].writes:
+        monitor, caller = self._monitor, current()
+        if monitor.key in caller.process.visits:
+            if writes and any(isinstance(own, _Visit) and not own.writes and not own.loss for own in monitor.own()):
                 raise AlreadyInside(errno.EDEADLK, f"this thread holds {self.name} for reading: release it before writing")
-            own[-1].again += 1
-            return True
-        for earlier in self._monitor.granted():
-            if earlier.caller is current():
-                earlier.leave()  # a signal handler has interrupted the release
-        visit = _Visit(self.name, self._monitor.server, current(), dedicated=True)
+            if monitor.reenter(caller, recursive=True):
+                return True
+        visit = _Visit(monitor.name, monitor.server, caller, dedicated=True)
         visit.writes = writes
-        return self._monitor.acquire(visit, deadline)
+        return monitor.acquire(visit, deadline)
 
     def release(self) -> None:
         """Release the calling thread's latest acquisition, like RLock.release()."""
@@ -92,7 +101,8 @@ class ReadWriteLock:
     @property
     def abandoned(self) -> bool:
         """Whether a writer failed while holding the lock. Only the next holder gets True."""
-        return bool(library.dmonitor_rwlock_abandoned(self._monitor.visit().handle))
+        visit = self._monitor.visit()
+        return visit.session is not None and bool(library.dmonitor_rwlock_abandoned(visit.handle))
 
     def __repr__(self) -> str:
         return f"<{type(self).__module__}.{type(self).__name__} object {self.name!r} at {id(self):#x}>"
@@ -101,14 +111,9 @@ class ReadWriteLock:
 class _Access(Block[ReadWriteLock]):
     def __init__(self, lock: ReadWriteLock, writes: bool, timeout: float | None) -> None:
         self._lock, self._writes, self._timeout = lock, writes, lock._timeout if timeout is None else timeout
-
-    def _depth(self) -> int:
-        return self._lock._monitor.depth()
+        self._monitor = lock._monitor
 
     def _enter(self) -> ReadWriteLock:
         if not self._lock._acquire(self._writes, True, self._timeout):
             raise timed_out(self._lock.name, self._timeout)
         return self._lock
-
-    def _leave(self, failed: bool) -> None:
-        self._lock._monitor.leave_block(failed)

@@ -4,13 +4,15 @@ import errno
 import itertools
 from collections.abc import Iterable
 from contextlib import ExitStack, suppress
+from operator import attrgetter
 from typing import Any, NamedTuple
 
-from ._arguments import Name, deadline_of, final, seconds_to_wait, sooner, time_left
-from ._caller import Caller, blocking, current
-from ._interruption import Block, complete
-from ._library import AlreadyInside, Error, SessionLost
-from ._monitor import Monitor, handed_over, lazy
+from ._arguments import Name, deadline_of, seconds_to_wait, sooner, time_left
+from ._block import Block
+from ._caller import Caller, blocking, current, releasing
+from ._interruption import complete
+from ._library import Error, SessionLost, library
+from ._monitor import Monitor, handed_over, lazy, owned
 from ._operation import Operation, Section
 from ._shared import LOOK_EVERY, Shared
 from ._visit import Visit
@@ -28,6 +30,9 @@ class _Record(NamedTuple):
 
     def valid_in(self, section: Section) -> int:
         return self.valid if self.storage_id == section.storage_id else 0
+
+
+_NO_PERMITS = _Record()
 
 
 class Semaphore(Shared, Block[bool]):
@@ -72,8 +77,9 @@ class Semaphore(Shared, Block[bool]):
                 if time_left(deadline) == 0:
                     return None
                 section.wait("released", deadline)
+            section.provide_spare()
             self._change(section, value - 1)
-            record = self._record()
+            record = self._record(section.caller)
             return _Record(record.held + 1, record.valid_in(section) + 1, section.storage_id)
 
         operation = Operation(self._monitor, take, deadline, self._is_available)
@@ -106,7 +112,7 @@ class Semaphore(Shared, Block[bool]):
     def _release(self, n: int, progress: list[Any]) -> None:
         def add(section: Section) -> tuple[int, _Record]:
             # A restart without a journal has reset the counter, which has already returned the earlier permits.
-            record = self._record()
+            record = self._record(section.caller)
             valid = record.valid_in(section)
             lost = max(0, min(n, record.held, self._initial) - valid)
             self._change(section, section.read("value", self._initial) + n - lost)
@@ -116,7 +122,7 @@ class Semaphore(Shared, Block[bool]):
 
         if not progress:
             self._claim(n, current(), progress)
-            progress += [Operation(self._monitor, add)]
+            progress += [Operation(self._monitor, add, releases=True)]
         lost, record = progress[0].run()
         self._remember(record)
         if lost:
@@ -129,11 +135,11 @@ class Semaphore(Shared, Block[bool]):
         section.write("value", value, self._initial)
         self._seen = value
 
-    def _record(self) -> _Record:
-        return current().permits.get((self._monitor.server, self._monitor.name)) or _Record()
+    def _record(self, caller: Caller) -> _Record:
+        return caller.holder.permits.get((self._monitor.server, self._monitor.name), _NO_PERMITS)
 
     def _remember(self, record: _Record) -> None:
-        records, key = current().permits, (self._monitor.server, self._monitor.name)
+        records, key = current().holder.permits, (self._monitor.server, self._monitor.name)
         records.pop(key, None)
         if record.held > 0:
             records[key] = record
@@ -144,8 +150,11 @@ class Semaphore(Shared, Block[bool]):
         section.broadcast("released")
         return super()._discard_some(section)
 
-    def _depth(self) -> int:
-        return self._record().held
+    def _depth(self, caller: Caller) -> int:
+        return self._record(caller).held
+
+    def _latest(self, caller: Caller) -> Visit | None:
+        return None
 
     def _enter(self) -> bool:
         return self.acquire()
@@ -207,19 +216,16 @@ class BoundedSemaphore(Semaphore):
             return True
         numbers = range(self._initial)
         if time_left(deadline) == 0:
-            if time_left(final(deadline)) != 0:
-                return False  # a later step waits, and looks for crashed holders
             return bool(crashed := self._find_free(numbers)) and self._take(attempt, crashed, sooner(deadline, 0))
         # Only the first waiter watches the permits. The others queue for the monitor NAME/-1, which costs no messages.
-        rotation = itertools.cycle(numbers)
+        rotation, line = itertools.cycle(numbers), self._numbered(-1)
+        interrupts_first = any(visit.caller is current() for visit in line.granted())  # as a signal handler
         while True:
-            first, session = self._numbered(-1).new_visit(), None
+            first, session = line.new_visit(), None
             first.commit = True
             try:
-                with suppress(AlreadyInside):  # a signal handler has interrupted the first waiter
-                    if not first.enter(deadline):
-                        first.close()
-                        return self._take(attempt, [], 0)
+                if not interrupts_first and not line.acquire(first, deadline):
+                    return self._take(attempt, [], 0)
                 session, crashed = first.session, []
                 while not (taken := self._take(attempt, crashed, sooner(deadline, LOOK_EVERY))):
                     some = itertools.islice(rotation, min(self._initial, LOOK_PERMITS))
@@ -233,6 +239,7 @@ class BoundedSemaphore(Semaphore):
                 if session is None or session.uses:
                     raise
             finally:
+                first._exit_function = library.dmonitor_exit_async  # an exception does not wait for a silent server
                 first.close()
 
     def _find_free(self, numbers: Iterable[int], deadline: float | None = None) -> list[int]:
@@ -273,17 +280,15 @@ class BoundedSemaphore(Semaphore):
 
     def _own(self, caller: Caller) -> list[Visit]:
         """The caller's permits, latest first."""
-        own = [visit for permit in self._permits for visit in permit.own(caller) if not visit.waiting]
-        return sorted(own, key=lambda visit: -visit.order)
+        everything = caller.process.visits
+        visits = [visit for permit in self._permits for visit in [*everything.get(permit.key, ())] if not visit.waiting]
+        return owned(sorted(visits, key=attrgetter("order")), caller)[::-1]
 
-    def _depth(self) -> int:
-        return len(self._own(current()))
+    def _depth(self, caller: Caller) -> int:
+        return len(self._own(caller))
 
-    def _enter(self) -> bool:
-        acquired = self.acquire()
-        for visit in self._own(current())[:1]:
-            visit.pinned = True
-        return acquired
+    def _latest(self, caller: Caller) -> Visit | None:
+        return next(iter(self._own(caller)), None)
 
     def _claim(self, n: int, caller: Caller, progress: list[Any]) -> None:
         """Among other threads' permits the lost ones go first, so that a thread that is still working keeps a valid one."""
@@ -317,11 +322,11 @@ class BoundedSemaphore(Semaphore):
             section.signal("released", len(released))
 
         self._claim(n, current(), progress)
-        with suppress(Error):  # waiters also find the permits without a signal
+        with suppress(Error, RuntimeError):  # waiters also find the permits without a signal
             Operation(self._monitor, announce).run()
         with ExitStack() as stack:
             for visit in progress:
-                stack.callback(visit.release)
+                stack.callback(releasing, visit.release)
 
     def _is_free(self, number: int) -> bool:
         with suppress(Error):

@@ -8,14 +8,16 @@ import operator
 import pickle
 from collections.abc import Callable, Iterable
 from ctypes import c_size_t
+from functools import partial
 from queue import Empty, Full
 from typing import Any, TypeVar
 
 from . import _caller
-from ._arguments import Name, deadline_of, time_limit
-from ._caller import blocking, current
+from ._arguments import Name, deadline_of, sooner, time_left, time_limit
+from ._block import Block
+from ._caller import Caller, blocking, current
 from ._connection import Connection, Pool, connections
-from ._interruption import Block, complete
+from ._interruption import complete
 from ._library import AlreadyInside, BadItem, Error, Item, NotInside, failure, library, pack_items, unpack_items
 from ._unnamed import Unnamed
 from .queues import QueueBase, Serializer
@@ -110,7 +112,7 @@ class WorkQueue(QueueBase[T]):
             finally:
                 pool.idle += [connection]
 
-        return blocking(use, self._kind(call), deadline)
+        return blocking(use, (self._monitor.key, call), deadline)
 
     def _decode(self, batch: object, count: int, items: list[T]) -> list[T]:
         """Deserialise into the empty list `items`, up to the first bad item."""
@@ -137,7 +139,7 @@ class WorkQueue(QueueBase[T]):
         If the queue is full, wait for at most `timeout` seconds and then raise
         Full; None means no limit. With block=False, ignore `timeout` and do not
         wait. Raise NoRoom if the item is too large or the server is full, and
-        NotConfirmed if it is unknown whether the item was added.
+        NotConfirmed if the server does not reply in time.
         """
         self.put_many([item], block, timeout)
 
@@ -150,7 +152,7 @@ class WorkQueue(QueueBase[T]):
         """
         added = [0]
         try:
-            deadline = deadline_of(time_limit(block, timeout))
+            deadline = None if block and timeout is None else deadline_of(time_limit(block, timeout))
             if not self._send(self._encode_all(items), added, deadline):
                 raise Full
         except BaseException as error:
@@ -159,8 +161,13 @@ class WorkQueue(QueueBase[T]):
 
     def _send(self, payloads: list[bytes], added: list[int], deadline: float | None) -> bool:
         """Add the items from the index added[0] on, and count them there. Return False at the deadline."""
+        first, length = -1, 0
+        batch: object = None
+
         def send(connection: Connection, timeout_ms: int) -> int:
-            batch, length = _message(payloads, added[0])
+            nonlocal first, batch, length
+            if first != added[0]:  # a suspended call repeats its message
+                (batch, length), first = _message(payloads, added[0]), added[0]
             connection.count.value = 0
             try:
                 return int(library.bounded_buffer_put_many(connection.handle, batch, length, timeout_ms, connection.count_pointer))
@@ -174,9 +181,6 @@ class WorkQueue(QueueBase[T]):
             return True
 
         return self._use(send_all, "put", deadline)
-
-    def _kind(self, call: str) -> tuple[str, ...]:
-        return self._monitor.server, self._monitor.name, call
 
     def get(self, block: bool = True, timeout: float | None = None) -> T:
         """Remove and return the oldest item. It is lost if the caller crashes.
@@ -211,8 +215,8 @@ class WorkQueue(QueueBase[T]):
             raise
 
     def _get(self, borrowed: Borrowed, max_count: int, block: bool, timeout: float | None) -> list[T]:
-        deadline = deadline_of(time_limit(block, timeout))
-        if items := blocking(lambda: self._receive(borrowed, max_count, deadline), self._kind("get"), deadline):
+        deadline = None if block and timeout is None else deadline_of(time_limit(block, timeout))
+        if items := blocking(lambda: self._receive(borrowed, max_count, deadline), (self._monitor.key, "get"), deadline):
             return items
         raise Empty
 
@@ -287,14 +291,18 @@ class WorkQueue(QueueBase[T]):
         return self._join(deadline_of(time_limit(True, timeout)))
 
     def _join(self, deadline: float | None) -> bool:
+        def request(connection: Connection, timeout_ms: int) -> int:
+            return int(library.bounded_buffer_join(connection.handle, timeout_ms))
+
         def join(connection: Connection) -> bool:
-            connection.length()  # replaces a session that was lost earlier
-            holder = current().identity, connection.identity()
+            if connection.call(request, sooner(deadline, 0)):  # replaces a session that was lost earlier
+                return True
+            holder = current().identity, connection.identity
             if any((held := reference()) and held.holder == holder for reference in connections.valuerefs()):
                 raise AlreadyInside(
                     errno.EDEADLK, f"cannot join queue {self._monitor.name}: leave this thread's reserve() block first"
                 )
-            return connection.call(lambda _, ms: library.bounded_buffer_join(connection.handle, ms), deadline, reconnect=False)
+            return time_left(deadline) != 0 and connection.call(request, deadline, reconnect=False)
 
         return self._use(join, "join", deadline)
 
@@ -348,9 +356,12 @@ class Reservation(Block[T]):
     def __init__(self, queue: WorkQueue[T], flags: int, timeout: float | None) -> None:
         self._queue, self._flags, self._timeout = queue, flags, timeout
         self._held: tuple[Pool, Connection] | None = None
-        self._item = Item()
+        self._item, self._monitor = Item(), queue._monitor
 
-    def _depth(self) -> int:
+    def _latest(self, caller: Caller) -> None:
+        return None
+
+    def _depth(self, caller: Caller | None = None) -> int:
         return self._held is not None and self._held[0].process is _caller.process
 
     def _check_unused(self) -> None:
@@ -359,9 +370,9 @@ class Reservation(Block[T]):
 
     def _enter(self) -> T:
         self._check_unused()
-        deadline = deadline_of(self._timeout)
+        deadline = None if self._timeout is None else deadline_of(self._timeout)
         try:
-            if items := blocking(lambda: self._receive(deadline), self._queue._kind("reserve"), deadline):
+            if items := blocking(lambda: self._receive(deadline), (self._monitor.key, "reserve"), deadline):
                 return items[0]
             raise Empty
         except BaseException:
@@ -378,7 +389,7 @@ class Reservation(Block[T]):
         if not connection.call(take, deadline):
             return []
         self.id, self.token, self.deliveries = item.id, item.token, item.deliveries
-        connection.holder = current().identity, connection.identity()
+        connection.holder = current().identity, connection.identity
         try:
             return self._queue._decode(item, 1, [])
         except BadItem:
@@ -402,13 +413,13 @@ class Reservation(Block[T]):
                 raise
 
     def _finish(self, function: Callable[..., int]) -> None:
-        if self._held is None or not self._depth():
+        if self._held is None or self._held[0].process is not _caller.process:
             return
         pool, connection = self._held
         results: list[int] = []
         sending = map(function, [connection.handle], [self._item], [1])  # makes the call only once
         try:
-            complete(blocking, lambda: results.extend(sending), self._queue._kind("finish"))
+            complete(blocking, partial(results.extend, sending), (self._monitor.key, "finish"), None, True)
             if results[0]:
                 reason = failure(connection.session.pointer, results[0])
                 _add_note(reason, f"item {self.id} may be delivered again")

@@ -14,8 +14,8 @@ sys.dont_write_bytecode = True
 from relay import Relay
 from runner import main, same, until
 from serving import options, status, with_server
-from test_python import dmonitor, held, waits
-from test_python_work_queue import background, raises
+from test_python import dmonitor, held, thread, waits
+from test_python_work_queue import background, queues, raises
 
 
 class TimeLimit(Exception):
@@ -233,6 +233,134 @@ def test_a_handler_ends_the_wait_that_it_interrupts(server):
         signal_when(lambda: waits(server, "m"), handler)
         same((wait(), held(server)), (True, False))
         event.discard()
+
+
+def waiters(server, queued_only=False):
+    """For each kind of wait: a call that waits, the number of waiters, the steps that let two waiters continue, and a query.
+
+    With `queued_only`, omit the calls that hold something while they wait, and puts, which take effect without the caller."""
+    def line(name):
+        return lambda: status(server, name)["line_length"]
+
+    def sleepers(name):
+        return lambda: status(server, name)["waiters_length"]
+
+    def once(acquire, release):
+        return lambda served: (acquire(), served(), release())
+
+    def wait(served):
+        with condition:
+            condition.wait(), served()
+
+    def notify():
+        with condition:
+            condition.notify()
+
+    def in_queue(field):
+        return lambda: sum(queue[field] for queue in queues(server))
+
+    holder = thread()
+    for lock in dmonitor.Lock(**at(server, "lock")), dmonitor.RLock(**at(server, "rlock")):
+        holder(lock.acquire)
+        yield once(lock.acquire, lock.release), line(lock.name), [lambda: holder(lock.release)], lock.locked
+    shared = dmonitor.ReadWriteLock(**at(server, "rw"))
+    write, unlock = once(shared.acquire_write, shared.release), [lambda: holder(shared.release)]
+    holder(shared.acquire_write)
+    yield write, line("rwlock:rw"), unlock, lock.locked
+    plain, bounded = dmonitor.Semaphore(0, **at(server, "s")), dmonitor.BoundedSemaphore(**at(server, "b"))
+    yield once(plain.acquire, plain.release), sleepers("s"), [plain.release], dmonitor.Event(**at(server, "other")).set
+    queue, jobs = dmonitor.Queue(**at(server, "q")), dmonitor.WorkQueue(1, **at(server, "jobs"))
+    yield once(queue.get, bool), sleepers("q"), [lambda: queue.put(1)] * 2, queue.qsize
+    yield once(jobs.get, bool), in_queue("consumers"), [lambda: jobs.put(1)] * 2, jobs.qsize
+    if queued_only:
+        return
+    holder(shared.acquire_read)
+    yield write, lambda: line("rwlock:rw")() + line("rwlock:rw/1")(), unlock, lock.locked
+    condition = dmonitor.Condition(**at(server, "c"))
+    yield wait, sleepers("c"), [notify] * 2, condition.locked
+    holder(bounded.acquire)
+    yield (once(bounded.acquire, bounded.release), lambda: held(server, "b/-1") + line("b/-1")(),
+           [lambda: holder(bounded.release)], lock.locked)
+    jobs.put(1)
+    yield once(lambda: jobs.put(1), bool), in_queue("producers"), [jobs.get] * 2, jobs.qsize
+
+
+def test_a_waiter_keeps_its_place_through_signals(server):
+    def drive():
+        until(lambda: count() == 1, "the main thread waits")
+        second = background(wait, lambda: order.append("second"))
+        until(lambda: count() == 2, "the second thread waits")
+        for number in range(1, 4):
+            signal.pthread_kill(threading.main_thread().ident, signal.SIGUSR1)
+            until(lambda: len(handled) == number, "the handler has run")
+        for number, wake in enumerate(wakes):
+            until(lambda: len(order) == number, "the earlier waiter has finished")
+            wake()
+        second.result(30)
+
+    dmonitor._session.SLICE_MS = 20000  # a slow machine does not make a handler long
+    for wait, count, wakes, query in waiters(server):
+        order, handled = [], []
+        signal.signal(signal.SIGUSR1, lambda *_: handled.append(query()))
+        driver = background(drive)
+        wait(lambda: order.append("main"))
+        driver.result(30)
+        same(order, ["main", "second"], count)
+    same(status(server)["received"].get("CANCEL", 0), 0)
+
+
+def test_the_main_thread_sends_one_request_and_notices_other_threads_signals(server):
+    def interrupt():
+        until(lambda: len(slices) > 5, "the call was suspended repeatedly")
+        signal.pthread_kill(threading.get_ident(), signal.SIGUSR1)
+
+    def profile(frame, event, _):
+        if event == "call" and frame.f_code.co_name in ("_request", "milliseconds"):
+            slices.append(1)
+
+    dmonitor._session.SLICE_MS = 10
+    signal.signal(signal.SIGUSR1, time_limit)
+    lock, jobs = dmonitor.Lock(**at(server, "m")), dmonitor.WorkQueue(1, **at(server, "jobs"))
+    thread()(lock.acquire), jobs.put(1)
+    for action, call in ("ENTER", lock.acquire), ("PUT", lambda: jobs.put(2)):
+        slices = []
+        background(interrupt)
+        sys.setprofile(profile)
+        raises(TimeLimit, call)
+        sys.setprofile(None)
+        same(status(server)["received"][action], 2)
+    same([status(server, "m")["line_length"], jobs.get(), jobs.qsize()], [0, 1, 0])
+
+
+def test_a_long_handler_passes_the_turn_on(server):
+    """The handler waits for a thread that is queued behind the handler's own thread."""
+    def handler():
+        second = background(wait, bool)
+        until(lambda: count() == 2, "the second thread waits")
+        wakes[0]()
+        second.result(30)
+        for wake in wakes[1:]:
+            wake()
+
+    dmonitor._session.SLICE_MS = 50
+    for wait, count, wakes, _ in waiters(server, queued_only=True):
+        signal_when(lambda: until(lambda: count() == 1, "the main thread waits"), handler)
+        wait(bool)
+
+
+def test_a_handler_may_wait_for_the_lock_that_its_thread_waits_for(server):
+    def handler():
+        background(lambda: (until(lambda: status(server)["received"]["ENTER"] == 4, "the handler waits"), holder(second.release)))
+        first.release()  # in the session that has the waiting request
+        with second:
+            pass
+
+    dmonitor._session.SLICE_MS = 600000
+    holder, first, second = thread(), dmonitor.RLock(**at(server, "first")), dmonitor.RLock(**at(server, "m"))
+    holder(second.acquire), first.acquire()
+    signal_when(lambda: until(lambda: status(server, "m")["line_length"], "the main thread waits"), handler)
+    with second:
+        assert is_free(server, "first")
 
 
 def test_an_interrupted_waiter_passes_its_wakeup_on(server):

@@ -365,6 +365,31 @@ def test_a_read_write_lock_is_the_one_of_c(server):
             assert status(server)["monitors"] < 5
 
 
+def test_a_lost_read_write_lock_is_not_acquired_again(server):
+    lock = ReadWriteLock("m", server.ipc)
+    for acquire, monitor in (lock.acquire_write, "rwlock:m"), (lock.acquire_read, "rwlock:m/1"):
+        assert acquire() and acquire()
+        evict(server, monitor)
+        same(library.dmonitor_check(lock._monitor.visit()._usable()), errno.ESTALE)  # as the next heartbeat would find
+        raises(dmonitor.SessionLost, acquire)
+        lock.release()
+        raises(dmonitor.SessionLost, lock.release)
+        assert acquire(timeout=15)
+        lock.release()
+
+
+def test_a_raw_variable_takes_no_number(server):
+    with DistributedMonitor("m", server.ipc) as monitor:
+        for value in 3, 0, True, 1.5, "text":
+            raises(TypeError, monitor.raw.update, n=value)
+        monitor.raw.update(a=bytearray(b"a"), b=memoryview(b"b"), c=[99])
+        same(dict(monitor.raw), {"a": b"a", "b": b"b", "c": b"c"})
+
+
+def test_the_package_has_the_version_of_the_server(server):
+    same(subprocess.check_output([server.program, "--version"], text=True).split()[1].rstrip(","), dmonitor.__version__)
+
+
 def test_real_names_reach_the_same_monitor_as_in_the_shell(server):
     use(server)
     for name in "a+b@example.org", "zażółć 日本", pathlib.Path("/my files/" + "x" * 300), uuid.uuid4(), b"\xff", "y" * 128:

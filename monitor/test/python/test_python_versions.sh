@@ -14,7 +14,7 @@ for version in ${VERSIONS:-3.10 3.14}; do
 	fi
 done
 for version in ${VERSIONS:-3.10 3.14}; do
-	for test in interruptions primitives aio work_queue; do
+	for test in blocks interruptions primitives aio work_queue; do
 		check "$test on Python $version" \
 			"$folder/$version/bin/python" "$(dirname "$0")/test_python_$test.py" "$build/monitor_server"
 	done
