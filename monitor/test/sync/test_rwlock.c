@@ -618,6 +618,8 @@ static void a_crashed_row_writer_is_reported_and_hides_no_reader(void **state)
 	assert_true(dmonitor_abandoned(old_reader));
 	assert_int_equal(dmonitor_rwlock_write_for(table, 1), ETIMEDOUT);
 	dmonitor_keep_abandoned(old_reader, true);
+	OK(dmonitor_exit(old_reader));
+	dmonitor_keep_abandoned(old_reader, false);
 	OK(dmonitor_close(&old_reader));
 	OK(dmonitor_rwlock_write(table));
 	OK(dmonitor_rwlock_read(row));
