@@ -178,8 +178,8 @@ static int enter(dmonitor *monitor, int64_t timeout_ms)
 
 	request.timeout_ms = timeout_ms;
 	limit = dmonitor_limit_of(session, &request, GRACE_MS);
-	if (limit.due_ns < session->deadline_ns)
-		limit.due_ns = session->deadline_ns;
+	if (timeout_ms == 0 && session->deadline_ns != 0)
+		limit.due_ns = reply_due_ns(session);
 	if (!dmonitor_resume(session, monitor->name, &limit)) {
 		result = dmonitor_tell_exit(monitor);
 		if (result != 0 || dmonitor_loan_enters(monitor))

@@ -18,10 +18,10 @@ int dmonitor_confirm(dmonitor *monitor);
 bool dmonitor_is_withdrawn(dmonitor_session *session);
 
 /* Make the following calls part of one operation that must end by ${deadline_ns} (INT64_MAX: never)
- * even if the server is silent; 0 ends the operation. An enter awaits its reply until the deadline.
- * An exit, write, check or wait returns ECONNABORTED a second after it, and still takes effect
- * later. After such a wait the caller must exit, and its view of the variables is out of date. A
- * polling session ignores the deadline. */
+ * even if the server is silent; 0 ends the operation. An exit, write, check, wait, or enter with a
+ * timeout of 0 returns ECONNABORTED a second after it. Its request stays in flight. After such a
+ * wait the caller must exit, and its view of the variables is out of date. A polling session
+ * ignores the deadline. */
 void dmonitor_set_deadline(dmonitor_session *session, int64_t deadline_ns);
 
 /* Override DMONITOR_INTERRUPTIBLE for enter and wait. Repeating an interrupted call instead would

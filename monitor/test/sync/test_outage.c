@@ -228,7 +228,7 @@ static void a_stopped_server_ends_calls_behind_a_release(void **state)
 {
 	dmonitor *held[CALLS];
 
-	prepare(*state, DMONITOR_ASYNC_EXIT);
+	prepare(*state, DMONITOR_ASYNC_EXIT | DMONITOR_LEND);
 	for (int i = 0; i < CALLS; i++) {
 		char name[16];
 
@@ -256,6 +256,65 @@ static void a_killed_server_ends_waiting_and_later_calls(void **state)
 	expect_outage();
 	live_restart();
 	recover();
+}
+
+/* The linker sends the library's exits here. */
+static _Thread_local bool stops_at_exit;
+
+int __real_dmonitor_exit(dmonitor *monitor);
+int __wrap_dmonitor_exit(dmonitor *monitor);
+
+int __wrap_dmonitor_exit(dmonitor *monitor)
+{
+	if (stops_at_exit)
+		signal_server(SIGSTOP);
+	stops_at_exit = false;
+	return __real_dmonitor_exit(monitor);
+}
+
+/* Make a call that can succeed at once, but stop the server before the call's exit. */
+static int perform_unconfirmed(struct call *call)
+{
+	stops_at_exit = true;
+	const int result = perform(call->kind, &call->caller, TIMEOUT_MS);
+
+	OK(kill(live_server(), SIGCONT));
+	return result;
+}
+
+static void *meet_peer(void *argument)
+{
+	struct call *call = argument;
+
+	call->result = perform(MEET, &call->peer, -1);
+	return NULL;
+}
+
+static void an_unconfirmed_exit_ends_a_call(void **state)
+{
+	struct call *permit = &calls[ACQUIRE], *party = &calls[MEET], *reader = &calls[READ];
+
+	prepare(*state, 0);
+	OK(dmonitor_semaphore_release(permit->peer.semaphore, 1));
+	OK(perform_unconfirmed(permit));
+	OK(dmonitor_semaphore_release(permit->caller.semaphore, 1));
+
+	OK(dmonitor_rwlock_unlock(reader->peer.lock));
+	assert_int_equal(perform_unconfirmed(reader), ECONNABORTED);
+	OK(perform(WRITE, &reader->peer, PATIENCE_MS));
+
+	/* The party has completed the round without knowing it. */
+	OK(pthread_create(&party->thread, NULL, meet_peer, party));
+	live_await_waiters(*state, "barrier:c4", 1);
+	assert_int_equal(perform_unconfirmed(party), ECONNABORTED);
+	OK(pthread_join(party->thread, NULL));
+	OK(party->result);
+	OK(perform(MEET, &party->caller, TIMEOUT_MS));
+	assert_int_equal(perform(MEET, &party->caller, 1), ETIMEDOUT);
+	for (int i = 0; i < CALLS; i++) {
+		close_objects(&calls[i].peer);
+		close_objects(&calls[i].caller);
+	}
 }
 
 static char folder[] = "/tmp/monitor-outage-XXXXXX";
@@ -287,6 +346,8 @@ static int stop_with_journal(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup_teardown(an_unconfirmed_exit_ends_a_call, live_start_tcp,
+		                                live_stop),
 		cmocka_unit_test_setup_teardown(a_stopped_server_ends_waiting_calls, live_start_tcp,
 		                                live_stop),
 		cmocka_unit_test_setup_teardown(a_stopped_server_ends_calls_behind_a_release,
