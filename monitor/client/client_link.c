@@ -44,20 +44,25 @@ static void send_parts(struct dmonitor_link *link)
 	const int64_t now_ns = dmonitor_clock_now_ns();
 	struct dmonitor_part part;
 
-	while (!link->broken && dmonitor_parts_next(&link->parts, now_ns, &part))
+	while (!link->broken && dmonitor_parts_next(&link->parts, now_ns, &part)) {
 		link->broken = link->way->send(link, part.text, part.values) != 0;
+		if (part.values != NULL && part.body.size_bytes >= FLUSH_BYTES)
+			flush(link);
+	}
 	flush(link);
 }
 
 int dmonitor_link_send(struct dmonitor_link *link, const char *text,
                        const struct dmonitor_variable *variables)
 {
+	const size_t size_bytes = dmonitor_message_bytes(text, variables);
 	char offer[OFFER_BYTES];
 	const bool offers = !link->offered && dmonitor_parts_offer(text, offer, sizeof(offer));
 
 	if (link->broken)
 		return EAGAIN;
-	if (dmonitor_parts_needed(&link->parts, dmonitor_message_bytes(text, variables))) {
+	if (dmonitor_parts_needed(&link->parts, size_bytes) &&
+	    !dmonitor_parts_bypass(&link->parts, size_bytes, dmonitor_clock_now_ns())) {
 		if (!dmonitor_link_is_open(link) ||
 		    !dmonitor_parts_queue(&link->parts, text, variables, dmonitor_clock_now_ns()))
 			return EAGAIN;

@@ -369,7 +369,8 @@ int stream_send(struct stream *stream, const char *text, const struct dmonitor_v
 	}
 	const size_t size_bytes = dmonitor_message_bytes(text, variables);
 	const bool queued =
-	    way.bytes == empty_frame && dmonitor_parts_needed(&stream->parts, size_bytes)
+	    way.bytes == empty_frame && dmonitor_parts_needed(&stream->parts, size_bytes) &&
+	            !dmonitor_parts_bypass(&stream->parts, size_bytes, dmonitor_clock_now_ns())
 	        ? dmonitor_parts_queue(&stream->parts, text, variables, dmonitor_clock_now_ns())
 	        : put_message(stream, way, text, variables, size_bytes);
 
@@ -398,23 +399,6 @@ bool stream_has_output(const struct stream *stream)
 	return dmonitor_bytes_size(&stream->out) > 0 || has_parts(stream);
 }
 
-/* Append the parts that may be sent now. Without one of them, the connection is useless. */
-static bool put_parts(struct stream *stream)
-{
-	const int64_t now_ns = dmonitor_clock_now_ns();
-	struct dmonitor_part part;
-
-	while (dmonitor_parts_next(&stream->parts, now_ns, &part))
-		if (!put_unrouted(stream, part.text, part.values)) {
-			stream->ended = true;
-			stream->error = ENOMEM;
-			return false;
-		}
-	if (stream->parts.sender.messages == 0)
-		dmonitor_bytes_forget(&stream->parts.sender.queue);
-	return true;
-}
-
 /* ${size_bytes} more were written: see which answers that ends. */
 static void note_written(struct stream *stream, size_t size_bytes)
 {
@@ -438,10 +422,8 @@ static void note_written(struct stream *stream, size_t size_bytes)
 	}
 }
 
-int stream_flush(struct stream *stream)
+static int write_out(struct stream *stream)
 {
-	if (has_parts(stream) && !put_parts(stream))
-		return ENOMEM;
 	if (stream->zeromq != NULL)
 		return zeromq_flush(stream);
 	while (dmonitor_bytes_size(&stream->out) > 0) {
@@ -455,6 +437,33 @@ int stream_flush(struct stream *stream)
 	}
 	dmonitor_bytes_forget(&stream->out);
 	return 0;
+}
+
+/* Append the parts that may be sent now, as stream_flush(). The loss of one ends the connection. */
+static int put_parts(struct stream *stream)
+{
+	const int64_t now_ns = dmonitor_clock_now_ns();
+	struct dmonitor_part part;
+	int result = 0;
+
+	while (result == 0 && dmonitor_parts_next(&stream->parts, now_ns, &part)) {
+		if (!put_unrouted(stream, part.text, part.values)) {
+			stream->ended = true;
+			result = stream->error = ENOMEM;
+		} else if (part.values != NULL && part.body.size_bytes >= FLUSH_BYTES) {
+			result = write_out(stream);
+		}
+	}
+	if (stream->parts.sender.messages == 0)
+		dmonitor_bytes_forget(&stream->parts.sender.queue);
+	return result;
+}
+
+int stream_flush(struct stream *stream)
+{
+	const int result = has_parts(stream) ? put_parts(stream) : 0;
+
+	return result != 0 ? result : write_out(stream);
 }
 
 bool stream_owes(struct stream *stream, size_t size_bytes)

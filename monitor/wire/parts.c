@@ -13,6 +13,9 @@
 enum {
 	PART_BYTES_MIN = 1 << 10,
 	PART_BYTES_MAX = 8 << 10,
+	FAST_PART_BYTES_MAX = 96 << 10, /* less than a second at 1 Mbit/s */
+	SUSTAINED_BYTES = 8 << 20,      /* more than the burst that a rate limiter allows */
+	WHOLE_MS = 8, /* a message that takes less at the sustained rate needs no parts */
 	WINDOW_BYTES_MIN = 2 << 10,
 	WINDOW_BYTES_FIRST = 12 << 10, /* about TCP's initial window */
 	WINDOW_BYTES_MAX = 2 << 20,    /* fewer parts than libzmq's high-water mark */
@@ -121,10 +124,29 @@ bool dmonitor_parts_needed(const struct dmonitor_parts *parts, size_t size_bytes
 	return parts->sender.messages > 0 || (parts->enabled && size_bytes > WHOLE_BYTES);
 }
 
+bool dmonitor_parts_bypass(struct dmonitor_parts *parts, size_t size_bytes, int64_t now_ns)
+{
+	struct dmonitor_parts_sender *sender = &parts->sender;
+
+	/* Only parts measure the rate, so they are needed again from time to time. */
+	if (sender->fast_bytes > 0 && now_ns - sender->round_ns > IDLE_NS + 2 * sender->base_ns &&
+	    sender->messages == 0) {
+		sender->fast_bytes = 0;
+		sender->round = sender->sent;
+		sender->round_ns = now_ns;
+		sender->probe = 0;
+	}
+	if (sender->messages > 0 || size_bytes > WHOLE_MS * sender->fast_bytes)
+		return false;
+	sender->sent_ns = now_ns;
+	return true;
+}
+
 static void restart(struct dmonitor_parts_sender *sender, int64_t now_ns)
 {
 	sender->window_bytes = WINDOW_BYTES_FIRST;
-	sender->round = sender->sent;
+	sender->fast_bytes = 0;
+	sender->resumed = sender->round = sender->sent;
 	sender->round_ns = now_ns;
 	sender->probe = 0;
 	if (sender->asked <= sender->acked)
@@ -170,7 +192,8 @@ static void cut_part(struct dmonitor_parts_sender *sender, int64_t now_ns,
 	if (sender->left_bytes == 0)
 		sender->left_bytes = first_message_bytes(&sender->queue, SIZE_MAX);
 	size_bytes = MAX(size_bytes, PART_BYTES_MIN);
-	size_bytes = MIN(size_bytes, PART_BYTES_MAX);
+	size_bytes = MIN(size_bytes, MAX(sender->fast_bytes, PART_BYTES_MAX));
+	size_bytes = MIN(size_bytes, FAST_PART_BYTES_MAX);
 	size_bytes = MIN(size_bytes, sender->left_bytes);
 	asks = sender->sent + size_bytes - sender->asked >= sender->window_bytes / ACKS_PER_WINDOW;
 	write_part(part, sender, size_bytes, size_bytes == sender->left_bytes, asks);
@@ -241,6 +264,8 @@ static void adjust_window(struct dmonitor_parts_sender *sender, int64_t now_ns)
 			sender->base_ns += queued_ns / 4;
 	}
 	sender->window_bytes = (size_t)MIN(MAX(wanted, WINDOW_BYTES_MIN), WINDOW_BYTES_MAX);
+	if (sender->acked >= sender->resumed + SUSTAINED_BYTES)
+		sender->fast_bytes = (size_t)MIN(rate * (double)MS, WINDOW_BYTES_MAX);
 	sender->probe = 0;
 	sender->round = sender->acked;
 	sender->round_ns = now_ns;

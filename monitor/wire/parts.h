@@ -15,7 +15,8 @@
 enum {
 	OFFER_BYTES =
 	    2048, /* space for an envelope with the offer; a longer one does not carry it */
-	WHOLE_BYTES = 2048 /* a message up to this size needs no parts */
+	FLUSH_BYTES = 32 << 10, /* a part of this size is worth a write, while it is in the cache */
+	WHOLE_BYTES = 2048      /* a message up to this size needs no parts */
 };
 
 /* Offsets count the bytes of all parts in one direction. */
@@ -32,6 +33,8 @@ struct dmonitor_parts_sender {
 	int64_t base_ns; /* the round-trip time without a queue of our own; 0: unknown */
 	uint64_t round;  /* the offset and time at which the current rate measurement began */
 	int64_t round_ns;
+	uint64_t resumed;  /* the offset after the last pause */
+	size_t fast_bytes; /* the sustained rate per millisecond until round_ns; 0: unknown */
 };
 
 struct dmonitor_parts_receiver {
@@ -83,8 +86,10 @@ bool dmonitor_parts_offered(struct dmonitor_frame envelope);
 /* Copy the JSON object ${text} to ${to}, and add the offer. False: ${room_bytes} are too few. */
 bool dmonitor_parts_offer(const char *text, char *to, size_t room_bytes);
 
-/* Whether a message of ${size_bytes} must be queued: it is long, or a long one is ahead of it. */
+/* Whether a message of ${size_bytes} may have to be queued: it is long, or a long one is ahead. */
 bool dmonitor_parts_needed(const struct dmonitor_parts *parts, size_t size_bytes);
+/* Whether it can be sent whole after all, because the link is fast. The caller then does so. */
+bool dmonitor_parts_bypass(struct dmonitor_parts *parts, size_t size_bytes, int64_t now_ns);
 /* Queue a message. False: out of memory. */
 bool dmonitor_parts_queue(struct dmonitor_parts *parts, const char *text,
                           const struct dmonitor_variable *variables, int64_t now_ns);

@@ -13,14 +13,14 @@
 
 #define MS INT64_C(1000000)
 
-enum { VALUE_BYTES = 1 << 20, PACKETS = 1024, PACKET_BYTES = 8 << 10 };
+enum { VALUE_BYTES = 1 << 20, PACKETS = 1024 };
 
 /* One direction, with a FIFO buffer that never drops anything. */
 struct wire {
 	struct {
 		int64_t at_ns;
 		char text[sizeof(((struct dmonitor_part *)NULL)->text)];
-		unsigned char body[PACKET_BYTES];
+		unsigned char *body;
 		size_t body_bytes, count;
 	} packets[PACKETS];
 	size_t first, end;
@@ -43,12 +43,14 @@ static void transmit(int from)
 		const size_t at = wire->end++ % PACKETS;
 		const size_t body_bytes = part.values == NULL ? 0 : part.body.size_bytes;
 
-		assert_true(wire->end - wire->first < 1000 && body_bytes <= PACKET_BYTES);
+		assert_true(wire->end - wire->first < 1000);
 		net.longest_wait_ns = MAX(net.longest_wait_ns, wire->free_ns - net.now_ns);
 		wire->free_ns = MAX(wire->free_ns, net.now_ns) +
 		                (int64_t)(body_bytes + 20) * 1000 * MS / net.bytes_per_s;
 		wire->packets[at].at_ns = wire->free_ns + net.rtt_ns / 2;
 		memcpy(wire->packets[at].text, part.text, sizeof(part.text));
+		wire->packets[at].body = realloc(wire->packets[at].body, body_bytes + 1);
+		assert_non_null(wire->packets[at].body);
 		if (body_bytes > 0)
 			memcpy(wire->packets[at].body, part.body.bytes, body_bytes);
 		wire->packets[at].body_bytes = body_bytes;
@@ -146,6 +148,22 @@ static void a_pause_makes_the_sender_measure_again(void **state)
 	assert_in_range(net.longest_wait_ns, 0, 200 * MS);
 }
 
+static void only_a_fast_link_carries_whole_messages(void **state)
+{
+	(void)state;
+	begin(2500000, 1);
+	for (int i = 0; i < 10; i++)
+		transfer(VALUE_BYTES);
+	assert_false(dmonitor_parts_bypass(&net.ends[0], 32768, net.now_ns));
+	begin(1250000000, 0);
+	for (int i = 0; i < 10; i++) {
+		assert_true(i > 7 || !dmonitor_parts_bypass(&net.ends[0], 4096, net.now_ns));
+		transfer(VALUE_BYTES);
+	}
+	assert_true(dmonitor_parts_bypass(&net.ends[0], VALUE_BYTES, net.now_ns));
+	assert_false(dmonitor_parts_bypass(&net.ends[0], 4096, net.now_ns + 1000 * MS));
+}
+
 static uint64_t draw(uint64_t below)
 {
 	static uint64_t seed = 1;
@@ -238,6 +256,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_window_fills_the_link_but_not_its_buffer),
 		cmocka_unit_test(a_pause_makes_the_sender_measure_again),
+		cmocka_unit_test(only_a_fast_link_carries_whole_messages),
 		cmocka_unit_test(transfers_end_whatever_the_link_does),
 		cmocka_unit_test(invalid_parts_break_the_connection),
 		cmocka_unit_test(a_flood_without_news_breaks_the_connection),
