@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "monitor/base/clock.h"
 #include "monitor/wire/zmtp.h"
@@ -153,6 +154,11 @@ int dmonitor_link_decode(struct dmonitor_link *link, struct dmonitor_frame envel
                          const struct dmonitor_frame *values, size_t count,
                          struct dmonitor_reply *reply)
 {
+	if (envelope.size_bytes == strlen(DMONITOR_PARTS_MORE) &&
+	    memcmp(envelope.bytes, DMONITOR_PARTS_MORE, envelope.size_bytes) == 0) {
+		link->parts.progress_ns = dmonitor_clock_now_ns();
+		return EINPROGRESS;
+	}
 	switch (dmonitor_parts_concern(envelope)
 	            ? dmonitor_parts_take(&link->parts, envelope, values, count,
 	                                  dmonitor_clock_now_ns())

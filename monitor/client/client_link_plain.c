@@ -37,6 +37,7 @@ struct plain {
 	bool greeted;
 	bool careful;       /* it has not said all of its greeting until then */
 	bool news;          /* the connection has been made: what could not be sent now can */
+	bool grown;         /* bytes have been read since the last search for a reply */
 	bool ended;         /* it is gone, or could not be made */
 	int64_t alive_ns;   /* when it was last known not to be */
 	int64_t expires_ns; /* the last thing received was a PING that lives until then; or 0 */
@@ -248,6 +249,7 @@ static bool read_in(struct plain *plain, int flags)
 	if (length > 0) {
 		plain->in.end += (size_t)length;
 		plain->expires_ns = 0;
+		plain->grown = true;
 	} else if (length == 0 || (errno != EAGAIN && errno != EINTR)) {
 		plain->ended = true;
 	}
@@ -383,8 +385,15 @@ static bool is_good(struct plain *plain)
 /* What there is without waiting: 0, and a reply; EAGAIN: nothing; or what is wrong. */
 static int take_news(struct plain *plain, struct dmonitor_reply *reply)
 {
-	const int result = take_reply(plain, reply);
+	int result = take_reply(plain, reply);
 
+	/* The server sends a long reply whole if the link has been fast, which may have changed. */
+	if (result == EAGAIN && plain->grown && plain->link.parts.enabled &&
+	    dmonitor_bytes_size(&plain->in) > WHOLE_BYTES) {
+		plain->link.parts.progress_ns = dmonitor_clock_now_ns();
+		result = EINPROGRESS;
+	}
+	plain->grown = false;
 	if (result != EAGAIN && is_good(plain))
 		return result;
 	if (result == 0)

@@ -278,6 +278,46 @@ static enum dmonitor_parts_result take_part(struct stream *stream,
 	           : PARTS_OTHER;
 }
 
+static bool put_message(struct stream *stream, struct stream_way way, const char *text,
+                        const struct dmonitor_variable *variables, size_t size_bytes)
+{
+	if (!dmonitor_bytes_make_room(&stream->out, way.size_bytes + size_bytes))
+		return false;
+	dmonitor_bytes_put(&stream->out, way.bytes, way.size_bytes);
+	dmonitor_message_put(&stream->out, text, variables);
+	stream->unsent++;
+	return true;
+}
+
+static bool put_unrouted(struct stream *stream, const char *text,
+                         const struct dmonitor_variable *variables)
+{
+	return put_message(stream, (struct stream_way){ empty_frame, sizeof(empty_frame) }, text,
+	                   variables, dmonitor_message_bytes(text, variables));
+}
+
+/* A client that accepts parts sends a long message whole if its link has been fast. Report the
+ * progress of such a message, in case the link has become slow. */
+static enum stream_piece note_whole(struct stream *stream)
+{
+	const size_t size_bytes = dmonitor_bytes_size(&stream->in);
+
+	if (!stream->parts.enabled || size_bytes <= WHOLE_BYTES ||
+	    size_bytes == stream->noted_bytes)
+		return STREAM_NOTHING;
+	const int64_t now_ns = dmonitor_clock_now_ns();
+
+	if (stream->noted_bytes == 0)
+		stream->noted_ns = now_ns;
+	stream->noted_bytes = size_bytes;
+	if (now_ns - stream->noted_ns < PARTS_SLOW_NS)
+		return STREAM_NOTHING;
+	stream->noted_ns = now_ns;
+	return stream->unsent > 0 || put_unrouted(stream, DMONITOR_PARTS_MORE, NULL)
+	           ? STREAM_PROGRESS
+	           : STREAM_BROKEN;
+}
+
 enum stream_piece stream_take(struct stream *stream, struct dmonitor_frame values[DMONITOR_FRAMES],
                               struct dmonitor_envelope *envelope)
 {
@@ -285,6 +325,7 @@ enum stream_piece stream_take(struct stream *stream, struct dmonitor_frame value
 	enum stream_piece piece;
 
 	while ((piece = take_message(stream, values, envelope)) == STREAM_MESSAGE) {
+		stream->noted_bytes = 0;
 		switch (take_part(stream, envelope)) {
 		case PARTS_OTHER:
 			stream->parts.useless = 0;
@@ -303,7 +344,7 @@ enum stream_piece stream_take(struct stream *stream, struct dmonitor_frame value
 			return STREAM_BROKEN;
 		}
 	}
-	return piece;
+	return piece == STREAM_NOTHING ? note_whole(stream) : piece;
 }
 
 void stream_tidy(struct stream *stream)
@@ -338,24 +379,6 @@ static struct stream_way way_back(struct stream *stream)
 
 	stream->answers = true;
 	return way.bytes == NULL ? trivial : way;
-}
-
-static bool put_message(struct stream *stream, struct stream_way way, const char *text,
-                        const struct dmonitor_variable *variables, size_t size_bytes)
-{
-	if (!dmonitor_bytes_make_room(&stream->out, way.size_bytes + size_bytes))
-		return false;
-	dmonitor_bytes_put(&stream->out, way.bytes, way.size_bytes);
-	dmonitor_message_put(&stream->out, text, variables);
-	stream->unsent++;
-	return true;
-}
-
-static bool put_unrouted(struct stream *stream, const char *text,
-                         const struct dmonitor_variable *variables)
-{
-	return put_message(stream, (struct stream_way){ empty_frame, sizeof(empty_frame) }, text,
-	                   variables, dmonitor_message_bytes(text, variables));
 }
 
 int stream_send(struct stream *stream, const char *text, const struct dmonitor_variable *variables)

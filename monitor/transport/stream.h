@@ -39,10 +39,12 @@ struct stream {
 	struct stream_way way, earlier_way; /* of the last request; of the last without an answer */
 	bool answers;                       /* the last request has been answered, or is none */
 	struct dmonitor_parts parts;
+	size_t noted_bytes; /* of the incomplete long message in `in`, at noted_ns; 0: none */
+	int64_t noted_ns;
 	bool offers_parts; /* the next reply accepts the client's offer */
 };
 
-/* PROGRESS: more parts of a slow message have arrived. */
+/* PROGRESS: more of a slow message have arrived. */
 enum stream_piece { STREAM_NOTHING, STREAM_MESSAGE, STREAM_PROGRESS, STREAM_BROKEN };
 
 /* Begin, over our socket ${descriptor}: 0 or ENOMEM. */

@@ -179,7 +179,7 @@ static enum stream_piece take_piece(struct dmonitor_transport *transport, struct
 	if (stream->parts.receiver.incomplete && peers_keeps_too_much(transport, peer))
 		return STREAM_BROKEN;
 	if (stream->parts.receiver.incomplete ||
-	    (piece == STREAM_NOTHING && stream_kept(stream) > 0))
+	    (piece != STREAM_MESSAGE && stream_kept(stream) > 0))
 		peers_note_incomplete(transport, peer);
 	else
 		peer->incomplete_ns = 0;

@@ -18,7 +18,7 @@ struct keys;
 enum dmonitor_arrival_kind {
 	DMONITOR_ARRIVAL_NONE,     /* the time is over */
 	DMONITOR_ARRIVAL_MESSAGE,  /* request of peer, to be freed with dmonitor_request_fini() */
-	DMONITOR_ARRIVAL_PROGRESS, /* more parts of a slow request of peer have arrived */
+	DMONITOR_ARRIVAL_PROGRESS, /* more of a slow request of peer has arrived */
 	DMONITOR_ARRIVAL_CLOSED,   /* peer's connection is gone, or can no longer be served */
 	DMONITOR_ARRIVAL_HANGUP,   /* SIGHUP: files are to be read again */
 	DMONITOR_ARRIVAL_SIGNAL    /* SIGTERM or SIGINT */

@@ -30,8 +30,6 @@ enum {
 #define QUEUEING_NS (80 * MS)
 /* After a pause of this length and two round trips, the measured rate no longer counts. */
 #define IDLE_NS (200 * MS)
-/* The receiver acknowledges at this interval even if the sender does not ask. */
-#define SLOW_NS (20 * MS)
 
 static const unsigned char delimiter[] = { 1, 0 };
 
@@ -318,7 +316,7 @@ static enum dmonitor_parts_result take_part(struct dmonitor_parts *parts,
 		dmonitor_bytes_put(message, body.bytes, body.size_bytes);
 	receiver->received += body.size_bytes;
 	parts->progress_ns = now_ns;
-	slow = now_ns - receiver->noted_ns >= SLOW_NS;
+	slow = now_ns - receiver->noted_ns >= PARTS_SLOW_NS;
 	if (slow) {
 		receiver->noted_ns = now_ns;
 		receiver->ack_due = true;

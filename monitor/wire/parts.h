@@ -12,6 +12,12 @@
 /* An envelope that ends like this announces that its sender accepts parts. */
 #define DMONITOR_PARTS_OFFER ",\"parts\":true}"
 
+/* The server's notice that more bytes of a long, whole message have arrived. */
+#define DMONITOR_PARTS_MORE "MORE"
+
+/* The receiver reports progress at this interval even if the sender does not ask. */
+#define PARTS_SLOW_NS INT64_C(20000000)
+
 enum {
 	OFFER_BYTES =
 	    2048, /* space for an envelope with the offer; a longer one does not carry it */

@@ -317,6 +317,22 @@ def test_a_grant_that_outlasts_the_lease_is_not_reported(programs):
     same(client.enter(-1), "ESTALE")
 
 
+def test_a_whole_message_survives_a_collapse_of_the_bandwidth(programs):
+    relay = Relay(serve(programs))
+    client = Client(relay.endpoint)
+    for operation, expected in (lambda: client.put([MEDIUM]), None), (client.get, [MEDIUM]):
+        relay.bytes_per_second = None
+        for _ in range(30):
+            true(client.put([MEDIUM]) is None and client.get() == [MEDIUM], "the item returns")
+        same(client.put([MEDIUM] if expected else [b""]), None)
+        relay.bytes_per_second = MBIT
+        true(operation() == expected, "the transfer completes")
+        relay.bytes_per_second = None
+        while client.get() != "ETIMEDOUT":
+            pass
+    same(relay.accepted, 1, "connections")
+
+
 def test_an_older_server_gets_whole_messages(programs):
     sent = []
     relay = Relay(serve(programs), requests=lambda data: sent.append(data) or data.replace(b'"parts"', b'"PARTS"'))
