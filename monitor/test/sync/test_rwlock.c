@@ -569,8 +569,12 @@ static void a_table_does_not_wait_for_its_rows(void **state)
 				              : dmonitor_rwlock_read(rows[i]));
 		}
 		OK(dmonitor_rwlock_read_for(table, PATIENCE_MS));
-		for (int i = 3; i < ROWS; i += 4)
-			OK(dmonitor_rwlock_write_for(rows[i], 0));
+		for (int i = 0; i < ROWS; i++) {
+			if (i % 4 != 3)
+				OK(dmonitor_rwlock_unlock(rows[i]));
+			OK(i % 4 == 2 ? dmonitor_rwlock_read_for(rows[i], 0)
+			              : dmonitor_rwlock_write_for(rows[i], 0));
+		}
 		OK(dmonitor_rwlock_unlock(table));
 		OK(dmonitor_rwlock_write_for(table, PATIENCE_MS));
 		OK(dmonitor_rwlock_close(&table));
