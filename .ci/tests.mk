@@ -119,7 +119,7 @@ $(FUZZ_NAMES:%=fuzz-%): fuzz-%: fuzzers
 		-max_total_time=$(SECONDS) -artifact_prefix=$(B)/ $(B)/fuzz/$* $(call fuzz_corpus,$*)
 
 # The lines of wire and core that the stored corpora and the findings of `make fuzz` reach. endpoint.c,
-# socket_address.c and bytes.c do not parse what a peer sends, and test_parts.c gives parts.c random input. Without NDEBUG,
+# socket_address.c and bytes.c do not parse what a peer sends, and most of parts.c is the sender. Without NDEBUG,
 # utlist.h's assertions would hide lines.
 COVERED  := $(filter-out %/endpoint.c %/socket_address.c %/bytes.c %/parts.c,$(wildcard monitor/wire/*.c monitor/core/*.c))
 COVERING := $(filter monitor/%,$(FUZZ_SRC))

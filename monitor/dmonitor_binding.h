@@ -52,8 +52,8 @@ DMONITOR_API void dmonitor_interrupt_on(int eventfd);
  * EINPROGRESS after that time, and where a signal handler would otherwise cancel it. The call is
  * then suspended. Repeat it, without the items that it has added, to continue it with the original
  * timeout. After dmonitor_withdraw(), the repeated call behaves as if a signal handler had
- * interrupted it. A call with a timeout of 0 is never suspended, nor is one in a session that polls
- * or has a history.
+ * interrupted it. A call with a timeout of 0 is suspended only while a long message is in
+ * transit, and one in a session that polls or has a history never.
  *
  * If the turn of a call comes while it has been suspended for ${slice_ms} or more, the library
  * releases the monitor or returns the items, and the repeated call returns EINTR. Only

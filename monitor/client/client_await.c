@@ -113,12 +113,20 @@ struct limit dmonitor_limit_of(const dmonitor_session *session,
 static int await_slice(dmonitor_session *session, const struct limit *limit, int64_t due_ns,
                        int64_t grace_ms)
 {
-	if (session->slice_ms <= 0 || !limit->keeps_place)
-		return dmonitor_await(session, due_ns, grace_ms);
-	const int result = await_until(session, due_ns, grace_ms,
-	                               dmonitor_due_ns(dmonitor_clock_now_ns(), session->slice_ms));
+	int result;
 
-	return result == EINTR ? EINPROGRESS : result;
+	if (session->slice_ms <= 0)
+		return dmonitor_await(session, due_ns, grace_ms);
+	/* A request that cannot wait behind others is suspended only during a transfer. */
+	do {
+		result = await_until(session, due_ns, grace_ms,
+		                     dmonitor_due_ns(dmonitor_clock_now_ns(), session->slice_ms));
+		if (limit->keeps_place ||
+		    (dmonitor_action_has(limit->action, ACTION_WAITS) &&
+		     limit->progress_ns != session->progress_ns))
+			return result == EINTR ? EINPROGRESS : result;
+	} while (result == EINPROGRESS);
+	return result;
 }
 
 /* Whether a reconnect or a transfer may have made the server's timer for the request late. */

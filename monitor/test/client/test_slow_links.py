@@ -199,7 +199,7 @@ def test_a_slice_ends_during_a_transfer(programs):
     relay = slow(serve(programs))
     client = Client(relay.endpoint)
     LIBRARY.dmonitor_suspend_after(client.session, I64(100))
-    for operation, expected in (lambda: client.put([MEDIUM], 100), None), (lambda: client.get(100), [MEDIUM]):
+    for operation, expected in (lambda: client.put([MEDIUM], 100), None), (lambda: client.get(0), [MEDIUM]):
         slices = 0
         while (result := operation()) == "EINPROGRESS":
             slices += 1

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "monitor/wire/parts.h"
 #include "monitor/wire/zmtp.h"
 #include "replay.h"
 
@@ -87,10 +88,43 @@ static void hear_what_is_written(void)
 	hear(bytes, size_bytes, false);
 }
 
+/* Treat the input as texts and bodies of parts and acknowledgements, each ended by a newline, which
+ * arrive while a long message is being sent. */
+static void take_parts(const unsigned char *bytes, size_t size_bytes)
+{
+	static const char value[4 * WHOLE_BYTES];
+	const struct dmonitor_variable variable = { .bytes = value, .size_bytes = sizeof(value) };
+	struct dmonitor_parts parts = { .enabled = true };
+	struct dmonitor_frame frames[2];
+	struct dmonitor_part part;
+	int64_t now_ns = 1;
+	size_t count = 0;
+
+	MUST(dmonitor_parts_queue(&parts, "{}", &variable, now_ns));
+	for (const unsigned char *end; (end = memchr(bytes, '\n', size_bytes)) != NULL;
+	     bytes = end + 1) {
+		frames[count++] = (struct dmonitor_frame){ bytes, (size_t)(end - bytes) };
+		size_bytes -= (size_t)(end - bytes) + 1;
+		if (count == 1 && bytes[0] != 'G')
+			continue;
+		while (dmonitor_parts_next(&parts, now_ns, &part))
+			MUST(parts.sender.acked <= parts.sender.sent);
+		now_ns += (int64_t)frames[0].size_bytes * PARTS_SLOW_NS / 8;
+		if (dmonitor_parts_take(&parts, frames[0], frames + 1, count - 1, now_ns) ==
+		    PARTS_BROKEN)
+			break;
+		MUST(parts.receiver.message.end <= parts.receiver.received);
+		count = 0;
+	}
+	dmonitor_parts_fini(&parts);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 {
 	if (size_bytes == 0)
 		hear_what_is_written();
+	else
+		take_parts(data, size_bytes);
 	hear(data, size_bytes, false);
 	hear(data, size_bytes, true);
 	return 0;
