@@ -319,7 +319,7 @@ static int send_wait(dmonitor *monitor, struct dmonitor_request *request, struct
 	return result == 0 ? say_with_riders(monitor, request) : result;
 }
 
-/* Wait for an overdue grant until ${first_ns}, and then as long as the server confirms heartbeats:
+/* Wait for an overdue grant until ${first_ns}, and then as long as the server confirms heartbeats
  * or a transfer moves: the monitor is then merely busy. Return ETIMEDOUT when it does not, and
  * EINPROGRESS if a call that ${suspends} is to be suspended. */
 static int await_while_reachable(dmonitor_session *session, int64_t first_ns, bool suspends)
@@ -329,7 +329,8 @@ static int await_while_reachable(dmonitor_session *session, int64_t first_ns, bo
 
 	for (;;) {
 		const int64_t now_ns = dmonitor_clock_now_ns();
-		const int64_t due_ns = MAX(dmonitor_due_ns(now_ns, GRACE_MS), first_ns);
+		const int64_t due_ns =
+		    MAX(dmonitor_due_ns(now_ns + session->rtt.min_ns, GRACE_MS), first_ns);
 		const int64_t sent_ns = dmonitor_lease_now_ns(session);
 		int result;
 
@@ -398,6 +399,7 @@ static int wait_on(dmonitor *monitor, const char *condition, int64_t timeout_ms)
 	if (result == ETIMEDOUT) {
 		dmonitor_conversation_give_up(&session->conversation, monitor->name);
 		strcpy(session->conversation.given_up_condition, forwarded);
+		session->conversation.given_up_holds = true;
 		return leave_wait(monitor, ECONNABORTED, "the server did not reply in time");
 	}
 	if (result == 0 && session->conversation.answer.status == DMONITOR_STATUS_CANCELLED &&

@@ -340,6 +340,7 @@ void dmonitor_conversation_give_up(struct dmonitor_conversation *conversation, c
 	conversation->given_up_handle = 0;
 	conversation->given_up_condition[0] = '\0';
 	conversation->given_up_exits = false;
+	conversation->given_up_holds = false;
 	conversation->given_up_removes = false;
 	dmonitor_conversation_cancel(conversation);
 	conversation->given_up_seq = conversation->awaited_seq;

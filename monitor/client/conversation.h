@@ -82,6 +82,7 @@ struct dmonitor_conversation {
 	char given_up_name[DMONITOR_NAME_BYTES + 1];
 	char given_up_condition[DMONITOR_NAME_BYTES + 1]; /* the EXIT signals it; may be empty */
 	bool given_up_exits;                              /* the caller sends that EXIT itself */
+	bool given_up_holds;   /* it is a WAIT, which holds the monitor even if it is refused */
 	bool given_up_removes; /* it is a TAKE whose items are lost unless it is undone */
 	bool wants_exit;
 	bool was_abandoned; /* the ENTER given up was told so, and nobody heard it */

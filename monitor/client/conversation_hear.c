@@ -178,7 +178,7 @@ static enum dmonitor_heard hear_numbered(struct dmonitor_conversation *conversat
 			return reply->status == DMONITOR_STATUS_ERROR ? DMONITOR_HEARD_FAILURE
 			                                              : DMONITOR_HEARD_NOTHING;
 		conversation->wants_exit = reply->status == DMONITOR_STATUS_GRANTED ||
-		                           reply->status == DMONITOR_STATUS_GRANTED_AFTER_WAIT ||
+		                           conversation->given_up_holds ||
 		                           reply->status == DMONITOR_STATUS_DELIVERED;
 		conversation->was_abandoned = reply->abandoned;
 		return DMONITOR_HEARD_NOTHING;

@@ -16,13 +16,15 @@ from ._aio_channel import (
     was_granted,
 )
 from ._arguments import Name, deadline_of, new_name, seconds_to_wait, text_of, time_left
-from ._caller import Hold
+from ._caller import Hold, is_running
 from ._library import AlreadyInside, Error, NoServer, NotInside
 from ._monitor import Monitor, owned
 from ._visit import Visit
 from ._workers import Cancelled, Job
 from .locks import check_on_lost, timed_out
 from .monitor import Ownership, variables_of
+
+CLOSING_ITERATIONS = 10  # two for each generator in a chain
 
 _held: "set[_LockChannel]" = set()  # a lock stays held even if its objects are garbage-collected
 _callbacks: "set[asyncio.Future[Any]]" = set()
@@ -128,7 +130,15 @@ class _Lockable(Named, Ownership):
     def _not_inside(self) -> NotInside:
         return NotInside(errno.EPERM, f"no task holds monitor {self._monitor.name}")
 
-    def _is_own(self) -> bool:
+    async def _is_own(self) -> bool:
+        """After `break`, the loop needs a few iterations to close the generator, whose block then no longer counts."""
+        for _ in range(CLOSING_ITERATIONS):
+            visit = self._channel.visit
+            if visit is None or not owned([visit], task_owner()):
+                return False
+            if not any(hold.caller and hold.streams and not is_running([hold]) for hold in visit.holds):
+                break
+            await asyncio.sleep(0)
         visit = self._channel.visit
         return visit is not None and bool(owned([visit], task_owner()))
 
@@ -389,7 +399,7 @@ class DistributedMonitor(_Lockable, AsyncBlock["DistributedMonitor"]):
 
     async def enter(self, timeout: float | None = None) -> bool:
         """Acquire the monitor. Return False on timeout, and raise AlreadyInside if this task holds it."""
-        if self._is_own():
+        if await self._is_own():
             raise AlreadyInside(errno.EDEADLK, f"this task already holds monitor {self.monitor_name}")
         return await self._acquire(deadline_of(timeout))
 
@@ -428,7 +438,7 @@ class _Transaction(AsyncBlock[DistributedMonitor], AsyncContextDecorator):
         self._owner, self._monitor = owner, owner._monitor
 
     async def _enter(self, hold: Hold) -> DistributedMonitor:
-        hold.nested = self._owner._is_own()
+        hold.nested = await self._owner._is_own()
         if not hold.nested:
             await self._owner.enter()
         self._owner._join(hold)

@@ -1,11 +1,16 @@
 """Validation and conversion of names, endpoints and timeouts."""
 
+import errno
 import math
 import os
 import threading
 import time
 from typing import Any, Union
 from uuid import UUID
+
+from ._library import NotConfirmed
+
+OVERDUE_SECONDS = 1  # after its deadline, a call waits this long for a reply
 
 Name = Union[str, bytes, "os.PathLike[Any]", UUID]
 
@@ -82,6 +87,13 @@ def step(deadline: float | None, end: float) -> float:
 def sooner(deadline: float | None, seconds: float) -> float:
     """A step that ends after `seconds`, or at `deadline` if that is earlier."""
     return step(deadline, min(math.inf if deadline is None else deadline, time.monotonic() + seconds))
+
+
+def after_interruption(deadline: float | None, last_chance: float | None) -> float | None:
+    """Call this before repeating an interrupted request, with its previous result. Signals must not postpone a timeout for ever."""
+    if time_left(last_chance) == 0:
+        raise NotConfirmed(errno.ECONNABORTED, "the server did not reply in time; the call had no effect")
+    return last_chance or (deadline_of(OVERDUE_SECONDS) if time_left(final(deadline)) == 0 else None)
 
 
 def milliseconds(deadline: float | None) -> int:

@@ -6,6 +6,7 @@ import sys
 import threading
 from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterable
+from contextvars import ContextVar
 from typing import Any, TypeVar
 
 from ._arguments import time_left
@@ -47,6 +48,7 @@ class Hold:
     movable = False  # another thread may end the block
     frame = 0  # the id() of the generator frame that contains the statement
     streams = False  # that generator is not a context manager
+    scoped = False  # its thread counts as the owner only in a context that has it in `scope`
     keeps: object = None  # it ends the block if the frame is garbage-collected
     explicit = False  # __enter__() was called without a `with` statement
     match: "Hold | None" = None  # the entry that an explicit __exit__() ends
@@ -55,11 +57,14 @@ class Hold:
     # Of a transaction:
     level = 0  # its savepoint
     nested = False  # it did not enter the monitor
+    guest = False  # it began while the generator of the enclosing transaction was suspended
     inherited = False  # it includes the changes of a transaction that has ended
     aborted = False  # another block has undone its changes
 
     # With asyncio:
     channel: Any = None
+    task: Any = None  # a weak reference to the task that entered a generator's block
+    on_task_end: Any = None
     waiting = False  # a wait on a condition has released the lock
     loop_closed = False  # that has ended the block
 
@@ -71,6 +76,10 @@ class Hold:
             process.holds.pop(self, None)
         if self.match is not None:
             self.match.close()
+
+
+# Web frameworks give each job of a thread pool its own context.
+scope: ContextVar[tuple[Hold, ...]] = ContextVar("dmonitor.scope", default=())
 
 
 def is_running(holds: Iterable[Hold]) -> bool:

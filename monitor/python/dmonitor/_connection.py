@@ -13,7 +13,7 @@ from collections.abc import Callable
 from ctypes import byref, c_size_t, c_void_p
 
 from . import _caller, _session
-from ._arguments import encode, final, milliseconds
+from ._arguments import after_interruption, encode, final, milliseconds
 from ._caller import releasing
 from ._library import NotConfirmed, failure, library
 from ._workers import Job, checkpoint, thread
@@ -75,6 +75,7 @@ class Connection:
         reconnect: bool = True, gets: bool = False,
     ) -> bool:
         """Repeat function(self, timeout_ms) until it succeeds, as long as repeating is safe. Return False at the deadline."""
+        last_chance = None
         while True:
             error = (0 if self.handle else self.open()) or self._request(function, deadline)
             if not error:
@@ -87,7 +88,9 @@ class Connection:
                 library.bounded_buffer_close(byref(self.handle))
             elif error == errno.ESTALE and reconnect:
                 self.close()
-            elif error != errno.EINTR:
+            elif error == errno.EINTR:
+                last_chance = after_interruption(deadline, last_chance)
+            else:
                 reason = failure(self.session.pointer, error)
                 if not (error == errno.ECONNABORTED and gets and milliseconds(final(deadline)) and self._has_restarted()):
                     raise reason

@@ -2,14 +2,15 @@
 
 import errno
 from collections.abc import Callable, Iterable
+from contextlib import suppress
 from ctypes import c_bool, c_size_t, create_string_buffer
 from typing import Any, Generic, TypeVar, cast
 
 from . import _caller
-from ._arguments import deadline_of, default_server, sooner, time_left
+from ._arguments import OVERDUE_SECONDS, after_interruption, deadline_of, default_server, sooner, time_left
 from ._caller import Caller, Hold, blocking, current, is_running, releasing
 from ._interruption import complete
-from ._library import AlreadyInside, NotInside, failure, library
+from ._library import AlreadyInside, Error, NotInside, failure, library
 from ._session import Use
 from ._visit import Visit
 from ._workers import checkpoint
@@ -19,7 +20,6 @@ T = TypeVar("T")
 # The maximum number of reported losses that are remembered, per name, for threads that may never release them.
 LOSSES_MAX = 1000
 PEEK_BYTES = 128
-QUERY_SECONDS = 1  # after the deadline of a call, its query has this long for the reply
 _REPEAT = errno.EINTR, errno.ESTALE, errno.EALREADY  # these results of a query
 
 
@@ -127,24 +127,42 @@ class Monitor:
         if len(visits) > LOSSES_MAX and visits[0].loss:
             visits[0].close()
         for visit in visits:
-            if visit.caller is not caller and (self._any_thread or visit.commit or not is_running(visit.holds)):
+            leaving = visit.commit  # exit() sets `caller` first
+            if visit.caller is not caller and (self._any_thread or leaving or not is_running(visit.holds)):
                 continue
             if visit.loss:
                 visit.pinned = True  # the caller may never release it
-            elif visit.commit:
+            elif leaving:
                 if not self._any_thread:
                     visit.leave()  # a signal handler has interrupted the release
+            elif visit.holds and not visit.waiting and visit.belongs_elsewhere():
+                continue
             elif recursive or visit.waiting:  # only a signal handler can call during its thread's wait
-                visit.withdraw()
-                if not visit.entered():
-                    blocking(visit.check)  # waits for a reconnect, or reports the loss
-                visit.again, visit.reentered = visit.again + 1, True
-                if on_lost is not None and on_lost != visit.on_lost:
-                    visit.watch(on_lost)
-                return True
-            elif not self._any_thread and visit.token:
+                if self._enter_again(visit, on_lost):
+                    return True
+            elif not self._any_thread and (visit.remaining_elsewhere() if visit.holds else visit.token):
                 raise AlreadyInside(errno.EDEADLK, f"the caller already holds monitor {self.name}")
         return False
+
+    def _enter_again(self, visit: Visit, on_lost: Callable[[], object] | None) -> bool:
+        """Return False if another thread has just ended the block that held the monitor."""
+        visit.withdraw()
+        entered = False
+        try:
+            with visit.process.lock:
+                if visit.commit:
+                    return False
+                visit.again, visit.reentered, entered = visit.again + 1, True, True
+            if not visit.entered():
+                blocking(visit.check)  # waits for a reconnect, or reports the loss
+            if on_lost is not None and on_lost != visit.on_lost:
+                visit.watch(on_lost)
+            return True
+        except BaseException:
+            if entered:
+                with suppress(Error):
+                    complete(self.exit, [], visit)
+            raise
 
     def enter(self, timeout: float | None = None, recursive: bool = False, on_lost: Callable[[], object] | None = None) -> bool:
         caller, deadline = current(), None if timeout is None else deadline_of(timeout)
@@ -185,19 +203,19 @@ class Monitor:
                 releasing(visit.close)
             raise
 
-    def exit(self, claimed: list[Visit | None]) -> None:
-        """Release one acquisition. This is a step for complete(), which starts with an empty list."""
+    def exit(self, claimed: list[Visit | None], chosen: Visit | None = None) -> None:
+        """Release the caller's latest acquisition, or `chosen`. This is a step for complete(), which starts with an empty list."""
         while not claimed:
             caller = current()
-            visit = caller.hold.visit if caller.hold else None
-            if visit is None or visit.source is not self or visit.commit:
+            visit = chosen or (caller.hold.visit if caller.hold else None)
+            if visit is None or visit.key != self.key or visit.commit:
                 visit = self.visit(caller)
             with visit.process.lock:
                 if visit.again:
                     visit.again -= 1
                     claimed += [None]
                 elif not visit.commit and (visit.caller is caller or not visit.waiting):
-                    visit.commit = True
+                    visit.caller, visit.commit = caller, True
                     claimed += [visit]
         if claimed[0] is not None:
             releasing(claimed[0].release)
@@ -244,6 +262,7 @@ class Monitor:
     def _query(self, function: Callable[[object], int], deadline: float | None = None) -> int:
         """Call a function that does not enter the monitor. Return 0, ENOENT or ENOTSUP."""
         def ask() -> int:
+            last_chance = None
             while True:
                 use = Use(self.name, self.server)
                 try:
@@ -259,6 +278,8 @@ class Monitor:
                     raise
                 if error not in _REPEAT:
                     return error
+                if error == errno.EINTR:
+                    last_chance = after_interruption(deadline, last_chance)
 
         return blocking(ask, (self.server, self.name, "query"), deadline)
 
@@ -271,7 +292,7 @@ class Monitor:
 
         `deadline` is that of the whole call, and has passed."""
         value, size = create_string_buffer(PEEK_BYTES), c_size_t()
-        name, timeout_ms = variable.encode(), -1 if deadline is None else QUERY_SECONDS * 1000
+        name, timeout_ms = variable.encode(), -1 if deadline is None else OVERDUE_SECONDS * 1000
         error = self._query(lambda handle: library.dmonitor_peek_for(handle, name, value, PEEK_BYTES, size, timeout_ms), deadline)
         if error == errno.ENOTSUP:
             raise NotImplementedError

@@ -7,8 +7,10 @@ thread may release. All of these belong to one group, whose client IDs differ on
 
 import errno
 import os
+import signal
 import sys
 import time
+from collections.abc import Callable
 from ctypes import byref, c_void_p
 from multiprocessing import util
 from typing import Any
@@ -16,7 +18,7 @@ from typing import Any
 from . import _caller
 from ._arguments import encode
 from ._library import INTERRUPTIBLE, NO_SPIN, Error, Options, failure, library
-from ._workers import checkpoint, get_ident, thread
+from ._workers import Job, checkpoint, get_ident, thread
 
 IDLE_MAX = 64  # idle sessions per server
 HANDLES_MAX = 256  # cached handles per session
@@ -52,14 +54,40 @@ class Session:
             self.connect(None)
 
     def connect(self, group: "Group | None") -> None:
-        while not self.pointer:
+        label = _printable(os.path.basename("".join(sys.argv[:1]))) or None
+        flags = INTERRUPTIBLE | (NO_SPIN if thread.job else 0)  # a spinning worker would compete with its event loop
+
+        def attempt(pointer: c_void_p) -> bool:
             checkpoint()
-            label = _printable(os.path.basename("".join(sys.argv[:1]))) or None
-            flags = INTERRUPTIBLE | (NO_SPIN if thread.job else 0)  # a spinning worker would compete with its event loop
             options = Options(process_id=group and group.next_id(), label=label, flags=flags)
-            error = library.dmonitor_connect(self.server.encode(), byref(options), byref(self.pointer))
-            if error not in (0, errno.EINTR):
+            if (error := library.dmonitor_connect(self.server.encode(), byref(options), byref(pointer))) not in (0, errno.EINTR):
                 raise failure(None, error)
+            return not error
+
+        while not self.pointer and not attempt(self.pointer):
+            if not thread.job:
+                self._connect_in_worker(attempt)
+
+    def _connect_in_worker(self, attempt: Callable[[c_void_p], bool]) -> None:
+        """A frequent signal would interrupt every attempt of this thread."""
+        def block_signals_and_connect() -> None:
+            mask = signal.pthread_sigmask(signal.SIG_BLOCK, signal.valid_signals())
+            try:
+                attempt(pointer)
+            finally:
+                signal.pthread_sigmask(signal.SIG_SETMASK, mask)
+
+        pointer, job = c_void_p(), Job(block_signals_and_connect)
+        try:
+            job.start()
+            job.join()
+            if job.started:
+                job.result()
+            if not self.pointer:  # otherwise a signal handler has connected
+                self.pointer, pointer = pointer, self.pointer
+        finally:
+            job.cancel()
+            job.then(lambda: library.dmonitor_disconnect(byref(pointer)))
 
     def prepare_wait(self, may_suspend: bool = True) -> None:
         """Call this before a C function that can wait for other clients. In the main thread, that may return EINPROGRESS."""

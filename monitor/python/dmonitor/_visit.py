@@ -7,11 +7,12 @@ import logging
 import threading
 import time
 from collections.abc import Callable, Hashable, Iterator
+from contextlib import AbstractContextManager, nullcontext
 from ctypes import byref, c_char_p, c_size_t, c_void_p
-from typing import cast
+from typing import Any, cast
 
-from ._arguments import encode, final, milliseconds, time_left
-from ._caller import Caller, Hold, blocking, is_running
+from ._arguments import after_interruption, encode, final, milliseconds, time_left
+from ._caller import Caller, Hold, blocking, is_running, scope
 from ._interruption import start_thread
 from ._library import Bytes, SessionLost, failure, library
 from ._session import Session, Use
@@ -31,7 +32,7 @@ class Visit(Use):
 
     handle: c_void_p
     key: Hashable = None  # in Process.visits
-    source: object = None  # the Monitor object that made it
+    source: Any = None  # the Monitor object that made it
     entry: int | None = None  # the results of the C functions: enter,
     wakeup: int | None = None  # the latest wait,
     result: int | None = None  # and exit
@@ -47,6 +48,7 @@ class Visit(Use):
     on_lost: object = None  # of the outermost acquisition
     holds: tuple[Hold, ...] = ()  # blocks that another thread may continue or end
     transactions: tuple[Hold, ...] = ()  # the open ones, outermost first
+    guard: AbstractContextManager[object] = nullcontext()  # with `holds`, a lock for the variables and `transactions`
     _condition = b""
     _keeps_abandoned = False
     _exit_function = library.dmonitor_exit
@@ -62,6 +64,7 @@ class Visit(Use):
             session.waiter = self
 
     def enter(self, deadline: float | None) -> bool:
+        last_chance = None
         while True:
             session = self.session or self.borrow(self.caller, self._dedicated)
             session.prepare_wait()
@@ -74,7 +77,9 @@ class Visit(Use):
                 self.give_back()
             elif error == errno.EALREADY:
                 session.make_way()
-            elif error not in (errno.EINTR, errno.EINPROGRESS) and (error != errno.ECONNABORTED or time_left(final(deadline)) == 0):
+            elif error == errno.EINTR:
+                last_chance = after_interruption(deadline, last_chance)
+            elif error != errno.EINPROGRESS and (error != errno.ECONNABORTED or time_left(final(deadline)) == 0):
                 raise self._failure(error)
 
     @property
@@ -88,6 +93,8 @@ class Visit(Use):
             library.dmonitor_withdraw(self.session.pointer)
             if self.wakeup == errno.EINPROGRESS:
                 (self.wakeup,) = self._waiting(0)
+                if self.wakeup == errno.ESTALE:
+                    self._failure(errno.ESTALE)  # records the loss
                 continue
             self._request(self.session, 0)
             self.leave()
@@ -248,31 +255,42 @@ class Visit(Use):
             raise self._failure(error)
         return None if name is None else name.decode()
 
+    def belongs_elsewhere(self) -> bool:
+        """Whether only blocks of other requests, which a thread pool has started in the calling thread, hold the monitor."""
+        others = [hold for hold in self.holds if hold.caller and hold.scoped and hold not in scope.get()]
+        return len(others) > self.again and not is_running(others)
+
     def begin_transaction(self, hold: Hold) -> None:
-        outer = self.transactions[-1] if self.transactions else None
-        if outer and outer.streams and hold.streams and not is_running([outer]):
-            hold.level = outer.level  # the changes of two generators can interleave, so they succeed or fail together
-        elif hold.nested:
-            hold.level = outer.level + 1 if outer else 1
-            self.call(library.dmonitor_savepoint, hold.level)
-        self.again, self.transactions = self.again + hold.nested, self.transactions + (hold,)
+        with self.guard:
+            outer = self.transactions[-1] if self.transactions else None
+            hold.guest = outer is not None and outer.streams and not is_running([outer])
+            if outer and hold.guest and hold.streams:
+                hold.level = outer.level  # the changes of two generators can interleave, so they succeed or fail together
+            elif hold.nested:
+                hold.level = outer.level + 1 if outer else 1
+                self.call(library.dmonitor_savepoint, hold.level)
+            self.transactions += (hold,)
 
     def end_transaction(self, hold: Hold, failed: bool) -> None:
         """A transaction that began later may still be open. A failure of either then undoes both."""
-        undo = failed or hold.aborted
-        if undo and self.session is not None:
-            library.dmonitor_rollback_to(self.handle, hold.level)  # 0 has no savepoint
+        with self.guard:
+            if hold.nested and hold not in self.transactions:  # an exception has interrupted its beginning or its end
+                return
+            undo = failed or hold.aborted
+            if undo and self.session is not None:
+                library.dmonitor_rollback_to(self.handle, hold.level)  # level 0 has no savepoint
+            others: tuple[Hold, ...] = ()
+            for other in self.transactions:
+                if other is not hold:
+                    others += (other,)
+                    other.inherited |= not undo and (hold.guest or other.level >= hold.level)
+                    if other.level >= hold.level:
+                        other.level, other.aborted = hold.level, other.aborted or undo
+            self.transactions = others
         if undo and hold.inherited:
             logging.getLogger("dmonitor").warning(
                 "a transaction on monitor %s failed, which also undid an overlapping one that had already ended", self.name
             )
-        others: tuple[Hold, ...] = ()
-        for other in self.transactions:
-            if other is not hold:
-                others += (other,)
-                if other.level >= hold.level:
-                    other.level, other.aborted, other.inherited = hold.level, other.aborted or undo, not undo
-        self.transactions = others
 
     def remaining_elsewhere(self) -> float:
         """`remaining`, for a thread other than the holder, which may close the visit at any time."""

@@ -3,7 +3,7 @@
 import json
 import operator
 from collections.abc import Callable, Iterator, MutableMapping
-from typing import Any
+from typing import Any, TypeVar
 
 from ._arguments import Name, text_of
 from ._block import Block
@@ -12,6 +12,8 @@ from ._interruption import complete
 from ._library import Error
 from ._monitor import Monitor
 from ._visit import Visit
+
+T = TypeVar("T")
 
 
 class _Variables(MutableMapping[str, Any]):
@@ -25,30 +27,37 @@ class _Variables(MutableMapping[str, Any]):
         self._write = write
         self._read = read
 
+    def _call(self, method: Callable[..., T], *arguments: object) -> T:
+        visit = self._visit()
+        if not visit.holds:
+            return method(visit, *arguments)
+        with visit.guard:
+            return method(visit, *arguments)
+
     def __getitem__(self, name: str) -> Any:
-        value = self._visit().get(name)
+        value = self._call(Visit.get, name)
         if value is None:
             raise KeyError(name)
         return self._read(value)
 
     def __contains__(self, name: object) -> bool:
-        return isinstance(name, str) and self._visit().get(name) is not None
+        return isinstance(name, str) and self._call(Visit.get, name) is not None
 
     def __setitem__(self, name: str, value: Any) -> None:
-        self._visit().set(name, self._write(value))
+        self._call(Visit.set, name, self._write(value))
 
     def __delitem__(self, name: str) -> None:
         if name not in self:
             raise KeyError(name)
-        self._visit().unset(name)
+        self._call(Visit.unset, name)
 
     def clear(self) -> None:
         for name in self:
-            self._visit().unset(name)
+            self._call(Visit.unset, name)
 
     def __iter__(self) -> Iterator[str]:
         name = None
-        while (name := self._visit().variable_after(name)) is not None:
+        while (name := self._call(Visit.variable_after, name)) is not None:
             yield name
 
     def __len__(self) -> int:
@@ -255,9 +264,9 @@ class _Transaction(Block[DistributedMonitor]):
     def _enter(self) -> DistributedMonitor:
         caller = current()
         hold = caller.hold or Hold()
-        if self._monitor.key in caller.process.visits and (own := self._monitor.own(caller)) and own[-1].loss is None:
-            hold.nested, hold.visit = True, own[-1]
-        else:
+        hold.nested = self._monitor.key in caller.process.visits
+        if not (hold.nested and self._monitor.reenter(caller, recursive=True)):
+            hold.nested = False
             self._monitor.enter()
         if hold.nested or hold.movable:  # otherwise it is the last one to end, and needs no savepoint
             (hold.visit or self._monitor.visit()).begin_transaction(hold)

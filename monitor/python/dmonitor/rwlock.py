@@ -86,7 +86,8 @@ class ReadWriteLock:
         deadline = deadline_of(self._timeout if blocking and timeout is None else seconds_to_wait(blocking, timeout))
         monitor, caller = self._monitor, current()
         if monitor.key in caller.process.visits:
-            if writes and any(isinstance(own, _Visit) and not own.writes and not own.loss for own in monitor.own()):
+            reading = [own for own in monitor.own() if isinstance(own, _Visit) and not own.writes and not own.loss]
+            if writes and not all(own.belongs_elsewhere() for own in reading):
                 raise AlreadyInside(errno.EDEADLK, f"this thread holds {self.name} for reading: release it before writing")
             if monitor.reenter(caller, recursive=True):
                 return True

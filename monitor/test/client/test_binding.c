@@ -24,8 +24,10 @@ static int event;
 
 static int start(void **state)
 {
-	static const char *const arguments[] = { "--tenure-us", "1000000",
-		                                 "--max-all-variable-bytes", "4000", NULL };
+	static const char *const arguments[] = {
+		"--tenure-us", "1000000", "--max-all-variable-bytes", "4000", "--max-conditions",
+		"1",           NULL
+	};
 
 	event = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
 	dmonitor_interrupt_on(event);
@@ -472,6 +474,20 @@ static void a_silent_server_delays_no_wait_exit_or_peek(void **state)
 	assert_false(dmonitor_abandoned(theirs));
 }
 
+static void a_wait_that_is_refused_after_an_outage_leaves_the_monitor(void **state)
+{
+	dmonitor *theirs = connect_both(*state, 0), *mine = live_open(session, "m", 0);
+
+	enters(theirs);
+	dmonitor_suspend_after(other, 1);
+	assert_int_equal(dmonitor_wait(theirs, "the only condition"), EINPROGRESS);
+	enters(mine);
+	stop_server();
+	assert_int_equal(dmonitor_wait_or_leave(mine, "c", 1, false), ECONNABORTED);
+	kill(live_server(), SIGCONT);
+	OK(dmonitor_enter_for(mine, PATIENCE_MS));
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, start, stop)
 
 int main(void)
@@ -492,6 +508,7 @@ int main(void)
 		TEST(a_long_suspension_returns_an_item),
 		TEST(a_suspended_batch_adds_each_item_once),
 		TEST(a_silent_server_delays_no_wait_exit_or_peek),
+		TEST(a_wait_that_is_refused_after_an_outage_leaves_the_monitor),
 	};
 
 	return cmocka_run_group_tests_name("binding", tests, NULL, NULL);

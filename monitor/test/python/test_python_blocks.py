@@ -1,9 +1,12 @@
 """A `with` block owns what it has acquired, whichever thread, task or loop ends it."""
 import asyncio
 import contextlib
+import contextvars
 import gc
 import itertools
 import sys
+from concurrent.futures import ThreadPoolExecutor
+from unittest import TestCase
 
 sys.dont_write_bytecode = True
 
@@ -226,6 +229,19 @@ async def by_collection_of_its_task(subject):
     return "a"
 
 
+async def by_a_task_that_leaves_its_generator_in_a_cycle(subject):
+    async def handler():
+        cycle = []
+        cycle.append(subject.async_steps(cycle))
+        await anext(cycle[0])
+
+    gc.disable()
+    await asyncio.ensure_future(handler())
+    await asyncio.to_thread(until, subject.is_free, "the package collects the generator")
+    gc.enable()
+    return "a"
+
+
 def by_closing_its_loop(subject):
     with new_loop() as run:
         subject.tasks = run(staying(subject))
@@ -252,7 +268,7 @@ WAYS = (normally, by_an_exception, in_another_thread, by_an_exception_in_another
         by_an_exit_stack_in_another_thread, by_collection, by_collection_of_a_cycle, by_collection_inside_the_package)
 ASYNC_WAYS = (normally_in_another_task, by_an_exception_in_another_task, by_cancellation, by_an_exit_stack_in_another_task,
               in_the_loop_of_another_thread, by_collection_of_its_generator, by_collection_of_its_task, by_closing_its_loop,
-              by_collection_after_its_loop, in_a_later_loop)
+              by_a_task_that_leaves_its_generator_in_a_cycle, by_collection_after_its_loop, in_a_later_loop)
 
 
 async def use_again(subject):
@@ -300,6 +316,7 @@ def test_each_block_ends_in_each_way(server):
 def test_each_asynchronous_block_ends_in_each_way(server):
     use(server)
     gc.freeze()
+    dmonitor._aio_block.ORPHAN_SECONDS = 0.01
     sys.unraisablehook = (ignored := []).append
     for way, kind in itertools.product(ASYNC_WAYS, COMMON):
         subject = Subject(server, aio, kind)
@@ -340,6 +357,60 @@ def test_a_resumed_generator_enters_again(server):
     in_new_thread(next, generator, None)
     with lock, bank:
         same(dict(bank.variables), {"kept": 1})
+
+
+def test_another_request_in_the_same_pool_thread_waits(server):
+    """Like FastAPI, this runs each job in a new context."""
+    def request(block):
+        with block:
+            pass
+
+    use(server)
+    pool = ThreadPoolExecutor(1)
+    for kind in "RLock", "Condition", "monitor", "transaction", "write", "read":
+        subject = Subject(server, dmonitor, kind)
+        steps = begun(subject, lambda *call: pool.submit(contextvars.Context().run, *call).result())
+        second = pool.submit(contextvars.Context().run, request, subject.object.write() if kind == "read" else subject.block())
+        queued(server, {"write": "rwlock:{}", "read": "rwlock:{}/1"}.get(kind, "{}").format(subject.name))
+        steps.close()
+        second.result(30)
+
+
+def test_a_thread_enters_again_while_another_ends_its_block(server):
+    use(server)
+    sys.setswitchinterval(1e-6)
+    pool = ThreadPoolExecutor(1)
+    for kind in "RLock", "transaction", "write":
+        subject = Subject(server, dmonitor, kind)
+        for _ in range(700):
+            next(steps := subject.steps())
+            ending = pool.submit(next, steps, None)
+            with subject.block():
+                ending.result(30)
+                assert not subject.is_free(), kind
+
+
+def test_a_transaction_after_break_is_not_nested(server):
+    async def run():
+        subject = Subject(server, aio, "transaction")
+        async for _ in subject.async_steps():
+            break
+        async with subject.block():
+            subject.write("later")
+        async with subject.monitor:
+            same(list(subject.monitor.variables), ["later"])
+
+    use(server)
+    asyncio.run(run())
+
+
+def test_undoing_a_finished_transaction_is_logged(server):
+    use(server)
+    steps = begun(subject := Subject(server, dmonitor, "transaction"), here)
+    with subject.block():
+        subject.write("later")
+    with TestCase().assertLogs("dmonitor"):
+        steps.close()
 
 
 def test_overlapping_transactions_write_no_half(server):

@@ -5,6 +5,7 @@ import itertools
 import os
 import random
 import signal
+import subprocess
 import sys
 import threading
 import time
@@ -12,7 +13,7 @@ import time
 sys.dont_write_bytecode = True
 
 from relay import Relay
-from runner import main, same, until
+from runner import BUILD, main, same, until
 from serving import options, status, with_server
 from test_python import dmonitor, held, thread, waits
 from test_python_work_queue import background, queues, raises
@@ -200,9 +201,9 @@ def test_a_handler_may_use_the_object_at_every_point(server):
 
 def test_frequent_signals_do_not_starve_calls_on_a_slow_network(server):
     event = dmonitor.Event("m", Relay(server.tcp, 20).endpoint)
-    event.set()
     signal.signal(signal.SIGALRM, lambda *_: None)
     signal.setitimer(signal.ITIMER_REAL, 0.002, 0.002)
+    event.set()
     same([event.is_set(), event.wait(), event.clear(), event.wait(0.1)], [True, True, None, False])
 
 
@@ -374,6 +375,17 @@ def test_an_interrupted_waiter_passes_its_wakeup_on(server):
     waits(server, "m", 2)
     queue.put("item")
     same((type(first.exception()), second.result(15)), (TimeLimit, "item"))
+
+
+def test_a_lost_session_does_not_hide_the_exception_that_ends_a_wait(server):
+    def handler():
+        subprocess.run([BUILD + "/dmonitor", "--server", server.ipc, "evict", owner], check=True, stdout=subprocess.DEVNULL)
+        raise TimeLimit
+
+    with raises(TimeLimit), (condition := dmonitor.Condition(**at(server, "m"))):
+        owner = status(server, "m")["owner"]["id"]
+        signal_when(lambda: waits(server, "m"), handler)
+        condition.wait()
 
 
 def test_an_interrupted_party_breaks_the_barrier(server):

@@ -8,6 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 sys.dont_write_bytecode = True
 
+from relay import Relay
 from runner import Skip, main, process_state, same, until
 from serving import Kept, options, status, with_server
 from test_python import dmonitor, start, waits
@@ -158,6 +159,28 @@ def test_timeouts_end_waits_that_began_before_an_outage(server):
     for name in waiting:
         until(lambda: status(server, name)["owner"] is None and not status(server, name)["waiters_length"], f"{name} is free")
     same([bounded.acquire(timeout=15), full.get(), full.qsize()], [True, 1, 0])
+
+
+def test_a_long_round_trip_is_no_outage(server):
+    queue = dmonitor.Queue(name="m", server=Relay(server.tcp, 600).endpoint)
+    same([queue.qsize(), outcome(lambda: queue.get(timeout=1.5))], [0, dmonitor.Empty])
+
+
+def test_frequent_signals_delay_neither_a_connection_nor_a_timeout(_):
+    with Kept() as server:
+        lock, jobs, event = dmonitor.Lock("m", server.ipc), dmonitor.WorkQueue(server=server.ipc), dmonitor.Event("e", server.ipc)
+        signal.signal(signal.SIGALRM, lambda *_: None)
+        signal.setitimer(signal.ITIMER_REAL, 0.005, 0.005)
+        stop(server.process.pid)
+        same(outcome(lock.acquire), dmonitor.NoServer)
+        os.kill(server.process.pid, signal.SIGCONT)
+        same([lock.locked(), jobs.qsize()], [False, 0])
+        server.kill()
+        for call in jobs.get_nowait, lambda: event.wait(0), lambda: lock.acquire(timeout=0.1), lambda: lock.acquire(False):
+            same(outcome(call), dmonitor.NotConfirmed)
+        signal.setitimer(signal.ITIMER_REAL, 0)
+        server.start()
+        jobs.close()
 
 
 @options("--lease-ms", "600000")
