@@ -3,9 +3,7 @@
 Python never finishes a block whose loop is closed, so this module does."""
 
 import asyncio
-import gc
 import sys
-import time
 import weakref
 from collections.abc import Awaitable, Callable
 from functools import partial
@@ -16,14 +14,10 @@ from ._aio_channel import Done, finish_block, on_close, task_owner
 from ._block import announce, hold_to_enter, match_explicit_exit, record_entry, undone
 from ._caller import Hold
 from ._monitor import Monitor
+from ._tasks import attach
 from ._workers import Job
 
 T = TypeVar("T")
-
-ORPHAN_SECONDS = 0.5  # a generator's block may outlive the task that entered it for this long before a collection
-COLLECTION_SHARE = 0.01  # of the time, at most
-
-_last_collection = _next_collection = 0.0
 
 
 def _end(block: "AsyncBlock[Any]", hold: Hold, kind: object) -> Job | None:
@@ -31,9 +25,6 @@ def _end(block: "AsyncBlock[Any]", hold: Hold, kind: object) -> Job | None:
         return block._leave(hold, kind)
     finally:
         hold.close()
-        if hold.task and (task := hold.task()):
-            task.remove_done_callback(hold.on_task_end)
-        hold.task = hold.on_task_end = None
 
 
 async def _exit(block: "AsyncBlock[Any]", hold: Hold, kind: object, error: object) -> None:
@@ -65,24 +56,6 @@ def _collected(hold: Hold, _: object) -> None:
     """asyncio closes a garbage-collected generator only if its loop is open."""
     hold.keeps = None
     _end_if_closed(hold)
-
-
-def _collect(hold: Hold, since: float) -> None:
-    """A handler that has failed often leaves its generator in a reference cycle, which an idle process never collects."""
-    global _last_collection, _next_collection
-    if hold.caller is None or _last_collection > since:
-        return
-    if (began := time.monotonic()) < _next_collection:
-        asyncio.get_running_loop().call_later(_next_collection - began, _collect, hold, since)
-        return
-    gc.collect()
-    _last_collection = began
-    _next_collection = began + (time.monotonic() - began) / COLLECTION_SHARE
-
-
-def _task_ended(hold: Hold, task: "asyncio.Task[Any]") -> None:
-    if hold.caller is not None:
-        task.get_loop().call_later(ORPHAN_SECONDS, _collect, hold, time.monotonic() + ORPHAN_SECONDS / 2)
 
 
 def _end_blocks() -> None:
@@ -126,9 +99,8 @@ class AsyncBlock(Generic[T]):
         record_entry(hold, self._monitor)
         if not hold.explicit:
             _caller.process.holds[hold] = self, asyncio.get_running_loop()
-        if hold.streams and (task := asyncio.current_task()):
-            hold.task, hold.on_task_end = weakref.ref(task), partial(_task_ended, hold)
-            task.add_done_callback(hold.on_task_end)
+        if hold.streams:
+            attach(hold, asyncio.current_task())
         return value
 
     if TYPE_CHECKING:

@@ -10,9 +10,10 @@ from types import FrameType
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
 from . import _caller
-from ._caller import Caller, Hold, current, scope
+from ._caller import Caller, Hold, current
 from ._library import Error
 from ._monitor import Monitor
+from ._tasks import attach, pool_task
 from ._visit import Visit
 from ._workers import Job, NativeRLock, thread
 
@@ -50,16 +51,6 @@ def record_entry(hold: Hold, monitor: Monitor) -> None:
     if hold.explicit:
         monitor.entered.append(hold)
         del monitor.entered[:-EXPLICIT_MAX]
-
-
-def _prepare_reentry(hold: Hold, visit: Visit) -> None:
-    """The thread that enters a movable block can use the monitor while another thread ends the block."""
-    if not visit.holds:
-        visit.guard = NativeRLock()
-    asyncio = sys.modules.get("asyncio")
-    if not (asyncio and asyncio._get_running_loop()):  # waiting for another task would block the loop
-        scope.set((*[other for other in scope.get() if other.caller][-EXPLICIT_MAX:], hold))
-        hold.scoped = True
 
 
 def match_explicit_exit(hold: Hold, monitor: Monitor, caller: Caller) -> None:
@@ -166,8 +157,10 @@ class Block(Generic[T]):
             if visit := hold.visit or self._latest(caller):
                 visit.pinned, hold.visit = True, visit
             if hold.movable:
-                if visit and not visit.source._any_thread:
-                    _prepare_reentry(hold, visit)
+                if visit and not visit.holds:
+                    visit.guard = NativeRLock()  # this thread can use the monitor while another one ends the block
+                if "anyio" in sys.modules:
+                    attach(hold, pool_task())
                 record_entry(hold, self._monitor)
                 if not hold.explicit:
                     caller.process.holds[hold] = None

@@ -6,7 +6,6 @@ import sys
 import threading
 from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterable
-from contextvars import ContextVar
 from typing import Any, TypeVar
 
 from ._arguments import time_left
@@ -48,7 +47,8 @@ class Hold:
     movable = False  # another thread may end the block
     frame = 0  # the id() of the generator frame that contains the statement
     streams = False  # that generator is not a context manager
-    scoped = False  # its thread counts as the owner only in a context that has it in `scope`
+    task: Any = None  # a weak reference to the task for which the block was entered; see _tasks.py
+    on_task_end: Any = None
     keeps: object = None  # it ends the block if the frame is garbage-collected
     explicit = False  # __enter__() was called without a `with` statement
     match: "Hold | None" = None  # the entry that an explicit __exit__() ends
@@ -63,8 +63,6 @@ class Hold:
 
     # With asyncio:
     channel: Any = None
-    task: Any = None  # a weak reference to the task that entered a generator's block
-    on_task_end: Any = None
     waiting = False  # a wait on a condition has released the lock
     loop_closed = False  # that has ended the block
 
@@ -74,12 +72,11 @@ class Hold:
         if self.movable:
             self.keeps = self.channel = None
             process.holds.pop(self, None)
+            if self.on_task_end and (task := self.task()):
+                task.remove_done_callback(self.on_task_end)
+            self.on_task_end = None
         if self.match is not None:
             self.match.close()
-
-
-# Web frameworks give each job of a thread pool its own context.
-scope: ContextVar[tuple[Hold, ...]] = ContextVar("dmonitor.scope", default=())
 
 
 def is_running(holds: Iterable[Hold]) -> bool:

@@ -12,10 +12,11 @@ from ctypes import byref, c_char_p, c_size_t, c_void_p
 from typing import Any, cast
 
 from ._arguments import after_interruption, encode, final, milliseconds, time_left
-from ._caller import Caller, Hold, blocking, is_running, scope
+from ._caller import Caller, Hold, blocking, is_running
 from ._interruption import start_thread
 from ._library import Bytes, SessionLost, failure, library
 from ._session import Session, Use
+from ._tasks import pool_task
 
 SIGNALS_MAX = 400  # one message carries this many signals; more become a broadcast
 WATCH_SECONDS = 0.05  # the interval at which on_lost looks at the lease
@@ -257,7 +258,8 @@ class Visit(Use):
 
     def belongs_elsewhere(self) -> bool:
         """Whether only blocks of other requests, which a thread pool has started in the calling thread, hold the monitor."""
-        others = [hold for hold in self.holds if hold.caller and hold.scoped and hold not in scope.get()]
+        task = pool_task()
+        others = [hold for hold in self.holds if hold.caller and hold.task and (task is None or hold.task() is not task)]
         return len(others) > self.again and not is_running(others)
 
     def begin_transaction(self, hold: Hold) -> None:

@@ -1,7 +1,6 @@
 """A `with` block owns what it has acquired, whichever thread, task or loop ends it."""
 import asyncio
 import contextlib
-import contextvars
 import gc
 import itertools
 import sys
@@ -10,7 +9,7 @@ from unittest import TestCase
 
 sys.dont_write_bytecode = True
 
-from runner import main, same, until
+from runner import Skip, main, same, until
 from serving import ends_the_server, status, with_server
 from test_python import dmonitor, waits
 from test_python_primitives import queued, use
@@ -316,7 +315,7 @@ def test_each_block_ends_in_each_way(server):
 def test_each_asynchronous_block_ends_in_each_way(server):
     use(server)
     gc.freeze()
-    dmonitor._aio_block.ORPHAN_SECONDS = 0.01
+    dmonitor._tasks.ORPHAN_SECONDS = 0.01
     sys.unraisablehook = (ignored := []).append
     for way, kind in itertools.product(ASYNC_WAYS, COMMON):
         subject = Subject(server, aio, kind)
@@ -359,21 +358,41 @@ def test_a_resumed_generator_enters_again(server):
         same(dict(bank.variables), {"kept": 1})
 
 
-def test_another_request_in_the_same_pool_thread_waits(server):
-    """Like FastAPI, this runs each job in a new context."""
-    def request(block):
+def test_requests_in_the_thread_pool_of_anyio(server):
+    """FastAPI runs dependencies, endpoints and streamed replies there. One request at a time reuses the same thread."""
+    try:
+        from anyio.from_thread import check_cancelled  # noqa: F401
+        from anyio.to_thread import run_sync
+    except ImportError:
+        raise Skip("anyio 4.1 or later is not installed")
+
+    def endpoint(block):
         with block:
             pass
 
+    async def stream(subject, started, hang_up):
+        cycle = []
+        cycle.append(subject.steps(cycle))
+        await run_sync(next, cycle[0])
+        if subject.kind != "monitor":
+            await run_sync(endpoint, subject.block())
+        started.set()
+        await hang_up.wait()
+
+    async def requests(subject):
+        first = asyncio.ensure_future(stream(subject, started := asyncio.Event(), hang_up := asyncio.Event()))
+        await started.wait()
+        second = asyncio.ensure_future(run_sync(endpoint, subject.object.write() if subject.kind == "read" else subject.block()))
+        name = {"write": "rwlock:{}", "read": "rwlock:{}/1"}.get(subject.kind, "{}").format(subject.name)
+        await asyncio.to_thread(queued, server, name)
+        hang_up.set()
+        await asyncio.gather(first, second)
+
     use(server)
-    pool = ThreadPoolExecutor(1)
+    gc.freeze(), gc.disable()
+    dmonitor._tasks.ORPHAN_SECONDS = 0.01
     for kind in "RLock", "Condition", "monitor", "transaction", "write", "read":
-        subject = Subject(server, dmonitor, kind)
-        steps = begun(subject, lambda *call: pool.submit(contextvars.Context().run, *call).result())
-        second = pool.submit(contextvars.Context().run, request, subject.object.write() if kind == "read" else subject.block())
-        queued(server, {"write": "rwlock:{}", "read": "rwlock:{}/1"}.get(kind, "{}").format(subject.name))
-        steps.close()
-        second.result(30)
+        asyncio.run(requests(Subject(server, dmonitor, kind)))
 
 
 def test_a_thread_enters_again_while_another_ends_its_block(server):

@@ -7,7 +7,7 @@ build=$1
 . "$(dirname "$0")/../support/check.sh"
 
 for version in ${VERSIONS:-3.10 3.14}; do
-	if ! micromamba create -qy -p "$folder/$version" -c conda-forge "python=$version" pyzmq >/dev/null 2>&1; then
+	if ! micromamba create -qy -p "$folder/$version" -c conda-forge "python=$version" pyzmq anyio >/dev/null 2>&1; then
 		echo "skipped: Python $version, which needs micromamba and conda-forge"
 		echo "0 passed, 0 failed, 1 skipped"
 		exit 0

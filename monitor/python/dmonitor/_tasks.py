@@ -1,0 +1,49 @@
+"""The asyncio task on whose behalf a generator has entered a block, and what happens if the block outlives that task."""
+
+import gc
+import sys
+import time
+import weakref
+from functools import partial
+from typing import Any
+
+from ._caller import Hold
+
+ORPHAN_SECONDS = 0.5  # a block may outlive its task for this long before a collection
+COLLECTION_SHARE = 0.01  # of the time, at most
+
+_last_collection = _next_collection = 0.0
+
+
+def pool_task() -> Any:
+    """The task for which this thread of anyio's pool works, as under FastAPI, or None. anyio has no public interface for this."""
+    threadlocals = getattr(sys.modules.get("anyio._core._eventloop"), "threadlocals", None)
+    task = getattr(getattr(threadlocals, "current_cancel_scope", None), "_host_task", None)
+    return task if hasattr(task, "get_loop") else None
+
+
+def attach(hold: Hold, task: Any) -> None:
+    if task is None or task.done():
+        return
+    hold.task = weakref.ref(task)
+    if hold.streams:
+        hold.on_task_end = partial(_task_ended, hold)
+        task.add_done_callback(hold.on_task_end)
+
+
+def _task_ended(hold: Hold, task: Any) -> None:
+    if hold.caller is not None:
+        loop = task.get_loop()
+        loop.call_later(ORPHAN_SECONDS, _collect, loop, hold, time.monotonic() + ORPHAN_SECONDS / 2)
+
+
+def _collect(loop: Any, hold: Hold, since: float) -> None:
+    """A handler that has failed often leaves its generator in a reference cycle, which an idle process never collects."""
+    global _last_collection, _next_collection
+    if hold.caller is None or _last_collection > since:
+        return
+    if (began := time.monotonic()) < _next_collection:
+        loop.call_later(_next_collection - began, _collect, loop, hold, since)
+        return
+    gc.collect()
+    _last_collection, _next_collection = began, began + (time.monotonic() - began) / COLLECTION_SHARE
