@@ -277,6 +277,7 @@ struct dmonitor_session {
 	int64_t slice_ms;       /* see dmonitor_suspend_after() */
 	struct dmonitor_suspension suspension;
 	int64_t progress_ns;       /* the last progress that extends reply timeouts; 0: none */
+	bool transferring;         /* there has been such progress since the last awaited reply */
 	void (*on_progress)(void); /* see dmonitor_on_progress() */
 	const struct dmonitor_discipline *discipline;
 	char *endpoint;

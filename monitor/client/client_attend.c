@@ -224,6 +224,8 @@ static void hear(dmonitor_session *session, struct dmonitor_reply *reply)
 	if (dmonitor_link_transfer(session->link).receiving)
 		dmonitor_conversation_overtaken(&session->conversation);
 	heard = dmonitor_conversation_hear(&session->conversation, reply);
+	if (heard == DMONITOR_HEARD_ANSWER)
+		session->transferring = false;
 	if (greeting && session->conversation.linked == DMONITOR_LINKED)
 		dmonitor_close_earlier_links(session);
 	if (session->conversation.confirmed_ns != confirmed_ns)
@@ -248,6 +250,7 @@ static void note_progress(dmonitor_session *session, int64_t at_ns)
 	if (session->conversation.restarts > RESTARTS_MAX)
 		return;
 	session->progress_ns = at_ns;
+	session->transferring = true;
 	if (session->on_progress != NULL)
 		session->on_progress();
 }

@@ -6,13 +6,20 @@
 
 #include "monitor/base/clock.h"
 #include "monitor/wire/wire_actions.h"
+#include "supervision.h"
 
-/* ${due_ns}, or ${grace_ms} after the last progress of a transfer if that is later. */
+int64_t dmonitor_stall_end_ns(const dmonitor_session *session)
+{
+	return session->transferring ? dmonitor_due_ns(session->progress_ns, DMONITOR_STALL_MS) : 0;
+}
+
+/* ${due_ns}, or if that is later, the time at which a transfer counts as stuck. */
 static int64_t extended_ns(const dmonitor_session *session, int64_t due_ns, int64_t grace_ms)
 {
-	return session->progress_ns == 0 || grace_ms == 0
-	           ? due_ns
-	           : MAX(due_ns, dmonitor_due_ns(session->progress_ns, grace_ms));
+	if (session->progress_ns == 0 || grace_ms == 0)
+		return due_ns;
+	due_ns = MAX(due_ns, dmonitor_due_ns(session->progress_ns, grace_ms));
+	return MAX(due_ns, dmonitor_stall_end_ns(session));
 }
 
 /* Receive once: 0; ETIMEDOUT at the extended ${due_ns}; EINPROGRESS at an earlier ${pause_ns};
@@ -99,12 +106,14 @@ struct limit dmonitor_limit_of(const dmonitor_session *session,
 		               .keeps_place = timeout_ms != 0 &&
 		                              dmonitor_action_has(request->action, ACTION_WAITS) };
 
-	if (timeout_ms >= 0) {
-		const int64_t end_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), timeout_ms);
+	if (timeout_ms < 0)
+		return limit;
+	const int64_t now_ns = dmonitor_clock_now_ns();
 
-		limit.end_ns = timeout_ms == 0 ? INT64_MAX : end_ns;
-		limit.due_ns = end_ns == INT64_MAX ? INT64_MAX : dmonitor_due_ns(end_ns, grace_ms);
-	}
+	if (timeout_ms > 0)
+		limit.end_ns = dmonitor_due_ns(now_ns, timeout_ms);
+	if (grace_ms >= 0)
+		limit.due_ns = dmonitor_due_ns(now_ns + session->rtt.min_ns, timeout_ms + grace_ms);
 	return limit;
 }
 
@@ -121,9 +130,8 @@ static int await_slice(dmonitor_session *session, const struct limit *limit, int
 	do {
 		result = await_until(session, due_ns, grace_ms,
 		                     dmonitor_due_ns(dmonitor_clock_now_ns(), session->slice_ms));
-		if (limit->keeps_place ||
-		    (dmonitor_action_has(limit->action, ACTION_WAITS) &&
-		     limit->progress_ns != session->progress_ns))
+		if (limit->keeps_place || (dmonitor_action_has(limit->action, ACTION_WAITS) &&
+		                           limit->progress_ns != session->progress_ns))
 			return result == EINTR ? EINPROGRESS : result;
 	} while (result == EINPROGRESS);
 	return result;

@@ -8,11 +8,15 @@
 struct limit dmonitor_limit_of(const dmonitor_session *session,
                                const struct dmonitor_request *request, int64_t grace_ms);
 
+/* Until when an unanswered transfer counts as moving; 0: there is none. */
+int64_t dmonitor_stall_end_ns(const dmonitor_session *session);
+
 /* Send ${request} as soon as possible: 0, ESTALE or ENOMEM. */
 int dmonitor_say(dmonitor_session *session, struct dmonitor_request *request);
 
 /* The following functions return 0, ESTALE, ETIMEDOUT at ${due_ns}, or EINTR. While a long message
- * is in transit, they time out no earlier than ${grace_ms} after its last progress. */
+ * is in transit, they time out no earlier than ${grace_ms} after its last progress, or than
+ * dmonitor_stall_end_ns(). With a ${grace_ms} of 0, they ignore the transfer. */
 
 /* Wait until an abandoned request is resolved. No reply in the sequence can be awaited before. */
 int dmonitor_settle(dmonitor_session *session, int64_t due_ns, int64_t grace_ms);

@@ -337,8 +337,8 @@ static int await_while_reachable(dmonitor_session *session, int64_t first_ns, bo
 		dmonitor_conversation_beat_now(&session->conversation, sent_ns);
 		while ((result = dmonitor_await(session, due_ns, 0)) == EINTR)
 			signalled = true;
-		if (result != ETIMEDOUT ||
-		    (session->conversation.confirmed_ns < sent_ns && session->progress_ns < now_ns))
+		if (result != ETIMEDOUT || (session->conversation.confirmed_ns < sent_ns &&
+		                            dmonitor_stall_end_ns(session) < due_ns))
 			return result;
 		if (suspends && (signalled || due_ns >= pause_ns))
 			return EINPROGRESS;

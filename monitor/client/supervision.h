@@ -4,6 +4,9 @@
 
 #include "monitor/dmonitor.h"
 
+/* A transfer may stall for this long, as TCP does when it loses a packet several times. */
+enum { DMONITOR_STALL_MS = 5000 };
+
 struct dmonitor_grant {
 	uint64_t token;
 	bool abandoned;

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "monitor/base/clock.h"
+#include "monitor/client/supervision.h"
 
 /* The minimum lets even "--timeout 0" reach a distant server and take a free monitor. */
 enum { DEFAULT_SERVER_MS = 5000, MIN_SERVER_MS = 1000 };
@@ -88,13 +89,13 @@ void time_limit_arm(const struct time_limit *limit, const char *message, int sta
 
 void time_limit_extend(void)
 {
-	static const struct itimerval second = { .it_value.tv_sec = 1 };
+	static const struct itimerval stall = { .it_value.tv_sec = DMONITOR_STALL_MS / 1000 };
 	struct itimerval left;
 
 	pthread_mutex_lock(&alarm_lock);
-	if (getitimer(ITIMER_REAL, &left) == 0 && left.it_value.tv_sec == 0 &&
-	    left.it_value.tv_usec > 0)
-		setitimer(ITIMER_REAL, &second, NULL);
+	if (getitimer(ITIMER_REAL, &left) == 0 && timerisset(&left.it_value) &&
+	    left.it_value.tv_sec < stall.it_value.tv_sec)
+		setitimer(ITIMER_REAL, &stall, NULL);
 	pthread_mutex_unlock(&alarm_lock);
 }
 

@@ -32,7 +32,7 @@ int64_t time_limit_ms_until(int64_t due_ns);
  * with ${status} unless time_limit_disarm() is called in time. The calls get at least a second. */
 void time_limit_arm(const struct time_limit *limit, const char *message, int status);
 void time_limit_disarm(void);
-/* For dmonitor_on_progress(): give the calls at least another second. */
+/* For dmonitor_on_progress(): give the calls at least another DMONITOR_STALL_MS. */
 void time_limit_extend(void);
 
 #define TIME_LIMIT_UNCONFIRMED                                                                     \

@@ -2,6 +2,7 @@
 #include "parts.h"
 
 #include <inttypes.h>
+#include <stdatomic.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
@@ -32,6 +33,10 @@ enum {
 #define IDLE_NS (200 * MS)
 
 static const unsigned char delimiter[] = { 1, 0 };
+
+/* The senders in this process that have a message queued. They may share a link, so they share the
+ * first window. */
+static atomic_uint senders;
 
 /* ----- Messages ----- */
 
@@ -83,6 +88,8 @@ static size_t first_message_bytes(const struct dmonitor_bytes *bytes, size_t fra
 
 void dmonitor_parts_fini(struct dmonitor_parts *parts)
 {
+	if (parts->sender.messages > 0)
+		senders--;
 	dmonitor_bytes_forget(&parts->sender.queue);
 	dmonitor_bytes_forget(&parts->receiver.message);
 	*parts = (struct dmonitor_parts){ .enabled = false };
@@ -140,9 +147,9 @@ bool dmonitor_parts_bypass(struct dmonitor_parts *parts, size_t size_bytes, int6
 	return true;
 }
 
-static void restart(struct dmonitor_parts_sender *sender, int64_t now_ns)
+static void restart(struct dmonitor_parts_sender *sender, unsigned sharers, int64_t now_ns)
 {
-	sender->window_bytes = WINDOW_BYTES_FIRST;
+	sender->window_bytes = MAX(WINDOW_BYTES_FIRST / sharers, WINDOW_BYTES_MIN);
 	sender->fast_bytes = 0;
 	sender->resumed = sender->round = sender->sent;
 	sender->round_ns = now_ns;
@@ -158,9 +165,12 @@ bool dmonitor_parts_queue(struct dmonitor_parts *parts, const char *text,
 
 	if (!dmonitor_bytes_make_room(&sender->queue, dmonitor_message_bytes(text, variables)))
 		return false;
-	if (sender->messages++ == 0 &&
-	    (sender->sent == 0 || now_ns - sender->sent_ns > IDLE_NS + 2 * sender->base_ns))
-		restart(sender, now_ns);
+	if (sender->messages++ == 0) {
+		const unsigned sharers = ++senders;
+
+		if (sender->sent == 0 || now_ns - sender->sent_ns > IDLE_NS + 2 * sender->base_ns)
+			restart(sender, sharers, now_ns);
+	}
 	dmonitor_bytes_put(&sender->queue, delimiter, sizeof(delimiter));
 	dmonitor_message_put(&sender->queue, text, variables);
 	return true;
@@ -197,7 +207,8 @@ static void cut_part(struct dmonitor_parts_sender *sender, int64_t now_ns,
 	write_part(part, sender, size_bytes, size_bytes == sender->left_bytes, asks);
 	sender->queue.at += size_bytes;
 	sender->left_bytes -= size_bytes;
-	sender->messages -= sender->left_bytes == 0;
+	if (sender->left_bytes == 0 && --sender->messages == 0)
+		senders--;
 	sender->sent += size_bytes;
 	sender->sent_ns = now_ns;
 	if (asks)

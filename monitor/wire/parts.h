@@ -1,7 +1,7 @@
 /*
  * parts.h: one end of a connection that carries long messages in acknowledged parts, as section 1
  * of docs/protocol.md specifies. The sender keeps only a short stretch of a message in transit.
- * Both ends therefore see its progress, and heartbeats do not have to wait for all of it. Pure.
+ * Both ends therefore see its progress, and heartbeats do not have to wait for all of it.
  */
 #ifndef DMONITOR_PARTS_H
 #define DMONITOR_PARTS_H

@@ -1,5 +1,6 @@
 """A name on a server, and which callers in this process hold it. All objects of one name share their visits."""
 
+import copy
 import errno
 from collections.abc import Callable, Iterable
 from contextlib import suppress
@@ -131,6 +132,9 @@ class Monitor:
             if visit.caller is not caller and (self._any_thread or leaving or not is_running(visit.holds)):
                 continue
             if visit.loss:
+                nested = visit.stays_lost or (visit.is_block and caller.hold)
+                if recursive and nested and not (leaving or visit.belongs_elsewhere()):
+                    raise copy.copy(visit.loss)
                 visit.pinned = True  # the caller may never release it
             elif leaving:
                 if not self._any_thread:
@@ -192,7 +196,7 @@ class Monitor:
             if on_lost is not None:
                 visit.watch(on_lost)
             if hold is not None and hold.monitor is self:
-                hold.visit = visit
+                hold.visit, visit.is_block = visit, True
             return True
         except BaseException:
             with visit.process.lock:

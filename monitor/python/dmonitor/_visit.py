@@ -39,6 +39,8 @@ class Visit(Use):
     result: int | None = None  # and exit
     again = 0  # further acquisitions by recursion or nested transactions
     pinned = False  # no other thread is expected to release it
+    is_block = False  # a `with` statement acquired it, and will release it
+    stays_lost = False  # after a loss, even an explicit acquisition fails until the release
     waiting = False  # other threads must not regard it as held
     reentered = False  # by a signal handler, during a wait
     commit = False  # it is being released; otherwise close() rolls back

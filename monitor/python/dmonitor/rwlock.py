@@ -16,6 +16,7 @@ from .locks import timed_out
 
 class _Visit(Visit):
     writes = False
+    stays_lost = True
     _exit_function = library.dmonitor_rwlock_unlock
 
     def _request(self, session: Session, timeout_ms: int) -> None:

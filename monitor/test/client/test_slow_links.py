@@ -167,6 +167,21 @@ def test_sessions_share_a_link(programs):
     same(call("dmonitor_exit", idle.monitor), None, "a session without a transfer keeps its lease")
 
 
+def test_a_timed_call_outlasts_a_stall_of_its_transfer(programs):
+    def stall(data):
+        if b"stall" in data and not stalled:
+            stalled.append(time.sleep(1.5))  # as TCP does after losing a packet three times
+        return data
+
+    server, stalled = serve(programs), []
+    client = Client(slow(server, requests=stall).endpoint, lease_ms=30000)
+    same((client.put([MEDIUM[:50_000] + b"stall" * 2 + MEDIUM[:50_000]]), len(stalled)), (None, 1))
+
+
+def test_a_try_allows_for_a_long_round_trip(programs):
+    same(Client(Relay(serve(programs), 400).endpoint, lease_ms=30000).enter(0), None)
+
+
 def test_a_timeout_includes_the_upload(programs):
     server = serve(programs)
     same(Client(server).put([b"full"] * 1000), None)

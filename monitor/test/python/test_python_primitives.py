@@ -372,10 +372,21 @@ def test_a_lost_read_write_lock_is_not_acquired_again(server):
         evict(server, monitor)
         same(library.dmonitor_check(lock._monitor.visit()._usable()), errno.ESTALE)  # as the next heartbeat would find
         raises(dmonitor.SessionLost, acquire)
+        raises(dmonitor.SessionLost, acquire)
         lock.release()
         raises(dmonitor.SessionLost, lock.release)
         assert acquire(timeout=15)
         lock.release()
+
+
+def test_no_block_is_nested_in_a_lost_one(server):
+    for block in RLock("m", server.ipc), DistributedMonitor("m", server.ipc).transaction():
+        with raises(dmonitor.SessionLost), block:
+            evict(server, "m")
+            raises(dmonitor.SessionLost, block._monitor.visit().check)
+            raises(dmonitor.SessionLost, block.__enter__)
+        with block:
+            assert held(server)
 
 
 def test_a_raw_variable_takes_no_number(server):

@@ -251,6 +251,30 @@ static void random_bytes_are_one_message_or_none(void **state)
 	begin(1, 0);
 }
 
+static void concurrent_senders_share_the_first_window(void **state)
+{
+	static const char value[100000];
+	const struct dmonitor_variable variable = { .bytes = value, .size_bytes = sizeof(value) };
+	struct dmonitor_parts ends[48] = { { .enabled = true } };
+	struct dmonitor_part part;
+	uint64_t total_bytes = 0;
+
+	(void)state;
+	begin(1, 0);
+	for (size_t i = 0; i < 48; i++) {
+		assert_true(dmonitor_parts_queue(&ends[i], "{}", &variable, 1));
+		while (dmonitor_parts_next(&ends[i], 1, &part))
+			continue;
+		total_bytes += ends[i].sender.sent;
+	}
+	assert_in_range(total_bytes, 1, 125000); /* a second at 1 Mbit/s */
+	for (size_t i = 0; i < 48; i++)
+		dmonitor_parts_fini(&ends[i]);
+	assert_true(dmonitor_parts_queue(&ends[0], "{}", &variable, 1));
+	assert_int_equal(ends[0].sender.window_bytes, 12 << 10);
+	dmonitor_parts_fini(&ends[0]);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -261,6 +285,7 @@ int main(void)
 		cmocka_unit_test(invalid_parts_break_the_connection),
 		cmocka_unit_test(a_flood_without_news_breaks_the_connection),
 		cmocka_unit_test(random_bytes_are_one_message_or_none),
+		cmocka_unit_test(concurrent_senders_share_the_first_window),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
