@@ -241,7 +241,7 @@ struct limit {
 	int64_t grace_ms; /* the reply also has this time after any progress of a transfer */
 	int64_t links; /* identifies the connection at the start of the call; 0: there was none */
 	int64_t progress_ns; /* the session's, at the start of the call */
-	bool keeps_place;    /* the request can wait behind others, so the call may be suspended */
+	bool keeps_place;    /* it has a timeout other than 0, and so may wait behind others */
 	bool may_leave;      /* a WAIT need not end with the monitor */
 	bool cancelled;
 	bool interrupted; /* before the request was sent, or while the call was suspended */

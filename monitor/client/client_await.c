@@ -103,8 +103,7 @@ struct limit dmonitor_limit_of(const dmonitor_session *session,
 		               .grace_ms = grace_ms,
 		               .links = current_link(session),
 		               .progress_ns = session->progress_ns,
-		               .keeps_place = timeout_ms != 0 &&
-		                              dmonitor_action_has(request->action, ACTION_WAITS) };
+		               .keeps_place = timeout_ms != 0 };
 
 	if (timeout_ms < 0)
 		return limit;
@@ -124,14 +123,13 @@ static int await_slice(dmonitor_session *session, const struct limit *limit, int
 {
 	int result;
 
-	if (session->slice_ms <= 0)
+	if (session->slice_ms <= 0 || !dmonitor_action_has(limit->action, ACTION_WAITS))
 		return dmonitor_await(session, due_ns, grace_ms);
 	/* A request that cannot wait behind others is suspended only during a transfer. */
 	do {
 		result = await_until(session, due_ns, grace_ms,
 		                     dmonitor_due_ns(dmonitor_clock_now_ns(), session->slice_ms));
-		if (limit->keeps_place || (dmonitor_action_has(limit->action, ACTION_WAITS) &&
-		                           limit->progress_ns != session->progress_ns))
+		if (limit->keeps_place || limit->progress_ns != session->progress_ns)
 			return result == EINTR ? EINPROGRESS : result;
 	} while (result == EINPROGRESS);
 	return result;

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
 from . import _caller
 from ._caller import Caller, Hold, current
+from ._interruption import complete
 from ._library import Error
 from ._monitor import Monitor
 from ._tasks import attach, pool_task
@@ -146,7 +147,8 @@ class Block(Generic[T]):
 
     def _leave(self, failed: bool) -> None:
         """Release completely or not at all. `failed` means that an exception ends the block."""
-        self._monitor.leave_block(failed)
+        if not failed or self._monitor.unwind():
+            complete(self._monitor.exit, [])
 
     def __enter__(self) -> T:
         caller, hold = current(), hold_to_enter(self)

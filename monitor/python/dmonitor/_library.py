@@ -172,7 +172,7 @@ _FUNCTIONS: tuple[tuple[Any, ...], ...] = (
     ("error", _TEXT, _HANDLE),
     ("server_id", _TEXT, _HANDLE),
 )
-_ITEMS, _COUNT = POINTER(Item), POINTER(c_size_t)
+_ITEMS = _COUNT = c_void_p  # ctypes converts these faster than POINTER(Item) and POINTER(c_size_t)
 _BUFFER_FUNCTIONS: tuple[tuple[Any, ...], ...] = (
     ("open_queue", c_int, _HANDLE, _TEXT, c_size_t, c_size_t, c_size_t, POINTER(_HANDLE)),
     ("close", c_int, POINTER(_HANDLE)),

@@ -212,7 +212,7 @@ class Monitor:
         while not claimed:
             caller = current()
             visit = chosen or (caller.hold.visit if caller.hold else None)
-            if visit is None or visit.key != self.key or visit.commit:
+            if visit is None or visit.commit or (visit.source is not self and visit.key != self.key):
                 visit = self.visit(caller)
             with visit.process.lock:
                 if visit.again:
@@ -231,10 +231,6 @@ class Monitor:
             own[-1].close()
             return False
         return bool(own)
-
-    def leave_block(self, failed: bool) -> None:
-        if not failed or self.unwind():
-            complete(self.exit, [])
 
     def wait(self, condition: str, timeout: float | None) -> bool:
         """Return False on timeout."""

@@ -189,12 +189,12 @@ class Use:
     movable = False  # another thread may have to use the session while the caller waits for something else
     releases = False  # it may use the spare session
     _group: Group | None = None
+    _surplus: tuple[Session, ...] = ()
 
     def __init__(self, name: str, server: str) -> None:
         self.name, self.server = name, server
         self.process = _caller.process
         self._pool: Pool = self.process.pools.get(server) or self.process.pools.setdefault(server, Pool())
-        self._surplus: list[Session] = []
 
     def borrow(self, caller: _caller.Caller, dedicated: bool) -> Session:
         group = self._join_group(caller)
@@ -270,7 +270,7 @@ class Use:
             if session is not None and group is not None:
                 if pool.idle_sessions >= IDLE_MAX and pool.groups:  # the oldest group makes room
                     while pool.groups[0].idle:
-                        self._surplus += pool.groups[0].idle[:1]
+                        self._surplus += (pool.groups[0].idle[0],)
                         del pool.groups[0].idle[0]
                         pool.idle_sessions -= 1
                     del pool.groups[0]
@@ -279,11 +279,13 @@ class Use:
                         group.shared = None
                     if session.lost:
                         pool.spare, pool.spare_is_stale = None if session is pool.spare else pool.spare, True
-                    keep = not session.lost and pool.idle_sessions < IDLE_MAX
-                    if session is not pool.spare:
-                        destination = group.idle if keep else self._surplus
-                        destination += [session]
-                        pool.idle_sessions += keep
+                    if session is pool.spare:
+                        pass
+                    elif session.lost or pool.idle_sessions >= IDLE_MAX:
+                        self._surplus += (session,)
+                    else:
+                        group.idle += [session]
+                        pool.idle_sessions += 1
                 self.session = None
                 del session.uses[self]
             if group is not None and group.uses > 1:

@@ -72,9 +72,10 @@ class Visit(Use):
             session = self.session or self.borrow(self.caller, self._dedicated)
             session.prepare_wait()
             self._request(session, -1 if deadline is None else milliseconds(deadline))
-            error = self.entry
-            if not error or error in (errno.EBUSY, errno.ETIMEDOUT):
-                return not error
+            if not (error := self.entry):
+                return True
+            if error in (errno.EBUSY, errno.ETIMEDOUT):
+                return False
             if error == errno.ESTALE and len(session.uses) == 1:  # the session held nothing
                 session.lost = True
                 self.give_back()

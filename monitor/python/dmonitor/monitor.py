@@ -273,8 +273,9 @@ class _Transaction(Block[DistributedMonitor]):
         return self._owner
 
     def _leave(self, failed: bool) -> None:
-        hold = current().hold or Hold()
-        for visit in [hold.visit] if hold.visit else self._monitor.own()[-1:]:
-            if failed or visit.transactions:
-                visit.end_transaction(hold, failed)
-        self._monitor.leave_block(failed)
+        caller = current()
+        hold = caller.hold or Hold()
+        if (visit := hold.visit or self._latest(caller)) and (failed or visit.transactions):
+            visit.end_transaction(hold, failed)
+        if not failed or self._monitor.unwind():
+            complete(self._monitor.exit, [])

@@ -84,7 +84,8 @@ class ReadWriteLock:
         return self._acquire(True, blocking, timeout)
 
     def _acquire(self, writes: bool, blocking: bool, timeout: float | None) -> bool:
-        deadline = deadline_of(self._timeout if blocking and timeout is None else seconds_to_wait(blocking, timeout))
+        seconds = self._timeout if blocking and timeout is None else seconds_to_wait(blocking, timeout)
+        deadline = None if seconds is None else deadline_of(seconds)
         monitor, caller = self._monitor, current()
         if monitor.key in caller.process.visits:
             reading = [own for own in monitor.own() if isinstance(own, _Visit) and not own.writes and not own.loss]

@@ -7,7 +7,7 @@ import logging
 import operator
 import pickle
 from collections.abc import Callable, Iterable
-from ctypes import c_size_t
+from ctypes import byref, c_size_t
 from functools import partial
 from queue import Empty, Full
 from typing import Any, TypeVar
@@ -15,11 +15,12 @@ from typing import Any, TypeVar
 from . import _caller
 from ._arguments import Name, deadline_of, sooner, time_left, time_limit
 from ._block import Block
-from ._caller import Caller, blocking, current
+from ._caller import Caller, Hold, blocking, current
 from ._connection import Connection, Pool, connections
 from ._interruption import complete
 from ._library import AlreadyInside, BadItem, Error, Item, NotInside, failure, library, pack_items, unpack_items
 from ._unnamed import Unnamed
+from ._workers import thread
 from .queues import QueueBase, Serializer
 
 T = TypeVar("T")
@@ -41,7 +42,7 @@ def _message(payloads: list[bytes], first: int) -> tuple[object, int]:
     """As many items from the index `first` as fit into one message, and their number. Signal handlers can then run between
     messages."""
     if len(payloads) == first + 1:
-        return Item(payloads[first], len(payloads[first])), 1
+        return byref(Item(payloads[first], len(payloads[first]))), 1
     sizes = [*map(len, payloads[first:first + BATCH_ITEMS])]
     if sum(sizes) > BATCH_BYTES:
         del sizes[max(1, bisect.bisect([*itertools.accumulate(sizes)], BATCH_BYTES)):]
@@ -96,7 +97,7 @@ class WorkQueue(QueueBase[T]):
         return {**vars(self), "_pool": None}
 
     def _borrow(self) -> tuple[Pool, Connection]:
-        if isinstance(self._monitor, Unnamed):
+        if type(self._monitor) is Unnamed:
             self._monitor.remove_with(_discard)
             self._monitor.before_use()
         pool = self._pool
@@ -161,26 +162,29 @@ class WorkQueue(QueueBase[T]):
 
     def _send(self, payloads: list[bytes], added: list[int], deadline: float | None) -> bool:
         """Add the items from the index added[0] on, and count them there. Return False at the deadline."""
-        first, length = -1, 0
-        batch: object = None
-
         def send(connection: Connection, timeout_ms: int) -> int:
-            nonlocal first, batch, length
-            if first != added[0]:  # a suspended call repeats its message
-                (batch, length), first = _message(payloads, added[0]), added[0]
+            if added[0] not in message:  # a suspended call repeats its message
+                message.clear()
+                message[added[0]] = _message(payloads, added[0])
+            batch, length = message[added[0]]
             connection.count.value = 0
             try:
-                return int(library.bounded_buffer_put_many(connection.handle, batch, length, timeout_ms, connection.count_pointer))
+                return library.bounded_buffer_put_many(connection.handle, batch, length, timeout_ms, connection.count_pointer)
             finally:
                 added[0] += connection.count.value
 
-        def send_all(connection: Connection) -> bool:
-            while added[0] < len(payloads):
-                if not connection.call(send, deadline):
-                    return False
-            return True
+        def send_all() -> bool:
+            pool, connection = self._borrow()
+            try:
+                while added[0] < len(payloads):
+                    if not connection.call(send, deadline):
+                        return False
+                return True
+            finally:
+                pool.idle += [connection]
 
-        return self._use(send_all, "put", deadline)
+        message: dict[int, tuple[object, int]] = {}
+        return blocking(send_all, (self._monitor.key, "put"), deadline)
 
     def get(self, block: bool = True, timeout: float | None = None) -> T:
         """Remove and return the oldest item. It is lost if the caller crashes.
@@ -262,7 +266,7 @@ class WorkQueue(QueueBase[T]):
         releases it for another delivery. An item that cannot be deserialised
         is released too, and the `with` statement raises BadItem.
         """
-        return Reservation(self, 0, time_limit(block, timeout))
+        return Reservation(self, 0, None if block and timeout is None else time_limit(block, timeout))
 
     def reserve_failed(self) -> "Reservation[T]":
         """Like reserve(block=False), for the oldest failed item.
@@ -277,7 +281,8 @@ class WorkQueue(QueueBase[T]):
         Reset their delivery counts, and return the number of these items.
         """
         wanted, count = 0 if id is None else positive("id", id), c_size_t()
-        self._use(lambda connection: connection.call(lambda *_: library.bounded_buffer_retry(connection.handle, wanted, count)))
+        result = byref(count)
+        self._use(lambda connection: connection.call(lambda *_: library.bounded_buffer_retry(connection.handle, wanted, result)))
         return count.value
 
     def join(self, timeout: float | None = None) -> bool:
@@ -368,11 +373,29 @@ class Reservation(Block[T]):
         if self._held is not None:
             raise AlreadyInside(errno.EDEADLK, "this reservation already holds an item: call reserve() again")
 
+    def __enter__(self) -> T:
+        """The object holds the state of its block, so only a movable block needs a hold."""
+        if thread.announced is not None and thread.announced.movable:
+            return super().__enter__()
+        self._check_unused()
+        try:
+            return self._enter()
+        except BaseException:
+            self._undo()
+            raise
+
+    def _end(self, hold: Hold, failed: bool, process: _caller.Process) -> None:
+        try:
+            self._leave(failed)
+        finally:
+            if hold.movable:
+                hold.close()
+
     def _enter(self) -> T:
         self._check_unused()
         deadline = None if self._timeout is None else deadline_of(self._timeout)
         try:
-            if items := blocking(lambda: self._receive(deadline), (self._monitor.key, "reserve"), deadline):
+            if items := blocking(partial(self._receive, deadline), (self._monitor.key, "reserve"), deadline):
                 return items[0]
             raise Empty
         except BaseException:
@@ -382,7 +405,7 @@ class Reservation(Block[T]):
     def _receive(self, deadline: float | None) -> list[T]:
         """Return the item, or nothing at the deadline. The caller must call _undo() unless it uses the item."""
         def take(connection: Connection, timeout_ms: int) -> int:
-            return int(library.bounded_buffer_reserve(connection.handle, item, 1, flags, timeout_ms, connection.count_pointer))
+            return library.bounded_buffer_reserve(connection.handle, byref(item), 1, flags, timeout_ms, connection.count_pointer)
 
         self._held = self._held or self._queue._borrow()
         connection, item, flags = self._held[1], self._item, self._flags
@@ -417,7 +440,7 @@ class Reservation(Block[T]):
             return
         pool, connection = self._held
         results: list[int] = []
-        sending = map(function, [connection.handle], [self._item], [1])  # makes the call only once
+        sending = map(function, [connection.handle], [byref(self._item)], [1])  # makes the call only once
         try:
             complete(blocking, partial(results.extend, sending), (self._monitor.key, "finish"), None, True)
             if results[0]:
