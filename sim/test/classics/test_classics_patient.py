@@ -83,7 +83,7 @@ DEATHS = [
      0, ["waiters passed the latch 4 times, ", "worker 2 died"]),
     # There is no heir, and others wait for it to open.
     ("countdown_latch", "--workers 1 --waiters 2", 3, 1,
-     "participant_pause(self); /* does a task */", "done[0] == 3", "true",
+     "participant_pause(self); /* does a task */", "done[0] == 3", "waits > 0",
      "participant_enter(self);\n\t\tif (count == 0)", "number == 0", "WORKER, 0",
      1, ["waiters passed the latch 0 times, ", "the latch cannot open: no worker is alive"]),
     # Some wait at the barrier.
@@ -193,12 +193,21 @@ async def try_without_start(folder, row):
                    classic=[("ready_ns = 10 *", "ready_ns = 1 *")]))
 
 
+# The latch counts its waits, so that its worker can die after one has begun.
+COUNT_WAITS = {"countdown_latch": [
+    ("static bool given_up;", "static uint64_t waits;\nstatic bool given_up;"),
+    ("GUARDED(given_up),", "GUARDED(given_up), GUARDED(waits),"),
+    ("while (count > 0 && !given_up)", "for (waits++; count > 0 && !given_up;)"),
+]}
+
+
 def deadly(row):
     _, _, _, _, line, who, when, mourning, mourner, whose, _, _ = row
     return [dying(line, who, outside_until(when)),
             (mourning, f"if ({mourner}) await_death(self, {whose}); {mourning}"),
             ('#include "participant.h"',
-             '#include "participant.h"\nvoid await_death(struct participant *self, size_t role, size_t number);')]
+             '#include "participant.h"\nvoid await_death(struct participant *self, size_t role, size_t number);'),
+            *COUNT_WAITS.get(row[0], [])]
 
 
 async def try_death(folder, row):
