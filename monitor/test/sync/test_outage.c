@@ -108,7 +108,7 @@ static int perform(enum kind kind, const struct objects *objects, int64_t timeou
 static void prepare(const char *endpoint, unsigned flags)
 {
 	outage = false;
-	for (int i = 0; i < CALLS; i++) {
+	for (unsigned i = 0; i < CALLS; i++) {
 		struct call *call = &calls[i];
 
 		*call = (struct call){ .kind = i < KINDS ? i : (i - KINDS) % 2,
