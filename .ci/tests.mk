@@ -129,7 +129,8 @@ $(B)/obj/coverage/%.o: %.c $(wildcard monitor/*/*.h monitor/test/*/*.h) | packag
 	@mkdir -p $(@D)
 	$(COVERAGE) -c -o $@ $<
 $(B)/coverage/fuzz_%: $(B)/obj/coverage/monitor/test/fuzz/fuzz_%.o \
-		$(patsubst %.c,$(B)/obj/coverage/%.o,$(COVERED) $(wildcard monitor/reference/*.c) monitor/base/utf8.c)
+		$(patsubst %.c,$(B)/obj/coverage/%.o,$(COVERED) $(wildcard monitor/reference/*.c) monitor/base/utf8.c \
+			monitor/wire/parts.c monitor/wire/bytes.c)
 	@mkdir -p $(@D)
 	$(COVERAGE) -fsanitize=fuzzer $(if $(shell grep -l failing_malloc.h $(call fuzz_source,$*)),$(FAILING_MALLOC)) -o $@ $^ $(LIBS)
 fuzz-coverage: $(patsubst %.c,$(B)/coverage/%,$(notdir $(COVERING))) ## report the fuzzers' line coverage; fails below 95 %
