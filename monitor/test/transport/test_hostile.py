@@ -2,6 +2,7 @@
 
 While each test attacks, honest clients hold a lock, stand in line and wait; nothing of that may change.
 """
+import contextlib
 import os
 import random
 import select
@@ -1097,6 +1098,13 @@ def test_more_connections_than_there_may_be(server, honest, peer):
     for each in talkers + speaking:
         each.close()
     late.close()
+
+    def has_room():
+        with raw(server, greeting() + ready()) as probe, contextlib.suppress(AssertionError, OSError):
+            speaks(probe)
+            return True
+
+    until(has_room, "the server has noticed the closed connections")
     honest.unharmed([peer], "after the talkers")
 
 
