@@ -36,14 +36,16 @@ def all_jobs(bare_status: str) -> list[Job]:
     fuzzers = make("fuzzers: build", "fuzzers", after=[packages])
     fuzzing = [make(f"fuzzers: {Path(source).stem}", "fuzz-" + Path(source).stem.removeprefix("fuzz_"), after=[fuzzers])
                for source in sorted(glob.glob("*/test/fuzz/fuzz_*.c"))]
-    for job in fuzzing:
-        job.waits_for = [bare]  # their limit is wall time, and the bare system leaves little CPU time idle
+    linters = Job("linters", [".ci/lint-new"], Lane.BACKGROUND, [packages])
+    # The bare system leaves little CPU time idle, unlike the tests that run alone after it. A fuzzer's limit is wall time.
+    for job in *fuzzing, linters:
+        job.waits_for = [bare]
     return [
         bare, packages, *(job for job in tests if job.command[0] == "make"), deb, fuzzers, *fuzzing,
         *(Job(f"configs/{name}.ini", ["build/performance_test", "run", f"configs/{name}.ini"], Lane.ALONE, programs)
           for name in ("smoke", "smoke-windows", "smoke-torture")),
         make("model", "model", after=[packages]),
-        Job("linters", [".ci/lint-new"], Lane.BACKGROUND, [packages]),
+        linters,
         Job("Debian packages: test", [".ci/try-packages", "build-ci/deb"], after=[deb]),
         *(job for job in tests if job.command[0] != "make"),
         make("fuzzers: coverage", "fuzz-coverage", after=fuzzing),
