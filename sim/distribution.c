@@ -29,6 +29,8 @@ static const struct unit {
 	{ "\xCE\xBCs", 1000 },
 	{ "\xB5s", 1000 },
 	{ "ns", 1 },
+	/* Last, so that days are never written: released point_ids contain "24 h". */
+	{ "d", INT64_C(86400) * 1000 * 1000 * 1000 },
 };
 
 enum { UNITS = sizeof(units) / sizeof(units[0]) };
@@ -173,7 +175,7 @@ static int read_duration(const char **text, int64_t *duration_ns, char *error, s
 	}
 	number = number * (uint64_t)(unit != NULL ? unit->ns : 0) / 1000000000;
 	if (number > DISTRIBUTION_MAX_NS) {
-		snprintf(error, room_bytes, "'%s' exceeds the maximum of 24 h", begin);
+		snprintf(error, room_bytes, "'%s' exceeds the maximum of 31 d", begin);
 		return EINVAL;
 	}
 	*duration_ns = (int64_t)number;

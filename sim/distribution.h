@@ -27,7 +27,7 @@ struct distribution_random {
 };
 
 /* No duration may be longer. It keeps sums of drawn ones, and the text's products, in range. */
-#define DISTRIBUTION_MAX_NS (INT64_C(86400) * 1000 * 1000 * 1000)
+#define DISTRIBUTION_MAX_NS (INT64_C(31) * 86400 * 1000 * 1000 * 1000)
 
 /* Begin the stream of ${seed}; ${stream} makes independent streams of one seed. */
 void distribution_seed(struct distribution_random *random, uint64_t seed, uint64_t stream);
@@ -64,7 +64,7 @@ int64_t distribution_mean_ns(const struct distribution *distribution);
 /**
  * distribution_parse_duration(text, duration_ns, error, room_bytes):
  * Read a duration such as "0", "5 ms", "1.5s" or "200 us": a decimal number and one of ns, us, ms,
- * s, min, h, where only 0 may go without; µs is us. Nothing else may stand in ${text} but blanks
+ * s, min, h, d, where only 0 may go without; µs is us. Nothing else may stand in ${text} but blanks
  * around.
  *
  * Errors   EINVAL  with a sentence in ${error}

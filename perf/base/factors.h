@@ -101,6 +101,7 @@ enum load_mode { MODE_CLOSED, MODE_OPEN };
 enum arrival { ARRIVAL_CONSTANT, ARRIVAL_POISSON };
 
 #define KEYS_NONE   (-1) /* the value `none` of a number whose key allows it */
+#define KEYS_AUTO   (-2) /* likewise `auto` */
 #define SAMPLES_ALL INT64_MAX
 #define SAMPLES_MAX 1000000 /* rows per run */
 

@@ -121,8 +121,12 @@ int run_look(struct run *run, const char *round)
 
 int run_await(struct run *run, run_await_function *wait_for, const char *round)
 {
+	/* A simulated month would otherwise spend minutes on progress reports. */
+	const int64_t look_ns =
+	    LOOK_NS *
+	    (run->simulation != NULL ? 1 + run_limit_ns(run->factors) / (10000 * LOOK_NS) : 1);
 	int failure;
-	while ((failure = wait_for(run->workers, LOOK_NS)) != 0) {
+	while ((failure = wait_for(run->workers, look_ns)) != 0) {
 		if (run_look(run, round) != 0)
 			return ECANCELED;
 		if (failure != ETIMEDOUT)

@@ -5,13 +5,16 @@
 #include <stdarg.h>
 #include <string.h>
 
+#include "monitor/base/clock.h"
 #include "sim/distribution.h"
 #include "sim/fault.h"
 #include "monitor/base/sentence.h"
 #include "perf/base/units.h"
+#include "perf/engines/engine.h"
 #include "obstacle.h"
 #include "plan.h"
 #include "profile.h"
+#include "simulated.h"
 #include "traits.h"
 
 /* As in monitor/client/client_tenure.c. */
@@ -191,6 +194,37 @@ static bool gains_journal(const struct point *point, struct finding *finding)
 	             point->scenario->name);
 }
 
+static bool raises_lease(const struct point *point, struct finding *finding)
+{
+	const struct axis *axis =
+	    scenario_values(point->scenario, keys_find(KEY_OF_SCENARIO, "lease"));
+	struct factors said = point->factors;
+	for (size_t i = 0; i < axis->value_count && heed_is_asked(point->scenario, "lease"); i++) {
+		said.lease_ns = axis->values[i].number;
+		if (simulated_lease_ns(&said) != said.lease_ns)
+			return found(finding, "lease",
+			             "It uses 1 h, to save heartbeats. Remove `lease`, or set "
+			             "another value.",
+			             "lease = 5 s is ignored: scenario %s simulates more than 24 h",
+			             point->scenario->name);
+	}
+	return false;
+}
+
+static bool simulates_heartbeats(const struct point *point, struct finding *finding)
+{
+	char time[UNITS_TEXT_BYTES];
+	if (point->factors.clock == RUN_CLOCK_REAL || point->factors.engine != ENGINE_MONITOR)
+		return false;
+	finding->severity = simulated_idle_ns(&point->factors);
+	units_print_time(finding->severity, time);
+	return finding->severity >
+	           fmax(20.0 * DMONITOR_NS_PER_S, simulated_real_ns(&point->factors) / 2) &&
+	       found(finding, "lease", "Raise `lease`, up to 1 h, to simulate fewer of them.",
+	             "lease is short for scenario %s: simulating heartbeats takes about %s per run",
+	             point->scenario->name, time);
+}
+
 static bool raises_tenure(const struct point *point, struct finding *finding)
 {
 	const struct factors *factors = &point->factors;
@@ -289,10 +323,12 @@ static void warn_of_scenario(struct warnings *warnings, const struct point *poin
 
 void heed_points(struct warnings *warnings, const struct matrix *matrix)
 {
-	static check *const checks[] = { injects_nothing, spares_server,        ends_before_fault,
-		                         changes_link,    gains_journal,        raises_tenure,
-		                         cuts_profile,    has_constant_profile, has_no_arrival,
-		                         outlasts_window, may_time_out,         cannot_run };
+	static check *const checks[] = {
+		injects_nothing, spares_server, ends_before_fault,    changes_link,
+		gains_journal,   raises_tenure, cuts_profile,         has_constant_profile,
+		has_no_arrival,  raises_lease,  simulates_heartbeats, outlasts_window,
+		may_time_out,    cannot_run
+	};
 	for (size_t first = 0, end = 0; first < matrix->point_count; first = end) {
 		while (end < matrix->point_count &&
 		       matrix->points[end].scenario == matrix->points[first].scenario)

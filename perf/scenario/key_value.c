@@ -50,6 +50,8 @@ static void describe_bounds(const struct key *key, char text[KEYS_SENTENCE_BYTES
 	}
 	if (key->or_none)
 		what = "none or a time";
+	if (key->or_auto)
+		what = "auto or a time";
 	if (key->maximum == INT64_MAX)
 		sentence(text, KEYS_SENTENCE_BYTES, "%s of at least %s%s", what, low, unit);
 	else
@@ -201,8 +203,9 @@ int keys_read(const struct key *key, const char *text, struct key_value *value,
               char wrong[KEYS_SENTENCE_BYTES])
 {
 	memset(value, 0, sizeof(*value));
-	if (key->or_none && strcmp(text, "none") == 0) {
-		value->number = KEYS_NONE;
+	if ((key->or_none && strcmp(text, "none") == 0) ||
+	    (key->or_auto && strcmp(text, "auto") == 0)) {
+		value->number = key->or_none ? KEYS_NONE : KEYS_AUTO;
 		return 0;
 	}
 	switch (key->type) {
@@ -227,8 +230,9 @@ int keys_read(const struct key *key, const char *text, struct key_value *value,
 
 void keys_print(const struct key *key, const struct key_value *value, char text[KEYS_TEXT_BYTES])
 {
-	if (key->or_none && value->number == KEYS_NONE) {
-		snprintf(text, KEYS_TEXT_BYTES, "none");
+	if ((key->or_none && value->number == KEYS_NONE) ||
+	    (key->or_auto && value->number == KEYS_AUTO)) {
+		snprintf(text, KEYS_TEXT_BYTES, key->or_none ? "none" : "auto");
 		return;
 	}
 	switch (key->type) {

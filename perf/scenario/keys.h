@@ -106,6 +106,7 @@ struct key {
 	int64_t maximum;
 	int64_t multiple;         /* KEY_TIME: of this only; 0: any */
 	bool or_none;             /* of the numbers: `none` is allowed too, as KEYS_NONE */
+	bool or_auto;             /* likewise `auto`, which matrix_settle() replaces */
 	const char *const *words; /* KEY_WORD: the allowed ones; NULL ends them */
 	const char *fallback;     /* the value where none is given, as one would write it */
 	const char *help;

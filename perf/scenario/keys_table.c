@@ -5,6 +5,7 @@
 #include "buffer/bounded_buffer.h"
 #include "monitor/base/clock.h"
 #include "sim/audit/actor.h"
+#include "sim/distribution.h"
 #include "perf/base/units.h"
 #include "perf/engines/engine.h"
 #include "simulated.h"
@@ -203,7 +204,7 @@ static const struct key scenario_keys[] = {
 	{ "worker_cpus", SCENARIO(worker_cpus), .type = KEY_CPUS, .fallback = KEYS_ANY_CPU,
 	  .needs = TRAIT(LOAD) | TRAIT(REAL), .kept_without = TRAIT(LOAD), .idle = KEYS_ANY_CPU,
 	  .help = "CPUs on which the workers may run. All workers share the same set." },
-	{ "duration", SCENARIO(duration_ns), TIME(0, 86400 * DMONITOR_NS_PER_S), .sweepable = true,
+	{ "duration", SCENARIO(duration_ns), TIME(0, DISTRIBUTION_MAX_NS), .sweepable = true,
 	  .fallback = "0", .needs = TRAIT(LOAD),
 	  .help = "How long the workers run; 0 means until all items have been consumed. If "
 	          "`faults`, `holders` or `record` is also set, the run is a run with faults, "
@@ -227,7 +228,8 @@ static const struct key scenario_keys[] = {
 	  UNSETTLED(TRAIT(LEASED)),
 	  .help = "Lease of each worker's session: the session expires if the server receives "
 	          "nothing from the worker for this time. For `engine = monitor`, it must be at "
-	          "least five times the sum of `rtt` and `jitter`." },
+	          "least five times the sum of `rtt` and `jitter`. A simulated window of more "
+	          "than 24 h uses 1 h in place of 5 s, to save heartbeats." },
 	{ "resume", SCENARIO(resume_ns), TIME(DMONITOR_NS_PER_MS, 60 * DMONITOR_NS_PER_S),
 	  .multiple = DMONITOR_NS_PER_MS, .sweepable = true, .fallback = "50 ms",
 	  UNSETTLED(TRAIT(DMONITOR) | TRAIT(SPAWNED)),
@@ -312,7 +314,7 @@ static const struct key scenario_keys[] = {
 	          "then holds. The warm-up uses the mean rate of a profile that repeats, and "
 	          "otherwise the initial rate. Example: `100/s for 1 s then "
 	          "2000/s for 500 ms then 100/s`." },
-	{ "max_lag", SCENARIO(max_lag_ns), TIME(DMONITOR_NS_PER_MS, 86400 * DMONITOR_NS_PER_S),
+	{ "max_lag", SCENARIO(max_lag_ns), TIME(DMONITOR_NS_PER_MS, DISTRIBUTION_MAX_NS),
 	  .sweepable = true, .fallback = "10 s", .needs = TRAIT(LOAD) | TRAIT(OPEN),
 	  .help = "An operation that would start more than this time after its scheduled arrival "
 	          "is skipped and counted in `ops_skipped`." },
@@ -322,20 +324,23 @@ static const struct key scenario_keys[] = {
 	          "or for a uniform random sample of this many operations per run. The limit is "
 	          "1,000,000 rows (about 100 MB) per run. A run with more operations gets a "
 	          "uniform sample, a warning and a count in `samples_dropped`." },
-	{ "warmup_time", SCENARIO(warmup_ns), TIME(0, 3600 * DMONITOR_NS_PER_S), .sweepable = true,
+	{ "warmup_time", SCENARIO(warmup_ns), TIME(0, DISTRIBUTION_MAX_NS), .sweepable = true,
 	  .fallback = "1 s", .needs = TRAIT(LOAD) | TRAIT(TIMED) | TRAIT(WINDOW), .idle = "0",
 	  .help =
 	      "Length of the unmeasured warm-up before the measured window (see `duration`). The "
 	      "warm-up applies the same load; afterwards, all workers start the window together." },
-	{ "drain", SCENARIO(drain_ns), TIME(0, 3600 * DMONITOR_NS_PER_S), .sweepable = true,
+	{ "drain", SCENARIO(drain_ns), TIME(0, DISTRIBUTION_MAX_NS), .sweepable = true,
 	  .fallback = "2 s", .needs = TRAIT(LOAD) | TRAIT(TIMED) | TRAIT(WINDOW), .idle = "0",
 	  .help = "How long operations that started in the measured window (see `duration`) may "
 	          "continue after the window ends. An operation that takes longer is counted in "
 	          "`ops_unfinished`, and its age at that moment is used as its latency." },
-	{ "interval", SCENARIO(interval_ns), TIME(DMONITOR_NS_PER_MS, 3600 * DMONITOR_NS_PER_S),
-	  .not_factor = true, .fallback = "100 ms", .needs = TRAIT(LOAD) | TRAIT(TIMED),
-	  .help = "The time that one row of `timeseries.csv` covers. A run with faults doubles it "
-	          "until there are at most 4,096 intervals." },
+	{ "interval", SCENARIO(interval_ns), TIME(DMONITOR_NS_PER_MS, DISTRIBUTION_MAX_NS),
+	  .or_auto = true, .not_factor = true, .fallback = "auto",
+	  .needs = TRAIT(LOAD) | TRAIT(TIMED),
+	  .help = "The time that one row of `timeseries.csv` covers. A run has at most 4,096 "
+	          "intervals, and fewer with more than 64 real workers. `auto` is 100 ms, or the "
+	          "shortest round time that fits. A run with faults doubles the interval until it "
+	          "fits." },
 	{ "clock", SCENARIO(clock), WORD(clocks), .sweepable = true, .fallback = "real",
 	  .later = true, .factor = FACTOR_CLOCK, .default_unsaid = true,
 	  .help = "`real` measures processes on this machine; `producers`, `consumers` and "
@@ -400,8 +405,7 @@ static const struct key suite_keys[] = {
 	{ "cooldown", SUITE(cooldown_ns), TIME(0, 3600 * DMONITOR_NS_PER_S), .fallback = "0",
 	  .help = "Idle time before each run except the first, for scenarios that do not set "
 	          "`cooldown` themselves." },
-	{ "max_total", SUITE(max_total_ns), TIME(0, 30 * 86400 * DMONITOR_NS_PER_S),
-	  .fallback = "0",
+	{ "max_total", SUITE(max_total_ns), TIME(0, DISTRIBUTION_MAX_NS), .fallback = "0",
 	  .help = "Time limit for the whole suite; 0 means no limit. The suite does not start if "
 	          "its estimated duration exceeds the limit, and no further run starts once the "
 	          "limit has passed. `run --yes` ignores the limit." },

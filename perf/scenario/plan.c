@@ -89,6 +89,8 @@ int64_t plan_matrix_ns(const struct matrix *matrix)
 		total_ns += plan_run_ns(factors) + (i > 0 ? factors->cooldown_ns : 0);
 		if (warms_up(matrix, i))
 			total_ns += engine_of(factors->engine)->warmup_ns;
+		if (total_ns > INT64_MAX / 2)
+			break;
 	}
 	return total_ns;
 }

@@ -119,7 +119,7 @@ static int read_length(struct parser *parser, int64_t *length_ns)
 	read_phrase(parser, text);
 	if (distribution_parse_duration(text, length_ns, ignored, sizeof(ignored)) != 0 ||
 	    *length_ns < STEP_LEAST_NS)
-		return expected(parser, "a time from 1 us to 24 h, with a unit", text);
+		return expected(parser, "a time from 1 us to 31 d, with a unit", text);
 	if (parser->digits > 0)
 		*length_ns = scale_length(parser, *length_ns);
 	distribution_describe(&(struct distribution){ .low_ns = *length_ns }, text, sizeof(text));

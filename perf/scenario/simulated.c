@@ -17,7 +17,9 @@ enum { REAL_WORKERS_MAX = 1024, REAL_MONITORS_MAX = 65536 };
 /* Two turns in each of connecting, the warm-up, the window and the drain. */
 enum { SLACK_TURNS = 8 };
 
-#define YEAR_NS (365 * 86400.0 * DMONITOR_NS_PER_S)
+#define HOUR_NS          (3600 * DMONITOR_NS_PER_S)
+#define YEAR_NS          (365 * 86400.0 * DMONITOR_NS_PER_S)
+#define DEFAULT_LEASE_NS (5 * DMONITOR_NS_PER_S)
 
 /* What the simulator itself needs. */
 enum { START_NS = 10000000, WORKER_NS = 80000, REQUEST_NS = 12000, LENT_USE_NS = 300 };
@@ -110,6 +112,14 @@ int64_t simulated_slack_ns(const struct factors *factors)
 	return (int64_t)fmin(SLACK_TURNS * queued * turn_ns, YEAR_NS);
 }
 
+int64_t simulated_lease_ns(const struct factors *factors)
+{
+	const bool is_long = factors->clock == RUN_CLOCK_VIRTUAL &&
+	                     workload_run_kind(factors) == RUN_OF_TIME &&
+	                     factors->duration_ns > 24 * HOUR_NS;
+	return is_long && factors->lease_ns == DEFAULT_LEASE_NS ? HOUR_NS : factors->lease_ns;
+}
+
 /* The operations of a run, if each call takes ${call_ns} and occupies the server for ${server_ns}.
  */
 static double count_operations(const struct factors *factors, double call_ns, double server_ns)
@@ -166,6 +176,11 @@ static double count_idle_requests(const struct factors *factors)
 	const double queued =
 	    factors->mode == MODE_OPEN ? 0 : fmax(workers / monitors - thinking, 0);
 	return monitors * queued * (span_ns / interval_ns + queued);
+}
+
+double simulated_idle_ns(const struct factors *factors)
+{
+	return count_idle_requests(factors) * REQUEST_NS;
 }
 
 double simulated_real_ns(const struct factors *factors)

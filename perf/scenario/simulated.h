@@ -20,8 +20,13 @@ double simulated_request_ns(const struct factors *factors);
  * worker has had its turn, which takes long if thousands share a monitor. */
 int64_t simulated_slack_ns(const struct factors *factors);
 
-/* Rough estimates of the simulator's real time and memory. They affect no result. */
+/* The lease that a run uses. Simulating days of the default lease's heartbeats takes minutes. */
+int64_t simulated_lease_ns(const struct factors *factors);
+
+/* Rough estimates of the simulator's real time, of the part of it that heartbeats and polls take,
+ * and of its memory. They affect no result. */
 double simulated_real_ns(const struct factors *factors);
+double simulated_idle_ns(const struct factors *factors);
 double simulated_memory_bytes(const struct factors *factors);
 
 #endif

@@ -5,7 +5,9 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "monitor/base/clock.h"
 #include "sim/distribution.h"
+#include "perf/base/units.h"
 #include "perf/engines/engine.h"
 #include "monitor/base/sentence.h"
 #include "perf/statistics/series.h"
@@ -167,30 +169,61 @@ static int check_monitors(const struct factors *factors, char wrong[KEYS_SENTENC
 	return 0;
 }
 
-/* Each worker has its own intervals, in memory. */
+static int64_t count_intervals(const struct factors *factors, int64_t interval_ns)
+{
+	return (factors->warmup_ns + factors->duration_ns + factors->drain_ns) / interval_ns;
+}
+
+/* Each real worker has its own intervals in memory. Simulated workers share theirs, and `plan`
+ * reports a real run that has too many workers. */
+static bool has_own_intervals(const struct factors *factors)
+{
+	return factors->clock == RUN_CLOCK_REAL && simulated_only(factors) == NULL;
+}
+
+static bool intervals_fit(const struct factors *factors, int64_t interval_ns)
+{
+	const int64_t intervals = count_intervals(factors, interval_ns);
+	return intervals <= SERIES_INTERVALS_MAX &&
+	       (!has_own_intervals(factors) ||
+	        intervals * (int64_t)workload_workers(factors) <= SERIES_WORKERS_MAX);
+}
+
+int64_t workload_auto_interval_ns(const struct factors *factors)
+{
+	static const int64_t round_ms[] = { 100,      200,      500,      1000,     2000,
+		                            5000,     10000,    20000,    30000,    60000,
+		                            120000,   300000,   600000,   900000,   1800000,
+		                            3600000,  7200000,  10800000, 21600000, 43200000,
+		                            86400000, 172800000 };
+	size_t i = 0;
+	while (workload_run_kind(factors) == RUN_OF_TIME &&
+	       i + 1 < sizeof(round_ms) / sizeof(round_ms[0]) &&
+	       !intervals_fit(factors, round_ms[i] * DMONITOR_NS_PER_MS))
+		i++;
+	return round_ms[i] * DMONITOR_NS_PER_MS;
+}
+
 static int check_intervals(const struct factors *factors, char wrong[KEYS_SENTENCE_BYTES])
 {
-	int64_t lasts_ns = factors->warmup_ns + factors->duration_ns + factors->drain_ns;
-	int64_t intervals = lasts_ns / factors->interval_ns;
-	int64_t workers = (int64_t)workload_workers(factors);
-	/* Simulated workers share theirs, and `plan` reports a real run that has too many workers.
-	 */
-	const bool own = factors->clock == RUN_CLOCK_REAL && simulated_only(factors) == NULL;
-	if (intervals <= SERIES_INTERVALS_MAX &&
-	    (!own || intervals * workers <= SERIES_WORKERS_MAX))
+	char fitting[UNITS_TEXT_BYTES];
+	if (factors->interval_ns == KEYS_AUTO || intervals_fit(factors, factors->interval_ns))
 		return 0;
-	if (!own)
+	const int64_t intervals = count_intervals(factors, factors->interval_ns);
+	units_print_set_time((double)workload_auto_interval_ns(factors), fitting);
+	if (!has_own_intervals(factors))
 		return sentence(
 		    wrong, KEYS_SENTENCE_BYTES,
 		    "interval is too short: the run would have %" PRId64
-		    " intervals, but the limit is %d; set interval to at least %" PRId64 " ms",
-		    intervals, SERIES_INTERVALS_MAX, lasts_ns / SERIES_INTERVALS_MAX / 1000000 + 1);
+		    " intervals, but the limit is %d; raise interval, or remove it to get %s",
+		    intervals, SERIES_INTERVALS_MAX, fitting);
 	return sentence(wrong, KEYS_SENTENCE_BYTES,
 	                "interval is too short: the run would have %" PRId64
-	                " intervals for each of %" PRId64
-	                " workers; the limits are %d per worker and %d in total; raise interval, "
+	                " intervals for each of %zu workers; the limits are %d per worker and %d "
+	                "in total; raise interval, "
 	                "or reduce warmup_time, duration or drain",
-	                intervals, workers, SERIES_INTERVALS_MAX, SERIES_WORKERS_MAX);
+	                intervals, workload_workers(factors), SERIES_INTERVALS_MAX,
+	                SERIES_WORKERS_MAX);
 }
 
 static int check_window(const struct factors *factors, const char **key,

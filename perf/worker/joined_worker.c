@@ -66,6 +66,8 @@ static int read_task(const char *task, struct factors *factors, int64_t *seed)
 	while (failure == 0 && (line = strsep(&rest, "\n")) != NULL && line[0] != '\0')
 		failure = read_line(line, factors);
 	free(text);
+	if (factors->interval_ns == KEYS_AUTO) /* older coordinators omit 100 ms */
+		factors->interval_ns = workload_auto_interval_ns(factors);
 	return failure;
 }
 
