@@ -18,6 +18,8 @@ static struct pooled_operation *find(const struct pooled *pooled, const char *op
 {
 	if (strcmp(operation, ITEM_RESULT_NAME) == 0 && clock == OPERATION_RESPONSE)
 		return pooled->item;
+	if (strcmp(operation, ITEM_RESULT_JOB_NAME) == 0 && clock == OPERATION_RESPONSE)
+		return pooled->job;
 	for (size_t i = 0; i < pooled->count; i++) {
 		if (pooled->operations[i]->clock == clock &&
 		    strcmp(pooled->operations[i]->operation, operation) == 0)
@@ -43,6 +45,8 @@ static struct pooled_operation *add(struct pooled *pooled, const char *operation
 	histogram_init(&added->histogram);
 	if (strcmp(operation, ITEM_RESULT_NAME) == 0 && clock == OPERATION_RESPONSE)
 		return pooled->item = added;
+	if (strcmp(operation, ITEM_RESULT_JOB_NAME) == 0 && clock == OPERATION_RESPONSE)
+		return pooled->job = added;
 	return more[pooled->count++] = added;
 }
 
@@ -96,6 +100,8 @@ static void set_extremes(const struct run_set *set, const struct run_set_point *
 		longest = run_set_column(set, point, column);
 	else if (merged == point->pooled.item)
 		longest = run_set_column(set, point, "item_latency_max_ns");
+	else if (merged == point->pooled.job)
+		longest = run_set_column(set, point, "job_latency_max_ns");
 	histogram->minimum = histogram_low_ns(first);
 	histogram->maximum =
 	    longest.count > 0 ? (int64_t)longest.high : histogram_high_ns(last) - 1;
@@ -121,6 +127,8 @@ int pooled_load(struct run_set *set, char *error)
 			set_extremes(set, point, point->pooled.operations[k]);
 		if (point->pooled.item != NULL)
 			set_extremes(set, point, point->pooled.item);
+		if (point->pooled.job != NULL)
+			set_extremes(set, point, point->pooled.job);
 	}
 	return failure;
 }
@@ -131,6 +139,7 @@ void pooled_free(struct pooled *pooled)
 		free(pooled->operations[i]);
 	free(pooled->operations);
 	free(pooled->item);
+	free(pooled->job);
 	*pooled = (struct pooled){ .count = 0 };
 }
 

@@ -25,6 +25,7 @@ struct pooled {
 	struct pooled_operation **operations; /* in the order in which they come */
 	size_t count;
 	struct pooled_operation *item; /* item latency, which is not an operation; may be NULL */
+	struct pooled_operation *job;  /* likewise for job latency */
 };
 
 /**

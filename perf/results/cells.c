@@ -221,6 +221,19 @@ void cells_item_latency(const struct column *column, const struct row *row, char
 	print_duration(column, &row->result->items.latency, cell);
 }
 
+void cells_job_latency(const struct column *column, const struct row *row, char *cell)
+{
+	print_duration(column, &row->result->items.job_latency, cell);
+}
+
+void cells_consumer_busy(const struct column *column, const struct row *row, char *cell)
+{
+	const struct item_result *items = &row->result->items;
+	(void)column;
+	if (is_traced(row))
+		print_real(items->work_ns / (double)items->window_ns, cell);
+}
+
 void cells_items_unfinished(const struct column *column, const struct row *row, char *cell)
 {
 	(void)column;

@@ -20,7 +20,8 @@
 #define OPERATION TEXT("operation", "type of operation: put, get, enter, exit, wake or broadcast")
 #define OPERATION_OR_ITEM                                                                          \
 	TEXT("operation", "type of operation: put, get, enter, exit, wake or broadcast. Rows of "  \
-	                  "the type item describe item latency; their clock is always response")
+	                  "the types item and job describe item and job latency; their clock is "  \
+	                  "always response")
 #define CLOCK                                                                                      \
 	TEXT("clock",                                                                              \
 	     "service: latency is measured from the actual start of the operation. response: "     \

@@ -472,8 +472,8 @@ static const struct column columns[] = {
 	  "total_duration_s if the run has none; empty if the engine transfers no items",
 	  .print = cells_items_per_second },
 	{ "item_latency_mean_ns", COLUMN_INTEGER, "ns",
-	  "mean item latency: the time from the intended start of the put until the get returns. "
-	  "Item latency and backlog are empty with workers = joined",
+	  "mean item latency: the time from the intended start of the put until a consumer starts "
+	  "on the item. Item latency and backlog are empty with workers = joined",
 	  .print = cells_item_latency, .quantile = CELLS_LATENCY_MEAN },
 	{ "item_latency_p50_ns", COLUMN_INTEGER, "ns", "median item latency",
 	  .print = cells_item_latency, .quantile = 0.5 },
@@ -485,7 +485,7 @@ static const struct column columns[] = {
 	  .print = cells_item_latency, .quantile = CELLS_LATENCY_MAX },
 	{ "items_unfinished", COLUMN_INTEGER, "",
 	  "items that were skipped or not delivered in time, and whose age counts as their item "
-	  "latency. If this is not 0, the item latencies are lower bounds",
+	  "latency. If this is not 0, item and job latencies are lower bounds",
 	  .print = cells_items_unfinished },
 	{ "backlog_mean", COLUMN_REAL, "items",
 	  "time average of the backlog: the items in all buffers, plus those that are due but not "
@@ -597,6 +597,23 @@ static const struct column columns[] = {
 	  "simulated runs: server time per changed object in a commit", KEY("cost_commit_change") },
 	{ "cost_sync_ns", COLUMN_INTEGER, "ns",
 	  "simulated runs: additional time per commit with journal = full", KEY("cost_sync") },
+
+	/* Jobs */
+	{ "job_latency_mean_ns", COLUMN_INTEGER, "ns",
+	  "mean job latency: the item latency plus the consumer's work on that item",
+	  .print = cells_job_latency, .quantile = CELLS_LATENCY_MEAN },
+	{ "job_latency_p50_ns", COLUMN_INTEGER, "ns", "median job latency",
+	  .print = cells_job_latency, .quantile = 0.5 },
+	{ "job_latency_p90_ns", COLUMN_INTEGER, "ns", "90th percentile of job latency",
+	  .print = cells_job_latency, .quantile = 0.9 },
+	{ "job_latency_p99_ns", COLUMN_INTEGER, "ns", "99th percentile of job latency",
+	  .print = cells_job_latency, .quantile = 0.99 },
+	{ "job_latency_max_ns", COLUMN_INTEGER, "ns", "maximum job latency",
+	  .print = cells_job_latency, .quantile = CELLS_LATENCY_MAX },
+	{ "consumer_busy_ratio", COLUMN_REAL, "",
+	  "share of the measured phase in which the average consumer worked on items, without its "
+	  "gets; empty with workers = joined",
+	  .print = cells_consumer_busy },
 };
 
 const struct column *columns_all(size_t *count)

@@ -31,6 +31,8 @@ static const struct {
 	{ "items", TRAIT(BUFFER) },
 	{ "items_per_second", TRAIT(BUFFER) | TRAIT(AUDITED) },
 	{ "item_latency_*", ITEMS_TIMED },
+	{ "job_latency_*", ITEMS_TIMED },
+	{ "consumer_busy_ratio", ITEMS_TIMED },
 	{ "items_unfinished", ITEMS_TIMED },
 	{ "backlog_*", ITEMS_TIMED },
 	{ "samples*", TRAIT(SAMPLED) },
@@ -140,7 +142,8 @@ bool prospects_empty(const struct column *column, const struct point *point,
 		sentence(why, KEYS_SENTENCE_BYTES, "the runs inject no faults");
 		return true;
 	}
-	return (column->print == cells_latency || column->print == cells_item_latency) &&
+	return (column->print == cells_latency || column->print == cells_item_latency ||
+	        column->print == cells_job_latency) &&
 	       lacks_latency(column, &point->factors, why);
 }
 

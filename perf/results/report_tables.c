@@ -62,6 +62,8 @@ static void write_histograms(FILE *file, const struct row *row)
 	for_each(file, row, write_buckets);
 	write_histogram(file, row, ITEM_RESULT_NAME, OPERATION_RESPONSE,
 	                &row->result->items.latency);
+	write_histogram(file, row, ITEM_RESULT_JOB_NAME, OPERATION_RESPONSE,
+	                &row->result->items.job_latency);
 }
 
 static void write_percentiles(FILE *file, const struct row *row, enum operation operation,

@@ -1,4 +1,5 @@
-/* item_result.h: what a run measured of its items, from a put's intended start to the get's end. */
+/* item_result.h: what a run measured of its items, from a put's intended start to the consumer's
+ * work. */
 #ifndef PERF_ITEM_RESULT_H
 #define PERF_ITEM_RESULT_H
 
@@ -10,6 +11,8 @@
 
 /* The `operation` of item latencies in histograms.csv and timeseries.csv. */
 #define ITEM_RESULT_NAME "item"
+/* That of job latencies in histograms.csv. */
+#define ITEM_RESULT_JOB_NAME "job"
 
 struct item_interval {
 	struct window_interval latency; /* of the items delivered in it; `operation` is unused */
@@ -21,9 +24,10 @@ struct item_interval {
 struct item_result {
 	int64_t window_ns; /* 0: items were not traced */
 	int64_t arrived;   /* items that became due in the window */
-	int64_t delivered; /* items whose get returned in the window */
-	struct histogram latency;
-	int64_t unfinished; /* latencies that are lower bounds */
+	int64_t delivered; /* items on which a consumer started in the window */
+	struct histogram latency, job_latency;
+	int64_t unfinished; /* values in each histogram that are lower bounds */
+	double work_ns;     /* of the average consumer in the window */
 	double backlog_ns;  /* integral of the backlog over the window */
 	int64_t backlog_max;
 	int64_t backlog_fall; /* the largest decrease from an earlier peak */

@@ -48,6 +48,7 @@ void run_result_init(struct run_result *result)
 	}
 	histogram_init(&result->window.lag);
 	histogram_init(&result->items.latency);
+	histogram_init(&result->items.job_latency);
 	histogram_init(&result->torture.gone_on);
 }
 

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <math.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "perf/quality/quality.h"
 #include "perf/statistics/series.h"
@@ -20,7 +21,13 @@ struct latencies {
 
 /* ${got_ns} is ITEM_UNTIMED for an item that was only removed to empty the buffer. In a log with
  * doubts, an untimed get is excluded instead. */
-typedef void item_visitor(struct latencies *latencies, int64_t due_ns, int64_t got_ns);
+typedef void item_visitor(struct latencies *latencies, int64_t due_ns, int64_t got_ns,
+                          int64_t work_ns);
+
+static int64_t work_of(const struct item_flow_worker *consumer, size_t k)
+{
+	return consumer->finishes[k] > 0 ? consumer->finishes[k] - consumer->stamps[k] : 0;
+}
 
 /* The stamp of the put that matches entry ${k} of consumer ${i}. NULL if there is none, which the
  * audit reports. */
@@ -47,7 +54,8 @@ static void visit_gets(struct latencies *latencies, item_visitor *visit)
 			if (due_ns != ITEM_UNTIMED &&
 			    (consumer->stamps[k] != 0 || consumer->log->doubts == NULL))
 				visit(latencies, due_ns,
-				      item_timeline_at(flow, consumer->stamps[k]));
+				      item_timeline_at(flow, consumer->stamps[k]),
+				      work_of(consumer, k));
 		}
 	}
 }
@@ -80,19 +88,38 @@ void item_flow_exclude_doubtful(const struct item_flow *flow)
 	include_items(flow, false);
 }
 
-static void add_latency(struct latencies *latencies, int64_t latency_ns, bool finished)
+void item_flow_add_work(const struct item_flow *flow, struct item_result *result)
 {
+	for (size_t i = 0; i < flow->consumers; i++) {
+		const struct item_flow_worker *consumer = &flow->workers[flow->producers + i];
+		int64_t sum_ns = 0;
+		for (size_t k = 0; k < consumer->log->count; k++) {
+			const int64_t from_ns = consumer->stamps[k] - flow->start_ns;
+			const int64_t to_ns = MIN(from_ns + work_of(consumer, k), flow->window_ns);
+			sum_ns += MAX(to_ns - MAX(from_ns, 0), 0);
+		}
+		result->work_ns += (double)sum_ns / (double)flow->consumers;
+	}
+}
+
+static void add_latency(struct latencies *latencies, int64_t latency_ns, int64_t work_ns,
+                        bool finished)
+{
+	histogram_add(&latencies->result->job_latency, latency_ns + work_ns);
 	histogram_add(&latencies->result->latency, latency_ns);
 	latencies->result->unfinished += !finished;
 }
 
-static void count_delivery(struct latencies *latencies, int64_t due_ns, int64_t got_ns)
+static void count_delivery(struct latencies *latencies, int64_t due_ns, int64_t got_ns,
+                           int64_t work_ns)
 {
+	(void)work_ns;
 	if (got_ns >= 0 && got_ns <= latencies->flow->window_ns)
 		++*(due_ns >= 0 ? &latencies->own : &latencies->carried);
 }
 
-static void add_delivery(struct latencies *latencies, int64_t due_ns, int64_t got_ns)
+static void add_delivery(struct latencies *latencies, int64_t due_ns, int64_t got_ns,
+                         int64_t work_ns)
 {
 	const struct item_flow *flow = latencies->flow;
 	const int64_t limit_ns = flow->window_ns + flow->drain_ns;
@@ -101,12 +128,12 @@ static void add_delivery(struct latencies *latencies, int64_t due_ns, int64_t go
 		series_add(&latencies->series[got_ns < 0 ? ITEM_WARMUP : ITEM_WINDOW], got_ns,
 		           got_ns - due_ns);
 	if (flow->open && due_ns >= 0) {
-		add_latency(latencies, (finished ? got_ns : limit_ns) - due_ns, finished);
+		add_latency(latencies, (finished ? got_ns : limit_ns) - due_ns, work_ns, finished);
 	} else if (!flow->open && got_ns >= 0 && got_ns <= flow->window_ns) {
 		/* Releasing the blocked producers after the warm-up moved its items forward. */
 		if (due_ns < 0 && latencies->own >= latencies->carried)
 			return;
-		add_latency(latencies, got_ns - due_ns, true);
+		add_latency(latencies, got_ns - due_ns, work_ns, true);
 		if (got_ns - due_ns > latencies->longest_ns)
 			latencies->longest_ns = got_ns - due_ns;
 	}
@@ -114,7 +141,8 @@ static void add_delivery(struct latencies *latencies, int64_t due_ns, int64_t go
 
 /* A closed loop ends with young items in the buffer, which would lower every statistic. Items that
  * were held up, for example by a stall at the end of the window, must still count. */
-static void add_straggler(struct latencies *latencies, int64_t due_ns, int64_t got_ns)
+static void add_straggler(struct latencies *latencies, int64_t due_ns, int64_t got_ns,
+                          int64_t work_ns)
 {
 	const struct item_flow *flow = latencies->flow;
 	const int64_t limit_ns = flow->window_ns + flow->drain_ns;
@@ -123,7 +151,7 @@ static void add_straggler(struct latencies *latencies, int64_t due_ns, int64_t g
 	int64_t seen_ns = got_ns == ITEM_UNTIMED ? flow->window_ns : got_ns;
 	seen_ns = seen_ns < limit_ns ? seen_ns : limit_ns;
 	if (seen_ns - due_ns > latencies->longest_ns)
-		add_latency(latencies, seen_ns - due_ns, seen_ns == got_ns);
+		add_latency(latencies, seen_ns - due_ns, work_ns, seen_ns == got_ns);
 }
 
 static void add_skipped(struct latencies *latencies)
@@ -136,7 +164,7 @@ static void add_skipped(struct latencies *latencies)
 		while (item_skips_next(&skips, flow, &due_ns)) {
 			if (due_ns >= 0)
 				add_latency(latencies, item_skips_dropped_ns(flow, due_ns) - due_ns,
-				            false);
+				            0, false);
 		}
 	}
 }
@@ -209,6 +237,7 @@ static void discard_artefact(struct item_result *result)
 	    fabs(implied_ns - result->backlog_ns) <= QUALITY_LITTLE_ERROR_MAX * result->backlog_ns)
 		return;
 	histogram_init(&result->latency);
+	histogram_init(&result->job_latency);
 	result->unfinished = 0;
 }
 

@@ -1,6 +1,9 @@
 /*
  * item_flow.h: item latency and backlog, computed after a window from the workers' timestamps.
  *
+ * An item is delivered when its consumer starts on it, and its job ends with that work. A job that
+ * has started has a known end, so only undelivered items are unfinished jobs.
+ *
  * Latency pairs each get with its put by the item's identity. The backlog ignores identities and
  * counts arrivals and departures in order of time, so Little's law checks one against the other.
  *
@@ -24,9 +27,11 @@ enum item_phase { ITEM_WARMUP, ITEM_WINDOW, ITEM_PHASES };
 /* One producer or consumer. Worker n of a role belongs to buffer n % buffers. */
 struct item_flow_worker {
 	const struct audit_log *log;
-	/* For each log entry: when the put was due, or when the get returned. 0: not timed.
-	 * Negated for a put that is excluded from the results. */
+	/* For each log entry: when the put was due, or when the consumer started on the item.
+	 * 0: not timed. Negated for a put that is excluded from the results. */
 	int64_t *stamps;
+	/* Of a consumer: when it finished the item; 0 if that took no work. */
+	const int64_t *finishes;
 	/* Of an open-loop producer: its arrivals as each phase began. Otherwise NULL. */
 	const struct arrivals *schedules[ITEM_PHASES];
 };
@@ -48,6 +53,9 @@ struct item_flow {
  * have had no effect, or its consumer may have been killed. Of several gets, a certain one counts.
  */
 void item_flow_exclude_doubtful(const struct item_flow *flow);
+
+/* Add the consumers' work in one window to ${result}, including that on doubtful items. */
+void item_flow_add_work(const struct item_flow *flow, struct item_result *result);
 
 /* Add one window to ${result}. Errors: ENOMEM, with the numbers of ${result} unchanged. */
 int item_flow_add(const struct item_flow *flow, struct item_result *result);

@@ -16,7 +16,7 @@ static size_t count_traced(const struct window *window)
 size_t item_traces_bytes(const struct window *window, size_t entries)
 {
 	const size_t count = count_traced(window);
-	return count > 0 ? count * sizeof(struct item_trace) + entries * sizeof(int64_t) : 0;
+	return count > 0 ? count * sizeof(struct item_trace) + 2 * entries * sizeof(int64_t) : 0;
 }
 
 void item_traces_deal(struct window *window)
@@ -25,7 +25,8 @@ void item_traces_deal(struct window *window)
 	int64_t *stamps = (int64_t *)(window->traces + count);
 	for (size_t i = 0; i < count; i++) {
 		window->traces[i].stamps = stamps;
-		stamps += window->own[i].log.room;
+		window->traces[i].finishes = stamps + window->own[i].log.room;
+		stamps += 2 * window->own[i].log.room;
 	}
 	if (count == 0)
 		window->traces = NULL;
@@ -33,8 +34,11 @@ void item_traces_deal(struct window *window)
 
 void item_traces_clear(const struct window *window, size_t index, size_t count)
 {
-	if (index < count_traced(window))
-		memset(window->traces[index].stamps, 0, count * sizeof(int64_t));
+	if (index >= count_traced(window))
+		return;
+	memset(window->traces[index].stamps, 0, count * sizeof(int64_t));
+	if (index >= workload_count(window->factors, ROLE_PRODUCER))
+		memset(window->traces[index].finishes, 0, count * sizeof(int64_t));
 }
 
 /* The arrivals of producer ${index} from ${start_ns} on. Rounds continue one schedule. */
@@ -95,6 +99,7 @@ void item_traces_collect(const struct window *window, int64_t start_ns, int64_t 
 	for (size_t i = 0; i < count; i++) {
 		workers[i].log = &window->own[i].log;
 		workers[i].stamps = window->traces[i].stamps;
+		workers[i].finishes = window->traces[i].finishes;
 		if (!flow.open || i >= flow.producers)
 			continue;
 		if (window_has_warmup(window))
@@ -102,6 +107,7 @@ void item_traces_collect(const struct window *window, int64_t start_ns, int64_t 
 			    replay(window, i, ITEM_WARMUP, flow.warmup_start_ns);
 		workers[i].schedules[ITEM_WINDOW] = replay(window, i, ITEM_WINDOW, start_ns);
 	}
+	item_flow_add_work(&flow, result);
 	if (window->rounds != NULL)
 		item_flow_exclude_doubtful(&flow);
 	(void)item_flow_add(&flow, result);

@@ -1,6 +1,6 @@
 /*
- * item_trace.h: what producers and consumers record about their items, in shared memory. There is
- * one timestamp for each entry of a worker's audit log; items themselves carry no timestamp, so the
+ * item_trace.h: what producers and consumers record about their items, in shared memory. There are
+ * timestamps for each entry of a worker's audit log; items themselves carry no timestamp, so the
  * payload is unchanged.
  */
 #ifndef PERF_ITEM_TRACE_H
@@ -14,7 +14,7 @@ struct window;
 struct item_trace {
 	_Alignas(64) uint64_t gates[ITEM_PHASES]; /* see item_gate.h */
 	uint64_t totals[ITEM_PHASES]; /* of the closed gates of its role at its buffer */
-	int64_t *stamps;              /* see struct item_flow_worker */
+	int64_t *stamps, *finishes;   /* see struct item_flow_worker */
 	struct arrivals
 	    schedules[ITEM_PHASES]; /* the harness's copies, for an open-loop producer */
 };

@@ -3,6 +3,8 @@
  * exits. Nothing here allocates, prints or locks, but for what the engine does: that is what is
  * measured.
  */
+#include <sys/param.h>
+
 #include "monitor/base/clock.h"
 #include "item_gate.h"
 #include "window_court.h"
@@ -153,6 +155,39 @@ static int finish_consuming(struct player *player, bool gated)
 	return failure == 0 && gated ? item_gate_close(player) : failure;
 }
 
+/* How long a consumer works on ${item}, which is NULL if the engine transfers no items. */
+static int64_t work_ns(struct player *player, const struct audit_entry *item)
+{
+	(void)item;
+	return distribution_draw(&player->think, &player->random);
+}
+
+/* Work on the items of the latest get in turn. Nothing is measured after the tally's end, so from
+ * then on the consumer only notes when it would start and finish each item. */
+static void work(struct player *player)
+{
+	const struct audit_log *log = player->actor.log;
+	const struct item_trace *traces = player->window->traces;
+	const int64_t end_ns = player->tally->end_ns;
+	int64_t start_ns = player->actor.end_ns, until_ns = 0;
+	for (size_t k = log->count - player->actor.count; k != log->count; k++) {
+		const int64_t length_ns = work_ns(player, k < log->room ? &log->entries[k] : NULL);
+		stamp(player, k, 1, start_ns);
+		if (length_ns <= 0)
+			continue;
+		/* Deadlines add up, so that late wakeups do not accumulate over a batch. */
+		const int64_t from_ns = until_ns > 0 ? until_ns : dmonitor_clock_now_ns();
+		until_ns = MIN(from_ns + length_ns, 2 * PLAYER_ENDLESS_NS);
+		if (from_ns < end_ns) {
+			dmonitor_clock_sleep_until(MIN(until_ns, end_ns));
+			tally_spend(player->tally, MIN(until_ns, end_ns) - from_ns);
+		}
+		start_ns = until_ns > end_ns ? until_ns : dmonitor_clock_now_ns();
+		if (traces != NULL && k < log->room)
+			traces[player->index].finishes[k] = start_ns;
+	}
+}
+
 int player_consume(struct player *player)
 {
 	struct actor *actor = &player->actor;
@@ -176,12 +211,11 @@ int player_consume(struct player *player)
 		int failure = actor_get_many(actor, batch_of(player, player->left));
 		if (failure != 0)
 			return failure;
-		stamp_get(player);
 		player->own->operations += actor->count;
 		if (counts)
 			tally_end_batch(player->tally, begin_ns, begin_ns, actor->end_ns,
 			                actor->count);
-		player_think(player, actor->count, &begin_ns);
+		work(player);
 	}
 	return finish_consuming(player, gated);
 }

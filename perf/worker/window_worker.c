@@ -43,7 +43,7 @@ void player_think(struct player *player, size_t count, int64_t *now_ns)
 		return;
 	pause_ns = pause_ns < left_ns ? pause_ns : left_ns;
 	/* A long pause before an operation must not prolong the round. */
-	if (player->window->rounds != NULL && player->seat.role != ROLE_CONSUMER &&
+	if (player->window->rounds != NULL &&
 	    !rounds_await_arrival(player->window, *now_ns + pause_ns)) {
 		*now_ns = tally->end_ns;
 		return;

@@ -77,7 +77,7 @@ def runs_of(rows):
 def histogram_counts(place):
     counts = {}
     for row in place.rows("histograms.csv"):
-        if row["operation"] != "item":  # an item's latency spans a put and a get; it is not an operation
+        if row["operation"] not in ("item", "job"):  # an item's latency spans a put and a get; it is not an operation
             counts[row["run_id"]] = counts.get(row["run_id"], 0) + int(row["count"])
     return counts
 
@@ -501,7 +501,8 @@ def test_an_older_build_may_know_fewer_keys_and_columns():
         assert [row["status"] for row in rows] == ["ok"] * 4
         assert len({row["build_id"] for row in rows}) == 2 and rows[0]["build_id"] == rows[3]["build_id"]
         assert [row["workload"] for row in rows] == ["", "producer_consumer", "producer_consumer", ""]
-        assert all(row["clock"] == "service" for row in place.rows("histograms.csv") if row["operation"] != "item")
+        assert all(row["clock"] == "service" for row in place.rows("histograms.csv")
+                   if row["operation"] not in ("item", "job"))
         assert {row["run_id"]: int(row["operations"]) for row in rows} == histogram_counts(place)
 
 

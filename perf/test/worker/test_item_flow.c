@@ -22,7 +22,7 @@ enum { WORKERS = 4, ROOM = 4096, NEVER = INT32_MAX };
 
 static struct {
 	struct audit_entry entries[WORKERS][ROOM];
-	int64_t stamps[WORKERS][ROOM];
+	int64_t stamps[WORKERS][ROOM], finishes[WORKERS][ROOM];
 	struct audit_log logs[WORKERS];
 	struct item_flow_worker workers[WORKERS];
 	struct item_flow flow;
@@ -36,8 +36,9 @@ static void begin(size_t buffers)
 	memset(&run, 0, sizeof(run));
 	for (size_t i = 0; i < WORKERS; i++) {
 		run.logs[i] = (struct audit_log){ .entries = run.entries[i], .room = ROOM };
-		run.workers[i] =
-		    (struct item_flow_worker){ .log = &run.logs[i], .stamps = run.stamps[i] };
+		run.workers[i] = (struct item_flow_worker){ .log = &run.logs[i],
+			                                    .stamps = run.stamps[i],
+			                                    .finishes = run.finishes[i] };
 	}
 	run.flow = (struct item_flow){ .workers = run.workers,
 		                       .producers = buffers,
@@ -49,6 +50,7 @@ static void begin(size_t buffers)
 		                       .max_lag_ns = 10000 * MS,
 		                       .interval_ns = 100 * MS };
 	histogram_init(&run.result.latency);
+	histogram_init(&run.result.job_latency);
 }
 
 static void pass_ns(size_t buffer, int64_t due_ns, int64_t got_ns)
