@@ -10,6 +10,7 @@
 
 #include "monitor/base/sentence.h"
 #include "perf/base/units.h"
+#include "perf/scenario/profile.h"
 #include "perf/scenario/traits.h"
 #include "perf/results/columns.h"
 #include "run_set.h"
@@ -63,8 +64,9 @@ static int read_cell(struct run_set *set, const struct run_set_point *point, siz
                      size_t mean, const char **cell)
 {
 	static const struct run_result no_result;
-	char text[COLUMNS_CELL_BYTES] = "";
+	char text[COLUMNS_CELL_BYTES];
 	double mean_ns;
+	text[0] = '\0';
 	if (index_of(set, told) >= 0) {
 		*cell = csv_read_text(&set->table, point->first, index_of(set, told));
 		return 0;
@@ -103,6 +105,19 @@ static int read_swept(struct run_set *set, const struct point *planned, const st
 	return keep(set, text, cell);
 }
 
+/* Replace a profile that is too long for tables and charts by its name. */
+static int name_profile(struct run_set *set, const char **cell)
+{
+	struct profile profile;
+	char name[KEYS_TEXT_BYTES];
+	char ignored[KEYS_TEXT_BYTES];
+	if (*cell == NULL || strlen(*cell) <= PROFILE_READABLE_BYTES ||
+	    profile_parse(*cell, &profile, name, ignored) != 0)
+		return 0;
+	const int failure = profile_name(*cell, &profile, name);
+	return failure != 0 ? failure : keep(set, name, cell);
+}
+
 /* The transport column also names the link, as in "zeromq+tcp". */
 static int split_transport(struct run_set *set, struct run_set_point *point)
 {
@@ -138,6 +153,8 @@ int run_set_keys(struct run_set *set)
 			if (failure == 0 && point->planned != NULL &&
 			    keys[k].factor == FACTOR_NONE && (*cell == NULL || **cell == '\0'))
 				failure = read_swept(set, point->planned, &keys[k], cell);
+			if (failure == 0 && keys[k].type == KEY_PROFILE)
+				failure = name_profile(set, cell);
 		}
 	}
 	for (size_t i = 0; i < set->count && failure == 0; i++) {

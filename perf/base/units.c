@@ -164,29 +164,64 @@ void units_print_percent(int64_t value_ppm, char text[UNITS_TEXT_BYTES])
 	}
 }
 
-static void print_time(double duration_ns, bool exact, char text[UNITS_TEXT_BYTES])
+static const struct unit times[] = {
+	{ "d", INT64_C(86400000000000) },
+	{ "h", INT64_C(3600000000000) },
+	{ "min", INT64_C(60000000000) },
+	{ "s", 1000000000 },
+	{ "ms", 1000000 },
+	{ "us", 1000 },
+	{ "ns", 1 },
+};
+enum { TIMES = sizeof(times) / sizeof(times[0]), SECONDS = 3 };
+
+const char *units_of_time(double duration_ns, double *unit_ns)
 {
-	static const char *const names[] = { "ns", "us", "ms", "s" };
-	size_t unit = 0;
-	while (unit < 3 && duration_ns >= 999.5) { /* which three digits would make 1e+03 */
-		duration_ns /= 1000;
-		unit++;
-	}
+	/* Where each unit begins: at 2 d, 2 h and 100 s, and where three digits would make 1e+03.
+	 */
+	static const double least[] = { 2, 2, 100 / 60.0, 0.9995, 0.9995, 0.9995 };
+	size_t i = 0;
+	while (i < TIMES - 1 && !(fabs(duration_ns) >= least[i] * (double)times[i].factor))
+		i++;
+	*unit_ns = (double)times[i].factor;
+	return times[i].name;
+}
+
+void units_print_number(double number, char text[UNITS_TEXT_BYTES])
+{
+	const double size = fabs(number);
 	snprintf(text, UNITS_TEXT_BYTES,
-	         exact                  ? "%.14g %s"
-	         : duration_ns >= 999.5 ? "%.0f %s"
-	                                : "%.3g %s",
-	         duration_ns, names[unit]);
+	         size >= 999.5 && size < 1e20 ? "%.0f"
+	         : size < 1e-4 && size > 0    ? "%.4f"
+	                                      : "%.3g",
+	         number);
 }
 
 void units_print_time(double duration_ns, char text[UNITS_TEXT_BYTES])
 {
-	print_time(duration_ns, false, text);
+	double unit_ns;
+	const char *unit = units_of_time(duration_ns, &unit_ns);
+	units_print_number(duration_ns / unit_ns, text);
+	snprintf(text + strlen(text), UNITS_TEXT_BYTES - strlen(text), " %s", unit);
 }
 
 void units_print_set_time(double duration_ns, char text[UNITS_TEXT_BYTES])
 {
-	print_time(duration_ns, true, text);
+	double largest_ns;
+	const struct unit *unit = times;
+	(void)units_of_time(duration_ns, &largest_ns);
+	while ((double)unit->factor > largest_ns ||
+	       (unit < &times[SECONDS] && fmod(duration_ns, (double)unit->factor) != 0))
+		unit++;
+	snprintf(text, UNITS_TEXT_BYTES, "%.14g %s", duration_ns / (double)unit->factor,
+	         unit->name);
+}
+
+void units_print_per_s(double per_s, char text[UNITS_TEXT_BYTES])
+{
+	const struct unit *unit = per_s > 0 && per_s < 0.1 ? &rates[RATES - 1] : rates;
+	units_print_number(per_s * (double)UNITS_RATE_PER_S / (double)unit->factor, text);
+	snprintf(text + strlen(text), UNITS_TEXT_BYTES - strlen(text), "%s", unit->name);
 }
 
 void units_print_thousands(double number, char text[UNITS_TEXT_BYTES])

@@ -48,6 +48,15 @@ void units_print_percent(int64_t value_ppm, char text[UNITS_TEXT_BYTES]);
 void units_print_time(double duration_ns, char text[UNITS_TEXT_BYTES]);
 void units_print_set_time(double duration_ns, char text[UNITS_TEXT_BYTES]);
 
+/* The name of the unit that fits ${duration_ns}, from "ns" to "d", and its length. */
+const char *units_of_time(double duration_ns, double *unit_ns);
+
+/* A measured rate to three digits: "1520/s", "0.5/s", and "30/h" below 0.1/s. */
+void units_print_per_s(double per_s, char text[UNITS_TEXT_BYTES]);
+
+/* At least three digits, without an exponent: 0.00833, 12.4, 8700. */
+void units_print_number(double number, char text[UNITS_TEXT_BYTES]);
+
 /* A number to three digits: 12.4, 930, 12.4k; "-" of NAN. */
 void units_print_thousands(double number, char text[UNITS_TEXT_BYTES]);
 

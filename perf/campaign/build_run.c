@@ -22,6 +22,7 @@
 #include "perf/engines/engine.h"
 #include "perf/results/report.h"
 #include "monitor/base/sentence.h"
+#include "perf/scenario/profile.h"
 
 #define PROGRAM_NAME  "performance_test"
 #define SCENARIO_NAME "run.ini"
@@ -107,7 +108,7 @@ void build_run_print(const char *suite, const struct point *point, int64_t seed,
 		keys_load(&keys[i], &point->factors, &value);
 		keys_print(&keys[i], &value, text);
 		if (is_worth_saying(&keys[i], &value, &point->factors, &said))
-			fprintf(out, "%s = %s\n", keys[i].name, text);
+			fprintf(out, "%s = %s\n", keys[i].name, profile_text(text));
 	}
 }
 

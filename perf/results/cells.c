@@ -8,6 +8,7 @@
 #include "monitor/base/clock.h"
 #include "sim/distribution.h"
 #include "monitor/base/sentence.h"
+#include "perf/scenario/profile.h"
 #include "perf/base/units.h"
 #include "perf/statistics/statistics.h"
 #include "perf/scenario/server_key.h"
@@ -99,7 +100,7 @@ void cells_key(const struct column *column, const struct row *row, char *cell)
 		print_text(key->words[value.number], cell);
 	else if (key->type == KEY_FAULTS || key->type == KEY_DISTRIBUTION ||
 	         key->type == KEY_PROFILE)
-		print_text(value.text, cell);
+		print_text(profile_text(value.text), cell);
 	else if (key->type == KEY_RATE)
 		print_rate(value.number, cell);
 	else

@@ -118,7 +118,8 @@ static bool follow(struct run *run, pid_t child, int socket)
 
 static bool converse(struct run *run, pid_t child, int socket)
 {
-	struct simulator_job job = { SIMULATOR_LAYOUT, run->request->seed, *run->factors };
+	struct simulator_job job = { SIMULATOR_LAYOUT, run->request->seed, *run->factors, "" };
+	sentence(job.profile, sizeof(job.profile), "%s", profile_text(job.factors.rate_profile));
 	const int64_t started_at_ns = run->result->started_at_ns;
 	if (!simulator_transfer(socket, SIMULATOR_SEND, &job, sizeof(job)) ||
 	    !follow(run, child, socket))

@@ -8,12 +8,14 @@
 #ifndef PERF_SIMULATOR_H
 #define PERF_SIMULATOR_H
 
+#include "perf/scenario/profile.h"
 #include "run_internal.h"
 
 struct simulator_job {
 	uint64_t layout; /* SIMULATOR_LAYOUT */
 	int64_t seed;
 	struct factors factors;
+	char profile[PROFILE_TEXT_BYTES]; /* the factors may have only its name */
 };
 
 #define SIMULATOR_LAYOUT (sizeof(struct simulator_job) + sizeof(struct run_result))

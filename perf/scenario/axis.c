@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "perf/base/list.h"
+#include "profile.h"
 #include "range.h"
 #include "monitor/base/sentence.h"
 
@@ -123,7 +124,7 @@ void axis_print(const struct key *key, const struct axis *axis, FILE *out)
 	for (size_t i = 0; i < axis->value_count; i++) {
 		char text[KEYS_TEXT_BYTES];
 		keys_print(key, &axis->values[i], text);
-		fprintf(out, "%s%s", i > 0 ? ", " : "", text);
+		fprintf(out, "%s%s", i > 0 ? ", " : "", profile_text(text));
 	}
 }
 

@@ -10,7 +10,7 @@
 
 struct row; /* of results/columns.h */
 
-enum { COLUMNS_CELL_BYTES = 1024 };
+enum { COLUMNS_CELL_BYTES = 32768 }; /* the longest cell is a rate profile */
 
 enum column_type {
 	COLUMN_TEXT,    /* never begins with = + - @, so that a spreadsheet takes it for text too */

@@ -6,7 +6,7 @@
 
 #include "keys.h"
 
-enum { EXPAND_BYTES = 4096 };
+enum { EXPAND_BYTES = 65536 };
 
 /* Where a variable comes from: its value, or NULL; valid until the next call. */
 typedef const char *expand_environment(const char *name);

@@ -31,9 +31,10 @@ static void *grown(void *array, size_t count, size_t size)
 
 static int check_bytes(struct span line, size_t number, struct ini_error *error)
 {
-	if (line.length > INI_LINE_BYTES_MAX)
-		return ini_complain(error, number, "the line is longer than %d bytes",
-		                    INI_LINE_BYTES_MAX);
+	const bool has_steps = memmem(line.at, line.length, " then ", strlen(" then ")) != NULL;
+	const size_t limit = has_steps ? INI_STEPS_BYTES_MAX : INI_LINE_BYTES_MAX;
+	if (line.length > limit)
+		return ini_complain(error, number, "the line is longer than %zu bytes", limit);
 	for (size_t i = 0; i < line.length; i++) {
 		unsigned char c = (unsigned char)line.at[i];
 		if ((c < 0x20 && c != '\t') || c == 0x7F)
@@ -169,6 +170,35 @@ static int parse_key(struct ini *ini, struct span line, size_t number, struct in
 	return add_key(&ini->sections[ini->section_count - 1], name, value, comment, number, error);
 }
 
+/* The last key, if the word "then" joins ${text} to its value; else NULL. */
+static struct ini_key *continued_key(const struct ini *ini, struct span text)
+{
+	const struct ini_section *section =
+	    ini->section_count > 0 ? &ini->sections[ini->section_count - 1] : NULL;
+	if (section == NULL || section->key_count == 0 || memchr(text.at, '=', text.length) != NULL)
+		return NULL;
+	struct ini_key *key = &section->keys[section->key_count - 1];
+	const char *last_word = strrchr(key->value, ' ');
+	const bool joined =
+	    (last_word != NULL && strcmp(last_word, " then") == 0) ||
+	    (text.length > 4 && memcmp(text.at, "then", 4) == 0 && span_is_blank(text.at[4]));
+	return joined ? key : NULL;
+}
+
+static int continue_value(struct ini_key *key, struct span text, size_t number,
+                          struct ini_error *error)
+{
+	char *value;
+	if (strlen(key->value) + text.length >= INI_STEPS_BYTES_MAX)
+		return ini_complain(error, number, "%s is longer than %d bytes", key->name,
+		                    INI_STEPS_BYTES_MAX);
+	if (asprintf(&value, "%s %.*s", key->value, (int)text.length, text.at) < 0)
+		return ENOMEM;
+	free(key->value);
+	key->value = value;
+	return 0;
+}
+
 static int parse_line(struct ini *ini, struct span line, size_t number, struct ini_error *error)
 {
 	int failure = check_bytes(line, number, error);
@@ -179,7 +209,10 @@ static int parse_line(struct ini *ini, struct span line, size_t number, struct i
 		return 0;
 	if (line.at[0] == '[')
 		return parse_section(ini, line, number, error);
-	return parse_key(ini, line, number, error);
+	const struct span text = span_without_comment(line, NULL);
+	struct ini_key *key = continued_key(ini, text);
+	return key != NULL ? continue_value(key, text, number, error)
+	                   : parse_key(ini, line, number, error);
 }
 
 /* How much of ${line} stands before a value: all of it, or a key with its sign. */

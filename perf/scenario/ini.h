@@ -11,11 +11,12 @@
  *   ; text, # text          a comment, if nothing but white space stands before it
  *   ... ; text, ... # text  a comment behind a section or a value, if a blank stands before it
  *
- * A line ends at LF, CR LF or CR; the last one may lack its end. There are no continuation lines:
- * each line stands for itself, indented or not. The text is UTF-8 or what encoding.h makes UTF-8,
- * only comments may be anything, and without control characters other than the tab. Everything else
- * is an error, as are a key before the first section, a key twice in its section, and a section
- * twice; but a line that is refused is read once more as what it looks like (lookalike.h).
+ * A line ends at LF, CR LF or CR; the last one may lack its end. A value continues on the next line
+ * only if the word "then" ends the one or begins the other. The text is UTF-8 or what encoding.h
+ * makes UTF-8, only comments may be anything, and without control characters other than the tab.
+ * Everything else is an error, as are a key before the first section, a key twice in its section,
+ * and a section twice; but a line that is refused is read once more as what it looks like
+ * (lookalike.h).
  */
 #ifndef PERF_INI_H
 #define PERF_INI_H
@@ -24,7 +25,11 @@
 
 #include "place.h"
 
-enum { INI_LINE_BYTES_MAX = 4096, INI_SENTENCE_BYTES = 256 };
+enum {
+	INI_LINE_BYTES_MAX = 4096,
+	INI_STEPS_BYTES_MAX = 65535, /* of a line or a value with the word "then" */
+	INI_SENTENCE_BYTES = 256
+};
 
 struct ini_key {
 	char *name;

@@ -74,9 +74,10 @@ static int read_number(const struct key *key, const char *text, struct key_value
 	            (key->multiple == 0 || number % key->multiple == 0);
 	if (!good && key->type == KEY_RATE &&
 	    (strstr(text, " for ") != NULL || strstr(text, " over ") != NULL))
-		return sentence(wrong, KEYS_SENTENCE_BYTES,
-		                "%s is \"%s\"; for a rate that changes, use the key rate_profile",
-		                key->name, text);
+		return sentence(
+		    wrong, KEYS_SENTENCE_BYTES,
+		    "%s is \"%.256s\"; for a rate that changes, use the key rate_profile",
+		    key->name, text);
 	if (!good) {
 		describe_bounds(key, reason);
 		return sentence(wrong, KEYS_SENTENCE_BYTES, "%s is \"%s\"; it must be %s",
@@ -141,6 +142,9 @@ static int read_profile(const struct key *key, const char *text, struct key_valu
 	char reason[KEYS_TEXT_BYTES];
 	if (profile_parse(text, &profile, value->text, reason) == 0)
 		return 0;
+	if (strlen(text) >= KEYS_TEXT_BYTES)
+		return sentence(wrong, KEYS_SENTENCE_BYTES, "%s, after %zu valid step%s: %s",
+		                key->name, profile.count, sentence_s(profile.count), reason);
 	return sentence(wrong, KEYS_SENTENCE_BYTES, "%s is \"%.256s\": %s", key->name, text,
 	                reason);
 }

@@ -55,7 +55,7 @@ static const char language[] =
     "  [suite]             settings for the whole file; at most once\n"
     "  [defaults]          default values for all scenarios; at most once\n"
     "  [scenario NAME]     one scenario; accepts the same keys as [defaults]\n"
-    "  KEY = VALUE         one setting per line; no continuation lines, no quoting\n"
+    "  KEY = VALUE         one setting per line, unquoted; `then` joins two lines\n"
     "  ; TEXT, # TEXT      a comment, at the start of a line or after a space\n"
     "  500 us, 64 B, 10/s  times, sizes and rates need a unit, except for 0:\n"
     "                      ns us ms s min h; B kB MB (1000) KiB MiB (1024);\n"

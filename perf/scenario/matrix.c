@@ -32,7 +32,7 @@ static void identify(struct point *point)
 		keys_print(&keys[i], &value, text);
 		if (keys[i].later && strcmp(text, keys[i].fallback) == 0)
 			continue;
-		hash = digest_text(digest_text(hash, keys[i].name), text);
+		hash = digest_text(digest_text(hash, keys[i].name), profile_text(text));
 	}
 	digest_print(hash, point->id);
 }

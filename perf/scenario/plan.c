@@ -11,6 +11,7 @@
 #include "monitor/base/sentence.h"
 #include "network.h"
 #include "obstacle.h"
+#include "profile.h"
 #include "simulated.h"
 #include "workload.h"
 
@@ -204,7 +205,7 @@ void plan_print_csv(const struct suite *suite, const struct matrix *matrix, bool
 			struct key_value value;
 			keys_load(&keys[j], &point->factors, &value);
 			keys_print(&keys[j], &value, text);
-			write_cell(out, false, text);
+			write_cell(out, false, profile_text(text));
 		}
 		struct obstacle obstacle;
 		const bool runs = obstacle_find(&point->factors, &obstacle) == OBSTACLE_NONE;

@@ -19,6 +19,10 @@ void profile_of(const struct factors *factors, struct profile *profile)
 {
 	char canonical[KEYS_TEXT_BYTES];
 	char error[KEYS_TEXT_BYTES];
+	if (profile_applies(factors) && profile_named(factors->rate_profile) != NULL) {
+		*profile = *profile_named(factors->rate_profile);
+		return;
+	}
 	if (profile_applies(factors) &&
 	    profile_parse(factors->rate_profile, profile, canonical, error) == 0)
 		return;

@@ -1,5 +1,5 @@
 /*
- * profile.h: an arrival rate that changes with time, as the key rate_profile describes it. Pure.
+ * profile.h: an arrival rate that changes with time, as the key rate_profile describes it.
  *
  *   100/s for 2 s then 100/s to 900/s over 1 s then 3 times (0/s for 1 s then 900/s for 1 s)
  *
@@ -16,7 +16,11 @@
 
 #define PROFILE_NONE "none"
 
-enum { PROFILE_STEPS_MAX = 128 }; /* after groups have been expanded */
+enum {
+	PROFILE_STEPS_MAX = 1024,   /* after groups have been expanded */
+	PROFILE_TEXT_BYTES = 32000, /* fits a cell of a spreadsheet */
+	PROFILE_READABLE_BYTES = 80 /* tables and charts show a longer profile by its name */
+};
 
 /* The rate changes linearly during a step. */
 struct profile_step {
@@ -36,12 +40,24 @@ struct profile {
 
 /**
  * profile_parse(text, profile, canonical, error):
- * Read ${text}, a profile or PROFILE_NONE. ${canonical} gets its standard spelling.
+ * Read ${text}, a profile, its name or PROFILE_NONE. ${canonical} gets its standard spelling, or
+ * its name if that does not fit.
  *
  * Errors   EINVAL  with a message in ${error}
  */
 int profile_parse(const char *text, struct profile *profile, char canonical[KEYS_TEXT_BYTES],
                   char error[KEYS_TEXT_BYTES]);
+
+/* Store ${profile}, whose standard spelling is ${text}, under a name such as "168 steps up to 900/s
+ * (1a2b3c4d)". Only this process knows the name. Returns 0 or ENOMEM. */
+int profile_name(const char *text, const struct profile *profile, char name[KEYS_TEXT_BYTES]);
+
+/* The profile called ${name}, or NULL. */
+const struct profile *profile_named(const char *name);
+
+/* What a file or another process needs for ${value} of any key: the spelling of the profile with
+ * that name, or else ${value} itself. */
+const char *profile_text(const char *value);
 
 /* Rewrite the valid profile ${text} with its lengths multiplied by ${scale}, which is at most 1,
  * and with each rate except 0 raised to at least ${least_rate}. */

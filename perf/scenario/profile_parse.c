@@ -23,8 +23,8 @@ enum { DEPTH_MAX = 4, WORD_BYTES = 64, STEP_LEAST_NS = 1000 };
 struct parser {
 	const char *at;
 	struct profile *profile;
-	char *canonical;
-	bool too_long; /* for canonical */
+	char *canonical; /* PROFILE_TEXT_BYTES */
+	size_t length;   /* that canonical needs */
 	char *error;
 	double scale;
 	int digits; /* significant ones of a scaled length; 0: lengths are not scaled */
@@ -38,9 +38,9 @@ struct parser {
 
 static void emit(struct parser *parser, const char *text)
 {
-	size_t used = strlen(parser->canonical);
-	parser->too_long |= used + strlen(text) >= KEYS_TEXT_BYTES;
-	sentence(parser->canonical + used, KEYS_TEXT_BYTES - used, "%s", text);
+	if (parser->length + strlen(text) < PROFILE_TEXT_BYTES)
+		memcpy(parser->canonical + parser->length, text, strlen(text) + 1);
+	parser->length += strlen(text);
 }
 
 /* Whether ${word}, a keyword or a parenthesis, is at ${at} as a whole word. */
@@ -227,7 +227,6 @@ static int parse(struct parser *parser)
 {
 	struct profile *profile = parser->profile;
 	*profile = (struct profile){ .count = 0 };
-	parser->canonical[0] = '\0';
 	if (strcmp(parser->at, PROFILE_NONE) == 0) {
 		emit(parser, PROFILE_NONE);
 		return 0;
@@ -241,19 +240,34 @@ static int parse(struct parser *parser)
 	if (profile_extremes(profile, INT64_MAX).high_per_s == 0)
 		return sentence(parser->error, KEYS_TEXT_BYTES,
 		                "every rate is 0, so no operation would arrive");
-	if (parser->too_long)
+	if (parser->length >= PROFILE_TEXT_BYTES)
 		return sentence(
 		    parser->error, KEYS_TEXT_BYTES,
 		    "it is longer than %d bytes; write repeated steps as N times (STEPS)",
-		    KEYS_TEXT_BYTES - 1);
+		    PROFILE_TEXT_BYTES - 1);
+	return 0;
+}
+
+/* Parse, and put the standard spelling or the name in ${value}. */
+static int parse_value(struct parser parser, char value[KEYS_TEXT_BYTES])
+{
+	char canonical[PROFILE_TEXT_BYTES];
+	parser.canonical = canonical;
+	if (parse(&parser) != 0)
+		return EINVAL;
+	if (parser.length < KEYS_TEXT_BYTES)
+		memcpy(value, canonical, parser.length + 1);
+	else if (profile_name(canonical, parser.profile, value) != 0)
+		return sentence(parser.error, KEYS_TEXT_BYTES, "out of memory");
 	return 0;
 }
 
 int profile_parse(const char *text, struct profile *profile, char canonical[KEYS_TEXT_BYTES],
                   char error[KEYS_TEXT_BYTES])
 {
-	return parse(&(struct parser){
-	    .at = text, .profile = profile, .canonical = canonical, .error = error });
+	return parse_value(
+	    (struct parser){ .at = profile_text(text), .profile = profile, .error = error },
+	    canonical);
 }
 
 void profile_shorten(char text[KEYS_TEXT_BYTES], double scale, int64_t least_rate)
@@ -261,16 +275,17 @@ void profile_shorten(char text[KEYS_TEXT_BYTES], double scale, int64_t least_rat
 	struct profile profile;
 	char shorter[KEYS_TEXT_BYTES];
 	char error[KEYS_TEXT_BYTES];
-	/* Fewer digits if the text would not fit. */
+	/* Fewer digits keep a short profile short, as in released point_ids. */
 	for (int digits = 3; digits > 0; digits--) {
-		struct parser parser = { .at = text,
+		struct parser parser = { .at = profile_text(text),
 			                 .profile = &profile,
-			                 .canonical = shorter,
 			                 .error = error,
 			                 .scale = scale,
 			                 .digits = digits,
 			                 .least_rate = least_rate };
-		if (parse(&parser) == 0) {
+		if (parse_value(parser, shorter) == 0 &&
+		    (digits == 1 || profile_text(text) != text ||
+		     profile_text(shorter) == shorter)) {
 			sentence(text, KEYS_TEXT_BYTES, "%s", shorter);
 			return;
 		}

@@ -8,6 +8,7 @@
 #include "perf/base/list.h"
 #include "range.h"
 #include "monitor/base/sentence.h"
+#include "profile.h"
 
 static bool is_blank(char c)
 {
@@ -155,7 +156,8 @@ void skip_print(const struct skip *skip, FILE *out)
 	for (size_t i = 0; i < skip->count; i++) {
 		char text[KEYS_TEXT_BYTES];
 		keys_print(skip->conditions[i].key, &skip->conditions[i].value, text);
-		fprintf(out, "%s%s=%s", i > 0 ? " " : "", skip->conditions[i].key->name, text);
+		fprintf(out, "%s%s=%s", i > 0 ? " " : "", skip->conditions[i].key->name,
+		        profile_text(text));
 	}
 }
 

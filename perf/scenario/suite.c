@@ -70,7 +70,8 @@ int suite_override(struct suite *suite, const char *assignment, char error[SUITE
 	else
 		failure = override(suite, key, assignment + name_bytes + 1, wrong);
 	if (failure != 0)
-		snprintf(error, SUITE_ERROR_BYTES, "--set %s: %s", assignment, wrong);
+		snprintf(error, SUITE_ERROR_BYTES, "--set %.256s%s: %s", assignment,
+		         strlen(assignment) > 256 ? "..." : "", wrong);
 	return failure;
 }
 

@@ -61,6 +61,8 @@ int main(void)
 {
 	static struct simulator_job job;
 	static struct run_result result;
+	struct profile profile;
+	char ignored[KEYS_TEXT_BYTES];
 	if (!simulator_transfer(STDIN_FILENO, SIMULATOR_RECEIVE, &job.layout, sizeof(job.layout)) ||
 	    job.layout != SIMULATOR_LAYOUT ||
 	    !simulator_transfer(STDIN_FILENO, SIMULATOR_RECEIVE, &job.seed,
@@ -75,6 +77,8 @@ int main(void)
 	clearenv();
 	/* Stacks and logs are sparse, and huge pages would fill their gaps. */
 	prctl(PR_SET_THP_DISABLE, 1UL, 0UL, 0UL, 0UL);
+	if (profile_parse(job.profile, &profile, job.factors.rate_profile, ignored) != 0)
+		return EXIT_FAILURE;
 	simulate(&job, &result);
 	report_progress(NULL, &(struct run_view){ .round = "" });
 	/* Exiting frees the simulation. */

@@ -10,6 +10,7 @@
 #include "joined_internal.h"
 #include "window_shared.h"
 #include "monitor/base/sentence.h"
+#include "perf/scenario/profile.h"
 
 /* Released workers refuse keys that they do not know, so newer keys are sent only if they are
  * used. A worker has its own endpoint, and need not learn where the harness keeps its keys. */
@@ -39,7 +40,7 @@ static char *write_task(const struct run *run)
 		keys_print(&keys[i], &value, printed);
 		if (is_sent(&keys[i], printed) &&
 		    keys_read(&keys[i], printed, &value, ignored) == 0)
-			fprintf(out, "%s = %s\n", keys[i].name, printed);
+			fprintf(out, "%s = %s\n", keys[i].name, profile_text(printed));
 	}
 	bool good = !ferror(out);
 	if (fclose(out) == 0 && good)

@@ -10,6 +10,7 @@ from checking import execute, folder, in_folder
 from runner import main
 
 SIMULATED = "clock = virtual; mode = open; storage = server; "
+WEEK = [f"{hour % 24}.125/h to {hour % 7}.875/h over 1 h" for hour in range(168)]
 
 
 def tool(verb, keys, *options, code=0):
@@ -51,6 +52,27 @@ def test_a_lease_that_is_costly_or_replaced_is_reported():
     assert "Raise `lease`" in tool("plan", SIMULATED + "duration = 24 h; rate = 1/h; consumers = 64").stderr
     assert "lease = 5 s is ignored" in tool("plan", SIMULATED + "duration = 25 h; lease = 5 s").stderr
     assert planned(SIMULATED + "duration = 24 h")[0]["lease"] == "5 s"
+
+
+def test_a_week_of_hourly_rates_may_be_written_on_one_line_or_on_many():
+    keys, text = SIMULATED + "duration = 7 d; ", " then ".join(WEEK)
+    row, = planned(keys + "rate_profile = " + text)
+    assert row["rate_profile"].count("then") == 167 and len(text) > 4096
+    for joint in "\n\tthen ", " then\t# a=b: c\n\n":
+        assert planned(keys + "rate_profile = " + joint.join(WEEK)) == [row]
+    assert planned(keys, "--set", "rate_profile=" + text) == [row]
+    assert planned(keys + "rate_profile = " + text.replace("23.125/h to 6", "23.125/h to 5"))[0]["point_id"] != row["point_id"]
+    assert planned(keys + "rate_profile = " + text, "--set", "quick=yes")[0]["rate_profile"].count("over 5950 us") == 168
+    assert "after 168 valid steps: expected a rate" in tool("plan", keys, "--set", f"rate_profile={text} then x", code=2).stderr
+
+
+def test_long_profiles_are_stored_whole_and_shown_by_name():
+    profiles = [" then ".join(f"{hour // 24 + extra}/h for 1 h" for hour in range(168)) for extra in (1, 2)]
+    shown = tool("run", SIMULATED + "duration = 7 d; rate_profile = " + ", ".join(profiles), "--no-plots").stdout
+    rows = read()
+    assert [(row["items"], row["rate_profile"].count("then")) for row in rows] == [("672", 167), ("840", 167)], rows
+    assert "168 steps up to 7/h" in shown and "168 steps up to 8/h" in shown and " then " not in shown, shown
+    assert execute("run", "--resume", "results/latest", "--no-plots").returncode == 0 and read() == rows
 
 
 if __name__ == "__main__":

@@ -62,7 +62,7 @@ def test_other_clocks_and_hosts_distort_nothing():
 
 
 def test_samples_and_rate_profiles_reach_remote_workers():
-    profile = SHORT + "mode = open\nrate_profile = 0/s for 100 ms then 200/s\nmax_lag = 10 s\n"
+    profile = SHORT + "mode = open\nrate_profile = " + "0/s for 500 us then " * 200 + "200/s\nmax_lag = 10 s\n"
     for keys in (profile, "items = 20\nwarmup = 3\n"):
         with Harness(keys + "samples = all\n", "--no-plots") as harness:
             row, = finish(harness, join_all(harness.program.endpoint(), 1))
