@@ -250,13 +250,15 @@ static void print_group(const struct expect_group *group, int width, FILE *out)
 {
 	char name[EXPECT_PRINT_BYTES];
 	char worst[COLUMNS_CELL_BYTES];
+	const bool passed = group->passed == group->count;
 	expect_name(group->verdicts->expectation, name);
 	expect_table_name(group->worst, worst, sizeof(worst));
-	fprintf(out, "%s  %-*s  %s", group->passed == group->count ? "PASS" : "FAIL", width, name,
+	fprintf(out, "%s  %-*s  %s", passed ? "PASS" : "FAIL", width, name,
 	        group->verdicts->point->scenario->name);
 	if (!is_skipped(group))
-		fprintf(out, ": %zu of %zu point%s, worst %s", group->passed, group->count,
-		        sentence_s(group->count), worst);
+		fprintf(out, ": %zu of %zu point%s%s, worst %s",
+		        passed ? group->count : group->count - group->passed, group->count,
+		        sentence_s(group->count), passed ? "" : " failed", worst);
 	fputc('\n', out);
 	if (group->waived > 0)
 		fprintf(out,
@@ -270,8 +272,12 @@ static void print_group(const struct expect_group *group, int width, FILE *out)
 			continue;
 		expect_table_name(verdict, worst, sizeof(worst));
 		matrix_title(verdict->point, title);
-		fprintf(out, "      %zu/%zu run%s, worst %-8s  %s\n", verdict->met, verdict->runs,
-		        sentence_s(verdict->runs), worst, title);
+		if (verdict->runs == 0)
+			fprintf(out, "      %s  %s\n", worst, title);
+		else
+			fprintf(out, "      missed in %zu/%zu run%s, worst %-8s  %s\n",
+			        verdict->runs - verdict->met, verdict->runs,
+			        sentence_s(verdict->runs), worst, title);
 	}
 }
 

@@ -321,7 +321,7 @@ static void expectations_end_in_pass_or_fail(void **state)
 	set_up(&fixture, EXPECTING "1000000000000\n[scenario b]\n");
 	assert_int_equal(run_scenario(&fixture, NULL, NULL), 3);
 	assert_contains(fixture.process.out,
-	                "FAIL  ops_per_second >= 1000000000000  a: 0 of 2 points, worst ");
+	                "FAIL  ops_per_second >= 1000000000000  a: 2 of 2 points failed, worst ");
 	assert_contains(fixture.process.out, "expectations: 1 passed, 1 failed\n");
 	/* a chart finds the bound here */
 	char *resolved =

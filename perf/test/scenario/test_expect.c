@@ -221,8 +221,9 @@ static void the_worst_is_told(void **state)
 	assert_judged("ops_per_second <= 1000", rows, 0, "2 of 2 points, worst 700/s\n");
 	assert_judged("ops_per_second < 1000", rows, 0, "2 of 2 points, worst 700/s\n");
 	assert_judged("ops_per_second > 100", rows, 0, "2 of 2 points, worst 500/s\n");
-	assert_judged("ops_per_second != 650", rows, 1, "1 of 2 points, worst 650/s\n");
-	assert_judged("ops_per_second <= 620", rows, 1, "      0/2 runs, worst 700/s ");
+	assert_judged("ops_per_second != 650", rows, 1, "1 of 2 points failed, worst 650/s\n");
+	assert_judged("ops_per_second <= 620", rows, 1, "      missed in 2/2 runs, worst 700/s ");
+	assert_judged("ops_per_second <= 100", rows, 2, "2 of 2 points failed, worst 700/s\n");
 	assert_judged("status", rows, 0, "2 of 2 points, worst ok\n");
 	rows = ROWS("1,1,ok,15994.9,b", "2,1,ok,9999.4,b");
 	assert_judged("ops_per_second >= 9000", rows, 0, "2 of 2 points, worst 9999/s\n");
@@ -235,12 +236,13 @@ static void every_run_of_a_point_must_meet_it(void **state)
 	assert_failed(ROWS("1,1,ok,500,b", "2,1,ok,700,b", "1,2,ok,501,b", "2,2,ok,800,b"), 0,
 	              "PASS  ops_per_second >= 500  a: 2 of 2 points, worst 500/s\n"
 	              "expectations: 1 passed, 0 failed\n");
-	assert_failed(ROWS("1,1,ok,499,b", "2,1,ok,700,b", "1,2,ok,501,b", "2,2,ok,800,b"), 1,
-	              "FAIL  ops_per_second >= 500  a: 1 of 2 points, worst 499/s\n"
-	              "      1/2 runs, worst 499/s     a p=1 c=1 items=100 cap=10 monitor\n"
-	              "expectations: 0 passed, 1 failed\n");
+	assert_failed(
+	    ROWS("1,1,ok,499,b", "2,1,ok,700,b", "1,2,ok,501,b", "2,2,ok,800,b"), 1,
+	    "FAIL  ops_per_second >= 500  a: 1 of 2 points failed, worst 499/s\n"
+	    "      missed in 1/2 runs, worst 499/s     a p=1 c=1 items=100 cap=10 monitor\n"
+	    "expectations: 0 passed, 1 failed\n");
 	assert_failed(ROWS("1,1,ok,600,b", "2,1,ok,700,b", "1,2,ok,501,b", "2,2,ok,,b"), 1,
-	              "1/2 runs, worst no value  a p=2 c=1 items=100 cap=10 monitor\n"
+	              "missed in 1/2 runs, worst no value  a p=2 c=1 items=100 cap=10 monitor\n"
 	              "expectations: 0 passed, 1 failed\nno value: not measured; p99 needs");
 }
 
@@ -248,19 +250,19 @@ static void a_failed_run_meets_nothing(void **state)
 {
 	(void)state;
 	assert_failed(ROWS("1,1,ok,600,b", "2,1,ok,700,b", "1,2,failed,900,b", "2,2,ok,800,b"), 1,
-	              "\n      1/2 runs, worst 600/s");
+	              "\n      missed in 1/2 runs, worst 600/s");
 	/* unless it was done again; another build's run is no repetition of it */
 	assert_failed(ROWS("1,1,failed,600,b", "2,1,ok,700,b", "1,1,ok,900,b"), 0,
 	              "PASS  ops_per_second >= 500  a: 2 of 2 points");
 	assert_failed(ROWS("1,1,failed,600,b", "2,1,ok,700,b", "1,1,ok,900,c"), 1,
-	              "\n      1/2 runs, worst 600/s");
+	              "\n      missed in 1/2 runs, worst 600/s");
 }
 
 static void a_point_without_runs_has_not_passed(void **state)
 {
 	(void)state;
-	assert_failed(ROWS("1,1,ok,600,b"), 1, "\n      0/0 runs, worst no run    a p=2");
-	assert_failed(ROWS("1,1,ok,600,b", "2,1,interrupted,600,b"), 1, "0/0 runs, worst no run");
+	assert_failed(ROWS("1,1,ok,600,b"), 1, "\n      no run  a p=2");
+	assert_failed(ROWS("1,1,ok,600,b", "2,1,interrupted,600,b"), 1, "      no run  ");
 }
 
 static void without_expectations_there_is_nothing_to_print(void **state)
