@@ -56,8 +56,8 @@ int histogram_rows_add(const struct histogram_rows *rows, size_t row, struct his
 	    csv_read_number(table, row, rows->high, &high, error, room) != 0 ||
 	    csv_read_number(table, row, rows->count, &count, error, room) != 0)
 		return EINVAL;
-	size_t bucket =
-	    low >= 0 && low < 0x1p42 ? histogram_bucket((int64_t)low) : HISTOGRAM_BUCKETS;
+	size_t bucket = low >= 0 && low < ldexp(1, HISTOGRAM_BITS) ? histogram_bucket((int64_t)low)
+	                                                           : HISTOGRAM_BUCKETS;
 	if (bucket == HISTOGRAM_BUCKETS || low != (double)histogram_low_ns(bucket) ||
 	    high != (double)histogram_high_ns(bucket) ||
 	    !(count >= 1 && count < 0x1p53 && count == floor(count)))

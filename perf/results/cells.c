@@ -295,7 +295,7 @@ void cells_avg_latency(const struct column *column, const struct row *row, char 
 		const struct histogram *own = &row->result->latency[operation][OPERATION_SERVICE];
 		if (operation == OPERATION_EXIT || (operation == OPERATION_WAKE && broadcasts))
 			continue;
-		sum += (double)own->sum;
+		sum += own->sum;
 		count += (double)own->count;
 	}
 	if (measured(row) && count > 0)

@@ -135,7 +135,8 @@ static const struct column columns[] = {
 	{ "get_max_ns", COLUMN_INTEGER, "ns", "maximum get latency (exact)",
 	  GET(CELLS_LATENCY_MAX) },
 	{ "histogram_overflow", COLUMN_INTEGER, "",
-	  "number of operations that took longer than 73 minutes, the upper limit of the histogram",
+	  "number of operations beyond the upper limit of the histogram: 104 days, or 73 minutes "
+	  "up to schema 10",
 	  .print = cells_overflow },
 	{ "server_cpu_ns", COLUMN_INTEGER, "ns",
 	  "CPU time of a spawned server in the measured phase. With fault injection, it covers the "

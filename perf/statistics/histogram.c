@@ -41,10 +41,15 @@ int64_t histogram_high_ns(size_t bucket)
 	return histogram_low_ns(bucket + 1);
 }
 
-static void add_to_sum(struct histogram *histogram, int64_t amount)
+/* The highest bit marks a sum in units of 2^32 ns. */
+uint64_t histogram_pack_sum(double sum)
 {
-	if (__builtin_add_overflow(histogram->sum, amount, &histogram->sum))
-		histogram->sum = INT64_MAX;
+	return sum < 0x1p63 ? (uint64_t)sum : UINT64_C(1) << 63 | (uint64_t)(sum / 0x1p32);
+}
+
+double histogram_unpack_sum(uint64_t packed)
+{
+	return packed >> 63 == 0 ? (double)packed : (double)(packed & INT64_MAX) * 0x1p32;
 }
 
 void histogram_add_totals(struct histogram *histogram, int64_t value_ns)
@@ -54,7 +59,7 @@ void histogram_add_totals(struct histogram *histogram, int64_t value_ns)
 		return;
 	}
 	histogram->count++;
-	add_to_sum(histogram, value_ns);
+	histogram->sum += (double)value_ns;
 	if (value_ns < histogram->minimum)
 		histogram->minimum = value_ns;
 	if (value_ns > histogram->maximum)
@@ -77,7 +82,7 @@ void histogram_merge(struct histogram *histogram, const struct histogram *other)
 	histogram->count += other->count;
 	histogram->overflow += other->overflow;
 	histogram->negative += other->negative;
-	add_to_sum(histogram, other->sum);
+	histogram->sum += other->sum;
 	if (other->minimum < histogram->minimum)
 		histogram->minimum = other->minimum;
 	if (other->maximum > histogram->maximum)
@@ -107,5 +112,5 @@ double histogram_mean(const struct histogram *histogram)
 {
 	if (histogram->count == 0)
 		return -1.0;
-	return (double)histogram->sum / (double)histogram->count;
+	return histogram->sum / (double)histogram->count;
 }

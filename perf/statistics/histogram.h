@@ -1,7 +1,7 @@
 /*
  * histogram.h: durations counted in log-linear buckets: exact below 128 ns, above that 64 buckets
  * to each power of two, so that a bucket is at most 1/64 of its own low end wide and its middle
- * at most 0.8 % away from anything in it. From 0 up to 2^42 ns (73 minutes); beyond, and below 0,
+ * at most 0.8 % away from anything in it. From 0 up to 2^53 ns (104 days); beyond, and below 0,
  * a value is counted apart and never clamped into a bucket.
  *
  * Of a fixed size and free of pointers, so that it can lie in shared memory; adding allocates
@@ -16,7 +16,7 @@
 
 enum {
 	HISTOGRAM_HALF = 64, /* buckets to a power of two */
-	HISTOGRAM_BITS = 42, /* values are below 2^this */
+	HISTOGRAM_BITS = 53, /* values are below 2^this */
 	HISTOGRAM_BUCKETS = (HISTOGRAM_BITS - 6 + 1) * HISTOGRAM_HALF
 };
 
@@ -24,9 +24,9 @@ struct histogram {
 	uint64_t count;    /* values from 0 on, those beyond the last bucket included */
 	uint64_t overflow; /* values beyond the last bucket */
 	uint64_t negative; /* values below 0, a failure: a clock ran backwards; not in count */
-	int64_t minimum;   /* exact, of all that count counts; as maximum and sum */
+	int64_t minimum;   /* exact, of all that count counts; as maximum */
 	int64_t maximum;
-	int64_t sum; /* INT64_MAX where the true one, 292 years and more, does not fit */
+	double sum; /* exact up to 2^53; a million waits of a day would overflow an integer */
 	uint64_t buckets[HISTOGRAM_BUCKETS];
 };
 
@@ -52,6 +52,10 @@ int64_t histogram_quantile(const struct histogram *histogram, double q);
 
 /* Mean of all counted values, exact but for rounding; -1 if there is none. */
 double histogram_mean(const struct histogram *histogram);
+
+/* A sum in the 64 bits in which remote workers send it: an integer, if that can hold it. */
+uint64_t histogram_pack_sum(double sum);
+double histogram_unpack_sum(uint64_t packed);
 
 /* The bucket of a value in range, and the values low <= v < high that it holds. */
 size_t histogram_bucket(int64_t value_ns);

@@ -25,10 +25,13 @@ size_t joined_result_write(const struct window_worker *own,
                            unsigned char bytes[JOINED_RESULT_BYTES_MAX])
 {
 	const struct histogram *latency = &own->tally.service;
-	const uint64_t fixed[FIXED] = { (uint64_t)own->cpu_ns,      latency->count,
-		                        latency->overflow,          latency->negative,
-		                        (uint64_t)latency->minimum, (uint64_t)latency->maximum,
-		                        (uint64_t)latency->sum };
+	const uint64_t fixed[FIXED] = { (uint64_t)own->cpu_ns,
+		                        latency->count,
+		                        latency->overflow,
+		                        latency->negative,
+		                        (uint64_t)latency->minimum,
+		                        (uint64_t)latency->maximum,
+		                        histogram_pack_sum(latency->sum) };
 	size_t place = 0;
 	for (; place < FIXED; place++)
 		put(bytes, place, fixed[place]);
@@ -58,7 +61,7 @@ int joined_result_read(const unsigned char *bytes, size_t size_bytes, struct win
 	latency->negative = get(bytes, 3);
 	latency->minimum = (int64_t)get(bytes, 4);
 	latency->maximum = (int64_t)get(bytes, 5);
-	latency->sum = (int64_t)get(bytes, 6);
+	latency->sum = histogram_unpack_sum(get(bytes, 6));
 	for (size_t i = FIXED; i < places; i += 2)
 		latency->buckets[get(bytes, i)] = get(bytes, i + 1);
 	return 0;

@@ -46,12 +46,18 @@ static void transfer_instant(struct codec *codec, int64_t *instant_ns)
 		*instant_ns = (int64_t)(distance + (uint64_t)codec->start_ns);
 }
 
-/* Transfer the index of a bucket; ${buckets} marks the end. Returns whether a bucket follows. */
-static bool transfer_index(struct codec *codec, uint64_t *index, uint64_t buckets)
+/* The numbers that end a list of buckets. Releases up to 0.3.0 had exactly that many buckets, so
+ * the index of a later bucket is sent increased by one. */
+enum { HISTOGRAM_END = 2368, SERIES_END = 624 };
+
+/* Transfer the index of a bucket, or ${buckets} for the end. Returns whether a bucket follows. */
+static bool transfer_index(struct codec *codec, uint64_t *index, uint64_t buckets, uint64_t end)
 {
-	transfer_count(codec, index);
-	codec->malformed = codec->malformed || *index > buckets;
-	return !codec->malformed && *index < buckets;
+	uint64_t sent = *index == buckets ? end : *index + (*index >= end);
+	transfer_count(codec, &sent);
+	*index = sent - (sent > end);
+	codec->malformed = codec->malformed || *index >= buckets;
+	return !codec->malformed && sent != end;
 }
 
 static void transfer_histogram(struct codec *codec, struct histogram *histogram)
@@ -61,11 +67,14 @@ static void transfer_histogram(struct codec *codec, struct histogram *histogram)
 	transfer_count(codec, &histogram->negative);
 	transfer_duration(codec, &histogram->minimum);
 	transfer_duration(codec, &histogram->maximum);
-	transfer_duration(codec, &histogram->sum);
+	uint64_t sum = histogram_pack_sum(histogram->sum);
+	transfer_count(codec, &sum);
+	if (codec->reading)
+		histogram->sum = histogram_unpack_sum(sum);
 	for (uint64_t i = 0;; i++) {
 		if (!codec->reading && i < HISTOGRAM_BUCKETS && histogram->buckets[i] == 0)
 			continue;
-		if (!transfer_index(codec, &i, HISTOGRAM_BUCKETS))
+		if (!transfer_index(codec, &i, HISTOGRAM_BUCKETS, HISTOGRAM_END))
 			return;
 		transfer_count(codec, &histogram->buckets[i]);
 	}
@@ -78,7 +87,7 @@ static void transfer_interval(struct codec *codec, struct series_interval *inter
 	for (uint64_t i = 0;; i++) {
 		if (!codec->reading && i < SERIES_BUCKETS && interval->buckets[i] == 0)
 			continue;
-		if (!transfer_index(codec, &i, SERIES_BUCKETS))
+		if (!transfer_index(codec, &i, SERIES_BUCKETS, SERIES_END))
 			return;
 		uint64_t count = interval->buckets[i];
 		transfer_count(codec, &count);

@@ -12,7 +12,7 @@
 struct sums {
 	uint64_t arrived;
 	uint64_t in_time;
-	int64_t busy_ns;
+	double busy_ns; /* thousands of workers for weeks would overflow an integer */
 };
 
 static void add_latencies(const struct tally *tally, enum workload_role role,
@@ -46,7 +46,7 @@ static void add_worker(const struct window_worker *own, enum workload_role role,
 	window->unfinished += (int64_t)tally->unfinished;
 	sums->arrived += tally->arrived;
 	sums->in_time += tally->open ? tally->in_time : 0;
-	sums->busy_ns += tally->busy_ns;
+	sums->busy_ns += (double)tally->busy_ns;
 }
 
 static void add_ratios(const struct window *window, const struct sums *sums,
@@ -57,7 +57,7 @@ static void add_ratios(const struct window *window, const struct sums *sums,
 		result->window.rate_achieved_ratio = (double)sums->in_time / (double)sums->arrived;
 	if (window->factors->mode == MODE_CLOSED && result->duration_ns > 0)
 		result->window.littles_law_ratio =
-		    (double)sums->busy_ns / (population * (double)result->duration_ns);
+		    sums->busy_ns / (population * (double)result->duration_ns);
 	if (window->factors->mode == MODE_CLOSED)
 		result->window.late = result->window.skipped = -1;
 }

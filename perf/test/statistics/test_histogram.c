@@ -112,14 +112,14 @@ static void buckets_tile_the_whole_range(void **state)
 		assert_true((double)(high - 1 - low) / 2 <= 0.008 * (double)low);
 	}
 	assert_int_equal(histogram_high_ns(HISTOGRAM_BUCKETS - 1), INT64_C(1) << HISTOGRAM_BITS);
-	assert_true(INT64_C(1) << HISTOGRAM_BITS > INT64_C(3600) * 1000000000);
+	assert_true(INT64_C(1) << HISTOGRAM_BITS > INT64_C(100) * 86400 * 1000000000);
 }
 
 static void out_of_range_is_counted_and_never_clamped(void **state)
 {
 	(void)state;
 	static struct histogram histogram;
-	int64_t two_hours = INT64_C(7200) * 1000000000;
+	int64_t a_year = INT64_C(365) * 86400 * 1000000000;
 	histogram_init(&histogram);
 	assert_int_equal(histogram_quantile(&histogram, 0.5), -1);
 	assert_true(histogram_mean(&histogram) < 0);
@@ -130,16 +130,29 @@ static void out_of_range_is_counted_and_never_clamped(void **state)
 	histogram_add(&histogram, 5);
 	histogram_add(&histogram, (INT64_C(1) << HISTOGRAM_BITS) - 1);
 	histogram_add(&histogram, INT64_C(1) << HISTOGRAM_BITS);
-	histogram_add(&histogram, two_hours);
+	histogram_add(&histogram, a_year);
 	assert_int_equal(histogram.count, 4);
 	assert_int_equal(histogram.overflow, 2);
 	assert_int_equal(histogram.buckets[HISTOGRAM_BUCKETS - 1], 1);
-	assert_int_equal(histogram.maximum, two_hours);
+	assert_int_equal(histogram.maximum, a_year);
 	assert_int_equal(histogram_quantile(&histogram, 0.25), 5);
 	assert_int_equal(histogram_quantile(&histogram, 0.75), -1);
-	assert_int_equal(histogram_quantile(&histogram, 1), two_hours);
-	histogram_add(&histogram, INT64_MAX);
-	assert_int_equal(histogram.sum, INT64_MAX);
+	assert_int_equal(histogram_quantile(&histogram, 1), a_year);
+}
+
+static void a_million_waits_of_a_month_keep_their_mean_and_median(void **state)
+{
+	(void)state;
+	static struct histogram histogram;
+	const int64_t month_ns = INT64_C(31) * 86400 * 1000000000;
+	histogram_init(&histogram);
+	for (int i = 0; i < 1000000; i++)
+		histogram_add(&histogram, month_ns + i);
+	assert_true(fabs(histogram_mean(&histogram) / (double)month_ns - 1) < 1e-8);
+	assert_true(labs(histogram_quantile(&histogram, 0.5) - month_ns) <= 1000000);
+	assert_true(fabs(histogram_unpack_sum(histogram_pack_sum(histogram.sum)) / histogram.sum -
+	                 1) < 1e-8);
+	assert_int_equal(histogram_pack_sum(12345), 12345);
 }
 
 /* Averaging percentiles would give 50.5 ms here. */
@@ -157,16 +170,16 @@ static void merging_is_adding(void **state)
 	for (int i = 0; i < 100; i++)
 		histogram_add(&slow, 100000000);
 	histogram_add(&slow, -1);
-	histogram_add(&slow, INT64_C(1) << 43);
+	histogram_add(&slow, INT64_C(1) << 53);
 	histogram_merge(&all, &fast);
 	histogram_merge(&all, &slow);
 	assert_int_equal(all.count, 1001);
 	assert_int_equal(all.overflow, 1);
 	assert_int_equal(all.negative, 1);
 	assert_int_equal(all.minimum, 1000000);
-	assert_int_equal(all.maximum, INT64_C(1) << 43);
+	assert_int_equal(all.maximum, INT64_C(1) << 53);
 	assert_int_equal(all.sum,
-	                 900 * INT64_C(1000000) + 100 * INT64_C(100000000) + (INT64_C(1) << 43));
+	                 900 * INT64_C(1000000) + 100 * INT64_C(100000000) + (INT64_C(1) << 53));
 	assert_true(labs(histogram_quantile(&all, 0.5) - 1000000) <= 10000);
 	assert_true(labs(histogram_quantile(&all, 0.99) - 100000000) <= 1000000);
 }
@@ -231,6 +244,7 @@ int main(void)
 		cmocka_unit_test(quantiles_are_at_most_one_percent_off),
 		cmocka_unit_test(buckets_tile_the_whole_range),
 		cmocka_unit_test(out_of_range_is_counted_and_never_clamped),
+		cmocka_unit_test(a_million_waits_of_a_month_keep_their_mean_and_median),
 		cmocka_unit_test(merging_is_adding),
 		cmocka_unit_test(merging_with_nothing_changes_nothing),
 		cmocka_unit_test(percentiles_need_ten_samples_beyond_them),

@@ -29,9 +29,15 @@ static void set_up(void)
 static void what_was_written_is_read_back(void **state)
 {
 	(void)state;
-	static const int64_t values[] = {
-		-1, 0, 1, 127, 128, 1000000, (INT64_C(1) << 42) - 1, INT64_C(1) << 42, INT64_MAX
-	};
+	static const int64_t values[] = { -1,
+		                          0,
+		                          1,
+		                          127,
+		                          128,
+		                          1000000,
+		                          (INT64_C(1) << 53) - 1,
+		                          INT64_C(1) << 53,
+		                          INT64_C(1) << 62 };
 	set_up();
 	for (size_t i = 0; i < sizeof(values) / sizeof(values[0]); i++)
 		histogram_add(&sent.tally.service, values[i]);
