@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "probes.h"
 #include "run_set.h"
 #include "perf/results/suite_file.h"
 
@@ -29,6 +30,8 @@ int run_set_plan(struct run_set *set)
 	free(path);
 	if (failure != 0 || matrix_expand(set->plan, &set->matrix, ignored) != 0)
 		return 0;
+	if (probes_add(set->matrix, &set->table) != 0)
+		return ENOMEM;
 	const size_t count = set->matrix->point_count;
 	const struct point **planned = calloc(count + 1, sizeof(struct point *));
 	if (planned == NULL)
@@ -51,15 +54,21 @@ int run_set_plan(struct run_set *set)
 	return 0;
 }
 
-/* Points that are not planned stand behind the others. */
+/* Points that are not planned stand behind the others. The probes of a search stay together, in
+ * ascending order. */
 static int compare_plans(const void *left, const void *right)
 {
 	const struct run_set_point *a = left;
 	const struct run_set_point *b = right;
-	const uintptr_t first = a->planned != NULL ? (uintptr_t)a->planned : UINTPTR_MAX;
-	const uintptr_t second = b->planned != NULL ? (uintptr_t)b->planned : UINTPTR_MAX;
+	const size_t first = a->planned != NULL ? a->planned->probe.first : SIZE_MAX;
+	const size_t second = b->planned != NULL ? b->planned->probe.first : SIZE_MAX;
 	if (first != second)
 		return first < second ? -1 : 1;
+	if (a->planned != b->planned)
+		return (a->planned->probe.rank < b->planned->probe.rank) !=
+		               a->planned->scenario->search.highest
+		           ? -1
+		           : 1;
 	return (a->first > b->first) - (a->first < b->first);
 }
 

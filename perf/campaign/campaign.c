@@ -11,6 +11,7 @@
 #include "sim/process/interrupt.h"
 #include "perf/scenario/plan.h"
 #include "perf/machine/provenance.h"
+#include "perf/show/search_table.h"
 #include "resume.h"
 #include "run_folder.h"
 #include "monitor/base/sentence.h"
@@ -101,6 +102,7 @@ static int prepare(struct campaign *campaign, char error[ERROR_BYTES])
 			                 .scenario_text = campaign->scenario_text,
 			                 .manifest = campaign->manifest,
 			                 .builds = campaign->builds,
+			                 .matrix = campaign->matrix,
 			                 .schedule = campaign->schedule };
 		failure = resume_take(&resume, &campaign->order, error);
 	}
@@ -200,15 +202,45 @@ static bool has_failed(const struct campaign *campaign)
 	return true;
 }
 
+/* When all scheduled runs are done, append the next probe of each search. Complains itself. */
+static int add_probes(struct campaign *campaign)
+{
+	struct matrix *matrix = campaign->matrix;
+	struct search_table table;
+	char error[EXPECT_TABLE_ERROR_BYTES];
+	if (schedule_next(campaign->schedule) != NULL || !search_table_applies(campaign->suite))
+		return 0;
+	int failure = search_table_read(campaign->folder, &table, error);
+	if (failure == 0)
+		sentence(error, sizeof(error), "out of memory");
+	for (size_t i = 0; i < table.count && failure == 0; i++) {
+		const struct search_answer *answer = &table.answers[i];
+		struct point *first = &matrix->points[answer->first->probe.first];
+		struct point probe;
+		first->probe.ahead = answer->probes_left;
+		if (answer->next >= 0 && matrix_probe(first, answer->next, &probe))
+			failure = matrix_add_probe(matrix, &probe);
+	}
+	if (failure == 0)
+		failure = schedule_grow(campaign->schedule);
+	if (failure != 0)
+		campaign_complain(error);
+	search_table_free(&table);
+	return failure;
+}
+
 static int do_trials(struct campaign *campaign)
 {
 	struct trial *trial;
-	int failure = 0;
+	int failure = add_probes(campaign);
 	campaign->began_ns = dmonitor_clock_now_ns();
 	while (failure == 0 && interrupt_pending() == 0 &&
 	       (trial = schedule_next(campaign->schedule)) != NULL && !has_failed(campaign) &&
-	       !is_over(campaign))
+	       !is_over(campaign)) {
 		failure = campaign_trial(campaign, trial);
+		if (failure == 0)
+			failure = add_probes(campaign);
+	}
 	return failure;
 }
 
@@ -222,6 +254,8 @@ static void print_plan(const struct campaign *campaign)
 	       matrix->point_count, sentence_s(matrix->point_count), left, sentence_s(left));
 	if (campaign->options->resume != NULL)
 		printf(", %zu done", schedule_count(schedule, TRIAL_GOOD));
+	if (matrix_runs_ahead(matrix) > 0)
+		printf(", and up to %zu for further probes", matrix_runs_ahead(matrix));
 	fputs("\n", stdout);
 	for (size_t i = 0; i < schedule->trial_count; i++) {
 		const struct trial *trial = &schedule->trials[i];
@@ -262,7 +296,7 @@ static int carry_out(struct campaign *campaign)
 	return exit_code(campaign, failure != 0 ? failure : manifest_failure);
 }
 
-int campaign_run(const struct suite *suite, const struct matrix *matrix,
+int campaign_run(const struct suite *suite, struct matrix *matrix,
                  const struct campaign_options *options)
 {
 	struct campaign campaign = { .suite = suite,

@@ -38,7 +38,7 @@ int campaign_check(const struct suite *suite, const struct matrix *matrix,
 
 /* Run ${matrix} of ${suite}. Says what goes on on stderr, and at the end shows the table, and where
  * all is, on stdout. Returns the exit code. */
-int campaign_run(const struct suite *suite, const struct matrix *matrix,
+int campaign_run(const struct suite *suite, struct matrix *matrix,
                  const struct campaign_options *options);
 
 #endif

@@ -4,6 +4,7 @@
 #include "perf/run/simulator.h"
 #include "perf/scenario/obstacle.h"
 #include "perf/scenario/plan.h"
+#include "perf/show/search_table.h"
 #include "schedule.h"
 #include "monitor/base/sentence.h"
 
@@ -23,6 +24,11 @@ static int check_baseline(const struct suite *suite, const struct matrix *matrix
 	bool joined = false;
 	for (size_t i = 0; i < matrix->point_count; i++)
 		joined |= matrix->points[i].factors.workers == WORKERS_JOINED;
+	if (options->baseline != NULL && search_table_applies(suite))
+		return sentence(error, SUITE_ERROR_BYTES,
+		                "%s: --baseline-build cannot be used with search; run each build "
+		                "separately, and compare the two directories",
+		                suite->file);
 	if (options->baseline == NULL || (!joined && options->invitation.bind == NULL))
 		return 0;
 	return sentence(error, SUITE_ERROR_BYTES, "%s: --baseline-build cannot be used with %s",

@@ -13,6 +13,7 @@
 #include "perf/show/expect_table.h"
 #include "monitor/base/sentence.h"
 #include "perf/show/html_report.h"
+#include "perf/show/search_text.h"
 #include "perf/show/show.h"
 #include "perf/compare/summary.h"
 
@@ -59,14 +60,15 @@ static void tell_missed(const struct campaign *campaign, size_t index)
 
 static void tell_left(const struct campaign *campaign)
 {
-	size_t left = schedule_count(campaign->schedule, TRIAL_TO_DO);
+	const size_t ahead = matrix_runs_ahead(campaign->matrix);
+	size_t left = schedule_count(campaign->schedule, TRIAL_TO_DO) + ahead;
 	size_t bad = schedule_count(campaign->schedule, TRIAL_BAD);
 	if (left + bad == 0)
 		return;
 	fputs("performance_test: ", stderr);
 	if (left > 0)
-		fprintf(stderr, "%zu run%s %s left", left, sentence_s(left),
-		        left == 1 ? "is" : "are");
+		fprintf(stderr, "%s%zu run%s %s left", ahead > 0 ? "up to " : "", left,
+		        sentence_s(left), left == 1 ? "is" : "are");
 	if (bad > 0)
 		fprintf(stderr, "%s%zu run%s failed", left > 0 ? ", " : "", bad, sentence_s(bad));
 	fputs("; to resume: ", stderr);
@@ -87,6 +89,19 @@ static void judge(struct campaign *campaign, FILE *out)
 		campaign->unmet = true;
 	}
 	expect_table_free(&table);
+}
+
+/* Write search.csv. A search without a passing point counts as an unmet expectation. */
+static void conclude_searches(struct campaign *campaign)
+{
+	char error[EXPECT_TABLE_ERROR_BYTES];
+	size_t unmet = 0;
+	if (search_table_applies(campaign->suite) &&
+	    search_text_write(campaign->folder, &unmet, error) != 0) {
+		campaign_complain(error);
+		unmet = 1;
+	}
+	campaign->unmet |= unmet > 0;
 }
 
 static void summarise(const struct campaign *campaign)
@@ -153,6 +168,7 @@ void campaign_present(struct campaign *campaign)
 	if (closing == NULL)
 		show_table(campaign->folder, stdout, stderr);
 	judge(campaign, closing != NULL ? closing->verdicts.stream : stdout);
+	conclude_searches(campaign);
 	compare_builds(campaign); /* before its chart is drawn */
 	fflush(stdout);
 	write_files(campaign, closing != NULL ? closing->paths.stream : stdout);

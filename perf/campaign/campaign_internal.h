@@ -18,7 +18,7 @@ enum { CAMPAIGN_PATH_BYTES = 4096 };
 
 struct campaign {
 	const struct suite *suite;
-	const struct matrix *matrix;
+	struct matrix *matrix; /* searches append their probes */
 	const struct campaign_options *options;
 	char *scenario_text; /* resolved */
 	char *folder;

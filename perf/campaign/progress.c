@@ -62,6 +62,7 @@ int progress_init(struct progress *progress, const struct schedule *schedule,
 	*progress = (struct progress){ .out = out, .mode = mode, .schedule = schedule };
 	progress->redraws = mode == PROGRESS_ALWAYS || (mode == PROGRESS_AUTO && can_redraw(out));
 	/* one more, as calloc(3) may return NULL for none */
+	progress->point_count = matrix->point_count;
 	progress->spent_ns = calloc(matrix->point_count + 1, sizeof(*progress->spent_ns));
 	progress->ended = calloc(matrix->point_count + 1, sizeof(*progress->ended));
 	if (progress->spent_ns != NULL && progress->ended != NULL)
@@ -82,13 +83,19 @@ static const struct planned_run *run_of(const struct progress *progress, const s
 	return &progress->schedule->matrix->runs[trial->run];
 }
 
+/* The point under which the time of ${trial} is counted: for a probe, the first of its search. */
+static size_t account_of(const struct progress *progress, const struct trial *trial)
+{
+	return progress->schedule->matrix->points[run_of(progress, trial)->point].probe.first;
+}
+
 /* How much longer runs have taken than they were planned to. */
 static double slowness(const struct progress *progress)
 {
 	const struct matrix *matrix = progress->schedule->matrix;
 	double spent_ns = 0;
 	double planned_ns = 0;
-	for (size_t i = 0; i < matrix->point_count; i++) {
+	for (size_t i = 0; i < progress->point_count; i++) {
 		spent_ns += (double)progress->spent_ns[i];
 		planned_ns +=
 		    (double)progress->ended[i] * (double)plan_run_ns(&matrix->points[i].factors);
@@ -100,12 +107,12 @@ int64_t progress_left_ns(const struct progress *progress, int64_t now_ns)
 {
 	const struct schedule *schedule = progress->schedule;
 	double slow = slowness(progress);
-	int64_t left_ns = 0;
+	int64_t left_ns = (int64_t)(slow * (double)plan_ahead_ns(schedule->matrix));
 	for (size_t i = 0; i < schedule->trial_count; i++) {
 		const struct trial *trial = &schedule->trials[i];
 		if (trial->state != TRIAL_TO_DO)
 			continue;
-		size_t point = run_of(progress, trial)->point;
+		size_t point = account_of(progress, trial);
 		const struct factors *factors = &schedule->matrix->points[point].factors;
 		left_ns += progress->ended[point] > 0
 		               ? progress->spent_ns[point] / progress->ended[point]
@@ -119,7 +126,8 @@ int64_t progress_left_ns(const struct progress *progress, int64_t now_ns)
 
 static size_t count_runs(const struct progress *progress)
 {
-	return progress->schedule->trial_count - schedule_count(progress->schedule, TRIAL_SPARED);
+	return progress->schedule->trial_count - schedule_count(progress->schedule, TRIAL_SPARED) +
+	       matrix_runs_ahead(progress->schedule->matrix);
 }
 
 /* "[ 3/18] pairs p=4 c=4 items=100 cap=10 monitor rep 2/3" */
@@ -275,7 +283,8 @@ static void print_end(const struct progress *progress, const struct run_result *
 	}
 	if (result->status != RUN_OK && result->status != RUN_INTERRUPTED)
 		add(&line, ": %s", result->reason);
-	else if (quality_is_suspect(&result->quality))
+	else if (quality_is_suspect(&result->quality) &&
+	         progress->schedule->matrix->points[point].scenario->search.key == NULL)
 		add(&line, "  suspect: %s", result->quality.reasons);
 	fprintf(progress->out, "%s\n", line.text);
 }
@@ -298,7 +307,7 @@ static void print_step(struct progress *progress, int64_t now_ns)
 
 void progress_end(struct progress *progress, const struct run_result *result)
 {
-	size_t point = run_of(progress, progress->trial)->point;
+	size_t point = account_of(progress, progress->trial);
 	progress->spent_ns[point] += dmonitor_clock_now_ns() - progress->began_ns;
 	progress->ended[point]++;
 	if (progress->redraws)

@@ -39,6 +39,7 @@ struct progress {
 	int64_t round_seen_ns; /* the same instant in real time, also in a simulated run */
 	int64_t *spent_ns;     /* by point: all its ended runs */
 	int64_t *ended;        /* by point: how many those are */
+	size_t point_count;    /* in these two arrays; a search appends more to the matrix */
 };
 
 /* Begin to show the trials of ${schedule}, which must outlive ${progress}, on ${out}. ENOMEM. */

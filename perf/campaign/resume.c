@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "monitor/base/files.h"
+#include "perf/analysis/probes.h"
 #include "perf/results/csv_read.h"
 #include "perf/scenario/ini.h"
 #include "perf/results/report.h"
@@ -213,6 +214,10 @@ int resume_take(const struct resume *resume, int64_t *last_order, char error[RES
 		failure = check_origin(resume, &table, row, error);
 	if (failure == 0)
 		failure = check_scenario(resume, error);
+	if (failure == 0)
+		failure = probes_add(resume->matrix, &table);
+	if (failure == 0)
+		failure = schedule_grow(resume->schedule);
 	for (size_t row = 0; row < table.rows && failure == 0; row++)
 		failure = take_row(resume, &table, row, last_order, error);
 	csv_read_free(&table);

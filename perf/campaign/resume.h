@@ -19,6 +19,7 @@ struct resume {
 	const char *scenario_text;       /* resolved */
 	const struct manifest *manifest; /* tells what a difference comes from */
 	const struct provenance *builds; /* one for each build of the schedule */
+	struct matrix *matrix;           /* of the schedule; gains the probes that the folder has */
 	struct schedule *schedule;
 };
 

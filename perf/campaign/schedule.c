@@ -28,7 +28,8 @@ static size_t point_of(const struct schedule *schedule, const struct trial *tria
 static void plan_trials(struct schedule *schedule)
 {
 	const struct matrix *matrix = schedule->matrix;
-	for (size_t run = 0; run < matrix->run_count; run++) {
+	for (size_t run = schedule->trial_count / schedule->builds; run < matrix->run_count;
+	     run++) {
 		bool own_last = matrix->runs[run].repetition % 2 == 1;
 		for (size_t i = 0; i < schedule->builds; i++) {
 			size_t build = own_last ? schedule->builds - 1 - i : i;
@@ -49,25 +50,41 @@ static void share_room(struct schedule *schedule)
 	}
 }
 
+int schedule_grow(struct schedule *schedule)
+{
+	/* one more of each, as realloc(3) may return NULL for none */
+	const size_t trial_count = schedule->matrix->run_count * schedule->builds + 1;
+	const size_t tally_count = schedule->matrix->point_count * schedule->builds + 1;
+	struct trial *trials = reallocarray(schedule->trials, trial_count, sizeof(*trials));
+	if (trials == NULL)
+		return ENOMEM;
+	schedule->trials = trials;
+	struct tally *tallies = reallocarray(schedule->tallies, tally_count, sizeof(*tallies));
+	if (tallies == NULL)
+		return ENOMEM;
+	schedule->tallies = tallies;
+	while (schedule->tally_count < tally_count)
+		tallies[schedule->tally_count++] = (struct tally){ .good = 0 };
+	double *room = reallocarray(schedule->throughputs, trial_count, sizeof(*room));
+	if (room == NULL)
+		return ENOMEM;
+	schedule->throughputs = room;
+	plan_trials(schedule);
+	share_room(schedule);
+	return 0;
+}
+
 int schedule_new(const struct matrix *matrix, size_t builds, struct schedule **schedule)
 {
-	/* one more of each, as calloc(3) may return NULL for none */
-	size_t trials = matrix->run_count * builds + 1;
-	size_t tallies = matrix->point_count * builds + 1;
 	struct schedule *made = calloc(1, sizeof(*made));
 	if (made == NULL)
 		return ENOMEM;
 	made->matrix = matrix;
 	made->builds = builds;
-	made->trials = calloc(trials, sizeof(*made->trials));
-	made->tallies = calloc(tallies, sizeof(*made->tallies));
-	made->throughputs = calloc(trials, sizeof(*made->throughputs));
-	if (made->trials == NULL || made->tallies == NULL || made->throughputs == NULL) {
+	if (schedule_grow(made) != 0) {
 		schedule_free(&made);
 		return ENOMEM;
 	}
-	plan_trials(made);
-	share_room(made);
 	*schedule = made;
 	return 0;
 }

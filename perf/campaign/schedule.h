@@ -43,7 +43,8 @@ struct schedule {
 	struct trial *trials; /* in the order in which they are to be done */
 	size_t trial_count;
 	struct tally *tallies; /* by point and build */
-	double *throughputs;   /* room for those of all tallies */
+	size_t tally_count;
+	double *throughputs; /* room for those of all tallies */
 };
 
 /* How well the median throughput of a point is known: by the build that knows it worst. */
@@ -63,6 +64,9 @@ struct precision {
  * Errors   ENOMEM
  */
 int schedule_new(const struct matrix *matrix, size_t builds, struct schedule **schedule);
+
+/* Plan the runs that were appended to the matrix. This may move the trials. ENOMEM. */
+int schedule_grow(struct schedule *schedule);
 
 /* The first trial that is to be done, or NULL. */
 struct trial *schedule_next(const struct schedule *schedule);

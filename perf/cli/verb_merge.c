@@ -9,6 +9,7 @@
 #include "perf/base/exit_code.h"
 #include "perf/campaign/merge.h"
 #include "perf/results/report.h"
+#include "perf/show/search_text.h"
 #include "perf/show/show.h"
 #include "perf/compare/summary.h"
 
@@ -16,7 +17,11 @@ static void present(const char *folder, bool plots)
 {
 	char error[RUN_SET_ERROR_BYTES];
 	char *charts = NULL;
-	if (summary_write(folder, error) != 0)
+	size_t unmet;
+	int failure = summary_write(folder, error);
+	if (failure == 0 && search_text_write(folder, &unmet, error) == ENOSPC)
+		failure = ENOSPC;
+	if (failure != 0)
 		fprintf(stderr, "performance_test merge: %s\n", error);
 	show_table(folder, stdout, stderr);
 	printf("\nresults  %s/" REPORT_RESULTS_NAME "\n", folder);

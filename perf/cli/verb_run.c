@@ -143,7 +143,8 @@ const struct option_row verb_run_options[] = {
 	      "\nExit status: 0 all runs succeeded and met their expectations; 1 a run failed,\n"
 	      "nothing was measured, or there were too few runs to compare with the baseline;\n"
 	      "2 invalid command line or scenario, and nothing was run;\n"
-	      "3 an expectation was not met, or a result regressed from the baseline;\n"
+	      "3 an expectation was not met, a search found no passing value, or a result\n"
+	      "regressed from the baseline;\n"
 	      "130 or 143 interrupted by SIGINT or SIGTERM. The first signal keeps the results\n"
 	      "so far, and --resume continues the suite; a second one exits immediately.\n" },
 	{ .help = NULL },

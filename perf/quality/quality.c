@@ -86,10 +86,10 @@ static void judge_load(const struct quality_facts *facts, struct quality *qualit
 }
 
 /* Random arrivals move the backlog by about the square root of their number. */
-static bool is_significant(const struct quality_items *items, double growth, double share)
+bool quality_is_growth(double growth, double arrived, double share)
 {
-	return growth > QUALITY_GROWTH_ITEMS_MAX && growth > sqrt(items->arrived) &&
-	       growth > share * items->arrived;
+	return growth > QUALITY_GROWTH_ITEMS_MAX && growth > sqrt(arrived) &&
+	       growth > share * arrived;
 }
 
 /* A backlog that also falls is a burst that drains, unless each burst leaves more behind. */
@@ -99,8 +99,9 @@ static bool backlog_grows(const struct quality_items *items)
 	const double in_one_half = fmin(items->middle - items->first, items->last - items->middle);
 	const double share =
 	    in_one_half > growth / 4 ? QUALITY_STEADY_GROWTH_MAX : QUALITY_GROWTH_MAX;
-	return (is_significant(items, growth, share) && growth > 2 * items->fall) ||
-	       (growth > 0 && is_significant(items, items->low_rise, QUALITY_STEADY_GROWTH_MAX));
+	return (quality_is_growth(growth, items->arrived, share) && growth > 2 * items->fall) ||
+	       (growth > 0 &&
+	        quality_is_growth(items->low_rise, items->arrived, QUALITY_STEADY_GROWTH_MAX));
 }
 
 static void judge_littles_law(const struct quality_items *items, struct quality *quality)
@@ -131,15 +132,15 @@ static void judge_items(const struct quality_items *items, struct quality *quali
 	const double imbalance =
 	    items->open ? items->gets - items->puts : fabs(items->puts - items->gets);
 	if (backlog_grows(items))
-		quality_suspect(quality,
-		                "backlog: grew by %.0f items, because %.0f items/s "
-		                "arrived and %.0f items/s were delivered (%s)",
-		                items->last - items->first, items->arrived / items->window_s,
-		                items->delivered / items->window_s,
-		                items->open
-		                    ? "add consumers or lower the rate"
-		                    : "the buffer was still filling, which inflates "
-		                      "ops_per_second: raise warmup_time or lower capacity");
+		quality_suspect(
+		    quality,
+		    QUALITY_GROWTH_REASON " by %.0f items, because %.0f items/s "
+		                          "arrived and %.0f items/s were delivered (%s)",
+		    items->last - items->first, items->arrived / items->window_s,
+		    items->delivered / items->window_s,
+		    items->open ? "add consumers or lower the rate"
+		                : "the buffer was still filling, which inflates "
+		                  "ops_per_second: raise warmup_time or lower capacity");
 	else if (imbalance > 2 && imbalance > QUALITY_IMBALANCE_MAX * items->operations)
 		quality_suspect(quality,
 		                "backlog: the buffer was %s (%.0f puts, %.0f gets), so "

@@ -39,6 +39,12 @@ void quality_suspect(struct quality *quality, const char *format, ...)
 
 bool quality_is_suspect(const struct quality *quality);
 
+/* The start of the reason for a backlog that keeps growing; a search looks for it. */
+#define QUALITY_GROWTH_REASON "backlog: grew"
+
+/* Whether a backlog's ${growth} exceeds both chance and ${share} of the arrivals. */
+bool quality_is_growth(double growth, double arrived, double share);
+
 /* The items of a run. A rule does not apply if its numbers are 0. */
 struct quality_items {
 	bool open;

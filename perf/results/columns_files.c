@@ -232,6 +232,16 @@ static const struct column noise[] = {
 	     "differences between the halves are below this value"),
 };
 
+static const struct column search[] = {
+	SCENARIO,
+	TEXT("key", "the searched key"),
+	REAL("passing", "", "the best value that passed; empty if none did"),
+	REAL(
+	    "failing", "",
+	    "its neighbour, which failed; if no value passed, the last value of the axis. Empty at "
+	    "the end of the axis, and if the search is incomplete"),
+};
+
 #define FILE_OF(file, columns)                                                                     \
 	{                                                                                          \
 		file, columns, sizeof(columns) / sizeof(columns[0])                                \
@@ -243,7 +253,7 @@ static const struct column_file files[] = {
 	FILE_OF(REPORT_TIMESERIES_NAME, timeseries), FILE_OF(REPORT_WORKERS_NAME, workers),
 	FILE_OF(REPORT_FAULTS_NAME, faults),         FILE_OF(SUMMARY_NAME, summary),
 	FILE_OF(COMPARISON_NAME, comparison),        FILE_OF(NOISE_NAME, noise),
-	FILE_OF(REPORT_SAMPLES_NAME, samples),
+	FILE_OF(REPORT_SAMPLES_NAME, samples),       FILE_OF(SEARCH_NAME, search),
 };
 
 enum { FILES = sizeof(files) / sizeof(files[0]) };

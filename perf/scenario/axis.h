@@ -7,11 +7,15 @@
 
 #include "keys.h"
 #include "place.h"
+#include "range.h"
 
 struct axis {
 	const struct key *tied_to; /* NULL: it has values of its own */
 	struct key_value *values;
 	size_t value_count;
+	struct range *ranges; /* the same values as axis_number()s, ascending, for a search */
+	size_t range_count;
+	bool abridged;   /* too long to sweep: `values` has only the ends of each range */
 	bool of_machine; /* on another machine they may be others */
 	bool own;        /* its scenario says it, and neither [defaults] nor one that it extends */
 	bool shortened;  /* --quick has changed a value */
@@ -29,6 +33,13 @@ struct axis {
  */
 int axis_read(const struct key *key, const char *text, int64_t ncpus, struct axis *axis,
               char wrong[KEYS_SENTENCE_BYTES]);
+
+/* Write the message for an axis that is too long to sweep. Returns EINVAL. */
+int axis_refuse_length(const struct key *key, char wrong[KEYS_SENTENCE_BYTES]);
+
+/* Convert between a value and its number. A work time has one only if it is fixed; else -1. */
+int64_t axis_number(const struct key *key, const struct key_value *value);
+struct key_value axis_value(const struct key *key, int64_t number);
 
 /* Make *${copy} a copy of ${axis}. ENOMEM. */
 int axis_copy(const struct axis *axis, struct axis *copy);

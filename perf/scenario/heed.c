@@ -198,6 +198,7 @@ static void warn_of_keys(struct warnings *warnings, struct survey *surveys)
 static struct place place_in(const struct scenario *scenario, const struct key *key)
 {
 	return key->type == KEY_SKIPS          ? scenario->skips.place
+	       : key->type == KEY_SEARCH       ? scenario->search.place
 	       : key->type == KEY_EXPECTATIONS ? scenario->expectations.place
 	                                       : scenario_axis(scenario, key->name)->place;
 }
@@ -234,6 +235,8 @@ static void warn_of_defaults(struct warnings *warnings, const struct survey *sur
 	warn_of_default(warnings, surveys, keys_find(KEY_OF_RULES, "skip"), suite->defaults.skip);
 	warn_of_default(warnings, surveys, keys_find(KEY_OF_RULES, "expect"),
 	                suite->defaults.expect);
+	warn_of_default(warnings, surveys, keys_find(KEY_OF_RULES, "search"),
+	                suite->defaults.search);
 }
 
 /* The parser checks a scenario's own skip. This checks the one of [defaults] or --set. */

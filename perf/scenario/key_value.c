@@ -322,6 +322,9 @@ void keys_describe(const struct key *key, char text[KEYS_SENTENCE_BYTES])
 	case KEY_SKIPS:
 		sentence(text, KEYS_SENTENCE_BYTES, "groups of KEY=VALUE pairs, or none");
 		break;
+	case KEY_SEARCH:
+		sentence(text, KEYS_SENTENCE_BYTES, "lowest KEY, highest KEY or none");
+		break;
 	case KEY_EXPECTATIONS:
 		sentence(text, KEYS_SENTENCE_BYTES,
 		         "conditions of the form COLUMN or COLUMN OP VALUE (OP is =, !=, <, <=, > "

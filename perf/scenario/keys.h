@@ -57,6 +57,7 @@ enum key_type {
 	KEY_SCENARIO,     /* of rules: the name of one */
 	KEY_FILES,        /* of rules: names of files */
 	KEY_SKIPS,        /* of rules: as skip.h reads them */
+	KEY_SEARCH,       /* of rules: as search.h reads it */
 	KEY_EXPECTATIONS  /* of rules: as expect.h reads them */
 };
 

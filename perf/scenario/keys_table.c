@@ -436,6 +436,13 @@ static const struct key rule_keys[] = {
 	          "= ok`. An empty cell fails its condition: a p99 needs 1,000 operations per run, "
 	          "and a p99.9 needs 10,000. `run` prints PASS or FAIL for each condition, and "
 	          "exits with status 3 if any condition fails." },
+	{ "search", KEY_OF_RULES, KEY_SEARCH, .fallback = "none",
+	  .help =
+	      "Finds the lowest or highest value of a numeric axis at which every run meets "
+	      "`expect` and sustains the load, for example `search = lowest consumers` with "
+	      "`consumers = 1 .. 64`. The axis is bisected for each combination of the other "
+	      "axes, and its ranges may have more than 256 values. `run` prints the answer, and "
+	      "exits with status 3 if no value passes." },
 };
 
 const struct key *keys_of(enum key_section section, size_t *count)

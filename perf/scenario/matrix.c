@@ -61,23 +61,34 @@ void matrix_settle(struct factors *factors)
 		factors->interval_ns = workload_auto_interval_ns(factors);
 }
 
-/* The last key turns fastest. */
-bool matrix_choose(const struct scenario *scenario, size_t number, struct factors *factors)
+/* The last key turns fastest. A ${candidate} replaces the axis of the searched key. */
+static bool choose(const struct scenario *scenario, size_t number,
+                   const struct key_value *candidate, struct factors *factors)
 {
+	const struct axis *searched =
+	    candidate != NULL ? scenario_values(scenario, scenario->search.key) : NULL;
 	size_t count;
 	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
 	size_t chosen[SCENARIO_KEYS_MAX];
 	for (size_t i = count; i-- > 0;) {
 		const struct axis *axis = &scenario->axes[i];
-		size_t values = axis->tied_to == NULL ? axis->value_count : 1;
+		size_t values = axis->tied_to == NULL && axis != searched ? axis->value_count : 1;
 		chosen[i] = number % values;
 		number /= values;
 	}
 	for (size_t i = 0; i < count; i++) {
 		const struct axis *values = scenario_values(scenario, &keys[i]);
-		keys_store(&keys[i], &values->values[chosen[values - scenario->axes]], factors);
+		keys_store(&keys[i],
+		           values == searched ? candidate
+		                              : &values->values[chosen[values - scenario->axes]],
+		           factors);
 	}
 	return number == 0;
+}
+
+bool matrix_choose(const struct scenario *scenario, size_t number, struct factors *factors)
+{
+	return choose(scenario, number, NULL, factors);
 }
 
 static bool has_point(const struct matrix *matrix, const struct point *point)
@@ -178,26 +189,119 @@ static int check_repetitions(const struct point *point, char wrong[KEYS_SENTENCE
 	                factors->max_repetitions, factors->repetitions);
 }
 
-/* Where ${scenario} says ${name}: "file:line", or the file alone if the command line does. */
-static void tell_line(const struct suite *suite, const struct scenario *scenario, const char *name,
-                      char error[SUITE_ERROR_BYTES])
+/* Report ${wrong} at "file:line", or at the file alone if the command line is the cause. */
+static int complain(const struct suite *suite, struct place place, const char *wrong,
+                    char error[SUITE_ERROR_BYTES])
 {
-	struct place place = scenario_axis(scenario, name)->place;
 	const char *file = place.file != NULL ? place.file : suite->file;
-	if (place.line > 0)
-		snprintf(error, SUITE_ERROR_BYTES, "%s:%zu: ", file, place.line);
-	else
-		snprintf(error, SUITE_ERROR_BYTES, "%s: ", file);
+	return place.line > 0
+	           ? sentence(error, SUITE_ERROR_BYTES, "%s:%zu: %s", file, place.line, wrong)
+	           : sentence(error, SUITE_ERROR_BYTES, "%s: %s", file, wrong);
+}
+
+/* Check, settle and identify ${point}, whose values are chosen. Returns NULL, or the key to blame
+ * with a message in ${wrong}. */
+static const char *complete(struct point *point, char wrong[KEYS_SENTENCE_BYTES])
+{
+	const char *blamed = check_workers(point, wrong) != 0       ? "workers"
+	                     : check_storage(point, wrong) != 0     ? "storage"
+	                     : check_lend(point, wrong) != 0        ? "lend"
+	                     : check_repetitions(point, wrong) != 0 ? "max_repetitions"
+	                                                            : NULL;
+	/* With both clocks, a point that is too large to be real is merely not supported. */
+	if (blamed == NULL && point->factors.clock == RUN_CLOCK_REAL &&
+	    scenario_axis(point->scenario, "clock")->value_count == 1)
+		blamed = simulated_obstacle(&point->factors, wrong);
+	if (blamed != NULL || workload_check(&point->factors, &blamed, wrong) != 0)
+		return blamed;
+	matrix_settle(&point->factors);
+	identify(point);
+	/* Released point_ids include a `link = curve` that an existing server ignores. */
+	point->factors.link = server_key_link_in_effect(point->factors.server, point->factors.link);
+	return NULL;
+}
+
+/* Choose the values of ${probe} for ${rank}. Returns false if the scenario skips them. */
+static bool choose_rank(struct point *probe, int64_t rank)
+{
+	const struct key_value candidate = search_value(probe->scenario, rank);
+	probe->probe.rank = rank;
+	choose(probe->scenario, probe->probe.combination, &candidate, &probe->factors);
+	return !skip_matches(&probe->scenario->skips, &probe->factors);
+}
+
+bool matrix_probe(const struct point *other, int64_t rank, struct point *probe)
+{
+	char ignored[KEYS_SENTENCE_BYTES];
+	*probe = (struct point){ .scenario = other->scenario, .probe = other->probe };
+	probe->probe.ahead = 0;
+	return choose_rank(probe, rank) && complete(probe, ignored) == NULL;
+}
+
+bool matrix_probe_between(const struct point *other, int64_t low, int64_t high, struct point *probe)
+{
+	const int64_t middle = low + (high - low) / 2;
+	for (int64_t i = 0; i < high - low - 1; i++) {
+		if (matrix_probe(other, i % 2 == 1 ? middle + (i + 1) / 2 : middle - i / 2, probe))
+			return true;
+	}
+	return false;
+}
+
+/* Turn ${point}, which has its combination, into the first probe of a search. The ends of the axis
+ * must be valid points. Returns as complete(); the id stays empty if all candidates are skipped. */
+static const char *begin_search(struct point *point, char wrong[KEYS_SENTENCE_BYTES])
+{
+	const struct scenario *scenario = point->scenario;
+	const int64_t count = search_count(scenario);
+	struct point ends[2] = { *point, *point };
+	identify(&ends[0]);
+	memcpy(ends[0].probe.seed_id, ends[0].id, sizeof(ends[0].id));
+	for (int64_t i = 0; i < 2; i++) {
+		int64_t skipped = 0;
+		while (!choose_rank(&ends[i], i == 0 ? skipped : count - 1 - skipped)) {
+			/* A group either names one candidate or matches them all. */
+			if (++skipped == count || skipped > (int64_t)scenario->skips.count)
+				return NULL;
+		}
+		const char *blamed = complete(&ends[i], wrong);
+		if (blamed != NULL)
+			return blamed;
+	}
+	const char *fault = NULL;
+	if (ends[0].probe.rank != ends[1].probe.rank && strcmp(ends[0].id, ends[1].id) == 0)
+		fault = "the key has no effect on these runs; search another key";
+	else if (ends[0].factors.mode == MODE_CLOSED && scenario->expectations.count == 0)
+		fault = "a closed loop sustains any load; add an `expect`, or set mode = open";
+	else if (ends[0].factors.workers == WORKERS_JOINED)
+		fault = "a search cannot use remote workers; set workers = forked";
+	if (fault != NULL) {
+		sentence(wrong, KEYS_SENTENCE_BYTES, "search = %s %s: %s",
+		         search_direction(&scenario->search), scenario->search.key->name, fault);
+		return "search";
+	}
+	matrix_probe_between(&ends[0], -1, count, point);
+	point->probe.ahead = search_probes(count) - 1;
+	return NULL;
 }
 
 /* Errors: EINVAL with a sentence in ${error}, ENOMEM. */
 static int add_points(const struct suite *suite, const struct scenario *scenario,
                       struct matrix *matrix, char error[SUITE_ERROR_BYTES])
 {
+	const struct key *searched = scenario->search.key;
+	/* The seeds of a search come from a value that is the same for all axes. */
+	const struct key_value neutral =
+	    searched != NULL ? axis_value(searched, searched->maximum) : (struct key_value){ 0 };
+	char wrong[KEYS_SENTENCE_BYTES];
+	struct place place;
+	if (search_check(scenario, &place, wrong) != 0)
+		return complain(suite, place, wrong, error);
 	for (size_t number = 0;; number++) {
-		struct point point = { .scenario = scenario };
-		char wrong[KEYS_SENTENCE_BYTES];
-		if (!matrix_choose(scenario, number, &point.factors))
+		struct point point = { .scenario = scenario,
+			               .probe = { .first = matrix->point_count,
+			                          .combination = number } };
+		if (!choose(scenario, number, searched != NULL ? &neutral : NULL, &point.factors))
 			return 0;
 		if (number == MATRIX_COMBINATIONS_MAX) {
 			snprintf(error, SUITE_ERROR_BYTES,
@@ -205,35 +309,22 @@ static int add_points(const struct suite *suite, const struct scenario *scenario
 			         suite->file, scenario->name, MATRIX_COMBINATIONS_MAX);
 			return EINVAL;
 		}
-		if (skip_matches(&scenario->skips, &point.factors)) {
-			matrix->skipped++;
-			continue;
-		}
-		const char *blamed = check_workers(&point, wrong) != 0       ? "workers"
-		                     : check_storage(&point, wrong) != 0     ? "storage"
-		                     : check_lend(&point, wrong) != 0        ? "lend"
-		                     : check_repetitions(&point, wrong) != 0 ? "max_repetitions"
-		                                                             : NULL;
-		/* With both clocks, a point that is too large to be real is merely not supported.
-		 */
-		if (blamed == NULL && point.factors.clock == RUN_CLOCK_REAL &&
-		    scenario_axis(scenario, "clock")->value_count == 1)
-			blamed = simulated_obstacle(&point.factors, wrong);
-		if (blamed == NULL && workload_check(&point.factors, &blamed, wrong) == 0)
-			blamed = NULL;
+		const char *blamed = NULL;
+		if (searched != NULL)
+			blamed = begin_search(&point, wrong);
+		else if (!skip_matches(&scenario->skips, &point.factors))
+			blamed = complete(&point, wrong);
 		if (blamed != NULL) {
-			tell_line(suite, scenario, blamed, error);
-			size_t used = strlen(error);
-			snprintf(error + used, SUITE_ERROR_BYTES - used, "scenario %s: %s",
-			         scenario->name, wrong);
-			return EINVAL;
+			char text[SUITE_ERROR_BYTES];
+			sentence(text, sizeof(text), "scenario %s: %s", scenario->name, wrong);
+			return complain(suite,
+			                strcmp(blamed, "search") == 0
+			                    ? scenario->search.place
+			                    : scenario_axis(scenario, blamed)->place,
+			                text, error);
 		}
-		matrix_settle(&point.factors);
-		identify(&point);
-		/* Released point_ids include a `link = curve` that an existing server ignores. */
-		point.factors.link =
-		    server_key_link_in_effect(point.factors.server, point.factors.link);
-		if (has_point(matrix, &point))
+		matrix->skipped += point.id[0] == '\0';
+		if (point.id[0] == '\0' || has_point(matrix, &point))
 			continue;
 		if (matrix->point_count == MATRIX_POINTS_MAX) {
 			snprintf(error, SUITE_ERROR_BYTES, "%s: the suite has more than %d points",
@@ -244,6 +335,40 @@ static int add_points(const struct suite *suite, const struct scenario *scenario
 			return ENOMEM;
 		matrix->points[matrix->point_count++] = point;
 	}
+}
+
+bool matrix_is_search(const struct matrix *matrix, size_t index)
+{
+	const struct point *point = &matrix->points[index];
+	return point->scenario->search.key != NULL && point->probe.first == index;
+}
+
+int matrix_add_probe(struct matrix *matrix, const struct point *probe)
+{
+	const int64_t repetitions = matrix_most_repetitions(&probe->factors);
+	if (has_point(matrix, probe))
+		return 0;
+	struct planned_run *runs =
+	    reallocarray(matrix->runs, matrix->run_count + (size_t)repetitions, sizeof(*runs));
+	if (runs != NULL)
+		matrix->runs = runs;
+	if (runs == NULL || !make_room(matrix))
+		return ENOMEM;
+	for (int64_t r = 1; r <= repetitions; r++)
+		runs[matrix->run_count++] = (struct planned_run){ matrix->point_count, r };
+	matrix->points[matrix->point_count++] = *probe;
+	int64_t *ahead = &matrix->points[probe->probe.first].probe.ahead;
+	*ahead -= *ahead > 0;
+	return 0;
+}
+
+size_t matrix_runs_ahead(const struct matrix *matrix)
+{
+	int64_t runs = 0;
+	for (size_t i = 0; i < matrix->point_count; i++)
+		runs += matrix->points[i].probe.ahead *
+		        matrix_most_repetitions(&matrix->points[i].factors);
+	return (size_t)runs;
 }
 
 int64_t matrix_most_repetitions(const struct factors *factors)
@@ -274,7 +399,8 @@ int64_t matrix_seed(const struct suite *suite, const struct point *point, int64_
 {
 	char text[64];
 	snprintf(text, sizeof(text), "%" PRId64 "/%" PRId64, suite->settings.seed, repetition);
-	uint64_t hash = digest_text(digest_text(DIGEST_START, point->id), text);
+	const char *id = point->probe.seed_id[0] != '\0' ? point->probe.seed_id : point->id;
+	uint64_t hash = digest_text(digest_text(DIGEST_START, id), text);
 	return (int64_t)(hash >> 1);
 }
 

@@ -14,11 +14,22 @@ enum {
 	MATRIX_TITLE_BYTES = 256
 };
 
+/* The place of a point in a search. Each combination of the other axes is a separate search. */
+struct probe_place {
+	size_t first;       /* the index of the search's first probe, which represents the search */
+	size_t combination; /* of the other axes */
+	int64_t rank;       /* of its candidate; see search.h */
+	int64_t ahead;      /* in a first probe: how many more probes the search expects to add */
+	char seed_id[MATRIX_POINT_ID_BYTES]; /* replaces the point's id in its seeds */
+};
+
 /* One combination of a scenario's values. */
 struct point {
 	const struct scenario *scenario;
 	struct factors factors;
 	char id[MATRIX_POINT_ID_BYTES]; /* hash of scenario and factors, the same in every suite */
+	struct probe_place
+	    probe; /* without a search, only `first` is used: the point's own index */
 };
 
 struct planned_run {
@@ -38,7 +49,7 @@ struct matrix {
  * matrix_expand(suite, matrix, error):
  * Expand ${suite}, which must outlive *${matrix}. What a scenario skips is left out, and nothing
  * may be left. Factors that a point's engine ignores are made alike, and points of a scenario that
- * are then the same are run once.
+ * are then the same are run once. Of each search, the matrix has only the first probe.
  *
  * Owns     on 0 the caller owns *${matrix} until matrix_free().
  * Errors   EINVAL  more than MATRIX_POINTS_MAX points or MATRIX_COMBINATIONS_MAX combinations of a
@@ -47,6 +58,24 @@ struct matrix {
  *          ENOMEM  likewise
  */
 int matrix_expand(const struct suite *suite, struct matrix **matrix, char error[SUITE_ERROR_BYTES]);
+
+/* Whether point ${index} is the first probe of a search. */
+bool matrix_is_search(const struct matrix *matrix, size_t index);
+
+/* Make *${probe} the probe of ${rank} in the search that ${other} belongs to. Returns false if that
+ * candidate is skipped, or is not a valid combination of values. */
+bool matrix_probe(const struct point *other, int64_t rank, struct point *probe);
+
+/* The same for the usable candidate nearest to the middle between the ranks ${low} and ${high},
+ * both excluded. Returns false if there is none. */
+bool matrix_probe_between(const struct point *other, int64_t low, int64_t high,
+                          struct point *probe);
+
+/* Append ${probe} and its runs, unless the matrix has it. This may move the points. ENOMEM. */
+int matrix_add_probe(struct matrix *matrix, const struct point *probe);
+
+/* The runs that the searches expect to add. */
+size_t matrix_runs_ahead(const struct matrix *matrix);
 
 /* What does not reach the engine must not make two points of one: give it the value that it has in
  * all points. */
@@ -64,7 +93,8 @@ int64_t matrix_most_repetitions(const struct factors *factors);
  * ENOMEM. For matrix_expand(). */
 int matrix_order(const struct suite *suite, struct matrix *matrix);
 
-/* The seed of one run: from the suite's, the point and the repetition alone. */
+/* The seed of one run: from the suite's, the point and the repetition alone. All probes of a search
+ * have the same seeds. */
 int64_t matrix_seed(const struct suite *suite, const struct point *point, int64_t repetition);
 
 /* What ${point} is, and what tells it from its scenario's other points, for people: "pairs p=4 c=4

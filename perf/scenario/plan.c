@@ -82,9 +82,21 @@ static bool warms_up(const struct matrix *matrix, size_t number)
 	return true;
 }
 
-int64_t plan_matrix_ns(const struct matrix *matrix)
+int64_t plan_ahead_ns(const struct matrix *matrix)
 {
 	int64_t total_ns = 0;
+	for (size_t i = 0; i < matrix->point_count; i++) {
+		const struct point *point = &matrix->points[i];
+		if (point->probe.ahead > 0)
+			total_ns += point->probe.ahead * matrix_most_repetitions(&point->factors) *
+			            (plan_run_ns(&point->factors) + point->factors.cooldown_ns);
+	}
+	return total_ns;
+}
+
+int64_t plan_matrix_ns(const struct matrix *matrix)
+{
+	int64_t total_ns = plan_ahead_ns(matrix);
 	for (size_t i = 0; i < matrix->run_count; i++) {
 		const struct factors *factors = &matrix->points[matrix->runs[i].point].factors;
 		total_ns += plan_run_ns(factors) + (i > 0 ? factors->cooldown_ns : 0);
@@ -118,10 +130,13 @@ static const char *order_name(const struct suite *suite)
 void plan_print(const struct suite *suite, const struct matrix *matrix, FILE *out)
 {
 	char time[32];
+	const size_t all_runs = matrix->run_count + matrix_runs_ahead(matrix);
+	size_t points = matrix->point_count;
+	for (size_t i = 0; i < matrix->point_count; i++)
+		points += (size_t)matrix->points[i].probe.ahead;
 	plan_print_time(plan_matrix_ns(matrix), time);
-	fprintf(out, "%s: %zu point%s, %zu run%s, %s, about %s\n", suite->settings.name,
-	        matrix->point_count, sentence_s(matrix->point_count), matrix->run_count,
-	        sentence_s(matrix->run_count), order_name(suite), time);
+	fprintf(out, "%s: %zu point%s, %zu run%s, %s, about %s\n", suite->settings.name, points,
+	        sentence_s(points), all_runs, sentence_s(all_runs), order_name(suite), time);
 	if (matrix->skipped > 0)
 		fprintf(out, "       %zu combination%s skipped\n", matrix->skipped,
 		        sentence_s(matrix->skipped));
@@ -133,6 +148,13 @@ void plan_print(const struct suite *suite, const struct matrix *matrix, FILE *ou
 		plan_print_time(plan_run_ns(&point->factors), time);
 		fprintf(out, "%5" PRId64 " run%s of %6s  %s  %s\n", runs, runs == 1 ? " " : "s",
 		        time, point->id, title);
+		const struct search *search = &point->scenario->search;
+		if (search->key != NULL)
+			fprintf(out,
+			        "      the first of up to %" PRId64
+			        " probes for the %s %s among %" PRId64 " candidates\n",
+			        point->probe.ahead + 1, search_direction(search), search->key->name,
+			        search_count(point->scenario));
 		struct obstacle obstacle;
 		const enum obstacle_kind kind = obstacle_find(&point->factors, &obstacle);
 		if (kind != OBSTACLE_NONE)

@@ -21,6 +21,9 @@ bool plan_times_out(const struct factors *factors);
 /* The estimate, or the timeout if that ends the run first. */
 int64_t plan_run_ns(const struct factors *factors);
 
+/* The probes that the searches of ${matrix} expect to add, if each takes as long as the first. */
+int64_t plan_ahead_ns(const struct matrix *matrix);
+
 /* All runs of ${matrix}, one after the other, with idle time between them; as many as there can be
  * where points have a ci_target. */
 int64_t plan_matrix_ns(const struct matrix *matrix);

@@ -161,3 +161,9 @@ bool range_next(struct range *range, int64_t *number)
 	}
 	return true;
 }
+
+bool range_has(const struct range *range, int64_t number)
+{
+	return number >= range->next && number <= range->last &&
+	       (number - range->next) % range->step == 0;
+}

@@ -38,6 +38,9 @@ int range_read(const struct key *key, const char *text, int64_t ncpus, struct ra
  * it is hit. */
 bool range_next(struct range *range, int64_t *number);
 
+/* Whether ${range}, which has a step and no factor, contains ${number}. */
+bool range_has(const struct range *range, int64_t number);
+
 /* The row by which the numbers of a range of ${key} are read and printed. */
 struct key range_key(const struct key *key);
 

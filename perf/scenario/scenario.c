@@ -54,6 +54,13 @@ int scenario_say(struct scenario *scenario, const struct key *key, const char *t
 {
 	size_t count;
 	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
+	if (key->type == KEY_SEARCH) {
+		struct search search = { .place = place };
+		const int failure = search_read(text, &search, wrong);
+		if (failure == 0)
+			scenario->search = search;
+		return failure;
+	}
 	if (key->type == KEY_SKIPS)
 		return say_skips(&scenario->skips, text, terms->ncpus, place, wrong);
 	if (key->type == KEY_EXPECTATIONS)
@@ -64,6 +71,7 @@ int scenario_say(struct scenario *scenario, const struct key *key, const char *t
 
 int scenario_copy(const struct scenario *scenario, struct scenario *copy)
 {
+	copy->search = scenario->search;
 	int failure = skip_copy(&scenario->skips, &copy->skips);
 	if (failure == 0)
 		failure = expect_copy(&scenario->expectations, &copy->expectations);
@@ -121,6 +129,10 @@ static bool has_value(const struct scenario *scenario, const struct skip_conditi
 	const struct axis *axis = scenario_values(scenario, condition->key);
 	for (size_t i = 0; i < axis->value_count; i++) {
 		if (keys_equal(condition->key, &axis->values[i], &condition->value))
+			return true;
+	}
+	for (size_t i = 0; i < axis->range_count && axis->abridged; i++) {
+		if (range_has(&axis->ranges[i], axis_number(condition->key, &condition->value)))
 			return true;
 	}
 	return false;

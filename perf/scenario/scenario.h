@@ -7,6 +7,7 @@
 #include "axis.h"
 #include "expect.h"
 #include "keys.h"
+#include "search.h"
 #include "skip.h"
 
 enum { SCENARIO_KEYS_MAX = KEYS_PER_SECTION_MAX };
@@ -17,6 +18,7 @@ struct scenario {
 	struct axis axes[SCENARIO_KEYS_MAX]; /* in the order of keys_of(KEY_OF_SCENARIO) */
 	struct skips skips;
 	struct expectations expectations;
+	struct search search;
 };
 
 /* What values may draw on: the machine, and the columns of the results. */

@@ -138,6 +138,10 @@ void suite_print(const struct suite *suite, FILE *out)
 		fputs("\nexpect = ", out);
 		expect_print(&suite->scenarios[i].expectations, out);
 		fputc('\n', out);
+		const struct search *search = &suite->scenarios[i].search;
+		if (search->key != NULL)
+			fprintf(out, "search = %s %s\n", search_direction(search),
+			        search->key->name);
 	}
 }
 

@@ -38,6 +38,7 @@ struct suite {
 		struct place keys[SCENARIO_KEYS_MAX];
 		struct place skip;
 		struct place expect;
+		struct place search;
 	} defaults; /* where the values that scenarios start with were set */
 	char
 	    *remarks; /* lines on values that may be meant otherwise than they were read; or NULL */

@@ -155,6 +155,9 @@ static int check_scenario(const struct suite_reader *reader, const struct scenar
 	char wrong[KEYS_SENTENCE_BYTES];
 	if (scenario_check_ties(scenario, &place, wrong) != 0)
 		return suite_complain(reader, place, "%s", wrong);
+	/* --set may still complete a search, so matrix_expand() checks that. */
+	if (scenario->search.key == NULL && search_check(scenario, &place, wrong) != 0)
+		return suite_complain(reader, place, "%s", wrong);
 	/* what comes from [defaults] or another scenario may be about other points */
 	bool own = scenario->skips.place.file != base->skips.place.file ||
 	           scenario->skips.place.line != base->skips.place.line;
@@ -245,6 +248,7 @@ static int read_scenarios(const struct suite_reader *reader, const struct ini *i
 	for (size_t i = 0; i < SCENARIO_KEYS_MAX; i++)
 		suite->defaults.keys[i] = defaults->axes[i].place;
 	suite->defaults.skip = defaults->skips.place;
+	suite->defaults.search = defaults->search.place;
 	suite->defaults.expect = defaults->expectations.place;
 	for (size_t i = 0; i < ini->section_count && failure == 0; i++) {
 		if (strcmp(ini->sections[i].kind, "scenario") == 0)

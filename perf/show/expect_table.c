@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "perf/analysis/point_name.h"
+#include "perf/analysis/probes.h"
 #include "perf/results/columns.h"
 #include "perf/results/csv_index.h"
 #include "perf/base/decimal.h"
@@ -89,9 +90,9 @@ static bool is_undecided(struct expect_table *table, size_t row,
 	return item_bound_ceiling_ns(&bound, read ? &latencies : NULL, column) > expectation->bound;
 }
 
-static void judge(struct expect_table *table, const struct csv_index *by_point,
-                  struct expect_verdict *verdict)
+void expect_table_judge(struct expect_table *table, struct expect_verdict *verdict)
 {
+	const struct csv_index *by_point = &table->by_point;
 	const struct csv_table *results = by_point->table;
 	int status = csv_read_column(results, "status");
 	int column = csv_read_column(results, verdict->expectation->column->name);
@@ -132,30 +133,31 @@ static int judge_all(struct expect_table *table)
 	for (size_t i = 0; i < matrix->point_count; i++)
 		most += matrix->points[i].scenario->expectations.count;
 	table->verdicts = calloc(most + 1, sizeof(*table->verdicts));
-	struct csv_index by_point = { .table = &table->results,
-		                      .columns = { csv_read_column(&table->results, "point_id") },
-		                      .count = 1 };
-	if (table->verdicts == NULL || csv_index_make(&by_point) != 0)
+	table->by_point =
+	    (struct csv_index){ .table = &table->results,
+		                .columns = { csv_read_column(&table->results, "point_id") },
+		                .count = 1 };
+	if (table->verdicts == NULL || csv_index_make(&table->by_point) != 0)
 		return ENOMEM;
 	for (size_t s = 0; s < table->suite->scenario_count; s++) {
 		const struct scenario *scenario = &table->suite->scenarios[s];
 		for (size_t e = 0; e < scenario->expectations.count; e++) {
 			for (size_t i = 0; i < matrix->point_count; i++) {
-				if (matrix->points[i].scenario != scenario)
+				if (matrix->points[i].scenario != scenario ||
+				    scenario->search.key != NULL)
 					continue;
 				struct expect_verdict *verdict = &table->verdicts[table->count++];
 				*verdict =
 				    (struct expect_verdict){ .point = &matrix->points[i],
 					                     .expectation =
 					                         &scenario->expectations.all[e] };
-				judge(table, &by_point, verdict);
+				expect_table_judge(table, verdict);
 				/* Nothing is expected of what an engine does not have. */
 				table->count -= verdict->lacking;
 				table->failed += !verdict->passed && !verdict->lacking;
 			}
 		}
 	}
-	free(by_point.rows);
 	return 0;
 }
 
@@ -175,6 +177,8 @@ int expect_table_read(const char *folder, struct expect_table **table,
 	sentence(path, sizeof(path), "%s/" REPORT_RESULTS_NAME, folder);
 	if (failure == 0)
 		failure = csv_read(path, &made->results, error, EXPECT_TABLE_ERROR_BYTES);
+	if (failure == 0)
+		failure = probes_add(made->matrix, &made->results);
 	if (failure == 0)
 		failure = judge_all(made);
 	if (failure == 0)
@@ -329,6 +333,7 @@ void expect_table_free(struct expect_table **table)
 	csv_read_free(&(*table)->histograms.table);
 	matrix_free(&(*table)->matrix);
 	suite_free(&(*table)->suite);
+	free((*table)->by_point.rows);
 	free((*table)->verdicts);
 	free(*table);
 	*table = NULL;

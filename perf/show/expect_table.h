@@ -7,6 +7,7 @@
 #include <stdio.h>
 
 #include "perf/analysis/histogram_rows.h"
+#include "perf/results/csv_index.h"
 #include "perf/scenario/expect.h"
 #include "perf/scenario/matrix.h"
 
@@ -29,6 +30,7 @@ struct expect_table {
 	struct suite *suite; /* as resolved.ini tells it */
 	struct matrix *matrix;
 	struct csv_table results;
+	struct csv_index by_point;
 	struct histogram_rows histograms; /* read only if items were unfinished */
 	const char *folder;               /* valid only while the table is being read */
 	struct expect_verdict *verdicts;  /* in the order of scenarios, expectations, points */
@@ -45,6 +47,10 @@ struct expect_table {
  */
 int expect_table_read(const char *folder, struct expect_table **table,
                       char error[EXPECT_TABLE_ERROR_BYTES]);
+
+/* Fill in ${verdict}, which has only its point and expectation. The probes of a search are not
+ * among the verdicts of ${table}, because some of them are meant to fail. */
+void expect_table_judge(struct expect_table *table, struct expect_verdict *verdict);
 
 /* The verdicts on one expectation of one scenario, at all its points. */
 struct expect_group {

@@ -12,6 +12,7 @@
 #include "perf/analysis/run_set.h"
 #include "perf/results/columns.h"
 #include "monitor/base/paragraph.h"
+#include "search_text.h"
 #include "show_comparison.h"
 #include "show_metrics.h"
 #include "show_notes.h"
@@ -164,6 +165,8 @@ static int print_points(const struct run_set *suites, size_t count, enum show_de
 	uint32_t entries = 0;
 	int failure = 0;
 
+	for (size_t i = 0; i < count; i++)
+		search_text_print(&suites[i], "", out);
 	for (size_t i = 0; i < count && !failure; i++) {
 		fputs(i > 0 ? "\n" : "", out);
 		show_notes_heading(&suites[i], out);

@@ -1,0 +1,48 @@
+/* probes.c: a row's cell gives the candidate, and its point_id tells which search it is of. */
+#include "probes.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "monitor/base/sentence.h"
+#include "perf/base/units.h"
+#include "perf/results/columns.h"
+
+/* The number that ${key} has in ${row}, as axis_number() gives it; -1 if there is none. */
+static int64_t number_in(const struct csv_table *results, size_t row, const struct key *key)
+{
+	size_t count;
+	const struct column *column = columns_all(&count);
+	while (--count > 0 && (column->key == NULL || strcmp(column->key, key->name) != 0))
+		column++;
+	if (key->type == KEY_DISTRIBUTION) {
+		struct key_value value;
+		sentence(value.text, sizeof(value.text), "%s",
+		         csv_read_cell(results, row, column->name));
+		return axis_number(key, &value);
+	}
+	const double unit = key->type == KEY_RATE            ? (double)UNITS_RATE_PER_S
+	                    : strcmp(column->unit, "%") == 0 ? UNITS_PPM_PER_PERCENT
+	                                                     : 1;
+	const double number = csv_read_value(results, row, column->name) * unit;
+	return number >= 0 && number < 1e18 ? llround(number) : -1;
+}
+
+int probes_add(struct matrix *matrix, const struct csv_table *results)
+{
+	const int ids = csv_read_column(results, "point_id");
+	int failure = 0;
+	for (size_t i = 0; i < matrix->point_count && failure == 0; i++) {
+		const struct scenario *scenario = matrix->points[i].scenario;
+		for (size_t row = 0;
+		     matrix_is_search(matrix, i) && row < results->rows && failure == 0; row++) {
+			const int64_t rank =
+			    search_rank(scenario, number_in(results, row, scenario->search.key));
+			struct point probe;
+			if (rank >= 0 && matrix_probe(&matrix->points[i], rank, &probe) &&
+			    strcmp(probe.id, csv_read_text(results, row, ids)) == 0)
+				failure = matrix_add_probe(matrix, &probe);
+		}
+	}
+	return failure;
+}

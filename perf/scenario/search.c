@@ -1,0 +1,131 @@
+/* search.c: see search.h. */
+#include "search.h"
+
+#include <string.h>
+
+#include "monitor/base/sentence.h"
+#include "scenario.h"
+
+int search_read(const char *text, struct search *search, char wrong[KEYS_SENTENCE_BYTES])
+{
+	char word[KEYS_NAME_BYTES] = "", name[KEYS_NAME_BYTES] = "", more;
+	const int words = sscanf(text, "%63s %63s %c", word, name, &more);
+	search->key = NULL;
+	search->highest = strcmp(word, "highest") == 0;
+	if (words == 1 && strcmp(word, "none") == 0)
+		return 0;
+	if (words != 2 || strcmp(word, search_direction(search)) != 0)
+		return sentence(
+		    wrong, KEYS_SENTENCE_BYTES,
+		    "search is \"%.256s\"; it must be lowest KEY, highest KEY or none, and "
+		    "a scenario can search only one key",
+		    text);
+	const struct key *key = keys_find(KEY_OF_SCENARIO, name);
+	const char *meant = keys_suggest(KEY_OF_SCENARIO, name);
+	if (key == NULL)
+		return sentence(wrong, KEYS_SENTENCE_BYTES, "search: unknown key %s%s%s%s", name,
+		                meant != NULL ? "; did you mean " : "", meant != NULL ? meant : "",
+		                meant != NULL ? "?" : "");
+	if (!key->sweepable || !(keys_is_quantity(key) || key->type == KEY_DISTRIBUTION))
+		return sentence(
+		    wrong, KEYS_SENTENCE_BYTES,
+		    "search: %s is not a numeric axis; choose a key such as consumers or rate",
+		    name);
+	search->key = key;
+	return 0;
+}
+
+const char *search_direction(const struct search *search)
+{
+	return search->highest ? "highest" : "lowest";
+}
+
+static const struct axis *axis_of(const struct scenario *scenario)
+{
+	return scenario_axis(scenario, scenario->search.key->name);
+}
+
+/* Why the axis of the searched key cannot be bisected, or NULL. */
+static const char *find_fault(const struct axis *axis)
+{
+	if (axis->tied_to != NULL)
+		return "refers to another key; search that key instead";
+	if (axis->shortened)
+		return "is changed by a quick run; remove --quick, or set search = none";
+	if (axis->value_count < 2)
+		return "has only one value; give it a list or a range of candidates, or set search "
+		       "= "
+		       "none";
+	if (axis->ranges[0].next < 0)
+		return "has a value that is not a number; remove `none` and random times from its "
+		       "list";
+	return NULL;
+}
+
+int search_check(const struct scenario *scenario, struct place *place,
+                 char wrong[KEYS_SENTENCE_BYTES])
+{
+	size_t count;
+	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
+	const struct key *key = scenario->search.key;
+	for (size_t i = 0; i < count; i++) {
+		*place = scenario->axes[i].place;
+		if (scenario->axes[i].abridged && &keys[i] != key)
+			return axis_refuse_length(&keys[i], wrong);
+	}
+	*place = scenario->search.place;
+	const char *fault = key != NULL ? find_fault(axis_of(scenario)) : NULL;
+	return fault == NULL ? 0
+	                     : sentence(wrong, KEYS_SENTENCE_BYTES, "search: in scenario %s, %s %s",
+	                                scenario->name, key->name, fault);
+}
+
+static int64_t length_of(const struct range *range)
+{
+	return (range->last - range->next) / range->step + 1;
+}
+
+int64_t search_count(const struct scenario *scenario)
+{
+	const struct axis *axis = axis_of(scenario);
+	int64_t count = 0;
+	for (size_t i = 0; i < axis->range_count; i++)
+		count += length_of(&axis->ranges[i]);
+	return count;
+}
+
+/* Convert between a rank and an index in ascending order. */
+static int64_t turn(const struct scenario *scenario, int64_t index)
+{
+	return scenario->search.highest ? search_count(scenario) - 1 - index : index;
+}
+
+struct key_value search_value(const struct scenario *scenario, int64_t rank)
+{
+	const struct range *range = axis_of(scenario)->ranges;
+	int64_t index = turn(scenario, rank);
+	while (index >= length_of(range))
+		index -= length_of(range++);
+	return axis_value(scenario->search.key, range->next + index * range->step);
+}
+
+int64_t search_rank(const struct scenario *scenario, int64_t number)
+{
+	const struct axis *axis = axis_of(scenario);
+	int64_t index = 0;
+	for (size_t i = 0; i < axis->range_count; i++) {
+		const struct range *range = &axis->ranges[i];
+		if (range_has(range, number))
+			return turn(scenario, index + (number - range->next) / range->step);
+		index += length_of(range);
+	}
+	return -1;
+}
+
+int64_t search_probes(int64_t count)
+{
+	int64_t probes = 0;
+	for (; count > 0; count /= 2)
+		probes++;
+	return probes;
+}

@@ -1,0 +1,42 @@
+/*
+ * search.h: `search = lowest KEY` or `highest KEY`, and the candidates that it chooses from. A
+ * candidate's rank counts from the end of the axis that the search aims at: rank 0 is the best
+ * possible answer, and a higher rank is assumed to pass more easily. Pure.
+ */
+#ifndef PERF_SEARCH_H
+#define PERF_SEARCH_H
+
+#include "axis.h"
+
+struct scenario;
+
+struct search {
+	const struct key *key; /* NULL: the scenario has no search */
+	bool highest;
+	struct place place;
+};
+
+/* Read ${text} into *${search}, except its place. Errors: EINVAL, with a message in ${wrong}. */
+int search_read(const char *text, struct search *search, char wrong[KEYS_SENTENCE_BYTES]);
+
+/* "lowest" or "highest". */
+const char *search_direction(const struct search *search);
+
+/* Check that the searched key has candidates, and that no other axis is too long to be swept.
+ * Errors: EINVAL, with a message in ${wrong} and the setting to correct in *${place}. */
+int search_check(const struct scenario *scenario, struct place *place,
+                 char wrong[KEYS_SENTENCE_BYTES]);
+
+/* The number of candidates. */
+int64_t search_count(const struct scenario *scenario);
+
+/* The candidate of ${rank}. A fixed work time has both its text and its number. */
+struct key_value search_value(const struct scenario *scenario, int64_t rank);
+
+/* The rank of the candidate ${number}, or -1. */
+int64_t search_rank(const struct scenario *scenario, int64_t number);
+
+/* The most probes that bisection needs for ${count} candidates. */
+int64_t search_probes(int64_t count);
+
+#endif

@@ -1,0 +1,214 @@
+/* search_table.c: whether each probe passes, and where bisection continues. */
+#include "search_table.h"
+
+#include <errno.h>
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "perf/analysis/superseded.h"
+#include "perf/quality/quality.h"
+#include "perf/results/columns.h"
+
+/* With this many undecided probes in its interval, a search no longer looks behind them. */
+enum { UNDECIDED_MAX = 3 };
+
+/* Operations without a buffer have no backlog column: theirs is what was due but not completed. */
+static bool falls_behind(const struct csv_table *results, size_t row)
+{
+	const double achieved = csv_read_value(results, row, "rate_achieved_ratio");
+	const double due = csv_read_value(results, row, "rate_offered_mean_per_s") *
+	                   csv_read_value(results, row, "duration_ns") / 1e9;
+	return quality_is_growth((1 - achieved) * due, due, QUALITY_STEADY_GROWTH_MAX);
+}
+
+/* How the run in ${row} did not sustain its load, or NULL. A closed loop fills its buffer, and
+ * leaves items in it, at any capacity. */
+static const char *find_overload(const struct csv_table *results, size_t row,
+                                 const struct factors *factors)
+{
+	const bool open = factors->mode == MODE_OPEN;
+	if (open &&
+	    (strstr(csv_read_cell(results, row, "quality_reasons"), QUALITY_GROWTH_REASON) ||
+	     (factors->processes > 0 && falls_behind(results, row))))
+		return "the backlog keeps growing";
+	if (csv_read_value(results, row, "ops_skipped") > 0)
+		return "operations were skipped after max_lag";
+	if (csv_read_value(results, row, "ops_unfinished") > 0 ||
+	    (open && csv_read_value(results, row, "items_unfinished") > 0))
+		return "operations were unfinished after drain";
+	return NULL;
+}
+
+/* Whether arrivals queued up before the workers that issue them, although the system had room. */
+static bool is_generator_limited(const struct csv_table *results, size_t row,
+                                 const struct factors *factors)
+{
+	if (factors->producers == 0)
+		return factors->processes <= factors->monitors &&
+		       csv_read_value(results, row, "lag_p50_ns") >
+		           csv_read_value(results, row, "enter_p50_ns");
+	const double put_ns = csv_read_value(results, row, "put_mean_ns");
+	const double response_ns = csv_read_value(results, row, "put_response_mean_ns");
+	/* By Little's law, a full buffer keeps an item for as long as it takes to refill. */
+	const double refill_ns =
+	    put_ns * (double)(factors->capacity * factors->monitors) / (double)factors->producers;
+	const double stay_ns = csv_read_value(results, row, "item_latency_mean_ns") - response_ns;
+	return response_ns - put_ns > fmax(stay_ns, put_ns) && stay_ns < refill_ns / 2;
+}
+
+/* Look at the runs of ${probe}. Returns the number of successful ones. */
+static int64_t judge_runs(const struct expect_table *expected, struct probe_result *probe)
+{
+	const struct csv_table *results = &expected->results;
+	const struct factors *factors = &probe->point->factors;
+	size_t *rows;
+	const size_t count = csv_index_find(&expected->by_point, probe->point->id, &rows);
+	int64_t good = 0;
+	for (size_t i = 0; i < count; i++) {
+		const char *status = csv_read_cell(results, rows[i], "status");
+		if (strcmp(status, columns_status(RUN_OK)) == 0) {
+			good++;
+			if (probe->overload == NULL)
+				probe->overload = find_overload(results, rows[i], factors);
+			probe->generator |= is_generator_limited(results, rows[i], factors);
+		} else if (strcmp(status, columns_status(RUN_INTERRUPTED)) != 0 &&
+		           !superseded(results, rows, count, rows[i])) {
+			probe->error = csv_read_cell(results, rows[i], "status_reason");
+			probe->unsupported = strcmp(status, columns_status(RUN_NOT_SUPPORTED)) == 0;
+		}
+	}
+	return good;
+}
+
+static enum probe_outcome judge(struct expect_table *expected, struct probe_result *probe)
+{
+	const struct expectations *limits = &probe->point->scenario->expectations;
+	const int64_t good = judge_runs(expected, probe);
+	bool unmet = false, empty = false;
+	for (size_t i = 0; i < limits->count && good > 0 && !unmet; i++) {
+		struct expect_verdict verdict = { .point = probe->point,
+			                          .expectation = &limits->all[i] };
+		expect_table_judge(expected, &verdict);
+		if (i == 0 || !verdict.passed)
+			probe->verdict = verdict;
+		empty |= !verdict.passed && verdict.cell[0] == '\0';
+		unmet = !verdict.passed && verdict.cell[0] != '\0';
+	}
+	if (probe->overload != NULL || (unmet && probe->error == NULL))
+		return PROBE_FAILED;
+	if (probe->error != NULL || empty)
+		return PROBE_UNDECIDED;
+	return good < probe->point->factors.repetitions ? PROBE_PENDING : PROBE_PASSED;
+}
+
+static int64_t rank_or(const struct probe_result *probe, int64_t end)
+{
+	return probe != NULL ? probe->point->probe.rank : end;
+}
+
+/* Narrow the interval. Results that are not monotonic give the more cautious answer. */
+static void find_interval(struct search_answer *answer)
+{
+	for (size_t i = answer->count; i-- > 0 && answer->failing == NULL;) {
+		const struct probe_result *probe = &answer->probes[i];
+		if (probe->outcome == PROBE_FAILED)
+			answer->failing = probe;
+		if (probe->outcome == PROBE_PASSED) {
+			answer->passing = probe;
+			answer->undecided = NULL;
+		}
+		if (probe->outcome == PROBE_UNDECIDED && answer->undecided == NULL)
+			answer->undecided = probe;
+	}
+}
+
+/* Undecided probes divide the interval into gaps. Bisect the gap next to the passing probe, because
+ * it can improve the answer; otherwise, the widest one. */
+static void choose_next(struct search_answer *answer)
+{
+	const int64_t end = rank_or(answer->passing, search_count(answer->first->scenario));
+	const int64_t start = rank_or(answer->failing, -1);
+	int64_t high = end, widest = 0;
+	size_t undecided = 0;
+	answer->next = -1;
+	for (size_t i = answer->count + 1; i-- > 0 && high > start;) {
+		const struct probe_result *probe = i > 0 ? &answer->probes[i - 1] : NULL;
+		const int64_t low = rank_or(probe, -1);
+		struct point next;
+		if (low >= high || (probe != NULL && probe->outcome == PROBE_PENDING))
+			continue;
+		if (high - low > widest && matrix_probe_between(answer->first, low, high, &next)) {
+			answer->next = next.probe.rank;
+			answer->probes_left = search_probes(high - low - 1);
+			widest = high - low;
+			if (high == end && answer->passing != NULL)
+				return;
+		}
+		undecided += low > start;
+		high = low;
+	}
+	if (undecided >= UNDECIDED_MAX) {
+		answer->next = -1;
+		answer->probes_left = 0;
+	}
+}
+
+static int compare_probes(const void *left, const void *right)
+{
+	const struct probe_place *a = &((const struct probe_result *)left)->point->probe;
+	const struct probe_place *b = &((const struct probe_result *)right)->point->probe;
+	if (a->first != b->first)
+		return a->first < b->first ? -1 : 1;
+	return (a->rank > b->rank) - (a->rank < b->rank);
+}
+
+bool search_table_applies(const struct suite *suite)
+{
+	for (size_t i = 0; suite != NULL && i < suite->scenario_count; i++) {
+		if (suite->scenarios[i].search.key != NULL)
+			return true;
+	}
+	return false;
+}
+
+int search_table_read(const char *folder, struct search_table *table,
+                      char error[EXPECT_TABLE_ERROR_BYTES])
+{
+	size_t count = 0;
+	*table = (struct search_table){ .count = 0 };
+	const int failure = expect_table_read(folder, &table->expected, error);
+	if (failure != 0)
+		return failure;
+	const struct matrix *matrix = table->expected->matrix;
+	table->probes = calloc(matrix->point_count + 1, sizeof(*table->probes));
+	table->answers = calloc(matrix->point_count + 1, sizeof(*table->answers));
+	if (table->probes == NULL || table->answers == NULL)
+		return ENOMEM;
+	for (size_t i = 0; i < matrix->point_count; i++) {
+		if (matrix->points[i].scenario->search.key == NULL)
+			continue;
+		struct probe_result *probe = &table->probes[count++];
+		probe->point = &matrix->points[i];
+		probe->outcome = judge(table->expected, probe);
+	}
+	qsort(table->probes, count, sizeof(*table->probes), compare_probes);
+	for (size_t i = 0; i < count;) {
+		struct search_answer *answer = &table->answers[table->count++];
+		const size_t first = table->probes[i].point->probe.first;
+		answer->first = &matrix->points[first];
+		answer->probes = &table->probes[i];
+		for (; i < count && table->probes[i].point->probe.first == first; i++)
+			answer->count++;
+		find_interval(answer);
+		choose_next(answer);
+	}
+	return 0;
+}
+
+void search_table_free(struct search_table *table)
+{
+	expect_table_free(&table->expected);
+	free(table->probes);
+	free(table->answers);
+}

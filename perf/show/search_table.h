@@ -1,0 +1,53 @@
+/* search_table.h: the state of each search, derived from the results in a run directory. */
+#ifndef PERF_SEARCH_TABLE_H
+#define PERF_SEARCH_TABLE_H
+
+#include "expect_table.h"
+
+enum probe_outcome {
+	PROBE_PENDING, /* it lacks runs */
+	PROBE_PASSED,
+	PROBE_FAILED,
+	PROBE_UNDECIDED /* a run failed or lacks a value, which is no evidence about capacity */
+};
+
+struct probe_result {
+	const struct point *point;
+	enum probe_outcome outcome;
+	const char *overload; /* how a run did not sustain the load, or NULL */
+	bool generator;       /* the workers could not offer the load */
+	const char *error;    /* why the probe is undecided */
+	bool unsupported;
+	struct expect_verdict verdict; /* on the first unmet expectation, else on the first one */
+};
+
+/* One search. Its probes are in order of rank. */
+struct search_answer {
+	const struct point *first;
+	const struct probe_result *probes;
+	size_t count;
+	/* The narrowest interval that contains the limit; NULL at an end of the axis. */
+	const struct probe_result *failing, *passing;
+	const struct probe_result *undecided; /* within it, and nearest to `passing`; or NULL */
+	int64_t next;                         /* the rank to probe next; -1: the search has ended */
+	int64_t probes_left;                  /* at most, unless probes are undecided */
+};
+
+struct search_table {
+	struct expect_table *expected;
+	struct probe_result *probes;
+	struct search_answer *answers;
+	size_t count;
+};
+
+/* Whether ${suite}, which may be NULL, has a search. */
+bool search_table_applies(const struct suite *suite);
+
+/* Judge the probes in ${folder}. Call search_table_free() whatever is returned. Errors: as
+ * expect_table_read(). */
+int search_table_read(const char *folder, struct search_table *table,
+                      char error[EXPECT_TABLE_ERROR_BYTES]);
+
+void search_table_free(struct search_table *table);
+
+#endif
