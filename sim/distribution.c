@@ -2,12 +2,13 @@
  * distribution.c: durations that are drawn at random.
  *
  * Floating point, and log() above all, may round differently from machine to machine, and then one
- * seed is no longer one run. So everything here is done in whole numbers.
+ * seed is no longer one run. So all but the lognormal distribution use whole numbers.
  */
 #include "distribution.h"
 
 #include <errno.h>
 #include <inttypes.h>
+#include <math.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
@@ -82,6 +83,20 @@ static int64_t draw_exponential(int64_t mean_ns, struct distribution_random *ran
 	return DISTRIBUTION_MAX_NS;
 }
 
+/* The Box-Muller transform gives the normal variate. */
+static int64_t draw_lognormal(const struct distribution *distribution,
+                              struct distribution_random *random)
+{
+	const double spread = (double)distribution->high_ns / (double)distribution->low_ns;
+	const double variance = log1p(spread * spread);
+	const double radius = (double)((distribution_next(random) >> 11) + 1) * 0x1p-53;
+	const double angle = (double)(distribution_next(random) >> 11) * 0x1p-53 * 2 * M_PI;
+	const double normal = sqrt(-2 * variance * log(radius)) * cos(angle);
+
+	return llround(fmin((double)distribution->low_ns * exp(normal - variance / 2),
+	                    (double)DISTRIBUTION_MAX_NS));
+}
+
 int64_t distribution_draw(const struct distribution *distribution,
                           struct distribution_random *random)
 {
@@ -92,6 +107,8 @@ int64_t distribution_draw(const struct distribution *distribution,
 		return distribution->low_ns + (int64_t)(span * distribution_next(random) >> 64);
 	case DISTRIBUTION_EXPONENTIAL:
 		return draw_exponential(distribution->low_ns, random);
+	case DISTRIBUTION_LOGNORMAL:
+		return draw_lognormal(distribution, random);
 	case DISTRIBUTION_CONSTANT:
 		break;
 	}
@@ -238,9 +255,11 @@ int distribution_parse(const char *text, struct distribution *distribution, char
 		read.kind = DISTRIBUTION_UNIFORM;
 	else if (read_call(&text, "exp"))
 		read.kind = DISTRIBUTION_EXPONENTIAL;
+	else if (read_call(&text, "lognormal"))
+		read.kind = DISTRIBUTION_LOGNORMAL;
 	if ((result = read_duration(&text, &read.low_ns, error, room_bytes)) != 0)
 		return result;
-	if (read.kind == DISTRIBUTION_UNIFORM &&
+	if ((read.kind == DISTRIBUTION_UNIFORM || read.kind == DISTRIBUTION_LOGNORMAL) &&
 	    ((result = read_character(&text, ',', error, room_bytes)) != 0 ||
 	     (result = read_duration(&text, &read.high_ns, error, room_bytes)) != 0))
 		return result;
@@ -252,6 +271,11 @@ int distribution_parse(const char *text, struct distribution *distribution, char
 	if (read.kind == DISTRIBUTION_UNIFORM && read.high_ns < read.low_ns) {
 		snprintf(error, room_bytes,
 		         "the maximum of uniform(MIN, MAX) is less than its minimum");
+		return EINVAL;
+	}
+	if (read.kind == DISTRIBUTION_LOGNORMAL && read.low_ns == 0) {
+		snprintf(error, room_bytes,
+		         "the mean of lognormal(MEAN, STANDARD_DEVIATION) must be above 0");
 		return EINVAL;
 	}
 	*distribution = read;
@@ -282,6 +306,9 @@ void distribution_describe(const struct distribution *distribution, char *text, 
 		break;
 	case DISTRIBUTION_EXPONENTIAL:
 		snprintf(text, room_bytes, "exp(%s)", low);
+		break;
+	case DISTRIBUTION_LOGNORMAL:
+		snprintf(text, room_bytes, "lognormal(%s, %s)", low, high);
 		break;
 	case DISTRIBUTION_CONSTANT:
 		snprintf(text, room_bytes, "%s", low);

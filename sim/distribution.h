@@ -1,6 +1,7 @@
 /*
  * distribution.h: durations in nanoseconds that are drawn at random, the same ones for the same
- * seed on every machine: whole numbers only, no floating point. Pure.
+ * seed on every machine. Only lognormal durations use floating point, so they may differ by a
+ * nanosecond between math libraries. Pure.
  */
 #ifndef SIM_DISTRIBUTION_H
 #define SIM_DISTRIBUTION_H
@@ -11,7 +12,8 @@
 enum distribution_kind {
 	DISTRIBUTION_CONSTANT,   /* always low_ns */
 	DISTRIBUTION_UNIFORM,    /* low_ns to high_ns, both included, all alike */
-	DISTRIBUTION_EXPONENTIAL /* of mean low_ns */
+	DISTRIBUTION_EXPONENTIAL, /* of mean low_ns */
+	DISTRIBUTION_LOGNORMAL /* of mean low_ns and standard deviation high_ns */
 };
 
 /* All zero is the constant 0. */
@@ -54,7 +56,7 @@ static inline uint64_t distribution_next(struct distribution_random *random)
 	return result;
 }
 
-/* Draw a duration. An exponential one is cut at DISTRIBUTION_MAX_NS. */
+/* Draw a duration. An exponential or lognormal one is cut at DISTRIBUTION_MAX_NS. */
 int64_t distribution_draw(const struct distribution *distribution,
                           struct distribution_random *random);
 
@@ -74,7 +76,7 @@ int distribution_parse_duration(const char *text, int64_t *duration_ns, char *er
 
 /**
  * distribution_parse(text, distribution, error, room_bytes):
- * Read a duration, "uniform(SHORTEST, LONGEST)" or "exp(MEAN)".
+ * Read a duration, "uniform(SHORTEST, LONGEST)", "exp(MEAN)" or "lognormal(MEAN, STANDARD_DEVIATION)".
  *
  * Errors   EINVAL  with a sentence in ${error}
  */

@@ -287,7 +287,7 @@ void keys_describe(const struct key *key, char text[KEYS_SENTENCE_BYTES])
 	case KEY_DISTRIBUTION:
 		sentence(
 		    text, KEYS_SENTENCE_BYTES,
-		    "a time, uniform(MIN, MAX) or exp(MEAN), where MIN, MAX and MEAN are times");
+		    "a time, uniform(MIN, MAX), exp(MEAN) or lognormal(MEAN, STANDARD_DEVIATION), where each argument is a time");
 		break;
 	case KEY_NAME:
 		sentence(text, KEYS_SENTENCE_BYTES, SUITE_NAME_RULE);

@@ -74,6 +74,8 @@ static double least_work_ns(const char *work_time, int64_t count)
 	char error[KEYS_SENTENCE_BYTES];
 	if (distribution_parse(work_time, &work, error, sizeof(error)) != 0)
 		return 0;
+	if (work.kind == DISTRIBUTION_LOGNORMAL) /* its mean may rest on rare values */
+		return 0;
 	double each_ns = work.kind == DISTRIBUTION_EXPONENTIAL ? 0 : (double)work.low_ns;
 	const double half_mean_ns = (double)distribution_mean_ns(&work) / 2;
 	if (count >= 100 && half_mean_ns > each_ns)

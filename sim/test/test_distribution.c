@@ -128,6 +128,31 @@ static void exponential_of_the_longest_mean_stays_in_range(void **state)
 	mean_of(&longest, 0, DISTRIBUTION_MAX_NS);
 }
 
+static void lognormal_has_its_mean_and_its_quantiles(void **state)
+{
+	/* sigma^2 = ln(1 + 2.5^2); the quantiles are 20 ms * exp(z * sigma - sigma^2 / 2). */
+	static const struct {
+		double below_ms, share, error;
+	} quantiles[] = { { 1.2232, 0.1, 0.004 }, { 7.4278, 0.5, 0.006 }, { 196.26, 0.99, 0.001 } };
+	const struct distribution lognormal = { DISTRIBUTION_LOGNORMAL, 20 * MS, 50 * MS };
+	const struct distribution constant = { DISTRIBUTION_LOGNORMAL, 20 * MS, 0 };
+	const double mean_ns = mean_of(&lognormal, 0, DISTRIBUTION_MAX_NS);
+	struct distribution_random random;
+
+	(void)state;
+	assert_true(mean_ns > 19.4 * MS && mean_ns < 20.6 * MS);
+	mean_of(&constant, 20 * MS, 20 * MS);
+	distribution_seed(&random, 9, 0);
+	for (size_t i = 0; i < sizeof(quantiles) / sizeof(quantiles[0]); i++) {
+		int below = 0;
+		for (int j = 0; j < DRAWN; j++)
+			below += (double)distribution_draw(&lognormal, &random) <
+			         quantiles[i].below_ms * MS;
+		assert_true(below > (quantiles[i].share - quantiles[i].error) * DRAWN);
+		assert_true(below < (quantiles[i].share + quantiles[i].error) * DRAWN);
+	}
+}
+
 static void every_form_is_read(void **state)
 {
 	static const struct {
@@ -136,6 +161,7 @@ static void every_form_is_read(void **state)
 		const char *described;
 	} rows[] = {
 		{ "0", { DISTRIBUTION_CONSTANT, 0, 0 }, "0" },
+		{ "lognormal( 20ms,0.05 s)", { DISTRIBUTION_LOGNORMAL, 20 * MS, 50 * MS }, "lognormal(20 ms, 50 ms)" },
 		{ "0 s", { DISTRIBUTION_CONSTANT, 0, 0 }, "0" },
 		{ "5 ms", { DISTRIBUTION_CONSTANT, 5 * MS, 0 }, "5 ms" },
 		{ " 5ms\t", { DISTRIBUTION_CONSTANT, 5 * MS, 0 }, "5 ms" },
@@ -196,6 +222,7 @@ static void what_is_no_duration_is_refused_with_a_sentence(void **state)
 		{ "745 h", "'745 h' exceeds the maximum of 31 d" },
 		{ "99999999999999999999999999999999999999999999 h",
 		  "'99999999999999999999999999999999999999999999 h' exceeds the maximum of 31 d" },
+		{ "lognormal(0, 1 ms)", "the mean of lognormal(MEAN, STANDARD_DEVIATION) must be above 0" },
 		{ "uniform(3 ms)", "expected ',' before ')'" },
 		{ "uniform(3 ms, 1 ms)",
 		  "the maximum of uniform(MIN, MAX) is less than its minimum" },
@@ -241,6 +268,7 @@ int main(void)
 		cmocka_unit_test(uniform_reaches_both_its_ends),
 		cmocka_unit_test(exponential_has_its_mean_and_its_tail),
 		cmocka_unit_test(exponential_of_the_longest_mean_stays_in_range),
+		cmocka_unit_test(lognormal_has_its_mean_and_its_quantiles),
 		cmocka_unit_test(every_form_is_read),
 		cmocka_unit_test(what_is_no_duration_is_refused_with_a_sentence),
 		cmocka_unit_test(duration_alone_is_no_distribution),
