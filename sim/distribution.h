@@ -10,10 +10,10 @@
 #include <stdint.h>
 
 enum distribution_kind {
-	DISTRIBUTION_CONSTANT,   /* always low_ns */
-	DISTRIBUTION_UNIFORM,    /* low_ns to high_ns, both included, all alike */
+	DISTRIBUTION_CONSTANT,    /* always low_ns */
+	DISTRIBUTION_UNIFORM,     /* low_ns to high_ns, both included, all alike */
 	DISTRIBUTION_EXPONENTIAL, /* of mean low_ns */
-	DISTRIBUTION_LOGNORMAL /* of mean low_ns and standard deviation high_ns */
+	DISTRIBUTION_LOGNORMAL    /* of mean low_ns and standard deviation high_ns */
 };
 
 /* All zero is the constant 0. */
@@ -76,7 +76,8 @@ int distribution_parse_duration(const char *text, int64_t *duration_ns, char *er
 
 /**
  * distribution_parse(text, distribution, error, room_bytes):
- * Read a duration, "uniform(SHORTEST, LONGEST)", "exp(MEAN)" or "lognormal(MEAN, STANDARD_DEVIATION)".
+ * Read a duration, "uniform(SHORTEST, LONGEST)", "exp(MEAN)" or "lognormal(MEAN,
+ * STANDARD_DEVIATION)".
  *
  * Errors   EINVAL  with a sentence in ${error}
  */

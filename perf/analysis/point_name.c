@@ -1,6 +1,7 @@
 /* point_name.c: see point_name.h. */
 #include "point_name.h"
 
+#include <math.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -38,7 +39,7 @@ static void print_number(const struct key *key, double number, char text[UNITS_T
 	if (key->type == KEY_TIME || key->type == KEY_DISTRIBUTION)
 		units_print_set_time(number, text);
 	else if (key->type == KEY_PERCENT)
-		units_print_percent((int64_t)number, text);
+		units_print_percent(llround(fmin(number, 1e9) * UNITS_PPM_PER_PERCENT), text);
 	else if (key->type == KEY_RATE && number <= units_rate_per_s(UNITS_RATE_MAX))
 		units_print_rate((int64_t)(number * (double)UNITS_RATE_PER_S + 0.5), text);
 	else

@@ -22,12 +22,8 @@ static int compare_points(const void *left, const void *right)
 /* A file that is not there, or of another time, is no failure: then less is known. */
 int run_set_plan(struct run_set *set)
 {
-	char *path;
 	char ignored[SUITE_ERROR_BYTES];
-	if (asprintf(&path, "%s/" SUITE_RESOLVED_NAME, set->folder) < 0)
-		return ENOMEM;
-	int failure = suite_read(path, &set->plan, ignored);
-	free(path);
+	int failure = suite_read_resolved(set->folder, &set->plan, ignored);
 	if (failure != 0 || matrix_expand(set->plan, &set->matrix, ignored) != 0)
 		return 0;
 	if (probes_add(set->matrix, &set->table) != 0)

@@ -71,7 +71,10 @@ struct factors {
 	int64_t warmup_ns;
 	int64_t drain_ns;
 	int64_t interval_ns;
-	int64_t clock; /* enum run_clock */
+	int64_t trace_start_ns;
+	int64_t trace_speed_ppm;
+	const struct trace *trace_rows; /* no key: what the trace keys select; or NULL */
+	int64_t clock;                  /* enum run_clock */
 	struct costs costs;
 	char produce_time[KEYS_TEXT_BYTES]; /* as distribution.h reads them */
 	char consume_time[KEYS_TEXT_BYTES];
@@ -79,8 +82,12 @@ struct factors {
 	char hold[KEYS_TEXT_BYTES];
 	char think[KEYS_TEXT_BYTES];
 	char rate_profile[KEYS_TEXT_BYTES]; /* as profile.h reads it */
-	char faults[KEYS_TEXT_BYTES];       /* as fault.h reads them */
-	char server[KEYS_TEXT_BYTES];       /* KEYS_SPAWN or an endpoint */
+	char trace[KEYS_TEXT_BYTES];
+	char trace_time[KEYS_TEXT_BYTES];
+	char trace_work[KEYS_TEXT_BYTES];
+	char trace_size[KEYS_TEXT_BYTES];
+	char faults[KEYS_TEXT_BYTES]; /* as fault.h reads them */
+	char server[KEYS_TEXT_BYTES]; /* KEYS_SPAWN or an endpoint */
 	char server_cpu[KEYS_TEXT_BYTES];
 	char worker_cpus[KEYS_TEXT_BYTES];
 };

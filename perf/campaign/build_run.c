@@ -23,6 +23,8 @@
 #include "perf/results/report.h"
 #include "monitor/base/sentence.h"
 #include "perf/scenario/profile.h"
+#include "perf/scenario/suite_trace.h"
+#include "perf/scenario/traits.h"
 
 #define PROGRAM_NAME  "performance_test"
 #define SCENARIO_NAME "run.ini"
@@ -78,6 +80,8 @@ static bool is_worth_saying(const struct key *key, const struct key_value *value
 	char wrong[KEYS_SENTENCE_BYTES];
 	if (keys_read(key, key->fallback, &fallback, wrong) != 0)
 		return true;
+	if (wanted->trace_rows != NULL) /* a trace changes the defaults */
+		return traits_apply(key, wanted);
 	if (key->not_factor)
 		return !keys_equal(key, &fallback, value) && value->number >= key->minimum;
 	keys_store(key, &fallback, said);
@@ -123,6 +127,10 @@ static int write_scenario(const struct build_run_request *request, const char *p
 {
 	if (mkdir(request->folder, 0777) != 0)
 		return errno;
+	char ignored[SUITE_ERROR_BYTES];
+	const int unsaved = suite_trace_save(request->point->scenario, request->folder, ignored);
+	if (unsaved != 0)
+		return unsaved;
 	FILE *out = fopen(path, "wxe");
 	if (out == NULL)
 		return errno;

@@ -10,6 +10,7 @@
 #include "monitor/base/clock.h"
 #include "sim/process/interrupt.h"
 #include "perf/scenario/plan.h"
+#include "perf/scenario/suite_trace.h"
 #include "perf/machine/provenance.h"
 #include "perf/show/search_table.h"
 #include "resume.h"
@@ -116,6 +117,8 @@ static int make_folder(struct campaign *campaign, char error[ERROR_BYTES])
 	                              dmonitor_clock_wall_ns(), &campaign->folder, error);
 	if (failure == 0)
 		failure = write_resolved(campaign, error);
+	for (size_t i = 0; i < campaign->suite->scenario_count && failure == 0; i++)
+		failure = suite_trace_save(&campaign->suite->scenarios[i], campaign->folder, error);
 	if (failure == 0)
 		failure = manifest_write(campaign->manifest, campaign->folder, error);
 	if (failure == 0)

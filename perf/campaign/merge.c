@@ -18,6 +18,8 @@
 #include "perf/results/report.h"
 #include "perf/results/samples_file.h"
 #include "resume.h"
+#include "perf/results/suite_file.h"
+#include "perf/scenario/suite_trace.h"
 #include "run_folder.h"
 #include "monitor/base/sentence.h"
 
@@ -290,6 +292,24 @@ static int merge_scenarios(const struct merge *merge)
 	return failure;
 }
 
+/* Results stay usable without their scenario, so a trace that cannot be read is left out. */
+static int merge_traces(const struct merge *merge)
+{
+	int failure = 0;
+	for (size_t i = 0; i < merge->count && failure == 0; i++) {
+		char error[SUITE_ERROR_BYTES];
+		struct suite *suite;
+		if (suite_read_resolved(merge->folders[i], &suite, error) != 0)
+			continue;
+		for (size_t j = 0; j < suite->scenario_count && failure == 0; j++)
+			failure = suite_trace_save(&suite->scenarios[j], merge->folder, error);
+		if (failure != 0)
+			sentence(merge->error, MERGE_ERROR_BYTES, "%s", error);
+		suite_free(&suite);
+	}
+	return failure;
+}
+
 static const char *suite_of(const struct merge *merge)
 {
 	for (size_t i = 0; i < merge->count; i++) {
@@ -314,6 +334,8 @@ static int put_together(struct merge *merge, const char *parent)
 		failure = manifest_merge(merge->folders, merge->count, merge->folder, merge->error);
 	if (failure == 0)
 		failure = merge_scenarios(merge);
+	if (failure == 0)
+		failure = merge_traces(merge);
 	if (failure == 0)
 		failure = merge_details(merge);
 	if (failure == 0)

@@ -70,7 +70,7 @@ static bool is_steady(const struct factors *factors)
 {
 	struct profile profile;
 	if (!profile_applies(factors))
-		return true;
+		return replay_of(factors).trace == NULL;
 	profile_of(factors, &profile);
 	struct profile_extremes rates = profile_extremes(&profile, factors->duration_ns);
 	return rates.low_per_s == rates.high_per_s;

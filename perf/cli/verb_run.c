@@ -17,6 +17,7 @@
 #include "perf/scenario/matrix.h"
 #include "perf/scenario/plan.h"
 #include "perf/scenario/quick.h"
+#include "perf/scenario/suite_trace.h"
 #include "perf/results/prospects.h"
 #include "perf/results/report.h"
 #include "perf/campaign/resume.h"
@@ -218,6 +219,8 @@ static int load(const char *file, const struct arguments *arguments, struct job 
 		failure = suite_select(job->suite, arguments->scenario, error);
 	for (size_t i = 0; i < arguments->override_count && failure == 0; i++)
 		failure = suite_override(job->suite, arguments->overrides[i], error);
+	if (failure == 0)
+		failure = suite_trace_load(job->suite, error);
 	if (failure == 0 && (arguments->quick || job->suite->settings.quick == QUICK_YES))
 		quick_shorten(job->suite);
 	if (failure == 0)

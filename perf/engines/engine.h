@@ -97,6 +97,7 @@ enum engine_trait {
 	ENGINE_BATCHES = 1 << 11,          /* it has put_many and get_many */
 	ENGINE_ACKS = 1 << 12,             /* it has ack; with ENGINE_QUEUES, only for a queue */
 	ENGINE_UNBOUNDED = 1 << 13,        /* its buffer has no capacity */
+	ENGINE_FIXED_SIZE = 1 << 14,       /* all its items have the same size */
 };
 
 struct engine {

@@ -374,6 +374,7 @@ const struct engine engine_local = {
 	.help = "a pthread mutex, condition variables and a ring buffer in shared memory; the "
 	        "single-machine baseline",
 	.audited = true,
+	.traits = ENGINE_FIXED_SIZE,
 	.promises = { .abandonment =
 	                  true }, /* that it counts its owners is no promise of pthreads */
 	.open = local_open,

@@ -265,6 +265,7 @@ const struct engine engine_sysv = {
 	.help = "System V semaphores, which the kernel releases when a process dies (SEM_UNDO), "
 	        "and a ring buffer in shared memory",
 	.audited = true,
+	.traits = ENGINE_FIXED_SIZE,
 	.capacity_max = SEMAPHORE_MAX,
 	.open = sysv_open,
 	.put = sysv_put,

@@ -2,8 +2,10 @@
 #include "torture_log.h"
 
 #include <errno.h>
+#include <string.h>
 
 #include "sim/audit/item.h"
+#include "perf/worker/item_rows.h"
 
 /* The next entry of a producer; of a consumer nothing is known but the token. */
 static struct audit_entry next_entry(const struct window *window, size_t index)
@@ -24,8 +26,11 @@ static int settle_ended(const struct window *window, size_t index)
 	                 own->watch.unknown == own->rounds.unknown;
 	if (workload_seat(window->factors, index).role == ROLE_CONSUMER) {
 		struct item item;
-		if (item_read(window_item(window, index), (size_t)window->factors->payload_bytes,
-		              &item) != 0)
+		const size_t buffer = workload_seat(window->factors, index).number %
+		                      workload_monitors(window->factors, ROLE_CONSUMER);
+		memcpy(&item, window_item(window, index), sizeof(item));
+		if (item_read(window_item(window, index),
+		              item_rows_size_bytes(window, buffer, item), &item) != 0)
 			return EPROTO;
 		if (item.producer == ITEM_MARK) {
 			own->log.marks++;

@@ -103,6 +103,9 @@ void cells_key(const struct column *column, const struct row *row, char *cell)
 		print_text(profile_text(value.text), cell);
 	else if (key->type == KEY_RATE)
 		print_rate(value.number, cell);
+	else if (key->type == KEY_PERCENT)
+		sentence(cell, COLUMNS_CELL_BYTES, "%.14g",
+		         (double)value.number / UNITS_PPM_PER_PERCENT);
 	else
 		print_integer(value.number, cell);
 }

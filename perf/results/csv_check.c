@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "perf/base/decimal.h"
-#include "csv_value.h"
+#include "perf/base/csv_value.h"
 
 /* A row without one of them is of no run. The first may be empty in all rows: it only joins files.
  */

@@ -16,8 +16,8 @@
 #include "csv_restore.h"
 #include "csv_shape.h"
 #include "csv_split.h"
-#include "csv_text.h"
-#include "csv_value.h"
+#include "perf/base/csv_text.h"
+#include "perf/base/csv_value.h"
 
 /* The header, and what may stand above it, are among the first bytes. */
 enum { HEADER_BYTES = 1 << 16 };
@@ -36,23 +36,6 @@ static int make_table(struct csv_rows *rows, enum csv_extent extent, struct csv_
 	table->ours = table->ours && shape.shift == 0 && table->columns == shape.columns;
 	csv_shape_free(&shape);
 	return failure;
-}
-
-/* People hand over the workbook itself, or what they have packed. */
-static int check_kind(const struct csv_text *text, const struct csv_complaint *complaint)
-{
-	static const struct {
-		const char *beginning, *kind;
-	} kinds[] = { { "PK\3\4", "a workbook or ZIP archive" },
-		      { "\xd0\xcf\x11\xe0", "an Excel .xls workbook" },
-		      { "\x1f\x8b", "compressed with gzip" } };
-	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
-		if (strncmp(text->bytes, kinds[i].beginning, strlen(kinds[i].beginning)) == 0)
-			return csv_complain(complaint, 1,
-			                    "the file is %s; save it as CSV or extract it first",
-			                    kinds[i].kind);
-	}
-	return 0;
 }
 
 static int read_table(const struct csv_text *text, enum csv_extent extent, struct csv_table *table,
@@ -97,8 +80,10 @@ static int read_extent(const char *path, enum csv_extent extent, struct csv_tabl
 		failure = csv_complain(&complaint, 1,
 		                       "the file is not valid UTF-16, or its encoding is unknown; "
 		                       "save it as \"CSV UTF-8\"");
-	if (failure == 0)
-		failure = check_kind(&text, &complaint);
+	if (failure == 0 && csv_text_other_format(text.bytes) != NULL)
+		failure = csv_complain(&complaint, 1,
+		                       "the file is %s; save it as CSV or extract it first",
+		                       csv_text_other_format(text.bytes));
 	if (failure == 0)
 		failure = read_table(&text, extent, &read, cut, &complaint);
 	free(text.bytes);

@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "perf/base/decimal.h"
-#include "csv_value.h"
+#include "perf/base/csv_value.h"
 
 /* Texts of people's own: a scenario may be called NA. */
 static const char *const own_texts[] = { "suite", "scenario", "point", NULL };

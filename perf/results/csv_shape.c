@@ -8,7 +8,7 @@
 #include <strings.h>
 
 #include "monitor/base/sentence.h"
-#include "csv_value.h"
+#include "perf/base/csv_value.h"
 
 /* Excel writes no separators behind the last cell that is filled in any of so many lines. */
 enum { EXCEL_BLOCK_LINES = 16 };

@@ -7,7 +7,7 @@
 #include <stddef.h>
 
 #include "csv_dialect.h"
-#include "csv_text.h"
+#include "perf/base/csv_text.h"
 
 /* How much of a file is wanted. */
 enum csv_extent { CSV_WHOLE, CSV_WHOLE_ROWS, CSV_HEADER };

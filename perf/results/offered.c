@@ -4,6 +4,7 @@
 #include <math.h>
 
 #include "monitor/base/sentence.h"
+#include "perf/base/digest.h"
 #include "perf/scenario/workload.h"
 
 #define NS_PER_S 1e9
@@ -32,6 +33,28 @@ void offered_peak_cell(const struct column *column, const struct row *row, char 
 	print_rate(row, true, cell);
 }
 
+void offered_trace_cell(const struct column *column, const struct row *row, char *cell)
+{
+	(void)column;
+	if (replay_of(&row->point->factors).trace != NULL)
+		sentence(cell, COLUMNS_CELL_BYTES, "%s", trace_name(&row->point->factors));
+}
+
+void offered_trace_digest_cell(const struct column *column, const struct row *row, char *cell)
+{
+	const struct trace *trace = replay_of(&row->point->factors).trace;
+	(void)column;
+	if (trace != NULL)
+		digest_print(trace->digest, cell);
+}
+
+void offered_sizes_cut_cell(const struct column *column, const struct row *row, char *cell)
+{
+	(void)column;
+	if (replay_of(&row->point->factors).has_size)
+		sentence(cell, COLUMNS_CELL_BYTES, "%zu", replay_sizes_cut(&row->point->factors));
+}
+
 /* How many operations of this type an arrival causes on average. */
 static double share_of(const struct factors *factors, enum operation operation)
 {
@@ -52,7 +75,7 @@ double offered_per_s(const struct factors *factors, const struct profile *profil
 	if (profile->count == 0)
 		return NAN;
 	double share = share_of(factors, interval->operation);
-	if (interval->phase == PHASE_WARMUP)
+	if (interval->phase == PHASE_WARMUP && profile->replay.trace == NULL)
 		return share * profile->steps[0].from_per_s;
 	int64_t end_ns = interval->start_ns + interval->length_ns;
 	if (end_ns > factors->duration_ns)

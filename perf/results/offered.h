@@ -7,6 +7,9 @@
 
 column_print offered_mean_cell;
 column_print offered_peak_cell;
+column_print offered_trace_cell;
+column_print offered_trace_digest_cell;
+column_print offered_sizes_cut_cell;
 
 /* The mean rate that ${profile}, the result of profile_of(${factors}), offers of the operation of
  * ${interval} during it; NAN in closed-loop mode. */

@@ -46,6 +46,7 @@ static const struct {
 	{ "ops_skipped", TRAIT(OPEN) },
 	{ "rate_achieved_ratio", TRAIT(OPEN) },
 	{ "rate_offered_*", TRAIT(OPEN) },
+	{ "trace*", TRAIT(TRACE) },
 	{ "ops_unfinished", TRAIT(TIMED) },
 	{ "littles_law_ratio", TRAIT(TIMED) | TRAIT(CLOSED) },
 	{ "wakeups", TRAIT(TIMED) },

@@ -2,11 +2,14 @@
 #include "suite_file.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "monitor/base/sentence.h"
 #include "perf/base/cpus.h"
+#include "perf/scenario/suite_trace.h"
 #include "columns.h"
 
 enum { FILE_BYTES_MAX = 1 << 20 };
@@ -56,6 +59,16 @@ int suite_read(const char *file, struct suite **suite, char error[SUITE_ERROR_BY
 	const struct suite_sources sources = { process_environment, read_file, terms() };
 	int failure = suite_parse_from(&sources, file, text, length, suite, error);
 	free(text);
+	return failure;
+}
+
+int suite_read_resolved(const char *folder, struct suite **suite, char error[SUITE_ERROR_BYTES])
+{
+	char path[PATH_MAX];
+	sentence(path, sizeof(path), "%s/" SUITE_RESOLVED_NAME, folder);
+	int failure = suite_read(path, suite, error);
+	if (failure == 0 && (failure = suite_trace_load(*suite, error)) != 0)
+		suite_free(suite);
 	return failure;
 }
 

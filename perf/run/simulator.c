@@ -17,6 +17,7 @@
 #include "monitor/base/sentence.h"
 #include "perf/machine/machine.h"
 #include "perf/scenario/simulated.h"
+#include "perf/trace/trace.h"
 
 #define PROGRAM "simulator"
 #define REMEDY  "reduce the number of workers, duration, payload or batch"
@@ -72,6 +73,18 @@ bool simulator_transfer_result(int socket, enum simulator_direction direction,
 	return transfer.good;
 }
 
+bool simulator_transfer_trace(int socket, enum simulator_direction direction,
+                              struct factors *factors)
+{
+	const bool sends = direction == SIMULATOR_SEND && factors->trace_rows != NULL;
+	size_t bytes = sends ? trace_bytes(factors->trace_rows->count) : 0;
+	struct transfer transfer = { socket, direction,
+		                     simulator_transfer(socket, direction, &bytes, sizeof(bytes)) };
+	factors->trace_rows =
+	    transfer_array(&transfer, (void *)(uintptr_t)factors->trace_rows, bytes);
+	return transfer.good;
+}
+
 int simulator_check_memory(const struct factors *factors, char why[KEYS_SENTENCE_BYTES])
 {
 	const double needed = simulated_memory_bytes(factors);
@@ -122,6 +135,7 @@ static bool converse(struct run *run, pid_t child, int socket)
 	sentence(job.profile, sizeof(job.profile), "%s", profile_text(job.factors.rate_profile));
 	const int64_t started_at_ns = run->result->started_at_ns;
 	if (!simulator_transfer(socket, SIMULATOR_SEND, &job, sizeof(job)) ||
+	    !simulator_transfer_trace(socket, SIMULATOR_SEND, &job.factors) ||
 	    !follow(run, child, socket))
 		return false;
 	const bool complete = simulator_transfer_result(socket, SIMULATOR_RECEIVE, run->result);

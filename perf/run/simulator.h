@@ -37,6 +37,10 @@ bool simulator_transfer(int socket, enum simulator_direction direction, void *da
 bool simulator_transfer_result(int socket, enum simulator_direction direction,
                                struct run_result *result);
 
+/* The same for the trace of ${factors}, if they have one. The receiver never frees it. */
+bool simulator_transfer_trace(int socket, enum simulator_direction direction,
+                              struct factors *factors);
+
 /* Whether the estimated memory is available: 0, or EINVAL with a message in ${why}. */
 int simulator_check_memory(const struct factors *factors, char why[KEYS_SENTENCE_BYTES]);
 

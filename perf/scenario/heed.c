@@ -49,7 +49,7 @@ static bool has_default(const struct key *key, const struct axis *axis)
 	struct key_value fallback;
 	char wrong[KEYS_SENTENCE_BYTES];
 	/* The resolved.ini of release 0.3.0 has the former default of `interval`. */
-	if (key->or_auto && axis->value_count == 1 &&
+	if (strcmp(key->fallback, "auto") == 0 && axis->value_count == 1 &&
 	    axis->values[0].number == 100 * DMONITOR_NS_PER_MS)
 		return true;
 	return axis->tied_to == NULL && axis->value_count == 1 &&

@@ -294,6 +294,22 @@ static bool has_no_arrival(const struct point *point, struct finding *finding)
 	    "%s gives only %.2g arrivals per run of \"%s\"%s", key, arrivals, title, chance);
 }
 
+static bool cuts_sizes(const struct point *point, struct finding *finding)
+{
+	const size_t cut = replay_sizes_cut(&point->factors);
+	char payload[UNITS_TEXT_BYTES];
+	if (cut == 0)
+		return false;
+	units_print_size(point->factors.payload_bytes, payload);
+	finding->severity = (double)cut;
+	return found(finding, "trace_size",
+	             point->factors.payload_bytes < BOUNDED_BUFFER_ITEM_BYTES_MAX
+	                 ? "Raise `payload`, or remove it to get the largest size."
+	                 : "No item can be larger. Check the unit of `trace_size`.",
+	             "trace_size exceeds payload in scenario %s: %zu item%s will be cut to %s",
+	             point->scenario->name, cut, sentence_s(cut), payload);
+}
+
 /* One warning for each key that ${find} blames in the ${count} points of one scenario. */
 static void warn_of_scenario(struct warnings *warnings, const struct point *points, size_t count,
                              check *find)
@@ -323,12 +339,11 @@ static void warn_of_scenario(struct warnings *warnings, const struct point *poin
 
 void heed_points(struct warnings *warnings, const struct matrix *matrix)
 {
-	static check *const checks[] = {
-		injects_nothing, spares_server, ends_before_fault,    changes_link,
-		gains_journal,   raises_tenure, cuts_profile,         has_constant_profile,
-		has_no_arrival,  raises_lease,  simulates_heartbeats, outlasts_window,
-		may_time_out,    cannot_run
-	};
+	static check *const checks[] = { injects_nothing, spares_server,        ends_before_fault,
+		                         changes_link,    gains_journal,        raises_tenure,
+		                         cuts_profile,    has_constant_profile, has_no_arrival,
+		                         raises_lease,    simulates_heartbeats, outlasts_window,
+		                         may_time_out,    cuts_sizes,           cannot_run };
 	for (size_t first = 0, end = 0; first < matrix->point_count; first = end) {
 		while (end < matrix->point_count &&
 		       matrix->points[end].scenario == matrix->points[first].scenario)

@@ -285,9 +285,9 @@ void keys_describe(const struct key *key, char text[KEYS_SENTENCE_BYTES])
 		sentence(text, KEYS_SENTENCE_BYTES, "one of: %s", words);
 		break;
 	case KEY_DISTRIBUTION:
-		sentence(
-		    text, KEYS_SENTENCE_BYTES,
-		    "a time, uniform(MIN, MAX), exp(MEAN) or lognormal(MEAN, STANDARD_DEVIATION), where each argument is a time");
+		sentence(text, KEYS_SENTENCE_BYTES,
+		         "a time, uniform(MIN, MAX), exp(MEAN) or lognormal(MEAN, "
+		         "STANDARD_DEVIATION), where each argument is a time");
 		break;
 	case KEY_NAME:
 		sentence(text, KEYS_SENTENCE_BYTES, SUITE_NAME_RULE);

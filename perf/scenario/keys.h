@@ -31,7 +31,7 @@ enum order { ORDER_INTERLEAVED, ORDER_SEQUENTIAL, ORDER_RANDOM };
 
 enum quick { QUICK_NO, QUICK_YES };
 
-enum { KEYS_PER_SECTION_MAX = 72 };
+enum { KEYS_PER_SECTION_MAX = 80 };
 
 enum key_section {
 	KEY_OF_SUITE,
@@ -91,6 +91,7 @@ enum factor {
 	FACTOR_MODE, /* of the loop, and its arrivals */
 	FACTOR_PROFILE,
 	FACTOR_RATE,
+	FACTOR_SPEED,
 	FACTOR_OF_KEYS,    /* the first of those that results/factor.h assigns to keys */
 	FACTOR_OTHER = 63, /* distinguishes points that no recorded key distinguishes */
 	FACTORS

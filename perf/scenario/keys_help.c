@@ -94,6 +94,8 @@ static const struct group {
 	{ "Load",
 	  { "poll_interval", "produce_time", "consume_time", "hold", "think", "mode", "arrival",
 	    "rate", "rate_profile", "max_lag" } },
+	{ "Trace replay",
+	  { "trace", "trace_time", "trace_work", "trace_size", "trace_start", "trace_speed" } },
 	{ "Repetitions and timeout",
 	  { "repetitions", "max_repetitions", "ci_target", "cooldown", "timeout" } },
 	{ "Placement of processes", { "server", "server_cpu", "worker_cpus", "workers" } },

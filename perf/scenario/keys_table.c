@@ -158,7 +158,7 @@ static const struct key scenario_keys[] = {
 	  .fallback = "0", .needs = TRAIT(BUFFER) | TRAIT(CLOSED), .kept_in = TRAIT(KILLS),
 	  .help = "Time that a producer spends on simulated work before each put." },
 	{ "consume_time", SCENARIO(consume_time), .type = KEY_DISTRIBUTION, .sweepable = true,
-	  .fallback = "0", .needs = TRAIT(BUFFER), .kept_in = TRAIT(KILLS),
+	  .fallback = "0", .needs = TRAIT(BUFFER) | TRAIT(NO_TRACE_WORK), .kept_in = TRAIT(KILLS),
 	  .help = "Time that a consumer spends on simulated work after each get." },
 	{ "warmup", SCENARIO(warmup), COUNT(0, 10000000), .sweepable = true, .fallback = "0",
 	  .needs = TRAIT(LOAD) | TRAIT(COUNTED), .kept_in = TRAIT(FAULT_RUN),
@@ -296,17 +296,19 @@ static const struct key scenario_keys[] = {
 	          "or not earlier operations have completed, and response times are measured from "
 	          "the scheduled arrival." },
 	{ "arrival", SCENARIO(arrival), WORD(arrivals), .sweepable = true, .fallback = "constant",
-	  .factor = FACTOR_MODE, .needs = TRAIT(LOAD) | TRAIT(OPEN), .random = true,
+	  .factor = FACTOR_MODE, .needs = TRAIT(LOAD) | TRAIT(OPEN) | TRAIT(NO_TRACE),
+	  .random = true,
 	  .help = "Whether operations arrive at equal intervals (`constant`) or at independent "
 	          "random times (`poisson`)." },
 	{ "rate", SCENARIO(rate), RATE(UNITS_RATE_PER_H, UNITS_RATE_MAX), .sweepable = true,
 	  .fallback = "100/s", .factor = FACTOR_RATE, .title = "%",
-	  .needs = TRAIT(LOAD) | TRAIT(OPEN) | TRAIT(NO_PROFILE),
+	  .needs = TRAIT(LOAD) | TRAIT(OPEN) | TRAIT(NO_TRACE) | TRAIT(NO_PROFILE),
 	  .help = "Total number of arrivals per second over all producers, lock processes and "
 	          "broadcasters." },
 	{ "rate_profile", SCENARIO(rate_profile), .type = KEY_PROFILE, .sweepable = true,
 	  .fallback = "none", .later = true, .factor = FACTOR_PROFILE, .title = "%",
-	  .heading = "profile", .default_unsaid = true, .needs = TRAIT(LOAD) | TRAIT(OPEN),
+	  .heading = "profile", .default_unsaid = true,
+	  .needs = TRAIT(LOAD) | TRAIT(OPEN) | TRAIT(NO_TRACE),
 	  .help = "An arrival rate that changes, which replaces `rate`. A step "
 	          "is `RATE for TIME`, a linear ramp `RATE to RATE over TIME`, or a group `N times "
 	          "(STEPS)`; `0/s` is a pause. The profile starts with the measured window and "
@@ -314,10 +316,43 @@ static const struct key scenario_keys[] = {
 	          "then holds. The warm-up uses the mean rate of a profile that repeats, and "
 	          "otherwise the initial rate. Example: `100/s for 1 s then "
 	          "2000/s for 500 ms then 100/s`." },
+	{ "trace", SCENARIO(trace), .type = KEY_TEXT, .fallback = "none", .later = true,
+	  .needs = TRAIT(LOAD) | TRAIT(OPEN),
+	  .help =
+	      "A CSV file with one request per row, relative to the scenario file. Its times "
+	      "replace `rate`, `rate_profile` and `arrival`. With a trace, `mode` defaults to "
+	      "`open`, `duration` to the rest of the trace, `warmup_time` to 0, and `drain` and "
+	      "`max_lag` to `auto`. The limits are 10,000,000 rows and 1 GiB." },
+	{ "trace_time", SCENARIO(trace_time), .type = KEY_TEXT, .fallback = "none", .later = true,
+	  .needs = TRAIT(TRACE),
+	  .help = "The trace's column of arrival times: `COLUMN` for ISO 8601 times, or `COLUMN * "
+	          "UNIT` for numbers, such as `timestamp_ms * 1 ms`. The earliest row arrives at "
+	          "time 0." },
+	{ "trace_work", SCENARIO(trace_work), .type = KEY_TEXT, .fallback = "none", .later = true,
+	  .needs = TRAIT(TRACE) | TRAIT(BUFFER) | TRAIT(AUDITED),
+	  .help = "The consumer's work for each row, as `COLUMN * UNIT`, such as `tokens * 20 ms`. "
+	          "It replaces `consume_time`." },
+	{ "trace_size", SCENARIO(trace_size), .type = KEY_TEXT, .fallback = "none", .later = true,
+	  .needs = TRAIT(TRACE) | TRAIT(BUFFER) | TRAIT(AUDITED),
+	  .help = "The size of each row's item, as `COLUMN * UNIT`, such as `length * 1 B`. "
+	          "`payload` then defaults to the largest size. A size below 8 B is raised; one "
+	          "above `payload` is cut, and counted in `trace_sizes_cut`." },
+	{ "trace_start", SCENARIO(trace_start_ns), TIME(0, DISTRIBUTION_MAX_NS), .sweepable = true,
+	  .fallback = "0", .later = true, .title = "from %", .needs = TRAIT(TRACE),
+	  .help = "The time in the trace at which the measured window starts. A `warmup_time` "
+	          "replays the rows before it." },
+	{ "trace_speed", SCENARIO(trace_speed_ppm), PERCENT(INT64_C(10000000)),
+	  .minimum = UNITS_PPM_PER_PERCENT / 100, .sweepable = true, .fallback = "100 %",
+	  .later = true, .factor = FACTOR_SPEED, .title = "speed %", .heading = "speed",
+	  .needs = TRAIT(TRACE),
+	  .help = "The speed of the replay. `200 %` halves the gaps between arrivals and leaves "
+	          "the work unchanged. `duration` and `warmup_time` are times of the replay." },
 	{ "max_lag", SCENARIO(max_lag_ns), TIME(DMONITOR_NS_PER_MS, DISTRIBUTION_MAX_NS),
-	  .sweepable = true, .fallback = "10 s", .needs = TRAIT(LOAD) | TRAIT(OPEN),
+	  .or_auto = true, .sweepable = true, .fallback = "10 s",
+	  .needs = TRAIT(LOAD) | TRAIT(OPEN),
 	  .help = "An operation that would start more than this time after its scheduled arrival "
-	          "is skipped and counted in `ops_skipped`." },
+	          "is skipped and counted in `ops_skipped`. `auto` skips no row of a trace, and is "
+	          "10 s otherwise." },
 	{ "samples", SCENARIO(samples), .type = KEY_SAMPLES, .not_factor = true, .fallback = "none",
 	  .needs = TRAIT(LOAD), .random = true,
 	  .help = "Writes one row per measured operation to `samples.csv`: for `all` operations, "
@@ -329,11 +364,13 @@ static const struct key scenario_keys[] = {
 	  .help =
 	      "Length of the unmeasured warm-up before the measured window (see `duration`). The "
 	      "warm-up applies the same load; afterwards, all workers start the window together." },
-	{ "drain", SCENARIO(drain_ns), TIME(0, DISTRIBUTION_MAX_NS), .sweepable = true,
-	  .fallback = "2 s", .needs = TRAIT(LOAD) | TRAIT(TIMED) | TRAIT(WINDOW), .idle = "0",
+	{ "drain", SCENARIO(drain_ns), TIME(0, DISTRIBUTION_MAX_NS), .or_auto = true,
+	  .sweepable = true, .fallback = "2 s", .needs = TRAIT(LOAD) | TRAIT(TIMED) | TRAIT(WINDOW),
+	  .idle = "0",
 	  .help = "How long operations that started in the measured window (see `duration`) may "
 	          "continue after the window ends. An operation that takes longer is counted in "
-	          "`ops_unfinished`, and its age at that moment is used as its latency." },
+	          "`ops_unfinished`, and its age at that moment is used as its latency. `auto` "
+	          "leaves time for all the work of a trace, and is 2 s otherwise." },
 	{ "interval", SCENARIO(interval_ns), TIME(DMONITOR_NS_PER_MS, DISTRIBUTION_MAX_NS),
 	  .or_auto = true, .not_factor = true, .fallback = "auto",
 	  .needs = TRAIT(LOAD) | TRAIT(TIMED),

@@ -15,6 +15,7 @@
 #include "profile.h"
 #include "server_key.h"
 #include "simulated.h"
+#include "trace_rules.h"
 #include "traits.h"
 #include "workload.h"
 
@@ -32,6 +33,9 @@ static void identify(struct point *point)
 		keys_print(&keys[i], &value, text);
 		if (keys[i].later && strcmp(text, keys[i].fallback) == 0)
 			continue;
+		/* A trace counts by its digest, and not by the name of its file. */
+		if (keys[i].offset == offsetof(struct factors, trace))
+			text[strcspn(text, "/")] = '\0';
 		hash = digest_text(digest_text(hash, keys[i].name), profile_text(text));
 	}
 	digest_print(hash, point->id);
@@ -47,6 +51,7 @@ static bool kills_server(const struct factors *factors)
 
 void matrix_settle(struct factors *factors)
 {
+	trace_rules_settle(factors);
 	const uint64_t traits = traits_of(factors);
 	traits_settle(factors);
 	/* These values follow from other keys. */
@@ -83,6 +88,7 @@ static bool choose(const struct scenario *scenario, size_t number,
 		                              : &values->values[chosen[values - scenario->axes]],
 		           factors);
 	}
+	factors->trace_rows = scenario->trace;
 	return number == 0;
 }
 
@@ -212,6 +218,9 @@ static const char *complete(struct point *point, char wrong[KEYS_SENTENCE_BYTES]
 	if (blamed == NULL && point->factors.clock == RUN_CLOCK_REAL &&
 	    scenario_axis(point->scenario, "clock")->value_count == 1)
 		blamed = simulated_obstacle(&point->factors, wrong);
+	trace_rules_settle(&point->factors);
+	if (blamed == NULL)
+		blamed = trace_rules_check(&point->factors, wrong);
 	if (blamed != NULL || workload_check(&point->factors, &blamed, wrong) != 0)
 		return blamed;
 	matrix_settle(&point->factors);

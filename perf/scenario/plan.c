@@ -2,6 +2,7 @@
 #include "plan.h"
 
 #include <inttypes.h>
+#include <math.h>
 #include <string.h>
 
 #include <csv.h>
@@ -13,6 +14,7 @@
 #include "obstacle.h"
 #include "profile.h"
 #include "simulated.h"
+#include "trace_rules.h"
 #include "workload.h"
 
 /* Server and workers start and meet; the audit, the row, the end. */
@@ -45,8 +47,10 @@ double plan_needed_ns(const struct factors *factors)
 	if (kind == RUN_OF_KILLS) /* each lasts as long as a lease, where there is one */
 		return start_ns + (double)(factors->kills * factors->lease_ns);
 	if (kind != RUN_OF_ITEMS)
-		return start_ns + (double)(factors->duration_ns +
-		                           (kind == RUN_OF_TIME ? factors->warmup_ns : 0));
+		return start_ns + fmax((double)(factors->duration_ns +
+		                                (kind == RUN_OF_TIME ? factors->warmup_ns : 0)),
+		                       fmin(trace_rules_work_ns(factors),
+		                            (double)(factors->duration_ns + factors->drain_ns)));
 	double own = (double)(factors->items + factors->warmup);
 	double all = own * (double)factors->producers;
 	double put_ns = own * workload_mean_ns(factors->produce_time);

@@ -28,6 +28,7 @@ void profile_of(const struct factors *factors, struct profile *profile)
 		return;
 	double per_s = units_rate_per_s(factors->rate);
 	*profile = (struct profile){ .count = factors->mode == MODE_OPEN ? 1 : 0,
+		                     .replay = replay_of(factors),
 		                     .steps = { { .from_per_s = per_s, .to_per_s = per_s } } };
 }
 
@@ -35,6 +36,10 @@ void profile_title(const struct factors *factors, char text[KEYS_TEXT_BYTES])
 {
 	struct profile profile;
 	profile_of(factors, &profile);
+	if (profile.replay.trace != NULL) {
+		sentence(text, KEYS_TEXT_BYTES, "%.40s", trace_name(factors));
+		return;
+	}
 	struct profile_extremes rates = profile_extremes(&profile, factors->duration_ns);
 	if (profile_applies(factors))
 		sentence(text, KEYS_TEXT_BYTES, "%.8g/s..%.8g/s", rates.low_per_s,
@@ -58,6 +63,9 @@ static double slope(const struct profile_step *step)
 
 double profile_arrivals(const struct profile *profile, int64_t until_ns)
 {
+	if (profile->replay.trace != NULL)
+		return (double)replay_rows_before(&profile->replay, until_ns) -
+		       (double)replay_rows_before(&profile->replay, 0);
 	int64_t cycles = profile_repeats(profile) ? until_ns / profile->length_ns : 0;
 	int64_t at_ns = until_ns - cycles * profile->length_ns;
 	size_t i = profile->count - 1;
@@ -100,6 +108,9 @@ double profile_time_ns(const struct profile *profile, double arrivals)
 struct profile_extremes profile_extremes(const struct profile *profile, int64_t until_ns)
 {
 	struct profile_extremes found = { INFINITY, 0 };
+	if (profile->replay.trace != NULL)
+		return (struct profile_extremes){ 0,
+			                          replay_peak_per_s(&profile->replay, until_ns) };
 	for (size_t i = 0; i < profile->count && profile->steps[i].start_ns < until_ns; i++) {
 		const struct profile_step *step = &profile->steps[i];
 		int64_t left_ns = until_ns - step->start_ns;

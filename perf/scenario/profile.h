@@ -12,7 +12,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "perf/base/factors.h"
+#include "perf/trace/trace.h"
 
 #define PROFILE_NONE "none"
 
@@ -31,7 +31,9 @@ struct profile_step {
 	double before; /* expected arrivals in all earlier steps */
 };
 
+/* The load of a run with a trace has one endless step of 0/s, and follows its replay. */
 struct profile {
+	struct replay replay;
 	size_t count;      /* 0: there is no profile */
 	int64_t length_ns; /* of the steps that have a length */
 	double arrivals;   /* expected in those steps */

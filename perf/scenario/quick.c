@@ -38,9 +38,10 @@ static void shorten(struct axis *axis, const struct key *key, int64_t most)
 	for (size_t i = 0; i < axis->value_count; i++) {
 		struct key_value value = axis->values[i];
 		bool known = false;
-		axis->shortened |= value.number > most;
-		if (value.number > most)
+		if (value.number > most || value.number == KEYS_AUTO) {
 			value.number = most;
+			axis->shortened = true;
+		}
 		for (size_t j = 0; j < kept; j++)
 			known |= keys_equal(key, &axis->values[j], &value);
 		if (!known)
@@ -61,6 +62,8 @@ static void shorten_load(struct scenario *scenario, const struct key *keys)
 	struct axis *profiles = &scenario->axes[profile - keys];
 	int64_t longest_ns = 0;
 	for (size_t i = 0; i < durations->value_count; i++) {
+		if (scenario->trace != NULL && durations->values[i].number == 0)
+			durations->values[i].number = DURATION_NS;
 		if (durations->values[i].number > longest_ns)
 			longest_ns = durations->values[i].number;
 	}

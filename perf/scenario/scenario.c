@@ -2,6 +2,7 @@
 #include "scenario.h"
 
 #include <errno.h>
+#include <stdlib.h>
 
 #include "monitor/base/sentence.h"
 
@@ -185,4 +186,5 @@ void scenario_fini(struct scenario *scenario)
 		axis_fini(&scenario->axes[i]);
 	skip_fini(&scenario->skips);
 	expect_fini(&scenario->expectations);
+	free(scenario->own_trace);
 }

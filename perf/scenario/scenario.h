@@ -4,6 +4,7 @@
 
 #include <stddef.h>
 
+#include "perf/trace/trace.h"
 #include "axis.h"
 #include "expect.h"
 #include "keys.h"
@@ -19,6 +20,10 @@ struct scenario {
 	struct skips skips;
 	struct expectations expectations;
 	struct search search;
+	/* Set by suite_trace_load(). */
+	const struct trace *trace;
+	struct trace *own_trace;                          /* NULL if another scenario owns it */
+	char trace_origins[TRACE_ROLES][KEYS_TEXT_BYTES]; /* the user's columns; or "" */
 };
 
 /* What values may draw on: the machine, and the columns of the results. */

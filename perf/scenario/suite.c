@@ -8,6 +8,7 @@
 #include "reading.h"
 #include "monitor/base/sentence.h"
 #include "monitor/base/suggest.h"
+#include "perf/trace/trace_file.h"
 #include "suite_reader.h"
 
 /* The row of a key that the command line can set, or NULL. */
@@ -112,6 +113,15 @@ struct place suite_place(const struct suite *suite, const char *name)
 	                   : (struct place){ .line = 0 };
 }
 
+static void print_trace_origin(const struct scenario *scenario, const struct key *key, FILE *out)
+{
+	for (enum trace_role role = 0; role < TRACE_ROLES; role++) {
+		if (strcmp(key->name, trace_keys[role]) == 0 &&
+		    scenario->trace_origins[role][0] != '\0')
+			fprintf(out, " ; from %s", scenario->trace_origins[role]);
+	}
+}
+
 void suite_print(const struct suite *suite, FILE *out)
 {
 	size_t count;
@@ -131,6 +141,7 @@ void suite_print(const struct suite *suite, FILE *out)
 		for (size_t j = 0; j < count; j++) {
 			fprintf(out, "%s = ", keys[j].name);
 			axis_print(&keys[j], &suite->scenarios[i].axes[j], out);
+			print_trace_origin(&suite->scenarios[i], &keys[j], out);
 			fputc('\n', out);
 		}
 		fputs("skip = ", out);

@@ -61,6 +61,9 @@ static const struct wording {
 	[TRAIT_ACKED] = { "`ack = yes`", 0 },
 	[TRAIT_OPEN] = { "`mode = open`", TRAIT(LOAD) },
 	[TRAIT_CLOSED] = { "`mode = closed`", 0 },
+	[TRAIT_TRACE] = { "a `trace`", 0 },
+	[TRAIT_NO_TRACE] = { "`trace = none`", 0 },
+	[TRAIT_NO_TRACE_WORK] = { "`trace_work = none`", 0 },
 	[TRAIT_NO_PROFILE] = { "`rate_profile = none`", 0 },
 	[TRAIT_ROOMY] = { "a `capacity` of at least 2", 0 },
 	[TRAIT_TARGET] = { "a `ci_target`", 0 },
@@ -126,7 +129,12 @@ static uint64_t of_run(const struct factors *factors)
 	};
 	const enum run_kind kind = workload_run_kind(factors);
 	const bool open = kind != RUN_OF_KILLS && factors->mode == MODE_OPEN;
-	return kinds[kind] | (open ? TRAIT(OPEN) : TRAIT(CLOSED)) |
+	const bool trace =
+	    open && strcmp(factors->trace, TRACE_NONE) != 0 && factors->trace[0] != '\0';
+	const bool trace_work = trace && strcmp(factors->trace_work, TRACE_NONE) != 0 &&
+	                        engine_of(factors->engine)->audited;
+	return kinds[kind] | (trace ? TRAIT(TRACE) : TRAIT(NO_TRACE)) |
+	       when(!trace_work, TRAIT(NO_TRACE_WORK)) | (open ? TRAIT(OPEN) : TRAIT(CLOSED)) |
 	       (factors->clock == RUN_CLOCK_VIRTUAL ? TRAIT(VIRTUAL) : TRAIT(REAL)) |
 	       when(strcmp(factors->faults, "none") != 0, TRAIT(INJECTS)) |
 	       when(!profile_applies(factors), TRAIT(NO_PROFILE)) |

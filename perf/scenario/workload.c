@@ -11,6 +11,7 @@
 #include "perf/engines/engine.h"
 #include "monitor/base/sentence.h"
 #include "perf/statistics/series.h"
+#include "perf/trace/trace.h"
 #include "simulated.h"
 #include "traits.h"
 
@@ -262,6 +263,8 @@ static bool buffer_lacks(const struct factors *factors, char why[KEYS_SENTENCE_B
 		reason = "cannot use a queue; storage = server requires engine = monitor";
 	else if (factors->batch > 1 && !(engine->traits & ENGINE_BATCHES))
 		reason = "has no batches; set batch = 1";
+	else if (replay_of(factors).has_size && (engine->traits & ENGINE_FIXED_SIZE))
+		reason = "stores items of one size only; remove trace_size";
 	else if (factors->ack == ACK_YES && !(engine->traits & ENGINE_ACKS))
 		reason = "has no acknowledgements; set ack = no";
 	else if (factors->ack == ACK_YES && (engine->traits & ENGINE_QUEUES) && !queue)

@@ -170,8 +170,7 @@ int expect_table_read(const char *folder, struct expect_table **table,
 	if (made == NULL)
 		return ENOMEM;
 	made->folder = folder;
-	sentence(path, sizeof(path), "%s/" SUITE_RESOLVED_NAME, folder);
-	int failure = suite_read(path, &made->suite, error);
+	int failure = suite_read_resolved(folder, &made->suite, error);
 	if (failure == 0)
 		failure = matrix_expand(made->suite, &made->matrix, error);
 	sentence(path, sizeof(path), "%s/" REPORT_RESULTS_NAME, folder);

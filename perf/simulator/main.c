@@ -66,7 +66,8 @@ int main(void)
 	if (!simulator_transfer(STDIN_FILENO, SIMULATOR_RECEIVE, &job.layout, sizeof(job.layout)) ||
 	    job.layout != SIMULATOR_LAYOUT ||
 	    !simulator_transfer(STDIN_FILENO, SIMULATOR_RECEIVE, &job.seed,
-	                        sizeof(job) - offsetof(struct simulator_job, seed))) {
+	                        sizeof(job) - offsetof(struct simulator_job, seed)) ||
+	    !simulator_transfer_trace(STDIN_FILENO, SIMULATOR_RECEIVE, &job.factors)) {
 		fputs("simulator: only the performance_test of the same build can start this "
 		      "program;\n"
 		      "set clock = virtual in a scenario\n",

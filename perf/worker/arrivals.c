@@ -37,6 +37,29 @@ void arrivals_init(struct arrivals *arrivals, const struct factors *factors,
 		arrivals->profile = load;
 	set_rate(arrivals, (uint64_t)(profile_applies(factors) ? UNITS_RATE_PER_S : factors->rate));
 	distribution_seed(&arrivals->random, seed, number);
+	arrivals->replay = load->replay.trace != NULL ? &load->replay : NULL;
+	arrivals_rewind(arrivals, 0);
+}
+
+/* Row k belongs to sharer k mod sharers. */
+void arrivals_rewind(struct arrivals *arrivals, int64_t lead_ns)
+{
+	if (arrivals->replay == NULL)
+		return;
+	const size_t first = replay_rows_before(arrivals->replay, -lead_ns);
+	arrivals->next_row =
+	    first +
+	    (arrivals->number + arrivals->sharers - first % arrivals->sharers) % arrivals->sharers;
+	arrivals->start_ns += lead_ns;
+}
+
+static int64_t next_of_trace(struct arrivals *arrivals)
+{
+	if (arrivals->next_row >= arrivals->replay->trace->count)
+		return arrivals->start_ns + NEVER_NS;
+	arrivals->row = arrivals->next_row;
+	arrivals->next_row += arrivals->sharers;
+	return arrivals->start_ns + replay_time_ns(arrivals->replay, arrivals->row);
 }
 
 void arrivals_hold(struct arrivals *arrivals, int64_t duration_ns)
@@ -71,6 +94,8 @@ static int64_t next_of_profile(struct arrivals *arrivals)
 
 int64_t arrivals_next(struct arrivals *arrivals)
 {
+	if (arrivals->replay != NULL)
+		return next_of_trace(arrivals);
 	if (arrivals->profile != NULL)
 		return next_of_profile(arrivals);
 	if (arrivals->rate == 0)

@@ -24,6 +24,8 @@ struct arrivals {
 	struct distribution gap;
 	struct distribution_random random;
 	const struct profile *profile; /* NULL if the rate is constant */
+	const struct replay *replay;   /* NULL without a trace */
+	size_t row, next_row;          /* of the trace: the latest arrival, and the next one */
 };
 
 /* Begin at ${start_ns}; random arrivals are the same ones for the same ${seed}. ${load} is from
@@ -35,6 +37,9 @@ void arrivals_init(struct arrivals *arrivals, const struct factors *factors,
 /* After arrivals_init(): replace a profile with the constant rate of the warm-up for a window of
  * ${duration_ns}. */
 void arrivals_hold(struct arrivals *arrivals, int64_t duration_ns);
+
+/* After arrivals_init(): begin a trace ${lead_ns} before its window, with the rows of that time. */
+void arrivals_rewind(struct arrivals *arrivals, int64_t lead_ns);
 
 /* When this sharer's next operation is meant to begin. Constant arrivals of all sharers together
  * are evenly apart, and their n-th is exact however large n is. */

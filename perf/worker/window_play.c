@@ -7,6 +7,7 @@
 
 #include "monitor/base/clock.h"
 #include "item_gate.h"
+#include "item_rows.h"
 #include "window_court.h"
 #include "window_worker.h"
 
@@ -93,16 +94,20 @@ static void fill_batch(struct player *player, int64_t *begin_ns)
 {
 	const struct factors *factors = player->window->factors;
 	size_t count = 1;
+	item_rows_note(player, 0);
 	while (count < (size_t)factors->batch) {
 		const int64_t due_ns = player_pending_arrival(player);
 		if (due_ns > *begin_ns || due_ns >= player->tally->end_ns)
 			break;
 		player->own->rounds.arrivals = player->drawn;
-		if (tally_arrive(player->tally, due_ns, *begin_ns, due_ns < player->actor.end_ns,
-		                 factors->max_lag_ns))
-			stamp(player, player->own->log.count + count++, 1, due_ns);
+		if (!tally_arrive(player->tally, due_ns, *begin_ns, due_ns < player->actor.end_ns,
+		                  factors->max_lag_ns))
+			continue;
+		item_rows_note(player, count);
+		stamp(player, player->own->log.count + count++, 1, due_ns);
 	}
-	if (count > 1) {
+	/* The size of an item is known only now. */
+	if (count > 1 || player->actor.size_of != NULL) {
 		actor_make_many(&player->actor, count);
 		*begin_ns = dmonitor_clock_now_ns();
 	}
@@ -158,7 +163,9 @@ static int finish_consuming(struct player *player, bool gated)
 /* How long a consumer works on ${item}, which is NULL if the engine transfers no items. */
 static int64_t work_ns(struct player *player, const struct audit_entry *item)
 {
-	(void)item;
+	if (player->window->load.replay.has_work && item != NULL)
+		return item_rows_work_ns(player->window, player->monitor,
+		                         (struct item){ item->producer, item->number });
 	return distribution_draw(&player->think, &player->random);
 }
 

@@ -8,6 +8,7 @@
 #include "monitor/base/clock.h"
 #include "sim/audit/actor.h"
 #include "monitor/base/sentence.h"
+#include "item_rows.h"
 #include "window_samples.h"
 
 /* More operations than a worker can do in a second with a server; and more than all may do in a
@@ -152,8 +153,10 @@ void window_arrivals(const struct window *window, size_t index, bool warmup, int
 	arrivals_init(arrivals, factors, &window->load, sharers,
 	              seat.number + (seat.role == ROLE_PRODUCER ? 0 : producers),
 	              (uint64_t)window->seed + phase_number, start_ns);
-	if (warmup)
+	if (warmup) {
 		arrivals_hold(arrivals, factors->duration_ns);
+		arrivals_rewind(arrivals, factors->warmup_ns);
+	}
 }
 
 static uint64_t share(const struct window *window, uint64_t items, size_t index)
@@ -232,6 +235,8 @@ static size_t log_room(const struct window *window, size_t index)
 	}
 	if (has_rounds(window))
 		return rounds_log_room(factors);
+	if (window->load.replay.trace != NULL)
+		return window->load.replay.trace->count + 1;
 	int64_t lasts_ns = factors->warmup_ns + factors->duration_ns + factors->drain_ns;
 	bool fast = !window->engine->needs_server || workload_has_queue(factors);
 	size_t per_s =
@@ -276,6 +281,7 @@ static void lay_out(struct window *window)
 	                                     sizeof(*window->intervals));
 	window->samples = take(window, window_samples_bytes(window));
 	window->entries = take(window, entries * sizeof(*window->entries));
+	window->rows = take(window, item_rows_bytes(window));
 	window->traces = take(window, item_traces_bytes(window, entries));
 	if (!has_rounds(window))
 		return;

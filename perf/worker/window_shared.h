@@ -88,6 +88,7 @@ struct window {
 	struct window_worker *own;
 	struct window_worker *pools; /* of a simulated run, by role (see tally.h); otherwise NULL */
 	struct item_trace *traces;   /* by worker; NULL: items are not traced */
+	uint32_t *rows;              /* see item_rows.h */
 	struct window_court *courts;
 	struct window_pair *pairs;
 	struct window_group *groups;

@@ -14,6 +14,7 @@
 #include "perf/run/recording.h"
 #include "perf/run/route.h"
 #include "item_gate.h"
+#include "item_rows.h"
 #include "joined_gate.h"
 
 static void name_seat(struct workload_seat seat, char *text, size_t room_bytes)
@@ -315,6 +316,12 @@ static int live(struct player *player, const struct window_line *line)
 	return failure != 0 ? failure : close_failure;
 }
 
+static size_t size_of(const void *context, struct item item)
+{
+	const struct player *player = context;
+	return item_rows_size_bytes(player->window, player->monitor, item);
+}
+
 /* Prepare the actor of a producer or consumer. Returns its memory, which the caller frees, or NULL.
  */
 static void *equip(struct player *player)
@@ -331,6 +338,8 @@ static void *equip(struct player *player)
 		.number =
 		    (uint32_t)(player->seat.number / workload_monitors(factors, player->seat.role)),
 		.item_bytes = item_bytes,
+		.size_of = window->load.replay.has_size ? size_of : NULL,
+		.sizes = player,
 		.bytes = window->rounds != NULL && !batches ? window_item(window, player->index)
 		                                            : (unsigned char *)(items + batch),
 		.log = &player->own->log,

@@ -8,6 +8,23 @@
 
 #include "monitor/base/clock.h"
 
+/* The size of the item that begins at ${bytes}. */
+static size_t size_at(const struct actor *actor, const void *bytes)
+{
+	struct item item;
+
+	if (actor->size_of == NULL)
+		return actor->item_bytes;
+	memcpy(&item, bytes, sizeof(item));
+	return actor->size_of(actor->sizes, item);
+}
+
+static bool read_item(struct actor *actor, const void *bytes, size_t size_bytes)
+{
+	return item_read(bytes, size_bytes, &actor->item) == 0 &&
+	       size_bytes == size_at(actor, bytes);
+}
+
 static void set_doubts(struct audit_log *log, size_t first, size_t count, enum audit_doubt doubt)
 {
 	if (log->doubts != NULL)
@@ -47,10 +64,13 @@ static int actor_batch_put(struct actor *actor)
 
 	if (!mark && log->entries != NULL && count > log->room - first)
 		return EOVERFLOW;
-	for (size_t i = 0; i < count; i++)
+	for (size_t i = 0; i < count; i++) {
+		const unsigned char *bytes = actor->bytes + i * actor->item_bytes;
+
 		actor->items[i] =
-		    (struct bounded_buffer_item){ .bytes = actor->bytes + i * actor->item_bytes,
-			                          .size_bytes = actor->item_bytes };
+		    (struct bounded_buffer_item){ .bytes = bytes,
+			                          .size_bytes = size_at(actor, bytes) };
+	}
 	if (!mark && log->doubts != NULL)
 		log_puts(actor, first, count, AUDIT_UNKNOWN);
 	count_transfers(log, count);
@@ -96,8 +116,7 @@ static int log_get(struct actor *actor, const struct bounded_buffer_item *got)
 {
 	struct audit_log *log = actor->log;
 
-	if (got->size_bytes != actor->item_bytes ||
-	    item_read(got->bytes, got->size_bytes, &actor->item) != 0)
+	if (!read_item(actor, got->bytes, got->size_bytes))
 		return EPROTO;
 	if (actor->item.producer == ITEM_MARK) {
 		log->marks++;
@@ -161,7 +180,9 @@ static void make(struct actor *actor, uint32_t producer, uint64_t number, size_t
 	for (size_t i = 0; i < count; i++) {
 		actor->item =
 		    (struct item){ .producer = producer, .number = (uint32_t)(number + i) };
-		item_write(&actor->item, actor->bytes + i * actor->item_bytes, actor->item_bytes);
+		item_write(&actor->item, actor->bytes + i * actor->item_bytes,
+		           actor->size_of != NULL ? actor->size_of(actor->sizes, actor->item)
+		                                  : actor->item_bytes);
 	}
 	actor->count = count;
 }
@@ -204,7 +225,8 @@ int actor_put(struct actor *actor)
 {
 	if (actor->items != NULL)
 		return actor_batch_put(actor);
-	const int error = actor->port.put(actor->port.context, actor->bytes, actor->item_bytes);
+	const int error =
+	    actor->port.put(actor->port.context, actor->bytes, size_at(actor, actor->bytes));
 
 	actor->end_ns = dmonitor_clock_now_ns();
 	return counts(actor, error) ? note(actor, error) : error;
@@ -221,8 +243,7 @@ int actor_get_many(struct actor *actor, size_t max_count)
 	actor->end_ns = dmonitor_clock_now_ns();
 	if (!counts(actor, error))
 		return error;
-	if (size_bytes != actor->item_bytes ||
-	    item_read(actor->bytes, size_bytes, &actor->item) != 0)
+	if (size_bytes > actor->item_bytes || !read_item(actor, actor->bytes, size_bytes))
 		return EPROTO;
 	actor->count = !actor_marked(actor);
 	actor->ends = actor_marked(actor) && actor->item.number == actor->end_mark;

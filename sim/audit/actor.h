@@ -31,8 +31,11 @@ struct actor_port {
 
 struct actor {
 	struct actor_port port;
-	uint32_t number;       /* of a producer among its like, from 0 */
-	size_t item_bytes;     /* at least sizeof(struct item) */
+	uint32_t number;   /* of a producer among its like, from 0 */
+	size_t item_bytes; /* at least sizeof(struct item) */
+	/* The size of each item, at most item_bytes; NULL: all have item_bytes. */
+	size_t (*size_of)(const void *sizes, struct item item);
+	const void *sizes;
 	unsigned char *bytes;  /* room for an item, or for a producer's batch */
 	struct audit_log *log; /* borrowed; may be shared memory */
 	/* What is said in the log of an operation that ended with ECONNABORTED. AUDIT_CERTAIN:

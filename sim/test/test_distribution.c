@@ -161,7 +161,9 @@ static void every_form_is_read(void **state)
 		const char *described;
 	} rows[] = {
 		{ "0", { DISTRIBUTION_CONSTANT, 0, 0 }, "0" },
-		{ "lognormal( 20ms,0.05 s)", { DISTRIBUTION_LOGNORMAL, 20 * MS, 50 * MS }, "lognormal(20 ms, 50 ms)" },
+		{ "lognormal( 20ms,0.05 s)",
+		  { DISTRIBUTION_LOGNORMAL, 20 * MS, 50 * MS },
+		  "lognormal(20 ms, 50 ms)" },
 		{ "0 s", { DISTRIBUTION_CONSTANT, 0, 0 }, "0" },
 		{ "5 ms", { DISTRIBUTION_CONSTANT, 5 * MS, 0 }, "5 ms" },
 		{ " 5ms\t", { DISTRIBUTION_CONSTANT, 5 * MS, 0 }, "5 ms" },
@@ -222,7 +224,8 @@ static void what_is_no_duration_is_refused_with_a_sentence(void **state)
 		{ "745 h", "'745 h' exceeds the maximum of 31 d" },
 		{ "99999999999999999999999999999999999999999999 h",
 		  "'99999999999999999999999999999999999999999999 h' exceeds the maximum of 31 d" },
-		{ "lognormal(0, 1 ms)", "the mean of lognormal(MEAN, STANDARD_DEVIATION) must be above 0" },
+		{ "lognormal(0, 1 ms)",
+		  "the mean of lognormal(MEAN, STANDARD_DEVIATION) must be above 0" },
 		{ "uniform(3 ms)", "expected ',' before ')'" },
 		{ "uniform(3 ms, 1 ms)",
 		  "the maximum of uniform(MIN, MAX) is less than its minimum" },

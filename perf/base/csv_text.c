@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "perf/base/encoding.h"
+#include "encoding.h"
 
 enum { FIRST_BYTES = 1 << 16 };
 
@@ -26,6 +26,7 @@ static int read_bytes(FILE *file, size_t most_bytes, struct csv_text *text)
 		text->length += got;
 	}
 	text->bytes[text->length] = '\0';
+	text->cut = got > 0 && fgetc(file) != EOF;
 	return ferror(file) ? errno : 0;
 }
 
@@ -45,8 +46,27 @@ int csv_text_read(const char *path, size_t most_bytes, struct csv_text *text)
 		made.converted =
 		    made.length > read.length ||
 		    memcmp(read.bytes + read.length - made.length, made.bytes, made.length) != 0;
+		made.cut = read.cut;
 		*text = made;
 	}
 	free(read.bytes);
 	return failure;
+}
+
+const char *csv_text_other_format(const char *text)
+{
+	static const struct {
+		const char *beginning, *format;
+	} formats[] = { { "PK\3\4", "a workbook or ZIP archive" },
+		        { "\xd0\xcf\x11\xe0", "an Excel .xls workbook" },
+		        { "\x1f\x8b", "compressed with gzip" },
+		        { "\x28\xb5\x2f\xfd", "compressed with zstd" },
+		        { "PAR1\x15", "a Parquet file" },
+		        { "{\"", "JSON" },
+		        { "[{", "JSON" } };
+	for (size_t i = 0; i < sizeof(formats) / sizeof(formats[0]); i++) {
+		if (strncmp(text, formats[i].beginning, strlen(formats[i].beginning)) == 0)
+			return formats[i].format;
+	}
+	return NULL;
 }

@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "perf/base/decimal.h"
+#include "decimal.h"
 #include "monitor/base/sentence.h"
 
 /* What the last point or comma of a number is. */
@@ -131,9 +131,8 @@ static void shorten(char plain[CSV_VALUE_BYTES])
 	         value == floor(value) && fabs(value) < 1e18 ? "%.0f" : "%.15g", value);
 }
 
-bool csv_value_number(const char *cell, const struct csv_marks *marks, char plain[CSV_VALUE_BYTES])
+bool csv_value_digits(const char *cell, const struct csv_marks *marks, char plain[CSV_VALUE_BYTES])
 {
-	double value;
 	if (!strip(cell, plain))
 		return false;
 	enum mark mark = judge(plain);
@@ -154,6 +153,14 @@ bool csv_value_number(const char *cell, const struct csv_marks *marks, char plai
 		}
 	}
 	plain[used] = '\0';
+	return used > 0;
+}
+
+bool csv_value_number(const char *cell, const struct csv_marks *marks, char plain[CSV_VALUE_BYTES])
+{
+	double value;
+	if (!csv_value_digits(cell, marks, plain))
+		return false;
 	shorten(plain);
 	return decimal_read(plain, &value) == 0;
 }

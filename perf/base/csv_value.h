@@ -8,8 +8,6 @@
 
 #include <stdbool.h>
 
-#include "csv_split.h"
-
 /* What separates whole numbers from fractions in a file, as far as its numbers show. */
 struct csv_marks {
 	bool point, comma;
@@ -32,6 +30,9 @@ enum { CSV_VALUE_BYTES = 64 };
  * two: "1,234" where nothing shows what the comma is.
  */
 bool csv_value_number(const char *cell, const struct csv_marks *marks, char plain[CSV_VALUE_BYTES]);
+
+/* The same without rounding any digit away. The result may have an exponent, and is not checked. */
+bool csv_value_digits(const char *cell, const struct csv_marks *marks, char plain[CSV_VALUE_BYTES]);
 
 /* Why ${cell} is no number, as the end of a sentence that says so; or "". */
 const char *csv_value_hint(const char *cell);

@@ -8,6 +8,7 @@
 struct csv_text {
 	char *bytes; /* without the mark, and with a '\0' behind them */
 	size_t length;
+	bool cut;       /* the file has more than the bytes that were wanted */
 	bool converted; /* the file itself is not UTF-8 */
 };
 
@@ -19,5 +20,9 @@ struct csv_text {
  * Errors   EILSEQ  it is broken UTF-16 or UTF-32; any other errno value: it could not be read
  */
 int csv_text_read(const char *path, size_t most_bytes, struct csv_text *text);
+
+/* What ${text} is if it has the signature of another format, such as "compressed with gzip";
+ * otherwise NULL. */
+const char *csv_text_other_format(const char *text);
 
 #endif

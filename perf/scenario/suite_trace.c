@@ -1,0 +1,180 @@
+/* suite_trace.c: see suite_trace.h. */
+#include "suite_trace.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+#include <unistd.h>
+
+#include "buffer/bounded_buffer.h"
+#include "monitor/base/files.h"
+#include "monitor/base/sentence.h"
+#include "monitor/base/utf8.h"
+#include "perf/trace/trace_file.h"
+#include "suite_reader.h"
+
+enum { STORED_NAME_BYTES = 100 };
+
+_Static_assert((int)TRACE_ERROR_BYTES <= (int)SUITE_ERROR_BYTES,
+               "a trace's errors are the suite's");
+
+static struct axis *axis_of(struct scenario *scenario, const char *name)
+{
+	return &scenario->axes[scenario_axis(scenario, name) - scenario->axes];
+}
+
+static char *text_of(struct scenario *scenario, const char *name)
+{
+	return axis_of(scenario, name)->values[0].text;
+}
+
+/* A path on the command line is relative to the working directory. */
+static void find_file(const struct suite *suite, const struct axis *axis, char path[PATH_MAX])
+{
+	const char *name = axis->values[0].text;
+	const char *slash =
+	    name[0] == '/' || axis->place.overridden ? NULL : strrchr(suite->file, '/');
+	sentence(path, PATH_MAX, "%.*s%s", slash != NULL ? (int)(slash + 1 - suite->file) : 0,
+	         suite->file, name);
+}
+
+/* Keep the file's name, without the characters that mean something in a scenario file. */
+static void name_copy(const struct trace *trace, const char *path, char text[KEYS_TEXT_BYTES])
+{
+	const char *name = strrchr(path, '/') != NULL ? strrchr(path, '/') + 1 : path;
+	const size_t length = utf8_valid_bytes(name, strnlen(name, STORED_NAME_BYTES));
+	sentence(text, KEYS_TEXT_BYTES, "trace-%016" PRIx64 "/%.*s", trace->digest,
+	         (int)(length > 0 ? length : strlen("trace.csv")), length > 0 ? name : "trace.csv");
+	for (char *at = text; *at != '\0'; at++) {
+		if ((unsigned char)*at <= ' ' || strchr(";#$\"", *at) != NULL)
+			*at = '_';
+	}
+}
+
+static void set_defaults(struct scenario *scenario)
+{
+	const int64_t largest = MIN(scenario->trace->max_size_bytes, BOUNDED_BUFFER_ITEM_BYTES_MAX);
+	const struct {
+		const char *key;
+		int64_t value;
+	} defaults[] = {
+		{ "mode", MODE_OPEN },
+		{ "warmup_time", 0 },
+		{ "drain", KEYS_AUTO },
+		{ "max_lag", KEYS_AUTO },
+		{ scenario->trace->has_size ? "payload" : NULL, largest },
+	};
+	for (size_t i = 0; i < sizeof(defaults) / sizeof(defaults[0]) && defaults[i].key != NULL;
+	     i++) {
+		struct axis *axis = axis_of(scenario, defaults[i].key);
+		if (axis->place.line == 0 && !axis->place.overridden)
+			axis->values[0].number = defaults[i].value;
+	}
+}
+
+static int read_columns(const struct suite *suite, struct scenario *scenario,
+                        struct trace_column columns[TRACE_ROLES], char error[SUITE_ERROR_BYTES])
+{
+	char wrong[KEYS_SENTENCE_BYTES];
+	for (enum trace_role role = 0; role < TRACE_ROLES; role++) {
+		const struct axis *axis = axis_of(scenario, trace_keys[role]);
+		const bool is_set = axis->place.line > 0 || axis->place.overridden;
+		const struct place place = is_set ? axis->place : axis_of(scenario, "trace")->place;
+		if (trace_column_read(role, axis->values[0].text, &columns[role], wrong) == 0)
+			continue;
+		if (place.line == 0)
+			return sentence(error, SUITE_ERROR_BYTES, "--set: %s", wrong);
+		return suite_complain(&(struct suite_reader){ .file = suite->file, .error = error },
+		                      place, "%s", wrong);
+	}
+	return 0;
+}
+
+/* An earlier scenario with the same trace keys, or NULL. */
+static struct scenario *find_same(const struct suite *suite, struct scenario *scenario)
+{
+	for (struct scenario *other = suite->scenarios; other < scenario; other++) {
+		bool same = strcmp(text_of(other, "trace"), text_of(scenario, "trace")) == 0;
+		for (enum trace_role role = 0; role < TRACE_ROLES; role++)
+			same &= strcmp(text_of(other, trace_keys[role]),
+			               text_of(scenario, trace_keys[role])) == 0;
+		if (same)
+			return other;
+	}
+	return NULL;
+}
+
+static int load(const struct suite *suite, struct scenario *scenario, char error[SUITE_ERROR_BYTES])
+{
+	struct trace_column columns[TRACE_ROLES];
+	char path[PATH_MAX];
+	if (strcmp(text_of(scenario, "trace"), TRACE_NONE) == 0)
+		return 0;
+	const struct scenario *same = find_same(suite, scenario);
+	if (same != NULL) {
+		scenario->trace = same->trace;
+		return 0;
+	}
+	find_file(suite, axis_of(scenario, "trace"), path);
+	int failure = read_columns(suite, scenario, columns, error);
+	if (failure == 0)
+		failure = trace_file_read(path, columns, &scenario->own_trace, error);
+	scenario->trace = scenario->own_trace;
+	return failure;
+}
+
+static void describe_copy(struct scenario *scenario)
+{
+	char name[KEYS_TEXT_BYTES];
+	name_copy(scenario->trace, text_of(scenario, "trace"), name);
+	memcpy(text_of(scenario, "trace"), name, sizeof(name));
+	for (enum trace_role role = 0; role < TRACE_ROLES; role++) {
+		char *text = text_of(scenario, trace_keys[role]);
+		if (strcmp(text, TRACE_NONE) == 0)
+			continue;
+		if (strcmp(text, trace_written_columns[role]) != 0)
+			memcpy(scenario->trace_origins[role], text, KEYS_TEXT_BYTES);
+		sentence(text, KEYS_TEXT_BYTES, "%s", trace_written_columns[role]);
+	}
+}
+
+int suite_trace_load(struct suite *suite, char error[SUITE_ERROR_BYTES])
+{
+	int failure = 0;
+	for (size_t i = 0; i < suite->scenario_count && failure == 0; i++)
+		failure = load(suite, &suite->scenarios[i], error);
+	for (size_t i = 0; i < suite->scenario_count && failure == 0; i++) {
+		if (suite->scenarios[i].trace == NULL)
+			continue;
+		describe_copy(&suite->scenarios[i]);
+		set_defaults(&suite->scenarios[i]);
+	}
+	return failure;
+}
+
+int suite_trace_save(const struct scenario *scenario, const char *folder,
+                     char error[SUITE_ERROR_BYTES])
+{
+	char path[PATH_MAX];
+	struct files_draft draft;
+	if (scenario->trace == NULL)
+		return 0;
+	const char *name = scenario_axis(scenario, "trace")->values[0].text;
+	sentence(path, sizeof(path), "%s/%.*s", folder, (int)strcspn(name, "/"), name);
+	int failure = files_make_folder(path);
+	sentence(path, sizeof(path), "%s/%s", folder, name);
+	if (failure == 0 && access(path, F_OK) == 0)
+		return 0;
+	if (failure == 0)
+		failure = files_open_draft(&draft, path, ".new", "we");
+	if (failure == 0) {
+		trace_file_write(scenario->trace, draft.file);
+		failure = files_commit_draft(&draft);
+	}
+	if (failure != 0)
+		sentence(error, SUITE_ERROR_BYTES, "%s: cannot store the trace: %s", path,
+		         strerror(failure));
+	return failure;
+}

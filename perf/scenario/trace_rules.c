@@ -1,0 +1,124 @@
+/* trace_rules.c: see trace_rules.h. */
+#include "trace_rules.h"
+
+#include <math.h>
+
+#include "monitor/base/clock.h"
+#include "monitor/base/sentence.h"
+#include "sim/distribution.h"
+#include "perf/base/units.h"
+#include "perf/trace/trace.h"
+#include "traits.h"
+#include "workload.h"
+
+#define MINUTE_NS (60 * DMONITOR_NS_PER_S)
+
+/* A generous time for one put or get without a network delay. */
+#define CALL_NS DMONITOR_NS_PER_MS
+
+static size_t count_rows(const struct replay *replay, int64_t from_ns, int64_t until_ns)
+{
+	return replay_rows_before(replay, until_ns) - replay_rows_before(replay, from_ns);
+}
+
+static int64_t rest_of_trace_ns(const struct replay *replay)
+{
+	const int64_t last_ns = replay_time_ns(replay, replay->trace->count - 1);
+	const int64_t step_ns =
+	    last_ns < 10 * DMONITOR_NS_PER_S ? DMONITOR_NS_PER_MS : DMONITOR_NS_PER_S;
+	return last_ns < 0 ? step_ns : (last_ns / step_ns + 1) * step_ns;
+}
+
+double trace_rules_work_ns(const struct factors *factors)
+{
+	const struct replay replay = replay_of(factors);
+	if (replay.trace == NULL || workload_count(factors, ROLE_CONSUMER) == 0)
+		return 0;
+	const size_t first = replay_rows_before(&replay, -factors->warmup_ns);
+	const size_t end = replay_rows_before(&replay, factors->duration_ns);
+	const double work_ns =
+	    replay.has_work ? trace_total_work_ns(replay.trace, first, end)
+	                    : (double)(end - first) * workload_mean_ns(factors->consume_time);
+	return work_ns / (double)factors->consumers;
+}
+
+/* Enough time for all rows even if they arrived at the end of the window, with a factor of two to
+ * spare. A run ends as soon as its last item is finished, so a long drain costs nothing. */
+static int64_t full_drain_ns(const struct factors *factors, const struct replay *replay)
+{
+	const double rows = (double)count_rows(replay, -factors->warmup_ns, factors->duration_ns);
+	const double work_ns = trace_rules_work_ns(factors);
+	const double longest_ns = replay->has_work ? (double)replay->trace->max_work_ns
+	                                           : 20 * workload_mean_ns(factors->consume_time);
+	const double last_batch_ns = fmin((double)factors->batch * longest_ns,
+	                                  work_ns * (double)factors->consumers + longest_ns);
+	const bool polls = traits_of(factors) & TRAIT(POLLS_HERE);
+	const double call_ns = (double)CALL_NS + fmax((double)factors->rtt_ns, 0) * 2 +
+	                       (polls ? (double)factors->poll_interval_ns : 0) +
+	                       workload_mean_ns(factors->hold);
+	const double drain_ns = 2 * (work_ns + last_batch_ns + rows * call_ns);
+	return (int64_t)fmin(floor(drain_ns / (double)MINUTE_NS + 1) * (double)MINUTE_NS,
+	                     (double)DISTRIBUTION_MAX_NS);
+}
+
+static int64_t fallback_ns(const char *name)
+{
+	const struct key *key = keys_find(KEY_OF_SCENARIO, name);
+	struct key_value value;
+	char ignored[KEYS_SENTENCE_BYTES];
+	(void)keys_read(key, key->fallback, &value, ignored);
+	return value.number;
+}
+
+void trace_rules_settle(struct factors *factors)
+{
+	const struct replay replay = replay_of(factors);
+	const bool replays = replay.trace != NULL;
+	if (replays && factors->duration_ns == 0)
+		factors->duration_ns = rest_of_trace_ns(&replay);
+	if (factors->drain_ns == KEYS_AUTO)
+		factors->drain_ns =
+		    replays ? full_drain_ns(factors, &replay) : fallback_ns("drain");
+	if (factors->max_lag_ns == KEYS_AUTO)
+		factors->max_lag_ns = replays ? DISTRIBUTION_MAX_NS : fallback_ns("max_lag");
+}
+
+const char *trace_rules_check(const struct factors *factors, char wrong[KEYS_SENTENCE_BYTES])
+{
+	const struct replay replay = replay_of(factors);
+	char span[UNITS_TEXT_BYTES];
+	char next[UNITS_TEXT_BYTES];
+	if (replay.trace == NULL)
+		return NULL;
+	const struct trace_row *rows = replay.trace->rows;
+	const size_t first = replay_rows_before(&replay, 0);
+	units_print_time((double)rows[replay.trace->count - 1].time_ns, span);
+	if (factors->workers == WORKERS_JOINED) {
+		sentence(wrong, KEYS_SENTENCE_BYTES,
+		         "remote workers cannot replay a trace; set workers = forked");
+		return "workers";
+	}
+	if (factors->duration_ns > DISTRIBUTION_MAX_NS) {
+		sentence(
+		    wrong, KEYS_SENTENCE_BYTES,
+		    "the trace spans %s, and its replay would exceed 31 days; check the unit of "
+		    "trace_time, raise trace_speed, or select a part with trace_start and duration",
+		    span);
+		return "trace";
+	}
+	if (count_rows(&replay, 0, factors->duration_ns) > 0)
+		return NULL;
+	if (first == replay.trace->count) {
+		sentence(wrong, KEYS_SENTENCE_BYTES,
+		         "trace_start is after the last row, which is at %s; reduce trace_start",
+		         span);
+	} else {
+		units_print_time((double)rows[first].time_ns, next);
+		sentence(
+		    wrong, KEYS_SENTENCE_BYTES,
+		    "no row arrives within duration; the next one is at %s; change trace_start, "
+		    "or raise duration",
+		    next);
+	}
+	return "trace_start";
+}

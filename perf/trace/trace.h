@@ -1,0 +1,63 @@
+/* trace.h: the requests of a user's log, and when each one arrives in a replay. Pure. */
+#ifndef PERF_TRACE_H
+#define PERF_TRACE_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "perf/base/factors.h"
+
+#define TRACE_NONE "none"
+
+enum trace_role { TRACE_TIME, TRACE_WORK, TRACE_SIZE, TRACE_ROLES };
+
+struct trace_row {
+	int64_t time_ns; /* after the first row */
+	int64_t work_ns;
+	double earlier_work_ns; /* of all rows before it */
+	uint32_t size_bytes;
+	uint32_t line; /* in the file */
+};
+
+/* One block of trace_bytes() without pointers, so that it can be sent to the simulator. */
+struct trace {
+	size_t count; /* at least 1 */
+	bool has_work, has_size;
+	int64_t max_work_ns;
+	int64_t max_size_bytes;
+	uint64_t digest;         /* of the times, work and sizes */
+	struct trace_row rows[]; /* sorted by time, and then by line */
+};
+
+size_t trace_bytes(size_t count);
+
+/* The work of the rows from ${first} to before ${end}. */
+double trace_total_work_ns(const struct trace *trace, size_t first, size_t end);
+
+/* The name of a run's trace file, without its directory. */
+const char *trace_name(const struct factors *factors);
+
+/* A trace as one run replays it. Times are relative to the start of the measured window. */
+struct replay {
+	const struct trace *trace; /* NULL if the run has none */
+	int64_t start_ns;          /* the time in the trace at which the window starts */
+	int64_t speed_ppm;
+	bool has_work, has_size; /* the run uses them */
+};
+
+struct replay replay_of(const struct factors *factors);
+
+/* When ${row} arrives; negative for a row before the window. */
+int64_t replay_time_ns(const struct replay *replay, size_t row);
+
+/* The number of rows that arrive before ${time_ns}, which is also the index of the next one. */
+size_t replay_rows_before(const struct replay *replay, int64_t time_ns);
+
+/* The most arrivals in any second of a window of ${duration_ns}, or the rate of a shorter one. */
+double replay_peak_per_s(const struct replay *replay, int64_t duration_ns);
+
+/* The number of items in the window of a run whose size exceeds its payload. */
+size_t replay_sizes_cut(const struct factors *factors);
+
+#endif

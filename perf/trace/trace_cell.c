@@ -1,0 +1,244 @@
+/* trace_cell.c: see trace_cell.h. A double cannot hold an epoch time in nanoseconds, so all
+ * arithmetic uses integers. */
+#include "trace_cell.h"
+
+#include <ctype.h>
+#include <stdbool.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "monitor/base/clock.h"
+
+__extension__ typedef __int128 wide;
+
+#define DIGITS    "0123456789"
+#define CAPITALS  "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
+#define USE_ISO   "; write times as in 2026-01-31T14:05:59.25Z"
+#define TOO_LARGE "is too large; check the unit"
+
+/* Further digits of a number do not change its product with a unit by a whole nanosecond. */
+enum { SIGNIFICANT_DIGITS = 21 };
+
+struct moment {
+	int year, month, day, hour, minute, second, offset_hours, offset_minutes;
+};
+
+static bool read_digits(const char **at, size_t least, size_t most, int *value)
+{
+	size_t count = 0;
+	for (*value = 0; count < most && isdigit((unsigned char)**at); count++)
+		*value = *value * 10 + (*(*at)++ - '0');
+	return count >= least;
+}
+
+static bool read_month_name(const char **at, int *month)
+{
+	static const char names[] = "JanFebMarAprMayJunJulAugSepOctNovDec";
+	for (size_t i = 0; i < 12; i++) {
+		if (strncasecmp(*at, names + 3 * i, 3) == 0) {
+			*at += 3;
+			*month = (int)i + 1;
+			return true;
+		}
+	}
+	return false;
+}
+
+/* Match ${pattern} at *${text}; on success, advance the text and update *${moment}. In a pattern,
+ * each letter is a field: M, D and H may have one digit, and m, d and h need two. */
+static bool match(const char **text, const char *pattern, struct moment *moment)
+{
+	static const char letters[] = "YMmDdHhisop";
+	const char *at = *text;
+	struct moment read = *moment;
+	int *const fields[] = { &read.year,   &read.month,        &read.month,         &read.day,
+		                &read.day,    &read.hour,         &read.hour,          &read.minute,
+		                &read.second, &read.offset_hours, &read.offset_minutes };
+	for (bool good = true; *pattern != '\0'; pattern++) {
+		const char *letter = strchr(letters, *pattern);
+		const size_t most = *pattern == 'Y' ? 4 : 2;
+		if (letter != NULL)
+			good = read_digits(&at, strchr("MDH", *pattern) != NULL ? 1 : most, most,
+			                   fields[letter - letters]);
+		else
+			good =
+			    *pattern == 'b' ? read_month_name(&at, &read.month) : *at++ == *pattern;
+		if (!good)
+			return false;
+	}
+	*text = at;
+	*moment = read;
+	return true;
+}
+
+static bool match_any(const char **text, const char *const *patterns, struct moment *moment)
+{
+	while (*patterns != NULL && !match(text, *patterns, moment))
+		patterns++;
+	return *patterns != NULL;
+}
+
+static int64_t read_fraction_ns(const char **at)
+{
+	int64_t fraction_ns = 0;
+	if ((**at != '.' && **at != ',') || !isdigit((unsigned char)(*at)[1]))
+		return 0;
+	int64_t weight_ns = DMONITOR_NS_PER_S / 10;
+	for (++*at; isdigit((unsigned char)**at); weight_ns /= 10)
+		fraction_ns += weight_ns * (*(*at)++ - '0');
+	return fraction_ns;
+}
+
+static void read_half_of_day(const char **at, struct moment *moment)
+{
+	const char *word = *at + strspn(*at, " ");
+	const bool afternoon = strncasecmp(word, "PM", 2) == 0;
+	if ((!afternoon && strncasecmp(word, "AM", 2) != 0) || isalpha((unsigned char)word[2]))
+		return;
+	moment->hour = moment->hour > 12 ? -1 : moment->hour % 12 + (afternoon ? 12 : 0);
+	*at = word + 2;
+}
+
+/* Read "Z", " UTC", "+01:00", " +0100 CET", " GMT+1", "+01:00[Europe/Paris]", " CET" or nothing.
+ * Returns the sign of the offset. */
+static int read_zone(const char **at, struct moment *moment, char zone[TRACE_ZONE_BYTES])
+{
+	static const char *const offsets[] = { "o:p", "op", "o", NULL };
+	*at += strspn(*at, " ");
+	const size_t letters = **at == 'z' ? 1 : strspn(*at, CAPITALS);
+	memset(zone, 0, TRACE_ZONE_BYTES);
+	if (letters >= TRACE_ZONE_BYTES)
+		return 0;
+	memcpy(zone, *at, letters);
+	*at += letters;
+	if (strcasecmp(zone, "Z") == 0 || strcmp(zone, "GMT") == 0)
+		memcpy(zone, "UTC", sizeof("UTC"));
+	const char *offset = *at + 1;
+	const int sign = **at == '+' ? 1 : **at == '-' ? -1 : 0;
+	if (sign == 0 || (letters > 0 && strcmp(zone, "UTC") != 0) ||
+	    !(match_any(&offset, offsets, moment) ||
+	      read_digits(&offset, 1, 1, &moment->offset_hours)))
+		return 0;
+	memcpy(zone, "UTC", sizeof("UTC"));
+	offset += strspn(offset, " ");
+	*at = offset + (*offset == '[' ? strcspn(offset, "]") : strspn(offset, CAPITALS));
+	return sign;
+}
+
+static bool is_valid(const struct moment *m)
+{
+	static const int days[] = { 31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31 };
+	const bool leap = m->year % 4 == 0 && (m->year % 100 != 0 || m->year % 400 == 0);
+	return m->month >= 1 && m->month <= 12 && m->day >= 1 &&
+	       m->day <= days[m->month - 1] - (m->month == 2 && !leap) && m->hour >= 0 &&
+	       (m->hour < 24 || (m->hour == 24 && m->minute + m->second == 0)) && m->minute < 60 &&
+	       m->second <= 60 && m->offset_hours < 24 && m->offset_minutes < 60;
+}
+
+/* The years of this calculation begin in March, so that a leap day is their last day. */
+static int64_t days_since_1970(const struct moment *moment)
+{
+	const int64_t year = moment->year - (moment->month < 3);
+	const int64_t month = (moment->month + 9) % 12;
+	const int64_t days_to_1970 = 719469;
+	return 365 * year + year / 4 - year / 100 + year / 400 + (153 * month + 2) / 5 +
+	       moment->day - days_to_1970;
+}
+
+static const char *explain_date(const char *cell)
+{
+	static const char *const unordered[] = { "M/D/", "M-D-", NULL };
+	static const char *const dateless[] = { "H:i", NULL };
+	struct moment ignored = { 0 };
+	if (match_any(&cell, unordered, &ignored))
+		return "is ambiguous: either the day or the month may come first" USE_ISO;
+	if (match_any(&cell, dateless, &ignored))
+		return "has no date" USE_ISO;
+	return "is not a date and time" USE_ISO;
+}
+
+const char *trace_cell_timestamp(const char *cell, int64_t *time_ns, char zone[TRACE_ZONE_BYTES])
+{
+	/* ISO 8601, and the formats of spreadsheets, web servers and Kibana that are unambiguous.
+	 */
+	static const char *const dates[] = { "Y-M-D", "Y/M/D",  "D.M.Y", "D/b/Y",
+		                             "D-b-Y", "b D, Y", "YmdT",  NULL };
+	static const char *const times[] = { "H:i:s", "H:i", "his", NULL };
+	struct moment moment = { .second = -1 };
+	const char *at = cell + (cell[0] == '[');
+	if (!match_any(&at, dates, &moment))
+		return explain_date(at);
+	at += strspn(at, "Tt :@,_");
+	if (*at == '\0')
+		return "has no time of day" USE_ISO;
+	if (!match_any(&at, times, &moment))
+		return "has an invalid time of day" USE_ISO;
+	const int64_t fraction_ns = moment.second >= 0 ? read_fraction_ns(&at) : 0;
+	moment.second = moment.second < 0 ? 0 : moment.second;
+	read_half_of_day(&at, &moment);
+	const int sign = read_zone(&at, &moment, zone);
+	if (at[*at == ']'] != '\0')
+		return "has unexpected text after the time" USE_ISO;
+	if (!is_valid(&moment))
+		return "is not a valid date and time";
+	if (moment.year < 1700 || moment.year > 2250)
+		return "is not in the years 1700 to 2250";
+	const int minutes = (moment.hour - sign * moment.offset_hours) * 60 + moment.minute -
+	                    sign * moment.offset_minutes;
+	const int64_t seconds = (days_since_1970(&moment) * 24 * 60 + minutes) * 60 + moment.second;
+	*time_ns = seconds * DMONITOR_NS_PER_S + fraction_ns;
+	return NULL;
+}
+
+/* Split ${plain} into digits * 10^exponent. */
+static bool read_decimal(const char *plain, wide *digits, long *exponent)
+{
+	const char *at = plain + (*plain == '+' || *plain == '-');
+	size_t seen = 0, significant = 0;
+	*digits = 0;
+	*exponent = 0;
+	for (bool point = false; isdigit((unsigned char)*at) || (*at == '.' && !point); at++) {
+		point |= *at == '.';
+		if (*at == '.')
+			continue;
+		seen++;
+		if (significant < SIGNIFICANT_DIGITS) {
+			*digits = *digits * 10 + (*at - '0');
+			significant += *digits > 0;
+			*exponent -= point;
+		} else {
+			*exponent += !point;
+		}
+	}
+	if (*at == 'e' || *at == 'E') {
+		const char *power = at + 1 + (at[1] == '+' || at[1] == '-');
+		const size_t length = strspn(power, DIGITS);
+		if (length == 0 || length > 3)
+			return false;
+		*exponent += strtol(at + 1, NULL, 10);
+		at = power + length;
+	}
+	return seen > 0 && *at == '\0';
+}
+
+const char *trace_cell_number(const char *cell, const struct csv_marks *marks, int64_t unit,
+                              int64_t *value)
+{
+	char plain[CSV_VALUE_BYTES];
+	wide product;
+	long exponent;
+	if (!csv_value_digits(cell, marks, plain) || !read_decimal(plain, &product, &exponent))
+		return "is not a number";
+	product *= unit;
+	for (; exponent < -1; exponent++)
+		product /= 10;
+	if (exponent == -1)
+		product = (product + 5) / 10;
+	for (; exponent > 0 && product <= INT64_MAX; exponent--)
+		product *= 10;
+	if (product > INT64_MAX)
+		return TOO_LARGE;
+	*value = plain[0] == '-' ? -(int64_t)product : (int64_t)product;
+	return NULL;
+}

@@ -1,0 +1,288 @@
+/* trace_file.c: a first pass counts the rows and finds out how the file writes its numbers; a
+ * second pass converts them. */
+#include "trace_file.h"
+
+#include <endian.h>
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "monitor/base/clock.h"
+#include "monitor/base/sentence.h"
+#include "sim/audit/item.h"
+#include "sim/distribution.h"
+#include "perf/base/digest.h"
+#include "perf/base/units.h"
+#include "trace_cell.h"
+
+#define DAY_NS  (86400 * DMONITOR_NS_PER_S)
+#define SHORTEN "remove the rows or columns that you do not need"
+
+const char *const trace_keys[TRACE_ROLES] = { "trace_time", "trace_work", "trace_size" };
+const char *const trace_written_columns[TRACE_ROLES] = { "time_ns * 1 ns", "work_ns * 1 ns",
+	                                                 "size_bytes * 1 B" };
+
+static bool read_unit(enum trace_role role, const char *text, int64_t *unit)
+{
+	char ignored[KEYS_SENTENCE_BYTES];
+	text += strspn(text, " \t");
+	const int failure = role == TRACE_SIZE
+	                        ? units_read_size(text, unit)
+	                        : distribution_parse_duration(text, unit, ignored, sizeof(ignored));
+	return failure == 0 && *unit > 0 && *unit <= TRACE_DAYS_MAX * DAY_NS;
+}
+
+int trace_column_read(enum trace_role role, const char *text, struct trace_column *column,
+                      char wrong[KEYS_SENTENCE_BYTES])
+{
+	static const char *const forms[TRACE_ROLES] = {
+		"a COLUMN of dates and times, or COLUMN * UNIT, such as timestamp * 1 ms",
+		"COLUMN * UNIT, such as duration * 1 ms", "COLUMN * UNIT, such as length * 1 B"
+	};
+	const char *name = text;
+	const char *star = strrchr(text, '*');
+	size_t length = star != NULL ? (size_t)(star - text) : strlen(text);
+	*column = (struct trace_column){ .unit = 0 };
+	if (role != TRACE_TIME && strcmp(text, TRACE_NONE) == 0)
+		return 0;
+	while (length > 0 && (name[length - 1] == ' ' || name[length - 1] == '\t'))
+		length--;
+	if (length > 2 && name[0] == '"' && name[length - 1] == '"') {
+		name++;
+		length -= 2;
+	}
+	sentence(column->name, sizeof(column->name), "%.*s", (int)length, name);
+	if (length > 0 && (star != NULL ? read_unit(role, star + 1, &column->unit)
+	                                : role == TRACE_TIME && strcmp(text, TRACE_NONE) != 0))
+		return 0;
+	return sentence(wrong, KEYS_SENTENCE_BYTES, "%s is \"%s\"; with a trace, it must be %s",
+	                trace_keys[role], text, forms[role]);
+}
+
+struct reader {
+	struct trace_table table;
+	const struct trace_column *columns;
+	size_t count;
+	struct csv_marks marks[TRACE_ROLES];
+	bool assumes_points;         /* 1.234 is a fraction, although no number shows it */
+	char zone[TRACE_ZONE_BYTES]; /* of the first row */
+	struct trace *trace;
+};
+
+static int survey_row(void *context, size_t line, char cells[TRACE_ROLES][TRACE_CELL_BYTES])
+{
+	struct reader *reader = context;
+	for (enum trace_role role = 0; role < TRACE_ROLES; role++) {
+		if (reader->columns[role].unit > 0)
+			csv_value_learn(cells[role], &reader->marks[role]);
+	}
+	if (++reader->count <= TRACE_ROWS_MAX)
+		return 0;
+	return trace_table_fail(&reader->table, line,
+	                        "a trace can have at most 10,000,000 rows; " SHORTEN);
+}
+
+/* A column whose own numbers do not show the decimal separator follows the other columns. */
+static void share_marks(struct reader *reader)
+{
+	struct csv_marks all = { false, false };
+	for (enum trace_role role = 0; role < TRACE_ROLES; role++) {
+		all.point |= reader->marks[role].point;
+		all.comma |= reader->marks[role].comma;
+	}
+	/* Files with semicolons come from locales in which 1.234 may be a whole number. */
+	reader->assumes_points = !all.point && !all.comma && reader->table.separator != ';';
+	for (enum trace_role role = 0; role < TRACE_ROLES; role++) {
+		if (!reader->marks[role].point && !reader->marks[role].comma)
+			reader->marks[role] = all;
+	}
+}
+
+static const char *read_number(const struct reader *reader, enum trace_role role, const char *cell,
+                               int64_t *value)
+{
+	static const struct csv_marks point = { .point = true }, comma = { .comma = true };
+	const struct csv_marks *marks = &reader->marks[role];
+	const int64_t unit = reader->columns[role].unit;
+	char one[CSV_VALUE_BYTES], other[CSV_VALUE_BYTES], zone[TRACE_ZONE_BYTES];
+	if (marks->point == marks->comma &&
+	    strpbrk(cell, reader->assumes_points ? "," : ",.") != NULL &&
+	    csv_value_digits(cell, &point, one) && csv_value_digits(cell, &comma, other) &&
+	    strcmp(one, other) != 0)
+		return "is ambiguous: it may have a decimal or a thousands separator; export "
+		       "numbers "
+		       "without thousands separators, and with other than three decimals";
+	const char *cause = trace_cell_number(cell, marks, unit, value);
+	if (cause != NULL && role == TRACE_TIME && trace_cell_timestamp(cell, value, zone) == NULL)
+		return "is a date and time, which needs no unit; remove the unit from trace_time";
+	if (cause == NULL && role != TRACE_TIME && *value < 0)
+		return "is negative; correct or remove the row";
+	if (cause == NULL && role == TRACE_WORK && *value > DISTRIBUTION_MAX_NS)
+		return "is too long for a work time; check the unit of trace_work";
+	return cause;
+}
+
+static const char *read_timestamp(struct reader *reader, const char *cell, int64_t *time_ns)
+{
+	char zone[TRACE_ZONE_BYTES];
+	const char *cause = trace_cell_timestamp(cell, time_ns, zone);
+	if (cause != NULL && csv_value_is_number(cell))
+		return "is a number, so trace_time needs its unit: append * 1 s, * 1 ms, * 1 us or "
+		       "* 1 ns";
+	if (cause != NULL)
+		return cause;
+	if (reader->trace->count == 0)
+		memcpy(reader->zone, zone, sizeof(zone));
+	if (strcmp(reader->zone, zone) == 0)
+		return NULL;
+	return "is ambiguous: its time zone cannot be related to that of the first row; give every "
+	       "time an offset such as +01:00";
+}
+
+static int convert_row(void *context, size_t line, char cells[TRACE_ROLES][TRACE_CELL_BYTES])
+{
+	struct reader *reader = context;
+	int64_t values[TRACE_ROLES] = { 0 };
+	for (enum trace_role role = 0; role < TRACE_ROLES; role++) {
+		const struct trace_column *column = &reader->columns[role];
+		const char *cell = cells[role];
+		if (column->name[0] == '\0')
+			continue;
+		const char *cause = column->unit > 0
+		                        ? read_number(reader, role, cell, &values[role])
+		                        : read_timestamp(reader, cell, &values[role]);
+		if (cause != NULL && csv_value_is_missing(cell))
+			cause = "is a missing value; fill it in or remove the row";
+		if (cause != NULL)
+			return trace_table_fail(&reader->table, line, "column \"%s\": \"%.80s\" %s",
+			                        column->name, cell, cause);
+	}
+	const int64_t size = values[TRACE_SIZE];
+	reader->trace->rows[reader->trace->count++] =
+	    (struct trace_row){ .time_ns = values[TRACE_TIME],
+		                .work_ns = values[TRACE_WORK],
+		                .size_bytes = size < (int64_t)sizeof(struct item)
+		                                  ? sizeof(struct item)
+		                              : size > UINT32_MAX ? UINT32_MAX
+		                                                  : (uint32_t)size,
+		                .line = (uint32_t)line };
+	return 0;
+}
+
+static int compare_rows(const void *left, const void *right)
+{
+	const struct trace_row *a = left, *b = right;
+	if (a->time_ns != b->time_ns)
+		return a->time_ns < b->time_ns ? -1 : 1;
+	return (a->line > b->line) - (a->line < b->line);
+}
+
+/* The digest must not depend on the machine's byte order. */
+static uint64_t digest_number(uint64_t digest, int64_t number)
+{
+	const uint64_t bytes = htole64((uint64_t)number);
+	return digest_bytes(digest, &bytes, sizeof(bytes));
+}
+
+/* Sort the rows, start them at 0, and compute the totals. */
+static int complete(const struct reader *reader)
+{
+	struct trace *trace = reader->trace;
+	qsort(trace->rows, trace->count, sizeof(*trace->rows), compare_rows);
+	const struct trace_row first = trace->rows[0], last = trace->rows[trace->count - 1];
+	if ((uint64_t)last.time_ns - (uint64_t)first.time_ns > TRACE_DAYS_MAX * DAY_NS)
+		return trace_table_fail(
+		    &reader->table, last.line,
+		    "this time is more than %d days after that of line %" PRIu32
+		    "; check both lines%s",
+		    TRACE_DAYS_MAX, first.line,
+		    reader->columns[TRACE_TIME].unit > 0 ? " and the unit of trace_time" : "");
+	trace->has_work = reader->columns[TRACE_WORK].name[0] != '\0';
+	trace->has_size = reader->columns[TRACE_SIZE].name[0] != '\0';
+	trace->digest = digest_number(DIGEST_START, 2 * trace->has_work + trace->has_size);
+	for (struct trace_row *row = trace->rows; row < trace->rows + trace->count; row++) {
+		row->time_ns -= first.time_ns;
+		row->earlier_work_ns = trace_total_work_ns(trace, 0, (size_t)(row - trace->rows));
+		if (row->work_ns > trace->max_work_ns)
+			trace->max_work_ns = row->work_ns;
+		if (trace->has_size && row->size_bytes > trace->max_size_bytes)
+			trace->max_size_bytes = row->size_bytes;
+		trace->digest = digest_number(trace->digest, row->time_ns);
+		trace->digest = digest_number(trace->digest, row->work_ns);
+		trace->digest = digest_number(trace->digest, row->size_bytes);
+	}
+	return 0;
+}
+
+int trace_file_parse(const char *path, struct csv_text text,
+                     const struct trace_column columns[TRACE_ROLES], struct trace **trace,
+                     char error[TRACE_ERROR_BYTES])
+{
+	struct reader reader = { .table = { .path = path, .text = text }, .columns = columns };
+	reader.table.error = error;
+	for (enum trace_role role = 0; role < TRACE_ROLES; role++)
+		reader.table.names[role] =
+		    columns[role].name[0] != '\0' ? columns[role].name : NULL;
+	if (csv_text_other_format(text.bytes) != NULL)
+		return trace_table_fail(&reader.table, 1,
+		                        "the file is %s; save it as CSV or extract it first",
+		                        csv_text_other_format(text.bytes));
+	int failure = trace_table_find_header(&reader.table);
+	if (failure == 0)
+		failure = trace_table_visit(&reader.table, survey_row, &reader);
+	if (failure != 0)
+		return failure;
+	if (reader.count == 0)
+		return trace_table_fail(&reader.table, reader.table.header_line,
+		                        "no rows follow the header line");
+	share_marks(&reader);
+	reader.trace = calloc(1, trace_bytes(reader.count));
+	if (reader.trace == NULL)
+		return ENOMEM;
+	failure = trace_table_visit(&reader.table, convert_row, &reader);
+	if (failure == 0)
+		failure = complete(&reader);
+	if (failure == 0)
+		*trace = reader.trace;
+	else
+		free(reader.trace);
+	return failure;
+}
+
+int trace_file_read(const char *path, const struct trace_column columns[TRACE_ROLES],
+                    struct trace **trace, char error[TRACE_ERROR_BYTES])
+{
+	struct csv_text text = { .bytes = NULL };
+	struct stat status;
+	int failure = stat(path, &status) != 0 ? errno
+	              : status.st_size > TRACE_FILE_BYTES_MAX
+	                  ? EFBIG
+	                  : csv_text_read(path, TRACE_FILE_BYTES_MAX, &text);
+	if (failure == 0 && text.cut)
+		failure = EFBIG;
+	if (failure == 0)
+		failure = trace_file_parse(path, text, columns, trace, error);
+	free(text.bytes);
+	if (failure != 0 && failure != EINVAL)
+		sentence(error, TRACE_ERROR_BYTES, "%s: cannot read the trace: %s", path,
+		         failure == EFBIG    ? "the file is larger than 1 GiB; " SHORTEN
+		         : failure == EILSEQ ? "the file is not valid UTF-16; save it as UTF-8"
+		                             : strerror(failure));
+	return failure;
+}
+
+void trace_file_write(const struct trace *trace, FILE *out)
+{
+	fprintf(out, "time_ns%s%s\n", trace->has_work ? ",work_ns" : "",
+	        trace->has_size ? ",size_bytes" : "");
+	for (const struct trace_row *row = trace->rows; row < trace->rows + trace->count; row++) {
+		fprintf(out, "%" PRId64, row->time_ns);
+		if (trace->has_work)
+			fprintf(out, ",%" PRId64, row->work_ns);
+		if (trace->has_size)
+			fprintf(out, ",%" PRIu32, row->size_bytes);
+		fputc('\n', out);
+	}
+}

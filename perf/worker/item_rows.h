@@ -1,0 +1,23 @@
+/*
+ * item_rows.h: which row of the trace each item came from. An item's number does not tell, because
+ * skipped arrivals shift it, and the item itself may be too small for more than its identity. So
+ * the producer notes the row in shared memory before its put.
+ */
+#ifndef PERF_ITEM_ROWS_H
+#define PERF_ITEM_ROWS_H
+
+#include "window_worker.h"
+
+/* The size of the window's `rows`; 0 if its items take neither work nor size from a trace. */
+size_t item_rows_bytes(const struct window *window);
+
+/* Note that the producer's latest arrival is item ${offset} of its next put. */
+void item_rows_note(const struct player *player, size_t offset);
+
+/* The work time of ${item} of ${buffer}. The trace must have work times. */
+int64_t item_rows_work_ns(const struct window *window, size_t buffer, struct item item);
+
+/* The size of ${item} of ${buffer}, which may be a mark, in any run. */
+size_t item_rows_size_bytes(const struct window *window, size_t buffer, struct item item);
+
+#endif
