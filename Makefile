@@ -11,7 +11,7 @@ CC       := $(if $(filter default,$(origin CC)),gcc,$(CC))
 # misjudges the lengths of formatted numbers, so only the normal build checks for truncation.
 CFLAGS   ?= $(if $(SANITIZE),-O1 -g1 $(if $(findstring clang,$(CC)),,-Wno-format-truncation),-O2 -g)
 SANITIZE ?=
-CONFIG   ?= configs/original.ini configs/virtual.ini configs/waiting.ini
+CONFIG   ?= configs/original.ini configs/waiting.ini configs/capacity.ini
 
 $(if $(word 2,$(B)),$(error the name of the build directory must not contain a space: B=$(B)))
 
@@ -241,7 +241,7 @@ install-docs:
 	for file in $(PAGES) $$(grep -oP '\]\(\K[^)#:]+(?=[)#])' $(PAGES) | sed 's|[^/]*\.md:||' | \
 			xargs realpath -m --relative-to=. | grep -vE '^configs/' | sort -u); do \
 		[ ! -f $$file ] || install -D -m 644 $$file "$(INSTALLED)/share/doc/dmonitor/$$file" || exit 1; done
-	install -D -m 644 -t '$(INSTALLED)/share/dmonitor/configs' configs/*.ini
+	install -D -m 644 -t '$(INSTALLED)/share/dmonitor/configs' configs/*.ini configs/*.csv
 	ln -sfn ../../dmonitor/configs '$(INSTALLED)/share/doc/dmonitor/configs'
 
 # The loader finds the library once ldconfig has seen it; where ldconfig does not look, programs need to be told.

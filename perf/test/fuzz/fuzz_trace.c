@@ -1,0 +1,91 @@
+/*
+ * fuzz_trace.c: any bytes as a trace file. An error must name a line and be printable. An accepted
+ * trace must be sorted, and its stored copy must have the same digest.
+ *
+ * clang -fsanitize=fuzzer replaces main(); other builds replay the files that they are given.
+ */
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "monitor/base/utf8.h"
+#include "perf/base/encoding.h"
+#include "perf/trace/trace_file.h"
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
+
+static void require(bool good, const char *what)
+{
+	if (good)
+		return;
+	fprintf(stderr, "fuzz_trace: %s\n", what);
+	abort();
+}
+
+/* Returns NULL if the file is refused. */
+static struct trace *parse(const char *bytes, size_t size, const char *const keys[TRACE_ROLES])
+{
+	char error[TRACE_ERROR_BYTES] = "";
+	struct trace_column columns[TRACE_ROLES];
+	struct csv_text text = { .bytes = NULL };
+	struct trace *trace = NULL;
+	for (enum trace_role role = 0; role < TRACE_ROLES; role++)
+		require(trace_column_read(role, keys[role], &columns[role], error) == 0, error);
+	if (encoding_to_utf8(bytes, size, &text.bytes, &text.length) != 0)
+		return NULL;
+	if (trace_file_parse("f", text, columns, &trace, error) != 0) {
+		require(strncmp(error, "f:", 2) == 0 && strtol(error + 2, NULL, 10) > 0, "no line");
+		require(utf8_valid_bytes(error, strlen(error)) == strlen(error) &&
+		            strpbrk(error, "\n\r\033") == NULL,
+		        "an unprintable error");
+	}
+	free(text.bytes);
+	return trace;
+}
+
+static void check(const struct trace *trace)
+{
+	const char *keys[TRACE_ROLES] = { trace_written_columns[TRACE_TIME], "none", "none" };
+	char *copy = NULL;
+	size_t copy_bytes = 0;
+	require(trace->count > 0 && trace->rows[0].time_ns == 0, "the first row is not at 0");
+	for (size_t i = 1; i < trace->count; i++)
+		require(trace->rows[i].time_ns >= trace->rows[i - 1].time_ns, "unsorted rows");
+	FILE *out = open_memstream(&copy, &copy_bytes);
+	require(out != NULL, "no memory");
+	trace_file_write(trace, out);
+	require(fclose(out) == 0, "no memory");
+	struct trace *again =
+	    parse(copy, copy_bytes, trace->has_work ? trace_written_columns : keys);
+	require(again != NULL && again->digest == trace->digest, "the copy differs");
+	free(again);
+	free(copy);
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+	static const char *const keys[][TRACE_ROLES] = { { "t", "w * 20 ms", "s * 4 B" },
+		                                         { "t * 1 s", "w * 1 ns", "w * 1 MiB" },
+		                                         { "t * 1 ns", "none", "none" },
+		                                         { "t", "none", "none" } };
+	for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
+		struct trace *trace = parse((const char *)data, size, keys[i]);
+		if (trace != NULL)
+			check(trace);
+		free(trace);
+	}
+	return 0;
+}
+
+__attribute__((weak)) int main(int argc, char **argv)
+{
+	static uint8_t data[1 << 20];
+	for (int i = 1; i < argc; i++) {
+		FILE *in = fopen(argv[i], "rbe");
+		require(in != NULL, argv[i]);
+		LLVMFuzzerTestOneInput(data, fread(data, 1, sizeof(data), in));
+		(void)fclose(in);
+	}
+	return 0;
+}
