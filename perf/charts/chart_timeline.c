@@ -20,6 +20,8 @@ struct timeline {
 	struct chart_rows rows;
 	size_t *of_run; /* the rows of the run that is being written */
 	size_t count;
+	const char *responding[OPERATIONS]; /* its operations that have response times */
+	size_t responding_count;
 	double latency_low_ns, latency_high_ns, start_ns, end_ns;
 	double rate_high; /* of the run */
 	double rate_highs[CHART_ROWS_PANELS_MAX];
@@ -33,26 +35,29 @@ struct interval {
 	double offered_per_s;          /* of all kinds; NAN in closed-loop mode */
 };
 
-static void choose_run(struct timeline *chart, size_t run)
-{
-	chart->count = 0;
-	for (size_t row = 0; row < chart->rows.table.rows; row++) {
-		if (chart->rows.run[row] == run)
-			chart->of_run[chart->count++] = row;
-	}
-}
-
 /* Whether ${operation} was timed from when it was to begin: then that is what is shown of it. */
 static bool has_response(const struct timeline *chart, const char *operation)
 {
-	for (size_t i = 0; i < chart->count; i++) {
-		if (strcmp(csv_read_cell(&chart->rows.table, chart->of_run[i], "clock"),
-		           "response") == 0 &&
-		    strcmp(csv_read_cell(&chart->rows.table, chart->of_run[i], "operation"),
-		           operation) == 0)
+	for (size_t i = 0; i < chart->responding_count; i++) {
+		if (strcmp(chart->responding[i], operation) == 0)
 			return true;
 	}
 	return false;
+}
+
+static void choose_run(struct timeline *chart, size_t run)
+{
+	chart->count = chart->responding_count = 0;
+	for (size_t row = 0; row < chart->rows.table.rows; row++) {
+		if (chart->rows.run[row] != run)
+			continue;
+		const char *operation = csv_read_cell(&chart->rows.table, row, "operation");
+
+		chart->of_run[chart->count++] = row;
+		if (strcmp(csv_read_cell(&chart->rows.table, row, "clock"), "response") == 0 &&
+		    !has_response(chart, operation) && chart->responding_count < OPERATIONS)
+			chart->responding[chart->responding_count++] = operation;
+	}
 }
 
 /* The operation whose latency is shown: the first of the run's that anybody waits in. */
