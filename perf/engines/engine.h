@@ -65,6 +65,7 @@ struct engine_setup {
 /* What a server has received and sent so far, without what keeps sessions alive and without the
  * asking itself. */
 struct engine_messages {
+	bool under_load; /* set by the caller: the workers do not rest, so wait for nothing */
 	int64_t received;
 	int64_t sent;
 	int64_t loans;   /* monitors that were lent, */
@@ -153,7 +154,7 @@ struct engine {
 	/* Remove from this machine what workers that were killed left behind of the buffer; NULL
 	 * where they cannot. */
 	void (*remove)(const char *trace, const char *buffer_name);
-	/* Count the server's messages while its workers rest; NULL where there is no server. */
+	/* Count the server's messages; NULL where there is no server. */
 	int (*messages)(const char *endpoint, struct engine_messages *messages);
 };
 

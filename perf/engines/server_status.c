@@ -95,7 +95,7 @@ static int ask_until_found(void *wanted)
 
 int server_status_messages(const char *endpoint, struct engine_messages *messages)
 {
-	struct findings findings = { .endpoint = endpoint, .complete = true };
+	struct findings findings = { .endpoint = endpoint, .complete = !messages->under_load };
 	int failure = child_call(ask_until_found, &findings, sizeof(findings));
 	if (failure == 0)
 		*messages = findings.messages;

@@ -2,10 +2,12 @@
 #include "run.h"
 
 #include <errno.h>
+#include <math.h>
 #include <poll.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "monitor/base/clock.h"
 #include "sim/audit/discard.h"
@@ -15,6 +17,7 @@
 #include "run_internal.h"
 #include "monitor/base/sentence.h"
 #include "perf/scenario/network.h"
+#include "perf/scenario/profile.h"
 #include "perf/scenario/simulated.h"
 
 /* How often the harness looks up while the workers work. */
@@ -100,10 +103,11 @@ static void show(struct run *run, const char *round)
 	const struct run_cast *cast = &run->cast;
 	char joining[KEYS_TEXT_BYTES];
 	bool missing = cast->missing != NULL && cast->missing(cast->context, joining);
-	struct run_view view = { .round = missing ? joining : round,
-		                 .done = cast->done(cast->context),
-		                 .p99_ns =
-		                     cast->p99_ns != NULL ? cast->p99_ns(cast->context) : -1 };
+	struct run_view view = {
+		.round = missing ? joining : round,
+		.done = (run->warming_up ? cast->warmup_done : cast->done)(cast->context),
+		.p99_ns = cast->p99_ns != NULL ? cast->p99_ns(cast->context) : -1
+	};
 	if (run->request->watch != NULL)
 		run->request->watch(run->request->watcher, &view);
 }
@@ -163,16 +167,20 @@ static int count_messages(struct run *run, struct engine_messages *messages)
 	return 0;
 }
 
+/* The counters also cover ${unmeasured} operations of the warm-up, whose share is taken out. */
 static void note_messages(const struct run *run, const struct engine_messages *before,
-                          const struct engine_messages *after)
+                          const struct engine_messages *after, uint64_t unmeasured)
 {
 	struct run_result *result = run->result;
+	const double done = (double)run->cast.done(run->cast.context);
+	const double share = unmeasured > 0 ? done / (done + (double)unmeasured) : 1;
 	if (!counts_messages(run))
 		return;
-	result->server_messages = after->received + after->sent - before->received - before->sent;
+	result->server_messages = llround(
+	    share * (double)(after->received + after->sent - before->received - before->sent));
 	if (run->factors->lend == LEND_YES) {
-		result->loans = after->loans - before->loans;
-		result->recalls = after->recalls - before->recalls;
+		result->loans = llround(share * (double)(after->loans - before->loans));
+		result->recalls = llround(share * (double)(after->recalls - before->recalls));
 	}
 }
 
@@ -184,17 +192,54 @@ void run_watch_resources(struct run *run, const struct workers *workers)
 		                &run->result->resources);
 }
 
-int run_measure(struct run *run, int64_t *start_ns)
+/* Wait until ${end_ns}, while the workers warm up. */
+static int await_warmup(struct run *run, int64_t end_ns)
+{
+	int failure = 0;
+	run->warming_up = true;
+	for (int64_t left_ns; failure == 0 && (left_ns = end_ns - dmonitor_clock_now_ns()) > 0;) {
+		const int waited = workers_await_ready(run->workers, MIN(left_ns, LOOK_NS));
+		if (waited == 0)
+			break;
+		if (waited != ETIMEDOUT || left_ns > LOOK_NS)
+			failure = run_look(run, "warming up");
+		if (failure == 0 && waited != ETIMEDOUT)
+			failure = run_fail_by_worker(run);
+	}
+	run->warming_up = false;
+	return failure;
+}
+
+int run_measure(struct run *run, int64_t delay_ns, int64_t *start_ns)
 {
 	struct run_result *result = run->result;
+	const struct run_cast *cast = &run->cast;
+	const int64_t warmup_ns = run->factors->warmup_ns;
 	struct engine_messages before = { 0 };
 	struct engine_messages after = { 0 };
+	uint64_t done_before = 0;
 	int failure = count_messages(run, &before);
+	if (failure == 0 && warmup_ns > 0) {
+		*start_ns = run_go(run, RUN_START_LEAD_NS) + warmup_ns;
+		/* The readings that follow must not disturb the window. */
+		failure = await_warmup(run, *start_ns + delay_ns - RUN_START_LEAD_NS);
+		/* Under a changing load, an operation may need more or fewer messages than in the
+		 * warm-up. */
+		if (failure == 0 &&
+		    (profile_applies(run->factors) || replay_of(run->factors).trace != NULL)) {
+			before.under_load = true;
+			failure = count_messages(run, &before);
+			done_before = cast->warmup_done(cast->context);
+		}
+	}
 	if (failure != 0)
 		return failure;
 	run_watch_resources(run, run->gathering == NULL ? run->workers : NULL);
+	if (warmup_ns > 0 && (failure = await_warmup(run, *start_ns + delay_ns)) != 0)
+		return failure;
 	int64_t cpu_before = run->server != NULL ? server_process_cpu_ns(run->server) : -1;
-	*start_ns = run_go(run, RUN_START_LEAD_NS);
+	if (warmup_ns == 0)
+		*start_ns = run_go(run, RUN_START_LEAD_NS);
 	if (run->factors->duration_ns > 0)
 		run->resources.drift_end_ns = *start_ns + run->factors->duration_ns;
 	failure = run_await(run, workers_await_ready, "measuring");
@@ -207,7 +252,7 @@ int run_measure(struct run *run, int64_t *start_ns)
 		return failure;
 	if (cpu_before >= 0 && cpu_after >= 0)
 		result->server_cpu_ns = cpu_after - cpu_before;
-	note_messages(run, &before, &after);
+	note_messages(run, &before, &after, cast->warmup_done(cast->context) - done_before);
 	return 0;
 }
 

@@ -17,8 +17,9 @@ struct run_cast {
 	workers_name_function *name;
 	void *context;                                           /* for all of these */
 	const char *(*error)(const void *context, size_t index); /* why one failed; "" */
-	uint64_t (*done)(const void *context);  /* operations so far, while they work */
-	int64_t (*p99_ns)(const void *context); /* as run_view has it; NULL: never known */
+	uint64_t (*done)(const void *context);        /* operations so far, while they work */
+	uint64_t (*warmup_done)(const void *context); /* likewise, of a timed warm-up */
+	int64_t (*p99_ns)(const void *context);       /* as run_view has it; NULL: never known */
 	/* Whether workers are to join who have not yet; ${text} says how many have. NULL: none are.
 	 */
 	bool (*missing)(const void *context, char text[KEYS_TEXT_BYTES]);
@@ -42,6 +43,7 @@ struct run {
 	struct server_process *server;           /* NULL: somebody else's, or none */
 	const struct run_simulation *simulation; /* NULL in a real run */
 	struct workers *workers;
+	bool warming_up;               /* in a timed warm-up */
 	struct recording *recording;   /* NULL: none is wanted */
 	char journal[KEYS_TEXT_BYTES]; /* the folder of the server's; "": none is wanted there */
 	struct server_process *etcd;   /* where it is in etcd; NULL: it is not */
@@ -86,7 +88,9 @@ int run_stop_server(struct run *run);
 /* Begin to watch the resources of the machine, of the server, and of ${workers} unless NULL. */
 void run_watch_resources(struct run *run, const struct workers *workers);
 
-/* From all ready to all ready again, which is what is measured; the server's counters around it. */
-int run_measure(struct run *run, int64_t *start_ns);
+/* From all ready to all ready again: a timed warm-up, if any, and the window, which starts at
+ * *${start_ns}. Reads the server's counters. The workers start ${delay_ns} after they are told to.
+ */
+int run_measure(struct run *run, int64_t delay_ns, int64_t *start_ns);
 
 #endif

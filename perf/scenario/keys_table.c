@@ -363,7 +363,7 @@ static const struct key scenario_keys[] = {
 	  .fallback = "1 s", .needs = TRAIT(LOAD) | TRAIT(TIMED) | TRAIT(WINDOW), .idle = "0",
 	  .help =
 	      "Length of the unmeasured warm-up before the measured window (see `duration`). The "
-	      "warm-up applies the same load; afterwards, all workers start the window together." },
+	      "warm-up applies the same load, which continues into the window without a pause." },
 	{ "drain", SCENARIO(drain_ns), TIME(0, DISTRIBUTION_MAX_NS), .or_auto = true,
 	  .sweepable = true, .fallback = "2 s", .needs = TRAIT(LOAD) | TRAIT(TIMED) | TRAIT(WINDOW),
 	  .idle = "0",

@@ -66,8 +66,13 @@ static void work(void *context)
 /* The workers have set the times of the phase in their tallies. */
 static void follow_phase(void *context)
 {
-	const struct window *window = context;
+	struct workers *workers = context;
+	const struct window *window = workers->plan.context;
 	const struct tally *tally = &window->own[0].tally;
+	if (virtual_now_ns() < tally->start_ns) {
+		virtual_timer_set(&workers->started, tally->start_ns);
+		return;
+	}
 	model_start_phase(window->rounds != NULL ? window->rounds->planned_end_ns : tally->end_ns);
 	model_charge_until(tally->limit_ns + 1);
 }
@@ -93,7 +98,7 @@ int workers_start(const struct workers_plan *plan, struct workers **workers)
 	all->plan = *plan;
 	all->in_state[WORKING] = plan->count;
 	all->start = (struct virtual_timer){ .fire = start_phase, .context = all };
-	all->started = (struct virtual_timer){ .fire = follow_phase, .context = plan->context };
+	all->started = (struct virtual_timer){ .fire = follow_phase, .context = all };
 	sentence(all->error, sizeof(all->error), "a worker did not finish in time");
 	for (size_t i = 0; i < plan->count; i++) {
 		all->each[i].all = all;

@@ -143,7 +143,8 @@ int model_messages(const char *endpoint, struct engine_messages *messages)
 	(void)endpoint;
 	note_busy_ratio();
 	/* The last asynchronous exits may still be in transit. */
-	while (report->received[DMONITOR_ACTION_ENTER] > report->received[DMONITOR_ACTION_EXIT] &&
+	while (!messages->under_load &&
+	       report->received[DMONITOR_ACTION_ENTER] > report->received[DMONITOR_ACTION_EXIT] &&
 	       virtual_now_ns() < deadline_ns) {
 		free(report);
 		dmonitor_clock_sleep_until(virtual_now_ns() + DMONITOR_NS_PER_MS);

@@ -15,8 +15,6 @@ struct latencies {
 	struct item_result *result;
 	struct series series[ITEM_PHASES]; /* by the time of delivery */
 	int64_t longest_ns;                /* of the items delivered in the window */
-	int64_t own;     /* closed loop: items that were both due and delivered in the window */
-	int64_t carried; /* items of the warm-up that were delivered in it */
 };
 
 /* ${got_ns} is ITEM_UNTIMED for an item that was only removed to empty the buffer. In a log with
@@ -110,14 +108,6 @@ static void add_latency(struct latencies *latencies, int64_t latency_ns, int64_t
 	latencies->result->unfinished += !finished;
 }
 
-static void count_delivery(struct latencies *latencies, int64_t due_ns, int64_t got_ns,
-                           int64_t work_ns)
-{
-	(void)work_ns;
-	if (got_ns >= 0 && got_ns <= latencies->flow->window_ns)
-		++*(due_ns >= 0 ? &latencies->own : &latencies->carried);
-}
-
 static void add_delivery(struct latencies *latencies, int64_t due_ns, int64_t got_ns,
                          int64_t work_ns)
 {
@@ -130,9 +120,6 @@ static void add_delivery(struct latencies *latencies, int64_t due_ns, int64_t go
 	if (flow->open && due_ns >= 0) {
 		add_latency(latencies, (finished ? got_ns : limit_ns) - due_ns, work_ns, finished);
 	} else if (!flow->open && got_ns >= 0 && got_ns <= flow->window_ns) {
-		/* Releasing the blocked producers after the warm-up moved its items forward. */
-		if (due_ns < 0 && latencies->own >= latencies->carried)
-			return;
 		add_latency(latencies, got_ns - due_ns, work_ns, true);
 		if (got_ns - due_ns > latencies->longest_ns)
 			latencies->longest_ns = got_ns - due_ns;
@@ -219,10 +206,7 @@ static void append_intervals(const struct item_flow *flow, const struct series_i
 		latency->p50_ns = series_known_quantile(&delivered[i], 0.5);
 		latency->p99_ns = series_known_quantile(&delivered[i], 0.99);
 		latency->max_ns = latency->count > 0 ? delivered[i].maximum : -1;
-		/* The warm-up's rows have the same times as its rows of operations. */
-		latency->start_ns += latency->phase == PHASE_WARMUP
-		                         ? flow->warmup_start_ns + flow->warmup_ns - flow->start_ns
-		                         : flow->offset_ns;
+		latency->start_ns += flow->offset_ns;
 		if (latency->phase != PHASE_DRAIN || interval.backlog_max > 0)
 			result->intervals[result->interval_count++] = interval;
 	}
@@ -262,8 +246,6 @@ int item_flow_add(const struct item_flow *flow, struct item_result *result)
 	lay_out(&latencies, intervals + result->interval_count);
 	int failure = item_backlog_add(flow, intervals + result->interval_count, count, result);
 	if (failure == 0) {
-		if (!flow->open && flow->warmup_ns > 0)
-			visit_gets(&latencies, count_delivery);
 		visit_gets(&latencies, add_delivery);
 		if (flow->open)
 			add_skipped(&latencies);

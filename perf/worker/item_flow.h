@@ -10,8 +10,7 @@
  * Open loop: latencies are those of all items due in the window. An item that was skipped, or not
  * delivered by the end of the drain, counts with its age at that moment.
  * Closed loop: latencies are those of the items delivered in the window, and of any other item that
- * has already waited longer than all of them. Items of the warm-up count only if they are the
- * majority of the deliveries. Pure.
+ * has already waited longer than all of them. Pure.
  */
 #ifndef PERF_ITEM_FLOW_H
 #define PERF_ITEM_FLOW_H
@@ -40,8 +39,7 @@ struct item_flow {
 	const struct item_flow_worker *workers; /* producers, then consumers */
 	size_t producers, consumers, buffers;
 	bool open, prefilled;
-	/* The time between the end of the warm-up and start_ns is removed from all results. */
-	int64_t warmup_start_ns, warmup_ns;
+	int64_t warmup_ns; /* of a timed warm-up, which ends at start_ns */
 	int64_t start_ns, window_ns, drain_ns;
 	int64_t max_lag_ns;
 	int64_t period_ns;   /* of a load that repeats; otherwise 0 */

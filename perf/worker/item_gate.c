@@ -11,17 +11,12 @@ bool item_gate_applies(const struct player *player)
 	if (!window->engine->audited || workload_run_kind(window->factors) != RUN_OF_TIME)
 		return false;
 	/* An open-loop window follows its items until they are delivered. */
-	return window->factors->mode == MODE_CLOSED || player->warming_up;
-}
-
-static enum item_phase phase_of(const struct player *player)
-{
-	return player->warming_up ? ITEM_WARMUP : ITEM_WINDOW;
+	return window->factors->mode == MODE_CLOSED;
 }
 
 static uint64_t *gate_of(const struct player *player, size_t index)
 {
-	return &player->window->traces[index].gates[phase_of(player)];
+	return &player->window->traces[index].gate;
 }
 
 bool item_gate_pass(struct player *player, int64_t now_ns)
@@ -41,7 +36,7 @@ static int64_t close_gates(const struct player *player, enum workload_role role)
 	const struct factors *factors = player->window->factors;
 	const size_t first = role == ROLE_CONSUMER ? workload_count(factors, ROLE_PRODUCER) : 0;
 	/* Every worker would find the same total, so the first one saves the others the scan. */
-	uint64_t *total = &player->window->traces[first + player->monitor].totals[phase_of(player)];
+	uint64_t *total = &player->window->traces[first + player->monitor].total;
 	uint64_t started = __atomic_load_n(total, __ATOMIC_ACQUIRE);
 	if (started != 0)
 		return (int64_t)(started & ~CLOSED);
@@ -69,11 +64,11 @@ int item_gate_close(struct player *player)
 		return joined_gate_close(player);
 	const int64_t capacity = player->window->factors->capacity;
 	const bool puts = player->seat.role == ROLE_PRODUCER;
-	const int64_t level = player->left_over + close_gates(player, ROLE_PRODUCER) -
-	                      close_gates(player, ROLE_CONSUMER);
+	const int64_t level =
+	    close_gates(player, ROLE_PRODUCER) - close_gates(player, ROLE_CONSUMER);
 	player->left_over = level < 0 ? 0 : level > capacity ? capacity : level;
 	return puts ? player_put_marks(player, (size_t)share(player, -level), 0)
-	            : player_move(player, share(player, level - capacity), true);
+	            : player_move(player, share(player, level - capacity));
 }
 
 uint64_t item_gate_left_over(const struct player *player)

@@ -1,7 +1,6 @@
 /*
- * item_gate.h: ends a timed phase and leaves the items in the buffer, so that the window starts
- * with the level that the warm-up reached, and the buffer is emptied only after all counters are
- * read.
+ * item_gate.h: ends a closed-loop window and leaves the items in the buffer, so that the buffer is
+ * emptied only after all counters are read.
  *
  * Each worker counts the operations that it starts in its own gate. When the time is over, every
  * worker closes all gates of its buffer, and so learns the same final counts. If more gets than
@@ -16,7 +15,7 @@
 
 #include "window_worker.h"
 
-/* Whether the phase that ${player} is about to play ends in this way. Otherwise the last producer
+/* Whether the window ends in this way. Otherwise the last producer
  * puts a mark for each consumer behind all items. */
 bool item_gate_applies(const struct player *player);
 

@@ -5,13 +5,8 @@
 
 int64_t item_timeline_at(const struct item_flow *flow, int64_t stamp_ns)
 {
-	if (stamp_ns >= flow->start_ns)
-		return stamp_ns - flow->start_ns;
-	if (flow->warmup_ns == 0 || stamp_ns < flow->warmup_start_ns)
-		return ITEM_UNTIMED;
-	/* Whatever happened during the pause counts as the warm-up's last instant. */
-	int64_t at_ns = stamp_ns - flow->warmup_start_ns - flow->warmup_ns;
-	return at_ns < 0 ? at_ns : -1;
+	return stamp_ns >= flow->start_ns - flow->warmup_ns ? stamp_ns - flow->start_ns
+	                                                    : ITEM_UNTIMED;
 }
 
 static void begin_phase(struct item_skips *skips, enum item_phase phase)
@@ -33,9 +28,8 @@ bool item_skips_next(struct item_skips *skips, const struct item_flow *flow, int
 {
 	const struct item_flow_worker *producer = skips->producer;
 	while (skips->phase < ITEM_PHASES) {
-		int64_t end_ns = skips->phase == ITEM_WARMUP
-		                     ? flow->warmup_start_ns + flow->warmup_ns
-		                     : flow->start_ns + flow->window_ns;
+		int64_t end_ns =
+		    flow->start_ns + (skips->phase == ITEM_WARMUP ? 0 : flow->window_ns);
 		int64_t stamp_ns = arrivals_next(&skips->schedule);
 		if (stamp_ns >= end_ns) {
 			begin_phase(skips, skips->phase + 1);
@@ -52,6 +46,6 @@ bool item_skips_next(struct item_skips *skips, const struct item_flow *flow, int
 
 int64_t item_skips_dropped_ns(const struct item_flow *flow, int64_t due_ns)
 {
-	const int64_t limit_ns = due_ns < 0 ? -1 : flow->window_ns + flow->drain_ns;
+	const int64_t limit_ns = flow->window_ns + flow->drain_ns;
 	return due_ns + flow->max_lag_ns < limit_ns ? due_ns + flow->max_lag_ns : limit_ns;
 }

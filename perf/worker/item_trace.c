@@ -77,7 +77,6 @@ void item_traces_collect(const struct window *window, int64_t start_ns, int64_t 
 	struct item_flow_worker *workers = calloc(count, sizeof(*workers));
 	if (workers == NULL)
 		return;
-	enum workload_role role;
 	const struct item_flow flow = {
 		.workers = workers,
 		.producers = workload_count(factors, ROLE_PRODUCER),
@@ -85,8 +84,6 @@ void item_traces_collect(const struct window *window, int64_t start_ns, int64_t 
 		.buffers = workload_monitors(factors, ROLE_PRODUCER),
 		.open = factors->mode == MODE_OPEN,
 		.prefilled = factors->prefill == PREFILL_HALF && window_of_items(window),
-		.warmup_start_ns =
-		    window_recorder(window, 0, &role)->warmup[OPERATION_SERVICE].start_ns,
 		.warmup_ns = factors->warmup_ns,
 		.start_ns = start_ns,
 		.window_ns = window_ns,
@@ -102,9 +99,9 @@ void item_traces_collect(const struct window *window, int64_t start_ns, int64_t 
 		workers[i].finishes = window->traces[i].finishes;
 		if (!flow.open || i >= flow.producers)
 			continue;
-		if (window_has_warmup(window))
+		if (flow.warmup_ns > 0)
 			workers[i].schedules[ITEM_WARMUP] =
-			    replay(window, i, ITEM_WARMUP, flow.warmup_start_ns);
+			    replay(window, i, ITEM_WARMUP, start_ns - flow.warmup_ns);
 		workers[i].schedules[ITEM_WINDOW] = replay(window, i, ITEM_WINDOW, start_ns);
 	}
 	item_flow_add_work(&flow, result);

@@ -12,9 +12,9 @@ struct window;
 
 /* One producer's or consumer's. */
 struct item_trace {
-	_Alignas(64) uint64_t gates[ITEM_PHASES]; /* see item_gate.h */
-	uint64_t totals[ITEM_PHASES]; /* of the closed gates of its role at its buffer */
-	int64_t *stamps, *finishes;   /* see struct item_flow_worker */
+	_Alignas(64) uint64_t gate; /* see item_gate.h */
+	uint64_t total;             /* of the closed gates of its role at its buffer */
+	int64_t *stamps, *finishes; /* see struct item_flow_worker */
 	struct arrivals
 	    schedules[ITEM_PHASES]; /* the harness's copies, for an open-loop producer */
 };

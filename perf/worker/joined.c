@@ -30,9 +30,7 @@ static char *write_task(const struct run *run)
 	FILE *out = open_memstream(&text, &length);
 	if (out == NULL)
 		return NULL;
-	fprintf(out, "%s\n%" PRId64 "\n",
-	        joined_is_timed(run->factors) ? JOINED_TIMED_TASK : JOINED_TASK,
-	        run->request->seed);
+	fprintf(out, "%s\n%" PRId64 "\n", joined_protocol(run->factors), run->request->seed);
 	for (size_t i = 0; i < count; i++) {
 		struct key_value value;
 		char printed[KEYS_TEXT_BYTES], ignored[KEYS_SENTENCE_BYTES];

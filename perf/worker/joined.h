@@ -24,6 +24,11 @@
  */
 int joined_plan(const struct run *run, struct gathering_plan *plan);
 
+struct window;
+
+/* How long after a common start of the harness the workers of a timed run start. */
+int64_t joined_lead_ns(const struct window *window);
+
 /* For struct run_cast, with a struct window as context: how many have joined. */
 bool joined_missing(const void *context, char text[KEYS_TEXT_BYTES]);
 

@@ -61,9 +61,9 @@ static int release(struct player *player, size_t active)
 	if (puts && length == 0)
 		return player_put_marks(player, count, JOINED_GATE_MARK);
 	if (!puts && length > capacity)
-		return player_move(player, length - capacity, true);
+		return player_move(player, length - capacity);
 	if (!puts && length == capacity && player->window->remote != NULL)
-		return player_move(player, count, true);
+		return player_move(player, count);
 	dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + POLL_NS);
 	return 0;
 }
@@ -91,5 +91,5 @@ int joined_gate_drain(struct player *player)
 	    !joined_gate_applies(player) || !item_gate_applies(player))
 		return 0;
 	int failure = measure(player, &length);
-	return failure != 0 ? failure : player_move(player, length, false);
+	return failure != 0 ? failure : player_move(player, length);
 }

@@ -1,6 +1,6 @@
 /*
- * joined_gate.h: ends a timed phase of remote producers and consumers and leaves the items in the
- * buffer, so that the window starts with the level that the warm-up reached.
+ * joined_gate.h: ends a closed-loop window of remote producers and consumers and leaves the items
+ * in the buffer, as item_gate.h does.
  *
  * Each worker stops by its own clock and reports that to its stand-in. Workers that are blocked
  * cannot, so the last worker of the other role releases them: a producer puts marks into an empty
@@ -14,8 +14,8 @@
 
 #include "window_worker.h"
 
-/* The number of a mark that only wakes a consumer. It may remain in the buffer until the next
- * phase, so the consumer continues unless its time is over. */
+/* The number of a mark that only wakes a consumer. The consumer continues unless its time is
+ * over. */
 enum { JOINED_GATE_MARK = 1 };
 
 /* Whether this gate replaces that of item_gate.h. */

@@ -11,11 +11,20 @@
  * Released workers refuse the other one, whose number must change whenever its messages do. */
 #define JOINED_TASK       "performance_test 2"
 #define JOINED_TIMED_TASK "performance_test 3"
+/* The same protocol, but with no common start between the timed warm-up and the window. */
+#define JOINED_WARMUP_TASK "performance_test 4"
 
 /* Whether a run uses JOINED_TIMED_TASK. The released protocol cannot carry samples or batches. */
 static inline bool joined_is_timed(const struct factors *factors)
 {
 	return factors->duration_ns > 0 || factors->samples > 0 || factors->batch > 1;
+}
+
+static inline const char *joined_protocol(const struct factors *factors)
+{
+	return factors->warmup_ns > 0     ? JOINED_WARMUP_TASK
+	       : joined_is_timed(factors) ? JOINED_TIMED_TASK
+	                                  : JOINED_TASK;
 }
 
 /* From the worker */

@@ -49,9 +49,9 @@ static int64_t agree_on_first_start(const struct window *window)
 	           : agreed_ns;
 }
 
-/* How long after a common start of the harness the workers start. The most distant stand-in may
- * have to finish one turn before it can send the start, which then takes half a round trip. */
-static int64_t lead_ns(const struct window *window)
+/* The most distant stand-in may have to finish one turn before it can send the start, which then
+ * takes half a round trip. */
+int64_t joined_lead_ns(const struct window *window)
 {
 	int64_t longest_ns = 0;
 	for (size_t i = 0; i < window->workers; i++) {
@@ -71,7 +71,7 @@ static int start_round(struct stand_in *stand_in, int64_t start_ns)
 		                     stand_in->error);
 	const int64_t arrival_ns =
 	    dmonitor_clock_now_ns() + stand_in->own->joined.round_trip_ns / 2;
-	return say_number(stand_in, JOINED_GO, start_ns + lead_ns(window) - arrival_ns);
+	return say_number(stand_in, JOINED_GO, start_ns + joined_lead_ns(window) - arrival_ns);
 }
 
 static int count_resting(struct stand_in *stand_in)

@@ -54,8 +54,7 @@ static int read_task(const char *task, struct factors *factors, int64_t *seed)
 	size_t named = strlen(JOINED_TASK "\n");
 	int used = 0, failure = 0;
 	set_defaults(factors);
-	if ((strncmp(task, JOINED_TASK "\n", named) != 0 &&
-	     strncmp(task, JOINED_TIMED_TASK "\n", named) != 0) ||
+	if (strcspn(task, "\n") != named - 1 || task[named - 1] == '\0' ||
 	    sscanf(task + named, "%" SCNd64 "\n%n", seed, &used) != 1 || used == 0)
 		return EPROTO;
 	char *text = strdup(task + named + used);
@@ -68,7 +67,8 @@ static int read_task(const char *task, struct factors *factors, int64_t *seed)
 	free(text);
 	if (factors->interval_ns == KEYS_AUTO) /* older coordinators omit 100 ms */
 		factors->interval_ns = workload_auto_interval_ns(factors);
-	return failure;
+	const bool agrees = strncmp(task, joined_protocol(factors), named - 1) == 0;
+	return failure == 0 && !agrees ? EPROTO : failure;
 }
 
 /* Where a joined worker waits for the common starts. */

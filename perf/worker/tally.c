@@ -15,6 +15,7 @@ void tally_clear(struct tally *tally)
 {
 	/* the harness looks on */
 	__atomic_store_n(&tally->done, 0, __ATOMIC_RELAXED);
+	__atomic_store_n(&tally->warmup_done, 0, __ATOMIC_RELAXED);
 	tally->unfinished = tally->in_time = tally->extra_items = 0;
 	tally->arrived = tally->late = tally->skipped = 0;
 	tally->longest_ns = 0;
@@ -65,6 +66,8 @@ static void take_longest(struct tally *tally, int64_t duration_ns)
 bool tally_arrive(struct tally *tally, int64_t due_ns, int64_t now_ns, bool was_late,
                   int64_t max_lag_ns)
 {
+	if (due_ns < tally->start_ns)
+		return now_ns - due_ns <= max_lag_ns && now_ns < tally->limit_ns;
 	tally->arrived++;
 	tally->late += was_late;
 	if (now_ns - due_ns > max_lag_ns) {
@@ -84,6 +87,23 @@ bool tally_arrive(struct tally *tally, int64_t due_ns, int64_t now_ns, bool was_
 	return true;
 }
 
+static void add_to_series(const struct tally *tally, struct series series[OPERATION_CLOCKS],
+                          int64_t due_ns, int64_t begin_ns, int64_t end_ns, size_t items)
+{
+	series_add_batch(&series[OPERATION_SERVICE], end_ns, end_ns - begin_ns, items);
+	if (tally->open)
+		series_add_batch(&series[OPERATION_RESPONSE], end_ns, end_ns - due_ns, items);
+}
+
+/* Leaving out arrivals with less lag lowers the throughput by at most 1 %. */
+static bool is_of_warmup(const struct tally *tally, int64_t due_ns, int64_t begin_ns,
+                         int64_t end_ns)
+{
+	return due_ns < tally->start_ns &&
+	       (end_ns < tally->start_ns ||
+	        (tally->open && begin_ns - due_ns <= (tally->end_ns - tally->start_ns) / 100));
+}
+
 void tally_end(struct tally *tally, int64_t due_ns, int64_t begin_ns, int64_t end_ns)
 {
 	tally_end_batch(tally, due_ns, begin_ns, end_ns, 1);
@@ -94,6 +114,13 @@ void tally_end_batch(struct tally *tally, int64_t due_ns, int64_t begin_ns, int6
 {
 	if (due_ns >= tally->end_ns || items == 0)
 		return;
+	tally->in_warmup = is_of_warmup(tally, due_ns, begin_ns, end_ns);
+	if (tally->in_warmup) {
+		uint64_t *done = &recorder(tally)->warmup_done;
+		__atomic_store_n(done, *done + items, __ATOMIC_RELAXED);
+		add_to_series(tally, tally->warmup, due_ns, begin_ns, end_ns, items);
+		return;
+	}
 	tally->extra_items += items - 1;
 	bool unfinished = end_ns > tally->limit_ns;
 	if (unfinished) {
@@ -112,15 +139,11 @@ void tally_end_batch(struct tally *tally, int64_t due_ns, int64_t begin_ns, int6
 		histogram_add(&tally->pool->service, end_ns - begin_ns);
 		tally->pool->done += unfinished ? 0 : items;
 	}
-	series_add_batch(&recorder(tally)->series[OPERATION_SERVICE], end_ns, end_ns - begin_ns,
-	                 items);
-	if (tally->open) {
+	add_to_series(tally, recorder(tally)->series, due_ns, begin_ns, end_ns, items);
+	if (tally->open && due_ns >= tally->start_ns)
 		histogram_add(&recorder(tally)->response, end_ns - due_ns);
-		series_add_batch(&recorder(tally)->series[OPERATION_RESPONSE], end_ns,
-		                 end_ns - due_ns, items);
-	}
 	take_longest(tally, end_ns - due_ns);
-	tally->busy_ns += end_ns - begin_ns;
+	tally_spend(tally, begin_ns, end_ns);
 	tally->last_end_ns = end_ns;
 	if (tally->samples != NULL)
 		sample(tally, due_ns, begin_ns, end_ns,
@@ -131,8 +154,10 @@ void tally_end_second(struct tally *tally, int64_t due_ns, int64_t begin_ns, int
 {
 	if (due_ns >= tally->end_ns || end_ns > tally->limit_ns)
 		return;
+	tally_spend(tally, begin_ns, end_ns);
+	if (tally->in_warmup)
+		return;
 	histogram_add(&recorder(tally)->second, end_ns - begin_ns);
-	tally->busy_ns += end_ns - begin_ns;
 	tally->last_end_ns = end_ns;
 	if (tally->samples != NULL)
 		samples_add(tally->samples, (struct sample){ .scheduled_ns = -1,
@@ -147,7 +172,9 @@ void tally_extend(struct tally *tally)
 		tally->last_end_ns = tally->end_ns;
 }
 
-void tally_spend(struct tally *tally, int64_t duration_ns)
+void tally_spend(struct tally *tally, int64_t begin_ns, int64_t end_ns)
 {
-	tally->busy_ns += duration_ns;
+	if (end_ns > tally->start_ns)
+		tally->busy_ns +=
+		    end_ns - (begin_ns > tally->start_ns ? begin_ns : tally->start_ns);
 }

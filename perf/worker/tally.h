@@ -5,7 +5,13 @@
  * bounds from below.
  *
  * In an open window operations have a time at which they were meant to begin; in a closed one that
- * is when they begin. One writer; adding allocates nothing and takes no lock. Pure.
+ * is when they begin.
+ *
+ * The warm-up runs into the window without a pause. An operation that ends after the start belongs
+ * to the window, with one exception: an arrival of the warm-up does so only if it began so late
+ * that the throughput would otherwise be too low. It then has a service time, but no response time.
+ *
+ * One writer; adding allocates nothing and takes no lock. Pure.
  */
 #ifndef PERF_TALLY_H
 #define PERF_TALLY_H
@@ -20,8 +26,10 @@
 
 struct tally {
 	int64_t start_ns;
-	int64_t end_ns;   /* of the window */
-	int64_t limit_ns; /* of what may still end */
+	int64_t end_ns;       /* of the window */
+	int64_t limit_ns;     /* of what may still end */
+	bool in_warmup;       /* the latest operation belongs to the warm-up */
+	uint64_t warmup_done; /* operations of the warm-up */
 	bool open;
 	/* In a simulated run, the workers of a role record their histograms and series in one
 	 * shared tally, which also sums their `done`. Their own are never touched, and so cost no
@@ -29,6 +37,7 @@ struct tally {
 	struct tally *pool;
 	bool own_buckets;        /* with a pool: `service` has buckets, and not just count, sum and
 	                            extremes */
+	struct series *warmup;   /* for each clock: the warm-up's intervals */
 	struct samples *samples; /* NULL: none are kept. tally_clear() does not reset them */
 	uint64_t done;           /* operations of the window that have ended */
 	uint64_t unfinished;     /* those that had not at the limit */
@@ -78,7 +87,7 @@ void tally_end_second(struct tally *tally, int64_t due_ns, int64_t begin_ns, int
 /* The measured time lasts at least until the end of the window. */
 void tally_extend(struct tally *tally);
 
-/* So much time of the window went into what is no operation. */
-void tally_spend(struct tally *tally, int64_t duration_ns);
+/* Account for the time from ${begin_ns} to ${end_ns}, without the part in the warm-up. */
+void tally_spend(struct tally *tally, int64_t begin_ns, int64_t end_ns);
 
 #endif

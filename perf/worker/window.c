@@ -18,17 +18,28 @@ static const char *error_of(const void *context, size_t index)
 	return window->own[index].error;
 }
 
-static uint64_t done(const void *context)
+static uint64_t count_operations(const struct window *window, bool warmup)
 {
-	const struct window *window = context;
 	uint64_t sum = 0;
 	for (size_t i = 0; i < window_recorders(window); i++) {
 		enum workload_role role;
 		const struct window_worker *recorder = window_recorder(window, i, &role);
 		if (workload_counts(role))
-			sum += __atomic_load_n(&recorder->tally.done, __ATOMIC_RELAXED);
+			sum += __atomic_load_n(warmup ? &recorder->tally.warmup_done
+			                              : &recorder->tally.done,
+			                       __ATOMIC_RELAXED);
 	}
 	return sum;
+}
+
+static uint64_t done(const void *context)
+{
+	return count_operations(context, false);
+}
+
+static uint64_t warmup_done(const void *context)
+{
+	return count_operations(context, true);
 }
 
 /* Of the interval before the present one: in that nothing ends any more. */
@@ -58,13 +69,11 @@ static int play(struct run *run, struct window *window)
 	int64_t start_ns;
 	int failure = run_await(run, workers_await_ready, "connecting");
 	window_begin(window);
-	if (failure == 0 && window_has_warmup(window)) {
+	if (failure == 0 && window_has_warmup_items(window)) {
 		run_go(run, RUN_START_LEAD_NS);
 		failure = run_await(run, workers_await_ready, "warming up");
-		for (size_t i = 0; window->pools != NULL && i < WORKLOAD_ROLES; i++) {
-			window_keep_warmup(&window->pools[i]);
+		for (size_t i = 0; window->pools != NULL && i < WORKLOAD_ROLES; i++)
 			tally_clear(&window->pools[i].tally);
-		}
 		window_begin(window);
 	}
 	static const char *const fills[] = { "filling the buffer", "inspecting the buffer" };
@@ -73,9 +82,13 @@ static int play(struct run *run, struct window *window)
 		failure = run_await(run, workers_await_ready, fills[i]);
 	}
 	if (failure == 0)
-		failure = run_measure(run, &start_ns);
+		failure = run_measure(run, window->gathering != NULL ? joined_lead_ns(window) : 0,
+		                      &start_ns);
 	if (failure != 0)
 		return failure;
+	/* The stand-ins read the first common start from the clock. */
+	if (window->gathering != NULL && !window_of_items(window))
+		start_ns = window->own[0].joined.first_start_ns + window->factors->warmup_ns;
 	run_go(run, 0);
 	if (window->gathering == NULL &&
 	    (failure = run_await(run, workers_await_ready, "draining the buffer")) == 0)
@@ -193,6 +206,7 @@ int window_open(struct run *run, const struct factors *factors, struct window *w
 		                       .context = window,
 		                       .error = error_of,
 		                       .done = done,
+		                       .warmup_done = warmup_done,
 		                       .p99_ns = window_of_items(window) ? NULL : p99_ns,
 		                       .missing = joins ? joined_missing : NULL };
 	return 0;

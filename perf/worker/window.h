@@ -3,8 +3,8 @@
  * window lasts, and what began in it is timed. A run of so many items is a window that ends when
  * all are through.
  *
- * A warm-up is a window too, which counts nowhere. All meet behind each: so the measured one begins
- * at one instant for all. Only the items in the buffers carry over (item_gate.h).
+ * A timed warm-up runs into the window without a pause, so the load keeps its whole state. A
+ * warm-up of items is a separate phase, after which all workers meet.
  */
 #ifndef PERF_WINDOW_H
 #define PERF_WINDOW_H

@@ -54,7 +54,8 @@ static void add_ratios(const struct window *window, const struct sums *sums,
 {
 	double population = (double)workload_population(window->factors);
 	if (window->factors->mode == MODE_OPEN && sums->arrived > 0)
-		result->window.rate_achieved_ratio = (double)sums->in_time / (double)sums->arrived;
+		result->window.rate_achieved_ratio =
+		    fmin(1, (double)sums->in_time / (double)sums->arrived);
 	if (window->factors->mode == MODE_CLOSED && result->duration_ns > 0)
 		result->window.littles_law_ratio =
 		    sums->busy_ns / (population * (double)result->duration_ns);

@@ -58,12 +58,6 @@ static void stamp(struct player *player, size_t first, size_t count, int64_t at_
 		traces[player->index].stamps[i] = at_ns;
 }
 
-static void stamp_get(struct player *player)
-{
-	const struct actor *actor = &player->actor;
-	stamp(player, actor->log->count - actor->count, actor->count, actor->end_ns);
-}
-
 /* How many of ${items} fit into one call. */
 static size_t batch_of(const struct player *player, uint64_t items)
 {
@@ -71,7 +65,7 @@ static size_t batch_of(const struct player *player, uint64_t items)
 	return (size_t)(items < batch ? items : batch);
 }
 
-int player_move(struct player *player, uint64_t count, bool stamped)
+int player_move(struct player *player, uint64_t count)
 {
 	struct actor *actor = &player->actor;
 	const struct audit_log *log = actor->log;
@@ -82,8 +76,8 @@ int player_move(struct player *player, uint64_t count, bool stamped)
 		if (player->seat.role == ROLE_PRODUCER) {
 			actor_make_many(actor, batch);
 			failure = actor_put(actor);
-		} else if ((failure = actor_get_many(actor, batch)) == 0 && stamped) {
-			stamp_get(player);
+		} else {
+			failure = actor_get_many(actor, batch);
 		}
 	}
 	return failure != 0 ? failure : actor_ack(actor);
@@ -137,12 +131,12 @@ int player_produce(struct player *player)
 		if (failure != 0)
 			return failure;
 		stamp(player, first, count, due_ns);
-		player->own->operations += actor->count;
-		tally_end_batch(player->tally, due_ns, begin_ns, actor->end_ns, actor->count);
+		player_end(player, due_ns, begin_ns, actor->end_ns, actor->count);
 	}
 }
 
-/* Whether a producer of this player's buffer still has arrivals of the window to put. */
+/* Whether a producer of this player's buffer still has arrivals of the window to put. A remote
+ * consumer cannot see that they have finished. */
 static bool producers_are_behind(const struct player *player)
 {
 	return __atomic_load_n(&player->window->resting[player->monitor], __ATOMIC_RELAXED) <
@@ -187,7 +181,7 @@ static void work(struct player *player)
 		until_ns = MIN(from_ns + length_ns, 2 * PLAYER_ENDLESS_NS);
 		if (from_ns < end_ns) {
 			dmonitor_clock_sleep_until(MIN(until_ns, end_ns));
-			tally_spend(player->tally, MIN(until_ns, end_ns) - from_ns);
+			tally_spend(player->tally, from_ns, MIN(until_ns, end_ns));
 		}
 		start_ns = until_ns > end_ns ? until_ns : dmonitor_clock_now_ns();
 		if (traces != NULL && k < log->room)
@@ -204,7 +198,7 @@ int player_consume(struct player *player)
 	/* In an open loop, consumers keep their pace during the drain, or late items would look
 	 * faster than they are. Their gets count for as long as the late puts extend the run. */
 	const bool paced =
-	    window->traces != NULL && workload_run_kind(window->factors) == RUN_OF_TIME && !gated;
+	    player->engine->audited && workload_run_kind(window->factors) == RUN_OF_TIME && !gated;
 	if (paced)
 		player->tally->end_ns = player->tally->limit_ns;
 	for (actor->ends = 0; player->left > 0 && actor->ends == 0; player->left -= actor->count) {
@@ -218,10 +212,10 @@ int player_consume(struct player *player)
 		int failure = actor_get_many(actor, batch_of(player, player->left));
 		if (failure != 0)
 			return failure;
-		player->own->operations += actor->count;
 		if (counts)
-			tally_end_batch(player->tally, begin_ns, begin_ns, actor->end_ns,
-			                actor->count);
+			player_end(player, begin_ns, begin_ns, actor->end_ns, actor->count);
+		else
+			player->own->operations += actor->count;
 		work(player);
 	}
 	return finish_consuming(player, gated);
@@ -245,10 +239,9 @@ int player_lock(struct player *player)
 		if (failure != 0)
 			return failure;
 		int64_t left_ns = dmonitor_clock_now_ns();
-		player->own->operations++;
-		tally_end(player->tally, due_ns, begin_ns, entered_ns);
+		player_end(player, due_ns, begin_ns, entered_ns, 1);
 		tally_end_second(player->tally, due_ns, leaving_ns, left_ns);
-		tally_spend(player->tally, leaving_ns - entered_ns);
+		tally_spend(player->tally, entered_ns, leaving_ns);
 		at = at + 1 < player->monitors ? at + 1 : 0;
 	}
 	return 0;

@@ -45,8 +45,7 @@ static size_t ceiling(int64_t duration_ns, int64_t part_ns)
 	return part_ns > 0 ? (size_t)((duration_ns + part_ns - 1) / part_ns) : 0;
 }
 
-/* How many intervals the warm-up has, and the window with what may end after it; and both of them
- * in turn. */
+/* How many intervals the warm-up has, and the window with what may end after it. */
 static size_t warmup_intervals(const struct window *window)
 {
 	const struct factors *factors = window->factors;
@@ -59,16 +58,9 @@ static size_t window_intervals(const struct window *window)
 	return ceiling(factors->duration_ns + factors->drain_ns, factors->interval_ns);
 }
 
-static size_t intervals_at_once(const struct window *window)
-{
-	size_t warmup = warmup_intervals(window);
-	size_t measured = window_intervals(window);
-	return warmup > measured ? warmup : measured;
-}
-
 static size_t intervals_of_clock(const struct window *window)
 {
-	return warmup_intervals(window) + intervals_at_once(window);
+	return warmup_intervals(window) + window_intervals(window);
 }
 
 static struct series deal_series(const struct window *window, size_t count,
@@ -91,11 +83,12 @@ static void deal_intervals(struct window *window)
 		if (workload_count(window->factors, role) == 0)
 			continue;
 		bool measured = role != ROLE_HOLDER;
+		own->tally.warmup = own->warmup;
 		own->joined.batches = window->factors->batch > 1;
 		for (enum operation_clock clock = 0; clock < window->clocks; clock++) {
 			own->warmup[clock] = deal_series(window, warmup_intervals(window), &next);
 			own->tally.series[clock] =
-			    deal_series(window, measured ? intervals_at_once(window) : 0, &next);
+			    deal_series(window, measured ? window_intervals(window) : 0, &next);
 		}
 	}
 }
@@ -107,17 +100,8 @@ static void deal_pools(struct window *window)
 	for (size_t i = 0; i < window->workers; i++) {
 		struct tally *tally = &window->own[i].tally;
 		tally->pool = &window->pools[workload_seat(window->factors, i).role].tally;
+		tally->warmup = tally->pool->warmup;
 		tally->own_buckets = window->workers <= OWN_BUCKETS_MAX;
-	}
-}
-
-void window_keep_warmup(struct window_worker *recorder)
-{
-	for (enum operation_clock clock = 0; clock < OPERATION_CLOCKS; clock++) {
-		struct series *kept = &recorder->warmup[clock];
-		kept->start_ns = recorder->tally.series[clock].start_ns;
-		for (size_t i = 0; i < kept->count; i++)
-			kept->intervals[i] = recorder->tally.series[clock].intervals[i];
 	}
 }
 
@@ -135,10 +119,9 @@ bool window_of_items(const struct window *window)
 	return window->factors->duration_ns == 0;
 }
 
-bool window_has_warmup(const struct window *window)
+bool window_has_warmup_items(const struct window *window)
 {
-	return window_of_items(window) ? window->factors->warmup > 0
-	                               : window->factors->warmup_ns > 0;
+	return window_of_items(window) && window->factors->warmup > 0;
 }
 
 void window_arrivals(const struct window *window, size_t index, bool warmup, int64_t start_ns,
@@ -149,7 +132,7 @@ void window_arrivals(const struct window *window, size_t index, bool warmup, int
 	const size_t producers = workload_count(factors, ROLE_PRODUCER);
 	const size_t sharers = producers + workload_count(factors, ROLE_LOCKER) +
 	                       workload_count(factors, ROLE_BROADCASTER);
-	const uint64_t phase_number = !warmup && window_has_warmup(window) ? 2 : 1;
+	const uint64_t phase_number = !warmup && factors->warmup_ns > 0 ? 2 : 1;
 	arrivals_init(arrivals, factors, &window->load, sharers,
 	              seat.number + (seat.role == ROLE_PRODUCER ? 0 : producers),
 	              (uint64_t)window->seed + phase_number, start_ns);

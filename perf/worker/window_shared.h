@@ -113,15 +113,13 @@ void window_fini(struct window *window);
 /* Whether it ends when so many items are through, and not with its time. */
 bool window_of_items(const struct window *window);
 
-bool window_has_warmup(const struct window *window);
+/* Whether a warm-up of items precedes the window, as a separate phase. */
+bool window_has_warmup_items(const struct window *window);
 
 /* The owners of the histograms and series: the workers, or else their pools. */
 size_t window_recorders(const struct window *window);
 struct window_worker *window_recorder(const struct window *window, size_t index,
                                       enum workload_role *role);
-
-/* Copy the intervals of the phase that has ended to those of the warm-up. */
-void window_keep_warmup(struct window_worker *recorder);
 
 /* Count the workers of ${buffer} that have finished the phase; if ${finished}, add one of ${role}.
  */

@@ -78,14 +78,13 @@ static int keep_playing(struct player *player, struct side *side)
 		if (failure != 0 || pair->over)
 			return failure;
 		if (now_ns > 0) {
-			player->own->operations++;
-			tally_end(player->tally, pair->signalled_ns, pair->signalled_ns, now_ns);
+			player_end(player, pair->signalled_ns, pair->signalled_ns, now_ns, 1);
 		} else {
 			now_ns = dmonitor_clock_now_ns();
 		}
 		int64_t had_ns = now_ns;
 		court_hold(player, &now_ns);
-		tally_spend(player->tally, now_ns - had_ns);
+		tally_spend(player->tally, had_ns, now_ns);
 		if (now_ns >= player->tally->end_ns) {
 			pair->over = 1;
 			return pass(player, side);
@@ -149,10 +148,9 @@ int player_broadcast(struct player *player)
 		if ((failure = enter(player)) != 0 || (failure = awaken_all(player, group)) != 0 ||
 		    (failure = leave(player)) != 0)
 			return failure;
-		player->own->operations++;
-		tally_end(tally, due_ns, group->broadcast_ns, group->last_wake_ns);
-		int64_t around_ns = dmonitor_clock_now_ns() - begin_ns;
-		tally_spend(tally, around_ns - (group->last_wake_ns - group->broadcast_ns));
+		player_end(player, due_ns, group->broadcast_ns, group->last_wake_ns, 1);
+		tally_spend(tally, begin_ns, group->broadcast_ns);
+		tally_spend(tally, group->last_wake_ns, dmonitor_clock_now_ns());
 	}
 	failure = enter(player);
 	if (failure != 0)
@@ -188,9 +186,8 @@ int player_listen(struct player *player)
 			break;
 		/* one broadcast, not two: the next one waits for this listener */
 		player->own->unsignalled += group->round != ++round;
-		player->own->operations++;
 		group->last_wake_ns = awake_ns;
-		tally_end(player->tally, group->broadcast_ns, group->broadcast_ns, awake_ns);
+		player_end(player, group->broadcast_ns, group->broadcast_ns, awake_ns, 1);
 	}
 	return failure != 0 ? failure : leave(player);
 }

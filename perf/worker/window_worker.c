@@ -50,7 +50,7 @@ void player_think(struct player *player, size_t count, int64_t *now_ns)
 		return;
 	}
 	dmonitor_clock_sleep_until(*now_ns + pause_ns);
-	tally_spend(tally, pause_ns);
+	tally_spend(tally, *now_ns, *now_ns + pause_ns);
 	*now_ns = dmonitor_clock_now_ns();
 }
 
@@ -59,8 +59,15 @@ int64_t player_pending_arrival(struct player *player)
 	const struct rounds *rounds = player->window->rounds;
 	for (; player->drawn <= player->own->rounds.arrivals ||
 	       (rounds != NULL && player->pending_ns < rounds->start_ns);
-	     player->drawn++)
+	     player->drawn++) {
 		player->pending_ns = arrivals_next(&player->arrivals);
+		if (player->warming_up && player->pending_ns >= player->tally->start_ns) {
+			player->warming_up = false;
+			window_arrivals(player->window, player->index, false,
+			                player->tally->start_ns, &player->arrivals);
+			player->pending_ns = arrivals_next(&player->arrivals);
+		}
+	}
 	return player->pending_ns;
 }
 
@@ -106,6 +113,28 @@ bool player_next(struct player *player, size_t count, int64_t *due_ns, int64_t *
 	return *begin_ns < player->tally->end_ns;
 }
 
+/* Until the end of play(), the worker's counters of the window hold their values at its start. */
+static void note_start(struct player *player, int64_t now_ns)
+{
+	struct window_worker *own = player->own;
+	own->waits_of_window = own->waits + own->watch.waits;
+	own->futile_of_window = own->futile + own->watch.futile;
+	/* A system call after every operation would change the load. */
+	if (now_ns - player->cpu_read_ns < DMONITOR_NS_PER_MS)
+		return;
+	player->cpu_read_ns = now_ns;
+	own->cpu_ns = dmonitor_clock_cpu_ns(getpid());
+}
+
+void player_end(struct player *player, int64_t due_ns, int64_t begin_ns, int64_t end_ns,
+                size_t items)
+{
+	player->own->operations += items;
+	tally_end_batch(player->tally, due_ns, begin_ns, end_ns, items);
+	if (player->tally->in_warmup && items > 0)
+		note_start(player, end_ns);
+}
+
 int player_play(struct player *player)
 {
 	static int (*const parts[])(struct player *) = {
@@ -127,8 +156,11 @@ void player_begin(struct player *player, int64_t start_ns, int64_t duration_ns)
 	            (player->seat.role == ROLE_PRODUCER || player->seat.role == ROLE_LOCKER ||
 	             player->seat.role == ROLE_BROADCASTER);
 	tally_begin(player->tally, open, start_ns, duration_ns, factors->drain_ns);
+	const int64_t first_ns = start_ns - (player->warming_up ? factors->warmup_ns : 0);
+	for (enum operation_clock clock = 0; clock < OPERATION_CLOCKS; clock++)
+		player->tally->warmup[clock].start_ns = first_ns;
 	if (open)
-		window_arrivals(window, player->index, player->warming_up, start_ns,
+		window_arrivals(window, player->index, player->warming_up, first_ns,
 		                &player->arrivals);
 }
 
@@ -226,10 +258,10 @@ void player_use(struct player *player, const struct engine *engine, void *connec
 		                 engine->put_many, engine->get_many, engine->ack };
 }
 
-/* Play one window at the next common start: until its time is over, or for so many items. */
-static int play(struct player *player, const struct window_line *line, int64_t duration_ns,
-                int64_t items)
+/* From the next common start, play the timed warm-up and the window, or else ${items} items. */
+static int play(struct player *player, const struct window_line *line, int64_t items)
 {
+	const struct factors *factors = player->window->factors;
 	struct window_worker *own = player->own;
 	bool counted = window_of_items(player->window);
 	int64_t start_ns;
@@ -238,14 +270,15 @@ static int play(struct player *player, const struct window_line *line, int64_t d
 	int failure = line->ready(line->context, &start_ns);
 	if (failure != 0)
 		return failure;
-	int64_t cpu_ns = dmonitor_clock_cpu_ns(getpid());
-	uint64_t waits = own->waits + own->watch.waits;
-	uint64_t futile = own->futile + own->watch.futile;
+	player->warming_up = factors->warmup_ns > 0;
+	player->cpu_read_ns = 0;
+	note_start(player, start_ns);
 	own->lateness_ns = dmonitor_clock_now_ns() - start_ns;
-	failure = player_run(player, start_ns, counted ? PLAYER_ENDLESS_NS : duration_ns);
-	own->cpu_ns = dmonitor_clock_cpu_ns(getpid()) - cpu_ns;
-	own->waits_of_window = own->waits + own->watch.waits - waits;
-	own->futile_of_window = own->futile + own->watch.futile - futile;
+	failure = player_run(player, start_ns + factors->warmup_ns,
+	                     counted ? PLAYER_ENDLESS_NS : factors->duration_ns);
+	own->cpu_ns = dmonitor_clock_cpu_ns(getpid()) - own->cpu_ns;
+	own->waits_of_window = own->waits + own->watch.waits - own->waits_of_window;
+	own->futile_of_window = own->futile + own->watch.futile - own->futile_of_window;
 	if (failure == EOVERFLOW)
 		sentence(own->error, sizeof(own->error),
 		         "the audit log is full after %zu operations; use a shorter duration",
@@ -259,9 +292,8 @@ static int play(struct player *player, const struct window_line *line, int64_t d
 /* Put, or get, what is not measured of the items. */
 static int work_through_prefill(struct player *player)
 {
-	return player_move(
-	    player, window_prefill(player->window, player->index) + item_gate_left_over(player),
-	    false);
+	return player_move(player, window_prefill(player->window, player->index) +
+	                               item_gate_left_over(player));
 }
 
 /* Half of the buffer is filled, and then everybody looks at it: else those who have not put it
@@ -286,18 +318,15 @@ static int live(struct player *player, const struct window_line *line)
 	if (failure != 0)
 		return failure;
 	player_use(player, player->engine, player->connection);
-	if (window_has_warmup(player->window)) {
-		player->warming_up = true;
-		failure = play(player, line, factors->warmup_ns, factors->warmup);
-		player->warming_up = false;
-		window_keep_warmup(own);
+	if (window_has_warmup_items(player->window)) {
+		failure = play(player, line, factors->warmup);
 		samples_reset(own->tally.samples);
 	}
 	if (failure == 0 && factors->prefill == PREFILL_HALF && (failure = fill(player, line)) != 0)
 		sentence(own->error, sizeof(own->error), "cannot prefill the buffer: %s",
 		         engine_strerror(failure));
 	if (failure == 0)
-		failure = play(player, line, factors->duration_ns, factors->items);
+		failure = play(player, line, factors->items);
 	/* Whoever closes early would disturb those who still measure. */
 	if (failure == 0)
 		failure = line->ready(line->context, &ignored_ns);

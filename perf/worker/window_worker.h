@@ -19,9 +19,9 @@ struct window_line {
 };
 
 /*
- * Connect and touch all memory; then, each time at a common start: the warm-up if there is one,
- * filling the buffer and looking at it if it is to be filled, the measured window, draining, and
- * closing. The context of both is a struct window.
+ * Connect and touch all memory; then, each time at a common start: a warm-up of items if there is
+ * one, filling the buffer and looking at it if it is to be filled, the measured window with its
+ * timed warm-up, draining, and closing. The context of both is a struct window.
  */
 workers_run_function window_worker;
 workers_name_function window_worker_name;
@@ -46,15 +46,16 @@ struct player {
 	struct distribution think; /* or the work of who puts or gets */
 	struct distribution_random random;
 	struct arrivals arrivals;
-	uint64_t drawn;     /* the number of arrivals that were drawn */
-	int64_t pending_ns; /* and the latest of them */
-	bool warming_up;
-	int64_t left_over;  /* items in its buffer after the previous phase; see item_gate.h */
-	uint64_t left;      /* operations to do, unless the window is over before */
-	struct actor actor; /* of who puts or gets */
+	uint64_t drawn;      /* the number of arrivals that were drawn */
+	int64_t pending_ns;  /* and the latest of them */
+	bool warming_up;     /* the arrivals are those of the warm-up */
+	int64_t cpu_read_ns; /* when own->cpu_ns was last read in the warm-up */
+	int64_t left_over;   /* items in its buffer after the window; see item_gate.h */
+	uint64_t left;       /* operations to do, unless the window is over before */
+	struct actor actor;  /* of who puts or gets */
 };
 
-/* Play from ${start_ns} until the window that begins there is over, and until nobody waits for this
+/* Play until the window that begins at ${start_ns} is over, and until nobody waits for this
  * worker any more. Returns 0, the errno value of a call on its engine, EPROTO for an item that
  * nobody made, or EOVERFLOW: its log is full. */
 int player_run(struct player *player, int64_t start_ns, int64_t duration_ns);
@@ -84,8 +85,8 @@ int player_listen(struct player *player);
 size_t player_companions(const struct player *player, enum workload_role role);
 
 /* Put or get ${count} items, by the player's role, without measuring the calls. Marks that a
- * consumer gets count as items. If ${stamped}, its gets count for item latency and backlog. */
-int player_move(struct player *player, uint64_t count, bool stamped);
+ * consumer gets count as items. */
+int player_move(struct player *player, uint64_t count);
 
 /* Put ${count} marks that have ${number}. */
 int player_put_marks(struct player *player, size_t count, uint32_t number);
@@ -97,6 +98,10 @@ int player_rest(struct player *player, bool finished, struct joined_resting *res
 /* Come to the next call, of ${count} operations: by thinking, or as it arrives. False: none begins
  * any more. */
 bool player_next(struct player *player, size_t count, int64_t *due_ns, int64_t *begin_ns);
+
+/* Count a call that moved ${items} items, or another operation; see tally_end_batch(). */
+void player_end(struct player *player, int64_t due_ns, int64_t begin_ns, int64_t end_ns,
+                size_t items);
 
 /* The first arrival that neither this worker nor a killed predecessor has dealt with. Arrivals
  * between two rounds are dropped, because the pause is the harness's and not the system's. */

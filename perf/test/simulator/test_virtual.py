@@ -93,7 +93,8 @@ def test_the_time_to_stop_many_consumers_is_not_measured():
     for row in simulate("storage = server; producers = 20; consumers = 600; rtt = 20 ms; mode = open; rate = 100/s; "
                         "duration = 20 s; lease = 1 h; faults = none, control; cost_server_message = 1 ms"):
         near(row, "operations", 4000, 0.03)
-        near(row, "server_busy_ratio", 0.44, 0.06)  # four messages per item, and the first get of each consumer
+        # Four messages per item. Without a warm-up, the first get of each consumer is measured too.
+        near(row, "server_busy_ratio", 0.40 if row["rounds"] == "" else 0.44, 0.06)
 
 
 def test_expired_leases_do_not_stop_the_clock():
@@ -105,7 +106,7 @@ def test_expired_leases_do_not_stop_the_clock():
 
 def test_a_queue_that_outlasts_the_drain_is_suspect():
     row, = simulate("workload = lock; processes = 3000; rtt = 800 ms; duration = 10 s")
-    assert row["quality_reasons"].startswith("unfinished: 2998 operations"), row["quality_reasons"]
+    assert row["quality_reasons"].startswith("unfinished: 2997 operations"), row["quality_reasons"]
 
 
 def test_a_loan_lasts_a_quarter_of_a_round_trip():

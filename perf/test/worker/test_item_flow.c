@@ -143,29 +143,19 @@ static void buffers_are_paired_separately_and_summed(void **state)
 	assert_int_equal(result->intervals[5].backlog_max, 0);
 }
 
-static void the_pause_after_the_warm_up_is_in_no_latency(void **state)
+static void items_of_the_warm_up_keep_their_age(void **state)
 {
 	(void)state;
 	begin(1);
-	run.flow.warmup_start_ns = START - 5000 * MS;
 	run.flow.warmup_ns = 1000 * MS;
-	pass(0, -4500, -3990); /* delivered during the pause */
-	pass(0, -4020, 30);
+	pass(0, -500, -10);
+	pass(0, -20, 30);
 	const struct item_result *result = finish();
 	assert_int_equal(result->delivered, 1);
 	assert_int_equal(result->backlog_first, 1);
 	assert_int_equal(result->latency.count, 1);
 	assert_int_equal(result->latency.maximum, 50 * MS);
-	assert_int_equal(result->intervals[0].latency.start_ns, -5000 * MS);
-
-	/* With enough items of its own, the window does without those of the warm-up. */
-	begin(1);
-	run.flow.warmup_start_ns = START - 5000 * MS;
-	run.flow.warmup_ns = 1000 * MS;
-	pass(0, -4020, 30);
-	pass(0, 0, 100);
-	pass(0, 100, 200);
-	assert_int_equal(finish()->latency.sum, 200 * MS);
+	assert_int_equal(result->intervals[0].latency.start_ns, -1000 * MS);
 }
 
 static void a_closed_loop_counts_stalled_items_but_not_young_ones(void **state)
@@ -335,7 +325,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(buffers_are_paired_separately_and_summed),
-		cmocka_unit_test(the_pause_after_the_warm_up_is_in_no_latency),
+		cmocka_unit_test(items_of_the_warm_up_keep_their_age),
 		cmocka_unit_test(a_closed_loop_counts_stalled_items_but_not_young_ones),
 		cmocka_unit_test(an_overload_keeps_its_worst_items),
 		cmocka_unit_test(skipped_items_count_until_they_are_dropped),

@@ -122,6 +122,7 @@ static void a_result_is_independent_of_the_workers_clock(void **state)
 		assert_memory_equal(&samples->rows[i], &expected, sizeof(expected));
 	}
 	got->tally.samples = local->tally.samples;
+	got->tally.warmup = local->tally.warmup;
 	got->log = local->log;
 	assert_memory_equal(got, local, sizeof(*got));
 
