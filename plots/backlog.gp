@@ -3,7 +3,7 @@
 load "style.gp"
 
 title = "Backlog: ".suite
-question = "Items waiting during a run (a rising line means that the consumers cannot keep up)"
+question = "Items waiting during a run (a rising line means that items arrive faster than they are delivered)"
 bars = "For each point, the chart shows the run with the largest backlog. Grey: warm-up and drain." \
 	.(backlog_shared ? "" : " The backlog panels use different scales.")
 panel_height = 525

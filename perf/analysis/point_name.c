@@ -41,7 +41,7 @@ static void print_number(const struct key *key, double number, char text[UNITS_T
 	else if (key->type == KEY_PERCENT)
 		units_print_percent(llround(fmin(number, 1e9) * UNITS_PPM_PER_PERCENT), text);
 	else if (key->type == KEY_RATE && number <= units_rate_per_s(UNITS_RATE_MAX))
-		units_print_rate((int64_t)(number * (double)UNITS_RATE_PER_S + 0.5), text);
+		units_print_set_rate((int64_t)(number * (double)UNITS_RATE_PER_S + 0.5), text);
 	else
 		snprintf(text, UNITS_TEXT_BYTES, "%.14g%s", number,
 		         key->type == KEY_SIZE ? " B" : "");

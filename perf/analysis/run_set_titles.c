@@ -8,6 +8,7 @@
 #include "perf/base/decimal.h"
 #include "monitor/base/sentence.h"
 #include "perf/scenario/traits.h"
+#include "perf/base/units.h"
 #include "point_name.h"
 
 static const char *cell_of(const struct run_set_point *point, const struct key *key)
@@ -23,6 +24,8 @@ static void print_value(const struct key *key, const char *cell, char text[KEYS_
 	double number;
 	if (!keys_is_quantity(key) || decimal_read(cell, &number) != 0)
 		sentence(text, KEYS_TEXT_BYTES, "%s", cell);
+	else if (key->type == KEY_RATE && number < 0.1)
+		units_print_per_s(number, text);
 	else if (key->type == KEY_RATE)
 		sentence(text, KEYS_TEXT_BYTES, "%s/s", cell);
 	else

@@ -142,6 +142,14 @@ void units_print_rate(int64_t rate, char text[UNITS_TEXT_BYTES])
 	strcpy(text + length, unit->name);
 }
 
+void units_print_set_rate(int64_t rate, char text[UNITS_TEXT_BYTES])
+{
+	if (rate > 0 && rate < UNITS_RATE_PER_S / 10)
+		snprintf(text, UNITS_TEXT_BYTES, "%.6g/h", (double)rate / UNITS_RATE_PER_H);
+	else
+		units_print_rate(rate, text);
+}
+
 double units_rate_per_s(int64_t rate)
 {
 	return (double)rate / (double)UNITS_RATE_PER_S;
@@ -217,11 +225,25 @@ void units_print_set_time(double duration_ns, char text[UNITS_TEXT_BYTES])
 	         unit->name);
 }
 
+const char *units_of_rate(double per_s, double *unit_s)
+{
+	*unit_s = per_s > 0 && per_s < 0.1 ? 3600 : 1;
+	return *unit_s > 1 ? "/h" : "/s";
+}
+
 void units_print_per_s(double per_s, char text[UNITS_TEXT_BYTES])
 {
-	const struct unit *unit = per_s > 0 && per_s < 0.1 ? &rates[RATES - 1] : rates;
-	units_print_number(per_s * (double)UNITS_RATE_PER_S / (double)unit->factor, text);
-	snprintf(text + strlen(text), UNITS_TEXT_BYTES - strlen(text), "%s", unit->name);
+	double unit_s;
+	const char *unit = units_of_rate(per_s, &unit_s);
+	units_print_number(per_s * unit_s, text);
+	snprintf(text + strlen(text), UNITS_TEXT_BYTES - strlen(text), "%s", unit);
+}
+
+void units_print_throughput(double per_s, char text[UNITS_TEXT_BYTES])
+{
+	double unit_s;
+	(void)units_of_rate(per_s, &unit_s);
+	(unit_s > 1 ? units_print_per_s : units_print_thousands)(per_s, text);
 }
 
 void units_print_thousands(double number, char text[UNITS_TEXT_BYTES])
@@ -232,5 +254,5 @@ void units_print_thousands(double number, char text[UNITS_TEXT_BYTES])
 		snprintf(text, UNITS_TEXT_BYTES, number >= 99950 ? "%.0fk" : "%.3gk",
 		         number / 1000);
 	else
-		snprintf(text, UNITS_TEXT_BYTES, "%.3g", number);
+		units_print_number(number, text);
 }

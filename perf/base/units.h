@@ -38,6 +38,9 @@ void units_print_size(int64_t value_bytes, char text[UNITS_TEXT_BYTES]);
 /* 500/s, 0.5/s, 1/min: in the first of these units that needs at most three decimals. */
 void units_print_rate(int64_t rate, char text[UNITS_TEXT_BYTES]);
 
+/* The same for titles, which no point_id contains: per hour below 0.1/s. */
+void units_print_set_rate(int64_t rate, char text[UNITS_TEXT_BYTES]);
+
 double units_rate_per_s(int64_t rate);
 
 /* 5 %, 0.25 %. 0 is "0". */
@@ -51,8 +54,14 @@ void units_print_set_time(double duration_ns, char text[UNITS_TEXT_BYTES]);
 /* The name of the unit that fits ${duration_ns}, from "ns" to "d", and its length. */
 const char *units_of_time(double duration_ns, double *unit_ns);
 
-/* A measured rate to three digits: "1520/s", "0.5/s", and "30/h" below 0.1/s. */
+/* Likewise for a rate: "/s", or "/h" below 0.1/s. */
+const char *units_of_rate(double per_s, double *unit_s);
+
+/* A measured rate to three digits: "1520/s", "0.5/s", "30/h". */
 void units_print_per_s(double per_s, char text[UNITS_TEXT_BYTES]);
+
+/* The same under a heading that says "per second": "1.52k", "0.5", "30/h". */
+void units_print_throughput(double per_s, char text[UNITS_TEXT_BYTES]);
 
 /* At least three digits, without an exponent: 0.00833, 12.4, 8700. */
 void units_print_number(double number, char text[UNITS_TEXT_BYTES]);

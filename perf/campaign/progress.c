@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <math.h>
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
@@ -182,7 +183,9 @@ void progress_begin(struct progress *progress, const struct trial *trial)
 /* Low rates keep their significant digits, so that a slow run does not show 0. */
 static void add_rate(struct line *line, double per_s)
 {
-	add(line, per_s < 10 ? " %.2g op/s" : " %.0f op/s", per_s);
+	double unit_s;
+	const char *unit = units_of_rate(per_s, &unit_s);
+	add(line, per_s * unit_s < 10 ? " %.2g op%s" : " %.0f op%s", per_s * unit_s, unit);
 }
 
 /* What the present round has come to: "  measuring 6.1/10 s 1900 op/s p99 4.3 ms" */
@@ -194,11 +197,14 @@ static void add_round(const struct progress *progress, int64_t now_ns, const str
 	int64_t spent_ns = now_ns - progress->round_began_ns;
 	double seconds = (double)spent_ns / (double)DMONITOR_NS_PER_S;
 	char p99[UNITS_TEXT_BYTES];
+	const bool measuring = window_ns > 0 && strcmp(progress->round, "measuring") == 0;
+	double unit_ns;
+	const char *unit = units_of_time(fmax((double)(measuring ? window_ns : spent_ns), 1e9), &unit_ns);
 	add(line, "  %s", progress->round);
-	if (window_ns > 0 && strcmp(progress->round, "measuring") == 0)
-		add(line, " %.1f/%.5g s", seconds, (double)window_ns / (double)DMONITOR_NS_PER_S);
+	if (measuring)
+		add(line, " %.1f/%.5g %s", (double)spent_ns / unit_ns, (double)window_ns / unit_ns, unit);
 	else if (view->virtual_ns > 0)
-		add(line, " %.1f s", seconds);
+		add(line, " %.1f %s", (double)spent_ns / unit_ns, unit);
 	if (view->done > progress->round_done && spent_ns >= RATE_NS)
 		add_rate(line, (double)(view->done - progress->round_done) / seconds);
 	if (view->p99_ns >= 0) {

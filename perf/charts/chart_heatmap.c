@@ -168,7 +168,7 @@ static void name_value(double value, enum shade metric, char text[UNITS_TEXT_BYT
 	if (metric == P99)
 		units_print_time(value, text);
 	else
-		units_print_thousands(value, text);
+		units_print_throughput(value, text);
 }
 
 /* Lowest and highest of a metric over all of a grid. False if no point has it. */

@@ -42,6 +42,8 @@ static void print_value(const struct metric *metric, double value, char text[POI
 	} else if (strcmp(metric->unit, "ns") == 0 && value >= 0) {
 		units_print_time(value, time);
 		sentence(text, POINT_NAME_BYTES, "%s", time);
+	} else if (per[0] == '/' && value < 0.1) {
+		units_print_per_s(value, text);
 	} else if (value >= 9999.5) { /* which four digits would make 1e+04 */
 		sentence(text, POINT_NAME_BYTES, "%.4gk%s", value / 1000, per);
 	} else {

@@ -6,6 +6,11 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "perf/base/units.h"
+
+/* A part that is idle for less than this is saturated; for more than half, it is not. */
+#define SATURATED_IDLE 0.15
+
 void quality_suspect(struct quality *quality, const char *format, ...)
 {
 	char reason[QUALITY_REASONS_BYTES];
@@ -46,19 +51,51 @@ void quality_facts_init(struct quality_facts *facts)
 /* Was the machine quiet, and was it ours? Comparisons with NAN are false. */
 static void judge_machine(const struct quality_facts *facts, struct quality *quality)
 {
+	char throttled[UNITS_TEXT_BYTES];
 	if (facts->host_steal_ratio > QUALITY_STEAL_MAX)
 		quality_suspect(quality, "steal: the hypervisor took %.1f %% of the CPU time",
 		                100 * facts->host_steal_ratio);
 	if (facts->others_cpu_ratio * facts->online_cpus > QUALITY_OTHERS_CPUS_MAX)
 		quality_suspect(quality, "load: other programs used %.0f %% of the CPU time",
 		                100 * facts->others_cpu_ratio);
+	units_print_time((double)facts->throttled_ns, throttled);
 	if (facts->throttled_ns > QUALITY_THROTTLED_MAX_NS)
-		quality_suspect(quality,
-		                "quota: the cgroup CPU quota throttled processes for %.3g ms",
-		                (double)facts->throttled_ns / 1e6);
+		quality_suspect(quality, "quota: the cgroup CPU quota throttled processes for %s",
+		                throttled);
 	if (facts->timer_pair_p50_ns > QUALITY_TIMER_MAX_NS)
 		quality_suspect(quality, "clock: two consecutive clock reads take %lld ns",
 		                (long long)facts->timer_pair_p50_ns);
+}
+
+/* Why an open loop's items were not delivered as they arrived, and what helps. */
+static const char *remedy(const struct quality_idle *idle)
+{
+	const double least = fmin(fmin(idle->consumers, idle->producers), idle->lock);
+	if (idle->consumers_work < SATURATED_IDLE)
+		return "add consumers or lower the rate";
+	if (idle->server < SATURATED_IDLE)
+		return "the server was saturated: raise batch or lower the rate";
+	if (idle->cpus < SATURATED_IDLE)
+		return "the load generator and the server saturated this machine's CPUs: lower the "
+		       "rate";
+	if (least > 0.5 && idle->faults)
+		return "no worker was saturated, so faults held the items up: raise fault_interval";
+	if (least > 0.5 && !idle->bursts)
+		return "no worker was saturated on average: raise duration, drain or max_lag";
+	if (idle->lock == least)
+		return idle->polls ? "the workers polled for the buffer's lock: lower "
+		                     "poll_interval or the rate"
+		                   : "the buffer's lock was saturated: set storage = server or "
+		                     "lower the rate";
+	if (idle->producers == least)
+		return "each producer can wait for only one put at a time: add producers or raise "
+		       "batch";
+	if (idle->bursts && idle->filled)
+		return "a burst filled the buffer: add consumers or raise capacity";
+	return 1 - idle->consumers_work < (1 - idle->consumers) / 2
+	           ? "each consumer can wait for only one get at a time: add consumers or raise "
+	             "batch"
+	           : "add consumers or lower the rate";
 }
 
 /* Was the load the one that was wanted? */
@@ -67,9 +104,13 @@ static void judge_load(const struct quality_facts *facts, struct quality *qualit
 	if ((double)facts->workers > QUALITY_WORKERS_PER_CPU_MAX * facts->cpus)
 		quality_suspect(quality, "oversubscription: %lld workers on %.3g CPUs",
 		                (long long)facts->workers, facts->cpus);
+	/* The reasons about items have the remedy already. */
+	const char *advice = facts->items.puts > 0 ? remedy(&facts->items.idle) : "";
+	const bool advises = strstr(quality->reasons, advice) == NULL;
 	if (facts->rate_achieved_ratio < QUALITY_RATE_MIN)
-		quality_suspect(quality, "rate: only %.3g %% of the target rate was achieved",
-		                100 * facts->rate_achieved_ratio);
+		quality_suspect(quality, "rate: only %.3g %% of the target rate was achieved%s%s%s",
+		                100 * facts->rate_achieved_ratio, advises ? " (" : "",
+		                advises ? advice : "", advises ? ")" : "");
 	if (fabs(facts->littles_law_ratio - 1) > QUALITY_LITTLE_MAX)
 		quality_suspect(quality,
 		                "generator: operations, hold time and think time account for %.3g "
@@ -114,7 +155,7 @@ static void judge_littles_law(const struct quality_items *items, struct quality 
 		return;
 	const char *advice = "raise duration";
 	if (items->open && items->unfinished > 0)
-		advice = "add consumers or lower the rate";
+		advice = remedy(&items->idle);
 	else if (!items->open &&
 	         items->warmup_s * items->delivered < items->backlog_mean * items->window_s)
 		advice = "raise warmup_time and duration, or lower capacity";
@@ -131,16 +172,20 @@ static void judge_items(const struct quality_items *items, struct quality *quali
 	/* In an open loop, a surplus of puts is the offered load and not a distortion. */
 	const double imbalance =
 	    items->open ? items->gets - items->puts : fabs(items->puts - items->gets);
+	char arrived[UNITS_TEXT_BYTES], delivered[UNITS_TEXT_BYTES];
+	double unit_s;
+	const char *per = units_of_rate(items->arrived / items->window_s, &unit_s);
+	units_print_number(items->arrived / items->window_s * unit_s, arrived);
+	units_print_number(items->delivered / items->window_s * unit_s, delivered);
 	if (backlog_grows(items))
-		quality_suspect(
-		    quality,
-		    QUALITY_GROWTH_REASON " by %.0f items, because %.0f items/s "
-		                          "arrived and %.0f items/s were delivered (%s)",
-		    items->last - items->first, items->arrived / items->window_s,
-		    items->delivered / items->window_s,
-		    items->open ? "add consumers or lower the rate"
-		                : "the buffer was still filling, which inflates "
-		                  "ops_per_second: raise warmup_time or lower capacity");
+		quality_suspect(quality,
+		                QUALITY_GROWTH_REASON " by %.0f items, because %s items%s "
+		                                      "arrived and %s items%s were delivered (%s)",
+		                items->last - items->first, arrived, per, delivered, per,
+		                items->open
+		                    ? remedy(&items->idle)
+		                    : "the buffer was still filling, which inflates "
+		                      "ops_per_second: raise warmup_time or lower capacity");
 	else if (imbalance > 2 && imbalance > QUALITY_IMBALANCE_MAX * items->operations)
 		quality_suspect(quality,
 		                "backlog: the buffer was %s (%.0f puts, %.0f gets), so "

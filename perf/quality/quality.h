@@ -45,6 +45,19 @@ bool quality_is_suspect(const struct quality *quality);
 /* Whether a backlog's ${growth} exceeds both chance and ${share} of the arrivals. */
 bool quality_is_growth(double growth, double arrived, double share);
 
+/* Who could have limited the flow of items. Each number is the share of the window in which that
+ * part was idle; waiting for items, for space or for the lock counts as idle. */
+struct quality_idle {
+	double consumers;
+	double consumers_work; /* the same, if their calls count as idle too */
+	double producers, server, cpus;
+	double lock; /* of a buffer in a monitor; 1 for other buffers */
+	bool polls;  /* the workers poll for that lock */
+	bool bursts; /* the rate changes, so that a mean can hide saturation */
+	bool filled; /* the backlog exceeded the capacity */
+	bool faults;
+};
+
 /* The items of a run. A rule does not apply if its numbers are 0. */
 struct quality_items {
 	bool open;
@@ -56,6 +69,7 @@ struct quality_items {
 	double low_rise; /* of its low point, from the first to the last period of the load */
 	double backlog_mean, latency_mean_s;
 	double unfinished;
+	struct quality_idle idle;
 };
 
 /* What the rules look at. NAN, and -1 of whole numbers, where it is not known: no rule applies. */

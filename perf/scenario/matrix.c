@@ -12,6 +12,7 @@
 #include "perf/base/digest.h"
 #include "perf/engines/engine.h"
 #include "monitor/base/sentence.h"
+#include "perf/base/units.h"
 #include "profile.h"
 #include "server_key.h"
 #include "simulated.h"
@@ -417,6 +418,7 @@ int64_t matrix_seed(const struct suite *suite, const struct point *point, int64_
 static void tell_work(const struct factors *factors, char text[KEYS_TEXT_BYTES])
 {
 	char rate[KEYS_TEXT_BYTES] = "";
+	char duration[UNITS_TEXT_BYTES];
 	size_t used = 0;
 	if (factors->producers > 0)
 		used = (size_t)snprintf(text, KEYS_TEXT_BYTES, "p=%" PRId64 " c=%" PRId64 " ",
@@ -434,8 +436,8 @@ static void tell_work(const struct factors *factors, char text[KEYS_TEXT_BYTES])
 		snprintf(text + used, KEYS_TEXT_BYTES - used, "items=%" PRId64 " ", factors->items);
 		break;
 	case RUN_OF_TIME:
-		snprintf(text + used, KEYS_TEXT_BYTES - used, "%s%.5g s ", rate,
-		         (double)factors->duration_ns / (double)DMONITOR_NS_PER_S);
+		units_print_set_time((double)factors->duration_ns, duration);
+		sentence(text + used, KEYS_TEXT_BYTES - used, "%s%s ", rate, duration);
 		break;
 	case RUN_WITH_FAULTS:
 		sentence(text + used, KEYS_TEXT_BYTES - used, "%sfaults=%s ", rate,

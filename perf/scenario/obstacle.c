@@ -10,6 +10,7 @@
 #include "perf/base/cpus.h"
 #include "monitor/base/sentence.h"
 #include "perf/engines/engine.h"
+#include "perf/base/units.h"
 #include "network.h"
 #include "server_key.h"
 #include "simulated.h"
@@ -96,14 +97,17 @@ static bool exceeds_timeout(const struct factors *factors, char why[KEYS_SENTENC
 	if (work_ns <=
 	    (double)(factors->timeout_ns + network_trips_ns(factors, NETWORK_SETUP_TRIPS)))
 		return false;
+	char timeout[UNITS_TEXT_BYTES], work[UNITS_TEXT_BYTES];
+	units_print_set_time((double)factors->timeout_ns, timeout);
+	units_print_time(work_ns, work);
 	sentence(why, KEYS_SENTENCE_BYTES,
-	         "the run will exceed its timeout of %g s, because %s alone takes at least %g s; "
+	         "the run will exceed its timeout of %s, because %s alone takes at least %s; "
 	         "raise the scenario's timeout key or reduce items",
-	         (double)factors->timeout_ns / (double)DMONITOR_NS_PER_S,
+	         timeout,
 	         trips_ns >= work_ns ? "rtt"
 	         : put_ns > get_ns   ? "produce_time"
 	                             : "consume_time",
-	         work_ns / (double)DMONITOR_NS_PER_S);
+	         work);
 	return true;
 }
 

@@ -41,11 +41,13 @@ void profile_title(const struct factors *factors, char text[KEYS_TEXT_BYTES])
 		return;
 	}
 	struct profile_extremes rates = profile_extremes(&profile, factors->duration_ns);
+	double unit_s;
+	const char *unit = units_of_rate(rates.high_per_s, &unit_s);
 	if (profile_applies(factors))
-		sentence(text, KEYS_TEXT_BYTES, "%.8g/s..%.8g/s", rates.low_per_s,
-		         rates.high_per_s);
+		sentence(text, KEYS_TEXT_BYTES, "%.*g%s..%.*g%s", rates.low_per_s < 1 ? 3 : 8, rates.low_per_s * unit_s, unit,
+		         rates.high_per_s < 1 ? 3 : 8, rates.high_per_s * unit_s, unit);
 	else
-		units_print_rate(factors->rate, text);
+		units_print_set_rate(factors->rate, text);
 }
 
 bool profile_repeats(const struct profile *profile)

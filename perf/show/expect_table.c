@@ -201,12 +201,15 @@ void expect_table_name(const struct expect_verdict *verdict, char *text, size_t 
 	} else if (strcmp(column->unit, "ns") == 0) {
 		units_print_time(value, time);
 		sentence(text, room_bytes, "%s%s", verdict->undecided ? "at least " : "", time);
+	} else if (strcmp(column->unit, "1/s") == 0 && value < 0.1) {
+		units_print_per_s(value, time);
+		sentence(text, room_bytes, "%s", time);
 	} else if (strcmp(column->unit, "1/s") == 0) {
 		bool thousands = value >= 10000;
 		sentence(text, room_bytes, "%.4g%s/s", thousands ? value / 1000 : value,
 		         thousands ? "k" : "");
 	} else {
-		sentence(text, room_bytes, "%.4g%s%s", value, column->unit[0] != '\0' ? " " : "",
+		sentence(text, room_bytes, value < 9999.5 ? "%.4g%s%s" : "%.0f%s%s", value, column->unit[0] != '\0' ? " " : "",
 		         column->unit);
 	}
 }

@@ -31,6 +31,8 @@ static void add_median(struct text_table *cells, const struct csv_table *table, 
 		*name = '\0';
 	else if (strcmp(csv_read_cell(table, row, "unit"), "ns") == 0)
 		show_time(value, name, sizeof(name));
+	else if (strcmp(csv_read_cell(table, row, "unit"), "1/s") == 0)
+		units_print_throughput(value, name);
 	else
 		units_print_thousands(value, name);
 	text_table_cell(cells, name);

@@ -29,6 +29,8 @@ void show_metrics_value(const char *metric, double value, bool for_people,
 		snprintf(text, SHOW_METRICS_CELL_BYTES, "%.9g", value);
 	else if (ends_in(metric, "_ns"))
 		show_time(value, text, SHOW_METRICS_CELL_BYTES);
+	else if (ends_in(metric, "_per_second") || ends_in(metric, "_per_s"))
+		units_print_throughput(value, text);
 	else
 		units_print_thousands(value, text);
 }

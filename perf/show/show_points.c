@@ -128,8 +128,8 @@ static void print_range(const struct run_set_point *point, const struct column_s
 	const bool interval = column->need == INTERVALS;
 	char low[UNITS_TEXT_BYTES], high[UNITS_TEXT_BYTES];
 
-	units_print_thousands(interval ? rate->bar_low : rate->low, low);
-	units_print_thousands(interval ? rate->bar_high : rate->high, high);
+	units_print_throughput(interval ? rate->bar_low : rate->low, low);
+	units_print_throughput(interval ? rate->bar_high : rate->high, high);
 	if (interval ? rate->interval : rate->count > 0)
 		snprintf(cell, POINT_NAME_BYTES, "%s..%s", low, high);
 }

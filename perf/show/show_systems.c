@@ -94,9 +94,9 @@ static void name_work(const struct chart_systems *systems, const struct run_set_
 	const double p99_ns = chart_systems_p99_ns(systems, point);
 	char rate[UNITS_TEXT_BYTES], time[UNITS_TEXT_BYTES];
 
-	units_print_thousands(point->throughput.median, rate);
+	units_print_throughput(point->throughput.median, rate);
 	show_time(p99_ns, time, sizeof(time));
-	sentence(cell, POINT_NAME_BYTES, "%s/s%s%s%s", rate, p99_ns >= 0 ? ", " : "",
+	sentence(cell, POINT_NAME_BYTES, "%s%s%s%s%s", rate, strchr(rate, '/') ? "" : "/s", p99_ns >= 0 ? ", " : "",
 	         p99_ns >= 0 ? time : "", point->simulated ? " (simulated)" : "");
 }
 

@@ -230,7 +230,7 @@ def test_rows_tables_and_charts_say_that_they_are_simulated():
 def test_an_interrupt_stops_a_long_run_that_shows_progress():
     with scenario(ENDLESS) as file:
         program = Program("performance_test", "run", "-o", str(file.parent), str(file))
-        program.until("/36000 s")
+        program.until("/10 h")
         program.signal(signal.SIGINT)
         program.ends(130, "to resume: ")
 
