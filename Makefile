@@ -181,6 +181,7 @@ docs: build-all ## regenerate the manual's reference tables
 	@for file in $$(sed -n 's/^## \(.*\.csv\)$$/\1/p' docs/columns.md); do \
 		$(B)/performance_test help columns $$file --markdown | .ci/insert-block docs/columns.md $$file || exit; \
 	done
+	@.ci/reading-calls | .ci/insert-block docs/columns.md 'reading calls'
 
 INSTALLED := $(DESTDIR)$(PREFIX)
 HEADERS   := monitor/dmonitor.h monitor/dmonitor_binding.h monitor/dmonitor_sync.h monitor/dmonitor.hpp \

@@ -35,7 +35,8 @@ do for [format in formats] {
 		unset logscale y
 		set yrange [0:backlog_high[panel]]
 		set ytics 0, backlog_step[panel]
-		set format x ""
+		labelled = 0
+		eval run_axis
 		unset xlabel
 		set key at screen along(left_edge[side] + 480), screen below(top + 50) right center horizontal maxrows 1 samplen 1.2 width 1
 		plot "backlog.dat" index panel - 1 using (column("time")):(column("peak")) with lines lt 6 title "max", \
@@ -45,13 +46,14 @@ do for [format in formats] {
 		set tmargin at screen below(top + 265)
 		set bmargin at screen below(top + 420)
 		unset label 5
-		set label 6 "latency of delivered items [ms]" at screen along(left_edge[side] - 60), screen below(top + 245) left font relative(16)
+		set label 6 "latency of delivered items".in_unit(latency_unit) at screen along(left_edge[side] - 60), screen below(top + 245) left font relative(16)
 		set logscale y
 		set yrange [latency_low:latency_high]
 		set ytics ()
-		set for [i = 1:latency_ticks] ytics add (tick(latency_tick[i]) latency_tick[i])
-		set format x "%g"
-		set xlabel "time since the measurement began [s]" offset 0, 0.3
+		set for [i = 1:latency_ticks] ytics add (latency_text[i] latency_tick[i])
+		labelled = 1
+		eval run_axis
+		set xlabel "time since the measurement began".in_unit(x_unit) offset 0, 0.3
 		set key at screen along(left_edge[side] + 480), screen below(top + 245) right center horizontal maxrows 1 samplen 1.2 width 1
 		plot "backlog.dat" index panel - 1 using (column("time")):(column("max")) with lines lt 6 title "max", \
 			"" index panel - 1 using (column("time")):(column("p50")) with lines lt 1 title "p50"

@@ -48,11 +48,11 @@ do for [format in formats] {
 		set bmargin at screen below(top + 395)
 		unset label 5
 		unset label 7
-		set label 6 "longest wait [ms, log scale]" at screen along(left_edge[side] - 60), screen below(top + 250) left font relative(16)
+		set label 6 "longest wait".log_scale(wait_unit) at screen along(left_edge[side] - 60), screen below(top + 250) left font relative(16)
 		set logscale y
 		set yrange [wait_low:wait_high]
 		set ytics ()
-		set for [i = 1:wait_ticks] ytics add (tick(wait_tick[i]) wait_tick[i])
+		set for [i = 1:wait_ticks] ytics add (wait_text[i] wait_tick[i])
 		set xlabel panel_roles[panel].(per_bar[panel] > 1 ? sprintf(" (%d per mark)", per_bar[panel]) : "") offset 0, 0.2
 		plot for [role = 1:roles] "fairness.dat" index roles * (panel - 1) + role - 1 \
 			using (column("place")):(column("wait")) with points lt role == 1 ? 5 : role == 2 ? 2 : role pt 7 notitle

@@ -14,7 +14,7 @@ height = head + foot + panel_height
 set logscale x
 set xrange [time_low:time_high]
 set yrange [rows + 0.5:0.5]
-set xlabel "recovery time [ms, log scale]"
+set xlabel "recovery time".log_scale(time_unit)
 # The labels of two lines that are close together point away from each other.
 close = lease > 0 && resume > 0 && abs(log(1.0 * lease / resume)) < 0.3 * log(1.0 * time_high / time_low)
 resume_side = !close ? "center" : resume <= lease ? "right" : "left"
@@ -28,7 +28,7 @@ do for [format in formats] {
 	set tmargin at screen below(head + 20)
 	set bmargin at screen below(head + 20 + row_height * rows)
 	set xtics ()
-	set for [i = 1:time_ticks] xtics add (tick(time_tick[i]) time_tick[i])
+	set for [i = 1:time_ticks] xtics add (time_text[i] time_tick[i])
 	set ytics () font letters
 	set for [i = 1:rows] ytics add (row_name[i] i)
 	set grid xtics noytics

@@ -12,7 +12,7 @@ height = head + foot + rows * panel_height
 set logscale xy
 set xrange [x_low:x_high]
 set yrange [0.7:y_high]
-set xlabel "latency [".x_unit.", log scale]" offset 0, 0.4
+set xlabel "latency".log_scale(x_unit) offset 0, 0.4
 set style fill solid 1.0 noborder
 unset key
 array left_edge[2] = [115, 685]
@@ -21,7 +21,7 @@ do for [format in formats] {
 	@start
 	small = relative(15)
 	set xtics () font small
-	set for [i = 1:x_ticks] xtics add (tick(x_tick[i]) x_tick[i])
+	set for [i = 1:x_ticks] xtics add (x_text[i] x_tick[i])
 	set ytics 1, (y_high > 1e5 ? 100 : 10) font small format "%.0s%c"
 	do for [row = 1:rows] {
 		top = head + (row - 1) * panel_height

@@ -16,11 +16,11 @@ array quantile[3] = ["p50", "p99", "p99.9"]
 set logscale xy
 set xrange [rate_low:rate_high]
 set yrange [y_low:y_high]
-set xlabel "offered rate [arrivals/s, log scale]"
+set xlabel "offered rate".log_scale("arrivals".rate_per)
 set xtics ()
-set for [i = 1:rate_ticks] xtics add (tick(rate_tick[i]) rate_tick[i])
+set for [i = 1:rate_ticks] xtics add (rate_text[i] rate_tick[i])
 set ytics ()
-set for [i = 1:y_ticks] ytics add (tick(y_tick[i]) y_tick[i])
+set for [i = 1:y_ticks] ytics add (y_text[i] y_tick[i])
 
 do for [format in formats] {
 	@start
@@ -32,20 +32,20 @@ do for [format in formats] {
 		set tmargin at screen below(top + 110)
 		set bmargin at screen below(top + panel_height - 85)
 		set label 5 panel_name[panel] at screen along(left_edge[side] - 60), screen below(top + 18) left font fitting(20, strlen(panel_name[panel]), 50)
-		set label 6 "response time [".y_unit.", log scale]" at screen along(left_edge[side] - 60), screen below(top + 52) left font relative(16)
+		set label 6 "response time".log_scale(y_unit) at screen along(left_edge[side] - 60), screen below(top + 52) left font relative(16)
 		set key at screen along(left_edge[side] + panel_width), screen below(top + 84) right center horizontal maxrows 1 samplen 1.2
 		set label 7 (has_median[panel] ? "" : "too few operations: a median needs 20") at graph 0.5, graph 0.5 center font relative(16) tc rgb quiet
 		items = 9 * int(panels) + 3 * (panel - 1)
-		plot for [i = 1:quantiles] "load.dat" index 9 * (panel - 1) + 3 * (i - 1) using (column("rate")):(column("latency")) \
+		plot for [i = 1:quantiles] "load.dat" index 9 * (panel - 1) + 3 * (i - 1) using (rate_scale * column("rate")):(column("latency")) \
 				with lines lt 2 * i - 1 notitle, \
-			for [i = 1:quantiles] "load.dat" index 9 * (panel - 1) + 3 * (i - 1) + 1 using (column("rate")):(column("latency")) \
+			for [i = 1:quantiles] "load.dat" index 9 * (panel - 1) + 3 * (i - 1) + 1 using (rate_scale * column("rate")):(column("latency")) \
 				with points lt 2 * i - 1 pt 7 notitle, \
-			for [i = 1:quantiles] for [k = 1:rings(format)] "load.dat" index 9 * (panel - 1) + 3 * (i - 1) + 2 using (column("rate")):(column("latency")) \
+			for [i = 1:quantiles] for [k = 1:rings(format)] "load.dat" index 9 * (panel - 1) + 3 * (i - 1) + 2 using (rate_scale * column("rate")):(column("latency")) \
 				with points lt 2 * i - 1 pt 6 ps marker(ring(1.6, k)) lw 2 notitle, \
 			for [i = 1:quantiles] NaN with linespoints lt 2 * i - 1 pt 7 title quantile[i], \
-			"load.dat" index items using (column("rate")):(column("latency")) with lines lt 6 notitle, \
-			"load.dat" index items + 1 using (column("rate")):(column("latency")) with points lt 6 pt 5 notitle, \
-			"load.dat" index items + 2 using (column("rate")):(column("latency")) with points lt 6 pt 4 ps marker(1.6) lw 2 notitle, \
+			"load.dat" index items using (rate_scale * column("rate")):(column("latency")) with lines lt 6 notitle, \
+			"load.dat" index items + 1 using (rate_scale * column("rate")):(column("latency")) with points lt 6 pt 5 notitle, \
+			"load.dat" index items + 2 using (rate_scale * column("rate")):(column("latency")) with points lt 6 pt 4 ps marker(1.6) lw 2 notitle, \
 			for [i = 1:has_items[panel]] NaN with linespoints lt 6 pt 5 title "item p50"
 		@framed
 	}

@@ -22,7 +22,7 @@ do for [format in formats] {
 	set xtics ()
 	set for [i = 1:x_ticks] xtics add (tick(x_tick[i]) x_tick[i])
 	set ytics ()
-	set for [i = 1:y_ticks] ytics add (tick(y_tick[i]) y_tick[i])
+	set for [i = 1:y_ticks] ytics add (y_text[i] y_tick[i])
 	do for [panel = 1:panels] {
 		first = (panel - 1) * per_panel + 1
 		last = panel * per_panel < series ? panel * per_panel : series
@@ -33,7 +33,7 @@ do for [format in formats] {
 		set tmargin at screen below(top + 40)
 		set bmargin at screen below(top + panel_height - 80)
 		set key at screen along(width - legend + 10), screen below(top + 40) left top font letters
-		set label 5 "longest wait [".y_unit.", log scale]" at screen along(50), screen below(top + 14) left font relative(18)
+		set label 5 "longest wait".log_scale(y_unit) at screen along(50), screen below(top + 14) left font relative(18)
 		plot for [i = first:last] "loans.dat" index i - 1 \
 				using (column("workers")):(column("median")):(column("low")):(column("high")) \
 				with yerrorlines lt i - first + 1 title barred(series_name[i]), \

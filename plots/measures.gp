@@ -40,7 +40,7 @@ do for [format in formats] {
 		y = "y".part
 		set yrange [value(y."_low"):value(y."_high")]
 		set ytics ()
-		eval "set for [i = 1:".y."_ticks] ytics add (tick(".y."_tick[i]) ".y."_tick[i])"
+		eval "set for [i = 1:".y."_ticks] ytics add (".y."_text[i] ".y."_tick[i])"
 		set lmargin at screen along(130)
 		set rmargin at screen along(width - legend)
 		set tmargin at screen below(top + 40)
@@ -50,7 +50,7 @@ do for [format in formats] {
 		} else {
 			unset key
 		}
-		set label 5 group_name[group].(group_name[group] eq "" ? "" : ": ").measure[part] \
+		set label 5 group_name[group].(group_name[group] eq "" ? "" : ": ").measure[part].log_scale(value(y."_unit")) \
 			at screen along(50), screen below(top + 14) left font relative(18)
 		block(i) = int(measures) * (i - 1) + part - 1
 		plot for [i = first:last] name.".dat" index block(i) \

@@ -31,12 +31,12 @@ do for [format in formats] {
 			set tmargin at screen below(top + 46)
 			set bmargin at screen below(top + panel_height - 205)
 			side_title = side_name[2 * panel - 2 + side].(strstrt(side_name[2 * panel - 2 + side], "time") ? "" : " latency")
-			set label 5 side_title." [".y_unit.", log scale]" at screen along(left_edge[side] - 60), screen below(top + 18) left font relative(20)
+			set label 5 side_title.log_scale(y_unit) at screen along(left_edge[side] - 60), screen below(top + 18) left font relative(20)
 			set xtics ()
 			set for [i = 1:ticks] xtics add (tick_name[i] tick_at[i])
 			set xtics add ("max" maximum_at)
 			set ytics ()
-			set for [i = 1:y_ticks] ytics add (tick(y_tick[i]) y_tick[i])
+			set for [i = 1:y_ticks] ytics add (y_text[i] y_tick[i])
 			set xlabel "percentile"
 			# One legend applies to both panels. Each panel draws one of its two columns.
 			set key at screen along(45 + (side - 1) * legend_column), screen below(top + panel_height - 107) \

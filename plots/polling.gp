@@ -27,10 +27,11 @@ do for [format in formats] {
 		set key at screen along(left_edge[side] - 60), screen below(head + 445) \
 			left top Left reverse samplen 2 font letters
 		if (side == 1) {
-			set label 5 operation." latency [".y_unit.", log scale]" at screen along(left_edge[side] - 60), screen below(head + 18) left font relative(20)
+			unset label 6
+			set label 5 operation." latency".log_scale(y_unit) at screen along(left_edge[side] - 60), screen below(head + 18) left font relative(20)
 			set logscale y
 			set ytics ()
-			set for [i = 1:y_ticks] ytics add (tick(y_tick[i]) y_tick[i])
+			set for [i = 1:y_ticks] ytics add (y_text[i] y_tick[i])
 			set yrange [y_low:y_high]
 			plot for [i = 1:series] "polling.dat" index 3 * (i - 1) \
 					using (column("interval")):(column("median")):(column("low")):(column("high")) \
@@ -44,7 +45,8 @@ do for [format in formats] {
 			set label 5 "messages per operation" at screen along(left_edge[side] - 60), screen below(head + 18) left font relative(20)
 			unset logscale y
 			set ytics autofreq
-			set yrange [0:*]
+			set yrange [0:messages_high]
+			set label 6 (has_messages ? "" : "not counted: needs a dmonitor server that the run starts") at graph 0.5, graph 0.5 center font relative(15) tc rgb quiet
 			plot for [i = 1:series] "polling.dat" index 3 * (i - 1) + 2 \
 					using (column("interval")):(column("median")):(column("low")):(column("high")) \
 					with yerrorlines lt i notitle, \

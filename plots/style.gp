@@ -71,6 +71,12 @@ barred(title) = as_text ? "" : title
 unbarred(title) = as_text ? title : ""
 # A tick of a logarithmic axis, without an exponent.
 tick(value) = value < 1e6 ? sprintf("%g", value) : sprintf("%.0f", value)
+# The end of an axis title. There is no unit if each tick names its own.
+log_scale(unit) = " [".(unit eq "" ? "" : unit.", ")."log scale]"
+in_unit(unit) = unit eq "" ? "" : " [".unit."]"
+# The x axis of a time series, whose data is in seconds. The ticks have labels if `labelled` is 1.
+run_axis = 'set xtics (); set for [i = ceil(x_low / (1.0 * x_scale * x_step)):floor(x_high / (1.0 * x_scale * x_step))] \
+	xtics add ((labelled ? tick(i * x_step) : "") 1.0 * i * x_step * x_scale)'
 relative(size) = sprintf(",%g", format eq "svg" ? size : size * 0.75)
 # The same, but smaller where there are more characters than there is room for.
 fitting(size, characters, room) = relative(characters > room ? 1.0 * size * room / characters : size)

@@ -43,7 +43,7 @@ do for [format in formats] {
 		}
 		if (logarithmic) {
 			set ytics ()
-			set for [i = 1:y_ticks] ytics add (tick(y_tick[i]) y_tick[i])
+			set for [i = 1:y_ticks] ytics add (y_text[i] y_tick[i])
 		}
 		set label 5 "throughput [".y_unit.(logarithmic ? ", log scale]" : "]") at screen along(50), screen below(top + 14) left font relative(18)
 		set xtics ()

@@ -3,7 +3,7 @@
 load "style.gp"
 
 title = "Timeline: ".suite
-question = "Throughput and latency during a run (a gap in the throughput is a stall)"
+question = "Throughput and latency during a run (a gap in the throughput is a stall, or a pause in the load)"
 bars = "For each point, the chart shows the run with the slowest operation. Grey: warm-up and drain, which are not measured." \
 	.((sum [i = 1:panels] has_offered[i]) > 0 ? " Offered: operations, so an item counts twice, as a put and a get." : "") \
 	.(rate_shared ? "" : " The throughput panels use different scales.")
@@ -33,30 +33,32 @@ do for [format in formats] {
 		set tmargin at screen below(top + 75)
 		set bmargin at screen below(top + 220)
 		set label 5 panel_name[panel] at screen along(left_edge[side] - 60), screen below(top + 18) left font fitting(20, strlen(panel_name[panel]), 50)
-		set label 6 "throughput [operations/s]" at screen along(left_edge[side] - 60), screen below(top + 50) left font relative(16)
+		set label 6 "throughput [operations".rate_per."]" at screen along(left_edge[side] - 60), screen below(top + 50) left font relative(16)
 		unset logscale y
 		set yrange [0:rate_high[panel]]
 		set ytics 0, rate_step[panel]
-		set format x ""
+		labelled = 0
+		eval run_axis
 		unset xlabel
 		set key at screen along(left_edge[side] + 480), screen below(top + 50) right center horizontal maxrows 1 samplen 2
-		plot "timeline.dat" index panel - 1 using (column("start")):(column("rate")):(column("start")):(column("end")):(0):(column("rate")) \
+		plot "timeline.dat" index panel - 1 using (column("start")):(rate_scale * column("rate")):(column("start")):(column("end")):(0):(rate_scale * column("rate")) \
 			with boxxyerror lt 5 notitle, \
-			"" index panel - 1 using (column("start")):(column("rate")) with steps lt 5 notitle, \
-			for [i = 1:has_offered[panel]] "" index panel - 1 using (column("start")):(column("offered")) \
+			"" index panel - 1 using (column("start")):(rate_scale * column("rate")) with steps lt 5 notitle, \
+			for [i = 1:has_offered[panel]] "" index panel - 1 using (column("start")):(rate_scale * column("offered")) \
 			with steps lc rgb "black" lw 1.5 dt 2 title "offered"
 		@framed
 
 		set tmargin at screen below(top + 265)
 		set bmargin at screen below(top + 420)
 		unset label 5
-		set label 6 latency_name[panel] at screen along(left_edge[side] - 60), screen below(top + 245) left font relative(16)
+		set label 6 latency_name[panel].in_unit(latency_unit) at screen along(left_edge[side] - 60), screen below(top + 245) left font relative(16)
 		set logscale y
 		set yrange [latency_low:latency_high]
 		set ytics ()
-		set for [i = 1:latency_ticks] ytics add (tick(latency_tick[i]) latency_tick[i])
-		set format x "%g"
-		set xlabel "time since the measurement began [s]" offset 0, 0.3
+		set for [i = 1:latency_ticks] ytics add (latency_text[i] latency_tick[i])
+		labelled = 1
+		eval run_axis
+		set xlabel "time since the measurement began".in_unit(x_unit) offset 0, 0.3
 		set key at screen along(left_edge[side] + 480), screen below(top + 245) right center horizontal maxrows 1 samplen 1.2
 		plot "timeline.dat" index panel - 1 using (column("start")):(column("max")) with steps lt 6 title "max", \
 			"" index panel - 1 using (column("start")):(column("p99")) with steps lt 2 title "p99", \

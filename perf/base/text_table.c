@@ -5,6 +5,7 @@
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "monitor/base/paragraph.h"
 #include "monitor/base/utf8.h"
@@ -286,12 +287,14 @@ void text_table_escape(FILE *out, const char *text)
 	}
 }
 
-static void print_html(const struct text_table *table, size_t rows, FILE *out)
+/* Print the first column, and the columns from ${first} to before ${end}. */
+static void print_html_part(const struct text_table *table, size_t rows, size_t first, size_t end,
+                            FILE *out)
 {
 	fputs("<div class=\"wide\"><table>\n", out);
 	for (size_t row = 0; row < rows; row++) {
 		fputs(row == 0 ? "<thead><tr>" : "<tr>", out);
-		for (size_t column = 0; column < table->columns; column++) {
+		for (size_t column = 0; column < end; column = column == 0 ? first : column + 1) {
 			const char *tag = row == 0 || column == 0 ? "th" : "td";
 
 			fprintf(out, "<%s%s%s", tag, table->left[column] ? "" : " class=\"number\"",
@@ -312,6 +315,40 @@ static void print_html(const struct text_table *table, size_t rows, FILE *out)
 		fputs(row == 0 ? "</tr></thead>\n<tbody>\n" : "</tr>\n", out);
 	}
 	fputs("</tbody></table></div>\n", out);
+}
+
+/* In digits, of which 128 fit into a window of 1,200 pixels. Headings and text wrap. */
+enum { HTML_WIDTH = 128, HTML_PADDING = 2, HTML_HEADING_MAX = 10, HTML_TEXT_MAX = 22 };
+
+static size_t html_width(const struct text_table *table, size_t rows, size_t column)
+{
+	size_t width = MIN(strlen(cell(table, 0, column)), HTML_HEADING_MAX);
+
+	for (size_t row = 1; row < rows; row++)
+		width = MAX(width, strlen(shown(table, row, column)));
+	return (table->left[column] ? MIN(width, HTML_TEXT_MAX) : width) + HTML_PADDING;
+}
+
+/* A wide table is printed in parts of about equal width, one below the other. */
+static void print_html(const struct text_table *table, size_t rows, FILE *out)
+{
+	const size_t room = HTML_WIDTH - MIN(html_width(table, rows, 0), HTML_WIDTH / 2);
+	size_t total = 0, used = 0, first = 1;
+
+	for (size_t column = 1; column < table->columns; column++)
+		total += html_width(table, rows, column);
+	const size_t share = total / (total / (room + 1) + 1);
+	for (size_t column = 1; column < table->columns; column++) {
+		const size_t width = html_width(table, rows, column);
+
+		if (used > 0 && (used >= share || used + width > room)) {
+			print_html_part(table, rows, first, column, out);
+			first = column;
+			used = 0;
+		}
+		used += width;
+	}
+	print_html_part(table, rows, first, table->columns, out);
 }
 
 int text_table_print(const struct text_table *table, enum text_table_format format, FILE *out)

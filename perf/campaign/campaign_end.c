@@ -4,6 +4,7 @@
 
 #include <inttypes.h>
 #include <math.h>
+#include <unistd.h>
 
 #include "monitor/base/clock.h"
 #include "sim/process/interrupt.h"
@@ -131,6 +132,20 @@ static void compare_builds(struct campaign *campaign)
 		campaign->uncompared = true;
 }
 
+/* Whether the report was written, with or without charts. Their failures have been reported. */
+static bool write_report(const struct campaign *campaign, const char *path)
+{
+	FILE *nowhere = fopen("/dev/null", "we");
+	(void)remove(path); /* of an earlier session */
+	(void)html_report(campaign->folder, path, nowhere != NULL ? nowhere : stderr);
+	if (nowhere != NULL)
+		fclose(nowhere);
+	if (access(path, F_OK) == 0)
+		return true;
+	campaign_complain("report.html was not completed; retry with `performance_test report`");
+	return false;
+}
+
 /* Draw the charts and write the report; then list the files on ${out}. */
 static void write_files(const struct campaign *campaign, FILE *out)
 {
@@ -139,16 +154,12 @@ static void write_files(const struct campaign *campaign, FILE *out)
 	char report[CAMPAIGN_PATH_BYTES];
 	sentence(charts, sizeof(charts), "%s/" CHART_FOLDER_NAME, campaign->folder);
 	sentence(report, sizeof(report), "%s/report.html", campaign->folder);
-	const bool wanted = options->plots && schedule_count(campaign->schedule, TRIAL_GOOD) > 0 &&
-	                    interrupt_pending() == 0;
+	const bool wanted = options->plots && interrupt_pending() == 0;
 	const bool brief = options->closing != NULL;
 	const struct chart_choice choice = { .terse = true, .unlisted = brief };
-	const bool drawn = wanted && chart_draw(campaign->folder, charts, &choice, stderr) == 0;
-	const bool reported =
-	    drawn && interrupt_pending() == 0 && html_report(campaign->folder, report, stderr) == 0;
-	if (wanted && !reported)
-		campaign_complain(
-		    "report.html was not completed; retry with `performance_test report`");
+	const bool drawn = wanted && schedule_count(campaign->schedule, TRIAL_GOOD) > 0 &&
+	                   chart_draw(campaign->folder, charts, &choice, stderr) == 0;
+	const bool reported = wanted && interrupt_pending() == 0 && write_report(campaign, report);
 	if (!brief || ftell(out) == 0)
 		fputc('\n', out);
 	fprintf(out, "results  %s/" REPORT_RESULTS_NAME "\n", campaign->folder);

@@ -199,10 +199,12 @@ static void add_round(const struct progress *progress, int64_t now_ns, const str
 	char p99[UNITS_TEXT_BYTES];
 	const bool measuring = window_ns > 0 && strcmp(progress->round, "measuring") == 0;
 	double unit_ns;
-	const char *unit = units_of_time(fmax((double)(measuring ? window_ns : spent_ns), 1e9), &unit_ns);
+	const char *unit =
+	    units_of_time(fmax((double)(measuring ? window_ns : spent_ns), 1e9), &unit_ns);
 	add(line, "  %s", progress->round);
 	if (measuring)
-		add(line, " %.1f/%.5g %s", (double)spent_ns / unit_ns, (double)window_ns / unit_ns, unit);
+		add(line, " %.1f/%.5g %s", (double)spent_ns / unit_ns, (double)window_ns / unit_ns,
+		    unit);
 	else if (view->virtual_ns > 0)
 		add(line, " %.1f %s", (double)spent_ns / unit_ns, unit);
 	if (view->done > progress->round_done && spent_ns >= RATE_NS)

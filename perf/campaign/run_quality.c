@@ -77,7 +77,8 @@ static bool is_steady(const struct factors *factors)
 }
 
 /* ${cpus} is NAN unless the workers ran on this machine. */
-static struct quality_idle idle_of(const struct factors *factors, const struct run_result *result, double cpus)
+static struct quality_idle idle_of(const struct factors *factors, const struct run_result *result,
+                                   double cpus)
 {
 	const struct histogram *puts = &result->latency[OPERATION_PUT][OPERATION_SERVICE];
 	const struct histogram *gets = &result->latency[OPERATION_GET][OPERATION_SERVICE];
@@ -86,20 +87,27 @@ static struct quality_idle idle_of(const struct factors *factors, const struct r
 	const double window_ns = (double)factors->duration_ns;
 	const double run_ns = (double)result->duration_ns;
 	const double buffers = (double)workload_monitors(factors, ROLE_PRODUCER);
-	/* The calls of the saturated side do not wait for the other side, so they are the shorter. */
-	const double call = fmin((double)histogram_quantile(puts, 0.5), (double)histogram_quantile(gets, 0.5)) / run_ns;
+	/* The calls of the saturated side do not wait for the other side, so they are the shorter.
+	 */
+	const double call =
+	    fmin((double)histogram_quantile(puts, 0.5), (double)histogram_quantile(gets, 0.5)) /
+	    run_ns;
 	const double work = items->window_ns > 0
-	        ? items->work_ns / (double)items->window_ns
-	        : workload_mean_ns(factors->consume_time) * (double)run_result_items(result, OPERATION_GET) /
-	              fmax(run_ns, window_ns) / (double)factors->consumers;
+	                        ? items->work_ns / (double)items->window_ns
+	                        : workload_mean_ns(factors->consume_time) *
+	                              (double)run_result_items(result, OPERATION_GET) /
+	                              fmax(run_ns, window_ns) / (double)factors->consumers;
 	/* The monitor is held for one round trip, and a confirmed exit makes a call take two. */
-	const double held = (double)(puts->count + gets->count) * call / buffers / (factors->exit_mode == EXIT_CONFIRMED ? 2 : 1);
+	const double held = (double)(puts->count + gets->count) * call / buffers /
+	                    (factors->exit_mode == EXIT_CONFIRMED ? 2 : 1);
 	return (struct quality_idle){
 		.consumers = 1 - work - (double)gets->count * call / (double)factors->consumers,
 		.consumers_work = 1 - work,
 		.producers = 1 - (double)puts->count * call / (double)factors->producers,
-		.server = 1 - fmax(result->server_busy_ratio, (double)result->server_cpu_ns / run_ns),
-		.cpus = 1 - (double)(result->workers_cpu_ns + result->server_cpu_ns) / run_ns / cpus,
+		.server =
+		    1 - fmax(result->server_busy_ratio, (double)result->server_cpu_ns / run_ns),
+		.cpus =
+		    1 - (double)(result->workers_cpu_ns + result->server_cpu_ns) / run_ns / cpus,
 		.lock = (traits & ENGINE_STORES) && !workload_has_queue(factors) ? 1 - held : 1,
 		.polls = traits & ENGINE_POLLS,
 		.bursts = !is_steady(factors),

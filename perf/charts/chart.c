@@ -396,7 +396,8 @@ static int draw_all(struct drawing *drawing, const char *results)
 	}
 	free(drawing->series);
 	run_set_free(&drawing->results);
-	return drawing->drawn > 0 && drawing->failed == 0 ? 0 : 1;
+	const bool for_report = drawing->visit && drawing->columns == 0;
+	return (drawing->drawn > 0 || for_report) && drawing->failed == 0 ? 0 : 1;
 }
 
 /* Numbers in CSV files and scripts have a point, whatever the user's locale. */

@@ -61,7 +61,7 @@ typedef void chart_visitor(const struct chart_bare *chart, void *context);
  * if ${columns} is not 0, as text of that width. ${visit} gets each chart of ${choice} in turn.
  * Only what went wrong is said on ${report}.
  *
- * Blocks, returns as chart_draw().
+ * Blocks, returns as chart_draw(), except that it is no failure if no SVG chart applies.
  */
 int chart_draw_bare(const char *results, const struct chart_choice *choice, size_t columns,
                     chart_visitor *visit, void *context, FILE *report);

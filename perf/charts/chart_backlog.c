@@ -81,8 +81,8 @@ bool chart_backlog(const struct run_set *results, struct chart_page *page)
 	if (chart.latency_high_ms == 0)
 		chart.latency_low_ms = chart.latency_high_ms = 1;
 	chart_page_linear_axes(page, "backlog", chart.highs, drawn);
-	chart_page_number(page, "x_low", chart.start_s);
-	chart_page_number(page, "x_high", chart.end_s);
-	chart_page_low_log_axis(page, "latency", chart.latency_low_ms, chart.latency_high_ms);
+	chart_page_run_axis(page, chart.start_s, chart.end_s);
+	chart_page_time_ticks(page, "latency", 1e6 * chart.latency_low_ms,
+	                      1e6 * chart.latency_high_ms, 1e6, true);
 	return true;
 }

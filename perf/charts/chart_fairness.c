@@ -230,7 +230,7 @@ bool chart_fairness(const struct run_set *results, struct chart_page *page)
 	panels = chart_rows_worst(results, &chart.rows, "longest_wait_ns", true, page, write_panel,
 	                          &chart);
 	chart_page_linear_axes(page, "operations", chart.operations_high, panels);
-	chart_page_low_log_axis(page, "wait", chart.wait_low_ns / 1e6, chart.wait_high_ns / 1e6);
+	chart_page_time_ticks(page, "wait", chart.wait_low_ns, chart.wait_high_ns, 1e6, true);
 	chart_rows_free(&chart.rows);
 	return true;
 }

@@ -289,7 +289,7 @@ static void write_page(struct faults *faults, double *values)
 		high = fmax(high, faults->samples[i].gone_on_ns);
 	}
 	qsort(faults->samples, faults->count, sizeof(*faults->samples), by_lane);
-	chart_page_log_axis(faults->page, "time", low / faults->unit_ns, high / faults->unit_ns);
+	chart_page_time_ticks(faults->page, "time", low, high, faults->unit_ns, false);
 	write_limit(faults, "lease_ns", "lease");
 	write_grace(faults);
 	write_rows(faults, values);

@@ -76,8 +76,9 @@ static double lay_out(const struct chart_against *chart)
 		}
 	}
 	unit_ns = chart_page_time_axis(chart->page, "y", low_ns, high_ns);
-	chart_page_log_axis(chart->page, "rate", chart->marks[0].x,
-	                    chart->marks[chart->count - 1].x);
+	const double high = chart->marks[chart->count - 1].x;
+	const double unit_s = chart_page_rate_unit(chart->page, "rate", high);
+	chart_page_log_axis(chart->page, "rate", unit_s * chart->marks[0].x, unit_s * high);
 	chart_page_number(chart->page, "quantiles", (double)known);
 	return unit_ns;
 }

@@ -59,7 +59,12 @@ static bool lay_out_y(const struct chart_against *chart, const struct measure *m
 	if (high <= 0)
 		return false;
 	sentence(name, sizeof(name), "y%zu", number);
-	chart_page_log_axis(chart->page, name, low, high);
+	if (strcmp(measure->column, "ops_per_second") == 0) {
+		chart_page_log_axis(chart->page, name, low, high);
+		chart_page_text(chart->page, "y1_unit", "operations/s");
+	} else {
+		chart_page_time_ticks(chart->page, name, 1e6 * low, 1e6 * high, 1e6, false);
+	}
 	chart_page_entry(chart->page, "measure", number, measure->label);
 	return true;
 }
@@ -173,8 +178,8 @@ static bool varies_rtt(const struct run_set *results, const struct run_set_point
 static void write_network(struct chart_against *chart)
 {
 	static const struct measure measures[] = {
-		{ "throughput [operations/s, log scale]", .column = "ops_per_second" },
-		{ "mean latency [ms, log scale]", .column = "avg_latency_ms" },
+		{ "throughput", .column = "ops_per_second" },
+		{ "mean latency", .column = "avg_latency_ms" },
 		{ .label = NULL },
 	};
 
@@ -198,9 +203,9 @@ static bool has_items(const struct run_set *results, const struct run_set_point 
 static void write_items(struct chart_against *chart)
 {
 	static const struct measure measures[] = {
-		{ "p50 item latency [ms, log scale]", "item_latency_p50_ns", 0.5 },
-		{ "p99 item latency [ms, log scale]", "item_latency_p99_ns", 0.99 },
-		{ "maximum item latency [ms, log scale]", "item_latency_max_ns", 1 },
+		{ "p50 item latency", "item_latency_p50_ns", 0.5 },
+		{ "p99 item latency", "item_latency_p99_ns", 0.99 },
+		{ "maximum item latency", "item_latency_max_ns", 1 },
 		{ .label = NULL },
 	};
 

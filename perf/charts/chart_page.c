@@ -9,6 +9,7 @@
 #include "monitor/base/sentence.h"
 #include "perf/analysis/point_name.h"
 #include "monitor/base/utf8.h"
+#include "perf/base/units.h"
 
 /* In single quotes, where gnuplot takes everything literally but the quote itself. A quote is
  * concatenated rather than doubled, because gnuplot misreads a doubled quote at the start of a
@@ -136,20 +137,42 @@ bool chart_page_end(struct chart_page *page)
 	return kept && !ferror(page->data) && !ferror(page->variables);
 }
 
+/* "NAME_${ending}", which lasts as long as the enclosing block. */
+#define VARIABLE(name, ending) variable_of(name, ending, (char[32]){ "" })
+
+static const char *variable_of(const char *name, const char *ending, char text[32])
+{
+	sentence(text, 32, "%s_%s", name, ending);
+	return text;
+}
+
+static const char *unit_of(double duration_ns, double *unit_ns)
+{
+	const char *unit = units_of_time(duration_ns, unit_ns);
+	return strcmp(unit, "us") == 0 ? "µs" : unit;
+}
+
+/* The name of a unit that unit_of() has chosen. */
+static const char *name_of(double unit_ns)
+{
+	return unit_of(2 * unit_ns, &unit_ns);
+}
+
 double chart_page_unit(struct chart_page *page, const char *name, double typical_ns)
 {
-	static const struct unit {
-		const char *name;
-		double ns;
-	} units[] = { { "ns", 1 }, { "µs", 1e3 }, { "ms", 1e6 }, { "s", 1e9 } };
-	size_t unit = 0;
-	char variable[32];
+	double unit_ns;
 
-	while (unit < 3 && typical_ns >= units[unit + 1].ns)
-		unit++;
-	snprintf(variable, sizeof(variable), "%s_unit", name);
-	chart_page_text(page, variable, units[unit].name);
-	return units[unit].ns;
+	chart_page_text(page, VARIABLE(name, "unit"), unit_of(typical_ns, &unit_ns));
+	return unit_ns;
+}
+
+double chart_page_rate_unit(struct chart_page *page, const char *name, double high_per_s)
+{
+	double unit_s;
+
+	chart_page_text(page, VARIABLE(name, "per"), units_of_rate(high_per_s, &unit_s));
+	chart_page_number(page, VARIABLE(name, "scale"), unit_s);
+	return unit_s;
 }
 
 size_t chart_page_panels(struct chart_page *page, size_t series)
@@ -177,56 +200,108 @@ static double round_step(double value, bool up)
 	return steps[i] * power;
 }
 
-/* Ticks at 1, 2 and 5, but at powers of ten alone where the axis spans more than ${most}. */
-static void lay_log_axis(struct chart_page *page, const char *name, double low, double high,
-                         double most)
+static void add_tick(struct chart_page *page, const char *name, size_t count, double at,
+                     const char *text)
 {
-	double ticks[64];
+	chart_page_number(page, VARIABLE(name, "ticks"), (double)count);
+	chart_page_element(page, VARIABLE(name, "tick"), count, at);
+	chart_page_entry(page, VARIABLE(name, "text"), count, text);
+}
+
+/* Ticks at 1, 2 and 5, but at powers of ten alone where the axis spans more than ${most}. The ticks
+ * are labelled in a unit that is ${scale} times that of the data, or not at all if ${scale} is 0.
+ */
+static void lay_log_axis(struct chart_page *page, const char *name, double low, double high,
+                         double most, double scale)
+{
+	const double unit = scale > 0 ? scale : 1;
 	size_t count = 0;
-	char variable[32];
-	bool powers_only;
 
 	if (!(high > 0))
 		high = 1;
 	if (!(low > 0) || low > high)
 		low = high / 1000; /* what is 0 lies below such an axis */
-	low = round_step(low / 1.05, false);
-	high = round_step(high * 1.05, true);
-	powers_only = high / low > most;
-	for (double tick = low; tick <= high * 1.01 && count < 64;
+	low = round_step(low / unit / 1.05, false);
+	high = round_step(high / unit * 1.05, true);
+	for (double tick = low; scale > 0 && tick <= high * 1.01 && count < 64;
 	     tick = round_step(tick * 1.5, true)) {
-		if (!powers_only || fabs(log10(tick) - round(log10(tick))) < 1e-9)
-			ticks[count++] = tick;
+		char text[UNITS_TEXT_BYTES];
+
+		units_print_number(tick, text);
+		if (high / low <= most || fabs(log10(tick) - round(log10(tick))) < 1e-9)
+			add_tick(page, name, ++count, tick * unit, text);
 	}
-	snprintf(variable, sizeof(variable), "%s_low", name);
-	chart_page_number(page, variable,
-	                  low / 1.02); /* gnuplot may miss a tick on the very edge */
-	snprintf(variable, sizeof(variable), "%s_high", name);
-	chart_page_number(page, variable, high * 1.02);
-	snprintf(variable, sizeof(variable), "%s_ticks", name);
-	chart_page_number(page, variable, (double)count);
-	snprintf(variable, sizeof(variable), "%s_tick", name);
-	for (size_t i = 0; i < count; i++)
-		chart_page_element(page, variable, i + 1, ticks[i]);
+	/* gnuplot may miss a tick on the very edge. */
+	chart_page_number(page, VARIABLE(name, "low"), low * unit / 1.02);
+	chart_page_number(page, VARIABLE(name, "high"), high * unit * 1.02);
 }
 
 void chart_page_log_axis(struct chart_page *page, const char *name, double low, double high)
 {
-	lay_log_axis(page, name, low, high, 500);
+	lay_log_axis(page, name, low, high, 500, 1);
 }
 
-void chart_page_low_log_axis(struct chart_page *page, const char *name, double low, double high)
+/* At most seven ticks with their own units, for a range that no single unit can show. */
+static void add_mixed_ticks(struct chart_page *page, const char *name, double low_ns,
+                            double high_ns, double data_ns)
 {
-	lay_log_axis(page, name, low, high, 20);
+	static const double ticks_ns[] = { 1,    10,    100,    1e3,     1e4,        1e5,
+		                           1e6,  1e7,   1e8,    1e9,     1e10,       6e10,
+		                           6e11, 36e11, 216e11, 1728e11, 8640e11 * 3 };
+	const size_t stride = (size_t)(log10(high_ns / low_ns) / 5.5) + 1;
+	size_t count = 0;
+
+	for (size_t i = 0; i < sizeof(ticks_ns) / sizeof(*ticks_ns); i += stride) {
+		char text[UNITS_TEXT_BYTES];
+		double unit_ns;
+		const char *unit = unit_of(2 * ticks_ns[i], &unit_ns);
+
+		sentence(text, sizeof(text), "%g %s", ticks_ns[i] / unit_ns, unit);
+		if (ticks_ns[i] >= low_ns / 2 && ticks_ns[i] <= high_ns * 2)
+			add_tick(page, name, ++count, ticks_ns[i] / data_ns, text);
+	}
+}
+
+static bool fits(double unit_ns, double low_ns, double high_ns)
+{
+	return low_ns / unit_ns >= 0.001 && high_ns / unit_ns < (unit_ns < 1e9 ? 10000 : 200);
+}
+
+void chart_page_time_ticks(struct chart_page *page, const char *name, double low_ns, double high_ns,
+                           double data_ns, bool small)
+{
+	double unit_ns = data_ns;
+
+	if (!(low_ns > 0) || low_ns > high_ns)
+		low_ns = (high_ns = high_ns > 0 ? high_ns : data_ns) / 1000;
+	if (!fits(unit_ns, low_ns, high_ns))
+		(void)unit_of(high_ns, &unit_ns);
+	const bool mixed = !fits(unit_ns, low_ns, high_ns);
+	chart_page_text(page, VARIABLE(name, "unit"), mixed ? "" : name_of(unit_ns));
+	lay_log_axis(page, name, low_ns / data_ns, high_ns / data_ns, small ? 20 : 500,
+	             mixed ? 0 : unit_ns / data_ns);
+	if (mixed)
+		add_mixed_ticks(page, name, low_ns, high_ns, data_ns);
 }
 
 double chart_page_time_axis(struct chart_page *page, const char *name, double low_ns,
                             double high_ns)
 {
-	const double unit_ns = chart_page_unit(page, name, sqrt(low_ns * high_ns));
+	double unit_ns;
 
-	chart_page_log_axis(page, name, low_ns / unit_ns, high_ns / unit_ns);
+	(void)unit_of(sqrt(low_ns * high_ns), &unit_ns);
+	chart_page_time_ticks(page, name, low_ns, high_ns, unit_ns, false);
 	return unit_ns;
+}
+
+void chart_page_run_axis(struct chart_page *page, double start_s, double end_s)
+{
+	const double unit_s = chart_page_unit(page, "x", 1e9 * fmax(end_s, -start_s)) / 1e9;
+
+	chart_page_number(page, "x_low", start_s);
+	chart_page_number(page, "x_high", end_s);
+	chart_page_number(page, "x_scale", unit_s);
+	chart_page_number(page, "x_step", chart_page_step((end_s - start_s) / unit_s / 2));
 }
 
 void chart_page_spread(struct chart_page *page, double x, const struct spread *spread, double unit)

@@ -108,8 +108,20 @@ void chart_page_linear_axes(struct chart_page *page, const char *name, const dou
                             size_t count);
 
 /* Range and ticks of a logarithmic axis that shows ${low} to ${high}, from a 1, 2 or 5 to another:
- * sets NAME_low, NAME_high, NAME_ticks and the array NAME_tick. */
+ * sets NAME_low, NAME_high, NAME_ticks and the arrays NAME_tick and NAME_text. */
 void chart_page_log_axis(struct chart_page *page, const char *name, double low, double high);
+
+/* The same for times, where the data is in units of ${data_ns}. NAME_unit is the unit of the ticks,
+ * or "" if each names its own. A ${small} axis has fewer ticks. */
+void chart_page_time_ticks(struct chart_page *page, const char *name, double low_ns, double high_ns,
+                           double data_ns, bool small);
+
+/* The x axis of a time series, for `run_axis` in style.gp. */
+void chart_page_run_axis(struct chart_page *page, double start_s, double end_s);
+
+/* The unit for rates up to ${high_per_s}: sets NAME_per, and NAME_scale to its seconds, which it
+ * returns. */
+double chart_page_rate_unit(struct chart_page *page, const char *name, double high_per_s);
 
 /* A logarithmic axis that shows ${low_ns} to ${high_ns} in a readable unit, whose ns it returns. */
 double chart_page_time_axis(struct chart_page *page, const char *name, double low_ns,
@@ -118,9 +130,6 @@ double chart_page_time_axis(struct chart_page *page, const char *name, double lo
 /* A row of the data: ${x}, then the spread's median, bar and runs, in ${unit}. gnuplot wants a row
  * where there are no runs, too. */
 void chart_page_spread(struct chart_page *page, double x, const struct spread *spread, double unit);
-
-/* The same in a low panel, where there is less room for ticks. */
-void chart_page_low_log_axis(struct chart_page *page, const char *name, double low, double high);
 
 /* Tell the script which characters of ${text} are beyond what the font of charts has: their
  * numbers, as fc-list wants them. Another font may have them, or none. */

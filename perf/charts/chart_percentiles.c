@@ -228,7 +228,7 @@ bool chart_percentiles(const struct run_set *results, struct chart_page *page)
 	chart.room = extent.curves < CHART_POINTS_MAX ? extent.curves : CHART_POINTS_MAX;
 	chart_page_crop(page, chart.room, extent.curves, "curves");
 	chart.unit_ns = chart_page_unit(page, "y", extent.typical);
-	chart_page_log_axis(page, "y", extent.low / chart.unit_ns, extent.high / chart.unit_ns);
+	chart_page_time_ticks(page, "y", extent.low, extent.high, chart.unit_ns, false);
 	chart.maximum_at = lay_out_axis(page, extent.longest);
 	for (size_t i = 0; i < count && chart.drawn < chart.room; i++)
 		write_pair(&chart, &pairs[i]);

@@ -102,7 +102,7 @@ static const struct run_set_point *find_push(const struct chart_against *chart, 
  * of the axis' unit. */
 static double lay_out_latency(const struct chart_against *chart, size_t families)
 {
-	double low_ns = INFINITY, high_ns = 0, unit_ns;
+	double low_ns = INFINITY, high_ns = 0, messages = 0, unit_ns;
 	const char *operation = NULL;
 
 	for (size_t i = 0; i < chart->count + families; i++) {
@@ -112,6 +112,8 @@ static double lay_out_latency(const struct chart_against *chart, size_t families
 
 		if (point)
 			latency = latency_of(chart->results, point);
+		if (point && point->messages.count > 0)
+			messages = fmax(messages, point->messages.bar_high);
 		if (!latency.operation)
 			continue;
 		low_ns = fmin(low_ns, latency.p50_ns.bar_low);
@@ -124,6 +126,8 @@ static double lay_out_latency(const struct chart_against *chart, size_t families
 	}
 	unit_ns = chart_page_time_axis(chart->page, "y", low_ns, high_ns);
 	chart_page_text(chart->page, "operation", operation);
+	chart_page_number(chart->page, "has_messages", messages > 0);
+	chart_page_number(chart->page, "messages_high", messages > 0 ? 1.1 * messages : 1);
 	return unit_ns;
 }
 

@@ -37,7 +37,7 @@ static struct layout lay_out(const struct chart_against *chart)
 		if (point->throughput.bar_low > 0)
 			least = fmin(least, point->throughput.bar_low);
 	}
-	layout.unit = most >= 3000 ? 1000 : 1;
+	layout.unit = most >= 3000 ? 1000 : 1 / chart_page_rate_unit(chart->page, "y", most);
 	layout.logarithmic = most > LINEAR_MOST * least;
 	chart_page_number(chart->page, "logarithmic", layout.logarithmic);
 	if (layout.logarithmic) {
@@ -130,7 +130,9 @@ static void write_chart(struct chart_against *chart)
 	influence_name_untold(chart->results, untold);
 	chart_page_text(chart->page, "untold", untold);
 	chart_page_text(chart->page, "y_unit",
-	                layout.unit > 1 ? "thousand operations/s" : "operations/s");
+	                layout.unit > 1   ? "thousand operations/s"
+	                : layout.unit < 1 ? "operations/h"
+	                                  : "operations/s");
 	for (size_t series = 0; series < chart->lines; series++)
 		write_series(chart, &layout, series);
 	write_unsteady(chart, &layout);

@@ -204,7 +204,7 @@ static void write_panel(void *context, size_t run, const char *name, size_t pane
 	choose_run(chart, run);
 	operation = main_operation(chart);
 	intervals = calloc(chart->count, sizeof(*intervals));
-	snprintf(note, sizeof(note), "%s %s [ms]", operation,
+	snprintf(note, sizeof(note), "%s %s", operation,
 	         has_response(chart, operation) ? "response time" : "latency");
 	chart_page_entry(chart->page, "latency_name", panel, note);
 	chart_page_element(chart->page, "measured_end", panel, measured_end_s(chart));
@@ -243,11 +243,15 @@ bool chart_timeline(const struct run_set *results, struct chart_page *page)
 	                                        write_panel, &chart)
 	                     : 0;
 	free(chart.of_run);
+	for (size_t i = 0; i < drawn; i++)
+		chart.rate_high = fmax(chart.rate_high, chart.rate_highs[i]);
+	const double unit_s = chart_page_rate_unit(page, "rate", chart.rate_high);
+	for (size_t i = 0; i < drawn; i++)
+		chart.rate_highs[i] *= unit_s;
 	chart_page_linear_axes(page, "rate", chart.rate_highs, drawn);
-	chart_page_number(page, "x_low", chart.start_ns / 1e9);
-	chart_page_number(page, "x_high", chart.end_ns / 1e9);
-	chart_page_low_log_axis(page, "latency", chart.latency_low_ns / 1e6,
-	                        chart.latency_high_ns / 1e6);
+	chart_page_run_axis(page, chart.start_ns / 1e9, chart.end_ns / 1e9);
+	chart_page_time_ticks(page, "latency", chart.latency_low_ns, chart.latency_high_ns, 1e6,
+	                      true);
 	chart_rows_free(&chart.rows);
 	return drawn > 0 ||
 	       chart_page_skip(page, "timeseries.csv has no operation from a successful run");

@@ -123,7 +123,8 @@ void plan_print_time(int64_t duration_ns, char text[32])
 	else if (seconds < 3600)
 		sentence(text, 32, "%" PRId64 " min %02" PRId64 " s", seconds / 60, seconds % 60);
 	else if (minutes >= 48 * 60)
-		sentence(text, 32, "%" PRId64 " d %02" PRId64 " h", (minutes + 30) / 60 / 24, (minutes + 30) / 60 % 24);
+		sentence(text, 32, "%" PRId64 " d %02" PRId64 " h", (minutes + 30) / 60 / 24,
+		         (minutes + 30) / 60 % 24);
 	else
 		sentence(text, 32, "%" PRId64 " h %02" PRId64 " min", minutes / 60, minutes % 60);
 }

@@ -44,8 +44,9 @@ void profile_title(const struct factors *factors, char text[KEYS_TEXT_BYTES])
 	double unit_s;
 	const char *unit = units_of_rate(rates.high_per_s, &unit_s);
 	if (profile_applies(factors))
-		sentence(text, KEYS_TEXT_BYTES, "%.*g%s..%.*g%s", rates.low_per_s < 1 ? 3 : 8, rates.low_per_s * unit_s, unit,
-		         rates.high_per_s < 1 ? 3 : 8, rates.high_per_s * unit_s, unit);
+		sentence(text, KEYS_TEXT_BYTES, "%.*g%s..%.*g%s", rates.low_per_s < 1 ? 3 : 8,
+		         rates.low_per_s * unit_s, unit, rates.high_per_s < 1 ? 3 : 8,
+		         rates.high_per_s * unit_s, unit);
 	else
 		units_print_set_rate(factors->rate, text);
 }

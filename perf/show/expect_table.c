@@ -209,8 +209,8 @@ void expect_table_name(const struct expect_verdict *verdict, char *text, size_t 
 		sentence(text, room_bytes, "%.4g%s/s", thousands ? value / 1000 : value,
 		         thousands ? "k" : "");
 	} else {
-		sentence(text, room_bytes, value < 9999.5 ? "%.4g%s%s" : "%.0f%s%s", value, column->unit[0] != '\0' ? " " : "",
-		         column->unit);
+		sentence(text, room_bytes, value < 9999.5 ? "%.4g%s%s" : "%.0f%s%s", value,
+		         column->unit[0] != '\0' ? " " : "", column->unit);
 	}
 }
 

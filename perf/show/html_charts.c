@@ -114,13 +114,21 @@ static void visit(const struct chart_bare *chart, void *context)
 int html_charts(const char *results, FILE *page, FILE *errors)
 {
 	struct gallery gallery = { .page = page };
+	char *why = NULL;
+	size_t length;
+	FILE *failures = open_memstream(&why, &length);
 	int drawn;
 
 	gallery.reasons = open_memstream(&gallery.left_out, &gallery.length);
 	fputs("<section id=\"charts\">\n<h2>Charts</h2>\n", page);
-	drawn = chart_draw_bare(results, NULL, 0, visit, &gallery, errors);
+	drawn = chart_draw_bare(results, NULL, 0, visit, &gallery, failures ? failures : errors);
 	if (drawn != 0)
 		fputs("<p class=\"bad\">Some charts could not be drawn.</p>\n", page);
+	if (failures && fclose(failures) == 0) {
+		fputs(why, errors);
+		print_paragraph(page, "pre", why);
+	}
+	free(why);
 	if (gallery.reasons && fclose(gallery.reasons) == 0 && gallery.length > 0)
 		fprintf(page,
 		        "<details><summary>Charts that do not apply to these "

@@ -96,8 +96,9 @@ static void name_work(const struct chart_systems *systems, const struct run_set_
 
 	units_print_throughput(point->throughput.median, rate);
 	show_time(p99_ns, time, sizeof(time));
-	sentence(cell, POINT_NAME_BYTES, "%s%s%s%s%s", rate, strchr(rate, '/') ? "" : "/s", p99_ns >= 0 ? ", " : "",
-	         p99_ns >= 0 ? time : "", point->simulated ? " (simulated)" : "");
+	sentence(cell, POINT_NAME_BYTES, "%s%s%s%s%s", rate, strchr(rate, '/') ? "" : "/s",
+	         p99_ns >= 0 ? ", " : "", p99_ns >= 0 ? time : "",
+	         point->simulated ? " (simulated)" : "");
 }
 
 static void name_point(const struct run_set *results, const struct chart_systems *systems,

@@ -153,8 +153,11 @@ static void check(struct run *run)
 		    result->latency[operation][OPERATION_RESPONSE].negative > 0)
 			run_fail(run, "the clock ran backwards");
 	}
-	if (result->operations == 0 && run->factors->mode == MODE_OPEN && isnan(result->window.rate_achieved_ratio))
-		run_fail(run, "no operation arrived in the measurement window; raise the rate or duration");
+	if (result->operations == 0 && run->factors->mode == MODE_OPEN &&
+	    isnan(result->window.rate_achieved_ratio))
+		run_fail(
+		    run,
+		    "no operation arrived in the measurement window; raise the rate or duration");
 	if (result->operations == 0)
 		run_fail(run, "no operation that started in the measurement window completed; "
 		              "raise duration or drain");

@@ -78,9 +78,11 @@ def test_every_source_path_exists():
 def test_the_tables_of_directories_and_scenarios_are_current():
     tables = [(f"{part}/DESIGN.md", "directories", [".ci/components", "--markdown", part])
               for part in ("monitor", "buffer", "sim", "perf")]
+    tables = *tables, ("docs/columns.md", "reading calls", [".ci/reading-calls"])
     for page, name, command in *tables, ("docs/measuring.md", "shipped scenarios", [".ci/scenario-table"]):
         table = subprocess.check_output(command, cwd=ROOT, encoding="utf-8")
-        assert f"<!-- {name} -->\n{table}<!-- end of {name} -->" in prose(f"{ROOT}/{page}"), f"{page} is stale; run `make docs`"
+        with open(f"{ROOT}/{page}", encoding="utf-8") as text:
+            assert f"<!-- {name} -->\n{table}<!-- end of {name} -->" in text.read(), f"{page} is stale; run `make docs`"
 
 
 def test_every_link_has_a_target():
