@@ -36,7 +36,7 @@ trimmed(text) = text[strlen(text):*] eq " " ? text[1:strlen(text) - 1] : text
 # SI prefixes would give 8.7 ks, and 8m for a low rate.
 long_time(s) = s < 7200 ? sprintf("%.3g min", s / 60.0) : s < 172800 ? sprintf("%.3g h", s / 3600.0) : sprintf("%.3g d", s / 86400.0)
 is_plain(panel, value) = is_time[panel] ? value >= 1000 : value < 1
-plain_text(panel, value) = is_time[panel] ? long_time(value) : sprintf("%.3g", value)
+plain_text(panel, value) = is_time[panel] ? long_time(value) : value < 0.1 ? sprintf("%.3g/h", 3600 * value) : sprintf("%.3g", value)
 value_text(value) = value == 0 ? "0" : is_plain(1, value) ? plain_text(1, value) : is_time[1] ? gprintf(digits(value)." %cs", value) : gprintf(digits(value)."%c", value)
 tick_text(panel, value) = value == 0 ? "0" : panel_ticks[panel] eq "%g" ? sprintf("%g", value) \
 	: is_plain(panel, value) ? plain_text(panel, value) \

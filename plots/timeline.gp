@@ -51,7 +51,7 @@ do for [format in formats] {
 		set tmargin at screen below(top + 265)
 		set bmargin at screen below(top + 420)
 		unset label 5
-		set label 6 latency_name[panel].in_unit(latency_unit) at screen along(left_edge[side] - 60), screen below(top + 245) left font relative(16)
+		set label 6 latency_name[panel] at screen along(left_edge[side] - 60), screen below(top + 245) left font relative(16)
 		set logscale y
 		set yrange [latency_low:latency_high]
 		set ytics ()

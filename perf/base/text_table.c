@@ -317,16 +317,19 @@ static void print_html_part(const struct text_table *table, size_t rows, size_t 
 	fputs("</tbody></table></div>\n", out);
 }
 
-/* In digits, of which 128 fit into a window of 1,200 pixels. Headings and text wrap. */
-enum { HTML_WIDTH = 128, HTML_PADDING = 2, HTML_HEADING_MAX = 10, HTML_TEXT_MAX = 22 };
+/* In pixels, for a window of 1,200 and the wide font of report.css. Headings and text wrap. */
+enum { HTML_WIDTH = 1140, HTML_CHARACTER = 8, HTML_PADDING = 12, HTML_TEXT_MAX = 160 };
 
 static size_t html_width(const struct text_table *table, size_t rows, size_t column)
 {
-	size_t width = MIN(strlen(cell(table, 0, column)), HTML_HEADING_MAX);
+	size_t length = 0;
 
+	for (const char *at = cell(table, 0, column); *at != '\0'; at++)
+		length = MAX(length, strcspn(at, " "));
 	for (size_t row = 1; row < rows; row++)
-		width = MAX(width, strlen(shown(table, row, column)));
-	return (table->left[column] ? MIN(width, HTML_TEXT_MAX) : width) + HTML_PADDING;
+		length = MAX(length, strlen(shown(table, row, column)));
+	const size_t width = length * HTML_CHARACTER + HTML_PADDING;
+	return table->left[column] ? MIN(width, HTML_TEXT_MAX) : width;
 }
 
 /* A wide table is printed in parts of about equal width, one below the other. */

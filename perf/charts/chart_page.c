@@ -223,6 +223,9 @@ static void lay_log_axis(struct chart_page *page, const char *name, double low, 
 		low = high / 1000; /* what is 0 lies below such an axis */
 	low = round_step(low / unit / 1.05, false);
 	high = round_step(high / unit * 1.05, true);
+	/* gnuplot may miss a tick on the very edge. */
+	chart_page_number(page, VARIABLE(name, "low"), low * unit / 1.02);
+	chart_page_number(page, VARIABLE(name, "high"), high * unit * 1.02);
 	for (double tick = low; scale > 0 && tick <= high * 1.01 && count < 64;
 	     tick = round_step(tick * 1.5, true)) {
 		char text[UNITS_TEXT_BYTES];
@@ -231,9 +234,6 @@ static void lay_log_axis(struct chart_page *page, const char *name, double low, 
 		if (high / low <= most || fabs(log10(tick) - round(log10(tick))) < 1e-9)
 			add_tick(page, name, ++count, tick * unit, text);
 	}
-	/* gnuplot may miss a tick on the very edge. */
-	chart_page_number(page, VARIABLE(name, "low"), low * unit / 1.02);
-	chart_page_number(page, VARIABLE(name, "high"), high * unit * 1.02);
 }
 
 void chart_page_log_axis(struct chart_page *page, const char *name, double low, double high)
@@ -267,7 +267,7 @@ static bool fits(double unit_ns, double low_ns, double high_ns)
 	return low_ns / unit_ns >= 0.001 && high_ns / unit_ns < (unit_ns < 1e9 ? 10000 : 200);
 }
 
-void chart_page_time_ticks(struct chart_page *page, const char *name, double low_ns, double high_ns,
+const char *chart_page_time_ticks(struct chart_page *page, const char *name, double low_ns, double high_ns,
                            double data_ns, bool small)
 {
 	double unit_ns = data_ns;
@@ -277,11 +277,13 @@ void chart_page_time_ticks(struct chart_page *page, const char *name, double low
 	if (!fits(unit_ns, low_ns, high_ns))
 		(void)unit_of(high_ns, &unit_ns);
 	const bool mixed = !fits(unit_ns, low_ns, high_ns);
-	chart_page_text(page, VARIABLE(name, "unit"), mixed ? "" : name_of(unit_ns));
+	const char *unit = mixed ? "" : name_of(unit_ns);
+	chart_page_text(page, VARIABLE(name, "unit"), unit);
 	lay_log_axis(page, name, low_ns / data_ns, high_ns / data_ns, small ? 20 : 500,
 	             mixed ? 0 : unit_ns / data_ns);
 	if (mixed)
 		add_mixed_ticks(page, name, low_ns, high_ns, data_ns);
+	return unit;
 }
 
 double chart_page_time_axis(struct chart_page *page, const char *name, double low_ns,

@@ -25,6 +25,7 @@ struct timeline {
 	double latency_low_ns, latency_high_ns, start_ns, end_ns;
 	double rate_high; /* of the run */
 	double rate_highs[CHART_ROWS_PANELS_MAX];
+	char latency_names[CHART_ROWS_PANELS_MAX][64];
 };
 
 /* One interval of a run. */
@@ -171,7 +172,7 @@ static void write_intervals(struct timeline *chart, const struct interval *inter
 
 		stretch(chart, now);
 		write_row(chart->page->data, now, now->start_ns, end_ns);
-		if (last || gap)
+		if (last || gap || (!isnan(now->max_ns) && isnan(now[1].max_ns)))
 			write_row(chart->page->data, now, end_ns, end_ns);
 		if (gap)
 			write_row(chart->page->data, &nothing, end_ns, now[1].start_ns);
@@ -199,14 +200,12 @@ static void write_panel(void *context, size_t run, const char *name, size_t pane
 	struct timeline *chart = context;
 	struct interval *intervals;
 	const char *operation;
-	char note[POINT_NAME_BYTES];
 
 	choose_run(chart, run);
 	operation = main_operation(chart);
 	intervals = calloc(chart->count, sizeof(*intervals));
-	snprintf(note, sizeof(note), "%s %s", operation,
+	snprintf(chart->latency_names[panel - 1], sizeof(*chart->latency_names), "%s %s", operation,
 	         has_response(chart, operation) ? "response time" : "latency");
-	chart_page_entry(chart->page, "latency_name", panel, note);
 	chart_page_element(chart->page, "measured_end", panel, measured_end_s(chart));
 	const bool offered =
 	    !isnan(csv_read_value(&chart->rows.table, chart->of_run[0], "offered_per_s"));
@@ -250,8 +249,14 @@ bool chart_timeline(const struct run_set *results, struct chart_page *page)
 		chart.rate_highs[i] *= unit_s;
 	chart_page_linear_axes(page, "rate", chart.rate_highs, drawn);
 	chart_page_run_axis(page, chart.start_ns / 1e9, chart.end_ns / 1e9);
-	chart_page_time_ticks(page, "latency", chart.latency_low_ns, chart.latency_high_ns, 1e6,
+	const char *unit = chart_page_time_ticks(page, "latency", chart.latency_low_ns, chart.latency_high_ns, 1e6,
 	                      true);
+	for (size_t i = 0; i < drawn; i++) {
+		char name[POINT_NAME_BYTES];
+
+		snprintf(name, sizeof(name), *unit ? "%s [%s]" : "%s%s", chart.latency_names[i], unit);
+		chart_page_entry(page, "latency_name", i + 1, name);
+	}
 	chart_rows_free(&chart.rows);
 	return drawn > 0 ||
 	       chart_page_skip(page, "timeseries.csv has no operation from a successful run");

@@ -197,10 +197,13 @@ int64_t workload_auto_interval_ns(const struct factors *factors)
 		                            120000,   300000,   600000,   900000,   1800000,
 		                            3600000,  7200000,  10800000, 21600000, 43200000,
 		                            86400000, 172800000 };
+	enum { CHART_INTERVALS = 500 }; /* about one for each pixel */
 	size_t i = 0;
-	while (workload_run_kind(factors) == RUN_OF_TIME &&
-	       i + 1 < sizeof(round_ms) / sizeof(round_ms[0]) &&
-	       !intervals_fit(factors, round_ms[i] * DMONITOR_NS_PER_MS))
+	if (workload_run_kind(factors) != RUN_OF_TIME || intervals_fit(factors, round_ms[0] * DMONITOR_NS_PER_MS))
+		return round_ms[0] * DMONITOR_NS_PER_MS;
+	while (i + 1 < sizeof(round_ms) / sizeof(round_ms[0]) &&
+	       (!intervals_fit(factors, round_ms[i] * DMONITOR_NS_PER_MS) ||
+	        factors->duration_ns / (round_ms[i] * DMONITOR_NS_PER_MS) > CHART_INTERVALS))
 		i++;
 	return round_ms[i] * DMONITOR_NS_PER_MS;
 }

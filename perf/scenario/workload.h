@@ -93,8 +93,8 @@ bool workload_lacks(const struct factors *factors, char why[KEYS_SENTENCE_BYTES]
 int workload_check(const struct factors *factors, const char **key,
                    char wrong[KEYS_SENTENCE_BYTES]);
 
-/* The value of `interval = auto`: 100 ms, or the shortest round time for which the time series has
- * room. It depends on the workers, warmup_time, duration and drain. */
+/* The value of `interval = auto`: 100 ms if the time series has room for that, or else a round time
+ * that fits. It depends on the workers, warmup_time, duration and drain. */
 int64_t workload_auto_interval_ns(const struct factors *factors);
 
 /* The mean of a key such as `hold` or `think`. */

@@ -201,6 +201,9 @@ void expect_table_name(const struct expect_verdict *verdict, char *text, size_t 
 	} else if (strcmp(column->unit, "ns") == 0) {
 		units_print_time(value, time);
 		sentence(text, room_bytes, "%s%s", verdict->undecided ? "at least " : "", time);
+	} else if (strcmp(column->unit, "s") == 0 || strcmp(column->unit, "ms") == 0) {
+		units_print_time(value * (column->unit[0] == 's' ? 1e9 : 1e6), time);
+		sentence(text, room_bytes, "%s", time);
 	} else if (strcmp(column->unit, "1/s") == 0 && value < 0.1) {
 		units_print_per_s(value, time);
 		sentence(text, room_bytes, "%s", time);

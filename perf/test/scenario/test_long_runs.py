@@ -30,14 +30,14 @@ def read(name="performance_results_distributed"):
 
 
 def test_the_default_interval_is_100_ms_wherever_that_fits():
-    for keys, interval in (("duration = 406600 ms", "100 ms"), ("duration = 406700 ms", "200 ms"),
-                           ("duration = 1 h; faults = kill", "100 ms"), ("duration = 31 d", "15 min"),
+    for keys, interval in (("duration = 406600 ms", "100 ms"), ("duration = 406700 ms", "1 s"),
+                           ("duration = 1 h; faults = kill", "100 ms"), ("duration = 31 d", "2 h"),
                            ("duration = 1 s; drain = 24 h", "30 s"), ("duration = 1 min; consumers = 1024", "500 ms"),
                            ("duration = 1 min; consumers = 1024; clock = virtual", "100 ms"),
                            ("duration = 31 d; warmup_time = 31 d; drain = 31 d; workload = mixed; "
                             "producers = 1024; consumers = 1024; processes = 1024", "48 h")):
         assert planned(keys)[0]["interval"] == interval, keys
-    assert "remove it to get 1 s" in tool("plan", SIMULATED + "duration = 1 h; interval = 100 ms", code=2).stderr
+    assert "remove it to get 10 s" in tool("plan", SIMULATED + "duration = 1 h; interval = 100 ms", code=2).stderr
     assert "to 744 h" in tool("plan", "duration = 745 h", code=2).stderr
 
 

@@ -231,7 +231,7 @@ def test_a_phone_shows_it_without_scrolling_sideways(folder):
     for suite in (*(os.path.join(CORPUS, name) for name in ("open", "original", "polling")),
                   os.path.join(CORPUS, "measured/engines")):
         page = report(suite, folder)
-        for width in (360, 1400):
+        for width in (360, 1200):
             probe = os.path.join(folder, "probe.html")
             with open(probe, "w", encoding="utf-8") as file:
                 file.write(PROBE % (width, page.text.replace("&", "&amp;").replace('"', "&quot;")))
