@@ -113,6 +113,7 @@ static struct quality_idle idle_of(const struct factors *factors, const struct r
 		.bursts = !is_steady(factors),
 		.filled = (double)items->backlog_max > (double)factors->capacity * buffers,
 		.faults = workload_run_kind(factors) == RUN_WITH_FAULTS,
+		.lockers = workload_count(factors, ROLE_LOCKER) > 0,
 	};
 }
 

@@ -267,8 +267,8 @@ static bool fits(double unit_ns, double low_ns, double high_ns)
 	return low_ns / unit_ns >= 0.001 && high_ns / unit_ns < (unit_ns < 1e9 ? 10000 : 200);
 }
 
-const char *chart_page_time_ticks(struct chart_page *page, const char *name, double low_ns, double high_ns,
-                           double data_ns, bool small)
+const char *chart_page_time_ticks(struct chart_page *page, const char *name, double low_ns,
+                                  double high_ns, double data_ns, bool small)
 {
 	double unit_ns = data_ns;
 

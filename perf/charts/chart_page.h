@@ -111,10 +111,10 @@ void chart_page_linear_axes(struct chart_page *page, const char *name, const dou
  * sets NAME_low, NAME_high, NAME_ticks and the arrays NAME_tick and NAME_text. */
 void chart_page_log_axis(struct chart_page *page, const char *name, double low, double high);
 
-/* The same for times, where the data is in units of ${data_ns}. NAME_unit, which it returns, is the unit of the ticks,
- * or "" if each names its own. A ${small} axis has fewer ticks. */
-const char *chart_page_time_ticks(struct chart_page *page, const char *name, double low_ns, double high_ns,
-                           double data_ns, bool small);
+/* The same for times, where the data is in units of ${data_ns}. NAME_unit, which it returns, is the
+ * unit of the ticks, or "" if each names its own. A ${small} axis has fewer ticks. */
+const char *chart_page_time_ticks(struct chart_page *page, const char *name, double low_ns,
+                                  double high_ns, double data_ns, bool small);
 
 /* The x axis of a time series, for `run_axis` in style.gp. */
 void chart_page_run_axis(struct chart_page *page, double start_s, double end_s);

@@ -249,12 +249,13 @@ bool chart_timeline(const struct run_set *results, struct chart_page *page)
 		chart.rate_highs[i] *= unit_s;
 	chart_page_linear_axes(page, "rate", chart.rate_highs, drawn);
 	chart_page_run_axis(page, chart.start_ns / 1e9, chart.end_ns / 1e9);
-	const char *unit = chart_page_time_ticks(page, "latency", chart.latency_low_ns, chart.latency_high_ns, 1e6,
-	                      true);
+	const char *unit = chart_page_time_ticks(page, "latency", chart.latency_low_ns,
+	                                         chart.latency_high_ns, 1e6, true);
 	for (size_t i = 0; i < drawn; i++) {
 		char name[POINT_NAME_BYTES];
 
-		snprintf(name, sizeof(name), *unit ? "%s [%s]" : "%s%s", chart.latency_names[i], unit);
+		snprintf(name, sizeof(name), *unit ? "%s [%s]" : "%s%s", chart.latency_names[i],
+		         unit);
 		chart_page_entry(page, "latency_name", i + 1, name);
 	}
 	chart_rows_free(&chart.rows);

@@ -105,7 +105,8 @@ static void judge_load(const struct quality_facts *facts, struct quality *qualit
 		quality_suspect(quality, "oversubscription: %lld workers on %.3g CPUs",
 		                (long long)facts->workers, facts->cpus);
 	/* The reasons about items have the remedy already. */
-	const char *advice = facts->items.puts > 0 ? remedy(&facts->items.idle) : "";
+	const char *advice =
+	    facts->items.puts > 0 && !facts->items.idle.lockers ? remedy(&facts->items.idle) : "";
 	const bool advises = strstr(quality->reasons, advice) == NULL;
 	if (facts->rate_achieved_ratio < QUALITY_RATE_MIN)
 		quality_suspect(quality, "rate: only %.3g %% of the target rate was achieved%s%s%s",

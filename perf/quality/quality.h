@@ -56,6 +56,7 @@ struct quality_idle {
 	bool bursts; /* the rate changes, so that a mean can hide saturation */
 	bool filled; /* the backlog exceeded the capacity */
 	bool faults;
+	bool lockers; /* other workers share the rate, and may have missed it */
 };
 
 /* The items of a run. A rule does not apply if its numbers are 0. */

@@ -375,7 +375,9 @@ static const struct key scenario_keys[] = {
 	  .or_auto = true, .not_factor = true, .fallback = "auto",
 	  .needs = TRAIT(LOAD) | TRAIT(TIMED),
 	  .help = "The time that one row of `timeseries.csv` covers. A run has at most 4,096 "
-	          "intervals, and fewer with more than 64 real workers. `auto` is 100 ms if that fits, and otherwise a round time that fits and divides the window into at most 500 intervals. A run with faults doubles the interval until it "
+	          "intervals, and fewer with more than 64 real workers. `auto` is 100 ms if that "
+	          "fits, and otherwise a round time that fits and divides the window into at most "
+	          "500 intervals. A run with faults doubles the interval until it "
 	          "fits." },
 	{ "clock", SCENARIO(clock), WORD(clocks), .sweepable = true, .fallback = "real",
 	  .later = true, .factor = FACTOR_CLOCK, .default_unsaid = true,

@@ -199,7 +199,8 @@ int64_t workload_auto_interval_ns(const struct factors *factors)
 		                            86400000, 172800000 };
 	enum { CHART_INTERVALS = 500 }; /* about one for each pixel */
 	size_t i = 0;
-	if (workload_run_kind(factors) != RUN_OF_TIME || intervals_fit(factors, round_ms[0] * DMONITOR_NS_PER_MS))
+	if (workload_run_kind(factors) != RUN_OF_TIME ||
+	    intervals_fit(factors, round_ms[0] * DMONITOR_NS_PER_MS))
 		return round_ms[0] * DMONITOR_NS_PER_MS;
 	while (i + 1 < sizeof(round_ms) / sizeof(round_ms[0]) &&
 	       (!intervals_fit(factors, round_ms[i] * DMONITOR_NS_PER_MS) ||
