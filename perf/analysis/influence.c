@@ -65,7 +65,8 @@ size_t influence_find(const struct run_set *results, struct influence found[FACT
 	size_t measured = 0, count = 0;
 	for (size_t i = 0; i < results->count && points != NULL; i++) {
 		const struct spread *throughput = &results->points[i].throughput;
-		if (throughput->interval && throughput->median > 0)
+		if (throughput->interval && throughput->median > 0 &&
+		    !run_set_is_probe(&results->points[i]))
 			points[measured++] = &results->points[i];
 	}
 	for (enum factor factor = FACTOR_NONE + 1; factor < FACTORS; factor++) {

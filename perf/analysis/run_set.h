@@ -91,6 +91,7 @@ struct run_set_run {
 	size_t point;
 	bool good;       /* its numbers count */
 	bool superseded; /* it was not good, and was done again */
+	bool excused;    /* an overloaded probe, which does not count as suspect */
 	bool lacking;    /* its engine has no such thing, or is not there */
 };
 
@@ -140,6 +141,9 @@ int run_set_load(const char *path, bool with_suspect, struct run_set *set,
 int run_set_load_measured(const char *path, struct run_set *set, char error[RUN_SET_ERROR_BYTES]);
 
 void run_set_free(struct run_set *set);
+
+/* Whether ${point} belongs to a search. */
+bool run_set_is_probe(const struct run_set_point *point);
 
 /* For a title: "", " (simulated)" or " (partly simulated)". */
 const char *run_set_simulated(const struct run_set *set);

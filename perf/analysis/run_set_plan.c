@@ -19,6 +19,25 @@ static int compare_points(const void *left, const void *right)
 	return strcmp((*a)->id, (*b)->id);
 }
 
+bool run_set_is_probe(const struct run_set_point *point)
+{
+	return point->planned != NULL && point->planned->scenario->search.key != NULL;
+}
+
+/* A search overloads some of its probes on purpose. */
+static void excuse_overload(struct run_set *set, struct run_set_point *probe)
+{
+	for (size_t i = 0; i < probe->count; i++) {
+		const char *reasons = csv_read_cell(&set->table, probe->rows[i], "quality_reasons");
+		if (probe->suspect == 0 ||
+		    (strstr(reasons, "backlog:") == NULL && strstr(reasons, "rate:") == NULL))
+			continue;
+		set->run[probe->rows[i]].excused = true;
+		probe->suspect--;
+		set->runs_suspect--;
+	}
+}
+
 /* A file that is not there, or of another time, is no failure: then less is known. */
 int run_set_plan(struct run_set *set)
 {
@@ -45,6 +64,8 @@ int run_set_plan(struct run_set *set)
 			    bsearch(&key, planned, count, sizeof(struct point *), compare_points);
 		}
 		set->points[i].planned = found != NULL ? *found : NULL;
+		if (run_set_is_probe(&set->points[i]))
+			excuse_overload(set, &set->points[i]);
 	}
 	free(planned);
 	return 0;

@@ -264,6 +264,34 @@ static const char *behind_comment(const char *text)
 	return section != NULL ? section : text;
 }
 
+/* A search needs resolved.ini for its answer, so write one with the first definition of each
+ * scenario in ${texts}. */
+static int unite_searches(const struct merge *merge, char *const *texts)
+{
+	char *all = strdup(texts[0]);
+	for (size_t i = 1; i < merge->count; i++) {
+		for (const char *at = strstr(texts[i], "\n[scenario "), *next;
+		     at != NULL && all != NULL; at = next) {
+			char heading[2 * KEYS_NAME_BYTES], *before = all;
+			next = strstr(at + 1, "\n[scenario ");
+			sentence(heading, sizeof(heading), "%.*s]", (int)strcspn(at, "]"), at);
+			if (strstr(all, heading) != NULL)
+				continue;
+			if (asprintf(&all, "%s%.*s", before,
+			             (int)(next != NULL ? (size_t)(next - at) : strlen(at)),
+			             at) < 0)
+				all = NULL;
+			free(before);
+		}
+	}
+	const int failure = all == NULL ? ENOMEM
+	                    : strstr(all, "\nsearch = ") == NULL
+	                        ? 0
+	                        : write_scenario(merge, SUITE_RESOLVED_NAME, all);
+	free(all);
+	return failure;
+}
+
 /* One scenario where all have the same; else each has its own, as no file could say them all. */
 static int merge_scenarios(const struct merge *merge)
 {
@@ -286,6 +314,8 @@ static int merge_scenarios(const struct merge *merge)
 			sentence(name, sizeof(name), "resolved-%zu.ini", i + 1);
 		failure = write_scenario(merge, name, texts[i]);
 	}
+	if (failure == 0 && !same)
+		failure = unite_searches(merge, texts);
 	for (size_t i = 0; i < merge->count && texts != NULL; i++)
 		free(texts[i]);
 	free(texts);

@@ -34,6 +34,7 @@ static const struct chart {
 	const char *script;               /* NULL: the script has the name of the chart */
 	bool per_scenario;                /* a page for each scenario that ran on several engines */
 } charts[] = {
+	{ "search", .write = chart_search },
 	{ "comparison", .write = chart_comparison },
 	{ "engines", .write = chart_engines, .per_scenario = true },
 	{ "throughput", .against = &chart_throughput },

@@ -18,10 +18,7 @@ static void present(const char *folder, bool plots)
 	char error[RUN_SET_ERROR_BYTES];
 	char *charts = NULL;
 	size_t unmet;
-	int failure = summary_write(folder, error);
-	if (failure == 0 && search_text_write(folder, &unmet, error) == ENOSPC)
-		failure = ENOSPC;
-	if (failure != 0)
+	if (summary_write(folder, error) != 0 || search_text_write(folder, &unmet, error) != 0)
 		fprintf(stderr, "performance_test merge: %s\n", error);
 	show_table(folder, stdout, stderr);
 	printf("\nresults  %s/" REPORT_RESULTS_NAME "\n", folder);

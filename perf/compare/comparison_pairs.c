@@ -92,6 +92,9 @@ static void pair_all(struct pairing *pairing)
 			continue;
 		const struct run_set_point *new =
 		    run_set_find(new_set, base->id, pairing->new->build);
+		/* Two searches may take different paths, so a probe is never missing. */
+		if (new == NULL && run_set_is_probe(base))
+			continue;
 		if (new == NULL)
 			new = find_near(pairing, base, reason);
 		if (new == NULL)
@@ -99,7 +102,8 @@ static void pair_all(struct pairing *pairing)
 		memcpy(add_pair(pairing, base, new)->refusal, reason, sizeof(reason));
 	}
 	for (size_t i = 0; i < new_set->count; i++) {
-		if (!pairing->taken[i] && is_of(pairing->new, &new_set->points[i]))
+		if (!pairing->taken[i] && is_of(pairing->new, &new_set->points[i]) &&
+		    !run_set_is_probe(&new_set->points[i]))
 			add_pair(pairing, NULL, &new_set->points[i]);
 	}
 }

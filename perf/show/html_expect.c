@@ -5,6 +5,7 @@
 #include "perf/results/quota.h"
 #include "expect_table.h"
 #include "html_internal.h"
+#include "search_text.h"
 #include "monitor/base/sentence.h"
 #include "perf/scenario/suite.h"
 #include "perf/base/text_table.h"
@@ -61,4 +62,27 @@ size_t html_expectations(const struct run_set *results, FILE *page)
 	}
 	expect_table_free(&table);
 	return unmet;
+}
+
+void html_searches(const struct run_set *results, FILE *page)
+{
+	struct search_table table = { .count = 0 };
+	char text[SEARCH_TEXT_BYTES];
+
+	if (search_table_applies(results->plan) &&
+	    search_table_read(results->folder, &table, text) == 0) {
+		fputs("<section id=\"answer\">\n<h2>Answer</h2>\n<ul class=\"verdicts\">\n", page);
+		for (size_t i = 0; i < table.count; i++) {
+			const struct search_answer *answer = &table.answers[i];
+
+			html_begin_line(page, answer->passing != NULL ? "good" : "bad",
+			                search_direction(&answer->first->scenario->search));
+			search_text_sentence(answer, text);
+			text_table_escape(page, text);
+			fputs("</li>\n", page);
+		}
+		fprintf(page, "</ul>\n<p class=\"note\">%s</p>\n</section>\n",
+		        search_text_assumptions(&table));
+	}
+	search_table_free(&table);
 }

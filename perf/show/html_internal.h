@@ -7,6 +7,9 @@
 #include "perf/base/text_table.h"
 #include "perf/analysis/run_set.h"
 
+/* The answers of the searches. */
+void html_searches(const struct run_set *results, FILE *page);
+
 /* How it went: runs that failed, suspect ones with their reasons, warnings of the manifest. */
 void html_verdict(const struct run_set *results, FILE *page);
 

@@ -15,7 +15,6 @@
 #include "perf/charts/chart_gnuplot.h"
 #include "perf/analysis/run_set.h"
 #include "html_internal.h"
-#include "search_text.h"
 #include "perf/results/manifest.h"
 #include "perf/base/text_table.h"
 
@@ -76,7 +75,7 @@ static int write_page(const struct run_set *results, const char *path, FILE *pag
 
 	write_head(results, page, errors);
 	write_title(results, page);
-	search_text_html(results, page);
+	html_searches(results, page);
 	html_verdict(results, page);
 	html_comparison(results, page);
 	html_points(results, page);

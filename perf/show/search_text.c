@@ -1,15 +1,16 @@
 /* search_text.c: see search_text.h. */
 #include "search_text.h"
 
+#include <errno.h>
+#include <limits.h>
 #include <stdarg.h>
 #include <string.h>
 
-#include "html_internal.h"
-#include "monitor/base/paragraph.h"
 #include "monitor/base/sentence.h"
 #include "perf/base/units.h"
 #include "perf/results/columns.h"
 #include "perf/results/csv_write.h"
+#include "perf/results/file_names.h"
 
 __attribute__((format(printf, 2, 3))) static void add(char text[SEARCH_TEXT_BYTES],
                                                       const char *format, ...)
@@ -21,7 +22,7 @@ __attribute__((format(printf, 2, 3))) static void add(char text[SEARCH_TEXT_BYTE
 	va_end(arguments);
 }
 
-static const char *value_of(const struct probe_result *probe, char text[KEYS_TEXT_BYTES])
+const char *search_text_value(const struct probe_result *probe, char text[KEYS_TEXT_BYTES])
 {
 	const struct scenario *scenario = probe->point->scenario;
 	const struct key_value value = search_value(scenario, probe->point->probe.rank);
@@ -29,12 +30,19 @@ static const char *value_of(const struct probe_result *probe, char text[KEYS_TEX
 	return text;
 }
 
+const char *search_text_outcome(const struct probe_result *probe)
+{
+	static const char *const words[] = { "pending", "pass", "fail", "undecided" };
+	return words[probe->outcome];
+}
+
 static bool is_other_axis(const struct scenario *scenario, const struct key *key)
 {
 	return key != scenario->search.key && scenario_axis(scenario, key->name)->value_count > 1;
 }
 
-void search_text_name(const struct search_answer *answer, char text[SEARCH_TEXT_BYTES])
+/* The scenario and the values of its other axes: "sizing, rate = 500/s". */
+static void write_name(const struct search_answer *answer, char text[SEARCH_TEXT_BYTES])
 {
 	size_t count;
 	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
@@ -58,7 +66,7 @@ static void add_neighbour(const struct probe_result *probe, bool named,
 	const bool passed = probe->outcome == PROBE_PASSED;
 	const bool counted = key->type == KEY_COUNT && key->name[strlen(key->name) - 1] == 's';
 	char value[KEYS_TEXT_BYTES];
-	const bool plural = strcmp(value_of(probe, value), "1") != 0 && counted;
+	const bool plural = strcmp(search_text_value(probe, value), "1") != 0 && counted;
 	if (!named)
 		add(text, "%s", value);
 	else if (plural)
@@ -85,14 +93,14 @@ void search_text_answer(const struct search_answer *answer, char text[SEARCH_TEX
 {
 	const struct probe_result *passing = answer->passing, *failing = answer->failing;
 	char value[KEYS_TEXT_BYTES];
-	text[0] = '\0';
+	write_name(answer, text);
+	add(text, ": ");
 	if (passing == NULL)
-		add(text, is_complete(answer) ? "no value passes" : "no answer");
+		add(text, "no %s%s", is_complete(answer) ? "value passes" : "answer",
+		    failing != NULL ? ": " : "");
 	else if (failing == NULL || !is_complete(answer) || blames_generator(answer))
-		add(text, "at %s %s", answer->first->scenario->search.highest ? "least" : "most",
-		    value_of(passing, value));
-	if (text[0] != '\0' && (passing != NULL || failing != NULL))
-		add(text, ": ");
+		add(text, "at %s %s: ", answer->first->scenario->search.highest ? "least" : "most",
+		    search_text_value(passing, value));
 	if (passing != NULL)
 		add_neighbour(passing, true, text);
 	if (passing != NULL && failing != NULL)
@@ -106,103 +114,100 @@ void search_text_answer(const struct search_answer *answer, char text[SEARCH_TEX
 		    failing->point->factors.producers > 0 ? "producers" : "processes and monitors");
 }
 
-/* What ${probe} measured: "1.01 s at 21". */
-static void add_evidence(const struct probe_result *probe, const char **separator,
-                         char text[SEARCH_TEXT_BYTES])
+/* What ${probe} measured, or how it was overloaded. */
+static const char *evidence_of(const struct probe_result *probe, char text[SEARCH_TEXT_BYTES])
 {
-	char value[KEYS_TEXT_BYTES], measured[COLUMNS_CELL_BYTES];
-	if (probe == NULL)
-		return;
 	const struct expect_verdict *verdict = &probe->verdict;
-	const bool several = probe->point->scenario->expectations.count > 1;
-	if (probe->overload != NULL) {
-		add(text, "%s%s", *separator, probe->overload);
-	} else if (verdict->cell != NULL && !(several && verdict->passed)) {
-		expect_table_name(verdict, measured, sizeof(measured));
-		add(text, "%s%s%s%s", *separator, several ? verdict->expectation->column->name : "",
-		    several ? " is " : "", measured);
-	} else {
-		return;
-	}
-	add(text, " at %s", value_of(probe, value));
-	*separator = ", ";
+	char measured[COLUMNS_CELL_BYTES];
+	text[0] = '\0';
+	if (probe->overload != NULL || verdict->cell == NULL)
+		return probe->overload != NULL ? probe->overload : "";
+	if (probe->point->scenario->expectations.count > 1)
+		add(text, "%s: ", verdict->expectation->column->name);
+	expect_table_name(verdict, measured, sizeof(measured));
+	add(text, "%s", measured);
+	return text;
 }
 
-static void write_sentence(const struct search_answer *answer, char text[SEARCH_TEXT_BYTES])
+void search_text_sentence(const struct search_answer *answer, char text[SEARCH_TEXT_BYTES])
 {
 	const struct expectations *limits = &answer->first->scenario->expectations;
 	const struct probe_result *undecided = answer->undecided;
 	const char *separator = " (";
 	char part[SEARCH_TEXT_BYTES];
-	search_text_name(answer, text);
-	search_text_answer(answer, part);
-	add(text, ": %s; the limit is %s", part, limits->count == 0 ? "a sustained load" : "");
+	search_text_answer(answer, text);
+	add(text, "; the limit is %s", limits->count == 0 ? "a sustained load" : "");
 	for (size_t i = 0; i < limits->count; i++) {
 		expect_name(&limits->all[i], part);
 		add(text, "%s%s", i > 0 ? " and " : "", part);
 	}
-	add_evidence(answer->passing, &separator, text);
-	add_evidence(answer->failing, &separator, text);
+	for (size_t i = 0; i < 2; i++) {
+		const struct probe_result *probe = i == 0 ? answer->passing : answer->failing;
+		char value[KEYS_TEXT_BYTES];
+		if (probe == NULL || *evidence_of(probe, part) == '\0')
+			continue;
+		add(text, "%s%s at %s", separator, evidence_of(probe, part),
+		    search_text_value(probe, value));
+		separator = ", ";
+	}
 	add(text, *separator == ',' ? ")" : "");
 	if (answer->next >= 0)
 		add(text, "; the search is incomplete (continue it with run --resume)");
 	else if (undecided != NULL && undecided->error != NULL)
-		add(text, "; %s is undecided, because a run %s: %s", value_of(undecided, part),
+		add(text, "; %s is undecided, because a run %s: %s",
+		    search_text_value(undecided, part),
 		    undecided->unsupported ? "is not supported" : "failed", undecided->error);
 	else if (undecided != NULL)
 		add(text,
 		    "; %s is undecided, because %s is empty (a p99 needs 1,000 operations per run)",
-		    value_of(undecided, part), undecided->verdict.expectation->column->name);
+		    search_text_value(undecided, part),
+		    undecided->verdict.expectation->column->name);
 	add(text, ".");
 }
 
-static void print_answers(const struct run_set *results, const char *prefix, bool html, FILE *out)
+const char *search_text_assumptions(const struct search_table *table)
+{
+	for (size_t i = 0; i < table->count; i++) {
+		if (table->answers[i].first->factors.clock == RUN_CLOCK_VIRTUAL)
+			return "Bisection assumes monotonic results. Simulated answers describe "
+			       "dmonitor's queue.";
+	}
+	return "Bisection assumes monotonic results.";
+}
+
+void search_text_print(const char *folder, const char *prefix, FILE *out)
 {
 	struct search_table table;
 	char text[SEARCH_TEXT_BYTES];
-	bool simulated = false;
-	if (search_table_read(results->folder, &table, text) != 0) {
-		fputs(html ? "<li>" : "", out);
-		fputs("The searches cannot be evaluated: ", out);
-		html ? text_table_escape(out, text) : (void)fputs(text, out);
-		fputs(html ? "</li>\n" : "\n", out);
-	}
+	(void)search_table_read(folder, &table, text);
 	for (size_t i = 0; i < table.count; i++) {
-		const struct search_answer *answer = &table.answers[i];
-		simulated |= answer->first->factors.clock == RUN_CLOCK_VIRTUAL;
-		write_sentence(answer, text);
-		if (html) {
-			html_begin_line(out,
-			                answer->passing == NULL ? "bad"
-			                : is_complete(answer)   ? "good"
-			                                        : "odd",
-			                search_direction(&answer->first->scenario->search));
-			text_table_escape(out, text);
-			fputs("</li>\n", out);
-		} else {
-			fprintf(out, "%s%s\n", prefix, text);
-		}
+		search_text_sentence(&table.answers[i], text);
+		fprintf(out, "%s%s\n", prefix, text);
 	}
-	fputs(html ? "</ul>\n<p class=\"note\">" : "", out);
-	paragraph_print(out, "", 0, "Bisection assumes monotonic results.%s",
-	                simulated ? " A simulated answer describes dmonitor's queue." : "");
-	fputs(html ? "</p>\n" : "\n", out);
+	if (table.count > 0)
+		fprintf(out, "%s\n\n", search_text_assumptions(&table));
 	search_table_free(&table);
 }
 
-void search_text_print(const struct run_set *results, const char *prefix, FILE *out)
+void search_text_probes(const char *folder, struct text_table *probes)
 {
-	if (search_table_applies(results->plan))
-		print_answers(results, prefix, false, out);
-}
-
-void search_text_html(const struct run_set *results, FILE *page)
-{
-	if (!search_table_applies(results->plan))
-		return;
-	fputs("<section id=\"search\">\n<h2>Answer</h2>\n<ul class=\"verdicts\">\n", page);
-	print_answers(results, "", true, page);
-	fputs("</section>\n", page);
+	static const char *const headings[] = { "search", "probe", "result", "evidence" };
+	struct search_table table;
+	char text[SEARCH_TEXT_BYTES];
+	(void)search_table_read(folder, &table, text);
+	for (size_t i = 0; i < 4; i++)
+		text_table_heading(probes, headings[i], i != 1);
+	for (size_t i = 0; i < table.count; i++) {
+		for (size_t k = 0; k < table.answers[i].count; k++) {
+			const struct probe_result *probe = &table.answers[i].probes[k];
+			write_name(&table.answers[i], text);
+			text_table_cell(probes, text);
+			text_table_cell(probes, search_text_value(probe, text));
+			text_table_cell(probes, search_text_outcome(probe));
+			text_table_cell(probes, evidence_of(probe, text));
+		}
+	}
+	search_table_free(&table);
 }
 
 /* Times in ns, sizes in bytes, rates per second, percentages in percent; other values as text. */
@@ -274,6 +279,8 @@ int search_text_write(const char *folder, size_t *unmet, char error[EXPECT_TABLE
 	struct search_table table;
 	char path[PATH_MAX];
 	int failure = search_table_read(folder, &table, error);
+	if (failure != ENOMEM)
+		failure = 0; /* without a usable resolved.ini, there is no search */
 	*unmet = 0;
 	for (size_t i = 0; i < table.count; i++) {
 		const struct search_answer *answer = &table.answers[i];

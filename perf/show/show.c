@@ -131,6 +131,15 @@ static int print_table(struct text_table *table, uint32_t *entries, FILE *out)
 	return failure;
 }
 
+static bool has_only_probes(const struct run_set *results)
+{
+	for (size_t i = 0; i < results->count; i++) {
+		if (!run_set_is_probe(&results->points[i]))
+			return false;
+	}
+	return true;
+}
+
 /* One table of all points or, if they differ in too many parameters, one for each scenario. */
 static int print_suite(const struct run_set *results, enum show_detail detail, uint32_t *entries,
                        FILE *out)
@@ -138,6 +147,12 @@ static int print_suite(const struct run_set *results, enum show_detail detail, u
 	struct text_table table = { 0 };
 	int failure = 0;
 
+	if (has_only_probes(results)) {
+		if (detail == SHOW_BRIEF)
+			return 0;
+		search_text_probes(results->folder, &table);
+		return print_table(&table, entries, out);
+	}
 	show_points(results, &results->all, detail, &table);
 	if (results->scope_count < 2 || text_table_keys_width(&table) <= KEYS_WIDTH_MAX)
 		return print_table(&table, entries, out);
@@ -165,8 +180,10 @@ static int print_points(const struct run_set *suites, size_t count, enum show_de
 	uint32_t entries = 0;
 	int failure = 0;
 
-	for (size_t i = 0; i < count; i++)
-		search_text_print(&suites[i], "", out);
+	for (size_t i = 0; i < count; i++) {
+		if (search_table_applies(suites[i].plan))
+			search_text_print(suites[i].folder, "", out);
+	}
 	for (size_t i = 0; i < count && !failure; i++) {
 		fputs(i > 0 ? "\n" : "", out);
 		show_notes_heading(&suites[i], out);

@@ -207,7 +207,7 @@ void show_notes_footer(const struct run_set *suites, size_t count, uint32_t entr
 {
 	bool pooled = true;
 
-	fputc('\n', out);
+	fputs(entries != 0 ? "\n" : "", out);
 	for (size_t i = 0; i < LEGEND_ENTRIES; i++) {
 		if (entries & 1U << i)
 			paragraph_print(out, legend[i].label, LEGEND_INDENT, "%s",
@@ -215,11 +215,11 @@ void show_notes_footer(const struct run_set *suites, size_t count, uint32_t entr
 	}
 	for (size_t i = 0; i < count; i++)
 		pooled &= suites[i].histograms;
-	fputs(
-	    pooled
-	        ? "Percentiles cover the operations of all runs of a point.\n"
-	        : "Without histograms.csv, a percentile is the median of the runs' percentiles.\n",
-	    out);
+	if (entries != 0)
+		fputs(pooled ? "Percentiles cover the operations of all runs of a point.\n"
+		             : "Without histograms.csv, a percentile is the median of the runs' "
+		               "percentiles.\n",
+		      out);
 	print_suspects(suites, count, out);
 	for (size_t i = 0; i < count; i++) {
 		print_lacks(&suites[i], out);

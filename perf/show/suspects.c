@@ -47,7 +47,7 @@ size_t suspects_add(const struct run_set *results, struct suspect suspects[SUSPE
 	for (size_t row = 0; row < table->rows; row++) {
 		const char *reason = csv_read_text(table, row, reasons);
 
-		if (!results->run[row].good ||
+		if (!results->run[row].good || results->run[row].excused ||
 		    strcmp(csv_read_text(table, row, quality), "suspect") != 0)
 			continue;
 		while (*reason != '\0') {

@@ -1,0 +1,86 @@
+/* chart_search.c: the data of plots/search.gp: a panel for each search, with its probes side by
+ * side. Bisection crowds them around the answer, so they are evenly spaced and not to scale. */
+#include <math.h>
+#include <string.h>
+
+#include "chart_page.h"
+#include "perf/base/decimal.h"
+#include "perf/results/columns.h"
+#include "perf/show/search_text.h"
+
+enum { PANELS_MAX = 12 };
+
+/* The numeric limit that decided the search, or else its first one. Without any, the backlog is
+ * drawn against a bound of NAN. */
+static struct expectation limit_of(const struct search_answer *answer)
+{
+	const struct expectations *limits = &answer->first->scenario->expectations;
+	const struct expectation *broken =
+	    answer->failing != NULL ? answer->failing->verdict.expectation : NULL;
+	if (broken != NULL && broken->column->type != COLUMN_TEXT)
+		return *broken;
+	for (size_t i = 0; i < limits->count; i++) {
+		if (limits->all[i].column->type != COLUMN_TEXT)
+			return limits->all[i];
+	}
+	const char *column = answer->first->factors.producers > 0 ? "backlog_max" : "lag_max_ns";
+	return (struct expectation){ columns_find(column), EXPECT_LE, NAN, "" };
+}
+
+static void write_panel(struct search_table *table, size_t index, struct chart_page *page)
+{
+	const struct search_answer *answer = &table->answers[index];
+	const struct search *search = &answer->first->scenario->search;
+	const struct expectation limit = limit_of(answer);
+	char text[SEARCH_TEXT_BYTES] = "";
+	double low = limit.bound, high = limit.bound;
+
+	chart_page_block(page, "probes", "x,candidate,outcome,value,lower_bound,label");
+	for (size_t i = 0; i < answer->count; i++) {
+		const struct probe_result *probe =
+		    &answer->probes[search->highest ? answer->count - 1 - i : i];
+		struct expect_verdict verdict = { .point = probe->point, .expectation = &limit };
+		char candidate[KEYS_TEXT_BYTES];
+		double value;
+
+		expect_table_judge(table->expected, &verdict);
+		if (verdict.cell == NULL || decimal_read(verdict.cell, &value) != 0)
+			value = NAN;
+		low = fmin(low, value);
+		high = fmax(high, value);
+		expect_table_name(&verdict, text, sizeof(text));
+		const bool bound = strncmp(text, "at least ", 9) == 0;
+		fprintf(page->data, "%zu,\"%s\",%s,%.9g,%d,\"%s%s\"\n", i + 1,
+		        search_text_value(probe, candidate), search_text_outcome(probe), value,
+		        bound, bound ? ">" : "", text + (bound ? 9 : 0));
+	}
+	const size_t panel = index + 1;
+	const bool time = strcmp(limit.column->unit, "ns") == 0;
+	chart_page_element(page, "probes", panel, (double)answer->count);
+	chart_page_element(page, "low", panel, isnan(low) ? 0 : low);
+	chart_page_element(page, "high", panel, isnan(high) ? 1 : high);
+	chart_page_element(page, "is_time", panel, time);
+	chart_page_element(page, "limit", panel, isnan(limit.bound) ? 0 : limit.bound);
+	expect_name(&limit, text);
+	chart_page_entry(page, "limit_name", panel, isnan(limit.bound) ? "" : text);
+	chart_page_entry(page, "x_name", panel, search->key->name);
+	chart_page_entry(page, "y_name", panel, limit.column->name);
+	search_text_answer(answer, text);
+	chart_page_entry(page, "panel_name", panel, text);
+}
+
+bool chart_search(const struct run_set *results, struct chart_page *page)
+{
+	struct search_table table = { .count = 0 };
+	char error[EXPECT_TABLE_ERROR_BYTES] = "needs a scenario with a search";
+
+	if (search_table_applies(results->plan))
+		(void)search_table_read(results->folder, &table, error);
+	const size_t panels = table.count < PANELS_MAX ? table.count : PANELS_MAX;
+	chart_page_crop(page, panels, table.count, "searches");
+	chart_page_number(page, "panels", (double)panels);
+	for (size_t i = 0; i < panels; i++)
+		write_panel(&table, i, page);
+	search_table_free(&table);
+	return panels > 0 || chart_page_skip(page, error);
+}

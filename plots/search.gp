@@ -1,0 +1,64 @@
+# The probes of each capacity search against its limit. The panels are drawn one below the other.
+
+load "style.gp"
+
+title = "Capacity search: ".suite
+question = "Which values meet the limit and sustain the load?"
+bars = "Each marker is the worst run of a probe. A triangle is a lower bound: the true value is higher." \
+	." A probe within the limit fails if it does not sustain the load or misses another limit."
+panel_height = 450
+height = head + foot + panels * panel_height
+
+time_tick(ns) = ns >= 1e9 ? tick(ns / 1e9)." s" : ns >= 1e6 ? tick(ns / 1e6)." ms" : ns >= 1e3 ? tick(ns / 1e3)." µs" : tick(ns)." ns"
+# A probe without a value is drawn at the bottom of the panel.
+measured(dummy) = strcol("value") eq "nan" ? bottom : column("value")
+where(outcome, bound) = strcol("outcome") eq outcome && column("lower_bound") == bound ? measured(0) : NaN
+pass_colour = on_paper ? "#000000" : "#0072b2"
+fail_colour = on_paper ? "#606060" : "#d55e00"
+
+do for [format in formats] {
+	@start
+	do for [panel = 1:panels] {
+		top = head + (panel - 1) * panel_height
+		set lmargin at screen along(130)
+		set rmargin at screen along(1160)
+		set tmargin at screen below(top + 110)
+		set bmargin at screen below(top + panel_height - 90)
+		set label 5 panel_name[panel] at screen along(50), screen below(top + 18) left font fitting(20, strlen(panel_name[panel]), 100)
+		logarithmic = low[panel] > 0
+		set label 6 y_name[panel].(logarithmic ? " [log scale]" : "") at screen along(50), screen below(top + 52) left font relative(16)
+		set key at screen along(1160), screen below(top + 84) right center horizontal maxrows 1 samplen 2 width (as_text ? 0 : -2) \
+			font relative(16)
+		set xrange [0.4:probes[panel] + 0.6]
+		set xlabel x_name[panel]." [probes in ascending order, not to scale]"
+		set xtics () font fitting(17, probes[panel], 10)
+		unset logscale y
+		set ytics autofreq
+		if (logarithmic) {
+			margin = (1.0 * high[panel] / low[panel]) ** 0.12 * 1.2
+			first = floor(log10(low[panel] / margin))
+			last = ceil(log10(high[panel] * margin))
+			bottom = low[panel] / margin
+			set yrange [bottom:high[panel] * margin]
+			set logscale y
+			set ytics ()
+			set for [power = first:last] for [step in (last - first > 3 ? "1" : "1 2 5")] ytics add \
+				((is_time[panel] ? time_tick(step * 10.0 ** power) : tick(step * 10.0 ** power)) step * 10.0 ** power)
+		} else {
+			bottom = low[panel]
+			margin = high[panel] > bottom ? 0.15 * (high[panel] - bottom) : 1
+			set yrange [bottom - margin / 3:high[panel] + margin]
+		}
+		plot for [i = 1:(limit_name[panel] ne "")] limit[panel] with lines lc rgb "#404040" lw 2 dt 2 title limit_name[panel], \
+			"search.dat" index panel - 1 using (column("x")):(measured(0)):(strcol("label")):xtic(strcol("candidate")) \
+				with labels offset 0, 0.9 font fitting(15, probes[panel], 12) notitle, \
+			"" index panel - 1 using (column("x")):(where("pass", 0)) with points lc rgb pass_colour pt (as_text ? 15 : 7) ps marker(2) title "passes", \
+			"" index panel - 1 using (column("x")):(where("pass", 1)) with points lc rgb pass_colour pt (as_text ? 15 : 9) ps marker(2.4) notitle, \
+			"" index panel - 1 using (column("x")):(where("fail", 0)) with points lc rgb fail_colour pt (as_text ? 24 : 5) ps marker(1.8) title "fails", \
+			"" index panel - 1 using (column("x")):(where("fail", 1)) with points lc rgb fail_colour pt (as_text ? 24 : 9) ps marker(2.4) notitle, \
+			"" index panel - 1 using (column("x")):(strcol("outcome") eq "pass" || strcol("outcome") eq "fail" ? NaN : measured(0)) \
+				with points lc rgb quiet pt 6 ps marker(2) title "undecided"
+		@framed
+	}
+	@finish
+}
