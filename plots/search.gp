@@ -13,6 +13,8 @@ time_tick(ns) = ns >= 1e9 ? tick(ns / 1e9)." s" : ns >= 1e6 ? tick(ns / 1e6)." m
 # A probe without a value is drawn at the bottom of the panel.
 measured(dummy) = strcol("value") eq "nan" ? bottom : column("value")
 where(outcome, bound) = strcol("outcome") eq outcome && column("lower_bound") == bound ? measured(0) : NaN
+# A label is on the side of its marker that faces away from the limit.
+label(side) = !as_text && (limited && measured(0) < limit[panel] && measured(0) > bottom ? -1 : 1) == side ? strcol("label") : ""
 pass_colour = on_paper ? "#000000" : "#0072b2"
 fail_colour = on_paper ? "#606060" : "#d55e00"
 
@@ -25,17 +27,20 @@ do for [format in formats] {
 		set tmargin at screen below(top + 110)
 		set bmargin at screen below(top + panel_height - 90)
 		set label 5 panel_name[panel] at screen along(50), screen below(top + 18) left font fitting(20, strlen(panel_name[panel]), 100)
+		limited = limit_name[panel] ne ""
 		logarithmic = low[panel] > 0
-		set label 6 y_name[panel].(logarithmic ? " [log scale]" : "") at screen along(50), screen below(top + 52) left font relative(16)
-		set key at screen along(1160), screen below(top + 84) right center horizontal maxrows 1 samplen 2 width (as_text ? 0 : -2) \
-			font relative(16)
+		set label 6 (limited ? limit_name[panel] : y_name[panel]).(logarithmic ? " [log scale]" : "") \
+			at screen along(50), screen below(top + 52) left font relative(16)
+		set key at screen along(1160), screen below(top + 84) right center horizontal maxrows 1 samplen 2
 		set xrange [0.4:probes[panel] + 0.6]
 		set xlabel x_name[panel]." [probes in ascending order, not to scale]"
-		set xtics () font fitting(17, probes[panel], 10)
+		set xtics ()
+		size = fitting(17, probes[panel], 10)
+		set xtics font size
 		unset logscale y
 		set ytics autofreq
 		if (logarithmic) {
-			margin = (1.0 * high[panel] / low[panel]) ** 0.12 * 1.2
+			margin = (1.0 * high[panel] / low[panel]) ** 0.17 * 1.2
 			first = floor(log10(low[panel] / margin))
 			last = ceil(log10(high[panel] * margin))
 			bottom = low[panel] / margin
@@ -47,11 +52,11 @@ do for [format in formats] {
 		} else {
 			bottom = low[panel]
 			margin = high[panel] > bottom ? 0.15 * (high[panel] - bottom) : 1
-			set yrange [bottom - margin / 3:high[panel] + margin]
+			set yrange [bottom - margin / 2:high[panel] + margin]
 		}
-		plot for [i = 1:(limit_name[panel] ne "")] limit[panel] with lines lc rgb "#404040" lw 2 dt 2 title limit_name[panel], \
-			"search.dat" index panel - 1 using (column("x")):(measured(0)):(strcol("label")):xtic(strcol("candidate")) \
-				with labels offset 0, 0.9 font fitting(15, probes[panel], 12) notitle, \
+		plot for [i = 1:limited] limit[panel] with lines lc rgb "#404040" lw 2 dt 2 title "limit", \
+			for [side in "1 -1"] "search.dat" index panel - 1 using (column("x")):(measured(0)):(label(side)):xtic(strcol("candidate")) \
+				with labels offset 0, side * 0.9 font fitting(15, probes[panel], 12) notitle, \
 			"" index panel - 1 using (column("x")):(where("pass", 0)) with points lc rgb pass_colour pt (as_text ? 15 : 7) ps marker(2) title "passes", \
 			"" index panel - 1 using (column("x")):(where("pass", 1)) with points lc rgb pass_colour pt (as_text ? 15 : 9) ps marker(2.4) notitle, \
 			"" index panel - 1 using (column("x")):(where("fail", 0)) with points lc rgb fail_colour pt (as_text ? 24 : 5) ps marker(1.8) title "fails", \

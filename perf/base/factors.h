@@ -76,6 +76,8 @@ struct factors {
 	const struct trace *trace_rows; /* no key: what the trace keys select; or NULL */
 	int64_t clock;                  /* enum run_clock */
 	struct costs costs;
+	int64_t
+	    is_probe; /* no key: a search runs it, so items keep their work times across probes */
 	char produce_time[KEYS_TEXT_BYTES]; /* as distribution.h reads them */
 	char consume_time[KEYS_TEXT_BYTES];
 	char hold_time[KEYS_TEXT_BYTES];

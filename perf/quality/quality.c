@@ -141,6 +141,13 @@ static bool backlog_grows(const struct quality_items *items)
 	const double in_one_half = fmin(items->middle - items->first, items->last - items->middle);
 	const double share =
 	    in_one_half > growth / 4 ? QUALITY_STEADY_GROWTH_MAX : QUALITY_GROWTH_MAX;
+	/* A trace ends with its last arrival, so its final burst has had no time to drain. */
+	if (items->final_burst > 0.75 * growth && items->final_burst > 0)
+		return false;
+	/* Chance cannot explain a rise that is this smooth, however slow it is. */
+	if (items->open && in_one_half > growth / 4 && growth > QUALITY_GROWTH_ITEMS_MAX &&
+	    growth > 5 * items->fall)
+		return true;
 	return (quality_is_growth(growth, items->arrived, share) && growth > 2 * items->fall) ||
 	       (growth > 0 &&
 	        quality_is_growth(items->low_rise, items->arrived, QUALITY_STEADY_GROWTH_MAX));

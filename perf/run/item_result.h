@@ -34,6 +34,7 @@ struct item_result {
 	/* The backlog at the start, in the middle and at the end of the window, summed over rounds.
 	 */
 	int64_t backlog_first, backlog_middle, backlog_last;
+	int64_t backlog_late; /* likewise, after nine tenths of the window */
 	/* Under a repeating load: its low point in the last period minus that in the first. */
 	int64_t backlog_low_rise;
 	struct item_interval *intervals; /* in order of time; struct run_result owns them */

@@ -90,6 +90,7 @@ static bool choose(const struct scenario *scenario, size_t number,
 		           factors);
 	}
 	factors->trace_rows = scenario->trace;
+	factors->is_probe = candidate != NULL;
 	return number == 0;
 }
 

@@ -44,6 +44,9 @@ static const char *find_overload(const struct csv_table *results, size_t row,
 static bool is_generator_limited(const struct csv_table *results, size_t row,
                                  const struct factors *factors)
 {
+	const char *reasons = csv_read_cell(results, row, "quality_reasons");
+	if (strstr(reasons, "saturated") != NULL) /* the run has found its bottleneck */
+		return strstr(reasons, "load generator") != NULL;
 	if (factors->producers == 0)
 		return factors->processes <= factors->monitors &&
 		       csv_read_value(results, row, "lag_p50_ns") >

@@ -23,7 +23,7 @@ struct sweep {
 	struct item_result *result;
 	struct item_interval *interval, *intervals_end;
 	int64_t now_ns, backlog, peak;
-	int64_t first, middle, last;
+	int64_t first, middle, late, last;
 	int64_t first_low, last_low; /* in the first and in the last period of the window */
 };
 
@@ -91,6 +91,8 @@ static void hold_in_window(struct sweep *sweep, int64_t until_ns)
 	                                                   : lower(sweep->last_low, sweep->backlog);
 	if (from_ns <= window_ns / 2)
 		sweep->middle = sweep->backlog;
+	if (from_ns <= window_ns - window_ns / 10)
+		sweep->late = sweep->backlog;
 	sweep->last = sweep->backlog;
 }
 
@@ -149,6 +151,7 @@ static void add_trend(const struct sweep *sweep)
 	struct item_result *result = sweep->result;
 	result->backlog_first += sweep->first;
 	result->backlog_middle += sweep->middle;
+	result->backlog_late += sweep->late;
 	result->backlog_last += sweep->last;
 	if (sweep->flow->period_ns > 0 && 2 * sweep->flow->period_ns <= sweep->flow->window_ns)
 		result->backlog_low_rise += sweep->last_low - sweep->first_low;

@@ -127,6 +127,9 @@ int player_produce(struct player *player)
 		}
 		if (open)
 			fill_batch(player, &begin_ns);
+		if (player->warming_up)
+			__atomic_store_n(&player->own->warmup_items,
+			                 (uint32_t)(first + actor->count), __ATOMIC_RELAXED);
 		int failure = actor_put(actor);
 		if (failure != 0)
 			return failure;
@@ -154,12 +157,29 @@ static int finish_consuming(struct player *player, bool gated)
 	return failure == 0 && gated ? item_gate_close(player) : failure;
 }
 
+/* Give ${item} its own random stream, so that it has the same work time in all probes, whichever
+ * consumer gets it. Items count from the start of the window, as their arrivals do. */
+static void seed_work(struct player *player, const struct audit_entry *item)
+{
+	const struct window *window = player->window;
+	const uint64_t producer =
+	    item->producer * workload_monitors(window->factors, ROLE_PRODUCER) + player->monitor;
+	if (producer >= window->workers) /* a corrupt item, which the audit reports */
+		return;
+	const uint32_t early =
+	    __atomic_load_n(&window->own[producer].warmup_items, __ATOMIC_RELAXED);
+	const uint32_t number = item->number < early ? ~item->number : item->number - early;
+	distribution_seed(&player->random, ~(uint64_t)window->seed, producer << 32 | number);
+}
+
 /* How long a consumer works on ${item}, which is NULL if the engine transfers no items. */
 static int64_t work_ns(struct player *player, const struct audit_entry *item)
 {
 	if (player->window->load.replay.has_work && item != NULL)
 		return item_rows_work_ns(player->window, player->monitor,
 		                         (struct item){ item->producer, item->number });
+	if (player->window->factors->is_probe && item != NULL)
+		seed_work(player, item);
 	return distribution_draw(&player->think, &player->random);
 }
 

@@ -32,7 +32,8 @@ struct window_worker {
 	uint64_t futile; /* those after which it had to wait on */
 	uint64_t waits_of_window;
 	uint64_t futile_of_window;
-	uint64_t entries; /* ever, into any monitor of its own */
+	uint32_t warmup_items; /* that a producer has begun to put */
+	uint64_t entries;      /* ever, into any monitor of its own */
 	uint64_t
 	    intrusions; /* times that it was not alone inside, or its token was not the latest */
 	uint64_t unsignalled; /* times that it was awakened by nobody */
