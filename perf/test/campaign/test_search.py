@@ -1,0 +1,214 @@
+"""Tests of the capacity search: against brute force and queueing theory, and of what is derived from its results."""
+import csv
+import fcntl
+import math
+import os
+import pathlib
+import signal
+import subprocess
+import sys
+import time
+
+sys.dont_write_bytecode = True
+
+from checking import PROGRAM, execute, folder, in_folder
+from runner import main
+
+OPEN = "clock = virtual; mode = open; storage = server; capacity = 100000; "
+BURST = (OPEN + "duration = 4 s; rate_profile = 20/s for 1 s then 400/s for 500 ms then 20/s; consume_time = 40 ms; "
+         "consumers = 1 .. 16; search = lowest consumers; expect = item_latency_max_ns <= 500 ms; ")
+STEADY = OPEN + "duration = 10 s; consume_time = 10 ms; search = highest rate; "
+CLOSED = "clock = virtual; items = 96; consume_time = 100 ms; consumers = 1 .. 16; search = lowest consumers; "
+LATEST = pathlib.Path(folder, "results/latest")
+
+
+def write(keys):
+    pathlib.Path(folder, "a.ini").write_text("[suite]\nrepetitions = 1\n[scenario a]\n" + keys.replace("; ", "\n") + "\n")
+
+
+def tool(*arguments, code=0):
+    done = execute(*arguments)
+    assert done.returncode == code, done
+    return done
+
+
+def run(keys, *options, code=0):
+    write(keys)
+    return tool("run", "a.ini", "--no-plots", *options, code=code)
+
+
+def read(name="performance_results_distributed", directory=LATEST):
+    with open(f"{directory}/{name}.csv", newline="") as file:
+        return list(csv.DictReader(file))
+
+
+def answers(directory=LATEST):
+    return [(row["passing"], row["failing"]) for row in read("search", directory)]
+
+
+def test_the_answer_is_that_of_brute_force():
+    keys = BURST + "payload = 64 B, 1 KiB"
+    run(keys, "--set", "search=none", code=3)
+    best = min(int(row["consumers"]) for row in read() if int(row["item_latency_max_ns"]) <= 5e8)
+    swept = {row["point_id"] for row in read()}
+    done = run(keys)
+    assert read("search") == [{"scenario": "a", "key": "consumers", "passing": str(best), "failing": str(best - 1), "payload": size}
+                              for size in ("64", "1024")]
+    assert {row["point_id"] for row in read()} < swept and len(read()) <= 10
+    first = done.stdout.splitlines()[0]
+    assert first.startswith(f"a, payload = 64 B: {best} consumers pass, {best - 1} fail;") and "<= 500 ms" in first, done
+    assert "monotonic" in done.stdout and "dmonitor's queue" in done.stdout
+    assert not [word for word in ("FAIL", "suspect", "warning", "add consumers") if word in done.stdout + done.stderr], done
+    assert tool("show").stdout.startswith(first)
+
+
+def erlang_mean_wait(servers, rate, mean):
+    load = rate * mean
+    busy = load ** servers / math.factorial(servers) / (1 - load / servers)
+    return busy / (busy + sum(load ** k / math.factorial(k) for k in range(servers))) / (servers / mean - rate)
+
+
+def test_an_mm4_queue_agrees_with_erlang_c_and_is_monotonic():
+    run(OPEN + "duration = 5 min; arrival = poisson; consumers = 4; consume_time = exp(40 ms); rate = 50/s .. 90/s + 0.1/s; "
+        "search = highest rate; expect = item_latency_mean_ns <= 15 ms")
+    theory = max(rate / 10 for rate in range(1, 999) if erlang_mean_wait(4, rate / 10, 0.04) <= 0.015)
+    assert abs(float(answers()[0][0]) / theory - 1) < 0.05, (answers(), theory)
+    rows = sorted(read(), key=lambda row: float(row["rate_target_per_s"]))
+    waits = [int(row["item_latency_mean_ns"]) for row in rows]
+    assert len({row["seed"] for row in rows}) == 1 and waits == sorted(waits), waits
+
+
+def test_all_probes_have_the_same_work_whatever_the_axis():
+    keys = OPEN + "duration = 2 s; arrival = poisson; consume_time = exp(10 ms); repetitions = 2; search = lowest consumers; "
+    work = set()
+    for axis in ("20 .. 23", "30, 12, 40"):
+        run(keys + "consumers = " + axis)
+        work |= {(row["repetition"], row["seed"], round(int(row["job_latency_mean_ns"]), -4)) for row in read()}
+    assert len(work) == 2, work
+
+
+def test_without_expect_the_load_must_be_sustained():
+    assert "backlog keeps growing" in run(STEADY + "drain = 1 min; rate = 51/s .. 201/s + 2/s").stdout
+    assert answers() == [("99", "101")]
+    run(BURST.replace("expect = item_latency_max_ns <= 500 ms", ""))
+    assert int(answers()[0][0]) <= 4  # at the burst's own rate, it would be 16
+    run("clock = virtual; mode = open; workload = lock; processes = 4; hold = 10 ms; duration = 10 s; drain = 1 min; "
+        "rate = 55/s .. 155/s + 10/s; search = highest rate")
+    assert answers() == [("95", "105")]
+    skipped = run(BURST.replace("100000", "1").replace("<= 500 ms", ">= 0") + "max_lag = 100 ms")
+    assert "skipped" in skipped.stdout.splitlines()[0], skipped
+
+
+def test_the_final_burst_of_a_trace_is_not_growth():
+    pathlib.Path(folder, "t.csv").write_text("t\n" + "".join(f"{min(k, 100) * 1000 + k}\n" for k in range(200)))
+    keys = OPEN + "trace = t.csv; trace_time = t * 1 ms; consume_time = 100 ms; "
+    run(keys + "consumers = 1 .. 8; search = lowest consumers; expect = item_latency_max_ns <= 3 s")
+    assert answers() == [("4", "3")]
+    run(keys + "trace_speed = 100 % .. 5000 % + 0.5 %; search = highest trace_speed; expect = item_latency_max_ns <= 12 s")
+    assert 1000 < float(answers()[0][0]) < 1300 and len({row["duration_ns"] for row in read()}) == len(read())
+
+
+def test_the_ends_of_the_axis():
+    assert run(STEADY + "rate = 10/s, 30/s, 20/s").stdout.startswith("a: at least 30/s") and answers() == [("30", "")]
+    assert run(BURST, "--set", "consumers=15, 16").stdout.startswith("a: at most 15") and answers() == [("15", "")]
+    assert "no value passes" in run(STEADY + "rate = 200/s, 300/s", code=3).stdout and answers() == [("", "200")]
+
+
+def test_a_slow_generator_is_not_taken_for_the_capacity():
+    keys = OPEN + "duration = 4 s; rtt = 10 ms; rate = 15/s .. 305/s + 10/s; search = highest rate; "
+    first = run(keys + "consumers = 8").stdout.splitlines()[0]
+    assert first.startswith("a: at least 95/s") and "load generator" in first, first
+    assert "generator" not in run(keys.replace("100000", "4") + "producers = 4; consume_time = 10 ms").stdout
+
+
+def test_a_failed_run_or_an_empty_cell_is_no_evidence():
+    run(CLOSED + "timeout = 1500 ms; expect = total_duration_s <= 1.25", code=1)
+    assert answers() == [("8", "7")] and [row["status"] for row in read()].count("ok") < len(read())
+    first = run(CLOSED + "timeout = 1500 ms; expect = total_duration_s <= 9", code=1).stdout.splitlines()[0]
+    assert "at most" in first and "undecided, because a run failed" in first and answers()[0][1] == "", first
+    run(OPEN + "duration = 5 s; consume_time = 4 ms; rate = 25/s .. 305/s + 10/s; search = highest rate; "
+        "expect = item_latency_p99_ns <= 5 ms")
+    assert answers() == [("245", "255")] and read()[0]["item_latency_p99_ns"] == ""
+
+
+def test_skipped_candidates_are_left_out():
+    run(CLOSED + "skip = consumers=7, consumers=1, producers=2; producers = 1, 2; expect = total_duration_s <= 1.25")
+    assert answers() == [("8", "6")] and "7" not in {row["consumers"] for row in read()}
+
+
+def test_an_interrupted_search_resumes():
+    whole = run(BURST + "repetitions = 3").stdout.splitlines()[0]
+    runs = len(read())
+    LATEST.unlink()
+    # The harness blocks when its progress lines have filled the pipe, so it cannot finish before the signal.
+    reader, writer = os.pipe()
+    os.write(writer, b"\n" * (fcntl.fcntl(writer, fcntl.F_SETPIPE_SZ, 4096) - 600))
+    with subprocess.Popen([PROGRAM, "run", "a.ini", "--no-plots"], cwd=folder, stdout=subprocess.PIPE, stderr=writer) as harness:
+        os.close(writer)
+        while harness.poll() is None and not ((LATEST / "performance_results_distributed.csv").exists() and len(read()) >= 4):
+            time.sleep(0.01)
+        harness.send_signal(signal.SIGINT)
+        with open(reader, "rb") as errors:
+            assert b"--resume" in errors.read()
+        assert b"incomplete" in harness.stdout.readline() and harness.wait() == 130
+    assert answers()[0][1] == ""
+    for _ in range(2):
+        assert tool("run", "--resume", LATEST, "--no-plots").stdout.startswith(whole)
+        assert len([row for row in read() if row["status"] == "ok"]) == runs
+
+
+def test_results_can_be_reported_merged_and_compared():
+    first = run(BURST).stdout.splitlines()[0]
+    one, expected = LATEST.resolve(), answers()
+    tool("plot", "--chart", "search", "--format", "svg")
+    data = (LATEST / "charts/search.dat").read_text()
+    assert ",pass," in data and ",fail," in data and "&lt;= 500 ms" in (LATEST / "charts/search.svg").read_text()
+    execute("report", PATH="")
+    page = (LATEST / "report.html").read_text()
+    assert page.index(first.split(";")[0]) < page.index("Summary") and "not met" not in page
+    run(BURST, "--set", "seed=2", "--set", "expect=item_latency_max_ns <= 200 ms")
+    two = LATEST.resolve()
+    compared = execute("compare", one, two).stdout
+    assert compared.startswith("base: " + first) and "\nnew: a: " in compared and "0 missing" in compared, compared
+    pathlib.Path(folder, "a.ini").write_text(pathlib.Path(folder, "a.ini").read_text().replace("scenario a", "scenario b"))
+    tool("run", "a.ini", "--no-plots")
+    assert tool("merge", "--no-plots", one, two, LATEST.resolve()).stdout.startswith(first) and answers() == expected * 2
+
+
+def test_the_plan_counts_probes_and_not_candidates():
+    write(STEADY + "rate = 1/s .. 1000/s + 0.001/s, 2000/s; repetitions = 2")
+    plan = tool("plan", "a.ini").stdout
+    assert "20 points, 40 runs" in plan and "999002 candidates" in plan, plan
+    assert "[  1/10]" in run(BURST + "repetitions = 2").stderr
+
+
+def test_the_real_clock():
+    run("mode = open; duration = 300 ms; warmup_time = 0; drain = 30 s; storage = server; consume_time = 100 ms; capacity = 1000; "
+        "rate = 10/s, 400/s; consumers = 8; search = highest rate")
+    assert answers() == [("10", "400")]
+
+
+def test_what_makes_no_sense_is_refused():
+    for keys, options, message in (
+            (STEADY, (), "a.ini:10: search: in scenario a, rate has only one value"),
+            (BURST, ("--set", "search=lowest consumer"), "did you mean consumers?"),
+            (BURST, ("--set", "search=lowest storage"), "not a numeric axis"),
+            (BURST, ("--set", "search=lowest consumers, highest rate"), "only one key"),
+            (BURST, ("--set", "search=fewest consumers"), "must be lowest KEY"),
+            (BURST + "producers = @consumers", ("--set", "search=lowest producers"), "search that key instead"),
+            (BURST + "rate = 1/s, 2/s", ("--set", "search=highest rate"), "no effect"),
+            (BURST + "rtt = none, 1 ms", ("--set", "search=highest rtt"), "not a number"),
+            (BURST + "producers = 1 .. 300", (), "producers has more than 256 values"),
+            (BURST, ("--set", "consumers=1 .. 300", "--set", "search=none"), "consumers has more than 256 values"),
+            (BURST, ("--set", "consumers=1 .. 300, 7"), "must not overlap"),
+            (BURST, ("--set", "consumers=1, 2, 1"), "twice"),
+            (BURST, ("--set", "consumers=1 .. 2000", "--set", "clock=real"), "consumers"),
+            (BURST, ("--set", "clock=real", "--set", "workers=joined"), "remote workers"),
+            (BURST, ("--baseline-build", PROGRAM), "cannot be used with search"),
+            (STEADY + "rate = 0.5/s, 5/s", ("--quick",), "quick run"),
+            (CLOSED, (), "add an `expect`")):
+        assert message in run(keys, *options, code=2).stderr, (keys, options, message)
+
+
+if __name__ == "__main__":
+    main(in_folder)
