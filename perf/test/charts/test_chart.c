@@ -115,6 +115,7 @@ static void a_suite_that_polls_gets_the_charts_that_it_has_data_for(void **state
 
 	(void)state;
 	snprintf(expected, sizeof(expected),
+	         "search: left out: needs a scenario with a search\n"
 	         "comparison: left out: the results have no comparison.csv\n"
 	         "engines: left out: no scenario was run on more than one engine\n"
 	         "throughput: %s/throughput.svg and .png\n"
