@@ -28,7 +28,8 @@ do for [format in formats] {
 	plot for [i = 1:parts] "breakdown.dat" index i - 1 \
 		using (column("from")):(column("row")):(column("from")):(column("to")):(column("row") - 0.35):(column("row") + 0.35) \
 		with boxxyerror lt i + 1 title part_name[i], \
-		"breakdown.dat" index int(parts) - 1 using (column("to")):(column("row")):(sprintf(column("to") < 1000 ? "%.3g" : "%.0f", column("to"))) \
+		"breakdown.dat" index int(parts) - 1 using (column("to")):(column("row")) \
+		:(row_mark[int(column("row"))].sprintf(column("to") < 1000 ? "%.3g" : "%.0f", column("to"))) \
 		with labels left offset 0.5, 0 font relative(15) tc rgb quiet notitle
 	@framed
 	@finish

@@ -8,7 +8,7 @@ drawable(text) = nameless && format eq "png" ? "Systems compared (no font can di
 settings = settings eq "" ? "" : "Settings: ".settings
 if (bare && settings ne "") { question = question." ".settings }
 bars = "Marker: median of the runs. ".bar." Overlapping error bars do not establish a difference." \
-	." Systems are ordered by their best median in the first panel.".workers_note
+	." Systems are ordered by their best median in the first panel.".ring_note.workers_note
 
 text_line = as_text ? 2.1 * width / columns : 0 # in pixels
 legend_step = as_text ? (longest + 6.0) * width / columns : 50 + 10 * (longest > 50 ? 50 : longest)
@@ -93,6 +93,8 @@ do for [format in formats] {
 		plot for [i = 1:series] name.".dat" index block + i - 1 \
 			using (column("median")):(column("y")):(column("low")):(column("high")) \
 			with xerrorbars lt i dt 1 ps marker(panel == 1 ? 1.4 : 1) lw 1.8 notitle, \
+			for [i = 1:series] name.".dat" index block + i - 1 \
+			using (column("lower_bound") > 0 ? column("median") : NaN):(column("y")) with points lt i pt 6 ps marker(2.4) notitle, \
 			for [i = 1:(panel == 1 ? series : 0)] name.".dat" index i - 1 \
 			using (column("high")):(column("y")):(column("median") >= 0 ? value_text(column("median")) : "") \
 			with labels left offset (as_text ? 2 : 1), 0 font relative(series == 1 ? 17 : 15) notitle

@@ -5,7 +5,7 @@ load "style.gp"
 title = "Response time under load: ".suite
 question = "Response time by offered rate (a steep rise means that the system is saturated)"
 bars = "Response time is measured from the scheduled start of an operation; all runs of a point are pooled." \
-	." Hollow marker: at least one run achieved less than 95 % of the offered rate, or is suspect because of its backlog."
+	." Hollow marker: a lower bound, or a run achieved less than 95 % of the offered rate or is suspect because of its backlog."
 panel_height = 470
 panel_rows = (panels + 1) / 2
 panel_width = panels > 1 ? 480 : 1050

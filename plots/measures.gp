@@ -6,12 +6,11 @@ if (name eq "network") {
 	title = "Network: ".suite
 	question = "Throughput (higher is better) and latency (lower is better) by round-trip time"
 	bars = "Marker: median of the runs. ".bar \
-		." none: a direct connection. Latency is the mean duration of a put, get or enter."
+		." none: a direct connection. Latency is the mean duration of a put, get or enter.".ring_note
 } else {
 	title = "Item latency".(name eq "items" ? "" : " by ".x_name).": ".suite
 	question = "Time from the intended start of a put until its get returns (lower is better)"
-	bars = "All runs of a point are pooled; a p99 needs 1,000 items." \
-		." A ring marks a lower bound: some items were not delivered in time."
+	bars = "All runs of a point are pooled; a p99 needs 1,000 items.".ring_note
 }
 # Room for slanted tick labels, of which the longest has x_slanted characters.
 slant_height = as_text ? 0 : 6 * x_slanted

@@ -5,7 +5,7 @@ load "style.gp"
 title = "Latency percentiles: ".suite
 question = "Typical latency on the left of each panel, tail latency on the right (lower is better)"
 bars = "Each curve pools the operations of all runs of one point. It ends at the highest percentile that 10 or more operations exceed." \
-	.workers_note
+	.ring_note.workers_note
 panel_height = 645
 height = head + foot + panels * panel_height
 
@@ -57,6 +57,9 @@ do for [format in formats] {
 					using (column("x")):(column("latency")) with points lt i - first + 1 notitle, \
 				for [i = first:last] "percentiles.dat" index (2 * (i - 1) + side - 1) * 3 + 2 \
 					using (column("x")):(column("latency")) with points lt i - first + 1 notitle, \
+				for [i = first:last] for [k = 1:2] "percentiles.dat" index (2 * (i - 1) + side - 1) * 3 + k \
+					using (column("x")):(column("lower_bound") > 0 ? column("latency") : NaN) \
+					with points lt i - first + 1 pt 6 ps marker(3) notitle, \
 				for [i = (side == 1 ? first : half + 1):(side < sides ? half : last)] \
 					NaN with linespoints lt i - first + 1 title (i > last ? "" : series_name[i])
 			@framed

@@ -88,6 +88,9 @@ drawable(text) = nameless && format eq "png" ? before(text)."(no font can displa
 
 # For charts whose labels contain worker counts.
 workers_note = has_producers ? " A label such as 2x4 means 2 producers and 4 consumers." : ""
+# For the charts that draw rings, if the results have lower bounds.
+ring_note = strstrt(runs, "lower bounds") ? " A ring marks a lower bound." : ""
+
 # The first paragraph of the caption may take two lines. It breaks after a sentence.
 caption_room = 142
 sentence_end(text, at) = at < 1 || text[at:at + 1] eq ". " ? at : sentence_end(text, at - 1)

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <math.h>
+#include <sys/param.h>
 
 #include "monitor/base/sentence.h"
 
@@ -45,6 +46,13 @@ const char *histogram_rows_clock(const struct histogram_rows *rows, size_t row)
 	return rows->clock >= 0 ? csv_read_text(&rows->table, row, rows->clock) : "service";
 }
 
+bool histogram_rows_truncated(const struct csv_table *results, size_t row)
+{
+	return csv_read_value(results, row, "histogram_overflow") > 0 ||
+	       (csv_read_value(results, row, "schema_version") <= 10 &&
+	        csv_read_value(results, row, "item_latency_max_ns") >= HISTOGRAM_ROWS_OLD_END_NS);
+}
+
 int histogram_rows_add(const struct histogram_rows *rows, size_t row, struct histogram *histogram,
                        char *error, size_t room)
 {
@@ -67,5 +75,6 @@ int histogram_rows_add(const struct histogram_rows *rows, size_t row, struct his
 		                table->path, table->lines[row + 1]);
 	histogram->buckets[bucket] += (uint64_t)count;
 	histogram->count += (uint64_t)count;
+	histogram->maximum = MAX(histogram->maximum, histogram_high_ns(bucket) - 1);
 	return 0;
 }

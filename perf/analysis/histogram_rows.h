@@ -19,6 +19,12 @@ int histogram_rows_read(const char *path, struct histogram_rows *rows, char *err
 /* What time a row's operations were taken from; "service" where the file knows no other. */
 const char *histogram_rows_clock(const struct histogram_rows *rows, size_t row);
 
+/* Up to schema 10, histograms ended at 73 minutes. */
+#define HISTOGRAM_ROWS_OLD_END_NS 0x1p42
+
+/* Whether the file lacks latencies of the run in ${row} of ${results} for that reason. */
+bool histogram_rows_truncated(const struct csv_table *results, size_t row);
+
 /* Add a row's operations to ${histogram}. EINVAL, with a sentence, if it is no bucket of ours: only
  * then nothing is lost by adding. */
 int histogram_rows_add(const struct histogram_rows *rows, size_t row, struct histogram *histogram,

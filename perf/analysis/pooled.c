@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "monitor/base/sentence.h"
+#include "perf/results/lower_bounds.h"
 #include "perf/run/item_result.h"
 #include "perf/statistics/statistics.h"
 #include "histogram_rows.h"
@@ -31,7 +32,7 @@ static struct pooled_operation *find(const struct pooled *pooled, const char *op
 static struct pooled_operation *add(struct pooled *pooled, const char *operation,
                                     enum operation_clock clock)
 {
-	struct pooled_operation *added = malloc(sizeof(*added));
+	struct pooled_operation *added = calloc(1, sizeof(*added));
 	struct pooled_operation **more =
 	    reallocarray(pooled->operations, pooled->count + 1, sizeof(*more));
 	if (more != NULL)
@@ -87,24 +88,79 @@ static void set_extremes(const struct run_set *set, const struct run_set_point *
                          struct pooled_operation *merged)
 {
 	struct histogram *histogram = &merged->histogram;
-	struct spread longest = { .count = 0 };
-	char column[POOLED_OPERATION_BYTES + 8];
+	char column[POOLED_OPERATION_BYTES + 16];
 	size_t first = 0;
-	size_t last = HISTOGRAM_BUCKETS - 1;
 	while (histogram->buckets[first] == 0)
 		first++;
-	while (histogram->buckets[last] == 0)
-		last--;
-	sentence(column, sizeof(column), "%s_max_ns", merged->operation);
-	if (merged->clock == OPERATION_SERVICE)
-		longest = run_set_column(set, point, column);
-	else if (merged == point->pooled.item)
-		longest = run_set_column(set, point, "item_latency_max_ns");
-	else if (merged == point->pooled.job)
-		longest = run_set_column(set, point, "job_latency_max_ns");
+	sentence(column, sizeof(column), "%s%s_max_ns", merged->operation,
+	         merged == point->pooled.item || merged == point->pooled.job ? "_latency"
+	         : merged->clock == OPERATION_RESPONSE                       ? "_response"
+	                                                                     : "");
+	const struct spread longest = run_set_column(set, point, column);
 	histogram->minimum = histogram_low_ns(first);
-	histogram->maximum =
-	    longest.count > 0 ? (int64_t)longest.high : histogram_high_ns(last) - 1;
+	if (longest.count > 0)
+		histogram->maximum = (int64_t)longest.high;
+}
+
+/* How many latencies of ${merged} the run in ${row} had; NAN if that is unknown. No file has that
+ * number for items, but it is that of the arrivals or, in a closed loop, of the deliveries. */
+static double count_all(const struct run_set *set, size_t row,
+                        const struct pooled_operation *merged, const struct csv_table *operations)
+{
+	const struct csv_table *results = &set->table;
+	const struct losses losses = lower_bounds_of_table(results, row);
+	if (strcmp(merged->operation, ITEM_RESULT_NAME) == 0)
+		return losses.open ? csv_read_value(results, row, "items") + fmax(losses.skipped, 0)
+		                   : round(csv_read_value(results, row, "items_per_second") *
+		                           csv_read_value(results, row, "duration_ns") / 1e9);
+	for (size_t i = 0; i < operations->rows; i++) {
+		if (run_set_row(set, csv_read_cell(operations, i, "run_id")) == row &&
+		    strcmp(csv_read_cell(operations, i, "operation"), merged->operation) == 0 &&
+		    strcmp(csv_read_cell(operations, i, "clock"),
+		           operation_clock_name(merged->clock)) == 0)
+			return csv_read_value(operations, i, "count");
+	}
+	return NAN;
+}
+
+/* Count the latencies that were too long for the histograms of an earlier release. */
+static void restore_overflow(const struct run_set *set, const struct run_set_point *point,
+                             struct pooled_operation *merged)
+{
+	struct histogram *histogram = &merged->histogram;
+	struct csv_table operations = { .rows = 0 };
+	char path[PATH_MAX], ignored[1];
+	double count = 0;
+	(void)csv_read(run_set_beside(set, REPORT_OPERATIONS_NAME, path), &operations, ignored,
+	               sizeof(ignored));
+	for (size_t i = 0; i < point->count; i++)
+		count += count_all(set, point->rows[i], merged, &operations);
+	csv_read_free(&operations);
+	if (!(count < 0x1p53)) {
+		merged->censoring.omitted = INFINITY;
+	} else if ((double)histogram->maximum >= HISTOGRAM_ROWS_OLD_END_NS) {
+		histogram->overflow = (uint64_t)fmax(count - (double)histogram->count, 1);
+		histogram->count += histogram->overflow;
+	}
+}
+
+/* Add what the buckets do not tell to ${merged}, which may be NULL. */
+static void complete(const struct run_set *set, const struct run_set_point *point,
+                     struct pooled_operation *merged)
+{
+	bool truncated = false;
+	if (merged == NULL)
+		return;
+	set_extremes(set, point, merged);
+	for (size_t i = 0; i < point->count; i++) {
+		const struct losses losses = lower_bounds_of_table(&set->table, point->rows[i]);
+		const struct censoring own = lower_bounds_censoring(
+		    &losses, merged->operation, merged->clock, &merged->histogram);
+		censoring_merge(&merged->censoring, &own);
+		truncated |= histogram_rows_truncated(&set->table, point->rows[i]);
+	}
+	if (truncated)
+		restore_overflow(set, point, merged);
 }
 
 int pooled_load(struct run_set *set, char *error)
@@ -124,11 +180,9 @@ int pooled_load(struct run_set *set, char *error)
 	for (size_t i = 0; i < set->count && failure == 0; i++) {
 		const struct run_set_point *point = &set->points[i];
 		for (size_t k = 0; k < point->pooled.count; k++)
-			set_extremes(set, point, point->pooled.operations[k]);
-		if (point->pooled.item != NULL)
-			set_extremes(set, point, point->pooled.item);
-		if (point->pooled.job != NULL)
-			set_extremes(set, point, point->pooled.job);
+			complete(set, point, point->pooled.operations[k]);
+		complete(set, point, point->pooled.item);
+		complete(set, point, point->pooled.job);
 	}
 	return failure;
 }
@@ -158,19 +212,41 @@ double pooled_ns(const struct histogram *histogram, double quantile)
 		return (double)histogram->maximum;
 	if (!statistics_quantile_known(histogram->count, quantile))
 		return -1;
-	return (double)histogram_quantile(histogram, quantile);
+	const int64_t value_ns = histogram_quantile(histogram, quantile);
+	return value_ns >= 0 ? (double)value_ns : HISTOGRAM_ROWS_OLD_END_NS;
 }
 
-/* Which operations were too long is not known, but that some were. */
-double pooled_metric_ns(const struct run_set *set, const struct run_set_point *point,
-                        const struct metric *metric)
+bool pooled_at_least(const struct run_set_point *point, const char *operation,
+                     enum operation_clock clock, double quantile)
 {
-	if (metric->operation == NULL || run_set_column(set, point, "histogram_overflow").high > 0)
+	const struct pooled_operation *found = find(&point->pooled, operation, clock);
+	return found != NULL && pooled_ns(&found->histogram, quantile) >= 0 &&
+	       (histogram_quantile(&found->histogram, quantile) < 0 ||
+	        censoring_ceiling_ns(&found->censoring, &found->histogram, quantile) > 0);
+}
+
+bool pooled_any_at_least(const struct run_set_point *point, double quantile)
+{
+	for (size_t i = 0; i < point->pooled.count; i++) {
+		const struct pooled_operation *each = point->pooled.operations[i];
+		if (pooled_at_least(point, each->operation, each->clock, quantile))
+			return true;
+	}
+	return false;
+}
+
+double pooled_metric_ns(const struct run_set_point *point, const struct metric *metric,
+                        bool *at_least)
+{
+	*at_least = false;
+	if (metric->operation == NULL)
 		return NAN;
-	const bool response = strcmp(metric->clock, "response") == 0;
-	const double value_ns =
-	    pooled_ns(pooled_find(point, metric->operation,
-	                          response ? OPERATION_RESPONSE : OPERATION_SERVICE),
-	              metric->quantile);
+	const enum operation_clock clock =
+	    strcmp(metric->clock, "response") == 0 ? OPERATION_RESPONSE : OPERATION_SERVICE;
+	const struct pooled_operation *found = find(&point->pooled, metric->operation, clock);
+	if (found == NULL || isinf(found->censoring.omitted))
+		return NAN;
+	const double value_ns = pooled_ns(&found->histogram, metric->quantile);
+	*at_least = pooled_at_least(point, metric->operation, clock, metric->quantile);
 	return value_ns < 0 ? NAN : value_ns;
 }

@@ -6,7 +6,7 @@
 #include <stdbool.h>
 
 #include "perf/scenario/operation.h"
-#include "perf/statistics/histogram.h"
+#include "perf/statistics/censoring.h"
 
 struct metric;
 struct run_set;
@@ -19,6 +19,7 @@ struct pooled_operation {
 	char operation[POOLED_OPERATION_BYTES];
 	enum operation_clock clock;
 	struct histogram histogram;
+	struct censoring censoring;
 };
 
 struct pooled {
@@ -47,9 +48,16 @@ const struct histogram *pooled_find(const struct run_set_point *point, const cha
  * to say. */
 double pooled_ns(const struct histogram *histogram, double quantile);
 
-/* The percentile that ${metric} is, in ns. NAN if it is none, if it is not known, or if some
- * operations were too long for a histogram. */
-double pooled_metric_ns(const struct run_set *set, const struct run_set_point *point,
-                        const struct metric *metric);
+/* Whether that quantile of ${operation} by ${clock} is only a lower bound. */
+bool pooled_at_least(const struct run_set_point *point, const char *operation,
+                     enum operation_clock clock, double quantile);
+
+/* The same of any operation of ${point}. */
+bool pooled_any_at_least(const struct run_set_point *point, double quantile);
+
+/* The percentile that ${metric} is, in ns, and whether it is only a lower bound. NAN if it is no
+ * percentile, or is not known. */
+double pooled_metric_ns(const struct run_set_point *point, const struct metric *metric,
+                        bool *at_least);
 
 #endif

@@ -123,7 +123,9 @@ static int read_runs(const char *table, bool with_suspect, bool measured, struct
 	quota_clear_stored(&set->table);
 	set->suite = csv_read_cell(&set->table, 0, "suite");
 	set->legacy = csv_read_column(&set->table, "status") < 0;
-	failure = run_set_gather(set, with_suspect);
+	failure = ceilings_read(&set->table, set->folder, &set->ceilings);
+	if (failure == 0)
+		failure = run_set_gather(set, with_suspect);
 	if (failure == 0)
 		failure = run_set_plan(set);
 	if (failure == 0 && measured)
@@ -225,6 +227,7 @@ void run_set_free(struct run_set *set)
 	run_set_keys_free(set);
 	matrix_free(&set->matrix);
 	suite_free(&set->plan);
+	ceilings_free(&set->ceilings);
 	csv_read_free(&set->table);
 	*set = (struct run_set){ .path = NULL };
 }

@@ -13,6 +13,7 @@
 
 #include "perf/scenario/matrix.h"
 #include "perf/results/csv_index.h"
+#include "ceilings.h"
 #include "factor.h"
 #include "perf/results/file_names.h"
 #include "metrics.h"
@@ -30,6 +31,10 @@ struct spread {
 	double median, low, high;
 	bool interval;            /* there are runs enough for one */
 	double bar_low, bar_high; /* the median's 95 % interval; without one: low and high */
+	/* The same figures if every run had its ceiling (see censoring.h); 0 for exact ones. */
+	struct spread_ceilings {
+		double median, low, high, bar_low, bar_high;
+	} ceiling;
 };
 
 /* What a point has of one factor. */
@@ -99,6 +104,7 @@ struct run_set {
 	char *path;   /* as given */
 	char *folder; /* in which the table lies, and other files beside it */
 	struct csv_table table;
+	struct ceilings ceilings;
 	bool legacy; /* without a column "status", such as the original program's: all are good */
 	const char *suite;            /* of its first run */
 	struct run_set_point *points; /* in the order of their first runs */
@@ -177,6 +183,10 @@ int run_set_spread(const struct run_set *set, const struct run_set_point *point,
 /* The spread of one column, or without a value where that is no number. */
 struct spread run_set_column(const struct run_set *set, const struct run_set_point *point,
                              const char *column);
+
+/* The cell of LOWER_BOUNDS_COLUMN for a row that has the columns median, ci_low, ci_high, minimum
+ * and maximum. */
+void run_set_lower_bounds(const struct spread *spread, char cell[COLUMNS_CELL_BYTES]);
 
 /* Whether a good run of ${point} is suspect because of its backlog: the buffer was not in a steady
  * state, so the operation rate cannot be sustained. */

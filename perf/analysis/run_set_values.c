@@ -4,12 +4,15 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "perf/results/lower_bounds.h"
 #include "perf/statistics/statistics.h"
+#include "histogram_rows.h"
 #include "run_set.h"
 
-int run_set_values(const struct run_set *set, const struct run_set_point *point,
-                   const struct metric *metric, double *values, size_t *count,
-                   char error[RUN_SET_ERROR_BYTES])
+/* With ${ceilings}, a value that is only a lower bound is replaced by its ceiling. */
+static int read_values(const struct run_set *set, const struct run_set_point *point,
+                       const struct metric *metric, bool ceilings, double *values, size_t *count,
+                       char error[RUN_SET_ERROR_BYTES])
 {
 	const struct csv_table *table = &set->table;
 	const char *const names[] = { metric->column, metric->more, metric->over };
@@ -25,12 +28,37 @@ int run_set_values(const struct run_set *set, const struct run_set_point *point,
 			                    RUN_SET_ERROR_BYTES) != 0)
 				return EINVAL;
 		}
+		const double ceiling = ceilings_get(&set->ceilings, point->rows[i], columns[0]);
+		if (isnan(cells[0]) && ceiling > 0)
+			cells[0] = HISTOGRAM_ROWS_OLD_END_NS;
 		const double value = (cells[0] + cells[1]) / cells[2];
 		if (isfinite(value))
-			values[found++] = value;
+			values[found++] = ceilings && ceiling > 0 ? ceiling : value;
 	}
 	*count = found;
 	return 0;
+}
+
+int run_set_values(const struct run_set *set, const struct run_set_point *point,
+                   const struct metric *metric, double *values, size_t *count,
+                   char error[RUN_SET_ERROR_BYTES])
+{
+	return read_values(set, point, metric, false, values, count, error);
+}
+
+static struct spread spread_of(double *values, size_t count)
+{
+	struct spread spread = { .count = count, .median = statistics_median(values, count) };
+	spread.low = spread.bar_low = count > 0 ? values[0] : NAN; /* the median has sorted them */
+	spread.high = spread.bar_high = count > 0 ? values[count - 1] : NAN;
+	spread.interval = statistics_median_interval(values, count, STATISTICS_LEVEL,
+	                                             &spread.bar_low, &spread.bar_high) == 0;
+	return spread;
+}
+
+static double if_above(double ceiling, double value)
+{
+	return ceiling > value ? ceiling : 0;
 }
 
 int run_set_spread(const struct run_set *set, const struct run_set_point *point,
@@ -42,15 +70,14 @@ int run_set_spread(const struct run_set *set, const struct run_set_point *point,
 	int failure =
 	    values != NULL ? run_set_values(set, point, metric, values, &count, error) : ENOMEM;
 	if (failure == 0) {
-		*spread =
-		    (struct spread){ .count = count, .median = statistics_median(values, count) };
-		spread->low = count > 0 ? values[0] : NAN; /* the median has sorted them */
-		spread->high = count > 0 ? values[count - 1] : NAN;
-		spread->bar_low = spread->low;
-		spread->bar_high = spread->high;
-		spread->interval =
-		    statistics_median_interval(values, count, STATISTICS_LEVEL, &spread->bar_low,
-		                               &spread->bar_high) == 0;
+		*spread = spread_of(values, count);
+		(void)read_values(set, point, metric, true, values, &count, error);
+		const struct spread most = spread_of(values, count);
+		spread->ceiling = (struct spread_ceilings){
+			if_above(most.median, spread->median), if_above(most.low, spread->low),
+			if_above(most.high, spread->high), if_above(most.bar_low, spread->bar_low),
+			if_above(most.bar_high, spread->bar_high)
+		};
 	}
 	free(values);
 	return failure;
@@ -63,8 +90,22 @@ struct spread run_set_column(const struct run_set *set, const struct run_set_poi
 	struct spread spread;
 	char ignored[RUN_SET_ERROR_BYTES];
 	if (run_set_spread(set, point, &metric, &spread, ignored) != 0)
-		spread = (struct spread){ 0, NAN, NAN, NAN, false, NAN, NAN };
+		spread = spread_of(NULL, 0);
 	return spread;
+}
+
+void run_set_lower_bounds(const struct spread *spread, char cell[COLUMNS_CELL_BYTES])
+{
+	static const char *const names[] = { "median", "ci_low", "ci_high", "minimum", "maximum" };
+	const struct spread_ceilings *ceiling = &spread->ceiling;
+	const double ceilings[] = { ceiling->median, spread->interval ? ceiling->bar_low : 0,
+		                    spread->interval ? ceiling->bar_high : 0, ceiling->low,
+		                    ceiling->high };
+	cell[0] = '\0';
+	for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++) {
+		if (ceilings[i] > 0)
+			lower_bounds_add(cell, names[i]);
+	}
 }
 
 bool run_set_unsteady(const struct run_set *set, const struct run_set_point *point)

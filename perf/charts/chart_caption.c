@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "perf/results/manifest.h"
+#include "perf/run/item_result.h"
 #include "perf/statistics/statistics.h"
 #include "monitor/base/sentence.h"
 
@@ -38,6 +39,16 @@ const char *chart_caption_suite(const struct run_set *results, char text[CHART_C
 	return text;
 }
 
+static bool has_lower_bounds(const struct run_set *results)
+{
+	for (size_t i = 0; i < results->count; i++) {
+		if (pooled_any_at_least(&results->points[i], 1) ||
+		    pooled_at_least(&results->points[i], ITEM_RESULT_NAME, OPERATION_RESPONSE, 1))
+			return true;
+	}
+	return false;
+}
+
 void chart_caption_runs(const struct run_set *results, char text[CHART_CAPTION_BYTES])
 {
 	size_t least, most, failed = results->runs - results->runs_ok;
@@ -58,11 +69,12 @@ void chart_caption_runs(const struct run_set *results, char text[CHART_CAPTION_B
 		sentence(suspect, sizeof(suspect),
 		         " Includes %zu suspect (possibly distorted) run%s.", results->runs_suspect,
 		         plural(results->runs_suspect));
-	sentence(text, CHART_CAPTION_BYTES, "%s%s per point (parameter combination).%s%s",
+	sentence(text, CHART_CAPTION_BYTES, "%s%s per point (parameter combination).%s%s%s",
 	         results->simulated == 0               ? ""
 	         : results->simulated < results->count ? "Partly simulated. "
 	                                               : "Simulated in virtual time. ",
-	         per_point, bad, suspect);
+	         per_point, bad, suspect,
+	         has_lower_bounds(results) ? " Some latencies are only lower bounds." : "");
 }
 
 void chart_caption_bars(const struct run_set *results, char text[CHART_CAPTION_BYTES])

@@ -55,13 +55,17 @@ static struct spread spread_of(const struct engines *chart, size_t index, enum m
 	const struct metric lost = { .column = "signals_lost", .over = "faults_kill" };
 	char error[RUN_SET_ERROR_BYTES];
 	double value;
+	bool at_least;
 
 	switch (measure) {
 	case RATE:
 		return point->throughput;
 	case P99:
-		value = chart_systems_p99_ns(&chart->systems, point);
-		return (struct spread){ value >= 0, value, value, value, false, value, value };
+		value = chart_systems_p99_ns(&chart->systems, point, &at_least);
+		return (struct spread){ value >= 0, value,
+			                value,      value,
+			                false,      value,
+			                value,      { .median = at_least ? INFINITY : 0 } };
 	case CPU:
 		return point->throughput.count > 0 ? point->cpu_ns : spread;
 	case MESSAGES:
@@ -130,13 +134,14 @@ static void write_marks(const struct engines *chart, const struct chart_systems_
 	struct mark mark;
 
 	for (size_t series = 0; series < row->series_count; series++) {
-		chart_page_block(chart->page, titles[measure].text, "y,median,low,high");
+		chart_page_block(chart->page, titles[measure].text,
+		                 "y,median,low,high,lower_bound");
 		for (size_t i = 0; i < chart->results->count; i++) {
 			if (!mark_of(chart, row, measure, i, &mark) || mark.series != series)
 				continue;
-			fprintf(chart->page->data, "%.3f,%.6g,%.6g,%.6g\n", mark.y,
+			fprintf(chart->page->data, "%.3f,%.6g,%.6g,%.6g,%d\n", mark.y,
 			        mark.spread.median / unit, mark.spread.bar_low / unit,
-			        mark.spread.bar_high / unit);
+			        mark.spread.bar_high / unit, mark.spread.ceiling.median > 0);
 		}
 	}
 }

@@ -212,8 +212,9 @@ static void write_cells(struct heatmap *chart, const struct grid *grid, enum sha
 		if (metric == RATE)
 			bad = 100 - bad;
 		name_value(value, metric, name);
-		fprintf(chart->page->data, "%zu,%zu,%.4g,%d,%s\n", x + 1, y + 1, bad,
-		        bad > DARK_PERCENT, name);
+		fprintf(chart->page->data, "%zu,%zu,%.4g,%d,%s%s\n", x + 1, y + 1, bad,
+		        bad > DARK_PERCENT,
+		        metric == P99 && pooled_any_at_least(point, 0.99) ? ">" : "", name);
 	}
 }
 

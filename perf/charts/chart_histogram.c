@@ -82,8 +82,12 @@ static void write_panel(struct histograms *chart, const struct row *row, size_t 
 	if (histogram) {
 		write_bins(chart, histogram);
 		units_print_time((double)histogram->maximum, longest);
-		snprintf(note, sizeof(note), "%.60s: n = %.0f, max %s", name,
-		         (double)histogram->count, longest);
+		snprintf(
+		    note, sizeof(note), "%.60s: n = %.0f, max %s%s", name, (double)histogram->count,
+		    pooled_at_least(row->point, row->pair->operations[side], row->pair->clock, 1)
+		        ? ">"
+		        : "",
+		    longest);
 	}
 	chart_page_entry(chart->page, "note", panel, note);
 	chart_page_element(chart->page, "poll", panel, poll_ns / chart->unit_ns);

@@ -10,6 +10,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "perf/run/item_result.h"
 #include "chart_fit.h"
 
 enum { PANELS_MAX = 12, QUANTILES = 3 };
@@ -41,6 +42,14 @@ static double value_of(const struct run_set_point *point, size_t curve)
 	if (curve < QUANTILES)
 		return pooled_ns(&response_of(point)->histogram, quantiles[curve]);
 	return point->pooled.item ? pooled_ns(&point->pooled.item->histogram, 0.5) : -1;
+}
+
+static bool is_lower_bound(const struct run_set_point *point, size_t curve)
+{
+	if (curve < QUANTILES)
+		return pooled_at_least(point, response_of(point)->operation, OPERATION_RESPONSE,
+		                       quantiles[curve]);
+	return pooled_at_least(point, ITEM_RESULT_NAME, OPERATION_RESPONSE, 0.5);
 }
 
 static bool has_value(const struct chart_against *chart, size_t family, size_t curve)
@@ -98,7 +107,8 @@ static void write_curve(const struct chart_against *chart, size_t family, size_t
 			double achieved =
 			    run_set_column(chart->results, mark->point, "rate_achieved_ratio").low;
 			bool sustained = !(achieved < sustained_ratio) &&
-			                 !run_set_unsteady(chart->results, mark->point);
+			                 !run_set_unsteady(chart->results, mark->point) &&
+			                 !is_lower_bound(mark->point, curve);
 
 			if (mark->line != family || value_ns < 0 ||
 			    (block != LINE && sustained != (block == SUSTAINED)))

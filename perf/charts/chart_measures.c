@@ -8,7 +8,7 @@
 #include <math.h>
 
 #include "monitor/base/sentence.h"
-#include "perf/analysis/item_bound.h"
+#include "perf/run/item_result.h"
 #include "chart_fit.h"
 
 enum { GROUPS_MAX = 8, MEASURES_MAX = 3 };
@@ -109,7 +109,10 @@ static void write_block(const struct chart_against *chart, const struct measure 
 		if (mark->line != line)
 			continue;
 		const struct spread value = value_of(chart, measure, mark->point);
-		const bool bound = item_bound_applies(chart->results, mark->point, measure->column);
+		const bool bound = measure->quantile == 0
+		                       ? value.ceiling.median > 0
+		                       : pooled_at_least(mark->point, ITEM_RESULT_NAME,
+		                                         OPERATION_RESPONSE, measure->quantile);
 
 		if (value.count == 0)
 			continue;

@@ -25,12 +25,14 @@ static double place(double quantile)
 }
 
 /* The blocks of one curve: all of it, its marked percentiles, its maximum. */
-static void write_curve(struct chart_page *page, const struct histogram *histogram,
-                        const char *title, double maximum_at, double unit_ns)
+static void write_curve(struct chart_page *page, const struct run_set_point *point,
+                        const char *operation, enum operation_clock clock, const char *title,
+                        double maximum_at, double unit_ns)
 {
-	static const char header[] = "x,quantile,latency";
+	static const char header[] = "x,quantile,latency,lower_bound";
+	const struct histogram *histogram = pooled_find(point, operation, clock);
 
-	chart_page_block(page, title, header);
+	chart_page_block(page, title, "x,quantile,latency");
 	for (int step = 0; step < DECADES * STEPS_PER_DECADE; step++) {
 		double x = pow(10, (double)step / STEPS_PER_DECADE);
 		double value = pooled_ns(histogram, 1 - 1 / x);
@@ -44,12 +46,15 @@ static void write_curve(struct chart_page *page, const struct histogram *histogr
 		double value = pooled_ns(histogram, ticks[i]);
 
 		if (value >= 0)
-			fprintf(page->data, "%.6g,%.8g,%.6g\n", place(ticks[i]), ticks[i],
-			        value / unit_ns);
+			fprintf(page->data, "%.6g,%.8g,%.6g,%d\n", place(ticks[i]), ticks[i],
+			        value / unit_ns,
+			        pooled_at_least(point, operation, clock, ticks[i]));
 	}
 	chart_page_block(page, title, header);
 	if (histogram)
-		fprintf(page->data, "%.6g,1,%.6g\n", maximum_at, pooled_ns(histogram, 1) / unit_ns);
+		fprintf(page->data, "%.6g,1,%.6g,%d\n", maximum_at,
+		        pooled_ns(histogram, 1) / unit_ns,
+		        pooled_at_least(point, operation, clock, 1));
 }
 
 /* The ticks as far as the longest curve reaches, and the place of the maxima. Returns that. */
@@ -134,7 +139,7 @@ static size_t count_points(const struct run_set *results, const struct chart_pai
 
 /* The curves of one point. */
 static void write_point(struct percentiles *chart, const struct run_set_point *point,
-                        const struct histogram *const sides[CHART_SIDES], double aside)
+                        const struct chart_pair *pair, double aside)
 {
 	struct chart_series_entry *entry = &chart->legend[chart->in_panel++];
 	char name[POINT_NAME_BYTES];
@@ -144,8 +149,8 @@ static void write_point(struct percentiles *chart, const struct run_set_point *p
 	chart->drawn++;
 	point_name_whole(point, name);
 	for (size_t side = 0; side < CHART_SIDES; side++)
-		write_curve(chart->page, sides[side], name, chart->maximum_at * aside,
-		            chart->unit_ns);
+		write_curve(chart->page, point, pair->operations[side], pair->clock, name,
+		            chart->maximum_at * aside, chart->unit_ns);
 }
 
 /* What is expected on one side of the panel. */
@@ -208,7 +213,7 @@ static void write_pair(struct percentiles *chart, const struct chart_pair *pair)
 		if (done++ % per_panel == 0)
 			begin_panel(chart, pair);
 		/* Maxima are often alike: a little apart they stay visible. */
-		write_point(chart, &chart->results->points[i], sides, pow(1.13, away));
+		write_point(chart, &chart->results->points[i], pair, pow(1.13, away));
 		if (done % per_panel == 0 || done == points || chart->drawn == chart->room)
 			end_panel(chart);
 	}

@@ -6,6 +6,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "perf/results/lower_bounds.h"
+
 enum { ERROR_BYTES = 256 };
 
 /* What only some engines have: it is a series of its own where one of them has played both ways. */
@@ -196,37 +198,43 @@ void chart_systems_find(const struct run_set *results, struct chart_systems *sys
 
 /* What summary.csv says of all operations of the point together; -1: nothing. */
 static double summary_ns(const struct csv_table *summary, const struct run_set_point *point,
-                         const char *operation)
+                         const char *operation, bool *at_least)
 {
 	int id = csv_read_column(summary, "point_id"), metric = csv_read_column(summary, "metric");
-	char name[POOLED_OPERATION_BYTES + 8], ignored[1];
+	char name[POOLED_OPERATION_BYTES + 8];
 	double value = NAN;
 
 	snprintf(name, sizeof(name), "%s_p99_ns", operation);
 	for (size_t row = 0; row < summary->rows; row++) {
 		if (strcmp(csv_read_text(summary, row, id), point->id) == 0 &&
-		    strcmp(csv_read_text(summary, row, metric), name) == 0)
-			csv_read_number(summary, row, csv_read_column(summary, "pooled"), &value,
-			                ignored, sizeof(ignored));
+		    strcmp(csv_read_text(summary, row, metric), name) == 0) {
+			value = csv_read_value(summary, row, "pooled");
+			*at_least |= lower_bounds_lists(
+			    csv_read_cell(summary, row, LOWER_BOUNDS_COLUMN), "pooled");
+		}
 	}
 	return isnan(value) ? -1 : value;
 }
 
 static double p99_ns(const struct chart_systems *systems, const struct run_set_point *point,
-                     const char *operation)
+                     const char *operation, bool *at_least)
 {
+	*at_least |= pooled_at_least(point, operation, OPERATION_SERVICE, 0.99);
 	if (systems->summary.rows > 0)
-		return summary_ns(&systems->summary, point, operation);
+		return summary_ns(&systems->summary, point, operation, at_least);
 	return pooled_ns(pooled_find(point, operation, OPERATION_SERVICE), 0.99);
 }
 
-double chart_systems_p99_ns(const struct chart_systems *systems, const struct run_set_point *point)
+double chart_systems_p99_ns(const struct chart_systems *systems, const struct run_set_point *point,
+                            bool *at_least)
 {
 	static const char *const others[] = { "enter", "wake", "broadcast" };
-	double worst = fmax(p99_ns(systems, point, "put"), p99_ns(systems, point, "get"));
+	*at_least = false;
+	double worst =
+	    fmax(p99_ns(systems, point, "put", at_least), p99_ns(systems, point, "get", at_least));
 
 	for (size_t i = 0; i < sizeof(others) / sizeof(*others) && worst < 0; i++)
-		worst = p99_ns(systems, point, others[i]);
+		worst = p99_ns(systems, point, others[i], at_least);
 	return worst;
 }
 

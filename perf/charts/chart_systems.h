@@ -50,8 +50,9 @@ size_t chart_systems_place(const struct chart_systems *systems, const struct run
 size_t chart_systems_series(const struct chart_systems_row *row, const struct run_set_point *point);
 
 /* How long 99 % of all operations of ${point} took at most: those by which it is counted; of puts
- * and gets the slower ones. -1: not known. */
-double chart_systems_p99_ns(const struct chart_systems *systems, const struct run_set_point *point);
+ * and gets the slower ones. -1: not known. ${at_least} tells whether it is only a lower bound. */
+double chart_systems_p99_ns(const struct chart_systems *systems, const struct run_set_point *point,
+                            bool *at_least);
 
 /* What tells a series of ${row} from the others: "8 processes". */
 void chart_systems_name(const struct chart_systems_row *row, size_t series,

@@ -136,11 +136,13 @@ const struct option_row verb_compare_options[] = {
 	      "  improved        the same conditions hold for a change for the better\n"
 	      "  cost, gain      with --by, in place of regressed and improved\n"
 	      "  equivalent      the whole confidence interval is within the threshold\n"
-	      "  inconclusive    none of the above applies\n"
+	      "  inconclusive    none of the above applies, or a lower bound leaves it open\n"
 	      "  not comparable  a parameter, the machine or the columns differ, or a side has\n"
 	      "                  fewer than 6 valid runs (2 with --by); a regression is still\n"
 	      "                  reported with 5 runs, or with 2 if it is 3 times worse\n"
 	      "  missing         only one side has results\n\n"
+	      "Simulated runs with the same seed are compared in pairs, which needs no p-value\n"
+	      "and only one run per side.\n\n"
 	      "Options:\n" },
 	{ "--by", "KEY[=VALUE]", read_by, MEMBER(rules.by),
 	  .help =

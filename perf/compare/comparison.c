@@ -8,6 +8,7 @@
 
 #include "comparison_pairs.h"
 #include "failures.h"
+#include "paired.h"
 #include "significance.h"
 #include "monitor/base/sentence.h"
 #include "perf/statistics/statistics.h"
@@ -22,12 +23,15 @@ enum { DRASTIC_FACTOR = 3 };
 struct sample {
 	double *values;
 	size_t count;
+	struct spread spread;
 };
 
 struct maker {
 	struct comparison *comparison;
 	size_t room;
-	struct sample base, new; /* room for those of any point */
+	struct sample base, new;        /* room for those of any point */
+	struct run_set_point points[2]; /* of the current pair; see paired_match() */
+	size_t *rows;                   /* room for theirs */
 	char *error;
 };
 
@@ -64,8 +68,10 @@ static int take_sample(struct maker *maker, const struct comparison_side *side,
                        const struct run_set_point *point, const struct metric *metric,
                        struct sample *sample)
 {
-	return run_set_values(side->set, point, metric, sample->values, &sample->count,
-	                      maker->error);
+	const int failure = run_set_spread(side->set, point, metric, &sample->spread, maker->error);
+	return failure != 0 ? failure
+	                    : run_set_values(side->set, point, metric, sample->values,
+	                                     &sample->count, maker->error);
 }
 
 /* What two readings of the clock cost, at most, in the runs of a point; NAN where none tells. */
@@ -127,6 +133,12 @@ static int weigh(struct maker *maker, const struct pair *pair, const struct metr
 	const struct comparison *comparison = maker->comparison;
 	const struct comparison_options *options = comparison->options;
 	int failure = significance_test(evidence, maker->base.values, maker->new.values);
+	if (evidence->paired) {
+		evidence->low = fmin(evidence->low, evidence->change);
+		evidence->high = fmax(evidence->high, evidence->change);
+		evidence->p = NAN;
+		return failure;
+	}
 	if (failure == 0)
 		failure = find_interval(maker, seed_of(options->seed, pair->base->id, metric->name),
 		                        evidence);
@@ -185,9 +197,10 @@ static int add_metric(struct maker *maker, const struct pair *pair, const struct
 {
 	struct sample *base = &maker->base;
 	struct sample *new = &maker->new;
-	int failure = take_sample(maker, &maker->comparison->base, pair->base, metric, base);
+	int failure = take_sample(maker, &maker->comparison->base, &maker->points[0], metric, base);
 	if (failure == 0)
-		failure = take_sample(maker, &maker->comparison->new, pair->new, metric, new);
+		failure =
+		    take_sample(maker, &maker->comparison->new, &maker->points[1], metric, new);
 	const bool absent = base->count + new->count == 0;
 	if (failure != 0 || (absent && (!maker->comparison->options->named ||
 	                                belongs_elsewhere(maker->comparison, pair, metric))))
@@ -205,7 +218,13 @@ static int add_metric(struct maker *maker, const struct pair *pair, const struct
 	struct evidence *evidence = &row->evidence;
 	evidence->base_n = base->count;
 	evidence->new_n = new->count;
-	significance_record(evidence, base->values, new->values); /* before they are sorted */
+	row->spreads[0] = base->spread;
+	row->spreads[1] = new->spread;
+	/* before the values are sorted */
+	significance_record(evidence, base->values, new->values);
+	evidence->paired = pair->paired && base->count == new->count && base->count > 0;
+	if (evidence->paired && paired_interval(evidence, base->values, new->values) != 0)
+		return ENOMEM;
 	evidence->base_median = statistics_median(base->values, base->count);
 	evidence->new_median = statistics_median(new->values, new->count);
 	if (absent) {
@@ -276,7 +295,7 @@ static int add_failures(struct maker *maker, const struct pair *pair)
 	return 0;
 }
 
-static int add_pair(struct maker *maker, const struct pair *pair)
+static int add_pair(struct maker *maker, struct pair *pair)
 {
 	size_t count;
 	const struct metric *all = metrics_all(&count);
@@ -287,6 +306,12 @@ static int add_pair(struct maker *maker, const struct pair *pair)
 		return failure != 0 || maker->comparison->count > before
 		           ? failure
 		           : add_refused(maker, pair, pair->refusal);
+	struct run_set_point *points = maker->points;
+	points[0] = *pair->base;
+	points[1] = *pair->new;
+	pair->paired = paired_match(maker->comparison, &points[0], &points[1], maker->rows);
+	pair->identical =
+	    pair->paired && paired_identical(maker->comparison, &points[0], &points[1]);
 	for (size_t i = 0; wanted != NULL && wanted[i] != NULL && failure == 0; i++)
 		failure = add_metric(maker, pair, wanted[i]);
 	for (size_t i = 0; wanted == NULL && i < count && failure == 0; i++) {
@@ -307,7 +332,7 @@ static int correct(struct comparison *comparison)
 		return ENOMEM;
 	for (size_t i = 0; i < comparison->count; i++) {
 		struct comparison_row *row = &comparison->rows[i];
-		if (row->verdict == VERDICT_INCONCLUSIVE)
+		if (row->verdict == VERDICT_INCONCLUSIVE && !row->evidence.paired)
 			tested[comparison->tests++] =
 			    (struct significance_row){ &row->evidence, row->metric };
 	}
@@ -334,6 +359,35 @@ static void refuse_few_runs(struct comparison *comparison, struct comparison_row
 	comparison->too_few++;
 }
 
+/* The factor by which the true values of a side may exceed the measured ones. Any run of a paired
+ * side can decide the interval. */
+static double hidden_factor(const struct spread *spread, bool paired)
+{
+	const struct spread_ceilings *ceiling = &spread->ceiling;
+	const double upper =
+	    paired ? ceiling->high / spread->high : ceiling->bar_high / spread->bar_high;
+	return fmax(fmax(1, upper),
+	            fmax(ceiling->bar_low / spread->bar_low, ceiling->median / spread->median));
+}
+
+/* Whether the verdict of ${row} depends on what its lower bounds hide. */
+static bool is_hidden(const struct comparison_row *row, const struct verdict_rules *rules)
+{
+	const struct evidence *evidence = &row->evidence;
+	const double base = hidden_factor(&row->spreads[0], evidence->paired);
+	const double new = hidden_factor(&row->spreads[1], evidence->paired);
+	const double low = (1 + evidence->low) / base - 1, high = (1 + evidence->high) * new - 1;
+	if (row->pair->identical || (base == 1 && new == 1))
+		return false;
+	if (row->verdict == VERDICT_REGRESSED)
+		return !(low > rules->threshold);
+	if (row->verdict == VERDICT_IMPROVED)
+		return !(high < -rules->threshold);
+	if (row->verdict == VERDICT_EQUIVALENT)
+		return !(low >= -rules->threshold && high <= rules->threshold);
+	return isinf(base) || isinf(new);
+}
+
 static void judge_row(struct comparison *comparison, struct comparison_row *row)
 {
 	const struct verdict_rules *rules = &comparison->options->rules;
@@ -343,21 +397,29 @@ static void judge_row(struct comparison *comparison, struct comparison_row *row)
 	significance_trim_interval(&row->evidence, rules);
 	row->verdict =
 	    verdict_judge(evidence, row->metric->better, rules, comparison->tests, reason);
+	const bool hidden = is_hidden(row, rules);
+	if (hidden) {
+		row->verdict = VERDICT_INCONCLUSIVE;
+		sentence(reason, sizeof(reason),
+		         "some runs have only lower bounds, because operations or items were "
+		         "skipped or unfinished; lower the load, or raise drain or max_lag");
+	}
 	const bool clear =
 	    row->verdict == VERDICT_REGRESSED &&
 	    ((evidence->base_n >= STATISTICS_TRIM_MIN && evidence->new_n >= STATISTICS_TRIM_MIN) ||
 	     fabs(log1p(evidence->change)) >= log(DRASTIC_FACTOR));
 	const bool enough =
-	    comparison->options->by.key != NULL ? !isnan(evidence->low) : !has_few_runs(evidence);
+	    evidence->paired ||
+	    (comparison->options->by.key != NULL ? !isnan(evidence->low) : !has_few_runs(evidence));
 	if (!enough && !clear) {
 		refuse_few_runs(comparison, row);
 		return;
 	}
-	if (significance_is_possible(evidence, rules->alpha, comparison->tests))
+	if (evidence->paired || significance_is_possible(evidence, rules->alpha, comparison->tests))
 		comparison->sensitive++;
 	else
 		comparison->too_few++;
-	if (row->verdict == VERDICT_INCONCLUSIVE)
+	if (row->verdict == VERDICT_INCONCLUSIVE && !hidden && !evidence->paired)
 		row->runs_needed = verdict_runs_needed(evidence, rules, comparison->tests);
 	if (!enough)
 		sentence(reason, sizeof(reason),
@@ -387,7 +449,9 @@ int comparison_make(const struct comparison_side *base, const struct comparison_
 	sentence(error, RUN_SET_ERROR_BYTES, "out of memory");
 	maker.base.values = calloc(base->set->runs + 1, sizeof(double));
 	maker.new.values = calloc(new->set->runs + 1, sizeof(double));
-	int failure = maker.base.values != NULL && maker.new.values != NULL ? 0 : ENOMEM;
+	maker.rows = calloc(base->set->runs + new->set->runs + 1, sizeof(*maker.rows));
+	int failure =
+	    maker.base.values != NULL && maker.new.values != NULL &&maker.rows != NULL ? 0 : ENOMEM;
 	if (failure == 0)
 		failure = options->by.key != NULL
 		              ? comparison_pairs_by(new, &options->by, &comparison->pairs,
@@ -405,6 +469,7 @@ int comparison_make(const struct comparison_side *base, const struct comparison_
 		comparison_free(comparison);
 	free(maker.base.values);
 	free(maker.new.values);
+	free(maker.rows);
 	return failure;
 }
 

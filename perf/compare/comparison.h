@@ -30,6 +30,8 @@ struct pair {
 	char title[RUN_SET_TITLE_BYTES];        /* distinguishes it within its scenario */
 	char refusal[VERDICT_REASON_BYTES];     /* why they cannot be compared; "" if they can */
 	char remark[VERDICT_REASON_BYTES];      /* what every verdict on them has to say */
+	bool paired;    /* the runs are simulated with the same seeds; see paired.h */
+	bool identical; /* and agree in every metric */
 	char base_value[KEYS_TEXT_BYTES], new_value[KEYS_TEXT_BYTES]; /* of comparison_by.key */
 };
 
@@ -48,6 +50,7 @@ struct comparison_row {
 	const struct metric *metric; /* NULL: all that the point has */
 	struct evidence evidence;    /* of a row that is judged */
 	enum verdict verdict;
+	struct spread spreads[2];          /* of the base and the new side, for their ceilings */
 	size_t runs_needed;                /* per side, to decide an inconclusive row; 0: unknown */
 	char reason[VERDICT_REASON_BYTES]; /* or "" */
 };
@@ -73,6 +76,9 @@ struct comparison {
  * metrics with fewer than STATISTICS_RUNS_MIN values on a side; a metric of which neither side has
  * a value has no row unless it was named, but every point has one. A clear regression is reported
  * even with fewer runs, and newly failed runs add a regressed row without a metric.
+ *
+ * Simulated runs with the same seeds are compared pairwise, for which one run per side is enough. A
+ * verdict that the hidden part of a lower bound could reverse is inconclusive.
  *
  * With a key in ${options}->by, both sides are the same, and two runs per side are enough.
  *

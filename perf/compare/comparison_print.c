@@ -8,6 +8,7 @@
 #include "comparison.h"
 #include "perf/results/columns.h"
 #include "perf/results/csv_write.h"
+#include "perf/results/lower_bounds.h"
 #include "monitor/base/paragraph.h"
 #include "monitor/base/sentence.h"
 #include "perf/base/text_table.h"
@@ -125,6 +126,11 @@ static void add_change(struct text_table *table, const struct evidence *evidence
 		text_table_cell(table, "");
 }
 
+static bool is_lower_bound(const struct comparison_row *row, size_t side)
+{
+	return row->spreads[side].ceiling.median > 0;
+}
+
 /* The rows that have a metric as one aligned table, a line each after the headings. The caller
  * frees the text, which is NULL if memory ran out. */
 static char *format_table(const struct comparison *comparison, struct notes *notes)
@@ -144,10 +150,11 @@ static char *format_table(const struct comparison *comparison, struct notes *not
 		if (row->metric == NULL)
 			continue;
 		text_table_format_cell(&table, "  %s", row->metric->label);
-		print_value(row->metric, row->evidence.base_median, value);
-		text_table_cell(&table, value);
-		print_value(row->metric, row->evidence.new_median, value);
-		text_table_cell(&table, value);
+		for (size_t side = 0; side < 2; side++) {
+			print_value(row->metric, row->spreads[side].median, value);
+			text_table_format_cell(&table, "%s%s", is_lower_bound(row, side) ? ">" : "",
+			                       value);
+		}
 		(is_by(comparison) ? add_ratio : add_change)(&table, &row->evidence);
 		add_verdict(&table, comparison, row, notes);
 	}
@@ -375,9 +382,13 @@ static void print_summary(const struct comparison *comparison, FILE *out)
 
 static void print_legend(const struct comparison *comparison, const struct notes *notes, FILE *out)
 {
-	bool estimates = false;
-	for (size_t i = 0; i < comparison->count; i++)
-		estimates = estimates || comparison->rows[i].runs_needed > 0;
+	bool estimates = false, bounds = false, paired = false;
+	for (size_t i = 0; i < comparison->count; i++) {
+		const struct comparison_row *row = &comparison->rows[i];
+		estimates |= row->runs_needed > 0;
+		bounds |= is_lower_bound(row, 0) || is_lower_bound(row, 1);
+		paired |= row->evidence.paired;
+	}
 	if (is_by(comparison))
 		fputs("ratio: median at the value / median at the reference value\n"
 		      "95 % CI: confidence interval of the ratio\n",
@@ -385,6 +396,13 @@ static void print_legend(const struct comparison *comparison, const struct notes
 	else
 		fputs("change: relative change of the median across runs\n"
 		      "95 % CI: confidence interval of the change, in %\n",
+		      out);
+	if (paired)
+		fputs("Simulated runs with the same seed are compared in pairs. With fewer than "
+		      "6\npairs, the interval is the range of their changes.\n",
+		      out);
+	if (bounds)
+		fputs(">: a lower bound; operations were skipped, unfinished or out of range\n",
 		      out);
 	if (estimates)
 		fputs("~N: a verdict probably needs about N runs per side\n", out);
@@ -439,6 +457,12 @@ static void write_row(const struct comparison *comparison, const struct comparis
 	csv_write_text(out, pair->new != NULL ? pair->new->id : "");
 	csv_write_number(out, evidence->p_trimmed);
 	csv_write_number(out, evidence->p_suite);
+	char bounds[COLUMNS_CELL_BYTES] = "";
+	for (size_t side = 0; side < 2; side++) {
+		if (is_lower_bound(row, side))
+			lower_bounds_add(bounds, side == 0 ? "base_median" : "new_median");
+	}
+	csv_write_text(out, bounds);
 	csv_write_end(out);
 }
 

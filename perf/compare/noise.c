@@ -98,6 +98,10 @@ static int write_rows(FILE *file, void *context, char *error, size_t room)
 			if (run_set_values(writer->set, point, &metrics[k], writer->values, &count,
 			                   error) != 0)
 				return EINVAL;
+			/* Lower bounds often equal a limit, such as max_lag, and hide the noise. */
+			if (run_set_column(writer->set, point, metrics[k].column).ceiling.median >
+			    0)
+				continue;
 			int failure = noise_floor(writer->values, count, SEED, &floor);
 			if (failure == ENOMEM)
 				return failure;

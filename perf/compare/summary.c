@@ -7,6 +7,7 @@
 
 #include "perf/results/columns.h"
 #include "perf/results/csv_write.h"
+#include "perf/results/lower_bounds.h"
 #include "monitor/base/sentence.h"
 #include "perf/statistics/statistics.h"
 
@@ -17,15 +18,14 @@ struct writer {
 };
 
 static void write_row(const struct writer *writer, const struct run_set_point *point,
-                      const struct metric *metric, size_t count, double pooled)
+                      const struct metric *metric, const struct spread *spread, double pooled,
+                      bool at_least)
 {
 	FILE *file = writer->file;
-	double *values = writer->values;
-	double low = NAN;
-	double high = NAN;
-	const double median = statistics_median(values, count);
-	bool interval =
-	    statistics_median_interval(values, count, STATISTICS_LEVEL, &low, &high) == 0;
+	char bounds[COLUMNS_CELL_BYTES];
+	run_set_lower_bounds(spread, bounds);
+	if (at_least)
+		lower_bounds_add(bounds, "pooled");
 	csv_write_first(file, point->suite);
 	csv_write_text(file, point->scenario);
 	csv_write_text(file, point->id);
@@ -34,17 +34,18 @@ static void write_row(const struct writer *writer, const struct run_set_point *p
 	csv_write_text(file, metric->name);
 	csv_write_text(file, metric->unit);
 	csv_write_text(file, metrics_better(metric));
-	csv_write_count(file, (int64_t)count);
-	csv_write_number(file, median);
-	csv_write_number(file, low);
-	csv_write_number(file, high);
-	csv_write_number(file, interval ? STATISTICS_LEVEL : NAN);
-	csv_write_number(file, statistics_variation(values, count));
-	csv_write_number(file, count > 0 ? values[0] : NAN);
-	csv_write_number(file, count > 0 ? values[count - 1] : NAN);
+	csv_write_count(file, (int64_t)spread->count);
+	csv_write_number(file, spread->median);
+	csv_write_number(file, spread->interval ? spread->bar_low : NAN);
+	csv_write_number(file, spread->interval ? spread->bar_high : NAN);
+	csv_write_number(file, spread->interval ? STATISTICS_LEVEL : NAN);
+	csv_write_number(file, statistics_variation(writer->values, spread->count));
+	csv_write_number(file, spread->low);
+	csv_write_number(file, spread->high);
 	csv_write_count(file, (int64_t)point->suspect);
 	csv_write_count(file, (int64_t)point->excluded);
 	csv_write_number(file, pooled);
+	csv_write_text(file, bounds);
 	csv_write_end(file);
 }
 
@@ -61,13 +62,17 @@ static int write_rows(FILE *file, void *context, char *error, size_t room)
 	for (size_t i = 0; i < writer->set->count; i++) {
 		const struct run_set_point *point = &writer->set->points[i];
 		for (size_t k = 0; k < metric_count; k++) {
-			size_t count;
-			if (run_set_values(writer->set, point, &metrics[k], writer->values, &count,
-			                   error) != 0)
-				return EINVAL;
-			double pooled = pooled_metric_ns(writer->set, point, &metrics[k]);
-			if (count > 0 || !isnan(pooled) || k == 0)
-				write_row(writer, point, &metrics[k], count, pooled);
+			struct spread spread;
+			bool at_least;
+			const int failure =
+			    run_set_spread(writer->set, point, &metrics[k], &spread, error);
+			if (failure != 0)
+				return failure;
+			(void)run_set_values(writer->set, point, &metrics[k], writer->values,
+			                     &spread.count, error);
+			const double pooled = pooled_metric_ns(point, &metrics[k], &at_least);
+			if (spread.count > 0 || !isnan(pooled) || k == 0)
+				write_row(writer, point, &metrics[k], &spread, pooled, at_least);
 		}
 	}
 	return 0;

@@ -44,8 +44,11 @@ static enum verdict leave_open(const struct evidence *evidence, const struct ver
                                size_t tests, char reason[VERDICT_REASON_BYTES])
 {
 	const size_t runs = runs_needed(evidence, rules, tests);
-	if (runs > RUNS_MAX &&
-	    (evidence->base_n < STATISTICS_RUNS_MIN || evidence->new_n < STATISTICS_RUNS_MIN))
+	if (evidence->paired)
+		sentence(reason, VERDICT_REASON_BYTES,
+		         "the change depends too much on the seed; more runs may decide");
+	else if (runs > RUNS_MAX &&
+	         (evidence->base_n < STATISTICS_RUNS_MIN || evidence->new_n < STATISTICS_RUNS_MIN))
 		sentence(reason, VERDICT_REASON_BYTES,
 		         "too few runs for this much noise; more runs would narrow the interval");
 	else if (runs > RUNS_MAX)
@@ -76,7 +79,7 @@ static bool is_sure(const struct evidence *evidence, const struct verdict_rules 
 	else if (size <= evidence->clock_floor)
 		sentence(reason, VERDICT_REASON_BYTES,
 		         "the change is less than 5 times the timer overhead");
-	return reason[0] == '\0' && verdict_p(evidence) < rules->alpha;
+	return reason[0] == '\0' && (evidence->paired || verdict_p(evidence) < rules->alpha);
 }
 
 enum verdict verdict_judge(const struct evidence *evidence, enum metric_better better,

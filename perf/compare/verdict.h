@@ -24,6 +24,7 @@ struct evidence {
 	double base_median, new_median;
 	double change, low, high; /* of the median, and its interval */
 	double p, p_corrected;    /* of the rank test, before and after Holm's correction */
+	bool paired;              /* the interval is that of paired.h, and needs no test */
 	bool separated;           /* the ranges of the two sides do not overlap */
 	bool apart;               /* the same without the lowest and highest run of each side */
 	struct statistics_shift shift, trimmed;

@@ -41,18 +41,20 @@ static void print_rate(int64_t rate, char *cell)
 		sentence(cell, COLUMNS_CELL_BYTES, "%.14g", units_rate_per_s(rate));
 }
 
+int64_t cells_duration_ns(const struct histogram *histogram, double quantile)
+{
+	if (quantile == CELLS_LATENCY_MEAN)
+		return llround(histogram_mean(histogram));
+	if (quantile == CELLS_LATENCY_MAX || statistics_quantile_known(histogram->count, quantile))
+		return histogram_quantile(histogram, quantile);
+	return -1;
+}
+
 /* What the column tells of durations. */
 static void print_duration(const struct column *column, const struct histogram *histogram,
                            char *cell)
 {
-	if (histogram->count == 0)
-		return;
-	if (column->quantile == CELLS_LATENCY_MEAN)
-		print_integer(llround(histogram_mean(histogram)), cell);
-	else if (column->quantile == CELLS_LATENCY_MAX)
-		print_integer(histogram->maximum, cell);
-	else if (statistics_quantile_known(histogram->count, column->quantile))
-		print_integer(histogram_quantile(histogram, column->quantile), cell);
+	print_integer(cells_duration_ns(histogram, column->quantile), cell);
 }
 
 static bool measured(const struct row *row)

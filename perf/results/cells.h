@@ -9,6 +9,9 @@
 /* What a latency column tells if it is no quantile below 1. */
 enum { CELLS_LATENCY_MAX = 1, CELLS_LATENCY_MEAN = 2 };
 
+/* That figure of ${histogram}; -1 if it has too few values. */
+int64_t cells_duration_ns(const struct histogram *histogram, double quantile);
+
 /* Whether ${column}, which shows a scenario key, has a value for ${point}: wherever the key
  * applies, unless the column names other runs in `when`. */
 bool cells_has_key(const struct column *column, const struct point *point);

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "columns.h"
+#include "lower_bounds.h"
 #include "report.h"
 
 #define CELL(text, is, of, what)                                                                   \
@@ -14,9 +15,12 @@
 #define REAL(name, unit, what)    CELL(name, COLUMN_REAL, unit, what)
 
 /* What several files have. */
-#define RUN       TEXT("run_id", "identifier of the run, as in " REPORT_RESULTS_NAME)
-#define SCENARIO  TEXT("scenario", "name of the scenario")
-#define POINT     TEXT("point_id", "identifier of the point, as in " REPORT_RESULTS_NAME)
+#define RUN      TEXT("run_id", "identifier of the run, as in " REPORT_RESULTS_NAME)
+#define SCENARIO TEXT("scenario", "name of the scenario")
+#define POINT    TEXT("point_id", "identifier of the point, as in " REPORT_RESULTS_NAME)
+#define LOWER_BOUNDS                                                                               \
+	TEXT(LOWER_BOUNDS_COLUMN, "names of the columns, separated by spaces, whose values in "    \
+	                          "this row are only lower bounds")
 #define OPERATION TEXT("operation", "type of operation: put, get, enter, exit, wake or broadcast")
 #define OPERATION_OR_ITEM                                                                          \
 	TEXT("operation", "type of operation: put, get, enter, exit, wake or broadcast. Rows of "  \
@@ -53,6 +57,7 @@ static const struct column operations[] = {
 	INTEGER("p99_9_ns", "ns", "99.9th percentile of latency"),
 	INTEGER("p99_99_ns", "ns", "99.99th percentile of latency"),
 	INTEGER("max_ns", "ns", "maximum latency (exact)"),
+	LOWER_BOUNDS,
 };
 
 static const struct column timeseries[] = {
@@ -174,6 +179,7 @@ static const struct column summary[] = {
 	REAL("pooled", "ns",
 	     "for a percentile metric, that percentile over the combined operations of all "
 	     "successful runs"),
+	LOWER_BOUNDS,
 };
 
 static const struct column comparison[] = {
@@ -215,6 +221,7 @@ static const struct column comparison[] = {
 	REAL("p_suite", "",
 	     "corrected p-value of the change in this metric at all points together; empty unless "
 	     "nearly all points changed in the same direction"),
+	LOWER_BOUNDS,
 };
 
 static const struct column noise[] = {

@@ -1,5 +1,6 @@
 /* columns_table.c: the columns of the results file, in a fixed order. Add new ones at the end. */
 #include "cells.h"
+#include "lower_bounds.h"
 #include "offered.h"
 #include "samples_file.h"
 
@@ -486,7 +487,7 @@ static const struct column columns[] = {
 	  .print = cells_item_latency, .quantile = CELLS_LATENCY_MAX },
 	{ "items_unfinished", COLUMN_INTEGER, "",
 	  "items that were skipped or not delivered in time, and whose age counts as their item "
-	  "latency. If this is not 0, item and job latencies are lower bounds",
+	  "latency. `lower_bounds` lists the figures that this affects",
 	  .print = cells_items_unfinished },
 	{ "backlog_mean", COLUMN_REAL, "items",
 	  "time average of the backlog: the items in all buffers, plus those that are due but not "
@@ -625,6 +626,11 @@ static const struct column columns[] = {
 	  "share of the measured phase in which the average consumer worked on items, without its "
 	  "gets; empty with workers = joined",
 	  .print = cells_consumer_busy },
+
+	{ LOWER_BOUNDS_COLUMN, COLUMN_TEXT, "",
+	  "names of the columns, separated by spaces, whose values are only lower bounds because "
+	  "operations or items were skipped or did not finish; empty if all are exact",
+	  .print = lower_bounds_print },
 };
 
 const struct column *columns_all(size_t *count)

@@ -4,12 +4,13 @@
 #include <inttypes.h>
 #include <math.h>
 
+#include "cells.h"
 #include "csv_write.h"
+#include "lower_bounds.h"
 #include "offered.h"
 #include "report.h"
 #include "samples_file.h"
 #include "monitor/base/sentence.h"
-#include "perf/statistics/statistics.h"
 
 static void begin_row(FILE *file, const struct row *row, bool with_point)
 {
@@ -69,18 +70,33 @@ static void write_histograms(FILE *file, const struct row *row)
 static void write_percentiles(FILE *file, const struct row *row, enum operation operation,
                               enum operation_clock clock)
 {
-	static const double quantiles[] = { 0.5, 0.9, 0.99, 0.999, 0.9999 };
+	static const struct {
+		const char *column;
+		double quantile;
+	} figures[] = { { "mean_ns", CELLS_LATENCY_MEAN },
+		        { "p50_ns", 0.5 },
+		        { "p90_ns", 0.9 },
+		        { "p99_ns", 0.99 },
+		        { "p99_9_ns", 0.999 },
+		        { "p99_99_ns", 0.9999 },
+		        { "max_ns", CELLS_LATENCY_MAX } };
 	const struct histogram *histogram = &row->result->latency[operation][clock];
+	const struct losses losses = lower_bounds_of_row(row);
+	const struct censoring censoring =
+	    lower_bounds_censoring(&losses, operation_name(operation), clock, histogram);
+	char bounds[COLUMNS_CELL_BYTES] = "";
 	begin_row(file, row, true);
 	csv_write_text(file, operation_name(operation));
 	csv_write_text(file, operation_clock_name(clock));
 	csv_write_count(file, (int64_t)histogram->count);
-	csv_write_count(file, llround(histogram_mean(histogram)));
-	for (size_t i = 0; i < sizeof(quantiles) / sizeof(quantiles[0]); i++) {
-		bool known = statistics_quantile_known(histogram->count, quantiles[i]);
-		csv_write_count(file, known ? histogram_quantile(histogram, quantiles[i]) : -1);
+	for (size_t i = 0; i < sizeof(figures) / sizeof(figures[0]); i++) {
+		const int64_t value_ns = cells_duration_ns(histogram, figures[i].quantile);
+		csv_write_count(file, value_ns);
+		if (value_ns >= 0 &&
+		    censoring_ceiling_ns(&censoring, histogram, figures[i].quantile) > 0)
+			lower_bounds_add(bounds, figures[i].column);
 	}
-	csv_write_count(file, histogram->maximum);
+	csv_write_text(file, bounds);
 	csv_write_end(file);
 }
 

@@ -11,8 +11,6 @@
 #include "perf/results/columns.h"
 #include "perf/results/csv_index.h"
 #include "perf/base/decimal.h"
-#include "perf/analysis/item_bound.h"
-#include "perf/run/item_result.h"
 #include "perf/results/quota.h"
 #include "perf/results/report.h"
 #include "monitor/base/sentence.h"
@@ -49,45 +47,17 @@ static bool is_worse(const char *a, bool undecided, const struct expect_verdict 
 	}
 }
 
-/* Add the item latencies of the run in ${row}. Returns false if they cannot be read. */
-static bool read_items(struct expect_table *table, size_t row, struct histogram *latencies)
+/* Whether a value up to ${ceiling} could break an ${expectation} that the lower bound meets. */
+static bool could_break(const struct expectation *expectation, const char *cell, double ceiling)
 {
-	struct histogram_rows *rows = &table->histograms;
-	const char *run_id = csv_read_cell(&table->results, row, "run_id");
-	char path[PATH_BYTES], error[EXPECT_TABLE_ERROR_BYTES];
-	sentence(path, sizeof(path), "%s/" REPORT_HISTOGRAMS_NAME, table->folder);
-	if (rows->table.columns == 0 &&
-	    histogram_rows_read(path, rows, error, sizeof(error)) != 0) {
-		*rows = (struct histogram_rows){ .run_id = 0 };
+	double value;
+	if (ceiling == 0 || expectation->relation == EXPECT_GE ||
+	    expectation->relation == EXPECT_GT)
 		return false;
-	}
-	for (size_t i = 0; i < rows->table.rows; i++) {
-		if (strcmp(csv_read_text(&rows->table, i, rows->run_id), run_id) == 0 &&
-		    strcmp(csv_read_text(&rows->table, i, rows->operation), ITEM_RESULT_NAME) ==
-		        0 &&
-		    histogram_rows_add(rows, i, latencies, error, sizeof(error)) != 0)
-			return false;
-	}
-	/* Quantiles are clamped to the extremes, which the file does not have. */
-	latencies->minimum = 0;
-	latencies->maximum = INT64_MAX;
-	return true;
-}
-
-/* Whether the unfinished items of ${row} could break an ${expectation} that its cell meets. */
-static bool is_undecided(struct expect_table *table, size_t row,
-                         const struct expectation *expectation)
-{
-	const char *column = expectation->column->name;
-	struct item_bound bound = { .unfinished = 0 };
-	struct histogram latencies;
-	item_bound_add(&bound, &table->results, row);
-	if (expectation->relation == EXPECT_GE || expectation->relation == EXPECT_GT ||
-	    item_bound_ceiling_ns(&bound, NULL, column) == 0)
+	if (expectation->relation == EXPECT_NE && decimal_read(cell, &value) == 0 &&
+	    value > expectation->bound)
 		return false;
-	histogram_init(&latencies);
-	const bool read = read_items(table, row, &latencies);
-	return item_bound_ceiling_ns(&bound, read ? &latencies : NULL, column) > expectation->bound;
+	return ceiling > expectation->bound;
 }
 
 void expect_table_judge(struct expect_table *table, struct expect_verdict *verdict)
@@ -116,10 +86,12 @@ void expect_table_judge(struct expect_table *table, struct expect_verdict *verdi
 			continue;
 		}
 		const bool holds = good && expect_holds(verdict->expectation, cell);
-		const bool undecided = holds && is_undecided(table, row, verdict->expectation);
+		const double ceiling = good ? ceilings_get(&table->ceilings, row, column) : 0;
+		const bool undecided = holds && could_break(verdict->expectation, cell, ceiling);
 		verdict->met += holds && !undecided;
 		if (is_worse(cell, undecided, verdict)) {
 			verdict->cell = cell;
+			verdict->at_least = ceiling > 0 && cell[0] != '\0';
 			verdict->undecided = undecided;
 		}
 	}
@@ -169,7 +141,6 @@ int expect_table_read(const char *folder, struct expect_table **table,
 	sentence(error, EXPECT_TABLE_ERROR_BYTES, "%s: out of memory", folder);
 	if (made == NULL)
 		return ENOMEM;
-	made->folder = folder;
 	int failure = suite_read_resolved(folder, &made->suite, error);
 	if (failure == 0)
 		failure = matrix_expand(made->suite, &made->matrix, error);
@@ -178,6 +149,8 @@ int expect_table_read(const char *folder, struct expect_table **table,
 		failure = csv_read(path, &made->results, error, EXPECT_TABLE_ERROR_BYTES);
 	if (failure == 0)
 		failure = probes_add(made->matrix, &made->results);
+	if (failure == 0)
+		failure = ceilings_read(&made->results, folder, &made->ceilings);
 	if (failure == 0)
 		failure = judge_all(made);
 	if (failure == 0)
@@ -190,6 +163,7 @@ int expect_table_read(const char *folder, struct expect_table **table,
 void expect_table_name(const struct expect_verdict *verdict, char *text, size_t room_bytes)
 {
 	const struct column *column = verdict->expectation->column;
+	const char *at_least = verdict->at_least ? "at least " : "";
 	char time[UNITS_TEXT_BYTES];
 	double value;
 	if (verdict->cell == NULL) {
@@ -200,10 +174,10 @@ void expect_table_name(const struct expect_verdict *verdict, char *text, size_t 
 		sentence(text, room_bytes, "%s", verdict->cell);
 	} else if (strcmp(column->unit, "ns") == 0) {
 		units_print_time(value, time);
-		sentence(text, room_bytes, "%s%s", verdict->undecided ? "at least " : "", time);
+		sentence(text, room_bytes, "%s%s", at_least, time);
 	} else if (strcmp(column->unit, "s") == 0 || strcmp(column->unit, "ms") == 0) {
 		units_print_time(value * (column->unit[0] == 's' ? 1e9 : 1e6), time);
-		sentence(text, room_bytes, "%s", time);
+		sentence(text, room_bytes, "%s%s", at_least, time);
 	} else if (strcmp(column->unit, "1/s") == 0 && value < 0.1) {
 		units_print_per_s(value, time);
 		sentence(text, room_bytes, "%s", time);
@@ -212,8 +186,8 @@ void expect_table_name(const struct expect_verdict *verdict, char *text, size_t 
 		sentence(text, room_bytes, "%.4g%s/s", thousands ? value / 1000 : value,
 		         thousands ? "k" : "");
 	} else {
-		sentence(text, room_bytes, value < 9999.5 ? "%.4g%s%s" : "%.0f%s%s", value,
-		         column->unit[0] != '\0' ? " " : "", column->unit);
+		sentence(text, room_bytes, value < 9999.5 ? "%s%.4g%s%s" : "%s%.0f%s%s", at_least,
+		         value, column->unit[0] != '\0' ? " " : "", column->unit);
 	}
 }
 
@@ -306,11 +280,11 @@ void expect_table_print(const struct expect_table *table, FILE *out)
 	int width = 0;
 	size_t passed = 0;
 	size_t groups = 0;
-	bool undecided = false;
+	bool at_least = false;
 	for (size_t i = 0; i < table->count; i++) {
 		char name[EXPECT_PRINT_BYTES];
 		expect_name(table->verdicts[i].expectation, name);
-		undecided |= table->verdicts[i].undecided;
+		at_least |= table->verdicts[i].at_least && !table->verdicts[i].passed;
 		width = (int)strlen(name) > width ? (int)strlen(name) : width;
 	}
 	for (; expect_table_next(table, &group); groups++) {
@@ -319,10 +293,10 @@ void expect_table_print(const struct expect_table *table, FILE *out)
 	}
 	if (groups > 0)
 		fprintf(out, "expectations: %zu passed, %zu failed\n", passed, groups - passed);
-	if (undecided)
-		fputs("at least: some items were not delivered (items_unfinished), so the true "
-		      "value\n"
-		      "may exceed the limit; lower the load, or raise drain or max_lag\n",
+	if (at_least)
+		fputs("at least: operations or items were skipped or unfinished, so the true value "
+		      "may\n"
+		      "be higher; lower the load, or raise drain or max_lag\n",
 		      out);
 	if (lacks_values(table))
 		fputs("no value: not measured; p99 needs 1,000 operations per run, p99_9 needs "
@@ -335,7 +309,7 @@ void expect_table_free(struct expect_table **table)
 	if (*table == NULL)
 		return;
 	csv_read_free(&(*table)->results);
-	csv_read_free(&(*table)->histograms.table);
+	ceilings_free(&(*table)->ceilings);
 	matrix_free(&(*table)->matrix);
 	suite_free(&(*table)->suite);
 	free((*table)->by_point.rows);

@@ -6,7 +6,7 @@
 #include <stddef.h>
 #include <stdio.h>
 
-#include "perf/analysis/histogram_rows.h"
+#include "perf/analysis/ceilings.h"
 #include "perf/results/csv_index.h"
 #include "perf/scenario/expect.h"
 #include "perf/scenario/matrix.h"
@@ -21,7 +21,8 @@ struct expect_verdict {
 	size_t met;       /* by so many; a run that failed meets nothing */
 	size_t waived;    /* of those: runs without a fairness index, because of fixed quotas */
 	const char *cell; /* the worst there is; NULL without runs */
-	bool undecided;   /* that cell is a lower bound, and the true value may not meet it */
+	bool at_least;    /* that cell is a lower bound */
+	bool undecided;   /* that lower bound meets it, but the true value may not */
 	bool passed;      /* there are runs, and all met it */
 	bool lacking;     /* the engine does not have what was to be run */
 };
@@ -31,9 +32,8 @@ struct expect_table {
 	struct matrix *matrix;
 	struct csv_table results;
 	struct csv_index by_point;
-	struct histogram_rows histograms; /* read only if items were unfinished */
-	const char *folder;               /* valid only while the table is being read */
-	struct expect_verdict *verdicts;  /* in the order of scenarios, expectations, points */
+	struct ceilings ceilings;
+	struct expect_verdict *verdicts; /* in the order of scenarios, expectations, points */
 	size_t count;
 	size_t failed; /* of the verdicts */
 };

@@ -27,8 +27,8 @@ static void write_group(const struct expect_group *group, FILE *page)
 		fprintf(page, " holds at %zu of %zu point%s; worst value: ", group->passed,
 		        group->count, sentence_s(group->count));
 		text_table_escape(page, worst);
-		if (group->worst->undecided)
-			fputs(", because some items were not delivered", page);
+		if (group->worst->at_least)
+			fputs(", because operations or items were skipped or unfinished", page);
 		fputs("</li>\n", page);
 	}
 	if (group->waived == 0)

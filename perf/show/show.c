@@ -116,6 +116,8 @@ static int print_chosen(const struct run_set *results, const struct show_choice 
 		paragraph_print(out, "", 0, "%s", explanation(choice));
 		show_notes_marks(&table, "", "", out);
 		show_notes_bad_runs(results, out);
+	} else if (!failure && for_people) {
+		show_notes_marks(&table, "\nThe sign ", "", out);
 	}
 	text_table_free(&table);
 	return failure ? 1 : 0;

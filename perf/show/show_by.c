@@ -4,12 +4,14 @@
 #include <string.h>
 
 #include "monitor/base/sentence.h"
+#include "perf/results/lower_bounds.h"
 #include "show_metrics.h"
 
-/* The cell of one point: its median and, for people, the interval behind it. */
+/* The cell of one point: its median and, for people, the interval behind it. The heading of a
+ * lower bound is added to ${bounds}. */
 static int add_cell(const struct run_set *results, const struct run_set_point *point,
                     const char *metric, bool for_people, struct text_table *table,
-                    char error[RUN_SET_ERROR_BYTES])
+                    char bounds[COLUMNS_CELL_BYTES], char error[RUN_SET_ERROR_BYTES])
 {
 	struct spread spread;
 	char median[SHOW_METRICS_CELL_BYTES], low[SHOW_METRICS_CELL_BYTES],
@@ -19,13 +21,19 @@ static int add_cell(const struct run_set *results, const struct run_set_point *p
 
 	if (failure)
 		return failure;
-	show_metrics_marked(results, point, metric, spread.median, for_people, median);
+	show_metrics_marked(results, point, metric, spread.median, spread.ceiling.median > 0,
+	                    for_people, median);
+	if (spread.ceiling.median > 0 && !table->failed)
+		sentence(bounds + strlen(bounds), COLUMNS_CELL_BYTES - strlen(bounds), "%s%s",
+		         *bounds ? "; " : "", table->cells[table->count % table->columns]);
 	show_metrics_value(metric, spread.bar_low, for_people, low);
 	show_metrics_value(metric, spread.bar_high, for_people, high);
 	if (spread.count == 0)
 		text_table_cell(table, "");
 	else if (for_people && spread.interval)
-		text_table_format_cell(table, "%s [%s, %s]", median, low, high);
+		text_table_format_cell(table, "%s [%s%s, %s%s]", median,
+		                       spread.ceiling.bar_low > 0 ? ">" : "", low,
+		                       spread.ceiling.bar_high > 0 ? ">" : "", high);
 	else
 		text_table_cell(table, median);
 	return 0;
@@ -37,6 +45,7 @@ static int add_cells(const struct run_set *results, enum factor factor, factor_s
                      const struct run_set_point *const *columns, size_t count,
                      struct text_table *table, char error[RUN_SET_ERROR_BYTES])
 {
+	char bounds[COLUMNS_CELL_BYTES] = "";
 	int failure = 0;
 
 	for (size_t i = 0; i < count && !failure; i++) {
@@ -51,10 +60,13 @@ static int add_cells(const struct run_set *results, enum factor factor, factor_s
 				found = point;
 		}
 		if (found)
-			failure = add_cell(results, found, metric, for_people, table, error);
+			failure =
+			    add_cell(results, found, metric, for_people, table, bounds, error);
 		else
 			text_table_cell(table, "");
 	}
+	if (table->columns > 1 + count)
+		text_table_cell(table, bounds);
 	return failure;
 }
 
@@ -100,6 +112,8 @@ int show_metrics_by(const struct run_set *results, enum factor factor, const cha
 		}
 		text_table_heading(table, name, false);
 	}
+	if (!for_people && results->ceilings.any)
+		text_table_heading(table, LOWER_BOUNDS_COLUMN, true);
 	for (size_t i = 0; i < results->count && !failure; i++) {
 		const struct run_set_point *point = &results->points[i];
 

@@ -11,6 +11,7 @@
 #include "perf/analysis/point_name.h"
 #include "perf/analysis/metrics.h"
 #include "monitor/base/sentence.h"
+#include "perf/results/lower_bounds.h"
 #include "show_points.h"
 #include "perf/base/units.h"
 
@@ -35,7 +36,10 @@ static void add_median(struct text_table *cells, const struct csv_table *table, 
 		units_print_throughput(value, name);
 	else
 		units_print_thousands(value, name);
-	text_table_cell(cells, name);
+	text_table_format_cell(
+	    cells, "%s%s",
+	    lower_bounds_lists(csv_read_cell(table, row, LOWER_BOUNDS_COLUMN), column) ? ">" : "",
+	    name);
 }
 
 static void add_row(struct text_table *cells, const struct csv_table *table, size_t row)

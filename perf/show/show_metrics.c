@@ -6,9 +6,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "perf/analysis/item_bound.h"
 #include "perf/analysis/metrics.h"
 #include "monitor/base/sentence.h"
+#include "perf/results/lower_bounds.h"
 #include "show_points.h"
 #include "monitor/base/suggest.h"
 #include "perf/base/units.h"
@@ -36,7 +36,7 @@ void show_metrics_value(const char *metric, double value, bool for_people,
 }
 
 void show_metrics_marked(const struct run_set *results, const struct run_set_point *point,
-                         const char *metric, double value, bool for_people,
+                         const char *metric, double value, bool at_least, bool for_people,
                          char text[SHOW_METRICS_CELL_BYTES])
 {
 	const bool unsteady =
@@ -44,8 +44,7 @@ void show_metrics_marked(const struct run_set *results, const struct run_set_poi
 	char plain[SHOW_METRICS_CELL_BYTES];
 
 	show_metrics_value(metric, value, for_people, plain);
-	sentence(text, SHOW_METRICS_CELL_BYTES, "%s%s%s",
-	         for_people && item_bound_applies(results, point, metric) ? ">" : "", plain,
+	sentence(text, SHOW_METRICS_CELL_BYTES, "%s%s%s", for_people && at_least ? ">" : "", plain,
 	         for_people && unsteady ? "!" : "");
 }
 
@@ -83,7 +82,10 @@ static void add_row(const struct run_set *results, size_t index, const char *met
 	const struct run_set_point *point = &results->points[index];
 	const double values[] = { spread->median, spread->bar_low, spread->bar_high, spread->low,
 		                  spread->high };
-	char name[POINT_NAME_BYTES], value[SHOW_METRICS_CELL_BYTES];
+	const double ceilings[] = { spread->ceiling.median, spread->ceiling.bar_low,
+		                    spread->ceiling.bar_high, spread->ceiling.low,
+		                    spread->ceiling.high };
+	char name[POINT_NAME_BYTES], value[SHOW_METRICS_CELL_BYTES], bounds[COLUMNS_CELL_BYTES];
 
 	point_name_whole(point, name);
 	if (!for_people) {
@@ -98,9 +100,13 @@ static void add_row(const struct run_set *results, size_t index, const char *met
 
 		*value = '\0';
 		if (spread->count > 0 && (!of_interval || spread->interval))
-			show_metrics_marked(results, point, metric, values[i], for_people, value);
+			show_metrics_marked(results, point, metric, values[i], ceilings[i] > 0,
+			                    for_people, value);
 		text_table_cell(table, value);
 	}
+	run_set_lower_bounds(spread, bounds);
+	if (!for_people && results->ceilings.any)
+		text_table_cell(table, bounds);
 }
 
 /* What is shown where nobody says what to show. */
@@ -161,6 +167,8 @@ int show_metrics(const struct run_set *results, const char *metrics, bool for_pe
 
 	for (size_t i = for_people ? 2 : 0; i < sizeof(headings) / sizeof(*headings); i++)
 		text_table_heading(table, headings[i], i < 4);
+	if (!for_people && results->ceilings.any)
+		text_table_heading(table, LOWER_BOUNDS_COLUMN, true);
 	for (size_t index = 0; index < results->count && !failure; index++)
 		failure = metrics ? add_rows(results, index, metrics, for_people, table, error)
 		                  : add_own_rows(results, index, for_people, table, error);

@@ -39,7 +39,7 @@ int show_metrics_by(const struct run_set *results, enum factor factor, const cha
 
 /* As show_metrics_value(). For people, ">" marks a lower bound and "!" an unsustainable rate. */
 void show_metrics_marked(const struct run_set *results, const struct run_set_point *point,
-                         const char *metric, double value, bool for_people,
+                         const char *metric, double value, bool at_least, bool for_people,
                          char text[SHOW_METRICS_CELL_BYTES]);
 
 #endif

@@ -37,7 +37,7 @@ static const struct {
 	{ "recovery", "recovery", "time from a fault until another worker makes progress" },
 	{ "audit", "audit", "result of the correctness check, such as no item lost or repeated" },
 	{ "runs", "-", "not measured, or fewer than 10 samples above the percentile" },
-	{ "", ">", "marks a lower bound: some items were not delivered (items_unfinished)" },
+	{ "", ">", "marks a lower bound: operations were skipped, unfinished or out of range" },
 	{ "", "!", "marks an unsustainable rate: a run has a suspect backlog" },
 };
 

@@ -27,6 +27,12 @@ void show_time(double duration_ns, char *text, size_t room)
 	print_dense(time, text, room);
 }
 
+void show_time_marked(double duration_ns, bool at_least, char *text, size_t room)
+{
+	*text = '>';
+	show_time(duration_ns, text + at_least, room - at_least);
+}
+
 /* Where a column is needed. */
 enum need {
 	ALWAYS,
@@ -118,7 +124,7 @@ static void print_rate(const struct run_set_point *point, const struct column_sh
                        char cell[POINT_NAME_BYTES])
 {
 	show_metrics_marked(column->results, point, "ops_per_second", point->throughput.median,
-	                    true, cell);
+	                    false, true, cell);
 }
 
 static void print_range(const struct run_set_point *point, const struct column_shown *column,
@@ -143,10 +149,13 @@ static void print_latency(const struct run_set_point *point, const struct column
 	const struct spread *own =
 	    &(*column->operation == 'p' ? point->put_ns : point->get_ns)[column->quantile > 0.5];
 
-	show_time(all              ? pooled_ns(all, column->quantile)
-	          : own->count > 0 ? own->median
-	                           : -1,
-	          cell, POINT_NAME_BYTES);
+	show_time_marked(
+	    all              ? pooled_ns(all, column->quantile)
+	    : own->count > 0 ? own->median
+	                     : -1,
+	    all ? pooled_at_least(point, column->operation, OPERATION_SERVICE, column->quantile)
+	        : own->ceiling.median > 0,
+	    cell, POINT_NAME_BYTES);
 }
 
 /* The median of the runs' values; of a percentile, the one over all runs if there is one. */
@@ -155,14 +164,18 @@ static void print_metric(const struct run_set_point *point, const struct column_
 {
 	const struct metric *metric = metrics_find(column->metric);
 	const struct spread own = run_set_column(column->results, point, metric->column);
-	double value = pooled_metric_ns(column->results, point, metric);
+	bool at_least;
+	double value = pooled_metric_ns(point, metric, &at_least);
 
-	if (isnan(value))
+	if (isnan(value)) {
 		value = own.count > 0 ? own.median : -1;
+		at_least = own.ceiling.median > 0;
+	}
 	if (value < 0)
 		show_time(value, cell, POINT_NAME_BYTES);
 	else
-		show_metrics_marked(column->results, point, metric->name, value, true, cell);
+		show_metrics_marked(column->results, point, metric->name, value, at_least, true,
+		                    cell);
 }
 
 static bool is_other(const struct pooled_operation *pooled)
@@ -191,7 +204,10 @@ static void print_other(const struct run_set_point *point, const struct column_s
 		}
 	}
 	if (main && column->quantile > 0)
-		show_time(pooled_ns(&main->histogram, column->quantile), cell, POINT_NAME_BYTES);
+		show_time_marked(
+		    pooled_ns(&main->histogram, column->quantile),
+		    pooled_at_least(point, main->operation, main->clock, column->quantile), cell,
+		    POINT_NAME_BYTES);
 	else if (main)
 		snprintf(cell, POINT_NAME_BYTES, "%s%s", main->operation,
 		         main->clock == OPERATION_RESPONSE ? " response" : "");

@@ -91,11 +91,12 @@ static void name_deaths(const struct run_set *results, size_t index, char cell[P
 static void name_work(const struct chart_systems *systems, const struct run_set_point *point,
                       char cell[POINT_NAME_BYTES])
 {
-	const double p99_ns = chart_systems_p99_ns(systems, point);
+	bool at_least;
+	const double p99_ns = chart_systems_p99_ns(systems, point, &at_least);
 	char rate[UNITS_TEXT_BYTES], time[UNITS_TEXT_BYTES];
 
 	units_print_throughput(point->throughput.median, rate);
-	show_time(p99_ns, time, sizeof(time));
+	show_time_marked(p99_ns, at_least, time, sizeof(time));
 	sentence(cell, POINT_NAME_BYTES, "%s%s%s%s%s", rate, strchr(rate, '/') ? "" : "/s",
 	         p99_ns >= 0 ? ", " : "", p99_ns >= 0 ? time : "",
 	         point->simulated ? " (simulated)" : "");

@@ -497,13 +497,13 @@ static void operations_intervals_and_workers_have_rows(void **state)
 {
 	static const char *const operations[] = {
 		"golden-1", "a",       "POINT",   "put", "service",  "2000",    "1000000",
-		"1000000",  "1000000", "1000000", "",    "",         "1000000",
+		"1000000",  "1000000", "1000000", "",    "",         "1000000", "",
 
 		"golden-1", "a",       "POINT",   "put", "response", "1",       "7000000",
-		"",         "",        "",        "",    "",         "7000000",
+		"",         "",        "",        "",    "",         "7000000", "mean_ns max_ns",
 
 		"golden-1", "a",       "POINT",   "get", "service",  "2000",    "3000000",
-		"3000000",  "3000000", "3000000", "",    "",         "3000000",
+		"3000000",  "3000000", "3000000", "",    "",         "3000000", "",
 	};
 	static const char *const intervals[] = {
 		"golden-1", "a",     "POINT",    "warmup",   "-1030000000",
@@ -546,7 +546,7 @@ static void operations_intervals_and_workers_have_rows(void **state)
 	assert_string_equal(cell(cells, 1, "longest_wait_ns"), "6");
 	assert_string_equal(cell(cells, 1, "longest_wait_worker"), "locker 0");
 	free_cells(cells);
-	assert_rows(&fixture, REPORT_OPERATIONS_NAME, operations, 3, 13);
+	assert_rows(&fixture, REPORT_OPERATIONS_NAME, operations, 3, 14);
 	assert_rows(&fixture, REPORT_TIMESERIES_NAME, intervals, 2, 15);
 	assert_rows(&fixture, REPORT_WORKERS_NAME, workers, 2, 13);
 	tear_down(&fixture);

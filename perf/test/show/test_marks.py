@@ -72,6 +72,7 @@ def test_a_limit_fails_only_if_unfinished_items_could_break_it():
         (18, {"items_unfinished": 18, "drain_ns": SLOW}, "PASS PASS FAIL PASS"),
         (18, {"items_unfinished": 18, "drain_ns": SLOW, "ops_skipped": 18, "max_lag_ns": 1}, "PASS FAIL FAIL PASS"),
         (18, {"items_unfinished": 5, "mode": "closed"}, "PASS PASS PASS PASS"),
+        (1, {"items_unfinished": 1, "mode": "closed"}, "PASS PASS FAIL PASS"),
         (0, {"items_unfinished": 400, "mode": "closed"}, "PASS FAIL FAIL PASS"),
     ):
         text = said("run", "--no-plots", "--resume", edited(slow, **cells))

@@ -1,0 +1,142 @@
+/* ceilings.c: see ceilings.h. */
+#include "ceilings.h"
+
+#include <errno.h>
+#include <limits.h>
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "monitor/base/sentence.h"
+#include "perf/results/cells.h"
+#include "perf/results/csv_index.h"
+#include "perf/results/file_names.h"
+#include "perf/results/lower_bounds.h"
+#include "perf/statistics/statistics.h"
+#include "histogram_rows.h"
+
+struct reader {
+	const struct csv_table *results;
+	const char *folder; /* NULL once histograms.csv has been tried */
+	struct histogram_rows buckets;
+	struct csv_index by_run; /* has no rows if that file is unusable */
+	struct histogram histogram;
+};
+
+static void open_buckets(struct reader *reader)
+{
+	char path[PATH_MAX], ignored[1];
+	sentence(path, sizeof(path), "%s/" REPORT_HISTOGRAMS_NAME, reader->folder);
+	reader->folder = NULL;
+	if (histogram_rows_read(path, &reader->buckets, ignored, sizeof(ignored)) != 0)
+		return;
+	reader->by_run = (struct csv_index){ .table = &reader->buckets.table,
+		                             .columns = { reader->buckets.run_id },
+		                             .count = 1 };
+	(void)csv_index_make(&reader->by_run);
+}
+
+/* One histogram of the run in ${row}, valid until the next call. NULL if it is unknown. */
+static const struct histogram *read_histogram(struct reader *reader, size_t row, const char *source,
+                                              enum operation_clock clock)
+{
+	const struct histogram_rows *buckets = &reader->buckets;
+	char ignored[1];
+	size_t *rows;
+	if (reader->folder != NULL)
+		open_buckets(reader);
+	if (reader->by_run.rows == NULL || histogram_rows_truncated(reader->results, row))
+		return NULL;
+	const size_t count =
+	    csv_index_find(&reader->by_run, csv_read_cell(reader->results, row, "run_id"), &rows);
+	histogram_init(&reader->histogram);
+	for (size_t i = 0; i < count; i++) {
+		if (strcmp(csv_read_text(&buckets->table, rows[i], buckets->operation), source) ==
+		        0 &&
+		    strcmp(histogram_rows_clock(buckets, rows[i]), operation_clock_name(clock)) ==
+		        0 &&
+		    histogram_rows_add(buckets, rows[i], &reader->histogram, ignored,
+		                       sizeof(ignored)) != 0)
+			return NULL;
+	}
+	return reader->histogram.count > 0 ? &reader->histogram : NULL;
+}
+
+/* Returns whether any cell is a lower bound. */
+static bool fill_row(struct reader *reader, size_t row, const struct losses *losses,
+                     double *ceilings)
+{
+	const struct csv_table *results = reader->results;
+	const char *listed = csv_read_cell(results, row, LOWER_BOUNDS_COLUMN);
+	const double calls =
+	    fmin(csv_read_value(results, row, "items"), csv_read_value(results, row, "operations"));
+	size_t count;
+	const struct column *all = columns_all(&count);
+	double longest_ns = 0;
+	bool any = false;
+	/* Backwards, because the column of a maximum follows those of its percentiles. */
+	while (count-- > 0) {
+		const struct column *column = &all[count];
+		enum operation_clock clock;
+		const char *source = lower_bounds_source(column, &clock);
+		const int index = source != NULL ? csv_read_column(results, column->name) : -1;
+		if (index < 0)
+			continue;
+		if (column->quantile == CELLS_LATENCY_MAX)
+			longest_ns = csv_read_value(results, row, column->name);
+		if (csv_read_text(results, row, index)[0] != '\0') {
+			const struct histogram *histogram =
+			    read_histogram(reader, row, source, clock);
+			const struct censoring censoring =
+			    lower_bounds_censoring(losses, source, clock, histogram);
+			/* Without a histogram, the row's own list still tells what is exact. */
+			if (histogram != NULL || listed[0] == '\0' ||
+			    lower_bounds_lists(listed, column->name))
+				ceilings[index] =
+				    censoring_ceiling_ns(&censoring, histogram, column->quantile);
+		} else if (longest_ns >= HISTOGRAM_ROWS_OLD_END_NS &&
+		           histogram_rows_truncated(results, row) && column->quantile > 0 &&
+		           column->quantile < 1 &&
+		           calls * (1 - column->quantile) >= STATISTICS_TAIL_SAMPLES) {
+			ceilings[index] = INFINITY;
+		}
+		any |= ceilings[index] > 0;
+	}
+	return any;
+}
+
+int ceilings_read(const struct csv_table *results, const char *folder, struct ceilings *ceilings)
+{
+	struct reader reader = { .results = results, .folder = folder };
+	ceilings->rows = (double **)calloc(results->rows + 1, sizeof(*ceilings->rows));
+	ceilings->count = ceilings->rows != NULL ? results->rows : 0;
+	int failure = ceilings->rows != NULL ? 0 : ENOMEM;
+	for (size_t row = 0; row < ceilings->count && failure == 0; row++) {
+		const struct losses losses = lower_bounds_of_table(results, row);
+		if (!(losses.skipped > 0 || losses.unfinished > 0 || losses.items_unfinished > 0 ||
+		      histogram_rows_truncated(results, row)))
+			continue;
+		ceilings->rows[row] = calloc(results->columns, sizeof(double));
+		if (ceilings->rows[row] == NULL)
+			failure = ENOMEM;
+		else
+			ceilings->any |= fill_row(&reader, row, &losses, ceilings->rows[row]);
+	}
+	free(reader.by_run.rows);
+	csv_read_free(&reader.buckets.table);
+	return failure;
+}
+
+double ceilings_get(const struct ceilings *ceilings, size_t row, int column)
+{
+	const bool known = row < ceilings->count && ceilings->rows[row] != NULL && column >= 0;
+	return known ? ceilings->rows[row][column] : 0;
+}
+
+void ceilings_free(struct ceilings *ceilings)
+{
+	for (size_t row = 0; row < ceilings->count; row++)
+		free(ceilings->rows[row]);
+	free((void *)ceilings->rows);
+	*ceilings = (struct ceilings){ .count = 0 };
+}

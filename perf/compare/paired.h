@@ -1,0 +1,23 @@
+/*
+ * paired.h: simulated runs with the same seed get the same load and have no noise, so each is
+ * compared with its counterpart. That needs no significance test and no minimum of runs.
+ */
+#ifndef PERF_PAIRED_H
+#define PERF_PAIRED_H
+
+#include "comparison.h"
+
+/* Reorder copies of a pair's points, and reduce them to the runs that have a counterpart. Returns
+ * false, and leaves them as they are, unless both are simulated and all runs of one side have a
+ * counterpart. ${rows} has room for the runs of both. */
+bool paired_match(const struct comparison *comparison, struct run_set_point *base,
+                  struct run_set_point *new, size_t *rows);
+
+/* Whether the matched runs agree in every metric. Then they also agree in what was not measured. */
+bool paired_identical(const struct comparison *comparison, const struct run_set_point *base,
+                      const struct run_set_point *new);
+
+/* Set the interval of ${evidence} from the ratios of its matched values. Errors: ENOMEM. */
+int paired_interval(struct evidence *evidence, const double *base, const double *new);
+
+#endif

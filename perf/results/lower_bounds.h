@@ -1,0 +1,40 @@
+/* lower_bounds.h: which figures of a run its skipped and unfinished operations and items affect.
+ * Writing results and reading them follow the same rules, so older results get them too. Pure. */
+#ifndef PERF_LOWER_BOUNDS_H
+#define PERF_LOWER_BOUNDS_H
+
+#include "perf/statistics/censoring.h"
+#include "columns.h"
+#include "csv_read.h"
+
+/* In every file that has it, this column names the cells of its row that are lower bounds. */
+#define LOWER_BOUNDS_COLUMN "lower_bounds"
+
+/* What a run did not complete. A number that the run lacks is negative or NAN. */
+struct losses {
+	bool open;
+	double skipped, unfinished, items_unfinished;
+	double drain_ns, max_lag_ns, put_max_ns;
+	double producers, consumers, processes;
+};
+
+struct losses lower_bounds_of_row(const struct row *row);
+struct losses lower_bounds_of_table(const struct csv_table *results, size_t row);
+
+/* The latencies that ${column} describes, named as in histograms.csv; "lag" and some others are not
+ * in that file. NULL if the column is always exact. */
+const char *lower_bounds_source(const struct column *column, enum operation_clock *clock);
+
+/* The censored values among the latencies of ${source}, whose ${histogram} is NULL if unknown. */
+struct censoring lower_bounds_censoring(const struct losses *losses, const char *source,
+                                        enum operation_clock clock,
+                                        const struct histogram *histogram);
+
+/* Append ${name} to a cell of LOWER_BOUNDS_COLUMN; and whether it is listed there. */
+void lower_bounds_add(char cell[COLUMNS_CELL_BYTES], const char *name);
+bool lower_bounds_lists(const char *cell, const char *name);
+
+/* The cell of the main results file. */
+column_print lower_bounds_print;
+
+#endif

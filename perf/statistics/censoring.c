@@ -1,0 +1,66 @@
+/* censoring.c: see censoring.h. */
+#include "censoring.h"
+
+#include <math.h>
+
+/* A closed loop ends with items in its buffer, and a few of them may happen to be older than any
+ * delivered item. More or much older leftovers were held up. */
+static const double leftover_share_max = 0.1;
+static const double leftover_age_max = 2;
+
+bool censoring_any(const struct censoring *censoring)
+{
+	return censoring->counted + censoring->omitted > 0;
+}
+
+void censoring_merge(struct censoring *censoring, const struct censoring *other)
+{
+	if (other->counted > 0) {
+		censoring->youngest_ns = censoring->counted > 0
+		                             ? fmin(censoring->youngest_ns, other->youngest_ns)
+		                             : other->youngest_ns;
+		censoring->leftovers = other->leftovers;
+	}
+	censoring->counted += other->counted;
+	censoring->omitted += other->omitted;
+}
+
+/* The upper end of the bucket that holds the value of ${rank}, counted from 1. */
+static double bucket_end_ns(const struct histogram *histogram, double rank)
+{
+	size_t bucket = 0;
+	for (double seen = 0; bucket < HISTOGRAM_BUCKETS; bucket++) {
+		seen += (double)histogram->buckets[bucket];
+		if (seen >= rank)
+			return (double)histogram_high_ns(bucket);
+	}
+	return INFINITY;
+}
+
+double censoring_ceiling_ns(const struct censoring *censoring, const struct histogram *histogram,
+                            double quantile)
+{
+	if (!censoring_any(censoring))
+		return 0;
+	if (histogram == NULL || histogram->count == 0)
+		return INFINITY;
+	const double count = (double)histogram->count;
+	const double finished = count - censoring->counted;
+	if (quantile >= 1) {
+		const bool normal = censoring->leftovers &&
+		                    censoring->counted <= leftover_share_max * count &&
+		                    bucket_end_ns(histogram, count) <=
+		                        leftover_age_max * bucket_end_ns(histogram, finished);
+		return normal ? 0 : INFINITY;
+	}
+	const double rank = ceil(quantile * (count + censoring->omitted));
+	if (censoring->leftovers)
+		return rank <= finished ? 0 : INFINITY;
+	/* At worst, every counted value moves from below the percentile to above it. */
+	double ceiling_ns = bucket_end_ns(histogram, rank);
+	if (ceiling_ns > censoring->youngest_ns)
+		ceiling_ns = bucket_end_ns(histogram, rank + censoring->counted);
+	const bool stays =
+	    isfinite(ceiling_ns) && ceiling_ns == bucket_end_ns(histogram, ceil(quantile * count));
+	return stays ? 0 : ceiling_ns;
+}

@@ -1,0 +1,31 @@
+/*
+ * censoring.h: how much censored values can hide. A value is censored if its operation or item was
+ * skipped or did not finish, so that only a lower bound on it is known. Pure.
+ *
+ * A figure is either exact or a lower bound. Its ceiling says which: 0 if it is exact, and
+ * otherwise the highest value that it could have, which may be INFINITY.
+ */
+#ifndef PERF_CENSORING_H
+#define PERF_CENSORING_H
+
+#include "histogram.h"
+
+/* The censored values of one histogram. All zero: there are none. */
+struct censoring {
+	double counted; /* at most so many are in the histogram, with the age that they reached */
+	double omitted; /* at most so many are not in it */
+	double youngest_ns; /* no counted one has a lower age */
+	bool leftovers;     /* the counted ones are the oldest items of a closed loop at its end */
+};
+
+bool censoring_any(const struct censoring *censoring);
+
+/* Add those of another run. */
+void censoring_merge(struct censoring *censoring, const struct censoring *other);
+
+/* The ceiling of a ${quantile} of ${histogram}, which is NULL if it is unknown. A quantile of 1 or
+ * more stands for the maximum or the mean. A percentile is exact if it must stay in its bucket. */
+double censoring_ceiling_ns(const struct censoring *censoring, const struct histogram *histogram,
+                            double quantile);
+
+#endif
