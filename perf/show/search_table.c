@@ -7,8 +7,11 @@
 #include <string.h>
 
 #include "perf/analysis/superseded.h"
+#include "perf/base/units.h"
 #include "perf/quality/quality.h"
 #include "perf/results/columns.h"
+#include "perf/scenario/traits.h"
+#include "perf/scenario/workload.h"
 
 /* With this many undecided probes in its interval, a search no longer looks behind them. */
 enum { UNDECIDED_MAX = 3 };
@@ -22,6 +25,18 @@ static bool falls_behind(const struct csv_table *results, size_t row)
 	return quality_is_growth((1 - achieved) * due, due, QUALITY_STEADY_GROWTH_MAX);
 }
 
+/* Whether a constant rate brings more work than the consumers can do. The backlog then grows
+ * without bound, although chance may hide that within the window. */
+static bool exceeds_consumers(const struct factors *factors)
+{
+	const double busy =
+	    units_rate_per_s(factors->rate) * workload_mean_ns(factors->consume_time) / 1e9;
+	/* Only evenly spaced arrivals can be served at a utilisation of exactly 1. */
+	const double margin = factors->arrival == ARRIVAL_POISSON ? -1e-6 : 1e-6;
+	return traits_apply(keys_find(KEY_OF_SCENARIO, "rate"), factors) &&
+	       busy > (double)factors->consumers + margin;
+}
+
 /* How the run in ${row} did not sustain its load, or NULL. A closed loop fills its buffer, and
  * leaves items in it, at any capacity. */
 static const char *find_overload(const struct csv_table *results, size_t row,
@@ -30,7 +45,7 @@ static const char *find_overload(const struct csv_table *results, size_t row,
 	const bool open = factors->mode == MODE_OPEN;
 	if (open &&
 	    (strstr(csv_read_cell(results, row, "quality_reasons"), QUALITY_GROWTH_REASON) ||
-	     (factors->processes > 0 && falls_behind(results, row))))
+	     (factors->processes > 0 ? falls_behind(results, row) : exceeds_consumers(factors))))
 		return "the backlog keeps growing";
 	if (csv_read_value(results, row, "ops_skipped") > 0)
 		return "operations were skipped after max_lag";

@@ -90,6 +90,8 @@ def test_all_probes_have_the_same_work_whatever_the_axis():
 def test_without_expect_the_load_must_be_sustained():
     assert "backlog keeps growing" in run(STEADY + "drain = 1 min; rate = 51/s .. 201/s + 2/s").stdout
     assert answers() == [("99", "101")]
+    run(STEADY.replace("10 ms", "exp(10 ms)") + "arrival = poisson; drain = 1 min; rate = 90/s .. 110/s + 1/s")
+    assert int(answers()[0][0]) < 100
     run(BURST.replace("expect = item_latency_max_ns <= 500 ms", ""))
     assert int(answers()[0][0]) <= 4  # at the burst's own rate, it would be 16
     run("clock = virtual; mode = open; workload = lock; processes = 4; hold = 10 ms; duration = 10 s; drain = 1 min; "
