@@ -51,7 +51,7 @@ do for [format in formats] {
 				((is_time[panel] ? time_tick(step * 10.0 ** power) : tick(step * 10.0 ** power)) step * 10.0 ** power)
 		} else {
 			bottom = low[panel]
-			margin = high[panel] > bottom ? 0.15 * (high[panel] - bottom) : 1
+			margin = high[panel] > bottom ? 0.15 * (high[panel] - bottom) : 1.0
 			set yrange [bottom - margin / 2:high[panel] + margin]
 		}
 		plot for [i = 1:limited] limit[panel] with lines lc rgb "#404040" lw 2 dt 2 title "limit", \

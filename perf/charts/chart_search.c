@@ -48,11 +48,12 @@ static void write_panel(struct search_table *table, size_t index, struct chart_p
 			value = NAN;
 		low = fmin(low, value);
 		high = fmax(high, value);
+		const bool bound = verdict.at_least;
+		verdict.at_least = false; /* a label has room only for ">" */
 		expect_table_name(&verdict, text, sizeof(text));
-		const bool bound = strncmp(text, "at least ", 9) == 0;
 		fprintf(page->data, "%zu,\"%s\",%s,%.9g,%d,\"%s%s\"\n", i + 1,
 		        search_text_value(probe, candidate), search_text_outcome(probe), value,
-		        bound, bound ? ">" : "", text + (bound ? 9 : 0));
+		        bound, bound ? ">" : "", text);
 	}
 	const size_t panel = index + 1;
 	const bool time = strcmp(limit.column->unit, "ns") == 0;

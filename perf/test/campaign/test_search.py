@@ -114,6 +114,9 @@ def test_the_ends_of_the_axis():
     assert run(STEADY + "rate = 10/s, 30/s, 20/s").stdout.startswith("a: at least 30/s") and answers() == [("30", "")]
     assert run(BURST, "--set", "consumers=15, 16").stdout.startswith("a: at most 15") and answers() == [("15", "")]
     assert "no value passes" in run(STEADY + "rate = 200/s, 300/s", code=3).stdout and answers() == [("", "200")]
+    run(STEADY + "rate = 50/s, 300/s; expect = item_latency_p50_ns <= 1 min")
+    tool("plot", "--chart", "search", "--format", "svg")
+    assert answers() == [("50", "300")] and ',1,">' in (LATEST / "charts/search.dat").read_text()
 
 
 def test_a_slow_generator_is_not_taken_for_the_capacity():
