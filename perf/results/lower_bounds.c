@@ -20,12 +20,13 @@ static bool is(const char *text, const char *other)
 struct losses lower_bounds_of_row(const struct row *row)
 {
 	const struct factors *factors = &row->point->factors;
+	const bool drains = cells_has_key(columns_find("drain_ns"), row->point);
 	return (struct losses){
 		.open = factors->mode == MODE_OPEN,
 		.skipped = (double)row->result->window.skipped,
 		.unfinished = (double)row->result->window.unfinished,
 		.items_unfinished = (double)row->result->items.unfinished,
-		.drain_ns = (double)factors->drain_ns,
+		.drain_ns = drains ? (double)factors->drain_ns : NAN,
 		.max_lag_ns = (double)factors->max_lag_ns,
 		.put_max_ns =
 		    (double)row->result->latency[OPERATION_PUT][OPERATION_SERVICE].maximum,
