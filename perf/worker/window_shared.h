@@ -22,14 +22,15 @@
 
 /* One worker's. Written by that worker alone; read by the harness while it rests, but for done. */
 struct window_worker {
-	struct series warmup[OPERATION_CLOCKS]; /* the intervals of the warm-up */
-	int64_t lateness_ns;                    /* how long after the common start it began */
-	int64_t cpu_ns;                         /* that its process used in the window */
-	uint64_t operations;                    /* ever, the warm-up's too */
-	struct audit_log log;                   /* of who puts or gets */
-	bool present;                           /* of one that joins: it is there, and ready */
-	uint64_t waits;  /* returns from waiting, ever, but for those that watch counts */
-	uint64_t futile; /* those after which it had to wait on */
+	/* Page-aligned, because a simulated worker touches only the start of this structure. */
+	_Alignas(4096) struct series warmup[OPERATION_CLOCKS]; /* the intervals of the warm-up */
+	int64_t lateness_ns;  /* how long after the common start it began */
+	int64_t cpu_ns;       /* that its process used in the window */
+	uint64_t operations;  /* ever, the warm-up's too */
+	struct audit_log log; /* of who puts or gets */
+	bool present;         /* of one that joins: it is there, and ready */
+	uint64_t waits;       /* returns from waiting, ever, but for those that watch counts */
+	uint64_t futile;      /* those after which it had to wait on */
 	uint64_t waits_of_window;
 	uint64_t futile_of_window;
 	uint32_t warmup_items; /* that a producer has begun to put */
