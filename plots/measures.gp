@@ -9,7 +9,7 @@ if (name eq "network") {
 		." none: a direct connection. Latency is the mean duration of a put, get or enter.".ring_note
 } else {
 	title = "Item latency".(name eq "items" ? "" : " by ".x_name).": ".suite
-	question = "Time from the intended start of a put until its get returns (lower is better)"
+	question = "Time from the intended start of a put until a consumer starts on it (lower is better)"
 	bars = "All runs of a point are pooled; a p99 needs 1,000 items.".ring_note
 }
 # Room for slanted tick labels, of which the longest has x_slanted characters.

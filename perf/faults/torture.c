@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <math.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "monitor/base/clock.h"
 #include "perf/engines/server_status.h"
@@ -15,25 +16,29 @@
 #include "torture_log.h"
 
 #define LOOK_NS (100 * DMONITOR_NS_PER_MS)
-/* A round is no longer, so that its logs, and what they need, have a bound. */
-#define ROUND_NS (10 * DMONITOR_NS_PER_S)
 /* How long healing may take beyond two leases: a worker may be in the midst of connecting. */
 #define HEALING_NS (30 * DMONITOR_NS_PER_S)
 
 /* The shared series of a simulated run get the intervals that this many workers would. */
 enum { SIMULATED_SERIES = 16 };
 
-/* Wait until all workers rest, or fail. */
+/* Wait until all workers rest. Fail after ${limit_ns} without an operation or work. */
 static int await_rest(struct torment *torment, int64_t limit_ns, const char *what)
 {
-	int64_t deadline_ns =
-	    dmonitor_clock_now_ns() + limit_ns + simulated_slack_ns(torment->run->factors);
+	const struct run_cast *cast = &torment->run->cast;
+	int64_t active_ns = dmonitor_clock_now_ns();
+	uint64_t done = cast->done(cast->context);
+	limit_ns += simulated_slack_ns(torment->run->factors);
 	int failure;
 	while ((failure = workers_await_ready(torment->run->workers, LOOK_NS)) == ETIMEDOUT) {
 		failure = torment_look(torment);
 		if (failure != 0)
 			return failure;
-		if (dmonitor_clock_now_ns() >= deadline_ns)
+		const uint64_t before = done;
+		if ((done = cast->done(cast->context)) != before)
+			active_ns = dmonitor_clock_now_ns();
+		if (dmonitor_clock_now_ns() >=
+		    MAX(active_ns, atomic_load(&torment->window->rounds->busy_ns)) + limit_ns)
 			return torment_stuck(torment, what);
 	}
 	return failure == 0 ? 0 : run_fail_by_worker(torment->run);
@@ -50,7 +55,8 @@ static int audit_round(struct torment *torment)
 	if (failure != 0)
 		return run_fail(torment->run, "cannot audit the run: %s", strerror(failure));
 	item_traces_collect(torment->window, rounds->start_ns, rounds->end_ns - rounds->start_ns,
-	                    dmonitor_clock_now_ns() - rounds->end_ns, &result->items);
+	                    MAX(MIN(dmonitor_clock_now_ns(), rounds->limit_ns) - rounds->end_ns, 0),
+	                    &result->items);
 	torture_empty_logs(torment->window);
 	result->window.intrusions = (int64_t)intrusions;
 	round.two_owners += intrusions;
@@ -73,28 +79,42 @@ static int64_t last_end(const struct window *window)
 	return latest_ns;
 }
 
-/* One round, from all at rest to all at rest again. */
-static int play_round(struct torment *torment, int64_t length_ns)
+/* How long the workers may take for their backlog after the run. */
+static int64_t drain_ns(const struct window *window, const struct factors *factors)
+{
+	if (factors->clock == RUN_CLOCK_VIRTUAL || window->load.replay.trace != NULL)
+		return DISTRIBUTION_MAX_NS;
+	return MAX(factors->duration_ns, HEALING_NS);
+}
+
+/* One round, from all at rest to all at rest again. The run has ${left_ns} to go. */
+static int play_round(struct torment *torment, int64_t left_ns)
 {
 	struct rounds *rounds = torment->window->rounds;
 	struct run_result *result = torment->run->result;
 	window_begin(torment->window);
-	rounds->planned_end_ns = rounds->start_ns + length_ns;
+	rounds->planned_end_ns = rounds->start_ns + left_ns;
+	rounds->limit_ns =
+	    rounds->planned_end_ns + drain_ns(torment->window, torment->run->factors);
 	atomic_store(&rounds->phase, ROUNDS_RUN);
 	workers_go(torment->run->workers, rounds->start_ns);
 	int failure = torment_endure(torment, rounds->planned_end_ns);
 	if (failure != 0)
 		return failure;
 	torment_heal(torment);
-	rounds->end_ns = dmonitor_clock_now_ns();
+	/* A full log has stopped the load already. */
+	rounds->end_ns = atomic_load(&rounds->full) != 0 ? atomic_load(&rounds->full_ns)
+	                                                 : dmonitor_clock_now_ns();
 	atomic_store(&rounds->phase, ROUNDS_REST);
 	failure = await_rest(torment, 2 * torment->run->factors->lease_ns + HEALING_NS,
 	                     "timeout while waiting for the round to finish");
 	if (failure != 0)
 		return failure;
-	/* At a low arrival rate, the last operation may end long before the round does. */
+	/* At a low arrival rate, the last operation may end long before the round does. The
+	 * next round of an open loop repeats the time of the drain. */
 	int64_t end_ns = last_end(torment->window);
-	if (torment->run->factors->mode == MODE_OPEN && end_ns < rounds->end_ns)
+	if (torment->run->factors->mode == MODE_OPEN &&
+	    (end_ns < rounds->end_ns || !rounds_is_last(rounds)))
 		end_ns = rounds->end_ns;
 	result->duration_ns = (result->duration_ns > 0 ? result->duration_ns : 0) +
 	                      (end_ns > rounds->start_ns ? end_ns - rounds->start_ns : 0);
@@ -114,11 +134,13 @@ static int play(struct torment *torment)
 		rounds->start_ns = dmonitor_clock_now_ns() + RUN_START_LEAD_NS;
 		if (rounds->first_start_ns == 0)
 			rounds->first_start_ns = rounds->start_ns;
-		failure = play_round(torment, left_ns < ROUND_NS ? left_ns : ROUND_NS);
-		/* Thousands of simulated workers may need longer to end a round than to play it. */
-		left_ns -=
-		    (torment->run->simulation != NULL ? rounds->end_ns : dmonitor_clock_now_ns()) -
-		    rounds->start_ns;
+		else
+			rounds->paused_ns += rounds->start_ns - rounds->end_ns;
+		failure = play_round(torment, left_ns);
+		/* A real closed loop has no schedule, and takes its pauses out of its duration. */
+		const bool hurries =
+		    torment->run->simulation == NULL && torment->run->factors->mode == MODE_CLOSED;
+		left_ns -= (hurries ? dmonitor_clock_now_ns() : rounds->end_ns) - rounds->start_ns;
 	}
 	for (size_t i = 0; i < torment->window->workers; i++)
 		torment_count_cpu(torment, i);

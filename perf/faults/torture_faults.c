@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "monitor/base/clock.h"
@@ -51,6 +52,8 @@ int torment_init(struct torment *torment)
 	(void)fault_parse(factors->faults, &faults, ignored, sizeof(ignored));
 	fault_plan_init(&torment->plan, (uint64_t)torment->run->request->seed, faults, workers,
 	                factors->fault_interval_ns, factors->lease_ns);
+	if (torment->plan.kind_count > 0)
+		fault_next(&torment->plan, &torment->next);
 	rounds->hold = torture_hold_and_rest;
 	rounds->news_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
 	if (rounds->news_fd != -1)
@@ -172,13 +175,15 @@ static void sleep_until(const struct torment *torment, int64_t due_ns)
 		return;
 }
 
-/* Whether the workers that could show recovery merely wait for their next arrivals, or think for so
- * long that they could look stuck. */
+/* Whether the workers that could show recovery merely wait for their next arrivals, or think or
+ * work for so long that they could look stuck. */
 static bool is_idle(const struct torment *torment)
 {
 	const struct window *window = torment->window;
 	const struct factors *factors = window->factors;
 	const size_t victim = torment->waited_for->victim;
+	if (dmonitor_clock_now_ns() < atomic_load(&window->rounds->busy_ns) + STUCK_NS / 2)
+		return true;
 	for (size_t i = 0; i < window->workers; i++) {
 		const enum workload_role role = workload_seat(factors, i).role;
 		if ((role == ROLE_PRODUCER || role == ROLE_LOCKER) &&
@@ -226,38 +231,62 @@ static int check_stuck(struct torment *torment)
 	return torment_stuck(torment, what);
 }
 
+/* Whether what is under way is negligible beside the ${operations} of this round. */
+static bool may_end_round(const struct window *window, uint64_t operations)
+{
+	const struct factors *factors = window->factors;
+	const int64_t spacing = (int64_t)rounds_spacing(factors);
+	int64_t logged = 0, under_way = (int64_t)window_loggers(window) * factors->batch;
+	for (size_t i = 0; i < window_loggers(window); i++) {
+		const int64_t count =
+		    (int64_t)__atomic_load_n(&window->own[i].log.count, __ATOMIC_RELAXED);
+		logged += count;
+		under_way += i < workload_count(factors, ROLE_PRODUCER) ? count : -count;
+	}
+	return under_way * spacing <= logged &&
+	       (int64_t)window->workers * spacing <= (int64_t)operations &&
+	       atomic_load(&window->rounds->busy_ns) < dmonitor_clock_now_ns();
+}
+
 int torment_endure(struct torment *torment, int64_t end_ns)
 {
-	bool planned = torment->plan.kind_count > 0;
-	struct fault next;
+	const struct window *window = torment->window;
+	const struct run_cast *cast = &torment->run->cast;
+	const uint64_t done_before = cast->done != NULL ? cast->done(cast->context) : 0;
+	struct fault *next = &torment->next;
 	int64_t strike_ns = INT64_MAX;
 	int64_t look_ns = 0;
+	int64_t choice_ns = window->rounds->start_ns + ROUND_NS;
 	int failure = 0;
-	if (planned) {
-		fault_next(&torment->plan, &next);
-		/* Not before the start, or a replacement would begin early. */
-		strike_ns = torment->window->rounds->start_ns + next.pause_ns;
-	}
+	/* Not before the start, or a replacement would begin early. */
+	if (torment->plan.kind_count > 0)
+		strike_ns = window->rounds->start_ns +
+		            (torment->pause_left_ns > 0 ? torment->pause_left_ns : next->pause_ns);
 	while (failure == 0) {
 		int64_t now_ns = dmonitor_clock_now_ns();
 		bool gone_on = has_gone_on(torment);
 		bool over = now_ns >= end_ns || atomic_load(&torment->window->rounds->full) != 0;
+		if (!over && gone_on && now_ns >= choice_ns) {
+			over = may_end_round(window, cast->done(cast->context) - done_before);
+			choice_ns = now_ns + ROUND_NS;
+		}
+		torment->pause_left_ns = strike_ns - now_ns;
 		if (over && gone_on)
 			return 0;
-		/* At a low rate, the arrival that would show recovery may come long after the
-		 * round. */
-		if (now_ns >= end_ns + 2 * LOOK_NS && is_idle(torment)) {
+		/* At a low rate, the arrival that would show recovery may come much later. */
+		if (!gone_on && now_ns - 2 * LOOK_NS >= MIN(end_ns, choice_ns) &&
+		    is_idle(torment)) {
 			stop_waiting(torment);
-			return 0;
+			continue;
 		}
 		int64_t due_ns = now_ns + LOOK_NS;
 		end_bouts(torment, &due_ns);
 		if (!gone_on) {
 			failure = check_stuck(torment);
 		} else if (now_ns >= strike_ns && may_strike(torment)) {
-			failure = torment_strike(torment, &next);
-			fault_next(&torment->plan, &next);
-			strike_ns = dmonitor_clock_now_ns() + next.pause_ns;
+			failure = torment_strike(torment, next);
+			fault_next(&torment->plan, next);
+			strike_ns = dmonitor_clock_now_ns() + next->pause_ns;
 		}
 		if (failure == 0 && now_ns >= look_ns) {
 			failure = torment_look(torment);

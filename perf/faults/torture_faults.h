@@ -8,6 +8,9 @@
 #include "perf/run/run_internal.h"
 #include "perf/worker/window_shared.h"
 
+/* How often a round may end by choice. Its end reveals lost wakeups, and empties the logs. */
+#define ROUND_NS (10 * DMONITOR_NS_PER_S)
+
 /* What still goes on at one worker. */
 struct bout {
 	bool lasts;
@@ -20,7 +23,9 @@ struct torment {
 	struct run *run;
 	struct window *window;
 	struct fault_plan plan;
-	struct bout *bouts; /* one for each worker, and one for the server */
+	struct fault next;     /* of the plan */
+	int64_t pause_left_ns; /* before that fault, when the previous round ended */
+	struct bout *bouts;    /* one for each worker, and one for the server */
 	size_t fault_room;
 	struct torture_fault *waited_for; /* the one that nobody has gone on after; or NULL */
 	int64_t struck_at_ns;             /* when it was */
@@ -32,7 +37,8 @@ int torment_init(struct torment *torment);
 /* End all faults and all workers. */
 void torment_fini(struct torment *torment);
 
-/* Do what the plan says until ${end_ns}, or until a log is full. Errors: ECANCELED. */
+/* Do what the plan says until ${end_ns}, until a log is full, or until the round is long enough
+ * to end without changing the load. Errors: ECANCELED. */
 int torment_endure(struct torment *torment, int64_t end_ns);
 
 /* End whatever lasts. */

@@ -3,7 +3,9 @@
 
 #include <errno.h>
 #include <string.h>
+#include <sys/param.h>
 
+#include "monitor/base/clock.h"
 #include "sim/audit/item.h"
 #include "perf/worker/item_rows.h"
 
@@ -61,11 +63,22 @@ static void settle_due(const struct window *window, size_t index)
 	}
 }
 
+/* A killed consumer's work ends now. Until it is finished, its planned end is stored negated. */
+static void settle_work(const struct window *window, size_t index)
+{
+	const size_t count = window->own[index].log.count;
+	int64_t *finishes = window->traces[index].finishes;
+	for (size_t k = count - MIN(count, (size_t)window->factors->batch); k < count; k++)
+		finishes[k] = MAX(finishes[k], -dmonitor_clock_now_ns());
+}
+
 int torture_settle(const struct window *window, size_t index)
 {
 	struct window_worker *own = &window->own[index];
 	struct bounded_buffer_watch *watch = &own->watch;
 	int failure = 0;
+	if (workload_seat(window->factors, index).role == ROLE_CONSUMER)
+		settle_work(window, index);
 	if (index >= window_loggers(window) || workload_has_queue(window->factors))
 		return 0;
 	if (watch->moved + watch->unknown > own->rounds.earlier + own->log.count + own->log.marks)

@@ -240,6 +240,13 @@ void cells_consumer_busy(const struct column *column, const struct row *row, cha
 		print_real(items->work_ns / (double)items->window_ns, cell);
 }
 
+void cells_jobs_lost(const struct column *column, const struct row *row, char *cell)
+{
+	(void)column;
+	if (is_traced(row) && kind_of(row) == RUN_WITH_FAULTS)
+		print_integer(row->result->items.jobs_lost, cell);
+}
+
 void cells_items_unfinished(const struct column *column, const struct row *row, char *cell)
 {
 	(void)column;

@@ -28,6 +28,7 @@ column_print cells_items_per_second;
 column_print cells_item_latency;
 column_print cells_job_latency;
 column_print cells_consumer_busy;
+column_print cells_jobs_lost;
 column_print cells_items_unfinished;
 column_print cells_backlog_mean;
 column_print cells_backlog_max;

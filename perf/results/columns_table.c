@@ -626,6 +626,10 @@ static const struct column columns[] = {
 	  "share of the measured phase in which the average consumer worked on items, without its "
 	  "gets; empty with workers = joined",
 	  .print = cells_consumer_busy },
+	{ "jobs_lost", COLUMN_INTEGER, "",
+	  "items whose put was confirmed, but whose work was never finished because their consumer "
+	  "failed. They have no job latency; empty except in a run with faults",
+	  .print = cells_jobs_lost },
 
 	{ LOWER_BOUNDS_COLUMN, COLUMN_TEXT, "",
 	  "names of the columns, separated by spaces, whose values are only lower bounds because "

@@ -58,6 +58,7 @@ static const struct {
 	{ "loans", TRAIT(SPAWNED) | TRAIT(LENT) },
 	{ "recalls", TRAIT(SPAWNED) | TRAIT(LENT) },
 	{ "rounds", TRAIT(FAULT_RUN) },
+	{ "jobs_lost", TRAIT(FAULT_RUN) | ITEMS_TIMED },
 	{ "items_unknown", TRAIT(FAULT_RUN) },
 	{ "items_taken", TRAIT(FAULT_RUN) },
 	{ "stale_moves", TRAIT(FAULT_RUN) },

@@ -27,12 +27,12 @@ struct item_result {
 	int64_t delivered; /* items on which a consumer started in the window */
 	struct histogram latency, job_latency;
 	int64_t unfinished; /* values in each histogram that are lower bounds */
+	int64_t jobs_lost;  /* confirmed puts whose work no consumer finished, because of a fault */
 	double work_ns;     /* of the average consumer in the window */
 	double backlog_ns;  /* integral of the backlog over the window */
 	int64_t backlog_max;
 	int64_t backlog_fall; /* the largest decrease from an earlier peak */
-	/* The backlog at the start, in the middle and at the end of the window, summed over rounds.
-	 */
+	/* The backlog at the start, in the middle and at the end of the run. */
 	int64_t backlog_first, backlog_middle, backlog_last;
 	int64_t backlog_late; /* likewise, after nine tenths of the window */
 	/* Under a repeating load: its low point in the last period minus that in the first. */

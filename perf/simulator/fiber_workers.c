@@ -125,7 +125,10 @@ int workers_check(struct workers *workers)
 
 int workers_await_ready(struct workers *workers, int64_t timeout_ns)
 {
+	const struct window *window = workers->plan.context;
 	const int64_t deadline_ns = virtual_now_ns() + timeout_ns;
+	if (window->rounds != NULL) /* the director waits only between rounds */
+		model_end_phase();
 	while (workers->in_state[WORKING] > 0 && workers_check(workers) == 0) {
 		if (!virtual_step(deadline_ns))
 			return ETIMEDOUT;

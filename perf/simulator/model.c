@@ -115,6 +115,11 @@ void model_start_phase(int64_t end_ns)
 	virtual_timer_set(&load.end, end_ns);
 }
 
+void model_end_phase(void)
+{
+	end_load(NULL);
+}
+
 int model_charge_call(int result)
 {
 	virtual_client_work(factors->costs.client_call_ns);

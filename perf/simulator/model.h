@@ -14,6 +14,7 @@ void model_charge_until(int64_t until_ns);
 
 /* A phase of the run starts now. Its load ends by ${end_ns}. */
 void model_start_phase(int64_t end_ns);
+void model_end_phase(void);
 
 /* Charge the running worker for a call that has returned ${result}, and return that. */
 int model_charge_call(int result);

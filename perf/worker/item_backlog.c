@@ -23,7 +23,6 @@ struct sweep {
 	struct item_result *result;
 	struct item_interval *interval, *intervals_end;
 	int64_t now_ns, backlog, peak;
-	int64_t first, middle, late, last;
 	int64_t first_low, last_low; /* in the first and in the last period of the window */
 };
 
@@ -54,7 +53,9 @@ static int64_t next_event(const struct item_flow *flow, struct stream *stream)
 		return NEVER;
 	if (stream->source == SKIPS_DUE)
 		return due_ns;
-	return item_skips_dropped_ns(flow, due_ns);
+	const int64_t dropped_ns = item_skips_dropped_ns(flow, due_ns);
+	return higher(stream->at_ns,
+	              stream->skips.postponed ? lower(dropped_ns, flow->window_ns) : dropped_ns);
 }
 
 /* Restore the order of a binary heap in which the stream at ${at} may be too late. */
@@ -76,24 +77,30 @@ static void hold_in_window(struct sweep *sweep, int64_t until_ns)
 	const int64_t window_ns = sweep->flow->window_ns;
 	const int64_t period_ns = sweep->flow->period_ns;
 	const int64_t from_ns = higher(sweep->now_ns, 0);
-	const int64_t to_ns = lower(until_ns, window_ns);
+	/* The next round starts with an empty buffer, so this one counts the wait in its drain. */
+	const int64_t to_ns = lower(until_ns, window_ns + sweep->flow->later_ns);
 	if (to_ns <= from_ns)
 		return;
 	result->backlog_ns += (double)sweep->backlog * (double)(to_ns - from_ns);
+	if (from_ns >= window_ns)
+		return;
 	result->backlog_max = higher(result->backlog_max, sweep->backlog);
 	sweep->peak = higher(sweep->peak, sweep->backlog);
 	result->backlog_fall = higher(result->backlog_fall, sweep->peak - sweep->backlog);
 	if (from_ns == 0)
-		sweep->first = sweep->first_low = sweep->backlog;
+		sweep->first_low = sweep->backlog;
+	if (from_ns == 0 && result->window_ns == 0)
+		result->backlog_first = sweep->backlog;
 	if (from_ns < period_ns)
 		sweep->first_low = lower(sweep->first_low, sweep->backlog);
 	sweep->last_low = from_ns <= window_ns - period_ns ? sweep->backlog
 	                                                   : lower(sweep->last_low, sweep->backlog);
-	if (from_ns <= window_ns / 2)
-		sweep->middle = sweep->backlog;
-	if (from_ns <= window_ns - window_ns / 10)
-		sweep->late = sweep->backlog;
-	sweep->last = sweep->backlog;
+	const int64_t run_ns = result->window_ns + window_ns + sweep->flow->later_ns;
+	if (result->window_ns + from_ns <= run_ns / 2)
+		result->backlog_middle = sweep->backlog;
+	if (result->window_ns + from_ns <= run_ns - run_ns / 10)
+		result->backlog_late = sweep->backlog;
+	result->backlog_last = sweep->backlog;
 }
 
 /* The backlog is constant from now until ${until_ns}. */
@@ -120,9 +127,10 @@ static void hold(struct sweep *sweep, int64_t until_ns)
 
 static void count_event(struct sweep *sweep, const struct stream *stream)
 {
+	const struct item_flow *flow = sweep->flow;
 	const bool arrives = stream->source == PUTS || stream->source == SKIPS_DUE;
 	sweep->backlog += arrives ? 1 : -1;
-	if (stream->at_ns < 0 || stream->at_ns > sweep->flow->window_ns)
+	if (stream->at_ns < 0 || stream->at_ns > flow->window_ns + flow->later_ns)
 		return;
 	sweep->result->arrived += arrives;
 	sweep->result->delivered += stream->source == GETS;
@@ -149,10 +157,6 @@ static size_t open_streams(const struct item_flow *flow, struct stream *streams)
 static void add_trend(const struct sweep *sweep)
 {
 	struct item_result *result = sweep->result;
-	result->backlog_first += sweep->first;
-	result->backlog_middle += sweep->middle;
-	result->backlog_late += sweep->late;
-	result->backlog_last += sweep->last;
 	if (sweep->flow->period_ns > 0 && 2 * sweep->flow->period_ns <= sweep->flow->window_ns)
 		result->backlog_low_rise += sweep->last_low - sweep->first_low;
 }

@@ -22,9 +22,11 @@ struct latencies {
 typedef void item_visitor(struct latencies *latencies, int64_t due_ns, int64_t got_ns,
                           int64_t work_ns);
 
+/* Negative if the consumer was killed during the work. */
 static int64_t work_of(const struct item_flow_worker *consumer, size_t k)
 {
-	return consumer->finishes[k] > 0 ? consumer->finishes[k] - consumer->stamps[k] : 0;
+	const int64_t finish_ns = consumer->finishes[k];
+	return finish_ns > 0 ? finish_ns - consumer->stamps[k] : finish_ns;
 }
 
 /* The stamp of the put that matches entry ${k} of consumer ${i}. NULL if there is none, which the
@@ -58,32 +60,51 @@ static void visit_gets(struct latencies *latencies, item_visitor *visit)
 	}
 }
 
-/* Include the item of each timed get that is ${certain}, or is not. Exclude repeated gets. */
-static void include_items(const struct item_flow *flow, bool certain)
+/* Of several gets of an item, the first kind counts. */
+enum get_kind { GET_CERTAIN, GET_DOUBTFUL, GET_KILLED, GET_KINDS };
+
+static enum get_kind kind_of(const struct item_flow_worker *consumer, size_t k)
+{
+	if (consumer->finishes[k] < 0)
+		return GET_KILLED;
+	return consumer->log->doubts[k] == AUDIT_CERTAIN ? GET_CERTAIN : GET_DOUBTFUL;
+}
+
+/* Include the item of each timed get of that ${kind}. Exclude repeated gets. */
+static void include_items(const struct item_flow *flow, enum get_kind kind,
+                          struct item_result *result)
 {
 	for (size_t i = 0; i < flow->consumers; i++) {
 		const struct item_flow_worker *consumer = &flow->workers[flow->producers + i];
 		for (size_t k = 0; k < consumer->log->count; k++) {
-			if (consumer->stamps[k] == 0 ||
-			    (consumer->log->doubts[k] == AUDIT_CERTAIN) != certain)
+			if (consumer->stamps[k] == 0 || kind_of(consumer, k) != kind)
 				continue;
 			int64_t *put = stamp_of_put(flow, i, k);
-			if (put != NULL && *put < 0)
+			if (put != NULL && *put < 0) {
 				*put = -*put;
-			else
+				result->jobs_lost += kind == GET_KILLED;
+			} else {
 				consumer->stamps[k] = 0;
+			}
 		}
 	}
 }
 
-void item_flow_exclude_doubtful(const struct item_flow *flow)
+void item_flow_exclude_doubtful(const struct item_flow *flow, struct item_result *result)
 {
 	for (size_t i = 0; i < flow->producers; i++) {
 		for (size_t k = 0; k < flow->workers[i].log->count; k++)
 			flow->workers[i].stamps[k] *= -1;
 	}
-	include_items(flow, true);
-	include_items(flow, false);
+	for (enum get_kind kind = 0; kind < GET_KINDS; kind++)
+		include_items(flow, kind, result);
+	for (size_t i = 0; i < flow->producers; i++) {
+		const struct item_flow_worker *producer = &flow->workers[i];
+		for (size_t k = 0; k < producer->log->count; k++)
+			result->jobs_lost += producer->stamps[k] < 0 &&
+			                     producer->log->doubts != NULL &&
+			                     producer->log->doubts[k] == AUDIT_CERTAIN;
+	}
 }
 
 void item_flow_add_work(const struct item_flow *flow, struct item_result *result)
@@ -93,7 +114,8 @@ void item_flow_add_work(const struct item_flow *flow, struct item_result *result
 		int64_t sum_ns = 0;
 		for (size_t k = 0; k < consumer->log->count; k++) {
 			const int64_t from_ns = consumer->stamps[k] - flow->start_ns;
-			const int64_t to_ns = MIN(from_ns + work_of(consumer, k), flow->window_ns);
+			const int64_t to_ns = MIN(llabs(consumer->finishes[k]) - flow->start_ns,
+			                          flow->window_ns + flow->later_ns);
 			sum_ns += MAX(to_ns - MAX(from_ns, 0), 0);
 		}
 		result->work_ns += (double)sum_ns / (double)flow->consumers;
@@ -103,7 +125,8 @@ void item_flow_add_work(const struct item_flow *flow, struct item_result *result
 static void add_latency(struct latencies *latencies, int64_t latency_ns, int64_t work_ns,
                         bool finished)
 {
-	histogram_add(&latencies->result->job_latency, latency_ns + work_ns);
+	if (work_ns >= 0)
+		histogram_add(&latencies->result->job_latency, latency_ns + work_ns);
 	histogram_add(&latencies->result->latency, latency_ns);
 	latencies->result->unfinished += !finished;
 }
@@ -117,7 +140,7 @@ static void add_delivery(struct latencies *latencies, int64_t due_ns, int64_t go
 	if (finished)
 		series_add(&latencies->series[got_ns < 0 ? ITEM_WARMUP : ITEM_WINDOW], got_ns,
 		           got_ns - due_ns);
-	if (flow->open && due_ns >= 0) {
+	if (flow->open && (due_ns >= 0 || flow->round)) {
 		add_latency(latencies, (finished ? got_ns : limit_ns) - due_ns, work_ns, finished);
 	} else if (!flow->open && got_ns >= 0 && got_ns <= flow->window_ns) {
 		add_latency(latencies, got_ns - due_ns, work_ns, true);
@@ -149,7 +172,7 @@ static void add_skipped(struct latencies *latencies)
 		int64_t due_ns;
 		item_skips_init(&skips, &flow->workers[i]);
 		while (item_skips_next(&skips, flow, &due_ns)) {
-			if (due_ns >= 0)
+			if (flow->round ? !skips.postponed : due_ns >= 0)
 				add_latency(latencies, item_skips_dropped_ns(flow, due_ns) - due_ns,
 				            0, false);
 		}

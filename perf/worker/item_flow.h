@@ -29,16 +29,22 @@ struct item_flow_worker {
 	/* For each log entry: when the put was due, or when the consumer started on the item.
 	 * 0: not timed. Negated for a put that is excluded from the results. */
 	int64_t *stamps;
-	/* Of a consumer: when it finished the item; 0 if that took no work. */
+	/* Of a consumer: when it finished the item; 0 if that took no work. Negated if the
+	 * consumer was killed at that time instead. */
 	const int64_t *finishes;
 	/* Of an open-loop producer: its arrivals as each phase began. Otherwise NULL. */
 	const struct arrivals *schedules[ITEM_PHASES];
+	uint64_t arrivals; /* in a round: how many of the window's schedule it has dealt with */
 };
 
 struct item_flow {
 	const struct item_flow_worker *workers; /* producers, then consumers */
 	size_t producers, consumers, buffers;
 	bool open, prefilled;
+	bool round;        /* of a run with faults: items that were due before start_ns count too */
+	int64_t paused_ns; /* by which the schedules are postponed */
+	int64_t
+	    later_ns; /* the part of the run that follows this round, and so overlaps its drain */
 	int64_t warmup_ns; /* of a timed warm-up, which ends at start_ns */
 	int64_t start_ns, window_ns, drain_ns;
 	int64_t max_lag_ns;
@@ -47,10 +53,11 @@ struct item_flow {
 	int64_t offset_ns;   /* of start_ns on the axis of the time series */
 };
 
-/* After faults, change the stamps so that each item has one timed get or is excluded: its put may
- * have had no effect, or its consumer may have been killed. Of several gets, a certain one counts.
+/* After faults, count the lost jobs, and change the stamps so that each item has one timed get or
+ * is excluded: its put may have had no effect, or its consumer may have been killed. Of several
+ * gets, a certain one counts.
  */
-void item_flow_exclude_doubtful(const struct item_flow *flow);
+void item_flow_exclude_doubtful(const struct item_flow *flow, struct item_result *result);
 
 /* Add the consumers' work in one window to ${result}, including that on doubtful items. */
 void item_flow_add_work(const struct item_flow *flow, struct item_result *result);

@@ -5,8 +5,8 @@
 
 int64_t item_timeline_at(const struct item_flow *flow, int64_t stamp_ns)
 {
-	return stamp_ns >= flow->start_ns - flow->warmup_ns ? stamp_ns - flow->start_ns
-	                                                    : ITEM_UNTIMED;
+	const int64_t first_ns = flow->round ? 1 : flow->start_ns - flow->warmup_ns;
+	return stamp_ns >= first_ns ? stamp_ns - flow->start_ns : ITEM_UNTIMED;
 }
 
 static void begin_phase(struct item_skips *skips, enum item_phase phase)
@@ -30,8 +30,9 @@ bool item_skips_next(struct item_skips *skips, const struct item_flow *flow, int
 	while (skips->phase < ITEM_PHASES) {
 		int64_t end_ns =
 		    flow->start_ns + (skips->phase == ITEM_WARMUP ? 0 : flow->window_ns);
-		int64_t stamp_ns = arrivals_next(&skips->schedule);
-		if (stamp_ns >= end_ns) {
+		int64_t stamp_ns = arrivals_next(&skips->schedule) + flow->paused_ns;
+		skips->postponed = flow->round && skips->replayed++ >= producer->arrivals;
+		if (stamp_ns >= end_ns && (!flow->round || skips->postponed)) {
 			begin_phase(skips, skips->phase + 1);
 		} else if (skips->next_put < producer->log->count &&
 		           llabs(producer->stamps[skips->next_put]) == stamp_ns) {

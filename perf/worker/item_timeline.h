@@ -18,6 +18,8 @@ struct item_skips {
 	enum item_phase phase;
 	struct arrivals schedule;
 	size_t next_put;
+	uint64_t replayed;
+	bool postponed; /* the latest item is not skipped, but left to the next round */
 };
 
 void item_skips_init(struct item_skips *skips, const struct item_flow_worker *producer);

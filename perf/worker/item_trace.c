@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "window_shared.h"
 
@@ -48,9 +49,17 @@ static const struct arrivals *replay(const struct window *window, size_t index,
 	struct arrivals *schedule = &window->traces[index].schedules[phase];
 	if (schedule->sharers == 0)
 		window_arrivals(window, index, phase == ITEM_WARMUP, start_ns, schedule);
-	for (struct arrivals ahead = *schedule; arrivals_next(&ahead) < start_ns;)
-		(void)arrivals_next(schedule);
 	return schedule;
+}
+
+/* Move the producers' schedules to the start of the next round. */
+static void pass_round(const struct window *window)
+{
+	for (size_t i = 0; i < workload_count(window->factors, ROLE_PRODUCER); i++) {
+		struct item_trace *trace = &window->traces[i];
+		for (; trace->replayed < window->own[i].rounds.arrivals; trace->replayed++)
+			(void)arrivals_next(&trace->schedules[ITEM_WINDOW]);
+	}
 }
 
 static int64_t period_of(const struct profile *load)
@@ -77,7 +86,8 @@ void item_traces_collect(const struct window *window, int64_t start_ns, int64_t 
 	struct item_flow_worker *workers = calloc(count, sizeof(*workers));
 	if (workers == NULL)
 		return;
-	const struct item_flow flow = {
+	const struct rounds *rounds = window->rounds;
+	struct item_flow flow = {
 		.workers = workers,
 		.producers = workload_count(factors, ROLE_PRODUCER),
 		.consumers = workload_count(factors, ROLE_CONSUMER),
@@ -91,8 +101,13 @@ void item_traces_collect(const struct window *window, int64_t start_ns, int64_t 
 		.max_lag_ns = factors->max_lag_ns,
 		.period_ns = period_of(&window->load),
 		.interval_ns = factors->interval_ns,
-		.offset_ns = window->rounds != NULL ? start_ns - window->rounds->first_start_ns : 0
 	};
+	if (rounds != NULL) {
+		flow.round = true;
+		flow.offset_ns = start_ns - rounds->first_start_ns;
+		flow.paused_ns = rounds->paused_ns;
+		flow.later_ns = flow.open ? MAX(rounds->planned_end_ns - rounds->end_ns, 0) : 0;
+	}
 	for (size_t i = 0; i < count; i++) {
 		workers[i].log = &window->own[i].log;
 		workers[i].stamps = window->traces[i].stamps;
@@ -102,11 +117,14 @@ void item_traces_collect(const struct window *window, int64_t start_ns, int64_t 
 		if (flow.warmup_ns > 0)
 			workers[i].schedules[ITEM_WARMUP] =
 			    replay(window, i, ITEM_WARMUP, start_ns - flow.warmup_ns);
+		workers[i].arrivals = window->own[i].rounds.arrivals - window->traces[i].replayed;
 		workers[i].schedules[ITEM_WINDOW] = replay(window, i, ITEM_WINDOW, start_ns);
 	}
 	item_flow_add_work(&flow, result);
-	if (window->rounds != NULL)
-		item_flow_exclude_doubtful(&flow);
+	if (flow.round)
+		item_flow_exclude_doubtful(&flow, result);
 	(void)item_flow_add(&flow, result);
+	if (flow.round)
+		pass_round(window);
 	free(workers);
 }

@@ -14,6 +14,7 @@ struct window;
 struct item_trace {
 	_Alignas(64) uint64_t gate; /* see item_gate.h */
 	uint64_t total;             /* of the closed gates of its role at its buffer */
+	uint64_t replayed; /* the arrivals of earlier rounds, which `schedules` has passed */
 	int64_t *stamps, *finishes; /* see struct item_flow_worker */
 	struct arrivals
 	    schedules[ITEM_PHASES]; /* the harness's copies, for an open-loop producer */

@@ -11,25 +11,51 @@
 #define GLANCE_NS (20 * DMONITOR_NS_PER_MS)
 enum { GLANCING_WORKERS = 1024 };
 
-bool rounds_over(const struct rounds *rounds)
+/* Shorter work cannot look like a stall. */
+#define LONG_WORK_NS (500 * DMONITOR_NS_PER_MS)
+
+bool rounds_is_last(const struct rounds *rounds)
 {
-	return atomic_load(&rounds->phase) != ROUNDS_RUN || atomic_load(&rounds->full) != 0;
+	return rounds->end_ns >= rounds->planned_end_ns;
 }
 
-size_t rounds_log_room(const struct factors *factors)
+/* A closed loop starts each round with an empty buffer, so its first items are faster. The pause of
+ * an open loop changes no item latency, but moves the arrivals on the time axis. */
+uint64_t rounds_spacing(const struct factors *factors)
 {
+	return factors->mode == MODE_OPEN ? 1000 : 50;
+}
+
+size_t rounds_log_room(const struct factors *factors, size_t most)
+{
+	const size_t under_way =
+	    (size_t)factors->capacity * workload_monitors(factors, ROLE_PRODUCER) +
+	    (size_t)factors->batch * workload_workers(factors);
+	const size_t wanted = MIN(rounds_spacing(factors) * under_way, most);
 	if (!workload_has_queue(factors))
-		return ROUNDS_LOG_ENTRIES;
+		return MAX(ROUNDS_LOG_ENTRIES, wanted);
 	/* Batches fill a log faster, and its second half must hold the backlog. */
 	const int64_t speedup = factors->batch < 16 ? factors->batch : 16;
-	return (size_t)(speedup * ROUNDS_LOG_ENTRIES + 2 * factors->capacity);
+	return MAX((size_t)(speedup * ROUNDS_LOG_ENTRIES + 2 * factors->capacity), wanted);
+}
+
+void rounds_note_busy(struct rounds *rounds, int64_t from_ns, int64_t until_ns)
+{
+	if (rounds == NULL || until_ns - from_ns < LONG_WORK_NS)
+		return;
+	int64_t seen_ns = atomic_load(&rounds->busy_ns);
+	while (seen_ns < until_ns &&
+	       !atomic_compare_exchange_weak(&rounds->busy_ns, &seen_ns, until_ns))
+		continue;
 }
 
 void rounds_logged(const struct window *window, size_t index)
 {
 	struct window_worker *own = &window->own[index];
-	if (own->log.count > own->log.room / 2)
+	if (own->log.count > own->log.room / 2 && atomic_load(&window->rounds->full) == 0) {
+		atomic_store(&window->rounds->full_ns, dmonitor_clock_now_ns());
 		atomic_store(&window->rounds->full, 1);
+	}
 	own->rounds.unknown = own->watch.unknown;
 }
 
@@ -65,27 +91,36 @@ void rounds_log_lost(const struct window *window, size_t index)
 		doubt_latest(&window->own[index].log, AUDIT_LATE);
 }
 
+/* Only the last round starts its overdue arrivals after its end; the others pass them on. */
+static bool admits(const struct rounds *rounds, int64_t due_ns, int64_t now_ns)
+{
+	return atomic_load(&rounds->full) == 0 &&
+	       (atomic_load(&rounds->phase) == ROUNDS_RUN ||
+	        (rounds_is_last(rounds) && due_ns < rounds->end_ns && now_ns < rounds->limit_ns));
+}
+
 bool rounds_await_arrival(const struct window *window, int64_t due_ns)
 {
 	const struct rounds *rounds = window->rounds;
 	/* A round rarely ends early, so very many workers check for that less often. */
 	const int64_t rare_ns = GLANCE_NS * (int64_t)(window->workers / GLANCING_WORKERS);
-	for (int64_t now_ns; due_ns - (now_ns = dmonitor_clock_now_ns()) > 2 * GLANCE_NS;) {
-		if (rounds_over(rounds))
-			return false;
-		const int64_t next_ns = MIN(MIN(now_ns + rare_ns, rounds->planned_end_ns), due_ns);
-		dmonitor_clock_sleep_until(MAX(now_ns + GLANCE_NS, next_ns));
+	for (;;) {
+		const int64_t now_ns = dmonitor_clock_now_ns();
+		const bool admitted = admits(rounds, due_ns, now_ns);
+		if (!admitted || now_ns >= due_ns)
+			return admitted;
+		const int64_t next_ns = MIN(now_ns + rare_ns, rounds->planned_end_ns);
+		dmonitor_clock_sleep_until(MIN(MAX(now_ns + GLANCE_NS, next_ns), due_ns));
 	}
-	return true;
 }
 
-/* Count the arrivals of this round that the worker never started as skipped. */
+/* Count the arrivals of the run that the worker never started as skipped. */
 static void skip_overdue(struct player *player)
 {
 	int64_t end_ns = player->window->rounds->end_ns;
 	while (player_pending_arrival(player) < end_ns) {
+		(void)tally_arrive(player->tally, player_pending_arrival(player), end_ns, true, 0);
 		player->own->rounds.arrivals = player->drawn;
-		(void)tally_arrive(player->tally, player->pending_ns, end_ns, true, 0);
 	}
 }
 
@@ -132,29 +167,50 @@ static int finish_queue(struct player *player)
 		return 0;
 	int failure = player->engine->join(player->connection);
 	while (failure == 0 && resting.consumers < player_companions(player, ROLE_CONSUMER)) {
-		size_t length;
+		size_t length = 0;
 		failure = player->engine->length(player->connection, &length);
 		if (failure == 0 && length == 0)
 			failure = player_put_marks(player, 1, player->actor.end_mark);
-		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + DMONITOR_NS_PER_MS);
+		const int64_t now_ns = dmonitor_clock_now_ns();
+		const bool slow =
+		    length > 0 && now_ns < atomic_load(&player->window->rounds->busy_ns);
+		dmonitor_clock_sleep_until(now_ns + (slow ? LONG_WORK_NS : DMONITOR_NS_PER_MS));
 		(void)player_rest(player, false, &resting);
 	}
 	return failure;
 }
 
+/* In the load's time, the consumer is still working on the previous round's backlog. */
+static void resume_work(const struct player *player)
+{
+	struct rounds *rounds = player->window->rounds;
+	const int64_t until_ns =
+	    MIN(player->own->rounds.resume_ns + rounds->paused_ns, rounds->limit_ns);
+	rounds_note_busy(rounds, rounds->start_ns, until_ns);
+	dmonitor_clock_sleep_until(until_ns);
+}
+
 static int play_round(struct player *player)
 {
 	const struct rounds *rounds = player->window->rounds;
+	const bool carries_work =
+	    player->seat.role == ROLE_CONSUMER && player->window->factors->mode == MODE_OPEN;
 	player->left = UINT64_MAX;
+	player->tally->cutoff_ns = rounds->planned_end_ns;
+	if (carries_work && player->own->rounds.resume_ns > 0)
+		resume_work(player);
 	/* A consumer ignores duplicated marks of earlier rounds. */
 	player->actor.end_mark = atomic_load(&rounds->round);
 	int failure = player_play(player);
 	if (failure != 0)
 		return failure;
+	if (carries_work)
+		player->own->rounds.resume_ns =
+		    MAX(player->own->rounds.resume_ns, player->free_ns - rounds->paused_ns);
 	/* After a full log there may still be faults, which must not hit the marks. */
 	while (atomic_load(&rounds->phase) == ROUNDS_RUN)
 		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + DMONITOR_NS_PER_MS);
-	if (player->tally->open)
+	if (player->tally->open && rounds_is_last(rounds))
 		skip_overdue(player);
 	if (player_has_item(player) && workload_has_queue(player->window->factors))
 		return finish_queue(player);

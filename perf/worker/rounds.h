@@ -3,6 +3,10 @@
  * through a guard that survives lost sessions. Waits have no timeout: if a wakeup is lost, no
  * worker makes progress, and the director (torture/) notices.
  *
+ * The load's clock stops between two rounds. Each worker keeps its pending arrivals and the rest of
+ * its think time. Consumers empty the buffer at their usual pace, and in an open loop they are busy
+ * for as long at the start of the next round, so later items wait as if there had been no pause.
+ *
  * A worker may be killed between any two stores, and its replacement continues with what it finds
  * in the shared memory. An operation is logged by one store, and the buffer's watch shows how far
  * the next one got. With a queue, a call is logged before it starts (sim/audit/actor.c).
@@ -23,7 +27,7 @@ struct window;
 struct window_line;
 
 enum {
-	ROUNDS_LOG_ENTRIES = 1 << 17, /* of one worker in one round */
+	ROUNDS_LOG_ENTRIES = 1 << 17, /* of one worker in one round, at least */
 	ROUNDS_OVERLAPS = 64
 };
 
@@ -41,6 +45,7 @@ struct rounds_worker {
 	uint64_t sessions_lost; /* and replaced by a new session */
 	uint64_t arrivals;      /* the number that it has dealt with */
 	int64_t due_ns;         /* of its latest put; 0: the director has dealt with that */
+	int64_t resume_ns; /* the end of its think time or carried work, without pauses; or 0 */
 	/* After a fault, an operation under a higher token than this counts as recovery. */
 	_Atomic uint64_t awaited_token;
 };
@@ -51,9 +56,13 @@ struct rounds {
 	int news_fd;                  /* an eventfd that reports recovery to the director */
 	int64_t first_start_ns;       /* of the first round: the origin of the run's time */
 	int64_t start_ns;             /* of this round */
-	int64_t planned_end_ns;       /* of this round */
-	int64_t end_ns;               /* of this round, once the phase is ROUNDS_REST */
-	_Atomic uint32_t phase;       /* enum rounds_phase */
+	int64_t paused_ns;            /* between all rounds so far */
+	int64_t planned_end_ns;       /* of the run, if this round is its last one */
+	int64_t limit_ns;        /* from then on, consumers skip their work and no arrival starts */
+	int64_t end_ns;          /* of this round, once the phase is ROUNDS_REST */
+	_Atomic int64_t full_ns; /* when `full` was set */
+	_Atomic int64_t busy_ns; /* the latest end of long work or a long hold */
+	_Atomic uint32_t phase;  /* enum rounds_phase */
 	_Atomic uint32_t round;
 	_Atomic uint32_t full;          /* a log is half full, so the round ends early */
 	_Atomic uint32_t armed;         /* the fault whose recovery is timed, from 1; 0: none */
@@ -65,15 +74,22 @@ struct rounds {
 /* Connect, play all rounds and disconnect. On failure the worker's error has a message. */
 int rounds_live(struct player *player, const struct window_line *line);
 
-/* Whether workers must start no further operation in this round. */
-bool rounds_over(const struct rounds *rounds);
+/* Whether this round, which has ended, is the last one. */
+bool rounds_is_last(const struct rounds *rounds);
 
-/* The number of entries in the log of a producer or consumer. */
-size_t rounds_log_room(const struct factors *factors);
+/* A round ends by choice only after this many operations for each one that is under way. */
+uint64_t rounds_spacing(const struct factors *factors);
 
-/* Wait until the operation at ${due_ns} is near. Returns false if the round ends
- * first. */
+/* The number of entries in the log of a producer or consumer. ${most} limits the part that only
+ * makes rounds longer. */
+size_t rounds_log_room(const struct factors *factors, size_t most);
+
+/* Wait until ${due_ns}. Returns false if the operation at that time is not part of this round. */
 bool rounds_await_arrival(const struct window *window, int64_t due_ns);
+
+/* A worker works, or holds a monitor, for that period. The director must not take it for stuck.
+ * ${rounds} may be NULL. */
+void rounds_note_busy(struct rounds *rounds, int64_t from_ns, int64_t until_ns);
 
 /* Worker ${index} has logged all its operations so far. */
 void rounds_logged(const struct window *window, size_t index);

@@ -128,7 +128,8 @@ void tally_end_batch(struct tally *tally, int64_t due_ns, int64_t begin_ns, int6
 		end_ns = tally->limit_ns;
 		begin_ns = begin_ns > end_ns ? end_ns : begin_ns;
 	} else {
-		tally->in_time += end_ns <= tally->end_ns ? items : 0;
+		const bool overdue = due_ns < tally->cutoff_ns && end_ns > tally->cutoff_ns;
+		tally->in_time += end_ns <= tally->end_ns && !overdue ? items : 0;
 		__atomic_store_n(&tally->done, tally->done + items, __ATOMIC_RELAXED);
 	}
 	if (has_buckets(tally))

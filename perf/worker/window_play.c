@@ -91,7 +91,9 @@ static void fill_batch(struct player *player, int64_t *begin_ns)
 	item_rows_note(player, 0);
 	while (count < (size_t)factors->batch) {
 		const int64_t due_ns = player_pending_arrival(player);
-		if (due_ns > *begin_ns || due_ns >= player->tally->end_ns)
+		if (due_ns > *begin_ns || due_ns >= player->tally->end_ns ||
+		    (player->window->rounds != NULL &&
+		     !rounds_await_arrival(player->window, due_ns)))
 			break;
 		player->own->rounds.arrivals = player->drawn;
 		if (!tally_arrive(player->tally, due_ns, *begin_ns, due_ns < player->actor.end_ns,
@@ -183,13 +185,14 @@ static int64_t work_ns(struct player *player, const struct audit_entry *item)
 	return distribution_draw(&player->think, &player->random);
 }
 
-/* Work on the items of the latest get in turn. Nothing is measured after the tally's end, so from
+/* Work on the items of the latest get in turn. Nothing is measured after the limit, so from
  * then on the consumer only notes when it would start and finish each item. */
 static void work(struct player *player)
 {
 	const struct audit_log *log = player->actor.log;
 	const struct item_trace *traces = player->window->traces;
-	const int64_t end_ns = player->tally->end_ns;
+	struct rounds *rounds = player->window->rounds;
+	const int64_t end_ns = rounds != NULL ? rounds->limit_ns : player->tally->end_ns;
 	int64_t start_ns = player->actor.end_ns, until_ns = 0;
 	for (size_t k = log->count - player->actor.count; k != log->count; k++) {
 		const int64_t length_ns = work_ns(player, k < log->room ? &log->entries[k] : NULL);
@@ -199,14 +202,19 @@ static void work(struct player *player)
 		/* Deadlines add up, so that late wakeups do not accumulate over a batch. */
 		const int64_t from_ns = until_ns > 0 ? until_ns : dmonitor_clock_now_ns();
 		until_ns = MIN(from_ns + length_ns, 2 * PLAYER_ENDLESS_NS);
+		int64_t ignored_ns, *finish = traces != NULL && k < log->room
+		                                  ? &traces[player->index].finishes[k]
+		                                  : &ignored_ns;
 		if (from_ns < end_ns) {
+			*finish = -until_ns;
+			rounds_note_busy(rounds, player->actor.end_ns, MIN(until_ns, end_ns));
 			dmonitor_clock_sleep_until(MIN(until_ns, end_ns));
 			tally_spend(player->tally, from_ns, MIN(until_ns, end_ns));
 		}
-		start_ns = until_ns > end_ns ? until_ns : dmonitor_clock_now_ns();
-		if (traces != NULL && k < log->room)
-			traces[player->index].finishes[k] = start_ns;
+		*finish = start_ns = until_ns > end_ns ? until_ns : dmonitor_clock_now_ns();
 	}
+	if (player->actor.count > 0)
+		player->free_ns = start_ns;
 }
 
 int player_consume(struct player *player)

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/param.h>
 
 #include "monitor/base/clock.h"
 #include "sim/audit/actor.h"
@@ -209,15 +210,13 @@ static size_t log_room(const struct window *window, size_t index)
 		logs = window->workers; /* lockers log their fencing tokens */
 	if (!window->engine->audited || index >= logs)
 		return 0;
-	if (is_simulated(window)) {
-		const size_t room = LOG_ENTRIES_SIMULATED /
-		                    workload_count(factors, workload_seat(factors, index).role);
-		return has_rounds(window) && rounds_log_room(factors) < room
-		           ? rounds_log_room(factors)
-		           : room;
-	}
+	const size_t peers = workload_count(factors, workload_seat(factors, index).role);
+	const size_t of_round =
+	    has_rounds(window) ? rounds_log_room(factors, LOG_ENTRIES_MOST / 2 / peers) : SIZE_MAX;
+	if (is_simulated(window))
+		return MIN(of_round, LOG_ENTRIES_SIMULATED / peers);
 	if (has_rounds(window))
-		return rounds_log_room(factors);
+		return of_round;
 	if (window->load.replay.trace != NULL)
 		return window->load.replay.trace->count + 1;
 	int64_t lasts_ns = factors->warmup_ns + factors->duration_ns + factors->drain_ns;

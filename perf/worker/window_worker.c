@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/prctl.h>
 #include <unistd.h>
 
@@ -28,38 +29,37 @@ void window_worker_name(void *context, size_t index, char *text, size_t room_byt
 	name_seat(workload_seat(window->factors, index), text, room_bytes);
 }
 
-void player_think(struct player *player, size_t count, int64_t *now_ns)
+/* Think for ${count} drawn times, or finish the think time that an earlier round or a killed
+ * predecessor began. Returns false if the window or the round ends first. */
+static bool think(struct player *player, size_t count, int64_t *now_ns)
 {
-	struct tally *tally = player->tally;
-	int64_t pause_ns = 0;
-	if (distribution_mean_ns(&player->think) == 0)
-		return;
-	for (size_t i = 0; i < count && pause_ns < PLAYER_ENDLESS_NS; i++)
-		pause_ns += distribution_draw(&player->think, &player->random);
-	if (pause_ns <= 0)
-		return;
-	*now_ns = dmonitor_clock_now_ns();
-	int64_t left_ns = tally->end_ns - *now_ns;
-	if (left_ns <= 0)
-		return;
-	pause_ns = pause_ns < left_ns ? pause_ns : left_ns;
-	/* A long pause before an operation must not prolong the round. */
-	if (player->window->rounds != NULL &&
-	    !rounds_await_arrival(player->window, *now_ns + pause_ns)) {
-		*now_ns = tally->end_ns;
-		return;
+	const struct rounds *rounds = player->window->rounds;
+	int64_t *resume_ns = &player->own->rounds.resume_ns;
+	int64_t until_ns = *now_ns;
+	if (distribution_mean_ns(&player->think) > 0 && *resume_ns == 0) {
+		for (size_t i = 0; i < count && until_ns < PLAYER_ENDLESS_NS; i++)
+			until_ns += distribution_draw(&player->think, &player->random);
 	}
-	dmonitor_clock_sleep_until(*now_ns + pause_ns);
-	tally_spend(tally, *now_ns, *now_ns + pause_ns);
-	*now_ns = dmonitor_clock_now_ns();
+	if (rounds != NULL) {
+		if (*resume_ns == 0)
+			*resume_ns = until_ns - rounds->paused_ns;
+		if (!rounds_await_arrival(player->window,
+		                          MAX(*resume_ns + rounds->paused_ns, *now_ns)))
+			return false;
+		*resume_ns = 0;
+		*now_ns = dmonitor_clock_now_ns();
+	} else if ((until_ns = MIN(until_ns, player->tally->end_ns)) > *now_ns) {
+		dmonitor_clock_sleep_until(until_ns);
+		tally_spend(player->tally, *now_ns, until_ns);
+		*now_ns = dmonitor_clock_now_ns();
+	}
+	return *now_ns < player->tally->end_ns;
 }
 
 int64_t player_pending_arrival(struct player *player)
 {
 	const struct rounds *rounds = player->window->rounds;
-	for (; player->drawn <= player->own->rounds.arrivals ||
-	       (rounds != NULL && player->pending_ns < rounds->start_ns);
-	     player->drawn++) {
+	for (; player->drawn <= player->own->rounds.arrivals; player->drawn++) {
 		player->pending_ns = arrivals_next(&player->arrivals);
 		if (player->warming_up && player->pending_ns >= player->tally->start_ns) {
 			player->warming_up = false;
@@ -68,7 +68,7 @@ int64_t player_pending_arrival(struct player *player)
 			player->pending_ns = arrivals_next(&player->arrivals);
 		}
 	}
-	return player->pending_ns;
+	return player->pending_ns + (rounds != NULL ? rounds->paused_ns : 0);
 }
 
 /* Wait for the next arrival that is to be begun. */
@@ -79,6 +79,8 @@ static bool arrive(struct player *player, int64_t *due_ns, int64_t *begin_ns)
 	bool was_late;
 	do {
 		*due_ns = player_pending_arrival(player);
+		*begin_ns = dmonitor_clock_now_ns();
+		was_late = *begin_ns > *due_ns;
 		if (player->window->rounds != NULL &&
 		    !rounds_await_arrival(player->window, *due_ns))
 			return false;
@@ -88,10 +90,9 @@ static bool arrive(struct player *player, int64_t *due_ns, int64_t *begin_ns)
 			tally_extend(tally);
 			return false;
 		}
-		*begin_ns = dmonitor_clock_now_ns();
-		was_late = *begin_ns > *due_ns;
 		if (!was_late) {
-			dmonitor_clock_sleep_until(*due_ns);
+			if (player->window->rounds == NULL)
+				dmonitor_clock_sleep_until(*due_ns);
 			*begin_ns = dmonitor_clock_now_ns();
 		}
 		player->own->rounds.arrivals = player->drawn;
@@ -101,16 +102,15 @@ static bool arrive(struct player *player, int64_t *due_ns, int64_t *begin_ns)
 
 bool player_next(struct player *player, size_t count, int64_t *due_ns, int64_t *begin_ns)
 {
-	const struct rounds *rounds = player->window->rounds;
-	if (player->left == 0 || (rounds != NULL && rounds_over(rounds)))
+	if (player->left == 0)
 		return false;
 	player->left -= count;
 	if (player->tally->open)
 		return arrive(player, due_ns, begin_ns);
 	*begin_ns = dmonitor_clock_now_ns();
-	player_think(player, count, begin_ns);
+	const bool begins = think(player, count, begin_ns);
 	*due_ns = *begin_ns;
-	return *begin_ns < player->tally->end_ns;
+	return begins;
 }
 
 /* Until the end of play(), the worker's counters of the window hold their values at its start. */

@@ -50,6 +50,7 @@ struct player {
 	int64_t pending_ns;  /* and the latest of them */
 	bool warming_up;     /* the arrivals are those of the warm-up */
 	int64_t cpu_read_ns; /* when own->cpu_ns was last read in the warm-up */
+	int64_t free_ns;     /* when this consumer finished its latest item */
 	int64_t left_over;   /* items in its buffer after the window; see item_gate.h */
 	uint64_t left;       /* operations to do, unless the window is over before */
 	struct actor actor;  /* of who puts or gets */
@@ -103,11 +104,8 @@ bool player_next(struct player *player, size_t count, int64_t *due_ns, int64_t *
 void player_end(struct player *player, int64_t due_ns, int64_t begin_ns, int64_t end_ns,
                 size_t items);
 
-/* The first arrival that neither this worker nor a killed predecessor has dealt with. Arrivals
- * between two rounds are dropped, because the pause is the harness's and not the system's. */
+/* The first arrival that neither this worker nor a killed predecessor has dealt with. The pauses
+ * between rounds postpone it. */
 int64_t player_pending_arrival(struct player *player);
-
-/* Think for ${count} drawn times, but not longer than the window; then it is *${now_ns}. */
-void player_think(struct player *player, size_t count, int64_t *now_ns);
 
 #endif

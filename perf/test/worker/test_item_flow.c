@@ -312,7 +312,7 @@ static void doubtful_items_count_once_or_not_at_all(void **state)
 	run.entries[1][1].number = run.entries[1][3].number = 0;
 	run.logs[1].doubts = doubts;
 	run.flow.offset_ns = 7 * MS;
-	item_flow_exclude_doubtful(&run.flow);
+	item_flow_exclude_doubtful(&run.flow, &run.result);
 	const struct item_result *result = finish();
 	assert_int_equal(result->latency.count, 2);
 	assert_int_equal(result->latency.sum, 450 * MS);

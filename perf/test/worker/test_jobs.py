@@ -88,5 +88,87 @@ def test_the_end_of_the_drain_makes_no_item_faster():
         near(row, "item_latency_mean_ns", sum(min(start, 15) - time for start, time in zip(fifo(times, 1, 1), times)) * 1e7)
 
 
+def test_consumers_keep_their_work_after_the_warm_up():
+    """The jobs are longer than the warm-up, and a burst meets the busy pool."""
+    for row in run(QUEUE + "rate_profile = 9/s for 1 s then 60/s for 1 s then 1/s; duration = 30 s; warmup_time = 8 s; "
+                   "consumers = 100; consume_time = 10 s; drain = 1 min; ack = no, yes"):
+        agrees_with_fifo(row, arrivals((9, 9), (60, 1), (1, 28), start=-8), 10)
+
+
+def test_blocked_producers_keep_their_backlog_after_the_warm_up():
+    for row in run("mode = open; rate = 20/s; duration = 10 s; warmup_time = 5 s; producers = 1; consumers = 1; capacity = 2; "
+                   "consume_time = 100 ms; drain = 1 min; max_lag = 1 min; storage = shared_memory, variables, server"):
+        agrees_with_fifo(row, arrivals((20, 15), start=-5), 0.1)
+        near(row, "ops_per_second", 20, 0.02)
+
+
+def test_the_backlog_of_the_warm_up_hides_no_throughput():
+    """The lockers never reach an arrival of the window."""
+    row, = run("workload = lock; mode = open; rate = 2000/s; hold = 10 ms; duration = 5 s")
+    near(row, "ops_per_second", 100)
+    near(row, "rate_achieved_ratio", 0.05)
+    near(row, "messages_per_operation", 3)
+    same(count(row, "enter"), 10000)
+    true(all(line["count"] != "0" for line in read("timeseries") if line["phase"] == "measured"), "an interval is empty")
+
+
+def test_a_closed_loop_is_steady_after_the_warm_up():
+    for row in run("storage = server; producers = 20; capacity = 10; consume_time = 100 ms; warmup_time = 20 s; duration = 5 s; "
+                   "batch = 1, 4"):
+        near(row, "item_latency_mean_ns", (10 + 20 * int(row["batch"])) * 1e8, 0.02)
+    row, = run("workload = lock; processes = 1; think = 7 s; warmup_time = 5 s; duration = 10 s; samples = all")
+    same([round(int(line["start_ns"]) / 1e9) for line in read("samples") if line["operation"] == "enter"], [2, 9])
+
+
+def test_rounds_do_not_change_an_open_loop():
+    """With the small buffer, rounds end while the producer is blocked and far behind."""
+    for row in run("mode = open; storage = server; rate_profile = 300/s for 5 s then 700/s for 10 s then 300/s; duration = 35 s; "
+                   "producers = 1; consumers = 1; consume_time = 2400 us; capacity = 2, 10000; ack = yes; max_lag = 1 min; "
+                   "faults = control; fault_interval = 5 s; cost_wakeup = 0; cost_server_message = 0; cost_server_kib = 0; "
+                   "cost_client_message = 0; cost_client_call = 1 ns"):
+        agrees_with_fifo(row, arrivals((300, 5), (700, 10), (300, 20)), 0.0024, 0.002)
+        true(row["capacity"] != "2" or int(row["rounds"]) >= 3, row["rounds"])
+
+
+def test_a_full_log_does_not_change_an_open_loop():
+    calm, faulty = run("mode = open; storage = server; rate = 20000/s; duration = 4 s; producers = 1; consumers = 50; capacity = 5; "
+                       "consume_time = 2600 us; warmup_time = 0; faults = none, control; fault_interval = 1 min")
+    same(faulty["rounds"], "2")
+    for column in ("items", "items_per_second", "item_latency_mean_ns", "job_latency_max_ns", "backlog_mean", "backlog_max",
+                   "consumer_busy_ratio", "rate_achieved_ratio"):
+        near(faulty, column, float(calm[column]), 0.001)
+
+
+def test_work_and_think_times_may_be_longer_than_a_round():
+    faults = "; faults = control; fault_interval = 5 s"
+    for row in run("mode = open; storage = server; capacity = 1, 100; rate = 1/s; duration = 20 s; consumers = 4; "
+                   "consume_time = 1 min; max_lag = 1 h" + faults):
+        agrees_with_fifo(row, arrivals((1, 20)), 60, 0.03)  # the last fault may prolong the window
+    row, = run("workload = lock; processes = 5; think = 25 s; hold = 1 s; duration = 300 s" + faults)
+    same(row["operations"], "55")
+    row, = run("workload = mixed; producers = 1; produce_time = 10 ms; processes = 1; think = 25 s; duration = 60 s" + faults)
+    same((row["rounds"], read("workers")[-1]["operations"]), ("6", "2"))
+    row, = run("producers = 3; consumers = 2; capacity = 300; consume_time = 100 ms; duration = 60 s" + faults)
+    near(row, "item_latency_p50_ns", 303 / 20 * 1e9, 0.02)
+
+
+def test_a_killed_job_is_lost_or_repeated():
+    lossy, acked = run(QUEUE + "rate = 19/s; duration = 60 s; consumers = 2; consume_time = 100 ms; ack = no, yes; "
+                       "faults = kill; fault_interval = 1 s")
+    true(int(lossy["jobs_lost"]) >= 5, lossy)
+    true(count(lossy, "job") + int(lossy["jobs_lost"]) + int(lossy["items_unknown"]) >= 1140 > count(lossy, "job"), lossy)
+    true(all(int(line["low_ns"]) > 95e6 for line in read("histograms") if line["operation"] == "job"), "a job was cut short")
+    same(acked["jobs_lost"], "0")
+    true(float(acked["consumer_busy_ratio"]) > 0.95 > float(lossy["consumer_busy_ratio"]), "killed work is miscounted")
+
+
+def test_the_real_clock_keeps_the_load_after_the_warm_up():
+    """A slow machine can only make the waits longer."""
+    row, = run("clock = real; engine = local; mode = open; rate = 50/s; warmup_time = 400 ms; duration = 100 ms; drain = 1 min; "
+               "max_lag = 1 min; consumers = 1; consume_time = 40 ms; capacity = 2")
+    same((count(row, "job"), row["items_unfinished"]), (5, "0"))
+    true(int(row["item_latency_mean_ns"]) >= 440e6 and int(row["job_latency_max_ns"]) >= 520e6, row)
+
+
 if __name__ == "__main__":
     main(fixture=in_folder)
