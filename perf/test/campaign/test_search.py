@@ -88,10 +88,13 @@ def test_all_probes_have_the_same_work_whatever_the_axis():
 
 
 def test_without_expect_the_load_must_be_sustained():
-    assert "backlog keeps growing" in run(STEADY + "drain = 1 min; rate = 51/s .. 201/s + 2/s").stdout
+    done = run(STEADY + "drain = 1 min; rate = 51/s .. 201/s + 2/s")
+    assert "backlog keeps growing" in done.stdout and "suspect" not in done.stdout + done.stderr, done
     assert answers() == [("99", "101")]
-    run(STEADY.replace("10 ms", "exp(10 ms)") + "arrival = poisson; drain = 1 min; rate = 90/s .. 110/s + 1/s")
-    assert int(answers()[0][0]) < 100
+    run(STEADY.replace("consume_time = 10 ms", "rtt = 10 ms") + "producers = 4; drain = 1 min; rate = 51/s .. 201/s + 2/s")
+    assert answers() == [("99", "101")]
+    run(STEADY.replace("10 ms", "exp(10 ms)") + "arrival = poisson; drain = 1 min; rate = 70/s, 101/s", "--set", "duration=1 s")
+    assert answers() == [("70", "101")] and "backlog: grew" not in read()[-1]["quality_reasons"]
     run(BURST.replace("expect = item_latency_max_ns <= 500 ms", ""))
     assert int(answers()[0][0]) <= 4  # at the burst's own rate, it would be 16
     run("clock = virtual; mode = open; workload = lock; processes = 4; hold = 10 ms; duration = 10 s; drain = 1 min; "
@@ -175,6 +178,7 @@ def test_results_can_be_reported_merged_and_compared():
     two = LATEST.resolve()
     compared = execute("compare", one, two).stdout
     assert compared.startswith("base: " + first) and "\nnew: a: " in compared and "0 missing" in compared, compared
+    assert "c=8" in compared and "c=7" not in compared, compared
     pathlib.Path(folder, "a.ini").write_text(pathlib.Path(folder, "a.ini").read_text().replace("scenario a", "scenario b"))
     tool("run", "a.ini", "--no-plots")
     assert tool("merge", "--no-plots", one, two, LATEST.resolve()).stdout.startswith(first) and answers() == expected * 2
