@@ -128,7 +128,8 @@ static const char *read_timestamp(struct reader *reader, const char *cell, int64
 {
 	char zone[TRACE_ZONE_BYTES];
 	const char *cause = trace_cell_timestamp(cell, time_ns, zone);
-	if (cause != NULL && trace_cell_number(cell, &reader->marks[TRACE_TIME], 1, time_ns) == NULL)
+	if (cause != NULL &&
+	    trace_cell_number(cell, &reader->marks[TRACE_TIME], 1, time_ns) == NULL)
 		return "is a number, so trace_time needs its unit: append * 1 s, * 1 ms, * 1 us or "
 		       "* 1 ns";
 	if (cause != NULL)
