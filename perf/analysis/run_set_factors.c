@@ -121,6 +121,9 @@ static int read_point(const struct run_set *set, struct run_set_point *point,
 		if (keys[i].sweepable)
 			take_key(point, &keys[i]);
 	}
+	const char *trace = csv_read_cell(table, point->first, "trace");
+	if (trace[0] != '\0')
+		point->factors[FACTOR_PROFILE] = (struct factor_value){ "trace", trace, 0, 0 };
 	point->producers = count_of(point, "producers");
 	point->consumers = count_of(point, "consumers");
 	point->processes = count_of(point, "processes");

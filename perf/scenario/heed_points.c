@@ -205,7 +205,8 @@ static bool raises_lease(const struct point *point, struct finding *finding)
 			return found(finding, "lease",
 			             "It uses 1 h, to save heartbeats. Remove `lease`, or set "
 			             "another value.",
-			             "lease = 5 s is ignored: scenario %s simulates more than 24 h",
+			             "lease = 5 s is ignored: scenario %s simulates a trace or "
+			             "more than 24 h",
 			             point->scenario->name);
 	}
 	return false;

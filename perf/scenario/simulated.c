@@ -114,9 +114,9 @@ int64_t simulated_slack_ns(const struct factors *factors)
 
 int64_t simulated_lease_ns(const struct factors *factors)
 {
-	const bool is_long = factors->clock == RUN_CLOCK_VIRTUAL &&
-	                     workload_run_kind(factors) == RUN_OF_TIME &&
-	                     factors->duration_ns > 24 * HOUR_NS;
+	const bool is_long =
+	    factors->clock == RUN_CLOCK_VIRTUAL && workload_run_kind(factors) == RUN_OF_TIME &&
+	    (factors->duration_ns > 24 * HOUR_NS || replay_of(factors).trace != NULL);
 	return is_long && factors->lease_ns == DEFAULT_LEASE_NS ? HOUR_NS : factors->lease_ns;
 }
 

@@ -29,6 +29,8 @@ static const struct heading {
 	  "median time from a put's intended start until a consumer starts on it" },
 	{ "item99", "item p99", NULL },
 	{ "backlog", "backlog", "mean number of items that are in a buffer or waiting to be put" },
+	{ "job99", "job p99", "99th percentile of the time until an item's work is finished" },
+	{ "working", "consumers working", "share of the time in which the consumers were working" },
 	{ "msg/op", "messages per operation", NULL },
 	{ "recovery", "recovery time",
 	  "median time from a fault until another worker made progress" },

@@ -33,6 +33,8 @@ static const struct {
 	{ "item50", "item50",
 	  "median time from a put's intended start until a consumer starts on it" },
 	{ "item99", "item99", "99th percentile of that time (the item latency)" },
+	{ "job99", "job99", "the same until the consumer has finished its work (the job latency)" },
+	{ "working", "working", "share of the time in which the consumers were working" },
 	{ "msg/op", "msg/op", "messages between client and server per operation" },
 	{ "busy", "busy", "share of the time in which the simulated server was working" },
 	{ "recovery", "recovery", "time from a fault until another worker makes progress" },

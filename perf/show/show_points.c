@@ -39,6 +39,7 @@ enum need {
 	ITEMS,
 	FLOW,
 	FLOW_DETAIL,
+	WORK,
 	OTHERS,
 	FAULTS,
 	SUSPECTS,
@@ -248,7 +249,7 @@ static void print_gone_on(const struct run_set_point *point, const struct column
 static void print_busy(const struct run_set_point *point, const struct column_shown *column,
                        char cell[POINT_NAME_BYTES])
 {
-	const struct spread busy = run_set_column(column->results, point, "server_busy_ratio");
+	const struct spread busy = run_set_column(column->results, point, column->metric);
 
 	if (busy.count > 0)
 		snprintf(cell, POINT_NAME_BYTES, "%.0f%%", 100 * busy.median);
@@ -272,6 +273,8 @@ static const struct column_shown measures[] = {
 	{ "backlog", .print = print_metric, FLOW_DETAIL, .metric = "backlog_mean" },
 	{ "item50", .print = print_metric, FLOW, .metric = "item_latency_p50_ns" },
 	{ "item99", .print = print_metric, FLOW, .metric = "item_latency_p99_ns" },
+	{ "job99", .print = print_metric, WORK, .metric = "job_latency_p99_ns" },
+	{ "working", .print = print_busy, WORK, .metric = "consumer_busy_ratio" },
 	{ "put50", .print = print_latency, ITEMS, 0.5, "put" },
 	{ "put99", .print = print_latency, ITEMS, 0.99, "put" },
 	{ "get50", .print = print_latency, ITEMS, 0.5, "get" },
@@ -280,7 +283,7 @@ static const struct column_shown measures[] = {
 	{ "p50", .print = print_other, OTHERS, 0.5 },
 	{ "p99", .print = print_other, OTHERS, 0.99 },
 	{ "msg/op", .print = print_messages },
-	{ "busy", .print = print_busy, .need = SIMULATED },
+	{ "busy", .print = print_busy, SIMULATED, .metric = "server_busy_ratio" },
 	{ "recovery", .print = print_gone_on, .need = FAULTS },
 	{ "audit", true, .print = print_audit },
 };
@@ -308,6 +311,8 @@ static void find_needs(const struct run_set *results, const struct run_set_scope
 		for (size_t k = 0; k < point->pooled.count; k++)
 			*(is_other(point->pooled.operations[k]) ? &needs[OTHERS] : &items) = true;
 		needs[FLOW] |= run_set_column(results, point, "backlog_mean").count > 0;
+		needs[WORK] |= detail != SHOW_BRIEF &&
+		               run_set_column(results, point, "consumer_busy_ratio").median > 0;
 		needs[RANGES] |= detail != SHOW_BRIEF || !point->simulated || point->count > 1;
 		needs[SIMULATED] |= point->simulated;
 		producers |= point->producers > 0;
@@ -423,7 +428,7 @@ void show_points(const struct run_set *results, const struct run_set_scope *scop
 			table->keys = i + 1;
 		else if (columns[i].print == print_range)
 			table->split = i + 1;
-		else if (columns[i].need == FLOW)
+		else if (columns[i].need == FLOW || columns[i].need == WORK)
 			*(detail == SHOW_BRIEF ? &table->split : &table->second_split) = i + 1;
 	}
 	fill(results, scope, columns, count, table);

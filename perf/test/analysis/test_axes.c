@@ -48,7 +48,10 @@ static size_t write_results(const char *scenario, bool with_plan)
 	FILE *file = create(SUITE_RESOLVED_NAME);
 	fprintf(file, "[suite]\nname = s\n[scenario a]\n%s\n", scenario);
 	fclose(file);
-	if (suite_read(support_path(folder, SUITE_RESOLVED_NAME), &suite, error) == 0 &&
+	file = create("trace.csv");
+	fputs("t\n0\n1\n", file);
+	fclose(file);
+	if (suite_read_resolved(folder, &suite, error) == 0 &&
 	    matrix_expand(suite, &matrix, error) == 0)
 		points = matrix->point_count;
 	file = create(REPORT_RESULTS_NAME);
@@ -162,6 +165,7 @@ static bool sweep(const struct key *key)
 		"storage = variables\n",
 		"clock = virtual\n",
 		"rtt = 5 ms\n",
+		TIMED "trace = trace.csv\ntrace_time = t * 1 s\n",
 	};
 	static const char *const samples[] = { "2, 4",
 		                               "300 ms, 600 ms",

@@ -61,15 +61,14 @@ static void exports_are_read(void **state)
 		"t \"work time\"\n10   1.5\n12.25 2000\n",
 		"\"t\",\"work time\"\n\"10\",\"1.5\"\n\"12.25\",\"2,000\"\n",
 		"t,work time\n\"10\",\"1,5\"\n\"12,25\",2000\n",
-		"Export of t and work time\nfrom, 2026, to, 2027\n\nT,Work "
-		"Time\n10,1.5\n12.25,2000\n",
+		"Log of t and work time\nfrom,to,by\n\nT,Work Time\n10,1.5\n12.25,2000\n",
 		"# t,work time\n1.000000000000000000e+01,1.5\n# restart, at noon\n1.225e1,2E+03\n",
 		"work time,t\n2000,12.25\n1.5,10\n",
 		"t,work time\n-1,1.5\n1.25,2000\n",
 		",t,work time,\n0,10,1.5,\n,,,\n\n1,12.25,2000,\n",
 		"t,work time\n10,1.5\n\xef\xbb\xbft,work time\n12.25,2000\n",
-		"t,x,x,work time\n10,\"a,\"\"b\"\"\nc\",caf\xe9,1.5\n12.25,5\" "
-		"disk,{\"a\":1},2000\n",
+		"t,x,x,work time\n10,\"a,\"\"b\"\"\nc\",caf\xe9,1.5\n12.25,,,2000\n",
+		"t,x,work time\n10,5\" disk,1.5\n12.25,{\"a\":1},2000\n",
 		"t,work time\n1700000000.999999999,1.5\n1700000003.249999999,2000\n",
 		("t,work "
 		 "time\n10.000000000000000000000000000000000000000000000000000000000000000000001,"
