@@ -3,7 +3,9 @@
 
 #include <errno.h>
 #include <stdbool.h>
+#include <limits.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "perf/charts/chart.h"
 #include "perf/base/exit_code.h"
@@ -74,6 +76,17 @@ int verb_merge(int argc, char **argv)
 		return code;
 	if (parser.operand_count == 0)
 		return options_refuse(&parser, "expected the run directories to merge");
-	return merge((const char *const *)parser.operands, (size_t)parser.operand_count,
-	             request.parent, request.plots);
+	const size_t count = (size_t)parser.operand_count;
+	char(*targets)[PATH_MAX] = calloc(count, sizeof(*targets));
+	if (targets == NULL)
+		return options_refuse(&parser, "out of memory");
+	/* The link `latest` will point to the new directory while the old ones are still read. */
+	for (size_t i = 0; i < count; i++) {
+		if (strstr(parser.operands[i], "latest") != NULL &&
+		    realpath(parser.operands[i], targets[i]) != NULL)
+			parser.operands[i] = targets[i];
+	}
+	code = merge((const char *const *)parser.operands, count, request.parent, request.plots);
+	free(targets);
+	return code;
 }

@@ -228,7 +228,8 @@ static const struct key scenario_keys[] = {
 	  UNSETTLED(TRAIT(LEASED)),
 	  .help = "Lease of each worker's session: the session expires if the server receives "
 	          "nothing from the worker for this time. For `engine = monitor`, it must be at "
-	          "least five times the sum of `rtt` and `jitter`. A simulated window with a trace or of more "
+	          "least five times the sum of `rtt` and `jitter`. A simulated window with a trace "
+	          "or of more "
 	          "than 24 h uses 1 h in place of 5 s, to save heartbeats." },
 	{ "resume", SCENARIO(resume_ns), TIME(DMONITOR_NS_PER_MS, 60 * DMONITOR_NS_PER_S),
 	  .multiple = DMONITOR_NS_PER_MS, .sweepable = true, .fallback = "50 ms",

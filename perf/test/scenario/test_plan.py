@@ -218,7 +218,8 @@ def test_expectations_are_judged_as_the_rows_say():
                 good = sum(all(runs) for runs in points.values())
                 verdict = "PASS" if good == len(points) else "FAIL"
                 passed += verdict == "PASS"
-                pattern = rf"^{verdict}  {re.escape(f'{column} {relation} {text}')} +{scenario}: {good} of {len(points)} points?, worst "
+                counted = f"{good} of {good} points?" if verdict == "PASS" else f"{len(points) - good} of {len(points)} points? failed"
+                pattern = rf"^{verdict}  {re.escape(f'{column} {relation} {text}')} +{scenario}: {counted}, worst "
                 assert re.search(pattern, said, re.MULTILINE), f"{pattern}\n{said}"
                 for runs in points.values():
                     assert all(runs) or f"{sum(runs)}/4 runs, worst " in said, said

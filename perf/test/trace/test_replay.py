@@ -9,7 +9,7 @@ import os
 import random
 import re
 
-from checking import execute, folder, in_folder
+from checking import PROGRAM, execute, folder, in_folder
 from runner import ROOT, main, same, true
 
 DEFAULTS = "[suite]\nrepetitions = 1\n[defaults]\nclock = virtual\nstorage = server\ncapacity = 100000\n"
@@ -172,8 +172,11 @@ def test_results_keep_only_the_values_that_are_used():
     again, = read(directory="again/latest")
     for column in "point_id", "trace", "trace_digest", "item_latency_mean_ns":
         same(again[column], first[column])
-    same(execute("merge", "-o", "merged", "--no-plots", original, "again/latest").returncode, 0)
-    same(execute("plan", "merged/latest/resolved.ini").returncode, 0)
+    same(execute("merge", "-o", "again", "--no-plots", original, "again/latest").returncode, 0)
+    same(len(read(directory="again/latest")), 2)
+    same(execute("plan", "again/latest/resolved.ini").returncode, 0)
+    execute("run", "-o", "both", "--no-plots", "--baseline-build", PROGRAM, f"{original}/resolved.ini")
+    same([(row["point_id"], row["status"]) for row in read(directory="both/latest")], [(first["point_id"], "ok")] * 2)
 
 
 def test_bad_keys_and_files_are_refused():
