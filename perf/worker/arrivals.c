@@ -37,7 +37,7 @@ void arrivals_init(struct arrivals *arrivals, const struct factors *factors,
 		arrivals->profile = load;
 	set_rate(arrivals, (uint64_t)(profile_applies(factors) ? UNITS_RATE_PER_S : factors->rate));
 	distribution_seed(&arrivals->random, seed, number);
-	arrivals->replay = load->replay.trace != NULL ? &load->replay : NULL;
+	arrivals->replay = load != NULL && load->replay.trace != NULL ? &load->replay : NULL;
 	arrivals_rewind(arrivals, 0);
 }
 

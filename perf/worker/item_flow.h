@@ -43,8 +43,7 @@ struct item_flow {
 	bool open, prefilled;
 	bool round;        /* of a run with faults: items that were due before start_ns count too */
 	int64_t paused_ns; /* by which the schedules are postponed */
-	int64_t
-	    later_ns; /* the part of the run that follows this round, and so overlaps its drain */
+	int64_t later_ns;  /* the rest of the run after this round, which overlaps its drain */
 	int64_t warmup_ns; /* of a timed warm-up, which ends at start_ns */
 	int64_t start_ns, window_ns, drain_ns;
 	int64_t max_lag_ns;

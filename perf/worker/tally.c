@@ -1,6 +1,11 @@
 /* tally.c: which numbers an operation goes into. */
 #include "tally.h"
 
+#include "monitor/base/clock.h"
+
+/* An arrival with more lag is part of a backlog, and not merely late. */
+#define BACKLOG_LAG_NS (50 * DMONITOR_NS_PER_MS)
+
 static struct tally *recorder(struct tally *tally)
 {
 	return tally->pool != NULL ? tally->pool : tally;
@@ -95,13 +100,11 @@ static void add_to_series(const struct tally *tally, struct series series[OPERAT
 		series_add_batch(&series[OPERATION_RESPONSE], end_ns, end_ns - due_ns, items);
 }
 
-/* Leaving out arrivals with less lag lowers the throughput by at most 1 %. */
 static bool is_of_warmup(const struct tally *tally, int64_t due_ns, int64_t begin_ns,
                          int64_t end_ns)
 {
 	return due_ns < tally->start_ns &&
-	       (end_ns < tally->start_ns ||
-	        (tally->open && begin_ns - due_ns <= (tally->end_ns - tally->start_ns) / 100));
+	       (end_ns < tally->start_ns || (tally->open && begin_ns - due_ns <= BACKLOG_LAG_NS));
 }
 
 void tally_end(struct tally *tally, int64_t due_ns, int64_t begin_ns, int64_t end_ns)

@@ -83,15 +83,18 @@ int player_move(struct player *player, uint64_t count)
 	return failure != 0 ? failure : actor_ack(actor);
 }
 
-/* In an open loop, add the other items that are due at *${begin_ns} to the next put. */
-static void fill_batch(struct player *player, int64_t *begin_ns)
+/* In an open loop, add the other items that are due at *${begin_ns} to the next put. They belong
+ * to the same phase as its first item, which was due at ${first_ns}. */
+static void fill_batch(struct player *player, int64_t first_ns, int64_t *begin_ns)
 {
+	const struct tally *tally = player->tally;
+	const int64_t end_ns = first_ns < tally->start_ns ? tally->start_ns : tally->end_ns;
 	const struct factors *factors = player->window->factors;
 	size_t count = 1;
 	item_rows_note(player, 0);
 	while (count < (size_t)factors->batch) {
 		const int64_t due_ns = player_pending_arrival(player);
-		if (due_ns > *begin_ns || due_ns >= player->tally->end_ns ||
+		if (due_ns > *begin_ns || due_ns >= end_ns ||
 		    (player->window->rounds != NULL &&
 		     !rounds_await_arrival(player->window, due_ns)))
 			break;
@@ -128,7 +131,7 @@ int player_produce(struct player *player)
 			stamp(player, first, count, due_ns);
 		}
 		if (open)
-			fill_batch(player, &begin_ns);
+			fill_batch(player, due_ns, &begin_ns);
 		if (player->warming_up)
 			__atomic_store_n(&player->own->warmup_items,
 			                 (uint32_t)(first + actor->count), __ATOMIC_RELAXED);

@@ -112,6 +112,11 @@ def test_the_backlog_of_the_warm_up_hides_no_throughput():
     true(all(line["count"] != "0" for line in read("timeseries") if line["phase"] == "measured"), "an interval is empty")
 
 
+def test_a_batch_belongs_to_the_warm_up_or_to_the_window():
+    row, = run(QUEUE + "rate = 2000/s; producers = 1; batch = 50; rtt = 7 ms; duration = 1 s")
+    same(row["items"], "2000")
+
+
 def test_a_closed_loop_is_steady_after_the_warm_up():
     for row in run("storage = server; producers = 20; capacity = 10; consume_time = 100 ms; warmup_time = 20 s; duration = 5 s; "
                    "batch = 1, 4"):
@@ -131,8 +136,8 @@ def test_rounds_do_not_change_an_open_loop():
 
 
 def test_a_full_log_does_not_change_an_open_loop():
-    calm, faulty = run("mode = open; storage = server; rate = 20000/s; duration = 4 s; producers = 1; consumers = 50; capacity = 5; "
-                       "consume_time = 2600 us; warmup_time = 0; faults = none, control; fault_interval = 1 min")
+    calm, faulty = run("mode = open; storage = server; rate = 20000/s; duration = 4 s; producers = 1; consumers = 50; "
+                       "capacity = 5; consume_time = 2600 us; warmup_time = 0; faults = none, control; fault_interval = 1 min")
     same(faulty["rounds"], "2")
     for column in ("items", "items_per_second", "item_latency_mean_ns", "job_latency_max_ns", "backlog_mean", "backlog_max",
                    "consumer_busy_ratio", "rate_achieved_ratio"):
