@@ -210,11 +210,10 @@ static int await_warmup(struct run *run, int64_t end_ns)
 	return failure;
 }
 
-int run_measure(struct run *run, int64_t delay_ns, int64_t *start_ns)
+int run_measure(struct run *run, int64_t warmup_ns, int64_t delay_ns, int64_t *start_ns)
 {
 	struct run_result *result = run->result;
 	const struct run_cast *cast = &run->cast;
-	const int64_t warmup_ns = run->factors->warmup_ns;
 	struct engine_messages before = { 0 };
 	struct engine_messages after = { 0 };
 	uint64_t done_before = 0;

@@ -11,7 +11,7 @@ bool item_gate_applies(const struct player *player)
 	if (!window->engine->audited || workload_run_kind(window->factors) != RUN_OF_TIME)
 		return false;
 	/* An open-loop window follows its items until they are delivered. */
-	return window->factors->mode == MODE_CLOSED;
+	return window->factors->mode == MODE_CLOSED || player->pausing;
 }
 
 static uint64_t *gate_of(const struct player *player, size_t index)

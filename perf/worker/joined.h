@@ -29,6 +29,10 @@ struct window;
 /* How long after a common start of the harness the workers of a timed run start. */
 int64_t joined_lead_ns(const struct window *window);
 
+/* Whether the load must pause after a timed warm-up, because a worker is of release 0.3.0. All
+ * workers must have joined. */
+bool joined_pauses(const struct window *window);
+
 /* For struct run_cast, with a struct window as context: how many have joined. */
 bool joined_missing(const void *context, char text[KEYS_TEXT_BYTES]);
 

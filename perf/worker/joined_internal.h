@@ -11,8 +11,6 @@
  * Released workers refuse the other one, whose number must change whenever its messages do. */
 #define JOINED_TASK       "performance_test 2"
 #define JOINED_TIMED_TASK "performance_test 3"
-/* The same protocol, but with no common start between the timed warm-up and the window. */
-#define JOINED_WARMUP_TASK "performance_test 4"
 
 /* Whether a run uses JOINED_TIMED_TASK. The released protocol cannot carry samples or batches. */
 static inline bool joined_is_timed(const struct factors *factors)
@@ -22,9 +20,7 @@ static inline bool joined_is_timed(const struct factors *factors)
 
 static inline const char *joined_protocol(const struct factors *factors)
 {
-	return factors->warmup_ns > 0     ? JOINED_WARMUP_TASK
-	       : joined_is_timed(factors) ? JOINED_TIMED_TASK
-	                                  : JOINED_TASK;
+	return joined_is_timed(factors) ? JOINED_TIMED_TASK : JOINED_TASK;
 }
 
 /* From the worker */
@@ -39,6 +35,11 @@ static inline const char *joined_protocol(const struct factors *factors)
 /* From the stand-in. In a timed run, each has one big-endian 64-bit number. */
 #define JOINED_GO    "go"    /* nanoseconds from the arrival of this message to the common start */
 #define JOINED_COUNT "count" /* the workers of this buffer that have finished */
+
+/* Release 0.3.0 has a common start between a timed warm-up and the window. Later workers say this
+ * instead of their first JOINED_READY, whose text a coordinator of 0.3.0 ignores. If all of them
+ * have, the stand-ins say it instead of JOINED_GO, and the load runs without that pause. */
+#define JOINED_STEADY "steady"
 
 /* What a consumer adds to that count; a producer adds 1. */
 #define JOINED_CONSUMER_UNIT UINT32_C(65536)

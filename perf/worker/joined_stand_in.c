@@ -62,6 +62,15 @@ int64_t joined_lead_ns(const struct window *window)
 	return RUN_START_LEAD_NS + 2 * longest_ns;
 }
 
+bool joined_pauses(const struct window *window)
+{
+	for (size_t i = 0; i < window->workers && window->factors->warmup_ns > 0; i++) {
+		if (strcmp(window->own[i].joined.greeting, JOINED_STEADY) != 0)
+			return true;
+	}
+	return false;
+}
+
 /* Start the worker's next round. Near and distant workers of a timed run start together. */
 static int start_round(struct stand_in *stand_in, int64_t start_ns)
 {
@@ -71,7 +80,9 @@ static int start_round(struct stand_in *stand_in, int64_t start_ns)
 		                     stand_in->error);
 	const int64_t arrival_ns =
 	    dmonitor_clock_now_ns() + stand_in->own->joined.round_trip_ns / 2;
-	return say_number(stand_in, JOINED_GO, start_ns + joined_lead_ns(window) - arrival_ns);
+	const bool steady = window->factors->warmup_ns > 0 && !joined_pauses(window);
+	return say_number(stand_in, steady ? JOINED_STEADY : JOINED_GO,
+	                  start_ns + joined_lead_ns(window) - arrival_ns);
 }
 
 static int count_resting(struct stand_in *stand_in)
@@ -169,6 +180,7 @@ int joined_stand_in(void *context, size_t index, struct worker *self)
 	struct stand_in stand_in = { .window = window, .own = own };
 	tally_clear(&own->tally);
 	int failure = gathering_offer(window->gathering, index, &stand_in.place, stand_in.error);
+	stand_in.place.greeting = own->joined.greeting;
 	if (joined_is_timed(window->factors))
 		stand_in.place.round_trip_ns = &own->joined.round_trip_ns;
 	if (failure == 0)

@@ -5,12 +5,14 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "sim/rendezvous/turns.h"
 #include "perf/run/worker_line.h"
 
 /* In the harness: what a stand-in knows about its worker. Times are on the harness's clock. */
 struct joined_state {
 	char host[WORKER_LINE_HOST_BYTES];
 	bool batches; /* its result counts items as well as calls; the worker knows this too */
+	char greeting[TURNS_WORD_BYTES];
 	int64_t round_trip_ns;
 	int64_t first_start_ns; /* the run's first common start; only that of worker 0 is used */
 	int64_t elapsed_ns;     /* from then until this worker finished its last round */
@@ -27,6 +29,7 @@ struct joined_remote {
 	/* Read the counts of this worker's buffer; if ${finished}, add this worker first. */
 	int (*rest)(void *context, bool finished, struct joined_resting *resting);
 	void *context;
+	bool pauses; /* as joined_pauses(); known after the first common start */
 };
 
 #endif

@@ -77,6 +77,7 @@ struct line {
 	char *error;
 	bool failed;
 	bool timed;
+	bool warms_up; /* for a time */
 	struct joined_remote remote;
 	int64_t start_ns;          /* the latest common start, on this machine's clock */
 	int64_t measured_start_ns; /* the one before it; the last one is for closing */
@@ -95,6 +96,8 @@ static int ask(struct line *line, const char *word, int64_t *number)
 		         "the coordinator sent a malformed reply");
 		failure = EPROTO;
 	}
+	if (strcmp(word, JOINED_STEADY) == 0)
+		line->remote.pauses = strcmp(heard.word, JOINED_STEADY) != 0;
 	*number = (int64_t)be64toh(packed);
 	line->failed = failure != 0;
 	return failure;
@@ -104,7 +107,8 @@ static int ready(void *context, int64_t *start_ns)
 {
 	struct line *line = context;
 	int64_t delay_ns;
-	int failure = ask(line, JOINED_READY, &delay_ns);
+	int failure = ask(
+	    line, line->warms_up && line->start_ns == 0 ? JOINED_STEADY : JOINED_READY, &delay_ns);
 	line->measured_start_ns = line->start_ns;
 	*start_ns = line->start_ns = dmonitor_clock_now_ns() + delay_ns;
 	if (delay_ns > 0)
@@ -197,6 +201,7 @@ int joined_work(struct gathering_place *place, const struct gathering_plan *plan
 		return failure;
 	window.engine = engine_of(factors.engine);
 	line.timed = joined_is_timed(&factors);
+	line.warms_up = factors.warmup_ns > 0;
 	struct route *route = NULL;
 	failure = route_open_direct(&factors, endpoint, &route);
 	window.route = route;

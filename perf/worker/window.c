@@ -70,7 +70,12 @@ static int play(struct run *run, struct window *window)
 	int64_t start_ns;
 	int failure = run_await(run, workers_await_ready, "connecting");
 	window_begin(window);
-	if (failure == 0 && window_has_warmup_items(window)) {
+	const bool pauses = failure == 0 && window->gathering != NULL && joined_pauses(window);
+	if (pauses)
+		quality_suspect(&run->result->quality,
+		                "warm-up: a remote worker of release 0.3.0 made the load pause "
+		                "before the window (upgrade it)");
+	if (failure == 0 && (pauses || window_has_warmup_items(window))) {
 		run_go(run, RUN_START_LEAD_NS);
 		failure = run_await(run, workers_await_ready, "warming up");
 		for (size_t i = 0; window->pools != NULL && i < WORKLOAD_ROLES; i++)
@@ -83,12 +88,13 @@ static int play(struct run *run, struct window *window)
 		failure = run_await(run, workers_await_ready, fills[i]);
 	}
 	if (failure == 0)
-		failure = run_measure(run, window->gathering != NULL ? joined_lead_ns(window) : 0,
-		                      &start_ns);
+		failure =
+		    run_measure(run, pauses ? 0 : window->factors->warmup_ns,
+		                window->gathering != NULL ? joined_lead_ns(window) : 0, &start_ns);
 	if (failure != 0)
 		return failure;
 	/* The stand-ins read the first common start from the clock. */
-	if (window->gathering != NULL && !window_of_items(window))
+	if (window->gathering != NULL && !window_of_items(window) && !pauses)
 		start_ns = window->own[0].joined.first_start_ns + window->factors->warmup_ns;
 	run_go(run, 0);
 	if (window->gathering == NULL &&

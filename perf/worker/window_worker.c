@@ -157,7 +157,8 @@ void player_begin(struct player *player, int64_t start_ns, int64_t duration_ns)
 	             player->seat.role == ROLE_BROADCASTER);
 	tally_begin(player->tally, open, start_ns, duration_ns, factors->drain_ns);
 	const int64_t first_ns = start_ns - (player->warming_up ? factors->warmup_ns : 0);
-	for (enum operation_clock clock = 0; clock < OPERATION_CLOCKS; clock++)
+	for (enum operation_clock clock = 0; clock < OPERATION_CLOCKS && player->warming_up;
+	     clock++)
 		player->tally->warmup[clock].start_ns = first_ns;
 	if (open)
 		window_arrivals(window, player->index, player->warming_up, first_ns,
@@ -270,12 +271,17 @@ static int play(struct player *player, const struct window_line *line, int64_t i
 	int failure = line->ready(line->context, &start_ns);
 	if (failure != 0)
 		return failure;
-	player->warming_up = factors->warmup_ns > 0;
+	const int64_t warmup_ns = player->pausing ? 0 : factors->warmup_ns;
+	player->warming_up = warmup_ns > 0;
+	player->pausing =
+	    warmup_ns > 0 && player->window->remote != NULL && player->window->remote->pauses;
 	player->cpu_read_ns = 0;
 	note_start(player, start_ns);
 	own->lateness_ns = dmonitor_clock_now_ns() - start_ns;
-	failure = player_run(player, start_ns + factors->warmup_ns,
-	                     counted ? PLAYER_ENDLESS_NS : factors->duration_ns);
+	failure = player_run(player, start_ns + warmup_ns,
+	                     counted           ? PLAYER_ENDLESS_NS
+	                     : player->pausing ? 0
+	                                       : factors->duration_ns);
 	own->cpu_ns = dmonitor_clock_cpu_ns(getpid()) - own->cpu_ns;
 	own->waits_of_window = own->waits + own->watch.waits - own->waits_of_window;
 	own->futile_of_window = own->futile + own->watch.futile - own->futile_of_window;
@@ -327,6 +333,10 @@ static int live(struct player *player, const struct window_line *line)
 		         engine_strerror(failure));
 	if (failure == 0)
 		failure = play(player, line, factors->items);
+	if (failure == 0 && player->pausing) {
+		samples_reset(own->tally.samples);
+		failure = play(player, line, factors->items);
+	}
 	/* Whoever closes early would disturb those who still measure. */
 	if (failure == 0)
 		failure = line->ready(line->context, &ignored_ns);

@@ -48,6 +48,7 @@ struct player {
 	struct arrivals arrivals;
 	uint64_t drawn;      /* the number of arrivals that were drawn */
 	int64_t pending_ns;  /* and the latest of them */
+	bool pausing;        /* this phase is only the warm-up; see joined_pauses() */
 	bool warming_up;     /* the arrivals are those of the warm-up */
 	int64_t cpu_read_ns; /* when own->cpu_ns was last read in the warm-up */
 	int64_t free_ns;     /* when this consumer finished its latest item */

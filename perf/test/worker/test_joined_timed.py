@@ -1,4 +1,5 @@
 """Tests of timed runs with remote workers, and of the endpoints that the harness accepts."""
+import base64
 import glob
 import signal
 import socket
@@ -114,6 +115,20 @@ def test_a_run_of_items_has_a_task_that_released_workers_accept():
         until(lambda: client.ask("ENTER", "performance_test", variables_since="0")["status"] == "granted", "the plan")
         _, _, version, _, *lines = client.values["plan"].split(b"\0")[0].decode().splitlines()
         assert version == "performance_test 2" and {line.split(" = ")[0] for line in lines} <= released, lines
+
+
+def test_a_worker_of_0_3_0_makes_the_load_pause_after_the_warm_up():
+    """The relay hides the word with which a later worker offers to continue without a pause."""
+    def hide(data):
+        return data.replace(base64.b64encode(b"wstead"), base64.b64encode(b"wready"))
+    for old in False, True:
+        with Harness(SHORT + "mode = open\nrate = 100/s\n", "--no-plots") as harness:
+            endpoint = harness.program.endpoint()
+            relay = Relay(endpoint, requests=hide if old else bytes)
+            row, = finish(harness, [join(relay.endpoint, "producer"), join(endpoint, "consumer")])
+            assert (row["items"], "warm-up:" in row["quality_reasons"]) == ("20", old), row
+            first = min(int(line["start_ns"]) for line in harness.rows("timeseries.csv"))
+            assert (first < -150_000_000) == old, first
 
 
 def misdirect(endpoint, number):
