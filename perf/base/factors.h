@@ -3,6 +3,7 @@
 #ifndef PERF_FACTORS_H
 #define PERF_FACTORS_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 enum {
@@ -74,10 +75,10 @@ struct factors {
 	int64_t trace_start_ns;
 	int64_t trace_speed_ppm;
 	const struct trace *trace_rows; /* no key: what the trace keys select; or NULL */
+	bool auto_duration, auto_drain; /* no keys: the trace has set those values */
 	int64_t clock;                  /* enum run_clock */
 	struct costs costs;
-	int64_t
-	    is_probe; /* no key: a search runs it, so items keep their work times across probes */
+	bool is_probe; /* no key: in a search, items keep their work times across probes */
 	char produce_time[KEYS_TEXT_BYTES]; /* as distribution.h reads them */
 	char consume_time[KEYS_TEXT_BYTES];
 	char hold_time[KEYS_TEXT_BYTES];

@@ -24,6 +24,7 @@
 #include "monitor/base/sentence.h"
 #include "perf/scenario/profile.h"
 #include "perf/scenario/suite_trace.h"
+#include "perf/scenario/trace_rules.h"
 #include "perf/scenario/traits.h"
 
 #define PROGRAM_NAME  "performance_test"
@@ -98,6 +99,8 @@ void build_run_print(const char *suite, const struct point *point, int64_t seed,
 	struct factors said = point->factors;
 	size_t count;
 	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
+	struct factors given = point->factors;
+	trace_rules_unsettle(&given);
 	fputs("[suite]\n", out);
 	if (keys_is_name(suite)) /* an older build refuses others */
 		fprintf(out, "name = %s\n", suite);
@@ -109,7 +112,7 @@ void build_run_print(const char *suite, const struct point *point, int64_t seed,
 		if (keys[i].not_factor && keys[i].name != timeout && keys[i].name != interval &&
 		    keys[i].type != KEY_SAMPLES)
 			continue;
-		keys_load(&keys[i], &point->factors, &value);
+		keys_load(&keys[i], &given, &value);
 		keys_print(&keys[i], &value, text);
 		if (is_worth_saying(&keys[i], &value, &point->factors, &said))
 			fprintf(out, "%s = %s\n", keys[i].name, profile_text(text));

@@ -10,6 +10,7 @@
 #include "perf/engines/engine.h"
 #include "perf/machine/machine.h"
 #include "perf/scenario/profile.h"
+#include "perf/scenario/trace_rules.h"
 #include "perf/scenario/workload.h"
 
 /* Per completed operation. More would reach the 99th percentile. */
@@ -62,6 +63,7 @@ static struct quality_items items_of(const struct factors *factors, const struct
 	facts.last = (double)items->backlog_last;
 	if (replay_of(factors).trace != NULL)
 		facts.final_burst = (double)(items->backlog_last - items->backlog_late);
+	facts.overloaded = trace_rules_overloads(factors);
 	facts.fall = (double)items->backlog_fall;
 	facts.low_rise = (double)items->backlog_low_rise;
 	return facts;

@@ -220,7 +220,7 @@ static int load(const char *file, const struct arguments *arguments, struct job 
 	for (size_t i = 0; i < arguments->override_count && failure == 0; i++)
 		failure = suite_override(job->suite, arguments->overrides[i], error);
 	if (failure == 0)
-		failure = suite_trace_load(job->suite, error);
+		failure = suite_trace_load(job->suite, false, error);
 	if (failure == 0 && (arguments->quick || job->suite->settings.quick == QUICK_YES))
 		quick_shorten(job->suite);
 	if (failure == 0)
@@ -231,6 +231,8 @@ static int load(const char *file, const struct arguments *arguments, struct job 
 		fprintf(stderr, "%s\n", error);
 		return failure;
 	}
+	if (!arguments->brief)
+		suite_trace_describe(job->suite, stderr);
 	heed_warn(job->suite, job->matrix, stderr);
 	prospects_warn(job->suite, job->matrix, stderr);
 	return 0;

@@ -185,7 +185,7 @@ static void judge_items(const struct quality_items *items, struct quality *quali
 	const char *per = units_of_rate(items->arrived / items->window_s, &unit_s);
 	units_print_number(items->arrived / items->window_s * unit_s, arrived);
 	units_print_number(items->delivered / items->window_s * unit_s, delivered);
-	if (backlog_grows(items))
+	if (items->overloaded || backlog_grows(items))
 		quality_suspect(quality,
 		                QUALITY_GROWTH_REASON " by %.0f items, because %s items%s "
 		                                      "arrived and %s items%s were delivered (%s)",

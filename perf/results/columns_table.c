@@ -514,15 +514,6 @@ static const struct column columns[] = {
 	{ "rate_profile", COLUMN_TEXT, "",
 	  "rate profile in open-loop mode, or none; empty in closed-loop mode",
 	  KEY("rate_profile") },
-	{ "trace", COLUMN_TEXT, "", "name of the trace file", .print = offered_trace_cell },
-	{ "trace_digest", COLUMN_TEXT, "", "digest of the times, work and sizes in the trace",
-	  .print = offered_trace_digest_cell },
-	{ "trace_start_ns", COLUMN_INTEGER, "ns", "time in the trace at which the window started",
-	  KEY("trace_start") },
-	{ "trace_speed_percent", COLUMN_REAL, "%", "speed of the replay", KEY("trace_speed") },
-	{ "trace_sizes_cut", COLUMN_INTEGER, "",
-	  "number of rows in the window whose trace_size exceeded the payload",
-	  .print = offered_sizes_cut_cell },
 	{ "rate_offered_mean_per_s", COLUMN_REAL, "1/s",
 	  "open loop: mean of the target arrival rate over the measurement window",
 	  .print = offered_mean_cell },
@@ -635,6 +626,17 @@ static const struct column columns[] = {
 	  "names of the columns, separated by spaces, whose values are only lower bounds because "
 	  "operations or items were skipped or did not finish; empty if all are exact",
 	  .print = lower_bounds_print },
+
+	/* Traces */
+	{ "trace", COLUMN_TEXT, "", "name of the trace file", .print = offered_trace_cell },
+	{ "trace_digest", COLUMN_TEXT, "", "digest of the times, work and sizes in the trace",
+	  .print = offered_trace_digest_cell },
+	{ "trace_start_ns", COLUMN_INTEGER, "ns", "time in the trace at which the window started",
+	  KEY("trace_start") },
+	{ "trace_speed_percent", COLUMN_REAL, "%", "speed of the replay", KEY("trace_speed") },
+	{ "trace_sizes_cut", COLUMN_INTEGER, "",
+	  "number of rows in the window whose trace_size exceeded the payload",
+	  .print = offered_sizes_cut_cell },
 };
 
 const struct column *columns_all(size_t *count)

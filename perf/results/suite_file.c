@@ -67,7 +67,7 @@ int suite_read_resolved(const char *folder, struct suite **suite, char error[SUI
 	char path[PATH_MAX];
 	sentence(path, sizeof(path), "%s/" SUITE_RESOLVED_NAME, folder);
 	int failure = suite_read(path, suite, error);
-	if (failure == 0 && (failure = suite_trace_load(*suite, error)) != 0)
+	if (failure == 0 && (failure = suite_trace_load(*suite, true, error)) != 0)
 		suite_free(suite);
 	return failure;
 }

@@ -25,12 +25,14 @@ static void identify(struct point *point)
 	size_t count;
 	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
 	uint64_t hash = digest_text(DIGEST_START, point->scenario->name);
+	struct factors said = point->factors;
+	trace_rules_unsettle(&said);
 	for (size_t i = 0; i < count; i++) {
 		struct key_value value;
 		char text[KEYS_TEXT_BYTES];
 		if (keys[i].not_factor)
 			continue;
-		keys_load(&keys[i], &point->factors, &value);
+		keys_load(&keys[i], &said, &value);
 		keys_print(&keys[i], &value, text);
 		if (keys[i].later && strcmp(text, keys[i].fallback) == 0)
 			continue;
@@ -90,6 +92,7 @@ static bool choose(const struct scenario *scenario, size_t number,
 		           factors);
 	}
 	factors->trace_rows = scenario->trace;
+	factors->auto_duration = factors->auto_drain = false;
 	factors->is_probe = candidate != NULL;
 	return number == 0;
 }

@@ -49,7 +49,8 @@ double plan_needed_ns(const struct factors *factors)
 	if (kind != RUN_OF_ITEMS)
 		return start_ns + fmax((double)(factors->duration_ns +
 		                                (kind == RUN_OF_TIME ? factors->warmup_ns : 0)),
-		                       fmin(trace_rules_work_ns(factors),
+		                       fmin(trace_rules_work_ns(factors, -factors->warmup_ns,
+		                                                factors->duration_ns),
 		                            (double)(factors->duration_ns + factors->drain_ns)));
 	double own = (double)(factors->items + factors->warmup);
 	double all = own * (double)factors->producers;

@@ -12,8 +12,11 @@
 #include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
 #include "monitor/base/utf8.h"
+#include "perf/base/units.h"
 #include "perf/trace/trace_file.h"
 #include "suite_reader.h"
+
+#define COPY_PREFIX "trace-"
 
 enum { STORED_NAME_BYTES = 100 };
 
@@ -45,7 +48,7 @@ static void name_copy(const struct trace *trace, const char *path, char text[KEY
 {
 	const char *name = strrchr(path, '/') != NULL ? strrchr(path, '/') + 1 : path;
 	const size_t length = utf8_valid_bytes(name, strnlen(name, STORED_NAME_BYTES));
-	sentence(text, KEYS_TEXT_BYTES, "trace-%016" PRIx64 "/%.*s", trace->digest,
+	sentence(text, KEYS_TEXT_BYTES, COPY_PREFIX "%016" PRIx64 "/%.*s", trace->digest,
 	         (int)(length > 0 ? length : strlen("trace.csv")), length > 0 ? name : "trace.csv");
 	for (char *at = text; *at != '\0'; at++) {
 		if ((unsigned char)*at <= ' ' || strchr(";#$\"", *at) != NULL)
@@ -106,7 +109,19 @@ static struct scenario *find_same(const struct suite *suite, struct scenario *sc
 	return NULL;
 }
 
-static int load(const struct suite *suite, struct scenario *scenario, char error[SUITE_ERROR_BYTES])
+static int load_missing(struct scenario *scenario)
+{
+	scenario->own_trace = calloc(1, trace_bytes(1));
+	if (scenario->own_trace == NULL)
+		return ENOMEM;
+	const char *digest = text_of(scenario, "trace") + strlen(COPY_PREFIX);
+	*scenario->own_trace =
+	    (struct trace){ .count = 1, .missing = true, .digest = strtoull(digest, NULL, 16) };
+	return 0;
+}
+
+static int load(const struct suite *suite, struct scenario *scenario, bool of_results,
+                char error[SUITE_ERROR_BYTES])
 {
 	struct trace_column columns[TRACE_ROLES];
 	char path[PATH_MAX];
@@ -121,6 +136,9 @@ static int load(const struct suite *suite, struct scenario *scenario, char error
 	int failure = read_columns(suite, scenario, columns, error);
 	if (failure == 0)
 		failure = trace_file_read(path, columns, &scenario->own_trace, error);
+	if (failure == ENOENT && of_results &&
+	    strncmp(text_of(scenario, "trace"), COPY_PREFIX, strlen(COPY_PREFIX)) == 0)
+		failure = load_missing(scenario);
 	scenario->trace = scenario->own_trace;
 	return failure;
 }
@@ -140,11 +158,11 @@ static void describe_copy(struct scenario *scenario)
 	}
 }
 
-int suite_trace_load(struct suite *suite, char error[SUITE_ERROR_BYTES])
+int suite_trace_load(struct suite *suite, bool of_results, char error[SUITE_ERROR_BYTES])
 {
 	int failure = 0;
 	for (size_t i = 0; i < suite->scenario_count && failure == 0; i++)
-		failure = load(suite, &suite->scenarios[i], error);
+		failure = load(suite, &suite->scenarios[i], of_results, error);
 	for (size_t i = 0; i < suite->scenario_count && failure == 0; i++) {
 		if (suite->scenarios[i].trace == NULL)
 			continue;
@@ -154,12 +172,30 @@ int suite_trace_load(struct suite *suite, char error[SUITE_ERROR_BYTES])
 	return failure;
 }
 
+void suite_trace_describe(const struct suite *suite, FILE *out)
+{
+	for (size_t i = 0; i < suite->scenario_count; i++) {
+		const struct trace *trace = suite->scenarios[i].own_trace;
+		char span[UNITS_TEXT_BYTES], work[UNITS_TEXT_BYTES];
+		if (trace == NULL)
+			continue;
+		units_print_time((double)trace->rows[trace->count - 1].time_ns, span);
+		units_print_time(trace_total_work_ns(trace, 0, trace->count) / (double)trace->count,
+		                 work);
+		fprintf(out, "%s: %zu row%s over %s%s%s\n",
+		        strchr(scenario_axis(&suite->scenarios[i], "trace")->values[0].text, '/') +
+		            1,
+		        trace->count, sentence_s(trace->count), span,
+		        trace->has_work ? ", mean work " : "", trace->has_work ? work : "");
+	}
+}
+
 int suite_trace_save(const struct scenario *scenario, const char *folder,
                      char error[SUITE_ERROR_BYTES])
 {
 	char path[PATH_MAX];
 	struct files_draft draft;
-	if (scenario->trace == NULL)
+	if (scenario->trace == NULL || scenario->trace->missing)
 		return 0;
 	const char *name = scenario_axis(scenario, "trace")->values[0].text;
 	sentence(path, sizeof(path), "%s/%.*s", folder, (int)strcspn(name, "/"), name);

@@ -5,14 +5,18 @@
 #include "suite.h"
 
 /**
- * suite_trace_load(suite, error):
+ * suite_trace_load(suite, of_results, error):
  * Read the trace of each selected scenario, and give the keys that the scenario does not set the
  * defaults of a trace. Afterwards the trace keys describe the stored copy, "trace-DIGEST/NAME", so
- * that resolved.ini repeats the suite without the user's file.
+ * that resolved.ini repeats the suite without the user's file. If the suite is that ${of_results},
+ * a copy may be missing, and its points can then be identified but not run.
  *
  * Errors   EINVAL, ENOMEM, or why a file cannot be read; with a message in ${error}
  */
-int suite_trace_load(struct suite *suite, char error[SUITE_ERROR_BYTES]);
+int suite_trace_load(struct suite *suite, bool of_results, char error[SUITE_ERROR_BYTES]);
+
+/* Print a line on each trace, from which a wrong column or unit is evident. */
+void suite_trace_describe(const struct suite *suite, FILE *out);
 
 /* Write the stored copy of the trace of ${scenario}, if it has one, below ${folder}. An existing
  * copy is kept. Returns 0, or an errno value with a message in ${error}. */

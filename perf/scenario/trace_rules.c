@@ -24,22 +24,34 @@ static size_t count_rows(const struct replay *replay, int64_t from_ns, int64_t u
 static int64_t rest_of_trace_ns(const struct replay *replay)
 {
 	const int64_t last_ns = replay_time_ns(replay, replay->trace->count - 1);
-	const int64_t step_ns =
-	    last_ns < 10 * DMONITOR_NS_PER_S ? DMONITOR_NS_PER_MS : DMONITOR_NS_PER_S;
+	int64_t step_ns = DMONITOR_NS_PER_MS; /* rounds up by at most 0.1 % of a longer trace */
+	while (step_ns < DMONITOR_NS_PER_S && 10000 * step_ns <= last_ns)
+		step_ns *= 10;
 	return last_ns < 0 ? step_ns : (last_ns / step_ns + 1) * step_ns;
 }
 
-double trace_rules_work_ns(const struct factors *factors)
+double trace_rules_work_ns(const struct factors *factors, int64_t from_ns, int64_t until_ns)
 {
 	const struct replay replay = replay_of(factors);
 	if (replay.trace == NULL || workload_count(factors, ROLE_CONSUMER) == 0)
 		return 0;
-	const size_t first = replay_rows_before(&replay, -factors->warmup_ns);
-	const size_t end = replay_rows_before(&replay, factors->duration_ns);
+	const size_t first = replay_rows_before(&replay, from_ns);
+	const size_t end = replay_rows_before(&replay, until_ns);
 	const double work_ns =
 	    replay.has_work ? trace_total_work_ns(replay.trace, first, end)
 	                    : (double)(end - first) * workload_mean_ns(factors->consume_time);
 	return work_ns / (double)factors->consumers;
+}
+
+bool trace_rules_overloads(const struct factors *factors)
+{
+	const struct replay replay = replay_of(factors);
+	const int64_t window_ns = factors->duration_ns, most_ns = window_ns - window_ns / 10;
+	const double work_ns = trace_rules_work_ns(factors, 0, window_ns);
+	return factors->workload == WORKLOAD_PRODUCER_CONSUMER && work_ns > (double)window_ns &&
+	       trace_rules_work_ns(factors, 0, most_ns) > (double)most_ns &&
+	       10 * work_ns * (double)factors->consumers <
+	           (double)window_ns * (double)count_rows(&replay, 0, window_ns);
 }
 
 /* Enough time for all rows even if they arrived at the end of the window, with a factor of two to
@@ -47,7 +59,8 @@ double trace_rules_work_ns(const struct factors *factors)
 static int64_t full_drain_ns(const struct factors *factors, const struct replay *replay)
 {
 	const double rows = (double)count_rows(replay, -factors->warmup_ns, factors->duration_ns);
-	const double work_ns = trace_rules_work_ns(factors);
+	const double work_ns =
+	    trace_rules_work_ns(factors, -factors->warmup_ns, factors->duration_ns);
 	const double longest_ns = replay->has_work ? (double)replay->trace->max_work_ns
 	                                           : 20 * workload_mean_ns(factors->consume_time);
 	const double last_batch_ns = fmin((double)factors->batch * longest_ns,
@@ -74,6 +87,8 @@ void trace_rules_settle(struct factors *factors)
 {
 	const struct replay replay = replay_of(factors);
 	const bool replays = replay.trace != NULL;
+	factors->auto_duration |= replays && factors->duration_ns == 0;
+	factors->auto_drain |= replays && factors->drain_ns == KEYS_AUTO;
 	if (replays && factors->duration_ns == 0)
 		factors->duration_ns = rest_of_trace_ns(&replay);
 	if (factors->drain_ns == KEYS_AUTO)
@@ -83,12 +98,18 @@ void trace_rules_settle(struct factors *factors)
 		factors->max_lag_ns = replays ? DISTRIBUTION_MAX_NS : fallback_ns("max_lag");
 }
 
+void trace_rules_unsettle(struct factors *factors)
+{
+	factors->duration_ns = factors->auto_duration ? 0 : factors->duration_ns;
+	factors->drain_ns = factors->auto_drain ? KEYS_AUTO : factors->drain_ns;
+}
+
 const char *trace_rules_check(const struct factors *factors, char wrong[KEYS_SENTENCE_BYTES])
 {
 	const struct replay replay = replay_of(factors);
 	char span[UNITS_TEXT_BYTES];
 	char next[UNITS_TEXT_BYTES];
-	if (replay.trace == NULL)
+	if (replay.trace == NULL || replay.trace->missing)
 		return NULL;
 	const struct trace_row *rows = replay.trace->rows;
 	const size_t first = replay_rows_before(&replay, 0);

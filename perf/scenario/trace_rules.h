@@ -7,10 +7,17 @@
 /* Replace `drain = auto` and `max_lag = auto`, and with a trace also `duration = 0`. */
 void trace_rules_settle(struct factors *factors);
 
+/* Undo that for the values that depend on the rows, so that a point_id does not. */
+void trace_rules_unsettle(struct factors *factors);
+
 /* After trace_rules_settle(): NULL, or the key that prevents the replay, with a message. */
 const char *trace_rules_check(const struct factors *factors, char wrong[KEYS_SENTENCE_BYTES]);
 
-/* The work that each consumer gets from a trace's window, on average. */
-double trace_rules_work_ns(const struct factors *factors);
+/* The work that the average consumer gets from the rows between these times; 0 without a trace. */
+double trace_rules_work_ns(const struct factors *factors, int64_t from_ns, int64_t until_ns);
+
+/* Whether the rows of the window bring more work than the consumers can do in it, not only in a
+ * burst at its end or in one that is about as long as a job. */
+bool trace_rules_overloads(const struct factors *factors);
 
 #endif

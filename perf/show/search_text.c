@@ -3,7 +3,9 @@
 
 #include <errno.h>
 #include <limits.h>
+#include <math.h>
 #include <stdarg.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "monitor/base/sentence.h"
@@ -129,6 +131,19 @@ static const char *evidence_of(const struct probe_result *probe, char text[SEARC
 	return text;
 }
 
+/* Whether the limit lies in the histogram bucket that gave the percentile of ${probe}. */
+static bool is_too_close(const struct probe_result *probe)
+{
+	const struct expect_verdict *verdict = probe != NULL ? &probe->verdict : NULL;
+	if (verdict == NULL || verdict->cell == NULL || probe->overload != NULL)
+		return false;
+	const double quantile = verdict->expectation->column->quantile;
+	const double measured = strtod(verdict->cell, NULL), limit = verdict->expectation->bound;
+	return quantile > 0 && quantile < 1 && fmin(measured, limit) > 0 &&
+	       fmax(measured, limit) < 0x1p52 &&
+	       histogram_bucket((int64_t)measured) == histogram_bucket((int64_t)limit);
+}
+
 void search_text_sentence(const struct search_answer *answer, char text[SEARCH_TEXT_BYTES])
 {
 	const struct expectations *limits = &answer->first->scenario->expectations;
@@ -151,6 +166,9 @@ void search_text_sentence(const struct search_answer *answer, char text[SEARCH_T
 		separator = ", ";
 	}
 	add(text, *separator == ',' ? ")" : "");
+	if (is_too_close(answer->passing) || is_too_close(answer->failing))
+		add(text, "; a percentile is within its resolution of the limit, so the answer is "
+		          "approximate");
 	if (answer->next >= 0)
 		add(text, "; the search is incomplete (continue it with run --resume)");
 	else if (undecided != NULL && undecided->error != NULL)

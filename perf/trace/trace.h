@@ -24,6 +24,7 @@ struct trace_row {
 struct trace {
 	size_t count; /* at least 1 */
 	bool has_work, has_size;
+	bool missing; /* results were shared without it, so only the digest is real */
 	int64_t max_work_ns;
 	int64_t max_size_bytes;
 	uint64_t digest;         /* of the times, work and sizes */

@@ -146,29 +146,48 @@ static int64_t days_since_1970(const struct moment *moment)
 	       moment->day - days_to_1970;
 }
 
-static const char *explain_date(const char *cell)
+/* Both are matched as if the month came first. */
+static const char *const unordered_dates[] = { "M/D/Y", "M-D-Y", NULL };
+
+bool trace_cell_has_order(const char *cell, int numbers[2])
 {
-	static const char *const unordered[] = { "M/D/", "M-D-", NULL };
-	static const char *const dateless[] = { "H:i", NULL };
-	struct moment ignored = { 0 };
-	if (match_any(&cell, unordered, &ignored))
-		return "is ambiguous: either the day or the month may come first" USE_ISO;
-	if (match_any(&cell, dateless, &ignored))
-		return "has no date" USE_ISO;
-	return "is not a date and time" USE_ISO;
+	struct moment moment = { 0 };
+	const bool found = match_any(&cell, unordered_dates, &moment);
+	numbers[0] = moment.month;
+	numbers[1] = moment.day;
+	return found;
 }
 
-const char *trace_cell_timestamp(const char *cell, int64_t *time_ns, char zone[TRACE_ZONE_BYTES])
+static const char *read_date(const char **at, enum trace_order order, struct moment *moment)
 {
-	/* ISO 8601, and the formats of spreadsheets, web servers and Kibana that are unambiguous.
-	 */
+	/* ISO 8601, and the formats of spreadsheets, web servers and Kibana. */
 	static const char *const dates[] = { "Y-M-D", "Y/M/D",  "D.M.Y", "D/b/Y",
 		                             "D-b-Y", "b D, Y", "YmdT",  NULL };
+	if (match_any(at, dates, moment))
+		return NULL;
+	if (!match_any(at, unordered_dates, moment))
+		return match(at, "H:i", moment) ? "has no date" USE_ISO
+		                                : "is not a date and time" USE_ISO;
+	if (order == TRACE_ORDER_UNKNOWN)
+		return "is ambiguous: no row shows whether the day or the month comes "
+		       "first" USE_ISO;
+	if (order == TRACE_DAY_FIRST) {
+		const int day = moment->month;
+		moment->month = moment->day;
+		moment->day = day;
+	}
+	return NULL;
+}
+
+const char *trace_cell_timestamp(const char *cell, enum trace_order order, int64_t *time_ns,
+                                 char zone[TRACE_ZONE_BYTES])
+{
 	static const char *const times[] = { "H:i:s", "H:i", "his", NULL };
 	struct moment moment = { .second = -1 };
 	const char *at = cell + (cell[0] == '[');
-	if (!match_any(&at, dates, &moment))
-		return explain_date(at);
+	const char *cause = read_date(&at, order, &moment);
+	if (cause != NULL)
+		return cause;
 	at += strspn(at, "Tt :@,_");
 	if (*at == '\0')
 		return "has no time of day" USE_ISO;

@@ -66,17 +66,37 @@ struct reader {
 	const struct trace_column *columns;
 	size_t count;
 	struct csv_marks marks[TRACE_ROLES];
-	bool assumes_points;         /* 1.234 is a fraction, although no number shows it */
+	bool has_whole[TRACE_ROLES];      /* a number of the column has neither point nor comma */
+	bool assumes_points[TRACE_ROLES]; /* 1.234 is a fraction, although no number shows it */
+	enum trace_order order;           /* as a number above 12 has shown */
+	int first_date[2];
+	bool several_dates;
 	char zone[TRACE_ZONE_BYTES]; /* of the first row */
 	struct trace *trace;
 };
 
+static void survey_date(struct reader *reader, const char *cell)
+{
+	int date[2];
+	if (!trace_cell_has_order(cell, date))
+		return;
+	if (reader->count == 0)
+		memcpy(reader->first_date, date, sizeof(date));
+	reader->several_dates |= memcmp(reader->first_date, date, sizeof(date)) != 0;
+	if (reader->order == TRACE_ORDER_UNKNOWN && (date[0] > 12 || date[1] > 12))
+		reader->order = date[0] > 12 ? TRACE_DAY_FIRST : TRACE_MONTH_FIRST;
+}
+
 static int survey_row(void *context, size_t line, char cells[TRACE_ROLES][TRACE_CELL_BYTES])
 {
 	struct reader *reader = context;
+	if (reader->columns[TRACE_TIME].unit == 0)
+		survey_date(reader, cells[TRACE_TIME]);
 	for (enum trace_role role = 0; role < TRACE_ROLES; role++) {
-		if (reader->columns[role].unit > 0)
-			csv_value_learn(cells[role], &reader->marks[role]);
+		if (reader->columns[role].unit == 0)
+			continue;
+		csv_value_learn(cells[role], &reader->marks[role]);
+		reader->has_whole[role] |= strpbrk(cells[role], ".,") == NULL;
 	}
 	if (++reader->count <= TRACE_ROWS_MAX)
 		return 0;
@@ -92,9 +112,14 @@ static void share_marks(struct reader *reader)
 		all.point |= reader->marks[role].point;
 		all.comma |= reader->marks[role].comma;
 	}
-	/* Files with semicolons come from locales in which 1.234 may be a whole number. */
-	reader->assumes_points = !all.point && !all.comma && reader->table.separator != ';';
+	/* Locales in which 1.234 is a whole number do not separate fields by commas. They use
+	 * semicolons, or tabs in a spreadsheet's UTF-16, and write 800 next to 1.234. */
+	const char separator = reader->table.separator;
+	const bool localised = separator == ';' || reader->table.text.converted;
 	for (enum trace_role role = 0; role < TRACE_ROLES; role++) {
+		reader->assumes_points[role] =
+		    !all.point && !all.comma &&
+		    (separator == ',' || !(localised || reader->has_whole[role]));
 		if (!reader->marks[role].point && !reader->marks[role].comma)
 			reader->marks[role] = all;
 	}
@@ -108,15 +133,20 @@ static const char *read_number(const struct reader *reader, enum trace_role role
 	const int64_t unit = reader->columns[role].unit;
 	char one[CSV_VALUE_BYTES], other[CSV_VALUE_BYTES], zone[TRACE_ZONE_BYTES];
 	if (marks->point == marks->comma &&
-	    strpbrk(cell, reader->assumes_points ? "," : ",.") != NULL &&
+	    strpbrk(cell, reader->assumes_points[role] ? "," : ",.") != NULL &&
 	    csv_value_digits(cell, &point, one) && csv_value_digits(cell, &comma, other) &&
 	    strcmp(one, other) != 0)
 		return "is ambiguous: it may have a decimal or a thousands separator; export "
 		       "numbers "
 		       "without thousands separators, and with other than three decimals";
 	const char *cause = trace_cell_number(cell, marks, unit, value);
-	if (cause != NULL && role == TRACE_TIME && trace_cell_timestamp(cell, value, zone) == NULL)
+	if (cause != NULL && role == TRACE_TIME &&
+	    trace_cell_timestamp(cell, TRACE_DAY_FIRST, value, zone) == NULL)
 		return "is a date and time, which needs no unit; remove the unit from trace_time";
+	if (cause == NULL && *value > TRACE_DAYS_MAX * DAY_NS && strstr(cell, "E+") != NULL &&
+	    strlen(cell) <= strlen("1.23456E+12"))
+		return "was rounded by a spreadsheet; format the column as a number, and export it "
+		       "again";
 	if (cause == NULL && role != TRACE_TIME && *value < 0)
 		return "is negative; correct or remove the row";
 	if (cause == NULL && role == TRACE_WORK && *value > DISTRIBUTION_MAX_NS)
@@ -127,7 +157,10 @@ static const char *read_number(const struct reader *reader, enum trace_role role
 static const char *read_timestamp(struct reader *reader, const char *cell, int64_t *time_ns)
 {
 	char zone[TRACE_ZONE_BYTES];
-	const char *cause = trace_cell_timestamp(cell, time_ns, zone);
+	/* Within one day, the order does not matter. */
+	const bool any_order = reader->order == TRACE_ORDER_UNKNOWN && !reader->several_dates;
+	const char *cause =
+	    trace_cell_timestamp(cell, any_order ? TRACE_DAY_FIRST : reader->order, time_ns, zone);
 	if (cause != NULL &&
 	    trace_cell_number(cell, &reader->marks[TRACE_TIME], 1, time_ns) == NULL)
 		return "is a number, so trace_time needs its unit: append * 1 s, * 1 ms, * 1 us or "
@@ -221,7 +254,9 @@ int trace_file_parse(const char *path, struct csv_text text,
                      const struct trace_column columns[TRACE_ROLES], struct trace **trace,
                      char error[TRACE_ERROR_BYTES])
 {
-	struct reader reader = { .table = { .path = path, .text = text }, .columns = columns };
+	struct reader reader = { .table = { .path = path, .text = text },
+		                 .columns = columns,
+		                 .order = TRACE_ORDER_UNKNOWN };
 	reader.table.error = error;
 	for (enum trace_role role = 0; role < TRACE_ROLES; role++)
 		reader.table.names[role] =

@@ -192,6 +192,7 @@ struct visit {
 	size_t first_line, first_fields; /* of the first row of data */
 	/* The current row. */
 	bool open;
+	bool whole;     /* its first line alone looks like a row */
 	bool commented; /* it begins with "# "; a spreadsheet's #N/A is no comment */
 	size_t line, fields;
 	size_t filled_fields; /* without empty ones at the end */
@@ -259,12 +260,30 @@ static bool is_blank(const char *line, size_t length)
 	return length == 0;
 }
 
+/* Whether ${line}, with its quotation marks ignored, has all fields and a time. */
+static bool looks_like_row(const struct trace_table *table, const char *line, size_t length)
+{
+	size_t field = 0;
+	bool has_time = false;
+	for (size_t i = 0; i < length; i++) {
+		field += line[i] == table->separator;
+		has_time |= field == table->indices[TRACE_TIME] && line[i] >= '0' && line[i] <= '9';
+	}
+	return has_time && field + 1 >= table->named_fields;
+}
+
 /* A stray quotation mark within a line is harmless. One that joins lines would hide rows, so the
- * rest of such a row must be strictly valid. */
+ * rest of such a row must be strictly valid, and must not look like further rows. */
 static int feed(struct visit *visit, struct csv_parser *parser, const char *line, size_t length,
                 size_t number)
 {
 	(void)csv_set_opts(parser, visit->open ? CSV_STRICT : 0);
+	if (visit->open && visit->whole && looks_like_row(visit->table, line, length))
+		return trace_table_fail(
+		    visit->table, visit->line,
+		    "a quotation mark opens a field that would swallow the row in line %zu; remove "
+		    "the mark, or export the file with quoted fields",
+		    number);
 	if (!visit->open) {
 		const size_t mark = strncmp(line, BYTE_ORDER_MARK, 3) == 0 ? 3 : 0;
 		line += mark;
@@ -275,9 +294,11 @@ static int feed(struct visit *visit, struct csv_parser *parser, const char *line
 		visit->line = number;
 		visit->commented = strncmp(line, "# ", 2) == 0;
 	}
-	if (csv_parse(parser, line, length, take_field, take_row, visit) == length)
-		return visit->failure;
-	return csv_error(parser) == CSV_EPARSE ? EILSEQ : ENOMEM;
+	if (csv_parse(parser, line, length, take_field, take_row, visit) != length)
+		return csv_error(parser) == CSV_EPARSE ? EILSEQ : ENOMEM;
+	if (visit->open && visit->line == number)
+		visit->whole = looks_like_row(visit->table, line, length);
+	return visit->failure;
 }
 
 int trace_table_visit(const struct trace_table *table, trace_visitor *visitor, void *context)

@@ -293,6 +293,9 @@ def test_merge_reproduces_every_file_of_the_results(server):
                 merged = read(f"merged/latest/{path.name}")
                 if path.name == "manifest.json":
                     same(json.loads(merged)["merged"][0]["manifest"], json.loads(read(path)))
+                elif path.name == "summary.csv":  # later versions append columns
+                    before = rows(path)
+                    same([{name: row[name] for name in before[0]} for row in rows("merged/latest/summary.csv")], before)
                 else:
                     same(merged, read(path), f"{version}/{path}")
 

@@ -218,11 +218,12 @@ def test_expectations_are_judged_as_the_rows_say():
                 good = sum(all(runs) for runs in points.values())
                 verdict = "PASS" if good == len(points) else "FAIL"
                 passed += verdict == "PASS"
-                counted = f"{good} of {good} points?" if verdict == "PASS" else f"{len(points) - good} of {len(points)} points? failed"
+                failed = len(points) - good
+                counted = f"{failed} of {len(points)} points? failed" if failed else f"{good} of {good} points?"
                 pattern = rf"^{verdict}  {re.escape(f'{column} {relation} {text}')} +{scenario}: {counted}, worst "
                 assert re.search(pattern, said, re.MULTILINE), f"{pattern}\n{said}"
                 for runs in points.values():
-                    assert all(runs) or f"{sum(runs)}/4 runs, worst " in said, said
+                    assert all(runs) or f"missed in {4 - sum(runs)}/4 runs, worst " in said, said
         assert f"expectations: {passed} passed, {2 * len(expected) - passed} failed\n" in said, said
 
 

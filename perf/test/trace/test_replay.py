@@ -8,6 +8,7 @@ import math
 import os
 import random
 import re
+import shutil
 
 from checking import PROGRAM, execute, folder, in_folder
 from runner import ROOT, main, same, true
@@ -122,7 +123,8 @@ def test_items_have_their_sizes():
     per_byte = (int(row["put_mean_ns"]) - int(cut["put_mean_ns"])) / (sum(sizes) - sum(min(size, 1000) for size in sizes))
     near(uniform, "put_mean_ns", (int(cut["put_mean_ns"]) + per_byte * sum(1000 - min(size, 1000) for size in sizes)) / 1e9)
     true(per_byte * len(sizes) * 1024 >= 0.99e6, per_byte)
-    true(re.search(rf"warning: .* {cut['trace_sizes_cut']} items will be cut", harness(keys + "payload = 1000 B", "plan").stderr))
+    warning = harness(keys + "payload = 1000 B", "plan").stderr
+    true(f" {cut['trace_sizes_cut']} items will be cut" in warning, warning)
 
 
 def test_batches_buffers_and_faults_get_every_row():
@@ -163,20 +165,39 @@ def test_results_keep_only_the_values_that_are_used():
     write(rows[10:] + rows[:10], "my ;log.csv")
     os.rename(f"{folder}/my ;log.csv", f"{folder}/other.csv")
     same(point_id(TRACE.replace("log", "other") + "consumers = 2"), first["point_id"])
-    true(point_id(TRACE.replace("1 ms", "2 ms") + "consumers = 2") != first["point_id"])
-    same(execute("run", "--no-plots", "--resume", original, "a.ini").returncode, 0)
+    true(point_id(TRACE.replace("1 ms", "2 ms") + "consumers = 2") != first["point_id"], "other work has the same point_id")
+    same(harness(TRACE + "consumers = 2", "run", "--no-plots", "--resume", original).returncode, 0)
     os.remove(f"{folder}/log.csv")
     same(execute("run", "--no-plots", "--resume", original).returncode, 0)
-    done = execute("run", "-o", "again", "--no-plots", f"{original}/resolved.ini")
-    true("warning" not in done.stderr, done.stderr)
+    done = execute("run", "-o", "again", "--no-plots", "--set", "seed=2", f"{original}/resolved.ini")
+    same(re.findall(r"warning: (\w+)", done.stderr), ["seed"])
     again, = read(directory="again/latest")
     for column in "point_id", "trace", "trace_digest", "item_latency_mean_ns":
         same(again[column], first[column])
     same(execute("merge", "-o", "again", "--no-plots", original, "again/latest").returncode, 0)
     same(len(read(directory="again/latest")), 2)
-    same(execute("plan", "again/latest/resolved.ini").returncode, 0)
+    same(execute("plan", "again/latest/resolved-1.ini").returncode, 0)
     execute("run", "-o", "both", "--no-plots", "--baseline-build", PROGRAM, f"{original}/resolved.ini")
     same([(row["point_id"], row["status"]) for row in read(directory="both/latest")], [(first["point_id"], "ok")] * 2)
+
+
+def test_a_search_needs_the_mean_load_and_outlives_the_copy_of_its_trace():
+    """Ten consumers' worth of work for 100 s, then two for 100 s: with five, the backlog falls but never drains."""
+    write([(n / 10, 1) for n in range(1000)] + [(100 + n / 2, 1) for n in range(200)])
+    done = harness(TRACE + "consumers = 1 .. 16; search = lowest consumers; duration = 201 s", "run", "-o", "out", "--no-plots")
+    true(done.stdout.startswith("a: 6 consumers pass, 5 fail"), done.stdout)
+    true("log.csv: 1200 rows over 3.33 min, mean work 1 s" in done.stderr, done.stderr)
+    shutil.rmtree(*glob.glob(f"{folder}/out/latest/trace-*"))
+    true(execute("show", "out/latest").stdout.startswith("a: 6 consumers pass, 5 fail"), "the answer is gone")
+    true("cannot read the trace" in execute("run", "--resume", "out/latest").stderr, "a missing trace is replayed")
+
+
+def test_a_limit_within_the_resolution_of_a_percentile_is_noted():
+    write([(n, 1) for n in range(1000)])
+    for limit, noted in ("1001 ms", True), ("1100 ms", False):
+        done = harness(TRACE + f"consumers = 2, 3; search = lowest consumers; expect = job_latency_p99_ns <= {limit}",
+                       "run", "-o", "out", "--no-plots")
+        same("approximate" in done.stdout, noted, done.stdout)
 
 
 def test_bad_keys_and_files_are_refused():

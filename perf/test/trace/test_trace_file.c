@@ -63,6 +63,7 @@ static void exports_are_read(void **state)
 		"t,work time\n\"10\",\"1,5\"\n\"12,25\",2000\n",
 		"Log of t and work time\nfrom,to,by\n\nT,Work Time\n10,1.5\n12.25,2000\n",
 		"# t,work time\n1.000000000000000000e+01,1.5\n# restart, at noon\n1.225e1,2E+03\n",
+		"x,t,work time\n\"a\nb\",10,1.5\n,12.25,2000\n",
 		"work time,t\n2000,12.25\n1.5,10\n",
 		"t,work time\n-1,1.5\n1.25,2000\n",
 		",t,work time,\n0,10,1.5,\n,,,\n\n1,12.25,2000,\n",
@@ -113,8 +114,14 @@ static void bad_files_name_the_line_and_the_cause(void **state)
 		  "log:3: the line has 4 fields, but line 2 has 3" },
 		{ "t,work time,x\n1,2,\"a\nb\"\n2,3",
 		  "log:4: the line has 2 fields, but line 1 has 3" },
-		{ "t,work time,x\n1,2,\"a\n2,3,b\n", "log:2: a quoted field is not closed" },
-		{ "t,work time,x\n1,2,\"a\n2,3,\"b\"\n", "log:2: a quoted field is not closed" },
+		{ "t,work time,x\n1,2,\"a\nb\n", "log:2: a quoted field is not closed" },
+		{ "t,work time,x\n1,2,\"a\n\"b\"\n", "log:2: a quoted field is not closed" },
+		{ "t,work time,x\n1,2,\"a\n2,3,b\"\n",
+		  "log:2: a quotation mark opens a field that would swallow the row in line 3" },
+		{ "t\twork time\n1\t800\n2\t4.500\n",
+		  "log:3: column \"work time\": \"4.500\" is ambiguous" },
+		{ "t,work time\n1.76831E+09,1\n",
+		  "log:2: column \"t\": \"1.76831E+09\" was rounded" },
 		{ "t,work time\n1700000000,1\n0,1\n",
 		  "log:2: this time is more than 366 days after that of line 3" },
 		{ "t,work time\n2026-01-31 10:00,1\n",
@@ -162,18 +169,24 @@ static void timestamps_are_read(void **state)
 	for (size_t i = 0; i < COUNT(cases); i++) {
 		char zone[TRACE_ZONE_BYTES];
 		int64_t time_ns;
-		const char *cause = trace_cell_timestamp(cases[i].cell, &time_ns, zone);
+		const char *cause =
+		    trace_cell_timestamp(cases[i].cell, TRACE_ORDER_UNKNOWN, &time_ns, zone);
 		if (cause != NULL || time_ns != base_ns + cases[i].after_ns)
 			fail_msg("%s %s", cases[i].cell,
 			         cause != NULL ? cause : "has another time");
 		assert_string_equal(zone, cases[i].zone);
 	}
+	static const char *const days[] = { "t\n1/12/2026 11:00 PM\n1/13/2026 1:00 AM\n",
+		                            "t\n12/01/2026 23:00\n13/01/2026 01:00\n",
+		                            "t\n03/04/2026 10:00\n03/04/2026 12:00\n" };
+	for (size_t i = 0; i < COUNT(days); i++)
+		assert_string_equal(parse(days[i], strlen(days[i]), "t", "none"), "0/0 7200000/0");
 	for (time_t time = -4000000000; time < 8000000000; time += 2000003) {
 		char cell[64], zone[TRACE_ZONE_BYTES];
 		struct tm parts;
 		int64_t time_ns;
 		assert_true(strftime(cell, sizeof(cell), "%F %T", gmtime_r(&time, &parts)) > 0);
-		assert_null(trace_cell_timestamp(cell, &time_ns, zone));
+		assert_null(trace_cell_timestamp(cell, TRACE_ORDER_UNKNOWN, &time_ns, zone));
 		assert_int_equal(time_ns, time * DMONITOR_NS_PER_S);
 	}
 }
@@ -181,7 +194,8 @@ static void timestamps_are_read(void **state)
 static void doubtful_timestamps_are_refused(void **state)
 {
 	static const char *const cases[][2] = {
-		{ "03/04/2026 10:00", "either the day or the month" },
+		{ "03/04/2026 23:00\n04/04/2026 1:00", "whether the day or the month" },
+		{ "13/01/2026 10:00\n01/14/2026 10:00", "log:3: column" },
 		{ "10:00:01.5", "has no date" },
 		{ "2026-01-31", "has no time of day" },
 		{ "2026-02-29 10:00:00", "is not a valid date" },

@@ -1,5 +1,4 @@
 """Tests of timed runs with remote workers, and of the endpoints that the harness accepts."""
-import base64
 import glob
 import signal
 import socket
@@ -120,7 +119,7 @@ def test_a_run_of_items_has_a_task_that_released_workers_accept():
 def test_a_worker_of_0_3_0_makes_the_load_pause_after_the_warm_up():
     """The relay hides the word with which a later worker offers to continue without a pause."""
     def hide(data):
-        return data.replace(base64.b64encode(b"wstead"), base64.b64encode(b"wready"))
+        return data.replace(b"wsteady", b"wready\0")
     for old in False, True:
         with Harness(SHORT + "mode = open\nrate = 100/s\n", "--no-plots") as harness:
             endpoint = harness.program.endpoint()
