@@ -116,7 +116,10 @@ static struct quality_idle idle_of(const struct factors *factors, const struct r
 		.polls = traits & ENGINE_POLLS,
 		.bursts = !is_steady(factors),
 		.filled = (double)items->backlog_max > (double)factors->capacity * buffers,
-		.faults = workload_run_kind(factors) == RUN_WITH_FAULTS,
+		.faults = strcmp(factors->faults, "none") != 0,
+		.holders = workload_count(factors, ROLE_HOLDER) > 0,
+		.hoards = factors->consumers > 1 && work > 0 &&
+		          run_result_items(result, OPERATION_GET) > 2 * gets->count,
 		.lockers = workload_count(factors, ROLE_LOCKER) > 0,
 	};
 }

@@ -110,16 +110,20 @@ static int play_round(struct torment *torment, int64_t left_ns)
 	                     "timeout while waiting for the round to finish");
 	if (failure != 0)
 		return failure;
-	/* At a low arrival rate, the last operation may end long before the round does. The
-	 * next round of an open loop repeats the time of the drain. */
-	int64_t end_ns = last_end(torment->window);
-	if (torment->run->factors->mode == MODE_OPEN &&
-	    (end_ns < rounds->end_ns || !rounds_is_last(rounds)))
-		end_ns = rounds->end_ns;
+	/* At a low arrival rate, the last operation may end long before the round does. The next
+	 * round repeats a share of the time of the drain. */
+	const bool open = torment->run->factors->mode == MODE_OPEN;
+	int64_t end_ns = MAX(last_end(torment->window), open ? rounds->end_ns : 0);
+	const double share =
+	    rounds_is_last(rounds) ? 0 : rounds_refill_share(torment->run->factors);
+	const int64_t repeated_ns = (int64_t)(share * (double)MAX(end_ns - rounds->end_ns, 0));
+	end_ns -= repeated_ns;
 	result->duration_ns = (result->duration_ns > 0 ? result->duration_ns : 0) +
 	                      (end_ns > rounds->start_ns ? end_ns - rounds->start_ns : 0);
 	atomic_fetch_add(&rounds->round, 1);
 	failure = audit_round(torment);
+	if (!open && result->items.window_ns > repeated_ns)
+		result->items.window_ns -= repeated_ns;
 	result->torture.rounds++;
 	return failure;
 }

@@ -279,7 +279,8 @@ int torment_endure(struct torment *torment, int64_t end_ns)
 			stop_waiting(torment);
 			continue;
 		}
-		int64_t due_ns = now_ns + LOOK_NS;
+		int64_t due_ns =
+		    now_ns + MAX(LOOK_NS, gone_on ? rounds_idle_ns(window->factors) : 0);
 		end_bouts(torment, &due_ns);
 		if (!gone_on) {
 			failure = check_stuck(torment);

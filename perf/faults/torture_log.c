@@ -46,7 +46,7 @@ static int settle_ended(const struct window *window, size_t index)
 }
 
 /* A killed producer's latest put is either in its log, perhaps without a timestamp, or had no
- * effect. In that case its replacement repeats the arrival. */
+ * effect. In that case its replacement repeats the arrival, as that of a locker does. */
 static void settle_due(const struct window *window, size_t index)
 {
 	struct window_worker *own = &window->own[index];
@@ -54,8 +54,9 @@ static void settle_due(const struct window *window, size_t index)
 	own->rounds.due_ns = 0;
 	if (due_ns == 0)
 		return;
-	int64_t *end = window->traces[index].stamps + own->log.count;
-	if (own->log.count > 0 && (end[-1] == 0 || end[-1] == due_ns)) {
+	int64_t *end =
+	    index < window_loggers(window) ? window->traces[index].stamps + own->log.count : NULL;
+	if (end != NULL && own->log.count > 0 && (end[-1] == 0 || end[-1] == due_ns)) {
 		end[-1] = due_ns;
 	} else if (own->tally.open) {
 		own->rounds.arrivals--;
@@ -79,6 +80,8 @@ int torture_settle(const struct window *window, size_t index)
 	int failure = 0;
 	if (workload_seat(window->factors, index).role == ROLE_CONSUMER)
 		settle_work(window, index);
+	if (index >= window_loggers(window))
+		settle_due(window, index);
 	if (index >= window_loggers(window) || workload_has_queue(window->factors))
 		return 0;
 	if (watch->moved + watch->unknown > own->rounds.earlier + own->log.count + own->log.marks)

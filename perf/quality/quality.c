@@ -78,6 +78,10 @@ static const char *remedy(const struct quality_idle *idle)
 	if (idle->cpus < SATURATED_IDLE)
 		return "the load generator and the server saturated this machine's CPUs: lower the "
 		       "rate";
+	if (least > 0.5 && idle->hoards)
+		return "items waited in one consumer's batch while others were idle: lower batch";
+	if (least > 0.5 && idle->holders)
+		return "no worker was saturated, so the holders held the items up: lower hold_time";
 	if (least > 0.5 && idle->faults)
 		return "no worker was saturated, so faults held the items up: raise fault_interval";
 	if (least > 0.5 && !idle->bursts)

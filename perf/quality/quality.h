@@ -55,7 +55,8 @@ struct quality_idle {
 	bool polls;  /* the workers poll for that lock */
 	bool bursts; /* the rate changes, so that a mean can hide saturation */
 	bool filled; /* the backlog exceeded the capacity */
-	bool faults;
+	bool faults, holders;
+	bool hoards;  /* a consumer's batch can keep items from the other consumers */
 	bool lockers; /* other workers share the rate, and may have missed it */
 };
 

@@ -26,6 +26,7 @@ struct losses lower_bounds_of_row(const struct row *row)
 		.skipped = (double)row->result->window.skipped,
 		.unfinished = (double)row->result->window.unfinished,
 		.items_unfinished = (double)row->result->items.unfinished,
+		.jobs_lost = (double)row->result->items.jobs_lost,
 		.drain_ns = drains ? (double)factors->drain_ns : NAN,
 		.max_lag_ns = (double)factors->max_lag_ns,
 		.put_max_ns =
@@ -43,6 +44,7 @@ struct losses lower_bounds_of_table(const struct csv_table *results, size_t row)
 		                .unfinished = csv_read_value(results, row, "ops_unfinished"),
 		                .items_unfinished =
 		                    csv_read_value(results, row, "items_unfinished"),
+		                .jobs_lost = csv_read_value(results, row, "jobs_lost"),
 		                .drain_ns = csv_read_value(results, row, "drain_ns"),
 		                .max_lag_ns = csv_read_value(results, row, "max_lag_ns"),
 		                .put_max_ns = csv_read_value(results, row, "put_max_ns"),
@@ -107,11 +109,13 @@ struct censoring lower_bounds_censoring(const struct losses *losses, const char 
 	if (clock == OPERATION_SERVICE)
 		return of_calls(losses, source, histogram);
 	if (is(source, ITEM_RESULT_NAME) || is(source, ITEM_RESULT_JOB_NAME))
-		return (struct censoring){ .counted = fmax(losses->items_unfinished, 0),
-			                   .youngest_ns = skipped > 0
-			                                      ? fmin(drain_ns, losses->max_lag_ns)
-			                                      : drain_ns,
-			                   .leftovers = !losses->open };
+		return (struct censoring){
+			.counted = fmax(losses->items_unfinished, 0),
+			.omitted =
+			    is(source, ITEM_RESULT_JOB_NAME) ? fmax(losses->jobs_lost, 0) : 0,
+			.youngest_ns = skipped > 0 ? fmin(drain_ns, losses->max_lag_ns) : drain_ns,
+			.leftovers = !losses->open
+		};
 	if (is(source, LAG))
 		return (struct censoring){ .omitted = skipped + unfinished };
 	return (struct censoring){ .counted = is(source, BACKLOG) ? 0 : unfinished,

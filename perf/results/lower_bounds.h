@@ -13,7 +13,7 @@
 /* What a run did not complete. A number that the run lacks is negative or NAN. */
 struct losses {
 	bool open;
-	double skipped, unfinished, items_unfinished;
+	double skipped, unfinished, items_unfinished, jobs_lost;
 	double drain_ns, max_lag_ns, put_max_ns;
 	double producers, consumers, processes;
 };

@@ -134,6 +134,7 @@ static bool converse(struct run *run, pid_t child, int socket)
 	struct simulator_job job = { SIMULATOR_LAYOUT, run->request->seed, *run->factors, "" };
 	sentence(job.profile, sizeof(job.profile), "%s", profile_text(job.factors.rate_profile));
 	const int64_t started_at_ns = run->result->started_at_ns;
+	job.factors.lease_ns = simulated_lease_ns(run->factors);
 	if (!simulator_transfer(socket, SIMULATOR_SEND, &job, sizeof(job)) ||
 	    !simulator_transfer_trace(socket, SIMULATOR_SEND, &job.factors) ||
 	    !follow(run, child, socket))

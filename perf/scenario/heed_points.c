@@ -16,6 +16,7 @@
 #include "profile.h"
 #include "simulated.h"
 #include "traits.h"
+#include "workload.h"
 
 /* As in monitor/client/client_tenure.c. */
 enum { RTT_PER_TENURE = 4 };
@@ -295,6 +296,40 @@ static bool has_no_arrival(const struct point *point, struct finding *finding)
 	    "%s gives only %.2g arrivals per run of \"%s\"%s", key, arrivals, title, chance);
 }
 
+/* heed_warn() reports it if no run of the scenario has a warm-up. */
+static bool lacks_warmup(const struct point *point, struct finding *finding)
+{
+	const struct scenario *scenario = point->scenario;
+	const struct axis *warmups =
+	    scenario_values(scenario, keys_find(KEY_OF_SCENARIO, "warmup_time"));
+	const struct axis *faults = scenario_values(scenario, keys_find(KEY_OF_SCENARIO, "faults"));
+	bool calm = false;
+	for (size_t i = 0; i < faults->value_count; i++)
+		calm |= strcmp(faults->values[i].text, "none") == 0;
+	return (traits_of(&point->factors) & TRAIT(INJECTS)) &&
+	       heed_is_asked(scenario, "warmup_time") &&
+	       (warmups->value_count > 1 || warmups->values[0].number > 0) && calm &&
+	       found(finding, "warmup_time",
+	             "They start without a backlog. To compare them with the others, set "
+	             "`warmup_time = 0`.",
+	             "warmup_time is ignored in the runs of scenario %s that have faults",
+	             scenario->name);
+}
+
+static bool drains_briefly(const struct point *point, struct finding *finding)
+{
+	const struct factors *factors = &point->factors;
+	return factors->is_probe && factors->mode == MODE_OPEN && applies("drain", point) &&
+	       !heed_is_asked(point->scenario, "drain") &&
+	       10 * fmax(workload_mean_ns(factors->consume_time), workload_mean_ns(factors->hold)) >
+	           (double)factors->drain_ns &&
+	       found(finding, "drain",
+	             "A probe fails if anything is still waiting then. Set `drain` to a time that "
+	             "no wait should exceed.",
+	             "drain is short for the search in scenario %s: it lasts fewer than ten jobs",
+	             point->scenario->name);
+}
+
 static bool cuts_sizes(const struct point *point, struct finding *finding)
 {
 	const size_t cut = replay_sizes_cut(&point->factors);
@@ -340,11 +375,13 @@ static void warn_of_scenario(struct warnings *warnings, const struct point *poin
 
 void heed_points(struct warnings *warnings, const struct matrix *matrix)
 {
-	static check *const checks[] = { injects_nothing, spares_server,        ends_before_fault,
-		                         changes_link,    gains_journal,        raises_tenure,
-		                         cuts_profile,    has_constant_profile, has_no_arrival,
-		                         raises_lease,    simulates_heartbeats, outlasts_window,
-		                         may_time_out,    cuts_sizes,           cannot_run };
+	static check *const checks[] = {
+		injects_nothing, spares_server, ends_before_fault,    changes_link,
+		gains_journal,   raises_tenure, cuts_profile,         has_constant_profile,
+		has_no_arrival,  raises_lease,  simulates_heartbeats, outlasts_window,
+		may_time_out,    cuts_sizes,    lacks_warmup,         drains_briefly,
+		cannot_run
+	};
 	for (size_t first = 0, end = 0; first < matrix->point_count; first = end) {
 		while (end < matrix->point_count &&
 		       matrix->points[end].scenario == matrix->points[first].scenario)

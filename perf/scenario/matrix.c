@@ -64,7 +64,6 @@ void matrix_settle(struct factors *factors)
 	if (factors->journal == JOURNAL_NONE && kills_server(factors) &&
 	    traits_apply(keys_find(KEY_OF_SCENARIO, "journal"), factors))
 		factors->journal = JOURNAL_PROCESS;
-	factors->lease_ns = simulated_lease_ns(factors);
 	if (factors->interval_ns == KEYS_AUTO)
 		factors->interval_ns = workload_auto_interval_ns(factors);
 }

@@ -169,7 +169,7 @@ static double count_idle_requests(const struct factors *factors)
 	const double span_ns = (double)(factors->warmup_ns + factors->duration_ns);
 	const double interval_ns = (double)factors->poll_interval_ns;
 	if (interval_ns == 0)
-		return workers * 3 * span_ns / (double)factors->lease_ns;
+		return workers * 3 * span_ns / (double)simulated_lease_ns(factors);
 	const double thinking =
 	    2 * (workload_mean_ns(factors->think) + workload_mean_ns(factors->produce_time)) /
 	    interval_ns;

@@ -34,6 +34,7 @@ static const struct heading {
 	{ "msg/op", "messages per operation", NULL },
 	{ "recovery", "recovery time",
 	  "median time from a fault until another worker made progress" },
+	{ "lost", "jobs lost", "most jobs of any run that a failed consumer never finished" },
 	{ "audit", "audit", "result of the correctness check that follows each run" },
 };
 

@@ -32,14 +32,15 @@ static const struct {
 	{ "p50", "p50, p99", "median and 99th percentile of the named operation's latency" },
 	{ "item50", "item50", "median time from an item's arrival until a consumer starts on it" },
 	{ "item99", "item99", "99th percentile of that time (the item latency)" },
-	{ "job99", "job99", "the same until the consumer has finished its work (the job latency)" },
+	{ "job99", "job99", "the same until its work is finished (the job latency)" },
 	{ "working", "working", "share of the time in which the consumers were working" },
 	{ "msg/op", "msg/op", "messages between client and server per operation" },
 	{ "busy", "busy", "share of the time in which the simulated server was working" },
 	{ "recovery", "recovery", "time from a fault until another worker makes progress" },
+	{ "lost", "lost", "most jobs of any run that a failed consumer never finished" },
 	{ "audit", "audit", "result of the correctness check, such as no item lost or repeated" },
 	{ "runs", "-", "not measured, or fewer than 10 samples above the percentile" },
-	{ "", ">", "marks a lower bound: operations were skipped, unfinished or out of range" },
+	{ "", ">", "marks a lower bound: operations were skipped, unfinished or lost" },
 	{ "", "!", "marks an unsustainable rate: a run has a suspect backlog" },
 };
 

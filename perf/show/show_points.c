@@ -40,6 +40,7 @@ enum need {
 	FLOW,
 	FLOW_DETAIL,
 	WORK,
+	LOSSES,
 	OTHERS,
 	FAULTS,
 	SUSPECTS,
@@ -255,6 +256,15 @@ static void print_busy(const struct run_set_point *point, const struct column_sh
 		snprintf(cell, POINT_NAME_BYTES, "%.0f%%", 100 * busy.median);
 }
 
+static void print_lost(const struct run_set_point *point, const struct column_shown *column,
+                       char cell[POINT_NAME_BYTES])
+{
+	const struct spread lost = run_set_column(column->results, point, "jobs_lost");
+
+	if (lost.count > 0)
+		snprintf(cell, POINT_NAME_BYTES, "%.0f", lost.high);
+}
+
 static void print_audit(const struct run_set_point *point, const struct column_shown *column,
                         char cell[POINT_NAME_BYTES])
 {
@@ -285,6 +295,7 @@ static const struct column_shown measures[] = {
 	{ "msg/op", .print = print_messages },
 	{ "busy", .print = print_busy, SIMULATED, .metric = "server_busy_ratio" },
 	{ "recovery", .print = print_gone_on, .need = FAULTS },
+	{ "lost", .print = print_lost, .need = LOSSES },
 	{ "audit", true, .print = print_audit },
 };
 
@@ -314,6 +325,7 @@ static void find_needs(const struct run_set *results, const struct run_set_scope
 		needs[WORK] |= detail != SHOW_BRIEF &&
 		               run_set_column(results, point, "consumer_busy_ratio").median > 0;
 		needs[RANGES] |= detail != SHOW_BRIEF || !point->simulated || point->count > 1;
+		needs[LOSSES] |= run_set_column(results, point, "jobs_lost").high > 0;
 		needs[SIMULATED] |= point->simulated;
 		producers |= point->producers > 0;
 		needs[FAULTS] |= point->gone_on_ns.count + point->stuck.count > 0;

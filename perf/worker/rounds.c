@@ -99,11 +99,19 @@ static bool admits(const struct rounds *rounds, int64_t due_ns, int64_t now_ns)
 	        (rounds_is_last(rounds) && due_ns < rounds->end_ns && now_ns < rounds->limit_ns));
 }
 
+int64_t rounds_idle_ns(const struct factors *factors)
+{
+	return factors->clock == RUN_CLOCK_VIRTUAL
+	           ? MIN(factors->duration_ns / 20000, 10 * DMONITOR_NS_PER_S)
+	           : 0;
+}
+
 bool rounds_await_arrival(const struct window *window, int64_t due_ns)
 {
 	const struct rounds *rounds = window->rounds;
 	/* A round rarely ends early, so very many workers check for that less often. */
-	const int64_t rare_ns = GLANCE_NS * (int64_t)(window->workers / GLANCING_WORKERS);
+	const int64_t rare_ns = MAX(GLANCE_NS * (int64_t)(window->workers / GLANCING_WORKERS),
+	                            rounds_idle_ns(window->factors));
 	for (;;) {
 		const int64_t now_ns = dmonitor_clock_now_ns();
 		const bool admitted = admits(rounds, due_ns, now_ns);
@@ -190,11 +198,30 @@ static void resume_work(const struct player *player)
 	dmonitor_clock_sleep_until(until_ns);
 }
 
+double rounds_refill_share(const struct factors *factors)
+{
+	const double trip_ns = (double)MAX(factors->rtt_ns, 0);
+	const double put_ns =
+	    (workload_mean_ns(factors->produce_time) + trip_ns) / (double)factors->producers;
+	const double get_ns =
+	    (workload_mean_ns(factors->consume_time) + trip_ns) / (double)factors->consumers;
+	return factors->mode == MODE_OPEN || put_ns > get_ns ? 1 : put_ns > 0 ? put_ns / get_ns : 0;
+}
+
+static void carry_work(const struct player *player)
+{
+	const struct rounds *rounds = player->window->rounds;
+	const double share = rounds_refill_share(player->window->factors);
+	const int64_t until_ns =
+	    rounds->end_ns + (int64_t)(share * (double)(player->free_ns - rounds->end_ns));
+	int64_t *resume_ns = &player->own->rounds.resume_ns;
+	*resume_ns = MAX(*resume_ns, until_ns - rounds->paused_ns);
+}
+
 static int play_round(struct player *player)
 {
 	const struct rounds *rounds = player->window->rounds;
-	const bool carries_work =
-	    player->seat.role == ROLE_CONSUMER && player->window->factors->mode == MODE_OPEN;
+	const bool carries_work = player->seat.role == ROLE_CONSUMER;
 	player->left = UINT64_MAX;
 	player->tally->cutoff_ns = rounds->planned_end_ns;
 	if (carries_work && player->own->rounds.resume_ns > 0)
@@ -205,8 +232,7 @@ static int play_round(struct player *player)
 	if (failure != 0)
 		return failure;
 	if (carries_work)
-		player->own->rounds.resume_ns =
-		    MAX(player->own->rounds.resume_ns, player->free_ns - rounds->paused_ns);
+		carry_work(player);
 	/* After a full log there may still be faults, which must not hit the marks. */
 	while (atomic_load(&rounds->phase) == ROUNDS_RUN)
 		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + DMONITOR_NS_PER_MS);

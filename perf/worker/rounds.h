@@ -4,8 +4,8 @@
  * worker makes progress, and the director (torture/) notices.
  *
  * The load's clock stops between two rounds. Each worker keeps its pending arrivals and the rest of
- * its think time. Consumers empty the buffer at their usual pace, and in an open loop they are busy
- * for as long at the start of the next round, so later items wait as if there had been no pause.
+ * its think time. Consumers empty the buffer at their usual pace, and start the next round busy
+ * until that backlog has returned, so later items wait as if there had been no pause.
  *
  * A worker may be killed between any two stores, and its replacement continues with what it finds
  * in the shared memory. An operation is logged by one store, and the buffer's watch shows how far
@@ -83,6 +83,13 @@ uint64_t rounds_spacing(const struct factors *factors);
 /* The number of entries in the log of a producer or consumer. ${most} limits the part that only
  * makes rounds longer. */
 size_t rounds_log_room(const struct factors *factors, size_t most);
+
+/* The share of the time for a backlog that the next round's consumers wait for it to return. In a
+ * closed loop, producers that are faster than the consumers restore it sooner. */
+double rounds_refill_share(const struct factors *factors);
+
+/* How long an idle process of a long simulation may sleep before it checks on the round. */
+int64_t rounds_idle_ns(const struct factors *factors);
 
 /* Wait until ${due_ns}. Returns false if the operation at that time is not part of this round. */
 bool rounds_await_arrival(const struct window *window, int64_t due_ns);

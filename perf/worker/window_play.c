@@ -258,6 +258,7 @@ int player_lock(struct player *player)
 	size_t at = 0;
 	int64_t due_ns, begin_ns;
 	while (player_next(player, 1, &due_ns, &begin_ns)) {
+		player->own->rounds.due_ns = due_ns; /* a replacement repeats this arrival */
 		int failure = engine->enter(player->connection, at);
 		if (failure != 0)
 			return failure;
@@ -270,6 +271,7 @@ int player_lock(struct player *player)
 		if (failure != 0)
 			return failure;
 		int64_t left_ns = dmonitor_clock_now_ns();
+		player->own->rounds.due_ns = 0;
 		player_end(player, due_ns, begin_ns, entered_ns, 1);
 		tally_end_second(player->tally, due_ns, leaving_ns, left_ns);
 		tally_spend(player->tally, entered_ns, leaving_ns);

@@ -157,6 +157,28 @@ def test_work_and_think_times_may_be_longer_than_a_round():
     near(row, "item_latency_p50_ns", 303 / 20 * 1e9, 0.02)
 
 
+def test_rounds_keep_the_slowly_growing_backlog_of_a_closed_loop():
+    calm, rounds = run("storage = server; capacity = 1000; producers = 2; consumers = 2; produce_time = 9.9 ms; "
+                       "consume_time = 10 ms; duration = 90 s; warmup_time = 0; faults = none, control")
+    true(int(rounds["rounds"]) > 2, rounds["rounds"])
+    near(rounds, "item_latency_mean_ns", int(calm["item_latency_mean_ns"]), 0.1)
+    for column in "ops_per_second", "items_per_second":
+        near(rounds, column, float(calm[column]), 0.005)
+
+
+def test_a_killed_locker_loses_no_arrival():
+    row, = run("workload = lock; mode = open; rate = 10/s; processes = 8; hold = 90 ms; duration = 60 s; faults = kill; "
+               "fault_interval = 500 ms; max_lag = 1 h")
+    true(int(row["abandonments"]) > 5, row["abandonments"])
+    same((row["operations"], row["ops_skipped"]), ("600", "0"))
+
+
+def test_lost_jobs_are_shown_and_make_job_latency_a_lower_bound():
+    row, = run(QUEUE + "rate = 1/s; consumers = 9; consume_time = 8 s; duration = 200 s; faults = kill; fault_interval = 3 s")
+    true("job_latency_mean_ns" in row["lower_bounds"].split() and "item_latency" not in row["lower_bounds"], row["lower_bounds"])
+    true(f" {row['jobs_lost']}  ok" in execute("show", "out/latest").stdout, row["jobs_lost"])
+
+
 def test_a_killed_job_is_lost_or_repeated():
     lossy, acked = run(QUEUE + "rate = 19/s; duration = 60 s; consumers = 2; consume_time = 100 ms; ack = no, yes; "
                        "faults = kill; fault_interval = 1 s")
