@@ -114,7 +114,7 @@ int ceilings_read(const struct csv_table *results, const char *folder, struct ce
 	for (size_t row = 0; row < ceilings->count && failure == 0; row++) {
 		const struct losses losses = lower_bounds_of_table(results, row);
 		if (!(losses.skipped > 0 || losses.unfinished > 0 || losses.items_unfinished > 0 ||
-		      histogram_rows_truncated(results, row)))
+		      losses.jobs_lost > 0 || histogram_rows_truncated(results, row)))
 			continue;
 		ceilings->rows[row] = calloc(results->columns, sizeof(double));
 		if (ceilings->rows[row] == NULL)

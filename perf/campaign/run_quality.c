@@ -61,8 +61,7 @@ static struct quality_items items_of(const struct factors *factors, const struct
 	facts.first = (double)items->backlog_first;
 	facts.middle = (double)items->backlog_middle;
 	facts.last = (double)items->backlog_last;
-	if (replay_of(factors).trace != NULL)
-		facts.final_burst = (double)(items->backlog_last - items->backlog_late);
+	facts.replays = replay_of(factors).trace != NULL;
 	facts.overloaded = trace_rules_overloads(factors);
 	facts.fall = (double)items->backlog_fall;
 	facts.low_rise = (double)items->backlog_low_rise;

@@ -145,8 +145,10 @@ static bool backlog_grows(const struct quality_items *items)
 	const double in_one_half = fmin(items->middle - items->first, items->last - items->middle);
 	const double share =
 	    in_one_half > growth / 4 ? QUALITY_STEADY_GROWTH_MAX : QUALITY_GROWTH_MAX;
-	/* A trace ends with its last arrival, so its final burst has had no time to drain. */
-	if (items->final_burst > 0.75 * growth && items->final_burst > 0)
+	if (items->overloaded && growth > QUALITY_GROWTH_ITEMS_MAX)
+		return true;
+	/* A trace ends with its last arrival, so a late burst has had no time to drain. */
+	if (items->replays && in_one_half <= growth / 4)
 		return false;
 	/* Chance cannot explain a rise that is this smooth, however slow it is. */
 	if (items->open && in_one_half > growth / 4 && growth > QUALITY_GROWTH_ITEMS_MAX &&
@@ -189,7 +191,7 @@ static void judge_items(const struct quality_items *items, struct quality *quali
 	const char *per = units_of_rate(items->arrived / items->window_s, &unit_s);
 	units_print_number(items->arrived / items->window_s * unit_s, arrived);
 	units_print_number(items->delivered / items->window_s * unit_s, delivered);
-	if (items->overloaded || backlog_grows(items))
+	if (backlog_grows(items))
 		quality_suspect(quality,
 		                QUALITY_GROWTH_REASON " by %.0f items, because %s items%s "
 		                                      "arrived and %s items%s were delivered (%s)",

@@ -68,7 +68,7 @@ struct quality_items {
 	double arrived, delivered;  /* in the window */
 	double first, middle, last; /* the backlog at these points of the window */
 	double fall;                /* its largest decrease from an earlier peak */
-	double final_burst;         /* of a trace: its increase in the last tenth of the window */
+	bool replays;               /* a trace */
 	bool overloaded;            /* by the work of a trace, even if the backlog also fell */
 	double low_rise; /* of its low point, from the first to the last period of the load */
 	double backlog_mean, latency_mean_s;

@@ -34,7 +34,6 @@ struct item_result {
 	int64_t backlog_fall; /* the largest decrease from an earlier peak */
 	/* The backlog at the start, in the middle and at the end of the run. */
 	int64_t backlog_first, backlog_middle, backlog_last;
-	int64_t backlog_late; /* likewise, after nine tenths of the run */
 	/* Under a repeating load: its low point in the last period minus that in the first. */
 	int64_t backlog_low_rise;
 	struct item_interval *intervals; /* in order of time; struct run_result owns them */

@@ -37,13 +37,27 @@ static bool exceeds_consumers(const struct factors *factors)
 	       busy > (double)factors->consumers + margin;
 }
 
+/* A limit that lets items wait for longer than their whole trace lasts treats it as one burst. */
+static bool is_one_burst(const struct point *point, double duration_ns)
+{
+	const struct expectations *limits = &point->scenario->expectations;
+	for (size_t i = 0; i < limits->count && point->factors.auto_duration; i++) {
+		const struct expectation *limit = &limits->all[i];
+		if (strstr(limit->column->name, "_latency_") != NULL &&
+		    strcmp(limit->column->unit, "ns") == 0 && limit->bound >= duration_ns)
+			return true;
+	}
+	return false;
+}
+
 /* How the run in ${row} did not sustain its load, or NULL. A closed loop fills its buffer, and
  * leaves items in it, at any capacity. */
 static const char *find_overload(const struct csv_table *results, size_t row,
-                                 const struct factors *factors)
+                                 const struct point *point)
 {
+	const struct factors *factors = &point->factors;
 	const bool open = factors->mode == MODE_OPEN;
-	if (open &&
+	if (open && !is_one_burst(point, csv_read_value(results, row, "duration_ns")) &&
 	    (strstr(csv_read_cell(results, row, "quality_reasons"), QUALITY_GROWTH_REASON) ||
 	     (factors->processes > 0 ? falls_behind(results, row) : exceeds_consumers(factors))))
 		return "the backlog keeps growing";
@@ -88,7 +102,7 @@ static int64_t judge_runs(const struct expect_table *expected, struct probe_resu
 		if (strcmp(status, columns_status(RUN_OK)) == 0) {
 			good++;
 			if (probe->overload == NULL)
-				probe->overload = find_overload(results, rows[i], factors);
+				probe->overload = find_overload(results, rows[i], probe->point);
 			probe->generator |= is_generator_limited(results, rows[i], factors);
 		} else if (strcmp(status, columns_status(RUN_INTERRUPTED)) != 0 &&
 		           !superseded(results, rows, count, rows[i])) {

@@ -92,7 +92,8 @@ static int64_t read_fraction_ns(const char **at)
 
 static void read_half_of_day(const char **at, struct moment *moment)
 {
-	const char *word = *at + strspn(*at, " ");
+	/* JavaScript writes a narrow no-break space. */
+	const char *word = *at + (strncmp(*at, "\xe2\x80\xaf", 3) == 0 ? 3 : strspn(*at, " "));
 	const bool afternoon = strncasecmp(word, "PM", 2) == 0;
 	if ((!afternoon && strncasecmp(word, "AM", 2) != 0) || isalpha((unsigned char)word[2]))
 		return;

@@ -96,7 +96,8 @@ static int survey_row(void *context, size_t line, char cells[TRACE_ROLES][TRACE_
 		if (reader->columns[role].unit == 0)
 			continue;
 		csv_value_learn(cells[role], &reader->marks[role]);
-		reader->has_whole[role] |= strpbrk(cells[role], ".,") == NULL;
+		reader->has_whole[role] |=
+		    strpbrk(cells[role], ".,") == NULL && strcmp(cells[role], "0") != 0;
 	}
 	if (++reader->count <= TRACE_ROWS_MAX)
 		return 0;

@@ -192,8 +192,8 @@ struct visit {
 	size_t first_line, first_fields; /* of the first row of data */
 	/* The current row. */
 	bool open;
-	bool whole;     /* its first line alone looks like a row */
-	bool commented; /* it begins with "# "; a spreadsheet's #N/A is no comment */
+	const char *time; /* as find_time() gives it for its first line */
+	bool commented;   /* it begins with "# "; a spreadsheet's #N/A is no comment */
 	size_t line, fields;
 	size_t filled_fields; /* without empty ones at the end */
 	char cells[TRACE_ROLES][TRACE_CELL_BYTES];
@@ -260,30 +260,33 @@ static bool is_blank(const char *line, size_t length)
 	return length == 0;
 }
 
-/* Whether ${line}, with its quotation marks ignored, has all fields and a time. */
-static bool looks_like_row(const struct trace_table *table, const char *line, size_t length)
+/* The start of the time in ${line} if, with its quotation marks ignored, it has all fields. */
+static const char *find_time(const struct trace_table *table, const char *line, size_t length)
 {
+	const char *time = line;
 	size_t field = 0;
-	bool has_time = false;
 	for (size_t i = 0; i < length; i++) {
-		field += line[i] == table->separator;
-		has_time |= field == table->indices[TRACE_TIME] && line[i] >= '0' && line[i] <= '9';
+		if (line[i] == table->separator && ++field == table->indices[TRACE_TIME])
+			time = line + i + 1;
 	}
-	return has_time && field + 1 >= table->named_fields;
+	return field + 1 >= table->named_fields ? time : NULL;
+}
+
+/* Whether ${line} looks like a row, as the first line of the current one does. */
+static bool looks_like_row(const struct visit *visit, const char *line, size_t length)
+{
+	const char *time = visit->time != NULL ? find_time(visit->table, line, length) : NULL;
+	const char ends[] = { visit->table->separator, '\r', '\n', '\0' };
+	return time != NULL && time[0] >= '0' && time[0] <= '9' &&
+	       2 * strcspn(time, ends) >= strcspn(visit->time, ends);
 }
 
 /* A stray quotation mark within a line is harmless. One that joins lines would hide rows, so the
- * rest of such a row must be strictly valid, and must not look like further rows. */
+ * rest of such a row must be strictly valid, and its last line must not look like another row. */
 static int feed(struct visit *visit, struct csv_parser *parser, const char *line, size_t length,
                 size_t number)
 {
 	(void)csv_set_opts(parser, visit->open ? CSV_STRICT : 0);
-	if (visit->open && visit->whole && looks_like_row(visit->table, line, length))
-		return trace_table_fail(
-		    visit->table, visit->line,
-		    "a quotation mark opens a field that would swallow the row in line %zu; remove "
-		    "the mark, or export the file with quoted fields",
-		    number);
 	if (!visit->open) {
 		const size_t mark = strncmp(line, BYTE_ORDER_MARK, 3) == 0 ? 3 : 0;
 		line += mark;
@@ -297,7 +300,13 @@ static int feed(struct visit *visit, struct csv_parser *parser, const char *line
 	if (csv_parse(parser, line, length, take_field, take_row, visit) != length)
 		return csv_error(parser) == CSV_EPARSE ? EILSEQ : ENOMEM;
 	if (visit->open && visit->line == number)
-		visit->whole = looks_like_row(visit->table, line, length);
+		visit->time = find_time(visit->table, line, length);
+	if (!visit->open && visit->line < number && looks_like_row(visit, line, length))
+		return trace_table_fail(
+		    visit->table, visit->line,
+		    "a quotation mark opens a field that would swallow the rows up to line %zu; "
+		    "remove the mark, or export the file with quoted fields",
+		    number);
 	return visit->failure;
 }
 

@@ -98,8 +98,6 @@ static void hold_in_window(struct sweep *sweep, int64_t until_ns)
 	const int64_t run_ns = result->window_ns + window_ns + sweep->flow->later_ns;
 	if (result->window_ns + from_ns <= run_ns / 2)
 		result->backlog_middle = sweep->backlog;
-	if (result->window_ns + from_ns <= run_ns - run_ns / 10)
-		result->backlog_late = sweep->backlog;
 	result->backlog_last = sweep->backlog;
 }
 

@@ -109,7 +109,7 @@ def test_the_final_burst_of_a_trace_is_not_growth():
     keys = OPEN + "trace = t.csv; trace_time = t * 1 ms; consume_time = 100 ms; "
     run(keys + "consumers = 1 .. 8; search = lowest consumers; expect = item_latency_max_ns <= 3 s")
     assert answers() == [("4", "3")]
-    run(keys + "trace_speed = 100 % .. 5000 % + 0.5 %; search = highest trace_speed; expect = item_latency_max_ns <= 12 s")
+    run(keys + "trace_speed = 100 % .. 5000 % + 0.5 %; search = highest trace_speed; expect = item_latency_p50_ns <= 3 s")
     assert 980 < float(answers()[0][0]) < 1020 and len({row["duration_ns"] for row in read()}) > 5
 
 

@@ -11,7 +11,7 @@ import re
 import shutil
 
 from checking import PROGRAM, execute, folder, in_folder
-from runner import ROOT, main, same, true
+from runner import BUILD, ROOT, main, same, true
 
 DEFAULTS = "[suite]\nrepetitions = 1\n[defaults]\nclock = virtual\nstorage = server\ncapacity = 100000\n"
 TRACE = "trace = log.csv; trace_time = at * 1 s; trace_work = work ms * 1 ms; "
@@ -177,7 +177,11 @@ def test_results_keep_only_the_values_that_are_used():
     same(execute("merge", "-o", "out", "--no-plots", original, "out/latest").returncode, 0)
     same(len(read()), 2)
     same(execute("plan", "out/latest/resolved-1.ini").returncode, 0)
-    execute("run", "-o", "both", "--no-plots", "--baseline-build", PROGRAM, f"{original}/resolved.ini")
+    with open(shutil.copy(PROGRAM, folder), "ab") as other_build:
+        other_build.write(b"\0")
+    for name in "simulator", "monitor_server":
+        os.symlink(f"{BUILD}/{name}", f"{folder}/{name}")
+    execute("run", "-o", "both", "--no-plots", "--baseline-build", folder, f"{original}/resolved.ini")
     same([(row["point_id"], row["status"]) for row in read(directory="both/latest")], [(first["point_id"], "ok")] * 2)
 
 
@@ -190,6 +194,14 @@ def test_a_search_needs_the_mean_load_and_outlives_the_copy_of_its_trace():
     shutil.rmtree(*glob.glob(f"{folder}/out/latest/trace-*"))
     true(execute("show", "out/latest").stdout.startswith("a: 6 consumers pass, 5 fail"), "the answer is gone")
     true("cannot read the trace" in execute("run", "--resume", "out/latest").stderr, "a missing trace is replayed")
+
+
+def test_a_late_burst_one_long_job_and_a_batch_are_no_overload():
+    steady = [(n / 2, 0.1) for n in range(1200)]
+    for rows in sorted(steady + [(530, 1)] * 300), sorted(steady + [(10, 3600)]), [(n / 100, 1) for n in range(600)]:
+        write(rows)
+        run(TRACE + "consumers = 1 .. 16; search = lowest consumers; expect = item_latency_max_ns <= 160 s")
+        same(read("search")[0]["passing"], str(next(count for count in range(1, 17) if max(waits(rows, count)) <= 160)))
 
 
 def test_a_limit_within_the_resolution_of_a_percentile_is_noted():
