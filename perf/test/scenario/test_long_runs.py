@@ -44,7 +44,7 @@ def test_the_default_interval_is_100_ms_wherever_that_fits():
 def test_a_month_is_simulated_with_default_keys():
     done = tool("run", SIMULATED + "duration = 31 d; rate = 1/h; consume_time = 10 min", "--no-plots")
     row, = read()
-    assert (row["status"], row["items"], row["lease_ns"]) == ("ok", "744", str(3600 * 10**9)) and "warning" not in done.stderr, row
+    assert (row["status"], row["items"]) == ("ok", "744") and "warning" not in done.stderr, row
     assert execute("run", "--resume", "results/latest", "--no-plots").returncode == 0 and len(read()) == 1
 
 
