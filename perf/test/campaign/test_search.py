@@ -153,7 +153,7 @@ def test_an_interrupted_search_resumes():
     os.write(writer, b"\n" * (fcntl.fcntl(writer, fcntl.F_SETPIPE_SZ, 4096) - 600))
     with subprocess.Popen([PROGRAM, "run", "a.ini", "--no-plots"], cwd=folder, stdout=subprocess.PIPE, stderr=writer) as harness:
         os.close(writer)
-        while harness.poll() is None and not ((LATEST / "performance_results_distributed.csv").exists() and len(read()) >= 4):
+        while harness.poll() is None and not ((LATEST / "performance_results_distributed.csv").exists() and read()):
             time.sleep(0.01)
         harness.send_signal(signal.SIGINT)
         with open(reader, "rb") as errors:
