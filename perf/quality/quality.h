@@ -45,7 +45,7 @@ bool quality_is_suspect(const struct quality *quality);
 /* Whether a backlog's ${growth} exceeds both chance and ${share} of the arrivals. */
 bool quality_is_growth(double growth, double arrived, double share);
 
-/* Who could have limited the flow of items. Each number is the share of the window in which that
+/* The possible bottlenecks of the item flow. Each number is the share of the window in which that
  * part was idle; waiting for items, for space or for the lock counts as idle. */
 struct quality_idle {
 	double consumers;

@@ -89,8 +89,7 @@ int run_stop_server(struct run *run);
 void run_watch_resources(struct run *run, const struct workers *workers);
 
 /* From all ready to all ready again: a warm-up of ${warmup_ns}, and the window, which starts at
- * *${start_ns}. Reads the server's counters. The workers start ${delay_ns} after they are told to.
- */
+ * *${start_ns}. Reads the server's counters. The workers start ${delay_ns} after run_go(). */
 int run_measure(struct run *run, int64_t warmup_ns, int64_t delay_ns, int64_t *start_ns);
 
 #endif
