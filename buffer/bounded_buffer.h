@@ -97,7 +97,7 @@ DMONITOR_API size_t bounded_buffer_capacity_max(size_t item_max_bytes,
  * Owns     on success the caller owns *${buffer} until bounded_buffer_close(), which must be called
  *          before the session is disconnected.
  * Blocks   until the call has entered the monitor once; like bounded_buffer_discard() if it
- *          completes a discard.
+ *          completes a discard. A queue waits only for the server's replies.
  * Errors   EEXIST   the buffer exists with a different capacity or item size, or this machine can
  *                   see it in another storage; or, with a probability of 1 in 2^64, the name of
  *                   its shared memory segment collides with that of another buffer

@@ -9,49 +9,23 @@
 
 #include "monitor/client/explain.h"
 #include "monitor/client/name_map.h"
-#include "monitor/client/ownership.h"
 
-/* A test that substitutes its own monitor need not define it. */
-#pragma weak dmonitor_keep_abandoned
-
-/* A buffer holds its monitor briefly. One that stays busy for this long is some other lock. */
-enum { ENTRY_MS = 1000 };
-
-/* Opening a queue is never suspended. */
-static int enter_briefly(dmonitor *monitor)
-{
-	int error;
-
-	do
-		error = dmonitor_enter_for(monitor, ENTRY_MS);
-	while (error == EINPROGRESS);
-	return error;
-}
-
-/* The queue exists by now, so a buffer that is created later sees it. An earlier buffer in
- * variables, or one that is being created, has a monitor: the ${namesake}. */
+/* The queue exists by now, so a buffer whose open begins later sees it. An earlier buffer in
+ * variables has a monitor, the ${namesake}, but that may also be an unrelated lock. */
 static int check_name(struct bounded_buffer *buffer, bool namesake)
 {
-	struct storage_place place = { .session = buffer->session,
-		                       .server_id = dmonitor_server_id(buffer->session),
-		                       .name = buffer->name };
-	struct access access = { .monitor = NULL };
-	int error = 0;
+	const struct storage_place place = { .session = buffer->session,
+		                             .server_id = dmonitor_server_id(buffer->session),
+		                             .name = buffer->name };
+	const int error = namesake ? storage_variables.find(&place) : ENOENT;
 
-	if (namesake && dmonitor_open(buffer->session, buffer->name, 0, &access.monitor) == 0 &&
-	    enter_briefly(access.monitor) == 0) {
-		const bool kept = dmonitor_keep_abandoned(access.monitor, true);
-
-		place.monitor = access.monitor;
-		if (storage_variables.find(&place) == 0)
-			error = handle_exists_elsewhere(&place, "variables");
-		access_leave(&access);
-		dmonitor_keep_abandoned(access.monitor, kept);
-	}
-	dmonitor_close(&access.monitor);
-	if (error == 0 && storage_shared_memory.find(&place) == 0)
-		error = handle_exists_elsewhere(&place, "shared memory");
-	return error;
+	if (error == 0)
+		return handle_exists_elsewhere(&place, "variables");
+	if (error == EINTR || error == ESTALE)
+		return error;
+	return storage_shared_memory.find(&place) == 0
+	           ? handle_exists_elsewhere(&place, "shared memory")
+	           : 0;
 }
 
 /* The server closes the handles of a lost session by itself. */

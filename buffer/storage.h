@@ -32,7 +32,8 @@ struct storage {
 	bool with_exit;
 	/* How many items of that size fit; 0: none. */
 	size_t (*capacity_max)(size_t item_max_bytes);
-	/* Whether there is a buffer of that name here, of whatever sizes: 0, or ENOENT. */
+	/* Whether there is a buffer of that name here, of whatever sizes: 0, or ENOENT. The
+	 * monitor of ${place} may be NULL; the call then does not enter it. */
 	int (*find)(const struct storage_place *place);
 	/* Find the buffer or make it, from within the monitor, which may be left and entered again
 	 * before. EEXIST: it has other sizes. On 0 the caller owns *${state}. */

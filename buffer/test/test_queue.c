@@ -117,7 +117,6 @@ static void batches_work_in_every_storage(void **state)
 static void a_name_has_one_storage(void **state)
 {
 	bounded_buffer *buffer, *other;
-	dmonitor *lock;
 
 	(void)state;
 	for (enum bounded_buffer_storage storage = 0; storage < BOUNDED_BUFFER_SERVER; storage++) {
@@ -128,11 +127,62 @@ static void a_name_has_one_storage(void **state)
 		OK(bounded_buffer_discard(buffer));
 		OK(bounded_buffer_close(&buffer));
 	}
-	OK(dmonitor_open(session, "q", 0, &lock));
-	OK(dmonitor_enter(lock));
-	OK(bounded_buffer_open(session, "q", 3, 8, BOUNDED_BUFFER_SERVER, &other));
-	OK(bounded_buffer_close(&other));
-	OK(dmonitor_exit(lock));
+}
+
+static const unsigned modes[] = { 0, DMONITOR_ASYNC_EXIT, DMONITOR_LEND | DMONITOR_ASYNC_EXIT };
+
+static void a_queue_sees_a_buffer_in_variables_without_entering(void **state)
+{
+	(void)state;
+	for (size_t i = 0; i < sizeof(modes) / sizeof(modes[0]); i++) {
+		const struct dmonitor_options options = { .flags = modes[i] };
+		bounded_buffer *buffer, *other;
+		dmonitor_session *owner;
+		dmonitor *monitor;
+
+		OK(dmonitor_connect(live_endpoint(), &options, &owner));
+		OK(bounded_buffer_open(owner, "b", 3, 8, BOUNDED_BUFFER_VARIABLES, &buffer));
+		assert_int_equal(bounded_buffer_open_queue(owner, "b", 0, 0, 0, &other), EEXIST);
+		OK(dmonitor_open(owner, "b", 0, &monitor));
+		OK(dmonitor_enter(monitor));
+		FAILS(bounded_buffer_open_queue(session, "b", 0, 0, 0, &other), EEXIST,
+		      "(variables)");
+		OK(dmonitor_exit(monitor));
+		OK(bounded_buffer_discard(buffer));
+		OK(bounded_buffer_close(&buffer));
+		OK(dmonitor_close(&monitor));
+		OK(dmonitor_disconnect(&owner));
+	}
+}
+
+/* The lock's variable has the name of a buffer's header, but is too short or too long for one. */
+static void an_open_leaves_a_lock_of_the_same_name_alone(void **state)
+{
+	static const char value[5000];
+	static const size_t sizes[] = { 1, 25, sizeof(value) };
+	dmonitor_session *sessions[] = { session, live_connect() };
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(modes) / sizeof(modes[0]); i++) {
+		bounded_buffer *other;
+		dmonitor *lock;
+		long enters;
+
+		OK(dmonitor_open(session, "q", modes[i], &lock));
+		OK(dmonitor_enter(lock));
+		OK(dmonitor_set(lock, "buffer", value, sizes[i]));
+		assert_int_equal(dmonitor_wait_for(lock, "never", 0), ETIMEDOUT);
+		enters = live_received("ENTER");
+		for (size_t opener = 0; opener < 2; opener++) {
+			OK(bounded_buffer_open_queue(sessions[opener], "q", 0, 0, 0, &other));
+			OK(bounded_buffer_close(&other));
+		}
+		assert_int_equal(live_received("ENTER"), enters);
+		assert_int_equal(live_sent("recall"), 0);
+		OK(dmonitor_check(lock));
+		OK(dmonitor_close(&lock));
+	}
+	OK(dmonitor_disconnect(&sessions[1]));
 }
 
 static void each_call_is_one_round_trip(void **state)
@@ -340,6 +390,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(batches_work_in_every_storage),
 		TEST(a_name_has_one_storage),
+		TEST(a_queue_sees_a_buffer_in_variables_without_entering),
+		TEST(an_open_leaves_a_lock_of_the_same_name_alone),
 		TEST(each_call_is_one_round_trip),
 		TEST(an_item_fails_at_its_limit_and_can_be_retried),
 		TEST(a_killed_consumer_returns_only_reserved_items),

@@ -1,4 +1,4 @@
-/* client_write.h: writing variables without releasing the monitor, for the read-write lock. */
+/* client_write.h: writing variables without releasing the monitor. */
 #ifndef DMONITOR_CLIENT_WRITE_H
 #define DMONITOR_CLIENT_WRITE_H
 

@@ -2,10 +2,12 @@
 #include "queue_call.h"
 
 #include <errno.h>
+#include <string.h>
 
 #include "monitor/base/clock.h"
 #include "monitor/wire/wire_actions.h"
 #include "client_await.h"
+#include "client_write.h"
 
 /* How long to wait for the reply after a timeout or a signal. Giving up makes the outcome unknown,
  * so this is longer than for a monitor. */
@@ -250,4 +252,21 @@ bool dmonitor_unreachable(const dmonitor_session *session)
 bool dmonitor_has_namesake(const dmonitor *monitor)
 {
 	return monitor->namesake;
+}
+
+int dmonitor_peek_by_name(dmonitor_session *session, const char *name, const char *variable,
+                          void *value, size_t room_bytes, size_t *size_bytes)
+{
+	dmonitor unlisted = { .session = session, .flags = session->flags };
+
+	strcpy(unlisted.name, name);
+	return dmonitor_peek(&unlisted, variable, value, room_bytes, size_bytes);
+}
+
+int dmonitor_write_if_async(dmonitor *monitor)
+{
+	const int result =
+	    (monitor->flags & DMONITOR_ASYNC_EXIT) != 0 ? dmonitor_write_now(monitor) : 0;
+
+	return result == ENOTSUP ? 0 : result;
 }

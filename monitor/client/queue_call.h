@@ -26,4 +26,11 @@ void dmonitor_queue_extend(dmonitor_session *session, int64_t extra_ms);
 /* Whether a queue had the name of ${monitor} at its last grant. */
 bool dmonitor_has_namesake(const dmonitor *monitor);
 
+/* dmonitor_peek() by wire name. It does not affect the session's handle to that monitor, if any. */
+int dmonitor_peek_by_name(dmonitor_session *session, const char *name, const char *variable,
+                          void *value, size_t room_bytes, size_t *size_bytes);
+
+/* Store the changed variables now, unless the next exit will wait until they are stored. */
+int dmonitor_write_if_async(dmonitor *monitor);
+
 #endif

@@ -5,7 +5,6 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "monitor/base/clock.h"
 #include "monitor/base/standard_output.h"
 #include "monitor/client/supervision.h"
 #include "monitor/wire/wire.h"
@@ -21,14 +20,13 @@ static int open_queue(struct queue_client *client, const char *label)
 		.lease_ms = (int64_t)(line->lease_s * 1000 + 0.5),
 		.flags = DMONITOR_INTERRUPTIBLE,
 	};
-	struct time_limit limit = client->limit;
 	int error = dmonitor_connect(line->server, &options, &client->session);
 
 	if (error != 0)
 		return error;
 	dmonitor_on_progress(client->session, time_limit_extend);
-	limit.start_ns += DMONITOR_NS_PER_S; /* the open may wait for a monitor of the same name */
-	time_limit_arm(&limit, "dmonitor: the server did not open the queue within --timeout\n",
+	time_limit_arm(&client->limit,
+	               "dmonitor: the server did not open the queue within --timeout\n",
 	               EXIT_NO_SERVER);
 	error =
 	    bounded_buffer_open_queue(client->session, line->words[0], line->capacity,
