@@ -3,7 +3,8 @@
 import asyncio
 import copy
 import pickle
-from collections.abc import Awaitable, Iterable
+from collections.abc import Awaitable, Callable, Iterable
+from contextlib import suppress
 from functools import partial
 from queue import Empty, Full
 from typing import Any, Generic, TypeVar
@@ -15,7 +16,7 @@ from ._aio_channel import (
 )
 from ._arguments import Name, deadline_of, seconds_to_wait, sooner, time_left, time_limit
 from ._caller import Hold
-from ._connection import Pool
+from ._connection import Connection, Pool
 from ._library import Item
 from ._shared import Shared
 from ._workers import Job
@@ -275,13 +276,26 @@ class WorkQueue(_Wrapper[work_queue.WorkQueue[T]]):
         """Wait for one item, and return up to `max_count` items."""
         borrowed: work_queue.Borrowed = []
         deadline, count = deadline_of(time_limit(block, timeout)), work_queue.positive("max_count", max_count)
-        receive = partial(self._blocking._receive, borrowed, count)
-        items = await self._channel.take_turn("get", receive, deadline, lambda _: self._blocking._undo(borrowed))
+        channel, receive, undo = self._channel, partial(self._blocking._receive, borrowed), partial(self._blocking._undo, borrowed)
+        while taken := await channel.take_turn("get", partial(receive, count), deadline, lambda _: undo()):
+            connection = borrowed[0][1]
+            if len(items := await self._decode(connection, undo)) == connection.count.value:
+                break
+            count = len(items) or 1
+            await channel.call(partial(connection.unget, check=True), None, lambda _: undo())
         for pool, connection in borrowed:
             pool.idle += [connection]
-        if not items:
+        if not taken:
             raise QueueEmpty
         return items
+
+    async def _decode(self, connection: Connection, undo: Callable[[BaseException], None]) -> list[T]:
+        try:
+            return self._blocking._decode(connection)
+        except BaseException as error:
+            with suppress(*[] if isinstance(error, Exception) else [asyncio.CancelledError]):  # it must not replace an exit
+                await finish(start_in_background(partial(undo, error)))
+            raise
 
     def reserve(self, block: bool = True, timeout: float | None = None) -> "Reservation[T]":
         """Return an asynchronous context manager. An exception or a cancellation in its block releases the item."""
@@ -336,13 +350,13 @@ class Reservation(AsyncBlock[T]):
         held = copy.copy(self._blocking)  # its clean-up may outlast this call
         held._item = Item()
         kind, deadline = "failed" if held._flags else "get", deadline_of(held._timeout)
-        items = await self._queue._channel.take_turn(kind, held._receive, deadline, lambda _: held._undo())
-        if not items:
+        if not (connection := await self._queue._channel.take_turn(kind, held._receive, deadline, lambda _: held._undo())):
             held._undo()
             raise QueueEmpty
+        (item,) = await self._queue._decode(connection, held._undo)
         self._blocking, self._releasing = held, None
         self.id, self.token, self.deliveries = held.id, held.token, held.deliveries
-        return items[0]
+        return item
 
     def _leave(self, hold: Hold, kind: object) -> Job:
         return start_in_background(partial(self._blocking._leave, kind is not None), self._releasing)

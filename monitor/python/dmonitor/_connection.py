@@ -10,12 +10,14 @@ import logging
 import sys
 import weakref
 from collections.abc import Callable
+from contextlib import suppress
 from ctypes import byref, c_size_t, c_void_p
+from typing import Any
 
 from . import _caller, _session
-from ._arguments import after_interruption, encode, final, milliseconds
+from ._arguments import after_interruption, deadline_of, encode, final, milliseconds
 from ._caller import releasing
-from ._library import NotConfirmed, failure, library
+from ._library import Error, NotConfirmed, failure, library, unpack_items
 from ._workers import Job, checkpoint, thread
 
 
@@ -38,6 +40,8 @@ class Connection:
 
     session: _session.Session
     identity: tuple[bytes, str]  # of the queue, whichever endpoint leads to its server
+    batch: Any  # the Item array of the latest get, or the Item of a reservation
+    started: bytes | None = None  # the last item in `batch` whose deserialisation has begun
 
     def __init__(self, name: str, server: str, capacity: int = 0, max_deliveries: int = 0) -> None:
         self._name, self._server, self._settings = name, server, (capacity, 0, max_deliveries)
@@ -125,11 +129,23 @@ class Connection:
         finally:
             other.end()
 
-    def unget(self) -> int:
-        """Return the items of the latest transfer to the queue; return an errno value."""
+    def unget(self, check: bool = False) -> int:
+        """Return the items of the latest transfer to the queue. Return an errno value, or with `check` raise it."""
         error = releasing(lambda: library.bounded_buffer_unget(self.handle)) if self.count.value else 0
-        self.count.value = 0
+        self.count.value, self.started = 0, None
+        if error and check:
+            raise failure(self.session.pointer, error)
         return int(error)
+
+    def count_delivery(self, data: bytes) -> None:
+        """Count the delivery of one item of an undone get, by reserving and releasing it. If a waiting consumer has received
+        the item meanwhile, wait briefly, because it may interrupt that consumer too. A get does not report ids."""
+        batch, count = self.batch, self.count_pointer
+        with suppress(Error):
+            self.call(lambda _, ms: library.bounded_buffer_reserve(self.handle, batch, len(batch), 0, ms, count), deadline_of(1))
+        if data in (payloads := unpack_items(batch, self.count.value)):
+            library.bounded_buffer_release(self.handle, byref(batch[payloads.index(data)]), 1)
+        self.unget()
 
     def length(self) -> int:
         length = c_size_t()
@@ -155,7 +171,7 @@ class Pool:
             connection = self.idle.pop()
         except IndexError:
             connection = Connection(*self.arguments)
-        connection.count.value = 0
+        connection.count.value, connection.started = 0, None
         return connection
 
     def pop(self) -> Connection | None:

@@ -1,6 +1,8 @@
 """A distributed version of queue.Queue."""
 
 import errno
+import io
+import json
 import pickle
 import queue
 from collections.abc import Callable, Iterable
@@ -17,6 +19,7 @@ from ._shared import Shared
 from ._unnamed import UNSETS_MAX
 
 T = TypeVar("T")
+INTERRUPTIONS_MAX = 5  # of one item's deserialisation; a Queue counts those of its first item in the variable "interrupted"
 
 # Python 3.13 has added this exception.
 ShutDown: type[Exception] = getattr(queue, "ShutDown", None) or type(
@@ -34,6 +37,11 @@ class Serializer(Protocol):
 
 def _unchanged(item: Any, /) -> Any:
     return item
+
+
+class _PlainUnpickler(pickle.Unpickler):
+    def find_class(self, module: str, name: str) -> Any:
+        raise pickle.UnpicklingError
 
 
 class QueueBase(Shared, Generic[T]):
@@ -60,10 +68,16 @@ class QueueBase(Shared, Generic[T]):
             for data in map(self._dumps, items)
         ]
 
-    def _is_readable(self, data: bytes) -> bool:
-        """If so, an exception during loads() came from elsewhere, such as a signal handler."""
+    def _is_readable(self, data: bytes, plain: bool = False) -> bool:
+        """Whether `data` can be deserialised. With `plain`, that must run no application code, which could send a signal or
+        fail only once. Only such an item certainly did not cause an earlier exception."""
         with suppress(Exception):
-            self._loads(data)
+            if plain and self._loads is pickle.loads:
+                _PlainUnpickler(io.BytesIO(data)).load()
+            elif plain and self._loads not in (json.loads, _unchanged):
+                return False
+            else:
+                self._loads(data)
             return True
         return False
 
@@ -188,7 +202,10 @@ class Queue(QueueBase[T]):
         Empty; None means no limit. With block=False, ignore `timeout` and do
         not wait for an item.
         """
+        kept, data, interruptions, started = self._kept(), None, 0, False
+
         def take(section: Section) -> bytes | None:
+            nonlocal interruptions
             while self._length(section) == 0:
                 if section.read("shutdown", False):
                     raise ShutDown
@@ -196,11 +213,12 @@ class Queue(QueueBase[T]):
                     return None
                 section.wait("not_empty", deadline)
             section.signal("not_full")
+            if interruptions := section.read("interrupted", 0):
+                section.unset("interrupted")
             return self._get()
 
         deadline = deadline_of(time_limit(block, timeout))
         operation = Operation(self._monitor, take, deadline, lambda: self.qsize() or self.is_shutdown)
-        kept, data = self._kept(), None
         try:
             with _caller.process.lock:
                 if kept:
@@ -209,12 +227,15 @@ class Queue(QueueBase[T]):
             if data is None:
                 data = operation.run()
             if data is not None:
+                started = True
                 item: T = self._loads(data)
                 return item
         except BaseException:
             data = operation.value if operation.committed else data
-            if data is not None and self._is_readable(data):
-                self._put_back(data)
+            if data is not None:
+                suspect = started and not self._is_readable(data, plain=True)
+                if not suspect or interruptions + 1 < INTERRUPTIONS_MAX and self._is_readable(data):
+                    self._put_back(data, interruptions + suspect)
             raise
         raise Empty
 
@@ -222,10 +243,11 @@ class Queue(QueueBase[T]):
         """The items of interrupted gets that the server could not take back."""
         return _caller.process.kept_items.get((self._monitor.server, self._monitor.name), [])
 
-    def _put_back(self, data: bytes) -> None:
+    def _put_back(self, data: bytes, interruptions: int) -> None:
         def prepend(section: Section) -> None:
             first, following, unfinished = self._state(section)
             section.set(f"item/{first - 1}", data)
+            section.write("interrupted", interruptions, 0)
             self._change(section, first - 1, following, max(unfinished, following - first + 1))
             section.signal("not_empty")
 

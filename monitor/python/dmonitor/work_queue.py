@@ -15,7 +15,7 @@ from typing import Any, TypeVar
 from . import _caller
 from ._arguments import Name, deadline_of, sooner, time_left, time_limit
 from ._block import Block
-from ._caller import Caller, Hold, blocking, current
+from ._caller import Caller, Hold, blocking, current, releasing
 from ._connection import Connection, Pool, connections
 from ._interruption import complete
 from ._library import AlreadyInside, BadItem, Error, Item, NotInside, failure, library, pack_items, unpack_items
@@ -115,23 +115,26 @@ class WorkQueue(QueueBase[T]):
 
         return blocking(use, (self._monitor.key, call), deadline)
 
-    def _decode(self, batch: object, count: int, items: list[T]) -> list[T]:
-        """Deserialise into the empty list `items`, up to the first bad item."""
-        payloads = unpack_items(batch, count)
+    def _decode(self, connection: Connection) -> list[T]:
+        """Deserialise the batch up to the first bad item, or raise BadItem if that is the only one. This begins the job, so
+        it must not run in a worker thread: a cancellation would then undo the delivery even if the item had caused it."""
+        items: list[T] = []
+        payloads = unpack_items(connection.batch, connection.count.value)
         try:
-            for data in payloads:
-                items.append(self._loads(data))
+            for connection.started in payloads:
+                items.append(self._loads(connection.started))
             return items
         except Exception as cause:
-            data = payloads[min(len(items), count - 1)]
-            if self._is_readable(data):
+            if (data := connection.started) is None or self._is_readable(data):
                 raise
+            if len(payloads) > 1:
+                return items
             error = BadItem(
                 errno.EBADMSG,
                 f"cannot deserialise the item that starts with {data[:40]!r} in queue {self._monitor.name}: {cause};"
                 " use the same serializer as its producer",
             )
-            error.data = data
+            error.data, connection.count.value = data, 0
             raise error from cause
 
     def put(self, item: T, block: bool = True, timeout: float | None = None) -> None:
@@ -220,21 +223,28 @@ class WorkQueue(QueueBase[T]):
 
     def _get(self, borrowed: Borrowed, max_count: int, block: bool, timeout: float | None) -> list[T]:
         deadline = None if block and timeout is None else deadline_of(time_limit(block, timeout))
-        if items := blocking(lambda: self._receive(borrowed, max_count, deadline), (self._monitor.key, "get"), deadline):
-            return items
+        while blocking(lambda: self._receive(borrowed, max_count, deadline), (self._monitor.key, "get"), deadline):
+            connection = borrowed[0][1]
+            if len(items := self._decode(connection)) == connection.count.value:
+                return items
+            max_count = len(items) or 1
+            connection.unget(check=True)
         raise Empty
 
     def _undo(self, borrowed: Borrowed, error: BaseException | None = None) -> None:
         for pool, connection in borrowed:
+            started = connection.started if connection.count.value else None
             if connection.unget():
                 note = f"the session was lost: items of queue {self._monitor.name} may be lost"
                 if error is None:
                     logging.getLogger("dmonitor").warning(note)
                 else:
                     _add_note(error, note)
+            elif started is not None and not self._is_readable(started, plain=True):
+                releasing(partial(connection.count_delivery, started))
             pool.idle += [connection]
 
-    def _receive(self, borrowed: Borrowed, max_count: int, deadline: float | None) -> list[T]:
+    def _receive(self, borrowed: Borrowed, max_count: int, deadline: float | None) -> bool:
         """Take items through a connection that stays in `borrowed`, so that the caller can still return them."""
         def take(connection: Connection, timeout_ms: int) -> int:
             return int(library.bounded_buffer_get_many(connection.handle, batch, max_count, timeout_ms, connection.count_pointer))
@@ -242,19 +252,8 @@ class WorkQueue(QueueBase[T]):
         if not borrowed:
             borrowed += [self._borrow()]
         connection, max_count = borrowed[0][1], min(max_count, BATCH_ITEMS)
-        batch = (Item * max_count)()
-        while connection.call(take, deadline, gets=True):
-            items: list[T] = []
-            try:
-                return self._decode(batch, connection.count.value, items)
-            except BadItem:
-                if connection.count.value == 1:
-                    connection.count.value = 0
-                    raise
-                max_count = len(items) or 1
-            if error := connection.unget():
-                raise failure(connection.session.pointer, error)
-        return []
+        batch = connection.batch = (Item * max_count)()
+        return connection.call(take, deadline, gets=True)
 
     def reserve(self, block: bool = True, timeout: float | None = None) -> "Reservation[T]":
         """Return a context manager that waits like get() and yields the item.
@@ -264,7 +263,8 @@ class WorkQueue(QueueBase[T]):
 
         The end of the block acknowledges the item. An exception or a crash
         releases it for another delivery. An item that cannot be deserialised
-        is released too, and the `with` statement raises BadItem.
+        is released too, and the `with` statement raises BadItem. Deserialising
+        is part of the job, so an exit or a signal there uses up a delivery.
         """
         return Reservation(self, 0, None if block and timeout is None else time_limit(block, timeout))
 
@@ -395,33 +395,33 @@ class Reservation(Block[T]):
         self._check_unused()
         deadline = None if self._timeout is None else deadline_of(self._timeout)
         try:
-            if items := blocking(partial(self._receive, deadline), (self._monitor.key, "reserve"), deadline):
-                return items[0]
+            if connection := blocking(partial(self._receive, deadline), (self._monitor.key, "reserve"), deadline):
+                return self._queue._decode(connection)[0]
             raise Empty
-        except BaseException:
-            self._undo()
+        except BaseException as error:
+            self._undo(error)
             raise
 
-    def _receive(self, deadline: float | None) -> list[T]:
-        """Return the item, or nothing at the deadline. The caller must call _undo() unless it uses the item."""
+    def _receive(self, deadline: float | None) -> Connection | None:
+        """Return the item's connection, or None at the deadline. The caller must call _undo() unless it uses the item."""
         def take(connection: Connection, timeout_ms: int) -> int:
             return library.bounded_buffer_reserve(connection.handle, byref(item), 1, flags, timeout_ms, connection.count_pointer)
 
         self._held = self._held or self._queue._borrow()
         connection, item, flags = self._held[1], self._item, self._flags
+        connection.batch = item
         if not connection.call(take, deadline):
-            return []
+            return None
         self.id, self.token, self.deliveries = item.id, item.token, item.deliveries
         connection.holder = current().identity, connection.identity
-        try:
-            return self._queue._decode(item, 1, [])
-        except BadItem:
-            self._leave(True)
-            raise
+        return connection
 
-    def _undo(self) -> None:
-        """Return the item, if there is one, without counting a delivery."""
-        if self._held is not None:
+    def _undo(self, error: BaseException | None = None) -> None:
+        """Return the item, if there is one. Its delivery counts only if the item may have caused the exception."""
+        started = self._held and self._held[1].started
+        if started is not None and (isinstance(error, BadItem) or not self._queue._is_readable(started, plain=True)):
+            self._leave(True)
+        elif self._held is not None:
             pool, connection = self._held
             connection.unget()
             self._held = connection.holder = None

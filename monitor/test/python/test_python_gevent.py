@@ -101,6 +101,23 @@ for queue, work in (Queue(), get), (WorkQueue(), get), (WorkQueue(), reserve):
     same(status(server)["monitors"], 0)
 
 
+def test_an_item_that_signals_its_worker_fails(server):
+    succeeds(server, """
+class Kills:
+    def __reduce__(self):
+        return os.kill, (os.getpid(), signal.SIGINT)
+signal.signal(signal.SIGINT, signal.default_int_handler)
+gevent.sleep(0)
+queue = WorkQueue(max_deliveries=1)
+for take in queue.reserve().__enter__, lambda: queue.get_many(9):
+    queue.put_many([Kills(), "good"])
+    try:
+        raise AssertionError(take())
+    except KeyboardInterrupt:
+        assert queue.qsize() == 1 and queue.get() == "good"
+""")
+
+
 def test_greenlets_share_a_failed_attempt_to_connect(server):
     succeeds(server, f"""
 def fails():

@@ -336,9 +336,10 @@ def test_a_signal_after_the_delivery_returns_the_item(server):
         raises(KeyboardInterrupt, queue.get_many, 2)
     with interrupt_after("bounded_buffer_reserve"):
         raises(KeyboardInterrupt, work, queue)
+    same(fail(queue).deliveries, 1)
     alarmed = SimpleNamespace(dumps=None, loads=mock.Mock(side_effect=[TimeoutError, "a"]))
-    raises(TimeoutError, jobs(server, serializer=alarmed).get)
-    same((fail(queue).deliveries, queue.get_many(9)), (1, ["a", "b"]))
+    raises(TimeoutError, jobs(server, serializer=alarmed).get)  # the job has begun, so this delivery counts
+    same((fail(queue).deliveries, queue.get_many(9)), (3, ["a", "b"]))
 
 
 def test_signals_at_any_moment_lose_no_item(server):
