@@ -22,6 +22,12 @@ static int put_one(struct bounded_buffer *buffer, struct bounded_buffer_item *it
 int bounded_buffer_put_many(bounded_buffer *buffer, struct bounded_buffer_item *items, size_t count,
                             int64_t timeout_ms, size_t *added)
 {
+	return bounded_buffer_put_delayed(buffer, items, count, 0, timeout_ms, added);
+}
+
+int bounded_buffer_put_delayed(bounded_buffer *buffer, struct bounded_buffer_item *items,
+                               size_t count, int64_t delay_ms, int64_t timeout_ms, size_t *added)
+{
 	const int64_t deadline_ns = access_deadline_of(timeout_ms);
 	size_t done = 0;
 	int error = 0;
@@ -30,14 +36,16 @@ int bounded_buffer_put_many(bounded_buffer *buffer, struct bounded_buffer_item *
 		*added = 0;
 	if (buffer == NULL || (items == NULL && count > 0))
 		return handle_incomplete(buffer);
+	if (delay_ms != 0)
+		error = queue_check_delay(buffer, delay_ms);
 	for (size_t i = 0; error == 0 && i < count; i++)
 		error = handle_check_item(buffer, items[i].bytes, items[i].size_bytes);
 	while (error == 0 && done < count) {
 		const int64_t left_ms = access_left_ms(deadline_ns);
 
-		error = is_queue(buffer)
-		            ? queue_put(buffer, items + done, count - done, left_ms, &done)
-		            : put_one(buffer, items + done, left_ms, &done);
+		error = is_queue(buffer) ? queue_put(buffer, items + done, count - done, delay_ms,
+		                                     left_ms, &done)
+		                         : put_one(buffer, items + done, left_ms, &done);
 	}
 	if (added != NULL)
 		*added = done;

@@ -218,11 +218,10 @@ DMONITOR_API void bounded_buffer_watch(bounded_buffer *buffer, struct bounded_bu
  *          EBUSY         ${timeout_ms} was 0 and the monitor stayed busy for 100 ms; the item was
  *                        not added
  *          ENOENT        the buffer was discarded
- *          ENOSPC        the item would exceed a server limit and was not added. If the
- *                        call had consumed a wakeup, it passes the wakeup on to other waiters. If
- *                        it cannot enter the monitor in time to do so, the next call on ${buffer}
- *                        does
- *          ECONNABORTED  the outcome is unknown
+ *          ENOSPC        the item would exceed a server limit or max_bytes, and was not added. If
+ *                        the call had consumed a wakeup, it passes the wakeup on to other waiters.
+ * If it cannot enter the monitor in time to do so, the next call on ${buffer} does ECONNABORTED the
+ * outcome is unknown
  */
 DMONITOR_API int bounded_buffer_put(bounded_buffer *buffer, const void *item, size_t size_bytes);
 DMONITOR_API int bounded_buffer_put_for(bounded_buffer *buffer, const void *item, size_t size_bytes,
@@ -311,6 +310,52 @@ DMONITOR_API int bounded_buffer_open_queue(dmonitor_session *session, const char
                                            size_t capacity, size_t item_max_bytes,
                                            size_t max_deliveries, bounded_buffer **buffer);
 
+/* The value that specifies no byte limit or no delay, because 0 accepts the queue's value. */
+enum { BOUNDED_BUFFER_NONE = -1 };
+
+/* All settings of a queue. */
+struct bounded_buffer_settings {
+	/* as for bounded_buffer_open_queue() */
+	int64_t capacity;
+	/* as for bounded_buffer_open_queue() */
+	int64_t item_max_bytes;
+	/* as for bounded_buffer_open_queue() */
+	int64_t max_deliveries;
+	/* the size of all items, with 128 bytes for each, above which puts fail; default none */
+	int64_t max_bytes;
+	/* the delay of an item that comes back after its first delivery. It doubles with each
+	 * further delivery; default none */
+	int64_t retry_delay_ms;
+	/* the upper limit of that delay; default one hour */
+	int64_t max_retry_delay_ms;
+};
+
+/**
+ * bounded_buffer_open_queue_with(session, name, settings, buffer):
+ * Open a queue like bounded_buffer_open_queue(), with a byte limit or a retry delay.
+ *
+ * Errors   EINVAL   a setting is out of range; a delay may have up to 10^12 ms
+ *          ENOTSUP  ${settings} has a byte limit or a delay, and the server is older than 0.4.0
+ *          others   the errors of bounded_buffer_open_queue()
+ */
+DMONITOR_API int bounded_buffer_open_queue_with(dmonitor_session *session, const char *name,
+                                                const struct bounded_buffer_settings *settings,
+                                                bounded_buffer **buffer);
+
+/**
+ * bounded_buffer_put_delayed(buffer, items, count, delay_ms, timeout_ms, added):
+ * Add items that join the end of the queue after ${delay_ms}. Delayed items do not count towards
+ * the capacity, so the call waits only for the server. With a delay of 0 it is the same as
+ * bounded_buffer_put_many().
+ *
+ * Errors   EINVAL   ${delay_ms} is negative or above 10^12
+ *          ENOTSUP  the server is older than 0.4.0
+ *          others   the errors of bounded_buffer_put_many()
+ */
+DMONITOR_API int bounded_buffer_put_delayed(bounded_buffer *buffer,
+                                            struct bounded_buffer_item *items, size_t count,
+                                            int64_t delay_ms, int64_t timeout_ms, size_t *added);
+
 /* The flags of bounded_buffer_reserve(). */
 enum bounded_buffer_reserve_flag {
 	/* first acknowledge those items of the handle's previous successful reserve that
@@ -341,8 +386,9 @@ DMONITOR_API int bounded_buffer_reserve(bounded_buffer *buffer, struct bounded_b
 /**
  * bounded_buffer_ack(buffer, items, count), bounded_buffer_release(buffer, items, count):
  * End the reservation of ${count} items, of which the calls read only the tokens. An acknowledged
- * item is removed. A released item returns to the front of the queue, or fails if it has reached
- * the delivery limit. Both calls also work after a discard.
+ * item is removed. A released item fails if it has reached the delivery limit. Otherwise it joins
+ * the end of the queue after the retry delay, or returns to the front if there is no such delay.
+ * Both calls also work after a discard.
  *
  * Blocks   for one round trip per sequence of consecutive tokens, such as a whole batch.
  * Errors   EPERM         an item is not reserved by this handle; the other items were processed
@@ -353,6 +399,17 @@ DMONITOR_API int bounded_buffer_ack(bounded_buffer *buffer, const struct bounded
                                     size_t count);
 DMONITOR_API int bounded_buffer_release(bounded_buffer *buffer,
                                         const struct bounded_buffer_item *items, size_t count);
+
+/**
+ * bounded_buffer_release_delayed(buffer, items, count, delay_ms):
+ * Release items with ${delay_ms}, which may be 0, instead of the queue's retry delay.
+ *
+ * Errors   EINVAL, ENOTSUP  as for bounded_buffer_put_delayed(); the items stay reserved
+ *          others           the errors of bounded_buffer_release()
+ */
+DMONITOR_API int bounded_buffer_release_delayed(bounded_buffer *buffer,
+                                                const struct bounded_buffer_item *items,
+                                                size_t count, int64_t delay_ms);
 
 /**
  * bounded_buffer_unget(buffer):
@@ -367,7 +424,7 @@ DMONITOR_API int bounded_buffer_unget(bounded_buffer *buffer);
 
 /**
  * bounded_buffer_join(buffer, timeout_ms):
- * Wait until the queue has no ready or reserved item. Failed items do not count.
+ * Wait until the queue has no ready, delayed or reserved item. Failed items do not count.
  *
  * Errors   EDEADLK    the session has reserved items in this queue
  *          ETIMEDOUT  the queue still had items after ${timeout_ms}

@@ -76,6 +76,8 @@ public:
 		/* Acknowledge or release all items that are still reserved. The items remain readable. */
 		void ack() { finish(bounded_buffer_ack); }
 		void release() { finish(bounded_buffer_release); }
+		/* Release them with ${delay}, which may be 0, instead of the queue's retry delay. */
+		void release(duration delay) { finish(bounded_buffer_release_delayed, delay_ms(delay)); }
 		/* Acknowledge one item of a batch. Throw EPERM if this reservation does not hold it. */
 		void ack(const item &done) {
 			const auto found = std::find_if(pending.begin(), pending.end(),
@@ -93,9 +95,9 @@ public:
 		std::vector<item> items;
 		std::vector<bounded_buffer_item> pending;
 
-		void finish(int (*call)(bounded_buffer *, const bounded_buffer_item *, std::size_t)) {
+		template <class Call, class... Rest> void finish(Call call, Rest... rest) {
 			if (!pending.empty())
-				opened->check(call(opened->buffer, pending.data(), pending.size()));
+				opened->check(call(opened->buffer, pending.data(), pending.size(), rest...));
 			pending.clear();
 		}
 	};
@@ -104,12 +106,16 @@ public:
 	 * bounded_buffer_open_queue(). */
 	queue(const session &on, const std::string &name, std::size_t capacity = 0, std::size_t item_max_bytes = 0,
 	      std::size_t max_deliveries = 0)
+	    : queue(on, name,
+	            bounded_buffer_settings{static_cast<std::int64_t>(capacity), static_cast<std::int64_t>(item_max_bytes),
+	                                    static_cast<std::int64_t>(max_deliveries), 0, 0, 0}) {}
+	/* Open it with a byte limit or a retry delay. See bounded_buffer_open_queue_with(). */
+	queue(const session &on, const std::string &name, const bounded_buffer_settings &settings)
 	    : opened(std::make_shared<handles>()) {
 		if (name.find('\0') != std::string::npos)
 			throw error(EINVAL, "invalid queue name: it contains a NUL character");
 		opened->session = on.handle;
-		opened->check(bounded_buffer_open_queue(on.native_handle(), name.c_str(), capacity, item_max_bytes,
-		                                        max_deliveries, &opened->buffer));
+		opened->check(bounded_buffer_open_queue_with(on.native_handle(), name.c_str(), &settings, &opened->buffer));
 	}
 	queue(queue &&) = default;
 	queue &operator=(queue &&) = default;
@@ -123,12 +129,20 @@ public:
 	 * throws, it stores the number of items that were certainly added in *${added}, unless ${added} is null. */
 	bool put_many(const std::vector<std::string> &items, duration time = duration::max(),
 	              std::size_t *added = nullptr) {
+		return put_many_delayed(items, duration::zero(), time, added);
+	}
+	/* Add items that join the end of the queue after ${delay}. They never wait for capacity. */
+	bool put_delayed(const std::string &bytes, duration delay, duration time = duration::max()) {
+		return put_many_delayed({bytes}, delay, time);
+	}
+	bool put_many_delayed(const std::vector<std::string> &items, duration delay, duration time = duration::max(),
+	                      std::size_t *added = nullptr) {
 		std::vector<bounded_buffer_item> batch;
 
 		for (const auto &each : items)
 			batch.push_back({each.data(), each.size(), 0, 0, 0});
-		return opened->check(
-		    bounded_buffer_put_many(native_handle(), batch.data(), batch.size(), milliseconds(time), added));
+		return opened->check(bounded_buffer_put_delayed(native_handle(), batch.data(), batch.size(), delay_ms(delay),
+		                                                milliseconds(time), added));
 	}
 
 	/* Remove and return the oldest item, waiting while the queue is empty. */
@@ -160,7 +174,7 @@ public:
 		return count;
 	}
 
-	/* Wait until no item is ready or reserved, and return false on timeout. Throw EDEADLK if the session has
+	/* Wait until no item is ready, delayed or reserved, and return false on timeout. Throw EDEADLK if the session has
 	 * reserved items in this queue. */
 	bool join(duration time = duration::max()) {
 		return opened->check(bounded_buffer_join(native_handle(), milliseconds(time)));
@@ -182,6 +196,8 @@ private:
 	std::shared_ptr<handles> opened;
 
 	static std::int64_t milliseconds(duration time) { return monitor::milliseconds(time); }
+	/* The library rejects -1, which results from a negative, infinite or NaN delay. */
+	static std::int64_t delay_ms(duration delay) { return delay.count() < 0 ? -1 : milliseconds(delay); }
 	static std::string bytes_of(const bounded_buffer_item &from) {
 		const char *const first = static_cast<const char *>(from.bytes);
 

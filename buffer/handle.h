@@ -38,7 +38,7 @@ static inline void tell(uint64_t *field, uint64_t value)
 }
 
 /* Validate an item to be put: 0, EINVAL or EMSGSIZE. */
-int handle_check_item(const struct bounded_buffer *buffer, const void *item, size_t size_bytes);
+int handle_check_item(struct bounded_buffer *buffer, const void *item, size_t size_bytes);
 
 /* Report that the buffer exists in another ${storage}, and return EEXIST. */
 int handle_exists_elsewhere(const struct storage_place *place, const char *storage);

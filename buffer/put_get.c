@@ -249,10 +249,13 @@ static int perform(struct bounded_buffer *buffer, struct operation *operation, i
 	return error;
 }
 
-int handle_check_item(const struct bounded_buffer *buffer, const void *item, size_t size_bytes)
+int handle_check_item(struct bounded_buffer *buffer, const void *item, size_t size_bytes)
 {
 	if (buffer == NULL || (item == NULL && size_bytes > 0))
 		return handle_incomplete(buffer);
+	if (size_bytes > buffer->item_max_bytes && size_bytes <= DMONITOR_BATCH_BYTES &&
+	    is_queue(buffer))
+		queue_refresh(buffer);
 	if (size_bytes > buffer->item_max_bytes)
 		return dmonitor_explain(
 		    buffer->session, EMSGSIZE,
@@ -271,7 +274,7 @@ int bounded_buffer_put_for(bounded_buffer *buffer, const void *item, size_t size
 
 	if (error != 0)
 		return error;
-	return is_queue(buffer) ? queue_put(buffer, &single, 1, timeout_ms, &added)
+	return is_queue(buffer) ? queue_put(buffer, &single, 1, 0, timeout_ms, &added)
 	                        : perform(buffer, &operation, timeout_ms);
 }
 

@@ -55,6 +55,18 @@ int queue_required(const struct bounded_buffer *buffer, bool complete)
 	                        buffer->name);
 }
 
+int queue_check_delay(const struct bounded_buffer *buffer, int64_t delay_ms)
+{
+	const int error = queue_required(buffer, true);
+
+	if (error != 0 || (delay_ms >= 0 && delay_ms <= DMONITOR_DELAY_MAX_MS))
+		return error;
+	return dmonitor_explain(buffer->session, EINVAL,
+	                        "invalid delay of %" PRId64
+	                        " ms for queue %s: expected 0 to 10^12 ms",
+	                        delay_ms, buffer->name);
+}
+
 int queue_ask(struct bounded_buffer *buffer, enum dmonitor_action action, size_t *count)
 {
 	struct dmonitor_request request = { .action = action, .timeout_ms = -1 };
@@ -67,10 +79,11 @@ int queue_ask(struct bounded_buffer *buffer, enum dmonitor_action action, size_t
 }
 
 int queue_put(struct bounded_buffer *buffer, struct bounded_buffer_item *items, size_t count,
-              int64_t timeout_ms, size_t *added)
+              int64_t delay_ms, int64_t timeout_ms, size_t *added)
 {
 	struct dmonitor_request request = { .action = DMONITOR_ACTION_PUT,
-		                            .timeout_ms = timeout_ms };
+		                            .timeout_ms = timeout_ms,
+		                            .queue.delay_ms = delay_ms };
 	struct dmonitor_queue_outcome outcome;
 	struct dmonitor_variable single, *frames;
 	size_t sent = 1, bytes = items[0].size_bytes;
@@ -158,7 +171,7 @@ int queue_take(struct bounded_buffer *buffer, const struct dmonitor_queue_reques
 
 /* Send ACK or RELEASE for each sequence of consecutive tokens. */
 static int settle(struct bounded_buffer *buffer, enum dmonitor_action action,
-                  const struct bounded_buffer_item *items, size_t count)
+                  const struct bounded_buffer_item *items, size_t count, int64_t delay_ms)
 {
 	int error = queue_required(buffer, items != NULL || count == 0);
 	int64_t missing = 0;
@@ -166,7 +179,8 @@ static int settle(struct bounded_buffer *buffer, enum dmonitor_action action,
 	for (size_t first = 0, length; error == 0 && first < count; first += length) {
 		struct dmonitor_request request = { .action = action,
 			                            .timeout_ms = -1,
-			                            .token = items[first].token };
+			                            .token = items[first].token,
+			                            .queue.delay_ms = delay_ms };
 		struct dmonitor_queue_outcome outcome;
 
 		length = 1;
@@ -192,13 +206,23 @@ static int settle(struct bounded_buffer *buffer, enum dmonitor_action action,
 int bounded_buffer_ack(bounded_buffer *buffer, const struct bounded_buffer_item *items,
                        size_t count)
 {
-	return settle(buffer, DMONITOR_ACTION_ACK, items, count);
+	return settle(buffer, DMONITOR_ACTION_ACK, items, count, 0);
 }
 
 int bounded_buffer_release(bounded_buffer *buffer, const struct bounded_buffer_item *items,
                            size_t count)
 {
-	return settle(buffer, DMONITOR_ACTION_RELEASE, items, count);
+	return settle(buffer, DMONITOR_ACTION_RELEASE, items, count, 0);
+}
+
+int bounded_buffer_release_delayed(bounded_buffer *buffer, const struct bounded_buffer_item *items,
+                                   size_t count, int64_t delay_ms)
+{
+	const int error = queue_check_delay(buffer, delay_ms);
+
+	return error != 0 ? error
+	                  : settle(buffer, DMONITOR_ACTION_RELEASE, items, count,
+	                           delay_ms == 0 ? DMONITOR_ZERO : delay_ms);
 }
 
 void bounded_buffer_extend_reply_timeout(dmonitor_session *session, int64_t extra_ms)

@@ -19,9 +19,12 @@ int queue_ask(struct bounded_buffer *buffer, enum dmonitor_action action, size_t
 
 int queue_close(struct bounded_buffer *buffer);
 
+/* Fetch the maximum item size again, which an operator may have raised. */
+void queue_refresh(struct bounded_buffer *buffer);
+
 /* Put as many of the ${count} items as fit into one message, and increase *${added}. */
 int queue_put(struct bounded_buffer *buffer, struct bounded_buffer_item *items, size_t count,
-              int64_t timeout_ms, size_t *added);
+              int64_t delay_ms, int64_t timeout_ms, size_t *added);
 int queue_get(struct bounded_buffer *buffer, void *item, size_t room_bytes, size_t *size_bytes,
               int64_t timeout_ms);
 
@@ -31,5 +34,8 @@ int queue_take(struct bounded_buffer *buffer, const struct dmonitor_queue_reques
 
 /* 0 if ${buffer} is a queue and the call's other arguments are ${complete}. */
 int queue_required(const struct bounded_buffer *buffer, bool complete);
+
+/* 0 if ${buffer} is a queue and ${delay_ms} is valid. */
+int queue_check_delay(const struct bounded_buffer *buffer, int64_t delay_ms);
 
 #endif

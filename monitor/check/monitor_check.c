@@ -140,6 +140,7 @@ static void print_queues(const struct dmonitor_reference *reference)
 	const struct dmonitor_item_totals items = dmonitor_reference_items(reference);
 	const int64_t ready = items.counts[DMONITOR_ITEM_READY];
 	const int64_t reserved = items.counts[DMONITOR_ITEM_RESERVED];
+	const int64_t delayed = items.counts[DMONITOR_ITEM_DELAYED];
 
 	printf("queues        %" PRIu64 "; redeliveries %" PRIu64
 	       "; retries of failed items %" PRIu64 "\n",
@@ -148,8 +149,12 @@ static void print_queues(const struct dmonitor_reference *reference)
 	       " taken without reservation, %" PRId64 " failed, %" PRIu64 " discarded, %" PRId64
 	       " remaining",
 	       counts->items_admitted, counts->items_acknowledged, counts->items_taken,
-	       items.counts[DMONITOR_ITEM_FAILED], counts->items_discarded, ready + reserved);
-	if (ready + reserved > 0)
+	       items.counts[DMONITOR_ITEM_FAILED], counts->items_discarded,
+	       ready + reserved + delayed);
+	if (delayed > 0)
+		printf(" (%" PRId64 " ready, %" PRId64 " reserved, %" PRId64 " delayed)", ready,
+		       reserved, delayed);
+	else if (ready + reserved > 0)
 		printf(" (%" PRId64 " ready, %" PRId64 " reserved)", ready, reserved);
 	printf("\n");
 	if (counts->items_admitted > 0 && counts->items_acknowledged == counts->items_admitted)

@@ -87,6 +87,25 @@ void dmonitor_await_sent(dmonitor_session *session)
 		continue;
 }
 
+void dmonitor_send_receipt(dmonitor_session *session)
+{
+	enum { PATIENCE_MS = 10 };
+	struct dmonitor_conversation *conversation = &session->conversation;
+	const int64_t due_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), PATIENCE_MS);
+	const sigset_t *let_in = session->let_in;
+
+	dmonitor_conversation_beat_now(conversation, dmonitor_lease_now_ns(session));
+	dmonitor_attend(session);
+	/* libzmq sends from its own thread, which must get the time to do so before the job can
+	 * crash the process. The call has succeeded, so it must not consume an interruption. */
+	session->let_in = NULL;
+	while (dmonitor_address_of_zeromq(session->where) != NULL &&
+	       conversation->confirmed_ns < conversation->beat_sent_ns &&
+	       hear_on(session, due_ns, 0, INT64_MAX) == 0)
+		continue;
+	session->let_in = let_in;
+}
+
 static int64_t current_link(const dmonitor_session *session)
 {
 	return session->conversation.linked == DMONITOR_LINKED ? session->conversation.links : 0;

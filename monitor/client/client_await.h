@@ -25,6 +25,9 @@ int dmonitor_await_link(dmonitor_session *session, int64_t due_ns);
 int dmonitor_await(dmonitor_session *session, int64_t due_ns, int64_t grace_ms);
 /* Give the link a moment to send a long request whose reply is not awaited. */
 void dmonitor_await_sent(dmonitor_session *session);
+
+/* Confirm a delivery with a heartbeat. */
+void dmonitor_send_receipt(dmonitor_session *session);
 /* Wait for the reply to a request that a signal handler or ${limit} can cancel. After a handler,
  * the reply has ${grace_ms}. EINPROGRESS: the caller must call dmonitor_suspend(). */
 int dmonitor_await_or_cancel(dmonitor_session *session, struct limit *limit, int64_t grace_ms);

@@ -115,6 +115,7 @@ int dmonitor_conversation_say(struct dmonitor_conversation *conversation,
 	}
 	said->seq = request->seq;
 	said->due = true;
+	said->extended = dmonitor_queue_request_is_extended(&request->queue);
 	LL_APPEND(conversation->said, said);
 	if (request->seq != 0)
 		conversation->seq = request->seq;
@@ -154,6 +155,9 @@ static const char *make(struct dmonitor_conversation *conversation, enum dmonito
 		                            .cancel_seq = conversation->cancel_seq,
 		                            .lease_ms = conversation->wanted_lease_ms,
 		                            .protocol = DMONITOR_PROTOCOL,
+		                            .receipts = true,
+		                            .pending = conversation->awaited_seq != 0 ||
+		                                       conversation->given_up_seq != 0,
 		                            .timeout_ms = -1 };
 	char ref[32];
 

@@ -16,6 +16,7 @@ struct dmonitor_said {
 	struct dmonitor_said *next;
 	int64_t seq;           /* 0: outside the sequence */
 	bool due;              /* to be sent, perhaps once more */
+	bool extended;         /* a server before 0.4.0 would ignore a part of it */
 	int64_t first_sent_ns; /* 0: not yet */
 	int64_t last_sent_ns;
 	char *text;

@@ -44,6 +44,15 @@ static void resume(struct dmonitor_conversation *conversation, int64_t last_seq)
 			repeat(conversation, said);
 }
 
+static bool has_extended_request(const struct dmonitor_conversation *conversation)
+{
+	const struct dmonitor_said *said = conversation->said;
+
+	while (said != NULL && !said->extended)
+		said = said->next;
+	return said != NULL;
+}
+
 /* Before the server has welcomed us, nothing else than that counts. */
 static enum dmonitor_heard hear_greeting(struct dmonitor_conversation *conversation,
                                          const struct dmonitor_reply *reply)
@@ -64,7 +73,9 @@ static enum dmonitor_heard hear_greeting(struct dmonitor_conversation *conversat
 	    reply->resumed != conversation_welcomed(conversation))
 		return DMONITOR_HEARD_NOTHING;
 	/* What it has once answered it no longer knows: its state is older than ours. */
-	if (reply->last_seq < conversation->answered_seq) {
+	/* After a rollback, the server would ignore the delay in a request that is resent. */
+	if (reply->last_seq < conversation->answered_seq ||
+	    (reply->limits.delay_ms == 0 && has_extended_request(conversation))) {
 		conversation->lost = true;
 		return DMONITOR_HEARD_NOTHING;
 	}

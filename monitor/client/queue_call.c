@@ -61,10 +61,10 @@ static int explain_error(dmonitor_session *session, const struct dmonitor_reques
 	if (reply->code == DMONITOR_CODE_DISCARDED)
 		return dmonitor_fail(session, ENOENT, "queue %s was discarded", name);
 	if (reply->code == DMONITOR_CODE_MISMATCH)
-		return dmonitor_fail(
-		    session, EEXIST,
-		    "cannot open queue %s: %s; open it with the same value, or discard it first",
-		    name, reply->message);
+		return dmonitor_fail(session, EEXIST,
+		                     "cannot open queue %s: %s; open it with the same value, or "
+		                     "change the setting with: dmonitor configure %s",
+		                     name, reply->message, name);
 	if (reply->code == DMONITOR_CODE_ITEM_TOO_LARGE && request->action == DMONITOR_ACTION_TAKE)
 		return dmonitor_fail(
 		    session, EMSGSIZE,
@@ -85,8 +85,11 @@ static int explain_error(dmonitor_session *session, const struct dmonitor_reques
 	if (reply->code == DMONITOR_CODE_LIMIT && request->action == DMONITOR_ACTION_PUT)
 		return dmonitor_fail(session, ENOSPC,
 		                     "cannot put into queue %s: %s; consume items, delete failed "
-		                     "ones, or raise the server's --max-queue-bytes",
-		                     name, reply->message);
+		                     "ones, or raise %s",
+		                     name, reply->message,
+		                     strstr(reply->message, "max_bytes") != NULL
+		                         ? "the limit with dmonitor configure"
+		                         : "the server's --max-queue-bytes");
 	return dmonitor_refused(session, reply);
 }
 
@@ -138,6 +141,12 @@ static int send_request(dmonitor_session *session, struct dmonitor_request *requ
 	limit->cancelled = false; /* a repeated request needs its own CANCEL */
 	if (result == 0)
 		result = dmonitor_await_link(session, limit->due_ns);
+	if (result == 0 && session->conversation.limits.delay_ms == 0 &&
+	    dmonitor_queue_request_is_extended(&request->queue))
+		return dmonitor_fail(session, ENOTSUP,
+		                     "the server of queue %s supports neither delays nor "
+		                     "max_bytes: upgrade it to 0.4.0 or later",
+		                     request->queue.name);
 	if (result == 0 && dmonitor_action_has(request->action, ACTION_WAITS))
 		result = dmonitor_loans_return(session, false);
 	if (result == 0)
@@ -204,6 +213,8 @@ int dmonitor_push_queue_call(dmonitor_session *session, struct dmonitor_request 
 		outcome->memory = reply->memory;
 		reply->memory = NULL;
 	}
+	if (outcome->queue.receipt)
+		dmonitor_send_receipt(session);
 	return result;
 }
 

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 const struct dmonitor_core_options dmonitor_core_defaults = {
 	.lease_ms = 5000,
@@ -16,6 +17,7 @@ const struct dmonitor_core_options dmonitor_core_defaults = {
 	            .variables = DMONITOR_VARIABLES,
 	            .variable_bytes = DMONITOR_VARIABLE_BYTES,
 	            .queue_bytes = INT64_C(1) << 30,
+	            .delay_ms = DMONITOR_DELAY_MAX_MS,
 	            .all_variable_bytes = INT64_C(1) << 30,
 	            .places = 10000,
 	            .clients = 10000,
@@ -76,8 +78,9 @@ int64_t dmonitor_core_deadline_ns(const struct dmonitor_core *core)
 	const struct timer *first = RB_MIN(timers, &timers);
 	const int64_t sweep_ns =
 	    core->queues.garbage == NULL ? INT64_MAX : core_later(core->queues.swept_ns, 1);
+	const int64_t delay_ns = queues_due_ns(core);
 
-	return first == NULL || sweep_ns < first->due_ns ? sweep_ns : first->due_ns;
+	return MIN(first == NULL ? INT64_MAX : first->due_ns, MIN(sweep_ns, delay_ns));
 }
 
 int64_t dmonitor_core_time_ns(const struct dmonitor_core *core)
@@ -276,6 +279,7 @@ static bool comes_later(const struct dmonitor_core *core, const struct timer *ti
 /* Each event is whole before the next: a timer that cannot be served stays for the next try. */
 static int tick(struct dmonitor_core *core, uint64_t limit)
 {
+	enum { PROMOTIONS = 10000 }; /* a few milliseconds of work */
 	struct timer *first;
 
 	while ((limit == 0 || core->outbox->served < limit) &&
@@ -286,6 +290,12 @@ static int tick(struct dmonitor_core *core, uint64_t limit)
 		if (result != 0)
 			return result;
 		core->outbox->served++;
+	}
+	/* A limit replays a tick that ran out of memory before this point. */
+	if (limit == 0 && queues_due_ns(core) <= core->now_ns) {
+		if (core_reserve(core, 0) != 0)
+			return ENOMEM;
+		queues_promote(core, PROMOTIONS);
 	}
 	queues_sweep(core, 0);
 	return 0;

@@ -32,6 +32,7 @@ struct dmonitor_core_options {
 	 * try-lock on the client's latest connection, and not at all if they terminated the client.
 	 */
 	bool legacy_try_replies;
+	bool legacy_deliveries; /* for records of servers before 0.4.0: every delivery counts */
 	struct dmonitor_limits limits;
 };
 
@@ -71,6 +72,7 @@ struct dmonitor_event {
 	/* START, where a state was read: how long its clients may take to come back; and it may be
 	 * older than what they were told, so that they have ended. */
 	int64_t grace_ms;
+	int64_t downtime_ns; /* START: see dmonitor_core_downtime_ns() */
 	bool old;
 	bool whole_leases; /* START: nobody ends before its lease, as the server before may go on
 	                    * for a moment, and tell its clients that they live */
@@ -174,10 +176,15 @@ struct dmonitor_row {
 /* Take ${row}, which is lent: 0, or an errno value, which ends it. */
 typedef int dmonitor_row_function(void *context, const struct dmonitor_row *row);
 
-/* The journal format that the rows need. It is 1 until the first queue, so that an older server can
- * still read the journal. */
-enum { DMONITOR_JOURNAL_FORMAT = 2 };
+/* The journal format that the rows need. It is 1 until the first queue, and 2 until the first delay
+ * or byte limit, so that an older server can still read the journal. */
+enum { DMONITOR_JOURNAL_FORMAT = 3 };
 int dmonitor_core_format(const struct dmonitor_core *core);
+
+/* Store with the rows that the wall clock is ${ahead_ns} ahead of the core's clock. */
+void dmonitor_core_note_wall(struct dmonitor_core *core, int64_t ahead_ns);
+/* The time from the last event in the rows that were read to ${wall_ns}; 0 before format 3. */
+int64_t dmonitor_core_downtime_ns(const struct dmonitor_core *core, int64_t wall_ns);
 
 /* From now on, the beginning, note what changes. */
 void dmonitor_core_keep(struct dmonitor_core *core);
@@ -218,6 +225,10 @@ struct dmonitor_list *dmonitor_core_list_one(const struct dmonitor_core *core, c
  */
 int dmonitor_core_status(const struct dmonitor_core *core, const struct dmonitor_request *request,
                          int64_t now_ns, struct dmonitor_status_report **report);
+
+/* Whether the OPEN ${request} has a setting that no client has specified for its queue. */
+bool dmonitor_core_would_specify(const struct dmonitor_core *core,
+                                 const struct dmonitor_request *request);
 
 /* NULL, or a static sentence on an invariant that does not hold. For tests; costs what there is. */
 const char *dmonitor_core_check(const struct dmonitor_core *core);

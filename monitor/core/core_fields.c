@@ -28,7 +28,8 @@ static const char *wait_word(int kind)
 
 static const char *item_word(int state)
 {
-	static const char *const words[] = { "blocked", "ready", "reserved", "failed", "removed" };
+	static const char *const words[] = { "blocked", "ready",   "reserved",
+		                             "failed",  "delayed", "removed" };
 
 	return words[state];
 }
@@ -47,6 +48,8 @@ const struct core_field core_core_fields[] = {
 	{ "ticket", NUMBER(dmonitor_core, ticket) },
 	{ "written", NUMBER(dmonitor_core, written) },
 	{ "timer", NUMBER(dmonitor_core, timer_serial) },
+	{ "extended", FLAG(dmonitor_core, queues.extended) },
+	{ "wall_ahead_ns", NUMBER(dmonitor_core, queues.wall_ahead_ns) },
 	{ .name = NULL },
 };
 
@@ -114,18 +117,34 @@ const struct core_field core_variable_fields[] = {
 	{ .name = NULL },
 };
 
+#define FORMER(setting)                                                                            \
+	{ "former_min_" #setting, NUMBER(queue, former_min.setting), .optional = true },           \
+	{                                                                                          \
+		"former_max_" #setting, NUMBER(queue, former_max.setting), .optional = true        \
+	}
+
 const struct core_field core_queue_fields[] = {
 	{ "name", TEXT(queue, name) },
 	{ "capacity", NUMBER(queue, specified.capacity) },
 	{ "item_max_bytes", NUMBER(queue, specified.item_max_bytes) },
 	{ "max_deliveries", NUMBER(queue, specified.max_deliveries) },
+	{ "max_bytes", NUMBER(queue, specified.max_bytes), .optional = true },
+	{ "retry_delay_ms", NUMBER(queue, specified.retry_delay_ms), .optional = true },
+	{ "max_retry_delay_ms", NUMBER(queue, specified.max_retry_delay_ms), .optional = true },
+	FORMER(capacity),
+	FORMER(item_max_bytes),
+	FORMER(max_deliveries),
+	FORMER(max_bytes),
+	FORMER(retry_delay_ms),
+	FORMER(max_retry_delay_ms),
 	{ "shift_ns", NUMBER(queue, shift_ns) },
 	{ "discarded", FLAG(queue, discarded) },
 	{ .name = NULL },
 };
 
 const struct core_field core_item_fields[] = {
-	{ "put_ns", NUMBER(item, put_ns) },
+	{ "put_ns", NUMBER(item_row, ready_ns) },
+	{ "timed", FLAG(item_row, timed) },
 	{ .name = NULL },
 };
 
@@ -134,6 +153,7 @@ const struct core_field core_delivery_fields[] = {
 	{ "holder", NUMBER(delivery_row, holder) },
 	{ "token", NUMBER(delivery_row, token) },
 	{ "deliveries", NUMBER(delivery_row, deliveries) },
+	{ "ready_ns", NUMBER(delivery_row, ready_ns) },
 	{ "was_failed", FLAG(delivery_row, was_failed) },
 	{ .name = NULL },
 };

@@ -23,11 +23,18 @@ extern const struct core_field core_core_fields[], core_client_fields[], core_mo
     core_place_fields[], core_variable_fields[], core_queue_fields[], core_item_fields[],
     core_delivery_fields[];
 
-/* The second row of an item that has been delivered. The first one, with its bytes, never changes.
- */
+/* The first row of an item, which also has its bytes and is written only once. */
+struct item_row {
+	uint64_t ready_ns;
+	bool timed;
+};
+
+/* The second row of an item that has been delivered. Both rows store a delayed item as ready, so
+ * that it becomes due without a write. */
 struct delivery_row {
 	int state;
 	uint64_t holder, token, deliveries;
+	uint64_t ready_ns; /* 0: it is not timed */
 	bool was_failed;
 };
 

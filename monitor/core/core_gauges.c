@@ -66,8 +66,9 @@ static void scan_queue(struct queue *queue, int64_t now_ns, struct dmonitor_gaug
 		return;
 	found->largest_backlog =
 	    MAX(found->largest_backlog, queue->items.counts[DMONITOR_ITEM_READY]);
-	found->oldest_item_ns = MAX(found->oldest_item_ns,
-	                            (int64_t)((uint64_t)now_ns - queue->shift_ns - oldest->put_ns));
+	found->oldest_item_ns =
+	    MAX(found->oldest_item_ns,
+	        (int64_t)((uint64_t)now_ns - queue->shift_ns - oldest->ready_ns));
 }
 
 bool dmonitor_core_scan(const struct dmonitor_core *core, int64_t now_ns,

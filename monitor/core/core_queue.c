@@ -43,19 +43,6 @@ struct queue *queue_new(struct dmonitor_core *core, const struct queue *fields)
 	return queue;
 }
 
-struct dmonitor_queue_settings queue_settings(const struct queue *queue)
-{
-	struct dmonitor_queue_settings settings = queue->specified;
-
-	if (settings.capacity == 0)
-		settings.capacity = DMONITOR_SETTING_MAX;
-	if (settings.item_max_bytes == 0)
-		settings.item_max_bytes = DMONITOR_BATCH_BYTES;
-	if (settings.max_deliveries == 0)
-		settings.max_deliveries = DMONITOR_DELIVERIES;
-	return settings;
-}
-
 void queue_mark(struct dmonitor_core *core, struct queue *queue)
 {
 	if (!queue->marked)
@@ -75,6 +62,7 @@ void queue_discard(struct dmonitor_core *core, struct queue *queue)
 	queue->items.bytes = queue->reserved_bytes;
 	queue->discarded = true;
 	HASH_DEL(core->queues.by_name, queue);
+	queue_schedule(core, queue);
 	if (item_any(queue) != NULL)
 		LL_PREPEND2(core->queues.garbage, queue, next_garbage);
 	core->queues.swept_ns = core->now_ns;
@@ -122,13 +110,15 @@ struct handle *queue_handle_new(struct dmonitor_core *core, struct queue *queue,
 void queue_handle_close(struct dmonitor_core *core, struct handle *handle)
 {
 	struct queue_client *client = &handle->session->queues;
+	const bool unconfirmed = client->last.handle == handle && client->last.unconfirmed;
+	struct item *item;
 
 	if (client->wait.handle == handle)
 		queue_wait_drop(core, &client->wait);
+	while ((item = RB_ROOT(&handle->reserved)) != NULL)
+		item_return(core, item, unconfirmed && item->token >= client->last.token, 0);
 	if (client->last.handle == handle)
 		queue_forget_last_take(core, handle->session);
-	while (!RB_EMPTY(&handle->reserved))
-		item_return(core, RB_ROOT(&handle->reserved), false);
 	HASH_DEL(core->queues.handles, handle);
 	DL_DELETE(handle->queue->handles, handle);
 	DL_DELETE2(client->handles, handle, session_prev, session_next);

@@ -39,11 +39,13 @@ struct last_take {
 	uint64_t token;
 	int64_t count;
 	struct item *removed; /* NULL if the items were reserved */
+	bool unconfirmed;     /* the client may not have received them; not journalled */
 };
 
 struct queue_client {
 	struct handle *handles;
 	int64_t handle_count;
+	bool receipts; /* as in its last HELLO */
 	struct queue_wait wait;
 	struct last_take last;
 	/* Space for the reply to a TAKE, allocated on its arrival so that a delivery cannot fail.
@@ -64,9 +66,12 @@ struct queue_table {
 	int64_t swept_ns;           /* the next sweep is due 1 ms later */
 	struct queue_wait *arrived; /* in this step, */
 	int64_t timeout_ms;         /* with this timeout */
+	struct timers delays;       /* one timer for each queue with delayed items */
+	int64_t wall_ahead_ns;      /* see dmonitor_core_note_wall() */
 	size_t waits;
 	struct dmonitor_item_totals items;
-	bool used; /* a queue has existed */
+	bool used;     /* a queue has existed */
+	bool extended; /* a delay or byte limit has been used */
 };
 
 /* core_queue.c */
@@ -76,6 +81,15 @@ void queues_free(struct dmonitor_core *core);
 
 /* core_queue_items.c: free a bounded number of discarded items, and at least ${bytes}. */
 void queues_sweep(struct dmonitor_core *core, int64_t bytes);
+
+/* core_queue_delay.c */
+/* When the first delayed item is due; INT64_MAX: there is none. */
+int64_t queues_due_ns(const struct dmonitor_core *core);
+/* Make up to ${max_count} due items ready. */
+void queues_promote(struct dmonitor_core *core, int64_t max_count);
+
+/* core_queue_settings.c */
+int queue_configure(struct dmonitor_core *core, struct dmonitor_event *event);
 
 /* core_queue_serve.c */
 void queues_serve(struct dmonitor_core *core);

@@ -28,19 +28,6 @@ static int refuse_limit(const struct call *call, const char *of, int64_t at)
 	return 0;
 }
 
-/* Fix *${setting} at ${wanted}, or refuse the request. */
-static bool specify(const struct call *call, const char *name, int64_t *setting, int64_t wanted)
-{
-	if (*setting == 0)
-		*setting = wanted;
-	if (wanted == 0 || *setting == wanted)
-		return true;
-	refuse(call, DMONITOR_CODE_MISMATCH);
-	snprintf(call->reply->message, sizeof(call->reply->message),
-	         "The queue's %s is %" PRId64 ", not %" PRId64, name, *setting, wanted);
-	return false;
-}
-
 static int do_open(const struct call *call)
 {
 	struct dmonitor_core *core = call->core;
@@ -48,14 +35,10 @@ static int do_open(const struct call *call)
 	const struct dmonitor_queue_request *open = &call->request->queue;
 	struct queue *queue = queue_find(core, open->name);
 	struct queue fields = { .id = core->token + 1 };
-	struct dmonitor_queue_settings settings = queue == NULL ? open->settings : queue->specified;
+	struct dmonitor_queue_settings settings;
 	const struct monitor *namesake;
 
-	if (!specify(call, "capacity", &settings.capacity, open->settings.capacity) ||
-	    !specify(call, "item_max_bytes", &settings.item_max_bytes,
-	             open->settings.item_max_bytes) ||
-	    !specify(call, "max_deliveries", &settings.max_deliveries,
-	             open->settings.max_deliveries))
+	if (!queue_specify(queue, call->request, &settings, call->reply))
 		return 0;
 	if (call->session->queues.handle_count >= limits->places)
 		return refuse_limit(call, "queue handles per session", limits->places);
@@ -75,7 +58,12 @@ static int do_open(const struct call *call)
 	HASH_FIND_STR(core->monitors, open->name, namesake);
 	call->reply->namesake = namesake != NULL;
 	call->reply->queue.handle = ++core->token;
-	call->reply->queue.settings = queue_settings(queue);
+	settings = queue_settings(queue);
+	call->reply->queue.settings =
+	    (struct dmonitor_queue_settings){ .capacity = settings.capacity,
+		                              .item_max_bytes = settings.item_max_bytes,
+		                              .max_deliveries = settings.max_deliveries };
+	core->queues.extended |= dmonitor_queue_request_is_extended(open);
 	return 0;
 }
 
@@ -109,37 +97,64 @@ static struct item *copy_items(struct queue *queue, const struct dmonitor_variab
 	return items;
 }
 
+/* Give the detached ${items} their ids. Delayed items need no capacity, so their PUT never waits.
+ */
+static void add_items(const struct call *call, struct item *items)
+{
+	struct dmonitor_core *core = call->core;
+	const int64_t delay_ms = call->request->queue.delay_ms;
+	const uint64_t first_id = core->token + 1;
+	struct item *item, *next;
+
+	if (delay_ms <= 0)
+		begin_wait(call, &(struct queue_wait){ .kind = WAIT_PUT, .first_id = first_id });
+	DL_FOREACH_SAFE (items, item, next) {
+		item->id = ++core->token;
+		item->ready_ns = queue_now_ns(core, item->queue);
+		row_init(&item->row, core->kept, ROW_ITEM);
+		if (delay_ms > 0)
+			item_delay(core, item, delay_ms);
+		else
+			item_attach(core, item, DMONITOR_ITEM_BLOCKED, call->handle);
+	}
+	if (delay_ms > 0) {
+		call->reply->queue.count = call->request->queue.count;
+		call->reply->queue.id = first_id;
+		call->reply->token = ++core->token;
+	}
+}
+
 static int do_put(const struct call *call)
 {
 	struct dmonitor_core *core = call->core;
 	struct queue *queue = call->handle->queue;
-	const int64_t max_bytes = queue_settings(queue).item_max_bytes;
+	const struct dmonitor_queue_settings settings = queue_settings(queue);
 	const struct dmonitor_variable *frame;
-	struct item *items, *item, *next;
+	struct item *items;
 	int64_t bytes = 0;
 
 	LL_FOREACH (call->request->changes, frame) {
-		if ((int64_t)frame->size_bytes > max_bytes) {
+		if ((int64_t)frame->size_bytes > settings.item_max_bytes) {
 			refuse(call, DMONITOR_CODE_ITEM_TOO_LARGE);
 			snprintf(call->reply->message, sizeof(call->reply->message),
 			         "An item has %zu bytes; the queue's item_max_bytes is %" PRId64,
-			         frame->size_bytes, max_bytes);
+			         frame->size_bytes, settings.item_max_bytes);
 			return 0;
 		}
 		bytes += (int64_t)frame->size_bytes + DMONITOR_ITEM_COST;
+	}
+	if (settings.max_bytes != 0 && queue->items.bytes + bytes > settings.max_bytes) {
+		refuse(call, DMONITOR_CODE_LIMIT);
+		snprintf(call->reply->message, sizeof(call->reply->message),
+		         "The queue would exceed its max_bytes of %" PRId64, settings.max_bytes);
+		return 0;
 	}
 	if (core->queues.items.bytes + bytes > core->options.limits.queue_bytes)
 		return refuse_limit(call, "bytes in all queues", core->options.limits.queue_bytes);
 	items = copy_items(queue, call->request->changes);
 	if (items == NULL)
 		return ENOMEM;
-	begin_wait(call, &(struct queue_wait){ .kind = WAIT_PUT, .first_id = core->token + 1 });
-	DL_FOREACH_SAFE (items, item, next) {
-		item->id = ++core->token;
-		item->put_ns = (uint64_t)core->now_ns - queue->shift_ns;
-		row_init(&item->row, core->kept, ROW_ITEM);
-		item_attach(core, item, DMONITOR_ITEM_BLOCKED, call->handle);
-	}
+	add_items(call, items);
 	/* Discarded items no longer count towards the limit, so new items must displace them. */
 	queues_sweep(core, bytes);
 	return 0;
@@ -158,7 +173,8 @@ static int64_t settle(const struct call *call, enum dmonitor_action action, uint
 		if (action == DMONITOR_ACTION_ACK)
 			item_delete(call->core, item);
 		else
-			item_return(call->core, item, action == DMONITOR_ACTION_UNDO);
+			item_return(call->core, item, action == DMONITOR_ACTION_UNDO,
+			            call->request->queue.delay_ms);
 		item = next;
 	}
 	return found;
@@ -199,7 +215,7 @@ static int do_undo(const struct call *call)
 		return 0;
 	call->reply->queue.count = settle(call, DMONITOR_ACTION_UNDO, last->token, last->count);
 	for (; last->removed != NULL; call->reply->queue.count++)
-		item_return(call->core, last->removed, true);
+		item_return(call->core, last->removed, true, 0);
 	queue_forget_last_take(call->core, call->session);
 	return 0;
 }
@@ -226,6 +242,7 @@ static int do_retry(const struct call *call)
 			break;
 		item_detach(call->core, item);
 		item->deliveries = 0;
+		row_changed(&item->row);
 		item_attach(call->core, item, DMONITOR_ITEM_READY, NULL);
 		reply->id = item->id;
 	}

@@ -7,7 +7,8 @@
 struct census {
 	struct dmonitor_item_totals queue, all;
 	uint64_t token;   /* the core's */
-	uint64_t last_id; /* of the queue's ready and blocked items, in the order of delivery */
+	uint64_t last_id; /* of the queue's backlog and blocked items */
+	uint64_t now_ns;  /* on the queue's clock */
 	size_t waits;
 	bool faulty;
 };
@@ -16,7 +17,9 @@ static void count_item(struct census *census, const struct item *item, unsigned 
 {
 	census->faulty |=
 	    item->state != state || item->id > census->token || item->token > census->token;
-	if (state == DMONITOR_ITEM_READY || state == DMONITOR_ITEM_BLOCKED) {
+	census->faulty |=
+	    item->timed && state != DMONITOR_ITEM_DELAYED && item->ready_ns > census->now_ns;
+	if (!item->delivered && !item->timed) {
 		census->faulty |= item->id <= census->last_id;
 		census->last_id = item->id;
 	}
@@ -43,6 +46,8 @@ static const char *check_items(struct queue *queue, struct census *census)
 	DL_FOREACH (queue->waits[WAIT_PUT], put)
 		DL_FOREACH (put->blocked, item)
 			count_item(census, item, DMONITOR_ITEM_BLOCKED);
+	RB_FOREACH (item, item_tree, &queue->delayed)
+		count_item(census, item, DMONITOR_ITEM_DELAYED);
 	RB_FOREACH (item, item_tree, &queue->failed)
 		count_item(census, item, DMONITOR_ITEM_FAILED);
 	DL_FOREACH (queue->handles, handle) {
@@ -50,7 +55,9 @@ static const char *check_items(struct queue *queue, struct census *census)
 		RB_FOREACH (item, item_tree, &handle->reserved)
 			count_item(census, item, DMONITOR_ITEM_RESERVED);
 	}
-	MUST(!census->faulty, "an item is out of order, or has the wrong state or token");
+	MUST(!census->faulty, "an item is early or out of order, or has the wrong state or token");
+	MUST((queue->due.due_ns != 0) == (queue->items.counts[DMONITOR_ITEM_DELAYED] > 0),
+	     "the timer of a queue does not match its delayed items");
 	MUST(memcmp(&census->queue, &queue->items, sizeof(queue->items)) == 0,
 	     "the stored totals of a queue are wrong");
 	return NULL;
@@ -85,8 +92,10 @@ const char *queues_check(const struct dmonitor_core *core)
 	struct queue *queue;
 
 	RB_FOREACH (queue, queue_tree, &queues) {
-		const char *fault = check_items(queue, &census);
+		const char *fault;
 
+		census.now_ns = queue_now_ns(core, queue);
+		fault = check_items(queue, &census);
 		if (fault == NULL)
 			fault = check_waits(queue, &census);
 		if (fault != NULL)

@@ -20,13 +20,14 @@ struct item {
 	struct handle
 	    *holder; /* its producer while blocked; its consumer while reserved or removed */
 	uint64_t id;
-	uint64_t token;  /* while it is reserved or removed, and otherwise 0 */
-	uint64_t put_ns; /* on the queue's clock */
+	uint64_t token;    /* while it is reserved or removed, and otherwise 0 */
+	uint64_t ready_ns; /* on the queue's clock: the time of its PUT, or its latest due time */
 	uint32_t deliveries;
 	unsigned size_bytes : 24;
 	unsigned state : 3;
 	unsigned was_failed : 1; /* its holder took it from the failed items */
-	unsigned delivered : 1;  /* at some time; the journal then has a second row for it */
+	unsigned delivered : 1;  /* or moved by item_admit(); the journal has a second row for it */
+	unsigned timed : 1;      /* ready_ns is not the time of its PUT */
 	unsigned bytes_written : 1, state_written : 1; /* which of its rows the journal has */
 	char bytes[];
 };
@@ -34,7 +35,7 @@ struct item {
 /* 24 bytes cover malloc's header and rounding. */
 _Static_assert(sizeof(struct item) + 24 <= DMONITOR_ITEM_COST, "an item costs more than it counts");
 
-/* Ordered by token, and then by id. */
+/* Ordered by token, or by ready_ns if the items are ready or delayed, and then by id. */
 RB_HEAD(item_tree, item);
 RB_PROTOTYPE(item_tree, item, node, item_order)
 
@@ -57,17 +58,20 @@ struct queue {
 	uint64_t id; /* that of its first handle */
 	char name[DMONITOR_NAME_BYTES + 1];
 	struct dmonitor_queue_settings specified;
-	uint64_t shift_ns; /* the core's clock minus the queue's, which stops between servers */
+	/* The range of the values that CONFIGURE has replaced, which OPEN still accepts. */
+	struct dmonitor_queue_settings former_min, former_max;
+	uint64_t shift_ns; /* the core's clock minus the queue's, which continues across restarts */
 	bool discarded, marked;
 	struct queue *next_marked, *next_garbage;
 	struct handle *handles;
 	struct queue_wait *waits[WAIT_KINDS]; /* each in FIFO order */
-	struct item *backlog;                 /* ready items that were never delivered */
-	struct item_tree returned;            /* the other ready items, which have lower ids */
-	struct item_tree failed;
+	struct item *backlog;                 /* ready items that were never delivered or delayed */
+	struct item_tree returned;            /* the other ready items */
+	struct item_tree failed, delayed;
+	struct timer due;                  /* of the first delayed item */
 	struct dmonitor_item_totals items; /* after a discard, only the reserved ones */
 	int64_t reserved_bytes;
-	uint64_t last_loaded; /* the id of the last item that was read from the journal */
+	struct item *last_loaded; /* while the journal is read */
 };
 
 RB_PROTOTYPE(queue_tree, queue, node, queue_order)
@@ -75,15 +79,35 @@ RB_PROTOTYPE(queue_tree, queue, node, queue_order)
 static inline bool queue_is_idle(const struct queue *queue)
 {
 	return queue->items.counts[DMONITOR_ITEM_READY] +
-	           queue->items.counts[DMONITOR_ITEM_RESERVED] ==
+	           queue->items.counts[DMONITOR_ITEM_RESERVED] +
+	           queue->items.counts[DMONITOR_ITEM_DELAYED] ==
 	       0;
 }
+
+static inline uint64_t queue_now_ns(const struct dmonitor_core *core, const struct queue *queue)
+{
+	return (uint64_t)core->now_ns - queue->shift_ns;
+}
+
+/* core_queue_settings.c */
+/* The settings in effect. */
+struct dmonitor_queue_settings queue_settings(const struct queue *queue);
+/* Add the settings of the OPEN ${request} to ${specified}, unless they conflict with those of
+ * ${queue}. In that case put the error in ${reply} and return false. */
+bool queue_specify(const struct queue *queue, const struct dmonitor_request *request,
+                   struct dmonitor_queue_settings *specified, struct dmonitor_reply *reply);
+
+/* core_queue_delay.c */
+/* Attach the detached ${item} as delayed. */
+void item_delay(struct dmonitor_core *core, struct item *item, int64_t delay_ms);
+/* The retry delay after the latest delivery of ${item}. */
+int64_t item_retry_delay_ms(const struct item *item);
+/* Set the timer of ${queue} for its first delayed item. */
+void queue_schedule(struct dmonitor_core *core, struct queue *queue);
 
 /* core_queue.c: the lifetime of queues and handles. Functions that allocate may return NULL. */
 struct queue *queue_find(const struct dmonitor_core *core, const char *name);
 struct queue *queue_new(struct dmonitor_core *core, const struct queue *fields);
-/* The settings in effect. */
-struct dmonitor_queue_settings queue_settings(const struct queue *queue);
 void queue_mark(struct dmonitor_core *core, struct queue *queue);
 void queue_discard(struct dmonitor_core *core, struct queue *queue);
 void queue_drop_if_unused(struct dmonitor_core *core, struct queue *queue);
@@ -99,12 +123,15 @@ void item_attach(struct dmonitor_core *core, struct item *item, unsigned state,
                  struct handle *holder);
 void item_detach(struct dmonitor_core *core, struct item *item);
 void item_delete(struct dmonitor_core *core, struct item *item);
-/* A delivered ${item} comes back. If it is ${unused}, the delivery does not count. */
-void item_return(struct dmonitor_core *core, struct item *item, bool unused);
+/* Make the blocked ${item} ready. */
+void item_admit(struct dmonitor_core *core, struct item *item);
+/* A delivered ${item} comes back after ${delay_ms}, as in RELEASE. If it is ${unused}, the delivery
+ * does not count, and there is no delay. */
+void item_return(struct dmonitor_core *core, struct item *item, bool unused, int64_t delay_ms);
 /* The first item of ${tree} that is not before ${token} and ${id}. */
 struct item *item_from(struct item_tree *tree, uint64_t token, uint64_t id);
 struct item *item_first_ready(struct queue *queue);
-/* Any ready or failed item. */
+/* Any ready, delayed or failed item. */
 struct item *item_any(struct queue *queue);
 
 /* core_queue_serve.c */
@@ -123,7 +150,8 @@ bool queue_deliver(struct dmonitor_core *core, const struct queue_wait *take, bo
 /* core_queue_restore.c */
 /* Load a row, whose ${key} follows "queue\t": 0, ENOMEM or EINVAL. */
 int queue_read_row(struct dmonitor_core *core, const char *key, char *text, size_t size_bytes);
-/* Complete the loaded queues. The core's clock has jumped by ${shift_ns}. */
-void queues_restored(struct dmonitor_core *core, int64_t shift_ns);
+/* Complete the loaded queues. The core's clock has jumped by ${shift_ns}, and their clocks advance
+ * by ${downtime_ns}. */
+void queues_restored(struct dmonitor_core *core, int64_t shift_ns, int64_t downtime_ns);
 
 #endif

@@ -6,10 +6,17 @@
 /* Discarded items per sweep: few enough for one short journal transaction. */
 enum { SWEEP_ITEMS = 250 };
 
+static uint64_t key_of(const struct item *item)
+{
+	return item->state == DMONITOR_ITEM_READY || item->state == DMONITOR_ITEM_DELAYED
+	           ? item->ready_ns
+	           : item->token;
+}
+
 static int item_order(const struct item *a, const struct item *b)
 {
-	if (a->token != b->token)
-		return a->token < b->token ? -1 : 1;
+	if (key_of(a) != key_of(b))
+		return key_of(a) < key_of(b) ? -1 : 1;
 	return (a->id > b->id) - (a->id < b->id);
 }
 
@@ -52,13 +59,15 @@ static struct item **list_of(const struct item *item)
 		return &item->holder->session->queues.wait.blocked;
 	if (item->state == ITEM_REMOVED)
 		return &item->holder->session->queues.last.removed;
-	return item->delivered ? NULL : &item->queue->backlog;
+	return item->delivered || item->timed ? NULL : &item->queue->backlog;
 }
 
 static struct item_tree *tree_of(const struct item *item)
 {
 	if (item->state == DMONITOR_ITEM_RESERVED)
 		return &item->holder->reserved;
+	if (item->state == DMONITOR_ITEM_DELAYED)
+		return &item->queue->delayed;
 	return item->state == DMONITOR_ITEM_FAILED ? &item->queue->failed : &item->queue->returned;
 }
 
@@ -75,8 +84,6 @@ void item_attach(struct dmonitor_core *core, struct item *item, unsigned state,
 	else
 		RB_INSERT(item_tree, tree_of(item), item);
 	count(core, item, 1);
-	if (item->delivered)
-		row_changed(&item->row);
 }
 
 void item_detach(struct dmonitor_core *core, struct item *item)
@@ -96,7 +103,21 @@ void item_delete(struct dmonitor_core *core, struct item *item)
 	row_free(&item->row, item);
 }
 
-void item_return(struct dmonitor_core *core, struct item *item, bool unused)
+void item_admit(struct dmonitor_core *core, struct item *item)
+{
+	const struct item *last = RB_MAX(item_tree, &item->queue->returned);
+
+	item_detach(core, item);
+	/* It must not overtake an item that became due while it was blocked. */
+	if (last != NULL && last->ready_ns > item->ready_ns) {
+		item->ready_ns = queue_now_ns(core, item->queue);
+		item->timed = item->delivered = true;
+		row_changed(&item->row);
+	}
+	item_attach(core, item, DMONITOR_ITEM_READY, NULL);
+}
+
+void item_return(struct dmonitor_core *core, struct item *item, bool unused, int64_t delay_ms)
 {
 	const bool fails =
 	    item->was_failed ||
@@ -111,7 +132,15 @@ void item_return(struct dmonitor_core *core, struct item *item, bool unused)
 		item->deliveries--;
 	item->token = 0;
 	item->was_failed = false;
-	item_attach(core, item, fails ? DMONITOR_ITEM_FAILED : DMONITOR_ITEM_READY, NULL);
+	row_changed(&item->row);
+	if (fails || unused)
+		delay_ms = DMONITOR_ZERO;
+	else if (delay_ms == 0)
+		delay_ms = item_retry_delay_ms(item);
+	if (delay_ms > 0)
+		item_delay(core, item, delay_ms);
+	else
+		item_attach(core, item, fails ? DMONITOR_ITEM_FAILED : DMONITOR_ITEM_READY, NULL);
 }
 
 struct item *item_from(struct item_tree *tree, uint64_t token, uint64_t id)
@@ -123,11 +152,18 @@ struct item *item_from(struct item_tree *tree, uint64_t token, uint64_t id)
 
 struct item *item_first_ready(struct queue *queue)
 {
-	return RB_EMPTY(&queue->returned) ? queue->backlog : RB_MIN(item_tree, &queue->returned);
+	struct item *returned = RB_MIN(item_tree, &queue->returned);
+
+	return returned == NULL ||
+	               (queue->backlog != NULL && item_order(queue->backlog, returned) < 0)
+	           ? queue->backlog
+	           : returned;
 }
 
 struct item *item_any(struct queue *queue)
 {
+	if (!RB_EMPTY(&queue->delayed))
+		return RB_MIN(item_tree, &queue->delayed);
 	return RB_EMPTY(&queue->failed) ? item_first_ready(queue)
 	                                : RB_MIN(item_tree, &queue->failed);
 }

@@ -47,8 +47,7 @@ static struct dmonitor_listed_queue describe(const struct dmonitor_core *core, s
 
 	if (oldest != NULL)
 		listed.oldest_ms =
-		    (int64_t)(((uint64_t)core->now_ns - queue->shift_ns - oldest->put_ns) /
-		              1000000);
+		    (int64_t)((queue_now_ns(core, queue) - oldest->ready_ns) / 1000000);
 	DL_COUNT(queue->handles, handle, listed.handles);
 	DL_COUNT(queue->waits[WAIT_PUT], wait, listed.producers);
 	DL_COUNT(queue->waits[WAIT_TAKE], wait, listed.consumers);

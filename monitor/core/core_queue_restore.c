@@ -63,13 +63,23 @@ static int read_handle(struct dmonitor_core *core, struct queue *queue, uint64_t
 	return 0;
 }
 
+/* queues_restored() makes the items that are due ready. */
+static void attach(struct dmonitor_core *core, struct item *item, int state, struct handle *holder)
+{
+	item_attach(core, item,
+	            item->timed && state == DMONITOR_ITEM_READY ? DMONITOR_ITEM_DELAYED
+	                                                        : (unsigned)state,
+	            holder);
+}
+
 static int read_item(struct dmonitor_core *core, struct queue *queue, uint64_t id, char *text,
                      size_t size_bytes)
 {
 	char *bytes = memchr(text, '\n', size_bytes);
-	struct item fields = { .put_ns = 0 }, *item;
+	struct item_row fields = { .ready_ns = 0 };
+	struct item *item;
 
-	if (bytes == NULL || id <= queue->last_loaded)
+	if (bytes == NULL || id <= (queue->last_loaded == NULL ? 0 : queue->last_loaded->id))
 		return EINVAL;
 	*bytes++ = '\0';
 	size_bytes -= (size_t)(bytes - text);
@@ -79,22 +89,24 @@ static int read_item(struct dmonitor_core *core, struct queue *queue, uint64_t i
 	item = item_new(queue, bytes, size_bytes);
 	if (item == NULL)
 		return ENOMEM;
-	item->id = queue->last_loaded = id;
-	item->put_ns = fields.put_ns;
+	queue->last_loaded = item;
+	item->id = id;
+	item->ready_ns = fields.ready_ns;
+	item->timed = fields.timed;
 	row_init(&item->row, core->kept, ROW_ITEM);
-	item_attach(core, item, DMONITOR_ITEM_READY, NULL);
+	attach(core, item, DMONITOR_ITEM_READY, NULL);
 	return 0;
 }
 
 static int read_delivery(struct dmonitor_core *core, struct queue *queue, uint64_t id, char *text)
 {
-	struct item *item = queue->backlog == NULL ? NULL : queue->backlog->prev;
+	struct item *item = queue->last_loaded;
 	struct delivery_row row = { .state = DMONITOR_ITEM_BLOCKED };
 	struct handle *holder = NULL;
 
-	if (item == NULL || item->id != id ||
+	if (item == NULL || item->id != id || item->delivered ||
 	    core_read_fields(text, core_delivery_fields, &row) != 0 ||
-	    row.state == DMONITOR_ITEM_BLOCKED)
+	    row.state == DMONITOR_ITEM_BLOCKED || row.state == DMONITOR_ITEM_DELAYED)
 		return EINVAL;
 	if (row.state == DMONITOR_ITEM_RESERVED || row.state == ITEM_REMOVED) {
 		holder = queue_handle_find(core, row.holder);
@@ -107,7 +119,10 @@ static int read_delivery(struct dmonitor_core *core, struct queue *queue, uint64
 	item->deliveries = (uint32_t)row.deliveries;
 	item->was_failed = row.was_failed;
 	item->delivered = true;
-	item_attach(core, item, (unsigned)row.state, holder);
+	item->timed = row.ready_ns != 0;
+	if (item->timed)
+		item->ready_ns = row.ready_ns;
+	attach(core, item, row.state, holder);
 	return 0;
 }
 
@@ -153,7 +168,7 @@ static void block_items(struct dmonitor_core *core, struct queue *queue)
 	}
 }
 
-void queues_restored(struct dmonitor_core *core, int64_t shift_ns)
+void queues_restored(struct dmonitor_core *core, int64_t shift_ns, int64_t downtime_ns)
 {
 	struct queue_wait *wait;
 	struct queue *queue;
@@ -173,8 +188,10 @@ void queues_restored(struct dmonitor_core *core, int64_t shift_ns)
 		block_items(core, queue);
 		if (queue->discarded && item_any(queue) != NULL)
 			LL_PREPEND2(core->queues.garbage, queue, next_garbage);
-		queue->shift_ns += (uint64_t)shift_ns;
-		if (shift_ns != 0)
+		queue->shift_ns += (uint64_t)shift_ns - (uint64_t)downtime_ns;
+		if (shift_ns != downtime_ns)
 			row_changed(&queue->row);
+		queue_schedule(core, queue);
 	}
+	queues_promote(core, INT64_MAX);
 }

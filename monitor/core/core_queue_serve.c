@@ -87,12 +87,28 @@ void queue_forget_last_take(struct dmonitor_core *core, struct session *session)
 	*last = (struct last_take){ .handle = NULL };
 }
 
+/* Whether ${session} may have frozen or died unnoticed, so that it would never receive a delivery.
+ * Receipts are too costly for a client that has just sent a message, unless an item is ${repeated}:
+ * clients that die together would otherwise use up all of its deliveries. A client that sends no
+ * receipts is in doubt only if it has missed a heartbeat. */
+static bool is_in_doubt(const struct dmonitor_core *core, const struct session *session,
+                        bool repeated)
+{
+	enum { IDLE_NS = 10000000 };
+	const int64_t silent_ns = core->now_ns - (session->lease_end_ns - session->lease_ns);
+
+	if (session->queues.receipts)
+		return repeated || silent_ns >= IDLE_NS;
+	return silent_ns > session->lease_ns / 2 && !core->options.legacy_deliveries;
+}
+
 bool queue_deliver(struct dmonitor_core *core, const struct queue_wait *take, bool failed,
                    struct dmonitor_reply *reply)
 {
 	struct handle *handle = take->handle;
 	struct last_take *last = &handle->session->queues.last;
 	int64_t count = 0, bytes = 0;
+	bool repeated = false;
 
 	while (count < take->count &&
 	       (!take->reserve || handle->reserved_count < DMONITOR_RESERVATIONS)) {
@@ -106,6 +122,8 @@ bool queue_deliver(struct dmonitor_core *core, const struct queue_wait *take, bo
 		item->deliveries += !failed;
 		item->was_failed = failed;
 		item->delivered = true;
+		repeated |= item->deliveries > 1;
+		row_changed(&item->row);
 		item_attach(core, item, take->reserve ? DMONITOR_ITEM_RESERVED : ITEM_REMOVED,
 		            handle);
 		bytes += item->size_bytes;
@@ -115,6 +133,8 @@ bool queue_deliver(struct dmonitor_core *core, const struct queue_wait *take, bo
 		return false;
 	last->handle = handle;
 	last->handle_id = handle->id;
+	last->unconfirmed =
+	    take->reserve && !failed && is_in_doubt(core, handle->session, repeated);
 	reply->status = DMONITOR_STATUS_DELIVERED;
 	reply->token = last->token = core->token - (uint64_t)count + 1;
 	reply->queue.count = last->count = count;
@@ -154,6 +174,7 @@ bool queue_attach_items(const struct session *session, struct dmonitor_reply *re
 			add_to_runs(client->runs, &reply->queue.run_count, item);
 		item = reserved ? RB_NEXT(item_tree, NULL, item) : item->next;
 	}
+	reply->queue.receipt = last->unconfirmed;
 	reply->changes = client->frames;
 	reply->queue.runs = client->runs;
 	return true;
@@ -173,8 +194,7 @@ static void admit(struct dmonitor_core *core, struct queue *queue)
 		while ((item = put->blocked) != NULL) {
 			if (queue->items.counts[DMONITOR_ITEM_READY] >= capacity)
 				return;
-			item_detach(core, item);
-			item_attach(core, item, DMONITOR_ITEM_READY, NULL);
+			item_admit(core, item);
 			put->count++;
 			row_changed(&session->row);
 		}

@@ -81,8 +81,10 @@ static int sequence_next(struct dmonitor_core *core, struct session *session,
                          const struct dmonitor_request *request)
 {
 	struct dmonitor_reply reply = reply_to(request, DMONITOR_STATUS_NONE);
+	const bool unconfirmed = session->queues.last.unconfirmed;
 	int result = 0;
 
+	session->queues.last.unconfirmed = false;
 	if (request->error != DMONITOR_CODE_NONE)
 		reply_refuse(&reply, request, request->error);
 	else if (request->queue.name != NULL)
@@ -91,8 +93,10 @@ static int sequence_next(struct dmonitor_core *core, struct session *session,
 		reply_refuse(&reply, request, DMONITOR_CODE_UNKNOWN_ACTION);
 	else
 		result = action_functions[request->action](core, session, request, &reply);
-	if (result != 0)
+	if (result != 0) {
+		session->queues.last.unconfirmed = unconfirmed;
 		return result;
+	}
 	row_changed(&session->row);
 	session->seq = request->seq;
 	session->digest = request->digest;
@@ -186,6 +190,7 @@ static int answer_beat(struct dmonitor_core *core, const struct dmonitor_event *
 
 	if (core_reserve(core, 1 + loan_recalls(session)) != 0)
 		return ENOMEM;
+	session->queues.last.unconfirmed &= event->request->pending;
 	reply.last_seq = session->seq;
 	reply.pending = session_is_pending(session);
 	core_emit(core, event->peer, &reply);
@@ -321,6 +326,7 @@ static const struct action_handler {
 	[DMONITOR_ACTION_ACK] = { NULL, queue_settle },
 	[DMONITOR_ACTION_RELEASE] = { NULL, queue_settle },
 	[DMONITOR_ACTION_QUEUES] = { queues_list, NULL },
+	[DMONITOR_ACTION_CONFIGURE] = { queue_configure, NULL },
 };
 
 /* A request that names a session. */

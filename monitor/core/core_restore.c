@@ -288,7 +288,10 @@ int dmonitor_core_read(struct dmonitor_core *core, const struct dmonitor_row *ro
 		else if (strcmp(key, "place") == 0)
 			result = read_place(core, of, all_fields(text, row->value_bytes));
 		else if (strcmp(key, "queue") == 0)
-			result = queue_read_row(core, of, text, row->value_bytes);
+			result = queue_read_row(
+			    core, of,
+			    strchr(of, '\t') == NULL ? all_fields(text, row->value_bytes) : text,
+			    row->value_bytes);
 		else if (strcmp(key, "variable") == 0)
 			result = read_variable(core, of, text, row->value_bytes);
 		else
@@ -383,7 +386,7 @@ void core_go_on(struct dmonitor_core *core, const struct dmonitor_event *start, 
 	dmonitor_core_written(core);
 	if (shift_ns != 0)
 		shift_time(core, shift_ns);
-	queues_restored(core, shift_ns);
+	queues_restored(core, shift_ns, start->downtime_ns);
 	apply_hold_limit(core);
 	core->stalled_ns = core->now_ns;
 	/* Who owns nothing ends first, so that no dead client is granted anything. */

@@ -123,17 +123,20 @@ static void write_variable(struct dmonitor_text *text, const struct variable *va
 
 static void write_item(struct dmonitor_text *text, const struct item *item)
 {
-	add_fields(text, core_item_fields, item);
+	add_fields(text, core_item_fields, &(struct item_row){ item->ready_ns, item->timed });
 	dmonitor_text_add(text, "\n", 1);
 	dmonitor_text_add(text, item->bytes, item->size_bytes);
 }
 
 static void write_delivery(struct dmonitor_text *text, const struct item *item)
 {
-	const struct delivery_row row = { .state = item->state,
+	const struct delivery_row row = { .state = item->state == DMONITOR_ITEM_DELAYED
+		                                       ? DMONITOR_ITEM_READY
+		                                       : item->state,
 		                          .holder = item->holder == NULL ? 0 : item->holder->id,
 		                          .token = item->token,
 		                          .deliveries = item->deliveries,
+		                          .ready_ns = item->timed ? item->ready_ns : 0,
 		                          .was_failed = item->was_failed };
 
 	add_fields(text, core_delivery_fields, &row);
@@ -204,6 +207,7 @@ static void write_value(struct dmonitor_text *text, struct row *row)
 		break;
 	case ROW_QUEUE:
 		add_fields(text, core_queue_fields, OBJECT(row, queue));
+		add_optional_fields(text, core_queue_fields, OBJECT(row, queue));
 		break;
 	case ROW_HANDLE:
 		dmonitor_text_print(text, "%s", OBJECT(row, handle)->session->id);
@@ -275,7 +279,9 @@ static int give_core(const struct dmonitor_core *core, struct taker *taker)
 
 int dmonitor_core_format(const struct dmonitor_core *core)
 {
-	return core->queues.used ? DMONITOR_JOURNAL_FORMAT : 1;
+	if (core->queues.extended)
+		return 3;
+	return core->queues.used ? 2 : 1;
 }
 
 void dmonitor_core_keep(struct dmonitor_core *core)
@@ -371,6 +377,8 @@ static void change_queue(struct queue *queue)
 	DL_FOREACH (queue->backlog, item)
 		change_item(item);
 	RB_FOREACH (item, item_tree, &queue->returned)
+		change_item(item);
+	RB_FOREACH (item, item_tree, &queue->delayed)
 		change_item(item);
 	RB_FOREACH (item, item_tree, &queue->failed)
 		change_item(item);

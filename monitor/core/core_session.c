@@ -258,6 +258,7 @@ static void welcome(struct dmonitor_core *core, struct session *session,
 		row_changed(&session->row);
 	session->addressed = event->request->address != NULL;
 	session->direct = event->direct;
+	session->queues.receipts = event->request->receipts;
 	reply.release = session_release(core, session);
 	reply.protocol = DMONITOR_PROTOCOL;
 	reply.lease_ms = session->lease_ns / 1000000;

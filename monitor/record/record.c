@@ -26,6 +26,7 @@ const struct dmonitor_record_option dmonitor_record_options[] = {
 	{ "outage_ms", AT(outage_ms), 5 },
 	{ "queue_bytes", AT(limits.queue_bytes), 7 },
 	{ "spare_deletions", AT(limits.spare_deletions), 7 },
+	{ "delay_ms", AT(limits.delay_ms), 9 },
 	{ NULL, 0, 0 },
 };
 
@@ -47,6 +48,8 @@ static void add_start(struct dmonitor_text *text, const struct dmonitor_event *e
 	                    options->allow_stop ? "true" : "false");
 	dmonitor_text_print(text, ",\"grace_ms\":%" PRId64 ",\"old\":%s", event->grace_ms,
 	                    event->old ? "true" : "false");
+	if (event->downtime_ns != 0)
+		dmonitor_text_print(text, ",\"downtime_ns\":%" PRId64, event->downtime_ns);
 	dmonitor_text_print(text, ",\"fixed_grace\":%s,\"lease_only\":%s",
 	                    options->fixed_grace ? "true" : "false",
 	                    options->lease_only ? "true" : "false");

@@ -12,23 +12,44 @@ struct addition {
 };
 
 static const struct addition actions[] = {
-	{ "WRITE", 3 },  { "USING", 3 },   { "LIST", 3 },   { "EVICT", 3 }, { "OPEN", 7 },
-	{ "CLOSE", 7 },  { "DISCARD", 7 }, { "LENGTH", 7 }, { "PUT", 7 },   { "TAKE", 7 },
-	{ "ACK", 7 },    { "RELEASE", 7 }, { "UNDO", 7 },   { "JOIN", 7 },  { "RETRY", 7 },
-	{ "QUEUES", 7 }, { NULL, 0 },
+	{ "WRITE", 3 },  { "USING", 3 },     { "LIST", 3 },   { "EVICT", 3 }, { "OPEN", 7 },
+	{ "CLOSE", 7 },  { "DISCARD", 7 },   { "LENGTH", 7 }, { "PUT", 7 },   { "TAKE", 7 },
+	{ "ACK", 7 },    { "RELEASE", 7 },   { "UNDO", 7 },   { "JOIN", 7 },  { "RETRY", 7 },
+	{ "QUEUES", 7 }, { "CONFIGURE", 9 }, { NULL, 0 },
 };
 
 static const struct addition fields[] = {
-	{ "lend", 3 },          { "in_turn", 3 }, { "names", 3 },
-	{ "from", 3 },          { "most", 3 },    { "address", 6 },
-	{ "values_of", 6 },     { "view", 7 },    { "client_id", 7 },
-	{ "monitor_names", 7 }, { "cursor", 7 },  { "query", 7 },
-	{ "peek", 7 },          { NULL, 0 },
+	{ "lend", 3 },
+	{ "in_turn", 3 },
+	{ "names", 3 },
+	{ "from", 3 },
+	{ "most", 3 },
+	{ "address", 6 },
+	{ "values_of", 6 },
+	{ "view", 7 },
+	{ "client_id", 7 },
+	{ "monitor_names", 7 },
+	{ "cursor", 7 },
+	{ "query", 7 },
+	{ "peek", 7 },
+	{ "receipts", 9 },
+	{ "pending", 9 },
+	{ "delay_ms", 9 },
+	{ "retry_delay_ms", 9 },
+	{ "max_retry_delay_ms", 9 },
+	{ NULL, 0 },
 };
 
 /* These cannot match inside a JSON string, where quotes are escaped. */
-#define LOAN_COUNTERS ",\"loans\":0,\"recalls\":0"
-#define ABANDONED     ",\"abandoned\":true"
+static const struct addition reported[] = {
+	{ ",\"loans\":0,\"recalls\":0", 3 },
+	{ ",\"max_bytes\":0,\"retry_delay_ms\":0,\"max_retry_delay_ms\":3600000", 9 },
+	{ ",\"delayed\":0", 9 },
+	{ ",\"items_delayed\":0", 9 },
+	{ NULL, 0 },
+};
+
+#define ABANDONED ",\"abandoned\":true"
 
 /* Overwrite the last character of the last string that ends before ${end}. */
 static void rename_before(char *request, const char *end)
@@ -36,6 +57,14 @@ static void rename_before(char *request, const char *end)
 	char *quote = memrchr(request, '"', (size_t)(end - request));
 
 	quote[-1] = '?';
+}
+
+static void hide_field(char *request, struct record_value object, const char *key)
+{
+	struct record_value value;
+
+	while ((value = record_field(object, key)).text != NULL)
+		rename_before(request, value.text);
 }
 
 void record_legacy_request(int64_t version, char *request, size_t size_bytes)
@@ -50,14 +79,14 @@ void record_legacy_request(int64_t version, char *request, size_t size_bytes)
 	for (const struct addition *action = actions; action->text != NULL; action++)
 		if (action->version > version && record_is(value, action->text))
 			rename_before(request, value.text + value.length);
-	/* Before version 6 only EXIT had this field. */
+	/* Only EXIT and TAKE had these fields. */
 	if (version < 6 && record_is(value, "BYE"))
-		while ((value = record_field(object, "abandoned")).text != NULL)
-			rename_before(request, value.text);
+		hide_field(request, object, "abandoned");
+	if (version < 9 && record_is(value, "OPEN"))
+		hide_field(request, object, "max_bytes");
 	for (const struct addition *field = fields; field->text != NULL; field++)
-		while (field->version > version &&
-		       (value = record_field(object, field->text)).text != NULL)
-			rename_before(request, value.text);
+		if (field->version > version)
+			hide_field(request, object, field->text);
 }
 
 /* Remove the first ${length} bytes of each occurrence of ${text}. */
@@ -71,8 +100,9 @@ static void remove_all(struct dmonitor_text *replies, const char *text, size_t l
 
 void record_legacy_replies(int64_t version, struct dmonitor_text *replies)
 {
-	if (version < 3)
-		remove_all(replies, LOAN_COUNTERS, strlen(LOAN_COUNTERS));
+	for (const struct addition *field = reported; field->text != NULL; field++)
+		if (field->version > version)
+			remove_all(replies, field->text, strlen(field->text));
 	/* Grants always had this flag. Only in the reply to STATUS does `owner` follow it. */
 	if (version < 6)
 		remove_all(replies, ABANDONED ",\"owner\":", strlen(ABANDONED));

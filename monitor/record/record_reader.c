@@ -133,11 +133,12 @@ static const char *read_start(struct record_reader *reader, struct record_value 
 	line->options.fixed_grace = record_bool(record_field(object, "fixed_grace"));
 	line->options.lease_only = record_bool(record_field(object, "lease_only"));
 	line->options.tenure_us = -1;
-	line->options.limits.queue_bytes = 0;
+	line->options.limits.queue_bytes = line->options.limits.delay_ms = 0;
 	line->options.limits.spare_deletions = 0;
 	line->options.allow_stop = record_bool(record_field(object, "allow_stop"));
 	line->options.forgets = record_bool(record_field(object, "forgets"));
 	line->options.legacy_try_replies = line->version < 6;
+	line->options.legacy_deliveries = line->version < 9;
 	for (const struct dmonitor_record_option *option = dmonitor_record_options;
 	     option->key != NULL; option++)
 		if (option->version <= line->version &&
@@ -150,6 +151,7 @@ static const char *read_start(struct record_reader *reader, struct record_value 
 	if (!record_token(record_field(object, "token"), &line->event.token))
 		return "the START event has no valid \"token\" field";
 	line->event.server = reader->server;
+	record_integer(record_field(object, "downtime_ns"), &line->event.downtime_ns);
 	line->event.old = record_bool(record_field(object, "old"));
 	if (line->version >= 5 &&
 	    !record_integer(record_field(object, "grace_ms"), &line->event.grace_ms))

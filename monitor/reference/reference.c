@@ -204,7 +204,9 @@ static void tick(struct dmonitor_reference *reference, uint64_t limit)
 {
 	for (uint64_t served = 0; limit == 0 || served < limit; served++)
 		if (!next_due(reference))
-			return;
+			break;
+	if (limit == 0)
+		reference_promote(reference, 10000);
 }
 
 int dmonitor_reference_expect(struct dmonitor_reference *reference,

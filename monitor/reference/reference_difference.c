@@ -187,6 +187,7 @@ static struct difference queue_difference(const struct dmonitor_queue_reply *sai
 	BYTES_DIFFER(settings, "see OPEN in docs/protocol.md");
 	DIFFERS(count, rule != NULL ? rule : REFERENCE_I28);
 	DIFFERS(id, REFERENCE_I25);
+	DIFFERS(receipt, REFERENCE_I27);
 	DIFFERS(run_count, REFERENCE_I25);
 	for (size_t i = 0; i < due->run_count; i++) {
 		DIFFERS(runs[i].id, REFERENCE_I25);

@@ -125,7 +125,8 @@ void reference_restarted(struct dmonitor_reference *reference, const struct dmon
 	memset(reference->errors, 0, sizeof(reference->errors));
 	reference->ignored = reference->loans = reference->recalls = 0;
 	reference->stalled_ns = reference->grace_ns = 0;
-	reference->shift_ns += shift_ns;
+	reference->shift_ns += shift_ns - start->downtime_ns;
+	reference_promote(reference, INT64_MAX);
 	reference->earlier_grants = reference->counts.grants;
 	while (reference->held_count > 0)
 		reference_held_remove(reference, 0);
@@ -139,6 +140,7 @@ void reference_restarted(struct dmonitor_reference *reference, const struct dmon
 	for (size_t i = 0; i < reference->client_count; i++) {
 		reference->clients[i].peer = 0;
 		reference->clients[i].attempt = 0;
+		reference_confirm(reference, reference->clients[i].number);
 		reference->clients[i].life.due_ns = 0;
 		if (reference->clients[i].deadline.due_ns != 0)
 			reference->clients[i].deadline.due_ns += shift_ns;

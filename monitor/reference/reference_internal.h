@@ -47,6 +47,7 @@ struct reference_client {
 	int64_t failed_seq;           /* a refused `reply: false` not yet told again; 0: none */
 	enum dmonitor_code failed_code;
 	uint64_t try_ticket; /* of its latest try-lock on its current connection; 0: none */
+	bool receipts;       /* as in its last HELLO */
 	struct reference_handle *awaits; /* the handle of its pending PUT, TAKE or JOIN */
 	struct reference_timer deadline; /* of that request */
 };
@@ -121,7 +122,7 @@ struct dmonitor_reference {
 	int64_t now_ns;
 	int64_t grace_ns;   /* the end of the last GRACE event's period */
 	int64_t stalled_ns; /* when the server went on last; 0: it has not stood still */
-	int64_t shift_ns;   /* the sum of the clock's jumps at server starts */
+	int64_t shift_ns;   /* the sum of the clock's jumps at server starts, without downtime_ns */
 	uint64_t token;
 	uint64_t first_token;
 	uint64_t token_before; /* the step: the highest ever given */
@@ -355,6 +356,12 @@ bool reference_attach_items(struct dmonitor_reference *reference, uint64_t clien
                             struct dmonitor_reply *reply);
 void reference_end_pending(struct dmonitor_reference *reference, struct reference_handle *handle,
                            enum dmonitor_status status);
+struct dmonitor_reply reference_configure(struct dmonitor_reference *reference,
+                                          const struct dmonitor_request *request);
+/* ${client} has received its last delivery. */
+void reference_confirm(const struct dmonitor_reference *reference, uint64_t client);
+/* Make up to ${max_count} delayed items ready that are due. */
+void reference_promote(struct dmonitor_reference *reference, int64_t max_count);
 void reference_revoke_queue(struct dmonitor_reference *reference,
                             const struct reference_client *client, const char *name);
 void reference_close_handles(struct dmonitor_reference *reference, uint64_t client);
@@ -376,7 +383,9 @@ struct difference {
 	const char *rule;
 };
 
-#define REFERENCE_I25 "I25: each admitted item is delivered unchanged, in the order of the ids"
+#define REFERENCE_I25                                                                              \
+	"I25: each admitted item is delivered unchanged, in FIFO order, and never before it is "   \
+	"due"
 #define REFERENCE_I26 "I26: a reserved item has one holder, and is acknowledged at most once"
 #define REFERENCE_I27 "I27: an item that comes back is delivered again, up to the delivery limit"
 #define REFERENCE_I28 "I28: a queue serves requests in FIFO order, as its items and capacity allow"

@@ -3,6 +3,17 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
+
+static int by_time(const struct reference_item *a, const struct reference_item *b)
+{
+	if (a->ready_ns != b->ready_ns)
+		return a->ready_ns < b->ready_ns ? -1 : 1;
+	return (a->id > b->id) - (a->id < b->id);
+}
+
+RB_PROTOTYPE(reference_schedule, reference_item, node, by_time)
+RB_GENERATE(reference_schedule, reference_item, node, by_time)
 
 struct reference_queue *reference_queue(const struct dmonitor_reference *reference,
                                         const char *name)
@@ -28,6 +39,10 @@ struct dmonitor_queue_settings reference_queue_settings(const struct reference_q
 		.capacity = fixed->capacity != 0 ? fixed->capacity : INT32_MAX,
 		.item_max_bytes = fixed->item_max_bytes != 0 ? fixed->item_max_bytes : 1 << 20,
 		.max_deliveries = fixed->max_deliveries != 0 ? fixed->max_deliveries : 5,
+		.max_bytes = MAX(fixed->max_bytes, 0),
+		.retry_delay_ms = MAX(fixed->retry_delay_ms, 0),
+		.max_retry_delay_ms =
+		    fixed->max_retry_delay_ms != 0 ? MAX(fixed->max_retry_delay_ms, 0) : 3600000,
 	};
 }
 
@@ -76,34 +91,106 @@ void reference_items_clear(struct reference_items *items)
 	*items = (struct reference_items){ 0 };
 }
 
+static bool precedes(const struct reference_item *a, const struct reference_item *b, bool failed)
+{
+	return failed ? a->id < b->id : by_time(a, b) < 0;
+}
+
 void reference_requeue(struct dmonitor_reference *reference, struct reference_queue *queue,
                        struct reference_item *item, bool failed)
 {
 	struct reference_items *items = failed ? &queue->failed : &queue->ready;
-	struct reference_item *next = items->first;
+	struct reference_item *front = items->first, *back = NULL;
 
 	if (queue->discarded) {
 		reference->counts.items_discarded++;
 		free(item);
 		return;
 	}
-	if (next != NULL && next->prev->id < item->id)
-		next = NULL;
-	while (next != NULL && next->id < item->id)
-		next = next->next;
-	insert(items, next, item);
+	/* Search from both ends: most items belong near one of them. */
+	while (front != NULL && precedes(front, item, failed)) {
+		struct reference_item *before = (back != NULL ? back : items->first)->prev;
+
+		front = precedes(before, item, failed) ? back : front->next;
+		back = before;
+	}
+	insert(items, front, item);
+}
+
+void reference_delay(struct dmonitor_reference *reference, struct reference_queue *queue,
+                     struct reference_item *item, int64_t delay_ms)
+{
+	item->ready_ns = reference_later(reference, delay_ms) - reference->shift_ns;
+	RB_INSERT(reference_schedule, &queue->schedule, item);
+	queue->delayed.count++;
+	queue->delayed.bytes += (int64_t)item->size_bytes + DMONITOR_ITEM_COST;
+}
+
+static struct reference_item *first_delayed(struct reference_queue *queue)
+{
+	return RB_MIN(reference_schedule, &queue->schedule);
+}
+
+static struct reference_item *unschedule(struct reference_queue *queue)
+{
+	struct reference_item *item = first_delayed(queue);
+
+	RB_REMOVE(reference_schedule, &queue->schedule, item);
+	queue->delayed.count--;
+	queue->delayed.bytes -= (int64_t)item->size_bytes + DMONITOR_ITEM_COST;
+	return item;
+}
+
+void reference_promote(struct dmonitor_reference *reference, int64_t max_count)
+{
+	for (int64_t count = 0; count < max_count; count++) {
+		struct reference_queue *queue, *first = NULL;
+
+		DL_FOREACH (reference->queues, queue)
+			if (queue->delayed.count > 0 &&
+			    (first == NULL ||
+			     first_delayed(queue)->ready_ns < first_delayed(first)->ready_ns))
+				first = queue;
+		if (first == NULL ||
+		    first_delayed(first)->ready_ns > reference_queue_time_ns(reference))
+			return;
+		reference_requeue(reference, first, unschedule(first), false);
+	}
+}
+
+int64_t reference_clear_queue(struct reference_queue *queue)
+{
+	const int64_t count = queue->ready.count + queue->delayed.count + queue->failed.count;
+
+	reference_items_clear(&queue->ready);
+	reference_items_clear(&queue->failed);
+	while (queue->delayed.count > 0)
+		free(unschedule(queue));
+	return count;
 }
 
 static void come_back(struct dmonitor_reference *reference, struct reference_queue *queue,
-                      struct reference_item *item)
+                      struct reference_item *item, int64_t delay_ms)
 {
-	const bool at_limit = item->deliveries >= reference_queue_settings(queue).max_deliveries;
+	const struct dmonitor_queue_settings settings = reference_queue_settings(queue);
+	const bool fails = item->was_failed || item->deliveries >= settings.max_deliveries;
 
-	reference_requeue(reference, queue, item, item->was_failed || at_limit);
+	if (delay_ms == 0 && !fails) {
+		/* Exact in floating point, for any result that is below the maximum. */
+		const double backoff_ms = (double)settings.retry_delay_ms *
+		                          (double)(INT64_C(1) << MIN(item->deliveries - 1, 62));
+
+		delay_ms = (int64_t)MIN(backoff_ms, (double)settings.max_retry_delay_ms);
+	}
+	if (delay_ms > 0 && !fails && !queue->discarded)
+		reference_delay(reference, queue, item, delay_ms);
+	else
+		reference_requeue(reference, queue, item, fails);
 }
 
 int64_t reference_settle(struct dmonitor_reference *reference, struct reference_handle *handle,
-                         enum dmonitor_action action, uint64_t token, int64_t count)
+                         enum dmonitor_action action, uint64_t token, int64_t count,
+                         int64_t delay_ms)
 {
 	struct reference_item *item, *next;
 	int64_t found = 0;
@@ -117,7 +204,7 @@ int64_t reference_settle(struct dmonitor_reference *reference, struct reference_
 			reference->counts.items_acknowledged++;
 			free(item);
 		} else if (action == DMONITOR_ACTION_RELEASE) {
-			come_back(reference, handle->queue, item);
+			come_back(reference, handle->queue, item, delay_ms);
 		} else {
 			item->deliveries -= !item->was_failed;
 			reference->counts.redeliveries -= !item->was_failed && item->deliveries > 0;
@@ -131,12 +218,23 @@ void reference_close_handle(struct dmonitor_reference *reference, struct referen
 {
 	struct reference_item *item, *next;
 
+	if (handle->last_take.unconfirmed)
+		reference_settle(reference, handle, DMONITOR_ACTION_UNDO, handle->last_take.token,
+		                 handle->last_take.count, 0);
 	DL_FOREACH_SAFE (handle->reserved.first, item, next)
-		come_back(reference, handle->queue, item);
+		come_back(reference, handle->queue, item, 0);
 	reference_items_clear(&handle->pending.blocked);
 	reference_items_clear(&handle->last_take.removed);
 	DL_DELETE(handle->queue->handles, handle);
 	free(handle);
+}
+
+void reference_confirm(const struct dmonitor_reference *reference, uint64_t client)
+{
+	struct reference_handle *handle = NULL;
+
+	while ((handle = reference_next_handle(reference, client, handle)) != NULL)
+		handle->last_take.unconfirmed = false;
 }
 
 void reference_close_handles(struct dmonitor_reference *reference, uint64_t client)
@@ -156,8 +254,7 @@ void reference_free_queues(struct dmonitor_reference *reference)
 	for (size_t i = 0; i < reference->client_count; i++)
 		reference_close_handles(reference, reference->clients[i].number);
 	DL_FOREACH_SAFE (reference->queues, queue, next) {
-		reference_items_clear(&queue->ready);
-		reference_items_clear(&queue->failed);
+		reference_clear_queue(queue);
 		free(queue);
 	}
 }

@@ -5,17 +5,19 @@
 #ifndef DMONITOR_REFERENCE_QUEUE_H
 #define DMONITOR_REFERENCE_QUEUE_H
 
+#include <bsd/sys/tree.h>
 #include <utlist.h>
 
 #include "reference_internal.h"
 
 struct reference_item {
 	struct reference_item *prev, *next;
+	RB_ENTRY(reference_item) node; /* while it is delayed */
 	uint64_t id;
 	uint64_t token; /* of its latest delivery */
 	int64_t deliveries;
-	int64_t put_ns;  /* server time: see reference_queue_time_ns() */
-	bool was_failed; /* its latest TAKE had `failed: true` */
+	int64_t ready_ns; /* when it joined or will join the queue: see reference_queue_time_ns() */
+	bool was_failed;  /* its latest TAKE had `failed: true` */
 	size_t size_bytes;
 	char bytes[];
 };
@@ -26,14 +28,18 @@ struct reference_items {
 	int64_t bytes; /* as queue_bytes counts them */
 };
 
+RB_HEAD(reference_schedule, reference_item);
+
 struct reference_queue {
 	struct reference_queue *prev, *next; /* oldest first */
 	char name[DMONITOR_NAME_BYTES + 1];
 	uint64_t id; /* its first handle */
-	struct dmonitor_queue_settings fixed;
+	struct dmonitor_queue_settings fixed, former_min, former_max;
 	bool discarded;
-	struct reference_items ready, failed; /* ordered by id */
-	struct reference_handle *handles;     /* oldest first */
+	struct reference_items ready, failed; /* ordered by ready_ns and id; by id */
+	struct reference_items delayed;       /* only the totals: the items are in the schedule */
+	struct reference_schedule schedule;
+	struct reference_handle *handles; /* oldest first */
 };
 
 struct reference_handle {
@@ -55,6 +61,7 @@ struct reference_handle {
 		uint64_t token;
 		int64_t count; /* 0: the session's last TAKE delivered nothing to this handle */
 		struct reference_items removed;
+		bool unconfirmed;
 	} last_take;
 };
 
@@ -74,9 +81,15 @@ void reference_items_clear(struct reference_items *items);
 /* Make ${item}, which is in no list, ready or ${failed}. A discarded queue deletes it. */
 void reference_requeue(struct dmonitor_reference *reference, struct reference_queue *queue,
                        struct reference_item *item, bool failed);
+/* Make ${item}, which is in no list, delayed. */
+void reference_delay(struct dmonitor_reference *reference, struct reference_queue *queue,
+                     struct reference_item *item, int64_t delay_ms);
+/* Delete the ready, delayed and failed items, and return their number. */
+int64_t reference_clear_queue(struct reference_queue *queue);
 /* Apply ACK, RELEASE or UNDO to the reserved items with these tokens, and return their number. */
 int64_t reference_settle(struct dmonitor_reference *reference, struct reference_handle *handle,
-                         enum dmonitor_action action, uint64_t token, int64_t count);
+                         enum dmonitor_action action, uint64_t token, int64_t count,
+                         int64_t delay_ms);
 
 /* reference_queue_serve.c */
 /* Execute a TAKE whose source, the ready or the failed items, is not empty. */
@@ -88,7 +101,7 @@ struct dmonitor_reply reference_queue_error(enum dmonitor_code code);
 /* reference_queue_report.c */
 void reference_add_totals(const struct reference_queue *queue, struct dmonitor_item_totals *totals);
 
-/* A clock that does not advance while no server runs. */
+/* While no server runs, this clock advances only by the downtime in the next START. */
 static inline int64_t reference_queue_time_ns(const struct dmonitor_reference *reference)
 {
 	return reference->now_ns - reference->shift_ns;

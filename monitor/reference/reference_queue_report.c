@@ -18,6 +18,7 @@ void reference_add_totals(const struct reference_queue *queue, struct dmonitor_i
 	const struct reference_handle *handle;
 
 	add(totals, DMONITOR_ITEM_READY, &queue->ready);
+	add(totals, DMONITOR_ITEM_DELAYED, &queue->delayed);
 	add(totals, DMONITOR_ITEM_FAILED, &queue->failed);
 	DL_FOREACH (queue->handles, handle) {
 		add(totals, DMONITOR_ITEM_BLOCKED, &handle->pending.blocked);
@@ -57,7 +58,7 @@ static struct dmonitor_listed_queue describe(struct dmonitor_reference *referenc
 	reference_add_totals(queue, &listed.items);
 	if (queue->ready.first != NULL)
 		listed.oldest_ms =
-		    (reference_queue_time_ns(reference) - queue->ready.first->put_ns) /
+		    (reference_queue_time_ns(reference) - queue->ready.first->ready_ns) /
 		    REFERENCE_NS_PER_MS;
 	DL_FOREACH (queue->handles, handle) {
 		const struct reference_client *client = reference_client(reference, handle->client);

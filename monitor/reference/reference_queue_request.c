@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 static struct dmonitor_reply success(int64_t count)
 {
@@ -24,17 +25,63 @@ static struct dmonitor_reply no_memory(struct dmonitor_reference *reference)
 	return success(0);
 }
 
-/* Fix *${setting} at ${wanted}. Return false, with the error in ${reply}, if they conflict. */
-static bool fix(const char *name, int64_t *setting, int64_t wanted, struct dmonitor_reply *reply)
+static const char *const setting_names[] = { "capacity",  "item_max_bytes", "max_deliveries",
+	                                     "max_bytes", "retry_delay_ms", "max_retry_delay_ms" };
+
+enum { SETTINGS = sizeof(setting_names) / sizeof(*setting_names) };
+
+static int64_t *setting(struct dmonitor_queue_settings *of, int index)
 {
-	if (*setting == 0)
-		*setting = wanted;
-	if (wanted == 0 || wanted == *setting)
-		return true;
-	*reply = reference_queue_error(DMONITOR_CODE_MISMATCH);
-	snprintf(reply->message, sizeof(reply->message), "The queue's %s is %lld, not %lld", name,
-	         (long long)*setting, (long long)wanted);
-	return false;
+	return (int64_t *[]){ &of->capacity,  &of->item_max_bytes, &of->max_deliveries,
+		              &of->max_bytes, &of->retry_delay_ms, &of->max_retry_delay_ms }[index];
+}
+
+/* Add the fixed settings of ${queue} to the ${wanted} ones. Return false, with the error in
+ * ${reply}, if they conflict. */
+static bool fix(struct reference_queue *queue, struct dmonitor_queue_settings *wanted,
+                struct dmonitor_reply *reply)
+{
+	for (int i = 0; i < SETTINGS; i++) {
+		const int64_t value = *setting(wanted, i), fixed = *setting(&queue->fixed, i);
+
+		if (fixed != 0 && value != 0 && value != fixed &&
+		    (value < *setting(&queue->former_min, i) ||
+		     value > *setting(&queue->former_max, i))) {
+			*reply = reference_queue_error(DMONITOR_CODE_MISMATCH);
+			snprintf(reply->message, sizeof(reply->message),
+			         "The queue's %s is %lld, not %lld", setting_names[i],
+			         (long long)MAX(fixed, 0), (long long)MAX(value, 0));
+			return false;
+		}
+		*setting(wanted, i) = fixed != 0 ? fixed : value;
+	}
+	return true;
+}
+
+struct dmonitor_reply reference_configure(struct dmonitor_reference *reference,
+                                          const struct dmonitor_request *request)
+{
+	struct reference_queue *queue = reference_queue(reference, request->queue.name);
+	struct dmonitor_reply reply = reference_reply_to(request, DMONITOR_STATUS_SUCCESS);
+	struct dmonitor_queue_settings wanted = request->queue.settings, before;
+
+	if (queue == NULL)
+		return reference_refusal_of(reference, request, DMONITOR_CODE_UNKNOWN_QUEUE);
+	before = reference_queue_settings(queue);
+	for (int i = 0; i < SETTINGS; i++) {
+		const int64_t former =
+		    *setting(&before, i) != 0 ? *setting(&before, i) : DMONITOR_ZERO;
+		int64_t *min = setting(&queue->former_min, i),
+		        *max = setting(&queue->former_max, i);
+
+		if (*setting(&wanted, i) == 0)
+			continue;
+		*min = *min == 0 ? former : MIN(*min, former);
+		*max = *max == 0 ? former : MAX(*max, former);
+		*setting(&queue->fixed, i) = *setting(&wanted, i);
+	}
+	reply.queue.settings = reference_queue_settings(queue);
+	return reply;
 }
 
 static struct reference_handle *new_handle(struct dmonitor_reference *reference, uint64_t client,
@@ -65,16 +112,13 @@ static struct dmonitor_reply open_queue(struct dmonitor_reference *reference, ui
                                         const struct dmonitor_request *request)
 {
 	const struct dmonitor_limits *limits = &reference->options.limits;
-	const struct dmonitor_queue_settings *wanted = &request->queue.settings;
-	const struct reference_queue *queue = reference_queue(reference, request->queue.name);
-	struct dmonitor_queue_settings fixed = queue != NULL ? queue->fixed : *wanted;
+	struct reference_queue *queue = reference_queue(reference, request->queue.name);
+	struct dmonitor_queue_settings fixed = request->queue.settings;
 	struct dmonitor_reply reply = success(0);
 	struct reference_handle *handle = NULL;
 	int64_t handles = 0;
 
-	if (!fix("capacity", &fixed.capacity, wanted->capacity, &reply) ||
-	    !fix("item_max_bytes", &fixed.item_max_bytes, wanted->item_max_bytes, &reply) ||
-	    !fix("max_deliveries", &fixed.max_deliveries, wanted->max_deliveries, &reply))
+	if (queue != NULL && !fix(queue, &fixed, &reply))
 		return reply;
 	while ((handle = reference_next_handle(reference, client, handle)) != NULL)
 		handles++;
@@ -88,6 +132,8 @@ static struct dmonitor_reply open_queue(struct dmonitor_reference *reference, ui
 	handle->queue->fixed = fixed;
 	reply.queue.handle = handle->id;
 	reply.queue.settings = reference_queue_settings(handle->queue);
+	reply.queue.settings.max_bytes = reply.queue.settings.retry_delay_ms =
+	    reply.queue.settings.max_retry_delay_ms = 0;
 	reply.namesake = reference_monitor(reference, request->queue.name) != NULL;
 	return reply;
 }
@@ -96,9 +142,7 @@ static struct dmonitor_reply discard(struct dmonitor_reference *reference,
                                      struct reference_queue *queue)
 {
 	queue->discarded = true;
-	reference->counts.items_discarded += (uint64_t)(queue->ready.count + queue->failed.count);
-	reference_items_clear(&queue->ready);
-	reference_items_clear(&queue->failed);
+	reference->counts.items_discarded += (uint64_t)reference_clear_queue(queue);
 	return success(0);
 }
 
@@ -126,14 +170,16 @@ static struct dmonitor_reply put(struct dmonitor_reference *reference,
 {
 	const int64_t item_max_bytes = reference_queue_settings(handle->queue).item_max_bytes;
 	const int64_t limit = reference->options.limits.queue_bytes;
-	int64_t bytes = dmonitor_reference_items(reference).bytes;
+	const int64_t max_bytes = reference_queue_settings(handle->queue).max_bytes;
+	const uint64_t first_id = reference->token + 1;
+	struct dmonitor_item_totals own = { 0 };
+	struct dmonitor_reply reply;
+	int64_t bytes = 0;
 	const struct dmonitor_variable *frame;
 
 	DL_FOREACH (request->changes, frame) {
 		if ((int64_t)frame->size_bytes > item_max_bytes) {
-			struct dmonitor_reply reply =
-			    reference_queue_error(DMONITOR_CODE_ITEM_TOO_LARGE);
-
+			reply = reference_queue_error(DMONITOR_CODE_ITEM_TOO_LARGE);
 			snprintf(reply.message, sizeof(reply.message),
 			         "An item has %zu bytes; the queue's item_max_bytes is %lld",
 			         frame->size_bytes, (long long)item_max_bytes);
@@ -141,22 +187,39 @@ static struct dmonitor_reply put(struct dmonitor_reference *reference,
 		}
 		bytes += (int64_t)frame->size_bytes + DMONITOR_ITEM_COST;
 	}
-	if (bytes > limit)
+	reference_add_totals(handle->queue, &own);
+	if (max_bytes > 0 && own.bytes + bytes > max_bytes) {
+		reply = reference_queue_error(DMONITOR_CODE_LIMIT);
+		snprintf(reply.message, sizeof(reply.message),
+		         "The queue would exceed its max_bytes of %lld", (long long)max_bytes);
+		return reply;
+	}
+	if (dmonitor_reference_items(reference).bytes + bytes > limit)
 		return at_limit(reference, request, limit, "bytes in all queues");
-	handle->pending.first_id = reference->token + 1;
 	DL_FOREACH (request->changes, frame) {
 		struct reference_item *item = calloc(1, sizeof(*item) + frame->size_bytes);
 
 		if (item == NULL)
 			return no_memory(reference);
 		item->id = ++reference->token;
-		item->put_ns = reference_queue_time_ns(reference);
+		item->ready_ns = reference_queue_time_ns(reference);
 		item->size_bytes = frame->size_bytes;
 		if (frame->size_bytes > 0)
 			memcpy(item->bytes, frame->bytes, frame->size_bytes);
-		reference_items_append(&handle->pending.blocked, item);
+		if (request->queue.delay_ms > 0)
+			reference_delay(reference, handle->queue, item, request->queue.delay_ms);
+		else
+			reference_items_append(&handle->pending.blocked, item);
 	}
-	return leave_pending(reference, handle, request);
+	if (request->queue.delay_ms <= 0) {
+		handle->pending.first_id = first_id;
+		return leave_pending(reference, handle, request);
+	}
+	reference->counts.items_admitted += (uint64_t)request->queue.count;
+	reply = success(request->queue.count);
+	reply.queue.id = first_id;
+	reply.token = ++reference->token;
+	return reply;
 }
 
 static struct dmonitor_reply take(struct dmonitor_reference *reference,
@@ -168,7 +231,7 @@ static struct dmonitor_reply take(struct dmonitor_reference *reference,
 
 	if (wanted->ack_token != 0)
 		reference_settle(reference, handle, DMONITOR_ACTION_ACK, wanted->ack_token,
-		                 wanted->ack_count);
+		                 wanted->ack_count, 0);
 	while ((own = reference_next_handle(reference, handle->client, own)) != NULL) {
 		own->last_take.count = 0;
 		reference_items_clear(&own->last_take.removed);
@@ -194,7 +257,7 @@ static struct dmonitor_reply undo(struct dmonitor_reference *reference,
 		reference_items_append(&handle->reserved,
 		                       reference_items_remove(removed, removed->first));
 	return success(reference_settle(reference, handle, DMONITOR_ACTION_UNDO,
-	                                handle->last_take.token, handle->last_take.count));
+	                                handle->last_take.token, handle->last_take.count, 0));
 }
 
 static struct dmonitor_reply join(struct dmonitor_reference *reference,
@@ -243,7 +306,7 @@ static struct dmonitor_reply execute(struct dmonitor_reference *reference,
 	case DMONITOR_ACTION_ACK:
 	case DMONITOR_ACTION_RELEASE:
 		return success(reference_settle(reference, handle, request->action, request->token,
-		                                request->queue.count));
+		                                request->queue.count, request->queue.delay_ms));
 	case DMONITOR_ACTION_UNDO:
 		return undo(reference, handle);
 	case DMONITOR_ACTION_TAKE:

@@ -55,6 +55,11 @@ struct dmonitor_reply reference_deliver(struct dmonitor_reference *reference,
 	struct dmonitor_reply reply = { .status = DMONITOR_STATUS_DELIVERED,
 		                        .token = reference->token + 1 };
 	size_t room_bytes = (size_t)request->max_bytes;
+	const struct reference_client *client = reference_client(reference, handle->client);
+	const int64_t lease_ns = client->lease_ms * REFERENCE_NS_PER_MS;
+	const int64_t silent_ns = lease_ns - (client->lease_end_ns - reference->now_ns);
+	bool in_doubt =
+	    client->receipts ? silent_ns >= 10 * REFERENCE_NS_PER_MS : 2 * silent_ns > lease_ns;
 
 	while (from->first != NULL && from->first->size_bytes <= room_bytes &&
 	       reply.queue.count < request->count && to->count < DMONITOR_RESERVATIONS) {
@@ -62,6 +67,7 @@ struct dmonitor_reply reference_deliver(struct dmonitor_reference *reference,
 
 		reference->counts.items_taken += !request->reserve;
 		reference->counts.redeliveries += !request->failed && item->deliveries > 0;
+		in_doubt |= client->receipts && item->deliveries > 0;
 		item->token = ++reference->token;
 		item->was_failed = request->failed;
 		item->deliveries += !request->failed;
@@ -71,6 +77,8 @@ struct dmonitor_reply reference_deliver(struct dmonitor_reference *reference,
 	}
 	handle->last_take.token = reply.token;
 	handle->last_take.count = reply.queue.count;
+	handle->last_take.unconfirmed = in_doubt && request->reserve && !request->failed &&
+	                                !reference->options.legacy_deliveries;
 	return reply.queue.count > 0 ? reply : reference_queue_error(DMONITOR_CODE_ITEM_TOO_LARGE);
 }
 
@@ -112,6 +120,7 @@ bool reference_attach_items(struct dmonitor_reference *reference, uint64_t clien
 		reference->out_of_memory = true;
 		return false;
 	}
+	reply->queue.receipt = handle->last_take.unconfirmed;
 	reply->queue.runs = runs;
 	reply->queue.run_count = reserved ? list_runs(first, runs) : 0;
 	reply->changes = frame = (struct dmonitor_variable *)(void *)(runs + count);
@@ -146,6 +155,8 @@ static bool admit_one(struct dmonitor_reference *reference, struct reference_que
 		return false;
 	blocked = &handle->pending.blocked;
 	reference->counts.items_admitted++;
+	if (queue->ready.count > 0 && queue->ready.first->prev->ready_ns > blocked->first->ready_ns)
+		blocked->first->ready_ns = reference_queue_time_ns(reference);
 	reference_requeue(reference, queue, reference_items_remove(blocked, blocked->first), false);
 	if (blocked->count == 0)
 		reference_end_pending(reference, handle, DMONITOR_STATUS_SUCCESS);
@@ -169,6 +180,7 @@ static bool is_idle(const struct reference_queue *queue)
 	reference_add_totals(queue, &totals);
 	return totals.counts[DMONITOR_ITEM_BLOCKED] == 0 &&
 	       totals.counts[DMONITOR_ITEM_READY] == 0 &&
+	       totals.counts[DMONITOR_ITEM_DELAYED] == 0 &&
 	       totals.counts[DMONITOR_ITEM_RESERVED] == 0;
 }
 
@@ -197,7 +209,8 @@ void reference_serve_queues(struct dmonitor_reference *reference)
 
 	DL_FOREACH_SAFE (reference->queues, queue, next) {
 		serve(reference, queue);
-		if (queue->handles == NULL && queue->ready.count + queue->failed.count == 0) {
+		if (queue->handles == NULL &&
+		    queue->ready.count + queue->delayed.count + queue->failed.count == 0) {
 			DL_DELETE(reference->queues, queue);
 			free(queue);
 		}

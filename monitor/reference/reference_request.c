@@ -33,6 +33,7 @@ static void welcome(struct dmonitor_reference *reference, const struct dmonitor_
 	if (client->peer != event->peer)
 		reference_attach(reference, client, event->peer);
 	reference_renew(reference, client);
+	client->receipts = event->request->receipts;
 	client->rule = event->direct ? DMONITOR_RELEASE_DIRECT : DMONITOR_RELEASE_LEASE;
 	if (event->request->address == NULL)
 		client->rule = DMONITOR_RELEASE_GRACE;
@@ -120,6 +121,8 @@ static void beat(struct dmonitor_reference *reference, const struct dmonitor_eve
 {
 	struct dmonitor_reply reply = reference_reply_to(event->request, DMONITOR_STATUS_ALIVE);
 
+	if (!event->request->pending)
+		reference_confirm(reference, client->number);
 	reply.last_seq = client->last_seq;
 	reply.pending = client->pending;
 	reference_say(reference, event->peer, &reply);
@@ -332,6 +335,10 @@ void reference_message(struct dmonitor_reference *reference, const struct dmonit
 		break;
 	case DMONITOR_ACTION_QUEUES:
 		reply = reference_list_queues(reference, request);
+		reference_say(reference, event->peer, &reply);
+		break;
+	case DMONITOR_ACTION_CONFIGURE:
+		reply = reference_configure(reference, request);
 		reference_say(reference, event->peer, &reply);
 		break;
 	case DMONITOR_ACTION_EVICT:

@@ -24,6 +24,7 @@ static void obey(struct dmonitor_reference *reference, struct reference_client *
 	enum dmonitor_code code = request->error;
 	struct dmonitor_reply reply;
 
+	reference_confirm(reference, client->number);
 	client->last_seq = request->seq;
 	client->last_digest = request->digest;
 	client->answer.status = DMONITOR_STATUS_NONE;

@@ -76,6 +76,8 @@ static const struct metric {
 	  "Number of items that wait for a consumer" },
 	{ "items_reserved", GAUGE, AT(totals.items.counts[DMONITOR_ITEM_RESERVED]),
 	  "items_reserved", "Number of items that were delivered and not yet acknowledged" },
+	{ "items_delayed", GAUGE, AT(totals.items.counts[DMONITOR_ITEM_DELAYED]), "items_delayed",
+	  "Number of items that wait for the end of a delay" },
 	{ "items_failed", GAUGE, AT(totals.items.counts[DMONITOR_ITEM_FAILED]), "items_failed",
 	  "Number of items that reached their delivery limit" },
 	{ "largest_backlog_items", GAUGE, AT(gauges.largest_backlog), NULL,

@@ -95,6 +95,10 @@ static void write_journal(void *context, bool sending)
 
 	if (!sending && begin_ns < journal_due_ns(server->journal, server->core))
 		return;
+	/* The wall clock is read last here, and first in start(), so that no item becomes due
+	 * early. */
+	dmonitor_core_note_wall(server->core,
+	                        dmonitor_clock_wall_ns() - begin_ns - server->ahead_ns);
 	journal_write(server->journal, server->core, recorder_bytes(server->recorder));
 	if (commits)
 		telemetry_note_commit(server->telemetry, dmonitor_clock_now_ns() - begin_ns);
@@ -163,6 +167,7 @@ static int start(struct server *server, const struct server_options *options)
 		return server_step(server, &event);
 	}
 	journal_identity(server->journal, identity, sizeof(identity));
+	event.downtime_ns = dmonitor_core_downtime_ns(server->core, dmonitor_clock_wall_ns());
 	event.old = journal_is_old(server->journal);
 	event.whole_leases = journal_is_shared(server->journal);
 	if (journal_is_shared(server->journal)) {

@@ -65,6 +65,7 @@ enum dmonitor_action {
 	DMONITOR_ACTION_JOIN,
 	DMONITOR_ACTION_RETRY,
 	DMONITOR_ACTION_QUEUES,
+	DMONITOR_ACTION_CONFIGURE,
 	DMONITOR_ACTION_COUNT
 };
 
@@ -124,7 +125,8 @@ enum dmonitor_status {
 	X(DISCARDED, "discarded", "The queue was discarded")                                       \
 	X(MISMATCH, "mismatch", "The queue already has different settings")                        \
 	X(ITEM_TOO_LARGE, "item_too_large", "The next item is larger than max_bytes")              \
-	X(RESERVED, "reserved", "The session must first acknowledge or release reserved items")
+	X(RESERVED, "reserved", "The session must first acknowledge or release reserved items")    \
+	X(UNKNOWN_QUEUE, "unknown_queue", "The queue has no items and no clients")
 
 /* The message of a request that the server ends because its client has lost use=. */
 #define DMONITOR_REVOKED_SENTENCE       "The client no longer has permission to use this monitor"
@@ -211,6 +213,8 @@ struct dmonitor_request {
 	uint64_t token;
 	bool names;      /* STATUS: tell the variables' names, too */
 	bool query;      /* CHECK: report whether the monitor has an owner */
+	bool receipts;   /* HELLO: the client confirms a delivery at once if asked to */
+	bool pending;    /* BEAT: the client still awaits the reply to its last request */
 	bool anonymous;  /* not on the wire: the library omits its session */
 	bool unanswered; /* reply: false */
 	bool abandoned;  /* EXIT: pass the flag on to the next owner; BYE: set it */
@@ -241,6 +245,7 @@ struct dmonitor_limits {
 	int64_t variables;      /* of one monitor, at most DMONITOR_VARIABLES */
 	int64_t variable_bytes; /* of one monitor, at most DMONITOR_VARIABLE_BYTES */
 	int64_t queue_bytes;    /* of all queues; 0: the server has no queues */
+	int64_t delay_ms;       /* the longest delay; 0: the server has no delays or max_bytes */
 	/* Not told: */
 	int64_t all_variable_bytes; /* of all monitors, and DMONITOR_VARIABLE_COST for each */
 	int64_t places;             /* monitors that one id may be in at a time */

@@ -40,6 +40,7 @@ const struct action_rule dmonitor_action_rules[DMONITOR_ACTION_COUNT] = {
 	ROW(JOIN, RIGHT_USE, ON_QUEUE | ACTION_WAITS),
 	ROW(RETRY, RIGHT_USE, ON_QUEUE),
 	ROW(QUEUES, RIGHT_SEE_ANY, ACTION_TAKES_REF | ACTION_COSTLY),
+	ROW(CONFIGURE, RIGHT_USE, ACTION_TAKES_REF),
 };
 
 const char *dmonitor_action_word(enum dmonitor_action action)

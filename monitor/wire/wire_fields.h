@@ -5,8 +5,9 @@
 
 #include "wire.h"
 
-/* DENIAL is a flag that stands for false. */
-enum kind { NAME, ID, SHORT_TEXT, INTEGER, TOKEN, FLAG, DENIAL, NAMES };
+/* DENIAL is a flag that stands for false. An AMOUNT is an INTEGER that stores 0 as DMONITOR_ZERO.
+ */
+enum kind { NAME, ID, SHORT_TEXT, INTEGER, AMOUNT, TOKEN, FLAG, DENIAL, NAMES };
 
 struct field {
 	const char *key;

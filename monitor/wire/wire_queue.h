@@ -13,20 +13,26 @@ enum {
 	DMONITOR_SETTING_MAX = INT32_MAX, /* of the capacity and the delivery limit */
 	DMONITOR_DELIVERIES = 5,          /* the default delivery limit */
 	DMONITOR_RESERVATIONS = 10000,    /* per handle */
-	DMONITOR_ITEM_COST = 128 /* the bytes that an item counts in addition to its size */
+	DMONITOR_ITEM_COST = 128, /* the bytes that an item counts in addition to its size */
+	DMONITOR_MAX_RETRY_DELAY_MS = 3600000, /* the default */
+	DMONITOR_ZERO = -1 /* an explicit 0 in a field in which 0 means absent */
 };
+
+#define DMONITOR_DELAY_MAX_MS INT64_C(1000000000000)
 
 enum dmonitor_item_state {
 	DMONITOR_ITEM_BLOCKED,
 	DMONITOR_ITEM_READY,
 	DMONITOR_ITEM_RESERVED,
 	DMONITOR_ITEM_FAILED,
+	DMONITOR_ITEM_DELAYED,
 	DMONITOR_ITEM_STATES
 };
 
-/* 0: not specified. */
+/* 0: not specified. The second three may be DMONITOR_ZERO, except in the settings in effect. */
 struct dmonitor_queue_settings {
 	int64_t capacity, item_max_bytes, max_deliveries;
+	int64_t max_bytes, retry_delay_ms, max_retry_delay_ms;
 };
 
 /* The items of a PUT are the request's changes, without names. A decoded request has the defaults
@@ -40,7 +46,15 @@ struct dmonitor_queue_request {
 	uint64_t ack_token;
 	int64_t ack_count;
 	uint64_t first_id, last_id;
+	int64_t delay_ms; /* may be DMONITOR_ZERO */
 };
+
+/* Whether ${request} has a delay or a byte limit, which servers before 0.4.0 would ignore. */
+static inline bool dmonitor_queue_request_is_extended(const struct dmonitor_queue_request *request)
+{
+	return request->delay_ms > 0 || request->settings.max_bytes > 0 ||
+	       request->settings.retry_delay_ms > 0 || request->settings.max_retry_delay_ms > 0;
+}
 
 /* Delivered items with consecutive ids and the same delivery count. */
 struct dmonitor_run {
@@ -55,6 +69,7 @@ struct dmonitor_queue_reply {
 	int64_t count;
 	const struct dmonitor_run *runs;
 	size_t run_count;
+	bool receipt; /* the delivery counts only once the client has confirmed it */
 };
 
 struct dmonitor_item_totals {

@@ -44,6 +44,10 @@ static const struct field {
 	{ "capacity", INTEGER, AT(queue.settings.capacity), 0 },
 	{ "item_max_bytes", INTEGER, AT(queue.settings.item_max_bytes), 0 },
 	{ "max_deliveries", INTEGER, AT(queue.settings.max_deliveries), 0 },
+	{ "max_bytes", INTEGER, AT(queue.settings.max_bytes), 0 },
+	{ "retry_delay_ms", INTEGER, AT(queue.settings.retry_delay_ms), 0 },
+	{ "max_retry_delay_ms", INTEGER, AT(queue.settings.max_retry_delay_ms), 0 },
+	{ "receipt", FLAG, AT(queue.receipt), 0 },
 	{ "locked", FLAG, AT(locked), 0 },
 	{ "oversized", FLAG, AT(oversized), 0 },
 };
@@ -97,6 +101,8 @@ static void add_limits(struct dmonitor_text *json, const struct dmonitor_limits 
 	dmonitor_json_add_integer(json, "conditions", limits->conditions);
 	if (limits->queue_bytes != 0)
 		dmonitor_json_add_integer(json, "queue_bytes", limits->queue_bytes);
+	if (limits->delay_ms != 0)
+		dmonitor_json_add_integer(json, "delay_ms", limits->delay_ms);
 	dmonitor_json_end(json, "}");
 }
 
@@ -249,7 +255,8 @@ static bool read_limits(const cJSON *root, struct dmonitor_limits *limits)
 
 	return read_limit(object, "variables", &limits->variables) &&
 	       read_limit(object, "variable_bytes", &limits->variable_bytes) &&
-	       read_limit(object, "queue_bytes", &limits->queue_bytes);
+	       read_limit(object, "queue_bytes", &limits->queue_bytes) &&
+	       read_limit(object, "delay_ms", &limits->delay_ms);
 }
 
 /* Read the members that are not in the table of fields. */

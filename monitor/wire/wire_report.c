@@ -81,7 +81,8 @@ static void add_queue_totals(struct dmonitor_text *json,
                              const struct dmonitor_status_report *report)
 {
 	static const char *const keys[DMONITOR_ITEM_STATES] = { "items_blocked", "items_ready",
-		                                                "items_reserved", "items_failed" };
+		                                                "items_reserved", "items_failed",
+		                                                "items_delayed" };
 
 	dmonitor_json_add_integer(json, "queues", report->queues);
 	dmonitor_json_add_integer(json, "queue_bytes", report->items.bytes);
@@ -165,13 +166,16 @@ static void add_holder(struct dmonitor_text *json, const struct dmonitor_holder 
 static void add_queue(struct dmonitor_text *json, const struct dmonitor_listed_queue *queue)
 {
 	static const char *const keys[DMONITOR_ITEM_STATES] = { "blocked", "ready", "reserved",
-		                                                "failed" };
+		                                                "failed", "delayed" };
 
 	dmonitor_json_begin(json, NULL, "{");
 	dmonitor_json_add_text(json, "name", queue->name);
 	dmonitor_json_add_integer(json, "capacity", queue->settings.capacity);
 	dmonitor_json_add_integer(json, "item_max_bytes", queue->settings.item_max_bytes);
 	dmonitor_json_add_integer(json, "max_deliveries", queue->settings.max_deliveries);
+	dmonitor_json_add_integer(json, "max_bytes", queue->settings.max_bytes);
+	dmonitor_json_add_integer(json, "retry_delay_ms", queue->settings.retry_delay_ms);
+	dmonitor_json_add_integer(json, "max_retry_delay_ms", queue->settings.max_retry_delay_ms);
 	for (int state = 0; state < DMONITOR_ITEM_STATES; state++)
 		dmonitor_json_add_integer(json, keys[state], queue->items.counts[state]);
 	dmonitor_json_add_integer(json, "bytes", queue->items.bytes);

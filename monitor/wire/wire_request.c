@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "wire_actions.h"
 #include "wire_fields.h"
@@ -142,11 +143,14 @@ static int read_field(const cJSON *item, const struct field *field,
 			                        "%s must be a string of digits", field->key);
 		return 0;
 	case INTEGER:
+	case AMOUNT:
 		if (!dmonitor_json_integer(item, field->low, field->high, member))
 			dmonitor_request_refuse(request, DMONITOR_CODE_BAD_FIELD,
 			                        "%s must be an integer from %lld to %lld",
 			                        field->key, (long long)field->low,
 			                        (long long)field->high);
+		else if (field->kind == AMOUNT && *(int64_t *)member == 0)
+			*(int64_t *)member = DMONITOR_ZERO;
 		return 0;
 	case FLAG:
 	case DENIAL:
@@ -327,6 +331,11 @@ static void add_field(struct dmonitor_text *json, const struct field *field,
 			dmonitor_json_add_integer(json, field->key, value);
 		break;
 	}
+	case AMOUNT:
+		if (*(const int64_t *)member != 0)
+			dmonitor_json_add_integer(json, field->key,
+			                          MAX(*(const int64_t *)member, 0));
+		break;
 	default:
 		if (*(const char *const *)member != NULL)
 			dmonitor_json_add_text(json, field->key, *(const char *const *)member);

@@ -4,7 +4,8 @@
  * memory. An argument selects tests by name.
  *
  * The clients are a, b, c and d, and an item is one character. A trace lists the replies of one
- * step: the client, the status, and the count or the items. "/N" is the delivery count of a run.
+ * step: the client, the status, and the count or the items. "/N" is the delivery count of a run,
+ * and "?" asks for a receipt.
  */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -32,6 +33,7 @@ struct client {
 	char secret[DMONITOR_SECRET_BYTES + 1];
 	uint64_t handle, token; /* of its last OPEN, and of its last delivery */
 	struct dmonitor_request last;
+	bool receipts;
 };
 
 static struct {
@@ -42,7 +44,7 @@ static struct {
 	struct dmonitor_kept_row *journal;
 	int payloads_written, payloads_deleted;
 	struct client clients[CLIENTS];
-	int64_t now_ns;
+	int64_t now_ns, downtime_ms;
 	char trace[256];
 } world;
 
@@ -87,6 +89,8 @@ static void receive(const struct dmonitor_delivery *delivery, FILE *trace)
 		fprintf(trace, " %d", (int)reply->queue.count);
 	for (size_t i = 0; i < reply->queue.run_count; i++)
 		fprintf(trace, " /%d", (int)reply->queue.runs[i].deliveries);
+	if (reply->queue.receipt)
+		fprintf(trace, " ?");
 }
 
 static const char *step(struct dmonitor_event event)
@@ -130,7 +134,7 @@ static const char *ask(int who, struct dmonitor_request request)
 
 	if (request.timeout_ms <= 0)
 		request.timeout_ms = request.timeout_ms == NO_WAIT ? 0 : -1;
-	if (request.action == DMONITOR_ACTION_OPEN ||
+	if (request.action == DMONITOR_ACTION_OPEN || request.action == DMONITOR_ACTION_CONFIGURE ||
 	    dmonitor_action_has(request.action, ACTION_ON_HANDLE))
 		DEFAULT(request.queue.name, "q");
 	DEFAULT(request.queue.handle, client->handle);
@@ -153,7 +157,7 @@ static const char *ask(int who, struct dmonitor_request request)
 #define ASK(who, ...)         ask(who, (struct dmonitor_request){ .action = DMONITOR_ACTION_##__VA_ARGS__ })
 #define EXPECT(trace, wanted) assert_string_equal(trace, wanted)
 
-static const char *put(int who, const char *items, int64_t timeout_ms)
+static const char *put_after(int who, const char *items, int64_t delay_ms, int64_t timeout_ms)
 {
 	static struct dmonitor_variable frames[DMONITOR_BATCH_ITEMS];
 	const size_t count = strlen(items);
@@ -164,7 +168,12 @@ static const char *put(int who, const char *items, int64_t timeout_ms)
 			                        .bytes = &items[i],
 			                        .size_bytes = 1 };
 	return ASK(who, PUT, .changes = frames, .queue.count = (int64_t)count,
-	           .timeout_ms = timeout_ms);
+	           .queue.delay_ms = delay_ms, .timeout_ms = timeout_ms);
+}
+
+static const char *put(int who, const char *items, int64_t timeout_ms)
+{
+	return put_after(who, items, 0, timeout_ms);
 }
 
 static void put_thousands(int batches)
@@ -194,7 +203,8 @@ static const char *resend(int who)
 static const char *hello(int who)
 {
 	world.clients[who].peer += CLIENTS;
-	return ASK(who, HELLO, .process_id = ids[who], .protocol = DMONITOR_PROTOCOL);
+	return ASK(who, HELLO, .process_id = ids[who], .protocol = DMONITOR_PROTOCOL,
+	           .receipts = world.clients[who].receipts);
 }
 
 static void disconnect(int who)
@@ -227,6 +237,7 @@ static void restart(void)
 	step((struct dmonitor_event){ .kind = DMONITOR_EVENT_START,
 	                              .server = "test",
 	                              .token = (uint64_t)world.now_ns,
+	                              .downtime_ns = world.downtime_ms * NS_PER_MS,
 	                              .grace_ms = 100 });
 	for (int who = A; who < CLIENTS; who++)
 		hello(who);
@@ -235,7 +246,8 @@ static void restart(void)
 static void open_all(int64_t capacity, int64_t max_deliveries)
 {
 	for (int who = A; who < CLIENTS; who++)
-		ASK(who, OPEN, .queue.settings = { capacity, 0, max_deliveries });
+		ASK(who, OPEN,
+		    .queue.settings = { .capacity = capacity, .max_deliveries = max_deliveries });
 }
 
 static int start(void **state)
@@ -267,12 +279,13 @@ static void the_first_open_that_specifies_a_setting_fixes_it(void **state)
 	assert_int_equal(first_reply()->queue.settings.max_deliveries, 5);
 	EXPECT(ASK(B, OPEN, .queue.settings.max_deliveries = 2), "b success");
 	restart();
-	EXPECT(ASK(C, OPEN, .queue.settings = { 7, 0, 3 }), "c mismatch");
+	EXPECT(ASK(C, OPEN, .queue.settings = { .capacity = 7, .max_deliveries = 3 }),
+	       "c mismatch");
 	EXPECT(ASK(C, OPEN, .queue.settings.capacity = 8), "c success");
 	for (int who = A; who <= C; who++)
 		ASK(who, CLOSE);
 	assert_int_equal(queue_rows(), 0);
-	EXPECT(ASK(C, OPEN, .queue.settings = { 7, 0, 3 }), "c success");
+	EXPECT(ASK(C, OPEN, .queue.settings = { .capacity = 7, .max_deliveries = 3 }), "c success");
 }
 
 static void a_handle_belongs_to_one_session_and_name(void **state)
@@ -619,6 +632,257 @@ static void queues_are_listed_in_pages_with_holders_and_ages(void **state)
 	assert_int_equal(first_reply()->queues->next_id, 0);
 }
 
+static void a_delayed_item_joins_the_end_when_it_is_due_even_above_the_capacity(void **state)
+{
+	uint64_t id;
+
+	(void)state;
+	open_all(2, 0);
+	EXPECT(put_after(A, "z", 20, 0), "a success 1");
+	id = first_reply()->queue.id;
+	EXPECT(put_after(A, "xy", 10, 0), "a success 2");
+	EXPECT(put(A, "st", NO_WAIT), "a success 2");
+	EXPECT(put(B, "uv", 0), "");
+	EXPECT(put_after(A, "w", 5, NO_WAIT), "a success 1");
+	assert_int_equal(dmonitor_core_deadline_ns(world.core), world.now_ns + 5 * NS_PER_MS);
+	pass(10);
+	EXPECT(ASK(C, LENGTH), "c success 5");
+	EXPECT(take(C, 4), "c delivered s t w x");
+	restart();
+	EXPECT(take(C, 4), "c delivered y u, b success 2");
+	EXPECT(take(C, 4), "c delivered v");
+	EXPECT(reserve(C, 4), "");
+	EXPECT(pass(9), "");
+	EXPECT(pass(1), "c delivered z /1");
+	assert_int_equal(first_reply()->queue.runs[0].id, id);
+}
+
+static void undo_keeps_the_order_of_due_items(void **state)
+{
+	(void)state;
+	open_all(0, 0);
+	put_after(A, "z", 2, 0);
+	pass(1);
+	put(A, "y", 0);
+	pass(1);
+	EXPECT(take(B, 2), "b delivered y z");
+	ASK(B, UNDO);
+	restart();
+	EXPECT(take(B, 2), "b delivered y z");
+}
+
+static void the_retry_delay_doubles_up_to_its_maximum(void **state)
+{
+	static const int64_t delays_ms[] = { 10, 20, 40, 50, 50 };
+
+	(void)state;
+	open_all(0, 6);
+	ASK(A, OPEN, .queue.settings = { .retry_delay_ms = 10, .max_retry_delay_ms = 50 });
+	put(A, "x", 0);
+	EXPECT(ASK(A, JOIN), "");
+	reserve(B, 1);
+	for (int i = 0; i < 5; i++) {
+		ASK(B, RELEASE);
+		EXPECT(reserve(B, 1), "");
+		EXPECT(pass(delays_ms[i] - 1), "");
+		pass(1);
+		assert_int_equal(first_reply()->queue.runs[0].deliveries, i + 2);
+	}
+	EXPECT(ASK(B, RELEASE, .queue.delay_ms = 5), "b success 1, a success");
+	assert_int_equal(world.payloads_written, 1);
+}
+
+static void a_crash_has_the_retry_delay_and_an_explicit_delay_overrides_it(void **state)
+{
+	(void)state;
+	open_all(0, 0);
+	ASK(A, OPEN, .queue.settings.retry_delay_ms = 10);
+	put(A, "x", 0);
+	reserve(B, 1);
+	ASK(B, UNDO);
+	EXPECT(reserve(B, 1), "b delivered x /1");
+	reserve(C, 1);
+	EXPECT(ASK(A, EVICT, .process_id = "b"), "a success");
+	EXPECT(pass(10), "c delivered x /2");
+	reserve(D, 1);
+	EXPECT(ASK(C, RELEASE, .queue.delay_ms = DMONITOR_ZERO), "c success 1, d delivered x /3");
+	reserve(C, 1);
+	EXPECT(ASK(D, RELEASE, .queue.delay_ms = 3), "d success 1");
+	EXPECT(pass(3), "c delivered x /4");
+}
+
+static void downtime_counts_towards_a_delay(void **state)
+{
+	const int64_t wall_ns = INT64_C(1) << 60;
+
+	(void)state;
+	open_all(0, 0);
+	put(A, "x", 0);
+	reserve(B, 1);
+	ASK(B, RELEASE, .queue.delay_ms = 100);
+	put_after(A, "y", 1000, 0);
+	dmonitor_core_note_wall(world.core, wall_ns - world.now_ns);
+	assert_true(dmonitor_core_changed(world.core));
+	pass(0);
+	dmonitor_core_note_wall(world.core, wall_ns - world.now_ns + 1000);
+	assert_false(dmonitor_core_changed(world.core));
+	assert_int_equal(dmonitor_core_downtime_ns(world.core, wall_ns + 5000), 4000);
+	assert_int_equal(dmonitor_core_downtime_ns(world.core, wall_ns - 5000), 0);
+	world.downtime_ms = 300;
+	restart();
+	EXPECT(take(B, 2), "b delivered x");
+	restart();
+	EXPECT(take(B, 2), "");
+	EXPECT(pass(399), "");
+	EXPECT(pass(1), "b delivered y");
+}
+
+static void due_items_become_ready_in_bounded_steps(void **state)
+{
+	static char items[DMONITOR_BATCH_ITEMS + 1];
+
+	(void)state;
+	ASK(A, OPEN);
+	memset(items, 'x', DMONITOR_BATCH_ITEMS);
+	for (int i = 0; i < 11; i++)
+		put_after(A, items, 1, 0);
+	pass(1);
+	EXPECT(ASK(A, LENGTH), "a success 10000");
+	pass(0);
+	EXPECT(ASK(A, LENGTH), "a success 11000");
+}
+
+static void discard_removes_delayed_items(void **state)
+{
+	(void)state;
+	ASK(A, OPEN);
+	put_after(A, "x", 100, 0);
+	ASK(A, CLOSE);
+	restart();
+	ASK(A, OPEN);
+	ASK(A, DISCARD);
+	ASK(A, CLOSE);
+	pass(1);
+	assert_int_equal(queue_rows(), 0);
+}
+
+static void the_first_delay_or_byte_limit_raises_the_format(void **state)
+{
+	static const struct dmonitor_request uses[] = {
+		{ .action = DMONITOR_ACTION_RELEASE, .queue.delay_ms = 1 },
+		{ .action = DMONITOR_ACTION_OPEN, .queue.settings.max_bytes = 1000 },
+		{ .action = DMONITOR_ACTION_CONFIGURE, .queue.settings.retry_delay_ms = 1 },
+	};
+
+	for (size_t i = 0; i < sizeof(uses) / sizeof(*uses); i++) {
+		stop(state);
+		start(state);
+		ASK(A, OPEN, .queue.settings.retry_delay_ms = DMONITOR_ZERO);
+		ASK(A, CONFIGURE, .queue.settings.capacity = 5);
+		put_after(A, "x", DMONITOR_ZERO, 0);
+		reserve(A, 1);
+		assert_int_equal(dmonitor_core_format(world.core), 2);
+		ask(A, uses[i]);
+		restart();
+		assert_int_equal(dmonitor_core_format(world.core), 3);
+	}
+}
+
+static void max_bytes_includes_failed_and_delayed_items(void **state)
+{
+	(void)state;
+	ASK(A, OPEN, .queue.settings = { .max_deliveries = 1, .max_bytes = 3 * ITEM_BYTES });
+	ASK(B, OPEN, .queue.name = "other");
+	put(A, "xy", 0);
+	put_after(A, "z", 100, 0);
+	reserve(A, 1);
+	ASK(A, RELEASE);
+	restart();
+	EXPECT(put(A, "s", 0), "a limit");
+	EXPECT(put_after(A, "s", 1, 0), "a limit");
+	EXPECT(ASK(B, PUT, .queue.name = "other", .changes = &(struct dmonitor_variable){ 0 }),
+	       "b success 1");
+	EXPECT(ASK(A, TAKE, .queue.failed = true), "a delivered x");
+	EXPECT(put(A, "s", 0), "a success 1");
+	ASK(B, CONFIGURE, .queue.settings.max_bytes = DMONITOR_ZERO);
+	EXPECT(put(A, "t", 0), "a success 1");
+}
+
+static void configure_takes_effect_at_once_and_open_accepts_former_values(void **state)
+{
+	(void)state;
+	EXPECT(ASK(B, CONFIGURE, .queue.settings.capacity = 3), "b unknown_queue");
+	open_all(1, 0);
+	EXPECT(put(A, "xy", 0), "");
+	EXPECT(ASK(B, CONFIGURE, .queue.settings = { .capacity = 2, .max_deliveries = 9 }),
+	       "b success, a success 2");
+	ASK(B, CONFIGURE, .queue.settings.capacity = 7);
+	restart();
+	for (int64_t capacity = 1; capacity <= 8; capacity++) {
+		const bool accepted = capacity <= 2 || capacity == 7;
+
+		EXPECT(
+		    ASK(C, OPEN, .queue.settings = { .capacity = capacity, .max_deliveries = 5 }),
+		    accepted ? "c success" : "c mismatch");
+		assert_int_equal(first_reply()->queue.settings.capacity, accepted ? 7 : 0);
+	}
+}
+
+static void send_receipts(void)
+{
+	for (int who = A; who < CLIENTS; who++) {
+		world.clients[who].receipts = true;
+		hello(who);
+	}
+}
+
+static void a_delivery_without_its_receipt_does_not_count(void **state)
+{
+	(void)state;
+	send_receipts();
+	open_all(0, 1);
+	ASK(A, OPEN, .queue.settings.retry_delay_ms = 1000);
+	for (int who = B; who <= D; who++)
+		reserve(who, 1);
+	pass(10);
+	EXPECT(put(A, "x", 0), "a success 1, b delivered x /1 ?");
+	EXPECT(ASK(A, EVICT, .process_id = "b"), "a success, c delivered x /1 ?");
+	ASK(C, BEAT, .pending = true);
+	EXPECT(ASK(C, BYE), "c bye, d delivered x /1 ?");
+	ASK(D, BEAT);
+	ASK(D, BYE);
+	EXPECT(ASK(A, TAKE, .queue.failed = true), "a delivered x");
+}
+
+static void a_busy_client_confirms_only_repeated_deliveries(void **state)
+{
+	(void)state;
+	send_receipts();
+	open_all(0, 0);
+	put(A, "x", 0);
+	EXPECT(reserve(B, 1), "b delivered x /1");
+	ASK(B, BYE);
+	EXPECT(reserve(C, 1), "c delivered x /2 ?");
+	ASK(C, BYE);
+	EXPECT(reserve(D, 1), "d delivered x /2 ?");
+	ASK(D, CLOSE);
+	EXPECT(reserve(A, 1), "a delivered x /3 ?");
+}
+
+static void without_receipts_only_a_missed_heartbeat_undoes_a_delivery(void **state)
+{
+	(void)state;
+	open_all(0, 0);
+	for (int who = B; who <= D; who++)
+		reserve(who, 1);
+	pass(world.options.lease_ms / 2);
+	EXPECT(put(A, "x", 0), "a success 1, b delivered x /1");
+	pass(1);
+	EXPECT(ASK(A, EVICT, .process_id = "b"), "a success, c delivered x /2 ?");
+	ASK(D, BEAT);
+	EXPECT(ASK(A, EVICT, .process_id = "c"), "a success, d delivered x /2");
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, start, stop)
 
 int main(void)
@@ -647,6 +911,19 @@ int main(void)
 		TEST(a_handle_reserves_at_most_10000_items),
 		TEST(a_monitor_and_a_queue_report_their_namesake),
 		TEST(queues_are_listed_in_pages_with_holders_and_ages),
+		TEST(a_delayed_item_joins_the_end_when_it_is_due_even_above_the_capacity),
+		TEST(undo_keeps_the_order_of_due_items),
+		TEST(the_retry_delay_doubles_up_to_its_maximum),
+		TEST(a_crash_has_the_retry_delay_and_an_explicit_delay_overrides_it),
+		TEST(downtime_counts_towards_a_delay),
+		TEST(due_items_become_ready_in_bounded_steps),
+		TEST(discard_removes_delayed_items),
+		TEST(the_first_delay_or_byte_limit_raises_the_format),
+		TEST(max_bytes_includes_failed_and_delayed_items),
+		TEST(configure_takes_effect_at_once_and_open_accepts_former_values),
+		TEST(a_delivery_without_its_receipt_does_not_count),
+		TEST(a_busy_client_confirms_only_repeated_deliveries),
+		TEST(without_receipts_only_a_missed_heartbeat_undoes_a_delivery),
 	};
 
 	return cmocka_run_group_tests_name("queue core", tests, NULL, NULL);

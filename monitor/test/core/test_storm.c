@@ -160,6 +160,27 @@ static void note_replies(struct storm *storm)
 
 /* ----- What is kept over a restart ----- */
 
+/* An item's first row is written once, and a ready_ns in its second row replaces its fields. */
+static bool is_same_row(const struct dmonitor_kept_row *kept, const struct dmonitor_kept_row *a,
+                        const struct dmonitor_kept_row *b)
+{
+	const char *from_a = a->value, *from_b = b->value;
+	const struct dmonitor_kept_row *second;
+	char key[256];
+
+	snprintf(key, sizeof(key), "%s\tdelivery", a->key);
+	HASH_FIND_STR(kept, key, second);
+	if (second != NULL && second->value != NULL &&
+	    memmem(second->value, second->value_bytes, "ready_ns=", 9) != NULL) {
+		from_a = memchr(from_a, '\n', a->value_bytes);
+		from_b = memchr(from_b, '\n', b->value_bytes);
+	}
+	const size_t size_bytes = a->value_bytes - (size_t)(from_a - (const char *)a->value);
+
+	return size_bytes == b->value_bytes - (size_t)(from_b - (const char *)b->value) &&
+	       memcmp(from_a, from_b, size_bytes) == 0;
+}
+
 /* All rows of ${core}, which are those that ${kept} has. */
 static void check_rows(struct storm *storm, struct dmonitor_core *core,
                        const struct dmonitor_kept_row *kept)
@@ -178,8 +199,7 @@ static void check_rows(struct storm *storm, struct dmonitor_core *core,
 		count++;
 		HASH_FIND_STR(all, row->key, found);
 		if (strcmp(row->key, "core") != 0 &&
-		    (found == NULL || found->value_bytes != row->value_bytes ||
-		     memcmp(found->value, row->value, row->value_bytes) != 0))
+		    (found == NULL || !is_same_row(kept, row, found)))
 			fail_msg("seed %llu: the row of %s is %.*s, and should be %.*s",
 			         (unsigned long long)storm->seed, row->key, (int)row->value_bytes,
 			         (const char *)row->value,
@@ -228,6 +248,8 @@ static void restart(struct storm *storm, const struct dmonitor_core_options *opt
 		                        .old = draw(storm, 8) == 0,
 		                        .whole_leases = draw(storm, 4) == 0 };
 
+	if (storm->uses_queues)
+		start.downtime_ns = (int64_t)draw(storm, 3) * 20000000;
 	MUST(storm, dmonitor_core_changes(storm->core, dmonitor_kept_take, &storm->kept) == 0);
 	dmonitor_core_free(&storm->core);
 	storm->core = dmonitor_core_new(options);
@@ -263,6 +285,7 @@ static void hello(struct storm *storm, struct storm_client *client, bool resume)
 	                                        .process_id = client->id,
 	                                        .protocol = DMONITOR_PROTOCOL,
 	                                        .lease_ms = 300,
+	                                        .receipts = client->peer % 3 != 0,
 	                                        .address = draw(storm, 4) != 0 ? "a" : NULL,
 	                                        .session = resume ? client->secret : NULL,
 	                                        .timeout_ms = -1 });
@@ -396,7 +419,7 @@ static enum dmonitor_action draw_queue_action(struct storm *storm,
 	static const enum dmonitor_action rare[] = {
 		DMONITOR_ACTION_UNDO,   DMONITOR_ACTION_UNDO,   DMONITOR_ACTION_JOIN,
 		DMONITOR_ACTION_RETRY,  DMONITOR_ACTION_LENGTH, DMONITOR_ACTION_CLOSE,
-		DMONITOR_ACTION_QUEUES, DMONITOR_ACTION_STATUS
+		DMONITOR_ACTION_QUEUES, DMONITOR_ACTION_STATUS, DMONITOR_ACTION_CONFIGURE
 	};
 	const uint64_t what = draw(storm, 100);
 
@@ -406,13 +429,21 @@ static enum dmonitor_action draw_queue_action(struct storm *storm,
 		return what % 3 == 0 ? DMONITOR_ACTION_ACK : DMONITOR_ACTION_RELEASE;
 	if (what < 70)
 		return what < 40 ? DMONITOR_ACTION_PUT : DMONITOR_ACTION_TAKE;
-	return what == 70 ? DMONITOR_ACTION_DISCARD : rare[draw(storm, 8)];
+	return what == 70 ? DMONITOR_ACTION_DISCARD : rare[draw(storm, 9)];
 }
 
 /* ${value} once in ${times}, and otherwise 0. */
 static int64_t sometimes(struct storm *storm, uint64_t times, uint64_t value)
 {
 	return draw(storm, times) == 0 ? (int64_t)value : 0;
+}
+
+/* Absent, an explicit 0, or a multiple of ${unit}. Every third schedule has only the first two. */
+static int64_t draw_amount(struct storm *storm, uint64_t times, int64_t unit)
+{
+	const int64_t amount = storm->seed % 3 == 0 ? 0 : unit * (int64_t)draw(storm, 4);
+
+	return draw(storm, times) != 0 ? 0 : amount == 0 ? DMONITOR_ZERO : amount;
 }
 
 /* The fields of all queue actions. Queues have the names of monitors. */
@@ -424,7 +455,11 @@ static struct dmonitor_queue_request draw_queue_fields(struct storm *storm,
 	queue.name = monitor_names[client->slot / 2 + sometimes(storm, 40, 1)];
 	queue.settings.capacity = sometimes(storm, 2, 1 + storm->seed % 3 + (draw(storm, 20) == 0));
 	queue.settings.item_max_bytes = sometimes(storm, 8, VALUE_BYTES - draw(storm, 2));
-	queue.settings.max_deliveries = sometimes(storm, 4, 1 + draw(storm, 2));
+	queue.settings.max_deliveries = sometimes(storm, 4, 1 + draw(storm, 3));
+	queue.settings.max_bytes = draw_amount(storm, 8, 500);
+	queue.settings.retry_delay_ms = draw_amount(storm, 4, 10);
+	queue.settings.max_retry_delay_ms = draw_amount(storm, 8, 15);
+	queue.delay_ms = draw_amount(storm, 3, 20);
 	queue.count = 1 + (int64_t)draw(storm, VARIABLES);
 	queue.max_bytes = (int64_t)draw(storm, 6 * VALUE_BYTES);
 	queue.reserve = draw(storm, 3) != 0;
@@ -465,7 +500,7 @@ static void use_queue(struct storm *storm, struct storm_client *client)
 		request.timeout_ms = 10 * (int64_t)draw(storm, 4);
 	if (dmonitor_action_has(request.action, ACTION_NEEDS_SESSION))
 		request.session = client->secret;
-	else if (draw(storm, 4) != 0)
+	else if (request.action != DMONITOR_ACTION_CONFIGURE && draw(storm, 4) != 0)
 		request.queue.name = NULL;
 	if (dmonitor_action_is_sequenced(request.action)) {
 		request.seq = ++client->seq;
@@ -494,6 +529,7 @@ static void beat(struct storm *storm, struct storm_client *client)
 	if (!client->polls)
 		send_request(storm, client,
 		             (struct dmonitor_request){ .action = DMONITOR_ACTION_BEAT,
+		                                        .pending = storm->now_ns / 1000000 % 3 != 0,
 		                                        .session = client->secret,
 		                                        .timeout_ms = -1 });
 }
@@ -668,6 +704,7 @@ static void check_balance(const struct storm *storm)
 	MUST(storm, counts->items_admitted == counts->items_acknowledged + counts->items_taken +
 	                                          counts->items_discarded +
 	                                          (uint64_t)(left.counts[DMONITOR_ITEM_READY] +
+	                                                     left.counts[DMONITOR_ITEM_DELAYED] +
 	                                                     left.counts[DMONITOR_ITEM_FAILED]));
 }
 

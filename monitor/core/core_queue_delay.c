@@ -1,0 +1,91 @@
+/*
+ * core_queue_delay.c: delayed items. Their due times are on their queue's clock, which follows the
+ * core's monotonic clock. The wall clock only measures the time in which no server ran.
+ */
+#include "core_queue_internal.h"
+
+#include <sys/param.h>
+
+enum { NS_PER_MS = 1000000 };
+
+void queue_schedule(struct dmonitor_core *core, struct queue *queue)
+{
+	const struct item *first = queue->discarded ? NULL : RB_MIN(item_tree, &queue->delayed);
+
+	if (queue->due.due_ns != 0)
+		RB_REMOVE(timers, &core->queues.delays, &queue->due);
+	queue->due = (struct timer){ .serial = queue->id, .of = queue };
+	if (first == NULL)
+		return;
+	queue->due.due_ns = MAX((int64_t)(first->ready_ns + queue->shift_ns), 1);
+	RB_INSERT(timers, &core->queues.delays, &queue->due);
+}
+
+void item_delay(struct dmonitor_core *core, struct item *item, int64_t delay_ms)
+{
+	struct queue *queue = item->queue;
+	const int64_t due_ns = core_later(core->now_ns, delay_ms);
+
+	item->ready_ns = (uint64_t)due_ns - queue->shift_ns;
+	item->timed = core->queues.extended = true;
+	item_attach(core, item, DMONITOR_ITEM_DELAYED, NULL);
+	if (queue->due.due_ns == 0 || due_ns < queue->due.due_ns)
+		queue_schedule(core, queue);
+}
+
+int64_t item_retry_delay_ms(const struct item *item)
+{
+	const struct dmonitor_queue_settings settings = queue_settings(item->queue);
+	int64_t delay_ms = settings.retry_delay_ms;
+
+	for (uint32_t n = 1;
+	     n < item->deliveries && delay_ms > 0 && delay_ms < settings.max_retry_delay_ms; n++)
+		delay_ms *= 2;
+	return MIN(delay_ms, settings.max_retry_delay_ms);
+}
+
+static struct timer *first_timer(const struct dmonitor_core *core)
+{
+	struct timers delays = core->queues.delays;
+
+	return RB_MIN(timers, &delays);
+}
+
+int64_t queues_due_ns(const struct dmonitor_core *core)
+{
+	return RB_EMPTY(&core->queues.delays) ? INT64_MAX : first_timer(core)->due_ns;
+}
+
+void queues_promote(struct dmonitor_core *core, int64_t max_count)
+{
+	for (int64_t count = 0; count < max_count && queues_due_ns(core) <= core->now_ns; count++) {
+		struct queue *queue = first_timer(core)->of;
+		struct item *item = RB_MIN(item_tree, &queue->delayed);
+
+		item_detach(core, item);
+		item_attach(core, item, DMONITOR_ITEM_READY, NULL);
+		queue_schedule(core, queue);
+		queue_mark(core, queue);
+	}
+}
+
+void dmonitor_core_note_wall(struct dmonitor_core *core, int64_t ahead_ns)
+{
+	struct queue_table *table = &core->queues;
+
+	if (!table->extended)
+		return;
+	/* A step of the wall clock needs a commit, or the next server would take it for downtime.
+	 */
+	if (!RB_EMPTY(&table->delays) && (table->wall_ahead_ns < ahead_ns - NS_PER_MS ||
+	                                  table->wall_ahead_ns > ahead_ns + NS_PER_MS))
+		row_changed(&RB_ROOT(&table->by_id)->row);
+	table->wall_ahead_ns = ahead_ns;
+}
+
+int64_t dmonitor_core_downtime_ns(const struct dmonitor_core *core, int64_t wall_ns)
+{
+	const uint64_t last_ns = (uint64_t)core->now_ns + (uint64_t)core->queues.wall_ahead_ns;
+
+	return core->queues.wall_ahead_ns == 0 ? 0 : MAX((int64_t)((uint64_t)wall_ns - last_ns), 0);
+}
