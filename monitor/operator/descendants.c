@@ -49,30 +49,29 @@ bool descendants_are_visible(void)
 	return visible;
 }
 
-/* 0: there is no such process, or it has none. */
-static pid_t parent_of(pid_t process)
+struct process_facts descendants_inspect(pid_t process)
 {
-	char path[32], text[256] = "";
+	char path[32], text[256] = "", parent[16] = "", child_faults = '0';
 	const char *behind_name;
-	int parent = 0;
 	FILE *file;
 
 	snprintf(path, sizeof(path), "/proc/%d/stat", (int)process);
 	file = fopen(path, "re");
 	if (file == NULL)
-		return 0;
+		return (struct process_facts){ .id = process };
 	text[fread(text, 1, sizeof(text) - 1, file)] = '\0';
 	fclose(file);
 	behind_name = strrchr(text, ')'); /* which may have others in it */
-	if (behind_name != NULL && strlen(behind_name) > 4)
-		parent = (int)strtol(behind_name + 4, NULL, 10); /* ") S 4711" */
-	return parent;
+	if (behind_name != NULL)
+		sscanf(behind_name, ") %*s %15s %*s %*s %*s %*s %*s %*s %c", parent, &child_faults);
+	return (struct process_facts){ process, (pid_t)strtol(parent, NULL, 10),
+		                       child_faults != '0' };
 }
 
 static bool is_below(pid_t process, pid_t ancestor)
 {
 	while (process > 0 && process != ancestor)
-		process = parent_of(process);
+		process = descendants_inspect(process).parent;
 	return process > 0;
 }
 
@@ -81,6 +80,28 @@ bool descendants_have_us(pid_t ancestor)
 	if (!descendants_are_visible())
 		return ancestor > 0 && kill(ancestor, 0) == 0;
 	return is_below(getppid(), ancestor);
+}
+
+/* Linux keeps no record of a reaped process. If it was a descendant, its parent is most likely the
+ * descendant that was created last before it, and that descendant has then reaped a child. */
+bool descendants_include(pid_t process, const struct process_facts *reaped, size_t reaped_count)
+{
+	const pid_t parent = descendants_inspect(process).parent, self = getpid();
+	const bool is_gone = parent == 0 && getpgid(process) < 0;
+	struct process_facts last = { 0 };
+
+	if (is_below(parent, self) && descendants_are_visible())
+		return true;
+	for (pid_t other = process - 1; is_gone && other > 0 && last.id == 0; other--)
+		if (getpgid(other) >= 0 && other != self && is_below(other, self))
+			last = descendants_inspect(other);
+	for (size_t i = 0; i < reaped_count; i++) {
+		if (reaped[i].id == process || (parent != 0 && reaped[i].id == parent))
+			return true;
+		if (reaped[i].id >= last.id && reaped[i].id < process)
+			last = reaped[i];
+	}
+	return is_gone && last.has_reaped;
 }
 
 static bool is_among(pid_t process, const pid_t *processes, size_t count)

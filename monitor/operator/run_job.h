@@ -21,11 +21,14 @@
 #include "monitor/client/supervision.h"
 #include "monitor/wire/wire.h"
 #include "commands.h"
+#include "descendants.h"
 
 enum run_role { RUN_GUARD, RUN_HOLDER, RUN_STARTER, RUN_ROLES };
 
 /* Why the command is being terminated. */
 enum run_cause { RUN_NO_CAUSE, RUN_KILLED, RUN_LOST, RUN_EXPIRING };
+
+enum { RUN_REAPED = 64 };
 
 /* In shared memory. Times are on the clock of run_now_ns(). */
 struct run_job {
@@ -51,6 +54,8 @@ struct run_job {
 	atomic_bool started;   /* the command was executed */
 	atomic_int status;     /* the command's, as from waitpid(); -1: it has not ended */
 	atomic_int end_signal; /* if not 0, the guard ends by this signal */
+
+	struct process_facts reaped[RUN_REAPED]; /* `take`: the command, and recent orphans */
 };
 
 /* Both print the error if they fail. */

@@ -7,28 +7,30 @@
 
 #include "monitor/base/clock.h"
 
-static volatile sig_atomic_t count, last;
+static volatile sig_atomic_t count, last, first_sender;
 static timer_t interrupter;
 static bool has_interrupter;
 
-static void interrupt(int number)
+static void interrupt(int number, siginfo_t *info, void *context)
 {
-	(void)number;
+	(void)number, (void)info, (void)context;
 }
 
-static void note_stop(int number)
+static void note_stop(int number, siginfo_t *info, void *context)
 {
 	const struct timespec period = { .tv_nsec = 100 * DMONITOR_NS_PER_MS };
 
+	(void)context;
 	last = number;
-	count++;
+	if (count++ == 0)
+		first_sender = info->si_pid;
 	if (has_interrupter)
 		timer_settime(interrupter, 0, &(struct itimerspec){ period, period }, NULL);
 }
 
-static void handle(int number, void (*handler)(int))
+static void handle(int number, void (*handler)(int, siginfo_t *, void *))
 {
-	struct sigaction action = { .sa_handler = handler }, inherited;
+	struct sigaction action = { .sa_sigaction = handler, .sa_flags = SA_SIGINFO }, inherited;
 
 	sigfillset(&action.sa_mask);
 	if (sigaction(number, NULL, &inherited) == 0 && inherited.sa_handler != SIG_IGN)
@@ -50,6 +52,11 @@ void stop_signal_catch(void)
 int stop_signal_count(void)
 {
 	return count;
+}
+
+int stop_signal_sender(void)
+{
+	return first_sender;
 }
 
 int stop_signal_obey(int status)

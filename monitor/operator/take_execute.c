@@ -50,12 +50,23 @@ static int start(struct run_job *job, const struct bounded_buffer_item *item)
 	return EXIT_NO;
 }
 
-/* Wait for the starter to exit. Only a request reveals an eviction, so one is sent each second. */
-static void supervise(const struct queue_client *client, struct run_job *job)
+/* Only the first stop signal matters: a job may react to a supervisor's signal with `kill 0`, and a
+ * wrapper such as timeout(1) repeats the job's. */
+static bool is_stopped_from_outside(const struct run_job *job)
+{
+	const pid_t sender = stop_signal_sender();
+
+	return sender == 0 ||
+	       (sender != job->command && !descendants_include(sender, job->reaped, RUN_REAPED));
+}
+
+/* Wait for the starter to exit, and return whether a stop signal came from outside the job. Only a
+ * request reveals an eviction, so one is sent each second. */
+static bool supervise(const struct queue_client *client, struct run_job *job)
 {
 	const struct timespec second = { .tv_sec = 1 };
 	int64_t checked_ns = run_now_ns(job);
-	bool announced = false;
+	bool announced = false, from_outside = false;
 	sigset_t child, mask;
 	size_t length;
 
@@ -65,14 +76,15 @@ static void supervise(const struct queue_client *client, struct run_job *job)
 	while (job->starter != 0) {
 		if (run_reap(job, NULL) > 0)
 			continue;
-		if (stop_signal_count() > 1) {
-			run_terminate(job, RUN_KILLED);
-		} else if (stop_signal_count() == 1 && !announced) {
+		if (stop_signal_count() > 0 && !announced) {
+			from_outside = is_stopped_from_outside(job); /* before the sender exits */
 			fputs("dmonitor: stopping when the command exits; send the signal again to "
 			      "terminate it\n",
 			      stderr);
 			announced = true;
 		}
+		if (stop_signal_count() > 1)
+			run_terminate(job, RUN_KILLED);
 		if (sigtimedwait(&child, NULL, &second) > 0 ||
 		    run_now_ns(job) - checked_ns < DMONITOR_NS_PER_S)
 			continue;
@@ -81,18 +93,20 @@ static void supervise(const struct queue_client *client, struct run_job *job)
 		checked_ns = run_now_ns(job);
 	}
 	pthread_sigmask(SIG_SETMASK, &mask, NULL);
+	return announced ? from_outside : stop_signal_count() > 0 && is_stopped_from_outside(job);
 }
 
-/* Only a failure of the command itself uses up a delivery. */
+/* The delivery is undone only if the command never started, or failed after a stop signal from
+ * outside. A started command has no status if the starter was killed, which counts as a crash. */
 static int settle(const struct queue_client *client, struct run_job *job,
-                  const struct bounded_buffer_item *item, int *failure)
+                  const struct bounded_buffer_item *item, bool stopped, int *failure)
 {
 	const int status = run_exit_status(job);
 	int error;
 
 	if (status == 0)
 		return queue_client_status(client, bounded_buffer_ack(client->queue, item, 1));
-	if (!job->started || job->cause != RUN_NO_CAUSE || stop_signal_count() > 0) {
+	if (!job->started || job->cause == RUN_LOST || (stopped && job->status != -1)) {
 		error = bounded_buffer_unget(client->queue);
 		return error == 0 ? status : queue_client_status(client, error);
 	}
@@ -107,6 +121,7 @@ int take_execute(const struct queue_client *client, const struct bounded_buffer_
                  int *failure)
 {
 	struct run_job *job = run_job_new(client->line);
+	bool stopped = false;
 	pid_t starter;
 	int status;
 
@@ -124,9 +139,9 @@ int take_execute(const struct queue_client *client, const struct bounded_buffer_
 		fprintf(stderr, "dmonitor: cannot create a process: %s\n", strerror(errno));
 	} else {
 		job->starter = job->processes[RUN_STARTER] = starter;
-		supervise(client, job);
+		stopped = supervise(client, job);
 	}
-	status = settle(client, job, item, failure);
+	status = settle(client, job, item, stopped, failure);
 	run_job_free(job);
 	return status;
 }

@@ -222,6 +222,54 @@ def test_an_interrupt_of_the_process_group_uses_no_delivery(server):
     same(deliveries(server), [("a", 1), ("b", 1)])
 
 
+def alone():
+    """Give a worker its own process group, and the default action for each stop signal."""
+    os.setsid()
+    for number in signal.SIGINT, signal.SIGHUP:
+        signal.signal(number, signal.SIG_DFL)
+
+
+def test_the_signals_of_a_job_use_up_its_delivery(server):
+    """A stopped worker looks for the sender only after the sender has exited."""
+    for script in ("kill 0", "trap 'kill 0' EXIT", "kill -INT 0", "kill -HUP 0", "kill -QUIT 0", "kill -9 0", "kill $PPID",
+                   "kill -9 $PPID", "kill -9 $worker", "kill -HUP $worker; kill $worker; sleep 50", "env kill 0",
+                   "(kill 0; sleep 50) & wait", "kill -STOP $worker; trap '' TERM; kill 0",
+                   "kill -STOP $worker; env kill $worker", "kill -STOP $worker; trap '' INT; sh -c '(kill -INT 0); :'",
+                   "kill -STOP $worker; (env kill $worker &) | cat"):
+        said(server, "put", "q", "a")
+        worker = start(server, "take", "q", "--", "sh", "-c",
+                       f"ulimit -c 0; read -r _ _ _ worker _ </proc/$PPID/stat; {script}; echo; exit 1", preexec_fn=alone)
+        worker.stdout.readline()
+        worker.send_signal(signal.SIGCONT)
+        worker.communicate(timeout=30)
+        same(json.loads(said(server, "take", "q", "--json"))["deliveries"], 2, script)
+
+
+def test_a_sender_that_has_exited_is_not_taken_for_the_job(server):
+    for target, script in ("", "env true; cat $0; exit 1"), ("-", "exec cat $0"):
+        said(server, "put", "q", "a")
+        os.mkfifo(fifo := f"{server.folder}/fifo{target}")
+        worker = start(server, "take", "q", "--", "sh", "-c", script, fifo, preexec_fn=alone)
+        with open(fifo, "w"):
+            worker.send_signal(signal.SIGSTOP)
+            subprocess.run(["sh", "-c", f"kill -TERM {target}{worker.pid}"], check=True)
+            worker.send_signal(signal.SIGCONT)
+            worker.stderr.readline()
+        finish(worker, -signal.SIGTERM)
+        same(deliveries(server), [("a", 1)], target)
+
+
+def test_the_first_signal_decides_unless_the_starter_is_killed(server):
+    os.mkfifo(fifo := server.folder + "/fifo")
+    for script, delivery in ("kill -HUP 0", 1), ("kill -9 $PPID", 2):
+        worker = working(server, script=f"trap 'cat fifo; {script}' TERM; ", preexec_fn=alone)
+        os.killpg(worker.pid, signal.SIGTERM)
+        until(lambda: b"stopping" in worker.stderr.readline(), "the worker's notice")
+        open(fifo, "w").close()
+        worker.communicate(timeout=30)
+        same(deliveries(server), [("a", delivery), ("b", 1)], script)
+
+
 # ----- Managing and inspecting -----
 
 def test_failed_items_are_listed_retried_and_removed(server):
