@@ -4,7 +4,8 @@
  * has memory; the other one, which may run out of it and is then asked again, must say the same.
  * After each event the invariants must hold, the reference must expect what is said, and all of
  * that must be possible to write; in the end, when all have gone, nothing is left.
- * An input that begins with Q also uses queues.
+ * An input that begins with Q also uses queues, and one that begins with D also uses their delays,
+ * byte limits and receipts.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -58,7 +59,7 @@ struct game {
 	struct dmonitor_core_options options;
 	dmonitor_peer last_peer;
 	uint64_t last_random;
-	bool uses_queues;
+	bool uses_queues, uses_delays;
 	int64_t now_ns;
 };
 
@@ -485,8 +486,9 @@ static struct dmonitor_queue_request choose_queue_fields(struct game *game,
 	return (struct dmonitor_queue_request){
 		.name = client->queue == 0 ? "m" : "n",
 		.handle = client->handles[client->queue],
-		.settings = { flags & 1 ? 2 + (numbers > 240) : 0, flags & 2 ? 60 : 0,
-		              flags & 4 ? 1 + (numbers < 64) : 0 },
+		.settings = { .capacity = flags & 1 ? 2 + (numbers > 240) : 0,
+		              .item_max_bytes = flags & 2 ? 60 : 0,
+		              .max_deliveries = flags & 4 ? 1 + (numbers < 64) : 0 },
 		.count = 1 + numbers % 4,
 		.max_bytes = numbers,
 		.reserve = flags & 3,
@@ -496,6 +498,25 @@ static struct dmonitor_queue_request choose_queue_fields(struct game *game,
 		.first_id = flags & 8 ? numbers / 4 : 0,
 		.last_id = flags & 16 ? numbers : 0,
 	};
+}
+
+static void choose_delays(struct game *game, struct dmonitor_request *request)
+{
+	static const int64_t amounts[] = {
+		0, 0, 0, DMONITOR_ZERO, 1, 40, 500, DMONITOR_DELAY_MAX_MS
+	};
+	const unsigned first = choose(game, 256), second = choose(game, 256);
+
+	request->queue.delay_ms = amounts[first % 8];
+	request->queue.settings.retry_delay_ms = amounts[first / 32];
+	request->queue.settings.max_retry_delay_ms = amounts[second % 8];
+	request->queue.settings.max_bytes = amounts[second / 32];
+	request->receipts = first & 8;
+	request->pending = first & 16;
+	if (second / 8 % 4 == 0 && request->action == DMONITOR_ACTION_QUEUES)
+		request->action = DMONITOR_ACTION_BEAT;
+	else if (request->action == DMONITOR_ACTION_LENGTH)
+		request->action = DMONITOR_ACTION_CONFIGURE;
 }
 
 /* Append an ignored field to the PUT ${text}, from which make_frames() creates ${count} items. */
@@ -527,6 +548,8 @@ static void use_queue(struct game *game, struct client *client, const char *id)
 	request.queue = choose_queue_fields(game, client);
 	request.action =
 	    action <= DMONITOR_ACTION_QUEUES ? (enum dmonitor_action)action : frequent[action % 3];
+	if (game->uses_delays)
+		choose_delays(game, &request);
 	if (client->secret[0] == '\0')
 		request.action = DMONITOR_ACTION_HELLO;
 	else if (request.queue.handle == 0)
@@ -652,6 +675,7 @@ static void restart(struct game *game, bool old)
 		                        .server = "game",
 		                        .token = dmonitor_core_token(game->rich.core) + 5,
 		                        .grace_ms = 100,
+		                        .downtime_ns = game->uses_delays ? 30000000 : 0,
 		                        .old = old,
 		                        .whole_leases = game->last_peer % 2 == 0 };
 
@@ -773,7 +797,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 		.options = dmonitor_core_defaults,
 		.now_ns = NS_PER_MS,
 		.successes = -1,
-		.uses_queues = size_bytes > 0 && data[0] == 'Q',
+		.uses_queues = size_bytes > 0 && (data[0] == 'Q' || data[0] == 'D'),
+		.uses_delays = size_bytes > 0 && data[0] == 'D',
 	};
 	struct dmonitor_event start = { .kind = DMONITOR_EVENT_START,
 		                        .server = "game",
