@@ -331,6 +331,45 @@ static void bad_arguments_are_explained(void **state)
 	OK(dmonitor_disconnect(&poller));
 }
 
+static void delays_hold_items_back(void **state)
+{
+	const struct bounded_buffer_settings settings = { .max_bytes = 3 * (128 + 1),
+		                                          .retry_delay_ms = 3600000 };
+	struct bounded_buffer_item item = { .bytes = "a", .size_bytes = 1 };
+	bounded_buffer *other;
+
+	(void)state;
+	OK(bounded_buffer_open_queue_with(session, "q", &settings, &other));
+	OK(bounded_buffer_close(&other));
+	FAILS(bounded_buffer_open_queue_with(
+	          session, "q",
+	          &(struct bounded_buffer_settings){ .retry_delay_ms = BOUNDED_BUFFER_NONE },
+	          &other),
+	      EEXIST, "3600000, not 0");
+	FAILS(bounded_buffer_open_queue_with(
+	          session, "q", &(struct bounded_buffer_settings){ .max_bytes = -2 }, &other),
+	      EINVAL, "max_bytes -2");
+	FAILS(bounded_buffer_put_delayed(queue, &item, 1, -1, -1, NULL), EINVAL, "delay of -1 ms");
+	OK(bounded_buffer_put_delayed(queue, &item, 1, 1, 0, NULL));
+	reserve("a", 0, 1);
+	assert_int_equal(items[0].id, item.id);
+	FAILS(bounded_buffer_release_delayed(queue, items, 1, INT64_MAX), EINVAL, "10^12");
+	OK(bounded_buffer_release_delayed(queue, items, 1, 0));
+	assert_int_equal(length(), 1);
+	OK(bounded_buffer_get_many(queue, items, 1, 0, &count));
+	OK(put(queue, "bc"));
+	reserve("bc", 0, 1);
+	OK(bounded_buffer_release(queue, items, 1));
+	OK(bounded_buffer_release_delayed(queue, items + 1, 1, 1));
+	reserve("c", 0, 2);
+	OK(bounded_buffer_release(queue, items, 1));
+	FAILS(put(queue, "de"), ENOSPC, "max_bytes of 387");
+	assert_int_equal(count, 1);
+	reserve("d", 0, 1);
+	OK(bounded_buffer_ack(queue, items, 1));
+	assert_int_equal(bounded_buffer_join(queue, 0), ETIMEDOUT);
+}
+
 static void ignore(int signal_number)
 {
 	(void)signal_number;
@@ -399,6 +438,7 @@ int main(void)
 		TEST(long_batches_are_split),
 		TEST(large_batches_are_split),
 		TEST(bad_arguments_are_explained),
+		TEST(delays_hold_items_back),
 		TEST(a_signal_ends_a_wait_and_moves_nothing),
 		TEST(a_failed_allocation_moves_nothing),
 	};

@@ -48,7 +48,6 @@ const struct core_field core_core_fields[] = {
 	{ "ticket", NUMBER(dmonitor_core, ticket) },
 	{ "written", NUMBER(dmonitor_core, written) },
 	{ "timer", NUMBER(dmonitor_core, timer_serial) },
-	{ "extended", FLAG(dmonitor_core, queues.extended) },
 	{ "wall_ahead_ns", NUMBER(dmonitor_core, queues.wall_ahead_ns) },
 	{ .name = NULL },
 };

@@ -71,7 +71,7 @@ struct queue_table {
 	size_t waits;
 	struct dmonitor_item_totals items;
 	bool used;     /* a queue has existed */
-	bool extended; /* a delay or byte limit has been used */
+	bool extended; /* a delay or byte limit has been used, or was in the journal */
 };
 
 /* core_queue.c */

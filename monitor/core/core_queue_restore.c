@@ -29,6 +29,8 @@ static int read_queue(struct dmonitor_core *core, uint64_t id, char *text)
 	    !dmonitor_name_valid(fields.name) ||
 	    (!fields.discarded && queue_exists(core, fields.name)))
 		return EINVAL;
+	core->queues.extended |= dmonitor_queue_request_is_extended(
+	    &(struct dmonitor_queue_request){ .settings = fields.specified });
 	return queue_new(core, &fields) == NULL ? ENOMEM : 0;
 }
 
@@ -66,6 +68,7 @@ static int read_handle(struct dmonitor_core *core, struct queue *queue, uint64_t
 /* queues_restored() makes the items that are due ready. */
 static void attach(struct dmonitor_core *core, struct item *item, int state, struct handle *holder)
 {
+	core->queues.extended |= item->timed;
 	item_attach(core, item,
 	            item->timed && state == DMONITOR_ITEM_READY ? DMONITOR_ITEM_DELAYED
 	                                                        : (unsigned)state,

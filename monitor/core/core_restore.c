@@ -379,6 +379,8 @@ static void end_all(struct dmonitor_core *core)
 
 void core_go_on(struct dmonitor_core *core, const struct dmonitor_event *start, int64_t shift_ns)
 {
+	if (!core->queues.extended)
+		core->queues.wall_ahead_ns = 0; /* the older formats lack this field */
 	if (core->sessions == NULL && core->monitors == NULL && !core->queues.used)
 		return;
 	sort(core);

@@ -202,8 +202,8 @@ static const struct option_row rows[] = {
 	          "variable; up to 2^50" },
 	{ "--max-queue-bytes", INTEGER(core.limits.queue_bytes, 1, INT64_C(1) << 50),
 	  .default_help = DEFAULT_BYTES_HELP,
-	  .help = "maximum bytes of items in all queues, including blocked, reserved and failed "
-	          "items, counting 128 extra bytes per item; up to 2^50. Only puts are refused" },
+	  .help = "maximum bytes of items in all queues, in any state, counting 128 extra bytes "
+	          "per item; up to 2^50. Only puts are refused" },
 
 	{ .help = "\nThe server closes a connection that exceeds one of these limits:\n" },
 	{ "--max-connections", INTEGER(gate.connections, 1, 2000000),

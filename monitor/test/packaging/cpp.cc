@@ -287,6 +287,20 @@ static void reservations(const char *endpoint)
 	CHECK(jobs.join(0s));
 }
 
+static void delays(const char *endpoint)
+{
+	bounded_buffer_settings settings{};
+
+	settings.retry_delay_ms = 3600000;
+	dmonitor::queue jobs(dmonitor::session(endpoint), "delays", settings);
+
+	CHECK(code_of([&] { jobs.put_delayed("a", -1s); }) == EINVAL);
+	CHECK(jobs.put_delayed("late", 1h) && jobs.put_many_delayed({"soon"}, 1ms));
+	jobs.reserve().release(0s);
+	CHECK(jobs.size() == 1 && jobs.reserve()->bytes == "soon");
+	CHECK(jobs.size() == 0 && !jobs.join(0s));
+}
+
 enum { ROUNDS = 300 };
 
 // Two take turns, each locking both monitors in an order of its own.
@@ -326,6 +340,7 @@ int main(int, char **argv)
 	times(argv[1]);
 	lifetimes(argv[1]);
 	queues(argv[1]);
+	delays(argv[1]);
 	reservations(argv[1]);
 	std::thread other(take_turns, argv[1], true);
 	take_turns(argv[1], false);

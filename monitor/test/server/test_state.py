@@ -13,6 +13,7 @@ from serving import Server, with_server
 
 CLOCK_SHIM = r"""
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <time.h>
 #include <unistd.h>
@@ -22,6 +23,10 @@ int clock_gettime(clockid_t clock, struct timespec *now)
 	const char *back = getenv("TEST_CLOCK_BACK_S");
 	if (clock == CLOCK_REALTIME && back != NULL)
 		now->tv_sec -= atol(back);
+	const char *step = getenv("TEST_CLOCK_STEP_FILE"); /* its size is a step forwards, in seconds */
+	struct stat file;
+	if (clock == CLOCK_REALTIME && step != NULL && stat(step, &file) == 0)
+		now->tv_sec += file.st_size;
 	return (int)result;
 }
 """
