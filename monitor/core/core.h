@@ -80,7 +80,8 @@ struct dmonitor_event {
 	    limit; /* TICK: serve at most so many of what is due, as a record may ask; 0: all */
 	/* REVOKE, lent for the call. Without a monitor, the client is evicted. */
 	const char *process_id, *monitor_name;
-	bool release; /* REVOKE: an owner loses the monitor, as after a crash */
+	bool release;      /* REVOKE: an owner loses the monitor, as after a crash */
+	bool monitor_only; /* REVOKE: a pending request on the queue of that name continues */
 };
 
 struct dmonitor_delivery {

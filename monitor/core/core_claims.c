@@ -22,6 +22,7 @@ static bool repeats_grant(const struct session *session)
 
 static void describe(const struct place *place, bool unheard, struct dmonitor_claim *claim)
 {
+	claim->is_put = false;
 	strcpy(claim->process_id, place->session->id);
 	strcpy(claim->monitor_name, place->name);
 	claim->state = place->state != PLACE_INSIDE ? DMONITOR_CLAIM_PENDING
@@ -39,7 +40,8 @@ static bool describe_queue(const struct session *session, struct dmonitor_claim 
 
 	if (name == NULL)
 		return false;
-	*claim = (struct dmonitor_claim){ .state = DMONITOR_CLAIM_PENDING };
+	*claim = (struct dmonitor_claim){ .state = DMONITOR_CLAIM_PENDING,
+		                          .is_put = session->queues.wait.kind == WAIT_PUT };
 	strcpy(claim->process_id, session->id);
 	strcpy(claim->monitor_name, name);
 	return true;
@@ -211,7 +213,7 @@ int claim_revoke(struct dmonitor_core *core, const struct dmonitor_event *event)
 		session_die(core, session, DMONITOR_END_EVICTED);
 		return 0;
 	}
-	if (queue_awaited(session) != NULL &&
+	if (!event->monitor_only && queue_awaited(session) != NULL &&
 	    strcmp(queue_awaited(session), event->monitor_name) == 0)
 		queue_wait_fail(core, session, DMONITOR_CODE_FORBIDDEN);
 	place = place_find(session, event->monitor_name);

@@ -19,6 +19,7 @@ struct dmonitor_claim {
 	char monitor_name[DMONITOR_NAME_BYTES + 1];
 	enum dmonitor_claim_state state;
 	bool session_waits; /* a session's WAIT for this monitor has not returned */
+	bool is_put;        /* a pending PUT on the queue of that name */
 };
 
 /* Pass each claim of the clients on ${peer} to ${visit}, which must not step the core. */

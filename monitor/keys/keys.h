@@ -9,8 +9,8 @@
  *     user NAME [RIGHT...]           the same of who comes over ipc:// as this user,
  *     group NAME [RIGHT...]          or else with this group; without such lines all of them may
  *
- * Rights are use=PATTERN, see=PATTERN and evict=PATTERN, with patterns of monitors' names as a
- * shell has them, several separated by commas; and stop. Who has none of them may use and see all.
+ * Rights are stop, use=PATTERN, put=PATTERN, see=PATTERN and evict=PATTERN. A PATTERN is a
+ * comma-separated list of shell wildcard patterns. A line without rights gets use=* and see=*.
  */
 #ifndef DMONITOR_KEYS_H
 #define DMONITOR_KEYS_H
@@ -22,7 +22,7 @@
 
 enum { KEY_TEXT_BYTES = 41, KEY_NAME_BYTES = 64, KEY_PATTERN_BYTES = 256, KEY_FAULT_BYTES = 512 };
 
-enum key_right { KEY_USE, KEY_SEE, KEY_EVICT, KEY_RIGHTS };
+enum key_right { KEY_USE, KEY_SEE, KEY_EVICT, KEY_PUT, KEY_RIGHTS };
 
 struct key_client {
 	struct key_client *next;

@@ -15,7 +15,7 @@
 #include "monitor/wire/wire.h"
 
 static const char blanks[] = " \t\f\v", byte_order_mark[] = "\xef\xbb\xbf";
-static const char *const rights[KEY_RIGHTS] = { "use=", "see=", "evict=" };
+static const char *const rights[KEY_RIGHTS] = { "use=", "see=", "evict=", "put=" };
 
 struct parser {
 	const char *path;
@@ -160,7 +160,7 @@ static int add_patterns(char **patterns, const char *list)
 
 static int read_right(const struct parser *parser, struct key_client *client, const char *word)
 {
-	const char *cause = "expected use=PATTERN, see=PATTERN, evict=PATTERN or stop";
+	const char *cause = "expected use=PATTERN, put=PATTERN, see=PATTERN, evict=PATTERN or stop";
 
 	if (check_visible(parser, word) != 0)
 		return EINVAL;

@@ -97,8 +97,8 @@ static int make_client(const struct command_line *line, struct client *client)
 		if (*first == '\0' || *first == '#' || strpbrk(word, "\r\n") != NULL)
 			return report(
 			    EXIT_BAD_USAGE,
-			    "invalid permission \"%s\"; expected use=PATTERN, see=PATTERN, "
-			    "evict=PATTERN or stop",
+			    "invalid permission \"%s\"; expected use=PATTERN, put=PATTERN, "
+			    "see=PATTERN, evict=PATTERN or stop",
 			    word);
 		add(&client->rights, " %s", word);
 	}

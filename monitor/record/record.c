@@ -132,6 +132,8 @@ static void add_revoke(struct dmonitor_text *text, const struct dmonitor_event *
 	if (event->monitor_name != NULL)
 		dmonitor_text_print(text, ",\"monitor_name\":\"%s\",\"release\":%s",
 		                    event->monitor_name, event->release ? "true" : "false");
+	if (event->monitor_only)
+		dmonitor_text_print(text, ",\"monitor_only\":true");
 }
 
 static void add_carried(struct dmonitor_text *text, const struct dmonitor_variable *variables)

@@ -313,6 +313,7 @@ static const char *read_revoke(struct record_reader *reader, struct record_value
 	event->process_id = reader->process_id;
 	event->monitor_name = name.text == NULL ? NULL : reader->monitor_name;
 	event->release = record_bool(record_field(object, "release"));
+	event->monitor_only = record_bool(record_field(object, "monitor_only"));
 	return NULL;
 }
 

@@ -34,7 +34,8 @@ void reference_revoke(struct dmonitor_reference *reference, const struct dmonito
 		reference_end(reference, client->number, true);
 		return;
 	}
-	reference_revoke_queue(reference, client, event->monitor_name);
+	if (!event->monitor_only)
+		reference_revoke_queue(reference, client, event->monitor_name);
 	place = reference_place(reference, client->number, event->monitor_name);
 	if (place == NULL || place->state == REFERENCE_OUT)
 		return;

@@ -54,6 +54,11 @@ static bool may(const struct key_client *client, const struct dmonitor_event *ev
 	case RIGHT_USE:
 		return dmonitor_key_client_may(client, KEY_USE, monitor) ||
 		       ends_revoked_wait(event, core);
+	case RIGHT_PUT:
+		return dmonitor_key_client_may(client, KEY_USE, monitor) ||
+		       (dmonitor_key_client_may(client, KEY_PUT, monitor) &&
+		        (request->action != DMONITOR_ACTION_OPEN ||
+		         !dmonitor_core_would_specify(core, request)));
 	case RIGHT_LEAVE:
 		return (request->changes == NULL &&
 		        request->signal.count + request->broadcast.count == 0) ||
@@ -112,6 +117,14 @@ const char *access_fault(const struct keys *keys, const char *key,
 		         client->name, request->view);
 		return fault;
 	}
+	if (request->action == DMONITOR_ACTION_OPEN &&
+	    dmonitor_key_client_may(client, KEY_PUT, request->queue.name)) {
+		snprintf(fault, ACCESS_FAULT_BYTES,
+		         "Client %.32s may only put into %.64s; omit the queue's settings, or set "
+		         "them first with a use= key",
+		         client->name, request->queue.name);
+		return fault;
+	}
 	snprintf(fault, ACCESS_FAULT_BYTES, "Client %s has no permission for %s%s%.64s",
 	         client->name, dmonitor_action_word(request->action),
 	         name_of(request) == NULL ? "" : " on ",
@@ -139,13 +152,17 @@ static bool may_see(const struct key_client *client, const char *name)
 	return client != NULL && dmonitor_key_client_may(client, KEY_SEE, name);
 }
 
-void access_trim(const struct keys *keys, const char *key, const struct dmonitor_reply *reply)
+void access_trim(const struct keys *keys, const char *key, const struct dmonitor_request *request,
+                 struct dmonitor_reply *reply)
 {
 	struct dmonitor_queue_list *queues = reply->queues;
 	struct dmonitor_list *list = reply->list;
 	const struct key_client *client;
 	size_t kept = 0;
 
+	/* The library would inspect the monitor, and each refusal would be logged. */
+	if (reply->namesake && request != NULL && request->action == DMONITOR_ACTION_OPEN)
+		reply->namesake = access_may_use(keys, key, request->queue.name);
 	if ((list == NULL && queues == NULL) || !dmonitor_keys_concern(keys, key))
 		return;
 	client = dmonitor_keys_find(keys, key);

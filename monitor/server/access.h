@@ -5,7 +5,7 @@
 #include "monitor/core/core.h"
 #include "monitor/keys/keys.h"
 
-enum { ACCESS_FAULT_BYTES = 160 };
+enum { ACCESS_FAULT_BYTES = 192 };
 
 /* Why the client with ${key} may not send the message ${event}, possibly written to ${fault}; NULL
  * if it may. A client that needed no key ("") may send every action in the table. */
@@ -19,7 +19,9 @@ bool access_may(const struct keys *keys, const char *key, enum key_right right,
                 const char *monitor);
 bool access_may_use(const struct keys *keys, const char *key, const char *monitor);
 
-/* Remove the monitors or queues that the client with ${key} may not see from a list in ${reply}. */
-void access_trim(const struct keys *keys, const char *key, const struct dmonitor_reply *reply);
+/* Remove the monitors or queues that the client with ${key} may not see from the ${reply} to its
+ * ${request}, which may be NULL. */
+void access_trim(const struct keys *keys, const char *key, const struct dmonitor_request *request,
+                 struct dmonitor_reply *reply);
 
 #endif

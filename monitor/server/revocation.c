@@ -23,13 +23,22 @@ struct search {
 	const char *key;
 };
 
-static int send_revoke(const struct revocation *revocation, const char *process_id,
+static bool is_permitted(const struct keys *keys, const char *key,
+                         const struct dmonitor_claim *claim)
+{
+	return access_may_use(keys, key, claim->monitor_name) ||
+	       (claim->is_put && access_may(keys, key, KEY_PUT, claim->monitor_name));
+}
+
+/* The recall of a loan must not end a permitted PUT on the queue of the same name. */
+static int send_revoke(const struct revocation *revocation, const struct dmonitor_claim *claim,
                        const char *monitor_name, bool release)
 {
 	struct dmonitor_event event = { .kind = DMONITOR_EVENT_REVOKE,
-		                        .process_id = process_id,
+		                        .process_id = claim->process_id,
 		                        .monitor_name = monitor_name,
-		                        .release = release };
+		                        .release = release,
+		                        .monitor_only = claim->state != DMONITOR_CLAIM_PENDING };
 
 	return revocation->step(revocation->context, &event);
 }
@@ -40,7 +49,7 @@ static int dequeue(const struct revocation *revocation, const struct dmonitor_cl
 	server_log(LOG_WARNS, "%s no longer has permission to use %s", claim->process_id,
 	           claim->monitor_name);
 	return claim->state == DMONITOR_CLAIM_PENDING
-	           ? send_revoke(revocation, claim->process_id, claim->monitor_name, false)
+	           ? send_revoke(revocation, claim, claim->monitor_name, false)
 	           : 0;
 }
 
@@ -49,9 +58,9 @@ static int dequeue(const struct revocation *revocation, const struct dmonitor_cl
 static int release(const struct revocation *revocation, const struct dmonitor_claim *claim)
 {
 	if (claim->session_waits)
-		return send_revoke(revocation, claim->process_id, NULL, false);
+		return send_revoke(revocation, claim, NULL, false);
 	if (claim->state == DMONITOR_CLAIM_GRANTED || claim->state == DMONITOR_CLAIM_LENT)
-		return send_revoke(revocation, claim->process_id, claim->monitor_name,
+		return send_revoke(revocation, claim, claim->monitor_name,
 		                   claim->state == DMONITOR_CLAIM_GRANTED);
 	return 0;
 }
@@ -62,7 +71,7 @@ static void check_claim(void *context, const struct dmonitor_claim *claim)
 	struct search *search = context;
 	struct finding *finding;
 
-	if (access_may_use(search->revocation->keys, search->key, claim->monitor_name))
+	if (is_permitted(search->revocation->keys, search->key, claim))
 		return;
 	finding = malloc(sizeof(*finding));
 	if (finding == NULL) {
@@ -121,7 +130,7 @@ int revocation_before_message(struct revocation *revocation, const char *key,
 	revocation->returning = checked && dmonitor_core_is_elsewhere(revocation->core, event);
 	if (!checked || !dmonitor_core_claim_of(revocation->core, event, &claim) ||
 	    claim.state == DMONITOR_CLAIM_HELD || claim.state == DMONITOR_CLAIM_LENT ||
-	    access_may_use(revocation->keys, key, claim.monitor_name))
+	    is_permitted(revocation->keys, key, &claim))
 		return 0;
 	result = dequeue(revocation, &claim);
 	return result != 0 ? result : release(revocation, &claim);
@@ -142,6 +151,6 @@ void revocation_after_message(const struct revocation *revocation, const char *k
 	if (request->action == DMONITOR_ACTION_EXIT && request->error == DMONITOR_CODE_FORBIDDEN &&
 	    dmonitor_core_is_latest(revocation->core, event) &&
 	    dmonitor_core_claim_of(revocation->core, event, &claim) &&
-	    send_revoke(revocation, claim.process_id, claim.monitor_name, true) != 0)
+	    send_revoke(revocation, &claim, claim.monitor_name, true) != 0)
 		dmonitor_transport_drop(revocation->transport, event->peer);
 }

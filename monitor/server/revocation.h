@@ -1,6 +1,6 @@
 /*
- * revocation.h: applies a withdrawn use= permission to clients that already hold a monitor or wait
- * for it. Such a client receives no further grant or variable. An owner keeps the monitor until it
+ * revocation.h: applies a withdrawn use= or put= permission to clients that already hold or wait.
+ * Such a client receives no further grant or variable. An owner keeps the monitor until it
  * exits, because it may be in its critical section.
  */
 #ifndef DMONITOR_REVOCATION_H

@@ -98,7 +98,8 @@ static int step_with(struct server *server, struct dmonitor_event *event,
 	recorder_note(server->recorder, event, envelope, result, &server->outbox);
 	/* The record keeps the whole list, because a replay does not know the permissions. */
 	for (size_t i = 0; i < server->outbox.count && server->asker != NULL; i++)
-		access_trim(&server->keys.list, server->asker, &server->outbox.deliveries[i].reply);
+		access_trim(&server->keys.list, server->asker, event->request,
+		            &server->outbox.deliveries[i].reply);
 	if (server->outbox.end_count > 0)
 		log_ends(server, event);
 	send_outbox(server, event->request);

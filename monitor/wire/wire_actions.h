@@ -9,6 +9,7 @@ enum action_right {
 	RIGHT_REFUSED, /* the default: no client may send the action */
 	RIGHT_LISTED,  /* any client that is in the key file */
 	RIGHT_USE,     /* use= for the monitor or queue */
+	RIGHT_PUT,     /* use= or put= for the queue; use= if the request fixes a setting */
 	RIGHT_LEAVE,   /* use= only if the request writes variables or signals */
 	RIGHT_INSPECT, /* use= or see= for the monitor */
 	RIGHT_SEE,     /* see= for the monitor, if the request names one */

@@ -696,7 +696,8 @@ static void revoke_claim(struct game *game, const char *id, unsigned how)
 		                        .monitor_name = how == 0  ? NULL
 		                                        : how < 7 ? "m"
 		                                                  : "n",
-		                        .release = how % 2 == 0 };
+		                        .release = how % 2 == 0,
+		                        .monitor_only = how % 3 == 0 };
 
 	step(game, &event, NULL);
 }

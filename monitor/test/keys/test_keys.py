@@ -121,7 +121,9 @@ def test_a_list_that_is_wrong_changes_nothing(_):
 
 
 def test_rights_are_by_pattern(_):
-    with Guarded("ann evict=stock/*", "bob use=stock/* see=stock/*,door", "cid stop") as server:
+    with Guarded("ann evict=stock/*", "bob use=stock/* see=stock/*,door", "cid stop", "dan put=door") as server:
+        same([server.command("dan", *words.split()).returncode for words in ("put door a", "put gate a", "discard door", "queues")],
+             [0, 1, 1, 1])
         held = dmonitor.Lock("stock/1", server.of("bob"))
         held.acquire()
         refused(dmonitor.Lock("door", server.of("bob")).acquire, "bob has no permission for ENTER on door")
@@ -336,6 +338,9 @@ def test_bad_files_are_refused_with_line_and_cause(plain):
         (f"client {KEY} Use=a", 'a name before the permission "Use=a"'),
         (f"client {KEY} ann #use=a", "comment out the whole line"),
         (f"user {user} # see=a", "comment out the whole line"),
+        (f"user {user} # put=a", "comment out the whole line"),
+        (f"client {KEY} put=a", 'a name before the permission "put=a"'),
+        (f"client {KEY} ann put", "expected use=PATTERN, put=PATTERN, see="),
         ("user 4294967295", "no such user"),
         (f"client {KEY} # ann", "name is missing"),
         (f"client {KEY} ann use=a, b", 'invalid permission "b"'),

@@ -28,9 +28,10 @@ def refused(reply, code="forbidden", about=""):
 # ----- Every action against every right -----
 
 BOTH, SESSION, POLLING = (False, True), (False,), (True,)
-ANY = {"use", "see", "evict", "stop", "elsewhere"}
+ANY = {"use", "put", "see", "evict", "stop", "elsewhere"}
 CONDITION = {"condition_name": "c"}
 QUEUE = {"queue_name": "m/q", "handle": "1"}
+SETTINGS = {"capacity": 2**31 - 1, "item_max_bytes": 1 << 20, "max_deliveries": 5}  # even a default would be fixed
 
 # Action, monitor, other fields, the clients that send it, and the rights of which it needs one. The rows run in this order.
 # The client holds the m/N monitors beforehand if it can, and another client, "victim", holds m/victim.
@@ -63,9 +64,11 @@ ROWS = [
     ("LIST", None, {}, BOTH, {"see", "elsewhere"}),
     ("QUEUES", None, {}, BOTH, {"see", "elsewhere"}),
     ("QUEUES", None, {"queue_name": "m/victim"}, BOTH, {"see"}),
-    ("OPEN", None, {"queue_name": "m/q"}, SESSION, {"use"}),
+    ("OPEN", None, {"queue_name": "m/q"}, SESSION, {"use", "put"}),
+    ("OPEN", None, {"queue_name": "m/q", "capacity": 5}, SESSION, {"use"}),
+    ("OPEN", None, {"queue_name": "m/victim", "capacity": 7}, SESSION, {"use", "put"}),
     ("JOIN", None, QUEUE, SESSION, {"use"}),
-    ("PUT", None, {**QUEUE, "frames": [b"item"]}, SESSION, {"use"}),
+    ("PUT", None, {**QUEUE, "frames": [b"item"]}, SESSION, {"use", "put"}),
     ("LENGTH", None, QUEUE, SESSION, {"use"}),
     ("TAKE", None, QUEUE, SESSION, {"use"}),
     ("ACK", None, {**QUEUE, "token": "1"}, SESSION, ANY),
@@ -80,7 +83,7 @@ ROWS = [
 ]
 HELD = [f"m/{number}" for number in range(1, 6)]
 LINES = {"use=m/*": {"use"}, "see=m/*": {"see"}, "evict=m/*": {"evict"}, "stop": {"stop"}, "": {"use", "see"},
-         "use=x/* see=x/* evict=x/*": {"elsewhere"}}
+         "put=m/*": {"put"}, "use=x/* put=x/* see=x/* evict=x/*": {"elsewhere"}}
 
 
 def test_every_action_has_a_row(_):
@@ -98,7 +101,7 @@ def try_every_action(way, how, line, before=ALL):
             return monitor if monitor in (None, "m/victim") else f"{monitor}/{polls}"
 
         holds = all([clients[polls].ask("ENTER", own(polls, monitor))["status"] == "granted" for polls in BOTH for monitor in HELD])
-        server.other(polls=False).open("m/victim")
+        server.other(polls=False).open("m/victim", capacity=7)
         queue = clients[False].open("m/q")
         if how != "start":
             server.change(how, line)
@@ -373,6 +376,55 @@ def test_a_withdrawal_ends_pending_requests_but_not_reservations(_):
             has(other.ask("TAKE", **empty), values=[b"secret"])
             has(other.ask("TAKE", **full), values=[b"b"])
             has(other.ask("JOIN", **full, timeout_ms=0), status="success")
+
+
+def test_a_downgrade_to_put_ends_every_pending_request_but_a_put(_):
+    for way, how in itertools.product(("curve", "ipc"), CHANGES):
+        with Guarded(way, ALL) as server:
+            other, producer, loser, consumer, joiner = server.other(polls=False), *(server.client() for _ in range(4))
+            full = other.open("full", capacity=1)
+            same("tokens" in producer.ask("ENTER", "full", lend=True), True)
+            producer.begin("PUT", **producer.open("full"), count=2, frames=[b"a", b"b"])
+            loser.begin("PUT", **loser.open("lost", capacity=1), count=2, frames=[b"a", b"b"])
+            consumer.begin("TAKE", **consumer.open("empty"))
+            joiner.begin("JOIN", **joiner.open("full"))
+            server.change(how, "put=full,empty,lost")
+            refused(consumer.outcome(None, None))
+            refused(joiner.outcome(None, None))
+            for client in producer, loser:
+                pending = client.last
+                has(client.ask("BEAT"), status="alive")
+                client.last = pending
+            same(producer.recalls, ["full"])
+            server.change(how, "put=full")
+            has(loser.outcome(None, None), code="forbidden", count=1)
+            has(other.ask("TAKE", **full), values=[b"a"])
+            has(producer.outcome(None, None), status="success", count=2)
+
+
+def test_put_cannot_fix_a_setting(_):
+    with Guarded("ipc", "put=q") as server:
+        producer, owner = server.client(), server.other(polls=False)
+        for setting, value in SETTINGS.items():
+            reply = producer.ask("OPEN", queue_name="q", **{setting: value})
+            refused(reply, about=setting)
+            same("omit the queue's settings" in reply["message"], True, reply)
+            has(owner.ask("OPEN", queue_name="q", **{setting: value}), status="success")
+            has(producer.ask("OPEN", queue_name="q", **{setting: value}), status="success")
+        refused(producer.ask("OPEN", queue_name="q", capacity=1), "mismatch")
+
+
+def test_a_producer_needs_only_put_even_if_a_lock_has_the_name(_):
+    script = "import dmonitor, sys; dmonitor.WorkQueue(name='q', server=sys.argv[1], serializer=None).put(b'python')"
+    for way in "curve", "ipc":
+        with Guarded(way, "put=q") as server:
+            other = server.other(polls=False)
+            other.ask("ENTER", "q")
+            subprocess.run([os.path.join(BUILD, "dmonitor"), "--server", server.for_library, "put", "q", "shell"], check=True)
+            subprocess.run([sys.executable, "-Bc", script, server.for_library], check=True,
+                           env={**os.environ, "PYTHONPATH": os.path.join(BUILD, "python")})
+            has(other.ask("TAKE", **other.open("q"), count=2), values=[b"shell", b"python"])
+            same("refused" in server.log(), False, server.log())
 
 
 def test_the_largest_batches_pass_an_encrypted_connection(_):
