@@ -23,11 +23,7 @@
 #include <string.h>
 
 #include "monitor/client/ownership.h"
-#include "monitor/client/queue_call.h"
-
-/* A test that substitutes its own monitor need not define these. */
-#pragma weak dmonitor_peek_by_name
-#pragma weak dmonitor_write_if_async
+#include "queue.h"
 
 #define BUFFER "buffer"
 
@@ -85,23 +81,22 @@ static int write_header(dmonitor *monitor, const struct header *header)
 	return dmonitor_set(monitor, BUFFER, bytes, sizeof(bytes));
 }
 
-static int unpack_header(const unsigned char *bytes, size_t size_bytes, struct header *header)
+static int read_header(dmonitor *monitor, struct header *header)
 {
+	const void *value;
+	const unsigned char *bytes;
+	size_t size_bytes;
+	const int error = dmonitor_get(monitor, BUFFER, &value, &size_bytes);
+
+	if (error != 0)
+		return error;
 	if (size_bytes != 3 * NUMBER_BYTES)
 		return EPROTO;
+	bytes = value;
 	header->capacity = unpack(bytes);
 	header->item_max_bytes = unpack(bytes + NUMBER_BYTES);
 	header->taken = unpack(bytes + 2 * NUMBER_BYTES);
 	return 0;
-}
-
-static int read_header(dmonitor *monitor, struct header *header)
-{
-	const void *value;
-	size_t size_bytes;
-	const int error = dmonitor_get(monitor, BUFFER, &value, &size_bytes);
-
-	return error != 0 ? error : unpack_header(value, size_bytes, header);
 }
 
 /* See how many were taken by now. ENOENT: there is no buffer; EEXIST: it has other sizes. */
@@ -373,24 +368,20 @@ static int storage_discard(void *state)
 	return sweep(variables->monitor, &left);
 }
 
-static int peek_header(const struct storage_place *place, struct header *header)
-{
-	unsigned char bytes[3 * NUMBER_BYTES];
-	size_t size_bytes;
-	const int error = dmonitor_peek_by_name(place->session, place->name, BUFFER, bytes,
-	                                        sizeof(bytes), &size_bytes);
-
-	return error != 0 ? error : unpack_header(bytes, size_bytes, header);
-}
-
 static int storage_find(const struct storage_place *place)
 {
-	struct header header;
-	const int error = place->monitor == NULL ? peek_header(place, &header)
-	                                         : read_header(place->monitor, &header);
+	unsigned char peeked[3 * NUMBER_BYTES];
+	const void *value = peeked;
+	size_t size_bytes;
+	const int error = place->monitor != NULL
+	                      ? dmonitor_get(place->monitor, BUFFER, &value, &size_bytes)
+	                      : dmonitor_peek_by_name(place->session, place->name, BUFFER, peeked,
+	                                              sizeof(peeked), &size_bytes);
 
-	/* What is no buffer is somebody's own variable of that name. */
-	if (error == EPROTO || (error == 0 && header.item_max_bytes == 0))
+	/* A value of another size is not a header, and an item size of 0 marks a discarded buffer.
+	 */
+	if (error == 0 && (size_bytes != sizeof(peeked) ||
+	                   unpack((const unsigned char *)value + NUMBER_BYTES) == 0))
 		return ENOENT;
 	return error;
 }
