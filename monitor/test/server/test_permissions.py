@@ -31,7 +31,8 @@ BOTH, SESSION, POLLING = (False, True), (False,), (True,)
 ANY = {"use", "put", "see", "evict", "stop", "elsewhere"}
 CONDITION = {"condition_name": "c"}
 QUEUE = {"queue_name": "m/q", "handle": "1"}
-SETTINGS = {"capacity": 2**31 - 1, "item_max_bytes": 1 << 20, "max_deliveries": 5}  # even a default would be fixed
+SETTINGS = {"capacity": 2**31 - 1, "item_max_bytes": 1 << 20, "max_deliveries": 5,  # even a default would be fixed
+            "max_bytes": 0, "retry_delay_ms": 0, "max_retry_delay_ms": 3600000}
 
 # Action, monitor, other fields, the clients that send it, and the rights of which it needs one. The rows run in this order.
 # The client holds the m/N monitors beforehand if it can, and another client, "victim", holds m/victim.
@@ -69,12 +70,14 @@ ROWS = [
     ("OPEN", None, {"queue_name": "m/victim", "capacity": 7}, SESSION, {"use", "put"}),
     ("JOIN", None, QUEUE, SESSION, {"use"}),
     ("PUT", None, {**QUEUE, "frames": [b"item"]}, SESSION, {"use", "put"}),
+    ("PUT", None, {**QUEUE, "frames": [b"item"], "delay_ms": 60000}, SESSION, {"use", "put"}),
     ("LENGTH", None, QUEUE, SESSION, {"use"}),
     ("TAKE", None, QUEUE, SESSION, {"use"}),
     ("ACK", None, {**QUEUE, "token": "1"}, SESSION, ANY),
     ("RELEASE", None, {**QUEUE, "token": "1"}, SESSION, ANY),
     ("UNDO", None, QUEUE, SESSION, ANY),
     ("RETRY", None, QUEUE, SESSION, {"use"}),
+    ("CONFIGURE", None, {"queue_name": "m/victim", "capacity": 8}, BOTH, {"use"}),
     ("DISCARD", None, QUEUE, SESSION, {"use"}),
     ("CLOSE", None, QUEUE, SESSION, ANY),
     ("EVICT", None, {"process_id": "victim"}, POLLING, {"evict"}),
