@@ -19,14 +19,15 @@ struct batch {
 static void send_batch(struct batch *batch)
 {
 	const struct queue_client *client = batch->client;
+	const int64_t delay_ms = client->line->delay_ms > 0 ? client->line->delay_ms : 0;
 	size_t added = 0;
 
 	if (batch->error == 0)
-		batch->error =
-		    stop_signal_count() > 0
-		        ? EINTR
-		        : bounded_buffer_put_many(client->queue, batch->items, batch->count,
-		                                  queue_client_wait_ms(client), &added);
+		batch->error = stop_signal_count() > 0
+		                   ? EINTR
+		                   : bounded_buffer_put_delayed(
+		                         client->queue, batch->items, batch->count, delay_ms,
+		                         queue_client_wait_ms(client), &added);
 	batch->added += added;
 	batch->count = 0;
 }

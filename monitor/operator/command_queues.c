@@ -1,4 +1,4 @@
-/* command_queues.c: `dmonitor queues`, which shows all queues or the details of one. */
+/* command_queues.c: `dmonitor queues` and `configure`, which need no handle on a queue. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,10 +20,11 @@ static void print_row(const cJSON *queue, int width)
 	const int holders = cJSON_GetArraySize(answer_member(queue, "holders"));
 	char text[256], span[SHOWN_NUMBER];
 
-	printf("%-*s  %7" PRId64 "  %8" PRId64 "  %6" PRId64 "  %8s  %7" PRId64 "  %6" PRId64,
+	printf("%-*s  %7" PRId64 "  %8" PRId64 "  %6" PRId64 "  %7" PRId64 "  %8s  %7" PRId64
+	       "  %6" PRId64,
 	       width, show_text(answer_text(queue, "name"), text, sizeof(text)),
 	       answer_number(queue, "ready"), answer_number(queue, "reserved"),
-	       answer_number(queue, "failed"), oldest(queue, span),
+	       answer_number(queue, "failed"), answer_number(queue, "delayed"), oldest(queue, span),
 	       answer_number(queue, "producers"), answer_number(queue, "consumers"));
 	if (holders > 0)
 		printf("  %s", show_text(answer_text(first, "id"), text, sizeof(text)));
@@ -39,10 +40,23 @@ static void print_table(const struct listing *queues)
 	for (size_t i = 0; i < queues->count; i++)
 		if (strlen(answer_text(queues->entries[i], "name")) > width)
 			width = strlen(answer_text(queues->entries[i], "name"));
-	printf("%-*s    READY  RESERVED  FAILED    OLDEST  PUTTING  TAKING  RESERVED BY\n",
+	printf("%-*s    READY  RESERVED  FAILED  DELAYED    OLDEST  PUTTING  TAKING  RESERVED BY\n",
 	       (int)width, "QUEUE");
 	for (size_t i = 0; i < queues->count; i++)
 		print_row(queues->entries[i], (int)width);
+}
+
+static void print_settings(const cJSON *queue, bool has_delays)
+{
+	printf("settings   --capacity %" PRId64 " --item-max-bytes %" PRId64
+	       " --max-deliveries %" PRId64 "\n",
+	       answer_number(queue, "capacity"), answer_number(queue, "item_max_bytes"),
+	       answer_number(queue, "max_deliveries"));
+	if (has_delays)
+		printf("%10s --max-bytes %" PRId64 " --retry-delay %.13g --max-retry-delay %.13g\n",
+		       "", answer_number(queue, "max_bytes"),
+		       (double)answer_number(queue, "retry_delay_ms") / 1000,
+		       (double)answer_number(queue, "max_retry_delay_ms") / 1000);
 }
 
 static void print_details(const cJSON *queue, const char *name)
@@ -58,16 +72,14 @@ static void print_details(const cJSON *queue, const char *name)
 		       show_text(answer_text(holder, "id"), id, sizeof(id)),
 		       show_text(answer_text(holder, "label"), label, sizeof(label)),
 		       answer_flag(holder, "disconnected") ? " (disconnected)" : "");
-	printf("failed     %" PRId64 "\nblocked    %" PRId64 "\nsize       %s\n",
-	       answer_number(queue, "failed"), answer_number(queue, "blocked"),
-	       show_size(answer_number(queue, "bytes"), number));
+	printf("failed     %" PRId64 "\ndelayed    %" PRId64 "\nblocked    %" PRId64
+	       "\nsize       %s\n",
+	       answer_number(queue, "failed"), answer_number(queue, "delayed"),
+	       answer_number(queue, "blocked"), show_size(answer_number(queue, "bytes"), number));
 	printf("waiting    %" PRId64 " to put, %" PRId64 " to take, %" PRId64 " to join\n",
 	       answer_number(queue, "producers"), answer_number(queue, "consumers"),
 	       answer_number(queue, "joiners"));
-	printf("settings   --capacity %" PRId64 " --item-max-bytes %" PRId64
-	       " --max-deliveries %" PRId64 "\n",
-	       answer_number(queue, "capacity"), answer_number(queue, "item_max_bytes"),
-	       answer_number(queue, "max_deliveries"));
+	print_settings(queue, answer_member(queue, "delayed") != NULL); /* since 0.4.0 */
 	if (answer_number(queue, "failed") > 0)
 		printf("To list the failed items: dmonitor take %s --failed --peek\n", name);
 }
@@ -113,5 +125,31 @@ int command_queues(const struct command_line *line)
 	if (status == 0)
 		status = print(&queues, name, line->json);
 	listing_fini(&queues);
+	return status;
+}
+
+int command_configure(const struct command_line *line)
+{
+	const struct bounded_buffer_settings *to = &line->settings, none = { 0 };
+
+	if (memcmp(to, &none, sizeof(none)) == 0)
+		return refuse_usage("'configure' needs a setting, such as --retry-delay 1");
+	char *text = dmonitor_request_encode(&(struct dmonitor_request){
+	    .action = DMONITOR_ACTION_CONFIGURE,
+	    .queue.name = line->words[0],
+	    .queue.settings = { to->capacity, to->item_max_bytes, to->max_deliveries, to->max_bytes,
+	                        to->retry_delay_ms, to->max_retry_delay_ms } });
+	struct question *question = question_open(line);
+	cJSON *request = cJSON_Parse(text);
+	cJSON *answer = question == NULL ? NULL : question_ask(question, request);
+	int status = question_close(&question);
+
+	if (status == 0 && line->json)
+		status = answer_print(answer);
+	else if (status == 0)
+		print_settings(answer, true);
+	cJSON_Delete(answer);
+	cJSON_Delete(request);
+	free(text);
 	return status;
 }

@@ -53,6 +53,8 @@ int command_take(const struct command_line *line)
 		return refuse_usage("--peek requires --failed");
 	if (executes && (line->peek || line->json || line->lines))
 		return refuse_usage("--peek, --json and --lines cannot be combined with a COMMAND");
+	if (line->delay_ms != 0 && (!executes || line->failed))
+		return refuse_usage("take --delay requires a COMMAND, and excludes --failed");
 	if (!run_has_valid_lease(line))
 		return EXIT_BAD_USAGE;
 	if (!executes && line->kill_after_s >= 0)

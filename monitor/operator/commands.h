@@ -6,6 +6,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "buffer/bounded_buffer.h"
 #include "monitor/base/options.h"
 
 enum { EXIT_NO = 1, EXIT_BAD_USAGE = 2, EXIT_NO_SERVER = 3 };
@@ -27,8 +28,10 @@ struct command_line {
 	double lease_s;
 	double kill_after_s; /* negative: the default */
 	bool lines, all, follow, failed, peek;
-	size_t items, capacity, item_max_bytes, max_deliveries; /* 0: not given */
-	int count;                                              /* words that are no options */
+	size_t items; /* 0: not given */
+	struct bounded_buffer_settings settings;
+	int64_t delay_ms; /* as in the settings: 0 if not given, BOUNDED_BUFFER_NONE for 0 */
+	int count;        /* words that are no options */
 	char **words;
 };
 
@@ -43,6 +46,6 @@ typedef int command_function(const struct command_line *line);
 command_function command_ping, command_list, command_show, command_deadlocks, command_evict,
     command_run, command_get, command_set, command_unset, command_top, command_metrics,
     command_keygen, command_queues, command_put, command_take, command_retry, command_join,
-    command_discard, command_clients;
+    command_discard, command_configure, command_clients;
 
 #endif

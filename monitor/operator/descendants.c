@@ -84,7 +84,7 @@ bool descendants_have_us(pid_t ancestor)
 
 /* Linux keeps no record of a reaped process. If it was a descendant, its parent is most likely the
  * descendant that was created last before it, and that descendant has then reaped a child. */
-bool descendants_include(pid_t process, const struct process_facts *reaped, size_t reaped_count)
+bool descendants_include(pid_t process, const struct process_facts reaped[REAPED_MAX])
 {
 	const pid_t parent = descendants_inspect(process).parent, self = getpid();
 	const bool is_gone = parent == 0 && getpgid(process) < 0;
@@ -95,7 +95,7 @@ bool descendants_include(pid_t process, const struct process_facts *reaped, size
 	for (pid_t other = process - 1; is_gone && other > 0 && last.id == 0; other--)
 		if (getpgid(other) >= 0 && other != self && is_below(other, self))
 			last = descendants_inspect(other);
-	for (size_t i = 0; i < reaped_count; i++) {
+	for (size_t i = 0; i < REAPED_MAX; i++) {
 		if (reaped[i].id == process || (parent != 0 && reaped[i].id == parent))
 			return true;
 		if (reaped[i].id >= last.id && reaped[i].id < process)

@@ -5,6 +5,8 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
+enum { REAPED_MAX = 64 };
+
 struct process_facts {
 	pid_t id, parent; /* parent is 0 if the process has none, or is not in /proc */
 	bool has_reaped;  /* it has waited for a child */
@@ -14,7 +16,7 @@ struct process_facts descendants_inspect(pid_t process);
 
 /* Whether ${process} is or was a descendant of this process. ${reaped} adds descendants that have
  * left /proc. For any other process that has left it, the result is an estimate. */
-bool descendants_include(pid_t process, const struct process_facts *reaped, size_t reaped_count);
+bool descendants_include(pid_t process, const struct process_facts reaped[REAPED_MAX]);
 
 /* Have orphans among them become this process's own children: so none gets away. */
 void descendants_adopt(void);

@@ -30,9 +30,32 @@ static int read_integer(struct option_parser *parser)
 	double number;
 
 	if (read_number(parser->value, (double)parser->row->max, &number) &&
-	    number >= (double)parser->row->min && number <= (int)number)
+	    number >= (double)parser->row->min && number <= (double)(int64_t)number)
 		return options_store(parser, (uint64_t)number);
 	return option_integer(parser);
+}
+
+/* 0 means no limit, which for the capacity is its maximum. */
+static int read_limit(struct option_parser *parser)
+{
+	const int status = read_integer(parser);
+	int64_t *limit = parser->member;
+
+	if (*limit == 0)
+		*limit = parser->row->max == INT32_MAX ? INT32_MAX : BOUNDED_BUFFER_NONE;
+	return status;
+}
+
+/* Rounds up to whole milliseconds, so that no item is early. */
+static int read_delay(struct option_parser *parser)
+{
+	double seconds;
+
+	if (!read_number(parser->value, 1e9, &seconds))
+		return options_expect(parser, "a number of seconds from 0 to 1000000000");
+	int64_t ms = (int64_t)(seconds * 1000);
+	ms += (double)ms / 1000 < seconds;
+	return options_store(parser, (uint64_t)(ms > 0 ? ms : BOUNDED_BUFFER_NONE));
 }
 
 static int print_version(struct option_parser *parser)
@@ -45,13 +68,15 @@ static int print_version(struct option_parser *parser)
 #define FLAG(name)    NULL, option_on, MEMBER(name)
 #define SECONDS(name) "SECONDS", read_seconds, MEMBER(name)
 #define COUNT(name)   "N", read_integer, MEMBER(name), 1, INT32_MAX
+#define SETTING       .scope = "put, take, configure"
 #define ALL_BUT       "all but "
 
 static const struct option_row rows[] = {
 	{ "--server", "ENDPOINT", option_text, MEMBER(server), .scope = ALL_BUT "keygen",
 	  .help =
 	      "server address (default: $DMONITOR_SERVER if set, otherwise tcp://127.0.0.1:5555)" },
-	{ "--json", FLAG(json), .scope = "list, show, clients, deadlocks, ping, queues, take",
+	{ "--json", FLAG(json),
+	  .scope = "list, show, clients, deadlocks, ping, queues, take, configure",
 	  .help = "print JSON" },
 	{ "--sort", "KEY", option_text, MEMBER(sort), .scope = "list",
 	  .help = "sort by name, held (hold time), line (entry queue length) or waiting (number of "
@@ -80,12 +105,20 @@ static const struct option_row rows[] = {
 	  .help = "take failed items instead of ready ones" },
 	{ "--peek", FLAG(peek), .scope = "take",
 	  .help = "with --failed, list the items and their IDs without removing them" },
-	{ "--capacity", COUNT(capacity), .scope = "put, take",
-	  .help = "number of ready items at which puts wait (default: no limit)" },
-	{ "--item-max-bytes", COUNT(item_max_bytes), .scope = "put, take",
+	{ "--delay", "SECONDS", read_delay, MEMBER(delay_ms), .scope = "put, take",
+	  .help = "time until the items are ready; for take, after COMMAND fails" },
+	{ "--capacity", "N", read_limit, MEMBER(settings.capacity), 0, INT32_MAX, SETTING,
+	  .help = "number of ready items at which puts wait (default: 0, no limit)" },
+	{ "--item-max-bytes", COUNT(settings.item_max_bytes), SETTING,
 	  .help = "maximum item size (default and maximum: 1048576)" },
-	{ "--max-deliveries", COUNT(max_deliveries), .scope = "put, take",
+	{ "--max-deliveries", COUNT(settings.max_deliveries), SETTING,
 	  .help = "number of deliveries after which an item fails (default: 5)" },
+	{ "--max-bytes", "N", read_limit, MEMBER(settings.max_bytes), 0, (uint64_t)1e15, SETTING,
+	  .help = "total size of the items beyond which puts fail (default: 0, no limit)" },
+	{ "--retry-delay", "SECONDS", read_delay, MEMBER(settings.retry_delay_ms), SETTING,
+	  .help = "time until the first redelivery; doubles with each further one (default: 0)" },
+	{ "--max-retry-delay", "SECONDS", read_delay, MEMBER(settings.max_retry_delay_ms), SETTING,
+	  .help = "upper limit of the doubled retry delay (default: 3600)" },
 	{ "--replace", FLAG(replace), .scope = "keygen",
 	  .help = "give client NAME a new key; it keeps its permissions unless PERMs are given" },
 	{ "--revoke", FLAG(revoke), .scope = "keygen",

@@ -159,7 +159,7 @@ static bool is_to_wait(const cJSON *answer, int64_t due_ns)
 /* Tell why the server has refused it. */
 static void tell_refusal(struct question *question, const cJSON *answer, const cJSON *asked)
 {
-	const char *code = answer_text(answer, "code");
+	const char *code = answer_text(answer, "code"), *action = answer_text(asked, "action");
 	const char *monitor = answer_text(asked, "values_of");
 	char text[256];
 
@@ -169,11 +169,17 @@ static void tell_refusal(struct question *question, const cJSON *answer, const c
 		    stderr,
 		    "dmonitor: unknown client %s; 'dmonitor list --held' shows the owners' IDs\n",
 		    show_text(answer_text(asked, "process_id"), text, sizeof(text)));
-	else if (strcmp(code, "unknown_action") == 0 &&
-	         strcmp(answer_text(asked, "action"), "QUEUES") == 0)
+	else if (strcmp(code, "unknown_action") == 0 && strcmp(action, "QUEUES") == 0)
 		fputs(
 		    "dmonitor: the server does not support queues: upgrade it to 0.3.0 or later\n",
 		    stderr);
+	else if (strcmp(code, "unknown_action") == 0 && strcmp(action, "CONFIGURE") == 0)
+		fputs("dmonitor: 'configure' needs a server of version 0.4.0 or later\n", stderr);
+	else if (strcmp(code, "unknown_queue") == 0)
+		fprintf(stderr,
+		        "dmonitor: unknown queue %s: the server forgets a queue that has no items "
+		        "and no clients; pass the settings to 'put' or 'take'\n",
+		        answer_text(asked, "queue_name"));
 	else if (strcmp(code, "forbidden") == 0 && monitor[0] != '\0')
 		fprintf(stderr, "dmonitor: %s; reading the variables of %s requires use=\n",
 		        show_text(answer_text(answer, "message"), text, sizeof(text)), monitor);

@@ -20,6 +20,7 @@ static int open_queue(struct queue_client *client, const char *label)
 		.lease_ms = (int64_t)(line->lease_s * 1000 + 0.5),
 		.flags = DMONITOR_INTERRUPTIBLE,
 	};
+	const struct bounded_buffer_item absent = { .token = 1 };
 	int error = dmonitor_connect(line->server, &options, &client->session);
 
 	if (error != 0)
@@ -28,9 +29,12 @@ static int open_queue(struct queue_client *client, const char *label)
 	time_limit_arm(&client->limit,
 	               "dmonitor: the server did not open the queue within --timeout\n",
 	               EXIT_NO_SERVER);
-	error =
-	    bounded_buffer_open_queue(client->session, line->words[0], line->capacity,
-	                              line->item_max_bytes, line->max_deliveries, &client->queue);
+	error = bounded_buffer_open_queue_with(client->session, line->words[0], &line->settings,
+	                                       &client->queue);
+	/* Release an absent item, so that a worker detects an old server before it runs a job. */
+	if (error == 0 && line->delay_ms > 0 && label != NULL &&
+	    bounded_buffer_release_delayed(client->queue, &absent, 1, line->delay_ms) == ENOTSUP)
+		error = ENOTSUP;
 	time_limit_disarm();
 	return error;
 }

@@ -144,7 +144,7 @@ pid_t run_reap(struct run_job *job, int *status)
 	if (info.si_pid == 0)
 		return 0;
 	if (job->for_item && info.si_pid != job->starter)
-		job->reaped[info.si_pid == job->command ? 0 : 1 + info.si_pid % (RUN_REAPED - 1)] =
+		job->reaped[info.si_pid == job->command ? 0 : 1 + info.si_pid % (REAPED_MAX - 1)] =
 		    descendants_inspect(info.si_pid);
 	if (info.si_pid == job->command)
 		job->command = 0;

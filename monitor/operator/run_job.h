@@ -28,8 +28,6 @@ enum run_role { RUN_GUARD, RUN_HOLDER, RUN_STARTER, RUN_ROLES };
 /* Why the command is being terminated. */
 enum run_cause { RUN_NO_CAUSE, RUN_KILLED, RUN_LOST, RUN_EXPIRING };
 
-enum { RUN_REAPED = 64 };
-
 /* In shared memory. Times are on the clock of run_now_ns(). */
 struct run_job {
 	const struct command_line *line;
@@ -54,8 +52,7 @@ struct run_job {
 	atomic_bool started;   /* the command was executed */
 	atomic_int status;     /* the command's, as from waitpid(); -1: it has not ended */
 	atomic_int end_signal; /* if not 0, the guard ends by this signal */
-
-	struct process_facts reaped[RUN_REAPED]; /* `take`: the command, and recent orphans */
+	struct process_facts reaped[REAPED_MAX]; /* `take`: the command, then orphans */
 };
 
 /* Both print the error if they fail. */

@@ -11,16 +11,13 @@ static volatile sig_atomic_t count, last, first_sender;
 static timer_t interrupter;
 static bool has_interrupter;
 
-static void interrupt(int number, siginfo_t *info, void *context)
-{
-	(void)number, (void)info, (void)context;
-}
-
 static void note_stop(int number, siginfo_t *info, void *context)
 {
 	const struct timespec period = { .tv_nsec = 100 * DMONITOR_NS_PER_MS };
 
 	(void)context;
+	if (number == SIGRTMIN || number == SIGPIPE)
+		return; /* these only interrupt a blocking call */
 	last = number;
 	if (count++ == 0)
 		first_sender = info->si_pid;
@@ -28,9 +25,9 @@ static void note_stop(int number, siginfo_t *info, void *context)
 		timer_settime(interrupter, 0, &(struct itimerspec){ period, period }, NULL);
 }
 
-static void handle(int number, void (*handler)(int, siginfo_t *, void *))
+static void handle(int number)
 {
-	struct sigaction action = { .sa_sigaction = handler, .sa_flags = SA_SIGINFO }, inherited;
+	struct sigaction action = { .sa_sigaction = note_stop, .sa_flags = SA_SIGINFO }, inherited;
 
 	sigfillset(&action.sa_mask);
 	if (sigaction(number, NULL, &inherited) == 0 && inherited.sa_handler != SIG_IGN)
@@ -42,11 +39,11 @@ void stop_signal_catch(void)
 	struct sigevent event = { .sigev_notify = SIGEV_SIGNAL, .sigev_signo = SIGRTMIN };
 
 	has_interrupter = timer_create(CLOCK_MONOTONIC, &event, &interrupter) == 0;
-	handle(SIGRTMIN, interrupt);
-	handle(SIGPIPE, interrupt); /* a command would inherit SIG_IGN */
-	handle(SIGTERM, note_stop);
-	handle(SIGINT, note_stop);
-	handle(SIGHUP, note_stop);
+	handle(SIGRTMIN);
+	handle(SIGPIPE); /* a command would inherit SIG_IGN */
+	handle(SIGTERM);
+	handle(SIGINT);
+	handle(SIGHUP);
 }
 
 int stop_signal_count(void)

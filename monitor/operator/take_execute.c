@@ -50,14 +50,12 @@ static int start(struct run_job *job, const struct bounded_buffer_item *item)
 	return EXIT_NO;
 }
 
-/* Only the first stop signal matters: a job may react to a supervisor's signal with `kill 0`, and a
- * wrapper such as timeout(1) repeats the job's. */
+/* Only the first stop signal matters, because the job or a wrapper may repeat it with `kill 0`. */
 static bool is_stopped_from_outside(const struct run_job *job)
 {
 	const pid_t sender = stop_signal_sender();
 
-	return sender == 0 ||
-	       (sender != job->command && !descendants_include(sender, job->reaped, RUN_REAPED));
+	return sender == 0 || (sender != job->command && !descendants_include(sender, job->reaped));
 }
 
 /* Wait for the starter to exit, and return whether a stop signal came from outside the job. Only a
@@ -102,6 +100,7 @@ static int settle(const struct queue_client *client, struct run_job *job,
                   const struct bounded_buffer_item *item, bool stopped, int *failure)
 {
 	const int status = run_exit_status(job);
+	const int64_t delay_ms = client->line->delay_ms;
 	int error;
 
 	if (status == 0)
@@ -114,7 +113,10 @@ static int settle(const struct queue_client *client, struct run_job *job,
 	        "dmonitor: %s failed with status %d on item %" PRIu64 " (delivery %" PRIu64 ")\n",
 	        client->line->words[1], status, item->id, item->deliveries);
 	*failure = status;
-	return queue_client_status(client, bounded_buffer_release(client->queue, item, 1));
+	error = delay_ms == 0 ? bounded_buffer_release(client->queue, item, 1)
+	                      : bounded_buffer_release_delayed(client->queue, item, 1,
+	                                                       delay_ms > 0 ? delay_ms : 0);
+	return queue_client_status(client, error);
 }
 
 int take_execute(const struct queue_client *client, const struct bounded_buffer_item *item,

@@ -270,6 +270,38 @@ def test_the_first_signal_decides_unless_the_starter_is_killed(server):
         same(deliveries(server), [("a", delivery), ("b", 1)], script)
 
 
+# ----- Delays and settings -----
+
+def test_a_delayed_item_is_listed_and_awaited(server):
+    said(server, "put", "q", "--delay", "1000", "a", "b")
+    said(server, "put", "q", "--delay", "0.0001", "c")
+    same((said(server, "take", "q"), taken(server)), ("c", []))
+    same(dict(zip(*map(str.split, said(server, "queues").splitlines())))["DELAYED"], "2")
+    same("\ndelayed    2\n" in said(server, "queues", "q"), True)
+    fails(server, "join q --try", 1, "unfinished items")
+
+
+def test_the_delay_of_take_overrides_the_retry_delay(server):
+    for words, delayed in ("--retry-delay 1000", 1), ("--delay 1000", 1), ("--retry-delay 1000 --delay 0", 0):
+        said(server, "put", "q", "a")
+        fails(server, f"take q {words} false", 1)
+        has(queue_status(server, "q"), delayed=delayed, ready=1 - delayed)
+        said(server, "discard", "q")
+
+
+def test_configure_changes_and_removes_settings(server):
+    fails(server, "configure q --capacity 1", 1, "unknown queue q", "'put' or 'take'")
+    said(server, *"put q --max-bytes 200 --retry-delay 0 a".split())
+    fails(server, "put q b", 1, "max_bytes")
+    fails(server, "put q --retry-delay 1 b", 1, "dmonitor configure q")
+    changed = said(server, *"configure q --capacity 1 --item-max-bytes 2 --max-deliveries 3 --max-bytes 999999999999999 "
+                            "--retry-delay 0.07 --max-retry-delay 1.0001".split())
+    same(changed.split()[2::2], ["1", "2", "3", "999999999999999", "0.07", "1.001"])
+    same(said(server, "queues", "q").endswith(changed), True)
+    has(json.loads(said(server, *"configure q --json --capacity 0 --max-bytes 0 --retry-delay 0".split())), max_deliveries=3)
+    has(queue_status(server, "q"), capacity=2**31 - 1, max_bytes=0, retry_delay_ms=0, max_retry_delay_ms=1001)
+
+
 # ----- Managing and inspecting -----
 
 def test_failed_items_are_listed_retried_and_removed(server):
@@ -311,7 +343,7 @@ def test_queues_and_metrics_show_every_state(server):
         queue.start("PUT", *[b"d"] * 7)
         reaches(server, blocked=4)
         row = said(server, "queues").splitlines()[1].split()
-        same(row[:4] + row[6:], ["q", "3", "2", "1", "1", "0", "ann"])
+        same(row[:5] + row[7:], ["q", "3", "2", "1", "0", "1", "0", "ann"])
         has(json.loads(said(server, "queues", "q", "--json")), name="q", ready=3)
         shown = said(server, "queues", "q") + said(server, "metrics") + said(server, "show", "q", exit_status=1)
         for line in ("2 by ann  packer", "1 to put, 0 to take, 0 to join", "--max-deliveries 1", "dmonitor queues q",
@@ -333,6 +365,13 @@ def test_an_older_server_is_reported(server):
     older = Relay(server.tcp, requests=lambda data: data.replace(b'"QUEUES"', b'"ABSENT"'))
     fails(older, "queues", 1, "does not support queues")
     said(older, "list")
+    said(server, "put", "q", "a")
+    older = Relay(server.tcp, requests=lambda data: data.replace(b'"CONFIGURE"', b'"CONFIGURX"'),
+                  replies=lambda data: data.replace(b'"delay', b'"other'))
+    for words in ("put q --delay 1 b", "put q --max-bytes 999 b", "take q --retry-delay 1", "take q --delay 1 true",
+                  "configure q --capacity 1"):
+        fails(older, words, 1, "0.4.0 or later")
+    same(("--retry-delay" in said(older, "queues", "q"), deliveries(server)), (False, [("a", 1)]))
 
 
 def test_timeout_limits_every_wait(server):
@@ -357,6 +396,8 @@ def test_mistakes_are_named(server):
         ("take q --all --follow", "only one of"), ("take q --peek", "requires --failed"), ("take q --json cat", "with a COMMAND"),
         ("take q --failed --follow", "use --all"), ("take q --lease 0", "--lease must be"), ("retry q 0", "invalid item ID"),
         ("retry q 1x", "invalid item ID"), ("retry q " + "9" * 20, "invalid item ID"),
+        ("take q --delay 0", "requires a COMMAND"), ("take q --failed --delay 1 cat", "excludes --failed"),
+        ("put q --delay nan x", "--delay must be"), ("put q --max-bytes 1.5 x", "--max-bytes must be"), ("configure q", "needs a setting"),
         ("discard q --failed", "dmonitor take QUEUE --failed --all"),
     ):
         fails(server, words, 2, message)
