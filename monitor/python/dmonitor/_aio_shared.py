@@ -14,7 +14,7 @@ from ._aio_block import AsyncBlock
 from ._aio_channel import (
     WIDTH, Channel, Named, finish, in_loop, optional, resolve, start_in_background, task_caller, task_owner, until,
 )
-from ._arguments import Name, deadline_of, seconds_to_wait, sooner, time_left, time_limit
+from ._arguments import Name, deadline_of, delay_ms, seconds_to_wait, sooner, time_left, time_limit
 from ._caller import Hold
 from ._connection import Connection, Pool
 from ._library import Item
@@ -215,7 +215,7 @@ class _QueueChannel(Channel):
 
     def __init__(self) -> None:
         super().__init__()
-        self.pools: dict[tuple[int, int], Pool] = {}  # by settings
+        self.pools: dict[tuple[int, ...], Pool] = {}  # by settings
 
 
 class WorkQueue(_Wrapper[work_queue.WorkQueue[T]]):
@@ -231,10 +231,12 @@ class WorkQueue(_Wrapper[work_queue.WorkQueue[T]]):
     def __init__(
         self, maxsize: int = 0, *, name: Name | None = None, server: str | None = None,
         serializer: Serializer | None = pickle, max_deliveries: int | None = None,
+        max_bytes: int | None = None, retry_delay: float | None = None, max_retry_delay: float | None = None,
     ) -> None:
-        super().__init__(
-            work_queue.WorkQueue(maxsize, name=name, server=server, serializer=serializer, max_deliveries=max_deliveries)
-        )
+        super().__init__(work_queue.WorkQueue(
+            maxsize, name=name, server=server, serializer=serializer, max_deliveries=max_deliveries,
+            max_bytes=max_bytes, retry_delay=retry_delay, max_retry_delay=max_retry_delay,
+        ))
         self.maxsize = maxsize
 
     @property
@@ -245,20 +247,23 @@ class WorkQueue(_Wrapper[work_queue.WorkQueue[T]]):
         self._blocking._pool = channel.pools[settings]
         return channel
 
-    async def put(self, item: T, block: bool = True, timeout: float | None = None) -> None:
-        """Add `item`, or raise QueueFull."""
-        await self.put_many([item], block, timeout)
+    async def put(self, item: T, block: bool = True, timeout: float | None = None, *, delay: float | None = None) -> None:
+        """Add `item`, now or after `delay` seconds, or raise QueueFull."""
+        await self.put_many([item], block, timeout, delay=delay)
 
-    async def put_nowait(self, item: T) -> None:
-        """Equivalent to put(item, block=False)."""
-        await self.put(item, False)
+    async def put_nowait(self, item: T, *, delay: float | None = None) -> None:
+        """Equivalent to put(item, block=False, delay=delay)."""
+        await self.put(item, False, delay=delay)
 
-    async def put_many(self, items: Iterable[T], block: bool = True, timeout: float | None = None) -> None:
+    async def put_many(
+        self, items: Iterable[T], block: bool = True, timeout: float | None = None, *, delay: float | None = None
+    ) -> None:
         """Add `items` in order. Any exception, including CancelledError, has the attribute `added`."""
         added = [0]
         try:
-            deadline, payloads = deadline_of(time_limit(block, timeout)), self._blocking._encode_all(items)
-            if not await self._channel.take_turn("put", lambda until: self._blocking._send(payloads, added, until), deadline):
+            deadline, ms = deadline_of(time_limit(block, timeout)), 0 if delay is None else delay_ms("delay", delay)
+            send = partial(self._blocking._send, ms, self._blocking._encode_all(items), added)
+            if not await self._channel.take_turn("delayed put" if ms else "put", send, deadline):
                 raise QueueFull
         except BaseException as error:
             vars(error)["added"] = added[0]
@@ -278,11 +283,10 @@ class WorkQueue(_Wrapper[work_queue.WorkQueue[T]]):
         deadline, count = deadline_of(time_limit(block, timeout)), work_queue.positive("max_count", max_count)
         channel, receive, undo = self._channel, partial(self._blocking._receive, borrowed), partial(self._blocking._undo, borrowed)
         while taken := await channel.take_turn("get", partial(receive, count), deadline, lambda _: undo()):
-            connection = borrowed[0][1]
-            if len(items := await self._decode(connection, undo)) == connection.count.value:
+            if len(items := await self._decode(taken, undo)) == taken.count.value:
                 break
             count = len(items) or 1
-            await channel.call(partial(connection.unget, check=True), None, lambda _: undo())
+            await channel.call(partial(taken.unget, check=True), None, lambda _: undo())
         for pool, connection in borrowed:
             pool.idle += [connection]
         if not taken:
@@ -310,7 +314,7 @@ class WorkQueue(_Wrapper[work_queue.WorkQueue[T]]):
         return await self._channel.query(lambda: self._blocking.retry(id))
 
     async def join(self, timeout: float | None = None) -> bool:
-        """Wait until no item is ready or reserved. Return False on timeout."""
+        """Wait until no item is ready, delayed or reserved. Return False on timeout."""
         deadline = deadline_of(time_limit(True, timeout))
         return bool(await self._channel.take_turn("join", self._blocking._join, deadline))
 
@@ -323,8 +327,9 @@ class WorkQueue(_Wrapper[work_queue.WorkQueue[T]]):
         return await self.qsize() == 0
 
     async def full(self) -> bool:
-        """Return whether the ready items fill the queue's capacity."""
-        return await self._channel.query(self._blocking.full)
+        """Return whether the ready items fill the queue's capacity, and update `maxsize`."""
+        full, self.maxsize = await self._channel.query(self._blocking.full), self._blocking.maxsize
+        return full
 
     async def close(self) -> None:
         """Close the idle connections. A later call connects again."""
@@ -353,15 +358,16 @@ class Reservation(AsyncBlock[T]):
         if not (connection := await self._queue._channel.take_turn(kind, held._receive, deadline, lambda _: held._undo())):
             held._undo()
             raise QueueEmpty
-        (item,) = await self._queue._decode(connection, held._undo)
         self._blocking, self._releasing = held, None
         self.id, self.token, self.deliveries = held.id, held.token, held.deliveries
-        return item
+        return (await self._queue._decode(connection, held._undo))[0]
 
     def _leave(self, hold: Hold, kind: object) -> Job:
-        return start_in_background(partial(self._blocking._leave, kind is not None), self._releasing)
+        failed = kind is not None or self._releasing is not None  # a release that the server refused may not have been awaited
+        return start_in_background(partial(self._blocking._leave, failed), self._releasing)
 
-    def release(self) -> Awaitable[None]:
-        """Release the item in the background, as an exception in the block would. Await the result for the confirmation."""
-        self._releasing = start_in_background(self._blocking.release, self._releasing)
+    def release(self, *, delay: float | None = None) -> Awaitable[None]:
+        """Release the item in the background, as in the blocking class. Await the result for the confirmation."""
+        self._blocking._delay_ms(delay)  # raises here, even if the result is not awaited
+        self._releasing = start_in_background(partial(self._blocking.release, delay=delay), self._releasing)
         return optional(self._releasing)

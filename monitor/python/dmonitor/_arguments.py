@@ -5,6 +5,7 @@ import math
 import os
 import threading
 import time
+from numbers import Real
 from typing import Any, Union
 from uuid import UUID
 
@@ -55,6 +56,14 @@ def time_limit(block: bool, timeout: float | None) -> float | None:
     if block and timeout is not None and timeout < 0:
         raise ValueError("'timeout' must be a non-negative number")
     return timeout if block else 0
+
+
+def delay_ms(name: str, seconds: float) -> int:
+    if isinstance(seconds, bool) or not isinstance(seconds, (int, float, Real)):
+        raise TypeError(f"{name} must be a number of seconds, not {seconds!r}")
+    if not 0 <= seconds <= 10**9:
+        raise ValueError(f"invalid {name} {seconds}: expected 0 to 1000000000 seconds")
+    return max(math.ceil(round(seconds * 1000, 6)), int(seconds > 0))  # rounds up, but ignores the error of a binary fraction
 
 
 def deadline_of(timeout: float | None) -> float | None:

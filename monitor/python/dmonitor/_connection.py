@@ -11,7 +11,7 @@ import sys
 import weakref
 from collections.abc import Callable
 from contextlib import suppress
-from ctypes import byref, c_size_t, c_void_p
+from ctypes import byref, c_int64, c_size_t, c_void_p
 from typing import Any
 
 from . import _caller, _session
@@ -43,8 +43,8 @@ class Connection:
     batch: Any  # the Item array of the latest get, or the Item of a reservation
     started: bytes | None = None  # the last item in `batch` whose deserialisation has begun
 
-    def __init__(self, name: str, server: str, capacity: int = 0, max_deliveries: int = 0) -> None:
-        self._name, self._server, self._settings = name, server, (capacity, 0, max_deliveries)
+    def __init__(self, name: str, server: str, capacity: int = 0, *others: int) -> None:
+        self._name, self._server, self._settings = name, server, (c_int64 * 6)(capacity, 0, *others)  # bounded_buffer_settings
         self._finalizer: Callable[[], object] | None = None
         self.handle = c_void_p()
         self.count = c_size_t()  # the number of items in the latest transfer
@@ -66,10 +66,8 @@ class Connection:
             self._finalizer = finalizer
             self.identity = library.dmonitor_server_id(self.session.pointer), self._name
         self.session.prepare_wait(False)
-        old = c_void_p(self.handle.value)
-        error: int = library.bounded_buffer_open_queue(
-            self.session.pointer, encode(self._name), *self._settings, byref(self.handle)
-        )
+        old, name = c_void_p(self.handle.value), encode(self._name)
+        error: int = library.bounded_buffer_open_queue_with(self.session.pointer, name, self._settings, byref(self.handle))
         if not error:
             library.bounded_buffer_close(byref(old))
         return error
@@ -159,8 +157,8 @@ class Pool:
     Return a connection with `pool.idle += [connection]`. Unlike a call, that statement cannot run a signal handler, whose
     exception would lose the item that the caller is about to return."""
 
-    def __init__(self, name: str, server: str, capacity: int, max_deliveries: int) -> None:
-        self.arguments = name, server, capacity, max_deliveries
+    def __init__(self, name: str, server: str, *settings: int) -> None:
+        self.arguments: tuple[Any, ...] = (name, server, *settings)
         self.process = _caller.process
         self.idle: list[Connection] = []
         _pools[id(self)] = self

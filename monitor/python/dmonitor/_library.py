@@ -174,16 +174,18 @@ _FUNCTIONS: tuple[tuple[Any, ...], ...] = (
 )
 _ITEMS = _COUNT = c_void_p  # ctypes converts these faster than POINTER(Item) and POINTER(c_size_t)
 _BUFFER_FUNCTIONS: tuple[tuple[Any, ...], ...] = (
-    ("open_queue", c_int, _HANDLE, _TEXT, c_size_t, c_size_t, c_size_t, POINTER(_HANDLE)),
+    ("open_queue_with", c_int, _HANDLE, _TEXT, POINTER(c_int64), POINTER(_HANDLE)),
     ("close", c_int, POINTER(_HANDLE)),
     ("discard", c_int, _HANDLE),
     ("length", c_int, _HANDLE, _COUNT),
     ("capacity", c_size_t, _HANDLE),
     ("put_many", c_int, _HANDLE, _ITEMS, c_size_t, _TIME, _COUNT),
+    ("put_delayed", c_int, _HANDLE, _ITEMS, c_size_t, _TIME, _TIME, _COUNT),
     ("get_many", c_int, _HANDLE, _ITEMS, c_size_t, _TIME, _COUNT),
     ("reserve", c_int, _HANDLE, _ITEMS, c_size_t, c_uint, _TIME, _COUNT),
     ("ack", c_int, _HANDLE, _ITEMS, c_size_t),
     ("release", c_int, _HANDLE, _ITEMS, c_size_t),
+    ("release_delayed", c_int, _HANDLE, _ITEMS, c_size_t, _TIME),
     ("unget", c_int, _HANDLE),
     ("join", c_int, _HANDLE, _TIME),
     ("retry", c_int, _HANDLE, c_uint64, _COUNT),

@@ -13,7 +13,7 @@ from queue import Empty, Full
 from typing import Any, TypeVar
 
 from . import _caller
-from ._arguments import Name, deadline_of, sooner, time_left, time_limit
+from ._arguments import Name, deadline_of, delay_ms, sooner, time_left, time_limit
 from ._block import Block
 from ._caller import Caller, Hold, blocking, current, releasing
 from ._connection import Connection, Pool, connections
@@ -29,12 +29,12 @@ Borrowed = list[tuple[Pool, Connection]]  # empty until the call has its connect
 
 BATCH_ITEMS, BATCH_BYTES = 1000, 1 << 20  # the limits of one message
 SETTING_MAX = 2**31 - 1
-FAILED = 1 << 1  # BOUNDED_BUFFER_FAILED
+FAILED, NONE = 1 << 1, -1  # BOUNDED_BUFFER_FAILED, BOUNDED_BUFFER_NONE
 
 
-def positive(name: str, value: int, maximum: int = 2**63 - 1) -> int:
-    if not 1 <= operator.index(value) <= maximum:
-        raise ValueError(f"invalid {name} {value}: expected 1 to {maximum}")
+def positive(name: str, value: int, maximum: int = 2**63 - 1, minimum: int = 1) -> int:
+    if not minimum <= operator.index(value) <= maximum:
+        raise ValueError(f"invalid {name} {value}: expected {minimum} to {maximum}")
     return value
 
 
@@ -67,10 +67,12 @@ class WorkQueue(QueueBase[T]):
     deliveries the item fails, and stays on the server until you retry or
     delete it. There is no task_done().
 
-    The first client that specifies `maxsize` or `max_deliveries` fixes the
-    setting, and a different value raises Error on first use. The defaults
-    accept the queue's settings, which are initially no size limit and five
-    deliveries.
+    A released item waits for `retry_delay` seconds, which double with each
+    delivery up to `max_retry_delay`. `max_bytes` limits the queue's size.
+
+    The first client that specifies a setting fixes it, and a different value
+    raises Error on first use. The defaults accept the queue's settings: at
+    first no size limits, five deliveries, and no retry delay (maximum 1 hour).
 
     `name`, `server` and `serializer` are as for Queue. The default, pickle,
     lets any client that can put an item run code in the consumers. Use
@@ -79,18 +81,17 @@ class WorkQueue(QueueBase[T]):
     """
 
     def __init__(
-        self,
-        maxsize: int = 0,
-        *,
-        name: Name | None = None,
-        server: str | None = None,
-        serializer: Serializer | None = pickle,
-        max_deliveries: int | None = None,
+        self, maxsize: int = 0, *, name: Name | None = None, server: str | None = None,
+        serializer: Serializer | None = pickle, max_deliveries: int | None = None,
+        max_bytes: int | None = None, retry_delay: float | None = None, max_retry_delay: float | None = None,
     ) -> None:
         super().__init__(maxsize, name=name, server=server, serializer=serializer)
         capacity = positive("maxsize", maxsize, SETTING_MAX) if maxsize > 0 else 0
         deliveries = 0 if max_deliveries is None else positive("max_deliveries", max_deliveries, SETTING_MAX)
-        self._settings = capacity, deliveries
+        limit = 0 if max_bytes is None else positive("max_bytes", max_bytes, 2**53 - 1, minimum=0) or NONE
+        first = 0 if retry_delay is None else delay_ms("retry_delay", retry_delay) or NONE
+        last = 0 if max_retry_delay is None else delay_ms("max_retry_delay", max_retry_delay) or NONE
+        self._settings = (capacity, deliveries, limit, first, last)[:5 if limit or first or last else 2]  # 0.3.0 unpickles two
         self._pool: Pool | None = None
 
     def __getstate__(self) -> dict[str, Any]:
@@ -137,17 +138,21 @@ class WorkQueue(QueueBase[T]):
             error.data, connection.count.value = data, 0
             raise error from cause
 
-    def put(self, item: T, block: bool = True, timeout: float | None = None) -> None:
-        """Add `item` to the end of the queue.
+    def put(self, item: T, block: bool = True, timeout: float | None = None, *, delay: float | None = None) -> None:
+        """Add `item` to the end of the queue, now or after `delay` seconds.
 
         If the queue is full, wait for at most `timeout` seconds and then raise
         Full; None means no limit. With block=False, ignore `timeout` and do not
-        wait. Raise NoRoom if the item is too large or the server is full, and
-        NotConfirmed if the server does not reply in time.
+        wait. A delayed put never waits. Raise NoRoom if the item is too large or
+        exceeds a byte limit, and NotConfirmed if the server does not reply in time.
         """
-        self.put_many([item], block, timeout)
+        self.put_many([item], block, timeout, delay=delay)
 
-    def put_many(self, items: Iterable[T], block: bool = True, timeout: float | None = None) -> None:
+    def put_nowait(self, item: T, *, delay: float | None = None) -> None:
+        """Equivalent to put(item, block=False, delay=delay)."""
+        self.put(item, False, delay=delay)
+
+    def put_many(self, items: Iterable[T], block: bool = True, timeout: float | None = None, *, delay: float | None = None) -> None:
         """Add `items` in order, like put(); `timeout` limits the whole call.
 
         The call takes one round trip per 1,000 items or 1 MiB, and is not
@@ -157,22 +162,22 @@ class WorkQueue(QueueBase[T]):
         added = [0]
         try:
             deadline = None if block and timeout is None else deadline_of(time_limit(block, timeout))
-            if not self._send(self._encode_all(items), added, deadline):
+            if not self._send(0 if delay is None else delay_ms("delay", delay), self._encode_all(items), added, deadline):
                 raise Full
         except BaseException as error:
             vars(error)["added"] = added[0]
             raise
 
-    def _send(self, payloads: list[bytes], added: list[int], deadline: float | None) -> bool:
-        """Add the items from the index added[0] on, and count them there. Return False at the deadline."""
+    def _send(self, delay: int, payloads: list[bytes], added: list[int], deadline: float | None) -> bool:
+        """Add the items from the index added[0] on, after `delay` ms, and count them there. Return False at the deadline."""
         def send(connection: Connection, timeout_ms: int) -> int:
             if added[0] not in message:  # a suspended call repeats its message
                 message.clear()
                 message[added[0]] = _message(payloads, added[0])
-            batch, length = message[added[0]]
+            (batch, size), count = message[added[0]], connection.count_pointer
             connection.count.value = 0
             try:
-                return library.bounded_buffer_put_many(connection.handle, batch, length, timeout_ms, connection.count_pointer)
+                return library.bounded_buffer_put_delayed(connection.handle, batch, size, delay, timeout_ms, count)
             finally:
                 added[0] += connection.count.value
 
@@ -187,7 +192,7 @@ class WorkQueue(QueueBase[T]):
                 pool.idle += [connection]
 
         message: dict[int, tuple[object, int]] = {}
-        return blocking(send_all, (self._monitor.key, "put"), deadline)
+        return blocking(send_all, (self._monitor.key, "delayed put" if delay else "put"), deadline)
 
     def get(self, block: bool = True, timeout: float | None = None) -> T:
         """Remove and return the oldest item. It is lost if the caller crashes.
@@ -223,8 +228,7 @@ class WorkQueue(QueueBase[T]):
 
     def _get(self, borrowed: Borrowed, max_count: int, block: bool, timeout: float | None) -> list[T]:
         deadline = None if block and timeout is None else deadline_of(time_limit(block, timeout))
-        while blocking(lambda: self._receive(borrowed, max_count, deadline), (self._monitor.key, "get"), deadline):
-            connection = borrowed[0][1]
+        while connection := blocking(lambda: self._receive(borrowed, max_count, deadline), (self._monitor.key, "get"), deadline):
             if len(items := self._decode(connection)) == connection.count.value:
                 return items
             max_count = len(items) or 1
@@ -244,7 +248,7 @@ class WorkQueue(QueueBase[T]):
                 releasing(partial(connection.count_delivery, started))
             pool.idle += [connection]
 
-    def _receive(self, borrowed: Borrowed, max_count: int, deadline: float | None) -> bool:
+    def _receive(self, borrowed: Borrowed, max_count: int, deadline: float | None) -> Connection | None:
         """Take items through a connection that stays in `borrowed`, so that the caller can still return them."""
         def take(connection: Connection, timeout_ms: int) -> int:
             return int(library.bounded_buffer_get_many(connection.handle, batch, max_count, timeout_ms, connection.count_pointer))
@@ -253,7 +257,7 @@ class WorkQueue(QueueBase[T]):
             borrowed += [self._borrow()]
         connection, max_count = borrowed[0][1], min(max_count, BATCH_ITEMS)
         batch = connection.batch = (Item * max_count)()
-        return connection.call(take, deadline, gets=True)
+        return connection if connection.call(take, deadline, gets=True) else None
 
     def reserve(self, block: bool = True, timeout: float | None = None) -> "Reservation[T]":
         """Return a context manager that waits like get() and yields the item.
@@ -286,7 +290,7 @@ class WorkQueue(QueueBase[T]):
         return count.value
 
     def join(self, timeout: float | None = None) -> bool:
-        """Wait until no item is ready or reserved; failed items do not count.
+        """Wait until no item is ready, delayed or reserved; failed ones do not count.
 
         Return False if `timeout` seconds pass first. Raise AlreadyInside if the
         calling thread has reserved an item of this queue, and SessionLost if
@@ -312,15 +316,16 @@ class WorkQueue(QueueBase[T]):
         return self._use(join, "join", deadline)
 
     def qsize(self) -> int:
-        """Return the number of ready items; reserved and failed ones do not count."""
+        """Return the number of ready items; delayed, reserved and failed ones do not count."""
         return self._use(Connection.length)
 
     def full(self) -> bool:
-        """Return whether the ready items currently fill the queue's capacity."""
+        """Return whether the ready items fill the queue's capacity, and update `maxsize`."""
         def full(connection: Connection) -> bool:
-            if self.maxsize <= 0:  # another client may have set the capacity since the handle was opened
-                connection.call(lambda *_: connection.open())
-            return connection.length() >= int(library.bounded_buffer_capacity(connection.handle))
+            connection.call(lambda *_: connection.open())  # the capacity may have changed since the handle was opened
+            capacity: int = library.bounded_buffer_capacity(connection.handle)
+            self.maxsize = capacity if capacity < SETTING_MAX else 0
+            return connection.length() >= capacity
 
         return self._use(full)
 
@@ -435,26 +440,34 @@ class Reservation(Block[T]):
             if not failed:
                 raise
 
-    def _finish(self, function: Callable[..., int]) -> None:
+    def _finish(self, function: Callable[..., int], *delay: int) -> None:
         if self._held is None or self._held[0].process is not _caller.process:
             return
         pool, connection = self._held
         results: list[int] = []
-        sending = map(function, [connection.handle], [byref(self._item)], [1])  # makes the call only once
+        sending = map(function, [connection.handle], [byref(self._item)], [1], *zip(delay))  # makes the call only once
         try:
             complete(blocking, partial(results.extend, sending), (self._monitor.key, "finish"), None, True)
+            if results[0] == errno.ENOTSUP:  # the item is still reserved
+                raise failure(connection.session.pointer, results[0])
             if results[0]:
                 reason = failure(connection.session.pointer, results[0])
                 _add_note(reason, f"item {self.id} may be delivered again")
                 connection.close()
                 raise reason
         finally:
-            if results:
+            if results and results[0] != errno.ENOTSUP:
                 self._held = connection.holder = None
                 pool.idle += [connection]
 
-    def release(self) -> None:
-        """Release the item now, as an exception in the block would."""
+    def _delay_ms(self, delay: float | None) -> list[int]:
+        if delay is not None and self._flags:
+            raise ValueError("a failed item cannot be delayed: release it without a delay, or put a copy with one")
+        return [] if delay is None else [delay_ms("delay", delay)]
+
+    def release(self, *, delay: float | None = None) -> None:
+        """Release the item, as an exception in the block would. A `delay` in seconds, even 0, overrides the retry delay."""
         if not self._depth():
             raise NotInside(errno.EPERM, "this reservation holds no item: call release() once, inside its with block")
-        self._finish(library.bounded_buffer_release)
+        function = library.bounded_buffer_release if delay is None else library.bounded_buffer_release_delayed
+        self._finish(function, *self._delay_ms(delay))

@@ -323,7 +323,7 @@ def test_a_handler_may_use_the_queue_and_the_call_continues(server):
 def test_a_signal_stops_a_batch_between_messages(server):
     queue = jobs(server)
     for items, added in (range(2500), 1000), ([bytes(400_000)] * 5, 2):
-        with interrupt_after("bounded_buffer_put_many"), raises(KeyboardInterrupt) as interruption:
+        with interrupt_after("bounded_buffer_put_delayed"), raises(KeyboardInterrupt) as interruption:
             queue.put_many(items)
         same(interruption.exception.added, added)
     same(queue.qsize(), 1002)
