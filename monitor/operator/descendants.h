@@ -6,7 +6,6 @@
 #include <sys/types.h>
 
 enum { REAPED_MAX = 64 };
-
 struct process_facts {
 	pid_t id, parent; /* parent is 0 if the process has none, or is not in /proc */
 	bool has_reaped;  /* it has waited for a child */

@@ -397,8 +397,8 @@ def test_mistakes_are_named(server):
         ("take q --failed --follow", "use --all"), ("take q --lease 0", "--lease must be"), ("retry q 0", "invalid item ID"),
         ("retry q 1x", "invalid item ID"), ("retry q " + "9" * 20, "invalid item ID"),
         ("take q --delay 0", "requires a COMMAND"), ("take q --failed --delay 1 cat", "excludes --failed"),
-        ("put q --delay nan x", "--delay must be"), ("put q --max-bytes 1.5 x", "--max-bytes must be"), ("configure q", "needs a setting"),
-        ("discard q --failed", "dmonitor take QUEUE --failed --all"),
+        ("put q --delay nan x", "--delay must be"), ("put q --max-bytes 1.5 x", "--max-bytes must be"),
+        ("configure q", "needs a setting"), ("discard q --failed", "dmonitor take QUEUE --failed --all"),
     ):
         fails(server, words, 2, message)
     fails(server, "take q --all --kill-after 1 --busy-status 9", 0, "--kill-after has no effect", "--busy-status has no effect")
