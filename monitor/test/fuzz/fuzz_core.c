@@ -219,6 +219,10 @@ static void check_claims(struct dmonitor_core *core, const struct dmonitor_event
 	struct dmonitor_claim claim;
 
 	dmonitor_core_claims(core, event->peer, check_claim, core);
+	if (event->request->action == DMONITOR_ACTION_OPEN &&
+	    dmonitor_core_would_specify(core, event->request))
+		MUST(memcmp(&event->request->queue.settings, &(struct dmonitor_queue_settings){ 0 },
+		            sizeof(event->request->queue.settings)) != 0);
 	MUST(deferred == NULL || deferred->process_id != NULL);
 	if (dmonitor_core_is_latest(core, event) && event->request->session != NULL)
 		MUST(!dmonitor_core_is_elsewhere(core, event));
@@ -681,8 +685,12 @@ static void restart(struct game *game, bool old)
 
 	for (struct client *client = game->clients; client < game->clients + CLIENTS; client++)
 		client->peer = 0;
+	dmonitor_core_note_wall(game->rich.core, 1000);
 	game->now_ns += 7 * NS_PER_MS;
 	replace_core(&game->rich, &game->options, -1);
+	if (dmonitor_core_format(game->rich.core) == 3)
+		MUST(dmonitor_core_downtime_ns(game->rich.core,
+		                               dmonitor_core_time_ns(game->rich.core) + 1005) == 5);
 	replace_core(&game->poor, &game->options, game->successes);
 	game->successes = -1;
 	step(game, &start, NULL);
@@ -763,6 +771,10 @@ static void all_leave(struct game *game)
 		close_peer(game, peer);
 	game->now_ns += 3600001 * NS_PER_MS;
 	step(game, &tick, NULL);
+	if (game->uses_delays) {
+		game->now_ns += DMONITOR_DELAY_MAX_MS * NS_PER_MS;
+		step(game, &tick, NULL);
+	}
 	MUST(dmonitor_core_deadline_ns(game->rich.core) == INT64_MAX);
 	arrive(game, ++game->last_peer, "{\"action\":\"STATUS\"}", true);
 	MUST(outbox->count == 1);

@@ -1,16 +1,20 @@
-"""Tests of the Python package together with the package and the server of 0.2.0, built from the history."""
+"""Tests of the Python package together with the packages and servers of 0.2.0 and 0.3.0, built from the history."""
+import errno
 import os
 import subprocess
 import sys
+import threading
+from concurrent.futures import ThreadPoolExecutor
 
 sys.dont_write_bytecode = True
 
+from relay import Relay
 from runner import SCRATCH, Skip, main, same, until
-from serving import Server, with_server
+from serving import Kept, Server, has, queue_status, with_server
 from test_python import dmonitor
 
-RELEASE = "4650036"
-RELEASED = SCRATCH + "/released"
+RELEASED, WITH_QUEUES = SCRATCH + "/0.2.0", SCRATCH + "/0.3.0"
+COMMITS = {RELEASED: "4650036", WITH_QUEUES: "5edce7a"}
 
 # Both versions run this at the same time, on objects that the other version has pickled.
 WORK = """
@@ -67,14 +71,66 @@ def test_they_also_do_on_an_old_server(_):
         same(server.end(), [])
 
 
-def build_release():
-    archive = subprocess.run(["git", "archive", RELEASE, "Makefile", "monitor", "buffer"], capture_output=True)
-    if archive.returncode != 0:
-        raise Skip(f"the history does not have commit {RELEASE}")
-    os.mkdir(RELEASED)
-    subprocess.run(["tar", "x", "-C", RELEASED], input=archive.stdout, check=True)
-    subprocess.run(["make", "-s", "-C", RELEASED, "B=build", "CFLAGS=-O0 -w", "build/python", "build/monitor_server"], check=True)
+def test_an_old_consumer_receives_delayed_and_retried_items(server):
+    jobs = dmonitor.WorkQueue(name="q", server=server.ipc, retry_delay=0.01, max_bytes=1000)
+    jobs.put("job", delay=0.01)
+    code = f"""import dmonitor
+jobs = dmonitor.WorkQueue(name="q", server={server.ipc!r})
+with (first := jobs.reserve()):
+    first.release()
+with (second := jobs.reserve()) as job:
+    print(job, second.deliveries, second.id == first.id)
+"""
+    same(subprocess.check_output([sys.executable, "-c", code], env={"PYTHONPATH": f"{WITH_QUEUES}/build/python"}), b"job 2 True\n")
+
+
+def roll_back(kept):
+    kept.kill()
+    command = [f"{WITH_QUEUES}/build/monitor_server", *kept.command()[1:]]
+    kept.command = lambda: command
+
+
+def test_an_old_server_refuses_a_journal_with_a_delay(_):
+    with Kept() as kept:
+        dmonitor.WorkQueue(name="q", server=kept.ipc).put("job", delay=1)
+        roll_back(kept)
+        kept.refused("format 3")
+
+
+def test_an_old_server_never_ignores_a_delay_even_after_a_rollback(_):
+    def drop_the_first_delay(data):
+        if b"delay_ms\":3" not in data or sent.is_set():
+            return data
+        relay.silent = True
+        sent.set()
+        return b""
+
+    sent = threading.Event()
+    with Kept("--bind", "tcp://127.0.0.1:*") as kept, ThreadPoolExecutor() as pool:
+        relay = Relay(kept.process.stdout.readline().split()[1], requests=drop_the_first_delay)
+        jobs = dmonitor.WorkQueue(name="q", server=relay.endpoint, retry_delay=0)
+        jobs.put("first")
+        in_flight = pool.submit(jobs.put, "delayed", delay=3600)
+        assert sent.wait(30)
+        relay.stop()
+        roll_back(kept)
+        kept.start()
+        relay.target, relay.silent = int(kept.process.stdout.readline().rsplit(":")[-1]), False
+        relay.start()
+        assert isinstance(in_flight.exception(30), dmonitor.Error)
+        same(pool.submit(jobs.put, "delayed", delay=3600).exception(30).errno, errno.ENOTSUP)
+        has(queue_status(kept, "q"), ready=1)
+
+
+def build_releases():
+    for folder, commit in COMMITS.items():
+        archive = subprocess.run(["git", "archive", commit, "Makefile", "monitor", "buffer"], capture_output=True)
+        if archive.returncode != 0:
+            raise Skip(f"the history does not have commit {commit}")
+        os.mkdir(folder)
+        subprocess.run(["tar", "x", "-C", folder], input=archive.stdout, check=True)
+        subprocess.run(["make", "-s", "-C", folder, "B=build", "CFLAGS=-O0 -w", "build/python", "build/monitor_server"], check=True)
 
 
 if __name__ == "__main__":
-    main(with_server, setup=build_release)
+    main(with_server, setup=build_releases)
