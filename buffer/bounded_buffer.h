@@ -220,8 +220,9 @@ DMONITOR_API void bounded_buffer_watch(bounded_buffer *buffer, struct bounded_bu
  *          ENOENT        the buffer was discarded
  *          ENOSPC        the item would exceed a server limit or max_bytes, and was not added. If
  *                        the call had consumed a wakeup, it passes the wakeup on to other waiters.
- * If it cannot enter the monitor in time to do so, the next call on ${buffer} does ECONNABORTED the
- * outcome is unknown
+ *                        If it cannot enter the monitor in time to do so, the next call on
+ *                        ${buffer} does
+ *          ECONNABORTED  the outcome is unknown
  */
 DMONITOR_API int bounded_buffer_put(bounded_buffer *buffer, const void *item, size_t size_bytes);
 DMONITOR_API int bounded_buffer_put_for(bounded_buffer *buffer, const void *item, size_t size_bytes,

@@ -94,7 +94,7 @@ def test_an_old_server_refuses_a_journal_with_a_delay(_):
     with Kept() as kept:
         dmonitor.WorkQueue(name="q", server=kept.ipc).put("job", delay=1)
         roll_back(kept)
-        kept.refused("format 3")
+        kept.refused("format version 3")
 
 
 def test_an_old_server_never_ignores_a_delay_even_after_a_rollback(_):
