@@ -14,17 +14,19 @@ static const char *oldest(const cJSON *queue, char span[SHOWN_NUMBER])
 	           : show_span(answer_number(queue, "oldest_ms"), span);
 }
 
-static void print_row(const cJSON *queue, int width)
+static void print_row(const cJSON *queue, int width, bool delays)
 {
 	const cJSON *first = cJSON_GetArrayItem(answer_member(queue, "holders"), 0);
 	const int holders = cJSON_GetArraySize(answer_member(queue, "holders"));
 	char text[256], span[SHOWN_NUMBER];
 
-	printf("%-*s  %7" PRId64 "  %8" PRId64 "  %6" PRId64 "  %7" PRId64 "  %8s  %7" PRId64
-	       "  %6" PRId64,
-	       width, show_text(answer_text(queue, "name"), text, sizeof(text)),
+	printf("%-*s  %7" PRId64 "  %8" PRId64 "  %6" PRId64, width,
+	       show_text(answer_text(queue, "name"), text, sizeof(text)),
 	       answer_number(queue, "ready"), answer_number(queue, "reserved"),
-	       answer_number(queue, "failed"), answer_number(queue, "delayed"), oldest(queue, span),
+	       answer_number(queue, "failed"));
+	if (delays)
+		printf("  %7" PRId64, answer_number(queue, "delayed"));
+	printf("  %8s  %7" PRId64 "  %6" PRId64, oldest(queue, span),
 	       answer_number(queue, "producers"), answer_number(queue, "consumers"));
 	if (holders > 0)
 		printf("  %s", show_text(answer_text(first, "id"), text, sizeof(text)));
@@ -36,14 +38,17 @@ static void print_row(const cJSON *queue, int width)
 static void print_table(const struct listing *queues)
 {
 	size_t width = strlen("QUEUE");
+	bool delays = false; /* without them, scripts written for 0.3.0 find their columns */
 
-	for (size_t i = 0; i < queues->count; i++)
+	for (size_t i = 0; i < queues->count; i++) {
 		if (strlen(answer_text(queues->entries[i], "name")) > width)
 			width = strlen(answer_text(queues->entries[i], "name"));
-	printf("%-*s    READY  RESERVED  FAILED  DELAYED    OLDEST  PUTTING  TAKING  RESERVED BY\n",
-	       (int)width, "QUEUE");
+		delays |= answer_number(queues->entries[i], "delayed") > 0;
+	}
+	printf("%-*s    READY  RESERVED  FAILED%s    OLDEST  PUTTING  TAKING  RESERVED BY\n",
+	       (int)width, "QUEUE", delays ? "  DELAYED" : "");
 	for (size_t i = 0; i < queues->count; i++)
-		print_row(queues->entries[i], (int)width);
+		print_row(queues->entries[i], (int)width, delays);
 }
 
 static void print_settings(const cJSON *queue, bool has_delays)
