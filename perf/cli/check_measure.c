@@ -14,7 +14,7 @@
 #include "monitor/base/child.h"
 #include "sim/process/server_process.h"
 #include "perf/machine/build_info.h"
-#include "perf/machine/cgroup.h"
+#include "monitor/base/cgroup.h"
 #include "perf/machine/cpu_times.h"
 #include "perf/statistics/histogram.h"
 #include "perf/scenario/matrix.h"

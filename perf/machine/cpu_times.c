@@ -6,7 +6,7 @@
 #include <unistd.h>
 
 #include "monitor/base/clock.h"
-#include "kernel_files.h"
+#include "monitor/base/kernel_files.h"
 
 int64_t cpu_times_tick_ns(void)
 {

@@ -12,9 +12,9 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
-#include "cgroup.h"
+#include "monitor/base/cgroup.h"
 #include "perf/base/cpus.h"
-#include "kernel_files.h"
+#include "monitor/base/kernel_files.h"
 #include "monitor/base/sentence.h"
 
 #define BYTES_PER_GIB (INT64_C(1) << 30)

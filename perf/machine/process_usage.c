@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "kernel_files.h"
+#include "monitor/base/kernel_files.h"
 #include "monitor/base/sentence.h"
 
 enum { PATH_BYTES = 320 };

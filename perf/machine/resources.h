@@ -9,7 +9,7 @@
 #include <sys/types.h>
 
 #include "sim/process/workers.h"
-#include "cgroup.h"
+#include "monitor/base/cgroup.h"
 #include "perf/statistics/drift.h"
 #include "process_usage.h"
 

@@ -14,9 +14,9 @@
 #include <cmocka.h>
 
 #include "monitor/base/clock.h"
-#include "perf/machine/cgroup.h"
+#include "monitor/base/cgroup.h"
 #include "perf/machine/cpu_times.h"
-#include "perf/machine/kernel_files.h"
+#include "monitor/base/kernel_files.h"
 #include "perf/machine/machine.h"
 #include "perf/machine/process_usage.h"
 #include "perf/machine/timer.h"
