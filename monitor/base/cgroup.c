@@ -7,9 +7,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "monitor/base/clock.h"
+#include "clock.h"
 #include "kernel_files.h"
-#include "monitor/base/sentence.h"
+#include "sentence.h"
 
 #define MOUNTED "/sys/fs/cgroup"
 

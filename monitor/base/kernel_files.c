@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "monitor/base/sentence.h"
+#include "sentence.h"
 
 bool kernel_files_line(const char *root, const char *path, const char *prefix, char *text,
                        size_t room_bytes)

@@ -89,6 +89,8 @@ static int explain_error(dmonitor_session *session, const struct dmonitor_reques
 		                     name, reply->message,
 		                     strstr(reply->message, "max_bytes") != NULL
 		                         ? "the limit with dmonitor configure"
+		                     : strstr(reply->message, "memory") != NULL
+		                         ? "the server's memory limit"
 		                         : "the server's --max-queue-bytes");
 	return dmonitor_refused(session, reply);
 }

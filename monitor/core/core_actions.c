@@ -109,7 +109,7 @@ static int write_variables(struct dmonitor_core *core, struct place *place,
                            const struct dmonitor_request *request, struct dmonitor_reply *reply)
 {
 	struct staged staged;
-	const int result = variables_stage(core, place->monitor, request->changes, &staged);
+	const int result = variables_stage(core, place->monitor, request, &staged);
 
 	if (result == 0)
 		variables_commit(core, place->monitor, request->changes, &staged, place->token);
@@ -148,7 +148,7 @@ static int do_wait(struct dmonitor_core *core, struct session *session,
 
 	if (place == NULL)
 		return 0;
-	result = variables_stage(core, place->monitor, request->changes, &staged);
+	result = variables_stage(core, place->monitor, request, &staged);
 	if (result == 0) {
 		result = place_wait_prepare(core, place, request->condition_name, &condition);
 		if (result != 0)

@@ -318,9 +318,9 @@ struct staged {
 	struct staged_value *values; /* one for each variable that is set */
 	size_t count;
 };
-/* Get ${changes} ready, and see that limits allow them: 0, ENOMEM or ENOSPC. */
+/* Get the changes of ${request} ready, and see that limits allow them: 0, ENOMEM or ENOSPC. */
 int variables_stage(struct dmonitor_core *core, struct monitor *monitor,
-                    const struct dmonitor_variable *changes, struct staged *staged);
+                    const struct dmonitor_request *request, struct staged *staged);
 void variables_discard(struct monitor *monitor, struct staged *staged);
 /* Write ${changes}, as they were staged, by the ownership of ${version}. */
 void variables_commit(struct dmonitor_core *core, struct monitor *monitor,

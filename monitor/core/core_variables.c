@@ -68,14 +68,14 @@ static void count(struct dmonitor_core *core, struct monitor *monitor,
 		core->unset_bytes += bytes + sign * DMONITOR_VARIABLE_COST;
 }
 
-/* See that ${changes} leave the monitor, and all together, within limits: 0 or ENOSPC. */
+/* See that ${request} leaves the monitor, and all together, within limits: 0 or ENOSPC. */
 static int check_limits(struct dmonitor_core *core, const struct monitor *monitor,
-                        const struct dmonitor_variable *changes)
+                        const struct dmonitor_request *request)
 {
 	const struct dmonitor_limits *limits = &core->options.limits;
 	int64_t more = 0, more_bytes = 0, all_more;
 
-	for (const struct dmonitor_variable *change = changes; change != NULL;
+	for (const struct dmonitor_variable *change = request->changes; change != NULL;
 	     change = change->next) {
 		const struct variable *old = find(monitor, change->name);
 
@@ -98,6 +98,9 @@ static int check_limits(struct dmonitor_core *core, const struct monitor *monito
 	    core->variable_bytes - core->unset_bytes + all_more > limits->all_variable_bytes)
 		return core_limit(core, "bytes of variables in all monitors",
 		                  limits->all_variable_bytes);
+	if (all_more > 0 && request->out_of_memory)
+		return core_limit(core, "bytes of variables, as the server is out of memory",
+		                  core->variable_bytes - core->unset_bytes);
 	return 0;
 }
 
@@ -130,16 +133,16 @@ static void *copy_value(const struct dmonitor_variable *change)
 }
 
 int variables_stage(struct dmonitor_core *core, struct monitor *monitor,
-                    const struct dmonitor_variable *changes, struct staged *staged)
+                    const struct dmonitor_request *request, struct staged *staged)
 {
-	const struct dmonitor_variable *change;
+	const struct dmonitor_variable *const changes = request->changes, *change;
 	size_t wanted = 0;
 	int result;
 
 	*staged = (struct staged){ .count = 0 };
 	if (changes == NULL)
 		return 0;
-	result = check_limits(core, monitor, changes);
+	result = check_limits(core, monitor, request);
 	if (result != 0)
 		return result;
 	for (change = dmonitor_variable_set(changes); change != NULL;

@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <sys/time.h>
@@ -29,6 +30,10 @@
 
 /* How often an idle server checks its files. */
 #define CHECK_NS DMONITOR_NS_PER_S
+
+/* Memory that is set aside for a commit, because connections free none until it has succeeded. */
+enum { SPARE_BYTES = 4 << 20 };
+static void *spare = MAP_FAILED;
 
 struct file {
 	struct journal journal;
@@ -475,9 +480,12 @@ static void await_retry(struct file *file, int result)
 	const int error = sqlite3_errcode(sql) & 0xff, of_system = sqlite3_system_errno(sql);
 	const bool full = error == SQLITE_FULL ||
 	                  (error == SQLITE_IOERR && (of_system == ENOSPC || of_system == EDQUOT));
-	const bool passes =
-	    full || result == ENOMEM || error == SQLITE_BUSY || error == SQLITE_NOMEM;
+	const bool no_memory = result == ENOMEM || error == SQLITE_NOMEM ||
+	                       (error == SQLITE_IOERR && of_system == ENOMEM);
+	const bool passes = full || no_memory || error == SQLITE_BUSY;
 
+	if (no_memory && spare != MAP_FAILED && munmap(spare, SPARE_BYTES) == 0)
+		spare = MAP_FAILED;
 	if (health->state == JOURNAL_AVAILABLE || !passes)
 		fprintf(stderr, "monitor_server: cannot write %s: %s; %s\n", file->path,
 		        result == ENOMEM ? strerror(result) : sqlite3_errmsg(sql),
@@ -499,6 +507,8 @@ static void note_success(struct file *file, int64_t now_ns)
 	if (health->state != JOURNAL_AVAILABLE)
 		fprintf(stderr, "monitor_server: journal %s is writable again\n", file->path);
 	health->state = JOURNAL_AVAILABLE;
+	if (spare == MAP_FAILED)
+		spare = mmap(NULL, SPARE_BYTES, PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
 	health->size_bytes = (int64_t)(file->guard.main.size_bytes + file->guard.wal.size_bytes);
 	if (now_ns < file->journal.due_ns)
 		return;

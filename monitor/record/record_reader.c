@@ -264,6 +264,7 @@ static const char *read_request(struct record_reader *reader, struct record_valu
 	if (result == 0 &&
 	    record_string(record_field(object, "forbidden"), forbidden, sizeof(forbidden)) >= 0)
 		dmonitor_request_refuse(request, DMONITOR_CODE_FORBIDDEN, "%s", forbidden);
+	request->out_of_memory = record_bool(record_field(object, "out_of_memory"));
 	/* What was said in turn is read into the same room. */
 	if (result == 0)
 		result = dmonitor_request_keep_values(request);

@@ -134,8 +134,7 @@ enum dmonitor_code reference_fault_of(struct dmonitor_reference *reference, uint
 	if (request->action != DMONITOR_ACTION_ENTER) {
 		if (state != REFERENCE_INSIDE)
 			return DMONITOR_CODE_NOT_OWNER;
-		if (reference_variables_at_limit(reference, request->monitor_name,
-		                                 request->changes))
+		if (reference_variables_at_limit(reference, request))
 			return DMONITOR_CODE_LIMIT;
 		if (request->action == DMONITOR_ACTION_WAIT &&
 		    reference_condition_at_limit(reference, request->monitor_name,

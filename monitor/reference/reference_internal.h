@@ -255,8 +255,8 @@ void reference_in_use(struct dmonitor_reference *reference, uint64_t client,
 
 /* reference_variables.c: what owners leave for the next. */
 bool reference_has_variables(const struct dmonitor_reference *reference, const char *monitor);
-bool reference_variables_at_limit(struct dmonitor_reference *reference, const char *monitor,
-                                  const struct dmonitor_variable *changes);
+bool reference_variables_at_limit(struct dmonitor_reference *reference,
+                                  const struct dmonitor_request *request);
 void reference_write(struct dmonitor_reference *reference, const char *monitor, uint64_t version,
                      const struct dmonitor_variable *changes);
 void reference_forget_variables(struct dmonitor_reference *reference, const char *monitor);

@@ -74,15 +74,16 @@ static int64_t cost_of(struct reference_sum sum)
 	return sum.bytes + sum.count * DMONITOR_VARIABLE_COST;
 }
 
-bool reference_variables_at_limit(struct dmonitor_reference *reference, const char *monitor,
-                                  const struct dmonitor_variable *changes)
+bool reference_variables_at_limit(struct dmonitor_reference *reference,
+                                  const struct dmonitor_request *request)
 {
 	const struct dmonitor_limits *limits = &reference->options.limits;
+	const char *monitor = request->monitor_name;
 	struct reference_sum sum = sum_of(reference, monitor, false);
 	const struct reference_sum everywhere = sum_of(reference, NULL, false);
 	struct reference_sum more = { 0, 0 };
 
-	for (const struct dmonitor_variable *change = changes; change != NULL;
+	for (const struct dmonitor_variable *change = request->changes; change != NULL;
 	     change = change->next) {
 		const struct reference_sum difference = difference_of(reference, monitor, change);
 
@@ -91,7 +92,7 @@ bool reference_variables_at_limit(struct dmonitor_reference *reference, const ch
 	}
 	sum.count += more.count;
 	sum.bytes += more.bytes;
-	if (changes == NULL)
+	if (request->changes == NULL)
 		return false;
 	if (sum.count > limits->variables) {
 		reference_note_limit(reference, limits->variables, "variables per monitor");
@@ -104,8 +105,11 @@ bool reference_variables_at_limit(struct dmonitor_reference *reference, const ch
 	}
 	reference_note_limit(reference, limits->all_variable_bytes,
 	                     "bytes of variables in all monitors");
-	return cost_of(more) > 0 &&
-	       cost_of(everywhere) + cost_of(more) > limits->all_variable_bytes;
+	if (cost_of(everywhere) + cost_of(more) > limits->all_variable_bytes)
+		return cost_of(more) > 0;
+	reference_note_limit(reference, cost_of(everywhere),
+	                     "bytes of variables, as the server is out of memory");
+	return cost_of(more) > 0 && request->out_of_memory;
 }
 
 static void write_one(struct dmonitor_reference *reference, const char *monitor, uint64_t version,

@@ -14,6 +14,7 @@
 #include "http.h"
 #include "server.h"
 #include "monitor/journal/server_identity.h"
+#include "monitor/transport/headroom.h"
 #include "monitor/transport/server_log.h"
 #include "server_options.h"
 #include "standby.h"
@@ -311,6 +312,7 @@ static int run(struct server_options *options)
 	if (result != 0)
 		recorder_discard(&server.recorder);
 	if (result == 0) {
+		headroom_adopt_cgroup_limit();
 		server.health.role = SERVER_ACTIVE;
 		result = server_serve(&server);
 	}

@@ -14,6 +14,7 @@
 #include "access.h"
 #include "origin.h"
 #include "monitor/core/pacing.h"
+#include "monitor/transport/headroom.h"
 #include "monitor/transport/server_log.h"
 #include "view.h"
 
@@ -139,6 +140,9 @@ static void serve_message(struct server *server, struct dmonitor_arrival *arriva
 		arrival->envelope.forbidden = forbidden;
 		server_log(LOG_WARNS, "request refused: %s", forbidden);
 	}
+	if (arrival->request.changes != NULL)
+		arrival->envelope.out_of_memory = arrival->request.out_of_memory =
+		    !headroom_admits(server->core, arrival->request.changes);
 	server->asker = arrival->key;
 	if (arrival->request.action == DMONITOR_ACTION_HELLO)
 		getrandom(event.random, sizeof(event.random), 0);

@@ -1,0 +1,77 @@
+/* headroom.c: see headroom.h, and "Running out of memory" in DESIGN.md. */
+#include "headroom.h"
+
+#include <malloc.h>
+#include <stdio.h>
+#include <sys/param.h>
+#include <sys/resource.h>
+
+#include "monitor/base/cgroup.h"
+#include "monitor/base/kernel_files.h"
+#include "monitor/core/core_gauges.h"
+
+enum { MIN_BYTES = 6 << 20, MAX_BYTES = 64 << 20 }; /* of the headroom */
+
+static int64_t used_bytes(const char *field)
+{
+	return kernel_files_number("", "/proc/self/status", field) * 1024;
+}
+
+static int64_t left_bytes(unsigned resource, const char *field)
+{
+	struct rlimit limit;
+
+	getrlimit(resource, &limit);
+	return limit.rlim_cur > INT64_MAX ? INT64_MAX : (int64_t)limit.rlim_cur - used_bytes(field);
+}
+
+void headroom_adopt_cgroup_limit(void)
+{
+	/* An eighth remains for the program's code, the socket buffers and the page cache. */
+	const int64_t bytes =
+	    cgroup_memory_bytes("") / 8 * 7 - used_bytes("RssAnon") + used_bytes("VmData");
+	struct rlimit limit;
+
+	getrlimit(RLIMIT_DATA, &limit);
+	if (bytes < INT64_MAX / 2 && (rlim_t)bytes < limit.rlim_cur)
+		setrlimit(RLIMIT_DATA, &(struct rlimit){ (rlim_t)bytes, limit.rlim_max });
+}
+
+/* The bytes that the process can allocate, or 0 if they are fewer than ${wanted}. */
+static int64_t available_bytes(int64_t wanted)
+{
+	const int64_t space = left_bytes(RLIMIT_AS, "VmSize");
+	const int64_t data = left_bytes(RLIMIT_DATA, "VmData"), left = MIN(space, data);
+
+	if (left >= wanted || left + (int64_t)mallinfo2().fordblks < wanted)
+		return left >= wanted ? left : 0;
+	/* The heap may have only small holes. A larger trial could make libzmq's thread abort. */
+	void *volatile block = malloc((size_t)wanted / 2);
+	const int64_t available = block == NULL ? 0 : wanted;
+
+	free(block);
+	return available;
+}
+
+bool headroom_admits(const struct dmonitor_core *core, const struct dmonitor_variable *changes)
+{
+	static int64_t credit_bytes, logged_bytes = -1;
+	struct dmonitor_totals totals;
+
+	for (; changes != NULL; changes = changes->next)
+		credit_bytes -= (int64_t)changes->size_bytes + 2 * DMONITOR_VARIABLE_COST;
+	if (credit_bytes > 0)
+		return true;
+	dmonitor_core_totals(core, &totals);
+	const int64_t stored = totals.items.bytes + totals.variable_bytes;
+	const int64_t available = available_bytes(MIN(MIN_BYTES + stored / 2, MAX_BYTES));
+
+	credit_bytes = MIN(available, MAX_BYTES) / 8;
+	logged_bytes = stored < logged_bytes / 2 ? -1 : logged_bytes; /* a shortage has ended */
+	if (credit_bytes == 0 && logged_bytes < 0) {
+		fprintf(stderr, "monitor_server: out of memory; refusing new items and variables "
+		                "until clients remove some or the memory limit is raised\n");
+		logged_bytes = stored;
+	}
+	return credit_bytes > 0;
+}
