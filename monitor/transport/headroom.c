@@ -37,8 +37,7 @@ void headroom_adopt_cgroup_limit(void)
 		setrlimit(RLIMIT_DATA, &(struct rlimit){ (rlim_t)bytes, limit.rlim_max });
 }
 
-/* The bytes that the process can allocate, or 0 if they are fewer than ${wanted}. */
-static int64_t available_bytes(int64_t wanted)
+int64_t headroom_available(int64_t wanted)
 {
 	const int64_t space = left_bytes(RLIMIT_AS, "VmSize");
 	const int64_t data = left_bytes(RLIMIT_DATA, "VmData"), left = MIN(space, data);
@@ -64,7 +63,7 @@ bool headroom_admits(const struct dmonitor_core *core, const struct dmonitor_var
 		return true;
 	dmonitor_core_totals(core, &totals);
 	const int64_t stored = totals.items.bytes + totals.variable_bytes;
-	const int64_t available = available_bytes(MIN(MIN_BYTES + stored / 2, MAX_BYTES));
+	const int64_t available = headroom_available(MIN(MIN_BYTES + stored / 2, MAX_BYTES));
 
 	credit_bytes = MIN(available, MAX_BYTES) / 8;
 	logged_bytes = stored < logged_bytes / 2 ? -1 : logged_bytes; /* a shortage has ended */
