@@ -7,6 +7,7 @@
 
 #include <errno.h>
 #include <stdio.h>
+#include <sys/param.h>
 
 void queue_wait_link(struct dmonitor_core *core, struct queue_wait *wait, struct handle *handle)
 {
@@ -87,19 +88,21 @@ void queue_forget_last_take(struct dmonitor_core *core, struct session *session)
 	*last = (struct last_take){ .handle = NULL };
 }
 
-/* Whether ${session} may have frozen or died unnoticed, so that it would never receive a delivery.
- * Receipts are too costly for a client that has just sent a message, unless an item is ${repeated}:
- * clients that die together would otherwise use up all of its deliveries. A client that sends no
- * receipts is in doubt only if it has missed a heartbeat. */
-static bool is_in_doubt(const struct dmonitor_core *core, const struct session *session,
-                        bool repeated)
+/* Whether the client of ${handle} may have frozen or died unnoticed, so that it would never receive
+ * an item with this many ${deliveries}. Receipts are too costly for a busy client, unless a wrong
+ * count could fail the item: clients that die together would use up all of its deliveries. A
+ * client that sends no receipts is in doubt only if it has missed a heartbeat. */
+static bool is_in_doubt(const struct dmonitor_core *core, const struct handle *handle,
+                        int64_t deliveries)
 {
 	enum { IDLE_NS = 10000000 };
+	const struct session *session = handle->session;
 	const int64_t silent_ns = core->now_ns - (session->lease_end_ns - session->lease_ns);
 
-	if (session->queues.receipts)
-		return repeated || silent_ns >= IDLE_NS;
-	return silent_ns > session->lease_ns / 2 && !core->options.legacy_deliveries;
+	if (!session->queues.receipts)
+		return silent_ns > session->lease_ns / 2 && !core->options.legacy_deliveries;
+	return deliveries > 1 || silent_ns >= IDLE_NS ||
+	       (silent_ns > 0 && queue_settings(handle->queue).max_deliveries == 1);
 }
 
 bool queue_deliver(struct dmonitor_core *core, const struct queue_wait *take, bool failed,
@@ -107,8 +110,7 @@ bool queue_deliver(struct dmonitor_core *core, const struct queue_wait *take, bo
 {
 	struct handle *handle = take->handle;
 	struct last_take *last = &handle->session->queues.last;
-	int64_t count = 0, bytes = 0;
-	bool repeated = false;
+	int64_t count = 0, bytes = 0, deliveries = 0;
 
 	while (count < take->count &&
 	       (!take->reserve || handle->reserved_count < DMONITOR_RESERVATIONS)) {
@@ -122,7 +124,7 @@ bool queue_deliver(struct dmonitor_core *core, const struct queue_wait *take, bo
 		item->deliveries += !failed;
 		item->was_failed = failed;
 		item->delivered = true;
-		repeated |= item->deliveries > 1;
+		deliveries = MAX(deliveries, item->deliveries);
 		row_changed(&item->row);
 		item_attach(core, item, take->reserve ? DMONITOR_ITEM_RESERVED : ITEM_REMOVED,
 		            handle);
@@ -133,8 +135,7 @@ bool queue_deliver(struct dmonitor_core *core, const struct queue_wait *take, bo
 		return false;
 	last->handle = handle;
 	last->handle_id = handle->id;
-	last->unconfirmed =
-	    take->reserve && !failed && is_in_doubt(core, handle->session, repeated);
+	last->unconfirmed = take->reserve && !failed && is_in_doubt(core, handle, deliveries);
 	reply->status = DMONITOR_STATUS_DELIVERED;
 	reply->token = last->token = core->token - (uint64_t)count + 1;
 	reply->queue.count = last->count = count;

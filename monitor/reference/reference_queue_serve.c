@@ -58,8 +58,10 @@ struct dmonitor_reply reference_deliver(struct dmonitor_reference *reference,
 	const struct reference_client *client = reference_client(reference, handle->client);
 	const int64_t lease_ns = client->lease_ms * REFERENCE_NS_PER_MS;
 	const int64_t silent_ns = lease_ns - (client->lease_end_ns - reference->now_ns);
-	bool in_doubt =
-	    client->receipts ? silent_ns >= 10 * REFERENCE_NS_PER_MS : 2 * silent_ns > lease_ns;
+	const int64_t idle_ns = reference_queue_settings(handle->queue).max_deliveries == 1
+	                            ? 1
+	                            : 10 * REFERENCE_NS_PER_MS;
+	bool in_doubt = client->receipts ? silent_ns >= idle_ns : 2 * silent_ns > lease_ns;
 
 	while (from->first != NULL && from->first->size_bytes <= room_bytes &&
 	       reply.queue.count < request->count && to->count < DMONITOR_RESERVATIONS) {

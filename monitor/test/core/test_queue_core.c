@@ -844,7 +844,7 @@ static void a_delivery_without_its_receipt_does_not_count(void **state)
 	ASK(A, OPEN, .queue.settings.retry_delay_ms = 1000);
 	for (int who = B; who <= D; who++)
 		reserve(who, 1);
-	pass(10);
+	pass(1);
 	EXPECT(put(A, "x", 0), "a success 1, b delivered x /1 ?");
 	EXPECT(ASK(A, EVICT, .process_id = "b"), "a success, c delivered x /1 ?");
 	ASK(C, BEAT, .pending = true);
@@ -859,8 +859,13 @@ static void a_busy_client_confirms_only_repeated_deliveries(void **state)
 	(void)state;
 	send_receipts();
 	open_all(0, 0);
-	put(A, "x", 0);
-	EXPECT(reserve(B, 1), "b delivered x /1");
+	reserve(B, 1);
+	reserve(C, 1);
+	pass(9);
+	EXPECT(put(A, "x", 0), "a success 1, b delivered x /1");
+	pass(1);
+	EXPECT(put(A, "y", 0), "a success 1, c delivered y /1 ?");
+	ASK(C, ACK);
 	ASK(B, BYE);
 	EXPECT(reserve(C, 1), "c delivered x /2 ?");
 	ASK(C, BYE);

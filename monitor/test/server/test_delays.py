@@ -145,7 +145,6 @@ class Workers:
     def start(self, count, endpoint=None):
         started = [self.programs.start(sys.executable, "-B", "-c", WORKER, endpoint or self.endpoint) for _ in range(count)]
         self.await_state(consumers=count)
-        time.sleep(0.02)  # the server asks for a receipt after 10 ms of silence
         return started
 
     def await_state(self, **wanted):
@@ -158,7 +157,6 @@ def test_workers_that_are_frozen_and_then_killed_use_up_no_delivery(programs):
     for worker in frozen:
         worker.send_signal(signal.SIGSTOP)
         os.waitpid(worker.pid, os.WUNTRACED)
-    time.sleep(0.02)
     workers.queue.ask("PUT", b"0")
     for worker in frozen:
         worker.kill()
