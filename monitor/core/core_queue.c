@@ -71,7 +71,7 @@ void queue_discard(struct dmonitor_core *core, struct queue *queue)
 
 void queue_drop_if_unused(struct dmonitor_core *core, struct queue *queue)
 {
-	if (queue->handles != NULL || item_any(queue) != NULL)
+	if (queue->handles != NULL || item_any(queue) != NULL || queue_is_pinned(queue))
 		return;
 	if (!queue->discarded)
 		HASH_DEL(core->queues.by_name, queue);
@@ -147,6 +147,7 @@ void queues_free(struct dmonitor_core *core)
 		next = RB_NEXT(queue_tree, NULL, queue);
 		while ((item = item_any(queue)) != NULL)
 			item_delete(core, item);
+		queue->specified.max_bytes = 0; /* unpin it */
 		queue_drop_if_unused(core, queue);
 	}
 }

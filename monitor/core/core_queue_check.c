@@ -101,7 +101,7 @@ const char *queues_check(const struct dmonitor_core *core)
 		if (fault != NULL)
 			return fault;
 		MUST(queue->id <= core->token, "the id of a queue has not been issued");
-		MUST(queue->handles != NULL || item_any(queue) != NULL,
+		MUST(queue->handles != NULL || item_any(queue) != NULL || queue_is_pinned(queue),
 		     "an unused queue has not been deleted");
 	}
 	MUST(memcmp(&census.all, &core->queues.items, sizeof(census.all)) == 0 &&

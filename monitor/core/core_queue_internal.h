@@ -84,6 +84,13 @@ static inline bool queue_is_idle(const struct queue *queue)
 	       0;
 }
 
+/* A configured byte limit must also hold when the workers are gone and producers return. */
+static inline bool queue_is_pinned(const struct queue *queue)
+{
+	return !queue->discarded && queue->specified.max_bytes > 0 &&
+	       queue->former_min.max_bytes != 0;
+}
+
 static inline uint64_t queue_now_ns(const struct dmonitor_core *core, const struct queue *queue)
 {
 	return (uint64_t)core->now_ns - queue->shift_ns;

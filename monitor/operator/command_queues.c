@@ -153,6 +153,8 @@ int command_configure(const struct command_line *line)
 		status = answer_print(answer);
 	else if (status == 0)
 		print_settings(answer, true);
+	else if (status == EXIT_NO_SERVER)
+		fputs("dmonitor: if the request has arrived, it may still take effect\n", stderr);
 	cJSON_Delete(answer);
 	cJSON_Delete(request);
 	free(text);

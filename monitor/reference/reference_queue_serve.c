@@ -210,8 +210,12 @@ void reference_serve_queues(struct dmonitor_reference *reference)
 	struct reference_queue *queue, *next;
 
 	DL_FOREACH_SAFE (reference->queues, queue, next) {
+		const bool has_configured_limit = !queue->discarded &&
+		                                  queue->former_max.max_bytes != 0 &&
+		                                  queue->fixed.max_bytes > 0;
+
 		serve(reference, queue);
-		if (queue->handles == NULL &&
+		if (queue->handles == NULL && !has_configured_limit &&
 		    queue->ready.count + queue->delayed.count + queue->failed.count == 0) {
 			DL_DELETE(reference->queues, queue);
 			free(queue);

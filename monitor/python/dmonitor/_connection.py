@@ -28,8 +28,8 @@ def _disconnect(session: _session.Session, handle: c_void_p) -> None:
 
     if session.process is not _caller.process:
         return
-    asyncio = sys.modules.get("asyncio")
-    if _caller.hub() is not None or (asyncio and asyncio._get_running_loop()):
+    running_loop = getattr(sys.modules.get("asyncio"), "_get_running_loop", None)  # the import may be in progress
+    if _caller.hub() is not None or (running_loop and running_loop()):
         Job(disconnect, releases=True).start()  # garbage collection must not block an event loop
     else:
         disconnect()

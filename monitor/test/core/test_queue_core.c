@@ -828,6 +828,25 @@ static void configure_takes_effect_at_once_and_open_accepts_former_values(void *
 	}
 }
 
+static void a_configured_byte_limit_outlasts_the_items_and_handles(void **state)
+{
+	(void)state;
+	for (int removed = 0; removed < 2; removed++) {
+		ASK(A, OPEN);
+		ASK(A, CONFIGURE, .queue.settings.max_bytes = ITEM_BYTES);
+		ASK(A, CLOSE);
+		restart();
+		ASK(A, OPEN);
+		EXPECT(put(A, "xy", 0), "a limit");
+		if (!removed)
+			ASK(A, DISCARD);
+		ASK(A, CLOSE);
+		if (removed)
+			ASK(A, CONFIGURE, .queue.settings.max_bytes = DMONITOR_ZERO);
+		assert_int_equal(queue_rows(), 0);
+	}
+}
+
 static void send_receipts(void)
 {
 	for (int who = A; who < CLIENTS; who++) {
@@ -926,6 +945,7 @@ int main(void)
 		TEST(the_first_delay_or_byte_limit_raises_the_format),
 		TEST(max_bytes_includes_failed_and_delayed_items),
 		TEST(configure_takes_effect_at_once_and_open_accepts_former_values),
+		TEST(a_configured_byte_limit_outlasts_the_items_and_handles),
 		TEST(a_delivery_without_its_receipt_does_not_count),
 		TEST(a_busy_client_confirms_only_repeated_deliveries),
 		TEST(without_receipts_only_a_missed_heartbeat_undoes_a_delivery),

@@ -143,6 +143,14 @@ def test_threads_share_one_object(server):
     same(sorted(item for consumer in consumers for item in consumer.result()), list(range(300)))
 
 
+def test_garbage_collection_disconnects_while_asyncio_is_being_imported(server):
+    queue = jobs(server)
+    queue.put("a")
+    with mock.patch.dict(sys.modules, asyncio=SimpleNamespace()):
+        del queue
+    until(lambda: status(server)["sessions"] == 0, "the session ends")
+
+
 def test_settings_last_until_close_or_garbage_collection(server):
     other, queue = jobs(server), jobs(server, 1)
     other.put(1)
