@@ -363,8 +363,7 @@ class Reservation(AsyncBlock[T]):
         return (await self._queue._decode(connection, held._undo))[0]
 
     def _leave(self, hold: Hold, kind: object) -> Job:
-        failed = kind is not None or self._releasing is not None  # a release that the server refused may not have been awaited
-        return start_in_background(partial(self._blocking._leave, failed), self._releasing)
+        return start_in_background(partial(self._blocking._leave, kind is not None), self._releasing)
 
     def release(self, *, delay: float | None = None) -> Awaitable[None]:
         """Release the item in the background, as in the blocking class. Await the result for the confirmation."""

@@ -93,7 +93,7 @@ class QueueBase(Shared, Generic[T]):
         return self.get(block=False)
 
     def empty(self) -> bool:
-        """Return whether the queue currently has no items."""
+        """Return whether the queue currently has no item that a get could return."""
         return self.qsize() == 0
 
     def __repr__(self) -> str:

@@ -362,6 +362,7 @@ class Reservation(Block[T]):
     id: int
     token: int
     deliveries: int
+    _refused: int | None = None  # the token of a delivery whose release the server has refused
 
     def __init__(self, queue: WorkQueue[T], flags: int, timeout: float | None) -> None:
         self._queue, self._flags, self._timeout = queue, flags, timeout
@@ -435,7 +436,8 @@ class Reservation(Block[T]):
     def _leave(self, failed: bool) -> None:
         # The server releases the item of a lost session, so that failure need not hide the block's exception.
         try:
-            self._finish(library.bounded_buffer_release if failed else library.bounded_buffer_ack)
+            done = not failed and self._refused != self._item.token
+            self._finish(library.bounded_buffer_ack if done else library.bounded_buffer_release)
         except Error:
             if not failed:
                 raise
@@ -449,6 +451,7 @@ class Reservation(Block[T]):
         try:
             complete(blocking, partial(results.extend, sending), (self._monitor.key, "finish"), None, True)
             if results[0] == errno.ENOTSUP:  # the item is still reserved
+                self._refused = self.token
                 raise failure(connection.session.pointer, results[0])
             if results[0]:
                 reason = failure(connection.session.pointer, results[0])

@@ -343,7 +343,7 @@ def test_queues_and_metrics_show_every_state(server):
         queue.start("PUT", *[b"d"] * 7)
         reaches(server, blocked=4)
         row = said(server, "queues").splitlines()[1].split()
-        same(row[:5] + row[7:], ["q", "3", "2", "1", "0", "1", "0", "ann"])
+        same(row[:4] + row[6:], ["q", "3", "2", "1", "1", "0", "ann"])
         has(json.loads(said(server, "queues", "q", "--json")), name="q", ready=3)
         shown = said(server, "queues", "q") + said(server, "metrics") + said(server, "show", "q", exit_status=1)
         for line in ("2 by ann  packer", "1 to put, 0 to take, 0 to join", "--max-deliveries 1", "dmonitor queues q",

@@ -63,7 +63,7 @@ def test_a_bad_or_refused_delay_changes_nothing(server):
     queue.put("job")
     for kind, size in (ValueError, -1), (ValueError, 2**53), (TypeError, 1.5):
         raises(kind, jobs, server, max_bytes=size)
-    with raises(dmonitor.Error), old_server(), (reservation := queue.reserve()):
+    with old_server(), (reservation := queue.reserve()):
         for kind, delay in BAD_DELAYS:
             raises(kind, jobs, server, retry_delay=delay)
             raises(kind, aio.WorkQueue, max_retry_delay=delay)
@@ -71,7 +71,6 @@ def test_a_bad_or_refused_delay_changes_nothing(server):
             raises(kind, reservation.release, delay=delay)
         raises(dmonitor.Error, reservation.release, delay=1)
         has(queues(server)[0], ready=0, reserved=1, delayed=0)
-        reservation.release(delay=1)
     same(fail(queue).deliveries, 2)
     with raises(ValueError), (reservation := queue.reserve_failed()):
         reservation.release(delay=0)
