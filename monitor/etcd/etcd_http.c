@@ -29,7 +29,7 @@ struct etcd_http {
 	char error[CURL_ERROR_SIZE];
 	char *text; /* of the last answer */
 	size_t length;
-	size_t room;
+	size_t room, max_bytes;
 	bool sent; /* the present request */
 	char fault[FAULT_BYTES];
 };
@@ -86,7 +86,9 @@ static size_t take(char *bytes, size_t one, size_t count, void *context)
 {
 	struct etcd_http *http = context;
 	size_t needed = http->length + count + 1;
-	if (needed > http->room) {
+	if (http->max_bytes != 0 && needed > http->max_bytes)
+		return 0;
+	if (needed > http->room || http->length == 0) {
 		char *text = realloc(http->text, 2 * needed);
 		if (text == NULL)
 			return 0;
@@ -193,6 +195,11 @@ void etcd_http_join(struct etcd_http *http, struct etcd_http *first, etcd_wait_f
 	curl_easy_setopt(http->curl, CURLOPT_SOCKOPTFUNCTION, limit_unsent);
 }
 
+void etcd_http_limit(struct etcd_http *http, size_t max_bytes)
+{
+	http->max_bytes = max_bytes;
+}
+
 bool etcd_http_user_is_ignored(const struct etcd_http *http)
 {
 	return http->login->disabled;
@@ -257,6 +264,7 @@ static const struct {
 	{ CURLE_COULDNT_CONNECT, ECONNREFUSED, "" },
 	{ CURLE_OPERATION_TIMEDOUT, ETIMEDOUT, "" },
 	{ CURLE_OUT_OF_MEMORY, ENOMEM, "" },
+	{ CURLE_WRITE_ERROR, ENOMEM, "" }, /* take() has refused the response */
 	{ CURLE_URL_MALFORMAT, EINVAL, "expected HOST:PORT" },
 	{ CURLE_SSL_CERTPROBLEM, EACCES, "check ETCDCTL_CERT and ETCDCTL_KEY" },
 	{ CURLE_SSL_CACERT_BADFILE, EACCES, "check ETCDCTL_CACERT" },
@@ -391,7 +399,10 @@ static int ask(struct etcd_http *http, const char *path, const char *request, cJ
 	result = fetch(http, versioned);
 	if (result != 0)
 		return result;
+	errno = 0;
 	parsed = cJSON_ParseWithLength(http->text, http->length);
+	if (parsed == NULL && errno == ENOMEM)
+		return fail(http, ENOMEM, strerror(ENOMEM), "");
 	if (cJSON_HasObjectItem(parsed, "header") || cJSON_HasObjectItem(parsed, "result")) {
 		*answer = parsed;
 		return 0;

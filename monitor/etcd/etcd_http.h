@@ -72,4 +72,7 @@ int etcd_http_ask(struct etcd_http *http, const char *path, const char *request,
 /* Why the last request failed, in words. */
 const char *etcd_http_fault(const struct etcd_http *http);
 
+/* Fail with ENOMEM if a response exceeds ${max_bytes}; 0: no limit. */
+void etcd_http_limit(struct etcd_http *http, size_t max_bytes);
+
 #endif

@@ -107,7 +107,7 @@ void etcd_members_close(struct etcd_members *members)
 static bool is_cluster_wide(int result)
 {
 	return result == ESTALE || result == EACCES || result == ERANGE || result == EMSGSIZE ||
-	       result == E2BIG;
+	       result == E2BIG || result == ENOMEM;
 }
 
 static int ask(struct channel *channel, const char *path, const char *request, cJSON **answer)
@@ -143,6 +143,12 @@ int etcd_members_ask(struct etcd_members *members, const char *path, const char 
 {
 	members->requests.extra_ms = work_ms + (int64_t)strlen(request) / SLOWEST_BYTES_PER_MS;
 	return ask(&members->requests, path, request, answer);
+}
+
+void etcd_members_limit(struct etcd_members *members, size_t max_bytes)
+{
+	for (size_t i = 0; i < members->count; i++)
+		etcd_http_limit(members->requests.connections[i], max_bytes);
 }
 
 int etcd_members_renew(struct etcd_members *members, int64_t lease)

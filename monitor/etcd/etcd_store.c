@@ -14,6 +14,9 @@ enum { NEARLY_FULL_PERCENT = 75 };
 /* For each page, etcd counts all remaining keys. A fixed number of pages keeps that work linear. */
 enum { PAGES = 16, FIRST_PAGE_ROWS = 1000 };
 
+/* A page's JSON may have PAGE_BYTES plus a fraction of the previous pages. */
+enum { PAGE_BYTES = 2 << 20, PAGE_DIVISOR = 32, ROW_JSON_BYTES = 128 };
+
 /* The time that etcd gets to prepare a page. */
 enum { PAGE_MS = 2000, PAGE_ROWS_PER_MS = 10 };
 
@@ -36,7 +39,7 @@ static bool is_command(const struct store *store)
 
 static const char *fault_of(const struct store *store, int result)
 {
-	return result == ENOMEM  ? strerror(result)
+	return result == ENOMEM  ? "monitor_server is out of memory; raise its memory limit"
 	       : result == ETIME ? "writes take longer than the lease"
 	                         : etcd_members_fault(store->leader.members);
 }
@@ -96,6 +99,8 @@ void store_report(struct store *store, int result)
 	if (result == EDQUOT)
 		text = "etcd is full; clients get no replies until space is freed (etcdctl "
 		       "compact, defrag, alarm disarm)";
+	if (result == ENOMEM)
+		text = "cannot use etcd; retrying";
 	if (result == EACCES)
 		text = "etcd denies access; retrying";
 	if (result == 0)
@@ -229,18 +234,20 @@ int store_keep_leading(struct store *store)
 
 /* Reduces *${limit} if large values make the page too slow or too big. */
 static int read_page(struct store *store, const char *prefix, const char *after, int64_t *limit,
-                     cJSON **answer)
+                     size_t max_bytes, cJSON **answer)
 {
 	for (;;) {
 		struct dmonitor_text range = { .length = 0 };
 		int result;
 
 		etcd_add_range(&range, store->name, prefix, after, *limit);
+		etcd_members_limit(store->leader.members, *limit > 1 ? max_bytes : 0);
 		result = etcd_transact(&store->leader, &range, PAGE_MS + *limit / PAGE_ROWS_PER_MS,
 		                       answer);
-		if ((result == ETIMEDOUT || result == EMSGSIZE) && *limit > 1)
+		etcd_members_limit(store->leader.members, 0);
+		if ((result == ETIMEDOUT || result == EMSGSIZE || result == ENOMEM) && *limit > 1)
 			*limit = (*limit + 7) / 8;
-		else if (!store_retry(store, &result))
+		else if (result == ENOMEM || !store_retry(store, &result))
 			return result;
 	}
 }
@@ -250,6 +257,7 @@ struct cursor {
 	dmonitor_row_function *take;
 	void *context;
 	struct dmonitor_text last_key;
+	size_t json_bytes; /* of the rows so far, approximately */
 };
 
 static int advance(void *context, const struct dmonitor_row *row)
@@ -257,6 +265,8 @@ static int advance(void *context, const struct dmonitor_row *row)
 	struct cursor *cursor = context;
 
 	store_renew(cursor->store);
+	cursor->json_bytes +=
+	    ETCD_BASE64_BYTES(strlen(row->key) + row->value_bytes) + ROW_JSON_BYTES;
 	cursor->last_key.length = 0;
 	dmonitor_text_add(&cursor->last_key, row->key, strlen(row->key));
 	return cursor->last_key.failed ? ENOMEM : cursor->take(cursor->context, row);
@@ -269,15 +279,19 @@ int store_read(struct store *store, const char *prefix, dmonitor_row_function *t
 	int result = 0;
 
 	for (bool more = true; more && result == 0;) {
+		const size_t before = cursor.json_bytes,
+		             max_bytes = PAGE_BYTES + before / PAGE_DIVISOR;
 		cJSON *answer = NULL;
 		const cJSON *page;
 
-		result = read_page(store, prefix, cursor.last_key.bytes, &limit, &answer);
+		result =
+		    read_page(store, prefix, cursor.last_key.bytes, &limit, max_bytes, &answer);
 		page = etcd_range_of(answer, 0);
 		if (result == 0)
 			result = etcd_take_range(page, store->name, prefix, advance, &cursor);
 		more = cJSON_IsTrue(cJSON_GetObjectItem(page, "more"));
-		if (limit < etcd_number(page, "count") / PAGES)
+		if (limit < etcd_number(page, "count") / PAGES &&
+		    cursor.json_bytes - before < max_bytes / 3)
 			limit *= 2;
 		cJSON_Delete(answer);
 	}
@@ -288,7 +302,7 @@ int store_read(struct store *store, const char *prefix, dmonitor_row_function *t
 int store_count_rows(struct store *store, int64_t *count)
 {
 	cJSON *answer = NULL;
-	const int result = read_page(store, "rows/", NULL, &(int64_t){ 1 }, &answer);
+	const int result = read_page(store, "rows/", NULL, &(int64_t){ 1 }, 0, &answer);
 
 	*count = etcd_number(etcd_range_of(answer, 0), "count");
 	cJSON_Delete(answer);

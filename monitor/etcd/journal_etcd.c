@@ -143,9 +143,6 @@ static int read_row(void *context, const struct dmonitor_row *row)
 		           "journal %s is corrupt at row \"%s\"; restore it from a backup or "
 		           "choose a different --journal",
 		           reading->store->place, row->key);
-	else if (reading->result != 0)
-		server_say(reading->sentence, reading->result,
-		           "out of memory while loading journal %s", reading->store->place);
 	return reading->result;
 }
 
@@ -172,7 +169,12 @@ static int read_rows(struct journal *journal, struct dmonitor_core *core, char *
 	store->leader.phase = ETCD_ACTIVE;
 	store->confirmed_ns -= ETCD_RENEW_NS;
 	journal->due_ns = 0;
-	return reading.result != 0 ? reading.result : store_explain(store, result, sentence);
+	if (result == ENOMEM)
+		return server_say(
+		    sentence, result,
+		    "out of memory while loading journal %s; raise the server's memory limit",
+		    store->place);
+	return reading.result == EINVAL ? EINVAL : store_explain(store, result, sentence);
 }
 
 /* ----- Serving ----- */

@@ -250,5 +250,26 @@ def test_pages_grow_with_the_journal(_):
         assert limits[-1] > min(limits), limits
 
 
+def test_a_restart_needs_little_more_memory_than_the_data(_):
+    with Etcd() as etcd:
+        def limit_to(mib):
+            etcd.command = lambda number: ["prlimit", f"--data={mib << 20}", *Etcd.command(etcd, number)]
+            etcd.start(0)
+
+        limit_to(40)
+        etcd.serves(0)
+        queue = dmonitor.WorkQueue(name="jobs", server=etcd.sockets[0], serializer=None)
+        for _ in range(12):
+            queue.put(bytes(1 << 20))
+        etcd.end(0, signal.SIGTERM)
+        limit_to(10)
+        etcd.logs(0, "out of memory while loading journal")
+        same(etcd.servers[0].wait(), 1)
+        limit_to(28)
+        etcd.serves(0)
+        same([len(queue.get(timeout=20)) for _ in range(12)], [1 << 20] * 12)
+        queue.close()
+
+
 if __name__ == "__main__":
     main(with_server, setup=need_etcd)
