@@ -152,8 +152,7 @@ static int do_put(const struct call *call)
 	if (core->queues.items.bytes + bytes > core->options.limits.queue_bytes)
 		return refuse_limit(call, "bytes in all queues", core->options.limits.queue_bytes);
 	if (call->request->out_of_memory)
-		return refuse_limit(call, "bytes of items, as the server is out of memory",
-		                    core->queues.items.bytes);
+		return refuse_limit(call, "The server is out of memory", -1);
 	items = copy_items(queue, call->request->changes);
 	if (items == NULL)
 		return ENOMEM;

@@ -48,6 +48,8 @@ void reply_limit(const struct dmonitor_core *core, struct dmonitor_reply *reply,
 	*reply = reply_error(request, DMONITOR_CODE_LIMIT);
 	snprintf(reply->message, sizeof(reply->message),
 	         "Server limit reached: at most %" PRId64 " %s", core->limit_at, core->limit_of);
+	if (core->limit_at < 0) /* a limit without a number */
+		snprintf(reply->message, sizeof(reply->message), "%s", core->limit_of);
 }
 
 /* Whether ${reply}, which a client that polls would get, is no answer yet for one that is told of

@@ -99,8 +99,7 @@ static int check_limits(struct dmonitor_core *core, const struct monitor *monito
 		return core_limit(core, "bytes of variables in all monitors",
 		                  limits->all_variable_bytes);
 	if (all_more > 0 && request->out_of_memory)
-		return core_limit(core, "bytes of variables, as the server is out of memory",
-		                  core->variable_bytes - core->unset_bytes);
+		return core_limit(core, "The server is out of memory", -1);
 	return 0;
 }
 

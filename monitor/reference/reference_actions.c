@@ -37,6 +37,8 @@ struct dmonitor_reply reference_refusal_of(const struct dmonitor_reference *refe
 		snprintf(reply.message, sizeof(reply.message),
 		         "Server limit reached: at most %lld %s", (long long)reference->limit,
 		         reference->limit_of);
+	if (code == DMONITOR_CODE_LIMIT && request->error != code && reference->limit < 0)
+		snprintf(reply.message, sizeof(reply.message), "%s", reference->limit_of);
 	return reply;
 }
 

@@ -107,8 +107,7 @@ bool reference_variables_at_limit(struct dmonitor_reference *reference,
 	                     "bytes of variables in all monitors");
 	if (cost_of(everywhere) + cost_of(more) > limits->all_variable_bytes)
 		return cost_of(more) > 0;
-	reference_note_limit(reference, cost_of(everywhere),
-	                     "bytes of variables, as the server is out of memory");
+	reference_note_limit(reference, -1, "The server is out of memory");
 	return cost_of(more) > 0 && request->out_of_memory;
 }
 

@@ -11,6 +11,9 @@
 #include "monitor/core/core_gauges.h"
 
 enum { MIN_BYTES = 6 << 20, MAX_BYTES = 64 << 20 }; /* of the headroom */
+enum { BLOCK_BYTES = 1088 << 10 };                  /* holds the longest message */
+
+static bool has_zeromq;
 
 static int64_t used_bytes(const char *field)
 {
@@ -37,19 +40,51 @@ void headroom_adopt_cgroup_limit(void)
 		setrlimit(RLIMIT_DATA, &(struct rlimit){ (rlim_t)bytes, limit.rlim_max });
 }
 
-int64_t headroom_available(int64_t wanted)
+static int64_t unmapped_bytes(void)
 {
 	const int64_t space = left_bytes(RLIMIT_AS, "VmSize");
-	const int64_t data = left_bytes(RLIMIT_DATA, "VmData"), left = MIN(space, data);
+	const int64_t data = left_bytes(RLIMIT_DATA, "VmData");
 
-	if (left >= wanted || left + (int64_t)mallinfo2().fordblks < wanted)
-		return left >= wanted ? left : 0;
-	/* The heap may have only small holes. A larger trial could make libzmq's thread abort. */
-	void *volatile block = malloc((size_t)wanted / 2);
-	const int64_t available = block == NULL ? 0 : wanted;
+	return MIN(space, data);
+}
 
-	free(block);
-	return available;
+/* The bytes that long messages can use, or 0 if they are fewer than ${wanted}. */
+static int64_t available_bytes(int64_t wanted)
+{
+	const int64_t unmapped = unmapped_bytes();
+	void *volatile blocks[MAX_BYTES / BLOCK_BYTES + 1];
+	int64_t found = unmapped;
+	size_t count = 0;
+
+	/* Count the heap's large holes by filling them, until a block needs a new mapping. */
+	while (found < wanted && (blocks[count++] = malloc(BLOCK_BYTES)) != NULL &&
+	       unmapped_bytes() >= unmapped && count < sizeof(blocks) / sizeof(*blocks))
+		found += BLOCK_BYTES;
+	while (count > 0)
+		free(blocks[--count]);
+	if (found < wanted)
+		malloc_trim(0); /* return that mapping: libsodium cannot use the heap */
+	return found < wanted ? 0 : found;
+}
+
+void headroom_share_with_zeromq(void)
+{
+	has_zeromq = true;
+	if (MIN(unmapped_bytes(), cgroup_memory_bytes("")) < INT64_MAX / 2)
+		mallopt(M_ARENA_MAX, 1); /* a second arena could not share its free space */
+}
+
+bool headroom_allows_transfer(size_t size_bytes)
+{
+	static size_t unchecked_bytes;
+
+	if (!has_zeromq || size_bytes < 4096)
+		return true;
+	unchecked_bytes += size_bytes;
+	if (unchecked_bytes >= BLOCK_BYTES / 2 &&
+	    available_bytes(MIN_BYTES / 2 + (int64_t)size_bytes) > 0)
+		unchecked_bytes = 0;
+	return unchecked_bytes < BLOCK_BYTES / 2;
 }
 
 bool headroom_admits(const struct dmonitor_core *core, const struct dmonitor_variable *changes)
@@ -63,7 +98,7 @@ bool headroom_admits(const struct dmonitor_core *core, const struct dmonitor_var
 		return true;
 	dmonitor_core_totals(core, &totals);
 	const int64_t stored = totals.items.bytes + totals.variable_bytes;
-	const int64_t available = headroom_available(MIN(MIN_BYTES + stored / 2, MAX_BYTES));
+	const int64_t available = available_bytes(MIN(MIN_BYTES + stored / 2, MAX_BYTES));
 
 	credit_bytes = MIN(available, MAX_BYTES) / 8;
 	logged_bytes = stored < logged_bytes / 2 ? -1 : logged_bytes; /* a shortage has ended */

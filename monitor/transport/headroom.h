@@ -6,8 +6,10 @@
 
 /* Make allocations fail before the kernel would kill the process at its cgroup's memory limit. */
 void headroom_adopt_cgroup_limit(void);
-/* The bytes that the process can allocate, or 0 if they are fewer than ${wanted}. */
-int64_t headroom_available(int64_t wanted);
+/* Keep memory for libzmq, which aborts if an allocation fails. Call this before it starts. */
+void headroom_share_with_zeromq(void);
+/* Whether libzmq still has enough memory if messages in transit take ${size_bytes} more. */
+bool headroom_allows_transfer(size_t size_bytes);
 /* Whether there is memory to add the items or variables in ${changes} to ${core}. */
 bool headroom_admits(const struct dmonitor_core *core, const struct dmonitor_variable *changes);
 

@@ -382,19 +382,6 @@ static struct stream_way way_back(struct stream *stream)
 	return way.bytes == NULL ? trivial : way;
 }
 
-/* Whether libzmq, which aborts if an allocation fails, has memory after ${size_bytes} of output. */
-static bool spares_zeromq(const struct stream *stream, size_t size_bytes)
-{
-	static size_t unchecked_bytes;
-
-	if (stream->zeromq == NULL || size_bytes < 1024)
-		return true;
-	unchecked_bytes += size_bytes;
-	if (unchecked_bytes >= 1 << 20 && headroom_available(6 << 20) > 0)
-		unchecked_bytes = 0;
-	return unchecked_bytes < 1 << 20;
-}
-
 int stream_send(struct stream *stream, const char *text, const struct dmonitor_variable *variables)
 {
 	const struct stream_way way = way_back(stream);
@@ -406,7 +393,7 @@ int stream_send(struct stream *stream, const char *text, const struct dmonitor_v
 	}
 	const size_t size_bytes = dmonitor_message_bytes(text, variables);
 
-	if (!spares_zeromq(stream, size_bytes))
+	if (!headroom_allows_transfer(3 * size_bytes)) /* encryption makes two more copies */
 		return ENOMEM;
 	const bool queued =
 	    way.bytes == empty_frame && dmonitor_parts_needed(&stream->parts, size_bytes) &&
@@ -487,7 +474,7 @@ static int put_parts(struct stream *stream)
 	int result = 0;
 
 	while (result == 0 && dmonitor_parts_next(&stream->parts, now_ns, &part)) {
-		if ((part.values != NULL && !spares_zeromq(stream, part.body.size_bytes)) ||
+		if ((part.values != NULL && !headroom_allows_transfer(3 * part.body.size_bytes)) ||
 		    !put_unrouted(stream, part.text, part.values)) {
 			stream->ended = true;
 			result = stream->error = ENOMEM;

@@ -25,6 +25,7 @@
 #include "monitor/wire/socket_address.h"
 #include "accepting.h"
 #include "monitor/core/pacing.h"
+#include "headroom.h"
 #include "peers.h"
 
 enum { EVENTS = 256 };
@@ -154,12 +155,25 @@ void dmonitor_transport_before_sending(struct dmonitor_transport *transport,
 
 /* ----- Reading ----- */
 
+/* libzmq reads ahead, so a new message in parts needs memory for all that are arriving. */
+static bool admits_sender(const struct dmonitor_transport *transport, const struct stream *stream)
+{
+	size_t senders = 0;
+
+	if (transport->zeromq == NULL || transport->kept_bytes == stream_kept(stream))
+		return true;
+	for (const struct peer *peer = transport->peers; peer != NULL; peer = peer->hh.next)
+		senders += !peer->gone && peer->stream.parts.receiver.incomplete;
+	return senders == 1 || headroom_allows_transfer(senders * DMONITOR_FRAME_BYTES);
+}
+
 /* The next piece of ${peer}, of what was read, and else of what there is to be read. */
 static enum stream_piece take_piece(struct dmonitor_transport *transport, struct peer *peer,
                                     struct dmonitor_envelope *envelope)
 {
 	struct stream *stream = &peer->stream;
 	const size_t before = stream_kept(stream);
+	const bool was_incomplete = stream->parts.receiver.incomplete;
 	enum stream_piece piece = stream_take(stream, transport->values, envelope);
 
 	if (piece == STREAM_NOTHING && peer->readable && peer->until_ns == 0) {
@@ -176,7 +190,9 @@ static enum stream_piece take_piece(struct dmonitor_transport *transport, struct
 	/* Of the handshake, perhaps. */
 	if (stream_has_output(stream))
 		peers_note_unsent(transport, peer);
-	if (stream->parts.receiver.incomplete && peers_keeps_too_much(transport, peer))
+	if (stream->parts.receiver.incomplete &&
+	    (peers_keeps_too_much(transport, peer) ||
+	     (!was_incomplete && !admits_sender(transport, stream))))
 		return STREAM_BROKEN;
 	if (stream->parts.receiver.incomplete ||
 	    (piece != STREAM_MESSAGE && stream_kept(stream) > 0))

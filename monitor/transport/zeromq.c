@@ -14,7 +14,6 @@
 #include "zeromq.h"
 
 #include <errno.h>
-#include <malloc.h>
 #include <stdatomic.h>
 #include <stdbool.h>
 #include <stddef.h>
@@ -22,7 +21,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
-#include <sys/resource.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -33,6 +31,7 @@
 #include "monitor/base/clock.h"
 #include "monitor/wire/endpoint.h"
 #include "monitor/wire/zmtp.h"
+#include "headroom.h"
 #include "peers.h"
 #include "refusal.h"
 #include "server_log.h"
@@ -587,13 +586,11 @@ static int open_zeromq(struct dmonitor_transport *transport)
 	static const int types[SOCKETS] = { ZMQ_ROUTER, ZMQ_PAIR, ZMQ_ROUTER };
 	const int none = 0;
 	struct zeromq *made = calloc(1, sizeof(*made));
-	struct rlimit limit;
 	int result = 0;
 
 	if (made == NULL)
 		return ENOMEM;
-	if (getrlimit(RLIMIT_AS, &limit) == 0 && limit.rlim_cur != RLIM_INFINITY)
-		mallopt(M_ARENA_MAX, 1); /* a thread's own arena would reserve 64 MiB */
+	headroom_share_with_zeromq();
 	transport->zeromq = made;
 	made->context = zmq_ctx_new();
 	for (int i = 0; i < SOCKETS && result == 0; i++) {

@@ -11,7 +11,7 @@ sys.dont_write_bytecode = True
 
 from clients import Polling, writing
 from programs import with_programs
-from runner import BUILD, Skip, main, same
+from runner import BUILD, Skip, main, same, until
 
 sys.path.insert(0, BUILD + "/python")
 import dmonitor
@@ -63,7 +63,7 @@ def fill(queues, size, count=1):
         try:
             jobs.put_many([b"x" * size] * count, timeout=20)
         except dmonitor.NoRoom as error:
-            assert "the server is out of memory" in str(error) and "--max-queue-bytes" not in str(error), error
+            assert "The server is out of memory" in str(error) and "--max-queue-bytes" not in str(error), error
             return batches * count
 
 
@@ -112,6 +112,42 @@ def test_an_encrypted_endpoint(programs):
     fill_and_drain(Server(programs, address_limit(64), CURVE), MIB)
 
 
+def test_many_encrypted_clients_at_once(programs):
+    """libzmq aborts if it finds no memory, and each handshake needs new mappings."""
+    server = Server(programs, data_limit(56), CURVE)
+    fill([server.queue()], MIB)
+
+    def burst(count, arguments):
+        script = f'exec "$0" {arguments} < item > out$1'
+        clients = [programs.start("/bin/sh", "-c", script, BUILD + "/dmonitor", str(number)) for number in range(count)]
+        until(lambda: server.process.poll() is not None or all(client.poll() is not None for client in clients),
+              "the clients finish", 60)
+        same(server.process.poll(), None, programs.log())
+        return sum(os.path.getsize(f"{programs.folder}/out{number}") // MIB for number in range(count))
+
+    Path(programs.folder, "item").write_bytes(b"x" * MIB)
+    burst(32, "put jobs")
+    stored = server.queue().qsize()
+    same(burst(stored, "take jobs"), stored)
+
+
+def test_the_refusal_names_idle_consumers(programs):
+    """Each consumer's last batch stays in the server, although the queue is empty."""
+    server = Server(programs, data_limit(16))
+    jobs, consumers = server.queue(), []
+    try:
+        for _ in range(16):
+            jobs.put(b"x" * MIB)
+            consumers.append(server.queue())
+            consumers[-1].get()
+        raise AssertionError("the server ignores its memory limit")
+    except dmonitor.NoRoom as error:
+        assert "jobs: The server is out of memory; " in str(error) and "close idle consumers" in str(error), error
+    for consumer in consumers:
+        consumer.close()
+    jobs.put(b"x" * MIB)
+
+
 def test_the_limit_of_a_cgroup(programs):
     """The cgroup's files are imitated in a mount namespace, so the test checks the resident size itself."""
     script = ("mount -t tmpfs none /sys/fs/cgroup && (cd /sys/fs/cgroup && mkdir memory && "
@@ -153,7 +189,7 @@ def test_variables_cannot_grow_and_the_record_replays(programs):
             return client.ask("EXIT", monitor, leave=True, **writing({"v": b"x" * size}))
 
         name, reply = next((name, reply) for name in map(str, range(200)) if "code" in (reply := write(name, 100_000)))
-        assert reply["code"] == "limit" and "the server is out of memory" in reply["message"], reply
+        assert reply["code"] == "limit" and "The server is out of memory" in reply["message"], reply
         same(write(name, 0)["code"], "limit")
         same(fill([server.queue()], 1), 0)
         same([write(monitor, size)["status"] for monitor, size in [("0", 100_000), ("1", 0)]], ["success"] * 2)
