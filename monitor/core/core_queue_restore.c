@@ -152,6 +152,11 @@ static int by_ticket(const struct queue_wait *a, const struct queue_wait *b)
 	return (a->ticket > b->ticket) - (a->ticket < b->ticket);
 }
 
+static int by_token(const struct item *a, const struct item *b)
+{
+	return (a->token > b->token) - (a->token < b->token);
+}
+
 /* Blocked items have the highest ids, so the pending PUTs identify them. Admission therefore does
  * not have to change an item's row. */
 static void block_items(struct dmonitor_core *core, struct queue *queue)
@@ -177,6 +182,8 @@ void queues_restored(struct dmonitor_core *core, int64_t shift_ns, int64_t downt
 	struct queue *queue;
 
 	core->queues.swept_ns = core->now_ns;
+	for (struct session *session = core->sessions; session != NULL; session = session->hh.next)
+		DL_SORT(session->queues.last.removed, by_token);
 	RB_FOREACH (queue, queue_tree, &core->queues.by_id) {
 		for (int kind = 0; kind < WAIT_KINDS; kind++) {
 			DL_SORT(queue->waits[kind], by_ticket);

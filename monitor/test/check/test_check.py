@@ -112,7 +112,7 @@ def play_queue(server):
 
 def as_version(version, text):
     """The text of a record as a server without queues would have written it."""
-    return re.sub(r'"version":\d+', f'"version":{version}', re.sub(r',"queue_bytes":\d+', "", text))
+    return re.sub(r'"version":\d+', f'"version":{version}', re.sub(r',"(queue_bytes|delay_ms)":\d+', "", text))
 
 
 class Record:

@@ -657,7 +657,7 @@ static void a_delayed_item_joins_the_end_when_it_is_due_even_above_the_capacity(
 	assert_int_equal(first_reply()->queue.runs[0].id, id);
 }
 
-static void undo_keeps_the_order_of_due_items(void **state)
+static void a_repeated_reply_and_undo_keep_the_order_of_due_items(void **state)
 {
 	(void)state;
 	open_all(0, 0);
@@ -666,6 +666,8 @@ static void undo_keeps_the_order_of_due_items(void **state)
 	put(A, "y", 0);
 	pass(1);
 	EXPECT(take(B, 2), "b delivered y z");
+	restart();
+	EXPECT(resend(B), "b delivered y z");
 	ASK(B, UNDO);
 	restart();
 	EXPECT(take(B, 2), "b delivered y z");
@@ -936,7 +938,7 @@ int main(void)
 		TEST(a_monitor_and_a_queue_report_their_namesake),
 		TEST(queues_are_listed_in_pages_with_holders_and_ages),
 		TEST(a_delayed_item_joins_the_end_when_it_is_due_even_above_the_capacity),
-		TEST(undo_keeps_the_order_of_due_items),
+		TEST(a_repeated_reply_and_undo_keep_the_order_of_due_items),
 		TEST(the_retry_delay_doubles_up_to_its_maximum),
 		TEST(a_crash_has_the_retry_delay_and_an_explicit_delay_overrides_it),
 		TEST(downtime_counts_towards_a_delay),

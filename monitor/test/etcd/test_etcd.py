@@ -243,8 +243,8 @@ def test_what_cannot_be_a_journal_is_refused(_):
         etcd.end(0, signal.SIGTERM)
         etcd.ask("kv/put", key="rows/variable\tdoor\ta", value="what?")
         refused(1, 'corrupt at row "variable\tdoor\ta"')
-        etcd.ask("kv/put", key="server", value="3 later")
-        refused(1, "has format version 3, but this monitor_server supports only versions up to 2; use a newer release")
+        etcd.ask("kv/put", key="server", value="4 later")
+        refused(1, "has format version 4, but this monitor_server supports only versions up to 3; use a newer release")
         with socketserver.TCPServer(("127.0.0.1", 0), Silent) as other:
             threading.Thread(target=other.handle_request).start()
             refused(1, "not a valid etcd response", "--journal", f"etcd://127.0.0.1:{other.server_address[1]}/test")

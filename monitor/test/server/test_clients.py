@@ -927,7 +927,7 @@ def test_welcome(server):
     if not isinstance(session, str) or len(session) < 16:
         raise AssertionError(f"session is {session!r}")
     same(sorted(limits), sorted(["message_bytes", "name_bytes", "sessions", "monitors", "conditions", "variables", "variable_bytes",
-                                     "queue_bytes"]))
+                                     "queue_bytes", "delay_ms"]))
     has(limits, message_bytes=65536, name_bytes=128, variables=16384, variable_bytes=1 << 20)
     push.enter("m")
     has(status(server, "m")["owner"], id="push", label="a packer, żółty")

@@ -169,6 +169,8 @@ static const struct row rows[] = {
 	SETTLE_ROWS(RELEASE),
 	ROW(QUEUES, "queue_name", NAME, OPTIONAL, 0),
 	REF_ROW(QUEUES),
+	ROW(CONFIGURE, "queue_name", NAME, ALWAYS, 0),
+	REF_ROW(CONFIGURE),
 };
 
 enum { ROW_COUNT = sizeof(rows) / sizeof(rows[0]) };
