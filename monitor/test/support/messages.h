@@ -80,6 +80,10 @@ static inline const char *queue_request_difference(const struct dmonitor_queue_r
 	MUST_EQUAL(settings.capacity);
 	MUST_EQUAL(settings.item_max_bytes);
 	MUST_EQUAL(settings.max_deliveries);
+	MUST_EQUAL(settings.max_bytes);
+	MUST_EQUAL(settings.retry_delay_ms);
+	MUST_EQUAL(settings.max_retry_delay_ms);
+	MUST_EQUAL(delay_ms);
 	MUST_EQUAL(reserve);
 	MUST_EQUAL(failed);
 	MUST_EQUAL(ack_token);
@@ -181,6 +185,10 @@ static inline const char *reply_difference(const struct dmonitor_reply *a,
 	MUST_EQUAL(queue.settings.capacity);
 	MUST_EQUAL(queue.settings.item_max_bytes);
 	MUST_EQUAL(queue.settings.max_deliveries);
+	MUST_EQUAL(queue.settings.max_bytes);
+	MUST_EQUAL(queue.settings.retry_delay_ms);
+	MUST_EQUAL(queue.settings.max_retry_delay_ms);
+	MUST_EQUAL(queue.receipt);
 	MUST_EQUAL(queue.run_count);
 	for (size_t i = 0; i < a->queue.run_count; i++) {
 		MUST_EQUAL(queue.runs[i].id);

@@ -52,6 +52,9 @@ static void valid_requests_survive_a_round_trip(void **state)
 		{ "'action':'UNDO','reply':false," ON_HANDLE, 0 },
 		{ "'action':'RETRY','first_id':'1','last_id':'2'," ON_HANDLE, 0 },
 		{ "'action':'QUEUES','queue_name':'q','ref':'r'", 0 },
+		{ "'action':'PUT','delay_ms':1000000000000," ON_HANDLE, 1 },
+		{ "'action':'RELEASE','token':'1','delay_ms':0," ON_HANDLE, 0 },
+		{ "'action':'CONFIGURE','queue_name':'q','max_bytes':0,'retry_delay_ms':1", 0 },
 	};
 
 	for (size_t i = 0; i < COUNT(cases); i++) {
@@ -83,6 +86,8 @@ static void an_invalid_request_names_its_fault(void **state)
 		{ "'action':'OPEN','capacity':0," ON_HANDLE, 0, "capacity" },
 		{ "'action':'OPEN','item_max_bytes':1048577," ON_HANDLE, 0, "item_max_bytes" },
 		{ "'action':'OPEN','max_deliveries':2147483648," ON_HANDLE, 0, "max_deliveries" },
+		{ "'action':'OPEN','max_retry_delay_ms':-1," ON_HANDLE, 0, "max_retry_delay_ms" },
+		{ "'action':'PUT','delay_ms':1000000000001," ON_HANDLE, 1, "delay_ms" },
 		{ "'action':'PUT','count':0," ON_HANDLE, 0, "count" },
 		{ "'action':'PUT','count':1001," ON_HANDLE, 1001, "count" },
 		{ "'action':'PUT'," ON_HANDLE, 0, "frame" },
