@@ -98,7 +98,8 @@ bool headroom_admits(const struct dmonitor_core *core, const struct dmonitor_var
 		return true;
 	dmonitor_core_totals(core, &totals);
 	const int64_t stored = totals.items.bytes + totals.variable_bytes;
-	const int64_t available = available_bytes(MIN(MIN_BYTES + stored / 2, MAX_BYTES));
+	const int64_t min_bytes = has_zeromq ? 2 * MIN_BYTES : MIN_BYTES; /* for libzmq's copies */
+	const int64_t available = available_bytes(MIN(min_bytes + stored / 2, MAX_BYTES));
 
 	credit_bytes = MIN(available, MAX_BYTES) / 8;
 	logged_bytes = stored < logged_bytes / 2 ? -1 : logged_bytes; /* a shortage has ended */
