@@ -383,9 +383,7 @@ struct difference {
 	const char *rule;
 };
 
-#define REFERENCE_I25                                                                              \
-	"I25: each admitted item is delivered unchanged, in FIFO order, and never before it is "   \
-	"due"
+#define REFERENCE_I25 "I25: each admitted item is delivered unchanged, in order, and never early"
 #define REFERENCE_I26 "I26: a reserved item has one holder, and is acknowledged at most once"
 #define REFERENCE_I27 "I27: an item that comes back is delivered again, up to the delivery limit"
 #define REFERENCE_I28 "I28: a queue serves requests in FIFO order, as its items and capacity allow"

@@ -18,6 +18,7 @@ import dmonitor
 
 MIB = 1 << 20
 PLAIN, CURVE = "tcp://127.0.0.1:*", "curve+tcp://127.0.0.1:*"
+DIES_WITH_THE_TEST = "setpriv", "--pdeathsig", "KILL"  # a test that hangs is killed, and cannot clean up
 JOURNAL = ("--journal", "journal", "--sync", "process")
 
 
@@ -31,7 +32,7 @@ class Server:
     def start(self):
         keys = "?keys=keys" * self.endpoint.startswith("curve")
         with open(self.programs.folder + "/log", "w") as log:
-            self.process = self.programs.start("/usr/bin/env", *self.wrapper, BUILD + "/monitor_server",
+            self.process = self.programs.start("/usr/bin/env", *self.wrapper, *DIES_WITH_THE_TEST, BUILD + "/monitor_server",
                                                "--bind", self.endpoint + keys, *self.options, stderr=log)
         self.endpoint = self.programs.environment["DMONITOR_SERVER"] = self.process.stdout.readline().split()[1]
         os.environ["DMONITOR_KEYS"] = self.programs.environment["DMONITOR_KEYS"]
