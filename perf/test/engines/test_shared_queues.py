@@ -13,6 +13,7 @@ import tempfile
 import time
 
 from checking import PROGRAM, execute, folder, in_folder
+from relay import Relay
 from runner import Skip, main, same, true
 
 PASSWORD = 'open "sesame\\'
@@ -190,6 +191,24 @@ def test_nats_limits_are_not_supported():
         check("nats", port, "not supported", "maximum connections", consumers=4)
         check("nats", port, "not supported", "insufficient", durability="relaxed", payload="500 B")
         check("nats", port, "not supported", "sync_interval", durability="strict")
+
+
+def test_nats_has_one_creator_and_repeats_an_unanswered_request():
+    def lose_the_first_reply(data):
+        lose = b"stream_create_response" in data and not lost
+        lost.extend([data] * lose)
+        return b"" if lose else data
+
+    lost, requests = [], []
+    with nats_server() as port:
+        relay = Relay(f"tcp://127.0.0.1:{port}", requests=lambda data: requests.append(data) or data, replies=lose_the_first_reply)
+        check("nats", relay.port)
+    same(len(lost), 1)
+    with nats_server() as port:
+        requests.clear()
+        relay.target = port
+        check("nats", relay.port, consumers=4)
+    same(b"".join(requests).count(b"CONSUMER.DURABLE.CREATE"), 1)
 
 
 def test_nats_logs_in():
