@@ -82,6 +82,11 @@ bool journal_is_old(const struct journal *journal)
 	return journal->is_old;
 }
 
+const char *journal_stale_reason(const struct journal *journal)
+{
+	return journal->stale_reason;
+}
+
 int journal_read(struct journal *journal, struct dmonitor_core *core, char *sentence)
 {
 	return journal->way->read(journal, core, sentence);

@@ -65,6 +65,10 @@ void journal_identity(const struct journal *journal, char *text, size_t room_byt
  * all was on disk. */
 bool journal_is_old(const struct journal *journal);
 
+/* Why an old journal may lack monitors and items that running clients still hold, such as "is on
+ * another device or has another inode". NULL if it is not old, or if --restore wrote it. */
+const char *journal_stale_reason(const struct journal *journal);
+
 /* Read all rows into ${core}: 0, or an errno value and a sentence. */
 int journal_read(struct journal *journal, struct dmonitor_core *core, char *sentence);
 

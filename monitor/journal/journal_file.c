@@ -140,17 +140,31 @@ static int journal_lock(const char *path, bool wait, int *descriptor, char *sent
 	}
 }
 
-/* Whether the file may lack changes that clients have seen. */
-static bool is_old(struct file *file, const char *boot)
+/* Why the file may lack changes that clients have seen; NULL: it has all. */
+static const char *find_stale_reason(struct file *file, const char *boot)
 {
 	struct database *database = &file->database;
 	char note[NOTE_BYTES];
 
-	return strcmp(database_note(database, "file", note), file->guard.inode) != 0 ||
-	       database_note(database, "stale", note)[0] != '\0' ||
-	       (!guard_is_stamped(&file->guard) && !database_has_old_layout(database)) ||
-	       (database_note(database, "sync", note)[0] != 'f' &&
-	        strcmp(database_note(database, "boot", note), boot) != 0);
+	if (strcmp(database_note(database, "file", note), file->guard.inode) != 0)
+		return "is on another device or has another inode than at the last start";
+	if (!guard_is_stamped(&file->guard) && !database_has_old_layout(database))
+		return "was overwritten with a copy";
+	if (database_note(database, "sync", note)[0] != 'f' &&
+	    strcmp(database_note(database, "boot", note), boot) != 0)
+		return "was written with --sync process before a reboot";
+	return database_note(database, "stale", note)[0] != '\0' ? "was stale at the last start"
+	                                                         : NULL;
+}
+
+/* Only --restore writes a file that is neither a backup nor has been served. */
+static bool is_restored(struct database *database)
+{
+	char note[NOTE_BYTES];
+
+	return strcmp(database_note(database, "stale", note), "restored") == 0 ||
+	       (database_note(database, "file", note)[0] == '\0' &&
+	        database_note(database, "backup", note)[0] == '\0');
 }
 
 /* Read the notes of the previous start, and write those for the next one. */
@@ -158,10 +172,14 @@ static bool exchange_notes(struct file *file, bool is_new)
 {
 	struct database *database = &file->database;
 	char boot[NOTE_BYTES], record[NOTE_BYTES];
+	const bool restored = is_restored(database);
+	const char *reason;
 	uint64_t random;
 
 	server_boot(boot, sizeof(boot));
-	file->stale = file->journal.is_old = !is_new && is_old(file, boot);
+	reason = is_new ? NULL : find_stale_reason(file, boot);
+	file->stale = file->journal.is_old = reason != NULL;
+	file->journal.stale_reason = restored ? NULL : reason;
 	file->journal.record_bytes = strtoll(database_note(database, "record", record), NULL, 10);
 	if (database_note(database, "number", file->number)[0] == '\0') {
 		sqlite3_randomness(sizeof(random), &random);
@@ -171,7 +189,10 @@ static bool exchange_notes(struct file *file, bool is_new)
 	                    "BEGIN; DELETE FROM server WHERE name IN ('backup', 'rows')") &&
 	       database_set_note(database, "boot", boot) &&
 	       database_set_note(database, "file", file->guard.inode) &&
-	       database_set_note(database, "stale", file->stale ? "yes" : "") &&
+	       database_set_note(database, "stale",
+	                         !file->stale ? ""
+	                         : restored   ? "restored"
+	                                      : "yes") &&
 	       database_set_note(database, "sync",
 	                         file->journal.wishes.sync ? "full" : "process") &&
 	       database_set_note(database, "number", file->number) &&

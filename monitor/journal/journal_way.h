@@ -31,6 +31,7 @@ struct journal {
 	int64_t record_bytes;
 	int64_t due_ns;    /* INT64_MAX: never */
 	int64_t commit_ns; /* the deadline for unwritten changes; 0: there are none */
+	const char *stale_reason;
 	bool is_old;
 	bool is_shared;
 };
