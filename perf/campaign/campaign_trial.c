@@ -12,6 +12,7 @@
 
 #include "monitor/base/clock.h"
 #include "build_run.h"
+#include "sim/process/interrupt.h"
 #include "perf/results/csv_edit.h"
 #include "perf/results/samples_file.h"
 #include "perf/scenario/obstacle.h"
@@ -86,7 +87,11 @@ static void run_here(struct campaign *campaign, const struct row *row, struct ru
 		.watch = watch_run,
 		.watcher = campaign
 	};
+	(void)interrupt_was_suspended();
 	run_once(&request, result);
+	if (interrupt_was_suspended() && factors->clock == RUN_CLOCK_REAL)
+		quality_suspect(&result->quality,
+		                "suspended: the harness was stopped, as by Ctrl-Z");
 	dmonitor_secret_scrub(result->reason);
 	result->samples.dropped = samples_file_dropped(factors, result);
 	run_quality_judge(factors, &row->provenance, result);

@@ -68,6 +68,17 @@ void interrupt_insist(int fd)
 	close(always);
 }
 
+/* A blocked SIGCONT still continues the process, and then stays pending. */
+bool interrupt_was_suspended(void)
+{
+	sigset_t set;
+
+	sigemptyset(&set);
+	sigaddset(&set, SIGCONT);
+	sigprocmask(SIG_BLOCK, &set, NULL);
+	return sigtimedwait(&set, NULL, &(struct timespec){ 0 }) == SIGCONT;
+}
+
 void interrupt_release(void)
 {
 	sigset_t set;
@@ -75,6 +86,7 @@ void interrupt_release(void)
 	for (size_t i = 0; i < CAUGHT; i++)
 		signal(caught[i], SIG_DFL);
 	fill(&set);
+	sigaddset(&set, SIGCONT);
 	sigprocmask(SIG_UNBLOCK, &set, NULL);
 }
 
@@ -85,5 +97,6 @@ void interrupt_leave_to_parent(void)
 	for (size_t i = 0; i < CAUGHT; i++)
 		signal(caught[i], caught[i] == SIGTERM ? SIG_DFL : SIG_IGN);
 	fill(&set);
+	sigaddset(&set, SIGCONT);
 	sigprocmask(SIG_UNBLOCK, &set, NULL);
 }

@@ -5,6 +5,8 @@
 #ifndef SIM_INTERRUPT_H
 #define SIM_INTERRUPT_H
 
+#include <stdbool.h>
+
 /* Block the three signals in this thread and get a descriptor that can be read once one has come.
  * Call it before threads exist. Returns 0 or an errno value. */
 int interrupt_open(int *fd);
@@ -24,5 +26,8 @@ void interrupt_release(void);
 /* For children that leave Ctrl-C and a closed terminal to their parent: ignore these, from this
  * moment on without a gap; SIGTERM has its default effect again. */
 void interrupt_leave_to_parent(void);
+
+/* Whether this process was stopped and continued, as by Ctrl-Z, since the previous call. */
+bool interrupt_was_suspended(void);
 
 #endif

@@ -99,7 +99,8 @@ int server_process_endpoint_for(const char *transport, char *endpoint, size_t ro
 }
 
 /* In the child: become the server. What goes wrong is told through ${trouble_fd}, which closes by
- * itself if nothing does. A process group of its own keeps Ctrl-C from it. */
+ * itself if nothing does. The kernel shares CPU time between sessions (autogroups), so every server
+ * gets its own, like a daemon. That also keeps the terminal's signals from it. */
 static _Noreturn void be_server(char *const *arguments, int output_fd, int trouble_fd, pid_t parent)
 {
 	int trouble;
@@ -108,7 +109,12 @@ static _Noreturn void be_server(char *const *arguments, int output_fd, int troub
 	prctl(PR_SET_PDEATHSIG, SIGTERM);
 	if (getppid() != parent)
 		_exit(EOWNERDEAD);
-	setpgid(0, 0);
+	setsid();
+	/* A stalled server must still act on SIGTERM. It gets SIGCONT when its output's reader
+	 * exits. */
+	fcntl(output_fd, F_SETOWN, getpid());
+	fcntl(output_fd, F_SETSIG, SIGCONT);
+	fcntl(output_fd, F_SETFL, O_ASYNC);
 	interrupt_release();
 	if (dup2(output_fd, STDOUT_FILENO) != -1)
 		execv(arguments[0], arguments);

@@ -47,8 +47,8 @@ int server_process_endpoint_for(const char *transport, char *endpoint, size_t ro
  * Start a server and wait until it listens. ${options} may be NULL.
  *
  * Owns     on 0 the caller owns *${server} until server_process_stop(). The server gets SIGTERM
- *          when the calling thread ends, however that ends; Ctrl-C at the terminal does not reach
- *          it by itself.
+ *          when the calling thread ends, however that ends. It runs in its own session, so the
+ *          terminal's signals do not reach it.
  * Blocks   at most the options' timeout.
  * Errors   ENOPKG  the program says that its server is not installed here
  *          EMFILE  there are too few file descriptors for the options' clients

@@ -88,7 +88,7 @@ def unprivileged(name):
 
 
 def start(command, log, user=None, env=None, stop_signal=signal.SIGKILL):
-    """Start a server that dies with this program, in a process group of its own."""
+    """Start a server that dies with this program, in its own session."""
     parent = os.getpid()
     libc = ctypes.CDLL(None)
 
@@ -279,7 +279,8 @@ def run(launch, needs=None, package=None, stop_signal=None):
     signal.pthread_sigmask(signal.SIG_BLOCK, ENDINGS)  # until catch_signals()
     # What need not be durable may as well lie in memory.
     memory = "/dev/shm" if chosen.durability == "relaxed" and os.access("/dev/shm", os.W_OK) else None
-    folder = tempfile.mkdtemp(prefix="dmonitor-engine-", dir=memory)
+    # Other data goes where dmonitor's journal goes, because /tmp may be in memory.
+    folder = tempfile.mkdtemp(prefix="dmonitor-engine-", dir=memory or os.environ.get("TMPDIR") or "/var/tmp")
     try:
         place = Place(folder, chosen.bind, chosen.durability, chosen.clients)
         with open(place.path("log"), "a+b", buffering=0) as log, open(log.name, "rb") as written:

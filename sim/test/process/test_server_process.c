@@ -193,18 +193,22 @@ static void server_that_ended_by_itself_is_told(void **state)
 	assert_string_equal(sentence, "the server exited unexpectedly with status 0");
 }
 
-static void server_dies_with_its_parent(void **state)
+static void check_death_with_parent(bool stalled)
 {
 	struct server_process *server = NULL;
 	int ends[2];
 	pid_t parent, orphan = 0;
 
-	(void)state;
-	write_script("echo listening x; exec sleep 1000");
+	write_script("trap exit TERM; echo listening $$; while :; do :; done");
 	assert_int_equal(pipe(ends), 0);
 	if ((parent = fork()) == 0) {
 		if (start(&server, 0) == 0) {
-			orphan = server_process_pid(server);
+			siginfo_t info;
+
+			orphan = atoi(server_process_endpoint(server));
+			server_process_stall(server, stalled);
+			if (stalled)
+				waitid(P_PID, (id_t)orphan, &info, WSTOPPED);
 			if (write(ends[1], &orphan, sizeof(orphan)) != sizeof(orphan))
 				_exit(1);
 		}
@@ -215,6 +219,13 @@ static void server_dies_with_its_parent(void **state)
 	close(ends[0]);
 	assert_int_equal(waitpid(parent, NULL, 0), parent);
 	assert_true(orphan_ends(orphan));
+}
+
+static void server_dies_with_its_parent(void **state)
+{
+	(void)state;
+	check_death_with_parent(false);
+	check_death_with_parent(true);
 }
 
 static struct server_process *start_script(const char *body)

@@ -1,0 +1,66 @@
+"""Every server that the harness starts has its own session, and exits with the harness."""
+import contextlib
+import functools
+import os
+import pathlib
+import shutil
+import signal
+import subprocess
+
+from checking import PROGRAM, folder, in_folder
+from runner import living_processes, main, process_state, same, true, until
+
+SERVERS = {"monitor": "monitor_server", "zeromq": "echo_server", "redis": "redis-server"}
+
+
+def descendants(pid):
+    with contextlib.suppress(OSError):
+        for child in pathlib.Path(f"/proc/{pid}/task/{pid}/children").read_text().split():
+            yield int(child)
+            yield from descendants(child)
+
+
+def find(harness, name):
+    for pid in descendants(harness.pid):
+        with contextlib.suppress(OSError):
+            if pathlib.Path(f"/proc/{pid}/comm").read_text().strip() == name:
+                return pid
+    return None
+
+
+@contextlib.contextmanager
+def running(engine, keys="duration = 60 s"):
+    """Yield a harness in a separate process group, and the ID of its server."""
+    path = pathlib.Path(folder, "sessions.ini")
+    path.write_text(f"[scenario a]\nengine = {engine}\nrepetitions = 1\nproduce_time = 10 ms\n{keys}\n")
+    with subprocess.Popen([PROGRAM, "run", path, "-o", folder, "--no-plots"], stdout=subprocess.DEVNULL,
+                          stderr=subprocess.DEVNULL, process_group=0) as harness:
+        try:
+            until(lambda: find(harness, SERVERS[engine]), "the server starts")
+            yield harness, find(harness, SERVERS[engine])
+        finally:
+            harness.kill()
+
+
+def server_exits(engine, number):
+    """A terminal signals the whole process group, which does not include the server."""
+    with running(engine) as (harness, server):
+        same(os.getsid(server), server)
+        os.killpg(harness.pid, number)
+        until(lambda: all(pid != server for pid, _, _ in living_processes()), "the server exits")
+
+
+def test_a_run_continues_after_ctrl_z_and_is_suspect():
+    with running("monitor", "items = 50") as (harness, server):
+        os.killpg(harness.pid, signal.SIGTSTP)
+        until(lambda: process_state(harness.pid) == "T", "the harness stops")
+        true(process_state(server) in ("R", "S", "D"), "the server keeps running")
+        os.killpg(harness.pid, signal.SIGCONT)
+        same(harness.wait(), 0)
+    true("suspended: " in pathlib.Path(folder, "latest", "performance_results_distributed.csv").read_text(), "it is suspect")
+
+
+if __name__ == "__main__":
+    main(in_folder, {f"{engine}_server_exits_after_{number.name.lower()}": functools.partial(server_exits, engine, number)
+                     for engine in SERVERS if engine != "redis" or shutil.which("redis-server")
+                     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP, signal.SIGKILL)})
