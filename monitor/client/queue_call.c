@@ -124,6 +124,9 @@ static int result_of(dmonitor_session *session, const struct dmonitor_request *r
 		return dmonitor_fail(session, EPROTO,
 		                     "unexpected reply \"%s\" from the server for queue %s",
 		                     dmonitor_status_word(reply->status), name);
+	if (reply->holdoff_ms != 0 && request->action == DMONITOR_ACTION_TAKE)
+		return dmonitor_fail(session, ETIMEDOUT, DMONITOR_HOLDOFF_FORMAT,
+		                     (double)reply->holdoff_ms / 1000);
 	if (request->queue.failed)
 		return dmonitor_fail(session, ETIMEDOUT, "queue %s has no failed items", name);
 	return dmonitor_fail(session, ETIMEDOUT, "timed out: queue %s %s", name,

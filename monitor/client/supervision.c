@@ -11,6 +11,11 @@ struct dmonitor_grant dmonitor_last_grant(const dmonitor *monitor)
 		                        .counts_suspend = monitor->session->sleeps_alone };
 }
 
+bool dmonitor_met_holdoff(const dmonitor_session *session)
+{
+	return session->conversation.answer.holdoff_ms != 0;
+}
+
 void dmonitor_abandon(dmonitor_session **session)
 {
 	dmonitor_session *ended = *session;

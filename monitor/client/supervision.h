@@ -21,6 +21,9 @@ struct dmonitor_grant dmonitor_last_grant(const dmonitor *monitor);
  * polling sessions or lent monitors. */
 void dmonitor_abandon(dmonitor_session **session);
 
+/* Whether the last request timed out because the server is in a hold-off. */
+bool dmonitor_met_holdoff(const dmonitor_session *session);
+
 /* Call ${callback}, with the session locked, whenever a long message makes progress. */
 void dmonitor_on_progress(dmonitor_session *session, void (*callback)(void));
 

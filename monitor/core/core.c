@@ -1,5 +1,5 @@
 /* core.c: the one door into the state machine, its time and its outbox. */
-#include "core_internal.h"
+#include "core_queue_internal.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -83,6 +83,11 @@ int64_t dmonitor_core_deadline_ns(const struct dmonitor_core *core)
 	return MIN(first == NULL ? INT64_MAX : first->due_ns, MIN(sweep_ns, delay_ns));
 }
 
+int64_t dmonitor_core_holdoff_ms(const struct dmonitor_core *core, int64_t now_ns)
+{
+	return core_holds_off(core) ? MAX((core->holdoff.due_ns - now_ns) / 1000000, 1) : 0;
+}
+
 int64_t dmonitor_core_time_ns(const struct dmonitor_core *core)
 {
 	return core->now_ns;
@@ -140,6 +145,8 @@ void core_emit(struct dmonitor_core *core, dmonitor_peer to, const struct dmonit
 	delivery->reply = *reply;
 	if (reply->status == DMONITOR_STATUS_GRANTED)
 		delivery->reply.namesake = queue_exists(core, reply->monitor_name);
+	else if (reply->status == DMONITOR_STATUS_TIMEOUT || reply->status == DMONITOR_STATUS_OK)
+		delivery->reply.holdoff_ms = dmonitor_core_holdoff_ms(core, core->now_ns);
 }
 
 static void outbox_clear(struct dmonitor_outbox *outbox)
@@ -252,6 +259,28 @@ static int deadline_due(struct dmonitor_core *core, struct place *place)
 	return 0;
 }
 
+static int by_name(const struct monitor *a, const struct monitor *b)
+{
+	return strcmp(a->name, b->name);
+}
+
+static int end_holdoff(struct dmonitor_core *core)
+{
+	struct queue *queue;
+
+	if (core_reserve(core, HASH_COUNT(core->sessions)) != 0)
+		return ENOMEM;
+	core_timer_clear(core, &core->holdoff);
+	core->rows.core_changed = true;
+	/* The order of the tokens must not depend on when the state was last loaded. */
+	HASH_SORT(core->monitors, by_name);
+	for (struct monitor *monitor = core->monitors; monitor != NULL; monitor = monitor->hh.next)
+		monitor_hand_over(core, monitor);
+	RB_FOREACH (queue, queue_tree, &core->queues.by_id)
+		queue_mark(core, queue);
+	return 0;
+}
+
 static int timer_due(struct dmonitor_core *core, struct timer *timer)
 {
 	switch (timer->kind) {
@@ -264,6 +293,8 @@ static int timer_due(struct dmonitor_core *core, struct timer *timer)
 			return ENOMEM;
 		queue_wait_end(core, timer->of, DMONITOR_STATUS_TIMEOUT);
 		return 0;
+	case TIMER_HOLDOFF:
+		return end_holdoff(core);
 	default:
 		return held_due(core, timer->of);
 	}
@@ -301,13 +332,32 @@ static int tick(struct dmonitor_core *core, uint64_t limit)
 	return 0;
 }
 
+/* A stored hold-off continues from ${before_ns}. A new one outlasts every known lease. */
+static int64_t holdoff_span_ns(const struct dmonitor_core *core, const struct dmonitor_event *start,
+                               int64_t before_ns)
+{
+	int64_t span_ns = core_holds_off(core) ? MAX(core->holdoff.due_ns - before_ns, 1) : 0;
+
+	if (!start->stale)
+		return start->old ? 0 : span_ns;
+	for (const struct session *at = core->sessions; at != NULL; at = at->hh.next)
+		span_ns = MAX(span_ns, at->lease_ns);
+	return MAX(span_ns, core_later(0, core->options.lease_ms));
+}
+
 /* What was read before goes on; its time was ${before_ns}. */
 static int start(struct dmonitor_core *core, const struct dmonitor_event *event, int64_t before_ns)
 {
+	const int64_t span_ns = holdoff_span_ns(core, event, before_ns);
+
+	core->holdoff = (struct timer){ .kind = TIMER_HOLDOFF, .due_ns = span_ns };
 	core->start_ns = event->now_ns;
 	core->token = core->first_token = event->token;
 	strncpy(core->server, event->server, sizeof(core->server) - 1);
 	core_go_on(core, event, core->now_ns - before_ns);
+	/* Only now, because core_go_on() shifts the other timers within the tree. */
+	if (span_ns != 0)
+		core_timer_put(core, &core->holdoff, core->now_ns + span_ns, 0);
 	return 0;
 }
 

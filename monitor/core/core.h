@@ -74,6 +74,7 @@ struct dmonitor_event {
 	int64_t grace_ms;
 	int64_t downtime_ns; /* START: see dmonitor_core_downtime_ns() */
 	bool old;
+	bool stale; /* START, with old: a hold-off begins; old without stale cancels a stored one */
 	bool whole_leases; /* START: nobody ends before its lease, as the server before may go on
 	                    * for a moment, and tell its clients that they live */
 	uint64_t
@@ -157,6 +158,10 @@ bool dmonitor_core_stood_still(const struct dmonitor_core *core, int64_t now_ns)
 
 /* The number of sessions without a connection. This visits all sessions. */
 size_t dmonitor_core_disconnected(const struct dmonitor_core *core);
+
+/* What remains of the hold-off at ${now_ns}, at least 1; 0: there is none. In a hold-off, the core
+ * grants no monitor or item, because clients that a stale journal lacks may still hold them. */
+int64_t dmonitor_core_holdoff_ms(const struct dmonitor_core *core, int64_t now_ns);
 
 /* When the last event was, as far as is known from what was read too. */
 int64_t dmonitor_core_time_ns(const struct dmonitor_core *core);

@@ -29,7 +29,8 @@ static int enter_anew(struct dmonitor_core *core, struct session *session,
 	if (result != 0)
 		return result == ENOSPC ? 0 : result;
 	place_want(place, request);
-	if (place->monitor->owner == NULL && line_first(place->monitor) == NULL) {
+	if (place->monitor->owner == NULL && line_first(place->monitor) == NULL &&
+	    !core_holds_off(core)) {
 		place_take(core, place);
 		reply->status = DMONITOR_STATUS_GRANTED;
 		place_tell(place, reply);

@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-static const char *check_line(struct monitor *monitor)
+static const char *check_line(const struct dmonitor_core *core, struct monitor *monitor)
 {
 	struct place *place;
 	uint64_t ticket = 0;
@@ -23,8 +23,10 @@ static const char *check_line(struct monitor *monitor)
 	}
 	MUST(length == monitor->line_length, "the stored length of an entry queue is wrong");
 	place = line_first(monitor);
-	MUST(monitor->owner != NULL || place == NULL || place->session->absence == ABSENCE_SHORT,
+	MUST(monitor->owner != NULL || place == NULL || place->session->absence == ABSENCE_SHORT ||
+	         core_holds_off(core),
 	     "a free monitor has a non-empty entry queue");
+	MUST(monitor->owner == NULL || !core_holds_off(core), "a monitor is held in a hold-off");
 	return NULL;
 }
 
@@ -154,7 +156,7 @@ static const char *check_monitors(const struct dmonitor_core *core)
 
 	for (struct monitor *monitor = core->monitors; monitor != NULL;
 	     monitor = monitor->hh.next) {
-		const char *fault = check_line(monitor);
+		const char *fault = check_line(core, monitor);
 
 		if (fault == NULL)
 			fault = check_conditions(monitor);

@@ -49,6 +49,7 @@ const struct core_field core_core_fields[] = {
 	{ "written", NUMBER(dmonitor_core, written) },
 	{ "timer", NUMBER(dmonitor_core, timer_serial) },
 	{ "wall_ahead_ns", NUMBER(dmonitor_core, queues.wall_ahead_ns) },
+	{ "holdoff_due_ns", NUMBER(dmonitor_core, holdoff.due_ns), .optional = true },
 	{ .name = NULL },
 };
 

@@ -99,6 +99,7 @@ bool dmonitor_core_scan(const struct dmonitor_core *core, int64_t now_ns,
 		scan_queue(queue, now_ns, &scan->found);
 	}
 	*gauges = scan->found;
+	gauges->holdoff_ns = dmonitor_core_holdoff_ms(core, now_ns) * 1000000;
 	*scan = (struct dmonitor_scan){ 0 };
 	return true;
 }

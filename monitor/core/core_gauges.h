@@ -19,7 +19,7 @@ void dmonitor_core_totals(const struct dmonitor_core *core, struct dmonitor_tota
 /* Figures that need a scan of all monitors and queues. */
 struct dmonitor_gauges {
 	int64_t held, entry_waiters, condition_waiters, longest_hold_ns, longest_wait_ns;
-	int64_t largest_backlog, oldest_item_ns;
+	int64_t largest_backlog, oldest_item_ns, holdoff_ns;
 };
 
 /* The progress of a scan, initially all zero. It has no pointers, so the core may change between

@@ -202,6 +202,7 @@ struct dmonitor_core {
 	int64_t stalled_ns; /* until then the server had stood still */
 	uint64_t timer_serial;
 	struct timers timers;
+	struct timer holdoff; /* while it is set, nothing is granted or delivered */
 	struct session *sessions;
 	struct session *by_secret;
 	struct connection *connections;
@@ -232,6 +233,11 @@ struct dmonitor_core {
 	dmonitor_origin_function *find_origin; /* may be NULL */
 	void *origin_context;
 };
+
+static inline bool core_holds_off(const struct dmonitor_core *core)
+{
+	return core->holdoff.due_ns != 0;
+}
 
 /* For the checks of invariants. */
 #define MUST(holds, sentence)                                                                      \

@@ -203,7 +203,7 @@ void monitor_hand_over(struct dmonitor_core *core, struct monitor *monitor)
 	}
 	take_turn(core, monitor);
 	first = line_first(monitor);
-	if (first == NULL || first->session->absence == ABSENCE_SHORT)
+	if (first == NULL || first->session->absence == ABSENCE_SHORT || core_holds_off(core))
 		return;
 	line_leave(first);
 	place_take(core, first);

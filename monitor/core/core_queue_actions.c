@@ -202,7 +202,7 @@ static int do_take(const struct call *call)
 		return refuse(call, DMONITOR_CODE_RESERVED);
 	if (!request->failed)
 		return begin_wait(call, &take);
-	if (RB_EMPTY(&call->handle->queue->failed))
+	if (RB_EMPTY(&call->handle->queue->failed) || core_holds_off(call->core))
 		call->reply->status = DMONITOR_STATUS_TIMEOUT;
 	else if (!queue_deliver(call->core, &take, true, call->reply))
 		refuse(call, DMONITOR_CODE_ITEM_TOO_LARGE);

@@ -63,7 +63,7 @@ static const char *check_items(struct queue *queue, struct census *census)
 	return NULL;
 }
 
-static const char *check_waits(const struct queue *queue, struct census *census)
+static const char *check_waits(const struct queue *queue, bool holds_off, struct census *census)
 {
 	const int64_t ready = queue->items.counts[DMONITOR_ITEM_READY];
 	const struct queue_wait *wait;
@@ -76,7 +76,8 @@ static const char *check_waits(const struct queue *queue, struct census *census)
 			MUST(kind != WAIT_PUT ||
 			         (wait->blocked != NULL && ready >= queue_settings(queue).capacity),
 			     "a PUT is pending although it could proceed");
-			MUST(kind != WAIT_TAKE || ready == 0 || wait->handle->session->peer == 0,
+			MUST(kind != WAIT_TAKE || ready == 0 || wait->handle->session->peer == 0 ||
+			         holds_off,
 			     "a TAKE is pending although an item is ready");
 			MUST(kind != WAIT_JOIN || !queue_is_idle(queue),
 			     "a JOIN is pending on an idle queue");
@@ -97,7 +98,7 @@ const char *queues_check(const struct dmonitor_core *core)
 		census.now_ns = queue_now_ns(core, queue);
 		fault = check_items(queue, &census);
 		if (fault == NULL)
-			fault = check_waits(queue, &census);
+			fault = check_waits(queue, core_holds_off(core), &census);
 		if (fault != NULL)
 			return fault;
 		MUST(queue->id <= core->token, "the id of a queue has not been issued");
@@ -116,6 +117,8 @@ const char *queues_check(const struct dmonitor_core *core)
 		     "a session refers to an unknown queue handle");
 		MUST(client->wait.handle == NULL || session->pending == NULL,
 		     "a session has two pending requests");
+		MUST(client->last.handle == NULL || !core_holds_off(core),
+		     "an item was delivered in a hold-off");
 	}
 	return NULL;
 }

@@ -222,7 +222,7 @@ static void serve(struct dmonitor_core *core, struct queue *queue)
 		while ((wait = queue->waits[kind]) != NULL)
 			queue_wait_fail(core, wait->handle->session, DMONITOR_CODE_DISCARDED);
 	admit(core, queue);
-	while ((wait = next_take(queue)) != NULL) {
+	while (!core_holds_off(core) && (wait = next_take(queue)) != NULL) {
 		struct dmonitor_reply reply = { .status = DMONITOR_STATUS_NONE };
 
 		if (queue_deliver(core, wait, false, &reply))

@@ -280,7 +280,8 @@ int dmonitor_core_read(struct dmonitor_core *core, const struct dmonitor_row *ro
 		if (*of != '\0')
 			*of++ = '\0';
 		if (strcmp(key, "core") == 0)
-			result = read_fields(core, text, core_core_fields, core, NULL);
+			result = core_read_fields(all_fields(text, row->value_bytes),
+			                          core_core_fields, core);
 		else if (strcmp(key, "client") == 0)
 			result = read_client(core, of, all_fields(text, row->value_bytes));
 		else if (strcmp(key, "monitor") == 0)

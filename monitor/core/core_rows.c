@@ -274,6 +274,7 @@ static int give_core(const struct dmonitor_core *core, struct taker *taker)
 	taker->key.length = taker->value.length = 0;
 	dmonitor_text_add(&taker->key, "core", 4);
 	add_fields(&taker->value, core_core_fields, core);
+	add_optional_fields(&taker->value, core_core_fields, core);
 	return give(taker, false);
 }
 
@@ -291,7 +292,7 @@ void dmonitor_core_keep(struct dmonitor_core *core)
 
 bool dmonitor_core_changed(const struct dmonitor_core *core)
 {
-	return core->rows.changed != NULL;
+	return core->rows.changed != NULL || core->rows.core_changed;
 }
 
 size_t dmonitor_core_change_count(const struct dmonitor_core *core)

@@ -25,6 +25,7 @@ struct row {
 struct rows {
 	struct row *changed;
 	size_t count;
+	bool core_changed; /* the row "core" needs a commit even if no other row does */
 };
 
 static inline void row_changed(struct row *row)

@@ -64,7 +64,7 @@ void status_query(struct dmonitor_core *core, const struct monitor *monitor, con
 	const struct variable *variable = NULL;
 
 	reply->status = DMONITOR_STATUS_OK;
-	reply->locked = monitor != NULL && monitor->owner != NULL;
+	reply->locked = (monitor != NULL && monitor->owner != NULL) || core_holds_off(core);
 	if (monitor != NULL && peek != NULL)
 		HASH_FIND_STR(monitor->variables, peek, variable);
 	if (variable == NULL || variable->change.unset)

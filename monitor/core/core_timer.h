@@ -11,6 +11,7 @@ enum timer_kind {
 	TIMER_DEADLINE, /* of a place: its ENTER or WAIT runs out, or it has been inside too long */
 	TIMER_LIFE,     /* of a session: its lease or its probation ends */
 	TIMER_QUEUE,    /* of a session: its pending request on a queue times out */
+	TIMER_HOLDOFF,  /* of the core: the hold-off ends */
 	TIMER_HELD      /* of a held request: its id must be free by now */
 };
 

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "monitor/client/supervision.h"
 #include "descendants.h"
 #include "run_job.h"
 #include "stop_signal.h"
@@ -24,7 +25,7 @@ static int take(struct queue_client *client)
 		const int error = bounded_buffer_reserve(client->queue, items, executes ? 1 : left,
 		                                         flags, wait_ms, &count);
 
-		if (queue_client_is_busy(client, error))
+		if (queue_client_is_busy(client, error) && !dmonitor_met_holdoff(client->session))
 			return unlimited ? failure : line->busy_status;
 		if (error != 0)
 			return queue_client_status(client, error);

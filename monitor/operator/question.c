@@ -17,7 +17,7 @@ enum { AGAIN_MS = 20 };
 struct question {
 	struct requester requester;
 	int status; /* as question_close() returns it */
-	bool hides_refusal;
+	bool hides_refusal, reported_holdoff;
 	struct time_limit limit;
 	/* The frames of the last reply: its envelope, and then any values. */
 	struct dmonitor_frame *frames;
@@ -206,6 +206,11 @@ cJSON *question_ask(struct question *question, const cJSON *request)
 		if (answer == NULL)
 			return NULL;
 	} while (is_to_wait(answer, due_ns));
+	if (answer_number(answer, "holdoff_ms") != 0 && !question->reported_holdoff) {
+		fprintf(stderr, "dmonitor: " DMONITOR_HOLDOFF_FORMAT "\n",
+		        (double)answer_number(answer, "holdoff_ms") / 1000);
+		question->reported_holdoff = true;
+	}
 	if (strcmp(answer_text(answer, "status"), "error") != 0) {
 		question->status = 0;
 		return answer;

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "monitor/client/supervision.h"
 #include "monitor/wire/wire_text.h"
 #include "show_text.h"
 
@@ -121,7 +122,7 @@ static int peek(const struct queue_client *client, struct dmonitor_text *text, s
 	}
 	if (error == ENOSPC)
 		status = peek(client, text, left);
-	else if (error != ETIMEDOUT)
+	else if (error != ETIMEDOUT || dmonitor_met_holdoff(client->session))
 		status = queue_client_status(client, error);
 	bounded_buffer_close(&queue);
 	return status;

@@ -48,6 +48,8 @@ static void add_start(struct dmonitor_text *text, const struct dmonitor_event *e
 	                    options->allow_stop ? "true" : "false");
 	dmonitor_text_print(text, ",\"grace_ms\":%" PRId64 ",\"old\":%s", event->grace_ms,
 	                    event->old ? "true" : "false");
+	if (event->stale)
+		dmonitor_text_print(text, ",\"stale\":true");
 	if (event->downtime_ns != 0)
 		dmonitor_text_print(text, ",\"downtime_ns\":%" PRId64, event->downtime_ns);
 	dmonitor_text_print(text, ",\"fixed_grace\":%s,\"lease_only\":%s",

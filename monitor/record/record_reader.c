@@ -153,6 +153,7 @@ static const char *read_start(struct record_reader *reader, struct record_value 
 	line->event.server = reader->server;
 	record_integer(record_field(object, "downtime_ns"), &line->event.downtime_ns);
 	line->event.old = record_bool(record_field(object, "old"));
+	line->event.stale = record_bool(record_field(object, "stale"));
 	if (line->version >= 5 &&
 	    !record_integer(record_field(object, "grace_ms"), &line->event.grace_ms))
 		return "the START event has no valid \"grace_ms\" field";

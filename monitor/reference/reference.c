@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 struct dmonitor_reference *dmonitor_reference_new(const struct dmonitor_core_options *options)
 {
@@ -124,6 +125,10 @@ void reference_say(struct dmonitor_reference *reference, dmonitor_peer to,
 	if (reply->status == DMONITOR_STATUS_GRANTED)
 		said->deliveries[said->count - 1].reply.namesake =
 		    reference_has_queue(reference, reply->monitor_name);
+	if (reference->holdoff.due_ns != 0 &&
+	    (reply->status == DMONITOR_STATUS_TIMEOUT || reply->status == DMONITOR_STATUS_OK))
+		said->deliveries[said->count - 1].reply.holdoff_ms =
+		    MAX(1, (reference->holdoff.due_ns - reference->now_ns) / REFERENCE_NS_PER_MS);
 	reference->sent[reply->status]++;
 	if (reply->code != DMONITOR_CODE_NONE) {
 		reference->errors[reply->code]++;
@@ -153,10 +158,43 @@ static void held_due(struct dmonitor_reference *reference, size_t index)
 	free(held.texts);
 }
 
+/* A restart continues a hold-off, a restore cancels it, and a stale journal extends it. */
+static void restart_holdoff(struct dmonitor_reference *reference,
+                            const struct dmonitor_event *start, int64_t before_ns)
+{
+	int64_t *due_ns = &reference->holdoff.due_ns;
+
+	if (start->old && !start->stale)
+		*due_ns = 0;
+	if (*due_ns != 0)
+		*due_ns = reference->now_ns + MAX(1, *due_ns - before_ns);
+	if (start->stale)
+		*due_ns = MAX(*due_ns, reference_later(reference, reference->options.lease_ms));
+	for (size_t i = 0; start->stale && i < reference->client_count; i++)
+		*due_ns = MAX(*due_ns, reference_later(reference, reference->clients[i].lease_ms));
+}
+
+static int by_name(const void *a, const void *b)
+{
+	return strcmp(((const struct reference_monitor *)a)->name,
+	              ((const struct reference_monitor *)b)->name);
+}
+
+static void end_holdoff(struct dmonitor_reference *reference)
+{
+	reference->holdoff.due_ns = 0;
+	if (reference->monitor_count > 0)
+		qsort(reference->monitors, reference->monitor_count, sizeof(reference->monitors[0]),
+		      by_name);
+	for (size_t i = 0; i < reference->monitor_count; i++)
+		reference_hand_over(reference, reference->monitors[i].name);
+}
+
 /* Let the first thing happen that is due; false: nothing is. */
 static bool next_due(struct dmonitor_reference *reference)
 {
-	const struct reference_timer *first = NULL;
+	const struct reference_timer *first =
+	    is_sooner(&reference->holdoff, NULL) ? &reference->holdoff : NULL;
 	struct reference_place *place = NULL;
 	struct reference_client *client = NULL;
 	size_t held = 0;
@@ -189,6 +227,8 @@ static bool next_due(struct dmonitor_reference *reference)
 		return false;
 	if (reference->held_count > 0 && first == &reference->held[held].timer)
 		held_due(reference, held);
+	else if (first == &reference->holdoff)
+		end_holdoff(reference);
 	else if (client != NULL && first == &client->life)
 		reference_life_due(reference, client);
 	else if (client != NULL)
@@ -229,6 +269,7 @@ int dmonitor_reference_expect(struct dmonitor_reference *reference,
 		reference->token = reference->first_token = event->token;
 		snprintf(reference->server, sizeof(reference->server), "%s", event->server);
 		reference_forget_spares(reference);
+		restart_holdoff(reference, event, before_ns);
 		reference_restarted(reference, event, event->now_ns - before_ns);
 		break;
 	case DMONITOR_EVENT_MESSAGE:

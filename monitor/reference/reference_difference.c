@@ -269,6 +269,7 @@ struct difference reference_difference(const struct dmonitor_reference *referenc
 		return due->status == DMONITOR_STATUS_DELIVERED
 		           ? (struct difference){ "the items", REFERENCE_I25 }
 		           : (struct difference){ "set or unset", handed_on };
+	DIFFERS(holdoff_ms, "I29: a hold-off outlasts every known lease");
 	DIFFERS(namesake, "see namesake in docs/protocol.md");
 	if (due->queue.count != 0)
 		DIFFERS(token, "I4: tokens increase monotonically");

@@ -123,6 +123,7 @@ struct dmonitor_reference {
 	int64_t grace_ns;   /* the end of the last GRACE event's period */
 	int64_t stalled_ns; /* when the server went on last; 0: it has not stood still */
 	int64_t shift_ns;   /* the sum of the clock's jumps at server starts, without downtime_ns */
+	struct reference_timer holdoff; /* nothing is granted or delivered while it is set */
 	uint64_t token;
 	uint64_t first_token;
 	uint64_t token_before; /* the step: the highest ever given */

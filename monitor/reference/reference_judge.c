@@ -83,6 +83,9 @@ static const char *granted_wrongly(struct dmonitor_reference *reference,
 	char who[300];
 
 	name_of(reference, said->to, who, sizeof(who));
+	if (reference->holdoff.due_ns != 0)
+		return sentence(reference, "%s was granted %s (I29: a hold-off has no grants)", who,
+		                name);
 	if (place != NULL && place == owner && place->token <= reference->token_before)
 		return sentence(reference,
 		                "%s received another grant for %s, which it already holds, without "

@@ -167,7 +167,7 @@ void reference_hand_over(struct dmonitor_reference *reference, const char *name)
 {
 	struct reference_place *first;
 
-	if (reference_owner(reference, name) != NULL)
+	if (reference_owner(reference, name) != NULL || reference->holdoff.due_ns != 0)
 		return;
 	while (take_turn(reference, name))
 		continue;
@@ -211,7 +211,7 @@ enum dmonitor_status reference_enter(struct dmonitor_reference *reference, uint6
 		                           .lend = request->lend,
 		                           .since_ns = reference->now_ns };
 	strcpy(place->monitor, name);
-	if (is_free) {
+	if (is_free && reference->holdoff.due_ns == 0) {
 		grant(reference, place);
 		return DMONITOR_STATUS_GRANTED;
 	}

@@ -244,7 +244,7 @@ static struct dmonitor_reply take(struct dmonitor_reference *reference,
 		return reference_queue_error(DMONITOR_CODE_RESERVED);
 	if (!wanted->failed)
 		return leave_pending(reference, handle, request);
-	if (handle->queue->failed.count == 0)
+	if (handle->queue->failed.count == 0 || reference->holdoff.due_ns != 0)
 		return (struct dmonitor_reply){ .status = DMONITOR_STATUS_TIMEOUT };
 	return reference_deliver(reference, handle, wanted);
 }

@@ -169,7 +169,7 @@ static bool serve_take(struct dmonitor_reference *reference, const struct refere
 {
 	struct reference_handle *handle = oldest(reference, queue, DMONITOR_ACTION_TAKE, true);
 
-	if (handle == NULL || queue->ready.count == 0)
+	if (handle == NULL || queue->ready.count == 0 || reference->holdoff.due_ns != 0)
 		return false;
 	complete(reference, handle, reference_deliver(reference, handle, &handle->pending.request));
 	return true;

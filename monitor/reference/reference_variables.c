@@ -315,7 +315,8 @@ void reference_query(struct dmonitor_reference *reference, const struct dmonitor
 	    request->peek == NULL ? NULL : find(reference, request->monitor_name, request->peek);
 	struct dmonitor_reply reply = reference_reply_to(request, DMONITOR_STATUS_OK);
 
-	reply.locked = reference_owner(reference, request->monitor_name) != NULL;
+	reply.locked = reference_owner(reference, request->monitor_name) != NULL ||
+	               reference->holdoff.due_ns != 0;
 	if (variable != NULL && variable->size_bytes > DMONITOR_PEEK_BYTES) {
 		reply.oversized = true;
 	} else if (variable != NULL && !variable->unset) {

@@ -43,6 +43,8 @@ static const struct metric {
 	  "Time in seconds since the server started" },
 	{ "loop_delay_seconds", SECONDS, AT(loop_delay_ns), NULL,
 	  "Time for which the main loop has been blocked" },
+	{ "holdoff_seconds", SECONDS, AT(gauges.holdoff_ns), NULL,
+	  "Time until the server grants monitors and items after a stale journal" },
 	{ "received_total", ACTIONS, AT(totals.received), "received",
 	  "Number of messages received from clients, by action" },
 	{ "sent_total", STATUSES, AT(totals.sent), "sent", "Number of replies sent, by status" },

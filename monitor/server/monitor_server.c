@@ -148,6 +148,21 @@ static void warn_of_excess(int64_t size_bytes, int64_t limit_bytes, const char *
 		        size_bytes, option, limit_bytes);
 }
 
+static void warn_of_holdoff(const struct server *server, const char *path, int64_t now_ns)
+{
+	const char *reason = journal_stale_reason(server->journal);
+	const int64_t holdoff_ms = dmonitor_core_holdoff_ms(server->core, now_ns);
+
+	if (holdoff_ms != 0)
+		fprintf(stderr,
+		        "monitor_server: warning: journal %s %s; granting no monitor or item for "
+		        "%" PRId64 " ms, until the leases of earlier clients have expired. If none "
+		        "of them is running, you can stop the server and skip the wait with: "
+		        "monitor_server --journal %s --restore %s\n",
+		        path, reason != NULL ? reason : "was stale at an earlier start", holdoff_ms,
+		        path, path);
+}
+
 static int start(struct server *server, const struct server_options *options)
 {
 	char identity[DMONITOR_ID_BYTES + 1];
@@ -170,6 +185,7 @@ static int start(struct server *server, const struct server_options *options)
 	journal_identity(server->journal, identity, sizeof(identity));
 	event.downtime_ns = dmonitor_core_downtime_ns(server->core, dmonitor_clock_wall_ns());
 	event.old = journal_is_old(server->journal);
+	event.stale = journal_stale_reason(server->journal) != NULL;
 	event.whole_leases = journal_is_shared(server->journal);
 	if (journal_is_shared(server->journal)) {
 		event.now_ns = dmonitor_core_time_ns(server->core);
@@ -192,6 +208,7 @@ static int start(struct server *server, const struct server_options *options)
 		        fault);
 		return EINVAL;
 	}
+	warn_of_holdoff(server, options->journal_path, event.now_ns);
 	if (result == 0)
 		dmonitor_transport_before_sending(server->transport, write_journal, server);
 	return result;

@@ -307,6 +307,7 @@ struct dmonitor_reply {
 	enum dmonitor_release release; /* WELCOME */
 	int64_t
 	    retry_ms; /* ID_IN_USE: the ID's owner is disconnected, and expires after this time */
+	int64_t holdoff_ms; /* TIMEOUT and OK: the server grants nothing for this time */
 	struct dmonitor_limits limits;
 	bool namesake; /* a monitor and a queue have this name */
 	struct dmonitor_queue_reply queue;
@@ -331,6 +332,10 @@ struct dmonitor_report_client {
 
 /* Lists longer than this are cut; their full lengths are told beside them. */
 enum { DMONITOR_REPORT_CLIENTS = 1000 };
+
+/* The format of a message about a reply's holdoff_ms, in seconds. */
+#define DMONITOR_HOLDOFF_FORMAT                                                                    \
+	"the server grants no monitor or item for another %.1f s, because its journal was stale"
 
 /* What STATUS answers: one block of memory, to be freed with free(). */
 struct dmonitor_status_report {

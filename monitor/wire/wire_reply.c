@@ -35,6 +35,7 @@ static const struct field {
 	{ "lease_ms", INTEGER, AT(lease_ms), 0 },
 	{ "outage_ms", INTEGER, AT(outage_ms), 0 },
 	{ "retry_ms", INTEGER, AT(retry_ms), 0 },
+	{ "holdoff_ms", INTEGER, AT(holdoff_ms), 0 },
 	{ "session", TEXT, AT(session), DMONITOR_SECRET_BYTES + 1 },
 	{ "server", TEXT, AT(server), DMONITOR_ID_BYTES + 1 },
 	{ "namesake", FLAG, AT(namesake), 0 },

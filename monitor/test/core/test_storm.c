@@ -248,6 +248,7 @@ static void restart(struct storm *storm, const struct dmonitor_core_options *opt
 		                        .old = draw(storm, 8) == 0,
 		                        .whole_leases = draw(storm, 4) == 0 };
 
+	start.stale = start.old && start.grace_ms % 3 != 0;
 	if (storm->uses_queues)
 		start.downtime_ns = (int64_t)draw(storm, 3) * 20000000;
 	MUST(storm, dmonitor_core_changes(storm->core, dmonitor_kept_take, &storm->kept) == 0);
@@ -715,6 +716,7 @@ static struct dmonitor_core_options options_of(uint64_t seed)
 
 	if (seed % 5 == 0)
 		options.tenure_us = (int64_t)(seed % 2) - 1;
+	options.lease_ms = seed % 3 == 0 ? 400 : 100; /* every session asks for 300 ms */
 	options.lease_only = seed % 11 == 0;
 	if (seed % 7 == 0)
 		options.max_hold_ms = 50 + (int64_t)(seed % 200);

@@ -197,7 +197,7 @@ def test_an_old_state_ends_all_clients(_):
         os.rename(server.journal + ".copy", server.journal)
 
     for options, age, lost in ((["--sync", "process"], boot, True), ([], boot, False), ([], bring_back, True)):
-        with Kept(*options) as server:
+        with Kept("--lease-ms", "1000", *options) as server:
             monitor = dmonitor.DistributedMonitor("stock", server.ipc)
             with monitor:
                 monitor.variables["items"] = 5
