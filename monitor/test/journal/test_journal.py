@@ -446,13 +446,14 @@ def test_a_backlog_above_a_lowered_limit_can_be_drained(_):
 
 
 def test_a_restored_backup_has_the_items_that_were_reserved(_):
-    with Kept() as server, Push(server.ipc, "ann", lease_ms=60000) as client:
+    with Kept("--lease-ms", "200") as server, Push(server.ipc, "ann", lease_ms=1000) as client:
         queue = Queue(client, "q")
         queue.ask("PUT", b"a", b"b")
         queue.ask("TAKE", reserve=True)
         sqlite3.connect(server.journal).execute("VACUUM INTO ?", (server.journal + ".copy",)).connection.close()
         server.journal += ".copy"
         server.restart()
+        until(lambda: "holdoff_ms" not in status(server), "the hold-off ends")
         same(output_of(operator(server, "take", "q", "--all")), "a\nb\n")
 
 

@@ -95,7 +95,8 @@ def test_a_leftover_wal_file_is_not_applied_to_a_copy(programs):
         os.remove(site.journal + "-wal")
         site.refuses("not a regular file", "--state", directory)  # a failed start must not make the copy look current
         site.start("--restart-grace-ms", "60000")
-        same((status(site)["sessions"], site.use("m")["found"]), (0, {"v": b"old"}), backup)
+        same((status(site)["sessions"], site.cli("get", "m", "v").splitlines()[-1]), (0, "old"), backup)
+        assert status(site)["holdoff_ms"] > 5000, "the copy has the owner's lease"
         site.stop()
 
 
@@ -104,7 +105,7 @@ def test_a_journal_can_be_copied_together_with_its_wal_file(programs):
     site.use("m", v=b"new")
     site.kill()
     shell(site, "cp $J other; cp $J-wal other-wal")
-    same(Site(programs, "other").start().use("m")["found"], {"v": b"new"})
+    same(Site(programs, "other").start().cli("get", "m", "v").splitlines()[-1], "new")
 
 
 def has_old_layout():

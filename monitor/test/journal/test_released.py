@@ -225,9 +225,17 @@ def adopt(journal):
                    check=True, stdout=subprocess.DEVNULL)
 
 
+def load_as_stale(journal):
+    """A server closes the sessions of a copied journal. A restore then cancels the wait for their long leases."""
+    with serving("--journal", journal) as server:
+        found = status(server)
+        assert found["sessions"] == 0 and found["holdoff_ms"] > 5000, found
+    output("monitor_server", "--journal", journal, "--restore", journal)
+
+
 def test_a_copied_journal_file_keeps_its_variables_and_items(server):
-    """The server treats a copied journal as a restored backup, so it closes the sessions."""
     for version in unpacked(server, WITH_JOURNAL):
+        load_as_stale("journal")
         check_journal("journal", "queue.json" if version in WITH_QUEUE else None, with_sessions=False)
 
 
@@ -239,6 +247,7 @@ def test_a_journal_file_in_its_place_also_keeps_its_clients(server):
 
 def test_a_copied_journal_of_a_killed_server_keeps_its_variables_and_items(server):
     for _ in unpacked(server, WITH_QUEUE):
+        load_as_stale("killed/journal")
         check_journal("killed/journal", "killed/queue.json", with_sessions=False)
 
 
