@@ -33,7 +33,7 @@ PARALLEL = --no-print-directory $(if $(filter -j%,$(MAKEFLAGS)),,-j$(shell nproc
 VERSION := $(shell sed -n 's/^\#define DMONITOR_VERSION "\(.*\)"/\1/p' monitor/dmonitor.h)
 
 # Names that both Debian 12 and 13 have.
-PACKAGES_LIB   := gcc libc6-dev make pkg-config libzmq3-dev libcjson-dev uthash-dev
+PACKAGES_LIB   := gcc libc6-dev make pkg-config libzmq3-dev libcjson-dev uthash-dev libssl-dev
 # Client libraries for the etcd journal and for the engines that measure other systems.
 PACKAGES_CLIENTS := libcurl4-openssl-dev libnghttp2-dev libhiredis-dev libpq-dev libzookeeper-mt-dev python3-dev
 PACKAGES_BUILD := $(PACKAGES_LIB) $(PACKAGES_CLIENTS) libcsv-dev libbsd-dev libgsl-dev libsqlite3-dev sqlite3 \
@@ -196,7 +196,7 @@ CMAKE_FILES = $(INSTALLED)/$(LIBDIR)/cmake/dmonitor
 library: headers $(B)/libdmonitor.a ## build only the C library; headers go to build/include
 
 headers: $(addprefix $(B)/include/,$(notdir $(HEADERS)))
-	@missing=$$(for need in zmq.h=libzmq3-dev cjson/cJSON.h=libcjson-dev uthash.h=uthash-dev; do \
+	@missing=$$(for need in zmq.h=libzmq3-dev cjson/cJSON.h=libcjson-dev uthash.h=uthash-dev openssl/ssl.h=libssl-dev; do \
 		echo "#include <$${need%=*}>" | $(CC) $(CFLAGS) -E -xc - >/dev/null 2>&1 || echo "$${need#*=}"; done); \
 	[ -z "$$missing" ] || { echo "Cannot build libdmonitor: required headers are missing. On Debian:" \
 		"sudo apt install" $$missing >&2; exit 1; }

@@ -4,7 +4,7 @@ SECONDS ?= 30
 TESTS   :=
 COMMA   := ,
 
-PACKAGES_TEST  := $(PACKAGES_BUILD) g++ git libcmocka-dev python3 python3-zmq locales iproute2 util-linux mount
+PACKAGES_TEST  := $(PACKAGES_BUILD) g++ git libcmocka-dev openssl python3 python3-zmq locales iproute2 util-linux mount
 PACKAGES_CI    := $(PACKAGES_TEST) $(PACKAGES_ENGINES) clang clang-format libclang-rt-dev llvm spin valgrind binutils \
                   abigail-tools chromium poppler-utils clang-tidy shellcheck flake8 mypy cmake meson ninja-build mandoc \
                   openmpi-bin openssh-client openssh-server parallel etcd-client python3-gevent gunicorn pngquant \

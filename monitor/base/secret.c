@@ -49,6 +49,10 @@ static size_t credentials_bytes(const char *text, const char *at)
 		return userinfo_bytes(at, at - text >= 6 && strncmp(at - 6, "ipc:", 4) == 0);
 	while (name < at && name > text && strchr("?&= ", name[-1]) == NULL)
 		name--;
+	/* The key= of a TLS endpoint is a path. */
+	if (at - name == 4 && strncmp(name, "key=", 4) == 0 &&
+	    memmem(text, (size_t)(name - text), "tls+tcp://", 10) != NULL)
+		return 0;
 	const bool secret =
 	    name < at && name > text &&
 	    (strchr("?&", name[-1]) != NULL || strncasecmp(name, "passw", 5) == 0) &&
@@ -66,7 +70,8 @@ bool dmonitor_secret_in_url(const char *text)
 
 bool dmonitor_secret_in_endpoint(const char *text)
 {
-	const bool has_path = strstr(text, "ipc://") != NULL || strstr(text, "?keys=") != NULL;
+	const bool has_path = strstr(text, "ipc://") != NULL || strstr(text, "?keys=") != NULL ||
+	                      (strstr(text, "tls+tcp://") != NULL && strchr(text, '?') != NULL);
 	return dmonitor_secret_in_url(text) || (!has_path && strchr(text, '@') != NULL);
 }
 

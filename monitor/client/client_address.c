@@ -17,8 +17,12 @@ enum { FIRST_LOOKUP_MS = 20 };
 struct dmonitor_address {
 	struct dmonitor_address *next; /* of the same list, in a ring */
 	char *text;
-	struct endpoint endpoint; /* of it */
-	struct keys keys;         /* where it is encrypted */
+	struct endpoint endpoint;         /* of it */
+	struct keys keys;                 /* where it is encrypted */
+	struct dmonitor_tls_context *tls; /* NULL: not a TLS endpoint */
+	bool tls_used;                    /* a connection has begun since the files were read */
+	bool has_served;                  /* some endpoint of the list has been reached */
+	char tls_fault[KEY_FAULT_BYTES];  /* why TLS failed last; "": it did not */
 	char port[8];
 	struct addrinfo path;   /* that of ipc */
 	struct addrinfo *found; /* of tcp */
@@ -37,9 +41,13 @@ struct dmonitor_address {
 static int read_keys(struct dmonitor_address *address, const char *list,
                      char fault[KEY_FAULT_BYTES])
 {
-	const char *path = dmonitor_keys_of(address->text, list);
+	const char *path;
 	int result;
 
+	if (endpoint_is_tls(address->text))
+		return dmonitor_tls_context_open(endpoint_cut_tls(address->text, list), false,
+		                                 &address->tls, fault);
+	path = dmonitor_keys_of(address->text, list);
 	if (!endpoint_is_encrypted(address->text))
 		return 0;
 	if (path == NULL) {
@@ -90,6 +98,7 @@ int dmonitor_address_open(const char *text, struct dmonitor_address **address,
 	struct dmonitor_address *last = NULL;
 	int result = list == NULL ? ENOMEM : 0;
 
+	fault[0] = '\0';
 	while (result == 0 && (one = endpoint_cut(&rest)) != NULL) {
 		struct dmonitor_address *made = NULL;
 
@@ -186,6 +195,7 @@ static void close_one(struct dmonitor_address *closed)
 		freeaddrinfo(closed->found);
 	free(closed->text);
 	dmonitor_keys_fini(&closed->keys);
+	dmonitor_tls_context_close(&closed->tls);
 	free(closed);
 }
 
@@ -212,6 +222,29 @@ const char *dmonitor_address_of_zeromq(const struct dmonitor_address *address)
 const struct keys *dmonitor_address_keys(const struct dmonitor_address *address)
 {
 	return address->endpoint.encrypted ? &address->keys : NULL;
+}
+
+bool dmonitor_address_begin_tls(struct dmonitor_address *address, struct dmonitor_tls **tls)
+{
+	char fault[KEY_FAULT_BYTES];
+
+	if (address->tls == NULL)
+		return true;
+	if (address->tls_used)
+		dmonitor_tls_context_reload(address->tls, fault);
+	address->tls_used = true;
+	*tls = dmonitor_tls_open(address->tls, address->endpoint.host);
+	return *tls != NULL;
+}
+
+/* Anyone can present a bad certificate, so an open session keeps trying until its lease expires. */
+void dmonitor_address_blame_tls(struct dmonitor_address *address, int error, const char *fault)
+{
+	if (error == ENOTCONN || error == ENOMEM)
+		return;
+	snprintf(address->tls_fault, sizeof(address->tls_fault), "%s", fault);
+	dmonitor_address_blame(address,
+	                       error == EPROTONOSUPPORT && address->has_served ? EPROTO : error);
 }
 
 int dmonitor_address_seek(struct dmonitor_address *address)
@@ -265,12 +298,16 @@ static bool is_rejection(int error)
 void dmonitor_address_reached(struct dmonitor_address *address)
 {
 	address->error = 0;
-	address->refusal[0] = '\0';
+	address->refusal[0] = address->tls_fault[0] = '\0';
+	for (; !address->has_served; address = address->next)
+		address->has_served = true;
 }
 
 void dmonitor_address_note_error(struct dmonitor_address *address, const struct zmtp_piece *error)
 {
-	zmtp_read_error(error, address->refusal);
+	/* A TLS endpoint is tried again, because the certificate or the key file may change. */
+	_Static_assert(sizeof(address->tls_fault) >= ZMTP_COMMAND_BYTES, "room for a reason");
+	zmtp_read_error(error, address->tls != NULL ? address->tls_fault : address->refusal);
 	dmonitor_address_blame(address, EKEYREJECTED);
 }
 
@@ -315,6 +352,15 @@ bool dmonitor_address_refuses(const struct dmonitor_address *address)
 	return refuses(at);
 }
 
+const char *dmonitor_address_tls_fault(const struct dmonitor_address *address)
+{
+	for (const struct dmonitor_address *at = address; at != NULL;
+	     at = at->next == address ? NULL : at->next)
+		if (at->tls_fault[0] != '\0' && (is_rejection(at->error) || at->error == EPROTO))
+			return at->tls_fault;
+	return NULL;
+}
+
 static const char *key_fault(const struct dmonitor_address *address)
 {
 	if (!is_rejection(address->error) &&
@@ -328,7 +374,8 @@ static const char *key_fault(const struct dmonitor_address *address)
 	if (address->error == EPROTONOSUPPORT)
 		return "the server does not use encryption on this endpoint";
 	return "the server closed the connection during the handshake; check that the endpoint is "
-	       "encrypted and that the key file has this server's current public key";
+	       "encrypted with CURVE, not TLS, and that the key file has this server's current "
+	       "public key";
 }
 
 const char *dmonitor_address_key_fault(const struct dmonitor_address *address)
@@ -337,6 +384,8 @@ const char *dmonitor_address_key_fault(const struct dmonitor_address *address)
 
 	if (address == NULL)
 		return NULL;
+	if (dmonitor_address_tls_fault(address) != NULL)
+		return dmonitor_address_tls_fault(address);
 	while (key_fault(at) == NULL && at->next != address)
 		at = at->next;
 	return key_fault(at);

@@ -9,13 +9,14 @@
 
 #include <netdb.h>
 
-#include "monitor/keys/keys.h"
+#include "monitor/tls/tls.h"
 
 struct dmonitor_address;
 struct zmtp_piece;
 
-/* 0; EINVAL: ${endpoint}, or one of several between commas, is none that one can connect to;
- * EACCES: it needs keys, and ${fault} says what is wrong with them; ENOMEM. */
+/* 0; EINVAL: ${endpoint}, or one of several between commas, is none that one can connect to, and
+ * ${fault} may say why; EACCES: it needs keys, and ${fault} says what is wrong with them; ENOMEM.
+ */
 int dmonitor_address_open(const char *endpoint, struct dmonitor_address **address,
                           char fault[KEY_FAULT_BYTES]);
 void dmonitor_address_close(struct dmonitor_address **address);
@@ -30,6 +31,16 @@ const char *dmonitor_address_of_zeromq(const struct dmonitor_address *address);
 
 /* Those of an encrypted one; NULL: it is none. */
 const struct keys *dmonitor_address_keys(const struct dmonitor_address *address);
+
+/* Begin TLS for a new connection, with the files as they are now. If they have become invalid, the
+ * previous ones are used. ${tls} stays NULL for other endpoints. False: out of memory. */
+bool dmonitor_address_begin_tls(struct dmonitor_address *address, struct dmonitor_tls **tls);
+
+/* Note an ${error} and its ${fault}, as from dmonitor_tls_decrypt(). */
+void dmonitor_address_blame_tls(struct dmonitor_address *address, int error, const char *fault);
+
+/* The fault of an endpoint of the list whose last connection failed because of TLS, or NULL. */
+const char *dmonitor_address_tls_fault(const struct dmonitor_address *address);
 
 /* Look for them, where that is not being done; what was found before is invalid. 0; or why one can
  * neither look nor knows any; EKEYREJECTED: the endpoint has sent an ERROR. */

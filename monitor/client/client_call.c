@@ -98,6 +98,8 @@ int dmonitor_monitor_begin(dmonitor *monitor)
 
 const char *dmonitor_loss_cause(const dmonitor_session *session)
 {
+	if (dmonitor_address_tls_fault(session->where) != NULL)
+		return dmonitor_address_tls_fault(session->where);
 	if (dmonitor_address_refuses(session->where))
 		return "the server no longer authorises this client's key";
 	return session->conversation.ended

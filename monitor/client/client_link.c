@@ -129,10 +129,27 @@ static int split(struct dmonitor_link *link, const unsigned char *bytes, size_t 
 	return *count < 2 ? EPROTO : 0;
 }
 
+static bool keep_frame(struct dmonitor_bytes *raw, struct dmonitor_frame frame)
+{
+	if (!dmonitor_bytes_make_room(raw, sizeof(frame.size_bytes) + frame.size_bytes))
+		return false;
+	dmonitor_bytes_put(raw, &frame.size_bytes, sizeof(frame.size_bytes));
+	dmonitor_bytes_put(raw, frame.bytes, frame.size_bytes);
+	return true;
+}
+
 static int decode_reply(struct dmonitor_link *link, struct dmonitor_frame envelope,
                         const struct dmonitor_frame *values, size_t count,
                         struct dmonitor_reply *reply)
 {
+	if (link->raw != NULL) {
+		bool kept = keep_frame(link->raw, envelope);
+
+		for (size_t i = 0; i < count && kept; i++)
+			kept = keep_frame(link->raw, values[i]);
+		*reply = (struct dmonitor_reply){ .list = NULL };
+		return kept ? 0 : ENOMEM;
+	}
 	link->parts.useless = 0;
 	if (!link->parts.enabled)
 		link->parts.enabled = dmonitor_parts_offered(envelope);

@@ -44,6 +44,9 @@ struct dmonitor_link {
 	bool broken;                   /* a part was lost, so the connection is useless */
 	struct dmonitor_frame *frames; /* space for dmonitor_link_decode_frames() */
 	size_t frame_room;
+	/* If set, each reply is appended here instead of being decoded: for each frame, its size as
+	 * a size_t and then its bytes. */
+	struct dmonitor_bytes *raw;
 };
 
 /* Decode a received message with ${count} ${values}: 0, EPROTO, ENOMEM, or EINPROGRESS if it is a

@@ -1,6 +1,6 @@
 /*
- * client_link_plain.c: a connection over a plain socket that speaks ZMTP as a DEALER does, and is
- * used by whoever has the session. It connects once.
+ * client_link_plain.c: a connection over a socket, with or without TLS, that speaks ZMTP as a
+ * DEALER does, and is used by whoever has the session. It connects once.
  */
 #include "client_link.h"
 
@@ -33,11 +33,13 @@ enum phase { DIALLING, GREETING, OPEN };
 struct plain {
 	struct dmonitor_link link;
 	enum phase phase;
-	struct dial dial; /* whose socket is the connection's */
+	struct dial dial;         /* whose socket is the connection's */
+	struct dmonitor_tls *tls; /* NULL: the connection does not use TLS */
 	bool greeted;
 	bool careful;       /* it has not said all of its greeting until then */
 	bool news;          /* the connection has been made: what could not be sent now can */
 	bool grown;         /* bytes have been read since the last search for a reply */
+	bool blamed;        /* the cause of its end has been noted */
 	bool ended;         /* it is gone, or could not be made */
 	int64_t alive_ns;   /* when it was last known not to be */
 	int64_t expires_ns; /* the last thing received was a PING that lives until then; or 0 */
@@ -156,7 +158,8 @@ static void greet(struct plain *plain, size_t from, size_t to)
 static void note_dialled(struct plain *plain)
 {
 	if (plain->dial.state == DIAL_CONNECTED) {
-		plain->careful = dmonitor_address_was_cut(plain->dial.where);
+		plain->ended = !dmonitor_address_begin_tls(plain->dial.where, &plain->tls);
+		plain->careful = plain->tls == NULL && dmonitor_address_was_cut(plain->dial.where);
 		greet(plain, 0, plain->careful ? VERSION_BYTES : ZMTP_GREETING_BYTES);
 	} else {
 		plain->ended = plain->dial.state == DIAL_FAILED;
@@ -167,9 +170,10 @@ static void close_plain(struct dmonitor_link *link)
 {
 	struct plain *plain = (struct plain *)link;
 
-	if (plain->ended && !plain->greeted && plain->phase == GREETING)
+	if (plain->ended && !plain->greeted && plain->phase == GREETING && !plain->blamed)
 		dmonitor_address_blame(plain->dial.where, ENOKEY);
 	dmonitor_socket_close(&plain->dial.socket);
+	dmonitor_tls_close(&plain->tls);
 	dmonitor_bytes_forget(&plain->in);
 	dmonitor_bytes_forget(&plain->out);
 	free(plain);
@@ -196,14 +200,25 @@ static int open_plain(struct dmonitor_address *where, struct dmonitor_link **lin
 
 /* ----- Sending ----- */
 
+static bool can_write(const struct plain *plain)
+{
+	const size_t size_bytes = dmonitor_bytes_size(&plain->out);
+
+	return plain->tls == NULL ? size_bytes > 0
+	                          : dmonitor_tls_has_output(plain->tls, size_bytes);
+}
+
 static void write_out(struct plain *plain)
 {
-	while (!plain->ended && dmonitor_bytes_size(&plain->out) > 0) {
+	while (!plain->ended && can_write(plain)) {
+		const unsigned char *bytes = plain->out.bytes + plain->out.at;
+		const size_t size_bytes = dmonitor_bytes_size(&plain->out);
+		const int fd = plain->dial.socket.fd;
 		const ssize_t length =
-		    send(plain->dial.socket.fd, plain->out.bytes + plain->out.at,
-		         dmonitor_bytes_size(&plain->out), MSG_NOSIGNAL | MSG_DONTWAIT);
+		    plain->tls == NULL ? send(fd, bytes, size_bytes, MSG_NOSIGNAL | MSG_DONTWAIT)
+		                       : dmonitor_tls_send(plain->tls, fd, bytes, size_bytes);
 
-		if (length > 0)
+		if (length >= 0)
 			plain->out.at += (size_t)length;
 		else if (errno == EAGAIN)
 			return;
@@ -233,21 +248,50 @@ static void flush(struct dmonitor_link *link)
 
 /* ----- Receiving ----- */
 
+static void blame_tls(struct plain *plain, int error, const char *fault)
+{
+	dmonitor_address_blame_tls(plain->dial.where, error, fault);
+	plain->ended = plain->blamed = true;
+}
+
+static void decrypt(struct plain *plain, const unsigned char *records, size_t size_bytes)
+{
+	char fault[KEY_FAULT_BYTES];
+	const int result = dmonitor_tls_decrypt(plain->tls, records, size_bytes, &plain->in, fault);
+
+	if (result == 0)
+		return;
+	dmonitor_tls_send(plain->tls, plain->dial.socket.fd, NULL, 0); /* the alert */
+	blame_tls(plain, result, fault);
+}
+
+/* The bytes of an incomplete TLS record. Their plaintext needs room in front of further input. */
+static size_t undecrypted_bytes(const struct plain *plain)
+{
+	return plain->tls == NULL ? 0 : dmonitor_tls_pending(plain->tls);
+}
+
 /* As recv(2) with ${flags}; false: a signal handler has interrupted it. */
 static bool read_in(struct plain *plain, int flags)
 {
+	const size_t gap_bytes = undecrypted_bytes(plain);
+	unsigned char *room;
 	ssize_t length;
 
 	if (plain->link.parts.receiver.incomplete)
 		(void)dmonitor_bytes_make_room(&plain->in, PARTS_READ_BYTES);
-	if (!dmonitor_bytes_make_room(&plain->in, READ_BYTES)) {
+	if (!dmonitor_bytes_make_room(&plain->in, gap_bytes + READ_BYTES)) {
 		plain->ended = true; /* what is lost is said again on the next connection */
 		return true;
 	}
-	length = recv(plain->dial.socket.fd, plain->in.bytes + plain->in.end,
-	              plain->in.room - plain->in.end, flags);
+	room = plain->in.bytes + plain->in.end + gap_bytes;
+	length =
+	    recv(plain->dial.socket.fd, room, plain->in.room - plain->in.end - gap_bytes, flags);
 	if (length > 0) {
-		plain->in.end += (size_t)length;
+		if (plain->tls == NULL)
+			plain->in.end += (size_t)length;
+		else
+			decrypt(plain, room, (size_t)length);
 		plain->expires_ns = 0;
 		plain->grown = true;
 	} else if (length == 0 || (errno != EAGAIN && errno != EINTR)) {
@@ -314,6 +358,13 @@ static int take_reply(struct plain *plain, struct dmonitor_reply *reply)
 		if (piece.kind == ZMTP_JUNK && !plain->greeted &&
 		    zmtp_wants_keys(bytes, dmonitor_bytes_size(&plain->in)))
 			dmonitor_address_blame(plain->dial.where, EKEYREJECTED);
+		if (piece.kind == ZMTP_JUNK && !plain->greeted &&
+		    zmtp_is_tls(bytes, dmonitor_bytes_size(&plain->in))) {
+			blame_tls(plain, EPROTONOSUPPORT,
+			          "the server requires TLS; use "
+			          "tls+tcp://HOST:PORT?ca=FILE&cert=FILE&key=FILE");
+			return EAGAIN;
+		}
 		if (piece.kind == ZMTP_JUNK || (piece.kind == ZMTP_FRAME && plain->phase != OPEN) ||
 		    (piece.kind != ZMTP_FRAME && !obey(plain, &piece)))
 			return EPROTO;
@@ -365,7 +416,7 @@ static int event_fd(const struct dmonitor_link *link, short *events)
 	*events = POLLRDHUP;
 	if (plain->phase == GREETING)
 		*events |= POLLIN;
-	if (dmonitor_bytes_size(&plain->out) > 0)
+	if (can_write(plain))
 		*events |= POLLOUT;
 	return plain->dial.socket.fd;
 }
@@ -389,7 +440,7 @@ static int take_news(struct plain *plain, struct dmonitor_reply *reply)
 
 	/* The server sends a long reply whole if the link has been fast, which may have changed. */
 	if (result == EAGAIN && plain->grown && plain->link.parts.enabled &&
-	    dmonitor_bytes_size(&plain->in) > WHOLE_BYTES) {
+	    dmonitor_bytes_size(&plain->in) + undecrypted_bytes(plain) > WHOLE_BYTES) {
 		plain->link.parts.progress_ns = dmonitor_clock_now_ns();
 		result = EINPROGRESS;
 	}

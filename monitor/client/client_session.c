@@ -226,7 +226,7 @@ static int greet(dmonitor_session *session, struct dmonitor_options *wanted)
 	char fault[KEY_FAULT_BYTES];
 	int result = dmonitor_address_open(session->endpoint, &session->where, fault);
 
-	if (result == EACCES)
+	if (result == EACCES || (result == EINVAL && fault[0] != '\0'))
 		return dmonitor_fail(session, result, "%s", fault);
 	if (result == 0)
 		result = dmonitor_link_open(session->where, session->flags, &session->link);
@@ -250,7 +250,8 @@ static int connect_as(const char *endpoint, struct dmonitor_options *wanted,
 	if (dmonitor_secret_in_endpoint(endpoint))
 		return dmonitor_fail(NULL, EINVAL,
 		                     "invalid endpoint: remove its user name or password; dmonitor "
-		                     "authenticates with keys (curve+tcp://HOST:5555?keys=FILE)");
+		                     "authenticates with keys (curve+tcp://HOST:5555?keys=FILE) or "
+		                     "certificates (tls+tcp://)");
 	if (wanted->label == NULL && dmonitor_id_valid(program_invocation_short_name))
 		wanted->label = program_invocation_short_name;
 	made = session_new(endpoint, wanted);

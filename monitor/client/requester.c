@@ -12,6 +12,8 @@
 #include "monitor/base/clock.h"
 #include "monitor/base/sentence.h"
 #include "monitor/wire/endpoint.h"
+#include "client_address.h"
+#include "client_link.h"
 #include "zeromq_socket.h"
 
 static void set_option(struct requester *requester, int option, int value)
@@ -94,6 +96,9 @@ static int open_socket(struct requester *requester)
 
 static void close_socket(struct requester *requester)
 {
+	dmonitor_link_close(&requester->link);
+	dmonitor_address_close(&requester->where);
+	dmonitor_bytes_forget(&requester->frames);
 	if (requester->socket != NULL) {
 		zmq_socket_monitor(requester->socket, NULL, 0);
 		zmq_close(requester->socket);
@@ -103,11 +108,21 @@ static void close_socket(struct requester *requester)
 	requester->socket = requester->events = NULL;
 }
 
-/* When data last arrived on any connection, not counting handshakes; 0: unknown. libzmq hides an
- * incomplete message, so this asks the kernel. */
-static int64_t last_data_ns(struct requester *requester)
+/* When data last arrived at ${descriptor}, not counting a ZMTP handshake; 0: unknown. */
+static int64_t arrival_ns(int descriptor)
 {
 	enum { HANDSHAKE_BYTES = 1024 };
+	struct tcp_info info = { 0 };
+
+	getsockopt(descriptor, IPPROTO_TCP, TCP_INFO, &info, &(socklen_t){ sizeof(info) });
+	return info.tcpi_bytes_received > HANDSHAKE_BYTES
+	           ? dmonitor_clock_now_ns() - info.tcpi_last_data_recv * DMONITOR_NS_PER_MS
+	           : 0;
+}
+
+/* The same for all connections of libzmq, which hides an incomplete message. */
+static int64_t last_data_ns(struct requester *requester)
+{
 	const size_t room = sizeof(requester->connections) / sizeof(requester->connections[0]);
 	unsigned char event[sizeof(uint16_t) + sizeof(int)];
 	int64_t last_ns = 0;
@@ -119,15 +134,9 @@ static int64_t last_data_ns(struct requester *requester)
 		       event + sizeof(uint16_t), sizeof(int));
 	}
 	for (size_t i = 0; i < MIN(requester->connected, room); i++) {
-		struct tcp_info info = { 0 };
+		const int64_t at_ns = arrival_ns(requester->connections[i]);
 
-		getsockopt(requester->connections[i], IPPROTO_TCP, TCP_INFO, &info,
-		           &(socklen_t){ sizeof(info) });
-		const int64_t at_ns =
-		    dmonitor_clock_now_ns() - info.tcpi_last_data_recv * DMONITOR_NS_PER_MS;
-
-		if (info.tcpi_bytes_received > HANDSHAKE_BYTES && at_ns > last_ns)
-			last_ns = at_ns;
+		last_ns = MAX(last_ns, at_ns);
 	}
 	return last_ns;
 }
@@ -151,12 +160,125 @@ static int exchange(struct requester *requester, const char *request, int64_t du
 	return ETIMEDOUT;
 }
 
+/* ----- With TLS, which libzmq lacks ----- */
+
+/* Try the present address until ${due_ns}, and return whether a server has greeted. */
+static bool try_address(struct requester *requester, int64_t due_ns)
+{
+	struct dmonitor_reply unused;
+
+	if (dmonitor_link_open(requester->where, DMONITOR_NO_SPIN, &requester->link) != 0)
+		return false;
+	requester->link->raw = &requester->frames;
+	requester->link->offered = true; /* an offer of parts would show in the reply */
+	while (!dmonitor_link_is_open(requester->link)) {
+		const int result = dmonitor_link_receive(requester->link, due_ns, NULL, &unused);
+
+		if ((result != EAGAIN && result != EINTR) || dmonitor_clock_now_ns() >= due_ns) {
+			dmonitor_link_close(&requester->link);
+			return false;
+		}
+	}
+	return true;
+}
+
+static int open_link(struct requester *requester, int64_t due_ns)
+{
+	int64_t turn_ns = 250 * DMONITOR_NS_PER_MS;
+	const int result =
+	    dmonitor_address_open(requester->endpoints, &requester->where, requester->fault);
+
+	if (result == EINVAL && requester->fault[0] == '\0')
+		sentence(requester->fault, sizeof(requester->fault),
+		         "invalid endpoint \"%s\": expected, for example, tls+tcp://HOST:5555",
+		         requester->endpoints);
+	if (result != 0)
+		return result == EACCES ? ENOKEY : result;
+	for (unsigned attempts = 1;; attempts++) {
+		const int64_t end_ns = dmonitor_clock_now_ns() + turn_ns;
+
+		if (try_address(requester, MIN(due_ns, end_ns)))
+			return 0;
+		if (dmonitor_address_refuses(requester->where))
+			break;
+		if (dmonitor_clock_now_ns() >= due_ns)
+			return ETIMEDOUT;
+		if (dmonitor_clock_now_ns() >= end_ns)
+			turn_ns *= 2;
+		else if (attempts % dmonitor_address_count(requester->where) == 0)
+			dmonitor_clock_sleep_until(dmonitor_clock_now_ns() +
+			                           20 * DMONITOR_NS_PER_MS);
+		dmonitor_address_turn(&requester->where);
+	}
+	sentence(requester->fault, sizeof(requester->fault), "authentication failed at %s: %s",
+	         requester->endpoints, dmonitor_address_key_fault(requester->where));
+	return ENOKEY;
+}
+
+static int ask_link(struct requester *requester, const char *request, int64_t due_ns,
+                    zmq_msg_t *reply)
+{
+	const int64_t span_ns = due_ns - dmonitor_clock_now_ns();
+	struct dmonitor_reply unused;
+	int result;
+
+	if (requester->link != NULL && dmonitor_link_has_ended(requester->link))
+		close_socket(requester);
+	if (requester->link == NULL && (result = open_link(requester, due_ns)) != 0)
+		return result;
+	dmonitor_bytes_forget(&requester->frames);
+	if (dmonitor_link_send(requester->link, request, NULL) != 0)
+		return ETIMEDOUT;
+	for (;;) {
+		short events;
+
+		result = dmonitor_link_receive(requester->link, due_ns, NULL, &unused);
+		if (result != EAGAIN && result != EINTR)
+			break;
+		const int64_t data_ns =
+		    arrival_ns(requester->link->way->event_fd(requester->link, &events));
+
+		due_ns = MAX(due_ns, data_ns + span_ns);
+		if (dmonitor_clock_now_ns() >= due_ns)
+			break;
+	}
+	if (result != 0)
+		return result == ENOMEM ? ENOMEM : ETIMEDOUT;
+	return requester_next(requester, reply);
+}
+
+/* ----- Both ----- */
+
+int requester_next(struct requester *requester, zmq_msg_t *frame)
+{
+	struct dmonitor_bytes *frames = &requester->frames;
+	size_t size_bytes;
+
+	if (requester->link == NULL)
+		return !zmq_msg_more(frame)                            ? ENOENT
+		       : zmq_msg_recv(frame, requester->socket, 0) < 0 ? ETIMEDOUT
+		                                                       : 0;
+	if (dmonitor_bytes_size(frames) == 0)
+		return ENOENT;
+	memcpy(&size_bytes, frames->bytes + frames->at, sizeof(size_bytes));
+	zmq_msg_close(frame);
+	if (zmq_msg_init_size(frame, size_bytes) != 0) {
+		zmq_msg_init(frame);
+		return ENOMEM;
+	}
+	memcpy(zmq_msg_data(frame), frames->bytes + frames->at + sizeof(size_bytes), size_bytes);
+	frames->at += sizeof(size_bytes) + size_bytes;
+	return 0;
+}
+
 int requester_ask(struct requester *requester, const char *request, int64_t due_ns,
                   zmq_msg_t *reply)
 {
-	int error = requester->socket == NULL ? open_socket(requester) : 0;
+	int error;
 
-	if (error == 0)
+	if (strstr(requester->endpoints, "tls+tcp://") != NULL)
+		error = ask_link(requester, request, due_ns, reply);
+	else if ((error = requester->socket == NULL ? open_socket(requester) : 0) == 0)
 		error = exchange(requester, request, due_ns, reply);
 	/* A REQ socket cannot send again after a lost reply. */
 	if (error != 0)

@@ -62,7 +62,7 @@ struct dmonitor_event {
 	dmonitor_peer peer; /* of MESSAGE, CLOSED and PROGRESS */
 	bool local;         /* MESSAGE: the peer is on the server's own machine */
 	bool direct;        /* HELLO: the connection's end will be evidence about the client */
-	uint64_t principal; /* MESSAGE without a session: a digest of the sender's key; 0: no key */
+	uint64_t principal; /* of a polling client's key, or of a HELLO's certificate; 0: none */
 	enum dmonitor_close cause; /* CLOSED */
 	/* MESSAGE: lent for the call; the core may take what it holds and leave it empty. */
 	struct dmonitor_request *request;

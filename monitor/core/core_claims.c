@@ -111,6 +111,9 @@ bool dmonitor_core_claim_of(const struct dmonitor_core *core, const struct dmoni
 	const char *name;
 	bool repeats;
 
+	if (request->action == DMONITOR_ACTION_HELLO && session != NULL &&
+	    session->principal != 0 && session->principal != event->principal)
+		return false;
 	/* The HELLO could otherwise make a queued session the owner. */
 	if (request->action == DMONITOR_ACTION_HELLO && session != NULL &&
 	    session->pending != NULL) {

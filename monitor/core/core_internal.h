@@ -138,7 +138,7 @@ struct session {
 	dmonitor_peer peer;                     /* its connection; 0: disconnected */
 	int64_t attempt;                        /* which of its connections that is, as it says */
 	struct session *prev, *next;            /* among those of its connection */
-	uint64_t principal; /* of a polling client: only the same key may resume it; 0: any */
+	uint64_t principal; /* only the same key or certificate may resume it; 0: any */
 	bool addressed;     /* its last HELLO had an address, */
 	bool direct;        /* and that matched the connection */
 	enum absence absence;

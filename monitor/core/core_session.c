@@ -304,7 +304,8 @@ static int resume(struct dmonitor_core *core, struct dmonitor_event *event)
 {
 	struct session *session = session_of_secret(core, event);
 
-	if (session == NULL || strcmp(session->id, event->request->process_id) != 0)
+	if (session == NULL || strcmp(session->id, event->request->process_id) != 0 ||
+	    (session->principal != 0 && session->principal != event->principal))
 		return request_refuse(core, event, DMONITOR_CODE_SESSION_LOST);
 	/* A HELLO that was overtaken: its connection is given up, and its end would be taken for
 	 * the session's. */
@@ -353,6 +354,7 @@ static int session_welcome_new(struct dmonitor_core *core, struct dmonitor_event
 		session_end(core, session, false);
 		return ENOMEM;
 	}
+	session->principal = event->principal;
 	strcpy(session->label, request->label == NULL ? "" : request->label);
 	session->lease_ns = lease_of(core, request) * 1000000;
 	session_renew(core, session);

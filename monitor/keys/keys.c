@@ -2,11 +2,16 @@
 #include "keys.h"
 
 #include <fnmatch.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "monitor/wire/endpoint.h"
+#include "monitor/wire/wire_text.h"
+
+/* No CURVE key has an underscore. */
+static const char cert_prefix[] = "_cert:", subject_prefix[] = "_subject:";
 
 const char *dmonitor_keys_of(char *endpoint, const char *list)
 {
@@ -46,12 +51,46 @@ static const struct key_client *find(const struct keys *keys, const char *key, s
 
 const struct key_client *dmonitor_keys_find(const struct keys *keys, const char *key)
 {
+	static char all[] = "*";
+	static const struct key_client unlisted = {
+		.name = "without a cert line", .patterns = { [KEY_USE] = all, [KEY_SEE] = all }
+	};
 	const size_t length = strcspn(key, " ");
 	const struct key_client *client = find(keys, key, length);
 
+	if (client == NULL && strncmp(key, subject_prefix, strlen(subject_prefix)) == 0)
+		return &unlisted;
 	return client == NULL && key[length] == ' '
 	           ? find(keys, key + length + 1, strlen(key + length + 1))
 	           : client;
+}
+
+void dmonitor_keys_of_cert(const char *name, size_t length, char key[KEY_TEXT_BYTES])
+{
+	snprintf(key, KEY_TEXT_BYTES, "%s%" PRIx64, cert_prefix, dmonitor_digest(0, name, length));
+}
+
+const struct key_client *dmonitor_keys_find_cert(const struct keys *keys, const char *name,
+                                                 size_t length)
+{
+	const struct key_client *client;
+	char key[KEY_TEXT_BYTES];
+
+	dmonitor_keys_of_cert(name, length, key);
+	client = find(keys, key, strlen(key));
+	return client != NULL && strlen(client->name) == length && strcmp(client->name, name) == 0
+	           ? client
+	           : NULL;
+}
+
+void dmonitor_keys_of_subject(uint64_t digest, char key[KEY_TEXT_BYTES])
+{
+	snprintf(key, KEY_TEXT_BYTES, "%s%" PRIx64, subject_prefix, digest);
+}
+
+bool dmonitor_keys_is_tls(const char *key)
+{
+	return key[0] == cert_prefix[0];
 }
 
 bool dmonitor_keys_concern(const struct keys *keys, const char *key)

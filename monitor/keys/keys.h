@@ -1,11 +1,12 @@
 /*
- * keys.h: files of keys for encrypted endpoints (curve+tcp://). A word that begins with # starts a
+ * keys.h: files of keys for curve+, tls+ and ipc endpoints. A word that begins with # starts a
  * comment, except where a NAME is expected; a # within a word, as in a key, does not. The lines
  * are:
  *
  *     secret KEY                     one's own, of a server or a client
  *     server KEY                     in a client's file: the public key of its server
  *     client KEY NAME [RIGHT...]     in a server's file: who may connect, and what for
+ *     cert NAME [RIGHT...]           the same for a TLS client whose certificate has this name
  *     user NAME [RIGHT...]           the same of who comes over ipc:// as this user,
  *     group NAME [RIGHT...]          or else with this group; without such lines all of them may
  *
@@ -17,20 +18,23 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 #include <uthash.h>
 
 enum { KEY_TEXT_BYTES = 41, KEY_NAME_BYTES = 64, KEY_PATTERN_BYTES = 256, KEY_FAULT_BYTES = 512 };
+enum { KEY_CERT_NAME_BYTES = 256 }; /* a DNS name or URI */
 
 enum key_right { KEY_USE, KEY_SEE, KEY_EVICT, KEY_PUT, KEY_RIGHTS };
 
 struct key_client {
 	struct key_client *next;
-	char key[KEY_TEXT_BYTES]; /* or user:NUMBER, or group:NUMBER */
-	char name[KEY_NAME_BYTES];
+	char key[KEY_TEXT_BYTES]; /* or user:NUMBER, group:NUMBER or _cert:DIGEST */
+	char name[KEY_CERT_NAME_BYTES];
 	char *patterns[KEY_RIGHTS]; /* NULL: none */
 	bool may_stop;
-	bool has_key;    /* a client line, not a user or group line */
+	bool has_key;    /* a client line, not a cert, user or group line */
+	bool has_cert;   /* a cert line */
 	bool is_limited; /* the line lists permissions */
 	size_t line;
 	struct {
@@ -78,6 +82,18 @@ void dmonitor_keys_fini(struct keys *keys);
 /* The client with ${key}: that of an encrypted connection, or, of one over ipc, its user and its
  * group: "user:NUMBER group:NUMBER". NULL: it is not on the list. */
 const struct key_client *dmonitor_keys_find(const struct keys *keys, const char *key);
+
+/* Write the ${key} of the cert line for the ${name} of ${length} bytes; find that line, or NULL. */
+void dmonitor_keys_of_cert(const char *name, size_t length, char key[KEY_TEXT_BYTES]);
+const struct key_client *dmonitor_keys_find_cert(const struct keys *keys, const char *name,
+                                                 size_t length);
+
+/* Write the ${key} of a TLS client of a server without a key file, from a ${digest} of its names.
+ * dmonitor_keys_find() gives it the default permissions. */
+void dmonitor_keys_of_subject(uint64_t digest, char key[KEY_TEXT_BYTES]);
+
+/* Whether ${key} is from dmonitor_keys_of_cert() or dmonitor_keys_of_subject(). */
+bool dmonitor_keys_is_tls(const char *key);
 
 /* Whether who has ${key} must be on the list; "": it has none, and comes from where none is asked
  * for. */

@@ -197,6 +197,7 @@ static bool begins_with_right(const char *text)
 
 static int read_name(struct parser *parser, struct key_client *client)
 {
+	const size_t max_length = (client->has_cert ? KEY_CERT_NAME_BYTES : KEY_NAME_BYTES) - 1;
 	const char *name = next_word(parser);
 
 	if (check_visible(parser, name) != 0)
@@ -205,8 +206,9 @@ static int read_name(struct parser *parser, struct key_client *client)
 		return refuse(parser, "the name is missing");
 	if (contains_right(name))
 		return refuse(parser, "expected a name before the permission \"%.64s\"", name);
-	if (strlen(name) >= sizeof(client->name))
-		return refuse(parser, "the name \"%.64s\" is longer than 63 characters", name);
+	if (strlen(name) > max_length)
+		return refuse(parser, "the name \"%.64s\" is longer than %zu characters", name,
+		              max_length);
 	strcpy(client->name, name);
 	return 0;
 }
@@ -271,11 +273,14 @@ static int read_client(struct parser *parser, const char *kind)
 	client->at.begin = parser->line_begin;
 	client->at.end = parser->line_end;
 	client->has_key = strcmp(kind, "client") == 0;
+	client->has_cert = strcmp(kind, "cert") == 0;
 	if (client->has_key && (result = read_key(parser, kind, client->key)) == 0)
 		client->at.key = parser->word_end - (KEY_TEXT_BYTES - 1);
 	if (result == 0)
 		result = read_name(parser, client);
-	if (result == 0 && !client->has_key)
+	if (client->has_cert)
+		dmonitor_keys_of_cert(client->name, strlen(client->name), client->key);
+	else if (result == 0 && !client->has_key)
 		result = look_up(parser, client, kind);
 	client->at.name_end = client->at.rights_end = parser->word_end;
 	while (result == 0 && !ends_line(word = next_word(parser))) {
@@ -304,11 +309,13 @@ static int read_line(struct parser *parser)
 		return 0;
 	if (check_visible(parser, kind) != 0)
 		return EINVAL;
-	if (strcmp(kind, "client") == 0 || strcmp(kind, "user") == 0 || strcmp(kind, "group") == 0)
+	if (strcmp(kind, "client") == 0 || strcmp(kind, "cert") == 0 || strcmp(kind, "user") == 0 ||
+	    strcmp(kind, "group") == 0)
 		return read_client(parser, kind);
 	if (!is_secret && strcmp(kind, "server") != 0)
-		return refuse(parser,
-		              "the line must begin with secret, server, client, user, group or #");
+		return refuse(
+		    parser,
+		    "the line must begin with secret, server, client, cert, user, group or #");
 	if (read_key(parser, kind, is_secret ? parser->keys->secret : parser->keys->server) != 0)
 		return EINVAL;
 	if (!ends_line(next_word(parser)))

@@ -111,11 +111,10 @@ static int exchange(struct question *question, const char *envelope, int64_t due
 	drop_frames(question);
 	zmq_msg_init(&message);
 	error = requester_ask(&question->requester, envelope, due_ns, &message);
-	while (error == 0 && (error = keep_frame(question, &message)) == 0 &&
-	       zmq_msg_more(&message))
-		error = zmq_msg_recv(&message, question->requester.socket, 0) < 0 ? ETIMEDOUT : 0;
+	while (error == 0 && (error = keep_frame(question, &message)) == 0)
+		error = requester_next(&question->requester, &message);
 	zmq_msg_close(&message);
-	return error;
+	return error == ENOENT ? 0 : error;
 }
 
 void question_fail(struct question *question, int error)

@@ -277,6 +277,7 @@ static const char *read_message(struct record_reader *reader, struct record_valu
 	struct record_line *line = &reader->line;
 	const struct record_value random = record_field(object, "random");
 	int64_t frames = -1;
+	const char *fault;
 
 	line->event.local = record_bool(record_field(object, "local"));
 	line->event.direct = record_bool(record_field(object, "direct"));
@@ -288,7 +289,11 @@ static const char *read_message(struct record_reader *reader, struct record_valu
 	        sizeof(line->event.random))
 		return "the MESSAGE event has an invalid \"random\" field";
 	line->event.request = &line->request;
-	return read_request(reader, object, frames);
+	fault = read_request(reader, object, frames);
+	/* Earlier servers recorded the key of a HELLO, but did not bind the session to it. */
+	if (line->version < 9 && line->request.action == DMONITOR_ACTION_HELLO)
+		line->event.principal = 0;
+	return fault;
 }
 
 static const char *read_cause(struct record_line *line, struct record_value cause)

@@ -33,7 +33,7 @@ struct reference_client {
 	dmonitor_peer peer;                      /* 0: on probation */
 	uint64_t attached;                       /* when it came to that peer, as a serial */
 	int64_t attempt;                         /* of its HELLO there */
-	uint64_t principal;         /* the key that created a polling client; 0: none */
+	uint64_t principal;         /* the key or certificate that created it; 0: none */
 	enum dmonitor_release rule; /* by its last HELLO, before the server's options apply */
 	bool absent;                /* disconnected, and kept until its lease expires */
 	bool overtaken;             /* absent for so long that other clients go first */

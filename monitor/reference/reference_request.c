@@ -87,6 +87,7 @@ static void begin_session(struct dmonitor_reference *reference, const struct dmo
 		strcpy(client->label, request->label);
 	for (size_t i = 0; i < sizeof(event->random); i++)
 		snprintf(client->session + 2 * i, 3, "%02x", event->random[i]);
+	client->principal = event->principal;
 	set_lease(reference, client, request->lease_ms);
 	welcome(reference, event, client, false);
 }
@@ -96,7 +97,8 @@ static void resume(struct dmonitor_reference *reference, const struct dmonitor_e
 	struct reference_client *client =
 	    reference_client_by_session(reference, event->request->session);
 
-	if (client == NULL || strcmp(client->id, event->request->process_id) != 0) {
+	if (client == NULL || strcmp(client->id, event->request->process_id) != 0 ||
+	    (client->principal != 0 && client->principal != event->principal)) {
 		reference_say_error(reference, event, DMONITOR_CODE_SESSION_LOST);
 		return;
 	}

@@ -113,7 +113,7 @@ const char *access_fault(const struct keys *keys, const char *key,
 		return NULL;
 	if (is_listing(request)) {
 		snprintf(fault, ACCESS_FAULT_BYTES,
-		         "Client %s has no permission to list %s, which requires see=",
+		         "Client %.63s has no permission to list %s, which requires see=",
 		         client->name, request->view);
 		return fault;
 	}
@@ -125,7 +125,7 @@ const char *access_fault(const struct keys *keys, const char *key,
 		         client->name, request->queue.name);
 		return fault;
 	}
-	snprintf(fault, ACCESS_FAULT_BYTES, "Client %s has no permission for %s%s%.64s",
+	snprintf(fault, ACCESS_FAULT_BYTES, "Client %.63s has no permission for %s%s%.64s",
 	         client->name, dmonitor_action_word(request->action),
 	         name_of(request) == NULL ? "" : " on ",
 	         name_of(request) == NULL ? "" : name_of(request));

@@ -12,6 +12,7 @@
 
 #include "monitor/base/clock.h"
 #include "monitor/wire/endpoint.h"
+#include "monitor/tls/tls.h"
 #include "monitor/journal/journal.h"
 #include "monitor/transport/listener.h"
 #include "monitor/transport/server_log.h"
@@ -45,14 +46,19 @@ static void warn_of_unused_lines(const struct server_keys *keys)
 	const struct key_client *unused = NULL;
 
 	for (const struct key_client *at = keys->list.clients; at != NULL; at = at->next)
-		if (at->has_key ? !keys->encrypts : !keys->has_ipc)
+		if (at->has_key ? !keys->encrypts : at->has_cert ? !keys->has_tls : !keys->has_ipc)
 			unused = at;
 	if (unused != NULL)
 		fprintf(stderr,
 		        "monitor_server: warning: %s, line %zu: %s lines have no effect without %s "
 		        "endpoint\n",
-		        keys->path, unused->line, unused->has_key ? "client" : "user and group",
-		        unused->has_key ? "a curve+tcp://" : "an ipc://");
+		        keys->path, unused->line,
+		        unused->has_key    ? "client"
+		        : unused->has_cert ? "cert"
+		                           : "user and group",
+		        unused->has_key    ? "a curve+tcp://"
+		        : unused->has_cert ? "a tls+tcp://"
+		                           : "an ipc://");
 	if (keys->list.server[0] != '\0' && keys->list.clients == NULL)
 		fprintf(
 		    stderr,
@@ -97,13 +103,11 @@ static int check_last_line(const struct server_keys *keys, const struct key_clie
 	return EINVAL;
 }
 
-void server_keys_read_again(struct server_keys *keys, struct dmonitor_transport *transport)
+static void reload_key_file(struct server_keys *keys, struct dmonitor_transport *transport)
 {
 	struct keys before = keys->list, read;
 	char fault[KEY_FAULT_BYTES];
 
-	if (keys->path == NULL)
-		return;
 	if (read_keys(keys, true, &read, fault) != 0 ||
 	    (read.unterminated != NULL && check_last_line(keys, read.unterminated, fault) != 0)) {
 		fprintf(stderr, "monitor_server: %s; keeping the previous keys\n", fault);
@@ -127,6 +131,59 @@ void server_keys_read_again(struct server_keys *keys, struct dmonitor_transport 
 	warn_of_open_ipc(keys);
 	warn_of_unused_lines(keys);
 	server_log(LOG_NOTES, "reloaded key file %s", keys->path);
+}
+
+static void warn_of_tls_files(const struct dmonitor_tls_context *tls)
+{
+	const char *untimely = dmonitor_tls_context_untimely(tls);
+	const char *key = dmonitor_tls_context_path(tls, TLS_KEY);
+	struct stat status;
+
+	if (untimely != NULL)
+		fprintf(
+		    stderr,
+		    "monitor_server: warning: the certificate %s %s, so clients will reject it\n",
+		    dmonitor_tls_context_path(tls, TLS_CERT), untimely);
+	if (stat(key, &status) == 0 && (status.st_mode & S_IRWXO) != 0)
+		fprintf(stderr,
+		        "monitor_server: warning: the private key %s is accessible to all users; "
+		        "run chmod 600 on it\n",
+		        key);
+}
+
+static void reload(struct server_keys *keys, struct dmonitor_transport *transport, bool key_file)
+{
+	char fault[KEY_FAULT_BYTES];
+
+	if (key_file)
+		reload_key_file(keys, transport);
+	for (size_t i = 0; i < keys->tls_count; i++) {
+		if (keys->tls[i] == NULL)
+			continue;
+		if (!dmonitor_tls_context_reload(keys->tls[i], fault)) {
+			fprintf(stderr, "monitor_server: %s; keeping the previous certificates\n",
+			        fault);
+			continue;
+		}
+		warn_of_tls_files(keys->tls[i]);
+		server_log(LOG_NOTES, "reloaded certificate %s, its key and the authorities in %s",
+		           dmonitor_tls_context_path(keys->tls[i], TLS_CERT),
+		           dmonitor_tls_context_path(keys->tls[i], TLS_CA));
+	}
+	dmonitor_transport_check_certificates(transport);
+}
+
+void server_keys_read_again(struct server_keys *keys, struct dmonitor_transport *transport)
+{
+	reload(keys, transport, keys->path != NULL);
+}
+
+void server_keys_refresh(struct server_keys *keys, struct dmonitor_transport *transport)
+{
+	struct stat status;
+
+	reload(keys, transport,
+	       keys->path != NULL && (stat(keys->path, &status) != 0 || S_ISREG(status.st_mode)));
 }
 
 /* Tell where we listen. Clients may know it anyhow: that nobody can read it is no reason to leave
@@ -164,15 +221,60 @@ static int note_endpoint(struct server_keys *keys, char *text)
 	return 0;
 }
 
+/* The same for the options of a TLS endpoint, whose files this loads into ${tls}. */
+static int note_tls_endpoint(struct server_keys *keys, char *text,
+                             struct dmonitor_tls_context **tls)
+{
+	char fault[KEY_FAULT_BYTES];
+
+	if (dmonitor_tls_context_open(endpoint_cut_tls(text, NULL), true, tls, fault) != 0) {
+		fprintf(stderr, "monitor_server: %s: %s\n", text, fault);
+		return EINVAL;
+	}
+	warn_of_tls_files(*tls);
+	keys->has_tls = true;
+	if (keys->path == NULL)
+		keys->path = dmonitor_tls_context_path(*tls, TLS_KEYS);
+	return 0;
+}
+
+/* A TLS endpoint without the key file would admit the clients that the file keeps out. */
+static int check_tls_keys(const struct server_options *options, const struct server_keys *keys)
+{
+	for (size_t i = 0; i < keys->tls_count; i++) {
+		const char *path = keys->tls[i] == NULL
+		                       ? keys->path
+		                       : dmonitor_tls_context_path(keys->tls[i], TLS_KEYS);
+
+		if (path == NULL || strcmp(path, keys->path) != 0) {
+			fprintf(stderr,
+			        "monitor_server: %s needs the same key file as the other "
+			        "endpoints; specify keys=%s\n",
+			        options->endpoints[i], keys->path);
+			return EINVAL;
+		}
+	}
+	return 0;
+}
+
 int server_keys_open(const struct server_options *options, struct dmonitor_transport *transport,
                      struct server_keys *keys)
 {
 	char fault[KEY_FAULT_BYTES];
 	int result = 0;
 
+	keys->tls =
+	    (struct dmonitor_tls_context **)calloc(options->endpoint_count, sizeof(*keys->tls));
+	if (keys->tls == NULL) {
+		fprintf(stderr, "monitor_server: cannot start: %s\n", strerror(ENOMEM));
+		return ENOMEM;
+	}
+	keys->tls_count = options->endpoint_count;
 	for (size_t i = 0; i < options->endpoint_count && result == 0; i++)
-		result = note_endpoint(keys, options->endpoints[i]);
-	if (result != 0 || keys->path == NULL)
+		result = endpoint_is_tls(options->endpoints[i])
+		             ? note_tls_endpoint(keys, options->endpoints[i], &keys->tls[i])
+		             : note_endpoint(keys, options->endpoints[i]);
+	if (result != 0 || keys->path == NULL || (result = check_tls_keys(options, keys)) != 0)
 		return result;
 	result = read_keys(keys, false, &keys->list, fault);
 	if (result != 0)
@@ -182,11 +284,20 @@ int server_keys_open(const struct server_options *options, struct dmonitor_trans
 	return result;
 }
 
+void server_keys_close(struct server_keys *keys)
+{
+	for (size_t i = 0; i < keys->tls_count; i++)
+		dmonitor_tls_context_close(&keys->tls[i]);
+	free((void *)keys->tls);
+	dmonitor_keys_fini(&keys->list);
+}
+
 /* Whether who wants keys at one endpoint leaves another one open to other machines. */
 static bool is_left_open(const struct server_keys *keys, const struct server_options *options,
                          const char *bound)
 {
-	if (keys->path == NULL || options->allow_plain || endpoint_is_encrypted(bound) ||
+	if ((keys->path == NULL && !keys->has_tls) || options->allow_plain ||
+	    endpoint_is_encrypted(bound) || endpoint_is_tls(bound) ||
 	    strstr(bound, "tcp://") == NULL || strstr(bound, "://127.") != NULL ||
 	    strstr(bound, "://[::1]") != NULL)
 		return false;
@@ -199,12 +310,13 @@ static bool is_left_open(const struct server_keys *keys, const struct server_opt
 
 /* Who takes another server's place has its journal perhaps before all its sockets are closed. */
 static int bind_endpoint(const struct server_options *options, struct dmonitor_transport *transport,
-                         const char *endpoint, char *bound, size_t room_bytes)
+                         const char *endpoint, const struct dmonitor_tls_context *tls, char *bound,
+                         size_t room_bytes)
 {
 	const int64_t end_ns = dmonitor_clock_now_ns() + DMONITOR_NS_PER_S;
 	int result;
 
-	while ((result = dmonitor_transport_bind(transport, endpoint, bound, room_bytes)) ==
+	while ((result = dmonitor_transport_bind(transport, endpoint, tls, bound, room_bytes)) ==
 	           EADDRINUSE &&
 	       options->standby && dmonitor_clock_now_ns() < end_ns)
 		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + 10 * DMONITOR_NS_PER_MS);
@@ -290,8 +402,8 @@ int endpoints_listen(const struct server_options *options, struct dmonitor_trans
 	int result = told == NULL ? ENOMEM : 0;
 
 	for (size_t i = 0; i < options->endpoint_count && result == 0; i++) {
-		result =
-		    bind_endpoint(options, transport, options->endpoints[i], bound, sizeof(bound));
+		result = bind_endpoint(options, transport, options->endpoints[i], keys->tls[i],
+		                       bound, sizeof(bound));
 		if (result != 0)
 			fprintf(stderr, "monitor_server: cannot listen on %s: %s\n",
 			        options->endpoints[i],

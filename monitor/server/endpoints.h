@@ -10,13 +10,19 @@ struct server_keys {
 	const char *path; /* NULL: no endpoint wants any */
 	struct keys list;
 	bool guards_ipc;        /* an ipc endpoint names the file */
-	bool has_ipc, encrypts; /* the server has an ipc endpoint; an encrypted one */
-	bool listening;         /* the secret key can no longer change */
+	bool has_ipc, encrypts; /* the server has an ipc endpoint; one with CURVE */
+	bool has_tls;
+	struct dmonitor_tls_context **tls; /* by endpoint; NULL for those without TLS */
+	size_t tls_count;
+	bool listening; /* the secret key can no longer change */
 };
 
-/* Read the key file once for all endpoints, because it may be a pipe. Prints any error. */
+/* Read the key file once for all endpoints, because it may be a pipe, and the files of the TLS
+ * endpoints. Prints any error. */
 int server_keys_open(const struct server_options *options, struct dmonitor_transport *transport,
                      struct server_keys *keys);
+
+void server_keys_close(struct server_keys *keys);
 
 /* For a standby: report what would make endpoints_listen() fail. Returns 0 or an errno value. */
 int endpoints_check(const struct server_options *options, const struct server_keys *keys);
@@ -26,8 +32,11 @@ int endpoints_check(const struct server_options *options, const struct server_ke
 int endpoints_listen(const struct server_options *options, struct dmonitor_transport *transport,
                      struct server_keys *keys);
 
-/* Reload the key file. An invalid file changes nothing, and a new secret key needs a restart; both
- * are reported on stderr. */
+/* Reload the TLS files and the key file. An invalid file changes nothing, and a new secret key
+ * needs a restart; both are reported on stderr. */
 void server_keys_read_again(struct server_keys *keys, struct dmonitor_transport *transport);
+
+/* The same at a takeover, which skips a key file that is a pipe. */
+void server_keys_refresh(struct server_keys *keys, struct dmonitor_transport *transport);
 
 #endif

@@ -343,7 +343,7 @@ static int run(struct server_options *options)
 	dmonitor_core_free(&server.core);
 	journal_close(&server.journal);
 	server_state_close(&server.state);
-	dmonitor_keys_fini(&server.keys.list);
+	server_keys_close(&server.keys);
 	return result == 0 || result == ECANCELED ? 0 : 1;
 }
 

@@ -35,9 +35,9 @@ static const char *user_name(uid_t uid)
 /* JSON must be UTF-8, but the files that have the names may use another encoding. */
 static void copy_name(char to[KEY_NAME_BYTES], const char *name)
 {
-	const bool valid = dmonitor_id_valid(name);
+	const bool valid = dmonitor_id_valid(name) && strlen(name) < KEY_NAME_BYTES;
 
-	for (; *name != '\0'; name++)
+	for (const char *end = name + strnlen(name, KEY_NAME_BYTES - 1); name < end; name++)
 		*to++ = (char)(valid || (signed char)*name >= ' ' ? *name : '?');
 	*to = '\0';
 }
@@ -55,6 +55,9 @@ void origin_find(void *context, dmonitor_peer peer, struct dmonitor_origin *orig
 	/* Over ipc, the key is "user:NUMBER group:NUMBER". */
 	if (strchr(key, ' ') != NULL)
 		copy_name(origin->user, user_name((uid_t)strtoul(key + strlen("user:"), NULL, 10)));
+	else if (server->keys.path == NULL && dmonitor_keys_is_tls(key))
+		copy_name(origin->key_name,
+		          dmonitor_transport_certificate(server->transport, peer));
 	else if ((client = dmonitor_keys_find(&server->keys.list, key)) != NULL)
 		copy_name(origin->key_name, client->name);
 }

@@ -112,13 +112,16 @@ int server_step(void *server, struct dmonitor_event *event)
 	return step_with(server, event, NULL);
 }
 
-/* A session has a secret. A polling client has only its key to prove who it is. */
+/* A polling client has only its key to prove who it is. A session has a secret, and is also bound
+ * to the certificate of a TLS client. */
 static uint64_t principal_of(const struct server *server, const struct dmonitor_arrival *arrival)
 {
-	if (arrival->request.session != NULL ||
-	    !dmonitor_keys_concern(&server->keys.list, arrival->key))
-		return 0;
-	return dmonitor_digest(0, arrival->key, strlen(arrival->key));
+	const bool matters = arrival->request.action == DMONITOR_ACTION_HELLO
+	                         ? dmonitor_keys_is_tls(arrival->key)
+	                         : arrival->request.session == NULL &&
+	                               dmonitor_keys_concern(&server->keys.list, arrival->key);
+
+	return matters ? dmonitor_digest(0, arrival->key, strlen(arrival->key)) : 0;
 }
 
 static void serve_message(struct server *server, struct dmonitor_arrival *arrival)

@@ -124,9 +124,11 @@ static const struct option_row rows[] = {
 	      "zeromq+ipc:// use libzmq sockets, which are slower and safe only on trusted\n"
 	      "networks.\n\n"
 	      "Authentication: by default, any client that can reach an endpoint can use every\n"
-	      "monitor. curve+tcp://HOST:PORT?keys=FILE encrypts connections and authenticates\n"
-	      "clients by key; ipc://PATH?keys=FILE authenticates them by user and group. FILE\n"
-	      "lists the clients and their permissions, and is reloaded on SIGHUP.\n\n"
+	      "monitor. tls+tcp://HOST:PORT?ca=FILE&cert=FILE&key=FILE[&keys=FILE] encrypts\n"
+	      "connections and authenticates clients by certificate, and\n"
+	      "curve+tcp://HOST:PORT?keys=FILE by key; ipc://PATH?keys=FILE authenticates them\n"
+	      "by user and group. The keys= file lists the clients and their permissions. All\n"
+	      "files are reloaded on SIGHUP.\n\n"
 	      "Persistence and failover:\n" },
 	{ "--journal", "FILE", option_text, MEMBER(journal_path),
 	  .help = "persist the state in FILE, which is created on first start and contains session "

@@ -110,13 +110,9 @@ static bool take_hangup(void)
 /* A key may have been revoked with a reload of the active server only. */
 static void take_over(struct server *server)
 {
-	struct stat status;
-
 	server->health.role = SERVER_STARTING;
 	server_log(LOG_NOTES, "taking over");
-	if (server->keys.path != NULL &&
-	    (stat(server->keys.path, &status) != 0 || S_ISREG(status.st_mode)))
-		server_keys_read_again(&server->keys, server->transport);
+	server_keys_refresh(&server->keys, server->transport);
 }
 
 int standby_await_takeover(struct server *server, const struct server_options *options)

@@ -19,6 +19,8 @@
 /* New connections have a fifth of the time, so that who is there is served while others come. Of
  * each it is counted beforehand what its handshake and its end will take. */
 enum { ACCEPTED_AT_ONCE = 32, ACCEPTED_UNTHROTTLED = 1024 };
+/* A TLS handshake takes about 1 ms, and is charged when it happens. */
+enum { TLS_AT_ONCE = 8 };
 #define HANDSHAKE_COST_NS INT64_C(50000)
 static const struct budget_terms terms_of_accepting = { .divisor = 5,
 	                                                .burst_ns = 20 * DMONITOR_NS_PER_MS };
@@ -29,7 +31,8 @@ struct listener {
 	bool listening;
 	int error; /* of the last attempt to reopen it */
 	struct listener_address address;
-	char zeromq_name[ZEROMQ_NAME_BYTES]; /* "": libzmq does not own the socket */
+	const struct dmonitor_tls_context *tls; /* NULL: not a TLS endpoint */
+	char zeromq_name[ZEROMQ_NAME_BYTES];    /* "": libzmq does not own the socket */
 	char endpoint[];
 };
 
@@ -49,8 +52,8 @@ static int attach(struct dmonitor_transport *transport, struct listener *listene
 	return result;
 }
 
-int dmonitor_transport_bind(struct dmonitor_transport *transport, const char *endpoint, char *bound,
-                            size_t room_bytes)
+int dmonitor_transport_bind(struct dmonitor_transport *transport, const char *endpoint,
+                            const struct dmonitor_tls_context *tls, char *bound, size_t room_bytes)
 {
 	const size_t endpoint_bytes = strlen(endpoint) + 1;
 	struct listener *made = calloc(1, sizeof(*made) + endpoint_bytes);
@@ -60,6 +63,7 @@ int dmonitor_transport_bind(struct dmonitor_transport *transport, const char *en
 		return ENOMEM;
 	memcpy(made->endpoint, endpoint, endpoint_bytes);
 	made->source.kind = SOURCE_LISTENER;
+	made->tls = tls;
 	result = listener_open(endpoint, &made->source.descriptor, bound, room_bytes);
 	if (result == 0)
 		result = attach(transport, made);
@@ -106,29 +110,43 @@ static void rest(struct dmonitor_transport *transport, bool resting)
 			peers_watch(transport, &at->source, EPOLL_CTL_MOD, resting ? 0 : EPOLLIN);
 }
 
-/* The budget is charged in CPU time: a busy machine must not make accepting look expensive. */
-void accepting_take(struct dmonitor_transport *transport, int listener)
+void accepting_charge(struct dmonitor_transport *transport, int64_t cost_ns)
 {
+	if (!transport->unthrottled)
+		budget_charge(&transport->accepting, terms_of_accepting, dmonitor_clock_now_ns(),
+		              cost_ns);
+}
+
+static int batch_size(const struct dmonitor_transport *transport, const struct listener *listener,
+                      int64_t now_ns)
+{
+	if (listener->tls == NULL)
+		return transport->unthrottled ? ACCEPTED_UNTHROTTLED : ACCEPTED_AT_ONCE;
+	return budget_allows(&transport->accepting, terms_of_accepting, now_ns) ? TLS_AT_ONCE : 1;
+}
+
+/* The budget is charged in CPU time: a busy machine must not make accepting look expensive. */
+void accepting_take(struct dmonitor_transport *transport, const struct source *source)
+{
+	const struct listener *listener = (const struct listener *)source;
 	const int64_t now_ns = dmonitor_clock_now_ns(), begin_cpu_ns = dmonitor_clock_cpu_ns(0);
-	const int limit = transport->unthrottled ? ACCEPTED_UNTHROTTLED : ACCEPTED_AT_ONCE;
+	const int limit = batch_size(transport, listener, now_ns);
 	int64_t cost_ns = 0;
 	int error = 0;
 
 	for (int i = 0; i < limit && error == 0; i++) {
-		const int descriptor = listener_accept(listener);
+		const int descriptor = listener_accept(source->descriptor);
 
 		if (descriptor < 0)
 			error = errno;
-		else if (peers_add(transport, descriptor, NULL, now_ns) == NULL)
+		else if (peers_add(transport, descriptor, NULL, listener->tls, now_ns) == NULL)
 			close(descriptor);
 		else
 			cost_ns += HANDSHAKE_COST_NS;
 	}
 	if (error == EMFILE || error == ENFILE)
-		turn_away(transport, listener);
-	if (!transport->unthrottled)
-		budget_charge(&transport->accepting, terms_of_accepting, now_ns,
-		              dmonitor_clock_cpu_ns(0) - begin_cpu_ns + cost_ns);
+		turn_away(transport, source->descriptor);
+	accepting_charge(transport, dmonitor_clock_cpu_ns(0) - begin_cpu_ns + cost_ns);
 	if (error == ENOMEM || error == ENOBUFS ||
 	    !budget_allows(&transport->accepting, terms_of_accepting, now_ns)) {
 		rest(transport, true);

@@ -5,8 +5,11 @@
 
 #include "peers.h"
 
-/* Accept the connections that wait at the socket ${listener}. */
-void accepting_take(struct dmonitor_transport *transport, int listener);
+/* Accept the connections that wait at the listener ${source}. */
+void accepting_take(struct dmonitor_transport *transport, const struct source *source);
+
+/* Charge ${cost_ns} of CPU time to the budget for new connections. */
+void accepting_charge(struct dmonitor_transport *transport, int64_t cost_ns);
 
 /* End a pause in accepting. If an endpoint cannot be reopened, the transport stays `resting`. */
 void accepting_resume(struct dmonitor_transport *transport);

@@ -137,6 +137,7 @@ static int listen_tcp(struct endpoint *endpoint, int *descriptor, char *bound, s
 	endpoint_write_tcp((struct sockaddr *)&address, size_bytes, text);
 	snprintf(bound, room_bytes, "%s%s",
 	         endpoint->encrypted        ? "curve+"
+	         : endpoint->tls            ? "tls+"
 	         : endpoint->zeromq != NULL ? "zeromq+"
 	                                    : "",
 	         text);

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <stddef.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
 
@@ -12,6 +13,7 @@
 #include "monitor/base/clock.h"
 #include "accepting.h"
 #include "listener.h"
+#include "refusal.h"
 
 /* How often connections are looked at that may have to go, or to go on. */
 #define LOOK_NS (100 * DMONITOR_NS_PER_MS)
@@ -198,7 +200,8 @@ void peers_hear_out(struct dmonitor_transport *transport, struct peer *peer)
 /* ----- Coming ----- */
 
 struct peer *peers_add(struct dmonitor_transport *transport, int descriptor,
-                       struct zeromq_link *zeromq, int64_t now_ns)
+                       struct zeromq_link *zeromq, const struct dmonitor_tls_context *tls,
+                       int64_t now_ns)
 {
 	struct peer *peer = calloc(1, sizeof(*peer));
 	struct gate_entry *surplus;
@@ -216,6 +219,7 @@ struct peer *peers_add(struct dmonitor_transport *transport, int descriptor,
 	if (zeromq != NULL)
 		stream_open_zeromq(&peer->stream, descriptor, zeromq);
 	else if (stream_open(&peer->stream, descriptor) != 0 ||
+	         (tls != NULL && (peer->stream.tls = dmonitor_tls_open(tls, NULL)) == NULL) ||
 	         peers_watch(transport, &peer->source, EPOLL_CTL_ADD, EPOLLIN) != 0)
 		goto err1;
 	peers_note_unsent(transport, peer);
@@ -227,10 +231,27 @@ struct peer *peers_add(struct dmonitor_transport *transport, int descriptor,
 	return peer;
 err1:
 	HASH_DELETE(hh, transport->peers, peer);
+	dmonitor_tls_close(&peer->stream.tls);
 	free(peer->stream.out.bytes);
 err0:
 	free(peer);
 	return NULL;
+}
+
+bool peers_identify(struct dmonitor_transport *transport, struct peer *peer)
+{
+	char key[KEY_TEXT_BYTES], fault[KEY_FAULT_BYTES];
+	const bool first = peer->key[0] == '\0';
+
+	if (!dmonitor_tls_identify(peer->stream.tls, transport->keys, key, fault)) {
+		refusal_log_tls(fault, peer->stream.descriptor);
+		if (first)
+			stream_refuse(&peer->stream, fault);
+		return false;
+	}
+	if (first)
+		strcpy(peer->key, key);
+	return strcmp(peer->key, key) == 0;
 }
 
 /* ----- Looking after them ----- */

@@ -111,7 +111,11 @@ void peers_close(struct dmonitor_transport *transport, struct peer *peer);
 
 /* A connection has come, as in stream_open(): NULL: out of memory. */
 struct peer *peers_add(struct dmonitor_transport *transport, int descriptor,
-                       struct zeromq_link *zeromq, int64_t now_ns);
+                       struct zeromq_link *zeromq, const struct dmonitor_tls_context *tls,
+                       int64_t now_ns);
+
+/* Check the certificate of the TLS client ${peer}, and note its key. False: the peer must go. */
+bool peers_identify(struct dmonitor_transport *transport, struct peer *peer);
 
 /* Read no more of ${peer} for a while, if it floods. Go on with it. */
 void peers_hold_up(struct dmonitor_transport *transport, struct peer *peer, int64_t now_ns);

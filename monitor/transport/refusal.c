@@ -2,12 +2,24 @@
 #include "refusal.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "monitor/base/clock.h"
 #include "monitor/wire/endpoint.h"
+#include "monitor/wire/wire_text.h"
 #include "server_log.h"
 
 #define QUIET_NS (10 * DMONITOR_NS_PER_S)
+
+static bool name_peer(int descriptor, char peer[ENDPOINT_TCP_BYTES])
+{
+	struct sockaddr_storage address;
+	socklen_t size_bytes = sizeof(address);
+
+	return descriptor >= 0 &&
+	       getpeername(descriptor, (struct sockaddr *)&address, &size_bytes) == 0 &&
+	       endpoint_write_tcp((struct sockaddr *)&address, size_bytes, peer);
+}
 
 void refusal_log(enum refusal reason, int descriptor)
 {
@@ -18,20 +30,36 @@ void refusal_log(enum refusal reason, int descriptor)
 		[REFUSAL_MECHANISM] = "uses the wrong security mechanism; curve+ endpoints require "
 		                      "CURVE, and all others NULL",
 		[REFUSAL_SOCKET_TYPE] = "uses the wrong socket type; use REQ or DEALER",
+		[REFUSAL_TLS] = "uses TLS, which requires a tls+tcp:// endpoint",
 	};
 	static int64_t next_ns[REFUSALS];
 	const int64_t now_ns = dmonitor_clock_now_ns();
-	struct sockaddr_storage address;
-	socklen_t size_bytes = sizeof(address);
 	char peer[ENDPOINT_TCP_BYTES];
 
 	if (now_ns < next_ns[reason])
 		return;
 	next_ns[reason] = now_ns + QUIET_NS;
-	if (descriptor >= 0 &&
-	    getpeername(descriptor, (struct sockaddr *)&address, &size_bytes) == 0 &&
-	    endpoint_write_tcp((struct sockaddr *)&address, size_bytes, peer))
+	if (name_peer(descriptor, peer))
 		server_log(LOG_WARNS, "connection refused: the peer at %s %s", peer, texts[reason]);
 	else
 		server_log(LOG_WARNS, "connection refused: a peer %s", texts[reason]);
+}
+
+void refusal_log_tls(const char *fault, int descriptor)
+{
+	enum { RECENT = 16 };
+	static struct {
+		uint64_t digest;
+		int64_t next_ns;
+	} recent[RECENT];
+	const uint64_t digest = dmonitor_digest(0, fault, strlen(fault));
+	const int64_t now_ns = dmonitor_clock_now_ns();
+	char peer[ENDPOINT_TCP_BYTES];
+
+	if (recent[digest % RECENT].digest == digest && now_ns < recent[digest % RECENT].next_ns)
+		return;
+	recent[digest % RECENT].digest = digest;
+	recent[digest % RECENT].next_ns = now_ns + QUIET_NS;
+	server_log(LOG_WARNS, "closed the TLS connection from %s: %s",
+	           name_peer(descriptor, peer) ? peer : "a peer", fault);
 }

@@ -49,6 +49,7 @@ void stream_close(struct stream *stream)
 		zeromq_hang_up(stream->zeromq);
 	else if (stream->descriptor >= 0)
 		close(stream->descriptor);
+	dmonitor_tls_close(&stream->tls);
 	dmonitor_bytes_forget(&stream->in);
 	dmonitor_bytes_forget(&stream->out);
 	dmonitor_parts_fini(&stream->parts);
@@ -71,7 +72,8 @@ enum dmonitor_close stream_close_cause(const struct stream *stream, bool local)
 {
 	if (!stream->ended)
 		return DMONITOR_CLOSE_UNCLEAR;
-	if (stream->error == 0 && stream->descriptor >= 0)
+	/* Anyone on the path can forge the FIN of an encrypted connection. */
+	if (stream->error == 0 && stream->descriptor >= 0 && stream->tls == NULL)
 		return DMONITOR_CLOSE_EOF;
 	return local &&
 	               (stream->error == 0 || stream->error == ECONNRESET || stream->error == EPIPE)
@@ -85,6 +87,37 @@ static size_t assembled_bytes(const struct stream *stream)
 	return stream->parts.receiver.incomplete ? stream->parts.receiver.message.end : 0;
 }
 
+/* Note the result of a read, and return whether it has brought bytes. */
+static bool note_read(struct stream *stream, ssize_t length)
+{
+	if (length == 0 || (length < 0 && note_error(stream)))
+		stream->ended = true;
+	if (length <= 0)
+		return false;
+	stream->expires_ns = 0;
+	stream->drained = length < ROOM_BYTES;
+	return true;
+}
+
+static int read_tls(struct stream *stream)
+{
+	static unsigned char records[READ_BYTES + PARTS_READ_BYTES];
+	const ssize_t length = recv(stream->descriptor, records,
+	                            READ_BYTES + MIN(assembled_bytes(stream), PARTS_READ_BYTES), 0);
+	char fault[KEY_FAULT_BYTES];
+	int result;
+
+	if (!note_read(stream, length))
+		return 0;
+	result = dmonitor_tls_decrypt(stream->tls, records, (size_t)length, &stream->in, fault);
+	stream->undecrypted = dmonitor_tls_pending(stream->tls);
+	if (result == ENOTCONN)
+		stream->ended = true;
+	else if (result != 0 && result != ENOMEM)
+		refusal_log_tls(fault, stream->descriptor);
+	return result == ENOTCONN ? 0 : result;
+}
+
 int stream_read(struct stream *stream)
 {
 	static unsigned char behind[READ_BYTES];
@@ -94,6 +127,8 @@ int stream_read(struct stream *stream)
 
 	if (stream->zeromq != NULL) /* what there is has been taken */
 		return 0;
+	if (stream->tls != NULL)
+		return read_tls(stream);
 	if (!dmonitor_bytes_make_room(&stream->in,
 	                              ROOM_BYTES + MIN(assembled_bytes(stream), PARTS_READ_BYTES)))
 		return ENOMEM;
@@ -101,12 +136,8 @@ int stream_read(struct stream *stream)
 	room[0] = (struct iovec){ stream->in.bytes + stream->in.end, there };
 	room[1] = (struct iovec){ behind, sizeof(behind) };
 	length = readv(stream->descriptor, room, 2);
-	if (length == 0 || (length < 0 && note_error(stream)))
-		stream->ended = true;
-	if (length <= 0)
+	if (!note_read(stream, length))
 		return 0;
-	stream->expires_ns = 0;
-	stream->drained = length < ROOM_BYTES;
 	if ((size_t)length <= there) {
 		stream->in.end += (size_t)length;
 		return 0;
@@ -128,6 +159,13 @@ static bool say(struct stream *stream, const unsigned char *bytes, size_t size_b
 	return true;
 }
 
+void stream_refuse(struct stream *stream, const char *reason)
+{
+	unsigned char bytes[ZMTP_COMMAND_BYTES];
+
+	say(stream, bytes, zmtp_write_error(bytes, reason));
+}
+
 /* The other end has told what it is. */
 static bool shake_hands(struct stream *stream, const struct zmtp_piece *ready)
 {
@@ -142,7 +180,7 @@ static bool shake_hands(struct stream *stream, const struct zmtp_piece *ready)
 	stream->ready = known;
 	if (!known) {
 		refusal_log(REFUSAL_SOCKET_TYPE, stream->descriptor);
-		say(stream, bytes, zmtp_write_error(bytes, "Invalid-Socket-Type"));
+		stream_refuse(stream, "Invalid-Socket-Type");
 	}
 	return known && say(stream, bytes, zmtp_write_ready(bytes, "ROUTER"));
 }
@@ -239,7 +277,8 @@ static enum stream_piece take_message(struct stream *stream, struct dmonitor_fra
 		if (piece.kind == ZMTP_JUNK && !stream->greeted)
 			refusal_log(zmtp_version_fits(message, stream_kept(stream))
 			                ? REFUSAL_MECHANISM
-			                : REFUSAL_VERSION,
+			            : zmtp_is_tls(message, stream_kept(stream)) ? REFUSAL_TLS
+			                                                        : REFUSAL_VERSION,
 			            stream->descriptor);
 		if (piece.kind == ZMTP_JUNK || (piece.kind == ZMTP_FRAME && !stream->ready) ||
 		    (piece.kind != ZMTP_FRAME && !obey(stream, &piece)))
@@ -301,7 +340,7 @@ static bool put_unrouted(struct stream *stream, const char *text,
  * progress of such a message, in case the link has become slow. */
 static enum stream_piece note_whole(struct stream *stream)
 {
-	const size_t size_bytes = dmonitor_bytes_size(&stream->in);
+	const size_t size_bytes = dmonitor_bytes_size(&stream->in) + stream->undecrypted;
 
 	if (!stream->parts.enabled || size_bytes <= WHOLE_BYTES ||
 	    size_bytes == stream->noted_bytes)
@@ -363,7 +402,7 @@ void stream_stop(struct stream *stream)
 	setsockopt(stream->descriptor, SOL_SOCKET, SO_RCVBUF, &least_bytes, sizeof(least_bytes));
 	dmonitor_bytes_forget(&stream->in);
 	dmonitor_parts_fini(&stream->parts);
-	stream->scanned = 0;
+	stream->scanned = stream->undecrypted = 0;
 }
 
 bool stream_is_routed(const struct stream *stream)
@@ -421,9 +460,17 @@ static bool has_parts(const struct stream *stream)
 	return stream->parts.sender.messages > 0 || stream->parts.receiver.ack_due;
 }
 
+static bool can_write(const struct stream *stream)
+{
+	const size_t size_bytes = dmonitor_bytes_size(&stream->out);
+
+	return stream->tls == NULL ? size_bytes > 0
+	                           : dmonitor_tls_has_output(stream->tls, size_bytes);
+}
+
 bool stream_has_output(const struct stream *stream)
 {
-	return dmonitor_bytes_size(&stream->out) > 0 || has_parts(stream);
+	return can_write(stream) || has_parts(stream);
 }
 
 /* ${size_bytes} more were written: see which answers that ends. */
@@ -453,16 +500,22 @@ static int write_out(struct stream *stream)
 {
 	if (stream->zeromq != NULL)
 		return zeromq_flush(stream);
-	while (dmonitor_bytes_size(&stream->out) > 0) {
-		const ssize_t length = send(stream->descriptor, stream->out.bytes + stream->out.at,
-		                            dmonitor_bytes_size(&stream->out), MSG_NOSIGNAL);
+	while (can_write(stream)) {
+		const size_t size_bytes = dmonitor_bytes_size(&stream->out);
+		const unsigned char *bytes =
+		    size_bytes == 0 ? NULL : stream->out.bytes + stream->out.at;
+		const ssize_t length =
+		    stream->tls == NULL
+		        ? send(stream->descriptor, bytes, size_bytes, MSG_NOSIGNAL)
+		        : dmonitor_tls_send(stream->tls, stream->descriptor, bytes, size_bytes);
 
 		if (length < 0 && (note_error(stream) || errno == EAGAIN))
 			return errno;
 		if (length > 0)
 			note_written(stream, (size_t)length);
 	}
-	dmonitor_bytes_forget(&stream->out);
+	if (dmonitor_bytes_size(&stream->out) == 0) /* the greeting waits for a TLS handshake */
+		dmonitor_bytes_forget(&stream->out);
 	return 0;
 }
 
@@ -511,7 +564,7 @@ bool stream_owes(struct stream *stream, size_t size_bytes)
 
 size_t stream_kept(const struct stream *stream)
 {
-	return dmonitor_bytes_size(&stream->in) + assembled_bytes(stream);
+	return dmonitor_bytes_size(&stream->in) + stream->undecrypted + assembled_bytes(stream);
 }
 
 size_t stream_waiting(const struct stream *stream)

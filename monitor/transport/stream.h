@@ -11,6 +11,7 @@
 
 #include "monitor/wire/parts.h"
 #include "monitor/wire/wire_envelope.h"
+#include "monitor/tls/tls.h"
 #include "zeromq.h"
 
 /* The frames before a request's own, as they came, which its answer repeats; the last is empty. */
@@ -24,6 +25,8 @@ struct stream {
 	int descriptor;             /* -1: it has no socket of ours, */
 	struct zeromq_link *zeromq; /* but this, which is greeted; NULL: that has ended */
 	int queues;                 /* the socket that the kernel is asked about */
+	struct dmonitor_tls *tls;   /* NULL: the connection does not use TLS */
+	size_t undecrypted;         /* bytes of an incomplete TLS record */
 	bool greeted, ready;        /* the other end has said hello, and what it is */
 	bool ended;                 /* nothing more will come */
 	bool drained;               /* the last read was short, so the socket had no backlog */
@@ -56,8 +59,11 @@ void stream_open_zeromq(struct stream *stream, int descriptor, struct zeromq_lin
 /* Close it, and free what it holds. */
 void stream_close(struct stream *stream);
 
-/* Read what has come: 0; ENOMEM. */
+/* Read what has come: 0; ENOMEM; or another error if TLS has failed, which is logged. */
 int stream_read(struct stream *stream);
+
+/* Send the ZMTP command ERROR, with a ${reason} of at most 255 bytes. */
+void stream_refuse(struct stream *stream, const char *reason);
 
 /* Take the next message out of what was read. ${envelope} lends from it, and from ${values}, until
  * stream_tidy(). BROKEN: the other end speaks no ZMTP, or memory has run out. */

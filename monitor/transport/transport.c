@@ -117,7 +117,7 @@ static bool events_await(struct dmonitor_transport *transport, int64_t deadline_
 		if (source->kind == SOURCE_SIGNALS)
 			take_signals(transport);
 		else if (source->kind == SOURCE_LISTENER)
-			accepting_take(transport, source->descriptor);
+			accepting_take(transport, source);
 		else if (source->kind == SOURCE_PEER)
 			note_peer_event(transport, (struct peer *)source, events[i].events);
 	}
@@ -167,6 +167,21 @@ static bool admits_sender(const struct dmonitor_transport *transport, const stru
 	return senders == 1 || headroom_allows_transfer(senders * DMONITOR_FRAME_BYTES);
 }
 
+/* A TLS client has no key until its handshake is complete, and nothing of it is served before. */
+static bool read_peer(struct dmonitor_transport *transport, struct peer *peer)
+{
+	struct stream *stream = &peer->stream;
+
+	if (stream->tls == NULL || peer->key[0] != '\0')
+		return stream_read(stream) == 0;
+	const int64_t begin_cpu_ns = dmonitor_clock_cpu_ns(0);
+	const bool valid = stream_read(stream) == 0 && (!dmonitor_tls_is_established(stream->tls) ||
+	                                                peers_identify(transport, peer));
+
+	accepting_charge(transport, dmonitor_clock_cpu_ns(0) - begin_cpu_ns);
+	return valid;
+}
+
 /* The next piece of ${peer}, of what was read, and else of what there is to be read. */
 static enum stream_piece take_piece(struct dmonitor_transport *transport, struct peer *peer,
                                     struct dmonitor_envelope *envelope)
@@ -178,8 +193,9 @@ static enum stream_piece take_piece(struct dmonitor_transport *transport, struct
 
 	if (piece == STREAM_NOTHING && peer->readable && peer->until_ns == 0) {
 		peer->readable = false;
-		piece = stream_read(stream) != 0 ? STREAM_BROKEN
-		                                 : stream_take(stream, transport->values, envelope);
+		piece = read_peer(transport, peer)
+		            ? stream_take(stream, transport->values, envelope)
+		            : STREAM_BROKEN;
 	}
 	transport->kept_bytes += stream_kept(stream) - before;
 	if (stream->expires_ns != 0) {
@@ -202,10 +218,12 @@ static enum stream_piece take_piece(struct dmonitor_transport *transport, struct
 	return piece;
 }
 
-/* libzmq does not report why a connection ended, so a remote close may have been a reset. */
+/* libzmq does not report why a connection ended, so a remote close may have been a reset. The
+ * remote close of a TLS connection may have been forged. */
 static bool is_direct(const struct peer *peer, const char *address)
 {
-	return address != NULL && (peer->local || peer->stream.descriptor >= 0) &&
+	return address != NULL &&
+	       (peer->local || (peer->stream.descriptor >= 0 && peer->stream.tls == NULL)) &&
 	       dmonitor_socket_peer_is(peer->stream.queues, address);
 }
 
@@ -367,8 +385,16 @@ void dmonitor_transport_set_keys(struct dmonitor_transport *transport, const str
 
 	transport->keys = keys;
 	HASH_ITER (hh, transport->peers, peer, next)
-		if (dmonitor_keys_concern(keys, peer->key) &&
+		if (peer->stream.tls == NULL && dmonitor_keys_concern(keys, peer->key) &&
 		    dmonitor_keys_find(keys, peer->key) == NULL && !peer->gone)
+			peers_let_go(transport, peer);
+}
+
+void dmonitor_transport_check_certificates(struct dmonitor_transport *transport)
+{
+	for (struct peer *peer = transport->peers; peer != NULL; peer = peer->hh.next)
+		if (dmonitor_keys_is_tls(peer->key) && !peer->gone &&
+		    !peers_identify(transport, peer))
 			peers_let_go(transport, peer);
 }
 
@@ -403,6 +429,15 @@ const char *dmonitor_transport_address(const struct dmonitor_transport *transpor
 		return NULL;
 	*key = peer->key;
 	return peer->address;
+}
+
+const char *dmonitor_transport_certificate(const struct dmonitor_transport *transport,
+                                           uint64_t number)
+{
+	const struct peer *peer = find(transport, number);
+
+	return peer == NULL || peer->stream.tls == NULL ? NULL
+	                                                : dmonitor_tls_name(peer->stream.tls);
 }
 
 /* A reply was added to the stream of ${peer}, with ${result}. */

@@ -13,6 +13,7 @@
 #include "gate.h"
 
 struct dmonitor_transport;
+struct dmonitor_tls_context;
 struct keys;
 
 enum dmonitor_arrival_kind {
@@ -65,6 +66,13 @@ void dmonitor_transport_free(struct dmonitor_transport **transport);
  * no longer on the list are let go. They must stay. */
 void dmonitor_transport_set_keys(struct dmonitor_transport *transport, const struct keys *keys);
 
+/* Disconnect the TLS clients that would no longer be admitted under the same name. */
+void dmonitor_transport_check_certificates(struct dmonitor_transport *transport);
+
+/* The first name in the certificate of ${peer}; NULL: it does not use TLS, or is gone. */
+const char *dmonitor_transport_certificate(const struct dmonitor_transport *transport,
+                                           uint64_t peer);
+
 /* Call ${visit} for each connection, with the key that it was admitted by. */
 void dmonitor_transport_each_peer(const struct dmonitor_transport *transport,
                                   void (*visit)(void *context, uint64_t peer, const char *key),
@@ -74,9 +82,10 @@ void dmonitor_transport_each_peer(const struct dmonitor_transport *transport,
 const char *dmonitor_transport_address(const struct dmonitor_transport *transport, uint64_t peer,
                                        const char **key);
 
-/* Listen at ${endpoint}, as listener_open() does. An encrypted one needs the keys before. */
-int dmonitor_transport_bind(struct dmonitor_transport *transport, const char *endpoint, char *bound,
-                            size_t room_bytes);
+/* Listen at ${endpoint}, as listener_open() does. A CURVE endpoint needs the keys before, and a TLS
+ * endpoint a context ${tls} that outlives the transport. */
+int dmonitor_transport_bind(struct dmonitor_transport *transport, const char *endpoint,
+                            const struct dmonitor_tls_context *tls, char *bound, size_t room_bytes);
 
 /**
  * dmonitor_transport_next(transport, deadline_ns, arrival):

@@ -442,7 +442,8 @@ static void count_strangers(struct dmonitor_transport *transport)
 	DL_FOREACH_SAFE (transport->zeromq->strangers, link, next) {
 		zeromq_take_last_messages(transport, link);
 		move(link, NULL);
-		link->peer = peers_add(transport, link->descriptor, link, dmonitor_clock_now_ns());
+		link->peer =
+		    peers_add(transport, link->descriptor, link, NULL, dmonitor_clock_now_ns());
 		if (link->peer == NULL)
 			zeromq_hang_up(link);
 	}

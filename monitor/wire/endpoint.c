@@ -65,7 +65,7 @@ static const char *read_ipc(const char *text, struct endpoint *endpoint)
 	return NULL;
 }
 
-static const char zeromq_way[] = "zeromq+", curve_way[] = "curve+";
+static const char zeromq_way[] = "zeromq+", curve_way[] = "curve+", tls_way[] = "tls+";
 
 /* What stands behind ${way} in ${text}; NULL: it does not begin so. */
 static const char *behind(const char *way, const char *text)
@@ -83,6 +83,11 @@ const char *endpoint_over_zeromq(const char *text)
 bool endpoint_is_encrypted(const char *text)
 {
 	return behind(curve_way, text) != NULL;
+}
+
+bool endpoint_is_tls(const char *text)
+{
+	return behind(tls_way, text) != NULL;
 }
 
 static const char query[] = "?keys=";
@@ -121,25 +126,44 @@ char *endpoint_cut(char **list)
 	return cut;
 }
 
+static const char *find_last(const char *list)
+{
+	for (const char *next; (next = find_next(list)) != NULL;)
+		list = next + 1;
+	return list;
+}
+
 const char *endpoint_shared_keys(const char *list)
 {
-	const char *next, *keys;
+	const char *keys = strstr(find_last(list), query);
 
-	while ((next = find_next(list)) != NULL)
-		list = next + 1;
-	keys = strstr(list, query);
 	return keys == NULL ? NULL : keys + strlen(query);
+}
+
+const char *endpoint_cut_tls(char *text, const char *list)
+{
+	char *own = strchr(text, '?');
+	const char *last = list == NULL ? "" : find_last(list);
+
+	if (own == NULL)
+		return endpoint_is_tls(last) && strchr(last, '?') != NULL ? strchr(last, '?') + 1
+		                                                          : "";
+	*own = '\0';
+	return own + 1;
 }
 
 const char *endpoint_read(const char *text, bool listens, struct endpoint *endpoint)
 {
 	*endpoint = (struct endpoint){ .zeromq = endpoint_over_zeromq(text),
-		                       .encrypted = behind(curve_way, text) != NULL };
+		                       .encrypted = behind(curve_way, text) != NULL,
+		                       .tls = endpoint_is_tls(text) };
+	if (endpoint->tls)
+		text += strlen(tls_way);
 	if (endpoint->zeromq != NULL)
 		text = endpoint->zeromq;
 	if (strncmp(text, "tcp://", 6) == 0)
 		return read_tcp(text + 6, listens, endpoint);
-	if (strncmp(text, "ipc://", 6) == 0 && !endpoint->encrypted)
+	if (strncmp(text, "ipc://", 6) == 0 && !endpoint->encrypted && !endpoint->tls)
 		return read_ipc(text + 6, endpoint);
 	return "invalid endpoint; expected tcp://HOST:PORT or ipc://PATH";
 }

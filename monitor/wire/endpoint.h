@@ -1,6 +1,6 @@
 /*
  * endpoint.h: where one listens or connects: tcp://HOST:PORT, ipc://PATH, or ipc://@NAME, which has
- * no file; and, over libzmq, zeromq+tcp:// and zeromq+ipc://, and encrypted curve+tcp://. An IPv6
+ * no file; tls+tcp://; and, over libzmq, zeromq+tcp://, zeromq+ipc:// and curve+tcp://. An IPv6
  * address is written in brackets, with an optional zone: [fe80::1%eth0]. No sockets are used here.
  */
 #ifndef DMONITOR_ENDPOINT_H
@@ -13,7 +13,8 @@
 
 struct endpoint {
 	const char *zeromq; /* what libzmq is to be told; NULL: it is not asked */
-	bool encrypted;
+	bool encrypted;     /* with CURVE */
+	bool tls;
 	char host[256]; /* of tcp, without the brackets of IPv6; "" for ipc */
 	uint16_t port;  /* 0 where one listens: any */
 	struct sockaddr_un path;
@@ -23,7 +24,13 @@ struct endpoint {
 /* What libzmq is to be told where ${text} is to go over it; else NULL. */
 const char *endpoint_over_zeromq(const char *text);
 
+/* Whether ${text} begins with curve+; with tls+. */
 bool endpoint_is_encrypted(const char *text);
+bool endpoint_is_tls(const char *text);
+
+/* Cut the options off a TLS endpoint, and return them without the `?`. If it has none, return those
+ * of the last endpoint of ${list}, which may be NULL, or else "". */
+const char *endpoint_cut_tls(char *text, const char *list);
 
 /* Cut off the file of keys that an encrypted endpoint or one of ipc names. "": it is encrypted, and
  * names none; NULL: it needs none. */

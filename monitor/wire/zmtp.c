@@ -45,6 +45,14 @@ bool zmtp_wants_keys(const unsigned char *bytes, size_t size_bytes)
 	       memcmp(bytes + MECHANISM, curve_mechanism, MECHANISM_BYTES) == 0;
 }
 
+bool zmtp_is_tls(const unsigned char *bytes, size_t size_bytes)
+{
+	enum { ALERT = 21, HANDSHAKE = 22, MAJOR_VERSION = 3 };
+
+	return size_bytes >= 2 && (bytes[0] == ALERT || bytes[0] == HANDSHAKE) &&
+	       bytes[1] == MAJOR_VERSION;
+}
+
 /* Put ${piece}'s body behind its name, and see which command it is. */
 static enum zmtp_kind name_command(struct zmtp_piece *piece)
 {

@@ -44,6 +44,9 @@ struct zmtp_piece zmtp_cut(const unsigned char *bytes, size_t size_bytes, bool g
 /* Whether ${bytes}, which are no greeting that can be answered, are one that asks for keys. */
 bool zmtp_wants_keys(const unsigned char *bytes, size_t size_bytes);
 
+/* Whether the peer has sent a TLS record instead of a greeting. */
+bool zmtp_is_tls(const unsigned char *bytes, size_t size_bytes);
+
 /* Whether ${bytes} begin as a greeting of ZMTP 3 or later does, whatever its mechanism. */
 bool zmtp_version_fits(const unsigned char *bytes, size_t size_bytes);
 

@@ -115,7 +115,7 @@ def test_a_list_that_is_wrong_changes_nothing(_):
             file.write("clent nonsense\n")
         server.process.send_signal(signal.SIGHUP)
         line = server.process.stderr.readline()
-        same("line 4: the line must begin with secret, server, client, user, group or #; keeping the previous keys" in line,
+        same("line 4: the line must begin with secret, server, client, cert, user, group or #; keeping the previous keys" in line,
              True, line)
         same(server.command("ann", "ping").returncode, 0)
 

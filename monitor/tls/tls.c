@@ -1,0 +1,306 @@
+/* tls.c: one connection. OpenSSL reads from and writes to memory, through a BIO that uses the
+ * caller's buffer and ours directly. See tls.h. */
+#include "tls_internal.h"
+
+#include <errno.h>
+#include <pthread.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+#include <sys/socket.h>
+
+/* Plaintext per system call; and the largest output buffer that an idle connection keeps. */
+enum { SEAL_BYTES = 256 << 10, KEPT_BYTES = 512 };
+
+/* ----- The BIO ----- */
+
+static int bio_read(BIO *bio, char *to, int room_bytes)
+{
+	struct dmonitor_tls *tls = openssl.BIO_get_data(bio);
+	const size_t size_bytes = MIN((size_t)room_bytes, tls->input_bytes);
+
+	tls->starved = size_bytes == 0;
+	if (tls->starved) {
+		openssl.BIO_set_flags(bio, BIO_FLAGS_READ | BIO_FLAGS_SHOULD_RETRY);
+		return -1;
+	}
+	memcpy(to, tls->input, size_bytes);
+	tls->input += size_bytes;
+	tls->input_bytes -= size_bytes;
+	tls->pending_bytes += size_bytes;
+	return (int)size_bytes;
+}
+
+static int bio_write(BIO *bio, const char *bytes, int size_bytes)
+{
+	struct dmonitor_tls *tls = openssl.BIO_get_data(bio);
+
+	if (!dmonitor_bytes_make_room(&tls->sealed, (size_t)size_bytes))
+		return -1;
+	dmonitor_bytes_put(&tls->sealed, bytes, (size_t)size_bytes);
+	return size_bytes;
+}
+
+static long bio_control(BIO *bio, int command, long number, void *pointer)
+{
+	(void)bio, (void)number, (void)pointer;
+	return command == BIO_CTRL_FLUSH;
+}
+
+static BIO_METHOD *bio_method;
+
+static void make_bio_method(void)
+{
+	bio_method = openssl.BIO_meth_new(BIO_TYPE_SOURCE_SINK, "dmonitor");
+	if (bio_method == NULL)
+		return;
+	openssl.BIO_meth_set_read(bio_method, bio_read);
+	openssl.BIO_meth_set_write(bio_method, bio_write);
+	openssl.BIO_meth_set_ctrl(bio_method, bio_control);
+}
+
+/* ----- Opening and closing ----- */
+
+/* Write the ClientHello. A certificate has neither the zone of an IPv6 address nor a final dot. */
+static bool begin_as_client(struct dmonitor_tls *tls)
+{
+	char host[256];
+	size_t length = strcspn(tls->host, "%");
+
+	length -= length > 1 && tls->host[length - 1] == '.';
+	snprintf(host, sizeof(host), "%.*s", (int)length, tls->host);
+	if (strchr(host, ':') == NULL && host[strspn(host, "0123456789.")] != '\0')
+		openssl.SSL_ctrl(tls->ssl, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name,
+		                 host);
+	openssl.SSL_set_connect_state(tls->ssl);
+	/* To OpenSSL, an empty name means any host, and a leading dot any subdomain. */
+	return host[0] != '\0' && host[0] != '.' && openssl.SSL_set1_host(tls->ssl, host) == 1 &&
+	       openssl.SSL_do_handshake(tls->ssl) < 0 && tls->starved;
+}
+
+static bool begin(struct dmonitor_tls *tls)
+{
+	static pthread_once_t once = PTHREAD_ONCE_INIT;
+	BIO *bio;
+
+	pthread_once(&once, make_bio_method);
+	if (bio_method == NULL || (tls->ssl = openssl.SSL_new(tls->context->loaded)) == NULL ||
+	    (bio = openssl.BIO_new(bio_method)) == NULL)
+		return false;
+	openssl.BIO_set_data(bio, tls);
+	openssl.SSL_set_bio(tls->ssl, bio, bio);
+	if (tls->host != NULL)
+		return begin_as_client(tls);
+	openssl.SSL_set_accept_state(tls->ssl);
+	return true;
+}
+
+struct dmonitor_tls *dmonitor_tls_open(const struct dmonitor_tls_context *context, const char *host)
+{
+	struct dmonitor_tls *tls = calloc(1, sizeof(*tls));
+	bool begun = false;
+
+	if (tls != NULL && dmonitor_openssl_enter()) {
+		*tls = (struct dmonitor_tls){ .context = context, .host = host };
+		begun = begin(tls);
+		openssl.ERR_clear_error();
+		dmonitor_openssl_leave();
+	}
+	if (!begun)
+		dmonitor_tls_close(&tls);
+	return tls;
+}
+
+void dmonitor_tls_close(struct dmonitor_tls **tls)
+{
+	if (*tls == NULL)
+		return;
+	if (dmonitor_openssl_enter()) {
+		openssl.SSL_free((*tls)->ssl);
+		dmonitor_openssl_leave();
+	}
+	dmonitor_bytes_forget(&(*tls)->sealed);
+	free(*tls);
+	*tls = NULL;
+}
+
+bool dmonitor_tls_is_established(const struct dmonitor_tls *tls)
+{
+	return tls->established;
+}
+
+/* ----- Failures ----- */
+
+/* What the peer's ${alert} says about our certificate, or NULL if it is about something else. */
+static const char *rejection(const struct dmonitor_tls *tls, int alert)
+{
+	switch (alert) {
+	case SSL_AD_CERTIFICATE_EXPIRED:
+		return dmonitor_openssl_verdict(X509_V_ERR_CERT_HAS_EXPIRED);
+	case SSL_AD_UNKNOWN_CA:
+	case SSL_AD_DECRYPT_ERROR: /* another authority of the same name has signed it */
+		return dmonitor_openssl_verdict(X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT);
+	case SSL_AD_UNSUPPORTED_CERTIFICATE:
+		return dmonitor_openssl_verdict(X509_V_ERR_INVALID_PURPOSE);
+	case SSL_AD_BAD_CERTIFICATE:
+	case SSL_AD_CERTIFICATE_UNKNOWN:
+		if (dmonitor_openssl_untimely(openssl.SSL_get_SSL_CTX(tls->ssl)) != NULL)
+			return dmonitor_openssl_verdict(X509_V_ERR_CERT_NOT_YET_VALID);
+		return tls->host == NULL ? "probably a wrong name; it must list the host that "
+		                           "the client connects to"
+		                         : "see the server's log for the cause";
+	default:
+		return NULL;
+	}
+}
+
+static int explain(const struct dmonitor_tls *tls, char fault[KEY_FAULT_BYTES])
+{
+	const char *peer = tls->host == NULL ? "client" : "server";
+	const long verdict = openssl.SSL_get_verify_result(tls->ssl);
+	const int reason = ERR_GET_REASON(openssl.ERR_peek_error());
+	const char *rejected = rejection(tls, reason - SSL_AD_REASON_OFFSET);
+
+	if (rejected != NULL) {
+		snprintf(fault, KEY_FAULT_BYTES, "the %s rejected the certificate %.200s: %s", peer,
+		         tls->context->paths[TLS_CERT], rejected);
+		return EKEYREJECTED;
+	}
+	if (reason == 0 && (openssl.SSL_get_shutdown(tls->ssl) & SSL_RECEIVED_SHUTDOWN) != 0)
+		return ENOTCONN;
+	if (verdict == X509_V_ERR_HOSTNAME_MISMATCH || verdict == X509_V_ERR_IP_ADDRESS_MISMATCH)
+		snprintf(fault, KEY_FAULT_BYTES,
+		         "the server's certificate is invalid: wrong name; its subjectAltName does "
+		         "not list %s",
+		         tls->host);
+	else if (verdict != X509_V_OK)
+		snprintf(fault, KEY_FAULT_BYTES, "the %s's certificate is invalid: %s", peer,
+		         dmonitor_openssl_verdict(verdict));
+	else if (reason == SSL_R_PEER_DID_NOT_RETURN_A_CERTIFICATE)
+		snprintf(fault, KEY_FAULT_BYTES, "the client sent no certificate");
+	else
+		snprintf(fault, KEY_FAULT_BYTES, "TLS 1.3 with the %s failed: %s", peer,
+		         dmonitor_openssl_reason());
+	return tls->established ? EPROTO : EPROTONOSUPPORT;
+}
+
+/* A server sends an alert, by which a plain client recognises TLS. */
+static int refuse_plain(struct dmonitor_tls *tls, char fault[KEY_FAULT_BYTES])
+{
+	static const unsigned char alert[] = { SSL3_RT_ALERT,          3, 3, 0, 2, SSL3_AL_FATAL,
+		                               SSL_AD_PROTOCOL_VERSION };
+
+	if (tls->host == NULL && dmonitor_bytes_make_room(&tls->sealed, sizeof(alert)))
+		dmonitor_bytes_put(&tls->sealed, alert, sizeof(alert));
+	snprintf(fault, KEY_FAULT_BYTES,
+	         "the %s does not use TLS; it may be a plain (tcp://) or CURVE (curve+tcp://) peer",
+	         tls->host == NULL ? "client" : "server");
+	return EPROTONOSUPPORT;
+}
+
+/* ----- Receiving ----- */
+
+size_t dmonitor_tls_pending(const struct dmonitor_tls *tls)
+{
+	return tls->pending_bytes;
+}
+
+/* Plaintext is shorter than its records. Each read therefore has room for a whole record, and never
+ * overtakes input that is in the same buffer. */
+static int read_records(struct dmonitor_tls *tls, struct dmonitor_bytes *plain,
+                        char fault[KEY_FAULT_BYTES])
+{
+	bool succeeded = true;
+
+	if (!tls->established)
+		succeeded = tls->established = openssl.SSL_do_handshake(tls->ssl) == 1;
+	if (succeeded && !dmonitor_bytes_make_room(plain, tls->pending_bytes + tls->input_bytes))
+		return ENOMEM;
+	while (succeeded && tls->input_bytes > 0) {
+		size_t size_bytes = 0;
+
+		succeeded = openssl.SSL_read_ex(tls->ssl, plain->bytes + plain->end,
+		                                plain->room - plain->end, &size_bytes) == 1;
+		plain->end += size_bytes;
+		if (succeeded)
+			tls->pending_bytes = 0;
+	}
+	if (!succeeded && !tls->starved)
+		return explain(tls, fault);
+	/* "RH": OpenSSL awaits a record's header. */
+	if (succeeded || strcmp(openssl.SSL_rstate_string(tls->ssl), "RH") == 0)
+		tls->pending_bytes = 0;
+	return 0;
+}
+
+int dmonitor_tls_decrypt(struct dmonitor_tls *tls, const unsigned char *bytes, size_t size_bytes,
+                         struct dmonitor_bytes *plain, char fault[KEY_FAULT_BYTES])
+{
+	int result;
+
+	if (!tls->heard && bytes[0] != SSL3_RT_HANDSHAKE && bytes[0] != SSL3_RT_ALERT) {
+		result = refuse_plain(tls, fault);
+	} else if (tls->failed || !dmonitor_openssl_enter()) {
+		result = ENOTCONN;
+	} else {
+		tls->input = bytes;
+		tls->input_bytes = size_bytes;
+		tls->starved = false;
+		result = read_records(tls, plain, fault);
+		tls->input_bytes = 0;
+		if (result != 0)
+			openssl.ERR_clear_error();
+		dmonitor_openssl_leave();
+	}
+	tls->heard = true;
+	tls->failed |= result != 0 && result != ENOTCONN; /* a half-closed peer can still read */
+	return result;
+}
+
+/* ----- Sending ----- */
+
+bool dmonitor_tls_has_output(const struct dmonitor_tls *tls, size_t size_bytes)
+{
+	return dmonitor_bytes_size(&tls->sealed) > 0 ||
+	       (size_bytes > 0 && tls->established && !tls->failed);
+}
+
+static bool seal(struct dmonitor_tls *tls, const unsigned char *bytes, size_t size_bytes)
+{
+	enum { OVERHEAD_BYTES = 32 };
+	const size_t records = size_bytes / SSL3_RT_MAX_PLAIN_LENGTH + 1;
+
+	if (!dmonitor_bytes_make_room(&tls->sealed, size_bytes + records * OVERHEAD_BYTES) ||
+	    !dmonitor_openssl_enter())
+		return false;
+	tls->failed = !openssl.SSL_write_ex(tls->ssl, bytes, size_bytes, &tls->sealed_plain_bytes);
+	if (tls->failed)
+		openssl.ERR_clear_error();
+	dmonitor_openssl_leave();
+	return !tls->failed;
+}
+
+ssize_t dmonitor_tls_send(struct dmonitor_tls *tls, int descriptor, const unsigned char *bytes,
+                          size_t size_bytes)
+{
+	struct dmonitor_bytes *sealed = &tls->sealed;
+	ssize_t length;
+
+	if (tls->sealed_plain_bytes == 0 && size_bytes > 0 && tls->established && !tls->failed &&
+	    !seal(tls, bytes, MIN(size_bytes, SEAL_BYTES))) {
+		errno = ENOMEM;
+		return -1;
+	}
+	while (dmonitor_bytes_size(sealed) > 0) {
+		length = send(descriptor, sealed->bytes + sealed->at, dmonitor_bytes_size(sealed),
+		              MSG_NOSIGNAL | MSG_DONTWAIT);
+		if (length < 0)
+			return -1;
+		sealed->at += (size_t)length;
+	}
+	if (sealed->room > KEPT_BYTES)
+		dmonitor_bytes_forget(sealed);
+	length = (ssize_t)tls->sealed_plain_bytes;
+	tls->sealed_plain_bytes = 0;
+	return length;
+}

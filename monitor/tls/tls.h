@@ -1,0 +1,85 @@
+/*
+ * tls.h: TLS 1.3 with mutual certificates, for both ends of a tls+tcp:// connection. The caller
+ * owns the socket and reads from it. A context or connection is used by one thread at a time.
+ */
+#ifndef DMONITOR_TLS_H
+#define DMONITOR_TLS_H
+
+#include <sys/types.h>
+
+#include "monitor/wire/bytes.h"
+#include "monitor/keys/keys.h"
+
+/* ----- tls_context.c: the certificate, key and authorities of one endpoint ----- */
+
+struct dmonitor_tls_context;
+
+/* Parse ${query}, as in "ca=FILE&cert=FILE&key=FILE", and load the files. Only a ${server} may add
+ * keys=FILE. Returns 0 or, with the cause in ${fault}, EINVAL for the query, EACCES or ENOMEM. */
+int dmonitor_tls_context_open(const char *query, bool server, struct dmonitor_tls_context **context,
+                              char fault[KEY_FAULT_BYTES]);
+void dmonitor_tls_context_close(struct dmonitor_tls_context **context);
+
+/* Load the files again, for new connections. After a failure, the previous ones stay in use. */
+bool dmonitor_tls_context_reload(struct dmonitor_tls_context *context, char fault[KEY_FAULT_BYTES]);
+
+/* A path from the query; NULL if keys= is absent. */
+enum tls_file { TLS_CA, TLS_CERT, TLS_KEY, TLS_KEYS, TLS_FILES };
+const char *dmonitor_tls_context_path(const struct dmonitor_tls_context *context,
+                                      enum tls_file file);
+
+/* "has expired" or "is not yet valid" if that applies to our own certificate, or NULL. */
+const char *dmonitor_tls_context_untimely(const struct dmonitor_tls_context *context);
+
+/* ----- tls.c: one connection ----- */
+
+struct dmonitor_tls;
+
+/* A client passes the ${host} that the server's certificate must name, and a server NULL. The
+ * context must outlive the connection. Returns NULL if out of memory. */
+struct dmonitor_tls *dmonitor_tls_open(const struct dmonitor_tls_context *context,
+                                       const char *host);
+void dmonitor_tls_close(struct dmonitor_tls **tls);
+
+/* Whether the handshake has succeeded on this side. In TLS 1.3, the server may still reject the
+ * client's certificate. */
+bool dmonitor_tls_is_established(const struct dmonitor_tls *tls);
+
+/* The number of received bytes that belong to an incomplete record. */
+size_t dmonitor_tls_pending(const struct dmonitor_tls *tls);
+
+/**
+ * dmonitor_tls_decrypt(tls, bytes, size_bytes, plain, fault):
+ * Consume all received ${bytes}, and append all that can be decrypted to ${plain}. The bytes may be
+ * in the free room of ${plain}, if they start dmonitor_tls_pending() bytes behind its end.
+ *
+ * Errors   EKEYREJECTED     the peer rejected our certificate
+ *          EPROTONOSUPPORT  we rejected the peer's, or the handshake failed for another reason
+ *          EPROTO           a later record was invalid
+ *          ENOTCONN         the peer sent close_notify
+ *          ENOMEM
+ * The first three come with a ${fault}, and may leave an alert for dmonitor_tls_send().
+ */
+int dmonitor_tls_decrypt(struct dmonitor_tls *tls, const unsigned char *bytes, size_t size_bytes,
+                         struct dmonitor_bytes *plain, char fault[KEY_FAULT_BYTES]);
+
+/* Whether dmonitor_tls_send() has anything to write, given ${size_bytes} of plaintext. */
+bool dmonitor_tls_has_output(const struct dmonitor_tls *tls, size_t size_bytes);
+
+/* Like a non-blocking send(2) without SIGPIPE. Bytes count as sent once the socket has taken all of
+ * their records, and must be passed again until then. The result is 0 during the handshake. */
+ssize_t dmonitor_tls_send(struct dmonitor_tls *tls, int descriptor, const unsigned char *bytes,
+                          size_t size_bytes);
+
+/* ----- tls_identity.c: a server's view of an established connection's client ----- */
+
+/* Find the ${key} under which dmonitor_keys_find() has the client's permissions; ${keys} is NULL
+ * without a key file. After a reload, this also verifies the certificate again. Returns false, with
+ * a ${fault}, if the client must be refused. */
+bool dmonitor_tls_identify(struct dmonitor_tls *tls, const struct keys *keys,
+                           char key[KEY_TEXT_BYTES], char fault[KEY_FAULT_BYTES]);
+
+/* The first name in the client's certificate, in printable ASCII, for operators; "" if unknown. */
+const char *dmonitor_tls_name(const struct dmonitor_tls *tls);
+
+#endif
