@@ -286,7 +286,7 @@ struct dmonitor_reply {
 	bool abandoned;
 	bool timed_out;
 	bool cancelled;
-	bool locked;     /* query: the monitor has an owner */
+	bool locked;     /* query: the monitor has an owner, or the server is in a hold-off */
 	bool oversized;  /* query: the value exceeds DMONITOR_PEEK_BYTES */
 	bool tells_next; /* next_granted_to is there: an id, or empty for null */
 	char next_granted_to[DMONITOR_ID_BYTES + 1];

@@ -215,6 +215,8 @@ def test_an_old_state_ends_all_clients(_):
                 same(door.abandoned, lost)
             with dmonitor.DistributedMonitor("stock", server.ipc) as again:
                 same(again.variables["items"], 5)
+            server.kill()
+            same("granting no monitor or item for 1000 ms" in server.said, lost, server.said)
 
 
 def test_files_that_are_no_journal_are_left_alone(_):
