@@ -132,6 +132,10 @@ const char *etcd_variable(const char *name)
 
 static void set_certificates(CURL *curl)
 {
+#if CURL_AT_LEAST_VERSION(7, 87, 0)
+	curl_easy_setopt(curl, CURLOPT_CA_CACHE_TIMEOUT, 0L); /* the files may be replaced */
+#endif
+	curl_easy_setopt(curl, CURLOPT_SSL_SESSIONID_CACHE, 0L);
 	if (etcd_variable("ETCDCTL_CACERT") != NULL) {
 		curl_easy_setopt(curl, CURLOPT_CAINFO, etcd_variable("ETCDCTL_CACERT"));
 		curl_easy_setopt(curl, CURLOPT_CAPATH, NULL);
@@ -268,7 +272,19 @@ static const struct {
 	{ CURLE_URL_MALFORMAT, EINVAL, "expected HOST:PORT" },
 	{ CURLE_SSL_CERTPROBLEM, EACCES, "check ETCDCTL_CERT and ETCDCTL_KEY" },
 	{ CURLE_SSL_CACERT_BADFILE, EACCES, "check ETCDCTL_CACERT" },
-	{ CURLE_PEER_FAILED_VERIFICATION, ECONNABORTED, "check ETCDCTL_CACERT and the host name" },
+};
+
+/* libcurl's codes do not distinguish these. The first match applies. */
+static const struct {
+	const char *text, *remedy;
+} tls_errors[] = {
+	{ "has expired", "etcd's certificate or its authority has expired: renew it" },
+	{ "not yet valid", "etcd's certificate is not valid yet: check the clocks" },
+	{ "subject name", "wrong host name: use one from etcd's certificate in --journal" },
+	{ "purpose", "wrong key usage: etcd's certificate needs serverAuth and clientAuth" },
+	{ "certificate problem", "unknown certificate authority: add it to ETCDCTL_CACERT" },
+	{ " alert ", "the client certificate is missing or refused: check ETCDCTL_CERT, its "
+	             "expiry, its key usage (clientAuth) and etcd's --trusted-ca-file" },
 };
 
 static int fetch(struct etcd_http *http, const char *path)
@@ -289,6 +305,9 @@ static int fetch(struct etcd_http *http, const char *path)
 	for (size_t i = 0; i < sizeof(curl_errors) / sizeof(*curl_errors); i++)
 		if (code == curl_errors[i].code)
 			return fail(http, curl_errors[i].result, message, curl_errors[i].remedy);
+	for (size_t i = 0; i < sizeof(tls_errors) / sizeof(*tls_errors); i++)
+		if (code != CURLE_OK && strstr(message, tls_errors[i].text) != NULL)
+			return fail(http, ECONNABORTED, message, tls_errors[i].remedy);
 	if (code != CURLE_OK && http->text == NULL && strncmp(http->place, "https", 5) == 0)
 		return fail(
 		    http, ECONNABORTED, message,
@@ -384,6 +403,11 @@ static int read_refusal(struct etcd_http *http, const cJSON *answer)
 
 	if (code == NULL || code->valueint == 0 || message == NULL)
 		return read_http_error(http);
+	if (strncmp(http->place, "https", 5) == 0 && /* the gateway's text varies with timing */
+	    (strstr(message, "connection") != NULL || strstr(message, "tls:") != NULL))
+		return fail(http, ECONNABORTED, message,
+		            "if this persists, etcd refuses its own gateway: its --cert-file needs "
+		            "the key usage clientAuth and an authority in --trusted-ca-file");
 	return etcd_http_refusal(http, code->valueint, message);
 }
 

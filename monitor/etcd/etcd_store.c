@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/random.h>
 
 #include "monitor/base/clock.h"
@@ -83,6 +84,10 @@ void store_report(struct store *store, int result)
 	const char *text = store->leader.leads
 	                       ? "etcd is not responding; clients get no replies until it recovers"
 	                       : "cannot reach etcd; retrying";
+	/* An outage may begin with a refused connection and last because of a bad certificate. */
+	const char *remedy = result == 0 ? NULL : strrchr(fault_of(store, result), ';');
+	const bool is_known = remedy == NULL || strstr(store->remedies, remedy) != NULL;
+	const size_t kept = result == 0 ? 0 : strlen(store->remedies);
 
 	store->journal.wishes.health->state = result == 0        ? JOURNAL_AVAILABLE
 	                                      : result == EDQUOT ? JOURNAL_FULL
@@ -92,10 +97,12 @@ void store_report(struct store *store, int result)
 	if (result == EACCES && store->denied_ns == 0)
 		store->denied_ns = dmonitor_clock_boot_ns();
 	/* A write that was retried is slow for the reason that is already in the log. */
-	if (trouble == store->trouble || (result == ETIME && store->trouble != 0) ||
+	if ((trouble == store->trouble && is_known) || (result == ETIME && store->trouble != 0) ||
 	    is_command(store))
 		return;
 	store->trouble = trouble;
+	snprintf(store->remedies + kept, sizeof(store->remedies) - kept, "%s",
+	         is_known ? "" : remedy);
 	if (result == EDQUOT)
 		text = "etcd is full; clients get no replies until space is freed (etcdctl "
 		       "compact, defrag, alarm disarm)";

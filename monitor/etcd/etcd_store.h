@@ -24,6 +24,7 @@ struct store {
 	int64_t failing_ns;   /* since when a request has been failing; 0: it has not */
 	int64_t denied_ns;    /* since when etcd has been denying access, or 0 */
 	int trouble;          /* the kind of error that was logged last */
+	char remedies[4096];  /* those logged since etcd last worked */
 	bool checked;         /* etcd has accepted our credentials for writing */
 	bool renewing, suspended, nearly_full;
 };

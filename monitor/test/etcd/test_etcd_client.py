@@ -7,6 +7,7 @@ import signal
 import subprocess
 import sys
 import time
+from pathlib import Path
 
 sys.dont_write_bytecode = True
 
@@ -160,6 +161,51 @@ def test_certificates(server):
         for name in "ETCDCTL_CACERT", "ETCDCTL_CERT", "ETCDCTL_KEY":
             refused(etcd, f"cannot read {name} file missing", **{name: "missing"})
             refused(etcd, name, **{name: os.devnull})
+
+
+def issue(name, authority, usage="serverAuth,clientAuth", host="IP:127.0.0.1", days=2):
+    certificate(name, "/O=" + name)
+    Path("extensions").write_text(f"subjectAltName={host}\nextendedKeyUsage={usage}\n")
+    subprocess.run(f"openssl x509 -in {name} -out {name} -CA {authority} -CAkey {authority}.key -days {days} -clrext "
+                   "-extfile extensions".split(), check=True, capture_output=True)
+
+
+def install_client(authority):
+    issue("client", authority)
+    Path("next").write_text(Path("client").read_text() + Path("client.key").read_text())
+    os.rename("next", "used")
+
+
+def test_certificate_errors_are_named_and_replaced_files_are_read(server):
+    os.chdir(server.folder)
+    for authority in "old", "new":
+        certificate(authority, "/O=" + authority)
+    shutil.copy("old", "trusted")
+    install_client("old")
+    with Etcd(encrypted=True) as etcd:
+        def restart_member(**faults):
+            etcd.members[0].kill()
+            etcd.members[0].wait()
+            issue("member", "new", **faults)
+            etcd.start_member(0)
+
+        etcd.commands[0] += "--cert-file member --key-file member.key --client-cert-auth --trusted-ca-file new".split()
+        etcd.journal = f"etcds://127.0.0.1:{etcd.encrypted}/test"
+        etcd.start(0, environment={"ETCDCTL_CACERT": "trusted", "ETCDCTL_CERT": "used", "ETCDCTL_KEY": "used"})
+        restart_member()
+        etcd.logs(0, "unknown certificate authority")
+        shutil.copy("new", "next")
+        os.rename("next", "trusted")
+        etcd.logs(0, "client certificate is missing or refused")
+        for fault, text in ({"days": -1}, "has expired: renew it"), ({"host": "DNS:other"}, "wrong host name"), \
+                ({"usage": "clientAuth"}, "wrong key usage"), ({"usage": "serverAuth"}, "needs the key usage clientAuth"):
+            restart_member(**fault)
+            install_client("new")
+            etcd.logs(0, text)
+        restart_member()
+        etcd.serves(0)
+        etcd.start(1, environment={"ETCDCTL_CACERT": "trusted"})
+        etcd.logs(1, "client certificate is missing or refused")
 
 
 def test_no_variable_is_ignored_silently(_):
