@@ -132,6 +132,8 @@ static int start_server(struct run *run)
 	if (factors->link == LINK_CURVE && (failure = monitor_keys_make()) != 0)
 		return run_fail(run, "cannot create keys: %s", strerror(failure));
 	sentence(way, sizeof(way), "%s%s", server_key_prefix(factors->link), bind);
+	if (factors->link == LINK_TLS && monitor_keys_certify(way, sizeof(way), error) != 0)
+		return run_fail(run, "%s", error);
 	cpu_set_t before;
 	if (cpus_stay_on(factors->server_cpu, &before) != 0)
 		return run_fail(run, "this machine has no CPU %s for the server",

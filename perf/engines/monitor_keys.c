@@ -7,30 +7,42 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <zmq.h>
 
 #include "monitor/keys/keys.h"
+#include "monitor/base/child.h"
 #include "monitor/base/sentence.h"
 
 #define VARIABLE "DMONITOR_KEYS"
 
+enum { PATH_BYTES = 64 };
+
 static char public_key[KEY_TEXT_BYTES], secret[KEY_TEXT_BYTES];
-static char own_path[64]; /* of the file that holds them; "": there is none yet */
-static char *users_path;  /* the value of VARIABLE that own_path replaces; NULL: it was unset */
+static char own_path[PATH_BYTES]; /* of the file that holds them; "": there is none yet */
+static char *users_path; /* the value of VARIABLE that own_path replaces; NULL: it was unset */
 static bool replaced;
 
-/* A file without a name, which children find through this process, and which goes with it. It
- * holds ${text}, and lets the harness connect with the server's own pair. */
+/* Create a file without a name, which children find at ${path}, and which disappears with this
+ * process. Returns its descriptor, or -1 with errno. */
+static int create_private(char path[PATH_BYTES])
+{
+	const int descriptor = open("/tmp", O_TMPFILE | O_RDWR | O_CLOEXEC, 0600);
+	if (descriptor >= 0)
+		snprintf(path, PATH_BYTES, "/proc/%d/fd/%d", getpid(), descriptor);
+	return descriptor;
+}
+
+/* The key file holds ${text}, and lets the harness connect with the server's own pair. */
 static int write_keys(const char *text)
 {
-	int descriptor = open("/tmp", O_TMPFILE | O_RDWR | O_CLOEXEC, 0600);
+	const int descriptor = create_private(own_path);
 	if (descriptor < 0)
 		return errno;
 	dprintf(descriptor, "%s\nserver %s\nclient %s performance_test\n", text, public_key,
 	        public_key);
-	snprintf(own_path, sizeof(own_path), "/proc/%d/fd/%d", getpid(), descriptor);
 	return 0;
 }
 
@@ -90,4 +102,46 @@ int monitor_keys_adopt(const char *path, char error[KEYS_SENTENCE_BYTES])
 	dmonitor_keys_fini(&keys);
 	free(text);
 	return failure == 0 ? 0 : sentence(error, KEYS_SENTENCE_BYTES, "--bind: %s", fault);
+}
+
+/* Write a new key and its certificate to one private file. The user's openssl.cnf is not read. */
+static int create_certificate(char path[PATH_BYTES], char error[KEYS_SENTENCE_BYTES])
+{
+	/* clang-format off */
+	static const char *const arguments[] = {
+		"openssl", "req", "-x509", "-config", "/dev/null", "-days", "365", "-nodes",
+		"-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-keyout", "-",
+		"-subj", "/CN=performance_test",
+		"-addext", "subjectAltName=IP:127.0.0.1,IP:::1,DNS:localhost", NULL
+	};
+	/* clang-format on */
+	char *output;
+	const int status =
+	    child_capture(&(struct child_program){ .arguments = arguments }, true, &output);
+	const int descriptor = status == 0 ? create_private(path) : -1;
+	const char *cause = NULL;
+	if (status > 0)
+		cause = WEXITSTATUS(status) == CHILD_NOT_STARTED
+		            ? "the openssl command is not installed (package openssl)"
+		            : output + strspn(output, "-\n");
+	else if (descriptor < 0 || dprintf(descriptor, "%s", output) < 0)
+		cause = strerror(errno);
+	if (cause != NULL) {
+		sentence(error, KEYS_SENTENCE_BYTES,
+		         "cannot create a certificate for link = tls: %.*s",
+		         (int)strcspn(cause, "\n"), cause);
+		path[0] = '\0';
+	}
+	free(output);
+	return cause != NULL ? EINVAL : 0;
+}
+
+int monitor_keys_certify(char *endpoint, size_t room_bytes, char error[KEYS_SENTENCE_BYTES])
+{
+	static char path[PATH_BYTES];
+	const size_t length = strlen(endpoint);
+	if (path[0] == '\0' && create_certificate(path, error) != 0)
+		return EINVAL;
+	sentence(endpoint + length, room_bytes - length, "?ca=%s&cert=%s&key=%s", path, path, path);
+	return 0;
 }

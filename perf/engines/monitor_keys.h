@@ -2,6 +2,8 @@
 #ifndef PERF_ENGINES_MONITOR_KEYS_H
 #define PERF_ENGINES_MONITOR_KEYS_H
 
+#include <stddef.h>
+
 #include "perf/base/factors.h"
 
 /* Let the library, and each server that is started from now on, find keys by themselves: 0 or an
@@ -14,5 +16,9 @@ int monitor_keys_adopt(const char *path, char error[KEYS_SENTENCE_BYTES]);
 
 /* Give DMONITOR_KEYS the user's value again, until the next monitor_keys_make(). */
 void monitor_keys_restore(void);
+
+/* Append "?ca=...&cert=...&key=..." to the TLS ${endpoint}. Server and workers share a self-signed
+ * certificate for loopback, which lasts as long as this process. Errors: EINVAL, with ${error}. */
+int monitor_keys_certify(char *endpoint, size_t room_bytes, char error[KEYS_SENTENCE_BYTES]);
 
 #endif

@@ -87,7 +87,7 @@ static const struct column columns[] = {
 	  "system under test; `performance_test help engines` lists the engines", KEY("engine") },
 	{ "transport", COLUMN_TEXT, "",
 	  "transport between the workers and the server. zeromq+tcp and zeromq+ipc use libzmq; "
-	  "curve+tcp is encrypted",
+	  "curve+tcp and tls+tcp are encrypted",
 	  .print = cells_transport, .when = TRAIT(SERVER), .key = "transport" },
 	{ "storage", COLUMN_TEXT, "",
 	  "where the items were stored: shared_memory, variables (monitor variables on the server) "
@@ -542,8 +542,8 @@ static const struct column columns[] = {
 	  .print = cells_hosts },
 
 	/* Keys that earlier schemas did not record */
-	{ "link", COLUMN_TEXT, "", "connection type of a dmonitor engine: plain, zeromq or curve",
-	  KEY("link") },
+	{ "link", COLUMN_TEXT, "",
+	  "connection type of a dmonitor engine: plain, zeromq, curve or tls", KEY("link") },
 	{ "produce_time", COLUMN_TEXT, "",
 	  "duration, or distribution of durations, of a producer's work before each put",
 	  KEY("produce_time") },

@@ -73,6 +73,17 @@ static int check_reach(const char *bind, const struct point *point, const struct
 	                point->scenario->name, engine_names[point->factors.engine]);
 }
 
+/* The temporary certificate names only loopback addresses, and never leaves this machine. */
+static int refuse_tls(const struct point *point, char error[KEYS_SENTENCE_BYTES])
+{
+	return sentence(
+	    error, KEYS_SENTENCE_BYTES,
+	    "scenario %s: a TLS server that performance_test starts serves only forked "
+	    "workers on loopback, with a temporary certificate; start a server yourself "
+	    "and set server = tls+tcp://HOST:PORT?ca=FILE&cert=FILE&key=FILE",
+	    point->scenario->name);
+}
+
 /* Whether --bind is good for the server of one point; it does not concern points without a
  * server, or with an existing one of another system. */
 static int check_bind(const char *bind, const struct point *point, char error[KEYS_SENTENCE_BYTES])
@@ -88,6 +99,8 @@ static int check_bind(const char *bind, const struct point *point, char error[KE
 		                point->scenario->name, factors->server);
 	const int64_t link = server_key_link(bind);
 	const char *bare = server_key_bare(bind);
+	if (link == LINK_TLS || (factors->link == LINK_TLS && !is_local(bind)))
+		return refuse_tls(point, error);
 	if (link != LINK_PLAIN && link != factors->link)
 		return sentence(
 		    error, KEYS_SENTENCE_BYTES,
@@ -107,12 +120,13 @@ static int check_one_place(const struct point *first, const struct point *other,
 {
 	if (strcmp(first->factors.server, other->factors.server) == 0 &&
 	    first->factors.transport == other->factors.transport &&
-	    (first->factors.link == LINK_CURVE) == (other->factors.link == LINK_CURVE))
+	    server_key_encryption(first->factors.link) ==
+	        server_key_encryption(other->factors.link))
 		return 0;
 	return sentence(
 	    error, KEYS_SENTENCE_BYTES,
 	    "scenario %s: all dmonitor points with workers = joined must use the same server "
-	    "and transport, and all or none must have link = curve, because remote "
+	    "and transport, and the same encryption (link), because remote "
 	    "workers stay connected between runs",
 	    other->scenario->name);
 }
@@ -126,12 +140,14 @@ static int check_keys(const char *bind, const struct point *first_joined,
 	sentence(endpoint, sizeof(endpoint), "%s", bind != NULL ? bind : "");
 	monitor_keys_restore();
 	const char *path =
-	    endpoint_is_encrypted(endpoint) ? dmonitor_keys_of(endpoint, NULL) : NULL;
+	    server_key_link(endpoint) == LINK_CURVE ? dmonitor_keys_of(endpoint, NULL) : NULL;
 	if (path != NULL)
 		return monitor_keys_adopt(path, error);
 	if (first_joined == NULL || !spawns(&first_joined->factors) ||
-	    first_joined->factors.link != LINK_CURVE)
+	    server_key_encryption(first_joined->factors.link) == LINK_PLAIN)
 		return 0;
+	if (first_joined->factors.link == LINK_TLS)
+		return refuse_tls(first_joined, error);
 	return sentence(error, KEYS_SENTENCE_BYTES,
 	                "scenario %s: remote workers need keys for link = curve; create them with "
 	                "`dmonitor keygen`, and add --bind 'curve+tcp://ADDRESS:PORT?keys=FILE'",
@@ -231,7 +247,7 @@ void invitation_print(struct invitation *invitation, const struct matrix *matrix
 	if (strcmp(invitation->endpoint, endpoint) == 0)
 		return;
 	sentence(invitation->endpoint, sizeof(invitation->endpoint), "%s", endpoint);
-	if (endpoint_is_encrypted(endpoint))
+	if (server_key_link(endpoint) == LINK_CURVE)
 		fputs("each worker needs a client key file: use ?keys=FILE or DMONITOR_KEYS\n",
 		      out);
 	fputs("waiting for workers; run these commands on any machine:\n", out);

@@ -130,7 +130,8 @@ static const char *next_address(char **rest)
 	char *endpoint = endpoint_cut(rest);
 	if (endpoint == NULL)
 		return NULL;
-	(void)endpoint_cut_keys(endpoint);
+	(void)(endpoint_is_tls(endpoint) ? endpoint_cut_tls(endpoint, NULL)
+	                                 : endpoint_cut_keys(endpoint));
 	return server_key_bare(endpoint);
 }
 

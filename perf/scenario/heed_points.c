@@ -15,6 +15,7 @@
 #include "plan.h"
 #include "profile.h"
 #include "simulated.h"
+#include "server_key.h"
 #include "traits.h"
 #include "workload.h"
 
@@ -161,18 +162,22 @@ static bool changes_link(const struct point *point, struct finding *finding)
 {
 	const struct key *key = keys_find(KEY_OF_SCENARIO, "link");
 	const struct axis *links = scenario_values(point->scenario, key);
-	const bool encrypted = point->factors.link == LINK_CURVE;
-	const int64_t overruled = encrypted ? LINK_ZEROMQ : LINK_CURVE;
+	const int64_t used = point->factors.link;
+	const bool encrypted = server_key_encryption(used) != LINK_PLAIN;
 	if (!applies("link", point) || (traits_of(&point->factors) & TRAIT(SPAWNED)))
 		return false;
 	for (size_t i = 0; i < links->value_count; i++) {
-		if (links->values[i].number == overruled)
+		const int64_t asked = links->values[i].number;
+		if (asked != LINK_PLAIN &&
+		    server_key_encryption(asked) != server_key_encryption(used))
 			return found(
 			    finding, "link",
-			    "The prefix `curve+` of `server` selects encryption. Change "
+			    "The prefix `curve+` or `tls+` of `server` selects encryption. Change "
 			    "`server`, or remove `link`.",
-			    "link = %s is ignored: the server of scenario %s is %sencrypted",
-			    key->words[overruled], point->scenario->name, encrypted ? "" : "not ");
+			    "link = %s is ignored: the server of scenario %s is %s%s",
+			    key->words[asked], point->scenario->name,
+			    encrypted ? "encrypted with " : "not encrypted",
+			    encrypted ? key->words[used] : "");
 	}
 	return false;
 }

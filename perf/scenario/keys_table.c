@@ -27,7 +27,7 @@
 	    .fallback = (text), .sweepable = true, .later = true, .needs = TRAIT(VIRTUAL)
 
 static const char *const transports[] = { "tcp", "ipc", NULL };
-static const char *const links[] = { "plain", "zeromq", "curve", NULL };
+static const char *const links[] = { "plain", "zeromq", "curve", "tls", NULL };
 static const char *const lends[] = { "no", "yes", NULL };
 static const char *const storages[] = { "shared_memory", "variables", "server", NULL };
 static const char *const acks[] = { "no", "yes", NULL };
@@ -90,9 +90,11 @@ static const struct key scenario_keys[] = {
 	{ "link", SCENARIO(link), WORD(links), .sweepable = true, .fallback = "plain",
 	  .later = true, .factor = FACTOR_TRANSPORT, .default_unsaid = true,
 	  .needs = TRAIT(DMONITOR), .idle = "plain",
-	  .help = "Connection type: plain sockets (`plain`), libzmq sockets (`zeromq`), or libzmq "
-	          "sockets with CURVE encryption (`curve`, which always uses TCP). An existing "
-	          "server is encrypted only if `server` has the prefix `curve+`." },
+	  .help =
+	      "Connection type: plain sockets (`plain`), libzmq sockets (`zeromq`), libzmq "
+	      "sockets with CURVE encryption (`curve`), or TLS (`tls`, with a temporary "
+	      "certificate from the `openssl` command). Encrypted links always use TCP. An "
+	      "existing server is encrypted only if `server` has the prefix `curve+` or `tls+`." },
 	{ "rtt", SCENARIO(rtt_ns), TIME(0, DMONITOR_NS_PER_S), .or_none = true, .sweepable = true,
 	  .fallback = "none", .later = true, .factor = FACTOR_RTT, .title = "rtt %",
 	  .needs = TRAIT(SERVER),
@@ -201,7 +203,7 @@ static const struct key scenario_keys[] = {
 	      "`spawn` starts a new server for each run. An endpoint selects a server that is "
 	      "already running; the results then omit the server's CPU time and message counts. "
 	      "The dmonitor engines accept every endpoint that the library accepts. Commas form a "
-	      "failover list, not a sweep. The prefix `zeromq+` or `curve+` sets `link`." },
+	      "failover list, not a sweep. The prefix `zeromq+`, `curve+` or `tls+` sets `link`." },
 	{ "timeout", SCENARIO(timeout_ns), TIME(DMONITOR_NS_PER_S, 86400 * DMONITOR_NS_PER_S),
 	  .not_factor = true, .fallback = "5 min", UNSETTLED(TRAIT(LOAD) | TRAIT(NO_FAULT_RUN)),
 	  .help = "A run fails if it takes longer than this, including start-up and warm-up. For a "

@@ -7,6 +7,7 @@
 #include "sim/proxy/proxy_probe.h"
 #include "monitor/base/sentence.h"
 #include "perf/engines/engine.h"
+#include "server_key.h"
 #include "workload.h"
 
 /* Round trips for connecting and closing, and for one attempt of a crash recovery run. */
@@ -16,8 +17,8 @@ enum { SESSION_TRIPS = 10, ATTEMPT_TRIPS = 15 };
  * its lease; the fifth round trip is the margin for scheduling. */
 enum { LEASE_TRIPS = 5 };
 
-/* A client allows 1 s for the reply to HELLO, and the server 2 s for a CURVE handshake. */
-enum { RTT_MAX_MS = 800, CURVE_RTT_MAX_MS = 600 };
+/* A client allows 1 s for the reply to HELLO, and the server 2 s for an encrypted handshake. */
+enum { RTT_MAX_MS = 800, ENCRYPTED_RTT_MAX_MS = 600 };
 
 bool network_simulated(const struct factors *factors)
 {
@@ -90,7 +91,8 @@ double network_estimate_ns(const struct factors *factors)
 
 const char *network_obstacle(const struct factors *factors, char why[KEYS_SENTENCE_BYTES])
 {
-	const int limit_ms = factors->link == LINK_CURVE ? CURVE_RTT_MAX_MS : RTT_MAX_MS;
+	const int limit_ms =
+	    server_key_encryption(factors->link) != LINK_PLAIN ? ENCRYPTED_RTT_MAX_MS : RTT_MAX_MS;
 	const int64_t lease_ns = network_trips_ns(factors, LEASE_TRIPS);
 	if (network_simulated(factors) && factors->workers == WORKERS_JOINED) {
 		sentence(

@@ -21,7 +21,7 @@ const char *server_key_fault(const char *list)
 	for (char *rest = copy; rest != NULL;) {
 		struct endpoint endpoint;
 		char *one = endpoint_cut(&rest);
-		(void)endpoint_cut_keys(one);
+		(void)(endpoint_is_tls(one) ? endpoint_cut_tls(one, NULL) : endpoint_cut_keys(one));
 		const char *fault = endpoint_read(one, false, &endpoint);
 		if (fault == NULL && strpbrk(endpoint.host, ", ") != NULL)
 			fault =
@@ -32,22 +32,26 @@ const char *server_key_fault(const char *list)
 	return NULL;
 }
 
+static const char *const prefixes[] = {
+	[LINK_PLAIN] = "", [LINK_ZEROMQ] = "zeromq+", [LINK_CURVE] = "curve+", [LINK_TLS] = "tls+"
+};
+
 int64_t server_key_link(const char *endpoint)
 {
-	return endpoint_is_encrypted(endpoint)          ? LINK_CURVE
-	       : endpoint_over_zeromq(endpoint) != NULL ? LINK_ZEROMQ
-	                                                : LINK_PLAIN;
+	int64_t link = LINK_TLS;
+	while (strncmp(endpoint, prefixes[link], strlen(prefixes[link])) != 0)
+		link--;
+	return link;
 }
 
 const char *server_key_bare(const char *endpoint)
 {
-	const char *bare = endpoint_over_zeromq(endpoint);
-	return bare != NULL ? bare : endpoint;
+	return endpoint + strlen(prefixes[server_key_link(endpoint)]);
 }
 
 const char *server_key_prefix(int64_t link)
 {
-	return link == LINK_CURVE ? "curve+" : link == LINK_ZEROMQ ? "zeromq+" : "";
+	return prefixes[link];
 }
 
 int64_t server_key_link_in_effect(const char *endpoint, int64_t link)
@@ -65,7 +69,7 @@ const char *server_key_obstacle(const struct factors *factors)
 		return NULL;
 	const bool other = !(engine_of(factors->engine)->traits & ENGINE_LINKS);
 	const char *extras = factors->engine == ENGINE_ZOOKEEPER ? "?" : "/?"; /* it has a chroot */
-	if (other && factors->server[0] == 't' &&
+	if (other && strncmp(factors->server, "tcp://", strlen("tcp://")) == 0 &&
 	    strpbrk(factors->server + strlen("tcp://"), extras) != NULL)
 		return factors->engine == ENGINE_POSTGRESQL
 		           ? "use tcp://HOST:PORT, and set PGDATABASE or another variable of libpq"
@@ -100,7 +104,7 @@ int server_key_with_link(const char *list, int64_t link, char linked[SERVER_KEY_
 		return ENAMETOOLONG;
 	for (char *rest = copy; rest != NULL;) {
 		const char *one = endpoint_cut(&rest);
-		if (endpoint_is_encrypted(one) != (link == LINK_CURVE))
+		if (server_key_encryption(server_key_link(one)) != server_key_encryption(link))
 			return EINVAL;
 		used += (size_t)snprintf(linked + used, SERVER_KEY_LINKED_BYTES - used, "%s%s%s",
 		                         server_key_prefix(link), server_key_bare(one),

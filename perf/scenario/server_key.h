@@ -18,8 +18,14 @@ const char *server_key_fault(const char *list);
 int64_t server_key_link(const char *endpoint);
 const char *server_key_bare(const char *endpoint);
 
-/* The prefix that selects ${link}: "", "zeromq+" or "curve+". */
+/* The prefix that selects ${link}: "", "zeromq+", "curve+" or "tls+". */
 const char *server_key_prefix(int64_t link);
+
+/* ${link} if it is encrypted, and otherwise LINK_PLAIN. Client and server must agree on this. */
+static inline int64_t server_key_encryption(int64_t link)
+{
+	return link == LINK_ZEROMQ ? LINK_PLAIN : link;
+}
 
 /* The link to ${endpoint}, or KEYS_SPAWN, if the scenario asks for ${link}. A prefix takes
  * precedence, and an existing server is encrypted only if it has the prefix. */

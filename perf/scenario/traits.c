@@ -6,6 +6,7 @@
 #include "monitor/base/sentence.h"
 #include "perf/engines/engine.h"
 #include "profile.h"
+#include "server_key.h"
 #include "workload.h"
 
 _Static_assert(TRAITS <= 64, "a set of traits has 64 bits");
@@ -45,7 +46,7 @@ static const struct wording {
 	[TRAIT_SETS_DURABILITY] = { "`server = spawn` (any server for `nats`)", 0 },
 	[TRAIT_SPAWNED] = { "`server = spawn`", TRAIT(SERVER) },
 	[TRAIT_IPC] = { "an engine that supports Unix domain sockets", 0 },
-	[TRAIT_UNENCRYPTED] = { "a `link` other than `curve`", 0 },
+	[TRAIT_UNENCRYPTED] = { "an unencrypted `link`", 0 },
 	[TRAIT_NETWORK] = { "an `rtt`", TRAIT(SERVER) },
 	[TRAIT_LENT] = { "`lend = yes`", TRAIT(LENDS) },
 	[TRAIT_REAL] = { "`clock = real`", 0 },
@@ -135,7 +136,8 @@ static uint64_t of_engine(const struct factors *factors)
 	       when((has & ENGINE_DURABLE) || logs, TRAIT(DURABLE)) |
 	       when(spawned || (has & ENGINE_CLIENT_DURABILITY), TRAIT(SETS_DURABILITY)) |
 	       when(!(has & ENGINE_TCP_ONLY), TRAIT(IPC)) |
-	       when(!(has & ENGINE_LINKS) || factors->link != LINK_CURVE, TRAIT(UNENCRYPTED));
+	       when(!(has & ENGINE_LINKS) || server_key_encryption(factors->link) == LINK_PLAIN,
+	            TRAIT(UNENCRYPTED));
 }
 
 static uint64_t of_run(const struct factors *factors)

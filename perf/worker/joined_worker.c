@@ -243,12 +243,12 @@ static int find_endpoint(const char *joined, const struct factors *factors,
                          char endpoint[SERVER_KEY_LINKED_BYTES], char *error)
 {
 	int failure = server_key_with_link(joined, factors->link, endpoint);
+	const bool encrypted = server_key_encryption(factors->link) != LINK_PLAIN;
 	if (failure == EINVAL)
-		sentence(
-		    error, GATHERING_ERROR_BYTES,
-		    "the scenario's link is %sencrypted; join at an endpoint %s the prefix curve+",
-		    factors->link == LINK_CURVE ? "" : "not ",
-		    factors->link == LINK_CURVE ? "with" : "without");
+		sentence(error, GATHERING_ERROR_BYTES,
+		         "the scenario's link is %sencrypted; join at an endpoint %s the prefix %s",
+		         encrypted ? "" : "not ", encrypted ? "with" : "without",
+		         server_key_prefix(encrypted ? factors->link : server_key_link(joined)));
 	else if (failure != 0)
 		sentence(error, GATHERING_ERROR_BYTES, "the endpoint is too long");
 	return failure;

@@ -356,7 +356,7 @@ static int run(const struct options *options, int stop_fd)
 	if (endpoint == NULL) {
 		error = 0;
 		if (options->bind != NULL)
-			snprintf(bind, sizeof(bind), "%s", options->bind);
+			server_options.bind = options->bind;
 		else
 			error = server_process_endpoint_for(options->transport, bind, sizeof(bind));
 		if (error != 0)

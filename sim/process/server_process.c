@@ -17,6 +17,8 @@
 
 #include "monitor/base/clock.h"
 #include "monitor/base/descriptors.h"
+#include "monitor/base/sentence.h"
+#include "monitor/wire/endpoint.h"
 #include "interrupt.h"
 #include "process_tree.h"
 
@@ -29,10 +31,14 @@
 #define EXCUSES     "absent " /* of a program that would start another system's server */
 #define FAILS       "failed " /* of such a program, followed by the cause */
 
+enum { ENDPOINT_BYTES = 512 };
+
 struct server_process {
 	pid_t pid;
 	int output_fd; /* its stdout; kept open, so that it may go on writing there */
-	char endpoint[512];
+	char endpoint[ENDPOINT_BYTES];
+	char
+	    tls_files[ENDPOINT_BYTES]; /* "?ca=..." of a TLS server, which does not announce them */
 	bool is_script;
 	int64_t timeout_ns; /* of a start */
 	char **arguments;   /* by which it is started again */
@@ -260,7 +266,8 @@ static bool take_rest(struct server_process *server, const char *line, const cha
 {
 	if (strncmp(line, word, strlen(word)) != 0)
 		return false;
-	strcpy(server->endpoint, line + strlen(word));
+	sentence(server->endpoint, sizeof(server->endpoint), "%s%s", line + strlen(word),
+	         server->tls_files);
 	return true;
 }
 
@@ -350,7 +357,7 @@ int server_process_start(const struct server_process_options *options,
 {
 	static const struct server_process_options defaults = { .program = NULL };
 	const struct server_process_options *use = options != NULL ? options : &defaults;
-	char path[4096 + sizeof(SERVER_NAME)], bind[256], connections[32], **arguments;
+	char path[4096 + sizeof(SERVER_NAME)], bind[ENDPOINT_BYTES], connections[32], **arguments;
 	struct server_process *server;
 	bool killed;
 	int error;
@@ -367,6 +374,9 @@ int server_process_start(const struct server_process_options *options,
 		return error;
 	snprintf(bind, sizeof(bind), "%s", use->bind != NULL ? use->bind : "tcp://127.0.0.1:*");
 	if ((server = calloc(1, sizeof(*server))) != NULL) {
+		if (endpoint_is_tls(bind))
+			sentence(server->tls_files, sizeof(server->tls_files), "%s",
+			         strchrnul(bind, '?'));
 		server->is_script = use->is_script;
 		server->timeout_ns = use->timeout_ns > 0 ? use->timeout_ns : start_timeout_ns;
 	}

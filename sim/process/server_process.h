@@ -57,7 +57,7 @@ int server_process_endpoint_for(const char *transport, char *endpoint, size_t ro
 int server_process_start(const struct server_process_options *options,
                          struct server_process **server, char *error, size_t room_bytes);
 
-/* Where it listens, with the real port. Valid until server_process_stop(). */
+/* Where it listens, with the real port and any TLS files. Valid until server_process_stop(). */
 const char *server_process_endpoint(const struct server_process *server);
 
 /* Of the server itself, also where another program has started it. */

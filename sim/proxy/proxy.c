@@ -58,8 +58,8 @@ static int open_link(struct proxy *proxy, size_t link)
 		uint16_t port = 0;
 
 		error = add_listener(proxy, link, server, &port);
-		fprintf(out, "%s%s127.0.0.1:%u%s", i > 0 ? "," : "", server->before, port,
-		        server->after);
+		fprintf(out, "%s%s%s:%u%s", i > 0 ? "," : "", server->before, server->proxy_host,
+		        port, server->after);
 	}
 	return fclose(out) == 0 ? error : ENOMEM;
 }

@@ -83,7 +83,7 @@ int proxy_start_delayed(const char *server, size_t links, uint64_t seed, struct 
  * client connects. Blocks for about proxy_probe_ns(). Errors: those of proxy_probe(). */
 int proxy_measure(struct proxy *proxy, int64_t *rtt_ns);
 
-/* Where clients of ${link} connect to. It keeps the prefix (zeromq+, curve+) and
+/* Where clients of ${link} connect to. It keeps the prefix (such as curve+) and
  * the key file of the server's endpoint. Valid until proxy_stop(). */
 const char *proxy_endpoint(const struct proxy *proxy, size_t link);
 

@@ -37,9 +37,10 @@ static const char *resolve(const char *host, uint16_t port, struct proxy_server 
 	return NULL;
 }
 
-static const char *read_server(char *text, const char *shared_keys, struct proxy_server *server)
+static const char *read_server(char *text, const char *list, struct proxy_server *server)
 {
-	const char *keys = endpoint_cut_keys(text);
+	const char *keys =
+	    endpoint_is_tls(text) ? endpoint_cut_tls(text, list) : endpoint_cut_keys(text);
 	struct endpoint endpoint;
 	const char *wrong = endpoint_read(text, false, &endpoint);
 	const char *host = endpoint.host;
@@ -47,13 +48,19 @@ static const char *read_server(char *text, const char *shared_keys, struct proxy
 	if (wrong != NULL)
 		return wrong;
 	*server = (struct proxy_server){ .address_count = 0 };
+	const bool localhost = strcasecmp(host, "localhost") == 0;
+	if (endpoint.tls && !localhost && strcmp(host, "127.0.0.1") != 0)
+		return "a TLS client checks the certificate against the proxy's address, so the "
+		       "server must be at 127.0.0.1 or localhost";
 	snprintf(server->before, sizeof(server->before), "%.*stcp://",
-	         endpoint.zeromq != NULL ? (int)(endpoint.zeromq - text) : 0, text);
-	if (keys == NULL || keys[0] == '\0')
-		keys = shared_keys;
-	if (endpoint.encrypted && keys != NULL)
-		snprintf(server->after, sizeof(server->after), "?keys=%s", keys);
-	if (strcasecmp(host, "localhost") == 0) { /* as in the library, whatever /etc/hosts says */
+	         (int)(strstr(text, "://") - strlen("tcp") - text), text);
+	server->proxy_host = endpoint.tls && localhost ? "localhost" : "127.0.0.1";
+	if (endpoint.encrypted && keys[0] == '\0')
+		keys = endpoint_shared_keys(list);
+	if ((endpoint.encrypted || endpoint.tls) && keys != NULL)
+		snprintf(server->after, sizeof(server->after), endpoint.tls ? "?%s" : "?keys=%s",
+		         keys);
+	if (localhost) { /* as in the library, whatever /etc/hosts says */
 		(void)resolve("127.0.0.1", endpoint.port, server);
 		(void)resolve("::1", endpoint.port, server);
 		return NULL;
@@ -72,9 +79,8 @@ const char *proxy_address_read(const char *list, struct proxy_server servers[PRO
 
 	*count = 0;
 	while (wrong == NULL && (text = endpoint_cut(&rest)) != NULL)
-		wrong = *count == PROXY_SERVERS_MAX
-		            ? "the list has more than 16 endpoints"
-		            : read_server(text, endpoint_shared_keys(list), &servers[(*count)++]);
+		wrong = *count == PROXY_SERVERS_MAX ? "the list has more than 16 endpoints"
+		                                    : read_server(text, list, &servers[(*count)++]);
 	free(copy);
 	return wrong;
 }

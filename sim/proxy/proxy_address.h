@@ -18,6 +18,7 @@ struct proxy_server {
 	size_t address_count;
 	/* The text around HOST:PORT that a client still needs: "curve+tcp://" and "?keys=FILE". */
 	char before[PROXY_AFFIX_BYTES], after[PROXY_AFFIX_BYTES];
+	const char *proxy_host; /* HOST, which a TLS client expects in the certificate */
 };
 
 /* Read a comma-separated list of endpoints and resolve their host names. Returns NULL, or the

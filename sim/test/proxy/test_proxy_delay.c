@@ -253,6 +253,8 @@ static void endpoints_keep_what_clients_need(void **state)
 		{ "zeromq+ipc://@a", "zeromq+tcp://_" },
 		{ "curve+tcp://[::1]:1,curve+tcp://127.0.0.1:2?keys=k",
 		  "curve+tcp://_?keys=kcurve+tcp://_?keys=k" },
+		{ "tls+tcp://localhost:1,tls+tcp://127.0.0.1:2?ca=a",
+		  "tls+tcp://_?ca=atls+tcp://_?ca=a" },
 	};
 	static struct proxy_server servers[PROXY_SERVERS_MAX];
 
