@@ -113,14 +113,14 @@ int recorder_open(const char *path, const struct dmonitor_core_options *options,
 int recorder_go_on(const char *path, int64_t whole_bytes,
                    const struct dmonitor_core_options *options, struct recorder **recorder)
 {
-	int result = make(path, 0, options, recorder);
+	int result = make(path, O_NONBLOCK, options, recorder); /* a FIFO must not block */
 
 	if (result != 0)
 		return result;
 	(*recorder)->goes_on = true;
 	(*recorder)->whole_bytes = whole_bytes;
 	if (lseek((*recorder)->file, 0, SEEK_END) < whole_bytes)
-		result = EINVAL;
+		result = lseek((*recorder)->file, 0, SEEK_END) < 0 ? ENXIO : EINVAL;
 	else if (ftruncate((*recorder)->file, whole_bytes) != 0 ||
 	         lseek((*recorder)->file, 0, SEEK_END) < 0)
 		result = errno;

@@ -25,7 +25,7 @@ int recorder_open(const char *path, const struct dmonitor_core_options *options,
  * recorder_go_on(path, whole_bytes, options, recorder):
  * Go on with the record of a server that was killed, behind its first ${whole_bytes}: what comes
  * after those is not in the state by which this server goes on, and was told to nobody.
- * Errors   EINVAL  it is shorter; any other of open(2) and ftruncate(2); ENOMEM
+ * Errors   EINVAL  it is shorter; ENXIO  it is a FIFO; others of open(2) and ftruncate(2); ENOMEM
  */
 int recorder_go_on(const char *path, int64_t whole_bytes,
                    const struct dmonitor_core_options *options, struct recorder **recorder);

@@ -186,16 +186,6 @@ void server_keys_refresh(struct server_keys *keys, struct dmonitor_transport *tr
 	       keys->path != NULL && (stat(keys->path, &status) != 0 || S_ISREG(status.st_mode)));
 }
 
-/* Tell where we listen. Clients may know it anyhow: that nobody can read it is no reason to leave
- * them alone. */
-static void announce(const char *lines)
-{
-	if (fputs(lines, stdout) >= 0 && fflush(stdout) == 0)
-		return;
-	fprintf(stderr, "monitor_server: cannot write to stdout: %s; continuing to serve\n%s",
-	        strerror(errno), lines);
-}
-
 /* Cut the key file's path off the endpoint ${text}, and note what the endpoint needs. Returns 0, or
  * prints an error and returns EINVAL. */
 static int note_endpoint(struct server_keys *keys, char *text)
@@ -419,7 +409,8 @@ int endpoints_listen(const struct server_options *options, struct dmonitor_trans
 		warn_of_open_ipc(keys);
 		warn_of_unused_lines(keys);
 		keys->listening = true;
-		announce(lines);
+		fputs(lines, stdout);
+		fflush(stdout);
 	}
 	free(lines);
 	return result;

@@ -62,8 +62,9 @@ static unsigned print_page(struct http *http, const char *method, const char *pa
 {
 	struct pollfd others = { .fd = http->events, .events = POLLIN };
 
-	if (strcmp(method, "GET") != 0 && strcmp(method, "HEAD") != 0) {
-		fputs("method not allowed; use GET or HEAD\n", body);
+	if (strcmp(method, "GET") != 0 && strcmp(method, "HEAD") != 0 &&
+	    strcmp(method, "OPTIONS") != 0) {
+		fputs("method not allowed; use GET, HEAD or OPTIONS\n", body);
 		return MHD_HTTP_METHOD_NOT_ALLOWED;
 	}
 	while (http->pages.is_stale(http->pages.context, path, http->round_ns))
@@ -98,7 +99,7 @@ static enum MHD_Result respond(void *context, struct MHD_Connection *connection,
 	MHD_add_response_header(response, "Content-Type",
 	                        "text/plain; version=0.0.4; charset=utf-8");
 	MHD_add_response_header(response, "Cache-Control", "no-store");
-	MHD_add_response_header(response, "Allow", "GET, HEAD");
+	MHD_add_response_header(response, "Allow", "GET, HEAD, OPTIONS");
 	MHD_add_response_header(response, "Connection", "close");
 	result = MHD_queue_response(connection, status, response);
 	MHD_destroy_response(response);

@@ -45,6 +45,8 @@ static const struct metric {
 	  "Time for which the main loop has been blocked" },
 	{ "holdoff_seconds", SECONDS, AT(gauges.holdoff_ns), NULL,
 	  "Time until the server grants monitors and items after a stale journal" },
+	{ "log_lines_dropped_total", COUNTER, AT(dropped_lines), NULL,
+	  "Number of log lines dropped because stderr was blocked" },
 	{ "received_total", ACTIONS, AT(totals.received), "received",
 	  "Number of messages received from clients, by action" },
 	{ "sent_total", STATUSES, AT(totals.sent), "sent", "Number of replies sent, by status" },

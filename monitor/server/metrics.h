@@ -29,7 +29,7 @@ void metrics_observe(struct metrics_histogram *histogram, int64_t duration_ns);
 
 /* The values of all metrics. A value of METRICS_ABSENT is not printed. */
 struct metrics_sample {
-	int64_t role, ready, uptime_ns, loop_delay_ns, connections, max_connections;
+	int64_t role, ready, uptime_ns, loop_delay_ns, dropped_lines, connections, max_connections;
 	int64_t journal_available, journal_full, journal_bytes, journal_quota_bytes,
 	    compaction_fails;
 	struct metrics_histogram commits;

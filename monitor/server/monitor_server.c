@@ -4,6 +4,8 @@
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/syscall.h>
+#include <unistd.h>
 
 #include "monitor/base/clock.h"
 #include "monitor/base/secret.h"
@@ -12,6 +14,7 @@
 #include "monitor/base/standard_output.h"
 #include "monitor/journal/backup.h"
 #include "http.h"
+#include "outputs.h"
 #include "server.h"
 #include "monitor/journal/server_identity.h"
 #include "monitor/transport/headroom.h"
@@ -274,7 +277,7 @@ static int open_record(struct server *server, const struct server_options *optio
 		        options->record);
 	else if (result != 0)
 		fprintf(stderr, "monitor_server: cannot open record file %s: %s\n", options->record,
-		        strerror(result));
+		        result == ENXIO ? "it must be a regular file" : strerror(result));
 	return result;
 }
 
@@ -304,6 +307,7 @@ static int run(struct server_options *options)
 	struct server server = { .health.role = SERVER_STARTING };
 	int result = server_descriptors_share(options);
 
+	outputs_protect(STDOUT_FILENO);
 	server_log_begin(options->log);
 	if (result == 0)
 		result = open_core(&server, options);
@@ -331,6 +335,7 @@ static int run(struct server_options *options)
 	if (result == 0) {
 		headroom_adopt_cgroup_limit();
 		server.health.role = SERVER_ACTIVE;
+		server_log_notify("READY=1\nSTATUS=active");
 		result = server_serve(&server);
 	}
 	server.health.role = SERVER_STOPPING;
@@ -370,6 +375,14 @@ static int run_command(const struct server_options *options)
 	return result == 0 ? 0 : 1;
 }
 
+/* Replaces libc's function, also in the etcd module, so that the last message is written. */
+__attribute__((visibility("default"))) void _exit(int status)
+{
+	outputs_finish();
+	for (;;)
+		syscall(SYS_exit_group, status);
+}
+
 int main(int argc, char **argv)
 {
 	struct server_options options;
@@ -378,6 +391,7 @@ int main(int argc, char **argv)
 	descriptors_keep_standard();
 	/* Who reads what we say may leave while others are served. */
 	signal(SIGPIPE, SIG_IGN);
+	outputs_protect(STDERR_FILENO);
 	status = server_options_read(argc, argv, &options);
 	if (status < 0) {
 		status = options.command == COMMAND_SERVE ? run(&options) : run_command(&options);

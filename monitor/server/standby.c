@@ -14,6 +14,9 @@
 #include "monitor/core/core_kept.h"
 #include "monitor/transport/server_log.h"
 
+/* Loading may exceed systemd's start timeout. Waiting for etcd gets no extension. */
+#define LOADING "EXTEND_TIMEOUT_USEC=3600000000\nSTATUS=loading the journal"
+
 /* Whether the server can write the file ${path}${suffix}, and create files in its directory. */
 static int check_writable(const char *what, const char *path, const char *suffix, char *sentence)
 {
@@ -118,8 +121,12 @@ static void take_over(struct server *server)
 int standby_await_takeover(struct server *server, const struct server_options *options)
 {
 	char sentence[SERVER_SENTENCE_BYTES];
-	int result = journal_acquire(server->journal, sentence);
+	bool ready = false;
+	int result;
 
+	if (!journal_is_shared(server->journal)) /* acquiring a file may recover or convert it */
+		server_log_notify(LOADING);
+	result = journal_acquire(server->journal, sentence);
 	if (result == EAGAIN) {
 		if (check(server, options) != 0)
 			return EINVAL;
@@ -127,6 +134,9 @@ int standby_await_takeover(struct server *server, const struct server_options *o
 		server_log(LOG_NOTES, "standing by for journal %s", options->journal_path);
 	}
 	while (result == EAGAIN) {
+		/* The checks of the credentials and the format need a reply from etcd. */
+		if (!ready && (ready = server->health.journal.state == JOURNAL_AVAILABLE))
+			server_log_notify("READY=1\nSTATUS=standby");
 		if (take_hangup())
 			server_keys_read_again(&server->keys, server->transport);
 		telemetry_update(server->telemetry, NULL, 0);
@@ -136,6 +146,8 @@ int standby_await_takeover(struct server *server, const struct server_options *o
 		if (result == 0)
 			take_over(server);
 	}
+	if (result == 0 && journal_is_shared(server->journal))
+		server_log_notify(LOADING);
 	if (result != 0)
 		fprintf(stderr, "monitor_server: %s\n", sentence);
 	return result;

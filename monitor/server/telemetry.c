@@ -17,10 +17,12 @@
 #include "monitor/base/clock.h"
 #include "http_port.h"
 #include "metrics_file.h"
+#include "outputs.h"
 
 #define PERIOD_NS (100 * DMONITOR_NS_PER_MS)
 /* The period during a scan, and while scrapes follow each other closely. */
 #define SHORT_PERIOD_NS (10 * DMONITOR_NS_PER_MS)
+#define FILE_CHECK_MS   500
 #define STALLED_NS      (3 * DMONITOR_NS_PER_S)
 /* Without periodic samples, a request runs a complete scan at most once in this time. */
 #define FULL_SCAN_NS (5 * DMONITOR_NS_PER_S)
@@ -32,7 +34,7 @@ struct telemetry {
 	int64_t start_ns;
 	int stop; /* becomes readable when the threads must exit */
 	struct http_port port;
-	struct metrics_file file;
+	const char *file_path;
 	/* Only for the main thread. */
 	pthread_t threads[2];
 	size_t thread_count;
@@ -43,6 +45,7 @@ struct telemetry {
 	pthread_mutex_t lock; /* of the published sample */
 	struct metrics_sample published;
 	_Atomic int64_t published_ns, scraped_ns;
+	_Atomic bool file_checked;
 	_Atomic int64_t excused_ns; /* when the main loop last had a known reason to block */
 };
 
@@ -85,6 +88,7 @@ static void add_health(struct telemetry *telemetry, struct metrics_sample *sampl
 	sample->ready = verdict.ready;
 	sample->uptime_ns = now_ns - telemetry->start_ns;
 	sample->loop_delay_ns = MAX(delay_ns, 0);
+	sample->dropped_lines = outputs_dropped_lines();
 	sample->journal_available =
 	    value_if(telemetry->has_journal, verdict.journal == JOURNAL_AVAILABLE);
 	sample->journal_full = value_if(telemetry->has_journal, verdict.journal == JOURNAL_FULL);
@@ -166,11 +170,15 @@ static void *run_file(void *context)
 {
 	struct telemetry *telemetry = context;
 	struct metrics_sample sample;
+	struct metrics_file file;
 
+	metrics_file_init(&file, telemetry->file_path);
+	telemetry->file_checked = true;
 	while (sleep_until(telemetry, dmonitor_clock_now_ns() + PERIOD_NS)) {
 		read_sample(telemetry, &sample);
-		metrics_file_update(&telemetry->file, &sample);
+		metrics_file_update(&file, &sample);
 	}
+	metrics_file_fini(&file);
 	return NULL;
 }
 
@@ -211,6 +219,7 @@ int telemetry_open(const struct server_options *options, const struct server_hea
 		.has_journal = options->journal_path != NULL,
 		.start_ns = dmonitor_clock_now_ns(),
 		.stop = -1,
+		.file_path = options->metrics_path,
 		.port.claim = -1,
 		.current = { .limits = options->core.limits,
 		             .max_connections = options->gate.connections },
@@ -222,8 +231,10 @@ int telemetry_open(const struct server_options *options, const struct server_hea
 	    (result = http_port_init(&made->port, options, &pages)) == 0)
 		result = start_thread(made, run_http);
 	if (result == 0 && options->metrics_path != NULL) {
-		metrics_file_init(&made->file, options->metrics_path);
 		result = start_thread(made, run_file);
+		/* Unless it hangs, the check precedes the opening of the journal. */
+		for (int i = 0; i < FILE_CHECK_MS && result == 0 && !made->file_checked; i++)
+			poll(NULL, 0, 1);
 	}
 	if (result == 0)
 		*telemetry = made;
@@ -241,11 +252,11 @@ void telemetry_close(struct telemetry **address)
 	if (telemetry->stop >= 0) {
 		eventfd_write(telemetry->stop, 1);
 		for (size_t i = 0; i < telemetry->thread_count; i++)
-			pthread_join(telemetry->threads[i], NULL);
+			if (!outputs_join(telemetry->threads[i]))
+				return; /* the blocked thread still uses ${telemetry} */
 		close(telemetry->stop);
 	}
 	http_port_fini(&telemetry->port);
-	metrics_file_fini(&telemetry->file);
 	free(telemetry);
 	*address = NULL;
 }

@@ -5,7 +5,11 @@
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/un.h>
+#include <unistd.h>
 
 #include "monitor/base/clock.h"
 
@@ -30,6 +34,25 @@ void server_log_begin(bool wanted)
 	is_wanted = wanted || has_journal;
 }
 
+void server_log_notify(const char *message)
+{
+	const char *path = getenv("NOTIFY_SOCKET");
+	struct sockaddr_un address = { .sun_family = AF_UNIX };
+
+	if (path == NULL || path[0] == '\0')
+		return;
+	const int sender = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	const size_t length = strnlen(path, sizeof(address.sun_path)), abstract = path[0] == '@';
+
+	memcpy(address.sun_path + abstract, path + abstract, length - abstract);
+	setsockopt(sender, SOL_SOCKET, SO_SNDTIMEO, &(struct timeval){ .tv_usec = 250000 },
+	           sizeof(struct timeval));
+	if (sendto(sender, message, strlen(message), 0, (const struct sockaddr *)&address,
+	           (socklen_t)(sizeof(address.sun_family) + length)) < 0)
+		perror("monitor_server: warning: cannot send to NOTIFY_SOCKET");
+	close(sender);
+}
+
 /* Count a line against the rate limit. */
 static bool is_suppressed(enum log_level level)
 {
@@ -52,8 +75,10 @@ static bool is_suppressed(enum log_level level)
 	return false;
 }
 
+/* Locks stderr until the caller has completed the line. */
 static void begin_line(enum log_level level)
 {
+	flockfile(stderr);
 	if (has_journal)
 		fprintf(stderr, "<%d>", level);
 	fputs("monitor_server: ", stderr);
@@ -70,6 +95,7 @@ void server_log(enum log_level level, const char *format, ...)
 	vfprintf(stderr, format, values);
 	va_end(values);
 	fputc('\n', stderr);
+	funlockfile(stderr);
 }
 
 enum { ORIGIN_BYTES = 256 };
@@ -115,6 +141,7 @@ static void log_end(const struct dmonitor_end *end, const struct dmonitor_origin
 	fprintf(stderr, "%s%s%s %s%s%s%s%s%s%s\n", end->id, end->label[0] == '\0' ? "" : ", ",
 	        end->label, how[end->kind], by, end->held == 0 ? "" : "; it held ",
 	        end->monitor_name, more, items, from);
+	funlockfile(stderr);
 }
 
 void server_log_ends(const struct dmonitor_outbox *outbox, const struct dmonitor_origin *sender)

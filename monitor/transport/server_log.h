@@ -18,6 +18,9 @@ void server_log_begin(bool wanted);
 __attribute__((format(printf, 2, 3))) void server_log(enum log_level level, const char *format,
                                                       ...);
 
+/* Send ${message} to the service manager, if there is one, as sd_notify(3) does. */
+void server_log_notify(const char *message);
+
 /* Log the clients that ended while they held a monitor or items, and all evictions, which are never
  * suppressed. ${sender} caused the step; NULL: the server itself did. */
 void server_log_ends(const struct dmonitor_outbox *outbox, const struct dmonitor_origin *sender);

@@ -241,13 +241,14 @@ static void a_session_is_one_socket_and_all_have_one_thread(void **state)
 	assert_int_equal(count_in("/proc/self/fd"), before);
 }
 
-static void the_server_has_one_thread(void **state)
+static void the_server_starts_no_zeromq_thread(void **state)
 {
 	dmonitor_session *session = live_connect(*state, NULL);
 	char tasks[64];
 
 	snprintf(tasks, sizeof(tasks), "/proc/%d/task", live_server());
-	assert_int_equal(count_in(tasks), 3); /* with "." and ".." */
+	assert_int_equal(count_in(tasks),
+	                 5); /* with ".", ".." and the writers of stdout and stderr */
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
@@ -403,7 +404,7 @@ int main(void)
 		                                live_stop),
 		cmocka_unit_test_setup_teardown(a_session_is_one_socket_and_all_have_one_thread,
 		                                live_start_tcp, live_stop),
-		cmocka_unit_test_setup_teardown(the_server_has_one_thread, live_start_tcp,
+		cmocka_unit_test_setup_teardown(the_server_starts_no_zeromq_thread, live_start_tcp,
 		                                live_stop),
 		cmocka_unit_test_setup_teardown(a_polling_session_has_no_thread, live_start_tcp,
 		                                live_stop),

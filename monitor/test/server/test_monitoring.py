@@ -88,6 +88,10 @@ def test_methods_paths_and_malformed_requests(programs):
         connection.sendall(b"HEAD /metrics HTTP/1.0\r\n\r\n")
         head, body = connection.makefile("rb").read().split(b"\r\n\r\n")
     same((head.split()[1], b"text/plain; version=0.0.4" in head, body), (b"200", True, b""))
+    for path in b"/ready", b"/health":
+        with server.connect() as connection:
+            connection.sendall(b"OPTIONS %s HTTP/1.0\r\n\r\n" % path)  # HAProxy's default check
+            same(connection.makefile("rb").read().split()[1], b"200")
     same("journal_available" in server.metrics(), False)
     server.process.terminate()
     same(programs.finish(server.process), "")
@@ -234,27 +238,26 @@ def test_a_standby_releases_the_address_to_the_active_server(programs):
 
 
 def test_a_slow_start_is_healthy_and_a_hung_loop_is_not(programs):
-    """Full pipes block the servers: one when it prints "listening", the other when it logs a reload."""
-    def fill(path):
-        with open(path, "wb", buffering=0) as pipe:
-            os.set_blocking(pipe.fileno(), False)
-            fcntl.fcntl(pipe, fcntl.F_SETPIPE_SZ, 4096)
-            while pipe.write(b"\n"):
-                pass
+    """File leases block the servers when they reserve fencing tokens: one at start-up, the other while it serves."""
+    def block(name):
+        descriptor = os.open(f"{programs.folder}/{name}.new", os.O_RDONLY | os.O_CREAT)
+        fcntl.fcntl(descriptor, fcntl.F_SETLEASE, fcntl.F_RDLCK)
+        return descriptor
 
-    reading, writing = os.pipe()
-    fill(f"/proc/self/fd/{writing}")
-    starting = Server(programs, stdout=writing)
+    signal.signal(signal.SIGIO, signal.SIG_IGN)
+    leases = [block("first")]
+    starting = Server(programs, "--state", "first")
     file = Path(programs.folder, "m.prom")
-    server = Server(programs, "--log", "--bind", "curve+tcp://127.0.0.1:*?keys=keys", "--metrics", file).listening()
-    fill(f"/proc/{server.process.pid}/fd/2")
-    server.process.send_signal(signal.SIGHUP)
+    server = Server(programs, "--state", "second", "--state-block", "1000", "--metrics", file).listening()
+    leases.append(block("second"))
+    programs.environment["DMONITOR_SERVER"] = server.endpoint
+    programs.start(sys.executable, "-Bc", "import dmonitor; m = dmonitor.Lock('m')\nwhile m.acquire(): m.release()")
     server.expect("active: main loop stalled", 503, 503)
     assert server.metrics(ready=0)["loop_delay_seconds"] > 2
     until(lambda: values_in(file).get("ready") == 0, "the file reports the stall")
     starting.expect("starting", 200, 503)
-    os.read(reading, 1 << 20)
-    server.logged("reloaded")
+    for lease in leases:
+        os.close(lease)
     for recovered in starting, server:
         recovered.expect("active", 200, 200)
 
