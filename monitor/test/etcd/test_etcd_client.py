@@ -183,16 +183,17 @@ def test_certificate_errors_are_named_and_replaced_files_are_read(server):
     shutil.copy("old", "trusted")
     install_client("old")
     with Etcd(encrypted=True) as etcd:
-        def restart_member(**faults):
+        def restart_member(client_authority="new", **faults):
             etcd.members[0].kill()
             etcd.members[0].wait()
             issue("member", "new", **faults)
+            install_client(client_authority)  # while no connection reads the file
             etcd.start_member(0)
 
         etcd.commands[0] += "--cert-file member --key-file member.key --client-cert-auth --trusted-ca-file new".split()
         etcd.journal = f"etcds://127.0.0.1:{etcd.encrypted}/test"
         etcd.start(0, environment={"ETCDCTL_CACERT": "trusted", "ETCDCTL_CERT": "used", "ETCDCTL_KEY": "used"})
-        restart_member()
+        restart_member("old")
         etcd.logs(0, "unknown certificate authority")
         shutil.copy("new", "next")
         os.rename("next", "trusted")
@@ -200,7 +201,6 @@ def test_certificate_errors_are_named_and_replaced_files_are_read(server):
         for fault, text in ({"days": -1}, "has expired: renew it"), ({"host": "DNS:other"}, "wrong host name"), \
                 ({"usage": "clientAuth"}, "wrong key usage"), ({"usage": "serverAuth"}, "needs the key usage clientAuth"):
             restart_member(**fault)
-            install_client("new")
             etcd.logs(0, text)
         restart_member()
         etcd.serves(0)
