@@ -18,7 +18,6 @@
 #include "monitor/base/clock.h"
 #include "monitor/base/descriptors.h"
 #include "monitor/base/sentence.h"
-#include "monitor/wire/endpoint.h"
 #include "interrupt.h"
 #include "process_tree.h"
 
@@ -374,7 +373,7 @@ int server_process_start(const struct server_process_options *options,
 		return error;
 	snprintf(bind, sizeof(bind), "%s", use->bind != NULL ? use->bind : "tcp://127.0.0.1:*");
 	if ((server = calloc(1, sizeof(*server))) != NULL) {
-		if (endpoint_is_tls(bind))
+		if (strncmp(bind, "tls+", strlen("tls+")) == 0)
 			sentence(server->tls_files, sizeof(server->tls_files), "%s",
 			         strchrnul(bind, '?'));
 		server->is_script = use->is_script;
