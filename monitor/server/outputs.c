@@ -29,27 +29,30 @@ static struct output {
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER; /* for changes to the buffers */
 static bool has_blocked_thread;
 
-/* The caller waits, so that a healthy log has a line before a client sees its effect. These waits
- * take at most WAIT_NS at once, and 1/WAIT_DIVISOR of the time. */
+/* The caller waits for a first line, so that a healthy log has it before a client sees its effect,
+ * and when a burst has filled half of the buffer. Half of the credit is reserved for bursts. The
+ * waits take at most WAIT_NS each, and 1/WAIT_DIVISOR of the time. */
 static ssize_t accept_lines(void *context, const char *text, size_t size_bytes)
 {
 	struct output *output = context;
 	const int64_t begin_ns = dmonitor_clock_now_ns();
-	const int64_t credit_ns = MIN((begin_ns - output->charged_ns) / WAIT_DIVISOR, WAIT_NS);
+	const int64_t credit_ns = MIN((begin_ns - output->charged_ns) / WAIT_DIVISOR, 2L * WAIT_NS);
 	int64_t waited_ns = 0;
 
 	pthread_mutex_lock(&lock);
 	const size_t before = output->used_bytes;
 	const bool fits = size_bytes <= BUFFER_BYTES - before;
+	const bool is_burst = before < BUFFER_BYTES / 2 && before + size_bytes >= BUFFER_BYTES / 2;
+	const int64_t limit_ns = is_burst ? MIN(credit_ns, WAIT_NS) : credit_ns - WAIT_NS;
 
 	memcpy(output->bytes + before, text, fits ? size_bytes : 0);
 	output->used_bytes += fits ? size_bytes : 0;
 	output->dropped += !fits;
 	output->unreported += !fits;
 	pthread_mutex_unlock(&lock);
-	if (before == 0 && sem_post(&output->work) == 0)
-		while (output->used_bytes > 0 && waited_ns < credit_ns && usleep(POLL_US) == 0)
-			waited_ns = MIN(dmonitor_clock_now_ns() - begin_ns, credit_ns);
+	if ((before == 0 || is_burst) && sem_post(&output->work) == 0)
+		while (output->used_bytes > 0 && waited_ns < limit_ns && usleep(POLL_US) == 0)
+			waited_ns = MIN(dmonitor_clock_now_ns() - begin_ns, limit_ns);
 	output->charged_ns = begin_ns - (credit_ns - waited_ns) * WAIT_DIVISOR;
 	return (ssize_t)size_bytes;
 }
