@@ -127,8 +127,9 @@ struct dmonitor_options {
  * session uses libzmq, which starts its own threads, does not survive fork(), and may abort a
  * process that runs out of file descriptors. "curve+tcp://host:port?keys=FILE" also uses libzmq,
  * and adds encryption and authentication with a key file created by `dmonitor keygen`. Without
- * "?keys=", the environment variable DMONITOR_KEYS names the file. For failover, list several
- * endpoints separated by commas; the library tries them in turn.
+ * "?keys=", the environment variable DMONITOR_KEYS names the file.
+ * "tls+tcp://host:port?ca=FILE&cert=FILE&key=FILE" uses TLS with mutual certificates, without
+ * libzmq. For failover, list several endpoints separated by commas; the library tries them in turn.
  *
  * Owns     on success the caller owns *${session} until dmonitor_disconnect().
  * Blocks   until the server replies, for at most connect_timeout_ms. If a disconnected client still
