@@ -352,12 +352,16 @@ bool dmonitor_address_refuses(const struct dmonitor_address *address)
 	return refuses(at);
 }
 
-const char *dmonitor_address_tls_fault(const struct dmonitor_address *address)
+const char *dmonitor_address_tls_fault(const struct dmonitor_address *address,
+                                       const char **endpoint)
 {
 	for (const struct dmonitor_address *at = address; at != NULL;
 	     at = at->next == address ? NULL : at->next)
-		if (at->tls_fault[0] != '\0' && (is_rejection(at->error) || at->error == EPROTO))
+		if (at->tls_fault[0] != '\0' && (is_rejection(at->error) || at->error == EPROTO)) {
+			if (endpoint != NULL)
+				*endpoint = at->text;
 			return at->tls_fault;
+		}
 	return NULL;
 }
 
@@ -367,25 +371,26 @@ static const char *key_fault(const struct dmonitor_address *address)
 	    (address->endpoint.zeromq == NULL || address->error != ENOKEY))
 		return NULL;
 	if (!address->endpoint.encrypted)
-		return "the server requires a key file; use curve+tcp://HOST:PORT?keys=FILE";
+		return "the server requires a key file; use curve+tcp://HOST:PORT?keys=FILE, or "
+		       "tls+tcp:// if it requires TLS";
 	if (address->error == EKEYREJECTED)
 		return "the server does not authorise this client's key: it is unknown or revoked, "
 		       "or the server has not reloaded its key file";
 	if (address->error == EPROTONOSUPPORT)
-		return "the server does not use encryption on this endpoint";
+		return "the server does not use encryption on this endpoint, or requires TLS "
+		       "(tls+tcp://)";
 	return "the server closed the connection during the handshake; check that the endpoint is "
-	       "encrypted with CURVE, not TLS, and that the key file has this server's current "
-	       "public key";
+	       "encrypted and that the key file has this server's current public key";
 }
 
-const char *dmonitor_address_key_fault(const struct dmonitor_address *address)
+const char *dmonitor_address_key_fault(const struct dmonitor_address *address,
+                                       const char **endpoint)
 {
 	const struct dmonitor_address *at = address;
+	const char *tls_fault = dmonitor_address_tls_fault(address, endpoint);
 
-	if (address == NULL)
-		return NULL;
-	if (dmonitor_address_tls_fault(address) != NULL)
-		return dmonitor_address_tls_fault(address);
+	if (address == NULL || tls_fault != NULL)
+		return tls_fault;
 	while (key_fault(at) == NULL && at->next != address)
 		at = at->next;
 	return key_fault(at);

@@ -39,8 +39,10 @@ bool dmonitor_address_begin_tls(struct dmonitor_address *address, struct dmonito
 /* Note an ${error} and its ${fault}, as from dmonitor_tls_decrypt(). */
 void dmonitor_address_blame_tls(struct dmonitor_address *address, int error, const char *fault);
 
-/* The fault of an endpoint of the list whose last connection failed because of TLS, or NULL. */
-const char *dmonitor_address_tls_fault(const struct dmonitor_address *address);
+/* The fault of an endpoint of the list whose last connection failed because of TLS, or NULL. With a
+ * fault, ${endpoint}, unless NULL, is set to that endpoint without its options. */
+const char *dmonitor_address_tls_fault(const struct dmonitor_address *address,
+                                       const char **endpoint);
 
 /* Look for them, where that is not being done; what was found before is invalid. 0; or why one can
  * neither look nor knows any; EKEYREJECTED: the endpoint has sent an ERROR. */
@@ -69,10 +71,11 @@ void dmonitor_address_blame(struct dmonitor_address *address, int error);
 const char *dmonitor_address_trouble(const struct dmonitor_address *address);
 
 /* Whether no endpoint takes our key, and it is of no use to try again; why authentication failed
- * at one of them, or NULL; and whether the last connection ended before the other end had greeted,
- * noted as ENOKEY. */
+ * at one of them, or NULL, with ${endpoint} as above; and whether the last connection ended before
+ * the other end had greeted, noted as ENOKEY. */
 bool dmonitor_address_refuses(const struct dmonitor_address *address);
-const char *dmonitor_address_key_fault(const struct dmonitor_address *address);
+const char *dmonitor_address_key_fault(const struct dmonitor_address *address,
+                                       const char **endpoint);
 bool dmonitor_address_was_cut(const struct dmonitor_address *address);
 
 #endif

@@ -98,8 +98,10 @@ int dmonitor_monitor_begin(dmonitor *monitor)
 
 const char *dmonitor_loss_cause(const dmonitor_session *session)
 {
-	if (dmonitor_address_tls_fault(session->where) != NULL)
-		return dmonitor_address_tls_fault(session->where);
+	const char *tls_fault = dmonitor_address_tls_fault(session->where, NULL);
+
+	if (tls_fault != NULL)
+		return tls_fault;
 	if (dmonitor_address_refuses(session->where))
 		return "the server no longer authorises this client's key";
 	return session->conversation.ended

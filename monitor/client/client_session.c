@@ -81,7 +81,8 @@ int dmonitor_tell_exit(dmonitor *monitor)
 int dmonitor_no_server(dmonitor_session *session, int result)
 {
 	const char *trouble = dmonitor_address_trouble(session->where);
-	const char *key_fault = dmonitor_address_key_fault(session->where);
+	const char *endpoint = session->endpoint;
+	const char *key_fault = dmonitor_address_key_fault(session->where, &endpoint);
 
 	if (result == ENOMEM)
 		return dmonitor_fail(session, ENOMEM, "out of memory while opening a session");
@@ -93,8 +94,8 @@ int dmonitor_no_server(dmonitor_session *session, int result)
 		return dmonitor_fail(session, EACCES, "the server at %s refused the handshake: %s",
 		                     session->endpoint, dmonitor_address_refusal(session->where));
 	if (key_fault != NULL)
-		return dmonitor_fail(session, EACCES, "authentication failed at %s: %s",
-		                     session->endpoint, key_fault);
+		return dmonitor_fail(session, EACCES, "authentication failed at %s: %s", endpoint,
+		                     key_fault);
 	if (result == EAGAIN || result == ENOTCONN)
 		return dmonitor_fail(session, EHOSTUNREACH, "cannot reach a server at %s%s%s",
 		                     session->endpoint, trouble == NULL ? "" : ": ",

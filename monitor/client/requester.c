@@ -210,8 +210,11 @@ static int open_link(struct requester *requester, int64_t due_ns)
 			                           20 * DMONITOR_NS_PER_MS);
 		dmonitor_address_turn(&requester->where);
 	}
+	const char *endpoint = requester->endpoints;
+	const char *cause = dmonitor_address_key_fault(requester->where, &endpoint);
+
 	sentence(requester->fault, sizeof(requester->fault), "authentication failed at %s: %s",
-	         requester->endpoints, dmonitor_address_key_fault(requester->where));
+	         endpoint, cause);
 	return ENOKEY;
 }
 

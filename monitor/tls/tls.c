@@ -9,6 +9,8 @@
 #include <sys/param.h>
 #include <sys/socket.h>
 
+#include "monitor/wire/zmtp.h"
+
 /* Plaintext per system call; and the largest output buffer that an idle connection keeps. */
 enum { SEAL_BYTES = 256 << 10, KEPT_BYTES = 512 };
 
@@ -184,14 +186,11 @@ static int explain(const struct dmonitor_tls *tls, char fault[KEY_FAULT_BYTES])
 	return tls->established ? EPROTO : EPROTONOSUPPORT;
 }
 
-/* A server sends an alert, by which a plain client recognises TLS. */
+/* A server tells the client in ZMTP, because libzmq would take an alert for ZMTP 1. */
 static int refuse_plain(struct dmonitor_tls *tls, char fault[KEY_FAULT_BYTES])
 {
-	static const unsigned char alert[] = { SSL3_RT_ALERT,          3, 3, 0, 2, SSL3_AL_FATAL,
-		                               SSL_AD_PROTOCOL_VERSION };
-
-	if (tls->host == NULL && dmonitor_bytes_make_room(&tls->sealed, sizeof(alert)))
-		dmonitor_bytes_put(&tls->sealed, alert, sizeof(alert));
+	if (tls->host == NULL && dmonitor_bytes_make_room(&tls->sealed, ZMTP_GREETING_BYTES))
+		tls->sealed.end += zmtp_write_tls_greeting(tls->sealed.bytes + tls->sealed.end);
 	snprintf(fault, KEY_FAULT_BYTES,
 	         "the %s does not use TLS; it may be a plain (tcp://) or CURVE (curve+tcp://) peer",
 	         tls->host == NULL ? "client" : "server");

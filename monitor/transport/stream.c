@@ -509,6 +509,8 @@ static int write_out(struct stream *stream)
 		        ? send(stream->descriptor, bytes, size_bytes, MSG_NOSIGNAL)
 		        : dmonitor_tls_send(stream->tls, stream->descriptor, bytes, size_bytes);
 
+		stream->ended |=
+		    length < 0 && errno == ENOMEM; /* the socket will not report this */
 		if (length < 0 && (note_error(stream) || errno == EAGAIN))
 			return errno;
 		if (length > 0)

@@ -45,12 +45,22 @@ bool zmtp_wants_keys(const unsigned char *bytes, size_t size_bytes)
 	       memcmp(bytes + MECHANISM, curve_mechanism, MECHANISM_BYTES) == 0;
 }
 
+static const char tls_mechanism[MECHANISM_BYTES] = "TLS";
+
 bool zmtp_is_tls(const unsigned char *bytes, size_t size_bytes)
 {
-	enum { ALERT = 21, HANDSHAKE = 22, MAJOR_VERSION = 3 };
+	enum { TLS_HANDSHAKE = 22 };
 
-	return size_bytes >= 2 && (bytes[0] == ALERT || bytes[0] == HANDSHAKE) &&
-	       bytes[1] == MAJOR_VERSION;
+	return (size_bytes > 0 && bytes[0] == TLS_HANDSHAKE) ||
+	       (size_bytes >= MECHANISM + MECHANISM_BYTES &&
+	        memcmp(bytes + MECHANISM, tls_mechanism, MECHANISM_BYTES) == 0);
+}
+
+size_t zmtp_write_tls_greeting(unsigned char to[ZMTP_GREETING_BYTES])
+{
+	zmtp_write_greeting(to);
+	memcpy(to + MECHANISM, tls_mechanism, MECHANISM_BYTES);
+	return ZMTP_GREETING_BYTES;
 }
 
 /* Put ${piece}'s body behind its name, and see which command it is. */

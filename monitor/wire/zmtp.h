@@ -44,7 +44,10 @@ struct zmtp_piece zmtp_cut(const unsigned char *bytes, size_t size_bytes, bool g
 /* Whether ${bytes}, which are no greeting that can be answered, are one that asks for keys. */
 bool zmtp_wants_keys(const unsigned char *bytes, size_t size_bytes);
 
-/* Whether the peer has sent a TLS record instead of a greeting. */
+/* A TLS endpoint refuses a peer without TLS with a greeting that names the mechanism "TLS". */
+size_t zmtp_write_tls_greeting(unsigned char to[ZMTP_GREETING_BYTES]);
+
+/* Whether the peer has sent that greeting, or begun a TLS handshake. */
 bool zmtp_is_tls(const unsigned char *bytes, size_t size_bytes);
 
 /* Whether ${bytes} begin as a greeting of ZMTP 3 or later does, whatever its mechanism. */

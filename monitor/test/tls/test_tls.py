@@ -14,7 +14,11 @@ sys.dont_write_bytecode = True
 from certificates import (GREETING, LONG_URI, READY, Client, Server, context_of, files, make_certificates, message, permit,
                           replace, with_certificates)
 from etcds import free_ports
-from runner import BUILD, ROOT, main, same, true, until
+from runner import BUILD, ROOT, WRAPPED, Skip, main, rerun_under, same, true, until
+
+REMOTE = "192.0.2.1"
+ISOLATED = ["unshare", "--net", *(["--map-root-user"] if os.geteuid() != 0 else []), "sh", "-c",
+            f'ip link set lo up && ip address add {REMOTE}/32 dev lo && exec "$@"', "sh"]
 
 
 def contains(text, *needles):
@@ -78,8 +82,10 @@ def test_chains_and_bundles(programs):
 
 def test_peers_without_tls(programs):
     server = Server(programs)
-    contains(programs.run("dmonitor", "--server", server.at.removeprefix("tls+"), "get", "m", "v", status=1), "requires TLS")
+    contains(programs.run("dmonitor", "--server", server.at.removeprefix("tls+"), "run", "m", "true", status=1), "requires TLS")
     server.logs("the client does not use TLS")
+    curve = server.at.replace("tls+", "curve+")
+    contains(programs.run("dmonitor", "--server", curve, "run", "m", "true", status=1), "requires TLS")
     for way in "", "curve+":
         endpoint = programs.serve(way + "tcp://127.0.0.1:*").removeprefix(way)
         refused(programs, "tls+" + endpoint + files("ann"), "the server does not use TLS")
@@ -242,6 +248,16 @@ def test_a_close_is_not_authenticated(programs):
         same(set(re.findall(r'"cause":"(\w+)"', record.read())) - {"unclear"}, {"local"})
 
 
+def test_a_remote_client_keeps_its_lease(programs):
+    """Its address is not a loopback address, so even a matching HELLO must not select the release rule `direct`."""
+    if WRAPPED not in os.environ:
+        raise Skip("cannot create a network namespace")
+    server = Server(programs, at=f"tls+tcp://{REMOTE}:*")
+    server.address = REMOTE, server.address[1]
+    client = Client(server, "ann")
+    same(client.hello(address=f"{REMOTE}:{client.socket.getsockname()[1]}")["release"], "lease")
+
+
 def test_large_messages(programs):
     server = Server(programs)
     value = os.urandom(450_000).hex()
@@ -300,5 +316,12 @@ def test_the_manual(programs):
     same(done.returncode, 0, done.stdout + done.stderr)
 
 
+def set_up():
+    if WRAPPED not in os.environ and shutil.which("unshare"):
+        if subprocess.run([*ISOLATED, "true"], capture_output=True).returncode == 0:
+            rerun_under(*ISOLATED)
+    make_certificates()
+
+
 if __name__ == "__main__":
-    main(with_certificates, setup=make_certificates, jobs=2)
+    main(with_certificates, setup=set_up, jobs=2)
