@@ -217,6 +217,7 @@ void dmonitor_core_free(struct dmonitor_core **core)
 		HASH_DEL((*core)->monitors, monitor);
 		row_free(&monitor->row, monitor);
 	}
+	dmonitor_core_unlog(*core);
 	dmonitor_core_written(*core);
 	free(*core);
 	*core = NULL;

@@ -202,6 +202,15 @@ size_t dmonitor_core_change_count(const struct dmonitor_core *core); /* of objec
 int dmonitor_core_changes(const struct dmonitor_core *core, dmonitor_row_function *take,
                           void *context);
 void dmonitor_core_written(struct dmonitor_core *core);
+
+/* A journal with a log calls dmonitor_core_logged() instead, as long as the changed and the logged
+ * objects together do not exceed this limit. dmonitor_core_unlog() then makes their net changes
+ * count as unwritten again. An object that was created and deleted in between has none. */
+enum { DMONITOR_MAX_UNFOLDED = 4096 };
+size_t dmonitor_core_unfolded_count(const struct dmonitor_core *core);
+void dmonitor_core_logged(struct dmonitor_core *core);
+void dmonitor_core_unlog(struct dmonitor_core *core);
+
 /* Let all rows be written anew. */
 void dmonitor_core_change_all(struct dmonitor_core *core);
 

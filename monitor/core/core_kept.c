@@ -59,11 +59,22 @@ static int by_key(const struct dmonitor_kept_row *a, const struct dmonitor_kept_
 	return strcmp(a->key, b->key);
 }
 
+void dmonitor_kept_sort(struct dmonitor_kept_row **rows)
+{
+	HASH_SORT(*rows, by_key);
+}
+
+int dmonitor_kept_give(const struct dmonitor_kept_row *kept, dmonitor_row_function *take,
+                       void *context)
+{
+	return take(context, &(struct dmonitor_row){ kept->key, kept->value, kept->value_bytes });
+}
+
 int dmonitor_kept_read(struct dmonitor_kept_row **rows, struct dmonitor_core *core)
 {
 	int result = 0;
 
-	HASH_SORT(*rows, by_key);
+	dmonitor_kept_sort(rows);
 	for (const struct dmonitor_kept_row *kept = *rows; kept != NULL && result == 0;
 	     kept = kept->hh.next) {
 		const struct dmonitor_row row = { kept->key, kept->value, kept->value_bytes };

@@ -17,6 +17,10 @@ struct dmonitor_kept_row {
 int dmonitor_kept_take(void *context, const struct dmonitor_row *row);
 void dmonitor_kept_forget(struct dmonitor_kept_row **rows);
 
+void dmonitor_kept_sort(struct dmonitor_kept_row **rows); /* by key */
+int dmonitor_kept_give(const struct dmonitor_kept_row *kept, dmonitor_row_function *take,
+                       void *context);
+
 /* Have ${core} read all that are there. As dmonitor_core_read(). */
 int dmonitor_kept_read(struct dmonitor_kept_row **rows, struct dmonitor_core *core);
 

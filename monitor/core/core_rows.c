@@ -144,43 +144,52 @@ static void write_delivery(struct dmonitor_text *text, const struct item *item)
 
 /* ----- Rows ----- */
 
-/* Ids have a fixed width, so that keys sort numerically. */
-#define ID "\t%020" PRIu64
-
 #define OBJECT(row, type) ((struct type *)(void *)((char *)(row)-offsetof(struct type, row)))
+
+static void add_name(struct dmonitor_text *text, const char *prefix, const char *name)
+{
+	dmonitor_text_add(text, prefix, strlen(prefix));
+	dmonitor_text_add(text, name, strlen(name));
+}
+
+/* Ids have a fixed width, so that keys sort numerically. printf(3) would double an item's cost. */
+static void add_id(struct dmonitor_text *text, const char *prefix, uint64_t id)
+{
+	char digits[] = "00000000000000000000";
+
+	for (char *to = digits + sizeof(digits) - 1; id != 0; id /= 10)
+		*--to = (char)('0' + id % 10);
+	add_name(text, prefix, digits);
+}
 
 static void write_key(struct dmonitor_text *text, struct row *row)
 {
-	const struct place *place;
-	const struct variable *variable;
-
 	text->length = 0;
 	switch (row->kind) {
 	case ROW_CLIENT:
-		dmonitor_text_print(text, "client\t%s", OBJECT(row, session)->id);
+		add_name(text, "client\t", OBJECT(row, session)->id);
 		break;
 	case ROW_MONITOR:
-		dmonitor_text_print(text, "monitor\t%s", OBJECT(row, monitor)->name);
+		add_name(text, "monitor\t", OBJECT(row, monitor)->name);
 		break;
 	case ROW_PLACE:
-		place = OBJECT(row, place);
-		dmonitor_text_print(text, "place\t%s\t%s", place->session->id, place->name);
+		add_name(text, "place\t", OBJECT(row, place)->session->id);
+		add_name(text, "\t", OBJECT(row, place)->name);
 		break;
 	case ROW_VARIABLE:
-		variable = OBJECT(row, variable);
-		dmonitor_text_print(text, "variable\t%s\t%s", variable->monitor->name,
-		                    variable->name);
+		add_name(text, "variable\t", OBJECT(row, variable)->monitor->name);
+		add_name(text, "\t", OBJECT(row, variable)->name);
 		break;
 	case ROW_QUEUE:
-		dmonitor_text_print(text, "queue" ID, OBJECT(row, queue)->id);
+		add_id(text, "queue\t", OBJECT(row, queue)->id);
 		break;
 	case ROW_HANDLE:
-		dmonitor_text_print(text, "queue" ID "\thandle" ID, OBJECT(row, handle)->queue->id,
-		                    OBJECT(row, handle)->id);
+		add_id(text, "queue\t", OBJECT(row, handle)->queue->id);
+		add_id(text, "\thandle\t", OBJECT(row, handle)->id);
 		break;
 	case ROW_ITEM:
-		dmonitor_text_print(text, "queue" ID "\titem" ID, OBJECT(row, item)->queue->id,
-		                    OBJECT(row, item)->id);
+		add_id(text, "queue\t", OBJECT(row, item)->queue->id);
+		add_id(text, "\titem\t", OBJECT(row, item)->id);
 		break;
 	}
 }
@@ -241,7 +250,7 @@ static int give_delivery(struct taker *taker, const struct item *item)
 
 	if (gone ? !item->state_written : !item->delivered)
 		return 0;
-	dmonitor_text_print(&taker->key, "\tdelivery");
+	add_name(&taker->key, "\t", "delivery");
 	taker->value.length = 0;
 	if (!gone)
 		write_delivery(&taker->value, item);
@@ -343,23 +352,78 @@ static void free_object(struct row *row)
 	}
 }
 
-void dmonitor_core_written(struct dmonitor_core *core)
-{
-	struct row *row = core->rows.changed;
+enum { FOLDED_ROW = 1, FOLDED_BYTES = 2, FOLDED_STATE = 4 };
 
-	core->rows = (struct rows){ .changed = NULL };
+/* Keep ${row} for the next fold, unless its object was created and deleted since the last one. */
+static void note_logged(struct rows *rows, struct row *row)
+{
+	if (row->slot == 0) {
+		rows->logged[rows->logged_count++] = row;
+		row->slot = (uint16_t)rows->logged_count;
+		row->folded = row->written ? FOLDED_ROW : 0;
+		if (row->kind == ROW_ITEM)
+			row->folded |= (OBJECT(row, item)->bytes_written ? FOLDED_BYTES : 0) |
+			               (OBJECT(row, item)->state_written ? FOLDED_STATE : 0);
+	}
+	if (row->gone && (row->folded & FOLDED_ROW) == 0) {
+		struct row *last = rows->logged[--rows->logged_count];
+
+		rows->logged[row->slot - 1] = last;
+		last->slot = row->slot;
+		row->slot = 0;
+	}
+}
+
+static void note_written(struct rows *rows, bool logged)
+{
+	struct row *row = rows->changed;
+
+	rows->changed = NULL;
+	rows->count = 0;
 	while (row != NULL) {
 		struct row *next = row->next;
 
+		if (logged)
+			note_logged(rows, row);
 		row->changed = false;
 		row->written = !row->omitted;
 		if (row->kind == ROW_ITEM) {
 			OBJECT(row, item)->bytes_written = true;
 			OBJECT(row, item)->state_written = OBJECT(row, item)->delivered;
 		}
-		if (row->gone)
+		if (row->gone && row->slot == 0)
 			free_object(row);
 		row = next;
+	}
+}
+
+void dmonitor_core_written(struct dmonitor_core *core)
+{
+	note_written(&core->rows, false);
+}
+
+size_t dmonitor_core_unfolded_count(const struct dmonitor_core *core)
+{
+	return core->rows.count + core->rows.logged_count;
+}
+
+void dmonitor_core_logged(struct dmonitor_core *core)
+{
+	note_written(&core->rows, true);
+}
+
+void dmonitor_core_unlog(struct dmonitor_core *core)
+{
+	while (core->rows.logged_count > 0) {
+		struct row *row = core->rows.logged[--core->rows.logged_count];
+
+		row->slot = 0;
+		row->written = (row->folded & FOLDED_ROW) != 0;
+		if (row->kind == ROW_ITEM) {
+			OBJECT(row, item)->bytes_written = (row->folded & FOLDED_BYTES) != 0;
+			OBJECT(row, item)->state_written = (row->folded & FOLDED_STATE) != 0;
+		}
+		row_changed(row);
 	}
 }
 

@@ -9,22 +9,27 @@
 #include <stdbool.h>
 #include <stdlib.h>
 
+#include "core.h"
+
 enum row_kind { ROW_CLIENT, ROW_MONITOR, ROW_PLACE, ROW_VARIABLE, ROW_QUEUE, ROW_HANDLE, ROW_ITEM };
 
 /* What is kept of an object, and part of it. */
 struct row {
 	struct rows *rows; /* NULL: nothing is */
 	struct row *next;  /* among those that have changed */
-	enum row_kind kind;
-	bool changed; /* since it was written */
-	bool written; /* ever */
-	bool gone;    /* freed, but for this */
-	bool omitted; /* the object exists only in memory, and its row is deleted */
+	enum row_kind kind : 8;
+	unsigned slot : 16;  /* 1 + its index in rows->logged; 0: it is not there */
+	unsigned folded : 8; /* with a slot: which of its rows were written before it was logged */
+	bool changed;        /* since it was written */
+	bool written;        /* ever */
+	bool gone;           /* freed, but for this */
+	bool omitted;        /* the object exists only in memory, and its row is deleted */
 };
 
 struct rows {
 	struct row *changed;
-	size_t count;
+	size_t count, logged_count;
+	struct row *logged[DMONITOR_MAX_UNFOLDED]; /* for the next fold */
 	bool core_changed; /* the row "core" needs a commit even if no other row does */
 };
 

@@ -21,6 +21,9 @@ enum { COMMIT_CHANGES = 1000 };
 /* A change without a reply, such as an asynchronous exit, waits this long to share a commit. */
 #define COMMIT_DELAY_NS (2 * DMONITOR_NS_PER_MS)
 
+/* How long a commit may stay in the log of a journal file before it is folded into the table. */
+#define FOLD_NS (100 * DMONITOR_NS_PER_MS)
+
 /* The default of --outage-ms with a journal. */
 enum { JOURNAL_OUTAGE_MS = 30000 };
 

@@ -13,6 +13,7 @@
 #include "monitor/base/clock.h"
 #include "journal_copy.h"
 #include "journal_guard.h"
+#include "journal_recovery.h"
 
 #define PROGRESS_NS (2 * DMONITOR_NS_PER_S)
 
@@ -61,7 +62,8 @@ static bool is_backup(const char *path)
 /* Whether ${path} is the name of an auxiliary file of an existing journal or state file. */
 static bool is_reserved(const char *path)
 {
-	static const char *const suffixes[] = { "-wal", "-shm", "-journal", ".tokens", ".lock" };
+	static const char *const suffixes[] = { "-wal",     "-shm",    "-log",
+		                                "-journal", ".tokens", ".lock" };
 	char base[PATH_MAX];
 	struct stat status;
 
@@ -145,7 +147,7 @@ static int load(const char *path, struct transfer *transfer, char date[NOTE_BYTE
 	if (result == 0 && database.format == 0)
 		result = server_say(sentence, EINVAL, "%s is empty; use an intact backup", path);
 	if (result == 0)
-		result = database_read(&database, transfer_row, transfer, sentence);
+		result = recovery_read(&database, true, transfer_row, transfer, sentence);
 	if (result == 0 && database_note(&database, "backup", date)[0] != '\0' &&
 	    strtoll(database_note(&database, "rows", rows), NULL, 10) != transfer->rows)
 		result = server_say(sentence, EINVAL,

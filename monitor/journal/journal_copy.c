@@ -11,6 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "journal_guard.h"
 #include "monitor/base/descriptors.h"
 
 enum { NAME_BYTES = PATH_MAX + 32 };
@@ -55,7 +56,7 @@ int copy_open(struct copy *copy, const char *path, char *sentence)
 	if (result != 0)
 		return result;
 	if (!database_run(&copy->database, "PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF") ||
-	    !database_prepare(&copy->database) || !database_run(&copy->database, "BEGIN"))
+	    !database_run(&copy->database, "BEGIN") || !database_prepare(&copy->database))
 		return database_explain(&copy->database, sentence);
 	return 0;
 }
@@ -78,19 +79,12 @@ int copy_finish(struct copy *copy, int format, char *sentence)
 	return fsync(copy->lock) == 0 ? 0 : fail(copy, sentence);
 }
 
-static const char *directory_of(const struct copy *copy, char name[NAME_BYTES])
-{
-	snprintf(name, NAME_BYTES, "%s", copy->path);
-	return dirname(name);
-}
-
 /* A crash after the rename leaves a -wal file that servers recognise as foreign. In the opposite
  * order, they would serve the previous journal without its latest changes. */
 int copy_publish(struct copy *copy, char *sentence)
 {
 	static const char *const suffixes[] = { "-wal", "-shm" };
 	char name[NAME_BYTES];
-	int directory, result;
 
 	if (rename(copy->partial, copy->path) != 0)
 		return fail(copy, sentence);
@@ -100,36 +94,49 @@ int copy_publish(struct copy *copy, char *sentence)
 			return server_say(sentence, errno, "cannot delete %s: %s", name,
 			                  strerror(errno));
 	}
-	directory = open(directory_of(copy, name), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	if (directory < 0) /* a drop directory may be unreadable */
-		return syncfs(copy->lock) == 0 ? 0 : fail(copy, sentence);
-	result = fsync(directory) == 0 || errno == EINVAL ? 0 : fail(copy, sentence);
-	close(directory);
-	return result;
+	errno = guard_sync_directory(copy->path, copy->lock);
+	return errno == 0 ? 0 : fail(copy, sentence);
 }
 
-int copy_keep_previous(struct copy *copy, bool with_wal, char *sentence)
+/* Link the file ${path}${suffix} to ${name}${suffix}, unless it is missing or empty. */
+static bool keep_auxiliary(const char *path, const char *name, const char *suffix)
 {
-	char name[NAME_BYTES], wal[NAME_BYTES], kept_wal[NAME_BYTES + 4];
+	char from[NAME_BYTES], to[NAME_BYTES + 4];
+
+	snprintf(from, sizeof(from), "%s%s", path, suffix);
+	snprintf(to, sizeof(to), "%s%s", name, suffix);
+	return guard_status(from).size_bytes == 0 || link(from, to) == 0;
+}
+
+static bool exists_with(const char *name, const char *suffix)
+{
+	char path[NAME_BYTES + 4];
+
+	snprintf(path, sizeof(path), "%s%s", name, suffix);
+	return access(path, F_OK) == 0;
+}
+
+int copy_keep_previous(struct copy *copy, bool with_logs, char *sentence)
+{
+	char name[NAME_BYTES];
 	struct stat owner;
 	const bool exists = stat(copy->path, &owner) == 0 && owner.st_size > 0;
 	int number = 0;
 
 	/* Otherwise a service could not open a journal that root has restored. */
-	if (geteuid() == 0 && (exists || stat(directory_of(copy, name), &owner) == 0) &&
+	snprintf(name, sizeof(name), "%s", copy->path);
+	if (geteuid() == 0 && (exists || stat(dirname(name), &owner) == 0) &&
 	    fchown(copy->lock, owner.st_uid, owner.st_gid) != 0)
 		fprintf(stderr, "monitor_server: warning: cannot set the owner of %s: %s\n",
 		        copy->path, strerror(errno));
 	if (!exists)
 		return 0;
-	do {
+	do
 		snprintf(name, sizeof(name), "%s.replaced-%d", copy->path, ++number);
-		snprintf(kept_wal, sizeof(kept_wal), "%s-wal", name);
-	} while (access(name, F_OK) == 0 || access(kept_wal, F_OK) == 0);
-	snprintf(wal, sizeof(wal), "%s-wal", copy->path);
-	with_wal = with_wal && stat(wal, &owner) == 0 && owner.st_size > 0;
+	while (exists_with(name, "") || exists_with(name, "-wal") || exists_with(name, "-log"));
 	/* A user may rename another user's file in the directory, but may not link to it. */
-	if ((with_wal && link(wal, kept_wal) != 0) ||
+	if ((with_logs && (!keep_auxiliary(copy->path, name, "-wal") ||
+	                   !keep_auxiliary(copy->path, name, "-log"))) ||
 	    (link(copy->path, name) != 0 && rename(copy->path, name) != 0))
 		return server_say(sentence, errno, "cannot keep the previous file as %s: %s", name,
 		                  strerror(errno));

@@ -29,6 +29,6 @@ int copy_publish(struct copy *copy, char *sentence);
 
 /* Create a second name for the journal that the copy will replace, if it is not empty, and report
  * that name on stderr. The new file gets that journal's owner. */
-int copy_keep_previous(struct copy *copy, bool with_wal, char *sentence);
+int copy_keep_previous(struct copy *copy, bool with_logs, char *sentence);
 
 #endif

@@ -77,6 +77,24 @@ bool database_set_note(struct database *database, const char *name, const char *
 	return done;
 }
 
+bool database_note_record(struct database *database, int64_t record_bytes)
+{
+	char digits[DMONITOR_DIGITS_BYTES];
+
+	return database_set_note(database, "record",
+	                         dmonitor_digits((uint64_t)record_bytes, digits));
+}
+
+bool database_checkpoint(struct database *database, int timeout_ms)
+{
+	bool done;
+
+	sqlite3_busy_timeout(database->sql, timeout_ms);
+	done = database_number(database, "PRAGMA wal_checkpoint(TRUNCATE)") == 0;
+	sqlite3_busy_timeout(database->sql, DATABASE_TIMEOUT_MS);
+	return done;
+}
+
 int database_explain(const struct database *database, char *sentence)
 {
 	const int error = sqlite3_errcode(database->sql) & 0xff;
@@ -112,7 +130,7 @@ static bool connect_to(struct database *database, const char *real_path, const c
 	dmonitor_text_fini(&uri);
 	if (result != SQLITE_OK)
 		return false;
-	sqlite3_busy_timeout(database->sql, 1000);
+	sqlite3_busy_timeout(database->sql, DATABASE_TIMEOUT_MS);
 	/* Only a server that has verified the file may apply the -wal file to it. */
 	sqlite3_db_config(database->sql, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, NULL);
 	return true;
@@ -122,7 +140,8 @@ static int check_format(struct database *database, char *sentence)
 {
 	const int64_t pages = database_number(database, "PRAGMA page_count");
 	const int64_t application = database_number(database, "PRAGMA application_id");
-	const int64_t format = database_number(database, "PRAGMA user_version");
+	const int64_t version = database_number(database, "PRAGMA user_version");
+	const int64_t format = version / FORMAT_WITH_LOG == 1 ? version % FORMAT_WITH_LOG : version;
 
 	if (pages < 0 || application == -1 || format < 0)
 		return database_explain(database, sentence);
@@ -158,6 +177,8 @@ int database_open(struct database *database, const char *path, enum database_mod
 	if (result != 0)
 		return server_say(sentence, result, "cannot read %s: %s", path,
 		                  result == ESPIPE ? "not a regular file" : strerror(result));
+	snprintf(database->log_path, sizeof(database->log_path), "%s-log", files.real_path);
+	database->stamped = guard_is_stamped(&files);
 	if (!connect_to(database, files.real_path, parameters[mode]) ||
 	    (mode == DATABASE_READ_ALONE &&
 	     !database_run(database, "PRAGMA locking_mode = EXCLUSIVE")))
@@ -184,9 +205,9 @@ bool database_prepare(struct database *database)
 	if (database->format == 0) {
 		if (!database_run(
 		        database,
-		        "BEGIN; PRAGMA application_id = %d; PRAGMA user_version = 1;"
+		        "PRAGMA application_id = %d;"
 		        "CREATE TABLE server (name TEXT PRIMARY KEY, value) WITHOUT ROWID;"
-		        "CREATE TABLE rows " ROW_COLUMNS "; COMMIT",
+		        "CREATE TABLE rows " ROW_COLUMNS,
 		        APPLICATION))
 			return false;
 		database->format = 1;
@@ -283,5 +304,5 @@ void database_migrate(struct database *database)
 		        database->path, sqlite3_errmsg(database->sql));
 		database_run(database, "ROLLBACK");
 	}
-	database_run(database, "PRAGMA wal_checkpoint(TRUNCATE)");
+	database_checkpoint(database, DATABASE_TIMEOUT_MS);
 }

@@ -5,13 +5,22 @@
 #ifndef DMONITOR_JOURNAL_DATABASE_H
 #define DMONITOR_JOURNAL_DATABASE_H
 
+#include <limits.h>
 #include <sqlite3.h>
 
 #include "monitor/core/core.h"
 #include "monitor/base/sentence.h"
 
+/* Added to the format while commits may be in the log, so that earlier releases refuse the file. */
+enum { FORMAT_WITH_LOG = 100 };
+
+/* How long a statement waits for another process. */
+enum { DATABASE_TIMEOUT_MS = 1000 };
+
 struct database {
 	const char *path; /* for messages */
+	char log_path[PATH_MAX + 4];
+	bool stamped; /* when it was opened; see journal_guard.h */
 	sqlite3 *sql;
 	sqlite3_stmt *put, *remove;
 	int format;       /* 0: the file is empty */
@@ -56,8 +65,13 @@ enum { NOTE_BYTES = 64 };
 /* Read a note into ${text} and return ${text}, which is empty if the note does not exist. */
 const char *database_note(struct database *database, const char *name, char text[NOTE_BYTES]);
 bool database_set_note(struct database *database, const char *name, const char *text);
+bool database_note_record(struct database *database, int64_t record_bytes);
 
-/* Create the tables if the file is empty, and prepare for database_put(). */
+/* Copy the -wal file into the main file and empty it. False: a reader or an error prevented that.
+ */
+bool database_checkpoint(struct database *database, int timeout_ms);
+
+/* In a transaction, create the tables if the file is empty, and prepare for database_put(). */
 bool database_prepare(struct database *database);
 
 /* Write or delete a row in the database ${context}. Returns 0 or EIO. */

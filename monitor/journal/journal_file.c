@@ -1,5 +1,5 @@
 /* journal_file.c: a journal in a file of this machine, an SQLite database. */
-#include "journal_way.h"
+#include "journal_file.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -11,42 +11,15 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
-#include <sys/mman.h>
 #include <sys/stat.h>
-#include <sys/statvfs.h>
 #include <sys/time.h>
 #include <sys/vfs.h>
 #include <unistd.h>
 
-#include "monitor/base/clock.h"
 #include "monitor/base/descriptors.h"
 #include "monitor/base/sentence.h"
 #include "journal_copy.h"
-#include "journal_guard.h"
 #include "server_identity.h"
-
-/* How soon to try again where the disk is full. */
-#define AGAIN_NS (100 * DMONITOR_NS_PER_MS)
-
-/* How often an idle server checks its files. */
-#define CHECK_NS DMONITOR_NS_PER_S
-
-/* Memory that is set aside for a commit, because connections free none until it has succeeded. */
-enum { SPARE_BYTES = 4 << 20 };
-static void *spare = MAP_FAILED;
-
-struct file {
-	struct journal journal;
-	int lock; /* the file itself; it stays open, as a close(2) would end SQLite's locks on it */
-	struct database database;
-	struct guard guard;
-	sqlite3_stmt *begin, *commit, *read_sum;
-	int64_t committed_sum;   /* of the row "core"; -1: there is none yet */
-	unsigned data_version;   /* after the last commit */
-	char number[NOTE_BYTES]; /* random, of the server */
-	bool stale; /* the file is marked as old until a commit has terminated its sessions */
-	char path[];
-};
 
 /* ----- Opening ----- */
 
@@ -141,7 +114,7 @@ static int journal_lock(const char *path, bool wait, int *descriptor, char *sent
 }
 
 /* Why the file may lack changes that clients have seen; NULL: it has all. */
-static const char *find_stale_reason(struct file *file, const char *boot)
+static const char *find_stale_reason(struct file *file)
 {
 	struct database *database = &file->database;
 	char note[NOTE_BYTES];
@@ -150,116 +123,76 @@ static const char *find_stale_reason(struct file *file, const char *boot)
 		return "is on another device or has another inode than at the last start";
 	if (!guard_is_stamped(&file->guard) && !database_has_old_layout(database))
 		return "was overwritten with a copy";
-	if (database_note(database, "sync", note)[0] != 'f' &&
-	    strcmp(database_note(database, "boot", note), boot) != 0)
+	if (recovery_follows_reboot(database))
 		return "was written with --sync process before a reboot";
 	return database_note(database, "stale", note)[0] != '\0' ? "was stale at the last start"
 	                                                         : NULL;
 }
 
-/* Only --restore writes a file that is neither a backup nor has been served. */
-static bool is_restored(struct database *database)
-{
-	char note[NOTE_BYTES];
-
-	return strcmp(database_note(database, "stale", note), "restored") == 0 ||
-	       (database_note(database, "file", note)[0] == '\0' &&
-	        database_note(database, "backup", note)[0] == '\0');
-}
-
-/* Read the notes of the previous start, and write those for the next one. */
-static bool exchange_notes(struct file *file, bool is_new)
+/* Apply the log, and replace the notes of the previous start. Afterwards the file needs no log. */
+static bool recover(struct file *file, const struct recovery *recovery)
 {
 	struct database *database = &file->database;
-	char boot[NOTE_BYTES], record[NOTE_BYTES];
-	const bool restored = is_restored(database);
-	const char *reason;
+	char boot[NOTE_BYTES], stale[NOTE_BYTES];
+	const bool restored = strcmp(database_note(database, "stale", stale), "restored") == 0;
+	const char *reason = database->format == 0 ? NULL : find_stale_reason(file);
 	uint64_t random;
 
 	server_boot(boot, sizeof(boot));
-	reason = is_new ? NULL : find_stale_reason(file, boot);
 	file->stale = file->journal.is_old = reason != NULL;
 	file->journal.stale_reason = restored ? NULL : reason;
-	file->journal.record_bytes = strtoll(database_note(database, "record", record), NULL, 10);
+	file->journal.record_bytes = recovery->record_bytes;
+	file->fold = recovery->fold;
 	if (database_note(database, "number", file->number)[0] == '\0') {
 		sqlite3_randomness(sizeof(random), &random);
 		snprintf(file->number, sizeof(file->number), "%016" PRIx64, random);
 	}
-	return database_run(database,
-	                    "BEGIN; DELETE FROM server WHERE name IN ('backup', 'rows')") &&
+	if (!database_run(database, "ROLLBACK; PRAGMA synchronous = FULL"))
+		return false;
+	/* This frees space, and rewrites what a failed sync left only in the machine's memory. */
+	database_checkpoint(database, 0);
+	if (!database_run(database, "BEGIN IMMEDIATE") || !database_prepare(database))
+		return false;
+	for (const struct dmonitor_kept_row *row = recovery->rows; row != NULL; row = row->hh.next)
+		if (dmonitor_kept_give(row, database_put, database) != 0)
+			return false;
+	return database_run(database, "DELETE FROM server WHERE name IN ('backup', 'rows')") &&
+	       recovery_note_fold(database, &file->fold) &&
+	       database_note_record(database, recovery->record_bytes) &&
 	       database_set_note(database, "boot", boot) &&
 	       database_set_note(database, "file", file->guard.inode) &&
-	       database_set_note(database, "stale",
-	                         !file->stale ? ""
-	                         : restored   ? "restored"
-	                                      : "yes") &&
+	       (!file->stale || restored || database_set_note(database, "stale", "yes")) &&
 	       database_set_note(database, "sync",
 	                         file->journal.wishes.sync ? "full" : "process") &&
 	       database_set_note(database, "number", file->number) &&
 	       (guard_is_stamped(&file->guard) || guard_stamp(database)) &&
-	       database_run(database, "COMMIT");
-}
-
-/* Returns -1 if the row "core" does not exist, and the last committed sum if it cannot be read. */
-static int64_t read_sum(struct file *file)
-{
-	const int step = sqlite3_step(file->read_sum);
-	const int64_t sum = step == SQLITE_ROW ? sqlite3_column_int64(file->read_sum, 0) : -1;
-
-	sqlite3_reset(file->read_sum);
-	return step == SQLITE_BUSY || step == SQLITE_NOMEM ? file->committed_sum : sum;
-}
-
-static bool prepare(struct file *file, const char *text, sqlite3_stmt **statement)
-{
-	return sqlite3_prepare_v2(file->database.sql, text, -1, statement, NULL) == SQLITE_OK;
+	       database_run(database, "PRAGMA user_version = %d; COMMIT; PRAGMA journal_mode = WAL",
+	                    database->format);
 }
 
 static int open_database(struct file *file, char *sentence)
 {
 	struct database *database = &file->database;
-	const int result = database_open(database, file->path, DATABASE_WRITE, sentence);
-	const bool is_new = database->format == 0;
+	struct recovery recovery;
+	int result = database_open(database, file->path, DATABASE_WRITE, sentence);
 
 	if (result != 0)
 		return result;
 	guard_init(&file->guard, file->path, file->lock);
 	if (!guard_is_stamped(&file->guard) && !database_has_old_layout(database))
 		fchmod(file->lock, 0600); /* another program may have created the file */
-	/* The checkpoint also rewrites what a failed sync left only in the machine's memory. */
-	if (!database_run(database, "PRAGMA synchronous = FULL") || !database_prepare(database) ||
-	    !exchange_notes(file, is_new) ||
-	    !database_run(database, "PRAGMA journal_mode = WAL; PRAGMA wal_checkpoint(TRUNCATE)") ||
-	    !prepare(file, "BEGIN IMMEDIATE", &file->begin) ||
-	    !prepare(file, "COMMIT", &file->commit) ||
-	    !prepare(file, "SELECT sum FROM rows WHERE key = 'core'", &file->read_sum))
-		return database_explain(database, sentence);
-	/* Without a sync each turn those of the log are felt: it may grow to 40 MB. */
-	if (!file->journal.wishes.sync &&
-	    !database_run(database,
-	                  "PRAGMA synchronous = NORMAL; PRAGMA wal_autocheckpoint = 10000"))
-		return database_explain(database, sentence);
-	file->committed_sum = read_sum(file);
-	guard_init(&file->guard, file->path, file->lock);
-	return 0;
-}
-
-static void close_database(struct file *file)
-{
-	sqlite3_finalize(file->begin);
-	sqlite3_finalize(file->commit);
-	sqlite3_finalize(file->read_sum);
-	file->begin = file->commit = file->read_sum = NULL;
-	database_close(&file->database);
+	result = recovery_load(database, false, &recovery, sentence);
+	if (result == 0 && !recover(file, &recovery))
+		result = database_explain(database, sentence);
+	dmonitor_kept_forget(&recovery.rows);
+	return result != 0 ? result : commit_open(file, sentence);
 }
 
 static void close_file(struct journal *journal)
 {
 	struct file *file = (struct file *)journal;
 
-	if (file->read_sum != NULL && guard_check(&file->guard, &file->database) == NULL)
-		sqlite3_db_config(file->database.sql, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 0, NULL);
-	close_database(file);
+	commit_close(file, true);
 	if (file->lock >= 0)
 		close(file->lock);
 	free(file);
@@ -274,7 +207,7 @@ static int open_file(const char *path, const struct journal_wishes *wishes,
 	if (made == NULL)
 		return server_say(sentence, ENOMEM, "out of memory");
 	made->journal = (struct journal){ .way = &journal_file_way, .wishes = *wishes };
-	made->lock = -1;
+	made->lock = made->log.descriptor = -1;
 	memcpy(made->path, path, size_bytes);
 	*journal = &made->journal;
 	return 0;
@@ -297,12 +230,37 @@ static int peek(struct file *file, char *sentence)
 	return result == EEXIST || result == ENOTSUP || result == ESPIPE ? result : 0;
 }
 
+/* Containers provide both kinds of file. */
+static void warn_of_storage(const struct file *file)
+{
+	struct statx status;
+
+	if (statx(AT_FDCWD, file->path, 0, STATX_SIZE | STATX_TYPE, &status) != 0 ||
+	    !S_ISREG(status.stx_mode))
+		return;
+	if ((status.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0)
+		fprintf(
+		    stderr,
+		    "monitor_server: warning: journal %s is mounted as a single file, so a crash "
+		    "can lose the changes in its -log and -wal files; mount its directory\n",
+		    file->path);
+	if (status.stx_size == 0)
+		fprintf(
+		    stderr,
+		    "monitor_server: warning: journal %s is an empty file, so the server starts "
+		    "without any state; if it had some, check the mount or use --restore\n",
+		    file->path);
+}
+
 static int acquire(struct journal *journal, char *sentence)
 {
 	struct file *file = (struct file *)journal;
 	const bool waiting = file->lock >= 0;
+	const bool existed = access(file->path, F_OK) == 0;
 	const int result = journal_lock(file->path, waiting, &file->lock, sentence);
 
+	if (result == 0 && existed)
+		warn_of_storage(file);
 	if (result != EBUSY)
 		return result != 0 ? result : open_database(file, sentence);
 	if (journal->wishes.standby && file->lock >= 0)
@@ -353,13 +311,9 @@ static int dump(struct journal *journal, dmonitor_row_function *take, void *cont
 		database_close(&database);
 		result = database_open(&database, file->path, DATABASE_READ_ALONE, sentence);
 	}
-	/* The format and the rows come from one transaction. */
-	if (result == 0 && !database_run(&database, "BEGIN"))
-		result = database_explain(&database, sentence);
 	if (result == 0)
-		result = database_read(&database, take, context, sentence);
-	if (result == 0)
-		*format = (int)database_number(&database, "PRAGMA user_version");
+		result = recovery_read(&database, false, take, context, sentence);
+	*format = database.format;
 	database_close(&database);
 	if (lock >= 0)
 		close(lock);
@@ -368,7 +322,7 @@ static int dump(struct journal *journal, dmonitor_row_function *take, void *cont
 
 /* Replace the file with a new one that holds the changes of ${core}, and keep the new one locked.
  */
-static int install(struct file *file, const struct dmonitor_core *core, bool keep_wal,
+static int install(struct file *file, const struct dmonitor_core *core, bool restores,
                    char *sentence)
 {
 	struct copy copy;
@@ -378,13 +332,15 @@ static int install(struct file *file, const struct dmonitor_core *core, bool kee
 		result = dmonitor_core_changes(core, database_put, &copy.database);
 		if (result == ENOMEM)
 			server_say(sentence, result, "out of memory");
-		else if (result != 0 || !database_set_note(&copy.database, "number", file->number))
+		else if (result != 0 ||
+		         !database_set_note(&copy.database, "number", file->number) ||
+		         !database_set_note(&copy.database, "stale", restores ? "restored" : "yes"))
 			result = database_explain(&copy.database, sentence);
 	}
 	if (result == 0)
 		result = copy_finish(&copy, dmonitor_core_format(core), sentence);
 	if (result == 0)
-		result = copy_keep_previous(&copy, keep_wal, sentence);
+		result = copy_keep_previous(&copy, restores, sentence);
 	if (result == 0)
 		result = copy_publish(&copy, sentence);
 	if (result == 0) {
@@ -429,7 +385,7 @@ static void rewrite(struct file *file, struct dmonitor_core *core, const char *d
 	        "monitor_server: journal %s %s while in use; rewriting it from memory. To restore "
 	        "a backup, stop all servers and use --restore\n",
 	        file->path, damage);
-	close_database(file);
+	commit_close(file, false);
 	dmonitor_core_change_all(core);
 	if (!descriptors_is_same_file(file->path, file->lock) &&
 	    journal_lock(file->path, true, &other, sentence) == EBUSY)
@@ -448,120 +404,15 @@ static void rewrite(struct file *file, struct dmonitor_core *core, const char *d
 	dmonitor_core_written(core);
 }
 
-/* ----- Commits ----- */
-
-/* This changes with every commit of any process. */
-static unsigned data_version(const struct file *file)
-{
-	unsigned version = 0;
-
-	sqlite3_file_control(file->database.sql, NULL, SQLITE_FCNTL_DATA_VERSION, &version);
-	return version;
-}
-
-/* 0; or, with nothing written, ENOMEM, EIO for an error of SQLite, or ESTALE if the last commit is
- * no longer in the file. */
-static int try_to_write(struct file *file, const struct dmonitor_core *core, int64_t record_bytes)
-{
-	struct database *database = &file->database;
-	const int format = dmonitor_core_format(core);
-	char record[24];
-	int result = database_step(file->begin);
-
-	if (result != 0)
-		return result;
-	if (data_version(file) != file->data_version && read_sum(file) != file->committed_sum)
-		return ESTALE;
-	snprintf(record, sizeof(record), "%" PRId64, record_bytes);
-	if ((record_bytes != file->journal.record_bytes &&
-	     !database_set_note(database, "record", record)) ||
-	    (file->stale && !database_set_note(database, "stale", "")) ||
-	    (format > database->format &&
-	     !database_run(database, "PRAGMA user_version = %d", format)))
-		return EIO;
-	result = dmonitor_core_changes(core, database_put, database);
-	if (result == 0)
-		result = database_step(file->commit);
-	if (result != 0)
-		return result;
-	database->format = format > database->format ? format : database->format;
-	file->committed_sum = database->core_sum;
-	file->data_version = data_version(file);
-	file->journal.record_bytes = record_bytes;
-	file->stale = false;
-	guard_note_commit(&file->guard);
-	return 0;
-}
-
-/* Pause after a failed write, or exit if a retry cannot succeed. */
-static void await_retry(struct file *file, int result)
-{
-	struct journal_health *health = file->journal.wishes.health;
-	sqlite3 *sql = file->database.sql;
-	const int error = sqlite3_errcode(sql) & 0xff, of_system = sqlite3_system_errno(sql);
-	const bool full = error == SQLITE_FULL ||
-	                  (error == SQLITE_IOERR && (of_system == ENOSPC || of_system == EDQUOT));
-	const bool no_memory = result == ENOMEM || error == SQLITE_NOMEM ||
-	                       (error == SQLITE_IOERR && of_system == ENOMEM);
-	const bool passes = full || no_memory || error == SQLITE_BUSY;
-
-	if (no_memory && spare != MAP_FAILED && munmap(spare, SPARE_BYTES) == 0)
-		spare = MAP_FAILED;
-	if (health->state == JOURNAL_AVAILABLE || !passes)
-		fprintf(stderr, "monitor_server: cannot write %s: %s; %s\n", file->path,
-		        result == ENOMEM ? strerror(result) : sqlite3_errmsg(sql),
-		        passes
-		            ? "retrying; clients get no replies until the write succeeds"
-		            : "exiting; the unwritten changes were not acknowledged to any client");
-	health->state = full ? JOURNAL_FULL : JOURNAL_UNAVAILABLE;
-	database_run(&file->database, "ROLLBACK");
-	if (!passes || journal_is_to_end())
-		_exit(1);
-	dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + AGAIN_NS);
-}
-
-static void note_success(struct file *file, int64_t now_ns)
-{
-	struct journal_health *health = file->journal.wishes.health;
-	struct statvfs disk;
-
-	if (health->state != JOURNAL_AVAILABLE)
-		fprintf(stderr, "monitor_server: journal %s is writable again\n", file->path);
-	health->state = JOURNAL_AVAILABLE;
-	if (spare == MAP_FAILED)
-		spare = mmap(NULL, SPARE_BYTES, PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
-	health->size_bytes = (int64_t)(file->guard.main.size_bytes + file->guard.wal.size_bytes);
-	if (now_ns < file->journal.due_ns)
-		return;
-	file->journal.due_ns = now_ns + CHECK_NS;
-	if (fstatvfs(file->lock, &disk) == 0)
-		health->quota_bytes = health->size_bytes + (int64_t)(disk.f_bavail * disk.f_frsize);
-}
-
 static void write_changes(struct journal *journal, struct dmonitor_core *core, int64_t record_bytes)
 {
 	struct file *file = (struct file *)journal;
-	const int64_t now_ns = dmonitor_clock_now_ns();
-	int result;
+	const char *damage;
 
-	if (!dmonitor_core_changed(core) && now_ns < journal->due_ns)
-		return;
-	do {
-		const char *damage = guard_check(&file->guard, &file->database);
-
-		if (damage != NULL)
-			result = ESTALE;
-		else if (dmonitor_core_changed(core) || file->stale)
-			result = try_to_write(file, core, record_bytes);
-		else
-			result = read_sum(file) == file->committed_sum ? 0 : ESTALE;
-		if (result == ESTALE)
-			rewrite(file, core, damage != NULL ? damage : "was overwritten");
-		else if (result != 0)
-			await_retry(file, result);
-	} while (result != 0);
-	dmonitor_core_written(core);
-	note_success(file, now_ns);
+	while ((damage = commit_write(file, core, record_bytes)) != NULL) {
+		rewrite(file, core, damage);
+		journal_check_soon(journal);
+	}
 }
 
 const struct journal_way journal_file_way = { .open = open_file,

@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <libgen.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -16,7 +17,7 @@
 enum { STAMP_MIN = 1 << 30, STAMP_STEP = 1 << 16, STAMPS = STAMP_MIN / STAMP_STEP };
 
 /* Asking for timestamps, as stat(2) does, would make the next write update the inode. */
-static struct file_status status_of(const char *path)
+struct file_status guard_status(const char *path)
 {
 	struct statx status;
 
@@ -24,6 +25,20 @@ static struct file_status status_of(const char *path)
 		return (struct file_status){ .inode = 0 };
 	return (struct file_status){ makedev(status.stx_dev_major, status.stx_dev_minor),
 		                     status.stx_ino, status.stx_size };
+}
+
+int guard_sync_directory(const char *path, int descriptor)
+{
+	char name[PATH_MAX + 4];
+	int directory, result;
+
+	snprintf(name, sizeof(name), "%s", path);
+	directory = open(dirname(name), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (directory < 0) /* a drop directory may be unreadable */
+		return syncfs(descriptor) == 0 ? 0 : errno;
+	result = fsync(directory) == 0 || errno == EINVAL ? 0 : errno;
+	close(directory);
+	return result;
 }
 
 static uint32_t version_of(int descriptor)
@@ -53,8 +68,8 @@ int guard_init(struct guard *guard, const char *path, int descriptor)
 	if (descriptor < 0)
 		return errno;
 	snprintf(guard->wal_path, sizeof(guard->wal_path), "%s-wal", guard->real_path);
-	guard->main = status_of(path);
-	guard->wal = status_of(guard->wal_path);
+	guard->main = guard_status(path);
+	guard->wal = guard_status(guard->wal_path);
 	guard->version = version_of(descriptor);
 	snprintf(guard->inode, sizeof(guard->inode), "%" PRIu64 ":%" PRIu64, guard->main.device,
 	         guard->main.inode);
@@ -104,7 +119,8 @@ static bool is_intact(struct database *database)
 
 const char *guard_check(struct guard *guard, struct database *database)
 {
-	const struct file_status file = status_of(guard->path), wal = status_of(guard->wal_path);
+	const struct file_status file = guard_status(guard->path),
+	                         wal = guard_status(guard->wal_path);
 	const uint32_t version = version_of(guard->descriptor);
 
 	if (file.inode == 0)
@@ -127,6 +143,8 @@ const char *guard_check(struct guard *guard, struct database *database)
 
 void guard_note_commit(struct guard *guard)
 {
-	if (guard->wal.size_bytes == 0)
-		guard->wal.size_bytes = status_of(guard->wal_path).size_bytes;
+	const uint64_t size_bytes = guard_status(guard->wal_path).size_bytes;
+
+	if (guard->wal.size_bytes < size_bytes)
+		guard->wal.size_bytes = size_bytes;
 }

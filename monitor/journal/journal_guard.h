@@ -17,6 +17,11 @@ struct file_status {
 	uint64_t device, inode, size_bytes; /* all 0: the file does not exist */
 };
 
+struct file_status guard_status(const char *path);
+
+/* Put the directory entry of the open file ${path} on disk. Returns 0 or an errno value. */
+int guard_sync_directory(const char *path, int descriptor);
+
 /* A journal's files as they were last seen. */
 struct guard {
 	const char *path;

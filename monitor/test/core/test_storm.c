@@ -63,7 +63,7 @@ struct storm {
 	int owner[MONITORS]; /* by what clients were told; -1: nobody, or unknown */
 	bool ends_holds;     /* of who is inside for long */
 	bool uses_queues;
-	struct dmonitor_kept_row *kept;
+	struct dmonitor_kept_row *kept, *folded; /* by all commits; by the folds alone */
 };
 
 static uint64_t draw(struct storm *storm, uint64_t below)
@@ -210,15 +210,26 @@ static void check_rows(struct storm *storm, struct dmonitor_core *core,
 	dmonitor_kept_forget(&all);
 }
 
+static void fold(struct storm *storm)
+{
+	dmonitor_core_unlog(storm->core);
+	MUST(storm, dmonitor_core_changes(storm->core, dmonitor_kept_take, &storm->folded) == 0);
+	dmonitor_core_written(storm->core);
+}
+
 /* Write what has changed, if not everything each time. */
 static void write_rows(struct storm *storm)
 {
 	if (draw(storm, 4) == 0 || !dmonitor_core_changed(storm->core))
 		return;
 	MUST(storm, dmonitor_core_changes(storm->core, dmonitor_kept_take, &storm->kept) == 0);
-	dmonitor_core_written(storm->core);
-	if (draw(storm, 20) == 0)
-		check_rows(storm, storm->core, storm->kept);
+	if (draw(storm, 20) != 0) {
+		dmonitor_core_logged(storm->core);
+		return;
+	}
+	fold(storm);
+	check_rows(storm, storm->core, storm->kept);
+	check_rows(storm, storm->core, storm->folded);
 }
 
 static void step(struct storm *storm, struct dmonitor_event *event)
@@ -252,6 +263,7 @@ static void restart(struct storm *storm, const struct dmonitor_core_options *opt
 	if (storm->uses_queues)
 		start.downtime_ns = (int64_t)draw(storm, 3) * 20000000;
 	MUST(storm, dmonitor_core_changes(storm->core, dmonitor_kept_take, &storm->kept) == 0);
+	fold(storm);
 	dmonitor_core_free(&storm->core);
 	storm->core = dmonitor_core_new(options);
 	dmonitor_core_keep(storm->core);
@@ -769,6 +781,7 @@ static void play(uint64_t seed, bool uses_queues)
 	dmonitor_core_free(&storm.core);
 	dmonitor_reference_free(&storm.reference);
 	dmonitor_kept_forget(&storm.kept);
+	dmonitor_kept_forget(&storm.folded);
 }
 
 static void the_invariants_hold_in_every_storm(void **state)

@@ -1,0 +1,295 @@
+/*
+ * journal_commit.c: commits to a journal file. Most are one append to the log. The others are
+ * folds: SQLite transactions with the net changes since the previous fold.
+ */
+#include "journal_file.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <sys/mman.h>
+#include <sys/statvfs.h>
+#include <unistd.h>
+
+#include "monitor/base/clock.h"
+#include "monitor/core/pacing.h"
+
+/* How soon to try again where the disk is full. */
+#define AGAIN_NS (100 * DMONITOR_NS_PER_MS)
+
+/* How often an idle server checks its files, and a busy one. */
+#define IDLE_CHECK_NS DMONITOR_NS_PER_S
+#define BUSY_CHECK_NS DMONITOR_NS_PER_MS
+
+/* The log and the -wal file each get one share of the space that the table leaves on the volume.
+ * The next fold and its checkpoint need the rest. An object can change two of SQLite's pages. */
+enum { SHARES = 8, OBJECT_BYTES = 8192 };
+
+/* Memory that is set aside for a commit, because connections free none until it has succeeded. */
+enum { SPARE_BYTES = 4 << 20 };
+static void *spare = MAP_FAILED;
+
+/* ----- Disk space ----- */
+
+/* Copy the -wal file into the main file and empty it, unless a reader prevents that. */
+static bool checkpoint(struct file *file, int timeout_ms)
+{
+	const bool done = database_checkpoint(&file->database, timeout_ms);
+
+	if (done)
+		file->guard.wal.size_bytes = 0;
+	return done;
+}
+
+static uint64_t smaller(uint64_t a, uint64_t b)
+{
+	return a < b ? a : b;
+}
+
+/* Keep the server's own files from filling the volume. If it is ${full}, free all they can spare. */
+static void fit_to_volume(struct file *file, bool full)
+{
+	struct journal_health *health = file->journal.wishes.health;
+	const struct guard *guard = &file->guard;
+	const int64_t growth_bytes =
+	    database_number(&file->database, "PRAGMA page_count") *
+	        database_number(&file->database, "PRAGMA page_size") -
+	    (int64_t)guard->main.size_bytes;
+	uint64_t free_bytes = INT64_MAX / 2, share_bytes;
+	struct statvfs disk;
+
+	/* A checkpoint that could not extend the main file would never free the -wal file. */
+	if (growth_bytes > 0)
+		fallocate(file->lock, FALLOC_FL_KEEP_SIZE, (off_t)guard->main.size_bytes,
+		          growth_bytes);
+	health->size_bytes =
+	    (int64_t)(guard->main.size_bytes + guard->wal.size_bytes + file->log.size_bytes);
+	if (fstatvfs(file->lock, &disk) == 0 && disk.f_blocks > 0) {
+		free_bytes = (uint64_t)disk.f_bavail * disk.f_frsize;
+		health->quota_bytes = health->size_bytes + (int64_t)free_bytes;
+	}
+	share_bytes = (free_bytes + guard->wal.size_bytes + 2 * file->log.size_bytes) / SHARES;
+	file->log.max_bytes = smaller(share_bytes, LOG_MAX_BYTES);
+	file->max_unfolded = smaller(share_bytes / OBJECT_BYTES, DMONITOR_MAX_UNFOLDED);
+	if (full || file->log.size_bytes > 2 * share_bytes)
+		log_trim(&file->log);
+	if (full || guard->wal.size_bytes > share_bytes)
+		checkpoint(file, 0);
+}
+
+/* ----- Checks ----- */
+
+/* Returns -1 if the row "core" does not exist, and the last committed sum if it cannot be read. */
+static int64_t read_sum(struct file *file)
+{
+	const int step = sqlite3_step(file->read_sum);
+	const int64_t sum = step == SQLITE_ROW ? sqlite3_column_int64(file->read_sum, 0) : -1;
+
+	sqlite3_reset(file->read_sum);
+	return step == SQLITE_BUSY || step == SQLITE_NOMEM ? file->committed_sum : sum;
+}
+
+/* NULL, or what another program has done to the files. */
+static const char *find_damage(struct file *file)
+{
+	const char *damage = guard_check(&file->guard, &file->database);
+
+	if (damage != NULL)
+		return damage;
+	if (!log_is_intact(&file->log))
+		return "lost its -log file";
+	return read_sum(file) == file->committed_sum ? NULL : "was overwritten";
+}
+
+/* ----- Folds ----- */
+
+/* 0; or, with nothing written, ENOMEM, EIO for an error of SQLite, or ESTALE if the last fold is no
+ * longer in the file. */
+static int try_to_fold(struct file *file, const struct dmonitor_core *core, int64_t record_bytes)
+{
+	struct database *database = &file->database;
+	const int format = dmonitor_core_format(core);
+	struct fold fold = file->fold;
+	int result = database_step(file->begin);
+
+	if (result != 0)
+		return result;
+	if (read_sum(file) != file->committed_sum)
+		return ESTALE;
+	if (!recovery_note_fold(database, &fold) ||
+	    (record_bytes != file->journal.record_bytes &&
+	     !database_note_record(database, record_bytes)) ||
+	    (file->stale && !database_set_note(database, "stale", "")) ||
+	    (format > database->format &&
+	     !database_run(database, "PRAGMA user_version = %d", FORMAT_WITH_LOG + format)))
+		return EIO;
+	result = dmonitor_core_changes(core, database_put, database);
+	if (result == 0)
+		result = database_step(file->commit);
+	if (result != 0)
+		return result;
+	database->format = format > database->format ? format : database->format;
+	file->committed_sum = database->core_sum;
+	file->journal.record_bytes = record_bytes;
+	file->stale = false;
+	file->fold = fold;
+	log_restart(&file->log, &fold);
+	guard_note_commit(&file->guard);
+	return 0;
+}
+
+/* Prepare for another attempt after a failed fold, or exit if it cannot succeed. */
+static void await_retry(struct file *file, int result, bool first)
+{
+	struct journal_health *health = file->journal.wishes.health;
+	sqlite3 *sql = file->database.sql;
+	const int error = sqlite3_errcode(sql) & 0xff, of_system = sqlite3_system_errno(sql);
+	const bool full = error == SQLITE_FULL ||
+	                  (error == SQLITE_IOERR && (of_system == ENOSPC || of_system == EDQUOT));
+	const bool no_memory = result == ENOMEM || error == SQLITE_NOMEM ||
+	                       (error == SQLITE_IOERR && of_system == ENOMEM);
+	const bool passes = full || no_memory || error == SQLITE_BUSY;
+	const bool waits = !(full && first); /* the server's own files may make enough room */
+
+	if (no_memory && spare != MAP_FAILED && munmap(spare, SPARE_BYTES) == 0)
+		spare = MAP_FAILED;
+	if (waits && (health->state == JOURNAL_AVAILABLE || !passes))
+		fprintf(stderr, "monitor_server: cannot write %s: %s; %s\n", file->path,
+		        result == ENOMEM ? strerror(result) : sqlite3_errmsg(sql),
+		        passes
+		            ? "retrying; clients get no replies until the write succeeds"
+		            : "exiting; the unwritten changes were not acknowledged to any client");
+	database_run(&file->database, "ROLLBACK");
+	if (full)
+		fit_to_volume(file, true);
+	if (!waits)
+		return;
+	health->state = full ? JOURNAL_FULL : JOURNAL_UNAVAILABLE;
+	if (!passes || journal_is_to_end())
+		_exit(1);
+	dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + AGAIN_NS);
+}
+
+static const char *fold(struct file *file, struct dmonitor_core *core, int64_t record_bytes)
+{
+	struct journal_health *health = file->journal.wishes.health;
+	const bool needed = dmonitor_core_changed(core) || file->stale || !log_is_empty(&file->log);
+
+	dmonitor_core_unlog(core);
+	for (bool first = true;; first = false) {
+		const char *damage = find_damage(file);
+		const int result = damage == NULL && needed ? try_to_fold(file, core, record_bytes) : 0;
+
+		if (damage != NULL || result == ESTALE)
+			return damage != NULL ? damage : "was overwritten";
+		if (result == 0)
+			break;
+		await_retry(file, result, first);
+	}
+	dmonitor_core_written(core);
+	if (health->state != JOURNAL_AVAILABLE)
+		fprintf(stderr, "monitor_server: journal %s is writable again\n", file->path);
+	health->state = JOURNAL_AVAILABLE;
+	if (spare == MAP_FAILED)
+		spare = mmap(NULL, SPARE_BYTES, PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+	fit_to_volume(file, false);
+	return NULL;
+}
+
+/* ----- Commits ----- */
+
+/* False: the commit must be a fold, which also handles the errors. */
+static bool append(struct file *file, struct dmonitor_core *core, int64_t record_bytes,
+                   int64_t now_ns)
+{
+	if (file->stale || dmonitor_core_format(core) > file->database.format ||
+	    dmonitor_core_unfolded_count(core) > file->max_unfolded)
+		return false;
+	if (now_ns >= file->check_ns) {
+		/* A reader can delay the stamp, and recovery ignores the log of an unstamped file. */
+		if (find_damage(file) != NULL || !guard_is_stamped(&file->guard))
+			return false;
+		file->check_ns = now_ns + BUSY_CHECK_NS;
+	}
+	if (!log_append(&file->log, core, record_bytes))
+		return false;
+	if (file->journal.wishes.sync && fdatasync(file->log.descriptor) != 0) {
+		fprintf(stderr,
+		        "monitor_server: cannot sync %s: %s; exiting; the last changes were not "
+		        "acknowledged to any client\n",
+		        file->log.path, strerror(errno));
+		_exit(1);
+	}
+	dmonitor_core_logged(core);
+	if (file->journal.due_ns > now_ns + FOLD_NS)
+		file->journal.due_ns = now_ns + FOLD_NS;
+	return true;
+}
+
+const char *commit_write(struct file *file, struct dmonitor_core *core, int64_t record_bytes)
+{
+	const int64_t now_ns = dmonitor_clock_now_ns();
+
+	if (now_ns < file->journal.due_ns &&
+	    (!dmonitor_core_changed(core) || append(file, core, record_bytes, now_ns)))
+		return NULL;
+	file->journal.due_ns = now_ns + IDLE_CHECK_NS;
+	return fold(file, core, record_bytes);
+}
+
+static bool prepare(struct file *file, const char *text, sqlite3_stmt **statement)
+{
+	return sqlite3_prepare_v2(file->database.sql, text, -1, statement, NULL) == SQLITE_OK;
+}
+
+int commit_open(struct file *file, char *sentence)
+{
+	struct database *database = &file->database;
+	const int result = log_create(&file->log, database->log_path, file->lock, &file->fold);
+
+	if (result != 0)
+		return server_say(sentence, result, "cannot create %s for the journal: %s",
+		                  database->log_path,
+		                  result == EEXIST ? "another file has that name; rename it"
+		                                   : strerror(result));
+	/* The mark goes into the main file, so that it reveals the loss of the other two. Zeroing
+	 * deleted values would make a fold as large as they were. */
+	if (!database_run(database, "PRAGMA user_version = %d; PRAGMA secure_delete = FAST",
+	                  FORMAT_WITH_LOG + database->format) ||
+	    !prepare(file, "BEGIN IMMEDIATE", &file->begin) ||
+	    !prepare(file, "COMMIT", &file->commit) ||
+	    !prepare(file, "SELECT sum FROM rows WHERE key = 'core'", &file->read_sum))
+		return database_explain(database, sentence);
+	checkpoint(file, DATABASE_TIMEOUT_MS);
+	/* Checkpoints are the only syncs in this mode, so they are made rare: one per 40 MB. */
+	if (!file->journal.wishes.sync &&
+	    !database_run(database,
+	                  "PRAGMA synchronous = NORMAL; PRAGMA wal_autocheckpoint = 10000"))
+		return database_explain(database, sentence);
+	file->committed_sum = read_sum(file);
+	file->check_ns = 0;
+	guard_init(&file->guard, file->path, file->lock);
+	fit_to_volume(file, false);
+	return 0;
+}
+
+void commit_close(struct file *file, bool tidy)
+{
+	struct database *database = &file->database;
+
+	if (tidy && file->read_sum != NULL && guard_check(&file->guard, database) == NULL) {
+		sqlite3_db_config(database->sql, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 0, NULL);
+		if (log_is_empty(&file->log) &&
+		    database_run(database, "PRAGMA synchronous = FULL; PRAGMA user_version = %d",
+		                 database->format) &&
+		    checkpoint(file, 0))
+			unlink(file->log.path);
+	}
+	sqlite3_finalize(file->begin);
+	sqlite3_finalize(file->commit);
+	sqlite3_finalize(file->read_sum);
+	file->begin = file->commit = file->read_sum = NULL;
+	log_close(&file->log);
+	database_close(database);
+}

@@ -1,0 +1,264 @@
+/* journal_log.c: see journal_log.h. */
+#include "journal_log.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "journal_guard.h"
+
+enum { PAGE_BYTES = 4096, GROWTH_BYTES = 256 << 10, KEPT_BUFFER_BYTES = 1 << 20 };
+
+#define MAGIC "dmonlog1"
+#define DELETED UINT32_MAX
+
+struct header {
+	char magic[sizeof(MAGIC) - 1];
+	uint64_t fold, inverted_fold; /* the second one reveals a torn write */
+};
+
+/* The rows follow. ${size_bytes} includes this head. */
+struct record_head {
+	uint64_t sum, size_bytes;
+	int64_t record_bytes;
+};
+
+/* The key and its NUL follow, and then the value. */
+struct row_head {
+	uint32_t key_bytes, value_bytes;
+};
+
+static uint64_t sum_of(uint64_t previous, const char *record, size_t size_bytes)
+{
+	return dmonitor_digest(previous, record + sizeof(previous), size_bytes - sizeof(previous));
+}
+
+/* ----- Reading ----- */
+
+/* Read up to ${max_bytes}. A power failure can leave zeros in place of a new log's header. */
+static int load(const char *path, size_t max_bytes, struct dmonitor_text *copy)
+{
+	const int descriptor = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+	const struct header zeros = { .fold = 0 };
+	struct stat status;
+	ssize_t length;
+	int result;
+
+	if (descriptor < 0)
+		return errno;
+	if (fstat(descriptor, &status) == 0 && (size_t)status.st_size < max_bytes)
+		max_bytes = (size_t)status.st_size;
+	length = dmonitor_text_extend(copy, max_bytes) == NULL
+	             ? -1
+	             : pread(descriptor, copy->bytes, max_bytes, 0);
+	result = length < 0 ? errno : 0;
+	close(descriptor);
+	if (result != 0)
+		return result;
+	copy->length = (size_t)length;
+	if (length == 0 || (copy->length >= sizeof(zeros) &&
+	                    memcmp(copy->bytes, &zeros, sizeof(zeros)) == 0))
+		return ENOENT;
+	return strncmp(copy->bytes, MAGIC, strlen(MAGIC)) == 0 ? 0 : EEXIST;
+}
+
+int log_load(const char *path, struct dmonitor_text *copy)
+{
+	return load(path, LOG_MAX_BYTES, copy);
+}
+
+uint64_t log_fold_number(const struct dmonitor_text *copy)
+{
+	struct header header = { .fold = 0 };
+
+	if (copy->length >= sizeof(header))
+		memcpy(&header, copy->bytes, sizeof(header));
+	return header.fold == ~header.inverted_fold ? header.fold : 0;
+}
+
+static int replay_rows(const char *at, const char *end, dmonitor_row_function *take, void *context)
+{
+	int result = 0;
+
+	while (result == 0 && at < end) {
+		struct row_head head;
+		struct dmonitor_row row;
+
+		if ((size_t)(end - at) < sizeof(head))
+			return EINVAL;
+		memcpy(&head, at, sizeof(head));
+		row.key = at + sizeof(head);
+		row.value_bytes = head.value_bytes == DELETED ? 0 : head.value_bytes;
+		if (head.key_bytes == 0 ||
+		    (uint64_t)head.key_bytes + row.value_bytes > (size_t)(end - row.key) ||
+		    row.key[head.key_bytes - 1] != '\0')
+			return EINVAL;
+		row.value = head.value_bytes == DELETED ? NULL : row.key + head.key_bytes;
+		at = row.key + head.key_bytes + row.value_bytes;
+		result = take(context, &row);
+	}
+	return result;
+}
+
+int log_replay(const struct dmonitor_text *copy, uint64_t generation, dmonitor_row_function *take,
+               void *context, int64_t *record_bytes)
+{
+	struct record_head head = { .sum = generation };
+	int result = 0;
+
+	for (size_t at = sizeof(struct header); result == 0 && at + sizeof(head) <= copy->length;
+	     at += head.size_bytes) {
+		const uint64_t previous = head.sum;
+		const char *record = copy->bytes + at;
+
+		memcpy(&head, record, sizeof(head));
+		if (head.size_bytes < sizeof(head) || head.size_bytes > copy->length - at ||
+		    sum_of(previous, record, head.size_bytes) != head.sum)
+			break;
+		*record_bytes = head.record_bytes;
+		result = replay_rows(record + sizeof(head), record + head.size_bytes, take, context);
+	}
+	return result;
+}
+
+/* ----- Writing ----- */
+
+static bool write_at(const struct log *log, const void *bytes, size_t size_bytes, size_t offset)
+{
+	return pwrite(log->descriptor, bytes, size_bytes, (off_t)offset) == (ssize_t)size_bytes;
+}
+
+/* The records do not depend on the header, so only its first write has to succeed. */
+static bool write_header(struct log *log, const struct fold *fold)
+{
+	struct header header = { .fold = fold->number, .inverted_fold = ~fold->number };
+
+	memcpy(header.magic, MAGIC, sizeof(header.magic));
+	log->end = sizeof(header);
+	log->sum = fold->generation;
+	return write_at(log, &header, sizeof(header), 0);
+}
+
+void log_restart(struct log *log, const struct fold *fold)
+{
+	write_header(log, fold);
+}
+
+int log_create(struct log *log, const char *path, int journal, const struct fold *fold)
+{
+	const int found = load(path, sizeof(struct header), &log->record);
+	struct stat owner;
+
+	if (found != 0 && found != ENOENT)
+		return found;
+	unlink(path); /* a replaced journal may have a link to the earlier log */
+	log->path = path;
+	log->descriptor = open(path, O_RDWR | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0600);
+	if (log->descriptor < 0 || fstat(journal, &owner) != 0)
+		return errno;
+	/* As SQLite does for its own files, and likewise only where this user may. */
+	if (fchown(log->descriptor, geteuid() == 0 ? owner.st_uid : (uid_t)-1, owner.st_gid) == 0)
+		fchmod(log->descriptor, owner.st_mode & 0666);
+	log->inode = guard_status(path).inode;
+	log->size_bytes = sizeof(struct header);
+	if (!write_header(log, fold) || fsync(log->descriptor) != 0)
+		return errno;
+	return guard_sync_directory(path, log->descriptor);
+}
+
+void log_close(struct log *log)
+{
+	if (log->descriptor >= 0)
+		close(log->descriptor);
+	dmonitor_text_fini(&log->record);
+	*log = (struct log){ .descriptor = -1 };
+}
+
+bool log_is_empty(const struct log *log)
+{
+	return log->end == sizeof(struct header);
+}
+
+bool log_is_intact(const struct log *log)
+{
+	const struct file_status status = guard_status(log->path);
+
+	return status.inode == log->inode && status.size_bytes >= log->size_bytes;
+}
+
+void log_trim(struct log *log)
+{
+	if (ftruncate(log->descriptor, (off_t)log->end) == 0)
+		log->size_bytes = log->end;
+}
+
+/* Zeros are written ahead, so that a commit's sync has no metadata to write. They go page by page,
+ * because Linux would cache and sync one large write as a unit. The same space again is reserved,
+ * which log_trim() hands over to a fold that finds the disk full. */
+static bool grow(struct log *log, size_t end)
+{
+	static const char zeros[PAGE_BYTES];
+	const size_t goal = end + GROWTH_BYTES < log->max_bytes ? end + GROWTH_BYTES : log->max_bytes;
+
+	if (fallocate(log->descriptor, FALLOC_FL_KEEP_SIZE, (off_t)log->size_bytes,
+	              (off_t)(2 * goal - log->size_bytes)) != 0 &&
+	    errno != EOPNOTSUPP)
+		return false;
+	while (log->size_bytes < goal) {
+		const size_t step_bytes = PAGE_BYTES - log->size_bytes % PAGE_BYTES;
+
+		if (!write_at(log, zeros, step_bytes, log->size_bytes))
+			return false;
+		log->size_bytes += step_bytes;
+	}
+	return true;
+}
+
+static int add_row(void *context, const struct dmonitor_row *row)
+{
+	struct log *log = context;
+	const struct row_head head = { (uint32_t)strlen(row->key) + 1,
+		                       row->value == NULL ? DELETED : (uint32_t)row->value_bytes };
+	const size_t size_bytes = sizeof(head) + head.key_bytes + row->value_bytes;
+	char *to;
+
+	if (log->end + log->record.length + size_bytes > log->max_bytes)
+		return ENOSPC;
+	to = dmonitor_text_extend(&log->record, size_bytes);
+	if (to == NULL)
+		return ENOMEM;
+	to = mempcpy(mempcpy(to, &head, sizeof(head)), row->key, head.key_bytes);
+	if (row->value != NULL)
+		memcpy(to, row->value, row->value_bytes);
+	return 0;
+}
+
+static bool write_record(struct log *log, int64_t record_bytes)
+{
+	const struct dmonitor_text *record = &log->record;
+	struct record_head head = { .size_bytes = record->length, .record_bytes = record_bytes };
+	const size_t end = log->end + record->length;
+
+	memcpy(record->bytes, &head, sizeof(head));
+	head.sum = sum_of(log->sum, record->bytes, record->length);
+	memcpy(record->bytes, &head.sum, sizeof(head.sum));
+	if ((end > log->size_bytes && !grow(log, end)) ||
+	    !write_at(log, record->bytes, record->length, log->end))
+		return false;
+	log->end = end;
+	log->sum = head.sum;
+	return true;
+}
+
+bool log_append(struct log *log, const struct dmonitor_core *core, int64_t record_bytes)
+{
+	bool done;
+
+	log->record.length = 0;
+	done = dmonitor_text_extend(&log->record, sizeof(struct record_head)) != NULL &&
+	       dmonitor_core_changes(core, add_row, log) == 0 && write_record(log, record_bytes);
+	if (!done || log->record.room > KEPT_BUFFER_BYTES)
+		dmonitor_text_fini(&log->record);
+	return done;
+}

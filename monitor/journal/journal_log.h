@@ -1,0 +1,63 @@
+/*
+ * journal_log.h: the file JOURNAL-log, which holds the commits since the last fold into the table.
+ *
+ * A header with the number of that fold precedes the records, one per commit. Each record's
+ * checksum covers its predecessor's. The first one covers the generation, a random number that the
+ * fold has stored in the database. A fold therefore invalidates all records atomically, and the
+ * file is overwritten in place. Numbers have the machine's byte order, as in the rows' checksums.
+ */
+#ifndef DMONITOR_JOURNAL_LOG_H
+#define DMONITOR_JOURNAL_LOG_H
+
+#include "monitor/core/core.h"
+#include "monitor/wire/wire_text.h"
+
+enum { LOG_MAX_BYTES = 16 << 20 };
+
+struct fold {
+	uint64_t number, generation;
+};
+
+struct log {
+	const char *path;
+	int descriptor; /* -1: closed */
+	uint64_t inode;
+	size_t size_bytes; /* of the file */
+	size_t end;        /* of the last record */
+	size_t max_bytes;  /* of ${end}; the caller sets this */
+	uint64_t sum;      /* of the last record, or the generation */
+	struct dmonitor_text record;
+};
+
+/* Replace any earlier log with an empty one that is on disk, and has the owner and mode of the open
+ * ${journal}. Returns 0 or an errno value; EEXIST: ${path} is not a log. */
+int log_create(struct log *log, const char *path, int journal, const struct fold *fold);
+void log_close(struct log *log);
+
+/* Discard the records, because ${fold} has been committed. */
+void log_restart(struct log *log, const struct fold *fold);
+
+/* Append the changes of ${core} as one record. False: it does not fit, or a write failed. */
+bool log_append(struct log *log, const struct dmonitor_core *core, int64_t record_bytes);
+
+bool log_is_empty(const struct log *log);
+
+/* Whether the file was neither deleted, nor replaced, nor truncated. */
+bool log_is_intact(const struct log *log);
+
+/* Free the disk space after the last record. */
+void log_trim(struct log *log);
+
+/* Read a whole log. Returns 0 or an errno value; ENOENT: it is missing or empty; EEXIST: the file
+ * is not a log. */
+int log_load(const char *path, struct dmonitor_text *copy);
+
+/* The number of the fold that precedes the records; 0: unknown. */
+uint64_t log_fold_number(const struct dmonitor_text *copy);
+
+/* Pass the rows of all records before the first invalid one to ${take}, and set ${record_bytes}
+ * from each. Returns 0, an error of ${take}, or EINVAL for a malformed row. */
+int log_replay(const struct dmonitor_text *copy, uint64_t generation, dmonitor_row_function *take,
+               void *context, int64_t *record_bytes);
+
+#endif
