@@ -106,7 +106,7 @@ check-clang: packages-ci ## check all C files for clang's warnings
 FUZZ_NAMES := $(patsubst fuzz_%.c,%,$(notdir $(FUZZ_SRC)))
 fuzz_source = $(filter %/fuzz_$(1).c,$(FUZZ_SRC))
 fuzz_corpus = $(subst /fuzz/fuzz_$(1).c,/corpus/$(1),$(call fuzz_source,$(1)))
-UNFUZZED := $(addprefix monitor/,record transport journal server check) sim/demo sim/rendezvous sim/classics \
+UNFUZZED := $(addprefix monitor/,record transport server check) sim/demo sim/rendezvous sim/classics \
             $(addprefix perf/,worker faults recovery analysis charts compare show campaign cli)
 fuzzers: packages-ci
 	@$(MAKE) $(PARALLEL) B=build-fuzz OMITTED='$(UNFUZZED)' CC=clang CFLAGS="-g1 -O1 -DDMONITOR_LIBFUZZER" \
@@ -123,7 +123,7 @@ $(FUZZ_NAMES:%=fuzz-%): fuzz-%: fuzzers
 # socket_address.c and bytes.c do not parse what a peer sends, and most of parts.c is the sender. Without NDEBUG,
 # utlist.h's assertions would hide lines.
 COVERED  := $(filter-out %/endpoint.c %/socket_address.c %/bytes.c %/parts.c,$(wildcard monitor/wire/*.c monitor/core/*.c))
-COVERING := $(filter monitor/%,$(FUZZ_SRC))
+COVERING := $(filter-out %/fuzz_log.c,$(filter monitor/%,$(FUZZ_SRC)))
 COVERAGE := clang -std=c11 -iquote . -D_GNU_SOURCE -DHASH_NONFATAL_OOM=1 -DDMONITOR_LIBFUZZER -DNDEBUG -pthread \
             -fprofile-instr-generate -fcoverage-mapping
 $(B)/obj/coverage/%.o: %.c $(wildcard monitor/*/*.h monitor/test/*/*.h) | packages-ci

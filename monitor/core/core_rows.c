@@ -380,6 +380,7 @@ static void note_written(struct rows *rows, bool logged)
 
 	rows->changed = NULL;
 	rows->count = 0;
+	rows->core_changed = false;
 	while (row != NULL) {
 		struct row *next = row->next;
 

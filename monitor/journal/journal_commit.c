@@ -47,15 +47,15 @@ static uint64_t smaller(uint64_t a, uint64_t b)
 	return a < b ? a : b;
 }
 
-/* Keep the server's own files from filling the volume. If it is ${full}, free all they can spare. */
+/* Keep the server's own files from filling the volume. If it is ${full}, free all they can spare.
+ */
 static void fit_to_volume(struct file *file, bool full)
 {
 	struct journal_health *health = file->journal.wishes.health;
 	const struct guard *guard = &file->guard;
-	const int64_t growth_bytes =
-	    database_number(&file->database, "PRAGMA page_count") *
-	        database_number(&file->database, "PRAGMA page_size") -
-	    (int64_t)guard->main.size_bytes;
+	const int64_t growth_bytes = database_number(&file->database, "PRAGMA page_count") *
+	                                 database_number(&file->database, "PRAGMA page_size") -
+	                             (int64_t)guard->main.size_bytes;
 	uint64_t free_bytes = INT64_MAX / 2, share_bytes;
 	struct statvfs disk;
 
@@ -179,7 +179,8 @@ static const char *fold(struct file *file, struct dmonitor_core *core, int64_t r
 	dmonitor_core_unlog(core);
 	for (bool first = true;; first = false) {
 		const char *damage = find_damage(file);
-		const int result = damage == NULL && needed ? try_to_fold(file, core, record_bytes) : 0;
+		const int result =
+		    damage == NULL && needed ? try_to_fold(file, core, record_bytes) : 0;
 
 		if (damage != NULL || result == ESTALE)
 			return damage != NULL ? damage : "was overwritten";
@@ -207,7 +208,8 @@ static bool append(struct file *file, struct dmonitor_core *core, int64_t record
 	    dmonitor_core_unfolded_count(core) > file->max_unfolded)
 		return false;
 	if (now_ns >= file->check_ns) {
-		/* A reader can delay the stamp, and recovery ignores the log of an unstamped file. */
+		/* A reader can delay the stamp, and recovery ignores the log of an unstamped file.
+		 */
 		if (find_damage(file) != NULL || !guard_is_stamped(&file->guard))
 			return false;
 		file->check_ns = now_ns + BUSY_CHECK_NS;
@@ -249,10 +251,9 @@ int commit_open(struct file *file, char *sentence)
 	const int result = log_create(&file->log, database->log_path, file->lock, &file->fold);
 
 	if (result != 0)
-		return server_say(sentence, result, "cannot create %s for the journal: %s",
-		                  database->log_path,
-		                  result == EEXIST ? "another file has that name; rename it"
-		                                   : strerror(result));
+		return server_say(
+		    sentence, result, "cannot create %s for the journal: %s", database->log_path,
+		    result == EEXIST ? "another file has that name; rename it" : strerror(result));
 	/* The mark goes into the main file, so that it reveals the loss of the other two. Zeroing
 	 * deleted values would make a fold as large as they were. */
 	if (!database_run(database, "PRAGMA user_version = %d; PRAGMA secure_delete = FAST",

@@ -10,7 +10,7 @@
 
 enum { PAGE_BYTES = 4096, GROWTH_BYTES = 256 << 10, KEPT_BUFFER_BYTES = 1 << 20 };
 
-#define MAGIC "dmonlog1"
+#define MAGIC   "dmonlog1"
 #define DELETED UINT32_MAX
 
 struct header {
@@ -57,8 +57,8 @@ static int load(const char *path, size_t max_bytes, struct dmonitor_text *copy)
 	if (result != 0)
 		return result;
 	copy->length = (size_t)length;
-	if (length == 0 || (copy->length >= sizeof(zeros) &&
-	                    memcmp(copy->bytes, &zeros, sizeof(zeros)) == 0))
+	if (length == 0 ||
+	    (copy->length >= sizeof(zeros) && memcmp(copy->bytes, &zeros, sizeof(zeros)) == 0))
 		return ENOENT;
 	return strncmp(copy->bytes, MAGIC, strlen(MAGIC)) == 0 ? 0 : EEXIST;
 }
@@ -117,7 +117,8 @@ int log_replay(const struct dmonitor_text *copy, uint64_t generation, dmonitor_r
 		    sum_of(previous, record, head.size_bytes) != head.sum)
 			break;
 		*record_bytes = head.record_bytes;
-		result = replay_rows(record + sizeof(head), record + head.size_bytes, take, context);
+		result =
+		    replay_rows(record + sizeof(head), record + head.size_bytes, take, context);
 	}
 	return result;
 }
@@ -199,7 +200,8 @@ void log_trim(struct log *log)
 static bool grow(struct log *log, size_t end)
 {
 	static const char zeros[PAGE_BYTES];
-	const size_t goal = end + GROWTH_BYTES < log->max_bytes ? end + GROWTH_BYTES : log->max_bytes;
+	const size_t goal =
+	    end + GROWTH_BYTES < log->max_bytes ? end + GROWTH_BYTES : log->max_bytes;
 
 	if (fallocate(log->descriptor, FALLOC_FL_KEEP_SIZE, (off_t)log->size_bytes,
 	              (off_t)(2 * goal - log->size_bytes)) != 0 &&

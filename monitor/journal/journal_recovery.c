@@ -27,14 +27,23 @@ bool recovery_note_fold(struct database *database, struct fold *fold)
 	return database_set_note(database, "fold", note);
 }
 
-static int report_loss(const struct database *database, const char *suffix, char *sentence)
+static int report_loss(struct database *database, const char *suffix, bool accept, char *sentence)
 {
-	return server_say(sentence, ESTALE,
-	                  "journal %s lacks acknowledged changes, because its %s file is missing or "
-	                  "is not its own; the likely cause is a mount or copy of the single file "
-	                  "instead of its directory. Put the -log and -wal files back, or accept "
-	                  "the loss by passing the journal to both --journal and --restore",
-	                  database->path, suffix);
+	if (accept || recovery_follows_reboot(database)) {
+		fprintf(
+		    stderr,
+		    "monitor_server: warning: %s may lack the latest changes, because its %s file "
+		    "is missing or incomplete\n",
+		    database->path, suffix);
+		return 0;
+	}
+	return server_say(
+	    sentence, ESTALE,
+	    "journal %s lacks acknowledged changes, because its %s file is missing or "
+	    "is not its own; the likely cause is a mount or copy of the single file "
+	    "instead of its directory. Put the -log and -wal files back, or accept "
+	    "the loss by passing the journal to both --journal and --restore",
+	    database->path, suffix);
 }
 
 /* The log is read first: if a fold ends its generation meanwhile, the table has all its changes. */
@@ -59,9 +68,7 @@ static int load(struct database *database, bool accept_loss, struct recovery *re
 	if (version < FORMAT_WITH_LOG || !database->stamped)
 		return 0;
 	if (missing || (result == 0 && log_fold_number(copy) > recovery->fold.number))
-		return accept_loss || recovery_follows_reboot(database)
-		           ? 0
-		           : report_loss(database, missing ? "-log" : "-wal", sentence);
+		return report_loss(database, missing ? "-log" : "-wal", accept_loss, sentence);
 	if (result == 0)
 		result = log_replay(copy, recovery->fold.generation, dmonitor_kept_take,
 		                    &recovery->rows, &recovery->record_bytes);

@@ -89,6 +89,8 @@ static int check(struct server *server, const struct server_options *options)
 		return result;
 	if (!journal_is_shared(server->journal))
 		result = check_writable("journal", options->journal_path, "-wal", sentence);
+	if (result == 0 && !journal_is_shared(server->journal))
+		result = check_writable("journal", options->journal_path, "-log", sentence);
 	if (result == 0 && options->state_path != NULL)
 		result = check_state(options->state_path, sentence);
 	if (result == 0 && options->record != NULL)

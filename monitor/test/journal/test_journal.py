@@ -13,6 +13,7 @@ from ctypes import byref, c_void_p
 sys.dont_write_bytecode = True
 
 from clients import Polling, Push, Queue
+from journals import await_fold
 from runner import BUILD, ROOT, main, same, until
 from serving import WAY, Kept, has, own_sockets, queue_status, status, with_server
 
@@ -278,39 +279,9 @@ def test_a_journal_of_the_first_format_goes_on(_):
                  (True, [{"name": "items", "size_bytes": 3}], [b"\0\1\xff"]))
 
 
-def test_a_torn_end_is_cut_off(_):
-    """Wherever the last writes end, what is there is a state that was: all of a turn or nothing of it."""
-    # Many of these states have an owner. --resume-ms spares the wait for its lease.
-    with Kept("--restart-grace-ms", "100", "--resume-ms", "50") as server:
-        with dmonitor.DistributedMonitor("stock", server.ipc) as monitor:
-            monitor.variables["one"] = monitor.variables["other"] = 0
-        for number in range(1, 9):
-            with monitor:
-                monitor.variables["one"] = monitor.variables["other"] = number
-        server.kill()
-        log = server.journal + "-wal"
-        with open(log, "rb") as file:
-            whole = file.read()
-        shutil.copy(server.journal, server.journal + ".whole")
-        seen = set()
-        for cut in range(0, len(whole) + 1, len(whole) // 24):
-            shutil.copy(server.journal + ".whole", server.journal)
-            with open(log, "wb") as file:
-                file.write(whole[:cut])
-            if os.path.exists(server.journal + "-shm"):
-                os.remove(server.journal + "-shm")
-            server.start()
-            with dmonitor.DistributedMonitor("stock", server.ipc) as again:
-                one, other = again.variables.get("one"), again.variables.get("other")
-            same(one, other, f"cut at {cut}")
-            seen.add(one)
-            server.kill()
-        same(len(seen) > 5, True, f"cuts made no difference: {seen}")
-
-
 def test_a_full_disk_is_waited_for(_):
     wrapper = ["unshare", "--user", "--map-root-user", "--mount", "sh", "-ec",
-               'mount -t tmpfs -o size=400k tmpfs "$0"\nexec "$@"']
+               'mount -t tmpfs -o size=700k tmpfs "$0"\nexec "$@"']
     folder = tempfile.mkdtemp(prefix="monitor-full-")
     if subprocess.run([*wrapper, folder, "true"], stderr=subprocess.DEVNULL, check=False).returncode != 0:
         print("    not tried: no file system can be mounted here")
@@ -333,7 +304,7 @@ def test_a_full_disk_is_waited_for(_):
 
         def write():
             with monitor:
-                monitor.variables["items"] = "x" * 50000
+                monitor.variables["items"] = "x" * 300000
             written.set()
 
         thread = threading.Thread(target=write)
@@ -452,6 +423,7 @@ def test_a_restored_backup_has_the_items_that_were_reserved(_):
         queue = Queue(client, "q")
         queue.ask("PUT", b"a", b"b")
         queue.ask("TAKE", reserve=True)
+        await_fold(server.journal)
         sqlite3.connect(server.journal).execute("VACUUM INTO ?", (server.journal + ".copy",)).connection.close()
         server.journal += ".copy"
         server.restart()
@@ -478,7 +450,7 @@ def test_the_format_version_changes_with_the_first_queue(_):
             output_of(operator(server, *words.split()))
             server.restart()
             database = sqlite3.connect(server.journal)
-            same(database.execute("PRAGMA user_version").fetchone(), (version,), words)
+            same(database.execute("PRAGMA user_version").fetchone(), (100 + version,), words)
             database.close()
 
 

@@ -25,9 +25,11 @@ def shell(site, script):
 def test_a_journal_that_is_damaged_while_in_use_loses_nothing(programs):
     """The standby that takes over afterwards has all values, items and sessions."""
     for number, damage in enumerate(("mv copy $J", "cp copy $J", "rm $J", "rm $J-wal", "rm $J $J-wal $J-shm", ": >$J", ": >$J-wal",
+                                     "rm $J-log", ": >$J-log", "cp $J-log new; mv new $J-log",
                                      "truncate -s 8192 $J", "sqlite3 -cmd '.timeout 20000' $J '.restore copy'")):
         site = Site(programs, f"journal{number}").start("--sync", "process")
         site.use("m", large=bytes(100000))
+        site.await_fold()
         sql(site.journal, "PRAGMA wal_checkpoint(TRUNCATE)")
         shell(site, "rm -f copy;" + COPIES[1])
         copy = Path("copy").read_bytes()
@@ -35,6 +37,8 @@ def test_a_journal_that_is_damaged_while_in_use_loses_nothing(programs):
         site.cli("put", "q", "item")
         with Push(site.tcp, "owner", lease_ms=60000) as owner:
             owner.enter("held")
+            if damage == ": >$J-wal":  # the file is empty until then
+                site.await_fold()
             with site.logs(REWRITES):
                 shell(site, damage)
                 site.use("m", v=b"confirmed")
@@ -73,6 +77,7 @@ def test_maintenance_with_sqlite_is_not_damage(programs):
     site = Site(programs).start("--sync", "process")
     for statement in "PRAGMA wal_checkpoint(TRUNCATE)", "VACUUM", "PRAGMA wal_checkpoint(TRUNCATE)", "ANALYZE":
         site.use("m", large=bytes(0 if statement == "VACUUM" else 100000))
+        site.await_fold()
         sql("journal", statement)
         with Load(site):
             os.utime("journal")
@@ -85,9 +90,10 @@ def test_a_leftover_wal_file_is_not_applied_to_a_copy(programs):
         site = Site(programs, f"journal{number}").start()
         site.use("m", v=b"old")
         with Push(site.tcp, "owner", lease_ms=60000):
+            site.await_fold()
             shell(site, "rm -f copy;" + backup)
         copy = Path("copy").read_bytes()
-        site.use("m", v=b"new")
+        site.use("m", v=b"new")  # this may be only in the log, which must not be applied either
         site.kill()
         shell(site, restore + " copy $J")
         site.refuses("-wal is left over", "--state", directory)  # a server that accepts the journal prints another error
@@ -100,11 +106,11 @@ def test_a_leftover_wal_file_is_not_applied_to_a_copy(programs):
         site.stop()
 
 
-def test_a_journal_can_be_copied_together_with_its_wal_file(programs):
+def test_a_journal_can_be_copied_together_with_its_other_files(programs):
     site = Site(programs).start()
     site.use("m", v=b"new")
     site.kill()
-    shell(site, "cp $J other; cp $J-wal other-wal")
+    shell(site, "cp $J other; cp $J-wal other-wal; cp $J-log other-log")
     same(Site(programs, "other").start().cli("get", "m", "v").splitlines()[-1], "new")
 
 
@@ -132,7 +138,7 @@ def test_a_standby_converts_a_released_journal_after_the_takeover(programs):
     assert Path("journal").read_bytes() == before and has_old_layout()
     site.kill()
     site.await_active(standby)
-    same((has_old_layout(), sql("journal", query), sql("journal", "PRAGMA user_version")), (False, variables, [(1,)]))
+    same((has_old_layout(), sql("journal", query), sql("journal", "PRAGMA user_version")), (False, variables, [(101,)]))
     site.kill()
     same(status(site.start("--restart-grace-ms", "60000"), "door")["owner"]["id"], "owner")
     site.stop()
@@ -148,6 +154,7 @@ def test_new_fields_follow_the_nul_byte_at_which_the_released_server_stops(progr
         client.enter("m")
         site.cli("evict", "crashed")
     programs.start("dmonitor", "--server", site.tcp, "run", "held", "--", "sh", "-c", "echo; exec sleep 600").stdout.readline()
+    site.await_fold()
     parts = [value.partition(b"\0") for value, in sql("journal", "SELECT value FROM rows")]
     for field in b"addressed=", b"remnant_since=":
         same([any(field in part[side] for part in parts) for side in (0, 2)], [False, True], field)
@@ -165,6 +172,7 @@ def test_large_values_are_not_read_for_other_monitors(programs):
     site = released_site(programs).start("--sync", "process")
     for number in range(10):
         site.use(f"data{number}", v=bytes(1000000))
+    site.await_fold()
     sql("journal", "PRAGMA wal_checkpoint")
 
     def bytes_read():
@@ -173,6 +181,7 @@ def test_large_values_are_not_read_for_other_monitors(programs):
     before = bytes_read()
     for _ in range(10):
         site.use("data4", w=b"1")
+        site.await_fold()
     assert bytes_read() - before < 1000000
 
 

@@ -1,6 +1,7 @@
 """Tests of the Python package together with the packages and servers of 0.2.0 and 0.3.0, built from the history."""
 import errno
 import os
+import signal
 import subprocess
 import sys
 import threading
@@ -23,6 +24,7 @@ def objects():
     return Lock(), Condition(), Semaphore(), BoundedSemaphore(), Barrier(2), Event(), Queue(2)
 def work(first, marker, *shared):
     import os
+import signal
     *locks, barrier, event, queue = shared
     for lock in locks:
         barrier.wait()
@@ -84,10 +86,19 @@ with (second := jobs.reserve()) as job:
     same(subprocess.check_output([sys.executable, "-c", code], env={"PYTHONPATH": f"{WITH_QUEUES}/build/python"}), b"job 2 True\n")
 
 
-def roll_back(kept):
-    kept.kill()
+def roll_back(kept, how=signal.SIGTERM):
+    kept.kill(how)
     command = [f"{WITH_QUEUES}/build/monitor_server", *kept.command()[1:]]
     kept.command = lambda: command
+
+
+def test_old_servers_refuse_a_journal_whose_log_is_in_use(_):
+    with Kept() as kept:
+        dmonitor.Lock("door", kept.ipc).acquire()
+        roll_back(kept, signal.SIGKILL)
+        kept.refused("format version 101")
+        kept.command()[0] = f"{RELEASED}/build/monitor_server"
+        kept.refused("101")
 
 
 def test_an_old_server_refuses_a_journal_with_a_delay(_):

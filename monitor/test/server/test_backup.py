@@ -82,6 +82,7 @@ def test_a_journal_moves_to_etcd_and_back(programs):
         same((int(grant["found"]["n"]), grant["token"] > load.token), (load.confirmed, True))
     assert site.use("m")["found"] == VALUES
     same(site.cli("take", "q", "--all").split(), items)
+    site.stop()
     same(sql(site.journal, "PRAGMA user_version"), [(2,)])
 
 
@@ -100,8 +101,9 @@ def test_reserved_items_are_not_given_to_terminated_consumers(programs):
 
 
 def test_copies_made_by_sqlite_are_restored_privately(programs):
-    site = backed_up(programs)
+    site = backed_up(programs).start()
     programs.run(shutil.which("sqlite3"), "journal", ".backup online", "VACUUM INTO 'vacuumed'")
+    site.kill()
     umask = os.umask(0)
     try:
         for copy in "online", "vacuumed":
@@ -111,7 +113,7 @@ def test_copies_made_by_sqlite_are_restored_privately(programs):
             same(glob.glob(copy + "*"), [copy])
             same(site.start().use("m")["found"], {"v": b"new"})
             site.follow("Backing up")
-            same({os.stat(name).st_mode & 0o777 for name in (BACKUP, site.journal, site.journal + "-wal")}, {0o600})
+            same({os.stat(name).st_mode & 0o777 for name in (BACKUP, *glob.glob(site.journal + "-*"), site.journal)}, {0o600})
             site.stop()
     finally:
         os.umask(umask)
@@ -209,7 +211,7 @@ def test_mistaken_commands_are_refused(programs):
     site = backed_up(programs)
     for name in "journal", "keys", ".", "/dev/null":
         site.refuses("is not a file written by --backup", "--backup", name)
-    for suffix in "-wal", "-journal", ".tokens", ".tokens.lock":
+    for suffix in "-wal", "-log", "-journal", ".tokens", ".tokens.lock":
         site.refuses("is reserved", "--backup", "journal" + suffix)
     site.refuses("No such file", "--backup", "missing/copy")
     Site(programs, "typo").refuses("cannot read typo", "--backup", "copy")

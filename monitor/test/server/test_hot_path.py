@@ -198,7 +198,7 @@ def test_a_change_without_a_reply_is_committed_too(programs):
         def rows():
             return journal.execute("SELECT key FROM rows WHERE key LIKE '%door%'").fetchall()
 
-        assert rows()
+        until(rows, "the enter is in the table")
         owner.send(owner.request("EXIT", "door", reply=False))
         until(lambda: not rows(), "the exit is in the journal")
 

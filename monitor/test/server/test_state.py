@@ -8,6 +8,7 @@ import sys
 sys.dont_write_bytecode = True
 
 from clients import Polling, Silent
+from programs import mounted
 from runner import Skip, main, same, until
 from serving import Server, with_server
 
@@ -94,14 +95,6 @@ def clock_shim(folder):
         file.write(CLOCK_SHIM)
     subprocess.run(["cc", "-shared", "-fPIC", "-o", library, source], check=True)
     return {"LD_PRELOAD": library, "ASAN_OPTIONS": "verify_asan_link_order=0"}
-
-
-def mounted(what):
-    """A command that mounts a small file system of its own and becomes what follows."""
-    wrapper = ["unshare", "--user", "--map-root-user", "--mount", "sh", "-ec", what + '\nexec "$@"', "sh"]
-    if subprocess.run([*wrapper, "true"], capture_output=True).returncode == 0:
-        return wrapper
-    raise Skip("no mount namespaces here")
 
 
 def test_tokens_rise_over_restarts_and_kills(server):

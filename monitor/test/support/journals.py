@@ -4,6 +4,7 @@ import pathlib
 import re
 import sqlite3
 import subprocess
+import tempfile
 import threading
 import urllib.request
 from contextlib import closing, contextmanager, suppress
@@ -18,6 +19,17 @@ MANUAL = ROOT / "docs/operating.md"
 def sql(path, statement):
     with closing(sqlite3.connect(path, isolation_level=None)) as database:
         return database.execute(statement).fetchall()
+
+
+def await_fold(journal):
+    """Wait until the table of a running server has all acknowledged changes."""
+    def is_folded():
+        subprocess.run([BUILD + "/monitor_server", "--journal", journal, "--backup", copy], check=True, capture_output=True)
+        return sql(journal, query) == sql(copy, query)
+
+    with tempfile.TemporaryDirectory() as folder:
+        copy, query = folder + "/copy", "SELECT value FROM rows WHERE key = 'core'"
+        until(is_folded, "the log is folded")
 
 
 def etcd_journal(programs):
@@ -66,6 +78,9 @@ class Site:
     def standby(self, *options):
         with self.logs("standing by"):
             return self.launch("--standby", *options)
+
+    def await_fold(self):
+        await_fold(self.journal)
 
     def kill(self):
         self.active.kill()

@@ -68,6 +68,14 @@ def with_programs(test):
             programs.end()
 
 
+def mounted(what):
+    """A command that mounts a small file system of its own and becomes what follows."""
+    wrapper = ["unshare", "--user", "--map-root-user", "--mount", "sh", "-ec", what + '\nexec "$@"', "sh"]
+    if subprocess.run([*wrapper, "true"], capture_output=True).returncode == 0:
+        return wrapper
+    raise Skip("no mount namespaces here")
+
+
 def need_ipv6():
     try:
         socket.create_server(("::1", 0), family=socket.AF_INET6).close()

@@ -1,0 +1,69 @@
+/*
+ * fuzz_log.c: any bytes as a journal's log, first as they are and then with correct checksums. The
+ * reader stays within the log, and after damage to any one byte it passes on only earlier rows.
+ */
+#include <errno.h>
+#include <string.h>
+
+#include "monitor/journal/journal_log.h"
+#include "replay.h"
+
+enum { HEADER_BYTES = 24, HEAD_BYTES = 24, GENERATION = 7 };
+
+static int collect(void *rows, const struct dmonitor_row *row)
+{
+	dmonitor_text_add(rows, row->key, strlen(row->key) + 1);
+	if (row->value != NULL)
+		dmonitor_text_add(rows, row->value, row->value_bytes);
+	return 0;
+}
+
+static struct dmonitor_text replay_log(const struct dmonitor_text *log, uint64_t generation)
+{
+	struct dmonitor_text rows = { .length = 0 };
+	int64_t record_bytes;
+	const int result = log_replay(log, generation, collect, &rows, &record_bytes);
+
+	MUST(result == 0 || result == EINVAL);
+	return rows;
+}
+
+static void seal(const struct dmonitor_text *log)
+{
+	uint64_t sum = GENERATION, size_bytes;
+
+	for (size_t at = HEADER_BYTES; at + HEAD_BYTES <= log->length; at += size_bytes) {
+		char *covered = log->bytes + at + sizeof(sum);
+
+		memcpy(&size_bytes, covered, sizeof(size_bytes));
+		if (size_bytes < HEAD_BYTES || size_bytes > log->length - at)
+			return;
+		sum = dmonitor_digest(sum, covered, size_bytes - sizeof(sum));
+		memcpy(log->bytes + at, &sum, sizeof(sum));
+	}
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
+{
+	struct dmonitor_text log = { .length = size_bytes }, all, some;
+
+	if (size_bytes == 0)
+		return 0;
+	log.bytes = malloc(size_bytes);
+	MUST(log.bytes != NULL);
+	memcpy(log.bytes, data, size_bytes);
+	log_fold_number(&log);
+	all = replay_log(&log, GENERATION);
+	dmonitor_text_fini(&all);
+	seal(&log);
+	MUST(replay_log(&log, GENERATION + 1).length == 0);
+	all = replay_log(&log, GENERATION);
+	log.bytes[dmonitor_digest(0, data, size_bytes) % size_bytes] ^= 1;
+	some = replay_log(&log, GENERATION);
+	MUST(some.length == 0 ||
+	     (some.length <= all.length && memcmp(some.bytes, all.bytes, some.length) == 0));
+	dmonitor_text_fini(&some);
+	dmonitor_text_fini(&all);
+	dmonitor_text_fini(&log);
+	return 0;
+}

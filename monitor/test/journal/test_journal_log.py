@@ -1,0 +1,192 @@
+"""Tests of the log in front of a journal file, and of storage as containers provide it."""
+import glob
+import os
+import shutil
+import sys
+from pathlib import Path
+
+sys.dont_write_bytecode = True
+
+from clients import Push, Queue
+from journals import Site, sql
+from programs import mounted, with_programs
+from runner import BUILD, main, same, until
+
+LOSS = "lacks acknowledged changes"
+
+
+def crashed(programs, journal="journal", *options):
+    """A killed server's journal. The item "first" is in the -wal file, and "last" only in the log."""
+    for attempt in range(100):
+        site = Site(programs, journal).start(*options)
+        site.cli("put", "q", "first")
+        site.await_fold()
+        site.cli("put", "q", "last")
+        site.kill()
+        if b"\nlast" not in Path(journal + "-wal").read_bytes():
+            return site
+        for name in glob.glob(journal + "*"):  # the fold came before the kill
+            os.remove(name)
+    raise AssertionError("commits do not go to the log")
+
+
+def items(site):
+    return site.start().cli("take", "q", "--all").split()
+
+
+def test_recovery_backup_and_restore_include_the_log(programs):
+    site = crashed(programs)
+    site.command("--backup", "copy")
+    for source in "copy", "journal":
+        Site(programs, "from-" + source).command("--restore", source)
+    site.command("--restore", "journal")
+    Site(programs, "undone").command("--restore", "journal.replaced-1")
+    for journal in "from-copy", "from-journal", "journal", "undone":
+        site = Site(programs, journal)
+        same(items(site), ["first", "last"], journal)
+        site.stop()
+    site.command("--restore", "journal.replaced-1")
+    same(items(site), ["first", "last"], "a later server has not overwritten the kept log")
+
+
+def test_a_shutdown_leaves_one_file_for_any_release(programs):
+    site = crashed(programs)
+    same(sql("journal", "PRAGMA user_version"), [(102,)])
+    assert not os.path.exists("journal-wal"), "SQLite has checkpointed and deleted it, which is no loss"
+    site.start().stop()
+    same((glob.glob("journal-*"), sql("journal", "PRAGMA user_version")), ([], [(2,)]))
+    same(items(site), ["first", "last"])
+
+
+def test_a_journal_that_has_lost_a_file_is_refused_until_the_loss_is_accepted(programs):
+    for number, (damage, suffix, left) in enumerate((("rm $J-*", "-log", []), ("rm $J-log", "-log", ["first"]),
+                                                     (": >$J-log", "-log", ["first"]), ("rm $J-wal", "-wal", []))):
+        site = crashed(programs, f"journal{number}")
+        programs.run("/bin/sh", "-ec", f"J={site.journal}; {damage}")
+        before = Path(site.journal).read_bytes()
+        for options in (), ("--backup", "copy"), ("--standby",):
+            site.refuses(f"{LOSS}, because its {suffix} file", "--bind", site.tcp, *options)
+        assert Path(site.journal).read_bytes() == before
+        assert "may lack" in site.command("--restore", site.journal)
+        same(items(site), left, damage)
+        site.stop()
+
+
+def test_a_file_that_is_put_back_ends_the_refusal(programs):
+    site = crashed(programs)
+    for name in "journal-log", "journal-wal":
+        os.rename(name, "aside")
+        site.refuses(LOSS)
+        os.rename("aside", name)
+    same(items(site), ["first", "last"])
+
+
+def test_a_lost_wal_file_is_noticed_even_if_the_log_is_empty(programs):
+    site = Site(programs).start()
+    site.cli("put", "q", "item")
+    site.await_fold()
+    site.kill()
+    os.remove("journal-wal")
+    site.refuses(LOSS)
+
+
+def test_a_single_mounted_file_and_an_empty_file_draw_warnings(programs):
+    site = Site(programs, "new").start()
+    site.stop()
+    assert "warning" not in programs.log()
+    Path("host").touch()
+    Path("journal").touch()
+    wrapper = [shutil.which("env"), *mounted("mount --bind host journal")]
+    server = programs.start(*wrapper, BUILD + "/monitor_server", "--bind", site.tcp, "--journal", "journal")
+    output = "".join(server.stdout.readline() for _ in range(3))
+    assert all(text in output for text in ("mounted as a single file", "is an empty file", "listening")), output
+
+
+def test_another_file_with_the_name_of_the_log_is_kept(programs):
+    site = Site(programs)
+    Path("journal-log").write_text("someone's notes")
+    site.refuses("another file has that name")
+    same(Path("journal-log").read_text(), "someone's notes")
+
+
+def test_items_that_leave_before_a_fold_never_reach_the_table(programs):
+    site = Site(programs).start("--sync", "process")
+    with Push(site.tcp, "client") as client:
+        queue = Queue(client, "q")
+        for number in range(200):
+            queue.ask("PUT", b"transient%03d" % number)
+            queue.ask("TAKE")
+    site.await_fold()
+    wal = Path("journal-wal").read_bytes()
+    assert sum(b"transient%03d" % number in wal for number in range(200)) < 150
+
+
+class Volume(Site):
+    """A journal on a small file system of its own."""
+
+    def __init__(self, programs, size):
+        super().__init__(programs)
+        os.makedirs("volume", exist_ok=True)
+        holder = programs.start(shutil.which("env"), *mounted(f"mount -t tmpfs -o size={size} tmpfs volume; echo"), "sleep", "600")
+        holder.stdout.readline()
+        self.enter = [shutil.which("nsenter"), "--target", str(holder.pid), "--user", "--mount", "--wd", "--preserve-credentials"]
+        self.path = f"/proc/{holder.pid}/cwd/volume"
+
+    def launch(self, *options):
+        with open("log", "a") as log:
+            return self.programs.start(*self.enter, BUILD + "/monitor_server", "--bind", self.tcp, "--journal", "volume/journal",
+                                       *options, stderr=log)
+
+    def fill(self):
+        self.programs.run("/bin/sh", "-c", f"cat /dev/zero >>{self.path}/ballast", status=1)
+
+
+def test_the_server_does_not_fill_a_small_volume_with_its_own_files(programs):
+    for sync, size, value_bytes in ("process", "16m", 300000), ("process", "1m", 100000), ("full", "400k", 10000):
+        site = Volume(programs, size).start("--sync", sync)
+        for number in range(120):
+            site.use("m", v=(value := os.urandom(value_bytes)))
+            if number % 50 == 49:
+                site.kill()
+                site.start("--sync", sync)
+        assert site.use("m")["found"] == {"v": value} and "cannot write" not in programs.log(), programs.log()
+        site.stop()
+
+
+def test_scattered_changes_do_not_outgrow_the_volume(programs):
+    """Each tiny value replaces one on another page, so a fold is far larger than its log."""
+    site = Volume(programs, "2m").start("--sync", "process")
+    with Push(site.tcp, "client") as client:
+        for size in 3000, 1:
+            for number in range(300):
+                client.enter(f"m{number}")
+                client.exit(f"m{number}", set=[{"name": "v", "size_bytes": size}], frames=[bytes(size)])
+    site.stop()
+    assert "cannot write" not in programs.log()
+
+
+def test_the_server_continues_when_another_program_fills_the_volume(programs):
+    """Its own files have enough space to spare for a state that does not grow."""
+    site = Volume(programs, "16m").start("--sync", "process")
+    for number in range(60):
+        site.use("m", v=os.urandom(50000))
+        if number == 20:
+            site.fill()
+    site.stop()
+
+
+def test_a_reader_that_fills_the_volume_delays_the_server_only_until_it_ends(programs):
+    site = Volume(programs, "2m").start("--sync", "process")
+    site.use("m", v=b"")
+    reader = programs.start(*site.enter, "sqlite3", "volume/journal", "BEGIN; SELECT count(*) FROM rows", ".once /dev/stderr",
+                            "SELECT 'reading'", ".shell sleep 600")
+    until(lambda: reader.stdout.readline() == "reading\n", "the reader has a snapshot")
+    with site.logs("cannot write"):
+        writer = programs.start("/bin/sh", "-ec", f"for i in $(seq 40); do head -c $((i * 4000)) /dev/urandom | "
+                                f"'{BUILD}/dmonitor' --server {site.tcp} set m v; done")
+    os.killpg(reader.pid, 9)
+    programs.finish(writer)
+
+
+if __name__ == "__main__":
+    main(with_programs)
