@@ -10,7 +10,7 @@ sys.dont_write_bytecode = True
 from clients import Push, Queue
 from journals import Site, sql
 from programs import mounted, with_programs
-from runner import BUILD, main, same, until
+from runner import BUILD, main, same
 
 LOSS = "lacks acknowledged changes"
 
@@ -178,13 +178,14 @@ def test_the_server_continues_when_another_program_fills_the_volume(programs):
 def test_a_reader_that_fills_the_volume_delays_the_server_only_until_it_ends(programs):
     site = Volume(programs, "2m").start("--sync", "process")
     site.use("m", v=b"")
-    reader = programs.start(*site.enter, "sqlite3", "volume/journal", "BEGIN; SELECT count(*) FROM rows", ".once /dev/stderr",
-                            "SELECT 'reading'", ".shell sleep 600")
-    until(lambda: reader.stdout.readline() == "reading\n", "the reader has a snapshot")
+    reader = programs.start(*site.enter, sys.executable, "-uc",
+                            "import sqlite3, time; journal = sqlite3.connect('volume/journal'); "
+                            "journal.executescript('BEGIN; SELECT * FROM server'); print(); time.sleep(600)")
+    same(reader.stdout.readline(), "\n")
     with site.logs("cannot write"):
         writer = programs.start("/bin/sh", "-ec", f"for i in $(seq 40); do head -c $((i * 4000)) /dev/urandom | "
                                 f"'{BUILD}/dmonitor' --server {site.tcp} set m v; done")
-    os.killpg(reader.pid, 9)
+    reader.kill()
     programs.finish(writer)
 
 

@@ -130,7 +130,8 @@ def recover(programs, image):
 
 def check_power_failures(programs, sync):
     library = programs.folder + "/disk.so"
-    subprocess.run(["cc", "-D_GNU_SOURCE", "-shared", "-fPIC", "-o", library, ROOT / "monitor/test/support/tracer/disk.c"], check=True)
+    subprocess.run(["cc", "-D_GNU_SOURCE", "-shared", "-fPIC", "-o", library, ROOT / "monitor/test/support/tracer/disk.c"],
+                   check=True)
     programs.environment["LD_PRELOAD"] = library
     states, acknowledged = run_traced(programs, sync)
     Path("boot").write_text("another")

@@ -9,7 +9,7 @@ sys.dont_write_bytecode = True
 
 from clients import Polling, Silent
 from programs import mounted
-from runner import Skip, main, same, until
+from runner import main, same, until
 from serving import Server, with_server
 
 CLOCK_SHIM = r"""
