@@ -7,7 +7,7 @@ from pathlib import Path
 
 sys.dont_write_bytecode = True
 
-from clients import Push, Queue
+from clients import Push, Queue, writing
 from journals import Site, sql
 from programs import mounted, with_programs
 from runner import BUILD, main, same
@@ -154,13 +154,15 @@ def test_the_server_does_not_fill_a_small_volume_with_its_own_files(programs):
 
 
 def test_scattered_changes_do_not_outgrow_the_volume(programs):
-    """Each tiny value replaces one on another page, so a fold is far larger than its log."""
+    """Each small value is on another page, so a fold of their changes is far larger than its log."""
     site = Volume(programs, "2m").start("--sync", "process")
     with Push(site.tcp, "client") as client:
-        for size in 3000, 1:
-            for number in range(300):
-                client.enter(f"m{number}")
-                client.exit(f"m{number}", set=[{"name": "v", "size_bytes": size}], frames=[bytes(size)])
+        for number in range(350):
+            client.enter(f"m{number // 10}")
+            client.exit(f"m{number // 10}", **writing({f"large{number}": bytes(3000), f"small{number}": b"0"}))
+        for number in range(35):
+            client.enter(f"m{number}")
+            client.exit(f"m{number}", **writing({f"small{number * 10 + each}": b"1" for each in range(10)}))
     site.stop()
     assert "cannot write" not in programs.log()
 
