@@ -13,22 +13,25 @@
 
 /* An operation is then two requests and two replies. */
 #define LOCK "workload = lock\nexit = confirmed\n"
+/* An operation is then one changed item. */
+#define BATCHES "storage = server\nproducers = 4\nconsumers = 4\ncapacity = 1000\nbatch = 100\n"
 
 static const char *const scenarios[PROBES] = {
 	[PROBE_SATURATED] = LOCK "processes = 12\nmonitors = 12",
 	[PROBE_LARGE_ITEMS] = "storage = server\nproducers = 6\nconsumers = 6\npayload = 32 KiB",
 	[PROBE_LENT] = LOCK "processes = 1\nlend = yes",
 	[PROBE_DISTANT] = LOCK "processes = 1\nrtt = 2 ms",
+	[PROBE_ALONE] = LOCK "processes = 1",
 	[PROBE_COMMIT] = LOCK "processes = 1\njournal = process",
-	[PROBE_GROUP_COMMIT] = LOCK "processes = 48\nmonitors = 48\njournal = process",
 	[PROBE_SYNC] = LOCK "processes = 1\njournal = full",
+	[PROBE_BATCHES] = BATCHES,
+	[PROBE_BATCH_COMMIT] = BATCHES "journal = process",
 };
 
 /* Properties of these scenarios. */
 enum {
 	ITEM_KIB = 32,
 	RTT_NS = 2000000,
-	GROUP = 24, /* requests per commit: half of the workers wait while the others are served */
 	CHANGES = 3 /* per request: the session, the monitor and the session's place in it */
 };
 
@@ -80,10 +83,12 @@ struct costs calibration_solve(const struct probe_times times[PROBES])
 	const double server_ns = times[PROBE_SATURATED].server_ns / 4;
 	const double client_ns = times[PROBE_SATURATED].workers_ns / 4;
 	const double request_ns = 2 * (server_ns + client_ns);
-	/* What the journal adds to a request that has its own commit, and to one in a group. */
-	const double alone_ns = times[PROBE_COMMIT].elapsed_ns / 2 - request_ns;
-	const double grouped_ns = times[PROBE_GROUP_COMMIT].server_ns / 2 - 2 * server_ns;
-	const double commit_ns = (alone_ns - grouped_ns) * GROUP / (GROUP - 1);
+	/* The journal adds little, so each probe is compared with the same work without it. These
+	 * differences include the folds. */
+	const double alone_ns =
+	    (times[PROBE_COMMIT].elapsed_ns - times[PROBE_ALONE].elapsed_ns) / 2;
+	const double change_ns =
+	    fmax(times[PROBE_BATCH_COMMIT].server_ns - times[PROBE_BATCHES].server_ns, 0);
 	return (struct costs){
 		.server_message_ns = as_cost(server_ns),
 		.server_kib_ns =
@@ -92,8 +97,8 @@ struct costs calibration_solve(const struct probe_times times[PROBES])
 		.client_message_ns = as_cost(client_ns),
 		.wakeup_ns =
 		    as_cost((times[PROBE_DISTANT].elapsed_ns / 2 - RTT_NS - request_ns) / 2),
-		.commit_ns = as_cost(commit_ns),
-		.commit_change_ns = as_cost((alone_ns - commit_ns) / CHANGES),
+		.commit_ns = as_cost(alone_ns - CHANGES * change_ns),
+		.commit_change_ns = as_cost(change_ns),
 		.sync_ns =
 		    as_cost((times[PROBE_SYNC].elapsed_ns - times[PROBE_COMMIT].elapsed_ns) / 2),
 	};

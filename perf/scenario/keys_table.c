@@ -413,10 +413,10 @@ static const struct key scenario_keys[] = {
 	{ "cost_wakeup", COST(wakeup_ns, 0, "60 us"),
 	  .help = "Time to wake the sleeping receiver of a message. It delays each message unless "
 	          "`rtt = none`, and occupies neither the server nor the client." },
-	{ "cost_commit", COST(commit_ns, 0, "45 us"),
+	{ "cost_commit", COST(commit_ns, 0, "3 us"),
 	  .help = "Server time for each commit to the `journal`. Requests that are waiting "
 	          "together share one commit (group commit)." },
-	{ "cost_commit_change", COST(commit_change_ns, 0, "3 us"),
+	{ "cost_commit_change", COST(commit_change_ns, 0, "500 ns"),
 	  .help = "Additional server time for each changed object in a commit, such as a session, "
 	          "a monitor or an item." },
 	{ "cost_sync", COST(sync_ns, 0, "200 us"),

@@ -22,9 +22,11 @@ static void known_costs_are_recovered(void **state)
 		[PROBE_LARGE_ITEMS] = { .server_ns = 10000 + 32 * 400 },
 		[PROBE_LENT] = { .elapsed_ns = 200 },
 		[PROBE_DISTANT] = { .elapsed_ns = 2 * (2000000 + 24000 + 100000) },
-		[PROBE_COMMIT] = { .elapsed_ns = 2 * (24000 + 48000 + 9000) },
-		[PROBE_GROUP_COMMIT] = { .server_ns = 2 * (10000 + 2000 + 9000) },
-		[PROBE_SYNC] = { .elapsed_ns = 2 * (24000 + 48000 + 9000 + 200000) },
+		[PROBE_ALONE] = { .elapsed_ns = 2 * 19000 },
+		[PROBE_COMMIT] = { .elapsed_ns = 2 * (19000 + 48000 + 9000) },
+		[PROBE_SYNC] = { .elapsed_ns = 2 * (19000 + 48000 + 9000 + 200000) },
+		[PROBE_BATCHES] = { .server_ns = 250 },
+		[PROBE_BATCH_COMMIT] = { .server_ns = 250 + 3000 },
 	};
 	const struct costs solved = calibration_solve(times);
 	(void)state;
