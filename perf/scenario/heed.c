@@ -44,17 +44,17 @@ static bool is_complete(const struct scenario *scenario)
 	return true;
 }
 
+static bool is_only(const struct key *key, const struct axis *axis, const char *text)
+{
+	struct key_value value;
+	char wrong[KEYS_SENTENCE_BYTES];
+	return text != NULL && axis->tied_to == NULL && axis->value_count == 1 &&
+	       keys_read(key, text, &value, wrong) == 0 && keys_equal(key, axis->values, &value);
+}
+
 static bool has_default(const struct key *key, const struct axis *axis)
 {
-	struct key_value fallback;
-	char wrong[KEYS_SENTENCE_BYTES];
-	/* The resolved.ini of release 0.3.0 has the former default of `interval`. */
-	if (strcmp(key->fallback, "auto") == 0 && axis->value_count == 1 &&
-	    axis->values[0].number == 100 * DMONITOR_NS_PER_MS)
-		return true;
-	return axis->tied_to == NULL && axis->value_count == 1 &&
-	       keys_read(key, key->fallback, &fallback, wrong) == 0 &&
-	       keys_equal(key, axis->values, &fallback);
+	return is_only(key, axis, key->fallback) || is_only(key, axis, key->former);
 }
 
 bool heed_is_asked(const struct scenario *scenario, const char *name)

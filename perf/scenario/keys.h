@@ -113,6 +113,7 @@ struct key {
 	bool or_auto;             /* likewise `auto`, which matrix_settle() replaces */
 	const char *const *words; /* KEY_WORD: the allowed ones; NULL ends them */
 	const char *fallback;     /* the value where none is given, as one would write it */
+	const char *former; /* the fallback in a resolved.ini of release 0.3.0, if it differs */
 	const char *help;
 	enum factor factor;  /* FACTOR_NONE: results/factor.h assigns one, if it is sweepable */
 	const char *title;   /* a value in the name of a point, % being the value: "every %"; NULL:

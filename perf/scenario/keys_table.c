@@ -387,7 +387,7 @@ static const struct key scenario_keys[] = {
 	          "external engine, or `faults` on another system, a job is lost if it is still "
 	          "missing when nothing has been delivered for this time." },
 	{ "interval", SCENARIO(interval_ns), TIME(DMONITOR_NS_PER_MS, DISTRIBUTION_MAX_NS),
-	  .or_auto = true, .not_factor = true, .fallback = "auto",
+	  .or_auto = true, .not_factor = true, .fallback = "auto", .former = "100 ms",
 	  .needs = TRAIT(LOAD) | TRAIT(TIMED),
 	  .help = "The time that one row of `timeseries.csv` covers. A run has at most 4,096 "
 	          "intervals, and fewer with more than 64 real workers. `auto` is 100 ms if that "
@@ -413,10 +413,10 @@ static const struct key scenario_keys[] = {
 	{ "cost_wakeup", COST(wakeup_ns, 0, "60 us"),
 	  .help = "Time to wake the sleeping receiver of a message. It delays each message unless "
 	          "`rtt = none`, and occupies neither the server nor the client." },
-	{ "cost_commit", COST(commit_ns, 0, "3 us"),
+	{ "cost_commit", COST(commit_ns, 0, "4 us"), .former = "45 us",
 	  .help = "Server time for each commit to the `journal`. Requests that are waiting "
 	          "together share one commit (group commit)." },
-	{ "cost_commit_change", COST(commit_change_ns, 0, "500 ns"),
+	{ "cost_commit_change", COST(commit_change_ns, 0, "500 ns"), .former = "3 us",
 	  .help = "Additional server time for each changed object in a commit, such as a session, "
 	          "a monitor or an item." },
 	{ "cost_sync", COST(sync_ns, 0, "200 us"),

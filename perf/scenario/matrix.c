@@ -20,6 +20,22 @@
 #include "traits.h"
 #include "workload.h"
 
+/* The value of a later key that the ID leaves out. A scenario that lists the former default, as an
+ * old resolved.ini does, keeps its released IDs. */
+static const char *omitted_value(const struct point *point, const struct key *key)
+{
+	if (key->former == NULL || !traits_apply(key, &point->factors))
+		return key->fallback;
+	const struct axis *axis = scenario_values(point->scenario, key);
+	for (size_t i = 0; i < axis->value_count; i++) {
+		char text[KEYS_TEXT_BYTES];
+		keys_print(key, &axis->values[i], text);
+		if (strcmp(text, key->former) == 0)
+			return key->former;
+	}
+	return key->fallback;
+}
+
 static void identify(struct point *point)
 {
 	size_t count;
@@ -37,7 +53,7 @@ static void identify(struct point *point)
 			continue;
 		keys_load(&keys[i], &said, &value);
 		keys_print(&keys[i], &value, text);
-		if (keys[i].later && strcmp(text, keys[i].fallback) == 0)
+		if (keys[i].later && strcmp(text, omitted_value(point, &keys[i])) == 0)
 			continue;
 		/* A trace counts by its digest, and not by the name of its file. */
 		if (keys[i].offset == offsetof(struct factors, trace))

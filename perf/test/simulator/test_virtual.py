@@ -165,6 +165,19 @@ def test_each_cost_is_charged_as_documented():
     assert 1.4e6 < int(row["enter_max_ns"]) <= 1.5e6, row
 
 
+def test_former_default_costs_keep_their_point_ids_and_draw_no_warning():
+    def ids(keys):
+        with scenario("clock = real, virtual; journal = process; " + keys) as file:
+            return re.findall(r"\b[0-9a-f]{16}\b", tool("plan", file))
+    real, simulated = ids("items = 100")
+    assert ids("cost_commit = 45 us; cost_commit_change = 3 us") == [real, simulated]
+    assert {real, simulated} < set(ids("cost_commit = 4 us, 45 us"))
+    with scenario("clock = real; items = 1") as file:
+        resolved = results_of(file) / "resolved.ini"
+        resolved.write_text(re.sub("cost_commit = .*", "cost_commit = 45 us", resolved.read_text()))
+        assert "warning" not in tool("plan", resolved)
+
+
 def test_waiting_requests_share_a_commit():
     one, many, full = simulate(TIMED + "workload = lock; processes = 1, 50, 1000; monitors = 1000; exit = confirmed; "
                                "journal = process; cost_commit = 5 ms; cost_client_message = 1 us", FREE)
