@@ -126,7 +126,9 @@ void support_start(const char *const *arguments, struct support_process *process
 	assert_true(process->pid >= 0);
 	if (process->pid > 0)
 		return;
-	setsid();
+	char leader[16];
+	snprintf(leader, sizeof(leader), "%d", (int)setsid());
+	setenv("SUPPORT_SESSION", leader, 1);
 	if (freopen("/dev/null", "r", stdin) == NULL ||
 	    freopen(support_path(process->folder, "out"), "w", stdout) == NULL ||
 	    freopen(support_path(process->folder, "err"), "w", stderr) == NULL)
@@ -236,9 +238,30 @@ static size_t count_processes(bool (*wanted)(const struct seen *seen, const void
 	return count;
 }
 
+/* A server leaves the session in which it was started, but keeps the environment. */
+static bool came_from_session(pid_t pid, pid_t session)
+{
+	char path[64], wanted[64], *variable = NULL;
+	size_t room_bytes = 0;
+	bool found = false;
+	snprintf(path, sizeof(path), "/proc/%d/environ", (int)pid);
+	snprintf(wanted, sizeof(wanted), "SUPPORT_SESSION=%d", (int)session);
+	FILE *in = fopen(path, "re");
+	if (in == NULL)
+		return false;
+	while (!found && getdelim(&variable, &room_bytes, '\0', in) > 0)
+		found = strcmp(variable, wanted) == 0;
+	free(variable);
+	fclose(in);
+	return found;
+}
+
 static bool lives_in_session(const struct seen *seen, const void *context)
 {
-	return seen->session == *(const pid_t *)context && seen->state != 'Z' && seen->state != 'X';
+	const pid_t session = *(const pid_t *)context;
+	return seen->state != 'Z' && seen->state != 'X' &&
+	       (seen->session == session ||
+	        (seen->pid == seen->session && came_from_session(seen->pid, session)));
 }
 
 size_t support_count_session(pid_t session)

@@ -51,7 +51,8 @@ int support_run(const char *const *arguments, struct support_process *process);
 /* Wait until ${condition}(${context}) holds, at most ${seconds}; whether it came to hold. */
 bool support_await(bool (*condition)(void *context), void *context, int seconds);
 
-/* How many processes of the session of ${process->pid} live: support_start() makes it one. */
+/* How many processes of the session of ${process->pid} live: support_start() makes it one.
+ * Servers that have left it for their own session count too. */
 size_t support_count_session(pid_t session);
 
 /* A child of this process whose name is ${name}, or 0. */
