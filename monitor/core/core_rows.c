@@ -12,10 +12,14 @@
 
 static void add_text(struct dmonitor_text *text, const char *name, const char *value)
 {
-	dmonitor_text_add(text, name, strlen(name));
-	dmonitor_text_add(text, "=", 1);
-	dmonitor_text_add(text, value, strlen(value));
-	dmonitor_text_add(text, "\t", 1);
+	const size_t name_bytes = strlen(name), value_bytes = strlen(value);
+	char *to = dmonitor_text_extend(text, name_bytes + value_bytes + 2);
+
+	if (to == NULL)
+		return;
+	to = mempcpy(to, name, name_bytes);
+	*to++ = '=';
+	*(char *)mempcpy(to, value, value_bytes) = '\t';
 }
 
 static void add_number(struct dmonitor_text *text, const char *name, uint64_t value)

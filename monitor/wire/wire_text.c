@@ -54,6 +54,10 @@ const char *dmonitor_digits(uint64_t number, char room[DMONITOR_DIGITS_BYTES])
 	char *first = room + DMONITOR_DIGITS_BYTES;
 
 	*--first = '\0';
+	for (; number >= 100; number /= 100) { /* two digits per dependent division */
+		*--first = (char)('0' + number % 100 % 10);
+		*--first = (char)('0' + number % 100 / 10);
+	}
 	do
 		*--first = (char)('0' + number % 10);
 	while ((number /= 10) > 0);
