@@ -136,6 +136,7 @@ static void set_certificates(CURL *curl)
 	curl_easy_setopt(curl, CURLOPT_CA_CACHE_TIMEOUT, 0L); /* the files may be replaced */
 #endif
 	curl_easy_setopt(curl, CURLOPT_SSL_SESSIONID_CACHE, 0L);
+	curl_easy_setopt(curl, CURLOPT_KEYPASSWD, ""); /* OpenSSL would prompt for it */
 	if (etcd_variable("ETCDCTL_CACERT") != NULL) {
 		curl_easy_setopt(curl, CURLOPT_CAINFO, etcd_variable("ETCDCTL_CACERT"));
 		curl_easy_setopt(curl, CURLOPT_CAPATH, NULL);
@@ -270,7 +271,8 @@ static const struct {
 	{ CURLE_OUT_OF_MEMORY, ENOMEM, "" },
 	{ CURLE_WRITE_ERROR, ENOMEM, "" }, /* take() has refused the response */
 	{ CURLE_URL_MALFORMAT, EINVAL, "expected HOST:PORT" },
-	{ CURLE_SSL_CERTPROBLEM, EACCES, "check ETCDCTL_CERT and ETCDCTL_KEY" },
+	{ CURLE_SSL_CERTPROBLEM, EACCES,
+	  "check ETCDCTL_CERT and ETCDCTL_KEY, which must not be encrypted" },
 	{ CURLE_SSL_CACERT_BADFILE, EACCES, "check ETCDCTL_CACERT" },
 };
 

@@ -6,9 +6,9 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <inttypes.h>
 #include <stdio.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
 
@@ -58,6 +58,7 @@ static void fit_to_volume(struct file *file, bool full)
 	                             (int64_t)guard->main.size_bytes;
 	uint64_t free_bytes = INT64_MAX / 2, share_bytes;
 	struct statvfs disk;
+	struct rlimit size_limit;
 
 	/* A checkpoint that could not extend the main file would never free the -wal file. */
 	if (growth_bytes > 0)
@@ -70,6 +71,8 @@ static void fit_to_volume(struct file *file, bool full)
 		health->quota_bytes = health->size_bytes + (int64_t)free_bytes;
 	}
 	share_bytes = (free_bytes + guard->wal.size_bytes + 2 * file->log.size_bytes) / SHARES;
+	if (getrlimit(RLIMIT_FSIZE, &size_limit) == 0)
+		share_bytes = smaller(share_bytes, size_limit.rlim_cur / (SHARES / 2));
 	file->log.max_bytes = smaller(share_bytes, LOG_MAX_BYTES);
 	file->max_unfolded = smaller(share_bytes / OBJECT_BYTES, DMONITOR_MAX_UNFOLDED);
 	if (full || file->log.size_bytes > 2 * share_bytes)
@@ -110,16 +113,15 @@ static int try_to_fold(struct file *file, const struct dmonitor_core *core, int6
 {
 	struct database *database = &file->database;
 	const int format = dmonitor_core_format(core);
-	struct fold fold = file->fold;
 	int result = database_step(file->begin);
 
 	if (result != 0)
 		return result;
 	if (read_sum(file) != file->committed_sum)
 		return ESTALE;
-	if (!recovery_note_fold(database, &fold) ||
+	if (!database_set_number(database, "generation", file->log.generation + 1) ||
 	    (record_bytes != file->journal.record_bytes &&
-	     !database_note_record(database, record_bytes)) ||
+	     !database_set_number(database, "record", (uint64_t)record_bytes)) ||
 	    (file->stale && !database_set_note(database, "stale", "")) ||
 	    (format > database->format &&
 	     !database_run(database, "PRAGMA user_version = %d", FORMAT_WITH_LOG + format)))
@@ -133,8 +135,7 @@ static int try_to_fold(struct file *file, const struct dmonitor_core *core, int6
 	file->committed_sum = database->core_sum;
 	file->journal.record_bytes = record_bytes;
 	file->stale = false;
-	file->fold = fold;
-	log_restart(&file->log, &fold);
+	log_restart(&file->log);
 	guard_note_commit(&file->guard);
 	return 0;
 }
@@ -143,12 +144,10 @@ static int try_to_fold(struct file *file, const struct dmonitor_core *core, int6
 static void await_retry(struct file *file, int result, bool first)
 {
 	struct journal_health *health = file->journal.wishes.health;
-	sqlite3 *sql = file->database.sql;
-	const int error = sqlite3_errcode(sql) & 0xff, of_system = sqlite3_system_errno(sql);
-	const bool full = error == SQLITE_FULL ||
-	                  (error == SQLITE_IOERR && (of_system == ENOSPC || of_system == EDQUOT));
-	const bool no_memory = result == ENOMEM || error == SQLITE_NOMEM ||
-	                       (error == SQLITE_IOERR && of_system == ENOMEM);
+	const int error = sqlite3_errcode(file->database.sql) & 0xff;
+	const int of_system = database_errno(&file->database);
+	const bool full = error == SQLITE_FULL || of_system == ENOSPC || of_system == EDQUOT;
+	const bool no_memory = result == ENOMEM || error == SQLITE_NOMEM || of_system == ENOMEM;
 	const bool passes = full || no_memory || error == SQLITE_BUSY;
 	const bool waits = !(full && first); /* the server's own files may make enough room */
 
@@ -156,7 +155,7 @@ static void await_retry(struct file *file, int result, bool first)
 		spare = MAP_FAILED;
 	if (waits && (health->state == JOURNAL_AVAILABLE || !passes))
 		fprintf(stderr, "monitor_server: cannot write %s: %s; %s\n", file->path,
-		        result == ENOMEM ? strerror(result) : sqlite3_errmsg(sql),
+		        result == ENOMEM ? strerror(result) : database_error(&file->database),
 		        passes
 		            ? "retrying; clients get no replies until the write succeeds"
 		            : "exiting; the unwritten changes were not acknowledged to any client");
@@ -248,15 +247,20 @@ static bool prepare(struct file *file, const char *text, sqlite3_stmt **statemen
 int commit_open(struct file *file, char *sentence)
 {
 	struct database *database = &file->database;
-	const int result = log_create(&file->log, database->log_path, file->lock, &file->fold);
+	uint64_t generation;
+	int result;
 
+	sqlite3_randomness(sizeof(generation), &generation);
+	result = log_create(&file->log, database->log_path, file->lock, generation);
 	if (result != 0)
 		return server_say(
 		    sentence, result, "cannot create %s for the journal: %s", database->log_path,
 		    result == EEXIST ? "another file has that name; rename it" : strerror(result));
 	/* The mark goes into the main file, so that it reveals the loss of the other two. Zeroing
 	 * deleted values would make a fold as large as they were. */
-	if (!database_run(database, "PRAGMA user_version = %d; PRAGMA secure_delete = FAST",
+	if (!database_run(database, "BEGIN IMMEDIATE") ||
+	    !database_set_number(database, "generation", generation) ||
+	    !database_run(database, "PRAGMA user_version = %d; COMMIT; PRAGMA secure_delete = FAST",
 	                  FORMAT_WITH_LOG + database->format) ||
 	    !prepare(file, "BEGIN IMMEDIATE", &file->begin) ||
 	    !prepare(file, "COMMIT", &file->commit) ||

@@ -77,12 +77,11 @@ bool database_set_note(struct database *database, const char *name, const char *
 	return done;
 }
 
-bool database_note_record(struct database *database, int64_t record_bytes)
+bool database_set_number(struct database *database, const char *name, uint64_t number)
 {
 	char digits[DMONITOR_DIGITS_BYTES];
 
-	return database_set_note(database, "record",
-	                         dmonitor_digits((uint64_t)record_bytes, digits));
+	return database_set_note(database, name, dmonitor_digits(number, digits));
 }
 
 bool database_checkpoint(struct database *database, int timeout_ms)
@@ -93,6 +92,27 @@ bool database_checkpoint(struct database *database, int timeout_ms)
 	done = database_number(database, "PRAGMA wal_checkpoint(TRUNCATE)") == 0;
 	sqlite3_busy_timeout(database->sql, DATABASE_TIMEOUT_MS);
 	return done;
+}
+
+int database_errno(const struct database *database)
+{
+	int error = sqlite3_system_errno(database->sql);
+	sqlite3_file *wal = NULL;
+
+	if ((sqlite3_errcode(database->sql) & 0xff) != SQLITE_IOERR)
+		return 0;
+	/* SQLite does not pass on the error of a failed COMMIT. */
+	sqlite3_file_control(database->sql, NULL, SQLITE_FCNTL_JOURNAL_POINTER, (void *)&wal);
+	if (error == 0 && wal != NULL && wal->pMethods != NULL)
+		wal->pMethods->xFileControl(wal, SQLITE_FCNTL_LAST_ERRNO, &error);
+	return error;
+}
+
+const char *database_error(const struct database *database)
+{
+	const int error = database_errno(database);
+
+	return error != 0 ? strerror(error) : sqlite3_errmsg(database->sql);
 }
 
 int database_explain(const struct database *database, char *sentence)
@@ -108,7 +128,7 @@ int database_explain(const struct database *database, char *sentence)
 		    "use --restore with an intact, uncompressed backup",
 		    database->path);
 	return server_say(sentence, EIO, "cannot use %s: %s", database->path,
-	                  sqlite3_errmsg(database->sql));
+	                  database_error(database));
 }
 
 /* ----- Opening ----- */
@@ -186,7 +206,7 @@ int database_open(struct database *database, const char *path, enum database_mod
 	if (guard_has_foreign_wal(&files, database))
 		return server_say(
 		    sentence, EINVAL,
-		    "%s was replaced or truncated, and %s is left over from the previous "
+		    "%s was deleted, replaced or truncated, and %s is left over from the previous "
 		    "journal; delete the -wal file to use the new file as it is, or use --restore",
 		    path, files.wal_path);
 	return check_format(database, sentence);

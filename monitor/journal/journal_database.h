@@ -48,6 +48,10 @@ int database_open(struct database *database, const char *path, enum database_mod
                   char *sentence);
 void database_close(struct database *database);
 
+/* The errno value behind SQLite's last error, or 0; and the text of the one or else the other. */
+int database_errno(const struct database *database);
+const char *database_error(const struct database *database);
+
 /* Describe SQLite's last error. Returns EINVAL if the file is corrupt, and EIO otherwise. */
 int database_explain(const struct database *database, char *sentence);
 
@@ -65,7 +69,7 @@ enum { NOTE_BYTES = 64 };
 /* Read a note into ${text} and return ${text}, which is empty if the note does not exist. */
 const char *database_note(struct database *database, const char *name, char text[NOTE_BYTES]);
 bool database_set_note(struct database *database, const char *name, const char *text);
-bool database_note_record(struct database *database, int64_t record_bytes);
+bool database_set_number(struct database *database, const char *name, uint64_t number);
 
 /* Copy the -wal file into the main file and empty it. False: a reader or an error prevented that.
  */

@@ -142,7 +142,6 @@ static bool recover(struct file *file, const struct recovery *recovery)
 	file->stale = file->journal.is_old = reason != NULL;
 	file->journal.stale_reason = restored ? NULL : reason;
 	file->journal.record_bytes = recovery->record_bytes;
-	file->fold = recovery->fold;
 	if (database_note(database, "number", file->number)[0] == '\0') {
 		sqlite3_randomness(sizeof(random), &random);
 		snprintf(file->number, sizeof(file->number), "%016" PRIx64, random);
@@ -157,8 +156,7 @@ static bool recover(struct file *file, const struct recovery *recovery)
 		if (dmonitor_kept_give(row, database_put, database) != 0)
 			return false;
 	return database_run(database, "DELETE FROM server WHERE name IN ('backup', 'rows')") &&
-	       recovery_note_fold(database, &file->fold) &&
-	       database_note_record(database, recovery->record_bytes) &&
+	       database_set_number(database, "record", (uint64_t)recovery->record_bytes) &&
 	       database_set_note(database, "boot", boot) &&
 	       database_set_note(database, "file", file->guard.inode) &&
 	       (!file->stale || restored || database_set_note(database, "stale", "yes")) &&

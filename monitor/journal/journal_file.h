@@ -12,7 +12,6 @@ struct file {
 	struct database database;
 	struct guard guard;
 	struct log log;
-	struct fold fold;    /* the last one */
 	size_t max_unfolded; /* objects */
 	int64_t check_ns;    /* when an append next checks the files */
 	sqlite3_stmt *begin, *commit, *read_sum;

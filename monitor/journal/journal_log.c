@@ -15,12 +15,12 @@ enum { PAGE_BYTES = 4096, GROWTH_BYTES = 256 << 10, KEPT_BUFFER_BYTES = 1 << 20 
 
 struct header {
 	char magic[sizeof(MAGIC) - 1];
-	uint64_t fold, inverted_fold; /* the second one reveals a torn write */
+	uint64_t generation;
 };
 
 /* The rows follow. ${size_bytes} includes this head. */
 struct record_head {
-	uint64_t sum, size_bytes;
+	uint64_t sum, generation, size_bytes;
 	int64_t record_bytes;
 };
 
@@ -29,9 +29,9 @@ struct row_head {
 	uint32_t key_bytes, value_bytes;
 };
 
-static uint64_t sum_of(uint64_t previous, const char *record, size_t size_bytes)
+static uint64_t sum_of(const char *record, size_t size_bytes, size_t offset)
 {
-	return dmonitor_digest(previous, record + sizeof(previous), size_bytes - sizeof(previous));
+	return dmonitor_digest(offset, record + sizeof(uint64_t), size_bytes - sizeof(uint64_t));
 }
 
 /* ----- Reading ----- */
@@ -40,7 +40,7 @@ static uint64_t sum_of(uint64_t previous, const char *record, size_t size_bytes)
 static int load(const char *path, size_t max_bytes, struct dmonitor_text *copy)
 {
 	const int descriptor = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
-	const struct header zeros = { .fold = 0 };
+	const struct header zeros = { .generation = 0 };
 	struct stat status;
 	ssize_t length;
 	int result;
@@ -68,13 +68,25 @@ int log_load(const char *path, struct dmonitor_text *copy)
 	return load(path, LOG_MAX_BYTES, copy);
 }
 
-uint64_t log_fold_number(const struct dmonitor_text *copy)
+uint64_t log_generation(const struct dmonitor_text *copy)
 {
-	struct header header = { .fold = 0 };
+	struct header header = { .generation = 0 };
 
 	if (copy->length >= sizeof(header))
 		memcpy(&header, copy->bytes, sizeof(header));
-	return header.fold == ~header.inverted_fold ? header.fold : 0;
+	return header.generation;
+}
+
+/* Whether a valid record of this generation starts ${at} an offset. */
+static bool read_head(const struct dmonitor_text *copy, size_t at, uint64_t generation,
+                      struct record_head *head)
+{
+	if (at + sizeof(*head) > copy->length)
+		return false;
+	memcpy(head, copy->bytes + at, sizeof(*head));
+	return head->generation == generation && head->size_bytes >= sizeof(*head) &&
+	       head->size_bytes <= copy->length - at &&
+	       head->sum == sum_of(copy->bytes + at, head->size_bytes, at);
 }
 
 static int replay_rows(const char *at, const char *end, dmonitor_row_function *take, void *context)
@@ -104,23 +116,25 @@ static int replay_rows(const char *at, const char *end, dmonitor_row_function *t
 int log_replay(const struct dmonitor_text *copy, uint64_t generation, dmonitor_row_function *take,
                void *context, int64_t *record_bytes)
 {
-	struct record_head head = { .sum = generation };
-	int result = 0;
+	struct record_head head;
+	size_t at = sizeof(struct header);
 
-	for (size_t at = sizeof(struct header); result == 0 && at + sizeof(head) <= copy->length;
-	     at += head.size_bytes) {
-		const uint64_t previous = head.sum;
-		const char *record = copy->bytes + at;
+	for (; read_head(copy, at, generation, &head); at += head.size_bytes) {
+		const int result = replay_rows(copy->bytes + at + sizeof(head),
+		                               copy->bytes + at + head.size_bytes, take, context);
 
-		memcpy(&head, record, sizeof(head));
-		if (head.size_bytes < sizeof(head) || head.size_bytes > copy->length - at ||
-		    sum_of(previous, record, head.size_bytes) != head.sum)
-			break;
+		if (result != 0)
+			return result;
 		*record_bytes = head.record_bytes;
-		result =
-		    replay_rows(record + sizeof(head), record + head.size_bytes, take, context);
 	}
-	return result;
+	for (const char *found; (at += sizeof(head.sum) + 1) < copy->length &&
+	                        (found = memmem(copy->bytes + at, copy->length - at, &generation,
+	                                        sizeof(generation)));) {
+		at = (size_t)(found - copy->bytes) - sizeof(head.sum);
+		if (read_head(copy, at, generation, &head))
+			return ENODATA;
+	}
+	return 0;
 }
 
 /* ----- Writing ----- */
@@ -130,23 +144,23 @@ static bool write_at(const struct log *log, const void *bytes, size_t size_bytes
 	return pwrite(log->descriptor, bytes, size_bytes, (off_t)offset) == (ssize_t)size_bytes;
 }
 
-/* The records do not depend on the header, so only its first write has to succeed. */
-static bool write_header(struct log *log, const struct fold *fold)
+static bool write_header(struct log *log, uint64_t generation)
 {
-	struct header header = { .fold = fold->number, .inverted_fold = ~fold->number };
+	struct header header = { .generation = generation };
 
 	memcpy(header.magic, MAGIC, sizeof(header.magic));
 	log->end = sizeof(header);
-	log->sum = fold->generation;
+	log->generation = generation;
 	return write_at(log, &header, sizeof(header), 0);
 }
 
-void log_restart(struct log *log, const struct fold *fold)
+/* Recovery accepts a header that is one generation behind, so this write may fail. */
+void log_restart(struct log *log)
 {
-	write_header(log, fold);
+	write_header(log, log->generation + 1);
 }
 
-int log_create(struct log *log, const char *path, int journal, const struct fold *fold)
+int log_create(struct log *log, const char *path, int journal, uint64_t generation)
 {
 	const int found = load(path, sizeof(struct header), &log->record);
 	struct stat owner;
@@ -163,7 +177,7 @@ int log_create(struct log *log, const char *path, int journal, const struct fold
 		fchmod(log->descriptor, owner.st_mode & 0666);
 	log->inode = guard_status(path).inode;
 	log->size_bytes = sizeof(struct header);
-	if (!write_header(log, fold) || fsync(log->descriptor) != 0)
+	if (!write_header(log, generation) || fsync(log->descriptor) != 0)
 		return errno;
 	return guard_sync_directory(path, log->descriptor);
 }
@@ -239,17 +253,16 @@ static int add_row(void *context, const struct dmonitor_row *row)
 static bool write_record(struct log *log, int64_t record_bytes)
 {
 	const struct dmonitor_text *record = &log->record;
-	struct record_head head = { .size_bytes = record->length, .record_bytes = record_bytes };
+	struct record_head head = { 0, log->generation, record->length, record_bytes };
 	const size_t end = log->end + record->length;
 
 	memcpy(record->bytes, &head, sizeof(head));
-	head.sum = sum_of(log->sum, record->bytes, record->length);
+	head.sum = sum_of(record->bytes, record->length, log->end);
 	memcpy(record->bytes, &head.sum, sizeof(head.sum));
 	if ((end > log->size_bytes && !grow(log, end)) ||
 	    !write_at(log, record->bytes, record->length, log->end))
 		return false;
 	log->end = end;
-	log->sum = head.sum;
 	return true;
 }
 

@@ -1,10 +1,10 @@
 /*
  * journal_log.h: the file JOURNAL-log, which holds the commits since the last fold into the table.
  *
- * A header with the number of that fold precedes the records, one per commit. Each record's
- * checksum covers its predecessor's. The first one covers the generation, a random number that the
- * fold has stored in the database. A fold therefore invalidates all records atomically, and the
- * file is overwritten in place. Numbers have the machine's byte order, as in the rows' checksums.
+ * The header and each record, one per commit, hold the generation. That number is random at each
+ * start, and each fold increments it in the database. A fold therefore invalidates all records
+ * atomically, and the file is overwritten in place. Numbers have the machine's byte order, as in
+ * the rows' checksums.
  */
 #ifndef DMONITOR_JOURNAL_LOG_H
 #define DMONITOR_JOURNAL_LOG_H
@@ -14,10 +14,6 @@
 
 enum { LOG_MAX_BYTES = 16 << 20 };
 
-struct fold {
-	uint64_t number, generation;
-};
-
 struct log {
 	const char *path;
 	int descriptor; /* -1: closed */
@@ -25,17 +21,17 @@ struct log {
 	size_t size_bytes; /* of the file */
 	size_t end;        /* of the last record */
 	size_t max_bytes;  /* of ${end}; the caller sets this */
-	uint64_t sum;      /* of the last record, or the generation */
+	uint64_t generation;
 	struct dmonitor_text record;
 };
 
 /* Replace any earlier log with an empty one that is on disk, and has the owner and mode of the open
  * ${journal}. Returns 0 or an errno value; EEXIST: ${path} is not a log. */
-int log_create(struct log *log, const char *path, int journal, const struct fold *fold);
+int log_create(struct log *log, const char *path, int journal, uint64_t generation);
 void log_close(struct log *log);
 
-/* Discard the records, because ${fold} has been committed. */
-void log_restart(struct log *log, const struct fold *fold);
+/* Discard the records, because a fold has stored the next generation. */
+void log_restart(struct log *log);
 
 /* Append the changes of ${core} as one record. False: it does not fit, or a write failed. */
 bool log_append(struct log *log, const struct dmonitor_core *core, int64_t record_bytes);
@@ -52,11 +48,12 @@ void log_trim(struct log *log);
  * is not a log. */
 int log_load(const char *path, struct dmonitor_text *copy);
 
-/* The number of the fold that precedes the records; 0: unknown. */
-uint64_t log_fold_number(const struct dmonitor_text *copy);
+/* The generation in the header. */
+uint64_t log_generation(const struct dmonitor_text *copy);
 
 /* Pass the rows of all records before the first invalid one to ${take}, and set ${record_bytes}
- * from each. Returns 0, an error of ${take}, or EINVAL for a malformed row. */
+ * from each. Returns 0, an error of ${take}, or EINVAL for a malformed row. ENODATA: a valid record
+ * follows an invalid one, which therefore is not a torn write. */
 int log_replay(const struct dmonitor_text *copy, uint64_t generation, dmonitor_row_function *take,
                void *context, int64_t *record_bytes);
 

@@ -2,97 +2,121 @@
 #include "journal_recovery.h"
 
 #include <errno.h>
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "server_identity.h"
 
-bool recovery_follows_reboot(struct database *database)
+static bool has_rebooted(struct database *database)
 {
 	char boot[NOTE_BYTES], note[NOTE_BYTES];
 
 	server_boot(boot, sizeof(boot));
-	return database_note(database, "sync", note)[0] != 'f' &&
-	       strcmp(database_note(database, "boot", note), boot) != 0;
+	return strcmp(database_note(database, "boot", note), boot) != 0;
 }
 
-bool recovery_note_fold(struct database *database, struct fold *fold)
+bool recovery_follows_reboot(struct database *database)
 {
 	char note[NOTE_BYTES];
 
-	fold->number++;
-	sqlite3_randomness(sizeof(fold->generation), &fold->generation);
-	snprintf(note, sizeof(note), "%" PRIu64 " %" PRIu64, fold->number, fold->generation);
-	return database_set_note(database, "fold", note);
+	return database_note(database, "sync", note)[0] != 'f' && has_rebooted(database);
 }
 
-static int report_loss(struct database *database, const char *suffix, bool accept, char *sentence)
+/* NULL, or why a log with this ${header} cannot continue the table's ${generation}. A crash can
+ * leave the header one fold behind, and a power failure several. */
+static const char *find_mismatch(struct database *database, uint64_t header, uint64_t generation)
 {
-	if (accept || recovery_follows_reboot(database)) {
-		fprintf(
-		    stderr,
-		    "monitor_server: warning: %s may lack the latest changes, because its %s file "
-		    "is missing or incomplete\n",
-		    database->path, suffix);
-		return 0;
-	}
-	return server_say(
-	    sentence, ESTALE,
-	    "journal %s lacks acknowledged changes, because its %s file is missing or "
-	    "is not its own; the likely cause is a mount or copy of the single file "
-	    "instead of its directory. Put the -log and -wal files back, or accept "
-	    "the loss by passing the journal to both --journal and --restore",
-	    database->path, suffix);
+	if (generation - header <= (has_rebooted(database) ? UINT32_MAX : 1))
+		return NULL;
+	return header - generation <= UINT32_MAX ? "-wal file is missing or incomplete"
+	                                         : "-log file is outdated or not its own";
 }
 
-/* The log is read first: if a fold ends its generation meanwhile, the table has all its changes. */
-static int load(struct database *database, bool accept_loss, struct recovery *recovery,
-                struct dmonitor_text *copy, char *sentence)
+static int take_change(void *context, const struct dmonitor_row *row)
 {
-	int result = log_load(database->log_path, copy);
-	const bool missing = result == ENOENT || result == EEXIST;
-	char note[NOTE_BYTES], *end;
+	struct recovery *recovery = context;
+
+	recovery->changes++;
+	return dmonitor_kept_take(&recovery->rows, row);
+}
+
+/* Begin a transaction and read its notes. Returns 1 if the file is marked, 0 if not, or -1. */
+static int begin_snapshot(struct database *database, struct recovery *recovery)
+{
+	char note[NOTE_BYTES];
 	int64_t version;
 
-	if (!database_run(database, "BEGIN") ||
-	    (version = database_number(database, "PRAGMA user_version")) < 0 ||
-	    database_number(database, "SELECT count(*) FROM sqlite_master") < 0)
-		return database_explain(database, sentence);
+	if (!database_run(database, "BEGIN; SELECT count(*) FROM sqlite_master") ||
+	    (version = database_number(database, "PRAGMA user_version")) < 0)
+		return -1;
 	if (version % FORMAT_WITH_LOG > database->format)
 		database->format = (int)(version % FORMAT_WITH_LOG);
 	recovery->record_bytes = strtoll(database_note(database, "record", note), NULL, 10);
-	recovery->fold.number = strtoull(database_note(database, "fold", note), &end, 10);
-	recovery->fold.generation = strtoull(end, NULL, 10);
-	/* A copy that SQLite has made is marked too, but never had a log. */
-	if (version < FORMAT_WITH_LOG || !database->stamped)
-		return 0;
-	if (missing || (result == 0 && log_fold_number(copy) > recovery->fold.number))
-		return report_loss(database, missing ? "-log" : "-wal", accept_loss, sentence);
-	if (result == 0)
-		result = log_replay(copy, recovery->fold.generation, dmonitor_kept_take,
-		                    &recovery->rows, &recovery->record_bytes);
-	return result == 0 ? 0
-	                   : server_say(sentence, result, "cannot read %s: %s", database->log_path,
-	                                result == EINVAL ? "it is corrupt" : strerror(result));
+	recovery->generation = strtoull(database_note(database, "generation", note), NULL, 10);
+	return version >= FORMAT_WITH_LOG;
+}
+
+/* The log is read first: if a fold ends its generation meanwhile, the table has all its changes. */
+static int load(struct database *database, struct recovery *recovery, const char **loss,
+                char *sentence)
+{
+	struct dmonitor_text copy = { .length = 0 };
+	int result = log_load(database->log_path, &copy);
+	const int marked = begin_snapshot(database, recovery);
+
+	*loss = NULL;
+	if (marked != 1)
+		result = 0;
+	else if (!database->stamped)
+		*loss = "last writer was another program, such as sqlite3, which ignores the log";
+	else if (result == ENOENT || result == EEXIST)
+		*loss = "-log file is missing or is not a log";
+	else if (result == 0)
+		*loss = find_mismatch(database, log_generation(&copy), recovery->generation);
+	if (marked == 1 && result == 0 && *loss == NULL)
+		result = log_replay(&copy, recovery->generation, take_change, recovery,
+		                    &recovery->record_bytes);
+	dmonitor_text_fini(&copy);
+	if (result == ENODATA || result == EINVAL)
+		*loss = "-log file is corrupt";
+	if (result != 0 && *loss == NULL)
+		return server_say(sentence, result, "cannot read %s: %s", database->log_path,
+		                  strerror(result));
+	return marked < 0 ? database_explain(database, sentence) : 0;
 }
 
 int recovery_load(struct database *database, bool accept_loss, struct recovery *recovery,
                   char *sentence)
 {
-	int result = ESTALE;
+	struct recovery first = { .rows = NULL };
+	const char *loss;
+	int result = load(database, &first, &loss, sentence);
+	bool progressed;
 
+	*recovery = first;
+	if (result != 0 || loss == NULL)
+		return result;
+	/* An active server may have written during the reads. A second attempt then sees progress,
+	 * and has everything that was acknowledged before the first. */
+	dmonitor_kept_forget(&first.rows);
 	*recovery = (struct recovery){ .rows = NULL };
-	/* A starting server may have created its log between the two reads. */
-	for (int attempt = 0; attempt < 2 && result == ESTALE; attempt++) {
-		struct dmonitor_text copy = { .length = 0 };
-
-		if (attempt > 0)
-			database_run(database, "ROLLBACK");
-		result = load(database, accept_loss, recovery, &copy, sentence);
-		dmonitor_text_fini(&copy);
-	}
-	return result;
+	database_run(database, "ROLLBACK");
+	result = load(database, recovery, &loss, sentence);
+	progressed = recovery->generation != first.generation || recovery->changes != first.changes;
+	if (result != 0 || loss == NULL || progressed)
+		return result;
+	if (!accept_loss && database->stamped && !recovery_follows_reboot(database))
+		return server_say(
+		    sentence, ESTALE,
+		    "journal %s lacks acknowledged changes, because its %s; the likely cause is a "
+		    "mount or copy of the single file instead of its directory. Put the -log and "
+		    "-wal files back, or accept the loss: outside any such mount, pass the journal "
+		    "to both --journal and --restore",
+		    database->path, loss);
+	fprintf(stderr,
+	        "monitor_server: warning: %s may lack acknowledged changes, because its %s\n",
+	        database->path, loss);
+	return 0;
 }
 
 struct merge {

@@ -9,7 +9,7 @@
 /* What the log adds to the table. */
 struct recovery {
 	struct dmonitor_kept_row *rows; /* the caller frees them, even after an error */
-	struct fold fold;               /* the last one */
+	uint64_t generation, changes;
 	int64_t record_bytes;
 };
 
@@ -19,7 +19,7 @@ bool recovery_follows_reboot(struct database *database);
 /**
  * recovery_load(database, accept_loss, recovery, sentence):
  * Begin a transaction, and read the log that belongs to its snapshot. A server may be active.
- * Errors   ESTALE  the -log or -wal file is missing, and with it acknowledged changes
+ * Errors   ESTALE  acknowledged changes are lost: the -log or -wal file is missing or corrupt
  *          others  the log cannot be read
  */
 int recovery_load(struct database *database, bool accept_loss, struct recovery *recovery,
@@ -28,8 +28,5 @@ int recovery_load(struct database *database, bool accept_loss, struct recovery *
 /* Like database_read(), with the log applied. */
 int recovery_read(struct database *database, bool accept_loss, dmonitor_row_function *take,
                   void *context, char *sentence);
-
-/* Within a transaction, store the next ${fold}, which invalidates the log. */
-bool recovery_note_fold(struct database *database, struct fold *fold);
 
 #endif

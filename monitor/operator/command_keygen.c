@@ -160,7 +160,10 @@ static const struct key_client *find(const struct key_client *at, const char *wo
 
 static int unknown_client(const struct list *list, const char *name)
 {
-	return report(EXIT_NO, "%s has no client \"%s\"; nothing was changed", list->path, name);
+	return report(EXIT_NO,
+	              "%s has no client \"%s\"; nothing was changed (edit cert, user and group "
+	              "lines by hand)",
+	              list->path, name);
 }
 
 /* Write the client's file first, so that the list never authorises a key that was not saved. */

@@ -361,7 +361,6 @@ static int run_command(const struct server_options *options)
 	struct journal *journal = NULL;
 	int result = journal_open(options->journal_path, &wishes, &journal, sentence);
 
-	signal(SIGXFSZ, SIG_IGN);
 	if (result == 0 && options->command == COMMAND_BACKUP)
 		result = backup_write(journal, options->copy_path, sentence);
 	else if (result == 0 && options->command == COMMAND_RESTORE)
@@ -391,6 +390,7 @@ int main(int argc, char **argv)
 	descriptors_keep_standard();
 	/* Who reads what we say may leave while others are served. */
 	signal(SIGPIPE, SIG_IGN);
+	signal(SIGXFSZ, SIG_IGN);
 	outputs_protect(STDERR_FILENO);
 	status = server_options_read(argc, argv, &options);
 	if (status < 0) {

@@ -74,7 +74,8 @@ static const struct option_row rows[] = {
 	{ "--bind", "ENDPOINT", add_endpoint, .default_help = default_endpoint,
 	  .help = "listen on ENDPOINT; may be repeated" },
 	{ "--allow-plain", NULL, option_on, MEMBER(allow_plain),
-	  .help = "let a server that uses a key file also listen on unauthenticated, non-loopback "
+	  .help = "let a server that uses a key file or TLS also listen on unauthenticated, "
+	          "non-loopback "
 	          "TCP endpoints" },
 	{ "--lease-ms", INTEGER(core.lease_ms, 200, 3600000), .initial = "5000",
 	  .help = "time in ms without a message or heartbeat after which a session expires, unless "

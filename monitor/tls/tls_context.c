@@ -2,6 +2,7 @@
 #include "tls_internal.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -78,6 +79,8 @@ static const char *load_file(SSL_CTX *loaded, enum tls_file file, const char *pa
 	if (encrypted)
 		return "the key is encrypted; remove its passphrase with openssl pkey";
 	result = ERR_GET_LIB(openssl.ERR_peek_error());
+	if (result == ERR_LIB_SYS)
+		return strerror(ERR_GET_REASON(openssl.ERR_peek_error()));
 	if (file == TLS_KEY)
 		return result == ERR_LIB_X509 || result == ERR_LIB_SSL
 		           ? "the key does not match the certificate in cert="
@@ -107,7 +110,8 @@ static bool configure(SSL_CTX *loaded)
 	           "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256");
 }
 
-static bool load_files(SSL_CTX *loaded, const char *const *paths, char fault[KEY_FAULT_BYTES])
+static bool load_files(SSL_CTX *loaded, const struct dmonitor_tls_context *context,
+                       char fault[KEY_FAULT_BYTES])
 {
 	if (loaded == NULL || !configure(loaded)) {
 		snprintf(fault, KEY_FAULT_BYTES, "cannot set up TLS: %s",
@@ -115,11 +119,15 @@ static bool load_files(SSL_CTX *loaded, const char *const *paths, char fault[KEY
 		return false;
 	}
 	for (enum tls_file file = 0; file < TLS_KEYS; file++) {
-		const char *cause = load_file(loaded, file, paths[file]);
+		const char *path = context->paths[file], *cause;
+		char absolute[2 * PATH_MAX];
 
+		snprintf(absolute, sizeof(absolute), "%s/%s",
+		         context->directory == NULL ? "." : context->directory, path);
+		cause = load_file(loaded, file, path[0] == '/' ? path : absolute);
 		if (cause != NULL) {
 			snprintf(fault, KEY_FAULT_BYTES, "cannot use %s%.300s: %s", options[file],
-			         paths[file], cause);
+			         path, cause);
 			return false;
 		}
 	}
@@ -139,13 +147,24 @@ bool dmonitor_tls_context_reload(struct dmonitor_tls_context *context, char faul
 	}
 	openssl.ERR_clear_error();
 	loaded = openssl.SSL_CTX_new(openssl.TLS_method());
-	valid = load_files(loaded, context->paths, fault);
+	valid = load_files(loaded, context, fault);
 	openssl.SSL_CTX_free(valid ? context->loaded : loaded); /* connections hold references */
 	if (valid)
 		context->loaded = loaded;
 	openssl.ERR_clear_error();
 	dmonitor_openssl_leave();
 	return valid;
+}
+
+/* A client's program may change its working directory before it reconnects. */
+static char *reachable_directory(void)
+{
+	char *directory = getcwd(NULL, 0);
+
+	if (directory == NULL || eaccess(directory, X_OK) == 0)
+		return directory;
+	free(directory);
+	return NULL;
 }
 
 int dmonitor_tls_context_open(const char *query, bool server, struct dmonitor_tls_context **context,
@@ -160,6 +179,7 @@ int dmonitor_tls_context_open(const char *query, bool server, struct dmonitor_tl
 		return ENOMEM;
 	}
 	memcpy((*context)->query, query, query_bytes);
+	(*context)->directory = server ? NULL : reachable_directory();
 	if (!parse(*context, server, fault))
 		result = EINVAL;
 	else if (!dmonitor_tls_context_reload(*context, fault))
@@ -171,10 +191,13 @@ int dmonitor_tls_context_open(const char *query, bool server, struct dmonitor_tl
 
 void dmonitor_tls_context_close(struct dmonitor_tls_context **context)
 {
-	if (*context != NULL && (*context)->loaded != NULL && dmonitor_openssl_enter()) {
+	if (*context == NULL)
+		return;
+	if ((*context)->loaded != NULL && dmonitor_openssl_enter()) {
 		openssl.SSL_CTX_free((*context)->loaded);
 		dmonitor_openssl_leave();
 	}
+	free((*context)->directory);
 	free(*context);
 	*context = NULL;
 }

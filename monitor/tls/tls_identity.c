@@ -109,7 +109,8 @@ static bool identify(struct search *search, char key[KEY_TEXT_BYTES], char fault
 		    fault, KEY_FAULT_BYTES,
 		    "the certificate of \"%s\" matches two lines of the server's key file, %zu "
 		    "and %zu",
-		    name, search->line->line, search->other->line);
+		    name, MIN(search->line->line, search->other->line),
+		    MAX(search->line->line, search->other->line));
 	else if (search->line != NULL)
 		strcpy(key, search->line->key);
 	else if (search->keys != NULL)

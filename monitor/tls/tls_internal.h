@@ -57,6 +57,7 @@ const char *dmonitor_openssl_untimely(const SSL_CTX *loaded);
 
 struct dmonitor_tls_context {
 	SSL_CTX *loaded;
+	char *directory; /* from which relative paths start; NULL: the working directory */
 	const char *paths[TLS_FILES]; /* point into the query */
 	char query[];
 };

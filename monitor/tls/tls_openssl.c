@@ -104,7 +104,7 @@ const char *dmonitor_openssl_verdict(long error)
 {
 	switch (error) {
 	case X509_V_ERR_CERT_HAS_EXPIRED:
-		return "it has expired, or its authority's has";
+		return "it has expired (or the certificate of its authority has)";
 	case X509_V_ERR_CERT_NOT_YET_VALID:
 		return "it is not yet valid; check the clocks";
 	case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:

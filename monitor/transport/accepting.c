@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include <utlist.h>
@@ -21,6 +22,8 @@
 enum { ACCEPTED_AT_ONCE = 32, ACCEPTED_UNTHROTTLED = 1024 };
 /* A TLS handshake takes about 1 ms, and is charged when it happens. */
 enum { TLS_AT_ONCE = 8 };
+#define CREDIT_NS         (4 * DMONITOR_NS_PER_MS)
+#define CREDIT_SPAN_NS    (5 * DMONITOR_NS_PER_S)
 #define HANDSHAKE_COST_NS INT64_C(50000)
 static const struct budget_terms terms_of_accepting = { .divisor = 5,
 	                                                .burst_ns = 20 * DMONITOR_NS_PER_MS };
@@ -112,9 +115,31 @@ static void rest(struct dmonitor_transport *transport, bool resting)
 
 void accepting_charge(struct dmonitor_transport *transport, int64_t cost_ns)
 {
-	if (!transport->unthrottled)
-		budget_charge(&transport->accepting, terms_of_accepting, dmonitor_clock_now_ns(),
-		              cost_ns);
+	const int64_t now_ns = dmonitor_clock_now_ns();
+
+	if (transport->credit_ns > 0 && now_ns < transport->credit_end_ns)
+		transport->credit_ns -= cost_ns;
+	else if (!transport->unthrottled)
+		budget_charge(&transport->accepting, terms_of_accepting, now_ns, cost_ns);
+}
+
+/* Within the budget, hundreds of clients could not reconnect before their leases expire. */
+void accepting_expect_return(struct dmonitor_transport *transport, const struct peer *peer)
+{
+	const int64_t now_ns = dmonitor_clock_now_ns();
+
+	if (!dmonitor_keys_is_tls(peer->key) || now_ns - peer->gate.since_ns < DMONITOR_NS_PER_S)
+		return;
+	if (now_ns >= transport->credit_end_ns)
+		transport->credit_ns = 0;
+	transport->credit_ns = MIN(transport->credit_ns + CREDIT_NS, CREDIT_SPAN_NS);
+	transport->credit_end_ns = now_ns + CREDIT_SPAN_NS;
+}
+
+/* A handshake with a client that has given up in the backlog would only delay the others. */
+static bool has_left(int descriptor)
+{
+	return poll(&(struct pollfd){ .fd = descriptor, .events = POLLRDHUP }, 1, 0) > 0;
 }
 
 static int batch_size(const struct dmonitor_transport *transport, const struct listener *listener,
@@ -139,7 +164,8 @@ void accepting_take(struct dmonitor_transport *transport, const struct source *s
 
 		if (descriptor < 0)
 			error = errno;
-		else if (peers_add(transport, descriptor, NULL, listener->tls, now_ns) == NULL)
+		else if ((listener->tls != NULL && has_left(descriptor)) ||
+		         peers_add(transport, descriptor, NULL, listener->tls, now_ns) == NULL)
 			close(descriptor);
 		else
 			cost_ns += HANDSHAKE_COST_NS;

@@ -149,6 +149,7 @@ void peers_let_go(struct dmonitor_transport *transport, struct peer *peer)
 	if (peer->gone)
 		return;
 	peers_leave_turns(transport, peer);
+	accepting_expect_return(transport, peer);
 	gate_close(&transport->gate, &peer->gate);
 	transport->held_up -= peer->until_ns != 0;
 	transport->kept_bytes -= stream_kept(&peer->stream);
@@ -336,8 +337,12 @@ static void look_at_silent(struct dmonitor_transport *transport, int64_t now_ns)
 
 		next = entry->next;
 		/* The handshake may be waiting for the server. */
-		if (!peer->stream.ready && !peer->unsent && stream_waiting(&peer->stream) == 0)
-			peers_let_go(transport, peer);
+		if (peer->stream.ready || peer->unsent || stream_waiting(&peer->stream) != 0)
+			continue;
+		if (peer->stream.tls != NULL && !peer->put_off)
+			refusal_log_tls("the handshake did not finish within 2 s",
+			                peer->stream.descriptor);
+		peers_let_go(transport, peer);
 	}
 }
 

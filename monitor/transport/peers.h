@@ -59,7 +59,8 @@ struct dmonitor_transport {
 	struct zeromq *zeromq;   /* NULL: nobody comes over it */
 	const struct keys *keys; /* NULL: none are wanted */
 	struct budget accepting;
-	bool resting; /* no connection is accepted for a while */
+	int64_t credit_ns, credit_end_ns; /* CPU time beyond that budget, and when it expires */
+	bool resting;                     /* no connection is accepted for a while */
 	bool unthrottled, suspended;
 	struct gate gate;
 	struct intake intake;

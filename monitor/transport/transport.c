@@ -348,6 +348,8 @@ int dmonitor_transport_next(struct dmonitor_transport *transport, int64_t deadli
 	if (transport->served != NULL)
 		stream_tidy(&transport->served->stream);
 	transport->served = NULL;
+	if (transport->spare < 0)
+		transport->spare = open("/dev/null", O_RDONLY | O_CLOEXEC);
 	if (time_comes_first(transport, deadline_ns))
 		return 0;
 	while (result == 0 && arrival->kind == DMONITOR_ARRIVAL_NONE) {
@@ -357,6 +359,8 @@ int dmonitor_transport_next(struct dmonitor_transport *transport, int64_t deadli
 			arrival->kind = DMONITOR_ARRIVAL_SIGNAL;
 		} else if (transport->hung_up) {
 			transport->hung_up = false;
+			close(transport->spare); /* a reload needs a descriptor */
+			transport->spare = -1;
 			arrival->kind = DMONITOR_ARRIVAL_HANGUP;
 		} else if (peer != NULL) {
 			arrival->kind = DMONITOR_ARRIVAL_CLOSED;

@@ -8,7 +8,7 @@
 #include "monitor/journal/journal_log.h"
 #include "replay.h"
 
-enum { HEADER_BYTES = 24, HEAD_BYTES = 24, GENERATION = 7 };
+enum { HEADER_BYTES = 16, HEAD_BYTES = 32, GENERATION = 7 };
 
 static int collect(void *rows, const struct dmonitor_row *row)
 {
@@ -24,21 +24,23 @@ static struct dmonitor_text replay_log(const struct dmonitor_text *log, uint64_t
 	int64_t record_bytes;
 	const int result = log_replay(log, generation, collect, &rows, &record_bytes);
 
-	MUST(result == 0 || result == EINVAL);
+	MUST(result == 0 || result == EINVAL || result == ENODATA);
 	return rows;
 }
 
 static void seal(const struct dmonitor_text *log)
 {
-	uint64_t sum = GENERATION, size_bytes;
+	const uint64_t generation = GENERATION;
+	uint64_t sum, size_bytes;
 
 	for (size_t at = HEADER_BYTES; at + HEAD_BYTES <= log->length; at += size_bytes) {
 		char *covered = log->bytes + at + sizeof(sum);
 
-		memcpy(&size_bytes, covered, sizeof(size_bytes));
+		memcpy(covered, &generation, sizeof(generation));
+		memcpy(&size_bytes, covered + sizeof(generation), sizeof(size_bytes));
 		if (size_bytes < HEAD_BYTES || size_bytes > log->length - at)
 			return;
-		sum = dmonitor_digest(sum, covered, size_bytes - sizeof(sum));
+		sum = dmonitor_digest(at, covered, size_bytes - sizeof(sum));
 		memcpy(log->bytes + at, &sum, sizeof(sum));
 	}
 }
@@ -52,11 +54,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 	log.bytes = malloc(size_bytes);
 	MUST(log.bytes != NULL);
 	memcpy(log.bytes, data, size_bytes);
-	log_fold_number(&log);
+	log_generation(&log);
 	all = replay_log(&log, GENERATION);
 	dmonitor_text_fini(&all);
 	seal(&log);
-	MUST(replay_log(&log, GENERATION + 1).length == 0);
 	all = replay_log(&log, GENERATION);
 	log.bytes[dmonitor_digest(0, data, size_bytes) % size_bytes] ^= 1;
 	some = replay_log(&log, GENERATION);

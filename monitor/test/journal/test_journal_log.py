@@ -22,6 +22,7 @@ def crashed(programs, journal="journal", *options):
         site.cli("put", "q", "first")
         site.await_fold()
         site.cli("put", "q", "last")
+        site.cli("set", "m", "v", "later")
         site.kill()
         if b"\nlast" not in Path(journal + "-wal").read_bytes():
             return site
@@ -59,8 +60,11 @@ def test_a_shutdown_leaves_one_file_for_any_release(programs):
 
 
 def test_a_journal_that_has_lost_a_file_is_refused_until_the_loss_is_accepted(programs):
+    crashed(programs, "foreign")
     for number, (damage, suffix, left) in enumerate((("rm $J-*", "-log", []), ("rm $J-log", "-log", ["first"]),
-                                                     (": >$J-log", "-log", ["first"]), ("rm $J-wal", "-wal", []))):
+                                                     (": >$J-log", "-log", ["first"]), ("rm $J-wal", "-wal", []),
+                                                     ("cp foreign-log $J-log", "-log", ["first"]),
+                                                     ("sed -i s/^last/lost/ $J-log", "-log", ["first"]))):
         site = crashed(programs, f"journal{number}")
         programs.run("/bin/sh", "-ec", f"J={site.journal}; {damage}")
         before = Path(site.journal).read_bytes()
@@ -88,6 +92,28 @@ def test_a_lost_wal_file_is_noticed_even_if_the_log_is_empty(programs):
     site.kill()
     os.remove("journal-wal")
     site.refuses(LOSS)
+
+
+def test_an_earlier_copy_of_the_log_is_refused(programs):
+    site = Site(programs).start()
+    earlier = Path("journal-log").read_bytes()
+    for item in "ab":
+        site.cli("put", "q", item)
+        site.await_fold()
+    site.kill()
+    Path("journal-log").write_bytes(earlier)
+    site.refuses("-log file is outdated")
+
+
+def test_a_limit_on_file_sizes_is_respected_and_named(programs):
+    site = Site(programs)
+    server = programs.start("/bin/sh", "-c", f"ulimit -f 2000; exec '{BUILD}/monitor_server' --bind {site.tcp} --journal journal")
+    site.await_active(server)
+    for _ in range(60):
+        site.use("m", v=os.urandom(100000))
+    programs.start("/bin/sh", "-c", f"head -c 1040000 /dev/zero | '{BUILD}/dmonitor' --server {site.tcp} set large v")
+    output = programs.finish(server, 1)
+    assert "File too large" in output, output
 
 
 def test_a_single_mounted_file_and_an_empty_file_draw_warnings(programs):
@@ -185,8 +211,9 @@ def test_a_reader_that_fills_the_volume_delays_the_server_only_until_it_ends(pro
                             "journal.executescript('BEGIN; SELECT * FROM server'); print(); time.sleep(600)")
     same(reader.stdout.readline(), "\n")
     with site.logs("cannot write"):
-        writer = programs.start("/bin/sh", "-ec", f"for i in $(seq 40); do head -c $((i * 4000)) /dev/urandom | "
+        writer = programs.start("/bin/sh", "-ec", "until [ -e stop ]; do head -c $((100000 + (i += 1) * 1000)) /dev/urandom | "
                                 f"'{BUILD}/dmonitor' --server {site.tcp} set m v; done")
+    Path("stop").touch()
     reader.kill()
     programs.finish(writer)
 

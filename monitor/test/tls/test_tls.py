@@ -3,7 +3,9 @@ import contextlib
 import json
 import os
 import re
+import resource
 import shutil
+import signal
 import socket
 import ssl
 import subprocess
@@ -14,7 +16,7 @@ sys.dont_write_bytecode = True
 from certificates import (GREETING, LONG_URI, READY, Client, Server, context_of, files, make_certificates, message, permit,
                           replace, with_certificates)
 from etcds import free_ports
-from runner import BUILD, ROOT, WRAPPED, Skip, main, rerun_under, same, true, until
+from runner import BUILD, ROOT, WRAPPED, Skip, main, process_state, rerun_under, same, true, until
 
 REMOTE = "192.0.2.1"
 ISOLATED = ["unshare", "--net", *(["--map-root-user"] if os.geteuid() != 0 else []), "sh", "-c",
@@ -177,6 +179,29 @@ def test_reload(programs):
     same(Client(server, "ann").socket.getpeercert()["subject"], ((("commonName", "chained"),),))
 
 
+def test_a_reload_needs_no_free_descriptor(programs):
+    permit("cert ann", "cert bob")
+    server = Server(programs, keys=True)
+    bob = Client(server, "bob")
+    used = {int(name) for name in os.listdir(f"/proc/{server.process.pid}/fd")}
+    resource.prlimit(server.process.pid, resource.RLIMIT_NOFILE, (min(set(range(100)) - used),) * 2)
+    permit("cert ann")
+    server.reload()
+    true(bob.is_closed(), "the revocation applies")
+
+
+def test_a_client_that_has_left_the_backlog_costs_no_handshake(programs):
+    server = Server(programs)
+    server.process.send_signal(signal.SIGSTOP)
+    until(lambda: process_state(server.process.pid) == "T", "the server is stopped")
+    client = Manual(server, "ann")
+    client.socket.sendall(client.outgoing.read())
+    client.socket.shutdown(socket.SHUT_WR)
+    server.process.send_signal(signal.SIGCONT)
+    with contextlib.suppress(ConnectionResetError):
+        same(client.socket.recv(100), b"")
+
+
 class Manual:
     """A TLS client whose bytes the test sends."""
 
@@ -234,6 +259,7 @@ def test_slow_and_damaged_peers_are_closed(programs):
     server.command("ann", "ping")
     for client in silent, partial, trickler, damaged:
         client.wait_for_close()
+    server.logs("the handshake did not finish within 2 s")
 
 
 def test_a_close_is_not_authenticated(programs):

@@ -104,10 +104,12 @@ def test_sessions_survive_a_failover_and_reread_their_files(programs):
         first.process.wait()
         second = Server(programs, *JOURNAL, name="renewed", ca="other", at=spare.at)
         second.logs("the client rejected the certificate")
-        replace("ann", "renewed")
-        shutil.copy("other.pem", "trusted.pem")
+        os.chdir("/")  # the relative paths must keep their meaning
+        replace(programs.folder + "/ann", programs.folder + "/renewed")
+        shutil.copy(programs.folder + "/other.pem", programs.folder + "/trusted.pem")
         monitor.variables["v"] = 1
     same(library.dmonitor_exit(polled), 0)
+    os.chdir(programs.folder)
     os.remove("ann.key")
     with monitor:
         second.process.kill()
