@@ -2,11 +2,17 @@
 #include "tls_internal.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
+#include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+
+#include "monitor/wire/wire_text.h"
+
+enum { LOCATION_BYTES = 2 * PATH_MAX };
 
 static const char *const options[TLS_FILES] = { "ca=", "cert=", "key=", "keys=" };
 
@@ -110,35 +116,89 @@ static bool configure(SSL_CTX *loaded)
 	           "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256");
 }
 
-static bool load_files(SSL_CTX *loaded, const struct dmonitor_tls_context *context,
-                       char fault[KEY_FAULT_BYTES])
+static const char *locate(const struct dmonitor_tls_context *context, enum tls_file file,
+                          char room[LOCATION_BYTES])
 {
-	if (loaded == NULL || !configure(loaded)) {
-		snprintf(fault, KEY_FAULT_BYTES, "cannot set up TLS: %s",
-		         dmonitor_openssl_reason());
-		return false;
-	}
-	for (enum tls_file file = 0; file < TLS_KEYS; file++) {
-		const char *path = context->paths[file], *cause;
-		char absolute[2 * PATH_MAX];
+	if (context->directory == NULL || context->paths[file][0] == '/')
+		return context->paths[file];
+	snprintf(room, LOCATION_BYTES, "%s/%s", context->directory, context->paths[file]);
+	return room;
+}
 
-		snprintf(absolute, sizeof(absolute), "%s/%s",
-		         context->directory == NULL ? "." : context->directory, path);
-		cause = load_file(loaded, file, path[0] == '/' ? path : absolute);
-		if (cause != NULL) {
-			snprintf(fault, KEY_FAULT_BYTES, "cannot use %s%.300s: %s", options[file],
-			         path, cause);
-			return false;
-		}
+/* Returns NULL, with a ${fault}, if the files cannot be used. */
+static SSL_CTX *load_files(const struct dmonitor_tls_context *context, char fault[KEY_FAULT_BYTES])
+{
+	SSL_CTX *loaded = openssl.SSL_CTX_new(openssl.TLS_method());
+	const char *cause = NULL;
+	char room[LOCATION_BYTES];
+
+	if (loaded == NULL || !configure(loaded)) {
+		cause = dmonitor_openssl_reason();
+		snprintf(fault, KEY_FAULT_BYTES, "cannot set up TLS: %s", cause);
 	}
-	return true;
+	for (enum tls_file file = 0; file < TLS_KEYS && cause == NULL; file++)
+		if ((cause = load_file(loaded, file, locate(context, file, room))) != NULL)
+			snprintf(fault, KEY_FAULT_BYTES, "cannot use %s%.300s: %s", options[file],
+			         context->paths[file], cause);
+	if (cause == NULL)
+		return loaded;
+	openssl.SSL_CTX_free(loaded);
+	return NULL;
+}
+
+/* A digest of the files' contents; 0 if one cannot be read. */
+static uint64_t digest_files(const struct dmonitor_tls_context *context)
+{
+	char room[LOCATION_BYTES];
+	uint64_t digest = 0;
+
+	for (enum tls_file file = 0; file < TLS_KEYS; file++) {
+		const char *path = locate(context, file, room);
+		struct stat status;
+		const int descriptor = stat(path, &status) == 0 && S_ISREG(status.st_mode)
+		                           ? open(path, O_RDONLY | O_CLOEXEC)
+		                           : -1;
+		ssize_t length;
+
+		if (descriptor < 0)
+			return 0;
+		while ((length = read(descriptor, room, sizeof(room))) > 0)
+			digest = dmonitor_digest(digest, room, (size_t)length);
+		close(descriptor);
+		explicit_bzero(room, sizeof(room));
+		if (length < 0)
+			return 0;
+	}
+	return digest;
+}
+
+/* Loading costs more than a handshake, so a process's clients share the latest result. */
+static SSL_CTX *load_or_share(const struct dmonitor_tls_context *context,
+                              char fault[KEY_FAULT_BYTES])
+{
+	static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+	static SSL_CTX *latest;
+	static uint64_t latest_digest;
+	const uint64_t digest = digest_files(context);
+	SSL_CTX *loaded;
+
+	pthread_mutex_lock(&lock);
+	if (digest == 0 || digest != latest_digest) {
+		openssl.SSL_CTX_free(latest);
+		latest = load_files(context, fault);
+		latest_digest = latest == NULL ? 0 : digest;
+	}
+	loaded = latest;
+	if (loaded != NULL)
+		openssl.SSL_CTX_up_ref(loaded);
+	pthread_mutex_unlock(&lock);
+	return loaded;
 }
 
 bool dmonitor_tls_context_reload(struct dmonitor_tls_context *context, char fault[KEY_FAULT_BYTES])
 {
 	const char *failure = dmonitor_openssl_load();
 	SSL_CTX *loaded;
-	bool valid;
 
 	if (failure != NULL || !dmonitor_openssl_enter()) {
 		snprintf(fault, KEY_FAULT_BYTES, "%s",
@@ -146,14 +206,14 @@ bool dmonitor_tls_context_reload(struct dmonitor_tls_context *context, char faul
 		return false;
 	}
 	openssl.ERR_clear_error();
-	loaded = openssl.SSL_CTX_new(openssl.TLS_method());
-	valid = load_files(loaded, context, fault);
-	openssl.SSL_CTX_free(valid ? context->loaded : loaded); /* connections hold references */
-	if (valid)
+	loaded = context->server ? load_files(context, fault) : load_or_share(context, fault);
+	if (loaded != NULL) {
+		openssl.SSL_CTX_free(context->loaded); /* connections hold references */
 		context->loaded = loaded;
+	}
 	openssl.ERR_clear_error();
 	dmonitor_openssl_leave();
-	return valid;
+	return loaded != NULL;
 }
 
 /* A client's program may change its working directory before it reconnects. */
@@ -179,6 +239,7 @@ int dmonitor_tls_context_open(const char *query, bool server, struct dmonitor_tl
 		return ENOMEM;
 	}
 	memcpy((*context)->query, query, query_bytes);
+	(*context)->server = server;
 	(*context)->directory = server ? NULL : reachable_directory();
 	if (!parse(*context, server, fault))
 		result = EINVAL;

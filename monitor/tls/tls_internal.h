@@ -29,7 +29,7 @@
 	F(X509_STORE_CTX_init) F(X509_STORE_CTX_new) F(X509_STORE_CTX_set_default) \
 	F(X509_STORE_set_flags) F(X509_cmp_current_time) F(X509_get0_notAfter) \
 	F(X509_get0_notBefore) F(X509_get_ext_d2i) F(X509_get_subject_name) F(X509_verify_cert) \
-	F(X509_verify_cert_error_string) F(i2d_GENERAL_NAMES)
+	F(X509_verify_cert_error_string) F(i2d_GENERAL_NAMES) F(SSL_CTX_up_ref)
 /* clang-format on */
 
 extern struct dmonitor_openssl {
@@ -57,6 +57,7 @@ const char *dmonitor_openssl_untimely(const SSL_CTX *loaded);
 
 struct dmonitor_tls_context {
 	SSL_CTX *loaded;
+	bool server;
 	char *directory; /* from which relative paths start; NULL: the working directory */
 	const char *paths[TLS_FILES]; /* point into the query */
 	char query[];
