@@ -98,8 +98,9 @@ static const struct session *client_of(const struct dmonitor_core *core,
 static bool is_sender(const struct session *session, const struct dmonitor_event *event)
 {
 	return session != NULL &&
-	       (session->peer == event->peer || (session->peer == 0 && session->principal != 0 &&
-	                                         session->principal == event->principal));
+	       (session->peer == event->peer ||
+	        (session->peer == 0 && polls(session) && session->principal != 0 &&
+	         session->principal == event->principal));
 }
 
 bool dmonitor_core_claim_of(const struct dmonitor_core *core, const struct dmonitor_event *event,

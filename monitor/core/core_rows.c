@@ -375,6 +375,8 @@ static void note_logged(struct rows *rows, struct row *row)
 		rows->logged[row->slot - 1] = last;
 		last->slot = row->slot;
 		row->slot = 0;
+	} else if (row->gone && row->kind == ROW_ITEM) {
+		rows->retained_bytes += OBJECT(row, item)->size_bytes;
 	}
 }
 
@@ -409,7 +411,8 @@ void dmonitor_core_written(struct dmonitor_core *core)
 
 size_t dmonitor_core_unfolded_count(const struct dmonitor_core *core)
 {
-	return core->rows.count + core->rows.logged_count;
+	/* Only a fold frees a deleted item that is in the table. This keeps them below 1 MiB. */
+	return core->rows.count + core->rows.logged_count + core->rows.retained_bytes / 256;
 }
 
 void dmonitor_core_logged(struct dmonitor_core *core)
@@ -419,6 +422,7 @@ void dmonitor_core_logged(struct dmonitor_core *core)
 
 void dmonitor_core_unlog(struct dmonitor_core *core)
 {
+	core->rows.retained_bytes = 0;
 	while (core->rows.logged_count > 0) {
 		struct row *row = core->rows.logged[--core->rows.logged_count];
 

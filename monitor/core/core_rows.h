@@ -29,6 +29,7 @@ struct row {
 struct rows {
 	struct row *changed;
 	size_t count, logged_count;
+	size_t retained_bytes; /* of the deleted items among the logged objects */
 	struct row *logged[DMONITOR_MAX_UNFOLDED]; /* for the next fold */
 	bool core_changed; /* the row "core" needs a commit even if no other row does */
 };

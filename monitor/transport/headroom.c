@@ -90,6 +90,7 @@ bool headroom_allows_transfer(size_t size_bytes)
 bool headroom_admits(const struct dmonitor_core *core, const struct dmonitor_variable *changes)
 {
 	static int64_t credit_bytes, logged_bytes = -1;
+	static bool refuses;
 	struct dmonitor_totals totals;
 
 	for (; changes != NULL; changes = changes->next)
@@ -99,8 +100,11 @@ bool headroom_admits(const struct dmonitor_core *core, const struct dmonitor_var
 	dmonitor_core_totals(core, &totals);
 	const int64_t stored = totals.items.bytes + totals.variable_bytes;
 	const int64_t min_bytes = has_zeromq ? 2 * MIN_BYTES : MIN_BYTES; /* for libzmq's copies */
-	const int64_t available = available_bytes(MIN(min_bytes + stored / 2, MAX_BYTES));
+	const int64_t margin_bytes = refuses ? BLOCK_BYTES / 4 : 0;       /* against alternating */
+	const int64_t available =
+	    available_bytes(MIN(min_bytes + margin_bytes + stored / 2, MAX_BYTES));
 
+	refuses = available == 0;
 	credit_bytes = MIN(available, MAX_BYTES) / 8;
 	logged_bytes = stored < logged_bytes / 2 ? -1 : logged_bytes; /* a shortage has ended */
 	if (credit_bytes == 0 && logged_bytes < 0) {

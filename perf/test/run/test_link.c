@@ -49,8 +49,8 @@ static int threads_with(const char *keys)
 static void both_ends_of_a_run_have_the_link_s_sockets(void **state)
 {
 	(void)state;
-	assert_int_equal(threads_with(KEYS), 1);
-	assert_true(threads_with(KEYS "link = zeromq\n") > 1);
+	assert_int_equal(threads_with(KEYS), 3); /* two write stdout and stderr */
+	assert_true(threads_with(KEYS "link = zeromq\n") > 3);
 }
 
 static void a_run_tells_what_was_lent(void **state)
