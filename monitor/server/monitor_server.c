@@ -346,8 +346,8 @@ static int run(struct server_options *options)
 	recorder_close(&server.recorder, result == 0, dmonitor_clock_now_ns());
 	dmonitor_outbox_fini(&server.outbox);
 	dmonitor_core_free(&server.core);
+	server_state_close(&server.state); /* a standby opens it as soon as it has the journal */
 	journal_close(&server.journal);
-	server_state_close(&server.state);
 	server_keys_close(&server.keys);
 	return result == 0 || result == ECANCELED ? 0 : 1;
 }

@@ -1,4 +1,5 @@
 """Tests of the log in front of a journal file, and of storage as containers provide it."""
+import fcntl
 import glob
 import os
 import shutil
@@ -57,6 +58,20 @@ def test_a_shutdown_leaves_one_file_for_any_release(programs):
     site.start().stop()
     same((glob.glob("journal-*"), sql("journal", "PRAGMA user_version")), ([], [(2,)]))
     same(items(site), ["first", "last"])
+
+
+def test_the_state_file_is_free_when_a_standby_gets_the_journal(programs):
+    """The server runs only while this process sleeps, so the second lock is tried at once."""
+    os.sched_setaffinity(0, [min(os.sched_getaffinity(0))])
+    site = Site(programs)
+    for _ in range(3):
+        site.start()
+        os.sched_setscheduler(site.active.pid, os.SCHED_IDLE, os.sched_param(0))
+        with open("journal") as journal, open("journal.tokens.lock") as state:
+            site.active.terminate()
+            fcntl.flock(journal, fcntl.LOCK_EX)
+            fcntl.flock(state, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        site.kill()
 
 
 def test_a_journal_that_has_lost_a_file_is_refused_until_the_loss_is_accepted(programs):
