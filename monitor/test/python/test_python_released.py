@@ -24,7 +24,6 @@ def objects():
     return Lock(), Condition(), Semaphore(), BoundedSemaphore(), Barrier(2), Event(), Queue(2)
 def work(first, marker, *shared):
     import os
-import signal
     *locks, barrier, event, queue = shared
     for lock in locks:
         barrier.wait()
