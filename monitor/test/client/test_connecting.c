@@ -247,8 +247,8 @@ static void the_server_starts_no_zeromq_thread(void **state)
 	char tasks[64];
 
 	snprintf(tasks, sizeof(tasks), "/proc/%d/task", live_server());
-	assert_int_equal(count_in(tasks),
-	                 5); /* with ".", ".." and the writers of stdout and stderr */
+	/* With ".", "..", the writers of stdout and stderr, and TSan's. libzmq would add two. */
+	assert_in_range(count_in(tasks), 5, 6);
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 

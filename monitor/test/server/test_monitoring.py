@@ -250,8 +250,9 @@ def test_a_slow_start_is_healthy_and_a_hung_loop_is_not(programs):
     file = Path(programs.folder, "m.prom")
     server = Server(programs, "--state", "second", "--state-block", "1000", "--metrics", file).listening()
     leases.append(block("second"))
-    programs.environment["DMONITOR_SERVER"] = server.endpoint
-    programs.start(sys.executable, "-Bc", "import dmonitor; m = dmonitor.Lock('m')\nwhile m.acquire(): m.release()")
+    programs.environment["PYTHONPATH"] = os.pathsep.join(sys.path)
+    programs.start(sys.executable, "-Bc", f"import clients; client = clients.Polling({server.endpoint!r}, 'a', patience=600)\n"
+                   "while client.enter('m'): client.exit('m')")
     server.expect("active: main loop stalled", 503, 503)
     assert server.metrics(ready=0)["loop_delay_seconds"] > 2
     until(lambda: values_in(file).get("ready") == 0, "the file reports the stall")
