@@ -150,6 +150,18 @@ static uint64_t digest(uint64_t before, const void *bytes, size_t size_bytes)
 	return before;
 }
 
+/* As a journal with a log does. Folds come early, so that many objects outlive one. */
+static void commit(struct dmonitor_core *core)
+{
+	if (dmonitor_core_unfolded_count(core) < 6) {
+		dmonitor_core_logged(core);
+		return;
+	}
+	dmonitor_core_unlog(core);
+	dmonitor_core_written(core);
+	MUST(dmonitor_core_unfolded_count(core) == 0);
+}
+
 static void check_side(struct side *side, int successes)
 {
 	const char *fault = dmonitor_core_check(side->core);
@@ -162,7 +174,7 @@ static void check_side(struct side *side, int successes)
 	}
 	/* The other one writes only when it is replaced. */
 	if (side->reference != NULL)
-		dmonitor_core_written(side->core);
+		commit(side->core);
 	MUST(side->outbox.count <= side->outbox.room);
 	for (size_t i = 0; i < side->outbox.count; i++) {
 		const struct dmonitor_delivery *delivery = &side->outbox.deliveries[i];
@@ -681,6 +693,7 @@ static void restart(struct game *game, bool old)
 		                        .grace_ms = 100,
 		                        .downtime_ns = game->uses_delays ? 30000000 : 0,
 		                        .old = old,
+		                        .stale = old && game->last_peer % 2 == 1,
 		                        .whole_leases = game->last_peer % 2 == 0 };
 
 	for (struct client *client = game->clients; client < game->clients + CLIENTS; client++)

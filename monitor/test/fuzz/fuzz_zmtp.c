@@ -119,6 +119,17 @@ static void take_parts(const unsigned char *bytes, size_t size_bytes)
 	dmonitor_parts_fini(&parts);
 }
 
+/* A greeting that asks for encryption is not a plain one. */
+static void check_encryption(const unsigned char *bytes, size_t size_bytes)
+{
+	unsigned char greeting[ZMTP_GREETING_BYTES];
+
+	MUST(zmtp_is_tls(greeting, zmtp_write_tls_greeting(greeting)));
+	MUST(!zmtp_wants_keys(greeting, sizeof(greeting)));
+	if (zmtp_is_tls(bytes, size_bytes) || zmtp_wants_keys(bytes, size_bytes))
+		MUST(zmtp_cut(bytes, size_bytes, false, FRAME_MAX).kind != ZMTP_GREETING);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 {
 	if (size_bytes == 0)
@@ -127,5 +138,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 		take_parts(data, size_bytes);
 	hear(data, size_bytes, false);
 	hear(data, size_bytes, true);
+	check_encryption(data, size_bytes);
 	return 0;
 }
