@@ -489,12 +489,13 @@ for name, dropped in (("performance_results_distributed.csv", {"build_id", "qual
         out = csv.DictWriter(file, [column for column in rows[0] if column not in dropped], extrasaction="ignore",
                              lineterminator="\\n")
         out.writeheader()
-        out.writerows(rows)
+        out.writerows(row | {rate: "1" for rate in ("ops_per_second", "items_per_second") if rate in row} for row in rows)
 sys.exit(code)
 """
 
 
 def test_an_older_build_may_know_fewer_keys_and_columns():
+    """The older build reports a tiny throughput, so that noise cannot look like a regression."""
     with Place("[suite]\nrepetitions = 2\n[defaults]\nitems = 10\n[scenario a]\n") as place, other_program(OLDER) as other:
         place.run(1, "too few runs", options=("--baseline-build", other))
         rows = place.rows()
