@@ -288,8 +288,12 @@ def test_a_restore_respects_the_quota(_):
         same(etcd.turns(), turns)
         until(lambda: not etcd.ask("kv/put", key="ballast", value="x" * 100000), "etcd is full")
         fails(etcd.run("--restore", small), "compact")
-        follow(etcd, "alarm disarm")
-        same(etcd.run("--restore", small)[0], 0)
+        for _ in range(3):  # etcd sometimes still reports a lack of space after the first time
+            follow(etcd, "alarm disarm")
+            status, output = etcd.run("--restore", small)
+            if "database space exceeded" not in output:
+                break
+        same(status, 0, output)
 
 
 def test_a_server_without_a_standby_does_not_step_down(_):
