@@ -231,7 +231,7 @@ def test_a_standby_releases_the_address_to_the_active_server(programs):
         active.process.send_signal(signal.SIGSTOP)
         os.waitpid(active.process.pid, os.WUNTRACED)
     standby = Server(programs, *STANDBY, address=active.address)
-    until(lambda: len(os.listdir(f"/proc/{standby.process.pid}/task")) > 1, "the standby has bound the address")
+    until(lambda: standby.get("/health")[0], "the standby serves the address")
     active.process.send_signal(signal.SIGCONT)
     active.expect("active", 200, 200)
     standby.logged("releasing --http")
