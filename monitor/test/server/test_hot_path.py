@@ -110,9 +110,15 @@ def test_the_grant_leaves_before_the_confirmation(programs):
     same(trace.calls(), ["granted", "success"])
 
 
+def without_timers(programs):
+    """A trace and a server whose clock is stopped, so that the periodic fold adds no syncs."""
+    programs.environment["STOPPED_CLOCK"] = "1"
+    return Trace(programs), Server(programs, *JOURNAL)
+
+
 def trace_burst(programs, client_count, pair_count):
     """The server's calls when the requests of several clients arrive together."""
-    trace, server = Trace(programs), Server(programs, *JOURNAL)
+    trace, server = without_timers(programs)
     clients = [Client(server, f"c{i}") for i in range(client_count)]
     with server.paused():
         trace.clear()
@@ -128,7 +134,7 @@ def test_all_input_shares_one_commit_before_the_first_reply(programs):
 
 
 def test_large_batches_of_items_do_not_share_a_commit(programs):
-    trace, server = Trace(programs), Server(programs, *JOURNAL)
+    trace, server = without_timers(programs)
     puts = {}
     for name in "abc":
         client = Client(server, name)
@@ -147,7 +153,7 @@ def test_large_batches_of_items_do_not_share_a_commit(programs):
 
 def test_continuous_input_does_not_hold_replies_back(programs):
     """Signals change few rows, so only the number of requests can end a group commit."""
-    trace, server = Trace(programs), Server(programs, *JOURNAL)
+    trace, server = without_timers(programs)
     clients = {name: Client(server, name) for name in map(str, range(20))}
     with server.paused():
         trace.clear()

@@ -1,5 +1,6 @@
 /* tracer.c: a preloaded library for test_hot_path.py. It appends a line to the file named by TRACE
- * before each sync, yield and reply; the line of a reply is its status. */
+ * before each sync, yield and reply; the line of a reply is its status. With STOPPED_CLOCK, the
+ * monotonic clock keeps its first value. */
 #include <fcntl.h>
 #include <sched.h>
 #include <stdio.h>
@@ -7,6 +8,7 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
+#include <time.h>
 #include <unistd.h>
 
 static void trace(const char *word)
@@ -16,6 +18,18 @@ static void trace(const char *word)
 
 	dprintf(file, "%.*s\n", (int)strcspn(word, "\""), word);
 	close(file);
+}
+
+int clock_gettime(clockid_t clock, struct timespec *time)
+{
+	static struct timespec first;
+
+	if (clock != CLOCK_MONOTONIC || getenv("STOPPED_CLOCK") == NULL)
+		return (int)syscall(SYS_clock_gettime, clock, time);
+	if (first.tv_sec == 0)
+		syscall(SYS_clock_gettime, clock, &first);
+	*time = first;
+	return 0;
 }
 
 int fsync(int file)
