@@ -28,6 +28,7 @@ static struct dmonitor_text replay_log(const struct dmonitor_text *log, uint64_t
 	return rows;
 }
 
+/* A record that cannot be sealed loses its generation, so that no change of one bit repairs it. */
 static void seal(const struct dmonitor_text *log)
 {
 	const uint64_t generation = GENERATION;
@@ -38,8 +39,10 @@ static void seal(const struct dmonitor_text *log)
 
 		memcpy(covered, &generation, sizeof(generation));
 		memcpy(&size_bytes, covered + sizeof(generation), sizeof(size_bytes));
-		if (size_bytes < HEAD_BYTES || size_bytes > log->length - at)
+		if (size_bytes < HEAD_BYTES || size_bytes > log->length - at) {
+			memset(covered, 0, sizeof(generation));
 			return;
+		}
 		sum = dmonitor_digest(at, covered, size_bytes - sizeof(sum));
 		memcpy(log->bytes + at, &sum, sizeof(sum));
 	}
