@@ -57,6 +57,9 @@ struct dmonitor_conversation {
 	bool moving;     /* GREETING, and the connection before is still there */
 	int64_t turn_ns; /* APART: when to try next. GREETING: when to give this connection up */
 	int64_t hello_sent_ns; /* GREETING; 0: not yet */
+	int64_t opened_ns;     /* when the current attempt began */
+	int64_t connect_ns;    /* how long the last successful attempt took until HELLO */
+	bool first_redial;     /* the attempt directly follows a good connection; no HELLO yet */
 	unsigned attempts;     /* since the server last welcomed us */
 	int64_t links;         /* connections so far */
 	uint64_t random;       /* so that different clients come back at different times */

@@ -18,6 +18,11 @@ enum { STEPS_PER_LEASE = 20 };
  * 32 times, as the server may be far away. */
 enum { GREETING_MS = 1000, DOUBLINGS = 5 };
 
+/* A dying server closes its connections just before its listener, and Linux drops a SYN silently
+ * while the listener is closing. TCP would retransmit only after a second, so the first redial gets
+ * this time plus twice that of the previous connection. If it expires, it does not count. */
+enum { FIRST_REDIAL_MS = 50 };
+
 static uint64_t draw(struct dmonitor_conversation *conversation, uint64_t below)
 {
 	conversation->random ^= conversation->random << 13;
@@ -72,7 +77,10 @@ static int64_t greeting_ns(const struct dmonitor_conversation *conversation)
 static int64_t dialling_ns(const struct dmonitor_conversation *conversation)
 {
 	const int64_t span_ns = greeting_ns(conversation);
+	const int64_t redial_ns = FIRST_REDIAL_MS * MS + 2 * conversation->connect_ns;
 
+	if (conversation->first_redial && redial_ns < span_ns)
+		return redial_ns;
 	if (conversation->endpoints > 1)
 		return span_ns / 4 < GREETING_MS * MS ? span_ns / 4 : GREETING_MS * MS;
 	return conversation_welcomed(conversation) ? span_ns : INT64_MAX;
@@ -82,6 +90,7 @@ void dmonitor_conversation_link_opened(struct dmonitor_conversation *conversatio
 {
 	conversation->linked = DMONITOR_GREETING;
 	conversation->hello_sent_ns = 0;
+	conversation->opened_ns = now_ns;
 	conversation->attempts++;
 	conversation->links++;
 	conversation->turn_ns = dialling_ns(conversation);
@@ -100,6 +109,8 @@ void dmonitor_conversation_set_endpoints(struct dmonitor_conversation *conversat
 void conversation_hello_sent(struct dmonitor_conversation *conversation, int64_t now_ns)
 {
 	conversation->hello_sent_ns = now_ns;
+	conversation->connect_ns = now_ns - conversation->opened_ns;
+	conversation->first_redial = false;
 	conversation->turn_ns = now_ns + greeting_ns(conversation);
 }
 
@@ -118,8 +129,10 @@ void dmonitor_conversation_link_left(struct dmonitor_conversation *conversation)
 /* One that was good is tried again at once, and so is the next endpoint; all again after a step. */
 void dmonitor_conversation_link_closed(struct dmonitor_conversation *conversation, int64_t now_ns)
 {
-	bool at_once = conversation->linked == DMONITOR_LINKED;
+	const bool was_good = conversation->linked == DMONITOR_LINKED;
+	bool at_once = was_good || (conversation->first_redial && now_ns >= conversation->turn_ns);
 
+	conversation->first_redial = was_good && conversation->endpoints <= 1;
 	if (at_once)
 		conversation->attempts = 0;
 	else if (conversation->endpoints > 1)

@@ -871,6 +871,36 @@ static void a_greeting_without_an_answer_is_given_up(void **state)
 	assert_true(dmonitor_conversation_wants_link(&conversation, 1365 * MS));
 }
 
+/* Open a connection at ${now_ms} that stays silent, and check that it is abandoned at ${end_ms}. */
+static void dials_in_vain(int64_t now_ms, int64_t end_ms)
+{
+	assert_true(dmonitor_conversation_wants_link(&conversation, now_ms * MS));
+	dmonitor_conversation_link_opened(&conversation, now_ms * MS);
+	assert_false(dmonitor_conversation_wants_link(&conversation, end_ms * MS - 1));
+	assert_true(dmonitor_conversation_wants_link(&conversation, end_ms * MS));
+	dmonitor_conversation_link_closed(&conversation, end_ms * MS);
+}
+
+static void a_silent_first_redial_is_retried_early_and_does_not_count(void **state)
+{
+	(void)state;
+	dmonitor_conversation_link_closed(&conversation, 1100 * MS);
+	dials_in_vain(1100, 1150);
+	dials_in_vain(1150, 1400);
+	assert_false(dmonitor_conversation_wants_link(&conversation, 1400 * MS));
+}
+
+static void the_first_redial_has_more_time_on_a_slow_network(void **state)
+{
+	(void)state;
+	dmonitor_conversation_link_closed(&conversation, 1100 * MS);
+	dmonitor_conversation_link_opened(&conversation, 1100 * MS);
+	wants(DMONITOR_ACTION_HELLO, 1140);
+	resumes(0);
+	dmonitor_conversation_link_closed(&conversation, 1200 * MS);
+	dials_in_vain(1200, 1330);
+}
+
 static void the_first_connection_may_take_as_long_as_the_caller_waits(void **state)
 {
 	struct dmonitor_conversation other;
@@ -1316,6 +1346,8 @@ int main(void)
 		TALK(a_server_that_keeps_its_state_is_waited_for),
 		TALK(attempts_follow_in_steps_that_differ_from_client_to_client),
 		TALK(a_greeting_without_an_answer_is_given_up),
+		TALK(a_silent_first_redial_is_retried_early_and_does_not_count),
+		TALK(the_first_redial_has_more_time_on_a_slow_network),
 		TALK(what_the_server_has_not_seen_is_said_again_in_order),
 		TALK(values_are_said_again_as_they_were),
 		TALK(the_answer_keeps_what_it_carries),
