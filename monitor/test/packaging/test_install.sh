@@ -73,7 +73,7 @@ for run in "1" "1" "2 open" "2" "3 job" "3" "4"; do
 	# shellcheck disable=SC2086
 	timeout 20 "$folder/page"$run
 done >"$folder/said" 2>&1
-printf 'ticket 1\nticket 2\npassed\njob\ndownloading\n' >"$folder/wanted"
+printf 'ticket 1\nticket 2\npassed\npassed\njob\ndownloading\n' >"$folder/wanted"
 check "they do what the page says" diff "$folder/wanted" "$folder/said"
 
 # The bounded buffer and the semaphore come with the library, and leave all other names to the program.
