@@ -36,7 +36,7 @@ def record(kind: str, **fields: Any) -> None:
 
 def record_session(error: Any, *_: object) -> Any:
     if error == 0:
-        record("open")
+        record("open", name=ROLE)
     return error
 
 

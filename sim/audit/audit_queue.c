@@ -10,7 +10,9 @@
  *   - every confirmed put is delivered, and so is every item that a failed consumer had reserved.
  *
  * An open get may have received one batch that is in no log. With acknowledgements this explains
- * gaps in the delivery counts, and without them it explains missing items.
+ * gaps in the delivery counts, and without them it explains missing items. The server does not
+ * count a delivery whose receipt never arrives, so an open get also explains a first delivery that
+ * is late, and a count that is repeated.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -77,6 +79,11 @@ static bool explain(struct replay *replay, uint64_t count)
 	return true;
 }
 
+static bool explain_uncounted(struct replay *replay)
+{
+	return replay->audit->input->ack && explain(replay, 1);
+}
+
 static void check_first(struct replay *replay, const struct audit_entry *put, uint64_t token)
 {
 	struct audit_result *result = &replay->audit->result;
@@ -85,6 +92,8 @@ static void check_first(struct replay *replay, const struct audit_entry *put, ui
 
 	if (put->number < replay->numbers[put->producer] ||
 	    (confirmed && put->token < replay->put_token)) {
+		if (explain_uncounted(replay))
+			return;
 		result->out_of_order++;
 	} else {
 		replay->numbers[put->producer] = put->number;
@@ -92,7 +101,8 @@ static void check_first(struct replay *replay, const struct audit_entry *put, ui
 	}
 	if (confirmed && replay->first_count >= capacity)
 		result->out_of_bounds +=
-		    put->token < replay->firsts[replay->first_count - capacity];
+		    put->token < replay->firsts[replay->first_count - capacity] &&
+		    !explain_uncounted(replay);
 	replay->firsts[replay->first_count++] = token;
 }
 
@@ -113,9 +123,11 @@ static void check_delivery(struct replay *replay, const struct audit_log *log, s
 	struct fate *fate = &replay->fates[audit->first[put->producer] + put->number -
 	                                   audit->input->puts[put->producer].first_number];
 
-	if (deliveries <= fate->deliveries ||
-	    (fate->deliveries > 0 && fate->doubt == AUDIT_CERTAIN) ||
-	    !explain(replay, deliveries - fate->deliveries - 1))
+	if (deliveries < fate->deliveries || (fate->deliveries > 0 && fate->doubt == AUDIT_CERTAIN))
+		audit->result.doubled++;
+	else if (deliveries == fate->deliveries)
+		audit->result.doubled += !explain_uncounted(replay);
+	else if (!explain(replay, deliveries - fate->deliveries - 1))
 		audit->result.doubled++;
 	else if (deliveries == 1)
 		check_first(replay, put, get->token);

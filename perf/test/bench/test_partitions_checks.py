@@ -47,6 +47,15 @@ def test_lost_and_duplicated_items():
     expect("queue", put("a"), take("a", 1, confirmed=False), take("a", 2))
 
 
+def test_a_lost_session_explains_one_uncounted_delivery():
+    opened = [Event("open", name="consumer")]
+    expect("", opened * 2, put("ab"), take("b", 1), take("a", 2))
+    expect("", opened * 2, put("a"), take("a", 1, confirmed=False), take("a", 2))
+    expect("queue", opened, put("ab"), take("b", 1), take("a", 2))
+    expect("queue", opened * 2, put("abc"), take("c", 1), take("b", 2), take("a", 3))
+    expect("queue", opened * 2, put("a"), take("a", 1), take("a", 2))
+
+
 def test_reordered_items():
     expect("", put("a"), put("b", "other"), take("b", 1), take("a", 2))
     expect("", put("ab"), take("b", 2), take("a", 3, delivery=2))

@@ -78,6 +78,12 @@ def test_crashes_and_cuts_pass_the_audit():
         assert int(row[effect]) > 5, (effect, row)
 
 
+def test_an_item_sent_to_a_killed_idle_consumer_passes_the_audit():
+    row, = simulate("duration = 20 s; rtt = 20 ms; faults = kill; fault_interval = 100 ms; storage = server; ack = yes; "
+                    "consumers = 4; mode = open; rate = 20/s")
+    assert int(row["faults_done"]) > 30 and row["jobs_lost"] == "0", row
+
+
 def test_a_long_think_time_does_not_prolong_a_round():
     row, = simulate("workload = lock; processes = 1100; think = exp(5 s); duration = 20 s; faults = cut")
     near(row, "total_duration_s", 20, 0.02)

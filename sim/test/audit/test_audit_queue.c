@@ -204,6 +204,19 @@ static void redelivery_needs_a_failed_consumer_and_a_higher_count(void **state)
 	ACKED("P. a2 b1 A.", .doubled = 1, .redelivered = 1);
 }
 
+static void an_open_get_explains_uncounted_deliveries(void **state)
+{
+	(void)state;
+	ACKED("P. a! b1 a1 A.", 0);
+	ACKED("P. K. b1 a1 A.", .out_of_order = 1);
+	ACKED("P. a! Q. a1 b1 x1 y1 A.", 0);
+	ACKED("P. Q. a1 b1 x1 y1 A.", .out_of_bounds = 1);
+	ACKED("P. a1 b? a1 b1 A.", 0);
+	ACKED("P. a1 A. b? a1 b1 A.", .doubled = 1);
+	ACKED("P. a! P. d1 a1 b1 c1 A.", .out_of_order = 1); /* one batch explains two */
+	PLAIN("P. a! b0 a0", .out_of_order = 1);
+}
+
 static void no_item_is_lost_with_ack(void **state)
 {
 	(void)state;
@@ -220,6 +233,7 @@ int main(void)
 		cmocka_unit_test(interrupted_put_may_have_added_items),
 		cmocka_unit_test(delivery_without_ack_is_at_most_once),
 		cmocka_unit_test(redelivery_needs_a_failed_consumer_and_a_higher_count),
+		cmocka_unit_test(an_open_get_explains_uncounted_deliveries),
 		cmocka_unit_test(no_item_is_lost_with_ack),
 	};
 
