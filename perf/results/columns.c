@@ -129,22 +129,37 @@ void columns_write_header(const char *name, FILE *out)
 	csv_write_end(out);
 }
 
+/* Whether column ${index} shares its description with the next one. */
+static bool described_with_next(const struct column_file *file, size_t index)
+{
+	const struct column *column = &file->columns[index];
+	return index + 1 < file->count && column[0].type == column[1].type &&
+	       strcmp(column[0].unit, column[1].unit) == 0 &&
+	       strcmp(column[0].meaning, column[1].meaning) == 0;
+}
+
 void columns_help(const struct column_file *file, FILE *out)
 {
 	for (size_t i = 0; i < file->count; i++) {
 		const struct column *column = &file->columns[i];
 		fprintf(out, "  %-23s %s%s%s\n", column->name, type_name(column->type),
 		        column->unit[0] != '\0' ? ", " : "", column->unit);
-		paragraph_print(out, "", 6, "%s", column->meaning);
+		if (!described_with_next(file, i))
+			paragraph_print(out, "", 6, "%s", column->meaning);
 	}
 }
 
 void columns_markdown(const struct column_file *file, FILE *out)
 {
-	fputs("| column | type | unit | meaning |\n| --- | --- | --- | --- |\n", out);
+	const char *before = "| ";
+	fputs("| column | type | meaning |\n| --- | --- | --- |\n", out);
 	for (size_t i = 0; i < file->count; i++) {
 		const struct column *column = &file->columns[i];
-		fprintf(out, "| `%s` | %s | %s | %s |\n", column->name, type_name(column->type),
-		        column->unit, column->meaning);
+		const bool shared = described_with_next(file, i);
+		fprintf(out, "%s`%s`", before, column->name);
+		if (!shared)
+			fprintf(out, " | %s%s%s | %s |\n", type_name(column->type),
+			        column->unit[0] != '\0' ? ", " : "", column->unit, column->meaning);
+		before = shared ? ", " : "| ";
 	}
 }

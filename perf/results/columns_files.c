@@ -14,22 +14,27 @@
 #define INTEGER(name, unit, what) CELL(name, COLUMN_INTEGER, unit, what)
 #define REAL(name, unit, what)    CELL(name, COLUMN_REAL, unit, what)
 
-/* What several files have. */
-#define RUN      TEXT("run_id", "identifier of the run, as in " REPORT_RESULTS_NAME)
-#define SCENARIO TEXT("scenario", "name of the scenario")
-#define POINT    TEXT("point_id", "identifier of the point, as in " REPORT_RESULTS_NAME)
-#define LOWER_BOUNDS                                                                               \
-	TEXT(LOWER_BOUNDS_COLUMN, "names of the columns, separated by spaces, whose values in "    \
-	                          "this row are only lower bounds")
-#define OPERATION TEXT("operation", "type of operation: put, get, enter, exit, wake or broadcast")
+/* Columns that share their description with another file or with their neighbours. */
+#define AS_IN_RESULTS(name) TEXT(name, "as in " REPORT_RESULTS_NAME)
+#define AS_IN(file, name)   TEXT(name, "as in " file)
+#define RUN                 AS_IN_RESULTS("run_id")
+#define SCENARIO            AS_IN_RESULTS("scenario")
+#define POINT               AS_IN_RESULTS("point_id")
+#define LOWER_BOUNDS        AS_IN_RESULTS(LOWER_BOUNDS_COLUMN)
+#define OPERATION           TEXT("operation", "put, get, enter, exit, wake or broadcast")
 #define OPERATION_OR_ITEM                                                                          \
-	TEXT("operation", "type of operation: put, get, enter, exit, wake or broadcast. Rows of "  \
-	                  "the types item and job describe item and job latency; their clock is "  \
-	                  "always response")
-#define CLOCK                                                                                      \
-	TEXT("clock",                                                                              \
-	     "service: latency is measured from the actual start of the operation. response: "     \
-	     "latency is measured from its scheduled start (open-loop mode only)")
+	TEXT("operation",                                                                          \
+	     "as in " REPORT_OPERATIONS_NAME                                                       \
+	     ", or item or job for item and job latency, whose clock is always response")
+#define CLOCK                AS_IN(REPORT_OPERATIONS_NAME, "clock")
+#define LATENCY(name)        INTEGER(name, "ns", "latency")
+#define COARSE_LATENCY(name) INTEGER(name, "ns", "latency; these percentiles are accurate to 3.2 %")
+#define OF_MEDIAN(name)                                                                            \
+	REAL(name, "as `unit`", "confidence interval of the median; empty with fewer than 6 runs")
+#define OF_CHANGE(name)                                                                            \
+	REAL(name, "",                                                                             \
+	     "95 % confidence interval of `change_ratio`; empty if there is no such bound or the " \
+	     "point was not compared")
 
 static const struct column histograms[] = {
 	RUN,
@@ -38,7 +43,7 @@ static const struct column histograms[] = {
 	CLOCK,
 	INTEGER("low_ns", "ns", "lower bound of the bucket (inclusive)"),
 	INTEGER("high_ns", "ns", "upper bound of the bucket (exclusive)"),
-	INTEGER("count", "", "number of operations in the bucket; empty buckets have no row"),
+	INTEGER("count", "", "number of operations in the bucket"),
 };
 
 static const struct column operations[] = {
@@ -46,17 +51,16 @@ static const struct column operations[] = {
 	SCENARIO,
 	POINT,
 	OPERATION,
-	CLOCK,
+	TEXT("clock", "service: latency from the actual start of the operation. response (open "
+	              "loop only): from its scheduled start"),
 	INTEGER("count", "", "number of measured operations; a batch counts once"),
-	INTEGER("mean_ns", "ns", "mean latency"),
-	INTEGER("p50_ns", "ns",
-	        "median latency. Each percentile is accurate to 0.8 %, and is empty if fewer than "
-	        "10 operations rank above it"),
-	INTEGER("p90_ns", "ns", "90th percentile of latency"),
-	INTEGER("p99_ns", "ns", "99th percentile of latency"),
-	INTEGER("p99_9_ns", "ns", "99.9th percentile of latency"),
-	INTEGER("p99_99_ns", "ns", "99.99th percentile of latency"),
-	INTEGER("max_ns", "ns", "maximum latency (exact)"),
+	LATENCY("mean_ns"),
+	LATENCY("p50_ns"),
+	LATENCY("p90_ns"),
+	LATENCY("p99_ns"),
+	LATENCY("p99_9_ns"),
+	LATENCY("p99_99_ns"),
+	LATENCY("max_ns"),
 	LOWER_BOUNDS,
 };
 
@@ -67,7 +71,7 @@ static const struct column timeseries[] = {
 	TEXT("phase", "warmup, measured (the measurement window), or drain (after the window, "
 	              "while its last operations complete)"),
 	INTEGER("start_ns", "ns",
-	        "start of the sampling interval, relative to the common start time; negative "
+	        "start of the sampling interval, relative to the common start; negative "
 	        "during the warm-up"),
 	INTEGER("length_ns", "ns", "length of the sampling interval"),
 	OPERATION_OR_ITEM,
@@ -75,12 +79,9 @@ static const struct column timeseries[] = {
 	INTEGER("count", "",
 	        "number of operations that completed in the interval, counting each item of a "
 	        "batch; can be 0"),
-	INTEGER("p50_ns", "ns",
-	        "median latency. This column and `p99_ns` are accurate to 3.2 %, and are empty if "
-	        "fewer than 10 operations rank above the percentile"),
-	INTEGER("p99_ns", "ns",
-	        "99th percentile of latency; empty with fewer than 1,000 operations"),
-	INTEGER("max_ns", "ns", "maximum latency (exact); empty if no operation completed"),
+	COARSE_LATENCY("p50_ns"),
+	COARSE_LATENCY("p99_ns"),
+	COARSE_LATENCY("max_ns"),
 	REAL("backlog_mean", "items", "time average of the backlog; only in rows of the type item"),
 	INTEGER("backlog_max", "items", "largest backlog; only in rows of the type item"),
 	REAL(
@@ -97,16 +98,13 @@ static const struct column workers[] = {
 	TEXT("role", "producer, consumer, locker (enters and exits), player (ping_pong workload), "
 	             "broadcaster, listener (waits for broadcasts) or lock-holder"),
 	INTEGER("operations", "", "number of operations that the worker completed"),
-	INTEGER("mean_ns", "ns", "mean latency"),
-	INTEGER("p99_ns", "ns",
-	        "99th percentile of latency; empty with fewer than 1,000 operations"),
-	INTEGER("max_ns", "ns", "maximum latency (exact)"),
-	INTEGER("longest_wait_ns", "ns",
-	        "longest latency of the worker's operations, including unfinished ones; in "
-	        "open-loop mode it is measured from the scheduled start"),
+	LATENCY("mean_ns"),
+	LATENCY("p99_ns"),
+	LATENCY("max_ns"),
+	INTEGER("longest_wait_ns", "ns", "as in " REPORT_RESULTS_NAME ", for this worker"),
 	INTEGER("cpu_ns", "ns", "CPU time of the worker process in the measured phase"),
 	INTEGER("lateness_ns", "ns",
-	        "delay between the common start time and the actual start of this worker"),
+	        "delay between the common start and the actual start of this worker"),
 	TEXT("host", "name of the worker's machine; bytes other than letters, digits, dots, "
 	             "underscores and inner hyphens are written as %XX"),
 };
@@ -116,7 +114,7 @@ static const struct column faults[] = {
 	SCENARIO,
 	TEXT("fault", "type of fault; `performance_test help faults` lists the types"),
 	TEXT("victim_place",
-	     "state of the victim (the target of the fault): outside (not in any call), queued (in "
+	     "state of the fault's target: outside (not in any call), queued (in "
 	     "the entry queue, or granted the monitor but not yet notified), holding (owns the "
 	     "monitor), or waiting (on a condition, until it holds the monitor again)"),
 	INTEGER("victim", "",
@@ -126,22 +124,21 @@ static const struct column faults[] = {
 	        "number of other faults that were active at the same time and may have delayed "
 	        "recovery"),
 	INTEGER("at_ns", "ns",
-	        "start of the fault, relative to the common start time of the first round"),
+	        "start of the fault, relative to the common start of the first round"),
 	INTEGER("length_ns", "ns", "duration of the fault; 0 for an instantaneous fault"),
 	INTEGER("gone_on_ns", "ns",
-	        "recovery time: the time from the fault until another process has acquired the "
-	        "monitor and completed an operation; empty if no process did so"),
+	        "recovery time; empty if no other process completed an operation"),
 };
 
 static const struct column samples[] = {
 	RUN,
-	INTEGER("worker", "", "index of the worker within its role, as in workers.csv"),
-	TEXT("role", "role of the worker, as in workers.csv"),
+	INTEGER("worker", "", "as in " REPORT_WORKERS_NAME),
+	AS_IN(REPORT_WORKERS_NAME, "role"),
 	OPERATION,
-	INTEGER("start_ns", "ns", "start of the operation, relative to the common start time"),
+	INTEGER("start_ns", "ns", "start of the operation, relative to the common start"),
 	INTEGER("latency_ns", "ns", "service time: from `start_ns` until the operation completed"),
 	INTEGER("scheduled_ns", "ns",
-	        "intended start, relative to the common start time; only for operations that "
+	        "intended start, relative to the common start; only for operations that "
 	        "arrive in open-loop mode"),
 	INTEGER("response_ns", "ns",
 	        "response time: from `scheduled_ns` until the operation completed"),
@@ -151,26 +148,25 @@ static const struct column samples[] = {
 };
 
 static const struct column summary[] = {
-	TEXT("suite", "name of the suite (the scenario file)"),
+	AS_IN_RESULTS("suite"),
 	SCENARIO,
 	POINT,
 	TEXT("point", "label of the point: the parameters that distinguish it from the scenario's "
 	              "other points"),
-	TEXT("build_id", "identifier of the build, as in " REPORT_RESULTS_NAME),
+	AS_IN_RESULTS("build_id"),
 	TEXT("metric", "name of the metric; `performance_test help metrics` lists the metrics"),
-	TEXT("unit", "unit of `median`, `ci_low`, `ci_high`, `minimum` and `maximum`"),
+	TEXT("unit", "unit of the metric"),
 	TEXT("better", "more if higher values are better, less if lower values are better"),
 	INTEGER("n", "", "number of successful runs that have a value for the metric"),
-	REAL("median", "as `unit`", "median across the runs; each run contributes one value"),
-	REAL("ci_low", "as `unit`",
-	     "lower bound of the confidence interval of the median; empty with fewer than 6 runs"),
-	REAL("ci_high", "as `unit`", "upper bound of the confidence interval of the median"),
+	REAL("median", "as `unit`", "median across the runs"),
+	OF_MEDIAN("ci_low"),
+	OF_MEDIAN("ci_high"),
 	REAL(
 	    "ci_level", "",
 	    "confidence level: the minimum probability that the interval contains the true median"),
 	REAL("cv", "", "coefficient of variation: standard deviation / mean"),
-	REAL("minimum", "as `unit`", "lowest value of any run"),
-	REAL("maximum", "as `unit`", "highest value of any run"),
+	REAL("minimum", "as `unit`", "extremes across the runs"),
+	REAL("maximum", "as `unit`", "extremes across the runs"),
 	INTEGER("suspect_runs", "",
 	        "number of successful runs that are marked suspect; the statistics include them"),
 	INTEGER("excluded_runs", "",
@@ -186,26 +182,22 @@ static const struct column comparison[] = {
 	SCENARIO,
 	TEXT("point_id", "identifier of the point in the base results, or in the new results if "
 	                 "the base does not have the point"),
-	TEXT("point", "label of the point, as in summary.csv"),
-	TEXT("metric",
-	     "name of the metric, as in summary.csv; empty if the row applies to the whole point"),
+	AS_IN(SUMMARY_NAME, "point"),
+	TEXT("metric", "as in summary.csv; empty if the row applies to the whole point"),
 	TEXT("unit", "unit of the medians"),
-	INTEGER("base_n", "", "number of base runs that have a value"),
-	INTEGER("new_n", "", "number of new runs that have a value"),
-	REAL("base_median", "as `unit`", "median of the base runs"),
-	REAL("new_median", "as `unit`", "median of the new runs"),
+	INTEGER("base_n", "", "number of runs of that side with a value"),
+	INTEGER("new_n", "", "number of runs of that side with a value"),
+	REAL("base_median", "as `unit`", "median of that side"),
+	REAL("new_median", "as `unit`", "median of that side"),
 	REAL("change_ratio", "", "`new_median` / `base_median`; 1.05 is an increase of 5 %"),
-	REAL("ci_low", "",
-	     "lower bound of the 95 % confidence interval of `change_ratio`; empty if there is no "
-	     "such bound or the point was not compared"),
-	REAL("ci_high", "", "upper bound of the 95 % confidence interval of `change_ratio`"),
+	OF_CHANGE("ci_low"),
+	OF_CHANGE("ci_high"),
 	REAL("p_value", "", "p-value of the two-sided Mann-Whitney U test"),
 	REAL("p_corrected", "", "p-value after Holm's correction for multiple comparisons"),
 	REAL("noise_floor_ratio", "",
 	     "noise floor: relative changes up to this size also occur between runs of the same "
 	     "build (0.05 is 5 %); empty if it was not measured"),
-	REAL("threshold_ratio", "",
-	     "threshold: relative changes up to this size are treated as negligible (0.05 is 5 %)"),
+	REAL("threshold_ratio", "", "relative changes up to this size count as negligible"),
 	TEXT("verdict", "regressed, improved, equivalent, inconclusive, not comparable or missing; "
 	                "with `--by`, cost and gain replace the first two"),
 	TEXT("reason", "explanation of the verdict, if it needs one"),
@@ -225,14 +217,14 @@ static const struct column comparison[] = {
 };
 
 static const struct column noise[] = {
-	TEXT("machine_id", "identifier of the machine on which the noise floor was measured"),
-	TEXT("build_id", "identifier of the build with which the noise floor was measured"),
-	TEXT("suite", "name of the suite (the scenario file)"),
+	AS_IN_RESULTS("machine_id"),
+	AS_IN_RESULTS("build_id"),
+	AS_IN_RESULTS("suite"),
 	SCENARIO,
 	POINT,
-	TEXT("point", "label of the point, as in summary.csv"),
-	TEXT("metric", "name of the metric, as in summary.csv"),
-	TEXT("unit", "unit of the metric"),
+	AS_IN(SUMMARY_NAME, "point"),
+	AS_IN(SUMMARY_NAME, "metric"),
+	AS_IN(SUMMARY_NAME, "unit"),
 	INTEGER("runs", "", "total number of runs"),
 	REAL("floor_ratio", "",
 	     "noise floor: when the runs are split at random into two halves, 95 % of the relative "

@@ -89,7 +89,7 @@ def learn_polish():
 
 def dictionary():
     """The type of each column of the results, as the program tells it."""
-    rows = re.findall(r"^\| `(\w+)` \| (\w+) \|", performance_test("help", "columns", "--markdown"), re.MULTILINE)
+    rows = re.findall(r"^  (\w+) +(\w+)", performance_test("help", "columns"), re.MULTILINE)
     return dict(rows)
 
 

@@ -114,7 +114,8 @@ def test_a_summary_is_what_the_runs_say():
         same((wanted, wanted in seen), (wanted, True), "not all that is to be seen")
     with open(f"{ROOT}/docs/columns.md", encoding="utf-8") as file:
         section = file.read().split("## summary.csv\n")[1].split("\n## ")[0]
-    same([line.split("`")[1] for line in section.splitlines() if line.startswith("| `")], list(summary[0]), "dictionary")
+    same([name for line in section.splitlines() if line.startswith("| `") for name in line.split("|")[1].split("`")[1::2]],
+         list(summary[0]), "dictionary")
 
 
 def test_noise_runs_the_scenarios_and_stores_the_floor():
