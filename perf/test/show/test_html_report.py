@@ -216,30 +216,34 @@ def browser(*arguments):
     return done.stdout
 
 
-PROBE = """<!DOCTYPE html><body><iframe style="border:0;width:%dpx;height:800px" srcdoc="%s"></iframe><script>
-onload = () => { const page = document.querySelector('iframe').contentDocument, root = page.documentElement;
+FRAME = """<iframe style="border:0;width:%dpx;height:800px" srcdoc="%s"></iframe>"""
+PROBE = """<!DOCTYPE html><body>%s<script>
+onload = () => { document.title = [...document.querySelectorAll('iframe')].map(frame => {
+  const page = frame.contentDocument, root = page.documentElement;
   const small = [...page.querySelectorAll('p, li, td, th, h1, h2, h3')].filter(
     e => e.innerText && parseFloat(getComputedStyle(e).fontSize) < 11).length;
   const seen = e => e.getClientRects().length > 0;
   const cut = [...page.querySelectorAll('.wide')].filter(e => seen(e) && e.scrollWidth > e.clientWidth).length;
   const legends = [...page.querySelectorAll('.legend')].some(seen);
-  document.title = [cut, legends, root.scrollWidth, root.clientWidth, small,
-    [...page.querySelectorAll('svg')].every(s => s.getBoundingClientRect().height > 100)].join(' '); };</script>"""
+  return [cut, legends, root.scrollWidth, root.clientWidth, small,
+    [...page.querySelectorAll('svg')].every(s => s.getBoundingClientRect().height > 100)].join(' '); }).join(); };</script>"""
 
 
 def test_a_phone_shows_it_without_scrolling_sideways(folder):
-    for suite in (*(os.path.join(CORPUS, name) for name in ("open", "original", "polling")),
-                  os.path.join(CORPUS, "measured/engines")):
-        page = report(suite, folder)
-        for width in (360, 1200):
-            probe = os.path.join(folder, "probe.html")
-            with open(probe, "w", encoding="utf-8") as file:
-                file.write(PROBE % (width, page.text.replace("&", "&amp;").replace('"', "&quot;")))
-            title = re.search("<title>(.*?)</title>", browser("--dump-dom", f"file://{probe}")).group(1)
-            cut, legends, scroll, client, small, drawn = title.split()
-            assert cut == "0" and legends == ("true" if width == 360 else "false"), (suite, width, title)
-            assert int(scroll) <= int(client) == width, (suite, width, title)
-            assert small == "0" and drawn == "true", (suite, width, title)
+    """Starting the browser is expensive, so one page has a frame for each report and width."""
+    frames = {}
+    for suite in "open", "original", "polling", "measured/engines":
+        text = report(os.path.join(CORPUS, suite), folder).text.replace("&", "&amp;").replace('"', "&quot;")
+        frames |= {(suite, width): FRAME % (width, text) for width in (360, 1200)}
+    probe = os.path.join(folder, "probe.html")
+    with open(probe, "w", encoding="utf-8") as file:
+        file.write(PROBE % "".join(frames.values()))
+    titles = re.search("<title>(.*?)</title>", browser("--dump-dom", f"file://{probe}")).group(1).split(",")
+    for (suite, width), title in zip(frames, titles, strict=True):
+        cut, legends, scroll, client, small, drawn = title.split()
+        assert cut == "0" and legends == ("true" if width == 360 else "false"), (suite, width, title)
+        assert int(scroll) <= int(client) == width, (suite, width, title)
+        assert small == "0" and drawn == "true", (suite, width, title)
 
 
 def test_on_paper_what_was_folded_is_unfolded(folder):
