@@ -25,6 +25,7 @@ WITH_NICE = ["sh", "-c", 'echo "$0" 2>/dev/null >/proc/self/autogroup; exec nice
 class Lane(enum.Enum):
     ALONE = "depends on real time or on CPU shares, so only background jobs run beside it"
     SHARED = "runs beside other shared jobs"
+    PATIENT = "is a shared job without short deadlines, so it can also run in the background of a job that is alone"
     BACKGROUND = "only computes, and uses the CPU time that the other lanes leave idle"
 
 
@@ -40,6 +41,7 @@ class Job:
     nice: int = 10  # of a background job
     silent_cases: int = 1  # how many cases pass if it succeeds without reporting any
     has_cases: bool = False  # it must report at least one
+    exclusive: bool = False  # while it runs, other shared jobs start only if a CPU is idle
 
 
 @dataclasses.dataclass
@@ -71,12 +73,32 @@ def count_cases(job: Job, result: Result) -> Result:
     return result
 
 
-def signal_session(leader: int, number: int) -> None:
-    """A session can have several process groups; timeout(1), for example, creates one."""
+def processes_of(leader: int) -> set[int]:
+    """The members of a session and their descendants, which may have started other sessions."""
+    parents, found = {}, set()
     for pid in map(int, filter(str.isdigit, os.listdir("/proc"))):
-        with suppress(OSError):
-            if os.getsid(pid) == leader:
+        with suppress(OSError, ValueError), open(f"/proc/{pid}/stat", "rb", buffering=0) as file:
+            parents[pid], _, session = map(int, file.read().rpartition(b")")[2].split()[1:4])
+            if session == leader:
+                found.add(pid)
+    while children := {pid for pid, parent in parents.items() if parent in found} - found:
+        found |= children
+    return found
+
+
+def signal_session(leader: int, number: int) -> None:
+    """Signal processes_of(leader). They are stopped first, so that none can fork or lose its parent unnoticed."""
+    def send(pids: set[int], number: int) -> None:
+        for pid in pids:
+            with suppress(OSError):
                 os.kill(pid, number)
+
+    stopped: set[int] = set()
+    while new := processes_of(leader) - stopped:
+        send(new, signal.SIGSTOP)
+        stopped |= new
+    send(stopped, number)
+    send(stopped, signal.SIGCONT)
 
 
 class Process:
@@ -133,12 +155,15 @@ def next_job(ready: list[Job], running: list[Job], idle: bool) -> Job | None:
     if Lane.BACKGROUND in first and busy[Lane.BACKGROUND] < CPUS:
         return first[Lane.BACKGROUND]
     if busy[Lane.ALONE]:
-        return None
+        return first.get(Lane.PATIENT) if busy[Lane.BACKGROUND] < CPUS else None
+    shared = busy[Lane.SHARED] + busy[Lane.PATIENT]
     if Lane.ALONE in first:
-        return None if busy[Lane.SHARED] else first[Lane.ALONE]
+        return None if shared else first[Lane.ALONE]
+    if not idle and any(job.exclusive for job in running):
+        return None
     # Many tests wait most of the time, so more of them start while a CPU is idle.
     slots = int(os.environ.get("JOBS") or (2 * CPUS + 1 if idle else CPUS + 1))
-    return first.get(Lane.SHARED) if busy[Lane.SHARED] < slots else None
+    return next((job for job in ready if job.lane is not Lane.BACKGROUND and shared < slots), None)
 
 
 def report_line(name: str, result: Result) -> str:
@@ -175,8 +200,11 @@ def run(jobs: list[Job]) -> dict[Job, Result]:
             idle = False
             if any(results[other].failed for other in job.after):
                 results[job] = Result(1, "", failed=1)
-            else:
-                running[job] = Process(job, finished)
+                continue
+            if job.lane is Lane.PATIENT and any(other.lane is Lane.ALONE for other in running):
+                # If it outlasts the jobs that run alone, shared jobs must not starve it.
+                job.lane, job.exclusive = Lane.BACKGROUND, True
+            running[job] = Process(job, finished)
         for process in running.values():
             if time.monotonic() > process.deadline or (signals and not process.note):
                 process.stop(f"stopped after {time.monotonic() - process.began:.0f} s")

@@ -13,6 +13,8 @@ import jobs
 import suite
 from jobs import Job, Lane, Result
 
+SHORT_TESTS = 200  # start after the mutants, and use the time in which mutants hang
+
 
 def make(name: str, *words: str, after: list[Job]) -> Job:
     """These jobs have their own directory, so that make never reads the dependency files of a running build."""
@@ -36,23 +38,26 @@ def all_jobs(bare_status: str) -> list[Job]:
     fuzzers = make("fuzzers: build", "fuzzers", after=[packages])
     fuzzing = [make(f"fuzzers: {Path(source).stem}", "fuzz-" + Path(source).stem.removeprefix("fuzz_"), after=[fuzzers])
                for source in sorted(glob.glob("*/test/fuzz/fuzz_*.c"))]
-    linters = Job("linters", [".ci/lint-new"], Lane.BACKGROUND, [packages])
     # The bare system leaves little CPU time idle, unlike the tests that run alone after it. A fuzzer's limit is wall time.
-    for job in *fuzzing, linters:
+    for job in fuzzing:
         job.waits_for = [bare]
+    for job in tests:
+        if job.lane is Lane.PATIENT:
+            job.waits_for = [bare, *fuzzing]
+    runs = [job for job in tests if job.command[0] != "make"]
     return [
         bare, packages, *(job for job in tests if job.command[0] == "make"), deb, fuzzers, *fuzzing,
         *(Job(f"configs/{name}.ini", ["build/performance_test", "run", f"configs/{name}.ini"], Lane.ALONE, programs)
           for name in ("smoke", "smoke-windows", "smoke-torture")),
         make("model", "model", after=[packages]),
-        linters,
-        Job("Debian packages: test", [".ci/try-packages", "build-ci/deb"], after=[deb]),
-        *(job for job in tests if job.command[0] != "make"),
-        make("fuzzers: coverage", "fuzz-coverage", after=fuzzing),
+        Job("linters", [".ci/lint-new"], Lane.BACKGROUND, [packages]),
         make("clang's warnings", "check-clang", after=[packages]),
+        Job("Debian packages: test", [".ci/try-packages", "build-ci/deb"], after=[deb]),
+        *runs[:-SHORT_TESTS],
+        Job("mutants", [".ci/mutants"], after=programs, exclusive=True),
+        *runs[-SHORT_TESTS:],
+        make("fuzzers: coverage", "fuzz-coverage", after=fuzzing),
         Job("lint", [".ci/lint", "build"], Lane.BACKGROUND, programs),
-        # These fill both CPUs with short steps, so they go last.
-        Job("mutants", [".ci/mutants"], after=programs),
     ]
 
 
@@ -75,7 +80,8 @@ def main() -> int:
     began = time.monotonic()
     queue = all_jobs("".join(sys.argv[1:]).removeprefix("--bare-system-status="))
     for job in queue:
-        job.nice = 19  # below the builds in the bare system, which the other tests wait for
+        if job.lane is Lane.BACKGROUND:
+            job.nice = 19  # below the builds in the bare system, which the other tests wait for
     results = jobs.run(queue)
     results |= jobs.run([Job("a clean tree", ["sh", "-c", "! git status --short | grep ."])])
     record_times(results, time.monotonic() - began)

@@ -9,6 +9,7 @@ from pathlib import Path
 from jobs import CPUS, Job, Lane
 
 TEST_LIMIT_SECONDS = 400  # the slowest test needs half of that, beside others
+LANES = {"alone": Lane.ALONE, "patient": Lane.PATIENT, "computes": Lane.BACKGROUND}
 BUILD = os.environ.get("B", "build")
 
 
@@ -130,7 +131,7 @@ def test_jobs(names: list[str], words: list[str], after: list[Job]) -> list[Job]
             builds[build] = build_jobs(configuration, [target for other in sharing for target in CONFIGURATIONS[other].targets],
                                        [test for other in sharing for test in selected[other]], after)
         for test in tests:
-            lane = Lane.ALONE if "alone" in test.tags else Lane.BACKGROUND if "computes" in test.tags else Lane.SHARED
+            lane = next((LANES[tag] for tag in test.tags if tag in LANES), Lane.SHARED)
             early = lane is Lane.ALONE and test.source.endswith(".py")
             (slow if "slow" in test.tags else fast).append(Job(
                 test.name if len(names) == 1 else f"{name}: {test.name}", [*configuration.wrapper.split(), *test.command(build)],

@@ -4,6 +4,7 @@ import io
 import os
 import pathlib
 import shutil
+import signal
 import subprocess
 import sys
 import tempfile
@@ -37,6 +38,16 @@ def test_only_background_jobs_run_beside_one_that_must_be_alone():
     same(jobs.next_job([shared, alone, other], [background], True), alone)
 
 
+def test_patient_jobs_fill_the_cpus_beside_one_that_is_alone():
+    alone, patient, shared = shell("", lane=Lane.ALONE), shell("", lane=Lane.PATIENT), shell("")
+    same(jobs.next_job([shared, patient], [alone], False), patient)
+    same(jobs.next_job([patient], [alone, *[shell("", lane=Lane.BACKGROUND)] * jobs.CPUS], True), None)
+    same(jobs.next_job([alone], [patient], True), None)
+    same([jobs.next_job([shared], [shell("", exclusive=True)], idle) for idle in (False, True)], [None, shared])
+    at_low_priority = shell(f"test $(nice) = {min(os.nice(0) + Job.nice, 19)}", lane=Lane.PATIENT)
+    same(run(alone, at_low_priority)[0], 0)
+
+
 def test_more_tests_start_while_a_cpu_is_idle():
     os.environ.pop("JOBS", None)
     job = shell("")
@@ -61,6 +72,14 @@ def test_a_job_that_hangs_or_leaves_a_process_is_stopped():
     for script in "exec sleep 600", "sleep 600 &", "timeout 600 sleep 600 &":
         status, output = run(shell(script, limit_seconds=0))
         assert status == 1 and "stopped after" in output, output
+
+
+def test_a_killed_job_leaves_no_process_in_another_session():
+    with subprocess.Popen(["sh", "-c", "setsid sh -c 'echo; exec sleep 600' & wait"], stdout=subprocess.PIPE,
+                          start_new_session=True) as job:
+        job.stdout.readline()
+        jobs.signal_session(job.pid, signal.SIGKILL)
+        job.communicate(timeout=30)
 
 
 def test_a_failure_blocks_only_the_jobs_that_need_its_success():
