@@ -1,22 +1,33 @@
-/* fiber.c: fibers by ucontext(3). Stacks are kept for the next fiber: a simulation makes many. */
+/* fiber.c: ucontext(3) starts a fiber, and _longjmp switches between fibers, because swapcontext
+ * makes a system call. Stacks are kept for the next fiber: a simulation makes many. */
+#undef _FORTIFY_SOURCE /* its longjmp refuses to change stacks */
 #include "fiber.h"
 
+#include <setjmp.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <ucontext.h>
 
+/* These exist only with the address sanitizer, which needs to know the current stack. */
+__attribute__((weak)) void __sanitizer_start_switch_fiber(void **fake_stack, const void *stack,
+                                                          size_t size_bytes);
+__attribute__((weak)) void __sanitizer_finish_switch_fiber(void *fake_stack, const void **stack,
+                                                           size_t *size_bytes);
+
 enum { STACK_BYTES = 256 * 1024, STACKS_KEPT = 64 };
 
 struct fiber {
-	ucontext_t context;
-	void *stack;
+	jmp_buf context;
+	void *stack, *fake_stack;
 	fiber_body *body;
 	void *argument;
-	bool ended;
+	bool started, ended;
 };
 
-static ucontext_t outside;
+static jmp_buf outside;
+static const void *outside_stack;
+static size_t outside_bytes;
 static struct fiber *running;
 static void *stacks[STACKS_KEPT];
 static int stacks_kept;
@@ -43,8 +54,21 @@ static void stack_give_back(void *stack)
 		munmap(stack, STACK_BYTES);
 }
 
+static void leave_for(void **fake_stack, const void *stack, size_t size_bytes)
+{
+	if (__sanitizer_start_switch_fiber != NULL)
+		__sanitizer_start_switch_fiber(fake_stack, stack, size_bytes);
+}
+
+static void arrive_from(void *fake_stack, const void **stack, size_t *size_bytes)
+{
+	if (__sanitizer_finish_switch_fiber != NULL)
+		__sanitizer_finish_switch_fiber(fake_stack, stack, size_bytes);
+}
+
 static void run(void)
 {
+	arrive_from(NULL, &outside_stack, &outside_bytes);
 	running->body(running->argument);
 	running->ended = true;
 	fiber_pause();
@@ -59,23 +83,43 @@ struct fiber *fiber_new(fiber_body *body, void *argument)
 	fiber->body = body;
 	fiber->argument = argument;
 	fiber->stack = stack_take();
-	getcontext(&fiber->context);
-	fiber->context.uc_stack.ss_sp = fiber->stack;
-	fiber->context.uc_stack.ss_size = STACK_BYTES;
-	makecontext(&fiber->context, run, 0);
 	return fiber;
+}
+
+static void start(struct fiber *fiber)
+{
+	static ucontext_t context;
+
+	fiber->started = true;
+	getcontext(&context);
+	context.uc_stack = (stack_t){ .ss_sp = fiber->stack, .ss_size = STACK_BYTES };
+	makecontext(&context, run, 0);
+	setcontext(&context);
 }
 
 void fiber_resume(struct fiber *fiber)
 {
+	static void *fake_stack;
+
 	running = fiber;
-	swapcontext(&outside, &fiber->context);
+	if (_setjmp(outside) == 0) {
+		leave_for(&fake_stack, running->stack, STACK_BYTES);
+		if (!running->started)
+			start(running);
+		_longjmp(running->context, 1);
+	}
+	arrive_from(fake_stack, NULL, NULL);
 	running = NULL;
 }
 
 void fiber_pause(void)
 {
-	swapcontext(&running->context, &outside);
+	if (_setjmp(running->context) == 0) {
+		leave_for(running->ended ? NULL : &running->fake_stack, outside_stack,
+		          outside_bytes);
+		_longjmp(outside, 1);
+	}
+	arrive_from(running->fake_stack, NULL, NULL);
 }
 
 bool fiber_ended(const struct fiber *fiber)
