@@ -409,7 +409,8 @@ def test_on_a_terminal_one_line_tells_how_far_all_is():
 
 
 def test_two_builds_are_compared_in_one_session():
-    with Place("[suite]\nrepetitions = 4\n[defaults]\nitems = 10\n[scenario a]\nproducers = 1, 2\n") as place, other_build() as other:
+    with Place("[suite]\nrepetitions = 4\n[defaults]\nitems = 10\n[scenario a]\nproducers = 1, 2\n") as place, \
+            other_program(SLOWER) as other:
         place.run(1, "baseline rep 1/4  ok", "own rep 4/4  ok", "needs 6 valid runs", options=("--baseline-build", other))
         rows = place.rows()
         assert [row["order_index"] for row in rows] == [str(i + 1) for i in range(16)]
@@ -426,16 +427,21 @@ def test_two_builds_are_compared_in_one_session():
         counts = histogram_counts(place)
         assert {row["run_id"]: int(row["operations"]) for row in rows} == counts
         assert place.manifest()["baseline"]["build_id"] == base
-        with open(os.path.join(place.latest(), "manifest-baseline.json")) as file:
-            assert json.load(file)["build"]["build_id"] == base
         assert not [name for name in os.listdir(place.latest()) if name.startswith("run-")]
         # Rows alone do not tell which of two same builds they are of.
         place.run(2, "the baseline is the same build as this program", options=("--baseline-build", BUILD))
         place.run(2, "cannot find a baseline performance_test at /nowhere", options=("--baseline-build", "/nowhere"))
+    # The script has another build_id than the program that writes this manifest. One run per side gets no verdict.
+    with Place("[suite]\nrepetitions = 1\n" + QUICK + "[scenario a]\n") as place, other_build() as other:
+        place.run(1, "too few runs", options=("--baseline-build", other))
+        with open(os.path.join(place.latest(), "manifest-baseline.json")) as file:
+            assert json.load(file)["build"]["build_id"] == place.rows()[0]["build_id"] != place.rows()[1]["build_id"]
 
 
-FASTER = """#!/usr/bin/python3
+SCALED = """#!/usr/bin/python3
 import csv, os, subprocess, sys
+if "UNSCALED" in os.environ:  # for a test that sends signals
+    os.execv(PROGRAM, sys.argv)
 code = subprocess.run([PROGRAM, *sys.argv[1:]]).returncode
 path = os.path.join(sys.argv[4], "latest", "performance_results_distributed.csv")
 with open(path, newline="") as file:
@@ -443,9 +449,13 @@ with open(path, newline="") as file:
 with open(path, "w", newline="") as file:
     out = csv.DictWriter(file, rows[0], lineterminator="\\n")
     out.writeheader()
-    out.writerows(row | {name: str(1000 * float(row[name])) for name in ("ops_per_second", "items_per_second")} for row in rows)
+    out.writerows(row | {name: str(%g * float(row[name])) for name in ("ops_per_second", "items_per_second") if row[name]}
+                  | {name: str(%d * int(row[name])) for name in row if name.endswith(("p50_ns", "p99_ns")) and row[name]}
+                  for row in rows)
 sys.exit(code)
 """
+FASTER = SCALED % (1000, 1)
+SLOWER = SCALED % (1e-6, 10**6)  # a baseline against which noise cannot look like a regression
 
 
 @contextlib.contextmanager
@@ -508,8 +518,10 @@ def test_an_older_build_may_know_fewer_keys_and_columns():
 
 
 def test_a_comparison_goes_on_too():
-    with Place("[suite]\nrepetitions = 4\n" + SLOW + "[scenario a]\n") as place, other_build() as other:
+    with Place("[suite]\nrepetitions = 4\n" + SLOW + "[scenario a]\n") as place, other_program(SLOWER) as other:
+        os.environ["UNSCALED"] = "1"
         program = place.start("--baseline-build", other)
+        del os.environ["UNSCALED"]
         until(lambda: len(rows_so_far(place)) >= 3, "three runs")
         program.signal(signal.SIGINT)
         program.ends(130, "--baseline-build " + os.path.join(other, "performance_test"))
