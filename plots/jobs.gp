@@ -47,7 +47,7 @@ do for [format in formats] {
 	set for [i = 1:rows] label 1000 + i upper(row_name[i]) at screen along(24), first i - (break_at(row_name[i]) ? 0.18 : 0) left font letters
 	set for [i = 1:rows] label 2000 + i lower(row_name[i]) at screen along(24), first i + 0.18 left font letters
 	set for [i = 1:kinds] label 3000 + i kind[i] at first i, screen below(head + 16) center font fitting(18, strlen(kind[i]), cell_width / 11)
-	set key at screen along(24), screen below(height - foot - 16) left top Left reverse horizontal maxrows 1 samplen 1 font medium
+	set key at screen along(24), screen below(height - foot - 16) left top Left reverse vertical maxrows 1 samplen 1 font medium
 	if (as_text) { unset key }
 	plot for [i = 1:(as_text ? 0 : 4)] keyentry with boxes fc rgb word(shades, i) title meaning[i], \
 		for [i = 1:(as_text ? 0 : 1)] "jobs.dat" using (column("x")):(column("y")):(0.5):(0.5): \

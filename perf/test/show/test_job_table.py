@@ -132,6 +132,13 @@ def test_names_stay_text():
         true(name in html.unescape(page.split(f'<figure id="{chart}">')[1].split("</figure>")[0]), chart)
 
 
+def test_the_legend_of_a_narrow_chart_stays_in_one_row():
+    chart_texts(write(cell("a", "b", "kill")))
+    groups = tree.parse(pathlib.Path(folder, "charts/jobs.svg")).iterfind(".//*[@transform]")
+    y = {"".join(group.itertext()).strip(): group.attrib["transform"].split(",")[-1] for group in groups}
+    same(y["no evidence"], y["jobs lost"])
+
+
 def test_a_comparison_mentions_the_jobs_that_it_does_not_judge():
     path = write(cell("a", "safe", "kill"), cell("a", "fast", "kill", 7), cell("a", "safe", "cut"), cell("a", "fast", "cut"))
     text = " ".join(execute("compare", "--by", "engine", "--no-plots", path).stdout.split())
