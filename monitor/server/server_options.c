@@ -40,6 +40,20 @@ static int read_http(struct option_parser *parser)
 	return option_text(parser);
 }
 
+static int read_file(struct option_parser *parser)
+{
+	return parser->value[0] == '\0' ? options_expect(parser, "the name of a file")
+	                                : option_text(parser);
+}
+
+/* The warning names neither journal, because an etcd URL may contain a password. */
+static int read_journal(struct option_parser *parser)
+{
+	if (*(const char **)parser->member != NULL)
+		fprintf(stderr, "monitor_server: warning: only the last --journal has an effect\n");
+	return read_file(parser);
+}
+
 static int read_command(struct option_parser *parser)
 {
 	struct server_options *options = parser->target;
@@ -75,8 +89,7 @@ static const struct option_row rows[] = {
 	  .help = "listen on ENDPOINT; may be repeated" },
 	{ "--allow-plain", NULL, option_on, MEMBER(allow_plain),
 	  .help = "let a server that uses a key file or TLS also listen on unauthenticated, "
-	          "non-loopback "
-	          "TCP endpoints" },
+	          "non-loopback TCP endpoints" },
 	{ "--lease-ms", INTEGER(core.lease_ms, 200, 3600000), .initial = "5000",
 	  .help = "time in ms without a message or heartbeat after which a session expires, unless "
 	          "its client requests a different lease" },
@@ -96,7 +109,7 @@ static const struct option_row rows[] = {
 	{ "--max-hold-ms", INTEGER(core.max_hold_ms, 1, 3600000), .default_help = "no limit",
 	  .help = "evict a client that holds a monitor for more than N ms, as if it had crashed; a "
 	          "lent monitor that no other client is queued for is exempt" },
-	{ "--record", "FILE", option_text, MEMBER(record),
+	{ "--record", "FILE", read_file, MEMBER(record),
 	  .help = "record every event in FILE, for verification with monitor_check. FILE must not "
 	          "exist, unless the server is recovering from a journal. It contains session "
 	          "secrets" },
@@ -131,7 +144,7 @@ static const struct option_row rows[] = {
 	      "by user and group. The keys= file lists the clients and their permissions. All\n"
 	      "files are reloaded on SIGHUP.\n\n"
 	      "Persistence and failover:\n" },
-	{ "--journal", "FILE", option_text, MEMBER(journal_path),
+	{ "--journal", "FILE", read_journal, MEMBER(journal_path),
 	  .help = "persist the state in FILE, which is created on first start and contains session "
 	          "secrets. After a crash or shutdown the restarted server recovers the state, and "
 	          "clients see only a pause. Fencing tokens are reserved in FILE.tokens unless "
@@ -170,7 +183,7 @@ static const struct option_row rows[] = {
 	  .help = "make the active server of an etcd journal hand over to a standby" },
 
 	{ .help = "\nFencing tokens:\n" },
-	{ "--state", "FILE", option_text, MEMBER(state_path),
+	{ "--state", "FILE", read_file, MEMBER(state_path),
 	  .help = "reserve fencing tokens in FILE before issuing them, so that they increase "
 	          "across restarts regardless of the wall clock. FILE is created on first start" },
 	{ "--state-block", INTEGER(state_block, 1000, 1000000000000), .initial = "1000000000",
@@ -277,6 +290,8 @@ static const char *why_unused(const struct option_row *row, const struct server_
 		return row->read == read_command || strcmp(row->name, "--journal") == 0
 		           ? NULL
 		           : "with --backup, --restore or --step-down";
+	if (strcmp(row->name, "--metrics") == 0 && options->metrics_path == NULL)
+		return "with an empty file name";
 	if (strcmp(row->name, "--state-block") == 0 && options->state_path == NULL)
 		return "without --state or a journal file";
 	if (options->journal_path == NULL)
@@ -317,6 +332,8 @@ int server_options_read(int argc, char **argv, struct server_options *options)
 	}
 	status = options_read(&parser, argc, argv);
 	options->core.fixed_grace = options_given(&parser, "--resume-ms");
+	if (options->metrics_path != NULL && options->metrics_path[0] == '\0')
+		options->metrics_path = NULL;
 	if (status < 0)
 		status = read_environment(&parser, options);
 	if (status < 0)

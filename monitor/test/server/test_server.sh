@@ -45,6 +45,12 @@ for option in --standby --sync=process --outage-ms=5 --restart-grace-ms=100; do
 	check "$option also among other such options" says 1 "warning: ${option%=*} has no effect" \
 		--standby --sync=process --outage-ms=5 --restart-grace-ms=100 --bind nonsense
 done
+for option in --journal --record --state; do
+	check "an empty $option" says 2 "$option must be the name of a file" $option ''
+done
+check "an empty --metrics" says 1 "warning: --metrics has no effect with an empty file name" --metrics '' --bind nonsense
+check "a repeated --journal" says 1 "warning: only the last --journal has an effect" \
+	--journal "$folder/first" --journal "$folder/last" --bind nonsense
 check "an operand" says 2 "unexpected argument \"x\"" x
 check "an endpoint that is none" says 1 "cannot listen on nonsense: invalid endpoint" --bind nonsense
 check "a port that is none" says 1 "the port must be a number from 0 to 65535" --bind tcp://localhost:99999
