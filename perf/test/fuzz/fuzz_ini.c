@@ -1,19 +1,15 @@
 /*
  * fuzz_ini.c: any bytes at all through the scenario reader. It must not crash, a refusal must tell
  * a line, and what is accepted must print to something that reads back to the same print.
- *
- * clang -fsanitize=fuzzer brings a main of its own, which is strong; every other build replays the
- * files given.
  */
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "monitor/test/fuzz/replay.h"
 #include "perf/results/columns.h"
 #include "perf/scenario/suite.h"
-
-int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static const char *environment(const char *name)
 {
@@ -79,17 +75,5 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	require(strcmp(printed, again) == 0, "what was printed reads as something else");
 	free(printed);
 	free(again);
-	return 0;
-}
-
-__attribute__((weak)) int main(int argc, char **argv)
-{
-	static uint8_t data[1 << 20];
-	for (int i = 1; i < argc; i++) {
-		FILE *in = fopen(argv[i], "rbe");
-		require(in != NULL, argv[i]);
-		LLVMFuzzerTestOneInput(data, fread(data, 1, sizeof(data), in));
-		fclose(in);
-	}
 	return 0;
 }

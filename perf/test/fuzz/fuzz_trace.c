@@ -1,8 +1,6 @@
 /*
  * fuzz_trace.c: any bytes as a trace file. An error must name a line and be printable. An accepted
  * trace must be sorted, and its stored copy must have the same digest.
- *
- * clang -fsanitize=fuzzer replaces main(); other builds replay the files that they are given.
  */
 #include <stdint.h>
 #include <stdio.h>
@@ -10,10 +8,9 @@
 #include <string.h>
 
 #include "monitor/base/utf8.h"
+#include "monitor/test/fuzz/replay.h"
 #include "perf/base/encoding.h"
 #include "perf/trace/trace_file.h"
-
-int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static void require(bool good, const char *what)
 {
@@ -63,29 +60,17 @@ static void check(const struct trace *trace)
 	free(copy);
 }
 
-int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 {
 	static const char *const keys[][TRACE_ROLES] = { { "t", "w * 20 ms", "s * 4 B" },
 		                                         { "t * 1 s", "w * 1 ns", "w * 1 MiB" },
 		                                         { "t * 1 ns", "none", "none" },
 		                                         { "t", "none", "none" } };
 	for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
-		struct trace *trace = parse((const char *)data, size, keys[i]);
+		struct trace *trace = parse((const char *)data, size_bytes, keys[i]);
 		if (trace != NULL)
 			check(trace);
 		free(trace);
-	}
-	return 0;
-}
-
-__attribute__((weak)) int main(int argc, char **argv)
-{
-	static uint8_t data[1 << 20];
-	for (int i = 1; i < argc; i++) {
-		FILE *in = fopen(argv[i], "rbe");
-		require(in != NULL, argv[i]);
-		LLVMFuzzerTestOneInput(data, fread(data, 1, sizeof(data), in));
-		(void)fclose(in);
 	}
 	return 0;
 }
