@@ -4,7 +4,6 @@
 #include <errno.h>
 #include <string.h>
 
-#include "monitor/base/clock.h"
 #include "monitor/wire/wire_actions.h"
 #include "client_await.h"
 #include "client_write.h"

@@ -8,6 +8,7 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <sys/mman.h>
+#include <sys/param.h>
 #include <sys/resource.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
@@ -42,11 +43,6 @@ static bool checkpoint(struct file *file, int timeout_ms)
 	return done;
 }
 
-static uint64_t smaller(uint64_t a, uint64_t b)
-{
-	return a < b ? a : b;
-}
-
 /* Keep the server's own files from filling the volume. If it is ${full}, free all they can spare.
  */
 static void fit_to_volume(struct file *file, bool full)
@@ -72,9 +68,9 @@ static void fit_to_volume(struct file *file, bool full)
 	}
 	share_bytes = (free_bytes + guard->wal.size_bytes + 2 * file->log.size_bytes) / SHARES;
 	if (getrlimit(RLIMIT_FSIZE, &size_limit) == 0)
-		share_bytes = smaller(share_bytes, size_limit.rlim_cur / (SHARES / 2));
-	file->log.max_bytes = smaller(share_bytes, LOG_MAX_BYTES);
-	file->max_unfolded = smaller(share_bytes / OBJECT_BYTES, DMONITOR_MAX_UNFOLDED);
+		share_bytes = MIN(share_bytes, size_limit.rlim_cur / (SHARES / 2));
+	file->log.max_bytes = MIN(share_bytes, LOG_MAX_BYTES);
+	file->max_unfolded = MIN(share_bytes / OBJECT_BYTES, DMONITOR_MAX_UNFOLDED);
 	if (full || file->log.size_bytes > 2 * share_bytes)
 		log_trim(&file->log);
 	if (full || guard->wal.size_bytes > share_bytes)

@@ -259,7 +259,6 @@ int dmonitor_reference_expect(struct dmonitor_reference *reference,
 	reference->now_ns = event->now_ns;
 	reference->kind = event->kind;
 	reference->action = DMONITOR_ACTION_NONE;
-	reference->asker = event->peer;
 	reference->ended[0] = '\0';
 	reference->token_before = reference->token;
 	reference->counts.events++;

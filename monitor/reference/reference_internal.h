@@ -163,7 +163,6 @@ struct dmonitor_reference {
 	size_t effect_count, effect_room;
 	enum dmonitor_event_kind kind;
 	enum dmonitor_action action;
-	dmonitor_peer asker;
 	char ended[DMONITOR_ID_BYTES + 1]; /* a client that ended in it */
 	char sentence[1024];
 };

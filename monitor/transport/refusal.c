@@ -1,7 +1,6 @@
 /* refusal.c: see refusal.h. */
 #include "refusal.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "monitor/base/clock.h"

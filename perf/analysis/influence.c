@@ -3,7 +3,6 @@
 
 #include <math.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "monitor/base/sentence.h"
 #include "point_name.h"

@@ -8,6 +8,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "monitor/base/sentence.h"
+
 struct unit {
 	const char *name;
 	int64_t factor;
@@ -210,7 +212,7 @@ void units_print_time(double duration_ns, char text[UNITS_TEXT_BYTES])
 	double unit_ns;
 	const char *unit = units_of_time(duration_ns, &unit_ns);
 	units_print_number(duration_ns / unit_ns, text);
-	snprintf(text + strlen(text), UNITS_TEXT_BYTES - strlen(text), " %s", unit);
+	sentence_append(text, UNITS_TEXT_BYTES, " %s", unit);
 }
 
 void units_print_set_time(double duration_ns, char text[UNITS_TEXT_BYTES])
@@ -236,7 +238,7 @@ void units_print_per_s(double per_s, char text[UNITS_TEXT_BYTES])
 	double unit_s;
 	const char *unit = units_of_rate(per_s, &unit_s);
 	units_print_number(per_s * unit_s, text);
-	snprintf(text + strlen(text), UNITS_TEXT_BYTES - strlen(text), "%s", unit);
+	sentence_append(text, UNITS_TEXT_BYTES, "%s", unit);
 }
 
 void units_print_throughput(double per_s, char text[UNITS_TEXT_BYTES])

@@ -17,7 +17,6 @@
 #include "perf/results/manifest.h"
 #include "perf/results/report.h"
 #include "perf/results/samples_file.h"
-#include "resume.h"
 #include "perf/results/suite_file.h"
 #include "perf/scenario/suite_trace.h"
 #include "run_folder.h"

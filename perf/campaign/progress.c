@@ -11,7 +11,6 @@
 #include <unistd.h>
 
 #include "monitor/base/clock.h"
-#include "perf/analysis/point_name.h"
 #include "perf/results/columns.h"
 #include "perf/scenario/plan.h"
 #include "perf/scenario/workload.h"

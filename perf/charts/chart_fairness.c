@@ -101,11 +101,9 @@ static void write_roles(struct fairness *chart, const struct worker *workers, si
 	size_t group;
 
 	for (size_t first = 0; first < count; first += group) {
-		size_t length = strlen(text);
-
 		jain(&workers[first], count - first, &group);
-		snprintf(text + length, sizeof(text) - length, "%s%zu %s%s", first ? ", " : "",
-		         group, workers[first].role, sentence_s(group));
+		sentence_append(text, sizeof(text), "%s%zu %s%s", first ? ", " : "", group,
+		                workers[first].role, sentence_s(group));
 	}
 	chart_page_entry(chart->page, "panel_roles", panel, text);
 }

@@ -29,7 +29,6 @@ struct row {
 	const struct run_set_point *point; /* the first one */
 	factor_set across; /* what its points agree in, unlike other points of the scenario */
 	enum fault_kind kind;
-	size_t count;
 };
 
 struct faults {
@@ -109,7 +108,6 @@ static int take_line(struct faults *faults, size_t line)
 	}
 	faults->other_systems |=
 	    !run_set_is_dmonitor(faults->rows[row].point->factors[FACTOR_ENGINE].text);
-	faults->rows[row].count++;
 	faults->samples[faults->count++] = (struct sample){ row, place, gone_on_ns };
 	return 0;
 }

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "monitor/base/child.h"
+#include "monitor/base/sentence.h"
 
 static bool has_scripts(const char *folder)
 {
@@ -64,11 +65,9 @@ static void set_environment(void)
 /* Join the words of ${output} into one line, truncated to fit. */
 static void join_words(char *output, char *line, size_t room)
 {
-	size_t used = 0;
-
 	line[0] = '\0';
-	for (char *word; used < room && (word = strtok_r(output, " \n", &output)) != NULL;)
-		used += (size_t)snprintf(line + used, room - used, "%s%s", used ? " " : "", word);
+	for (char *word; (word = strtok_r(output, " \n", &output)) != NULL;)
+		sentence_append(line, room, "%s%s", *line ? " " : "", word);
 }
 
 int chart_gnuplot_run(const char *folder, const char *argument, char *said, size_t room)

@@ -15,7 +15,6 @@
 #include "chart_rows.h"
 
 struct timeline {
-	const struct run_set *results;
 	struct chart_page *page;
 	struct chart_rows rows;
 	size_t *of_run; /* the rows of the run that is being written */
@@ -225,7 +224,7 @@ bool chart_timeline(const struct run_set *results, struct chart_page *page)
 	static const char *const columns[] = { "phase",  "start_ns", "length_ns", "operation",
 		                               "clock",  "count",    "p50_ns",    "p99_ns",
 		                               "max_ns", NULL };
-	struct timeline chart = { .results = results, .page = page, .latency_low_ns = INFINITY };
+	struct timeline chart = { .page = page, .latency_low_ns = INFINITY };
 	size_t drawn;
 
 	if (chart_rows_load(results, "timeseries.csv", columns, &chart.rows, page->reason,

@@ -10,7 +10,6 @@
 #include "perf/charts/chart.h"
 #include "perf/base/exit_code.h"
 #include "perf/campaign/merge.h"
-#include "perf/results/report.h"
 #include "perf/show/search_text.h"
 #include "perf/show/show.h"
 #include "perf/compare/summary.h"

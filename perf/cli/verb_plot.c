@@ -2,7 +2,6 @@
 #include "verbs.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "perf/campaign/campaign.h"
 #include "perf/charts/chart.h"

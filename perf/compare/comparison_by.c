@@ -216,8 +216,7 @@ static const struct settings_point *first_of_sweep(const struct pairing *pairing
 
 static void append(char *list, size_t room_bytes, const char *item)
 {
-	const size_t used = strlen(list);
-	sentence(list + used, room_bytes - used, "%s%s", used > 0 ? ", " : "", item);
+	sentence_append(list, room_bytes, "%s%s", *list ? ", " : "", item);
 }
 
 static int refuse_unswept(struct pairing *pairing, const char *path,

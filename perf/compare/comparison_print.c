@@ -354,11 +354,10 @@ static void print_summary(const struct comparison *comparison, FILE *out)
 {
 	char counts[POINT_NAME_BYTES] = "";
 	size_t worse = 0;
-	for (size_t i = 0; i < VERDICTS; i++) {
-		const size_t used = strlen(counts);
-		sentence(counts + used, sizeof(counts) - used, "%s%zu %s", i > 0 ? ", " : "",
-		         comparison->verdicts[i], comparison_word(comparison, (enum verdict)i));
-	}
+	for (size_t i = 0; i < VERDICTS; i++)
+		sentence_append(counts, sizeof(counts), "%s%zu %s", i > 0 ? ", " : "",
+		                comparison->verdicts[i],
+		                comparison_word(comparison, (enum verdict)i));
 	paragraph_print(out, "", 0, "%s", counts);
 	if (is_by(comparison)) {
 		print_unpaired(comparison, out);

@@ -139,9 +139,8 @@ static int create_certificate(char path[PATH_BYTES], char error[KEYS_SENTENCE_BY
 int monitor_keys_certify(char *endpoint, size_t room_bytes, char error[KEYS_SENTENCE_BYTES])
 {
 	static char path[PATH_BYTES];
-	const size_t length = strlen(endpoint);
 	if (path[0] == '\0' && create_certificate(path, error) != 0)
 		return EINVAL;
-	sentence(endpoint + length, room_bytes - length, "?ca=%s&cert=%s&key=%s", path, path, path);
+	sentence_append(endpoint, room_bytes, "?ca=%s&cert=%s&key=%s", path, path, path);
 	return 0;
 }

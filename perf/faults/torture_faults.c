@@ -32,12 +32,11 @@ int torment_stuck(struct torment *torment, const char *what)
 	const char *error = "";
 	if (cast->hangs != NULL && cast->hangs(cast->context, true, hang))
 		return run_fail(torment->run, "%s; %s", what, hang);
-	size_t length = 0;
 	for (size_t i = 0; i < torment->window->workers && error[0] == '\0'; i++)
 		error = torment->window->own[i].error;
-	for (size_t i = 0; i < torment->window->workers && length < sizeof(places); i++)
-		length += (size_t)snprintf(places + length, sizeof(places) - length, " %s",
-		                           fault_place_name(torment_place_of(torment, i)));
+	for (size_t i = 0; i < torment->window->workers; i++)
+		sentence_append(places, sizeof(places), " %s",
+		                fault_place_name(torment_place_of(torment, i)));
 	return run_fail(torment->run, "%s%s%s; worker states:%s", what,
 	                error[0] != '\0' ? "; last error: " : "", error, places);
 }

@@ -8,7 +8,6 @@
 #include "monitor/base/clock.h"
 #include "perf/scenario/network.h"
 #include "perf/scenario/workload.h"
-#include "monitor/base/sentence.h"
 #include "perf/statistics/statistics.h"
 #include "recovery_attempt.h"
 

@@ -125,8 +125,7 @@ struct censoring lower_bounds_censoring(const struct losses *losses, const char 
 
 void lower_bounds_add(char cell[COLUMNS_CELL_BYTES], const char *name)
 {
-	const size_t used = strlen(cell);
-	sentence(cell + used, COLUMNS_CELL_BYTES - used, "%s%s", used > 0 ? " " : "", name);
+	sentence_append(cell, COLUMNS_CELL_BYTES, "%s%s", *cell ? " " : "", name);
 }
 
 bool lower_bounds_lists(const char *cell, const char *name)

@@ -165,7 +165,7 @@ void route_explain(const struct route *route, char *text, size_t room_bytes)
 	}
 	const int cause = replaced ? proxy_counts(route->proxy)->connect_error : 0;
 	if (cause != 0)
-		sentence(text + strlen(text), room_bytes - strlen(text), ": %s", strerror(cause));
+		sentence_append(text, room_bytes, ": %s", strerror(cause));
 }
 
 void route_close(struct route **route)

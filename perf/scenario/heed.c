@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "monitor/base/clock.h"
 #include "monitor/base/sentence.h"
 #include "quick.h"
 #include "traits.h"

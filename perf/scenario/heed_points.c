@@ -137,10 +137,9 @@ static bool spares_server(const struct point *point, struct finding *finding)
 		faults |= more;
 	}
 	for (enum fault_kind kind = 0; kind < FAULT_KINDS; kind++) {
-		const size_t used = strlen(kinds);
 		if ((faults >> kind & 1) != 0 && fault_of_server(kind))
-			sentence(kinds + used, sizeof(kinds) - used, "%s%s", used > 0 ? "+" : "",
-			         fault_name(kind));
+			sentence_append(kinds, sizeof(kinds), "%s%s", *kinds ? "+" : "",
+			                fault_name(kind));
 	}
 	return kinds[0] != '\0' &&
 	       found(finding, "faults", "Set `server = spawn`, or choose other kinds of fault.",

@@ -6,7 +6,6 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "monitor/base/clock.h"
 #include "sim/distribution.h"
 #include "sim/fault.h"
 #include "perf/base/cpus.h"
@@ -92,11 +91,9 @@ static int read_number(const struct key *key, const char *text, struct key_value
 
 static void list_words(const char *const *words, char text[KEYS_TEXT_BYTES])
 {
-	size_t used = 0;
 	text[0] = '\0';
-	for (size_t i = 0; words[i] != NULL && used < KEYS_TEXT_BYTES; i++)
-		used += (size_t)snprintf(text + used, KEYS_TEXT_BYTES - used, "%s%s",
-		                         i > 0 ? ", " : "", words[i]);
+	for (size_t i = 0; words[i] != NULL; i++)
+		sentence_append(text, KEYS_TEXT_BYTES, "%s%s", i > 0 ? ", " : "", words[i]);
 }
 
 static int read_word(const struct key *key, const char *text, struct key_value *value,

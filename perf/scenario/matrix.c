@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "buffer/bounded_buffer.h"
-#include "monitor/base/clock.h"
 #include "sim/fault.h"
 #include "perf/base/digest.h"
 #include "perf/engines/engine.h"
@@ -439,40 +438,37 @@ static void tell_work(const struct factors *factors, char text[KEYS_TEXT_BYTES])
 {
 	char rate[KEYS_TEXT_BYTES] = "";
 	char duration[UNITS_TEXT_BYTES];
-	size_t used = 0;
+	text[0] = '\0';
 	if (factors->producers > 0)
-		used = (size_t)snprintf(text, KEYS_TEXT_BYTES, "p=%" PRId64 " c=%" PRId64 " ",
-		                        factors->producers, factors->consumers);
+		sentence_append(text, KEYS_TEXT_BYTES, "p=%" PRId64 " c=%" PRId64 " ",
+		                factors->producers, factors->consumers);
 	if (factors->processes > 0 && workload_run_kind(factors) != RUN_OF_KILLS)
-		used += (size_t)snprintf(
-		    text + used, KEYS_TEXT_BYTES - used, "%s=%" PRId64 " m=%" PRId64 " ",
-		    workload_names[factors->workload], factors->processes, factors->monitors);
+		sentence_append(text, KEYS_TEXT_BYTES, "%s=%" PRId64 " m=%" PRId64 " ",
+		                workload_names[factors->workload], factors->processes,
+		                factors->monitors);
 	if (factors->mode == MODE_OPEN) {
 		profile_title(factors, rate);
 		strcat(rate, " ");
 	}
 	switch (workload_run_kind(factors)) {
 	case RUN_OF_ITEMS:
-		snprintf(text + used, KEYS_TEXT_BYTES - used, "items=%" PRId64 " ", factors->items);
+		sentence_append(text, KEYS_TEXT_BYTES, "items=%" PRId64 " ", factors->items);
 		break;
 	case RUN_OF_TIME:
 		units_print_set_time((double)factors->duration_ns, duration);
-		sentence(text + used, KEYS_TEXT_BYTES - used, "%s%s ", rate, duration);
+		sentence_append(text, KEYS_TEXT_BYTES, "%s%s ", rate, duration);
 		break;
 	case RUN_WITH_FAULTS:
-		sentence(text + used, KEYS_TEXT_BYTES - used, "%sfaults=%s ", rate,
-		         factors->faults);
+		sentence_append(text, KEYS_TEXT_BYTES, "%sfaults=%s ", rate, factors->faults);
 		break;
 	case RUN_OF_KILLS:
-		snprintf(text + used, KEYS_TEXT_BYTES - used, "%s kills=%" PRId64 " ",
-		         workload_names[factors->workload], factors->kills);
+		sentence_append(text, KEYS_TEXT_BYTES, "%s kills=%" PRId64 " ",
+		                workload_names[factors->workload], factors->kills);
 		break;
 	}
-	used = strlen(text);
 	if (factors->capacity > 0 &&
 	    (traits_of(factors) & (TRAIT(EXTERNAL) | TRAIT(BOUNDED))) != TRAIT(EXTERNAL))
-		snprintf(text + used, KEYS_TEXT_BYTES - used, "cap=%" PRId64 " ",
-		         factors->capacity);
+		sentence_append(text, KEYS_TEXT_BYTES, "cap=%" PRId64 " ", factors->capacity);
 }
 
 /* Whether matrix_title() tells ${key} in any case. */
@@ -498,12 +494,11 @@ static void append_axes(const struct point *point, char title[MATRIX_TITLE_BYTES
 	for (size_t i = 0; i < count; i++) {
 		struct key_value value;
 		char text[KEYS_TEXT_BYTES];
-		size_t used = strlen(title);
 		if (point->scenario->axes[i].value_count < 2 || is_titled(&keys[i]))
 			continue;
 		keys_load(&keys[i], &point->factors, &value);
 		keys_print(&keys[i], &value, text);
-		sentence(title + used, MATRIX_TITLE_BYTES - used, " %s=%s", keys[i].name, text);
+		sentence_append(title, MATRIX_TITLE_BYTES, " %s=%s", keys[i].name, text);
 	}
 }
 

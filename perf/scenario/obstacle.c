@@ -5,7 +5,6 @@
 #include <math.h>
 #include <string.h>
 
-#include "monitor/base/clock.h"
 #include "sim/distribution.h"
 #include "perf/base/cpus.h"
 #include "monitor/base/sentence.h"

@@ -25,9 +25,8 @@ static bool look_again(char *text)
 static int advise(const struct key *key, const char *text, char wrong[KEYS_SENTENCE_BYTES])
 {
 	char advice[KEYS_SENTENCE_BYTES];
-	size_t used = strlen(wrong);
 	if (separator_advise(key, text, advice))
-		sentence(wrong + used, KEYS_SENTENCE_BYTES - used, "; %s", advice);
+		sentence_append(wrong, KEYS_SENTENCE_BYTES, "; %s", advice);
 	return EINVAL;
 }
 

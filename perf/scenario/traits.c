@@ -237,12 +237,10 @@ void traits_describe(uint64_t traits, char text[KEYS_SENTENCE_BYTES])
 		left &= ~when(traits >> trait & 1, wordings[trait].implies);
 	sentence(text, KEYS_SENTENCE_BYTES, "runs with");
 	for (enum trait trait = 0; trait < TRAITS; trait++) {
-		const size_t used = strlen(text);
 		if ((left >> trait & 1) == 0)
 			continue;
 		left &= ~traits_first(left);
-		sentence(text + used, KEYS_SENTENCE_BYTES - used, "%s%s", joint,
-		         wordings[trait].name);
+		sentence_append(text, KEYS_SENTENCE_BYTES, "%s%s", joint, wordings[trait].name);
 		joint = left == traits_first(left) ? " and " : ", ";
 	}
 }

@@ -6,13 +6,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "perf/analysis/point_name.h"
 #include "perf/analysis/probes.h"
 #include "perf/results/columns.h"
 #include "perf/results/csv_index.h"
 #include "perf/base/decimal.h"
+#include "perf/results/file_names.h"
 #include "perf/results/quota.h"
-#include "perf/results/report.h"
 #include "monitor/base/sentence.h"
 #include "perf/analysis/superseded.h"
 #include "perf/base/units.h"

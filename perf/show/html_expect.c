@@ -1,7 +1,6 @@
 /* html_expect.c: what the scenarios expected, in a report's page. */
 #include <unistd.h>
 
-#include "perf/results/columns.h"
 #include "perf/results/quota.h"
 #include "expect_table.h"
 #include "html_internal.h"

@@ -4,7 +4,6 @@
 
 #include <limits.h>
 #include <locale.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -15,7 +14,6 @@
 #include "perf/charts/chart_gnuplot.h"
 #include "perf/analysis/run_set.h"
 #include "html_internal.h"
-#include "perf/results/manifest.h"
 #include "perf/base/text_table.h"
 
 enum { SENTENCE_BYTES = 1024 };

@@ -10,7 +10,6 @@
 #include "perf/charts/chart.h"
 #include "perf/analysis/point_name.h"
 #include "perf/analysis/run_set.h"
-#include "perf/results/columns.h"
 #include "monitor/base/paragraph.h"
 #include "monitor/base/sentence.h"
 #include "search_text.h"

@@ -5,7 +5,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "monitor/base/sentence.h"
 #include "perf/base/units.h"
 #include "show_metrics.h"
 

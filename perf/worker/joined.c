@@ -104,17 +104,17 @@ bool joined_missing(const void *context, char text[KEYS_TEXT_BYTES])
 		present[workload_seat(window->factors, i).role] +=
 		    __atomic_load_n(&window->own[i].present, __ATOMIC_RELAXED);
 	const size_t lockers = workload_count(window->factors, ROLE_LOCKER);
-	size_t used = 0;
+	text[0] = '\0';
 	if (lockers < window->workers)
-		used = (size_t)snprintf(
-		    text, KEYS_TEXT_BYTES,
-		    "%zu of %" PRId64 " producers%s %zu of %" PRId64 " consumers%s",
-		    present[ROLE_PRODUCER], window->factors->producers, lockers > 0 ? "," : " and",
-		    present[ROLE_CONSUMER], window->factors->consumers, lockers > 0 ? " and " : "");
+		sentence_append(text, KEYS_TEXT_BYTES,
+		                "%zu of %" PRId64 " producers%s %zu of %" PRId64 " consumers%s",
+		                present[ROLE_PRODUCER], window->factors->producers,
+		                lockers > 0 ? "," : " and", present[ROLE_CONSUMER],
+		                window->factors->consumers, lockers > 0 ? " and " : "");
 	if (lockers > 0)
-		used += (size_t)snprintf(text + used, KEYS_TEXT_BYTES - used, "%zu of %zu lockers",
-		                         present[ROLE_LOCKER], lockers);
-	sentence(text + used, KEYS_TEXT_BYTES - used, " have joined");
+		sentence_append(text, KEYS_TEXT_BYTES, "%zu of %zu lockers", present[ROLE_LOCKER],
+		                lockers);
+	sentence_append(text, KEYS_TEXT_BYTES, " have joined");
 	return present[ROLE_PRODUCER] + present[ROLE_CONSUMER] + present[ROLE_LOCKER] <
 	       window->workers;
 }

@@ -7,7 +7,6 @@
 
 #include "monitor/base/clock.h"
 #include "monitor/base/sentence.h"
-#include "perf/scenario/server_key.h"
 #include "joined.h"
 #include "joined_audit.h"
 #include "window_collect.h"

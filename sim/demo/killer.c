@@ -34,8 +34,8 @@ int killer_strike(struct killer *killer, struct workers *workers, struct crew *c
 		if (server_process_restart(killer->server, killer->trouble,
 		                           sizeof(killer->trouble)) != 0)
 			return EHOSTDOWN;
-		count_kill(
-		    &killer->of_server); /* only now: a slow start would use up the interval */
+		/* Only now, because a slow start would use up the interval. */
+		count_kill(&killer->of_server);
 	}
 	if (!is_due(&killer->of_consumers) || !crew_choose_victim(crew, &victim))
 		return 0;
