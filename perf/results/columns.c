@@ -144,8 +144,10 @@ void columns_help(const struct column_file *file, FILE *out)
 		const struct column *column = &file->columns[i];
 		fprintf(out, "  %-23s %s%s%s\n", column->name, type_name(column->type),
 		        column->unit[0] != '\0' ? ", " : "", column->unit);
-		if (!described_with_next(file, i))
-			paragraph_print(out, "", 6, "%s", column->meaning);
+		paragraph_print(out, "", 6, "%s", column->meaning);
+		if (column->key != NULL)
+			paragraph_print(out, "", 6, "%s: %s", column->key,
+			                keys_find(KEY_OF_SCENARIO, column->key)->help);
 	}
 }
 

@@ -178,8 +178,9 @@ static const struct column columns[] = {
 	  "gets in items_unknown that did remove an item, which was lost with the consumer",
 	  TORTURE(taken) },
 	{ "stale_moves", COLUMN_INTEGER, "",
-	  "in-doubt operations of the rounds that only a stale owner explains: a worker that "
-	  "accessed shared memory after it had lost the monitor. Always 0 with storage = variables",
+	  "operations with an uncertain outcome in rounds that the audit can explain only by a "
+	  "stale owner: a worker that accessed the buffer after it had lost the monitor. Shared "
+	  "memory cannot prevent that. Always 0 with storage = variables",
 	  TORTURE(stale) },
 	{ "wakeups", COLUMN_INTEGER, "",
 	  "returns from a wait on a condition; counted in timed runs only", RESULT(wakeups) },
@@ -187,13 +188,14 @@ static const struct column columns[] = {
 	  "wakeups after which the buffer was still full or empty, so that the worker waited again",
 	  RESULT(futile_wakeups) },
 	{ "signals_passed_on", COLUMN_INTEGER, "",
-	  "signals that a spawned server redirected because the session of the signalled waiter "
-	  "had ended",
+	  "signals that a spawned server redirected to the next waiter because the session of the "
+	  "signalled waiter had ended",
 	  TORTURE(passed_on) },
 	{ "abandonments", COLUMN_INTEGER, "", "sessions that ended while they held the monitor",
 	  TORTURE(abandonments) },
 	{ "sessions_lost", COLUMN_INTEGER, "",
-	  "sessions that ended while their worker was running, which then opened a new one",
+	  "sessions that ended while their worker was running; the worker then opened a new "
+	  "session",
 	  TORTURE(sessions_lost) },
 	{ "sessions_resumed", COLUMN_INTEGER, "",
 	  "number of times that a session was resumed on a new connection",
@@ -296,10 +298,10 @@ static const struct column columns[] = {
 	  "reasons why the run is suspect, separated by semicolons", .print = cells_text },
 	{ "host_steal_ratio", COLUMN_REAL, "",
 	  "steal time: share of all CPU time that the hypervisor gave to other guests in the "
-	  "measured phase, or in the last 0.5 s if that is longer",
+	  "measured phase, or in the last 0.5 s if the phase is shorter",
 	  RATIO(resources.host_steal_ratio) },
 	{ "others_cpu_ratio", COLUMN_REAL, "",
-	  "share of all CPU time that other programs used in that period",
+	  "share of all CPU time that other programs used, in the period of host_steal_ratio",
 	  RATIO(resources.others_cpu_ratio) },
 	{ "cpu_wait_ratio", COLUMN_REAL, "",
 	  "fraction of their runnable time that the server and the workers spent waiting for a CPU",
@@ -334,7 +336,8 @@ static const struct column columns[] = {
 	  "(killed_waiter: within 2 s)",
 	  TORTURE(stuck) },
 	{ "signals_lost", COLUMN_INTEGER, "",
-	  "killed_waiter: signals that did not wake the surviving waiter, of 4 per kill",
+	  "killed_waiter: signals that did not wake the surviving waiter. The harness sends 4 "
+	  "after each kill",
 	  TORTURE(signals_lost) },
 	{ "lend", COLUMN_TEXT, "", SAME_KEY, KEY_IF("lend", TRAIT(SERVER)) },
 	{ "tenure_ns", COLUMN_INTEGER, "ns", SAME_KEY, KEY("tenure") },
@@ -462,7 +465,7 @@ static const struct column columns[] = {
 
 	{ LOWER_BOUNDS_COLUMN, COLUMN_TEXT, "",
 	  "names of the columns, separated by spaces, whose values in this row are only lower "
-	  "bounds",
+	  "bounds; empty if all are exact",
 	  .print = lower_bounds_print },
 
 	/* Traces */

@@ -95,8 +95,9 @@ static const struct key scenario_keys[] = {
 	  .fallback = "none", .later = true, .factor = FACTOR_RTT, .title = "rtt %",
 	  .needs = TRAIT(SERVER),
 	  .help = "Round-trip time of a simulated network: a proxy delays data, connects and "
-	          "closes by half of it in each direction. `none` connects directly; 0 shows the "
-	          "proxy's own cost. It cannot be used with `workers = joined`." },
+	          "closes by half of it in each direction. `none` connects directly; 0 uses the "
+	          "proxy without a delay, which shows its own cost. It cannot be used with "
+	          "`workers = joined`." },
 	{ "jitter", SCENARIO(jitter_ns), TIME(0, DMONITOR_NS_PER_S), .sweepable = true,
 	  .fallback = "0", .later = true, .factor = FACTOR_JITTER, .title = "jitter %",
 	  .needs = TRAIT(SERVER) | TRAIT(NETWORK), .random = true,
@@ -236,10 +237,11 @@ static const struct key scenario_keys[] = {
 	          "value is used as given." },
 	{ "record", SCENARIO(record), WORD(records), .sweepable = true, .fallback = "no",
 	  UNSETTLED(TRAIT(DMONITOR) | TRAIT(SPAWNED)), .idle = "no",
-	  .help = "`yes` records every event of the server and the calls of forked workers, in "
-	          "about 3 kB per operation. The run fails if `monitor_check` finds a rule "
-	          "violation in them. With a `duration`, it makes the run a run with faults, which "
-	          "requires `engine = monitor` and `workers = forked`." },
+	  .help =
+	      "`yes` records every event of the server and the calls of forked workers, in about 3 "
+	      "kB of disk space per operation. The run fails if `monitor_check` finds a rule "
+	      "violation in them. With a `duration`, it makes the run a run with faults, which "
+	      "requires `engine = monitor` and `workers = forked`." },
 	{ "holders", SCENARIO(holders), COUNT(0, 1024), .sweepable = true, .fallback = "0",
 	  UNSETTLED(TRAIT(LOAD) | TRAIT(TIMED)),
 	  .help = "Number of additional processes that repeatedly hold the monitor, signal the "
@@ -253,9 +255,9 @@ static const struct key scenario_keys[] = {
 	  .help = "What the workers do. `producer_consumer`: pass items through a bounded buffer. "
 	          "`lock`: enter and exit a monitor. `mixed`: both at once. `ping_pong`: pairs of "
 	          "processes wake each other in turn. `broadcast`: one process wakes all the "
-	          "others. The last four require a `duration`. `killed_holder`, `killed_waiter` "
-	          "and `stopped_holder` time the recovery after the owner or a waiter is killed or "
-	          "stopped." },
+	          "others. `lock`, `mixed`, `ping_pong` and `broadcast` require a `duration`. "
+	          "`killed_holder`, `killed_waiter` and `stopped_holder` time the recovery after "
+	          "the owner or a waiter is killed or stopped." },
 	{ "processes", SCENARIO(processes), COUNT(1, SIMULATED_MAX), .sweepable = true,
 	  .fallback = "2", .factor = FACTOR_WORKERS, .needs = TRAIT(PROCESSES),
 	  .help = "Number of processes that enter and exit (`lock`, `mixed`), that form pairs "
@@ -420,8 +422,8 @@ static const struct key suite_keys[] = {
 	  .help = "The default for all scenarios." },
 	{ "max_total", SUITE(max_total_ns), TIME(0, DISTRIBUTION_MAX_NS), .fallback = "0",
 	  .help = "Time limit for the whole suite; 0 means none. The suite does not start if its "
-	          "estimated duration exceeds the limit, and no run starts after it. `run --yes` "
-	          "ignores the limit." },
+	          "estimated duration exceeds the limit, and no run starts once the limit has "
+	          "passed. `run --yes` ignores the limit." },
 	{ "quick", SUITE(quick), WORD(quicks), .fallback = "no",
 	  .help = "`yes` acts as `run --quick`: each point runs once, with at most 100 items, 10 "
 	          "warm-up items and a duration of 1 s, and its results are marked as quick." },
@@ -440,8 +442,10 @@ static const struct key rule_keys[] = {
 	{ "skip", KEY_OF_RULES, KEY_SKIPS, .fallback = "none",
 	  .help =
 	      "Omits every point that matches all pairs of a group; each pair names one value of "
-	      "an axis. Commas separate the groups, and spaces the up to 8 pairs of each: `skip = "
-	      "producers=8 capacity=1, payload=1 KiB`. `none` cancels an inherited value." },
+	      "an axis. Commas separate the groups. A group has up to 8 pairs, separated by "
+	      "spaces. `skip = producers=8 capacity=1, payload=1 KiB` omits the points with both 8 "
+	      "producers and capacity 1, and all points with 1 KiB items. `none` cancels an "
+	      "inherited value." },
 	{ "expect", KEY_OF_RULES, KEY_EXPECTATIONS, .fallback = "none",
 	  .help = "Conditions on result columns (see `performance_test help columns`) that every "
 	          "run must meet, such as `expect = audit, put_p99_ns <= 50 ms`. The name of a "

@@ -146,6 +146,7 @@ static void the_command_line_is_checked(void **state)
 		{ { "help", "keys", NULL }, 0, "poll_interval", "" },
 		{ { "help", "engines", NULL }, 0, "monitor-poll", "" },
 		{ { "help", "columns", NULL }, 0, "put_p99_9_ns", "" },
+		{ { "help", "columns", NULL }, 0, "producers: Number of processes that put", "" },
 		{ { "help", "columns", "--markdown", NULL },
 		  0,
 		  "`put_p99_9_ns`, `put_max_ns` | integer, ns |",
