@@ -155,7 +155,7 @@ def next_job(ready: list[Job], running: list[Job], idle: bool) -> Job | None:
     if Lane.BACKGROUND in first and busy[Lane.BACKGROUND] < CPUS:
         return first[Lane.BACKGROUND]
     if busy[Lane.ALONE]:
-        return first.get(Lane.PATIENT) if busy[Lane.BACKGROUND] < CPUS else None
+        return first.get(Lane.PATIENT) if busy[Lane.BACKGROUND] < CPUS and not os.environ.get("JOBS") else None
     shared = busy[Lane.SHARED] + busy[Lane.PATIENT]
     if Lane.ALONE in first:
         return None if shared else first[Lane.ALONE]

@@ -39,6 +39,7 @@ def test_only_background_jobs_run_beside_one_that_must_be_alone():
 
 
 def test_patient_jobs_fill_the_cpus_beside_one_that_is_alone():
+    os.environ.pop("JOBS", None)
     alone, patient, shared = shell("", lane=Lane.ALONE), shell("", lane=Lane.PATIENT), shell("")
     same(jobs.next_job([shared, patient], [alone], False), patient)
     same(jobs.next_job([patient], [alone, *[shell("", lane=Lane.BACKGROUND)] * jobs.CPUS], True), None)
@@ -46,6 +47,8 @@ def test_patient_jobs_fill_the_cpus_beside_one_that_is_alone():
     same([jobs.next_job([shared], [shell("", exclusive=True)], idle) for idle in (False, True)], [None, shared])
     at_low_priority = shell(f"test $(nice) = {min(os.nice(0) + Job.nice, 19)}", lane=Lane.PATIENT)
     same(run(alone, at_low_priority)[0], 0)
+    os.environ["JOBS"] = "1"
+    same(jobs.next_job([patient], [alone], True), None)
 
 
 def test_more_tests_start_while_a_cpu_is_idle():
