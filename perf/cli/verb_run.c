@@ -2,10 +2,12 @@
 #include "ignored_options.h"
 #include "verbs.h"
 
+#include <dirent.h>
 #include <limits.h>
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "sim/process/interrupt.h"
@@ -13,6 +15,8 @@
 #include "perf/campaign/campaign.h"
 #include "perf/campaign/go_on.h"
 #include "monitor/base/own_file.h"
+#include "monitor/base/paragraph.h"
+#include "monitor/base/sentence.h"
 #include "perf/scenario/heed.h"
 #include "perf/scenario/matrix.h"
 #include "perf/scenario/plan.h"
@@ -94,9 +98,11 @@ static int find_baseline(struct option_parser *parser)
 	"--repetitions", "N", add_override, .help = "the same as --set repetitions=N"
 
 const struct option_row verb_run_options[] = {
-	{ .help = "Usage: performance_test run [OPTION]... FILE...\n"
-	          "Run the scenarios in each FILE (see configs/*.ini). Each FILE gets a new run\n"
-	          "directory with CSV results, a manifest, charts and an HTML report.\n\n" },
+	{ .help =
+	      "Usage: performance_test run [OPTION]... FILE...\n"
+	      "Run the scenarios in each FILE. Each FILE gets a new run directory with CSV\n"
+	      "results, a manifest, charts and an HTML report. FILE can be the name of a\n"
+	      "shipped scenario file, such as demo; without FILE, their names are listed.\n\n" },
 	{ SCENARIO_OPTION },
 	{ SET_OPTION },
 	{ REPETITIONS_OPTION },
@@ -189,6 +195,44 @@ static int read_resumed(const char *program, struct arguments *arguments)
 	return -1;
 }
 
+/* "demo" and "configs/demo.ini" name a shipped file, unless a local file has that name. "demo.ini"
+ * does not, so that a shipped file never replaces the user's edited copy. */
+static bool find_shipped(const char *file, char path[PATH_MAX])
+{
+	char name[PATH_MAX];
+	struct stat local;
+
+	if (stat(file, &local) == 0 && !S_ISDIR(local.st_mode))
+		return false;
+	sentence(name, sizeof(name), "configs/%s.ini", file);
+	return own_file_of_scenarios(file, path, PATH_MAX) == 0 ||
+	       own_file_of_scenarios(name, path, PATH_MAX) == 0;
+}
+
+static void list_shipped(void)
+{
+	char found[PATH_MAX], directory[PATH_MAX], names[4096] = "";
+	struct dirent **entries;
+
+	if (own_file_of_scenarios("configs/", found, sizeof(found)) != 0 ||
+	    realpath(found, directory) == NULL)
+		return;
+	const int count = scandir(directory, &entries, NULL, alphasort);
+	if (count < 0)
+		return;
+	for (int i = 0; i < count; i++) {
+		const char *name = entries[i]->d_name, *suffix = strrchr(name, '.');
+		const size_t used = strlen(names);
+		if (suffix != NULL && strcmp(suffix, ".ini") == 0)
+			sentence(names + used, sizeof(names) - used, "%s%.*s", used > 0 ? ", " : "",
+			         (int)(suffix - name), name);
+		free(entries[i]);
+	}
+	free(entries);
+	fprintf(stderr, "These names select the shipped files in %s:\n", directory);
+	paragraph_print(stderr, "", 2, "%s", names);
+}
+
 /* Returns -1 to go on, else the exit code. */
 static int read_arguments(int argc, char **argv, const struct option_row *rows,
                           struct arguments *arguments)
@@ -204,6 +248,7 @@ static int read_arguments(int argc, char **argv, const struct option_row *rows,
 	if (arguments->file_count > 0)
 		return -1;
 	fprintf(stderr, "%s: no scenario file given; try configs/demo.ini\n", argv[0]);
+	list_shipped();
 	return EXIT_CODE_USAGE;
 }
 
@@ -212,9 +257,10 @@ static int load(const char *file, const struct arguments *arguments, struct job 
 {
 	char error[SUITE_ERROR_BYTES];
 	char own[PATH_MAX];
-	if (access(file, F_OK) != 0 && own_file_of_scenarios(file, own, sizeof(own)) == 0)
+	if (find_shipped(file, own))
 		file = own;
 	int failure = suite_read(file, &job->suite, error);
+	const bool unknown_name = strchr(file, '/') == NULL && access(file, F_OK) != 0;
 	if (failure == 0 && arguments->scenario != NULL)
 		failure = suite_select(job->suite, arguments->scenario, error);
 	for (size_t i = 0; i < arguments->override_count && failure == 0; i++)
@@ -229,6 +275,8 @@ static int load(const char *file, const struct arguments *arguments, struct job 
 		failure = campaign_check(job->suite, job->matrix, &arguments->campaign, error);
 	if (failure != 0) {
 		fprintf(stderr, "%s\n", error);
+		if (unknown_name)
+			list_shipped();
 		return failure;
 	}
 	if (!arguments->brief)

@@ -10,6 +10,7 @@
 
 #include "buffer/bounded_buffer.h"
 #include "monitor/base/files.h"
+#include "monitor/base/own_file.h"
 #include "monitor/base/sentence.h"
 #include "monitor/base/utf8.h"
 #include "perf/base/units.h"
@@ -41,6 +42,9 @@ static void find_file(const struct suite *suite, const struct axis *axis, char p
 	    name[0] == '/' || axis->place.overridden ? NULL : strrchr(suite->file, '/');
 	sentence(path, PATH_MAX, "%.*s%s", slash != NULL ? (int)(slash + 1 - suite->file) : 0,
 	         suite->file, name);
+	char shipped[PATH_MAX];
+	if (access(path, F_OK) != 0 && own_file_of_scenarios(name, shipped, sizeof(shipped)) == 0)
+		memcpy(path, shipped, sizeof(shipped));
 }
 
 /* Keep the file's name, without the characters that mean something in a scenario file. */

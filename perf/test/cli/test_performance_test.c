@@ -112,6 +112,7 @@ static void the_command_line_is_checked(void **state)
 		{ { "rnu", NULL }, 2, "", "unknown subcommand \"rnu\"; did you mean run?" },
 		{ { "frobnicate", NULL }, 2, "", "unknown subcommand \"frobnicate\"; see" },
 		{ { "run", NULL }, 2, "", "no scenario file given" },
+		{ { "plan", "demo.ini", NULL }, 2, "", "These names select the shipped files" },
 		{ { "run", "--fast", NULL }, 2, "", "performance_test run: unrecognized option" },
 		{ { "run", "--help", NULL }, 0, "130 or 143", "" },
 		{ { "run", "/nonexistent.ini", NULL }, 2, "", "/nonexistent.ini: No such file" },
