@@ -48,7 +48,17 @@ ALL_CFLAGS := -std=c11 -iquote . -D_GNU_SOURCE -DHASH_NONFATAL_OOM=1 -DPREFIX='"
               $(if $(SANITIZE),-fsanitize=$(SANITIZE) -fno-sanitize-recover=all -fno-omit-frame-pointer) $(CPPFLAGS) $(CFLAGS)
 ALL_LDFLAGS  = -pthread $(if $(SANITIZE),-fsanitize=$(SANITIZE)) $(LDFLAGS)
 
-LIBS       := -Wl,--as-needed -lzmq -lcjson -lsqlite3 -lmicrohttpd -lcsv -lgsl -lgslcblas -lm -lrt
+LIBS_CLIENT := -Wl,--as-needed -lzmq -lcjson -lm -lrt
+LIBS_SERVER := $(LIBS_CLIENT) -lsqlite3 -lmicrohttpd
+LIBS        := $(LIBS_SERVER) -lcsv -lgsl -lgslcblas
+
+# What each part needs to be built, as HEADER=PACKAGE. `make -s missing-PART` prints the packages that are not installed.
+needs_of_library          := zmq.h=libzmq3-dev cjson/cJSON.h=libcjson-dev uthash.h=uthash-dev openssl/ssl.h=libssl-dev
+needs_of_dmonitor         := $(needs_of_library)
+needs_of_monitor_server   := $(needs_of_library) bsd/sys/tree.h=libbsd-dev sqlite3.h=libsqlite3-dev microhttpd.h=libmicrohttpd-dev
+needs_of_performance_test := $(needs_of_monitor_server) csv.h=libcsv-dev gsl/gsl_cdf.h=libgsl-dev
+missing_packages = for need in $(needs_of_$(1)); do \
+	echo "\#include <$${need%=*}>" | $(CC) $(CPPFLAGS) $(CFLAGS) -E -xc - >/dev/null 2>&1 || echo "$${need\#*=}"; done
 
 # The harness's engines over other systems, each a library of its own, built where what it needs is installed.
 package_of_redis       := hiredis
@@ -122,7 +132,11 @@ $(B)/python: $(PYTHON_SRC) $(B)/libdmonitor.so
 	@ln -sf ../../libdmonitor.so $@/dmonitor/libdmonitor.so.0
 	@touch $@
 
-$(B)/monitor_server $(B)/monitor_check $(B)/dmonitor: $(SERVER_ARCHIVES)
+# The command and the server can be built without the libraries that only other programs use.
+$(B)/dmonitor: $(call object,$(filter monitor/base/% %/requester.c %/metrics.c,$(call sources,server.a))) $(B)/libdmonitor.a
+$(B)/dmonitor: LIBS := $(LIBS_CLIENT)
+$(B)/monitor_server $(B)/monitor_check: $(SERVER_ARCHIVES)
+$(B)/monitor_server $(B)/monitor_check $(B)/engines/journal_etcd.so: LIBS := $(LIBS_SERVER)
 $(B)/producer_consumer: $(SIM_ARCHIVES)
 $(B)/performance_test $(B)/microbenchmark $(B)/recovery $(B)/echo_server $(B)/simulator: $(ARCHIVES)
 $(B)/microbenchmark: $(call object,$(wildcard perf/bench/microbenchmark*.c))
@@ -196,10 +210,12 @@ CMAKE_FILES = $(INSTALLED)/$(LIBDIR)/cmake/dmonitor
 library: headers $(B)/libdmonitor.a ## build only the C library; headers go to build/include
 
 headers: $(addprefix $(B)/include/,$(notdir $(HEADERS)))
-	@missing=$$(for need in zmq.h=libzmq3-dev cjson/cJSON.h=libcjson-dev uthash.h=uthash-dev openssl/ssl.h=libssl-dev; do \
-		echo "#include <$${need%=*}>" | $(CC) $(CFLAGS) -E -xc - >/dev/null 2>&1 || echo "$${need#*=}"; done); \
+	@missing=$$($(call missing_packages,library)); \
 	[ -z "$$missing" ] || { echo "Cannot build libdmonitor: required headers are missing. On Debian:" \
 		"sudo apt install" $$missing >&2; exit 1; }
+
+missing-%:
+	@$(call missing_packages,$*)
 
 $(B)/include/%: Makefile
 	@mkdir -p $(@D)
@@ -225,19 +241,33 @@ $(LIBRARY_PAGES): $(B)/man/%.3: $$(call header_of,$$*) docs/man/mdoc.awk docs/ma
 		-f docs/man/mdoc.awk -f docs/man/header.awk $< README.md docs/using.md >$@
 
 # Where one may not write, install(1) names a cause that is none.
-OR_SAY_HOW = || { echo 'Cannot write to $(INSTALLED). To install as root: sudo make $@; to install for one user:' \
-	"make $@ PREFIX=$$HOME/.local" >&2; exit 1; }
+OR_SAY_HOW = || { echo 'Cannot write to $(INSTALLED). To install as root: sudo make $(MAKECMDGOALS); to install for one user:' \
+	"make $(MAKECMDGOALS) PREFIX=$$HOME/.local" >&2; exit 1; }
 
-install: all ## install programs, library and manual under PREFIX
-	install -d '$(INSTALLED)/bin' $(patsubst %,'$(INSTALLED)/%',share/dmonitor/plots $(ENGINEDIR)) $(OR_SAY_HOW)
-	install -m 755 $(B)/monitor_server $(B)/monitor_check $(B)/dmonitor $(B)/producer_consumer $(B)/performance_test \
-		'$(INSTALLED)/bin'
-	install -m 755 $(B)/echo_server $(B)/simulator perf/engines/servers/*.py $(MODULES) \
-		'$(INSTALLED)/$(ENGINEDIR)'
-	install -m 644 plots/*.gp plots/*.css '$(INSTALLED)/share/dmonitor/plots'
-	install -D -m 644 monitor/operator/dmonitor.completion '$(INSTALLED)/share/bash-completion/completions/dmonitor'
-	for page in $(PROGRAM_PAGES); do install -D -m 644 $$page "$(INSTALLED)/share/man/man$${page##*.}/$${page##*/}" || exit 1; done
+install: all install-monitor_server install-dmonitor install-performance_test ## install programs, library and manual under PREFIX
 	@$(MAKE) --no-print-directory install-lib install-docs
+
+# One target per program, because pip installs only those that it can build.
+install-directories:
+	install -d '$(INSTALLED)/bin' '$(INSTALLED)/$(ENGINEDIR)' $(OR_SAY_HOW)
+
+install_programs = install -m 755 $(addprefix $(B)/,$(basename $(1))) '$(INSTALLED)/bin' && for page in $(1); do \
+	install -D -m 644 $(B)/man/$$page "$(INSTALLED)/share/man/man$${page\#\#*.}/$$page" || exit 1; done
+
+install-monitor_server: $(B)/man/monitor_server.8 $(B)/man/monitor_check.1 $(JOURNALS:%=$(B)/engines/%.so) install-directories
+	$(call install_programs,monitor_server.8 monitor_check.1)
+	$(if $(JOURNALS),install -m 755 $(filter %.so,$^) '$(INSTALLED)/$(ENGINEDIR)')
+
+install-dmonitor: $(B)/man/dmonitor.1 install-directories
+	$(call install_programs,dmonitor.1)
+	install -D -m 644 monitor/operator/dmonitor.completion '$(INSTALLED)/share/bash-completion/completions/dmonitor'
+
+HELPERS := $(B)/echo_server $(B)/simulator $(ENGINES:%=$(B)/engines/%.so) $(wildcard perf/engines/servers/*.py)
+install-performance_test: $(B)/man/performance_test.1 $(B)/man/producer_consumer.1 $(HELPERS) install-directories
+	$(call install_programs,performance_test.1 producer_consumer.1)
+	install -m 755 $(HELPERS) '$(INSTALLED)/$(ENGINEDIR)'
+	install -D -m 644 -t '$(INSTALLED)/share/dmonitor/plots' plots/*.gp plots/*.css
+	install -D -m 644 -t '$(INSTALLED)/include' perf/engines/dmonitor_engine.h
 
 # The pages keep their relative paths and come with the charts and sources that they link to, so that the links work.
 PAGES := $(wildcard *.md docs/*.md */DESIGN.md monitor/proof/*.md perf/bench/*.md)
@@ -321,7 +351,7 @@ help: ## print this list
 include perf/bench/benchmarks.mk .ci/tests.mk
 
 .PHONY: all packages packages-lib build-all bench demo docs library headers install install-docs install-lib install-python \
-	uninstall uninstall-python clean deb help
+	install-directories install-monitor_server install-dmonitor install-performance_test uninstall uninstall-python clean deb help
 # Without this, make spends most of its start-up looking for built-in rules for each dependency file.
 .SUFFIXES:
 .DELETE_ON_ERROR:

@@ -1,14 +1,22 @@
-"""Makes the wheel that pip installs: what `make build/python` builds, packed.
+"""Makes the wheel that pip installs: the Python package, and what `make install` installs of the programs.
 
+The programs go to the environment's bin/ and their files to its share/, where they look for them after any installation.
 The usual tools would have to be downloaded for this, and would know nothing of make."""
 
 import base64
 import hashlib
+import os
 import re
+import shlex
+import shutil
 import subprocess
+import sys
 import sysconfig
+import tempfile
 import zipfile
 from pathlib import Path
+
+PROGRAMS = "monitor_server", "dmonitor", "performance_test"
 
 
 def _metadata() -> dict[str, str]:
@@ -29,12 +37,76 @@ def _lines(fields: dict[str, str]) -> bytes:
     return "".join(f"{name}: {value}\n" for name, value in fields.items()).encode()
 
 
-def _build() -> Path:
-    built = Path("build/python")
-    for goal in "headers", str(built):  # the first names packages that are missing
-        if subprocess.run(["make", "-s", "-j2", "CFLAGS=-O2", goal]).returncode != 0:
-            raise SystemExit("cannot build libdmonitor: see the errors above")
-    return built
+def _embed_this_python(build: Path) -> None:
+    """Make pkg-config, and so the Makefile, choose this Python for engines instead of the system's."""
+    config = sysconfig.get_config_vars()
+    library = Path(config["LIBDIR"], f"libpython{config['LDVERSION']}.so")
+    if not library.exists() or not Path(config["INCLUDEPY"], "Python.h").exists():
+        print(f"{sys.executable} has no Python.h or no {library}, so engines can only use the system's Python", flush=True)
+        return
+    (build / "python3-embed.pc").write_text(
+        f"exec_prefix={sys.base_exec_prefix}\nName: Python\nDescription: Python\nVersion: {sysconfig.get_python_version()}\n"
+        f'Cflags: -I"{config["INCLUDEPY"]}"\nLibs: "{library}" -Wl,-rpath,"{library.parent}"\n')
+    os.environ["PKG_CONFIG_PATH"] = f"{build}:{os.environ.get('PKG_CONFIG_PATH', '')}"
+
+
+def _set_interpreters(engines: Path) -> None:
+    """external.py must run in the Python that the workers embed. No script may leave bytecode, which pip would not remove."""
+    def ask(option: str) -> str:
+        return subprocess.check_output(["pkg-config", option, "python3-embed"], text=True).strip()
+
+    for script in engines.glob("*.py"):
+        python = "python3"
+        if script.name == "external.py" and (engines / "python.so").exists():
+            python = f"{ask('--variable=exec_prefix')}/bin/python{ask('--modversion')}"
+        first, rest = script.read_bytes().split(b"\n", 1)
+        if first.startswith(b"#!"):
+            script.write_bytes(os.fsencode(f"#!/usr/bin/env -S PYTHONDONTWRITEBYTECODE=1 {shlex.quote(python)}\n") + rest)
+
+
+def _build(build: Path, root: Path, data: Path) -> None:
+    """Fill `root` with the wheel's files. `data` is the directory in it that pip spreads over the environment."""
+    if not shutil.which("make") or not shutil.which(shlex.split(os.environ.get("CC") or "gcc")[0]):
+        raise SystemExit("Cannot build libdmonitor without make and a C compiler. On Debian: sudo apt install make gcc libc6-dev")
+    prefix = data / "data"
+    make = ["make", "--no-print-directory", f"-j{len(os.sched_getaffinity(0))}", f"B={build}", "CFLAGS=-O2"]
+
+    def run(*goals: str) -> None:
+        if subprocess.run([*make, *goals]).returncode != 0:
+            raise SystemExit("cannot build dmonitor: see the errors above")
+
+    run("headers")  # names the packages that the library lacks
+    missing = {name: subprocess.check_output([*make, "-s", f"missing-{name}"], text=True).split() for name in PROGRAMS}
+    buildable = [name for name in PROGRAMS if not missing[name]]
+    if "performance_test" in buildable:
+        _embed_this_python(build)
+    print("Building the library", *buildable, sep=", ", flush=True)
+    # PREFIX is compiled into the programs, so it must not be the temporary directory.
+    run(f"{build}/python", "install-docs", *(f"install-{name}" for name in buildable), "PREFIX=/usr/local", f"INSTALLED={prefix}")
+    shutil.copytree(build / "python", root, dirs_exist_ok=True)
+    _set_interpreters(prefix / "share/dmonitor/engines")
+    scripts = (prefix / "bin").rename(data / "scripts")
+    placeholder = Path("monitor/python/placeholder.sh").read_text()
+    for name, packages in missing.items():
+        if packages:
+            print(f"{name} is only a placeholder, because these packages are missing:", *packages, flush=True)
+            (scripts / name).write_text(placeholder.replace("@NAME@", name).replace("@PACKAGES@", " ".join(packages)))
+            (scripts / name).chmod(0o755)
+
+
+def _read_tree(root: Path) -> dict[str, tuple[bytes, int]]:
+    """The content and mode of each file. A wheel has no symbolic links, so they become copies."""
+    paths = sorted(Path(directory, name) for directory, _, names in os.walk(root, followlinks=True) for name in names)
+    return {str(path.relative_to(root)): (path.read_bytes(), path.stat().st_mode) for path in paths}
+
+
+def prepare_metadata_for_build_wheel(metadata_directory: str, config_settings: object = None) -> str:
+    """Without this hook, pip compiles everything just to learn the version."""
+    metadata = _metadata()
+    directory = Path(metadata_directory, f"{metadata['Name']}-{metadata['Version']}.dist-info")
+    directory.mkdir()
+    (directory / "METADATA").write_bytes(_lines(metadata))
+    return directory.name
 
 
 def build_wheel(wheel_directory: str, config_settings: object = None, metadata_directory: object = None) -> str:
@@ -42,19 +114,26 @@ def build_wheel(wheel_directory: str, config_settings: object = None, metadata_d
     metadata = _metadata()
     stem = f"{metadata['Name']}-{metadata['Version']}"
     tag = "py3-none-" + re.sub(r"\W", "_", sysconfig.get_platform())
-    built = _build()
-    files = {str(path.relative_to(built)): path.read_bytes() for path in sorted(built.glob("dmonitor/*"))}
-    files[f"{stem}.dist-info/METADATA"] = _lines(metadata)
-    files[f"{stem}.dist-info/WHEEL"] = _lines({"Wheel-Version": "1.0", "Root-Is-Purelib": "false", "Tag": tag})
+    # make needs a path without spaces. A fresh directory has no objects that were compiled for another Python.
+    with tempfile.TemporaryDirectory(prefix="build-wheel-", dir=".") as directory:
+        build = Path(Path(directory).name)
+        root = build / "wheel"
+        _build(build, root, root / f"{stem}.data")
+        files = _read_tree(root)
+    plain = 0o100644
+    files[f"{stem}.dist-info/METADATA"] = _lines(metadata), plain
+    files[f"{stem}.dist-info/WHEEL"] = _lines({"Wheel-Version": "1.0", "Root-Is-Purelib": "false", "Tag": tag}), plain
     record = f"{stem}.dist-info/RECORD"
     files[record] = "".join(
         f"{name},sha256={base64.urlsafe_b64encode(hashlib.sha256(data).digest()).rstrip(b'=').decode()},{len(data)}\n"
-        for name, data in files.items()
-    ).encode() + f"{record},,\n".encode()
+        for name, (data, _) in files.items()
+    ).encode() + f"{record},,\n".encode(), plain
     wheel = f"{stem}-{tag}.whl"
-    with zipfile.ZipFile(Path(wheel_directory) / wheel, "w", zipfile.ZIP_DEFLATED) as packed:
-        for name, data in files.items():
-            packed.writestr(name, data)
+    with zipfile.ZipFile(Path(wheel_directory) / wheel, "w") as packed:
+        for name, (data, mode) in files.items():
+            entry = zipfile.ZipInfo(name)
+            entry.external_attr = mode << 16
+            packed.writestr(entry, data, zipfile.ZIP_DEFLATED, compresslevel=1)
     return wheel
 
 

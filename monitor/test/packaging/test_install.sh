@@ -216,8 +216,7 @@ for page in man1/monitor_check.1 man1/producer_consumer.1 man8/monitor_server.8;
 		check "man $program explains -$option" grep -q "^\.It Fl $option\b" "$root/share/man/$page"
 	done
 done
-check "its scenarios are found by name" \
-	sh -c "cd '$folder' && '$root/bin/performance_test' plan configs/original.ini"
+check "the shipped scenarios run" "$(dirname "$0")/run_shipped.sh" "$root/bin/performance_test"
 check "a first make install also installs the modules that it has yet to build" \
 	sh -c "make -n B='$folder/unbuilt' install | grep -q '^install .*unbuilt/engines/python.so'"
 for script in "$root"/share/dmonitor/engines/*.py; do

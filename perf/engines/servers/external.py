@@ -19,16 +19,19 @@ VERSION = "%d.%d" % sys.version_info[:2]
 loaded = SimpleNamespace(path="", hint="")  # the engine's file, and the likely cause of an ImportError
 
 
-def use_environment() -> None:
-    """Put the packages of an active virtual environment before those of the system."""
+def prefer(packages: str) -> None:
+    """Put a directory of packages before those of the system, unless it is on the path already."""
+    system = sys.path[:]
+    site.addsitedir(packages)
+    at = next((i for i, path in enumerate(system) if path.endswith("-packages")), len(system))
+    sys.path[:] = system[:at] + sys.path[len(system):] + system[at:]
+
+
+def use_active_environment() -> None:
     root = os.environ.get("VIRTUAL_ENV", "")
     packages = os.path.join(root, "lib", f"python{VERSION}", "site-packages")
-    loaded.hint = f"; install it for Python {VERSION}, or activate a virtual environment that has it"
     if root and os.path.isdir(packages):
-        system = sys.path[:]
-        site.addsitedir(packages)
-        at = next((i for i, path in enumerate(system) if path.endswith("-packages")), len(system))
-        sys.path[:] = system[:at] + sys.path[len(system):] + system[at:]
+        prefer(packages)
         sys.executable = os.path.join(root, "bin", "python")  # for the engine's child processes
     elif root:
         versions = [os.path.basename(path)[len("python"):] for path in glob.glob(glob.escape(root) + "/lib/python3.*")]
@@ -36,9 +39,29 @@ def use_environment() -> None:
                        f"Python {' and '.join(versions) or 'of an unknown version'}; create one with {sys.executable} -m venv")
 
 
+def use_own_environment() -> None:
+    """If pip has installed this file in ROOT/share/dmonitor/engines, prefer the packages that it installs under ROOT."""
+    root = os.path.realpath(os.path.join(os.path.dirname(__file__), "../../.."))
+
+    def has_dmonitor(packages: str) -> list[str]:
+        found = glob.glob(os.path.join(glob.escape(root), packages, "dmonitor-*.dist-info"))
+        return [os.path.dirname(path) for path in found]
+
+    if usable := has_dmonitor(f"lib*/python{VERSION}/*-packages") or has_dmonitor(""):  # the latter with pip --target
+        prefer(min(usable))
+        loaded.hint = f"; install it in {min(usable)}"
+        if os.path.exists(os.path.join(root, "pyvenv.cfg")):
+            sys.executable = os.path.join(root, "bin", "python")
+    elif other := has_dmonitor("lib*/python3*/*-packages"):
+        loaded.hint = (f"; engines run in Python {VERSION} and cannot use {min(other)}; "
+                       "rebuild dmonitor with that Python, which needs its headers and a shared libpython")
+
+
 def load(path: str) -> ModuleType:
     loaded.path = path
-    use_environment()
+    loaded.hint = f"; install it for Python {VERSION}, or activate a virtual environment that has it"
+    use_active_environment()
+    use_own_environment()
     sys.path.append(os.path.dirname(path))  # last, so that an engine named redis.py can import redis
     # Child processes of multiprocessing import the module by its name, unless another module has that name.
     name = os.path.basename(path)[:-len(".py")]

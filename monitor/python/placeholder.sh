@@ -1,0 +1,32 @@
+#!/bin/sh
+# dmonitor placeholder
+# pip installs this script in place of a program whose build dependencies are missing. It runs the next program of that name.
+# It uses only the shell's built-in commands, because PATH may have no others.
+
+# A wrapper script, such as a shim of pyenv, may lead back here. DMONITOR_WRAPPERS lists those that have been tried.
+run_if_real()
+{
+	program=$1
+	shift
+	[ -f "$program" ] && [ -x "$program" ] || return
+	first='' second=''
+	{ read -r first && read -r second; } 2>/dev/null <"$program"
+	[ "$second" != "# dmonitor placeholder" ] || return
+	case ${DMONITOR_WRAPPERS:-}: in *":$program:"*) return ;; esac
+	case $first in
+	'#!'*) export DMONITOR_WRAPPERS="${DMONITOR_WRAPPERS:-}:$program" ;;
+	*) unset DMONITOR_WRAPPERS ;;
+	esac
+	exec "$program" "$@"
+}
+
+remaining=$PATH:
+while [ -n "$remaining" ]; do
+	directory=${remaining%%:*} remaining=${remaining#*:}
+	run_if_real "${directory:-.}/@NAME@" "$@"
+done
+printf '%s\n' >&2 \
+	"@NAME@: pip could not build this program, and PATH has no other. To build it on Debian:" \
+	"  sudo apt install @PACKAGES@" \
+	"  pip install --force-reinstall --no-cache-dir git+URL    # pip freeze shows the URL"
+exit 127
