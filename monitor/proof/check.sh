@@ -11,6 +11,8 @@ mkdir -p "$1" && cd "$1" || exit 1
 safety="-DSAFETY -DNOCOMP -DSFH"
 # tcc compiles a checker in 0.1 s. gcc -O1 needs 10 s, and halves the search time, so it gets only the longest searches.
 quick=$(command -v tcc || echo gcc)
+# Checking array bounds without a call saves a fifth of the search time.
+inline_bounds='s/\(define Index(x, y)\)\t\(Boundcheck.*\)/\1 ((unsigned)(x) < (y) ? (x) : \2)/'
 passed=0
 failed=0
 
@@ -20,7 +22,7 @@ checker()
 	rm -f pan pan.* ./*.trail
 	: >report
 	# shellcheck disable=SC2086
-	spin -a $1 "$model" >build.log 2>&1 &&
+	spin -a $1 "$model" >build.log 2>&1 && sed -i "$inline_bounds" pan.c &&
 		$2 -w -DMEMLIM=6000 -o pan pan.c >>build.log 2>&1 && return
 	cat build.log
 	return 1
