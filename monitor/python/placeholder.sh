@@ -17,6 +17,7 @@ run_if_real()
 	'#!'*) export DMONITOR_WRAPPERS="${DMONITOR_WRAPPERS:-}:$program" ;;
 	*) unset DMONITOR_WRAPPERS ;;
 	esac
+	[ ! -t 2 ] || printf '%s\n' >&2 "@NAME@: pip could not build this program; running $program"
 	exec "$program" "$@"
 }
 

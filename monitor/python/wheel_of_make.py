@@ -16,7 +16,9 @@ import tempfile
 import zipfile
 from pathlib import Path
 
-PROGRAMS = "monitor_server", "dmonitor", "performance_test"
+# Each has a target install-NAME in the Makefile, which installs these programs.
+PROGRAMS = {"monitor_server": ("monitor_server", "monitor_check"), "dmonitor": ("dmonitor",),
+            "performance_test": ("performance_test", "producer_consumer")}
 
 
 def _metadata() -> dict[str, str]:
@@ -87,8 +89,8 @@ def _build(build: Path, root: Path, data: Path) -> None:
     _set_interpreters(prefix / "share/dmonitor/engines")
     scripts = (prefix / "bin").rename(data / "scripts")
     placeholder = Path("monitor/python/placeholder.sh").read_text()
-    for name, packages in missing.items():
-        if packages:
+    for part, packages in missing.items():
+        for name in PROGRAMS[part] if packages else ():
             print(f"{name} is only a placeholder, because these packages are missing:", *packages, flush=True)
             (scripts / name).write_text(placeholder.replace("@NAME@", name).replace("@PACKAGES@", " ".join(packages)))
             (scripts / name).chmod(0o755)

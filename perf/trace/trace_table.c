@@ -165,6 +165,12 @@ int trace_table_find_header(struct trace_table *table)
 		return trace_table_fail(table, 1, "the file is empty");
 	for (enum trace_role role = 0; role < TRACE_ROLES; role++) {
 		const char *name = table->names[role];
+		if (name != NULL && best.matches[role] == MATCH_NONE && strstr(name, " + ") != NULL)
+			return trace_table_fail(
+			    table, best.line,
+			    "\"%s\" is not a column, and sums are not supported; "
+			    "add a column with the result to the file",
+			    name);
 		if (name != NULL && best.matches[role] == MATCH_NONE)
 			return trace_table_fail(
 			    table, best.line,

@@ -147,6 +147,11 @@ ln -s /bin/sh "$folder/real/performance_test"
 path="$folder/no gsl/bin:$folder/no sqlite/bin:$folder/shim"
 check "a placeholder names its packages, despite another placeholder and a shim" \
 	fails 127 "sudo apt install libgsl-dev$" timeout 20 env PATH="$path" performance_test
+check "the demo has a placeholder too" fails 127 "libgsl-dev$" timeout 20 env PATH="$path" producer_consumer
+check "on a terminal, a placeholder names the program that it runs" \
+	fails 42 "running $folder/real/performance_test" timeout 20 env PATH="$path:$folder/real" "$python" -c '
+import os, pty
+exit(os.waitstatus_to_exitcode(pty.spawn(["performance_test", "-c", "exit 42"])))' </dev/null
 check "the server's placeholder names its own" \
 	fails 127 "sudo apt install libsqlite3-dev$" timeout 20 env PATH="$folder/no sqlite/bin" monitor_server
 # shellcheck disable=SC2016 # the inner shells expand them

@@ -134,6 +134,8 @@ static void bad_files_name_the_line_and_the_cause(void **state)
 		if (strncmp(error, cases[i][1], strlen(cases[i][1])) != 0)
 			fail_msg("expected %s, but got %s", cases[i][1], error);
 	}
+	assert_non_null(strstr(parse("t,a,b\n1,2,3\n", 12, "t * 1 s", "a * 2 ms + b * 1 ms"),
+	                       "sums are not supported"));
 }
 
 static void timestamps_are_read(void **state)
@@ -217,6 +219,8 @@ static void doubtful_timestamps_are_refused(void **state)
 		if (strstr(error, cases[i][1]) == NULL)
 			fail_msg("expected %s, but got %s", cases[i][1], error);
 	}
+	assert_non_null(strstr(parse("t,a,b\n1,2,3\n", 12, "t * 1 s", "a * 2 ms + b * 1 ms"),
+	                       "sums are not supported"));
 }
 
 int main(void)
