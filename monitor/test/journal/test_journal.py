@@ -253,7 +253,8 @@ def test_files_that_are_no_journal_are_left_alone(_):
         shutil.copy(server.journal + ".whole", server.journal)
         server.refused("configured limits: a monitor exceeds --max-variables or --max-variable-bytes",
                        options=("--max-variable-bytes", "50"))
-        server.refused("cannot write journal /none/x: No such file", options=("--journal", "/none/x"))
+        server.journal = "/none/x"
+        server.refused("cannot write journal /none/x: No such file")
 
 
 def test_a_journal_of_the_first_format_goes_on(_):
