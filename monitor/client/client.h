@@ -45,6 +45,8 @@ int dmonitor_link_receive(struct dmonitor_link *link, int64_t due_ns, const sigs
                           struct dmonitor_reply *reply);
 /* Whether the server has greeted on it: so both ends live, and all that lies between. */
 bool dmonitor_link_is_open(const struct dmonitor_link *link);
+/* Whether its socket is waiting for TCP's handshake. False if libzmq owns the socket. */
+bool dmonitor_link_is_connecting(const struct dmonitor_link *link);
 /* Whether the peer or the network has ended the connection. */
 bool dmonitor_link_has_ended(struct dmonitor_link *link);
 /* Write the address of this end of the open ${link} for HELLO, or DMONITOR_NO_ADDRESS. */

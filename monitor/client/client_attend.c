@@ -179,6 +179,9 @@ void dmonitor_attend(dmonitor_session *session)
 	                                    now_ns);
 	if (session->slow != NULL)
 		attend_slow(session, now_ns);
+	if (conversation->first_redial && session->link != NULL &&
+	    !dmonitor_link_is_connecting(session->link))
+		dmonitor_conversation_link_connected(conversation);
 	if (dmonitor_conversation_wants_link(conversation, now_ns))
 		change_link(session, now_ns);
 	attend_spare(session, now_ns);

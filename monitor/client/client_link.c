@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
 
 #include "monitor/base/clock.h"
 #include "monitor/wire/zmtp.h"
@@ -229,6 +230,16 @@ int dmonitor_link_receive(struct dmonitor_link *link, int64_t due_ns, const sigs
 bool dmonitor_link_is_open(const struct dmonitor_link *link)
 {
 	return link->way->is_open(link);
+}
+
+bool dmonitor_link_is_connecting(const struct dmonitor_link *link)
+{
+	struct sockaddr peer;
+	socklen_t size_bytes = sizeof(peer);
+	short events;
+
+	return getpeername(link->way->event_fd(link, &events), &peer, &size_bytes) != 0 &&
+	       errno == ENOTCONN;
 }
 
 bool dmonitor_link_has_ended(struct dmonitor_link *link)

@@ -139,6 +139,9 @@ void dmonitor_conversation_set_endpoints(struct dmonitor_conversation *conversat
 bool dmonitor_conversation_wants_link(const struct dmonitor_conversation *conversation,
                                       int64_t now_ns);
 void dmonitor_conversation_link_opened(struct dmonitor_conversation *conversation, int64_t now_ns);
+/* The first redial is not waiting for TCP's handshake, so it gets the usual time limit. */
+void dmonitor_conversation_link_connected(struct dmonitor_conversation *conversation);
+
 /* Such another one takes the place of the first, which is kept until the server has welcomed us,
  * and was good as far as anybody knows; or has ended meanwhile after all. */
 void dmonitor_conversation_link_moved(struct dmonitor_conversation *conversation, int64_t now_ns);

@@ -19,8 +19,9 @@ enum { STEPS_PER_LEASE = 20 };
 enum { GREETING_MS = 1000, DOUBLINGS = 5 };
 
 /* A dying server closes its connections just before its listener, and Linux drops a SYN silently
- * while the listener is closing. TCP would retransmit only after a second, so the first redial gets
- * this time plus twice that of the previous connection. If it expires, it does not count. */
+ * while the listener is closing. TCP would retransmit only after a second, so the first redial's
+ * TCP handshake gets this time plus twice that of the previous connection. If that expires, the
+ * attempt does not count. */
 enum { FIRST_REDIAL_MS = 50 };
 
 static uint64_t draw(struct dmonitor_conversation *conversation, uint64_t below)
@@ -96,6 +97,12 @@ void dmonitor_conversation_link_opened(struct dmonitor_conversation *conversatio
 	conversation->turn_ns = dialling_ns(conversation);
 	if (conversation->turn_ns != INT64_MAX)
 		conversation->turn_ns += now_ns;
+}
+
+void dmonitor_conversation_link_connected(struct dmonitor_conversation *conversation)
+{
+	conversation->first_redial = false;
+	conversation->turn_ns = conversation->opened_ns + dialling_ns(conversation);
 }
 
 void dmonitor_conversation_set_endpoints(struct dmonitor_conversation *conversation, unsigned count,

@@ -901,6 +901,16 @@ static void the_first_redial_has_more_time_on_a_slow_network(void **state)
 	dials_in_vain(1200, 1330);
 }
 
+static void a_first_redial_that_has_connected_gets_the_usual_time(void **state)
+{
+	(void)state;
+	dmonitor_conversation_link_closed(&conversation, 1100 * MS);
+	dmonitor_conversation_link_opened(&conversation, 1100 * MS);
+	dmonitor_conversation_link_connected(&conversation);
+	assert_false(dmonitor_conversation_wants_link(&conversation, 1350 * MS - 1));
+	assert_true(dmonitor_conversation_wants_link(&conversation, 1350 * MS));
+}
+
 static void the_first_connection_may_take_as_long_as_the_caller_waits(void **state)
 {
 	struct dmonitor_conversation other;
@@ -1348,6 +1358,7 @@ int main(void)
 		TALK(a_greeting_without_an_answer_is_given_up),
 		TALK(a_silent_first_redial_is_retried_early_and_does_not_count),
 		TALK(the_first_redial_has_more_time_on_a_slow_network),
+		TALK(a_first_redial_that_has_connected_gets_the_usual_time),
 		TALK(what_the_server_has_not_seen_is_said_again_in_order),
 		TALK(values_are_said_again_as_they_were),
 		TALK(the_answer_keeps_what_it_carries),

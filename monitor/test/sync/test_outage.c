@@ -198,14 +198,20 @@ static void signal_server(int number)
 	outage = true;
 }
 
+/* The reply follows a reconnect, and all that a failed call has left in flight. */
+static void await_reply(dmonitor_session *session)
+{
+	dmonitor *other = live_open(session, "other", 0);
+
+	OK(dmonitor_enter(other));
+	OK(dmonitor_close(&other));
+}
+
 static void recover(void)
 {
 	for (int i = 0; i < CALLS; i++) {
-		dmonitor *other = live_open(calls[i].caller.session, "other", 0);
-
-		/* The reply follows all that the failed call has left in flight. */
-		OK(dmonitor_enter(other));
-		OK(dmonitor_close(&other));
+		await_reply(calls[i].caller.session);
+		await_reply(calls[i].peer.session);
 		assert_false(dmonitor_unreachable(calls[i].caller.session));
 		expect_no_effect(&calls[i]);
 		close_objects(&calls[i].peer);
