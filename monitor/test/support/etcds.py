@@ -94,12 +94,12 @@ class Etcd:
     def turns(self):
         return int(self.ask("kv/range", key="turn")["kvs"][0]["version"])
 
-    def command(self, number, *options):
-        journal = [] if "--journal" in options else ["--journal", self.journal]
-        return [os.path.join(BUILD, "monitor_server"), "--bind", self.sockets[number], *journal, *options]
+    def command(self, number):
+        return [os.path.join(BUILD, "monitor_server"), "--bind", self.sockets[number], "--journal", self.journal]
 
     def start(self, number, *options, environment=None):
-        self.servers[number] = subprocess.Popen(self.command(number, *options), stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+        command = self.command(number)[:-2] if "--journal" in options else self.command(number)  # one journal only
+        self.servers[number] = subprocess.Popen([*command, *options], stdout=subprocess.PIPE, stderr=subprocess.PIPE,
                                                 text=True, env={**os.environ, **(environment or {})})
 
     def run(self, *options, environment=None):
