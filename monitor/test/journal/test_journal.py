@@ -290,7 +290,8 @@ def test_a_full_disk_is_waited_for(_):
         return
     with Kept() as server:
         server.kill(signal.SIGTERM)
-        server.start("--journal", folder + "/journal", wrapper=[*wrapper, folder])
+        server.journal = folder + "/journal"
+        server.start(wrapper=[*wrapper, folder])
         ballast = f"/proc/{server.process.pid}/root{folder}/ballast"
         monitor = dmonitor.DistributedMonitor("stock", server.ipc)
         with monitor:
