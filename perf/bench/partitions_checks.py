@@ -63,19 +63,23 @@ def queue(history: list[Event]) -> Iterator[str]:
         deliveries.setdefault(take.item, []).append(take)
     # A delivery to a consumer that loses its session may be uncounted. Each such loss explains one repeated or late count.
     opened = [event.client for event in select(history, "open") if event.name == "consumer"]
-    losses = iter([True] * (len(opened) - len(set(opened))))
+    losses = len(opened) - len(set(opened))
     for takes in deliveries.values():
         for earlier, later in pairwise(takes):
-            if (earlier.token in acknowledged or later.value < earlier.value or
-                    later.value == earlier.value and not next(losses, False)):
+            is_allowed = earlier.token not in acknowledged and later.value >= earlier.value
+            if is_allowed and later.value == earlier.value:
+                is_allowed, losses = losses > 0, losses - 1
+            if not is_allowed:
                 yield f"at {later.end:.2f} s, item {later.item} was duplicated"
     previous: dict[str, Event] = {}
     for put in select(history, "put"):
         if put.item not in deliveries:
             yield f"item {put.item}, put at {put.end:.2f} s, was lost"
         elif (take := deliveries[put.item][0]).value == 1:  # otherwise the first delivery went to a lost session
-            if take.token < previous.get(put.client, take).token and not next(losses, False):
-                yield f"at {take.end:.2f} s, item {take.item} overtook {previous[put.client].item}"
+            if take.token < previous.get(put.client, take).token:
+                losses -= 1
+                if losses < 0:
+                    yield f"at {take.end:.2f} s, item {take.item} overtook {previous[put.client].item}"
             previous[put.client] = take
 
 

@@ -222,10 +222,9 @@ static void list_shipped(void)
 		return;
 	for (int i = 0; i < count; i++) {
 		const char *name = entries[i]->d_name, *suffix = strrchr(name, '.');
-		const size_t used = strlen(names);
 		if (suffix != NULL && strcmp(suffix, ".ini") == 0)
-			sentence(names + used, sizeof(names) - used, "%s%.*s", used > 0 ? ", " : "",
-			         (int)(suffix - name), name);
+			sentence_append(names, sizeof(names), "%s%.*s", *names != '\0' ? ", " : "",
+			                (int)(suffix - name), name);
 		free(entries[i]);
 	}
 	free(entries);

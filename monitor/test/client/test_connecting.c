@@ -27,6 +27,7 @@
 
 #include <cmocka.h>
 
+#include "monitor/client/client.h"
 #include "monitor/test/support/live.h"
 
 /* ----- The resolver ----- */
@@ -142,6 +143,29 @@ static void an_address_that_is_silent_is_passed_over(void **state)
 	/* Also in the next round. */
 	several[1] = "127.0.0.2";
 	assert_int_equal(connect_by_name("several", port_of(*state), 1000), EHOSTUNREACH);
+	close(clients[0]);
+	close(clients[1]);
+	close(server);
+}
+
+static void a_link_is_connecting_until_its_syn_is_answered(void **state)
+{
+	int clients[2];
+	const int server = open_full(port_of(*state), clients);
+	struct dmonitor_address *address;
+	struct dmonitor_link *link;
+	char endpoint[64], fault[KEY_FAULT_BYTES];
+
+	snprintf(endpoint, sizeof(endpoint), "tcp://127.0.0.3:%s", port_of(*state));
+	assert_int_equal(dmonitor_address_open(endpoint, &address, fault), 0);
+	assert_int_equal(dmonitor_link_open(address, 0, &link), 0);
+	assert_true(dmonitor_link_is_connecting(link));
+	assert_int_equal(listen(server, 10), 0); /* makes room for the retransmitted SYN */
+	while (dmonitor_link_is_connecting(link))
+		usleep(1000);
+	assert_false(dmonitor_link_is_open(link));
+	dmonitor_link_close(&link);
+	dmonitor_address_close(&address);
 	close(clients[0]);
 	close(clients[1]);
 	close(server);
@@ -395,6 +419,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(an_address_that_refuses_is_passed_over,
 		                                live_start_tcp, live_stop),
 		cmocka_unit_test_setup_teardown(an_address_that_is_silent_is_passed_over,
+		                                live_start_tcp, live_stop),
+		cmocka_unit_test_setup_teardown(a_link_is_connecting_until_its_syn_is_answered,
 		                                live_start_tcp, live_stop),
 		cmocka_unit_test_setup_teardown(of_several_servers_the_one_that_serves_is_found,
 		                                live_start_tcp, live_stop),
