@@ -8,7 +8,7 @@ PACKAGES_TEST  := $(PACKAGES_BUILD) g++ git libcmocka-dev openssl python3 python
 PACKAGES_CI    := $(PACKAGES_TEST) $(PACKAGES_ENGINES) clang clang-format libclang-rt-dev llvm spin tcc valgrind binutils \
                   abigail-tools chromium poppler-utils clang-tidy shellcheck flake8 mypy cmake meson ninja-build mandoc \
                   openmpi-bin openssh-client openssh-server parallel etcd-client python3-gevent gunicorn pngquant \
-                  rabbitmq-server python3-pika python3-psycopg2
+                  rabbitmq-server python3-pika python3-psycopg2 python3-redis
 
 TEST_SRC := $(wildcard */test/test_*.c */test/*/test_*.c)
 FUZZ_SRC := $(wildcard */test/fuzz/fuzz_*.c)

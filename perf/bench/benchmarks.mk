@@ -2,7 +2,7 @@
 
 PACKAGES_ENGINES := redis-server postgresql zookeeper etcd-server nats-server beanstalkd
 PACKAGES_REFERENCE = $(PACKAGES_ENGINES) $(VALKEY) etcd-client python3-kazoo python3-redis python3-hiredis iproute2 util-linux \
-                  mount pngquant
+                  mount pngquant rabbitmq-server python3-pika python3-psycopg2
 # Debian 12 has no Valkey.
 VALKEY = $(shell apt-cache pkgnames valkey-server 2>/dev/null | grep -x valkey-server)
 
@@ -51,7 +51,7 @@ hostile: packages ## measure throughput while other clients attack the server
 	@$(MAKE) $(PARALLEL) all $(B)/monitor/test/benchmark_hostile
 	$(B)/monitor/test/benchmark_hostile
 
-reference: build-all ## measure all published figures again (about an hour; needs root)
+reference: build-all ## measure all published figures again (about 75 minutes; needs root)
 	@.ci/install-packages $(PACKAGES_REFERENCE)
 	/usr/bin/python3 perf/reference/measure.py $(B) $(STEPS)
 	/usr/bin/python3 perf/reference/publish.py $(B)

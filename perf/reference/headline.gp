@@ -1,4 +1,4 @@
-# The README's chart. publish.py sets the variable machine and writes headline.dat, which has one block per line of the
+# The RTT chart. publish.py sets the variable machine and writes headline.dat, which has one block per line of the
 # chart, and in it the median, the minimum and the maximum for loopback and for 1, 5 and 20 ms.
 set terminal pngcairo size 1200,700 noenhanced font "DejaVu Sans,15" background rgb "white"
 set output "producers-consumers.png"

@@ -22,8 +22,8 @@ SUITE = (RUNS, "manifest.json")
 RUN = "{build}/performance_test run --brief --no-plots"
 BENCHMARKS = "/usr/bin/python3 perf/bench"
 PACKAGES = {"Redis": "redis-server", "PostgreSQL": "postgresql", "ZooKeeper": "zookeeper", "etcd": "etcd-server",
-            "NATS": "nats-server", "beanstalkd": "beanstalkd", "Python": "python3", "redis-py": "python3-redis",
-            "libzmq": "libzmq5", "glibc": "libc6"}
+            "NATS": "nats-server", "beanstalkd": "beanstalkd", "RabbitMQ": "rabbitmq-server", "Python": "python3",
+            "redis-py": "python3-redis", "libzmq": "libzmq5", "OpenSSL": "openssl", "glibc": "libc6"}
 
 
 class Step(NamedTuple):
@@ -35,12 +35,13 @@ class Step(NamedTuple):
 # The step that needs privileges comes first, so that their absence is noticed at once.
 STEPS = {
     "partitions": Step(4, f"{BENCHMARKS}/partitions.py {{build}} --csv {{samples}}"),
-    "main": Step(30, f"{RUN} configs/reference.ini", (*SUITE, "summary.csv")),
+    "main": Step(35, f"{RUN} configs/reference.ini", (*SUITE, "summary.csv")),
     "no-spin": Step(0.5, f"env DMONITOR_NO_SPIN=1 {RUN} configs/spinning.ini", SUITE),
     "original": Step(0.2, f"{RUN} --repetitions 10 configs/original.ini", (*SUITE, "histograms.csv")),
     "polling": Step(3, f"{RUN} configs/polling.ini", (*SUITE, "histograms.csv")),
     "faults": Step(1, f"{RUN} -s by-kind --set duration=5s configs/torture.ini", (*SUITE, "faults.csv")),
     "restarts": Step(2, f"{RUN} --set duration=1min configs/restarts.ini", (*SUITE, "faults.csv")),
+    "job-safety": Step(6, f"{RUN} configs/job-safety.ini", SUITE),
     "failover": Step(2, f"{BENCHMARKS}/failover.py {{build}} 10 {{samples}}"),
     "python": Step(0.5, f"{BENCHMARKS}/python_clients.py {{build}} {{samples}}"),
     "validation": Step(10, f"{BENCHMARKS}/validate.py {{build}}", ("validation.csv", "costs.ini")),

@@ -82,9 +82,9 @@ class Publication:
         return (f"{self.table(table)}\n\n{spread} per cell, from `make reference STEPS={figures[0].step}` "
                 f"([data](../{FIGURES}#L{self.lines[figures[0]]}-L{self.lines[figures[-1]]})).")
 
-    def link(self, cell: Cell, text: str = "") -> str:
+    def link(self, cell: Cell) -> str:
         """Return a cell of the README, linked to its row in figures.csv."""
-        return f"[{text or cell}]({FIGURES}#L{self.lines[cell]})" if isinstance(cell, Figure) else cell
+        return f"[{cell}]({FIGURES}#L{self.lines[cell]})" if isinstance(cell, Figure) else cell
 
     def method(self) -> str:
         """Return each combination of date, commit and machine. There are several after a partial measurement."""
@@ -107,19 +107,24 @@ class Publication:
     def tutorial(self) -> dict[str, str]:
         original = REFERENCE / "original"
         shown = self.harness("show", original)
-        first_rows = shown[shown.index("\nscenario "):].split("\n")[1:5]
-        links = ", ".join(self.link(figure, label) for label, _, figure in cells(self.tables["original"]))
         intervals = self.harness("show", "--metric", "ops_per_second,put_p50_ns", original)
         head = (",".join(line.split(",")[:7]) for line in (original / RUNS).read_text(encoding="utf-8").split("\n")[:4])
         return {"original": f"```text\n{shown}\n```",
-                "first rows": "\n".join(["```text", *first_rows, "```", "", f"The data of these rows: {links}."]),
                 "intervals": f"```text\n{intervals}\n```",
                 "csv rows": "\n".join(["```text", *head, "```"])}
+
+    def lost_jobs(self) -> dict[str, str]:
+        shown = self.harness("show", "--faults", REFERENCE / "job-safety")
+        table = "```text\n{}\n```".format(shown[shown.index("configuration"):].split("\n\n")[0])
+        return {"lost jobs in the README": table,
+                "lost jobs": f"{table}\n\nOne run per cell, from `make reference STEPS=job-safety` "
+                             f"([data](../{REFERENCE}/job-safety/{RUNS}))."}
 
     def blocks(self) -> dict[str, str]:
         return {
             **{name: self.table_with_source(table) for name, table in self.tables.items()},
             **self.tutorial(),
+            **self.lost_jobs(),
             "headlines": self.table(headlines(self.tables), self.link),
             "method": self.method(),
             "suspect runs": self.suspect_runs(),
@@ -145,7 +150,7 @@ class Publication:
             for label in "dmonitor queue", "Redis list", "dmonitor buffer in variables":
                 for figure in loopback[label][1], *distant[label]:
                     if not isinstance(figure, Figure):
-                        raise BadData(f"the README's chart needs results for {label}; run `make reference STEPS=main`")
+                        raise BadData(f"the RTT chart needs results for {label}; run `make reference STEPS=main`")
                     print(*(value.replace(",", "") for value in (figure.median, figure.minimum, figure.maximum)), file=data)
                 data.write("\n\n")
         machine = "{machine}; commit {commit}; {date}".format(**self.steps["main"].provenance).replace("'", "''")

@@ -109,18 +109,30 @@ def lending(main: Step) -> Iterator[Table]:
                  for label, where in modes.items()})
 
 
+def journals(main: Step) -> Iterator[Table]:
+    workloads: dict[str, tuple[str, Where]] = {
+        **{f"Lock, {label}": ("lock", where) for label, where in PROCESSES.items()},
+        **{f"Queue, {label}": ("queue", where) for label, where in PAIRS.items()},
+        "Queue, 4 × 4, acknowledged batches of 100": ("batches", {})}
+    for journal, durability, appendfsync in ("process", "process", "everysec"), ("full", "strict", "always"):
+        yield Table(f"sync {journal}", [f"`--sync {journal}` (operations/s)", "dmonitor", "dmonitor with TLS",
+                                        f"Redis, `appendfsync {appendfsync}`"],
+                    {label: [*(main.rate(f"journal-{kind}", journal=journal, link=link, **where) for link in ("plain", "tls")),
+                             main.rate(f"aof-{kind}", durability=durability, **where)]
+                     for label, (kind, where) in workloads.items()})
+    yield rates(main, "etcd journal", "Workload",
+                {label: point(f"journal-{kind}", **where) for label, (kind, where) in workloads.items()},
+                {"Journal in etcd": {"journal": "etcd"}})
+    yield rates(main, "journal and lending", "Asynchronous exits and lending", {"Lock, 8 processes": point("journal-lent-lock")},
+                {"`--sync process`": {"journal": "process"}, "`--sync full`": {"journal": "full"}, "etcd": {"journal": "etcd"}})
+
+
 def options(main: Step, no_spin: Step) -> Iterator[Table]:
-    yield rates(main, "journal", "Workload", {
-        **{f"Lock, {label}": point("journal-lock", **where) for label, where in PROCESSES.items()},
-        **{f"Queue, {label}": point("journal-queue", **where) for label, where in PAIRS.items()},
-        "Queue, 4 × 4, acknowledged batches of 100": point("journal-batches"),
-        "Lock, 8 processes, asynchronous exits and lending": point("journal-lent-lock"),
-    }, {"`--sync process`": {"journal": "process"}, "`--sync full` (default)": {"journal": "full"},
-        "etcd": {"journal": "etcd"}})
     yield rates(main, "transports", "Workload", {
         **{f"Lock, {label}": point("link-lock", **where) for label, where in PROCESSES.items()},
         "Queue, 8 × 8": point("link-queue"),
-    }, {"libzmq (`zeromq+tcp://`)": {"link": "zeromq"}, "Encrypted (`curve+tcp://`)": {"link": "curve"}})
+    }, {"TLS (`tls+tcp://`)": {"link": "tls"}, "libzmq (`zeromq+tcp://`)": {"link": "zeromq"},
+        "CURVE (`curve+tcp://`)": {"link": "curve"}})
     yield rates(no_spin, "spinning", "Workload", {
         **{f"Lock, {label}": point("lock", **where) for label, where in PROCESSES.items()},
         **{f"Queue, {label}": point("queue", **where) for label, where in PAIRS.items()},
@@ -192,8 +204,9 @@ def simulation(reference: Path) -> Iterator[Table]:
 def all_tables(reference: Path) -> dict[str, Table]:
     main = Step(reference, "main")
     return {table.name: table for table in (
-        *locks(main), *buffers(main), *networks(main), *lending(main), *options(main, Step(reference, "no-spin")),
-        *client_failures(main), *server_failures(reference), *python(Step(reference, "python")), *simulation(reference),
+        *locks(main), *buffers(main), *networks(main), *lending(main), *journals(main),
+        *options(main, Step(reference, "no-spin")), *client_failures(main), *server_failures(reference),
+        *python(Step(reference, "python")), *simulation(reference),
         rates(Step(reference, "original"), "original", "Scenario", {name: point(name) for name in ("1x1", "2x2", "4x4")},
               {"Throughput": {}}))}
 
@@ -203,21 +216,16 @@ def headlines(tables: Mapping[str, Table]) -> Table:
     def pair(name: str, ours: str, theirs: str, column: int = 0) -> list[Cell]:
         return [tables[name].rows[ours][column], tables[name].rows[theirs][column]]
 
-    items = "producers and consumers"
-    return Table("headlines", ["Operations per second, default settings", "dmonitor", "Redis"], {
-        "Lock, 1 process (Redis: list lock)": pair("lock", "dmonitor", "Redis, list"),
-        "Lock, 8 processes (Redis: list lock)": pair("lock", "dmonitor", "Redis, list", 1),
-        "Queue, 1 producer and 1 consumer": pair(items, STORAGES["server"], "Redis list"),
-        "Queue, 8 producers and 8 consumers": pair(items, STORAGES["server"], "Redis list", 1),
-        "Queue, 8 producers and 8 consumers, 20 ms round trip":
-            pair("network queues", STORAGES["server"], "Redis list", 2),
-        "Queue, 4 producers and 4 consumers, batches of 100, capacity 1,000":
-            pair("queues", "dmonitor, batches of 100", "Redis list, batches of 100"),
-        "**Other settings**": ["", ""],
-        "Lock, 8 processes, asynchronous exits and lending (client-side lock caching)":
-            [tables["lending"].rows["Lock, 8 processes"][1], "no lending"],
-        "Lock, 8 processes, with a journal synced to disk": [tables["journal"].rows["Lock, 8 processes"][1], "not measured"],
-        "**Recovery time in ms**": ["", ""],
-        "Lock owner killed, direct connection (Redis: lock with a lease of 2 s)":
-            pair("client failures", "dmonitor", "Redis, lease"),
+    def production(row: str, sync: str = "process") -> Sequence[Cell]:
+        return tables[f"sync {sync}"].rows[row][1:]
+
+    return Table("headlines", ["Operations per second", "dmonitor", "Redis"], {
+        "Lock, 8 processes": pair("lock", "dmonitor", "Redis, list", 1),
+        "Queue, 8 producers and 8 consumers": pair("producers and consumers", STORAGES["server"], "Redis list", 1),
+        "Queue, 8 producers and 8 consumers, 20 ms round trip": pair("network queues", STORAGES["server"], "Redis list", 2),
+        "Production mode: lock, 8 processes": production("Lock, 8 processes"),
+        "Production mode: queue, 8 producers and 8 consumers": production("Queue, 8 × 8"),
+        "Production mode: acknowledged batches of 100 (Redis: stream)": production("Queue, 4 × 4, acknowledged batches of 100"),
+        "Production mode, but every commit synced to disk: queue, 8 and 8": production("Queue, 8 × 8", "full"),
+        "Milliseconds until a killed owner's lock is free (Redis: 2 s lease)": pair("client failures", "dmonitor", "Redis, lease"),
     })

@@ -78,10 +78,9 @@ print([worker.exitcode for worker in workers], repr(open("PATH").read()))
 
 
 def test_programs_of_the_manual_say_what_it_says(server):
-    with open("docs/python.md", encoding="utf-8") as page, open("README.md", encoding="utf-8") as readme:
+    with open("docs/python.md", encoding="utf-8") as page:
         programs = re.findall(r"```python\n(.*?)```\n\n```\n(.*?)```", page.read(), re.DOTALL)
-        programs += [(program, "visit 2\n") for program in re.findall(r"```python\n(.*?)```", readme.read(), re.DOTALL)]
-    same(len(programs), 10)
+    same(len(programs), 9)
     for program, said in programs:
         path = os.path.join(server.folder, "program.py")
         with open(path, "w", encoding="utf-8") as file:

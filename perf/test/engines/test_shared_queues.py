@@ -13,8 +13,9 @@ import tempfile
 import time
 
 from checking import PROGRAM, execute, folder, in_folder
+from external_runs import cells, run as run_engine, write
 from relay import Relay
-from runner import Skip, main, same, true
+from runner import ROOT, Skip, main, same, true
 
 PASSWORD = 'open "sesame\\'
 BACKLOG = {"duration": "60 s", "warmup_time": 0, "consume_time": "50 ms", "produce_time": "1 ms", "producers": 2}
@@ -244,6 +245,13 @@ def test_durability_and_lease_are_not_ignored():
         path.write_text(f"[scenario a]\n{keys}\nduration = 1 s\nfaults = kill\nlease = 1 s\ndurability = process\n")
         true("ignored" not in (said := execute("plan", path).stderr), said)
     check("syncmanager", 0, "not supported", "only in memory", server="spawn", durability="strict")
+
+
+def test_the_readmes_engine_drives_a_redis_list():
+    write("mine.py", re.search(r"^```python\n(.*?)^```", (ROOT / "README.md").read_text("utf-8"), re.MULTILINE | re.DOTALL)[1])
+    with redis_server() as port:
+        rows = run_engine(f"server = tcp://127.0.0.1:{port}; consumers = 2; items = 50", "ordered", "mine.py")
+    same(cells(rows, "status", "audit"), [("ok", "ok")])
 
 
 if __name__ == "__main__":

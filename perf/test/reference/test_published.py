@@ -105,11 +105,6 @@ def test_each_figure_of_the_readme_links_to_its_row():
         figure = figures[int(line)]
         same(text.replace(",", ""), "{median} ({minimum}–{maximum})".format(**figure))
         same("engine=redis" in figure["settings"], system == "redis", cell)
-    rows = re.findall(r"^(\dx\d) .* ([\d.]+)k +\S+$", readme, re.MULTILINE)
-    same(len(rows), 3)
-    for name, thousands in rows:
-        line = re.search(rf"\[{name}\]\(results/reference/figures\.csv#L(\d+)\)", readme)[1]
-        true(math.isclose(float(figures[int(line)]["median"]), float(thousands) * 1000), name)
 
 
 def test_no_page_has_a_throughput_outside_the_generated_tables():
@@ -135,7 +130,7 @@ def test_tables_and_charts_are_regenerated_from_the_stored_data():
     for path in *charts, "results/reference/figures.csv":
         (tree / path).unlink()
     (tree / "plots/main/unused.png").touch()
-    replace(tree / "README.md", "lock) | [", "lock) | [9")
+    replace(tree / "README.md", "lease) | [", "lease) | [9")
     result = publish(tree)
     same(result.returncode, 0, result.stderr)
     same({path.relative_to(tree) for path in tree.glob("plots/**/*.png") if path.stat().st_size > 5000}, charts)
@@ -151,7 +146,7 @@ def test_bad_data_is_explained_and_changes_nothing():
     for damage, words in (
             (failed_run, (f"no-spin/{RUNS}:2", "a worker crashed", "STEPS=no-spin")),
             (lambda tree: shutil.rmtree(tree / "results/reference/python"), ("STEPS=python",)),
-            (lambda tree: replace(tree / "docs/results.md", "<!-- journal -->", ""), ("<!-- journal -->",)),
+            (lambda tree: replace(tree / "docs/results.md", "<!-- sync full -->", ""), ("<!-- sync full -->",)),
             (lambda tree: replace(tree / "docs/charts.md", "main/loans.png", "main/loans-2.png"), ("main/loans-2.png",)),
             (lambda tree: replace(tree / "perf/reference/tables.py", 'point("link-queue")', 'point("queue", producers=8)'),
              ("has no row", "STEPS=main"))):
