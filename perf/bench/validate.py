@@ -3,7 +3,7 @@
     python3 validate.py BUILD                    calibrate, run both suites and evaluate them
     python3 validate.py BUILD RUNS THEORY OUT    evaluate two existing run directories, and write to the directory OUT
 
-The exit status is 1 if a prediction misses its tolerance.
+The exit status is 3 if a prediction misses its tolerance, and 1 after an error.
 """
 import csv
 import math
@@ -111,7 +111,7 @@ def evaluate(runs: Path, theory: Path, out: Path) -> int:
     subprocess.run(["gnuplot", str(Path(__file__).resolve().with_suffix(".gp"))], cwd=out, check=True)
     print_summary(predictions)
     print(f"\ntable    {out}/validation.csv\nchart    {out}/validation.png")
-    return int(any(p.missed for p in predictions))
+    return 3 if any(p.missed for p in predictions) else 0
 
 
 def validate(program: str) -> int:

@@ -30,6 +30,7 @@ class Step(NamedTuple):
     minutes: float
     command: str
     files: tuple[str, ...] = ()  # copied from the run directory; a benchmark writes {samples} itself
+    statuses: tuple[int, ...] = (0,)  # the exit statuses of a complete measurement
 
 
 # The step that needs privileges comes first, so that their absence is noticed at once.
@@ -44,7 +45,8 @@ STEPS = {
     "job-safety": Step(6, f"{RUN} configs/job-safety.ini", SUITE),
     "failover": Step(2, f"{BENCHMARKS}/failover.py {{build}} 10 {{samples}}"),
     "python": Step(0.5, f"{BENCHMARKS}/python_clients.py {{build}} {{samples}}"),
-    "validation": Step(10, f"{BENCHMARKS}/validate.py {{build}}", ("validation.csv", "costs.ini")),
+    # A prediction that misses its tolerance (status 3) is published, because discarding it would bias the table.
+    "validation": Step(10, f"{BENCHMARKS}/validate.py {{build}}", ("validation.csv", "costs.ini"), (0, 3)),
     "scale": Step(2.5, f"{BENCHMARKS}/scale.py {{build}} {{samples}}"),
     "virtual-saturation": Step(3, f"{RUN} configs/virtual-saturation.ini", SUITE),
     "virtual-distance": Step(1, f"{RUN} configs/virtual-distance.ini", SUITE),
@@ -97,7 +99,7 @@ def measure(name: str, build: str, directory: Path, build_info: dict[str, str]) 
     directory.mkdir(parents=True)
     command = step.command.format(build=shlex.quote(build), samples=directory / SAMPLES)
     advice = "results/reference is unchanged. Run the same command again to continue with this step."
-    if status := subprocess.call(shlex.split(command)):
+    if (status := subprocess.call(shlex.split(command))) not in step.statuses:
         sys.exit(f"measure: step {name} failed with status {status}: {command}\n{advice}")
     if step.files and is_disturbed(Path("results/latest", RUNS)):
         sys.exit(f"measure: other programs used the CPUs during step {name}; stop them.\n{advice}")

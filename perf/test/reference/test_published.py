@@ -179,11 +179,29 @@ def test_a_figure_cannot_be_published_twice():
     refused(publish(tree, "--check"), "repeats a figure", "acknowledged batches")
 
 
-def test_a_failed_measurement_keeps_the_old_results_and_is_continued():
+def copy_tree_with_fake_harness():
     tree = copy_tree()
     (tree / "fake").mkdir()
     (tree / "fake/performance_test").write_text(HARNESS)
     (tree / "fake/performance_test").chmod(0o755)
+    return tree
+
+
+def test_a_missed_prediction_is_published_but_a_failed_validation_is_not():
+    tree = copy_tree_with_fake_harness()
+    (tree / "commit").write_text("1111111")
+    (tree / "results/latest").mkdir()
+    for name in RUNS, "validation.csv", "costs.ini":
+        (tree / "results/latest" / name).write_text("quality_reasons\n")
+    (tree / "perf/bench/validate.py").write_text("raise SystemExit(1)")
+    refused(run(tree, "measure.py", "fake", "validation"), "step validation failed")
+    (tree / "perf/bench/validate.py").write_text("raise SystemExit(3)")
+    same(run(tree, "measure.py", "fake", "validation").returncode, 0)
+    same((tree / "results/reference/validation/validation.csv").read_text(), "quality_reasons\n")
+
+
+def test_a_failed_measurement_keeps_the_old_results_and_is_continued():
+    tree = copy_tree_with_fake_harness()
     original = tree / "results/reference/original"
 
     def measure(commit, fail=None, reasons="generator: the harness was slow"):
