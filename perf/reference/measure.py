@@ -107,6 +107,8 @@ def measure(name: str, build: str, directory: Path, build_info: dict[str, str]) 
         lines = Path("results/latest", file).read_bytes().splitlines(keepends=True)
         if file == "summary.csv":  # the charts need only the percentiles that the omitted histograms.csv would give
             lines[1:] = [line for line in lines if b'_p99_ns"' in line]
+        if file == "histograms.csv":  # these suites have no work time, so the job latency repeats the item latency
+            lines = [line for line in lines if b',"job",' not in line]
         (directory / file).write_bytes(b"".join(lines))
     provenance = {"command": step.command.format(build="build", samples=SAMPLES), "date": str(datetime.date.today()),
                   **build_info}
