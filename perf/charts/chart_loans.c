@@ -6,6 +6,7 @@
 
 #include <math.h>
 
+#include "chart_caption.h"
 #include "chart_series.h"
 
 static struct spread wait_of(const struct run_set *results, const struct run_set_point *point)
@@ -80,6 +81,13 @@ static void write_chart(struct chart_against *chart)
 {
 	const double unit_ns = lay_out_waits(chart);
 
+	if (is_alone(chart)) {
+		char runs[CHART_CAPTION_BYTES], bars[CHART_CAPTION_BYTES];
+
+		chart_caption_scenario(chart->results, chart->marks[0].point, runs, bars);
+		chart_page_text(chart->page, "runs", runs);
+		chart_page_text(chart->page, "bar", bars);
+	}
 	chart_against_ticks(chart, 1, 1.2);
 	chart_against_legends(chart, !is_alone(chart));
 	for (size_t line = 0; line < chart->lines; line++)

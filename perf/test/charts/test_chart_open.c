@@ -231,7 +231,9 @@ static void the_longest_wait_is_shown_for_each_tenure(void **state)
 	    "s,9,p3,r4,ok,lock,monitor,2,4000000,yes,100000\n"
 	    "s,9,p4,r5,ok,lock,monitor,4,5000000,yes,100000\n"
 	    "s,9,p5,r6,ok,lock,monitor,2,9000000,yes,1000000\n"
-	    "t,9,p6,r7,ok,lock,monitor,2,7000000,yes,100000\n");
+	    "t,9,p6,r7,ok,lock,monitor,2,7000000,yes,100000\n"
+	    "t,9,p6,r8,ok,lock,monitor,2,7000000,yes,100000\n"
+	    "t,9,p6,r9,ok,lock,monitor,2,7000000,yes,100000\n");
 	assert_int_equal(draw(input, "loans", "svg"), 0);
 	check_block("loans.dat", 0,
 	            "# default settings\nworkers,median,low,high,runs\n2,1,1,1,1\n4,3,3,3,1\n");
@@ -241,6 +243,7 @@ static void the_longest_wait_is_shown_for_each_tenure(void **state)
 	check_block("loans.dat", 2,
 	            "# lend=yes, tenure 1 ms\nworkers,median,low,high,runs\n2,9,9,9,1\n");
 	assert_true(has("loans.gp", "series = 3\n"));
+	assert_true(has("loans.gp", "runs = '1 to 2 runs per point"));
 }
 
 /* Without resolved.ini the points keep the order of the runs, in which scenarios alternate. */
