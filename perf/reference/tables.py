@@ -220,12 +220,15 @@ def headlines(tables: Mapping[str, Table]) -> Table:
         return tables[f"sync {sync}"].rows[row][1:]
 
     return Table("headlines", ["Operations per second", "dmonitor", "Redis"], {
-        "Lock, 8 processes": pair("lock", "dmonitor", "Redis, list", 1),
+        "Lock, 8 processes (Redis: list lock)": pair("lock", "dmonitor", "Redis, list", 1),
         "Queue, 8 producers and 8 consumers": pair("producers and consumers", STORAGES["server"], "Redis list", 1),
         "Queue, 8 producers and 8 consumers, 20 ms round trip": pair("network queues", STORAGES["server"], "Redis list", 2),
         "Production mode: lock, 8 processes": production("Lock, 8 processes"),
         "Production mode: queue, 8 producers and 8 consumers": production("Queue, 8 × 8"),
-        "Production mode: acknowledged batches of 100 (Redis: stream)": production("Queue, 4 × 4, acknowledged batches of 100"),
-        "Production mode, but every commit synced to disk: queue, 8 and 8": production("Queue, 8 × 8", "full"),
-        "Milliseconds until a killed owner's lock is free (Redis: 2 s lease)": pair("client failures", "dmonitor", "Redis, lease"),
+        "Production mode: acknowledged batches of 100, 4 producers and 4 consumers (Redis: stream)":
+            production("Queue, 4 × 4, acknowledged batches of 100"),
+        "Production mode with `--sync full` (Redis: `always`): queue, 8 producers and 8 consumers":
+            production("Queue, 8 × 8", "full"),
+        "**Milliseconds** until a killed owner's lock is free, on a direct connection (Redis: 2 s lease)":
+            pair("client failures", "dmonitor", "Redis, lease"),
     })
