@@ -13,7 +13,7 @@ import tempfile
 import time
 
 from checking import PROGRAM, execute, folder, in_folder
-from external_runs import cells, run as run_engine, write
+from external_runs import read as read_results, write
 from relay import Relay
 from runner import ROOT, Skip, main, same, true
 
@@ -248,10 +248,16 @@ def test_durability_and_lease_are_not_ignored():
 
 
 def test_the_readmes_engine_drives_a_redis_list():
-    write("mine.py", re.search(r"^```python\n(.*?)^```", (ROOT / "README.md").read_text("utf-8"), re.MULTILINE | re.DOTALL)[1])
+    def blocks(page, language):
+        return re.findall(rf"^```{language}\n(.*?)^```", (ROOT / page).read_text("utf-8"), re.MULTILINE | re.DOTALL)
+
+    write("myredis.py", blocks("README.md", "python")[0])
     with redis_server() as port:
-        rows = run_engine(f"server = tcp://127.0.0.1:{port}; consumers = 2; items = 50", "ordered", "mine.py")
-    same(cells(rows, "status", "audit"), [("ok", "ok")])
+        write("jobs.ini", blocks("docs/engines.md", "ini")[1].replace("6379", str(port)))
+        done = execute("run", "-o", "out", "--no-plots", "--set", "duration=1s", "jobs.ini")
+    same(done.returncode, 0, done.stdout + done.stderr)
+    row, = read_results()
+    true(int(row["items"]) > 0 and row["jobs_repeated"] == "0", row)
 
 
 if __name__ == "__main__":

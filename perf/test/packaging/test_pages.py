@@ -13,7 +13,8 @@ from runner import ROOT, main
 
 SOURCE_DIRECTORIES = ("monitor/", "buffer/", "sim/", "perf/", "configs/", "docs/", "plots/", "debian/", ".ci/", "test/")
 SOURCE_SUFFIXES = (".c", ".h", ".cc", ".hpp", ".py", ".sh", ".pml", ".gp", ".mk", ".awk")
-NOT_IN_THE_TREE = {"visit.c", "tickets.c", "worker.c", "bridge.cc", "sys/tree.h"}  # examples that the reader saves; a system header
+# Examples that the reader saves, and a system header.
+NOT_IN_THE_TREE = {"visit.c", "myredis.py", "tickets.c", "worker.c", "bridge.cc", "sys/tree.h"}
 
 
 def pages(root):

@@ -22,7 +22,7 @@ def test_its_scenario_gives_the_answer_that_it_shows():
     os.symlink(ROOT / "configs", f"{folder}/configs")
     write("mine.ini", first_block("ini"))
     command, answer = first_block("console").splitlines()
-    done = execute(*shlex.split(command)[2:], COLUMNS="200")
+    done = execute(*shlex.split(command, comments=True)[2:], COLUMNS="200")
     same(done.returncode, 0, done.stderr)
     true(answer in " ".join(done.stdout.split()), done.stdout)
 
