@@ -1,4 +1,5 @@
 """Long and large simulated runs: queueing theory, the evaluation of `make validate`, and memory per client."""
+import csv
 import os
 import pathlib
 import subprocess
@@ -41,6 +42,23 @@ def test_validation_rejects_a_wrong_prediction():
 
     assert missed("ops_per_second", 1.09) == missed("enter_p50_ns", 0.86) == []
     assert missed("ops_per_second", 1.11) + missed("enter_p50_ns", 0.84) == ["throughput", "latency"]
+
+
+def test_the_exit_status_of_a_validation_reports_a_miss():
+    row, = simulate("workload = lock; rtt = 5 ms; duration = 1 s")
+    for factor, status in (1, 0), (1.11, 3):
+        with tempfile.TemporaryDirectory() as name:
+            folder = pathlib.Path(name)
+            (folder / "theory").mkdir()
+            (folder / "theory" / validate.RESULTS).touch()
+            with open(folder / validate.RESULTS, "w", newline="") as file:
+                writer = csv.DictWriter(file, row)
+                writer.writeheader()
+                writer.writerows([row | {"clock": "real"}, row | {"ops_per_second": float(row["ops_per_second"]) * factor}])
+            result = subprocess.run([sys.executable, validate.__file__, BUILD, folder, folder / "theory", folder],
+                                    capture_output=True, text=True)
+            assert result.returncode == status and ("MISSED 5 ms" in result.stdout) == bool(status), result
+            assert (folder / "validation.png").exists()
 
 
 def test_more_clients_than_a_server_admits_need_under_40_kb_each():
