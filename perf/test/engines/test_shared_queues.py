@@ -254,7 +254,7 @@ def test_the_readmes_engine_drives_a_redis_list():
     write("myredis.py", blocks("README.md", "python")[0])
     with redis_server() as port:
         write("jobs.ini", blocks("docs/engines.md", "ini")[1].replace("6379", str(port)))
-        done = execute("run", "-o", "out", "--no-plots", "--set", "duration=1s", "jobs.ini")
+        done = execute("run", "-o", "out", "--no-plots", "--set", "duration=1s", "--set", "fault_interval=100ms", "jobs.ini")
     same(done.returncode, 0, done.stdout + done.stderr)
     row, = read_results()
     true(int(row["items"]) > 0 and row["jobs_repeated"] == "0", row)
