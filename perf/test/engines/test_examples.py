@@ -7,14 +7,11 @@ import shutil
 import subprocess
 
 from checking import execute, folder, in_folder
-from external_runs import TOY, cells, read, run, write
+from external_runs import TOY, cells, code_blocks, read, run, write
 from runner import ROOT, Skip, main, same, true
 
 EXAMPLES = ROOT / "configs/engines"
-
-
-def blocks(language):
-    return re.findall(rf"^```{language}\n(.*?)^```", (ROOT / "docs/engines.md").read_text("utf-8"), re.MULTILINE | re.DOTALL)
+PAGE = "docs/engines.md"
 
 
 def succeed(*arguments, **environment):
@@ -24,9 +21,9 @@ def succeed(*arguments, **environment):
 
 
 def test_the_manual_leads_to_a_chart_and_to_lost_jobs():
-    write("jobs.py", blocks("python")[0])
-    write("jobs.ini", blocks("ini")[0])
-    measure, kill, show = (shlex.split(line)[1:] for line in "".join(blocks("sh")).splitlines())
+    write("jobs.py", code_blocks(PAGE, "python")[0])
+    write("jobs.ini", code_blocks(PAGE, "ini")[0])
+    measure, kill, show = (shlex.split(line)[1:] for line in "".join(code_blocks(PAGE, "sh")).splitlines())
     succeed(*measure)
     same(cells(read("results/latest"), "engine_options", "audit"), [("poll_ms=1", "ok"), ("poll_ms=20", "ok")])
     true(os.path.exists(f"{folder}/results/latest/charts/items.png"), "the chart is missing")
@@ -38,7 +35,7 @@ def test_the_manual_leads_to_a_chart_and_to_lost_jobs():
 def test_the_manuals_launch_starts_a_server():
     if shutil.which("beanstalkd") is None:
         raise Skip("beanstalkd is not installed")
-    write("e.py", blocks("python")[1] + "class Client:\n    def __init__(self, setup):\n"
+    write("e.py", code_blocks(PAGE, "python")[1] + "class Client:\n    def __init__(self, setup):\n"
           "        socket.create_connection((setup.host, setup.port)).close()\n    lock = unlock = lambda self: None\n")
     run("workload = lock; processes = 1; duration = 50 ms", "lock", "e.py")
 

@@ -13,7 +13,7 @@ import tempfile
 import time
 
 from checking import PROGRAM, execute, folder, in_folder
-from external_runs import read as read_results, write
+from external_runs import code_blocks, read as read_results, write
 from relay import Relay
 from runner import ROOT, Skip, main, same, true
 
@@ -248,12 +248,9 @@ def test_durability_and_lease_are_not_ignored():
 
 
 def test_the_readmes_engine_drives_a_redis_list():
-    def blocks(page, language):
-        return re.findall(rf"^```{language}\n(.*?)^```", (ROOT / page).read_text("utf-8"), re.MULTILINE | re.DOTALL)
-
-    write("myredis.py", blocks("README.md", "python")[0])
+    write("myredis.py", code_blocks("README.md", "python")[0])
     with redis_server() as port:
-        write("jobs.ini", blocks("docs/engines.md", "ini")[1].replace("6379", str(port)))
+        write("jobs.ini", code_blocks("docs/engines.md", "ini")[1].replace("6379", str(port)))
         done = execute("run", "-o", "out", "--no-plots", "--set", "duration=1s", "--set", "fault_interval=100ms", "jobs.ini")
     same(done.returncode, 0, done.stdout + done.stderr)
     row, = read_results()

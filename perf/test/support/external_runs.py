@@ -2,12 +2,17 @@
 import collections
 import csv
 import os
+import re
 import shutil
 
 from checking import execute, folder
-from runner import same
+from runner import ROOT, same
 
 TOY = os.path.join(os.path.dirname(os.path.abspath(__file__)), "toy_engine.py")
+
+
+def code_blocks(page, language):
+    return re.findall(rf"^```{language}\n(.*?)^```", (ROOT / page).read_text("utf-8"), re.MULTILINE | re.DOTALL)
 
 
 def write(name, text):
