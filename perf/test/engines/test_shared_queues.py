@@ -13,9 +13,9 @@ import tempfile
 import time
 
 from checking import PROGRAM, execute, folder, in_folder
-from external_runs import code_blocks, read as read_results, write
+from external_runs import cells, code_blocks, read as read_results, run as run_engine, write
 from relay import Relay
-from runner import ROOT, Skip, main, same, true
+from runner import Skip, main, same, true
 
 PASSWORD = 'open "sesame\\'
 BACKLOG = {"duration": "60 s", "warmup_time": 0, "consume_time": "50 ms", "produce_time": "1 ms", "producers": 2}
@@ -250,6 +250,8 @@ def test_durability_and_lease_are_not_ignored():
 def test_the_readmes_engine_drives_a_redis_list():
     write("myredis.py", code_blocks("README.md", "python")[0])
     with redis_server() as port:
+        rows = run_engine(f"server = tcp://127.0.0.1:{port}; consumers = 2; items = 50", "ordered", "myredis.py")
+        same(cells(rows, "status", "audit"), [("ok", "ok")])
         write("jobs.ini", code_blocks("docs/engines.md", "ini")[1].replace("6379", str(port)))
         done = execute("run", "-o", "out", "--no-plots", "--set", "duration=1s", "--set", "fault_interval=100ms", "jobs.ini")
     same(done.returncode, 0, done.stdout + done.stderr)
