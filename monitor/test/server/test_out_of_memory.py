@@ -34,7 +34,9 @@ class Server:
         with open(self.programs.folder + "/log", "w") as log:
             self.process = self.programs.start("/usr/bin/env", *self.wrapper, *DIES_WITH_THE_TEST, BUILD + "/monitor_server",
                                                "--bind", self.endpoint + keys, *self.options, stderr=log)
-        self.endpoint = self.programs.environment["DMONITOR_SERVER"] = self.process.stdout.readline().split()[1]
+        ready = self.process.stdout.readline()
+        assert ready, f"the server exited with status {self.process.wait()}: {self.programs.log()}"
+        self.endpoint = self.programs.environment["DMONITOR_SERVER"] = ready.split()[1]
         os.environ["DMONITOR_KEYS"] = self.programs.environment["DMONITOR_KEYS"]
 
     def restart(self):
