@@ -3,12 +3,15 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <stdlib.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "journal_guard.h"
 
 enum { PAGE_BYTES = 4096, GROWTH_BYTES = 256 << 10, KEPT_BUFFER_BYTES = 1 << 20 };
+enum { WINDOW_BYTES = 64 << 10 };
 
 #define MAGIC   "dmonlog1"
 #define DELETED UINT32_MAX
@@ -36,57 +39,87 @@ static uint64_t sum_of(const char *record, size_t size_bytes, size_t offset)
 
 /* ----- Reading ----- */
 
-/* Read up to ${max_bytes}. A power failure can leave zeros in place of a new log's header. */
-static int load(const char *path, size_t max_bytes, struct dmonitor_text *copy)
+/* A power failure can leave zeros in place of a new log's header. */
+int log_open(const char *path, int *descriptor, uint64_t *generation)
 {
-	const int descriptor = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
 	const struct header zeros = { .generation = 0 };
-	struct stat status;
+	struct header header = zeros;
 	ssize_t length;
-	int result;
 
-	if (descriptor < 0)
+	*descriptor = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+	if (*descriptor < 0 || (length = pread(*descriptor, &header, sizeof(header), 0)) < 0)
 		return errno;
-	if (fstat(descriptor, &status) == 0 && (size_t)status.st_size < max_bytes)
-		max_bytes = (size_t)status.st_size;
-	length = dmonitor_text_extend(copy, max_bytes) == NULL
-	             ? -1
-	             : pread(descriptor, copy->bytes, max_bytes, 0);
-	result = length < 0 ? errno : 0;
-	close(descriptor);
-	if (result != 0)
-		return result;
-	copy->length = (size_t)length;
+	*generation = header.generation;
 	if (length == 0 ||
-	    (copy->length >= sizeof(zeros) && memcmp(copy->bytes, &zeros, sizeof(zeros)) == 0))
+	    (length == sizeof(header) && memcmp(&header, &zeros, sizeof(header)) == 0))
 		return ENOENT;
-	return strncmp(copy->bytes, MAGIC, strlen(MAGIC)) == 0 ? 0 : EEXIST;
+	return memcmp(header.magic, MAGIC, sizeof(header.magic)) == 0 ? 0 : EEXIST;
 }
 
-int log_load(const char *path, struct dmonitor_text *copy)
+/* The part of a log that is in memory. The whole file may not fit under the server's limit. */
+struct window {
+	int descriptor, error;
+	size_t file_bytes;
+	char *bytes;
+	size_t start, end; /* offsets in the file */
+};
+
+/* Move the window so that it contains a range. NULL: the file ends earlier, or an error is set. */
+static const char *view(struct window *window, size_t at, size_t size_bytes)
 {
-	return load(path, LOG_MAX_BYTES, copy);
+	if (window->error != 0 || at > window->file_bytes || size_bytes > window->file_bytes - at)
+		return NULL;
+	if (at < window->start || at + size_bytes > window->end) {
+		const size_t wanted = MIN(MAX(size_bytes, WINDOW_BYTES), window->file_bytes - at);
+		ssize_t length;
+
+		free(window->bytes);
+		window->bytes = malloc(wanted);
+		length = window->bytes == NULL
+		             ? -1
+		             : pread(window->descriptor, window->bytes, wanted, (off_t)at);
+		if (length < 0) {
+			window->error = errno;
+			return NULL;
+		}
+		window->start = at;
+		window->end = at + (size_t)length;
+	}
+	return at + size_bytes > window->end ? NULL : window->bytes + (at - window->start);
 }
 
-uint64_t log_generation(const struct dmonitor_text *copy)
+/* The valid record of this generation that starts ${at} an offset, or NULL. */
+static const char *view_record(struct window *window, size_t at, uint64_t generation,
+                               struct record_head *head)
 {
-	struct header header = { .generation = 0 };
+	const char *record = view(window, at, sizeof(*head));
 
-	if (copy->length >= sizeof(header))
-		memcpy(&header, copy->bytes, sizeof(header));
-	return header.generation;
+	if (record == NULL)
+		return NULL;
+	memcpy(head, record, sizeof(*head));
+	if (head->generation != generation || head->size_bytes < sizeof(*head) ||
+	    head->size_bytes > LOG_MAX_BYTES)
+		return NULL;
+	record = view(window, at, head->size_bytes);
+	return record != NULL && head->sum == sum_of(record, head->size_bytes, at) ? record : NULL;
 }
 
-/* Whether a valid record of this generation starts ${at} an offset. */
-static bool read_head(const struct dmonitor_text *copy, size_t at, uint64_t generation,
-                      struct record_head *head)
+/* Whether a valid record starts ${at} an offset or later. */
+static bool find_record(struct window *window, size_t at, uint64_t generation)
 {
-	if (at + sizeof(*head) > copy->length)
-		return false;
-	memcpy(head, copy->bytes + at, sizeof(*head));
-	return head->generation == generation && head->size_bytes >= sizeof(*head) &&
-	       head->size_bytes <= copy->length - at &&
-	       head->sum == sum_of(copy->bytes + at, head->size_bytes, at);
+	struct record_head head;
+
+	for (const char *start; (start = view(window, at, sizeof(head))) != NULL;) {
+		const size_t length = window->end - at - sizeof(head.sum);
+		const char *field = start + sizeof(head.sum);
+		const char *found = memmem(field, length, &generation, sizeof(generation));
+
+		at += found == NULL ? length - sizeof(generation) : (size_t)(found - field);
+		if (found != NULL && view_record(window, at, generation, &head) != NULL)
+			return true;
+		at++;
+	}
+	return false;
 }
 
 static int replay_rows(const char *at, const char *end, dmonitor_row_function *take, void *context)
@@ -113,28 +146,30 @@ static int replay_rows(const char *at, const char *end, dmonitor_row_function *t
 	return result;
 }
 
-int log_replay(const struct dmonitor_text *copy, uint64_t generation, dmonitor_row_function *take,
-               void *context, int64_t *record_bytes)
+int log_replay(int descriptor, uint64_t generation, dmonitor_row_function *take, void *context,
+               int64_t *record_bytes)
 {
+	struct window window = { .descriptor = descriptor };
 	struct record_head head;
+	struct stat status;
 	size_t at = sizeof(struct header);
+	const char *record;
+	int result = 0;
 
-	for (; read_head(copy, at, generation, &head); at += head.size_bytes) {
-		const int result = replay_rows(copy->bytes + at + sizeof(head),
-		                               copy->bytes + at + head.size_bytes, take, context);
-
-		if (result != 0)
-			return result;
-		*record_bytes = head.record_bytes;
+	if (fstat(descriptor, &status) != 0)
+		return errno;
+	window.file_bytes = (size_t)MIN(status.st_size, LOG_MAX_BYTES);
+	while (result == 0 && (record = view_record(&window, at, generation, &head)) != NULL) {
+		result =
+		    replay_rows(record + sizeof(head), record + head.size_bytes, take, context);
+		if (result == 0)
+			*record_bytes = head.record_bytes;
+		at += head.size_bytes;
 	}
-	for (const char *found; (at += sizeof(head.sum) + 1) < copy->length &&
-	                        (found = memmem(copy->bytes + at, copy->length - at, &generation,
-	                                        sizeof(generation)));) {
-		at = (size_t)(found - copy->bytes) - sizeof(head.sum);
-		if (read_head(copy, at, generation, &head))
-			return ENODATA;
-	}
-	return 0;
+	if (result == 0)
+		result = find_record(&window, at + 1, generation) ? ENODATA : window.error;
+	free(window.bytes);
+	return result;
 }
 
 /* ----- Writing ----- */
@@ -162,9 +197,12 @@ void log_restart(struct log *log)
 
 int log_create(struct log *log, const char *path, int journal, uint64_t generation)
 {
-	const int found = load(path, sizeof(struct header), &log->record);
+	int earlier;
+	const int found = log_open(path, &earlier, &log->generation);
 	struct stat owner;
 
+	if (earlier >= 0)
+		close(earlier);
 	if (found != 0 && found != ENOENT)
 		return found;
 	unlink(path); /* a replaced journal may have a link to the earlier log */

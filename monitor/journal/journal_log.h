@@ -44,17 +44,15 @@ bool log_is_intact(const struct log *log);
 /* Free the disk space after the last record. */
 void log_trim(struct log *log);
 
-/* Read a whole log. Returns 0 or an errno value; ENOENT: it is missing or empty; EEXIST: the file
- * is not a log. */
-int log_load(const char *path, struct dmonitor_text *copy);
-
-/* The generation in the header. */
-uint64_t log_generation(const struct dmonitor_text *copy);
+/* Open a log for reading, and get the generation in its header. The caller closes *${descriptor},
+ * unless it is -1, even after an error. Returns 0 or an errno value; ENOENT: the log is missing or
+ * empty; EEXIST: the file is not a log. */
+int log_open(const char *path, int *descriptor, uint64_t *generation);
 
 /* Pass the rows of all records before the first invalid one to ${take}, and set ${record_bytes}
- * from each. Returns 0, an error of ${take}, or EINVAL for a malformed row. ENODATA: a valid record
- * follows an invalid one, which therefore is not a torn write. */
-int log_replay(const struct dmonitor_text *copy, uint64_t generation, dmonitor_row_function *take,
-               void *context, int64_t *record_bytes);
+ * from each. Returns 0, an error of ${take} or of reading, or EINVAL for a malformed row. ENODATA:
+ * a valid record follows an invalid one, which therefore is not a torn write. */
+int log_replay(int descriptor, uint64_t generation, dmonitor_row_function *take, void *context,
+               int64_t *record_bytes);
 
 #endif

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "server_identity.h"
 
@@ -53,35 +54,55 @@ static int begin_snapshot(struct database *database, struct recovery *recovery)
 		database->format = (int)(version % FORMAT_WITH_LOG);
 	recovery->record_bytes = strtoll(database_note(database, "record", note), NULL, 10);
 	recovery->generation = strtoull(database_note(database, "generation", note), NULL, 10);
-	return version >= FORMAT_WITH_LOG;
+	if (version < FORMAT_WITH_LOG)
+		return 0;
+	return note[0] == '\0' ? -1 : 1; /* a failed query must not pass for a fold */
 }
 
-/* The log is read first: if a fold ends its generation meanwhile, the table has all its changes. */
-static int load(struct database *database, struct recovery *recovery, const char **loss,
-                char *sentence)
+/* Add the log to the ${recovery} of a marked file. Returns 0 or an errno value. */
+static int replay(struct database *database, struct recovery *recovery, const char **loss)
 {
-	struct dmonitor_text copy = { .length = 0 };
-	int result = log_load(database->log_path, &copy);
-	const int marked = begin_snapshot(database, recovery);
+	uint64_t header = 0;
+	int descriptor, result = log_open(database->log_path, &descriptor, &header);
 
-	*loss = NULL;
-	if (marked != 1)
-		result = 0;
-	else if (!database->stamped)
+	if (!database->stamped)
 		*loss = "last writer was another program, such as sqlite3, which ignores the log";
 	else if (result == ENOENT || result == EEXIST)
 		*loss = "-log file is missing or is not a log";
 	else if (result == 0)
-		*loss = find_mismatch(database, log_generation(&copy), recovery->generation);
-	if (marked == 1 && result == 0 && *loss == NULL)
-		result = log_replay(&copy, recovery->generation, take_change, recovery,
+		*loss = find_mismatch(database, header, recovery->generation);
+	if (result == 0 && *loss == NULL)
+		result = log_replay(descriptor, recovery->generation, take_change, recovery,
 		                    &recovery->record_bytes);
-	dmonitor_text_fini(&copy);
+	if (descriptor >= 0)
+		close(descriptor);
 	if (result == ENODATA || result == EINVAL)
 		*loss = "-log file is corrupt";
-	if (result != 0 && *loss == NULL)
+	return *loss == NULL ? result : 0;
+}
+
+/* The log is read between two snapshots. If a fold ends its generation meanwhile, the server may
+ * have overwritten records, but the second snapshot has all their changes. */
+static int load(struct database *database, struct recovery *recovery, const char **loss,
+                char *sentence)
+{
+	struct recovery later = { .rows = NULL };
+	int result, marked = begin_snapshot(database, recovery);
+
+	*loss = NULL;
+	if (marked != 1)
+		return marked < 0 ? database_explain(database, sentence) : 0;
+	result = replay(database, recovery, loss);
+	if (result != 0)
 		return server_say(sentence, result, "cannot read %s: %s", database->log_path,
 		                  strerror(result));
+	database_run(database, "ROLLBACK");
+	marked = begin_snapshot(database, &later);
+	if (marked != 1 || later.generation != recovery->generation) {
+		dmonitor_kept_forget(&recovery->rows);
+		*recovery = later;
+		*loss = NULL;
+	}
 	return marked < 0 ? database_explain(database, sentence) : 0;
 }
 

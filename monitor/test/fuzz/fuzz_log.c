@@ -4,6 +4,8 @@
  */
 #include <errno.h>
 #include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
 
 #include "monitor/journal/journal_log.h"
 #include "replay.h"
@@ -22,8 +24,12 @@ static struct dmonitor_text replay_log(const struct dmonitor_text *log, uint64_t
 {
 	struct dmonitor_text rows = { .length = 0 };
 	int64_t record_bytes;
-	const int result = log_replay(log, generation, collect, &rows, &record_bytes);
+	const int file = memfd_create("log", MFD_CLOEXEC);
+	int result;
 
+	MUST(write(file, log->bytes, log->length) == (ssize_t)log->length);
+	result = log_replay(file, generation, collect, &rows, &record_bytes);
+	close(file);
 	MUST(result == 0 || result == EINVAL || result == ENODATA);
 	return rows;
 }
@@ -57,7 +63,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 	log.bytes = malloc(size_bytes);
 	MUST(log.bytes != NULL);
 	memcpy(log.bytes, data, size_bytes);
-	log_generation(&log);
 	all = replay_log(&log, GENERATION);
 	dmonitor_text_fini(&all);
 	seal(&log);

@@ -3,6 +3,9 @@ import fcntl
 import glob
 import os
 import shutil
+import signal
+import struct
+import subprocess
 import sys
 from pathlib import Path
 
@@ -11,25 +14,71 @@ sys.dont_write_bytecode = True
 from clients import Push, Queue, writing
 from journals import Site, sql
 from programs import mounted, with_programs
-from runner import BUILD, main, same
+from runner import BUILD, Skip, main, same
 
 LOSS = "lacks acknowledged changes"
+MIB = 1 << 20
+DELETION = struct.pack("=II", 2, 2**32 - 1) + b"x\0"
+RECORD_HEAD = struct.Struct("=QQQq")  # checksum, generation, size, length of the --record file
+
+# Stops the process once, before or after it reads the first record of a log.
+SHIM = r"""
+#include <dlfcn.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+ssize_t pread(int file, void *bytes, size_t size, off_t offset) {
+    if (offset == 16 && !strcmp(getenv("STOP"), "before")) raise(SIGSTOP);
+    ssize_t length = ((ssize_t (*)(int, void *, size_t, off_t))dlsym(RTLD_NEXT, "pread"))(file, bytes, size, offset);
+    if (offset == 16 && !strcmp(getenv("STOP"), "after")) raise(SIGSTOP);
+    return length;
+}
+"""
 
 
-def crashed(programs, journal="journal", *options):
-    """A killed server's journal. The item "first" is in the -wal file, and "last" only in the log."""
+def suspended(programs, journal):
+    """A server that got SIGSTOP. The item "first" is in the -wal file, and "last" only in the log."""
     for attempt in range(100):
-        site = Site(programs, journal).start(*options)
+        site = Site(programs, journal).start()
         site.cli("put", "q", "first")
         site.await_fold()
         site.cli("put", "q", "last")
         site.cli("set", "m", "v", "later")
-        site.kill()
+        site.active.send_signal(signal.SIGSTOP)
+        os.waitpid(site.active.pid, os.WUNTRACED)
         if b"\nlast" not in Path(journal + "-wal").read_bytes():
             return site
-        for name in glob.glob(journal + "*"):  # the fold came before the kill
+        site.kill()
+        for name in glob.glob(journal + "*"):  # the fold came before the signal
             os.remove(name)
     raise AssertionError("commits do not go to the log")
+
+
+def crashed(programs, journal="journal"):
+    site = suspended(programs, journal)
+    site.kill()
+    return site
+
+
+def checksum(offset, data):
+    for word, in struct.iter_unpack("=Q", struct.pack("=Q", len(data)) + data + bytes(-len(data) % 8)):
+        offset = (offset ^ word) * 1099511628211 % 2**64
+        offset ^= offset >> 32
+    return offset
+
+
+def prepend_records(path, sizes):
+    """Put records of these sizes, which all write one row, and a record that deletes it, in front of the log's own records."""
+    old = Path(path).read_bytes()
+    log, at = bytearray(old[:16]), 16
+    generation, = struct.unpack_from("=Q", old, 8)
+    bodies = [struct.pack("=II", 2, size - 42) + b"x\0" + bytes(size - 42) for size in sizes] + [DELETION]
+    while (head := RECORD_HEAD.unpack_from(old, at))[1] == generation:
+        bodies.append(old[at + RECORD_HEAD.size:(at := at + head[2])])
+    for body in bodies:
+        covered = RECORD_HEAD.pack(0, generation, RECORD_HEAD.size + len(body), 0)[8:] + body
+        log += struct.pack("=Q", checksum(len(log), covered)) + covered
+    Path(path).write_bytes(log)
 
 
 def items(site):
@@ -49,6 +98,53 @@ def test_recovery_backup_and_restore_include_the_log(programs):
         site.stop()
     site.command("--restore", "journal.replaced-1")
     same(items(site), ["first", "last"], "a later server has not overwritten the kept log")
+
+
+def test_a_long_log_needs_little_memory(programs):
+    """The file keeps its greatest length, whether it has many records or few."""
+    if b"libasan" in Path(BUILD, "monitor_server").read_bytes():
+        raise Skip("the sanitizer cannot run under a memory limit")
+    for journal, sizes in ("few", []), ("many", [MIB] * 15 + [1000] * 1000):
+        site = crashed(programs, journal)
+        prepend_records(journal + "-log", sizes)
+        os.truncate(journal + "-log", 16 * MIB)
+        server = programs.start(shutil.which("prlimit"), f"--data={14 * MIB}", BUILD + "/monitor_server", "--bind", site.tcp,
+                                "--journal", journal)
+        line = server.stdout.readline()
+        assert line.startswith("listening "), line
+        same(site.cli("take", "q", "--all").split(), ["first", "last"])
+        site.stop(server)
+
+
+def test_a_record_after_a_corrupt_one_is_found_at_any_distance(programs):
+    """The server searches the log in pieces of 64 KiB. Only one valid record follows, near the end of the first piece."""
+    site = crashed(programs)
+    original = Path("journal-log").read_bytes()
+    for size in *range(65536 - 42, 65536 + 10, 3), 200000:
+        Path("journal-log").write_bytes(original)
+        prepend_records("journal-log", [size])
+        log = Path("journal-log").read_bytes()
+        Path("journal-log").write_bytes(log[:100] + b"!" + log[101:16 + size + RECORD_HEAD.size + len(DELETION)])
+        site.refuses("-log file is corrupt", "--backup", "copy")
+
+
+def test_a_backup_is_complete_if_a_fold_overwrites_the_log_meanwhile(programs):
+    subprocess.run("cc -D_GNU_SOURCE -shared -fPIC -o shim.so -xc -".split(), input=SHIM, text=True, cwd=programs.folder, check=True)
+    for moment in "before", "after":
+        site = suspended(programs, moment)
+        backup = programs.start(shutil.which("env"), "LD_PRELOAD=./shim.so", "ASAN_OPTIONS=verify_asan_link_order=0", "STOP=" + moment,
+                                BUILD + "/monitor_server", "--journal", moment, "--backup", "copy-" + moment)
+        assert os.WIFSTOPPED(os.waitpid(backup.pid, os.WUNTRACED)[1])
+        site.active.send_signal(signal.SIGCONT)
+        site.await_fold()
+        site.cli("put", "q", "new")
+        site.await_fold()
+        backup.send_signal(signal.SIGCONT)
+        programs.finish(backup)
+        site.stop()
+        site.command("--restore", "copy-" + moment)
+        same(items(site), ["first", "last", "new"], moment)
+        site.stop()
 
 
 def test_a_shutdown_leaves_one_file_for_any_release(programs):
@@ -126,8 +222,10 @@ def test_a_limit_on_file_sizes_is_respected_and_named(programs):
     site.await_active(server)
     for _ in range(60):
         site.use("m", v=os.urandom(100000))
-    programs.start("/bin/sh", "-c", f"head -c 1040000 /dev/zero | '{BUILD}/dmonitor' --server {site.tcp} set large v")
+    Path("value").write_bytes(bytes(1040000))
+    writer = programs.start("/bin/sh", "-c", f"exec '{BUILD}/dmonitor' --server {site.tcp} set large v <value")
     output = programs.finish(server, 1)
+    writer.kill()  # it would wait for the end of the outage
     assert "File too large" in output, output
 
 
