@@ -28,9 +28,11 @@ SHIM = r"""
 #include <stdlib.h>
 #include <string.h>
 ssize_t pread(int file, void *bytes, size_t size, off_t offset) {
-    if (offset == 16 && !strcmp(getenv("STOP"), "before")) raise(SIGSTOP);
+    static int reads;
+    const char *moment = offset == 16 && reads++ == 0 ? getenv("STOP") : "";
+    if (!strcmp(moment, "before")) raise(SIGSTOP);
     ssize_t length = ((ssize_t (*)(int, void *, size_t, off_t))dlsym(RTLD_NEXT, "pread"))(file, bytes, size, offset);
-    if (offset == 16 && !strcmp(getenv("STOP"), "after")) raise(SIGSTOP);
+    if (!strcmp(moment, "after")) raise(SIGSTOP);
     return length;
 }
 """
@@ -137,6 +139,7 @@ def test_a_backup_is_complete_if_a_fold_overwrites_the_log_meanwhile(programs):
         assert os.WIFSTOPPED(os.waitpid(backup.pid, os.WUNTRACED)[1])
         site.active.send_signal(signal.SIGCONT)
         site.await_fold()
+        site.cli("set", "m", "v", "x" * 10000)  # overwrites all earlier records
         site.cli("put", "q", "new")
         site.await_fold()
         backup.send_signal(signal.SIGCONT)
@@ -144,6 +147,7 @@ def test_a_backup_is_complete_if_a_fold_overwrites_the_log_meanwhile(programs):
         site.stop()
         site.command("--restore", "copy-" + moment)
         same(items(site), ["first", "last", "new"], moment)
+        same(len(site.use("m")["found"]["v"]), 10000, moment)
         site.stop()
 
 
