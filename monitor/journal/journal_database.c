@@ -94,18 +94,31 @@ bool database_checkpoint(struct database *database, int timeout_ms)
 	return done;
 }
 
+/* Of the main file or the -wal file, depending on the file control that returns its ${pointer}. */
+static int last_errno(const struct database *database, int pointer)
+{
+	sqlite3_file *file = NULL;
+	int error = 0;
+
+	sqlite3_file_control(database->sql, NULL, pointer, (void *)&file);
+	if (file != NULL && file->pMethods != NULL)
+		file->pMethods->xFileControl(file, SQLITE_FCNTL_LAST_ERRNO, &error);
+	return error;
+}
+
 int database_errno(const struct database *database)
 {
-	int error = sqlite3_system_errno(database->sql);
-	sqlite3_file *wal = NULL;
+	const int code = sqlite3_errcode(database->sql) & 0xff;
+	const int error = sqlite3_system_errno(database->sql);
 
-	if ((sqlite3_errcode(database->sql) & 0xff) != SQLITE_IOERR)
+	/* SQLite reports a read that fails with EIO as corruption. */
+	if (code == SQLITE_CORRUPT && (last_errno(database, SQLITE_FCNTL_FILE_POINTER) == EIO ||
+	                               last_errno(database, SQLITE_FCNTL_JOURNAL_POINTER) == EIO))
+		return EIO;
+	if (code != SQLITE_IOERR)
 		return 0;
 	/* SQLite does not pass on the error of a failed COMMIT. */
-	sqlite3_file_control(database->sql, NULL, SQLITE_FCNTL_JOURNAL_POINTER, (void *)&wal);
-	if (error == 0 && wal != NULL && wal->pMethods != NULL)
-		wal->pMethods->xFileControl(wal, SQLITE_FCNTL_LAST_ERRNO, &error);
-	return error;
+	return error != 0 ? error : last_errno(database, SQLITE_FCNTL_JOURNAL_POINTER);
 }
 
 const char *database_error(const struct database *database)
@@ -120,8 +133,8 @@ int database_explain(const struct database *database, char *sentence)
 	const int error = sqlite3_errcode(database->sql) & 0xff;
 
 	/* OK: a query returned no row. ERROR: a table is missing. */
-	if (error == SQLITE_OK || error == SQLITE_ERROR || error == SQLITE_CORRUPT ||
-	    error == SQLITE_NOTADB)
+	if (error == SQLITE_OK || error == SQLITE_ERROR || error == SQLITE_NOTADB ||
+	    (error == SQLITE_CORRUPT && database_errno(database) == 0))
 		return server_say(
 		    sentence, EINVAL,
 		    "%s is corrupt or is not a monitor_server journal; check the path, or "
@@ -158,12 +171,15 @@ static bool connect_to(struct database *database, const char *real_path, const c
 
 static int check_format(struct database *database, char *sentence)
 {
+	/* A further query would overwrite the error of a failed one. */
 	const int64_t pages = database_number(database, "PRAGMA page_count");
-	const int64_t application = database_number(database, "PRAGMA application_id");
-	const int64_t version = database_number(database, "PRAGMA user_version");
+	const int64_t application =
+	    pages < 0 ? -1 : database_number(database, "PRAGMA application_id");
+	const int64_t version =
+	    application == -1 ? -1 : database_number(database, "PRAGMA user_version");
 	const int64_t format = version / FORMAT_WITH_LOG == 1 ? version % FORMAT_WITH_LOG : version;
 
-	if (pages < 0 || application == -1 || format < 0)
+	if (format < 0)
 		return database_explain(database, sentence);
 	if (pages > 0 && application != APPLICATION)
 		return server_say(sentence, EEXIST,

@@ -176,7 +176,10 @@ static int open_database(struct file *file, char *sentence)
 
 	if (result != 0)
 		return result;
-	guard_init(&file->guard, file->path, file->lock);
+	result = guard_init(&file->guard, file->path, file->lock);
+	if (result != 0)
+		return server_say(sentence, result, "cannot read %s: %s", file->path,
+		                  strerror(result));
 	if (!guard_is_stamped(&file->guard) && !database_has_old_layout(database))
 		fchmod(file->lock, 0600); /* another program may have created the file */
 	result = recovery_load(database, false, &recovery, sentence);

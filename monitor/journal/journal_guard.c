@@ -57,6 +57,7 @@ static uint32_t version_of(int descriptor)
 int guard_init(struct guard *guard, const char *path, int descriptor)
 {
 	struct stat status;
+	int result;
 
 	*guard = (struct guard){ .path = path, .descriptor = descriptor };
 	if (stat(path, &status) == 0 && !S_ISREG(status.st_mode))
@@ -70,12 +71,14 @@ int guard_init(struct guard *guard, const char *path, int descriptor)
 	snprintf(guard->wal_path, sizeof(guard->wal_path), "%s-wal", guard->real_path);
 	guard->main = guard_status(path);
 	guard->wal = guard_status(guard->wal_path);
+	errno = 0;
 	guard->version = version_of(descriptor);
+	result = errno;
 	snprintf(guard->inode, sizeof(guard->inode), "%" PRIu64 ":%" PRIu64, guard->main.device,
 	         guard->main.inode);
 	if (guard->descriptor < 0)
 		close(descriptor);
-	return 0;
+	return result;
 }
 
 bool guard_is_stamped(const struct guard *guard)

@@ -52,11 +52,11 @@ static int begin_snapshot(struct database *database, struct recovery *recovery)
 		return -1;
 	if (version % FORMAT_WITH_LOG > database->format)
 		database->format = (int)(version % FORMAT_WITH_LOG);
-	recovery->record_bytes = strtoll(database_note(database, "record", note), NULL, 10);
 	recovery->generation = strtoull(database_note(database, "generation", note), NULL, 10);
-	if (version < FORMAT_WITH_LOG)
-		return 0;
-	return note[0] == '\0' ? -1 : 1; /* a failed query must not pass for a fold */
+	if (version >= FORMAT_WITH_LOG && note[0] == '\0')
+		return -1; /* a failed query must not pass for a fold */
+	recovery->record_bytes = strtoll(database_note(database, "record", note), NULL, 10);
+	return version >= FORMAT_WITH_LOG;
 }
 
 /* Add the log to the ${recovery} of a marked file. Returns 0 or an errno value. */
@@ -129,10 +129,10 @@ int recovery_load(struct database *database, bool accept_loss, struct recovery *
 	if (!accept_loss && database->stamped && !recovery_follows_reboot(database))
 		return server_say(
 		    sentence, ESTALE,
-		    "journal %s lacks acknowledged changes, because its %s; the likely cause is a "
-		    "mount or copy of the single file instead of its directory. Put the -log and "
-		    "-wal files back, or accept the loss: outside any such mount, pass the journal "
-		    "to both --journal and --restore",
+		    "journal %s lacks acknowledged changes, because its %s. If the single file was "
+		    "mounted or copied instead of its directory, put the -log and -wal files back. "
+		    "Otherwise restore a backup, or accept the loss: outside any such mount, pass "
+		    "the journal to both --journal and --restore",
 		    database->path, loss);
 	fprintf(stderr,
 	        "monitor_server: warning: %s may lack acknowledged changes, because its %s\n",

@@ -1,6 +1,7 @@
 """Tests of the log in front of a journal file, and of storage as containers provide it."""
 import fcntl
 import glob
+import itertools
 import os
 import shutil
 import signal
@@ -22,7 +23,7 @@ DELETION = struct.pack("=II", 2, 2**32 - 1) + b"x\0"
 RECORD_HEAD = struct.Struct("=QQQq")  # checksum, generation, size, length of the --record file
 
 # Stops the process once, before or after it reads the first record of a log.
-SHIM = r"""
+STOPPING_SHIM = r"""
 #include <dlfcn.h>
 #include <signal.h>
 #include <stdlib.h>
@@ -36,6 +37,32 @@ ssize_t pread(int file, void *bytes, size_t size, off_t offset) {
     return length;
 }
 """
+
+# Fails one read of the journal's files.
+FAILING_SHIM = r"""
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/uio.h>
+#include <unistd.h>
+ssize_t pread(int file, void *bytes, size_t size, off_t offset) {
+    static int reads;
+    char link[32], path[4096] = "";
+    sprintf(link, "/proc/self/fd/%d", file);
+    if (readlink(link, path, sizeof(path) - 1) < 0 || !strstr(path, "/journal") || reads++ != atoi(getenv("FAIL")))
+        return preadv(file, &(struct iovec){ bytes, size }, 1, offset);
+    errno = EIO;
+    return -1;
+}
+ssize_t pread64(int file, void *bytes, size_t size, off64_t offset) { return pread(file, bytes, size, offset); }
+"""
+
+
+def preloading(programs, source):
+    """A command that runs what follows with this shim."""
+    subprocess.run("cc -D_GNU_SOURCE -shared -fPIC -o shim.so -xc -".split(), input=source, text=True, cwd=programs.folder, check=True)
+    return shutil.which("env"), "LD_PRELOAD=./shim.so", "ASAN_OPTIONS=verify_asan_link_order=0"
 
 
 def suspended(programs, journal):
@@ -131,11 +158,10 @@ def test_a_record_after_a_corrupt_one_is_found_at_any_distance(programs):
 
 
 def test_a_backup_is_complete_if_a_fold_overwrites_the_log_meanwhile(programs):
-    subprocess.run("cc -D_GNU_SOURCE -shared -fPIC -o shim.so -xc -".split(), input=SHIM, text=True, cwd=programs.folder, check=True)
+    wrapper = preloading(programs, STOPPING_SHIM)
     for moment in "before", "after":
         site = suspended(programs, moment)
-        backup = programs.start(shutil.which("env"), "LD_PRELOAD=./shim.so", "ASAN_OPTIONS=verify_asan_link_order=0", "STOP=" + moment,
-                                BUILD + "/monitor_server", "--journal", moment, "--backup", "copy-" + moment)
+        backup = programs.start(*wrapper, "STOP=" + moment, BUILD + "/monitor_server", "--journal", moment, "--backup", "copy-" + moment)
         assert os.WIFSTOPPED(os.waitpid(backup.pid, os.WUNTRACED)[1])
         site.active.send_signal(signal.SIGCONT)
         site.await_fold()
@@ -149,6 +175,20 @@ def test_a_backup_is_complete_if_a_fold_overwrites_the_log_meanwhile(programs):
         same(items(site), ["first", "last", "new"], moment)
         same(len(site.use("m")["found"]["v"]), 10000, moment)
         site.stop()
+
+
+def test_a_read_error_is_not_taken_for_damage(programs):
+    """Following the advice for a damaged journal would lose its data. Each read fails in turn, until the server starts."""
+    wrapper = preloading(programs, FAILING_SHIM)
+    site = crashed(programs)
+    for number in itertools.count():
+        server = programs.start(*wrapper, f"FAIL={number}", BUILD + "/monitor_server", "--bind", site.tcp, "--journal", "journal")
+        if (line := server.stdout.readline()).startswith("listening "):
+            break
+        assert "Input/output error" in line or "I/O error" in line, (number, line)
+        programs.finish(server, 1)
+    assert number > 10, number
+    same(site.cli("take", "q", "--all").split(), ["first", "last"])
 
 
 def test_a_shutdown_leaves_one_file_for_any_release(programs):
