@@ -64,28 +64,37 @@ struct window {
 	size_t start, end; /* offsets in the file */
 };
 
+/* A short read is not the end of the file: it can precede a bad sector. */
+static int fill(struct window *window, size_t at, size_t size_bytes)
+{
+	ssize_t length = 1;
+
+	free(window->bytes);
+	window->bytes = malloc(size_bytes);
+	if (window->bytes == NULL)
+		return ENOMEM;
+	window->start = window->end = at;
+	while (length > 0 && window->end < at + size_bytes) {
+		length = pread(window->descriptor, window->bytes + (window->end - at),
+		               at + size_bytes - window->end, (off_t)window->end);
+		if (length < 0)
+			return errno;
+		window->end += (size_t)length;
+	}
+	return 0;
+}
+
 /* Move the window so that it contains a range. NULL: the file ends earlier, or an error is set. */
 static const char *view(struct window *window, size_t at, size_t size_bytes)
 {
 	if (window->error != 0 || at > window->file_bytes || size_bytes > window->file_bytes - at)
 		return NULL;
-	if (at < window->start || at + size_bytes > window->end) {
-		const size_t wanted = MIN(MAX(size_bytes, WINDOW_BYTES), window->file_bytes - at);
-		ssize_t length;
-
-		free(window->bytes);
-		window->bytes = malloc(wanted);
-		length = window->bytes == NULL
-		             ? -1
-		             : pread(window->descriptor, window->bytes, wanted, (off_t)at);
-		if (length < 0) {
-			window->error = errno;
-			return NULL;
-		}
-		window->start = at;
-		window->end = at + (size_t)length;
-	}
-	return at + size_bytes > window->end ? NULL : window->bytes + (at - window->start);
+	if (at < window->start || at + size_bytes > window->end)
+		window->error =
+		    fill(window, at, MIN(MAX(size_bytes, WINDOW_BYTES), window->file_bytes - at));
+	if (window->error != 0 || at + size_bytes > window->end)
+		return NULL;
+	return window->bytes + (at - window->start);
 }
 
 /* The valid record of this generation that starts ${at} an offset, or NULL. */

@@ -38,7 +38,7 @@ ssize_t pread(int file, void *bytes, size_t size, off_t offset) {
 }
 """
 
-# Fails one read of the journal's files.
+# Fails one read of the journal's files. The read of the log's first record is short, as in front of a bad sector.
 FAILING_SHIM = r"""
 #include <errno.h>
 #include <stdio.h>
@@ -51,7 +51,7 @@ ssize_t pread(int file, void *bytes, size_t size, off_t offset) {
     char link[32], path[4096] = "";
     sprintf(link, "/proc/self/fd/%d", file);
     if (readlink(link, path, sizeof(path) - 1) < 0 || !strstr(path, "/journal") || reads++ != atoi(getenv("FAIL")))
-        return preadv(file, &(struct iovec){ bytes, size }, 1, offset);
+        return preadv(file, &(struct iovec){ bytes, offset == 16 ? 40 : size }, 1, offset);
     errno = EIO;
     return -1;
 }
