@@ -102,10 +102,13 @@ int copy_publish(struct copy *copy, char *sentence)
 static bool keep_auxiliary(const char *path, const char *name, const char *suffix)
 {
 	char from[NAME_BYTES], to[NAME_BYTES + 4];
+	struct stat status;
 
 	snprintf(from, sizeof(from), "%s%s", path, suffix);
 	snprintf(to, sizeof(to), "%s%s", name, suffix);
-	return guard_status(from).size_bytes == 0 || link(from, to) == 0;
+	if (stat(from, &status) != 0)
+		return errno == ENOENT;
+	return status.st_size == 0 || link(from, to) == 0;
 }
 
 static bool exists_with(const char *name, const char *suffix)
@@ -119,10 +122,14 @@ static bool exists_with(const char *name, const char *suffix)
 int copy_keep_previous(struct copy *copy, bool with_logs, char *sentence)
 {
 	char name[NAME_BYTES];
-	struct stat owner;
-	const bool exists = stat(copy->path, &owner) == 0 && owner.st_size > 0;
+	struct stat owner = { .st_size = 0 };
 	int number = 0;
+	bool exists;
 
+	if (stat(copy->path, &owner) != 0 && errno != ENOENT)
+		return server_say(sentence, errno, "cannot read %s: %s", copy->path,
+		                  strerror(errno));
+	exists = owner.st_size > 0;
 	/* Otherwise a service could not open a journal that root has restored. */
 	snprintf(name, sizeof(name), "%s", copy->path);
 	if (geteuid() == 0 && (exists || stat(dirname(name), &owner) == 0) &&

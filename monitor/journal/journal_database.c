@@ -222,8 +222,10 @@ int database_open(struct database *database, const char *path, enum database_mod
 	if (guard_has_foreign_wal(&files, database))
 		return server_say(
 		    sentence, EINVAL,
-		    "%s was deleted, replaced or truncated, and %s is left over from the previous "
-		    "journal; delete the -wal file to use the new file as it is, or use --restore",
+		    "%s was deleted, replaced, truncated or corrupted, and %s is left over from "
+		    "the "
+		    "previous journal; move the -wal file aside to use the new file without its "
+		    "changes, or use --restore",
 		    path, files.wal_path);
 	return check_format(database, sentence);
 }

@@ -134,7 +134,7 @@ const char *guard_check(struct guard *guard, struct database *database)
 		return "lost its -wal file";
 	if (version == 0 ||
 	    (guard_is_stamped(guard) && version / STAMP_STEP != guard->version / STAMP_STEP))
-		return "was truncated or overwritten";
+		return "was truncated, overwritten or unreadable";
 	if ((file.size_bytes < guard->main.size_bytes || wal.size_bytes < guard->wal.size_bytes) &&
 	    !is_intact(database))
 		return "or its -wal file was truncated";

@@ -58,10 +58,29 @@ ssize_t pread(int file, void *bytes, size_t size, off_t offset) {
 ssize_t pread64(int file, void *bytes, size_t size, off64_t offset) { return pread(file, bytes, size, offset); }
 """
 
+# Once a restore has written the new file, the status of the file that matches $FAIL cannot be read.
+STAT_SHIM = r"""
+#include <dlfcn.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <fnmatch.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+static int fails(const char *path) {
+    struct stat new;
+    return !fnmatch(getenv("FAIL"), path, 0) && !fstatat(AT_FDCWD, "journal.partial", &new, 0) && new.st_size && (errno = EIO);
+}
+int stat(const char *path, struct stat *status) { return fails(path) ? -1 : fstatat(AT_FDCWD, path, status, 0); }
+int statx(int at, const char *path, int flags, unsigned mask, struct statx *status) {
+    return fails(path) ? -1 : ((typeof(statx) *)dlsym(RTLD_NEXT, "statx"))(at, path, flags, mask, status);
+}
+"""
+
 
 def preloading(programs, source):
     """A command that runs what follows with this shim."""
-    subprocess.run("cc -D_GNU_SOURCE -shared -fPIC -o shim.so -xc -".split(), input=source, text=True, cwd=programs.folder, check=True)
+    subprocess.run("cc -D_GNU_SOURCE -shared -fPIC -o shim.so -xc -".split(), input=source, text=True, cwd=programs.folder,
+                   check=True)
     return shutil.which("env"), "LD_PRELOAD=./shim.so", "ASAN_OPTIONS=verify_asan_link_order=0"
 
 
@@ -161,7 +180,7 @@ def test_a_backup_is_complete_if_a_fold_overwrites_the_log_meanwhile(programs):
     wrapper = preloading(programs, STOPPING_SHIM)
     for moment in "before", "after":
         site = suspended(programs, moment)
-        backup = programs.start(*wrapper, "STOP=" + moment, BUILD + "/monitor_server", "--journal", moment, "--backup", "copy-" + moment)
+        backup = programs.start(*wrapper, "STOP=" + moment, BUILD + "/monitor_server", "--journal", moment, "--backup", "copy")
         assert os.WIFSTOPPED(os.waitpid(backup.pid, os.WUNTRACED)[1])
         site.active.send_signal(signal.SIGCONT)
         site.await_fold()
@@ -171,7 +190,7 @@ def test_a_backup_is_complete_if_a_fold_overwrites_the_log_meanwhile(programs):
         backup.send_signal(signal.SIGCONT)
         programs.finish(backup)
         site.stop()
-        site.command("--restore", "copy-" + moment)
+        site.command("--restore", "copy")
         same(items(site), ["first", "last", "new"], moment)
         same(len(site.use("m")["found"]["v"]), 10000, moment)
         site.stop()
@@ -189,6 +208,18 @@ def test_a_read_error_is_not_taken_for_damage(programs):
         programs.finish(server, 1)
     assert number > 10, number
     same(site.cli("take", "q", "--all").split(), ["first", "last"])
+
+
+def test_a_restore_stops_if_it_cannot_examine_the_previous_files(programs):
+    wrapper = preloading(programs, STAT_SHIM)
+    Site(programs, "other").start().command("--backup", "copy")
+    programs.end()
+    site = crashed(programs)
+    for pattern in "*journal", "*-wal", "*-log":
+        output = programs.run(*wrapper, "FAIL=" + pattern, BUILD + "/monitor_server", "--journal", "journal", "--restore", "copy",
+                              status=1)
+        assert "Input/output error" in output, output
+    same(items(site), ["first", "last"])
 
 
 def test_a_shutdown_leaves_one_file_for_any_release(programs):
