@@ -49,8 +49,8 @@ bool dmonitor_link_is_open(const struct dmonitor_link *link);
 bool dmonitor_link_is_connecting(const struct dmonitor_link *link);
 /* Whether the peer or the network has ended the connection. */
 bool dmonitor_link_has_ended(struct dmonitor_link *link);
-/* Write the address of this end of the open ${link} for HELLO, or DMONITOR_NO_ADDRESS. */
-void dmonitor_link_address(struct dmonitor_link *link, char text[DMONITOR_NAME_BYTES + 1]);
+/* Get the addresses of the open ${link} for HELLO. */
+void dmonitor_link_address(struct dmonitor_link *link, struct dmonitor_ends *ends);
 /* For a thread that does not receive: the descriptor and ${events} by which poll() tells that the
  * connection is over, or can go on with what it has begun; -1: nothing is to be told. */
 int dmonitor_link_event_fd(const struct dmonitor_link *link, short *events);

@@ -247,9 +247,9 @@ bool dmonitor_link_has_ended(struct dmonitor_link *link)
 	return link->way->has_ended(link);
 }
 
-void dmonitor_link_address(struct dmonitor_link *link, char text[DMONITOR_NAME_BYTES + 1])
+void dmonitor_link_address(struct dmonitor_link *link, struct dmonitor_ends *ends)
 {
-	link->way->address(link, text);
+	link->way->address(link, ends);
 }
 
 int dmonitor_link_event_fd(const struct dmonitor_link *link, short *events)

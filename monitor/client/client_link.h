@@ -26,7 +26,7 @@ struct dmonitor_way {
 	               struct dmonitor_reply *reply);
 	bool (*is_open)(const struct dmonitor_link *link);
 	bool (*has_ended)(struct dmonitor_link *link);
-	void (*address)(struct dmonitor_link *link, char text[DMONITOR_NAME_BYTES + 1]);
+	void (*address)(struct dmonitor_link *link, struct dmonitor_ends *ends);
 	int (*event_fd)(const struct dmonitor_link *link, short *events);
 	/* Read without blocking, and report whether receive has work. NULL: links do not spin. */
 	dmonitor_spin_poll *has_input;

@@ -400,9 +400,9 @@ static bool has_ended(struct dmonitor_link *link)
 	return poll(&polled, 1, 0) > 0;
 }
 
-static void address(struct dmonitor_link *link, char text[DMONITOR_NAME_BYTES + 1])
+static void address(struct dmonitor_link *link, struct dmonitor_ends *ends)
 {
-	dmonitor_socket_address(((struct plain *)link)->dial.socket.fd, text);
+	dmonitor_socket_ends(((struct plain *)link)->dial.socket.fd, ends);
 }
 
 static int event_fd(const struct dmonitor_link *link, short *events)

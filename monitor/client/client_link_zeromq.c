@@ -211,7 +211,7 @@ static bool has_ended(struct dmonitor_link *link)
 
 /* libzmq reports the end of a connection before it closes the descriptor, whose number may then be
  * reused. If no end is reported after the descriptor has been copied, the copy is our socket. */
-static void address(struct dmonitor_link *link, char text[DMONITOR_NAME_BYTES + 1])
+static void address(struct dmonitor_link *link, struct dmonitor_ends *ends)
 {
 	const struct zeromq *zeromq = (struct zeromq *)link;
 	const int copy = has_ended(link) ? -1 : fcntl(zeromq->connection_fd, F_DUPFD_CLOEXEC, 0);
@@ -219,7 +219,7 @@ static void address(struct dmonitor_link *link, char text[DMONITOR_NAME_BYTES + 
 
 	if (ours >= 0 && strncmp(dmonitor_address_of_zeromq(zeromq->where), "ipc:", 4) == 0)
 		dmonitor_socket_autobind(ours);
-	dmonitor_socket_address(ours, text);
+	dmonitor_socket_ends(ours, ends);
 	if (copy >= 0)
 		close(copy);
 }

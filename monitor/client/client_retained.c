@@ -53,11 +53,12 @@ void dmonitor_retain_link(dmonitor_session *session)
 	    (session->flags & DMONITOR_LEASE_ONLY) != 0 ? NULL : take_slot(session);
 
 	if (slot == NULL) {
-		strcpy(session->conversation.address, DMONITOR_NO_ADDRESS);
+		session->conversation.ends =
+		    (struct dmonitor_ends){ .client = DMONITOR_NO_ADDRESS };
 		return;
 	}
 	*slot = session->link;
-	dmonitor_link_address(session->link, session->conversation.address);
+	dmonitor_link_address(session->link, &session->conversation.ends);
 }
 
 void dmonitor_drop_link(dmonitor_session *session, struct dmonitor_link **link)

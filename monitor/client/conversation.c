@@ -10,8 +10,6 @@
 
 #include <utlist.h>
 
-#include "monitor/wire/socket_address.h"
-
 void dmonitor_conversation_init(struct dmonitor_conversation *conversation, const char *process_id,
                                 const char *label, int64_t lease_ms)
 {
@@ -20,7 +18,7 @@ void dmonitor_conversation_init(struct dmonitor_conversation *conversation, cons
 		conversation->random = conversation->random * 1099511628211U + (uint8_t)*byte;
 	conversation->random |= 1;
 	strcpy(conversation->process_id, process_id);
-	strcpy(conversation->address, DMONITOR_NO_ADDRESS);
+	strcpy(conversation->ends.client, DMONITOR_NO_ADDRESS);
 	strcpy(conversation->label, label == NULL ? "" : label);
 }
 
@@ -173,7 +171,9 @@ static const char *make(struct dmonitor_conversation *conversation, enum dmonito
 		request.process_id = conversation->process_id;
 		request.attempt = request.session != NULL ? conversation->links : 0;
 		request.label = conversation->label[0] != '\0' ? conversation->label : NULL;
-		request.address = conversation->address;
+		request.address = conversation->ends.client;
+		if (conversation->ends.server[0] != '\0')
+			request.server_address = conversation->ends.server;
 	}
 	conversation->made = dmonitor_request_encode(&request);
 	conversation->sending_action = action;

@@ -9,7 +9,7 @@
 #ifndef DMONITOR_CONVERSATION_H
 #define DMONITOR_CONVERSATION_H
 
-#include "monitor/wire/wire.h"
+#include "monitor/wire/socket_address.h"
 
 /* A request that was said and is not known to be done: it may have to be said again. */
 struct dmonitor_said {
@@ -34,8 +34,8 @@ struct dmonitor_conversation {
 	/* What HELLO says. */
 	char process_id[DMONITOR_ID_BYTES + 1];
 	char label[DMONITOR_ID_BYTES + 1];
-	int64_t wanted_lease_ms;               /* 0: the server's */
-	char address[DMONITOR_NAME_BYTES + 1]; /* of this end of the current connection */
+	int64_t wanted_lease_ms;   /* 0: the server's */
+	struct dmonitor_ends ends; /* of the current connection */
 
 	unsigned endpoints; /* that are tried in turn; 0: one */
 

@@ -32,6 +32,7 @@ static const struct addition fields[] = {
 	{ "cursor", 7 },
 	{ "query", 7 },
 	{ "peek", 7 },
+	{ "server_address", 9 },
 	{ "receipts", 9 },
 	{ "pending", 9 },
 	{ "delay_ms", 9 },

@@ -220,11 +220,11 @@ static enum stream_piece take_piece(struct dmonitor_transport *transport, struct
 
 /* libzmq does not report why a connection ended, so a remote close may have been a reset. The
  * remote close of a TLS connection may have been forged. */
-static bool is_direct(const struct peer *peer, const char *address)
+static bool is_direct(const struct peer *peer, const struct dmonitor_request *request)
 {
-	return address != NULL &&
+	return request->address != NULL &&
 	       (peer->local || (peer->stream.descriptor >= 0 && peer->stream.tls == NULL)) &&
-	       dmonitor_socket_peer_is(peer->stream.queues, address);
+	       dmonitor_socket_matches(peer->stream.queues, request);
 }
 
 /* It is the turn of ${peer}. */
@@ -276,7 +276,7 @@ static int serve(struct dmonitor_transport *transport, struct peer *peer,
 	arrival->kind = DMONITOR_ARRIVAL_MESSAGE;
 	arrival->peer = peer->number;
 	arrival->local = peer->local;
-	arrival->direct = is_direct(peer, arrival->request.address);
+	arrival->direct = is_direct(peer, &arrival->request);
 	arrival->key = peer->key;
 	arrival->heavy = intake_is_heavy(&transport->intake);
 	return 0;

@@ -58,9 +58,9 @@ bool dmonitor_link_has_ended(struct dmonitor_link *link)
 	return link->ended;
 }
 
-void dmonitor_link_address(struct dmonitor_link *link, char text[DMONITOR_NAME_BYTES + 1])
+void dmonitor_link_address(struct dmonitor_link *link, struct dmonitor_ends *ends)
 {
-	snprintf(text, DMONITOR_NAME_BYTES + 1, "%s",
+	snprintf(ends->client, sizeof(ends->client), "%s",
 	         link->proxied ? "proxied" : VIRTUAL_PEER_ADDRESS);
 }
 

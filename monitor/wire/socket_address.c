@@ -75,14 +75,23 @@ static bool write_abstract(const struct sockaddr_un *address, socklen_t size_byt
 	       dmonitor_id_valid(text);
 }
 
+/* Returns the size of the address, or 0. */
+static socklen_t get_address(int descriptor, bool of_peer, union address *address)
+{
+	socklen_t size_bytes = sizeof(*address);
+
+	*address = (union address){ .path.sun_family = AF_UNSPEC };
+	return (of_peer ? getpeername(descriptor, &address->any, &size_bytes)
+	                : getsockname(descriptor, &address->any, &size_bytes)) == 0
+	           ? size_bytes
+	           : 0;
+}
+
 static bool write_address(int descriptor, bool of_peer, char text[TEXT_BYTES])
 {
-	union address address = { .any.sa_family = AF_UNSPEC };
-	socklen_t size_bytes = sizeof(address);
+	union address address;
+	const socklen_t size_bytes = get_address(descriptor, of_peer, &address);
 
-	if ((of_peer ? getpeername(descriptor, &address.any, &size_bytes)
-	             : getsockname(descriptor, &address.any, &size_bytes)) != 0)
-		return false;
 	switch (address.any.sa_family) {
 	case AF_INET:
 	case AF_INET6:
@@ -94,26 +103,48 @@ static bool write_address(int descriptor, bool of_peer, char text[TEXT_BYTES])
 	}
 }
 
-void dmonitor_socket_address(int descriptor, char text[DMONITOR_NAME_BYTES + 1])
+/* Write HOST:PORT, or "" if the socket is not TCP. Returns whether the host is a loopback address.
+ */
+static bool write_end(int descriptor, bool of_peer, char text[DMONITOR_PEER_NAME_BYTES])
 {
-	if (!write_address(descriptor, false, text))
-		memcpy(text, DMONITOR_NO_ADDRESS, sizeof(DMONITOR_NO_ADDRESS));
+	union address address;
+
+	text[0] = '\0';
+	return get_address(descriptor, of_peer, &address) > 0 && address.any.sa_family != AF_UNIX &&
+	       write_ip(&address, text);
 }
 
-bool dmonitor_socket_peer_is(int descriptor, const char *text)
+/* A proxy on this machine can get the same source address and port as the client, so only the
+ * destination reveals it. A remote destination is omitted, because NAT may change it. */
+void dmonitor_socket_ends(int descriptor, struct dmonitor_ends *ends)
+{
+	const bool loopback = write_end(descriptor, true, ends->server);
+	const char *colon = strrchr(ends->server, ':');
+
+	if (!write_address(descriptor, false, ends->client))
+		*ends = (struct dmonitor_ends){ .client = DMONITOR_NO_ADDRESS };
+	else if (colon != NULL && !loopback &&
+	         strncmp(ends->client, ends->server, (size_t)(colon - ends->server) + 1) != 0)
+		ends->server[0] = '\0';
+}
+
+bool dmonitor_socket_matches(int descriptor, const struct dmonitor_request *hello)
 {
 	char seen[TEXT_BYTES];
 
-	return write_address(descriptor, true, seen) && strcmp(seen, text) == 0;
+	if (!write_address(descriptor, true, seen) || strcmp(seen, hello->address) != 0)
+		return false;
+	write_end(descriptor, false, seen);
+	return hello->server_address == NULL || strcmp(seen, hello->server_address) == 0;
 }
 
 void dmonitor_socket_peer_name(int descriptor, char name[DMONITOR_PEER_NAME_BYTES])
 {
-	union address address = { .any.sa_family = AF_UNSPEC };
+	union address address;
 	struct ucred peer;
 
 	name[0] = '\0';
-	if (getpeername(descriptor, &address.any, &(socklen_t){ sizeof(address) }) != 0)
+	if (get_address(descriptor, true, &address) == 0)
 		return;
 	if (address.any.sa_family != AF_UNIX)
 		write_ip(&address, name);

@@ -1,7 +1,7 @@
 /*
- * socket_address.h: a socket address as text, for the `address` field of HELLO. The client sends
- * its own address and the server compares it with the peer address that it sees. If the two are
- * equal, no proxy terminates the connection.
+ * socket_address.h: socket addresses as text, for HELLO. The client sends the addresses of its
+ * connection, and the server compares them with those that it sees. If they are equal, no proxy
+ * terminates the connection.
  */
 #ifndef DMONITOR_SOCKET_ADDRESS_H
 #define DMONITOR_SOCKET_ADDRESS_H
@@ -13,14 +13,20 @@
 /* Sent by a client that does not know its address or wants the lease rule. It matches nothing. */
 #define DMONITOR_NO_ADDRESS "none"
 
-/* Write the address of this end of the connected socket ${descriptor}, or DMONITOR_NO_ADDRESS. */
-void dmonitor_socket_address(int descriptor, char text[DMONITOR_NAME_BYTES + 1]);
+enum { DMONITOR_PEER_NAME_BYTES = 56 };
 
-/* Whether ${text} is the address of the other end of ${descriptor}. */
-bool dmonitor_socket_peer_is(int descriptor, const char *text);
+struct dmonitor_ends {
+	char client[DMONITOR_NAME_BYTES + 1];  /* or DMONITOR_NO_ADDRESS */
+	char server[DMONITOR_PEER_NAME_BYTES]; /* "": not on this machine, or not TCP */
+};
+
+/* Get the addresses of a client's connected socket. */
+void dmonitor_socket_ends(int descriptor, struct dmonitor_ends *ends);
+
+/* Whether the addresses in a ${hello} are those of the accepted socket ${descriptor}. */
+bool dmonitor_socket_matches(int descriptor, const struct dmonitor_request *hello);
 
 /* Name the other end of ${descriptor} for operators: HOST:PORT, pid:NUMBER over ipc, or "". */
-enum { DMONITOR_PEER_NAME_BYTES = 56 };
 void dmonitor_socket_peer_name(int descriptor, char name[DMONITOR_PEER_NAME_BYTES]);
 
 #endif

@@ -195,7 +195,8 @@ struct dmonitor_request {
 	const char *session;
 	const char *label;
 	const char *ref;
-	const char *address; /* HELLO: the client's own socket address (socket_address.h) */
+	const char *address;        /* HELLO: the client's own socket address (socket_address.h) */
+	const char *server_address; /* HELLO: the address that the client has connected to */
 	/* STATUS: the monitor whose variables are returned instead of the counters */
 	const char *values_of;
 	/* STATUS: what is returned instead of the counters, and for which client or monitors */

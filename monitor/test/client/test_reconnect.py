@@ -7,6 +7,7 @@ import ctypes
 import errno
 import json
 import os
+import re
 import select
 import shutil
 import signal
@@ -142,15 +143,32 @@ def test_a_holder_survives_resets_at_any_distance(server):
         same({path: lost.result() for path, lost in paths.items()}, dict.fromkeys(paths, 0))
 
 
-def test_a_holder_survives_a_proxy_restart(server):
-    relay = Relay(WAY + server.tcp)
+def survives_a_restart(relay, server):
     holder, rival = holding(relay.endpoint), Client(WAY + server.tcp)
     token = holder.token()
     relay.stop()
     same(rival.enter_for(BEYOND_GRACE_MS), errno.ETIMEDOUT)
     relay.start()
     same((holder.check(), holder.token(), holder.exit()), (0, token, 0))
-    same((rival.enter_for(PATIENCE_MS), rival.abandoned()), (0, False))
+    same((rival.enter_for(PATIENCE_MS), rival.abandoned(), rival.exit()), (0, False, 0))
+
+
+def test_a_holder_survives_a_proxy_restart(server):
+    survives_a_restart(Relay(WAY + server.tcp), server)
+
+
+def test_a_local_proxy_may_get_the_same_source_port_as_the_client(server):
+    """Linux allows that, because the destinations differ. The relay imitates it by writing its own port into HELLO."""
+    def with_own_port(data):
+        port = min({writer.get_extra_info("sockname")[1] for writer in relay.writers} - {relay.port})
+        data, count = re.subn(rb'(?<="address":"127.0.0.1:)\d+', b"%d" % port, data)
+        edits.append(count)
+        return data
+
+    for way in "", "zeromq+":
+        relay, edits = Relay(way + server.tcp, requests=with_own_port), []
+        survives_a_restart(relay, server)
+        assert any(edits)
 
 
 @own_sockets
