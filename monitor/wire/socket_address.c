@@ -2,6 +2,7 @@
 #include "socket_address.h"
 
 #include <arpa/inet.h>
+#include <errno.h>
 #include <fcntl.h>
 #include <stddef.h>
 #include <stdio.h>
@@ -103,39 +104,51 @@ static bool write_address(int descriptor, bool of_peer, char text[TEXT_BYTES])
 	}
 }
 
-/* Write HOST:PORT, or "" if the socket is not TCP. Returns whether the host is a loopback address.
- */
-static bool write_end(int descriptor, bool of_peer, char text[DMONITOR_PEER_NAME_BYTES])
+static bool is_ip(const union address *address)
 {
-	union address address;
+	return address->any.sa_family == AF_INET || address->any.sa_family == AF_INET6;
+}
 
-	text[0] = '\0';
-	return get_address(descriptor, of_peer, &address) > 0 && address.any.sa_family != AF_UNIX &&
-	       write_ip(&address, text);
+/* Whether this machine has the IP address. If in doubt, it has. */
+static bool is_local(union address address)
+{
+	const int probe = socket(address.any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	bool local;
+
+	if (probe < 0)
+		return true;
+	address.v4.sin_port = 0; /* IPv6 has its port at the same offset */
+	local = bind(probe, &address.any, sizeof(address)) == 0 || errno != EADDRNOTAVAIL;
+	close(probe);
+	return local;
 }
 
 /* A proxy on this machine can get the same source address and port as the client, so only the
  * destination reveals it. A remote destination is omitted, because NAT may change it. */
 void dmonitor_socket_ends(int descriptor, struct dmonitor_ends *ends)
 {
-	const bool loopback = write_end(descriptor, true, ends->server);
-	const char *colon = strrchr(ends->server, ':');
+	union address server;
 
+	ends->server[0] = '\0';
+	get_address(descriptor, true, &server);
 	if (!write_address(descriptor, false, ends->client))
-		*ends = (struct dmonitor_ends){ .client = DMONITOR_NO_ADDRESS };
-	else if (colon != NULL && !loopback &&
-	         strncmp(ends->client, ends->server, (size_t)(colon - ends->server) + 1) != 0)
+		strcpy(ends->client, DMONITOR_NO_ADDRESS);
+	else if (is_ip(&server) && !write_ip(&server, ends->server) && !is_local(server))
 		ends->server[0] = '\0';
 }
 
 bool dmonitor_socket_matches(int descriptor, const struct dmonitor_request *hello)
 {
 	char seen[TEXT_BYTES];
+	union address own;
 
 	if (!write_address(descriptor, true, seen) || strcmp(seen, hello->address) != 0)
 		return false;
-	write_end(descriptor, false, seen);
-	return hello->server_address == NULL || strcmp(seen, hello->server_address) == 0;
+	get_address(descriptor, false, &own);
+	if (hello->server_address == NULL || !is_ip(&own))
+		return hello->server_address == NULL;
+	write_ip(&own, seen);
+	return strcmp(seen, hello->server_address) == 0;
 }
 
 void dmonitor_socket_peer_name(int descriptor, char name[DMONITOR_PEER_NAME_BYTES])

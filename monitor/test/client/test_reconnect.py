@@ -28,6 +28,7 @@ from serving import WAY, Kept, own_sockets, status, with_server
 from dmonitor._library import Options, library
 
 ASYNC_EXIT, INTERRUPTIBLE, LEND, LEASE_ONLY, NO_SPIN = 2, 4, 8, 16, 32
+CLONE_NEWNET = 0x40000000
 HOUR_MS = 3600000
 PATIENCE_MS = 20000
 BEYOND_GRACE_MS = 150  # three times the grace period of clients that send no address
@@ -172,12 +173,38 @@ def test_a_local_proxy_may_get_the_same_source_port_as_the_client(server):
 
 
 @own_sockets
+def test_hello_names_the_destination_only_if_it_is_local(_):
+    """NAT can change a remote destination of a direct connection."""
+    def hello_to(server):
+        connecting = in_background(Client, server.endpoint, connect_timeout_ms=PATIENCE_MS)
+        connection, hello = server.hello()
+        server.welcome(connection, False, HOUR_MS)
+        connecting.result()
+        return hello
+
+    def ip(*commands):
+        if subprocess.run(["ip", "-batch", "-"], input="\n".join(commands), text=True, capture_output=True).returncode != 0:
+            raise Skip("a second network namespace needs veth devices")
+
+    if not shutil.which("ip") or ctypes.CDLL(None).unshare(CLONE_NEWNET) != 0:
+        raise Skip("network namespaces need root and iproute2")
+    ip("link set lo up", "link add far type veth peer name near", "link set far up",
+       "address add 192.0.2.1/24 dev far", "address add 192.0.2.3/24 dev far")
+    local, remote, far = Scripted("192.0.2.3"), Scripted("192.0.2.3"), os.open("/proc/thread-self/ns/net", os.O_RDONLY)
+    hello = hello_to(local)
+    same((hello["address"].split(":")[0], "tcp://" + hello["server_address"]), ("192.0.2.1", local.endpoint))
+    same(ctypes.CDLL(None).unshare(CLONE_NEWNET), 0)
+    subprocess.run(f"nsenter --net=/proc/{os.getpid()}/fd/{far} ip link set near netns {os.getpid()}".split(), check=True)
+    ip("address add 192.0.2.2/24 dev near", "link set near up")
+    same("server_address" in hello_to(remote), False)
+
+
+@own_sockets
 def test_a_reset_between_namespaces_keeps_the_lock_and_a_crash_releases_it(_):
     def command(words):
         return subprocess.run(words.split(), capture_output=True, text=True, check=True).stdout
 
-    clone_newnet = 0x40000000
-    if not all(map(shutil.which, ("ip", "ss", "nsenter", "unshare"))) or ctypes.CDLL(None).unshare(clone_newnet) != 0:
+    if not all(map(shutil.which, ("ip", "ss", "nsenter", "unshare"))) or ctypes.CDLL(None).unshare(CLONE_NEWNET) != 0:
         raise Skip("a reset between network namespaces needs root and iproute2")
     with serve("tcp://0.0.0.0:*", ("unshare", "--net")) as (process, endpoint):
         endpoint = "tcp://192.0.2.1:" + endpoint.rsplit(":", 1)[1]
@@ -267,9 +294,9 @@ def test_lease_only_is_rejected_where_it_would_have_no_effect(server):
 class Scripted:
     """A server that the test plays itself, one connection at a time."""
 
-    def __init__(self):
-        self.listener = socket.create_server(("127.0.0.1", 0))
-        self.endpoint = f"{WAY}tcp://127.0.0.1:{self.listener.getsockname()[1]}"
+    def __init__(self, host="127.0.0.1"):
+        self.listener = socket.create_server((host, 0))
+        self.endpoint = f"{WAY}tcp://{host}:{self.listener.getsockname()[1]}"
 
     def hello(self):
         """Complete the next ZMTP handshake; returns the connection and its HELLO."""
