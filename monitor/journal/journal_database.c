@@ -223,9 +223,8 @@ int database_open(struct database *database, const char *path, enum database_mod
 		return server_say(
 		    sentence, EINVAL,
 		    "%s was deleted, replaced, truncated or corrupted, and %s is left over from "
-		    "the "
-		    "previous journal; move the -wal file aside to use the new file without its "
-		    "changes, or use --restore",
+		    "the previous journal; move the -wal file aside to use the new file without "
+		    "its changes, or use --restore",
 		    path, files.wal_path);
 	return check_format(database, sentence);
 }

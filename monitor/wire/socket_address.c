@@ -144,9 +144,11 @@ bool dmonitor_socket_matches(int descriptor, const struct dmonitor_request *hell
 
 	if (!write_address(descriptor, true, seen) || strcmp(seen, hello->address) != 0)
 		return false;
+	if (hello->server_address == NULL)
+		return true;
 	get_address(descriptor, false, &own);
-	if (hello->server_address == NULL || !is_ip(&own))
-		return hello->server_address == NULL;
+	if (!is_ip(&own))
+		return false;
 	write_ip(&own, seen);
 	return strcmp(seen, hello->server_address) == 0;
 }

@@ -6,7 +6,6 @@ import os
 import shutil
 import signal
 import struct
-import subprocess
 import sys
 from pathlib import Path
 
@@ -79,9 +78,7 @@ int statx(int at, const char *path, int flags, unsigned mask, struct statx *stat
 
 def preloading(programs, source):
     """A command that runs what follows with this shim."""
-    subprocess.run("cc -D_GNU_SOURCE -shared -fPIC -o shim.so -xc -".split(), input=source, text=True, cwd=programs.folder,
-                   check=True)
-    return shutil.which("env"), "LD_PRELOAD=./shim.so", "ASAN_OPTIONS=verify_asan_link_order=0"
+    return shutil.which("env"), *map("=".join, programs.shim(source).items())
 
 
 def suspended(programs, journal):

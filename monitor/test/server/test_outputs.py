@@ -5,7 +5,6 @@ import re
 import select
 import signal
 import socket
-import subprocess
 import sys
 import termios
 import tty
@@ -60,9 +59,7 @@ int listen(int socket, int backlog) {
 
 
 def preload(programs):
-    subprocess.run("cc -D_GNU_SOURCE -shared -fPIC -o shim.so -xc -".split(), input=SHIM, text=True, cwd=programs.folder,
-                   check=True)
-    programs.environment.update(LD_PRELOAD=programs.folder + "/shim.so", ASAN_OPTIONS="verify_asan_link_order=0")
+    programs.environment.update(programs.shim(SHIM))
 
 
 def start(programs, *options, **how):

@@ -34,6 +34,12 @@ class Programs:
     def run(self, *words, status=0):
         return self.finish(self.start(*words), status)
 
+    def shim(self, source):
+        """Compile C source into a library, and return the environment variables that preload it."""
+        subprocess.run("cc -D_GNU_SOURCE -shared -fPIC -o shim.so -xc -".split(), input=source, text=True, cwd=self.folder,
+                       check=True)
+        return {"LD_PRELOAD": self.folder + "/shim.so", "ASAN_OPTIONS": "verify_asan_link_order=0"}
+
     def serve(self, endpoint, *options):
         """Start a server and return the endpoint at which it listens."""
         with open(self.folder + "/log", "a") as log:
