@@ -37,6 +37,15 @@ def finish(harness, workers):
     return rows
 
 
+def total(lines, operation):
+    return sum(int(line["count"]) for line in lines if line["operation"] == operation)
+
+
+def arrivals(harness, operation):
+    """The number of response times, which the schedule fixes. After a stall, `operations` includes some of the warm-up."""
+    return total([line for line in harness.rows("histograms.csv") if line["clock"] == "response"], operation)
+
+
 def test_other_clocks_and_hosts_distort_nothing():
     if subprocess.run([*elsewhere("a", DAY), "/bin/true"], capture_output=True).returncode != 0:
         raise Skip("no time namespaces here")
@@ -46,19 +55,23 @@ def test_other_clocks_and_hosts_distort_nothing():
         endpoint = harness.program.endpoint()
         row, = finish(harness, [Program("performance_test", "join", endpoint, "--role", role,
                                         within=elsewhere(host, offset_s)) for role, host, offset_s in places])
-        assert (row["hosts"], row["start_skew_ns"], row["operations"]) == ("3", "", "80"), row
+        assert (row["hosts"], row["start_skew_ns"]) == ("3", ""), row
         assert 0.19 < float(row["total_duration_s"]) <= 10.2, row
         lines = harness.rows("workers.csv")
-        assert sorted((line["role"], line["host"], line["operations"], line["lateness_ns"]) for line in lines) == [
-            ("consumer", "%3Db%2C%0A", "20", ""), ("locker", "a", "20", ""), ("locker", "c", "20", ""),
-            ("producer", "a", "20", "")], lines
+        assert sorted((line["role"], line["host"], line["lateness_ns"]) for line in lines) == [
+            ("consumer", "%3Db%2C%0A", ""), ("locker", "a", ""), ("locker", "c", ""), ("producer", "a", "")], lines
+        assert (arrivals(harness, "put"), arrivals(harness, "enter")) == (20, 40), row
         series = [line for line in harness.rows("timeseries.csv") if line["clock"] == "service"]
-        for operation in ("put", "get", "enter"):
+        # Scheduling delays can move a get into or out of the warm-up, so only the sum of the phases is exact.
+        assert total(series, "get") == 30, series
+        for operation, role in (("put", "producer"), ("get", "consumer"), ("enter", "locker")):
             own = [line for line in series if line["operation"] == operation]
             starts = [int(line["start_ns"]) for line in own if line["phase"] == "measured"]
             assert starts == [0, 50_000_000, 100_000_000, 150_000_000], own
             assert [-60e9 < int(line["start_ns"]) < 0 for line in own if line["phase"] == "warmup"] == [True] * 2, own
-        assert sum(int(line["count"]) for line in series if line["phase"] != "warmup") == 80, series
+            measured = total([line for line in own if line["phase"] != "warmup"], operation)
+            assert 0 < measured == sum(int(line["operations"]) for line in lines if line["role"] == role), (own, lines)
+        assert sum(int(line["operations"]) for line in lines) == int(row["operations"]), (lines, row)
 
 
 def test_samples_and_rate_profiles_reach_remote_workers():
@@ -125,7 +138,7 @@ def test_a_worker_of_0_3_0_makes_the_load_pause_after_the_warm_up():
             endpoint = harness.program.endpoint()
             relay = Relay(endpoint, requests=hide if old else bytes)
             row, = finish(harness, [join(relay.endpoint, "producer"), join(endpoint, "consumer")])
-            assert (row["items"], "warm-up:" in row["quality_reasons"]) == ("20", old), row
+            assert (arrivals(harness, "put"), "warm-up:" in row["quality_reasons"]) == (20, old), row
             first = min(int(line["start_ns"]) for line in harness.rows("timeseries.csv"))
             assert (first < -150_000_000) == old, first
 
