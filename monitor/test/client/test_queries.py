@@ -9,13 +9,13 @@ import threading
 
 sys.dont_write_bytecode = True
 
-from clients import Polling, writing
+from clients import Polling, Push, writing
 from relay import Relay
 from runner import BUILD, main, same
 from serving import has, options, status, with_server
 
 LIBRARY = ctypes.CDLL(os.path.join(BUILD, "libdmonitor.so"))
-ASYNC_EXIT, INTERRUPTIBLE, LEND = 2, 4, 8
+ASYNC_EXIT, INTERRUPTIBLE = 2, 4
 CALLS = 2500  # more than --max-refused
 RESUMES = options("--resume-ms", "60000")
 
@@ -122,9 +122,11 @@ def test_queries_are_unlimited_and_change_nothing(server):
 
 
 def test_a_loan_is_not_recalled(server):
-    borrower = Monitor(server.tcp, LEND)
-    same((borrower.call("enter"), borrower.call("exit"), Monitor(server.tcp).locked()), (None, None, True))
-    has(status(server), loans=1, recalls=0)
+    """The borrower is not the library, which would return an idle loan after 10 ms."""
+    with Push(server.tcp, "borrower", lease_ms=600000) as borrower:
+        has(borrower.enter("m", lend=True), status="granted")
+        same(Monitor(server.tcp).locked(), True)
+        has(status(server), loans=1, recalls=0)
 
 
 def test_an_older_server_keeps_the_connection(server):

@@ -158,9 +158,9 @@ CASES = {
 
 
 def test_sessions_share_a_link(programs):
-    server = serve(programs)
-    relay = Relay(server, bytes_per_second=8 * MBIT)
-    idle, clients = Client(relay.endpoint, "idle"), [Client(relay.endpoint, str(i)) for i in range(16)]
+    """The transfers take 1.6 leases. With a shorter lease, a busy machine could stall the relay until a client reconnects."""
+    relay = Relay(serve(programs), bytes_per_second=4 * MBIT)
+    idle, *clients = (Client(relay.endpoint, str(i), lease_ms=2 * LEASE_MS) for i in range(17))
     same(idle.enter(), None)
     same(together(*(lambda client=client: client.put([MEDIUM[:200_000]]) for client in clients)), [None] * 16)
     crossed_once(relay, UP, 16 * 200_000, connections=17)
