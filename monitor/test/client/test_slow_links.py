@@ -1,4 +1,6 @@
-"""Long messages on slow links, through the C library and the dmonitor command. The cases mostly sleep, so all run at once."""
+"""Long messages on slow links, through the C library and the dmonitor command.
+
+The cases mostly sleep, so several run at once. All at once, they would starve their servers on a busy machine."""
 import concurrent.futures
 import ctypes
 import errno
@@ -148,7 +150,8 @@ def variables_cross_once(values, programs, **settings):
 
 
 CASES = {
-    "the_most_variables_cross_once": functools.partial(variables_cross_once, {b"%058d" % i: b"%06d" % i for i in range(16384)}),
+    "the_most_variables_cross_once": functools.partial(variables_cross_once, {b"%058d" % i: b"%06d" % i for i in range(16384)},
+                                                       lease_ms=2 * LEASE_MS),  # needs the most CPU time; takes 3 leases
     "the_largest_variable_crosses_once": functools.partial(variables_cross_once, {b"v": os.urandom(MIB - 1)}),
     "a_polling_session_waits_for_transfers": functools.partial(variables_cross_once, {b"v": MEDIUM * 2}, poll_interval_ms=10),
     "the_largest_batch_crosses_once": functools.partial(items_cross_once, [os.urandom(MIB // 1000) for _ in range(1000)], ""),
@@ -405,4 +408,4 @@ def test_a_whole_message_that_stalls_is_cut_off(programs):
 
 
 if __name__ == "__main__":
-    main(with_programs, CASES, jobs=32)
+    main(with_programs, CASES, jobs=8)
