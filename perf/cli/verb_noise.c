@@ -11,6 +11,7 @@
 #include "perf/base/exit_code.h"
 #include "perf/compare/noise.h"
 #include "perf/analysis/run_set.h"
+#include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
 
 #define AS_FOR_RUN   "as for `performance_test run`"
@@ -104,7 +105,12 @@ static int measure(const struct request *request, const char *results)
 	if (run_set_load(results, true, &set, error) != 0)
 		return complain(request, error);
 	sentence(path, sizeof(path), "%s/" NOISE_NAME, request->parent);
-	int failure = noise_write(&set, path, &rows, error);
+	int failure = files_make_folder(request->parent);
+	if (failure == 0)
+		failure = noise_write(&set, path, &rows, error);
+	else
+		sentence(error, sizeof(error), "cannot create the directory %s: %s",
+		         request->parent, strerror(failure));
 	if (failure == 0 && rows > 0)
 		failure = noise_read(path, &noise, error);
 	if (failure == 0 && rows > 0) {

@@ -1,6 +1,6 @@
 """Tests that files written by earlier releases open without loss. released/write.py produced them.
 
-The directories record-6 and schema-9 have formats that existed only between 0.2.0 and 0.3.0, from commits 5b339ba and e0347e2."""
+record-6, record-8 and schema-9 have formats that existed only between releases, from commits 5b339ba, f66ebe0 and e0347e2."""
 import csv
 import ctypes
 import errno
@@ -12,12 +12,14 @@ import pathlib
 import re
 import subprocess
 import sys
+import time
 from contextlib import contextmanager
 
 sys.dont_write_bytecode = True
 
 from clients import Polling, Push, Queue, writing
 from etcds import Etcd
+from programs import clock_shim
 from runner import BUILD, ROOT, main, same
 from serving import Server, has, queue_status, status, with_server
 
@@ -27,7 +29,8 @@ RELEASED = ROOT / "monitor/test/released"
 VERSIONS = sorted(path.name for path in RELEASED.glob("*.*.*"))
 WITH_JOURNAL = VERSIONS[VERSIONS.index("0.2.0"):]
 WITH_QUEUE = VERSIONS[VERSIONS.index("0.3.0"):]
-WITH_RECORD = [*VERSIONS, "record-6"]
+WITH_STUDIES = WITH_DELAYS = VERSIONS[VERSIONS.index("0.4.0"):]
+WITH_RECORD = [*VERSIONS, "record-6", "record-8"]
 WITH_RESULTS = [*VERSIONS, "schema-9"]
 WITH_FAULTS = {"schema-9": ["real"], **dict.fromkeys(WITH_QUEUE, ["real", "simulated"])}  # the further suites of each
 RESULTS = "results/performance_results_distributed.csv"
@@ -54,6 +57,13 @@ def rows(path):
     return list(csv.DictReader(io.StringIO(read(path))))
 
 
+def same_rows(path, released):
+    """Later versions may append columns."""
+    before = rows(released)
+    assert before, released
+    same([{name: row[name] for name in before[0]} for row in rows(path)], before, released)
+
+
 def output(program, *words, expected=0):
     done = subprocess.run([f"{BUILD}/{program}", *words], capture_output=True, text=True)
     same(done.returncode, expected, f"{os.getcwd()}: {done.stdout}{done.stderr}")
@@ -61,8 +71,8 @@ def output(program, *words, expected=0):
 
 
 @contextmanager
-def serving(*options):
-    server = Server(f"{BUILD}/monitor_server", "--log", *options)
+def serving(*options, environment=None):
+    server = Server(f"{BUILD}/monitor_server", "--log", *options, environment=environment)
     try:
         yield server
     finally:
@@ -197,6 +207,20 @@ def check_queue(server, facts, with_sessions):
     assert int(reader.ask("PUT", b"new")["id"]) > ready[-1][0]
 
 
+def check_delays(journal, items):
+    """The server's wall clock is set to a minute before each item's due time, and then to a minute after the last one."""
+    shim = clock_shim(os.getcwd())
+    for ready, now_s in enumerate([item["due_s"] - 60 for item in items] + [items[-1]["due_s"] + 60]):
+        with serving("--journal", journal, environment={**shim, "TEST_CLOCK_BACK_S": str(round(time.time()) - now_s)}) as server:
+            found = queue_status(server, "later")
+            has(found, os.getcwd(), ready=ready, delayed=len(items) - ready, max_bytes=found["bytes"] + 128 + 100,
+                retry_delay_ms=900_000_000_000)
+            if ready == len(items):
+                queue = Queue(Push(server.tcp, "late reader"), "later")
+                has(queue.ask("PUT", bytes(101)), code="limit")
+                same(take_all(queue), [(int(item["id"]), bytes.fromhex(item["hex"]), item["deliveries"] + 1) for item in items])
+
+
 def check_journal(journal, facts_path, with_sessions):
     """`facts_path` describes the journal's queue, and is None if the release had no queues."""
     with serving("--journal", journal, "--restart-grace-ms", "60000") as server:
@@ -215,6 +239,8 @@ def check_journal(journal, facts_path, with_sessions):
         check_variables(server)
         if facts_path:
             check_queue(server, json.loads(read(facts_path)), with_sessions)
+    if os.path.basename(os.getcwd()) in WITH_DELAYS:
+        check_delays(journal, json.loads(read(facts_path))["delayed"])
 
 
 def adopt(journal):
@@ -252,9 +278,10 @@ def test_a_copied_journal_of_a_killed_server_keeps_its_variables_and_items(serve
 
 
 def test_the_journal_of_a_killed_server_in_its_place_also_keeps_its_clients(server):
-    for _ in unpacked(server, WITH_QUEUE):
+    for version in unpacked(server, WITH_QUEUE):
         adopt("killed/journal")
-        assert b"last delivery" not in pathlib.Path("killed/journal").read_bytes(), "the items are only in the -wal file"
+        same([path.name for path in pathlib.Path("killed").glob("journal*") if b"last delivery" in path.read_bytes()],
+             ["journal-wal" if version == "0.3.0" else "journal-log"], "the files that have the items")
         check_journal("killed/journal", "killed/queue.json", with_sessions=True)
 
 
@@ -302,9 +329,8 @@ def test_merge_reproduces_every_file_of_the_results(server):
                 merged = read(f"merged/latest/{path.name}")
                 if path.name == "manifest.json":
                     same(json.loads(merged)["merged"][0]["manifest"], json.loads(read(path)))
-                elif path.name == "summary.csv":  # later versions append columns
-                    before = rows(path)
-                    same([{name: row[name] for name in before[0]} for row in rows("merged/latest/summary.csv")], before)
+                elif path.name == "summary.csv":
+                    same_rows("merged/latest/summary.csv", path)
                 else:
                     same(merged, read(path), f"{version}/{path}")
 
@@ -325,6 +351,38 @@ def test_results_with_faults_and_samples_are_shown_and_drawn(server):
             drawn = set(re.findall(r"^[\d.e-]+(?=,)", read(f"{suite}/charts/faults.dat"), re.MULTILINE))
             recoveries = {f"{int(fault['gone_on_ns']) / 1e6:g}" for fault in rows(f"{suite}/faults.csv") if fault["gone_on_ns"]}
             assert recoveries and recoveries <= drawn, (recoveries, drawn)
+
+
+def test_a_search_keeps_its_answer_and_can_be_repeated(server):
+    for _ in unpacked(server, WITH_STUDIES):
+        same([(row["passing"], row["failing"]) for row in rows("search/search.csv")], [("4", "3")])
+        assert "4 consumers" in output("performance_test", "show", "search")
+        output("performance_test", "report", "search", "-o", "report.html")
+        assert "4 consumers" in read("report.html") and "<svg" in read("report.html")
+        output("performance_test", "run", "--no-plots", "-o", "new", "search/resolved.ini")
+        same_rows("new/latest/search.csv", "search/search.csv")
+
+
+def test_an_external_engine_keeps_its_lost_and_repeated_jobs_without_its_file(server):
+    for _ in unpacked(server, WITH_STUDIES):
+        runs = rows("external/performance_results_distributed.csv")
+        cells = [f"{run['jobs_lost']} / {run['jobs_repeated']} ({run['faults_' + run['faults']]})" for run in runs]
+        assert all(sum(int(run[column]) for run in runs) > 0 for column in ("jobs_lost", "jobs_repeated"))
+        same(sorted(re.findall(r"\d+ / \d+ \(\d+\)", output("performance_test", "show", "--faults", "external"))), sorted(cells))
+        output("performance_test", "report", "external", "-o", "report.html")
+        assert "<svg" in read("report.html")
+
+
+def test_comparisons_and_noise_floors_are_reproduced_and_reported(server):
+    for _ in unpacked(server, WITH_STUDIES):
+        output("performance_test", "noise", "-o", "new", "base")
+        same_rows("new/noise.csv", "noise.csv")
+        output("performance_test", "compare", "--noise", "noise.csv", "-o", "new/comparison.csv", "base", "compared")
+        same_rows("new/comparison.csv", "compared/comparison.csv")
+        output("performance_test", "compare", "--noise", "none", "--by", "consume_time", "-o", "new/by-key.csv", "base")
+        same_rows("new/by-key.csv", "by-key.csv")
+        output("performance_test", "plot", "--format=svg", "--chart", "comparison", "compared")
+        assert "<svg" in read("compared/charts/comparison.svg")
 
 
 if __name__ == "__main__":

@@ -1,10 +1,10 @@
 """Write the files of one release, with that release's programs, for test_released.py to open.
 
-    /usr/bin/python3 write.py BUILD_DIRECTORY_OF_THE_RELEASE NAME [record] [results] [journals]
+    /usr/bin/python3 write.py BUILD_DIRECTORY_OF_THE_RELEASE NAME [record] [results] [studies] [journals]
 
 NAME is the version, or the format of a commit between two releases. The default is all parts. The programs get only
-relative paths, so that the files do not name a directory of this machine. The files of 0.1.0 and 0.2.0 were written by
-an earlier version of this script.
+relative paths in a temporary directory, so that the files name no other directory. The files of 0.1.0 and 0.2.0 were
+written by an earlier version of this script, and studies need 0.4.0 or later.
 """
 import ctypes
 import glob
@@ -16,6 +16,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
+import time
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.dont_write_bytecode = True
@@ -31,6 +32,7 @@ import dmonitor
 NAME, PARTS = sys.argv[2], sys.argv[3:]
 SERVER = f"{BUILD}/monitor_server"
 HOUR_MS = 3_600_000
+DELAY_MS = 900_000_000_000  # 28 years, so the items are still delayed when a test reads them
 FAULTS = "[scenario faults]\nproducers = 1\nconsumers = 2\nfaults = kill, cut\nduration = 400 ms\nproduce_time = 20 ms\n"
 TIMED = ("[scenario timed]\nworkload = lock\nprocesses = 2\nthink = exp(10 ms)\nwarmup_time = 0\nduration = 300 ms\n"
          "samples = 10\n")
@@ -38,6 +40,18 @@ SUITES = {
     "results": "repetitions = 3\n[scenario pairs]\nproducers = 1, 2\nconsumers = @producers\nitems = 10\n",
     "real": f"repetitions = 1\n{FAULTS}{TIMED}",
     "simulated": f"repetitions = 1\n[defaults]\nclock = virtual\n{FAULTS}{TIMED}",
+}
+TRACE = "at,work\n" + "".join(f"{number // 4 * 100},80\n" for number in range(1200))  # bursts of 4 requests
+PAIR = "[scenario pair]\nproducers = 1\nconsumers = 1\nitems = 20\nconsume_time = 1 ms, 4 ms\n"
+STUDIES = {
+    "search": "repetitions = 1\n[scenario bursts]\nclock = virtual\nstorage = server\ncapacity = 100\ntrace = requests.csv\n"
+              "trace_time = at * 1 ms\ntrace_work = work * 1 ms\nconsumers = 1 .. 8\nsearch = lowest consumers\n"
+              "expect = item_latency_p99_ns <= 10 ms\n",
+    "external": "repetitions = 1\n[engine toy]\nfile = toy.py\nfeatures = ack\n[scenario jobs]\nengine = toy\nack = no, yes\n"
+                "mode = open\nrate = 100/s\nduration = 1 s\nconsumers = 2\nconsume_time = 20 ms\nfaults = kill, cut\n"
+                "fault_interval = 50 ms\ndrain = 500 ms\n",
+    "base": f"repetitions = 12\n{PAIR}",
+    "compared": f"repetitions = 6\n{PAIR}",
 }
 
 
@@ -60,6 +74,12 @@ def send_queue_actions(server):
         has(queue.ask("TAKE", count=10), count=2)
         has(queue.ask("UNDO"), count=2)
         has(queue.ask("LENGTH"), count=2)
+        if "delay_ms" in dan.welcome["limits"]:
+            has(dan.tell("CONFIGURE", queue_name="q", max_bytes=600), status="success")
+            has(queue.ask("PUT", bytes(600)), code="limit")
+            later = Queue(dan, "later", retry_delay_ms=HOUR_MS)
+            has(later.ask("PUT", b"soon", delay_ms=1), count=1)
+            has(later.ask("RELEASE", token=later.ask("TAKE", reserve=True)["token"]), count=1)
         has(queue.ask("ACK", token=queue.ask("TAKE", count=10, reserve=True)["token"], count=2), count=2)
         for action in "JOIN", "DISCARD", "CLOSE":
             has(queue.ask(action), status="success")
@@ -145,9 +165,31 @@ def fill_queue(server):
     return facts, [producer.client, worker.client]
 
 
-def fill_journal(journal, facts_path):
-    """Leaves variables, primitives, an owner, a queued client, a waiter and a queue. Returns the running server."""
-    server = Server(SERVER, "--journal", journal)
+def fill_delayed_queue(server):
+    """Leaves three delayed items, two minutes apart, and room for 100 more bytes. Returns them in the order of their due times."""
+    with Push(server.tcp, "scheduler") as client:
+        if "delay_ms" not in client.welcome["limits"]:
+            return []
+        queue = Queue(client, "later", retry_delay_ms=DELAY_MS, max_retry_delay_ms=2 * HOUR_MS + DELAY_MS)
+        items = []
+
+        def put(value, deliveries, due_ms, **fields):
+            items.append({"id": queue.ask("PUT", value, **fields)["id"], "hex": value.hex(), "deliveries": deliveries,
+                          "due_s": round(time.time() + due_ms / 1000)})
+
+        put(b"last \0\xff", 0, DELAY_MS + 240_000, delay_ms=DELAY_MS + 240_000)
+        for value, fields in (b"released", {"delay_ms": DELAY_MS + 120_000}), (b"retried", {}):
+            put(value, 1, fields.get("delay_ms", DELAY_MS))
+            has(queue.ask("RELEASE", token=queue.ask("TAKE", reserve=True)["token"], **fields), count=1)
+        has(client.tell("CONFIGURE", queue_name="later", max_bytes=queue_status(server, "later")["bytes"] + 128 + 100),
+            status="success")
+        client.tell("BYE")
+    return items[::-1]
+
+
+def fill_journal(journal, facts_path, environment=None):
+    """Leaves variables, primitives, an owner, a queued client, a waiter and queues. Returns the running server."""
+    server = Server(SERVER, "--journal", journal, environment=environment)
     queue = dmonitor.Queue(name="queue", server=server.tcp)
     queue.put({"job": 1})
     queue.put("two")
@@ -163,10 +205,11 @@ def fill_journal(journal, facts_path):
     owner.enter("door")
     queued.start("ENTER", "door")
     until(lambda: status(server, "door")["line_length"] == 1, "the client is queued")
+    delayed = fill_delayed_queue(server)
     facts, clients = fill_queue(server)
     server.clients = waiter, owner, queued, *clients  # their connections must stay open
     with open(facts_path, "w") as file:
-        json.dump(facts, file)
+        json.dump({**facts, "delayed": delayed}, file)
     return server
 
 
@@ -182,15 +225,32 @@ def record():
     keep_output("kept/verdict", "monitor_check", "kept/record.jsonl")
 
 
+def harness(*words):
+    subprocess.run(["performance_test", *words], check=True, env={"PATH": f"{BUILD}:/usr/bin"})
+
+
+def run_suite(name, suite):
+    with open(f"{name}.ini", "w") as file:
+        file.write(f"[suite]\n{suite}")
+    harness("run", "--no-plots", "-o", "out", f"{name}.ini")
+    shutil.copytree("out/latest", f"kept/{name}")
+
+
 def results():
     for name, suite in SUITES.items():
-        if name == "simulated" and not os.path.exists(f"{BUILD}/simulator"):
-            continue
-        with open(f"{name}.ini", "w") as file:
-            file.write(f"[suite]\n{suite}")
-        subprocess.run(["performance_test", "run", "--no-plots", "-o", "out", f"{name}.ini"], check=True,
-                       env={"PATH": f"{BUILD}:/usr/bin"})
-        shutil.copytree("out/latest", f"kept/{name}")
+        if name != "simulated" or os.path.exists(f"{BUILD}/simulator"):
+            run_suite(name, suite)
+
+
+def studies():
+    with open("requests.csv", "w") as file:
+        file.write(TRACE)
+    shutil.copy(f"{BUILD}/../perf/test/support/toy_engine.py", "toy.py")
+    for name, suite in STUDIES.items():
+        run_suite(name, suite)
+    harness("noise", "-o", "kept", "kept/base")
+    harness("compare", "--no-plots", "--noise", "kept/noise.csv", "kept/base", "kept/compared")
+    harness("compare", "--noise", "none", "--by", "consume_time", "-o", "kept/by-key.csv", "kept/base")
 
 
 def journals():
@@ -199,7 +259,10 @@ def journals():
     assert not server.end()
 
     os.mkdir("kept/killed")
-    server = fill_journal("kept/killed/journal", "kept/killed/queue.json")
+    # While its clock is stopped, the server does not fold its log.
+    subprocess.run(["cc", "-shared", "-fPIC", "-D_GNU_SOURCE", "-o", "tracer.so", f"{HERE}/../support/tracer/tracer.c"], check=True)
+    server = fill_journal("kept/killed/journal", "kept/killed/queue.json",
+                          {"LD_PRELOAD": "./tracer.so", "TRACE": os.devnull, "STOPPED_CLOCK": "1"})
     server.process.kill()
     same(server.end(), ["the server ended with -9"])
 
@@ -213,8 +276,8 @@ def journals():
 
 os.chdir(scratch := tempfile.mkdtemp())
 os.mkdir("kept")
-for part in PARTS or ("record", "results", "journals"):
-    {"record": record, "results": results, "journals": journals}[part]()
+for part in PARTS or ("record", "results", "studies", "journals"):
+    {"record": record, "results": results, "studies": studies, "journals": journals}[part]()
 for name in glob.glob("**", root_dir="kept", recursive=True):
     if os.path.isfile(f"kept/{name}") and not name.endswith(".lock"):
         os.makedirs(os.path.dirname(path := f"{HERE}/{NAME}/{name}.gz"), exist_ok=True)

@@ -13,10 +13,10 @@ sys.dont_write_bytecode = True
 
 from clients import Push, Queue
 from journals import Load, Site, etcd_journal, sql
-from programs import mounted, with_programs
+from programs import clock_shim, mounted, with_programs
 from runner import BUILD, Skip, main, same, until
 from serving import has, queue_status, status
-from test_state import YEAR_S, clock_shim
+from test_state import YEAR_S
 
 BACKUP = "dmonitor.backup"
 VALUES = {"empty": b"", "bytes": bytes(range(256)), "large": os.urandom(1000000)}

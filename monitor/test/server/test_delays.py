@@ -10,11 +10,10 @@ sys.dont_write_bytecode = True
 
 from clients import Polling, Push, Queue
 from journals import Site, etcd_journal, sql
-from programs import WAYS, with_programs
+from programs import WAYS, clock_shim, with_programs
 from relay import Relay
 from runner import main, same, until
 from serving import has, queue_status, status
-from test_state import clock_shim
 
 import dmonitor
 

@@ -8,29 +8,10 @@ import sys
 sys.dont_write_bytecode = True
 
 from clients import Polling, Silent
-from programs import mounted
+from programs import clock_shim, mounted
 from runner import main, same, until
 from serving import Server, with_server
 
-CLOCK_SHIM = r"""
-#include <stdlib.h>
-#include <sys/stat.h>
-#include <sys/syscall.h>
-#include <time.h>
-#include <unistd.h>
-int clock_gettime(clockid_t clock, struct timespec *now)
-{
-	const long result = syscall(SYS_clock_gettime, clock, now);
-	const char *back = getenv("TEST_CLOCK_BACK_S");
-	if (clock == CLOCK_REALTIME && back != NULL)
-		now->tv_sec -= atol(back);
-	const char *step = getenv("TEST_CLOCK_STEP_FILE"); /* its size is a step forwards, in seconds */
-	struct stat file;
-	if (clock == CLOCK_REALTIME && step != NULL && stat(step, &file) == 0)
-		now->tv_sec += file.st_size;
-	return (int)result;
-}
-"""
 YEAR_S = 366 * 24 * 3600
 
 
@@ -87,14 +68,6 @@ def grants(server, count):
             tokens.append(int(taker.enter("m")["token"]))
             taker.exit("m")
     return tokens
-
-
-def clock_shim(folder):
-    source, library = os.path.join(folder, "shim.c"), os.path.join(folder, "shim.so")
-    with open(source, "w") as file:
-        file.write(CLOCK_SHIM)
-    subprocess.run(["cc", "-shared", "-fPIC", "-o", library, source], check=True)
-    return {"LD_PRELOAD": library, "ASAN_OPTIONS": "verify_asan_link_order=0"}
 
 
 def test_tokens_rise_over_restarts_and_kills(server):

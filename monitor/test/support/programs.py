@@ -9,6 +9,35 @@ import tempfile
 from runner import BUILD, Skip
 
 WAYS = "", "zeromq+", "curve+"
+CLOCK_SHIM = r"""
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <time.h>
+#include <unistd.h>
+int clock_gettime(clockid_t clock, struct timespec *now)
+{
+	const long result = syscall(SYS_clock_gettime, clock, now);
+	const char *back = getenv("TEST_CLOCK_BACK_S");
+	if (clock == CLOCK_REALTIME && back != NULL)
+		now->tv_sec -= atol(back);
+	const char *step = getenv("TEST_CLOCK_STEP_FILE"); /* its size is a step forwards, in seconds */
+	struct stat file;
+	if (clock == CLOCK_REALTIME && step != NULL && stat(step, &file) == 0)
+		now->tv_sec += file.st_size;
+	return (int)result;
+}
+"""
+
+
+def shim(folder, source):
+    """Compile C source into a library, and return the environment variables that preload it."""
+    subprocess.run("cc -D_GNU_SOURCE -shared -fPIC -o shim.so -xc -".split(), input=source, text=True, cwd=folder, check=True)
+    return {"LD_PRELOAD": folder + "/shim.so", "ASAN_OPTIONS": "verify_asan_link_order=0"}
+
+
+def clock_shim(folder):
+    return shim(folder, CLOCK_SHIM)
 
 
 class Programs:
@@ -35,10 +64,7 @@ class Programs:
         return self.finish(self.start(*words), status)
 
     def shim(self, source):
-        """Compile C source into a library, and return the environment variables that preload it."""
-        subprocess.run("cc -D_GNU_SOURCE -shared -fPIC -o shim.so -xc -".split(), input=source, text=True, cwd=self.folder,
-                       check=True)
-        return {"LD_PRELOAD": self.folder + "/shim.so", "ASAN_OPTIONS": "verify_asan_link_order=0"}
+        return shim(self.folder, source)
 
     def serve(self, endpoint, *options):
         """Start a server and return the endpoint at which it listens."""
