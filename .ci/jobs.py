@@ -11,6 +11,7 @@ import threading
 import time
 from collections.abc import Iterable
 from contextlib import suppress
+from pathlib import Path
 
 CPUS = len(os.sched_getaffinity(0))
 SHOWN_LINES = 60
@@ -18,8 +19,6 @@ SHOWN_LINES = 60
 PASSED_CASE = re.compile(r"(ok|run) +\S|\[ +OK \]")
 # The line that reports a job. Jobs that run other jobs print such lines too.
 REPORT_LINE = re.compile(r"^(?:ok|FAILED) +\d+ +([\d.]+) s +([\d.]+) s CPU  (.*)", re.M)
-# With autogroup scheduling, a nice value counts only within a session.
-WITH_NICE = ["sh", "-c", 'echo "$0" 2>/dev/null >/proc/self/autogroup; exec nice -n "$0" "$@"']
 
 
 class Lane(enum.Enum):
@@ -38,7 +37,7 @@ class Job:
     environment: dict[str, str] = dataclasses.field(default_factory=dict)
     limit_seconds: int = 2700
     waits_for: Iterable["Job"] = ()  # these must finish first, but may fail
-    nice: int = 10  # of a background job
+    nice: int = 10  # of a background job, while a job of another lane runs
     silent_cases: int = 1  # how many cases pass if it succeeds without reporting any
     has_cases: bool = False  # it must report at least one
     exclusive: bool = False  # while it runs, other shared jobs start only if a CPU is idle
@@ -106,10 +105,10 @@ class Process:
 
     def __init__(self, job: Job, finished: queue.SimpleQueue[tuple[Job, Result]]) -> None:
         self.job, self.finished, self.began, self.note = job, finished, time.monotonic(), ""
-        self.child = subprocess.Popen([*([*WITH_NICE, str(job.nice)] if job.lane is Lane.BACKGROUND else ["env"]), *job.command],
-                                      stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                                      env=os.environ | job.environment, start_new_session=True)
+        self.child = subprocess.Popen(["env", *job.command], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+                                      stderr=subprocess.STDOUT, env=os.environ | job.environment, start_new_session=True)
         self.deadline = self.began + job.limit_seconds
+        self.nice = 0
         threading.Thread(target=self.collect, daemon=True).start()
 
     def collect(self) -> None:
@@ -120,6 +119,22 @@ class Process:
         self.child.returncode = os.waitstatus_to_exitcode(status)
         self.finished.put((self.job, Result(self.child.returncode or int(bool(self.note)), output + self.note,
                                             time.monotonic() - self.began, usage.ru_utime + usage.ru_stime)))
+
+    def set_nice(self, nice: int) -> None:
+        """Change the priority of a background job. With autogroup scheduling, a nice value counts only within a session,
+        and the session has its own. Without it, only root can raise a priority."""
+        if nice == self.nice:
+            return
+        self.nice = nice
+        try:
+            Path(f"/proc/{self.child.pid}/autogroup").write_text(str(nice))
+        except BlockingIOError:  # the kernel limits the rate of these writes
+            self.nice = -1
+        except OSError:
+            pass
+        for pid in processes_of(self.child.pid):
+            with suppress(OSError):
+                os.setpriority(os.PRIO_PROCESS, pid, os.nice(0) + nice)
 
     def stop(self, reason: str) -> None:
         """The first call lets the job clean up, and the second kills it."""
@@ -203,9 +218,13 @@ def run(jobs: list[Job]) -> dict[Job, Result]:
                 continue
             if job.lane is Lane.PATIENT and any(other.lane is Lane.ALONE for other in running):
                 # If it outlasts the jobs that run alone, shared jobs must not starve it.
-                job.lane, job.exclusive = Lane.BACKGROUND, True
+                job.lane, job.exclusive, job.limit_seconds = Lane.BACKGROUND, True, Job.limit_seconds
             running[job] = Process(job, finished)
-        for process in running.values():
+        # Background jobs yield to our other jobs, but not to the other programs of a busy machine.
+        only_background = all(job.lane is Lane.BACKGROUND for job in running)
+        for job, process in running.items():
+            if job.lane is Lane.BACKGROUND:
+                process.set_nice(0 if only_background else job.nice)
             if time.monotonic() > process.deadline or (signals and not process.note):
                 process.stop(f"stopped after {time.monotonic() - process.began:.0f} s")
         with suppress(queue.Empty):

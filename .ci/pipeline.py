@@ -1,4 +1,5 @@
-"""All jobs of continuous integration, in one queue. Start it through .ci/run.
+"""The two tiers of continuous integration, each in one queue. Start it through .ci/run, which passes the tier and the command
+that tests a bare system.
 
 It prints one line per job, and the 20 jobs that used the most CPU time. build/ci-times.csv gets the times of all jobs, including
 the bare system's tests and the mutants."""
@@ -21,19 +22,36 @@ def make(name: str, *words: str, after: list[Job]) -> Job:
     return suite.make(name, "B=build-ci", *words, after=after)
 
 
-def all_jobs(bare_status: str) -> list[Job]:
-    """Within a lane, jobs start in this order: first those that others wait for, then long ones."""
-    bare = Job("make bench and make check on a bare system", ["make", "check-fresh"], Lane.ALONE)
-    if bare_status:
-        bare.command = ["sh", "-c", f"exit {bare_status}"]
-    elif not subprocess.check_output(["git", "status", "--porcelain"]):
-        # The bare system builds the same commit with the same compiler, so the other tests can use its build.
-        bare.environment = {"COPY_BUILD_TO": "build"}
+def static_checks(packages: Job, programs: Job) -> list[Job]:
+    return [Job("linters", [".ci/lint-new"], Lane.BACKGROUND, [packages]),
+            make("clang's warnings", "check-clang", after=[packages]),
+            Job("lint", [".ci/lint", "build"], Lane.BACKGROUND, [programs])]
+
+
+def smoke_tests(programs: Job) -> list[Job]:
+    return [Job(f"configs/{name}.ini", ["build/performance_test", "run", f"configs/{name}.ini"], Lane.ALONE, [programs])
+            for name in ("smoke", "smoke-windows", "smoke-torture")]
+
+
+def gate(bare: Job) -> list[Job]:
+    """The checks that find the most faults per minute. They must take at most 15 minutes on two idle cores."""
+    packages = make("packages", "-j1", "packages-gate", after=[])
+    programs = suite.make("build: programs", "all", "git-index", after=[packages])
+    programs.waits_for, programs.silent_cases = [bare], 0
+    sanitized = [test.source for test in suite.select("asan", []) if "quick" in test.tags or "/fuzz/" in test.source]
+    tests = suite.test_jobs(["asan"], sanitized, [packages])
+    return [bare, packages, programs, *tests, suite.sanitized_smoke_test(tests[0]), *smoke_tests(programs),
+            *static_checks(packages, programs),
+            Job("ABI", ["sh", "monitor/test/packaging/test_interface.sh", "build"], Lane.BACKGROUND, [programs]),
+            Job("mutants of the harness", [".ci/mutants", "perf"], after=[programs], exclusive=True)]
+
+
+def full(bare: Job) -> list[Job]:
+    """Every check. Within a lane, jobs start in this order: first those that others wait for, then long ones."""
     packages = make("packages", "-j1", "packages-ci", "packages-deb", after=[])
     tests = suite.test_jobs(["asan", "extras", "long", "locale", "valgrind", "zeromq", "tsan"], [], [packages])
-    built = {job.name: job for job in tests}
-    built["build: programs"].waits_for = [bare]
-    programs = [built["build: programs"]]
+    programs = next(job for job in tests if job.name == "build: programs")
+    programs.waits_for = [bare]
     deb = make("Debian packages: build", "deb", after=[packages])
     fuzzers = make("fuzzers: build", "fuzzers", after=[packages])
     fuzzing = [make(f"fuzzers: {Path(source).stem}", "fuzz-" + Path(source).stem.removeprefix("fuzz_"), after=[fuzzers])
@@ -47,17 +65,14 @@ def all_jobs(bare_status: str) -> list[Job]:
     runs = [job for job in tests if job.command[0] != "make"]
     return [
         bare, packages, *(job for job in tests if job.command[0] == "make"), deb, fuzzers, *fuzzing,
-        *(Job(f"configs/{name}.ini", ["build/performance_test", "run", f"configs/{name}.ini"], Lane.ALONE, programs)
-          for name in ("smoke", "smoke-windows", "smoke-torture")),
+        *smoke_tests(programs),
         make("model", "model", after=[packages]),
-        Job("linters", [".ci/lint-new"], Lane.BACKGROUND, [packages]),
-        make("clang's warnings", "check-clang", after=[packages]),
+        *static_checks(packages, programs),
         Job("Debian packages: test", [".ci/try-packages", "build-ci/deb"], after=[deb]),
         *runs[:-SHORT_TESTS],
-        Job("mutants", [".ci/mutants"], after=programs, exclusive=True),
+        Job("mutants", [".ci/mutants"], after=[programs], exclusive=True),
         *runs[-SHORT_TESTS:],
         make("fuzzers: coverage", "fuzz-coverage", after=fuzzing),
-        Job("lint", [".ci/lint", "build"], Lane.BACKGROUND, programs),
     ]
 
 
@@ -78,7 +93,12 @@ def record_times(results: dict[Job, Result], seconds: float) -> None:
 
 def main() -> int:
     began = time.monotonic()
-    queue = all_jobs("".join(sys.argv[1:]).removeprefix("--bare-system-status="))
+    tier, command = sys.argv[1:]
+    bare = Job("the README's commands on a bare system", ["sh", "-c", command], Lane.ALONE)
+    if not subprocess.check_output(["git", "status", "--porcelain"]):
+        # The bare system builds the same commit with the same compiler, so the other jobs can use its build.
+        bare.environment = {"COPY_BUILD_TO": "build"}
+    queue = {"gate": gate, "full": full}[tier](bare)
     for job in queue:
         if job.lane is Lane.BACKGROUND:
             job.nice = 19  # below the builds in the bare system, which the other tests wait for
@@ -88,4 +108,5 @@ def main() -> int:
     return jobs.finish(results)
 
 
-sys.exit(main())
+if __name__ == "__main__":
+    sys.exit(main())

@@ -112,6 +112,13 @@ def build_jobs(configuration: Configuration, targets: list[str], tests: list[Tes
     return first, second
 
 
+def sanitized_smoke_test(build: Job) -> Job:
+    """Covers the timed workloads, whose statistical tests do not run under the sanitizer."""
+    return Job("asan: configs/smoke-windows.ini",
+               "build-asan/performance_test run --no-plots -o build-asan/results configs/smoke-windows.ini".split(),
+               Lane.ALONE, [build], limit_seconds=TEST_LIMIT_SECONDS)
+
+
 def test_jobs(names: list[str], words: list[str], after: list[Job]) -> list[Job]:
     """The builds and tests of these configurations, narrowed by `words`. The builds wait for the jobs in `after`."""
     selected = {name: select(name, words) for name in names}
@@ -138,8 +145,5 @@ def test_jobs(names: list[str], words: list[str], after: list[Job]) -> list[Job]
                 lane, [builds[build][0 if early else 1]], test.environment() | configuration.environment,
                 Job.limit_seconds if lane is Lane.BACKGROUND else TEST_LIMIT_SECONDS, has_cases="/fuzz_" not in test.source))
     if "asan" in names and not words:
-        # This covers the timed workloads, whose statistical tests do not run under the sanitizer.
-        slow.append(Job("asan: configs/smoke-windows.ini",
-                        "build-asan/performance_test run --no-plots -o build-asan/results configs/smoke-windows.ini".split(),
-                        Lane.ALONE, [builds["build-asan"][0]], limit_seconds=TEST_LIMIT_SECONDS))
+        slow.append(sanitized_smoke_test(builds["build-asan"][0]))
     return [*(job for pair in builds.values() for job in pair), *slow, *fast]

@@ -5,8 +5,9 @@ TESTS   :=
 COMMA   := ,
 
 PACKAGES_TEST  := $(PACKAGES_BUILD) g++ git libcmocka-dev openssl python3 python3-zmq locales iproute2 util-linux mount
-PACKAGES_CI    := $(PACKAGES_TEST) $(PACKAGES_ENGINES) clang clang-format libclang-rt-dev llvm spin tcc valgrind binutils \
-                  abigail-tools chromium poppler-utils clang-tidy shellcheck flake8 mypy cmake meson ninja-build mandoc \
+PACKAGES_GATE  := $(PACKAGES_TEST) clang clang-format clang-tidy shellcheck flake8 mypy mandoc binutils abigail-tools
+PACKAGES_CI    := $(PACKAGES_GATE) $(PACKAGES_ENGINES) libclang-rt-dev llvm spin tcc valgrind \
+                  chromium poppler-utils cmake meson ninja-build \
                   openmpi-bin openssh-client openssh-server parallel etcd-client python3-gevent gunicorn pngquant \
                   rabbitmq-server python3-pika python3-psycopg2 python3-redis
 
@@ -43,6 +44,9 @@ tests: all $(TEST_PROGRAMS)
 
 packages-test: ## install those that the tests need
 	@.ci/install-packages $(PACKAGES_TEST)
+
+packages-gate:
+	@.ci/install-packages $(PACKAGES_GATE)
 
 # In Debian 12, promtool is part of the package prometheus.
 packages-ci:
@@ -99,7 +103,7 @@ mutants: packages-test ## check that the tests detect each deliberately injected
 	@.ci/mutants
 
 # -Xclang passes the files to one compiler process, because starting it costs more than checking a file.
-check-clang: packages-ci ## check all C files for clang's warnings
+check-clang: packages-gate ## check all C files for clang's warnings
 	@git ls-files '*.c' ':!*/tracer/*' ':!*/killer/*' | sed 's/^/-Xclang /' | xargs -n 80 -P $$(nproc) \
 		clang -fsyntax-only -Werror -Imonitor -Iperf/engines $(filter-out -MMD -MP,$(ALL_CFLAGS)) $(ENGINE_CFLAGS) monitor/base/clock.c
 
@@ -160,9 +164,9 @@ packages-deb:
 check-deb: packages-deb $(if $(SUITE),,deb) ## test the Debian packages on a bare system
 	@.ci/try-packages $(B)/deb $(SUITE)
 
-check-fresh: ## run make bench and make check on a bare system
-	@.ci/try-fresh $(SUITE)
+check-fresh: ## run make bench and make check (or TARGETS) on a bare system
+	@TARGETS='$(TARGETS)' .ci/try-fresh $(SUITE)
 
-.PHONY: tests packages-test packages-ci quick build-tests check check-extras check-long check-zeromq programs-asan programs-tsan \
+.PHONY: tests packages-test packages-gate packages-ci quick build-tests check check-extras check-long check-zeromq programs-asan programs-tsan \
 	check-asan check-tsan check-valgrind check-clang mutants fuzzers fuzz $(FUZZ_NAMES:%=fuzz-%) fuzz-coverage model \
 	locale optional-locale git-index packages-deb lint format check-deb check-fresh

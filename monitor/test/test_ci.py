@@ -16,6 +16,7 @@ from runner import ROOT, main, same
 sys.path.insert(0, str(ROOT / ".ci"))
 
 import jobs
+import pipeline
 import suite
 from jobs import Job, Lane
 
@@ -45,10 +46,21 @@ def test_patient_jobs_fill_the_cpus_beside_one_that_is_alone():
     same(jobs.next_job([patient], [alone, *[shell("", lane=Lane.BACKGROUND)] * jobs.CPUS], True), None)
     same(jobs.next_job([alone], [patient], True), None)
     same([jobs.next_job([shared], [shell("", exclusive=True)], idle) for idle in (False, True)], [None, shared])
-    at_low_priority = shell(f"test $(nice) = {min(os.nice(0) + Job.nice, 19)}", lane=Lane.PATIENT)
-    same(run(alone, at_low_priority)[0], 0)
     os.environ["JOBS"] = "1"
     same(jobs.next_job([patient], [alone], True), None)
+
+
+def test_a_patient_job_has_low_priority_and_no_short_limit_only_beside_one_that_is_alone():
+    def until_nice(value):
+        return f"until [ $(nice) = {min(os.nice(0) + value, 19)} ]; do sleep 0.01; done"
+
+    os.environ.pop("JOBS", None)
+    with tempfile.TemporaryDirectory() as folder:
+        alone = shell(f"until [ -e {folder}/low ]; do sleep 0.01; done", lane=Lane.ALONE)
+        may_raise = subprocess.run("nice -n 1 nice -n -1 nice".split(), capture_output=True).stderr == b""
+        patient = shell(f"{until_nice(Job.nice)}; touch {folder}/low; {until_nice(0) if may_raise else ''}", lane=Lane.PATIENT,
+                        limit_seconds=0)
+        same(run(alone, patient)[0], 0)
 
 
 def test_more_tests_start_while_a_cpu_is_idle():
@@ -104,6 +116,17 @@ def test_tests_are_selected_by_directory_file_and_case():
     assert done.returncode == 1 and "has no cases to select" in done.stderr, done
     done = subprocess.run([".ci/run-tests", "check", "test_lsit"], capture_output=True, text=True)
     assert done.returncode == 1 and '"test_lsit" is not a test' in done.stderr, done
+
+
+def test_the_full_tier_runs_every_check_of_the_gate_and_every_row():
+    def commands(tier):
+        return {tuple(job.command) for job in tier(shell("true")) if job.command[0] != "make"}
+
+    full = commands(pipeline.full)
+    same(commands(pipeline.gate) - full, {(".ci/mutants", "perf")})
+    assert (".ci/mutants",) in full
+    same([test.name for test in suite.read_tests() if not {"check", "quick", "mutants"} & set(test.tags)
+          and tuple(test.command("build")) not in full], [])
 
 
 def test_the_lint_enforces_the_table_of_components():
