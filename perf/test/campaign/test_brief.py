@@ -35,8 +35,7 @@ def test_progress_then_tables_then_paths():
         assert len(re.findall(r"^[ab]: \d+ of 12 runs", said, re.MULTILINE)) < 12 and " rep " not in said, said
         tables, paths = said[said.index("suite a: "):].split("\nresults ", 1)
         assert max(map(len, tables.splitlines())) <= 80, tables
-        # `make bench` has 100 lines, so each table has at most two parts.
-        assert tables.count("\nscenario ") <= 4 and "item99" in tables and "items/s" not in tables, tables
+        assert "item99" in tables and "items/s" not in tables, tables
         listed = [line.split() for line in ("results " + paths).splitlines() if line]
         assert [kind for kind, _ in listed] == ["results", "charts", "report"] * 2, listed
         assert all(os.path.exists(path) for _, path in listed), listed

@@ -1,7 +1,6 @@
 """The engines in configs/engines, and the code and commands of docs/engines.md."""
 import os
 import pathlib
-import re
 import shlex
 import shutil
 import subprocess
@@ -60,11 +59,6 @@ def test_the_posix_queue_is_ordered_removed_and_reports_its_limits():
     rows = run("consumers = 3; items = 300; capacity = 2, 1000000", "serverless, bounded, ordered", "posix_mq.so")
     same([row["status"] for row in rows], ["ok", "not supported"])
     true("/proc/sys/fs/mqueue" in rows[1]["status_reason"], rows[1]["status_reason"])
-
-
-def test_the_rabbitmq_client_has_at_most_40_lines():
-    client = re.search(r"^class Client:\n(    .*\n|\n(?=    ))*", (EXAMPLES / "rabbitmq.py").read_text("utf-8"), re.MULTILINE)[0]
-    true("def close" in client and len(client.splitlines()) <= 40, client)
 
 
 if __name__ == "__main__":

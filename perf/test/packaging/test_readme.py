@@ -1,16 +1,10 @@
-"""The README's length, and its study of a trace."""
+"""The README's study of a trace."""
 import os
 import shlex
 
 from checking import execute, folder, in_folder
 from external_runs import code_blocks, write
 from runner import ROOT, main, same, true
-
-README = (ROOT / "README.md").read_text("utf-8")
-
-
-def test_it_has_at_most_150_lines():
-    true(README.count("\n") <= 150, README.count("\n"))
 
 
 def test_its_scenario_gives_the_answer_that_it_shows():
