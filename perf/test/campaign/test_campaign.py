@@ -23,6 +23,8 @@ RESULTS = "performance_results_distributed.csv"
 SLOW = "[defaults]\nengine = null\nitems = 20\nproduce_time = 10 ms\n"
 # Runs of some hundredths.
 QUICK = "[defaults]\nengine = null\nitems = 10\nproduce_time = 1 ms\n"
+# For tests of verdicts: the results vary between repetitions, but depend only on the seed.
+SIMULATED = "[defaults]\nclock = virtual\nitems = 20\nproduce_time = uniform(5 ms, 15 ms)\n"
 
 
 class Place:
@@ -136,7 +138,7 @@ def environment(**values):
 def other_build():
     """The same programs, but for a byte that none of them reads."""
     with tempfile.TemporaryDirectory() as folder:
-        for name in ("performance_test", "monitor_server"):
+        for name in ("performance_test", "monitor_server", "simulator"):
             shutil.copy(os.path.join(BUILD, name), folder)
         with open(os.path.join(folder, "monitor_server"), "ab") as file:
             file.write(b"\n")
@@ -286,19 +288,19 @@ def test_another_campaign_is_refused_and_its_difference_named():
 
 
 def test_a_point_stops_when_it_is_known_well_enough():
-    with Place("[suite]\nrepetitions = 2\nmax_repetitions = 9\nci_target = 100 %\n" + SLOW + "[scenario a]\n") as place:
+    with Place("[suite]\nrepetitions = 2\nmax_repetitions = 9\nci_target = 100 %\n" + SIMULATED + "[scenario a]\n") as place:
         program = place.run(0, "[  6/6] ")
         assert len(place.rows()) == 6 and "ci_target" not in program.said
         assert all("ci_target" not in row["quality_reasons"] for row in place.rows())
 
 
 def test_a_missed_target_is_said_whatever_is_silenced():
-    with Place("[suite]\nrepetitions = 6\nmax_repetitions = 7\nci_target = 0.0001 %\n" + QUICK + "[scenario a]\n") as place:
-        place.run(0, "performance_test: ci_target missed: a p=1 c=1 ", "after 7 successful runs, the 95 % confidence "
-                  "interval of the throughput extends ", "; the target is 0.0001 %", options=("--progress", "never"))
+    with Place("[suite]\nrepetitions = 6\nmax_repetitions = 7\nci_target = 0.0001 %\n" + SIMULATED + "[scenario a]\n") as place:
+        place.run(0, "performance_test: ci_target missed: a (simulated) p=1 c=1 ", "after 7 successful runs, the 95 % "
+                  "confidence interval of the throughput extends ", "; the target is 0.0001 %", options=("--progress", "never"))
         rows = place.rows()
         assert len(rows) == 7
-        assert "ci_target missed" in rows[-1]["quality_reasons"] and rows[-1]["quality"] == "suspect"
+        assert [(row["quality"], row["quality_reasons"]) for row in rows] == [("ok", "")] * 6 + [("suspect", "ci_target missed")]
         place.run(2, "scenario a: ci_target needs max_repetitions of at least 6",
                   options=("--set", "max_repetitions=5", "--set", "repetitions=5"))
 
@@ -409,9 +411,9 @@ def test_on_a_terminal_one_line_tells_how_far_all_is():
 
 
 def test_two_builds_are_compared_in_one_session():
-    with Place("[suite]\nrepetitions = 4\n[defaults]\nitems = 10\n[scenario a]\nproducers = 1, 2\n") as place, \
-            other_program(SLOWER) as other:
-        place.run(1, "baseline rep 1/4  ok", "own rep 4/4  ok", "needs 6 valid runs", options=("--baseline-build", other))
+    with Place("[suite]\nrepetitions = 4\n" + SIMULATED + "[scenario a]\nproducers = 1, 2\n") as place, other_build() as other:
+        place.run(0, "baseline rep 1/4  ok", "own rep 4/4  ok", "\n0 regressed, 0 improved", options=("--baseline-build", other))
+        assert {row["verdict"] for row in place.rows("comparison.csv")} == {"equivalent"}
         rows = place.rows()
         assert [row["order_index"] for row in rows] == [str(i + 1) for i in range(16)]
         for producers in "12":
@@ -427,21 +429,16 @@ def test_two_builds_are_compared_in_one_session():
         counts = histogram_counts(place)
         assert {row["run_id"]: int(row["operations"]) for row in rows} == counts
         assert place.manifest()["baseline"]["build_id"] == base
+        with open(os.path.join(place.latest(), "manifest-baseline.json")) as file:
+            assert json.load(file)["build"]["build_id"] == base
         assert not [name for name in os.listdir(place.latest()) if name.startswith("run-")]
         # Rows alone do not tell which of two same builds they are of.
         place.run(2, "the baseline is the same build as this program", options=("--baseline-build", BUILD))
         place.run(2, "cannot find a baseline performance_test at /nowhere", options=("--baseline-build", "/nowhere"))
-    # The script has another build_id than the program that writes this manifest. One run per side gets no verdict.
-    with Place("[suite]\nrepetitions = 1\n" + QUICK + "[scenario a]\n") as place, other_build() as other:
-        place.run(1, "too few runs", options=("--baseline-build", other))
-        with open(os.path.join(place.latest(), "manifest-baseline.json")) as file:
-            assert json.load(file)["build"]["build_id"] == place.rows()[0]["build_id"] != place.rows()[1]["build_id"]
 
 
-SCALED = """#!/usr/bin/python3
+FASTER = """#!/usr/bin/python3
 import csv, os, subprocess, sys
-if "UNSCALED" in os.environ:  # for a test that sends signals
-    os.execv(PROGRAM, sys.argv)
 code = subprocess.run([PROGRAM, *sys.argv[1:]]).returncode
 path = os.path.join(sys.argv[4], "latest", "performance_results_distributed.csv")
 with open(path, newline="") as file:
@@ -449,13 +446,9 @@ with open(path, newline="") as file:
 with open(path, "w", newline="") as file:
     out = csv.DictWriter(file, rows[0], lineterminator="\\n")
     out.writeheader()
-    out.writerows(row | {name: str(%g * float(row[name])) for name in ("ops_per_second", "items_per_second") if row[name]}
-                  | {name: str(%d * int(row[name])) for name in row if name.endswith(("p50_ns", "p99_ns")) and row[name]}
-                  for row in rows)
+    out.writerows(row | {name: str(1.25 * float(row[name])) for name in ("ops_per_second", "items_per_second")} for row in rows)
 sys.exit(code)
 """
-FASTER = SCALED % (1000, 1)
-SLOWER = SCALED % (1e-6, 10**6)  # a baseline against which noise cannot look like a regression
 
 
 @contextlib.contextmanager
@@ -471,12 +464,12 @@ def other_program(text):
 
 
 def test_two_builds_end_with_verdicts():
-    with Place("[suite]\nrepetitions = 6\n[defaults]\nitems = 10\n[scenario a]\n") as place, other_program(FASTER) as faster:
+    with Place("[suite]\nrepetitions = 6\n" + SIMULATED + "[scenario a]\n") as place, other_program(FASTER) as faster:
         program = Program("performance_test", "run", "-o", place.results, place.file, "--baseline-build", faster)
         program.ends(3, "REGRESSED", "\n2 regressed, ", "charts: comparison")
         rows = place.rows("comparison.csv")
         assert rows[0]["metric"] == "ops_per_second" and rows[0]["verdict"] == "regressed"
-        assert 0 < float(rows[0]["change_ratio"]) < 0.1, rows[0]
+        assert abs(float(rows[0]["change_ratio"]) - 0.8) < 1e-6, rows[0]
         assert "comparison.svg" in os.listdir(os.path.join(place.latest(), "charts"))
         # One build has none.
         place.run(0)
@@ -499,34 +492,37 @@ for name, dropped in (("performance_results_distributed.csv", {"build_id", "qual
         out = csv.DictWriter(file, [column for column in rows[0] if column not in dropped], extrasaction="ignore",
                              lineterminator="\\n")
         out.writeheader()
-        out.writerows(row | {rate: "1" for rate in ("ops_per_second", "items_per_second") if rate in row} for row in rows)
+        out.writerows(rows)
 sys.exit(code)
 """
 
 
 def test_an_older_build_may_know_fewer_keys_and_columns():
-    """The older build reports a tiny throughput, so that noise cannot look like a regression."""
-    with Place("[suite]\nrepetitions = 2\n[defaults]\nitems = 10\n[scenario a]\n") as place, other_program(OLDER) as other:
-        place.run(1, "too few runs", options=("--baseline-build", other))
+    """The older build has no virtual clock. One real run per side gets no verdict, whatever it measures."""
+    with Place("[suite]\nrepetitions = 1\n[defaults]\nitems = 10\n[scenario a]\n") as place, other_program(OLDER) as other:
+        place.run(1, "too few runs", "needs 6 valid runs", options=("--baseline-build", other))
         rows = place.rows()
-        assert [row["status"] for row in rows] == ["ok"] * 4
-        assert len({row["build_id"] for row in rows}) == 2 and rows[0]["build_id"] == rows[3]["build_id"]
-        assert [row["workload"] for row in rows] == ["", "producer_consumer", "producer_consumer", ""]
-        assert all(row["clock"] == "service" for row in place.rows("histograms.csv")
-                   if row["operation"] not in ("item", "job"))
+        assert [row["status"] for row in rows] == ["ok"] * 2
+        assert rows[0]["build_id"] == place.manifest()["baseline"]["build_id"] != rows[1]["build_id"]
+        assert [row["workload"] for row in rows] == ["", "producer_consumer"]
+        assert {row["clock"] for row in place.rows("histograms.csv") if row["operation"] not in ("item", "job")} == {"service"}
         assert {row["run_id"]: int(row["operations"]) for row in rows} == histogram_counts(place)
 
 
+# Interrupts the harness at the baseline's second run, which is the fourth of the suite.
+INTERRUPTING = """#!/bin/sh
+echo >>"$0.calls"
+[ "$(wc -l <"$0.calls")" -ne 2 ] || kill -INT $PPID
+exec PROGRAM "$@"
+"""
+
+
 def test_a_comparison_goes_on_too():
-    with Place("[suite]\nrepetitions = 4\n" + SLOW + "[scenario a]\n") as place, other_program(SLOWER) as other:
-        os.environ["UNSCALED"] = "1"
+    with Place("[suite]\nrepetitions = 4\n" + SIMULATED + "[scenario a]\n") as place, other_program(INTERRUPTING) as other:
         program = place.start("--baseline-build", other)
-        del os.environ["UNSCALED"]
-        until(lambda: len(rows_so_far(place)) >= 3, "three runs")
-        program.signal(signal.SIGINT)
         program.ends(130, "--baseline-build " + os.path.join(other, "performance_test"))
         place.run(2, "cannot resume with a different build", options=("--resume", place.latest()))
-        place.run(1, "too few runs", options=("--resume", place.latest(), "--baseline-build", other))
+        place.run(0, "\n0 regressed, 0 improved", options=("--resume", place.latest(), "--baseline-build", other))
         good = [row for row in place.rows() if row["status"] == "ok"]
         assert len(good) == len({(row["build_id"], row["repetition"]) for row in good}) == 8
 

@@ -192,8 +192,9 @@ def test_the_plan_counts_probes_and_not_candidates():
 
 
 def test_the_real_clock():
+    """Three items are too few for a growing backlog, and 400/s exceeds the consumers by arithmetic, on any machine."""
     run("mode = open; duration = 300 ms; warmup_time = 0; drain = 30 s; storage = server; consume_time = 100 ms; capacity = 1000; "
-        "rate = 10/s, 400/s; consumers = 8; search = highest rate")
+        "max_lag = 1 min; rate = 10/s, 400/s; consumers = 8; search = highest rate")
     assert answers() == [("10", "400")]
 
 

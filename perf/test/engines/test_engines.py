@@ -236,6 +236,12 @@ workload = killed_holder
 kills = 2
 """)
     results = glob.glob(os.path.join(folder, "beside", "*", ""))[0]
+    # Fixed rates decide the ranking, and reverse the scenario's order.
+    for row in rows:
+        if row["scenario"] == "lock":
+            row["ops_per_second"] = {"local": 1230, "monitor": 45600}[row["engine"]] * int(row["processes"])
+    with open(results + "performance_results_distributed.csv", "w", encoding="utf-8", newline="") as file:
+        csv.writer(file).writerows([rows[0].keys(), *(row.values() for row in rows)])
     table = list(csv.DictReader(execute("show", "--systems", "--format", "csv", results).stdout.splitlines()))
     cells = {line["feature"]: line for line in table}
     same(cells["fencing tokens"]["monitor"], "yes")
@@ -247,7 +253,7 @@ kills = 2
         with open(os.path.join(folder, "charts", chart + ".dat"), encoding="utf-8") as file:
             marks[scenario] = [float(line.split(",")[1]) for line in file if line[:1].isdigit()]
     with open(os.path.join(folder, "charts", "engines.gp"), encoding="utf-8") as file:
-        true("line_name[1] = 'local'\n" in file.read(), "the fastest is first")
+        true("line_name[1] = 'dmonitor'\n" in file.read(), "the fastest is first")
     for row in rows:
         if row["scenario"] == "death":
             told, value = cells["death"][row["engine"]], float(row["gone_on_median_ns"]) / 1e9

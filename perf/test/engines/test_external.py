@@ -182,7 +182,7 @@ def test_traces_searches_and_rtt_apply():
     write("t.csv", "ms,work,size\n" + "".join(f"{10 * n},2,{8 + n}\n" for n in range(20)))
     row, = run("trace = t.csv; trace_time = ms * 1 ms; trace_work = work * 1 ms; trace_size = size * 1 B; rtt = 4 ms")
     true(row["audit"] == "ok" and int(row["put_p50_ns"]) >= 4e6 and int(row["job_latency_p50_ns"]) >= 6e6, row)
-    run("consumers = 1 .. 4; search = lowest consumers; mode = open; duration = 100 ms; warmup_time = 0; expect = consumers >= 3")
+    run("consumers = 1 .. 4; search = lowest consumers; items = 4; expect = consumers >= 3")
     same(cells(read(name="search"), "passing", "failing"), [("3", "2")])
 
 

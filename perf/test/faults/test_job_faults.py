@@ -28,14 +28,15 @@ def test_counts_match_the_diary_when_connections_and_the_server_fail():
 
 def test_a_killed_consumer_loses_its_job_unless_it_acknowledges():
     keys = LOAD.replace("4 ms", "20 ms").replace("400/s", "100/s") + "faults = kill; "
-    lossy, safe = run(keys + "ack = no, yes")
+    scenario(keys + "ack = no, yes; expect = jobs_lost <= 0")
+    done = execute("run", "-o", "out", "--no-plots", "a.ini")
+    lossy, safe = read()
     holding = sum((fault["run_id"], fault["victim_place"]) == (lossy["run_id"], "holding") for fault in read(name="faults"))
     true(0 < int(lossy["jobs_lost"]) <= int(lossy["faults_kill"]) and holding > 0, lossy)
     same(cells([lossy], "status", "jobs_repeated", "lost_items"), [("ok", "0", "")])
     same(cells([safe], "status", "jobs_lost"), [("ok", "0")])
-    scenario(keys + "expect = jobs_lost <= 0")
-    done = execute("run", "--no-plots", "a.ini")
-    true(done.returncode == 3 and " lost, 0 repeated" in done.stdout + done.stderr, done.stdout + done.stderr)
+    true(int(safe["faults_kill"]) > 0, safe)
+    true(done.returncode == 3 and f"{lossy['jobs_lost']} lost, 0 repeated" in done.stdout + done.stderr, done.stdout + done.stderr)
 
 
 def test_polling_workers_recover_from_kills():

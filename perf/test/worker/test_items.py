@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Item latency and backlog in real runs: in the result files, the tables and the charts."""
+"""Item latency and backlog in the result files, the tables and the charts. Runs whose suspect marks are tested are simulated."""
 import csv
 import functools
 import os
@@ -17,15 +17,21 @@ drain = 200 ms
 payload = 8 B
 engine = local
 [scenario overload]
+clock = virtual
+engine = monitor
 mode = open
 rate = 400/s
 consume_time = 20 ms
 capacity = 10, 1000
 [scenario filled]
+clock = virtual
+engine = monitor
 consume_time = 20 ms
 capacity = 300
 warmup_time = 400 ms
 [scenario filling]
+clock = virtual
+engine = monitor
 consume_time = 20 ms
 capacity = 10000
 [scenario starved]
@@ -104,6 +110,7 @@ def test_all_runs_pass_their_audit():
 
 
 def test_an_overloaded_consumer_is_reported():
+    same(len(rows(scenario="overload")), 2)
     for row in rows(scenario="overload"):
         true("backlog: grew" in row["quality_reasons"], row["quality_reasons"])
         true(float(row["items_per_second"]) <= 54, row["items_per_second"])
@@ -113,7 +120,7 @@ def test_an_overloaded_consumer_is_reported():
         same(sum(int(bucket["count"]) for bucket in buckets), 120, "items with a latency")
         intervals = rows("timeseries", run_id=row["run_id"], operation="item", phase="measured")
         same(intervals[-1]["backlog_max"], row["backlog_max"], "backlog in the last interval")
-    true(rows("summary", scenario="overload", metric="item_latency_p50_ns")[0]["pooled"], "no pooled median")
+    true(float(rows("summary", scenario="overload", metric="item_latency_p50_ns")[0]["pooled"]) > 0, "no pooled median")
 
 
 def test_the_buffer_keeps_its_items_after_the_warm_up():

@@ -42,17 +42,14 @@ def scenario(text):
         yield folder, path
 
 
-def run_well(*words):
-    """All is measured, whatever is said of it: two builds may be told to differ."""
-    program = Program("performance_test", "run", "--no-plots", *words)
-    until(lambda: program.process.poll() is not None, lambda: f"the end of {program.name}: {program.ending}")
-    program.ends(3 if program.process.returncode == 3 and "--baseline-build" in words else 0)
+def run_well(*words, code=0):
+    Program("performance_test", "run", "--no-plots", *words).ends(code)
 
 
-def results_of(folder, name, *words):
+def results_of(folder, name, *words, code=0):
     """The run folder of such a run, which is good."""
     output = os.path.join(folder, name)
-    run_well("-o", output, *words)
+    run_well("-o", output, *words, code=code)
     return os.path.realpath(os.path.join(output, "latest"))
 
 
@@ -122,7 +119,7 @@ def test_a_slower_network_is_flagged_and_another_seed_is_not():
 def test_the_slower_of_two_builds_is_told_in_one_session():
     with scenario(WORK) as (folder, file):
         with another_build(QUICKER) as quicker:
-            code, verdicts, said = compare(results_of(folder, "slower", "--baseline-build", quicker, file))
+            code, verdicts, said = compare(results_of(folder, "slower", "--baseline-build", quicker, file, code=3))
             row = verdicts["ops_per_second"]
             assert code == 3 and row["verdict"] == "regressed" and 0.81 < float(row["change_ratio"]) < 0.83, said
         with another_build() as same:
@@ -157,7 +154,7 @@ def test_the_order_of_rows_changes_no_number():
         def said(place):
             done = subprocess.run([os.path.join(BUILD, "performance_test"), "compare", *words, place],
                                   capture_output=True, text=True)
-            assert done.returncode in (0, 3), done.stderr
+            assert done.returncode == 0 and "equivalent" in done.stdout, done
             return sorted(done.stdout.splitlines())
 
         for seed in (1, 2):
