@@ -14,9 +14,12 @@ def keeps_its_jobs(file, module, directory, options, **environment):
     if not os.path.exists(directory) or importlib.util.find_spec(module) is None:
         raise Skip(f"{directory} or python3-{module} is not installed")
     rows = run(f"{JOBS}; [scenario ack]; {JOBS}; ack = yes; engine_options = {options}; "
-               f"[scenario faults]; {FAULTS}; fault_interval = 200 ms; faults = kill+cut, server; "
+               f"[scenario faults]; {FAULTS}; fault_interval = 200 ms; faults = kill, cut, server; "
                f"[scenario typo]; {JOBS}; engine_options = typo=1", "ack", ROOT / "configs/engines" / file, status=1, **environment)
-    same(cells(rows, "status", "jobs_lost"), [("ok", "0")] * 4 + [("failed", "")], str(cells(rows, "status_reason")))
+    same(cells(rows, "status", "jobs_lost"), [("ok", "0")] * 5 + [("failed", "")], str(cells(rows, "status_reason")))
+    same(cells(rows[:2], "items"), [("100",)] * 2)
+    for row, kind in zip(rows[2:-1], ("kill", "cut", "server"), strict=True):
+        true(int(row[f"faults_{kind}"]) > 0 and int(row["items"]) > 0, f"no {kind} fault or no load: {row}")
     true("cannot use typo" in rows[-1]["status_reason"], rows[-1]["status_reason"])
 
 

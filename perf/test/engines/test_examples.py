@@ -28,7 +28,8 @@ def test_the_manual_leads_to_a_chart_and_to_lost_jobs():
     true(os.path.exists(f"{folder}/results/latest/charts/items.png"), "the chart is missing")
     succeed(*kill, "--no-plots")
     row, = read("results/latest")
-    true(f"{row['jobs_lost']} / 0" in succeed(*show), "the table lacks the count")
+    true(0 < int(row["jobs_lost"]) <= int(row["faults_kill"]), row)
+    true(f" {row['jobs_lost']} / 0 ({row['faults_done']})" in succeed(*show), "the table lacks the count")
 
 
 def test_the_manuals_launch_starts_a_server():

@@ -67,7 +67,8 @@ def test_killed_consumers_cause_redeliveries():
 
 
 def test_audit_holds_under_other_faults():
-    run(**FAULTS, faults="kill+server, all", lease="400 ms", ack="no, yes")
+    for row in run(**FAULTS, faults="kill+server, all", lease="400 ms", ack="no, yes"):
+        true(int(row["faults_done"]) > 0 and int(row["items"]) > 0, f"no fault or no load with faults = {row['faults']}")
 
 
 def test_settings_that_do_not_apply_are_reported():

@@ -256,7 +256,7 @@ def test_the_readmes_engine_drives_a_redis_list():
         done = execute("run", "-o", "out", "--no-plots", "--set", "duration=1s", "--set", "fault_interval=100ms", "jobs.ini")
     same(done.returncode, 0, done.stdout + done.stderr)
     row, = read_results()
-    true(int(row["items"]) > 0 and row["jobs_repeated"] == "0", row)
+    true(int(row["faults_done"]) > 0 and int(row["items"]) > 0 and row["jobs_repeated"] == "0", row)
 
 
 if __name__ == "__main__":

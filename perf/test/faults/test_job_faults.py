@@ -41,18 +41,23 @@ def test_a_killed_consumer_loses_its_job_unless_it_acknowledges():
 
 def test_polling_workers_recover_from_kills():
     row, = run(LOAD + "engine = monitor-poll; poll_interval = 1 ms; faults = kill")
-    true(int(row["faults_kill"]) > 0 and row["jobs_lost"] != "", row)
+    kills = read(name="faults")
+    same(cells([row], "audit", "jobs_repeated", "faults_kill"), [("ok", "0", str(len(kills)))])
+    true(kills and all(int(kill["gone_on_ns"]) > 0 for kill in kills), kills)
+    true(int(row["jobs_lost"]) <= len(kills) < int(row["items"]), f"a kill loses at most the job of its victim: {row}")
 
 
 def test_waiting_for_a_late_job_does_not_lower_the_throughput():
     row, = run("mode = open; rate = 100/s; duration = 200 ms; drain = 1500 ms; faults = kill; fault_interval = 1 h; "
                "engine_options = late=1.2")
     true(row["jobs_lost"] == "0" and float(row["total_duration_s"]) < 1.2 and row["resume_ns"] == "", row)
+    true(int(row["item_latency_max_ns"]) >= 1.2e9, f"no job was late: {row}")
 
 
 def test_all_faults_means_those_that_apply():
     row, = run(LOAD + "faults = all; lease = 200 ms; ack = yes")
     same(cells([row], "jobs_lost", "faults_drop", "faults_duplicate"), [("0", "0", "0")])
+    true(int(row["faults_done"]) > 0 and int(row["items"]) > 0, row)
     for keys, cause in (("faults = drop", "only dmonitor's messages"),
                         ("server = tcp://127.0.0.1:1; faults = stall", "never stops"),
                         ("engine = sysv; faults = cut", "has no server"),
@@ -89,7 +94,7 @@ def test_a_put_that_keeps_failing_after_a_fault_fails_the_run():
 
 def test_corrupt_items_and_errors_without_a_fault_fail_the_run():
     rows = run(LOAD.replace("50 ms", "1 h") + "faults = kill; engine_options = corrupt=7, put=raise, open=raise", status=1)
-    for row, cause in zip(rows, ("corrupt item", "put is broken", "open is broken")):
+    for row, cause in zip(rows, ("corrupt item", "put is broken", "open is broken"), strict=True):
         true(row["status"] == "failed" and cause in row["status_reason"], row["status_reason"])
 
 

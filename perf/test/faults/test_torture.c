@@ -555,10 +555,12 @@ static void recorded_run_is_checked(void **state)
 	    run(WORKERS "duration = 1 s\nfaults = all\nfault_interval = 10 ms\nlease = 300 ms\n"
 	                "record = yes\n");
 	assert_ok(result);
+	assert_true(result->torture.fault_total > 0);
 	free_result(result);
 	result = run(WORKERS "duration = 1 s\nfaults = all\nfault_interval = 10 ms\n"
 	                     "lease = 300 ms\nrecord = yes\nstorage = variables\n");
 	assert_strictly_ok(result);
+	assert_true(result->torture.fault_total > 0);
 	free_result(result);
 }
 
@@ -823,6 +825,7 @@ static void seed_determines_plan_and_streams(void **state)
 	struct run_result *result = run("producers = 1\nconsumers = 3\nholders = 2\nduration = 400 "
 	                                "ms\nfaults = control+kill\nfault_interval = 10 ms\n");
 	assert_ok(result);
+	assert_true(result->torture.by_kind[FAULT_KILL] > 0);
 	for (uint64_t i = 0; i < COUNT; i++)
 		expected[i] = i << 32;
 	for (size_t i = 0; i < result->torture.fault_count; i++) {

@@ -64,12 +64,12 @@ def test_a_run_with_kills_passes_the_audit():
     demo = Program(*QUEUE, "--ack", "--batch", "2", "--produce-time", "0", "--consume-time", "50 ms", "--kill-consumer", "1 ms")
     demo.ends(0, "40 items put and 40 got", RIGHT)
     held = [1 + int(more or 0) for more in re.findall(r"holding item \S+(?: and (\d) more)?\n", demo.said)]
-    assert f"consumers killed: {len(held)}\n" in demo.said and demo.said.count(" again\n") == sum(held), demo.said
+    assert held and f"consumers killed: {len(held)}\n" in demo.said and demo.said.count(" again\n") == sum(held), demo.said
 
 
 def test_a_queue_survives_server_crashes():
     demo = Program(*QUEUE, "--ack", "--batch", "2", "--items", "6", "--kill-server", "300 ms")
-    demo.ends(0, "12 items put and 12 got", RIGHT)
+    demo.ends(0, "the server was killed ", "12 items put and 12 got", RIGHT)
 
 
 def test_options_that_do_not_apply_are_rejected():
