@@ -57,7 +57,8 @@ def test_old_results_open_everywhere():
     for schema in COLUMNS:
         old = stored(f"all{schema}", schema)
         has(succeed("show", "--by", "consume_time", old), "consume_time=20 us")
-        true('"jain_index","6"' not in succeed("show", "--metric", "jain_index", "--format", "csv", old), "stored index")
+        shown = csv.DictReader(succeed("show", "--metric", "jain_index", "--format", "csv", old).splitlines())
+        same([row["n"] for row in shown], ["0", "0"], "runs whose stored index counts")
         compared = execute("compare", "--cross-machine", "--format", "csv", str(old), "new/latest")
         verdicts = [row["verdict"] for row in csv.DictReader(compared.stdout.splitlines())]
         true(verdicts and not {"not comparable", "missing"} & set(verdicts), compared.stdout + compared.stderr)

@@ -113,7 +113,7 @@ def told_as_complete(place, points, repetitions):
     assert "runs failed" not in page
     summary = place.rows("summary.csv")
     assert {row["excluded_runs"] for row in summary} == {"0"}, summary
-    assert all(int(row["n"]) == repetitions for row in summary if row["metric"] == "ops_per_second"), summary
+    assert [int(row["n"]) for row in summary if row["metric"] == "ops_per_second"] == [repetitions] * points, summary
 
 
 def contents(folder):

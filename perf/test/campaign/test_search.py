@@ -171,7 +171,7 @@ def test_results_can_be_reported_merged_and_compared():
     tool("plot", "--chart", "search", "--format", "svg")
     data = (LATEST / "charts/search.dat").read_text()
     assert ",pass," in data and ",fail," in data and "&lt;= 500 ms" in (LATEST / "charts/search.svg").read_text()
-    execute("report", PATH="")
+    assert execute("report", PATH="").returncode == 1  # without gnuplot, the page has no charts
     page = (LATEST / "report.html").read_text()
     assert page.index(first.split(";")[0]) < page.index("Summary") and "not met" not in page
     run(BURST, "--set", "seed=2", "--set", "expect=item_latency_max_ns <= 200 ms")

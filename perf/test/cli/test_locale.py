@@ -4,6 +4,7 @@ import csv
 import glob
 import json
 import os
+import pathlib
 import re
 import subprocess
 import sys
@@ -120,6 +121,10 @@ def check_csv(path, types):
     return len(rows)
 
 
+def chart_data(folder):
+    return {path.name: path.read_bytes() for path in pathlib.Path(folder).glob("charts/*.dat")}
+
+
 def test_the_whole_harness_in_polish():
     with tempfile.TemporaryDirectory() as folder:
         file = os.path.join(folder, "a.ini")
@@ -140,10 +145,9 @@ def test_the_whole_harness_in_polish():
             facts = json.load(manifest)
         assert facts["process"]["locale"] == "pl_PL.UTF-8", facts["process"]
         assert facts["timer"]["pair_p50_ns"] > 0 and facts["build"]["build_id"] and facts["machine"]["machine_id"], facts
-        for data in glob.glob(os.path.join(latest, "charts", "*.dat")):
-            with open(data, encoding="utf-8") as text:
-                assert not re.search(r"(^|\s)\d+,\d+(\s|$)", text.read()), data
-        assert glob.glob(os.path.join(latest, "charts", "*.dat")), os.listdir(latest)
+        # The files of the charts separate their columns with commas, so only a comparison reveals a decimal comma.
+        performance_test("plot", "--format", "svg", "-o", os.path.join(folder, "charts"), latest, LC_ALL="C")
+        assert chart_data(latest) and chart_data(latest) == chart_data(folder), os.listdir(latest)
         # What was written is read again alike: as a table, and as scenarios.
         shown = performance_test("show", latest)
         assert shown == performance_test("show", latest, LC_ALL="C"), shown

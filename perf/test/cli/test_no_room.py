@@ -71,7 +71,7 @@ def fill(folder, left_kib):
 def test_a_full_disk_is_told_with_the_path_and_takes_no_run_that_was_kept():
     text = "[suite]\nrepetitions = 30\n[scenario a]\nengine = null\n"
     complaint = re.compile(r"performance_test: (/\S+): " + FULL)
-    ends = set()
+    ends, resumed = set(), 0
     with tempfile.TemporaryDirectory() as place:
         file = write(place, text)
         for left_kib in range(0, 64, 4):
@@ -89,9 +89,10 @@ def test_a_full_disk_is_told_with_the_path_and_takes_no_run_that_was_kept():
                 kept = good_rows(disk + "/results/latest/" + RESULTS)
                 assert f"{30 - len(kept)} run" in program.said and good_rows(rows) == kept, (left_kib, program.said)
                 os.unlink(disk + "/ballast")
+                resumed += bool(kept)
                 Program("performance_test", "run", "--resume", disk + "/results/latest", "--csv", rows).ends(0)
                 assert len(good_rows(rows)) == 30 and good_rows(rows)[:len(kept)] == kept, left_kib
-    assert {"resolved.ini", "manifest.json", "all.csv", RESULTS} <= ends, ends
+    assert {"resolved.ini", "manifest.json", "all.csv", RESULTS} <= ends and resumed > 0, (ends, resumed)
 
 
 def test_charts_tell_of_a_full_disk_once():

@@ -517,7 +517,7 @@ def test_it_is_written_beside_the_new_runs():
     chart = os.path.join(place, "charts/comparison.svg")
     true(os.path.getsize(chart) > 0, "there is no chart")
     os.remove(chart)
-    execute("compare", "--no-plots", os.path.join(folder, "base.csv"), place)
+    same(execute("compare", "--no-plots", os.path.join(folder, "base.csv"), place).returncode, 3)
     true(not os.path.exists(chart), "a chart that was not wanted")
     elsewhere = os.path.join(folder, "elsewhere.csv")
     execute("compare", "-o", elsewhere, os.path.join(folder, "base.csv"), place)

@@ -14,7 +14,7 @@ import time
 sys.dont_write_bytecode = True
 
 from checking import PROGRAM, execute, folder, in_folder
-from runner import ROOT, Skip, main, same, true
+from runner import BUILD, ROOT, Skip, main, same, true
 
 OTHERS = ["redis", "redis-poll", "redis-lease", "valkey", "postgresql", "zookeeper", "etcd", "etcd-grpc", "etcd-lock",
           "syncmanager"]
@@ -152,8 +152,11 @@ hold = 1500 ms
 lease = 1 s
 duration = 1 s
 """, quick="no")
+    if all(row["status"] == "not supported" for row in rows):
+        raise Skip(rows[0]["status_reason"])
     for row in rows:
-        true(row["status"] in ("ok", "not supported"), f"{row['engine']}: {row['status_reason']}")
+        same((row["status"], row["audit"]), ("ok", "ok"), f"{row['engine']}: {row['status_reason']}")
+        true(int(row["enter_max_ns"]) > 1e9, f"{row['engine']}: no process waited for longer than the lease")
 
 
 def test_a_redis_with_a_password_is_measured():
@@ -305,6 +308,8 @@ def test_a_suite_of_nothing_but_lacks_is_a_failure():
 
 
 def test_no_server_outlives_a_harness_that_is_killed():
+    if shutil.which("redis-server") is None or not os.path.exists(f"{BUILD}/engines/redis.so"):
+        raise Skip("redis-server or its client library is not installed")
     path = os.path.join(folder, "killed.ini")
     with open(path, "w", encoding="utf-8") as file:
         file.write("[scenario a]\nengine = redis\nworkload = lock\nduration = 60 s\n")
@@ -314,6 +319,7 @@ def test_no_server_outlives_a_harness_that_is_killed():
         while not left_behind() and harness.poll() is None:
             time.sleep(0.01)
         harness.send_signal(signal.SIGKILL)
+    same(harness.returncode, -signal.SIGKILL, "the harness exited before it started a server")
     deadline = time.monotonic() + 60
     while left_behind() and time.monotonic() < deadline:
         time.sleep(0.01)

@@ -6,6 +6,7 @@ import socket
 import subprocess
 
 from checking import PROGRAM, execute, folder, in_folder
+from programs import need_ipv6
 from runner import main, same, true
 
 MS = 1000000
@@ -78,11 +79,12 @@ def test_an_existing_server_is_delayed():
 
 
 def test_localhost_is_both_loopback_addresses():
+    need_ipv6()
     program = os.path.join(os.path.dirname(PROGRAM), "monitor_server")
     with subprocess.Popen([program, "--bind", "tcp://[::1]:*"], stdout=subprocess.PIPE, text=True) as server:
         try:
-            if line := server.stdout.readline():  # otherwise this machine has no IPv6
-                run("localhost", f"server = {line.split()[1].replace('[::1]', 'localhost')}\nrtt = 0\nitems = 2\n")
+            endpoint = server.stdout.readline().split()[1]
+            run("localhost", f"server = {endpoint.replace('[::1]', 'localhost')}\nrtt = 0\nitems = 2\n")
         finally:
             server.terminate()
 

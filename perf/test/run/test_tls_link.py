@@ -39,7 +39,7 @@ def existing_server():
 def test_a_spawned_server_is_measured_directly_and_through_the_proxy():
     rows = rows_of(start("link = tls\ntransport = ipc\nrtt = none, 1 ms\nengine = monitor, monitor-poll\npoll_interval = 1 ms"))
     same([(row["link"], row["transport"], row["audit"]) for row in rows], [("tls", "tls+tcp", "ok")] * 4)
-    true(all(row["messages_per_operation"] for row in rows), "the harness reads the server's status")
+    true(all(float(row["messages_per_operation"]) >= 3 for row in rows), "the harness reads the server's status")
 
 
 def test_server_kills_behind_a_slow_network_lose_and_repeat_nothing():

@@ -154,6 +154,7 @@ def test_shipped_files_and_resolved_files_are_quiet():
     files = glob.glob(os.path.join(ROOT, "configs", "*.ini"))
     files += glob.glob(os.path.join(CORPUS, "csv", "measured", "*", "resolved.ini"))
     done = subprocess.run([PROGRAM, "plan", *files], capture_output=True, text=True, timeout=120)
+    true(len(re.findall(r"^\S+: \d+ points?, ", done.stdout, re.M)) == len(files) > 20, done.stdout + done.stderr)
     same(warned(done), [], done.stderr)
 
 

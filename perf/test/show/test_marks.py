@@ -57,8 +57,9 @@ def edited(slow, **cells):
     return path
 
 
-def said(*arguments):
+def said(*arguments, status=0):
     done = execute(*map(str, arguments))
+    same(done.returncode, status, done.stdout + done.stderr)
     return done.stdout + done.stderr
 
 
@@ -75,7 +76,7 @@ def test_a_limit_fails_only_if_unfinished_items_could_break_it():
         (1, {"items_unfinished": 1, "mode": "closed"}, "PASS PASS FAIL PASS"),
         (0, {"items_unfinished": 400, "mode": "closed"}, "PASS FAIL FAIL PASS"),
     ):
-        text = said("run", "--no-plots", "--resume", edited(slow, **cells))
+        text = said("run", "--no-plots", "--resume", edited(slow, **cells), status=3 if "FAIL" in verdicts else 0)
         same(" ".join(line[:4] for line in text.splitlines() if line[:4] in ("PASS", "FAIL")), verdicts, text)
         same("worst at least 1.05 ms" in text, "FAIL" in verdicts, text)
 
@@ -114,7 +115,7 @@ def test_a_swept_key_has_a_column_although_it_implies_another():
 
 def test_one_rtt_gives_no_network_chart_and_unused_settings_are_omitted():
     path = run("rtt", "workload = lock\nduration = 30 ms\nwarmup_time = 0\nengine = monitor, local\nrtt = 1 ms")
-    true("network: left out" in said("plot", "--chart", "network", path), "a chart without a curve")
+    true("network: left out" in said("plot", "--chart", "network", path, status=1), "a chart without a curve")
     true(" 0 ns" not in said("show", path), said("show", path))
 
 

@@ -181,7 +181,7 @@ def test_results_keep_only_the_values_that_are_used():
         other_build.write(b"\0")
     for name in "simulator", "monitor_server":
         os.symlink(f"{BUILD}/{name}", f"{folder}/{name}")
-    execute("run", "-o", "both", "--no-plots", "--baseline-build", folder, f"{original}/resolved.ini")
+    same(execute("run", "-o", "both", "--no-plots", "--baseline-build", folder, f"{original}/resolved.ini").returncode, 0)
     same([(row["point_id"], row["status"]) for row in read(directory="both/latest")], [(first["point_id"], "ok")] * 2)
 
 

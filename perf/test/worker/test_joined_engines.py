@@ -117,7 +117,7 @@ def test_a_limit_of_the_server_is_not_supported():
         workers = join_all(harness.program.endpoint(), 1)
         harness.program.until("not supported: ")
         for program in (harness.program, *workers):
-            program.process.wait()
+            program.ends(1)
         row, = harness.rows()
         assert row["status"] == "not supported" and "raise its maxmemory" in row["status_reason"], row
 

@@ -95,10 +95,10 @@ def test_an_overloaded_remote_consumer_is_reported():
 
 def test_several_buffers_end_and_leave_nothing_on_the_server():
     with Server() as server:
-        keys = SHORT + f"producers = 3\nconsumers = 3\nmonitors = 2\ncapacity = 2\nserver = {server.tcp}\n"
+        keys = SHORT + f"producers = 3\nconsumers = 3\nmonitors = 2\ncapacity = 2\nproduce_time = 5 ms\nserver = {server.tcp}\n"
         with Harness(keys, "--no-plots") as harness:
             row, = finish(harness, join_all(server.tcp, 3))
-            assert row["hosts"] == "1" and int(row["wakeups"]) >= 0, row
+            assert row["hosts"] == "1" and int(row["wakeups"]) > 0, row
         until(lambda: server.monitors() == 0, lambda: f"{server.monitors()} monitors are left")
 
 
@@ -107,12 +107,9 @@ def test_the_window_starts_with_the_items_of_the_warm_up():
     keys = "duration = 200 ms\nwarmup_time = 300 ms\ndrain = 10 s\ncapacity = 200\nconsume_time = 1 min\n"
     with Harness(keys, "--no-plots") as harness:
         workers = join_all(harness.program.endpoint(), 1)
-        harness.program.until("results")
-        for worker in workers:
-            worker.ends(0)
-        row, = harness.rows()
+        row, = finish(harness, workers)
         # A few puts succeed at the end: the consumer makes room until the producer has also stopped, by its own clock.
-        assert row["audit"] == "ok" and int(row["items"]) < 200, row
+        assert int(row["items"]) < 200, row
 
 
 def test_a_run_of_items_has_a_task_that_released_workers_accept():

@@ -25,10 +25,10 @@ def write(name, text):
     return name + ".ini"
 
 
-def run(name, text, *options):
+def run(name, text, *options, status=0):
     """Returns the run directory and the messages."""
     done = execute("run", "--no-plots", "-o", name, write(name, text), *options)
-    true(done.returncode == 0 or options, done.stderr)
+    same(done.returncode, status, done.stderr)
     return os.path.realpath(os.path.join(folder, name, "latest")), done.stderr
 
 
@@ -128,7 +128,7 @@ def test_a_full_disk_keeps_whole_runs_and_resume_repairs():
         lines.insert(place or len(lines), orphan)
         with open(path, "w", encoding="utf-8") as file:
             file.write("".join(lines) + lines[1][:-9])
-        execute("run", "--no-plots", "--resume", directory)
+        same(execute("run", "--no-plots", "--resume", directory).returncode, 0)
         rows_match_results(directory, 3)
 
 
@@ -138,9 +138,9 @@ def test_two_builds_and_merge_keep_the_samples():
         file.write(f'#!/bin/sh\nexec "{PROGRAM}" "$@"\n')
     os.chmod(baseline, 0o755)
     options = ("--baseline-build", baseline, "--repetitions", "1")
-    first, _ = run("two", SMALL, *options)
+    first, _ = run("two", SMALL, *options, status=1)  # too few runs for a verdict
     rows_match_results(first, 2)
-    second, _ = run("two", SMALL.replace("scenario a", "scenario b"), *options)
+    second, _ = run("two", SMALL.replace("scenario a", "scenario b"), *options, status=1)
     done = execute("merge", "-o", "merged", first, second)
     same(done.returncode, 0, done.stderr)
     rows_match_results(os.path.join(folder, "merged", "latest"), 4)

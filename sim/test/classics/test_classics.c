@@ -33,6 +33,15 @@ static struct program program;
 #define LONG(rounds)    "--" rounds, "100", "--pace", "3 ms"
 #define ENDLESS(rounds) "--" rounds, "1000000"
 
+/* For a program whose server is the test's child, which program_assert_exit() takes for an orphan. */
+static void assert_succeeds(const struct program *started)
+{
+	int wait_status;
+
+	assert_int_equal(waitpid(started->pid, &wait_status, 0), started->pid);
+	assert_int_equal(wait_status, 0);
+}
+
 /* One that runs to its end. */
 static void runs(const char *name, const char *const *arguments)
 {
@@ -287,7 +296,7 @@ static void server_that_is_named_is_used_and_left_alone(void **state)
 		snprintf(path, sizeof(path), "classics/%s", names[i]);
 		program_start(&program, path, there, false);
 		program_read_until(&program, HELD);
-		assert_int_equal(waitpid(program.pid, NULL, 0), program.pid);
+		assert_succeeds(&program);
 		close(program.output_fd);
 		assert_false(server_process_ended(server));
 	}
@@ -314,8 +323,8 @@ static void first_steps_are_by_turns(void **state)
 		program_start(&other, "classics/first_steps", i == 0 ? odd : even, false);
 		program_read_until(&program, i == 0 ? "2\n4\n6\n8\n10\n" : "1\n3\n5\n7\n9\n");
 		program_read_until(&other, i == 0 ? "1\n3\n5\n7\n9\n" : "2\n4\n6\n8\n10\n");
-		assert_int_equal(waitpid(program.pid, NULL, 0), program.pid);
-		assert_int_equal(waitpid(other.pid, NULL, 0), other.pid);
+		assert_succeeds(&program);
+		assert_succeeds(&other);
 		close(program.output_fd);
 		close(other.output_fd);
 	}

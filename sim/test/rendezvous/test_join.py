@@ -142,8 +142,8 @@ def test_an_interrupted_worker_says_by_what_and_ends_all():
     workers[1].signal(signal.SIGINT)
     workers[1].ends(130)
     organiser.ends(1, "consumer ", ": the worker has exited or is unreachable (pid ")
-    for worker in workers:
-        until(lambda: worker.process.poll() is not None, "the end of a worker")
+    for worker in workers[:1] + workers[2:]:
+        worker.ends(1)
 
 
 def test_a_killed_organiser_ends_its_workers_and_is_no_hindrance_to_the_next():
