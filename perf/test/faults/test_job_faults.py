@@ -1,13 +1,57 @@
 #!/usr/bin/python3
 """Faults on engines other than dmonitor: lost and repeated jobs, compared with the engine's own diary."""
 import os
+import pathlib
+import re
 import subprocess
+import time
 
-from checking import PROGRAM, execute, folder, in_folder
+from checking import execute, folder, in_folder
 from external_runs import cells, diary, read, run, scenario, write
 from runner import main, same, true
 
 LOAD = "mode = open; rate = 400/s; duration = 1 s; consumers = 2; consume_time = 4 ms; fault_interval = 50 ms; drain = 200 ms; "
+# Before it sleeps, the harness removes the file "stuck" and then advances its clock by 1 s. Its children are unaffected.
+FAST_CLOCK = r"""
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/syscall.h>
+#include <time.h>
+#include <unistd.h>
+static const long long S = 1000000000;
+static long long skipped;
+static pid_t harness;
+__attribute__((constructor)) static void begin(void) { harness = getpid(); unsetenv("LD_PRELOAD"); }
+__attribute__((destructor)) static void end(void) { fprintf(stderr, "skipped %lld ns\n", skipped); }
+static long long in_ns(const struct timespec *time) { return time->tv_sec * S + time->tv_nsec; }
+static struct timespec plus(const struct timespec *time, long long ns) {
+    return (struct timespec){ (in_ns(time) + ns) / S, (in_ns(time) + ns) % S };
+}
+int clock_gettime(clockid_t clock, struct timespec *now) {
+    const int result = syscall(SYS_clock_gettime, clock, now);
+    if (clock == CLOCK_MONOTONIC) *now = plus(now, skipped);
+    return result;
+}
+int clock_nanosleep(clockid_t clock, int flags, const struct timespec *due, struct timespec *left) {
+    struct timespec real = *due;
+    if (clock == CLOCK_MONOTONIC && flags == TIMER_ABSTIME) {
+        real = plus(due, -skipped);
+        if (getpid() == harness && unlink("stuck") == 0) skipped += S;
+    }
+    return syscall(SYS_clock_nanosleep, clock, flags, &real, left) == 0 ? 0 : errno;
+}
+"""
+HANGS = """
+        while not time.sleep(0.01):
+            open("stuck", "w").close()
+"""
+REPEATS = """
+        self.last, self.gets = super().get(0.01) or self.last, self.gets + bool(self.last)
+        if self.gets > 3:
+            open("stuck", "w").close()
+        return self.last
+"""
 
 
 def test_counts_match_the_diary_when_connections_and_the_server_fail():
@@ -27,7 +71,9 @@ def test_counts_match_the_diary_when_connections_and_the_server_fail():
 
 
 def test_a_killed_consumer_loses_its_job_unless_it_acknowledges():
-    keys = LOAD.replace("4 ms", "20 ms").replace("400/s", "100/s") + "faults = kill; "
+    """A burst keeps the consumers working for the whole run, so the first one that is killed holds a job, on any machine."""
+    keys = LOAD.replace("4 ms", "100 ms").replace("rate = 400/s", "rate_profile = 3000/s for 10 ms then 0/s")
+    keys += "capacity = 100; faults = kill; "
     scenario(keys + "ack = no, yes; expect = jobs_lost <= 0")
     done = execute("run", "-o", "out", "--no-plots", "a.ini")
     lossy, safe = read()
@@ -69,18 +115,21 @@ def test_all_faults_means_those_that_apply():
 
 
 def test_a_get_that_hangs_or_repeats_for_ever_fails_the_run():
-    """Each takes 30 s, so they run at the same time."""
-    write("loop.py", "import toy\nlaunch = toy.launch\nclass Client(toy.Client):\n    def get(self, timeout):\n"
-          "        self.last = super().get(timeout) or getattr(self, 'last', None)\n        return self.last\n")
-    runs = {}
-    for file, options, cause in ("toy.py", "get=hang", "get has not returned"), ("loop.py", "none", "still being repeated"):
-        scenario(LOAD + "faults = control; engine_options = " + options, file=file)
-        os.rename(folder + "/a.ini", f"{folder}/{file}.ini")
-        runs[cause] = subprocess.Popen([PROGRAM, "run", "-o", file + ".out", "--no-plots", file + ".ini"], cwd=folder, text=True,
-                                       stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-    for cause, process in runs.items():
-        output = process.communicate()[0]
-        true(process.returncode == 1 and cause in output, output)
+    """The limit is 30 s plus twice the drain. The harness skips most of it, but only while the stuck engine is running."""
+    subprocess.run("cc -shared -fPIC -o skip.so -xc -".split(), input=FAST_CLOCK, text=True, cwd=folder, check=True)
+    scenario("")
+    for body, cause in (HANGS, "get has not returned"), (REPEATS, "still being repeated"):
+        write("stuck.py", "import time, toy\nlaunch = toy.launch\nclass Client(toy.Client):\n    last, gets = None, 0\n"
+              "    def get(self, timeout):" + body)
+        scenario("mode = open; rate = 1/s; duration = 1 s; drain = 10 s; faults = control; fault_interval = 1 h", file="stuck.py")
+        began = time.monotonic()
+        done = execute("run", "-o", "out", "--no-plots", "a.ini", LD_PRELOAD=folder + "/skip.so")
+        true(done.returncode == 1 and cause in done.stderr, done.stdout + done.stderr)
+        skipped_s = int(re.findall(r"skipped (\d+) ns", done.stderr)[-1]) / 1e9
+        true(skipped_s + time.monotonic() - began > 50, f"the harness gave up early: it skipped only {skipped_s} s")
+        # While a get hangs, a late put may restart the limit.
+        true(body is HANGS or skipped_s < 53, f"the harness gave up late: it skipped {skipped_s} s")
+        pathlib.Path(folder, "stuck").unlink(missing_ok=True)
 
 
 def test_a_put_that_keeps_failing_after_a_fault_fails_the_run():
