@@ -6,7 +6,7 @@ sys.dont_write_bytecode = True
 
 import test_joined as joined  # which knows where joining is
 
-from joining import LEASE, Hosts, need_namespaces, no_program_left
+from joining import LEASE, WAITING_JOBS, Hosts, need_namespaces, no_program_left
 from runner import main
 
 
@@ -68,4 +68,4 @@ def test_a_host_that_vanishes_fails_its_run_and_the_next_one_goes_on():
 
 
 if __name__ == "__main__":
-    main(no_program_left, setup=need_namespaces)
+    main(no_program_left, setup=need_namespaces, jobs=WAITING_JOBS)

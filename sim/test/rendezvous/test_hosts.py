@@ -5,7 +5,7 @@ import sys
 
 sys.dont_write_bytecode = True
 
-from joining import LEASE, Hosts, Server, need_namespaces, no_program_left
+from joining import LEASE, WAITING_JOBS, Hosts, Server, need_namespaces, no_program_left
 from runner import main
 
 QUICKLY = ("--produce-time", "0", "--consume-time", "0")
@@ -130,4 +130,4 @@ def test_a_host_that_vanishes_before_the_start_leaves_its_places_to_others():
 
 
 if __name__ == "__main__":
-    main(no_program_left, setup=need_namespaces)
+    main(no_program_left, setup=need_namespaces, jobs=WAITING_JOBS)

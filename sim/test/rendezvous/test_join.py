@@ -6,7 +6,7 @@ import sys
 
 sys.dont_write_bytecode = True
 
-from joining import Program, Server, no_program_left, until
+from joining import WAITING_JOBS, Program, Server, no_program_left, until
 from runner import main, process_state
 
 QUICKLY = ("--produce-time", "0", "--consume-time", "0")
@@ -311,4 +311,4 @@ def test_more_items_than_a_monitor_keeps():
 
 
 if __name__ == "__main__":
-    main(no_program_left)
+    main(no_program_left, jobs=WAITING_JOBS)

@@ -1,6 +1,7 @@
 """What tests of workers that join share: programs of the build, each ended with its test; and hosts, each a network
 namespace of its own, joined by veth to a bridge. All of it lives in namespaces of the test's own, so it vanishes with
 the test, however that ends."""
+import ctypes
 import functools
 import json
 import os
@@ -14,6 +15,8 @@ from runner import BUILD, Skip, die_with_parent, rerun_under
 
 SECONDS = 60  # that anything may take which comes at all
 LEASE = 5  # seconds
+CLONE_NEWNET = 0x40000000
+WAITING_JOBS = 3  # parallel cases in a file that mostly waits for leases to expire
 started = []
 until = functools.partial(runner.until, seconds=SECONDS)
 
@@ -180,6 +183,9 @@ class Hosts:
         self.names = names
 
     def __enter__(self):
+        # A separate network for each case lets cases run in parallel.
+        if ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNET) != 0:
+            raise OSError(ctypes.get_errno(), "cannot create a network namespace")
         ip("link", "add", "bridge", "type", "bridge")
         ip("link", "set", "bridge", "up")
         ip("address", "add", "10.77.0.254/24", "dev", "bridge")  # for the test itself
