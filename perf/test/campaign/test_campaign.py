@@ -84,7 +84,7 @@ def histogram_counts(place):
     return counts
 
 
-def complete(place, points, repetitions):
+def complete(place, points, repetitions, charts=False):
     """Every run of the matrix is there and good, once, with all of its numbers; and nothing that is of no run."""
     good = [row for row in place.rows() if row["status"] == "ok"]
     assert len(runs_of(good)) == points * repetitions, good
@@ -95,17 +95,18 @@ def complete(place, points, repetitions):
         assert counts.pop(row["run_id"]) == int(row["operations"]), row
     assert not counts, counts
     assert place.manifest()["runs_planned"] == place.manifest()["runs_ok"] == points * repetitions, place.manifest()
-    told_as_complete(place, points, repetitions)
+    told_as_complete(place, points, repetitions, charts)
 
 
-def told_as_complete(place, points, repetitions):
+def told_as_complete(place, points, repetitions, charts):
     """By tables, page, captions and summary: runs that were done again are not counted twice."""
     counts = f"{points * repetitions} of {points * repetitions} runs"
     show = Program("performance_test", "show", place.latest())
     show.ends(0, f"{counts} ok")
     assert "not ok" not in show.said and "failed" not in show.said, show.said
     assert show.said.count(f" {repetitions}/{repetitions} ") == points, show.said
-    Program("performance_test", "report", place.latest()).ends(0)
+    # Drawing is slow. Without gnuplot, the page is written and the exit status is 1.
+    Program("performance_test", "report", place.latest(), within=() if charts else ("env", "PATH=")).ends(0 if charts else 1)
     with open(os.path.join(place.latest(), "report.html")) as file:
         page = file.read()
     verdict = page[page.index('<section id="verdict">'):page.index('<section id="points">')]
@@ -162,7 +163,7 @@ def test_what_was_interrupted_goes_on_to_one_complete_report():
         # The scenario lies in the folder.
         program = place.run(0, f"[  {len(first) + 1}/9]", "[  9/9]", options=("--resume", place.latest()), file=False)
         assert f"[  {len(first)}/9]" not in program.said
-        complete(place, 3, 3)
+        complete(place, 3, 3, charts=True)
         # What was measured before is as it was, and the rest is as if nothing had happened.
         assert [row for row in place.rows() if row["status"] == "ok"][:len(first)] == first
         assert runs_of(place.rows()) == runs_of(whole.rows())
@@ -251,7 +252,7 @@ def test_what_failed_is_done_again():
         place.run(0, options=("--resume", place.latest(), "--server-program", server))
         assert [row["status"] for row in place.rows()] == ["failed", "failed", "ok", "ok"]
         assert [row["order_index"] for row in place.rows()] == ["1", "2", "3", "4"]
-        complete(place, 1, 2)
+        complete(place, 1, 2, charts=True)
 
 
 def test_another_campaign_is_refused_and_its_difference_named():
@@ -319,12 +320,13 @@ def test_no_run_begins_when_the_time_is_over():
     with Place("[suite]\nrepetitions = 12\nmax_total = 2 s\n[defaults]\nitems = 1\n[scenario a]\n") as place:
         server = os.path.join(place.folder.name, "server")
         with open(server, "w") as out:
-            out.write(f'#!/bin/sh\nsleep 0.4\nexec {BUILD}/monitor_server "$@"\n')
+            out.write(f'#!/bin/sh\n[ -e "$0.fast" ] || sleep 0.4\nexec {BUILD}/monitor_server "$@"\n')
         os.chmod(server, 0o755)
         place.run(1, "max_total (2.0 s) has elapsed", " runs are left; to resume: performance_test run --resume ",
                   options=("--server-program", server))
         assert 0 < len(place.rows()) < 12
         assert all(row["status"] == "ok" for row in place.rows())
+        os.mkdir(server + ".fast")
         place.run(0, options=("--resume", place.latest(), "--server-program", server, "--yes"))
         complete(place, 1, 12)
 

@@ -1,5 +1,4 @@
 """Tests of how the charts look, made on the SVG and PNG files: marker sizes, series colours and shared scales."""
-import functools
 import glob
 import os
 import re
@@ -8,7 +7,7 @@ import struct
 import zlib
 
 from checking import execute, folder, in_folder
-from runner import ROOT, main, same, true
+from runner import ROOT, SCRATCH, main, same, true
 
 CORPUS = os.path.join(ROOT, "perf/test/corpus/csv")
 MEASURED = os.path.join(CORPUS, "measured")
@@ -33,12 +32,13 @@ def make_results(name, **files):
     return path
 
 
-@functools.cache
 def draw(results, formats="svg"):
-    """Draw all charts once, and return their directory."""
-    output = os.path.join(folder, "charts-" + os.path.basename(results))
-    done = execute("plot", "--format", formats, "-o", output, results)
-    same(done.returncode, 0, done.stderr)
+    """Draw all charts once, and return their directory. The cases share the charts of the corpus."""
+    output = os.path.join(SCRATCH, os.path.relpath(results, CORPUS).replace("/", "-")) if results.startswith(CORPUS) else results
+    output += "-charts"
+    if not os.path.exists(output):
+        done = execute("plot", "--format", formats, "-o", output, results)
+        same(done.returncode, 0, done.stderr)
     return output
 
 

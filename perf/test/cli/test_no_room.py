@@ -90,7 +90,7 @@ def test_a_full_disk_is_told_with_the_path_and_takes_no_run_that_was_kept():
                 assert f"{30 - len(kept)} run" in program.said and good_rows(rows) == kept, (left_kib, program.said)
                 os.unlink(disk + "/ballast")
                 resumed += bool(kept)
-                Program("performance_test", "run", "--resume", disk + "/results/latest", "--csv", rows).ends(0)
+                Program("performance_test", "run", "--no-plots", "--resume", disk + "/results/latest", "--csv", rows).ends(0)
                 assert len(good_rows(rows)) == 30 and good_rows(rows)[:len(kept)] == kept, left_kib
     assert {"resolved.ini", "manifest.json", "all.csv", RESULTS} <= ends and resumed > 0, (ends, resumed)
 

@@ -9,7 +9,7 @@ import shutil
 import subprocess
 import tempfile
 
-from runner import BUILD, ROOT, Skip, main
+from runner import BUILD, ROOT, SCRATCH, Skip, main
 
 CORPUS = os.path.join(ROOT, "perf/test/corpus/csv")
 VOID = {"meta", "br", "link", "img", "hr", "input"}
@@ -63,7 +63,14 @@ def program(*arguments, code=0, env=None):
 
 def report(results, folder, **more):
     path = os.path.join(folder, "page.html")
-    program("report", results, "-o", path, **more)
+    # Drawing is slow, so the cases share the pages of the corpus.
+    shared = os.path.join(SCRATCH, os.path.relpath(results, CORPUS).replace("/", "-") + ".html")
+    if more or not results.startswith(CORPUS):
+        program("report", results, "-o", path, **more)
+    else:
+        if not os.path.exists(shared):
+            program("report", results, "-o", shared)
+        shutil.copy(shared, path)
     with open(path, encoding="utf-8") as file:
         return Page(file.read())
 
