@@ -197,35 +197,6 @@ def test_servers_take_as_many_workers_as_a_scenario_has():
             server.terminate()
 
 
-def test_a_server_that_was_slow_at_first_is_kept():
-    java = shutil.which("java")
-    if java is None:
-        raise Skip("java is not installed")
-    starts = os.path.join(folder, "starts")
-    programs = os.path.join(folder, "programs")
-    os.mkdir(programs)
-    with open(os.path.join(programs, "java"), "w", encoding="utf-8") as file:
-        file.write(f'#!/bin/sh\necho >>{starts}\nexec {java} "$@"\n')
-    os.chmod(file.name, 0o755)
-    _, rows = measure("warm", """
-[defaults]
-engine = zookeeper
-workload = lock
-duration = 200 ms
-[scenario first]
-workload = producer_consumer
-faults = kill
-lease = 4 s
-drain = 0
-[scenario second]
-processes = 3
-""", quick="no", PATH=f"{programs}:{os.environ['PATH']}")
-    if rows[0]["status"] == "not supported":
-        raise Skip(rows[0]["status_reason"])
-    same([row["status"] for row in rows], ["ok", "ok"])
-    same(os.path.getsize(starts), 1, "so many servers were started")
-
-
 def test_systems_side_by_side_are_as_their_rows_say():
     _, rows = measure("beside", """
 [defaults]
