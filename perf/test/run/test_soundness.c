@@ -11,27 +11,27 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
+#include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <cmocka.h>
 
 #include "monitor/base/clock.h"
+#include "sim/process/process_tree.h"
 #include "sim/process/server_process.h"
 #include "perf/machine/build_info.h"
 #include "perf/machine/cpu_times.h"
 #include "perf/campaign/one_run.h"
 #include "perf/campaign/run_quality.h"
+#include "perf/statistics/drift.h"
 #include "perf/test/support/support.h"
 
 /* Run ${keys} and judge it, as built by ${provenance}. */
-static struct run_result *run(const char *keys, run_watch *watch, void *watcher,
-                              const struct provenance *provenance)
+static struct run_result *run(const char *keys, const struct provenance *provenance)
 {
 	struct factors factors = support_factors(keys);
-	struct run_request request = {
-		.factors = &factors, .seed = 1, .stop_fd = -1, .watch = watch, .watcher = watcher
-	};
+	struct run_request request = { .factors = &factors, .seed = 1, .stop_fd = -1 };
 	struct run_result *result = malloc(sizeof(*result));
 	assert_non_null(result);
 	run_once(&request, result);
@@ -48,6 +48,9 @@ static void free_result(struct run_result *result)
 	free(result);
 }
 
+/* Long enough for a reading of other programs' load, and no longer on a busy machine. */
+#define TIMED "duration = 600 ms\nwarmup_time = 0\n"
+
 static const struct provenance plain = { .sanitized = false };
 
 static void assert_suspect(const struct run_result *result, const char *reason)
@@ -59,7 +62,7 @@ static void assert_suspect(const struct run_result *result, const char *reason)
 static void a_run_tells_what_it_took(void **state)
 {
 	(void)state;
-	struct run_result *result = run("items = 2000\nproducers = 2\n", NULL, NULL, &plain);
+	struct run_result *result = run("producers = 2\n" TIMED, &plain);
 	const struct resources *resources = &result->resources;
 	assert_in_range(resources->server_max_rss_kib, 1000, 1000000);
 	assert_in_range(resources->harness_cpu_ns, 1, (uint64_t)result->duration_ns);
@@ -78,7 +81,7 @@ static void workers_of_others_are_not_asked(void **state)
 {
 	(void)state;
 	struct run_result *result =
-	    run("engine = null\nitems = 2000\n", NULL, NULL, &plain); /* and no server */
+	    run("engine = null\nitems = 2000\n", &plain); /* and no server */
 	assert_int_equal(result->resources.server_max_rss_kib, -1);
 	assert_true(result->resources.harness_cpu_ns >= 0);
 	free_result(result);
@@ -122,19 +125,53 @@ static int start_burners(void)
 	return life[1];
 }
 
-/* The load itself is slight. */
-static void run_beside_burners(const char *keys, struct run_result **result)
+/* A machine on which only this test runs. While it is in use, each reading of the CPU times adds
+ * these amounts to the test's real CPU time. */
+static struct {
+	bool in_use;
+	int64_t others_ns, idle_ns;
+} scripted;
+
+bool __real_cpu_times_read(const char *root, struct cpu_times *times);
+bool __wrap_cpu_times_read(const char *root, struct cpu_times *times);
+
+bool __wrap_cpu_times_read(const char *root, struct cpu_times *times)
 {
-	int burners = start_burners();
-	*result = run(keys, NULL, NULL, &plain);
-	close(burners);
+	static struct cpu_times added;
+	struct rusage reaped;
+	if (!scripted.in_use)
+		return __real_cpu_times_read(root, times);
+	assert_int_equal(getrusage(RUSAGE_CHILDREN, &reaped), 0);
+	added.busy_ns += scripted.others_ns;
+	added.idle_ns += scripted.idle_ns;
+	*times = added;
+	times->busy_ns += process_tree_cpu_ns(getpid()) +
+	                  (reaped.ru_utime.tv_sec + reaped.ru_stime.tv_sec) * DMONITOR_NS_PER_S +
+	                  (reaped.ru_utime.tv_usec + reaped.ru_stime.tv_usec) * DMONITOR_NS_PER_US;
+	return true;
 }
 
+static void script_machine(int64_t others_ms, int64_t idle_ms)
+{
+	scripted.in_use = true;
+	scripted.others_ns = others_ms * DMONITOR_NS_PER_MS;
+	scripted.idle_ns = idle_ms * DMONITOR_NS_PER_MS;
+}
+
+static int use_the_real_machine(void **state)
+{
+	(void)state;
+	scripted.in_use = false;
+	return 0;
+}
+
+/* This case reads the kernel's own figures. Any other load on the machine only raises them. */
 static void a_noisy_neighbour_is_named(void **state)
 {
 	(void)state;
-	struct run_result *result;
-	run_beside_burners("items = 1000\nproduce_time = 1 ms\ncapacity = 100\n", &result);
+	int burners = start_burners();
+	struct run_result *result = run("produce_time = 1 ms\n" TIMED, &plain);
+	close(burners);
 	assert_true(result->resources.others_cpu_ratio > 0.3);
 	assert_suspect(result, "load: other programs used ");
 	free_result(result);
@@ -149,91 +186,86 @@ static void a_server_that_was_there_is_no_neighbour(void **state)
 	char error[256];
 	char keys[512];
 	assert_int_equal(server_process_start(NULL, &server, error, sizeof(error)), 0);
-	snprintf(keys, sizeof(keys), "items = 700\nproduce_time = 1 ms\nserver = %s\n",
+	snprintf(keys, sizeof(keys), TIMED "produce_time = 1 ms\nserver = %s\n",
 	         server_process_endpoint(server));
-	run_beside_burners(keys, &result);
+	script_machine(1000, 0);
+	result = run(keys, &plain);
 	assert_true(result->resources.others_cpu_ratio > 0.3);
 	assert_null(strstr(result->quality.reasons, "load: "));
 	assert_int_equal(server_process_stop(&server, error, sizeof(error)), 0);
 	free_result(result);
 }
 
-/* One run is too short to tell; several are not. */
+/* A verdict needs 50 ticks. One run spans 20, and two span 60. The readings of an earlier case
+ * would count too, so this case is the first. */
 static void short_runs_have_neighbours_too(void **state)
 {
 	(void)state;
-	struct run_result *result = NULL;
-	int burners = start_burners();
-	int64_t begin_ns = dmonitor_clock_now_ns();
-	while (dmonitor_clock_now_ns() - begin_ns < 2 * DMONITOR_NS_PER_S) {
+	script_machine(20 * cpu_times_tick_ns() / DMONITOR_NS_PER_MS, 0);
+	for (int runs = 1;; runs++) {
+		struct run_result *result = run("engine = null\nitems = 1\n", &plain);
+		const bool known = !isnan(result->resources.others_cpu_ratio);
+		if (known)
+			assert_suspect(result, "load: other programs used ");
 		free_result(result);
-		result = run("items = 5\nproduce_time = 1 ms\n", NULL, NULL, &plain);
+		assert_true(known ? runs > 1 : runs < 100);
+		if (known)
+			return;
 	}
-	close(burners);
-	assert_suspect(result, "load: other programs used ");
-	free_result(result);
 }
 
-/* What the workers use is no neighbour's. Others may have what they like: they have what is left of
- * what all have, by a reading of this test's own. */
 static void ones_own_load_is_no_neighbour(void **state)
 {
 	(void)state;
-	struct cpu_times before;
-	struct cpu_times after;
-	assert_true(cpu_times_read("", &before));
-	struct run_result *result = run("engine = null\nproducers = 2\nitems = 300000\n"
-	                                "payload = 4 KiB\nworker_cpus = 0\n",
-	                                NULL, NULL, &plain);
-	assert_true(cpu_times_read("", &after));
-	struct cpu_times spent = cpu_times_between(&before, &after);
-	double all_ns = (double)cpu_times_all_ns(&spent);
-	double busy = (double)spent.busy_ns / all_ns;
-	double ours = (double)result->workers_cpu_ns / all_ns;
-	if (ours > 0.2) /* who hardly came to run would show nothing */
-		assert_true(result->resources.others_cpu_ratio < busy - ours + 0.1);
+	script_machine(0, 1000);
+	struct run_result *result = run("engine = null\n" TIMED, &plain);
+	const double workers_s = (double)result->workers_cpu_ns / 1e9;
+	assert_true(result->resources.others_cpu_ratio < workers_s / (workers_s + 1) / 10);
+	assert_null(strstr(result->quality.reasons, "load: "));
 	free_result(result);
 }
 
 static void too_many_workers_are_named(void **state)
 {
 	(void)state;
-	struct run_result *result = run(
-	    "producers = 16\nconsumers = 16\nitems = 200\nworker_cpus = 0\n", NULL, NULL, &plain);
+	struct run_result *result =
+	    run("producers = 16\nconsumers = 16\nitems = 2\nworker_cpus = 0\n", &plain);
 	assert_suspect(result, "oversubscription: 32 workers on 1 CPUs");
 	free_result(result);
 }
 
-/* The first worker rests for a while in the midst of it. */
-struct rest {
-	int looks;
-	pid_t worker;
-};
+/* The progress that the harness has last observed, and what the regression gets instead: 20
+ * intervals of 100 ms, each with ${slowing} operations fewer than the one before. */
+static struct {
+	uint64_t observed;
+	uint64_t slowing;
+} pace;
 
-static void take_a_rest(void *watcher, const struct run_view *view)
+void __real_drift_add(struct drift *drift, int64_t now_ns, uint64_t done);
+void __wrap_drift_add(struct drift *drift, int64_t now_ns, uint64_t done);
+
+void __wrap_drift_add(struct drift *drift, int64_t now_ns, uint64_t done)
 {
-	struct rest *rest = watcher;
-	if (strcmp(view->round, "measuring") != 0 || view->done == 0)
+	pace.observed = done;
+	if (drift->begun)
 		return;
-	rest->looks++;
-	if (rest->looks == 8) {
-		rest->worker = support_find_child("test_soundness");
-		kill(rest->worker, SIGSTOP);
-	} else if (rest->looks == 20) {
-		kill(rest->worker, SIGCONT);
-	}
+	for (uint64_t i = 0, sum = 0; i <= 20; sum += 1000 - i++ * pace.slowing)
+		__real_drift_add(drift, now_ns + (int64_t)i * 100 * DMONITOR_NS_PER_MS, sum);
 }
 
 static void a_pace_that_changes_is_named(void **state)
 {
 	(void)state;
-	struct rest rest = { .looks = 0 };
-	/* Nobody waits for anybody: null passes no items. */
-	struct run_result *result = run("engine = null\nproducers = 2\nitems = 1500\n"
-	                                "produce_time = 1 ms\nconsume_time = 1 ms\n",
-	                                take_a_rest, &rest, &plain);
-	assert_true(rest.looks > 20);
-	assert_suspect(result, "drift: throughput changed by -");
+	static const char keys[] = "engine = null\nitems = 500\nproduce_time = 1 ms\n";
+	struct run_result *result = run(keys, &plain);
+	assert_null(strstr(result->quality.reasons, "drift: "));
+	free_result(result);
+	pace.observed = 0;
+	pace.slowing = 20;
+	result = run(keys, &plain);
+	pace.slowing = 0;
+	assert_in_range(pace.observed, 1, 1000);
+	assert_suspect(result, "drift: throughput changed by -49 %");
 	assert_true(result->resources.window_slope_per_s < 0);
 	free_result(result);
 }
@@ -241,22 +273,28 @@ static void a_pace_that_changes_is_named(void **state)
 static void a_rate_that_is_not_reached_is_named(void **state)
 {
 	(void)state;
-	/* a lock takes more than two millionths of a second */
-	struct run_result *result = run("workload = lock\nprocesses = 2\nmode = open\n"
-	                                "rate = 500000/s\nduration = 500 ms\n",
-	                                NULL, NULL, &plain);
-	assert_true(result->window.rate_achieved_ratio < 0.95);
-	assert_suspect(result, "rate: ");
+	struct run_result *result =
+	    run("clock = virtual\nworkload = lock\nprocesses = 2\nhold = 10 ms\nmode = open\n"
+	        "rate = 200/s\nduration = 10 s\n",
+	        &plain);
+	assert_true(fabs(result->window.rate_achieved_ratio - 0.5) < 0.01);
+	assert_suspect(result, "rate: only ");
 	free_result(result);
 }
 
-/* Of operations that take no time the harness is all there is. */
+/* test_window.c checks that the harness measures this ratio. */
 static void a_generator_that_is_the_bottleneck_is_named(void **state)
 {
 	(void)state;
-	struct run_result *result =
-	    run("engine = null\npayload = 4 KiB\nduration = 300 ms\n", NULL, NULL, &plain);
-	assert_suspect(result, "generator: operations, hold time and think time account for ");
+	static const char keys[] = "engine = null\nitems = 10\n";
+	const struct factors factors = support_factors(keys);
+	struct run_result *result = run(keys, &plain);
+	result->window.littles_law_ratio = 0.96;
+	run_quality_judge(&factors, &plain, result);
+	assert_null(strstr(result->quality.reasons, "generator: "));
+	result->window.littles_law_ratio = 0.94;
+	run_quality_judge(&factors, &plain, result);
+	assert_suspect(result, "generator: operations, hold time and think time account for 94 %");
 	free_result(result);
 }
 
@@ -264,7 +302,7 @@ static void a_sanitizer_is_named(void **state)
 {
 	(void)state;
 	static const struct provenance sanitized = { .sanitized = true };
-	struct run_result *result = run("engine = null\nitems = 10\n", NULL, NULL, &sanitized);
+	struct run_result *result = run("engine = null\nitems = 10\n", &sanitized);
 	assert_suspect(result, build_info_warning() != NULL
 	                           ? build_info_warning()
 	                           : "build: the server was built with a sanitizer");
@@ -291,12 +329,13 @@ static void of_a_run_that_failed_nothing_is_said(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_teardown(short_runs_have_neighbours_too, use_the_real_machine),
 		cmocka_unit_test(a_run_tells_what_it_took),
 		cmocka_unit_test(workers_of_others_are_not_asked),
 		cmocka_unit_test(a_noisy_neighbour_is_named),
-		cmocka_unit_test(a_server_that_was_there_is_no_neighbour),
-		cmocka_unit_test(short_runs_have_neighbours_too),
-		cmocka_unit_test(ones_own_load_is_no_neighbour),
+		cmocka_unit_test_teardown(a_server_that_was_there_is_no_neighbour,
+		                          use_the_real_machine),
+		cmocka_unit_test_teardown(ones_own_load_is_no_neighbour, use_the_real_machine),
 		cmocka_unit_test(too_many_workers_are_named),
 		cmocka_unit_test(a_pace_that_changes_is_named),
 		cmocka_unit_test(a_rate_that_is_not_reached_is_named),

@@ -110,6 +110,28 @@ def test_each_item_keeps_its_work_when_arrivals_are_skipped():
     true(abs(float(row["consumer_busy_ratio"]) - 37 / 60) < 0.001, row["consumer_busy_ratio"])
 
 
+def stalled_at(second):
+    """500 arrivals per second. One job takes a second, in which the full buffer blocks the producer. The window starts at 3 s."""
+    write([(n / 500, float(n == 500 * second)) for n in range(3000)])
+    row, = run(TRACE + "capacity = 1; trace_start = 3 s; warmup_time = 3 s; duration = 3 s")
+    same((row["items"], row["ops_skipped"]), ("1500", "0"))
+    return row
+
+
+def test_a_stall_shows_in_response_times_but_hardly_in_service_times():
+    row = stalled_at(4)
+    near(row, "put_max_ns", 0.996)
+    near(row, "put_response_p99_ns", 0.966)
+    true(int(row["put_p99_ns"]) < 1e6, row["put_p99_ns"])
+
+
+def test_a_stall_in_the_warm_up_is_not_measured():
+    row = stalled_at(1)
+    true(max(int(line["max_ns"] or 0) for line in read("timeseries") if line["phase"] == "warmup") > 0.99e9, "there was no stall")
+    for column in "put_max_ns", "put_response_max_ns", "lag_max_ns", "item_latency_max_ns":
+        true(int(row[column]) < 1e6, f"{column} is {row[column]}")
+
+
 def test_items_have_their_sizes():
     rows = [(n / 10, 0) for n in range(200)]
     write(rows)

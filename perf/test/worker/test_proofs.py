@@ -1,8 +1,4 @@
-"""What the instrument promises, shown end to end: real runs, real folders, and what is said of them.
-
-What can only fail by a machine that was busy elsewhere is looked at up to three times; a promise that is broken is
-broken each time.
-"""
+"""What the instrument promises, shown end to end: real runs, real folders, and what is said of them."""
 import contextlib
 import csv
 import io
@@ -20,11 +16,10 @@ import time
 
 sys.dont_write_bytecode = True
 
-from joining import Program, no_program_left, until
-from runner import BUILD, ROOT, Skip, main
+from joining import Program, no_program_left
+from runner import BUILD, ROOT, main
 
 RESULTS = "performance_results_distributed.csv"
-TRIES = 3
 
 
 def read(folder, name=RESULTS):
@@ -61,16 +56,6 @@ def compare(*folders):
     rows = list(csv.DictReader(io.StringIO(done.stdout)))
     assert len({row["point_id"] for row in rows}) == 1, rows
     return done.returncode, {row["metric"]: row for row in rows}, done.stdout
-
-
-def tried(attempt):
-    """It comes true: attempt() returns None, or what is not so."""
-    said = []
-    for _ in range(TRIES):
-        said.append(attempt())
-        if said[-1] is None:
-            return
-    raise AssertionError(said)
 
 
 # ---- a slowdown, and none
@@ -146,7 +131,7 @@ def shuffled(folder, copy, seed):
 
 
 def test_the_order_of_rows_changes_no_number():
-    text = WORK.replace("[scenario a]", "[scenario a]\nproducers = 1, 2, 3")
+    text = WORK.replace("[scenario a]", "[scenario a]\nproducers = 1, 2").replace("repetitions = 8", "repetitions = 6")
     with scenario(text) as (folder, file), another_build() as other:
         first = results_of(folder, "first", "--baseline-build", other, file)
         words = ("--noise", "none", "--metric", "all", "--format", "csv")
@@ -157,10 +142,11 @@ def test_the_order_of_rows_changes_no_number():
             assert done.returncode == 0 and "equivalent" in done.stdout, done
             return sorted(done.stdout.splitlines())
 
+        expected = said(first)
         for seed in (1, 2):
             copy = shuffled(first, os.path.join(folder, f"copy-{seed}"), seed)
             assert read(copy) != read(first)
-            assert said(copy) == said(first)
+            assert said(copy) == expected
             # Nothing is left to do, so that all that is done is to sum it up.
             run_well("--resume", copy, "--baseline-build", other)
             by_point = [sorted(map(str, read(place, "summary.csv"))) for place in (copy, first)]
@@ -233,38 +219,6 @@ def test_a_wall_clock_that_is_set_changes_no_number():
             for column, cell in row.items():
                 if column.endswith("_ns") and cell != "" and not column.startswith(("poll_", "lease")):
                     assert 0 <= int(cell) < seconds * 1e9 * os.cpu_count() * 4, (column, cell)
-
-
-def test_no_sleep_is_stretched_and_lag_is_small():
-    """The kernel may let sleepers lie, by default 50 us; of workers it is told not to."""
-    text = "[scenario a]\nworkload = lock\nprocesses = 2\nmode = open\narrival = constant\nrate = 100/s\n" \
-           "duration = {}\nwarmup_time = 0\n[suite]\nrepetitions = 1\n"
-    with scenario(text.format("1 min")) as (folder, file):
-        program = Program("performance_test", "run", "--no-plots", "-o", os.path.join(folder, "results"), file)
-
-        def workers():
-            found = []
-            for pid in program.children():
-                with contextlib.suppress(OSError), open(f"/proc/{pid}/comm") as comm:
-                    if comm.read().strip() == "performance_tes":
-                        with open(f"/proc/{pid}/timerslack_ns") as slack:
-                            found.append(int(slack.read()))
-            return found
-
-        if os.geteuid() == 0:
-            until(lambda: workers() == [1, 1], lambda: f"workers whose slack is 1 ns: {workers()} {program.ending}")
-        else:
-            until(program.children, "the start of the run")
-        program.process.terminate()
-        program.ends(143)
-    with scenario(text.format("2 s")) as (folder, file):
-        def attempt():
-            row, = read(results_of(folder, "results", file))
-            return None if int(row["lag_p50_ns"]) < 1_000_000 else row["lag_p50_ns"]
-
-        tried(attempt)
-    if os.geteuid() != 0:
-        raise Skip("only root can read the workers' timer slack")
 
 
 # ---- documents

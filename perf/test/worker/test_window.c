@@ -17,25 +17,11 @@
 
 #include "sim/process/server_process.h"
 #include "perf/test/support/window_runs.h"
+#include "perf/worker/tally.h"
 
 static struct run_result *run(const char *keys)
 {
 	return run_with(keys, NULL);
-}
-
-/* The same again, a few times, until ${fine}: what is asked there this machine can be kept from by
- * what else it does, and a wrong program never meets it. */
-static struct run_result *run_until(const char *keys, run_watch *watch,
-                                    bool (*fine)(const struct run_result *result))
-{
-	for (int tries = 0; tries < 6; tries++) {
-		struct run_result *result = run_with(keys, watch);
-		if (result->status != RUN_OK || fine(result))
-			return result;
-		free_result(result);
-	}
-	fail_msg("not once as it should be: %s", keys);
-	return NULL;
 }
 
 /* No assertion here depends on the speed of the machine. */
@@ -75,19 +61,29 @@ static void every_workload_runs_on_processes(void **state)
 	}
 }
 
-static bool breaks_littles_law(const struct run_result *result)
+/* If set, the harness takes 5 ms to count each exit. */
+static bool counts_slowly;
+
+void __real_tally_end_second(struct tally *tally, int64_t due_ns, int64_t begin_ns, int64_t end_ns);
+void __wrap_tally_end_second(struct tally *tally, int64_t due_ns, int64_t begin_ns, int64_t end_ns);
+
+void __wrap_tally_end_second(struct tally *tally, int64_t due_ns, int64_t begin_ns, int64_t end_ns)
 {
-	return result->operations > 1000 && result->window.littles_law_ratio < 0.95;
+	__real_tally_end_second(tally, due_ns, begin_ns, end_ns);
+	if (counts_slowly)
+		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + 5 * MS);
 }
 
 /* The null engine does nothing, so most of the time goes into the harness: that must show. */
 static void a_harness_that_is_the_bottleneck_shows(void **state)
 {
 	(void)state;
-	struct run_result *result = run_until("engine = null\nworkload = lock\nprocesses = 1\n"
-	                                      "duration = 200 ms\nwarmup_time = 0\n",
-	                                      NULL, breaks_littles_law);
+	counts_slowly = true;
+	struct run_result *result = run("engine = null\nworkload = lock\nprocesses = 1\n"
+	                                "duration = 500 ms\nwarmup_time = 0\n");
+	counts_slowly = false;
 	assert_int_equal(result->status, RUN_OK);
+	assert_true(result->window.littles_law_ratio < 0.5);
 	assert_int_equal(result->audit, RUN_AUDIT_UNCHECKED);
 	free_result(result);
 }
@@ -109,13 +105,8 @@ static void stop_server(void)
 static void stop_for_a_second(void *watcher, const struct run_view *view)
 {
 	(void)watcher;
-	if (strcmp(view->round, "measuring") == 0 && view->done >= 300)
+	if (strcmp(view->round, "measuring") == 0 && view->done > 0)
 		stop_server();
-}
-
-static bool serves_quickly(const struct run_result *result)
-{
-	return quantile(service(result, OPERATION_ENTER), 0.99) < 100 * MS;
 }
 
 /* Each enter is held up for 20 ms by the one before it. */
@@ -146,14 +137,15 @@ static void who_watches_sees_what_operations_take(void **state)
 	free_result(result);
 }
 
-/* Coordinated omission: those that were to arrive meanwhile waited too, though nobody asked. */
+/* Coordinated omission: those that were to arrive meanwhile waited too, though nobody asked.
+ * A slow machine only adds to these lower bounds; test_replay.py has the exact figures. */
 static void a_stall_shows_in_response_times(void **state)
 {
 	(void)state;
 	struct run_result *result =
-	    run_until("workload = lock\nprocesses = 2\nmode = open\nrate = 500/s\nduration = 3 s\n"
-	              "warmup_time = 100 ms\n",
-	              stop_for_a_second, serves_quickly);
+	    run_with("workload = lock\nprocesses = 2\nmode = open\nrate = 500/s\nduration = 3 s\n"
+	             "warmup_time = 100 ms\n",
+	             stop_for_a_second);
 	assert_ok(result);
 	assert_int_equal(response(result, OPERATION_ENTER)->count, 1500);
 	assert_true(quantile(response(result, OPERATION_ENTER), 0.99) >= 800 * MS);
@@ -166,37 +158,6 @@ static void a_stall_shows_in_response_times(void **state)
 		empty += result->window.intervals[i].clock == OPERATION_RESPONSE &&
 		         result->window.intervals[i].count == 0;
 	assert_true(empty >= 5);
-	free_result(result);
-}
-
-/* In the warm-up, so that what was to arrive there is late. */
-static void stop_in_the_warmup(void *watcher, const struct run_view *view)
-{
-	(void)watcher;
-	if (strcmp(view->round, "warming up") == 0 && view->done > 0)
-		stop_server();
-}
-
-/* Of the second that the server stood still, in which intervals are empty, nothing is left. */
-static bool begins_on_time(const struct run_result *result)
-{
-	size_t empty = 0;
-	for (size_t i = 0; i < result->window.interval_count; i++)
-		empty += result->window.intervals[i].phase == PHASE_WARMUP &&
-		         result->window.intervals[i].count == 0;
-	return empty > 0 && quantile(&result->window.lag, 0.5) < 50 * MS &&
-	       result->window.lag.maximum < 400 * MS;
-}
-
-static void nothing_is_late_of_a_slow_warm_up(void **state)
-{
-	(void)state;
-	struct run_result *result =
-	    run_until("workload = lock\nprocesses = 2\nmode = open\nrate = 500/s\nduration = 1 s\n"
-	              "warmup_time = 1 s\n",
-	              stop_in_the_warmup, begins_on_time);
-	assert_ok(result);
-	assert_int_equal(response(result, OPERATION_ENTER)->count, 500);
 	free_result(result);
 }
 
@@ -341,7 +302,6 @@ int main(void)
 		cmocka_unit_test(a_harness_that_is_the_bottleneck_shows),
 		cmocka_unit_test(who_watches_sees_what_operations_take),
 		cmocka_unit_test(a_stall_shows_in_response_times),
-		cmocka_unit_test(nothing_is_late_of_a_slow_warm_up),
 		cmocka_unit_test(a_late_worker_delays_the_start_alone),
 		cmocka_unit_test(a_worker_that_dies_fails_the_run),
 		cmocka_unit_test(who_waits_for_ever_fails_the_run),

@@ -33,7 +33,8 @@ static struct program program;
 #define LONG(rounds)    "--" rounds, "100", "--pace", "3 ms"
 #define ENDLESS(rounds) "--" rounds, "1000000"
 
-/* For a program whose server is the test's child, which program_assert_exit() takes for an orphan. */
+/* For a program whose server is the test's child, which program_assert_exit() takes for an orphan.
+ */
 static void assert_succeeds(const struct program *started)
 {
 	int wait_status;
