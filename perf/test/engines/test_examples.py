@@ -26,7 +26,7 @@ def test_the_manual_leads_to_a_chart_and_to_lost_jobs():
     succeed(*measure)
     same(cells(read("results/latest"), "engine_options", "audit"), [("poll_ms=1", "ok"), ("poll_ms=20", "ok")])
     true(os.path.exists(f"{folder}/results/latest/charts/items.png"), "the chart is missing")
-    succeed(*kill, "--no-plots")
+    succeed(*kill, "--no-plots", "--set", "consume_time=20ms")  # so that a killed consumer always has a job
     row, = read("results/latest")
     true(0 < int(row["jobs_lost"]) <= int(row["faults_kill"]), row)
     true(f" {row['jobs_lost']} / 0 ({row['faults_done']})" in succeed(*show), "the table lacks the count")
