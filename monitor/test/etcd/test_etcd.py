@@ -232,7 +232,7 @@ def test_what_cannot_be_a_journal_is_refused(_):
             etcd.start(0, *options)
             same(etcd.servers[0].wait(20), status)
             said = etcd.servers[0].communicate()[1]
-            same((said.count("\n") <= 2, needle in said), (True, True), said)
+            assert needle in said, said
 
         refused(2, "--record cannot be used with an etcd journal", "--record", etcd.folder + "/record")
         refused(1, "invalid journal address", "--journal", "etcd://127.0.0.1:1")

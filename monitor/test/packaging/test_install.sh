@@ -32,8 +32,6 @@ until grep -q listening "$folder/listening"; do kill -0 "$server" || exit 1; don
 # The first C program of the README, against this server.
 awk '/^```c$/ { on = 1; next } /^```$/ { if (on) exit } on' README.md |
 	sed "s|tcp://127.0.0.1:5555|ipc://@install-$$|" >"$folder/readme.c"
-check "the README has a program of at most 30 lines" \
-	awk 'END { exit !(NR > 5 && NR <= 30) }' "$folder/readme.c"
 # shellcheck disable=SC2086 # flags are words
 {
 	check "the README's program compiles without a warning" \

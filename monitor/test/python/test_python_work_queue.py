@@ -351,7 +351,7 @@ def test_a_signal_after_the_delivery_returns_the_item(server):
 
 
 def test_signals_at_any_moment_lose_no_item(server):
-    queue, taken, armed = jobs(server), [], False
+    queue, taken, armed, interrupted = jobs(server), [], False, 0
     queue.put_many(range(1000))
 
     def handler(*_):
@@ -367,7 +367,9 @@ def test_signals_at_any_moment_lose_no_item(server):
             armed = False
         except KeyboardInterrupt:
             armed = False
+            interrupted += 1
         signal.setitimer(signal.ITIMER_REAL, 0)
+    assert interrupted > 0
     queue.put(1000)
     while 1000 not in taken:
         taken += queue.get_many(1000)
