@@ -17,15 +17,15 @@ CLOCK_SHIM = r"""
 #include <unistd.h>
 int clock_gettime(clockid_t clock, struct timespec *now)
 {
-	const long result = syscall(SYS_clock_gettime, clock, now);
-	const char *back = getenv("TEST_CLOCK_BACK_S");
-	if (clock == CLOCK_REALTIME && back != NULL)
-		now->tv_sec -= atol(back);
-	const char *step = getenv("TEST_CLOCK_STEP_FILE"); /* its size is a step forwards, in seconds */
-	struct stat file;
-	if (clock == CLOCK_REALTIME && step != NULL && stat(step, &file) == 0)
-		now->tv_sec += file.st_size;
-	return (int)result;
+    const long result = syscall(SYS_clock_gettime, clock, now);
+    const char *back = getenv("TEST_CLOCK_BACK_S");
+    if (clock == CLOCK_REALTIME && back != NULL)
+        now->tv_sec -= atol(back);
+    const char *step = getenv("TEST_CLOCK_STEP_FILE"); /* its size is a step forwards, in seconds */
+    struct stat file;
+    if (clock == CLOCK_REALTIME && step != NULL && stat(step, &file) == 0)
+        now->tv_sec += file.st_size;
+    return (int)result;
 }
 """
 
