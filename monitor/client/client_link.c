@@ -206,6 +206,15 @@ int dmonitor_link_decode_frames(struct dmonitor_link *link, const unsigned char 
 	                                          count - 2, reply);
 }
 
+/* The server sends a long reply whole if the link has been fast, which may have changed. */
+int dmonitor_link_note_incomplete(struct dmonitor_link *link, size_t size_bytes)
+{
+	if (!link->parts.enabled || size_bytes <= WHOLE_BYTES)
+		return EAGAIN;
+	link->parts.progress_ns = dmonitor_clock_now_ns();
+	return EINPROGRESS;
+}
+
 int dmonitor_link_receive(struct dmonitor_link *link, int64_t due_ns, const sigset_t *signals,
                           struct dmonitor_reply *reply)
 {

@@ -57,6 +57,8 @@ int dmonitor_link_decode(struct dmonitor_link *link, struct dmonitor_frame envel
 /* The same for the ZMTP frames of one complete message. */
 int dmonitor_link_decode_frames(struct dmonitor_link *link, const unsigned char *bytes,
                                 size_t size_bytes, struct dmonitor_reply *reply);
+/* An incomplete message has grown to ${size_bytes}: EINPROGRESS if that is progress, or EAGAIN. */
+int dmonitor_link_note_incomplete(struct dmonitor_link *link, size_t size_bytes);
 
 /* A reply is not to be believed if the connection that brought it has ended so long ago that the
  * session may have ended too, and this process stood still meanwhile. */

@@ -438,12 +438,9 @@ static int take_news(struct plain *plain, struct dmonitor_reply *reply)
 {
 	int result = take_reply(plain, reply);
 
-	/* The server sends a long reply whole if the link has been fast, which may have changed. */
-	if (result == EAGAIN && plain->grown && plain->link.parts.enabled &&
-	    dmonitor_bytes_size(&plain->in) + undecrypted_bytes(plain) > WHOLE_BYTES) {
-		plain->link.parts.progress_ns = dmonitor_clock_now_ns();
-		result = EINPROGRESS;
-	}
+	if (result == EAGAIN && plain->grown)
+		result = dmonitor_link_note_incomplete(
+		    &plain->link, dmonitor_bytes_size(&plain->in) + undecrypted_bytes(plain));
 	plain->grown = false;
 	if (result != EAGAIN && is_good(plain))
 		return result;

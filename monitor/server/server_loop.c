@@ -16,6 +16,7 @@
 #include "monitor/core/pacing.h"
 #include "monitor/transport/headroom.h"
 #include "monitor/transport/server_log.h"
+#include "monitor/wire/parts.h"
 #include "view.h"
 
 /* How soon to try again what failed for want of memory. */
@@ -25,14 +26,6 @@
 static bool is_fault(const struct dmonitor_reply *reply)
 {
 	return reply->status == DMONITOR_STATUS_ERROR && reply->code != DMONITOR_CODE_LIMIT;
-}
-
-/* Whether ${reply} is caused by a heartbeat, so that it need not wait for earlier replies. */
-static bool may_overtake(const struct dmonitor_request *request, const struct dmonitor_reply *reply)
-{
-	return request != NULL && request->action == DMONITOR_ACTION_BEAT &&
-	       (reply->status == DMONITOR_STATUS_ALIVE || reply->status == DMONITOR_STATUS_RECALL ||
-	        reply->code == DMONITOR_CODE_SESSION_LOST);
 }
 
 static void send_outbox(struct server *server, const struct dmonitor_request *request)
@@ -47,7 +40,7 @@ static void send_outbox(struct server *server, const struct dmonitor_request *re
 		/* A reply may not be lost in silence: without memory for it the peer is let go. */
 		if (text == NULL)
 			dmonitor_transport_drop(server->transport, delivery->to);
-		else if (may_overtake(request, &delivery->reply))
+		else if (dmonitor_parts_may_overtake(request, &delivery->reply))
 			dmonitor_transport_send_ahead(server->transport, delivery->to, text,
 			                              is_fault(&delivery->reply));
 		else

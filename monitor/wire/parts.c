@@ -72,8 +72,7 @@ void dmonitor_message_put(struct dmonitor_bytes *to, const char *text,
 	}
 }
 
-/* The size of the message at the start of ${bytes}; 0: it is incomplete or invalid. */
-static size_t first_message_bytes(const struct dmonitor_bytes *bytes, size_t frame_bytes_max)
+size_t dmonitor_message_first_bytes(const struct dmonitor_bytes *bytes, size_t frame_bytes_max)
 {
 	struct zmtp_piece piece = { .more = true };
 	size_t at = bytes->at;
@@ -147,6 +146,14 @@ bool dmonitor_parts_bypass(struct dmonitor_parts *parts, size_t size_bytes, int6
 	return true;
 }
 
+bool dmonitor_parts_may_overtake(const struct dmonitor_request *request,
+                                 const struct dmonitor_reply *reply)
+{
+	return request != NULL && request->action == DMONITOR_ACTION_BEAT &&
+	       (reply->status == DMONITOR_STATUS_ALIVE || reply->status == DMONITOR_STATUS_RECALL ||
+	        reply->code == DMONITOR_CODE_SESSION_LOST);
+}
+
 static void restart(struct dmonitor_parts_sender *sender, unsigned sharers, int64_t now_ns)
 {
 	sender->window_bytes = MAX(WINDOW_BYTES_FIRST / sharers, WINDOW_BYTES_MIN);
@@ -198,7 +205,7 @@ static void cut_part(struct dmonitor_parts_sender *sender, int64_t now_ns,
 	bool asks;
 
 	if (sender->left_bytes == 0)
-		sender->left_bytes = first_message_bytes(&sender->queue, SIZE_MAX);
+		sender->left_bytes = dmonitor_message_first_bytes(&sender->queue, SIZE_MAX);
 	size_bytes = MAX(size_bytes, PART_BYTES_MIN);
 	size_bytes = MIN(size_bytes, MAX(sender->fast_bytes, PART_BYTES_MAX));
 	size_bytes = MIN(size_bytes, FAST_PART_BYTES_MAX);
@@ -336,8 +343,9 @@ static enum dmonitor_parts_result take_part(struct dmonitor_parts *parts,
 		return slow ? PARTS_SLOW : PARTS_TAKEN;
 	if (receiver->overflow)
 		return PARTS_NO_MEMORY;
-	return first_message_bytes(message, DMONITOR_FRAME_BYTES) == message->end ? PARTS_COMPLETE
-	                                                                          : PARTS_BROKEN;
+	return dmonitor_message_first_bytes(message, DMONITOR_FRAME_BYTES) == message->end
+	           ? PARTS_COMPLETE
+	           : PARTS_BROKEN;
 }
 
 /* If ${text} starts with ${word}, remove that from it. */

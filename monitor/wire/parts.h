@@ -82,6 +82,8 @@ size_t dmonitor_message_bytes(const char *text, const struct dmonitor_variable *
 /* Append those frames, without the delimiter, to ${to}, which must have the space. */
 void dmonitor_message_put(struct dmonitor_bytes *to, const char *text,
                           const struct dmonitor_variable *variables);
+/* The size of the message at the start of ${bytes}; 0: it is incomplete or invalid. */
+size_t dmonitor_message_first_bytes(const struct dmonitor_bytes *bytes, size_t frame_bytes_max);
 
 void dmonitor_parts_fini(struct dmonitor_parts *parts);
 /* Free the buffers that are not in use. */
@@ -96,6 +98,9 @@ bool dmonitor_parts_offer(const char *text, char *to, size_t room_bytes);
 bool dmonitor_parts_needed(const struct dmonitor_parts *parts, size_t size_bytes);
 /* Whether it can be sent whole after all, because the link is fast. The caller then does so. */
 bool dmonitor_parts_bypass(struct dmonitor_parts *parts, size_t size_bytes, int64_t now_ns);
+/* Whether ${reply} is caused by a heartbeat, so that it need not wait for earlier replies. */
+bool dmonitor_parts_may_overtake(const struct dmonitor_request *request,
+                                 const struct dmonitor_reply *reply);
 /* Queue a message. False: out of memory. */
 bool dmonitor_parts_queue(struct dmonitor_parts *parts, const char *text,
                           const struct dmonitor_variable *variables, int64_t now_ns);
