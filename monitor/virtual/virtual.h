@@ -1,14 +1,15 @@
 /*
  * virtual.h: the real client library and the real server core in one thread, in virtual time.
  *
- * A program that links these files gets them in place of clock.c, client_link.c and
- * client_keeper.c. Each client is a fiber. Time passes only while the main stack sleeps or calls
- * virtual_step(), and it jumps from one timer to the next. A process has one simulation at a time,
- * and aborts if that runs out of memory.
+ * A program that links these files gets them in place of clock.c, client_keeper.c, and the files
+ * that use sockets below client_link.c and stream.c. Each client is a fiber. Time passes only while
+ * the main stack sleeps or calls virtual_step(), and it jumps from one timer to the next. A process
+ * has one simulation at a time, and aborts if that runs out of memory.
  */
 #ifndef DMONITOR_VIRTUAL_H
 #define DMONITOR_VIRTUAL_H
 
+#include "monitor/client/client_link.h"
 #include "monitor/core/core.h"
 #include "monitor/dmonitor.h"
 #include "fiber.h"
@@ -17,16 +18,29 @@
 /* Every valid endpoint leads to the simulated server. */
 #define VIRTUAL_ENDPOINT "ipc://simulated"
 
+enum virtual_direction { VIRTUAL_TO_SERVER, VIRTUAL_TO_CLIENT, VIRTUAL_DIRECTIONS };
+enum virtual_packet_kind { VIRTUAL_MESSAGE, VIRTUAL_CONNECTED, VIRTUAL_CLOSED };
+
+/* A bottleneck that connections share, with an unlimited FIFO buffer in each direction. Connections
+ * on a path carry ZMTP frames in segments, and long messages in parts. All others carry each
+ * message whole. */
+struct virtual_path {
+	int64_t bytes_per_second; /* in each direction; a change affects later segments */
+	int64_t busy_until_ns[VIRTUAL_DIRECTIONS]; /* a later time stalls the path */
+	size_t sent_bytes[VIRTUAL_DIRECTIONS];
+};
+
 /* A process with one thread and at most one live session. */
 struct virtual_client {
 	struct fiber *fiber;
 	struct virtual_timer wakeup;
 	struct virtual_timer keeper; /* stands for the library's background thread */
 	dmonitor_session *session;   /* that the keeper attends to */
-	struct dmonitor_link *links; /* that the client has not closed, newest first */
+	struct virtual_link *links;  /* that the client has not closed, newest first */
 	bool receiving;              /* the fiber waits for a message */
 	bool crashed;
-	int64_t busy_until_ns; /* sending its earlier messages */
+	int64_t busy_until_ns;     /* sending its earlier messages */
+	struct virtual_path *path; /* of new connections, or NULL; the owner may set it */
 	/* Faults, which the owner may set. */
 	int64_t drift_ppm;
 	int64_t slept_ns; /* suspended time, which only the boot clock counts */
@@ -34,12 +48,10 @@ struct virtual_client {
 	int64_t refused_until_ns;
 };
 
-enum virtual_direction { VIRTUAL_TO_SERVER, VIRTUAL_TO_CLIENT, VIRTUAL_DIRECTIONS };
-enum virtual_packet_kind { VIRTUAL_MESSAGE, VIRTUAL_CONNECTED, VIRTUAL_CLOSED };
-
 /* A connection. It stays allocated until virtual_end(). */
-struct dmonitor_link {
-	struct dmonitor_link *next; /* of its client */
+struct virtual_link {
+	struct dmonitor_link base; /* first, because the library passes its address */
+	struct virtual_link *next; /* of its client */
 	struct virtual_client *client;
 	dmonitor_peer peer;
 	bool accepted;    /* the server has it open */
@@ -53,6 +65,9 @@ struct dmonitor_link {
 	enum dmonitor_close cause;
 	int64_t last_arrival_ns[VIRTUAL_DIRECTIONS];
 	struct virtual_packet *inbox; /* of the client */
+	struct virtual_path *path;
+	struct dmonitor_bytes partial; /* on a path: the incomplete message at the client */
+	struct stream *stream;         /* on a path: the server's end, while it is accepted */
 };
 
 /* How long the work takes. Everything else takes no time. */
@@ -67,10 +82,11 @@ struct virtual_costs {
 /* The environment. Only delay_ns is required. */
 struct virtual_model {
 	struct virtual_costs costs;
-	int64_t (*delay_ns)(const struct dmonitor_link *link, enum virtual_packet_kind kind);
-	unsigned (*copies)(const struct dmonitor_link *link); /* of a message; 0: it is lost */
-	void (*opened)(struct dmonitor_link *link);
-	void (*closing)(const struct dmonitor_link *link);
+	int64_t (*delay_ns)(const struct virtual_link *link, enum virtual_packet_kind kind);
+	/* How often ${message} is delivered; 0: it is lost. On a path it has all its frames. */
+	unsigned (*copies)(struct virtual_link *link, struct dmonitor_frame message);
+	void (*opened)(struct virtual_link *link);
+	void (*closing)(const struct virtual_link *link);
 	/* Replaces dmonitor_core_step(), in order to check each step. */
 	int (*step)(struct dmonitor_core *core, struct dmonitor_event *event,
 	            struct dmonitor_outbox *outbox);
@@ -113,10 +129,10 @@ int64_t virtual_client_boot_ns(const struct virtual_client *client);
 /* ----- Connections ----- */
 
 /* NULL unless the server has the connection open. */
-struct dmonitor_link *virtual_link_of(dmonitor_peer peer);
+struct virtual_link *virtual_link_of(dmonitor_peer peer);
 
 /* Break ${link}. Each end notices that after a delay, and the server sees ${cause}. */
-void virtual_link_cut(struct dmonitor_link *link, enum dmonitor_close cause);
+void virtual_link_cut(struct virtual_link *link, enum dmonitor_close cause);
 
 /* ----- The server ----- */
 

@@ -75,8 +75,8 @@ void virtual_client_kill(struct virtual_client *client)
 	self = client;
 	(void)dmonitor_disconnect(&session);
 	self = NULL;
-	for (struct dmonitor_link *link; (link = client->links) != NULL;)
-		dmonitor_link_close(&link);
+	while (client->links != NULL)
+		dmonitor_link_close(&(struct dmonitor_link *){ &client->links->base });
 	virtual_timer_set(&client->wakeup, INT64_MAX);
 	fiber_free(&client->fiber);
 }

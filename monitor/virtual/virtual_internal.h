@@ -4,16 +4,17 @@
 
 #include "monitor/client/client.h"
 #include "monitor/base/clock.h"
+#include "monitor/transport/stream.h"
 #include "virtual.h"
 
 /* The address that the server sees for every connection. */
 #define VIRTUAL_PEER_ADDRESS "direct"
 
-/* One allocation, which includes the text and the values. */
+/* One allocation, which includes the text and the values. On a path, the text is a segment. */
 struct virtual_packet {
 	struct virtual_timer arrival;
 	struct virtual_packet *prev, *next; /* in a queue at either end */
-	struct dmonitor_link *link;
+	struct virtual_link *link;
 	enum virtual_packet_kind kind;
 	const char *text;
 	size_t text_bytes;
@@ -29,14 +30,24 @@ extern const struct virtual_model *virtual_model;
 /* Return ${memory}, or abort if it is NULL. */
 void *virtual_need(void *memory);
 
-struct dmonitor_link *virtual_link_new(struct virtual_client *client);
+struct virtual_link *virtual_link_new(struct virtual_client *client);
+
+/* The server opens or closes its end of ${link}. */
+void virtual_link_set_accepted(struct virtual_link *link, bool accepted);
 
 /* The server has lost all its connections. */
 void virtual_links_forget(void);
 
 /* Append the copies of a message that the network will deliver to ${queue}. */
-void virtual_message_queue(struct virtual_packet **queue, struct dmonitor_link *link,
+void virtual_message_queue(struct virtual_packet **queue, struct virtual_link *link,
                            const char *text, const struct dmonitor_variable *variables);
+
+/* The same for the ${messages} of a link on a path, which are removed from that buffer. */
+void virtual_frames_queue(struct virtual_packet **queue, struct virtual_link *link,
+                          struct dmonitor_bytes *messages);
+
+/* Append the segment in ${packet} to ${bytes}. */
+void virtual_packet_read(const struct virtual_packet *packet, struct dmonitor_bytes *bytes);
 
 /* Remove and return the first packet of ${queue}, or NULL. */
 struct virtual_packet *virtual_packet_take(struct virtual_packet **queue);
@@ -47,11 +58,11 @@ void virtual_packet_send(struct virtual_packet *packet, enum virtual_direction d
                          int64_t departure_ns);
 
 /* Send a packet that has no message. */
-void virtual_link_notify(struct dmonitor_link *link, enum virtual_packet_kind kind,
+void virtual_link_notify(struct virtual_link *link, enum virtual_packet_kind kind,
                          enum virtual_direction direction);
 
 /* Notify the server, once, that ${link} has ended. */
-void virtual_link_hang_up(struct dmonitor_link *link, enum dmonitor_close cause);
+void virtual_link_hang_up(struct virtual_link *link, enum dmonitor_close cause);
 
 /* ----- The receivers, which take over the packet ----- */
 

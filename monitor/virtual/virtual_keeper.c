@@ -9,7 +9,8 @@
 void virtual_keeper_poll(struct virtual_client *client)
 {
 	const dmonitor_session *session = client->session;
-	const struct dmonitor_link *link = session != NULL ? session->link : NULL;
+	const struct virtual_link *link =
+	    session != NULL ? (struct virtual_link *)session->link : NULL;
 
 	if (link != NULL && (link->ended || link->connected != link->announced ||
 	                     (link->inbox != NULL && dmonitor_needs_listener(session))))

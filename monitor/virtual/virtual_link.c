@@ -1,4 +1,7 @@
-/* virtual_link.c: the client's end of a connection. Replaces client_link.c. */
+/*
+ * virtual_link.c: the client's end of a connection, below the real client_link.c. Replaces
+ * client_link_plain.c, client_link_zeromq.c and client_interrupt.c.
+ */
 #include "virtual_internal.h"
 
 #include <errno.h>
@@ -8,105 +11,134 @@
 
 #include <utlist.h>
 
-int dmonitor_link_open(struct dmonitor_address *where, unsigned session_flags,
-                       struct dmonitor_link **link)
+#include "monitor/wire/zmtp.h"
+
+static int open_link(struct dmonitor_address *where, struct dmonitor_link **link)
 {
 	struct virtual_client *client = virtual_client_self();
-	struct dmonitor_link *made = virtual_link_new(client);
+	struct virtual_link *made = virtual_link_new(client);
 
 	(void)where;
-	(void)session_flags;
+	made->base.way = &dmonitor_way_plain;
+	made->base.offered = made->path == NULL; /* without an offer, neither end uses parts */
 	LL_PREPEND(client->links, made);
 	if (virtual_model->opened != NULL)
 		virtual_model->opened(made);
 	made->ended = client->crashed || client->refused_until_ns > virtual_now_ns();
 	if (!made->ended)
 		virtual_link_notify(made, VIRTUAL_CONNECTED, VIRTUAL_TO_CLIENT);
-	*link = made;
+	*link = &made->base;
 	return 0;
 }
 
-void dmonitor_link_close(struct dmonitor_link **link)
+static void close_link(struct dmonitor_link *link)
 {
-	struct dmonitor_link *closed = *link;
+	struct virtual_link *closed = (struct virtual_link *)link;
 
-	if (closed == NULL)
-		return;
-	*link = NULL;
 	if (virtual_model->closing != NULL)
 		virtual_model->closing(closed);
 	closed->closed = true;
 	LL_DELETE(closed->client->links, closed);
 	virtual_packets_free(&closed->inbox);
+	dmonitor_bytes_forget(&closed->partial);
 	virtual_link_hang_up(closed, DMONITOR_CLOSE_EOF);
 }
 
-bool dmonitor_link_is_open(const struct dmonitor_link *link)
+static bool is_open(const struct dmonitor_link *base)
 {
+	const struct virtual_link *link = (const struct virtual_link *)base;
+
 	return link->connected && !link->ended;
 }
 
-/* The simulated network drops no SYN, so a redial needs no shorter limit. */
-bool dmonitor_link_is_connecting(const struct dmonitor_link *link)
+static bool has_ended(struct dmonitor_link *link)
 {
-	(void)link;
-	return false;
+	return ((struct virtual_link *)link)->ended;
 }
 
-bool dmonitor_link_has_ended(struct dmonitor_link *link)
-{
-	return link->ended;
-}
-
-void dmonitor_link_address(struct dmonitor_link *link, struct dmonitor_ends *ends)
+static void address(struct dmonitor_link *link, struct dmonitor_ends *ends)
 {
 	snprintf(ends->client, sizeof(ends->client), "%s",
-	         link->proxied ? "proxied" : VIRTUAL_PEER_ADDRESS);
+	         ((struct virtual_link *)link)->proxied ? "proxied" : VIRTUAL_PEER_ADDRESS);
 }
 
-int dmonitor_link_send(struct dmonitor_link *link, const char *text,
-                       const struct dmonitor_variable *variables)
+/* Without a socket, a link never waits for TCP's handshake: the simulated network drops no SYN. */
+static int event_fd(const struct dmonitor_link *link, short *events)
 {
+	(void)link;
+	*events = 0;
+	return -1;
+}
+
+static void queue_frames(struct virtual_packet **queue, struct virtual_link *link, const char *text,
+                         const struct dmonitor_variable *variables)
+{
+	struct dmonitor_bytes frames = { .room = 0 };
+
+	if (!dmonitor_bytes_make_room(&frames, dmonitor_message_bytes(text, variables)))
+		virtual_need(NULL);
+	frames.end = zmtp_write_head(frames.bytes, 0, true);
+	dmonitor_message_put(&frames, text, variables);
+	virtual_frames_queue(queue, link, &frames);
+}
+
+static int send_message(struct dmonitor_link *base, const char *text,
+                        const struct dmonitor_variable *variables)
+{
+	struct virtual_link *link = (struct virtual_link *)base;
 	struct virtual_client *client = link->client;
 	struct virtual_packet *copies = NULL;
 
-	if (!dmonitor_link_is_open(link) || client->crashed)
+	if (!is_open(base) || client->crashed)
 		return EAGAIN;
 	client->busy_until_ns =
 	    MAX(client->busy_until_ns, virtual_now_ns()) + virtual_model->costs.client_message_ns;
-	virtual_message_queue(&copies, link, text, variables);
+	(link->path != NULL ? queue_frames : virtual_message_queue)(&copies, link, text, variables);
 	while (copies != NULL)
 		virtual_packet_send(virtual_packet_take(&copies), VIRTUAL_TO_SERVER,
 		                    client->busy_until_ns);
 	return 0;
 }
 
-/* The simulated network delivers each message whole, so there is nothing to overtake. */
-int dmonitor_link_send_ahead(struct dmonitor_link *link, const char *text)
+/* A segment never contains bytes of two messages. */
+static int read_segment(struct virtual_link *link, const struct virtual_packet *packet,
+                        struct dmonitor_reply *reply)
 {
-	return dmonitor_link_send(link, text, NULL);
+	struct dmonitor_bytes *partial = &link->partial;
+
+	virtual_packet_read(packet, partial);
+	const size_t size_bytes = partial->end;
+
+	if (dmonitor_message_first_bytes(partial, SIZE_MAX) == 0)
+		return dmonitor_link_note_incomplete(&link->base, size_bytes);
+	partial->end = 0;
+	return dmonitor_link_decode_frames(&link->base, partial->bytes, size_bytes, reply);
 }
 
-struct dmonitor_transfer dmonitor_link_transfer(const struct dmonitor_link *link)
+/* Read until there is a reply or progress. EAGAIN: the inbox is empty. */
+static int read_reply(struct virtual_link *link, struct dmonitor_reply *reply)
 {
-	(void)link;
-	return (struct dmonitor_transfer){ .progress_ns = 0 };
-}
+	int result = EAGAIN;
 
-static int read_reply(struct dmonitor_link *link, struct dmonitor_reply *reply)
-{
-	struct virtual_packet *packet = virtual_packet_take(&link->inbox);
-	const int result = dmonitor_reply_decode(packet->text, packet->text_bytes, packet->values,
-	                                         packet->count, reply);
+	while (result == EAGAIN && link->inbox != NULL) {
+		struct virtual_packet *packet = virtual_packet_take(&link->inbox);
 
-	free(packet);
+		result = link->path != NULL
+		             ? read_segment(link, packet, reply)
+		             : dmonitor_reply_decode(packet->text, packet->text_bytes,
+		                                     packet->values, packet->count, reply);
+		free(packet);
+	}
 	return result;
 }
 
-int dmonitor_link_receive(struct dmonitor_link *link, int64_t due_ns, const sigset_t *signals,
-                          struct dmonitor_reply *reply)
+/* Without a link, this only lets the time pass. */
+static int receive(struct dmonitor_link *base, int64_t due_ns, const sigset_t *signals,
+                   struct dmonitor_reply *reply)
 {
+	struct virtual_link *link = (struct virtual_link *)base;
 	struct virtual_client *client = virtual_client_self();
+	int result;
 
 	(void)signals;
 	/* A caller that keeps waiting for a past deadline must not stop the clock. 0 only polls. */
@@ -115,8 +147,8 @@ int dmonitor_link_receive(struct dmonitor_link *link, int64_t due_ns, const sigs
 	while (!client->crashed) {
 		if (link != NULL && link->ended)
 			return ENOTCONN;
-		if (link != NULL && link->inbox != NULL)
-			return read_reply(link, reply);
+		if (link != NULL && (result = read_reply(link, reply)) != EAGAIN)
+			return result;
 		if (link != NULL && link->connected && !link->announced) {
 			link->announced = true;
 			break;
@@ -130,10 +162,28 @@ int dmonitor_link_receive(struct dmonitor_link *link, int64_t due_ns, const sigs
 	return EAGAIN;
 }
 
+const struct dmonitor_way dmonitor_way_plain = { .open = open_link,
+	                                         .close = close_link,
+	                                         .send = send_message,
+	                                         .receive = receive,
+	                                         .is_open = is_open,
+	                                         .has_ended = has_ended,
+	                                         .address = address,
+	                                         .event_fd = event_fd };
+const struct dmonitor_way dmonitor_way_zeromq = { .open = open_link };
+
+int dmonitor_poll_until(struct pollfd *fds, unsigned count, int64_t due_ns, const sigset_t *signals)
+{
+	(void)fds;
+	(void)count;
+	(void)receive(NULL, due_ns, signals, NULL);
+	return 0;
+}
+
 void virtual_link_receive(void *packet)
 {
 	struct virtual_packet *arrived = packet;
-	struct dmonitor_link *link = arrived->link;
+	struct virtual_link *link = arrived->link;
 
 	if (link->closed || link->ended) {
 		free(arrived);
@@ -141,7 +191,7 @@ void virtual_link_receive(void *packet)
 	}
 	if (arrived->kind == VIRTUAL_CONNECTED) {
 		link->connected = true;
-		link->accepted = !link->close_sent;
+		virtual_link_set_accepted(link, !link->close_sent);
 	}
 	link->ended = arrived->kind == VIRTUAL_CLOSED;
 	if (arrived->kind == VIRTUAL_MESSAGE)

@@ -1,6 +1,7 @@
 /*
  * virtual_server.c: the server's loop around the real core. The server does one job at a time: it
  * serves the oldest packet, serves the core's timers, or commits and sends the pending replies.
+ * Connections on a path use the real stream.c, for which this file replaces zeromq.c.
  */
 #include "virtual_internal.h"
 
@@ -38,6 +39,39 @@ static void charge_packet(const struct virtual_packet *packet)
 	charge(costs->server_message_ns + costs->server_kib_ns * (int64_t)packet->bytes / 1024);
 }
 
+int zeromq_flush(struct stream *stream)
+{
+	virtual_frames_queue(&server.unsent, (struct virtual_link *)stream->zeromq, &stream->out);
+	stream->unsent = 0;
+	return 0;
+}
+
+size_t zeromq_backlog(const struct zeromq_link *link)
+{
+	(void)link;
+	return 0;
+}
+
+void zeromq_hang_up(struct zeromq_link *link)
+{
+	(void)link;
+}
+
+static void send_reply(struct virtual_link *link, const struct dmonitor_request *request,
+                       const struct dmonitor_reply *reply)
+{
+	char *text = virtual_need(dmonitor_reply_encode(reply));
+
+	if (link->stream == NULL)
+		virtual_message_queue(&server.unsent, link, text, reply->changes);
+	else if ((dmonitor_parts_may_overtake(request, reply)
+	              ? stream_send_ahead(link->stream, text)
+	              : stream_send(link->stream, text, reply->changes)) != 0 ||
+	         stream_flush(link->stream) != 0)
+		virtual_need(NULL);
+	free(text);
+}
+
 static void step(struct dmonitor_event *event)
 {
 	event->now_ns = virtual_now_ns();
@@ -46,31 +80,27 @@ static void step(struct dmonitor_event *event)
 		virtual_need(NULL);
 	for (size_t i = 0; i < server.outbox.count; i++) {
 		const struct dmonitor_delivery *delivery = &server.outbox.deliveries[i];
-		struct dmonitor_link *link = virtual_link_of(delivery->to);
+		struct virtual_link *link = virtual_link_of(delivery->to);
 
-		if (link == NULL)
-			continue;
-		char *text = virtual_need(dmonitor_reply_encode(&delivery->reply));
-
-		virtual_message_queue(&server.unsent, link, text, delivery->reply.changes);
-		free(text);
+		if (link != NULL)
+			send_reply(link, event->request, &delivery->reply);
 	}
 	if (server.journal && dmonitor_core_changed(server.core))
 		server.commit_due_ns = MIN(server.commit_due_ns, event->now_ns + COMMIT_DELAY_NS);
 }
 
-static void serve_message(const struct virtual_packet *packet)
+static void serve_message(const struct virtual_link *link, const struct dmonitor_envelope *envelope)
 {
 	struct dmonitor_request request;
 	struct dmonitor_event event = { .kind = DMONITOR_EVENT_MESSAGE,
-		                        .peer = packet->link->peer,
+		                        .peer = link->peer,
 		                        .local = true,
 		                        .request = &request };
 	/* A session's secret only has to be unique here. */
 	const uint64_t secret[] = { event.peer, (uint64_t)virtual_now_ns() };
 
-	if (dmonitor_request_decode(packet->text, packet->text_bytes, 1 + packet->count,
-	                            packet->values, &request) != 0)
+	if (dmonitor_request_decode(envelope->bytes, envelope->size_bytes, envelope->frames,
+	                            envelope->values, &request) != 0)
 		virtual_need(NULL);
 	_Static_assert(sizeof(secret) == sizeof(event.random), "the secret must fill the field");
 	memcpy(event.random, secret, sizeof(secret));
@@ -80,21 +110,51 @@ static void serve_message(const struct virtual_packet *packet)
 	dmonitor_request_fini(&request);
 }
 
+static void serve_close(struct virtual_link *link)
+{
+	virtual_link_set_accepted(link, false);
+	step(&(struct dmonitor_event){
+	    .kind = DMONITOR_EVENT_CLOSED, .peer = link->peer, .cause = link->cause });
+}
+
+static void serve_segment(struct virtual_link *link, const struct virtual_packet *packet)
+{
+	static struct dmonitor_frame values[DMONITOR_FRAMES];
+	struct dmonitor_envelope envelope;
+	enum stream_piece piece;
+
+	virtual_packet_read(packet, &link->stream->in);
+	while ((piece = stream_take(link->stream, values, &envelope)) == STREAM_MESSAGE ||
+	       piece == STREAM_PROGRESS)
+		if (piece == STREAM_MESSAGE)
+			serve_message(link, &envelope);
+		else
+			step(&(struct dmonitor_event){ .kind = DMONITOR_EVENT_PROGRESS,
+			                               .peer = link->peer });
+	stream_tidy(link->stream);
+	if (piece == STREAM_BROKEN || stream_flush(link->stream) != 0) {
+		virtual_link_cut(link, DMONITOR_CLOSE_UNCLEAR);
+		serve_close(link);
+	}
+}
+
 static void serve_packet(void)
 {
 	struct virtual_packet *packet = virtual_packet_take(&server.inbox);
-	struct dmonitor_link *link = packet->link;
+	struct virtual_link *link = packet->link;
 
 	server.batch++;
 	server.in_row++;
 	charge_packet(packet);
-	if (link->accepted && packet->kind == VIRTUAL_MESSAGE) {
-		serve_message(packet);
-	} else if (link->accepted) {
-		link->accepted = false;
-		step(&(struct dmonitor_event){
-		    .kind = DMONITOR_EVENT_CLOSED, .peer = link->peer, .cause = link->cause });
-	}
+	if (link->accepted && packet->kind != VIRTUAL_MESSAGE)
+		serve_close(link);
+	else if (link->stream != NULL)
+		serve_segment(link, packet);
+	else if (link->accepted)
+		serve_message(link, &(struct dmonitor_envelope){ .bytes = packet->text,
+		                                                 .size_bytes = packet->text_bytes,
+		                                                 .frames = 1 + packet->count,
+		                                                 .values = packet->values });
 	free(packet);
 }
 

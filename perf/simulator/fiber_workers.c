@@ -167,7 +167,7 @@ int workers_replace(struct workers *workers, size_t index)
 
 void fiber_workers_cut(struct workers *workers, size_t index)
 {
-	for (struct dmonitor_link *link = workers->each[index].client.links; link != NULL;
+	for (struct virtual_link *link = workers->each[index].client.links; link != NULL;
 	     link = link->next)
 		virtual_link_cut(link, DMONITOR_CLOSE_UNCLEAR);
 }

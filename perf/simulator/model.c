@@ -35,7 +35,7 @@ static int64_t hop_ns(void)
 	return proxy_delay_draw(&delay, &jitter) + factors->costs.wakeup_ns;
 }
 
-static int64_t delay_ns(const struct dmonitor_link *link, enum virtual_packet_kind kind)
+static int64_t delay_ns(const struct virtual_link *link, enum virtual_packet_kind kind)
 {
 	(void)link;
 	if (!network_simulated(factors) || !charged)

@@ -12,7 +12,7 @@
 struct simulated_client {
 	struct virtual_client process; /* first, for client_of() */
 	int number;
-	const struct dmonitor_link *evidence; /* the server would take its close for a crash */
+	const struct virtual_link *evidence; /* the server would take its close for a crash */
 	int64_t silent_until_ns;
 };
 
@@ -21,6 +21,7 @@ struct simulation {
 	struct simulation_faults faults;
 	simulation_body *body;
 	struct simulated_client clients[SIMULATION_CLIENTS];
+	struct virtual_path paths[SIMULATION_CLIENTS];
 	struct virtual_timer chaos;
 	char blame[512];
 
@@ -34,7 +35,7 @@ struct simulation {
 /* For the callbacks of the model. */
 extern struct simulation *current_simulation;
 
-static inline struct simulated_client *client_of(const struct dmonitor_link *link)
+static inline struct simulated_client *client_of(const struct virtual_link *link)
 {
 	return (struct simulated_client *)link->client;
 }
@@ -45,7 +46,7 @@ bool strikes(struct simulation *simulation, uint64_t chance, uint64_t *count);
 /* link.c */
 extern const struct virtual_model faulty_model;
 /* Cut it: both ends learn it, each in its time. */
-void link_cut(struct dmonitor_link *link);
+void link_cut(struct virtual_link *link);
 
 /* server.c */
 void server_start(struct simulation *simulation);

@@ -2,11 +2,11 @@
 #include "internal.h"
 
 /* A session has its retained connections, the current one and a spare. */
-static void check_open(struct dmonitor_link *link)
+static void check_open(struct virtual_link *link)
 {
 	unsigned count = 0;
 
-	for (const struct dmonitor_link *other = link->next; other != NULL; other = other->next)
+	for (const struct virtual_link *other = link->next; other != NULL; other = other->next)
 		count++;
 	if (count >= DMONITOR_RETAINED_LINKS + 2)
 		simulation_blame(current_simulation, "client %d has more than %u connections",
@@ -15,7 +15,7 @@ static void check_open(struct dmonitor_link *link)
 }
 
 /* Between connect and disconnect, the library must not make its client look crashed. */
-static void check_close(const struct dmonitor_link *link)
+static void check_close(const struct virtual_link *link)
 {
 	const struct simulated_client *client = client_of(link);
 
@@ -31,7 +31,7 @@ static int64_t up_to(int64_t span_ns)
 	return (int64_t)simulation_draw(current_simulation, (uint64_t)span_ns);
 }
 
-static int64_t delay_ns(const struct dmonitor_link *link, enum virtual_packet_kind kind)
+static int64_t delay_ns(const struct virtual_link *link, enum virtual_packet_kind kind)
 {
 	if (kind == VIRTUAL_CONNECTED)
 		return up_to(2 * MS);
@@ -42,10 +42,11 @@ static int64_t delay_ns(const struct dmonitor_link *link, enum virtual_packet_ki
 	       up_to((uint64_t)up_to(1000) < current_simulation->faults.delay ? 40 * MS : MS);
 }
 
-static unsigned copies(const struct dmonitor_link *link)
+static unsigned copies(struct virtual_link *link, struct dmonitor_frame message)
 {
 	struct simulation *simulation = current_simulation;
 
+	(void)message;
 	if (client_of(link)->silent_until_ns > virtual_now_ns() ||
 	    strikes(simulation, simulation->faults.lose, &simulation->lost))
 		return 0;
@@ -60,7 +61,7 @@ const struct virtual_model faulty_model = { .delay_ns = delay_ns,
 
 /* A proxy may close its connection to the server in an orderly way while the client lives. On a
  * direct connection only the client's kernel does that. */
-void link_cut(struct dmonitor_link *link)
+void link_cut(struct virtual_link *link)
 {
 	const bool orderly = (link->client->crashed || link->proxied) && up_to(4) != 0;
 

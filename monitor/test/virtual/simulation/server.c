@@ -26,7 +26,7 @@ int server_checked_step(struct dmonitor_core *core, struct dmonitor_event *event
 		simulation_blame(simulation, "the reference: %s", fault);
 	for (size_t i = 0; i < outbox->count; i++) {
 		const struct dmonitor_delivery *delivery = &outbox->deliveries[i];
-		const struct dmonitor_link *link = virtual_link_of(delivery->to);
+		const struct virtual_link *link = virtual_link_of(delivery->to);
 
 		if (link != NULL && delivery->reply.status == DMONITOR_STATUS_WELCOME)
 			client_of(link)->evidence =

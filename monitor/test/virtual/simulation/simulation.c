@@ -73,6 +73,9 @@ static void start_client(struct simulation *simulation, int number)
 	*client = (struct simulated_client){ .number = number };
 	virtual_client_start(&client->process, run_program, client,
 	                     virtual_now_ns() + (int64_t)simulation_draw(simulation, 10 * MS));
+	simulation->paths[number].bytes_per_second = simulation->faults.bytes_per_second;
+	if (simulation->faults.bytes_per_second > 0)
+		client->process.path = &simulation->paths[number];
 	/* Clocks that run unlike by up to half a percent each way. */
 	client->process.drift_ppm = (int64_t)simulation_draw(simulation, 10001) - 5000;
 }
@@ -81,7 +84,7 @@ static void start_client(struct simulation *simulation, int number)
 
 static void cut_all(const struct virtual_client *client)
 {
-	for (struct dmonitor_link *link = client->links; link != NULL; link = link->next)
+	for (struct virtual_link *link = client->links; link != NULL; link = link->next)
 		link_cut(link);
 }
 

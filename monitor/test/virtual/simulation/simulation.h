@@ -27,6 +27,8 @@ struct simulation_faults {
 	uint64_t server_stop;
 	uint64_t server_restart; /* with empty memory */
 	uint64_t forget; /* one client's connection, by what lies between: neither end is told */
+	/* The bandwidth of each client, which then uses parts; 0: messages travel whole. */
+	int64_t bytes_per_second;
 };
 
 struct simulation;
