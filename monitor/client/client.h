@@ -33,7 +33,8 @@ int dmonitor_link_send_ahead(struct dmonitor_link *link, const char *text);
 /* The state of the messages that travel in parts; all zero without a ${link}. */
 struct dmonitor_transfer {
 	bool sending, receiving; /* parts are left to be sent, or to be received */
-	int64_t progress_ns;     /* when a part last arrived at either end; 0: never */
+	bool overtook; /* the last reply has overtaken parts that the server had yet to send */
+	int64_t progress_ns; /* when a part last arrived at either end; 0: never */
 };
 struct dmonitor_transfer dmonitor_link_transfer(const struct dmonitor_link *link);
 /* The next reply, by ${due_ns}: 0; EAGAIN, which comes early if the connection has been made, or if

@@ -224,7 +224,8 @@ static void hear(dmonitor_session *session, struct dmonitor_reply *reply)
 	if (session->conversation.progress_ns > confirmed_ns)
 		dmonitor_conversation_delayed(&session->conversation, reply,
 		                              dmonitor_lease_now_ns(session));
-	if (dmonitor_link_transfer(session->link).receiving)
+	/* An incomplete message does not show this, because its last parts may have been lost. */
+	if (dmonitor_link_transfer(session->link).overtook)
 		dmonitor_conversation_overtaken(&session->conversation);
 	heard = dmonitor_conversation_hear(&session->conversation, reply);
 	if (heard == DMONITOR_HEARD_ANSWER)

@@ -99,6 +99,7 @@ struct dmonitor_transfer dmonitor_link_transfer(const struct dmonitor_link *link
 		return (struct dmonitor_transfer){ .progress_ns = 0 };
 	return (struct dmonitor_transfer){ .sending = link->parts.sender.messages > 0,
 		                           .receiving = link->parts.receiver.incomplete,
+		                           .overtook = link->overtook,
 		                           .progress_ns = link->parts.progress_ns };
 }
 
@@ -152,6 +153,8 @@ static int decode_reply(struct dmonitor_link *link, struct dmonitor_frame envelo
 		return kept ? 0 : ENOMEM;
 	}
 	link->parts.useless = 0;
+	link->overtook = link->parts.receiver.marked;
+	link->parts.receiver.marked = false;
 	if (!link->parts.enabled)
 		link->parts.enabled = dmonitor_parts_offered(envelope);
 	return dmonitor_reply_decode(envelope.bytes, envelope.size_bytes, values, count, reply);

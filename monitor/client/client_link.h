@@ -41,6 +41,7 @@ struct dmonitor_link {
 	struct dmonitor_spin spin;
 	struct dmonitor_parts parts;
 	bool offered;                  /* a request has carried DMONITOR_PARTS_OFFER */
+	bool overtook;                 /* the last reply has overtaken one that travels in parts */
 	bool broken;                   /* a part was lost, so the connection is useless */
 	struct dmonitor_frame *frames; /* space for dmonitor_link_decode_frames() */
 	size_t frame_room;

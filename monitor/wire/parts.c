@@ -324,6 +324,7 @@ static enum dmonitor_parts_result take_part(struct dmonitor_parts *parts,
 		receiver->noted_ns = now_ns;
 	}
 	receiver->incomplete = !last;
+	receiver->marked = body.size_bytes == 0;
 	if (body.size_bytes == 0)
 		return last ? PARTS_BROKEN : useless(parts);
 	if (message->end + body.size_bytes > MESSAGE_BYTES_MAX)

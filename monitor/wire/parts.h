@@ -47,6 +47,7 @@ struct dmonitor_parts_receiver {
 	struct dmonitor_bytes message;
 	uint64_t received;
 	bool incomplete;  /* more parts will follow */
+	bool marked;      /* the last part was empty, as the one before an overtaking message is */
 	bool overflow;    /* there was no memory for this message */
 	bool ack_due;     /* dmonitor_parts_next() returns an acknowledgement */
 	int64_t noted_ns; /* of the message's first part, or of the last PARTS_SLOW */

@@ -57,6 +57,7 @@ static struct world {
 	int64_t delay_ns;
 	unsigned connections; /* on the slow path */
 	bool loses_heartbeats;
+	const char *loses_once; /* the next message that contains this text */
 	/* This strikes once, when fault_bytes have been sent in fault_direction. */
 	void (*fault)(struct virtual_link *link);
 	enum virtual_direction fault_direction;
@@ -80,9 +81,13 @@ static void opened(struct virtual_link *link)
 	world.connections += link->path == &world.slow;
 }
 
+static bool contains(struct dmonitor_frame message, const char *text)
+{
+	return memmem(message.bytes, message.size_bytes, text, strlen(text)) != NULL;
+}
+
 static unsigned copies(struct virtual_link *link, struct dmonitor_frame message)
 {
-	static const char beat[] = "\"BEAT\"";
 	void (*fault)(struct virtual_link *) = world.fault;
 
 	if (link->path != &world.slow)
@@ -92,8 +97,11 @@ static unsigned copies(struct virtual_link *link, struct dmonitor_frame message)
 		world.fault_ns = virtual_now_ns();
 		fault(link);
 	}
-	return !world.loses_heartbeats ||
-	       memmem(message.bytes, message.size_bytes, beat, strlen(beat)) == NULL;
+	if (world.loses_once != NULL && contains(message, world.loses_once)) {
+		world.loses_once = NULL;
+		return 0;
+	}
+	return !world.loses_heartbeats || !contains(message, "\"BEAT\"");
 }
 
 static void strike_early(enum virtual_direction direction, void (*fault)(struct virtual_link *link))
@@ -626,6 +634,24 @@ static void a_transfer_starts_again_after_a_reconnect(void **state)
 	assert_int_equal(world.connections, 3);
 }
 
+static void transfer_without_last_parts(struct client *client)
+{
+	world.loses_once = "LAST ";
+	assert_int_equal(put(client, -1), 0);
+	world.loses_once = "LAST ";
+	assert_int_equal(get(client, -1), 0);
+	assert_int_equal(get(client, 0), ETIMEDOUT);
+}
+
+/* No later part reveals the gap, so a heartbeat has to. */
+static void a_lost_last_part_is_noticed(void **state)
+{
+	(void)state;
+	load = (struct load){ 1, MEDIUM };
+	finish(start(&world.slow, transfer_without_last_parts));
+	assert_int_equal(world.connections, 3);
+}
+
 static void exit_after_a_reset(struct client *client)
 {
 	assert_int_equal(dmonitor_enter(client->monitor), 0);
@@ -871,6 +897,7 @@ int main(void)
 		CASE(a_slice_ends_during_a_transfer),
 		CASE(an_overdue_wait_can_be_suspended),
 		CASE(a_transfer_starts_again_after_a_reconnect),
+		CASE(a_lost_last_part_is_noticed),
 		CASE(a_polling_session_uses_parts_after_a_reconnect),
 		CASE(a_timed_call_ends_if_every_transfer_breaks),
 		CASE(a_stopped_server_is_noticed_before_the_transfer_would_end),
