@@ -17,7 +17,7 @@
 
 #define MS INT64_C(1000000)
 
-enum { JOBS = 20000, BATCH = 3, PRODUCERS = 2 };
+enum { JOBS = 20000, BATCH = 3, PRODUCERS = 2, LONG_BYTES = 20000 };
 
 struct client {
 	dmonitor_session *session;
@@ -39,6 +39,7 @@ static struct game {
 	uint32_t job_count;
 	int lives;
 	bool plain; /* consumers get instead of reserving */
+	bool long_items;
 	int aborted_gets, lost_sessions;
 	bool closing, draining;
 } game;
@@ -56,9 +57,9 @@ static int open_client(struct client *client, int64_t lease_ms, unsigned flags)
 	snprintf(id, sizeof(id), "%d", game.lives++);
 	*client = (struct client){ .session = NULL };
 	error = dmonitor_connect("ipc://simulated", &options, &client->session);
-	return error != 0
-	           ? error
-	           : bounded_buffer_open_queue(client->session, "q", 4, 8, 1000, &client->queue);
+	return error != 0 ? error
+	                  : bounded_buffer_open_queue(client->session, "q", 4, LONG_BYTES, 1000,
+	                                              &client->queue);
 }
 
 static void close_client(struct client *client)
@@ -74,25 +75,36 @@ static int64_t draw_timeout(struct simulation *simulation)
 	return (int64_t)simulation_draw(simulation, 4) * 15;
 }
 
+/* An item repeats its number. */
+static size_t words_of(uint32_t number)
+{
+	return game.long_items && number % 3 == 0 ? 1 + number * 997 % (LONG_BYTES / sizeof(number))
+	                                          : 1;
+}
+
 static int produce(struct simulation *simulation, bounded_buffer *queue)
 {
 	const size_t count = 1 + simulation_draw(simulation, BATCH);
 	struct bounded_buffer_item items[BATCH];
-	uint32_t numbers[BATCH];
+	uint32_t words[BATCH][LONG_BYTES / sizeof(uint32_t)];
 	size_t added;
 	int error;
 
 	for (size_t i = 0; i < count; i++) {
-		numbers[i] = game.job_count++;
-		items[i] = (struct bounded_buffer_item){ .bytes = &numbers[i],
-			                                 .size_bytes = sizeof(numbers[i]) };
+		const uint32_t number = game.job_count++;
+
+		for (size_t word = 0; word < words_of(number); word++)
+			words[i][word] = number;
+		items[i] =
+		    (struct bounded_buffer_item){ .bytes = words[i],
+			                          .size_bytes = words_of(number) * sizeof(number) };
 	}
 	assert_true(game.job_count < JOBS);
 	error = bounded_buffer_put_many(queue, items, count, draw_timeout(simulation), &added);
 	for (size_t i = 0; i < count; i++)
-		game.jobs[numbers[i]].put = i < added               ? CONFIRMED
-		                            : error == ECONNABORTED ? UNKNOWN
-		                                                    : REFUSED;
+		game.jobs[words[i][0]].put = i < added               ? CONFIRMED
+		                             : error == ECONNABORTED ? UNKNOWN
+		                                                     : REFUSED;
 	return error;
 }
 
@@ -100,8 +112,11 @@ static struct job *job_of(const struct bounded_buffer_item *item)
 {
 	uint32_t number;
 
-	assert_int_equal(item->size_bytes, sizeof(number));
 	memcpy(&number, item->bytes, sizeof(number));
+	assert_int_equal(item->size_bytes, words_of(number) * sizeof(number));
+	assert_int_equal(memcmp(item->bytes, (const char *)item->bytes + sizeof(number),
+	                        item->size_bytes - sizeof(number)),
+	                 0);
 	return &game.jobs[number];
 }
 
@@ -200,15 +215,15 @@ static void finish(struct simulation *simulation, uint64_t seed)
 	simulation_free(&simulation);
 }
 
-static void no_item_is_lost_or_duplicated(void **state)
+static void play_seeds(uint64_t count, int64_t bytes_per_second)
 {
 	int lost_sessions = 0;
 
-	(void)state;
-	for (uint64_t seed = first_seed; seed < first_seed + seeds; seed++) {
+	for (uint64_t seed = first_seed; seed < first_seed + count; seed++) {
 		struct simulation *simulation;
 
 		memset(&game, 0, sizeof(game));
+		game.long_items = bytes_per_second > 0;
 		game.plain = seed % 3 == 0;
 		game.faults = (struct simulation_faults){ .lose = seed % 2 * 10,
 			                                  .double_up = seed / 2 % 2 * 20,
@@ -218,7 +233,8 @@ static void no_item_is_lost_or_duplicated(void **state)
 			                                  .crash = seed % 5 * 4,
 			                                  .stop = 4,
 			                                  .server_stop = 1,
-			                                  .forget = 4 };
+			                                  .forget = 4,
+			                                  .bytes_per_second = bytes_per_second };
 		simulation = simulation_new(seed, &game.faults, work);
 		simulation_run(simulation, simulation_now_ns(simulation) + 8000 * MS);
 		simulation_heal(simulation);
@@ -230,7 +246,20 @@ static void no_item_is_lost_or_duplicated(void **state)
 		finish(simulation, seed);
 		lost_sessions += game.lost_sessions;
 	}
-	assert_true(seeds < 10 || (lost_sessions > 0 && redeliveries > 0));
+	assert_true(count < 10 || (lost_sessions > 0 && redeliveries > 0));
+}
+
+static void no_item_is_lost_or_duplicated(void **state)
+{
+	(void)state;
+	play_seeds(seeds, 0);
+}
+
+/* The faults also strike parts and their acknowledgements. */
+static void no_long_item_is_lost_or_duplicated(void **state)
+{
+	(void)state;
+	play_seeds((seeds + 2) / 3, 500000);
 }
 
 /* ----- Scripts, for clients 0 and 1 ----- */
@@ -356,6 +385,7 @@ int main(int argc, char **argv)
 		SCRIPT(timeouts_hold_while_disconnected),
 		SCRIPT(a_waiting_consumer_keeps_no_loan),
 		cmocka_unit_test(no_item_is_lost_or_duplicated),
+		cmocka_unit_test(no_long_item_is_lost_or_duplicated),
 	};
 
 	if (argc == 3) {

@@ -23,7 +23,7 @@
 
 #define MS INT64_C(1000000)
 
-enum { SEEDS = 60, PROCESSES = 2, MONITORS = 2, CAPACITY = 2, CALLS = 2000 };
+enum { SEEDS = 60, PROCESSES = 2, MONITORS = 2, CAPACITY = 2, CALLS = 2000, LONG_BYTES = 20000 };
 
 static uint64_t first_seed = 1, seeds = SEEDS;
 
@@ -64,6 +64,7 @@ static struct game {
 	struct kept kept[MONITORS];
 	struct player players[SIMULATION_CLIENTS];
 	bool closing;
+	bool long_values;
 	uint64_t calls;
 	uint64_t lost_sessions;
 	uint64_t stale_writes;
@@ -159,12 +160,13 @@ static void scribble(struct simulation *simulation, int client, int m)
 	const uint64_t number = game.closing || simulation_draw(simulation, 4) == 0
 	                            ? 0
 	                            : 1 + simulation_draw(simulation, 0xffff);
-	char text[32];
+	const uint64_t padding = number % (game.long_values && number % 4 == 1 ? LONG_BYTES : 20);
+	static char text[LONG_BYTES + 32];
 	contents read;
 	int result;
 
 	/* Of several lengths, as spaces after a number do no harm. */
-	snprintf(text, sizeof(text), "%llu%*s", (unsigned long long)number, (int)(number % 20), "");
+	snprintf(text, sizeof(text), "%llu%*s", (unsigned long long)number, (int)padding, "");
 	result = number == 0 ? dmonitor_unset(monitor, variable_names[i])
 	                     : dmonitor_set(monitor, variable_names[i], text, strlen(text));
 	if (result == 0)
@@ -464,7 +466,7 @@ static struct simulation_faults draw_faults(uint64_t seed)
 {
 	/* Each kind strikes not at all, seldom or often: all mixtures come up. */
 	static const uint64_t chances[] = { 0, 1, 4 };
-	struct simulation_faults faults;
+	struct simulation_faults faults = { .bytes_per_second = 0 };
 	uint64_t random = seed * UINT64_C(0xd1342543de82ef95);
 	uint64_t *kind[] = { &faults.lose,   &faults.double_up,   &faults.delay,
 		             &faults.cut,    &faults.silent,      &faults.crash,
@@ -485,7 +487,7 @@ static bool play_seed(uint64_t seed, struct simulation_faults faults, bool tell)
 	char text[512];
 	bool good;
 
-	game = (struct game){ .closing = false };
+	game = (struct game){ .long_values = faults.bytes_per_second > 0 };
 	simulation = simulation_new(seed, &faults, play);
 	while (game.calls < CALLS && simulation_now_ns(simulation) < 60000 * MS &&
 	       simulation_fault(simulation) == NULL)
@@ -552,6 +554,18 @@ static void every_promise_holds_whatever_goes_wrong(void **state)
 	assert_int_equal(failed, 0);
 }
 
+/* The faults also strike parts and their acknowledgements. */
+static void every_promise_holds_with_long_messages(void **state)
+{
+	(void)state;
+	for (uint64_t seed = first_seed; seed < first_seed + seeds / 6; seed++) {
+		struct simulation_faults faults = draw_faults(seed);
+
+		faults.bytes_per_second = 500000;
+		assert_true(play_seed(seed, faults, false));
+	}
+}
+
 /* What lies between may forget a connection, and tell neither end. */
 static void a_forgotten_connection_costs_no_session(void **state)
 {
@@ -577,6 +591,7 @@ int main(int argc, char **argv)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(every_promise_holds_whatever_goes_wrong),
+		cmocka_unit_test(every_promise_holds_with_long_messages),
 		cmocka_unit_test(a_forgotten_connection_costs_no_session),
 		cmocka_unit_test(a_cut_connection_costs_no_session),
 	};
