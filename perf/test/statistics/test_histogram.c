@@ -10,6 +10,7 @@
 #include <cmocka.h>
 
 #include "sim/distribution.h"
+#include "perf/statistics/censoring.h"
 #include "perf/statistics/histogram.h"
 #include "perf/statistics/statistics.h"
 
@@ -238,6 +239,48 @@ static void medians(void **state)
 	assert_true(statistics_median(even, 4) == 3);
 }
 
+/* Values below 128 ns have exact buckets, so each of these is its own rank. */
+static void a_percentile_rounds_its_rank_up(void **state)
+{
+	(void)state;
+	static struct histogram histogram;
+	histogram_init(&histogram);
+	for (int64_t value_ns = 1; value_ns <= 25; value_ns++)
+		histogram_add(&histogram, value_ns);
+	assert_int_equal(histogram_quantile(&histogram, 0.25), 7);
+	assert_int_equal(histogram_quantile(&histogram, 0.5), 13);
+	assert_int_equal(histogram_quantile(&histogram, 0.99), 25);
+}
+
+static void merged_extremes_can_come_from_any_histogram(void **state)
+{
+	(void)state;
+	static const int64_t values_ns[] = { 50, 9000, 7, 300 };
+	static struct histogram one, all;
+	histogram_init(&all);
+	for (size_t i = 0; i < sizeof(values_ns) / sizeof(values_ns[0]); i++) {
+		histogram_init(&one);
+		histogram_add(&one, values_ns[i]);
+		histogram_merge(&all, &one);
+	}
+	assert_int_equal(all.minimum, 7);
+	assert_int_equal(all.maximum, 9000);
+}
+
+/* If all 20 omitted values were high, the median would be the 60th value instead of the 50th. */
+static void omitted_values_make_a_percentile_a_lower_bound(void **state)
+{
+	(void)state;
+	static struct histogram histogram;
+	const struct censoring none = { .omitted = 0 }, some = { .omitted = 20 };
+	histogram_init(&histogram);
+	for (int64_t value_ns = 1; value_ns <= 100; value_ns++)
+		histogram_add(&histogram, value_ns);
+	assert_true(censoring_ceiling_ns(&none, &histogram, 0.5) == 0);
+	assert_true(censoring_ceiling_ns(&some, &histogram, 0.5) == (double)histogram_high_ns(60));
+	assert_true(isinf(censoring_ceiling_ns(&some, &histogram, 0.9)));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -249,6 +292,9 @@ int main(void)
 		cmocka_unit_test(merging_with_nothing_changes_nothing),
 		cmocka_unit_test(percentiles_need_ten_samples_beyond_them),
 		cmocka_unit_test(medians),
+		cmocka_unit_test(a_percentile_rounds_its_rank_up),
+		cmocka_unit_test(merged_extremes_can_come_from_any_histogram),
+		cmocka_unit_test(omitted_values_make_a_percentile_a_lower_bound),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

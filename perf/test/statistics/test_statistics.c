@@ -194,6 +194,40 @@ static void variation_is_the_deviation_over_the_mean(void **state)
 	assert_true(isnan(statistics_variation(zeros, 2)));
 }
 
+/* The two-sided 5 % critical value of Student's t is 4.303 for 2 degrees of freedom and 2.228 for
+ * 10. The smaller side determines the degrees of freedom. */
+static void the_t_test_has_the_critical_values_of_the_tables(void **state)
+{
+	(void)state;
+	static const struct {
+		size_t base_count, new_count;
+		double critical;
+	} cases[] = { { 2, 2, 4.303 }, { 6, 6, 2.228 }, { 2, 6, 4.303 }, { 30, 6, 2.228 } };
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		const size_t base_count = cases[i].base_count, new_count = cases[i].new_count;
+		const double error = 0.1 * sqrt(1 / (double)base_count + 1 / (double)new_count);
+		const struct statistics_shift shift = { cases[i].critical * error, 0.1, base_count,
+			                                new_count };
+		double low, high;
+		assert_true(fabs(statistics_shift_test(&shift, 0) - 0.05) < 1e-4);
+		statistics_shift_interval(&shift, 0.95, &low, &high);
+		assert_true(fabs(low - 1) < 1e-4 && fabs(log(high) - 2 * shift.mean) < 1e-4);
+	}
+}
+
+/* The resampled median of 1 to 9 is 8 or more with a probability of 3.04 %, and 9 with one of
+ * 0.14 %. The lower tail is symmetric. */
+static void the_bootstrap_leaves_half_of_the_risk_in_each_tail(void **state)
+{
+	(void)state;
+	double low, high;
+	assert_int_equal(statistics_ratio_interval(ranks(), 1, ranks(), 9, 0.96, 1, &low, &high),
+	                 0);
+	assert_true(low == 2 && high == 8);
+	assert_int_equal(statistics_ratio_interval(ranks(), 1, ranks(), 9, 0.9, 1, &low, &high), 0);
+	assert_true(low == 3 && high == 7);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -206,6 +240,8 @@ int main(void)
 		cmocka_unit_test(the_ratio_of_constants_is_known),
 		cmocka_unit_test(holms_correction_goes_step_by_step),
 		cmocka_unit_test(variation_is_the_deviation_over_the_mean),
+		cmocka_unit_test(the_t_test_has_the_critical_values_of_the_tables),
+		cmocka_unit_test(the_bootstrap_leaves_half_of_the_risk_in_each_tail),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -321,6 +321,65 @@ static void doubtful_items_count_once_or_not_at_all(void **state)
 	assert_int_equal(result->intervals[1].latency.start_ns, 107 * MS);
 }
 
+static void an_open_loop_measures_the_items_that_were_due_in_the_window(void **state)
+{
+	(void)state;
+	begin(1);
+	run.flow.open = true;
+	run.flow.warmup_ns = 1000 * MS;
+	pass(0, -500, 100);
+	pass(0, 0, 110);
+	pass(0, 990, 1200);
+	const struct item_result *result = finish();
+	assert_int_equal(result->latency.count, 2);
+	assert_int_equal(result->latency.sum, (110 + 210) * MS);
+}
+
+/* Count one job. Each character of ${attempts} is a delivery: 'f' if the consumer finished the job,
+ * and 'k' if it was killed during the work. */
+static void count_job(enum audit_doubt put, const char *attempts)
+{
+	static uint8_t put_doubt, get_doubts[ROOM];
+	begin(1);
+	put_doubt = (uint8_t)put;
+	run.logs[0].doubts = &put_doubt;
+	run.logs[0].count = 1;
+	run.stamps[0][0] = START;
+	run.logs[1].doubts = get_doubts;
+	run.logs[1].count = strlen(attempts);
+	for (size_t k = 0; k < run.logs[1].count; k++) {
+		const int64_t got_ns = START + (int64_t)(k + 1) * 100 * MS;
+		run.stamps[1][k] = got_ns;
+		run.finishes[1][k] = attempts[k] == 'k' ? -(got_ns + MS) : got_ns + MS;
+	}
+	item_flow_exclude_doubtful(&run.flow, &run.result);
+}
+
+static void only_confirmed_jobs_are_lost_and_only_finished_ones_repeated(void **state)
+{
+	static const struct {
+		enum audit_doubt put;
+		const char *attempts;
+		int64_t lost, repeated;
+	} cases[] = {
+		{ AUDIT_CERTAIN, "f", 0, 0 },  { AUDIT_CERTAIN, "", 1, 0 },
+		{ AUDIT_CERTAIN, "k", 1, 0 },  { AUDIT_CERTAIN, "kk", 1, 0 },
+		{ AUDIT_CERTAIN, "kf", 0, 0 }, { AUDIT_CERTAIN, "fk", 0, 0 },
+		{ AUDIT_CERTAIN, "ff", 0, 1 }, { AUDIT_CERTAIN, "fkff", 0, 2 },
+		{ AUDIT_UNKNOWN, "", 0, 0 },   { AUDIT_UNKNOWN, "k", 0, 0 },
+		{ AUDIT_UNKNOWN, "ff", 0, 1 }, { AUDIT_UNCONFIRMED, "", 0, 0 },
+	};
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+		count_job(cases[i].put, cases[i].attempts);
+		if (run.result.jobs_lost != cases[i].lost ||
+		    run.result.jobs_repeated != cases[i].repeated)
+			fail_msg("case %zu: %lld lost, %lld repeated", i,
+			         (long long)run.result.jobs_lost,
+			         (long long)run.result.jobs_repeated);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -335,6 +394,8 @@ int main(void)
 		cmocka_unit_test(bursts_are_flagged_only_if_each_leaves_more_behind),
 		cmocka_unit_test(latency_is_discarded_if_the_prefill_dominates),
 		cmocka_unit_test(each_rule_has_two_sides),
+		cmocka_unit_test(an_open_loop_measures_the_items_that_were_due_in_the_window),
+		cmocka_unit_test(only_confirmed_jobs_are_lost_and_only_finished_ones_repeated),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

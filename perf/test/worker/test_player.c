@@ -368,6 +368,56 @@ static void a_full_log_is_told(void **state)
 	window_fini(&window);
 }
 
+/* Each buffer has one producer and one consumer, and one of the buffers loses its only item. */
+static void every_buffer_is_audited(void **state)
+{
+	enum { BUFFERS = 3 };
+	const struct audit_entry item = { .producer = 0, .number = 0 };
+	(void)state;
+	for (size_t lossy = 0; lossy < BUFFERS; lossy++) {
+		struct window window;
+		struct factors factors;
+		struct audit_result audited;
+		uint64_t intrusions, unsignalled;
+		set_up(&window, &factors,
+		       "duration = 1 s\nproducers = 3\nconsumers = 3\nmonitors = 3\n");
+		for (size_t i = 0; i < window.workers; i++) {
+			if (i != BUFFERS + lossy)
+				assert_int_equal(
+				    audit_log_add(&window.own[i].log, &item, AUDIT_CERTAIN), 0);
+		}
+		assert_int_equal(window_audit(&window, &audited, &intrusions, &unsignalled), 0);
+		assert_int_equal(audited.produced, BUFFERS);
+		assert_int_equal(audited.lost, 1);
+		window_fini(&window);
+	}
+}
+
+static void intervals_after_the_window_belong_to_the_drain(void **state)
+{
+	static struct run_result result;
+	struct window window;
+	struct factors factors;
+	(void)state;
+	set_up(&window, &factors,
+	       "workload = lock\nprocesses = 1\nwarmup_time = 0\nduration = 200 ms\n"
+	       "interval = 100 ms\ndrain = 1 s\n");
+	struct tally *tally = &window.own[0].tally;
+	tally_clear(tally);
+	tally_begin(tally, false, 0, factors.duration_ns, factors.drain_ns);
+	tally_end(tally, 190 * MS, 190 * MS, 210 * MS);
+	run_result_init(&result);
+	window_collect(&window, 0, &result);
+	const struct window_interval *intervals = result.window.intervals;
+	assert_int_equal(result.window.interval_count, 3);
+	assert_int_equal(intervals[1].phase, PHASE_MEASURED);
+	assert_int_equal(intervals[2].phase, PHASE_DRAIN);
+	assert_int_equal(intervals[2].start_ns, 200 * MS);
+	assert_int_equal(intervals[2].count, 1);
+	run_result_fini(&result);
+	window_fini(&window);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -381,6 +431,8 @@ int main(void)
 		cmocka_unit_test(a_delay_between_operations_breaks_littles_law),
 		cmocka_unit_test(a_log_is_bounded),
 		cmocka_unit_test(a_full_log_is_told),
+		cmocka_unit_test(every_buffer_is_audited),
+		cmocka_unit_test(intervals_after_the_window_belong_to_the_drain),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -299,6 +299,73 @@ static void a_rate_that_is_not_reached_is_told(void **state)
 	free_result(result);
 }
 
+/* A put takes a round trip of 100 ms, in which 10 items arrive and form the next batch. On average
+ * they wait 50 ms for that put, and then 100 ms to reach the consumer. */
+static void each_item_of_a_batch_counts_from_its_own_arrival(void **state)
+{
+	(void)state;
+	struct run_result *result =
+	    run("mode = open\nrate = 100/s\nduration = 5 s\nstorage = server\nproducers = 1\n"
+	        "consumers = 4\nbatch = 50\ncapacity = 100\nrtt = 100 ms\n");
+	assert_ok(result);
+	assert_int_equal(result->items.latency.count, 500);
+	assert_int_equal(result->items.unfinished, 0);
+	assert_in_range(llround(histogram_mean(&result->items.latency)), 145 * MS, 160 * MS);
+	free_result(result);
+}
+
+static void each_item_of_a_batch_has_its_produce_time(void **state)
+{
+	(void)state;
+	struct run_result *result =
+	    run("duration = 1 s\nwarmup_time = 0\nstorage = server\nproducers = 1\nconsumers = 1\n"
+	        "batch = 5\nproduce_time = 30 ms\n");
+	assert_ok(result);
+	assert_int_equal(result->audited.produced, 30);
+	free_result(result);
+}
+
+/* The arrivals are at 0.5 s and 1.5 s. */
+static void a_window_lasts_beyond_its_last_arrival(void **state)
+{
+	(void)state;
+	struct run_result *result =
+	    run("workload = lock\nprocesses = 1\nmode = open\nrate = 1/s\nduration = 2 s\n");
+	assert_ok(result);
+	assert_int_equal(result->operations, 2);
+	assert_int_equal(result->duration_ns, 2 * S);
+	free_result(result);
+}
+
+/* Of 10 items, the consumer starts on 3 by the end of the drain. */
+static void consumers_keep_their_pace_in_the_drain(void **state)
+{
+	(void)state;
+	struct run_result *result =
+	    run("mode = open\nrate = 10/s\nduration = 1 s\nwarmup_time = 0\ndrain = 2 s\n"
+	        "producers = 1\nconsumers = 1\ncapacity = 2\nconsume_time = 1 s\n");
+	assert_ok(result);
+	assert_int_equal(result->items.unfinished, 7);
+	assert_int_equal(result->window.unfinished, 5);
+	free_result(result);
+}
+
+/* A run with faults pauses for an audit about every 10 s. */
+static void rounds_change_neither_the_duration_nor_the_latency(void **state)
+{
+	(void)state;
+	struct run_result *result =
+	    run("mode = open\nrate = 120/s\nduration = 35 s\nstorage = server\nproducers = "
+	        "1\nconsumers = 1\n"
+	        "faults = control\nfault_interval = 5 s\n");
+	assert_int_equal(result->status, RUN_OK);
+	assert_true(result->torture.rounds >= 3);
+	assert_in_range(result->duration_ns, 35 * S, 35 * S + MS);
+	assert_int_equal(result->items.latency.count, 120 * 35);
+	assert_true(result->items.latency.maximum < MS);
+	free_result(result);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -313,6 +380,11 @@ int main(void)
 		cmocka_unit_test(intervals_hold_every_operation),
 		cmocka_unit_test(open_arrivals_keep_their_rate),
 		cmocka_unit_test(a_rate_that_is_not_reached_is_told),
+		cmocka_unit_test(each_item_of_a_batch_counts_from_its_own_arrival),
+		cmocka_unit_test(each_item_of_a_batch_has_its_produce_time),
+		cmocka_unit_test(a_window_lasts_beyond_its_last_arrival),
+		cmocka_unit_test(consumers_keep_their_pace_in_the_drain),
+		cmocka_unit_test(rounds_change_neither_the_duration_nor_the_latency),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,154 @@
+/* test_search_table.c: the outcome of a probe and the next step of a search, from stored rows. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+
+#include <cmocka.h>
+
+#include "perf/results/file_names.h"
+#include "perf/results/suite_file.h"
+#include "perf/show/search_table.h"
+#include "perf/test/support/support.h"
+
+#define OPEN "mode = open\nduration = 10 s\nsearch = highest rate\nrate = 100/s, 200/s\n"
+
+/* The cells of a successful run. */
+struct stored_run {
+	double achieved_ratio, latency_max_ns;
+	int skipped, unfinished, items_unfinished;
+};
+
+static const struct stored_run sustained = { .achieved_ratio = 1, .latency_max_ns = 1e6 };
+
+struct outcome {
+	enum probe_outcome of_probe;
+	int64_t next_rank;
+};
+
+/* Store ${count} ${runs} of the easier of two candidates, 100/s or 2 consumers, and judge them. */
+static struct outcome judge(const char *keys, const struct stored_run *runs, size_t count)
+{
+	char text[512], error[EXPECT_TABLE_ERROR_BYTES];
+	char *folder = support_make_folder();
+	struct suite *suite = NULL;
+	struct matrix *matrix = NULL;
+	struct point probe;
+	snprintf(text, sizeof(text), "[suite]\nrepetitions = 2\n[scenario a]\n%s", keys);
+	support_write_file(support_path(folder, SUITE_RESOLVED_NAME), text);
+	if (suite_read_resolved(folder, &suite, error) != 0 ||
+	    matrix_expand(suite, &matrix, error) != 0)
+		fail_msg("%s", error);
+	assert_true(matrix_probe(&matrix->points[0], 1, &probe));
+	FILE *file = fopen(support_path(folder, REPORT_RESULTS_NAME), "we");
+	assert_non_null(file);
+	fputs(
+	    "point_id,repetition,status,mode,consumers,rate_target_per_s,rate_offered_mean_per_s,"
+	    "duration_ns,"
+	    "rate_achieved_ratio,item_latency_max_ns,ops_skipped,ops_unfinished,items_unfinished\n",
+	    file);
+	for (size_t i = 0; i < count; i++)
+		fprintf(file, "%s,%zu,ok,%s,2,100,100,10000000000,%g,%.0f,%d,%d,%d\n", probe.id,
+		        i + 1, probe.factors.mode == MODE_OPEN ? "open" : "closed",
+		        runs[i].achieved_ratio, runs[i].latency_max_ns, runs[i].skipped,
+		        runs[i].unfinished, runs[i].items_unfinished);
+	assert_int_equal(fclose(file), 0);
+	struct search_table table;
+	if (search_table_read(folder, &table, error) != 0)
+		fail_msg("%s", error);
+	const struct search_answer *answer = &table.answers[0];
+	const struct probe_result *judged = &answer->probes[answer->count - 1];
+	assert_string_equal(judged->point->id, probe.id);
+	const struct outcome outcome = { judged->outcome, answer->next };
+	search_table_free(&table);
+	matrix_free(&matrix);
+	suite_free(&suite);
+	support_remove_folder(folder);
+	return outcome;
+}
+
+static enum probe_outcome judge_pair(const char *keys, struct stored_run first,
+                                     struct stored_run second)
+{
+	return judge(keys, (struct stored_run[]){ first, second }, 2).of_probe;
+}
+
+static void a_probe_passes_only_after_all_repetitions(void **state)
+{
+	(void)state;
+	assert_int_equal(judge(OPEN, &sustained, 1).of_probe, PROBE_PENDING);
+	assert_int_equal(judge_pair(OPEN, sustained, sustained), PROBE_PASSED);
+}
+
+static void the_last_candidate_is_tried(void **state)
+{
+	(void)state;
+	assert_int_equal(judge(OPEN, (struct stored_run[]){ sustained, sustained }, 2).next_rank,
+	                 0);
+}
+
+static void an_overload_in_any_repetition_fails_the_probe(void **state)
+{
+	static const struct stored_run overloaded[] = {
+		{ .achieved_ratio = 1, .skipped = 1 },
+		{ .achieved_ratio = 1, .unfinished = 1 },
+		{ .achieved_ratio = 1, .items_unfinished = 1 },
+	};
+	(void)state;
+	for (size_t i = 0; i < sizeof(overloaded) / sizeof(overloaded[0]); i++) {
+		assert_int_equal(judge_pair(OPEN, overloaded[i], sustained), PROBE_FAILED);
+		assert_int_equal(judge_pair(OPEN, sustained, overloaded[i]), PROBE_FAILED);
+	}
+}
+
+/* 100 arrivals per second keep 2 consumers exactly busy. */
+static void only_even_arrivals_pass_at_full_utilisation(void **state)
+{
+	static const struct {
+		const char *keys;
+		enum probe_outcome outcome;
+	} cases[] = {
+		{ OPEN "consumers = 2\nconsume_time = 20 ms\narrival = constant\n", PROBE_PASSED },
+		{ OPEN "consumers = 2\nconsume_time = 21 ms\narrival = constant\n", PROBE_FAILED },
+		{ OPEN "consumers = 2\nconsume_time = 19 ms\narrival = poisson\n", PROBE_PASSED },
+		{ OPEN "consumers = 2\nconsume_time = 20 ms\narrival = poisson\n", PROBE_FAILED },
+	};
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
+		assert_int_equal(judge_pair(cases[i].keys, sustained, sustained), cases[i].outcome);
+}
+
+/* Of 1,000 due operations, chance can leave about 32 behind, which is the square root. */
+static void a_lock_probe_tolerates_the_shortfall_that_chance_explains(void **state)
+{
+	const struct stored_run close = { .achieved_ratio = 0.97 },
+	                        behind = { .achieved_ratio = 0.96 };
+	(void)state;
+	assert_int_equal(judge_pair(OPEN "workload = lock\n", close, close), PROBE_PASSED);
+	assert_int_equal(judge_pair(OPEN "workload = lock\n", close, behind), PROBE_FAILED);
+}
+
+/* In a closed loop, unfinished items are no overload, but their latency is only a lower bound. */
+static void a_lower_bound_does_not_meet_an_upper_limit(void **state)
+{
+	static const char keys[] = "duration = 10 s\nsearch = lowest consumers\nconsumers = 1, 2\n"
+	                           "expect = item_latency_max_ns <= 1 s\n";
+	const struct stored_run censored = { .latency_max_ns = 1e6, .items_unfinished = 1 };
+	(void)state;
+	assert_int_equal(judge_pair(keys, sustained, sustained), PROBE_PASSED);
+	assert_int_equal(judge_pair(keys, sustained, censored), PROBE_FAILED);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_probe_passes_only_after_all_repetitions),
+		cmocka_unit_test(the_last_candidate_is_tried),
+		cmocka_unit_test(an_overload_in_any_repetition_fails_the_probe),
+		cmocka_unit_test(only_even_arrivals_pass_at_full_utilisation),
+		cmocka_unit_test(a_lock_probe_tolerates_the_shortfall_that_chance_explains),
+		cmocka_unit_test(a_lower_bound_does_not_meet_an_upper_limit),
+	};
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
