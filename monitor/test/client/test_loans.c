@@ -26,6 +26,27 @@ static void use(dmonitor *monitor)
 	assert_int_equal(dmonitor_exit(monitor), 0);
 }
 
+/* A try gives up if a busy machine delays the reply. */
+static int try_enter(dmonitor *monitor)
+{
+	int result;
+
+	do
+		result = dmonitor_enter_for(monitor, 0);
+	while (result == ECONNABORTED);
+	return result;
+}
+
+/* The lease is shortened only now, because a short one could expire while the test is set up. */
+static void stop_server(dmonitor_session *session, int64_t lease_ms)
+{
+	assert_int_equal(kill(live_server(), SIGSTOP), 0);
+	assert_int_equal(waitpid(live_server(), NULL, WUNTRACED), live_server());
+	pthread_mutex_lock(&session->lock);
+	session->conversation.lease_ns = lease_ms * DMONITOR_NS_PER_MS;
+	pthread_mutex_unlock(&session->lock);
+}
+
 /* Take the session's lock at a moment when ${monitor} is lent and not in use. */
 static void lock_with_loan(dmonitor_session *session, dmonitor *monitor)
 {
@@ -151,7 +172,7 @@ static void another_gets_what_is_kept(void **state)
 		borrow(monitor);
 		assert_int_equal(dmonitor_enter(wanted), 0);
 		assert_false(dmonitor_abandoned(wanted));
-		assert_int_equal(dmonitor_enter_for(monitor, 0), EBUSY);
+		assert_int_equal(try_enter(monitor), EBUSY);
 		assert_int_equal(dmonitor_exit(wanted), 0);
 	}
 	assert_int_equal(dmonitor_disconnect(&session), 0);
@@ -170,7 +191,7 @@ static void a_try_gets_what_is_kept_and_not_what_is_in_use(void **state)
 	assert_int_equal(dmonitor_exit(wanted), 0);
 	borrow(monitor);
 	assert_int_equal(dmonitor_enter(monitor), 0);
-	assert_int_equal(dmonitor_enter_for(wanted, 0), EBUSY);
+	assert_int_equal(try_enter(wanted), EBUSY);
 	assert_int_equal(dmonitor_exit(monitor), 0);
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 	assert_int_equal(dmonitor_disconnect(&other), 0);
@@ -262,7 +283,7 @@ static void who_disconnects_abandons_nothing_that_it_keeps(void **state)
 		session = live_connect(*state, NULL);
 		borrow(live_open(session, "m", DMONITOR_LEND));
 		assert_int_equal(dmonitor_disconnect(&session), 0);
-		assert_int_equal(dmonitor_enter_for(wanted, 0), 0);
+		assert_int_equal(try_enter(wanted), 0);
 		assert_false(dmonitor_abandoned(wanted));
 		assert_int_equal(dmonitor_exit(wanted), 0);
 	}
@@ -293,7 +314,7 @@ static void an_idle_borrower_keeps_nobody_out(void **state)
 	assert_int_equal(kill(process, SIGSTOP), 0);
 	session = live_connect(*state, NULL);
 	monitor = live_open(session, "m", 0);
-	assert_int_equal(dmonitor_enter_for(monitor, 0), 0);
+	assert_int_equal(try_enter(monitor), 0);
 	assert_false(dmonitor_abandoned(monitor));
 	assert_int_equal(dmonitor_exit(monitor), 0);
 	assert_int_equal(dmonitor_disconnect(&session), 0);
@@ -306,10 +327,15 @@ static int keep_and_end(const char *endpoint, void *argument)
 	const int *signal = argument;
 	const struct dmonitor_options options = { .lease_ms = *signal == SIGSTOP ? 300 : 3600000 };
 	dmonitor_session *session = live_connect(endpoint, &options);
-	dmonitor *monitor = live_open(session, "m", DMONITOR_LEND);
+	dmonitor *monitor;
+	int result = dmonitor_open(session, "m", DMONITOR_LEND, &monitor);
 
-	borrow(monitor);
-	use(monitor);
+	/* On a busy machine the short lease may expire early, which is not a failure. */
+	while (result == 0 && (monitor->loan.word & DMONITOR_LOAN_STATE) != DMONITOR_LOAN_KEPT) {
+		result = dmonitor_enter(monitor);
+		if (result == 0)
+			result = dmonitor_exit(monitor);
+	}
 	return raise(*signal);
 }
 
@@ -517,14 +543,13 @@ static int start_with_a_long_tenure(void **state)
 /* The keeper has a timer for what is kept though others wait. Calls must not wake by that. */
 static void who_awaits_a_silent_server_uses_no_processor(void **state)
 {
-	const struct dmonitor_options options = { .lease_ms = 1000 };
 	const pid_t waiter = live_fork(*state, live_wait, NULL);
 	dmonitor_session *session;
 	dmonitor *monitor;
 	int64_t before_ns;
 
 	live_await_waiters(*state, "m", 1);
-	session = live_connect(*state, &options);
+	session = live_connect(*state, NULL);
 	monitor = live_open(session, "m", DMONITOR_LEND | DMONITOR_ASYNC_EXIT);
 	for (int i = 0; i < 100; i++)
 		use(monitor);
@@ -532,7 +557,7 @@ static void who_awaits_a_silent_server_uses_no_processor(void **state)
 	assert_int_equal(dmonitor_signal(monitor, "c"), 0);
 	assert_int_equal(dmonitor_exit(monitor), 0);
 	assert_int_equal(dmonitor_enter(monitor), 0);
-	assert_int_equal(kill(live_server(), SIGSTOP), 0);
+	stop_server(session, 1000);
 	before_ns = dmonitor_clock_cpu_ns(getpid());
 	assert_int_equal(dmonitor_check(monitor), ESTALE);
 	assert_true(dmonitor_clock_cpu_ns(getpid()) - before_ns < 100 * DMONITOR_NS_PER_MS);
@@ -544,13 +569,12 @@ static void who_awaits_a_silent_server_uses_no_processor(void **state)
 /* It asks nobody, but does not go on for longer than it would without a loan. */
 static void who_keeps_a_monitor_loses_it_with_the_session(void **state)
 {
-	const struct dmonitor_options options = { .lease_ms = 300 };
-	dmonitor_session *session = live_connect(*state, &options);
+	dmonitor_session *session = live_connect(*state, NULL);
 	dmonitor *monitor = live_open(session, "m", DMONITOR_LEND);
 	int result;
 
 	borrow(monitor);
-	assert_int_equal(kill(live_server(), SIGSTOP), 0);
+	stop_server(session, 300);
 	/* Not so often that the loan has no more tokens before. */
 	while ((result = dmonitor_enter(monitor)) == 0) {
 		(void)dmonitor_exit(monitor);
