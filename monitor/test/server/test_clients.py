@@ -14,7 +14,7 @@ sys.dont_write_bytecode = True
 
 from clients import Polling, Push, Refused, Silent, encode
 from runner import main, same, until
-from serving import Server, has, options, status, with_server, workers
+from serving import Server, has, manual_clock, options, status, with_server, workers
 
 TOKEN = re.compile(r"(0|[1-9][0-9]*)\Z")
 
@@ -619,8 +619,9 @@ def test_timeout_of_wait(server):
     has(poller.ask("WAIT", "m", "c", timeout_ms=0), status="waiting_on_condition")
     same(plain(poller.ask("CHECK_AWAKENED", "m", "c")),
          {"status": "granted_after_wait", "monitor_name": "m", "condition_name": "c", "timed_out": True})
+    has(owner.ask("ENTER", "m"), status="queued")
     poller.do("WAIT", "m", "c", timeout_ms=20)
-    owner.enter("m")
+    has(owner.ask("CHECK_GRANT", "m"), status="granted")
     reply = until(lambda: (r := poller.ask("CHECK_AWAKENED", "m", "c"))["status"] == "queued_after_signal" and r, "timed out")
     same(reply, {"status": "queued_after_signal", "monitor_name": "m", "condition_name": "c", "timed_out": True})
     same(owner.signal("m", "c"), 0)
@@ -638,6 +639,7 @@ def test_timeout_of_wait(server):
     has(push.next(), status="granted_after_wait", timed_out=True)
 
 
+@manual_clock
 def test_timeout_consumes_no_signal(server):
     """Who was signalled in time but got the lock late was signalled."""
     owner, = clients(server, Polling, "owner")
@@ -649,9 +651,9 @@ def test_timeout_consumes_no_signal(server):
     other.start("WAIT", "m", "c")
     until(lambda: stands(server, "m", "other")[2], "waits")
     owner.enter("m")
-    began = time.monotonic()
+    server.advance(299)
     same(owner.signal("m", "c"), 1)
-    until(lambda: time.monotonic() - began > 0.35, "the deadline is over")
+    server.advance(51)
     same(stands(server, "m", "other"), (False, False, [("other", "c")]))
     owner.exit("m")
     same(plain(push.next()), {"status": "granted_after_wait", "seq": 2, "monitor_name": "m", "condition_name": "c"})
@@ -866,6 +868,7 @@ def test_exit_without_reply(server):
     same(plain(push.exit("m", reply=True)), {"status": "success", "seq": bad + 2, "monitor_name": "m", "next_granted_to": None})
 
 
+@manual_clock
 def test_beat_bye_and_lease(server):
     short = Push(server.tcp, "short", lease_ms=1)
     has(short.welcome, lease_ms=200)
@@ -873,14 +876,13 @@ def test_beat_bye_and_lease(server):
     has(long.welcome, lease_ms=3600000, resumed=False)
     short.enter("m")
     long.start("ENTER", "m")
-    began = time.monotonic()
-    while time.monotonic() - began < 0.7:
-        same(short.listen(0.1), None, "it beats by itself")
-    same(stands(server, "m", "short"), (True, False, []), "beats keep the session")
-    reply = long.next()
-    has(reply, status="granted", abandoned=True)
-    if time.monotonic() - short.last_sent < 0.15:
-        raise AssertionError("the lease ended too early")
+    until(lambda: status(server, "m")["line_length"] == 1, "the second client is queued")
+    for _ in range(4):
+        has(short.tell("BEAT"), status="alive")
+        server.advance(199)
+        same(stands(server, "m", "short"), (True, False, []), "each heartbeat renews the whole lease")
+    server.advance(2)
+    has(long.next(), status="granted", abandoned=True)
     has(short.ask("EXIT", "m"), code="session_lost")
     has(short.tell("BEAT"), code="session_lost")
     has(short.tell("CANCEL", cancel_seq=1), code="session_lost")
@@ -975,14 +977,17 @@ def test_id_in_use(server):
         has(free.ask("ENTER", "o"), status="granted")
 
 
+@manual_clock
 def test_a_try_is_the_one_that_waits_on_its_connection(server):
     """Behind a proxy answers find back by their order, so no other may wait while a try does."""
     borrower, living = clients(server, Push, "borrower", "living")
-    borrower.enter("m", lend=True)
+    server.advance(100)  # a loan needs spare tokens, which accrue with time
+    assert "tokens" in borrower.enter("m", lend=True), "the monitor is lent"
     with Push(server.tcp, "several", hello=False) as several:
         several.send({"action": "ENTER", "monitor_name": "m", "process_id": "one", "timeout_ms": 0})
         several.send({"action": "ENTER", "monitor_name": "n", "process_id": "living"})
         has(several.next(), code="id_in_use", monitor_name="n")
+        server.advance(51)
         has(several.next(), status="timeout", monitor_name="m")
     living.close()
     borrower.close()
@@ -1107,6 +1112,8 @@ def test_a_killed_process_frees_what_it_held(server):
             workers([job(kind)])
         except AssertionError as ended:
             same(str(ended), "workers ended with [9]")
+        else:
+            raise AssertionError("the worker was not killed")
     heir, = clients(server, Push, "heir")
     for kind in (Polling, Push):
         has(heir.enter(kind.__name__), status="granted", abandoned=True)
@@ -1153,7 +1160,7 @@ def test_a_socket_per_request(server):
             client.do(action, "m", condition)
 
 
-@options("--resume-ms", "2000")
+@options("--resume-ms", "60000")
 def test_hello_resumes(server):
     owner, push = clients(server, Push, "owner", "push")
     owner.enter("m")
@@ -1320,7 +1327,7 @@ def test_stop_server_is_answered(server):
     for number in range(40):
         own = Server(server.process.args[0])
         try:
-            with Polling(own.ipc if number % 2 else own.tcp, "client", patience=2) as client:
+            with Polling(own.ipc if number % 2 else own.tcp, "client") as client:
                 client.enter("m")
                 same(client.exchange(encode({"action": "STOP_SERVER"})), {"status": "stopping"})
         except Silent:

@@ -25,6 +25,9 @@ int clock_gettime(clockid_t clock, struct timespec *now)
     struct stat file;
     if (clock == CLOCK_REALTIME && step != NULL && stat(step, &file) == 0)
         now->tv_sec += file.st_size;
+    const char *manual = getenv("TEST_MONOTONIC_CLOCK_FILE"); /* its size is the time, in ms */
+    if (clock == CLOCK_MONOTONIC && manual != NULL && stat(manual, &file) == 0)
+        *now = (struct timespec){ file.st_size / 1000, file.st_size % 1000 * 1000000 };
     return (int)result;
 }
 """

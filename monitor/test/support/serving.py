@@ -14,6 +14,7 @@ import traceback
 import zmq
 
 from clients import Polling, Refused, encode
+from programs import clock_shim
 from runner import BUILD, Failure, Skip, in_child, living_processes, process_state, same, until
 
 TEST_SECONDS = 60
@@ -25,14 +26,21 @@ WAY = os.environ.get("WAY", "")
 class Server:
     """monitor_server on a port of the system's choice and on an ipc socket.
 
-    `wrapper` is a command that becomes the server; `environment` is added to one's own."""
+    `wrapper` is a command that becomes the server; `environment` is added to one's own. With `manual_clock`, the server's
+    monotonic clock moves only in advance()."""
 
-    def __init__(self, program, *options, wrapper=(), environment=None):
+    def __init__(self, program, *options, wrapper=(), environment=None, manual_clock=False):
         self.program = program
         self.logs = "--log" in options
         self.folder = tempfile.mkdtemp(prefix="monitor-test-")
         self.path = os.path.join(self.folder, "socket")
         self.errors = open(os.path.join(self.folder, "stderr"), "w+b")
+        if manual_clock:
+            self.clock = os.path.join(self.folder, "clock")
+            with open(self.clock, "wb") as clock:
+                clock.truncate(1000)
+            environment = {**clock_shim(self.folder), "TEST_MONOTONIC_CLOCK_FILE": self.clock, **(environment or {})}
+            options += ("--no-spin",)  # a spin would never end
         command = [*wrapper, program, "--bind", WAY + "tcp://127.0.0.1:*", "--bind", WAY + "ipc://" + self.path,
                    *(option.replace("FOLDER", self.folder) for option in options)]
         self.process = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=self.errors,
@@ -54,6 +62,15 @@ class Server:
     @property
     def port(self):
         return int(self.tcp.rsplit(":", 1)[1])
+
+    def advance(self, time_ms):
+        """Move the manual clock, and wait until the server has handled the deadlines that have passed."""
+        while time_ms > 0:
+            step_ms = min(time_ms, 200)  # the server would take a longer step for a stall, and extend its deadlines
+            os.truncate(self.clock, os.path.getsize(self.clock) + step_ms)
+            time_ms -= step_ms
+            for _ in range(2):  # the first reply may precede the deadlines
+                status(self)
 
     def alive(self):
         """Also true to a child of the runner, which is not the server's parent."""
@@ -170,6 +187,12 @@ def options(*words):
     return mark
 
 
+def manual_clock(test):
+    """Time passes for the server of this test only in Server.advance()."""
+    test.manual_clock = True
+    return test
+
+
 def own_sockets(test):
     """libzmq does this otherwise: it is shown over the server's own sockets alone."""
     return None if WAY else test
@@ -189,7 +212,9 @@ def with_server(test):
             return False
         return any(found == group for _, _, found in living_processes())
 
-    server, wrong, skip = Server(BUILD + "/monitor_server", *getattr(test, "server_options", ())), [], None
+    server = Server(BUILD + "/monitor_server", *getattr(test, "server_options", ()),
+                    manual_clock=getattr(test, "manual_clock", False))
+    wrong, skip = [], None
     try:
         group = in_child(lambda: test(server), TEST_SECONDS)
         until(lambda: not has_members(group), "the test leaves no process behind", 0.05)
