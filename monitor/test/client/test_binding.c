@@ -59,7 +59,7 @@ static dmonitor *hold(const char *endpoint, const struct dmonitor_options *optio
 static void rollback_needs_ownership_but_no_message(void **state)
 {
 	const struct dmonitor_options brief = { .lease_ms = 1000 };
-	dmonitor *monitor = hold(*state, &brief, 0);
+	dmonitor *monitor = hold(*state, NULL, 0);
 	const int64_t before = live_received(*state, NULL);
 
 	sets(monitor, "a", "1");
@@ -71,7 +71,7 @@ static void rollback_needs_ownership_but_no_message(void **state)
 	assert_int_equal(dmonitor_rollback(monitor), EPERM);
 	assert_int_equal(dmonitor_savepoint(monitor, 0), EPERM);
 	assert_int_equal(dmonitor_rollback_to(monitor, 0), EPERM);
-	enters(monitor);
+	monitor = hold(*state, &brief, 0);
 	sets(monitor, "a", "1");
 	OK(dmonitor_savepoint(monitor, 0));
 	kill(live_server(), SIGKILL);

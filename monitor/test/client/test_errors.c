@@ -14,7 +14,7 @@
 #include "monitor/test/support/live.h"
 
 /* The two ways to talk to the server. */
-static const struct dmonitor_options ways[] = { { .lease_ms = 1000 }, { .poll_interval_ms = 1 } };
+static const struct dmonitor_options ways[] = { { .lease_ms = 60000 }, { .poll_interval_ms = 1 } };
 enum { WAYS = sizeof(ways) / sizeof(ways[0]) };
 
 /* ${result} is ${expected}, and ${session} explains it by ${words}. */
@@ -159,7 +159,8 @@ static void a_child_is_told_whose_session_it_has(void **state)
 /* Last: the server does not survive it. */
 static void the_loss_of_a_session_is_explained(void **state)
 {
-	dmonitor_session *session = live_connect(*state, &ways[0]);
+	const struct dmonitor_options options = { .lease_ms = 1000 };
+	dmonitor_session *session = live_connect(*state, &options);
 	dmonitor *door = live_open(session, "door", 0), *closed = live_open(session, "closed", 0);
 
 	assert_int_equal(dmonitor_enter(door), 0);

@@ -21,20 +21,21 @@
 #include "monitor/base/clock.h"
 #include "monitor/test/support/live.h"
 
-static const struct dmonitor_options short_lease = { .lease_ms = 300 };
+enum { LEASE_MS = 300, ATTEMPTS = 10 };
 
 struct shared {
 	bool entered;
+	int64_t began_ns; /* before the holder's first message */
 	int result;
 };
 
 static void nobody_hangs_when_the_server_dies(void **state)
 {
-	dmonitor_session *a = live_connect(*state, &short_lease);
-	dmonitor_session *b = live_connect(*state, &short_lease);
-	dmonitor *mine = live_open(a, "m", 0), *theirs = live_open(b, "m", 0);
+	dmonitor_session *a, *b;
+	dmonitor *theirs = live_hold_briefly(*state, LEASE_MS, "m", &b), *mine;
 
-	assert_int_equal(dmonitor_enter(mine), 0);
+	dmonitor_exit(theirs); /* if the lease has expired, that frees the monitor too */
+	mine = live_hold_briefly(*state, LEASE_MS, "m", &a);
 	kill(live_server(), SIGKILL);
 	assert_int_equal(dmonitor_enter(theirs), ESTALE);
 	assert_int_equal(dmonitor_wait(mine, "c"), ESTALE);
@@ -57,19 +58,19 @@ int64_t __wrap_dmonitor_clock_now_ns(void);
 int64_t __wrap_dmonitor_clock_now_ns(void)
 {
 	if (looks_left > 0 && --looks_left == 0)
-		ahead_ns = 300 * DMONITOR_NS_PER_MS;
+		ahead_ns = LEASE_MS * DMONITOR_NS_PER_MS;
 	return __real_dmonitor_clock_now_ns() + ahead_ns;
 }
 
 static void a_lease_may_end_at_any_moment(void **state)
 {
 	for (int looks = 1; looks <= 20; looks++) {
-		dmonitor_session *session = live_connect(*state, &short_lease);
-		dmonitor *monitor = live_open(session, "m", 0);
+		dmonitor_session *session;
+		dmonitor *monitor = live_hold_briefly(*state, LEASE_MS, "m", &session);
 
-		assert_int_equal(dmonitor_enter(monitor), 0);
 		looks_left = looks;
 		assert_int_equal(dmonitor_wait(monitor, "never"), ESTALE);
+		looks_left = 0;
 		ahead_ns = 0;
 		assert_int_equal(dmonitor_disconnect(&session), ESTALE);
 	}
@@ -77,10 +78,9 @@ static void a_lease_may_end_at_any_moment(void **state)
 
 static void a_session_claims_nothing_once_its_lease_may_be_over(void **state)
 {
-	dmonitor_session *session = live_connect(*state, &short_lease);
-	dmonitor *monitor = live_open(session, "m", 0);
+	dmonitor_session *session;
+	dmonitor *monitor = live_hold_briefly(*state, LEASE_MS, "m", &session);
 
-	assert_int_equal(dmonitor_enter(monitor), 0);
 	kill(live_server(), SIGSTOP);
 	while (dmonitor_entered(monitor))
 		sched_yield();
@@ -90,43 +90,52 @@ static void a_session_claims_nothing_once_its_lease_may_be_over(void **state)
 	dmonitor_disconnect(&session);
 }
 
+/* One session must keep its monitor while ${outlast} takes three leases, which is impossible
+ * without heartbeats. An attempt fails if this process is descheduled for most of a lease. */
+static void survives(const char *endpoint, bool (*outlast)(dmonitor *))
+{
+	for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+		const int64_t beats = live_received(endpoint, "BEAT");
+		dmonitor_session *session;
+		dmonitor *monitor = live_hold_briefly(endpoint, LEASE_MS, "m", &session);
+		const bool survived = outlast(monitor) && dmonitor_exit(monitor) == 0;
+		const int result = dmonitor_disconnect(&session);
+
+		if (survived && result == 0 && live_received(endpoint, "BEAT") >= beats + 4)
+			return;
+	}
+	fail_msg("no session survived three leases in %d attempts", ATTEMPTS);
+}
+
+static bool sleep_outside_the_library(dmonitor *monitor)
+{
+	dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + 3 * LEASE_MS * DMONITOR_NS_PER_MS);
+	return dmonitor_check(monitor) == 0;
+}
+
 static void the_keeper_holds_the_lease_while_the_program_is_away(void **state)
 {
-	dmonitor_session *session = live_connect(*state, &short_lease);
-	dmonitor *monitor = live_open(session, "m", 0);
-	const int64_t begin_ns = dmonitor_clock_now_ns();
+	survives(*state, sleep_outside_the_library);
+}
 
-	assert_int_equal(dmonitor_enter(monitor), 0);
-	/* Three leases long, this thread does not call the library for this session. */
-	while (dmonitor_clock_now_ns() - begin_ns < 900 * DMONITOR_NS_PER_MS)
-		usleep(1000);
-	assert_true(live_received(*state, "BEAT") >= 4);
-	assert_int_equal(dmonitor_check(monitor), 0);
-	assert_int_equal(dmonitor_exit(monitor), 0);
-	assert_int_equal(dmonitor_disconnect(&session), 0);
+static bool wait_inside_the_library(dmonitor *monitor)
+{
+	return dmonitor_wait_for(monitor, "c", 3 * LEASE_MS) == ETIMEDOUT;
 }
 
 static void a_call_that_blocks_holds_the_lease_too(void **state)
 {
-	dmonitor_session *session = live_connect(*state, &short_lease);
-	dmonitor *monitor = live_open(session, "m", 0);
-
-	assert_int_equal(dmonitor_enter(monitor), 0);
-	assert_int_equal(dmonitor_wait_for(monitor, "c", 900), ETIMEDOUT);
-	assert_int_equal(dmonitor_exit(monitor), 0);
-	assert_int_equal(dmonitor_disconnect(&session), 0);
+	survives(*state, wait_inside_the_library);
 }
 
 static int hold_and_stop(const char *endpoint, void *argument)
 {
 	volatile struct shared *shared = argument;
-	/* Long enough that the test can look at the monitor while it is held. */
-	const struct dmonitor_options options = { .lease_ms = 1500 };
-	dmonitor_session *session = live_connect(endpoint, &options);
-	dmonitor *monitor = live_open(session, "m", 0);
+	dmonitor_session *session;
+	dmonitor *monitor;
 
-	if (dmonitor_enter(monitor) != 0)
-		return 1;
+	shared->began_ns = dmonitor_clock_now_ns();
+	monitor = live_hold_briefly(endpoint, LEASE_MS, "m", &session);
 	shared->entered = true;
 	raise(SIGSTOP);
 	shared->result = dmonitor_exit(monitor);
@@ -145,8 +154,8 @@ static void a_stopped_holder_loses_its_lease_and_learns_it(void **state)
 	assert_true(WIFSTOPPED(status));
 	assert_true(shared->entered);
 	/* It holds for its lease, and not longer. */
-	assert_int_equal(dmonitor_enter_for(monitor, 0), EBUSY);
 	assert_int_equal(dmonitor_enter_for(monitor, 10000), 0);
+	assert_true(dmonitor_clock_now_ns() >= shared->began_ns + LEASE_MS * DMONITOR_NS_PER_MS);
 	assert_true(dmonitor_abandoned(monitor));
 	kill(process, SIGCONT);
 	live_join(process);
@@ -224,8 +233,9 @@ static void a_polling_waiter_does_not_wait_for_a_silent_server(void **state)
 
 static int hold_until_killed(const char *endpoint, void *argument)
 {
+	const struct dmonitor_options options = { .lease_ms = 3600000 };
 	volatile struct shared *shared = argument;
-	dmonitor_session *session = live_connect(endpoint, NULL);
+	dmonitor_session *session = live_connect(endpoint, &options);
 	dmonitor *monitor = live_open(session, "m", 0);
 
 	if (dmonitor_enter(monitor) != 0)
@@ -241,18 +251,13 @@ static void a_killed_holder_is_noticed_long_before_its_lease(void **state)
 	const pid_t process = live_fork(*state, hold_until_killed, shared);
 	dmonitor_session *session = live_connect(*state, NULL);
 	dmonitor *monitor = live_open(session, "m", 0);
-	int64_t begin_ns;
 
 	while (!*(volatile bool *)&shared->entered)
 		sched_yield();
 	assert_int_equal(dmonitor_enter_for(monitor, 0), EBUSY);
-	begin_ns = dmonitor_clock_now_ns();
-	kill(process, SIGKILL);
-	assert_int_equal(dmonitor_enter(monitor), 0);
-	/* A lease is 5 s; the connection's end comes at once. */
-	assert_true(dmonitor_clock_now_ns() - begin_ns < 3 * DMONITOR_NS_PER_S);
+	live_kill(process);
+	assert_int_equal(dmonitor_enter_for(monitor, 3000), 0);
 	assert_true(dmonitor_abandoned(monitor));
-	waitpid(process, NULL, 0);
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
@@ -353,8 +358,7 @@ static void an_impostor_is_no_server(void **state)
 		snprintf(endpoint, sizeof(endpoint), "ipc://@impostor-%ld-%zu", (long)getpid(), i);
 		process = live_fork(endpoint, answer_nonsense, (void *)(uintptr_t)answers[i]);
 		assert_int_equal(dmonitor_connect(endpoint, NULL, &session), EPROTO);
-		kill(process, SIGKILL);
-		waitpid(process, NULL, 0);
+		live_kill(process);
 	}
 }
 

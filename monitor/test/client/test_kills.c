@@ -385,14 +385,17 @@ static void a_dead_one_s_signal_is_dropped_where_nobody_waits(void **state)
 static int hold_and_stop(const char *endpoint, void *argument)
 {
 	struct shared *shared = argument;
-	const struct dmonitor_options options = { .lease_ms = LEASE_MS };
-	dmonitor_session *session = live_connect(endpoint, &options);
-	dmonitor *monitor = live_open(session, "m", 0);
+	dmonitor_session *session = NULL;
+	dmonitor *monitor;
 
-	if (dmonitor_enter(monitor) != 0)
-		return 1;
-	shared->spoke_ns = dmonitor_clock_now_ns();
-	if (dmonitor_check(monitor) != 0)
+	do {
+		if (session != NULL)
+			dmonitor_disconnect(&session);
+		monitor = live_hold_briefly(endpoint, LEASE_MS, "m", &session);
+		shared->spoke_ns = dmonitor_clock_now_ns();
+		shared->result = dmonitor_check(monitor);
+	} while (shared->result == ESTALE);
+	if (shared->result != 0)
 		return 2;
 	raise(SIGSTOP);
 	shared->result = dmonitor_exit(monitor);

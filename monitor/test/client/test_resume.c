@@ -271,13 +271,11 @@ static void connections_that_are_cut_again_and_again_are_made_again(void **state
 
 static void a_network_that_falls_silent_ends_the_session_with_its_lease(void **state)
 {
-	const struct dmonitor_options options = { .lease_ms = 300 };
 	dmonitor_session *session, *other;
-	dmonitor *monitor = connect_through(0, &options, &session);
 	dmonitor *theirs = connect_through(1, NULL, &other);
+	dmonitor *monitor = live_hold_briefly(proxy_endpoint(proxy, 0), 300, "m", &session);
 
 	(void)state;
-	assert_int_equal(dmonitor_enter(monitor), 0);
 	order(PROXY_SILENCE, 0, 60000);
 	/* The server gives it on only when its owner claims nothing any more. */
 	assert_int_equal(dmonitor_enter(theirs), 0);

@@ -657,14 +657,17 @@ static void who_disconnects_is_told_of_a_refused_exit(void **state)
 
 static void with_the_session_what_was_set_is_lost(void **state)
 {
-	const struct dmonitor_options options = { .lease_ms = 200 };
-	dmonitor_session *session = live_connect(*state, &options);
-	dmonitor *monitor = live_open(session, "lost", 0);
+	dmonitor_session *session;
+	dmonitor *monitor = live_hold_briefly(*state, 200, "lost", &session);
 	const void *value;
 	size_t size;
+	int result;
 
-	enters(monitor);
-	sets(monitor, "a", "1");
+	while ((result = dmonitor_set(monitor, "a", "1", 1)) == ESTALE) {
+		dmonitor_disconnect(&session);
+		monitor = live_hold_briefly(*state, 200, "lost", &session);
+	}
+	assert_int_equal(result, 0);
 	kill(live_server(), SIGKILL);
 	while (dmonitor_get(monitor, "a", &value, &size) == 0)
 		continue;

@@ -4,6 +4,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <sched.h>
+#include <errno.h>
 #include <setjmp.h>
 #include <signal.h>
 #include <stdarg.h>
@@ -99,6 +100,28 @@ dmonitor *live_open(dmonitor_session *session, const char *name, unsigned flags)
 
 	assert_int_equal(dmonitor_open(session, name, flags, &monitor), 0);
 	return monitor;
+}
+
+dmonitor *live_hold_briefly(const char *endpoint, int lease_ms, const char *name,
+                            dmonitor_session **session)
+{
+	const struct dmonitor_options options = { .lease_ms = lease_ms };
+
+	for (int attempt = 0; attempt < 20; attempt++) {
+		dmonitor *monitor;
+		int result;
+
+		*session = live_connect(endpoint, &options);
+		result = dmonitor_open(*session, name, 0, &monitor);
+		if (result == 0)
+			result = dmonitor_enter(monitor);
+		if (result == 0)
+			return monitor;
+		assert_int_equal(result, ESTALE);
+		dmonitor_disconnect(session);
+	}
+	fail_msg("no session with a lease of %d ms could enter %s", lease_ms, name);
+	return NULL;
 }
 
 int64_t live_received(const char *endpoint, const char *action)

@@ -29,6 +29,11 @@ void live_restart(void);
 dmonitor_session *live_connect(const char *endpoint, const struct dmonitor_options *options);
 dmonitor *live_open(dmonitor_session *session, const char *name, unsigned flags);
 
+/* Open a session with a short lease, and enter the monitor ${name}. Start again if the lease
+ * expires first, as it may on a busy machine. It may also expire at any time after the call. */
+dmonitor *live_hold_briefly(const char *endpoint, int lease_ms, const char *name,
+                            dmonitor_session **session);
+
 /* How many messages the server has received (an action) or sent (a status). All: NULL, but for
  * BEAT and its answer, and STATUS and its. Of a monitor: line_length, waiters_length. */
 int64_t live_received(const char *endpoint, const char *action);

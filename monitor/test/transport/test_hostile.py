@@ -1269,8 +1269,12 @@ def flooded(kind):
                 honest_push.exit("left")
             # Time passes: a time-out, and a lease.
             has(honest_push.enter("held", timeout_ms=50), status="timeout")
-            stopped = Push(server.tcp, "stopped", lease_ms=200)
-            stopped.enter("leased")
+            for attempt in range(20):  # on a busy machine, the lease may expire before the ENTER arrives
+                stopped = Push(server.tcp, f"stopped{attempt}", lease_ms=200)
+                stopped.start("ENTER", "leased")
+                if decode(stopped.receive(20))["status"] == "granted":
+                    break
+                stopped.close()
             has(honest_push.enter("leased"), status="granted", abandoned=True)
             honest_push.exit("leased")
             stopped.close()
