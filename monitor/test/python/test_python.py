@@ -15,7 +15,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 sys.dont_write_bytecode = True
 
-from runner import BUILD, main, same, until
+from runner import BUILD, Skip, main, same, until
 from serving import options, status, with_server
 
 PACKAGE = BUILD + "/python"
@@ -33,9 +33,9 @@ def start(server, code, **how):
 @contextlib.contextmanager
 def killed(process):
     """Kill it once it has told a line, and go on."""
-    process.stdout.readline()
+    assert process.stdout.readline(), "the process exited before it was ready"
     process.kill()
-    process.wait()
+    same(process.wait(), -signal.SIGKILL)
     yield
     process.stdout.close()
 
@@ -116,9 +116,7 @@ def test_faults_say_what_happened(server):
         raises(dmonitor.AlreadyInside, door.enter)
         raises(ValueError, door.wait, "")
         other = DistributedMonitor("door", server.tcp)
-        thread = threading.Thread(target=lambda: same(other.enter(timeout=0), False))
-        thread.start()
-        thread.join()
+        same(thread()(lambda: other.enter(timeout=0)), False)
     raises(ValueError, DistributedMonitor, "a\0b")
     if "ipc://@nobody-there" not in raises(ConnectionError, DistributedMonitor("door", "ipc://@nobody-there").enter):
         raise AssertionError("it is not told where no server answers")
@@ -132,9 +130,8 @@ def test_a_thread_has_one_session_and_gives_it_back(server):
             same(status(server)["sessions"], 1)
 
     for _ in range(5):
-        thread = threading.Thread(target=nest)
-        thread.start()
-        thread.join()
+        with ThreadPoolExecutor(1) as new_thread:
+            new_thread.submit(nest).result()
     same(status(server)["sessions"], 1)
 
 
@@ -326,7 +323,7 @@ def test_a_child_has_nothing_of_its_parents(server):
     if child == 0:
         os.write(writing, b"%d%d" % (lock.acquire(blocking=False), lock.locked()))
         os._exit(0)
-    os.waitpid(child, 0)
+    same(os.waitpid(child, 0)[1], 0)
     same(os.read(reading, 9), b"01")
     lock.release()
     same(lock.locked(), False)
@@ -598,7 +595,7 @@ def test_without_the_library_the_import_says_what_to_install(server):
     done = subprocess.run([sys.executable, "-c", "import dmonitor"], capture_output=True, text=True,
                           env={"PYTHONPATH": alone, "LD_LIBRARY_PATH": server.folder})
     if done.returncode == 0:
-        return  # it is installed here
+        raise Skip("libdmonitor is installed on this machine")
     same("ImportError: cannot load libdmonitor: install the package libdmonitor0" in done.stderr, True, done.stderr)
 
 

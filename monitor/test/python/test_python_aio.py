@@ -140,9 +140,11 @@ async def test_three_thousand_cancellations_lose_no_item(server):
 
     jobs, received = aio.WorkQueue[int](name="jobs", max_deliveries=1), []
     await jobs.put_many(range(30000))
-    await cancel_often(get, 1500)
-    await cancel_often(reserve, 1500)
-    assert received
+    for work in get, reserve:
+        before = len(received)
+        await cancel_often(work, 1500)
+        while len(received) == before:  # on a busy machine, every call may have been cancelled
+            await cancel_often(work, 150)
     while not await jobs.empty():
         received += await jobs.get_many(1000)
     assert sorted(received) == list(range(30000))

@@ -508,7 +508,7 @@ def test_closing_a_loop_undoes_calls_whose_results_have_arrived(server):
 
         tasks = run(begin())
         lock.release(), jobs.put("job"), permits.release()
-        until(lambda: all(job.done for job in dmonitor._aio_channel._undelivered), "the results have arrived")
+        until(lambda: [job.done for job in dmonitor._aio_channel._undelivered] == [True] * 3, "the results have arrived")
     same([lock.acquire(timeout=15), jobs.get(timeout=15), permits.acquire(timeout=15)], [True, "job", True], tasks)
 
 

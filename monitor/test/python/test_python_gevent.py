@@ -16,7 +16,7 @@ from test_python import PACKAGE, dmonitor
 
 PATCH, IMPORT = "from gevent import monkey; monkey.patch_all()\n", "from dmonitor import *\n"
 HELPERS = """
-import gevent, os, random, signal
+import gevent, os, random, signal, time
 def together(*functions):
     return [greenlet.get() for greenlet in list(map(gevent.spawn, functions))]
 inside = []
@@ -76,13 +76,17 @@ def test_killed_greenlets_hold_nothing_and_lose_nothing(server):
 def repeat(work):
     while True:
         work()
-def kill_often(work):
-    for _ in range(60):
+def kill_often(work, results):
+    kills, deadline = 0, time.monotonic() + 30
+    while kills < 60 or not results:  # on a busy machine, the first kills may all precede a result
+        assert time.monotonic() < deadline, "no call was completed"
+        kills += 1
         greenlets = [gevent.spawn(repeat, work) for _ in range(3)]
         gevent.sleep(random.uniform(0, 0.003))
         gevent.killall(greenlets)
+        assert all(isinstance(greenlet.value, gevent.GreenletExit) for greenlet in greenlets)
 for lock in LOCKS:
-    kill_often(lambda: exclusive(lock))
+    kill_often(lambda: (exclusive(lock), completed.append(1)), completed := [])
     exclusive(lock)
 def reserve():
     with queue.reserve() as item:
@@ -93,7 +97,7 @@ for queue, work in (Queue(), get), (WorkQueue(), get), (WorkQueue(), reserve):
     received = []
     for number in range(1000):
         queue.put(number)
-    kill_often(work)
+    kill_often(work, received)
     assert sorted(received + [queue.get() for _ in range(queue.qsize())]) == list(range(1000))
     with gevent.Timeout(0.01, False):
         raise AssertionError(work())

@@ -137,6 +137,7 @@ def at_point(number, work, handler):
 def test_an_exception_at_every_point(server):
     for name, work, invariant in workloads(server):
         work()
+        number = 0
         for number in itertools.takewhile(lambda number: at_point(number, work, time_limit), itertools.count()):
             assert is_free(server, name) and invariant(), (name, number)
         assert number > 20
@@ -195,8 +196,10 @@ def test_a_handler_may_use_the_object_at_every_point(server):
         (dmonitor.Barrier(1, lambda: queue.put(1), server=server.ipc).wait, event.set, lambda: drain()[-1:] == [1]),
         (hold, hold, lambda: is_free(server, "permits/0") and is_free(server, "permits/1")),
     ):
+        number = 0
         for number in itertools.takewhile(lambda number: at_point(number, work, handler), itertools.count()):
             assert invariant(), (handler, number)
+        assert number > 20, handler
 
 
 def test_frequent_signals_do_not_starve_calls_on_a_slow_network(server):
@@ -400,7 +403,7 @@ def test_an_interrupted_acquisition_leaves_abandoned_for_the_next(server):
     lock = dmonitor.Lock(**at(server, "m"))
     if (child := os.fork()) == 0:
         os._exit(lock.acquire())
-    os.waitpid(child, 0)
+    same(os.waitstatus_to_exitcode(os.waitpid(child, 0)[1]), 1, "the child acquired the lock")
     until(lambda: not lock.locked(), "the server notices the crash")
     dmonitor._visit.Visit.watch = time_limit
     raises(TimeLimit, dmonitor.Lock(**at(server, "m"), on_lost=print).acquire)
