@@ -8,13 +8,14 @@ import subprocess
 import sys
 import tempfile
 import threading
+from concurrent.futures import ThreadPoolExecutor
 from ctypes import byref, c_void_p
 
 sys.dont_write_bytecode = True
 
 from clients import Polling, Push, Queue
 from journals import await_fold
-from runner import BUILD, ROOT, main, same, until
+from runner import BUILD, ROOT, Skip, main, same, until
 from serving import WAY, Kept, has, own_sockets, queue_status, status, with_server
 
 import dmonitor
@@ -285,9 +286,8 @@ def test_a_full_disk_is_waited_for(_):
                'mount -t tmpfs -o size=700k tmpfs "$0"\nexec "$@"']
     folder = tempfile.mkdtemp(prefix="monitor-full-")
     if subprocess.run([*wrapper, folder, "true"], stderr=subprocess.DEVNULL, check=False).returncode != 0:
-        print("    not tried: no file system can be mounted here")
         os.rmdir(folder)
-        return
+        raise Skip("no file system can be mounted here")
     with Kept() as server:
         server.kill(signal.SIGTERM)
         server.journal = folder + "/journal"
@@ -344,26 +344,33 @@ def test_a_record_goes_on_too(_):
 def test_a_server_that_is_killed_again_and_again_loses_nothing(_):
     """Each item of a queue comes once, in order, though the server dies in between."""
     with Kept() as server:
-        items, got = 600, []
+        sent, got, stop = [], [], threading.Event()
         queue = dmonitor.Queue(5, name="items", server=server.ipc)
 
         def put():
-            for item in range(items):
-                queue.put(item)
+            while not stop.is_set():
+                queue.put(len(sent))
+                sent.append(len(sent))
+            queue.put(None)
 
         def get():
-            while len(got) < items:
-                got.append(queue.get())
+            while (item := queue.get()) is not None:
+                got.append(item)
 
-        threads = [threading.Thread(target=put), threading.Thread(target=get)]
-        for thread in threads:
-            thread.start()
-        for kill in range(1, 7):
-            until(lambda: len(got) >= kill * items // 8, "items come", 60)
+        def progress():
+            before = len(got)
+            until(lambda: len(got) >= before + 75, "items come", 60)
+
+        pool = ThreadPoolExecutor(2)
+        workers = pool.submit(put), pool.submit(get)
+        for _ in range(6):
+            progress()
             server.restart()
-        for thread in threads:
-            thread.join(60)
-        same(got, list(range(items)))
+        progress()
+        stop.set()
+        for worker in workers:
+            worker.result(60)
+        same(got, sent)
 
 
 # ----- Queues -----
@@ -421,13 +428,19 @@ def test_a_backlog_above_a_lowered_limit_can_be_drained(_):
 
 
 def test_a_restored_backup_has_the_items_that_were_reserved(_):
-    with Kept("--lease-ms", "200") as server, Push(server.ipc, "ann", lease_ms=1000) as client:
-        queue = Queue(client, "q")
-        queue.ask("PUT", b"a", b"b")
-        queue.ask("TAKE", reserve=True)
-        await_fold(server.journal)
-        sqlite3.connect(server.journal).execute("VACUUM INTO ?", (server.journal + ".copy",)).connection.close()
-        server.journal += ".copy"
+    def copy_with_a_reservation():
+        """The hold-off lasts a lease, so the lease is short. On a busy machine it may expire before the copy is made."""
+        name = os.urandom(4).hex()
+        with Push(server.ipc, name, lease_ms=1000) as client:
+            Queue(client, "q").ask("TAKE", reserve=True)
+            await_fold(server.journal)
+            sqlite3.connect(server.journal).execute("VACUUM INTO ?", (server.journal + name,)).connection.close()
+            return queue_status(server, "q")["reserved"] == 1 and server.journal + name
+
+    with Kept("--lease-ms", "200") as server:
+        with Push(server.ipc, "producer", lease_ms=1000) as producer:
+            has(Queue(producer, "q").ask("PUT", b"a", b"b"), status="success")
+        server.journal = until(copy_with_a_reservation, "a copy has a reserved item")
         server.restart()
         until(lambda: "holdoff_ms" not in status(server), "the hold-off ends")
         same(output_of(operator(server, "take", "q", "--all")), "a\nb\n")

@@ -326,9 +326,8 @@ def test_inspection_changes_nothing(server):
     same([is_abandoned(server, monitor) for monitor in INSPECTED], [True] * 3)
 
 
-@options("--lease-ms", "60000")
 def test_inspection_neither_queues_behind_a_hung_owner_nor_recalls_its_loan(server):
-    with Push(server.tcp, "hung") as hung:
+    with Push(server.tcp, "hung", lease_ms=60000) as hung:
         for monitor, values in INSPECTED.items():
             same("tokens" in hung.do("ENTER", monitor, lend=True), True)
             hung.do("WRITE", monitor, **writing(values))
@@ -545,6 +544,7 @@ def test_what_a_server_says_tells_a_terminal_nothing(server):
         liar.recv()
         liar.send_json({"status": "ok", "queues": []})
         shown = process.communicate(timeout=20)[0]
+    same((process.returncode, b"]0;title" in shown, b"[2J" in shown), (0, True, True), shown)
     same([byte for byte in shown if byte < 32 and byte != 10 or byte == 0x9b], [], shown)
 
 
@@ -569,7 +569,8 @@ def test_the_log_names_who_has_died(server):
 def test_the_log_names_who_did_not_leave(server):
     hung = dmonitor.Lock("c", server.ipc)
     hung.acquire()
-    with dmonitor.Lock("c", server.tcp):
+    with Push(server.tcp, "next") as successor:  # never exits, because the limit applies to it too
+        has(successor.enter("c"), status="granted", abandoned=True)
         same("it held c" in logged(server, "exceeded --max-hold-ms"), True)
     try:
         hung.release()

@@ -157,6 +157,7 @@ def test_workers_that_are_frozen_and_then_killed_use_up_no_delivery(programs):
         worker.send_signal(signal.SIGSTOP)
         os.waitpid(worker.pid, os.WUNTRACED)
     workers.queue.ask("PUT", b"0")
+    has(queue_status(workers, "q"), "a frozen worker has the item", ready=0, reserved=1)
     for worker in frozen:
         worker.kill()
     workers.await_state(handles=1)
@@ -175,6 +176,7 @@ def test_a_worker_that_can_only_send_uses_up_no_delivery(programs):
     workers.queue.ask("PUT", b"0")
     beats = status(workers)["received"].get("BEAT", 0)
     until(lambda: status(workers)["received"].get("BEAT", 0) > beats, "the worker sends a heartbeat")
+    until(lambda: seen.delivery, "the relay drops the delivery")
     worker.send_signal(signal.SIGSTOP)
     with Polling(workers.tcp, "operator") as operator:
         has(operator.ask("EVICT", process_id=queue_status(workers, "q")["holders"][0]["id"]), status="success")

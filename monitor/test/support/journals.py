@@ -35,7 +35,8 @@ def await_fold(journal):
 def etcd_journal(programs):
     need_etcd()
     port, = free_ports(1)
-    programs.start("/usr/bin/env", *commands(programs.folder, [port], "--unsafe-no-fsync")[0], stdout=subprocess.DEVNULL)
+    options = "--unsafe-no-fsync", "--heartbeat-interval", "10", "--election-timeout", "100"  # it elects itself sooner
+    programs.start("/usr/bin/env", *commands(programs.folder, [port], *options)[0], stdout=subprocess.DEVNULL)
 
     def is_healthy():
         with suppress(OSError), urllib.request.urlopen(f"http://127.0.0.1:{port}/health", timeout=10) as reply:
@@ -140,5 +141,6 @@ class Load(threading.Thread):
         return self
 
     def __exit__(self, *_):
-        self.running = False
+        survived, self.running = self.is_alive(), False
         self.join()
+        assert survived, "the writing client failed"
