@@ -174,4 +174,4 @@ def test_a_suspended_server_refuses_connections_and_keeps_sessions(programs):
 
 
 if __name__ == "__main__":
-    main(with_programs)
+    main(with_programs, jobs=3)

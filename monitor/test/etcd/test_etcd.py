@@ -436,4 +436,4 @@ def test_a_queue_survives_a_failover(_):
 
 
 if __name__ == "__main__":
-    main(with_server, setup=need_etcd)
+    main(with_server, setup=need_etcd, jobs=3)

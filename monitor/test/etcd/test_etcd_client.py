@@ -318,4 +318,4 @@ def test_a_restart_needs_little_more_memory_than_the_data(_):
 
 
 if __name__ == "__main__":
-    main(with_server, setup=need_etcd)
+    main(with_server, setup=need_etcd, jobs=3)

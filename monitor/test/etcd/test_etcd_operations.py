@@ -321,4 +321,4 @@ def test_a_restarted_server_yields_to_its_successor(_):
 
 
 if __name__ == "__main__":
-    main(with_server, setup=need_etcd)
+    main(with_server, setup=need_etcd, jobs=3)

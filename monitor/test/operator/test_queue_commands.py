@@ -405,4 +405,4 @@ def test_mistakes_are_named(server):
 
 
 if __name__ == "__main__":
-    main(with_server)
+    main(with_server, jobs=2)

@@ -440,4 +440,4 @@ def test_run_is_known_by_its_command(server):
 
 
 if __name__ == "__main__":
-    main(with_server)
+    main(with_server, jobs=2)

@@ -204,4 +204,4 @@ def test_timeouts_end_calls_behind_a_pending_release(server):
 
 
 if __name__ == "__main__":
-    main(with_server)
+    main(with_server, jobs=3)
