@@ -476,10 +476,8 @@ static void who_reads_no_answers_has_ended(void **state)
 	/* One by one, as it is no flood, until no buffer on the way of the answers has room. On
 	 * a busy machine an attempt may get its reply too late, and is then repeated. */
 	for (int said = 0; said < 100000 && (result == EBUSY || result == ECONNABORTED);) {
-		if (say(deaf, "{\"action\":\"STATUS\"}"))
-			said++;
-		else
-			usleep(1000);
+		zmq_poll(&(zmq_pollitem_t){ .socket = deaf, .events = ZMQ_POLLOUT }, 1, 1);
+		said += say(deaf, "{\"action\":\"STATUS\"}");
 		result = dmonitor_enter_for(monitor, 0);
 	}
 	assert_int_equal(result, 0);
