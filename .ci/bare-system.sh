@@ -16,7 +16,7 @@ system()
 }
 
 # inside NAME COMMAND [--net]: run the command in that system; --net leaves it only a private loopback interface. Its
-# mounts and processes end with it. The root is a mount point, as tests that create namespaces require.
+# mounts and processes end with it. Its directory becomes the root mount, because only then can tests create user namespaces.
 inside()
 {
 	# shellcheck disable=SC2016 # the inner shell expands them
@@ -24,6 +24,6 @@ inside()
 		mount -t proc proc proc && mount -o bind,ro /sys sys && mkdir -p dev/shm dev/pts &&
 		mount -t tmpfs tmpfs dev/shm && mount -t devpts -o newinstance,ptmxmode=666 devpts dev/pts &&
 		{ [ -z "$3" ] || ip link set lo up; } &&
-		exec chroot . env -i PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/root \
+		mount --move . / && exec chroot . env -i PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/root \
 			DEBIAN_FRONTEND=noninteractive sh -c "$2"' _ "$folder/$1" "$2" "${3:-}"
 }

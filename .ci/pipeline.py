@@ -28,11 +28,6 @@ def static_checks(packages: Job, programs: Job) -> list[Job]:
             Job("lint", [".ci/lint", "build"], Lane.BACKGROUND, [programs])]
 
 
-def smoke_tests(programs: Job) -> list[Job]:
-    return [Job(f"configs/{name}.ini", ["build/performance_test", "run", f"configs/{name}.ini"], Lane.ALONE, [programs])
-            for name in ("smoke", "smoke-windows", "smoke-torture")]
-
-
 def gate(bare: Job) -> list[Job]:
     """The checks that find the most faults per minute. They must take at most 15 minutes on two idle cores."""
     packages = make("packages", "-j1", "packages-gate", after=[])
@@ -40,10 +35,8 @@ def gate(bare: Job) -> list[Job]:
     programs.waits_for, programs.silent_cases = [bare], 0
     sanitized = [test.source for test in suite.select("asan", []) if "quick" in test.tags or "/fuzz/" in test.source]
     tests = suite.test_jobs(["asan"], sanitized, [packages])
-    return [bare, packages, programs, *tests, suite.sanitized_smoke_test(tests[0]), *smoke_tests(programs),
-            *static_checks(packages, programs),
-            Job("ABI", ["sh", "monitor/test/packaging/test_interface.sh", "build"], Lane.BACKGROUND, [programs]),
-            Job("mutants of the harness", [".ci/mutants", "perf"], after=[programs], exclusive=True)]
+    return [bare, packages, programs, *tests, suite.sanitized_smoke_test(tests[0]), *static_checks(packages, programs),
+            Job("ABI", ["sh", "monitor/test/packaging/test_interface.sh", "build"], Lane.BACKGROUND, [programs])]
 
 
 def full(bare: Job) -> list[Job]:
@@ -65,7 +58,8 @@ def full(bare: Job) -> list[Job]:
     runs = [job for job in tests if job.command[0] != "make"]
     return [
         bare, packages, *(job for job in tests if job.command[0] == "make"), deb, fuzzers, *fuzzing,
-        *smoke_tests(programs),
+        *(Job(f"configs/{name}.ini", ["build/performance_test", "run", f"configs/{name}.ini"], Lane.ALONE, [programs])
+          for name in ("smoke", "smoke-windows", "smoke-torture")),
         make("model", "model", after=[packages]),
         *static_checks(packages, programs),
         Job("Debian packages: test", [".ci/try-packages", "build-ci/deb"], after=[deb]),

@@ -37,8 +37,8 @@ $(call test_program,$(shell grep -l failing_malloc.h $(TEST_SRC) $(FUZZ_SRC)),$(
 $(foreach row,$(shell sed -n 's/^\([a-z][^: ]*\):.* wrap=/\1@,/; T; s/,/,--wrap=/g; s/@/@-Wl/p' .ci/tests.txt), \
 	$(eval $(call test_program,$(firstword $(subst @, ,$(row))),$(B)): WRAPS := $(lastword $(subst @, ,$(row)))))
 
-# With a sanitizer, optimising the tests' own code takes longer than it saves.
-$(call object,$(TEST_SRC)): ALL_CFLAGS += $(if $(SANITIZE),-O0)
+# Optimising the tests' own code takes longer than it saves.
+$(call object,$(TEST_SRC)): ALL_CFLAGS += -O0 -U_FORTIFY_SOURCE
 
 tests: all $(TEST_PROGRAMS)
 
@@ -70,13 +70,13 @@ run_tests = B=$(B) .ci/run-tests $(1) $(foreach test,$(TESTS),'$(test)')
 quick: packages-test ## run the fastest tests (seconds)
 	@$(call run_tests,quick)
 
-check: packages-test ## run all tests (minutes), or those in TESTS
+check: packages-test ## run the tests (minutes), or those in TESTS
 	@$(call run_tests,check)
 
 check-extras: packages-ci ## install the optional packages and run the tests that use them
 	@$(call run_tests,extras)
 
-check-long: packages-test ## run long randomised tests, and tests in a Polish locale
+check-long: packages-test ## run the longest tests, and tests in a Polish locale
 	@$(call run_tests,long$(COMMA)locale)
 
 check-zeromq: packages-test ## test the server and the library over the libzmq transport

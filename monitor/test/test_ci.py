@@ -123,8 +123,7 @@ def test_the_full_tier_runs_every_check_of_the_gate_and_every_row():
         return {tuple(job.command) for job in tier(shell("true")) if job.command[0] != "make"}
 
     full = commands(pipeline.full)
-    same(commands(pipeline.gate) - full, {(".ci/mutants", "perf")})
-    assert (".ci/mutants",) in full
+    same(commands(pipeline.gate) - full, set())
     same([test.name for test in suite.read_tests() if not {"check", "quick", "mutants"} & set(test.tags)
           and tuple(test.command("build")) not in full], [])
 

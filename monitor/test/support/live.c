@@ -4,7 +4,6 @@
 #include <dirent.h>
 #include <errno.h>
 #include <sched.h>
-#include <errno.h>
 #include <setjmp.h>
 #include <signal.h>
 #include <stdarg.h>

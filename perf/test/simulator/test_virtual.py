@@ -263,14 +263,14 @@ def test_a_killed_simulator_fails_the_run():
 
 
 def test_a_run_that_cannot_fit_is_refused_or_stopped():
-    small = ("prlimit", f"--rss={200 << 20}")
+    small = ("prlimit", f"--rss={60 << 20}")
     with scenario("workload = lock; duration = 1 s; processes = 1, 100000") as file:
         for words in (["plan"], ["run", "-o", file.parent]):
             assert "simulating 100000 workers needs about" in tool(*words, file, code=2, within=small)
         assert os.listdir(file.parent) == ["a.ini"]
     # The estimate cannot know how much faster a lent buffer is.
     with scenario("lend = yes; rtt = 20 ms; capacity = 50000; duration = 1 h; interval = 1 min") as file:
-        assert "has used the available 189 MB" in tool("run", "-o", file.parent, file, code=1, within=small)
+        assert "has used the available 57 MB" in tool("run", "-o", file.parent, file, code=1, within=small)
 
 
 def test_calibrate_writes_a_file_to_include():
