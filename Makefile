@@ -328,7 +328,7 @@ uninstall: ## remove the files that make install installed
 	rm -rf '$(INSTALLED)/share/dmonitor' '$(INSTALLED)/share/doc/dmonitor' '$(CMAKE_FILES)'
 
 clean: ## remove the build directories
-	rm -rf build build-asan build-ci build-fuzz build-tsan
+	rm -rf build build-asan build-ci build-fuzz build-gate build-tsan
 
 deb: ## build Debian packages into build/deb/
 	@.ci/install-packages $(PACKAGES_DEB)

@@ -33,9 +33,7 @@ def gate(bare: Job) -> list[Job]:
     packages = make("packages", "-j1", "packages-gate", after=[])
     programs = suite.make("build: programs", "all", "git-index", after=[packages])
     programs.waits_for, programs.silent_cases = [bare], 0
-    sanitized = [test.source for test in suite.select("asan", []) if "quick" in test.tags or "/fuzz/" in test.source]
-    tests = suite.test_jobs(["asan"], sanitized, [packages])
-    return [bare, packages, programs, *tests, suite.sanitized_smoke_test(tests[0]), *static_checks(packages, programs),
+    return [bare, packages, programs, *suite.test_jobs(["gate"], [], [packages]), *static_checks(packages, programs),
             Job("ABI", ["sh", "monitor/test/packaging/test_interface.sh", "build"], Lane.BACKGROUND, [programs])]
 
 

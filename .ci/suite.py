@@ -74,6 +74,7 @@ class Configuration:
     environment: dict[str, str] = dataclasses.field(default_factory=dict)
     wrapper: str = ""
     targets: tuple[str, ...] = ()  # for make
+    flags: str = ""  # replace the default CFLAGS
 
 
 LOCALES = {"LOCPATH": os.path.abspath(f"{BUILD}/locale")}
@@ -89,6 +90,7 @@ CONFIGURATIONS = {
     "valgrind": Configuration(wrapper="valgrind -q --error-exitcode=99 --leak-check=full --errors-for-leak-kinds=definite "
                                       "--child-silent-after-fork=yes --suppressions=.ci/valgrind.supp"),
     "asan": Configuration("address,undefined", "build-asan"),
+    "gate": Configuration("address", "build-gate", flags="-O0 -g1 -Wno-format-truncation"),  # builds in 40 % of asan's time
     "tsan": Configuration("thread", "build-tsan",
                           {"TSAN_OPTIONS": f"suppressions={os.path.abspath('.ci/tsan.supp')} halt_on_error=1 die_after_fork=0"}),
 }
@@ -103,20 +105,14 @@ def make(name: str, *words: str, after: list[Job]) -> Job:
 def build_jobs(configuration: Configuration, targets: list[str], tests: list[Test], after: list[Job]) -> tuple[Job, Job]:
     """The builds of the programs and of these tests. Python tests that run alone need only the first, and overlap the second."""
     build = configuration.build
-    variables = [f"B={build}", *([f"SANITIZE={configuration.sanitizer}"] if configuration.sanitizer else [])]
+    settings = {"B": build, "SANITIZE": configuration.sanitizer, "CFLAGS": configuration.flags}
+    variables = [f"{name}={value}" for name, value in settings.items() if value]
     programs = [f"{build}/monitor_server"] if all(test.needs_only_the_server for test in tests) else ["all"]
     first = make(f"{build}: programs", *variables, *programs, *targets, "git-index", after=after)
     programs += [test.program(build) for test in tests if test.source.endswith(".c")]
     second = make(f"{build}: tests", *variables, *programs, after=[first])
     first.silent_cases = second.silent_cases = 0
     return first, second
-
-
-def sanitized_smoke_test(build: Job) -> Job:
-    """Covers the timed workloads, whose statistical tests do not run under the sanitizer."""
-    return Job("asan: configs/smoke-windows.ini",
-               "build-asan/performance_test run --no-plots -o build-asan/results configs/smoke-windows.ini".split(),
-               Lane.ALONE, [build], limit_seconds=TEST_LIMIT_SECONDS)
 
 
 def test_jobs(names: list[str], words: list[str], after: list[Job]) -> list[Job]:
@@ -144,6 +140,9 @@ def test_jobs(names: list[str], words: list[str], after: list[Job]) -> list[Job]
                 test.name if len(names) == 1 else f"{name}: {test.name}", [*configuration.wrapper.split(), *test.command(build)],
                 lane, [builds[build][0 if early else 1]], test.environment() | configuration.environment,
                 Job.limit_seconds if lane is Lane.BACKGROUND else TEST_LIMIT_SECONDS, has_cases="/fuzz_" not in test.source))
-    if "asan" in names and not words:
-        slow.append(sanitized_smoke_test(builds["build-asan"][0]))
+        if "address" in configuration.sanitizer and not words:
+            # This covers the timed workloads, whose statistical tests do not run under the sanitizer.
+            slow.append(Job(f"{name}: configs/smoke-windows.ini",
+                            f"{build}/performance_test run --no-plots -o {build}/results configs/smoke-windows.ini".split(),
+                            Lane.ALONE, [builds[build][0]], limit_seconds=TEST_LIMIT_SECONDS))
     return [*(job for pair in builds.values() for job in pair), *slow, *fast]

@@ -120,7 +120,8 @@ def test_tests_are_selected_by_directory_file_and_case():
 
 def test_the_full_tier_runs_every_check_of_the_gate_and_every_row():
     def commands(tier):
-        return {tuple(job.command) for job in tier(shell("true")) if job.command[0] != "make"}
+        return {tuple(word.replace("build-gate", "build-asan") for word in job.command)
+                for job in tier(shell("true")) if job.command[0] != "make"}
 
     full = commands(pipeline.full)
     same(commands(pipeline.gate) - full, set())
