@@ -13,6 +13,7 @@
 #include "monitor/base/sentence.h"
 #include "perf/base/units.h"
 #include "perf/campaign/run_quality.h"
+#include "perf/results/offered.h"
 #include "perf/worker/arrivals.h"
 #include "perf/test/support/support.h"
 
@@ -208,6 +209,19 @@ static void a_changing_rate_is_not_drift(void **state)
 	}
 }
 
+static void each_broadcast_offers_a_wakeup_to_every_listener(void **state)
+{
+	(void)state;
+	const struct factors factors =
+	    open_loop("workload = broadcast\nprocesses = 3\nrate = 100/s");
+	const struct window_interval second = { .phase = PHASE_MEASURED,
+		                                .length_ns = S,
+		                                .operation = OPERATION_WAKE };
+	struct profile profile;
+	profile_of(&factors, &profile);
+	assert_true(fabs(offered_per_s(&factors, &profile, &second) - 300) < 1e-6);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -217,6 +231,7 @@ int main(void)
 		cmocka_unit_test(the_peak_is_within_the_window),
 		cmocka_unit_test(a_shortened_profile_keeps_its_shape),
 		cmocka_unit_test(a_changing_rate_is_not_drift),
+		cmocka_unit_test(each_broadcast_offers_a_wakeup_to_every_listener),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -281,6 +281,15 @@ static void omitted_values_make_a_percentile_a_lower_bound(void **state)
 	assert_true(isinf(censoring_ceiling_ns(&some, &histogram, 0.9)));
 }
 
+static void merged_runs_keep_the_youngest_unfinished_item(void **state)
+{
+	(void)state;
+	struct censoring merged = { .counted = 1, .youngest_ns = 90 };
+	censoring_merge(&merged, &(struct censoring){ .counted = 1, .youngest_ns = 10 });
+	censoring_merge(&merged, &(struct censoring){ .counted = 1, .youngest_ns = 50 });
+	assert_true(merged.counted == 3 && merged.youngest_ns == 10);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -292,6 +301,7 @@ int main(void)
 		cmocka_unit_test(merging_with_nothing_changes_nothing),
 		cmocka_unit_test(percentiles_need_ten_samples_beyond_them),
 		cmocka_unit_test(medians),
+		cmocka_unit_test(merged_runs_keep_the_youngest_unfinished_item),
 		cmocka_unit_test(a_percentile_rounds_its_rank_up),
 		cmocka_unit_test(merged_extremes_can_come_from_any_histogram),
 		cmocka_unit_test(omitted_values_make_a_percentile_a_lower_bound),
