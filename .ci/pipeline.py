@@ -87,7 +87,9 @@ def main() -> int:
     began = time.monotonic()
     tier, command = sys.argv[1:]
     bare = Job("the README's commands on a bare system", ["sh", "-c", command], Lane.ALONE)
-    if not subprocess.check_output(["git", "status", "--porcelain"]):
+    if subprocess.check_output(["git", "status", "--porcelain"]):
+        print("The tree has uncommitted changes, so the last job will fail. The bare system tests HEAD.", flush=True)
+    else:
         # The bare system builds the same commit with the same compiler, so the other jobs can use its build.
         bare.environment = {"COPY_BUILD_TO": "build"}
     queue = {"gate": gate, "full": full}[tier](bare)

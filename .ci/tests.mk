@@ -65,7 +65,7 @@ git-index:
 	@git update-index -q --refresh 2>/dev/null || true
 
 # tests.txt lists the tests that each of these targets builds and runs. TESTS selects some of them; see .ci/run-tests.
-run_tests = B=$(B) .ci/run-tests $(1) $(foreach test,$(TESTS),'$(test)')
+run_tests = B=$(B) exec .ci/run-tests $(1) $(foreach test,$(TESTS),'$(test)')
 
 quick: packages-test ## run the fastest tests (seconds)
 	@$(call run_tests,quick)
