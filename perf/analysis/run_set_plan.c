@@ -10,6 +10,7 @@
 
 #include "probes.h"
 #include "run_set.h"
+#include "perf/results/stored_quality.h"
 #include "perf/results/suite_file.h"
 
 static int compare_points(const void *left, const void *right)
@@ -28,9 +29,9 @@ bool run_set_is_probe(const struct run_set_point *point)
 static void excuse_overload(struct run_set *set, struct run_set_point *probe)
 {
 	for (size_t i = 0; i < probe->count; i++) {
-		const char *reasons = csv_read_cell(&set->table, probe->rows[i], "quality_reasons");
+		const uint32_t codes = stored_quality_codes(&set->table, probe->rows[i]);
 		if (probe->suspect == 0 ||
-		    (strstr(reasons, "backlog:") == NULL && strstr(reasons, "rate:") == NULL))
+		    !(codes & (QUALITY_ANY_BACKLOG | QUALITY_BIT(QUALITY_RATE))))
 			continue;
 		set->run[probe->rows[i]].excused = true;
 		probe->suspect--;

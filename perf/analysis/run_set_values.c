@@ -2,8 +2,8 @@
 #include <errno.h>
 #include <math.h>
 #include <stdlib.h>
-#include <string.h>
 
+#include "perf/results/stored_quality.h"
 #include "perf/results/lower_bounds.h"
 #include "perf/statistics/statistics.h"
 #include "histogram_rows.h"
@@ -111,8 +111,7 @@ void run_set_lower_bounds(const struct spread *spread, char cell[COLUMNS_CELL_BY
 bool run_set_unsteady(const struct run_set *set, const struct run_set_point *point)
 {
 	for (size_t i = 0; i < point->count; i++) {
-		if (strstr(csv_read_cell(&set->table, point->rows[i], "quality_reasons"),
-		           "backlog:") != NULL)
+		if (stored_quality_codes(&set->table, point->rows[i]) & QUALITY_ANY_BACKLOG)
 			return true;
 	}
 	return false;

@@ -17,6 +17,7 @@
 #include "monitor/base/child.h"
 #include "monitor/base/clock.h"
 #include "sim/process/interrupt.h"
+#include "perf/results/stored_quality.h"
 #include "perf/results/columns.h"
 #include "perf/results/csv_read.h"
 #include "perf/engines/engine.h"
@@ -244,8 +245,7 @@ static int read_row(const char *results, struct run_result *result)
 	result->status = read_status(csv_read_text(&table, 0, csv_read_column(&table, "status")));
 	sentence(result->reason, sizeof(result->reason), "%s",
 	         csv_read_text(&table, 0, csv_read_column(&table, "status_reason")));
-	sentence(result->quality.reasons, sizeof(result->quality.reasons), "%s",
-	         csv_read_text(&table, 0, csv_read_column(&table, "quality_reasons")));
+	result->quality = stored_quality_read(&table, 0);
 	if (duration_s >= 0)
 		result->duration_ns = llround(duration_s * (double)DMONITOR_NS_PER_S);
 	if (operations >= 0)

@@ -90,7 +90,7 @@ static void run_here(struct campaign *campaign, const struct row *row, struct ru
 	(void)interrupt_was_suspended();
 	run_once(&request, result);
 	if (interrupt_was_suspended() && factors->clock == RUN_CLOCK_REAL)
-		quality_suspect(&result->quality,
+		quality_suspect(&result->quality, QUALITY_SUSPENDED,
 		                "suspended: the harness was stopped, as by Ctrl-Z");
 	dmonitor_secret_scrub(result->reason);
 	result->samples.dropped = samples_file_dropped(factors, result);
@@ -126,11 +126,11 @@ static void run_there(struct campaign *campaign, const struct trial *trial, cons
 }
 
 /* What only this campaign can say of a run that another process has done. */
-static const char *const own_columns[] = { "schema_version",  "suite",      "scenario",
-	                                   "point_id",        "repetition", "run_id",
-	                                   "order_index",     "build_id",   "machine_id",
-	                                   "git_commit",      "git_dirty",  "quality",
-	                                   "quality_reasons", "status",     "status_reason" };
+static const char *const own_columns[] = {
+	"schema_version",  "suite",         "scenario",   "point_id",     "repetition", "run_id",
+	"order_index",     "build_id",      "machine_id", "git_commit",   "git_dirty",  "quality",
+	"quality_reasons", "quality_codes", "status",     "status_reason"
+};
 enum { OWN_COLUMNS = sizeof(own_columns) / sizeof(own_columns[0]), SUBSTITUTES };
 
 /* The cells of ${row} in those columns. */
@@ -222,7 +222,8 @@ static void judge(const struct campaign *campaign, struct run_result *result)
 		sentence(result->reason, sizeof(result->reason), "no operation was completed");
 	}
 	if (campaign->suite->settings.quick)
-		quality_suspect(&result->quality, "quick: the run was shortened by --quick");
+		quality_suspect(&result->quality, QUALITY_QUICK,
+		                "quick: the run was shortened by --quick");
 }
 
 /* What comes next depends on the run, and what can be said of it on what comes next. */
@@ -242,7 +243,7 @@ static void note(struct campaign *campaign, struct trial *trial, struct run_resu
 	                         (double)result->duration_ns
 	                   : 0);
 	if (good && schedule_missed(campaign->schedule, point))
-		quality_suspect(&result->quality, "ci_target missed");
+		quality_suspect(&result->quality, QUALITY_CI_TARGET, "ci_target missed");
 }
 
 static void warn_of_samples(const struct row *row)

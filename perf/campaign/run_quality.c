@@ -153,7 +153,7 @@ void run_quality_judge(const struct factors *factors, const struct provenance *p
 	if (real)
 		facts.littles_law_ratio = result->window.littles_law_ratio;
 	else if (result->window.littles_law_ratio < 1 - QUALITY_LITTLE_MAX)
-		quality_suspect(&result->quality,
+		quality_suspect(&result->quality, QUALITY_WINDOW,
 		                "window: workers were idle for %.3g %% of the time, while the last "
 		                "operations completed (raise duration)",
 		                100 * (1 - result->window.littles_law_ratio));
@@ -167,7 +167,7 @@ void run_quality_judge(const struct factors *factors, const struct provenance *p
 	if (factors->mode == MODE_CLOSED &&
 	    (double)result->window.unfinished > UNFINISHED_MAX * (double)result->operations)
 		quality_suspect(
-		    &result->quality,
+		    &result->quality, QUALITY_UNFINISHED,
 		    "unfinished: %lld operations outlasted the drain, so latencies are too low and "
 		    "messages per operation too high (raise duration and drain)",
 		    (long long)result->window.unfinished);

@@ -124,7 +124,7 @@ static int await_quiet(struct torment *torment)
 			return run_fail_by_worker(torment->run);
 	}
 	if (!rounds_is_last(window->rounds))
-		quality_suspect(&torment->run->result->quality,
+		quality_suspect(&torment->run->result->quality, QUALITY_AUDIT_FULL,
 		                "the audit log was full, so the run ended early (reduce duration)");
 	return 0;
 }

@@ -11,7 +11,35 @@
 /* A part that is idle for less than this is saturated; for more than half, it is not. */
 #define SATURATED_IDLE 0.15
 
-void quality_suspect(struct quality *quality, const char *format, ...)
+const struct quality_kind quality_kinds[QUALITY_CODES] = {
+	[QUALITY_BUILD] = { "build", "rebuild with the default compiler flags" },
+	[QUALITY_STEAL] = { "steal", "use a machine with dedicated CPUs" },
+	[QUALITY_LOAD] = { "load", "stop the other programs" },
+	[QUALITY_QUOTA] = { "quota", "raise the container's CPU limit" },
+	[QUALITY_CLOCK] = { "clock", "select the clock source tsc" },
+	[QUALITY_OVERSUBSCRIPTION] = { "oversubscription", "use fewer workers or more CPUs" },
+	[QUALITY_RATE] = { "rate", "lower the rate" },
+	[QUALITY_GENERATOR] = { "generator", "raise duration, or use fewer workers" },
+	[QUALITY_HARNESS] = { "harness", "raise duration or items" },
+	[QUALITY_DRIFT] = { "drift", "raise warmup_time and duration" },
+	[QUALITY_BACKLOG_GROWTH] = { "backlog_growth", NULL },
+	[QUALITY_BACKLOG_IMBALANCE] = { "backlog_imbalance", NULL },
+	[QUALITY_ITEM_LATENCY] = { "item_latency", NULL },
+	[QUALITY_WINDOW] = { "window", NULL },
+	[QUALITY_UNFINISHED] = { "unfinished", NULL },
+	[QUALITY_SUSPENDED] = { "suspended", "run the suite again" },
+	[QUALITY_WARMUP] = { "warmup", NULL },
+	[QUALITY_RTT] = { "rtt", "raise rtt, or stop other programs" },
+	[QUALITY_PROXY] = { "proxy", "lower the load, or use more CPUs" },
+	[QUALITY_AUDIT_FULL] = { "audit_full", NULL },
+	[QUALITY_QUICK] = { "quick", "run without --quick" },
+	[QUALITY_CI_TARGET] = { "ci_target", "raise max_repetitions" },
+	[QUALITY_OTHER] = { "other", NULL },
+	[QUALITY_BOTTLENECK_GENERATOR] = { "bottleneck_generator", NULL },
+	[QUALITY_BOTTLENECK_SYSTEM] = { "bottleneck_system", NULL },
+};
+
+void quality_suspect(struct quality *quality, enum quality_code code, const char *format, ...)
 {
 	char reason[QUALITY_REASONS_BYTES];
 	size_t used = strlen(quality->reasons);
@@ -21,10 +49,13 @@ void quality_suspect(struct quality *quality, const char *format, ...)
 	va_end(arguments);
 	for (char *at = reason; (at = strchr(at, ';')) != NULL;)
 		*at = ',';
-	/* half a reason would be a riddle */
-	if (used + strlen("; ") + strlen(reason) < sizeof(quality->reasons))
-		snprintf(quality->reasons + used, sizeof(quality->reasons) - used, "%s%s",
-		         used > 0 ? "; " : "", reason);
+	quality->codes |= QUALITY_BIT(code);
+	if (used + strlen("; ") + strlen(reason) >= sizeof(quality->reasons) ||
+	    quality->count == QUALITY_CODES)
+		return;
+	quality->order[quality->count++] = code;
+	snprintf(quality->reasons + used, sizeof(quality->reasons) - used, "%s%s",
+	         used > 0 ? "; " : "", reason);
 }
 
 bool quality_is_suspect(const struct quality *quality)
@@ -53,31 +84,44 @@ static void judge_machine(const struct quality_facts *facts, struct quality *qua
 {
 	char throttled[UNITS_TEXT_BYTES];
 	if (facts->host_steal_ratio > QUALITY_STEAL_MAX)
-		quality_suspect(quality, "steal: the hypervisor took %.1f %% of the CPU time",
+		quality_suspect(quality, QUALITY_STEAL,
+		                "steal: the hypervisor took %.1f %% of the CPU time",
 		                100 * facts->host_steal_ratio);
 	if (facts->others_cpu_ratio * facts->online_cpus > QUALITY_OTHERS_CPUS_MAX)
-		quality_suspect(quality, "load: other programs used %.0f %% of the CPU time",
+		quality_suspect(quality, QUALITY_LOAD,
+		                "load: other programs used %.0f %% of the CPU time",
 		                100 * facts->others_cpu_ratio);
 	units_print_time((double)facts->throttled_ns, throttled);
 	if (facts->throttled_ns > QUALITY_THROTTLED_MAX_NS)
-		quality_suspect(quality, "quota: the cgroup CPU quota throttled processes for %s",
+		quality_suspect(quality, QUALITY_QUOTA,
+		                "quota: the cgroup CPU quota throttled processes for %s",
 		                throttled);
 	if (facts->timer_pair_p50_ns > QUALITY_TIMER_MAX_NS)
-		quality_suspect(quality, "clock: two consecutive clock reads take %lld ns",
+		quality_suspect(quality, QUALITY_CLOCK,
+		                "clock: two consecutive clock reads take %lld ns",
 		                (long long)facts->timer_pair_p50_ns);
 }
 
-/* Why an open loop's items were not delivered as they arrived, and what helps. */
-static const char *remedy(const struct quality_idle *idle)
+static const char *bottleneck(struct quality *quality, enum quality_code code, const char *advice)
+{
+	quality->codes |= QUALITY_BIT(code);
+	return advice;
+}
+
+/* Why an open loop's items were not delivered as they arrived, and what helps. Adds the code of a
+ * saturated part to ${quality}. */
+static const char *remedy(const struct quality_idle *idle, struct quality *quality)
 {
 	const double least = fmin(fmin(idle->consumers, idle->producers), idle->lock);
 	if (idle->consumers_work < SATURATED_IDLE)
 		return "add consumers or lower the rate";
 	if (idle->server < SATURATED_IDLE)
-		return "the server was saturated: raise batch or lower the rate";
+		return bottleneck(quality, QUALITY_BOTTLENECK_SYSTEM,
+		                  "the server was saturated: raise batch or lower the rate");
 	if (idle->cpus < SATURATED_IDLE)
-		return "the load generator and the server saturated this machine's CPUs: lower the "
-		       "rate";
+		return bottleneck(quality, QUALITY_BOTTLENECK_GENERATOR,
+		                  "the load generator and the server saturated this machine's "
+		                  "CPUs: lower the rate");
 	if (least > 0.5 && idle->hoards)
 		return "items waited in one consumer's batch while others were idle: lower batch";
 	if (least > 0.5 && idle->holders)
@@ -89,8 +133,9 @@ static const char *remedy(const struct quality_idle *idle)
 	if (idle->lock == least)
 		return idle->polls ? "the workers polled for the buffer's lock: lower "
 		                     "poll_interval or the rate"
-		                   : "the buffer's lock was saturated: set storage = server or "
-		                     "lower the rate";
+		                   : bottleneck(quality, QUALITY_BOTTLENECK_SYSTEM,
+		                                "the buffer's lock was saturated: set storage = "
+		                                "server or lower the rate");
 	if (idle->producers == least)
 		return "each producer can wait for only one put at a time: add producers or raise "
 		       "batch";
@@ -106,27 +151,31 @@ static const char *remedy(const struct quality_idle *idle)
 static void judge_load(const struct quality_facts *facts, struct quality *quality)
 {
 	if ((double)facts->workers > QUALITY_WORKERS_PER_CPU_MAX * facts->cpus)
-		quality_suspect(quality, "oversubscription: %lld workers on %.3g CPUs",
+		quality_suspect(quality, QUALITY_OVERSUBSCRIPTION,
+		                "oversubscription: %lld workers on %.3g CPUs",
 		                (long long)facts->workers, facts->cpus);
-	/* The reasons about items have the remedy already. */
-	const char *advice =
-	    facts->items.puts > 0 && !facts->items.idle.lockers ? remedy(&facts->items.idle) : "";
-	const bool advises = strstr(quality->reasons, advice) == NULL;
+	const struct quality_items *items = &facts->items;
+	/* These reasons include the remedy already. */
+	const uint32_t advised = QUALITY_BIT(QUALITY_BACKLOG_GROWTH) |
+	                         (items->unfinished > 0 ? QUALITY_BIT(QUALITY_ITEM_LATENCY) : 0);
+	const bool advises = items->puts > 0 && !items->idle.lockers && !(quality->codes & advised);
 	if (facts->rate_achieved_ratio < QUALITY_RATE_MIN)
-		quality_suspect(quality, "rate: only %.3g %% of the target rate was achieved%s%s%s",
+		quality_suspect(quality, QUALITY_RATE,
+		                "rate: only %.3g %% of the target rate was achieved%s%s%s",
 		                100 * facts->rate_achieved_ratio, advises ? " (" : "",
-		                advises ? advice : "", advises ? ")" : "");
+		                advises ? remedy(&items->idle, quality) : "", advises ? ")" : "");
 	if (fabs(facts->littles_law_ratio - 1) > QUALITY_LITTLE_MAX)
-		quality_suspect(quality,
+		quality_suspect(quality, QUALITY_GENERATOR,
 		                "generator: operations, hold time and think time account for %.3g "
 		                "%% of the workers' time",
 		                100 * facts->littles_law_ratio);
 	if (facts->harness_cpu_ratio > QUALITY_HARNESS_MAX)
-		quality_suspect(quality, "harness: the harness process used %.0f %% of one CPU",
+		quality_suspect(quality, QUALITY_HARNESS,
+		                "harness: the harness process used %.0f %% of one CPU",
 		                100 * facts->harness_cpu_ratio);
 	if (fabs(facts->drift_change) > QUALITY_DRIFT_MAX &&
 	    fabs(facts->drift_t) > QUALITY_DRIFT_T_MIN)
-		quality_suspect(quality,
+		quality_suspect(quality, QUALITY_DRIFT,
 		                "drift: throughput changed by %+.0f %% during the measurement",
 		                100 * facts->drift_change);
 }
@@ -169,12 +218,12 @@ static void judge_littles_law(const struct quality_items *items, struct quality 
 		return;
 	const char *advice = "raise duration";
 	if (items->open && items->unfinished > 0)
-		advice = remedy(&items->idle);
+		advice = remedy(&items->idle, quality);
 	else if (!items->open &&
 	         items->warmup_s * items->delivered < items->backlog_mean * items->window_s)
 		advice = "raise warmup_time and duration, or lower capacity";
 	quality_suspect(
-	    quality,
+	    quality, QUALITY_ITEM_LATENCY,
 	    "item latency: not a steady state, because items/s x mean latency is %.1f %% "
 	    "of the mean backlog (%s)",
 	    100 * ratio, advice);
@@ -192,16 +241,16 @@ static void judge_items(const struct quality_items *items, struct quality *quali
 	units_print_number(items->arrived / items->window_s * unit_s, arrived);
 	units_print_number(items->delivered / items->window_s * unit_s, delivered);
 	if (backlog_grows(items))
-		quality_suspect(quality,
-		                QUALITY_GROWTH_REASON " by %.0f items, because %s items%s "
-		                                      "arrived and %s items%s were delivered (%s)",
+		quality_suspect(quality, QUALITY_BACKLOG_GROWTH,
+		                "backlog: grew by %.0f items, because %s items%s "
+		                "arrived and %s items%s were delivered (%s)",
 		                items->last - items->first, arrived, per, delivered, per,
 		                items->open
-		                    ? remedy(&items->idle)
+		                    ? remedy(&items->idle, quality)
 		                    : "the buffer was still filling, which inflates "
 		                      "ops_per_second: raise warmup_time or lower capacity");
 	else if (imbalance > 2 && imbalance > QUALITY_IMBALANCE_MAX * items->operations)
-		quality_suspect(quality,
+		quality_suspect(quality, QUALITY_BACKLOG_IMBALANCE,
 		                "backlog: the buffer was %s (%.0f puts, %.0f gets), so "
 		                "ops_per_second is not a sustained rate (raise duration)",
 		                items->gets > items->puts ? "emptying" : "filling", items->puts,
@@ -213,9 +262,10 @@ static void judge_items(const struct quality_items *items, struct quality *quali
 void quality_judge(const struct quality_facts *facts, struct quality *quality)
 {
 	if (facts->build_warning != NULL)
-		quality_suspect(quality, "build: %s", facts->build_warning);
+		quality_suspect(quality, QUALITY_BUILD, "build: %s", facts->build_warning);
 	else if (facts->sanitized)
-		quality_suspect(quality, "build: the server was built with a sanitizer");
+		quality_suspect(quality, QUALITY_BUILD,
+		                "build: the server was built with a sanitizer");
 	judge_machine(facts, quality);
 	judge_items(&facts->items, quality);
 	judge_load(facts, quality);

@@ -29,13 +29,58 @@ enum { QUALITY_REASONS_BYTES = 768 };
 #define QUALITY_IMBALANCE_MAX       0.05 /* between puts and gets, as a share of all operations */
 #define QUALITY_LITTLE_ERROR_MAX    0.05 /* between item rate x mean latency and the mean backlog */
 
-struct quality {
-	char reasons[QUALITY_REASONS_BYTES]; /* separated by "; "; "": there is none */
+/* The kinds of reasons. Decisions use these codes, never the wording of a message. */
+enum quality_code {
+	QUALITY_BUILD,
+	QUALITY_STEAL,
+	QUALITY_LOAD,
+	QUALITY_QUOTA,
+	QUALITY_CLOCK,
+	QUALITY_OVERSUBSCRIPTION,
+	QUALITY_RATE,
+	QUALITY_GENERATOR,
+	QUALITY_HARNESS,
+	QUALITY_DRIFT,
+	QUALITY_BACKLOG_GROWTH,
+	QUALITY_BACKLOG_IMBALANCE,
+	QUALITY_ITEM_LATENCY,
+	QUALITY_WINDOW,
+	QUALITY_UNFINISHED,
+	QUALITY_SUSPENDED,
+	QUALITY_WARMUP,
+	QUALITY_RTT,
+	QUALITY_PROXY,
+	QUALITY_AUDIT_FULL,
+	QUALITY_QUICK,
+	QUALITY_CI_TARGET,
+	QUALITY_OTHER, /* a stored reason that this version does not know */
+	/* These have no message: they add the cause to one of the reasons above. */
+	QUALITY_BOTTLENECK_GENERATOR, /* the load generator saturated the CPUs */
+	QUALITY_BOTTLENECK_SYSTEM,    /* the server or the buffer's lock was saturated */
+	QUALITY_CODES
 };
 
-/* Note one more reason, which holds no semicolon of its own. What finds no room is left out. */
-void quality_suspect(struct quality *quality, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
+/* A set of codes is a uint32_t with these bits. */
+#define QUALITY_BIT(code) (UINT32_C(1) << (code))
+#define QUALITY_ANY_BACKLOG                                                                        \
+	(QUALITY_BIT(QUALITY_BACKLOG_GROWTH) | QUALITY_BIT(QUALITY_BACKLOG_IMBALANCE))
+
+struct quality_kind {
+	const char *name;   /* in the column quality_codes */
+	const char *remedy; /* NULL if every message of this kind includes one */
+};
+extern const struct quality_kind quality_kinds[QUALITY_CODES];
+
+struct quality {
+	char reasons[QUALITY_REASONS_BYTES];    /* messages, separated by "; " */
+	enum quality_code order[QUALITY_CODES]; /* the code of each message */
+	size_t count;
+	uint32_t codes;
+};
+
+/* Add a reason. If its message does not fit, only its code is kept. */
+void quality_suspect(struct quality *quality, enum quality_code code, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
 
 bool quality_is_suspect(const struct quality *quality);
 

@@ -89,7 +89,7 @@ def is_complete(directory: Path, build_info: dict[str, str]) -> bool:
 def is_disturbed(runs: Path) -> bool:
     """Whether other programs competed with more than a tenth of the runs."""
     with open(runs, newline="", encoding="utf-8") as file:
-        loaded = [re.search(r"(^|; )load:", row["quality_reasons"]) is not None for row in csv.DictReader(file)]
+        loaded = ["load" in row["quality_codes"].split() for row in csv.DictReader(file)]
     return sum(loaded) > len(loaded) / 10
 
 

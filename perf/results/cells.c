@@ -8,6 +8,7 @@
 #include "monitor/base/clock.h"
 #include "sim/distribution.h"
 #include "monitor/base/sentence.h"
+#include "stored_quality.h"
 #include "perf/scenario/profile.h"
 #include "perf/base/units.h"
 #include "perf/engines/declared.h"
@@ -162,6 +163,8 @@ void cells_text(const struct column *column, const struct row *row, char *cell)
 	const struct provenance *provenance = &row->provenance;
 	const bool known = provenance->git_commit[0] != '\0';
 	const bool suspect = quality_is_suspect(&result->quality);
+	char codes[QUALITY_REASONS_BYTES];
+	stored_quality_print(&result->quality, codes);
 	const struct {
 		const char *column, *text;
 	} texts[] = {
@@ -182,6 +185,7 @@ void cells_text(const struct column *column, const struct row *row, char *cell)
 		             : suspect      ? "suspect"
 		                            : "ok" },
 		{ "quality_reasons", measured(row) ? result->quality.reasons : "" },
+		{ "quality_codes", measured(row) ? codes : "" },
 	};
 	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
 		if (strcmp(texts[i].column, column->name) == 0)

@@ -488,6 +488,11 @@ static const struct column columns[] = {
 	{ "engine_options", COLUMN_TEXT, "", SAME_KEY, KEY("engine_options") },
 	{ "engine_digest", COLUMN_TEXT, "", "digest of an external engine's file",
 	  .print = cells_engine_digest },
+
+	{ "quality_codes", COLUMN_TEXT, "",
+	  "stable codes for programs, separated by spaces: one for each of the quality_reasons in "
+	  "order, and then one for the bottleneck, if any",
+	  .print = cells_text },
 };
 
 const struct column *columns_all(size_t *count)

@@ -25,12 +25,13 @@ void route_result_judge(const struct route_result *result, const struct factors 
 		return;
 	if (fabs((double)result->proxy_rtt_ns - rtt_ns) >
 	    ALLOWANCE_NS + IDLE_ERROR * rtt_ns + (double)factors->jitter_ns)
-		quality_suspect(quality, "rtt: measured %.4g ms instead of %.4g ms",
+		quality_suspect(quality, QUALITY_RTT, "rtt: measured %.4g ms instead of %.4g ms",
 		                (double)result->proxy_rtt_ns / 1e6, rtt_ns / 1e6);
 	if (result->proxy_cpu_ratio > PROXY_CPU_MAX)
-		quality_suspect(quality, "proxy: the proxy used %.0f %% of one CPU",
+		quality_suspect(quality, QUALITY_PROXY, "proxy: the proxy used %.0f %% of one CPU",
 		                100 * result->proxy_cpu_ratio);
 	else if (added_ns > ALLOWANCE_NS + LOADED_ERROR * rtt_ns)
-		quality_suspect(quality, "proxy: late forwarding added %.3g ms per round trip",
+		quality_suspect(quality, QUALITY_PROXY,
+		                "proxy: late forwarding added %.3g ms per round trip",
 		                added_ns / 1e6);
 }

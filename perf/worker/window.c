@@ -106,7 +106,7 @@ static int play(struct run *run, struct window *window)
 	window_begin(window);
 	const bool pauses = failure == 0 && window->gathering != NULL && joined_pauses(window);
 	if (pauses)
-		quality_suspect(&run->result->quality,
+		quality_suspect(&run->result->quality, QUALITY_WARMUP,
 		                "warm-up: a remote worker of release 0.3.0 made the load pause "
 		                "before the window (upgrade it)");
 	if (failure == 0 && (pauses || window_has_warmup_items(window))) {

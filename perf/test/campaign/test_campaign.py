@@ -485,7 +485,8 @@ said = {line.split(" = ")[0] for line in open(scenario) if " = " in line}
 if not said <= {"name", "seed", "repetitions", "items", "timeout"}:
     sys.exit(f"unknown keys: {said}")
 code = subprocess.run([PROGRAM, *sys.argv[1:]]).returncode
-for name, dropped in (("performance_results_distributed.csv", {"build_id", "quality", "quality_reasons", "workload"}),
+for name, dropped in (("performance_results_distributed.csv", {"build_id", "quality", "quality_reasons",
+                                                                "quality_codes", "workload"}),
                       ("histograms.csv", {"clock"})):
     path = os.path.join(output, "latest", name)
     with open(path, newline="") as file:

@@ -115,7 +115,7 @@ static void end(struct fixture *fixture, enum run_status status, const char *rea
 	}
 	snprintf(result->reason, sizeof(result->reason), "%s", reason);
 	if (quality[0] != '\0')
-		quality_suspect(&result->quality, "%s", quality);
+		quality_suspect(&result->quality, QUALITY_OTHER, "%s", quality);
 	progress_end(&fixture->progress, result);
 	free(result);
 	fflush(fixture->out);

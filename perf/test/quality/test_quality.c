@@ -14,10 +14,10 @@ static void reasons_are_told_apart_by_semicolons(void **state)
 	(void)state;
 	struct quality quality = { .reasons = "" };
 	assert_false(quality_is_suspect(&quality));
-	quality_suspect(&quality, "steal %.1f %%; much", 3.25);
+	quality_suspect(&quality, QUALITY_STEAL, "steal %.1f %%; much", 3.25);
 	assert_true(quality_is_suspect(&quality));
 	assert_string_equal(quality.reasons, "steal 3.2 %, much");
-	quality_suspect(&quality, "drift");
+	quality_suspect(&quality, QUALITY_DRIFT, "drift");
 	assert_string_equal(quality.reasons, "steal 3.2 %, much; drift");
 }
 
@@ -27,13 +27,13 @@ static void a_reason_is_kept_whole_or_not_at_all(void **state)
 	struct quality quality = { .reasons = "" };
 	char length[QUALITY_REASONS_BYTES];
 	for (int i = 0; i < 100; i++)
-		quality_suspect(&quality, "%049d", i);
+		quality_suspect(&quality, QUALITY_OTHER, "%049d", i);
 	/* 49 and "; " each */
 	assert_int_equal((strlen(quality.reasons) + 2) % 51, 0);
 	memset(length, 'x', sizeof(length) - 1);
 	length[sizeof(length) - 1] = '\0';
 	struct quality full = { .reasons = "" };
-	quality_suspect(&full, "%s", length);
+	quality_suspect(&full, QUALITY_OTHER, "%s", length);
 	assert_true(strlen(full.reasons) < sizeof(full.reasons));
 }
 
@@ -124,12 +124,37 @@ static void builds_clocks_and_quotas_are_judged(void **state)
 	assert_string_equal(own.reasons, "build: built without optimisation");
 }
 
+static void only_a_saturated_part_is_a_bottleneck(void **state)
+{
+	(void)state;
+	const uint32_t found[] = { 0, QUALITY_BIT(QUALITY_BOTTLENECK_SYSTEM),
+		                   QUALITY_BIT(QUALITY_BOTTLENECK_GENERATOR) };
+	for (size_t i = 0; i < 3; i++) {
+		struct quality quality = { .reasons = "" };
+		struct quality_facts facts;
+		quality_facts_init(&facts);
+		facts.items = (struct quality_items){ .open = true, .puts = 100, .window_s = 1 };
+		facts.items.idle = (struct quality_idle){ .consumers = 1,
+			                                  .consumers_work = 1,
+			                                  .producers = 1,
+			                                  .lock = 1,
+			                                  .server = i != 1,
+			                                  .cpus = i != 2 };
+		quality_judge(&facts, &quality);
+		assert_int_equal(quality.codes, 0);
+		facts.rate_achieved_ratio = 0.5;
+		quality_judge(&facts, &quality);
+		assert_int_equal(quality.codes, QUALITY_BIT(QUALITY_RATE) | found[i]);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(reasons_are_told_apart_by_semicolons),
 		cmocka_unit_test(a_reason_is_kept_whole_or_not_at_all),
 		cmocka_unit_test(nothing_is_held_against_what_is_not_known),
+		cmocka_unit_test(only_a_saturated_part_is_a_bottleneck),
 		cmocka_unit_test(each_limit_has_two_sides),
 		cmocka_unit_test(builds_clocks_and_quotas_are_judged),
 	};

@@ -192,20 +192,20 @@ def test_a_missed_prediction_is_published_but_a_failed_validation_is_not():
     (tree / "commit").write_text("1111111")
     (tree / "results/latest").mkdir()
     for name in RUNS, "validation.csv", "costs.ini":
-        (tree / "results/latest" / name).write_text("quality_reasons\n")
+        (tree / "results/latest" / name).write_text("quality_codes\n")
     (tree / "perf/bench/validate.py").write_text("raise SystemExit(1)")
     refused(run(tree, "measure.py", "fake", "validation"), "step validation failed")
     (tree / "perf/bench/validate.py").write_text("raise SystemExit(3)")
     same(run(tree, "measure.py", "fake", "validation").returncode, 0)
-    same((tree / "results/reference/validation/validation.csv").read_text(), "quality_reasons\n")
+    same((tree / "results/reference/validation/validation.csv").read_text(), "quality_codes\n")
 
 
 def test_a_failed_measurement_keeps_the_old_results_and_is_continued():
     tree = copy_tree_with_fake_harness()
     original = tree / "results/reference/original"
 
-    def measure(commit, fail=None, reasons="generator: the harness was slow"):
-        (tree / "runs").write_text(f"quality_reasons\n{reasons}\n")
+    def measure(commit, fail=None, reasons="generator"):
+        (tree / "runs").write_text(f"quality_codes\n{reasons}\n")
         (tree / "commit").write_text(commit)
         (tree / "calls").write_text("")
         if fail:
@@ -217,7 +217,7 @@ def test_a_failed_measurement_keeps_the_old_results_and_is_continued():
     result, suites = measure("1111111", fail="check")
     refused(result, "nothing was measured")
     same(suites, [])
-    refused(measure("1111111", reasons="steal: 3 %; load: 90 %")[0], "other programs", "step original", "unchanged")
+    refused(measure("1111111", reasons="steal load")[0], "other programs", "step original", "unchanged")
     for commit in "1111111", "2222222":  # another commit starts again
         result, suites = measure(commit, fail="polling.ini")
         refused(result, "step polling failed", "unchanged")

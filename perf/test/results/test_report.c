@@ -14,6 +14,7 @@
 
 #include <cmocka.h>
 
+#include "perf/results/stored_quality.h"
 #include "perf/results/suite_file.h"
 #include "perf/results/report.h"
 #include "perf/test/support/support.h"
@@ -207,7 +208,7 @@ static void a_run_becomes_a_row(void **state)
 		{ "total_duration_s", "2.000000001" },
 		{ "ops_per_second", "2000" },
 		{ "avg_latency_ms", "2" },
-		{ "schema_version", "11" },
+		{ "schema_version", "12" },
 		{ "suite", "golden" },
 		{ "scenario", "a" },
 		{ "run_id", "golden-1" },
@@ -248,12 +249,14 @@ static void a_run_becomes_a_row(void **state)
 		{ "tenure_ns", "" },
 		{ "quality", "suspect" },
 		{ "quality_reasons", "one; two" },
+		{ "quality_codes", "drift steal bottleneck_system" },
 	};
 	struct fixture fixture;
 	set_up(&fixture,
 	       "[scenario a]\nproducers = 2\nconsumers = 3\nitems = 1000\nprefill = half\n");
-	quality_suspect(&fixture.result->quality, "one");
-	quality_suspect(&fixture.result->quality, "two");
+	quality_suspect(&fixture.result->quality, QUALITY_DRIFT, "one");
+	fixture.result->quality.codes |= QUALITY_BIT(QUALITY_BOTTLENECK_SYSTEM);
+	quality_suspect(&fixture.result->quality, QUALITY_STEAL, "two");
 	struct cells *cells = write_and_read(&fixture, 2);
 	assert_int_equal(cells->rows, 3);
 	for (size_t i = 0; i < sizeof(expected) / sizeof(expected[0]); i++)
@@ -807,11 +810,49 @@ static void the_dictionary_is_the_table(void **state)
 	free(dictionary);
 }
 
+static void reasons_are_read_by_code_or_from_old_messages(void **state)
+{
+	(void)state;
+	static const struct {
+		const char *cells, *codes, *rate;
+	} cases[] = {
+		{ ",", "", "" },
+		{ "backlog: grew; reworded,drift rate bottleneck_system",
+		  "drift rate bottleneck_system", "reworded" },
+		{ "a; b,future rate", "other rate", "b" },
+		{ "backlog: grew (no worker was saturated); rate: low,", "backlog_growth rate",
+		  "rate: low" },
+		{ "backlog: grew (the load generator and the server saturated),",
+		  "backlog_growth bottleneck_generator", "" },
+		{ "item latency: (the server was saturated); ci_target missed,",
+		  "item_latency ci_target bottleneck_system", "" },
+		{ "backlog: the buffer; warm-up: a; the audit log was full,",
+		  "backlog_imbalance warmup audit_full", "" },
+	};
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		char path[64], text[QUALITY_REASONS_BYTES];
+		struct csv_table table;
+		FILE *file = tmpfile();
+		fprintf(file, "status,quality_reasons,quality_codes\nok,%s\n", cases[i].cells);
+		fflush(file);
+		snprintf(path, sizeof(path), "/proc/self/fd/%d", fileno(file));
+		assert_int_equal(csv_read(path, &table, text, sizeof(text)), 0);
+		const struct quality quality = stored_quality_read(&table, 0);
+		stored_quality_print(&quality, text);
+		assert_string_equal(text, cases[i].codes);
+		assert_string_equal(stored_quality_message(&table, 0, QUALITY_RATE, text),
+		                    cases[i].rate);
+		csv_read_free(&table);
+		fclose(file);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_columns_are_those_of_the_contract),
 		cmocka_unit_test(a_run_becomes_a_row),
+		cmocka_unit_test(reasons_are_read_by_code_or_from_old_messages),
 		cmocka_unit_test(faults_are_told_one_by_one),
 		cmocka_unit_test(without_a_duration_there_are_no_faults),
 		cmocka_unit_test(operations_intervals_and_workers_have_rows),

@@ -11,7 +11,7 @@ from checking import execute, folder, in_folder
 from runner import main, same, true
 
 RESULTS = "performance_results_distributed.csv"
-GREW = {"quality": "suspect", "quality_reasons": "backlog: grew from 0 to 500 items"}
+GREW = {"quality": "suspect", "quality_codes": "backlog_growth", "quality_reasons": "backlog: grew from 0 to 500 items"}
 FAST, SLOW = 2**20, 2**30
 BUCKET = {FAST: FAST + FAST // 64, SLOW: SLOW + SLOW // 64}
 
@@ -48,7 +48,8 @@ def edited(slow, **cells):
     path = pathlib.Path(folder, "edited")
     shutil.rmtree(path, ignore_errors=True)
     shutil.copytree(base(), path)
-    common = {"quality": "ok", "quality_reasons": "", "rate_achieved_ratio": 1, "ops_skipped": 0, "drain_ns": 0}
+    common = {"quality": "ok", "quality_reasons": "", "quality_codes": "",
+              "rate_achieved_ratio": 1, "ops_skipped": 0, "drain_ns": 0}
     latencies = {f"item_latency_{name}_ns": FAST for name in ("p50", "p99", "max")}
     rewrite(path / RESULTS, lambda rows: [rows[0] | common | latencies | cells])
     rewrite(path / "histograms.csv", lambda rows: [

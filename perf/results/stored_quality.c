@@ -1,0 +1,94 @@
+/* stored_quality.c: see stored_quality.h. */
+#include "stored_quality.h"
+
+#include <stdio.h>
+#include <string.h>
+
+static void append(char *cell, enum quality_code code)
+{
+	const size_t used = strlen(cell);
+	snprintf(cell + used, QUALITY_REASONS_BYTES - used, "%s%s", used > 0 ? " " : "",
+	         quality_kinds[code].name);
+}
+
+void stored_quality_print(const struct quality *quality, char cell[QUALITY_REASONS_BYTES])
+{
+	uint32_t rest = quality->codes;
+	cell[0] = '\0';
+	for (size_t i = 0; i < quality->count; i++) {
+		append(cell, quality->order[i]);
+		rest &= ~QUALITY_BIT(quality->order[i]);
+	}
+	for (enum quality_code code = 0; code < QUALITY_CODES; code++) {
+		if (rest & QUALITY_BIT(code))
+			append(cell, code);
+	}
+}
+
+/* The code that the first word of ${text} names. */
+static enum quality_code code_named(const char *text)
+{
+	const size_t length = strcspn(text, " :;");
+	for (enum quality_code code = 0; code < QUALITY_CODES; code++) {
+		const char *name = quality_kinds[code].name;
+		if (strlen(name) == length && strncmp(name, text, length) == 0)
+			return code;
+	}
+	return QUALITY_OTHER;
+}
+
+/* Up to schema 11, rows have no codes. These are the words of those releases, so they must not
+ * follow later changes to the messages. Adds the bottleneck to *${codes}. */
+static enum quality_code parse_old(const char *message, uint32_t *codes)
+{
+	static const char *const starts[QUALITY_CODES] = {
+		[QUALITY_BACKLOG_GROWTH] = "backlog: grew", [QUALITY_BACKLOG_IMBALANCE] = "backlog",
+		[QUALITY_ITEM_LATENCY] = "item latency",    [QUALITY_WARMUP] = "warm-up",
+		[QUALITY_AUDIT_FULL] = "the audit log",
+	};
+	if (strstr(message, "the load generator and the server saturated") != NULL)
+		*codes |= QUALITY_BIT(QUALITY_BOTTLENECK_GENERATOR);
+	if (strstr(message, "server was saturated") || strstr(message, "lock was saturated"))
+		*codes |= QUALITY_BIT(QUALITY_BOTTLENECK_SYSTEM);
+	for (enum quality_code code = 0; code < QUALITY_CODES; code++) {
+		if (starts[code] && strncmp(message, starts[code], strlen(starts[code])) == 0)
+			return code;
+	}
+	return code_named(message);
+}
+
+static const char *next(const char *list, const char *separator)
+{
+	list += strcspn(list, separator);
+	return list + strspn(list, "; ");
+}
+
+struct quality stored_quality_read(const struct csv_table *results, size_t row)
+{
+	struct quality quality = { .count = 0 };
+	const char *name = csv_read_cell(results, row, "quality_codes");
+	const char *message = csv_read_cell(results, row, "quality_reasons");
+	for (; *message != '\0'; message = next(message, ";"), name = next(name, " "))
+		quality_suspect(
+		    &quality, *name != '\0' ? code_named(name) : parse_old(message, &quality.codes),
+		    "%.*s", (int)strcspn(message, ";"), message);
+	for (; *name != '\0'; name = next(name, " "))
+		quality.codes |= QUALITY_BIT(code_named(name));
+	return quality;
+}
+
+uint32_t stored_quality_codes(const struct csv_table *results, size_t row)
+{
+	return stored_quality_read(results, row).codes;
+}
+
+const char *stored_quality_message(const struct csv_table *results, size_t row,
+                                   enum quality_code code, char message[QUALITY_REASONS_BYTES])
+{
+	const struct quality quality = stored_quality_read(results, row);
+	const char *at = quality.reasons;
+	for (size_t i = 0; i < quality.count && quality.order[i] != code; i++)
+		at = next(at, ";");
+	snprintf(message, QUALITY_REASONS_BYTES, "%.*s", (int)strcspn(at, ";"), at);
+	return message;
+}

@@ -1,0 +1,20 @@
+/* stored_quality.h: the column quality_codes, and the reasons of a stored run of any schema. */
+#ifndef PERF_STORED_QUALITY_H
+#define PERF_STORED_QUALITY_H
+
+#include "perf/quality/quality.h"
+#include "csv_read.h"
+
+/* Print the code of each message in order, and then the codes without a message. */
+void stored_quality_print(const struct quality *quality, char cell[QUALITY_REASONS_BYTES]);
+
+struct quality stored_quality_read(const struct csv_table *results, size_t row);
+
+/* The codes of ${row}, as a set of QUALITY_BIT(). */
+uint32_t stored_quality_codes(const struct csv_table *results, size_t row);
+
+/* Copy the message of ${code} in ${row} to ${message}, and return it; "" if there is none. */
+const char *stored_quality_message(const struct csv_table *results, size_t row,
+                                   enum quality_code code, char message[QUALITY_REASONS_BYTES]);
+
+#endif
