@@ -11,6 +11,7 @@
 #include "monitor/base/sentence.h"
 #include "perf/results/columns.h"
 #include "perf/results/quota.h"
+#include "free_metric.h"
 
 /* The columns that say what was run, whether they are there or not. */
 static void find_told(struct run_set *set)
@@ -139,9 +140,11 @@ static int read_runs(const char *table, bool with_suspect, bool measured, struct
 		for (size_t k = 0; k < set->points[i].all; k++)
 			set->run[set->points[i].rows[k]].point = i;
 	}
-	if (failure == 0)
-		qsort_r(set->by_id, set->count, sizeof(*set->by_id), by_id, set->points);
-	return failure;
+	if (failure != 0)
+		return failure;
+	qsort_r(set->by_id, set->count, sizeof(*set->by_id), by_id, set->points);
+	free_metric_choose(set);
+	return 0;
 }
 
 /* What tables and charts show of each point. */

@@ -73,6 +73,7 @@ struct run_set_point {
 	const struct run_set_scope *scope;       /* its scenario's points */
 	const char *cells[KEYS_PER_SECTION_MAX]; /* see run_set_cell() */
 	bool simulated;
+	const struct metric *free_metric; /* see free_metric.h */
 	const char *transport; /* the whole cell, which includes the link; NULL: unknown */
 
 	/* Only of run_set_load(). */

@@ -12,7 +12,7 @@
 #include "perf/scenario/plan.h"
 #include "perf/scenario/suite_trace.h"
 #include "perf/machine/provenance.h"
-#include "perf/show/search_table.h"
+#include "perf/search/search_table.h"
 #include "resume.h"
 #include "run_folder.h"
 #include "monitor/base/sentence.h"
@@ -172,7 +172,7 @@ static int begin(struct campaign *campaign)
 		sentence(error, sizeof(error), "out of memory");
 		failure = progress_init(&campaign->progress, campaign->schedule,
 		                        campaign->options->progress, stderr);
-		if (campaign->options->closing != NULL)
+		if (campaign->options->brief)
 			campaign->progress.brief = campaign->suite->settings.name;
 	}
 	if (failure != 0)

@@ -7,7 +7,6 @@
 #include "perf/base/exit_code.h"
 #include "perf/run/invitation.h"
 #include "perf/scenario/matrix.h"
-#include "closing.h"
 #include "progress.h"
 
 struct campaign_options {
@@ -19,7 +18,7 @@ struct campaign_options {
 	struct invitation invitation; /* as far as the command line tells of it */
 	const char *const *command;   /* the program's arguments, for the manifest */
 	enum progress_mode progress;
-	struct closing *closing; /* with --brief, collects the tables and paths; else NULL */
+	bool brief; /* print only a few progress lines */
 	bool plots;
 	bool dry_run;   /* look at everything, and run nothing */
 	bool fail_fast; /* the first run that is not ok is the last one */

@@ -4,7 +4,7 @@
 #include "perf/run/simulator.h"
 #include "perf/scenario/obstacle.h"
 #include "perf/scenario/plan.h"
-#include "perf/show/search_table.h"
+#include "perf/search/search_table.h"
 #include "schedule.h"
 #include "monitor/base/sentence.h"
 

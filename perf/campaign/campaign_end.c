@@ -9,12 +9,12 @@
 #include "monitor/base/clock.h"
 #include "sim/process/interrupt.h"
 #include "perf/charts/chart.h"
-#include "perf/compare/compare.h"
+#include "perf/show/compare.h"
 #include "go_on.h"
-#include "perf/show/expect_table.h"
+#include "perf/search/expect_table.h"
 #include "monitor/base/sentence.h"
 #include "perf/show/html_report.h"
-#include "perf/show/search_text.h"
+#include "perf/search/search_text.h"
 #include "perf/show/show.h"
 #include "perf/compare/summary.h"
 
@@ -155,13 +155,13 @@ static void write_files(const struct campaign *campaign, FILE *out)
 	sentence(charts, sizeof(charts), "%s/" CHART_FOLDER_NAME, campaign->folder);
 	sentence(report, sizeof(report), "%s/report.html", campaign->folder);
 	const bool wanted = options->plots && interrupt_pending() == 0;
-	const bool brief = options->closing != NULL;
+	const bool brief = options->brief;
 	const struct chart_choice choice = { .terse = true, .unlisted = brief };
 	const bool drawn = wanted && schedule_count(campaign->schedule, TRIAL_GOOD) > 0 &&
-	                   chart_draw(campaign->folder, charts, &choice, stderr) == 0;
+	                   chart_draw_path(campaign->folder, charts, &choice, stderr) == 0;
 	const bool reported = wanted && interrupt_pending() == 0 && write_report(campaign, report);
-	if (!brief || ftell(out) == 0)
-		fputc('\n', out);
+
+	fputc('\n', out);
 	fprintf(out, "results  %s/" REPORT_RESULTS_NAME "\n", campaign->folder);
 	if (options->csv != NULL)
 		fprintf(out, "also in  %s\n", options->csv);
@@ -174,23 +174,17 @@ static void write_files(const struct campaign *campaign, FILE *out)
 /* Only the verdicts change the exit code. */
 void campaign_present(struct campaign *campaign)
 {
-	struct closing *closing = campaign->options->closing;
 	summarise(campaign);
-	if (closing == NULL)
-		show_table(campaign->folder, stdout, stderr);
-	judge(campaign, closing != NULL ? closing->verdicts.stream : stdout);
+	show_table(campaign->folder, stdout, stderr);
+	judge(campaign, stdout);
 	conclude_searches(campaign);
 	compare_builds(campaign); /* before its chart is drawn */
 	fflush(stdout);
-	write_files(campaign, closing != NULL ? closing->paths.stream : stdout);
+	write_files(campaign, stdout);
 	fflush(stdout);
 	for (size_t i = 0; i < campaign->matrix->point_count; i++) {
 		if (schedule_missed(campaign->schedule, i))
 			tell_missed(campaign, i);
 	}
 	tell_left(campaign);
-	if (closing != NULL) {
-		closing->folders[closing->count++] = campaign->folder;
-		campaign->folder = NULL;
-	}
 }

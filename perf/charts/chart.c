@@ -60,7 +60,7 @@ enum { CHARTS = sizeof(charts) / sizeof(*charts) };
 
 /* One call of chart_draw() or chart_draw_bare(). */
 struct drawing {
-	struct run_set results;
+	const struct findings *findings;
 	size_t *series; /* the series number of each point */
 	const struct chart_choice *choice;
 	enum factor axis; /* of the charts that can have any */
@@ -130,7 +130,7 @@ static bool has_producers(const struct run_set *results)
 
 static void set_common(const struct drawing *drawing, struct chart_page *page)
 {
-	const struct run_set *results = &drawing->results;
+	const struct run_set *results = &drawing->findings->results;
 	char caption[CHART_CAPTION_BYTES];
 
 	chart_files_write_heading(page->variables, page->name);
@@ -158,12 +158,14 @@ static int make_page(const struct drawing *drawing, const struct chart *chart,
 	const char *script = chart->script ? chart->script : chart->name;
 	int made = -1;
 
+	page->findings = drawing->findings;
 	page->data = chart_files_open(drawing->folder, page->name, ".dat", "we");
 	page->variables = chart_files_open(drawing->folder, page->name, ".gp", "we");
 	if (page->data && page->variables && chart_page_begin(page)) {
 		set_common(drawing, page);
-		made = chart->write ? chart->write(&drawing->results, page)
-		                    : chart_against(&drawing->results, page, chart->against);
+		made = chart->write
+		           ? chart->write(&drawing->findings->results, page)
+		           : chart_against(&drawing->findings->results, page, chart->against);
 		chart_page_number(page, "longest", (double)page->longest);
 		chart_page_text(page, "left_out", made ? page->reason : "");
 		if (!chart_page_end(page) ||
@@ -232,7 +234,8 @@ static void visit_drawn(const struct drawing *drawing, const struct chart_page *
 	sentence(picture, sizeof(picture), "%s/%s.%s", drawing->folder, page->name,
 	         formats_of(drawing));
 	drawing->visit(&(struct chart_bare){ page->name, picture, words[0], words[1], words[2],
-	                                     words[3], words[4], words[5], page->legend },
+	                                     words[3], words[4], words[5], page->legend,
+	                                     drawing->drawn == 1 },
 	               drawing->context);
 }
 
@@ -300,7 +303,7 @@ static void draw_page(struct drawing *drawing, const struct chart *chart, struct
  * or a page NAME-SCENARIO for each further scenario. */
 static void draw_chart(struct drawing *drawing, const struct chart *chart)
 {
-	const struct run_set *results = &drawing->results;
+	const struct run_set *results = &drawing->findings->results;
 	const bool paged = has_any_axis(chart) && !drawing->choice->x;
 	const factor_set further = paged ? chart_axis_further(results, drawing->axis) : 0;
 	const struct run_set_point *scenario =
@@ -346,7 +349,7 @@ static int prepare(struct drawing *drawing, char *error, size_t room)
 	if (chart_gnuplot_scripts(drawing->scripts, sizeof(drawing->scripts), error, room) ||
 	    chart_gnuplot_run("/", "/dev/null", error, room))
 		return -1;
-	drawing->series = chart_series_number(&drawing->results);
+	drawing->series = chart_series_number(&drawing->findings->results);
 	if (!drawing->series) {
 		snprintf(error, room, "cannot draw the charts: out of memory");
 		return -1;
@@ -375,17 +378,13 @@ static int prepare(struct drawing *drawing, char *error, size_t room)
 	return 0;
 }
 
-static int draw_all(struct drawing *drawing, const char *results)
+static int draw_all(struct drawing *drawing)
 {
 	char error[SENTENCE_BYTES];
 
-	if (run_set_load_measured(results, &drawing->results, error)) {
-		fprintf(drawing->report, "%s\n", error);
-		return 1;
-	}
-	drawing->axis = drawing->choice->x
-	                    ? run_set_find_axis(&drawing->results, drawing->choice->x, error)
-	                    : chart_axis_main(&drawing->results);
+	drawing->axis = drawing->choice->x ? run_set_find_axis(&drawing->findings->results,
+	                                                       drawing->choice->x, error)
+	                                   : chart_axis_main(&drawing->findings->results);
 	if (drawing->axis == FACTOR_NONE || prepare(drawing, error, sizeof(error))) {
 		fprintf(drawing->report, "%s\n", error);
 		drawing->failed++;
@@ -397,17 +396,16 @@ static int draw_all(struct drawing *drawing, const char *results)
 		end_list(drawing);
 	}
 	free(drawing->series);
-	run_set_free(&drawing->results);
 	const bool for_report = drawing->visit && drawing->columns == 0;
 	return (drawing->drawn > 0 || for_report) && drawing->failed == 0 ? 0 : 1;
 }
 
 /* Numbers in CSV files and scripts have a point, whatever the user's locale. */
-static int draw_in_c_locale(struct drawing *drawing, const char *results)
+static int draw_in_c_locale(struct drawing *drawing)
 {
 	locale_t c_locale = newlocale(LC_ALL_MASK, "C", (locale_t)0);
 	locale_t before = uselocale(c_locale);
-	int result = draw_all(drawing, results);
+	int result = draw_all(drawing);
 
 	uselocale(before);
 	freelocale(c_locale);
@@ -416,21 +414,35 @@ static int draw_in_c_locale(struct drawing *drawing, const char *results)
 
 static const struct chart_choice everything;
 
-int chart_draw(const char *results, const char *output_folder, const struct chart_choice *choice,
-               FILE *report)
+int chart_draw(const struct findings *findings, const char *output_folder,
+               const struct chart_choice *choice, FILE *report)
 {
-	struct drawing drawing = { .choice = choice ? choice : &everything,
+	struct drawing drawing = { .findings = findings,
+		                   .choice = choice ? choice : &everything,
 		                   .folder = output_folder,
 		                   .report = report };
 
-	return draw_in_c_locale(&drawing, results);
+	return draw_in_c_locale(&drawing);
 }
 
-int chart_draw_bare(const char *results, const struct chart_choice *choice, size_t columns,
-                    chart_visitor *visit, void *context, FILE *report)
+int chart_draw_path(const char *results, const char *output_folder,
+                    const struct chart_choice *choice, FILE *report)
+{
+	struct findings findings;
+
+	if (findings_load(results, &findings, report) != 0)
+		return 1;
+	const int result = chart_draw(&findings, output_folder, choice, report);
+	findings_free(&findings);
+	return result;
+}
+
+int chart_draw_bare(const struct findings *findings, const struct chart_choice *choice,
+                    size_t columns, chart_visitor *visit, void *context, FILE *report)
 {
 	char folder[PATH_MAX];
-	struct drawing drawing = { .choice = choice ? choice : &everything,
+	struct drawing drawing = { .findings = findings,
+		                   .choice = choice ? choice : &everything,
 		                   .folder = folder,
 		                   .report = report,
 		                   .columns = columns,
@@ -443,7 +455,7 @@ int chart_draw_bare(const char *results, const struct chart_choice *choice, size
 		fprintf(report, "cannot create directory %s: %s\n", folder, strerror(result));
 		return 1;
 	}
-	result = draw_in_c_locale(&drawing, results);
+	result = draw_in_c_locale(&drawing);
 	own_folder_remove(folder);
 	return result;
 }

@@ -10,6 +10,8 @@
 #include <stddef.h>
 #include <stdio.h>
 
+#include "perf/findings/findings.h"
+
 #define CHART_FOLDER_NAME "charts" /* in a run folder */
 
 /* What is drawn, and how. All zero: every chart, in both formats, for a screen. */
@@ -26,10 +28,9 @@ struct chart_choice {
 int chart_check(const struct chart_choice *choice, char *error, size_t room);
 
 /**
- * chart_draw(results, output_folder, choice, report):
- * Draw every chart of ${choice} (NULL: all) that ${results} has data for into ${output_folder},
- * which is made if need be. ${results} is a run's folder, or a CSV file with its neighbours: of
- * runs, or comparison.csv. What was drawn, what was left out and why, and what went wrong is said
+ * chart_draw(findings, output_folder, choice, report):
+ * Draw every chart of ${choice} (NULL: all) that ${findings} has data for into ${output_folder},
+ * which is made if need be. What was drawn, what was left out and why, and what went wrong is said
  * on ${report}, a line each.
  *
  * The scripts are looked for in $DMONITOR_PLOTS if that is set, else in ../plots and then in
@@ -38,8 +39,12 @@ int chart_check(const struct chart_choice *choice, char *error, size_t room);
  * Blocks   while gnuplot runs.
  * Returns  0, or 1 where nothing could be drawn, a file is bad, or gnuplot is missing or failed.
  */
-int chart_draw(const char *results, const char *output_folder, const struct chart_choice *choice,
-               FILE *report);
+int chart_draw(const struct findings *findings, const char *output_folder,
+               const struct chart_choice *choice, FILE *report);
+
+/* The same for the results at the path ${results}. */
+int chart_draw_path(const char *results, const char *output_folder,
+                    const struct chart_choice *choice, FILE *report);
 
 /* A chart without the frame of title and caption, whose words a page or a terminal shows itself. */
 struct chart_bare {
@@ -51,19 +56,20 @@ struct chart_bare {
 	/* A line per series: one digit each for its colour and its marker, a space, and its name.
 	 */
 	const char *legend;
+	bool leads; /* it answers the suite's question, so the report does not fold it */
 };
 
 typedef void chart_visitor(const struct chart_bare *chart, void *context);
 
 /**
- * chart_draw_bare(results, choice, columns, visit, context, report):
+ * chart_draw_bare(findings, choice, columns, visit, context, report):
  * Draw as chart_draw() does, but without frame, into a folder that is gone afterwards: as SVG, or,
  * if ${columns} is not 0, as text of that width. ${visit} gets each chart of ${choice} in turn.
  * Only what went wrong is said on ${report}.
  *
  * Blocks, returns as chart_draw(), except that it is no failure if no SVG chart applies.
  */
-int chart_draw_bare(const char *results, const struct chart_choice *choice, size_t columns,
-                    chart_visitor *visit, void *context, FILE *report);
+int chart_draw_bare(const struct findings *findings, const struct chart_choice *choice,
+                    size_t columns, chart_visitor *visit, void *context, FILE *report);
 
 #endif

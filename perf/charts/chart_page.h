@@ -9,7 +9,7 @@
 #include <stdbool.h>
 #include <stdio.h>
 
-#include "perf/analysis/run_set.h"
+#include "perf/findings/findings.h"
 
 enum {
 	CHART_REASON_BYTES = 256,
@@ -21,6 +21,7 @@ enum {
 };
 
 struct chart_page {
+	const struct findings *findings;
 	const char *name; /* of the script, the data and the pictures: "throughput" */
 	FILE *data;       /* NAME.dat */
 	FILE *variables;  /* the opening lines of NAME.gp */

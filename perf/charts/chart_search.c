@@ -6,7 +6,7 @@
 #include "chart_page.h"
 #include "perf/base/decimal.h"
 #include "perf/results/columns.h"
-#include "perf/show/search_text.h"
+#include "perf/search/search_text.h"
 
 enum { PANELS_MAX = 12 };
 
@@ -27,7 +27,7 @@ static struct expectation limit_of(const struct search_answer *answer)
 	return (struct expectation){ columns_find(column), EXPECT_LE, NAN, "" };
 }
 
-static void write_panel(struct search_table *table, size_t index, struct chart_page *page)
+static void write_panel(const struct search_table *table, size_t index, struct chart_page *page)
 {
 	const struct search_answer *answer = &table->answers[index];
 	const struct search *search = &answer->first->scenario->search;
@@ -72,16 +72,13 @@ static void write_panel(struct search_table *table, size_t index, struct chart_p
 
 bool chart_search(const struct run_set *results, struct chart_page *page)
 {
-	struct search_table table = { .count = 0 };
-	char error[EXPECT_TABLE_ERROR_BYTES] = "needs a scenario with a search";
+	const struct search_table *table = &page->findings->searches;
 
-	if (search_table_applies(results->plan))
-		(void)search_table_read(results->folder, &table, error);
-	const size_t panels = table.count < PANELS_MAX ? table.count : PANELS_MAX;
-	chart_page_crop(page, panels, table.count, "searches");
+	(void)results;
+	const size_t panels = table->count < PANELS_MAX ? table->count : PANELS_MAX;
+	chart_page_crop(page, panels, table->count, "searches");
 	chart_page_number(page, "panels", (double)panels);
 	for (size_t i = 0; i < panels; i++)
-		write_panel(&table, i, page);
-	search_table_free(&table);
-	return panels > 0 || chart_page_skip(page, error);
+		write_panel(table, i, page);
+	return panels > 0 || chart_page_skip(page, "needs a scenario with a search");
 }

@@ -1,6 +1,6 @@
 /* verb_compare.c: compare: whether something got worse, as the command line asks it. */
 #include "compare_request.h"
-#include "perf/show/search_text.h"
+#include "perf/search/search_text.h"
 #include "verbs.h"
 
 int verb_compare(int argc, char **argv)

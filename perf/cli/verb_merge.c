@@ -10,7 +10,7 @@
 #include "perf/charts/chart.h"
 #include "perf/base/exit_code.h"
 #include "perf/campaign/merge.h"
-#include "perf/show/search_text.h"
+#include "perf/search/search_text.h"
 #include "perf/show/show.h"
 #include "perf/compare/summary.h"
 
@@ -24,7 +24,7 @@ static void present(const char *folder, bool plots)
 	show_table(folder, stdout, stderr);
 	printf("\nresults  %s/" REPORT_RESULTS_NAME "\n", folder);
 	if (plots && asprintf(&charts, "%s/" CHART_FOLDER_NAME, folder) >= 0 &&
-	    chart_draw(folder, charts, &(struct chart_choice){ .terse = true }, stderr) == 0)
+	    chart_draw_path(folder, charts, &(struct chart_choice){ .terse = true }, stderr) == 0)
 		printf("charts   %s\n", charts);
 	free(charts);
 }

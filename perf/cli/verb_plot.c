@@ -58,7 +58,7 @@ int verb_plot(int argc, char **argv)
 	if (beside == NULL)
 		return EXIT_CODE_FAILED;
 	const char *output = request.output != NULL ? request.output : beside;
-	code = chart_draw(results, output, &request.choice, stderr);
+	code = chart_draw_path(results, output, &request.choice, stderr);
 	if (code == 0)
 		printf("charts   %s\n", output);
 	free(beside);

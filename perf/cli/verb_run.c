@@ -37,7 +37,6 @@ struct arguments {
 	bool csv; /* of a plan */
 	struct campaign_options campaign;
 	bool quick;
-	bool brief;
 	char *baseline; /* of campaign */
 	char *resumed;  /* the scenario file in campaign's folder */
 	char **files;
@@ -112,9 +111,8 @@ const struct option_row verb_run_options[] = {
 	  .help = "also append all rows to FILE; its columns must match" },
 	{ "--no-plots", NULL, option_off, MEMBER(campaign.plots),
 	  .help = "write no charts and no report" },
-	{ "--brief", NULL, option_on, MEMBER(brief),
-	  .help = "print a few progress lines instead of one per run, and all tables and paths "
-	          "together at the end" },
+	{ "--brief", NULL, option_on, MEMBER(campaign.brief),
+	  .help = "print a few progress lines instead of one per run" },
 	{ "--progress", "WHEN", option_word, MEMBER(campaign.progress),
 	  OPTION_WORDS("auto", "always", "never"),
 	  .help = "update a progress line in place: auto (on a terminal), always, or never (print "
@@ -278,7 +276,7 @@ static int load(const char *file, const struct arguments *arguments, struct job 
 			list_shipped();
 		return failure;
 	}
-	if (!arguments->brief)
+	if (!arguments->campaign.brief)
 		suite_trace_describe(job->suite, stderr);
 	heed_warn(job->suite, job->matrix, stderr);
 	prospects_warn(job->suite, job->matrix, stderr);
@@ -322,13 +320,6 @@ static int run_all(const struct arguments *arguments, const struct job *jobs)
 		        strerror(failure));
 		return EXIT_CODE_FAILED;
 	}
-	struct closing closing;
-	if (arguments->brief && closing_init(&closing, arguments->file_count) != 0) {
-		fputs("performance_test: out of memory\n", stderr);
-		close(options.stop_fd);
-		return EXIT_CODE_FAILED;
-	}
-	options.closing = arguments->brief ? &closing : NULL;
 	int worst = EXIT_CODE_GOOD;
 	size_t begun = 0;
 	while (begun < arguments->file_count && worst < EXIT_CODE_SIGNALLED) {
@@ -343,8 +334,6 @@ static int run_all(const struct arguments *arguments, const struct job *jobs)
 		if (options.fail_fast && code != EXIT_CODE_GOOD)
 			break;
 	}
-	if (arguments->brief)
-		closing_print(&closing, stdout, stderr);
 	fflush(stdout);
 	if (begun < arguments->file_count && !options.dry_run)
 		go_on_print_files(&options, arguments->files, arguments->file_count, begun, stderr);

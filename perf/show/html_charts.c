@@ -115,7 +115,7 @@ static void visit(const struct chart_bare *chart, void *context)
 	}
 }
 
-int html_charts(const char *results, FILE *page, FILE *errors)
+int html_charts(const struct findings *findings, FILE *page, FILE *errors)
 {
 	struct gallery gallery = { .page = page };
 	char *why = NULL;
@@ -125,7 +125,7 @@ int html_charts(const char *results, FILE *page, FILE *errors)
 
 	gallery.reasons = open_memstream(&gallery.left_out, &gallery.length);
 	fputs("<section id=\"charts\">\n<h2>Charts</h2>\n", page);
-	drawn = chart_draw_bare(results, NULL, 0, visit, &gallery, failures ? failures : errors);
+	drawn = chart_draw_bare(findings, NULL, 0, visit, &gallery, failures ? failures : errors);
 	if (drawn != 0)
 		fputs("<p class=\"bad\">Some charts could not be drawn.</p>\n", page);
 	if (failures && fclose(failures) == 0) {

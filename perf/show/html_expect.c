@@ -2,9 +2,9 @@
 #include <unistd.h>
 
 #include "perf/results/quota.h"
-#include "expect_table.h"
+#include "perf/search/expect_table.h"
 #include "html_internal.h"
-#include "search_text.h"
+#include "perf/search/search_text.h"
 #include "monitor/base/sentence.h"
 #include "perf/scenario/suite.h"
 #include "perf/base/text_table.h"

@@ -5,7 +5,7 @@
 #include <stdio.h>
 
 #include "perf/base/text_table.h"
-#include "perf/analysis/run_set.h"
+#include "perf/findings/findings.h"
 
 /* The answers of the searches. */
 void html_searches(const struct run_set *results, FILE *page);
@@ -36,6 +36,6 @@ void html_runs(const struct run_set *results, FILE *page);
 void html_manifest(const struct run_set *results, FILE *page);
 
 /* All charts that apply, and why the others do not. Returns as chart_draw(). */
-int html_charts(const char *results, FILE *page, FILE *errors);
+int html_charts(const struct findings *findings, FILE *page, FILE *errors);
 
 #endif

@@ -67,8 +67,9 @@ static void write_title(const struct run_set *results, FILE *page)
 	fputs("</p>\n</header>\n<main>\n", page);
 }
 
-static int write_page(const struct run_set *results, const char *path, FILE *page, FILE *errors)
+static int write_page(const struct findings *findings, FILE *page, FILE *errors)
 {
+	const struct run_set *results = &findings->results;
 	int drawn;
 
 	write_head(results, page, errors);
@@ -78,7 +79,7 @@ static int write_page(const struct run_set *results, const char *path, FILE *pag
 	html_comparison(results, page);
 	html_faults(results, page);
 	html_points(results, page);
-	drawn = html_charts(path, page, errors);
+	drawn = html_charts(findings, page, errors);
 	html_manifest(results, page);
 	html_runs(results, page);
 	fprintf(page,
@@ -88,8 +89,7 @@ static int write_page(const struct run_set *results, const char *path, FILE *pag
 }
 
 /* Replace a regular file atomically. A pipe or a device is written to directly. */
-static int write_file(const struct run_set *results, const char *from, const char *path,
-                      FILE *errors)
+static int write_file(const struct findings *findings, const char *path, FILE *errors)
 {
 	struct stat status;
 	const bool direct = stat(path, &status) == 0 && !S_ISREG(status.st_mode);
@@ -97,7 +97,7 @@ static int write_file(const struct run_set *results, const char *from, const cha
 	int drawn = 1, failure = files_open_draft(&draft, path, direct ? "" : ".part", "we");
 
 	if (failure == 0) {
-		drawn = write_page(results, from, draft.file, errors);
+		drawn = write_page(findings, draft.file, errors);
 		failure = direct ? files_close(draft.file) : files_commit_draft(&draft);
 	}
 	if (failure != 0)
@@ -109,15 +109,12 @@ int html_report(const char *results, const char *path, FILE *errors)
 {
 	locale_t c_locale = newlocale(LC_ALL_MASK, "C", (locale_t)0);
 	locale_t before = uselocale(c_locale);
-	struct run_set loaded;
-	char error[SENTENCE_BYTES];
-	int result = 1;
+	struct findings findings;
+	int result = findings_load(results, &findings, errors);
 
-	if (run_set_load_measured(results, &loaded, error) != 0) {
-		fprintf(errors, "%s\n", error);
-	} else {
-		result = write_file(&loaded, results, path, errors);
-		run_set_free(&loaded);
+	if (result == 0) {
+		result = write_file(&findings, path, errors);
+		findings_free(&findings);
 	}
 	uselocale(before);
 	freelocale(c_locale);

@@ -12,7 +12,7 @@
 #include "perf/analysis/run_set.h"
 #include "monitor/base/paragraph.h"
 #include "monitor/base/sentence.h"
-#include "search_text.h"
+#include "perf/search/search_text.h"
 #include "show_comparison.h"
 #include "show_faults.h"
 #include "show_metrics.h"
@@ -233,7 +233,6 @@ static int print_points(const struct run_set *suites, size_t count, enum show_de
 		show_notes_heading(&suites[i], out);
 		fputs(detail == SHOW_BRIEF ? "" : "\n", out);
 		failure = print_suite(&suites[i], detail, &entries, out);
-		show_notes_influence(&suites[i], out);
 	}
 	if (!failure)
 		show_notes_footer(suites, count, entries, out);
@@ -330,6 +329,11 @@ int show_charts(const char *results, const char *charts, size_t columns, FILE *o
 {
 	struct chart_choice choice = { .charts = charts };
 	struct shown shown = { out, errors };
+	struct findings findings;
 
-	return chart_draw_bare(results, &choice, columns, print_chart, &shown, errors);
+	if (findings_load(results, &findings, errors) != 0)
+		return 1;
+	const int code = chart_draw_bare(&findings, &choice, columns, print_chart, &shown, errors);
+	findings_free(&findings);
+	return code;
 }

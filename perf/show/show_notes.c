@@ -7,7 +7,6 @@
 
 #include "monitor/base/paragraph.h"
 #include "monitor/base/sentence.h"
-#include "perf/analysis/influence.h"
 #include "perf/analysis/point_name.h"
 #include "suspects.h"
 
@@ -150,26 +149,6 @@ static void print_suspects(const struct run_set *suites, size_t count, FILE *out
 		paragraph_print(out, runs, SUSPECT_INDENT, "%.*s",
 		                (int)strcspn(suspects[i].example, ";"), suspects[i].example);
 	}
-}
-
-void show_notes_influence(const struct run_set *results, FILE *out)
-{
-	struct influence found[FACTORS];
-	const bool leads = influence_find(results, found) > 1 && found[0].told;
-	char untold[INFLUENCE_BYTES];
-
-	influence_name_untold(results, untold);
-	if (leads || *untold)
-		fputc('\n', out);
-	if (leads)
-		paragraph_print(
-		    out, "", 0,
-		    "Largest effect: %s. Its best value gives %.3g times the throughput "
-		    "of its worst (see show --by %s).",
-		    point_name_axis(found[0].factor), found[0].times,
-		    point_name_axis(found[0].factor));
-	if (*untold)
-		paragraph_print(out, "", 0, "No detectable effect on throughput: %s.", untold);
 }
 
 static bool has_mark(const struct text_table *table, const char *mark)

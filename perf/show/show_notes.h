@@ -11,9 +11,6 @@
 /* Above the table: the number of runs, and the settings that all points share. */
 void show_notes_heading(const struct run_set *results, FILE *out);
 
-/* Which parameter affects the throughput most, and which have no detectable effect. */
-void show_notes_influence(const struct run_set *results, FILE *out);
-
 /* The set of legend entries that explain the headings of ${table}. Sets can be joined with |. */
 uint32_t show_notes_entries(const struct text_table *table);
 

@@ -55,7 +55,7 @@ static int draw_chosen(const char *results, const char *output, const struct cha
 	int result;
 
 	assert_non_null(report);
-	result = chart_draw(results, output, choice, report);
+	result = chart_draw_path(results, output, choice, report);
 	rewind(report);
 	length = fread(text, 1, sizeof(text) - 1, report);
 	text[length] = '\0';

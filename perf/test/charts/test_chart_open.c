@@ -51,7 +51,7 @@ static int draw(const char *results, const char *charts, const char *formats)
 
 	free(said);
 	report = open_memstream(&said, &length);
-	result = chart_draw(results, output, &choice, report);
+	result = chart_draw_path(results, output, &choice, report);
 	fclose(report);
 	return result;
 }
@@ -319,7 +319,7 @@ static void a_terse_report_is_a_list_of_what_was_drawn(void **state)
 	(void)state;
 	free(said);
 	report = open_memstream(&said, &length);
-	assert_int_equal(chart_draw(OPEN, output, &choice, report), 0);
+	assert_int_equal(chart_draw_path(OPEN, output, &choice, report), 0);
 	fclose(report);
 	assert_string_equal(said, "charts: comparison, load, fairness\n");
 }

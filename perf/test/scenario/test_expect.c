@@ -12,7 +12,7 @@
 
 #include "perf/results/columns.h"
 #include "perf/scenario/expect.h"
-#include "perf/show/expect_table.h"
+#include "perf/search/expect_table.h"
 #include "perf/results/suite_file.h"
 #include "perf/test/support/support.h"
 

@@ -88,7 +88,8 @@ static void check_title(const char *suite, const char *png)
 	setenv("DMONITOR_PLOTS", "plots", 0);
 	FILE *report = tmpfile();
 	assert_non_null(report);
-	assert_int_equal(chart_draw(support_path(folder, "results.csv"), folder, NULL, report), 0);
+	assert_int_equal(chart_draw_path(support_path(folder, "results.csv"), folder, NULL, report),
+	                 0);
 	fclose(report);
 	support_write_file(support_path(folder, "ask.gp"),
 	                   "load 'throughput.gp'\nformat = 'png'\nprint drawable(title)\n"

@@ -9,7 +9,7 @@
 
 #include "perf/results/file_names.h"
 #include "perf/results/suite_file.h"
-#include "perf/show/search_table.h"
+#include "perf/search/search_table.h"
 #include "perf/test/support/support.h"
 
 #define OPEN "mode = open\nduration = 10 s\nsearch = highest rate\nrate = 100/s, 200/s\n"

@@ -5,7 +5,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "comparison.h"
+#include "perf/compare/comparison.h"
 
 #define COMPARE_NOISE_FILE "results/" NOISE_NAME
 

@@ -127,8 +127,8 @@ static void draw(const char *folder)
 	char charts[PATH_MAX];
 	sentence(charts, sizeof(charts), "%s/" CHART_FOLDER_NAME, folder);
 	fflush(stdout); /* the verdicts come first, even if both streams go to one pipe */
-	chart_draw(folder, charts, &(struct chart_choice){ .charts = "comparison", .terse = true },
-	           stderr);
+	chart_draw_path(folder, charts,
+	                &(struct chart_choice){ .charts = "comparison", .terse = true }, stderr);
 }
 
 /* Create the directory for a comparison by a key, which must not replace a comparison of builds.
