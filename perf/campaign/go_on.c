@@ -31,7 +31,7 @@ static void print_flags(const struct campaign_options *options, FILE *out)
 	} flags[] = { { "--no-plots", !options->plots },
 		      { "--progress always", options->progress == PROGRESS_ALWAYS },
 		      { "--progress never", options->progress == PROGRESS_NEVER },
-		      { "--brief", options->closing != NULL },
+		      { "--brief", options->brief },
 		      { "--yes", options->yes },
 		      { "--fail-fast", options->fail_fast } };
 	for (size_t i = 0; i < sizeof(flags) / sizeof(flags[0]); i++) {

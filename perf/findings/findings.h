@@ -5,7 +5,7 @@
 #ifndef PERF_FINDINGS_H
 #define PERF_FINDINGS_H
 
-#include "perf/compare/comparison.h"
+#include "perf/analysis/run_set.h"
 #include "perf/search/search_table.h"
 
 /* The kinds before FINDING_PASS are problems. */
