@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "monitor/base/suggest.h"
+#include "perf/scenario/column.h"
 
 #define LATENCY(prefix, words, of, by, statistic, word, is_usual, q)                               \
 	{                                                                                          \
@@ -99,6 +100,8 @@ const struct metric *metrics_all(size_t *count)
 
 const struct metric *metrics_find(const char *name)
 {
+	char room[COLUMN_NAME_BYTES];
+	name = column_canonical(name, room);
 	for (size_t i = 0; i < METRICS; i++) {
 		if (strcmp(metrics[i].name, name) == 0)
 			return &metrics[i];
@@ -127,4 +130,22 @@ void metrics_help(FILE *out)
 		        metric->name, metric->unit,
 		        metric->better == METRIC_MORE ? "higher" : "lower", metric->label);
 	}
+	fputs("\n"
+	      "expect and --metric also accept the names on the right, and those in tables:\n"
+	      "  ops/s, items/s  operations of all workers, and delivered items, per second\n"
+	      "  put p50, p99    median and 99th percentile of the named operation's latency\n"
+	      "  item p99        time from an item's arrival until a consumer starts on it\n"
+	      "  job p99         the same until its work is finished\n"
+	      "  backlog         mean number of items in a buffer or waiting to be put\n"
+	      "  msg/op          messages between client and server per operation\n"
+	      "  recovery        time from a fault until another worker makes progress\n"
+	      "  lost, repeated  jobs that faults left unfinished, or repeated\n"
+	      "  consumers busy  share of the time spent working; likewise server busy\n"
+	      "\n"
+	      "Keys in tables: PxC is producers x consumers; items, the items per producer;\n"
+	      "cap, the capacity; bytes, the payload; and poll, the poll_interval.\n"
+	      "\n"
+	      "Marks: - not measured, or too few samples for the percentile; > a lower bound;\n"
+	      "! a rate that is not sustainable, because the backlog was not steady.\n",
+	      out);
 }

@@ -29,7 +29,7 @@ struct metric {
 /* All metrics; *${count} gets their number. The first one every run that is good has. */
 const struct metric *metrics_all(size_t *count);
 
-/* The metric called ${name}, or NULL. */
+/* The metric with this canonical or printed name, or NULL. */
 const struct metric *metrics_find(const char *name);
 
 /* The one that it was probably meant to be, or NULL. */

@@ -222,7 +222,10 @@ enum factor point_name_find(const char *name, char error[RUN_SET_ERROR_BYTES])
 			return factor_of_key(&keys[i]);
 		names[known++] = axis_name(&keys[i]);
 	}
-	if (keys_find(KEY_OF_SCENARIO, name) != NULL) {
+	const struct key *key = keys_find_printed(name);
+	if (key != NULL && key->sweepable)
+		return factor_whole(factor_of_key(key));
+	if (key != NULL) {
 		sentence(error, RUN_SET_ERROR_BYTES,
 		         "%s is not an axis: a scenario can give this key only one value", name);
 		return FACTOR_NONE;

@@ -7,6 +7,7 @@
 
 #include "perf/charts/chart.h"
 #include "monitor/base/suggest.h"
+#include "perf/results/columns.h"
 #include "verbs.h"
 
 /* A number from ${least} to ${most} with ${unit} behind it. */
@@ -40,6 +41,13 @@ static int read_metrics(struct option_parser *parser)
 	for (char *at = list, *name; (name = strsep(&at, ",")) != NULL;) {
 		const struct metric *metric = metrics_find(name);
 		const char *meant = metrics_suggest(name);
+		const struct column *column = columns_find_printed(name);
+		if (metric == NULL && column != NULL)
+			return options_refuse(
+			    parser,
+			    "the column %s cannot be compared; use it in expect or show --metric, "
+			    "or see `performance_test help metrics`",
+			    column->name);
 		if (metric == NULL && meant != NULL)
 			return options_refuse(parser, "unknown metric \"%s\"; did you mean %s?",
 			                      name, meant);
@@ -105,7 +113,7 @@ static int read_by(struct option_parser *parser)
 	char *reference = strchr(text, '=');
 	if (reference != NULL)
 		text[strcspn(text, " =")] = '\0';
-	by->key = keys_find(KEY_OF_SCENARIO, text);
+	by->key = keys_find_printed(text);
 	if (by->key == NULL)
 		return refuse_key(parser, text);
 	if (reference == NULL)

@@ -23,6 +23,13 @@ const struct column *columns_find(const char *name)
 	return NULL;
 }
 
+const struct column *columns_find_printed(const char *name)
+{
+	struct column_table table;
+	table.columns = columns_all(&table.count);
+	return column_find_printed(&table, name);
+}
+
 /* Whether the ${length} bytes of ${name} are ${known}, as people write it, "Ops per second", of
  * which R makes "Ops.per.second". */
 static bool is_called(const char *known, const char *name, size_t length)

@@ -56,6 +56,9 @@ const struct column *columns_all(size_t *count);
 /* The column called ${name}, or NULL. */
 const struct column *columns_find(const char *name);
 
+/* The same, but also by a name that tables print, such as "item p99". */
+const struct column *columns_find_printed(const char *name);
+
 /* The column of any file whose name is the ${length} bytes of ${name}, which may have capitals,
  * spaces around it, and spaces or points for underscores; or NULL. */
 const struct column *columns_find_anywhere(const char *name, size_t length);

@@ -46,4 +46,13 @@ struct column_table {
 	size_t count;
 };
 
+enum { COLUMN_NAME_BYTES = 64 };
+
+/* The canonical form of a name that tables print: "item p99" gives "item_latency_p99_ns". The
+ * result is ${name} or a constant. */
+const char *column_canonical(const char *printed, char name[COLUMN_NAME_BYTES]);
+
+/* The column with this canonical or printed name, or NULL. */
+const struct column *column_find_printed(const struct column_table *table, const char *printed);
+
 #endif

@@ -11,6 +11,7 @@
 #include "monitor/base/sentence.h"
 #include "monitor/base/suggest.h"
 #include "perf/base/units.h"
+#include "span.h"
 
 static const struct {
 	const char *sign;
@@ -28,15 +29,6 @@ static const char *sign_of(enum expect_relation relation)
 		[EXPECT_LT] = "<", [EXPECT_GE] = ">=", [EXPECT_GT] = ">"
 	};
 	return names[relation];
-}
-
-static const struct column *find_column(const struct column_table *table, const char *name)
-{
-	for (size_t i = 0; i < table->count; i++) {
-		if (strcmp(table->columns[i].name, name) == 0)
-			return &table->columns[i];
-	}
-	return NULL;
 }
 
 static int unknown_column(const struct column_table *table, const char *name,
@@ -168,14 +160,22 @@ static int read_bound(struct expectation *expectation, char wrong[KEYS_SENTENCE_
 static int read_one(const char *text, const struct column_table *columns,
                     struct expectation *expectation, char wrong[KEYS_SENTENCE_BYTES])
 {
-	char name[KEYS_NAME_BYTES];
+	char name[KEYS_NAME_BYTES], room[COLUMN_NAME_BYTES];
 	size_t name_bytes = strspn(text, "abcdefghijklmnopqrstuvwxyz0123456789_");
+	const size_t printed_bytes = span_trim((struct span){ text, strcspn(text, "<>=!") }).length;
+	snprintf(name, sizeof(name), "%.*s", (int)printed_bytes, text);
+	if (column_find_printed(columns, name) != NULL)
+		name_bytes = printed_bytes;
+	else if (strcmp(column_canonical(name, room), "workers_cpu_per_operation_ns") == 0)
+		return sentence(wrong, KEYS_SENTENCE_BYTES,
+		                "expect: %s is not a column; use the total, workers_cpu_ns", name);
 	const char *rest = text + name_bytes;
 	if (name_bytes == 0 || name_bytes >= sizeof(name))
 		return sentence(wrong, KEYS_SENTENCE_BYTES,
 		                "expect: \"%.80s\" does not start with a column name", text);
 	snprintf(name, sizeof(name), "%.*s", (int)name_bytes, text);
-	*expectation = (struct expectation){ .column = find_column(columns, name), .text = "ok" };
+	*expectation =
+	    (struct expectation){ .column = column_find_printed(columns, name), .text = "ok" };
 	if (expectation->column == NULL)
 		return unknown_column(columns, name, wrong);
 	rest += strspn(rest, " \t");

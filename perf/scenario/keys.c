@@ -16,6 +16,17 @@ const struct key *keys_find(enum key_section section, const char *name)
 	return NULL;
 }
 
+const struct key *keys_find_printed(const char *name)
+{
+	size_t count;
+	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
+	for (size_t i = 0; i < count; i++) {
+		if (keys[i].heading != NULL && strcasecmp(keys[i].heading, name) == 0)
+			return &keys[i];
+	}
+	return keys_find(KEY_OF_SCENARIO, name);
+}
+
 const char *keys_suggest(enum key_section section, const char *name)
 {
 	const char *names[KEYS_PER_SECTION_MAX + 1] = { NULL };

@@ -153,6 +153,9 @@ const struct key *keys_of(enum key_section section, size_t *count);
 /* The row of ${name}, or NULL. */
 const struct key *keys_find(enum key_section section, const char *name);
 
+/* The scenario key with this name or table heading, such as "cap"; or NULL. */
+const struct key *keys_find_printed(const char *name);
+
 /* What a value of ${key} looks like, for people. */
 void keys_describe(const struct key *key, char text[KEYS_SENTENCE_BYTES]);
 

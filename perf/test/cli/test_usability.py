@@ -1,0 +1,42 @@
+"""Tests of the command line as a new user meets it: names, questions, pipes, help and advance notices."""
+import pathlib
+import re
+import sys
+
+sys.dont_write_bytecode = True
+
+from checking import execute, folder, in_folder
+from runner import main
+
+SIMULATED = "[scenario a]\nclock = virtual\nrepetitions = 1\nitems = 20\n"
+LATEST = pathlib.Path(folder, "results/latest")
+
+
+def call(*arguments, code=0):
+    done = execute(*arguments)
+    assert done.returncode == code, done
+    return done
+
+
+def run(text, *options, code=0):
+    pathlib.Path(folder, "a.ini").write_text(text, encoding="utf-8", errors="surrogateescape")
+    return call("run", "--no-plots", "a.ini", *options, code=code)
+
+
+def test_printed_names_can_be_typed_back():
+    names = {label: name for name, label in re.findall(r"(?m)^  . (\w+) .* is better: (.*)", call("help", "metrics").stdout)}
+    run(SIMULATED + "capacity = 1, 2\n")
+    for label in "throughput", "workers CPU/op":
+        assert names[label] in execute("compare", "--no-plots", "--format", "csv", "--by", "cap", "--metric", label, LATEST).stdout
+    assert "jobs_lost" in call("compare", "--metric", "lost", LATEST, code=2).stderr
+    assert "1x1" in call("show", "--by", "PxC").stdout
+    assert "workers_cpu_ns" in run(SIMULATED + "expect = workers CPU/op < 1", code=2).stderr
+    del names["workers CPU/op"]
+    names |= {"ops/s": "ops_per_second", "put99": "put_p99_ns", "item99": "item_latency_p99_ns", "job p99": "job_latency_p99_ns",
+              "lost": "jobs_lost", "server busy": "server_busy_ratio", "backlog": "backlog_mean"}
+    run(SIMULATED + "expect = " + ", ".join(f"{label} < 0" for label in names), code=3)
+    assert ", ".join(f"{name} < 0" for name in names.values()) in (LATEST / "resolved.ini").read_text()
+
+
+if __name__ == "__main__":
+    main(in_folder)
