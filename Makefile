@@ -11,7 +11,7 @@ CC       := $(if $(filter default,$(origin CC)),gcc,$(CC))
 # misjudges the lengths of formatted numbers, so only the normal build checks for truncation.
 CFLAGS   ?= $(if $(SANITIZE),-O1 -g1 $(if $(findstring clang,$(CC)),,-Wno-format-truncation),-O2 -g)
 SANITIZE ?=
-CONFIG   ?= configs/original.ini configs/waiting.ini configs/capacity.ini
+CONFIG   ?= configs/original.ini
 
 $(if $(word 2,$(B)),$(error the name of the build directory must not contain a space: B=$(B)))
 
@@ -181,6 +181,7 @@ build-all: packages
 # The main job, from a fresh clone.
 bench: build-all ## run the scenarios in CONFIG; write CSV, charts and a report
 	$(B)/performance_test run --brief $(CONFIG)
+	@echo 'next     make demo; $(B)/performance_test run   (lists more scenarios)'
 
 demo: build-all ## watch producers and consumers share a bounded buffer
 	$(B)/producer_consumer --show-monitor --hold-time 400ms --producers 3 --consumers 3 --items 6 --capacity 4 \

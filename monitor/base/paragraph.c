@@ -26,7 +26,10 @@ void paragraph_print(FILE *out, const char *label, int indent, const char *forma
 	fprintf(out, "%-*s", indent, label);
 	for (char *word = strtok_r(text, " ", &rest); word; word = strtok_r(NULL, " ", &rest)) {
 		const bool number = strspn(word, "0123456789.") == strlen(word);
-		const size_t unit = number && rest && *rest ? 1 + strcspn(rest, " ") : 0;
+		size_t unit = number && rest && *rest ? 1 + strcspn(rest, " ") : 0;
+
+		if (rest && strncmp(rest, "= ", 2) == 0)
+			unit = 3 + strcspn(rest + 2, " ");
 
 		if (*gap && column + 1 + utf8_width(word) + unit > PARAGRAPH_WIDTH) {
 			fprintf(out, "\n%*s", indent, "");

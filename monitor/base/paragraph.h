@@ -7,7 +7,8 @@
 enum { PARAGRAPH_WIDTH = 80 };
 
 /* Print ${label} padded to ${indent} columns, then the formatted text, wrapped at spaces. Further
- * lines are indented to match. A number stays with the word after it, and no word is broken. */
+ * lines are indented to match. A number stays with the word after it, a key with its value, and no
+ * word is broken. */
 void paragraph_print(FILE *out, const char *label, int indent, const char *format, ...)
     __attribute__((format(printf, 4, 5)));
 

@@ -181,14 +181,14 @@ static int measure(struct run_set *set, char error[RUN_SET_ERROR_BYTES])
 static int load(const char *path, bool with_suspect, bool measured, struct run_set *set,
                 char error[RUN_SET_ERROR_BYTES])
 {
-	struct run_set loaded = { .suite = "" };
+	struct run_set loaded = { .suite = "", .measured = measured };
 	char *table = NULL;
 	int failure = find_table(path, &loaded, &table);
 	if (failure == 0 && !(measured && is_comparison(table, &loaded))) {
 		failure = read_runs(table, with_suspect, measured, &loaded, error);
 		if (failure == 0 && measured)
 			failure = measure(&loaded, error);
-		else if (failure == 0)
+		if (failure == 0)
 			failure = run_set_titles(&loaded);
 	}
 	free(table);

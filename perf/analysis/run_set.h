@@ -76,7 +76,6 @@ struct run_set_point {
 	const struct metric *free_metric; /* see free_metric.h */
 	const char *transport; /* the whole cell, which includes the link; NULL: unknown */
 
-	/* Only of run_set_load(). */
 	char title[RUN_SET_TITLE_BYTES]; /* what tells it from its scenario's others, or "" */
 
 	/* Only of run_set_load_measured(). Numbers without a value are -1. */
@@ -117,6 +116,7 @@ struct run_set {
 	size_t *by_id;      /* points, by id and build */
 	struct suite *plan; /* resolved.ini, if it is there */
 	struct matrix *matrix;
+	char plan_error[SUITE_ERROR_BYTES]; /* why an existing resolved.ini is unusable, or "" */
 	struct {
 		const struct column *column;
 		const struct key *key;
@@ -128,6 +128,7 @@ struct run_set {
 	size_t *members; /* points, scenario by scenario; then again, in their own order */
 	struct run_set_scope *scopes, all;
 	size_t scope_count;
+	bool measured;   /* by run_set_load_measured() */
 	bool histograms; /* there are some, and they are in the points */
 };
 
@@ -188,6 +189,10 @@ struct spread run_set_column(const struct run_set *set, const struct run_set_poi
 /* The cell of LOWER_BOUNDS_COLUMN for a row that has the columns median, ci_low, ci_high, minimum
  * and maximum. */
 void run_set_lower_bounds(const struct spread *spread, char cell[COLUMNS_CELL_BYTES]);
+
+/* The number of good runs of ${point} that have any of ${codes}, a set of QUALITY_BIT(). */
+size_t run_set_runs_with(const struct run_set *set, const struct run_set_point *point,
+                         uint32_t codes);
 
 /* Whether a good run of ${point} is suspect because of its backlog: the buffer was not in a steady
  * state, so the operation rate cannot be sustained. */

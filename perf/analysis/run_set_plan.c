@@ -42,10 +42,13 @@ static void excuse_overload(struct run_set *set, struct run_set_point *probe)
 /* A file that is not there, or of another time, is no failure: then less is known. */
 int run_set_plan(struct run_set *set)
 {
-	char ignored[SUITE_ERROR_BYTES];
-	int failure = suite_read_resolved(set->folder, &set->plan, ignored);
-	if (failure != 0 || matrix_expand(set->plan, &set->matrix, ignored) != 0)
+	char error[SUITE_ERROR_BYTES];
+	int failure = suite_read_resolved(set->folder, &set->plan, error);
+	if (failure != 0 || matrix_expand(set->plan, &set->matrix, error) != 0) {
+		if (failure != ENOENT)
+			memcpy(set->plan_error, error, sizeof(error));
 		return 0;
+	}
 	if (probes_add(set->matrix, &set->table) != 0)
 		return ENOMEM;
 	const size_t count = set->matrix->point_count;

@@ -108,11 +108,16 @@ void run_set_lower_bounds(const struct spread *spread, char cell[COLUMNS_CELL_BY
 	}
 }
 
+size_t run_set_runs_with(const struct run_set *set, const struct run_set_point *point,
+                         uint32_t codes)
+{
+	size_t runs = 0;
+	for (size_t i = 0; i < point->count; i++)
+		runs += (stored_quality_codes(&set->table, point->rows[i]) & codes) != 0;
+	return runs;
+}
+
 bool run_set_unsteady(const struct run_set *set, const struct run_set_point *point)
 {
-	for (size_t i = 0; i < point->count; i++) {
-		if (stored_quality_codes(&set->table, point->rows[i]) & QUALITY_ANY_BACKLOG)
-			return true;
-	}
-	return false;
+	return run_set_runs_with(set, point, QUALITY_ANY_BACKLOG) > 0;
 }

@@ -133,8 +133,7 @@ static size_t end_of_part(const struct text_table *table, const size_t *widths, 
 	if (!can_split(table, widths) ||
 	    fits(table, widths, first, table->columns, least_gap(table)))
 		return table->columns;
-	while (end != table->split && end != table->second_split &&
-	       fits(table, widths, first, end + 1, least_gap(table)))
+	while (fits(table, widths, first, end + 1, least_gap(table)))
 		end++;
 	return end;
 }
@@ -151,15 +150,6 @@ static size_t *measure(const struct text_table *table)
 		widths[column] = width > widths[column] ? width : widths[column];
 	}
 	return widths;
-}
-
-size_t text_table_keys_width(const struct text_table *table)
-{
-	size_t *widths = table->failed ? NULL : measure(table);
-	const size_t width = widths ? span(widths, 0, table->keys, least_gap(table)) : 0;
-
-	free(widths);
-	return width;
 }
 
 static void print_text(const struct text_table *table, size_t rows, FILE *out)

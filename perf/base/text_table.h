@@ -31,7 +31,6 @@ struct text_table {
 	/* If there are keys, text wider than 80 columns is printed in parts, one below the other.
 	 */
 	size_t keys; /* number of leading columns that identify a row; every part repeats them */
-	size_t split, second_split; /* columns that then start a part; 0: none */
 };
 
 /* Add a column, before the first row. ${left}: flush left, as words are. */
@@ -45,9 +44,6 @@ void text_table_format_cell(struct text_table *table, const char *format, ...)
 /* Print it; for text with one space between the columns where two would make it wider than 80, and
  * with "-" in empty cells. Errors: ENOMEM, from any call before; nothing is printed then. */
 int text_table_print(const struct text_table *table, enum text_table_format format, FILE *out);
-
-/* How many characters of each line of text the keys take. */
-size_t text_table_keys_width(const struct text_table *table);
 
 /* Take out the columns, but the first one, whose cells are all the same, and name those that say
  * something in ${text}: "runs 6/6, audit ok". A table of one row stays as it is. */

@@ -209,13 +209,19 @@ static bool has_failed(const struct campaign *campaign)
 static int add_probes(struct campaign *campaign)
 {
 	struct matrix *matrix = campaign->matrix;
-	struct search_table table;
-	char error[EXPECT_TABLE_ERROR_BYTES];
+	struct run_set results = { .count = 0 };
+	struct search_table table = { .count = 0 };
+	char error[RUN_SET_ERROR_BYTES];
 	if (schedule_next(campaign->schedule) != NULL || !search_table_applies(campaign->suite))
 		return 0;
-	int failure = search_table_read(campaign->folder, &table, error);
-	if (failure == 0)
+	int failure = run_set_load(campaign->folder, true, &results, error);
+	if (failure == 0 && results.matrix == NULL)
+		failure = sentence(error, sizeof(error), "cannot read %s/" SUITE_RESOLVED_NAME,
+		                   campaign->folder);
+	if (failure == 0) {
 		sentence(error, sizeof(error), "out of memory");
+		failure = search_table_make(&results, &table);
+	}
 	for (size_t i = 0; i < table.count && failure == 0; i++) {
 		const struct search_answer *answer = &table.answers[i];
 		struct point *first = &matrix->points[answer->first->probe.first];
@@ -229,6 +235,7 @@ static int add_probes(struct campaign *campaign)
 	if (failure != 0)
 		campaign_complain(error);
 	search_table_free(&table);
+	run_set_free(&results);
 	return failure;
 }
 

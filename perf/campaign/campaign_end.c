@@ -11,7 +11,6 @@
 #include "perf/charts/chart.h"
 #include "perf/show/compare.h"
 #include "go_on.h"
-#include "perf/search/expect_table.h"
 #include "monitor/base/sentence.h"
 #include "perf/show/html_report.h"
 #include "perf/search/search_text.h"
@@ -76,43 +75,24 @@ static void tell_left(const struct campaign *campaign)
 	go_on_print(campaign->options, campaign->folder, stderr);
 }
 
-/* What the scenarios expect, as PASS or FAIL. */
-static void judge(struct campaign *campaign, FILE *out)
+/* Write summary.csv and search.csv. A search without a passing point counts as an unmet
+ * expectation. */
+static void conclude(struct campaign *campaign, struct findings *findings)
 {
-	char error[EXPECT_TABLE_ERROR_BYTES];
-	struct expect_table *table = NULL;
-	if (expect_table_read(campaign->folder, &table, error) == 0) {
-		fputs(table->count > 0 ? "\n" : "", out);
-		expect_table_print(table, out);
-		campaign->unmet = table->failed > 0;
-	} else {
-		campaign_complain(error);
-		campaign->unmet = true;
-	}
-	expect_table_free(&table);
-}
-
-/* Write search.csv. A search without a passing point counts as an unmet expectation. */
-static void conclude_searches(struct campaign *campaign)
-{
-	char error[EXPECT_TABLE_ERROR_BYTES];
-	size_t unmet = 0;
-	if (search_table_applies(campaign->suite) &&
-	    search_text_write(campaign->folder, &unmet, error) != 0) {
-		campaign_complain(error);
-		unmet = 1;
-	}
-	campaign->unmet |= unmet > 0;
-}
-
-static void summarise(const struct campaign *campaign)
-{
+	struct search_table *searches = &findings->searches;
 	char error[RUN_SET_ERROR_BYTES];
 	if (schedule_count(campaign->schedule, TRIAL_GOOD) +
 	            schedule_count(campaign->schedule, TRIAL_BAD) >
 	        0 &&
-	    summary_write(campaign->folder, error) != 0)
+	    summary_write(&findings->results, error) != 0)
 		campaign_complain(error);
+	campaign->unmet |= findings->results.matrix == NULL || searches->expected->failed > 0;
+	for (size_t i = 0; i < searches->count; i++)
+		campaign->unmet |= search_table_is_unmet(&searches->answers[i]);
+	if (search_text_write(searches, error) != 0) {
+		campaign_complain(error);
+		campaign->unmet = true;
+	}
 }
 
 /* Two builds in one folder: the verdicts, by the rules of `performance_test compare`. Of a part of
@@ -123,7 +103,7 @@ static void compare_builds(struct campaign *campaign)
 	if (campaign->options->baseline == NULL || interrupt_pending() != 0 ||
 	    schedule_count(campaign->schedule, TRIAL_GOOD) == 0)
 		return;
-	fputs("\n", stdout);
+	request.quiet = true;
 	request.paths[0] = campaign->folder;
 	const int code = compare_carry_out(&request);
 	if (code == EXIT_CODE_UNMET)
@@ -133,11 +113,11 @@ static void compare_builds(struct campaign *campaign)
 }
 
 /* Whether the report was written, with or without charts. Their failures have been reported. */
-static bool write_report(const struct campaign *campaign, const char *path)
+static bool write_report(const struct findings *findings, const char *path)
 {
 	FILE *nowhere = fopen("/dev/null", "we");
 	(void)remove(path); /* of an earlier session */
-	(void)html_report(campaign->folder, path, nowhere != NULL ? nowhere : stderr);
+	(void)html_report_write(findings, path, nowhere != NULL ? nowhere : stderr);
 	if (nowhere != NULL)
 		fclose(nowhere);
 	if (access(path, F_OK) == 0)
@@ -146,41 +126,46 @@ static bool write_report(const struct campaign *campaign, const char *path)
 	return false;
 }
 
-/* Draw the charts and write the report; then list the files on ${out}. */
-static void write_files(const struct campaign *campaign, FILE *out)
+/* Draw the charts and write the report; then list the files. */
+static void write_files(const struct campaign *campaign, const struct findings *findings)
 {
 	const struct campaign_options *options = campaign->options;
 	char charts[CAMPAIGN_PATH_BYTES];
 	char report[CAMPAIGN_PATH_BYTES];
 	sentence(charts, sizeof(charts), "%s/" CHART_FOLDER_NAME, campaign->folder);
-	sentence(report, sizeof(report), "%s/report.html", campaign->folder);
+	sentence(report, sizeof(report), "%s/" HTML_REPORT_NAME, campaign->folder);
 	const bool wanted = options->plots && interrupt_pending() == 0;
-	const bool brief = options->brief;
-	const struct chart_choice choice = { .terse = true, .unlisted = brief };
+	const struct chart_choice choice = { .terse = true, .unlisted = true };
 	const bool drawn = wanted && schedule_count(campaign->schedule, TRIAL_GOOD) > 0 &&
-	                   chart_draw_path(campaign->folder, charts, &choice, stderr) == 0;
-	const bool reported = wanted && interrupt_pending() == 0 && write_report(campaign, report);
+	                   chart_draw(findings, charts, &choice, stderr) == 0;
+	const bool reported = wanted && interrupt_pending() == 0 && write_report(findings, report);
 
-	fputc('\n', out);
-	fprintf(out, "results  %s/" REPORT_RESULTS_NAME "\n", campaign->folder);
+	printf("\nresults  %s/" REPORT_RESULTS_NAME "\n", campaign->folder);
 	if (options->csv != NULL)
-		fprintf(out, "also in  %s\n", options->csv);
+		printf("also in  %s\n", options->csv);
 	if (drawn)
-		fprintf(out, "charts   %s\n", charts);
+		printf("charts   %s\n", charts);
 	if (reported)
-		fprintf(out, "report   %s\n", report);
+		printf("report   %s\n", report);
 }
 
 /* Only the verdicts change the exit code. */
 void campaign_present(struct campaign *campaign)
 {
-	summarise(campaign);
-	show_table(campaign->folder, stdout, stderr);
-	judge(campaign, stdout);
-	conclude_searches(campaign);
-	compare_builds(campaign); /* before its chart is drawn */
-	fflush(stdout);
-	write_files(campaign, stdout);
+	struct findings findings;
+	compare_builds(campaign);
+	if (findings_load(campaign->folder, &findings, stderr) == 0) {
+		conclude(campaign, &findings);
+		findings_add_effects(&findings);
+		if (campaign->options->progress != PROGRESS_NEVER)
+			fputc('\n', stderr);
+		show_findings(&findings, stdout, stderr);
+		fflush(stdout);
+		write_files(campaign, &findings);
+		findings_free(&findings);
+	} else {
+		campaign->unmet = true;
+	}
 	fflush(stdout);
 	for (size_t i = 0; i < campaign->matrix->point_count; i++) {
 		if (schedule_missed(campaign->schedule, i))

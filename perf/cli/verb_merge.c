@@ -18,15 +18,20 @@ static void present(const char *folder, bool plots)
 {
 	char error[RUN_SET_ERROR_BYTES];
 	char *charts = NULL;
-	size_t unmet;
-	if (summary_write(folder, error) != 0 || search_text_write(folder, &unmet, error) != 0)
+	struct findings findings;
+	if (findings_load(folder, &findings, stderr) != 0)
+		return;
+	if (summary_write(&findings.results, error) != 0 ||
+	    search_text_write(&findings.searches, error) != 0)
 		fprintf(stderr, "performance_test merge: %s\n", error);
-	show_table(folder, stdout, stderr);
+	findings_add_effects(&findings);
+	show_findings(&findings, stdout, stderr);
 	printf("\nresults  %s/" REPORT_RESULTS_NAME "\n", folder);
 	if (plots && asprintf(&charts, "%s/" CHART_FOLDER_NAME, folder) >= 0 &&
-	    chart_draw_path(folder, charts, &(struct chart_choice){ .terse = true }, stderr) == 0)
+	    chart_draw(&findings, charts, &(struct chart_choice){ .terse = true }, stderr) == 0)
 		printf("charts   %s\n", charts);
 	free(charts);
+	findings_free(&findings);
 }
 
 static int merge(const char *const *folders, size_t count, const char *parent, bool plots)

@@ -140,7 +140,7 @@ static int weigh(struct maker *maker, const struct pair *pair, const struct metr
 		evidence->p = NAN;
 		return failure;
 	}
-	if (failure == 0)
+	if (failure == 0 && (!options->by.effects_only || metric == pair->new->free_metric))
 		failure = find_interval(maker, seed_of(options->seed, pair->base->id, metric->name),
 		                        evidence);
 	if (failure != 0)

@@ -23,13 +23,16 @@ struct comparison_side {
 struct comparison_by {
 	const struct key *key;           /* NULL: two builds are compared instead */
 	char reference[KEYS_TEXT_BYTES]; /* as keys_print() prints it; "": the first value */
+	/* Skip the points without runs, and the intervals of all but the free metric. */
+	bool effects_only;
 };
 
 struct pair {
 	const struct run_set_point *base, *new; /* NULL: missing there */
 	char title[RUN_SET_TITLE_BYTES];        /* distinguishes it within its scenario */
-	char refusal[VERDICT_REASON_BYTES];     /* why they cannot be compared; "" if they can */
-	char remark[VERDICT_REASON_BYTES];      /* what every verdict on them has to say */
+	int context_length; /* of the title, without the values of comparison_by.key */
+	char refusal[VERDICT_REASON_BYTES]; /* why they cannot be compared; "" if they can */
+	char remark[VERDICT_REASON_BYTES];  /* what every verdict on them has to say */
 	bool paired;    /* the runs are simulated with the same seeds; see paired.h */
 	bool identical; /* and agree in every metric */
 	char base_value[KEYS_TEXT_BYTES], new_value[KEYS_TEXT_BYTES]; /* of comparison_by.key */
@@ -44,6 +47,9 @@ struct comparison_options {
 	bool cross_machine;        /* compare runs of different machines all the same */
 	uint64_t seed;             /* of the bootstrap */
 };
+
+/* The defaults of `compare`, which the findings use too. */
+#define COMPARISON_DEFAULTS .rules = { .threshold = 0.05, .alpha = 0.05 }, .seed = 1
 
 struct comparison_row {
 	const struct pair *pair;
@@ -97,8 +103,17 @@ size_t comparison_runs_needed(const struct comparison *comparison);
 /* As verdict_word(), but the values of a key have a "cost" or a "gain". */
 const char *comparison_word(const struct comparison *comparison, enum verdict verdict);
 
-/* Print it as a table for people, the words in capitals where something changed; as CSV. */
+/* The point that gives a pair its scenario. */
+const struct run_set_point *comparison_point(const struct pair *pair);
+
+/* The decimals that print ${ratio} to three significant digits. */
+int comparison_decimals(double ratio);
+
+/* Print all rows as a table for people; print what was compared, and by which rules. */
 void comparison_print(const struct comparison *comparison, FILE *out);
+void comparison_print_sides(const struct comparison *comparison, FILE *out);
+
+/* Print it as CSV. */
 void comparison_write(const struct comparison *comparison, FILE *out);
 
 #endif

@@ -10,6 +10,7 @@
 #include "perf/scenario/traits.h"
 #include "comparison.h"
 #include "comparison_pairs.h"
+#include "perf/scenario/trace_rules.h"
 
 struct settings_point {
 	const struct run_set_point *point;
@@ -62,8 +63,12 @@ static void read_key(const struct settings *settings, const struct key *key,
 		cell = "";
 	else if (cell[0] == '\0' && key->or_none && strcmp(key->fallback, "none") == 0)
 		cell = "none";
-	if (settings->planned)
-		keys_load(key, &point->point->planned->factors, &value);
+	if (settings->planned) {
+		/* The duration and drain that a trace implies follow from the other keys. */
+		struct factors as_written = point->point->planned->factors;
+		trace_rules_unsettle(&as_written);
+		keys_load(key, &as_written, &value);
+	}
 	if (settings->planned || read_cell(key, cell, &value)) {
 		keys_print(key, &value, text);
 	} else {
@@ -83,7 +88,8 @@ static int by_plan(const void *left, const void *right)
 }
 
 /* Read the points of ${side}. Call settings_free() even on failure. Errors: ENOMEM. */
-static int settings_read(const struct comparison_side *side, struct settings *settings)
+static int settings_read(const struct comparison_side *side, bool with_runs,
+                         struct settings *settings)
 {
 	const struct run_set *set = side->set;
 	*settings = (struct settings){ .points = calloc(set->count, sizeof(*settings->points)),
@@ -92,7 +98,8 @@ static int settings_read(const struct comparison_side *side, struct settings *se
 	if (settings->points == NULL)
 		return ENOMEM;
 	for (size_t i = 0; i < set->count; i++) {
-		if (side->build != NULL && strcmp(set->points[i].build, side->build) != 0)
+		if ((side->build != NULL && strcmp(set->points[i].build, side->build) != 0) ||
+		    (with_runs && set->points[i].count == 0))
 			continue;
 		settings->points[settings->count++].point = &set->points[i];
 		settings->planned = settings->planned && set->points[i].planned != NULL;
@@ -255,6 +262,18 @@ static int check_reference(const struct pairing *pairing, const char *reference,
 	return ENOENT;
 }
 
+/* Whether the harness may have derived the value of ${key} from other keys. */
+static bool is_automatic(const struct settings *settings, const struct settings_point *point,
+                         size_t key)
+{
+	const struct key *row = &settings->keys[key];
+	if (!settings->planned)
+		return row->or_auto || (strcmp(row->name, "duration") == 0 &&
+		                        strcmp(point->factors.trace, "none") != 0);
+	const struct axis *axis = scenario_values(point->point->planned->scenario, row);
+	return row->or_auto && axis->value_count == 1 && axis->values->number == KEYS_AUTO;
+}
+
 /* Whether ${key} changes with the axis. Within a scenario resolved.ini says so; otherwise it is
  * inferred from equal values. */
 static bool is_tied(const struct pairing *pairing, const struct settings_point *base,
@@ -265,6 +284,8 @@ static bool is_tied(const struct pairing *pairing, const struct settings_point *
 	    pairing->settings.keys[key].type == KEY_SERVER)
 		return !run_set_is_dmonitor(base->values[pairing->axis]) ||
 		       !run_set_is_dmonitor(new->values[pairing->axis]);
+	if (share_scenario(base, new) && is_automatic(&pairing->settings, new, key))
+		return true;
 	if (pairing->settings.planned && share_scenario(base, new))
 		return settings_are_tied(&pairing->settings, new, key, pairing->axis);
 	return strcmp(base->values[key], base->values[pairing->axis]) == 0 &&
@@ -375,6 +396,7 @@ static struct pair *add_pair(struct pairing *pairing, const struct settings_poin
 	if (new->point->simulated && pairing->settings.keys[pairing->axis].factor != FACTOR_CLOCK)
 		append(pair->title, sizeof(pair->title), "simulated");
 	describe(pairing, base != NULL ? base : new, new, pair);
+	pair->context_length = (int)strlen(pair->title);
 	sentence(text, sizeof(text), "%s=%s vs %s", pairing->settings.keys[pairing->axis].name,
 	         pair->new_value, reference);
 	append(pair->title, sizeof(pair->title), text);
@@ -497,7 +519,9 @@ int comparison_pairs_by(const struct comparison_side *side, const struct compari
 {
 	struct pairing pairing = { .points =
 		                       calloc(side->set->count, sizeof(struct settings_point *)) };
-	int failure = pairing.points != NULL ? settings_read(side, &pairing.settings) : ENOMEM;
+	int failure = pairing.points != NULL
+	                  ? settings_read(side, by->effects_only, &pairing.settings)
+	                  : ENOMEM;
 	if (failure == 0) {
 		choose_axis(&pairing, (size_t)(by->key - pairing.settings.keys));
 		if (pairing.count == 0)

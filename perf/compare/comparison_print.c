@@ -14,7 +14,7 @@
 #include "perf/base/text_table.h"
 #include "perf/base/units.h"
 
-enum { SHORT_ID = 12, NOTES_MAX = 32, NAMED_MAX = 10 };
+enum { SHORT_ID = 12, NOTES_MAX = 32 };
 
 /* Reasons are too long for the table, and many rows share one, so rows refer to them by number. */
 struct notes {
@@ -27,8 +27,7 @@ static bool is_by(const struct comparison *comparison)
 	return comparison->options->by.key != NULL;
 }
 
-/* The point that gives a pair its scenario. */
-static const struct run_set_point *point_of(const struct pair *pair)
+const struct run_set_point *comparison_point(const struct pair *pair)
 {
 	return pair->new != NULL ? pair->new : pair->base;
 }
@@ -87,8 +86,7 @@ static void add_verdict(struct text_table *table, const struct comparison *compa
 		text_table_cell(table, word);
 }
 
-/* Three significant digits, without an exponent where it can be avoided. */
-static int decimals_of(double ratio)
+int comparison_decimals(double ratio)
 {
 	return ratio >= 100                 ? 0
 	       : ratio >= 10                ? 1
@@ -102,12 +100,12 @@ static void add_ratio(struct text_table *table, const struct evidence *evidence)
 	const double low = 1 + evidence->low;
 	const double high = 1 + evidence->high;
 	if (isfinite(ratio))
-		text_table_format_cell(table, "%.*fx", decimals_of(ratio), ratio);
+		text_table_format_cell(table, "%.*fx", comparison_decimals(ratio), ratio);
 	else
 		text_table_cell(table, "");
 	if (!isnan(low))
-		text_table_format_cell(table, "[%.*f, %.*f]", decimals_of(low), low,
-		                       decimals_of(high), high);
+		text_table_format_cell(table, "[%.*f, %.*f]", comparison_decimals(low), low,
+		                       comparison_decimals(high), high);
 	else
 		text_table_cell(table, "");
 }
@@ -180,7 +178,7 @@ static void print_pair(const struct pair *pair, FILE *out)
 {
 	char name[POINT_NAME_BYTES];
 	char runs[UNITS_TEXT_BYTES + 32];
-	point_name_join(point_of(pair)->scenario, pair->title, name);
+	point_name_join(comparison_point(pair)->scenario, pair->title, name);
 	sentence(runs, sizeof(runs), "  (runs: %zu, %zu)",
 	         pair->base != NULL ? pair->base->count : 0,
 	         pair->new != NULL ? pair->new->count : 0);
@@ -268,28 +266,9 @@ static void print_rules(const struct comparison *comparison, FILE *out)
 	        machine_word(comparison), 100 * options->rules.threshold, options->rules.alpha,
 	        comparison->tests);
 	if (isnan(floor))
-		fputs("not measured (see `performance_test help noise`)\n\n", out);
+		fputs("not measured (see `performance_test help noise`)\n", out);
 	else
-		fprintf(out, "up to %.1f %%\n\n", 100 * floor);
-}
-
-/* Name the points that regressed, so that the end of a long log is enough. */
-static void print_regressed(const struct comparison *comparison, FILE *out)
-{
-	const struct pair *last = NULL;
-	size_t points = 0;
-	for (size_t i = 0; i < comparison->count; i++) {
-		const struct comparison_row *row = &comparison->rows[i];
-		char name[POINT_NAME_BYTES];
-		if (row->verdict != VERDICT_REGRESSED || row->pair == last)
-			continue;
-		last = row->pair;
-		point_name_join(point_of(last)->scenario, last->title, name);
-		if (points++ < NAMED_MAX)
-			paragraph_print(out, "regressed:", 11, "%s", name);
-	}
-	if (points > NAMED_MAX)
-		fprintf(out, "%11sand %zu more\n", "", points - NAMED_MAX);
+		fprintf(out, "up to %.1f %%\n", 100 * floor);
 }
 
 /* No point is left out silently. */
@@ -310,73 +289,6 @@ static void print_unpaired(const struct comparison *comparison, FILE *out)
 		    out, "", 0,
 		    "Left out: %zu point%s without a counterpart that differs only in %s.",
 		    unpaired, sentence_s(unpaired), comparison->options->by.key->name);
-}
-
-/* A gate that passes must say how much it did not check. */
-static void print_unchecked(const struct comparison *comparison, FILE *out)
-{
-	const double threshold = comparison->options->rules.threshold;
-	size_t points = 0;
-	size_t unchecked = 0;
-	size_t worse = 0;
-	size_t gaps = 0;
-	char looks[POINT_NAME_BYTES] = "";
-	for (size_t i = 0; i < comparison->count; points++) {
-		const struct pair *pair = comparison->rows[i].pair;
-		bool judged = false;
-		bool is_worse = false;
-		size_t skipped = 0;
-		for (; i < comparison->count && comparison->rows[i].pair == pair; i++) {
-			const struct comparison_row *row = &comparison->rows[i];
-			const double sign =
-			    row->metric != NULL && row->metric->better == METRIC_MORE ? -1 : 1;
-			judged = judged || row->verdict < VERDICT_NOT_COMPARABLE;
-			skipped += row->verdict >= VERDICT_NOT_COMPARABLE;
-			is_worse = is_worse || sign * row->evidence.change > threshold;
-		}
-		unchecked += !judged;
-		worse += !judged && is_worse;
-		gaps += judged && skipped > 0;
-	}
-	if (worse > 0)
-		sentence(looks, sizeof(looks),
-		         " At %zu of them, a median is worse by more than the threshold.", worse);
-	if (unchecked > 0)
-		paragraph_print(out, "", 0, "Warning: %zu of %zu point%s could not be checked.%s",
-		                unchecked, points, sentence_s(points), looks);
-	if (gaps > 0)
-		paragraph_print(out, "", 0,
-		                "Warning: at %zu point%s, some metrics could not be checked.", gaps,
-		                sentence_s(gaps));
-}
-
-static void print_summary(const struct comparison *comparison, FILE *out)
-{
-	char counts[POINT_NAME_BYTES] = "";
-	size_t worse = 0;
-	for (size_t i = 0; i < VERDICTS; i++)
-		sentence_append(counts, sizeof(counts), "%s%zu %s", i > 0 ? ", " : "",
-		                comparison->verdicts[i],
-		                comparison_word(comparison, (enum verdict)i));
-	paragraph_print(out, "", 0, "%s", counts);
-	if (is_by(comparison)) {
-		print_unpaired(comparison, out);
-		return;
-	}
-	print_regressed(comparison, out);
-	for (size_t i = 0; i < comparison->count; i++) {
-		const struct comparison_row *row = &comparison->rows[i];
-		worse +=
-		    row->runs_needed > 0 && verdict_looks_worse(&row->evidence, row->metric->better,
-		                                                &comparison->options->rules);
-	}
-	if (worse > 0)
-		paragraph_print(out, "", 0,
-		                "Possible regressions: %zu (worse than the threshold, but not "
-		                "statistically significant). "
-		                "To decide, make more runs or select fewer metrics with --metric.",
-		                worse);
-	print_unchecked(comparison, out);
 }
 
 static void print_legend(const struct comparison *comparison, const struct notes *notes, FILE *out)
@@ -409,9 +321,8 @@ static void print_legend(const struct comparison *comparison, const struct notes
 		paragraph_print(out, "", 0, "(%zu) %s", i + 1, notes->texts[i]);
 }
 
-void comparison_print(const struct comparison *comparison, FILE *out)
+void comparison_print_sides(const struct comparison *comparison, FILE *out)
 {
-	struct notes notes = { .count = 0 };
 	if (is_by(comparison)) {
 		print_side("runs", &comparison->new, out);
 	} else {
@@ -419,11 +330,16 @@ void comparison_print(const struct comparison *comparison, FILE *out)
 		print_side("new", &comparison->new, out);
 	}
 	print_rules(comparison, out);
+}
+
+void comparison_print(const struct comparison *comparison, FILE *out)
+{
+	struct notes notes = { .count = 0 };
 	print_rows(comparison, &notes, out);
 	fputc('\n', out);
 	print_legend(comparison, &notes, out);
-	fputc('\n', out);
-	print_summary(comparison, out);
+	if (is_by(comparison))
+		print_unpaired(comparison, out);
 }
 
 static void write_row(const struct comparison *comparison, const struct comparison_row *row,
@@ -431,7 +347,7 @@ static void write_row(const struct comparison *comparison, const struct comparis
 {
 	const struct evidence *evidence = &row->evidence;
 	const struct pair *pair = row->pair;
-	csv_write_first(out, point_of(pair)->scenario);
+	csv_write_first(out, comparison_point(pair)->scenario);
 	csv_write_text(out, (pair->base != NULL ? pair->base : pair->new)->id);
 	csv_write_text(out, pair->title);
 	csv_write_text(out, row->metric != NULL ? row->metric->name : "");

@@ -59,8 +59,11 @@ static int write_rows(FILE *file, void *context, char *error, size_t room)
 	(void)room;
 	writer->file = file;
 	columns_write_header(SUMMARY_NAME, file);
-	for (size_t i = 0; i < writer->set->count; i++) {
-		const struct run_set_point *point = &writer->set->points[i];
+	for (size_t row = 0; row < writer->set->table.rows; row++) {
+		const struct run_set_point *point =
+		    &writer->set->points[writer->set->run[row].point];
+		if (row != point->rows[0])
+			continue;
 		for (size_t k = 0; k < metric_count; k++) {
 			struct spread spread;
 			bool at_least;
@@ -78,21 +81,16 @@ static int write_rows(FILE *file, void *context, char *error, size_t room)
 	return 0;
 }
 
-int summary_write(const char *folder, char error[RUN_SET_ERROR_BYTES])
+int summary_write(const struct run_set *set, char error[RUN_SET_ERROR_BYTES])
 {
-	struct run_set set;
 	char path[PATH_MAX];
-	int failure = run_set_load(folder, true, &set, error);
-	if (failure != 0)
-		return failure;
-	struct writer writer = { .set = &set, .values = calloc(set.runs + 1, sizeof(double)) };
-	failure = writer.values != NULL ? pooled_load(&set, error) : ENOMEM;
-	if (failure == 0)
-		failure = csv_write_whole(run_set_beside(&set, SUMMARY_NAME, path), write_rows,
-		                          &writer, error, RUN_SET_ERROR_BYTES);
+	struct writer writer = { .set = set, .values = calloc(set->runs + 1, sizeof(double)) };
+	const int failure = writer.values == NULL
+	                        ? ENOMEM
+	                        : csv_write_whole(run_set_beside(set, SUMMARY_NAME, path),
+	                                          write_rows, &writer, error, RUN_SET_ERROR_BYTES);
 	if (failure == ENOMEM)
-		sentence(error, RUN_SET_ERROR_BYTES, "%s: out of memory", folder);
+		sentence(error, RUN_SET_ERROR_BYTES, "%s: out of memory", set->folder);
 	free(writer.values);
-	run_set_free(&set);
 	return failure;
 }

@@ -6,14 +6,14 @@
 #include "perf/analysis/run_set.h"
 
 /**
- * summary_write(folder, error):
- * Write ${folder}/summary.csv, whole or not at all, in place of one that is there, from the runs
- * and the histograms in ${folder}. Runs that are suspect count, and how many there are is told;
+ * summary_write(set, error):
+ * Write summary.csv, whole or not at all, in place of one that is there, from the runs
+ * and the histograms of ${set}. Runs that are suspect count, and how many there are is told;
  * those that are not ok do not, and how many there are is told too: a point without a good run has
  * a row.
  *
- * Errors   as run_set_load(), and of writing; a sentence is in ${error}
+ * Errors   ENOMEM, and those of writing; a sentence is in ${error}
  */
-int summary_write(const char *folder, char error[RUN_SET_ERROR_BYTES]);
+int summary_write(const struct run_set *set, char error[RUN_SET_ERROR_BYTES]);
 
 #endif

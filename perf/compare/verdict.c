@@ -37,6 +37,14 @@ static size_t runs_needed(const struct evidence *evidence, const struct verdict_
 	while (runs <= RUNS_MAX &&
 	       statistics_rank_test_least(runs, runs) * (double)tests >= rules->alpha)
 		runs++;
+	/* The rank test reaches that p-value only if the runs of the two sides do not overlap. */
+	for (struct statistics_shift shift = evidence->shift;
+	     runs <= RUNS_MAX && !evidence->separated && shift.deviation > 0; runs++) {
+		shift.mean = log1p(evidence->change);
+		shift.base_count = shift.new_count = runs;
+		if (statistics_shift_test(&shift, 0) * (double)tests < rules->alpha)
+			break;
+	}
 	return runs;
 }
 

@@ -1,32 +1,121 @@
-/* findings.c: see findings.h. */
-#include "findings.h"
+/* findings.c: the list of findings, and the wording that its sources share. Pure. */
+#include "findings_internal.h"
 
-#include "monitor/base/sentence.h"
+#include <math.h>
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
 
-int findings_load(const char *path, struct findings *findings, FILE *errors)
+#include "perf/base/units.h"
+
+enum { NAMED_MAX = 3, LEADING_MAX = 5 };
+
+static const char *const labels[FINDING_DETAIL + 1] = { "FAIL",      "REGRESSED", "LOST",
+	                                                "UNDECIDED", "PASS",      "",
+	                                                "",          "",          "" };
+
+static void set_alert(struct findings *findings)
 {
-	char error[RUN_SET_ERROR_BYTES];
-	const struct run_set *results = &findings->results;
-	*findings = (struct findings){ .count = 0 };
-	if (run_set_load_measured(path, &findings->results, error) != 0) {
-		fprintf(errors, "%s\n", error);
-		return 1;
-	}
-	if (search_table_applies(results->plan))
-		(void)search_table_read(results->folder, &findings->searches, error);
-	if (results->runs_ok < results->runs)
-		sentence(findings->alert, sizeof(findings->alert), "FAIL: %zu of %zu runs failed",
-		         results->runs - results->runs_ok, results->runs);
-	return 0;
+	const struct finding *worst = findings->all;
+	char *alert = findings->alert;
+	sentence(alert, FINDINGS_ALERT_BYTES - strlen(" ..."), "%s: %s", labels[worst->kind],
+	         worst->text);
+	if (strlen(alert) < strlen(labels[worst->kind]) + strlen(": ") + strlen(worst->text))
+		memcpy(strrchr(alert, ' '), " ...", sizeof(" ..."));
 }
 
-void findings_free(struct findings *findings)
+void findings_add(struct findings *findings, enum finding_kind kind, const char *format, ...)
 {
-	search_table_free(&findings->searches);
-	run_set_free(&findings->results);
+	struct finding *all = reallocarray(findings->all, findings->count + 1, sizeof(*all));
+	struct finding added = { .kind = kind };
+	va_list arguments;
+	findings->all = all != NULL ? all : findings->all;
+	va_start(arguments, format);
+	findings->no_memory |= all == NULL || vasprintf(&added.text, format, arguments) < 0;
+	va_end(arguments);
+	if (added.text == NULL)
+		return;
+	size_t index = findings->count++;
+	for (; index > 0 && all[index - 1].kind > kind; index--)
+		all[index] = all[index - 1];
+	all[index] = added;
+	if (index == 0 && kind < FINDING_PASS)
+		set_alert(findings);
 }
 
 const char *findings_alert(const struct findings *findings)
 {
 	return findings->alert;
+}
+
+const char *findings_label(const struct findings *findings, size_t index)
+{
+	const enum finding_kind kind = findings->all[index].kind;
+	return kind == FINDING_PASS && findings->all->kind < FINDING_PASS ? "" : labels[kind];
+}
+
+bool findings_leads(const struct findings *findings, size_t index)
+{
+	const enum finding_kind kind = findings->all[index].kind;
+	size_t first = 0;
+	/* The figures only take the room that the answers leave. */
+	while (findings->all[first].kind < (kind == FINDING_FIGURE ? FINDING_ANSWER : kind))
+		first++;
+	return kind < FINDING_CAVEAT && index - first < LEADING_MAX;
+}
+
+void point_list_add(struct point_list *list, const char *name)
+{
+	if (list->count++ < NAMED_MAX)
+		sentence_append(list->names, sizeof(list->names), "%s%s",
+		                list->count > 1 ? "; " : "", name);
+}
+
+const char *point_list_end(struct point_list *list)
+{
+	if (list->count > NAMED_MAX)
+		sentence_append(list->names, sizeof(list->names), "; and %zu more",
+		                list->count - NAMED_MAX);
+	return list->names;
+}
+
+const char *findings_name(const struct run_set *results, const struct run_set_point *point,
+                          char name[POINT_NAME_BYTES])
+{
+	char settings[POINT_NAME_BYTES];
+	if (results->measured)
+		point_name_factors(point, point->scope->telling | point->scope->marked, settings);
+	else
+		sentence(settings, sizeof(settings), "%s", point->title);
+	point_name_join(results->scope_count > 1 || results->count == 1 || *settings == '\0'
+	                    ? point->scenario
+	                    : "",
+	                settings, name);
+	return name;
+}
+
+void findings_print_pair(const struct metric *metric, const double values[2],
+                         const bool at_least[2], char texts[2][POINT_NAME_BYTES])
+{
+	const double high = fmax(values[0], values[1]);
+	const bool time = strcmp(metric->unit, "ns") == 0, rate = strcmp(metric->unit, "1/s") == 0;
+	double size = 1;
+	const char *unit =
+	    time   ? units_of_time(fmax(sqrt(values[0] * values[1]), high / 1000), &size)
+	    : rate ? units_of_rate(high, &size)
+	           : "";
+	const char *noun = time                                            ? " "
+	                   : !rate                                         ? ""
+	                   : strcmp(metric->name, "items_per_second") == 0 ? " items"
+	                                                                   : " ops";
+	for (size_t i = 0; i < 2; i++) {
+		char number[UNITS_TEXT_BYTES];
+		if (time)
+			units_print_number(values[i] / size, number);
+		else
+			units_print_thousands(values[i] * size, number);
+		sentence(texts[i], POINT_NAME_BYTES, "%s%s", at_least[i] ? ">" : "", number);
+		if (i == 1 || time)
+			sentence_append(texts[i], POINT_NAME_BYTES, "%s%s", noun, unit);
+	}
 }

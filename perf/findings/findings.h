@@ -1,6 +1,7 @@
 /*
  * findings.h: the conclusions from one set of results, worst first. The terminal output, the report
- * and the captions of the charts print this list, and conclude nothing themselves.
+ * and the captions of the charts print this list, and conclude nothing themselves. Only
+ * findings_load.c reads files.
  */
 #ifndef PERF_FINDINGS_H
 #define PERF_FINDINGS_H
@@ -16,6 +17,7 @@ enum finding_kind {
 	FINDING_UNDECIDED, /* runs are missing, or a comparison could not be made */
 	FINDING_PASS,
 	FINDING_ANSWER,
+	FINDING_FIGURE, /* a figure that supports the answers */
 	FINDING_CAVEAT,
 	FINDING_DETAIL /* a caveat that is too minor for the terminal */
 };
@@ -27,19 +29,39 @@ struct finding {
 	char *text;
 };
 
+struct comparison;
+
 /* Its members point to each other, so it must not be moved. */
 struct findings {
 	struct run_set results;
 	struct search_table searches; /* includes the expectations */
 	struct finding *all;
 	size_t count;
+	char question[FINDING_BYTES];
 	char alert[FINDINGS_ALERT_BYTES];
 	bool no_memory;
 };
 
 /* Load ${path} as run_set_load_measured() does, with its stored comparison, and draw all
- * conclusions. Returns 0, or 1 with a message on ${errors}; then nothing needs to be freed. */
+ * conclusions but the effects. Returns 0, or 1 with a message on ${errors}; then nothing needs to
+ * be freed. */
 int findings_load(const char *path, struct findings *findings, FILE *errors);
+
+/* Add the effects of the swept keys, which take time and are never problems. */
+void findings_add_effects(struct findings *findings);
+
+/* For `compare`, whose new side is the loaded ${findings}->results: conclude from ${comparison}. */
+void findings_of_comparison(struct findings *findings, const struct comparison *comparison);
+
+/* Add a finding after the others of its kind. A failure sets no_memory. */
+void findings_add(struct findings *findings, enum finding_kind kind, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+
+/* The word that introduces finding ${index}, such as "FAIL", or "". No "PASS" follows a problem. */
+const char *findings_label(const struct findings *findings, size_t index);
+
+/* Whether finding ${index} belongs above the evidence. Long lists continue below it. */
+bool findings_leads(const struct findings *findings, size_t index);
 
 void findings_free(struct findings *findings);
 

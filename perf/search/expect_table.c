@@ -1,22 +1,18 @@
 /* expect_table.c: resolved.ini says what is expected of which points, the CSV what came of it. */
-#include "perf/results/suite_file.h"
 #include "expect_table.h"
 
 #include <errno.h>
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "perf/analysis/probes.h"
 #include "perf/results/columns.h"
 #include "perf/results/csv_index.h"
 #include "perf/base/decimal.h"
-#include "perf/results/file_names.h"
 #include "perf/results/quota.h"
 #include "monitor/base/sentence.h"
 #include "perf/analysis/superseded.h"
 #include "perf/base/units.h"
-
-enum { PATH_BYTES = 4096 };
 
 /* Whether cell ${a} is further from what is wanted than the cell of ${than}, or that has none. */
 static bool is_worse(const char *a, bool undecided, const struct expect_verdict *than)
@@ -85,7 +81,8 @@ void expect_table_judge(struct expect_table *table, struct expect_verdict *verdi
 			continue;
 		}
 		const bool holds = good && expect_holds(verdict->expectation, cell);
-		const double ceiling = good ? ceilings_get(&table->ceilings, row, column) : 0;
+		const double ceiling =
+		    good ? ceilings_get(&table->results->ceilings, row, column) : 0;
 		const bool undecided = holds && could_break(verdict->expectation, cell, ceiling);
 		verdict->met += holds && !undecided;
 		if (is_worse(cell, undecided, verdict)) {
@@ -99,19 +96,19 @@ void expect_table_judge(struct expect_table *table, struct expect_verdict *verdi
 
 static int judge_all(struct expect_table *table)
 {
-	const struct matrix *matrix = table->matrix;
+	const struct matrix *matrix = table->results->matrix;
 	size_t most = 0;
 	for (size_t i = 0; i < matrix->point_count; i++)
 		most += matrix->points[i].scenario->expectations.count;
 	table->verdicts = calloc(most + 1, sizeof(*table->verdicts));
 	table->by_point =
-	    (struct csv_index){ .table = &table->results,
-		                .columns = { csv_read_column(&table->results, "point_id") },
+	    (struct csv_index){ .table = &table->results->table,
+		                .columns = { csv_read_column(&table->results->table, "point_id") },
 		                .count = 1 };
 	if (table->verdicts == NULL || csv_index_make(&table->by_point) != 0)
 		return ENOMEM;
-	for (size_t s = 0; s < table->suite->scenario_count; s++) {
-		const struct scenario *scenario = &table->suite->scenarios[s];
+	for (size_t s = 0; s < table->results->plan->scenario_count; s++) {
+		const struct scenario *scenario = &table->results->plan->scenarios[s];
 		for (size_t e = 0; e < scenario->expectations.count; e++) {
 			for (size_t i = 0; i < matrix->point_count; i++) {
 				if (matrix->points[i].scenario != scenario ||
@@ -132,31 +129,25 @@ static int judge_all(struct expect_table *table)
 	return 0;
 }
 
-int expect_table_read(const char *folder, struct expect_table **table,
-                      char error[EXPECT_TABLE_ERROR_BYTES])
+int expect_table_make(const struct run_set *results, struct expect_table **table)
 {
-	char path[PATH_BYTES];
-	struct expect_table *made = calloc(1, sizeof(*made));
-	sentence(error, EXPECT_TABLE_ERROR_BYTES, "%s: out of memory", folder);
-	if (made == NULL)
+	*table = calloc(1, sizeof(**table));
+	if (*table == NULL)
 		return ENOMEM;
-	int failure = suite_read_resolved(folder, &made->suite, error);
-	if (failure == 0)
-		failure = matrix_expand(made->suite, &made->matrix, error);
-	sentence(path, sizeof(path), "%s/" REPORT_RESULTS_NAME, folder);
-	if (failure == 0)
-		failure = csv_read(path, &made->results, error, EXPECT_TABLE_ERROR_BYTES);
-	if (failure == 0)
-		failure = probes_add(made->matrix, &made->results);
-	if (failure == 0)
-		failure = ceilings_read(&made->results, folder, &made->ceilings);
-	if (failure == 0)
-		failure = judge_all(made);
-	if (failure == 0)
-		*table = made;
-	else
-		expect_table_free(&made);
-	return failure;
+	(*table)->results = results;
+	return results->matrix != NULL ? judge_all(*table) : 0;
+}
+
+/* Three significant digits, or as many as distinguish ${value} from ${limit}. */
+static void print_beside_limit(double value, double limit, char text[UNITS_TEXT_BYTES])
+{
+	const double size = value != limit ? fmin(fabs(value) / 100, fabs(value - limit)) : 1e-6;
+	const int decimals = value != 0 ? (int)fmin(fmax(ceil(-log10(size)), 0), 12) : 0;
+	sentence(text, UNITS_TEXT_BYTES, "%.*f", decimals, value);
+	size_t length = strlen(text);
+	while (decimals > 0 && text[length - 1] == '0')
+		length--;
+	text[length - (text[length - 1] == '.')] = '\0';
 }
 
 void expect_table_name(const struct expect_verdict *verdict, char *text, size_t room_bytes)
@@ -165,12 +156,17 @@ void expect_table_name(const struct expect_verdict *verdict, char *text, size_t 
 	const char *at_least = verdict->at_least ? "at least " : "";
 	char time[UNITS_TEXT_BYTES];
 	double value;
+	char *unit;
+	const double limit = strtod(verdict->expectation->text, &unit);
 	if (verdict->cell == NULL) {
 		sentence(text, room_bytes, "no run");
 	} else if (verdict->cell[0] == '\0') {
 		sentence(text, room_bytes, "no value");
 	} else if (column->type == COLUMN_TEXT || decimal_read(verdict->cell, &value) != 0) {
 		sentence(text, room_bytes, "%s", verdict->cell);
+	} else if (limit > 0 && *unit != '\0') {
+		print_beside_limit(value / verdict->expectation->bound * limit, limit, time);
+		sentence(text, room_bytes, "%s%s%s", at_least, time, unit);
 	} else if (strcmp(column->unit, "ns") == 0) {
 		units_print_time(value, time);
 		sentence(text, room_bytes, "%s%s", at_least, time);
@@ -194,10 +190,9 @@ void expect_table_name(const struct expect_verdict *verdict, char *text, size_t 
 static const struct expect_verdict *find_worst(const struct expect_verdict *verdicts, size_t count)
 {
 	const struct expect_verdict *worst = &verdicts[0];
-	for (size_t i = 1; i < count && worst->runs > 0; i++) {
-		if (verdicts[i].runs == 0 ||
-		    (verdicts[i].cell != NULL &&
-		     is_worse(verdicts[i].cell, verdicts[i].undecided, worst)))
+	for (size_t i = 1; i < count; i++) {
+		if (verdicts[i].cell != NULL &&
+		    is_worse(verdicts[i].cell, verdicts[i].undecided, worst))
 			worst = &verdicts[i];
 	}
 	return worst;
@@ -215,102 +210,17 @@ bool expect_table_next(const struct expect_table *table, struct expect_group *gr
 	     verdict < end && verdict->expectation == first->expectation; verdict++) {
 		group->count++;
 		group->passed += verdict->passed;
+		group->failed += verdict->met < verdict->runs;
 		group->waived += verdict->waived > 0;
 	}
 	group->worst = find_worst(first, group->count);
 	return true;
 }
 
-/* Whether no run of ${group} could be checked, which is not a failure. */
-static bool is_skipped(const struct expect_group *group)
-{
-	return group->passed == group->count && group->worst->cell == NULL;
-}
-
-/* Print a line on all verdicts of ${group}, and one on each point that failed. */
-static void print_group(const struct expect_group *group, int width, FILE *out)
-{
-	char name[EXPECT_PRINT_BYTES];
-	char worst[COLUMNS_CELL_BYTES];
-	const bool passed = group->passed == group->count;
-	expect_name(group->verdicts->expectation, name);
-	expect_table_name(group->worst, worst, sizeof(worst));
-	fprintf(out, "%s  %-*s  %s", passed ? "PASS" : "FAIL", width, name,
-	        group->verdicts->point->scenario->name);
-	if (!is_skipped(group))
-		fprintf(out, ": %zu of %zu point%s%s, worst %s",
-		        passed ? group->count : group->count - group->passed, group->count,
-		        sentence_s(group->count), passed ? "" : " failed", worst);
-	fputc('\n', out);
-	if (group->waived > 0)
-		fprintf(out,
-		        "      warning: not checked at %zu point%s, where\n      " QUOTA_REASON
-		        "\n",
-		        group->waived, sentence_s(group->waived));
-	for (size_t i = 0; i < group->count; i++) {
-		const struct expect_verdict *verdict = &group->verdicts[i];
-		char title[MATRIX_TITLE_BYTES];
-		if (verdict->passed)
-			continue;
-		expect_table_name(verdict, worst, sizeof(worst));
-		matrix_title(verdict->point, title);
-		if (verdict->runs == 0)
-			fprintf(out, "      %s  %s\n", worst, title);
-		else
-			fprintf(out, "      missed in %zu/%zu run%s, worst %-8s  %s\n",
-			        verdict->runs - verdict->met, verdict->runs,
-			        sentence_s(verdict->runs), worst, title);
-	}
-}
-
-/* Whether a run that was good has not what is expected of it. */
-static bool lacks_values(const struct expect_table *table)
-{
-	for (size_t i = 0; i < table->count; i++) {
-		if (table->verdicts[i].cell != NULL && table->verdicts[i].cell[0] == '\0')
-			return true;
-	}
-	return false;
-}
-
-void expect_table_print(const struct expect_table *table, FILE *out)
-{
-	struct expect_group group = { .verdicts = NULL };
-	int width = 0;
-	size_t passed = 0;
-	size_t groups = 0;
-	bool at_least = false;
-	for (size_t i = 0; i < table->count; i++) {
-		char name[EXPECT_PRINT_BYTES];
-		expect_name(table->verdicts[i].expectation, name);
-		at_least |= table->verdicts[i].at_least && !table->verdicts[i].passed;
-		width = (int)strlen(name) > width ? (int)strlen(name) : width;
-	}
-	for (; expect_table_next(table, &group); groups++) {
-		print_group(&group, width, out);
-		passed += group.passed == group.count;
-	}
-	if (groups > 0)
-		fprintf(out, "expectations: %zu passed, %zu failed\n", passed, groups - passed);
-	if (at_least)
-		fputs("at least: operations or items were skipped or unfinished, so the true value "
-		      "may\n"
-		      "be higher; lower the load, or raise drain or max_lag\n",
-		      out);
-	if (lacks_values(table))
-		fputs("no value: not measured; p99 needs 1,000 operations per run, p99_9 needs "
-		      "10,000\n",
-		      out);
-}
-
 void expect_table_free(struct expect_table **table)
 {
 	if (*table == NULL)
 		return;
-	csv_read_free(&(*table)->results);
-	ceilings_free(&(*table)->ceilings);
-	matrix_free(&(*table)->matrix);
-	suite_free(&(*table)->suite);
 	free((*table)->by_point.rows);
 	free((*table)->verdicts);
 	free(*table);

@@ -4,14 +4,9 @@
 
 #include <stdbool.h>
 #include <stddef.h>
-#include <stdio.h>
 
-#include "perf/analysis/ceilings.h"
-#include "perf/results/csv_index.h"
+#include "perf/analysis/run_set.h"
 #include "perf/scenario/expect.h"
-#include "perf/scenario/matrix.h"
-
-enum { EXPECT_TABLE_ERROR_BYTES = 1024 };
 
 /* One expectation at one point. */
 struct expect_verdict {
@@ -28,25 +23,16 @@ struct expect_verdict {
 };
 
 struct expect_table {
-	struct suite *suite; /* as resolved.ini tells it */
-	struct matrix *matrix;
-	struct csv_table results;
-	struct csv_index by_point;
-	struct ceilings ceilings;
+	const struct run_set *results;
+	struct csv_index by_point;       /* the runs of all builds */
 	struct expect_verdict *verdicts; /* in the order of scenarios, expectations, points */
 	size_t count;
 	size_t failed; /* of the verdicts */
 };
 
-/**
- * expect_table_read(folder, table, error):
- * Judge the rows in ${folder} by the expectations of its resolved.ini.
- *
- * Owns     on 0 the caller owns *${table} until expect_table_free().
- * Errors   EINVAL  a file is not what it should be; else as open(2); a sentence is in ${error}
- */
-int expect_table_read(const char *folder, struct expect_table **table,
-                      char error[EXPECT_TABLE_ERROR_BYTES]);
+/* Judge ${results}, which must outlive *${table}, by the expectations of their resolved.ini. Call
+ * expect_table_free() whatever is returned. Errors: ENOMEM. */
+int expect_table_make(const struct run_set *results, struct expect_table **table);
 
 /* Fill in ${verdict}, which has only its point and expectation. The probes of a search are not
  * among the verdicts of ${table}, because some of them are meant to fail. */
@@ -56,19 +42,15 @@ void expect_table_judge(struct expect_table *table, struct expect_verdict *verdi
 struct expect_group {
 	const struct expect_verdict *verdicts;
 	size_t count;
-	size_t passed;
-	size_t waived; /* points that have waived runs */
+	size_t passed, failed; /* the others have no runs */
+	size_t waived;         /* points that have waived runs */
 	const struct expect_verdict *worst;
 };
 
 /* The group after ${group}, the first one after one that is all zero. Returns whether there is. */
 bool expect_table_next(const struct expect_table *table, struct expect_group *group);
 
-/* Print PASS or FAIL for each expectation of each scenario, and the points that do not meet it;
- * nothing if nothing is expected. */
-void expect_table_print(const struct expect_table *table, FILE *out);
-
-/* "61.2 ms", for people; "no value" of an empty cell. */
+/* "61.2 ms", in the unit in which the limit was written; "no value" of an empty cell. */
 void expect_table_name(const struct expect_verdict *verdict, char *text, size_t room_bytes);
 
 /* Free *${table} and null it; it may be NULL. */

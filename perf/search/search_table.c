@@ -8,7 +8,7 @@
 
 #include "perf/analysis/superseded.h"
 #include "perf/base/units.h"
-#include "perf/quality/quality.h"
+#include "perf/results/stored_quality.h"
 #include "perf/results/columns.h"
 #include "perf/scenario/traits.h"
 #include "perf/scenario/workload.h"
@@ -58,7 +58,7 @@ static const char *find_overload(const struct csv_table *results, size_t row,
 	const struct factors *factors = &point->factors;
 	const bool open = factors->mode == MODE_OPEN;
 	if (open && !is_one_burst(point, csv_read_value(results, row, "duration_ns")) &&
-	    (strstr(csv_read_cell(results, row, "quality_reasons"), QUALITY_GROWTH_REASON) ||
+	    ((stored_quality_codes(results, row) & QUALITY_BIT(QUALITY_BACKLOG_GROWTH)) ||
 	     (factors->processes > 0 ? falls_behind(results, row) : exceeds_consumers(factors))))
 		return "the backlog keeps growing";
 	if (csv_read_value(results, row, "ops_skipped") > 0)
@@ -73,9 +73,11 @@ static const char *find_overload(const struct csv_table *results, size_t row,
 static bool is_generator_limited(const struct csv_table *results, size_t row,
                                  const struct factors *factors)
 {
-	const char *reasons = csv_read_cell(results, row, "quality_reasons");
-	if (strstr(reasons, "saturated") != NULL) /* the run has found its bottleneck */
-		return strstr(reasons, "load generator") != NULL;
+	const uint32_t codes = stored_quality_codes(results, row);
+	if (codes & QUALITY_BIT(QUALITY_BOTTLENECK_GENERATOR))
+		return true;
+	if (codes & QUALITY_BIT(QUALITY_BOTTLENECK_SYSTEM))
+		return false;
 	if (factors->producers == 0)
 		return factors->processes <= factors->monitors &&
 		       csv_read_value(results, row, "lag_p50_ns") >
@@ -92,7 +94,7 @@ static bool is_generator_limited(const struct csv_table *results, size_t row,
 /* Look at the runs of ${probe}. Returns the number of successful ones. */
 static int64_t judge_runs(const struct expect_table *expected, struct probe_result *probe)
 {
-	const struct csv_table *results = &expected->results;
+	const struct csv_table *results = &expected->results->table;
 	const struct factors *factors = &probe->point->factors;
 	size_t *rows;
 	const size_t count = csv_index_find(&expected->by_point, probe->point->id, &rows);
@@ -204,15 +206,31 @@ bool search_table_applies(const struct suite *suite)
 	return false;
 }
 
-int search_table_read(const char *folder, struct search_table *table,
-                      char error[EXPECT_TABLE_ERROR_BYTES])
+bool search_table_is_unmet(const struct search_answer *answer)
 {
+	return answer->passing == NULL && !(answer->failing == NULL && answer->probes->unsupported);
+}
+
+/* An answer compares its two neighbours by the limit that the failing one breaks. */
+static void align_verdicts(struct search_table *table, const struct search_answer *answer)
+{
+	if (answer->passing == NULL || answer->failing == NULL ||
+	    answer->failing->verdict.expectation == NULL)
+		return;
+	struct expect_verdict *verdict = &table->probes[answer->passing - table->probes].verdict;
+	*verdict = (struct expect_verdict){ .point = verdict->point,
+		                            .expectation = answer->failing->verdict.expectation };
+	expect_table_judge(table->expected, verdict);
+}
+
+int search_table_make(const struct run_set *results, struct search_table *table)
+{
+	const struct matrix *matrix = results->matrix;
 	size_t count = 0;
 	*table = (struct search_table){ .count = 0 };
-	const int failure = expect_table_read(folder, &table->expected, error);
-	if (failure != 0)
+	const int failure = expect_table_make(results, &table->expected);
+	if (failure != 0 || matrix == NULL)
 		return failure;
-	const struct matrix *matrix = table->expected->matrix;
 	table->probes = calloc(matrix->point_count + 1, sizeof(*table->probes));
 	table->answers = calloc(matrix->point_count + 1, sizeof(*table->answers));
 	if (table->probes == NULL || table->answers == NULL)
@@ -234,6 +252,7 @@ int search_table_read(const char *folder, struct search_table *table,
 			answer->count++;
 		find_interval(answer);
 		choose_next(answer);
+		align_verdicts(table, answer);
 	}
 	return 0;
 }

@@ -18,7 +18,8 @@ struct probe_result {
 	bool generator;       /* the workers could not offer the load */
 	const char *error;    /* why the probe is undecided */
 	bool unsupported;
-	struct expect_verdict verdict; /* on the first unmet expectation, else on the first one */
+	/* On the first unmet expectation; else on the one that decides the search, or the first. */
+	struct expect_verdict verdict;
 };
 
 /* One search. Its probes are in order of rank. */
@@ -43,10 +44,12 @@ struct search_table {
 /* Whether ${suite}, which may be NULL, has a search. */
 bool search_table_applies(const struct suite *suite);
 
-/* Judge the probes in ${folder}. Call search_table_free() whatever is returned. Errors: as
- * expect_table_read(). */
-int search_table_read(const char *folder, struct search_table *table,
-                      char error[EXPECT_TABLE_ERROR_BYTES]);
+/* Judge the expectations and probes of ${results}, which must outlive ${table}. Call
+ * search_table_free() whatever is returned. Errors: ENOMEM. */
+int search_table_make(const struct run_set *results, struct search_table *table);
+
+/* Whether a search has no passing value, although its engine supports it. */
+bool search_table_is_unmet(const struct search_answer *answer);
 
 void search_table_free(struct search_table *table);
 

@@ -1,11 +1,11 @@
 /* search_text.c: see search_text.h. */
 #include "search_text.h"
 
-#include <errno.h>
 #include <limits.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
+#include <ctype.h>
 
 #include "monitor/base/sentence.h"
 #include "perf/base/units.h"
@@ -49,25 +49,45 @@ static void write_name(const struct search_answer *answer, char text[SEARCH_TEXT
 	}
 }
 
-/* "22 consumers pass" or "rate = 830/s passes"; unless ${named}, "21 fail" or "840/s fails". */
-static void add_neighbour(const struct probe_result *probe, bool named,
-                          char text[SEARCH_TEXT_BYTES])
+static int64_t number_of(const struct probe_result *probe)
+{
+	return search_value(probe->point->scenario, probe->point->probe.rank).number;
+}
+
+static bool is_plural(const struct probe_result *probe)
 {
 	const struct key *key = probe->point->scenario->search.key;
-	const bool passed = probe->outcome == PROBE_PASSED;
-	const bool counted = key->type == KEY_COUNT && key->name[strlen(key->name) - 1] == 's';
+	return key->type == KEY_COUNT && key->name[strlen(key->name) - 1] == 's' &&
+	       number_of(probe) != 1;
+}
+
+/* The candidate of ${probe}, in the unit of the answer. */
+static const char *value_of(const struct search_answer *answer, const struct probe_result *probe,
+                            char text[KEYS_TEXT_BYTES])
+{
+	const struct probe_result *model = answer->passing != NULL ? answer->passing : probe;
+	const struct key *key = probe->point->scenario->search.key;
+	char printed[KEYS_TEXT_BYTES], *unit;
+	const double number = strtod(search_text_value(model, printed), &unit);
+	if (probe == model || number == 0 || key->type == KEY_COUNT || number_of(probe) <= 0)
+		return search_text_value(probe, text);
+	sentence(text, KEYS_TEXT_BYTES, "%.7g%s",
+	         number * (double)number_of(probe) / (double)number_of(model), unit);
+	return text;
+}
+
+/* "22 consumers" or "rate = 830/s". */
+static const char *setting_of(const struct search_answer *answer, const struct probe_result *probe,
+                              char text[SEARCH_TEXT_BYTES])
+{
+	const char *key = probe->point->scenario->search.key->name;
 	char value[KEYS_TEXT_BYTES];
-	const bool plural = strcmp(search_text_value(probe, value), "1") != 0 && counted;
-	if (!named)
-		sentence_append(text, SEARCH_TEXT_BYTES, "%s", value);
-	else if (plural)
-		sentence_append(text, SEARCH_TEXT_BYTES, "%s %s", value, key->name);
+	value_of(answer, probe, value);
+	if (is_plural(probe))
+		sentence(text, SEARCH_TEXT_BYTES, "%s %s", value, key);
 	else
-		sentence_append(text, SEARCH_TEXT_BYTES, "%s = %s", key->name, value);
-	sentence_append(text, SEARCH_TEXT_BYTES, " %s%s", passed ? "pass" : "fail",
-	                plural   ? ""
-	                : passed ? "es"
-	                         : "s");
+		sentence(text, SEARCH_TEXT_BYTES, "%s = %s", key, value);
+	return text;
 }
 
 /* More producers or processes are the remedy for a slow generator, so they may be searched. */
@@ -83,32 +103,35 @@ static bool is_complete(const struct search_answer *answer)
 	return answer->next < 0 && answer->undecided == NULL;
 }
 
+/* "You need" claims that the next lower value fails, so that value must have been tried. */
+static void add_answer(const struct search_answer *answer, char text[SEARCH_TEXT_BYTES])
+{
+	const struct search *search = &answer->first->scenario->search;
+	const struct probe_result *passing = answer->passing, *failing = answer->failing;
+	const bool bounded = is_complete(answer) && failing != NULL && !blames_generator(answer);
+	char setting[SEARCH_TEXT_BYTES];
+	if (passing == NULL) {
+		sentence_append(text, SEARCH_TEXT_BYTES,
+		                is_complete(answer) ? "no value of %s in the scenario passes"
+		                                    : "the search for %s has no answer",
+		                search->key->name);
+		return;
+	}
+	setting_of(answer, passing, setting);
+	if (search->highest)
+		sentence_append(text, SEARCH_TEXT_BYTES, "you can go up to %s%s",
+		                bounded ? "" : "at least ", setting);
+	else if (bounded && number_of(passing) - number_of(failing) == 1)
+		sentence_append(text, SEARCH_TEXT_BYTES, "you need %s", setting);
+	else
+		sentence_append(text, SEARCH_TEXT_BYTES, "you need at most %s", setting);
+}
+
 void search_text_answer(const struct search_answer *answer, char text[SEARCH_TEXT_BYTES])
 {
-	const struct probe_result *passing = answer->passing, *failing = answer->failing;
-	char value[KEYS_TEXT_BYTES];
 	write_name(answer, text);
 	sentence_append(text, SEARCH_TEXT_BYTES, ": ");
-	if (passing == NULL)
-		sentence_append(text, SEARCH_TEXT_BYTES, "no %s%s",
-		                is_complete(answer) ? "value passes" : "answer",
-		                failing != NULL ? ": " : "");
-	else if (failing == NULL || !is_complete(answer) || blames_generator(answer))
-		sentence_append(text, SEARCH_TEXT_BYTES, "at %s %s: ",
-		                answer->first->scenario->search.highest ? "least" : "most",
-		                search_text_value(passing, value));
-	if (passing != NULL)
-		add_neighbour(passing, true, text);
-	if (passing != NULL && failing != NULL)
-		sentence_append(text, SEARCH_TEXT_BYTES, ", ");
-	if (failing != NULL)
-		add_neighbour(failing, passing == NULL, text);
-	if (is_complete(answer) && (passing == NULL || failing == NULL))
-		sentence_append(text, SEARCH_TEXT_BYTES, " at the end of the axis");
-	if (blames_generator(answer))
-		sentence_append(
-		    text, SEARCH_TEXT_BYTES, " because the load generator was the limit (add %s)",
-		    failing->point->factors.producers > 0 ? "producers" : "processes and monitors");
+	add_answer(answer, text);
 }
 
 /* What ${probe} measured, or how it was overloaded. */
@@ -140,29 +163,87 @@ static bool is_too_close(const struct probe_result *probe)
 	       histogram_bucket((int64_t)measured) == histogram_bucket((int64_t)limit);
 }
 
-void search_text_sentence(const struct search_answer *answer, char text[SEARCH_TEXT_BYTES])
+/* "99 % of the requests wait at most 0.768 s (limit 1 s", with the parenthesis left open. */
+static void add_measurement(const struct expect_verdict *verdict, char text[SEARCH_TEXT_BYTES])
 {
-	const struct expectations *limits = &answer->first->scenario->expectations;
+	const struct expectation *limit = verdict->expectation;
+	const struct metric *metric = metrics_find(limit->column->name);
+	const char *of = metric != NULL && metric->operation != NULL && !verdict->at_least
+	                     ? metric->operation
+	                     : "";
+	const char *verb = strcmp(of, "item") == 0  ? "wait at most"
+	                   : strcmp(of, "job") == 0 ? "are finished within"
+	                                            : NULL;
+	char measured[COLUMNS_CELL_BYTES];
+	expect_table_name(verdict, measured, sizeof(measured));
+	if (verb != NULL)
+		sentence_append(
+		    text, SEARCH_TEXT_BYTES, "%g %% of the %s %s %s", 100 * metric->quantile,
+		    verdict->point->scenario->trace != NULL ? "requests" : "items", verb, measured);
+	else
+		sentence_append(text, SEARCH_TEXT_BYTES, "%s is %s",
+		                metric != NULL ? metric->label : limit->column->name, measured);
+	const bool bare = isdigit((unsigned char)limit->text[strlen(limit->text) - 1]);
+	sentence(measured, sizeof(measured), "%s", limit->text);
+	if (bare) /* a limit without a unit is written like a cell */
+		expect_table_name(
+		    &(struct expect_verdict){ .expectation = limit, .cell = limit->text }, measured,
+		    sizeof(measured));
+	sentence_append(text, SEARCH_TEXT_BYTES, " (%s %s",
+	                limit->relation == EXPECT_LE || limit->relation == EXPECT_LT ? "limit"
+	                : limit->relation == EXPECT_NE                               ? "must not be"
+	                                                                             : "required",
+	                measured);
+}
+
+static void add_evidence(const struct search_answer *answer, char text[SEARCH_TEXT_BYTES])
+{
+	const struct probe_result *passing = answer->passing, *failing = answer->failing;
+	const struct probe_result *shown = passing != NULL ? passing : failing;
+	const bool measured = shown->overload == NULL && shown->verdict.cell != NULL;
+	const char *separator = measured ? "; " : " (";
+	char setting[SEARCH_TEXT_BYTES], value[COLUMNS_CELL_BYTES];
+	if (failing != NULL)
+		setting_of(answer, failing, setting);
+	sentence_append(text, SEARCH_TEXT_BYTES, ": ");
+	if (passing == NULL)
+		sentence_append(text, SEARCH_TEXT_BYTES, "with %s, ", setting);
+	if (measured)
+		add_measurement(&shown->verdict, text);
+	else
+		sentence_append(text, SEARCH_TEXT_BYTES, "%s",
+		                passing != NULL ? "the load is sustained" : shown->overload);
+	if (passing == NULL) {
+		sentence_append(text, SEARCH_TEXT_BYTES, "%s", measured ? ")" : "");
+	} else if (failing == NULL) {
+		sentence_append(text, SEARCH_TEXT_BYTES, "%s%s)", separator,
+		                is_complete(answer) ? "the range of values ends here"
+		                                    : "no value has failed");
+	} else if (failing->overload != NULL) {
+		sentence_append(text, SEARCH_TEXT_BYTES, "%swith %s, %s)", separator, setting,
+		                failing->overload);
+	} else {
+		expect_table_name(&failing->verdict, value, sizeof(value));
+		sentence_append(text, SEARCH_TEXT_BYTES, "%s%s give%s %s)", separator, setting,
+		                is_plural(failing) ? "" : "s", value);
+	}
+}
+
+void search_text_sentence(const struct search_answer *answer, bool named,
+                          char text[SEARCH_TEXT_BYTES])
+{
 	const struct probe_result *undecided = answer->undecided;
-	const char *separator = " (";
 	char part[SEARCH_TEXT_BYTES];
-	search_text_answer(answer, text);
-	sentence_append(text, SEARCH_TEXT_BYTES, "; the limit is %s",
-	                limits->count == 0 ? "a sustained load" : "");
-	for (size_t i = 0; i < limits->count; i++) {
-		expect_name(&limits->all[i], part);
-		sentence_append(text, SEARCH_TEXT_BYTES, "%s%s", i > 0 ? " and " : "", part);
-	}
-	for (size_t i = 0; i < 2; i++) {
-		const struct probe_result *probe = i == 0 ? answer->passing : answer->failing;
-		char value[KEYS_TEXT_BYTES];
-		if (probe == NULL || *evidence_of(probe, part) == '\0')
-			continue;
-		sentence_append(text, SEARCH_TEXT_BYTES, "%s%s at %s", separator,
-		                evidence_of(probe, part), search_text_value(probe, value));
-		separator = ", ";
-	}
-	sentence_append(text, SEARCH_TEXT_BYTES, *separator == ',' ? ")" : "");
+	text[0] = '\0';
+	(named ? search_text_answer : add_answer)(answer, text);
+	if (!named)
+		text[0] = (char)toupper(text[0]);
+	if (answer->passing != NULL || answer->failing != NULL)
+		add_evidence(answer, text);
+	if (blames_generator(answer))
+		sentence_append(
+		    text, SEARCH_TEXT_BYTES, "; the load generator was the limit (add %s)",
+		    answer->first->factors.producers > 0 ? "producers" : "processes and monitors");
 	if (is_too_close(answer->passing) || is_too_close(answer->failing))
 		sentence_append(
 		    text, SEARCH_TEXT_BYTES,
@@ -173,14 +254,14 @@ void search_text_sentence(const struct search_answer *answer, char text[SEARCH_T
 		                "; the search is incomplete (continue it with run --resume)");
 	else if (undecided != NULL && undecided->error != NULL)
 		sentence_append(text, SEARCH_TEXT_BYTES, "; %s is undecided, because a run %s: %s",
-		                search_text_value(undecided, part),
+		                value_of(answer, undecided, part),
 		                undecided->unsupported ? "is not supported" : "failed",
 		                undecided->error);
 	else if (undecided != NULL)
 		sentence_append(
 		    text, SEARCH_TEXT_BYTES,
 		    "; %s is undecided, because %s is empty (a p99 needs 1,000 operations per run)",
-		    search_text_value(undecided, part),
+		    value_of(answer, undecided, part),
 		    undecided->verdict.expectation->column->name);
 	sentence_append(text, SEARCH_TEXT_BYTES, ".");
 }
@@ -189,45 +270,37 @@ const char *search_text_assumptions(const struct search_table *table)
 {
 	for (size_t i = 0; i < table->count; i++) {
 		if (table->answers[i].first->factors.clock == RUN_CLOCK_VIRTUAL)
-			return "Bisection assumes monotonic results. Simulated answers describe "
-			       "dmonitor's queue.";
+			return "The search assumes that values beyond a passing one also pass. The "
+			       "simulation models dmonitor's queue.";
 	}
-	return "Bisection assumes monotonic results.";
+	return "The search assumes that values beyond a passing one also pass.";
 }
 
-void search_text_print(const char *folder, const char *prefix, FILE *out)
+void search_text_probes(const struct search_table *table, struct text_table *probes)
 {
-	struct search_table table;
+	const struct scenario *first = table->answers->first->scenario;
+	const bool single = table->count == 1;
 	char text[SEARCH_TEXT_BYTES];
-	(void)search_table_read(folder, &table, text);
-	for (size_t i = 0; i < table.count; i++) {
-		search_text_sentence(&table.answers[i], text);
-		fprintf(out, "%s%s\n", prefix, text);
-	}
-	if (table.count > 0)
-		fprintf(out, "%s\n\n", search_text_assumptions(&table));
-	search_table_free(&table);
-}
-
-void search_text_probes(const char *folder, struct text_table *probes)
-{
-	static const char *const headings[] = { "search", "probe", "result", "evidence" };
-	struct search_table table;
-	char text[SEARCH_TEXT_BYTES];
-	(void)search_table_read(folder, &table, text);
-	for (size_t i = 0; i < 4; i++)
-		text_table_heading(probes, headings[i], i != 1);
-	for (size_t i = 0; i < table.count; i++) {
-		for (size_t k = 0; k < table.answers[i].count; k++) {
-			const struct probe_result *probe = &table.answers[i].probes[k];
-			write_name(&table.answers[i], text);
-			text_table_cell(probes, text);
-			text_table_cell(probes, search_text_value(probe, text));
-			text_table_cell(probes, search_text_outcome(probe));
-			text_table_cell(probes, evidence_of(probe, text));
+	if (!single)
+		text_table_heading(probes, "search", true);
+	text_table_heading(probes, single ? first->search.key->name : "value", false);
+	text_table_heading(probes, "result", true);
+	text_table_heading(probes,
+	                   single && first->expectations.count == 1
+	                       ? first->expectations.all->column->name
+	                       : "evidence",
+	                   true);
+	for (size_t i = 0; i < table->count; i++) {
+		const struct search_answer *answer = &table->answers[i];
+		for (size_t k = 0; k < answer->count; k++) {
+			write_name(answer, text);
+			if (!single)
+				text_table_cell(probes, text);
+			text_table_cell(probes, value_of(answer, &answer->probes[k], text));
+			text_table_cell(probes, search_text_outcome(&answer->probes[k]));
+			text_table_cell(probes, evidence_of(&answer->probes[k], text));
 		}
 	}
-	search_table_free(&table);
 }
 
 /* Times in ns, sizes in bytes, rates per second, percentages in percent; other values as text. */
@@ -294,23 +367,11 @@ static int write_rows(FILE *file, void *context, char *error, size_t room)
 	return 0;
 }
 
-int search_text_write(const char *folder, size_t *unmet, char error[EXPECT_TABLE_ERROR_BYTES])
+int search_text_write(struct search_table *table, char error[RUN_SET_ERROR_BYTES])
 {
-	struct search_table table;
 	char path[PATH_MAX];
-	int failure = search_table_read(folder, &table, error);
-	if (failure != ENOMEM)
-		failure = 0; /* without a usable resolved.ini, there is no search */
-	*unmet = 0;
-	for (size_t i = 0; i < table.count; i++) {
-		const struct search_answer *answer = &table.answers[i];
-		*unmet += answer->passing == NULL &&
-		          !(answer->failing == NULL && answer->probes->unsupported);
-	}
-	sentence(path, sizeof(path), "%s/" SEARCH_NAME, folder);
-	if (table.count > 0)
-		failure =
-		    csv_write_whole(path, write_rows, &table, error, EXPECT_TABLE_ERROR_BYTES);
-	search_table_free(&table);
-	return failure;
+	if (table->count == 0)
+		return 0;
+	return csv_write_whole(run_set_beside(table->expected->results, SEARCH_NAME, path),
+	                       write_rows, table, error, RUN_SET_ERROR_BYTES);
 }

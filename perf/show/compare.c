@@ -13,6 +13,9 @@
 #include "perf/base/exit_code.h"
 #include "perf/results/manifest.h"
 #include "monitor/base/sentence.h"
+#include "html_report.h"
+#include "show_notes.h"
+#include "perf/search/search_text.h"
 
 enum { BUILD_ID_BYTES = 128 };
 
@@ -121,14 +124,28 @@ static int write_file(const struct comparison *comparison, const char *path,
 	return csv_write_close(file, path, error, RUN_SET_ERROR_BYTES);
 }
 
-/* Draw what is in comparison.csv of ${folder}; what hinders is told, and is no failure. */
-static void draw(const char *folder)
+/* Draw the comparison in ${folder}, and update its report, which would contradict it otherwise.
+ * Errors are reported, but do not change the exit status. */
+static void present(const struct compare_request *request, const char *folder)
 {
-	char charts[PATH_MAX];
+	char charts[PATH_MAX], report[PATH_MAX];
+	struct findings findings;
 	sentence(charts, sizeof(charts), "%s/" CHART_FOLDER_NAME, folder);
+	sentence(report, sizeof(report), "%s/" HTML_REPORT_NAME, folder);
+	const bool has_report = access(report, F_OK) == 0;
+	if (!request->csv)
+		printf("All rows: %s/" COMPARISON_NAME "\n", folder);
 	fflush(stdout); /* the verdicts come first, even if both streams go to one pipe */
-	chart_draw_path(folder, charts,
-	                &(struct chart_choice){ .charts = "comparison", .terse = true }, stderr);
+	if (!(request->plots || has_report) || findings_load(folder, &findings, stderr) != 0)
+		return;
+	if (request->plots)
+		chart_draw(&findings, charts,
+		           &(struct chart_choice){ .charts = "comparison", .terse = true }, stderr);
+	if (has_report) {
+		findings_add_effects(&findings);
+		html_report_write(&findings, report, stderr);
+	}
+	findings_free(&findings);
 }
 
 /* Create the directory for a comparison by a key, which must not replace a comparison of builds.
@@ -168,8 +185,8 @@ static int write_csv(const struct compare_request *request, const struct compari
 	sentence(path, sizeof(path), "%s/" COMPARISON_NAME, folder);
 	if (write_file(comparison, path, error) != 0)
 		complain(request, error);
-	else if (request->plots)
-		draw(folder);
+	else if (!request->quiet)
+		present(request, folder);
 	return -1;
 }
 
@@ -202,8 +219,50 @@ static int exit_code_of(const struct compare_request *request, const struct comp
 	return request->strict && open + aside > 0 ? EXIT_CODE_INCONCLUSIVE : EXIT_CODE_GOOD;
 }
 
-static int compare_sides(struct compare_request *request, const struct comparison_side *base,
-                         const struct comparison_side *new)
+static void add_base_searches(struct findings *findings, const struct run_set *base)
+{
+	struct search_table searches;
+	char text[SEARCH_TEXT_BYTES];
+	findings->no_memory |= search_table_make(base, &searches) != 0;
+	for (size_t i = 0; i < searches.count; i++) {
+		search_text_sentence(&searches.answers[i], true, text);
+		findings_add(findings, FINDING_ANSWER, "In the base, %s", text);
+	}
+	search_table_free(&searches);
+}
+
+/* The table of all rows appears only if the user has named a key or metrics. */
+static void print_text(const struct compare_request *request, const struct comparison *comparison,
+                       struct findings *findings)
+{
+	const size_t *verdicts = comparison->verdicts;
+	const size_t open = verdicts[VERDICT_INCONCLUSIVE] + verdicts[VERDICT_NOT_COMPARABLE] +
+	                    verdicts[VERDICT_MISSING];
+	findings_of_comparison(findings, comparison);
+	if (request->paths[1] != NULL)
+		add_base_searches(findings, comparison->base.set);
+	if (open > 0 && request->strict)
+		findings_add(findings, FINDING_UNDECIDED,
+		             "%zu of %zu checks have no verdict, which --strict does not accept.",
+		             open, comparison->count);
+	else if (comparison->sensitive == 0 &&
+	         verdicts[VERDICT_INCONCLUSIVE] + verdicts[VERDICT_EQUIVALENT] > 0)
+		findings_add(findings, FINDING_UNDECIDED,
+		             "No change could be significant with these runs and this alpha.");
+	if (findings->no_memory)
+		complain(request, "out of memory");
+	const size_t lead = show_notes_findings(findings, SHOW_LEAD, "", TEXT_TABLE_TEXT, stdout);
+	if (request->rules.by.key != NULL || request->rules.metrics != NULL) {
+		fputs(lead > 0 ? "\n" : "", stdout);
+		comparison_print(comparison, stdout);
+	}
+	show_notes_findings(findings, SHOW_REST, "\n", TEXT_TABLE_TEXT, stdout);
+	fputc('\n', stdout);
+	comparison_print_sides(comparison, stdout);
+}
+
+static int compare_sides(struct compare_request *request, struct findings *findings,
+                         const struct comparison_side *base, const struct comparison_side *new)
 {
 	struct comparison comparison;
 	struct noise noise = { .point = -1 };
@@ -219,8 +278,8 @@ static int compare_sides(struct compare_request *request, const struct compariso
 	} else {
 		if (request->csv)
 			comparison_write(&comparison, stdout);
-		else
-			comparison_print(&comparison, stdout);
+		else if (!request->quiet)
+			print_text(request, &comparison, findings);
 		fflush(stdout); /* an error message follows the table */
 		int verdict = exit_code_of(request, &comparison);
 		code = write_csv(request, &comparison);
@@ -246,34 +305,34 @@ static int complain_of_path(const struct compare_request *request, const char *p
 int compare_carry_out(struct compare_request *request)
 {
 	const size_t count = request->paths[1] != NULL ? 2 : 1;
-	struct run_set sets[2] = { { .path = NULL } };
+	struct findings sides[2] = { { .count = 0 } };
 	struct comparison_side base;
 	struct comparison_side new;
 	char error[RUN_SET_ERROR_BYTES];
 	int code = -1;
 	for (size_t i = 0; i < count && code < 0; i++) {
-		if (run_set_load(request->paths[i], request->with_suspect, &sets[i], error) != 0)
+		if (run_set_load(request->paths[i], request->with_suspect, &sides[i].results,
+		                 error) != 0)
 			code = complain_of_path(request, request->paths[i], error);
 	}
 	if (code < 0 && count == 1)
 		code = request->rules.by.key != NULL
-		           ? choose_one_build(request, &sets[0], &base, &new)
-		           : choose_builds(request, &sets[0], &base, &new);
+		           ? choose_one_build(request, &sides[0].results, &base, &new)
+		           : choose_builds(request, &sides[0].results, &base, &new);
 	if (code < 0 && count == 2)
-		code = choose_build(request, request->base_build, NULL, &sets[0], &base);
+		code = choose_build(request, request->base_build, NULL, &sides[0].results, &base);
 	if (code < 0 && count == 2)
-		code = choose_build(request, request->new_build, NULL, &sets[1], &new);
+		code = choose_build(request, request->new_build, NULL, &sides[1].results, &new);
 	if (code < 0)
-		code = compare_sides(request, &base, &new);
-	run_set_free(&sets[0]);
-	run_set_free(&sets[1]);
+		code = compare_sides(request, &sides[count - 1], &base, &new);
+	findings_free(&sides[0]);
+	findings_free(&sides[1]);
 	return code;
 }
 
 struct compare_request compare_request_of(const char *program)
 {
 	return (struct compare_request){ .program = program,
-		                         .rules = { .rules = { .threshold = 0.05, .alpha = 0.05 },
-		                                    .seed = 1 },
+		                         .rules = { COMPARISON_DEFAULTS },
 		                         .with_suspect = true };
 }

@@ -19,6 +19,7 @@ struct compare_request {
 	const char *base_build, *new_build;
 	const char *output; /* for the CSV; NULL: COMPARISON_NAME in the folder of the new runs */
 	bool with_suspect, strict, csv;
+	bool quiet;           /* the caller prints the findings and writes the report */
 	bool plots;           /* draw COMPARISON_NAME, in a folder of charts beside it */
 	const char *paths[2]; /* the second one NULL: two builds of the first */
 };

@@ -12,8 +12,8 @@
 
 /* Charts on their way onto the page. */
 struct gallery {
-	FILE *page;
-	char *left_out; /* the list of those that are not drawn, as HTML */
+	FILE *page, *more; /* for the leading charts, and for the others */
+	char *left_out;    /* the list of those that are not drawn, as HTML */
 	size_t length;
 	FILE *reasons; /* the stream into left_out */
 };
@@ -81,7 +81,7 @@ static void print_legend(FILE *page, const char *legend)
 static void print_figure(struct gallery *gallery, const struct chart_bare *chart)
 {
 	char *svg = files_read(chart->picture);
-	FILE *page = gallery->page;
+	FILE *page = chart->leads || !gallery->more ? gallery->page : gallery->more;
 	char title[POINT_NAME_BYTES];
 
 	fprintf(page, "<figure id=\"%s\">\n", chart->name);
@@ -96,7 +96,6 @@ static void print_figure(struct gallery *gallery, const struct chart_bare *chart
 	fputs("</div>\n<figcaption>\n", page);
 	print_paragraph(page, "p", chart->bars);
 	print_paragraph(page, "p", chart->runs);
-	print_paragraph(page, "p", chart->machine);
 	print_paragraph(page, "p", chart->left_out);
 	fputs("</figcaption>\n</figure>\n", page);
 	free(svg);
@@ -115,16 +114,17 @@ static void visit(const struct chart_bare *chart, void *context)
 	}
 }
 
-int html_charts(const struct findings *findings, FILE *page, FILE *errors)
+int html_charts(const struct findings *findings, FILE *page, char **more, FILE *errors)
 {
-	struct gallery gallery = { .page = page };
+	size_t more_length;
+	struct gallery gallery = { page, .more = open_memstream(more, &more_length) };
 	char *why = NULL;
 	size_t length;
 	FILE *failures = open_memstream(&why, &length);
 	int drawn;
 
 	gallery.reasons = open_memstream(&gallery.left_out, &gallery.length);
-	fputs("<section id=\"charts\">\n<h2>Charts</h2>\n", page);
+	fputs("<section id=\"charts\">\n", page);
 	drawn = chart_draw_bare(findings, NULL, 0, visit, &gallery, failures ? failures : errors);
 	if (drawn != 0)
 		fputs("<p class=\"bad\">Some charts could not be drawn.</p>\n", page);
@@ -133,13 +133,15 @@ int html_charts(const struct findings *findings, FILE *page, FILE *errors)
 		print_paragraph(page, "pre", why);
 	}
 	free(why);
-	if (gallery.reasons && fclose(gallery.reasons) == 0 && gallery.length > 0)
-		fprintf(page,
+	if (gallery.reasons && fclose(gallery.reasons) == 0 && gallery.length > 0 && gallery.more)
+		fprintf(gallery.more,
 		        "<details><summary>Charts that do not apply to these "
 		        "results</summary>\n<ul>\n%s</ul>\n"
 		        "</details>\n",
 		        gallery.left_out);
 	free(gallery.left_out);
+	if (gallery.more)
+		fclose(gallery.more);
 	fputs("</section>\n", page);
 	return drawn;
 }

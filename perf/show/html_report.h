@@ -8,6 +8,10 @@
 
 #include <stdio.h>
 
+#include "perf/findings/findings.h"
+
+#define HTML_REPORT_NAME "report.html"
+
 /**
  * html_report(results, path, errors):
  * Write the page on ${results}, a run's folder or a CSV file, to ${path}, whole or not at all.
@@ -18,5 +22,8 @@
  *          is without charts. A sentence is on ${errors}.
  */
 int html_report(const char *results, const char *path, FILE *errors);
+
+/* The same from findings that include their effects. */
+int html_report_write(const struct findings *findings, const char *path, FILE *errors);
 
 #endif

@@ -20,22 +20,22 @@
 #include "show_points.h"
 #include "show_systems.h"
 
-enum { ERROR_BYTES = 1024 };
-
-/* Parameter columns that are wider than this leave too little room for the measurements. */
-enum { KEYS_WIDTH_MAX = 50 };
-
-/* The metric of --by. Crash recovery workloads have a recovery time but no throughput. */
+/* The metric of --by: for people the free one, if all points share it. Programs get the throughput
+ * unless there is only a recovery time. */
 static const char *metric_by(const struct run_set *results, const struct show_choice *choice)
 {
 	bool rates = false, recoveries = false;
+	bool shared = choice->format == TEXT_TABLE_TEXT;
 
 	if (choice->metrics)
-		return choice->metrics;
+		return show_metrics_name(choice->metrics);
 	for (size_t i = 0; i < results->count; i++) {
 		rates |= results->points[i].throughput.count > 0;
 		recoveries |= results->points[i].gone_on_ns.count > 0;
+		shared &= results->points[i].free_metric == results->points->free_metric;
 	}
+	if (shared)
+		return results->points->free_metric->name;
 	return recoveries && !rates ? "gone_on_median_ns" : "ops_per_second";
 }
 
@@ -95,205 +95,124 @@ static const char *explanation(const struct show_choice *choice)
 	return "ci_low, ci_high: 95 % confidence interval of the median, given 6 or more runs.";
 }
 
-/* Returns 0, or 1 with a sentence in ${error}. */
-static int print_chosen(const struct run_set *results, const struct show_choice *choice, FILE *out,
-                        char error[RUN_SET_ERROR_BYTES])
+static int fill_chosen(const struct run_set *results, const struct show_choice *choice,
+                       bool for_people, struct text_table *table, char error[RUN_SET_ERROR_BYTES])
 {
-	const bool as_text = choice->format == TEXT_TABLE_TEXT;
-	const bool for_people = as_text || choice->format == TEXT_TABLE_MARKDOWN;
-	struct text_table table = { 0 };
-	int failure = 0;
-
 	if (choice->faults)
-		failure = fill_faults(results, for_people, &table, error);
-	else if (results->count == 0)
-		failure = show_comparison(results, &table, error);
-	else if (choice->systems)
-		failure = fill_systems(results, &table, error);
-	else if (!choice->by && !choice->metrics && for_people)
-		show_points(results, &results->all, SHOW_INTERVALS, &table);
-	else
-		failure = fill_metrics(results, choice, &table, error);
-	if (!failure) {
-		if (as_text && results->count > 0) {
-			show_notes_heading(results, out);
-			fputc('\n', out);
-		}
-		if (as_text && results->count > 0 && choice->by)
-			fprintf(out, "%s by %s:\n", metric_by(results, choice), choice->by);
-		failure = choice->systems && results->count > 0 && for_people
-		              ? show_systems_apart(results, choice->format, out)
-		              : text_table_print(&table, choice->format, out);
-		if (failure)
-			snprintf(error, RUN_SET_ERROR_BYTES, "out of memory");
-	}
-	if (!failure && as_text && results->count > 0) {
+		return fill_faults(results, for_people, table, error);
+	if (results->count == 0)
+		return show_comparison(results, table, error);
+	return choice->systems ? fill_systems(results, table, error)
+	                       : fill_metrics(results, choice, table, error);
+}
+
+static bool is_of_points(const struct run_set *results, const struct show_choice *choice)
+{
+	return results->count > 0 && !choice->by && !choice->metrics && !choice->systems &&
+	       !choice->faults;
+}
+
+/* ${table} between the problems and the notes. Returns 0 or ENOMEM. */
+static int print_for_people(const struct findings *findings, const struct show_choice *choice,
+                            const struct text_table *table, FILE *out)
+{
+	const struct run_set *results = &findings->results;
+	const bool explained = choice->format == TEXT_TABLE_TEXT && results->count > 0;
+
+	if (explained)
+		paragraph_print(out, "", 0, "%s%s", findings->question, run_set_simulated(results));
+	if (show_notes_findings(findings, SHOW_PROBLEMS, explained ? "\n" : "", choice->format,
+	                        out) > 0 ||
+	    explained)
 		fputc('\n', out);
-		paragraph_print(out, "", 0, "%s", explanation(choice));
-		if (choice->faults)
-			show_notes_lacks(results, out);
-		else
-			show_notes_marks(&table, "", "", out);
-		show_notes_bad_runs(results, out);
-	} else if (!failure && for_people && choice->faults) {
-		fputs("\n" SHOW_FAULTS_NOTE "\n", out);
-	} else if (!failure && for_people) {
-		show_notes_marks(&table, "\nThe sign ", "", out);
+	if (is_of_points(results, choice))
+		return show_points(results, true, choice->format, out);
+	if (explained && choice->by)
+		fprintf(out, "%s by %s:\n", metric_by(results, choice), choice->by);
+	const int failure = choice->systems && results->count > 0
+	                        ? show_systems_apart(results, choice->format, out)
+	                        : text_table_print(table, choice->format, out);
+	fputs(explained ? "\n" : "", out);
+	if (explained || choice->faults)
+		show_notes_paragraph(explanation(choice), choice->format, out);
+	show_notes_footnotes(show_notes_marks(table), choice->format, out);
+	if (explained) {
+		show_notes_settings(results, 0, choice->format, out);
+		show_notes_findings(findings, SHOW_CAVEATS, "\n", choice->format, out);
 	}
-	text_table_free(&table);
-	return failure ? 1 : 0;
-}
-
-/* Print and free ${table}, and add its legend entries to ${entries}. Returns 0 or ENOMEM. */
-static int print_table(struct text_table *table, uint32_t *entries, FILE *out)
-{
-	const int failure = text_table_print(table, TEXT_TABLE_TEXT, out);
-
-	*entries |= show_notes_entries(table);
-	text_table_free(table);
 	return failure;
 }
 
-static bool has_only_probes(const struct run_set *results)
+static int print_chosen(struct findings *findings, const struct show_choice *choice, FILE *out,
+                        FILE *errors)
 {
-	for (size_t i = 0; i < results->count; i++) {
-		if (!run_set_is_probe(&results->points[i]))
-			return false;
-	}
-	return true;
-}
-
-/* One table of all points or, if they differ in too many parameters, one for each scenario. */
-static int print_suite(const struct run_set *results, enum show_detail detail, uint32_t *entries,
-                       FILE *out)
-{
+	const bool for_people =
+	    choice->format == TEXT_TABLE_TEXT || choice->format == TEXT_TABLE_MARKDOWN;
 	struct text_table table = { 0 };
-	int failure = 0;
+	char error[RUN_SET_ERROR_BYTES];
 
-	if (has_only_probes(results)) {
-		if (detail == SHOW_BRIEF)
-			return 0;
-		search_text_probes(results->folder, &table);
-		return print_table(&table, entries, out);
+	if (choice->format == TEXT_TABLE_TEXT && is_of_points(&findings->results, choice)) {
+		findings_add_effects(findings);
+		return show_findings(findings, out, errors);
 	}
-	show_points(results, &results->all, detail, &table);
-	if (results->scope_count < 2 || text_table_keys_width(&table) <= KEYS_WIDTH_MAX)
-		return print_table(&table, entries, out);
-	text_table_free(&table);
-	for (size_t i = 0; i < results->scope_count && !failure; i++) {
-		const struct run_set_scope *scope = &results->scopes[i];
-		const struct run_set_point *point =
-		    &results->points[results->members[scope->first]];
-		char common[POINT_NAME_BYTES];
-
-		show_notes_settings(point, results->all.varying & ~scope->varying, common);
-		fputs(i > 0 ? "\n" : "", out);
-		if (*common)
-			paragraph_print(out, "", 0, "%s: %s", point->scenario, common);
-		show_points(results, scope, detail, &table);
-		failure = print_table(&table, entries, out);
-	}
-	return failure;
-}
-
-/* The job tables of those suites that have one, above one note. Returns 0 or ENOMEM. */
-static int print_faults(const struct run_set *suites, size_t count, FILE *out)
-{
-	bool any = false;
-	int failure = 0;
-
-	for (size_t i = 0; i < count && !failure; i++) {
-		struct text_table table = { 0 };
-
-		if (show_faults(&suites[i], true, &table)) {
-			fprintf(out, "\nJobs under faults in suite %s:\n", suites[i].suite);
-			failure = text_table_print(&table, TEXT_TABLE_TEXT, out);
-			any = true;
-		}
-		text_table_free(&table);
-	}
-	if (any)
-		paragraph_print(out, "", 0, SHOW_FAULTS_NOTE);
-	return failure;
-}
-
-/* The tables of points of ${count} suites as text, above one footer. Returns 0 or 1. */
-static int print_points(const struct run_set *suites, size_t count, enum show_detail detail,
-                        FILE *out, char error[RUN_SET_ERROR_BYTES])
-{
-	uint32_t entries = 0;
-	int failure = 0;
-
-	for (size_t i = 0; i < count; i++) {
-		if (search_table_applies(suites[i].plan))
-			search_text_print(suites[i].folder, "", out);
-	}
-	for (size_t i = 0; i < count && !failure; i++) {
-		fputs(i > 0 ? "\n" : "", out);
-		show_notes_heading(&suites[i], out);
-		fputs(detail == SHOW_BRIEF ? "" : "\n", out);
-		failure = print_suite(&suites[i], detail, &entries, out);
-	}
+	int failure = fill_chosen(&findings->results, choice, for_people, &table, error);
 	if (!failure)
-		show_notes_footer(suites, count, entries, out);
-	failure = failure ? failure : print_faults(suites, count, out);
+		failure = for_people ? print_for_people(findings, choice, &table, out)
+		                     : text_table_print(&table, choice->format, out);
 	if (failure)
-		snprintf(error, RUN_SET_ERROR_BYTES, "out of memory");
+		fprintf(errors, "%s\n", failure == ENOMEM ? "out of memory" : error);
+	text_table_free(&table);
 	return failure ? 1 : 0;
 }
 
-/* Numbers have a point, whatever the user's locale. Only tables of points can be several. */
-static int show_all(const char *const *paths, size_t count, const struct show_choice *choice,
-                    enum show_detail detail, FILE *out, FILE *errors)
+int show_evidence(const struct findings *findings, enum text_table_format format, FILE *out)
 {
-	struct run_set *suites = calloc(count, sizeof(*suites));
-	if (!suites) {
-		fputs("out of memory\n", errors);
-		return 1;
-	}
-	locale_t c_locale = newlocale(LC_ALL_MASK, "C", (locale_t)0);
-	locale_t before = uselocale(c_locale);
-	const bool of_points = choice->format == TEXT_TABLE_TEXT && !choice->by &&
-	                       !choice->metrics && !choice->systems && !choice->faults;
-	char error[ERROR_BYTES];
-	size_t loaded = 0;
+	struct text_table probes = { .roomy = true }, jobs = { 0 };
+	int failure = 0;
 
-	for (size_t i = 0; i < count; i++) {
-		if (run_set_load_measured(paths[i], &suites[loaded], error) == 0)
-			loaded++;
-		else
-			fprintf(errors, "%s\n", error);
+	if (findings->searches.count > 0) {
+		search_text_probes(&findings->searches, &probes);
+		fputc('\n', out);
+		failure = text_table_print(&probes, format, out);
 	}
-	const bool failed = loaded > 0 && (of_points && suites->count > 0
-	                                       ? print_points(suites, loaded, detail, out, error)
-	                                       : print_chosen(suites, choice, out, error));
-	if (failed)
-		fprintf(errors, "%s\n", error);
-	for (size_t i = 0; i < loaded; i++)
-		run_set_free(&suites[i]);
-	free(suites);
-	uselocale(before);
-	freelocale(c_locale);
-	return failed || loaded < count ? 1 : 0;
+	if (!failure && show_faults(&findings->results, true, &jobs)) {
+		fputc('\n', out);
+		failure = text_table_print(&jobs, format, out);
+		show_notes_paragraph(SHOW_FAULTS_NOTE, format, out);
+	}
+	text_table_free(&probes);
+	text_table_free(&jobs);
+	return failure ? failure : show_points(&findings->results, false, format, out);
 }
 
+int show_findings(const struct findings *findings, FILE *out, FILE *errors)
+{
+	show_notes_paragraph(findings->question, TEXT_TABLE_TEXT, out);
+	show_notes_findings(findings, SHOW_LEAD, "\n", TEXT_TABLE_TEXT, out);
+	const bool failed =
+	    show_evidence(findings, TEXT_TABLE_TEXT, out) != 0 || findings->no_memory;
+	show_notes_findings(findings, SHOW_REST, "\n", TEXT_TABLE_TEXT, out);
+	show_notes_findings(findings, SHOW_CAVEATS, "\n", TEXT_TABLE_TEXT, out);
+	if (failed)
+		fputs("out of memory\n", errors);
+	return failed ? 1 : 0;
+}
+
+/* Numbers have a point, whatever the user's locale. */
 int show_chosen(const char *results, const struct show_choice *choice, FILE *out, FILE *errors)
 {
-	return show_all(&results, 1, choice, SHOW_USUAL, out, errors);
-}
+	locale_t c_locale = newlocale(LC_ALL_MASK, "C", (locale_t)0);
+	locale_t before = uselocale(c_locale);
+	struct findings findings;
+	int code = findings_load(results, &findings, errors);
 
-int show_tables(const char *const *results, size_t count, FILE *out, FILE *errors)
-{
-	static const struct show_choice points;
-
-	return show_all(results, count, &points, SHOW_BRIEF, out, errors);
-}
-
-int show_table(const char *results, FILE *out, FILE *errors)
-{
-	static const struct show_choice points;
-
-	return show_chosen(results, &points, out, errors);
+	if (code == 0) {
+		code = print_chosen(&findings, choice, out, errors);
+		findings_free(&findings);
+	}
+	uselocale(before);
+	freelocale(c_locale);
+	return code;
 }
 
 int show_check(const struct show_choice *choice, char error[RUN_SET_ERROR_BYTES])
@@ -333,6 +252,7 @@ int show_charts(const char *results, const char *charts, size_t columns, FILE *o
 
 	if (findings_load(results, &findings, errors) != 0)
 		return 1;
+	show_notes_findings(&findings, SHOW_PROBLEMS, "", TEXT_TABLE_TEXT, out);
 	const int code = chart_draw_bare(&findings, &choice, columns, print_chart, &shown, errors);
 	findings_free(&findings);
 	return code;

@@ -3,9 +3,9 @@
  * in plain ASCII, without escapes, so that a terminal, a file and a mail show the same. And as CSV
  * and JSON for programs: numbers as they are, and nothing else.
  *
- * All functions read ${results}, a run's folder or a CSV file, and return 0, or 1 with a sentence
- * on ${errors} where it cannot be shown: whoever reads ${out} finds results there, or nothing. Runs
- * that are not ok are counted, told with their reason, and are in no other number.
+ * Functions that take a path read ${results}, a run's folder or a CSV file, and return 0, or 1 with
+ * a sentence on ${errors} where it cannot be shown: whoever reads ${out} finds results there, or
+ * nothing. Runs that are not ok are counted, told with their reason, and are in no other number.
  */
 #ifndef PERF_SHOW_H
 #define PERF_SHOW_H
@@ -15,7 +15,7 @@
 #include <stdio.h>
 
 #include "perf/base/text_table.h"
-#include "perf/analysis/run_set.h"
+#include "perf/findings/findings.h"
 
 /* What is shown. All zero: the table of points. */
 struct show_choice {
@@ -34,10 +34,10 @@ int show_chosen(const char *results, const struct show_choice *choice, FILE *out
 /* Charts as text, ${columns} wide; what is wrong, and what was left out, is said on ${errors}. */
 int show_charts(const char *results, const char *charts, size_t columns, FILE *out, FILE *errors);
 
-/* A table, a line for each point. What all points have in common stands above it, once. */
-int show_table(const char *results, FILE *out, FILE *errors);
+/* The tables that support the findings: of probes, of jobs and of points. Errors: ENOMEM. */
+int show_evidence(const struct findings *findings, enum text_table_format format, FILE *out);
 
-/* Brief tables of ${count} run directories, with one legend and one count of suspect runs. */
-int show_tables(const char *const *results, size_t count, FILE *out, FILE *errors);
+/* The output of `run` and `show`: question, answer, evidence and caveats. Returns 0 or 1. */
+int show_findings(const struct findings *findings, FILE *out, FILE *errors);
 
 #endif

@@ -12,6 +12,7 @@
 #include "show_points.h"
 #include "monitor/base/suggest.h"
 #include "perf/base/units.h"
+#include "perf/results/columns.h"
 
 enum { METRIC_BYTES = 64 };
 
@@ -46,6 +47,14 @@ void show_metrics_marked(const struct run_set *results, const struct run_set_poi
 	show_metrics_value(metric, value, for_people, plain);
 	sentence(text, SHOW_METRICS_CELL_BYTES, "%s%s%s", for_people && at_least ? ">" : "", plain,
 	         for_people && unsteady ? "!" : "");
+}
+
+const char *show_metrics_name(const char *name)
+{
+	const struct metric *metric = metrics_find(name);
+	const struct column *column = columns_find_printed(name);
+
+	return metric ? metric->name : column ? column->name : name;
 }
 
 int show_metrics_spread(const struct run_set *results, size_t index, const char *metric,
@@ -144,11 +153,12 @@ static int add_rows(const struct run_set *results, size_t index, const char *met
 {
 	for (const char *entry = metrics; entry; entry = strchr(entry, ',')) {
 		struct spread spread;
-		char metric[METRIC_BYTES];
+		char typed[METRIC_BYTES];
 		int failure;
 
 		entry += *entry == ',';
-		sentence(metric, sizeof(metric), "%.*s", (int)strcspn(entry, ","), entry);
+		sentence(typed, sizeof(typed), "%.*s", (int)strcspn(entry, ","), entry);
+		const char *metric = show_metrics_name(typed);
 		failure = show_metrics_spread(results, index, metric, &spread, error);
 		if (failure)
 			return failure;

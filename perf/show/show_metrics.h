@@ -29,6 +29,9 @@ int show_metrics(const struct run_set *results, const char *metrics, bool for_pe
 void show_metrics_value(const char *metric, double value, bool for_people,
                         char text[SHOW_METRICS_CELL_BYTES]);
 
+/* The metric or column that tables print as ${name}; otherwise ${name} itself. */
+const char *show_metrics_name(const char *name);
+
 /* The spread of ${metric} at point number ${index}. Errors as above. */
 int show_metrics_spread(const struct run_set *results, size_t index, const char *metric,
                         struct spread *spread, char error[RUN_SET_ERROR_BYTES]);

@@ -1,35 +1,35 @@
-/* show_notes.h: the text around a table of results in a terminal. */
+/* show_notes.h: the findings and the notes around a table of results, in any format for people. */
 #ifndef PERF_SHOW_NOTES_H
 #define PERF_SHOW_NOTES_H
 
-#include <stdint.h>
 #include <stdio.h>
 
 #include "perf/base/text_table.h"
-#include "perf/analysis/point_name.h"
+#include "perf/findings/findings.h"
 
-/* Above the table: the number of runs, and the settings that all points share. */
-void show_notes_heading(const struct run_set *results, FILE *out);
+/* One paragraph of plain ${text}. */
+void show_notes_paragraph(const char *text, enum text_table_format format, FILE *out);
 
-/* The set of legend entries that explain the headings of ${table}. Sets can be joined with |. */
-uint32_t show_notes_entries(const struct text_table *table);
+enum show_part {
+	SHOW_PROBLEMS, /* all of them, for a table that the user has chosen */
+	SHOW_LEAD,     /* the verdict and the answer */
+	SHOW_REST,     /* the findings that did not fit into the lead */
+	SHOW_CAVEATS
+};
 
-/* Below the tables of ${count} suites: the legend with these ${entries}, the suspect runs of all
- * suites together, and the runs that were not supported or failed. */
-void show_notes_footer(const struct run_set *suites, size_t count, uint32_t entries, FILE *out);
+/* Print ${before} and that part of the findings, unless it is empty. Returns its size. */
+size_t show_notes_findings(const struct findings *findings, enum show_part part, const char *before,
+                           enum text_table_format format, FILE *out);
 
-/* Each run that is excluded from the figures, with the reason. */
-void show_notes_bad_runs(const struct run_set *results, FILE *out);
+/* The settings that differ from the defaults, and that no column of ${shown} gives. */
+void show_notes_settings(const struct run_set *results, factor_set shown,
+                         enum text_table_format format, FILE *out);
 
-/* Why runs are not supported, each reason once. */
-void show_notes_lacks(const struct run_set *results, FILE *out);
+/* The mark "*", which show_notes_marks() does not look for. */
+enum { SHOW_MARK_CROWDED = 1 };
 
-/* Name the factors ${set} of ${point}, except those that are off, such as a jitter of 0. */
-void show_notes_settings(const struct run_set_point *point, factor_set set,
-                         char text[POINT_NAME_BYTES]);
-
-/* Explain the marks of show_metrics_marked() that occur in ${table}, one on each line. */
-void show_notes_marks(const struct text_table *table, const char *before, const char *after,
-                      FILE *out);
+/* The set of marks that occur in ${table}, and the footnotes that explain such a set. */
+unsigned show_notes_marks(const struct text_table *table);
+void show_notes_footnotes(unsigned marks, enum text_table_format format, FILE *out);
 
 #endif

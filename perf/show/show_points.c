@@ -4,9 +4,16 @@
 #include <math.h>
 #include <stdio.h>
 #include <string.h>
+#include <errno.h>
+#include <stdlib.h>
 
 #include "perf/base/units.h"
-#include "show_metrics.h"
+#include "monitor/base/paragraph.h"
+#include "monitor/base/sentence.h"
+#include "monitor/base/utf8.h"
+#include "perf/analysis/free_metric.h"
+#include "perf/quality/quality.h"
+#include "show_notes.h"
 
 /* "10 ms" as "10ms". */
 static void print_dense(const char *time, char *text, size_t room)
@@ -32,23 +39,11 @@ void show_time_marked(double duration_ns, bool at_least, char *text, size_t room
 	show_time(duration_ns, text + at_least, room - at_least);
 }
 
-/* Where a column is needed. */
-enum need {
-	ALWAYS,
-	ITEMS,
-	FLOW,
-	FLOW_DETAIL,
-	WORK,
-	LOSSES,
-	REPEATS,
-	OTHERS,
-	FAULTS,
-	SUSPECTS,
-	INTERVALS,
-	SIMULATED,
-	RANGES,
-	NEEDS
-};
+/* The loads for which the main table has a column. */
+enum { CLOSED = 1, OPEN = 2, ANY = CLOSED | OPEN };
+
+/* Wider parameter columns leave too little room for the figures, so one name replaces them. */
+enum { KEYS_WIDTH_MAX = 44 };
 
 /* Print what ${column} says of ${point}; "" where it has nothing. */
 struct column_shown;
@@ -57,21 +52,23 @@ typedef void print_cell(const struct run_set_point *point, const struct column_s
 
 struct column_shown {
 	const char *heading;
-	bool left; /* flush left, as words are */
 	print_cell *print;
-	enum need need;
-	double quantile;
-	const char *operation;
-	enum factor factor;
 	const char *metric;
+	int loads;
+	bool unless_zero; /* omitted if it is 0 at all points */
+	bool left;        /* flush left, as words are */
+	bool hourly;      /* all its rates are too low to be read per second */
+	enum factor factor;
 	const struct run_set *results;
 };
 
 static void print_name(const struct run_set_point *point, const struct column_shown *column,
                        char cell[POINT_NAME_BYTES])
 {
-	(void)column;
-	point_name_whole(point, cell);
+	char settings[POINT_NAME_BYTES];
+
+	point_name_factors(point, point->scope->telling | point->scope->marked, settings);
+	point_name_join(column->results->scope_count > 1 ? point->scenario : "", settings, cell);
 }
 
 static void print_scenario(const struct run_set_point *point, const struct column_shown *column,
@@ -116,51 +113,56 @@ static void print_factor(const struct run_set_point *point, const struct column_
 static void print_runs(const struct run_set_point *point, const struct column_shown *column,
                        char cell[POINT_NAME_BYTES])
 {
-	if (column->need == SUSPECTS)
-		snprintf(cell, POINT_NAME_BYTES, "%zu", point->suspect);
-	else
-		snprintf(cell, POINT_NAME_BYTES, "%zu/%zu", point->count, point->runs);
+	(void)column;
+	snprintf(cell, POINT_NAME_BYTES, "%zu/%zu", point->count, point->runs);
 }
 
-static void print_rate(const struct run_set_point *point, const struct column_shown *column,
-                       char cell[POINT_NAME_BYTES])
+static void print_suspects(const struct run_set_point *point, const struct column_shown *column,
+                           char cell[POINT_NAME_BYTES])
 {
-	show_metrics_marked(column->results, point, "ops_per_second", point->throughput.median,
-	                    false, true, cell);
+	(void)column;
+	snprintf(cell, POINT_NAME_BYTES, "%zu", point->suspect);
+}
+
+static void print_value(const struct column_shown *column, double value, bool at_least,
+                        char cell[POINT_NAME_BYTES])
+{
+	const char *unit = metrics_find(column->metric)->unit;
+	const bool hourly = column->hourly && strcmp(unit, "1/s") == 0;
+	char text[UNITS_TEXT_BYTES];
+
+	(strcmp(unit, "ns") == 0 ? units_print_time
+	                         : units_print_thousands)(hourly ? 3600 * value : value, text);
+	sentence_append(cell, POINT_NAME_BYTES, "%s%s%s", at_least ? ">" : "", text,
+	                hourly ? "/h" : "");
 }
 
 static void print_range(const struct run_set_point *point, const struct column_shown *column,
                         char cell[POINT_NAME_BYTES])
 {
-	const struct spread *rate = &point->throughput;
-	const bool interval = column->need == INTERVALS;
-	char low[UNITS_TEXT_BYTES], high[UNITS_TEXT_BYTES];
+	const struct spread own = run_set_column(column->results, point, column->metric);
 
-	units_print_throughput(interval ? rate->bar_low : rate->low, low);
-	units_print_throughput(interval ? rate->bar_high : rate->high, high);
-	if (interval ? rate->interval : rate->count > 0)
-		snprintf(cell, POINT_NAME_BYTES, "%s..%s", low, high);
+	if (own.count < 2)
+		return;
+	print_value(column, own.low, own.ceiling.low > 0, cell);
+	sentence_append(cell, POINT_NAME_BYTES, "..");
+	print_value(column, own.high, own.ceiling.high > 0, cell);
 }
 
-/* A percentile of all of the point's operations; of a file without histograms, the median of what
- * its runs say. "-" where too few operations lie beyond it. */
-static void print_latency(const struct run_set_point *point, const struct column_shown *column,
-                          char cell[POINT_NAME_BYTES])
+static void print_interval(const struct run_set_point *point, const struct column_shown *column,
+                           char cell[POINT_NAME_BYTES])
 {
-	const struct histogram *all = pooled_find(point, column->operation, OPERATION_SERVICE);
-	const struct spread *own =
-	    &(*column->operation == 'p' ? point->put_ns : point->get_ns)[column->quantile > 0.5];
+	const struct spread own = run_set_column(column->results, point, column->metric);
 
-	show_time_marked(
-	    all              ? pooled_ns(all, column->quantile)
-	    : own->count > 0 ? own->median
-	                     : -1,
-	    all ? pooled_at_least(point, column->operation, OPERATION_SERVICE, column->quantile)
-	        : own->ceiling.median > 0,
-	    cell, POINT_NAME_BYTES);
+	if (!own.interval)
+		return;
+	print_value(column, own.bar_low, own.ceiling.bar_low > 0, cell);
+	sentence_append(cell, POINT_NAME_BYTES, "..");
+	print_value(column, own.bar_high, own.ceiling.bar_high > 0, cell);
 }
 
-/* The median of the runs' values; of a percentile, the one over all runs if there is one. */
+/* A percentile covers the operations of all runs. Any other figure is the median of the runs, and
+ * so is the free metric, because the findings compare runs. */
 static void print_metric(const struct run_set_point *point, const struct column_shown *column,
                          char cell[POINT_NAME_BYTES])
 {
@@ -169,60 +171,36 @@ static void print_metric(const struct run_set_point *point, const struct column_
 	bool at_least;
 	double value = pooled_metric_ns(point, metric, &at_least);
 
-	if (isnan(value)) {
-		value = own.count > 0 ? own.median : -1;
+	if (isnan(value) || metric == point->free_metric) {
+		value = own.median;
 		at_least = own.ceiling.median > 0;
 	}
-	if (value < 0)
-		show_time(value, cell, POINT_NAME_BYTES);
-	else
-		show_metrics_marked(column->results, point, metric->name, value, at_least, true,
-		                    cell);
+	if (!isnan(value))
+		print_value(column, value, at_least, cell);
 }
 
-static bool is_other(const struct pooled_operation *pooled)
+static void print_rate(const struct run_set_point *point, const struct column_shown *column,
+                       char cell[POINT_NAME_BYTES])
 {
-	return pooled->clock == OPERATION_RESPONSE ||
-	       (strcmp(pooled->operation, "put") != 0 && strcmp(pooled->operation, "get") != 0);
+	print_metric(point, column, cell);
+	if (*cell && run_set_unsteady(column->results, point))
+		sentence_append(cell, POINT_NAME_BYTES, "!");
 }
 
-/* Of what is neither a put nor a get, or was timed from a schedule, the one that somebody waits
- * for: by its response time, if it had a schedule; and a broadcast before the wake-ups of which it
- * consists. */
-static void print_other(const struct run_set_point *point, const struct column_shown *column,
-                        char cell[POINT_NAME_BYTES])
+/* In an open loop, the duration of a get is mostly idle time. */
+static void print_get(const struct run_set_point *point, const struct column_shown *column,
+                      char cell[POINT_NAME_BYTES])
 {
-	const struct pooled_operation *main = NULL;
-	int most = -1;
-
-	for (size_t i = 0; i < point->pooled.count; i++) {
-		const struct pooled_operation *other = point->pooled.operations[i];
-		int weight = 2 * (other->clock == OPERATION_RESPONSE) +
-		             (strcmp(other->operation, "broadcast") == 0);
-
-		if (is_other(other) && weight > most) {
-			most = weight;
-			main = other;
-		}
-	}
-	if (main && column->quantile > 0)
-		show_time_marked(
-		    pooled_ns(&main->histogram, column->quantile),
-		    pooled_at_least(point, main->operation, main->clock, column->quantile), cell,
-		    POINT_NAME_BYTES);
-	else if (main)
-		snprintf(cell, POINT_NAME_BYTES, "%s%s", main->operation,
-		         main->clock == OPERATION_RESPONSE ? " response" : "");
+	if (!free_metric_is_open(point))
+		print_metric(point, column, cell);
 }
 
-static void print_messages(const struct run_set_point *point, const struct column_shown *column,
-                           char cell[POINT_NAME_BYTES])
+/* Without work, the job latency repeats the item latency. */
+static void print_job(const struct run_set_point *point, const struct column_shown *column,
+                      char cell[POINT_NAME_BYTES])
 {
-	(void)column;
-	if (point->messages.count > 0 && point->messages.median >= 999)
-		units_print_thousands(point->messages.median, cell);
-	else if (point->messages.count > 0)
-		snprintf(cell, POINT_NAME_BYTES, "%.3g", point->messages.median);
+	if (run_set_column(column->results, point, "consumer_busy_ratio").median > 0)
+		print_metric(point, column, cell);
 }
 
 void show_gone_on(const struct run_set_point *point, char cell[POINT_NAME_BYTES])
@@ -256,219 +234,257 @@ static void print_busy(const struct run_set_point *point, const struct column_sh
 		snprintf(cell, POINT_NAME_BYTES, "%.0f%%", 100 * busy.median);
 }
 
-static void print_most(const struct run_set_point *point, const struct column_shown *column,
-                       char cell[POINT_NAME_BYTES])
+static void print_sum(const struct run_set_point *point, const struct column_shown *column,
+                      char cell[POINT_NAME_BYTES])
 {
-	const struct spread jobs = run_set_column(column->results, point, column->metric);
+	double sum = 0;
 
-	if (jobs.count > 0)
-		snprintf(cell, POINT_NAME_BYTES, "%.0f", jobs.high);
+	for (size_t i = 0; i < point->count; i++)
+		sum += csv_read_value(&column->results->table, point->rows[i], column->metric);
+	if (point->count > 0 && !isnan(sum))
+		snprintf(cell, POINT_NAME_BYTES, "%.0f", sum);
 }
 
 static void print_audit(const struct run_set_point *point, const struct column_shown *column,
                         char cell[POINT_NAME_BYTES])
 {
 	(void)column;
-	snprintf(cell, POINT_NAME_BYTES, "%s", point->audit);
+	snprintf(cell, POINT_NAME_BYTES, "%s", point->audit ? point->audit : "");
 }
 
-/* Behind the factors. */
+/* In order of importance: the main table has the free metric, and as many others as fit a line. */
 static const struct column_shown measures[] = {
-	{ "runs", .print = print_runs },
-	{ "suspect", .print = print_runs, .need = SUSPECTS },
-	{ "ops/s", .print = print_rate },
-	{ "95 % CI", .print = print_range, .need = INTERVALS },
-	{ "min..max", .print = print_range, .need = RANGES },
-	{ "items/s", .print = print_metric, FLOW_DETAIL, .metric = "items_per_second" },
-	{ "backlog", .print = print_metric, FLOW_DETAIL, .metric = "backlog_mean" },
-	{ "item50", .print = print_metric, FLOW, .metric = "item_latency_p50_ns" },
-	{ "item99", .print = print_metric, FLOW, .metric = "item_latency_p99_ns" },
-	{ "job99", .print = print_metric, WORK, .metric = "job_latency_p99_ns" },
-	{ "working", .print = print_busy, WORK, .metric = "consumer_busy_ratio" },
-	{ "put50", .print = print_latency, ITEMS, 0.5, "put" },
-	{ "put99", .print = print_latency, ITEMS, 0.99, "put" },
-	{ "get50", .print = print_latency, ITEMS, 0.5, "get" },
-	{ "get99", .print = print_latency, ITEMS, 0.99, "get" },
-	{ "operation", true, .print = print_other, OTHERS },
-	{ "p50", .print = print_other, OTHERS, 0.5 },
-	{ "p99", .print = print_other, OTHERS, 0.99 },
-	{ "msg/op", .print = print_messages },
-	{ "busy", .print = print_busy, SIMULATED, .metric = "server_busy_ratio" },
-	{ "recovery", .print = print_gone_on, .need = FAULTS },
-	{ "lost", .print = print_most, LOSSES, .metric = "jobs_lost" },
-	{ "repeated", .print = print_most, REPEATS, .metric = "jobs_repeated" },
-	{ "audit", true, .print = print_audit },
+	{ "ops/s", print_rate, "ops_per_second", .loads = 0 },
+	{ "items/s", print_metric, "items_per_second", .loads = OPEN },
+	{ "lost", print_sum, "jobs_lost", .loads = ANY, .unless_zero = true },
+	{ "repeated", print_sum, "jobs_repeated", .loads = ANY, .unless_zero = true },
+	{ "recovery", print_gone_on, "gone_on_median_ns", .loads = ANY },
+	{ "put p50", print_metric, "put_p50_ns", .loads = CLOSED },
+	{ "put p99", print_metric, "put_p99_ns", .loads = CLOSED },
+	{ "item p50", print_metric, "item_latency_p50_ns", .loads = OPEN },
+	{ "item p99", print_metric, "item_latency_p99_ns", .loads = ANY },
+	{ "job p99", print_job, "job_latency_p99_ns", .loads = OPEN },
+	{ "backlog", print_metric, "backlog_mean", .loads = OPEN },
+	{ "consumers busy", print_busy, "consumer_busy_ratio", .loads = OPEN, .unless_zero = true },
+	{ "enter p50", print_metric, "enter_p50_ns", .loads = CLOSED },
+	{ "enter p99", print_metric, "enter_p99_ns", .loads = CLOSED },
+	{ "broadcast p50", print_metric, "broadcast_p50_ns", .loads = CLOSED },
+	{ "broadcast p99", print_metric, "broadcast_p99_ns", .loads = CLOSED },
+	{ "wake p50", print_metric, "wake_p50_ns", .loads = CLOSED },
+	{ "wake p99", print_metric, "wake_p99_ns", .loads = CLOSED },
+	{ "put response p50", print_metric, "put_response_p50_ns", .loads = 0 },
+	{ "put response p99", print_metric, "put_response_p99_ns", .loads = 0 },
+	{ "enter response p50", print_metric, "enter_response_p50_ns", .loads = OPEN },
+	{ "enter response p99", print_metric, "enter_response_p99_ns", .loads = OPEN },
+	{ "broadcast response p50", print_metric, "broadcast_response_p50_ns", .loads = OPEN },
+	{ "broadcast response p99", print_metric, "broadcast_response_p99_ns", .loads = OPEN },
+	{ "get p50", print_get, "get_p50_ns", .loads = 0 },
+	{ "get p99", print_get, "get_p99_ns", .loads = 0 },
+	{ "msg/op", print_metric, "messages_per_operation", .loads = ANY },
+	{ "server busy", print_busy, "server_busy_ratio", .loads = ANY },
+	{ "suspect", print_suspects, NULL, .loads = 0, .unless_zero = true },
+	{ "audit", print_audit, NULL, .loads = 0 },
 };
 
 enum { MEASURES = sizeof(measures) / sizeof(*measures) };
 
-static const struct run_set_point *member(const struct run_set *results,
-                                          const struct run_set_scope *scope, size_t index)
+/* The rows and columns of one table. */
+struct layout {
+	const struct run_set *results;
+	const struct run_set_point **points;
+	size_t rows;
+	struct column_shown columns[FACTORS + MEASURES + 5];
+	size_t count, keys, width;
+	factor_set shown;
+};
+
+/* The first cell of a row carries the mark of oversubscription. Returns whether this one does. */
+static bool print_at(const struct run_set_point *point, const struct column_shown *column,
+                     bool first, char cell[POINT_NAME_BYTES])
 {
-	return &results->points[results->members[scope->first + index]];
+	const bool crowded = first && run_set_runs_with(column->results, point,
+	                                                QUALITY_BIT(QUALITY_OVERSUBSCRIPTION)) > 0;
+
+	cell[0] = '\0';
+	column->print(point, column, cell);
+	if (crowded)
+		sentence_append(cell, POINT_NAME_BYTES, " *");
+	return crowded;
 }
 
-static void find_needs(const struct run_set *results, const struct run_set_scope *scope,
-                       enum show_detail detail, bool needs[NEEDS])
+/* Add ${column}, unless it is empty or would make the table wider than ${room}. With limited room,
+ * a column that has one value in many rows is omitted too. */
+static bool add_column(struct layout *layout, struct column_shown column, size_t room)
 {
-	bool items = false;
-	bool producers = false;
+	char first[POINT_NAME_BYTES], other[POINT_NAME_BYTES];
+	size_t width = strlen(column.heading);
+	bool filled = false, constant = room != SIZE_MAX && layout->rows > 2 && column.loads;
+	double highest = 0, unit_s;
 
-	needs[ALWAYS] = true;
-	needs[SUSPECTS] = results->runs_suspect > 0;
-	needs[INTERVALS] = detail == SHOW_INTERVALS;
-	for (size_t i = 0; i < scope->count; i++) {
-		const struct run_set_point *point = member(results, scope, i);
+	for (size_t i = 0; i < layout->rows && column.metric; i++)
+		highest =
+		    fmax(highest,
+		         run_set_column(layout->results, layout->points[i], column.metric).median);
+	(void)units_of_rate(highest, &unit_s);
+	column.hourly = unit_s > 1;
+	column.results = layout->results;
+	column.left |= layout->count == 0;
+	for (size_t i = 0; i < layout->rows; i++) {
+		char *cell = i == 0 ? first : other;
 
-		for (size_t k = 0; k < point->pooled.count; k++)
-			*(is_other(point->pooled.operations[k]) ? &needs[OTHERS] : &items) = true;
-		needs[FLOW] |= run_set_column(results, point, "backlog_mean").count > 0;
-		needs[WORK] |= detail != SHOW_BRIEF &&
-		               run_set_column(results, point, "consumer_busy_ratio").median > 0;
-		needs[RANGES] |= detail != SHOW_BRIEF || !point->simulated || point->count > 1;
-		needs[LOSSES] |= run_set_column(results, point, "jobs_lost").high > 0;
-		needs[REPEATS] |= run_set_column(results, point, "jobs_repeated").high > 0;
-		needs[SIMULATED] |= point->simulated;
-		producers |= point->producers > 0;
-		needs[FAULTS] |= point->gone_on_ns.count + point->stuck.count > 0;
+		print_at(layout->points[i], &column, layout->count == 0, cell);
+		filled |= *cell && !(column.unless_zero && *cell == '0');
+		constant &= strcmp(cell, first) == 0;
+		width = utf8_width(cell) > width ? utf8_width(cell) : width;
 	}
-	needs[FLOW_DETAIL] = needs[FLOW] && detail != SHOW_BRIEF;
-	needs[ITEMS] = items || (producers && !needs[OTHERS]);
+	if (!filled || constant || layout->width + width > room)
+		return false;
+	layout->columns[layout->count++] = column;
+	layout->width += width + 2;
+	return true;
 }
 
-static size_t choose_measures(const struct run_set *results, const struct run_set_scope *scope,
-                              enum show_detail detail, struct column_shown columns[MEASURES])
+static bool varies(const struct layout *layout, factor_set factors)
 {
-	bool needs[NEEDS] = { false };
-	size_t count = 0;
+	for (size_t i = 1; i < layout->rows; i++) {
+		if (!run_set_agree(layout->points[0], layout->points[i], factors))
+			return true;
+	}
+	return false;
+}
 
-	find_needs(results, scope, detail, needs);
+/* Of a compound such as transport and link, only the part that varies is shown. */
+static void add_factor(struct layout *layout, enum factor whole)
+{
+	const enum factor part = run_set_narrow(layout->results, &layout->results->all, whole);
+	const enum factor factor =
+	    varies(layout, factor_parts(whole) & ~FACTOR_BIT(part)) ? whole : part;
+	struct column_shown column = { point_name_heading(factor), print_factor, .factor = factor,
+		                       .left =
+		                           factor == FACTOR_POLL || !point_name_is_number(factor) };
+
+	for (size_t i = 0; i < layout->rows && factor == FACTOR_WORKERS; i++) {
+		if (layout->points[i]->producers < 0)
+			column.heading = "workers";
+	}
+	add_column(layout, column, SIZE_MAX);
+	layout->shown |= FACTOR_BIT(factor);
+}
+
+/* The scenario, the factors that a scenario sweeps, and those of ${more} that vary. */
+static void add_keys(struct layout *layout, factor_set more)
+{
+	factor_set swept = 0;
+
+	layout->count = layout->width = 0;
+	layout->shown = 0;
+	for (size_t i = 0; i < layout->rows; i++)
+		swept |= layout->points[i]->scope->telling | layout->points[i]->scope->marked;
+	if (layout->results->scope_count > 1 || swept == 0)
+		add_column(layout,
+		           (struct column_shown){ "scenario", print_scenario, .left = true },
+		           SIZE_MAX);
+	for (enum factor factor = FACTOR_NONE + 1; factor < FACTORS; factor++) {
+		if (swept & FACTOR_BIT(factor) ||
+		    (more & FACTOR_BIT(factor) && varies(layout, FACTOR_BIT(factor))))
+			add_factor(layout, factor);
+	}
+}
+
+static void choose_keys(struct layout *layout, bool all)
+{
+	add_keys(layout,
+	         layout->results->all.telling | POINT_NAME_SIZE | FACTOR_BIT(FACTOR_ENGINE));
+	if (layout->width > KEYS_WIDTH_MAX && !all)
+		add_keys(layout, 0);
+	struct layout named = { layout->results, layout->points, .rows = layout->rows };
+	if (layout->width > KEYS_WIDTH_MAX &&
+	    add_column(&named, (struct column_shown){ "point", print_name, .left = true },
+	               layout->width - 3))
+		*layout = named;
+	layout->keys = layout->count;
+}
+
+static void choose_figures(struct layout *layout, bool all)
+{
+	const char *lead = layout->points[0]->free_metric->name;
+	const int load = free_metric_is_open(layout->points[0]) ? OPEN : CLOSED;
+	const size_t room = all ? SIZE_MAX : PARAGRAPH_WIDTH;
+	size_t first = 0;
+
+	while (strcmp(measures[first].metric, lead) != 0)
+		first++;
+	if (all || layout->results->runs_ok < layout->results->runs)
+		add_column(layout, (struct column_shown){ "runs", .print = print_runs }, SIZE_MAX);
+	add_column(layout, measures[first], SIZE_MAX);
+	if (!add_column(layout, (struct column_shown){ "95 % CI", print_interval, .metric = lead },
+	                room) ||
+	    all)
+		add_column(layout, (struct column_shown){ "min..max", print_range, .metric = lead },
+		           room);
 	for (size_t i = 0; i < MEASURES; i++) {
-		if (!needs[measures[i].need])
-			continue;
-		columns[count] = measures[i];
-		columns[count++].results = results;
+		/* Without items, the rate that an open loop reached is that of its operations. */
+		const bool rate = i == 0 && layout->points[0]->producers <= 0;
+
+		if (i != first && (all || rate || measures[i].loads & load))
+			add_column(layout, measures[i], room);
 	}
-	return count;
 }
 
-/* Workers are producers and consumers only where all points have some. */
-static const char *name_workers(const struct run_set *results, const struct run_set_scope *scope)
+/* Print the table, and add its marks to *${marks}. */
+static int print_layout(const struct layout *layout, enum text_table_format format, unsigned *marks,
+                        FILE *out)
 {
-	for (size_t i = 0; i < scope->count; i++) {
-		if (member(results, scope, i)->producers < 0)
-			return "workers";
+	struct text_table table = { .keys = layout->keys };
+
+	for (size_t k = 0; k < layout->count; k++)
+		text_table_heading(&table, layout->columns[k].heading, layout->columns[k].left);
+	for (size_t i = 0; i < layout->rows * layout->count; i++) {
+		const struct column_shown *column = &layout->columns[i % layout->count];
+		char cell[POINT_NAME_BYTES] = "";
+
+		if (print_at(layout->points[i / layout->count], column, column == layout->columns,
+		             cell))
+			*marks |= SHOW_MARK_CROWDED;
+		text_table_cell(&table, cell);
 	}
-	return point_name_heading(FACTOR_WORKERS);
+	fputs(format == TEXT_TABLE_TEXT ? "\n" : "", out);
+	const int failure = layout->count > 0 ? text_table_print(&table, format, out) : 0;
+	*marks |= show_notes_marks(&table);
+	text_table_free(&table);
+	return failure;
 }
 
-/* The only part of a compound that varies, such as journal or link; otherwise ${factor} itself. */
-static enum factor narrow(const struct run_set *results, const struct run_set_scope *scope,
-                          enum factor factor)
+int show_points(const struct run_set *results, bool all, enum text_table_format format, FILE *out)
 {
-	const enum factor part = run_set_narrow(results, scope, factor);
+	struct layout layout = { results, .points = calloc(results->count + 1,
+		                                           sizeof(struct run_set_point *)) };
+	size_t count;
+	const struct metric *metrics = metrics_all(&count);
+	factor_set shown = 0, omitted = 0;
+	unsigned marks = 0;
+	int failure = layout.points ? 0 : ENOMEM;
 
-	for (size_t i = 1; i < scope->count; i++) {
-		if (!run_set_agree(member(results, scope, 0), member(results, scope, i),
-		                   factor_parts(factor) & ~FACTOR_BIT(part)))
-			return factor;
-	}
-	return part;
-}
+	for (size_t k = 0; k < (all ? 1 : 2 * count) && !failure; k++) {
+		layout.rows = 0;
+		for (size_t i = 0; i < results->count; i++) {
+			const struct run_set_point *point = &results->points[i];
 
-static struct column_shown factor_column(const struct run_set *results,
-                                         const struct run_set_scope *scope, enum factor factor)
-{
-	return (
-	    struct column_shown){ .heading = factor == FACTOR_WORKERS ? name_workers(results, scope)
-		                                                      : point_name_heading(factor),
-		                  .left = factor == FACTOR_POLL || !point_name_is_number(factor),
-		                  .print = print_factor,
-		                  .factor = factor };
-}
-
-/* A factor has no column if all points agree in it, and of the lesser ones only those have one that
- * are needed to tell points apart. Returns how many columns there are. */
-static size_t choose_columns(const struct run_set *results, const struct run_set_scope *scope,
-                             enum show_detail detail,
-                             struct column_shown columns[1 + FACTORS + MEASURES])
-{
-	factor_set shown = scope->telling | (scope->varying & (factor_set)POINT_NAME_SIZE);
-	size_t count = 0;
-
-	/* A swept key has a column even if one of its consequences tells the points apart. */
-	for (size_t i = 0; i < scope->count; i++)
-		shown |= member(results, scope, i)->scope->telling;
-	if (results->simulated > 0)
-		shown |= FACTOR_BIT(FACTOR_CLOCK);
-	columns[count++] = (struct column_shown){ "scenario", true, .print = print_scenario };
-	for (enum factor i = FACTOR_NONE + 1; i <= FACTORS; i++) {
-		/* The build is the last one to ask for. */
-		const enum factor factor = i == FACTORS ? FACTOR_BUILD : i;
-
-		if ((i != FACTOR_BUILD) && shown & FACTOR_BIT(factor))
-			columns[count++] =
-			    factor_column(results, scope, narrow(results, scope, factor));
-	}
-	return count + choose_measures(results, scope, detail, columns + count);
-}
-
-static void fill(const struct run_set *results, const struct run_set_scope *scope,
-                 const struct column_shown *columns, size_t count, struct text_table *table)
-{
-	for (size_t i = 0; i < count; i++)
-		text_table_heading(table, columns[i].heading, columns[i].left);
-	for (size_t i = 0; i < scope->count; i++) {
-		const struct run_set_point *point = member(results, scope, i);
-
-		for (size_t k = 0; k < count && (point->runs > 0 || point->lacking == 0); k++) {
-			char cell[POINT_NAME_BYTES] = "";
-
-			columns[k].print(point, &columns[k], cell);
-			text_table_cell(table, cell);
+			if (point->runs > 0 && (all || (point->free_metric == &metrics[k / 2] &&
+			                                (point->producers > 0) == (k % 2 == 0) &&
+			                                !run_set_is_probe(point))))
+				layout.points[layout.rows++] = point;
 		}
+		if (layout.rows == 0)
+			continue;
+		choose_keys(&layout, all);
+		choose_figures(&layout, all);
+		failure = print_layout(&layout, format, &marks, out);
+		shown |= layout.shown;
+		omitted |= ~layout.shown;
 	}
-}
-
-void show_points(const struct run_set *results, const struct run_set_scope *scope,
-                 enum show_detail detail, struct text_table *table)
-{
-	struct column_shown columns[1 + FACTORS + MEASURES];
-	const size_t count = choose_columns(results, scope, detail, columns);
-
-	/* As text, a table that is too wide is split into throughput, items and latency. */
-	for (size_t i = 0; i < count; i++) {
-		if (columns[i].print == print_factor || columns[i].print == print_scenario)
-			table->keys = i + 1;
-		else if (columns[i].print == print_range)
-			table->split = i + 1;
-		else if (columns[i].need == FLOW || columns[i].need == WORK)
-			*(detail == SHOW_BRIEF ? &table->split : &table->second_split) = i + 1;
-	}
-	fill(results, scope, columns, count, table);
-}
-
-/* Of interval and range it has the one that says more. */
-void show_points_named(const struct run_set *results, struct text_table *table)
-{
-	/* A scenario's name does not have to reveal these, so they get a column if they vary. */
-	static const enum factor sizes[] = { FACTOR_WORKERS, FACTOR_ITEMS, FACTOR_CAPACITY };
-	struct column_shown columns[1 + FACTORS + MEASURES] = { { "point", true,
-		                                                  .print = print_name } };
-	bool intervals = false;
-	size_t count = 1;
-
-	for (size_t i = 0; i < sizeof(sizes) / sizeof(*sizes); i++) {
-		if (results->all.varying & FACTOR_BIT(sizes[i]))
-			columns[count++] = factor_column(results, &results->all, sizes[i]);
-	}
-	for (size_t i = 0; i < results->count; i++)
-		intervals |= results->points[i].throughput.interval;
-	const size_t all =
-	    count + choose_measures(results, &results->all, SHOW_INTERVALS, columns + count);
-	for (size_t i = count; i < all; i++) {
-		if (columns[i].print != print_range || (columns[i].need == INTERVALS) == intervals)
-			columns[count++] = columns[i];
-	}
-	fill(results, &results->all, columns, count, table);
+	show_notes_footnotes(marks, format, out);
+	show_notes_settings(results, shown & ~omitted, format, out);
+	free(layout.points);
+	return failure;
 }

@@ -8,7 +8,7 @@
 #include "perf/analysis/point_name.h"
 #include "perf/base/text_table.h"
 
-/* A duration without the space before its unit, for a table is wide enough; "-" below 0. */
+/* A duration without the space before its unit; "-" below 0. */
 void show_time(double duration_ns, char *text, size_t room);
 
 /* The same, with ">" in front if it is only a lower bound. */
@@ -18,17 +18,10 @@ void show_time_marked(double duration_ns, bool at_least, char *text, size_t room
  * none was. */
 void show_gone_on(const struct run_set_point *point, char cell[POINT_NAME_BYTES]);
 
-enum show_detail {
-	SHOW_BRIEF, /* without the item rate and the backlog, which saves a part of a split table */
-	SHOW_USUAL,
-	SHOW_INTERVALS /* with the 95 % confidence intervals of the medians */
-};
-
-/* Fill ${table} with the points of ${scope}. */
-void show_points(const struct run_set *results, const struct run_set_scope *scope,
-                 enum show_detail detail, struct text_table *table);
-
-/* The same for a page, which is narrower: what tells a point from the others is its name. */
-void show_points_named(const struct run_set *results, struct text_table *table);
+/* Print a row for each point that is not a probe, with the figures that matter for its load, and
+ * then the footnotes and settings. Points with different free metrics, or with and without items,
+ * get separate tables. With
+ * ${all}, one table has all points and figures. Errors: ENOMEM. */
+int show_points(const struct run_set *results, bool all, enum text_table_format format, FILE *out);
 
 #endif

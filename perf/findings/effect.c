@@ -1,0 +1,218 @@
+/* effect.c: see effect.h. */
+#include "effect.h"
+
+#include <errno.h>
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+static bool is_relevant(const struct comparison_row *row)
+{
+	return isfinite(row->evidence.change) && row->metric == row->pair->new->free_metric &&
+	       row->metric == row->pair->base->free_metric && !run_set_is_probe(row->pair->new);
+}
+
+static bool belong_together(const struct comparison_row *row, const struct comparison_row *model)
+{
+	return is_relevant(row) && row->metric == model->metric &&
+	       row->pair->new->scope == model->pair->new->scope &&
+	       row->pair->base->scope == model->pair->base->scope;
+}
+
+/* The index of the value of ${row}; value_count if it is new. */
+static size_t index_of(const struct effect *effect, const struct comparison_row *row)
+{
+	size_t index = 0;
+	while (index < effect->value_count &&
+	       strcmp(effect->means[index].pair->new_value, row->pair->new_value) != 0)
+		index++;
+	return index;
+}
+
+/* As in significance.c, close agreement of a few runs does not prove that they vary by less. */
+static const double deviation_min = 0.05;
+
+static bool has_value(const struct comparison_row *row, const struct comparison_row *mean)
+{
+	return mean == NULL || strcmp(row->pair->new_value, mean->pair->new_value) == 0;
+}
+
+/* Turn ${mean}, a copy of the first row of a value, into the mean of its rows. That reveals an
+ * effect which is too small for a verdict at any single setting. */
+static void average(const struct effect *effect, struct comparison_row *mean)
+{
+	const struct comparison *comparison = effect->comparison;
+	const struct effect_range range = effect_range(effect, mean);
+	const double count = (double)range.count;
+	struct evidence all = { .p_corrected = NAN, .p_trimmed = NAN, .p_suite = NAN };
+	size_t runs = EVIDENCE_ROUNDS;
+	if (range.count == 1)
+		return;
+	for (size_t k = 0; k < EVIDENCE_ROUNDS; k++)
+		all.rounds[0][k] = all.rounds[1][k] = 1;
+	for (size_t i = 0; i < effect->count; i++) {
+		const struct evidence *own = &effect->rows[i]->evidence;
+		if (!has_value(effect->rows[i], mean))
+			continue;
+		runs = MIN(runs, MIN(own->base_n, own->new_n));
+		for (size_t k = 0; k < 2 * runs; k++)
+			all.rounds[k % 2][k / 2] *= pow(own->rounds[k % 2][k / 2], 1 / count);
+		all.change += log1p(own->change) / count;
+		all.noise_floor = fmax(all.noise_floor, fmax(own->noise_floor, own->clock_floor));
+	}
+	const size_t tests = MAX(comparison->tests / range.count, 1);
+	all.base_n = all.new_n = runs;
+	all.change = expm1(all.change);
+	all.shift = statistics_shift(all.rounds[0], runs, all.rounds[1], runs);
+	all.p_separated =
+	    statistics_shift_test(&all.shift, deviation_min / sqrt(count)) * (double)tests;
+	statistics_shift_interval(&all.shift, STATISTICS_LEVEL, &all.low, &all.high);
+	all.low = fmin(all.low - 1, all.change);
+	all.high = fmax(all.high - 1, all.change);
+	mean->evidence = all;
+	mean->runs_needed = verdict_runs_needed(&all, &comparison->options->rules, tests);
+	mean->verdict = range.lower_bounds || isnan(all.shift.mean)
+	                    ? VERDICT_INCONCLUSIVE
+	                    : verdict_judge(&all, mean->metric->better, &comparison->options->rules,
+	                                    tests, mean->reason);
+}
+
+/* Returns false if ${first} is not the first row of an effect. */
+static bool gather(struct effect *effect, const struct comparison_row *first)
+{
+	const struct comparison *comparison = effect->comparison;
+	effect->count = effect->value_count = 0;
+	for (size_t i = 0; i < comparison->count; i++) {
+		const struct comparison_row *row = &comparison->rows[i];
+		if (!belong_together(row, first))
+			continue;
+		if (row < first)
+			return false;
+		effect->rows[effect->count++] = row;
+		if (index_of(effect, row) == effect->value_count)
+			effect->means[effect->value_count++] = *row;
+	}
+	for (size_t i = 0; i < effect->value_count; i++)
+		average(effect, &effect->means[i]);
+	effect->varied = first->pair->new->scope->count > effect->value_count + 1;
+	return true;
+}
+
+int effect_visit(const struct comparison *comparison,
+                 void (*visit)(const struct effect *effect, void *context), void *context)
+{
+	const struct key *key = comparison->options->by.key;
+	struct effect effect = { .comparison = comparison,
+		                 .rows =
+		                     calloc(comparison->count + 1, sizeof(struct comparison_row *)),
+		                 .means = calloc(comparison->count + 1, sizeof(*effect.means)),
+		                 .numeric =
+		                     keys_is_quantity(key) || key->type == KEY_DISTRIBUTION };
+	const int failure = effect.rows != NULL && effect.means != NULL ? 0 : ENOMEM;
+	for (size_t i = 0; i < comparison->count && failure == 0; i++) {
+		if (is_relevant(&comparison->rows[i]) && gather(&effect, &comparison->rows[i]))
+			visit(&effect, context);
+	}
+	free(effect.rows);
+	free(effect.means);
+	return failure;
+}
+
+bool effect_is_clear(const struct comparison_row *row)
+{
+	return row->verdict == VERDICT_IMPROVED || row->verdict == VERDICT_REGRESSED;
+}
+
+struct effect_range effect_range(const struct effect *effect, const struct comparison_row *mean)
+{
+	struct effect_range range = { .low = NAN, .high = NAN };
+	for (size_t i = 0; i < effect->count; i++) {
+		const struct comparison_row *row = effect->rows[i];
+		const struct evidence *evidence = &row->evidence;
+		if (!has_value(row, mean))
+			continue;
+		if (range.lowest == NULL || evidence->change < range.lowest->evidence.change)
+			range.lowest = row;
+		if (range.highest == NULL || evidence->change >= range.highest->evidence.change)
+			range.highest = row;
+		range.low = fmin(range.low, evidence->low);
+		range.high = fmax(range.high, evidence->high);
+		range.count++;
+		range.clear += effect_is_clear(row);
+		range.equivalent += row->verdict == VERDICT_EQUIVALENT;
+		range.few_runs |=
+		    evidence->base_n < STATISTICS_RUNS_MIN || evidence->new_n < STATISTICS_RUNS_MIN;
+		range.lower_bounds |=
+		    row->spreads[0].ceiling.high > 0 || row->spreads[1].ceiling.high > 0;
+	}
+	return range;
+}
+
+const struct comparison_row *effect_strongest(const struct effect *effect, enum verdict verdict)
+{
+	const struct comparison_row *strongest = NULL;
+	double largest = 0;
+	for (size_t i = 0; i < effect->count + effect->value_count; i++) {
+		const struct comparison_row *row =
+		    i < effect->count ? effect->rows[i] : &effect->means[i - effect->count];
+		const double size = fabs(log1p(row->evidence.change));
+		if (row->verdict == verdict && size > largest) {
+			strongest = &effect->means[index_of(effect, row)];
+			largest = size;
+		}
+	}
+	return strongest;
+}
+
+static bool is_plateau(const struct effect *effect, const struct comparison_row *from,
+                       struct effect_plateau *plateau)
+{
+	const double threshold = effect->comparison->options->rules.threshold;
+	*plateau = (struct effect_plateau){ from, NAN, NAN };
+	for (const struct comparison_row *to = from + 1; to < effect->means + effect->value_count;
+	     to++) {
+		const struct statistics_shift shift = statistics_shift(
+		    from->evidence.rounds[1], MIN(from->evidence.new_n, EVIDENCE_ROUNDS),
+		    to->evidence.rounds[1], MIN(to->evidence.new_n, EVIDENCE_ROUNDS));
+		const double ratio = exp(shift.mean);
+		double low, high;
+		statistics_shift_interval(&shift, STATISTICS_LEVEL, &low, &high);
+		if (from->metric->better == METRIC_MORE ? low > 1 && ratio > 1 + threshold
+		                                        : high < 1 && ratio < 1 - threshold)
+			return false;
+		plateau->low = fmin(plateau->low, low - 1);
+		plateau->high = fmax(plateau->high, high - 1);
+	}
+	return !isnan(plateau->low);
+}
+
+/* Whether the values rise, and each was run with as many settings of the other keys. */
+static bool is_series(const struct effect *effect)
+{
+	const struct key *key = effect->comparison->options->by.key;
+	int64_t previous = -1;
+	for (size_t i = 0; i < effect->value_count; i++) {
+		struct key_value value;
+		char wrong[KEYS_SENTENCE_BYTES];
+		if (keys_read(key, effect->means[i].pair->new_value, &value, wrong) != 0 ||
+		    axis_number(key, &value) <= previous ||
+		    effect_range(effect, &effect->means[i]).count * effect->value_count !=
+		        effect->count)
+			return false;
+		previous = axis_number(key, &value);
+	}
+	return true;
+}
+
+bool effect_find_plateau(const struct effect *effect, struct effect_plateau *plateau)
+{
+	const struct effect_range all = effect_range(effect, NULL);
+	const bool usable = !all.few_runs && !all.lower_bounds && is_series(effect);
+	for (size_t i = 0; usable && i < effect->value_count; i++) {
+		if (effect->means[i].verdict == VERDICT_IMPROVED &&
+		    is_plateau(effect, &effect->means[i], plateau))
+			return true;
+	}
+	return false;
+}

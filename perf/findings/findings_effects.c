@@ -1,0 +1,300 @@
+/*
+ * findings_effects.c: one sentence on the effect of each swept key in each scenario. The ratios,
+ * intervals and verdicts are those of `compare --by`, for the metric that the load leaves free.
+ * Pure.
+ */
+#include "findings_internal.h"
+
+#include <errno.h>
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "effect.h"
+
+/* Pairing the points takes quadratic time. */
+enum { POINTS_MAX = 400 };
+
+/* A sentence names every value of a key that is not numeric, or has this many besides the
+ * reference. */
+enum { LISTED_MAX = 2 };
+
+/* Ratios within this factor of each other are described well by their mean. */
+#define ALIKE_FACTOR 1.25
+
+static void add_ratio(char text[FINDING_BYTES], const char *before, double change,
+                      const char *after)
+{
+	sentence_append(text, FINDING_BYTES, "%s%.*f%s", before, comparison_decimals(1 + change),
+	                1 + change, after);
+}
+
+/* "33.7x [18.6, 71.3]" */
+static void add_estimate(char text[FINDING_BYTES], const struct comparison_row *row)
+{
+	const bool base = row->spreads[0].ceiling.median > 0,
+	           new = row->spreads[1].ceiling.median > 0;
+	add_ratio(text,
+	          base == new ? ""
+	          : new       ? "at least "
+	                      : "at most ",
+	          row->evidence.change, "x");
+	if (base || new || isnan(row->evidence.low))
+		return;
+	add_ratio(text, " [", row->evidence.low, "");
+	add_ratio(text, ", ", row->evidence.high, "]");
+}
+
+/* " (p=4, inconclusive)" */
+static void add_qualifiers(char text[FINDING_BYTES], const struct comparison_row *row, bool context)
+{
+	char settings[POINT_NAME_BYTES], all[POINT_NAME_BYTES];
+	sentence(settings, sizeof(settings), "%.*s", context ? row->pair->context_length : 0,
+	         row->pair->title);
+	point_name_join(settings,
+	                effect_is_clear(row)                 ? ""
+	                : row->verdict == VERDICT_EQUIVALENT ? "equivalent"
+	                                                     : "inconclusive",
+	                all);
+	if (*all != '\0')
+		sentence_append(text, FINDING_BYTES, " (%s)", all);
+}
+
+/* "capacity = 16", or "producers = consumers = 4" if the scenario ties a second key to the first.
+ */
+static void add_setting(char text[FINDING_BYTES], const struct effect *effect, const char *value)
+{
+	const struct key *key = effect->comparison->options->by.key;
+	const struct point *planned = effect->means->pair->new->planned;
+	size_t count;
+	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
+	for (size_t i = 0; i < count; i++) {
+		if (&keys[i] == key ||
+		    (planned != NULL && scenario_values(planned->scenario, &keys[i]) ==
+		                            scenario_values(planned->scenario, key)))
+			sentence_append(text, FINDING_BYTES, "%s = ", keys[i].name);
+	}
+	sentence_append(text, FINDING_BYTES, "%s", value);
+}
+
+/* "engine = local is 33.7x [18.6, 71.3] as fast as monitor", and then "; redis is 1.32x [...]". If
+ * the ratio depends on other keys, the lowest and the highest one replace their mean. */
+static void add_value(char text[FINDING_BYTES], const struct effect *effect,
+                      const struct comparison_row *mean, bool first)
+{
+	const struct effect_range range = effect_range(effect, mean);
+	const struct evidence *lowest = &range.lowest->evidence,
+	                      *highest = &range.highest->evidence;
+	const bool speed = mean->metric->better == METRIC_MORE;
+	const bool alike =
+	    !range.lower_bounds && (lowest->high >= highest->low ||
+	                            1 + highest->change < ALIKE_FACTOR * (1 + lowest->change));
+	const bool extremes =
+	    range.count > 1 &&
+	    (effect_is_clear(mean) ? range.clear > 0 && !alike : range.clear > 0 || !alike);
+	if (first)
+		add_setting(text, effect, mean->pair->new_value);
+	else
+		sentence_append(text, FINDING_BYTES, "; %s", mean->pair->new_value);
+	sentence_append(text, FINDING_BYTES, " %s %s", speed ? "is" : "has",
+	                extremes          ? "from "
+	                : range.count > 1 ? "on average "
+	                                  : "");
+	if (extremes) {
+		add_estimate(text, range.lowest);
+		add_qualifiers(text, range.lowest, true);
+		sentence_append(text, FINDING_BYTES, " to ");
+	}
+	add_estimate(text, extremes ? range.highest : mean);
+	add_qualifiers(text, extremes ? range.highest : mean,
+	               extremes || (range.count == 1 && effect->varied));
+	if (first && speed)
+		sentence_append(text, FINDING_BYTES, " as fast as %s", mean->pair->base_value);
+	else if (first)
+		sentence_append(text, FINDING_BYTES, " the %s of %s", mean->metric->label,
+		                mean->pair->base_value);
+}
+
+static bool lists_values(const struct effect *effect)
+{
+	return !effect->numeric || effect->value_count <= LISTED_MAX;
+}
+
+/* Of many numbers, name the one at which the gain levels off, or else the largest gain; and the
+ * largest cost. Returns false if there is neither. */
+static bool add_clear(char text[FINDING_BYTES], const struct effect *effect)
+{
+	struct effect_plateau plateau;
+	const bool levels = !lists_values(effect) && effect_find_plateau(effect, &plateau);
+	const struct comparison_row *gain =
+	    levels ? plateau.mean : effect_strongest(effect, VERDICT_IMPROVED);
+	const struct comparison_row *cost = effect_strongest(effect, VERDICT_REGRESSED);
+	size_t named = 0;
+	if (gain == NULL && cost == NULL)
+		return false;
+	for (const struct comparison_row *mean = effect->means;
+	     mean < effect->means + effect->value_count; mean++) {
+		if (lists_values(effect) || mean == gain || mean == cost)
+			add_value(text, effect, mean, named++ == 0);
+	}
+	if (levels)
+		sentence_append(
+		    text, FINDING_BYTES,
+		    ". Values above %s bring no clear further gain (%s%+.0f %% to %+.0f %%)",
+		    gain->pair->new_value, effect->count > effect->value_count ? "on average " : "",
+		    floor(100 * plateau.low), ceil(100 * plateau.high));
+	return true;
+}
+
+/* "1.2x to 1.4x with ipc" */
+static void add_observed(char text[FINDING_BYTES], const struct effect_range *range)
+{
+	add_ratio(text, " ", range->lowest->evidence.change, "x");
+	if (strcmp(range->lowest->pair->new_value, range->highest->pair->new_value) != 0)
+		sentence_append(text, FINDING_BYTES, " with %s", range->lowest->pair->new_value);
+	if (range->count > 1)
+		add_ratio(text, " to ", range->highest->evidence.change, "x");
+	sentence_append(text, FINDING_BYTES, " with %s", range->highest->pair->new_value);
+}
+
+/* Without a cost or a gain: what was observed, what the data exclude, and how many runs would
+ * decide. */
+static void add_unclear(char text[FINDING_BYTES], const struct effect *effect)
+{
+	const struct effect_range all = effect_range(effect, NULL);
+	const struct comparison_row *largest = effect->means;
+	sentence_append(text, FINDING_BYTES, "%s with ", *text ? "compared" : "Compared");
+	add_setting(text, effect, largest->pair->base_value);
+	if (all.equivalent == all.count) {
+		sentence_append(
+		    text, FINDING_BYTES, ", no other value changes the %s by more than %g %%",
+		    largest->metric->label, 100 * effect->comparison->options->rules.threshold);
+		return;
+	}
+	sentence_append(text, FINDING_BYTES, ", the observed %s is", largest->metric->label);
+	for (size_t i = 0; i < effect->value_count; i++) {
+		const struct effect_range range = effect_range(effect, &effect->means[i]);
+		if (fabs(log1p(effect->means[i].evidence.change)) >
+		    fabs(log1p(largest->evidence.change)))
+			largest = &effect->means[i];
+		sentence_append(text, FINDING_BYTES, "%s",
+		                i > 0 && lists_values(effect) ? "," : "");
+		if (i == 0 || lists_values(effect))
+			add_observed(text, lists_values(effect) ? &range : &all);
+	}
+	if (all.lower_bounds) {
+		sentence_append(
+		    text, FINDING_BYTES,
+		    ". This is inconclusive, because some figures are only lower bounds");
+	} else if (all.few_runs) {
+		sentence_append(text, FINDING_BYTES,
+		                " (too few runs for a verdict; use --repetitions %d)",
+		                STATISTICS_RUNS_MIN);
+	} else {
+		add_ratio(text, ". This is inconclusive: the data allow ", all.low, "x");
+		add_ratio(text, " to ", all.high, "x");
+		if (largest->runs_needed > 0 && largest->verdict == VERDICT_INCONCLUSIVE)
+			sentence_append(text, FINDING_BYTES,
+			                ", and a verdict needs about %zu runs per point",
+			                largest->runs_needed);
+	}
+}
+
+static void add_effect(const struct effect *effect, void *context)
+{
+	struct findings *findings = context;
+	const struct comparison_by *by = &effect->comparison->options->by;
+
+	const struct effect_range all = effect_range(effect, NULL);
+	const struct pair *pair = all.highest->pair;
+	char text[FINDING_BYTES] = "";
+	/* A suite with faults asks about lost jobs, and seldom has runs enough for timings. */
+	if (all.few_runs && all.clear == 0 &&
+	    run_set_column(&findings->results, pair->new, "faults_done").high > 0)
+		return;
+	/* Separate scenarios often ask separate questions, unless they name the systems to compare.
+	 */
+	if (pair->base->scope != pair->new->scope && by->effects_only &&
+	    by->key->factor != FACTOR_ENGINE)
+		return;
+	if (pair->base->scope != pair->new->scope)
+		sentence(text, sizeof(text), "Scenarios %s and %s: ", pair->new->scenario,
+		         pair->base->scenario);
+	else if (findings->results.scope_count > 1)
+		sentence(text, sizeof(text), "Scenario %s: ", pair->new->scenario);
+	if (!add_clear(text, effect))
+		add_unclear(text, effect);
+	if (pair->new->planned == NULL && * pair->remark != '\0')
+		sentence_append(text, sizeof(text), " (with %s, %s)", pair->new_value,
+		                pair->remark);
+	findings_add(findings, FINDING_ANSWER, "%s.", text);
+}
+
+void findings_add_effects_of(struct findings *findings, const struct comparison *comparison)
+{
+	findings->no_memory |= effect_visit(comparison, add_effect, findings) != 0;
+}
+
+/* How prominent ${key} is: 0 unless it is swept. The engine comes first, also if it differs only
+ * between scenarios; then the key with the most values. */
+static size_t prominence(const struct run_set *results, const struct key *key)
+{
+	const struct run_set_point *values[POINTS_MAX];
+	const enum factor factor = factor_of_key(key);
+	size_t most = 0;
+	if (factor == FACTOR_ENGINE)
+		return results->all.varying & FACTOR_BIT(factor) ? SIZE_MAX : 0;
+	for (size_t i = 0; i < results->scope_count && factor != FACTOR_NONE; i++) {
+		const struct run_set_scope *scope = &results->scopes[i];
+		const struct run_set_point *point =
+		    &results->points[results->members[scope->first]];
+		const size_t count =
+		    point->planned != NULL
+		        ? scenario_axis(point->planned->scenario, key->name)->value_count
+		        : run_set_axis(results, scope, factor, values, POINTS_MAX);
+		most = count > 1 && count > most && !run_set_is_probe(point) ? count : most;
+	}
+	return most;
+}
+
+void findings_add_effects(struct findings *findings)
+{
+	const struct comparison_side side = { .set = &findings->results };
+	size_t count, ranks[SCENARIO_KEYS_MAX] = { 0 };
+	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
+	if (findings->results.count > POINTS_MAX) {
+		findings_add(
+		    findings, FINDING_ANSWER,
+		    "With more than %d points, use `compare --by KEY` for the effect of a key.",
+		    POINTS_MAX);
+		return;
+	}
+	for (size_t i = 0; i < count; i++)
+		ranks[i] = prominence(&findings->results, &keys[i]);
+	char swept[FINDING_BYTES] = "";
+	for (;;) {
+		size_t next = 0;
+		for (size_t i = 1; i < count; i++)
+			next = ranks[i] > ranks[next] ? i : next;
+		if (ranks[next] == 0)
+			break;
+		sentence_append(swept, sizeof(swept), "%s%s", *swept ? ", " : "", keys[next].name);
+		ranks[next] = 0;
+		const struct comparison_options options = {
+			.by = { &keys[next], .effects_only = true }, COMPARISON_DEFAULTS
+		};
+		struct comparison comparison;
+		char error[RUN_SET_ERROR_BYTES];
+		const int failure = comparison_make(&side, &side, &options, &comparison, error);
+		if (failure == 0)
+			findings_add_effects_of(findings, &comparison);
+		else if (failure != ENOENT) /* ENOENT: only one value has runs */
+			findings_add(findings, FINDING_CAVEAT,
+			             "Cannot compare the values of %s: %s", keys[next].name, error);
+		comparison_free(&comparison);
+	}
+	const struct suite *plan = findings->results.plan;
+	if (*swept != '\0' && plan != NULL && *plan->settings.description == '\0')
+		sentence(findings->question, FINDING_BYTES, "How does the %s depend on %s?",
+		         findings->results.points->free_metric->label, swept);
+}

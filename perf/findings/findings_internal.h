@@ -1,0 +1,51 @@
+/* findings_internal.h: the sources of findings, and the helpers that they share. */
+#ifndef PERF_FINDINGS_INTERNAL_H
+#define PERF_FINDINGS_INTERNAL_H
+
+#include "findings.h"
+#include "monitor/base/sentence.h"
+#include "perf/analysis/point_name.h"
+#include "perf/compare/comparison.h"
+
+/* A list of points that names only the first few. */
+struct point_list {
+	size_t count;
+	char names[FINDING_BYTES / 2];
+};
+
+void point_list_add(struct point_list *list, const char *name);
+
+/* Complete the list, and return it: "a; b; c; and 2 more". */
+const char *point_list_end(struct point_list *list);
+
+/* The name of ${point}, without its scenario if there is only one. Returns ${name}. */
+const char *findings_name(const struct run_set *results, const struct run_set_point *point,
+                          char name[POINT_NAME_BYTES]);
+
+/* Print two values of ${metric} in one unit: "15.4k" and "7.7k ops/s". A lower bound gets ">". */
+void findings_print_pair(const struct metric *metric, const double values[2],
+                         const bool at_least[2], char texts[2][POINT_NAME_BYTES]);
+
+/* Failed and missing runs, expectations, searches and lost jobs; then, unless the
+ * command is `compare`, the verdict on the runs and their main figures; and the caveats. */
+void findings_add_problems(struct findings *findings);
+void findings_add_summary(struct findings *findings);
+void findings_add_caveats(struct findings *findings);
+
+/* A row of a comparison of two builds, whether it was just made or read from comparison.csv. */
+struct check {
+	char point[POINT_NAME_BYTES];
+	const struct metric *metric; /* NULL: the row is about the whole point */
+	enum verdict verdict;
+	double medians[2]; /* base and new */
+	bool at_least[2];
+	double change, low, high, threshold; /* relative: 0.05 is 5 % more */
+	const char *reason;
+};
+
+void findings_add_checks(struct findings *findings, const struct check *checks, size_t count);
+
+/* Add the effects in a comparison of the values of one key. */
+void findings_add_effects_of(struct findings *findings, const struct comparison *comparison);
+
+#endif

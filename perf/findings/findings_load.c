@@ -1,0 +1,120 @@
+/* findings_load.c: reads the inputs of the findings, and calls their sources. */
+#include "findings_internal.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "perf/results/lower_bounds.h"
+#include "perf/results/manifest.h"
+
+static void read_check(const struct csv_table *table, size_t row, struct check *check)
+{
+	static const char *const sides[] = { "base_median", "new_median" };
+	*check = (struct check){ .metric = metrics_find(csv_read_cell(table, row, "metric")),
+		                 .change = csv_read_value(table, row, "change_ratio") - 1,
+		                 .low = csv_read_value(table, row, "ci_low") - 1,
+		                 .high = csv_read_value(table, row, "ci_high") - 1,
+		                 .threshold = csv_read_value(table, row, "threshold_ratio"),
+		                 .reason = csv_read_cell(table, row, "reason") };
+	point_name_join(csv_read_cell(table, row, "scenario"), csv_read_cell(table, row, "point"),
+	                check->point);
+	while (check->verdict < VERDICT_MISSING &&
+	       strcmp(verdict_word(check->verdict), csv_read_cell(table, row, "verdict")) != 0)
+		check->verdict++;
+	for (size_t i = 0; i < 2; i++) {
+		check->medians[i] = csv_read_value(table, row, sides[i]);
+		check->at_least[i] =
+		    lower_bounds_lists(csv_read_cell(table, row, LOWER_BOUNDS_COLUMN), sides[i]);
+	}
+}
+
+static void add_stored_comparison(struct findings *findings)
+{
+	char path[PATH_MAX], error[RUN_SET_ERROR_BYTES];
+	struct csv_table table;
+	if (access(run_set_beside(&findings->results, COMPARISON_NAME, path), F_OK) != 0)
+		return;
+	if (csv_read(path, &table, error, sizeof(error)) != 0) {
+		findings_add(findings, FINDING_UNDECIDED, "Cannot read the stored comparison: %s",
+		             error);
+		return;
+	}
+	struct check *checks = calloc(table.rows + 1, sizeof(*checks));
+	findings->no_memory |= checks == NULL;
+	if (checks != NULL && table.rows > 0 && *csv_read_cell(&table, 0, "by_key") == '\0') {
+		for (size_t row = 0; row < table.rows; row++)
+			read_check(&table, row, &checks[row]);
+		findings_add_checks(findings, checks, table.rows);
+	}
+	free(checks);
+	csv_read_free(&table);
+}
+
+static void add_warning(const char *name, const char *value, void *findings)
+{
+	if (strcmp(name, "warnings") == 0)
+		findings_add(findings, FINDING_DETAIL, "%s", value);
+}
+
+int findings_load(const char *path, struct findings *findings, FILE *errors)
+{
+	char text[PATH_MAX];
+	const struct run_set *results = &findings->results;
+	*findings = (struct findings){ .count = 0 };
+	if (run_set_load_measured(path, &findings->results, text) != 0) {
+		fprintf(errors, "%s\n", text);
+		return 1;
+	}
+	findings_add_problems(findings);
+	findings_add_summary(findings);
+	add_stored_comparison(findings);
+	findings_add_caveats(findings);
+	(void)manifest_visit(run_set_beside(results, MANIFEST_NAME, text), add_warning, findings);
+	if (!findings->no_memory)
+		return 0;
+	fprintf(errors, "%s: out of memory\n", path);
+	findings_free(findings);
+	return 1;
+}
+
+void findings_of_comparison(struct findings *findings, const struct comparison *comparison)
+{
+	findings_add_problems(findings);
+	if (comparison->options->by.key != NULL) {
+		findings_add_effects_of(findings, comparison);
+		return;
+	}
+	struct check *checks = calloc(comparison->count + 1, sizeof(*checks));
+	findings->no_memory |= checks == NULL;
+	if (checks == NULL)
+		return;
+	for (size_t i = 0; i < comparison->count; i++) {
+		const struct comparison_row *row = &comparison->rows[i];
+		const struct evidence *evidence = &row->evidence;
+		checks[i] =
+		    (struct check){ .metric = row->metric,
+			            .verdict = row->verdict,
+			            .medians = { evidence->base_median, evidence->new_median },
+			            .at_least = { row->spreads[0].ceiling.median > 0,
+			                          row->spreads[1].ceiling.median > 0 },
+			            .change = evidence->change,
+			            .low = evidence->low,
+			            .high = evidence->high,
+			            .threshold = comparison->options->rules.threshold,
+			            .reason = row->reason };
+		point_name_join(comparison_point(row->pair)->scenario, row->pair->title,
+		                checks[i].point);
+	}
+	findings_add_checks(findings, checks, comparison->count);
+	free(checks);
+}
+
+void findings_free(struct findings *findings)
+{
+	for (size_t i = 0; i < findings->count; i++)
+		free(findings->all[i].text);
+	free(findings->all);
+	search_table_free(&findings->searches);
+	run_set_free(&findings->results);
+}

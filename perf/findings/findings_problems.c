@@ -1,0 +1,181 @@
+/* findings_problems.c: failed and missing runs, expectations, searches and lost jobs. Pure. */
+#include "findings_internal.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "perf/analysis/job_grid.h"
+#include "perf/compare/failures.h"
+#include "perf/results/quota.h"
+#include "perf/search/search_text.h"
+
+static void add_failed_runs(struct findings *findings)
+{
+	const struct run_set *results = &findings->results;
+	char name[POINT_NAME_BYTES];
+	struct failures total = { .runs = 0 };
+	for (size_t i = 0; i < results->count; i++) {
+		const struct failures own = failures_count(results, &results->points[i]);
+		total.runs += own.runs;
+		total.failed += own.failed;
+		total.violated += own.violated;
+	}
+	if (total.failed == 0)
+		return;
+	sentence(name, sizeof(name), "; %zu violated the audit", total.violated);
+	findings_add(findings, FINDING_FAIL,
+	             "%zu of %zu run%s failed and %s excluded from the figures%s.", total.failed,
+	             total.runs, sentence_s(total.runs), total.failed == 1 ? "is" : "are",
+	             total.violated > 0 ? name : "");
+	for (size_t i = 0; i < results->count; i++) {
+		const struct failures own = failures_count(results, &results->points[i]);
+		if (own.failed > 0)
+			findings_add(findings, FINDING_FAIL, "%s (%zu of %zu run%s): %s",
+			             findings_name(results, &results->points[i], name), own.failed,
+			             own.runs, sentence_s(own.runs),
+			             *own.reason != '\0' ? own.reason
+			             : own.violated > 0  ? "the audit was violated"
+			                                 : "no reason was recorded");
+	}
+}
+
+static void add_missing_runs(struct findings *findings)
+{
+	const struct run_set *results = &findings->results;
+	int64_t missing = 0;
+	for (size_t i = 0; results->matrix != NULL && i < results->matrix->point_count; i++) {
+		const struct point *planned = &results->matrix->points[i];
+		size_t *rows;
+		if (csv_index_find(&findings->searches.expected->by_point, planned->id, &rows) == 0)
+			missing += planned->factors.repetitions;
+	}
+	for (size_t i = 0; i < results->count; i++) {
+		const struct run_set_point *point = &results->points[i];
+		if (point->planned == NULL && results->matrix != NULL)
+			return; /* resolved.ini describes other results */
+		const int64_t wanted = point->planned != NULL ? point->planned->factors.repetitions
+		                                              : (int64_t)point->runs;
+		const int64_t done = (int64_t)failures_count(results, point).runs;
+		missing += point->lacking == 0 && wanted > done ? wanted - done : 0;
+	}
+	if (missing > 0)
+		findings_add(findings, FINDING_UNDECIDED,
+		             "The results are incomplete: %lld run%s missing (see run --resume).",
+		             (long long)missing, missing == 1 ? " is" : "s are");
+	else if (results->runs == 0 && results->count > 0)
+		findings_add(findings, FINDING_FAIL,
+		             "Nothing was measured, because no point is supported.");
+}
+
+static void add_expectation(struct findings *findings, const struct expect_group *group)
+{
+	const struct run_set *results = &findings->results;
+	const struct expect_verdict *worst = group->worst;
+	const size_t judged = group->passed + group->failed;
+	struct point_list points = { .count = 0 };
+	char limit[EXPECT_PRINT_BYTES], value[COLUMNS_CELL_BYTES], name[POINT_NAME_BYTES];
+	expect_name(worst->expectation, limit);
+	expect_table_name(worst, value, sizeof(value));
+	for (size_t i = 0; i < group->count; i++) {
+		const struct expect_verdict *verdict = &group->verdicts[i];
+		size_t *rows;
+		if (verdict->met == verdict->runs)
+			continue;
+		(void)csv_index_find(&findings->searches.expected->by_point, verdict->point->id,
+		                     &rows);
+		findings_name(results, &results->points[results->run[rows[0]].point], name);
+		sentence_append(name, sizeof(name), " in %zu of %zu run%s",
+		                verdict->runs - verdict->met, verdict->runs,
+		                sentence_s(verdict->runs));
+		point_list_add(&points, name);
+	}
+	if (group->failed > 0)
+		findings_add(
+		    findings, FINDING_FAIL,
+		    "%s is not met at %zu of %zu point%s (worst: %s): %s.%s", limit, group->failed,
+		    judged, sentence_s(judged), value, point_list_end(&points),
+		    worst->at_least ? " Operations or items were skipped or unfinished; lower the "
+		                      "load, or raise drain or max_lag."
+		    : worst->cell != NULL && *worst->cell == '\0' &&
+		            worst->expectation->column->quantile > 0.5
+		        ? " A p99 needs 1,000 operations per run, and a p99.9 needs 10,000."
+		        : "");
+	else if (worst->cell != NULL && worst->expectation->column->type != COLUMN_TEXT)
+		findings_add(findings, FINDING_FIGURE, "%s is met in every run of %s (worst: %s).",
+		             limit, worst->point->scenario->name, value);
+	if (group->waived > 0)
+		findings_add(findings, FINDING_CAVEAT,
+		             "%s was not checked at %zu point%s, where " QUOTA_REASON ".", limit,
+		             group->waived, sentence_s(group->waived));
+}
+
+static void add_searches(struct findings *findings)
+{
+	const struct search_table *searches = &findings->searches;
+	char text[SEARCH_TEXT_BYTES];
+	for (size_t i = 0; i < searches->count; i++) {
+		const struct search_answer *answer = &searches->answers[i];
+		search_text_sentence(
+		    answer, searches->count > 1 || findings->results.scope_count > 1, text);
+		findings_add(findings,
+		             answer->next >= 0               ? FINDING_UNDECIDED
+		             : search_table_is_unmet(answer) ? FINDING_FAIL
+		                                             : FINDING_ANSWER,
+		             "%s", text);
+	}
+	if (searches->count > 0)
+		findings_add(findings, FINDING_CAVEAT, "%s", search_text_assumptions(searches));
+}
+
+static void add_jobs(struct findings *findings)
+{
+	const struct run_set *results = &findings->results;
+	struct point_list repeating = { .count = 0 };
+	size_t losing = 0, safe = 0;
+	double faults = 0;
+	char name[POINT_NAME_BYTES];
+	for (size_t i = 0; i < results->count; i++) {
+		const struct job_counts jobs = job_grid_counts(results, &results->points[i]);
+		findings_name(results, &results->points[i], name);
+		if (jobs.lost > 0) {
+			findings_add(findings, FINDING_LOST, "%s: %.0f job%s lost in %.0f fault%s.",
+			             name, jobs.lost, jobs.lost == 1 ? " was" : "s were",
+			             fmax(jobs.faults, 0), jobs.faults == 1 ? "" : "s");
+			losing++;
+		} else if (jobs.lost == 0 && jobs.faults > 0 && jobs.failed == 0) {
+			faults += jobs.faults;
+			safe++;
+		}
+		sentence_append(name, sizeof(name), ": %.0f", jobs.repeated);
+		if (jobs.repeated > 0)
+			point_list_add(&repeating, name);
+	}
+	if (safe > 0)
+		findings_add(findings, FINDING_ANSWER,
+		             "No job was lost at %zu %spoint%s, in %.0f fault%s.", safe,
+		             losing > 0 ? "other " : "", sentence_s(safe), faults,
+		             faults == 1 ? "" : "s");
+	if (repeating.count > 0)
+		findings_add(findings, FINDING_ANSWER, "Jobs were repeated at %zu point%s (%s).",
+		             repeating.count, sentence_s(repeating.count),
+		             point_list_end(&repeating));
+}
+
+void findings_add_problems(struct findings *findings)
+{
+	struct expect_group group = { .verdicts = NULL };
+	if (search_table_make(&findings->results, &findings->searches) != 0) {
+		findings->no_memory = true;
+		return;
+	}
+	add_failed_runs(findings);
+	while (expect_table_next(findings->searches.expected, &group))
+		add_expectation(findings, &group);
+	add_searches(findings);
+	add_jobs(findings);
+	add_missing_runs(findings);
+	if (*findings->results.plan_error != '\0')
+		findings_add(findings, FINDING_UNDECIDED,
+		             "Cannot evaluate the expectations of the scenarios: %s",
+		             findings->results.plan_error);
+}

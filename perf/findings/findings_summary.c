@@ -1,0 +1,181 @@
+/* findings_summary.c: the question, the verdict on the runs, the main figures and the caveats.
+ * Pure. */
+#include "findings_internal.h"
+
+#include <ctype.h>
+#include <math.h>
+#include <string.h>
+
+#include "perf/analysis/free_metric.h"
+#include "perf/results/stored_quality.h"
+
+static void add_verdict(struct findings *findings)
+{
+	const struct run_set *results = &findings->results;
+	size_t audited = 0;
+	bool in_order =
+	    true; /* the audit allows repeats under faults, and any order in other systems */
+	for (size_t i = 0; i < results->count; i++) {
+		const struct run_set_point *point = &results->points[i];
+		if (point->count == 0)
+			continue;
+		audited += strcmp(point->audit, "ok") == 0 ? point->count : 0;
+		in_order &= point->producers > 0 &&
+		            run_set_is_dmonitor(point->factors[FACTOR_ENGINE].text) &&
+		            !(run_set_column(results, point, "faults_done").high > 0);
+	}
+	char audit[POINT_NAME_BYTES] = "; every audit passed";
+	if (*findings->alert != '\0')
+		sentence(audit, sizeof(audit), " completed");
+	else if (audited < results->runs)
+		sentence(audit, sizeof(audit), "; %zu had no audit", results->runs - audited);
+	else if (in_order)
+		sentence(audit, sizeof(audit), "; no item was lost, repeated or reordered");
+	if (results->runs > 0 && results->runs_ok == results->runs)
+		findings_add(findings, FINDING_PASS, "%zu of %zu run%s%s%s.", results->runs,
+		             results->runs, sentence_s(results->runs), run_set_simulated(results),
+		             audit);
+}
+
+/* "Throughput ranges from 15.4k (2x2) to 16.8k ops/s (1x1)." */
+static void add_range(struct findings *findings, const struct metric *metric)
+{
+	const struct run_set *results = &findings->results;
+	const struct run_set_point *ends[2] = { NULL, NULL };
+	double values[2] = { INFINITY, -INFINITY };
+	bool at_least[2] = { false, false };
+	char texts[2][POINT_NAME_BYTES], names[2][POINT_NAME_BYTES];
+	for (size_t i = 0; i < 2 * results->count; i++) {
+		const struct run_set_point *point = &results->points[i / 2];
+		const size_t end = i % 2;
+		if (point->free_metric != metric || run_set_is_probe(point))
+			continue;
+		const struct spread own = run_set_column(results, point, metric->column);
+		if (end == 0 ? own.median < values[0] : own.median > values[1]) {
+			ends[end] = point;
+			values[end] = own.median;
+			at_least[end] = own.ceiling.median > 0;
+		}
+	}
+	if (ends[0] == NULL || ends[1] == NULL)
+		return;
+	findings_print_pair(metric, values, at_least, texts);
+	if (ends[0] == ends[1])
+		findings_add(findings, FINDING_FIGURE, "%c%s is %s.", toupper(*metric->label),
+		             metric->label + 1, texts[1]);
+	else
+		findings_add(findings, FINDING_FIGURE, "%c%s ranges from %s (%s) to %s (%s).",
+		             toupper(*metric->label), metric->label + 1, texts[0],
+		             findings_name(results, ends[0], names[0]), texts[1],
+		             findings_name(results, ends[1], names[1]));
+}
+
+/* A latency or a recovery time says little about a point that did not keep up or did not recover.
+ */
+static void add_breakdowns(struct findings *findings)
+{
+	const struct run_set *results = &findings->results;
+	struct point_list overloaded = { .count = 0 }, stuck = { .count = 0 };
+	char name[POINT_NAME_BYTES];
+	for (size_t i = 0; i < results->count; i++) {
+		const struct run_set_point *point = &results->points[i];
+		const size_t behind = run_set_runs_with(results, point,
+		                                        QUALITY_BIT(QUALITY_BACKLOG_GROWTH) |
+		                                            QUALITY_BIT(QUALITY_RATE));
+		if (free_metric_is_open(point) && !run_set_is_probe(point) &&
+		    2 * behind > point->count)
+			point_list_add(&overloaded, findings_name(results, point, name));
+		if (point->stuck.high > 0)
+			point_list_add(&stuck, findings_name(results, point, name));
+	}
+	if (overloaded.count > 0)
+		findings_add(findings, FINDING_ANSWER,
+		             "The load was not sustained at %zu point%s (%s).", overloaded.count,
+		             sentence_s(overloaded.count), point_list_end(&overloaded));
+	if (stuck.count > 0)
+		findings_add(findings, FINDING_ANSWER,
+		             "No process recovered from some faults at %zu point%s (%s).",
+		             stuck.count, sentence_s(stuck.count), point_list_end(&stuck));
+}
+
+void findings_add_summary(struct findings *findings)
+{
+	const struct run_set *results = &findings->results;
+	size_t count;
+	const struct metric *metrics = metrics_all(&count);
+	if (results->plan != NULL && *results->plan->settings.description != '\0')
+		sentence(findings->question, FINDING_BYTES, "%s",
+		         results->plan->settings.description);
+	else
+		sentence(findings->question, FINDING_BYTES, "Results%s%s",
+		         *results->suite ? " of " : "", results->suite);
+	add_verdict(findings);
+	add_breakdowns(findings);
+	for (size_t i = 0; i < count; i++)
+		add_range(findings, &metrics[i]);
+}
+
+/* A reason that affects few runs of each point hardly moves a median. The table has a footnote for
+ * oversubscription, which the scenario asks for. */
+static void add_suspects(struct findings *findings, enum quality_code code)
+{
+	const struct run_set *results = &findings->results;
+	const char *remedy = quality_kinds[code].remedy;
+	char example[QUALITY_REASONS_BYTES] = "";
+	size_t runs = 0;
+	bool matters = false;
+	for (size_t i = 0; i < results->count; i++) {
+		const struct run_set_point *point = &results->points[i];
+		size_t own = 0;
+		for (size_t k = 0; k < point->count; k++) {
+			const size_t row = point->rows[k];
+			if (results->run[row].excused ||
+			    !(stored_quality_codes(&results->table, row) & QUALITY_BIT(code)))
+				continue;
+			own++;
+			if (*example == '\0')
+				stored_quality_message(&results->table, row, code, example);
+		}
+		runs += own;
+		matters |= own > 0 && 3 * own >= point->count;
+	}
+	if (*example != '\0' && code != QUALITY_OVERSUBSCRIPTION)
+		findings_add(findings, matters ? FINDING_CAVEAT : FINDING_DETAIL,
+		             "%s%s%s (%zu of %zu run%s).", example, remedy != NULL ? "; " : "",
+		             remedy != NULL ? remedy : "", runs, results->runs_ok,
+		             sentence_s(results->runs_ok));
+}
+
+static const char *lack_of(const struct run_set *results, size_t index)
+{
+	const struct run_set_point *point = &results->points[index];
+	return point->runs == 0
+	           ? csv_read_cell(&results->table, point->rows[point->all - 1], "status_reason")
+	           : "";
+}
+
+void findings_add_caveats(struct findings *findings)
+{
+	const struct run_set *results = &findings->results;
+	size_t lacking = 0;
+	if (results->legacy)
+		findings_add(
+		    findings, FINDING_CAVEAT,
+		    "The file has no \"status\" column, so every run counts as successful.");
+	for (size_t i = 0; i < results->count; i++) {
+		const char *why = lack_of(results, i);
+		size_t first = 0;
+		while (strcmp(lack_of(results, first), why) != 0)
+			first++;
+		lacking += results->points[i].runs == 0;
+		if (*why != '\0' && first == i)
+			findings_add(findings, FINDING_CAVEAT, "Not supported: %s", why);
+	}
+	if (lacking > 0 && results->runs > 0)
+		findings_add(
+		    findings, FINDING_ANSWER,
+		    "%zu of %zu points could not be measured; see \"Not supported\" below.",
+		    lacking, results->count);
+	for (enum quality_code code = 0; code <= QUALITY_OTHER; code++)
+		add_suspects(findings, code);
+}
