@@ -126,9 +126,9 @@ static void what_all_rows_agree_in_is_said_once(void **state)
 }
 
 /* Print one row below headings of these ${widths}; compare the first letter of each word. */
-static void check_parts(const int widths[4], size_t split, const char *expected)
+static void check_parts(const int widths[4], const char *expected)
 {
-	struct text_table table = { .keys = 1, .split = split };
+	struct text_table table = { .keys = 1 };
 	char initials[64] = "";
 	size_t length, used = 0;
 	char *text;
@@ -156,10 +156,9 @@ static void check_parts(const int widths[4], size_t split, const char *expected)
 static void a_wide_table_is_split_and_repeats_its_keys(void **state)
 {
 	(void)state;
-	check_parts((const int[]){ 20, 19, 19, 19 }, 2, "ABCD\nabcd\n"); /* exactly 80 */
-	check_parts((const int[]){ 21, 19, 19, 19 }, 0, "ABC\nabc\n\nAD\nad\n");
-	check_parts((const int[]){ 21, 19, 19, 19 }, 2, "AB\nab\n\nACD\nacd\n");
-	check_parts((const int[]){ 70, 5, 10, 5 }, 2, "ABCD\nabcd\n"); /* C fits no part */
+	check_parts((const int[]){ 20, 19, 19, 19 }, "ABCD\nabcd\n"); /* exactly 80 */
+	check_parts((const int[]){ 21, 19, 19, 19 }, "ABC\nabc\n\nAD\nad\n");
+	check_parts((const int[]){ 70, 5, 10, 5 }, "ABCD\nabcd\n"); /* C fits no part */
 }
 
 int main(void)

@@ -36,6 +36,19 @@ static int remove_folder(void **state)
 	return 0;
 }
 
+static int load_and_write(const char *folder, char error[RUN_SET_ERROR_BYTES])
+{
+	struct run_set set;
+	int failure = run_set_load(folder, true, &set, error);
+	if (failure != 0)
+		return failure;
+	failure = pooled_load(&set, error);
+	if (failure == 0)
+		failure = summary_write(&set, error);
+	run_set_free(&set);
+	return failure;
+}
+
 /* Write both files, summarise, and read what came of it. */
 static struct csv_table summarise(void **state, const char *rows, const char *buckets)
 {
@@ -47,7 +60,7 @@ static struct csv_table summarise(void **state, const char *rows, const char *bu
 	assert_int_equal(fclose(file), 0);
 	if (buckets != NULL)
 		support_write_file(support_path(folder, REPORT_HISTOGRAMS_NAME), buckets);
-	if (summary_write(folder, error) != 0)
+	if (load_and_write(folder, error) != 0)
 		fail_msg("%s", error);
 	assert_int_equal(csv_read(support_path(folder, SUMMARY_NAME), &table, error, sizeof(error)),
 	                 0);
@@ -204,13 +217,13 @@ static void what_cannot_be_summarised_leaves_the_old_summary(void **state)
 	unlink(support_path(folder, REPORT_HISTOGRAMS_NAME));
 	support_write_file(support_path(folder, REPORT_HISTOGRAMS_NAME),
 	                   "run_id,scenario,operation,low_ns,high_ns,count\nr1,a,put,130,131,7\n");
-	assert_int_not_equal(summary_write(folder, error), 0);
+	assert_int_not_equal(load_and_write(folder, error), 0);
 	assert_non_null(strstr(error, REPORT_HISTOGRAMS_NAME ":2: invalid histogram bucket"));
 	unlink(support_path(folder, REPORT_HISTOGRAMS_NAME));
 	unlink(support_path(folder, REPORT_RESULTS_NAME));
 	support_write_file(support_path(folder, REPORT_RESULTS_NAME),
 	                   HEADER "s,a,P,b,r1,ok,ok,2,fast,,,\n");
-	assert_int_not_equal(summary_write(folder, error), 0);
+	assert_int_not_equal(load_and_write(folder, error), 0);
 	assert_non_null(strstr(error, "\"fast\" is not a number"));
 	char *text = support_read_file(support_path(folder, SUMMARY_NAME), NULL);
 	assert_non_null(strstr(text, "\"2\",\"6\""));

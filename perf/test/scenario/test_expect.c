@@ -1,5 +1,4 @@
 /* test_expect.c: what is expected of runs, read, judged cell by cell, and shown point by point. */
-#include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -12,7 +11,7 @@
 
 #include "perf/results/columns.h"
 #include "perf/scenario/expect.h"
-#include "perf/search/expect_table.h"
+#include "perf/findings/findings.h"
 #include "perf/results/suite_file.h"
 #include "perf/test/support/support.h"
 
@@ -160,9 +159,11 @@ static void write_rows(const struct folder *folder, const char *const *rows)
 	char *text = NULL;
 	size_t length;
 	FILE *out = open_memstream(&text, &length);
-	fputs("point_id,repetition,status,ops_per_second,build_id\n", out);
+	fputs("scenario,consumers,items_per_producer,capacity,point_id,producers,repetition,status,"
+	      "ops_per_second,build_id\n",
+	      out);
 	for (; *rows != NULL; rows++)
-		fprintf(out, "%s,%s\n", folder->points[(*rows)[0] == '2'], *rows + 2);
+		fprintf(out, "a,1,100,10,%s,%s\n", folder->points[(*rows)[0] == '2'], *rows);
 	fclose(out);
 	support_write_file(support_path(folder->path, "performance_results_distributed.csv"), text);
 	free(text);
@@ -175,35 +176,36 @@ static void remove_folder(struct folder *folder)
 	support_remove_folder(folder->path);
 }
 
-static char *print_table(const struct expect_table *table)
+/* Load the findings of ${folder}, and return them as lines of text. */
+static char *load(const struct folder *folder, struct findings *findings)
 {
 	char *text = NULL;
 	size_t length;
 	FILE *out = open_memstream(&text, &length);
-	expect_table_print(table, out);
+	assert_int_equal(findings_load(folder->path, findings, stderr), 0);
+	for (size_t i = 0; i < findings->count; i++)
+		fprintf(out, "%s %s\n", findings_label(findings, i), findings->all[i].text);
 	fclose(out);
 	return text;
 }
 
 #define ROWS(...) ((const char *const[]){ __VA_ARGS__, NULL })
 
-/* ${failed} of the two points do not meet ${expect}, and the table has ${part}. */
+/* ${failed} of the two points do not meet ${expect}, and the findings contain ${part}. */
 static void assert_judged(const char *expect, const char *const *rows, size_t failed,
                           const char *part)
 {
 	struct folder folder;
-	struct expect_table *table = NULL;
-	char error[EXPECT_TABLE_ERROR_BYTES];
+	struct findings findings;
 	make_folder(&folder, expect);
 	write_rows(&folder, rows);
-	if (expect_table_read(folder.path, &table, error) != 0)
-		fail_msg("%s", error);
-	char *text = print_table(table);
+	char *text = load(&folder, &findings);
+	const struct expect_table *table = findings.searches.expected;
 	assert_int_equal(table->count, 2);
 	if (table->failed != failed || strstr(text, part) == NULL)
 		fail_msg("%s", text);
 	free(text);
-	expect_table_free(&table);
+	findings_free(&findings);
 	remove_folder(&folder);
 }
 
@@ -218,78 +220,80 @@ static void the_worst_is_told(void **state)
 	(void)state;
 	const char *const *rows =
 	    ROWS("1,1,ok,600,b", "2,1,ok,700,b", "1,2,ok,500,b", "2,2,ok,650,b");
-	assert_judged("ops_per_second <= 1000", rows, 0, "2 of 2 points, worst 700/s\n");
-	assert_judged("ops_per_second < 1000", rows, 0, "2 of 2 points, worst 700/s\n");
-	assert_judged("ops_per_second > 100", rows, 0, "2 of 2 points, worst 500/s\n");
-	assert_judged("ops_per_second != 650", rows, 1, "1 of 2 points failed, worst 650/s\n");
-	assert_judged("ops_per_second <= 620", rows, 1, "      missed in 2/2 runs, worst 700/s ");
-	assert_judged("ops_per_second <= 100", rows, 2, "2 of 2 points failed, worst 700/s\n");
-	assert_judged("status", rows, 0, "2 of 2 points, worst ok\n");
+	assert_judged("ops_per_second <= 1000", rows, 0, "every run of a (worst: 700/s)");
+	assert_judged("ops_per_second < 1000", rows, 0, "every run of a (worst: 700/s)");
+	assert_judged("ops_per_second > 100", rows, 0, "every run of a (worst: 500/s)");
+	assert_judged("ops_per_second != 650", rows, 1, "1 of 2 points (worst: 650/s)");
+	assert_judged("ops_per_second <= 620", rows, 1, "(worst: 700/s): 2x1 in 2 of 2 runs");
+	assert_judged("ops_per_second <= 100", rows, 2, "2 of 2 points (worst: 700/s)");
+	assert_judged("status", rows, 0, "PASS 4 of 4 runs");
 	rows = ROWS("1,1,ok,15994.9,b", "2,1,ok,9999.4,b");
-	assert_judged("ops_per_second >= 9000", rows, 0, "2 of 2 points, worst 9999/s\n");
-	assert_judged("ops_per_second <= 99000", rows, 0, "2 of 2 points, worst 15.99k/s\n");
+	assert_judged("ops_per_second >= 9000", rows, 0, "every run of a (worst: 9999/s)");
+	assert_judged("ops_per_second <= 99000", rows, 0, "every run of a (worst: 15.99k/s)");
 }
 
 static void every_run_of_a_point_must_meet_it(void **state)
 {
 	(void)state;
 	assert_failed(ROWS("1,1,ok,500,b", "2,1,ok,700,b", "1,2,ok,501,b", "2,2,ok,800,b"), 0,
-	              "PASS  ops_per_second >= 500  a: 2 of 2 points, worst 500/s\n"
-	              "expectations: 1 passed, 0 failed\n");
-	assert_failed(
-	    ROWS("1,1,ok,499,b", "2,1,ok,700,b", "1,2,ok,501,b", "2,2,ok,800,b"), 1,
-	    "FAIL  ops_per_second >= 500  a: 1 of 2 points failed, worst 499/s\n"
-	    "      missed in 1/2 runs, worst 499/s     a p=1 c=1 items=100 cap=10 monitor\n"
-	    "expectations: 0 passed, 1 failed\n");
+	              "ops_per_second >= 500 is met in every run of a (worst: 500/s)");
+	assert_failed(ROWS("1,1,ok,499,b", "2,1,ok,700,b", "1,2,ok,501,b", "2,2,ok,800,b"), 1,
+	              "FAIL ops_per_second >= 500 is not met at 1 of 2 points (worst: 499/s): 1x1 "
+	              "in 1 of 2 runs.");
 	assert_failed(ROWS("1,1,ok,600,b", "2,1,ok,700,b", "1,2,ok,501,b", "2,2,ok,,b"), 1,
-	              "missed in 1/2 runs, worst no value  a p=2 c=1 items=100 cap=10 monitor\n"
-	              "expectations: 0 passed, 1 failed\nno value: not measured; p99 needs");
+	              "(worst: no value): 2x1 in 1 of 2 runs.");
 }
 
 static void a_failed_run_meets_nothing(void **state)
 {
 	(void)state;
 	assert_failed(ROWS("1,1,ok,600,b", "2,1,ok,700,b", "1,2,failed,900,b", "2,2,ok,800,b"), 1,
-	              "\n      missed in 1/2 runs, worst 600/s");
+	              "(worst: 600/s): 1x1 in 1 of 2 runs");
 	/* unless it was done again; another build's run is no repetition of it */
 	assert_failed(ROWS("1,1,failed,600,b", "2,1,ok,700,b", "1,1,ok,900,b"), 0,
-	              "PASS  ops_per_second >= 500  a: 2 of 2 points");
+	              "ops_per_second >= 500 is met in every run");
 	assert_failed(ROWS("1,1,failed,600,b", "2,1,ok,700,b", "1,1,ok,900,c"), 1,
-	              "\n      missed in 1/2 runs, worst 600/s");
+	              "(worst: 600/s): 1x1 in 1 of 2 runs");
 }
 
 static void a_point_without_runs_has_not_passed(void **state)
 {
 	(void)state;
-	assert_failed(ROWS("1,1,ok,600,b"), 1, "\n      no run  a p=2");
-	assert_failed(ROWS("1,1,ok,600,b", "2,1,interrupted,600,b"), 1, "      no run  ");
+	assert_failed(ROWS("1,1,ok,600,b"), 1, "incomplete: 3 runs are missing");
+	assert_failed(ROWS("1,1,ok,600,b", "2,1,interrupted,600,b"), 1,
+	              "incomplete: 3 runs are missing");
 }
 
 static void without_expectations_there_is_nothing_to_print(void **state)
 {
 	(void)state;
 	struct folder folder;
-	struct expect_table *table = NULL;
-	char error[EXPECT_TABLE_ERROR_BYTES];
+	struct findings findings;
 	make_folder(&folder, "none");
 	write_rows(&folder, ROWS("1,1,ok,600,b"));
-	assert_int_equal(expect_table_read(folder.path, &table, error), 0);
-	char *text = print_table(table);
-	assert_string_equal(text, "");
+	char *text = load(&folder, &findings);
+	assert_null(strstr(text, " met "));
 	free(text);
-	assert_int_equal(table->failed, 0);
-	expect_table_free(&table);
+	assert_int_equal(findings.searches.expected->failed, 0);
+	findings_free(&findings);
 	remove_folder(&folder);
 }
 
-static void a_folder_without_its_scenarios_is_refused(void **state)
+static void a_folder_with_unreadable_scenarios_does_not_pass(void **state)
 {
 	(void)state;
-	struct expect_table *table = NULL;
-	char error[EXPECT_TABLE_ERROR_BYTES];
-	assert_int_equal(expect_table_read("/nonexistent", &table, error), ENOENT);
-	assert_string_equal(error, "/nonexistent/resolved.ini: No such file or directory");
-	assert_null(table);
+	struct folder folder;
+	struct findings findings;
+	make_folder(&folder, "ops_per_second >= 500");
+	write_rows(&folder, ROWS("1,1,ok,600,b"));
+	support_write_file(support_path(folder.path, SUITE_RESOLVED_NAME), "[broken\n");
+	char *text = load(&folder, &findings);
+	assert_int_equal(findings.all->kind, FINDING_UNDECIDED);
+	assert_non_null(strstr(text, "/resolved.ini:1"));
+	assert_null(strstr(text, "PASS"));
+	free(text);
+	findings_free(&findings);
+	remove_folder(&folder);
 }
 
 int main(void)
@@ -303,7 +307,7 @@ int main(void)
 		cmocka_unit_test(a_failed_run_meets_nothing),
 		cmocka_unit_test(a_point_without_runs_has_not_passed),
 		cmocka_unit_test(without_expectations_there_is_nothing_to_print),
-		cmocka_unit_test(a_folder_without_its_scenarios_is_refused),
+		cmocka_unit_test(a_folder_with_unreadable_scenarios_does_not_pass),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -30,7 +30,7 @@ struct outcome {
 /* Store ${count} ${runs} of the easier of two candidates, 100/s or 2 consumers, and judge them. */
 static struct outcome judge(const char *keys, const struct stored_run *runs, size_t count)
 {
-	char text[512], error[EXPECT_TABLE_ERROR_BYTES];
+	char text[512], error[RUN_SET_ERROR_BYTES];
 	char *folder = support_make_folder();
 	struct suite *suite = NULL;
 	struct matrix *matrix = NULL;
@@ -55,13 +55,16 @@ static struct outcome judge(const char *keys, const struct stored_run *runs, siz
 		        runs[i].unfinished, runs[i].items_unfinished);
 	assert_int_equal(fclose(file), 0);
 	struct search_table table;
-	if (search_table_read(folder, &table, error) != 0)
+	struct run_set results;
+	if (run_set_load(folder, true, &results, error) != 0)
 		fail_msg("%s", error);
+	assert_int_equal(search_table_make(&results, &table), 0);
 	const struct search_answer *answer = &table.answers[0];
 	const struct probe_result *judged = &answer->probes[answer->count - 1];
 	assert_string_equal(judged->point->id, probe.id);
 	const struct outcome outcome = { judged->outcome, answer->next };
 	search_table_free(&table);
+	run_set_free(&results);
 	matrix_free(&matrix);
 	suite_free(&suite);
 	support_remove_folder(folder);

@@ -23,6 +23,12 @@ enum { TEXT_BYTES = 1 << 16, LINE_WIDTH = 80 };
 
 typedef int shower(const char *results, FILE *out, FILE *errors);
 
+static int show_table(const char *results, FILE *out, FILE *errors)
+{
+	return show_chosen(results, &(struct show_choice){ .format = TEXT_TABLE_TEXT }, out,
+	                   errors);
+}
+
 static void take(FILE *file, char text[TEXT_BYTES])
 {
 	rewind(file);
