@@ -8,6 +8,7 @@ bars = "For each point, the chart shows the run with the largest backlog. Grey: 
 	.(backlog_shared ? "" : " The backlog panels use different scales.")
 panel_height = 525
 panel_rows = (panels + 1) / 2
+panel_width = panels > 1 ? 480 : 1060
 height = head + foot + panel_rows * panel_height
 array left_edge[2] = [110, 690]
 
@@ -19,7 +20,7 @@ do for [format in formats] {
 		side = panel % 2 == 1 ? 1 : 2
 		top = head + ((panel - 1) / 2) * panel_height
 		set lmargin at screen along(left_edge[side])
-		set rmargin at screen along(left_edge[side] + 480)
+		set rmargin at screen along(left_edge[side] + panel_width)
 		unset object
 		if (x_low < 0) {
 			set object 1 rectangle from x_low, graph 0 to 0, graph 1 fc rgb "#e4e4e4" fs solid 1.0 noborder behind
@@ -38,7 +39,7 @@ do for [format in formats] {
 		labelled = 0
 		eval run_axis
 		unset xlabel
-		set key at screen along(left_edge[side] + 480), screen below(top + 50) right center horizontal maxrows 1 samplen 1.2 width 1
+		set key at screen along(left_edge[side] + panel_width), screen below(top + 50) right center horizontal maxrows 1 samplen 1.2 width 1
 		plot "backlog.dat" index panel - 1 using (column("time")):(column("peak")) with lines lt 6 title "max", \
 			"" index panel - 1 using (column("time")):(column("mean")) with lines lt 5 title "mean"
 		@framed
@@ -54,7 +55,7 @@ do for [format in formats] {
 		labelled = 1
 		eval run_axis
 		set xlabel "time since the measurement began".in_unit(x_unit) offset 0, 0.3
-		set key at screen along(left_edge[side] + 480), screen below(top + 245) right center horizontal maxrows 1 samplen 1.2 width 1
+		set key at screen along(left_edge[side] + panel_width), screen below(top + 245) right center horizontal maxrows 1 samplen 1.2 width 1
 		plot "backlog.dat" index panel - 1 using (column("time")):(column("max")) with lines lt 6 title "max", \
 			"" index panel - 1 using (column("time")):(column("p50")) with lines lt 1 title "p50"
 	}

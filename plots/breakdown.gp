@@ -3,7 +3,7 @@
 load "style.gp"
 
 title = "Latency breakdown: ".suite
-question = "Components of the mean time per operation"
+question = "Components of the mean time per operation or item"
 bars = "Each bar shows means over all operations of one point. Start delay: time from the scheduled start to the actual start."
 row_height = 36
 panel_height = 150 + row_height * rows
@@ -17,19 +17,19 @@ set style fill solid 1.0 noborder
 
 do for [format in formats] {
 	@start
-	letters = fitting(18, longest, 56)
+	letters = fitting(18, longest, 50)
 	set lmargin at screen along(530)
 	set rmargin at screen along(1110)
 	set tmargin at screen below(head + 20)
 	set bmargin at screen below(head + 20 + row_height * rows)
 	set ytics () scale 0 font letters
 	set for [i = 1:rows] ytics add (literal(row_name[i]) i)
-	set key at screen along(530), screen below(head + panel_height - 34) left top Left reverse horizontal maxrows 1 samplen 1
+	set key at screen along(24), screen below(head + panel_height - 34) left top Left reverse horizontal maxrows 1 samplen 1
 	plot for [i = 1:parts] "breakdown.dat" index i - 1 \
 		using (column("from")):(column("row")):(column("from")):(column("to")):(column("row") - 0.35):(column("row") + 0.35) \
-		with boxxyerror lt i + 1 title part_name[i], \
+		with boxxyerror lt (i < 6 ? i + 1 : 5) title part_name[i], \
 		"breakdown.dat" index int(parts) - 1 using (column("to")):(column("row")) \
-		:(row_mark[int(column("row"))].sprintf(column("to") < 1000 ? "%.3g" : "%.0f", column("to"))) \
+		:(row_mark[int(column("row"))].(column("to") < 0.001 ? "<0.001" : sprintf(column("to") < 999.5 ? "%.3g" : "%.0f", column("to")))) \
 		with labels left offset 0.5, 0 font relative(15) tc rgb quiet notitle
 	@framed
 	@finish

@@ -3,7 +3,7 @@
 load "style.gp"
 
 title = "Comparison: ".suite
-question = "Change of each metric from the baseline to the new results, largest first"
+question = "Change of each metric from the baseline to the new results: regressions first, then by size"
 bars = "Marker: ".(by_key ne "" ? "ratio of the medians" : "change of the median").". Error bar: its 95 % confidence interval." \
 	.(beyond ? by_key ne "" ? " Arrow: the interval has no upper bound." : sprintf(" Arrow: the interval extends beyond %g %%.", beyond) : "") \
 	.(threshold > 0 ? " Grey band: changes below the threshold." : "")." ".both \

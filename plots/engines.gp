@@ -7,8 +7,7 @@ title = "Systems compared".(scenario eq "" ? "" : " in scenario ".scenario).": "
 drawable(text) = nameless && format eq "png" ? "Systems compared (no font can display the name)" : text
 settings = settings eq "" ? "" : "Settings: ".settings
 if (bare && settings ne "") { question = question." ".settings }
-bars = "Marker: median of the runs. ".bar." Overlapping error bars do not establish a difference." \
-	." Systems are ordered by their best median in the first panel.".ring_note.workers_note
+bars = "Marker: median of the runs. ".bar." Systems are ordered by their best median in the first panel.".ring_note.workers_note
 
 text_line = as_text ? 2.1 * width / columns : 0 # in pixels
 legend_step = as_text ? (longest + 6.0) * width / columns : 50 + 10 * (longest > 50 ? 50 : longest)
@@ -30,26 +29,16 @@ gap = 50
 panel_width(panel) = (width - left_edge + 10.0) / (panel == 1 ? 1 : panels - 1) - gap
 panel_left(panel) = left_edge + (panel == 1 ? 0 : (panel - 2) * (panel_width(panel) + gap))
 
-# Three significant digits and an SI prefix.
-digits(value) = real(gprintf("%s", value)) < 10 ? "%.2s" : real(gprintf("%s", value)) < 100 ? "%.1s" : "%.0s"
-trimmed(text) = text[strlen(text):*] eq " " ? text[1:strlen(text) - 1] : text
-# SI prefixes would give 8.7 ks, and 8m for a low rate.
-long_time(s) = s < 7200 ? sprintf("%.3g min", s / 60.0) : s < 172800 ? sprintf("%.3g h", s / 3600.0) : sprintf("%.3g d", s / 86400.0)
-is_plain(panel, value) = is_time[panel] ? value >= 1000 : value < 1
-plain_text(panel, value) = is_time[panel] ? long_time(value) : value < 0.1 ? sprintf("%.3g/h", 3600 * value) : sprintf("%.3g", value)
-value_text(value) = value == 0 ? "0" : is_plain(1, value) ? plain_text(1, value) : is_time[1] ? gprintf(digits(value)." %cs", value) : gprintf(digits(value)."%c", value)
-tick_text(panel, value) = value == 0 ? "0" : panel_ticks[panel] eq "%g" ? sprintf("%g", value) \
-	: is_plain(panel, value) ? plain_text(panel, value) \
-	: gprintf("%s", value)[1:strstrt(gprintf("%s", value), ".") + (is_whole(real(gprintf("%s", value))) ? -1 : 1)] \
-	.trimmed(gprintf("%c", value)).(is_time[panel] ? "s" : "")
-is_whole(number) = abs(number - floor(number + 0.5)) < 0.01
+# Three significant digits. A time has the unit of its panel; other large values are in thousands.
+digits(value) = sprintf(value < 999.5 ? "%.3g" : "%.0f", value)
+value_text(panel, value) = is_time[panel] || value < 999.5 ? digits(value) : digits(value / 1000.0)."k"
 
 if (as_text) { set bars small } else { set grid xtics noytics }
 unset key
 do for [format in formats] {
 	@start
 	if (!bare) {
-		set label 5 settings at screen along(24), screen below(98) left font fitting(17, strlen(settings), 125) tc rgb quiet
+		set label 5 settings at screen along(24), screen below(116) left font fitting(17, strlen(settings), 125) tc rgb quiet
 	}
 	if (series > 1) {
 		set for [i = 1:series] label 20 + i series_name[i] \
@@ -65,7 +54,7 @@ do for [format in formats] {
 		set bmargin at screen below(panel_bottom(panel))
 		set label 6 panel_title[panel].(logarithmic[panel] ? (as_text && panel > 1 ? "" : ", log scale") : "") \
 			at screen along(panel_left(panel)), screen below(panel_top(panel) - title_height / 2) \
-			left font relative(panel == 1 ? 20 : 15)
+			left font fitting(panel == 1 ? 20 : 15, strlen(panel_title[panel]) + 11, (panel_width(panel) + 35) / 8)
 		set yrange [lines + 0.5:0.5]
 		set ytics () scale 0 font letters
 		set for [i = 1:lines] ytics add ((panel <= 2 ? literal(line_name[i]) : "") i)
@@ -75,7 +64,7 @@ do for [format in formats] {
 		set xtics () font letters
 		do for [i = 1:ticks[panel]] {
 			at = tick_at[(panel - 1) * ticks_max + i]
-			set xtics add (tick_text(panel, at) at)
+			set xtics add (value_text(panel, at) at)
 		}
 		do for [i = 1:lines] {
 			if (!as_text && is_dmonitor[i]) {
@@ -96,7 +85,7 @@ do for [format in formats] {
 			for [i = 1:series] name.".dat" index block + i - 1 \
 			using (column("lower_bound") > 0 ? column("median") : NaN):(column("y")) with points lt i pt 6 ps marker(2.4) notitle, \
 			for [i = 1:(panel == 1 ? series : 0)] name.".dat" index i - 1 \
-			using (column("high")):(column("y")):(column("median") >= 0 ? value_text(column("median")) : "") \
+			using (column("high")):(column("y")):(column("median") >= 0 ? value_text(1, column("median")) : "") \
 			with labels left offset (as_text ? 2 : 1), 0 font relative(series == 1 ? 17 : 15) notitle
 		unset label
 	}

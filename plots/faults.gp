@@ -4,8 +4,7 @@ load "style.gp"
 
 title = "Recovery time: ".suite
 question = "Time from a fault until another worker completes an operation (lower is better)"
-bars = "Small marker: one fault. Large marker: median. The colour shows the state of the affected worker at the time of the fault." \
-	." Faults that began during another fault are excluded."
+bars = "Small marker: one fault. Large marker: median. Colour: the state of the affected worker. Overlapping faults are excluded."
 row_height = 66
 left = longest < 18 ? 215 : longest < 38 ? 25 + 10.6 * longest : 428
 panel_height = 150 + row_height * rows
@@ -43,7 +42,7 @@ do for [format in formats] {
 		set arrow 2 from first lease, graph 0 to first lease, graph 1 nohead lw 1.5 dt (12, 7) lc rgb quiet
 		set label 7 "lease" at first lease, screen below(head + 6) @lease_side font relative(15) tc rgb quiet
 	}
-	set key at screen along(215), screen below(head + panel_height - 36) left top Left reverse horizontal maxrows 1 samplen 1
+	set key at screen along(24), screen below(head + panel_height - 36) left top Left reverse horizontal maxrows 1 samplen 1 font "".relative(15)
 	plot for [i = 1:places] "faults.dat" index 2 * (i - 1) using (column("time")):(column("lane")) \
 			with points lt place_style[i] + 2 pt 7 ps marker(0.45) notitle, \
 		for [i = 1:places] "faults.dat" index 2 * (i - 1) + 1 using (column("time")):(column("lane")) \

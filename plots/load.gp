@@ -1,11 +1,11 @@
-# Response time against the offered rate in open-loop runs. Two panels are drawn side by side.
+# Item latency or response time against the offered rate in open-loop runs. Two panels are drawn side by side.
 
 load "style.gp"
 
-title = "Response time under load: ".suite
-question = "Response time by offered rate (a steep rise means that the system is saturated)"
-bars = "Response time is measured from the scheduled start of an operation; all runs of a point are pooled." \
-	." Hollow marker: a lower bound, or a run achieved less than 95 % of the offered rate or is suspect because of its backlog."
+title = "Latency under load: ".suite
+question = "Latency by offered rate (a steep rise means that the system is saturated)"
+bars = "Latency counts from the scheduled arrival; all runs of a point are pooled." \
+	." Hollow marker: a lower bound, or a rate that was not sustained."
 panel_height = 470
 panel_rows = (panels + 1) / 2
 panel_width = panels > 1 ? 480 : 1050
@@ -32,21 +32,16 @@ do for [format in formats] {
 		set tmargin at screen below(top + 110)
 		set bmargin at screen below(top + panel_height - 85)
 		set label 5 panel_name[panel] at screen along(left_edge[side] - 60), screen below(top + 18) left font fitting(20, strlen(panel_name[panel]), 50)
-		set label 6 "response time".log_scale(y_unit) at screen along(left_edge[side] - 60), screen below(top + 52) left font relative(16)
+		set label 6 operation[panel].(operation[panel] eq "item" ? " latency" : " response time").log_scale(y_unit) at screen along(left_edge[side] - 60), screen below(top + 52) left font relative(16)
 		set key at screen along(left_edge[side] + panel_width), screen below(top + 84) right center horizontal maxrows 1 samplen 1.2
 		set label 7 (has_median[panel] ? "" : "too few operations: a median needs 20") at graph 0.5, graph 0.5 center font relative(16) tc rgb quiet
-		items = 9 * int(panels) + 3 * (panel - 1)
 		plot for [i = 1:quantiles] "load.dat" index 9 * (panel - 1) + 3 * (i - 1) using (rate_scale * column("rate")):(column("latency")) \
 				with lines lt 2 * i - 1 notitle, \
 			for [i = 1:quantiles] "load.dat" index 9 * (panel - 1) + 3 * (i - 1) + 1 using (rate_scale * column("rate")):(column("latency")) \
 				with points lt 2 * i - 1 pt 7 notitle, \
 			for [i = 1:quantiles] for [k = 1:rings(format)] "load.dat" index 9 * (panel - 1) + 3 * (i - 1) + 2 using (rate_scale * column("rate")):(column("latency")) \
 				with points lt 2 * i - 1 pt 6 ps marker(ring(1.6, k)) lw 2 notitle, \
-			for [i = 1:quantiles] NaN with linespoints lt 2 * i - 1 pt 7 title quantile[i], \
-			"load.dat" index items using (rate_scale * column("rate")):(column("latency")) with lines lt 6 notitle, \
-			"load.dat" index items + 1 using (rate_scale * column("rate")):(column("latency")) with points lt 6 pt 5 notitle, \
-			"load.dat" index items + 2 using (rate_scale * column("rate")):(column("latency")) with points lt 6 pt 4 ps marker(1.6) lw 2 notitle, \
-			for [i = 1:has_items[panel]] NaN with linespoints lt 6 pt 5 title "item p50"
+			for [i = 1:quantiles] NaN with linespoints lt 2 * i - 1 pt 7 title quantile[i]
 		@framed
 	}
 	@finish

@@ -1,4 +1,4 @@
-# The charts "network" and "items": several measures against one parameter. Each group of lines has a panel for each measure.
+# The charts "network" and "items": two measures against one parameter, side by side for each group of lines.
 
 load "style.gp"
 
@@ -6,7 +6,8 @@ if (name eq "network") {
 	title = "Network: ".suite
 	question = "Throughput (higher is better) and latency (lower is better) by round-trip time"
 	bars = "Marker: median of the runs. ".bar \
-		." none: a direct connection. Latency is the mean duration of a put, get or enter.".ring_note
+		." none: a direct connection. Latency: of a put, get or enter" \
+		.(open_loop ? "; in an open loop, item latency or response time." : ".").ring_note
 } else {
 	title = "Item latency".(name eq "items" ? "" : " by ".x_name).": ".suite
 	question = "Time from the intended start of a put until a consumer starts on it (lower is better)"
@@ -14,54 +15,54 @@ if (name eq "network") {
 }
 # Room for slanted tick labels, of which the longest has x_slanted characters.
 slant_height = as_text ? 0 : 6 * x_slanted
-panel_height = 420 + slant_height
-legend = group_last[groups] > 1 ? legend_width : 30
-panels = groups * measures
+legend = series > 1 ? legend_below(per_panel) : 0
+panel_height = 440 + slant_height + legend
+array left_edge[2] = [105, 695]
 height = head + foot + panels * panel_height
 
 set logscale y
 set xrange [x_low:x_high]
 set xlabel x_label
-set key Left reverse samplen 1.5 width 1
 
 do for [format in formats] {
 	@start
-	letters = fitting(18, longest, 46)
-	set xtics ()
+	letters = fitting(18, longest, 48)
+	set xtics () font "".relative(15)
 	set for [i = 1:ticks] xtics add (literal(tick_name[i]) tick_at[i])
-	if (slant_height > 0) { set xtics rotate by 35 right font "".relative(15) }
+	if (slant_height > 0) { set xtics rotate by 35 right }
 	do for [panel = 1:panels] {
-		group = (panel - 1) / int(measures) + 1
-		part = (panel - 1) % int(measures) + 1
-		first = int(group_first[group])
-		last = int(group_last[group])
+		first = (panel - 1) * per_panel + 1
+		last = panel * per_panel < series ? panel * per_panel : series
+		half = (first + last) / 2
 		top = head + (panel - 1) * panel_height
-		y = "y".part
-		set yrange [value(y."_low"):value(y."_high")]
-		set ytics ()
-		eval "set for [i = 1:".y."_ticks] ytics add (".y."_text[i] ".y."_tick[i])"
-		set lmargin at screen along(130)
-		set rmargin at screen along(width - legend)
-		set tmargin at screen below(top + 40)
-		set bmargin at screen below(top + panel_height - 90 - slant_height)
-		if (group_last[groups] > 1) {
-			set key at screen along(width - legend + 10), screen below(top + 40) left top font letters
-		} else {
-			unset key
+		eval series_styles
+		do for [side = 1:2] {
+			y = "y".side
+			set yrange [value(y."_low"):value(y."_high")]
+			set ytics ()
+			eval "set for [i = 1:".y."_ticks] ytics add (".y."_text[i] ".y."_tick[i])"
+			set lmargin at screen along(left_edge[side])
+			set rmargin at screen along(left_edge[side] + 480)
+			set tmargin at screen below(top + 44)
+			set bmargin at screen below(top + 355)
+			# One legend applies to both panels. Each panel draws one of its two columns.
+			set key at screen along(45 + (side - 1) * legend_column), screen below(top + panel_height - legend) \
+				left top Left reverse samplen 1.8 font letters
+			if (series == 1) { unset key }
+			set label 5 measure[side].log_scale(value(y."_unit")) \
+				at screen along(left_edge[side] - 60), screen below(top + 16) left font relative(20)
+			block(i) = 2 * (i - 1) + side - 1
+			plot for [i = first:last] name.".dat" index block(i) \
+					using (column("x")):(joined > 0 ? column("value") : NaN) with lines lt i - first + 1 notitle, \
+				for [i = first:last] name.".dat" index block(i) \
+					using (column("x")):(column("value")):(column("low")):(column("high")) with yerrorbars lt i - first + 1 notitle, \
+				for [i = first:last] name.".dat" index block(i) \
+					using (column("x")):(column("lower_bound") > 0 ? column("value") : NaN) \
+					with points lt i - first + 1 pt 6 ps marker(3) notitle, \
+				for [i = (side == 1 ? first : half + 1):(side == 1 ? half : last)] \
+					NaN with linespoints lt i - first + 1 title (i > last ? "" : series_name[i])
+			@framed
 		}
-		set label 5 group_name[group].(group_name[group] eq "" ? "" : ": ").measure[part].log_scale(value(y."_unit")) \
-			at screen along(50), screen below(top + 14) left font relative(18)
-		block(i) = int(measures) * (i - 1) + part - 1
-		plot for [i = first:last] name.".dat" index block(i) \
-				using (column("x")):(joined > 0 ? column("value") : NaN) with lines lt i - first + 1 notitle, \
-			for [i = first:last] name.".dat" index block(i) \
-				using (column("x")):(column("value")):(column("low")):(column("high")) \
-				with yerrorbars lt i - first + 1 title barred(series_name[i]), \
-			for [i = first:last] name.".dat" index block(i) \
-				using (column("x")):(column("lower_bound") > 0 ? column("value") : NaN) \
-				with points lt i - first + 1 pt 6 ps marker(3) notitle, \
-			for [i = first:last] NaN with points lt i - first + 1 title unbarred(series_name[i])
-		@framed
 	}
 	@finish
 }

@@ -4,20 +4,18 @@ load "style.gp"
 
 title = "Latency percentiles: ".suite
 question = "Typical latency on the left of each panel, tail latency on the right (lower is better)"
-bars = "Each curve pools the operations of all runs of one point. It ends at the highest percentile that 10 or more operations exceed." \
-	.ring_note.workers_note
-panel_height = 645
+bars = "A curve pools all runs of a point, and ends at the last percentile that 10 values exceed.".ring_note.workers_note
+panel_height = 560
 height = head + foot + panels * panel_height
 
 set logscale xy
 set xrange [1:maximum_at * 2.5]
 set yrange [y_low:y_high]
-legend_column = longest > 45 ? 580 : 100 + 10.6 * longest
 array left_edge[2] = [105, 685]
 
 do for [format in formats] {
 	@start
-	letters = fitting(18, longest, 50)
+	letters = fitting(18, longest, 46)
 	do for [panel = 1:panels] {
 		first = panel_first[panel]
 		last = panel_last[panel]
@@ -27,12 +25,12 @@ do for [format in formats] {
 		sides = side_name[2 * panel] eq "" ? 1 : 2
 		do for [side = 1:sides] {
 			set lmargin at screen along(left_edge[side])
-			set rmargin at screen along(left_edge[side] + 490)
+			set rmargin at screen along(left_edge[side] + (sides == 1 ? 1070 : 490))
 			set tmargin at screen below(top + 46)
-			set bmargin at screen below(top + panel_height - 205)
+			set bmargin at screen below(top + panel_height - 192)
 			side_title = side_name[2 * panel - 2 + side].(strstrt(side_name[2 * panel - 2 + side], "time") ? "" : " latency")
 			set label 5 side_title.log_scale(y_unit) at screen along(left_edge[side] - 60), screen below(top + 18) left font relative(20)
-			set xtics ()
+			set xtics () font "".relative(ticks > 5 ? 14 : 18)
 			set for [i = 1:ticks] xtics add (tick_name[i] tick_at[i])
 			set xtics add ("max" maximum_at)
 			set ytics ()
@@ -40,7 +38,7 @@ do for [format in formats] {
 			set xlabel "percentile"
 			# One legend applies to both panels. Each panel draws one of its two columns.
 			set key at screen along(45 + (side - 1) * legend_column), screen below(top + panel_height - 107) \
-				left top Left reverse samplen 1.8 font letters
+				left top Left reverse vertical maxrows 3 samplen 1.8 font letters
 			unset arrow
 			unset for [i = 1:bounds] label 100 + i
 			do for [i = 1:bounds] {

@@ -4,8 +4,7 @@ load "style.gp"
 
 title = "Polling compared with push: ".suite
 question = "Latency and messages per operation by poll interval (lower is better)"
-bars = "Filled marker: median of the runs (left: of their p50 latency). ".bar \
-	." Hollow marker: p99 latency, if there are enough operations. Dashed line: push mode (thin: its p99)."
+bars = "Filled marker: median. ".bar." Hollow marker: p99 latency. Dashed line: push mode (thin: its p99)."
 panel_height = 460 + 26 * series
 height = head + foot + panel_height
 

@@ -1,9 +1,9 @@
-# The throughput of each run in execution order, as a percentage of its point's median.
+# The throughput (in an open loop, the latency) of each run in execution order, as a percentage of its point's median.
 
 load "style.gp"
 
 title = "Drift between runs: ".suite
-question = "Throughput of each run in execution order (a flat line means that the machine was stable)"
+question = "The ".quantity." of each run in execution order (a flat line means that the machine was stable)"
 bars = "Dot: one run.".(suspects ? " Hollow dot: a suspect run." : "") \
 	.(each ne "" ? sprintf(" Solid line: median of each group of %s consecutive runs.", each) : "")
 has_legend = series > 1 && !as_text # text has no colours
@@ -20,7 +20,7 @@ set key Left reverse samplen 0.6 width 1
 do for [format in formats] {
 	@start
 	letters = fitting(18, longest, 46)
-	set label 5 "throughput [% of the median of the same point]" at screen along(50), screen below(head + 14) left font relative(18)
+	set label 5 quantity." [% of the median of the same point]" at screen along(50), screen below(head + 14) left font relative(18)
 	set lmargin at screen along(110)
 	set rmargin at screen along(width - legend)
 	set tmargin at screen below(head + 40)

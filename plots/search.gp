@@ -4,12 +4,10 @@ load "style.gp"
 
 title = "Capacity search: ".suite
 question = "Which values meet the limit and sustain the load?"
-bars = "Each marker is the worst run of a probe. A triangle is a lower bound: the true value is higher." \
-	." A probe within the limit fails if it does not sustain the load or misses another limit."
+bars = "Marker: the worst run of a probe; a triangle is a lower bound. A probe also fails if it is overloaded or misses another limit."
 panel_height = 450
 height = head + foot + panels * panel_height
 
-time_tick(ns) = ns >= 1e9 ? tick(ns / 1e9)." s" : ns >= 1e6 ? tick(ns / 1e6)." ms" : ns >= 1e3 ? tick(ns / 1e3)." µs" : tick(ns)." ns"
 # A probe without a value is drawn at the bottom of the panel.
 measured(dummy) = strcol("value") eq "nan" ? bottom : column("value")
 where(outcome, bound) = strcol("outcome") eq outcome && column("lower_bound") == bound ? measured(0) : NaN
@@ -29,7 +27,7 @@ do for [format in formats] {
 		set label 5 panel_name[panel] at screen along(50), screen below(top + 18) left font fitting(20, strlen(panel_name[panel]), 100)
 		limited = limit_name[panel] ne ""
 		logarithmic = low[panel] > 0
-		set label 6 (limited ? limit_name[panel] : y_name[panel]).(logarithmic ? " [log scale]" : "") \
+		set label 6 (limited ? limit_name[panel] : y_name[panel]).(logarithmic ? log_scale(unit_name[panel]) : in_unit(unit_name[panel])) \
 			at screen along(50), screen below(top + 52) left font relative(16)
 		set key at screen along(1160), screen below(top + 84) right center horizontal maxrows 1 samplen 2
 		set xrange [0.4:probes[panel] + 0.6]
@@ -41,18 +39,19 @@ do for [format in formats] {
 		set ytics autofreq
 		if (logarithmic) {
 			margin = (1.0 * high[panel] / low[panel]) ** 0.17 * 1.2
-			first = floor(log10(low[panel] / margin))
-			last = ceil(log10(high[panel] * margin))
+			first = floor(log10(low[panel] / margin / unit[panel]))
+			last = ceil(log10(high[panel] * margin / unit[panel]))
 			bottom = low[panel] / margin
 			set yrange [bottom:high[panel] * margin]
 			set logscale y
 			set ytics ()
 			set for [power = first:last] for [step in (last - first > 3 ? "1" : "1 2 5")] ytics add \
-				((is_time[panel] ? time_tick(step * 10.0 ** power) : tick(step * 10.0 ** power)) step * 10.0 ** power)
+				(tick(step * 10.0 ** power) step * 10.0 ** power * unit[panel])
 		} else {
 			bottom = low[panel]
 			margin = high[panel] > bottom ? 0.15 * (high[panel] - bottom) : 1.0
 			set yrange [bottom - margin / 2:high[panel] + margin]
+			if (unit[panel] > 1) { set ytics ("0" 0, sprintf("%.3g", 1.0 * high[panel] / unit[panel]) high[panel]) }
 		}
 		plot for [i = 1:limited] limit[panel] with lines lc rgb "#404040" lw 2 dt 2 title "limit", \
 			for [side in "1 -1"] "search.dat" index panel - 1 using (column("x")):(measured(0)):(label(side)):xtic(strcol("candidate")) \

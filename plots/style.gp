@@ -1,6 +1,6 @@
 # Settings that all charts share: colours, fonts, and the frame with the title and the caption.
 #
-# Each chart loads this file, sets title, question (the subtitle), bars (the first paragraph of the caption) and
+# Each chart loads this file, sets title, question (the subtitle), bars (the explanation in the caption) and
 # height (in pixels), and then draws once per format:  do for [format in formats] { @start ... @finish }
 # For a terminal or the HTML report the chart is drawn "bare": without the frame, whose text goes to NAME.words.
 
@@ -47,14 +47,19 @@ set tics nomirror out scale 0.6
 grid = formats eq "txt" ? 'unset grid' : 'set grid xtics ytics lt 1 lw 1 lc rgb "#d8d8d8" dt 1'
 @grid
 set bars 0.6
+if (!as_text) { set xlabel offset 0, 0.4 }
 
 # Heights of the frame's parts, in pixels: titles above the panels, captions below.
-head = bare ? 12 : 105
-foot = bare ? 36 : left_out eq "" ? 147 : 173
+head = bare ? 12 : 118
+foot = as_text ? 36 : bare ? 12 : 72
 
 # The width, in pixels, of a legend to the right of a panel. As text, its letters cannot shrink.
 legend_width = 80 + 10.6 * (longest < 16 ? 16 : longest > 46 ? 46 : longest)
 if (as_text) { legend_width = (longest + 7 < 0.6 * columns ? longest + 7.0 : 0.6 * columns) * width / columns }
+
+# The height of a legend of two columns below a pair of panels, and the distance between its columns.
+legend_below(entries) = as_text ? 107 : 27 * ((int(entries) + 1) / 2) + 10
+legend_column = longest > 45 ? 580 : 100 + 10.6 * longest
 
 # The y coordinate on the page of what is so many pixels below its top.
 below(pixels) = 1.0 - real(pixels) / height
@@ -70,10 +75,10 @@ terminal(height) = format eq "svg" ? svg(height) : format eq "png" ? png(height)
 barred(title) = as_text ? "" : title
 unbarred(title) = as_text ? title : ""
 # A tick of a logarithmic axis, without an exponent.
-tick(value) = value < 1e6 ? sprintf("%g", value) : sprintf("%.0f", value)
+tick(value) = value > 0 && value < 9e-5 ? sprintf("%.".ceil(-log10(value) - 1e-9)."f", value) : value < 1e6 ? sprintf("%g", value) : sprintf("%.0f", value)
 # The text of a tick is a format, so a % in a name must be doubled.
 literal(text) = strstrt(text, "%") ? text[1:strstrt(text, "%")]."%".literal(text[strstrt(text, "%") + 1:*]) : text
-# The end of an axis title. There is no unit if each tick names its own.
+# The end of an axis title.
 log_scale(unit) = " [".(unit eq "" ? "" : unit.", ")."log scale]"
 in_unit(unit) = unit eq "" ? "" : " [".unit."]"
 # The x axis of a time series, whose data is in seconds. The ticks have labels if `labelled` is 1.
@@ -89,28 +94,28 @@ before(text) = strstrt(text, suite) > 1 ? text[1:strstrt(text, suite) - 1] : ""
 drawable(text) = nameless && format eq "png" ? before(text)."(no font can display the suite name)" : text
 
 # For charts whose labels contain worker counts.
-workers_note = has_producers ? " A label such as 2x4 means 2 producers and 4 consumers." : ""
+workers_note = has_producers ? " 2x4: 2 producers, 4 consumers." : ""
 # For the charts that draw rings, if the results have lower bounds.
 ring_note = strstrt(runs, "lower bounds") ? " A ring marks a lower bound." : ""
 
-# The first paragraph of the caption may take two lines. It breaks after a sentence.
-caption_room = 142
-sentence_end(text, at) = at < 1 || text[at:at + 1] eq ". " ? at : sentence_end(text, at - 1)
-line_break(text) = strlen(text) > caption_room ? sentence_end(text, caption_room) : 0
-upper_line(text) = line_break(text) ? text[1:line_break(text)] : ""
-lower_line(text) = line_break(text) ? text[line_break(text) + 2:*] : text
-
-frame = 'set label 1 drawable(title) at screen along(24), screen below(30) left font fitting(26, strlen(title), 80); \
-	set label 2 question at screen along(24), screen below(66) left font relative(20); \
-	set label 11 upper_line(bars) at screen along(24), screen below(height - foot + 39) left font relative(15) tc rgb quiet; \
-	set label 3 lower_line(bars) at screen along(24), screen below(height - foot + 65) left \
-		font fitting(15, strlen(lower_line(bars)), caption_room) tc rgb quiet; \
-	set label 4 runs at screen along(24), screen below(height - foot + 91) left \
-		font fitting(15, strlen(runs), caption_room) tc rgb quiet; \
-	set label 9 machine at screen along(24), screen below(height - foot + 117) left font relative(15) tc rgb quiet; \
-	set label 10 left_out at screen along(24), screen below(height - foot + 143) left font relative(15) tc rgb quiet'
+# The caption has two lines, and starts with the alert, whose bold letters are wider. It breaks between words.
+if (!exists("alert")) { alert = "" }
+alert_room = alert eq "" ? 0 : int(1.25 * strlen(alert)) + 4
+word_end(text, at) = at < 1 || at > strlen(text) || text[at:at] eq " " ? at : word_end(text, at - 1)
+frame = 'caption = bars." ".runs.(left_out eq "" ? "" : " ".left_out); \
+	caption_room = (alert_room + strlen(caption)) / 2 + 7; \
+	caption_room = caption_room < 140 ? 140 : caption_room; \
+	caption_font = fitting(15, caption_room, 140); \
+	line_break = alert_room < caption_room ? word_end(caption, caption_room - alert_room) : 0; \
+	set label 1 drawable(title) at screen along(24), screen below(30) left font fitting(26, strlen(title), 78); \
+	set label 2 question at screen along(24), screen below(64) left font fitting(20, strlen(question), 106); \
+	set label 9 machine at screen along(24), screen below(92) left font fitting(14, strlen(machine), 145) tc rgb quiet; \
+	set label 10 alert at screen along(24), screen below(height - 46) left font "DejaVu Sans:Bold".caption_font tc rgb "#c00000"; \
+	set label 3 caption[1:line_break] at screen along(24 + 1152.0 * alert_room / caption_room), screen below(height - 46) left \
+		font caption_font tc rgb quiet; \
+	set label 4 caption[line_break + 1:*] at screen along(24), screen below(height - 22) left font caption_font tc rgb quiet'
 words = 'set print name.".words"; print title; print question; print bars; print runs; print machine; print left_out; set print'
 start = 'eval terminal(height); set output name.".".format; eval default_styles; set multiplot; '.(bare ? words : frame)
 # The frame is drawn with the first panel only.
-framed = 'unset label 1; unset label 2; unset label 3; unset label 4; unset label 9; unset label 10; unset label 11'
+framed = 'unset label 1; unset label 2; unset label 3; unset label 4; unset label 9; unset label 10'
 finish = 'unset multiplot; unset output'

@@ -3,13 +3,12 @@
 load "style.gp"
 
 title = "Throughput".(name eq "throughput" ? "" : " by ".x_name).": ".suite
-question = "Operations per second by ".x_name." (higher is better)"
+question = "Operations per second by ".x_name.(open_loop ? " (an open loop cannot exceed its offered load)" : " (higher is better)")
 bars = "Marker: median of the runs. ".bar \
-	.(unsteady ? " A ring marks a rate that is not sustained: a run is suspect because of its backlog." : "") \
-	.(untold eq "" ? "" : " The confidence intervals overlap for all values of: ".untold.".")
+	.(unsteady ? " Ring: the backlog was not steady, so only delivered items count, each as a put and a get." : "")
 # Room for slanted tick labels, of which the longest has x_slanted characters.
 slant_height = as_text ? 0 : 6 * x_slanted
-panel_height = 520 + slant_height
+panel_height = 490 + slant_height
 legend = series > 1 ? legend_width : 30
 height = head + foot + panels * panel_height
 

@@ -216,8 +216,8 @@ const char *run_set_cell(const struct run_set_point *point, const struct key *ke
 enum factor run_set_find_axis(const struct run_set *set, const char *name,
                               char error[RUN_SET_ERROR_BYTES]);
 
-/* The best x axis among the factors that ${scope} sweeps: the workers, otherwise the numeric key
- * with the most values, otherwise another key. FACTOR_NONE if it sweeps nothing. */
+/* The best x axis among the factors that ${scope} sweeps: the key with the most values.
+ * FACTOR_NONE if it sweeps nothing. */
 enum factor run_set_swept(const struct run_set *set, const struct run_set_scope *scope);
 
 /* The part of the compound ${factor} that has the most values in ${scope}. The workers, and factors

@@ -36,13 +36,12 @@ static size_t count_values(const struct run_set *set, const struct run_set_scope
 	return run_set_axis(set, scope, factor, values, VALUES_MAX);
 }
 
-enum factor run_set_narrow(const struct run_set *set, const struct run_set_scope *scope,
-                           enum factor factor)
+static enum factor widest_part(const struct run_set *set, const struct run_set_scope *scope,
+                               enum factor factor)
 {
 	enum factor best = factor;
 	size_t most = 0;
-	for (enum factor part = FACTOR_OF_KEYS; part < FACTORS && factor != FACTOR_WORKERS;
-	     part++) {
+	for (enum factor part = FACTOR_OF_KEYS; part < FACTORS; part++) {
 		if (!(factor_parts(factor) & FACTOR_BIT(part)))
 			continue;
 		const size_t count = count_values(set, scope, part);
@@ -54,12 +53,21 @@ enum factor run_set_narrow(const struct run_set *set, const struct run_set_scope
 	return best;
 }
 
-/* Numbers make the best axis, and the engine the best series. */
+enum factor run_set_narrow(const struct run_set *set, const struct run_set_scope *scope,
+                           enum factor factor)
+{
+	return factor == FACTOR_WORKERS ? factor : widest_part(set, scope, factor);
+}
+
+/* The number of values decides; among equals, the workers come first, and then other numbers. The
+ * engine makes a better series than axis. */
 static size_t rank(const struct run_set *set, const struct run_set_scope *scope, enum factor factor)
 {
-	return factor == FACTOR_ENGINE ? 1
-	                               : count_values(set, scope, factor) +
-	                                     (point_name_is_number(factor) ? 2 * VALUES_MAX : 0);
+	if (factor == FACTOR_WORKERS)
+		return 3 * count_values(set, scope, widest_part(set, scope, factor)) + 2;
+	return factor == FACTOR_ENGINE
+	           ? 1
+	           : 3 * count_values(set, scope, factor) + point_name_is_number(factor);
 }
 
 enum factor run_set_swept(const struct run_set *set, const struct run_set_scope *scope)
@@ -68,8 +76,6 @@ enum factor run_set_swept(const struct run_set *set, const struct run_set_scope 
 	    scope->telling & ~FACTOR_BIT(FACTOR_BUILD) & ~FACTOR_BIT(FACTOR_OTHER);
 	enum factor best = FACTOR_NONE;
 	size_t best_rank = 0;
-	if (swept & FACTOR_BIT(FACTOR_WORKERS))
-		return FACTOR_WORKERS;
 	for (enum factor factor = FACTOR_NONE + 1; factor < FACTORS; factor++) {
 		if (!(swept & FACTOR_BIT(factor)))
 			continue;

@@ -1,5 +1,5 @@
 /*
- * chart.c: see chart.h. One chart at a time: a writer (chart_throughput.c and the like) fills a
+ * chart.c: see chart.h. A writer (chart_throughput.c and the like) fills a
  * page, the page and the script of the same name become NAME.gp, gnuplot draws it, and what it
  * drew is looked at before it is called drawn.
  */
@@ -10,6 +10,7 @@
 #include <locale.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "chart_axis.h"
 #include "chart_caption.h"
@@ -23,8 +24,9 @@
 #include "perf/analysis/run_set.h"
 #include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
+#include "chart_metric.h"
 
-enum { SENTENCE_BYTES = 1024, WORDS = 6, WORDS_BYTES = 2048 };
+enum { SENTENCE_BYTES = 1024, WORDS = 6, WORDS_BYTES = 2048, LEADERS_MAX = 3, RUNNING_MAX = 16 };
 
 /* In the order in which a reader asks. */
 static const struct chart {
@@ -58,10 +60,30 @@ static const struct chart {
 
 enum { CHARTS = sizeof(charts) / sizeof(*charts) };
 
+/* The first charts of this list that suit the results lead the report. */
+static const char *const leaders[] = { "comparison", "search",  "jobs",     "timeline",
+	                               "faults",     "engines", "polling",  "storage",
+	                               "network",    "load",    "fairness", "throughput",
+	                               "loans",      "items",   "backlog",  "percentiles",
+	                               "heatmap" };
+
+/* A page whose script is written, on its way through gnuplot. */
+struct job {
+	struct job *next;
+	const struct chart *chart;
+	char name[CHART_FILES_NAME_BYTES];
+	struct chart_page page;
+	int made, error; /* the result of make_page(), and its errno */
+	bool leads;
+	struct chart_gnuplot gnuplot;
+};
+
 /* One call of chart_draw() or chart_draw_bare(). */
 struct drawing {
 	const struct findings *findings;
 	size_t *series; /* the series number of each point */
+	size_t *ranked;
+	struct job *jobs, **end;
 	const struct chart_choice *choice;
 	enum factor axis; /* of the charts that can have any */
 	const char *folder;
@@ -74,6 +96,11 @@ struct drawing {
 	bool listing; /* a terse line of what was drawn has begun */
 	bool full;    /* the disk is: no other chart would fare better */
 };
+
+static bool is_for_report(const struct drawing *drawing)
+{
+	return drawing->visit && drawing->columns == 0;
+}
 
 static bool has_any_axis(const struct chart *chart)
 {
@@ -135,6 +162,7 @@ static void set_common(const struct drawing *drawing, struct chart_page *page)
 
 	chart_files_write_heading(page->variables, page->name);
 	chart_page_text(page, "name", page->name);
+	chart_page_text(page, "alert", findings_alert(drawing->findings));
 	chart_page_text(page, "formats", formats_of(drawing));
 	chart_page_number(page, "on_paper", drawing->choice->print);
 	chart_page_number(page, "bare", drawing->visit != NULL);
@@ -166,6 +194,8 @@ static int make_page(const struct drawing *drawing, const struct chart *chart,
 		made = chart->write
 		           ? chart->write(&drawing->findings->results, page)
 		           : chart_against(&drawing->findings->results, page, chart->against);
+		if (made && page->dull && is_for_report(drawing))
+			made = chart_page_skip(page, page->dull);
 		chart_page_number(page, "longest", (double)page->longest);
 		chart_page_text(page, "left_out", made ? page->reason : "");
 		if (!chart_page_end(page) ||
@@ -215,7 +245,7 @@ static void report_drawn(struct drawing *drawing, const struct chart_page *page)
 }
 
 /* Show a chart that was drawn bare, with the words that its script has left. */
-static void visit_drawn(const struct drawing *drawing, const struct chart_page *page)
+static void visit_drawn(const struct drawing *drawing, const struct chart_page *page, bool leads)
 {
 	char text[WORDS_BYTES] = "", picture[PATH_MAX], *next = text;
 	const char *words[WORDS];
@@ -235,13 +265,12 @@ static void visit_drawn(const struct drawing *drawing, const struct chart_page *
 	         formats_of(drawing));
 	drawing->visit(&(struct chart_bare){ page->name, picture, words[0], words[1], words[2],
 	                                     words[3], words[4], words[5], page->legend,
-	                                     drawing->drawn == 1 },
+	                                     .leads = leads },
 	               drawing->context);
 }
 
 static void leave_out(const struct drawing *drawing, const struct chart_page *page)
 {
-	chart_files_remove(drawing->folder, page->name);
 	if (drawing->visit)
 		drawing->visit(&(struct chart_bare){ .name = page->name, .left_out = page->reason },
 		               drawing->context);
@@ -270,38 +299,108 @@ static void report_failure(struct drawing *drawing, const char *name, const char
 	}
 }
 
-/* What an earlier call has left goes first: a picture of other results would be a lie. */
-static void draw_page(struct drawing *drawing, const struct chart *chart, struct chart_page *page)
+/* Write the files of a page, after removing those of an earlier call, and queue it. */
+static void add_page(struct drawing *drawing, const struct chart *chart,
+                     const struct chart_page *page)
 {
-	char script[NAME_MAX], said[SENTENCE_BYTES];
-	int made;
+	struct job *job = malloc(sizeof(*job));
 
-	chart_files_remove(drawing->folder, page->name);
-	made = make_page(drawing, chart, page);
-	snprintf(script, sizeof(script), "%s.gp", page->name);
-	if (made == 0) {
-		leave_out(drawing, page);
-	} else if (made < 0) {
-		sentence(said, sizeof(said), "cannot generate %s/%s from %s/%s.gp: %s",
-		         drawing->folder, script, drawing->scripts,
-		         chart->script ? chart->script : chart->name, strerror(errno));
-		report_failure(drawing, page->name, said);
-	} else if (chart_gnuplot_run(drawing->folder, script, said, sizeof(said)) != 0) {
-		report_failure(drawing, page->name, said);
-	} else if (!is_whole(drawing, page->name)) {
-		report_failure(drawing, page->name, "gnuplot produced no output");
-	} else {
-		drawing->drawn++;
-		if (drawing->visit)
-			visit_drawn(drawing, page);
-		else
-			report_drawn(drawing, page);
+	if (!job) {
+		report_failure(drawing, page->name, "out of memory");
+		return;
+	}
+	*job = (struct job){ .chart = chart, .page = *page };
+	sentence(job->name, sizeof(job->name), "%s", page->name);
+	job->page.name = job->name;
+	job->page.series = drawing->series;
+	job->page.ranked = drawing->ranked;
+	chart_files_remove(drawing->folder, job->name);
+	job->made = make_page(drawing, chart, &job->page);
+	job->error = errno;
+	if (job->made == 0)
+		chart_files_remove(drawing->folder, job->name);
+	*drawing->end = job;
+	drawing->end = &job->next;
+}
+
+/* Move the leading pages to the front. If no page suits the results, the first one leads. */
+static void choose_leaders(struct drawing *drawing)
+{
+	const size_t named = sizeof(leaders) / sizeof(*leaders);
+	struct job **front = &drawing->jobs;
+
+	for (size_t i = 0, count = 0; i < named + (count == 0) && count < LEADERS_MAX; i++) {
+		for (struct job **at = front, *job; (job = *at); at = &job->next) {
+			if (job->made != 1 ||
+			    (i < named &&
+			     (!job->page.answers || strcmp(job->chart->name, leaders[i]) != 0)))
+				continue;
+			*at = job->next;
+			job->next = *front;
+			*front = job;
+			front = &job->next;
+			job->leads = true;
+			count++;
+			break;
+		}
 	}
 }
 
-/* Draw the main page, and then a page NAME-KEY for each key that other scenarios sweep instead,
+static void finish_job(struct drawing *drawing, const struct job *job)
+{
+	const struct chart *chart = job->chart;
+	char said[SENTENCE_BYTES];
+	const bool failed =
+	    job->made == 1 && chart_gnuplot_finish(job->gnuplot, said, sizeof(said)) != 0;
+
+	if (drawing->full) {
+		chart_files_remove(drawing->folder, job->name);
+	} else if (job->made == 0) {
+		leave_out(drawing, &job->page);
+	} else if (job->made < 0) {
+		sentence(said, sizeof(said), "cannot generate %s/%s.gp from %s/%s.gp: %s",
+		         drawing->folder, job->name, drawing->scripts,
+		         chart->script ? chart->script : chart->name, strerror(job->error));
+		report_failure(drawing, job->name, said);
+	} else if (failed || !is_whole(drawing, job->name)) {
+		report_failure(drawing, job->name, failed ? said : "gnuplot produced no output");
+	} else {
+		drawing->drawn++;
+		if (drawing->visit)
+			visit_drawn(drawing, &job->page, job->leads);
+		else
+			report_drawn(drawing, &job->page);
+	}
+}
+
+/* Draw the pages concurrently, and report them in order. With two processes per CPU, a slow page
+ * at the head of the queue seldom leaves a CPU idle. */
+static void run_jobs(struct drawing *drawing)
+{
+	const long cpus = sysconf(_SC_NPROCESSORS_ONLN);
+	const long most = cpus < 1 || 2 * cpus > RUNNING_MAX ? RUNNING_MAX : 2 * cpus;
+	struct job *next = drawing->jobs;
+	long running = 0;
+
+	for (struct job *job; (job = drawing->jobs); free(job)) {
+		for (; next && running < most; next = next->next) {
+			char script[NAME_MAX];
+
+			if (next->made != 1)
+				continue;
+			sentence(script, sizeof(script), "%s.gp", next->name);
+			next->gnuplot = chart_gnuplot_start(drawing->folder, script);
+			running++;
+		}
+		finish_job(drawing, job);
+		running -= job->made == 1;
+		drawing->jobs = job->next;
+	}
+}
+
+/* Queue the main page, and then a page NAME-KEY for each key that other scenarios sweep instead,
  * or a page NAME-SCENARIO for each further scenario. */
-static void draw_chart(struct drawing *drawing, const struct chart *chart)
+static void add_chart(struct drawing *drawing, const struct chart *chart)
 {
 	const struct run_set *results = &drawing->findings->results;
 	const bool paged = has_any_axis(chart) && !drawing->choice->x;
@@ -310,7 +409,7 @@ static void draw_chart(struct drawing *drawing, const struct chart *chart)
 	    chart->per_scenario ? chart_systems_next(results, NULL) : NULL;
 	char name[CHART_FILES_NAME_BYTES];
 	struct chart_page page = { .name = chart->name,
-		                   .series = drawing->series,
+
 		                   .axis = drawing->axis,
 		                   .scenario = scenario };
 
@@ -318,23 +417,21 @@ static void draw_chart(struct drawing *drawing, const struct chart *chart)
 		chart_files_remove_pages(drawing->folder, chart->name);
 	if (paged && drawing->axis != FACTOR_WORKERS)
 		page.main = drawing->axis;
-	draw_page(drawing, chart, &page);
-	for (enum factor axis = FACTOR_NONE + 1; axis < FACTORS && !drawing->full; axis++) {
-		if (!(further & FACTOR_BIT(axis)))
+	add_page(drawing, chart, &page);
+	for (enum factor axis = FACTOR_NONE + 1; axis < FACTORS; axis++) {
+		if (!(further & FACTOR_BIT(axis)) || (axis == drawing->axis && drawing->visit))
 			continue;
 		chart_files_name_page(chart->name, point_name_axis(axis), axis, name);
-		page = (struct chart_page){
-			.name = name, .series = drawing->series, .axis = axis, .main = drawing->axis
-		};
-		draw_page(drawing, chart, &page);
+		page = (struct chart_page){ .name = name, .axis = axis, .main = drawing->axis };
+		add_page(drawing, chart, &page);
 	}
-	for (size_t number = 2; scenario && !drawing->full; number++) {
+	for (size_t number = 2; scenario; number++) {
 		scenario = chart_systems_next(results, scenario);
 		if (!scenario)
 			break;
 		chart_files_name_page(chart->name, scenario->scenario, number, name);
 		page = (struct chart_page){ .name = name, .scenario = scenario };
-		draw_page(drawing, chart, &page);
+		add_page(drawing, chart, &page);
 	}
 }
 
@@ -342,15 +439,15 @@ static void draw_chart(struct drawing *drawing, const struct chart *chart)
 static int prepare(struct drawing *drawing, char *error, size_t room)
 {
 	char here[PATH_MAX], there[PATH_MAX];
-	FILE *style;
-	bool copied;
 	int failure;
 
 	if (chart_gnuplot_scripts(drawing->scripts, sizeof(drawing->scripts), error, room) ||
 	    chart_gnuplot_run("/", "/dev/null", error, room))
 		return -1;
 	drawing->series = chart_series_number(&drawing->findings->results);
-	if (!drawing->series) {
+	drawing->ranked = chart_metric_rank(&drawing->findings->results);
+	drawing->end = &drawing->jobs;
+	if (!drawing->series || !drawing->ranked) {
 		snprintf(error, room, "cannot draw the charts: out of memory");
 		return -1;
 	}
@@ -367,12 +464,9 @@ static int prepare(struct drawing *drawing, char *error, size_t room)
 		         drawing->folder);
 		return -1;
 	}
-	style = chart_files_open(drawing->folder, "style", ".gp", "we");
-	copied = style && chart_files_copy_script(drawing->scripts, "style", style);
-	if ((style && fclose(style) != 0) || !copied) {
-		snprintf(error, room, "cannot write %s/style.gp%s%s", drawing->folder,
-		         chart_files_is_full(drawing->folder) ? ": " : "",
-		         chart_files_is_full(drawing->folder) ? strerror(ENOSPC) : "");
+	if (!chart_files_install_style(drawing->scripts, drawing->folder, drawing->report)) {
+		snprintf(error, room, "cannot write %s/style.gp: %s", drawing->folder,
+		         strerror(errno));
 		return -1;
 	}
 	return 0;
@@ -389,15 +483,18 @@ static int draw_all(struct drawing *drawing)
 		fprintf(drawing->report, "%s\n", error);
 		drawing->failed++;
 	} else {
-		for (size_t i = 0; i < CHARTS && !drawing->full; i++) {
+		for (size_t i = 0; i < CHARTS; i++) {
 			if (chart_list_has(charts[i].name, drawing->choice->charts))
-				draw_chart(drawing, &charts[i]);
+				add_chart(drawing, &charts[i]);
 		}
+		if (is_for_report(drawing))
+			choose_leaders(drawing);
+		run_jobs(drawing);
 		end_list(drawing);
 	}
+	free(drawing->ranked);
 	free(drawing->series);
-	const bool for_report = drawing->visit && drawing->columns == 0;
-	return (drawing->drawn > 0 || for_report) && drawing->failed == 0 ? 0 : 1;
+	return (drawing->drawn > 0 || is_for_report(drawing)) && drawing->failed == 0 ? 0 : 1;
 }
 
 /* Numbers in CSV files and scripts have a point, whatever the user's locale. */

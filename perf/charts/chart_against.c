@@ -6,6 +6,7 @@
 #include "chart_axis.h"
 #include "chart_fit.h"
 #include "chart_series.h"
+#include "chart_metric.h"
 
 /* Along the axis: by number, then by the place of the value, then as the results have it. */
 static int by_place(const void *left, const void *right, void *context)
@@ -137,6 +138,46 @@ bool chart_against_find(struct chart_against *chart)
 	return true;
 }
 
+/* Drop the lines that have no room, in the reverse order of page->ranked. */
+static void crop_lines(struct chart_against *chart, size_t room)
+{
+	size_t kept[CHART_LINES_MAX], lines = 0, marks = 0;
+
+	for (size_t i = 0; i < chart->results->count * chart->count && lines < room; i++) {
+		const struct chart_mark *mark = &chart->marks[i % chart->count];
+		bool wanted =
+		    mark->point == &chart->results->points[chart->page->ranked[i / chart->count]];
+
+		for (size_t k = 0; k < lines && wanted; k++)
+			wanted = kept[k] != mark->line;
+		if (wanted)
+			kept[lines++] = mark->line;
+	}
+	for (size_t i = 0; i < chart->count; i++) {
+		size_t before = 0, found = 0;
+
+		for (size_t k = 0; k < lines; k++) {
+			before += kept[k] < chart->marks[i].line;
+			found += kept[k] == chart->marks[i].line;
+		}
+		chart->marks[marks] = chart->marks[i];
+		chart->marks[marks].line = before;
+		marks += found;
+	}
+	chart_page_crop(chart->page, lines, chart->lines, "series");
+	chart->lines = lines;
+	chart->count = marks;
+}
+
+size_t chart_against_open(const struct chart_against *chart)
+{
+	size_t open = 0;
+
+	for (size_t i = 0; i < chart->count; i++)
+		open += free_metric_is_open(chart->marks[i].point);
+	return open;
+}
+
 bool chart_against(const struct run_set *results, struct chart_page *page,
                    const struct chart_kind *kind)
 {
@@ -144,6 +185,8 @@ bool chart_against(const struct run_set *results, struct chart_page *page,
 
 	if (!chart_against_find(&chart))
 		return false;
+	if (kind->lines_max > 0 && chart.lines > kind->lines_max)
+		crop_lines(&chart, kind->lines_max);
 	if (chart.count > 0)
 		kind->write(&chart);
 	free(chart.marks);

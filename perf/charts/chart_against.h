@@ -9,6 +9,8 @@
 #include "perf/analysis/point_name.h"
 #include "chart_page.h"
 
+enum { CHART_LINES_MAX = 48 };
+
 struct chart_mark {
 	const struct run_set_point *point;
 	size_t line;  /* from 0 */
@@ -30,6 +32,7 @@ struct chart_kind {
 	bool by_file;     /* lines are numbered as the results have them, not along the axis */
 	bool by_series; /* each line is a series (see chart_series.h), in the order of their numbers
 	                 */
+	size_t lines_max; /* at most CHART_LINES_MAX; 0: no limit */
 	bool (*shown)(const struct run_set *results, const struct run_set_point *point);
 	/* Whether a line joins two points. NULL: it does if they are of one scenario, and differ in
 	 * nothing but the axis. */
@@ -61,6 +64,9 @@ size_t chart_against_legends(const struct chart_against *chart, bool with_scenar
 /* Name the factors that distinguish the line of ${point} within its scenario. */
 void chart_against_factors(const struct chart_against *chart, const struct run_set_point *point,
                            char text[POINT_NAME_BYTES]);
+
+/* How many marks are of an open loop. */
+size_t chart_against_open(const struct chart_against *chart);
 
 /* The first mark of ${line}. */
 const struct chart_mark *chart_against_first(const struct chart_against *chart, size_t line);

@@ -6,8 +6,6 @@
 
 #include "monitor/base/sentence.h"
 
-enum { AXIS_CHARACTERS = 62 }; /* that fit along the axis of a chart with a legend */
-
 enum factor chart_axis_main(const struct run_set *results)
 {
 	size_t points[FACTORS] = { 0 };
@@ -16,9 +14,15 @@ enum factor chart_axis_main(const struct run_set *results)
 	for (size_t i = 0; i < results->scope_count; i++)
 		points[run_set_swept(results, &results->scopes[i])] += results->scopes[i].count;
 	for (enum factor factor = FACTOR_NONE + 1; factor < FACTORS; factor++) {
-		if (points[FACTOR_WORKERS] == 0 && points[factor] > points[best])
+		if (points[factor] > points[best])
 			best = factor;
 	}
+	const struct run_set_point *values[CHART_POINTS_MAX];
+
+	if (points[FACTOR_WORKERS] > 0 &&
+	    run_set_axis(results, &results->all, FACTOR_WORKERS, values, CHART_POINTS_MAX) >=
+	        run_set_axis(results, &results->all, best, values, CHART_POINTS_MAX))
+		return FACTOR_WORKERS;
 	return best;
 }
 
@@ -27,19 +31,25 @@ enum factor chart_axis_of(const struct run_set *results, const struct run_set_sc
 {
 	const enum factor swept = run_set_swept(results, scope);
 
-	if (swept == FACTOR_NONE || (scope->telling & FACTOR_BIT(factor_whole(main)) &&
-	                             run_set_narrow(results, scope, factor_whole(main)) == main))
-		return main;
-	return swept;
+	return swept == FACTOR_NONE ? main : swept;
 }
 
 factor_set chart_axis_further(const struct run_set *results, enum factor main)
 {
-	factor_set axes = 0;
+	factor_set axes = 0, without_workers = 0;
+	bool workers = false;
 
-	for (size_t i = 0; i < results->scope_count; i++)
-		axes |= FACTOR_BIT(chart_axis_of(results, &results->scopes[i], main));
-	return axes & ~FACTOR_BIT(main);
+	for (size_t i = 0; i < results->scope_count; i++) {
+		const struct run_set_scope *scope = &results->scopes[i];
+		const factor_set axis = FACTOR_BIT(run_set_swept(results, scope));
+
+		axes |= axis;
+		if (scope->telling & FACTOR_BIT(FACTOR_WORKERS))
+			workers = true;
+		else
+			without_workers |= axis;
+	}
+	return (axes & ~FACTOR_BIT(main)) | (workers ? without_workers : 0);
 }
 
 static double number_of(const struct chart_against *chart, size_t mark)
@@ -192,12 +202,12 @@ static void shorten_workers(char *name)
 	}
 }
 
-/* A number that would overlap its neighbour loses its label; categories are slanted instead. */
-static void write_ticks(const struct chart_against *chart, bool numeric)
+/* A number that would overlap its neighbour loses its label; categories are slanted first. */
+static void write_ticks(const struct chart_against *chart, bool numeric, size_t characters)
 {
 	const double low = chart->marks[0].x - 0.5, high = chart->marks[chart->count - 1].x + 0.5;
-	const double character = (high - low) / AXIS_CHARACTERS;
-	double free_from = -INFINITY;
+	const double character = (high - low) / (double)characters;
+	double free_from = -INFINITY, labelled = -INFINITY;
 	size_t ticks = 0, slanted = 0, longest = 0;
 
 	for (size_t i = 0; i < chart->count; i++) {
@@ -207,16 +217,18 @@ static void write_ticks(const struct chart_against *chart, bool numeric)
 		if (!begins_tick(chart, i))
 			continue;
 		point_name_value(mark->point, chart->axis, name);
+		if (chart->axis == FACTOR_WORKERS)
+			shorten_workers(name);
 		const double half = character * (double)(strlen(name) + 1) / 2;
 		const bool fits = mark->x - half >= free_from;
 
 		longest = strlen(name) > longest ? strlen(name) : longest;
-		if (chart->axis == FACTOR_WORKERS)
-			shorten_workers(name);
-		else if (!fits && numeric)
+		if (numeric ? !fits : mark->x < labelled + 2.6 * character) {
 			name[0] = '\0';
-		else
+		} else {
+			labelled = mark->x;
 			free_from = mark->x + half;
+		}
 		slanted += !fits && !numeric;
 		chart_page_element(chart->page, "tick_at", ++ticks, mark->x);
 		chart_page_entry(chart->page, "tick_name", ticks, name);
@@ -227,7 +239,7 @@ static void write_ticks(const struct chart_against *chart, bool numeric)
 	chart_page_number(chart->page, "x_high", high);
 }
 
-void chart_axis_lay_out(const struct chart_against *chart)
+void chart_axis_lay_out(const struct chart_against *chart, size_t characters)
 {
 	const char *name = point_name_axis(chart->axis);
 	char label[POINT_NAME_BYTES];
@@ -244,7 +256,7 @@ void chart_axis_lay_out(const struct chart_against *chart)
 		chart_page_text(chart->page, "x_label", label);
 	}
 	chart_page_text(chart->page, "x_name", name);
-	write_ticks(chart, ordered);
+	write_ticks(chart, ordered, characters);
 	chart_page_number(chart->page, "joined",
 	                  ordered && chart->marks[chart->count - 1].x > chart->marks[0].x);
 }

@@ -7,26 +7,27 @@
 
 #include "chart_against.h"
 
-/* The x axis of the main page: the workers if any scenario sweeps them or if nothing is swept,
- * otherwise the swept key that covers the most points. */
+/* The x axis of the main page: the one that covers the most points. It is the workers if
+ * nothing is swept, or if they are the axis of some scenario and have at least as many values. */
 enum factor chart_axis_main(const struct run_set *results);
 
-/* The x axis for the scenario ${scope}: ${main} if the scenario sweeps that factor or nothing at
- * all, otherwise the key that it sweeps. */
+/* The x axis for the scenario ${scope}: the key that it varies most, or else ${main}. */
 enum factor chart_axis_of(const struct run_set *results, const struct run_set_scope *scope,
                           enum factor main);
 
-/* The axes other than ${main} that scenarios have. Each gets a further page. */
+/* The axes other than ${main} that scenarios have. Each gets a page NAME-KEY. So does ${main}
+ * if only other scenarios sweep the workers, because that file name is released. */
 factor_set chart_axis_further(const struct run_set *results, enum factor main);
 
 /**
- * chart_axis_lay_out(chart):
+ * chart_axis_lay_out(chart, characters):
  * Replace the x of each mark with its position; neighbouring values are about 1 apart. Numbers are
  * placed on a linear or logarithmic scale, whichever spaces them more evenly, with `none` to their
  * left. Other values are categories. Sets the script's x_name, x_label, x_low, x_high, x_slanted,
- * ticks, tick_at, tick_name and joined, which is 1 if lines may join the marks.
+ * ticks, tick_at, tick_name and joined, which is 1 if lines may join the marks. The axis is
+ * ${characters} wide.
  */
-void chart_axis_lay_out(const struct chart_against *chart);
+void chart_axis_lay_out(const struct chart_against *chart, size_t characters);
 
 /* Whether ${mark} has no place on the scale of a numeric axis, so that no line may join it. */
 bool chart_axis_is_apart(const struct chart_against *chart, const struct chart_mark *mark);

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "chart_rows.h"
+#include "chart_metric.h"
 
 struct backlog {
 	struct chart_page *page;
@@ -78,6 +79,12 @@ bool chart_backlog(const struct run_set *results, struct chart_page *page)
 	chart_rows_free(&chart.rows);
 	if (drawn == 0)
 		return chart_page_skip(page, "needs a successful timed run that transfers items");
+	for (size_t i = 0; i < results->count; i++)
+		page->answers |=
+		    results->points[i].producers > 0 && free_metric_is_open(&results->points[i]);
+	page->dull = "the backlog never exceeds one item";
+	for (size_t i = 0; i < drawn; i++)
+		page->dull = chart.highs[i] > 1 ? NULL : page->dull;
 	if (chart.latency_high_ms == 0)
 		chart.latency_low_ms = chart.latency_high_ms = 1;
 	chart_page_linear_axes(page, "backlog", chart.highs, drawn);

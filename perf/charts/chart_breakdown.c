@@ -15,10 +15,10 @@
 
 enum { BARS_MAX = 30, ROW_NAME_MAX = 56 };
 
-enum part { LAG, SERVICE, WAIT, HOLD, EXIT, PARTS };
+enum part { LAG, SERVICE, WAIT, HOLD, EXIT, BUFFER, PARTS };
 
-static const char *const part_names[PARTS] = { "start delay", "service time", "enter", "hold",
-	                                       "exit" };
+static const char *const part_names[PARTS] = { "start delay", "service time", "enter",
+	                                       "hold",        "exit",         "in the buffer" };
 
 struct bar {
 	const struct run_set_point *point;
@@ -36,7 +36,7 @@ struct breakdown {
 	struct chart_rows rows;
 	struct sum (*sums)[OPERATIONS][OPERATION_CLOCKS]; /* by point */
 	struct bar bars[BARS_MAX];
-	size_t count, all;
+	size_t count;
 };
 
 /* Add up the rows of all good runs, point by point. */
@@ -73,20 +73,14 @@ static double mean_ns(const struct breakdown *chart, size_t point, enum operatio
 	return sum->operations > 0 ? sum->ns / sum->operations : NAN;
 }
 
-static void add_bar(struct breakdown *chart, const struct bar *bar)
-{
-	if (chart->count < BARS_MAX)
-		chart->bars[chart->count++] = *bar;
-	chart->all++;
-}
-
 static double or_nothing(double value_ns)
 {
 	return value_ns > 0 ? value_ns : 0;
 }
 
-/* A put, a get, or another operation whose beginning had a schedule. */
-static void add_scheduled(struct breakdown *chart, size_t point, enum operation operation)
+/* An operation that had a schedule, or the item that it put. Returns whether there is one. */
+static bool find_scheduled(const struct breakdown *chart, size_t point, enum operation operation,
+                           struct bar *found)
 {
 	double service_ns = mean_ns(chart, point, operation, OPERATION_SERVICE);
 	double response_ns = mean_ns(chart, point, operation, OPERATION_RESPONSE);
@@ -94,14 +88,24 @@ static void add_scheduled(struct breakdown *chart, size_t point, enum operation 
 		           .operation = operation_name(operation) };
 
 	if (isnan(service_ns) || isnan(response_ns))
-		return;
+		return false;
 	bar.part_ns[LAG] = or_nothing(response_ns - service_ns);
 	bar.part_ns[SERVICE] = service_ns;
-	add_bar(chart, &bar);
+	const double item_ns =
+	    run_set_column(chart->results, bar.point, "item_latency_mean_ns").median;
+
+	if (operation == OPERATION_PUT && item_ns > 0) {
+		bar.operation = "item";
+		/* A consumer may have the item before its put returns. */
+		bar.part_ns[SERVICE] = fmin(service_ns, or_nothing(item_ns - bar.part_ns[LAG]));
+		bar.part_ns[BUFFER] = or_nothing(item_ns - response_ns);
+	}
+	*found = bar;
+	return true;
 }
 
 /* One turn with a lock: enter, stay inside, leave. Returns whether this is what the point did. */
-static bool add_turn(struct breakdown *chart, size_t point)
+static bool find_turn(const struct breakdown *chart, size_t point, struct bar *found)
 {
 	const struct run_set_point *shown = &chart->results->points[point];
 	struct bar bar = { .point = shown, .operation = "lock cycle" };
@@ -115,18 +119,34 @@ static bool add_turn(struct breakdown *chart, size_t point)
 	bar.part_ns[WAIT] = enter_ns;
 	bar.part_ns[HOLD] = or_nothing((double)shown->factors[FACTOR_HOLD].number);
 	bar.part_ns[EXIT] = exit_ns;
-	add_bar(chart, &bar);
+	*found = bar;
 	return true;
+}
+
+static bool find_bar(const struct breakdown *chart, const struct run_set_point *point,
+                     struct bar *bar)
+{
+	const size_t index = (size_t)(point - chart->results->points);
+
+	return find_turn(chart, index, bar) || find_scheduled(chart, index, OPERATION_PUT, bar) ||
+	       find_scheduled(chart, index, OPERATION_BROADCAST, bar);
+}
+
+static size_t count_bars(const void *chart, const struct run_set_point *point)
+{
+	struct bar bar;
+
+	return find_bar(chart, point, &bar);
 }
 
 static void gather(struct breakdown *chart)
 {
-	for (size_t point = 0; point < chart->results->count; point++) {
-		if (add_turn(chart, point))
-			continue;
-		for (enum operation operation = 0; operation < OPERATIONS; operation++)
-			add_scheduled(chart, point, operation);
-	}
+	const struct run_set_point *kept[BARS_MAX];
+
+	chart->count = chart_page_keep(chart->page, chart->results, count_bars, chart, kept,
+	                               BARS_MAX, "points");
+	for (size_t i = 0; i < chart->count; i++)
+		find_bar(chart, kept[i], &chart->bars[i]);
 }
 
 /* A block for each part: where it begins and ends in each bar. */
@@ -145,7 +165,7 @@ static void write_part(struct breakdown *chart, enum part part, double unit_ns)
 
 static void write_bars(struct breakdown *chart)
 {
-	double most_ns = 0, unit_ns;
+	double least_ns = INFINITY, most_ns = 0, unit_ns;
 	bool used[PARTS] = { false };
 
 	chart_page_number(chart->page, "rows", (double)chart->count);
@@ -157,12 +177,17 @@ static void write_bars(struct breakdown *chart)
 		point_name_join(factors, chart->bars[i].operation, rest);
 		chart_fit(chart->results, chart->bars[i].point->scenario, rest, ROW_NAME_MAX, name);
 		chart_page_name(chart->page, "row_name", i + 1, name);
-		chart_page_entry(chart->page, "row_mark", i + 1,
-		                 pooled_any_at_least(chart->bars[i].point, 1) ? ">" : "");
+		chart_page_entry(
+		    chart->page, "row_mark", i + 1,
+		    pooled_any_at_least(chart->bars[i].point, 1) ||
+		            pooled_at_least(chart->bars[i].point, "item", OPERATION_RESPONSE, 1)
+		        ? ">"
+		        : "");
 		for (enum part part = 0; part < PARTS; part++) {
 			sum_ns += chart->bars[i].part_ns[part];
 			used[part] |= chart->bars[i].part_ns[part] > 0;
 		}
+		least_ns = fmin(least_ns, sum_ns);
 		most_ns = fmax(most_ns, sum_ns);
 	}
 	unit_ns = chart_page_unit(chart->page, "x", most_ns / 2);
@@ -173,7 +198,8 @@ static void write_bars(struct breakdown *chart)
 		                 used[part] ? part_names[part] : "");
 		write_part(chart, part, unit_ns);
 	}
-	chart_page_crop(chart->page, chart->count, chart->all, "bars");
+	if (chart->count > 1 && least_ns > 0.98 * most_ns)
+		chart->page->dull = "all points have the same mean latency";
 }
 
 bool chart_breakdown(const struct run_set *results, struct chart_page *page)

@@ -12,11 +12,6 @@
 #include "perf/statistics/statistics.h"
 #include "monitor/base/sentence.h"
 
-static const char *plural(size_t count)
-{
-	return count == 1 ? "" : "s";
-}
-
 /* How many good runs the points have that have any, at the least and at the most. */
 static void count_runs(const struct run_set *results, size_t *least, size_t *most)
 {
@@ -51,8 +46,8 @@ static bool has_lower_bounds(const struct run_set *results)
 
 void chart_caption_runs(const struct run_set *results, char text[CHART_CAPTION_BYTES])
 {
-	size_t least, most, failed = results->runs - results->runs_ok;
-	char per_point[64], bad[80] = "", suspect[80] = "";
+	size_t least, most;
+	char per_point[64];
 
 	*text = '\0';
 	if (results->count == 0)
@@ -61,19 +56,12 @@ void chart_caption_runs(const struct run_set *results, char text[CHART_CAPTION_B
 	if (least < most)
 		sentence(per_point, sizeof(per_point), "%zu to %zu runs", least, most);
 	else
-		sentence(per_point, sizeof(per_point), "%zu run%s", most, plural(most));
-	if (failed > 0)
-		sentence(bad, sizeof(bad), " %zu of %zu runs failed and %s excluded.", failed,
-		         results->runs, failed == 1 ? "is" : "are");
-	if (results->runs_suspect > 0)
-		sentence(suspect, sizeof(suspect),
-		         " Includes %zu suspect (possibly distorted) run%s.", results->runs_suspect,
-		         plural(results->runs_suspect));
-	sentence(text, CHART_CAPTION_BYTES, "%s%s per point (parameter combination).%s%s%s",
+		sentence(per_point, sizeof(per_point), "%zu run%s", most, sentence_s(most));
+	sentence(text, CHART_CAPTION_BYTES, "%s%s per point%s.%s",
 	         results->simulated == 0               ? ""
 	         : results->simulated < results->count ? "Partly simulated. "
-	                                               : "Simulated in virtual time. ",
-	         per_point, bad, suspect,
+	                                               : "Simulated. ",
+	         per_point, results->runs > results->runs_ok ? ", without failed runs" : "",
 	         has_lower_bounds(results) ? " Some latencies are only lower bounds." : "");
 }
 
@@ -82,15 +70,16 @@ void chart_caption_bars(const struct run_set *results, char text[CHART_CAPTION_B
 	size_t least, most;
 
 	count_runs(results, &least, &most);
-	if (most < STATISTICS_RUNS_MIN)
+	if (most < 2)
+		*text = '\0';
+	else if (most < STATISTICS_RUNS_MIN)
 		snprintf(text, CHART_CAPTION_BYTES, "Error bar: minimum to maximum.");
 	else if (least >= STATISTICS_RUNS_MIN)
 		snprintf(text, CHART_CAPTION_BYTES,
 		         "Error bar: 95 %% confidence interval of the median.");
 	else
 		snprintf(text, CHART_CAPTION_BYTES,
-		         "Error bar: 95 %% confidence interval (minimum to maximum with fewer than "
-		         "%d runs).",
+		         "Error bar: 95 %% confidence interval (range below %d runs).",
 		         STATISTICS_RUNS_MIN);
 }
 
@@ -107,7 +96,6 @@ void chart_caption_scenario(const struct run_set *results, const struct run_set_
 		part.points[part.count++] = *member;
 		part.runs += member->runs;
 		part.runs_ok += member->count;
-		part.runs_suspect += member->suspect;
 		part.simulated += member->simulated;
 	}
 	chart_caption_runs(part.points ? &part : results, runs);

@@ -10,7 +10,7 @@
 
 enum { CHART_CAPTION_BYTES = 256 };
 
-/* The number of runs per point, and how many runs failed or are suspect. */
+/* The number of runs per point. */
 void chart_caption_runs(const struct run_set *results, char text[CHART_CAPTION_BYTES]);
 
 /* What a bar through a median reaches over: its 95 % interval, where there are runs enough. */

@@ -72,7 +72,9 @@ static void gather(struct comparison *chart)
 			                 percent(chart, row, "ci_high"), 0 };
 
 		change.size = fabs(chart->ratios ? log(ratio(change.percent)) : change.percent);
-		if (isnan(change.high)) /* of a base that is 0 in some samples */
+		if (strcmp(csv_read_cell(&chart->table, row, "verdict"), "regressed") == 0)
+			change.size += 100 * ratio_max; /* first, so that cropping keeps it */
+		if (isnan(change.high))                 /* of a base that is 0 in some samples */
 			change.high = INFINITY;
 		if (isnan(change.percent) || isnan(change.low))
 			chart->without++;
@@ -190,6 +192,7 @@ static void write_rows(struct comparison *chart)
 	char runs[POINT_NAME_BYTES];
 	const char *by = csv_read_cell(&chart->table, 0, "by_key");
 
+	chart->page->answers = true;
 	lay_out(chart, rows);
 	chart_page_text(chart->page, "by_key", by);
 	snprintf(runs, sizeof(runs), "Runs: %s new, %s baseline.",

@@ -14,8 +14,9 @@
 #include "perf/recovery/recovery_attempt.h"
 #include "monitor/base/sentence.h"
 #include "monitor/base/utf8.h"
+#include "chart_metric.h"
 
-enum measure { RATE, P99, CPU, MESSAGES, GONE_ON, STUCK, LOST, MEASURES };
+enum measure { LATENCY, RATE, P99, CPU, MESSAGES, GONE_ON, STUCK, LOST, MEASURES };
 
 enum {
 	TICKS_MAX = 8,     /* in the main panel; the others have room for half as many */
@@ -24,17 +25,17 @@ enum {
 
 static const struct title {
 	const char *text;
-	double unit;
-	const char *ticks; /* as gnuplot formats them */
-	bool share;        /* a share, from 0 to 100 % */
+	bool time;
+	bool share; /* from 0 to 100 % */
 } titles[MEASURES] = {
-	[RATE] = { "throughput [operations/s]", 1, "%.0s%c", false },
-	[P99] = { "p99 latency", 1e9, "%.0s%cs", false },
-	[CPU] = { "CPU time per operation", 1e9, "%.0s%cs", false },
-	[MESSAGES] = { "messages per operation", 1, "%g", false },
-	[GONE_ON] = { "recovery time", 1e9, "%.0s%cs", false },
-	[STUCK] = { "no recovery [% of faults]", 0.01, "%g", true },
-	[LOST] = { "signals lost [%]", 0.01, "%g", true },
+	[LATENCY] = { "latency", .time = true },
+	[RATE] = { .text = "throughput" },
+	[P99] = { "p99 latency", .time = true },
+	[CPU] = { "CPU time per operation", .time = true },
+	[MESSAGES] = { .text = "messages per operation" },
+	[GONE_ON] = { "recovery time", .time = true },
+	[STUCK] = { "no recovery [% of faults]", .share = true },
+	[LOST] = { "signals lost [%]", .share = true },
 };
 
 struct engines {
@@ -44,6 +45,7 @@ struct engines {
 	struct chart_systems_row row;
 	size_t lines[CHART_SYSTEMS_MAX]; /* of each system, from 1; 0: none */
 	size_t panels;
+	const struct metric *latency; /* the main measure of an open loop; otherwise NULL */
 };
 
 static struct spread spread_of(const struct engines *chart, size_t index, enum measure measure)
@@ -58,9 +60,14 @@ static struct spread spread_of(const struct engines *chart, size_t index, enum m
 	bool at_least;
 
 	switch (measure) {
+	case LATENCY:
+		return chart->latency ? run_set_column(results, point, chart->latency->column)
+		                      : spread;
 	case RATE:
-		return point->throughput;
+		return chart_metric_throughput(results, point);
 	case P99:
+		if (chart->latency)
+			return spread;
 		value = chart_systems_p99_ns(&chart->systems, point, &at_least);
 		return (struct spread){ value >= 0, value,
 			                value,      value,
@@ -120,17 +127,16 @@ static bool find_range(const struct engines *chart, const struct chart_systems_r
 	for (size_t i = 0; i < chart->results->count; i++) {
 		if (!mark_of(chart, row, measure, i, &mark))
 			continue;
-		*low = fmin(*low, mark.spread.bar_low / titles[measure].unit);
-		*high = fmax(*high, mark.spread.bar_high / titles[measure].unit);
+		*low = fmin(*low, mark.spread.bar_low);
+		*high = fmax(*high, mark.spread.bar_high);
 	}
 	return *low <= *high;
 }
 
 /* A block for each series. */
 static void write_marks(const struct engines *chart, const struct chart_systems_row *row,
-                        enum measure measure)
+                        enum measure measure, double unit)
 {
-	const double unit = titles[measure].unit;
 	struct mark mark;
 
 	for (size_t series = 0; series < row->series_count; series++) {
@@ -212,18 +218,25 @@ static void write_axis(const struct engines *chart, bool share, double low, doub
 static void write_panel(struct engines *chart, enum measure measure)
 {
 	const struct title *title = &titles[measure];
-	double low, high;
+	double low, high, unit = title->share ? 0.01 : 1;
+	char text[POINT_NAME_BYTES];
 
 	if (!find_range(chart, &chart->row, measure, &low, &high))
 		return;
-	write_marks(chart, &chart->row, measure);
-	chart->panels++;
-	chart_page_entry(chart->page, "panel_title", chart->panels,
-	                 measure == P99 && is_of_locks(&chart->row) ? "p99 latency of enter"
-	                                                            : title->text);
-	chart_page_entry(chart->page, "panel_ticks", chart->panels, title->ticks);
-	chart_page_element(chart->page, "is_time", chart->panels, title->unit == 1e9);
-	write_axis(chart, title->share, low, high);
+	sentence(text, sizeof(text), "%s%s",
+	         measure == LATENCY ? chart->latency->label : title->text,
+	         measure == P99 && is_of_locks(&chart->row) ? " of enter" : "");
+	if (title->time) {
+		sentence_append(text, sizeof(text), " [%s]",
+		                chart_page_unit_of(fmax(sqrt(low * high), high / 100), &unit));
+	} else if (measure == RATE) {
+		sentence_append(text, sizeof(text), " [operations%s]", units_of_rate(high, &unit));
+		unit = 1 / unit;
+	}
+	write_marks(chart, &chart->row, measure, unit);
+	chart_page_entry(chart->page, "panel_title", ++chart->panels, text);
+	chart_page_element(chart->page, "is_time", chart->panels, title->time);
+	write_axis(chart, title->share, low / unit, high / unit);
 }
 
 /* How good system ${place} is at best in ${row}: the more, the better. -INFINITY: it is not there.
@@ -238,11 +251,12 @@ static double rate(const struct engines *chart, const struct chart_systems_row *
 		if (strcmp(point->scenario, row->scenario) != 0 || point->count == 0 ||
 		    chart_systems_place(&chart->systems, point) != place)
 			continue;
-		if (!row->of_kills)
-			best = fmax(best, point->throughput.median);
-		else
-			best = fmax(best, point->gone_on_ns.count > 0 ? -point->gone_on_ns.median
-			                                              : -DBL_MAX);
+		const enum measure main = row->of_kills ? GONE_ON : chart->latency ? LATENCY : RATE;
+		const struct spread value = spread_of(chart, i, main);
+
+		best = fmax(best, value.count == 0 ? -DBL_MAX
+		                  : main == RATE   ? value.median
+		                                   : -value.median);
 	}
 	return best;
 }
@@ -280,7 +294,7 @@ static void name_lines(const struct engines *chart, size_t lines)
 		chart_page_entry(chart->page, "line_name", line, name);
 		chart_page_element(chart->page, "is_dmonitor", line, own);
 		chart_page_element(chart->page, "never_recovered", line,
-		                   rate(chart, &chart->row, i) == -DBL_MAX);
+		                   chart->row.of_kills && rate(chart, &chart->row, i) == -DBL_MAX);
 		if (utf8_width(name) > longest)
 			longest = utf8_width(name);
 	}
@@ -310,8 +324,8 @@ static void write_texts(const struct engines *chart)
 		chart_page_series(page, i + 1, text, i + 1, i + 1);
 	}
 	if (row->series_omitted)
-		snprintf(page->reason, sizeof(page->reason),
-		         "only the first %d series of a scenario are shown", CHART_SERIES_MAX);
+		snprintf(page->reason, sizeof(page->reason), "Only %d series are shown.",
+		         CHART_SERIES_MAX);
 	chart_page_crop(page, chart->systems.count, chart->systems.all, "systems");
 }
 
@@ -325,11 +339,17 @@ bool chart_engines(const struct run_set *results, struct chart_page *page)
 		return chart_page_skip(page, "no scenario was run on more than one engine");
 	chart_systems_find(results, &chart.systems);
 	chart.row = chart_systems_row_of(results, page->scenario);
+	if (chart.row.series_omitted)
+		chart_systems_fill(results, page->ranked, &chart.row);
+	page->answers = !chart.row.series_omitted;
+	if (!chart.row.of_kills && free_metric(results, page->scenario)->better == METRIC_LESS)
+		chart.latency = free_metric(results, page->scenario);
 	name_lines(&chart, rank(&chart, &chart.row));
 	write_texts(&chart);
 	const enum measure last = chart.row.of_kills ? LOST : MESSAGES;
 
-	for (enum measure measure = chart.row.of_kills ? GONE_ON : RATE; measure <= last; measure++)
+	for (enum measure measure = chart.row.of_kills ? GONE_ON : LATENCY; measure <= last;
+	     measure++)
 		write_panel(&chart, measure);
 	chart_systems_free(&chart.systems);
 	chart_page_number(page, "panels", (double)chart.panels);

@@ -13,26 +13,30 @@
 #include "perf/results/quota.h"
 #include "chart_fit.h"
 #include "chart_rows.h"
+#include "perf/results/columns.h"
 
 enum { ROLES_MAX = CHART_SERIES_MAX };
 
 struct worker {
 	const char *role;
 	double operations, longest_wait_ns;
-	bool competes; /* its count is not fixed in advance; see quota.h */
+	bool competes;  /* its count is not fixed in advance; see quota.h */
+	bool by_chance; /* random times, rather than the lock, decide its count */
 };
 
-struct fairness {
+struct shares {
 	const struct run_set *results;
 	struct chart_page *page;
 	struct chart_rows rows;
 	const char *roles[ROLES_MAX]; /* in the order in which they come */
 	size_t role_count;
+	bool by_chance; /* of any worker of the panel: its missing bar would look like starvation */
+	bool unequal;   /* in some role that competes */
 	double wait_low_ns, wait_high_ns;
 	double operations_high[CHART_ROWS_PANELS_MAX];
 };
 
-static size_t role_called(struct fairness *chart, const char *role)
+static size_t role_called(struct shares *chart, const char *role)
 {
 	size_t i = 0;
 
@@ -60,7 +64,21 @@ static bool is_among(const char *name, unsigned roles)
 	return true;
 }
 
-static size_t gather(const struct fairness *chart, size_t run, struct worker *workers)
+static bool has_random_times(const struct csv_table *runs, size_t run, const char *role,
+                             bool competes)
+{
+	const bool consumes = strcmp(role, "consumer") == 0;
+	const char *own = consumes                        ? "consume_time"
+	                  : strcmp(role, "producer") == 0 ? "produce_time"
+	                                                  : "think_model";
+
+	return strchr(csv_read_cell(runs, run, own), '(') ||
+	       (consumes
+	            ? *csv_read_cell(runs, run, "trace") != '\0'
+	            : !competes && strcmp(csv_read_cell(runs, run, "arrival"), "poisson") == 0);
+}
+
+static size_t gather(const struct shares *chart, size_t run, struct worker *workers)
 {
 	const unsigned roles = quota_free_roles_of_row(&chart->results->table, run);
 	size_t count = 0;
@@ -68,11 +86,14 @@ static size_t gather(const struct fairness *chart, size_t run, struct worker *wo
 	for (size_t row = 0; row < chart->rows.table.rows; row++) {
 		if (chart->rows.run[row] != run)
 			continue;
+		const char *role = csv_read_cell(&chart->rows.table, row, "role");
+
 		workers[count++] = (struct worker){
-			csv_read_cell(&chart->rows.table, row, "role"),
+			role,
 			csv_read_value(&chart->rows.table, row, "operations"),
 			csv_read_value(&chart->rows.table, row, "longest_wait_ns"),
-			is_among(csv_read_cell(&chart->rows.table, row, "role"), roles),
+			is_among(role, roles),
+			has_random_times(&chart->results->table, run, role, is_among(role, roles)),
 		};
 	}
 	qsort(workers, count, sizeof(*workers), by_role_and_operations);
@@ -94,7 +115,7 @@ static double jain(const struct worker *workers, size_t rest, size_t *count)
 }
 
 /* The axis label, such as "2 producers, 3 consumers". */
-static void write_roles(struct fairness *chart, const struct worker *workers, size_t count,
+static void write_roles(struct shares *chart, const struct worker *workers, size_t count,
                         size_t panel)
 {
 	char text[POINT_NAME_BYTES] = "";
@@ -109,7 +130,7 @@ static void write_roles(struct fairness *chart, const struct worker *workers, si
 }
 
 /* "Jain's index: producer 0.999, consumer 0.710" */
-static void write_note(struct fairness *chart, const struct worker *workers, size_t count,
+static void write_note(struct shares *chart, const struct worker *workers, size_t count,
                        size_t panel)
 {
 	char note[POINT_NAME_BYTES] = "Jain's index:";
@@ -118,9 +139,11 @@ static void write_note(struct fairness *chart, const struct worker *workers, siz
 
 	for (size_t first = 0; first < count; first += group) {
 		double index = jain(&workers[first], count - first, &group);
+		const bool judged = workers[first].competes && !workers[first].by_chance;
 		size_t length = strlen(note);
 
-		if (group > 1 && !workers[first].competes)
+		chart->unequal |= judged && index < 0.99;
+		if (group > 1 && !judged)
 			snprintf(note + length, sizeof(note) - length, "%s %s n/a",
 			         length > empty ? "," : "", workers[first].role);
 		else if (group > 1 && !isnan(index))
@@ -139,7 +162,7 @@ static size_t workers_per_bar(size_t count)
 }
 
 /* A block for each role: its workers, and the share that each would have if all had the same. */
-static void write_workers(struct fairness *chart, const struct worker *workers, size_t count)
+static void write_workers(struct shares *chart, const struct worker *workers, size_t count)
 {
 	for (size_t role = 0; role < chart->role_count; role++) {
 		double longest_ns = NAN;
@@ -154,7 +177,8 @@ static void write_workers(struct fairness *chart, const struct worker *workers, 
 			if (i % workers_per_bar(count) == 0 || i + 1 == count ||
 			    strcmp(worker[1].role, worker->role) != 0) {
 				fprintf(chart->page->data, "%zu,%.0f,%.6g\n", i + 1,
-				        worker->operations, longest_ns / 1e6);
+				        chart->by_chance ? NAN : worker->operations,
+				        longest_ns / 1e6);
 				longest_ns = NAN;
 			}
 			if (worker->longest_wait_ns > 0) {
@@ -169,14 +193,18 @@ static void write_workers(struct fairness *chart, const struct worker *workers, 
 
 static void write_panel(void *context, size_t run, const char *name, size_t panel)
 {
-	struct fairness *chart = context;
+	struct shares *chart = context;
 	struct worker *workers = calloc(chart->rows.table.rows, sizeof(*workers));
 	size_t count = workers ? gather(chart, run, workers) : 0;
 	double most = 0;
 
 	(void)name;
-	for (size_t i = 0; i < count; i++)
-		most = fmax(most, workers[i].operations);
+	chart->by_chance = false;
+	for (size_t i = 0; i < count; i++) {
+		chart->by_chance |= workers[i].by_chance;
+		most = chart->by_chance ? 0 : fmax(most, workers[i].operations);
+	}
+	chart_page_element(chart->page, "has_bars", panel, !chart->by_chance);
 	chart->operations_high[panel - 1] = most;
 	chart_page_element(chart->page, "workers", panel, (double)count);
 	chart_page_element(chart->page, "per_bar", panel, (double)workers_per_bar(count));
@@ -187,7 +215,7 @@ static void write_panel(void *context, size_t run, const char *name, size_t pane
 }
 
 /* Leave out the runs in which no workers compete. Returns whether any run remains. */
-static bool keep_competing(struct fairness *chart)
+static bool keep_competing(struct shares *chart)
 {
 	bool any = false;
 
@@ -202,7 +230,7 @@ static bool keep_competing(struct fairness *chart)
 }
 
 /* All roles of all runs: each panel has a block of each. */
-static void find_roles(struct fairness *chart)
+static void find_roles(struct shares *chart)
 {
 	for (size_t row = 0; row < chart->rows.table.rows; row++) {
 		if (chart->rows.run[row] != SIZE_MAX)
@@ -211,10 +239,23 @@ static void find_roles(struct fairness *chart)
 	chart_page_number(chart->page, "roles", (double)chart->role_count);
 }
 
+static bool expects_fairness(const struct suite *plan)
+{
+	for (size_t i = 0; plan && i < plan->scenario_count; i++) {
+		const struct expectations *expected = &plan->scenarios[i].expectations;
+
+		for (size_t k = 0; k < expected->count; k++) {
+			if (strcmp(expected->all[k].column->name, QUOTA_COLUMN) == 0)
+				return true;
+		}
+	}
+	return false;
+}
+
 bool chart_fairness(const struct run_set *results, struct chart_page *page)
 {
 	static const char *const columns[] = { "role", "operations", "longest_wait_ns", NULL };
-	struct fairness chart = { .results = results, .page = page, .wait_low_ns = INFINITY };
+	struct shares chart = { .results = results, .page = page, .wait_low_ns = INFINITY };
 	size_t panels;
 
 	if (chart_rows_load(results, "workers.csv", columns, &chart.rows, page->reason,
@@ -227,6 +268,9 @@ bool chart_fairness(const struct run_set *results, struct chart_page *page)
 	find_roles(&chart);
 	panels = chart_rows_worst(results, &chart.rows, "longest_wait_ns", true, page, write_panel,
 	                          &chart);
+	page->answers = expects_fairness(results->plan);
+	if (!page->answers && !chart.unequal)
+		page->dull = "the workers have equal shares, or random times decide them";
 	chart_page_linear_axes(page, "operations", chart.operations_high, panels);
 	chart_page_time_ticks(page, "wait", chart.wait_low_ns, chart.wait_high_ns, 1e6, true);
 	chart_rows_free(&chart.rows);

@@ -16,7 +16,7 @@
 #include "chart_fit.h"
 #include "perf/base/units.h"
 
-enum { ROWS_MAX = 30 };
+enum { ROWS_MAX = 200 };
 
 struct sample {
 	size_t row;
@@ -216,8 +216,8 @@ static void write_note(struct faults *faults, size_t row, double *values)
 		if (faults->samples[i].row == row)
 			values[count++] = faults->samples[i].gone_on_ns;
 	qsort(values, count, sizeof(*values), by_value);
-	units_print_time(values[(count - 1) / 2], median);
-	units_print_time(values[count - 1], longest);
+	chart_page_print_time(faults->page, values[(count - 1) / 2], median);
+	chart_page_print_time(faults->page, values[count - 1], longest);
 	snprintf(note, sizeof(note), "%zu: %s, %s", count, median, longest);
 	chart_page_entry(faults->page, "row_note", row + 1, note);
 }
@@ -300,6 +300,7 @@ static void write_page(struct faults *faults, double *values)
 	}
 	write_rows(faults, values);
 	write_places(faults);
+	faults->page->answers = true;
 	chart_page_crop(faults->page, faults->count, faults->count + faults->left_out, "faults");
 }
 

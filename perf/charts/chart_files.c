@@ -2,17 +2,21 @@
 #include "chart_files.h"
 
 #include <dirent.h>
+#include <errno.h>
 #include <limits.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
 
 #include "monitor/base/sentence.h"
+#include "monitor/base/files.h"
+#include "perf/base/digest.h"
 
 #define HEADING_START "# To redraw the %s chart "
 
-enum { SUBJECT_MAX = 64 };
+enum { SUBJECT_MAX = 64, STAMP_BYTES = 128 };
 
 void chart_files_name_page(const char *chart, const char *subject, size_t number,
                            char name[CHART_FILES_NAME_BYTES])
@@ -97,6 +101,64 @@ bool chart_files_copy_script(const char *from, const char *name, FILE *to)
 		good = fwrite(chunk, 1, count, to) == count;
 	if (script)
 		fclose(script);
+	return good;
+}
+
+/* The first line of a copy of the template ${style}. */
+static const char *stamp_of(const char *style, char stamp[STAMP_BYTES])
+{
+	char digest[DIGEST_TEXT_BYTES];
+
+	digest_print(digest_text(DIGEST_START, style), digest);
+	sentence(stamp, STAMP_BYTES,
+	         "# Template %s. Keep this line, and later commands use your edits.\n", digest);
+	return stamp;
+}
+
+static bool save_if_edited(const char *path, const char *style, FILE *report)
+{
+	const char *end = strchr(style, '\n');
+	char stamp[STAMP_BYTES], saved[PATH_MAX + 16];
+	unsigned number = 0;
+
+	if (end && strstr(style, stamp_of(end + 1, stamp)) == style)
+		return true;
+	do
+		sentence(saved, sizeof(saved), "%s.%u", path, ++number);
+	while (access(saved, F_OK) == 0);
+	if (rename(path, saved) != 0)
+		return false;
+	fprintf(report, "%s is from another version and may have edits; saved it as %s\n", path,
+	        saved);
+	return true;
+}
+
+bool chart_files_install_style(const char *from, const char *folder, FILE *report)
+{
+	char path[PATH_MAX], stamp[STAMP_BYTES];
+	struct files_draft draft;
+
+	sentence(path, sizeof(path), "%s/style.gp", from);
+	char *style = files_read(path);
+
+	if (!style)
+		return false;
+	stamp_of(style, stamp);
+	sentence(path, sizeof(path), "%s/style.gp", folder);
+	char *old = files_read(path);
+	bool good = old && strstr(old, stamp);
+
+	if (!good && (!old || save_if_edited(path, old, report)) &&
+	    (errno = files_open_draft(&draft, path, ".new", "we")) == 0) {
+		fprintf(draft.file, "%s%s", stamp, style);
+		good = !ferror(draft.file);
+		const int unwritten = errno, failure = files_commit_draft(&draft);
+
+		errno = good ? failure : unwritten;
+		good = failure == 0;
+	}
+	free(old);
+	free(style);
 	return good;
 }
 

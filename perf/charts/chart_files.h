@@ -26,6 +26,11 @@ FILE *chart_files_open(const char *folder, const char *name, const char *ending,
 /* Append ${from}/${name}.gp to ${to}. */
 bool chart_files_copy_script(const char *from, const char *name, FILE *to);
 
+/* Put ${from}/style.gp into ${folder}. A copy of the same template stays, with the user's edits. A
+ * copy of another one may not suit the scripts, and is replaced; unless it is known to be unedited,
+ * it is saved first, with a line on ${report}. Sets errno on failure. */
+bool chart_files_install_style(const char *from, const char *folder, FILE *report);
+
 /* Remove all that a chart called ${name} can have left in ${folder}. */
 void chart_files_remove(const char *folder, const char *name);
 

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -70,21 +71,34 @@ static void join_words(char *output, char *line, size_t room)
 		sentence_append(line, room, "%s%s", *line ? " " : "", word);
 }
 
-int chart_gnuplot_run(const char *folder, const char *argument, char *said, size_t room)
+struct chart_gnuplot chart_gnuplot_start(const char *folder, const char *argument)
 {
 	const char *const arguments[] = { "gnuplot", "-d", argument, NULL };
 	const struct child_program gnuplot = { arguments, .prepare = set_environment,
 		                               .directory = folder };
-	char text[512], *output;
-	int status = child_capture(&gnuplot, true, &output);
+	/* Unlike a pipe, a file never blocks a child for which the caller is not yet waiting. */
+	const int output = memfd_create("gnuplot", MFD_CLOEXEC);
+	const pid_t child = output < 0 ? -1 : child_start(&gnuplot, CHILD_NULL, output, output);
 
+	return (struct chart_gnuplot){ child, output, errno };
+}
+
+int chart_gnuplot_finish(struct chart_gnuplot started, char *said, size_t room)
+{
+	char text[512], output[4096] = "";
+	int status = started.child < 0 ? -1 : child_wait(started.child);
+	const int error = started.child < 0 ? started.error : errno;
+
+	if (started.output >= 0) {
+		if (pread(started.output, output, sizeof(output) - 1, 0) < 0)
+			*output = '\0';
+		close(started.output);
+	}
 	if (status < 0) {
-		status = errno;
-		snprintf(said, room, "cannot run gnuplot: %s", strerror(status));
-		return status;
+		snprintf(said, room, "cannot run gnuplot: %s", strerror(error));
+		return error;
 	}
 	join_words(output, text, sizeof(text));
-	free(output);
 	status = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
 	if (status == CHILD_NOT_STARTED) {
 		snprintf(said, room,
@@ -96,4 +110,9 @@ int chart_gnuplot_run(const char *folder, const char *argument, char *said, size
 	else
 		snprintf(said, room, "%s%s", *text ? "gnuplot warning: " : "", text);
 	return status == 0 ? 0 : EINVAL;
+}
+
+int chart_gnuplot_run(const char *folder, const char *argument, char *said, size_t room)
+{
+	return chart_gnuplot_finish(chart_gnuplot_start(folder, argument), said, room);
 }

@@ -3,6 +3,7 @@
 #define PERF_CHART_GNUPLOT_H
 
 #include <stddef.h>
+#include <sys/types.h>
 
 /**
  * chart_gnuplot_scripts(folder, room, error, error_room):
@@ -22,5 +23,14 @@ int chart_gnuplot_scripts(char *folder, size_t room, char *error, size_t error_r
  * ${said} holds a sentence on error; else what gnuplot has said, a warning then, or "".
  */
 int chart_gnuplot_run(const char *folder, const char *argument, char *said, size_t room);
+
+/* The two halves of chart_gnuplot_run(), so that several can run at once. Every start needs its
+ * finish, which also reports a failure to start. */
+struct chart_gnuplot {
+	pid_t child;
+	int output, error;
+};
+struct chart_gnuplot chart_gnuplot_start(const char *folder, const char *argument);
+int chart_gnuplot_finish(struct chart_gnuplot started, char *said, size_t room);
 
 #endif

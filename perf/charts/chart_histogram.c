@@ -30,7 +30,7 @@ struct histograms {
 	const struct run_set *results;
 	struct chart_page *page;
 	struct row rows[CHART_POINTS_MAX];
-	size_t count, all;
+	size_t count;
 	double unit_ns, high_ns;
 	double fullest; /* the largest count of any bin */
 };
@@ -81,7 +81,7 @@ static void write_panel(struct histograms *chart, const struct row *row, size_t 
 	chart_page_block(chart->page, name, "low,high,count");
 	if (histogram) {
 		write_bins(chart, histogram);
-		units_print_time((double)histogram->maximum, longest);
+		chart_page_print_time(chart->page, (double)histogram->maximum, longest);
 		snprintf(
 		    note, sizeof(note), "%.60s: n = %.0f, max %s%s", name, (double)histogram->count,
 		    pooled_at_least(row->point, row->pair->operations[side], row->pair->clock, 1)
@@ -126,18 +126,14 @@ static void write_row(struct histograms *chart, size_t index)
 		write_panel(chart, row, side, CHART_SIDES * index + side + 1);
 }
 
-static void find_rows(struct histograms *chart, const struct chart_pair *pairs, size_t count)
+static void find_rows(struct histograms *chart, const struct chart_pairs *found)
 {
-	for (size_t i = 0; i < chart->results->count; i++) {
-		for (size_t pair = 0; pair < count; pair++) {
-			struct row row = { .point = &chart->results->points[i],
-				           .pair = &pairs[pair] };
+	for (size_t i = 0; i < found->count; i++) {
+		for (size_t pair = 0; pair < found->pair_count; pair++) {
+			struct row row = { .point = found->points[i], .pair = &found->pairs[pair] };
 
-			if (!chart_pairs_of(row.pair, row.point, row.sides))
-				continue;
-			if (chart->count < CHART_POINTS_MAX)
+			if (chart_pairs_of(row.pair, row.point, row.sides))
 				chart->rows[chart->count++] = row;
-			chart->all++;
 		}
 	}
 }
@@ -165,12 +161,11 @@ static void lay_out_latency(struct histograms *chart)
 bool chart_histogram(const struct run_set *results, struct chart_page *page)
 {
 	struct histograms chart = { .results = results, .page = page };
-	struct chart_pair pairs[CHART_PAIRS_MAX];
+	struct chart_pairs found;
 
-	find_rows(&chart, pairs, chart_pairs_find(results, pairs));
-	if (chart.count == 0)
-		return chart_page_skip(page, "histograms.csv is missing or has no successful run");
-	chart_page_crop(page, chart.count, chart.all, "rows");
+	if (!chart_pairs_find(results, page, &found))
+		return false;
+	find_rows(&chart, &found);
 	chart_page_number(page, "rows", (double)chart.count);
 	chart_page_number(page, "polled", 0);
 	lay_out_latency(&chart);

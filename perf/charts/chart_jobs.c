@@ -5,7 +5,7 @@
 
 #include "perf/analysis/job_grid.h"
 
-enum { ROWS_MAX = 40 };
+enum { ROWS_MAX = 400 };
 
 bool chart_jobs(const struct run_set *results, struct chart_page *page)
 {
@@ -32,6 +32,7 @@ bool chart_jobs(const struct run_set *results, struct chart_page *page)
 				        fmax(counts.faults, -1), counts.failed, counts.outcome);
 		}
 	}
+	page->answers = true;
 	job_grid_fini(&grid);
 	return counted || chart_page_skip(page, "no successful run counted jobs under faults");
 }

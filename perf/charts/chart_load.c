@@ -1,55 +1,23 @@
 /*
- * chart_load.c: the data of plots/load.gp: response time against the rate that was offered, in
- * open loop. Points that differ in nothing but their rate are a panel. Where one run reached less
- * than 95 % of the rate, the system was overloaded: the pooled latency is not a steady-state
- * value, so the marker is hollow. It is also hollow if the backlog grew, because a large buffer
- * keeps puts fast while the consumers fall behind. The chart also shows item latency.
+ * chart_load.c: the data of plots/load.gp: item latency or response time against the offered rate.
+ * Points that differ only in their rate form a panel. The latency of an overloaded point is not a
+ * steady-state value, so its marker is hollow.
  */
 #include "chart_against.h"
 
 #include <math.h>
-#include <string.h>
 
-#include "perf/run/item_result.h"
 #include "chart_fit.h"
+#include "chart_metric.h"
 
 enum { PANELS_MAX = 12, QUANTILES = 3 };
 
 static const double quantiles[QUANTILES] = { 0.5, 0.99, 0.999 };
-static const double sustained_ratio = 0.95;
 
-/* The operation that had a schedule; NULL if there is none. */
-static const struct pooled_operation *response_of(const struct run_set_point *point)
-{
-	const struct pooled_operation *found = NULL;
-
-	for (size_t i = 0; i < point->pooled.count; i++) {
-		const struct pooled_operation *pooled = point->pooled.operations[i];
-
-		if (pooled->clock != OPERATION_RESPONSE)
-			continue;
-		found = pooled;
-		if (strcmp(found->operation, "put") == 0 || strcmp(found->operation, "enter") == 0)
-			break;
-	}
-	return found;
-}
-
-/* The value of a curve: the first ones are the quantiles, and the last is the median item latency.
- * Negative if the point has none. */
+/* Negative if the point has too few operations. */
 static double value_of(const struct run_set_point *point, size_t curve)
 {
-	if (curve < QUANTILES)
-		return pooled_ns(&response_of(point)->histogram, quantiles[curve]);
-	return point->pooled.item ? pooled_ns(&point->pooled.item->histogram, 0.5) : -1;
-}
-
-static bool is_lower_bound(const struct run_set_point *point, size_t curve)
-{
-	if (curve < QUANTILES)
-		return pooled_at_least(point, response_of(point)->operation, OPERATION_RESPONSE,
-		                       quantiles[curve]);
-	return pooled_at_least(point, ITEM_RESULT_NAME, OPERATION_RESPONSE, 0.5);
+	return chart_metric_quantile(point, quantiles[curve]).median;
 }
 
 static bool has_value(const struct chart_against *chart, size_t family, size_t curve)
@@ -64,7 +32,7 @@ static bool has_value(const struct chart_against *chart, size_t family, size_t c
 static bool is_shown(const struct run_set *results, const struct run_set_point *point)
 {
 	(void)results;
-	return response_of(point) && point->factors[FACTOR_RATE].number > 0;
+	return chart_metric_latency(point) && point->factors[FACTOR_RATE].number > 0;
 }
 
 /* The axes of all panels. Returns the ns of the latencies' unit. */
@@ -74,13 +42,13 @@ static double lay_out(const struct chart_against *chart)
 	size_t known = 0; /* quantiles of which some point has enough operations */
 
 	for (size_t i = 0; i < chart->count; i++) {
-		for (size_t k = 0; k <= QUANTILES; k++) {
+		for (size_t k = 0; k < QUANTILES; k++) {
 			double value_ns = value_of(chart->marks[i].point, k);
 
 			if (value_ns > 0) {
 				low_ns = fmin(low_ns, value_ns);
 				high_ns = fmax(high_ns, value_ns);
-				known = k >= known && k < QUANTILES ? k + 1 : known;
+				known = k >= known ? k + 1 : known;
 			}
 		}
 	}
@@ -106,9 +74,10 @@ static void write_curve(const struct chart_against *chart, size_t family, size_t
 			double value_ns = value_of(mark->point, curve);
 			double achieved =
 			    run_set_column(chart->results, mark->point, "rate_achieved_ratio").low;
-			bool sustained = !(achieved < sustained_ratio) &&
-			                 !run_set_unsteady(chart->results, mark->point) &&
-			                 !is_lower_bound(mark->point, curve);
+			bool sustained =
+			    chart_metric_keeps_up(chart->results, mark->point) &&
+			    chart_metric_quantile(mark->point, quantiles[curve]).ceiling.median ==
+			        0;
 
 			if (mark->line != family || value_ns < 0 ||
 			    (block != LINE && sustained != (block == SUSTAINED)))
@@ -122,34 +91,34 @@ static void write_curve(const struct chart_against *chart, size_t family, size_t
 static void write_chart(struct chart_against *chart)
 {
 	const double unit_ns = lay_out(chart);
-	const size_t panels = chart->lines < PANELS_MAX ? chart->lines : PANELS_MAX;
+	const size_t panels = chart->lines;
 
-	chart_page_crop(chart->page, panels, chart->lines, "panels");
+	chart->page->answers = chart->page->axis == FACTOR_RATE;
+	if (chart->count == panels)
+		chart->page->dull = "no scenario varies the rate";
 	chart_page_number(chart->page, "panels", (double)panels);
 	for (size_t family = 0; family < panels; family++) {
 		const struct run_set_point *first = chart_against_first(chart, family)->point;
-		char factors[POINT_NAME_BYTES], name[POINT_NAME_BYTES], all[2 * POINT_NAME_BYTES];
+		char factors[POINT_NAME_BYTES], name[POINT_NAME_BYTES];
 
 		point_name_factors(
 		    first, run_set_telling(chart->results, first->scope, FACTOR_BIT(FACTOR_RATE)),
 		    factors);
 		chart_fit(chart->results, first->scenario, factors, CHART_NAME_MAX, name);
-		snprintf(all, sizeof(all), "%s: %s", name, response_of(first)->operation);
-		chart_page_entry(chart->page, "panel_name", family + 1, all);
+		chart_page_entry(chart->page, "panel_name", family + 1, name);
+		chart_page_entry(chart->page, "operation", family + 1,
+		                 chart_metric_latency(first)->operation);
 		for (size_t k = 0; k < QUANTILES; k++)
 			write_curve(chart, family, k, unit_ns);
 		chart_page_element(chart->page, "has_median", family + 1,
 		                   has_value(chart, family, 0));
-		chart_page_element(chart->page, "has_items", family + 1,
-		                   has_value(chart, family, QUANTILES));
 	}
-	for (size_t family = 0; family < panels; family++)
-		write_curve(chart, family, QUANTILES, unit_ns);
 }
 
 const struct chart_kind chart_load = {
 	.axis = FACTOR_RATE,
 	.by_file = true,
+	.lines_max = PANELS_MAX,
 	.shown = is_shown,
 	.write = write_chart,
 	.nothing = "needs a successful open-loop run (mode = open) at a constant rate",

@@ -88,6 +88,7 @@ static void write_chart(struct chart_against *chart)
 		chart_page_text(chart->page, "runs", runs);
 		chart_page_text(chart->page, "bar", bars);
 	}
+	chart->page->answers = true;
 	chart_against_ticks(chart, 1, 1.2);
 	chart_against_legends(chart, !is_alone(chart));
 	for (size_t line = 0; line < chart->lines; line++)

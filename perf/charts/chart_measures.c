@@ -1,99 +1,76 @@
 /*
  * chart_measures.c: the data of plots/measures.gp, which draws the charts `network` and `items`:
- * several measures against one x axis (see chart_axis.h). A group of lines has one panel for each
- * measure. If the lines do not fit into one group, each scenario begins a new one.
+ * two measures against one x axis (see chart_axis.h), side by side, for each group of lines.
  */
 #include "chart_axis.h"
 
 #include <math.h>
+#include <string.h>
 
-#include "monitor/base/sentence.h"
 #include "perf/run/item_result.h"
-#include "chart_fit.h"
+#include "chart_metric.h"
 
-enum { GROUPS_MAX = 8, MEASURES_MAX = 3 };
+enum { MEASURES = 2, AXIS_CHARACTERS = 48 };
 
 struct measure {
 	const char *label;
-	const char *column;
-	double quantile; /* if not 0: use this quantile of the pooled item latencies, in ms */
+	enum { THROUGHPUT, MEAN_LATENCY, ITEM_LATENCY } kind;
+	double quantile; /* of the pooled item latencies */
 };
 
-struct group {
-	const struct run_set_point *firsts[CHART_SERIES_MAX];
-	size_t lines[CHART_SERIES_MAX];
-	size_t count;
-};
-
-/* The count is 0 if the point has no value that a logarithmic axis can show. */
+/* Times are in ms. The count is 0 if the point has no value that a logarithmic axis can show. */
 static struct spread value_of(const struct chart_against *chart, const struct measure *measure,
                               const struct run_set_point *point)
 {
 	struct spread value = { .count = point->count };
+	double unit = 1;
 
-	if (measure->quantile == 0)
-		value = run_set_column(chart->results, point, measure->column);
-	else
+	if (measure->kind == THROUGHPUT) {
+		value = chart_metric_throughput(chart->results, point);
+	} else if (measure->kind == ITEM_LATENCY) {
 		value.median = value.bar_low = value.bar_high =
 		    pooled_ns(&point->pooled.item->histogram, measure->quantile) / 1e6;
+	} else if (free_metric_is_open(point)) {
+		value = run_set_column(chart->results, point,
+		                       point->producers > 0 ? "item_latency_mean_ns"
+		                       : strcmp(point->factors[FACTOR_WORKLOAD].text, "lock") == 0
+		                           ? "enter_response_mean_ns"
+		                           : "broadcast_response_mean_ns");
+		unit = 1e6;
+	} else {
+		value = run_set_column(chart->results, point, "avg_latency_ms");
+	}
 	value.count = value.median > 0 ? value.count : 0;
-	value.bar_low = value.bar_low > 0 ? value.bar_low : value.median;
+	value.median /= unit;
+	value.bar_low = value.bar_low > 0 ? value.bar_low / unit : value.median;
+	value.bar_high /= unit;
 	return value;
 }
 
-/* Lay out the y axis with the given ${number}. Returns false if no point has a value. */
-static bool lay_out_y(const struct chart_against *chart, const struct measure *measure,
-                      size_t number)
+/* Lay out the y axis of measure ${index}. Measures of the same kind share their scale. */
+static void lay_out_y(const struct chart_against *chart, const struct measure *measures,
+                      size_t index)
 {
+	const char *name = index == 0 ? "y1" : "y2";
 	double low = INFINITY, high = 0;
-	char name[16];
 
-	for (size_t i = 0; i < chart->count; i++) {
-		const struct spread value = value_of(chart, measure, chart->marks[i].point);
+	for (size_t i = 0; i < MEASURES * chart->count; i++) {
+		const struct measure *measure = &measures[i % MEASURES];
+		const struct spread value =
+		    value_of(chart, measure, chart->marks[i / MEASURES].point);
 
-		if (value.count > 0) {
+		if (value.count > 0 && measure->kind == measures[index].kind) {
 			low = fmin(low, value.bar_low);
 			high = fmax(high, value.bar_high);
 		}
 	}
-	if (high <= 0)
-		return false;
-	sentence(name, sizeof(name), "y%zu", number);
-	if (strcmp(measure->column, "ops_per_second") == 0) {
+	if (measures[index].kind == THROUGHPUT) {
 		chart_page_log_axis(chart->page, name, low, high);
 		chart_page_text(chart->page, "y1_unit", "operations/s");
 	} else {
 		chart_page_time_ticks(chart->page, name, 1e6 * low, 1e6 * high, 1e6, false);
 	}
-	chart_page_entry(chart->page, "measure", number, measure->label);
-	return true;
-}
-
-static bool is_one_group(const struct chart_against *chart)
-{
-	return chart->lines <= CHART_SERIES_MAX;
-}
-
-/* Put the lines into groups. Returns how many lines have found room. */
-static size_t fill_groups(const struct chart_against *chart, struct group groups[GROUPS_MAX])
-{
-	size_t placed = 0;
-
-	for (size_t line = 0; line < chart->lines; line++) {
-		const struct run_set_point *first = chart_against_first(chart, line)->point;
-		struct group *group = groups;
-
-		while (
-		    group < groups + GROUPS_MAX && group->count > 0 && !is_one_group(chart) &&
-		    (group->count == CHART_SERIES_MAX || group->firsts[0]->scope != first->scope))
-			group++;
-		if (group == groups + GROUPS_MAX)
-			continue;
-		group->firsts[group->count] = first;
-		group->lines[group->count++] = line;
-		placed++;
-	}
-	return placed;
+	chart_page_entry(chart->page, "measure", index + 1, measures[index].label);
 }
 
 static void write_block(const struct chart_against *chart, const struct measure *measure,
@@ -124,40 +101,21 @@ static void write_block(const struct chart_against *chart, const struct measure 
 	}
 }
 
-/* ${measures} ends with one that has no label. */
-static void write_chart(const struct chart_against *chart, const struct measure *measures)
+static void write_chart(const struct chart_against *chart, const struct measure measures[MEASURES])
 {
-	struct chart_page *page = chart->page;
-	struct group groups[GROUPS_MAX] = { { .count = 0 } };
-	const struct measure *drawn[MEASURES_MAX];
-	size_t count = 0, group = 0, series = 0;
+	chart_axis_lay_out(chart, AXIS_CHARACTERS);
+	chart_against_legends(chart, true);
+	for (size_t i = 0; i < MEASURES; i++)
+		lay_out_y(chart, measures, i);
+	for (size_t line = 0; line < chart->lines; line++) {
+		const struct run_set_point *first = chart_against_first(chart, line)->point;
+		char factors[POINT_NAME_BYTES], name[POINT_NAME_BYTES];
 
-	chart_axis_lay_out(chart);
-	for (; measures->label; measures++) {
-		if (lay_out_y(chart, measures, count + 1))
-			drawn[count++] = measures;
+		chart_against_factors(chart, first, factors);
+		point_name_join(first->scenario, factors, name);
+		for (size_t i = 0; i < MEASURES; i++)
+			write_block(chart, &measures[i], line, name);
 	}
-	chart_page_number(page, "measures", (double)count);
-	chart_page_crop(page, fill_groups(chart, groups), chart->lines, "lines");
-	for (; group < GROUPS_MAX && groups[group].count > 0; group++) {
-		chart_page_entry(page, "group_name", group + 1,
-		                 is_one_group(chart) ? "" : groups[group].firsts[0]->scenario);
-		chart_page_element(page, "group_first", group + 1, (double)series + 1);
-		for (size_t i = 0; i < groups[group].count; i++) {
-			const struct run_set_point *first = groups[group].firsts[i];
-			char factors[POINT_NAME_BYTES], name[POINT_NAME_BYTES];
-
-			chart_against_factors(chart, first, factors);
-			chart_fit(chart->results,
-			          is_one_group(chart) || factors[0] == '\0' ? first->scenario : "",
-			          factors, CHART_NAME_MAX, name);
-			chart_page_series(page, ++series, name, i + 1, i + 1);
-			for (size_t k = 0; k < count; k++)
-				write_block(chart, drawn[k], groups[group].lines[i], name);
-		}
-		chart_page_element(page, "group_last", group + 1, (double)series);
-	}
-	chart_page_number(page, "groups", (double)group);
 }
 
 /* An engine without a server has no rtt, which is not a second value to draw a curve to. */
@@ -181,17 +139,19 @@ static bool varies_rtt(const struct run_set *results, const struct run_set_point
 static void write_network(struct chart_against *chart)
 {
 	static const struct measure measures[] = {
-		{ "throughput", .column = "ops_per_second" },
-		{ "mean latency", .column = "avg_latency_ms" },
-		{ .label = NULL },
+		{ "throughput", .kind = THROUGHPUT },
+		{ "mean latency", .kind = MEAN_LATENCY },
 	};
 
+	chart->page->answers = chart->page->axis == FACTOR_RTT;
+	chart_page_number(chart->page, "open_loop", chart_against_open(chart) > 0);
 	write_chart(chart, measures);
 }
 
 const struct chart_kind chart_network = {
 	.axis = FACTOR_RTT,
 	.by_series = true,
+	.lines_max = CHART_LINES_MAX,
 	.shown = varies_rtt,
 	.write = write_network,
 	.nothing = "no scenario measures throughput at more than one rtt",
@@ -205,19 +165,25 @@ static bool has_items(const struct run_set *results, const struct run_set_point 
 
 static void write_items(struct chart_against *chart)
 {
-	static const struct measure measures[] = {
-		{ "p50 item latency", "item_latency_p50_ns", 0.5 },
-		{ "p99 item latency", "item_latency_p99_ns", 0.99 },
-		{ "maximum item latency", "item_latency_max_ns", 1 },
-		{ .label = NULL },
+	struct measure measures[] = {
+		{ "p50 item latency", ITEM_LATENCY, 0.5 },
+		{ "p99 item latency", ITEM_LATENCY, 0.99 },
 	};
 
+	for (size_t i = 0; i < chart->count; i++) {
+		if (value_of(chart, &measures[1], chart->marks[i].point).count == 0)
+			measures[1] = (struct measure){ "maximum item latency", ITEM_LATENCY, 1 };
+	}
+	/* The load chart shows the same by rate. A larger buffer trades latency for throughput. */
+	chart->page->answers = chart->count > 1 && chart->axis != FACTOR_RATE &&
+	                       (chart_against_open(chart) > 0 || chart->axis == FACTOR_CAPACITY);
 	write_chart(chart, measures);
 }
 
 const struct chart_kind chart_items = {
 	.axis = FACTOR_NONE,
 	.by_series = true,
+	.lines_max = CHART_LINES_MAX,
 	.shown = has_items,
 	.write = write_items,
 	.nothing = "no successful run has item latencies",

@@ -92,8 +92,32 @@ bool chart_page_skip(struct chart_page *page, const char *reason)
 void chart_page_crop(struct chart_page *page, size_t drawn, size_t all, const char *what)
 {
 	if (drawn < all)
-		snprintf(page->reason, sizeof(page->reason),
-		         "only the first %zu of %zu %s are shown", drawn, all, what);
+		snprintf(page->reason, sizeof(page->reason), "Only %zu of %zu %s are shown.", drawn,
+		         all, what);
+}
+
+size_t chart_page_keep(struct chart_page *page, const struct run_set *results, chart_need *need,
+                       const void *chart, const struct run_set_point **kept, size_t room,
+                       const char *what)
+{
+	size_t count = 0, drawn = 0, all = 0;
+
+	for (size_t i = 0; i < results->count; i++) {
+		const struct run_set_point *point = &results->points[page->ranked[i]];
+		const size_t needed = need(chart, point);
+
+		all += needed;
+		if (needed == 0 || all > room)
+			continue;
+		size_t at = count++;
+
+		for (; at > 0 && kept[at - 1] > point; at--)
+			kept[at] = kept[at - 1];
+		kept[at] = point;
+		drawn = all;
+	}
+	chart_page_crop(page, drawn, all, what);
+	return count;
 }
 
 static void end_block(struct chart_page *page)
@@ -146,23 +170,23 @@ static const char *variable_of(const char *name, const char *ending, char text[3
 	return text;
 }
 
-static const char *unit_of(double duration_ns, double *unit_ns)
+const char *chart_page_unit_of(double duration_ns, double *unit_ns)
 {
 	const char *unit = units_of_time(duration_ns, unit_ns);
 	return strcmp(unit, "us") == 0 ? "µs" : unit;
 }
 
-/* The name of a unit that unit_of() has chosen. */
+/* The name of a unit that chart_page_unit_of() has chosen. */
 static const char *name_of(double unit_ns)
 {
-	return unit_of(2 * unit_ns, &unit_ns);
+	return chart_page_unit_of(2 * unit_ns, &unit_ns);
 }
 
 double chart_page_unit(struct chart_page *page, const char *name, double typical_ns)
 {
 	double unit_ns;
 
-	chart_page_text(page, VARIABLE(name, "unit"), unit_of(typical_ns, &unit_ns));
+	chart_page_text(page, VARIABLE(name, "unit"), chart_page_unit_of(typical_ns, &unit_ns));
 	return unit_ns;
 }
 
@@ -209,12 +233,10 @@ static void add_tick(struct chart_page *page, const char *name, size_t count, do
 }
 
 /* Ticks at 1, 2 and 5, but at powers of ten alone where the axis spans more than ${most}. The ticks
- * are labelled in a unit that is ${scale} times that of the data, or not at all if ${scale} is 0.
- */
+ * are labelled in a unit that is ${unit} times that of the data. */
 static void lay_log_axis(struct chart_page *page, const char *name, double low, double high,
-                         double most, double scale)
+                         double most, double unit)
 {
-	const double unit = scale > 0 ? scale : 1;
 	size_t count = 0;
 
 	if (!(high > 0))
@@ -226,12 +248,15 @@ static void lay_log_axis(struct chart_page *page, const char *name, double low, 
 	/* gnuplot may miss a tick on the very edge. */
 	chart_page_number(page, VARIABLE(name, "low"), low * unit / 1.02);
 	chart_page_number(page, VARIABLE(name, "high"), high * unit * 1.02);
-	for (double tick = low; scale > 0 && tick <= high * 1.01 && count < 64;
+	const double stride = floor(log10(high / low) / 7) + 1; /* in decades */
+	for (double tick = low; tick <= high * 1.01 && count < 64;
 	     tick = round_step(tick * 1.5, true)) {
 		char text[UNITS_TEXT_BYTES];
 
-		units_print_number(tick, text);
-		if (high / low <= most || fabs(log10(tick) - round(log10(tick))) < 1e-9)
+		sentence(text, sizeof(text), "%.*f", (int)fmax(0, ceil(-log10(tick) - 1e-9)), tick);
+		if (strlen(text) > 7) /* too wide for the margin */
+			sentence(text, sizeof(text), "%g", tick);
+		if (high / low <= most || fabs(remainder(log10(tick), stride)) < 1e-9)
 			add_tick(page, name, ++count, tick * unit, text);
 	}
 }
@@ -241,49 +266,35 @@ void chart_page_log_axis(struct chart_page *page, const char *name, double low, 
 	lay_log_axis(page, name, low, high, 500, 1);
 }
 
-/* At most seven ticks with their own units, for a range that no single unit can show. */
-static void add_mixed_ticks(struct chart_page *page, const char *name, double low_ns,
-                            double high_ns, double data_ns)
-{
-	static const double ticks_ns[] = { 1,    10,    100,    1e3,     1e4,        1e5,
-		                           1e6,  1e7,   1e8,    1e9,     1e10,       6e10,
-		                           6e11, 36e11, 216e11, 1728e11, 8640e11 * 3 };
-	const size_t stride = (size_t)(log10(high_ns / low_ns) / 5.5) + 1;
-	size_t count = 0;
-
-	for (size_t i = 0; i < sizeof(ticks_ns) / sizeof(*ticks_ns); i += stride) {
-		char text[UNITS_TEXT_BYTES];
-		double unit_ns;
-		const char *unit = unit_of(2 * ticks_ns[i], &unit_ns);
-
-		sentence(text, sizeof(text), "%g %s", ticks_ns[i] / unit_ns, unit);
-		if (ticks_ns[i] >= low_ns / 2 && ticks_ns[i] <= high_ns * 2)
-			add_tick(page, name, ++count, ticks_ns[i] / data_ns, text);
-	}
-}
-
-static bool fits(double unit_ns, double low_ns, double high_ns)
-{
-	return low_ns / unit_ns >= 0.001 && high_ns / unit_ns < (unit_ns < 1e9 ? 10000 : 200);
-}
-
-const char *chart_page_time_ticks(struct chart_page *page, const char *name, double low_ns,
-                                  double high_ns, double data_ns, bool small)
+void chart_page_time_ticks(struct chart_page *page, const char *name, double low_ns, double high_ns,
+                           double data_ns, bool small)
 {
 	double unit_ns = data_ns;
 
 	if (!(low_ns > 0) || low_ns > high_ns)
 		low_ns = (high_ns = high_ns > 0 ? high_ns : data_ns) / 1000;
-	if (!fits(unit_ns, low_ns, high_ns))
-		(void)unit_of(high_ns, &unit_ns);
-	const bool mixed = !fits(unit_ns, low_ns, high_ns);
-	const char *unit = mixed ? "" : name_of(unit_ns);
-	chart_page_text(page, VARIABLE(name, "unit"), unit);
+	if (low_ns / unit_ns < 0.001 || high_ns / unit_ns >= (unit_ns < 1e9 ? 10000 : 200))
+		(void)chart_page_unit_of(fmax(fmin(high_ns, 1000 * low_ns), high_ns / 100),
+		                         &unit_ns);
+	chart_page_text(page, VARIABLE(name, "unit"), name_of(unit_ns));
 	lay_log_axis(page, name, low_ns / data_ns, high_ns / data_ns, small ? 20 : 500,
-	             mixed ? 0 : unit_ns / data_ns);
-	if (mixed)
-		add_mixed_ticks(page, name, low_ns, high_ns, data_ns);
-	return unit;
+	             unit_ns / data_ns);
+	page->tick_ns = unit_ns;
+}
+
+void chart_page_print_number(double number, char text[UNITS_TEXT_BYTES])
+{
+	if (number > 0 && number < 0.001)
+		sentence(text, UNITS_TEXT_BYTES, "<0.001");
+	else
+		units_print_number(number, text);
+}
+
+void chart_page_print_time(const struct chart_page *page, double duration_ns,
+                           char text[UNITS_TEXT_BYTES])
+{
+	chart_page_print_number(duration_ns / page->tick_ns, text);
+	sentence_append(text, UNITS_TEXT_BYTES, " %s", name_of(page->tick_ns));
 }
 
 double chart_page_time_axis(struct chart_page *page, const char *name, double low_ns,
@@ -291,7 +302,7 @@ double chart_page_time_axis(struct chart_page *page, const char *name, double lo
 {
 	double unit_ns;
 
-	(void)unit_of(sqrt(low_ns * high_ns), &unit_ns);
+	(void)chart_page_unit_of(sqrt(low_ns * high_ns), &unit_ns);
 	chart_page_time_ticks(page, name, low_ns, high_ns, unit_ns, false);
 	return unit_ns;
 }

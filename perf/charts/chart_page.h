@@ -10,11 +10,12 @@
 #include <stdio.h>
 
 #include "perf/findings/findings.h"
+#include "perf/base/units.h"
 
 enum {
 	CHART_REASON_BYTES = 256,
 	CHART_SERIES_MAX = 6,  /* in one panel */
-	CHART_POINTS_MAX = 24, /* in one picture of small multiples */
+	CHART_POINTS_MAX = 30, /* in one picture of small multiples */
 	CHART_ARRAYS_MAX = 32,
 	CHART_LEGEND_BYTES = 4096,
 	CHART_NAME_MAX = 40 /* characters of a legend's line */
@@ -39,7 +40,11 @@ struct chart_page {
 	char
 	    reason[CHART_REASON_BYTES]; /* why the chart was left out, or what was left out of it */
 	const size_t *series;           /* the series number of each point; see chart_series.h */
-	enum factor axis;               /* for a chart that can have any x axis; see chart_axis.h */
+	const size_t *ranked;           /* see chart_metric_rank() */
+	double tick_ns;                 /* the unit of the last time axis */
+	bool answers;     /* the chart suits these results well enough to lead their report */
+	const char *dull; /* why the report omits a chart that applies, or NULL */
+	enum factor axis; /* for a chart that can have any x axis; see chart_axis.h */
 	enum factor
 	    main; /* unless FACTOR_NONE, only scenarios whose chart_axis_of() is axis are shown */
 	const struct run_set_point *scenario; /* on a page per scenario: one of its points */
@@ -90,12 +95,24 @@ bool chart_page_skip(struct chart_page *page, const char *reason);
  * per_panel, and returns that. ${series} is not 0. */
 size_t chart_page_panels(struct chart_page *page, size_t series);
 
-/* Say that only the first ${drawn} of ${all} things called ${what} fit, if that is so. */
+/* How many of a chart's rows, bars or panels ${point} needs. */
+typedef size_t chart_need(const void *chart, const struct run_set_point *point);
+
+/* Choose the points that fit into ${room} things called ${what}, in the order of page->ranked.
+ * ${kept}, which has ${room} elements, gets them in the order of the results. Returns how many. */
+size_t chart_page_keep(struct chart_page *page, const struct run_set *results, chart_need *need,
+                       const void *chart, const struct run_set_point **kept, size_t room,
+                       const char *what);
+
+/* Note in the caption that only ${drawn} of ${all} things called ${what} fit, if that is so. */
 void chart_page_crop(struct chart_page *page, size_t drawn, size_t all, const char *what);
 
 /* Begin a block of the data: "# title", then the header line. Of one without rows gnuplot gets one
  * of NaN. */
 void chart_page_block(struct chart_page *page, const char *title, const char *header);
+
+/* The name of the unit that fits ${duration_ns}, and its length. */
+const char *chart_page_unit_of(double duration_ns, double *unit_ns);
 
 /* The unit for an axis on which ${typical_ns} should be readable: sets NAME_unit, returns its ns.
  */
@@ -114,10 +131,17 @@ void chart_page_linear_axes(struct chart_page *page, const char *name, const dou
  * sets NAME_low, NAME_high, NAME_ticks and the arrays NAME_tick and NAME_text. */
 void chart_page_log_axis(struct chart_page *page, const char *name, double low, double high);
 
-/* The same for times, where the data is in units of ${data_ns}. NAME_unit, which it returns, is the
- * unit of the ticks, or "" if each names its own. A ${small} axis has fewer ticks. */
-const char *chart_page_time_ticks(struct chart_page *page, const char *name, double low_ns,
-                                  double high_ns, double data_ns, bool small);
+/* The same for times, where the data is in units of ${data_ns}. NAME_unit is the
+ * unit of the ticks. A ${small} axis has fewer ticks. */
+void chart_page_time_ticks(struct chart_page *page, const char *name, double low_ns, double high_ns,
+                           double data_ns, bool small);
+
+/* Print three digits, or "<0.001". */
+void chart_page_print_number(double number, char text[UNITS_TEXT_BYTES]);
+
+/* Print a duration in the unit of the last time axis. */
+void chart_page_print_time(const struct chart_page *page, double duration_ns,
+                           char text[UNITS_TEXT_BYTES]);
 
 /* The x axis of a time series, for `run_axis` in style.gp. */
 void chart_page_run_axis(struct chart_page *page, double start_s, double end_s);

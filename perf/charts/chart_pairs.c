@@ -4,17 +4,31 @@
 #include <stdio.h>
 #include <string.h>
 
-/* Those that belong together, in the order in which they are shown. */
-static const char *const known[][CHART_SIDES] = { { "put", "get" },
-	                                          { "enter", "exit" },
-	                                          { "wake", "broadcast" } };
+#include "chart_metric.h"
+
+/* In the order in which they are shown. Only an open loop has response times. */
+static const struct chart_pair known[] = {
+	{ { "item", "job" }, OPERATION_RESPONSE },
+	{ { "put", "" }, OPERATION_RESPONSE },
+	{ { "put", "get" }, OPERATION_SERVICE },
+	{ { "enter", "exit" }, OPERATION_RESPONSE },
+	{ { "enter", "exit" }, OPERATION_SERVICE },
+	{ { "wake", "broadcast" }, OPERATION_RESPONSE },
+	{ { "wake", "broadcast" }, OPERATION_SERVICE },
+};
+
+static bool is_delivery(const char *operation)
+{
+	return strcmp(operation, "item") == 0 || strcmp(operation, "job") == 0;
+}
 
 enum { KNOWN = sizeof(known) / sizeof(*known) };
 
 static bool is_known(const char *operation)
 {
 	for (size_t i = 0; i < KNOWN; i++) {
-		if (strcmp(known[i][0], operation) == 0 || strcmp(known[i][1], operation) == 0)
+		if (strcmp(known[i].operations[0], operation) == 0 ||
+		    strcmp(known[i].operations[1], operation) == 0)
 			return true;
 	}
 	return false;
@@ -61,26 +75,50 @@ static size_t add_alone(const struct run_set *results, struct chart_pair *pairs,
 	return count;
 }
 
-size_t chart_pairs_find(const struct run_set *results, struct chart_pair pairs[CHART_PAIRS_MAX])
+static size_t find_pairs(const struct run_set *results, struct chart_pair *pairs)
 {
 	size_t count = 0;
 
 	for (size_t i = 0; i < KNOWN; i++) {
-		for (enum operation_clock clock = OPERATION_SERVICE; clock <= OPERATION_RESPONSE;
-		     clock++) {
-			pairs[count] = (struct chart_pair){ { known[i][0], known[i][1] }, clock };
-			if (keep_measured(results, &pairs[count]))
-				count++;
-		}
+		pairs[count] = known[i];
+		count += keep_measured(results, &pairs[count]);
 	}
 	return add_alone(results, pairs, count);
+}
+
+static size_t count_pairs(const void *context, const struct run_set_point *point)
+{
+	const struct chart_pairs *found = context;
+	const struct histogram *sides[CHART_SIDES];
+	size_t count = 0;
+
+	for (size_t i = 0; i < found->pair_count; i++)
+		count += chart_pairs_of(&found->pairs[i], point, sides);
+	return count;
+}
+
+bool chart_pairs_find(const struct run_set *results, struct chart_page *page,
+                      struct chart_pairs *found)
+{
+	found->pair_count = find_pairs(results, found->pairs);
+	found->count = chart_page_keep(page, results, count_pairs, found, found->points,
+	                               CHART_POINTS_MAX, "distributions");
+	return found->count > 0 ||
+	       chart_page_skip(page, "histograms.csv is missing or has no successful run");
 }
 
 bool chart_pairs_of(const struct chart_pair *pair, const struct run_set_point *point,
                     const struct histogram *sides[CHART_SIDES])
 {
+	const char *first = pair->operations[0];
+	/* In an open loop, a get is idle time, and the service time of a put omits its wait. */
+	const bool hidden = free_metric_is_open(point)
+	                        ? pair->clock == OPERATION_SERVICE &&
+	                              (strcmp(first, "put") == 0 || strcmp(first, "get") == 0)
+	                        : is_delivery(first);
+
 	for (size_t i = 0; i < CHART_SIDES; i++)
-		sides[i] = pooled_find(point, pair->operations[i], pair->clock);
+		sides[i] = hidden ? NULL : pooled_find(point, pair->operations[i], pair->clock);
 	return sides[0] || sides[1];
 }
 
@@ -89,5 +127,7 @@ void chart_pairs_name(const struct chart_pair *pair, size_t side, char *text, si
 	const char *operation = pair->operations[side];
 
 	snprintf(text, room, "%s%s", operation,
-	         *operation && pair->clock == OPERATION_RESPONSE ? " response time" : "");
+	         *operation && !is_delivery(operation) && pair->clock == OPERATION_RESPONSE
+	             ? " response time"
+	             : "");
 }

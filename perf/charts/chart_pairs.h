@@ -6,7 +6,7 @@
 #ifndef PERF_CHART_PAIRS_H
 #define PERF_CHART_PAIRS_H
 
-#include "perf/analysis/run_set.h"
+#include "chart_page.h"
 
 enum { CHART_PAIRS_MAX = 12, CHART_SIDES = 2 };
 
@@ -15,8 +15,15 @@ struct chart_pair {
 	enum operation_clock clock;
 };
 
-/* The pairs that any point has durations of. Returns how many. */
-size_t chart_pairs_find(const struct run_set *results, struct chart_pair pairs[CHART_PAIRS_MAX]);
+struct chart_pairs {
+	struct chart_pair pairs[CHART_PAIRS_MAX];
+	const struct run_set_point *points[CHART_POINTS_MAX];
+	size_t pair_count, count;
+};
+
+/* Find the measured pairs, and the points that fit on ${page}. Returns as a chart_writer. */
+bool chart_pairs_find(const struct run_set *results, struct chart_page *page,
+                      struct chart_pairs *found);
 
 /* The durations of ${point} on either side, NULL for none. Returns whether there are any. */
 bool chart_pairs_of(const struct chart_pair *pair, const struct run_set_point *point,

@@ -80,7 +80,6 @@ static double lay_out_axis(struct chart_page *page, double longest)
 
 /* The ranges over all points: of latency, and how far the longest curve can go. */
 struct extent {
-	size_t curves; /* pairs of them */
 	double low, high, longest, typical;
 };
 
@@ -93,16 +92,16 @@ static void stretch(struct extent *extent, const struct histogram *histogram)
 	extent->longest = fmax(extent->longest, (double)histogram->count / 10);
 }
 
-static struct extent measure(const struct run_set *results, const struct chart_pair *pairs,
-                             size_t count, const struct chart_bound *bounds, size_t bound_count)
+static struct extent measure(const struct chart_pairs *found, const struct chart_bound *bounds,
+                             size_t bound_count)
 {
-	struct extent extent = { 0, INFINITY, 0, 1, 0 };
+	struct extent extent = { INFINITY, 0, 1, 0 };
 
-	for (size_t pair = 0; pair < count; pair++) {
-		for (size_t i = 0; i < results->count; i++) {
+	for (size_t pair = 0; pair < found->pair_count; pair++) {
+		for (size_t i = 0; i < found->count; i++) {
 			const struct histogram *sides[CHART_SIDES];
 
-			extent.curves += chart_pairs_of(&pairs[pair], &results->points[i], sides);
+			chart_pairs_of(&found->pairs[pair], found->points[i], sides);
 			stretch(&extent, sides[0]);
 			stretch(&extent, sides[1]);
 		}
@@ -119,7 +118,8 @@ static struct extent measure(const struct run_set *results, const struct chart_p
 struct percentiles {
 	const struct run_set *results;
 	struct chart_page *page;
-	size_t drawn, room, panels; /* curves, and panels so far */
+	struct chart_pairs found;
+	size_t drawn, panels; /* curves, and panels so far */
 	double unit_ns, maximum_at;
 	struct chart_bound bounds[CHART_BOUNDS_MAX];
 	size_t bound_count, bounds_drawn;
@@ -127,13 +127,13 @@ struct percentiles {
 	size_t in_panel;
 };
 
-static size_t count_points(const struct run_set *results, const struct chart_pair *pair)
+static size_t count_points(const struct chart_pairs *found, const struct chart_pair *pair)
 {
 	const struct histogram *sides[CHART_SIDES];
 	size_t count = 0;
 
-	for (size_t i = 0; i < results->count; i++)
-		count += chart_pairs_of(pair, &results->points[i], sides);
+	for (size_t i = 0; i < found->count; i++)
+		count += chart_pairs_of(pair, found->points[i], sides);
 	return count;
 }
 
@@ -200,21 +200,21 @@ static void end_panel(struct percentiles *chart)
 /* The panels of one pair: as few as can be, with equally many points in each. */
 static void write_pair(struct percentiles *chart, const struct chart_pair *pair)
 {
-	size_t points = count_points(chart->results, pair), done = 0;
+	size_t points = count_points(&chart->found, pair), done = 0;
 	size_t panels = (points + CHART_SERIES_MAX - 1) / CHART_SERIES_MAX;
-	size_t per_panel = (points + panels - 1) / panels;
+	size_t per_panel = panels > 0 ? (points + panels - 1) / panels : 1;
 
-	for (size_t i = 0; i < chart->results->count && chart->drawn < chart->room; i++) {
+	for (size_t i = 0; i < chart->found.count; i++) {
 		const struct histogram *sides[CHART_SIDES];
 		double away = (double)(done % per_panel) - (double)(per_panel - 1) / 2;
 
-		if (!chart_pairs_of(pair, &chart->results->points[i], sides))
+		if (!chart_pairs_of(pair, chart->found.points[i], sides))
 			continue;
 		if (done++ % per_panel == 0)
 			begin_panel(chart, pair);
 		/* Maxima are often alike: a little apart they stay visible. */
-		write_point(chart, &chart->results->points[i], pair, pow(1.13, away));
-		if (done % per_panel == 0 || done == points || chart->drawn == chart->room)
+		write_point(chart, chart->found.points[i], pair, pow(1.13, away));
+		if (done % per_panel == 0 || done == points)
 			end_panel(chart);
 	}
 }
@@ -222,21 +222,18 @@ static void write_pair(struct percentiles *chart, const struct chart_pair *pair)
 bool chart_percentiles(const struct run_set *results, struct chart_page *page)
 {
 	struct percentiles chart = { .results = results, .page = page };
-	struct chart_pair pairs[CHART_PAIRS_MAX];
-	size_t count = chart_pairs_find(results, pairs);
-	struct extent extent;
 
+	if (!chart_pairs_find(results, page, &chart.found))
+		return false;
 	chart.bound_count = chart_bounds_read(results, chart.bounds);
-	extent = measure(results, pairs, count, chart.bounds, chart.bound_count);
-	if (extent.curves == 0)
-		return chart_page_skip(page, "histograms.csv is missing or has no successful run");
-	chart.room = extent.curves < CHART_POINTS_MAX ? extent.curves : CHART_POINTS_MAX;
-	chart_page_crop(page, chart.room, extent.curves, "curves");
+	const struct extent extent = measure(&chart.found, chart.bounds, chart.bound_count);
+
+	page->answers = true;
 	chart.unit_ns = chart_page_unit(page, "y", extent.typical);
 	chart_page_time_ticks(page, "y", extent.low, extent.high, chart.unit_ns, false);
 	chart.maximum_at = lay_out_axis(page, extent.longest);
-	for (size_t i = 0; i < count && chart.drawn < chart.room; i++)
-		write_pair(&chart, &pairs[i]);
+	for (size_t i = 0; i < chart.found.pair_count; i++)
+		write_pair(&chart, &chart.found.pairs[i]);
 	chart_page_number(page, "panels", (double)chart.panels);
 	chart_page_number(page, "bounds", (double)chart.bounds_drawn);
 	return true;

@@ -8,6 +8,8 @@
 #include <math.h>
 #include <string.h>
 
+#include "chart_metric.h"
+
 /* What the pushing point of a family has in common with its polling points. */
 static const factor_set families_differ_in =
     FACTOR_BIT(FACTOR_WORKLOAD) | FACTOR_BIT(FACTOR_WORKERS) | FACTOR_BIT(FACTOR_CAPACITY) |
@@ -28,6 +30,13 @@ static struct latency latency_of(const struct run_set *results, const struct run
 	static const char *const operations[] = { "put", "enter", "wake", "broadcast" };
 	struct latency latency = { .p99_ns = NAN };
 
+	if (free_metric_is_open(point) && chart_metric_latency(point)) {
+		const struct spread p99 = chart_metric_quantile(point, 0.99);
+
+		return (struct latency){ chart_metric_latency(point)->operation,
+			                 chart_metric_quantile(point, 0.5),
+			                 p99.count ? p99.median : NAN };
+	}
 	for (size_t i = 0; i < sizeof(operations) / sizeof(*operations); i++) {
 		char column[64];
 
@@ -199,17 +208,14 @@ static factor_set names_of_families(const struct chart_against *chart, size_t fa
 
 static void write_chart(struct chart_against *chart)
 {
-	const size_t families = chart->lines < CHART_SERIES_MAX ? chart->lines : CHART_SERIES_MAX;
+	const size_t families = chart->lines;
 	const factor_set named = names_of_families(chart, families);
 	const double interval_unit_ns = chart_page_unit(chart->page, "x", chart->marks[0].x);
-	size_t drawn = 0;
 	double unit_ns;
 
 	chart_against_ticks(chart, interval_unit_ns, 1.4);
 	unit_ns = lay_out_latency(chart, families);
-	for (size_t i = 0; i < chart->count; i++)
-		drawn += chart->marks[i].line < families;
-	chart_page_crop(chart->page, drawn, chart->count, "polling points");
+	chart->page->answers = chart->count >= 3 * families;
 	chart_page_number(chart->page, "series", (double)families);
 	for (size_t i = 0; i < families; i++) {
 		char name[POINT_NAME_BYTES];
@@ -223,6 +229,7 @@ static void write_chart(struct chart_against *chart)
 
 const struct chart_kind chart_polling = {
 	.axis = FACTOR_POLL,
+	.lines_max = CHART_SERIES_MAX,
 	.shown = is_shown,
 	.joined = is_same_family,
 	.write = write_chart,

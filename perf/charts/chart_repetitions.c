@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "perf/statistics/statistics.h"
+#include "chart_metric.h"
 
 enum { RUNS_TO_TELL = 3, STEPS = 10, STEP_RUNS = 5 };
 
@@ -43,22 +44,33 @@ static int by_order(const void *left, const void *right)
 	                            : (a->row > b->row) - (a->row < b->row);
 }
 
-static void gather(struct repetitions *chart)
+/* Add the runs of the closed loops by their throughput, or of the ${open} ones by their latency. */
+static void gather(struct repetitions *chart, bool open)
 {
-	for (size_t row = 0; row < chart->results->table.rows; row++) {
-		const struct run_set_point *point =
-		    &chart->results->points[chart->results->run[row].point];
-		double rate = csv_read_value(&chart->results->table, row, "ops_per_second");
-		double order = csv_read_value(&chart->results->table, row, "order_index");
+	const struct run_set *results = chart->results;
 
-		if (!chart->results->run[row].good || isnan(rate) ||
-		    point->throughput.count < RUNS_TO_TELL || !(point->throughput.median > 0))
+	for (size_t i = 0; i < results->count; i++) {
+		const struct run_set_point *point = &results->points[i];
+		const char *column = free_metric(results, point)->column;
+		const struct spread all = run_set_column(results, point, column);
+
+		if (free_metric_is_open(point) != open ||
+		    (free_metric(results, point)->better == METRIC_LESS) != open ||
+		    all.count < RUNS_TO_TELL || !(all.median > 0))
 			continue;
-		chart->dots[chart->count++] =
-		    (struct dot){ isnan(order) ? (double)row + 1 : order,
-			          100 * rate / point->throughput.median, row };
+		for (size_t k = 0; k < point->count; k++) {
+			const size_t row = point->rows[k];
+			const double value = csv_read_value(&results->table, row, column);
+			const double order = csv_read_value(&results->table, row, "order_index");
+
+			if (!isnan(value))
+				chart->dots[chart->count++] =
+				    (struct dot){ isnan(order) ? (double)row + 1 : order,
+					          100 * value / all.median, row };
+		}
 	}
 	qsort(chart->dots, chart->count, sizeof(*chart->dots), by_order);
+	chart_page_text(chart->page, "quantity", open ? "latency" : "throughput");
 }
 
 static const struct run_set_point *point_of(const struct repetitions *chart, size_t dot)
@@ -167,7 +179,11 @@ bool chart_repetitions(const struct run_set *results, struct chart_page *page)
 	chart.dots = calloc(results->table.rows ? results->table.rows : 1, sizeof(*chart.dots));
 	if (!chart.dots)
 		return chart_page_skip(page, "out of memory");
-	gather(&chart);
+	gather(&chart, false);
+	if (chart.count == 0)
+		gather(&chart, true);
+	if (results->simulated == results->count)
+		page->dull = "simulated runs do not depend on the speed of the machine";
 	if (chart.count > 0) {
 		name_series(&chart);
 		lay_out(&chart);

@@ -99,28 +99,40 @@ static void find_worst(const struct run_set *results, const struct chart_rows *r
 	}
 }
 
+struct choice {
+	const struct run_set *results;
+	const struct worst *worst;
+};
+
+static size_t count_panels(const void *context, const struct run_set_point *point)
+{
+	const struct choice *choice = context;
+
+	return choice->worst[point - choice->results->points].run > 0;
+}
+
 size_t chart_rows_worst(const struct run_set *results, const struct chart_rows *rows,
                         const char *column, bool empty, struct chart_page *page,
                         chart_rows_panel *write, void *chart)
 {
 	struct worst *worst = calloc(results->count, sizeof(*worst));
-	size_t panels = 0;
+	const struct run_set_point *kept[CHART_ROWS_PANELS_MAX];
 
 	if (!worst)
 		return 0;
 	find_worst(results, rows, column, empty, worst);
-	for (size_t i = 0; i < results->count; i++) {
+	const size_t panels =
+	    chart_page_keep(page, results, count_panels, &(struct choice){ results, worst }, kept,
+	                    CHART_ROWS_PANELS_MAX, "points");
+
+	for (size_t i = 0; i < panels; i++) {
 		char name[POINT_NAME_BYTES];
 
-		if (worst[i].run == 0 || ++panels > CHART_ROWS_PANELS_MAX)
-			continue;
-		chart_fit_point(results, &results->points[i], name);
-		chart_page_entry(page, "panel_name", panels, name);
-		write(chart, worst[i].run - 1, name, panels);
+		chart_fit_point(results, kept[i], name);
+		chart_page_entry(page, "panel_name", i + 1, name);
+		write(chart, worst[kept[i] - results->points].run - 1, name, i + 1);
 	}
 	free(worst);
-	chart_page_crop(page, CHART_ROWS_PANELS_MAX, panels, "points");
-	panels = panels < CHART_ROWS_PANELS_MAX ? panels : CHART_ROWS_PANELS_MAX;
 	chart_page_number(page, "panels", (double)panels);
 	return panels;
 }

@@ -35,6 +35,13 @@ static void write_panel(const struct search_table *table, size_t index, struct c
 	char text[SEARCH_TEXT_BYTES] = "";
 	double low = limit.bound, high = limit.bound;
 
+	const bool time = strcmp(limit.column->unit, "ns") == 0;
+	double unit = 1;
+
+	chart_page_entry(page, "unit_name", index + 1,
+	                 time ? chart_page_unit_of(limit.bound > 0 ? limit.bound : 1e6, &unit)
+	                      : "");
+	chart_page_element(page, "unit", index + 1, unit);
 	chart_page_block(page, "probes", "x,candidate,outcome,value,lower_bound,label");
 	for (size_t i = 0; i < answer->count; i++) {
 		const struct probe_result *probe =
@@ -49,18 +56,16 @@ static void write_panel(const struct search_table *table, size_t index, struct c
 		low = fmin(low, value);
 		high = fmax(high, value);
 		const bool bound = verdict.at_least;
-		verdict.at_least = false; /* a label has room only for ">" */
-		expect_table_name(&verdict, text, sizeof(text));
+		(time && !isnan(value) ? chart_page_print_number
+		                       : units_print_thousands)(value / unit, text);
 		fprintf(page->data, "%zu,\"%s\",%s,%.9g,%d,\"%s%s\"\n", i + 1,
 		        search_text_value(probe, candidate), search_text_outcome(probe), value,
 		        bound, bound ? ">" : "", text);
 	}
 	const size_t panel = index + 1;
-	const bool time = strcmp(limit.column->unit, "ns") == 0;
 	chart_page_element(page, "probes", panel, (double)answer->count);
 	chart_page_element(page, "low", panel, isnan(low) ? 0 : low);
 	chart_page_element(page, "high", panel, isnan(high) ? 1 : high);
-	chart_page_element(page, "is_time", panel, time);
 	chart_page_element(page, "limit", panel, isnan(limit.bound) ? 0 : limit.bound);
 	expect_name(&limit, text);
 	chart_page_entry(page, "limit_name", panel, isnan(limit.bound) ? "" : text);
@@ -77,6 +82,7 @@ bool chart_search(const struct run_set *results, struct chart_page *page)
 	(void)results;
 	const size_t panels = table->count < PANELS_MAX ? table->count : PANELS_MAX;
 	chart_page_crop(page, panels, table->count, "searches");
+	page->answers = true;
 	chart_page_number(page, "panels", (double)panels);
 	for (size_t i = 0; i < panels; i++)
 		write_panel(table, i, page);

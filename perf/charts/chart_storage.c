@@ -41,22 +41,16 @@ static bool is_pair(const struct run_set *results, const struct run_set_point *p
 	return has_cost(point, 0) && other_of(results, point);
 }
 
-static bool is_same_row(const struct chart_against *chart, const struct run_set_point *a,
-                        const struct run_set_point *b)
-{
-	return a->scope == b->scope && run_set_alike(a, b, FACTOR_BIT(chart->kind->axis));
-}
-
 static const struct panel {
 	struct chart_kind kind;
 	const char *label;
 	factor_set
 	    fixed; /* what all pairs of a panel share, of the two factors that panels are about */
 } panels[PANELS] = {
-	{ { .axis = FACTOR_CAPACITY, .by_file = true, .shown = is_pair, .joined = is_same_row },
+	{ { .axis = FACTOR_CAPACITY, .by_file = true, .shown = is_pair },
 	  "buffer capacity [items, log scale]",
 	  FACTOR_BIT(FACTOR_PAYLOAD) },
-	{ { .axis = FACTOR_PAYLOAD, .by_file = true, .shown = is_pair, .joined = is_same_row },
+	{ { .axis = FACTOR_PAYLOAD, .by_file = true, .shown = is_pair },
 	  "payload size [bytes, log scale]",
 	  FACTOR_BIT(FACTOR_CAPACITY) },
 };
@@ -191,6 +185,7 @@ bool chart_storage(const struct run_set *results, struct chart_page *page)
 	if (good && count > 0) {
 		const double unit_ns = lay_out_costs(charts, count);
 
+		page->answers = true;
 		chart_page_number(page, "panels", (double)count);
 		for (size_t i = 0; i < count; i++)
 			write_panel(&charts[i], i + 1, unit_ns);

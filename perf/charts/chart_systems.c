@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "perf/results/lower_bounds.h"
+#include "chart_metric.h"
 
 enum { ERROR_BYTES = 256 };
 
@@ -90,11 +91,12 @@ static bool is_of_kills(const struct run_set_point *point)
 	return strncmp(workload, "killed", 6) == 0 || strncmp(workload, "stopped", 7) == 0;
 }
 
-/* Returns false if there are too many. */
-static bool find_series(const struct run_set *results, struct chart_systems_row *row)
+bool chart_systems_fill(const struct run_set *results, const size_t *order,
+                        struct chart_systems_row *row)
 {
+	row->series_count = 0;
 	for (size_t i = 0; i < results->count; i++) {
-		const struct run_set_point *point = &results->points[i];
+		const struct run_set_point *point = &results->points[order ? order[i] : i];
 
 		if (strcmp(point->scenario, row->scenario) != 0 || point->runs == 0 ||
 		    chart_systems_series(row, point) != row->series_count)
@@ -128,7 +130,7 @@ struct chart_systems_row chart_systems_row_of(const struct run_set *results,
 		                         .of_kills = is_of_kills(point) };
 
 	row.varying = run_set_telling(results, point->scope, not_telling(results, point));
-	row.series_omitted = !find_series(results, &row);
+	row.series_omitted = !chart_systems_fill(results, NULL, &row);
 	return row;
 }
 
@@ -230,6 +232,12 @@ double chart_systems_p99_ns(const struct chart_systems *systems, const struct ru
 {
 	static const char *const others[] = { "enter", "wake", "broadcast" };
 	*at_least = false;
+	if (free_metric_is_open(point)) {
+		const struct spread p99 = chart_metric_quantile(point, 0.99);
+
+		*at_least = p99.ceiling.median > 0;
+		return p99.median;
+	}
 	double worst =
 	    fmax(p99_ns(systems, point, "put", at_least), p99_ns(systems, point, "get", at_least));
 

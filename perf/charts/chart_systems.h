@@ -45,12 +45,18 @@ const struct run_set_point *chart_systems_next(const struct run_set *results,
 struct chart_systems_row chart_systems_row_of(const struct run_set *results,
                                               const struct run_set_point *point);
 
+/* Choose the series of ${row} from the points in ${order} (NULL: that of the results). Returns
+ * false if there are too many. */
+bool chart_systems_fill(const struct run_set *results, const size_t *order,
+                        struct chart_systems_row *row);
+
 /* The place of the point's engine among those found, or their count; the same of the series. */
 size_t chart_systems_place(const struct chart_systems *systems, const struct run_set_point *point);
 size_t chart_systems_series(const struct chart_systems_row *row, const struct run_set_point *point);
 
 /* How long 99 % of all operations of ${point} took at most: those by which it is counted; of puts
- * and gets the slower ones. -1: not known. ${at_least} tells whether it is only a lower bound. */
+ * and gets the slower ones; in an open loop, chart_metric_latency(). -1: not known. ${at_least}
+ * tells whether it is only a lower bound. */
 double chart_systems_p99_ns(const struct chart_systems *systems, const struct run_set_point *point,
                             bool *at_least);
 

@@ -6,7 +6,7 @@
 
 #include <math.h>
 
-#include "perf/analysis/influence.h"
+#include "chart_metric.h"
 
 /* Where the fastest is so many times as fast as the slowest, a linear axis would hide the slow
  * ones. */
@@ -31,11 +31,12 @@ static struct layout lay_out(const struct chart_against *chart)
 	double most = 0, least = INFINITY;
 
 	for (size_t i = 0; i < chart->count; i++) {
-		const struct run_set_point *point = chart->marks[i].point;
+		const struct spread rate =
+		    chart_metric_throughput(chart->results, chart->marks[i].point);
 
-		most = fmax(most, point->throughput.bar_high);
-		if (point->throughput.bar_low > 0)
-			least = fmin(least, point->throughput.bar_low);
+		most = fmax(most, rate.bar_high);
+		if (rate.bar_low > 0)
+			least = fmin(least, rate.bar_low);
 	}
 	layout.unit = most >= 3000 ? 1000 : 1 / chart_page_rate_unit(chart->page, "y", most);
 	layout.logarithmic = most > LINEAR_MOST * least;
@@ -82,17 +83,18 @@ static void write_series(const struct chart_against *chart, const struct layout 
 	                            : "x,median,low,high,runs,value");
 	for (size_t i = 0; i < chart->count; i++) {
 		const struct chart_mark *mark = &chart->marks[i];
-		const struct spread *spread = &mark->point->throughput;
 		FILE *data = chart->page->data;
 
 		if (mark->line != series)
 			continue;
+		const struct spread spread = chart_metric_throughput(chart->results, mark->point);
+
 		if (apart)
 			fputc('\n', data); /* interrupts the line */
 		apart = chart_axis_is_apart(chart, mark);
 		fprintf(data, "%.10g,%.10g,%.10g,%.10g,%zu", mark->x + aside(chart, layout, i),
-		        spread->median / layout->unit, spread->bar_low / layout->unit,
-		        spread->bar_high / layout->unit, spread->count);
+		        spread.median / layout->unit, spread.bar_low / layout->unit,
+		        spread.bar_high / layout->unit, spread.count);
 		point_name_value(mark->point, chart->axis, name);
 		if (by_workers)
 			fprintf(data, ",%lld,%lld\n", mark->point->producers,
@@ -115,20 +117,30 @@ static void write_unsteady(const struct chart_against *chart, const struct layou
 		if (count++ == 0)
 			chart_page_block(chart->page, "not sustained", "x,median,series");
 		fprintf(chart->page->data, "%.10g,%.10g,%zu\n", mark->x + aside(chart, layout, i),
-		        mark->point->throughput.median / layout->unit, mark->line + 1);
+		        chart_metric_throughput(chart->results, mark->point).median / layout->unit,
+		        mark->line + 1);
 	}
 	chart_page_number(chart->page, "unsteady", count > 0);
+}
+
+static bool keeps_up(const struct chart_against *chart)
+{
+	for (size_t i = 0; i < chart->count; i++) {
+		if (!chart_metric_keeps_up(chart->results, chart->marks[i].point))
+			return false;
+	}
+	return true;
 }
 
 static void write_chart(struct chart_against *chart)
 {
 	struct layout layout = lay_out(chart);
-	char untold[INFLUENCE_BYTES];
+	const size_t open = chart_against_open(chart);
 
-	chart_axis_lay_out(chart);
 	layout.per_panel = chart_against_legends(chart, true);
-	influence_name_untold(chart->results, untold);
-	chart_page_text(chart->page, "untold", untold);
+	chart_axis_lay_out(chart, chart->lines == 1 ? 92 : chart->page->longest < 26 ? 64 : 46);
+	chart_page_number(chart->page, "open_loop", open > 0);
+	chart->page->answers = chart->count > 1 && 2 * open <= chart->count;
 	chart_page_text(chart->page, "y_unit",
 	                layout.unit > 1   ? "thousand operations/s"
 	                : layout.unit < 1 ? "operations/h"
@@ -136,11 +148,14 @@ static void write_chart(struct chart_against *chart)
 	for (size_t series = 0; series < chart->lines; series++)
 		write_series(chart, &layout, series);
 	write_unsteady(chart, &layout);
+	if (open == chart->count && keeps_up(chart))
+		chart->page->dull = "the throughput is the offered load, which the scenario fixes";
 }
 
 const struct chart_kind chart_throughput = {
 	.axis = FACTOR_NONE,
 	.by_series = true,
+	.lines_max = CHART_LINES_MAX,
 	.shown = is_shown,
 	.write = write_chart,
 	.nothing = "no successful run has a throughput value",

@@ -13,6 +13,7 @@
 #include "perf/run/item_result.h"
 #include "chart_fit.h"
 #include "chart_rows.h"
+#include "chart_metric.h"
 
 struct timeline {
 	struct chart_page *page;
@@ -23,8 +24,8 @@ struct timeline {
 	size_t responding_count;
 	double latency_low_ns, latency_high_ns, start_ns, end_ns;
 	double rate_high; /* of the run */
+	size_t runs[CHART_ROWS_PANELS_MAX];
 	double rate_highs[CHART_ROWS_PANELS_MAX];
-	char latency_names[CHART_ROWS_PANELS_MAX][64];
 };
 
 /* One interval of a run. */
@@ -60,17 +61,25 @@ static void choose_run(struct timeline *chart, size_t run)
 	}
 }
 
+static bool has_operation(const struct timeline *chart, const char *operation)
+{
+	for (size_t k = 0; k < chart->count; k++) {
+		if (strcmp(csv_read_cell(&chart->rows.table, chart->of_run[k], "operation"),
+		           operation) == 0)
+			return true;
+	}
+	return false;
+}
+
 /* The operation whose latency is shown: the first of the run's that anybody waits in. */
 static const char *main_operation(const struct timeline *chart)
 {
-	static const char *const wanted[] = { "put", "enter", "wake", "broadcast" };
+	static const char *const wanted[] = { ITEM_RESULT_NAME, "put", "enter", "wake",
+		                              "broadcast" };
 
 	for (size_t i = 0; i < sizeof(wanted) / sizeof(*wanted); i++) {
-		for (size_t k = 0; k < chart->count; k++) {
-			if (strcmp(csv_read_cell(&chart->rows.table, chart->of_run[k], "operation"),
-			           wanted[i]) == 0)
-				return wanted[i];
-		}
+		if (has_operation(chart, wanted[i]))
+			return wanted[i];
 	}
 	return csv_read_cell(&chart->rows.table, chart->of_run[0], "operation");
 }
@@ -82,16 +91,29 @@ static int by_start(const void *left, const void *right)
 	return (a->start_ns > b->start_ns) - (a->start_ns < b->start_ns);
 }
 
+/* How many operations a row's count stands for. An item counts as a put and a get once it is
+ * delivered, so a filling buffer adds nothing. An enter and its exit are one operation. */
+static double weight_of(const char *operation, bool has_gets)
+{
+	if (strcmp(operation, "put") == 0)
+		return !has_gets;
+	if (strcmp(operation, "get") == 0)
+		return 2;
+	return strcmp(operation, "exit") != 0 && strcmp(operation, ITEM_RESULT_NAME) != 0;
+}
+
 /* The intervals of the run, by time. Returns how many; ${intervals} has room for all. */
 static size_t gather(const struct timeline *chart, const char *operation,
                      struct interval *intervals)
 {
+	const bool has_gets = has_operation(chart, "get");
 	size_t count = 0;
 
 	for (size_t k = 0; k < chart->count; k++) {
 		size_t row = chart->of_run[k];
-		bool response =
-		    has_response(chart, csv_read_cell(&chart->rows.table, row, "operation"));
+		const char *own = csv_read_cell(&chart->rows.table, row, "operation");
+		const double weight = weight_of(own, has_gets);
+		bool response = has_response(chart, own);
 		double start_ns = csv_read_value(&chart->rows.table, row, "start_ns");
 		double length_ns = csv_read_value(&chart->rows.table, row, "length_ns");
 		double operations = csv_read_value(&chart->rows.table, row, "count");
@@ -106,11 +128,11 @@ static size_t gather(const struct timeline *chart, const char *operation,
 		if (i == count)
 			intervals[count++] =
 			    (struct interval){ start_ns, length_ns, 0, NAN, NAN, NAN, 0 };
-		intervals[i].operations += isnan(operations) ? 0 : operations;
-		intervals[i].offered_per_s +=
-		    csv_read_value(&chart->rows.table, row, "offered_per_s");
-		if (strcmp(csv_read_cell(&chart->rows.table, row, "operation"), operation) != 0 ||
-		    !(operations > 0))
+		intervals[i].operations += isnan(operations) ? 0 : weight * operations;
+		if (weight > 0)
+			intervals[i].offered_per_s +=
+			    weight * csv_read_value(&chart->rows.table, row, "offered_per_s");
+		if (strcmp(own, operation) != 0 || !(operations > 0))
 			continue;
 		intervals[i].p50_ns = csv_read_value(&chart->rows.table, row, "p50_ns");
 		intervals[i].p99_ns = csv_read_value(&chart->rows.table, row, "p99_ns");
@@ -199,12 +221,17 @@ static void write_panel(void *context, size_t run, const char *name, size_t pane
 	struct timeline *chart = context;
 	struct interval *intervals;
 	const char *operation;
+	char latency[64];
 
 	choose_run(chart, run);
+	chart->runs[panel - 1] = run;
 	operation = main_operation(chart);
 	intervals = calloc(chart->count, sizeof(*intervals));
-	snprintf(chart->latency_names[panel - 1], sizeof(*chart->latency_names), "%s %s", operation,
-	         has_response(chart, operation) ? "response time" : "latency");
+	snprintf(latency, sizeof(latency), "%s %s", operation,
+	         has_response(chart, operation) && strcmp(operation, ITEM_RESULT_NAME) != 0
+	             ? "response time"
+	             : "latency");
+	chart_page_entry(chart->page, "latency_name", panel, latency);
 	chart_page_element(chart->page, "measured_end", panel, measured_end_s(chart));
 	const bool offered =
 	    !isnan(csv_read_value(&chart->rows.table, chart->of_run[0], "offered_per_s"));
@@ -219,6 +246,57 @@ static void write_panel(void *context, size_t run, const char *name, size_t pane
 	chart->rate_highs[panel - 1] = chart->rate_high;
 }
 
+/* A block for each panel with the times of its faults. Returns whether there are any. */
+static bool write_faults(const struct run_set *results, const struct timeline *chart, size_t panels)
+{
+	static const char *const columns[] = { "fault", "at_ns", NULL };
+	struct chart_rows faults = { .run = NULL };
+	char ignored[CHART_REASON_BYTES];
+	bool any = false;
+
+	(void)chart_rows_load(results, REPORT_FAULTS_NAME, columns, &faults, ignored,
+	                      sizeof(ignored));
+	for (size_t panel = 0; panel < panels; panel++) {
+		size_t count = 0;
+
+		chart_page_block(chart->page, "faults", "time");
+		for (size_t row = 0; row < faults.table.rows; row++) {
+			if (faults.run[row] != chart->runs[panel] ||
+			    strcmp(csv_read_cell(&faults.table, row, "fault"), "control") == 0)
+				continue;
+			fprintf(chart->page->data, "%.6g\n",
+			        csv_read_value(&faults.table, row, "at_ns") / 1e9);
+			count++;
+		}
+		chart_page_element(chart->page, "faults", panel + 1, (double)count);
+		any |= count > 0;
+	}
+	chart_rows_free(&faults);
+	return any;
+}
+
+/* Only an open loop shows item latency. Its gets are idle time, which must not select the run. */
+static void drop_unshown(const struct run_set *results, struct chart_rows *rows)
+{
+	struct csv_table *table = &rows->table;
+	const size_t longest = (size_t)csv_read_column(table, "max_ns");
+
+	for (size_t row = 0; row < table->rows; row++) {
+		if (rows->run[row] == SIZE_MAX)
+			continue;
+		const char *operation = csv_read_cell(table, row, "operation");
+		const bool open =
+		    free_metric_is_open(&results->points[results->run[rows->run[row]].point]);
+
+		if (strcmp(operation, ITEM_RESULT_JOB_NAME) == 0 ||
+		    (!open && strcmp(operation, ITEM_RESULT_NAME) == 0))
+			rows->run[row] = SIZE_MAX;
+		else if (open && strcmp(operation, "get") == 0) /* empty the cell */
+			table->cells[(row + 1) * table->columns + longest] +=
+			    strlen(csv_read_cell(table, row, "max_ns"));
+	}
+}
+
 bool chart_timeline(const struct run_set *results, struct chart_page *page)
 {
 	static const char *const columns[] = { "phase",  "start_ns", "length_ns", "operation",
@@ -230,17 +308,13 @@ bool chart_timeline(const struct run_set *results, struct chart_page *page)
 	if (chart_rows_load(results, "timeseries.csv", columns, &chart.rows, page->reason,
 	                    sizeof(page->reason)))
 		return false;
-	/* Items are not operations: the backlog chart shows them. */
-	for (size_t row = 0; row < chart.rows.table.rows; row++) {
-		if (strcmp(csv_read_cell(&chart.rows.table, row, "operation"), ITEM_RESULT_NAME) ==
-		    0)
-			chart.rows.run[row] = SIZE_MAX;
-	}
+	drop_unshown(results, &chart.rows);
 	chart.of_run = calloc(chart.rows.table.rows, sizeof(*chart.of_run));
 	drawn = chart.of_run ? chart_rows_worst(results, &chart.rows, "max_ns", false, page,
 	                                        write_panel, &chart)
 	                     : 0;
 	free(chart.of_run);
+	page->answers = write_faults(results, &chart, drawn);
 	for (size_t i = 0; i < drawn; i++)
 		chart.rate_high = fmax(chart.rate_high, chart.rate_highs[i]);
 	const double unit_s = chart_page_rate_unit(page, "rate", chart.rate_high);
@@ -248,15 +322,8 @@ bool chart_timeline(const struct run_set *results, struct chart_page *page)
 		chart.rate_highs[i] *= unit_s;
 	chart_page_linear_axes(page, "rate", chart.rate_highs, drawn);
 	chart_page_run_axis(page, chart.start_ns / 1e9, chart.end_ns / 1e9);
-	const char *unit = chart_page_time_ticks(page, "latency", chart.latency_low_ns,
-	                                         chart.latency_high_ns, 1e6, true);
-	for (size_t i = 0; i < drawn; i++) {
-		char name[POINT_NAME_BYTES];
-
-		snprintf(name, sizeof(name), *unit ? "%s [%s]" : "%s%s", chart.latency_names[i],
-		         unit);
-		chart_page_entry(page, "latency_name", i + 1, name);
-	}
+	chart_page_time_ticks(page, "latency", chart.latency_low_ns, chart.latency_high_ns, 1e6,
+	                      true);
 	chart_rows_free(&chart.rows);
 	return drawn > 0 ||
 	       chart_page_skip(page, "timeseries.csv has no operation from a successful run");

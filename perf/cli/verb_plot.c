@@ -2,6 +2,7 @@
 #include "verbs.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "perf/campaign/campaign.h"
 #include "perf/charts/chart.h"
@@ -29,7 +30,7 @@ const struct option_row verb_plot_options[] = {
 	      "timeline, network, items, backlog, fairness, breakdown, repetitions" },
 	{ "--x", "KEY", option_text, MEMBER(choice.x),
 	  .help = "put this scenario key on the x axis of the throughput and items charts "
-	          "(default: the swept key)" },
+	          "(default: the key with the most values)" },
 	{ "--format", "LIST", option_text, MEMBER(choice.formats),
 	  .help = "svg, png or svg,png (default: both)" },
 	{ "--style", "STYLE", option_word, MEMBER(choice.print), OPTION_WORDS("screen", "print"),
@@ -51,6 +52,10 @@ int verb_plot(int argc, char **argv)
 		return code;
 	if (chart_check(&request.choice, error, sizeof(error)) != 0)
 		return options_refuse(&parser, "%s", error);
+	if (request.output != NULL && strcmp(request.output, "-") == 0)
+		return options_refuse(&parser,
+		                      "--output -: charts are several files and cannot go to "
+		                      "standard output; name a directory, or use show --chart");
 	const char *results = verbs_results(&parser);
 	if (results == NULL)
 		return EXIT_CODE_USAGE;

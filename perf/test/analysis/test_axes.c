@@ -268,7 +268,9 @@ static void the_default_axis_and_its_scale_follow_the_sweep(void **state)
 		  "\nseries = 3\n", "'a, local'" },
 		{ "capacity = 1, 2\nconsume_time = 1 ms, 2 ms, 3 ms", "x_label = 'consume_time'",
 		  "\nseries = 2\n", "'a, capacity 2'" },
-		{ "capacity = 1, 2, 3\nproducers = 1, 2", "'producers x consumers'", "'2x1'",
+		{ "capacity = 1, 2, 3\nproducers = 1, 2\nconsumers = 1, 2", "x_label = 'capacity'",
+		  "'a, 2x1'", "\nticks = 3\n" },
+		{ "capacity = 1, 2\nproducers = 1, 2", "'producers x consumers'", "'2x1'",
 		  "\nticks = 2\n" },
 	};
 	(void)state;

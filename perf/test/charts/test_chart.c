@@ -68,6 +68,11 @@ static int draw(const char *results, const char *output)
 	return draw_chosen(results, output, NULL);
 }
 
+static int draw_only(const char *results, const char *charts)
+{
+	return draw_chosen(results, folder, &(struct chart_choice){ .charts = charts });
+}
+
 static bool exists(const char *name)
 {
 	char path[256];
@@ -126,7 +131,7 @@ static void a_suite_that_polls_gets_the_charts_that_it_has_data_for(void **state
 	         "items: left out: no successful run has item latencies\n"
 	         "backlog: left out: the results have no timeseries.csv\n"
 	         "percentiles: %s/percentiles.svg and .png\nhistogram: %s/histogram.svg and .png\n"
-	         "heatmap: left out: no scenario varies two parameters independently\n"
+	         "heatmap: left out: needs two swept keys, with at most 16 and 64 values\n"
 	         "polling: %s/polling.svg and .png\n"
 	         "loans: left out: no scenario varies the lending tenure\n"
 	         "storage: left out: needs runs in shared memory and variables at two or more "
@@ -166,9 +171,9 @@ static void pictures_can_be_drawn_again_from_their_folder(void **state)
 static void a_chart_without_data_is_left_out_and_its_old_picture_goes(void **state)
 {
 	(void)state;
-	assert_int_equal(draw(CORPUS "polling", folder), 0);
+	assert_int_equal(draw_only(CORPUS "polling", "polling,throughput"), 0);
 	assert_true(exists("polling.png"));
-	assert_int_equal(draw(CORPUS "original", folder), 0);
+	assert_int_equal(draw_only(CORPUS "original", "polling,throughput"), 0);
 	assert_non_null(strstr(
 	    text, "polling: left out: needs the latency of a successful run that uses polling"));
 	assert_false(exists("polling.png"));
@@ -179,12 +184,12 @@ static void a_chart_without_data_is_left_out_and_its_old_picture_goes(void **sta
 static void a_failed_run_is_counted_and_never_drawn(void **state)
 {
 	(void)state;
-	assert_int_equal(draw(CORPUS "original", folder), 0);
+	assert_int_equal(draw_only(CORPUS "original", "throughput"), 0);
 	load("throughput.dat");
 	assert_non_null(strstr(text, ",6,4,4\n")); /* six runs of 4x4, not seven */
 	assert_null(strstr(text, ",40,"));
 	load("throughput.svg");
-	assert_non_null(strstr(text, "2 of 38 runs failed and are excluded."));
+	assert_non_null(strstr(text, "without failed runs"));
 }
 
 /* One line of histogram.dat, in ms: the bin begins and ends at bucket boundaries, and is about an
@@ -231,7 +236,7 @@ static void bins_hold_whole_buckets_and_every_operation(void **state)
 	char error[RUN_SET_ERROR_BYTES];
 
 	(void)state;
-	assert_int_equal(draw(CORPUS "polling", folder), 0);
+	assert_int_equal(draw_only(CORPUS "polling", "histogram"), 0);
 	assert_int_equal(run_set_load_measured(CORPUS "polling", &results, error), 0);
 	load("histogram.dat");
 	check_blocks(&results);
@@ -262,7 +267,7 @@ static void seven_columns_give_a_throughput_chart(void **state)
 static void faults_are_drawn_by_kind_and_place(void **state)
 {
 	(void)state;
-	assert_int_equal(draw(CORPUS "torture", folder), 0);
+	assert_int_equal(draw_only(CORPUS "torture", "faults,throughput"), 0);
 	assert_non_null(strstr(text, "faults.svg and .png\n"));
 	check_picture("faults");
 	load("faults.dat");
@@ -278,7 +283,7 @@ static void faults_are_drawn_by_kind_and_place(void **state)
 	assert_non_null(strstr(text, "row_name[1] = 'kill'\n"));
 	assert_non_null(strstr(text, "row_note[1] = '4: 51 ms, 54 ms'\n"));
 	assert_non_null(strstr(text, "lease = 1000\nresume = 50\n"));
-	assert_int_equal(draw(CORPUS "original", folder), 0);
+	assert_int_equal(draw_only(CORPUS "original", "faults,throughput"), 0);
 	assert_false(exists("faults.png"));
 }
 
@@ -302,7 +307,7 @@ static void storages_are_compared_along_capacity_and_payload(void **state)
 	size_t length;
 
 	(void)state;
-	assert_int_equal(draw(CORPUS "storage", folder), 0);
+	assert_int_equal(draw_only(CORPUS "storage", "storage"), 0);
 	assert_non_null(strstr(text, "storage.svg and .png\n"));
 	path_of("storage.dat", path);
 	file = fopen(path, "r");
@@ -321,11 +326,11 @@ static void numbers_are_the_same_in_every_locale(void **state)
 	(void)state;
 	if (!setlocale(LC_ALL, "pl_PL.UTF-8"))
 		skip();
-	assert_int_equal(draw(CORPUS "polling", folder), 0);
+	assert_int_equal(draw_only(CORPUS "polling", "throughput"), 0);
 	load("throughput.dat");
 	memcpy(before, text, sizeof(before));
 	setlocale(LC_ALL, "C");
-	assert_int_equal(draw(CORPUS "polling", folder), 0);
+	assert_int_equal(draw_only(CORPUS "polling", "throughput"), 0);
 	load("throughput.dat");
 	assert_string_equal(before, text);
 }
@@ -383,9 +388,9 @@ static void without_gnuplot_there_is_a_sentence_and_old_pictures_stay(void **sta
 	int result;
 
 	(void)state;
-	assert_int_equal(draw(CORPUS "polling", folder), 0);
+	assert_int_equal(draw_only(CORPUS "polling", "polling"), 0);
 	setenv("PATH", "", 1);
-	result = draw(CORPUS "polling", folder);
+	result = draw_only(CORPUS "polling", "polling");
 	setenv("PATH", path, 1);
 	free(path);
 	assert_int_equal(result, 1);
@@ -434,7 +439,7 @@ static int draw_with_fake(const char *command)
 static void what_gnuplot_did_not_draw_is_not_there(void **state)
 {
 	(void)state;
-	assert_int_equal(draw(CORPUS "polling", folder), 0);
+	assert_int_equal(draw_only(CORPUS "polling", "polling"), 0);
 	assert_true(exists("polling.png"));
 	assert_int_equal(draw_with_fake("{ echo no ink >&2; exit 3; }"), 1);
 	assert_non_null(strstr(text, "polling: gnuplot failed with exit status 3: no ink\n"));

@@ -265,9 +265,9 @@ static void service_and_response_time_are_apart(void **state)
 {
 	(void)state;
 	assert_int_equal(draw(OPEN, "percentiles,histogram", "svg"), 0);
-	assert_true(has("percentiles.gp", "side_name[1] = 'enter'\nside_name[2] = 'exit'\n"));
+	assert_true(has("percentiles.gp", "side_name[3] = 'enter'\nside_name[4] = 'exit'\n"));
 	assert_true(
-	    has("percentiles.gp", "side_name[3] = 'enter response time'\nside_name[4] = ''\n"));
+	    has("percentiles.gp", "side_name[1] = 'enter response time'\nside_name[2] = ''\n"));
 	assert_true(has("histogram.gp", "'enter response time: n = "));
 }
 
@@ -295,9 +295,9 @@ static void what_is_expected_of_a_percentile_is_a_line_in_its_panel(void **state
 	           "[scenario b]\nextends = a\n");
 	assert_int_equal(draw(input, "percentiles", "svg"), 0);
 	assert_true(has("percentiles.gp",
-	                "bound_panel[1] = 1\nbound_side[1] = 1\nbound_x[1] = 100\n"
+	                "bound_panel[1] = 2\nbound_side[1] = 1\nbound_x[1] = 100\n"
 	                "bound_y[1] = 5\nbound_name[1] = 'enter_p99_ns <= 5 ms'\n"));
-	assert_true(has("percentiles.gp", "bound_panel[2] = 1\nbound_side[2] = 2\n"));
+	assert_true(has("percentiles.gp", "bound_panel[2] = 2\nbound_side[2] = 2\n"));
 	assert_true(has("percentiles.gp", "bound_name[2] = 'exit_max_ns < 1 s'"));
 	assert_false(has("percentiles.gp", "enter_p50_ns"));
 	assert_false(has("percentiles.gp", "put_p99_ns"));
@@ -356,7 +356,9 @@ static void many_series_stay_by_their_tick_and_linear_begins_at_a_point(void **s
 		         1 + i / 6, 1 + i / 6, 1 + i % 6, 10 + i, i, i);
 	}
 	support_write_file(support_path(input, "performance_results_distributed.csv"), rows);
-	assert_int_equal(draw(input, "throughput", "svg"), 0);
+	const struct chart_choice choice = { "throughput", "svg", "workers", .terse = true,
+		                             .unlisted = true };
+	assert_int_equal(chart_draw_path(input, output, &choice, stderr), 0);
 	assert_true(has("throughput.gp", "panels = 1\n"));
 	assert_true(has("throughput.dat", "\n-0.125,10,10,10,1,1,1\n0.875,16,"));
 	assert_true(has("throughput.dat", "\n0.125,15,15,15,1,1,1\n1.125,21,"));
@@ -401,7 +403,7 @@ static void a_single_point_has_percentiles(void **state)
 	assert_true(exists("percentiles.svg"));
 }
 
-/* Of two operations in an interval the counts are added; response time goes before service time;
+/* An enter and its exit are one operation; response time goes before service time;
  * what is not there was nothing; a failed run is nowhere. */
 static void stalls_are_nothing_done(void **state)
 {
@@ -419,12 +421,12 @@ static void stalls_are_nothing_done(void **state)
 	check_block("timeline.dat", 0,
 	            "# one\nstart,end,rate,p50,p99,max\n"
 	            "-0.1,0,50,1,1,1\n"
-	            "0,0.1,200,1,2,3\n"
-	            "0.1,0.1,200,1,2,3\n"
+	            "0,0.1,100,1,2,3\n"
+	            "0.1,0.1,100,1,2,3\n"
 	            "0.1,0.3,0,NaN,NaN,NaN\n"
 	            "0.3,0.4,10,1,2,300\n"
 	            "0.4,0.4,10,1,2,300\n");
-	assert_true(has("timeline.gp", "latency_name[1] = 'enter latency [ms]'\n"));
+	assert_true(has("timeline.gp", "latency_name[1] = 'enter latency'\n"));
 	assert_true(has("timeline.gp", "x_low = -0.1\n"));
 	assert_true(has("timeline.gp", "measured_end[1] = 0.4\n"));
 }
@@ -499,9 +501,6 @@ static void the_worst_corner_is_the_darkest(void **state)
 	            "3,2,0,0,10k\n");
 	assert_true(has("heatmap.gp", "x_name[1] = '1x1'\nx_name[2] = '2x2'\nx_name[3] = '4x4'\n"));
 	assert_true(has("heatmap.gp", "y_name[1] = 'ipc'\ny_name[2] = 'tcp'\n"));
-	assert_true(has("heatmap.gp", "best[1] = '10k'\nworst[1] = '100'\n"));
-	assert_true(
-	    has("heatmap.svg", ">Throughput: median of the runs. Each panel has a separate "));
 }
 
 /* Each run as a share of its own point's median: a fast and a slow point lie on one level. */
@@ -609,8 +608,8 @@ static void a_file_or_a_column_that_is_not_there_is_the_reason(void **state)
 	assert_non_null(strstr(said, "operations.csv has no row from a successful run\n"));
 	assert_non_null(strstr(said, "comparison: left out: the results have no comparison.csv\n"));
 	assert_non_null(strstr(said, "load: left out: needs a successful open-loop run"));
-	assert_non_null(
-	    strstr(said, "heatmap: left out: no scenario varies two parameters independently\n"));
+	assert_non_null(strstr(
+	    said, "heatmap: left out: needs two swept keys, with at most 16 and 64 values\n"));
 	assert_non_null(
 	    strstr(said, "repetitions: left out: needs a point with at least 3 successful runs"));
 }

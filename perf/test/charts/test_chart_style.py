@@ -8,6 +8,7 @@ import zlib
 
 from checking import execute, folder, in_folder
 from runner import ROOT, SCRATCH, main, same, true
+from svg_text import problems
 
 CORPUS = os.path.join(ROOT, "perf/test/corpus/csv")
 MEASURED = os.path.join(CORPUS, "measured")
@@ -95,6 +96,13 @@ def test_every_script_converts_its_marker_sizes():
             true(all(float(radius) < 1 for radius in discs), f"{path} has white discs")
             largest = max(map(float, re.findall(r"<use [^>]*scale\(([\d.]+)\)", read(path))), default=0)
             true(largest < 7, f"{path} has a marker with a radius of {largest} pixels")
+
+
+def test_no_text_overlaps_or_is_cut_off():
+    measured = (f"measured/{name}" for name in ("engines", "lending", "original", "waiting", "scaling", "polling"))
+    for name in ("open", "storage", "torture", *measured):
+        for path in glob.glob(os.path.join(draw(os.path.join(CORPUS, name)), "*.svg")):
+            same(list(problems(read(path))), [], path)
 
 
 def legend(results, chart):

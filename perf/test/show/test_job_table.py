@@ -128,7 +128,7 @@ def test_names_stay_text():
     succeed("report", "-o", "report.html", path)
     page = pathlib.Path(folder, "report.html").read_text()
     true("<b>" not in page, "the name became markup")
-    for chart in "jobs", "engines", "throughput":
+    for chart in "jobs", "engines":
         true(name in html.unescape(page.split(f'<figure id="{chart}">')[1].split("</figure>")[0]), chart)
 
 

@@ -98,7 +98,7 @@ def test_charts_mark_a_growing_backlog():
         true("failed" not in text and "warning" not in text, text)
         same("# not sustained" in (path / "charts/throughput.dat").read_text(), bool(cells))
         blocks = (path / "charts/load.dat").read_text().split("\n\n\n")
-        same(["NaN" not in blocks[i] for i in (2, 11)], [bool(cells)] * 2, "hollow markers of put and item p50")
+        same("NaN" not in blocks[2], bool(cells), "the hollow marker of the item p50")
 
 
 def test_crash_workloads_show_recovery_time_under_the_name_of_the_key():

@@ -56,7 +56,7 @@ def test_a_slow_run_is_described_in_hours():
                         "consume_time = 3 min"}, "--no-plots")
     assert "30/h 12 h" in said and "30 items/h arrived and 20 items/h" in said and not re.search(r"\de[+-]\d", said), said
     assert {"time since the measurement began [h]", "throughput [operations/h]", "12"} <= set(labels("timeline"))
-    assert "10 min" in labels("backlog")  # its latencies span microseconds to hours
+    assert "latency of delivered items [min]" in labels("backlog")  # its latencies span microseconds to hours
     assert "maximum item latency [h, log scale]" in labels("items")
 
 

@@ -1,0 +1,115 @@
+/* chart_metric.c: see chart_metric.h. */
+#include "chart_metric.h"
+
+#include <math.h>
+#include <stdlib.h>
+
+static double count_of(const struct run_set_point *point, const char *operation)
+{
+	const struct histogram *histogram = pooled_find(point, operation, OPERATION_SERVICE);
+
+	return histogram ? (double)histogram->count : 0;
+}
+
+struct spread chart_metric_throughput(const struct run_set *results,
+                                      const struct run_set_point *point)
+{
+	/* A delivered item is a put and a get. A mixed workload also has lock operations. */
+	const struct metric delivered = { .column = "items_per_second",
+		                          .more = "items_per_second" };
+	char ignored[RUN_SET_ERROR_BYTES];
+	struct spread rate;
+
+	if (!run_set_unsteady(results, point) ||
+	    run_set_spread(results, point, &delivered, &rate, ignored) != 0 || rate.count == 0)
+		return point->throughput;
+	const double locks = count_of(point, "enter");
+	const double locks_per_s = point->throughput.median * locks /
+	                           fmax(1, locks + count_of(point, "put") + count_of(point, "get"));
+
+	rate.median += locks_per_s;
+	rate.bar_low += locks_per_s;
+	rate.bar_high += locks_per_s;
+	return rate;
+}
+
+bool chart_metric_keeps_up(const struct run_set *results, const struct run_set_point *point)
+{
+	return !(run_set_column(results, point, "rate_achieved_ratio").low < 0.95) &&
+	       !run_set_unsteady(results, point);
+}
+
+const struct pooled_operation *chart_metric_latency(const struct run_set_point *point)
+{
+	const bool open = free_metric_is_open(point);
+	const struct pooled_operation *worst = NULL;
+
+	if (open && point->pooled.item)
+		return point->pooled.item;
+	for (size_t i = 0; i < point->pooled.count; i++) {
+		const struct pooled_operation *each = point->pooled.operations[i];
+
+		if ((!open || each->clock == OPERATION_RESPONSE) &&
+		    (!worst ||
+		     pooled_ns(&each->histogram, 0.99) > pooled_ns(&worst->histogram, 0.99)))
+			worst = each;
+	}
+	return worst;
+}
+
+struct spread chart_metric_quantile(const struct run_set_point *point, double quantile)
+{
+	const struct pooled_operation *latency = chart_metric_latency(point);
+	const double ns = latency ? pooled_ns(&latency->histogram, quantile) : -1;
+	struct spread spread = { ns < 0 ? 0 : point->count, ns, .bar_low = ns, .bar_high = ns };
+
+	if (latency && pooled_at_least(point, latency->operation, latency->clock, quantile))
+		spread.ceiling.median = INFINITY;
+	return spread;
+}
+
+static int by_key(const void *left, const void *right, void *context)
+{
+	const size_t a = *(const size_t *)left, b = *(const size_t *)right;
+	const double *keys = context;
+
+	return keys[a] != keys[b] ? (keys[a] > keys[b]) - (keys[a] < keys[b]) : (a > b) - (a < b);
+}
+
+/* Lower is better. */
+static double cost_of(const struct run_set *results, const struct run_set_point *point)
+{
+	const struct metric *metric = free_metric(results, point);
+	const double cost = metric->better == METRIC_MORE
+	                        ? -chart_metric_throughput(results, point).median
+	                        : run_set_column(results, point, metric->column).median;
+
+	return isnan(cost) ? INFINITY : cost;
+}
+
+size_t *chart_metric_rank(const struct run_set *results)
+{
+	size_t *ranked = calloc(results->count + 1, sizeof(*ranked));
+	double *keys = calloc(results->count + 1, sizeof(*keys));
+
+	if (!ranked || !keys) {
+		free(ranked);
+		free(keys);
+		return NULL;
+	}
+	for (size_t i = 0; i < results->count; i++) {
+		ranked[i] = results->members[i];
+		keys[i] = cost_of(results, &results->points[i]);
+	}
+	for (size_t i = 0; i < results->scope_count; i++) {
+		size_t *members = ranked + results->scopes[i].first;
+		const size_t count = results->scopes[i].count;
+
+		qsort_r(members, count, sizeof(*members), by_key, keys);
+		for (size_t k = 0; k < count; k++)
+			keys[members[k]] = fmin((double)k, (double)(count - k) - 0.5);
+	}
+	qsort_r(ranked, results->count, sizeof(*ranked), by_key, keys);
+	free(keys);
+	return ranked;
+}

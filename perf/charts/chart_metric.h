@@ -1,0 +1,25 @@
+/* chart_metric.h: the throughput and the latency by which charts show a point. */
+#ifndef PERF_CHART_METRIC_H
+#define PERF_CHART_METRIC_H
+
+#include "perf/analysis/free_metric.h"
+
+/* Operations per second, without the puts of items that only piled up in the buffer. */
+struct spread chart_metric_throughput(const struct run_set *results,
+                                      const struct run_set_point *point);
+
+/* Whether every run achieved 95 % of the offered rate, with a steady backlog. */
+bool chart_metric_keeps_up(const struct run_set *results, const struct run_set_point *point);
+
+/* In an open loop, the item latency or else the response time: a get is idle time there. In a
+ * closed loop, the kind of operation with the highest p99. NULL without a histogram. */
+const struct pooled_operation *chart_metric_latency(const struct run_set_point *point);
+
+/* A quantile of that latency as a spread without error bar. The count is 0 if it is unknown. */
+struct spread chart_metric_quantile(const struct run_set_point *point, double quantile);
+
+/* The indices of all points in the order in which a chart without room for all keeps them: the
+ * best of each scenario, the worst, the second best, and so on. The caller frees the array. */
+size_t *chart_metric_rank(const struct run_set *results);
+
+#endif

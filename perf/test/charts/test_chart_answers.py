@@ -1,0 +1,163 @@
+"""Tests that charts are true and legible, on small simulated or stored results."""
+import csv
+import functools
+import os
+import pathlib
+import re
+import shutil
+
+from checking import execute, folder, in_folder
+from runner import ROOT, SCRATCH, main, same, true
+from svg_text import problems, texts
+
+CORPUS = ROOT / "perf/test/corpus/csv"
+CHARTS = pathlib.Path(folder, "charts")
+OPEN = "mode = open; rate = 200/s; duration = 1 s; warmup_time = 0; capacity = 10000; consume_time = 10 ms; "
+SUITES = {
+    "matrix": "producers = 1, 2, 4; consumers = 1, 2, 4; capacity = 1, 10, 100; items = 1004; storage = server",
+    "buffer": "producers = 1, 2; capacity = 1, 4, 16; items = 30; [scenario b]; capacity = 1, 2; items = 30",
+    "open": OPEN + "storage = variables, server; consumers = 1, 16",  # one consumer delivers 100 items/s
+    "kept-up": OPEN + "consumers = 4, 8",
+    "engines": OPEN + "engine = monitor, monitor-poll; poll_interval = 1 ms; rtt = 10 us, 20 us",
+    "many": OPEN.replace("10 ms", "100 ms") + "storage = server; consumers = 1 .. 14",
+    "think": "workload = lock; processes = 8; duration = 1 s; think = exp(100 ms)",
+    "faults": OPEN + "consumers = 4; storage = server; ack = yes; faults = kill; fault_interval = 200 ms",
+}
+
+
+def succeed(*arguments, **environment):
+    done = execute(*map(str, arguments), **environment)
+    same(done.returncode, 0, done.stdout + done.stderr)
+    return done.stderr
+
+
+@functools.cache
+def results(suite):
+    path = pathlib.Path(SCRATCH, suite + ".ini")
+    path.write_text("[defaults]\nclock = virtual\nrepetitions = 1\n[scenario a]\n" + SUITES[suite].replace("; ", "\n") + "\n")
+    succeed("run", "--no-plots", "-o", path.with_suffix(""), path)
+    return path.with_suffix("") / "latest"
+
+
+def plot(path, charts, **environment):
+    return succeed("plot", "--format", "svg", "--chart", charts, "-o", CHARTS, path, **environment)
+
+
+def words(chart):
+    """Return the texts of a chart, which must be legible."""
+    svg = (CHARTS / f"{chart}.svg").read_text("utf-8")
+    same(list(problems(svg)), [], chart)
+    return "\n".join(text for text, _, _ in texts(svg))
+
+
+def column(chart, block, name):
+    lines = (CHARTS / f"{chart}.dat").read_text("utf-8").split("\n\n\n")[block].splitlines()[1:]
+    return [float(row[name]) for row in csv.DictReader(lines)]
+
+
+def test_a_matrix_is_legible_and_complete():
+    plot(results("matrix"), "heatmap,throughput,items,percentiles")
+    for chart in ("heatmap", "throughput", "items", "percentiles"):
+        true("are shown" not in words(chart), chart)
+
+
+def test_the_axis_is_the_key_with_the_most_values():
+    plot(results("buffer"), "throughput")
+    for chart in ("throughput", "throughput-capacity"):
+        true("per second by capacity" in words(chart), chart)
+
+
+def test_an_open_loop_shows_item_latency_in_one_unit():
+    for suite, charts in ("open", "percentiles,histogram,heatmap,load,timeline,breakdown"), ("engines", "engines,polling,network"):
+        plot(results(suite), charts)
+        for chart in charts.split(","):
+            text = words(chart)
+            true(re.search(r"item(:|$|\slatency)", text, re.M) and not re.search(r"^get\b|, get$", text, re.M), text)
+            if chart != "network":  # its x axis is another time
+                same(len(set(re.findall(r"(?:\[|max >?[\d.]+ )([nµum]?s)\b", re.sub("(time since|poll).*", "", text)))), 1, text)
+
+
+def test_throughput_counts_only_delivered_items():
+    plot(results("open"), "throughput,timeline")
+    plot(results("engines"), "engines")
+    for rate in (column("throughput", 0, "median")[0], max(column("timeline", 0, "rate")), max(column("engines", 2, "median"))):
+        true(180 < rate <= 200, rate)
+    same(max(column("timeline", 0, "offered")), 400)
+
+
+def test_no_chart_drops_its_best_point():
+    plot(results("many"), "backlog")
+    true(re.search(r"Only\s12\sof\s14.*1x1\n.*1x14\n", words("backlog"), re.S), words("backlog"))
+
+
+def test_a_key_that_follows_an_axis_does_not_split_a_heat_map():
+    plot(results("open"), "heatmap")  # `exit` applies only to storage = variables
+    same(len(column("heatmap", 0, "x")), 4)
+
+
+def test_random_think_times_do_not_look_unfair():
+    plot(results("think"), "fairness")
+    true("locker n/a" in words("fairness") and not any(count > 0 for count in column("fairness", 0, "operations")), "bars")
+
+
+def test_the_timeline_marks_each_fault():
+    plot(results("faults"), "timeline")
+    rows = csv.DictReader((results("faults") / "faults.csv").read_text().splitlines())
+    times = [round(int(row["at_ns"]) / 1e9, 3) for row in rows if row["fault"] == "kill"]
+    true(times and "Triangle: a fault" in words("timeline"), times)
+    same([round(time, 3) for time in column("timeline", 1, "time")], times)
+
+
+def test_the_report_starts_with_the_answer_and_omits_flat_charts():
+    for suite, first in ("buffer", ["throughput", "items"]), ("faults", ["jobs", "timeline"]), ("kept-up", ["items"]):
+        succeed("report", "-o", "report.html", results(suite))
+        page = pathlib.Path(folder, "report.html").read_text("utf-8")
+        charts = re.findall(r'<figure[^>]* id="([^"]+)"', page)
+        same(charts[:len(first)], first)
+        for svg in re.findall("<svg.*?</svg>", page, re.S):
+            same(list(problems(svg)), [], suite)
+    same({"throughput", "fairness", "breakdown"} & set(charts), set())
+
+
+def test_a_caption_has_two_lines_and_starts_with_the_alert():
+    plot(CORPUS / "original", "throughput")
+    true(not re.search("overlap|suspect", words("throughput")), "a conclusion")
+    placed = sorted((round(box[3].imag), box[3].real, text) for text, _, box in texts((CHARTS / "throughput.svg").read_text()))
+    caption = placed[[text for _, _, text in placed].index("producers x consumers") + 1:]
+    true(caption[0][2].startswith("FAIL") and len({y for y, _, _ in caption}) <= 2, caption)
+
+
+def test_an_edited_style_is_used_or_saved():
+    path, style = CORPUS / "seven_columns.csv", CHARTS / "style.gp"
+    other = pathlib.Path(shutil.copytree(ROOT / "plots", folder + "/other"))
+    (other / "style.gp").write_text((other / "style.gp").read_text() + "# another version\n")
+    plot(path, "throughput", DMONITOR_PLOTS=str(other))
+    true("style.gp" not in plot(path, "throughput") and "another version" not in style.read_text(), "an unedited style stays")
+    edited = style.read_text() + 'suite = "house style"\n'
+    style.write_text(edited)
+    plot(path, "throughput")
+    true("house style" in words("throughput"), "the edit is not used")
+    true("style.gp.1" in plot(path, "throughput", DMONITOR_PLOTS=str(other)), "no message")
+    style.write_text("# of a release without stamps\n")
+    true("style.gp.2" in plot(path, "throughput"), "no message")
+    same((CHARTS / "style.gp.1").read_text(), edited)
+
+
+def test_charts_are_drawn_concurrently():
+    """Each mock gnuplot opens one end of a FIFO, which blocks until the other has started."""
+    os.mkfifo(folder + "/fifo")
+    mock = pathlib.Path(folder, "gnuplot")
+    mock.write_text("#!/bin/sh\ncase $2 in\nthroughput.gp) echo x | timeout 20 tee ../fifo > throughput.svg;;\n"
+                    "histogram.gp) timeout 20 cat ../fifo > histogram.svg;;\nesac\n")
+    mock.chmod(0o755)
+    plot(CORPUS / "original", "throughput,histogram", PATH=f"{folder}:{os.environ['PATH']}")
+
+
+def test_a_dash_is_not_an_output_directory():
+    done = execute("plot", "-o", "-", str(CORPUS / "seven_columns.csv"))
+    same((done.returncode, os.listdir(folder)), (2, []))
+    true("standard output" in done.stderr, done.stderr)
+
+
+if __name__ == "__main__":
+    main(in_folder)
