@@ -196,7 +196,7 @@ static void add_round(const struct progress *progress, int64_t now_ns, const str
 	int64_t spent_ns = now_ns - progress->round_began_ns;
 	double seconds = (double)spent_ns / (double)DMONITOR_NS_PER_S;
 	char p99[UNITS_TEXT_BYTES];
-	const bool measuring = window_ns > 0 && strcmp(progress->round, "measuring") == 0;
+	const bool measuring = window_ns > 0 && strcmp(progress->round, RUN_MEASURING) == 0;
 	double unit_ns;
 	const char *unit =
 	    units_of_time(fmax((double)(measuring ? window_ns : spent_ns), 1e9), &unit_ns);
@@ -223,7 +223,7 @@ static void add_simulation_left(const struct progress *progress, int64_t now_ns,
 	const int64_t rest_ns =
 	    progress->schedule->matrix->points[point].factors.duration_ns - done_ns;
 	char left[32];
-	if (strcmp(progress->round, "measuring") != 0 || done_ns <= 0 || rest_ns <= 0)
+	if (strcmp(progress->round, RUN_MEASURING) != 0 || done_ns <= 0 || rest_ns <= 0)
 		return;
 	plan_print_time((int64_t)((double)(now_ns - progress->round_seen_ns) * (double)rest_ns /
 	                          (double)done_ns),

@@ -47,7 +47,7 @@ int torment_look(struct torment *torment)
 	char ignored[KEYS_TEXT_BYTES];
 	if (cast->hangs != NULL) /* notes when each call was first seen */
 		(void)cast->hangs(cast->context, false, ignored);
-	int failure = run_look(torment->run, "measuring");
+	int failure = run_look(torment->run, RUN_MEASURING);
 	if (failure == 0 && workers_check(torment->run->workers) != 0)
 		failure = run_fail_by_worker(torment->run);
 	return failure;

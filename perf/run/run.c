@@ -259,7 +259,7 @@ int run_measure(struct run *run, int64_t warmup_ns, int64_t delay_ns, int64_t *s
 		*start_ns = run_go(run, RUN_START_LEAD_NS);
 	if (run->factors->duration_ns > 0)
 		run->resources.drift_end_ns = *start_ns + run->factors->duration_ns;
-	failure = run_await(run, workers_await_ready, "measuring");
+	failure = run_await(run, workers_await_ready, RUN_MEASURING);
 	if (failure != 0)
 		return failure;
 	int64_t cpu_after = run->server != NULL ? server_process_cpu_ns(run->server) : -1;

@@ -23,9 +23,11 @@
 enum run_status { RUN_OK, RUN_FAILED, RUN_NOT_SUPPORTED, RUN_INTERRUPTED };
 enum run_audit { RUN_AUDIT_NONE, RUN_AUDIT_OK, RUN_AUDIT_VIOLATED, RUN_AUDIT_UNCHECKED };
 
+#define RUN_MEASURING "measuring"
+
 /* What is seen of a run that goes on. */
 struct run_view {
-	const char *round;  /* "measuring" */
+	const char *round;  /* such as RUN_MEASURING */
 	uint64_t done;      /* operations of that round so far */
 	int64_t p99_ns;     /* of those that ended in its last whole interval; -1: not known */
 	int64_t virtual_ns; /* the clock of a simulated run; otherwise 0 */

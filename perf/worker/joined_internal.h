@@ -42,9 +42,6 @@ static inline const char *joined_protocol(const struct factors *factors)
 #define JOINED_LOG     "log"     /* by gathering_tell_log() */
 #define JOINED_DONE    "done"    /* that was all */
 
-/* Starts the message of a failed worker if the run exceeds a limit of the measured system. */
-#define JOINED_UNSUPPORTED "not supported: "
-
 /* From the stand-in. In a timed run, each has one big-endian 64-bit number. */
 #define JOINED_GO    "go"    /* nanoseconds from the arrival of this message to the common start */
 #define JOINED_COUNT "count" /* the workers of this buffer that have finished */

@@ -216,11 +216,8 @@ int joined_stand_in(void *context, size_t index, struct worker *self)
 		worker_ready(self);
 		failure = gathering_release(&stand_in.place, stand_in.error);
 	}
-	const size_t prefix = strlen(JOINED_UNSUPPORTED);
-	const bool unsupported = strncmp(stand_in.error, JOINED_UNSUPPORTED, prefix) == 0;
 	if (failure != 0)
-		sentence(own->error, sizeof(own->error), "%s",
-		         stand_in.error + (unsupported ? prefix : 0));
+		sentence(own->error, sizeof(own->error), "%s", stand_in.error);
 	free(stand_in.parts);
-	return unsupported ? ENOTSUP : failure;
+	return stand_in.place.unsupported ? ENOTSUP : failure;
 }

@@ -264,8 +264,8 @@ static void explain(const struct window *window, struct line *line, int failure)
 	if (!workload_meets_apart(window->factors))
 		sentence(line->error, GATHERING_ERROR_BYTES, "%s", why);
 	else if (line->place->begun || ready(line, &ignored_ns) == 0)
-		sentence(line->error, GATHERING_ERROR_BYTES, "%s%s (%s)",
-		         failure == ENOTSUP ? JOINED_UNSUPPORTED : "", why, line->place->who);
+		sentence(line->error, GATHERING_ERROR_BYTES, "%s (%s)", why, line->place->who);
+	line->place->unsupported = failure == ENOTSUP && workload_meets_apart(window->factors);
 }
 
 int joined_work(struct gathering_place *place, const struct gathering_plan *plan, char *error)

@@ -77,8 +77,12 @@ struct gathering_place {
 	/* If the coordinator sets this, gathering_start() stores the worker's round-trip time there
 	 * before it reports the worker as ready. */
 	int64_t *round_trip_ns;
-	char *greeting; /* likewise for the worker's first word, of TURNS_WORD_BYTES */
+	char *greeting;   /* likewise for the worker's first word, of TURNS_WORD_BYTES */
+	bool unsupported; /* the worker failed because the task exceeds a limit of the system */
 };
+
+/* Release 0.4.0 sends and expects this prefix of a failure's text in place of a code. */
+#define GATHERING_UNSUPPORTED "not supported: "
 
 /* "producer 2", for the worker with that index. */
 void gathering_worker_name(size_t producers, size_t index, char *text, size_t room_bytes);
@@ -156,7 +160,7 @@ int gathering_tell(struct gathering_place *place, const char *word, const void *
 int gathering_tell_log(struct gathering_place *place, const struct audit_log *log, uint64_t *told,
                        char *error);
 
-/* Say that it went wrong, and why. */
+/* Report a failure: the text ${why}, a NUL, and one byte for place->unsupported. */
 void gathering_fail(struct gathering_place *place, const char *why);
 
 /* Leave the place, after the last word. */

@@ -218,12 +218,18 @@ static bool has_failed(const struct turn *heard)
 }
 
 /* What has become of a turn, as a sentence. */
-static int judge(const struct gathering_place *place, int failure, const struct turn *heard,
-                 char *error)
+static int judge(struct gathering_place *place, int failure, const struct turn *heard, char *error)
 {
 	if (failure == 0 && has_failed(heard)) {
-		snprintf(error, GATHERING_ERROR_BYTES, "%.*s", (int)heard->size_bytes,
-		         (const char *)heard->bytes);
+		const char *text = heard->bytes;
+		const size_t length = strnlen(text, heard->size_bytes);
+		const size_t prefix = strlen(GATHERING_UNSUPPORTED);
+		const bool prefixed =
+		    length >= prefix && memcmp(text, GATHERING_UNSUPPORTED, prefix) == 0;
+		place->unsupported =
+		    length + 1 < heard->size_bytes ? text[length + 1] == 1 : prefixed;
+		const size_t skip = place->unsupported && prefixed ? prefix : 0;
+		snprintf(error, GATHERING_ERROR_BYTES, "%.*s", (int)(length - skip), text + skip);
 		make_printable(error);
 		return ECANCELED;
 	}
