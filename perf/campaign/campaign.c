@@ -32,9 +32,12 @@ static char *resolve(const struct suite *suite)
 	FILE *out = open_memstream(&text, &length);
 	if (out == NULL)
 		return NULL;
-	fprintf(out,
-	        "; %s with every default and variable filled in; run it to repeat the suite.\n\n",
-	        suite->file);
+	/* The file's name has its own paragraph, so that it is never taken for a question. */
+	if (!suite_opens_with_question(suite))
+		fprintf(out,
+		        "; Run this file to repeat the suite.\n;\n"
+		        "; It is %s with every default and variable filled in.\n\n",
+		        suite->file);
 	suite_print(suite, out);
 	bool good = !ferror(out);
 	if (fclose(out) == 0 && good)

@@ -279,7 +279,7 @@ static int write_scenario(const struct merge *merge, const char *name, const cha
 /* What a scenario says, without the comment on where it comes from. */
 static const char *behind_comment(const char *text)
 {
-	const char *section = strchr(text, '[');
+	const char *section = strstr(text, "[suite]\n");
 	return section != NULL ? section : text;
 }
 

@@ -15,8 +15,7 @@ static bool is_variable_name(const char *name)
 	       strspn(name, letters) == strlen(name);
 }
 
-/* Whether a reader of the printed scenario would see the same value: no comment, no variable. */
-static bool reads_back(const char *value)
+bool expand_reads_back(const char *value)
 {
 	for (const char *at = value; *at != '\0'; at++) {
 		bool blank_before = at == value || at[-1] == ' ' || at[-1] == '\t';
@@ -47,7 +46,7 @@ static int look_up(char *inside, expand_environment *environment, const char **v
 		    wrong, KEYS_SENTENCE_BYTES,
 		    "environment variable ${%s} is unset or empty, and no default is given",
 		    inside);
-	if (!reads_back(*value))
+	if (!expand_reads_back(*value))
 		return sentence(wrong, KEYS_SENTENCE_BYTES,
 		                "the value of ${%s} contains a control character, a comment, "
 		                "\"${\" or invalid UTF-8",

@@ -22,4 +22,7 @@ typedef const char *expand_environment(const char *name);
 int expand(const char *text, expand_environment *environment, char expanded[EXPAND_BYTES],
            char wrong[KEYS_SENTENCE_BYTES]);
 
+/* Whether a reader of the printed scenario would see the same value: no comment, no variable. */
+bool expand_reads_back(const char *value);
+
 #endif

@@ -41,7 +41,7 @@ static int check_bytes(struct span line, size_t number, struct ini_error *error)
 			return ini_complain(error, number, "control character 0x%02X in column %zu",
 			                    c, i + 1);
 	}
-	/* nobody reads comments, so they may be in any code page */
+	/* comments may be in any code page */
 	struct span said = span_without_comment(line, NULL);
 	size_t good = utf8_valid_bytes(said.at, said.length);
 	if (good < said.length)
@@ -265,6 +265,22 @@ static struct span next_line(struct span *rest)
 	return line;
 }
 
+static void read_opening(struct span rest, char text[INI_LINE_BYTES_MAX])
+{
+	for (size_t used = 0; rest.length > 0; used = strlen(text)) {
+		struct span line = span_trim(next_line(&rest));
+		if (line.length > 0 && !span_opens_comment(line.at[0]))
+			return;
+		for (; line.length > 0 && span_opens_comment(line.at[0]); line.length--)
+			line.at++;
+		line = span_trim(line);
+		if (line.length == 0 && used > 0)
+			return;
+		snprintf(text + used, INI_LINE_BYTES_MAX - used, "%s%.*s", used > 0 ? " " : "",
+		         (int)line.length, line.at);
+	}
+}
+
 /* The lines of ${text}, which is UTF-8 but for comments. */
 static int parse_lines(const char *text, size_t length, bool keys_only, struct ini **ini,
                        struct ini_error *error)
@@ -275,6 +291,7 @@ static int parse_lines(const char *text, size_t length, bool keys_only, struct i
 	struct span none = { text, 0 };
 	int failure = keys_only ? add_section(result, none, none, 0, error) : 0;
 	struct span rest = { text, length };
+	read_opening(rest, result->opening);
 	for (size_t number = 1; rest.length > 0 && failure == 0; number++) {
 		failure = parse_typed_line(result, next_line(&rest), number, error);
 		if (failure == 0 && keys_only && result->section_count > 1)

@@ -47,6 +47,7 @@ struct ini_section {
 };
 
 struct ini {
+	char opening[INI_LINE_BYTES_MAX]; /* the first comment paragraph as one line, cut to fit */
 	struct ini_section *sections;
 	size_t section_count;
 };

@@ -403,7 +403,8 @@ static const struct key suite_keys[] = {
 	  .help = "Name of the suite in the results and of its run directory; by default the file "
 	          "name without `.ini`." },
 	{ "description", SUITE(description), .type = KEY_TEXT, .fallback = "",
-	  .help = "One line that describes what the suite measures." },
+	  .help = "The question that heads every output; by default the file's first comment "
+	          "paragraph, if that has a question mark." },
 	{ "order", SUITE(order), WORD(orders), .fallback = "interleaved",
 	  .help = "Order of the runs. `interleaved` runs every point once before it repeats any, "
 	          "so that changes in the machine's speed affect all points equally. `random` also "

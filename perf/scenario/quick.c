@@ -7,6 +7,7 @@
 #include "perf/base/units.h"
 #include "profile.h"
 #include "suite_name.h"
+#include "perf/trace/trace.h"
 
 #define SUFFIX "-quick"
 
@@ -18,17 +19,18 @@
 static const struct cap {
 	const char *key;
 	int64_t most;
+	bool of_window;
 } caps[] = {
-	{ "items", 100 },
-	{ "warmup", 10 },
-	{ "duration", DURATION_NS },
-	{ "warmup_time", DMONITOR_NS_PER_S / 10 },
-	{ "drain", DMONITOR_NS_PER_S },
-	{ "kills", 1 },
-	{ "cooldown", 0 },
-	{ "repetitions", 1 },
-	{ "max_repetitions", 0 },
-	{ "ci_target", 0 },
+	{ "items", 100, false },
+	{ "warmup", 10, false },
+	{ "duration", DURATION_NS, true },
+	{ "warmup_time", DMONITOR_NS_PER_S / 10, false },
+	{ "drain", DMONITOR_NS_PER_S, true },
+	{ "kills", 1, false },
+	{ "cooldown", 0, false },
+	{ "repetitions", 1, false },
+	{ "max_repetitions", 0, false },
+	{ "ci_target", 0, false },
 };
 
 /* Lower all values of ${key} beyond ${most}; of those that are the same then the first is kept. */
@@ -104,6 +106,26 @@ bool quick_caps(const struct key *key)
 	return false;
 }
 
+/* A search for a percentile has no answer without enough samples, so it keeps a window that takes
+ * only a few seconds. */
+static bool keeps_window(const struct scenario *scenario)
+{
+	const struct axis *duration = scenario_axis(scenario, "duration");
+	const struct axis *clock = scenario_axis(scenario, "clock");
+	bool percentile = false;
+	for (size_t i = 0; i < scenario->expectations.count; i++) {
+		const double quantile = scenario->expectations.all[i].column->quantile;
+		percentile |= quantile > 0 && quantile < 1;
+	}
+	if (scenario->search.key == NULL || !percentile || duration->value_count != 1 ||
+	    clock->value_count != 1)
+		return false;
+	if (scenario->trace != NULL)
+		return clock->values[0].number == RUN_CLOCK_VIRTUAL &&
+		       scenario->trace->count <= 10000;
+	return duration->values[0].number > 0 && duration->values[0].number <= 5 * DURATION_NS;
+}
+
 void quick_shorten(struct suite *suite)
 {
 	size_t count;
@@ -113,12 +135,16 @@ void quick_shorten(struct suite *suite)
 	suite->settings.max_repetitions = 0;
 	suite->settings.ci_target_ppm = 0;
 	suite->settings.cooldown_ns = 0;
-	for (size_t i = 0; i < suite->scenario_count; i++)
-		shorten_load(&suite->scenarios[i], keys);
-	for (size_t i = 0; i < sizeof(caps) / sizeof(caps[0]); i++) {
-		const struct key *key = keys_find(KEY_OF_SCENARIO, caps[i].key);
-		for (size_t j = 0; j < suite->scenario_count && key != NULL; j++)
-			shorten(&suite->scenarios[j].axes[key - keys], key, caps[i].most);
+	for (size_t i = 0; i < suite->scenario_count; i++) {
+		struct scenario *scenario = &suite->scenarios[i];
+		const bool keeps = keeps_window(scenario);
+		if (!keeps)
+			shorten_load(scenario, keys);
+		for (size_t j = 0; j < sizeof(caps) / sizeof(caps[0]); j++) {
+			const struct key *key = keys_find(KEY_OF_SCENARIO, caps[j].key);
+			if (!keeps || !caps[j].of_window)
+				shorten(&scenario->axes[key - keys], key, caps[j].most);
+		}
 	}
 	mark(suite);
 }

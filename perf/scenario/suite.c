@@ -129,17 +129,28 @@ static void print_trace_origin(const struct scenario *scenario, const struct key
 	}
 }
 
+bool suite_opens_with_question(const struct suite *suite)
+{
+	const char *text = suite->settings.description;
+	return suite_place(suite, "description").line == 0 && strchr(text, '?') != NULL &&
+	       !expand_reads_back(text);
+}
+
 void suite_print(const struct suite *suite, FILE *out)
 {
 	size_t count;
 	const struct key *keys = keys_of(KEY_OF_SUITE, &count);
+	const bool as_comment = suite_opens_with_question(suite);
+	if (as_comment)
+		fprintf(out, "; %s\n\n", suite->settings.description);
 	fputs("[suite]\n", out);
 	for (size_t i = 0; i < count; i++) {
 		struct key_value value;
 		char text[KEYS_TEXT_BYTES];
 		keys_load(&keys[i], &suite->settings, &value);
 		keys_print(&keys[i], &value, text);
-		if (text[0] != '\0')
+		if (text[0] != '\0' &&
+		    (!as_comment || strcmp(text, suite->settings.description) != 0))
 			fprintf(out, "%s = %s\n", keys[i].name, text);
 	}
 	keys = keys_of(KEY_OF_SCENARIO, &count);

@@ -65,6 +65,9 @@ int suite_select(struct suite *suite, const char *name, char error[SUITE_ERROR_B
 /* Where the [suite] key called ${name} was set; line 0 if it was not, or is no such key. */
 struct place suite_place(const struct suite *suite, const char *name);
 
+/* Whether suite_print() starts with the question as a comment, because a value cannot hold it. */
+bool suite_opens_with_question(const struct suite *suite);
+
 /* Print the suite with every default and variable filled in, so that suite_parse() reads the same
  * from it in any environment. */
 void suite_print(const struct suite *suite, FILE *out);

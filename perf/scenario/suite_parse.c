@@ -1,4 +1,5 @@
 /* suite_parse.c: from the sections of an INI text to a suite of scenarios. */
+#include <ctype.h>
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -8,6 +9,9 @@
 #include "monitor/base/suggest.h"
 #include "suite.h"
 #include "suite_reader.h"
+#include "monitor/base/secret.h"
+#include "monitor/base/sentence.h"
+#include "monitor/base/utf8.h"
 
 /* Give every axis that [defaults] leave open its default; what [suite] has too, that of it. */
 static int read_fallbacks(const struct suite_reader *reader, const struct suite *suite,
@@ -273,6 +277,37 @@ static int include_files(const struct suite_reader *reader, struct ini *ini, str
 	return failure == 0 ? 0 : suite_out_of_memory(reader);
 }
 
+/* The last question mark in ${text} that is not inside a word or a URL, or NULL. */
+static char *last_question_mark(char *text)
+{
+	char *last = NULL;
+	for (char *at = text; (at = strchr(at, '?')) != NULL; at++)
+		last = isalnum((unsigned char)at[1]) ? last : at;
+	return last;
+}
+
+/* An opening ${comment} that asks a question is the default description. A shortened one must
+ * remain a question, because resolved.ini may store it as a comment. */
+static void take_question(char *comment, char description[KEYS_TEXT_BYTES])
+{
+	if (dmonitor_secret_in_url(comment))
+		dmonitor_secret_scrub(comment);
+	if (description[0] != '\0' || last_question_mark(comment) == NULL)
+		return;
+	for (char *at = comment; *(at += utf8_valid_bytes(at, strlen(at))) != '\0';)
+		*at = '_';
+	const char *end = "";
+	if (strlen(comment) >= KEYS_TEXT_BYTES) {
+		comment[utf8_valid_bytes(comment, KEYS_TEXT_BYTES - sizeof("...?"))] = '\0';
+		char *mark = last_question_mark(comment);
+		if (mark != NULL)
+			mark[1] = '\0';
+		else
+			end = "...?";
+	}
+	sentence(description, KEYS_TEXT_BYTES, "%s%s", comment, end);
+}
+
 static int read_sections(const struct suite_reader *reader, struct ini *ini, struct suite *suite)
 {
 	int failure = 0;
@@ -282,6 +317,7 @@ static int read_sections(const struct suite_reader *reader, struct ini *ini, str
 		failure = include_files(reader, ini, suite);
 	if (failure == 0)
 		failure = suite_read_settings(reader, find_section(ini, "suite"), suite);
+	take_question(ini->opening, suite->settings.description);
 	for (size_t i = 0; i < ini->section_count && failure == 0; i++) {
 		if (strcmp(ini->sections[i].kind, "engine") == 0)
 			failure = suite_read_engine(reader, &ini->sections[i]);

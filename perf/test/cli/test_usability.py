@@ -38,5 +38,26 @@ def test_printed_names_can_be_typed_back():
     assert ", ".join(f"{name} < 0" for name in names.values()) in (LATEST / "resolved.ini").read_text()
 
 
+def test_the_opening_question_survives_in_resolved_ini():
+    for opening, line in (("\n; Is it\n# fast?\n;\n; More?\n", "description = Is it fast?"),
+                          ("; Is #1 ; or ${UNSET} [größer]?\n", "; Is #1 ; or ${UNSET} [größer]?"),
+                          ("; Caf\udce9? " + "x" * 300 + "\n", "description = Caf_?"),
+                          ("; " + "ü" * 300 + "?\n", "description = " + "ü" * 125 + "...?"),
+                          ("; Why?\n[suite]\ndescription = Mine\n", "description = Mine"),
+                          ("; See http://host/?a=1\n", None)):
+        text = opening + SIMULATED
+        for _ in range(2):
+            run(text)
+            text = (LATEST / "resolved.ini").read_text(encoding="utf-8")
+            assert line in text.splitlines() if line else "description" not in text, text
+
+
+def test_the_shipped_searches_keep_enough_samples_when_quick():
+    for name in "burst", "capacity":
+        done = call("run", "--quick", "--dry-run", name)
+        assert "further probes" in done.stdout and "warning" not in done.stderr, done
+        assert " 1 s " not in done.stdout, done
+
+
 if __name__ == "__main__":
     main(in_folder)
