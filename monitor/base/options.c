@@ -73,6 +73,10 @@ int option_off(struct option_parser *parser)
 
 int option_text(struct option_parser *parser)
 {
+	const char *argument = parser->row->argument;
+
+	if (argument != NULL && strcmp(argument, "DIR") == 0 && strcmp(parser->value, "-") == 0)
+		return options_expect(parser, "a directory");
 	*(const char **)parser->member = parser->value;
 	return OPTIONS_CONTINUE;
 }

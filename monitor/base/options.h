@@ -61,7 +61,7 @@ struct option_parser {
 };
 
 option_reader option_on, option_off; /* set a bool */
-option_reader option_text;           /* sets a const char * */
+option_reader option_text;           /* sets a const char *; refuses "-" for a DIR */
 option_reader option_integer;        /* decimal, from min to max; sets any integer member */
 option_reader option_word;           /* sets an integer, enum or bool to the index in words */
 option_reader option_help;           /* prints the help, and returns 0 */

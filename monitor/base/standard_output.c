@@ -2,6 +2,7 @@
 #include "standard_output.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <poll.h>
 #include <stdio.h>
 #include <sys/statvfs.h>
@@ -19,6 +20,13 @@ static int look_again(void)
 	if (poll(&output, 1, 0) == 1 && (output.revents & POLLERR) != 0)
 		return EPIPE;
 	return fstatvfs(STDOUT_FILENO, &disk) == 0 && disk.f_bavail == 0 ? ENOSPC : EIO;
+}
+
+FILE *standard_output_take(void)
+{
+	const int fd = fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 0);
+
+	return fd >= 0 && dup2(STDERR_FILENO, STDOUT_FILENO) >= 0 ? fdopen(fd, "w") : NULL;
 }
 
 int standard_output_flush(void)

@@ -21,6 +21,7 @@
 #include "sim/process/interrupt.h"
 #include "sim/process/server_process.h"
 #include "recovery_observe.h"
+#include "monitor/base/standard_output.h"
 
 enum { RECOVERY_KILLS_MAX = 1000 };
 
@@ -197,7 +198,9 @@ static int open_all(struct campaign *campaign)
 	}
 	if (campaign->options->csv == NULL)
 		return 0;
-	campaign->csv = fopen(campaign->options->csv, "w");
+	campaign->csv = strcmp(campaign->options->csv, "-") == 0
+	                    ? standard_output_take()
+	                    : fopen(campaign->options->csv, "w");
 	if (campaign->csv == NULL) {
 		fprintf(stderr, "recovery: %s: %s\n", campaign->options->csv, strerror(errno));
 		return 2;

@@ -242,6 +242,29 @@ static int add_probes(struct campaign *campaign)
 	return failure;
 }
 
+/* Do ${trial}, and copy what it appends to the results to `--csv -`. A reader that has exited does
+ * not stop the suite. */
+static int stream_trial(struct campaign *campaign, struct trial *trial)
+{
+	FILE *out = campaign->options->rows;
+	char path[CAMPAIGN_PATH_BYTES];
+	sentence(path, sizeof(path), "%s/" REPORT_RESULTS_NAME, campaign->folder);
+	FILE *in = fopen(path, "re");
+	int failure = 0;
+	bool good = in != NULL && fseek(in, 0, SEEK_END) == 0;
+	if (good) {
+		failure = campaign_trial(campaign, trial);
+		for (int byte; (byte = getc(in)) != EOF;)
+			putc(byte, out);
+		good = fflush(out) == 0 || errno == EPIPE;
+	}
+	if (!good)
+		perror("performance_test: cannot copy the results to stdout");
+	if (in != NULL)
+		fclose(in);
+	return good ? failure : EIO;
+}
+
 static int do_trials(struct campaign *campaign)
 {
 	struct trial *trial;
@@ -250,7 +273,8 @@ static int do_trials(struct campaign *campaign)
 	while (failure == 0 && interrupt_pending() == 0 &&
 	       (trial = schedule_next(campaign->schedule)) != NULL && !has_failed(campaign) &&
 	       !is_over(campaign)) {
-		failure = campaign_trial(campaign, trial);
+		failure = campaign->options->rows != NULL ? stream_trial(campaign, trial)
+		                                          : campaign_trial(campaign, trial);
 		if (failure == 0)
 			failure = add_probes(campaign);
 	}

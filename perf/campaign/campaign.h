@@ -13,6 +13,7 @@ struct campaign_options {
 	const char *parent; /* folder of the run folder */
 	const char *resume; /* the run folder of before in which to go on; NULL: a new one */
 	const char *csv;    /* to append all rows to as well; NULL: none */
+	FILE *rows;         /* replaces csv for `--csv -`; else NULL */
 	const char *server_program;   /* NULL: where it is found */
 	const char *baseline;         /* performance_test of a build to compare with; NULL: none */
 	struct invitation invitation; /* as far as the command line tells of it */

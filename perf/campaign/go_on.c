@@ -10,7 +10,7 @@ static void print_values(const struct campaign_options *options, FILE *out)
 {
 	const struct {
 		const char *name, *value;
-	} values[] = { { "--csv", options->csv },
+	} values[] = { { "--csv", options->rows != NULL ? "-" : options->csv },
 		       { "--baseline-build", options->baseline },
 		       { "--server-program", options->server_program },
 		       { "--bind", options->invitation.bind },

@@ -186,7 +186,7 @@ const struct option_row verb_compare_options[] = {
 	{ "--output", "FILE", option_text, MEMBER(output), .letter = 'o',
 	  .default_help = "if NEW is a directory, write NEW/" COMPARISON_NAME
 	                  " and a chart in NEW/" CHART_FOLDER_NAME,
-	  .help = "write the CSV to FILE and draw no chart" },
+	  .help = "write the CSV to FILE (- for stdout) and draw no chart" },
 	{ "--no-plots", NULL, option_off, MEMBER(plots), .help = "do not draw the chart" },
 	{ VERB_HELP_OPTION },
 	{ .help = "\nExit status: 0 no regression; 1 an input could not be read, nothing could be\n"
@@ -204,6 +204,10 @@ int compare_request_read(int argc, char **argv, struct compare_request *request)
 	int code = options_read(&parser, argc, argv);
 	if (code >= 0)
 		return code;
+	if (request->output != NULL && strcmp(request->output, "-") == 0) {
+		request->csv = true;
+		request->output = "/dev/null";
+	}
 	const int count = parser.operand_count;
 	if (request->rules.by.key != NULL &&
 	    (count != 1 || (request->base_build != NULL && request->new_build != NULL)))

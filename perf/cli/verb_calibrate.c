@@ -106,6 +106,8 @@ static int calibrate(struct calibration *calibration, const char *path,
 	char suffix[32];
 	int stop_fd = -1;
 	(void)interrupt_open(&stop_fd);
+	if (strcmp(path, "-") == 0)
+		return measure(calibration, stop_fd, error);
 	sentence(suffix, sizeof(suffix), ".%ld", (long)getpid());
 	int failure = files_open_draft(&draft, path, suffix, "wxe");
 	if (failure != 0)
@@ -134,7 +136,7 @@ const struct option_row verb_calibrate_options[] = {
 	      "write them to a file for a scenario's include key. This takes about 30 seconds.\n"
 	      "Keep the machine idle meanwhile. The journal is measured in /var/tmp.\n\n" },
 	{ "--output", "FILE", option_text, MEMBER(path), .letter = 'o', .initial = "costs.ini",
-	  .help = "write to FILE, which is replaced only if calibrate wrote it" },
+	  .help = "write to FILE (- for stdout), which is replaced only if calibrate wrote it" },
 	{ "--quick", NULL, option_on, MEMBER(quick),
 	  .help = "measure once instead of taking the median of 7 rounds" },
 	{ VERB_HELP_OPTION },
@@ -156,7 +158,8 @@ int verb_calibrate(int argc, char **argv)
 	const char *path = request.path;
 	if (parser.operand_count > 0 || path[0] == '\0')
 		return options_refuse(&parser, "specify the output file as -o FILE");
-	if (!may_replace(path))
+	const bool piped = strcmp(path, "-") == 0;
+	if (!piped && !may_replace(path))
 		return options_refuse(
 		    &parser, "%s exists and is not a calibration file; choose another file with -o",
 		    path);
@@ -167,6 +170,8 @@ int verb_calibrate(int argc, char **argv)
 		                                : EXIT_CODE_FAILED;
 	}
 	print_costs(&calibration, stdout);
+	if (piped)
+		return EXIT_CODE_GOOD;
 	char *absolute = realpath(path, NULL);
 	printf(
 	    "\nTo use these costs, add this line to [defaults] or to a scenario:\ninclude = %s\n",

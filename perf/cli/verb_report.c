@@ -2,6 +2,7 @@
 #include "verbs.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "perf/campaign/campaign.h"
 #include "perf/show/html_report.h"
@@ -16,8 +17,8 @@ const struct option_row verb_report_options[] = {
 	      "). The report is a single\n"
 	      "self-contained file that needs no network access.\n\n" },
 	{ "--output", "FILE", option_text, .letter = 'o',
-	  .help =
-	      "write the report to FILE (default: report.html in the directory of the CSV file)" },
+	  .help = "write the report to FILE, or with - to stdout (default: report.html in the "
+	          "directory of the CSV file)" },
 	{ VERB_HELP_OPTION },
 	{ .help =
 	      "\nExit status: 0 report written; 1 the report could not be written, or was written\n"
@@ -40,7 +41,7 @@ int verb_report(int argc, char **argv)
 	if (beside == NULL)
 		return EXIT_CODE_FAILED;
 	code = html_report(results, output != NULL ? output : beside, stderr);
-	if (code == 0)
+	if (code == 0 && (output == NULL || strcmp(output, "-") != 0))
 		printf("report   %s\n", output != NULL ? output : beside);
 	free(beside);
 	return code;

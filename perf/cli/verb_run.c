@@ -26,6 +26,7 @@
 #include "perf/results/report.h"
 #include "perf/campaign/resume.h"
 #include "perf/results/suite_file.h"
+#include "monitor/base/standard_output.h"
 
 enum { OVERRIDES_MAX = 64 };
 
@@ -108,7 +109,8 @@ const struct option_row verb_run_options[] = {
 	{ "--output", "DIR", option_text, MEMBER(campaign.parent), .letter = 'o',
 	  .help = "create the run directories in DIR (default: results)" },
 	{ "--csv", "FILE", option_text, MEMBER(campaign.csv),
-	  .help = "also append all rows to FILE; its columns must match" },
+	  .help = "also append all rows to FILE; its columns must match. With -, the rows go to "
+	          "stdout and all other text to stderr" },
 	{ "--no-plots", NULL, option_off, MEMBER(campaign.plots),
 	  .help = "write no charts and no report" },
 	{ "--brief", NULL, option_on, MEMBER(campaign.brief),
@@ -310,6 +312,16 @@ static int run_all(const struct arguments *arguments, const struct job *jobs)
 	char error[REPORT_ERROR_BYTES];
 	if (options.parent == NULL)
 		options.parent = "results";
+	if (options.csv != NULL && strcmp(options.csv, "-") == 0) {
+		options.csv = NULL;
+		options.rows = standard_output_take(); /* stays open, like stdout */
+		if (options.rows == NULL) {
+			perror("performance_test: cannot write to stdout");
+			return EXIT_CODE_FAILED;
+		}
+		columns_write_header(REPORT_RESULTS_NAME, options.rows);
+		fflush(options.rows);
+	}
 	if (options.csv != NULL && report_check_csv(options.csv, error) != 0) {
 		fprintf(stderr, "performance_test: %s\n", error);
 		return EXIT_CODE_USAGE;

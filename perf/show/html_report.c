@@ -120,6 +120,8 @@ static int write_page(const struct findings *findings, FILE *page, FILE *errors)
 /* Replace a regular file atomically. A pipe or a device is written to directly. */
 int html_report_write(const struct findings *findings, const char *path, FILE *errors)
 {
+	if (strcmp(path, "-") == 0)
+		return write_page(findings, stdout, errors);
 	struct stat status;
 	const bool direct = stat(path, &status) == 0 && !S_ISREG(status.st_mode);
 	struct files_draft draft;

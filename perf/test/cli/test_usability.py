@@ -59,5 +59,16 @@ def test_the_shipped_searches_keep_enough_samples_when_quick():
         assert " 1 s " not in done.stdout, done
 
 
+def test_a_dash_is_standard_output():
+    done = run(SIMULATED + "capacity = 1, 2\n", "--csv", "-")
+    assert done.stdout == (LATEST / "performance_results_distributed.csv").read_text() and "ops/s" in done.stderr, done
+    assert call("compare", "-o", "-", LATEST, LATEST).stdout.startswith('"')
+    page = execute("report", "-o", "-", PATH="").stdout  # without gnuplot, which is slow
+    assert page.startswith("<!") and page.rstrip().endswith("</html>"), page
+    for subcommand in "run", "noise", "merge", "plot":
+        assert "must be a directory" in call(subcommand, "-o", "-", LATEST, code=2).stderr
+    assert not pathlib.Path(folder, "-").exists()
+
+
 if __name__ == "__main__":
     main(in_folder)
