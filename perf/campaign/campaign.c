@@ -208,10 +208,28 @@ static bool has_failed(const struct campaign *campaign)
 	return true;
 }
 
+static void report_probe(const struct campaign *campaign, const struct search_table *table,
+                         const struct point *point)
+{
+	static const char *const words[] = { [PROBE_PENDING] = "incomplete",
+		                             [PROBE_PASSED] = "pass",
+		                             [PROBE_FAILED] = "fail",
+		                             [PROBE_UNDECIDED] = "undecided" };
+	for (size_t i = 0; i < table->count; i++) {
+		const struct probe_result *probes = table->answers[i].probes;
+		for (size_t j = 0; j < table->answers[i].count; j++) {
+			if (strcmp(probes[j].point->id, point->id) == 0)
+				progress_probe(&campaign->progress, point,
+				               words[probes[j].outcome]);
+		}
+	}
+}
+
 /* When all scheduled runs are done, append the next probe of each search. Complains itself. */
 static int add_probes(struct campaign *campaign)
 {
 	struct matrix *matrix = campaign->matrix;
+	const size_t finished = matrix->point_count;
 	struct run_set results = { .count = 0 };
 	struct search_table table = { .count = 0 };
 	char error[RUN_SET_ERROR_BYTES];
@@ -235,6 +253,8 @@ static int add_probes(struct campaign *campaign)
 	}
 	if (failure == 0)
 		failure = schedule_grow(campaign->schedule);
+	while (failure == 0 && campaign->reported < finished)
+		report_probe(campaign, &table, &matrix->points[campaign->reported++]);
 	if (failure != 0)
 		campaign_complain(error);
 	search_table_free(&table);

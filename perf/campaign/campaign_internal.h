@@ -27,6 +27,7 @@ struct campaign {
 	struct provenance builds[SCHEDULE_BUILDS_MAX];
 	struct schedule *schedule;
 	struct progress progress;
+	size_t reported; /* points before this index have had their progress_probe() */
 	struct invitation invitation;
 	struct warm_servers warm;
 	int64_t began_ns;

@@ -16,6 +16,7 @@
 #include "perf/scenario/workload.h"
 #include "monitor/base/sentence.h"
 #include "perf/base/units.h"
+#include "monitor/base/utf8.h"
 
 /* More often nobody can read it. */
 #define REDRAW_NS (DMONITOR_NS_PER_S / 4)
@@ -23,7 +24,8 @@
 /* What was done in less time makes no rate. */
 #define RATE_NS (DMONITOR_NS_PER_S / 2)
 
-/* Brief progress has a line after the first and the last run, and at this interval. */
+/* Brief progress has a line after the first and the last run, and at intervals that start with this
+ * one and quadruple twice. */
 #define BRIEF_NS (30 * DMONITOR_NS_PER_S)
 
 /* A simulation's real duration is not known in advance, so it also reports to a pipe. */
@@ -156,15 +158,27 @@ static void add_brief_head(const struct progress *progress, struct line *line)
 	    sentence_s(total));
 }
 
-/* Draw the line anew: not longer than the terminal is wide, or it could not be drawn over. */
-static void redraw(const struct progress *progress, const struct line *line)
+/* A longer line would wrap, and could not be redrawn. */
+static size_t width_of(const struct progress *progress)
 {
 	struct winsize size;
-	int width = LINE_BYTES;
-	if (ioctl(fileno(progress->out), TIOCGWINSZ, &size) == 0 && size.ws_col > 1)
-		width = size.ws_col - 1;
-	fprintf(progress->out, "\r\033[K%.*s", width, line->text);
-	fflush(progress->out);
+	const bool known = ioctl(fileno(progress->out), TIOCGWINSZ, &size) == 0 && size.ws_col > 1;
+	return known ? size.ws_col - 1U : 79;
+}
+
+static void add_left(struct line *line, int64_t left_ns)
+{
+	char left[32];
+	plan_print_time(left_ns, left);
+	add(line, "%s left  ", left);
+}
+
+static void cut(struct line *line, size_t width)
+{
+	if (line->used <= width || width < strlen("..."))
+		return;
+	line->used = utf8_valid_bytes(line->text, width - strlen("..."));
+	add(line, "...");
 }
 
 void progress_begin(struct progress *progress, const struct trial *trial)
@@ -215,20 +229,17 @@ static void add_round(const struct progress *progress, int64_t now_ns, const str
 }
 
 /* The real time until a simulation reaches the end of its window, at its speed so far. */
-static void add_simulation_left(const struct progress *progress, int64_t now_ns, int64_t virtual_ns,
-                                struct line *line)
+static int64_t simulation_left_ns(const struct progress *progress, int64_t now_ns,
+                                  int64_t virtual_ns)
 {
 	const size_t point = run_of(progress, progress->trial)->point;
 	const int64_t done_ns = virtual_ns - progress->round_began_ns;
 	const int64_t rest_ns =
 	    progress->schedule->matrix->points[point].factors.duration_ns - done_ns;
-	char left[32];
 	if (strcmp(progress->round, RUN_MEASURING) != 0 || done_ns <= 0 || rest_ns <= 0)
-		return;
-	plan_print_time((int64_t)((double)(now_ns - progress->round_seen_ns) * (double)rest_ns /
-	                          (double)done_ns),
-	                left);
-	add(line, " | left %s", left);
+		return 0;
+	return (int64_t)((double)(now_ns - progress->round_seen_ns) * (double)rest_ns /
+	                 (double)done_ns);
 }
 
 static bool is_due(const struct progress *progress, const struct run_view *view, int64_t now_ns)
@@ -254,26 +265,43 @@ void progress_watch(void *watcher, const struct run_view *view)
 	if (!is_due(progress, view, now_ns))
 		return;
 	progress->drawn_ns = now_ns;
-	struct line line = { .used = 0 };
-	char left[32];
-	plan_print_time(progress_left_ns(progress, now_ns), left);
+	struct line line = { .used = 0 }, round = { .used = 0 };
+	const size_t width = width_of(progress);
+	const int64_t left_ns = progress_left_ns(progress, now_ns);
+	const int64_t own_ns =
+	    view->virtual_ns > 0 ? simulation_left_ns(progress, now_ns, run_ns) : 0;
+	add_left(&line, own_ns > left_ns ? own_ns : left_ns);
+	add_round(progress, run_ns, view, &round);
 	if (view->virtual_ns > 0) {
-		/* A terminal would cut off the simulated time behind the point's title. */
-		add(&line, "[%3zu/%zu] simulated:", progress->number, count_runs(progress));
-		add_round(progress, run_ns, view, &line);
-		add_simulation_left(progress, now_ns, run_ns, &line);
+		add(&line, "[%3zu/%zu] simulated:%s", progress->number, count_runs(progress),
+		    round.text);
 	} else if (progress->brief != NULL) {
 		add_brief_head(progress, &line);
-		add(&line, ", %s left", left);
 	} else {
 		add_head(progress, &line);
-		add_round(progress, run_ns, view, &line);
-		add(&line, " | left %s", left);
+		cut(&line, round.used < width * 2 / 3 ? width - round.used : width / 3);
+		add(&line, "%s", round.text);
 	}
-	if (progress->redraws)
-		redraw(progress, &line);
-	else
-		fprintf(progress->out, "%s\n", line.text);
+	cut(&line, width);
+	fprintf(progress->out, progress->redraws ? "\r\033[K%s" : "%s\n", line.text);
+	fflush(progress->out);
+}
+
+void progress_probe(const struct progress *progress, const struct point *probe, const char *outcome)
+{
+	struct line line = { .used = 0 };
+	const struct key *key = probe->scenario->search.key;
+	struct key_value value;
+	char title[MATRIX_TITLE_BYTES], text[KEYS_TEXT_BYTES];
+	if (progress->mode == PROGRESS_NEVER)
+		return;
+	keys_load(key, &probe->factors, &value);
+	keys_print(key, &value, text);
+	matrix_title(probe, title);
+	add_left(&line, progress_left_ns(progress, dmonitor_clock_now_ns()));
+	add(&line, "%s  %s = %s  %s", outcome, key->name, text, title);
+	cut(&line, width_of(progress));
+	fprintf(progress->out, "%s\n", line.text);
 }
 
 static void print_end(const struct progress *progress, const struct run_result *result)
@@ -293,25 +321,24 @@ static void print_end(const struct progress *progress, const struct run_result *
 		    (long long)result->items.jobs_repeated);
 	if (result->status != RUN_OK && result->status != RUN_INTERRUPTED)
 		add(&line, ": %s", result->reason);
-	else if (quality_is_suspect(&result->quality) &&
-	         progress->schedule->matrix->points[point].scenario->search.key == NULL)
+	else if (quality_is_suspect(&result->quality))
 		add(&line, "  suspect: %s", result->quality.reasons);
 	fprintf(progress->out, "%s\n", line.text);
 }
 
-/* "original: 30 of 120 runs, 12 s left" */
+/* "12 s left  original: 30 of 120 runs" */
 static void print_step(struct progress *progress, int64_t now_ns)
 {
 	struct line line = { .used = 0 };
-	char left[32];
 	if (progress->step_ns != 0 && progress->number < count_runs(progress) &&
-	    now_ns - progress->step_ns < BRIEF_NS)
+	    now_ns - progress->step_ns < progress->pause_ns)
 		return;
 	progress->step_ns = now_ns;
-	plan_print_time(progress_left_ns(progress, now_ns), left);
-	add_brief_head(progress, &line);
+	if (progress->pause_ns < 16 * BRIEF_NS)
+		progress->pause_ns = progress->pause_ns == 0 ? BRIEF_NS : 4 * progress->pause_ns;
 	if (progress->number < count_runs(progress))
-		add(&line, ", %s left", left);
+		add_left(&line, progress_left_ns(progress, now_ns));
+	add_brief_head(progress, &line);
 	fprintf(progress->out, "%s\n", line.text);
 }
 
@@ -325,7 +352,8 @@ void progress_end(struct progress *progress, const struct run_result *result)
 	/* On a terminal only what went wrong is worth a line that stays. */
 	const bool shown = progress->mode != PROGRESS_NEVER;
 	const bool piped = shown && !progress->redraws;
-	if ((shown && result->status != RUN_OK) || (piped && progress->brief == NULL))
+	const bool probe = matrix_is_search(progress->schedule->matrix, point);
+	if ((shown && result->status != RUN_OK) || (piped && progress->brief == NULL && !probe))
 		print_end(progress, result);
 	progress->trial = NULL;
 	if (progress->brief != NULL && result->status != RUN_INTERRUPTED &&

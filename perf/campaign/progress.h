@@ -27,7 +27,8 @@ struct progress {
 	bool redraws;
 	/* The suite's name, if a few lines replace those of the successful runs; else NULL. */
 	const char *brief;
-	int64_t step_ns; /* when the last of these lines was printed; 0: there is none yet */
+	int64_t step_ns;  /* when the last of these lines was printed; 0: there is none yet */
+	int64_t pause_ns; /* until the next one */
 	const struct schedule *schedule;
 	const struct trial *trial; /* the present one */
 	size_t number;             /* it is the so-many-th */
@@ -50,6 +51,10 @@ int progress_init(struct progress *progress, const struct schedule *schedule,
 void progress_begin(struct progress *progress, const struct trial *trial);
 run_watch progress_watch;
 void progress_end(struct progress *progress, const struct run_result *result);
+
+/* Print the ${outcome} of a search's probe, which replaces the lines of its successful runs. */
+void progress_probe(const struct progress *progress, const struct point *probe,
+                    const char *outcome);
 
 /* How long the trials that are still to be done will take, by what those of the same point took, or
  * else by plan.h, and as much longer as the others took. */

@@ -47,7 +47,8 @@ static int measure(struct calibration *calibration, int stop_fd, char error[KEYS
 	if (machine_is_busy(&machine))
 		fprintf(
 		    stderr,
-		    "calibrate: warning: the load average is %.2f, so the costs may be too high\n",
+		    "calibrate: warning: the load average is %.2f, so the costs may be too high; "
+		    "if other programs are still running, stop them and calibrate again\n",
 		    machine.load_average_1min);
 	for (size_t round = 0; round < calibration->count; round++) {
 		struct probe_times times[PROBES];

@@ -125,14 +125,17 @@ static bool add_command(cJSON *root, const char *const *command)
 	return array != NULL;
 }
 
-static bool add_warning(cJSON *array, const char *warning, FILE *warnings)
+static bool add_warning(cJSON *array, const char *fact, enum quality_code code, FILE *warnings)
 {
+	char warning[QUALITY_REASONS_BYTES];
+	sentence(warning, sizeof(warning), "%s; %s", fact, quality_kinds[code].remedy);
 	cJSON *text = cJSON_CreateString(warning);
 	fprintf(warnings, "performance_test: WARNING: %s\n", warning);
 	return text != NULL && cJSON_AddItemToArray(array, text);
 }
 
-/* What speaks against all that follows. */
+/* The load average is not a warning: it includes the build that has just ended, and each run
+ * measures the competing load itself. */
 static bool add_warnings(cJSON *root, const struct machine *machine, const struct timer_cost *timer,
                          const struct provenance *provenance, FILE *warnings)
 {
@@ -144,17 +147,12 @@ static bool add_warnings(cJSON *root, const struct machine *machine, const struc
 		build =
 		    "the server was built with a sanitizer, so the timings are not representative";
 	if (build != NULL)
-		good = good && add_warning(array, build, warnings);
+		good = good && add_warning(array, build, QUALITY_BUILD, warnings);
 	if (timer->pair_p50_ns > QUALITY_TIMER_MAX_NS) {
 		sentence(text, sizeof(text),
 		         "the clock is slow: two consecutive reads take %d ns (clock source %s)",
 		         (int)timer->pair_p50_ns, machine->clock_source);
-		good = good && add_warning(array, text, warnings);
-	}
-	if (machine_is_busy(machine)) {
-		sentence(text, sizeof(text), "recent load average is %.2f on %d CPUs",
-		         machine->load_average_1min, (int)machine->logical_cpus);
-		good = good && add_warning(array, text, warnings);
+		good = good && add_warning(array, text, QUALITY_CLOCK, warnings);
 	}
 	return good;
 }

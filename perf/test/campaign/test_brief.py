@@ -27,7 +27,7 @@ def test_progress_then_tables_then_paths():
         program = Program("performance_test", "run", "--brief", "-o", place.results, place.file, other)
         program.ends(0)
         said = program.said
-        marks = ["a: 1 of 12 runs, ", "a: 12 of 12 runs\n", "b: 12 of 12 runs\n", "suite a: ", "suite b: ", "\nops/s  ",
+        marks = ["left  a: 1 of 12 runs", "a: 12 of 12 runs\n", "b: 12 of 12 runs\n", "suite a: ", "suite b: ", "\nops/s  ",
                  "24 of 24 successful runs are suspect", "   24  oversubscription: ", "\nPASS ", "\nresults "]
         positions = [said.index(mark) for mark in marks]
         assert positions == sorted(positions), said
@@ -46,7 +46,7 @@ def test_progress_then_tables_then_paths():
 def test_progress_in_place_is_brief_and_leaves_its_last_line():
     with Place("[suite]\nrepetitions = 2\n[scenario x]\nitems = 2\nproduce_time = 200 ms\n") as place:
         said = place.run(0, options=("--brief", "--progress", "always")).said
-        assert re.search(r"a: [12] of 2 runs, [^\r\n]* left", said), said
+        assert re.search(r"left  a: [12] of 2 runs", said), said
         assert "a: 2 of 2 runs\n" in said and " rep " not in said, said
 
 

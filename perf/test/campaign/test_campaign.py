@@ -406,9 +406,9 @@ def test_on_a_terminal_one_line_tells_how_far_all_is():
         program.ends(0)
     os.close(ours)
     lines = re.split(rb"\r\x1b\[K|\r\n", shown)
-    drawn = [line for line in lines if line.startswith(b"[")]
-    assert any(line.startswith(b"[  1/4] a p=1 c=1 ") for line in drawn), shown
-    assert any(line.startswith(b"[  4/4] a p=2 c=1 ") for line in drawn), shown
+    drawn = [line for line in lines if re.match(rb"[\d.]+ s left  ", line)]
+    assert any(b" left  [  1/4] a p=1 c=1 " in line for line in drawn), shown
+    assert any(b" left  [  4/4] a p=2 c=1 " in line for line in drawn), shown
     assert drawn and max(map(len, drawn)) <= 49, drawn
 
 

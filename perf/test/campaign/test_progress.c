@@ -190,8 +190,8 @@ static void a_line_that_is_drawn_anew_tells_how_far_the_whole_is(void **state)
 	struct progress *progress = &fixture.progress;
 	progress_begin(progress, schedule_next(fixture.schedule));
 	fflush(fixture.out);
-	assert_non_null(strstr(fixture.said, "\r\033[K[  1/3] a p=1 c=1 "));
-	assert_non_null(strstr(fixture.said, "rep 1/3  starting | left 1 min 00 s"));
+	assert_non_null(strstr(fixture.said, "\r\033[K1 min 00 s left  [  1/3] a p=1 c=1 "));
+	assert_non_null(strstr(fixture.said, "rep 1/3  starting"));
 	/* at most four times a second */
 	size_t drawn = fixture.said_bytes;
 	watch(progress, "measuring", 0);
@@ -200,7 +200,7 @@ static void a_line_that_is_drawn_anew_tells_how_far_the_whole_is(void **state)
 	progress->drawn_ns = 0;
 	watch(progress, "measuring", 0);
 	fflush(fixture.out);
-	assert_non_null(strstr(fixture.said + drawn, "  measuring 0.0/20 s | left "));
+	assert_non_null(strstr(fixture.said + drawn, "  measuring 0.0/20 s"));
 	end(&fixture, RUN_OK, "", "");
 	assert_null(strstr(fixture.said, "\n"));
 	tear_down(&fixture);
@@ -220,7 +220,7 @@ static void a_rate_is_of_what_was_done_while_one_looked(void **state)
 	progress->drawn_ns = 0;
 	watch(progress, "measuring", 5001);
 	fflush(fixture.out);
-	assert_non_null(strstr(fixture.said, "  measuring 0.0/20 s | left "));
+	assert_non_null(strstr(fixture.said, "  measuring 0.0/20 s"));
 	assert_null(strstr(fixture.said, "op/s"));
 	progress->round_began_ns -= 100 * S;
 	progress->drawn_ns = 0;
@@ -234,8 +234,28 @@ static void a_rate_is_of_what_was_done_while_one_looked(void **state)
 	progress->drawn_ns = 0;
 	progress_watch(progress, &(struct run_view){ "measuring", 105000, 4300000, 0 });
 	fflush(fixture.out);
-	assert_non_null(strstr(fixture.said, " op/s p99 4.3 ms | left "));
+	assert_non_null(strstr(fixture.said, " op/s p99 4.3 ms"));
+	assert_true(strlen(strrchr(fixture.said, '\r')) < strlen("\r\033[K") + 80);
 	end(&fixture, RUN_OK, "", "");
+	tear_down(&fixture);
+}
+
+static void brief_progress_has_four_lines_in_ten_minutes(void **state)
+{
+	(void)state;
+	struct fixture fixture;
+	size_t lines = 0;
+	set_up(&fixture, "[scenario a]\nrepetitions = 120\n", 1, PROGRESS_AUTO);
+	fixture.progress.brief = "a";
+	for (struct trial *trial; (trial = schedule_next(fixture.schedule)) != NULL;) {
+		progress_begin(&fixture.progress, trial);
+		schedule_note(fixture.schedule, trial, true, 1000);
+		end(&fixture, RUN_OK, "", "");
+		fixture.progress.step_ns -= 5 * S;
+	}
+	for (const char *at = fixture.said; *at != '\0'; at++)
+		lines += *at == '\n';
+	assert_int_equal(lines, 4);
 	tear_down(&fixture);
 }
 
@@ -246,6 +266,7 @@ int main(void)
 		cmocka_unit_test(what_the_plan_says_is_the_first_estimate),
 		cmocka_unit_test(each_run_is_a_plain_line_where_there_is_no_terminal),
 		cmocka_unit_test(the_count_is_of_what_is_still_wanted),
+		cmocka_unit_test(brief_progress_has_four_lines_in_ten_minutes),
 		cmocka_unit_test(never_is_never),
 		cmocka_unit_test(a_line_that_is_drawn_anew_tells_how_far_the_whole_is),
 		cmocka_unit_test(a_rate_is_of_what_was_done_while_one_looked),

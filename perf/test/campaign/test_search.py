@@ -188,7 +188,7 @@ def test_the_plan_counts_probes_and_not_candidates():
     write(STEADY + "rate = 1/s .. 1000/s + 0.001/s, 2000/s; repetitions = 2")
     plan = tool("plan", "a.ini").stdout
     assert "20 points, 40 runs" in plan and "999002 candidates" in plan, plan
-    assert "[  1/10]" in run(BURST + "repetitions = 2").stderr
+    assert "[  1/10]" in run(BURST + "repetitions = 2", "--progress", "always").stderr
 
 
 def test_the_real_clock():

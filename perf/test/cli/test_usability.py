@@ -70,5 +70,11 @@ def test_a_dash_is_standard_output():
     assert not pathlib.Path(folder, "-").exists()
 
 
+def test_a_search_reports_each_probe():
+    lines = run(SIMULATED + "capacity = 1 .. 3\nsearch = lowest capacity\nexpect = capacity >= 2\n").stderr
+    assert re.findall(r"(?m)^.* left  (\w+)  capacity = (\d)", lines) == [("pass", "2"), ("fail", "1")], lines
+    assert "  ok" not in lines, lines
+
+
 if __name__ == "__main__":
     main(in_folder)

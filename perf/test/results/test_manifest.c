@@ -136,7 +136,8 @@ static void a_server_with_a_sanitizer_is_warned_of(void **state)
 	assert_int_equal(manifest_new(&facts, warnings, &manifest), 0);
 	fclose(warnings);
 	assert_non_null(strstr(said, "WARNING: "));
-	assert_non_null(strstr(said, "the timings are not representative"));
+	assert_non_null(strstr(said, "the timings are not representative; rebuild"));
+	assert_null(strstr(said, "load average"));
 	manifest_free(&manifest);
 	free(said);
 }
