@@ -121,6 +121,8 @@ function sections(    i)
 		i = subcommand(i)
 }
 
+# Examples may precede the usage line; the page has its own.
+NR == FNR && !lines && !/^[Uu]sage/ { next }
 NR == FNR { help[++lines] = $0; next }
 $0 == "@HELP@" { sections(); next }
 $0 == ".Sh EXAMPLES" && statuses != "" { exit_status(statuses); filled = 1 }

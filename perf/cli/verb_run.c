@@ -27,6 +27,9 @@
 #include "perf/campaign/resume.h"
 #include "perf/results/suite_file.h"
 #include "monitor/base/standard_output.h"
+#include "perf/engines/declared.h"
+#include "perf/scenario/workload.h"
+#include "perf/statistics/statistics.h"
 
 enum { OVERRIDES_MAX = 64 };
 
@@ -102,7 +105,7 @@ const struct option_row verb_run_options[] = {
 	      "Usage: performance_test run [OPTION]... FILE...\n"
 	      "Run the scenarios in each FILE. Each FILE gets a new run directory with CSV\n"
 	      "results, a manifest, charts and an HTML report. FILE can be the name of a\n"
-	      "shipped scenario file, such as demo; without FILE, their names are listed.\n\n" },
+	      "shipped scenario file, such as demo; without FILE, these files are listed.\n\n" },
 	{ SCENARIO_OPTION },
 	{ SET_OPTION },
 	{ REPETITIONS_OPTION },
@@ -209,6 +212,36 @@ static bool find_shipped(const char *file, char path[PATH_MAX])
 	       own_file_of_scenarios(name, path, PATH_MAX) == 0;
 }
 
+static const char *const introductory[] = { "original", "buffer", "scaling",    "burst", "capacity",
+	                                    "polling",  "queue",  "job-safety", NULL };
+
+/* Print the question of a shipped file, its duration, and the engines that need another server. */
+static void describe_shipped(const char *directory, const char *name)
+{
+	char path[PATH_MAX], error[SUITE_ERROR_BYTES], time[32], needs[KEYS_TEXT_BYTES] = "";
+	bool named[ENGINE_KINDS + DECLARED_MAX] = { false };
+	struct job job = { NULL, NULL };
+	sentence(path, sizeof(path), "%s/%s.ini", directory, name);
+	if (suite_read(path, &job.suite, error) == 0 &&
+	    suite_trace_load(job.suite, false, error) == 0 &&
+	    matrix_expand(job.suite, &job.matrix, error) == 0) {
+		for (size_t i = 0; i < job.matrix->point_count; i++) {
+			const int64_t kind = job.matrix->points[i].factors.engine;
+			const struct engine *engine = engine_of(kind);
+			if (!named[kind] && (engine->server || engine->absent || declared_of(kind)))
+				sentence_append(needs, sizeof(needs), "%s%s",
+				                *needs ? ", " : "; needs servers for ",
+				                engine_names[kind]);
+			named[kind] = true;
+		}
+		plan_print_time(plan_matrix_ns(job.matrix), time);
+		paragraph_print(stderr, name, 12, "%s (%s%s)", job.suite->settings.description,
+		                time, needs);
+	}
+	matrix_free(&job.matrix);
+	suite_free(&job.suite);
+}
+
 static void list_shipped(void)
 {
 	char found[PATH_MAX], directory[PATH_MAX], names[4096] = "";
@@ -221,14 +254,19 @@ static void list_shipped(void)
 	if (count < 0)
 		return;
 	for (int i = 0; i < count; i++) {
-		const char *name = entries[i]->d_name, *suffix = strrchr(name, '.');
-		if (suffix != NULL && strcmp(suffix, ".ini") == 0)
-			sentence_append(names, sizeof(names), "%s%.*s", *names != '\0' ? ", " : "",
-			                (int)(suffix - name), name);
+		char *suffix = entries[i]->d_name;
+		const char *name = strsep(&suffix, "."), *const *known = introductory;
+		while (*known != NULL && strcmp(*known, name) != 0)
+			known++;
+		if (*known == NULL && suffix != NULL && strcmp(suffix, "ini") == 0)
+			sentence_append(names, sizeof(names), "%s%s", *names ? ", " : "", name);
 		free(entries[i]);
 	}
 	free(entries);
-	fprintf(stderr, "These names select the shipped files in %s:\n", directory);
+	fprintf(stderr, "These names select the shipped files in %s:\n\n", directory);
+	for (const char *const *name = introductory; *name != NULL; name++)
+		describe_shipped(directory, *name);
+	fputs("\nStudies and self-tests:\n", stderr);
 	paragraph_print(stderr, "", 2, "%s", names);
 }
 
@@ -246,9 +284,31 @@ static int read_arguments(int argc, char **argv, const struct option_row *rows,
 		return read_resumed(argv[0], arguments);
 	if (arguments->file_count > 0)
 		return -1;
-	fprintf(stderr, "%s: no scenario file given; try configs/demo.ini\n", argv[0]);
+	fprintf(stderr, "%s: no scenario file given; try the name original\n", argv[0]);
 	list_shipped();
 	return EXIT_CODE_USAGE;
+}
+
+/* Report before the runs, and not after them, that they are too few for a comparison. */
+static void note_few_runs(const struct job *job, const struct campaign_options *options)
+{
+	const bool baseline = options->baseline != NULL, quick = job->suite->settings.quick;
+	int64_t fewest = STATISTICS_RUNS_MIN;
+	for (size_t i = 0; i < job->matrix->point_count && options->resume == NULL; i++) {
+		const struct factors *factors = &job->matrix->points[i].factors;
+		const enum run_kind kind = workload_run_kind(factors);
+		const bool exempt = quick || kind == RUN_WITH_FAULTS || kind == RUN_OF_KILLS ||
+		                    matrix_is_search(job->matrix, i);
+		if (factors->clock == RUN_CLOCK_REAL && (baseline || !exempt) &&
+		    matrix_most_repetitions(factors) < fewest)
+			fewest = matrix_most_repetitions(factors);
+	}
+	if (fewest < STATISTICS_RUNS_MIN)
+		fprintf(stderr, "%s: %s needs %d runs per point, not %d; use --repetitions %d%s\n",
+		        job->suite->settings.name,
+		        baseline ? "warning: ruling out a regression" : "note: compare",
+		        STATISTICS_RUNS_MIN, (int)fewest, STATISTICS_RUNS_MIN,
+		        quick ? " without --quick" : "");
 }
 
 /* Read one scenario file, as the arguments want it. Complains itself. */
@@ -296,6 +356,8 @@ static int load_all(const struct arguments *arguments, struct job *jobs)
 	ignored_options_warn_repeated(arguments->overrides, arguments->by_own_option,
 	                              arguments->override_count);
 	ignored_options_warn(&arguments->campaign, &uses);
+	for (size_t i = 0; i < arguments->file_count && !arguments->csv; i++)
+		note_few_runs(&jobs[i], &arguments->campaign);
 	return EXIT_CODE_GOOD;
 }
 

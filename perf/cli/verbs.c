@@ -8,27 +8,28 @@
 #include "perf/campaign/run_folder.h"
 
 const struct verb verbs[] = {
-	{ "run", "run scenario files", verb_run_options, verb_run, true },
-	{ "join", "act as a remote worker for a run on another machine", verb_join_options,
-	  verb_join, true },
+	{ "run", "run scenario files", verb_run_options, verb_run, true, "Measure" },
 	{ "plan", "validate scenario files and print the planned runs", verb_plan_options,
-	  verb_plan, false },
-	{ "show", "print results as a table", verb_show_options, verb_show, false },
-	{ "plot", "draw results as charts", verb_plot_options, verb_plot, true },
-	{ "merge", "combine run directories of the same suite", verb_merge_options, verb_merge,
-	  true },
+	  verb_plan, false, NULL },
+	{ "join", "act as a remote worker for a run on another machine", verb_join_options,
+	  verb_join, true, NULL },
+	{ "show", "print results as a table", verb_show_options, verb_show, false, "Read results" },
 	{ "compare", "report regressions and improvements against a baseline", verb_compare_options,
-	  verb_compare, true },
-	{ "noise", "measure the noise floor (variation between identical runs)", verb_noise_options,
-	  verb_noise, true },
-	{ "report", "write an HTML report of results", verb_report_options, verb_report, true },
+	  verb_compare, true, NULL },
+	{ "report", "write an HTML report of results", verb_report_options, verb_report, true,
+	  NULL },
+	{ "plot", "draw results as charts", verb_plot_options, verb_plot, true, NULL },
+	{ "merge", "combine run directories of the same suite", verb_merge_options, verb_merge,
+	  true, NULL },
 	{ "check", "check whether this machine is suitable for benchmarking", verb_check_options,
-	  verb_check, false },
+	  verb_check, false, "Assess this machine" },
+	{ "noise", "measure the noise floor (variation between identical runs)", verb_noise_options,
+	  verb_noise, true, NULL },
 	{ "calibrate", "measure this machine's costs for simulated runs", verb_calibrate_options,
-	  verb_calibrate, true },
+	  verb_calibrate, true, NULL },
 	{ "help", "describe a subcommand, keys, columns, metrics, engines or faults",
-	  verb_help_options, verb_help, false },
-	{ NULL, NULL, NULL, NULL, false },
+	  verb_help_options, verb_help, false, "Look up" },
+	{ .name = NULL },
 };
 
 enum { VERBS = sizeof(verbs) / sizeof(verbs[0]) - 1 };
@@ -52,11 +53,18 @@ const char *verbs_suggest(const char *name)
 
 void verbs_usage(FILE *out)
 {
-	fputs("Usage: performance_test SUBCOMMAND [OPTION]... [OPERAND]...\n"
-	      "Benchmark the distributed monitor and other systems with scenario files.\n\n",
+	fputs("Examples:\n"
+	      "  $ performance_test run                    # list the shipped scenarios\n"
+	      "  $ performance_test run original           # run one, or your own FILE.ini\n"
+	      "  $ performance_test compare BASE NEW       # check results for regressions\n\n"
+	      "Usage: performance_test SUBCOMMAND [OPTION]... [OPERAND]...\n"
+	      "Benchmark the distributed monitor and other systems with scenario files.\n",
 	      out);
-	for (size_t i = 0; i < VERBS; i++)
+	for (size_t i = 0; i < VERBS; i++) {
+		if (verbs[i].group != NULL)
+			fprintf(out, "\n%s:\n", verbs[i].group);
 		fprintf(out, "  %-9s  %s\n", verbs[i].name, verbs[i].summary);
+	}
 	fputs("\n"
 	      "  -h, --help  print this help\n"
 	      "  --version   print the version and how the program was built\n\n"

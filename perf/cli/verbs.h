@@ -14,6 +14,7 @@ struct verb {
 	/* Do it. argv[0] is "performance_test VERB", for complaints. Returns the exit code. */
 	int (*run)(int argc, char **argv);
 	bool leaves_files; /* which are wanted even if nobody reads what it prints */
+	const char *group; /* the heading of the group that it starts in the help, or NULL */
 };
 
 /* The verbs, in the order in which one needs them; name NULL ends them. */

@@ -5,7 +5,7 @@ import sys
 
 sys.dont_write_bytecode = True
 
-from checking import execute, folder, in_folder
+from checking import PROGRAM, execute, folder, in_folder
 from runner import main
 
 SIMULATED = "[scenario a]\nclock = virtual\nrepetitions = 1\nitems = 20\n"
@@ -74,6 +74,27 @@ def test_a_search_reports_each_probe():
     lines = run(SIMULATED + "capacity = 1 .. 3\nsearch = lowest capacity\nexpect = capacity >= 2\n").stderr
     assert re.findall(r"(?m)^.* left  (\w+)  capacity = (\d)", lines) == [("pass", "2"), ("fail", "1")], lines
     assert "  ok" not in lines, lines
+
+
+def test_help_starts_with_examples_and_run_lists_questions():
+    text = call("--help").stdout
+    assert re.match(r"Examples:\n(  \$ performance_test .*\n){3}", text) and "\nMeasure:\n  run " in text, text
+    first, rest = " ".join(call("run", code=2).stderr.split()).split("Studies and self-tests:")
+    assert len(re.findall(r"\? \(\d", first)) == 8 and first.count("needs servers for redis") == 2, first
+    assert "smoke" in rest and "original" not in rest, rest
+
+
+def test_too_few_repetitions_are_reported_in_advance():
+    def notice(keys, *options):
+        return "--repetitions 6" in run("[scenario a]\n" + keys, "--dry-run", *options).stderr
+
+    assert notice("repetitions = 5") and "--repetitions 6" in call("plan", "a.ini").stderr
+    assert not notice("", "--quick")
+    done = execute("run", "a.ini", "--dry-run", "--quick", "--baseline-build", PROGRAM)
+    assert re.search("warning: .*--repetitions 6 without --quick", done.stderr), done
+    for keys in ("repetitions = 6", "clock = virtual", "faults = kill\nduration = 1 s",
+                 "capacity = 1 .. 3\nsearch = lowest capacity\nexpect = throughput > 1"):
+        assert not notice(keys), keys
 
 
 if __name__ == "__main__":
