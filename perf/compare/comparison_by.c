@@ -267,9 +267,10 @@ static bool is_automatic(const struct settings *settings, const struct settings_
                          size_t key)
 {
 	const struct key *row = &settings->keys[key];
+	const char *speed = run_set_cell(point->point, keys_find(KEY_OF_SCENARIO, "trace_speed"));
 	if (!settings->planned)
-		return row->or_auto || (strcmp(row->name, "duration") == 0 &&
-		                        strcmp(point->factors.trace, "none") != 0);
+		return row->or_auto ||
+		       (strcmp(row->name, "duration") == 0 && speed != NULL && *speed != '\0');
 	const struct axis *axis = scenario_values(point->point->planned->scenario, row);
 	return row->or_auto && axis->value_count == 1 && axis->values->number == KEYS_AUTO;
 }

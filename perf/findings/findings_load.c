@@ -83,6 +83,7 @@ void findings_of_comparison(struct findings *findings, const struct comparison *
 	findings_add_problems(findings);
 	if (comparison->options->by.key != NULL) {
 		findings_add_effects_of(findings, comparison);
+		add_stored_comparison(findings);
 		return;
 	}
 	struct check *checks = calloc(comparison->count + 1, sizeof(*checks));

@@ -38,7 +38,7 @@ STEPS = {
     "partitions": Step(4, f"{BENCHMARKS}/partitions.py {{build}} --csv {{samples}}"),
     "main": Step(35, f"{RUN} configs/reference.ini", (*SUITE, "summary.csv")),
     "no-spin": Step(0.5, f"env DMONITOR_NO_SPIN=1 {RUN} configs/spinning.ini", SUITE),
-    "original": Step(0.2, f"{RUN} --repetitions 10 configs/original.ini", (*SUITE, "histograms.csv")),
+    "original": Step(0.2, f"{RUN} --repetitions 10 configs/original.ini", (*SUITE, "histograms.csv", "resolved.ini")),
     "polling": Step(3, f"{RUN} configs/polling.ini", (*SUITE, "histograms.csv")),
     "faults": Step(1, f"{RUN} -s by-kind --set duration=5s configs/torture.ini", (*SUITE, "faults.csv")),
     "restarts": Step(2, f"{RUN} --set duration=1min configs/restarts.ini", (*SUITE, "faults.csv")),

@@ -109,7 +109,8 @@ class Publication:
         shown = self.harness("show", original)
         intervals = self.harness("show", "--metric", "ops_per_second,put_p50_ns", original)
         head = (",".join(line.split(",")[:7]) for line in (original / RUNS).read_text(encoding="utf-8").split("\n")[:4])
-        return {"original": f"```text\n{shown}\n```",
+        return {"first output": "```text\n{}\n```".format(shown.partition("\nSettings")[0]),
+                "original": f"```text\n{shown}\n```",
                 "intervals": f"```text\n{intervals}\n```",
                 "csv rows": "\n".join(["```text", *head, "```"])}
 

@@ -247,8 +247,8 @@ def test_durability_and_lease_are_not_ignored():
     check("syncmanager", 0, "not supported", "only in memory", server="spawn", durability="strict")
 
 
-def test_the_readmes_engine_drives_a_redis_list():
-    write("myredis.py", code_blocks("README.md", "python")[0])
+def test_the_manuals_engine_drives_a_redis_list():
+    write("myredis.py", code_blocks("docs/engines.md", "python")[1])
     with redis_server() as port:
         rows = run_engine(f"server = tcp://127.0.0.1:{port}; consumers = 2; items = 50", "ordered", "myredis.py")
         same(cells(rows, "status", "audit"), [("ok", "ok")])

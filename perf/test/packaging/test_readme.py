@@ -1,4 +1,4 @@
-"""The README's study of a trace."""
+"""The README's matrix and its study of a trace."""
 import os
 import shlex
 
@@ -7,9 +7,17 @@ from external_runs import code_blocks, write
 from runner import ROOT, main, same, true
 
 
+def test_its_matrix_names_the_effect_of_each_key():
+    write("matrix.ini", code_blocks("README.md", "ini")[0])
+    done = execute("run", "--no-plots", "--set", "clock=virtual", "--repetitions", "2", "matrix.ini")
+    same(done.returncode, 0, done.stderr)
+    answer = done.stdout.split("\n\n")[1]
+    true("producers = " in answer and "capacity = " in answer, done.stdout)
+
+
 def test_its_scenario_gives_the_answer_that_it_shows():
     os.symlink(ROOT / "configs", f"{folder}/configs")
-    write("mine.ini", code_blocks("README.md", "ini")[0])
+    write("mine.ini", code_blocks("README.md", "ini")[1])
     command, answer = code_blocks("README.md", "console")[0].splitlines()
     done = execute(*shlex.split(command, comments=True)[2:], COLUMNS="200")
     same(done.returncode, 0, done.stderr)

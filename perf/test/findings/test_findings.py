@@ -1,0 +1,217 @@
+"""Known effects and problems are planted in stored results. No output may contradict them or another output."""
+import csv
+import functools
+import html
+import io
+import math
+import os
+import random
+import re
+import shutil
+from pathlib import Path
+
+from checking import execute, folder, in_folder
+from runner import ROOT, SCRATCH, main, same, true
+
+RESULTS = "performance_results_distributed.csv"
+SCALE = int(os.environ.get("SIMULATION_SCALE", "1"))
+LATENCIES = [f"{name}_{percentile}_ns" for name in ("put", "get", "item_latency") for percentile in ("p50", "p99")]
+OPEN = "clock = virtual\nmode = open\nduration = 100 ms\nwarmup_time = 0\n"
+# For each kind of key: its name, its values, and the rest of the scenario.
+SWEEPS = [("engine", "monitor, sysv, local", "items = 2"),
+          ("capacity", "1, 10, 100", "items = 2\nclock = virtual\nproducers = 1, 2"),
+          ("payload", "64 B, 1 KiB", "items = 2\nclock = virtual"),
+          ("lend", "no, yes", "items = 2\nclock = virtual"),
+          ("rtt", "1 ms, 2 ms, 3 ms, 4 ms, 5 ms", "items = 2\nclock = virtual"),
+          ("consume_time", "1 ms, exp(2 ms)", "items = 2\nclock = virtual"),
+          ("rate", "100/s, 200/s", OPEN)]
+
+
+def output(*arguments, code=0):
+    done = execute(*arguments)
+    same(done.returncode, code, done.stderr)
+    return " ".join(done.stdout.split())
+
+
+def text_of(markup):
+    return " ".join(html.unescape(re.sub(r"<[^>]*>", " ", markup)).split())
+
+
+@functools.cache
+def template(keys):
+    """resolved.ini and one row for each point."""
+    Path(SCRATCH, "s.ini").write_text(f"[scenario s]\nrepetitions = 1\n{keys}\n")
+    done = execute("run", "--no-plots", "-o", f"{SCRATCH}/template", f"{SCRATCH}/s.ini")
+    true(done.returncode in (0, 3), done.stderr)
+    with open(f"{SCRATCH}/template/latest/{RESULTS}", newline="") as file:
+        return Path(SCRATCH, "template/latest/resolved.ini").read_text(), list(csv.DictReader(file))
+
+
+def plant(keys, speed=lambda row: 1, runs=8, noise=0.03, seed=1, name="new", edit=lambda row: None):
+    """Store runs whose true speed is speed(row), with log-normal noise."""
+    resolved, points = template(keys)
+    draw, rows = random.Random(seed), []
+    for repetition in range(1, runs + 1):
+        for point in points:
+            factor = speed(point) * math.exp(draw.gauss(0, noise))
+            rate = 1e4 * (1 if point["mode"] == "open" else factor)
+            rows.append(point | {column: round(1e6 / factor) for column in LATENCIES} | {
+                "repetition": repetition, "run_id": f"r{len(rows)}", "seed": draw.getrandbits(40), "quality": "ok",
+                "quality_reasons": "", "quality_codes": "", "ops_per_second": rate, "items_per_second": rate / 2,
+                "total_duration_s": f"{int(point['operations']) / rate:.9f}"})
+            edit(rows[-1])
+    os.makedirs(f"{folder}/{name}", exist_ok=True)
+    Path(folder, name, "resolved.ini").write_text(resolved)
+    with open(f"{folder}/{name}/{RESULTS}", "w", newline="") as file:
+        writer = csv.DictWriter(file, rows[0], quoting=csv.QUOTE_ALL)
+        writer.writeheader()
+        writer.writerows(rows)
+    return name
+
+
+def lead(place):
+    """The paragraph below the question."""
+    done = execute("show", place)
+    same(done.returncode, 0, done.stderr)
+    return " ".join(done.stdout.split("\n\n")[1].split())
+
+
+def stored_verdict(place):
+    return text_of(re.search(r'<section id="verdict">(.*?)</section>', Path(folder, place, "report.html").read_text(), re.S)[1])
+
+
+def reported(place):
+    execute("report", place, PATH="/nonexistent")  # the charts are not needed
+    return stored_verdict(place)
+
+
+def claims(text):
+    """The ratios that the text presents as established."""
+    return [float(ratio) for ratio, rest in re.findall(r"([\d.]+)x \[[\d., ]+\]( \([^)]*\))?", text)
+            if "inconclusive" not in rest and "equivalent" not in rest]
+
+
+def test_planted_effects_are_reported_alike_everywhere():
+    for key, values, rest in SWEEPS:
+        keys, last = f"{key} = {values}\n{rest}", values.split(", ")[-1]
+        affected = {row["point_id"] for row in template(f"{key} = {last}\n{rest}")[1]}
+        for size in 1, 1.25, 1 / 30:
+            place = plant(keys, lambda row: size if row["point_id"] in affected else 1, seed=f"{key} {size}")
+            text, truth = lead(place), 1 / size if key == "rate" else size
+            compared = execute("compare", "--by", key, "--no-plots", place).stdout.split("\n\n")[0]
+            true(key in compared and " ".join(compared.split()) in text, f"{compared}\n{text}")
+            same(reported(place), text)
+            with open(f"{folder}/{place}/by-{key}/comparison.csv", newline="") as file:
+                clear = {row["new_value"] for row in csv.DictReader(file) if row["verdict"] in ("cost", "gain")}
+            same(clear, set() if size == 1 else {last}, text)
+            same([abs(ratio / truth - 1) < 0.08 for ratio in claims(text)], [True] * len(clear), text)
+            true(size == 1 or re.search(re.escape(last) + r" (is|has) ", text), text)
+            same("item latency p99" in text, key == "rate", text)
+
+
+def test_at_most_five_percent_of_suites_invent_an_effect():
+    suites = ["engine = monitor, sysv, local\nitems = 2", "capacity = 1 .. 16\nitems = 2\nclock = virtual",
+              "producers = 1, 2\nconsumers = 1, 2\ncapacity = 1, 10\nlend = no, yes\nitems = 2\nclock = virtual"]
+    for keys in suites:
+        count = 40 * SCALE
+        alarms = sum(bool(claims(lead(plant(keys, runs=(2, 3, 6, 10)[seed % 4], noise=0.2, seed=seed)))) for seed in range(count))
+        print(f"{alarms} of {count} suites report an effect: {keys.splitlines()[0]}")
+        true(alarms <= 0.05 * count, f"{alarms} of {count}")
+
+
+def test_too_few_runs_give_the_observation_and_no_denial():
+    text = lead(plant("engine = monitor, sysv, local\nitems = 2", lambda row: 30 if row["engine"] == "local" else 1, 1, 0))
+    true("30.0x with local" in text and "--repetitions 6" in text and not claims(text), text)
+
+
+def test_no_difference_is_claimed_only_with_its_size():
+    keys = "capacity = 1, 10\nitems = 2\nclock = virtual"
+    true("more than 5 %" in lead(plant(keys, noise=0.005)), lead("new"))
+    text = lead(plant(keys, lambda row: 1.1 if row["capacity"] == "10" else 1, noise=0.3))
+    low, high = map(float, re.search(r"allow ([\d.]+)x to ([\d.]+)x", text).groups())
+    true(low < 1.1 < high and "5 %" not in text, text)
+
+
+def test_a_gain_that_levels_off_names_the_value():
+    keys = "capacity = 1 .. 256 * 4\nproducers = 1, 2\nitems = 2\nclock = virtual"
+    text = lead(plant(keys, lambda row: min(int(row["capacity"]), 16) ** 0.25))
+    true("capacity = 16 is" in text and "above 16 bring no" in text, text)
+    text = lead(plant(keys, lambda row: int(row["capacity"]) ** 0.25))
+    true("capacity = 256 is" in text and "bring no" not in text, text)
+
+
+def test_opposite_effects_do_not_cancel():
+    place = plant("capacity = 1, 10\nlend = no, yes\nitems = 2\nclock = virtual",
+                  lambda row: 1 if row["capacity"] == "1" else 2 if row["lend"] == "yes" else 0.5, noise=0.001)
+    same(claims(lead(place))[:2], [0.5, 2])
+
+
+def test_a_reference_without_runs_does_not_hide_the_others():
+    place = plant("engine = monitor, sysv, local\nitems = 2", lambda row: 3 if row["engine"] == "local" else 1, noise=0.001,
+                  edit=lambda row: row["engine"] == "monitor" and row.update(status="not supported", status_reason="absent"))
+    true(claims(lead(place)) == [3] and "as fast as sysv" in lead(place), lead(place))
+
+
+def test_a_filling_buffer_is_judged_by_what_consumers_received():
+    def fill(row):
+        if row["capacity"] == "10":
+            row.update(items_per_second=row["items_per_second"] / 9, quality="suspect", quality_codes="backlog_growth",
+                       quality_reasons="any wording")
+    text = lead(plant("capacity = 1, 10\nitems = 2\nclock = virtual", lambda row: 9 if row["capacity"] == "10" else 1, edit=fill))
+    true(not claims(text) and "items/s" in text and "ops/s" not in text, text)
+
+
+def test_every_problem_leads_every_output():
+    keys = "capacity = 1, 10\nitems = 2\nclock = virtual\nexpect = put_p50_ns <= 5 ms"
+    plant(keys, name="base")
+    for cells, start, code in [({"status": "failed", "status_reason": "<crash>"}, "FAIL 1 of 16 runs failed", 3),
+                               ({"audit": "violated"}, "FAIL 1 of 16 runs failed", 3),
+                               ({"put_p50_ns": 6000000}, "FAIL put_p50_ns <= 5 ms is not met", 0),
+                               ({"jobs_lost": 7, "faults_done": 1}, "LOST", 0),
+                               ({"status": "interrupted", "repetition": 99}, "UNDECIDED", 0),
+                               ({}, "REGRESSED", 3)]:
+        shutil.rmtree(f"{folder}/new", ignore_errors=True)
+        plant(keys, lambda row: 1 if cells or row["capacity"] == "1" else 0.5,
+              edit=lambda row: row["run_id"] == "r3" and row.update(cells))
+        resolved = Path(folder, "new/resolved.ini")
+        resolved.write_text(resolved.read_text().replace("repetitions = 1\n", "repetitions = 8\n"))
+        same(reported("new").split()[0], start.split()[0] if cells else "PASS")
+        texts = [output("compare", "--no-plots", "base", "new", code=code), lead("new"), stored_verdict("new"),
+                 output("show", "--format", "md", "new").replace("**", "").replace("\\", ""),
+                 output("compare", "--no-plots", "--by", "capacity", "new")]
+        for text in texts:
+            true(text.startswith(start) and "PASS" not in text, f"{start}: {text}")
+        output("plot", "--chart", "throughput", "--format", "svg", "new")
+        true(f"{start.split()[0]}: " in text_of(Path(folder, "new/charts/throughput.svg").read_text()), start)
+
+
+def test_a_comparison_that_passes_says_what_it_could_miss():
+    keys = "capacity = 1, 10\nitems = 2\nclock = virtual"
+    text = output("compare", "--no-plots", plant(keys, noise=0.1, name="base"), plant(keys, noise=0.1, seed=2))
+    with open(f"{folder}/new/comparison.csv", newline="") as file:
+        worst = min(float(row["ci_low"]) for row in csv.DictReader(file) if row["unit"] == "1/s")
+    true(text.startswith("PASS") and f"-{math.ceil(100 - 100 * worst)} %" in text, text)
+    text = output("compare", "--no-plots", "base", plant(keys, runs=3, seed=2), code=1)
+    true(text.startswith("UNDECIDED") and lead("new").startswith("UNDECIDED"), text)
+
+
+def test_keys_that_the_harness_derives_do_not_prevent_a_comparison():
+    lines = (ROOT / "configs/synthetic-requests.csv").read_text().splitlines()
+    Path(folder, "log.csv").write_text("\n".join(lines[:100]))
+    trace = "trace = log.csv\ntrace_time = timestamp\ntrace_work = duration_ms * 10 ms\nstorage = server\ncapacity = 1000\n"
+    for key, rest in [("consumers", f"2, 16\n{trace}"), ("batch", f"1, 8\n{trace}"), ("trace_speed", f"100 %, 1 %\n{trace}"),
+                      ("trace_start", f"0, 10 s\n{trace}"), ("duration", "10 s, 10 h\nmode = open\nrate = 0.2/s")]:
+        Path(folder, "s.ini").write_text(f"[scenario s]\nclock = virtual\nrepetitions = 2\n{key} = {rest}\n")
+        true(f"{key} = " in output("run", "--no-plots", "s.ini"), key)
+        for place in "results/latest", shutil.copy(f"{folder}/results/latest/{RESULTS}", f"{folder}/alone.csv"):
+            done = execute("compare", "--by", key, "--format", "csv", "--no-plots", place)
+            true(done.returncode == 0 and next(csv.DictReader(io.StringIO(done.stdout)))["change_ratio"], f"{key}: {done}")
+
+
+def test_the_settings_include_the_work_times():
+    text = output("show", plant("items = 2\nclock = virtual\nproduce_time = exp(23 ms)\nconsume_time = 37 ms"))
+    true("produce_time = exp(23 ms)" in text and "consume_time = 37 ms" in text and "payload" not in text, text)
+
+
+if __name__ == "__main__":
+    main(in_folder)
