@@ -58,18 +58,19 @@ static void average(const struct effect *effect, struct comparison_row *mean)
 		runs = MIN(runs, MIN(own->base_n, own->new_n));
 		for (size_t k = 0; k < 2 * runs; k++)
 			all.rounds[k % 2][k / 2] *= pow(own->rounds[k % 2][k / 2], 1 / count);
-		all.change += log1p(own->change) / count;
+
 		all.noise_floor = fmax(all.noise_floor, fmax(own->noise_floor, own->clock_floor));
 	}
 	const size_t tests = MAX(comparison->tests / range.count, 1);
 	all.base_n = all.new_n = runs;
-	all.change = expm1(all.change);
+
 	all.shift = statistics_shift(all.rounds[0], runs, all.rounds[1], runs);
+	all.change = runs > 1 ? expm1(all.shift.mean) : all.rounds[1][0] / all.rounds[0][0] - 1;
 	all.p_separated =
 	    statistics_shift_test(&all.shift, deviation_min / sqrt(count)) * (double)tests;
 	statistics_shift_interval(&all.shift, STATISTICS_LEVEL, &all.low, &all.high);
-	all.low = fmin(all.low - 1, all.change);
-	all.high = fmax(all.high - 1, all.change);
+	all.low -= 1;
+	all.high -= 1;
 	mean->evidence = all;
 	mean->runs_needed = verdict_runs_needed(&all, &comparison->options->rules, tests);
 	mean->verdict = range.lower_bounds || isnan(all.shift.mean)
@@ -124,11 +125,12 @@ bool effect_is_clear(const struct comparison_row *row)
 	return row->verdict == VERDICT_IMPROVED || row->verdict == VERDICT_REGRESSED;
 }
 
-struct effect_range effect_range(const struct effect *effect, const struct comparison_row *mean)
+static struct effect_range summarise(const struct effect *effect, const struct comparison_row *mean,
+                                     bool of_means)
 {
 	struct effect_range range = { .low = NAN, .high = NAN };
-	for (size_t i = 0; i < effect->count; i++) {
-		const struct comparison_row *row = effect->rows[i];
+	for (size_t i = 0; i < (of_means ? effect->value_count : effect->count); i++) {
+		const struct comparison_row *row = of_means ? &effect->means[i] : effect->rows[i];
 		const struct evidence *evidence = &row->evidence;
 		if (!has_value(row, mean))
 			continue;
@@ -147,6 +149,17 @@ struct effect_range effect_range(const struct effect *effect, const struct compa
 		    row->spreads[0].ceiling.high > 0 || row->spreads[1].ceiling.high > 0;
 	}
 	return range;
+}
+
+struct effect_range effect_range(const struct effect *effect, const struct comparison_row *mean)
+{
+	return summarise(effect, mean, false);
+}
+
+struct effect_range effect_range_of_means(const struct effect *effect,
+                                          const struct comparison_row *mean)
+{
+	return summarise(effect, mean, true);
 }
 
 const struct comparison_row *effect_strongest(const struct effect *effect, enum verdict verdict)

@@ -34,6 +34,10 @@ struct effect_range {
 /* Summarise the rows behind ${mean}, or all rows if it is NULL. */
 struct effect_range effect_range(const struct effect *effect, const struct comparison_row *mean);
 
+/* Summarise ${mean} itself, or all means. */
+struct effect_range effect_range_of_means(const struct effect *effect,
+                                          const struct comparison_row *mean);
+
 /* The mean of the value that has the largest change with ${verdict}, or NULL. */
 const struct comparison_row *effect_strongest(const struct effect *effect, enum verdict verdict);
 

@@ -90,8 +90,8 @@ static void add_value(char text[FINDING_BYTES], const struct effect *effect,
 	    !range.lower_bounds && (lowest->high >= highest->low ||
 	                            1 + highest->change < ALIKE_FACTOR * (1 + lowest->change));
 	const bool extremes =
-	    range.count > 1 &&
-	    (effect_is_clear(mean) ? range.clear > 0 && !alike : range.clear > 0 || !alike);
+	    range.count > 1 && (range.clear > 0 ? !alike || !effect_is_clear(mean)
+	                                        : range.lower_bounds || isnan(mean->evidence.low));
 	if (first)
 		add_setting(text, effect, mean->pair->new_value);
 	else
@@ -150,30 +150,40 @@ static bool add_clear(char text[FINDING_BYTES], const struct effect *effect)
 static void add_observed(char text[FINDING_BYTES], const struct effect_range *range)
 {
 	add_ratio(text, " ", range->lowest->evidence.change, "x");
-	if (strcmp(range->lowest->pair->new_value, range->highest->pair->new_value) != 0)
-		sentence_append(text, FINDING_BYTES, " with %s", range->lowest->pair->new_value);
+	const bool differ =
+	    strcmp(range->lowest->pair->new_value, range->highest->pair->new_value) != 0;
+	if (differ)
+		sentence_append(text, FINDING_BYTES, " (with %s)", range->lowest->pair->new_value);
 	if (range->count > 1)
 		add_ratio(text, " to ", range->highest->evidence.change, "x");
-	sentence_append(text, FINDING_BYTES, " with %s", range->highest->pair->new_value);
+	sentence_append(text, FINDING_BYTES, differ ? " (with %s)" : " with %s",
+	                range->highest->pair->new_value);
 }
 
 /* Without a cost or a gain: what was observed, what the data exclude, and how many runs would
  * decide. */
 static void add_unclear(char text[FINDING_BYTES], const struct effect *effect)
 {
-	const struct effect_range all = effect_range(effect, NULL);
+	const struct effect_range rows = effect_range(effect, NULL);
+	/* With enough runs, the extremes of ratios without a verdict are mostly noise. */
+	const bool averaged =
+	    effect->count > effect->value_count && !rows.few_runs && !rows.lower_bounds;
+	const struct effect_range all = averaged ? effect_range_of_means(effect, NULL) : rows;
+	const char *how = averaged ? " on average" : "";
 	const struct comparison_row *largest = effect->means;
 	sentence_append(text, FINDING_BYTES, "%s with ", *text ? "compared" : "Compared");
 	add_setting(text, effect, largest->pair->base_value);
 	if (all.equivalent == all.count) {
-		sentence_append(
-		    text, FINDING_BYTES, ", no other value changes the %s by more than %g %%",
-		    largest->metric->label, 100 * effect->comparison->options->rules.threshold);
+		sentence_append(text, FINDING_BYTES,
+		                ", no other value changes the %s by more than %g %%%s",
+		                largest->metric->label,
+		                100 * effect->comparison->options->rules.threshold, how);
 		return;
 	}
-	sentence_append(text, FINDING_BYTES, ", the observed %s is", largest->metric->label);
+	sentence_append(text, FINDING_BYTES, ", the observed %s is%s", largest->metric->label, how);
 	for (size_t i = 0; i < effect->value_count; i++) {
-		const struct effect_range range = effect_range(effect, &effect->means[i]);
+		const struct effect_range range =
+		    (averaged ? effect_range_of_means : effect_range)(effect, &effect->means[i]);
 		if (fabs(log1p(effect->means[i].evidence.change)) >
 		    fabs(log1p(largest->evidence.change)))
 			largest = &effect->means[i];
@@ -260,7 +270,7 @@ static size_t prominence(const struct run_set *results, const struct key *key)
 void findings_add_effects(struct findings *findings)
 {
 	const struct comparison_side side = { .set = &findings->results };
-	size_t count, ranks[SCENARIO_KEYS_MAX] = { 0 };
+	size_t count, left = 0, ranks[SCENARIO_KEYS_MAX] = { 0 };
 	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
 	if (findings->results.count > POINTS_MAX) {
 		findings_add(
@@ -269,16 +279,21 @@ void findings_add_effects(struct findings *findings)
 		    POINTS_MAX);
 		return;
 	}
-	for (size_t i = 0; i < count; i++)
+	for (size_t i = 0; i < count; i++) {
 		ranks[i] = prominence(&findings->results, &keys[i]);
+		left += ranks[i] > 0;
+	}
 	char swept[FINDING_BYTES] = "";
-	for (;;) {
+	while (left-- > 0) {
 		size_t next = 0;
 		for (size_t i = 1; i < count; i++)
 			next = ranks[i] > ranks[next] ? i : next;
-		if (ranks[next] == 0)
-			break;
-		sentence_append(swept, sizeof(swept), "%s%s", *swept ? ", " : "", keys[next].name);
+
+		sentence_append(swept, sizeof(swept), "%s%s",
+		                *swept == '\0' ? ""
+		                : left > 0     ? ", "
+		                               : " and ",
+		                keys[next].name);
 		ranks[next] = 0;
 		const struct comparison_options options = {
 			.by = { &keys[next], .effects_only = true }, COMPARISON_DEFAULTS

@@ -35,7 +35,7 @@ def test_the_manual_leads_to_a_chart_and_to_lost_jobs():
 def test_the_manuals_launch_starts_a_server():
     if shutil.which("beanstalkd") is None:
         raise Skip("beanstalkd is not installed")
-    write("e.py", code_blocks(PAGE, "python")[1] + "class Client:\n    def __init__(self, setup):\n"
+    write("e.py", code_blocks(PAGE, "python")[2] + "class Client:\n    def __init__(self, setup):\n"
           "        socket.create_connection((setup.host, setup.port)).close()\n    lock = unlock = lambda self: None\n")
     run("workload = lock; processes = 1; duration = 50 ms", "lock", "e.py")
 

@@ -203,7 +203,8 @@ def test_keys_that_the_harness_derives_do_not_prevent_a_comparison():
                       ("trace_start", f"0, 10 s\n{trace}"), ("duration", "10 s, 10 h\nmode = open\nrate = 0.2/s")]:
         Path(folder, "s.ini").write_text(f"[scenario s]\nclock = virtual\nrepetitions = 2\n{key} = {rest}\n")
         true(f"{key} = " in output("run", "--no-plots", "s.ini"), key)
-        for place in "results/latest", shutil.copy(f"{folder}/results/latest/{RESULTS}", f"{folder}/alone.csv"):
+        alone = shutil.copy(f"{folder}/results/latest/{RESULTS}", f"{folder}/alone.csv")
+        for place in ["results/latest"] + [alone] * (key != "trace_start"):  # that key has no column
             done = execute("compare", "--by", key, "--format", "csv", "--no-plots", place)
             true(done.returncode == 0 and next(csv.DictReader(io.StringIO(done.stdout)))["change_ratio"], f"{key}: {done}")
 
