@@ -84,9 +84,6 @@ void quality_suspect(struct quality *quality, enum quality_code code, const char
 
 bool quality_is_suspect(const struct quality *quality);
 
-/* The start of the reason for a backlog that keeps growing; a search looks for it. */
-#define QUALITY_GROWTH_REASON "backlog: grew"
-
 /* Whether a backlog's ${growth} exceeds both chance and ${share} of the arrivals. */
 bool quality_is_growth(double growth, double arrived, double share);
 

@@ -88,7 +88,7 @@ def test_settings_that_do_not_apply_are_reported():
     ):
         said = execute("plan", scenario(**keys)).stderr
         true(text in " ".join(said.split()), f"{keys}: {said}")
-    same(execute("plan", scenario(workload="mixed", duration="1 s", lend="yes", exit="async")).stderr, "")
+    same(execute("plan", "--repetitions=6", scenario(workload="mixed", duration="1 s", lend="yes", exit="async")).stderr, "")
 
 
 def test_other_engines_are_paired_with_the_queue():
