@@ -86,7 +86,7 @@ def whole_results(folder):
 
 PRINTING = [
     ("performance_test", "show", RESULTS), ("performance_test", "help", "columns"), ("performance_test", "--help"),
-    ("performance_test", "plan", "--repetitions=6", "a.ini"), ("producer_consumer", "--items", "1"), ("producer_consumer", "--help"),
+    ("performance_test", "plan", "--format=csv", "a.ini"), ("producer_consumer", "--items", "1"), ("producer_consumer", "--help"),
     ("classics/countdown_latch",), ("classics/countdown_latch", "--help"),
 ]
 
