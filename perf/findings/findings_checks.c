@@ -12,8 +12,10 @@ static double badness(const struct check *check, double change)
 
 static double worst_case(const struct check *check)
 {
-	return isnan(check->high) ? INFINITY
-	                          : fmax(badness(check, check->low), badness(check, check->high));
+	/* comparison.csv stores an infinite bound as an empty cell. */
+	const double high = isnan(check->high) ? INFINITY : check->high;
+	return isnan(check->low) ? INFINITY
+	                         : fmax(badness(check, check->low), badness(check, high));
 }
 
 /* An inconclusive check is worth a line only if its whole interval is beyond the threshold. */

@@ -39,6 +39,20 @@ static void add_failed_runs(struct findings *findings)
 	}
 }
 
+/* If resolved.ini describes other results, its expectations must not seem to be met. */
+static void add_unjudged(struct findings *findings)
+{
+	struct expect_group group = { .verdicts = NULL };
+	size_t count = 0;
+	while (expect_table_next(findings->searches.expected, &group))
+		count += group.passed + group.failed < group.count;
+	if (count > 0)
+		findings_add(findings, FINDING_UNDECIDED,
+		             "%zu expectation%s could not be checked, because points of "
+		             "resolved.ini have no runs.",
+		             count, sentence_s(count));
+}
+
 static void add_missing_runs(struct findings *findings)
 {
 	const struct run_set *results = &findings->results;
@@ -51,8 +65,10 @@ static void add_missing_runs(struct findings *findings)
 	}
 	for (size_t i = 0; i < results->count; i++) {
 		const struct run_set_point *point = &results->points[i];
-		if (point->planned == NULL && results->matrix != NULL)
-			return; /* resolved.ini describes other results */
+		if (point->planned == NULL && results->matrix != NULL) {
+			add_unjudged(findings);
+			return;
+		}
 		const int64_t wanted = point->planned != NULL ? point->planned->factors.repetitions
 		                                              : (int64_t)point->runs;
 		const int64_t done = (int64_t)failures_count(results, point).runs;

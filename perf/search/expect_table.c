@@ -150,6 +150,12 @@ static void print_beside_limit(double value, double limit, char text[UNITS_TEXT_
 	text[length - (text[length - 1] == '.')] = '\0';
 }
 
+/* A search uses one unit throughout. Elsewhere, "6 s" is clearer than "0.00167 h". */
+static bool suits_unit(const struct expect_verdict *verdict, double in_unit)
+{
+	return verdict->point->scenario->search.key != NULL || in_unit == 0 || in_unit >= 0.01;
+}
+
 void expect_table_name(const struct expect_verdict *verdict, char *text, size_t room_bytes)
 {
 	const struct column *column = verdict->expectation->column;
@@ -164,7 +170,8 @@ void expect_table_name(const struct expect_verdict *verdict, char *text, size_t 
 		sentence(text, room_bytes, "no value");
 	} else if (column->type == COLUMN_TEXT || decimal_read(verdict->cell, &value) != 0) {
 		sentence(text, room_bytes, "%s", verdict->cell);
-	} else if (limit > 0 && *unit != '\0') {
+	} else if (limit > 0 && *unit != '\0' &&
+	           suits_unit(verdict, value / verdict->expectation->bound * limit)) {
 		print_beside_limit(value / verdict->expectation->bound * limit, limit, time);
 		sentence(text, room_bytes, "%s%s%s", at_least, time, unit);
 	} else if (strcmp(column->unit, "ns") == 0) {

@@ -59,6 +59,7 @@ void html_runs(const struct run_set *results, FILE *page)
 		         { "operations/s", "ops_per_second", false },
 		         { "duration [s]", "total_duration_s", false },
 		         { "quality", "quality", true },
+		         { "why not ok", "status_reason", true },
 		         { "why suspect", "quality_reasons", true } };
 	enum { HEADINGS = sizeof(headings) / sizeof(*headings) };
 	struct text_table table = { 0 };

@@ -222,12 +222,13 @@ int show_check(const struct show_choice *choice, char error[RUN_SET_ERROR_BYTES]
 
 struct shown {
 	FILE *out, *errors;
+	const struct findings *unprinted; /* their problems precede the first chart */
 };
 
 /* A chart's picture as text, between its words. */
 static void print_chart(const struct chart_bare *chart, void *context)
 {
-	const struct shown *shown = context;
+	struct shown *shown = context;
 	FILE *picture = chart->picture ? fopen(chart->picture, "re") : NULL;
 	int c;
 
@@ -235,6 +236,10 @@ static void print_chart(const struct chart_bare *chart, void *context)
 		fprintf(shown->errors, "%s: left out: %s\n", chart->name, chart->left_out);
 		return;
 	}
+	if (shown->unprinted)
+		show_notes_findings(shown->unprinted, SHOW_PROBLEMS, "", TEXT_TABLE_TEXT,
+		                    shown->out);
+	shown->unprinted = NULL;
 	fprintf(shown->out, "%s\n%s\n", chart->title, chart->question);
 	while ((c = fgetc(picture)) != EOF)
 		if (c != '\f')
@@ -247,12 +252,11 @@ static void print_chart(const struct chart_bare *chart, void *context)
 int show_charts(const char *results, const char *charts, size_t columns, FILE *out, FILE *errors)
 {
 	struct chart_choice choice = { .charts = charts };
-	struct shown shown = { out, errors };
 	struct findings findings;
+	struct shown shown = { out, errors, &findings };
 
 	if (findings_load(results, &findings, errors) != 0)
 		return 1;
-	show_notes_findings(&findings, SHOW_PROBLEMS, "", TEXT_TABLE_TEXT, out);
 	const int code = chart_draw_bare(&findings, &choice, columns, print_chart, &shown, errors);
 	findings_free(&findings);
 	return code;
