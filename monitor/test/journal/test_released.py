@@ -58,10 +58,13 @@ def rows(path):
 
 
 def same_rows(path, released):
-    """Later versions may append columns."""
-    before = rows(released)
+    """Later versions may append columns, and improve the advice on how many runs a verdict needs."""
+    def stable(table):
+        return [{name: re.sub(r"needs about \d+ runs", "needs more runs", cell) for name, cell in row.items()} for row in table]
+
+    before = stable(rows(released))
     assert before, released
-    same([{name: row[name] for name in before[0]} for row in rows(path)], before, released)
+    same([{name: row[name] for name in before[0]} for row in stable(rows(path))], before, released)
 
 
 def output(program, *words, expected=0):

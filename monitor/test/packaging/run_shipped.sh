@@ -10,7 +10,7 @@ cd "$directory"
 "$1" plan job-safety
 "$1" plan configs/job-safety.ini
 "$1" run capacity >answer
-grep '10 consumers pass, 9 fail' answer results/latest/report.html
+grep 'You need 10 consumers' answer results/latest/report.html
 test -s results/latest/report.html
 if command -v gnuplot; then ls results/latest/charts/*.png; fi
 

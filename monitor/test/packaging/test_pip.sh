@@ -114,7 +114,7 @@ engine_sees()
 	installed=$(find "$1" -name 'dmonitor-*.dist-info' | grep .) || return
 	module=${installed%/*}/only_here.py
 	"$python" -c 'import sys; print("VERSION =", repr(sys.version.split()[0]))' >"$module"
-	"$1/bin/performance_test" run --no-plots -o "$folder/results" "$folder/engine.ini" | grep "1 of 1 run ok" && rm "$module"
+	"$1/bin/performance_test" run --no-plots -o "$folder/results" "$folder/engine.ini" | grep "PASS  1 of 1 run" && rm "$module"
 }
 check "an engine sees the environment, which is not activated" engine_sees "$env"
 check "pip installs with --target" pip install --no-compile --target "$folder/a target" "$wheel"

@@ -8,7 +8,7 @@ import os
 import pathlib
 import shutil
 
-from checking import execute, folder, in_folder
+from checking import execute, folder, in_folder, unwrapped
 from runner import ROOT, main, same, true
 
 OLD = ROOT / "perf/test/corpus/csv/schema8"
@@ -39,13 +39,14 @@ def succeed(*arguments):
 
 
 def has(text, part):
-    true(part in text, f"{part!r} is missing from {text}")
+    true(part in unwrapped(text), f"{part!r} is missing from {text}")
 
 
 def test_a_new_run_keeps_the_columns_and_waives_fairness():
     said = succeed("run", "-o", "new", "--no-plots", OLD / "resolved.ini")
     has(said, "warning: expect: jain_index is not reported at 2 points of scenario a")
-    has(said, "PASS  jain_index >= 0.9")
+    has(said, "PASS 12 of 12 runs")
+    has(said, "jain_index >= 0.9 was not checked at 2 points")
     header, *rows = read(os.path.join(folder, "new/latest", RESULTS))
     same(header[:178], read(OLD / RESULTS)[0], "the released columns")
     same({row[header.index("jain_index")] for row in rows}, {""})
@@ -63,11 +64,11 @@ def test_old_results_open_everywhere():
         verdicts = [row["verdict"] for row in csv.DictReader(compared.stdout.splitlines())]
         true(verdicts and not {"not comparable", "missing"} & set(verdicts), compared.stdout + compared.stderr)
         halves = [stored(f"first{schema}", schema, slice(6)), stored(f"second{schema}", schema, slice(6, None))]
-        has(succeed("merge", "--no-plots", "-o", f"merged{schema}", *halves), "12 of 12 runs ok")
+        has(succeed("merge", "--no-plots", "-o", f"merged{schema}", *halves), "PASS 12 of 12 runs")
     # Drawing is slow, and the oldest schema has the fewest columns.
     old = pathlib.Path(folder, f"all{min(COLUMNS)}")
     succeed("report", "-o", old / "report.html", old)
-    for part in ("jain_index was not checked at 2 points", "Operations per second by consume_time"):
+    for part in ("jain_index &gt;= 0.9 was not checked at 2 points", "Operations per second by consume_time"):
         has((old / "report.html").read_text(), part)
     has(succeed("plot", "--chart", "throughput,fairness", "--format", "svg", old), "fairness: left out: the scenario fixes")
 
@@ -78,7 +79,8 @@ def test_files_written_in_schemas_6_and_7_open():
         header, *rows = read(path / RESULTS)
         same((len(header), {row[header.index("schema_version")] for row in rows}), (COLUMNS[schema], {str(schema)}))
         shown = succeed("show", path)
-        has(shown, f"{len(rows)} of {len(rows)} runs ok")
+        has(shown, f"{len(rows)} of {len(rows)} runs")
+        true("FAIL" not in shown, shown)
         has(shown, point)
         has(succeed("plot", "--chart", "throughput", "--format", "svg", "-o", f"charts{schema}", path), "throughput.svg")
 

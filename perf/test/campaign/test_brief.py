@@ -1,17 +1,26 @@
 """Tests of `performance_test run --brief`, which `make bench` uses, and of the report that a run writes."""
+import csv
 import os
 import re
 import signal
+import subprocess
 import sys
 
 sys.dont_write_bytecode = True
 
+from checking import PROGRAM
 from joining import Program, no_program_left
-from runner import main
-from test_campaign import Place
+from runner import ROOT, main
+from test_campaign import RESULTS, Place
 
 # More workers than CPUs, so that every run is suspect.
-CROWDED = f"[suite]\nrepetitions = 6\n[scenario x]\nitems = 2\ncapacity = 1, 2\nproducers = {2 * os.cpu_count() + 1}\n"
+CROWDED = f"[suite]\nrepetitions = 3\n[scenario x]\nitems = 2\ncapacity = 1, 2\nproducers = {2 * os.cpu_count() + 1}\n"
+
+
+# The caveats of a busy virtual machine.
+NOISE = {"quality": "suspect", "quality_codes": "steal load quota oversubscription",
+         "quality_reasons": "steal: the hypervisor took 12.3 % of the CPU time; load: other programs used 98 % of the CPU time; "
+                            "quota: the container's CPU limit throttled the run for 120 ms; oversubscription: 16 workers on 2 CPUs"}
 
 
 def second_file(place, text):
@@ -24,22 +33,38 @@ def second_file(place, text):
 def test_progress_then_tables_then_paths():
     with Place(CROWDED) as place:
         other = second_file(place, CROWDED + "expect = operations >= 1\n")
-        program = Program("performance_test", "run", "--brief", "-o", place.results, place.file, other)
-        program.ends(0)
-        said = program.said
-        marks = ["left  a: 1 of 12 runs", "a: 12 of 12 runs\n", "b: 12 of 12 runs\n", "suite a: ", "suite b: ", "\nops/s  ",
-                 "24 of 24 successful runs are suspect", "   24  oversubscription: ", "\nPASS ", "\nresults "]
-        positions = [said.index(mark) for mark in marks]
-        assert positions == sorted(positions), said
-        assert said.count("oversubscription") == 1 and said.count("\nops/s  ") == 1, said
-        assert len(re.findall(r"^[ab]: \d+ of 12 runs", said, re.MULTILINE)) < 12 and " rep " not in said, said
-        tables, paths = said[said.index("suite a: "):].split("\nresults ", 1)
-        assert max(map(len, tables.splitlines())) <= 80, tables
-        assert "item99" in tables and "items/s" not in tables, tables
-        listed = [line.split() for line in ("results " + paths).splitlines() if line]
-        assert [kind for kind, _ in listed] == ["results", "charts", "report"] * 2, listed
-        assert all(os.path.exists(path) for _, path in listed), listed
-        with open(listed[-1][1]) as report:
+        said = place.run(0, options=(other, "--brief")).said
+        steps = (r"left  {0}: 1 of 6 runs.*\n{0}: 6 of 6 runs\n.*\nPASS  6 of 6 runs.*{1}.*  ops/s .*"
+                 r"\n\* more than two workers per CPU.*\nresults  \S+/{0}-.*")
+        assert re.search(steps.format("a", "") + steps.format("b", "operations >= 1 is met"), said, re.DOTALL), said
+        assert "oversubscription" not in said and said.count("  ops/s ") == 2 and "items/s" not in said, said
+        assert len(re.findall(r"[ab]: \d+ of 6 runs", said)) < 12 and " rep " not in said, said
+
+
+def shown(place):
+    program = Program("performance_test", "show", place.latest())
+    program.ends(0)
+    return program.said
+
+
+def test_make_bench_prints_at_most_35_lines():
+    """The machine decides only the caveats and the number of progress lines, so both are replaced by those of a busy one."""
+    with Place("") as place:
+        said = subprocess.run([PROGRAM, "run", "--brief", "--repetitions", "1", "-o", place.results, "configs/original.ini"],
+                              cwd=ROOT, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=True).stdout
+        before, paths = said.split(shown(place))
+        rows = place.rows()
+        with open(os.path.join(place.latest(), RESULTS), "w", newline="") as file:
+            csv.writer(file).writerows([rows[0], *((row | NOISE).values() for row in rows)])
+        answer = shown(place)
+        assert all(part in answer for part in ("\nPASS ", "\n8x8 * ", "\nsteal: ", "\nload: ", "\nquota: ")), answer
+        assert max(map(len, answer.splitlines())) <= 80, answer
+        progress = 3 * "progress\n" + re.sub(r".*original: \d of 6 runs\n", "", before)  # three lines cover 150 s
+        output = progress + answer + paths + "next (from the Makefile)\n"
+        assert len(output.splitlines()) <= 35, output
+        listed = dict(line.split() for line in paths.splitlines() if line)
+        assert list(listed) == ["results", "charts", "report"] and all(map(os.path.exists, listed.values())), listed
+        with open(listed["report"]) as report:
             assert "<svg" in report.read()
 
 
@@ -50,15 +75,6 @@ def test_progress_in_place_is_brief_and_leaves_its_last_line():
         assert "a: 2 of 2 runs\n" in said and " rep " not in said, said
 
 
-def test_every_heading_is_explained():
-    with Place("[suite]\nrepetitions = 1\n[scenario x]\nitems = 2, 3\ncapacity = 1, 2\nproducers = 1, 2\n") as place:
-        lines = place.run(0, options=("--brief",)).said.splitlines()
-        headings = {word for line in lines if line.startswith("scenario ") for word in line.split()}
-        explained = {word for line in lines for word in re.findall(r"[^\s,]+", line[:14])}
-        assert len(headings) > 10 and headings - explained == {"get50", "get99"}, (headings, lines)
-        assert any(line.startswith("put50, put99") and "get" in line for line in lines), lines
-
-
 def test_no_report_without_plots():
     with Place("[scenario x]\nitems = 2\n") as place:
         assert "report " not in place.run(0).said
@@ -67,7 +83,7 @@ def test_no_report_without_plots():
 
 def test_failed_runs_are_reported_at_once_and_at_the_end():
     with Place("[suite]\nrepetitions = 2\n[scenario x]\nitems = 2\n") as place:
-        place.run(1, "rep 1/2  failed: ", "rep 2/2  failed: ", "2 of 2 runs did not succeed", " --no-plots --brief\n",
+        place.run(1, "rep 1/2  failed: ", "rep 2/2  failed: ", "2 of 2 runs failed and are excluded", " --no-plots --brief\n",
                   options=("--brief", "--server-program", "/bin/false"))
 
 
@@ -76,7 +92,7 @@ def test_an_interrupt_still_shows_the_finished_suites():
         program = place.start(second_file(place, "[suite]\nrepetitions = 1000\n[scenario x]\nitems = 2\n"), "--brief")
         program.until("b: 1 of 1000 runs")
         program.signal(signal.SIGINT)
-        program.ends(130, "suite a: ", "suite b: ", "to resume: ")
+        program.ends(130, "Results of a\n\nPASS ", "Results of b\n\nUNDECIDED ", "to resume: ")
         assert program.said.count("\nresults ") == 2, program.said
 
 

@@ -15,6 +15,7 @@ import termios
 
 sys.dont_write_bytecode = True
 
+from checking import table_rows, unwrapped
 from joining import Program, no_program_left, until
 from runner import BUILD, main, process_state
 
@@ -102,15 +103,17 @@ def told_as_complete(place, points, repetitions, charts):
     """By tables, page, captions and summary: runs that were done again are not counted twice."""
     counts = f"{points * repetitions} of {points * repetitions} runs"
     show = Program("performance_test", "show", place.latest())
-    show.ends(0, f"{counts} ok")
+    show.ends(0, f"PASS  {counts}")
     assert "not ok" not in show.said and "failed" not in show.said, show.said
-    assert show.said.count(f" {repetitions}/{repetitions} ") == points, show.said
+    table = Program("performance_test", "show", "--format", "md", place.latest())
+    table.ends(0)
+    assert [row["runs"] for row in table_rows(table.said)] == [f"{repetitions}/{repetitions}"] * points, table.said
     # Drawing is slow. Without gnuplot, the page is written and the exit status is 1.
     Program("performance_test", "report", place.latest(), within=() if charts else ("env", "PATH=")).ends(0 if charts else 1)
     with open(os.path.join(place.latest(), "report.html")) as file:
         page = file.read()
-    verdict = page[page.index('<section id="verdict">'):page.index('<section id="points">')]
-    assert counts + " are ok</li>" in verdict and 'class="bad"' not in verdict, verdict
+    verdict = page[page.index('<section id="verdict">'):].partition("</section>")[0]
+    assert f"PASS</strong> {counts}" in verdict and 'class="bad"' not in verdict, verdict
     assert "runs failed" not in page
     summary = place.rows("summary.csv")
     assert {row["excluded_runs"] for row in summary} == {"0"}, summary
@@ -414,7 +417,8 @@ def test_on_a_terminal_one_line_tells_how_far_all_is():
 
 def test_two_builds_are_compared_in_one_session():
     with Place("[suite]\nrepetitions = 4\n" + SIMULATED + "[scenario a]\nproducers = 1, 2\n") as place, other_build() as other:
-        place.run(0, "baseline rep 1/4  ok", "own rep 4/4  ok", "\n0 regressed, 0 improved", options=("--baseline-build", other))
+        said = place.run(0, "baseline rep 1/4  ok", "own rep 4/4  ok", options=("--baseline-build", other)).said
+        assert "PASS  No regression" in said and "Improved" not in said, said
         assert {row["verdict"] for row in place.rows("comparison.csv")} == {"equivalent"}
         rows = place.rows()
         assert [row["order_index"] for row in rows] == [str(i + 1) for i in range(16)]
@@ -468,7 +472,8 @@ def other_program(text):
 def test_two_builds_end_with_verdicts():
     with Place("[suite]\nrepetitions = 6\n" + SIMULATED + "[scenario a]\n") as place, other_program(FASTER) as faster:
         program = Program("performance_test", "run", "-o", place.results, place.file, "--baseline-build", faster)
-        program.ends(3, "REGRESSED", "\n2 regressed, ", "charts: comparison")
+        program.ends(3, "\ncharts ")
+        assert re.search("REGRESSED .*: throughput .* -20 % .*; also item rate", unwrapped(program.said)), program.said
         rows = place.rows("comparison.csv")
         assert rows[0]["metric"] == "ops_per_second" and rows[0]["verdict"] == "regressed"
         assert abs(float(rows[0]["change_ratio"]) - 0.8) < 1e-6, rows[0]
@@ -525,7 +530,8 @@ def test_a_comparison_goes_on_too():
         program = place.start("--baseline-build", other)
         program.ends(130, "--baseline-build " + os.path.join(other, "performance_test"))
         place.run(2, "cannot resume with a different build", options=("--resume", place.latest()))
-        place.run(0, "\n0 regressed, 0 improved", options=("--resume", place.latest(), "--baseline-build", other))
+        said = place.run(0, options=("--resume", place.latest(), "--baseline-build", other)).said
+        assert "PASS  No regression" in said and "Improved" not in said, said
         good = [row for row in place.rows() if row["status"] == "ok"]
         assert len(good) == len({(row["build_id"], row["repetition"]) for row in good}) == 8
 
@@ -551,7 +557,7 @@ def test_folders_are_put_together():
         folders, rows = [one.latest()], one.rows()
         one.run(0, options=("-s", "b"))
         folders, rows = folders + [one.latest()], rows + one.rows()
-        merge(one, 0, "2 points, 4 of 4 runs ok", folders=folders)
+        merge(one, 0, "PASS  4 of 4 runs", "\na  ", "\nb  ", folders=folders)
         assert one.latest() not in folders and one.rows() == rows
         assert histogram_counts(one) == {row["run_id"]: int(row["operations"]) for row in rows}
         assert [part["folder"] for part in one.manifest()["merged"]] == folders
@@ -559,7 +565,7 @@ def test_folders_are_put_together():
         assert "resolved-1.ini" in names and "resolved-2.ini" in names and "resolved.ini" not in names
         merged = one.latest()
         one.run(0, options=("-s", "b"))
-        merge(one, 0, "1 point, 4 of 4 runs ok", folders=[folders[1], one.latest()])
+        merge(one, 0, "PASS  4 of 4 runs", "Throughput is ", folders=[folders[1], one.latest()])
         assert "resolved.ini" in os.listdir(one.latest())
         # A run that is there twice would count twice.
         merge(one, 2, f"run {rows[0]['run_id']} appears in both ", folders=[folders[0], folders[0]])

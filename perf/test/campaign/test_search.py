@@ -4,6 +4,7 @@ import fcntl
 import math
 import os
 import pathlib
+import re
 import signal
 import subprocess
 import sys
@@ -11,7 +12,7 @@ import time
 
 sys.dont_write_bytecode = True
 
-from checking import PROGRAM, execute, folder, in_folder
+from checking import PROGRAM, execute, folder, in_folder, unwrapped
 from runner import main
 
 OPEN = "clock = virtual; mode = open; storage = server; capacity = 100000; "
@@ -46,6 +47,11 @@ def answers(directory=LATEST):
     return [(row["passing"], row["failing"]) for row in read("search", directory)]
 
 
+def lead(text):
+    """The findings between the question and the table."""
+    return unwrapped(text.split("\n\n")[1])
+
+
 def test_the_answer_is_that_of_brute_force():
     keys = BURST + "payload = 64 B, 1 KiB"
     run(keys, "--set", "search=none", code=3)
@@ -55,11 +61,12 @@ def test_the_answer_is_that_of_brute_force():
     assert read("search") == [{"scenario": "a", "key": "consumers", "passing": str(best), "failing": str(best - 1), "payload": size}
                               for size in ("64", "1024")]
     assert {row["point_id"] for row in read()} < swept and len(read()) <= 10
-    first = done.stdout.splitlines()[0]
-    assert first.startswith(f"a, payload = 64 B: {best} consumers pass, {best - 1} fail;") and "<= 500 ms" in first, done
-    assert "monotonic" in done.stdout and "dmonitor's queue" in done.stdout
-    assert not [word for word in ("FAIL", "suspect", "warning", "add consumers") if word in done.stdout + done.stderr], done
-    assert tool("show").stdout.startswith(first)
+    first = lead(done.stdout)
+    assert f"a, payload = 64 B: you need {best} consumers" in first and f"limit 500 ms; {best - 1} consumers" in first, done
+    assert "search assumes" in unwrapped(done.stdout) and "dmonitor's queue" in unwrapped(done.stdout)
+    assert not [word for word in ("FAIL", "suspect", "warning", "add consumers")
+                if word in unwrapped(done.stdout + done.stderr)], done
+    assert lead(tool("show").stdout) == first
 
 
 def erlang_mean_wait(servers, rate, mean):
@@ -89,7 +96,7 @@ def test_all_probes_have_the_same_work_whatever_the_axis():
 
 def test_without_expect_the_load_must_be_sustained():
     done = run(STEADY + "drain = 1 min; rate = 51/s .. 201/s + 2/s")
-    assert "backlog keeps growing" in done.stdout and "suspect" not in done.stdout + done.stderr, done
+    assert "backlog keeps growing" in done.stdout and "suspect" not in done.stderr and "backlog:" not in done.stdout, done
     assert answers() == [("99", "101")]
     run(STEADY.replace("consume_time = 10 ms", "rtt = 10 ms") + "producers = 4; drain = 1 min; rate = 51/s .. 201/s + 2/s")
     assert answers() == [("99", "101")]
@@ -101,7 +108,7 @@ def test_without_expect_the_load_must_be_sustained():
         "rate = 55/s .. 155/s + 10/s; search = highest rate")
     assert answers() == [("95", "105")]
     skipped = run(BURST.replace("100000", "1").replace("<= 500 ms", ">= 0") + "max_lag = 100 ms")
-    assert "skipped" in skipped.stdout.splitlines()[0], skipped
+    assert "skipped" in lead(skipped.stdout), skipped
 
 
 def test_the_final_burst_of_a_trace_is_not_growth():
@@ -114,9 +121,9 @@ def test_the_final_burst_of_a_trace_is_not_growth():
 
 
 def test_the_ends_of_the_axis():
-    assert run(STEADY + "rate = 10/s, 30/s, 20/s").stdout.startswith("a: at least 30/s") and answers() == [("30", "")]
-    assert run(BURST, "--set", "consumers=15, 16").stdout.startswith("a: at most 15") and answers() == [("15", "")]
-    assert "no value passes" in run(STEADY + "rate = 200/s, 300/s", code=3).stdout and answers() == [("", "200")]
+    assert "at least rate = 30/s" in lead(run(STEADY + "rate = 10/s, 30/s, 20/s").stdout) and answers() == [("30", "")]
+    assert "at most 15 consumers" in lead(run(BURST, "--set", "consumers=15, 16").stdout) and answers() == [("15", "")]
+    assert "FAIL  No value of rate" in run(STEADY + "rate = 200/s, 300/s", code=3).stdout and answers() == [("", "200")]
     run(STEADY + "rate = 50/s, 300/s; expect = item_latency_p50_ns <= 1 min")
     tool("plot", "--chart", "search", "--format", "svg")
     assert answers() == [("50", "300")] and ',1,">' in (LATEST / "charts/search.dat").read_text()
@@ -124,15 +131,15 @@ def test_the_ends_of_the_axis():
 
 def test_a_slow_generator_is_not_taken_for_the_capacity():
     keys = OPEN + "duration = 4 s; rtt = 10 ms; rate = 15/s .. 305/s + 10/s; search = highest rate; "
-    first = run(keys + "consumers = 8").stdout.splitlines()[0]
-    assert first.startswith("a: at least 95/s") and "load generator" in first, first
+    first = lead(run(keys + "consumers = 8").stdout)
+    assert "at least rate = 95/s" in first and "load generator" in first, first
     assert "generator" not in run(keys.replace("100000", "4") + "producers = 4; consume_time = 10 ms").stdout
 
 
 def test_a_failed_run_or_an_empty_cell_is_no_evidence():
     run(CLOSED + "timeout = 1500 ms; expect = total_duration_s <= 1.25", code=1)
     assert answers() == [("8", "7")] and [row["status"] for row in read()].count("ok") < len(read())
-    first = run(CLOSED + "timeout = 1500 ms; expect = total_duration_s <= 9", code=1).stdout.splitlines()[0]
+    first = lead(run(CLOSED + "timeout = 1500 ms; expect = total_duration_s <= 9", code=1).stdout)
     assert "at most" in first and "undecided, because a run failed" in first and answers()[0][1] == "", first
     run(OPEN + "duration = 5 s; consume_time = 4 ms; rate = 25/s .. 305/s + 10/s; search = highest rate; "
         "expect = item_latency_p99_ns <= 5 ms")
@@ -145,7 +152,7 @@ def test_skipped_candidates_are_left_out():
 
 
 def test_an_interrupted_search_resumes():
-    whole = run(BURST + "repetitions = 3").stdout.splitlines()[0]
+    whole = lead(run(BURST + "repetitions = 3").stdout)
     runs = len(read())
     LATEST.unlink()
     # The harness blocks when its progress lines have filled the pipe, so it cannot finish before the signal.
@@ -158,30 +165,31 @@ def test_an_interrupted_search_resumes():
         harness.send_signal(signal.SIGINT)
         with open(reader, "rb") as errors:
             assert b"--resume" in errors.read()
-        assert b"incomplete" in harness.stdout.readline() and harness.wait() == 130
+        assert "search is incomplete" in lead(harness.stdout.read().decode()) and harness.wait() == 130
     assert answers()[0][1] == ""
     for _ in range(2):
-        assert tool("run", "--resume", LATEST, "--no-plots").stdout.startswith(whole)
+        assert lead(tool("run", "--resume", LATEST, "--no-plots").stdout) == whole
         assert len([row for row in read() if row["status"] == "ok"]) == runs
 
 
 def test_results_can_be_reported_merged_and_compared():
-    first = run(BURST).stdout.splitlines()[0]
+    first = re.search(r"need \d+ consumers.*?\)", lead(run(BURST).stdout))[0]
     one, expected = LATEST.resolve(), answers()
     tool("plot", "--chart", "search", "--format", "svg")
     data = (LATEST / "charts/search.dat").read_text()
     assert ",pass," in data and ",fail," in data and "&lt;= 500 ms" in (LATEST / "charts/search.svg").read_text()
     assert execute("report", PATH="").returncode == 1  # without gnuplot, the page has no charts
     page = (LATEST / "report.html").read_text()
-    assert page.index(first.split(";")[0]) < page.index("Summary") and "not met" not in page
+    assert page.index(first) < page.index('id="charts"') and "not met" not in page
     run(BURST, "--set", "seed=2", "--set", "expect=item_latency_max_ns <= 200 ms")
     two = LATEST.resolve()
-    compared = execute("compare", one, two).stdout
-    assert compared.startswith("base: " + first) and "\nnew: a: " in compared and "0 missing" in compared, compared
-    assert "c=8" in compared and "c=7" not in compared, compared
+    compared = unwrapped(execute("compare", "--metric", "ops_per_second", one, two).stdout)
+    assert f"In the base, a: you {first}" in compared and f"You need {answers()[0][0]} " in compared, compared
+    assert "missing" not in compared and "c=8" in compared and "c=7" not in compared, compared
     pathlib.Path(folder, "a.ini").write_text(pathlib.Path(folder, "a.ini").read_text().replace("scenario a", "scenario b"))
     tool("run", "a.ini", "--no-plots")
-    assert tool("merge", "--no-plots", one, two, LATEST.resolve()).stdout.startswith(first) and answers() == expected * 2
+    assert f"a: you {first}" in lead(tool("merge", "--no-plots", one, two, LATEST.resolve()).stdout)
+    assert answers() == expected * 2
 
 
 def test_the_plan_counts_probes_and_not_candidates():

@@ -320,14 +320,16 @@ static void expectations_end_in_pass_or_fail(void **state)
 	struct fixture fixture;
 	set_up(&fixture, EXPECTING "1\n");
 	assert_int_equal(run_scenario(&fixture, NULL, NULL), 0);
-	assert_contains(fixture.process.out, "PASS  audit = unchecked");
-	assert_contains(fixture.process.out, "expectations: 2 passed, 0 failed\n");
+	assert_contains(fixture.process.out, "PASS  4 of 4 runs");
+	assert_contains(fixture.process.out, "ops_per_second >= 1 is met in every run");
+	assert_null(strstr(fixture.process.out, "FAIL"));
 	tear_down(&fixture);
 	set_up(&fixture, EXPECTING "1000000000000\n[scenario b]\n");
 	assert_int_equal(run_scenario(&fixture, NULL, NULL), 3);
 	assert_contains(fixture.process.out,
-	                "FAIL  ops_per_second >= 1000000000000  a: 2 of 2 points failed, worst ");
-	assert_contains(fixture.process.out, "expectations: 1 passed, 1 failed\n");
+	                "FAIL  ops_per_second >= 1000000000000 is not met at 2 of 2 points");
+	assert_null(strstr(fixture.process.out, "FAIL  audit"));
+	assert_null(strstr(fixture.process.out, "PASS"));
 	/* a chart finds the bound here */
 	char *resolved =
 	    support_read_file(support_path(fixture.results, "latest/resolved.ini"), NULL);

@@ -1,6 +1,7 @@
 """Tests of what programs say where: results on standard output, which one can pipe, and all else on standard error; and
 of what they do when standard output takes nothing, or nobody reads it."""
 import csv
+import glob
 import os
 import signal
 import subprocess
@@ -113,7 +114,8 @@ def test_who_measures_goes_on_when_nobody_reads():
     with tempfile.TemporaryDirectory() as folder:
         write_suites(folder, "a", "b")
         status, said = say_to_nobody(folder, "performance_test", "run", "a.ini", "b.ini")
-        assert status == 0 and "stdout" not in said and said.count("charts: throughput") == 2, (status, said)
+        assert status == 0 and "stdout" not in said, (status, said)
+        assert len(glob.glob(f"{folder}/results/[ab]-*/charts/throughput.svg")) == 2
         assert whole_results(folder) == [("a", 2, True, True), ("b", 2, True, True)], whole_results(folder)
         status, said = say_to_nobody(folder, "performance_test", "compare", "--no-plots", "-o", "c.csv", RESULTS, RESULTS)
         assert os.path.exists(os.path.join(folder, "c.csv")) and "stdout" not in said, (status, said)

@@ -15,7 +15,7 @@ import sys
 
 sys.dont_write_bytecode = True
 
-from checking import execute, folder, in_folder
+from checking import execute, folder, in_folder, unwrapped
 from runner import ROOT, main, same, true
 
 RESAMPLES, DEALS = 10000, 2000
@@ -134,7 +134,7 @@ def verdict(row, better, threshold=0.05, alpha=0.05):
     return "equivalent" if -threshold <= low + 1e-9 and high - 1e-9 <= threshold else "inconclusive"
 
 
-def runs_needed(row, tests, threshold, alpha=0.05):
+def runs_needed(row, a, b, tests, threshold, alpha=0.05):
     """How many runs a side shrink the interval to one side of the threshold, as their root does, and can bring p
     below alpha; None: too many."""
     low, high, change = (number(row[name]) - 1 for name in ("ci_low", "ci_high", "change_ratio"))
@@ -147,6 +147,10 @@ def runs_needed(row, tests, threshold, alpha=0.05):
     runs = max(math.ceil(runs * factor ** 2), runs + 1)
     while abs(change) > threshold and runs <= 1000 and 2 / math.comb(2 * runs, runs) * tests >= alpha:
         runs += 1
+    if abs(change) > threshold and max(min(a), min(b)) <= min(max(a), max(b)):  # sides that overlap must also pass a t-test
+        variance = sum(len(side) * statistics.pvariance(map(math.log, side)) for side in (a, b)) / (len(a + b) - 2)
+        while runs <= 1000 and t_tail(math.log1p(change) * math.sqrt(runs / 2 / variance), 2 * runs - 2) * tests >= alpha:
+            runs += 1
     return runs if runs <= 1000 else None
 
 
@@ -222,7 +226,7 @@ def test_verdicts_are_right():
                 same(number(row["threshold_ratio"]), threshold, "threshold")
                 same(row["reason"] != "", row["verdict"] == "inconclusive", "reason")
                 if row["verdict"] == "inconclusive":
-                    wanted = runs_needed(row, len(rows), threshold)
+                    wanted = runs_needed(row, values_of(base, point, metric), values_of(new, point, metric), len(rows), threshold)
                     told = [int(word) for word in row["reason"].split() if word.isdigit()]
                     true(abs(wanted - told[0]) <= 1 if wanted and told else not wanted and not told,
                          f"{wanted} runs: {row['reason']}")
@@ -259,7 +263,8 @@ def test_inconclusive_exits_4_only_if_strict():
 def t_tail(t, degrees):
     """The two-sided tail of Student's distribution for even degrees of freedom, in closed form."""
     x = degrees / (degrees + t * t)
-    return 1 - math.sqrt(1 - x) * sum(math.comb(2 * k, k) * (x / 4) ** k for k in range(degrees // 2))
+    terms = itertools.accumulate(range(1, degrees // 2), lambda term, k: term * x * (1 - 0.5 / k), initial=1)
+    return 1 - math.sqrt(1 - x) * sum(terms)
 
 
 def test_many_tests_hide_only_small_changes():
@@ -269,8 +274,8 @@ def test_many_tests_hide_only_small_changes():
     row = compare(slowed(1), slowed(0.92), code=0)["a5", "ops_per_second"]
     near(number(row["p_corrected"]), 24 * 2 / math.comb(12, 6))
     same((row["verdict"], row["reason"]), ("inconclusive", "a verdict probably needs about 7 runs per side"))
-    text = execute("compare", "base.csv", "new.csv").stdout
-    true("inconclusive ~7" in text and "Possible regressions: 1 " in text, text)
+    text = unwrapped(execute("compare", "--metric", "ops_per_second", "base.csv", "new.csv").stdout)
+    true("inconclusive ~7" in text and re.findall("Possibly worse at (.*?):", text) == ["a, capacity 5"], text)
     same(compare(slowed(1)[6:], slowed(0.92)[6:], code=3)["a5", "ops_per_second"]["verdict"], "regressed", "of 23")
     rows = compare(slowed(1), slowed(0.8), code=3)
     same([point for (point, _), row in rows.items() if row["verdict"] != "equivalent"], ["a5"])
@@ -303,7 +308,8 @@ def test_what_was_not_checked_is_said():
     base = runs("a1", STEADY) + runs("a2", STEADY) + runs("a3", STEADY)
     compare(base, runs("a1", STEADY) + runs("a2", scaled(0.5)[:3]), code=0)
     text = " ".join(execute("compare", "base.csv", "new.csv").stdout.split())
-    true("Warning: 2 of 3 points could not be checked. At 1 of them" in text, text)
+    same(re.findall(r"could not be made \((.*?)\)", text), ["a, capacity 2", "a, capacity 3"], text)
+    same(text.count("the median is worse"), 1, text)
     named = ("--strict", "--metric", "put_p99_ns,ops_per_second")
     same(compare(base, base, *named, code=4)["a1", "put_p99_ns"]["verdict"], "not comparable")
     long = runs("a4", STEADY, put_p99_ns="9")
@@ -497,7 +503,7 @@ def test_two_builds_of_one_folder_are_compared():
     same(execute("compare", place).returncode, 3, "the manifest tells")
     done = execute("compare", "--base-build", "ne", "--new-build", "ol", place, place)
     same(done.returncode, 0, done.stderr)
-    true("1 improved" in done.stdout, done.stdout)
+    true(done.stdout.count("Improved at a: throughput") == 1, done.stdout)
     same(execute("compare", place, place).returncode, 2, "which build?")
     same(execute("compare", "--base-build", "x", "--new-build", "old", place, place).returncode, 2, "no such build")
     one = write("one.csv", runs("a1", STEADY))
@@ -523,7 +529,7 @@ def test_it_is_written_beside_the_new_runs():
     execute("compare", "-o", elsewhere, os.path.join(folder, "base.csv"), place)
     true(os.path.exists(elsewhere), "nothing was written elsewhere")
     same(execute("compare", "-o", "/not/there.csv", os.path.join(folder, "base.csv"), place).returncode, 1, "cannot be written")
-    for line in ("REGRESSED", "-50.0 %", "1 regressed, 0 improved", "alpha 0.05 over 1 tests"):
+    for line in ("REGRESSED  a: throughput", "-50 %", "alpha 0.05 over 1 test"):
         true(line in done.stdout, f"{line} is not in\n{done.stdout}")
 
 
@@ -538,7 +544,7 @@ def test_table_show_chart_and_report_tell_the_same_change():
     new = runs("a1", scaled(0.9)) + runs("b1", STEADY) + runs("c1", [value + (i == 0) for i, value in enumerate(STEADY)])
     shutil.move(write("new.csv", new), os.path.join(place, "performance_results_distributed.csv"))
     base = write("base.csv", runs("a1", STEADY) + runs("b1", STEADY) + runs("c1", [0, 0, 0] + STEADY[3:]))
-    done = execute("compare", base, place)
+    done = execute("compare", "--metric", "ops_per_second", base, place)
     tables = {"compare": done.stdout, "show": execute("show", os.path.join(place, "comparison.csv")).stdout}
     done = execute("report", place, "-o", os.path.join(folder, "page.html"))
     same(done.returncode, 0, done.stderr)
@@ -548,6 +554,8 @@ def test_table_show_chart_and_report_tell_the_same_change():
         for change in ("-10.0 % [-1", "+0.0 % ["):
             true(change in text, f"{name} does not say {change}: {text}")
         true(", +inf]" in text, f"{name} does not say that one bound is open: {text}")
+    for name in "compare", "report":
+        true("changes of up to 5 %" in unwrapped(tables[name]), f"{name} takes an unbounded gain for a possible loss")
     chart = execute("show", "--chart", "comparison", place)
     for note in ("-10.0 %  regressed", "+0.0 %  equivalent", "inconclusive"):
         true(note in chart.stdout, f"{note} is not in {chart.stdout}{chart.stderr}")
@@ -559,7 +567,7 @@ def test_points_are_named_as_in_charts():
     base += runs("a2", STEADY, rate_target_per_s="900", poll_interval_ns="") + runs("b1", STEADY)
     rows = compare(base, base)
     same([row["point"] for row in rows.values()], ["capacity 1, every 1 ms, 500/s", "capacity 2, 900/s", ""])
-    text = execute("compare", os.path.join(folder, "base.csv"), os.path.join(folder, "new.csv")).stdout
+    text = execute("compare", "--metric", "ops_per_second", "base.csv", "new.csv").stdout
     true("\na, capacity 2, 900/s " in text and "\nb  " in text, text)
 
 

@@ -123,8 +123,9 @@ def test_the_output_speaks_of_costs_and_fits_a_terminal():
     place = write(sweep() + point(scenario="other", processes=3, capacity=7))
     done = execute("compare", "--by", "capacity", "made")
     same(done.returncode, 0, done.stderr)
-    for words in ("0.25x", "2 cost, 2 gain, 2 equivalent", "Left out: 1 point "):
+    for words in ("0.25x", "Left out: 1 point "):
         true(words in done.stdout, f"{words} is not in {done.stdout}")
+    same([done.stdout.count(f"  {word}\n") for word in ("cost", "gain", "equivalent")], [2, 2, 2], done.stdout)
     true(max(map(len, done.stdout.splitlines())) <= 80, done.stdout)
     true(not os.path.exists(os.path.join(place, "comparison.csv")), "the comparison of builds was replaced")
     with open(os.path.join(place, "by-capacity/charts/comparison.svg"), encoding="utf-8") as file:

@@ -2,7 +2,7 @@
 import csv
 import os
 
-from checking import execute, folder, in_folder
+from checking import execute, folder, in_folder, unwrapped
 from runner import ROOT, main, true
 
 RESULTS = "performance_results_distributed.csv"
@@ -16,7 +16,7 @@ def test_the_key_that_really_differs_is_named():
         with open(f"{folder}/{name}/{RESULTS}", "w", encoding="utf-8", newline="") as file:
             csv.writer(file).writerows([row.keys(), row.values()])
     ended = execute("compare", "old", "new")
-    true("payload: 64 B in base, 128 B in new" in ended.stdout, f"{ended.returncode}: {ended.stdout}{ended.stderr}")
+    true("payload: 64 B in base, 128 B in new" in unwrapped(ended.stdout), f"{ended.returncode}: {ended.stdout}{ended.stderr}")
 
 
 if __name__ == "__main__":

@@ -253,7 +253,7 @@ static void a_failed_run_meets_nothing(void **state)
 	assert_failed(ROWS("1,1,failed,600,b", "2,1,ok,700,b", "1,1,ok,900,b"), 0,
 	              "ops_per_second >= 500 is met in every run");
 	assert_failed(ROWS("1,1,failed,600,b", "2,1,ok,700,b", "1,1,ok,900,c"), 1,
-	              "(worst: 600/s): 1x1 in 1 of 2 runs");
+	              "(worst: 600/s): build b, 1x1 in 1 of 2 runs");
 }
 
 static void a_point_without_runs_has_not_passed(void **state)
@@ -286,6 +286,7 @@ static void a_folder_with_unreadable_scenarios_does_not_pass(void **state)
 	struct findings findings;
 	make_folder(&folder, "ops_per_second >= 500");
 	write_rows(&folder, ROWS("1,1,ok,600,b"));
+	assert_int_equal(remove(support_path(folder.path, SUITE_RESOLVED_NAME)), 0);
 	support_write_file(support_path(folder.path, SUITE_RESOLVED_NAME), "[broken\n");
 	char *text = load(&folder, &findings);
 	assert_int_equal(findings.all->kind, FINDING_UNDECIDED);

@@ -14,6 +14,7 @@ import tempfile
 
 sys.dont_write_bytecode = True
 
+from checking import unwrapped
 from joining import Program, no_program_left
 from runner import main
 
@@ -208,23 +209,23 @@ def test_expectations_are_judged_as_the_rows_say():
                     ("audit", "=", "unchecked", "unchecked"), ("engine", "!=", "null", "null"), ("total_duration_s", "<=", 3600, "1 h"),
                     ("avg_latency_ms", ">", 1e-9, "0.000000001"), ("payload_bytes", "<=", 64, "64 B")]
         said, rows = measure("expect = " + ", ".join(f"{column} {relation} {text}" for column, relation, _, text in expected))
-        passed = 0
+        said, unmet = unwrapped(said), 0
         for scenario in "few", "many":
             for column, relation, bound, text in expected:
                 points = {}
-                for row in rows:
+                for row in sorted(rows, key=lambda row: int(row["items"])):
                     if row["scenario"] == scenario:
                         points.setdefault(row["point_id"], []).append(meets(row[column], relation, bound))
-                good = sum(all(runs) for runs in points.values())
-                verdict = "PASS" if good == len(points) else "FAIL"
-                passed += verdict == "PASS"
-                failed = len(points) - good
-                counted = f"{failed} of {len(points)} points? failed" if failed else f"{good} of {good} points?"
-                pattern = rf"^{verdict}  {re.escape(f'{column} {relation} {text}')} +{scenario}: {counted}, worst "
-                assert re.search(pattern, said, re.MULTILINE), f"{pattern}\n{said}"
-                for runs in points.values():
-                    assert all(runs) or f"missed in {4 - sum(runs)}/4 runs, worst " in said, said
-        assert f"expectations: {passed} passed, {2 * len(expected) - passed} failed\n" in said, said
+                missed = [4 - sum(runs) for runs in points.values() if not all(runs)]
+                limit = f"{column} {relation} {text}"
+                if missed:
+                    unmet += 1
+                    where = "; ".join(f"{scenario}[^;.]* in {count} of 4 runs" for count in missed)
+                    pattern = rf"FAIL {re.escape(limit)} is not met at {len(missed)} of {len(points)} points? \(worst: [^)]+\): "
+                    assert re.search(pattern + where, said), f"{pattern}{where}\n{said}"
+                elif not isinstance(bound, str):  # a text has no worst value to report
+                    assert f"{limit} is met in every run of {scenario} (worst: " in said, said
+        assert said.count("FAIL ") == unmet, said
 
 
 if __name__ == "__main__":

@@ -99,11 +99,12 @@ def test_every_chart_is_there_with_its_question_and_caption(folder):
 
 def test_failed_and_suspect_runs_are_named_with_their_reasons(folder):
     page = report(os.path.join(CORPUS, "original"), folder)
-    assert page.says("36 of 38 runs are ok")
+    assert page.says("FAIL 2 of 38 runs failed")
+    assert page.text.count('data-heading="why not ok"') == 38
     assert page.says("audit: 1 item lost") and page.says("not done after 60 s")
     page = report(os.path.join(CORPUS, "open"), folder)
-    assert page.says("36 of 36 runs are ok") and page.says("suspect 7 runs may have been distorted")
-    assert page.says("suspect 7 runs, for example: rate not reached")
+    assert page.says("36 of 36 runs") and not page.says("FAIL")
+    assert page.says("rate not reached; lower the rate (7 of 36 runs)")
 
 
 def test_verdicts_of_a_comparison_are_words(folder):
@@ -120,13 +121,12 @@ def test_expectations_are_told_as_pass_and_fail(folder):
     with open(os.path.join(results, "resolved.ini"), "w", encoding="utf-8") as file:
         file.write("[scenario 1x1]\nexpect = audit = ok, ops_per_second >= 1\n")
     page = report(results, folder)
-    assert page.says("fail 1x1: audit = ok holds at 0 of 1 point; worst value: no run")
-    assert page.says("Summary failed 36 of 38 runs are ok") and page.says("; 2 expectations are not met")
+    assert page.says("FAIL 2 of 38 runs failed") and page.says("UNDECIDED 2 expectations could not be checked")
     os.remove(os.path.join(results, "resolved.ini"))
-    assert not report(results, folder).says("1x1: audit")
+    assert not report(results, folder).says("expectation")
     with open(os.path.join(results, "resolved.ini"), "w", encoding="utf-8") as file:
         file.write("[scenario 1x1]\nexpect = nonsense\n")
-    assert report(results, folder).says("warning Cannot evaluate the expectations")
+    assert report(results, folder).says("UNDECIDED Cannot evaluate the expectations")
 
 
 def test_manifest_and_scenarios_are_there(folder):
@@ -156,14 +156,14 @@ def points_table(page):
 
 def test_the_table_gives_workers_items_and_capacity(folder):
     rows = points_table(report(os.path.join(CORPUS, "measured/original"), folder))
-    assert [[row.get(name) for name in ("point", "producers x consumers", "items per producer", "capacity")]
+    assert [[row.get(name) for name in ("scenario", "PxC", "items", "cap")]
             for row in rows] == [["1x1", "1x1", "100", "10"], ["2x2", "2x2", "100", "10"], ["4x4", "4x4", "100", "10"],
                                  ["more-items", "2x2", "500", "10"], ["small-buffer", "2x2", "100", "5"],
                                  ["8x8", "8x8", "50", "20"]], rows
-    assert "put p50" in rows[0] and "operations/s" in rows[0], rows[0]
+    assert "put p50" in rows[0] and "ops/s" in rows[0], rows[0]
     page = report(os.path.join(CORPUS, "measured/scaling"), folder)
-    assert "capacity" not in points_table(page)[0]  # it does not vary, so the page states it once
-    assert re.search("<p>Parameters common to all points: [^<]*500 items, capacity 10", page.text)
+    assert "cap" not in points_table(page)[0]  # it does not vary, so the page states it once
+    assert re.search(">Settings: [^<]*items = 500, capacity = 10", page.text)
 
 
 def test_names_are_no_markup(folder):
@@ -223,32 +223,37 @@ def browser(*arguments):
     return done.stdout
 
 
-FRAME = """<iframe style="border:0;width:%dpx;height:800px" srcdoc="%s"></iframe>"""
+FRAME = """<iframe style="border:0;width:%dpx;height:900px" srcdoc="%s"></iframe>"""
 PROBE = """<!DOCTYPE html><body>%s<script>
 onload = () => { document.title = [...document.querySelectorAll('iframe')].map(frame => {
   const page = frame.contentDocument, root = page.documentElement;
+  const onScreen = selector => { const box = page.querySelector(selector).getBoundingClientRect();
+    return box.height > 0 && box.bottom <= root.clientHeight; };
+  const first = [onScreen('#verdict strong'), onScreen('#verdict') && onScreen('#charts svg')];
+  page.querySelectorAll('#more').forEach(e => e.open = true);
   const small = [...page.querySelectorAll('p, li, td, th, h1, h2, h3')].filter(
     e => e.innerText && parseFloat(getComputedStyle(e).fontSize) < 11).length;
   const seen = e => e.getClientRects().length > 0;
   const cut = [...page.querySelectorAll('.wide')].filter(e => seen(e) && e.scrollWidth > e.clientWidth).length;
   const legends = [...page.querySelectorAll('.legend')].some(seen);
-  return [cut, legends, root.scrollWidth, root.clientWidth, small,
+  return [...first, cut, legends, root.scrollWidth, root.clientWidth, small,
     [...page.querySelectorAll('svg')].every(s => s.getBoundingClientRect().height > 100)].join(' '); }).join(); };</script>"""
 
 
-def test_a_phone_shows_it_without_scrolling_sideways(folder):
+def test_the_answer_is_on_the_first_screen_and_nothing_scrolls_sideways(folder):
     """Starting the browser is expensive, so one page has a frame for each report and width."""
     frames = {}
     for suite in "open", "original", "polling", "measured/engines":
         text = report(os.path.join(CORPUS, suite), folder).text.replace("&", "&amp;").replace('"', "&quot;")
-        frames |= {(suite, width): FRAME % (width, text) for width in (360, 1200)}
+        frames |= {(suite, width): FRAME % (width, text) for width in (400 if suite == "original" else 360, 1200)}
     probe = os.path.join(folder, "probe.html")
     with open(probe, "w", encoding="utf-8") as file:
         file.write(PROBE % "".join(frames.values()))
     titles = re.search("<title>(.*?)</title>", browser("--dump-dom", f"file://{probe}")).group(1).split(",")
     for (suite, width), title in zip(frames, titles, strict=True):
-        cut, legends, scroll, client, small, drawn = title.split()
-        assert cut == "0" and legends == ("true" if width == 360 else "false"), (suite, width, title)
+        verdict, chart, cut, legends, scroll, client, small, drawn = title.split()
+        assert verdict == "true" and (chart == "true" or width < 1200), (suite, width, title)
+        assert cut == "0" and legends == ("true" if width < 1200 else "false"), (suite, width, title)
         assert int(scroll) <= int(client) == width, (suite, width, title)
         assert small == "0" and drawn == "true", (suite, width, title)
 

@@ -87,7 +87,7 @@ def test_repetitions_are_summed_and_missing_results_are_not_zeros():
                          ["stream, redis, ack=yes", "0 / 2 (10)", "failed"],
                          ["nats", "-", "not supported"]])
     text = " ".join(succeed("show", "--faults", "edited.csv").split())
-    true(text.count(CAVEATS) == 1 and "nats is not installed" in text and "run3: failed" in text, text)
+    true(text.count(CAVEATS) == 1 and "nats is not installed" in text and "FAIL list, cut (1 of 2 runs)" in text, text)
     rows = json.loads(succeed("show", "--faults", "--format", "json", "edited.csv"))
     same([(row["status"], row["runs_failed"], row["faults_done"], row["jobs_lost"], row["jobs_repeated"]) for row in rows],
          [("ok", 0, 20, 7, 1), ("ok", 1, 10, 0, 0), ("ok", 0, 10, 0, 2), ("failed", 1, None, None, None),
@@ -105,7 +105,7 @@ def test_old_results_show_no_zeros():
     same(grid(write(cell("a", "monitor", "kill"), without=["jobs_repeated"]))[1], ["monitor", "0 / ? (10)"])
     path = write(cell("a", "monitor", "kill"), without=["jobs_lost", "jobs_repeated"])
     same(grid(path)[1], ["monitor", "not counted"])
-    true("Jobs under faults" not in succeed("show", path), "a table without counts")
+    true("configuration" not in succeed("show", path), "a table without counts")
     true("jobs: left out" in execute("plot", "--chart", "jobs", path).stderr, "a chart without counts")
 
 
@@ -152,14 +152,14 @@ def test_a_run_ends_with_the_table_and_draws_the_chart():
         same(" ".join(text.split()).count(CAVEATS), 1)
     true(pathlib.Path(folder, "out/latest/charts/jobs.png").exists(), "no chart")
     page = pathlib.Path(folder, "out/latest/report.html").read_text()
-    true('<section id="job-safety">' in page and '<figure id="jobs">' in page, "the report lacks the table or the chart")
+    true(re.search(r">0 / \d+ \(\d+\)</td>", page) and '<figure id="jobs">' in page, "the report lacks the table or the chart")
 
 
 def test_settings_are_named_and_are_no_marks():
     path = write(cell("a", "toy", "kill", engine_options="n=1", durability="process"))
     same(grid(path)[1][0], "toy, n=1, durability=process")
     path = write(cell("a", "toy", "kill", engine_options="n=!"), cell("a", "toy", "kill", engine_options="n=>2"))
-    true("marks a" not in succeed("show", path), "an option was taken for a mark")
+    true(not re.search("^[>!] ", succeed("show", path), re.M), "an option was taken for a mark")
 
 
 def test_charts_of_other_systems_under_faults_omit_what_only_dmonitor_has():

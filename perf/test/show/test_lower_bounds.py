@@ -4,9 +4,10 @@ import csv
 import functools
 import json
 import pathlib
+import re
 import shutil
 
-from checking import execute, folder, in_folder
+from checking import execute, expectation_verdicts, folder, in_folder, unwrapped
 from runner import main, same, true
 
 RESULTS = "performance_results_distributed.csv"
@@ -121,7 +122,7 @@ def test_what_overflowed_in_an_earlier_release_is_a_lower_bound():
 
     path = edited(run("night", NIGHT)[0], "released",
                   {RESULTS: as_released, "histograms.csv": lambda row: int(row["low_ns"]) < OLD_END_NS and row})
-    same(said("show", "--format", "md", path).count("| >73.3min |"), 2, "the medians of the item and the response")
+    same(said("show", "--format", "md", path).count("| >73.3 min |"), 2, "the medians of the item and the response")
     rows = json.loads(said("show", "--format", "json", "--metric", "item_latency_p50_ns,put_p50_ns", path))
     same([row["lower_bounds"] for row in rows[:2]], ["median minimum maximum", None])
 
@@ -147,9 +148,10 @@ def test_files_list_their_lower_bounds():
 
 
 def test_upper_limits_fail_on_what_could_be_hidden_and_lower_limits_pass():
-    lines = [line for line in overloaded()[1].splitlines() if line[:4] in ("PASS", "FAIL")]
-    same(" ".join(line[:4] for line in lines), "FAIL PASS PASS FAIL PASS FAIL PASS FAIL FAIL PASS FAIL FAIL", lines)
-    true(all("1 of 1 point failed, worst at least" in line for line in lines if line[:4] == "FAIL"), lines)
+    text = unwrapped(overloaded()[1])
+    same(expectation_verdicts(text, ", ".join(re.findall("expect = (.*)", OVERLOADED))),
+         "FAIL PASS PASS FAIL PASS FAIL PASS FAIL FAIL PASS FAIL FAIL", text)
+    same(text.count("not met at 1 of 1 point (worst: at least"), 7, text)
 
 
 def test_tables_and_charts_mark_them():
@@ -157,7 +159,7 @@ def test_tables_and_charts_mark_them():
     metric = ("--metric", "enter_response_p99_ns")
     for text in (closing, said("show", path), said("show", *metric, path), said("show", "--format", "md", *metric, path),
                  said("show", "--by", "rate", *metric, path), said("show", *metric, path / RESULTS)):
-        true(">6." in text and "marks a lower bound" in text, text)
+        true(">6." in text and "> a lower bound" in text, text)
     rows = json.loads(said("show", "--format", "json", "--by", "rate", *metric, path))
     same([row["lower_bounds"] for row in rows], [None, None, "200/s", None])
     said("plot", "--chart", "percentiles,histogram,breakdown", "--format", "svg", path)

@@ -7,11 +7,12 @@ import functools
 import pathlib
 import shutil
 
-from checking import execute, folder, in_folder
+from checking import execute, expectation_verdicts, folder, in_folder, unwrapped
 from runner import main, same, true
 
 RESULTS = "performance_results_distributed.csv"
 GREW = {"quality": "suspect", "quality_codes": "backlog_growth", "quality_reasons": "backlog: grew from 0 to 500 items"}
+LIMITS = "item_latency_p50_ns < 50 ms, item_latency_p99_ns <= 50 ms, item_latency_max_ns < 5 s, item_latency_p99_ns > 1 us"
 FAST, SLOW = 2**20, 2**30
 BUCKET = {FAST: FAST + FAST // 64, SLOW: SLOW + SLOW // 64}
 
@@ -37,9 +38,7 @@ def rewrite(path, change):
 def base():
     path = run("base", "engine = local\nmode = open\nrate = 1000/s\nduration = 50 ms\nwarmup_time = 0")
     resolved = path / "resolved.ini"
-    resolved.write_text(resolved.read_text().replace(
-        "expect = none", "expect = item_latency_p50_ns < 50 ms, item_latency_p99_ns <= 50 ms, "
-        "item_latency_max_ns < 5 s, item_latency_p99_ns > 1 us"))
+    resolved.write_text(resolved.read_text().replace("expect = none", f"expect = {LIMITS}"))
     return path
 
 
@@ -78,17 +77,19 @@ def test_a_limit_fails_only_if_unfinished_items_could_break_it():
         (0, {"items_unfinished": 400, "mode": "closed"}, "PASS FAIL FAIL PASS"),
     ):
         text = said("run", "--no-plots", "--resume", edited(slow, **cells), status=3 if "FAIL" in verdicts else 0)
-        same(" ".join(line[:4] for line in text.splitlines() if line[:4] in ("PASS", "FAIL")), verdicts, text)
-        same("worst at least 1.05 ms" in text, "FAIL" in verdicts, text)
+        same(expectation_verdicts(text, LIMITS), verdicts, text)
+        same("worst: at least 1.05 ms" in unwrapped(text), "FAIL" in verdicts, text)
 
 
 def test_tables_mark_lower_bounds_and_unsustainable_rates():
-    for options in ((), ("--metric", "item_latency_p99_ns,ops_per_second")):
+    rate = "777!", "not a sustainable rate"
+    for options, parts in (((), (" >1.05 ms ", "load was not sustained")), (("--format", "md"), (">1.05 ms", *rate)),
+                           (("--metric", "item_latency_p99_ns,ops_per_second"), (">1.05ms", *rate))):
         text = said("show", *options, edited(0, items_unfinished=400, ops_per_second=777, **GREW))
-        for part in (">1.05ms", "lower bound", "777!", "unsustainable rate"):
+        for part in ("lower bound", *parts):
             true(part in text, f"{part} is missing from {text}")
         text = said("show", *options, edited(0, items_unfinished=5))
-        true(">" not in text and "!" not in text, text)
+        true(">" not in text.replace("_ns > 1 us", "") and "!" not in text, text)
 
 
 def test_charts_mark_a_growing_backlog():
@@ -111,7 +112,7 @@ def test_crash_workloads_show_recovery_time_under_the_name_of_the_key():
 
 def test_a_swept_key_has_a_column_although_it_implies_another():
     path = run("faults", "workload = lock\nduration = 50 ms\nwarmup_time = 0\nfaults = cut, server")
-    true(" faults " in said("show", path).split("\n\n")[1], said("show", path))
+    true(" faults " in said("show", path).split("\n\n")[2].splitlines()[0], said("show", path))
 
 
 def test_one_rtt_gives_no_network_chart_and_unused_settings_are_omitted():

@@ -52,6 +52,24 @@ static int run(shower *show, const char *results, char text[TEXT_BYTES])
 	return result;
 }
 
+/* Whether ${text} contains ${part}, wherever its lines are wrapped. */
+static void assert_says(const char *text, const char *part)
+{
+	static char line[TEXT_BYTES];
+	size_t used = 0;
+
+	for (const char *at = text; *at; at++) {
+		if (*at != ' ' && *at != '\n')
+			line[used++] = *at;
+		else if (used > 0 && line[used - 1] != ' ')
+			line[used++] = ' ';
+	}
+	line[used] = '\0';
+	if (!strstr(line, part))
+		fail_msg("\"%s\" is missing from:\n%s", part, text);
+}
+
+/* A ${golden} file is the output of `performance_test show`. */
 static void check_golden(shower *show, const char *results, const char *golden)
 {
 	static char shown[TEXT_BYTES], expected[TEXT_BYTES];
@@ -102,11 +120,10 @@ static void suspect_runs_are_counted_by_reason(void **state)
 	(void)state;
 	support_write_file(support_path(folder, "performance_results_distributed.csv"), rows);
 	assert_int_equal(run(show_table, folder, text), 0);
-	assert_non_null(
-	    strstr(text, "\n3 of 4 successful runs are suspect. Runs per reason, with an example:\n"
-	                 "    3  load: by 30 %\n"
-	                 "    1  ci_target missed\n"
-	                 "    1  drift: by 3 %\n"));
+	assert_says(text, "load: by 30 %; stop the other programs (3 of 4 runs)");
+	assert_says(text, "ci_target missed; raise max_repetitions (1 of 4 runs)");
+	assert_says(text, "drift: by 3 %; raise warmup_time and duration (1 of 4 runs)");
+	assert_null(strstr(text, "steal"));
 	support_remove_folder(folder);
 }
 
@@ -129,9 +146,8 @@ static void what_matters_is_named_and_noise_is_called_so(void **state)
 	}
 	support_write_file(support_path(folder, "performance_results_distributed.csv"), rows);
 	assert_int_equal(run(show_table, folder, text), 0);
-	assert_non_null(strstr(text, "\nLargest effect: engine. "));
-	assert_non_null(
-	    strstr(text, "--by engine).\nNo detectable effect on throughput: capacity.\n"));
+	assert_says(text, "engine = redis is on average 9.10x");
+	assert_says(strstr(text, "capacity = 1"), "inconclusive");
 	support_remove_folder(folder);
 }
 
@@ -179,8 +195,7 @@ static void any_column_has_a_median_and_an_interval(void **state)
 	assert_int_equal(run(show_wish, csv, shown), 0);
 	assert_non_null(strstr(shown, "point                tcp    ipc\n"
 	                              "a      35ns [10ns, 60ns]  1.5us\n"));
-	assert_non_null(
-	    strstr(shown, "1 of 8 runs did not succeed and is excluded from the figures"));
+	assert_says(shown, "1 of 8 runs failed and is excluded from the figures");
 	wish.format = TEXT_TABLE_JSON;
 	assert_int_equal(run(show_wish, csv, shown), 0);
 	assert_string_equal(shown, "[\n {\"point\": \"a\", \"tcp\": 35, \"ipc\": 1500}\n]\n");
@@ -256,8 +271,8 @@ static void a_broadcast_is_shown_by_its_completion_and_by_numbers_in_order(void 
 
 	(void)state;
 	assert_int_equal(run(show_table, folder, shown), 0);
-	assert_non_null(strstr(shown, " broadcast "));
-	assert_null(strstr(shown, " wake "));
+	assert_non_null(strstr(shown, " broadcast p50"));
+	assert_true(strstr(shown, " broadcast p50") < strstr(shown, " wake p50"));
 	assert_null(strstr(shown, "PxC"));
 	assert_non_null(strstr(shown, "workers"));
 	wish = (struct show_choice){ .by = "processes" };
@@ -387,9 +402,8 @@ static void what_passes_no_items_shows_the_operation_that_it_waits_for(void **st
 
 	(void)state;
 	assert_int_equal(run(show_table, CORPUS "open", shown), 0);
-	assert_null(strstr(shown, "put50"));
-	assert_non_null(strstr(shown, " operation "));
-	assert_non_null(strstr(shown, " enter response "));
+	assert_null(strstr(shown, "put p50"));
+	assert_non_null(strstr(shown, "  enter response p50"));
 }
 
 static void a_comparison_is_shown_as_its_verdicts(void **state)
@@ -422,7 +436,8 @@ static void tables_of_many_parameters_fit_a_terminal(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof(suites) / sizeof(*suites); i++) {
 		assert_int_equal(run(show_table, suites[i], shown), 0);
-		assert_non_null(strstr(shown, "\nbuffer: producer_consumer, "));
+		assert_non_null(strstr(shown, "\nbuffer  "));
+		assert_non_null(strstr(shown, "\nSettings of lock: "));
 		for (char *line = strtok(shown, "\n"); line; line = strtok(NULL, "\n"))
 			assert_in_range(strlen(line), 1, LINE_WIDTH);
 	}

@@ -229,13 +229,13 @@ def test_only_the_columns_of_the_machine_are_empty():
 def test_rows_tables_and_charts_say_that_they_are_simulated():
     with scenario(TIMED + "engine = monitor, monitor-poll; poll_interval = 1 ms; producers = 1, 2; rtt = 1 ms; "
                   "samples = 5; repetitions = 3") as file:
-        assert "suite a (simulated)" in tool("run", "-o", file.parent, file)
+        assert "12 of 12 runs (simulated)" in tool("run", "-o", file.parent, file)
         folder = file.parent / "latest"
         for table in folder.glob("*.csv"):
             assert all("simulated" in line for line in table.read_text().splitlines()[1:]), table
         charts = list(folder.glob("charts/*.svg"))
         assert len(charts) > 5 and all("a (simulated)" in chart.read_text() for chart in charts)
-        assert "a (simulated)</h1>" in (folder / "report.html").read_text()
+        assert "a (simulated)" in (folder / "report.html").read_text().split("<header>")[1].split("</header>")[0]
         for words in (["show"], ["show", "--by", "workers"], ["show", "--systems"], ["compare", "--by", "engine"]):
             for form in ("text", "csv"):
                 assert "simulated" in tool(*words, "--format", form, folder), (words, form)

@@ -14,6 +14,24 @@ def execute(*arguments, **environment):
                           stdin=subprocess.DEVNULL, env={**os.environ, **environment})
 
 
+def unwrapped(text):
+    """The text with one space between words, so that no assertion depends on line breaks."""
+    return " ".join(text.split())
+
+
+def expectation_verdicts(text, expectations):
+    """PASS or FAIL for each of the comma-separated expectations, as the text reports it."""
+    return " ".join("PASS" * (f"{limit} is met " in unwrapped(text)) + "FAIL" * (f"FAIL {limit} is not met " in unwrapped(text))
+                    for limit in expectations.split(", "))
+
+
+def table_rows(markdown):
+    """The rows that `show --format md` prints, each as a dictionary from heading to cell."""
+    headings, _, *rows = ([cell.strip() for cell in line.strip("|").split("|")]
+                          for line in markdown.splitlines() if line.startswith("|"))
+    return [dict(zip(headings, row)) for row in rows]
+
+
 def in_folder(test):
     """The fixture that gives each test an empty `folder`."""
     shutil.rmtree(folder, ignore_errors=True)

@@ -10,7 +10,7 @@ import random
 import re
 import shutil
 
-from checking import PROGRAM, execute, folder, in_folder
+from checking import PROGRAM, execute, folder, in_folder, unwrapped
 from runner import BUILD, ROOT, main, same, true
 
 DEFAULTS = "[suite]\nrepetitions = 1\n[defaults]\nclock = virtual\nstorage = server\ncapacity = 100000\n"
@@ -211,10 +211,11 @@ def test_a_search_needs_the_mean_load_and_outlives_the_copy_of_its_trace():
     """Ten consumers' worth of work for 100 s, then two for 100 s: with five, the backlog falls but never drains."""
     write([(n / 10, 1) for n in range(1000)] + [(100 + n / 2, 1) for n in range(200)])
     done = harness(TRACE + "consumers = 1 .. 16; search = lowest consumers; duration = 201 s", "run", "-o", "out", "--no-plots")
-    true(done.stdout.startswith("a: 6 consumers pass, 5 fail"), done.stdout)
+    answer = "You need 6 consumers: the load is sustained (with 5 consumers, "
+    true(answer in unwrapped(done.stdout), done.stdout)
     true("log.csv: 1200 rows over 3.33 min, mean work 1 s" in done.stderr, done.stderr)
     shutil.rmtree(*glob.glob(f"{folder}/out/latest/trace-*"))
-    true(execute("show", "out/latest").stdout.startswith("a: 6 consumers pass, 5 fail"), "the answer is gone")
+    true(answer in unwrapped(execute("show", "out/latest").stdout), "the answer is gone")
     true("cannot read the trace" in execute("run", "--resume", "out/latest").stderr, "a missing trace is replayed")
 
 

@@ -176,7 +176,7 @@ def test_a_killed_locker_loses_no_arrival():
 def test_lost_jobs_are_shown_and_make_job_latency_a_lower_bound():
     row, = run(QUEUE + "rate = 1/s; consumers = 9; consume_time = 8 s; duration = 200 s; faults = kill; fault_interval = 3 s")
     true("job_latency_mean_ns" in row["lower_bounds"].split() and "item_latency" not in row["lower_bounds"], row["lower_bounds"])
-    true(f" {row['jobs_lost']}  ok" in execute("show", "out/latest").stdout, row["jobs_lost"])
+    true(f"LOST  a: {row['jobs_lost']} jobs" in execute("show", "out/latest").stdout, row["jobs_lost"])
     done = execute("run", "-o", "out", "--no-plots", "--set", "expect=job_latency_mean_ns <= 1 h", "a.ini")
     true(done.returncode == 3 and "at least" in done.stdout, done.stdout)
 
