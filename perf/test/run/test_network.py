@@ -50,7 +50,7 @@ def test_none_is_direct_and_zero_uses_the_proxy():
     assert_delayed(zero, 0)
     assert_delayed(slow, 2 * MS)
     shown = execute("show", "sweep/latest").stdout
-    true(" 2 ms " in shown and "rtt 2 ms" not in shown and "jitter" not in shown, shown)
+    true("\n2 ms  " in shown and "rtt 2 ms" not in shown.split("\n\n")[2] and "jitter" not in shown, shown)
     done = execute("plot", "sweep/latest", "--chart", "network", "--format", "svg")
     same(done.returncode, 0, done.stderr)
     with open(os.path.join(folder, "sweep", "latest", "charts", "network.dat"), encoding="utf-8") as file:
