@@ -6,7 +6,7 @@ directory=$(mktemp -d)
 trap 'rm -rf "$directory"' EXIT
 cd "$directory"
 
-"$1" run 2>&1 | grep ' job-safety,'
+"$1" run 2>&1 | grep -w job-safety
 "$1" plan job-safety
 "$1" plan configs/job-safety.ini
 "$1" run capacity >answer
