@@ -83,7 +83,8 @@ def test_a_limit_fails_only_if_unfinished_items_could_break_it():
 
 def test_tables_mark_lower_bounds_and_unsustainable_rates():
     rate = "777!", "not a sustainable rate"
-    for options, parts in (((), ("  item p99  ", " >1.05 ms ", "load was not sustained")), (("--format", "md"), (">1.05 ms", *rate)),
+    for options, parts in (((), ("  item p99  ", " >1.05 ms ", "load was not sustained")),
+                           (("--format", "md"), (">1.05 ms", *rate)),
                            (("--metric", "item_latency_p99_ns,ops_per_second"), (">1.05ms", *rate))):
         text = said("show", *options, edited(0, items_unfinished=400, ops_per_second=777, **GREW))
         for part in ("lower bound", *parts):
