@@ -24,10 +24,10 @@ do for [format in formats] {
 	set bmargin at screen below(head + 20 + row_height * rows)
 	set ytics () scale 0 font letters
 	set for [i = 1:rows] ytics add (literal(row_name[i]) i)
-	set key at screen along(24), screen below(head + panel_height - 34) left top Left reverse horizontal maxrows 1 samplen 1
+	set key at screen along(24), screen below(head + panel_height - 34) left top Left reverse vertical maxrows 1 samplen 1 font "".relative(15)
 	plot for [i = 1:parts] "breakdown.dat" index i - 1 \
 		using (column("from")):(column("row")):(column("from")):(column("to")):(column("row") - 0.35):(column("row") + 0.35) \
-		with boxxyerror lt (i < 6 ? i + 1 : 5) title part_name[i], \
+		with boxxyerror lt i % 6 + 1 title part_name[i], \
 		"breakdown.dat" index int(parts) - 1 using (column("to")):(column("row")) \
 		:(row_mark[int(column("row"))].(column("to") < 0.001 ? "<0.001" : sprintf(column("to") < 999.5 ? "%.3g" : "%.0f", column("to")))) \
 		with labels left offset 0.5, 0 font relative(15) tc rgb quiet notitle

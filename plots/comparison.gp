@@ -58,7 +58,7 @@ do for [format in formats] {
 	set for [i = 1:rows] label 100 + i row_note[i] at screen along(as_text ? 945 : 975), first i left font relative(15)
 	set object 1 rectangle from band_low, graph 0 to band_high, graph 1 fc rgb "#e8e8e8" fs solid 1.0 noborder behind
 	set arrow 1 from 0, graph 0 to 0, graph 1 nohead lw 1.5 lc rgb quiet back
-	set key at screen along(24), screen (as_text ? 2.0 / (rows + 10) : below(head + panel_height - 42)) left top Left reverse horizontal maxrows 1 samplen 1
+	set key at screen along(24), screen (as_text ? 2.0 / (rows + 10) : below(head + panel_height - 42)) left top Left reverse vertical maxrows 1 samplen 1
 	plot for [i = 1:4] "comparison.dat" index i - 1 using (column("low")):(column("row")):(column("high") - column("low")):(0) \
 			with vectors nohead lt colour[i] lc rgb (i == 4 ? quiet : word(colours, colour[i])) notitle, \
 		"" index 4 using (column("from")):(column("row")):(column("length")):(0) with vectors size screen 0.008, 25 filled lw 2 lc rgb quiet notitle, \

@@ -17,7 +17,9 @@ set xlabel "recovery time".log_scale(time_unit)
 # The labels of two lines that are close together point away from each other.
 close = lease > 0 && resume > 0 && abs(log(1.0 * lease / resume)) < 0.3 * log(1.0 * time_high / time_low)
 resume_side = !close ? "center" : resume <= lease ? "right" : "left"
+if (resume > 0 && log(1.0 * time_high / resume) < 0.2 * log(1.0 * time_high / time_low)) { resume_side = "right" }
 lease_side = !close ? "center" : resume <= lease ? "left" : "right"
+lease_line = close && resume > lease && resume_side eq "right" ? -1 : 0
 
 do for [format in formats] {
 	@start
@@ -40,9 +42,9 @@ do for [format in formats] {
 	}
 	if (lease >= time_low && lease <= time_high) {
 		set arrow 2 from first lease, graph 0 to first lease, graph 1 nohead lw 1.5 dt (12, 7) lc rgb quiet
-		set label 7 "lease" at first lease, screen below(head + 6) @lease_side font relative(15) tc rgb quiet
+		set label 7 "lease" at first lease, screen below(head + 6) @lease_side offset 0, lease_line font relative(15) tc rgb quiet
 	}
-	set key at screen along(24), screen below(head + panel_height - 36) left top Left reverse horizontal maxrows 1 samplen 1 font "".relative(15)
+	set key at screen along(24), screen below(head + panel_height - 36) left top Left reverse vertical maxrows 1 samplen 1 font "".relative(15)
 	plot for [i = 1:places] "faults.dat" index 2 * (i - 1) using (column("time")):(column("lane")) \
 			with points lt place_style[i] + 2 pt 7 ps marker(0.45) notitle, \
 		for [i = 1:places] "faults.dat" index 2 * (i - 1) + 1 using (column("time")):(column("lane")) \

@@ -5,7 +5,7 @@ load "style.gp"
 title = "Heat map: ".suite
 question = "Results for each combination of two parameters (darker is worse)"
 bars = "Throughput: median of the runs. Latency: all runs pooled; in a closed loop, of the slowest kind of operation." \
-	." Colours are per panel. Empty: too few operations.".workers_note
+	." Colours are per panel. Empty: too little data.".workers_note
 cell_height = 40
 # Panels with many columns are drawn one below the other.
 sides(g) = metric[2 * g] eq "" ? 1 : 2

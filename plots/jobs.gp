@@ -6,10 +6,18 @@ title = "Job safety: ".suite
 question = "Jobs lost / jobs repeated, and the number of faults that were injected"
 bars = "Sums over the successful runs. ".caveats
 row_height = as_text ? 3 * 2.1 * width / columns : 62
-name_room = kinds > 6 ? 30 : 44
+name_room = kinds > 10 ? 24 : kinds > 6 ? 30 : 44
 left = 44 + 10.0 * (longest < name_room ? longest : name_room)
 cell_width = (1176.0 - left) / kinds
 cell_width = cell_width > 300 ? 300 : cell_width
+# The parts of a combined fault, such as kill+pause, are written one above the other.
+part(text, n) = n == 0 ? text[1:strstrt(text."+", "+")] : strstrt(text, "+") ? part(text[strstrt(text, "+") + 1:*], n - 1) : ""
+parts(text) = strstrt(text, "+") ? 1 + parts(text[strstrt(text, "+") + 1:*]) : 1
+kind_lines = 1
+do for [i = 1:kinds] { if (strlen(kind[i]) > cell_width / 8 && parts(kind[i]) > kind_lines) { kind_lines = parts(kind[i]) } }
+kind_line = as_text ? 2.1 * width / columns : 18
+kind_text(i, n) = kind_lines > 1 ? part(kind[i], n) : kind[i]
+head = head + kind_line * (kind_lines - 1)
 height = head + foot + 64 + row_height * rows
 
 # A long name breaks after a comma or, failing that, at the margin.
@@ -41,12 +49,14 @@ do for [format in formats] {
 	set bmargin at screen below(head + 36 + row_height * rows)
 	# Names are labels, because gnuplot would interpret a % in the text of a tick.
 	large = fitting(20, 9, cell_width / 11)
-	small = fitting(14, 10, cell_width / 9)
+	small = fitting(14, 10, cell_width / 8)
 	letters = fitting(17, longest < half ? longest : half, name_room)
 	medium = relative(16)
 	set for [i = 1:rows] label 1000 + i upper(row_name[i]) at screen along(24), first i - (break_at(row_name[i]) ? 0.18 : 0) left font letters
 	set for [i = 1:rows] label 2000 + i lower(row_name[i]) at screen along(24), first i + 0.18 left font letters
-	set for [i = 1:kinds] label 3000 + i kind[i] at first i, screen below(head + 16) center font fitting(18, strlen(kind[i]), cell_width / 11)
+	set for [i = 1:kinds] for [n = 0:kind_lines - 1] label 3000 + kind_lines * i + n kind_text(i, n) \
+		at first i, screen below(head + 16 - kind_line * (kind_lines > 1 ? parts(kind[i]) - 1 - n : 0)) center \
+		font fitting(kind_lines > 1 ? 14 : 18, strlen(kind_text(i, n)), cell_width / (kind_lines > 1 ? 8.5 : 11))
 	set key at screen along(24), screen below(height - foot - 16) left top Left reverse vertical maxrows 1 samplen 1 font medium
 	if (as_text) { unset key }
 	plot for [i = 1:(as_text ? 0 : 4)] keyentry with boxes fc rgb word(shades, i) title meaning[i], \

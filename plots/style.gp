@@ -100,7 +100,7 @@ ring_note = strstrt(runs, "lower bounds") ? " A ring marks a lower bound." : ""
 
 # The caption has two lines, and starts with the alert, whose bold letters are wider. It breaks between words.
 if (!exists("alert")) { alert = "" }
-alert_room = alert eq "" ? 0 : int(1.25 * strlen(alert)) + 4
+alert_room = alert eq "" ? 0 : int(1.15 * strlen(alert)) + 4
 word_end(text, at) = at < 1 || at > strlen(text) || text[at:at] eq " " ? at : word_end(text, at - 1)
 frame = 'caption = bars." ".runs.(left_out eq "" ? "" : " ".left_out); \
 	caption_room = (alert_room + strlen(caption)) / 2 + 7; \
@@ -110,7 +110,8 @@ frame = 'caption = bars." ".runs.(left_out eq "" ? "" : " ".left_out); \
 	set label 1 drawable(title) at screen along(24), screen below(30) left font fitting(26, strlen(title), 78); \
 	set label 2 question at screen along(24), screen below(64) left font fitting(20, strlen(question), 106); \
 	set label 9 machine at screen along(24), screen below(92) left font fitting(14, strlen(machine), 145) tc rgb quiet; \
-	set label 10 alert at screen along(24), screen below(height - 46) left font "DejaVu Sans:Bold".caption_font tc rgb "#c00000"; \
+	set label 10 alert at screen along(24), screen below(height - 46) left \
+		font "DejaVu Sans".(format eq "svg" ? " Bold" : ":Bold").caption_font tc rgb "#c00000"; \
 	set label 3 caption[1:line_break] at screen along(24 + 1152.0 * alert_room / caption_room), screen below(height - 46) left \
 		font caption_font tc rgb quiet; \
 	set label 4 caption[line_break + 1:*] at screen along(24), screen below(height - 22) left font caption_font tc rgb quiet'

@@ -62,8 +62,8 @@ enum { CHARTS = sizeof(charts) / sizeof(*charts) };
 
 /* The first charts of this list that suit the results lead the report. */
 static const char *const leaders[] = { "comparison", "search",  "jobs",     "timeline",
-	                               "faults",     "engines", "polling",  "storage",
-	                               "network",    "load",    "fairness", "throughput",
+	                               "faults",     "network", "engines",  "polling",
+	                               "storage",    "load",    "fairness", "throughput",
 	                               "loans",      "items",   "backlog",  "percentiles",
 	                               "heatmap" };
 

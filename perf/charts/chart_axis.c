@@ -219,7 +219,7 @@ static void write_ticks(const struct chart_against *chart, bool numeric, size_t 
 		point_name_value(mark->point, chart->axis, name);
 		if (chart->axis == FACTOR_WORKERS)
 			shorten_workers(name);
-		const double half = character * (double)(strlen(name) + 1) / 2;
+		const double half = character * ((double)strlen(name) + 0.6) / 2;
 		const bool fits = mark->x - half >= free_from;
 
 		longest = strlen(name) > longest ? strlen(name) : longest;

@@ -341,7 +341,11 @@ bool chart_engines(const struct run_set *results, struct chart_page *page)
 	chart.row = chart_systems_row_of(results, page->scenario);
 	if (chart.row.series_omitted)
 		chart_systems_fill(results, page->ranked, &chart.row);
-	page->answers = !chart.row.series_omitted;
+	size_t compared = 0; /* points */
+
+	for (size_t i = 0; i < results->count; i++)
+		compared += (results->points[i].scope->varying & FACTOR_BIT(FACTOR_ENGINE)) != 0;
+	page->answers = !chart.row.series_omitted && 2 * compared > results->count;
 	if (!chart.row.of_kills && free_metric(results, page->scenario)->better == METRIC_LESS)
 		chart.latency = free_metric(results, page->scenario);
 	name_lines(&chart, rank(&chart, &chart.row));

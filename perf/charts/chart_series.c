@@ -7,10 +7,13 @@
 #include "chart_fit.h"
 
 /* The factors that may vary within a series. The item count is one of them if the scenario only
- * adapts it to the number of workers. */
+ * adapts it to the number of workers, and so is a key that is tied to another. */
 static factor_set varying_within(const struct run_set_point *point)
 {
-	return FACTOR_BIT(FACTOR_WORKERS) | (~point->scope->telling & FACTOR_BIT(FACTOR_ITEMS));
+	const factor_set tied = point->scope->swept & ~point->scope->listed & factor_rest(0);
+
+	return FACTOR_BIT(FACTOR_WORKERS) |
+	       (~point->scope->telling & (FACTOR_BIT(FACTOR_ITEMS) | tied));
 }
 
 /* Number the series of one scenario, starting at *${count}, and advance that. */

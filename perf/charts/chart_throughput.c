@@ -138,7 +138,9 @@ static void write_chart(struct chart_against *chart)
 	const size_t open = chart_against_open(chart);
 
 	layout.per_panel = chart_against_legends(chart, true);
-	chart_axis_lay_out(chart, chart->lines == 1 ? 92 : chart->page->longest < 26 ? 64 : 46);
+	chart_axis_lay_out(
+	    chart,
+	    chart->lines == 1 ? 92 : 90 - (size_t)fmin(46, fmax(16, (double)chart->page->longest)));
 	chart_page_number(chart->page, "open_loop", open > 0);
 	chart->page->answers = chart->count > 1 && 2 * open <= chart->count;
 	chart_page_text(chart->page, "y_unit",

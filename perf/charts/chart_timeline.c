@@ -314,7 +314,10 @@ bool chart_timeline(const struct run_set *results, struct chart_page *page)
 	                                        write_panel, &chart)
 	                     : 0;
 	free(chart.of_run);
-	page->answers = write_faults(results, &chart, drawn);
+	/* A long real run that sweeps nothing asks how the system behaves over time. */
+	page->answers = write_faults(results, &chart, drawn) ||
+	                (chart.end_ns >= 300e9 && results->simulated == 0 &&
+	                 results->count == results->scope_count);
 	for (size_t i = 0; i < drawn; i++)
 		chart.rate_high = fmax(chart.rate_high, chart.rate_highs[i]);
 	const double unit_s = chart_page_rate_unit(page, "rate", chart.rate_high);

@@ -61,6 +61,15 @@ def test_a_matrix_is_legible_and_complete():
         true("are shown" not in words(chart), chart)
 
 
+def test_many_kinds_of_fault_are_legible():
+    kinds = ["kill+pause+cut", *(f"fault{i}" for i in range(13))]
+    path = pathlib.Path(folder, "runs.csv")
+    path.write_text("scenario,point_id,status,producers,consumers,capacity,items_per_producer,ops_per_second,faults,"
+                    "faults_done,jobs_lost,jobs_repeated\n" + "".join(f"a,{kind},ok,1,1,1,,9,{kind},5,1,0\n" for kind in kinds))
+    plot(path, "jobs")
+    true("fault12" in words("jobs"), "a column is missing")
+
+
 def test_the_axis_is_the_key_with_the_most_values():
     plot(results("buffer"), "throughput")
     for chart in ("throughput", "throughput-capacity"):
