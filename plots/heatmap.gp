@@ -4,8 +4,10 @@ load "style.gp"
 
 title = "Heat map: ".suite
 question = "Results for each combination of two parameters (darker is worse)"
-bars = "Throughput: median of the runs. Latency: all runs pooled; in a closed loop, of the slowest kind of operation." \
-	." Colours are per panel. Empty: too little data.".workers_note
+has(text) = (sum [i = 1:2 * grids] strstrt(metric[i], text)) > 0
+bars = (has("throughput") ? "Throughput: median of the runs. " : "") \
+	.(has("latency") ? "Latency: all runs pooled".(has("throughput") ? ", for the slowest kind of operation. " : ". ") : "") \
+	."Colours are per panel. Empty: too little data.".workers_note
 cell_height = 40
 # Panels with many columns are drawn one below the other.
 sides(g) = metric[2 * g] eq "" ? 1 : 2

@@ -106,7 +106,7 @@ frame = 'caption = bars." ".runs.(left_out eq "" ? "" : " ".left_out); \
 	caption_room = (alert_room + strlen(caption)) / 2 + 7; \
 	caption_room = caption_room < 140 ? 140 : caption_room; \
 	caption_font = fitting(15, caption_room, 140); \
-	line_break = alert_room < caption_room ? word_end(caption, caption_room - alert_room) : 0; \
+	line_break = alert eq "" || strlen(caption) > 140 ? word_end(caption, caption_room - alert_room) : 0; \
 	set label 1 drawable(title) at screen along(24), screen below(30) left font fitting(26, strlen(title), 78); \
 	set label 2 question at screen along(24), screen below(64) left font fitting(20, strlen(question), 106); \
 	set label 9 machine at screen along(24), screen below(92) left font fitting(14, strlen(machine), 145) tc rgb quiet; \
