@@ -20,19 +20,21 @@ static size_t runs_with(const struct run_set *set, const struct run_set_point *p
 	return run_set_column(set, point, column).count;
 }
 
-/* The first pair that a point has measured applies. */
-static const char *const latencies[][2] = {
-	{ "item_latency_p50_ns", "item_latency_p99_ns" },
-	{ "put_response_p50_ns", "put_response_p99_ns" },
-	{ "broadcast_response_p50_ns", "broadcast_response_p99_ns" },
-	{ "enter_response_p50_ns", "enter_response_p99_ns" },
+/* The first latency that a point has measured applies. A very short run has only the mean. */
+static const char *const latencies[][3] = {
+	{ "item_latency_p50_ns", "item_latency_p99_ns", "item_latency_mean_ns" },
+	{ "put_response_p50_ns", "put_response_p99_ns", "put_response_mean_ns" },
+	{ "broadcast_response_p50_ns", "broadcast_response_p99_ns", "broadcast_response_mean_ns" },
+	{ "enter_response_p50_ns", "enter_response_p99_ns", "enter_response_mean_ns" },
 };
 
 /* The entry of latencies[] for ${point}, or NULL. */
 static const char *const *latency_of(const struct run_set *set, const struct run_set_point *point)
 {
 	for (size_t i = 0; i < sizeof(latencies) / sizeof(*latencies); i++) {
-		if (free_metric_is_open(point) && runs_with(set, point, latencies[i][0]) > 0)
+		if (free_metric_is_open(point) && runs_with(set, point, latencies[i][0]) +
+		                                          runs_with(set, point, latencies[i][2]) >
+		                                      0)
 			return latencies[i];
 	}
 	return NULL;

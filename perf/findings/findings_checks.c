@@ -86,7 +86,8 @@ static bool share_reason(const struct check *check, const struct check *model)
 	return is_unchecked(check) && strcmp(check->reason, model->reason) == 0;
 }
 
-/* One finding for each reason why checks could not be made. */
+/* One finding for each reason why checks could not be made. One that looks worse rules out a PASS.
+ */
 static void add_unchecked(struct findings *findings, const struct check *checks, size_t count,
                           enum finding_kind kind)
 {
@@ -114,9 +115,9 @@ static void add_unchecked(struct findings *findings, const struct check *checks,
 			sentence(looks, sizeof(looks),
 			         " In %zu of them, the median is worse by more than %g %%.", worse,
 			         100 * checks[i].threshold);
-		findings_add(findings, kind, "%zu regression check%s could not be made (%s): %s.%s",
-		             found, sentence_s(found), point_list_end(&points), checks[i].reason,
-		             looks);
+		findings_add(findings, worse > 0 ? FINDING_UNDECIDED : kind,
+		             "%zu regression check%s could not be made (%s): %s.%s", found,
+		             sentence_s(found), point_list_end(&points), checks[i].reason, looks);
 	}
 }
 

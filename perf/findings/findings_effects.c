@@ -146,18 +146,23 @@ static bool add_clear(char text[FINDING_BYTES], const struct effect *effect)
 	return true;
 }
 
-/* "1.2x to 1.4x with ipc" */
-static void add_observed(char text[FINDING_BYTES], const struct effect_range *range)
+/* "1.2x (p=1) to 1.9x (p=4) with ipc". The settings of the ends appear only if these are not means.
+ */
+static void add_observed(char text[FINDING_BYTES], const struct effect_range *range, bool averaged)
 {
-	add_ratio(text, " ", range->lowest->evidence.change, "x");
-	const bool differ =
-	    strcmp(range->lowest->pair->new_value, range->highest->pair->new_value) != 0;
-	if (differ)
-		sentence_append(text, FINDING_BYTES, " (with %s)", range->lowest->pair->new_value);
-	if (range->count > 1)
-		add_ratio(text, " to ", range->highest->evidence.change, "x");
-	sentence_append(text, FINDING_BYTES, differ ? " (with %s)" : " with %s",
-	                range->highest->pair->new_value);
+	const struct comparison_row *const ends[] = { range->lowest, range->highest };
+	const bool differ = strcmp(ends[0]->pair->new_value, ends[1]->pair->new_value) != 0;
+	for (size_t i = 0; i < 2 && i < range->count; i++) {
+		const struct pair *pair = ends[i]->pair;
+		add_ratio(text, i == 0 ? " " : " to ", ends[i]->evidence.change, "x");
+		if (differ)
+			sentence_append(text, FINDING_BYTES, " (with %s)", pair->new_value);
+		else if (range->count > 1 && !averaged)
+			sentence_append(text, FINDING_BYTES, " (%.*s)", pair->context_length,
+			                pair->title);
+	}
+	if (!differ)
+		sentence_append(text, FINDING_BYTES, " with %s", ends[0]->pair->new_value);
 }
 
 /* Without a cost or a gain: what was observed, what the data exclude, and how many runs would
@@ -190,7 +195,7 @@ static void add_unclear(char text[FINDING_BYTES], const struct effect *effect)
 		sentence_append(text, FINDING_BYTES, "%s",
 		                i > 0 && lists_values(effect) ? "," : "");
 		if (i == 0 || lists_values(effect))
-			add_observed(text, lists_values(effect) ? &range : &all);
+			add_observed(text, lists_values(effect) ? &range : &all, averaged);
 	}
 	if (all.lower_bounds) {
 		sentence_append(
@@ -234,7 +239,8 @@ static void add_effect(const struct effect *effect, void *context)
 		sentence(text, sizeof(text), "Scenario %s: ", pair->new->scenario);
 	if (!add_clear(text, effect))
 		add_unclear(text, effect);
-	if (pair->new->planned == NULL && * pair->remark != '\0')
+	if (pair->new->planned == NULL &&
+	    pair->base->scope == pair->new->scope && * pair->remark != '\0')
 		sentence_append(text, sizeof(text), " (with %s, %s)", pair->new_value,
 		                pair->remark);
 	findings_add(findings, FINDING_ANSWER, "%s.", text);

@@ -70,7 +70,9 @@ static void print_setting(const struct run_set *results, const struct run_set_sc
 	char wrong[KEYS_SENTENCE_BYTES];
 	(void)keys_read(key, key->fallback, &fallback, wrong);
 	text[0] = '\0';
-	for (size_t i = 0; i < scope->count && *text == '\0' && factor != FACTOR_NONE; i++) {
+	for (size_t i = 0; i < scope->count && *text == '\0' &&
+	                   (factor != FACTOR_NONE || strcmp(key->name, "trace") == 0);
+	     i++) {
 		const struct run_set_point *point =
 		    &results->points[results->members[scope->first + i]];
 		const char *cell = run_set_cell(point, key);

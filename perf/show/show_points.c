@@ -171,7 +171,7 @@ static void print_metric(const struct run_set_point *point, const struct column_
 	bool at_least;
 	double value = pooled_metric_ns(point, metric, &at_least);
 
-	if (isnan(value) || metric == point->free_metric) {
+	if (isnan(value) || (metric == point->free_metric && own.count > 0)) {
 		value = own.median;
 		at_least = own.ceiling.median > 0;
 	}

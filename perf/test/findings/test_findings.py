@@ -200,7 +200,7 @@ def test_keys_that_the_harness_derives_do_not_prevent_a_comparison():
     Path(folder, "log.csv").write_text("\n".join(lines[:100]))
     trace = "trace = log.csv\ntrace_time = timestamp\ntrace_work = duration_ms * 10 ms\nstorage = server\ncapacity = 1000\n"
     for key, rest in [("consumers", f"2, 16\n{trace}"), ("batch", f"1, 8\n{trace}"), ("trace_speed", f"100 %, 1 %\n{trace}"),
-                      ("trace_start", f"0, 10 s\n{trace}"), ("duration", "10 s, 10 h\nmode = open\nrate = 0.2/s")]:
+                      ("trace_start", f"0, 10 s\n{trace}"), ("duration", "200 s, 2 h\nmode = open\nrate = 0.2/s")]:
         Path(folder, "s.ini").write_text(f"[scenario s]\nclock = virtual\nrepetitions = 2\n{key} = {rest}\n")
         true(f"{key} = " in output("run", "--no-plots", "s.ini"), key)
         alone = shutil.copy(f"{folder}/results/latest/{RESULTS}", f"{folder}/alone.csv")
