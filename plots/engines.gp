@@ -80,12 +80,12 @@ do for [format in formats] {
 		}
 		block = int((panel - 1) * series)
 		plot for [i = 1:series] name.".dat" index block + i - 1 \
-			using (column("median")):(column("y")):(column("low")):(column("high")) \
+			using (x_scale[panel] * column("median")):(column("y")):(x_scale[panel] * column("low")):(x_scale[panel] * column("high")) \
 			with xerrorbars lt i dt 1 ps marker(panel == 1 ? 1.4 : 1) lw 1.8 notitle, \
 			for [i = 1:series] name.".dat" index block + i - 1 \
-			using (column("lower_bound") > 0 ? column("median") : NaN):(column("y")) with points lt i pt 6 ps marker(2.4) notitle, \
+			using (column("lower_bound") > 0 ? x_scale[panel] * column("median") : NaN):(column("y")) with points lt i pt 6 ps marker(2.4) notitle, \
 			for [i = 1:(panel == 1 ? series : 0)] name.".dat" index i - 1 \
-			using (column("high")):(column("y")):(column("median") >= 0 ? value_text(1, column("median")) : "") \
+			using (x_scale[panel] * column("high")):(column("y")):(x_scale[panel] * column("median") >= 0 ? value_text(1, x_scale[panel] * column("median")) : "") \
 			with labels left offset (as_text ? 2 : 1), 0 font relative(series == 1 ? 17 : 15) notitle
 		unset label
 	}

@@ -233,8 +233,11 @@ static void write_panel(struct engines *chart, enum measure measure)
 		sentence_append(text, sizeof(text), " [operations%s]", units_of_rate(high, &unit));
 		unit = 1 / unit;
 	}
-	write_marks(chart, &chart->row, measure, unit);
+	const double stored = title->time ? 1e9 : title->share ? 0.01 : 1; /* the data's unit */
+
+	write_marks(chart, &chart->row, measure, stored);
 	chart_page_entry(chart->page, "panel_title", ++chart->panels, text);
+	chart_page_element(chart->page, "x_scale", chart->panels, stored / unit);
 	chart_page_element(chart->page, "is_time", chart->panels, title->time);
 	write_axis(chart, title->share, low / unit, high / unit);
 }

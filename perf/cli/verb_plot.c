@@ -2,7 +2,6 @@
 #include "verbs.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "perf/campaign/campaign.h"
 #include "perf/charts/chart.h"
@@ -52,10 +51,6 @@ int verb_plot(int argc, char **argv)
 		return code;
 	if (chart_check(&request.choice, error, sizeof(error)) != 0)
 		return options_refuse(&parser, "%s", error);
-	if (request.output != NULL && strcmp(request.output, "-") == 0)
-		return options_refuse(&parser,
-		                      "--output -: charts are several files and cannot go to "
-		                      "standard output; name a directory, or use show --chart");
 	const char *results = verbs_results(&parser);
 	if (results == NULL)
 		return EXIT_CODE_USAGE;

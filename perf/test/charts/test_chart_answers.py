@@ -95,8 +95,9 @@ def test_throughput_counts_only_delivered_items():
 
 
 def test_no_chart_drops_its_best_point():
-    plot(results("many"), "backlog")
-    true(re.search(r"Only\s12\sof\s14.*1x1\n.*1x14\n", words("backlog"), re.S), words("backlog"))
+    plot(results("many"), "backlog,load")
+    for chart in ("backlog", "load"):
+        true(all(re.search(part, words(chart)) for part in (r"Only\s12\sof\s14", "1x1\n", "1x14\n")), words(chart))
 
 
 def test_a_key_that_follows_an_axis_does_not_split_a_heat_map():
@@ -165,7 +166,7 @@ def test_charts_are_drawn_concurrently():
 def test_a_dash_is_not_an_output_directory():
     done = execute("plot", "-o", "-", str(CORPUS / "seven_columns.csv"))
     same((done.returncode, os.listdir(folder)), (2, []))
-    true("standard output" in done.stderr, done.stderr)
+    true("must be a directory" in done.stderr, done.stderr)
 
 
 if __name__ == "__main__":
