@@ -81,9 +81,3 @@ void free_metric_choose(struct run_set *set)
 	for (size_t i = 0; i < set->scope_count; i++)
 		choose_in_scope(set, &set->scopes[i], unsteady);
 }
-
-const struct metric *free_metric(const struct run_set *set, const struct run_set_point *point)
-{
-	(void)set;
-	return point->free_metric;
-}

@@ -8,16 +8,12 @@
 /* Whether a rate or a trace fixes the arrivals of ${point}. */
 bool free_metric_is_open(const struct run_set_point *point);
 
-/**
- * free_metric(set, point):
+/* Set the free_metric of each point.
  * The recovery time for a crash recovery workload. In an open loop, the p99 of the latency from the
  * arrival, or its p50 if some runs of the scenario are too short for a p99. Otherwise the
  * throughput: operations per second, or delivered items per second if any buffer of ${set} was
  * still filling or emptying, so that its operation rate could not be sustained.
  */
-const struct metric *free_metric(const struct run_set *set, const struct run_set_point *point);
-
-/* For run_set_load(): choose the metric of each point. */
 void free_metric_choose(struct run_set *set);
 
 #endif

@@ -349,8 +349,8 @@ bool chart_engines(const struct run_set *results, struct chart_page *page)
 	for (size_t i = 0; i < results->count; i++)
 		compared += (results->points[i].scope->varying & FACTOR_BIT(FACTOR_ENGINE)) != 0;
 	page->answers = !chart.row.series_omitted && 2 * compared > results->count;
-	if (!chart.row.of_kills && free_metric(results, page->scenario)->better == METRIC_LESS)
-		chart.latency = free_metric(results, page->scenario);
+	if (!chart.row.of_kills && page->scenario->free_metric->better == METRIC_LESS)
+		chart.latency = page->scenario->free_metric;
 	name_lines(&chart, rank(&chart, &chart.row));
 	write_texts(&chart);
 	const enum measure last = chart.row.of_kills ? LOST : MESSAGES;

@@ -79,7 +79,7 @@ static int by_key(const void *left, const void *right, void *context)
 /* Lower is better. */
 static double cost_of(const struct run_set *results, const struct run_set_point *point)
 {
-	const struct metric *metric = free_metric(results, point);
+	const struct metric *metric = point->free_metric;
 	const double cost = metric->better == METRIC_MORE
 	                        ? -chart_metric_throughput(results, point).median
 	                        : run_set_column(results, point, metric->column).median;

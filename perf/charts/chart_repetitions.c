@@ -51,11 +51,11 @@ static void gather(struct repetitions *chart, bool open)
 
 	for (size_t i = 0; i < results->count; i++) {
 		const struct run_set_point *point = &results->points[i];
-		const char *column = free_metric(results, point)->column;
+		const char *column = point->free_metric->column;
 		const struct spread all = run_set_column(results, point, column);
 
 		if (free_metric_is_open(point) != open ||
-		    (free_metric(results, point)->better == METRIC_LESS) != open ||
+		    (point->free_metric->better == METRIC_LESS) != open ||
 		    all.count < RUNS_TO_TELL || !(all.median > 0))
 			continue;
 		for (size_t k = 0; k < point->count; k++) {

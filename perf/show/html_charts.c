@@ -12,8 +12,10 @@
 
 /* Charts on their way onto the page. */
 struct gallery {
-	FILE *page, *more; /* for the leading charts, and for the others */
-	char *left_out;    /* the list of those that are not drawn, as HTML */
+	FILE *page, *more; /* for the first chart, and for the others */
+	size_t count;
+	bool folding;
+	char *left_out; /* the list of those that are not drawn, as HTML */
 	size_t length;
 	FILE *reasons; /* the stream into left_out */
 };
@@ -81,9 +83,13 @@ static void print_legend(FILE *page, const char *legend)
 static void print_figure(struct gallery *gallery, const struct chart_bare *chart)
 {
 	char *svg = files_read(chart->picture);
-	FILE *page = chart->leads || !gallery->more ? gallery->page : gallery->more;
+	FILE *page = gallery->count++ == 0 || !gallery->more ? gallery->page : gallery->more;
 	char title[POINT_NAME_BYTES];
 
+	if (page == gallery->more && !chart->leads && !gallery->folding) {
+		fputs("<details id=\"more\"><summary>More charts</summary>\n", page);
+		gallery->folding = true;
+	}
 	fprintf(page, "<figure id=\"%s\">\n", chart->name);
 	/* The title ends with the suite's name, which the page already shows. */
 	snprintf(title, sizeof(title), "%.*s", (int)strcspn(chart->title, ":"), chart->title);
@@ -140,6 +146,8 @@ int html_charts(const struct findings *findings, FILE *page, char **more, FILE *
 		        "</details>\n",
 		        gallery.left_out);
 	free(gallery.left_out);
+	if (gallery.folding)
+		fputs("</details>\n", gallery.more);
 	if (gallery.more)
 		fclose(gallery.more);
 	fputs("</section>\n", page);

@@ -92,9 +92,7 @@ static int write_page(const struct findings *findings, FILE *page, FILE *errors)
 	bool failed = show_evidence(findings, TEXT_TABLE_HTML, page) != 0 || findings->no_memory;
 	show_notes_findings(findings, SHOW_REST, "", TEXT_TABLE_HTML, page);
 	fputs("</section>\n", page);
-	if (more && *more)
-		fprintf(page, "<details id=\"more\"><summary>More charts</summary>\n%s</details>\n",
-		        more);
+	fputs(more ? more : "", page);
 	free(more);
 	write_caveats(findings, page);
 	html_comparison(results, page);

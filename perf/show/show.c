@@ -137,7 +137,7 @@ static int print_for_people(const struct findings *findings, const struct show_c
 		show_notes_paragraph(explanation(choice), choice->format, out);
 	show_notes_footnotes(show_notes_marks(table), choice->format, out);
 	if (explained) {
-		show_notes_settings(results, 0, choice->format, out);
+		show_notes_settings(results, results->all.varying, choice->format, out);
 		show_notes_findings(findings, SHOW_CAVEATS, "\n", choice->format, out);
 	}
 	return failure;
