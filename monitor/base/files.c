@@ -7,6 +7,32 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "sentence.h"
+
+const char *files_path(const char *folder, const char *name, char path[PATH_MAX])
+{
+	if (snprintf(path, PATH_MAX, "%s/%s", folder, name) >= PATH_MAX)
+		path[0] = '\0';
+	return path;
+}
+
+int files_explain(int failure, const char *path, char *error, size_t room)
+{
+	if (failure != 0)
+		sentence(error, room, "%s: %s", path, strerror(failure));
+	return failure;
+}
+
+int files_create(const char *folder, const char *name, const char *text, char *error, size_t room)
+{
+	char path[PATH_MAX];
+	FILE *file = fopen(files_path(folder, name, path), "wxe");
+	if (file == NULL)
+		return files_explain(errno, path, error, room);
+	const int failure = fputs(text, file) < 0 ? errno : 0;
+	return files_explain(fclose(file) != 0 ? errno : failure, path, error, room);
+}
+
 char *files_read(const char *path)
 {
 	char *text = NULL;
@@ -43,15 +69,19 @@ int files_make_folder(const char *path)
 	return S_ISDIR(status.st_mode) ? 0 : ENOTDIR;
 }
 
-int files_close(FILE *file)
+int files_sync(FILE *file)
 {
-	int failure = 0;
-
 	errno = 0;
 	/* A pipe or a terminal cannot be synced, and need not be. */
 	if (fflush(file) != 0 || ferror(file) ||
 	    (fsync(fileno(file)) != 0 && errno != EINVAL && errno != EROFS))
-		failure = errno != 0 ? errno : EIO;
+		return errno != 0 ? errno : EIO;
+	return 0;
+}
+
+int files_close(FILE *file)
+{
+	const int failure = files_sync(file);
 	return fclose(file) != 0 && failure == 0 ? errno : failure;
 }
 

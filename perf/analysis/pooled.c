@@ -165,16 +165,13 @@ static void complete(const struct run_set *set, const struct run_set_point *poin
 
 int pooled_load(struct run_set *set, char *error)
 {
-	char *path;
+	char path[PATH_MAX];
 	struct histogram_rows rows;
-	if (asprintf(&path, "%s/" REPORT_HISTOGRAMS_NAME, set->folder) < 0)
-		return ENOMEM;
-	int failure = access(path, F_OK) != 0 ? ENOENT : 0;
-	if (failure == 0)
-		failure = histogram_rows_read(path, &rows, error, RUN_SET_ERROR_BYTES);
-	free(path);
+	if (access(run_set_beside(set, REPORT_HISTOGRAMS_NAME, path), F_OK) != 0)
+		return 0;
+	int failure = histogram_rows_read(path, &rows, error, RUN_SET_ERROR_BYTES);
 	if (failure != 0)
-		return failure == ENOENT ? 0 : failure;
+		return failure;
 	failure = merge(set, &rows, error);
 	csv_read_free(&rows.table);
 	for (size_t i = 0; i < set->count && failure == 0; i++) {

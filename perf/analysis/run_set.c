@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
 #include "perf/results/columns.h"
 #include "perf/results/quota.h"
@@ -99,15 +100,10 @@ static int check_shown(const struct run_set *set, char error[RUN_SET_ERROR_BYTES
 /* Whether there is only a comparison of other results. */
 static bool is_comparison(const char *table, const struct run_set *set)
 {
-	const char *slash = strrchr(table, '/');
-	char *beside;
-	if (strcmp(slash != NULL ? slash + 1 : table, COMPARISON_NAME) == 0)
-		return access(table, F_OK) == 0;
-	if (access(table, F_OK) == 0 || asprintf(&beside, "%s/" COMPARISON_NAME, set->folder) < 0)
-		return false;
-	const bool there = access(beside, F_OK) == 0;
-	free(beside);
-	return there;
+	char path[PATH_MAX];
+	if (access(table, F_OK) == 0)
+		return strcmp(basename(table), COMPARISON_NAME) == 0;
+	return access(run_set_beside(set, COMPARISON_NAME, path), F_OK) == 0;
 }
 
 static int read_runs(const char *table, bool with_suspect, bool measured, struct run_set *set,
@@ -252,8 +248,7 @@ const struct run_set_point *run_set_find(const struct run_set *set, const char *
 
 const char *run_set_beside(const struct run_set *set, const char *name, char path[PATH_MAX])
 {
-	sentence(path, PATH_MAX, "%s/%s", set->folder, name);
-	return path;
+	return files_path(set->folder, name, path);
 }
 
 size_t run_set_row(const struct run_set *set, const char *run_id)

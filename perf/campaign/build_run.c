@@ -16,6 +16,7 @@
 
 #include "monitor/base/child.h"
 #include "monitor/base/clock.h"
+#include "monitor/base/files.h"
 #include "sim/process/interrupt.h"
 #include "perf/results/stored_quality.h"
 #include "perf/results/columns.h"
@@ -41,14 +42,13 @@ enum { ARGUMENTS_MAX = 9 };
 int build_run_find(const char *path, char **program)
 {
 	struct stat status;
-	char *inside = NULL;
+	char inside[PATH_MAX];
 	if (stat(path, &status) != 0)
 		return errno;
-	if (S_ISDIR(status.st_mode) && asprintf(&inside, "%s/" PROGRAM_NAME, path) < 0)
-		return ENOMEM;
-	char *found = realpath(inside != NULL ? inside : path, NULL);
+	if (S_ISDIR(status.st_mode))
+		path = files_path(path, PROGRAM_NAME, inside);
+	char *found = realpath(path, NULL);
 	int failure = found == NULL || access(found, X_OK) != 0 ? errno : 0;
-	free(inside);
 	if (failure == 0)
 		*program = found;
 	else
@@ -120,13 +120,6 @@ void build_run_print(const char *suite, const struct point *point, int64_t seed,
 	}
 }
 
-/* "${folder}/${name}", to be freed; NULL without memory. */
-static char *path_in(const char *folder, const char *name)
-{
-	char *path;
-	return asprintf(&path, "%s/%s", folder, name) >= 0 ? path : NULL;
-}
-
 static int write_scenario(const struct build_run_request *request, const char *path)
 {
 	if (mkdir(request->folder, 0777) != 0)
@@ -139,9 +132,7 @@ static int write_scenario(const struct build_run_request *request, const char *p
 	if (out == NULL)
 		return errno;
 	build_run_print(request->suite, request->point, request->seed, out);
-	errno = 0;
-	int failure = fflush(out) == 0 && !ferror(out) ? 0 : errno != 0 ? errno : EIO;
-	return fclose(out) == 0 || failure != 0 ? failure : errno;
+	return files_close(out);
 }
 
 /* A separate process group keeps Ctrl-C from the child. Its parent sends it SIGTERM instead. */
@@ -216,22 +207,13 @@ static enum run_status read_status(const char *text)
 	return RUN_FAILED;
 }
 
-static double number(const struct csv_table *table, const char *column)
-{
-	double value = NAN;
-	char error[KEYS_SENTENCE_BYTES];
-	csv_read_number(table, 0, csv_read_column(table, column), &value, error, sizeof(error));
-	return value;
-}
-
 /* What the row in the folder ${results} says of its run. */
 static int read_row(const char *results, struct run_result *result)
 {
 	struct csv_table table;
-	char *path = path_in(results, REPORT_RESULTS_NAME);
-	int failure =
-	    path == NULL ? ENOMEM : csv_read(path, &table, result->reason, sizeof(result->reason));
-	free(path);
+	char path[PATH_MAX];
+	int failure = csv_read(files_path(results, REPORT_RESULTS_NAME, path), &table,
+	                       result->reason, sizeof(result->reason));
 	if (failure != 0)
 		return failure;
 	if (table.rows != 1) {
@@ -240,20 +222,21 @@ static int read_row(const char *results, struct run_result *result)
 		csv_read_free(&table);
 		return failure;
 	}
-	double duration_s = number(&table, "total_duration_s");
-	double operations = number(&table, "operations");
-	result->status = read_status(csv_read_text(&table, 0, csv_read_column(&table, "status")));
+	double duration_s = csv_read_value(&table, 0, "total_duration_s");
+	double operations = csv_read_value(&table, 0, "operations");
+	result->status = read_status(csv_read_cell(&table, 0, "status"));
 	sentence(result->reason, sizeof(result->reason), "%s",
-	         csv_read_text(&table, 0, csv_read_column(&table, "status_reason")));
+	         csv_read_cell(&table, 0, "status_reason"));
 	result->quality = stored_quality_read(&table, 0);
 	if (duration_s >= 0)
 		result->duration_ns = llround(duration_s * (double)DMONITOR_NS_PER_S);
 	if (operations >= 0)
 		result->operations = (uint64_t)operations;
-	if (number(&table, "samples_dropped") >
+	if (csv_read_value(&table, 0, "samples_dropped") >
 	    0) { /* for the warning; the rows stay in the file */
-		result->samples.dropped = llround(number(&table, "samples_dropped"));
-		result->samples.count = (size_t)llround(number(&table, "samples_written"));
+		result->samples.dropped = llround(csv_read_value(&table, 0, "samples_dropped"));
+		result->samples.count =
+		    (size_t)llround(csv_read_value(&table, 0, "samples_written"));
 	}
 	csv_read_free(&table);
 	return 0;
@@ -264,13 +247,11 @@ static void read_end(const struct build_run_request *request, int wait_status, c
                      struct run_result *result, char **results)
 {
 	int code = WIFEXITED(wait_status) ? WEXITSTATUS(wait_status) : 128 + WTERMSIG(wait_status);
-	char *latest = path_in(request->folder, LATEST_NAME);
-	if (latest != NULL && (code <= 1 || code > 128) && access(latest, F_OK) == 0 &&
-	    read_row(latest, result) == 0) {
-		*results = latest;
+	char latest[PATH_MAX];
+	files_path(request->folder, LATEST_NAME, latest);
+	if ((code <= 1 || code > 128) && read_row(latest, result) == 0 &&
+	    (*results = strdup(latest)) != NULL)
 		return;
-	}
-	free(latest);
 	char last[KEYS_SENTENCE_BYTES] = "no output";
 	read_last_line(output, last);
 	result->status = RUN_FAILED;
@@ -281,14 +262,12 @@ static void read_end(const struct build_run_request *request, int wait_status, c
 void build_run_once(const struct build_run_request *request, struct run_result *result,
                     char **results)
 {
-	char *scenario = path_in(request->folder, SCENARIO_NAME);
-	char *output = path_in(request->folder, OUTPUT_NAME);
+	char scenario[PATH_MAX], output[PATH_MAX];
 	pid_t child = -1;
 	run_result_init(result);
 	*results = NULL;
-	int failure = scenario == NULL || output == NULL ? ENOMEM : 0;
-	if (failure == 0)
-		failure = write_scenario(request, scenario);
+	files_path(request->folder, OUTPUT_NAME, output);
+	int failure = write_scenario(request, files_path(request->folder, SCENARIO_NAME, scenario));
 	if (failure == 0)
 		failure = start(request, scenario, output, &child);
 	if (failure == 0) {
@@ -298,6 +277,4 @@ void build_run_once(const struct build_run_request *request, struct run_result *
 		sentence(result->reason, sizeof(result->reason), "cannot run %s: %s",
 		         request->program, strerror(failure));
 	}
-	free(scenario);
-	free(output);
 }

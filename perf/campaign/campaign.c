@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "monitor/base/clock.h"
+#include "monitor/base/files.h"
 #include "sim/process/interrupt.h"
 #include "perf/scenario/plan.h"
 #include "perf/scenario/suite_trace.h"
@@ -44,19 +45,6 @@ static char *resolve(const struct suite *suite)
 		return text;
 	free(text);
 	return NULL;
-}
-
-static int write_resolved(const struct campaign *campaign, char error[ERROR_BYTES])
-{
-	char path[CAMPAIGN_PATH_BYTES];
-	sentence(path, sizeof(path), "%s/" SUITE_RESOLVED_NAME, campaign->folder);
-	FILE *out = fopen(path, "wxe");
-	int failure = out != NULL && fputs(campaign->scenario_text, out) >= 0 ? 0 : errno;
-	if (out != NULL && fclose(out) != 0 && failure == 0)
-		failure = errno;
-	if (failure != 0)
-		sentence(error, ERROR_BYTES, "%s: %s", path, strerror(failure));
-	return failure;
 }
 
 /* The server beside the baseline's program, as that finds it. */
@@ -119,7 +107,8 @@ static int make_folder(struct campaign *campaign, char error[ERROR_BYTES])
 	int failure = run_folder_make(campaign->options->parent, campaign->suite->settings.name,
 	                              dmonitor_clock_wall_ns(), &campaign->folder, error);
 	if (failure == 0)
-		failure = write_resolved(campaign, error);
+		failure = files_create(campaign->folder, SUITE_RESOLVED_NAME,
+		                       campaign->scenario_text, error, ERROR_BYTES);
 	for (size_t i = 0; i < campaign->suite->scenario_count && failure == 0; i++)
 		failure = suite_trace_save(&campaign->suite->scenarios[i], campaign->folder, error);
 	if (failure == 0)
@@ -134,12 +123,9 @@ static int make_folder(struct campaign *campaign, char error[ERROR_BYTES])
 static int open_folder(struct campaign *campaign, char error[ERROR_BYTES])
 {
 	campaign->folder = realpath(campaign->options->resume, NULL);
-	int failure = campaign->folder != NULL ? 0 : errno;
-	if (failure != 0)
-		sentence(error, ERROR_BYTES, "%s: %s", campaign->options->resume,
-		         strerror(failure));
-	if (failure == 0)
-		failure = resume_mend(campaign->folder, error);
+	if (campaign->folder == NULL)
+		return files_explain(errno, campaign->options->resume, error, ERROR_BYTES);
+	int failure = resume_mend(campaign->folder, error);
 	if (failure == 0)
 		failure = run_folder_go_on(campaign->folder, error);
 	if (failure == 0) {

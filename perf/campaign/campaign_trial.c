@@ -2,7 +2,6 @@
  * its build; and what is noted of it. */
 #include "campaign_internal.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <poll.h>
@@ -12,6 +11,7 @@
 
 #include "monitor/base/clock.h"
 #include "build_run.h"
+#include "perf/results/report_tables.h"
 #include "sim/process/interrupt.h"
 #include "perf/results/csv_edit.h"
 #include "perf/results/samples_file.h"
@@ -137,15 +137,10 @@ enum { OWN_COLUMNS = sizeof(own_columns) / sizeof(own_columns[0]), SUBSTITUTES }
 static void print_own(const struct row *row, char cells[OWN_COLUMNS][COLUMNS_CELL_BYTES],
                       struct csv_substitute substitutes[SUBSTITUTES])
 {
-	size_t count;
-	const struct column *columns = columns_all(&count);
 	for (size_t i = 0; i < OWN_COLUMNS; i++) {
 		substitutes[i] =
 		    (struct csv_substitute){ .column = own_columns[i], .text = cells[i] };
-		for (size_t j = 0; j < count; j++) {
-			if (strcmp(columns[j].name, own_columns[i]) == 0)
-				columns_print(&columns[j], row, cells[i]);
-		}
+		columns_print(columns_find(own_columns[i]), row, cells[i]);
 	}
 	/* Before there was open loop, all was service. */
 	substitutes[OWN_COLUMNS] =
@@ -165,22 +160,6 @@ static int adopt_file(const struct campaign *campaign, const char *results, cons
 	return csv_edit_append(from, to, substitutes, SUBSTITUTES, error);
 }
 
-static int adopt_details(const struct campaign *campaign, const char *results,
-                         const struct csv_substitute *substitutes, char error[REPORT_ERROR_BYTES])
-{
-	DIR *entries = opendir(results);
-	int failure = entries != NULL ? 0 : errno;
-	if (failure != 0)
-		sentence(error, REPORT_ERROR_BYTES, "%s: %s", results, strerror(failure));
-	for (const struct dirent *entry; failure == 0 && (entry = readdir(entries)) != NULL;) {
-		if (report_is_detail(entry->d_name))
-			failure = adopt_file(campaign, results, entry->d_name, substitutes, error);
-	}
-	if (entries != NULL)
-		closedir(entries);
-	return failure;
-}
-
 /* Take over the numbers of a run that lie in ${results}. The row comes last: it stands for all that
  * the other files hold of its run. */
 static int adopt(const struct campaign *campaign, const char *results, const struct row *row,
@@ -192,7 +171,9 @@ static int adopt(const struct campaign *campaign, const char *results, const str
 	const char *csv = campaign->options->csv;
 	print_own(row, cells, substitutes);
 	sentence(from, sizeof(from), "%s/" REPORT_RESULTS_NAME, results);
-	int failure = adopt_details(campaign, results, substitutes, error);
+	int failure = 0;
+	for (size_t i = 0; i < REPORT_TABLES && failure == 0; i++)
+		failure = adopt_file(campaign, results, report_tables[i].name, substitutes, error);
 	/* In the results themselves, `clock` is the scenario key. */
 	substitutes[OWN_COLUMNS].text = "real";
 	if (failure == 0)

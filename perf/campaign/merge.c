@@ -1,7 +1,6 @@
 /* merge.c: checks that run directories belong together, and combines their files. */
 #include "merge.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <stdbool.h>
 #include <stddef.h>
@@ -28,32 +27,21 @@ static const struct {
 	const char *noun;
 } common[] = { { "schema_version", "schema" }, { "suite", "suite" }, { "machine_id", "machine" } };
 
-enum { PATH_BYTES = 4096 };
-
 struct merge {
 	const char *const *folders;
 	size_t count;
-	struct csv_table *results; /* of each */
-	char *folder;              /* the one that is made */
-	char *error;               /* room for MERGE_ERROR_BYTES */
+	struct csv_table *results;     /* of each */
+	const struct csv_table *first; /* the first of them that has a run, or else the last */
+	char *folder;                  /* the one that is made */
+	char *error;                   /* room for MERGE_ERROR_BYTES */
 };
-
-static const char *text(const struct csv_table *table, size_t row, const char *column)
-{
-	return csv_read_text(table, row, csv_read_column(table, column));
-}
-
-static const char *name_of(const struct csv_table *table, size_t column)
-{
-	return table->text + table->cells[column];
-}
 
 static int check_columns(const struct csv_table *first, const struct csv_table *other,
                          char error[MERGE_ERROR_BYTES])
 {
 	bool same = first->columns == other->columns;
 	for (size_t i = 0; i < first->columns && same; i++)
-		same = strcmp(name_of(first, i), name_of(other, i)) == 0;
+		same = strcmp(csv_read_name(first, i), csv_read_name(other, i)) == 0;
 	if (same)
 		return 0;
 	return sentence(error, MERGE_ERROR_BYTES, "%s and %s have different columns", other->path,
@@ -65,8 +53,8 @@ static int check_common(const struct csv_table *first, const struct csv_table *o
                         const char *column, const char *noun, char error[MERGE_ERROR_BYTES])
 {
 	for (size_t row = 0; row < other->rows && first->rows > 0; row++) {
-		const char *ours = text(first, 0, column);
-		const char *theirs = text(other, row, column);
+		const char *ours = csv_read_cell(first, 0, column);
+		const char *theirs = csv_read_cell(other, row, column);
 		if (strcmp(ours, theirs) != 0)
 			return sentence(error, MERGE_ERROR_BYTES,
 			                "%s has a different %s than %s: its %s is %s, not %s",
@@ -80,14 +68,15 @@ static int check_engines(const struct csv_table *one, const struct csv_table *ot
                          char error[MERGE_ERROR_BYTES])
 {
 	for (size_t i = 0; i < one->rows; i++) {
-		const char *digest = text(one, i, "engine_digest");
+		const char *digest = csv_read_cell(one, i, "engine_digest");
 		for (size_t j = 0; j < other->rows && digest[0] != '\0'; j++) {
-			if (strcmp(text(one, i, "engine"), text(other, j, "engine")) == 0 &&
-			    strcmp(digest, text(other, j, "engine_digest")) != 0)
+			if (strcmp(csv_read_cell(one, i, "engine"),
+			           csv_read_cell(other, j, "engine")) == 0 &&
+			    strcmp(digest, csv_read_cell(other, j, "engine_digest")) != 0)
 				return sentence(
 				    error, MERGE_ERROR_BYTES,
 				    "%s and %s have different versions of the engine %s", one->path,
-				    other->path, text(one, i, "engine"));
+				    other->path, csv_read_cell(one, i, "engine"));
 		}
 	}
 	return 0;
@@ -96,7 +85,7 @@ static int check_engines(const struct csv_table *one, const struct csv_table *ot
 static bool has_build(const struct csv_table *table, const char *build_id)
 {
 	for (size_t row = 0; row < table->rows; row++) {
-		if (strcmp(text(table, row, "build_id"), build_id) == 0)
+		if (strcmp(csv_read_cell(table, row, "build_id"), build_id) == 0)
 			return true;
 	}
 	return false;
@@ -107,7 +96,7 @@ static int check_builds(const struct csv_table *one, const struct csv_table *oth
                         char error[MERGE_ERROR_BYTES])
 {
 	for (size_t row = 0; row < one->rows && other->rows > 0; row++) {
-		const char *build_id = text(one, row, "build_id");
+		const char *build_id = csv_read_cell(one, row, "build_id");
 		if (!has_build(other, build_id))
 			return sentence(error, MERGE_ERROR_BYTES,
 			                "%s has runs of build %s, but %s has none", one->path,
@@ -128,8 +117,8 @@ static int compare_runs(const void *left, const void *right)
 
 static bool is_simulated(const struct csv_table *results, size_t row)
 {
-	return strcmp(text(results, row, "clock"), "virtual") == 0 &&
-	       strcmp(text(results, row, "status"), "ok") == 0;
+	return strcmp(csv_read_cell(results, row, "clock"), "virtual") == 0 &&
+	       strcmp(csv_read_cell(results, row, "status"), "ok") == 0;
 }
 
 /* A run that is there twice would count twice. So would two simulations with the same seed, which
@@ -148,8 +137,8 @@ static int check_runs(const struct csv_table *results, size_t count, bool by_see
 		for (size_t row = 0; row < results[i].rows; row++)
 			if (!by_seed || is_simulated(&results[i], row))
 				runs[used++] =
-				    (struct known_run){ text(&results[i], row,
-					                     by_seed ? "seed" : "run_id"),
+				    (struct known_run){ csv_read_cell(&results[i], row,
+					                              by_seed ? "seed" : "run_id"),
 					                results[i].path };
 	}
 	qsort(runs, used, sizeof(*runs), compare_runs);
@@ -170,12 +159,10 @@ static int check_runs(const struct csv_table *results, size_t count, bool by_see
 
 /* ${results}: of each folder. Errors: EINVAL with a sentence that names the first difference in
  * ${error}; ENOMEM. */
-static int merge_check(const struct csv_table *results, size_t count, char error[MERGE_ERROR_BYTES])
+static int merge_check(const struct csv_table *results, size_t count, const struct csv_table *first,
+                       char error[MERGE_ERROR_BYTES])
 {
-	const struct csv_table *first = results; /* that holds a run */
 	int failure = 0;
-	while (first < results + count - 1 && first->rows == 0)
-		first++;
 	for (size_t i = 0; i < count && failure == 0; i++) {
 		failure = check_columns(first, &results[i], error);
 		for (size_t j = 0; j < sizeof(common) / sizeof(common[0]) && failure == 0; j++)
@@ -193,18 +180,15 @@ static int merge_check(const struct csv_table *results, size_t count, char error
 	return failure == 0 ? check_runs(results, count, true, error) : failure;
 }
 
-static void path_in(const char *folder, const char *name, char path[PATH_BYTES])
-{
-	sentence(path, PATH_BYTES, "%s/%s", folder, name);
-}
-
 static int read_all(struct merge *merge)
 {
 	int failure = 0;
 	for (size_t i = 0; i < merge->count && failure == 0; i++) {
-		char path[PATH_BYTES];
-		path_in(merge->folders[i], REPORT_RESULTS_NAME, path);
+		char path[PATH_MAX];
+		files_path(merge->folders[i], REPORT_RESULTS_NAME, path);
 		failure = csv_read(path, &merge->results[i], merge->error, MERGE_ERROR_BYTES);
+		if (i == 0 || merge->first->rows == 0)
+			merge->first = &merge->results[i];
 	}
 	return failure;
 }
@@ -212,12 +196,12 @@ static int read_all(struct merge *merge)
 /* Append all rows of the files ${name}; the first of them that is there gives the header. */
 static int merge_file(const struct merge *merge, const char *name)
 {
-	char to[PATH_BYTES];
+	char to[PATH_MAX];
 	int failure = 0;
-	path_in(merge->folder, name, to);
+	files_path(merge->folder, name, to);
 	for (size_t i = 0; i < merge->count && failure == 0; i++) {
-		char from[PATH_BYTES];
-		path_in(merge->folders[i], name, from);
+		char from[PATH_MAX];
+		files_path(merge->folders[i], name, from);
 		if (access(from, F_OK) != 0)
 			continue;
 		if (access(to, F_OK) != 0)
@@ -230,50 +214,16 @@ static int merge_file(const struct merge *merge, const char *name)
 	return failure;
 }
 
-/* The files of numbers that any folder has, each once, but for the results and what is no row of a
- * run, as that can be made again. */
-static int merge_details(const struct merge *merge)
+/* Merge each file of numbers once. Those without rows of runs can be computed again. */
+static int merge_detail(const char *path, const void *context, char error[MERGE_ERROR_BYTES])
 {
-	int failure = 0;
-	for (size_t i = 0; i < merge->count && failure == 0; i++) {
-		DIR *entries = opendir(merge->folders[i]);
-		if (entries == NULL)
-			return sentence(merge->error, MERGE_ERROR_BYTES, "%s: %s",
-			                merge->folders[i], strerror(errno));
-		for (const struct dirent *entry;
-		     failure == 0 && (entry = readdir(entries)) != NULL;) {
-			char from[PATH_BYTES];
-			char to[PATH_BYTES];
-			path_in(merge->folders[i], entry->d_name, from);
-			path_in(merge->folder, entry->d_name, to);
-			if (report_is_detail(entry->d_name) && csv_edit_has(from, "run_id") &&
-			    access(to, F_OK) != 0)
-				failure = merge_file(merge, entry->d_name);
-		}
-		closedir(entries);
-	}
-	return failure;
-}
-
-/* The whole of ${folder}'s scenario, to be freed; NULL with errno set. */
-static char *read_scenario(const char *folder)
-{
-	char path[PATH_BYTES];
-	path_in(folder, SUITE_RESOLVED_NAME, path);
-	return files_read(path);
-}
-
-static int write_scenario(const struct merge *merge, const char *name, const char *text)
-{
-	char path[PATH_BYTES];
-	path_in(merge->folder, name, path);
-	FILE *out = fopen(path, "wxe");
-	bool good = out != NULL && fputs(text, out) >= 0;
-	if (out != NULL && fclose(out) != 0)
-		good = false;
-	if (!good)
-		sentence(merge->error, MERGE_ERROR_BYTES, "%s: %s", path, strerror(errno));
-	return good ? 0 : EIO;
+	const struct merge *merge = context;
+	char to[PATH_MAX];
+	(void)error; /* the same as merge->error */
+	files_path(merge->folder, basename(path), to);
+	return csv_edit_has(path, "run_id") && access(to, F_OK) != 0
+	           ? merge_file(merge, basename(path))
+	           : 0;
 }
 
 /* What a scenario says, without the comment on where it comes from. */
@@ -306,7 +256,8 @@ static int unite_searches(const struct merge *merge, char *const *texts)
 	const int failure = all == NULL ? ENOMEM
 	                    : strstr(all, "\nsearch = ") == NULL
 	                        ? 0
-	                        : write_scenario(merge, SUITE_RESOLVED_NAME, all);
+	                        : files_create(merge->folder, SUITE_RESOLVED_NAME, all,
+	                                       merge->error, MERGE_ERROR_BYTES);
 	free(all);
 	return failure;
 }
@@ -318,20 +269,19 @@ static int merge_scenarios(const struct merge *merge)
 	bool same = true;
 	int failure = texts != NULL ? 0 : ENOMEM;
 	for (size_t i = 0; i < merge->count && failure == 0; i++) {
-		texts[i] = read_scenario(merge->folders[i]);
-		if (texts[i] == NULL) {
-			failure = errno;
-			sentence(merge->error, MERGE_ERROR_BYTES, "%s/" SUITE_RESOLVED_NAME ": %s",
-			         merge->folders[i], strerror(failure));
-		} else {
+		char path[PATH_MAX];
+		texts[i] = files_read(files_path(merge->folders[i], SUITE_RESOLVED_NAME, path));
+		if (texts[i] == NULL)
+			failure = files_explain(errno, path, merge->error, MERGE_ERROR_BYTES);
+		else
 			same &= strcmp(behind_comment(texts[0]), behind_comment(texts[i])) == 0;
-		}
 	}
 	for (size_t i = 0; i < (same ? 1 : merge->count) && failure == 0; i++) {
 		char name[64] = SUITE_RESOLVED_NAME;
 		if (!same)
 			sentence(name, sizeof(name), "resolved-%zu.ini", i + 1);
-		failure = write_scenario(merge, name, texts[i]);
+		failure =
+		    files_create(merge->folder, name, texts[i], merge->error, MERGE_ERROR_BYTES);
 	}
 	if (failure == 0 && !same)
 		failure = unite_searches(merge, texts);
@@ -359,34 +309,24 @@ static int merge_traces(const struct merge *merge)
 	return failure;
 }
 
-static const char *suite_of(const struct merge *merge)
-{
-	for (size_t i = 0; i < merge->count; i++) {
-		const struct csv_table *table = &merge->results[i];
-		if (table->rows > 0)
-			return csv_read_text(table, 0, csv_read_column(table, "suite"));
-	}
-	return NULL;
-}
-
 /* All that is to be there, the results last. */
 static int put_together(struct merge *merge, const char *parent)
 {
-	const char *suite = suite_of(merge);
-	if (suite == NULL)
+	if (merge->first->rows == 0)
 		return sentence(merge->error, MERGE_ERROR_BYTES, "no runs found in %s%s",
 		                merge->folders[0],
 		                merge->count > 1 ? " or the other directories" : "");
-	int failure =
-	    run_folder_make(parent, suite, dmonitor_clock_wall_ns(), &merge->folder, merge->error);
+	int failure = run_folder_make(parent, csv_read_cell(merge->first, 0, "suite"),
+	                              dmonitor_clock_wall_ns(), &merge->folder, merge->error);
 	if (failure == 0)
 		failure = manifest_merge(merge->folders, merge->count, merge->folder, merge->error);
 	if (failure == 0)
 		failure = merge_scenarios(merge);
 	if (failure == 0)
 		failure = merge_traces(merge);
-	if (failure == 0)
-		failure = merge_details(merge);
+	for (size_t i = 0; i < merge->count && failure == 0; i++)
+		failure =
+		    report_visit_details(merge->folders[i], merge_detail, merge, merge->error);
 	if (failure == 0)
 		failure = merge_file(merge, REPORT_RESULTS_NAME);
 	return failure;
@@ -400,7 +340,7 @@ int merge_folders(const char *const *folders, size_t count, const char *parent, 
 	merge.results = calloc(count, sizeof(*merge.results));
 	int failure = merge.results != NULL ? read_all(&merge) : ENOMEM;
 	if (failure == 0)
-		failure = merge_check(merge.results, count, error);
+		failure = merge_check(merge.results, count, merge.first, error);
 	if (failure == 0)
 		failure = put_together(&merge, parent);
 	for (size_t i = 0; i < count && merge.results != NULL; i++)

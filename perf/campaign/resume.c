@@ -24,14 +24,10 @@ static const char *const build_facts[] = {
 /* Read the scenario that ${folder} was begun with. */
 static int read_scenario(const char *folder, struct ini **ini, char error[RESUME_ERROR_BYTES])
 {
-	char *path = NULL;
+	char path[PATH_MAX];
 	struct ini_error wrong;
-	int failure = 0;
-	if (asprintf(&path, "%s/" SUITE_RESOLVED_NAME, folder) < 0)
-		return ENOMEM;
-	char *text = files_read(path);
-	if (text == NULL)
-		failure = errno;
+	char *text = files_read(files_path(folder, SUITE_RESOLVED_NAME, path));
+	int failure = text != NULL ? 0 : errno;
 	if (failure != 0)
 		sentence(error, RESUME_ERROR_BYTES, "%s: %s", path,
 		         failure == EPROTO ? "the file is empty" : strerror(failure));
@@ -39,7 +35,6 @@ static int read_scenario(const char *folder, struct ini **ini, char error[RESUME
 		failure =
 		    sentence(error, RESUME_ERROR_BYTES, "%s:%zu: %s", path, wrong.line, wrong.text);
 	free(text);
-	free(path);
 	return failure;
 }
 
@@ -115,17 +110,11 @@ static int check_scenario(const struct resume *resume, char error[RESUME_ERROR_B
 	return failure;
 }
 
-static const char *text(const struct csv_table *table, size_t row, const char *column)
-{
-	return csv_read_text(table, row, csv_read_column(table, column));
-}
-
 static int read_results(const char *folder, struct csv_table *table, char error[RESUME_ERROR_BYTES])
 {
-	char *path;
+	char path[PATH_MAX];
 	bool cut;
-	if (asprintf(&path, "%s/" REPORT_RESULTS_NAME, folder) < 0)
-		return ENOMEM;
+	files_path(folder, REPORT_RESULTS_NAME, path);
 	int failure = csv_read_recovered(path, table, &cut, error, RESUME_ERROR_BYTES);
 	if (failure == 0 && table->columns > 0 && !report_has_our_columns(table)) {
 		csv_read_free(table);
@@ -135,7 +124,6 @@ static int read_results(const char *folder, struct csv_table *table, char error[
 		             "resume with the version that wrote it, or start a new run",
 		             path);
 	}
-	free(path);
 	return failure;
 }
 
@@ -166,8 +154,8 @@ static int check_origin(const struct resume *resume, const struct csv_table *tab
                         char error[RESUME_ERROR_BYTES])
 {
 	const struct provenance *own = &resume->builds[SCHEDULE_OWN];
-	const char *machine_id = text(table, row, "machine_id");
-	const char *build_id = text(table, row, "build_id");
+	const char *machine_id = csv_read_cell(table, row, "machine_id");
+	const char *build_id = csv_read_cell(table, row, "build_id");
 	if (strcmp(machine_id, own->machine_id) != 0)
 		return tell_other(resume, "machine", machine_id, own->machine_id, machine_facts,
 		                  error);
@@ -179,22 +167,22 @@ static int check_origin(const struct resume *resume, const struct csv_table *tab
 static int take_row(const struct resume *resume, const struct csv_table *table, size_t row,
                     int64_t *last_order, char error[RESUME_ERROR_BYTES])
 {
-	int build = build_of(resume, text(table, row, "build_id"));
-	int64_t repetition = strtoll(text(table, row, "repetition"), NULL, 10);
-	const char *point_id = text(table, row, "point_id");
+	int build = build_of(resume, csv_read_cell(table, row, "build_id"));
+	int64_t repetition = strtoll(csv_read_cell(table, row, "repetition"), NULL, 10);
+	const char *point_id = csv_read_cell(table, row, "point_id");
 	struct trial *trial = schedule_find(resume->schedule, point_id, repetition, (size_t)build);
 	if (trial == NULL)
 		return sentence(error, RESUME_ERROR_BYTES,
 		                "%s:%zu: repetition %" PRId64
 		                " of point %s does not belong to this suite",
 		                table->path, table->lines[row + 1], repetition, point_id);
-	int64_t order = strtoll(text(table, row, "order_index"), NULL, 10);
+	int64_t order = strtoll(csv_read_cell(table, row, "order_index"), NULL, 10);
 	if (order > *last_order)
 		*last_order = order;
 	double throughput;
 	int failure = csv_read_number(table, row, csv_read_column(table, "ops_per_second"),
 	                              &throughput, error, RESUME_ERROR_BYTES);
-	bool good = strcmp(text(table, row, "status"), "ok") == 0 && throughput > 0;
+	bool good = strcmp(csv_read_cell(table, row, "status"), "ok") == 0 && throughput > 0;
 	if (failure == 0 && good && trial->state != TRIAL_GOOD)
 		schedule_note(resume->schedule, trial, true, throughput);
 	return failure;

@@ -47,19 +47,13 @@ static int make_new(const char *parent, const char *name, char **folder)
 /* Let ${parent}/latest point to ${name}: at every instant it points to some folder. */
 static int point_latest(const char *parent, const char *name)
 {
-	char *latest = NULL;
-	char *draft = NULL;
-	int failure = ENOMEM;
-	if (asprintf(&latest, "%s/latest", parent) < 0)
-		return ENOMEM;
-	if (asprintf(&draft, "%s.%ld", latest, (long)getpid()) >= 0)
-		failure = symlink(name, draft) == 0 ? 0 : errno;
-	if (failure == 0 && rename(draft, latest) != 0) {
-		failure = errno;
+	char latest[PATH_MAX], draft[PATH_MAX + 32];
+	sentence(draft, sizeof(draft), "%s/latest.%ld", parent, (long)getpid());
+	if (symlink(name, draft) != 0)
+		return errno;
+	const int failure = rename(draft, files_path(parent, "latest", latest)) == 0 ? 0 : errno;
+	if (failure != 0)
 		unlink(draft);
-	}
-	free(latest);
-	free(draft);
 	return failure;
 }
 

@@ -1,8 +1,6 @@
 /* verb_plot.c: plot: charts of results that are there. */
 #include "verbs.h"
 
-#include <stdlib.h>
-
 #include "perf/campaign/campaign.h"
 #include "perf/charts/chart.h"
 #include "perf/campaign/run_folder.h"
@@ -54,13 +52,12 @@ int verb_plot(int argc, char **argv)
 	const char *results = verbs_results(&parser);
 	if (results == NULL)
 		return EXIT_CODE_USAGE;
-	char *beside = verbs_beside(results, CHART_FOLDER_NAME);
-	if (beside == NULL)
-		return EXIT_CODE_FAILED;
-	const char *output = request.output != NULL ? request.output : beside;
+	char beside[PATH_MAX];
+	const char *output = request.output != NULL
+	                         ? request.output
+	                         : verbs_beside(results, CHART_FOLDER_NAME, beside);
 	code = chart_draw_path(results, output, &request.choice, stderr);
 	if (code == 0)
 		printf("charts   %s\n", output);
-	free(beside);
 	return code;
 }

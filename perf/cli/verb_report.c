@@ -1,7 +1,6 @@
 /* verb_report.c: report: one page on results that are there. */
 #include "verbs.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "perf/campaign/campaign.h"
@@ -37,12 +36,11 @@ int verb_report(int argc, char **argv)
 	const char *results = verbs_results(&parser);
 	if (results == NULL)
 		return EXIT_CODE_USAGE;
-	char *beside = verbs_beside(results, "report.html");
-	if (beside == NULL)
-		return EXIT_CODE_FAILED;
-	code = html_report(results, output != NULL ? output : beside, stderr);
-	if (code == 0 && (output == NULL || strcmp(output, "-") != 0))
-		printf("report   %s\n", output != NULL ? output : beside);
-	free(beside);
+	char beside[PATH_MAX];
+	if (output == NULL)
+		output = verbs_beside(results, HTML_REPORT_NAME, beside);
+	code = html_report(results, output, stderr);
+	if (code == 0 && strcmp(output, "-") != 0)
+		printf("report   %s\n", output);
 	return code;
 }

@@ -4,6 +4,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "monitor/base/sentence.h"
 #include "monitor/base/suggest.h"
 #include "perf/campaign/run_folder.h"
 
@@ -86,15 +87,14 @@ const char *verbs_results(const struct option_parser *parser)
 	return NULL;
 }
 
-char *verbs_beside(const char *results, const char *name)
+const char *verbs_beside(const char *results, const char *name, char path[PATH_MAX])
 {
 	struct stat status;
-	char *path;
 	const char *slash = strrchr(results, '/');
 	const bool folder = stat(results, &status) == 0 && S_ISDIR(status.st_mode);
 	const int length = folder          ? (int)strlen(results)
 	                   : slash != NULL ? (int)(slash + 1 - results)
 	                                   : 0;
-	const int written = asprintf(&path, "%.*s%s%s", length, results, folder ? "/" : "", name);
-	return written >= 0 ? path : NULL;
+	sentence(path, PATH_MAX, "%.*s%s%s", length, results, folder ? "/" : "", name);
+	return path;
 }

@@ -2,6 +2,7 @@
 #ifndef PERF_VERBS_H
 #define PERF_VERBS_H
 
+#include <limits.h>
 #include <stdbool.h>
 #include <stdio.h>
 
@@ -44,8 +45,8 @@ int verb_help(int argc, char **argv);
  * there are more. */
 const char *verbs_results(const struct option_parser *parser);
 
-/* The path of ${name} beside ${results}, a folder or a file; to be freed; NULL without memory. */
-char *verbs_beside(const char *results, const char *name);
+/* Write the path of ${name} beside ${results}, a folder or a file, and return it. */
+const char *verbs_beside(const char *results, const char *name, char path[PATH_MAX]);
 
 /* The verb called ${name}, or NULL. */
 const struct verb *verbs_find(const char *name);

@@ -4,7 +4,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "monitor/base/sentence.h"
+#include "monitor/base/files.h"
 #include "csv_write.h"
 
 /* What stands in column ${to} of a row. */
@@ -20,16 +20,10 @@ static const char *cell(const struct csv_table *from, size_t row, const char *to
 	return csv_read_text(from, row, column);
 }
 
-/* The name of a column: the header's cells come first. */
-static const char *name_of(const struct csv_table *table, size_t column)
-{
-	return table->text + table->cells[column];
-}
-
 static void write_header(const struct csv_table *table, FILE *file)
 {
 	for (size_t i = 0; i < table->columns; i++)
-		csv_write_cell(file, i == 0, name_of(table, i));
+		csv_write_cell(file, i == 0, csv_read_name(table, i));
 	if (table->columns > 0)
 		csv_write_end(file);
 }
@@ -49,10 +43,7 @@ static int open_file(const char *path, const char *mode, FILE **file,
                      char error[CSV_EDIT_ERROR_BYTES])
 {
 	*file = fopen(path, mode);
-	int failure = *file != NULL ? 0 : errno;
-	if (failure != 0)
-		sentence(error, CSV_EDIT_ERROR_BYTES, "%s: %s", path, strerror(failure));
-	return failure;
+	return files_explain(*file != NULL ? 0 : errno, path, error, CSV_EDIT_ERROR_BYTES);
 }
 
 int csv_edit_begin(const char *from, const char *to, char error[CSV_EDIT_ERROR_BYTES])
@@ -84,8 +75,9 @@ int csv_edit_append(const char *from, const char *to, const struct csv_substitut
 		failure = open_file(to, "ae", &file, error);
 	for (size_t row = 0; row < table.rows && failure == 0; row++) {
 		for (size_t i = 0; i < header.columns; i++)
-			csv_write_cell(file, i == 0,
-			               cell(&table, row, name_of(&header, i), substitutes, count));
+			csv_write_cell(
+			    file, i == 0,
+			    cell(&table, row, csv_read_name(&header, i), substitutes, count));
 		csv_write_end(file);
 	}
 	if (file != NULL)

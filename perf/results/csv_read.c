@@ -126,10 +126,15 @@ void csv_read_free(struct csv_table *table)
 	*table = (struct csv_table){ 0 };
 }
 
+const char *csv_read_name(const struct csv_table *table, size_t column)
+{
+	return table->text + table->cells[column];
+}
+
 int csv_read_column(const struct csv_table *table, const char *name)
 {
 	for (size_t i = 0; i < table->columns; i++) {
-		if (strcmp(table->text + table->cells[i], name) == 0)
+		if (strcmp(csv_read_name(table, i), name) == 0)
 			return (int)i;
 	}
 	return -1;
@@ -154,7 +159,7 @@ int csv_read_number(const struct csv_table *table, size_t row, int column, doubl
 	if (decimal_read(text, value) == 0)
 		return 0;
 	snprintf(error, room, "%s:%zu: column \"%s\": \"%s\" is not a number%s", table->path,
-	         table->lines[row + 1], table->text + table->cells[column], text,
+	         table->lines[row + 1], csv_read_name(table, (size_t)column), text,
 	         csv_value_hint(text));
 	return EINVAL;
 }

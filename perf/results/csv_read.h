@@ -39,6 +39,8 @@ int csv_read_header(const char *path, struct csv_table *table, char *error, size
 
 void csv_read_free(struct csv_table *table);
 
+const char *csv_read_name(const struct csv_table *table, size_t column);
+
 /* The index of the column called ${name}, or -1. */
 int csv_read_column(const struct csv_table *table, const char *name);
 

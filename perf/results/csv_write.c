@@ -50,17 +50,9 @@ void csv_write_end(FILE *file)
 	fputc('\n', file);
 }
 
-/* Describe ${failure}, unless it is 0, and return it. */
-static int explain(int failure, const char *path, char *error, size_t room)
-{
-	if (failure != 0)
-		sentence(error, room, "%s: %s", path, strerror(failure));
-	return failure;
-}
-
 int csv_write_close(FILE *file, const char *path, char *error, size_t room)
 {
-	return explain(files_close(file), path, error, room);
+	return files_explain(files_close(file), path, error, room);
 }
 
 int csv_write_whole(const char *path, csv_writer *write, void *context, char *error, size_t room)
@@ -68,10 +60,10 @@ int csv_write_whole(const char *path, csv_writer *write, void *context, char *er
 	struct files_draft draft;
 	int failure = files_open_draft(&draft, path, ".new", "we");
 	if (failure != 0)
-		return explain(failure, draft.path, error, room);
+		return files_explain(failure, draft.path, error, room);
 	failure = write(draft.file, context, error, room);
 	if (failure == 0)
-		return explain(files_commit_draft(&draft), path, error, room);
+		return files_explain(files_commit_draft(&draft), path, error, room);
 	files_discard_draft(&draft);
 	return failure;
 }

@@ -4,7 +4,6 @@
 #include <errno.h>
 #include <stdbool.h>
 #include <stdlib.h>
-#include <string.h>
 #include <unistd.h>
 
 #include <cjson/cJSON.h>
@@ -207,20 +206,16 @@ int manifest_write(const struct manifest *manifest, const char *folder,
                    char error[MANIFEST_ERROR_BYTES])
 {
 	char *text = cJSON_Print(manifest->root);
-	char *file = NULL;
+	char file[PATH_MAX];
 	struct files_draft draft;
 	int failure = ENOMEM;
-	if (text != NULL && asprintf(&file, "%s/" MANIFEST_NAME, folder) >= 0 &&
-	    (failure = files_open_draft(&draft, file, ".new", "we")) == 0) {
+	files_path(folder, MANIFEST_NAME, file);
+	if (text != NULL && (failure = files_open_draft(&draft, file, ".new", "we")) == 0) {
 		fprintf(draft.file, "%s\n", text);
 		failure = files_commit_draft(&draft);
 	}
-	if (failure != 0)
-		sentence(error, MANIFEST_ERROR_BYTES, "%s/" MANIFEST_NAME ": %s", folder,
-		         strerror(failure));
 	cJSON_free(text);
-	free(file);
-	return failure;
+	return files_explain(failure, file, error, MANIFEST_ERROR_BYTES);
 }
 
 void manifest_free(struct manifest **manifest)

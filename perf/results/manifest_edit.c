@@ -25,12 +25,8 @@ int manifest_read(const char *path, struct cJSON **root)
 
 static int read_in(const char *folder, cJSON **root)
 {
-	char *path;
-	if (asprintf(&path, "%s/" MANIFEST_NAME, folder) < 0)
-		return ENOMEM;
-	int failure = manifest_read(path, root);
-	free(path);
-	return failure;
+	char path[PATH_MAX];
+	return manifest_read(files_path(folder, MANIFEST_NAME, path), root);
 }
 
 int manifest_add_baseline(struct manifest *manifest, const char *program,

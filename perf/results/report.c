@@ -2,7 +2,9 @@
  * files or in none: where the disk is full, what has been written of it is taken back. */
 #include "report.h"
 
+#include <dirent.h>
 #include <errno.h>
+#include <fnmatch.h>
 #include <stdarg.h>
 #include <stdio_ext.h>
 #include <stdlib.h>
@@ -12,6 +14,7 @@
 
 #include "csv_read.h"
 #include "csv_write.h"
+#include "monitor/base/files.h"
 #include "report_tables.h"
 #include "monitor/base/sentence.h"
 
@@ -19,7 +22,7 @@
 enum { RELEASED_COLUMNS = 172 };
 
 struct output {
-	char *path;
+	char path[PATH_MAX];
 	FILE *file;       /* NULL: not wanted */
 	off_t kept_bytes; /* its length without the run that is being added */
 	size_t columns;   /* of results: an older file has fewer */
@@ -48,14 +51,7 @@ static int sync_output(const struct output *output, char error[REPORT_ERROR_BYTE
 {
 	if (output->file == NULL)
 		return 0;
-	errno = 0;
-	bool good = fflush(output->file) == 0 && !ferror(output->file);
-	/* A pipe or a terminal cannot be synced, and need not be. */
-	if (good && (fsync(fileno(output->file)) == 0 || errno == EINVAL || errno == EROFS))
-		return 0;
-	int failure = errno != 0 ? errno : EIO;
-	sentence(error, REPORT_ERROR_BYTES, "%s: %s", output->path, strerror(failure));
-	return failure;
+	return files_explain(files_sync(output->file), output->path, error, REPORT_ERROR_BYTES);
 }
 
 /* The results last: a row stands for all that the other files hold of its run. */
@@ -64,38 +60,26 @@ static int sync_all(const struct report *report, char error[REPORT_ERROR_BYTES])
 	int failure = 0;
 	for (size_t i = 0; i < REPORT_TABLES && failure == 0; i++)
 		failure = sync_output(&report->tables[i], error);
-	if (failure == 0)
-		failure = sync_output(&report->results, error);
-	if (failure == 0)
-		failure = sync_output(&report->appended, error);
-	return failure;
+	return failure != 0 ? failure : sync_output(&report->results, error);
 }
 
-static int open_output(struct output *output, const char *folder, const char *name,
-                       const char *mode, char error[REPORT_ERROR_BYTES])
+/* Open ${path}. If it is new or empty, it gets the header of the file called ${name}. */
+static int open_output(struct output *output, const char *path, const char *name, const char *mode,
+                       char error[REPORT_ERROR_BYTES])
 {
-	int failure =
-	    asprintf(&output->path, "%s%s%s", folder, folder[0] != '\0' ? "/" : "", name) < 0
-	        ? ENOMEM
-	        : 0;
-	if (failure != 0) {
-		output->path = NULL;
-		sentence(error, REPORT_ERROR_BYTES, "%s: out of memory", name);
-		return failure;
-	}
-	output->file = fopen(output->path, mode);
-	if (output->file != NULL)
-		return 0;
-	failure = errno;
-	sentence(error, REPORT_ERROR_BYTES, "%s: %s", output->path, strerror(failure));
-	return failure;
+	sentence(output->path, sizeof(output->path), "%s", path);
+	output->file = fopen(path, mode);
+	if (output->file == NULL)
+		return files_explain(errno, path, error, REPORT_ERROR_BYTES);
+	if (fseek(output->file, 0, SEEK_END) == 0 && ftell(output->file) == 0)
+		columns_write_header(name, output->file);
+	return sync_output(output, error);
 }
 
 static void close_output(struct output *output)
 {
 	if (output->file != NULL)
 		fclose(output->file);
-	free(output->path);
 }
 
 /* Whether a table has the first columns of ours, and no others. */
@@ -116,11 +100,21 @@ bool report_has_our_columns(const struct csv_table *table)
 	return table->columns == count && has_first_columns(table);
 }
 
-bool report_is_detail(const char *name)
+int report_visit_details(const char *folder, report_visitor *visit, const void *context,
+                         char error[REPORT_ERROR_BYTES])
 {
-	size_t length = strlen(name);
-	return length > 4 && strcmp(name + length - 4, ".csv") == 0 &&
-	       strcmp(name, REPORT_RESULTS_NAME) != 0;
+	char path[PATH_MAX];
+	int failure = 0;
+	DIR *entries = opendir(folder);
+	if (entries == NULL)
+		return files_explain(errno, folder, error, REPORT_ERROR_BYTES);
+	for (const struct dirent *entry; failure == 0 && (entry = readdir(entries)) != NULL;) {
+		const char *name = entry->d_name;
+		if (fnmatch("?*.csv", name, 0) == 0 && strcmp(name, REPORT_RESULTS_NAME) != 0)
+			failure = visit(files_path(folder, name, path), context, error);
+	}
+	closedir(entries);
+	return failure;
 }
 
 int report_check_csv(const char *file, char error[REPORT_ERROR_BYTES])
@@ -128,11 +122,8 @@ int report_check_csv(const char *file, char error[REPORT_ERROR_BYTES])
 	struct stat status;
 	if (stat(file, &status) != 0 && errno == ENOENT)
 		return 0;
-	if (access(file, R_OK | W_OK) != 0) {
-		int failure = errno;
-		sentence(error, REPORT_ERROR_BYTES, "%s: %s", file, strerror(failure));
-		return failure;
-	}
+	if (access(file, R_OK | W_OK) != 0)
+		return files_explain(errno, file, error, REPORT_ERROR_BYTES);
 	if (status.st_size == 0)
 		return 0;
 	struct csv_table table;
@@ -171,10 +162,19 @@ static size_t count_columns(const char *path)
 	return count;
 }
 
-/* A file that is new or empty gets a header. */
-static bool wants_header(FILE *file)
+/* Open the tables that are ${optional}, or the others. */
+static int open_tables(struct report *report, const char *folder, bool optional, const char *mode,
+                       char error[REPORT_ERROR_BYTES])
 {
-	return fseek(file, 0, SEEK_END) == 0 && ftell(file) == 0;
+	char path[PATH_MAX];
+	int failure = 0;
+	for (size_t i = 0; i < REPORT_TABLES && failure == 0; i++) {
+		const char *name = report_tables[i].name;
+		if (report_tables[i].optional == optional)
+			failure = open_output(&report->tables[i], files_path(folder, name, path),
+			                      name, mode, error);
+	}
+	return failure;
 }
 
 /* ${mode}: of the files in the folder, for fopen(3). All are appended to, as others may do so too.
@@ -187,29 +187,16 @@ static int open_all(const char *folder, const char *csv, const char *mode, struc
 		sentence(error, REPORT_ERROR_BYTES, "%s: out of memory", folder);
 		return ENOMEM;
 	}
-	int failure = open_output(&made->results, folder, REPORT_RESULTS_NAME, mode, error);
-	for (size_t i = 0; i < REPORT_TABLES && failure == 0; i++) {
-		if (!report_tables[i].optional)
-			failure = open_output(&made->tables[i], folder, report_tables[i].name, mode,
-			                      error);
-	}
-	if (failure == 0 && csv != NULL)
-		failure = open_output(&made->appended, "", csv, "a+e", error);
-	if (failure != 0) {
-		report_close(&made);
-		return failure;
-	}
-	if (wants_header(made->results.file))
-		columns_write_header(REPORT_RESULTS_NAME, made->results.file);
-	for (size_t i = 0; i < REPORT_TABLES; i++) {
-		if (made->tables[i].file != NULL && wants_header(made->tables[i].file))
-			columns_write_header(report_tables[i].name, made->tables[i].file);
-	}
+	char path[PATH_MAX];
 	columns_all(&made->results.columns);
-	made->appended.columns = csv != NULL ? count_columns(csv) : 0;
-	if (csv != NULL && wants_header(made->appended.file))
-		columns_write_header(REPORT_RESULTS_NAME, made->appended.file);
-	failure = sync_all(made, error);
+	int failure = open_output(&made->results, files_path(folder, REPORT_RESULTS_NAME, path),
+	                          REPORT_RESULTS_NAME, mode, error);
+	if (failure == 0)
+		failure = open_tables(made, folder, false, mode, error);
+	if (failure == 0 && csv != NULL) {
+		made->appended.columns = count_columns(csv);
+		failure = open_output(&made->appended, csv, REPORT_RESULTS_NAME, "a+e", error);
+	}
 	if (failure != 0) {
 		report_close(&made);
 		return failure;
@@ -232,16 +219,7 @@ int report_go_on(const char *folder, const char *csv, struct report **report,
 
 int report_open_optional(struct report *report, const char *folder, char error[REPORT_ERROR_BYTES])
 {
-	int failure = 0;
-	for (size_t i = 0; i < REPORT_TABLES && failure == 0; i++) {
-		struct output *output = &report->tables[i];
-		if (!report_tables[i].optional)
-			continue;
-		failure = open_output(output, folder, report_tables[i].name, "ae", error);
-		if (failure == 0 && wants_header(output->file))
-			columns_write_header(report_tables[i].name, output->file);
-	}
-	return failure != 0 ? failure : sync_all(report, error);
+	return open_tables(report, folder, true, "ae", error);
 }
 
 static void note_length(struct output *output)

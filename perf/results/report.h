@@ -49,9 +49,11 @@ int report_open_optional(struct report *report, const char *folder, char error[R
 /* Whether ${table} has exactly our columns. */
 bool report_has_our_columns(const struct csv_table *table);
 
-/* Whether ${name} is that of a file of numbers other than the results: what more there is of runs.
- */
-bool report_is_detail(const char *name);
+/* Call ${visit} for each CSV file in ${folder} other than the results, until a call fails. Errors:
+ * any errno value, with a message in ${error}. */
+typedef int report_visitor(const char *path, const void *context, char error[REPORT_ERROR_BYTES]);
+int report_visit_details(const char *folder, report_visitor *visit, const void *context,
+                         char error[REPORT_ERROR_BYTES]);
 
 /* Add a run to all files and sync them. Errors: any errno value, with a sentence in ${error}; the
  * files are then as they were. */

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
 #include "perf/scenario/workload.h"
 #include "csv_write.h"
@@ -106,9 +107,7 @@ bool samples_file_is(const char *path)
 
 static int complain(const char *path, char *error, size_t room)
 {
-	int failure = errno != 0 ? errno : EIO;
-	sentence(error, room, "%s: %s", path, strerror(failure));
-	return failure;
+	return files_explain(errno != 0 ? errno : EIO, path, error, room);
 }
 
 /* One pass over a file. */

@@ -5,8 +5,8 @@
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
+#include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
 #include "perf/base/cpus.h"
 #include "perf/scenario/suite_trace.h"
@@ -52,11 +52,8 @@ static int read_suite(const char *file, bool stored, struct suite **suite,
 {
 	size_t length = 0;
 	char *text = read_file(file, &length);
-	if (text == NULL) {
-		int failure = errno;
-		snprintf(error, SUITE_ERROR_BYTES, "%s: %s", file, strerror(failure));
-		return failure;
-	}
+	if (text == NULL)
+		return files_explain(errno, file, error, SUITE_ERROR_BYTES);
 	struct suite_sources sources = { process_environment, read_file, terms() };
 	sources.terms.stored = stored;
 	int failure = suite_parse_from(&sources, file, text, length, suite, error);

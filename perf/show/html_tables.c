@@ -4,6 +4,7 @@
 
 #include "perf/analysis/point_name.h"
 #include "html_internal.h"
+#include "monitor/base/files.h"
 #include "perf/results/manifest.h"
 #include "show_comparison.h"
 #include "perf/base/text_table.h"
@@ -98,20 +99,16 @@ static void add_fact(const char *name, const char *value, void *context)
 
 static void write_scenarios(const struct run_set *results, FILE *page)
 {
-	char path[4096];
-	FILE *file;
-	int c;
+	char path[PATH_MAX];
+	char *text = files_read(run_set_beside(results, SUITE_RESOLVED_NAME, path));
 
-	snprintf(path, sizeof(path), "%s/resolved.ini", results->folder);
-	file = fopen(path, "re");
-	if (!file)
+	if (!text)
 		return;
 	fputs("<details><summary>Scenario definitions, including default values</summary>\n<pre>",
 	      page);
-	while ((c = fgetc(file)) != EOF)
-		text_table_escape(page, (char[2]){ (char)c, '\0' });
+	text_table_escape(page, text);
 	fputs("</pre></details>\n", page);
-	fclose(file);
+	free(text);
 }
 
 void html_manifest(const struct run_set *results, FILE *page)
