@@ -29,21 +29,6 @@ static void find_told(struct run_set *set)
 	}
 }
 
-static int compare_ids(const struct run_set_point *a, const char *id, const char *build)
-{
-	int order = strcmp(a->id, id);
-	return order != 0 ? order : strcmp(a->build, build);
-}
-
-static int by_id(const void *left, const void *right, void *context)
-{
-	const struct run_set_point *points = context;
-	const size_t a = *(const size_t *)left;
-	const size_t b = *(const size_t *)right;
-	int order = compare_ids(&points[a], points[b].id, points[b].build);
-	return order != 0 ? order : (a > b) - (a < b);
-}
-
 static int check(const struct csv_table *table, bool named, char error[RUN_SET_ERROR_BYTES])
 {
 	if (named && csv_read_column(table, "point_id") < 0)
@@ -131,46 +116,41 @@ static int read_runs(const char *table, bool with_suspect, bool measured, struct
 		failure = run_set_keys(set);
 	if (failure == 0)
 		failure = run_set_scopes(set);
-	for (size_t i = 0; i < set->count && failure == 0; i++) {
-		set->by_id[i] = i;
-		for (size_t k = 0; k < set->points[i].all; k++)
-			set->run[set->points[i].rows[k]].point = i;
-	}
-	if (failure != 0)
-		return failure;
-	qsort_r(set->by_id, set->count, sizeof(*set->by_id), by_id, set->points);
-	free_metric_choose(set);
-	return 0;
+	if (failure == 0)
+		free_metric_choose(set);
+	return failure;
 }
 
 /* What tables and charts show of each point. */
-static int measure(struct run_set *set, char error[RUN_SET_ERROR_BYTES])
+static int measure(const struct run_set *set, struct run_set_point *point,
+                   char error[RUN_SET_ERROR_BYTES])
 {
-	static const struct measure {
+	struct spread unused; /* these cells are only checked to be numbers */
+	const struct {
 		struct metric metric;
-		size_t offset;
+		struct spread *spread;
 	} measures[] = {
-		{ { .column = "ops_per_second" }, offsetof(struct run_set_point, throughput) },
-		{ { .column = "messages_per_operation" },
-		  offsetof(struct run_set_point, messages) },
+		{ { .column = "ops_per_second" }, &point->throughput },
+		{ { .column = "messages_per_operation" }, &point->messages },
 		{ { .column = "workers_cpu_ns", .more = "server_cpu_ns", .over = "operations" },
-		  offsetof(struct run_set_point, cpu_ns) },
-		{ { .column = "gone_on_median_ns" }, offsetof(struct run_set_point, gone_on_ns) },
-		{ { .column = "kills_stuck", .over = "faults_done" },
-		  offsetof(struct run_set_point, stuck) },
-		{ { .column = "put_p50_ns" }, offsetof(struct run_set_point, put_ns[0]) },
-		{ { .column = "put_p99_ns" }, offsetof(struct run_set_point, put_ns[1]) },
-		{ { .column = "get_p50_ns" }, offsetof(struct run_set_point, get_ns[0]) },
-		{ { .column = "get_p99_ns" }, offsetof(struct run_set_point, get_ns[1]) },
+		  &point->cpu_ns },
+		{ { .column = "gone_on_median_ns" }, &point->gone_on_ns },
+		{ { .column = "kills_stuck", .over = "faults_done" }, &point->stuck },
+		{ { .column = "put_p50_ns", .more = "put_p99_ns" }, &unused },
+		{ { .column = "get_p50_ns", .more = "get_p99_ns" }, &unused },
 	};
+	int failure = 0;
+	for (size_t i = 0; i < sizeof(measures) / sizeof(measures[0]) && failure == 0; i++)
+		failure =
+		    run_set_spread(set, point, &measures[i].metric, measures[i].spread, error);
+	return failure;
+}
+
+static int measure_all(struct run_set *set, char error[RUN_SET_ERROR_BYTES])
+{
 	int failure = run_set_factors(set, error);
-	for (size_t i = 0; i < set->count && failure == 0; i++) {
-		for (size_t k = 0; k < sizeof(measures) / sizeof(measures[0]) && failure == 0; k++)
-			failure = run_set_spread(
-			    set, &set->points[i], &measures[k].metric,
-			    (struct spread *)(void *)((char *)&set->points[i] + measures[k].offset),
-			    error);
-	}
+	for (size_t i = 0; i < set->count && failure == 0; i++)
+		failure = measure(set, &set->points[i], error);
 	return failure != 0 ? failure : pooled_load(set, error);
 }
 
@@ -183,7 +163,7 @@ static int load(const char *path, bool with_suspect, bool measured, struct run_s
 	if (failure == 0 && !(measured && is_comparison(table, &loaded))) {
 		failure = read_runs(table, with_suspect, measured, &loaded, error);
 		if (failure == 0 && measured)
-			failure = measure(&loaded, error);
+			failure = measure_all(&loaded, error);
 		if (failure == 0)
 			failure = run_set_titles(&loaded);
 	}
@@ -220,7 +200,6 @@ void run_set_free(struct run_set *set)
 	free(set->run);
 	free(set->by_point.rows);
 	free(set->by_run_id.rows);
-	free(set->by_id);
 	free(set->members);
 	free(set->scopes);
 	run_set_keys_free(set);
@@ -234,16 +213,14 @@ void run_set_free(struct run_set *set)
 const struct run_set_point *run_set_find(const struct run_set *set, const char *id,
                                          const char *build)
 {
-	size_t low = 0;
-	for (size_t high = set->count; low < high;) {
-		const size_t middle = low + (high - low) / 2;
-		if (compare_ids(&set->points[set->by_id[middle]], id, build) < 0)
-			low = middle + 1;
-		else
-			high = middle;
+	size_t *rows;
+	const size_t count = csv_index_find(&set->by_point, id, &rows);
+	for (size_t i = 0; i < count; i++) {
+		const struct run_set_point *point = &set->points[set->run[rows[i]].point];
+		if (strcmp(point->build, build) == 0)
+			return point;
 	}
-	const struct run_set_point *found = low < set->count ? &set->points[set->by_id[low]] : NULL;
-	return found != NULL && compare_ids(found, id, build) == 0 ? found : NULL;
+	return NULL;
 }
 
 const char *run_set_beside(const struct run_set *set, const char *name, char path[PATH_MAX])

@@ -29,6 +29,7 @@ enum {
 struct spread {
 	size_t count;
 	double median, low, high;
+	double variation;         /* the coefficient of variation */
 	bool interval;            /* there are runs enough for one */
 	double bar_low, bar_high; /* the median's 95 % interval; without one: low and high */
 	/* The same figures if every run had its ceiling (see censoring.h); 0 for exact ones. */
@@ -81,13 +82,12 @@ struct run_set_point {
 	/* Only of run_set_load_measured(). Numbers without a value are -1. */
 	struct factor_value factors[FACTORS];
 	long long producers, consumers, processes;
-	struct spread throughput; /* operations a second */
-	struct spread messages;   /* an operation */
-	struct spread cpu_ns;     /* an operation: of the server and all workers together */
-	struct spread gone_on_ns; /* from a fault until somebody else had gone on, median */
-	struct spread stuck;      /* of all kills those after which nobody did */
-	struct spread put_ns[2], get_ns[2]; /* each run's own p50, and p99 */
-	char others[RUN_SET_TITLE_BYTES];   /* the text of FACTOR_OTHER */
+	struct spread throughput;         /* operations a second */
+	struct spread messages;           /* an operation */
+	struct spread cpu_ns;             /* an operation: of the server and all workers together */
+	struct spread gone_on_ns;         /* from a fault until somebody else had gone on, median */
+	struct spread stuck;              /* of all kills those after which nobody did */
+	char others[RUN_SET_TITLE_BYTES]; /* the text of FACTOR_OTHER */
 	struct pooled pooled;
 };
 
@@ -109,11 +109,10 @@ struct run_set {
 	const char *suite;            /* of its first run */
 	struct run_set_point *points; /* in the order of their first runs */
 	size_t count;
-	size_t simulated;                                 /* of these points */
-	struct run_set_run *run;                          /* by row */
-	size_t runs, runs_ok, runs_suspect, runs_lacking; /* as of points */
+	size_t simulated;        /* of these points */
+	struct run_set_run *run; /* by row */
+	size_t runs, runs_ok;    /* as of points */
 	struct csv_index by_point, by_run_id;
-	size_t *by_id;      /* points, by id and build */
 	struct suite *plan; /* resolved.ini, if it is there */
 	struct matrix *matrix;
 	char plan_error[SUITE_ERROR_BYTES]; /* why an existing resolved.ini is unusable, or "" */
@@ -199,13 +198,12 @@ size_t run_set_runs_with(const struct run_set *set, const struct run_set_point *
 bool run_set_unsteady(const struct run_set *set, const struct run_set_point *point);
 
 /**
- * run_set_differences(a, of_a, b, of_b, text, room_bytes):
+ * run_set_differences(a, of_a, of_b, text, room_bytes):
  * In how many factors, as far as there are columns for them, two points differ; the first one is
  * told in ${text}: "capacity: 10 in base, 16 in new".
  */
 size_t run_set_differences(const struct run_set *a, const struct run_set_point *of_a,
-                           const struct run_set *b, const struct run_set_point *of_b, char *text,
-                           size_t room_bytes);
+                           const struct run_set_point *of_b, char *text, size_t room_bytes);
 
 /* The value of ${key} at ${point}, in the form of the key's column: "" if the key
  * does not apply, NULL if neither a column nor resolved.ini has it. */
@@ -261,9 +259,11 @@ size_t run_set_axis(const struct run_set *set, const struct run_set_scope *scope
 size_t run_set_place(const struct run_set_point *const *values, size_t count,
                      const struct run_set_point *point, enum factor factor);
 
-/* For run_set_load() and run_set_load_measured(): make points of rows; read resolved.ini, put the
- * points in its order; find their scopes; give them titles, or read their factors. */
+/* For run_set_load() and run_set_load_measured(): make points of rows; sort them; read
+ * resolved.ini, put the points in its order; find their scopes; give them titles, or read their
+ * factors. */
 int run_set_gather(struct run_set *set, bool with_suspect);
+void run_set_sort(struct run_set *set, int (*compare)(const void *, const void *));
 int run_set_plan(struct run_set *set);
 void run_set_order(struct run_set *set);
 int run_set_keys(struct run_set *set);

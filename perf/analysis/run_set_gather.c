@@ -51,37 +51,30 @@ static const char *worse_audit(const char *a, const char *b)
 	return b;
 }
 
-/* Where the words on a run's fate stand. */
-struct fate {
-	int status, audit, quality;
-	bool with_suspect;
-};
-
-/* Count the run of ${row} for its point. Returns whether it is in its numbers. */
-static bool count_run(struct run_set *set, const struct fate *fate, const size_t *rows,
-                      size_t count, size_t row, struct run_set_point *point)
+/* Count the run of ${row} for its point. */
+static void count_run(struct run_set *set, bool with_suspect, const size_t *rows, size_t count,
+                      size_t row, struct run_set_point *point)
 {
 	const struct csv_table *table = &set->table;
 	struct run_set_run *run = &set->run[row];
-	const char *status = csv_read_text(table, row, fate->status);
-	const char *audit = csv_read_text(table, row, fate->audit);
+	const char *status = csv_read_cell(table, row, "status");
+	const char *audit = csv_read_cell(table, row, "audit");
 	run->good = set->legacy || (strcmp(status, "ok") == 0 && strcmp(audit, "violated") != 0);
 	run->superseded = !run->good && superseded(table, rows, count, row);
 	if (run->superseded)
-		return false;
+		return;
 	run->lacking = strcmp(status, columns_status(RUN_NOT_SUPPORTED)) == 0;
 	if (run->lacking) {
 		point->lacking++;
-		return false;
+		return;
 	}
 	point->runs++;
 	point->audit = point->audit != NULL ? worse_audit(point->audit, audit) : audit;
-	if (run->good && strcmp(csv_read_text(table, row, fate->quality), "suspect") == 0) {
-		run->good = fate->with_suspect;
-		point->suspect += fate->with_suspect ? 1 : 0;
-		point->unwanted += fate->with_suspect ? 0 : 1;
+	if (run->good && strcmp(csv_read_cell(table, row, "quality"), "suspect") == 0) {
+		run->good = with_suspect;
+		point->suspect += with_suspect ? 1 : 0;
+		point->unwanted += with_suspect ? 0 : 1;
 	}
-	return run->good;
 }
 
 /* Comparisons treat the nth runs of all points as one round, whatever the order of the file. */
@@ -95,7 +88,7 @@ static int by_repetition(const void *left, const void *right, void *table)
 }
 
 /* Make a point of ${count} rows. Those that count come first; then ${rows} tells how many. */
-static void describe(struct run_set *set, const struct fate *fate, size_t *rows, size_t count,
+static void describe(struct run_set *set, bool with_suspect, size_t *rows, size_t count,
                      struct run_set_point *point)
 {
 	const struct csv_table *table = &set->table;
@@ -113,7 +106,7 @@ static void describe(struct run_set *set, const struct fate *fate, size_t *rows,
 	point->all = count;
 	point->first = rows[0];
 	for (size_t i = 0; i < count; i++)
-		count_run(set, fate, rows, count, rows[i], point);
+		count_run(set, with_suspect, rows, count, rows[i], point);
 	for (size_t i = 0; i < count; i++) {
 		const size_t row = rows[i];
 		if (!set->run[row].good)
@@ -125,8 +118,6 @@ static void describe(struct run_set *set, const struct fate *fate, size_t *rows,
 	point->excluded = point->runs + point->lacking - point->count;
 	set->runs += point->runs;
 	set->runs_ok += point->count;
-	set->runs_suspect += point->suspect;
-	set->runs_lacking += point->lacking;
 }
 
 static int compare_first_rows(const void *left, const void *right)
@@ -136,11 +127,17 @@ static int compare_first_rows(const void *left, const void *right)
 	return (a->rows[0] > b->rows[0]) - (a->rows[0] < b->rows[0]);
 }
 
+void run_set_sort(struct run_set *set, int (*compare)(const void *, const void *))
+{
+	qsort(set->points, set->count, sizeof(*set->points), compare);
+	for (size_t i = 0; i < set->count; i++) {
+		for (size_t k = 0; k < set->points[i].all; k++)
+			set->run[set->points[i].rows[k]].point = i;
+	}
+}
+
 int run_set_gather(struct run_set *set, bool with_suspect)
 {
-	const struct fate fate = { csv_read_column(&set->table, "status"),
-		                   csv_read_column(&set->table, "audit"),
-		                   csv_read_column(&set->table, "quality"), with_suspect };
 	const size_t rows = set->table.rows;
 	struct csv_index *index = &set->by_point;
 	*index = identity_of(set);
@@ -154,15 +151,15 @@ int run_set_gather(struct run_set *set, bool with_suspect)
 	for (size_t i = 1; i < rows; i++)
 		count += !csv_index_same(index, index->rows[i - 1], index->rows[i]);
 	set->points = calloc(count, sizeof(*set->points));
-	set->by_id = calloc(count, sizeof(*set->by_id));
-	if (set->points == NULL || set->by_id == NULL)
+	if (set->points == NULL)
 		return ENOMEM;
 	for (size_t first = 0, next; first < rows; first = next) {
 		for (next = first + 1;
 		     next < rows && csv_index_same(index, index->rows[first], index->rows[next]);)
 			next++;
-		describe(set, &fate, index->rows + first, next - first, &set->points[set->count++]);
+		describe(set, with_suspect, index->rows + first, next - first,
+		         &set->points[set->count++]);
 	}
-	qsort(set->points, set->count, sizeof(*set->points), compare_first_rows);
+	run_set_sort(set, compare_first_rows);
 	return 0;
 }

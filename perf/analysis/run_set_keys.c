@@ -65,7 +65,6 @@ static int read_cell(struct run_set *set, const struct run_set_point *point, siz
 {
 	static const struct run_result no_result;
 	char text[COLUMNS_CELL_BYTES];
-	double mean_ns;
 	text[0] = '\0';
 	if (index_of(set, told) >= 0) {
 		*cell = csv_read_text(&set->table, point->first, index_of(set, told));
@@ -78,9 +77,9 @@ static int read_cell(struct run_set *set, const struct run_set_point *point, siz
 	}
 	if (index_of(set, mean) < 0)
 		return 0;
-	if (csv_read_number(&set->table, point->first, index_of(set, mean), &mean_ns, text, 1) ==
-	        0 &&
-	    !isnan(mean_ns))
+	const double mean_ns =
+	    csv_read_value(&set->table, point->first, set->told[mean].column->name);
+	if (!isnan(mean_ns))
 		units_print_set_time(mean_ns, text);
 	return keep(set, text, cell);
 }

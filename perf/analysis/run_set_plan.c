@@ -5,20 +5,12 @@
  */
 #include <errno.h>
 #include <stdint.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "probes.h"
 #include "run_set.h"
 #include "perf/results/stored_quality.h"
 #include "perf/results/suite_file.h"
-
-static int compare_points(const void *left, const void *right)
-{
-	const struct point *const *a = left;
-	const struct point *const *b = right;
-	return strcmp((*a)->id, (*b)->id);
-}
 
 bool run_set_is_probe(const struct run_set_point *point)
 {
@@ -35,7 +27,6 @@ static void excuse_overload(struct run_set *set, struct run_set_point *probe)
 			continue;
 		set->run[probe->rows[i]].excused = true;
 		probe->suspect--;
-		set->runs_suspect--;
 	}
 }
 
@@ -51,27 +42,17 @@ int run_set_plan(struct run_set *set)
 	}
 	if (probes_add(set->matrix, &set->table) != 0)
 		return ENOMEM;
-	const size_t count = set->matrix->point_count;
-	const struct point **planned = calloc(count + 1, sizeof(struct point *));
-	if (planned == NULL)
-		return ENOMEM;
-	for (size_t i = 0; i < count; i++)
-		planned[i] = &set->matrix->points[i];
-	qsort(planned, count, sizeof(struct point *), compare_points);
+	for (size_t i = 0; i < set->matrix->point_count; i++) {
+		const struct point *planned = &set->matrix->points[i];
+		size_t *rows;
+		const size_t count = csv_index_find(&set->by_point, planned->id, &rows);
+		for (size_t k = 0; k < count; k++)
+			set->points[set->run[rows[k]].point].planned = planned;
+	}
 	for (size_t i = 0; i < set->count; i++) {
-		struct point wanted;
-		const struct point *key = &wanted;
-		const struct point **found = NULL;
-		if (strlen(set->points[i].id) < sizeof(wanted.id)) {
-			strcpy(wanted.id, set->points[i].id);
-			found =
-			    bsearch(&key, planned, count, sizeof(struct point *), compare_points);
-		}
-		set->points[i].planned = found != NULL ? *found : NULL;
 		if (run_set_is_probe(&set->points[i]))
 			excuse_overload(set, &set->points[i]);
 	}
-	free(planned);
 	return 0;
 }
 
@@ -95,5 +76,5 @@ static int compare_plans(const void *left, const void *right)
 
 void run_set_order(struct run_set *set)
 {
-	qsort(set->points, set->count, sizeof(*set->points), compare_plans);
+	run_set_sort(set, compare_plans);
 }

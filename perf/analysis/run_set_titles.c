@@ -136,11 +136,9 @@ int run_set_titles(struct run_set *set)
 }
 
 size_t run_set_differences(const struct run_set *a, const struct run_set_point *of_a,
-                           const struct run_set *b, const struct run_set_point *of_b, char *text,
-                           size_t room_bytes)
+                           const struct run_set_point *of_b, char *text, size_t room_bytes)
 {
 	size_t differences = 0;
-	(void)b;
 	for (size_t i = 0; i < a->told_count; i++) {
 		const struct key *key = new_key(a, i);
 		const char *const cell_a = key != NULL ? run_set_cell(of_a, key) : NULL;

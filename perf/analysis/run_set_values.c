@@ -48,7 +48,8 @@ int run_set_values(const struct run_set *set, const struct run_set_point *point,
 
 static struct spread spread_of(double *values, size_t count)
 {
-	struct spread spread = { .count = count, .median = statistics_median(values, count) };
+	struct spread spread = { .count = count, .variation = statistics_variation(values, count) };
+	spread.median = statistics_median(values, count);
 	spread.low = spread.bar_low = count > 0 ? values[0] : NAN; /* the median has sorted them */
 	spread.high = spread.bar_high = count > 0 ? values[count - 1] : NAN;
 	spread.interval = statistics_median_interval(values, count, STATISTICS_LEVEL,

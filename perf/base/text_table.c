@@ -13,7 +13,7 @@
 const char *const text_table_formats[] = { "text", "csv", "json", "md", NULL };
 
 /* Keep a copy of ${text}, or note that there is no memory for it. */
-static void append(struct text_table *table, const char *text)
+void text_table_cell(struct text_table *table, const char *text)
 {
 	char **cells = realloc(table->cells, (table->count + 1) * sizeof(*cells));
 
@@ -37,12 +37,7 @@ void text_table_heading(struct text_table *table, const char *text, bool left)
 	}
 	table->left = flush;
 	flush[table->columns++] = left;
-	append(table, text);
-}
-
-void text_table_cell(struct text_table *table, const char *text)
-{
-	append(table, text);
+	text_table_cell(table, text);
 }
 
 void text_table_format_cell(struct text_table *table, const char *format, ...)
@@ -54,7 +49,7 @@ void text_table_format_cell(struct text_table *table, const char *format, ...)
 	if (vasprintf(&text, format, arguments) < 0)
 		table->failed = true;
 	else
-		append(table, text);
+		text_table_cell(table, text);
 	va_end(arguments);
 	free(text);
 }

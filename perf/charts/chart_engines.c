@@ -69,10 +69,13 @@ static struct spread spread_of(const struct engines *chart, size_t index, enum m
 		if (chart->latency)
 			return spread;
 		value = chart_systems_p99_ns(&chart->systems, point, &at_least);
-		return (struct spread){ value >= 0, value,
-			                value,      value,
-			                false,      value,
-			                value,      { .median = at_least ? INFINITY : 0 } };
+		return (struct spread){ .count = value >= 0,
+			                .median = value,
+			                .low = value,
+			                .high = value,
+			                .bar_low = value,
+			                .bar_high = value,
+			                .ceiling.median = at_least ? INFINITY : 0 };
 	case CPU:
 		return point->throughput.count > 0 ? point->cpu_ns : spread;
 	case MESSAGES:

@@ -9,6 +9,8 @@
 #include "comparison_pairs.h"
 #include "failures.h"
 #include "paired.h"
+#include "perf/analysis/free_metric.h"
+#include "perf/base/digest.h"
 #include "significance.h"
 #include "monitor/base/sentence.h"
 #include "perf/analysis/job_grid.h"
@@ -78,27 +80,18 @@ static int take_sample(struct maker *maker, const struct comparison_side *side,
 /* What two readings of the clock cost, at most, in the runs of a point; NAN where none tells. */
 static double clock_cost_ns(const struct comparison_side *side, const struct run_set_point *point)
 {
-	const int column = csv_read_column(&side->set->table, "timer_pair_p50_ns");
-	char error[RUN_SET_ERROR_BYTES];
 	double greatest = NAN;
-	for (size_t i = 0; i < point->count; i++) {
-		double value;
-		if (csv_read_number(&side->set->table, point->rows[i], column, &value, error,
-		                    sizeof(error)) == 0)
-			greatest = fmax(greatest, value);
-	}
+	for (size_t i = 0; i < point->count; i++)
+		greatest = fmax(greatest, csv_read_value(&side->set->table, point->rows[i],
+		                                         "timer_pair_p50_ns"));
 	return greatest;
 }
 
 /* The bootstrap of each row has a stream of its own, so that no row depends on the others. */
 static uint64_t seed_of(uint64_t seed, const char *id, const char *metric)
 {
-	uint64_t hash = UINT64_C(14695981039346656037) ^ seed;
-	for (; *id != '\0'; id++)
-		hash = (hash ^ (unsigned char)*id) * UINT64_C(1099511628211);
-	for (; *metric != '\0'; metric++)
-		hash = (hash ^ (unsigned char)*metric) * UINT64_C(1099511628211);
-	return hash;
+	const uint64_t of_point = digest_bytes(DIGEST_START ^ seed, id, strlen(id));
+	return digest_bytes(of_point, metric, strlen(metric));
 }
 
 static bool has_few_runs(const struct evidence *evidence)
@@ -183,12 +176,8 @@ static bool belongs_elsewhere(const struct comparison *comparison, const struct 
 static bool is_idle_time(const struct comparison *comparison, const struct pair *pair,
                          const struct metric *metric)
 {
-	const struct key *key = keys_find(KEY_OF_SCENARIO, "mode");
-	const char *base = run_set_cell(pair->base, key);
-	const char *new = run_set_cell(pair->new, key);
 	return strncmp(metric->name, "get_", 4) == 0 &&
-	       ((base != NULL && strcmp(base, "open") == 0) ||
-	        (new != NULL &&strcmp(new, "open") == 0)) &&
+	       (free_metric_is_open(pair->base) || free_metric_is_open(pair->new)) &&
 	       has_column(&comparison->base, pair->base, "item_latency_p50_ns") &&
 	       has_column(&comparison->new, pair->new, "item_latency_p50_ns");
 }

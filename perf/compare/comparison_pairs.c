@@ -70,7 +70,7 @@ static const struct run_set_point *find_near(const struct pairing *pairing,
 		    strcmp(new->scenario, base->scenario) != 0 ||
 		    run_set_find(pairing->base->set, new->id, pairing->base->build) != NULL)
 			continue;
-		size_t differences = run_set_differences(pairing->base->set, base, set, new, reason,
+		size_t differences = run_set_differences(pairing->base->set, base, new, reason,
 		                                         VERDICT_REASON_BYTES);
 		if (differences > 1)
 			continue;

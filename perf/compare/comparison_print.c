@@ -36,12 +36,10 @@ const struct run_set_point *comparison_point(const struct pair *pair)
 static void print_value(const struct metric *metric, double value, char text[POINT_NAME_BYTES])
 {
 	const char *per = metric->unit[0] == '1' ? metric->unit + 1 : "";
-	char time[UNITS_TEXT_BYTES];
 	if (!isfinite(value)) {
 		sentence(text, POINT_NAME_BYTES, "-");
 	} else if (strcmp(metric->unit, "ns") == 0 && value >= 0) {
-		units_print_time(value, time);
-		sentence(text, POINT_NAME_BYTES, "%s", time);
+		units_print_time(value, text);
 	} else if (per[0] == '/' && value < 0.1) {
 		units_print_per_s(value, text);
 	} else if (value >= 9999.5) { /* which four digits would make 1e+04 */

@@ -169,14 +169,11 @@ bool noise_is_of(const struct noise *noise, const char *machine)
 
 double noise_find(const struct noise *noise, const char *id, const struct metric *metric)
 {
-	char error[RUN_SET_ERROR_BYTES];
 	double greatest = NAN;
 	for (size_t row = 0; row < noise->table.rows; row++) {
-		double floor;
-		if (strcmp(csv_read_text(&noise->table, row, noise->metric), metric->name) != 0 ||
-		    csv_read_number(&noise->table, row, noise->floor, &floor, error,
-		                    sizeof(error)) != 0)
+		if (strcmp(csv_read_text(&noise->table, row, noise->metric), metric->name) != 0)
 			continue;
+		const double floor = csv_read_value(&noise->table, row, "floor_ratio");
 		if (strcmp(csv_read_text(&noise->table, row, noise->point), id) == 0)
 			return floor;
 		greatest = fmax(greatest, floor); /* of NAN and a number the number */

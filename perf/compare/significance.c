@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include <gsl/gsl_cdf.h>
+#include <sys/param.h>
 
 /* Runs that happen to agree closely, or that fall into one histogram bucket, do not prove that the
  * next run will: the t test assumes that runs vary by at least 5 %. */
@@ -19,11 +20,6 @@ static const double trimmed_deviation_min = 0.08;
 static const double suite_drift = 1.15, suite_factor_min = 1.25, suite_share_min = 0.8;
 static const double suite_deviation_min = 0.02;
 enum { SUITE_POINTS_MIN = 3 };
-
-static size_t least(size_t a, size_t b)
-{
-	return a < b ? a : b;
-}
 
 void significance_record(struct evidence *evidence, const double *base, const double *new)
 {
@@ -71,7 +67,7 @@ static double stray_chance(const struct significance_row *rows, size_t count,
                            const struct significance_row *row)
 {
 	const double factor = exp(fabs(row->evidence->trimmed.mean) / 2);
-	const unsigned side_n = (unsigned)least(row->evidence->base_n, row->evidence->new_n);
+	const unsigned side_n = (unsigned)MIN(row->evidence->base_n, row->evidence->new_n);
 	double strays = 0;
 	double runs = 0;
 	for (size_t i = 0; i < 2 * count; i++) {
@@ -176,7 +172,7 @@ static void gather(const struct significance_row *rows, size_t count, const stru
 		if (rows[i].metric != metric || isnan(evidence->trimmed.mean))
 			continue;
 		suite->points[suite->count++] = evidence;
-		suite->rounds = least(suite->rounds, least(evidence->base_n, evidence->new_n));
+		suite->rounds = MIN(suite->rounds, MIN(evidence->base_n, evidence->new_n));
 	}
 }
 

@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <math.h>
-#include <stdlib.h>
 
 #include "perf/results/columns.h"
 #include "perf/results/csv_write.h"
@@ -11,17 +10,9 @@
 #include "monitor/base/sentence.h"
 #include "perf/statistics/statistics.h"
 
-struct writer {
-	const struct run_set *set;
-	double *values; /* of one point and metric */
-	FILE *file;
-};
-
-static void write_row(const struct writer *writer, const struct run_set_point *point,
-                      const struct metric *metric, const struct spread *spread, double pooled,
-                      bool at_least)
+static void write_row(FILE *file, const struct run_set_point *point, const struct metric *metric,
+                      const struct spread *spread, double pooled, bool at_least)
 {
-	FILE *file = writer->file;
 	char bounds[COLUMNS_CELL_BYTES];
 	run_set_lower_bounds(spread, bounds);
 	if (at_least)
@@ -39,7 +30,7 @@ static void write_row(const struct writer *writer, const struct run_set_point *p
 	csv_write_number(file, spread->interval ? spread->bar_low : NAN);
 	csv_write_number(file, spread->interval ? spread->bar_high : NAN);
 	csv_write_number(file, spread->interval ? STATISTICS_LEVEL : NAN);
-	csv_write_number(file, statistics_variation(writer->values, spread->count));
+	csv_write_number(file, spread->variation);
 	csv_write_number(file, spread->low);
 	csv_write_number(file, spread->high);
 	csv_write_count(file, (int64_t)point->suspect);
@@ -53,29 +44,24 @@ static void write_row(const struct writer *writer, const struct run_set_point *p
  * runs together are enough for. */
 static int write_rows(FILE *file, void *context, char *error, size_t room)
 {
-	struct writer *writer = context;
+	const struct run_set *set = *(const struct run_set **)context;
 	size_t metric_count;
 	const struct metric *metrics = metrics_all(&metric_count);
 	(void)room;
-	writer->file = file;
 	columns_write_header(SUMMARY_NAME, file);
-	for (size_t row = 0; row < writer->set->table.rows; row++) {
-		const struct run_set_point *point =
-		    &writer->set->points[writer->set->run[row].point];
+	for (size_t row = 0; row < set->table.rows; row++) {
+		const struct run_set_point *point = &set->points[set->run[row].point];
 		if (row != point->rows[0])
 			continue;
 		for (size_t k = 0; k < metric_count; k++) {
 			struct spread spread;
 			bool at_least;
-			const int failure =
-			    run_set_spread(writer->set, point, &metrics[k], &spread, error);
+			const int failure = run_set_spread(set, point, &metrics[k], &spread, error);
 			if (failure != 0)
 				return failure;
-			(void)run_set_values(writer->set, point, &metrics[k], writer->values,
-			                     &spread.count, error);
 			const double pooled = pooled_metric_ns(point, &metrics[k], &at_least);
 			if (spread.count > 0 || !isnan(pooled) || k == 0)
-				write_row(writer, point, &metrics[k], &spread, pooled, at_least);
+				write_row(file, point, &metrics[k], &spread, pooled, at_least);
 		}
 	}
 	return 0;
@@ -84,13 +70,9 @@ static int write_rows(FILE *file, void *context, char *error, size_t room)
 int summary_write(const struct run_set *set, char error[RUN_SET_ERROR_BYTES])
 {
 	char path[PATH_MAX];
-	struct writer writer = { .set = set, .values = calloc(set->runs + 1, sizeof(double)) };
-	const int failure = writer.values == NULL
-	                        ? ENOMEM
-	                        : csv_write_whole(run_set_beside(set, SUMMARY_NAME, path),
-	                                          write_rows, &writer, error, RUN_SET_ERROR_BYTES);
+	const int failure = csv_write_whole(run_set_beside(set, SUMMARY_NAME, path), write_rows,
+	                                    &set, error, RUN_SET_ERROR_BYTES);
 	if (failure == ENOMEM)
 		sentence(error, RUN_SET_ERROR_BYTES, "%s: out of memory", set->folder);
-	free(writer.values);
 	return failure;
 }

@@ -122,13 +122,6 @@ size_t verdict_runs_needed(const struct evidence *evidence, const struct verdict
 	return runs <= RUNS_MAX ? runs : 0;
 }
 
-bool verdict_looks_worse(const struct evidence *evidence, enum metric_better better,
-                         const struct verdict_rules *rules)
-{
-	return better == METRIC_MORE ? evidence->high < -rules->threshold
-	                             : evidence->low > rules->threshold;
-}
-
 const char *verdict_word(enum verdict verdict)
 {
 	static const char *const words[] = { [VERDICT_REGRESSED] = "regressed",

@@ -67,10 +67,6 @@ double verdict_p(const struct evidence *evidence);
 size_t verdict_runs_needed(const struct evidence *evidence, const struct verdict_rules *rules,
                            size_t tests);
 
-/* Whether the whole confidence interval is worse than the threshold, significant or not. */
-bool verdict_looks_worse(const struct evidence *evidence, enum metric_better better,
-                         const struct verdict_rules *rules);
-
 /* "regressed", "not comparable" and so on. */
 const char *verdict_word(enum verdict verdict);
 

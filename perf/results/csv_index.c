@@ -7,10 +7,13 @@
 
 static int compare(const struct csv_index *index, size_t a, size_t b)
 {
+	const size_t count = index->count > 0 ? index->count : index->table->columns;
 	int order = 0;
-	for (size_t i = 0; i < index->count && order == 0; i++)
-		order = strcmp(csv_read_text(index->table, a, index->columns[i]),
-		               csv_read_text(index->table, b, index->columns[i]));
+	for (size_t i = 0; i < count && order == 0; i++) {
+		const int column = index->count > 0 ? index->columns[i] : (int)i;
+		order = strcmp(csv_read_text(index->table, a, column),
+		               csv_read_text(index->table, b, column));
+	}
 	return order;
 }
 

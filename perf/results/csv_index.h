@@ -10,7 +10,7 @@ enum { CSV_INDEX_COLUMNS_MAX = 72 };
 struct csv_index {
 	const struct csv_table *table;
 	int columns[CSV_INDEX_COLUMNS_MAX]; /* the first one decides before the second */
-	size_t count;
+	size_t count;                       /* 0: all columns of the table */
 	size_t *rows; /* all there are, as the file has them where the columns agree */
 };
 

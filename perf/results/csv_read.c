@@ -9,9 +9,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "csv_index.h"
 #include "perf/base/decimal.h"
 #include "csv_check.h"
-#include "csv_copies.h"
 #include "csv_dialect.h"
 #include "csv_restore.h"
 #include "csv_shape.h"
@@ -21,6 +21,31 @@
 
 /* The header, and what may stand above it, are among the first bytes. */
 enum { HEADER_BYTES = 1 << 16 };
+
+/* Files that overlap may have been concatenated. Keep the first copy of each row of a run. */
+static int drop_copies(struct csv_table *table)
+{
+	struct csv_index index = { .table = table };
+	size_t kept = 0;
+	if (csv_read_column(table, "run_id") < 0)
+		return 0;
+	if (csv_index_make(&index) != 0)
+		return ENOMEM;
+	for (size_t i = 1; i < table->rows; i++) {
+		if (csv_index_same(&index, index.rows[i - 1], index.rows[i]))
+			table->lines[index.rows[i] + 1] = 0; /* marks a copy */
+	}
+	free(index.rows);
+	for (size_t row = 1; row <= table->rows; row++) { /* the header comes first */
+		if (table->lines[row] == 0)
+			continue;
+		table->lines[++kept] = table->lines[row];
+		memmove(&table->cells[kept * table->columns], &table->cells[row * table->columns],
+		        table->columns * sizeof(*table->cells));
+	}
+	table->rows = kept;
+	return 0;
+}
 
 static int make_table(struct csv_rows *rows, enum csv_extent extent, struct csv_table *table,
                       const struct csv_complaint *complaint)
@@ -32,7 +57,7 @@ static int make_table(struct csv_rows *rows, enum csv_extent extent, struct csv_
 	if (failure == 0)
 		failure = csv_check(table, complaint);
 	if (failure == 0 && extent == CSV_WHOLE)
-		failure = csv_copies_drop(table);
+		failure = drop_copies(table);
 	table->ours = table->ours && shape.shift == 0 && table->columns == shape.columns;
 	csv_shape_free(&shape);
 	return failure;

@@ -1,19 +1,14 @@
 /* show_comparison.c: see show_comparison.h. */
 #include "show_comparison.h"
 
-#include <errno.h>
 #include <limits.h>
 #include <math.h>
 #include <stdio.h>
-#include <string.h>
-#include <unistd.h>
 
 #include "perf/analysis/point_name.h"
 #include "perf/analysis/metrics.h"
-#include "monitor/base/sentence.h"
 #include "perf/results/lower_bounds.h"
-#include "show_points.h"
-#include "perf/base/units.h"
+#include "show_metrics.h"
 
 /* A ratio, where 1 is no change, in percent. */
 static double percent(const struct csv_table *table, size_t row, const char *column)
@@ -26,16 +21,10 @@ static void add_median(struct text_table *cells, const struct csv_table *table, 
                        const char *column)
 {
 	double value = csv_read_value(table, row, column);
-	char name[UNITS_TEXT_BYTES] = "";
+	char name[SHOW_METRICS_CELL_BYTES] = "";
 
-	if (isnan(value))
-		*name = '\0';
-	else if (strcmp(csv_read_cell(table, row, "unit"), "ns") == 0)
-		show_time(value, name, sizeof(name));
-	else if (strcmp(csv_read_cell(table, row, "unit"), "1/s") == 0)
-		units_print_throughput(value, name);
-	else
-		units_print_thousands(value, name);
+	if (!isnan(value))
+		show_metrics_value(csv_read_cell(table, row, "metric"), value, true, name);
 	text_table_format_cell(
 	    cells, "%s%s",
 	    lower_bounds_lists(csv_read_cell(table, row, LOWER_BOUNDS_COLUMN), column) ? ">" : "",
@@ -81,14 +70,9 @@ int show_comparison(const struct run_set *results, struct text_table *cells,
 		         { "verdict", true }, { "reason", true } };
 	char path[PATH_MAX];
 	struct csv_table table;
-	int failure;
 
-	sentence(path, sizeof(path), "%s/" COMPARISON_NAME, results->folder);
-	if (access(path, F_OK) != 0) {
-		sentence(error, RUN_SET_ERROR_BYTES, "%s does not exist", path);
-		return ENOENT;
-	}
-	failure = csv_read(path, &table, error, RUN_SET_ERROR_BYTES);
+	const int failure = csv_read(run_set_beside(results, COMPARISON_NAME, path), &table, error,
+	                             RUN_SET_ERROR_BYTES);
 	if (failure)
 		return failure;
 	for (size_t i = 0; i < sizeof(headings) / sizeof(*headings); i++)

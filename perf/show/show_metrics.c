@@ -68,7 +68,7 @@ int show_metrics_spread(const struct run_set *results, size_t index, const char 
 		const char *meant;
 
 		for (size_t i = 0; names && i < results->table.columns; i++)
-			names[i] = results->table.text + results->table.cells[i];
+			names[i] = csv_read_name(&results->table, i);
 		meant = names ? suggest(metric, names) : NULL;
 		sentence(error, RUN_SET_ERROR_BYTES, "%s: there is no column \"%s\"%s%s%s",
 		         results->table.path, metric, meant ? "; did you mean " : "",
