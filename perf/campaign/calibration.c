@@ -3,11 +3,9 @@
 
 #include <math.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "monitor/base/clock.h"
 #include "monitor/base/sentence.h"
-#include "perf/scenario/matrix.h"
 #include "perf/results/suite_file.h"
 #include "one_run.h"
 
@@ -35,32 +33,17 @@ enum {
 	CHANGES = 3 /* per request: the session, the monitor and the session's place in it */
 };
 
-static int read_factors(enum probe probe, struct factors *factors, char error[KEYS_SENTENCE_BYTES])
-{
-	char text[KEYS_TEXT_BYTES], wrong[SUITE_ERROR_BYTES];
-	struct suite *suite = NULL;
-	struct matrix *matrix = NULL;
-	sentence(text, sizeof(text),
-	         "[scenario probe]\nduration = 300 ms\nwarmup_time = 50 ms\n%s\n",
-	         scenarios[probe]);
-	const bool good =
-	    suite_parse("calibration", text, strlen(text), NULL, &suite, wrong) == 0 &&
-	    matrix_expand(suite, &matrix, wrong) == 0;
-	if (good)
-		*factors = matrix->points[0].factors;
-	matrix_free(&matrix);
-	suite_free(&suite);
-	return good ? 0 : sentence(error, KEYS_SENTENCE_BYTES, "%s", wrong);
-}
-
 int calibration_probe(enum probe probe, int stop_fd, struct probe_times *times,
                       char error[KEYS_SENTENCE_BYTES])
 {
 	static struct run_result result; /* too large for the stack */
 	struct factors factors;
-	const int failure = read_factors(probe, &factors, error);
-	if (failure != 0)
-		return failure;
+	char text[KEYS_TEXT_BYTES], wrong[SUITE_ERROR_BYTES];
+	sentence(text, sizeof(text),
+	         "[scenario probe]\nduration = 300 ms\nwarmup_time = 50 ms\n%s\n",
+	         scenarios[probe]);
+	if (suite_factors(text, &factors, wrong) != 0)
+		return sentence(error, KEYS_SENTENCE_BYTES, "%s", wrong);
 	run_once(&(struct run_request){ .factors = &factors, .stop_fd = stop_fd }, &result);
 	run_result_fini(&result);
 	if (result.status != RUN_OK)

@@ -4,7 +4,6 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <math.h>
-#include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
@@ -32,24 +31,6 @@
 #define SIMULATION_NS (5 * DMONITOR_NS_PER_S)
 
 enum { LINE_BYTES = 1024 };
-
-/* A line in the making, cut to fit. */
-struct line {
-	char text[LINE_BYTES];
-	size_t used;
-};
-
-__attribute__((format(printf, 2, 3))) static void add(struct line *line, const char *format, ...)
-{
-	va_list arguments;
-	va_start(arguments, format);
-	int length = vsnprintf(line->text + line->used, LINE_BYTES - line->used, format, arguments);
-	va_end(arguments);
-	if (length > 0)
-		line->used += (size_t)length;
-	if (line->used >= LINE_BYTES)
-		line->used = LINE_BYTES - 1;
-}
 
 static bool can_redraw(FILE *out)
 {
@@ -133,7 +114,7 @@ static size_t count_runs(const struct progress *progress)
 }
 
 /* "[ 3/18] pairs p=4 c=4 items=100 cap=10 monitor rep 2/3" */
-static void add_head(const struct progress *progress, struct line *line)
+static void add_head(const struct progress *progress, char line[LINE_BYTES])
 {
 	static const char *const builds[] = {
 		[SCHEDULE_OWN] = " own", [SCHEDULE_BASELINE] = " baseline"
@@ -144,18 +125,19 @@ static void add_head(const struct progress *progress, struct line *line)
 	bool extra = run->repetition > point->factors.repetitions;
 	char title[MATRIX_TITLE_BYTES];
 	matrix_title(point, title);
-	add(line, "[%3zu/%zu] %s%s rep %" PRId64 "/%" PRId64, progress->number,
-	    count_runs(progress), title, schedule->builds > 1 ? builds[progress->trial->build] : "",
-	    run->repetition,
-	    extra ? matrix_most_repetitions(&point->factors) : point->factors.repetitions);
+	sentence_append(line, LINE_BYTES, "[%3zu/%zu] %s%s rep %" PRId64 "/%" PRId64,
+	                progress->number, count_runs(progress), title,
+	                schedule->builds > 1 ? builds[progress->trial->build] : "", run->repetition,
+	                extra ? matrix_most_repetitions(&point->factors)
+	                      : point->factors.repetitions);
 }
 
 /* "original: 30 of 120 runs" */
-static void add_brief_head(const struct progress *progress, struct line *line)
+static void add_brief_head(const struct progress *progress, char line[LINE_BYTES])
 {
 	const size_t total = count_runs(progress);
-	add(line, "%s: %zu of %zu run%s", progress->brief, progress->number, total,
-	    sentence_s(total));
+	sentence_append(line, LINE_BYTES, "%s: %zu of %zu run%s", progress->brief, progress->number,
+	                total, sentence_s(total));
 }
 
 /* A longer line would wrap, and could not be redrawn. */
@@ -166,19 +148,19 @@ static size_t width_of(const struct progress *progress)
 	return known ? size.ws_col - 1U : 79;
 }
 
-static void add_left(struct line *line, int64_t left_ns)
+static void add_left(char line[LINE_BYTES], int64_t left_ns)
 {
 	char left[32];
 	plan_print_time(left_ns, left);
-	add(line, "%s left  ", left);
+	sentence_append(line, LINE_BYTES, "%s left  ", left);
 }
 
-static void cut(struct line *line, size_t width)
+static void cut(char line[LINE_BYTES], size_t width)
 {
-	if (line->used <= width || width < strlen("..."))
+	if (strlen(line) <= width || width < strlen("..."))
 		return;
-	line->used = utf8_valid_bytes(line->text, width - strlen("..."));
-	add(line, "...");
+	line[utf8_valid_bytes(line, width - strlen("..."))] = '\0';
+	sentence_append(line, LINE_BYTES, "...");
 }
 
 void progress_begin(struct progress *progress, const struct trial *trial)
@@ -194,16 +176,17 @@ void progress_begin(struct progress *progress, const struct trial *trial)
 }
 
 /* Low rates keep their significant digits, so that a slow run does not show 0. */
-static void add_rate(struct line *line, double per_s)
+static void add_rate(char line[LINE_BYTES], double per_s)
 {
 	double unit_s;
 	const char *unit = units_of_rate(per_s, &unit_s);
-	add(line, per_s * unit_s < 10 ? " %.2g op%s" : " %.0f op%s", per_s * unit_s, unit);
+	sentence_append(line, LINE_BYTES, per_s * unit_s < 10 ? " %.2g op%s" : " %.0f op%s",
+	                per_s * unit_s, unit);
 }
 
 /* What the present round has come to: "  measuring 6.1/10 s 1900 op/s p99 4.3 ms" */
 static void add_round(const struct progress *progress, int64_t now_ns, const struct run_view *view,
-                      struct line *line)
+                      char line[LINE_BYTES])
 {
 	size_t point = run_of(progress, progress->trial)->point;
 	int64_t window_ns = progress->schedule->matrix->points[point].factors.duration_ns;
@@ -214,17 +197,17 @@ static void add_round(const struct progress *progress, int64_t now_ns, const str
 	double unit_ns;
 	const char *unit =
 	    units_of_time(fmax((double)(measuring ? window_ns : spent_ns), 1e9), &unit_ns);
-	add(line, "  %s", progress->round);
+	sentence_append(line, LINE_BYTES, "  %s", progress->round);
 	if (measuring)
-		add(line, " %.1f/%.5g %s", (double)spent_ns / unit_ns, (double)window_ns / unit_ns,
-		    unit);
+		sentence_append(line, LINE_BYTES, " %.1f/%.5g %s", (double)spent_ns / unit_ns,
+		                (double)window_ns / unit_ns, unit);
 	else if (view->virtual_ns > 0)
-		add(line, " %.1f %s", (double)spent_ns / unit_ns, unit);
+		sentence_append(line, LINE_BYTES, " %.1f %s", (double)spent_ns / unit_ns, unit);
 	if (view->done > progress->round_done && spent_ns >= RATE_NS)
 		add_rate(line, (double)(view->done - progress->round_done) / seconds);
 	if (view->p99_ns >= 0) {
 		units_print_time((double)view->p99_ns, p99);
-		add(line, " p99 %s", p99);
+		sentence_append(line, LINE_BYTES, " p99 %s", p99);
 	}
 }
 
@@ -265,31 +248,31 @@ void progress_watch(void *watcher, const struct run_view *view)
 	if (!is_due(progress, view, now_ns))
 		return;
 	progress->drawn_ns = now_ns;
-	struct line line = { .used = 0 }, round = { .used = 0 };
+	char line[LINE_BYTES] = "", round[LINE_BYTES] = "";
 	const size_t width = width_of(progress);
 	const int64_t left_ns = progress_left_ns(progress, now_ns);
 	const int64_t own_ns =
 	    view->virtual_ns > 0 ? simulation_left_ns(progress, now_ns, run_ns) : 0;
-	add_left(&line, own_ns > left_ns ? own_ns : left_ns);
-	add_round(progress, run_ns, view, &round);
+	add_left(line, own_ns > left_ns ? own_ns : left_ns);
+	add_round(progress, run_ns, view, round);
 	if (view->virtual_ns > 0) {
-		add(&line, "[%3zu/%zu] simulated:%s", progress->number, count_runs(progress),
-		    round.text);
+		sentence_append(line, LINE_BYTES, "[%3zu/%zu] simulated:%s", progress->number,
+		                count_runs(progress), round);
 	} else if (progress->brief != NULL) {
-		add_brief_head(progress, &line);
+		add_brief_head(progress, line);
 	} else {
-		add_head(progress, &line);
-		cut(&line, round.used < width * 2 / 3 ? width - round.used : width / 3);
-		add(&line, "%s", round.text);
+		add_head(progress, line);
+		cut(line, strlen(round) < width * 2 / 3 ? width - strlen(round) : width / 3);
+		sentence_append(line, LINE_BYTES, "%s", round);
 	}
-	cut(&line, width);
-	fprintf(progress->out, progress->redraws ? "\r\033[K%s" : "%s\n", line.text);
+	cut(line, width);
+	fprintf(progress->out, progress->redraws ? "\r\033[K%s" : "%s\n", line);
 	fflush(progress->out);
 }
 
 void progress_probe(const struct progress *progress, const struct point *probe, const char *outcome)
 {
-	struct line line = { .used = 0 };
+	char line[LINE_BYTES] = "";
 	const struct key *key = probe->scenario->search.key;
 	struct key_value value;
 	char title[MATRIX_TITLE_BYTES], text[KEYS_TEXT_BYTES];
@@ -298,38 +281,39 @@ void progress_probe(const struct progress *progress, const struct point *probe, 
 	keys_load(key, &probe->factors, &value);
 	keys_print(key, &value, text);
 	matrix_title(probe, title);
-	add_left(&line, progress_left_ns(progress, dmonitor_clock_now_ns()));
-	add(&line, "%s  %s = %s  %s", outcome, key->name, text, title);
-	cut(&line, width_of(progress));
-	fprintf(progress->out, "%s\n", line.text);
+	add_left(line, progress_left_ns(progress, dmonitor_clock_now_ns()));
+	sentence_append(line, LINE_BYTES, "%s  %s = %s  %s", outcome, key->name, text, title);
+	cut(line, width_of(progress));
+	fprintf(progress->out, "%s\n", line);
 }
 
 static void print_end(const struct progress *progress, const struct run_result *result)
 {
-	struct line line = { .used = 0 };
+	char line[LINE_BYTES] = "";
 	size_t point = run_of(progress, progress->trial)->point;
 	const struct factors *factors = &progress->schedule->matrix->points[point].factors;
-	add_head(progress, &line);
-	add(&line, "  %s", columns_status(result->status));
+	add_head(progress, line);
+	sentence_append(line, LINE_BYTES, "  %s", columns_status(result->status));
 	if (result->duration_ns > 0 && workload_run_kind(factors) != RUN_OF_KILLS) {
-		add(&line, " ");
-		add_rate(&line, (double)result->operations * (double)DMONITOR_NS_PER_S /
-		                    (double)result->duration_ns);
+		sentence_append(line, LINE_BYTES, " ");
+		add_rate(line, (double)result->operations * (double)DMONITOR_NS_PER_S /
+		                   (double)result->duration_ns);
 	}
 	if (result->items.jobs_lost + result->items.jobs_repeated > 0)
-		add(&line, "  jobs: %lld lost, %lld repeated", (long long)result->items.jobs_lost,
-		    (long long)result->items.jobs_repeated);
+		sentence_append(line, LINE_BYTES, "  jobs: %lld lost, %lld repeated",
+		                (long long)result->items.jobs_lost,
+		                (long long)result->items.jobs_repeated);
 	if (result->status != RUN_OK && result->status != RUN_INTERRUPTED)
-		add(&line, ": %s", result->reason);
+		sentence_append(line, LINE_BYTES, ": %s", result->reason);
 	else if (quality_is_suspect(&result->quality))
-		add(&line, "  suspect: %s", result->quality.reasons);
-	fprintf(progress->out, "%s\n", line.text);
+		sentence_append(line, LINE_BYTES, "  suspect: %s", result->quality.reasons);
+	fprintf(progress->out, "%s\n", line);
 }
 
 /* "12 s left  original: 30 of 120 runs" */
 static void print_step(struct progress *progress, int64_t now_ns)
 {
-	struct line line = { .used = 0 };
+	char line[LINE_BYTES] = "";
 	if (progress->step_ns != 0 && progress->number < count_runs(progress) &&
 	    now_ns - progress->step_ns < progress->pause_ns)
 		return;
@@ -337,9 +321,9 @@ static void print_step(struct progress *progress, int64_t now_ns)
 	if (progress->pause_ns < 16 * BRIEF_NS)
 		progress->pause_ns = progress->pause_ns == 0 ? BRIEF_NS : 4 * progress->pause_ns;
 	if (progress->number < count_runs(progress))
-		add_left(&line, progress_left_ns(progress, now_ns));
-	add_brief_head(progress, &line);
-	fprintf(progress->out, "%s\n", line.text);
+		add_left(line, progress_left_ns(progress, now_ns));
+	add_brief_head(progress, line);
+	fprintf(progress->out, "%s\n", line);
 }
 
 void progress_end(struct progress *progress, const struct run_result *result)

@@ -17,7 +17,6 @@
 #include "monitor/base/cgroup.h"
 #include "perf/machine/cpu_times.h"
 #include "perf/statistics/histogram.h"
-#include "perf/scenario/matrix.h"
 #include "perf/machine/provenance.h"
 #include "perf/campaign/one_run.h"
 #include "perf/campaign/run_quality.h"
@@ -118,11 +117,11 @@ static void measure_round_trips(const struct check_plan *plan, struct check_fact
 }
 
 /* One run of the load; its operations a second, or -1 and why in ${facts}. */
-static double run_load(const struct check_plan *plan, const struct point *point, int64_t repetition,
-                       struct check_facts *facts)
+static double run_load(const struct check_plan *plan, const struct factors *factors,
+                       int64_t repetition, struct check_facts *facts)
 {
 	struct run_result *result = malloc(sizeof(*result));
-	struct run_request request = { .factors = &point->factors,
+	struct run_request request = { .factors = factors,
 		                       .seed = repetition,
 		                       .server_program = plan->server_program,
 		                       .stop_fd = plan->stop_fd };
@@ -133,7 +132,7 @@ static double run_load(const struct check_plan *plan, const struct point *point,
 	}
 	double rate = -1;
 	run_once(&request, result);
-	run_quality_judge(&point->factors, &provenance, result);
+	run_quality_judge(factors, &provenance, result);
 	if (result->status != RUN_OK)
 		sentence(facts->load.failure, CHECK_TEXT_BYTES, "%s", result->reason);
 	else
@@ -146,38 +145,25 @@ static double run_load(const struct check_plan *plan, const struct point *point,
 	return rate;
 }
 
-static void run_loads(const struct check_plan *plan, const struct point *point,
-                      struct check_facts *facts)
-{
-	double rates[LOAD_RUNS];
-	for (int i = 0; i < LOAD_RUNS && facts->load.failure[0] == '\0'; i++)
-		rates[i] = run_load(plan, point, i + 1, facts);
-	if (facts->load.failure[0] != '\0')
-		return;
-	facts->load.ops_per_second = statistics_median(rates, LOAD_RUNS);
-	facts->load.spread = (rates[LOAD_RUNS - 1] - rates[0]) / facts->load.ops_per_second;
-}
-
 static void measure_load(const struct check_plan *plan, struct check_facts *facts)
 {
 	char text[CHECK_TEXT_BYTES];
 	char error[SUITE_ERROR_BYTES];
-	struct suite *suite = NULL;
-	struct matrix *matrix = NULL;
+	struct factors factors;
+	double rates[LOAD_RUNS];
 	facts->load.ops_per_second = facts->load.spread = NAN;
 	sentence(text, sizeof(text),
 	         "[scenario check]\nproducers = %" PRId64 "\nconsumers = @producers\n"
 	         "items = %" PRId64 "\nwarmup = 20\nrepetitions = 1\n",
 	         plan->pairs, LOAD_OPERATIONS / 2 / plan->pairs);
-	int failure = suite_parse("check", text, strlen(text), NULL, &suite, error);
-	if (failure == 0)
-		failure = matrix_expand(suite, &matrix, error);
-	if (failure == 0)
-		run_loads(plan, &matrix->points[0], facts);
-	else
+	if (suite_factors(text, &factors, error) != 0)
 		sentence(facts->load.failure, CHECK_TEXT_BYTES, "%s", error);
-	matrix_free(&matrix);
-	suite_free(&suite);
+	for (int i = 0; i < LOAD_RUNS && facts->load.failure[0] == '\0'; i++)
+		rates[i] = run_load(plan, &factors, i + 1, facts);
+	if (facts->load.failure[0] != '\0')
+		return;
+	facts->load.ops_per_second = statistics_median(rates, LOAD_RUNS);
+	facts->load.spread = (rates[LOAD_RUNS - 1] - rates[0]) / facts->load.ops_per_second;
 }
 
 void check_measure(const struct check_plan *plan, struct check_facts *facts)

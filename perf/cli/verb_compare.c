@@ -1,10 +1,224 @@
 /* verb_compare.c: compare: whether something got worse, as the command line asks it. */
-#include "compare_request.h"
 #include "verbs.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "perf/charts/chart.h"
+#include "monitor/base/suggest.h"
+#include "perf/results/columns.h"
+#include "perf/show/compare.h"
+
+/* A number from ${least} to ${most} with ${unit} behind it. */
+static int read_number(const char *text, const char *unit, double least, double most, double *value)
+{
+	char *end;
+	if (text[strspn(text, "0123456789.")] != *unit && text[strspn(text, "0123456789.")] != ' ')
+		return EINVAL;
+	double read = strtod(text, &end);
+	end += strspn(end, " ");
+	if (end == text || strcmp(end, unit) != 0 || !(read >= least && read <= most))
+		return EINVAL;
+	*value = read;
+	return 0;
+}
+
+static int read_metrics(struct option_parser *parser)
+{
+	struct compare_request *request = parser->target;
+	char *list = parser->value;
+	size_t all_count;
+	size_t count = 0;
+	const struct metric *all = metrics_all(&all_count);
+	request->rules.metrics = request->metrics;
+	request->rules.named = strcmp(list, "all") != 0;
+	if (!request->rules.named) {
+		for (; count < all_count && count < COMPARE_METRICS_MAX; count++)
+			request->metrics[count] = &all[count];
+		return -1;
+	}
+	for (char *at = list, *name; (name = strsep(&at, ",")) != NULL;) {
+		const struct metric *metric = metrics_find(name);
+		const char *meant = metrics_suggest(name);
+		const struct column *column = columns_find_printed(name);
+		if (metric == NULL && column != NULL)
+			return options_refuse(
+			    parser,
+			    "the column %s cannot be compared; use it in expect or show --metric, "
+			    "or see `performance_test help metrics`",
+			    column->name);
+		if (metric == NULL && meant != NULL)
+			return options_refuse(parser, "unknown metric \"%s\"; did you mean %s?",
+			                      name, meant);
+		if (metric == NULL || count == COMPARE_METRICS_MAX)
+			return options_refuse(
+			    parser,
+			    "--metric takes names from `performance_test help metrics`, not \"%s\"",
+			    name);
+		request->metrics[count++] = metric;
+	}
+	return -1;
+}
+
+static int read_threshold(struct option_parser *parser)
+{
+	struct compare_request *request = parser->target;
+	double percent;
+	if (read_number(parser->value, "%", 0, 1000, &percent) != 0)
+		return options_expect(parser, "a percentage such as 5%");
+	request->rules.rules.threshold = percent / 100;
+	if (percent >= 100)
+		fprintf(stderr,
+		        "%s: warning: nothing can fall by more than %g %%, so throughput cannot "
+		        "regress; to catch the same factor in throughput, use --threshold %.3g%%\n",
+		        request->program, percent, 100 * percent / (100 + percent));
+	return -1;
+}
+
+static int read_alpha(struct option_parser *parser)
+{
+	if (read_number(parser->value, "", 0, 1, parser->member) != 0)
+		return options_expect(parser, "a number from 0 to 1");
+	return OPTIONS_CONTINUE;
+}
+
+static int refuse_key(const struct option_parser *parser, const char *name)
+{
+	const char *names[SCENARIO_KEYS_MAX + 1] = { NULL };
+	size_t count;
+	size_t known = 0;
+	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
+	for (size_t i = 0; i < count; i++) {
+		if (!keys[i].not_factor)
+			names[known++] = keys[i].name;
+	}
+	const char *meant = suggest(name, names);
+	if (meant == NULL)
+		return options_refuse(
+		    parser, "--by takes a key from `performance_test help keys`, not \"%s\"", name);
+	return options_refuse(parser, "--by: unknown key \"%s\"; did you mean %s?", name, meant);
+}
+
+/* KEY or KEY=VALUE, with optional spaces around the equals sign. */
+static int read_by(struct option_parser *parser)
+{
+	struct comparison_by *by = parser->member;
+	char *text = parser->value;
+	struct key_value value;
+	char wrong[KEYS_SENTENCE_BYTES];
+	if (by->key != NULL)
+		return options_refuse(parser, "--by takes one key, and was given again with \"%s\"",
+		                      text);
+	char *reference = strchr(text, '=');
+	if (reference != NULL)
+		text[strcspn(text, " =")] = '\0';
+	by->key = keys_find_printed(text);
+	if (by->key == NULL)
+		return refuse_key(parser, text);
+	if (reference == NULL)
+		return -1;
+	reference += 1 + strspn(reference + 1, " ");
+	if (keys_read(by->key, reference, &value, wrong) != 0)
+		return options_refuse(parser, "--by %s: %s", text, wrong);
+	keys_print(by->key, &value, by->reference);
+	return -1;
+}
+
+#define MEMBER(name) OPTION_MEMBER(struct compare_request, name)
+
+const struct option_row verb_compare_options[] = {
+	{ .help =
+	      "Usage: performance_test compare [OPTION]... BASE NEW\n"
+	      "       performance_test compare [OPTION]... RESULTS\n"
+	      "       performance_test compare [OPTION]... --by KEY[=VALUE] RESULTS\n"
+	      "Report, for each point and metric, whether NEW is better or worse than BASE.\n"
+	      "BASE and NEW are run directories or CSV files. RESULTS contains runs of two\n"
+	      "builds (see run --baseline-build); its manifest or --base-build identifies the\n"
+	      "baseline. With --by, report what each value of a scenario key costs or gains.\n\n"
+	      "Verdicts:\n"
+	      "  regressed       the whole confidence interval of the change is worse than the\n"
+	      "                  threshold, a p-value (corrected for multiple tests) is below\n"
+	      "                  alpha, and the change exceeds the noise floor; or a larger\n"
+	      "                  share of the runs failed or violated the audit\n"
+	      "  improved        the same conditions hold for a change for the better\n"
+	      "  cost, gain      with --by, in place of regressed and improved\n"
+	      "  equivalent      the whole confidence interval is within the threshold\n"
+	      "  inconclusive    none of the above applies, or a lower bound leaves it open\n"
+	      "  not comparable  a parameter, the machine or the columns differ, or a side has\n"
+	      "                  fewer than 6 valid runs (2 with --by); a regression is still\n"
+	      "                  reported with 5 runs, or with 2 if it is 3 times worse\n"
+	      "  missing         only one side has results\n\n"
+	      "Simulated runs with the same seed are compared in pairs, which needs no p-value\n"
+	      "and only one run per side.\n\n"
+	      "Options:\n" },
+	{ "--by", "KEY[=VALUE]", read_by, MEMBER(rules.by),
+	  .help =
+	      "compare each other value of KEY with VALUE (default: the first value), at points "
+	      "that agree in all other keys; the CSV and the chart go to RESULTS/by-KEY" },
+	{ "--threshold", "PERCENT", read_threshold,
+	  .help = "smallest change that matters (default: 5%)" },
+	{ "--alpha", "P", read_alpha, MEMBER(rules.rules.alpha),
+	  .help = "significance level: the accepted probability of any false alarm in the "
+	          "comparison (default: 0.05)" },
+	{ "--metric", "LIST", read_metrics,
+	  .help = "comma-separated metrics, or \"all\" (default: those marked * in "
+	          "`performance_test help metrics`)" },
+	{ "--noise", "FILE", option_text, MEMBER(noise_file),
+	  .default_help =
+	      COMPARE_NOISE_FILE ", if that file exists and was measured on the same machine",
+	  .help = "read the noise floor from FILE; \"none\" disables it" },
+	{ "--exclude-suspect", NULL, option_off, MEMBER(with_suspect),
+	  .help = "ignore suspect runs" },
+	{ "--cross-machine", NULL, option_on, MEMBER(rules.cross_machine),
+	  .help =
+	      "allow results from different machines; every verdict is then marked accordingly" },
+	{ "--base-build", "ID", option_text, MEMBER(base_build),
+	  .help = "if BASE contains several builds, use the build whose ID starts with ID" },
+	{ "--new-build", "ID", option_text, MEMBER(new_build),
+	  .help = "likewise for NEW; with --by, use either option" },
+	{ "--seed", "N", option_integer, MEMBER(rules.seed), 0, INT64_MAX,
+	  .help = "seed for the bootstrap resampling (default: 1)" },
+	{ "--strict", NULL, option_on, MEMBER(strict),
+	  .help = "exit with status 4 if any verdict is inconclusive, not comparable or missing" },
+	{ "--format", "FORMAT", option_word, MEMBER(csv), OPTION_WORDS("text", "csv"),
+	  .initial = "text", .help = "text or csv" },
+	{ "--output", "FILE", option_text, MEMBER(output), .letter = 'o',
+	  .default_help = "if NEW is a directory, write NEW/" COMPARISON_NAME
+	                  " and a chart in NEW/" CHART_FOLDER_NAME,
+	  .help = "write the CSV to FILE (- for stdout) and draw no chart" },
+	{ "--no-plots", NULL, option_off, MEMBER(plots), .help = "do not draw the chart" },
+	{ VERB_HELP_OPTION },
+	{ .help = "\nExit status: 0 no regression; 1 an input could not be read, nothing could be\n"
+	          "compared, or no point has enough runs; 2 invalid command line; 3 regression\n"
+	          "(never with --by); 4 see --strict.\n" },
+	{ .help = NULL },
+};
 
 int verb_compare(int argc, char **argv)
 {
-	struct compare_request request;
-	int code = compare_request_read(argc, argv, &request);
-	return code >= 0 ? code : compare_carry_out(&request);
+	struct compare_request request = compare_request_of(argv[0]);
+	struct option_parser parser = { argv[0], verb_compare_options, &request,
+		                        .has_operands = true };
+	request.plots = true;
+	int code = options_read(&parser, argc, argv);
+	if (code >= 0)
+		return code;
+	if (request.output != NULL && strcmp(request.output, "-") == 0) {
+		request.csv = true;
+		request.output = "/dev/null";
+	}
+	const int count = parser.operand_count;
+	if (request.rules.by.key != NULL &&
+	    (count != 1 || (request.base_build != NULL && request.new_build != NULL)))
+		return options_refuse(
+		    &parser, "--by compares points of one build in one set of results; give one "
+		             "path, and at most one of --base-build and --new-build");
+	if (count != 1 && count != 2)
+		return options_refuse(
+		    &parser,
+		    "expected BASE and NEW, or one set of results that contains two builds");
+	request.paths[0] = parser.operands[0];
+	request.paths[1] = count == 2 ? parser.operands[1] : NULL;
+	return compare_carry_out(&request);
 }

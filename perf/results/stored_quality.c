@@ -1,14 +1,14 @@
 /* stored_quality.c: see stored_quality.h. */
 #include "stored_quality.h"
+#include "monitor/base/sentence.h"
 
 #include <stdio.h>
 #include <string.h>
 
 static void append(char *cell, enum quality_code code)
 {
-	const size_t used = strlen(cell);
-	snprintf(cell + used, QUALITY_REASONS_BYTES - used, "%s%s", used > 0 ? " " : "",
-	         quality_kinds[code].name);
+	sentence_append(cell, QUALITY_REASONS_BYTES, "%s%s", *cell ? " " : "",
+	                quality_kinds[code].name);
 }
 
 void stored_quality_print(const struct quality *quality, char cell[QUALITY_REASONS_BYTES])

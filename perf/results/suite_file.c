@@ -82,3 +82,17 @@ int suite_parse(const char *file, const char *text, size_t length, expand_enviro
 	const struct suite_sources sources = { environment, NULL, terms() };
 	return suite_parse_from(&sources, file, text, length, suite, error);
 }
+
+int suite_factors(const char *text, struct factors *factors, char error[SUITE_ERROR_BYTES])
+{
+	struct suite *suite = NULL;
+	struct matrix *matrix = NULL;
+	int failure = suite_parse("built-in", text, strlen(text), NULL, &suite, error);
+	if (failure == 0)
+		failure = matrix_expand(suite, &matrix, error);
+	if (failure == 0)
+		*factors = matrix->points[0].factors;
+	matrix_free(&matrix);
+	suite_free(&suite);
+	return failure;
+}
