@@ -163,6 +163,7 @@ void cells_text(const struct column *column, const struct row *row, char *cell)
 	const struct provenance *provenance = &row->provenance;
 	const bool known = provenance->git_commit[0] != '\0';
 	const bool suspect = quality_is_suspect(&result->quality);
+	const struct declaration *declaration = declared_of(row->point->factors.engine);
 	char codes[QUALITY_REASONS_BYTES];
 	stored_quality_print(&result->quality, codes);
 	const struct {
@@ -186,6 +187,7 @@ void cells_text(const struct column *column, const struct row *row, char *cell)
 		                            : "ok" },
 		{ "quality_reasons", measured(row) ? result->quality.reasons : "" },
 		{ "quality_codes", measured(row) ? codes : "" },
+		{ "engine_digest", declaration != NULL ? declaration->digest : "" },
 	};
 	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
 		if (strcmp(texts[i].column, column->name) == 0)
@@ -193,50 +195,72 @@ void cells_text(const struct column *column, const struct row *row, char *cell)
 	}
 }
 
+static bool is_audited(const struct row *row)
+{
+	const enum run_audit audit = row->result->audit;
+	return (audit == RUN_AUDIT_OK || audit == RUN_AUDIT_VIOLATED) && passes_items(row);
+}
+
 void cells_number(const struct column *column, const struct row *row, char *cell)
 {
+	const struct run_result *result = row->result;
+	const struct item_result *items = &result->items;
+	const bool faults = kind_of(row) == RUN_WITH_FAULTS;
+	const bool sampled = measured(row) && row->point->factors.samples > 0;
 	const struct {
 		const char *column;
+		bool known;
 		int64_t number;
 	} numbers[] = {
-		{ "schema_version", COLUMNS_SCHEMA_VERSION },
-		{ "repetition", row->repetition },
-		{ "order_index", row->order_index },
-		{ "seed", row->seed },
-		{ "operations", measured(row) ? (int64_t)row->result->operations : -1 },
+		{ "schema_version", true, COLUMNS_SCHEMA_VERSION },
+		{ "repetition", true, row->repetition },
+		{ "order_index", true, row->order_index },
+		{ "seed", true, row->seed },
+		{ "operations", measured(row), (int64_t)result->operations },
+		{ "items", measured(row) && passes_items(row),
+		  (int64_t)run_result_items(result, OPERATION_PUT) },
+		{ "items_unfinished", items->latency.count > 0, items->unfinished },
+		{ "backlog_max", items->window_ns > 0, items->backlog_max },
+		{ "jobs_lost", is_audited(row),
+		  faults ? items->jobs_lost : (int64_t)result->audited.lost },
+		{ "jobs_repeated", is_audited(row),
+		  faults ? items->jobs_repeated : (int64_t)result->audited.doubled },
+		{ "samples_written", sampled, (int64_t)result->samples.count },
+		{ "samples_dropped", sampled, result->samples.dropped },
 	};
 	for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++) {
-		if (strcmp(numbers[i].column, column->name) == 0)
+		if (numbers[i].known && strcmp(numbers[i].column, column->name) == 0)
 			print_integer(numbers[i].number, cell);
 	}
 }
 
-void cells_items(const struct column *column, const struct row *row, char *cell)
-{
-	(void)column;
-	if (measured(row) && passes_items(row))
-		print_integer((int64_t)run_result_items(row->result, OPERATION_PUT), cell);
-}
-
-static bool is_traced(const struct row *row)
-{
-	return row->result->items.window_ns > 0;
-}
-
-/* Counting gets needs no shared clock, so this column also has a value without a trace. */
-void cells_items_per_second(const struct column *column, const struct row *row, char *cell)
+/* An amount divided by the time in which it accrued. */
+void cells_per_time(const struct column *column, const struct row *row, char *cell)
 {
 	const struct run_result *result = row->result;
-	const uint64_t gets = run_result_items(result, OPERATION_GET);
+	const struct item_result *items = &result->items;
 	const double second_ns = (double)DMONITOR_NS_PER_S;
-	(void)column;
-	if (is_traced(row))
-		print_real((double)result->items.delivered * second_ns /
-		               (double)result->items.window_ns,
-		           cell);
-	else if (gets > 0 && result->duration_ns > 0 &&
-	         engine_of(row->point->factors.engine)->audited)
-		print_real((double)gets * second_ns / (double)result->duration_ns, cell);
+	const double gets = (double)run_result_items(result, OPERATION_GET);
+	/* Counting gets needs no shared clock, so the item rate also has a value without a trace.
+	 */
+	const bool counted =
+	    items->window_ns <= 0 && gets > 0 && engine_of(row->point->factors.engine)->audited;
+	const struct {
+		const char *column;
+		double amount;
+		int64_t time_ns;
+	} rates[] = {
+		{ "ops_per_second", (double)result->operations * second_ns,
+		  kind_of(row) != RUN_OF_KILLS ? result->duration_ns : 0 },
+		{ "items_per_second", (counted ? gets : (double)items->delivered) * second_ns,
+		  counted ? result->duration_ns : items->window_ns },
+		{ "consumer_busy_ratio", items->work_ns, items->window_ns },
+		{ "backlog_mean", items->backlog_ns, items->window_ns },
+	};
+	for (size_t i = 0; i < sizeof(rates) / sizeof(rates[0]); i++) {
+		if (rates[i].time_ns > 0 && strcmp(rates[i].column, column->name) == 0)
+			print_real(rates[i].amount / (double)rates[i].time_ns, cell);
+	}
 }
 
 void cells_item_latency(const struct column *column, const struct row *row, char *cell)
@@ -247,69 +271,6 @@ void cells_item_latency(const struct column *column, const struct row *row, char
 void cells_job_latency(const struct column *column, const struct row *row, char *cell)
 {
 	print_duration(column, &row->result->items.job_latency, cell);
-}
-
-void cells_consumer_busy(const struct column *column, const struct row *row, char *cell)
-{
-	const struct item_result *items = &row->result->items;
-	(void)column;
-	if (is_traced(row))
-		print_real(items->work_ns / (double)items->window_ns, cell);
-}
-
-static bool is_audited(const struct row *row)
-{
-	const enum run_audit audit = row->result->audit;
-	return (audit == RUN_AUDIT_OK || audit == RUN_AUDIT_VIOLATED) && passes_items(row);
-}
-
-static void print_jobs(const struct row *row, int64_t with_faults, uint64_t without, char *cell)
-{
-	if (is_audited(row))
-		print_integer(kind_of(row) == RUN_WITH_FAULTS ? with_faults : (int64_t)without,
-		              cell);
-}
-
-void cells_jobs_lost(const struct column *column, const struct row *row, char *cell)
-{
-	(void)column;
-	print_jobs(row, row->result->items.jobs_lost, row->result->audited.lost, cell);
-}
-
-void cells_jobs_repeated(const struct column *column, const struct row *row, char *cell)
-{
-	(void)column;
-	print_jobs(row, row->result->items.jobs_repeated, row->result->audited.doubled, cell);
-}
-
-void cells_engine_digest(const struct column *column, const struct row *row, char *cell)
-{
-	const struct declaration *declaration = declared_of(row->point->factors.engine);
-	(void)column;
-	if (declaration != NULL)
-		memcpy(cell, declaration->digest, sizeof(declaration->digest));
-}
-
-void cells_items_unfinished(const struct column *column, const struct row *row, char *cell)
-{
-	(void)column;
-	if (row->result->items.latency.count > 0)
-		print_integer(row->result->items.unfinished, cell);
-}
-
-void cells_backlog_mean(const struct column *column, const struct row *row, char *cell)
-{
-	const struct item_result *items = &row->result->items;
-	(void)column;
-	if (is_traced(row))
-		print_real(items->backlog_ns / (double)items->window_ns, cell);
-}
-
-void cells_backlog_max(const struct column *column, const struct row *row, char *cell)
-{
-	(void)column;
-	if (is_traced(row))
-		print_integer(row->result->items.backlog_max, cell);
 }
 
 /* Runs without a line for each worker fork all their workers. */
@@ -328,15 +289,6 @@ void cells_total_duration(const struct column *column, const struct row *row, ch
 	if (measured(row))
 		sentence(cell, COLUMNS_CELL_BYTES, "%" PRId64 ".%09" PRId64,
 		         duration_ns / DMONITOR_NS_PER_S, duration_ns % DMONITOR_NS_PER_S);
-}
-
-void cells_throughput(const struct column *column, const struct row *row, char *cell)
-{
-	(void)column;
-	if (measured(row) && row->result->duration_ns > 0 && kind_of(row) != RUN_OF_KILLS)
-		print_real((double)row->result->operations * (double)DMONITOR_NS_PER_S /
-		               (double)row->result->duration_ns,
-		           cell);
 }
 
 /* Of what the run counts as operations: an exit belongs to its enter, and listeners to their

@@ -53,7 +53,7 @@ static const struct column columns[] = {
 	  .print = cells_total_duration },
 	{ "ops_per_second", COLUMN_REAL, "1/s",
 	  "throughput: operations / total_duration_s. A put and a get count as two operations",
-	  .print = cells_throughput },
+	  .print = cells_per_time },
 	{ "avg_latency_ms", COLUMN_REAL, "ms",
 	  "mean latency of all operations; for enter/exit pairs, that of the enter call",
 	  .print = cells_avg_latency },
@@ -100,7 +100,7 @@ static const struct column columns[] = {
 	{ "seed", COLUMN_INTEGER, "", "seed for the randomised work times", .print = cells_number },
 	{ "warmup_items", COLUMN_INTEGER, "", THE_KEY("warmup"), KEY_IF("warmup", TRAIT(BUFFER)) },
 	{ "items", COLUMN_INTEGER, "", "total items that the producers put in the measured phase",
-	  .print = cells_items },
+	  .print = cells_number },
 	{ "operations", COLUMN_INTEGER, "",
 	  "number of measured operations: puts and gets, enter/exit pairs, wakeups or broadcasts",
 	  .print = cells_number },
@@ -353,7 +353,7 @@ static const struct column columns[] = {
 	{ "items_per_second", COLUMN_REAL, "1/s",
 	  "items delivered to consumers per second of the measurement window, or of "
 	  "total_duration_s without one",
-	  .print = cells_items_per_second },
+	  .print = cells_per_time },
 	{ "item_latency_mean_ns", COLUMN_INTEGER, "ns", ITEM_LATENCY, .print = cells_item_latency,
 	  .quantile = CELLS_LATENCY_MEAN },
 	{ "item_latency_p50_ns", COLUMN_INTEGER, "ns", ITEM_LATENCY, .print = cells_item_latency,
@@ -367,13 +367,13 @@ static const struct column columns[] = {
 	{ "items_unfinished", COLUMN_INTEGER, "",
 	  "items that were skipped or not delivered in time. Their age counts as their item "
 	  "latency",
-	  .print = cells_items_unfinished },
+	  .print = cells_number },
 	{ "backlog_mean", COLUMN_REAL, "items",
 	  "time average of the backlog: the items in all buffers, plus those that are due but not "
 	  "yet put",
-	  .print = cells_backlog_mean },
+	  .print = cells_per_time },
 	{ "backlog_max", COLUMN_INTEGER, "items", "largest backlog in the measured phase",
-	  .print = cells_backlog_max },
+	  .print = cells_number },
 
 	/* Network */
 	{ "rtt_ns", COLUMN_INTEGER, "ns", SAME_KEY, KEY("rtt") },
@@ -398,10 +398,9 @@ static const struct column columns[] = {
 	{ "samples", COLUMN_TEXT, "", "the scenario key `samples`; empty for none",
 	  .print = samples_file_requested_cell },
 	{ "samples_written", COLUMN_INTEGER, "", "rows of this run in samples.csv",
-	  .print = samples_file_written_cell },
+	  .print = cells_number },
 	{ "samples_dropped", COLUMN_INTEGER, "",
-	  "requested rows that the size limits kept out of samples.csv",
-	  .print = samples_file_dropped_cell },
+	  "requested rows that the size limits kept out of samples.csv", .print = cells_number },
 
 	/* Faults */
 
@@ -457,11 +456,11 @@ static const struct column columns[] = {
 	{ "consumer_busy_ratio", COLUMN_REAL, "",
 	  "share of the measured phase in which the average consumer worked on items, without its "
 	  "gets",
-	  .print = cells_consumer_busy },
+	  .print = cells_per_time },
 	{ "jobs_lost", COLUMN_INTEGER, "",
 	  "jobs whose put was confirmed, but whose work no consumer finished. Without faults, a "
 	  "lost or repeated job fails the run",
-	  .print = cells_jobs_lost },
+	  .print = cells_number },
 
 	{ LOWER_BOUNDS_COLUMN, COLUMN_TEXT, "",
 	  "names of the columns, separated by spaces, whose values in this row are only lower "
@@ -481,13 +480,13 @@ static const struct column columns[] = {
 	/* Other systems */
 	{ "jobs_repeated", COLUMN_INTEGER, "",
 	  "number of times that a consumer finished a job that was finished before",
-	  .print = cells_jobs_repeated },
+	  .print = cells_number },
 	{ "corrupt_items", COLUMN_INTEGER, "",
 	  "deliveries of an external engine whose bytes no producer wrote", .print = cells_audited,
 	  .offset = offsetof(struct audit_result, corrupt) },
 	{ "engine_options", COLUMN_TEXT, "", SAME_KEY, KEY("engine_options") },
 	{ "engine_digest", COLUMN_TEXT, "", "digest of an external engine's file",
-	  .print = cells_engine_digest },
+	  .print = cells_text },
 
 	{ "quality_codes", COLUMN_TEXT, "",
 	  "stable codes for programs, separated by spaces: one for each of the quality_reasons in "

@@ -70,24 +70,6 @@ void samples_file_requested_cell(const struct column *column, const struct row *
 		keys_print(keys_find(KEY_OF_SCENARIO, "samples"), &value, cell);
 }
 
-static void print_count(const struct row *row, int64_t count, char *cell)
-{
-	if (row->point->factors.samples > 0 && row->result->duration_ns >= 0)
-		sentence(cell, COLUMNS_CELL_BYTES, "%" PRId64, count);
-}
-
-void samples_file_written_cell(const struct column *column, const struct row *row, char *cell)
-{
-	(void)column;
-	print_count(row, (int64_t)row->result->samples.count, cell);
-}
-
-void samples_file_dropped_cell(const struct column *column, const struct row *row, char *cell)
-{
-	(void)column;
-	print_count(row, row->result->samples.dropped, cell);
-}
-
 bool samples_file_is(const char *path)
 {
 	char ours[HEADER_BYTES] = "";

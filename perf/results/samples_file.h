@@ -15,8 +15,6 @@ void samples_file_write(FILE *file, const struct row *row);
 int64_t samples_file_dropped(const struct factors *factors, const struct run_result *result);
 
 column_print samples_file_requested_cell;
-column_print samples_file_written_cell;
-column_print samples_file_dropped_cell;
 
 /* Whether ${path} begins with exactly the header that this version writes. The functions below
  * require that. Their errors are those of csv_edit_append(). */
