@@ -91,6 +91,31 @@ static bool is_comparison(const char *table, const struct run_set *set)
 	return access(run_set_beside(set, COMPARISON_NAME, path), F_OK) == 0;
 }
 
+/* What tables and charts show of each point. */
+static int measure(const struct run_set *set, struct run_set_point *point,
+                   char error[RUN_SET_ERROR_BYTES])
+{
+	struct spread unused; /* these cells are only checked to be numbers */
+	const struct {
+		struct metric metric;
+		struct spread *spread;
+	} measures[] = {
+		{ { .column = "ops_per_second" }, &point->throughput },
+		{ { .column = "messages_per_operation" }, &point->messages },
+		{ { .column = "workers_cpu_ns", .more = "server_cpu_ns", .over = "operations" },
+		  &point->cpu_ns },
+		{ { .column = "gone_on_median_ns" }, &point->gone_on_ns },
+		{ { .column = "kills_stuck", .over = "faults_done" }, &point->stuck },
+		{ { .column = "put_p50_ns", .more = "put_p99_ns" }, &unused },
+		{ { .column = "get_p50_ns", .more = "get_p99_ns" }, &unused },
+	};
+	int failure = 0;
+	for (size_t i = 0; i < sizeof(measures) / sizeof(measures[0]) && failure == 0; i++)
+		failure =
+		    run_set_spread(set, point, &measures[i].metric, measures[i].spread, error);
+	return failure;
+}
+
 static int read_runs(const char *table, bool with_suspect, bool measured, struct run_set *set,
                      char error[RUN_SET_ERROR_BYTES])
 {
@@ -118,64 +143,28 @@ static int read_runs(const char *table, bool with_suspect, bool measured, struct
 		failure = run_set_scopes(set);
 	if (failure == 0)
 		free_metric_choose(set);
-	return failure;
-}
-
-/* What tables and charts show of each point. */
-static int measure(const struct run_set *set, struct run_set_point *point,
-                   char error[RUN_SET_ERROR_BYTES])
-{
-	struct spread unused; /* these cells are only checked to be numbers */
-	const struct {
-		struct metric metric;
-		struct spread *spread;
-	} measures[] = {
-		{ { .column = "ops_per_second" }, &point->throughput },
-		{ { .column = "messages_per_operation" }, &point->messages },
-		{ { .column = "workers_cpu_ns", .more = "server_cpu_ns", .over = "operations" },
-		  &point->cpu_ns },
-		{ { .column = "gone_on_median_ns" }, &point->gone_on_ns },
-		{ { .column = "kills_stuck", .over = "faults_done" }, &point->stuck },
-		{ { .column = "put_p50_ns", .more = "put_p99_ns" }, &unused },
-		{ { .column = "get_p50_ns", .more = "get_p99_ns" }, &unused },
-	};
-	int failure = 0;
-	for (size_t i = 0; i < sizeof(measures) / sizeof(measures[0]) && failure == 0; i++)
-		failure =
-		    run_set_spread(set, point, &measures[i].metric, measures[i].spread, error);
-	return failure;
-}
-
-static int measure_all(struct run_set *set, char error[RUN_SET_ERROR_BYTES])
-{
-	int failure = run_set_factors(set, error);
-	for (size_t i = 0; i < set->count && failure == 0; i++)
+	if (failure == 0 && measured)
+		failure = run_set_factors(set, error);
+	for (size_t i = 0; i < set->count && failure == 0 && measured; i++)
 		failure = measure(set, &set->points[i], error);
-	return failure != 0 ? failure : pooled_load(set, error);
+	if (failure == 0 && measured)
+		failure = pooled_load(set, error);
+	return failure != 0 ? failure : run_set_titles(set);
 }
 
 static int load(const char *path, bool with_suspect, bool measured, struct run_set *set,
                 char error[RUN_SET_ERROR_BYTES])
 {
-	struct run_set loaded = { .suite = "", .measured = measured };
 	char *table = NULL;
-	int failure = find_table(path, &loaded, &table);
-	if (failure == 0 && !(measured && is_comparison(table, &loaded))) {
-		failure = read_runs(table, with_suspect, measured, &loaded, error);
-		if (failure == 0 && measured)
-			failure = measure_all(&loaded, error);
-		if (failure == 0)
-			failure = run_set_titles(&loaded);
-	}
+	*set = (struct run_set){ .suite = "", .measured = measured };
+	int failure = find_table(path, set, &table);
+	if (failure == 0 && !(measured && is_comparison(table, set)))
+		failure = read_runs(table, with_suspect, measured, set, error);
 	free(table);
 	if (failure == ENOMEM)
 		sentence(error, RUN_SET_ERROR_BYTES, "%s: out of memory", path);
 	if (failure != 0)
-		run_set_free(&loaded);
-	else
-		*set = loaded;
-	if (failure == 0)
-		set->by_point.table = set->by_run_id.table = &set->table;
+		run_set_free(set);
 	return failure;
 }
 

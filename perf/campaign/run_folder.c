@@ -89,17 +89,16 @@ int run_folder_make(const char *parent, const char *suite, int64_t wall_ns, char
 
 int run_folder_go_on(const char *folder, char error[RUN_FOLDER_ERROR_BYTES])
 {
-	char *whole = realpath(folder, NULL);
-	int failure = whole == NULL ? errno : 0;
-	char *slash = whole != NULL ? strrchr(whole, '/') : NULL;
-	if (slash != NULL) {
+	char whole[PATH_MAX];
+	int failure = realpath(folder, whole) == NULL ? errno : 0;
+	if (failure == 0) {
+		char *slash = strrchr(whole, '/');
 		*slash = '\0';
-		failure = point_latest(whole[0] != '\0' ? whole : "/", slash + 1);
+		failure = point_latest(whole, slash + 1);
 	}
 	if (failure != 0)
 		sentence(error, RUN_FOLDER_ERROR_BYTES, "%s: cannot update the link \"latest\": %s",
 		         folder, strerror(failure));
-	free(whole);
 	return failure;
 }
 

@@ -17,7 +17,7 @@
 static void present(const char *folder, bool plots)
 {
 	char error[RUN_SET_ERROR_BYTES];
-	char *charts = NULL;
+	char charts[PATH_MAX];
 	struct findings findings;
 	if (findings_load(folder, &findings, stderr) != 0)
 		return;
@@ -27,10 +27,10 @@ static void present(const char *folder, bool plots)
 	findings_add_effects(&findings);
 	show_findings(&findings, stdout, stderr);
 	printf("\nresults  %s/" REPORT_RESULTS_NAME "\n", folder);
-	if (plots && asprintf(&charts, "%s/" CHART_FOLDER_NAME, folder) >= 0 &&
+	run_set_beside(&findings.results, CHART_FOLDER_NAME, charts);
+	if (plots &&
 	    chart_draw(&findings, charts, &(struct chart_choice){ .terse = true }, stderr) == 0)
 		printf("charts   %s\n", charts);
-	free(charts);
 	findings_free(&findings);
 }
 

@@ -22,17 +22,10 @@ enum { CLOCK_PAIRS = 5 };
 /* With fewer than STATISTICS_TRIM_MIN runs, only a change by this factor can be a regression. */
 enum { DRASTIC_FACTOR = 3 };
 
-/* The values of one metric on one side, in rising order. */
-struct sample {
-	double *values;
-	size_t count;
-	struct spread spread;
-};
-
 struct maker {
 	struct comparison *comparison;
 	size_t room;
-	struct sample base, new;        /* room for those of any point */
+	double *base, *new;             /* the values of one metric; room for those of any point */
 	struct run_set_point points[2]; /* of the current pair; see paired_match() */
 	size_t *rows;                   /* room for theirs */
 	char *error;
@@ -69,12 +62,12 @@ static struct comparison_row *add_row(struct maker *maker, const struct pair *pa
 
 static int take_sample(struct maker *maker, const struct comparison_side *side,
                        const struct run_set_point *point, const struct metric *metric,
-                       struct sample *sample)
+                       struct spread *spread, double *values)
 {
-	const int failure = run_set_spread(side->set, point, metric, &sample->spread, maker->error);
-	return failure != 0 ? failure
-	                    : run_set_values(side->set, point, metric, sample->values,
-	                                     &sample->count, maker->error);
+	const int failure = run_set_spread(side->set, point, metric, spread, maker->error);
+	return failure != 0
+	           ? failure
+	           : run_set_values(side->set, point, metric, values, &spread->count, maker->error);
 }
 
 /* What two readings of the clock cost, at most, in the runs of a point; NAN where none tells. */
@@ -107,9 +100,9 @@ static int find_interval(const struct maker *maker, uint64_t seed, struct eviden
 	double high = NAN;
 	int failure = 0;
 	if (!has_few_runs(evidence)) {
-		failure = statistics_ratio_interval(maker->base.values, maker->base.count,
-		                                    maker->new.values, maker->new.count,
-		                                    STATISTICS_LEVEL, seed, &low, &high);
+		failure =
+		    statistics_ratio_interval(maker->base, evidence->base_n, maker->new,
+		                              evidence->new_n, STATISTICS_LEVEL, seed, &low, &high);
 	} else if (!isnan(evidence->shift.mean)) {
 		statistics_shift_interval(&evidence->shift, STATISTICS_LEVEL, &low, &high);
 		low = fmin(low, 1.0 + evidence->change);
@@ -126,7 +119,7 @@ static int weigh(struct maker *maker, const struct pair *pair, const struct metr
 {
 	const struct comparison *comparison = maker->comparison;
 	const struct comparison_options *options = comparison->options;
-	int failure = significance_test(evidence, maker->base.values, maker->new.values);
+	int failure = significance_test(evidence, maker->base, maker->new);
 	if (evidence->paired) {
 		evidence->low = fmin(evidence->low, evidence->change);
 		evidence->high = fmax(evidence->high, evidence->change);
@@ -185,38 +178,38 @@ static bool is_idle_time(const struct comparison *comparison, const struct pair 
 /* A row is open, as INCONCLUSIVE, until all p values are there. */
 static int add_metric(struct maker *maker, const struct pair *pair, const struct metric *metric)
 {
-	struct sample *base = &maker->base;
-	struct sample *new = &maker->new;
-	int failure = take_sample(maker, &maker->comparison->base, &maker->points[0], metric, base);
+	struct spread base = { .count = 0 }, new = { .count = 0 };
+	int failure = take_sample(maker, &maker->comparison->base, &maker->points[0], metric, &base,
+	                          maker->base);
 	if (failure == 0)
-		failure =
-		    take_sample(maker, &maker->comparison->new, &maker->points[1], metric, new);
-	const bool absent = base->count + new->count == 0;
+		failure = take_sample(maker, &maker->comparison->new, &maker->points[1], metric,
+		                      &new, maker->new);
+	const bool absent = base.count + new.count == 0;
 	if (failure != 0 || (absent && (!maker->comparison->options->named ||
 	                                belongs_elsewhere(maker->comparison, pair, metric))))
 		return failure;
 	const bool stuck =
-	    !absent && new->count == 0 && strcmp(metric->name, "gone_on_median_ns") == 0 &&
+	    !absent && new.count == 0 && strcmp(metric->name, "gone_on_median_ns") == 0 &&
 	    run_set_column(maker->comparison->new.set, pair->new, "kills_stuck").low > 0;
 	/* Older versions do not measure items, also if they run as --baseline-build. */
 	if (maker->comparison->options->metrics == NULL && strncmp(metric->name, "item", 4) == 0 &&
-	    (base->count == 0 || new->count == 0))
+	    (base.count == 0 || new.count == 0))
 		return 0;
 	struct comparison_row *row = add_row(maker, pair, metric, VERDICT_NOT_COMPARABLE);
 	if (row == NULL)
 		return ENOMEM;
 	struct evidence *evidence = &row->evidence;
-	evidence->base_n = base->count;
-	evidence->new_n = new->count;
-	row->spreads[0] = base->spread;
-	row->spreads[1] = new->spread;
+	evidence->base_n = base.count;
+	evidence->new_n = new.count;
+	row->spreads[0] = base;
+	row->spreads[1] = new;
 	/* before the values are sorted */
-	significance_record(evidence, base->values, new->values);
-	evidence->paired = pair->paired && base->count == new->count && base->count > 0;
-	if (evidence->paired && paired_interval(evidence, base->values, new->values) != 0)
+	significance_record(evidence, maker->base, maker->new);
+	evidence->paired = pair->paired && base.count == new.count &&base.count > 0;
+	if (evidence->paired && paired_interval(evidence, maker->base, maker->new) != 0)
 		return ENOMEM;
-	evidence->base_median = statistics_median(base->values, base->count);
-	evidence->new_median = statistics_median(new->values, new->count);
+	evidence->base_median = statistics_median(maker->base, base.count);
+	evidence->new_median = statistics_median(maker->new, new.count);
 	if (absent) {
 		sentence(
 		    row->reason, sizeof(row->reason), "neither side has a value for this metric%s",
@@ -228,10 +221,10 @@ static int add_metric(struct maker *maker, const struct pair *pair, const struct
 		sentence(row->reason, sizeof(row->reason), "no process recovered in the new runs");
 		return 0;
 	}
-	if (base->count == 0 || new->count == 0) {
+	if (base.count == 0 || new.count == 0) {
 		row->verdict = VERDICT_MISSING;
 		sentence(row->reason, sizeof(row->reason), "no value in the %s runs",
-		         base->count == 0 ? "base" : "new");
+		         base.count == 0 ? "base" : "new");
 		return 0;
 	}
 	if (evidence->base_median == 0.0 && evidence->new_median != 0.0) {
@@ -449,11 +442,10 @@ int comparison_make(const struct comparison_side *base, const struct comparison_
 	struct maker maker = { .comparison = comparison, .error = error };
 	*comparison = (struct comparison){ .base = *base, .new = *new, .options = options };
 	sentence(error, RUN_SET_ERROR_BYTES, "out of memory");
-	maker.base.values = calloc(base->set->runs + 1, sizeof(double));
-	maker.new.values = calloc(new->set->runs + 1, sizeof(double));
+	maker.base = calloc(base->set->runs + 1, sizeof(double));
+	maker.new = calloc(new->set->runs + 1, sizeof(double));
 	maker.rows = calloc(base->set->runs + new->set->runs + 1, sizeof(*maker.rows));
-	int failure =
-	    maker.base.values != NULL && maker.new.values != NULL &&maker.rows != NULL ? 0 : ENOMEM;
+	int failure = maker.base != NULL && maker.new != NULL &&maker.rows != NULL ? 0 : ENOMEM;
 	if (failure == 0)
 		failure = options->by.key != NULL
 		              ? comparison_pairs_by(new, &options->by, &comparison->pairs,
@@ -470,8 +462,8 @@ int comparison_make(const struct comparison_side *base, const struct comparison_
 		judge(comparison);
 	else
 		comparison_free(comparison);
-	free(maker.base.values);
-	free(maker.new.values);
+	free(maker.base);
+	free(maker.new);
 	free(maker.rows);
 	return failure;
 }

@@ -16,12 +16,6 @@
 #include "machine.h"
 #include "timer.h"
 
-/* Of the time of all CPUs; NAN where it is not known. */
-struct neighbours {
-	double steal_ratio;
-	double others_ratio;
-};
-
 #define WINDOW_NS (DMONITOR_NS_PER_S / 2)
 
 enum {
@@ -81,10 +75,10 @@ static const struct note *find(int64_t now_ns)
 }
 
 /* Since the latest neighbours_note() that is half a second ago; else since the first one. */
-static void neighbours_look(struct neighbours *neighbours)
+static void neighbours_look(struct resources *resources)
 {
 	struct note now;
-	*neighbours = (struct neighbours){ .steal_ratio = NAN, .others_ratio = NAN };
+	resources->host_steal_ratio = resources->others_cpu_ratio = NAN;
 	if (!take(&now))
 		return;
 	const struct note *then = find(now.now_ns);
@@ -94,11 +88,11 @@ static void neighbours_look(struct neighbours *neighbours)
 	int64_t all_ns = cpu_times_all_ns(&spent);
 	if (all_ns < TICKS_MIN * cpu_times_tick_ns())
 		return;
-	neighbours->steal_ratio = (double)spent.steal_ns / (double)all_ns;
+	resources->host_steal_ratio = (double)spent.steal_ns / (double)all_ns;
 	if (then->own_ns < 0 || now.own_ns < 0)
 		return;
 	/* Ticks are rounded: that of nobody else may come out a little below 0. */
-	neighbours->others_ratio =
+	resources->others_cpu_ratio =
 	    fmax((double)(spent.busy_ns - (now.own_ns - then->own_ns)), 0) / (double)all_ns;
 }
 
@@ -179,10 +173,7 @@ void resources_end(const struct resources_watch *watch, struct resources *resour
 	int64_t throttled_ns = cgroup_throttled_ns("", &watch->cgroup);
 	if (throttled_ns >= 0 && watch->throttled_ns >= 0)
 		resources->throttled_ns = throttled_ns - watch->throttled_ns;
-	struct neighbours neighbours;
-	neighbours_look(&neighbours);
-	resources->host_steal_ratio = neighbours.steal_ratio;
-	resources->others_cpu_ratio = neighbours.others_ratio;
+	neighbours_look(resources);
 	if (watch->ours_known && add_ours(watch, &ours))
 		tell_ours(watch, &ours, resources);
 	struct drift_line line;
