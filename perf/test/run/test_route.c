@@ -108,7 +108,7 @@ static void an_inaccurate_network_is_suspect(void **state)
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		const struct factors factors = { .rtt_ns = 10 * MS,
 			                         .jitter_ns = cases[i].jitter_ns };
-		struct quality quality = { "" };
+		struct quality quality = { .reasons = "" };
 		route_result_judge(&cases[i].result, &factors, &quality);
 		assert_string_equal(quality.reasons, cases[i].reasons);
 	}
