@@ -75,11 +75,11 @@ def test_the_server_the_command_and_the_library_refuse_credentials():
 
 
 def test_older_results_with_credentials_still_open():
-    same(execute("run", "--no-plots", scenario("engine = local\nexpect = audit = ok")).returncode, 0)
+    same(execute("run", "--no-plots", scenario("engine = local\nexpect = ops_per_second > 1")).returncode, 0)
     resolved = pathlib.Path(folder, "results/latest/resolved.ini")
     resolved.write_text(resolved.read_text().replace("server = spawn", "server = " + ENDPOINTS[0]))
     same(execute("report", "results/latest").returncode, 0)
-    true("ok holds" in pathlib.Path(folder, "results/latest/report.html").read_text(), "the expectations are missing")
+    true("1 is met" in pathlib.Path(folder, "results/latest/report.html").read_text(), "the expectations are missing")
 
 
 def test_a_reason_masks_secrets_that_a_server_sends_back():
