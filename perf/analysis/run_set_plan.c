@@ -22,7 +22,7 @@ static void excuse_overload(struct run_set *set, struct run_set_point *probe)
 {
 	for (size_t i = 0; i < probe->count; i++) {
 		const uint32_t codes = stored_quality_codes(&set->table, probe->rows[i]);
-		if (probe->suspect == 0 ||
+		if (probe->suspect == 0 || probe->planned->factors.mode != MODE_OPEN ||
 		    !(codes & (QUALITY_ANY_BACKLOG | QUALITY_BIT(QUALITY_RATE))))
 			continue;
 		set->run[probe->rows[i]].excused = true;

@@ -149,10 +149,20 @@ static void write_files(const struct campaign *campaign, const struct findings *
 		printf("report   %s\n", report);
 }
 
+/* A comparison that was made before a suite was resumed does not describe the added runs. */
+static void drop_stale_comparison(const struct campaign *campaign)
+{
+	char path[PATH_MAX];
+	sentence(path, sizeof(path), "%s/" COMPARISON_NAME, campaign->folder);
+	if (campaign->options->baseline == NULL && campaign->ended[RUN_OK] > 0 && remove(path) == 0)
+		campaign_complain("removed the outdated " COMPARISON_NAME "; run compare again");
+}
+
 /* Only the verdicts change the exit code. */
 void campaign_present(struct campaign *campaign)
 {
 	struct findings findings;
+	drop_stale_comparison(campaign);
 	compare_builds(campaign);
 	if (findings_load(campaign->folder, &findings, stderr) == 0) {
 		conclude(campaign, &findings);

@@ -175,15 +175,30 @@ static bool is_idle_time(const struct comparison *comparison, const struct pair 
 	       has_column(&comparison->new, pair->new, "item_latency_p50_ns");
 }
 
+/* Whether the operation rate of a side includes puts that only filled a buffer, or gets that
+ * emptied it. */
+static bool is_inflated(const struct comparison *comparison, const struct pair *pair)
+{
+	return (run_set_unsteady(comparison->base.set, pair->base) ||
+	        run_set_unsteady(comparison->new.set, pair->new)) &&
+	       has_column(&comparison->base, pair->base, "items_per_second") &&
+	       has_column(&comparison->new, pair->new, "items_per_second") &&
+	       !has_column(&comparison->new, pair->new, "enter_mean_ns");
+}
+
 /* A row is open, as INCONCLUSIVE, until all p values are there. */
 static int add_metric(struct maker *maker, const struct pair *pair, const struct metric *metric)
 {
+	static const struct metric delivered = { .column = "items_per_second",
+		                                 .more = "items_per_second" };
+	const struct metric *read =
+	    pair->inflated && strcmp(metric->name, "ops_per_second") == 0 ? &delivered : metric;
 	struct spread base = { .count = 0 }, new = { .count = 0 };
-	int failure = take_sample(maker, &maker->comparison->base, &maker->points[0], metric, &base,
+	int failure = take_sample(maker, &maker->comparison->base, &maker->points[0], read, &base,
 	                          maker->base);
 	if (failure == 0)
-		failure = take_sample(maker, &maker->comparison->new, &maker->points[1], metric,
-		                      &new, maker->new);
+		failure = take_sample(maker, &maker->comparison->new, &maker->points[1], read, &new,
+		                      maker->new);
 	const bool absent = base.count + new.count == 0;
 	if (failure != 0 || (absent && (!maker->comparison->options->named ||
 	                                belongs_elsewhere(maker->comparison, pair, metric))))
@@ -289,6 +304,11 @@ static int add_pair(struct maker *maker, struct pair *pair)
 		return failure != 0 || maker->comparison->count > before
 		           ? failure
 		           : add_refused(maker, pair, pair->refusal);
+	pair->inflated = is_inflated(maker->comparison, pair);
+	if (pair->inflated)
+		sentence_append(pair->remark, sizeof(pair->remark),
+		                "%sthroughput counts only delivered items",
+		                *pair->remark ? "; " : "");
 	struct run_set_point *points = maker->points;
 	points[0] = *pair->base;
 	points[1] = *pair->new;

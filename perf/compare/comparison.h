@@ -30,9 +30,11 @@ struct comparison_by {
 struct pair {
 	const struct run_set_point *base, *new; /* NULL: missing there */
 	char title[RUN_SET_TITLE_BYTES];        /* distinguishes it within its scenario */
-	int context_length; /* of the title, without the values of comparison_by.key */
+	int context_start,
+	    context_end; /* where the title names other keys than comparison_by.key */
 	char refusal[VERDICT_REASON_BYTES]; /* why they cannot be compared; "" if they can */
 	char remark[VERDICT_REASON_BYTES];  /* what every verdict on them has to say */
+	bool inflated;  /* a backlog changed, so the throughput is taken as twice the item rate */
 	bool paired;    /* the runs are simulated with the same seeds; see paired.h */
 	bool identical; /* and agree in every metric */
 	char base_value[KEYS_TEXT_BYTES], new_value[KEYS_TEXT_BYTES]; /* of comparison_by.key */

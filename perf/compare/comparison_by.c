@@ -396,8 +396,9 @@ static struct pair *add_pair(struct pairing *pairing, const struct settings_poin
 	sentence(pair->new_value, sizeof(pair->new_value), "%s", new->values[pairing->axis]);
 	if (new->point->simulated && pairing->settings.keys[pairing->axis].factor != FACTOR_CLOCK)
 		append(pair->title, sizeof(pair->title), "simulated");
+	pair->context_start = (int)strlen(pair->title);
 	describe(pairing, base != NULL ? base : new, new, pair);
-	pair->context_length = (int)strlen(pair->title);
+	pair->context_end = (int)strlen(pair->title);
 	sentence(text, sizeof(text), "%s=%s vs %s", pairing->settings.keys[pairing->axis].name,
 	         pair->new_value, reference);
 	append(pair->title, sizeof(pair->title), text);

@@ -307,7 +307,7 @@ static void print_legend(const struct comparison *comparison, const struct notes
 		      "95 % CI: confidence interval of the change, in %\n",
 		      out);
 	if (paired)
-		fputs("Simulated runs with the same seed are compared in pairs. With fewer than "
+		fputs("Simulated runs with the same load are compared in pairs. With fewer than "
 		      "6\npairs, the interval is the range of their changes.\n",
 		      out);
 	if (bounds)

@@ -5,6 +5,16 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "perf/scenario/traits.h"
+
+/* Whether the seed has no influence on ${point}: nothing is random, and its runs do agree. */
+static bool is_deterministic(const struct run_set *set, const struct run_set_point *point)
+{
+	const struct spread own = run_set_column(set, point, point->free_metric->column);
+	return point->planned != NULL && own.low == own.high &&
+	       !traits_is_random(&point->planned->factors, traits_of(&point->planned->factors));
+}
+
 bool paired_match(const struct comparison *comparison, struct run_set_point *base,
                   struct run_set_point *new, size_t *rows)
 {
@@ -14,6 +24,11 @@ bool paired_match(const struct comparison *comparison, struct run_set_point *bas
 	size_t count = 0;
 	if (!base->simulated || !new->simulated || new_seed < 0)
 		return false;
+	if (comparison->options->by.key != NULL && is_deterministic(comparison->base.set, base) &&
+	    is_deterministic(comparison->new.set, new)) {
+		base->count = new->count = base->count < new->count ? base->count : new->count;
+		return true;
+	}
 	for (size_t i = 0; i < base->count && count < new->count; i++) {
 		const char *seed = csv_read_cell(base_table, base->rows[i], "seed");
 		for (size_t k = 0; k < new->count; k++) {

@@ -1,6 +1,7 @@
 /*
  * paired.h: simulated runs with the same seed get the same load and have no noise, so each is
- * compared with its counterpart. That needs no significance test and no minimum of runs.
+ * compared with its counterpart. That needs no significance test and no minimum of runs. The values
+ * of a key have different seeds, and are paired only if nothing is random.
  */
 #ifndef PERF_PAIRED_H
 #define PERF_PAIRED_H

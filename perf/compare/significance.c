@@ -105,6 +105,10 @@ int significance_correct(const struct significance_row *rows, size_t count)
 			    statistics_shift_test(&evidence->shift, fmax(typical, deviation_min));
 			evidence->p_separated = fmin(1.0, p * (double)count);
 		}
+		/* A rate that fell to 0 has no logarithm, but is beyond any noise. */
+		if (evidence->separated && evidence->new_median == 0 &&
+		    metric->better == METRIC_MORE)
+			evidence->p_separated = 0;
 		if (evidence->apart) {
 			const double typical =
 			    typical_deviation(rows, count, metric, true, scratch);

@@ -9,7 +9,8 @@
 
 static bool is_relevant(const struct comparison_row *row)
 {
-	return isfinite(row->evidence.change) && row->metric == row->pair->new->free_metric &&
+	return isfinite(row->evidence.change) && row->evidence.base_median > 0 &&
+	       row->metric == row->pair->new->free_metric &&
 	       row->metric == row->pair->base->free_metric && !run_set_is_probe(row->pair->new);
 }
 
@@ -33,6 +34,34 @@ static size_t index_of(const struct effect *effect, const struct comparison_row 
 /* As in significance.c, close agreement of a few runs does not prove that they vary by less. */
 static const double deviation_min = 0.05;
 
+/* Ratios within this factor of each other count as alike, however precise they are. */
+static const double alike_factor = 1.25;
+
+/* The shift between two samples; without their extreme runs if those cause most of the variance. */
+static struct statistics_shift robust_shift(const double *base, const double *new, size_t runs)
+{
+	double sorted[2][EVIDENCE_ROUNDS];
+	for (size_t side = 0; side < 2; side++) {
+		memcpy(sorted[side], side == 0 ? base : new, runs * sizeof(double));
+		statistics_sort(sorted[side], runs);
+	}
+	const struct statistics_shift whole = statistics_shift(base, runs, new, runs);
+	const struct statistics_shift trimmed =
+	    statistics_shift_trimmed(sorted[0], runs, sorted[1], runs);
+	return trimmed.deviation < whole.deviation / 2 ? trimmed : whole;
+}
+
+/* The confidence interval of ${shift} as relative changes, widened to include ${evidence}->change.
+ */
+static void set_interval(struct evidence *evidence)
+{
+	double low, high;
+	statistics_shift_interval(&evidence->shift, STATISTICS_LEVEL, &low, &high);
+	evidence->low = evidence->paired || low - 1 > evidence->change ? evidence->change : low - 1;
+	evidence->high =
+	    evidence->paired || high - 1 < evidence->change ? evidence->change : high - 1;
+}
+
 static bool has_value(const struct comparison_row *row, const struct comparison_row *mean)
 {
 	return mean == NULL || strcmp(row->pair->new_value, mean->pair->new_value) == 0;
@@ -45,7 +74,9 @@ static void average(const struct effect *effect, struct comparison_row *mean)
 	const struct comparison *comparison = effect->comparison;
 	const struct effect_range range = effect_range(effect, mean);
 	const double count = (double)range.count;
-	struct evidence all = { .p_corrected = NAN, .p_trimmed = NAN, .p_suite = NAN };
+	struct evidence all = {
+		.p_corrected = NAN, .p_trimmed = NAN, .p_suite = NAN, .paired = true
+	};
 	size_t runs = EVIDENCE_ROUNDS;
 	if (range.count == 1)
 		return;
@@ -59,21 +90,21 @@ static void average(const struct effect *effect, struct comparison_row *mean)
 		for (size_t k = 0; k < 2 * runs; k++)
 			all.rounds[k % 2][k / 2] *= pow(own->rounds[k % 2][k / 2], 1 / count);
 
+		all.change += log1p(own->change) / count;
+		all.paired &= own->paired;
 		all.noise_floor = fmax(all.noise_floor, fmax(own->noise_floor, own->clock_floor));
 	}
 	const size_t tests = MAX(comparison->tests / range.count, 1);
 	all.base_n = all.new_n = runs;
 
-	all.shift = statistics_shift(all.rounds[0], runs, all.rounds[1], runs);
-	all.change = runs > 1 ? expm1(all.shift.mean) : all.rounds[1][0] / all.rounds[0][0] - 1;
+	all.shift = robust_shift(all.rounds[0], all.rounds[1], runs);
+	all.change = expm1(all.change);
 	all.p_separated =
 	    statistics_shift_test(&all.shift, deviation_min / sqrt(count)) * (double)tests;
-	statistics_shift_interval(&all.shift, STATISTICS_LEVEL, &all.low, &all.high);
-	all.low -= 1;
-	all.high -= 1;
+	set_interval(&all);
 	mean->evidence = all;
 	mean->runs_needed = verdict_runs_needed(&all, &comparison->options->rules, tests);
-	mean->verdict = range.lower_bounds || isnan(all.shift.mean)
+	mean->verdict = range.lower_bounds || isnan(all.low)
 	                    ? VERDICT_INCONCLUSIVE
 	                    : verdict_judge(&all, mean->metric->better, &comparison->options->rules,
 	                                    tests, mean->reason);
@@ -129,6 +160,7 @@ static struct effect_range summarise(const struct effect *effect, const struct c
                                      bool of_means)
 {
 	struct effect_range range = { .low = NAN, .high = NAN };
+	double errors = 0; /* the sum of the standard errors of the logarithms */
 	for (size_t i = 0; i < (of_means ? effect->value_count : effect->count); i++) {
 		const struct comparison_row *row = of_means ? &effect->means[i] : effect->rows[i];
 		const struct evidence *evidence = &row->evidence;
@@ -141,13 +173,20 @@ static struct effect_range summarise(const struct effect *effect, const struct c
 		range.low = fmin(range.low, evidence->low);
 		range.high = fmax(range.high, evidence->high);
 		range.count++;
+		errors += (log1p(evidence->high) - log1p(evidence->low)) / 4;
 		range.clear += effect_is_clear(row);
 		range.equivalent += row->verdict == VERDICT_EQUIVALENT;
-		range.few_runs |=
-		    evidence->base_n < STATISTICS_RUNS_MIN || evidence->new_n < STATISTICS_RUNS_MIN;
+		range.few_runs |= !evidence->paired &&
+		                  MIN(evidence->base_n, evidence->new_n) < STATISTICS_RUNS_MIN;
 		range.lower_bounds |=
 		    row->spreads[0].ceiling.high > 0 || row->spreads[1].ceiling.high > 0;
 	}
+	/* Chance seldom moves one of n values by more than sqrt(2 ln n) standard errors. */
+	const double count = (double)range.count,
+	             chance = 2 * sqrt(2 * log(count)) * errors / count;
+	range.alike = range.count > 0 && !range.lower_bounds && isfinite(errors) &&
+	              log1p(range.highest->evidence.change) - log1p(range.lowest->evidence.change) <
+	                  fmax(chance, log(alike_factor));
 	return range;
 }
 
@@ -182,20 +221,24 @@ static bool is_plateau(const struct effect *effect, const struct comparison_row 
                        struct effect_plateau *plateau)
 {
 	const double threshold = effect->comparison->options->rules.threshold;
-	*plateau = (struct effect_plateau){ from, NAN, NAN };
+	*plateau = (struct effect_plateau){ from, false, NAN, NAN };
 	for (const struct comparison_row *to = from + 1; to < effect->means + effect->value_count;
 	     to++) {
-		const struct statistics_shift shift = statistics_shift(
-		    from->evidence.rounds[1], MIN(from->evidence.new_n, EVIDENCE_ROUNDS),
-		    to->evidence.rounds[1], MIN(to->evidence.new_n, EVIDENCE_ROUNDS));
-		const double ratio = exp(shift.mean);
-		double low, high;
-		statistics_shift_interval(&shift, STATISTICS_LEVEL, &low, &high);
-		if (from->metric->better == METRIC_MORE ? low > 1 && ratio > 1 + threshold
-		                                        : high < 1 && ratio < 1 - threshold)
+		const struct evidence *a = &from->evidence, *b = &to->evidence;
+		struct evidence step = { .change = (1 + b->change) / (1 + a->change) - 1,
+			                 .paired = a->paired && b->paired,
+			                 .shift = robust_shift(
+			                     a->rounds[1], b->rounds[1],
+			                     MIN(MIN(a->new_n, b->new_n), EVIDENCE_ROUNDS)) };
+		set_interval(&step);
+		const bool clear = (step.low > 0 || step.high < 0) && fabs(step.change) > threshold;
+		const bool better = (step.change > 0) == (from->metric->better == METRIC_MORE);
+		if (isnan(step.low) ||
+		    (better && (clear || fabs(log1p(step.change)) > log(alike_factor))))
 			return false;
-		plateau->low = fmin(plateau->low, low - 1);
-		plateau->high = fmax(plateau->high, high - 1);
+		plateau->declines |= clear;
+		plateau->low = fmin(plateau->low, step.low);
+		plateau->high = fmax(plateau->high, step.high);
 	}
 	return !isnan(plateau->low);
 }
@@ -220,8 +263,7 @@ static bool is_series(const struct effect *effect)
 
 bool effect_find_plateau(const struct effect *effect, struct effect_plateau *plateau)
 {
-	const struct effect_range all = effect_range(effect, NULL);
-	const bool usable = !all.few_runs && !all.lower_bounds && is_series(effect);
+	const bool usable = !effect_range(effect, NULL).lower_bounds && is_series(effect);
 	for (size_t i = 0; usable && i < effect->value_count; i++) {
 		if (effect->means[i].verdict == VERDICT_IMPROVED &&
 		    is_plateau(effect, &effect->means[i], plateau))

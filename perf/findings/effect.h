@@ -28,7 +28,8 @@ struct effect_range {
 	const struct comparison_row *lowest, *highest; /* by their ratios */
 	double low, high;                /* the relative changes that enclose all intervals */
 	size_t count, clear, equivalent; /* rows */
-	bool few_runs, lower_bounds;     /* in any row */
+	bool alike; /* the ratios differ no more than noise explains, so a mean describes them */
+	bool few_runs, lower_bounds; /* in any row */
 };
 
 /* Summarise the rows behind ${mean}, or all rows if it is NULL. */
@@ -43,6 +44,7 @@ const struct comparison_row *effect_strongest(const struct effect *effect, enum 
 
 struct effect_plateau {
 	const struct comparison_row *mean;
+	bool declines;    /* a later value is clearly worse */
 	double low, high; /* enclose the intervals of the changes from it to all later values */
 };
 

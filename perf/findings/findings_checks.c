@@ -116,8 +116,9 @@ static void add_unchecked(struct findings *findings, const struct check *checks,
 			         " In %zu of them, the median is worse by more than %g %%.", worse,
 			         100 * checks[i].threshold);
 		findings_add(findings, worse > 0 ? FINDING_UNDECIDED : kind,
-		             "%zu regression check%s could not be made (%s): %s.%s", found,
-		             sentence_s(found), point_list_end(&points), checks[i].reason, looks);
+		             "%zu %s%s could not be checked for a regression (%s): %s.%s", found,
+		             checks[i].metric != NULL ? "figure" : "point", sentence_s(found),
+		             point_list_end(&points), checks[i].reason, looks);
 	}
 }
 
@@ -138,17 +139,16 @@ void findings_add_checks(struct findings *findings, const struct check *checks, 
 	}
 	for (size_t i = 0; i < 2; i++) {
 		if (weakest[i] != NULL)
-			sentence_append(missed, sizeof(missed), "%s%+.0f %% (%s)",
-			                *missed ? " and " : "",
-			                badness(weakest[i], ceil(100 * worst_case(weakest[i]))),
+			sentence_append(missed, sizeof(missed), "%sa %s of up to %.0f %% (%s)",
+			                *missed ? " or " : "", i == METRIC_MORE ? "drop" : "rise",
+			                ceil(100 * worst_case(weakest[i])),
 			                weakest[i]->metric->label);
 	}
 	if (passed > 0 && *missed == '\0')
-		sentence(missed, sizeof(missed), "%g %%", 100 * checks->threshold);
+		sentence(missed, sizeof(missed), "changes of up to %g %%", 100 * checks->threshold);
 	if (passed > 0)
 		findings_add(findings, FINDING_PASS,
-		             "No regression was found in %zu %scheck%s; changes of up to %s could "
-		             "have been missed.",
+		             "No regression was found in %zu %scheck%s; %s could have been missed.",
 		             passed, regressed > 0 ? "other " : "", sentence_s(passed), missed);
 	add_unchecked(findings, checks, count,
 	              passed + regressed == 0 ? FINDING_UNDECIDED : FINDING_ANSWER);

@@ -19,9 +19,6 @@ enum { POINTS_MAX = 400 };
  * reference. */
 enum { LISTED_MAX = 2 };
 
-/* Ratios within this factor of each other are described well by their mean. */
-#define ALIKE_FACTOR 1.25
-
 static void add_ratio(char text[FINDING_BYTES], const char *before, double change,
                       const char *after)
 {
@@ -39,19 +36,25 @@ static void add_estimate(char text[FINDING_BYTES], const struct comparison_row *
 	          : new       ? "at least "
 	                      : "at most ",
 	          row->evidence.change, "x");
-	if (base || new || isnan(row->evidence.low))
+	if (base || new || isnan(row->evidence.low) || row->evidence.paired)
 		return;
 	add_ratio(text, " [", row->evidence.low, "");
 	add_ratio(text, ", ", row->evidence.high, "]");
+}
+
+/* The settings of the other keys. The verdict line already says that the runs are simulated. */
+static const char *context_of(const struct pair *pair, char text[POINT_NAME_BYTES])
+{
+	sentence(text, POINT_NAME_BYTES, "%.*s", pair->context_end - pair->context_start,
+	         pair->title + pair->context_start);
+	return text + strspn(text, ", ");
 }
 
 /* " (p=4, inconclusive)" */
 static void add_qualifiers(char text[FINDING_BYTES], const struct comparison_row *row, bool context)
 {
 	char settings[POINT_NAME_BYTES], all[POINT_NAME_BYTES];
-	sentence(settings, sizeof(settings), "%.*s", context ? row->pair->context_length : 0,
-	         row->pair->title);
-	point_name_join(settings,
+	point_name_join(context ? context_of(row->pair, settings) : "",
 	                effect_is_clear(row)                 ? ""
 	                : row->verdict == VERDICT_EQUIVALENT ? "equivalent"
 	                                                     : "inconclusive",
@@ -83,36 +86,29 @@ static void add_value(char text[FINDING_BYTES], const struct effect *effect,
                       const struct comparison_row *mean, bool first)
 {
 	const struct effect_range range = effect_range(effect, mean);
-	const struct evidence *lowest = &range.lowest->evidence,
-	                      *highest = &range.highest->evidence;
 	const bool speed = mean->metric->better == METRIC_MORE;
-	const bool alike =
-	    !range.lower_bounds && (lowest->high >= highest->low ||
-	                            1 + highest->change < ALIKE_FACTOR * (1 + lowest->change));
 	const bool extremes =
-	    range.count > 1 && (range.clear > 0 ? !alike || !effect_is_clear(mean)
-	                                        : range.lower_bounds || isnan(mean->evidence.low));
+	    range.count > 1 && (effect_is_clear(mean) ? range.clear > 0 && !range.alike
+	                                              : range.clear > 0 || !range.alike);
+	const struct comparison_row *quoted = extremes ? range.lowest : mean;
 	if (first)
 		add_setting(text, effect, mean->pair->new_value);
 	else
 		sentence_append(text, FINDING_BYTES, "; %s", mean->pair->new_value);
 	sentence_append(text, FINDING_BYTES, " %s %s", speed ? "is" : "has",
-	                extremes          ? "from "
-	                : range.count > 1 ? "on average "
-	                                  : "");
-	if (extremes) {
-		add_estimate(text, range.lowest);
-		add_qualifiers(text, range.lowest, true);
-		sentence_append(text, FINDING_BYTES, " to ");
-	}
-	add_estimate(text, extremes ? range.highest : mean);
-	add_qualifiers(text, extremes ? range.highest : mean,
-	               extremes || (range.count == 1 && effect->varied));
+	                range.count > 1 && !extremes ? "on average " : "");
+	add_estimate(text, quoted);
 	if (first && speed)
 		sentence_append(text, FINDING_BYTES, " as fast as %s", mean->pair->base_value);
 	else if (first)
 		sentence_append(text, FINDING_BYTES, " the %s of %s", mean->metric->label,
 		                mean->pair->base_value);
+	add_qualifiers(text, quoted, extremes || (range.count == 1 && effect->varied));
+	if (extremes) {
+		sentence_append(text, FINDING_BYTES, " and up to ");
+		add_estimate(text, range.highest);
+		add_qualifiers(text, range.highest, true);
+	}
 }
 
 static bool lists_values(const struct effect *effect)
@@ -138,11 +134,13 @@ static bool add_clear(char text[FINDING_BYTES], const struct effect *effect)
 			add_value(text, effect, mean, named++ == 0);
 	}
 	if (levels)
-		sentence_append(
-		    text, FINDING_BYTES,
-		    ". Values above %s bring no clear further gain (%s%+.0f %% to %+.0f %%)",
-		    gain->pair->new_value, effect->count > effect->value_count ? "on average " : "",
-		    floor(100 * plateau.low), ceil(100 * plateau.high));
+		sentence_append(text, FINDING_BYTES,
+		                ". Values above %s %s (%s%+.0f %% to %+.0f %%)",
+		                gain->pair->new_value,
+		                plateau.declines ? "bring no further gain, and can be clearly worse"
+		                                 : "bring no clear further gain",
+		                effect->count > effect->value_count ? "on average " : "",
+		                floor(100 * plateau.low), ceil(100 * plateau.high));
 	return true;
 }
 
@@ -154,12 +152,12 @@ static void add_observed(char text[FINDING_BYTES], const struct effect_range *ra
 	const bool differ = strcmp(ends[0]->pair->new_value, ends[1]->pair->new_value) != 0;
 	for (size_t i = 0; i < 2 && i < range->count; i++) {
 		const struct pair *pair = ends[i]->pair;
+		char settings[POINT_NAME_BYTES];
 		add_ratio(text, i == 0 ? " " : " to ", ends[i]->evidence.change, "x");
 		if (differ)
 			sentence_append(text, FINDING_BYTES, " (with %s)", pair->new_value);
-		else if (range->count > 1 && !averaged)
-			sentence_append(text, FINDING_BYTES, " (%.*s)", pair->context_length,
-			                pair->title);
+		else if (range->count > 1 && !averaged && pair->context_end > pair->context_start)
+			sentence_append(text, FINDING_BYTES, " (%s)", context_of(pair, settings));
 	}
 	if (!differ)
 		sentence_append(text, FINDING_BYTES, " with %s", ends[0]->pair->new_value);
@@ -169,18 +167,19 @@ static void add_observed(char text[FINDING_BYTES], const struct effect_range *ra
  * decide. */
 static void add_unclear(char text[FINDING_BYTES], const struct effect *effect)
 {
-	const struct effect_range rows = effect_range(effect, NULL);
-	/* With enough runs, the extremes of ratios without a verdict are mostly noise. */
-	const bool averaged =
-	    effect->count > effect->value_count && !rows.few_runs && !rows.lower_bounds;
-	const struct effect_range all = averaged ? effect_range_of_means(effect, NULL) : rows;
+
+	bool averaged = effect->count > effect->value_count;
+	for (size_t i = 0; i < effect->value_count; i++)
+		averaged &= effect_range(effect, &effect->means[i]).alike;
+	const struct effect_range all =
+	    (averaged ? effect_range_of_means : effect_range)(effect, NULL);
 	const char *how = averaged ? " on average" : "";
 	const struct comparison_row *largest = effect->means;
 	sentence_append(text, FINDING_BYTES, "%s with ", *text ? "compared" : "Compared");
 	add_setting(text, effect, largest->pair->base_value);
 	if (all.equivalent == all.count) {
 		sentence_append(text, FINDING_BYTES,
-		                ", no other value changes the %s by more than %g %%%s",
+		                ", no other measured value changes the %s by more than %g %%%s",
 		                largest->metric->label,
 		                100 * effect->comparison->options->rules.threshold, how);
 		return;
@@ -206,12 +205,17 @@ static void add_unclear(char text[FINDING_BYTES], const struct effect *effect)
 		                " (too few runs for a verdict; use --repetitions %d)",
 		                STATISTICS_RUNS_MIN);
 	} else {
-		add_ratio(text, ". This is inconclusive: the data allow ", all.low, "x");
+		add_ratio(text,
+		          all.low > 0 || all.high < 0
+		              ? ". This is inconclusive, given the number of comparisons and the "
+		                "threshold: the data suggest "
+		              : ". This is inconclusive: the data allow ",
+		          all.low, "x");
 		add_ratio(text, " to ", all.high, "x");
 		if (largest->runs_needed > 0 && largest->verdict == VERDICT_INCONCLUSIVE)
 			sentence_append(text, FINDING_BYTES,
-			                ", and a verdict needs about %zu runs per point",
-			                largest->runs_needed);
+			                ", and a verdict on %s needs about %zu runs per point",
+			                largest->pair->new_value, largest->runs_needed);
 	}
 }
 

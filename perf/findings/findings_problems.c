@@ -146,9 +146,9 @@ static void add_searches(struct findings *findings)
 static void add_jobs(struct findings *findings)
 {
 	const struct run_set *results = &findings->results;
-	struct point_list repeating = { .count = 0 };
-	size_t losing = 0, safe = 0;
-	double faults = 0;
+	const struct run_set_point *repeater = NULL;
+	size_t losing = 0, repeating = 0, safe = 0;
+	double faults = 0, most = 0;
 	char name[POINT_NAME_BYTES];
 	for (size_t i = 0; i < results->count; i++) {
 		const struct job_counts jobs = job_grid_counts(results, &results->points[i]);
@@ -162,19 +162,20 @@ static void add_jobs(struct findings *findings)
 			faults += jobs.faults;
 			safe++;
 		}
-		sentence_append(name, sizeof(name), ": %.0f", jobs.repeated);
-		if (jobs.repeated > 0)
-			point_list_add(&repeating, name);
+		repeating += jobs.repeated > 0;
+		repeater = jobs.repeated > most ? &results->points[i] : repeater;
+		most = fmax(most, jobs.repeated);
 	}
 	if (safe > 0)
 		findings_add(findings, FINDING_ANSWER,
 		             "No job was lost at %zu %spoint%s, in %.0f fault%s.", safe,
 		             losing > 0 ? "other " : "", sentence_s(safe), faults,
 		             faults == 1 ? "" : "s");
-	if (repeating.count > 0)
-		findings_add(findings, FINDING_ANSWER, "Jobs were repeated at %zu point%s (%s).",
-		             repeating.count, sentence_s(repeating.count),
-		             point_list_end(&repeating));
+	if (repeater != NULL)
+		findings_add(findings, FINDING_ANSWER,
+		             "Jobs were repeated at %zu point%s; the highest count is %.0f (%s).",
+		             repeating, sentence_s(repeating), most,
+		             findings_name(results, repeater, name));
 }
 
 void findings_add_problems(struct findings *findings)

@@ -26,7 +26,7 @@ static void add_verdict(struct findings *findings)
 	}
 	char audit[POINT_NAME_BYTES] = "; every audit passed";
 	if (*findings->alert != '\0')
-		sentence(audit, sizeof(audit), " completed");
+		sentence(audit, sizeof(audit), " succeeded");
 	else if (audited < results->runs)
 		sentence(audit, sizeof(audit), "; %zu had no audit", results->runs - audited);
 	else if (in_order)
@@ -44,13 +44,19 @@ static void add_range(struct findings *findings, const struct metric *metric)
 	const struct run_set_point *ends[2] = { NULL, NULL };
 	double values[2] = { INFINITY, -INFINITY };
 	bool at_least[2] = { false, false };
+	size_t covered = 0, all = 0;
 	char texts[2][POINT_NAME_BYTES], names[2][POINT_NAME_BYTES];
 	for (size_t i = 0; i < 2 * results->count; i++) {
 		const struct run_set_point *point = &results->points[i / 2];
 		const size_t end = i % 2;
-		if (point->free_metric != metric || run_set_is_probe(point))
+		all += point->count > 0 ? end : 0;
+		/* Timings under faults depend on when the faults happened to strike. */
+		if (point->free_metric != metric || run_set_is_probe(point) ||
+		    (point->throughput.count > 0 &&
+		     run_set_column(results, point, "faults_done").high > 0))
 			continue;
 		const struct spread own = run_set_column(results, point, metric->column);
+		covered += own.count > 0 ? end : 0;
 		if (end == 0 ? own.median < values[0] : own.median > values[1]) {
 			ends[end] = point;
 			values[end] = own.median;
@@ -60,13 +66,21 @@ static void add_range(struct findings *findings, const struct metric *metric)
 	if (ends[0] == NULL || ends[1] == NULL)
 		return;
 	findings_print_pair(metric, values, at_least, texts);
-	if (ends[0] == ends[1])
-		findings_add(findings, FINDING_FIGURE, "%c%s is %s.", toupper(*metric->label),
-		             metric->label + 1, texts[1]);
+	char subject[POINT_NAME_BYTES];
+	if (covered == all)
+		sentence(subject, sizeof(subject), "%c%s", toupper(*metric->label),
+		         metric->label + 1);
+	else if (covered == 1)
+		sentence(subject, sizeof(subject), "At %s, the %s",
+		         findings_name(results, ends[0], names[0]), metric->label);
 	else
-		findings_add(findings, FINDING_FIGURE, "%c%s ranges from %s (%s) to %s (%s).",
-		             toupper(*metric->label), metric->label + 1, texts[0],
-		             findings_name(results, ends[0], names[0]), texts[1],
+		sentence(subject, sizeof(subject), "At %zu of the %zu points, the %s", covered, all,
+		         metric->label);
+	if (ends[0] == ends[1])
+		findings_add(findings, FINDING_FIGURE, "%s is %s.", subject, texts[1]);
+	else
+		findings_add(findings, FINDING_FIGURE, "%s ranges from %s (%s) to %s (%s).",
+		             subject, texts[0], findings_name(results, ends[0], names[0]), texts[1],
 		             findings_name(results, ends[1], names[1]));
 }
 
@@ -106,6 +120,11 @@ void findings_add_summary(struct findings *findings)
 	if (results->plan != NULL && *results->plan->settings.description != '\0')
 		sentence(findings->question, FINDING_BYTES, "%s",
 		         results->plan->settings.description);
+	else if (findings->searches.count > 0 && results->plan->scenario_count == 1)
+		sentence(findings->question, FINDING_BYTES,
+		         "What is the %s value of %s that passes?",
+		         search_direction(&results->plan->scenarios->search),
+		         results->plan->scenarios->search.key->name);
 	else
 		sentence(findings->question, FINDING_BYTES, "Results%s%s",
 		         *results->suite ? " of " : "", results->suite);

@@ -43,6 +43,8 @@ const char *column_canonical(const char *printed, char name[COLUMN_NAME_BYTES])
 	for (printed += strspn(printed, " "); *printed && length + 1 < COLUMN_NAME_BYTES; printed++)
 		name[length++] =
 		    strchr(" .", *printed) ? '_' : (char)tolower((unsigned char)*printed);
+	while (length > 0 && *--printed == ' ')
+		length--;
 	name[length] = '\0';
 	for (size_t i = 0; i < sizeof(aliases) / sizeof(aliases[0]); i++) {
 		if (strcmp(aliases[i][0], name) == 0)

@@ -72,17 +72,6 @@ static bool has_same_values(const struct key *key, const struct axis *a, const s
 	return same;
 }
 
-static bool is_random(const struct key *key, const struct key_value *value)
-{
-	char text[KEYS_TEXT_BYTES];
-	if (key->type == KEY_DISTRIBUTION)
-		return strchr(value->text, '(') != NULL;
-	if (!key->random)
-		return false;
-	keys_print(key, value, text);
-	return strcmp(text, key->fallback) != 0;
-}
-
 static void survey_run(const struct scenario *scenario, const struct factors *said,
                        struct survey *survey)
 {
@@ -94,6 +83,7 @@ static void survey_run(const struct scenario *scenario, const struct factors *sa
 	char why[KEYS_SENTENCE_BYTES];
 	const uint64_t traits = workload_lacks(&settled, why) ? UINT64_MAX : traits_of(&settled);
 	survey->has_runs = true;
+	survey->random |= traits_is_random(said, traits);
 	for (size_t i = 0; i < count; i++) {
 		struct use *use = &survey->keys[i];
 		struct key_value value;
@@ -105,7 +95,6 @@ static void survey_run(const struct scenario *scenario, const struct factors *sa
 			for (const struct key *tie = scenario->axes[i].tied_to; tie != NULL;
 			     tie = scenario->axes[tie - keys].tied_to)
 				survey->keys[tie - keys].used = true;
-			survey->random |= is_random(&keys[i], &value);
 			continue;
 		}
 		if (use->used || traits_first(lacking) <= traits_first(use->lacking))

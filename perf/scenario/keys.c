@@ -21,7 +21,10 @@ const struct key *keys_find_printed(const char *name)
 	size_t count;
 	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
 	for (size_t i = 0; i < count; i++) {
-		if (keys[i].heading != NULL && strcasecmp(keys[i].heading, name) == 0)
+		const char *title = keys[i].title != NULL ? keys[i].title : "";
+		const size_t length = strlen(name);
+		if ((keys[i].heading != NULL && strcasecmp(keys[i].heading, name) == 0) ||
+		    (strncmp(title, name, length) == 0 && title[length] == '='))
 			return &keys[i];
 	}
 	return keys_find(KEY_OF_SCENARIO, name);

@@ -254,3 +254,20 @@ const char *traits_name(uint64_t lacking)
 {
 	return wordings[__builtin_ctzll(lacking)].name;
 }
+
+bool traits_is_random(const struct factors *factors, uint64_t traits)
+{
+	size_t count;
+	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
+	for (const struct key *key = keys; key < keys + count; key++) {
+		struct key_value value;
+		char text[KEYS_TEXT_BYTES];
+		if ((key->needs & ~traits) != 0 || !(key->random || key->type == KEY_DISTRIBUTION))
+			continue;
+		keys_load(key, factors, &value);
+		keys_print(key, &value, text);
+		if (key->random ? strcmp(text, key->fallback) != 0 : strchr(text, '(') != NULL)
+			return true;
+	}
+	return false;
+}

@@ -76,6 +76,9 @@ uint64_t traits_of(const struct factors *factors);
 /* Whether a run with ${factors} uses ${key}. */
 bool traits_apply(const struct key *key, const struct factors *factors);
 
+/* Whether a run with ${factors} and ${traits} depends on its seed. */
+bool traits_is_random(const struct factors *factors, uint64_t traits);
+
 /* Reset the keys that the run does not use, so that they cannot distinguish two points. */
 void traits_settle(struct factors *factors);
 

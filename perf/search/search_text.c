@@ -104,7 +104,8 @@ static bool is_complete(const struct search_answer *answer)
 }
 
 /* "You need" claims that the next lower value fails, so that value must have been tried. */
-static void add_answer(const struct search_answer *answer, char text[SEARCH_TEXT_BYTES])
+static void add_answer(const struct search_answer *answer, bool capital,
+                       char text[SEARCH_TEXT_BYTES])
 {
 	const struct search *search = &answer->first->scenario->search;
 	const struct probe_result *passing = answer->passing, *failing = answer->failing;
@@ -112,26 +113,28 @@ static void add_answer(const struct search_answer *answer, char text[SEARCH_TEXT
 	char setting[SEARCH_TEXT_BYTES];
 	if (passing == NULL) {
 		sentence_append(text, SEARCH_TEXT_BYTES,
-		                is_complete(answer) ? "no value of %s in the scenario passes"
-		                                    : "the search for %s has no answer",
-		                search->key->name);
+		                is_complete(answer) ? "%s value of %s in the scenario passes"
+		                                    : "%s answer was found for %s",
+		                capital ? "No" : "no", search->key->name);
 		return;
 	}
 	setting_of(answer, passing, setting);
 	if (search->highest)
-		sentence_append(text, SEARCH_TEXT_BYTES, "you can go up to %s%s",
-		                bounded ? "" : "at least ", setting);
+		sentence_append(text, SEARCH_TEXT_BYTES, "%s can go up to %s%s",
+		                capital ? "You" : "you", bounded ? "" : "at least ", setting);
 	else if (bounded && number_of(passing) - number_of(failing) == 1)
-		sentence_append(text, SEARCH_TEXT_BYTES, "you need %s", setting);
+		sentence_append(text, SEARCH_TEXT_BYTES, "%s need %s", capital ? "You" : "you",
+		                setting);
 	else
-		sentence_append(text, SEARCH_TEXT_BYTES, "you need at most %s", setting);
+		sentence_append(text, SEARCH_TEXT_BYTES, "%s %s enough", setting,
+		                is_plural(passing) ? "are" : "is");
 }
 
 void search_text_answer(const struct search_answer *answer, char text[SEARCH_TEXT_BYTES])
 {
 	write_name(answer, text);
 	sentence_append(text, SEARCH_TEXT_BYTES, ": ");
-	add_answer(answer, text);
+	add_answer(answer, false, text);
 }
 
 /* What ${probe} measured, or how it was overloaded. */
@@ -235,9 +238,10 @@ void search_text_sentence(const struct search_answer *answer, bool named,
 	const struct probe_result *undecided = answer->undecided;
 	char part[SEARCH_TEXT_BYTES];
 	text[0] = '\0';
-	(named ? search_text_answer : add_answer)(answer, text);
-	if (!named)
-		text[0] = (char)toupper(text[0]);
+	if (named)
+		search_text_answer(answer, text);
+	else
+		add_answer(answer, true, text);
 	if (answer->passing != NULL || answer->failing != NULL)
 		add_evidence(answer, text);
 	if (blames_generator(answer))

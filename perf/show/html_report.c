@@ -61,10 +61,14 @@ static void write_answer(const struct findings *findings, FILE *page)
 	text_table_escape(page, findings->question);
 	fputs("</h1>\n<p>", page);
 	text_table_escape(page, chart_caption_suite(&findings->results, caption));
+	bool caveats = false;
+	for (size_t i = 0; i < findings->count; i++)
+		caveats |= findings->all[i].kind == FINDING_CAVEAT;
+	fputs(caveats ? ", <a href=\"#caveats\">with caveats</a>" : "", page);
 	fputs("</p>\n</header>\n<main>\n", page);
-	if (show_notes_findings(findings, SHOW_LEAD, "<section id=\"verdict\">\n", TEXT_TABLE_HTML,
-	                        page) > 0)
-		fputs("</section>\n", page);
+	fputs("<section id=\"verdict\">\n", page);
+	show_notes_findings(findings, SHOW_LEAD, "", TEXT_TABLE_HTML, page);
+	fputs("</section>\n", page);
 }
 
 static void write_caveats(const struct findings *findings, FILE *page)

@@ -51,21 +51,22 @@ size_t show_notes_findings(const struct findings *findings, enum show_part part,
 		               findings->all[i].text, format, out);
 		if (part == SHOW_LEAD && kind < FINDING_FIGURE && i + 1 < findings->count &&
 		    findings->all[i + 1].kind == kind && !findings_leads(findings, i + 1))
-			show_notes_paragraph("(This list continues below.)", format, out);
+			show_notes_paragraph("(More findings of this kind follow below.)", format,
+			                     out);
 	}
 	return count;
 }
 
 /* Print the value that the scenario of ${scope} gives to ${key}; "" if the scenario sweeps the key,
- * does not use it or leaves it at its default (except the engine and the sizes). Without
+ * does not use it or leaves it at its default (except the engine, the rate and the sizes). Without
  * resolved.ini, the columns supply the value.
  */
 static void print_setting(const struct run_set *results, const struct run_set_scope *scope,
                           const struct key *key, char text[POINT_NAME_BYTES])
 {
 	const enum factor factor = factor_of_key(key);
-	const bool basic =
-	    FACTOR_BIT(factor_whole(factor)) & (POINT_NAME_SIZE | FACTOR_BIT(FACTOR_ENGINE));
+	const bool basic = FACTOR_BIT(factor_whole(factor)) &
+	                   (POINT_NAME_SIZE | FACTOR_BIT(FACTOR_ENGINE) | FACTOR_BIT(FACTOR_RATE));
 	struct key_value fallback;
 	char wrong[KEYS_SENTENCE_BYTES];
 	(void)keys_read(key, key->fallback, &fallback, wrong);

@@ -162,7 +162,7 @@ static void print_interval(const struct run_set_point *point, const struct colum
 }
 
 /* A percentile covers the operations of all runs. Any other figure is the median of the runs, and
- * so is the free metric, because the findings compare runs. */
+ * so are the percentiles of an open loop, because its findings compare runs. */
 static void print_metric(const struct run_set_point *point, const struct column_shown *column,
                          char cell[POINT_NAME_BYTES])
 {
@@ -171,7 +171,7 @@ static void print_metric(const struct run_set_point *point, const struct column_
 	bool at_least;
 	double value = pooled_metric_ns(point, metric, &at_least);
 
-	if (isnan(value) || (metric == point->free_metric && own.count > 0)) {
+	if (isnan(value) || (free_metric_is_open(point) && own.count == point->count)) {
 		value = own.median;
 		at_least = own.ceiling.median > 0;
 	}

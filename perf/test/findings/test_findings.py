@@ -87,7 +87,7 @@ def reported(place):
 
 def claims(text):
     """The ratios that the text presents as established."""
-    return [float(ratio) for ratio, rest in re.findall(r"([\d.]+)x \[[\d., ]+\]( \([^)]*\))?", text)
+    return [float(ratio) for ratio, rest in re.findall(r"([\d.]+)x \[[\d., ]+\][^(;.]*(\([^)]*\))?", text)
             if "inconclusive" not in rest and "equivalent" not in rest]
 
 
@@ -140,6 +140,49 @@ def test_a_gain_that_levels_off_names_the_value():
     true("capacity = 256 is" in text and "bring no" not in text, text)
 
 
+def test_a_decline_after_a_peak_is_not_called_level():
+    text = lead(plant("capacity = 1 .. 256 * 4\nitems = 2\nclock = virtual", lambda row: 3 if row["capacity"] == "16" else 1))
+    true("capacity = 16 is" in text and "clearly worse" in text, text)
+
+
+def test_a_stalled_run_does_not_move_the_average():
+    text = lead(plant("capacity = 1, 10\nlend = no, yes\nitems = 2\nclock = virtual", noise=0.005,
+                      edit=lambda row: row["run_id"] == "r3" and row.update(ops_per_second=10)))
+    same(text.count("more than 5 %"), 2, text)
+
+
+def test_a_rate_of_zero_is_a_regression():
+    keys = "capacity = 1 .. 4\nlend = no, yes\nitems = 2\nclock = virtual"
+    plant(keys, runs=6, edit=lambda row: row["capacity"] == "4" and row.update(ops_per_second=0))
+    true("capacity = 4 is 0.00x" in lead("new") and "nan" not in lead("new"), lead("new"))
+    output("compare", "--no-plots", plant(keys, runs=6, name="base", seed=2), "new", code=3)
+
+
+def test_puts_that_fill_a_buffer_decide_no_comparison_or_search():
+    Path(folder, "s.ini").write_text("[scenario s]\nclock = virtual\nrepetitions = 1\nstorage = server\nduration = 100 ms\n"
+                                     "warmup_time = 10 ms\nconsume_time = 1 ms\ncapacity = 10, 100000\n")
+    output("run", "--no-plots", "s.ini")
+    text = output("compare", "--by", "capacity", "--metric", "throughput", "--format", "csv", "--no-plots", "results/latest")
+    true('"equivalent"' in text, text)
+    text = output("run", "--no-plots", "--set", "search=lowest capacity", "--set", "expect=throughput >= 10000", "s.ini", code=3)
+    true("the consumers do not reach" in text, text)
+
+
+def test_a_range_says_which_points_it_covers():
+    text = lead(plant(f"items = 2\nclock = virtual\n[scenario t]\nrepetitions = 1\n{OPEN}"))
+    true("At s, the throughput is" in text and "At t, the item latency p99 is" in text, text)
+
+
+def test_a_resumed_suite_drops_its_outdated_comparison():
+    Path(folder, "s.ini").write_text("[scenario s]\nrepetitions = 2\nitems = 2\n")
+    output("run", "--no-plots", "s.ini")
+    rows = Path(folder, "results/latest", RESULTS)
+    rows.write_bytes(b"".join(rows.read_bytes().splitlines(True)[:2]))
+    output("compare", "--no-plots", "results/latest", "results/latest", code=1)
+    text = output("run", "--no-plots", "--resume", "results/latest")
+    true("PASS" in text and "UNDECIDED" not in text, text)
+
+
 def test_opposite_effects_do_not_cancel():
     place = plant("capacity = 1, 10\nlend = no, yes\nitems = 2\nclock = virtual",
                   lambda row: 1 if row["capacity"] == "1" else 2 if row["lend"] == "yes" else 0.5, noise=0.001)
@@ -190,7 +233,7 @@ def test_a_comparison_that_passes_says_what_it_could_miss():
     text = output("compare", "--no-plots", plant(keys, noise=0.1, name="base"), plant(keys, noise=0.1, seed=2))
     with open(f"{folder}/new/comparison.csv", newline="") as file:
         worst = min(float(row["ci_low"]) for row in csv.DictReader(file) if row["unit"] == "1/s")
-    true(text.startswith("PASS") and f"-{math.ceil(100 - 100 * worst)} %" in text, text)
+    true(text.startswith("PASS") and f"drop of up to {math.ceil(100 - 100 * worst)} %" in text, text)
     text = output("compare", "--no-plots", "base", plant(keys, runs=3, seed=2), code=1)
     true(text.startswith("UNDECIDED") and lead("new").startswith("UNDECIDED"), text)
 
@@ -201,7 +244,8 @@ def test_keys_that_the_harness_derives_do_not_prevent_a_comparison():
     trace = "trace = log.csv\ntrace_time = timestamp\ntrace_work = duration_ms * 10 ms\nstorage = server\ncapacity = 1000\n"
     for key, rest in [("consumers", f"2, 16\n{trace}"), ("batch", f"1, 8\n{trace}"), ("trace_speed", f"100 %, 1 %\n{trace}"),
                       ("trace_start", f"0, 10 s\n{trace}"), ("duration", "200 s, 2 h\nmode = open\nrate = 0.2/s")]:
-        Path(folder, "s.ini").write_text(f"[scenario s]\nclock = virtual\nrepetitions = 2\n{key} = {rest}\n")
+        runs = 1 if key == "trace_start" else 2  # with resolved.ini, one deterministic run is enough
+        Path(folder, "s.ini").write_text(f"[scenario s]\nclock = virtual\nrepetitions = {runs}\n{key} = {rest}\n")
         true(f"{key} = " in output("run", "--no-plots", "s.ini"), key)
         alone = shutil.copy(f"{folder}/results/latest/{RESULTS}", f"{folder}/alone.csv")
         for place in ["results/latest"] + [alone] * (key != "trace_start"):  # that key has no column
