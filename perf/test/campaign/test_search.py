@@ -122,7 +122,7 @@ def test_the_final_burst_of_a_trace_is_not_growth():
 
 def test_the_ends_of_the_axis():
     assert "at least rate = 30/s" in lead(run(STEADY + "rate = 10/s, 30/s, 20/s").stdout) and answers() == [("30", "")]
-    assert "at most 15 consumers" in lead(run(BURST, "--set", "consumers=15, 16").stdout) and answers() == [("15", "")]
+    assert "15 consumers are enough" in lead(run(BURST, "--set", "consumers=15, 16").stdout) and answers() == [("15", "")]
     assert "FAIL  No value of rate" in run(STEADY + "rate = 200/s, 300/s", code=3).stdout and answers() == [("", "200")]
     run(STEADY + "rate = 50/s, 300/s; expect = item_latency_p50_ns <= 1 min")
     tool("plot", "--chart", "search", "--format", "svg")
@@ -140,7 +140,7 @@ def test_a_failed_run_or_an_empty_cell_is_no_evidence():
     run(CLOSED + "timeout = 1500 ms; expect = total_duration_s <= 1.25", code=1)
     assert answers() == [("8", "7")] and [row["status"] for row in read()].count("ok") < len(read())
     first = lead(run(CLOSED + "timeout = 1500 ms; expect = total_duration_s <= 9", code=1).stdout)
-    assert "at most" in first and "undecided, because a run failed" in first and answers()[0][1] == "", first
+    assert "enough" in first and "undecided, because a run failed" in first and answers()[0][1] == "", first
     run(OPEN + "duration = 5 s; consume_time = 4 ms; rate = 25/s .. 305/s + 10/s; search = highest rate; "
         "expect = item_latency_p99_ns <= 5 ms")
     assert answers() == [("245", "255")] and read()[0]["item_latency_p99_ns"] == ""

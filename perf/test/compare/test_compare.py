@@ -308,7 +308,7 @@ def test_what_was_not_checked_is_said():
     base = runs("a1", STEADY) + runs("a2", STEADY) + runs("a3", STEADY)
     compare(base, runs("a1", STEADY) + runs("a2", scaled(0.5)[:3]), code=0)
     text = " ".join(execute("compare", "base.csv", "new.csv").stdout.split())
-    same(re.findall(r"could not be made \((.*?)\)", text), ["a, capacity 2", "a, capacity 3"], text)
+    same(re.findall(r"for a regression \((.*?)\)", text), ["a, capacity 2", "a, capacity 3"], text)
     same(text.count("the median is worse"), 1, text)
     named = ("--strict", "--metric", "put_p99_ns,ops_per_second")
     same(compare(base, base, *named, code=4)["a1", "put_p99_ns"]["verdict"], "not comparable")
